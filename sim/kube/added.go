@@ -7,9 +7,9 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// Add stores an object, or each item of a list, and keeps its UID, creationTimestamp and status. If
-// t.fills is set and o is a Job, CronJob or Pod with a resourceVersion, Add overwrites o with the
-// stored object, so that the caller can update it.
+// Add stores a test fixture, or each item of a list of fixtures, and keeps its UID, creationTimestamp and status. If
+// t.writesBack is set and o is a Job, CronJob or Pod with a resourceVersion, Add overwrites o with the stored object,
+// so that the caller can update it.
 func (t *tracker) Add(o runtime.Object) error {
 	if meta.IsListType(o) {
 		return meta.EachListItem(o, t.Add)
@@ -17,18 +17,19 @@ func (t *tracker) Add(o runtime.Object) error {
 	importer := &tracker{cluster: t.cluster, imports: true}
 	k := kindOfObject(o)
 	if k == nil {
-		return importer.addStored(o)
+		return importer.addUnsimulated(o)
 	}
-	return importer.atOnce(func(importer *tracker) error {
+	return importer.withLock(func(importer *tracker) error {
 		added, err := importer.add(k, o)
 		if o.(object).GetResourceVersion() == "" {
 			return err
 		}
-		return t.answer(o, added, err)
+		return t.writeBack(o, added, err)
 	})
 }
 
-// add creates an object. If the object has a deletionTimestamp, add then starts its deletion.
+// add creates a Job, CronJob or Pod from a test fixture. If the fixture has a deletionTimestamp, add then starts
+// deleting the new object.
 func (t *tracker) add(k *kind, given runtime.Object) (object, error) {
 	o, err := k.typed(given)
 	if err != nil {
@@ -38,12 +39,12 @@ func (t *tracker) add(k *kind, given runtime.Object) (object, error) {
 	if err != nil || o.GetDeletionTimestamp() == nil {
 		return added, err
 	}
-	return t.deleteHeld(k.gvr, added, metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationBackground)})
+	return t.deleteAndGet(k.gvr, added, metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationBackground)})
 }
 
-// addStored adds an object of a kind that is not simulated. Like client-go's tracker, it guesses
-// the resource from the kind.
-func (t *tracker) addStored(given runtime.Object) error {
+// addUnsimulated adds a test fixture that is not a Job, CronJob or Pod. Like client-go's tracker, it guesses the
+// resource from the kind.
+func (t *tracker) addUnsimulated(given runtime.Object) error {
 	gvks, _, err := t.cluster.known.ObjectKinds(given)
 	if partial, ok := given.(*metav1.PartialObjectMetadata); ok && partial.APIVersion != "" {
 		gvks = []schema.GroupVersionKind{partial.GroupVersionKind()}

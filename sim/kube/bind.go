@@ -27,7 +27,7 @@ func (s store) Bind(at table.Key, b *corev1.Binding) error {
 			cleared := old.DeepCopy()
 			cleared.Status.NominatedNodeName, base = "", cleared
 		}
-		err = s.t.cluster.rebase(podKey, base, func() error { return c.Bind(at.Namespace, at.Name, b.Target.Name) })
+		err = s.t.cluster.updateWithBase(podKey, base, func() error { return c.Bind(at.Namespace, at.Name, b.Target.Name) })
 		if err == nil && len(b.Labels)+len(b.Annotations) > 0 {
 			err = c.Update(pod.Kind, at.Namespace, at.Name, func(o jobsim.Object) {
 				m := o.GetObjectMeta()

@@ -27,22 +27,22 @@ import (
 // The clients and [Cluster.Do] are safe for concurrent use. Only one call of
 // Run, RunFor, RunUntil or Follow may be active at a time.
 type Cluster struct {
-	// mu guards the fields up to and including mirrors. While the cluster follows a clock, the lock
-	// that Live.Do holds guards them instead.
+	// mu guards the fields from sim to mirrors. After a call of Follow, and until it is stopped, the lock that
+	// [sim.Live.Do] holds guards those fields instead.
 	mu   gate.Mutex
-	live atomic.Pointer[drive]
+	live atomic.Pointer[follower]
 
-	sim     *sim.Cluster
-	bases   map[key]object // each object's base: a client-side copy that keeps the fields that are not simulated
-	pending object         // the base of the object that is being created
-	// tables hold the objects as clients see them. The simulated kinds share simRevision, and all
-	// other kinds share storedRevision.
-	tables                      map[schema.GroupVersionResource]*table.Table
-	simRevision, storedRevision int64
-	identified                  int64 // the number of UIDs generated for stored objects
-	collector                   collector
-	served                      bool // whether the API server has received a request
-	polling                     polling
+	sim         *sim.Cluster
+	bases       map[key]object // by Job, CronJob or Pod, a k8s.io/api object that keeps the fields that jobsim's types lack
+	pendingBase object         // the client's object during a create request; the changed method moves it to bases
+	// tables holds the objects of each resource as clients see them. The tables of Jobs, CronJobs and Pods share the
+	// revision counter simRevision. All other tables share unsimulatedRevision.
+	tables                           map[schema.GroupVersionResource]*table.Table
+	simRevision, unsimulatedRevision int64
+	uidCount                         int64 // the number of UIDs generated for objects other than Jobs, CronJobs and Pods
+	collector                        collector
+	served                           bool // whether the API server has received a request
+	polling                          polling
 	mirrors
 
 	// These fields need no lock.
@@ -54,16 +54,16 @@ type Cluster struct {
 	connected    atomic.Bool // whether RESTConfig or Handler has been called
 	assumesReady atomic.Bool // whether AssumeReady has been called
 
-	running atomic.Bool           // whether a run is in progress
-	mistake atomic.Pointer[error] // the usage error that fails all later calls, or nil if there is none
-	aborted chan struct{}         // closed by abort
-	refused atomic.Int64          // the number of requests in a bubble that have failed with the error in mistake
+	running          atomic.Bool           // whether Run, RunFor or RunUntil is in progress
+	fatalErr         atomic.Pointer[error] // the usage error that fails all later calls, or nil if there is none
+	aborted          chan struct{}         // closed when abort sets fatalErr, to wake a Run that is waiting
+	rejectedRequests atomic.Int64          // the number of requests that have failed with fatalErr; counted only in a synctest bubble
 
-	pace pace // used only by the run in progress
+	pace pace // how long Run has waited for clients; used only by the goroutine that calls Run, RunFor or RunUntil
 
-	bubble  bool
-	began   time.Time     // the bubble's time when the cluster was created
-	touched chan struct{} // signals that a client has changed the cluster
+	bubble bool
+	began  time.Time     // the synctest bubble's time when the cluster was created
+	wake   chan struct{} // wakes a sleeping Run after a client has changed the cluster
 }
 
 // key identifies an object of a simulated kind.
@@ -81,8 +81,8 @@ func keyOfMeta(kind string, m *jobsim.ObjectMeta) key { return key{kind, m.Names
 func New(cfg sim.Config) (*Cluster, error) {
 	k := &Cluster{
 		bases: map[key]object{}, tables: map[schema.GroupVersionResource]*table.Table{}, collector: newCollector(),
-		simRevision: emptyRevision, storedRevision: emptyRevision, missing: slices.Clone(cfg.Missing), eventTTL: cfg.EventTTL,
-		bubble: inBubble(), touched: make(chan struct{}, 1), aborted: make(chan struct{}),
+		simRevision: emptyRevision, unsimulatedRevision: emptyRevision, missing: slices.Clone(cfg.Missing), eventTTL: cfg.EventTTL,
+		bubble: inBubble(), wake: make(chan struct{}, 1), aborted: make(chan struct{}),
 	}
 	if k.bubble {
 		k.began = time.Now()
@@ -122,15 +122,16 @@ func (k *Cluster) Do(f func(*sim.Cluster) error) error {
 	})
 }
 
-// do calls one of this package's own functions. Unlike Do, it neither marks f as a callback nor polls the nodes.
+// do locks the cluster and calls f, which must be this package's own code. Unlike Do, it does not mark f as a user's
+// callback, and does not send Node changes to watches afterwards.
 func (k *Cluster) do(f func(*sim.Cluster) error) error {
-	if mistake := k.mistake.Load(); mistake != nil {
-		return *mistake
+	if fatalErr := k.fatalErr.Load(); fatalErr != nil {
+		return *fatalErr
 	}
 	if err := k.enter(); err != nil {
 		return err
 	}
-	if live := k.driver(); live != nil { // the Live has its own lock
+	if live := k.activeFollower(); live != nil { // after Follow, sim.Live guards the cluster with its own lock
 		k.mu.Unlock()
 		return live.Do(f)
 	}
@@ -141,10 +142,11 @@ func (k *Cluster) do(f func(*sim.Cluster) error) error {
 	return f(k.sim)
 }
 
-// touch wakes a run that sleeps until the next task, so that the run reads that task's time again.
-func (k *Cluster) touch() {
+// wakeRun wakes Run, RunFor or RunUntil if it is sleeping until the simulation's next task. Call it after a change that
+// may have scheduled an earlier task.
+func (k *Cluster) wakeRun() {
 	select {
-	case k.touched <- struct{}{}:
+	case k.wake <- struct{}{}:
 	default:
 	}
 }
@@ -172,7 +174,7 @@ func (k *Cluster) touch() {
 //   - A patch may fail with a conflict while time is advancing.
 func (k *Cluster) Tracker(more ...*runtime.Scheme) clienttesting.ObjectTracker {
 	k.known.add(more...)
-	return &tracker{cluster: k, fills: true}
+	return &tracker{cluster: k, writesBack: true}
 }
 
 // Clientset returns a new client-go fake clientset that is backed by the
@@ -190,8 +192,8 @@ func (k *Cluster) Clientset() *fake.Clientset {
 	return c
 }
 
-// changed copies a change in the simulation to the tables that clients read, and tells the garbage
-// collector. The simulation calls it for each revision.
+// changed copies a change to a Job, CronJob or Pod from the simulation to the table that clients read, and tells the
+// garbage collector. The simulation calls it after each change.
 func (k *Cluster) changed(e sim.WatchEvent) {
 	kind := kindNamed(e.Object.GetTypeMeta().Kind)
 	if kind == nil {
@@ -206,12 +208,12 @@ func (k *Cluster) changed(e sim.WatchEvent) {
 	if deleted {
 		delete(k.bases, at)
 	}
-	k.simRevision, _ = table.ParseRevision(outer(m.ResourceVersion))
+	k.simRevision, _ = table.ParseRevision(clientVersion(m.ResourceVersion))
 	k.table(kind.gvr).Put(tableKey(m), func() object { return kind.toClient(e.Object, base) }, deleted)
 	idle := len(k.collector.todo) == 0 && !k.collector.busy
 	k.collector.observeSimulated(address{kind.gvr, tableKey(m)}, m, deleted)
 	if idle && len(k.collector.todo) > 0 {
-		k.collectLater() // a watch callback must not change the cluster
+		k.collectLater() // this function is a watch callback of the simulation, so it must not delete objects itself
 	}
 	if p, ok := e.Object.(*pod.Pod); ok && deleted {
 		for _, claim := range claimsOf(p) {
@@ -220,11 +222,12 @@ func (k *Cluster) changed(e sim.WatchEvent) {
 	}
 }
 
-// baseOf returns the source of the unsimulated fields for the new object with metadata m: the object that the client
-// sent or, if a controller created the new object, the owner's template. It returns nil if there is neither.
+// baseOf returns the k8s.io/api object that supplies the fields that jobsim's types lack, for the new object with
+// metadata m. The result is the object that the client sent or, if a controller created the new object, the owner's
+// template. It is nil if there is neither.
 func (k *Cluster) baseOf(m *jobsim.ObjectMeta) object {
-	if k.pending != nil {
-		return k.pending
+	if k.pendingBase != nil {
+		return k.pendingBase
 	}
 	owner := m.ControllerOf()
 	if owner == nil {

@@ -29,13 +29,14 @@ func (a address) compare(b address) int {
 	return cmp.Or(cmp.Compare(a.gvr.String(), b.gvr.String()), table.Compare(a.Key, b.Key))
 }
 
-// collector is the garbage collector for owner references from or to a stored kind, which the
-// simulation does not follow. It ignores references to owners that have never existed.
+// collector is a garbage collector. The simulation handles owner references among Jobs, CronJobs and Pods, and
+// collector handles the references in which the owner or the dependent has any other kind. It ignores references to
+// owners that have never existed.
 type collector struct {
 	owners      map[address][]metav1.OwnerReference
 	dependents  map[types.UID]map[address]bool
-	gone        map[types.UID]bool    // stored objects that have been deleted
-	waiting     map[types.UID]address // stored objects that are being deleted in the foreground
+	gone        map[types.UID]bool    // the UIDs of deleted objects, other than Jobs, CronJobs, Pods and Events
+	waiting     map[types.UID]address // owners in foreground deletion, other than Jobs, CronJobs and Pods
 	terminating map[string]bool       // namespaces that wait for their contents to be deleted
 	todo        []func(*tracker) error
 	busy        bool // whether a write is in progress; the work in todo runs after that write
@@ -48,7 +49,8 @@ func newCollector() collector {
 	}
 }
 
-// observeSimulated is like observe for an object of a simulated kind.
+// observeSimulated records a change to a Job, CronJob or Pod, and queues the garbage collection that the change
+// requires. It skips references to owners of those three kinds, which the simulation handles.
 func (g *collector) observeSimulated(at address, m *jobsim.ObjectMeta, deleted bool) {
 	o := &metav1.ObjectMeta{UID: types.UID(m.UID), Finalizers: m.Finalizers}
 	if m.DeletionTimestamp != nil {
@@ -56,7 +58,7 @@ func (g *collector) observeSimulated(at address, m *jobsim.ObjectMeta, deleted b
 	}
 	for _, ref := range m.OwnerReferences {
 		if k := kindNamed(ref.Kind); k == nil || k.gvk.GroupVersion().String() != ref.APIVersion {
-			o.OwnerReferences = append(o.OwnerReferences, *over(&ref, new(metav1.OwnerReference)))
+			o.OwnerReferences = append(o.OwnerReferences, *convertInto(&ref, new(metav1.OwnerReference)))
 		}
 	}
 	g.observe(at, o, deleted)
@@ -95,7 +97,8 @@ func (g *collector) observe(at address, o metav1.Object, deleted bool) {
 	}
 }
 
-// index records the owners of an object.
+// index updates g.owners and g.dependents with the owner references of o. If an owner is already deleted or in
+// foreground deletion, index queues the garbage collection of o.
 func (g *collector) index(at address, o metav1.Object, deleted bool) {
 	for _, ref := range g.owners[at] {
 		delete(g.dependents[ref.UID], at)
@@ -119,14 +122,16 @@ func (g *collector) index(at address, o metav1.Object, deleted bool) {
 	}
 }
 
-// releaseAll deletes the dependents of the object with the UID owner, or orphans them if policy is Orphan.
+// releaseAll queues the deletion of the dependents of the object with the UID owner. A dependent only loses its owner
+// reference if policy is Orphan or the dependent has other owners.
 func (g *collector) releaseAll(owner types.UID, policy metav1.DeletionPropagation) {
 	for _, at := range slices.SortedFunc(maps.Keys(g.dependents[owner]), address.compare) {
 		g.todo = append(g.todo, func(t *tracker) error { return t.disown(at, owner, policy) })
 	}
 }
 
-// finishWaiting ends the foreground deletion of an owner once no dependent blocks it.
+// finishWaiting queues a check on an owner that is in foreground deletion. The check removes the owner's
+// foregroundDeletion finalizer if no remaining dependent has blockOwnerDeletion set.
 func (g *collector) finishWaiting(owner types.UID) {
 	at, waits := g.waiting[owner]
 	if !waits {
@@ -142,8 +147,8 @@ func (g *collector) finishWaiting(owner types.UID) {
 	})
 }
 
-// collectAfter calls write and then runs the collector's queued work. If HoldControllers is set,
-// that work is postponed until virtual time advances. The tracker must be locked.
+// collectAfter calls write and then runs the garbage collector's queued work. If the server's HoldControllers option is
+// set, that work is postponed until the simulation next runs. The caller must hold the cluster's lock.
 func (t *tracker) collectAfter(write func() error) error {
 	k := t.cluster
 	if !k.server.HoldControllers || k.collector.busy {
@@ -160,16 +165,17 @@ func (t *tracker) collectAfter(write func() error) error {
 	return write()
 }
 
-// collectLater schedules the collector's queued work as a task of the simulation.
+// collectLater schedules the garbage collector's queued work to run in the simulation at the current virtual time.
 func (k *Cluster) collectLater() {
 	k.sim.At(k.sim.Elapsed(), func(c *sim.Cluster) error {
 		return (&tracker{cluster: k, locked: c}).collectNow(func() error { return nil })
 	})
 }
 
-// collectNow is like collectAfter, but never postpones the work.
+// collectNow calls write and then runs the garbage collector's queued work, even if HoldControllers is set. A nested
+// call only calls write, and leaves the work to the outermost call.
 func (t *tracker) collectNow(write func() error) error {
-	g, plain := &t.cluster.collector, &tracker{cluster: t.cluster, locked: t.locked, serves: t.cluster.served}
+	g, plain := &t.cluster.collector, &tracker{cluster: t.cluster, locked: t.locked, fromAPIServer: t.cluster.served}
 	if g.busy {
 		return write()
 	}

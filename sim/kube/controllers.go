@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
-// notifyControllers schedules the controllers' reactions to an API server write of a stored object.
-// They run only when virtual time advances, so a test can set up any state first.
+// notifyControllers schedules what Kubernetes' controllers would do after the API server writes o, which is not a Job,
+// CronJob or Pod. That work runs only when virtual time advances, so a test can set up any state first.
 func (t *tracker) notifyControllers(at address, o object, deleted bool) {
 	switch {
 	case at.gvr == namespacesResource && !deleted:
@@ -25,7 +25,8 @@ func (t *tracker) notifyControllers(at address, o object, deleted bool) {
 	if t.cluster.assumesReady.Load() && hasReadiness(o) {
 		t.after(readinessDelay, func(t *tracker) error { return t.reportReady(at) })
 	}
-	// Check that simulated owners exist. The collector forgets deleted Jobs and pods, as there can be millions.
+	// If an owner is a Job, CronJob or Pod, check that it still exists. The garbage collector does not remember deleted
+	// objects of those kinds, because there can be millions.
 	for _, ref := range o.GetOwnerReferences() {
 		k := kindNamed(ref.Kind)
 		if k == nil || k.gvk.GroupVersion().String() != ref.APIVersion || at.Namespace == "" {
@@ -44,7 +45,7 @@ func (t *tracker) notifyControllers(at address, o object, deleted bool) {
 func (t *tracker) after(d time.Duration, work func(*tracker) error) {
 	k := t.cluster
 	t.locked.At(t.locked.Elapsed()+d, func(c *sim.Cluster) error {
-		t := &tracker{cluster: k, locked: c, serves: true}
+		t := &tracker{cluster: k, locked: c, fromAPIServer: true}
 		if err := t.collectAfter(func() error { return work(t) }); !apierrors.IsNotFound(err) {
 			return err
 		}

@@ -15,14 +15,14 @@ import (
 // does not have are dropped, such as those behind a feature gate that is off by
 // default. To restore them later, pass the original Job to [ToJob]. Times are
 // truncated to whole seconds, as in the API server.
-func FromJob(j *batchv1.Job) *job.Job { return over(j, new(job.Job)) }
+func FromJob(j *batchv1.Job) *job.Job { return convertInto(j, new(job.Job)) }
 
 // FromPod converts a core/v1 Pod to a jobsim Pod. See [FromJob] for details.
-func FromPod(p *corev1.Pod) *pod.Pod { return over(p, new(pod.Pod)) }
+func FromPod(p *corev1.Pod) *pod.Pod { return convertInto(p, new(pod.Pod)) }
 
 // FromCronJob converts a batch/v1 CronJob to a jobsim CronJob. See [FromJob]
 // for details.
-func FromCronJob(c *batchv1.CronJob) *cronjob.CronJob { return over(c, new(cronjob.CronJob)) }
+func FromCronJob(c *batchv1.CronJob) *cronjob.CronJob { return convertInto(c, new(cronjob.CronJob)) }
 
 // ToJob converts a jobsim Job to a batch/v1 Job. The second argument is an
 // optional original Job, which supplies the fields that jobsim's type does not
@@ -32,26 +32,26 @@ func FromCronJob(c *batchv1.CronJob) *cronjob.CronJob { return over(c, new(cronj
 // the fields that Extra would hold also come from the original. Elements of
 // lists, such as containers, are paired with the original's elements by uid,
 // name or type, or else by position.
-func ToJob(j *job.Job, like *batchv1.Job) *batchv1.Job { return over(j, like.DeepCopy()) }
+func ToJob(j *job.Job, like *batchv1.Job) *batchv1.Job { return convertInto(j, like.DeepCopy()) }
 
 // ToPod converts a jobsim Pod to a core/v1 Pod. See [ToJob] for details.
-func ToPod(p *pod.Pod, like *corev1.Pod) *corev1.Pod { return over(p, like.DeepCopy()) }
+func ToPod(p *pod.Pod, like *corev1.Pod) *corev1.Pod { return convertInto(p, like.DeepCopy()) }
 
 // ToCronJob converts a jobsim CronJob to a batch/v1 CronJob. See [ToJob] for
 // details.
 func ToCronJob(c *cronjob.CronJob, like *batchv1.CronJob) *batchv1.CronJob {
-	return over(c, like.DeepCopy())
+	return convertInto(c, like.DeepCopy())
 }
 
-// over copies the fields of the first argument into onto (see lay) and returns onto, which it allocates if it is
-// nil. It returns nil if the first argument is nil.
-func over[From, Onto any](from *From, onto *Onto) *Onto {
+// convertInto copies the fields of *from to the fields of *onto that have the same JSON names, and returns onto. It
+// allocates onto if onto is nil, and returns nil if from is nil.
+func convertInto[From, Onto any](from *From, onto *Onto) *Onto {
 	if from == nil {
 		return nil
 	}
 	if onto == nil {
 		onto = new(Onto)
 	}
-	lay(reflect.ValueOf(onto).Elem(), reflect.ValueOf(from).Elem())
+	copyValue(reflect.ValueOf(onto).Elem(), reflect.ValueOf(from).Elem())
 	return onto
 }

@@ -97,13 +97,13 @@ func walk(t *testing.T, path string, theirs, ours reflect.Type, known map[[2]ref
 	}
 	known[types] = true
 	if ours.Kind() == reflect.Pointer && theirs == reflect.TypeFor[metav1.Time]() {
-		ours = ours.Elem() // see layOptional
+		ours = ours.Elem() // see copyOptional
 	}
 	if ours == reflect.TypeFor[pod.RawJSON]() {
 		return
 	}
 	if ours == reflect.TypeFor[pod.Quantity]() && theirs.Kind() == reflect.Pointer {
-		theirs = theirs.Elem() // see layOptional
+		theirs = theirs.Elem() // see copyOptional
 	}
 	if extra, ok := extras[ours]; ok {
 		walk(t, path, theirs, extra, known)

@@ -15,37 +15,37 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// lay deep-copies src into dst, which may have a different type. It matches struct fields by their
+// copyValue deep-copies src into dst, which may have a different type. It matches struct fields by their
 // JSON names, and leaves the fields that only dst has unchanged. Both values must be addressable.
-func lay(dst, src reflect.Value) {
-	if layRaw(dst, src) || dst.Kind() != src.Kind() && layOptional(dst, src) || layLeaf(dst, src) {
+func copyValue(dst, src reflect.Value) {
+	if copyRaw(dst, src) || dst.Kind() != src.Kind() && copyOptional(dst, src) || copyLeaf(dst, src) {
 		return
 	}
 	switch src.Kind() {
 	case reflect.Struct:
 		for _, p := range pairsOf(dst.Type(), src.Type()) {
-			lay(dst.FieldByIndex(p.dst), src.FieldByIndex(p.src))
+			copyValue(dst.FieldByIndex(p.dst), src.FieldByIndex(p.src))
 		}
-		layExtra(dst, src)
+		copyExtra(dst, src)
 	case reflect.Pointer:
-		layPointer(dst, src)
+		copyPointer(dst, src)
 	case reflect.Slice:
-		laySlice(dst, src)
+		copySlice(dst, src)
 	case reflect.Map:
-		layMap(dst, src)
+		copyMap(dst, src)
 	default:
 		dst.Set(src.Convert(dst.Type()))
 	}
 }
 
-// layExtra copies the fields that a pod spec or container keeps in its Extra. If src has no Extra,
-// dst keeps its values of those fields.
-func layExtra(dst, src reflect.Value) {
+// copyExtra converts between the Extra field of jobsim's pod.Spec or pod.Container and the matching fields of the
+// k8s.io/api type. If src is a jobsim type whose Extra is nil, dst keeps its values of those fields.
+func copyExtra(dst, src reflect.Value) {
 	switch from := src.Addr().Interface().(type) {
 	case *pod.Spec:
-		layIfSet(dst, from.Extra)
+		copyIfSet(dst, from.Extra)
 	case *pod.Container:
-		layIfSet(dst, from.Extra)
+		copyIfSet(dst, from.Extra)
 	}
 	switch to := dst.Addr().Interface().(type) {
 	case *pod.Spec:
@@ -55,9 +55,9 @@ func layExtra(dst, src reflect.Value) {
 	}
 }
 
-func layIfSet[T any](dst reflect.Value, extra *T) {
+func copyIfSet[T any](dst reflect.Value, extra *T) {
 	if extra != nil {
-		lay(dst, reflect.ValueOf(extra).Elem())
+		copyValue(dst, reflect.ValueOf(extra).Elem())
 	}
 }
 
@@ -65,16 +65,16 @@ func layIfSet[T any](dst reflect.Value, extra *T) {
 func extraOf[T any](src reflect.Value) *T {
 	extra := new(T)
 	v := reflect.ValueOf(extra).Elem()
-	lay(v, src)
+	copyValue(v, src)
 	if v.IsZero() {
 		return nil
 	}
 	return extra
 }
 
-// layRaw reports whether dst or src is a [pod.RawJSON], and if so copies src to dst through JSON.
+// copyRaw reports whether dst or src is a [pod.RawJSON], and if so copies src to dst through JSON.
 // If the JSON does not fit dst, dst is cleared.
-func layRaw(dst, src reflect.Value) bool {
+func copyRaw(dst, src reflect.Value) bool {
 	if raw := reflect.TypeFor[pod.RawJSON](); dst.Type() != raw && src.Type() != raw {
 		return false
 	}
@@ -88,9 +88,9 @@ func layRaw(dst, src reflect.Value) bool {
 	return true
 }
 
-// layLeaf converts a time, a quantity or a port, for which jobsim and k8s.io/api have different types,
+// copyLeaf converts a time, a quantity or a port, for which jobsim and k8s.io/api have different types,
 // and reports whether src is one of these. Times from the API are truncated to whole seconds.
-func layLeaf(dst, src reflect.Value) bool {
+func copyLeaf(dst, src reflect.Value) bool {
 	switch from := src.Addr().Interface().(type) {
 	case *metav1.Time:
 		to := dst.Addr().Interface().(*time.Time)
@@ -125,24 +125,24 @@ func layLeaf(dst, src reflect.Value) bool {
 	return true
 }
 
-// layOptional reports whether dst or src is a pointer, and if so copies src to dst. It handles fields that
+// copyOptional reports whether dst or src is a pointer, and if so copies src to dst. It handles fields that
 // are a pointer in only one type, such as lastProbeTime. A nil pointer corresponds to the zero value.
-func layOptional(dst, src reflect.Value) bool {
+func copyOptional(dst, src reflect.Value) bool {
 	switch {
 	case (dst.Kind() == reflect.Pointer || src.Kind() == reflect.Pointer) && src.IsZero():
 		dst.SetZero()
 	case dst.Kind() == reflect.Pointer:
 		dst.Set(reflect.New(dst.Type().Elem()))
-		lay(dst.Elem(), src)
+		copyValue(dst.Elem(), src)
 	case src.Kind() == reflect.Pointer:
-		lay(dst, src.Elem())
+		copyValue(dst, src.Elem())
 	default:
 		return false
 	}
 	return true
 }
 
-func layPointer(dst, src reflect.Value) {
+func copyPointer(dst, src reflect.Value) {
 	if src.IsNil() || src.Type() == reflect.TypeFor[*metav1.Time]() && src.Elem().IsZero() { // JSON encodes a zero time as null
 		dst.SetZero()
 		return
@@ -150,12 +150,12 @@ func layPointer(dst, src reflect.Value) {
 	if dst.IsNil() {
 		dst.Set(reflect.New(dst.Type().Elem()))
 	}
-	lay(dst.Elem(), src.Elem())
+	copyValue(dst.Elem(), src.Elem())
 }
 
-// laySlice replaces dst with a copy of src. Each element is copied over the matching element of the
-// old dst (see place), so that it keeps the fields that only dst's element type has.
-func laySlice(dst, src reflect.Value) {
+// copySlice replaces dst with a copy of src. Each new element starts as the corresponding element of the old dst (see
+// matchingIndex), so that it keeps the fields that only dst's element type has.
+func copySlice(dst, src reflect.Value) {
 	if src.IsNil() {
 		dst.SetZero()
 		return
@@ -163,17 +163,18 @@ func laySlice(dst, src reflect.Value) {
 	list := reflect.MakeSlice(dst.Type(), src.Len(), src.Len())
 	key := keyOf(dst.Type().Elem(), src.Type().Elem())
 	for i := range src.Len() {
-		if j := place(dst, src, i, key); j >= 0 {
+		if j := matchingIndex(dst, src, i, key); j >= 0 {
 			list.Index(i).Set(dst.Index(j))
 		}
-		lay(list.Index(i), src.Index(i))
+		copyValue(list.Index(i), src.Index(i))
 	}
 	dst.Set(list)
 }
 
-// place returns the index of the element of list that matches src[i], or -1 if there is none.
-// Elements match by key, with duplicates paired in order. If key is nil, they match by position.
-func place(list, src reflect.Value, i int, key *pair) int {
+// matchingIndex returns the index of the element of list that corresponds to src[i], or -1 if there is none. Elements
+// correspond if the field that key names is equal, and duplicates are paired in order. If key is nil, elements
+// correspond by position.
+func matchingIndex(list, src reflect.Value, i int, key *pair) int {
 	if key == nil {
 		if i < list.Len() {
 			return i
@@ -214,7 +215,7 @@ func keyOf(dst, src reflect.Type) *pair {
 	return nil
 }
 
-func layMap(dst, src reflect.Value) {
+func copyMap(dst, src reflect.Value) {
 	if src.IsNil() {
 		dst.SetZero()
 		return
@@ -228,7 +229,7 @@ func layMap(dst, src reflect.Value) {
 		if old := dst.MapIndex(key); old.IsValid() {
 			to.Set(old)
 		}
-		lay(to, from)
+		copyValue(to, from)
 		made.SetMapIndex(key, to)
 	}
 	dst.Set(made)

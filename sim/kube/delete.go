@@ -26,7 +26,7 @@ func (t *tracker) deleteAll(gvr schema.GroupVersionResource, ns string, opts met
 	if err != nil {
 		return err
 	}
-	return t.about(gvr, func(t *tracker) error {
+	return t.withLockFor(gvr, func(t *tracker) error {
 		for _, row := range t.cluster.currentTable(gvr).List(selector) {
 			if err := t.deleteIn(gvr, row.Key, opts); err != nil && !apierrors.IsNotFound(err) {
 				return err
@@ -36,7 +36,7 @@ func (t *tracker) deleteAll(gvr schema.GroupVersionResource, ns string, opts met
 	})
 }
 
-// delete deletes an object of a simulated kind. If evict is true, it evicts a pod.
+// delete deletes a Job, CronJob or Pod. If evict is true, the object must be a pod, and delete evicts it instead.
 func (t *tracker) delete(k *kind, ns, name string, o metav1.DeleteOptions, evict bool) error {
 	return t.write(func(c *sim.Cluster) error {
 		old, err := t.cluster.get(c, k, ns, name)
@@ -62,16 +62,17 @@ func (t *tracker) evict(ns, name string, o *metav1.DeleteOptions) error {
 	return t.delete(kindNamed(pod.Kind), ns, name, valueOf(o), true)
 }
 
-// isCalledBy reports whether the named function of controller-runtime's fake client is on the call
-// stack. That client passes some other requests to a tracker as deletions, and only the stack tells
-// them apart. The fake client itself detects status patches in the same way.
+// isCalledBy reports whether the named function of controller-runtime's fake client is on the call stack. That client
+// calls a tracker's Delete method also for evictions and for some updates, and only the stack tells such requests
+// apart. The fake client itself detects status patches in the same way.
 func isCalledBy(function string) bool {
 	return bytes.Contains(debug.Stack(), []byte("sigs.k8s.io/controller-runtime/pkg/client/fake."+function+"("))
 }
 
-// release removes all finalizers from a terminating object, for an update that the fake client has passed on as
-// a deletion. The update's other changes are unknown, so release fails if the object has no finalizers.
-func (t *tracker) release(k *kind, ns, name string) error {
+// clearFinalizers removes all finalizers from a terminating Job, CronJob or Pod. controller-runtime's fake client turns
+// an update that leaves such an object without finalizers into a call of Delete, and drops the update's other changes.
+// If the object already has no finalizers, the whole update would be lost, so clearFinalizers returns an error.
+func (t *tracker) clearFinalizers(k *kind, ns, name string) error {
 	return t.write(func(c *sim.Cluster) error {
 		if o := c.Object(k.gvk.Kind, ns, name); o != nil && len(o.GetObjectMeta().Finalizers) == 0 {
 			return apierrors.NewBadRequest("kube: controller-runtime's fake client drops the update of a terminating pod that has no finalizers: use fakeclient.NewClientBuilder, with its interceptor")

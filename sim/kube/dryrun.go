@@ -18,7 +18,7 @@ import (
 // A dry run returns the same response as the real request, but stores nothing. It does not validate a status.
 
 // asked returns a dry-run copy of t if the request's dryRun option is set, and otherwise t.
-func (t *tracker) asked(dryRun []string) *tracker {
+func (t *tracker) withDryRun(dryRun []string) *tracker {
 	if !isDry(dryRun) {
 		return t
 	}
@@ -27,7 +27,7 @@ func (t *tracker) asked(dryRun []string) *tracker {
 	return &dry
 }
 
-// checkCreate is the dry-run version of create.
+// checkCreate returns the object that creating o would store, but stores nothing. s is o converted to jobsim's type.
 func (t *tracker) checkCreate(k *kind, s jobsim.Object, o object) (created object, err error) {
 	err = t.do(func(c *sim.Cluster) error {
 		would, err := c.DryRunCreate(s)
@@ -40,7 +40,7 @@ func (t *tracker) checkCreate(k *kind, s jobsim.Object, o object) (created objec
 	return created, k.apiError(o.GetName(), err)
 }
 
-// checkUpdate is the dry-run version of update.
+// checkUpdate returns the object that an update to o would store, but stores nothing.
 func (t *tracker) checkUpdate(k *kind, o object) (updated object, err error) {
 	err = t.do(func(c *sim.Cluster) error {
 		if err := t.cluster.checkImmutable(c, k, o); err != nil {
@@ -56,8 +56,8 @@ func (t *tracker) checkUpdate(k *kind, o object) (updated object, err error) {
 	return updated, k.apiError(o.GetName(), err)
 }
 
-// warnOfDryRun sends the warnings for replacing old with o, which the simulator reports only for real
-// requests. old is nil if o is new.
+// warnOfDryRun adds to the response the API warnings for creating o, or for updating old to o if old is not nil. The
+// simulation itself reports these warnings only for requests that are not dry runs.
 func (k *Cluster) warnOfDryRun(o, old jobsim.Object) {
 	var warnings []string
 	switch o := o.(type) {
@@ -79,14 +79,14 @@ func (k *Cluster) warnOfDryRun(o, old jobsim.Object) {
 	k.server.Warn(warnings...)
 }
 
-// checkStatus is the dry-run version of updateStatus.
+// checkStatus returns the object that a status update to o would store, but neither validates nor stores it.
 func (t *tracker) checkStatus(k *kind, o object) (updated object, err error) {
 	err = t.do(func(c *sim.Cluster) error {
 		stored, err := t.cluster.get(c, k, o.GetNamespace(), o.GetName())
 		if err != nil {
 			return err
 		}
-		if v := inner(o.GetResourceVersion()); v != "" && v != inner(stored.GetResourceVersion()) {
+		if v := simVersion(o.GetResourceVersion()); v != "" && v != simVersion(stored.GetResourceVersion()) {
 			return apierrors.NewConflict(k.gvr.GroupResource(), o.GetName(), errors.New("the object has been modified; please apply your changes to the latest version and try again"))
 		}
 		objects.CopyStatus(stored, o)

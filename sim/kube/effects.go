@@ -22,7 +22,7 @@ var referenceKinds = map[string]string{
 	"secrets": "Secret", "configmaps": "ConfigMap", "serviceaccounts": "ServiceAccount", "persistentvolumeclaims": "PersistentVolumeClaim",
 }
 
-// policyKinds are the resources that the simulation enforces.
+// policyKinds maps the policy resources that the simulation enforces, such as ResourceQuotas, to their kinds.
 var policyKinds = map[schema.GroupVersionResource]string{
 	{Version: "v1", Resource: "resourcequotas"}:                              policy.KindResourceQuota,
 	{Version: "v1", Resource: "limitranges"}:                                 policy.KindLimitRange,
@@ -30,14 +30,14 @@ var policyKinds = map[schema.GroupVersionResource]string{
 	{Group: "policy", Version: "v1", Resource: "poddisruptionbudgets"}:       policy.KindPodDisruptionBudget,
 }
 
-// takeEffect tells the simulation about a change to a stored object. It returns an error if the
-// simulation rejects the object.
-func (t *tracker) takeEffect(gvr schema.GroupVersionResource, o object, deleted bool) error {
+// applyToSimulation passes a write or deletion of o to the simulation if o can affect pods, as a ResourceQuota, a Node
+// or a missing Secret can. It returns an error if the simulation rejects the object.
+func (t *tracker) applyToSimulation(gvr schema.GroupVersionResource, o object, deleted bool) error {
 	if name := policyKinds[gvr]; name != "" {
 		k := kind{gvr: gvr, gvk: gvr.GroupVersion().WithKind(name)}
 		return k.apiError(o.GetName(), t.setPolicy(k.gvk, o, deleted))
 	}
-	if n, ok := o.(*corev1.Node); ok && !t.cluster.ownNodes {
+	if n, ok := o.(*corev1.Node); ok && !t.cluster.hasFakeNodes {
 		return t.setNode(n, deleted)
 	}
 	if n, ready := neighborOf(o); n.Kind != "" && !t.dry {
@@ -49,8 +49,8 @@ func (t *tracker) takeEffect(gvr schema.GroupVersionResource, o object, deleted 
 	return nil
 }
 
-// neighborOf describes a Deployment, StatefulSet or DaemonSet, and returns its number of ready pods.
-// For other objects, n.Kind is empty.
+// neighborOf returns the name and pod labels of a Deployment, StatefulSet or DaemonSet, which the scheduler matches
+// against pod affinities, and its number of ready pods. For other objects, n.Kind is empty.
 func neighborOf(o object) (n pod.Neighbor, ready int32) {
 	n.Namespace, n.Name = o.GetNamespace(), o.GetName()
 	switch o := o.(type) {
@@ -72,7 +72,8 @@ func (k *Cluster) declaredMissing(gvr schema.GroupVersionResource, o object) (si
 	})
 }
 
-// setPolicy creates, replaces or deletes the simulation's copy of a policy.
+// setPolicy creates, replaces or deletes the simulation's copy of o, which is a ResourceQuota, LimitRange,
+// PriorityClass or PodDisruptionBudget.
 func (t *tracker) setPolicy(gvk schema.GroupVersionKind, o object, deleted bool) (err error) {
 	c, ns, name := t.locked, cmp.Or(o.GetNamespace(), sim.DefaultNamespace), o.GetName()
 	p := policy.New(gvk.Kind)

@@ -19,7 +19,8 @@ func isEvents(gvr schema.GroupVersionResource) bool {
 	return gvr == eventsResource || gvr == eventsV1Resource
 }
 
-// mirrorEventsV1 updates the table of events.k8s.io. Events are copied to that table only after the first call.
+// mirrorEventsV1 brings the table of events.k8s.io Events up to date. The first call copies all core Events to that
+// table, and makes copyEvent copy later changes.
 func (k *Cluster) mirrorEventsV1() {
 	core := k.currentTable(eventsResource)
 	if k.copiesEvents {

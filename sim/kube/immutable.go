@@ -17,7 +17,8 @@ func (k *Cluster) checkImmutable(c *sim.Cluster, of *kind, o object) error {
 	if stored == nil || of.immutable == nil {
 		return nil
 	}
-	// Both objects take their simulated fields from stored, so they can differ only in the other fields.
+	// The values before and after both take the fields that jobsim models from the stored object, so they can differ
+	// only in the fields that jobsim does not model.
 	before, _ := of.immutable(of.toClient(stored, k.bases[at]))
 	after, refusal := of.immutable(of.toClient(stored, o))
 	if equality.Semantic.DeepEqual(before, after) {
@@ -29,8 +30,9 @@ func (k *Cluster) checkImmutable(c *sim.Cluster, of *kind, o object) error {
 	return apierrors.NewInvalid(of.gvk.GroupKind(), at.name, field.ErrorList{refusal})
 }
 
-// immutableOfJob returns the pod spec of the Job's template. It omits the containers' resources if
-// the Job is suspended, because they may change then (upstream: validatePodTemplateUpdate).
+// immutableOfJob returns the immutable part of a Job, which is its template's pod spec, and the error for changing it.
+// It clears the containers' resources in o if the Job is suspended, because they may change then (upstream:
+// validatePodTemplateUpdate).
 func immutableOfJob(o object) (any, *field.Error) {
 	j := o.(*batchv1.Job)
 	spec, path := &j.Spec.Template.Spec, field.NewPath("spec", "template")
@@ -48,7 +50,8 @@ func dropResources(containers []corev1.Container) {
 	}
 }
 
-// immutableOfPod returns the whole spec, because all its mutable fields are simulated (upstream: ValidatePodUpdate).
+// immutableOfPod returns a pod's whole spec and the error for changing it. The mutable fields need not be excluded,
+// because jobsim models them all and checkImmutable compares only the other fields (upstream: ValidatePodUpdate).
 func immutableOfPod(o object) (any, *field.Error) {
 	return &o.(*corev1.Pod).Spec, field.Forbidden(field.NewPath("spec"),
 		"pod updates may not change fields other than images, activeDeadlineSeconds, tolerations and terminationGracePeriodSeconds")

@@ -29,8 +29,8 @@ type kind struct {
 	newSim func() jobsim.Object
 	// template returns the Pod or Job that the object's template describes. It is nil if the kind has no template.
 	template func(object) object
-	// immutable returns the part of an object whose unsimulated fields must not change, and the
-	// error to report if they do. It may modify the object. It is nil if the kind has no such part.
+	// immutable returns the part of an object that an update must not change, and the error to report for a change. It
+	// may modify the object. The field is nil if the kind has no such part.
 	immutable func(object) (any, *field.Error)
 }
 
@@ -122,25 +122,27 @@ func (k *kind) typed(o runtime.Object) (object, error) {
 // toSim converts o to the jobsim type, and drops the fields that are not simulated.
 func (k *kind) toSim(o object) jobsim.Object {
 	s := k.newSim()
-	lay(reflect.ValueOf(s).Elem(), reflect.ValueOf(o).Elem())
+	copyValue(reflect.ValueOf(s).Elem(), reflect.ValueOf(o).Elem())
 	return s
 }
 
-// replace returns a function that overwrites its argument with the simulated fields of the object by.
+// replace returns an update function for [sim.Cluster.Update]. That function overwrites the stored object with the
+// argument by, converted to jobsim's type.
 func (k *kind) replace(by object) func(jobsim.Object) {
 	s := k.toSim(by)
-	s.GetObjectMeta().ResourceVersion = inner(by.GetResourceVersion())
+	s.GetObjectMeta().ResourceVersion = simVersion(by.GetResourceVersion())
 	return func(o jobsim.Object) { reflect.ValueOf(o).Elem().Set(reflect.ValueOf(s).Elem()) }
 }
 
-// toClient converts s to the k8s.io/api type. The fields that are not simulated come from base, which may be nil.
+// toClient converts s to the k8s.io/api type. The fields that jobsim's type lacks are copied from base, which may be
+// nil.
 func (k *kind) toClient(s jobsim.Object, base object) object {
 	o := k.new()
 	if base != nil {
 		o = base.DeepCopyObject().(object)
 	}
-	lay(reflect.ValueOf(o).Elem(), reflect.ValueOf(s).Elem())
-	o.SetResourceVersion(outer(s.GetObjectMeta().ResourceVersion))
+	copyValue(reflect.ValueOf(o).Elem(), reflect.ValueOf(s).Elem())
+	o.SetResourceVersion(clientVersion(s.GetObjectMeta().ResourceVersion))
 	o.GetObjectKind().SetGroupVersionKind(schema.GroupVersionKind{}) // typed clients return objects without a kind
 	return o
 }

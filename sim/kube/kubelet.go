@@ -67,7 +67,7 @@ func (l Kubelet) Run(ctx context.Context) error {
 	defer factory.Shutdown()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	n := &copies{
+	n := &podRunner{
 		server: l.Client, pods: factory.Core().V1().Pods().Lister(), jobs: factory.Batch().V1().Jobs().Lister(),
 		queue: workqueue.NewTypedRateLimitingQueue(workqueue.DefaultTypedControllerRateLimiter[key]()),
 
@@ -94,8 +94,9 @@ type noJobs struct{}
 func (noJobs) Plan(job.Observation) job.Plan                                 { return job.Plan{} }
 func (noJobs) Settle(job.Observation, job.Plan, job.Results) (o job.Outcome) { return o }
 
-// copies runs a copy of each of an API server's pods in a simulated cluster. It also copies the pods' Jobs.
-type copies struct {
+// podRunner is the state of a running Kubelet. It copies each pod of the API server, and the pod's Job, into a
+// simulated cluster, runs the copy there, and writes the copy's status back to the API server.
+type podRunner struct {
 	server kubernetes.Interface
 	pods   corelisters.PodLister // the informer's cache of the API server's pods
 	jobs   batchlisters.JobLister
@@ -106,7 +107,7 @@ type copies struct {
 }
 
 // observe queues the key of each object that changes in the simulated cluster or in the API server.
-func (n *copies) observe(c *sim.Cluster, server informers.SharedInformerFactory) error {
+func (n *podRunner) observe(c *sim.Cluster, server informers.SharedInformerFactory) error {
 	c.Watch(func(e sim.WatchEvent) { n.queue.Add(keyOfMeta(e.Object.GetTypeMeta().Kind, e.Object.GetObjectMeta())) })
 	_, err := server.Core().V1().Pods().Informer().AddEventHandler(n.handler(pod.Kind))
 	if err != nil {
@@ -117,7 +118,7 @@ func (n *copies) observe(c *sim.Cluster, server informers.SharedInformerFactory)
 }
 
 // handler returns an event handler that queues the keys of objects of the given kind.
-func (n *copies) handler(kind string) cache.ResourceEventHandler {
+func (n *podRunner) handler(kind string) cache.ResourceEventHandler {
 	add := func(o any) {
 		if name, err := cache.DeletionHandlingObjectToName(o); err == nil {
 			n.queue.Add(key{kind, name.Namespace, name.Name})
@@ -127,7 +128,7 @@ func (n *copies) handler(kind string) cache.ResourceEventHandler {
 }
 
 // serve processes the queue until ctx is done.
-func (n *copies) serve(ctx context.Context) {
+func (n *podRunner) serve(ctx context.Context) {
 	var workers sync.WaitGroup
 	for range 5 {
 		workers.Go(func() {
@@ -140,7 +141,7 @@ func (n *copies) serve(ctx context.Context) {
 	workers.Wait()
 }
 
-func (n *copies) next(ctx context.Context) bool {
+func (n *podRunner) next(ctx context.Context) bool {
 	at, quit := n.queue.Get()
 	if quit {
 		return false
@@ -163,7 +164,7 @@ func (n *copies) next(ctx context.Context) bool {
 	default:
 	}
 	switch {
-	case apierrors.IsConflict(err) || errors.Is(err, errNamesake):
+	case apierrors.IsConflict(err) || errors.Is(err, errNameInUse):
 		klog.FromContext(ctx).V(2).Info("Tried again later", "kind", at.kind, "object", klog.KRef(at.namespace, at.name), "reason", err)
 	case ctx.Err() == nil:
 		klog.FromContext(ctx).Error(err, "Sync failed, tried again later", "kind", at.kind, "object", klog.KRef(at.namespace, at.name))
@@ -174,7 +175,7 @@ func (n *copies) next(ctx context.Context) bool {
 
 // syncPod takes one step to reconcile the API server's pod named by at with the copy of that pod in the
 // simulated cluster. Each change that syncPod makes queues the pod again.
-func (n *copies) syncPod(ctx context.Context, at key) error {
+func (n *podRunner) syncPod(ctx context.Context, at key) error {
 	p, err := n.pods.Pods(at.namespace).Get(at.name)
 	if apierrors.IsNotFound(err) {
 		return n.forget(at)
@@ -193,12 +194,12 @@ func (n *copies) syncPod(ctx context.Context, at key) error {
 	}
 	switch {
 	case foreign:
-		return n.forget(at) // a copy exists if another scheduler bound the pod before this Kubelet could
+		return n.forget(at) // the pod has a simulated copy if another scheduler bound it before this Kubelet could
 	case run == nil:
 		return n.begin(ctx, p)
 	case string(run.UID) != string(p.UID):
-		return errors.Join(n.forget(at), errNamesake)
-	case isToStopSooner(p, run):
+		return errors.Join(n.forget(at), errNameInUse)
+	case needsEarlierStop(p, run):
 		return n.live.Do(func(c *sim.Cluster) error {
 			return c.DeletePod(at.namespace, at.name, p.DeletionGracePeriodSeconds)
 		})
@@ -216,18 +217,18 @@ func isOnForeignNode(c *sim.Cluster, p *corev1.Pod, run *pod.Pod) bool {
 	return c.Object("Node", "", node) == nil
 }
 
-var errNamesake = errors.New("the copy of another object has the name")
+var errNameInUse = errors.New("the copy of another object has the name")
 
-// isToStopSooner reports whether the API server's pod p is being deleted, while run, the simulated
+// needsEarlierStop reports whether the API server's pod p is being deleted, while run, the simulated
 // copy of p, either is not being deleted or has a longer grace period.
-func isToStopSooner(p *corev1.Pod, run *pod.Pod) bool {
+func needsEarlierStop(p *corev1.Pod, run *pod.Pod) bool {
 	asked := p.DeletionGracePeriodSeconds
 	return p.DeletionTimestamp != nil && (run.DeletionTimestamp == nil || asked != nil && *asked < *run.DeletionGracePeriodSeconds)
 }
 
-// syncJob deletes the copy of a Job that the API server no longer has. The copy stays while it has
-// pods, because a workload may select pods by their Job.
-func (n *copies) syncJob(at key) error {
+// syncJob deletes a Job's copy in the simulated cluster once the API server no longer has the Job. The copy stays while
+// it has pods, because a workload's rules may select pods by their Job.
+func (n *podRunner) syncJob(at key) error {
 	j, err := n.jobs.Jobs(at.namespace).Get(at.name)
 	if err != nil && !apierrors.IsNotFound(err) {
 		return err
@@ -244,9 +245,10 @@ func (n *copies) syncJob(at key) error {
 // copied is the finalizer that keeps the simulated copy of a pod until the API server no longer has the pod.
 const copied = "jobsim.dev/copy"
 
-// begin starts a copy of p in the simulated cluster, unless p is excluded by managedBy, has
-// terminated or has scheduling gates.
-func (n *copies) begin(ctx context.Context, p *corev1.Pod) error {
+// begin creates a copy of the API server's pod p in the simulated cluster, which then runs it. It skips p if
+// Kubelet.ManagedBy excludes p or p has scheduling gates. If p has already terminated, begin only completes any pending
+// deletion of p.
+func (n *podRunner) begin(ctx context.Context, p *corev1.Pod) error {
 	owner, err := n.jobOf(ctx, p)
 	if err != nil {
 		return err
@@ -276,7 +278,7 @@ func (n *copies) begin(ctx context.Context, p *corev1.Pod) error {
 }
 
 // jobOf returns a copy of the Job that controls p, or nil if there is none.
-func (n *copies) jobOf(ctx context.Context, p *corev1.Pod) (*job.Job, error) {
+func (n *podRunner) jobOf(ctx context.Context, p *corev1.Pod) (*job.Job, error) {
 	ref := metav1.GetControllerOfNoCopy(p)
 	if ref == nil || ref.Kind != job.Kind {
 		return nil, nil
@@ -304,13 +306,13 @@ func addJob(c *sim.Cluster, j *job.Job) error {
 		_, err := sim.Import(c, j)
 		return err
 	case there.UID != j.UID: // an earlier Job of the same name, whose pods may still be running
-		return errors.Join(c.DeleteJob(j.Namespace, j.Name, jobsim.PropagateOrphan), errNamesake)
+		return errors.Join(c.DeleteJob(j.Namespace, j.Name, jobsim.PropagateOrphan), errNameInUse)
 	}
 	return nil
 }
 
 // forget removes the simulated copy of the pod named by at.
-func (n *copies) forget(at key) error {
+func (n *podRunner) forget(at key) error {
 	return n.live.Do(func(c *sim.Cluster) error {
 		p := c.Pod(at.namespace, at.name)
 		if p == nil {
@@ -326,8 +328,9 @@ func (n *copies) forget(at key) error {
 	})
 }
 
-// report writes the state of run, the copy of p, to the API server: it binds p, updates its status or removes it.
-func (n *copies) report(ctx context.Context, p *corev1.Pod, run *pod.Pod) error {
+// report makes the API server's pod p match run, its copy in the simulated cluster. It makes at most one request: it
+// binds p, updates p's status, or completes p's deletion.
+func (n *podRunner) report(ctx context.Context, p *corev1.Pod, run *pod.Pod) error {
 	pods := n.server.CoreV1().Pods(p.Namespace)
 	if p.Spec.NodeName == "" && run.Spec.NodeName != "" {
 		return pods.Bind(ctx, &corev1.Binding{
@@ -358,7 +361,7 @@ func statusFor(p *corev1.Pod, run *pod.Pod) corev1.PodStatus {
 }
 
 // remove completes the deletion of a terminating pod whose containers have all stopped.
-func (n *copies) remove(ctx context.Context, p *corev1.Pod) error {
+func (n *podRunner) remove(ctx context.Context, p *corev1.Pod) error {
 	if p.DeletionTimestamp == nil || isStopped(p.DeletionGracePeriodSeconds) {
 		return nil
 	}

@@ -18,9 +18,9 @@ import (
 // mirrors holds the state for copying the simulation's nodes and events to their tables. Copying
 // starts when a client first requests them.
 type mirrors struct {
-	nodes, events map[table.Key]jobsim.Object // the simulated objects that were last copied
-	// ownNodes is true if a fake client has created a Node. The created Nodes then hide the simulated nodes.
-	ownNodes bool
+	nodes, events map[table.Key]jobsim.Object // the version of each Node and Event that was last copied to its table
+	// hasFakeNodes is true if a fake client has created a Node. The created Nodes then hide the simulated nodes.
+	hasFakeNodes bool
 	// copiesEvents is true once a client of the API server has used the API group events.k8s.io.
 	copiesEvents bool
 	expired      time.Duration // when expired events were last removed
@@ -28,17 +28,18 @@ type mirrors struct {
 
 func tableKey(m *jobsim.ObjectMeta) table.Key { return table.Key{Namespace: m.Namespace, Name: m.Name} }
 
-// mirrorEvent records a change to an event of the simulation.
+// mirrorEvent copies the simulation's Event e to the tables that clients read, or removes it from them if deleted is
+// true.
 func (k *Cluster) mirrorEvent(e jobsim.Object, deleted bool) {
 	at := tableKey(e.GetObjectMeta())
 	k.events[at] = e
 	if deleted {
 		delete(k.events, at)
 	}
-	k.storedRevision++
-	version := strconv.FormatInt(k.storedRevision, 10)
+	k.unsimulatedRevision++
+	version := strconv.FormatInt(k.unsimulatedRevision, 10)
 	event := func() object {
-		copied := over(e.(*jobsim.Event), new(corev1.Event))
+		copied := convertInto(e.(*jobsim.Event), new(corev1.Event))
 		copied.TypeMeta = metav1.TypeMeta{} // typed clients return objects without a kind
 		copied.ResourceVersion, copied.UID = version, cmp.Or(copied.UID, newUID(at.String()))
 		return copied
@@ -47,7 +48,7 @@ func (k *Cluster) mirrorEvent(e jobsim.Object, deleted bool) {
 	k.copyEvent(eventsResource, at, event, deleted)
 }
 
-// keysNotIn returns the sorted keys of the originals that are not among the current objects.
+// keysNotIn returns, in sorted order, the keys of the map originals that belong to no object in current.
 func keysNotIn(originals map[table.Key]jobsim.Object, current []jobsim.Object) []table.Key {
 	gone := maps.Clone(originals)
 	for _, o := range current {
@@ -79,7 +80,8 @@ func (k *Cluster) mirrorEvents() {
 	})
 }
 
-// expireEvents deletes the copies of expired events. It does so at most once per period.
+// expireEvents removes from the clients' table the Events that the simulation has dropped after Config.EventTTL. It
+// does nothing if less than period of virtual time has passed since the previous removal.
 func (k *Cluster) expireEvents(period time.Duration) {
 	if k.eventTTL > 0 && k.sim.Elapsed()-k.expired >= period {
 		k.expired = k.sim.Elapsed()

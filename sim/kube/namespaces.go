@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
-// These are the objects that controllers keep in each namespace.
+// These are the names of the ServiceAccount and the ConfigMap that Kubernetes' controllers create in each namespace.
 const (
 	defaultAccount = "default"
 	rootCA         = "kube-root-ca.crt"
@@ -32,15 +32,16 @@ var systemNamespaces = []string{metav1.NamespaceDefault, corev1.NamespaceNodeLea
 func (t *tracker) createSystemNamespaces() error {
 	for _, name := range systemNamespaces {
 		ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}, Status: corev1.NamespaceStatus{Phase: corev1.NamespaceActive}}
-		if _, err := t.createStored(namespacesResource, ns); err != nil && !apierrors.IsAlreadyExists(err) {
+		if _, err := t.createUnsimulated(namespacesResource, ns); err != nil && !apierrors.IsAlreadyExists(err) {
 			return err
 		}
 	}
 	return nil
 }
 
-// populateLater schedules populateNamespace. The delay lets a client create the objects first while the
-// clock is paused. System namespaces get no delay, so that running an empty cluster takes no time.
+// populateLater schedules the creation of a namespace's default ServiceAccount and root certificate ConfigMap. A delay
+// of one virtual millisecond lets a client create those objects itself while the clock is paused. System namespaces get
+// no delay, so that running an empty cluster takes no virtual time.
 func (t *tracker) populateLater(name string) {
 	delay := time.Millisecond
 	if slices.Contains(systemNamespaces, name) {
@@ -60,7 +61,7 @@ func (t *tracker) populateNamespace(name string) error {
 		if _, missing := t.cluster.declaredMissing(gvr, o); missing || t.cluster.table(gvr).Get(table.KeyOf(o)) != nil {
 			return nil
 		}
-		_, err := t.createStored(gvr, o)
+		_, err := t.createUnsimulated(gvr, o)
 		return err
 	}
 	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: name, Name: defaultAccount}}
@@ -96,8 +97,8 @@ func (t *tracker) terminateNamespace(ns *corev1.Namespace) {
 	g.finishTerminating(ns.Name)
 }
 
-// finishTerminating removes a terminating namespace if it has no contents and no finalizers.
-// Events do not count, because the simulation keeps recording them.
+// finishTerminating queues a check that removes a terminating namespace if it has no contents and no finalizers. Events
+// do not count as contents, because the simulation keeps recording them.
 func (g *collector) finishTerminating(name string) {
 	if !g.terminating[name] {
 		return
@@ -121,8 +122,8 @@ func (g *collector) finishTerminating(name string) {
 	})
 }
 
-// holds reports whether finalizers, or the contents of a namespace, delay the deletion of o.
-func (g *collector) holds(o object) bool {
+// delaysDeletion reports whether finalizers, or the contents of a namespace, delay the deletion of o.
+func (g *collector) delaysDeletion(o object) bool {
 	_, isNamespace := o.(*corev1.Namespace)
 	return len(o.GetFinalizers()) > 0 || isNamespace && g.terminating[o.GetName()]
 }

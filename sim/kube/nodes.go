@@ -23,7 +23,8 @@ import (
 
 var nodesResource = corev1.SchemeGroupVersion.WithResource("nodes")
 
-// displayedCapacity is shown for the resources that a simulated node does not limit.
+// displayedCapacity is the capacity that a Node reports to clients for the resources that the simulated node does not
+// limit.
 var displayedCapacity = corev1.ResourceList{
 	corev1.ResourceCPU: resource.MustParse("64"), corev1.ResourceMemory: resource.MustParse("256Gi"),
 	corev1.ResourceEphemeralStorage: resource.MustParse("1Ti"), corev1.ResourcePods: resource.MustParse("110"),
@@ -35,13 +36,13 @@ func (k *Cluster) mirrorNodes() {
 		k.nodes = map[table.Key]jobsim.Object{}
 	}
 	var current []jobsim.Object
-	if !k.ownNodes {
+	if !k.hasFakeNodes {
 		current = k.sim.Objects("Node", metav1.NamespaceAll)
 	}
 	all := k.table(nodesResource)
 	put := func(n *corev1.Node, deleted bool) {
-		k.storedRevision++
-		n.ResourceVersion = strconv.FormatInt(k.storedRevision, 10)
+		k.unsimulatedRevision++
+		n.ResourceVersion = strconv.FormatInt(k.unsimulatedRevision, 10)
 		all.Put(table.KeyOf(n), func() object { return n }, deleted)
 	}
 	for _, at := range keysNotIn(k.nodes, current) {
@@ -63,7 +64,9 @@ func (k *Cluster) mirrorNodes() {
 	}
 }
 
-// showNode copies to n the fields that have changed in the simulation since the last call.
+// showNode updates the Node object n from the simulated node of the same name. It always copies the labels and
+// spec.unschedulable. It copies the taints and the status fields only if the simulation has changed them since the last
+// call, so that values written by clients remain.
 func (k *Cluster) showNode(n *corev1.Node) {
 	at := table.KeyOf(n)
 	before := nodeOf(k.nodes[at])
@@ -87,7 +90,7 @@ func copyIfChanged[T any](to *T, before, after T) {
 func nodeOf(simulated jobsim.Object) *corev1.Node {
 	n := new(corev1.Node)
 	if simulated != nil {
-		lay(reflect.ValueOf(n).Elem(), reflect.ValueOf(simulated).Elem())
+		copyValue(reflect.ValueOf(n).Elem(), reflect.ValueOf(simulated).Elem())
 		capacity := displayedCapacity.DeepCopy()
 		maps.Copy(capacity, n.Status.Capacity)
 		n.Status.Capacity, n.Status.Allocatable = capacity, capacity.DeepCopy()
@@ -136,7 +139,8 @@ func (t *tracker) setNode(n *corev1.Node, deleted bool) error {
 	return nil
 }
 
-// editNode applies the differences between old and n to s.
+// editNode applies a client's update of a Node, from old to n, to the simulated node s. It adds a warning instead of a
+// taint that Kubernetes itself manages.
 func (k *Cluster) editNode(s *sim.Node, old, n *corev1.Node) {
 	s.Unschedulable = n.Spec.Unschedulable
 	s.Labels = applyChanges(s.Labels, old.Labels, n.Labels)
@@ -177,7 +181,7 @@ func applyChanges[M ~map[K]V, K, V comparable](m, before, after M) M {
 }
 
 func allocatableOf(n *corev1.Node) pod.ResourceList {
-	return *over(&n.Status.Allocatable, new(pod.ResourceList))
+	return *convertInto(&n.Status.Allocatable, new(pod.ResourceList))
 }
 
-func taintsOf(n *corev1.Node) []pod.Taint { return *over(&n.Spec.Taints, new([]pod.Taint)) }
+func taintsOf(n *corev1.Node) []pod.Taint { return *convertInto(&n.Spec.Taints, new([]pod.Taint)) }

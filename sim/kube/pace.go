@@ -10,19 +10,20 @@ import (
 // It therefore waits until there has been no API traffic for a while. The documentation of
 // simenv.Attach states the times below.
 const (
-	// A run waits until there has been no traffic for the period silence, or for shortSilence once it has
-	// waited for waitBudget in total. At one virtual time, it waits for at most maxSilences periods.
-	silence, shortSilence = 100 * time.Millisecond, 2 * time.Millisecond
-	waitBudget            = 5 * time.Second
-	maxSilences           = 10
-	// syncSilences is the number of periods to wait after a new watch. A controller polls twice, every
-	// 0.1 s, for its caches to sync before it reacts to anything.
-	syncSilences = 3
+	// Before it advances virtual time, Run waits until there has been no API traffic for quietPeriod. Once it has
+	// waited for waitBudget in total, it uses shortQuietPeriod instead. At any one virtual time, it waits for at most
+	// maxQuietPeriods periods.
+	quietPeriod, shortQuietPeriod = 100 * time.Millisecond, 2 * time.Millisecond
+	waitBudget                    = 5 * time.Second
+	maxQuietPeriods               = 10
+	// syncQuietPeriods is the number of quiet periods that Run waits after a client opens a watch. The wait is longer
+	// because a starting controller polls twice, 0.1 s apart, for its caches to sync before it reacts to anything.
+	syncQuietPeriods = 3
 )
 
-// pace records how runs have waited for clients.
+// pace is the state that awaitClients keeps between its waits for clients to react to changes.
 type pace struct {
-	started bool              // whether any run has waited
+	started bool              // whether awaitClients has ever waited
 	seen    apiserver.Traffic // the traffic at the end of the latest wait
 
 	waited   time.Duration // the real time for which the current run has waited
@@ -30,31 +31,33 @@ type pace struct {
 	deadline time.Time     // the real time at which the run stops waiting at that virtual time
 }
 
-// awaitClients lets clients react to the watch events since the previous call, and reports whether it
-// has waited. The first call waits even if nobody watches, because an operator may be starting.
+// awaitClients waits in real time until clients have stopped reacting to the watch events sent since the previous call,
+// and reports whether it waited. now is the virtual time. The first call waits even if nobody watches, because an
+// operator may be starting. Only clusters from simenv.Attach wait, and only outside a synctest bubble.
 func (k *Cluster) awaitClients(now time.Duration) bool {
 	p, traffic := &k.pace, k.server.Traffic()
 	if k.bubble || !k.server.AwaitClients || p.started && traffic.Events == p.seen.Events && traffic.Watches == p.seen.Watches {
 		return false
 	}
-	began, period := time.Now(), silence
+	began, period := time.Now(), quietPeriod
 	if p.waited >= waitBudget {
-		period = shortSilence
+		period = shortQuietPeriod
 	}
 	if p.at != now {
-		p.at, p.deadline = now, began.Add(maxSilences*period)
+		p.at, p.deadline = now, began.Add(maxQuietPeriods*period)
 	}
 	if !began.Before(p.deadline) {
 		return false
 	}
-	// Counting ticks makes the silence longer on a loaded machine, where clients are slower too.
+	// Count short sleeps instead of measuring the time. The wait then gets longer on a loaded machine, where clients
+	// are slower too.
 	const tick = time.Millisecond
 	for left := period; left > 0 && time.Now().Before(p.deadline); left -= tick {
 		time.Sleep(tick)
 		traffic = k.server.Traffic()
 		switch {
 		case traffic.Watches != p.seen.Watches:
-			left = syncSilences * period
+			left = syncQuietPeriods * period
 		case traffic != p.seen || traffic.Requests != traffic.Answers:
 			left = max(left, period)
 		}

@@ -19,9 +19,11 @@ import (
 // aborts the run if the client still keeps polling.
 
 const (
-	// pollsBeforeWork is the number of requests without progress after which the tasks at the current virtual time are run.
+	// pollsBeforeWork is the number of requests without progress (see countPoll) after which the cluster runs the
+	// simulation's due tasks on the polling client's goroutine.
 	pollsBeforeWork = 1_000
-	// pollsBeforeError is the number of requests without progress after which the run is aborted.
+	// pollsBeforeError is the number of requests without progress (see countPoll) after which Run and all later calls
+	// fail.
 	pollsBeforeError = 30_000
 )
 
@@ -48,25 +50,27 @@ type polling struct {
 	current   call         // the request in progress
 }
 
-// describe records the verb and target of the current request, unless they are already set. The cluster must be locked.
+// describe records the verb and target of the current request, for the error that names the request of a client that
+// polls without sleeping. Only the first call in a request counts. The cluster must be locked.
 func (k *Cluster) describe(verb string, gvr schema.GroupVersionResource, at table.Key) {
 	if k.polling.current.verb == "" {
 		k.polling.current = call{verb, gvr.Resource, at}
 	}
 }
 
-// request is like do, but in a synctest bubble it also counts the request to detect clients that poll without sleeping.
+// request locks the cluster and calls f to serve a client's request. In a synctest bubble, it also counts the request,
+// to detect clients that poll without sleeping.
 func (k *Cluster) request(f func(*sim.Cluster) error) error {
 	if !k.bubble {
 		return k.do(f)
 	}
-	if k.mistake.Load() != nil && k.refused.Add(1) > pollsBeforeWork {
+	if k.fatalErr.Load() != nil && k.rejectedRequests.Add(1) > pollsBeforeWork {
 		time.Sleep(time.Second) // the client keeps ignoring the error; sleeping lets the bubble's time advance
 	}
 	return k.do(func(c *sim.Cluster) error {
 		k.polling.current = call{}
 		err := f(c)
-		if k.running.Load() || k.driver() != nil {
+		if k.running.Load() || k.activeFollower() != nil {
 			return cmp.Or(k.countPoll(), err)
 		}
 		k.polling = polling{}
@@ -74,8 +78,10 @@ func (k *Cluster) request(f func(*sim.Cluster) error) error {
 	})
 }
 
-// countPoll counts the request that has just been served. Requests count as making no progress if
-// they change nothing, or if they write the same object repeatedly.
+// countPoll counts the request that has just been served, to detect a client that keeps virtual time from advancing. A
+// request makes no progress if it changes nothing, or writes an object that the same request has already written at
+// this virtual time. countPoll runs the due tasks after pollsBeforeWork such requests, and aborts the run after
+// pollsBeforeError.
 func (k *Cluster) countPoll() error {
 	p := &k.polling
 	if now := k.sim.Elapsed(); p.counts == nil || p.at != now {
@@ -83,23 +89,23 @@ func (k *Cluster) countPoll() error {
 	}
 	p.counts[p.current]++
 	p.unchanged++
-	fruitless := p.unchanged
-	if revision := k.simRevision + k.storedRevision; revision != p.revision {
-		p.revision, p.unchanged, fruitless = revision, 0, 0
+	withoutProgress := p.unchanged
+	if revision := k.simRevision + k.unsimulatedRevision; revision != p.revision {
+		p.revision, p.unchanged, withoutProgress = revision, 0, 0
 		if p.current.Name != "" {
 			p.changes[p.current]++
-			fruitless = p.changes[p.current]
+			withoutProgress = p.changes[p.current]
 		}
 	}
 	switch {
-	case fruitless >= pollsBeforeError:
+	case withoutProgress >= pollsBeforeError:
 		busiest := slices.MaxFunc(slices.Collect(maps.Keys(p.counts)), func(a, b call) int {
 			return cmp.Or(cmp.Compare(p.counts[a], p.counts[b]), cmp.Compare(a.String(), b.String()))
 		})
 		return k.abort(fmt.Errorf("kube: virtual time cannot advance beyond %s, because a client makes requests without a pause; the busiest is %q (%d times): "+
 			"make the client sleep between requests, wait on a watch, or requeue after a delay", p.at, busiest, p.counts[busiest]))
-	case fruitless > 0 && fruitless%pollsBeforeWork == 0 && k.driver() == nil: // a Live runs the due tasks itself after each request
-		defer k.touch()
+	case withoutProgress > 0 && withoutProgress%pollsBeforeWork == 0 && k.activeFollower() == nil: // after Follow, sim.Live runs the due tasks itself
+		defer k.wakeRun()
 		defer k.mu.Calls()()
 		if err := k.sim.RunFor(0); err != nil {
 			return k.abort(err)
@@ -110,7 +116,7 @@ func (k *Cluster) countPoll() error {
 
 // abort makes the current run, and every later call to the cluster or its clients, return err.
 func (k *Cluster) abort(err error) error {
-	if k.mistake.CompareAndSwap(nil, &err) {
+	if k.fatalErr.CompareAndSwap(nil, &err) {
 		close(k.aborted)
 	}
 	return err

@@ -70,16 +70,16 @@ func (r *reactor) react(action clienttesting.Action) (bool, runtime.Object, erro
 	}
 }
 
-// answer carries out an action on an object or its status.
+// answer executes a fake clientset's action on an object or its status subresource, and returns the resulting object.
 func (r *reactor) answer(action clienttesting.Action) (handled bool, o runtime.Object, err error) {
 	w := fakeWrite{gvr: action.GetResource(), namespace: action.GetNamespace(), subresource: action.GetSubresource()}
 	switch a := action.(type) {
 	case clienttesting.CreateActionImpl:
 		w.manager = a.CreateOptions.FieldManager
-		o, err = r.tracker.asked(a.CreateOptions.DryRun).save(w, a.GetObject(), true)
+		o, err = r.tracker.withDryRun(a.CreateOptions.DryRun).save(w, a.GetObject(), true)
 	case clienttesting.UpdateActionImpl:
 		w.manager = a.UpdateOptions.FieldManager
-		o, err = r.tracker.asked(a.UpdateOptions.DryRun).save(w, a.GetObject(), false)
+		o, err = r.tracker.withDryRun(a.UpdateOptions.DryRun).save(w, a.GetObject(), false)
 	case clienttesting.PatchActionImpl:
 		w.manager = a.PatchOptions.FieldManager
 		o, err = r.patch(w, a)
@@ -114,7 +114,7 @@ func (r *reactor) log(action clienttesting.Action) (log []byte, err error) {
 // evict handles a request that creates an Eviction.
 func (r *reactor) evict(action clienttesting.Action) error {
 	a, _ := action.(clienttesting.CreateActionImpl)
-	t := r.tracker.asked(a.CreateOptions.DryRun)
+	t := r.tracker.withDryRun(a.CreateOptions.DryRun)
 	switch e := a.Object.(type) {
 	case *policyv1.Eviction:
 		return t.evict(cmp.Or(a.Namespace, e.Namespace), cmp.Or(a.Name, e.Name), e.DeleteOptions)
@@ -127,7 +127,7 @@ func (r *reactor) evict(action clienttesting.Action) error {
 // patch computes the patched object with client-go's ObjectReaction, and stores it. The cluster
 // stays locked throughout, so a patch can conflict only if it includes a resourceVersion.
 func (r *reactor) patch(w fakeWrite, a clienttesting.PatchActionImpl) (stored object, err error) {
-	err = r.tracker.asked(a.PatchOptions.DryRun).about(w.gvr, func(t *tracker) (err error) {
+	err = r.tracker.withDryRun(a.PatchOptions.DryRun).withLockFor(w.gvr, func(t *tracker) (err error) {
 		p := &patched{tracker: t}
 		if _, _, err := clienttesting.ObjectReaction(p)(a); err != nil {
 			return err
@@ -142,7 +142,8 @@ func (r *reactor) patch(w fakeWrite, a clienttesting.PatchActionImpl) (stored ob
 	return stored, err
 }
 
-// patched is a tracker that keeps the result of a patch, or an apply configuration, instead of storing it.
+// patched is the tracker that reactor.patch passes to client-go's ObjectReaction. It captures the patched object or the
+// apply configuration instead of storing it.
 type patched struct {
 	*tracker
 	object runtime.Object

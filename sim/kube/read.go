@@ -16,10 +16,11 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
-// table returns the objects of a resource. The cluster must be locked.
+// table returns the table that holds the objects of a resource, and creates it if necessary. The cluster must be
+// locked.
 func (k *Cluster) table(gvr schema.GroupVersionResource) *table.Table {
 	if k.tables[gvr] == nil {
-		revision := &k.storedRevision
+		revision := &k.unsimulatedRevision
 		if kindOf(gvr) != nil {
 			revision = &k.simRevision
 		}
@@ -28,7 +29,8 @@ func (k *Cluster) table(gvr schema.GroupVersionResource) *table.Table {
 	return k.tables[gvr]
 }
 
-// currentTable is like table, but first copies the simulation's nodes or events.
+// currentTable returns the table of a resource. For Nodes and Events, it first copies the simulation's latest changes
+// to the table.
 func (k *Cluster) currentTable(gvr schema.GroupVersionResource) *table.Table {
 	switch gvr {
 	case nodesResource:
@@ -40,7 +42,7 @@ func (k *Cluster) currentTable(gvr schema.GroupVersionResource) *table.Table {
 }
 
 func (t *tracker) Get(gvr schema.GroupVersionResource, ns, name string, _ ...metav1.GetOptions) (found runtime.Object, err error) {
-	err = t.about(gvr, func(*tracker) error {
+	err = t.withLockFor(gvr, func(*tracker) error {
 		t.cluster.describe("GET", gvr, table.Key{Namespace: ns, Name: name})
 		o := t.cluster.currentTable(gvr).Get(table.Key{Namespace: ns, Name: name})
 		if o == nil {
@@ -81,7 +83,7 @@ func (t *tracker) List(gvr schema.GroupVersionResource, gvk schema.GroupVersionK
 		return nil, err
 	}
 	var rows []*table.Row
-	if err := t.about(gvr, func(*tracker) error {
+	if err := t.withLockFor(gvr, func(*tracker) error {
 		t.cluster.describe("GET", gvr, table.Key{Namespace: ns})
 		all := t.cluster.currentTable(gvr)
 		rows = all.List(selector)
@@ -113,7 +115,7 @@ func (t *tracker) Watch(gvr schema.GroupVersionResource, ns string, opts ...meta
 	queue := table.NewQueue(func(e table.Event) watch.Event {
 		return watch.Event{Type: e.Type, Object: t.cluster.known.typed(e.Object())}
 	}, false)
-	if err := t.about(gvr, func(*tracker) error {
+	if err := t.withLockFor(gvr, func(*tracker) error {
 		all := t.cluster.currentTable(gvr)
 		if since == 0 && len(opts) > 0 {
 			for _, row := range all.List(selector) {

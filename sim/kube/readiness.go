@@ -15,7 +15,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
-// readinessDelay is the time from a change to an object until it is reported ready.
+// readinessDelay is the virtual time from a write of an object, such as a Deployment, until AssumeReady makes it report
+// that it is ready.
 const readinessDelay = time.Second
 
 var replicaSetsResource = appsv1.SchemeGroupVersion.WithResource("replicasets")
@@ -82,13 +83,13 @@ func (t *tracker) reportReady(at address) error {
 	case *corev1.Service:
 		if o.Spec.Type != corev1.ServiceTypeLoadBalancer {
 			o.Status.LoadBalancer.Ingress = nil
-		} else if len(o.Status.LoadBalancer.Ingress) == 0 { // the address is reserved for documentation
+		} else if len(o.Status.LoadBalancer.Ingress) == 0 { // 192.0.2.1 is reserved for documentation
 			o.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{{IP: cmp.Or(o.Spec.LoadBalancerIP, "192.0.2.1")}}
 		}
 	case *corev1.PersistentVolumeClaim:
 		o.Status.Phase, o.Status.AccessModes, o.Status.Capacity = corev1.ClaimBound, o.Spec.AccessModes, o.Spec.Resources.Requests
 	}
-	_, err := t.updateStored(at.gvr, ready, "status")
+	_, err := t.updateUnsimulated(at.gvr, ready, "status")
 	return err
 }
 
@@ -117,7 +118,7 @@ func (t *tracker) setReplicaSet(d *appsv1.Deployment) error {
 	at := address{replicaSetsResource, table.KeyOf(rs)}
 	var err error
 	if t.cluster.table(at.gvr).Get(at.Key) == nil {
-		_, err = t.createStored(at.gvr, rs)
+		_, err = t.createUnsimulated(at.gvr, rs)
 	} else {
 		err = t.edit(at, func(o object) { o.SetLabels(rs.Labels); o.(*appsv1.ReplicaSet).Spec = rs.Spec })
 	}
@@ -127,7 +128,7 @@ func (t *tracker) setReplicaSet(d *appsv1.Deployment) error {
 	return t.reportReady(at)
 }
 
-// hashOf returns a short name for a revision of a template.
+// hashOf returns a short hash of a pod template, for the revision names in a StatefulSet's status.
 func hashOf(template corev1.PodTemplateSpec) string {
 	data, _ := json.Marshal(template) // cannot fail
 	return string(newUID(string(data))[:8])

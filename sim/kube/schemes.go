@@ -64,7 +64,7 @@ func (s *schemes) typed(o object) object {
 	return objects.Copy(o)
 }
 
-// item returns a copy of a stored object that has the type of the list's items.
+// item returns a copy of o, converted to the Go type of the items of list. gvk is the kind of the items.
 func (s *schemes) item(o object, list runtime.Object, gvk schema.GroupVersionKind) (object, error) {
 	if _, ok := list.(runtime.Unstructured); ok {
 		return objects.As(o, objects.WithKind(new(unstructured.Unstructured), gvk))

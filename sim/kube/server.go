@@ -64,7 +64,7 @@ func (k *Cluster) InstallCRDs(paths ...string) error {
 // serve calls f with the cluster locked, for a request to the API server. The system namespaces are created
 // at the first request and no earlier, because tests with fake clients may create them themselves.
 func (k *Cluster) serve(f func(apiserver.Store) error) error {
-	return (&tracker{cluster: k, serves: true}).atOnce(func(t *tracker) error {
+	return (&tracker{cluster: k, fromAPIServer: true}).withLock(func(t *tracker) error {
 		if !k.served {
 			k.served = true
 			if err := t.createSystemNamespaces(); err != nil {
@@ -87,7 +87,7 @@ func (s store) Simulated(o objects.Object) jobsim.Object {
 	case *eventsv1.Event:
 		return s.Simulated(coreEvent(o))
 	case *corev1.Event:
-		e := over(o, new(jobsim.Event))
+		e := convertInto(o, new(jobsim.Event))
 		e.FirstTimestamp = cmp.Or(e.FirstTimestamp, o.EventTime.Time)
 		if o.Series != nil {
 			e.Count, e.LastTimestamp = o.Series.Count, o.Series.LastObservedTime.Time
@@ -127,11 +127,11 @@ func (s store) Create(gvr schema.GroupVersionResource, o objects.Object, dryRun 
 	if err := s.t.cluster.checkNamespace(gvr, o); err != nil {
 		return nil, err
 	}
-	return s.t.asked(dryRun).createIn(gvr, o)
+	return s.t.withDryRun(dryRun).createIn(gvr, o)
 }
 
 func (s store) Update(gvr schema.GroupVersionResource, o objects.Object, subresource string, dryRun []string) (objects.Object, error) {
-	return s.t.asked(dryRun).updateIn(gvr, o, subresource)
+	return s.t.withDryRun(dryRun).updateIn(gvr, o, subresource)
 }
 
 func (s store) Delete(gvr schema.GroupVersionResource, at table.Key, opts metav1.DeleteOptions) error {

@@ -364,7 +364,7 @@ func TestDisruptionBudgetBlocksEviction(t *testing.T) {
 	assert.NotNil(t, must(pods.Get(ctx, eviction.Name, metav1.GetOptions{})).DeletionTimestamp)
 }
 
-// The fake clients accept writes of stored kinds that an API server would refuse or change.
+// For kinds other than Job, CronJob and Pod, the fake clients accept writes that an API server would reject or change.
 func TestFakesStayLenient(t *testing.T) {
 	k := newCluster(t, nil)
 	c := k.Clientset()
@@ -386,7 +386,7 @@ func TestFakesStayLenient(t *testing.T) {
 	assert.Len(t, must(kubernetes.NewForConfigOrDie(k.RESTConfig()).CoreV1().Secrets("").List(ctx, metav1.ListOptions{})).Items, 2)
 }
 
-// A Manager sleeps until its caches have synced.
+// Run must wait for a controller-runtime Manager, which sleeps until its caches have synced before it creates a Job.
 func TestRunWaitsForTheFirstJobOfAServerClient(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k := newCluster(t, nil)

@@ -19,15 +19,16 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
-// The methods in this file write objects of the kinds that are stored but not simulated. They need
-// a locked tracker, and take ownership of their argument. They accept whatever a fake client
-// accepts; package apiserver makes the stricter checks of an API server.
+// The methods in this file write objects of unsimulated kinds, which are all kinds other than Job, CronJob and Pod. The
+// caller must hold the cluster's lock, and must not use an object after passing it in. The methods accept whatever a
+// fake client accepts; package apiserver makes the stricter checks of an API server.
 
 func newUID(seed string) types.UID {
 	return types.UID(uuid.NewSHA1(uuid.NameSpaceURL, []byte(seed)).String())
 }
 
-// now returns the time for a timestamp, in whole seconds.
+// now returns the virtual time in whole seconds, for an object's timestamps. If the server's RealTimestamps option is
+// set and the real time is later, it returns the real time.
 func (t *tracker) now() metav1.Time {
 	now := t.locked.Now()
 	if t.cluster.server.RealTimestamps && time.Now().After(now) {
@@ -36,15 +37,16 @@ func (t *tracker) now() metav1.Time {
 	return metav1.NewTime(now.Truncate(time.Second))
 }
 
-// createStored adds an object and fills in the metadata that it lacks.
-func (t *tracker) createStored(gvr schema.GroupVersionResource, o object) (object, error) {
+// createUnsimulated stores a new object that is not a Job, CronJob or Pod. It sets the name, UID, creationTimestamp and
+// generation if they are missing.
+func (t *tracker) createUnsimulated(gvr schema.GroupVersionResource, o object) (object, error) {
 	k := t.cluster
-	if gvr == nodesResource && !t.serves {
-		k.ownNodes = true
+	if gvr == nodesResource && !t.fromAPIServer {
+		k.hasFakeNodes = true
 	}
 	all := k.currentTable(gvr)
-	k.identified++
-	uid := newUID(fmt.Sprintf("%T %s/%s %d", o, o.GetNamespace(), o.GetName(), k.identified))
+	k.uidCount++
+	uid := newUID(fmt.Sprintf("%T %s/%s %d", o, o.GetNamespace(), o.GetName(), k.uidCount))
 	if prefix := o.GetGenerateName(); o.GetName() == "" && prefix != "" {
 		for seed := uid; o.GetName() == "" || all.Get(table.KeyOf(o)) != nil; seed = newUID(string(seed)) {
 			o.SetName(prefix[:min(len(prefix), 58)] + string(seed[:5]))
@@ -61,23 +63,24 @@ func (t *tracker) createStored(gvr schema.GroupVersionResource, o object) (objec
 	return t.put(gvr, o, false)
 }
 
-// findStored returns the object with the key at, for a write with the given verb. It fails if the object does
-// not exist or is read-only for this client. The caller must not modify the result.
-func (t *tracker) findStored(gvr schema.GroupVersionResource, at table.Key, verb string) (object, error) {
+// findUnsimulated returns the object that a request is about to update or delete. The caller must not modify it. It
+// fails if the object does not exist, or if a fake client tries to write a simulated Node. verb names the request in
+// that error.
+func (t *tracker) findUnsimulated(gvr schema.GroupVersionResource, at table.Key, verb string) (object, error) {
 	o := t.cluster.currentTable(gvr).Get(at)
 	switch {
 	case o == nil:
 		return nil, apierrors.NewNotFound(gvr.GroupResource(), at.Name)
-	case gvr == nodesResource && !t.cluster.ownNodes && !t.serves:
+	case gvr == nodesResource && !t.cluster.hasFakeNodes && !t.fromAPIServer:
 		return nil, apierrors.NewMethodNotSupported(gvr.GroupResource(), verb)
 	}
 	return o, nil
 }
 
-// updateStored replaces an object, or only its status. An update that changes nothing creates no
-// revision.
-func (t *tracker) updateStored(gvr schema.GroupVersionResource, o object, subresource string) (object, error) {
-	old, err := t.findStored(gvr, table.KeyOf(o), "update")
+// updateUnsimulated replaces an object that is not a Job, CronJob or Pod, or only its status if subresource is
+// "status". An update that changes nothing creates no revision, unless t.alwaysRevises is set.
+func (t *tracker) updateUnsimulated(gvr schema.GroupVersionResource, o object, subresource string) (object, error) {
+	old, err := t.findUnsimulated(gvr, table.KeyOf(o), "update")
 	if err != nil {
 		return nil, err
 	}
@@ -101,12 +104,13 @@ func (t *tracker) updateStored(gvr schema.GroupVersionResource, o object, subres
 	if objects.HasGeneration(o) && !objects.Equal(o, old, objects.Metadata, objects.Status) {
 		o.SetGeneration(max(o.GetGeneration(), old.GetGeneration()+1))
 	}
-	return t.put(gvr, o, old.GetDeletionTimestamp() != nil && !t.cluster.collector.holds(o))
+	return t.put(gvr, o, old.GetDeletionTimestamp() != nil && !t.cluster.collector.delaysDeletion(o))
 }
 
-// deleteStored removes an object, or marks it for deletion if it has finalizers.
-func (t *tracker) deleteStored(gvr schema.GroupVersionResource, at table.Key, opts metav1.DeleteOptions) error {
-	old, err := t.findStored(gvr, at, "delete")
+// deleteUnsimulated removes an object that is not a Job, CronJob or Pod. If finalizers or a namespace's contents delay
+// the removal, it sets the deletionTimestamp instead.
+func (t *tracker) deleteUnsimulated(gvr schema.GroupVersionResource, at table.Key, opts metav1.DeleteOptions) error {
+	old, err := t.findUnsimulated(gvr, at, "delete")
 	if err != nil {
 		return err
 	}
@@ -120,10 +124,10 @@ func (t *tracker) deleteStored(gvr schema.GroupVersionResource, at table.Key, op
 	if finalizer != "" && !slices.Contains(o.GetFinalizers(), finalizer) {
 		o.SetFinalizers(append(o.GetFinalizers(), finalizer))
 	}
-	if ns, ok := o.(*corev1.Namespace); ok && t.serves && ns.DeletionTimestamp == nil {
-		t.asked(opts.DryRun).terminateNamespace(ns)
+	if ns, ok := o.(*corev1.Namespace); ok && t.fromAPIServer && ns.DeletionTimestamp == nil {
+		t.withDryRun(opts.DryRun).terminateNamespace(ns)
 	}
-	held := t.cluster.collector.holds(o)
+	held := t.cluster.collector.delaysDeletion(o)
 	if held && o.GetDeletionTimestamp() == nil {
 		o.SetDeletionTimestamp(new(t.now()))
 		o.SetDeletionGracePeriodSeconds(new(int64(0)))
@@ -132,7 +136,7 @@ func (t *tracker) deleteStored(gvr schema.GroupVersionResource, at table.Key, op
 		}
 	}
 	if !held || !objects.Equal(o, old) {
-		_, err = t.asked(opts.DryRun).put(gvr, o, !held)
+		_, err = t.withDryRun(opts.DryRun).put(gvr, o, !held)
 	}
 	return err
 }
@@ -140,10 +144,10 @@ func (t *tracker) deleteStored(gvr schema.GroupVersionResource, at table.Key, op
 // put stores o at a new revision, or removes o if deleted is true. It returns a copy of o.
 func (t *tracker) put(gvr schema.GroupVersionResource, o object, deleted bool) (object, error) {
 	k := t.cluster
-	if ns, ok := o.(*corev1.Namespace); ok && t.serves { // set here, because a generated name is not known earlier
+	if ns, ok := o.(*corev1.Namespace); ok && t.fromAPIServer { // the label is set this late because the name may have been generated
 		metav1.SetMetaDataLabel(&ns.ObjectMeta, corev1.LabelMetadataName, ns.Name)
 	}
-	if err := t.takeEffect(gvr, o, deleted); err != nil || t.dry {
+	if err := t.applyToSimulation(gvr, o, deleted); err != nil || t.dry {
 		return o, err
 	}
 	o.SetResourceVersion(strconv.FormatInt(t.nextVersion(gvr, o), 10))
@@ -156,7 +160,7 @@ func (t *tracker) put(gvr schema.GroupVersionResource, o object, deleted bool) (
 			return nil, err
 		}
 	}
-	if t.serves {
+	if t.fromAPIServer {
 		t.notifyControllers(at, o, deleted)
 	}
 	k.unprotectLater(at)
@@ -166,13 +170,13 @@ func (t *tracker) put(gvr schema.GroupVersionResource, o object, deleted bool) (
 // countsPerObject reports whether each object has its own resourceVersion counter that starts at 1, as
 // controller-runtime's fake client expects. It is false once the API server is in use: clients of that server
 // resume watches from an object's resourceVersion, so the resourceVersion must be the cluster-wide revision.
-func (t *tracker) countsPerObject() bool { return t.fills && !t.cluster.connected.Load() }
+func (t *tracker) countsPerObject() bool { return t.writesBack && !t.cluster.connected.Load() }
 
 // nextVersion increments the cluster's revision, and returns the new resourceVersion for o.
 func (t *tracker) nextVersion(gvr schema.GroupVersionResource, o object) int64 {
 	k := t.cluster
-	k.storedRevision++
-	version := k.storedRevision
+	k.unsimulatedRevision++
+	version := k.unsimulatedRevision
 	switch given, _ := table.ParseRevision(o.GetResourceVersion()); {
 	case t.imports && given > 0: // a fixture keeps its version, so that the test can update it
 		version = given
@@ -181,6 +185,6 @@ func (t *tracker) nextVersion(gvr schema.GroupVersionResource, o object) int64 {
 	case t.countsPerObject():
 		version = given + 1
 	}
-	k.storedRevision = max(k.storedRevision, version)
+	k.unsimulatedRevision = max(k.unsimulatedRevision, version)
 	return version
 }

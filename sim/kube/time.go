@@ -55,7 +55,7 @@ func (k *Cluster) Run() error {
 		return err
 	}
 	// A controller-runtime Manager sleeps until its caches have synced, so wait for the first Job.
-	used, deadline := false, time.Since(k.began)+patience
+	used, deadline := false, time.Since(k.began)+idleTimeout
 	err := k.run(func(c *sim.Cluster) (bool, error) {
 		used = k.simRevision != emptyRevision
 		return used || c.Elapsed() >= deadline, nil
@@ -82,7 +82,7 @@ func (k *Cluster) runToEnd() error {
 		if repeatsSince < 0 {
 			repeatsSince = c.Elapsed()
 		}
-		if c.Elapsed()-repeatsSince < patience {
+		if c.Elapsed()-repeatsSince < idleTimeout {
 			return false, nil
 		}
 		return done, err
@@ -112,7 +112,7 @@ func (k *Cluster) RunFor(d time.Duration) error {
 	var end time.Duration
 	if err := k.Do(func(c *sim.Cluster) error {
 		end = c.Elapsed() + d
-		// Schedule an empty task at the end, so that the run advances that far.
+		// Schedule an empty task at the end time, so that virtual time advances that far even if the cluster is idle.
 		c.At(end, func(*sim.Cluster) error { return nil })
 		return nil
 	}); err != nil {
@@ -124,9 +124,9 @@ func (k *Cluster) RunFor(d time.Duration) error {
 	})
 }
 
-// patience is how long a run in a synctest bubble waits for other goroutines while the cluster has no task
-// scheduled. An operator may be sleeping, or an external Job controller may be waiting for its own timers.
-const patience = 24 * time.Hour
+// idleTimeout is how long Run waits in a synctest bubble for another goroutine to change an idle cluster. The wait is
+// needed because an operator may be sleeping, or an external Job controller may be waiting for its own timers.
+const idleTimeout = 24 * time.Hour
 
 // run runs the cluster's tasks one at a time, until done returns true or an error.
 func (k *Cluster) run(done func(*sim.Cluster) (bool, error)) error {
@@ -137,7 +137,7 @@ func (k *Cluster) run(done func(*sim.Cluster) (bool, error)) error {
 	k.pace.waited, k.pace.at = 0, -1
 	for {
 		k.wait()
-		now, next, due, finished, err := k.look(done)
+		now, next, due, finished, err := k.checkProgress(done)
 		_, idle := errors.AsType[*sim.IdleError](err)
 		if (idle || err == nil && (finished || !due || next > now)) && k.awaitClients(now) {
 			continue
@@ -146,7 +146,7 @@ func (k *Cluster) run(done func(*sim.Cluster) (bool, error)) error {
 			return err
 		}
 		if !due {
-			next = now + patience
+			next = now + idleTimeout
 		}
 		if !k.sleepUntil(next) {
 			continue
@@ -159,15 +159,16 @@ func (k *Cluster) run(done func(*sim.Cluster) (bool, error)) error {
 
 var errRunning = errors.New("kube: a run is under way: only one caller may run the cluster, or let a clock drive it")
 
-// step runs the next task, or returns the simulation's idle error if there is none. wasDue says whether a task was
-// scheduled when the caller began to wait. In a synctest bubble, a client's request may have run or postponed that task
-// since. step then does nothing, because a cluster must never be ahead of its bubble's time.
+// step runs the simulation's next task, or returns the simulation's idle error if there is none. wasDue says whether a
+// task was scheduled when the caller began to sleep. In a synctest bubble, a client's request may have run or postponed
+// that task during the sleep. In that case step does nothing, because the cluster's time must never be ahead of the
+// bubble's time.
 func (k *Cluster) step(wasDue bool) error {
 	if err := k.enter(); err != nil {
 		return err
 	}
 	defer k.mu.Unlock()
-	if k.driver() != nil {
+	if k.activeFollower() != nil {
 		return errFollowed
 	}
 	at, due := k.sim.Next()
@@ -183,7 +184,7 @@ var errFollowed = errors.New("kube: a clock drives the cluster: let it, or stop 
 // wait blocks until all other goroutines in the synctest bubble are idle. It returns early if the
 // run is aborted because a client polls without sleeping.
 func (k *Cluster) wait() {
-	if !k.bubble || k.mistake.Load() != nil {
+	if !k.bubble || k.fatalErr.Load() != nil {
 		return
 	}
 	idle := make(chan struct{})
@@ -197,10 +198,10 @@ func (k *Cluster) wait() {
 	}
 }
 
-// look reads the state of a run. now is the current virtual time, and finished is the result of done. If a
-// task is scheduled, due is true and next is the time of the earliest task. Otherwise next equals now.
-func (k *Cluster) look(done func(*sim.Cluster) (bool, error)) (now, next time.Duration, due, finished bool, err error) {
-	if k.driver() != nil {
+// checkProgress locks the cluster and calls done, whose result it returns as finished. It also returns the virtual time
+// now, whether any task is scheduled (due), and if so the time of the earliest task (next).
+func (k *Cluster) checkProgress(done func(*sim.Cluster) (bool, error)) (now, next time.Duration, due, finished bool, err error) {
+	if k.activeFollower() != nil {
 		return 0, 0, false, false, errFollowed
 	}
 	err = k.Do(func(c *sim.Cluster) error {
@@ -222,7 +223,7 @@ func (k *Cluster) sleepUntil(at time.Duration) bool {
 	select {
 	case <-time.After(d):
 		return true
-	case <-k.touched:
+	case <-k.wake:
 		return false
 	case <-k.aborted:
 		return false
@@ -255,15 +256,15 @@ func (k *Cluster) catchUp() error {
 // If you do, every later call to the cluster or its clients returns an error.
 func (k *Cluster) Follow(clock sim.Clock) (stop func()) {
 	if err := k.enter(); err != nil {
-		k.mistake.Store(&err)
+		k.fatalErr.Store(&err)
 		return func() {}
 	}
 	defer k.mu.Unlock()
-	if k.running.Load() || k.driver() != nil {
-		k.mistake.Store(&errFollow)
+	if k.running.Load() || k.activeFollower() != nil {
+		k.fatalErr.Store(&errFollow)
 		return func() {}
 	}
-	live := &drive{Live: sim.Follow(k.sim, clock)}
+	live := &follower{Live: sim.Follow(k.sim, clock)}
 	k.live.Store(live)
 	return func() {
 		live.stopped.Store(true)
@@ -271,15 +272,17 @@ func (k *Cluster) Follow(clock sim.Clock) (stop func()) {
 	}
 }
 
-// drive wraps a Live to record whether it was stopped. A Live that failed stays attached and returns its error.
-type drive struct {
+// A follower advances the cluster with the clock that was passed to Follow. It adds to [sim.Live] a record of whether
+// the user has stopped it. A follower that failed but was not stopped stays attached, so that later calls return its
+// error.
+type follower struct {
 	*sim.Live
 	stopped atomic.Bool
 }
 
-// driver returns the cluster's drive, or nil if there is none or it has been stopped and has ended.
-// A drive that is stopped inside a call to Do ends only when that call returns.
-func (k *Cluster) driver() *drive {
+// activeFollower returns the follower that advances the cluster with a clock, or nil if Follow was never called or its
+// stop function has taken effect. If stop is called inside Do, it takes effect only when Do returns.
+func (k *Cluster) activeFollower() *follower {
 	live := k.live.Load()
 	if live == nil || !live.stopped.Load() {
 		return live

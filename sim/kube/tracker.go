@@ -21,15 +21,17 @@ import (
 // tracker implements client-go's ObjectTracker on top of the cluster.
 type tracker struct {
 	cluster *Cluster
-	// fills is true if Create and Update overwrite their argument with the stored object.
-	fills   bool
-	dry     bool // whether writes are dry runs; see dryrun.go
-	imports bool // whether created objects keep their UID, creationTimestamp and status
-	// serves is true for a request to the API server, and false for a request from a fake client.
-	serves bool
-	// alwaysRevises makes an update of a stored kind create a revision even if nothing changes.
+	// writesBack is true if Create and Update overwrite their argument with the stored object.
+	writesBack bool
+	dry        bool // whether writes are dry runs; see dryrun.go
+	imports    bool // whether created objects keep their UID, creationTimestamp and status
+	// fromAPIServer is true for a request to the API server, and false for a request from a fake client.
+	fromAPIServer bool
+	// alwaysRevises makes an update create a new resourceVersion even if nothing changes. It does not apply to Jobs,
+	// CronJobs and Pods.
 	alwaysRevises bool
-	// locked is the simulated cluster if the lock is already held (see atOnce). If it is nil, each call takes the lock.
+	// locked is the simulated cluster if this tracker's user already holds the cluster's lock (see withLock). If locked
+	// is nil, each method takes the lock itself.
 	locked *sim.Cluster
 }
 
@@ -41,30 +43,33 @@ func (t *tracker) do(f func(*sim.Cluster) error) error {
 	return t.cluster.request(f)
 }
 
-// write is like do for a client's write. Afterwards it collects garbage and wakes a sleeping run.
+// write calls f with the cluster locked, for a client's write. Afterwards it collects garbage, and wakes Run if Run is
+// sleeping.
 func (t *tracker) write(f func(*sim.Cluster) error) error {
-	defer t.cluster.touch()
-	return t.atOnce(func(t *tracker) error { return t.collectAfter(func() error { return f(t.locked) }) })
+	defer t.cluster.wakeRun()
+	return t.withLock(func(t *tracker) error { return t.collectAfter(func() error { return f(t.locked) }) })
 }
 
-// writeStored is like write for a kind that is not simulated. It wakes a run only if the simulation
-// has new work, so that a client that keeps renewing a Lease does not keep an idle run alive.
-func (t *tracker) writeStored(gvr schema.GroupVersionResource, f func(*tracker) error) error {
-	return t.about(gvr, func(t *tracker) error {
+// writeUnsimulated calls f with the cluster locked, for a write of a kind other than Job, CronJob and Pod, and then
+// collects garbage. It wakes a sleeping Run only if the time of the simulation's next task has changed, so that a
+// client that keeps renewing a Lease does not keep an idle Run from ending.
+func (t *tracker) writeUnsimulated(gvr schema.GroupVersionResource, f func(*tracker) error) error {
+	return t.withLockFor(gvr, func(t *tracker) error {
 		before, wasDue := t.locked.Next()
 		err := t.collectAfter(func() error { return f(t) })
 		if next, due := t.locked.Next(); next != before || due != wasDue {
-			t.cluster.touch()
+			t.cluster.wakeRun()
 		}
 		return err
 	})
 }
 
-// about is like atOnce for a request for the resource gvr. If the resource is not simulated, about
-// also accepts calls from the cluster's callbacks, which already hold the lock.
-func (t *tracker) about(gvr schema.GroupVersionResource, f func(*tracker) error) error {
+// withLockFor calls f with the cluster locked, for a request for the resource gvr. A callback such as a Workload
+// already runs under the lock. withLockFor rejects a callback's requests for Jobs, CronJobs and Pods, and serves its
+// other requests without locking again.
+func (t *tracker) withLockFor(gvr schema.GroupVersionResource, f func(*tracker) error) error {
 	k, called := t.cluster, false
-	err := t.atOnce(func(t *tracker) error { called = true; return f(t) })
+	err := t.withLock(func(t *tracker) error { called = true; return f(t) })
 	if called || kindOf(gvr) != nil || !k.refusedCallback(err) {
 		return err
 	}
@@ -73,8 +78,9 @@ func (t *tracker) about(gvr schema.GroupVersionResource, f func(*tracker) error)
 	return f(&within)
 }
 
-// atOnce locks the cluster and calls f with a locked copy of t, so that all of f's calls form one atomic operation.
-func (t *tracker) atOnce(f func(*tracker) error) error {
+// withLock locks the cluster and calls f with a copy of t whose methods do not lock again. All calls that f makes on
+// the copy therefore form one atomic operation.
+func (t *tracker) withLock(f func(*tracker) error) error {
 	return t.do(func(c *sim.Cluster) error {
 		within := *t
 		within.locked = c
@@ -93,12 +99,13 @@ func (k *Cluster) get(c *sim.Cluster, of *kind, ns, name string) (object, error)
 
 func (t *tracker) Create(gvr schema.GroupVersionResource, o runtime.Object, ns string, opts ...metav1.CreateOptions) error {
 	created, err := t.save(fakeWrite{gvr, ns, "", firstOf(opts).FieldManager}, o, true)
-	return t.answer(o, created, err)
+	return t.writeBack(o, created, err)
 }
 
-// answer copies stored into the caller's object o if t.fills is set. If err is not nil, it only returns err.
-func (t *tracker) answer(o runtime.Object, stored object, err error) error {
-	if err != nil || !t.fills {
+// writeBack overwrites the caller's object o with the object that was stored, if t.writesBack is set. err is the error
+// of the write. If it is not nil, writeBack only returns it.
+func (t *tracker) writeBack(o runtime.Object, stored object, err error) error {
+	if err != nil || !t.writesBack {
 		return err
 	}
 	if u, ok := o.(runtime.Unstructured); ok {
@@ -111,7 +118,7 @@ func (t *tracker) answer(o runtime.Object, stored object, err error) error {
 	return nil
 }
 
-// create creates an object of a simulated kind, and takes ownership of o.
+// create creates a Job, CronJob or Pod. It keeps o, so the caller must not use o afterwards.
 func (t *tracker) create(k *kind, o object) (created object, err error) {
 	s := k.toSim(o)
 	s.GetObjectMeta().ResourceVersion = ""
@@ -124,9 +131,9 @@ func (t *tracker) create(k *kind, o object) (created object, err error) {
 		return t.checkCreate(k, s, o)
 	}
 	err = t.write(func(c *sim.Cluster) error {
-		t.cluster.pending = o
+		t.cluster.pendingBase = o
 		stored, err := with(c, s)
-		t.cluster.pending = nil
+		t.cluster.pendingBase = nil
 		if err != nil {
 			return k.apiError(o.GetName(), err)
 		}
@@ -156,22 +163,25 @@ func (t *tracker) Update(gvr schema.GroupVersionResource, o runtime.Object, ns s
 	if err != nil {
 		return err
 	}
-	// An object whose kind is set may be a typed copy of the caller's Unstructured object, whose resourceVersion the fake
-	// client has already incremented. Store a new revision to match, unless package fakeclient will read the object back.
+	// controller-runtime's fake client converts an Unstructured object to a typed copy that has its kind set, and
+	// increments the resourceVersion of the original. The stored object must then get a new resourceVersion too, even
+	// if nothing has changed. That is unnecessary if the call comes through package fakeclient, which reads the object
+	// back.
 	updater := *t
 	updater.alwaysRevises = kindOf(gvr) == nil && t.countsPerObject() && !o.GetObjectKind().GroupVersionKind().Empty() &&
 		!bytes.Contains(debug.Stack(), []byte("jobsim/sim/kube/fakeclient.writer."))
 	stored, err := updater.updateAny(fakeWrite{gvr, ns, "", firstOf(opts).FieldManager}, given)
-	return t.answer(o, stored, err)
+	return t.writeBack(o, stored, err)
 }
 
 func (t *tracker) Patch(gvr schema.GroupVersionResource, o runtime.Object, ns string, opts ...metav1.PatchOptions) error {
 	return t.Update(gvr, o, ns, metav1.UpdateOptions{FieldManager: firstOf(opts).FieldManager})
 }
 
-// updateAny handles an update whose subresource is unknown. If only the status differs, it updates
-// the status. If the update sets the deletionTimestamp, it deletes the object, because that is how
-// controller-runtime's fake client deletes an object that has finalizers.
+// updateAny handles a call of Update, which does not say whether it is for the status subresource. If only the status
+// of a Job, CronJob or Pod differs from the stored object, updateAny updates the status. If the update sets the
+// deletionTimestamp, updateAny deletes the object, because that is how controller-runtime's fake client deletes an
+// object that has finalizers.
 func (t *tracker) updateAny(w fakeWrite, o object) (object, error) {
 	k := kindOf(w.gvr)
 	stored, err := t.Get(w.gvr, o.GetNamespace(), o.GetName())
@@ -179,7 +189,7 @@ func (t *tracker) updateAny(w fakeWrite, o object) (object, error) {
 		return nil, err
 	}
 	if stored.(object).GetDeletionTimestamp() == nil && o.GetDeletionTimestamp() != nil && (k != nil || isCalledBy("(*fakeClient).deleteObjectLocked")) {
-		return t.deleteHeld(w.gvr, o)
+		return t.deleteAndGet(w.gvr, o)
 	}
 	if k == nil {
 		return t.save(w, o, false)
@@ -195,8 +205,8 @@ func (t *tracker) updateAny(w fakeWrite, o object) (object, error) {
 	return t.save(w, o, false)
 }
 
-// deleteHeld deletes o. It returns the terminating object if that still exists, and otherwise o.
-func (t *tracker) deleteHeld(gvr schema.GroupVersionResource, o object, opts ...metav1.DeleteOptions) (object, error) {
+// deleteAndGet deletes o. It returns the terminating object if that still exists, and otherwise o.
+func (t *tracker) deleteAndGet(gvr schema.GroupVersionResource, o object, opts ...metav1.DeleteOptions) (object, error) {
 	if err := t.Delete(gvr, o.GetNamespace(), o.GetName(), opts...); err != nil {
 		return nil, err
 	}
@@ -210,7 +220,7 @@ func (t *tracker) deleteHeld(gvr schema.GroupVersionResource, o object, opts ...
 	return objects.As(left.(object), o)
 }
 
-// update replaces an object of a simulated kind, except for its status.
+// update replaces a Job, CronJob or Pod, except for its status.
 func (t *tracker) update(k *kind, o object) (updated object, err error) {
 	if t.dry {
 		return t.checkUpdate(k, o)
@@ -222,7 +232,7 @@ func (t *tracker) update(k *kind, o object) (updated object, err error) {
 		}
 		base := o.DeepCopyObject().(object)
 		objects.CopyField(base, t.cluster.bases[at], objects.Status)
-		if err := t.cluster.rebase(at, base, func() error {
+		if err := t.cluster.updateWithBase(at, base, func() error {
 			return c.Update(at.kind, at.namespace, at.name, k.replace(o))
 		}); err != nil {
 			return k.apiError(at.name, err)
@@ -231,15 +241,15 @@ func (t *tracker) update(k *kind, o object) (updated object, err error) {
 		if apierrors.IsNotFound(err) { // removing the last finalizer has deleted the object
 			updated, err = o, nil
 		}
-		t.cluster.table(k.gvr).Amend(objects.Copy(updated)) // unsimulated fields may have changed without a new revision
+		t.cluster.table(k.gvr).Amend(objects.Copy(updated)) // the fields that jobsim's types lack may have changed without a new revision
 		return err
 	})
 	return updated, err
 }
 
-// rebase records base as the source of the unsimulated fields of the object identified by at, and
-// calls update. It restores the previous source if update fails.
-func (k *Cluster) rebase(at key, base object, update func() error) error {
+// updateWithBase stores base in k.bases, as the source of the fields that jobsim's type lacks for the object identified
+// by at, and then calls update. It restores the previous entry if update fails.
+func (k *Cluster) updateWithBase(at key, base object, update func() error) error {
 	old := k.bases[at]
 	k.bases[at] = base
 	err := update()
@@ -252,7 +262,7 @@ func (k *Cluster) rebase(at key, base object, update func() error) error {
 	return err
 }
 
-// updateStatus replaces the status, the labels and the annotations.
+// updateStatus replaces the status, the labels and the annotations of a Job, CronJob or Pod.
 func (t *tracker) updateStatus(k *kind, o object) (updated object, err error) {
 	if t.dry {
 		return t.checkStatus(k, o)
@@ -260,14 +270,14 @@ func (t *tracker) updateStatus(k *kind, o object) (updated object, err error) {
 	at := key{k.gvk.Kind, o.GetNamespace(), o.GetName()}
 	err = t.write(func(c *sim.Cluster) error {
 		s := k.toSim(o)
-		s.GetObjectMeta().ResourceVersion = inner(o.GetResourceVersion())
+		s.GetObjectMeta().ResourceVersion = simVersion(o.GetResourceVersion())
 		base := k.new()
 		if old := t.cluster.bases[at]; old != nil {
 			base = old.DeepCopyObject().(object)
 		}
 		objects.CopyField(base, o, objects.Status)
 		base.SetManagedFields(o.GetManagedFields())
-		if err := t.cluster.rebase(at, base, func() error { return c.UpdateStatusAndMetadata(s) }); err != nil {
+		if err := t.cluster.updateWithBase(at, base, func() error { return c.UpdateStatusAndMetadata(s) }); err != nil {
 			return k.apiError(at.name, err)
 		}
 		updated, err = t.cluster.get(c, k, at.namespace, at.name)
@@ -290,12 +300,12 @@ func (t *tracker) Apply(gvr schema.GroupVersionResource, o runtime.Object, ns st
 
 func (t *tracker) Delete(gvr schema.GroupVersionResource, ns, name string, opts ...metav1.DeleteOptions) error {
 	k, at, o := kindOf(gvr), table.Key{Namespace: ns, Name: name}, firstOf(opts)
-	switch releases := t.fills && isCalledBy("versionedTracker.updateObject"); {
+	switch releases := t.writesBack && isCalledBy("versionedTracker.updateObject"); {
 	case releases && k != nil:
-		return t.release(k, ns, name)
+		return t.clearFinalizers(k, ns, name)
 	case releases:
-		return t.writeStored(gvr, func(t *tracker) error { return t.edit(address{gvr, at}, func(o object) { o.SetFinalizers(nil) }) })
-	case t.fills && k != nil && isCalledBy("(*fakeSubResourceClient).Create"):
+		return t.writeUnsimulated(gvr, func(t *tracker) error { return t.edit(address{gvr, at}, func(o object) { o.SetFinalizers(nil) }) })
+	case t.writesBack && k != nil && isCalledBy("(*fakeSubResourceClient).Create"):
 		return t.evict(ns, name, &o)
 	}
 	return t.deleteIn(gvr, at, o)

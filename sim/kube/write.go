@@ -15,16 +15,17 @@ import (
 
 // The methods in this file write objects of any kind, for both the fake clients and the API server.
 
-// createIn creates o, and takes ownership of it.
+// createIn creates o in the resource gvr, which may be of any kind. The caller must not use o afterwards.
 func (t *tracker) createIn(gvr schema.GroupVersionResource, o object) (created object, err error) {
 	if k := kindOf(gvr); k != nil {
 		return t.create(k, o)
 	}
-	err = t.writeStored(gvr, func(t *tracker) error { created, err = t.createStored(gvr, o); return err })
+	err = t.writeUnsimulated(gvr, func(t *tracker) error { created, err = t.createUnsimulated(gvr, o); return err })
 	return created, err
 }
 
-// updateIn replaces an object or its status with o, and takes ownership of o.
+// updateIn replaces an object of the resource gvr with o, or only its status if subresource is "status". The caller
+// must not use o afterwards.
 func (t *tracker) updateIn(gvr schema.GroupVersionResource, o object, subresource string) (updated object, err error) {
 	switch k := kindOf(gvr); {
 	case k != nil && subresource == "status":
@@ -32,17 +33,17 @@ func (t *tracker) updateIn(gvr schema.GroupVersionResource, o object, subresourc
 	case k != nil:
 		return t.update(k, o)
 	}
-	err = t.writeStored(gvr, func(t *tracker) error { updated, err = t.updateStored(gvr, o, subresource); return err })
+	err = t.writeUnsimulated(gvr, func(t *tracker) error { updated, err = t.updateUnsimulated(gvr, o, subresource); return err })
 	return updated, err
 }
 
 func (t *tracker) deleteIn(gvr schema.GroupVersionResource, at table.Key, opts metav1.DeleteOptions) error {
-	return t.about(gvr, func(t *tracker) error {
+	return t.withLockFor(gvr, func(t *tracker) error {
 		t.cluster.describe("DELETE", gvr, at)
 		if k := kindOf(gvr); k != nil {
 			return t.delete(k, at.Namespace, at.Name, opts, false)
 		}
-		return t.writeStored(gvr, func(t *tracker) error { return t.deleteStored(gvr, at, opts) })
+		return t.writeUnsimulated(gvr, func(t *tracker) error { return t.deleteUnsimulated(gvr, at, opts) })
 	})
 }
 
@@ -67,14 +68,14 @@ type fakeWrite struct {
 	namespace, subresource, manager string
 }
 
-// save creates or updates an object, and updates its managedFields. For speed, it tracks the
-// managedFields of a simulated object only if the object already has some.
+// save creates or updates an object for a fake client, and updates its managedFields. For speed, it updates the
+// managedFields of a Job, CronJob or Pod only if the stored object already has some.
 func (t *tracker) save(w fakeWrite, given runtime.Object, isNew bool) (saved object, err error) {
 	o, err := accept(w.gvr, given, w.namespace)
 	if err != nil {
 		return nil, err
 	}
-	err = t.about(w.gvr, func(t *tracker) error {
+	err = t.withLockFor(w.gvr, func(t *tracker) error {
 		t.cluster.describe(map[bool]string{true: "POST", false: "PUT"}[isNew], w.gvr, table.KeyOf(o))
 		old := t.cluster.table(w.gvr).Get(table.KeyOf(o))
 		if kindOf(w.gvr) == nil || old != nil && len(old.GetManagedFields()) > 0 {
@@ -121,7 +122,7 @@ func (t *tracker) apply(w fakeWrite, given runtime.Object, force bool) (applied 
 	if kindOf(w.gvr) != nil || w.subresource != "" {
 		objects.RestrictConfig(config, w.subresource)
 	}
-	err = t.about(w.gvr, func(t *tracker) error {
+	err = t.withLockFor(w.gvr, func(t *tracker) error {
 		t.cluster.describe("PATCH", w.gvr, at)
 		old := t.cluster.currentTable(w.gvr).Get(at)
 		if old == nil && w.subresource != "" {

@@ -83,8 +83,9 @@ type Controller struct {
 	NewQueue func(name string, limiter workqueue.TypedRateLimiter[string]) workqueue.TypedRateLimitingInterface[string]
 }
 
-// minResyncPeriod is kube-controller-manager's --min-resync-period. The actual period is up to twice as
-// long. A CronJob that finds its Job's name taken is not synced again until the next resync.
+// minResyncPeriod is the default of kube-controller-manager's --min-resync-period. The informers' period is up to twice
+// as long. The resync matters for a CronJob whose next Job's name is already taken, because nothing else syncs that
+// CronJob again.
 const minResyncPeriod = 12 * time.Hour
 
 // Run starts its own informers and runs the Job and CronJob controllers until
@@ -168,7 +169,8 @@ type observed struct {
 	handler  cache.ResourceEventHandler
 }
 
-// run registers the handlers, waits for the caches to sync, and runs the loops until ctx is done.
+// run registers the event handlers, waits for the informers' caches to sync, and processes the work queues in loops
+// until ctx is done.
 func (c Controller) run(ctx context.Context, all []observed, loops ...*loop) error {
 	var synced []cache.ResourceEventHandlerRegistration
 	for _, o := range all {
@@ -227,7 +229,7 @@ func unlessSame[O interface {
 	}
 }
 
-// events records events on objects of the API server.
+// events records Kubernetes Events about objects, by sending them to the API server.
 type events struct{ recorder record.EventRecorder }
 
 func (e events) on(o runtime.Object, notes ...jobsim.EventNote) {
@@ -236,7 +238,7 @@ func (e events) on(o runtime.Object, notes ...jobsim.EventNote) {
 	}
 }
 
-// record starts sending e's events to the API server, until stop is called.
+// record gives e a recorder that sends Events to the API server under the component's name, until stop is called.
 func (c Controller) record(e *events, component string) (stop func()) {
 	b := record.NewBroadcaster()
 	b.StartRecordingToSink(&typedcorev1.EventSinkImpl{Interface: c.Client.CoreV1().Events("")})

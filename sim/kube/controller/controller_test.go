@@ -30,8 +30,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// idle and idleCron replace the simulated cluster's Job and CronJob controllers and do nothing, so
-// that only the controller under test acts.
+// idle and idleCron are Job and CronJob controllers that do nothing. They replace the simulated cluster's own
+// controllers, so that only the controller under test acts.
 type idle struct{}
 
 func (idle) Plan(job.Observation) job.Plan                                 { return job.Plan{} }
@@ -106,7 +106,8 @@ func describe(t *testing.T, k *kube.Cluster, j *batchv1.Job) string {
 // The controller under test gives the same results at the same times as the simulated cluster's
 // controller. Both use the same logic, but this one works through clients and informers.
 func TestJobs(t *testing.T) {
-	// No container may end at the same time as a sync, because their order would be random.
+	// In these cases, no container may end at the same virtual time as a sync, because the order of the two would be
+	// random.
 	after := func(w workload.Workload) workload.Workload { return workload.After(1300*time.Millisecond, w) }
 	for _, test := range []struct {
 		name   string

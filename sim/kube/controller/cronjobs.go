@@ -79,7 +79,7 @@ func (r *cronJobs) sync(ctx context.Context, key string) error {
 	}
 	o := r.observe(ctx, stored)
 	plan := r.CronJobs.Plan(o)
-	results := r.carryOut(ctx, stored, plan)
+	results := r.execute(ctx, stored, plan)
 	out := r.CronJobs.Settle(o, plan, results)
 	r.on(stored, out.Events...)
 	if out.Status != nil {
@@ -128,9 +128,9 @@ func (r *cronJobs) observe(ctx context.Context, stored *batchv1.CronJob) cronjob
 	return o
 }
 
-// carryOut makes the API calls of a plan. It reads each Job in plan.Replace again before deleting
-// it, and stores the fresh copy in the plan.
-func (r *cronJobs) carryOut(ctx context.Context, stored *batchv1.CronJob, plan cronjob.Plan) (results cronjob.Results) {
+// execute deletes and creates the Jobs that plan lists. It reads each Job in plan.Replace from the API server before
+// deleting it, and stores the fresh copy in plan.Replace.
+func (r *cronJobs) execute(ctx context.Context, stored *batchv1.CronJob, plan cronjob.Plan) (results cronjob.Results) {
 	results.Delete = each(true, plan.Delete, func(j *job.Job) error { return r.delete(ctx, j) })
 	results.Replace = make([]error, len(plan.Replace))
 	for i, j := range plan.Replace {
@@ -154,8 +154,8 @@ func (r *cronJobs) delete(ctx context.Context, j *job.Job) error {
 	return r.Client.BatchV1().Jobs(j.Namespace).Delete(ctx, j.Name, metav1.DeleteOptions{PropagationPolicy: new(metav1.DeletePropagationBackground)})
 }
 
-// create creates j, with the unsimulated fields of the CronJob's template, and returns the stored
-// Job. If the name is taken, it returns the existing Job and ErrAlreadyExists.
+// create creates j, and returns the stored Job. The fields that jobsim's type lacks are taken from the CronJob's
+// template. If the name is taken, create returns ErrAlreadyExists, together with the existing Job if that can be read.
 func (r *cronJobs) create(ctx context.Context, stored *batchv1.CronJob, j *job.Job) (*job.Job, error) {
 	jobs := r.Client.BatchV1().Jobs(stored.Namespace)
 	created, err := jobs.Create(ctx, kube.ToJob(j, &batchv1.Job{Spec: stored.Spec.JobTemplate.Spec}), metav1.CreateOptions{})

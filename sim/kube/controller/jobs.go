@@ -24,15 +24,15 @@ import (
 type jobs struct {
 	Controller
 	events
-	rules    job.Reconciler
-	lister   batchlisters.JobLister
-	jobStore cache.Store
-	pods     cache.Indexer
-	podsBy   corelisters.PodLister // lists the same pods by label
-	jobs     *loop
-	orphans  *loop // removes the tracking finalizer from pods that no Job tracks
-	memories memories
-	writes   writes
+	rules     job.Reconciler
+	lister    batchlisters.JobLister
+	jobStore  cache.Store
+	pods      cache.Indexer
+	podsBy    corelisters.PodLister // lists the pods in the cache by label
+	jobs      *loop
+	orphans   *loop // removes the tracking finalizer from pods that no Job tracks
+	jobStates jobStates
+	writes    writes
 }
 
 func (c Controller) newJobs(pods coreinformers.PodInformer, of batchinformers.JobInformer) (*jobs, error) {
@@ -56,10 +56,10 @@ func (r *jobs) jobChanged(was, is *batchv1.Job) {
 	case is == nil:
 		r.writes.forget(keyOf(was), was.UID)
 		r.jobs.queue.Add(keyOf(was))
-		r.leave(was)
+		r.enqueueOrphans(was)
 	case isFinished(is):
-		r.memories.forget(keyOf(is))
-		r.leave(is)
+		r.jobStates.forget(keyOf(is))
+		r.enqueueOrphans(is)
 	case was.Generation != is.Generation:
 		r.jobs.queue.Add(keyOf(is))
 		r.syncAtDeadline(was, is)
@@ -82,9 +82,9 @@ func (r *jobs) syncAtDeadline(was, is *batchv1.Job) {
 // podChanged queues the Jobs that a pod's change affects. It also queues the pod as an orphan if it
 // has lost its Job (upstream: addPod, updatePod).
 func (r *jobs) podChanged(was, is *corev1.Pod) {
-	r.strikeOut(was, is)
+	r.updateExpectations(was, is)
 	if is == nil || is.DeletionTimestamp != nil {
-		r.podLeaves(cmp.Or(is, was))
+		r.podDeleted(cmp.Or(is, was))
 		return
 	}
 	isMoved := was != nil && !sameController(was, is)
@@ -106,8 +106,8 @@ func (r *jobs) podChanged(was, is *corev1.Pod) {
 	}
 }
 
-// strikeOut updates the expectations of the pod's Job with an observed creation, deletion or finalizer removal.
-func (r *jobs) strikeOut(was, is *corev1.Pod) {
+// updateExpectations updates the expectations of the pod's Job with an observed creation, deletion or finalizer removal.
+func (r *jobs) updateExpectations(was, is *corev1.Pod) {
 	p := cmp.Or(is, was)
 	by := metav1.GetControllerOfNoCopy(p)
 	if by == nil && was != nil {
@@ -117,10 +117,10 @@ func (r *jobs) strikeOut(was, is *corev1.Pod) {
 		return
 	}
 	key := p.Namespace + "/" + by.Name
-	m := r.memories.find(key, by.UID)
+	m := r.jobStates.find(key, by.UID)
 	switch {
 	case m == nil:
-		_ = r.writes.ensureReady(key, r.jobStore, r.pods) // drop the observed writes now, because the Job may never be synced again
+		_ = r.writes.ensureReady(key, r.jobStore, r.pods) // forgets the writes that the caches show, as the Job may never be synced again
 		return
 	case is == nil || is.DeletionTimestamp != nil:
 		m.expect(0, -1)
@@ -143,8 +143,8 @@ func (r *jobs) syncOwner(p *corev1.Pod) {
 	}
 }
 
-// podLeaves handles a pod that has been deleted or is terminating (upstream: deletePod).
-func (r *jobs) podLeaves(p *corev1.Pod) {
+// podDeleted handles a pod that has been deleted or is terminating (upstream: deletePod).
+func (r *jobs) podDeleted(p *corev1.Pod) {
 	owner := r.owner(p.Namespace, metav1.GetControllerOfNoCopy(p))
 	switch {
 	case owner != nil && !isFinished(owner):

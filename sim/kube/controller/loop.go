@@ -55,7 +55,7 @@ func (l *loop) next(ctx context.Context) bool {
 	case err == nil:
 		l.queue.Forget(key)
 		return true
-	case errors.Is(err, errBehind) || apierrors.IsConflict(err):
+	case errors.Is(err, errStaleCache) || apierrors.IsConflict(err):
 		klog.FromContext(ctx).V(2).Info("Tried again later", "key", key, "reason", err)
 	case ctx.Err() == nil:
 		klog.FromContext(ctx).Error(err, "Sync failed, tried again later", "key", key)

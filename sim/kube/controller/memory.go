@@ -12,11 +12,12 @@ import (
 	"github.com/jobsim/jobsim/backoff"
 )
 
-// memory is the state that the controller keeps for a Job between syncs.
-type memory struct {
+// jobState is the state that the controller keeps for a Job between syncs.
+type jobState struct {
 	uid types.UID
-	// These fields need no lock, because only the Job's sync uses them. history is the set of cached pods that
-	// later syncs can skip (see job.Job.IsHistory). The cache has a new pointer for each revision of a pod.
+	// backoff and history need no lock, because only the Job's sync uses them. history is the set of cached pods that
+	// can no longer affect the Job, so that later syncs skip them (see job.Job.IsHistory). A pod that changes drops out
+	// of the set, because the cache has a new pointer for each revision.
 	backoff backoff.Record
 	history map[*corev1.Pod]bool
 
@@ -30,28 +31,29 @@ type memory struct {
 	releasing map[jobsim.UID]bool
 }
 
-// memories holds the memory of each Job, by the Job's key.
-type memories struct {
+// jobStates holds the state that the controller keeps for each Job between syncs, by the Job's namespace/name key.
+type jobStates struct {
 	mu  sync.Mutex
-	all map[string]*memory
+	all map[string]*jobState
 }
 
-// of returns a Job's memory, and creates it if necessary. It discards the memory of an earlier Job of the same name.
-func (m *memories) of(key string, uid types.UID) *memory {
+// of returns the state of the Job with the given key and UID, and creates it if necessary. It discards the state of an
+// earlier Job of the same name.
+func (m *jobStates) of(key string, uid types.UID) *jobState {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if found := m.all[key]; found != nil && found.uid == uid {
 		return found
 	}
 	if m.all == nil {
-		m.all = map[string]*memory{}
+		m.all = map[string]*jobState{}
 	}
-	m.all[key] = &memory{uid: uid, history: map[*corev1.Pod]bool{}, releasing: map[jobsim.UID]bool{}}
+	m.all[key] = &jobState{uid: uid, history: map[*corev1.Pod]bool{}, releasing: map[jobsim.UID]bool{}}
 	return m.all[key]
 }
 
-// find returns a Job's memory, or nil if the Job has not been synced.
-func (m *memories) find(key string, uid types.UID) *memory {
+// find returns the state of the Job with the given key and UID, or nil if that Job has not been synced.
+func (m *jobStates) find(key string, uid types.UID) *jobState {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if found := m.all[key]; found != nil && found.uid == uid {
@@ -60,14 +62,14 @@ func (m *memories) find(key string, uid types.UID) *memory {
 	return nil
 }
 
-func (m *memories) forget(key string) {
+func (m *jobStates) forget(key string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.all, key)
 }
 
 // expect adds to the expected pod creations and deletions. Callers subtract a request once it is observed or has failed.
-func (m *memory) expect(creations, deletions int) {
+func (m *jobState) expect(creations, deletions int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.creations += creations
@@ -75,14 +77,14 @@ func (m *memory) expect(creations, deletions int) {
 }
 
 // expectRelease records that a pod's tracking finalizer is about to be removed.
-func (m *memory) expectRelease(uid jobsim.UID) {
+func (m *jobState) expectRelease(uid jobsim.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.releasing[uid] = true
 }
 
 // released records that the removal of a pod's tracking finalizer was observed or has failed.
-func (m *memory) released(uid jobsim.UID) {
+func (m *jobState) released(uid jobsim.UID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.releasing, uid)
@@ -91,9 +93,10 @@ func (m *memory) released(uid jobsim.UID) {
 // expectationsTimeout is how long the controller waits to observe its own requests (upstream: ExpectationsTimeout).
 const expectationsTimeout = 5 * time.Minute
 
-// beginSync returns the writes that the informer has not observed yet: pods counts creations and deletions, and releasing holds
-// finalizer removals. It resets the counts if they are zero or have timed out. Call it before listing the pods.
-func (m *memory) beginSync(now time.Time) (pods int, releasing map[jobsim.UID]bool) {
+// beginSync returns the controller's requests whose effect the informer has not observed yet. pods is the number of pod
+// creations and deletions, and releasing holds the UIDs of the pods whose finalizer is being removed. beginSync resets
+// the counts of creations and deletions if none is pending or they have timed out. Call it before listing the pods.
+func (m *jobState) beginSync(now time.Time) (pods int, releasing map[jobsim.UID]bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	pods = max(0, m.creations) + max(0, m.deletions)

@@ -13,13 +13,14 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// bySelector separates the namespace from the label selector in a key of the orphan queue. The queue's
-// other keys name a single pod, and no pod name contains this separator (upstream: orphanPodKey).
+// bySelector separates the namespace from the label selector in a key of the orphan pod queue. A key in that queue is
+// either namespace/name for one pod, or a namespace, bySelector and a selector for several pods. No pod name contains
+// the separator (upstream: orphanPodKey).
 const bySelector = "/?"
 
-// leave queues the pods that match the selector of a finished or deleted Job as possible orphans
+// enqueueOrphans queues the pods that match the selector of a finished or deleted Job as possible orphans
 // (upstream: enqueueLabelSelector).
-func (r *jobs) leave(j *batchv1.Job) {
+func (r *jobs) enqueueOrphans(j *batchv1.Job) {
 	selector, err := metav1.LabelSelectorAsSelector(j.Spec.Selector)
 	if err != nil {
 		return // an API server rejects a Job with an invalid selector
@@ -27,9 +28,9 @@ func (r *jobs) leave(j *batchv1.Job) {
 	r.orphans.queue.Add(j.Namespace + bySelector + selector.String())
 }
 
-// syncOrphan releases the pod that key names, or all pods that match the selector in key. If one of
-// the matching pods cannot be released, it is queued again under its own name (upstream:
-// syncOrphanPod, syncOrphanPodsBySelector).
+// syncOrphan removes the tracking finalizer from the orphan pod that key names, or from all orphan pods that match the
+// label selector in key. If that fails for one of the matching pods, the pod is queued again under its own name
+// (upstream: syncOrphanPod, syncOrphanPodsBySelector).
 func (r *jobs) syncOrphan(ctx context.Context, key string) error {
 	namespace, text, several := strings.Cut(key, bySelector)
 	if !several {

@@ -29,7 +29,7 @@ import (
 type jobSync struct {
 	*jobs
 	ctx    context.Context
-	memory *memory
+	state  *jobState
 	stored *batchv1.Job // from the cache, or from the response to the latest status update
 	job    *job.Job     // the Job at the start of the sync, converted to jobsim's type
 }
@@ -46,14 +46,14 @@ func (r *jobs) sync(ctx context.Context, key string) error {
 	stored, err := r.lister.Jobs(namespace).Get(name)
 	switch {
 	case apierrors.IsNotFound(err) || err == nil && isFinished(stored):
-		r.memories.forget(key)
+		r.jobStates.forget(key)
 		return nil
 	case err != nil:
 		return err
 	case !r.isOurs(stored):
 		return nil
 	}
-	s := jobSync{jobs: r, ctx: ctx, memory: r.memories.of(key, stored.UID), stored: stored, job: kube.FromJob(stored)}
+	s := jobSync{jobs: r, ctx: ctx, state: r.jobStates.of(key, stored.UID), stored: stored, job: kube.FromJob(stored)}
 	s.job.Spec.ManagedBy = nil // otherwise the reconciler would skip a Job with a custom managedBy
 	return s.reconcile()
 }
@@ -82,7 +82,7 @@ func (s *jobSync) reconcile() error {
 	if err := s.store(out.Status); err != nil {
 		return err
 	}
-	s.memory.backoff = out.Backoff
+	s.state.backoff = out.Backoff
 	results.Release = each(s.InTurn, out.Release, s.release)
 	if firstOf(results.Release) != nil {
 		out = s.rules.Settle(o, plan, results)
@@ -113,10 +113,11 @@ func each[E any](inTurn bool, list []E, call func(E) error) []error {
 	return errs
 }
 
-// observe collects the input of a sync: the pods that the Job owns or may adopt. It omits pods for which Job.IsHistory is true.
+// observe collects the input of a sync: the pods that the Job owns or may adopt. It omits the Job's pods that can no
+// longer affect it (see job.Job.IsHistory), and remembers them so that later syncs skip them.
 func (s *jobSync) observe() job.Observation {
-	o := job.Observation{Now: time.Now(), Job: s.job, Backoff: s.memory.backoff}
-	o.PodsExpected, o.Releasing = s.memory.beginSync(o.Now)
+	o := job.Observation{Now: time.Now(), Job: s.job, Backoff: s.state.backoff}
+	o.PodsExpected, o.Releasing = s.state.beginSync(o.Now)
 	for _, stored := range s.candidates() {
 		isOwn, matches := metav1.GetControllerOfNoCopy(stored) != nil, s.job.Spec.Selector.Matches(stored.Labels)
 		if !isOwn && !matches {
@@ -125,20 +126,20 @@ func (s *jobSync) observe() job.Observation {
 		if p := kube.FromPod(stored); !isOwn || !matches || !s.job.IsHistory(p) {
 			o.Pods = append(o.Pods, p)
 		} else {
-			s.memory.history[stored] = true
+			s.state.history[stored] = true
 		}
 	}
 	return o
 }
 
-// candidates returns the Job's pods, followed by the pods without a controller (upstream:
-// FilterPodsByOwner). Each group is sorted by creation time. Pods in memory.history are omitted.
+// candidates returns the Job's pods, followed by the pods without a controller (upstream: FilterPodsByOwner). Each
+// group is sorted by creation time. It omits the pods that an earlier sync found can no longer affect the Job.
 func (s *jobSync) candidates() []*corev1.Pod {
 	pods := podsAt(s.pods, string(s.stored.UID), withoutController(s.stored.Namespace))
-	if len(s.memory.history) > 2*len(pods) { // most entries are for pods that are no longer in the cache
-		clear(s.memory.history)
+	if len(s.state.history) > 2*len(pods) { // most entries are for pods that are no longer in the cache
+		clear(s.state.history)
 	}
-	pods = slices.DeleteFunc(pods, func(p *corev1.Pod) bool { return s.memory.history[p] })
+	pods = slices.DeleteFunc(pods, func(p *corev1.Pod) bool { return s.state.history[p] })
 	slices.SortFunc(pods, func(a, b *corev1.Pod) int {
 		return cmp.Or(podorder.FalseFirst(metav1.GetControllerOfNoCopy(a) == nil, metav1.GetControllerOfNoCopy(b) == nil), byAge(a, b))
 	})
@@ -199,14 +200,14 @@ func (s *jobSync) delete(d job.Deletion) error {
 			return fmt.Errorf("%w: %w", job.ErrFinalizer, err)
 		}
 	}
-	expected := 0 // deletions for a finishing Job set no expectation (upstream: deleteActivePods)
+	expected := 0 // if the pod is deleted because the Job is finishing, later syncs do not wait to observe it (upstream: deleteActivePods)
 	if d.Uncounted {
 		expected = 1
 	}
-	s.memory.expect(0, expected)
+	s.state.expect(0, expected)
 	err := s.Client.CoreV1().Pods(d.Pod.Namespace).Delete(s.ctx, d.Pod.Name, metav1.DeleteOptions{})
 	if err != nil {
-		s.memory.expect(0, -expected)
+		s.state.expect(0, -expected)
 	}
 	switch {
 	case apierrors.IsNotFound(err):
@@ -220,13 +221,13 @@ func (s *jobSync) delete(d job.Deletion) error {
 }
 
 func (s *jobSync) create(c job.Creation) error {
-	s.memory.expect(1, 0)
+	s.state.expect(1, 0)
 	p, err := s.Client.CoreV1().Pods(s.stored.Namespace).Create(s.ctx, newPod(s.stored, c.Additions(s.job)), metav1.CreateOptions{})
 	switch {
 	case apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause):
 		return nil
 	case err != nil:
-		s.memory.expect(-1, 0)
+		s.state.expect(-1, 0)
 		s.on(s.stored, job.RefusedEvent(err))
 		return err
 	}
@@ -235,7 +236,8 @@ func (s *jobSync) create(c job.Creation) error {
 	return nil
 }
 
-// newPod builds a pod from the Job's complete template, including unsimulated fields, and the controller's additions.
+// newPod builds a pod from the Job's template, including the fields that jobsim's types lack. It adds the name prefix,
+// labels, finalizer and other values in a, which the Job controller chooses.
 func newPod(j *batchv1.Job, a job.Additions) *corev1.Pod {
 	t := j.Spec.Template.DeepCopy()
 	p := &corev1.Pod{
@@ -287,12 +289,13 @@ func (s *jobSync) store(status *job.Status) error {
 	return nil
 }
 
-// release removes the tracking finalizer from a counted pod. It succeeds if the pod no longer exists.
+// release removes the tracking finalizer from a pod that the Job's status has recorded. It succeeds if the pod no
+// longer exists.
 func (s *jobSync) release(p *pod.Pod) error {
-	s.memory.expectRelease(p.UID)
+	s.state.expectRelease(p.UID)
 	err := s.patchPod(p, withoutFinalizer())
 	if err != nil {
-		s.memory.released(p.UID)
+		s.state.released(p.UID)
 	}
 	return ignoreNotFound(err)
 }

@@ -24,9 +24,10 @@ type written struct {
 	job, pod version
 }
 
-var errBehind = errors.New("the cache is behind the latest write")
+var errStaleCache = errors.New("the cache is behind the latest write")
 
-// note records the write now for the Job with the given key. It discards the writes for an earlier Job of the same name.
+// note records the resourceVersions of a write to the Job with the given key, or to one of its pods. It discards the
+// writes recorded for an earlier Job of the same name.
 func (w *writes) note(key string, now written) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -39,19 +40,20 @@ func (w *writes) note(key string, now written) {
 	w.all[key] = now
 }
 
-// notePod records p, the API server's response to a write, unless the cache pods already shows that write.
+// notePod records the resourceVersion of p, the API server's response to a write, so that the next sync of p's Job
+// waits for it. It does nothing if the pod cache has already reached that version.
 func (w *writes) notePod(p *corev1.Pod, pods cache.Store) {
 	if by := metav1.GetControllerOfNoCopy(p); by != nil && !version(p.ResourceVersion).isIn(pods) {
 		w.note(p.Namespace+"/"+by.Name, written{uid: by.UID, pod: version(p.ResourceVersion)})
 	}
 }
 
-// ensureReady returns errBehind if the caches do not show a Job's writes yet. Otherwise it forgets the writes.
+// ensureReady returns errStaleCache if the caches do not show a Job's writes yet. Otherwise it forgets the writes.
 func (w *writes) ensureReady(key string, jobs, pods cache.Store) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if latest := w.all[key]; !latest.job.isIn(jobs) || !latest.pod.isIn(pods) {
-		return errBehind
+		return errStaleCache
 	}
 	delete(w.all, key)
 	return nil
@@ -69,7 +71,8 @@ func (w *writes) forget(key string, uid types.UID) {
 // version is a resourceVersion. It is empty if there has been no write.
 type version string
 
-// latest returns the later of two versions. If they cannot be compared, it returns now, unless now is empty.
+// latest returns the later of the versions before and now. If they cannot be compared, it returns the argument now, or
+// the argument before if now is empty.
 func latest(before, now version) version {
 	if order, err := resourceversion.CompareResourceVersion(string(now), string(before)); now == "" || err == nil && order < 0 {
 		return before

@@ -15,7 +15,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kube"
 )
 
-// writer sends writes of simulated kinds to the cluster, and all other writes to the fake client.
+// writer implements the interceptor functions. It sends writes of Jobs, CronJobs and Pods directly to the cluster, and
+// most other writes to controller-runtime's fake client.
 type writer struct{ cluster *kube.Cluster }
 
 func (w writer) create(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.CreateOption) error {
@@ -24,7 +25,7 @@ func (w writer) create(ctx context.Context, c client.WithWatch, o client.Object,
 		return readBack(ctx, c, o, c.Create(ctx, o, opts...))
 	}
 	all := new(client.CreateOptions).ApplyOptions(opts)
-	return w.ask(clienttesting.NewCreateActionWithOptions(resource, o.GetNamespace(), o, *all.AsCreateOptions()), o)
+	return w.send(clienttesting.NewCreateActionWithOptions(resource, o.GetNamespace(), o, *all.AsCreateOptions()), o)
 }
 
 func (w writer) createSub(ctx context.Context, c client.Client, sub string, o, body client.Object, opts ...client.SubResourceCreateOption) error {
@@ -33,14 +34,14 @@ func (w writer) createSub(ctx context.Context, c client.Client, sub string, o, b
 		return c.SubResource(sub).Create(ctx, o, body, opts...)
 	}
 	all := new(client.SubResourceCreateOptions).ApplyOptions(opts)
-	return w.ask(clienttesting.NewCreateSubresourceActionWithOptions(resource, o.GetName(), sub, o.GetNamespace(), body, *all.AsCreateOptions()), body)
+	return w.send(clienttesting.NewCreateSubresourceActionWithOptions(resource, o.GetName(), sub, o.GetNamespace(), body, *all.AsCreateOptions()), body)
 }
 
 func (w writer) update(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.UpdateOption) error {
 	if _, simulated := kube.ResourceOf(o); !simulated {
 		return readBack(ctx, c, o, c.Update(ctx, o, opts...))
 	}
-	return w.askUpdate("", o, o, new(client.UpdateOptions).ApplyOptions(opts))
+	return w.sendUpdate("", o, o, new(client.UpdateOptions).ApplyOptions(opts))
 }
 
 func (w writer) updateSub(ctx context.Context, c client.Client, sub string, o client.Object, opts ...client.SubResourceUpdateOption) error {
@@ -48,19 +49,19 @@ func (w writer) updateSub(ctx context.Context, c client.Client, sub string, o cl
 		return readBack(ctx, c, o, c.SubResource(sub).Update(ctx, o, opts...))
 	}
 	all := new(client.SubResourceUpdateOptions).ApplyOptions(opts)
-	return w.askUpdate(sub, o, cmp.Or(all.SubResourceBody, o), &all.UpdateOptions)
+	return w.sendUpdate(sub, o, cmp.Or(all.SubResourceBody, o), &all.UpdateOptions)
 }
 
-func (w writer) askUpdate(sub string, o, body client.Object, opts *client.UpdateOptions) error {
+func (w writer) sendUpdate(sub string, o, body client.Object, opts *client.UpdateOptions) error {
 	resource, _ := kube.ResourceOf(o)
-	return w.ask(clienttesting.NewUpdateSubresourceActionWithOptions(resource, sub, o.GetNamespace(), body, *opts.AsUpdateOptions()), body)
+	return w.send(clienttesting.NewUpdateSubresourceActionWithOptions(resource, sub, o.GetNamespace(), body, *opts.AsUpdateOptions()), body)
 }
 
 func (w writer) patch(ctx context.Context, c client.WithWatch, o client.Object, p client.Patch, opts ...client.PatchOption) error {
 	if _, simulated := kube.ResourceOf(o); !simulated {
 		return c.Patch(ctx, o, p, opts...)
 	}
-	return w.askPatch("", o, o, p, new(client.PatchOptions).ApplyOptions(opts))
+	return w.sendPatch("", o, o, p, new(client.PatchOptions).ApplyOptions(opts))
 }
 
 func (w writer) patchSub(ctx context.Context, c client.Client, sub string, o client.Object, p client.Patch, opts ...client.SubResourcePatchOption) error {
@@ -68,16 +69,17 @@ func (w writer) patchSub(ctx context.Context, c client.Client, sub string, o cli
 		return c.SubResource(sub).Patch(ctx, o, p, opts...)
 	}
 	all := new(client.SubResourcePatchOptions).ApplyOptions(opts)
-	return w.askPatch(sub, o, cmp.Or(all.SubResourceBody, o), p, &all.PatchOptions)
+	return w.sendPatch(sub, o, cmp.Or(all.SubResourceBody, o), p, &all.PatchOptions)
 }
 
-func (w writer) askPatch(sub string, o, body client.Object, p client.Patch, opts *client.PatchOptions) error {
+func (w writer) sendPatch(sub string, o, body client.Object, p client.Patch, opts *client.PatchOptions) error {
 	data, err := p.Data(body)
 	if err != nil {
 		return err
 	}
 	resource, _ := kube.ResourceOf(o)
-	return w.ask(clienttesting.NewPatchSubresourceActionWithOptions(resource, o.GetNamespace(), o.GetName(), p.Type(), data, *opts.AsPatchOptions(), sub), body)
+	action := clienttesting.NewPatchSubresourceActionWithOptions(resource, o.GetNamespace(), o.GetName(), p.Type(), data, *opts.AsPatchOptions(), sub)
+	return w.send(action, body)
 }
 
 func (w writer) delete(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteOption) error {
@@ -90,7 +92,7 @@ func (w writer) delete(ctx context.Context, c client.WithWatch, o client.Object,
 		}
 		resource, _ = meta.UnsafeGuessKindToResource(gvk)
 	}
-	return w.ask(clienttesting.NewDeleteActionWithOptions(resource, o.GetNamespace(), o.GetName(), *all.AsDeleteOptions()), o)
+	return w.send(clienttesting.NewDeleteActionWithOptions(resource, o.GetNamespace(), o.GetName(), *all.AsDeleteOptions()), o)
 }
 
 func (w writer) deleteAll(ctx context.Context, c client.WithWatch, o client.Object, opts ...client.DeleteAllOfOption) error {
@@ -101,11 +103,12 @@ func (w writer) deleteAll(ctx context.Context, c client.WithWatch, o client.Obje
 	all := new(client.DeleteAllOfOptions).ApplyOptions(opts)
 	action := clienttesting.NewDeleteCollectionActionWithOptions(resource, all.Namespace, *all.AsDeleteOptions(), metav1.ListOptions{})
 	action.ListOptions = *all.AsListOptions() // the constructor would panic on an invalid selector
-	return w.ask(action, o)
+	return w.send(action, o)
 }
 
-// ask sends an action to the cluster, and copies the resulting object to into.
-func (w writer) ask(action clienttesting.Action, into client.Object) error {
+// send sends an action to the cluster, and overwrites the caller's object, into, with the object that the cluster
+// returns.
+func (w writer) send(action clienttesting.Action, into client.Object) error {
 	_, answer, err := w.cluster.React(action)
 	if err != nil || answer == nil {
 		return err
@@ -121,14 +124,15 @@ func (w writer) ask(action clienttesting.Action, into client.Object) error {
 	return json.Unmarshal(text, into)
 }
 
-// readBack copies the stored metadata into an unstructured object after a successful write. This is
-// needed because the fake client passes only a typed copy to the tracker.
+// readBack copies the stored UID, resourceVersion, creationTimestamp and generation into o, if o is unstructured and
+// err, the result of writing o, is nil. It returns err. The copy is needed because the fake client passes the tracker
+// only a typed copy of o.
 func readBack(ctx context.Context, c client.Client, o client.Object, err error) error {
 	u, ok := o.(*unstructured.Unstructured)
 	if err != nil || !ok {
 		return err
 	}
-	if stored := u.DeepCopy(); c.Get(ctx, client.ObjectKeyFromObject(u), stored) == nil { // may not exist after a dry run or a finalizer's removal
+	if stored := u.DeepCopy(); c.Get(ctx, client.ObjectKeyFromObject(u), stored) == nil { // u may not exist after a dry run or a finalizer's removal
 		u.SetUID(stored.GetUID())
 		u.SetResourceVersion(stored.GetResourceVersion())
 		u.SetCreationTimestamp(stored.GetCreationTimestamp())

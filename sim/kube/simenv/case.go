@@ -31,7 +31,8 @@ type Case struct {
 	Config *rest.Config
 }
 
-// run runs one case in a synctest bubble, and returns a *failure if the case fails.
+// run runs the scenario once, with the disruptions of trial, in a new synctest bubble. It returns a *failure if that
+// case fails.
 func (s *Scenario) run(t *testing.T, m *monitor, trial *explore.Trial, crds envtest.CRDInstallOptions) (err error) {
 	defer func(handlers []func(context.Context, any)) { utilruntime.PanicHandlers = handlers }(utilruntime.PanicHandlers)
 	ended := false
@@ -63,7 +64,8 @@ func (s *Scenario) run(t *testing.T, m *monitor, trial *explore.Trial, crds envt
 	return err
 }
 
-// play sets up a case, runs it in virtual time and checks the end state.
+// play creates the cluster for one case, starts the operator, advances virtual time until the case ends, and checks the
+// end state.
 func (s *Scenario) play(t *recorder, m *monitor, cfg sim.Config, crds envtest.CRDInstallOptions) {
 	env := new(envtest.Environment)
 	cfg.NumberedPods, cfg.RecordRuns, cfg.DetectEndlessRetries = true, true, true
@@ -76,7 +78,7 @@ func (s *Scenario) play(t *recorder, m *monitor, cfg sim.Config, crds envtest.CR
 	t.must(err)
 	for _, crd := range crds.CRDs {
 		crd = crd.DeepCopy()
-		crd.ResourceVersion = "" // set if the environment has been started
+		crd.ResourceVersion = "" // envtest has set a resourceVersion if the user's environment has been started
 		env.CRDs = append(env.CRDs, crd)
 	}
 	t.must(envtest.CreateCRDs(env.Config, env.CRDs))
@@ -99,7 +101,8 @@ func (s *Scenario) play(t *recorder, m *monitor, cfg sim.Config, crds envtest.CR
 	}
 }
 
-// recorder is the testing.TB of a case. It records failures and messages instead of passing them to the real test.
+// recorder is the testing.TB that Scenario.Start and Scenario.Check receive. It records failures and messages instead
+// of passing them to the real test.
 type recorder struct {
 	testing.TB
 	ctx    context.Context
@@ -109,7 +112,8 @@ type recorder struct {
 	lines []string
 }
 
-// call calls f on a new goroutine, which FailNow may end.
+// call calls f and waits for it to return. It uses a new goroutine, because FailNow ends the goroutine that calls it. A
+// panic in f is recorded as a failure.
 func (r *recorder) call(f func()) {
 	var done sync.WaitGroup
 	done.Go(func() {

@@ -201,8 +201,8 @@ func TestAPIWhileTimeAdvances(t *testing.T) {
 	})
 }
 
-// An operator that keeps polling until its Job has an active pod never lets the bubble go idle.
-// The Job's first sync, which is due at this very instant, must happen nevertheless.
+// An operator that keeps polling until its Job has an active pod never lets the synctest bubble become idle. The Job's
+// first sync, which is due at the current virtual time, must still run.
 func TestBusyOperatorStarvesTheJobController(t *testing.T) {
 	for _, follow := range []bool{false, true} {
 		t.Run("follow="+strconv.FormatBool(follow), func(t *testing.T) {

@@ -79,16 +79,18 @@ func (s *Scenario) explore(t *testing.T) (text string, failed bool, err error) {
 	if err := envtest.ReadCRDFiles(&crds); err != nil {
 		return "", false, fmt.Errorf("reading the CustomResourceDefinitions: %w", err)
 	}
-	// Disable the error handlers. One of them remembers the time of the latest error, and would
-	// sleep until that time after a new bubble has set the clock back.
+	// Disable apimachinery's global error handlers. One of them limits the rate of errors by remembering the time of
+	// the latest error. Each new synctest bubble sets the clock back, so that handler would sleep until the remembered
+	// time.
 	defer func(handlers []utilruntime.ErrorHandler) { utilruntime.ErrorHandlers = handlers }(utilruntime.ErrorHandlers)
 	utilruntime.ErrorHandlers = nil
 
-	// The search leaves out a case whose disruption does not happen, even if the case has failed.
+	// Record failures here too, because the search's report omits a case whose disruption never happened, even if the
+	// case failed. inStart is the first failure in Scenario.Start, and first is the first other failure.
 	var inStart, first error
 	var m *monitor
 	s.Search.Run = func(trial *explore.Trial) error {
-		m = &monitor{writes: map[string]streak{}, work: map[jobsim.UID]string{}, deleted: map[string]sim.WatchEvent{}}
+		m = &monitor{writes: map[string]streak{}, identities: map[jobsim.UID]string{}, deleted: map[string]sim.WatchEvent{}}
 		err := s.run(t, m, trial, crds)
 		if err != nil && m.inStart {
 			inStart = cmp.Or(inStart, fmt.Errorf("the Start function, which is called once for each case, failed:\n%w", err))
@@ -109,13 +111,14 @@ func (s *Scenario) explore(t *testing.T) (text string, failed bool, err error) {
 		return "", false, first
 	case report.Smallest != nil || len(report.Results) > 1 || s.Search.Case != "":
 		return s.describe(t, report), report.Smallest != nil, nil
-	case len(m.work) == 0:
+	case len(m.identities) == 0:
 		return "", false, errors.New("nothing could be disrupted: the operator must create a Job that the API server accepts" + m.outcomes)
 	}
 	return "", false, errors.New("nothing could be disrupted: Scenario.Search selects no failure that applies to the operator's Jobs")
 }
 
-// withTTL returns the disruptions to try, with "ttl" defined.
+// withTTL returns a copy of chosen, or the default disruptions if chosen is empty. In the result, a disruption named
+// "ttl" that has no action sets a Job's ttlSecondsAfterFinished to 0.
 func withTTL(chosen []explore.Disruption) []explore.Disruption {
 	list := slices.Clone(chosen)
 	if len(list) == 0 {

@@ -34,20 +34,20 @@ const (
 type monitor struct {
 	stop    func() // stops the operator
 	found   atomic.Pointer[failure]
-	inStart bool // whether Start is running or has failed
+	inStart bool // whether Scenario.Start is running or has failed
 
 	// These fields are used only while the cluster is locked.
-	changed  time.Duration             // when a Job or pod last changed
-	work     map[jobsim.UID]string     // the workOf each Job when it was created
-	deleted  map[string]sim.WatchEvent // by work, the deletions of Jobs that must not be created again
-	over     bool                      // whether the case has reached its end state
-	outcomes string                    // the results of the first five Jobs, for the failure report, and why the case ended
+	changed    time.Duration             // when a Job or pod last changed
+	identities map[jobsim.UID]string     // each Job's identity (see jobIdentity) when the Job was created
+	deleted    map[string]sim.WatchEvent // by jobIdentity, the deletion events of finished Jobs, which must not be created again
+	over       bool                      // whether the case has reached its end state
+	outcomes   string                    // the results of the first five Jobs, for the failure report, and why the case ended
 
 	mu     sync.Mutex
 	writes map[string]streak // by request path
 }
 
-// A streak counts writes that are less than a second apart.
+// A streak counts an operator's consecutive writes to one URL path that are less than a second apart.
 type streak struct {
 	n    int
 	last time.Time
@@ -77,12 +77,12 @@ func (m *monitor) watch(c *sim.Cluster) error {
 func (m *monitor) observeJob(e sim.WatchEvent, j *job.Job) {
 	switch {
 	case e.Type == sim.Added:
-		m.work[j.UID] = workOf(j)
-		if d, ok := m.deleted[m.work[j.UID]]; ok && e.At-d.At <= recreateWindow {
+		m.identities[j.UID] = jobIdentity(j)
+		if d, ok := m.deleted[m.identities[j.UID]]; ok && e.At-d.At <= recreateWindow {
 			m.fail("Job created again", "Job %s had finished and was deleted at %s. It was created again at %s.", d.Object.GetObjectMeta().Name, d.At, e.At)
 		}
 	case e.Type == sim.Deleted && (j.Status.IsTrue(job.Complete) || hasExpired(j)):
-		m.deleted[m.work[j.UID]] = e
+		m.deleted[m.identities[j.UID]] = e
 	}
 }
 
@@ -90,11 +90,12 @@ func hasExpired(j *job.Job) bool {
 	return j.Status.Finished() && j.Spec.TTLSecondsAfterFinished != nil && *j.Spec.TTLSecondsAfterFinished == 0
 }
 
-// workOf returns a key that is equal for Jobs that differ only in their generated name and UID.
-func workOf(j *job.Job) string {
+// jobIdentity returns a string that is equal for Jobs that differ only in their generated name and UID. It is used to
+// detect an operator that creates the same Job again.
+func jobIdentity(j *job.Job) string {
 	spec, _ := json.Marshal(j.Spec) // a stored Job can be encoded
-	work := fmt.Sprintf("%s/%s %q %s", j.Namespace, cmp.Or(j.GenerateName, j.Name), j.Labels, spec)
-	return strings.NewReplacer(string(j.UID), "", `"`+j.Name+`"`, "").Replace(work)
+	identity := fmt.Sprintf("%s/%s %q %s", j.Namespace, cmp.Or(j.GenerateName, j.Name), j.Labels, spec)
+	return strings.NewReplacer(string(j.UID), "", `"`+j.Name+`"`, "").Replace(identity)
 }
 
 // isIdle reports whether no Job can make progress, and no step such as the end of a disruption is pending.
@@ -150,8 +151,9 @@ func (m *monitor) wrap(server http.RoundTripper) http.RoundTripper {
 	})
 }
 
-// countWrite counts the write r to detect write loops. It slows repeated writes to one path to 20 a second, because
-// time in a synctest bubble stands still while a client is busy, and the cluster's next change might end the loop.
+// countWrite counts the write request r, and fails the case if too many writes to its path follow each other. After ten
+// such writes, it sleeps for 1/20 s on each write. The sleep lets the synctest bubble's time advance, so that the
+// cluster can make a change that might end the loop.
 func (m *monitor) countWrite(r *http.Request) {
 	m.mu.Lock()
 	s := m.writes[r.URL.Path]

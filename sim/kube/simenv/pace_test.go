@@ -88,7 +88,8 @@ func TestRunForEndsDespiteAClientThatNeverRests(t *testing.T) {
 	assert.Len(t, pods.Items, 1)
 }
 
-// Without a watcher, each of these runs would take a second if it waited after every change.
+// RunFor must not wait for clients if nobody watches. Each of these calls would take a second if it waited after every
+// change.
 func TestRunsWithoutAWatcher(t *testing.T) {
 	k, c, _ := attach(t)
 	for i := range 20 {

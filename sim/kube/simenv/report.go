@@ -32,8 +32,8 @@ func rowOf(r explore.Result) row {
 	return w
 }
 
-// describe returns the table, followed by the details of the smallest failure and of one failure for
-// each other verdict.
+// describe returns the text that Explore prints: a table of results, the details of the smallest failing case, and the
+// details of one case for each other kind of failure.
 func (s *Scenario) describe(t *testing.T, report *explore.Report) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "jobsim: %v\n\n", report)
@@ -72,7 +72,8 @@ func (s *Scenario) describe(t *testing.T, report *explore.Report) string {
 	return b.String()
 }
 
-// repeat runs a failing case again, and returns a remark if it does not always fail.
+// repeat runs the named failing case four more times. It returns a remark for the result table if the case does not
+// always fail, and otherwise "".
 func (s *Scenario) repeat(t *testing.T, name string) string {
 	const runs = 5
 	search, failed := s.Search, 1

@@ -32,9 +32,9 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/celrules"
 )
 
-// An environment resolves localhost when it starts. The first lookup in a process creates the
-// resolver's channels, and if they belong to a testing/synctest bubble, any lookup outside that bubble
-// kills the process.
+// init makes the process's first DNS lookup outside any testing/synctest bubble. The first lookup creates the
+// resolver's channels. If those belonged to a bubble, any later lookup outside that bubble would kill the process.
+// envtest's Environment.Start looks up localhost, and may be called in a bubble.
 func init() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()

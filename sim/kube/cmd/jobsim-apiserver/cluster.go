@@ -18,7 +18,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// inputs describe an empty cluster. Clients create its objects later.
+// inputs holds the parsed flags and files from which a new simulated cluster is built. It has no Jobs or pods, because
+// clients create those later.
 type inputs struct {
 	line  workload.Workload // from --do, or nil
 	rules *workload.Script  // from --workload, or nil
@@ -64,7 +65,8 @@ func parseFile[T any](flag, path string, parse func(string, []byte) (*T, error))
 	return parse(path, data)
 }
 
-// prepare returns the simulation settings for the objects, by the same rules as every jobsim command.
+// prepare returns the simulation's configuration and the assumptions that it makes about the objects, by the same rules
+// as the jobsim command. neighbors describes the other workloads that pod affinities can match.
 func (in inputs) prepare(neighbors []pod.Neighbor, objects ...jobsim.Object) (*load.Run, error) {
 	input := load.Input{Objects: objects, Neighbors: neighbors, Workload: in.rules, Setup: in.setup}
 	return input.Prepare(load.Options{Config: sim.Config{
@@ -115,15 +117,15 @@ func newSimulation(in inputs, stderr io.Writer) (*simulation, error) {
 	return s, nil
 }
 
-// use makes container runs that start from now on follow in's workload. It returns the
-// configuration that a new cluster with these inputs needs.
+// use installs the workload of in, so that containers that start from now on behave as it specifies. It returns the
+// configuration for a new cluster with these inputs.
 func (s *simulation) use(in inputs) (sim.Config, error) {
 	run, err := in.prepare(nil)
 	if err != nil {
 		return sim.Config{}, err
 	}
 	cfg := run.Config
-	if in.rules != nil { // log the warning if no rule matches a later pod, because no API response can carry it
+	if in.rules != nil { // if no rule matches a pod that is created later, log a warning, because no API response can carry it
 		cfg = run.Reporting(func(a load.Assumption) { fmt.Fprintln(s.stderr, "Warning:", a) })
 	}
 	work, err := workload.Start(cfg.Workload)
@@ -133,7 +135,8 @@ func (s *simulation) use(in inputs) (sim.Config, error) {
 	return cfg, err
 }
 
-// replaceWorkload replaces the workload with either line or rules. Exactly one of the two must be non-nil.
+// replaceWorkload replaces the workload with either line, a one-line description as for --do, or rules, a Workload
+// document. Exactly one of the two must be non-nil.
 func (s *simulation) replaceWorkload(line workload.Workload, rules *workload.Script) error {
 	return s.cluster.Do(func(c *sim.Cluster) error {
 		in := s.inputs
@@ -143,8 +146,8 @@ func (s *simulation) replaceWorkload(line workload.Workload, rules *workload.Scr
 	})
 }
 
-// assumptions returns a warning for each assumption that the simulation makes about o. A container
-// that is simulated from its command gets a warning only if the command's result is conditional.
+// assumptions returns a warning for each assumption that the simulation makes about o, such as how a container ends. A
+// container whose behavior is derived from its command gets a warning only if the command's result is conditional.
 func (s *simulation) assumptions(o jobsim.Object) (warnings []string) {
 	run, err := s.inputs.prepare(s.neighbors(), o)
 	if err != nil {
@@ -166,7 +169,7 @@ type replaceable struct {
 
 func (w *replaceable) Run(a workload.Attempt) workload.Outcome { return w.current.Run(a) }
 
-// Wrapped lets package workload forward the optional methods.
+// Wrapped returns the current workload, so that package workload can call the optional methods that it implements.
 func (w *replaceable) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
 	return []*workload.Instance{w.current}, false
 }

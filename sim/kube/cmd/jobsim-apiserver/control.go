@@ -50,7 +50,7 @@ func newService(ctx context.Context, flags inputs, stderr io.Writer) (*service, 
 	return s, err
 }
 
-// start replaces the current session, and ends its requests.
+// start creates a simulation from in and makes it the current session. It cancels the requests of the previous session.
 func (s *service) start(in inputs) (*session, error) {
 	simulation, err := newSimulation(in, s.stderr)
 	if err != nil {
@@ -121,13 +121,14 @@ var commands = map[string]struct {
 	"reset":    {http.MethodPost, []string{"seed"}, true, (*call).reset},
 }
 
-// moment is the answer to a command: the virtual time after it.
-type moment struct {
+// timeResponse is the JSON response of a /jobsim/ route that changes the simulation. It holds the virtual time after
+// the change.
+type timeResponse struct {
 	Time    time.Time     `json:"time"`
 	Elapsed time.Duration `json:"elapsed"`
 }
 
-// route carries out the call, and returns a moment or a sim.Result.
+// route serves the request, and returns the value to send as JSON: a timeResponse or a sim.Result.
 func (c *call) route() (answer any, err error) {
 	path := strings.TrimPrefix(c.URL.Path, "/jobsim/")
 	if parts := strings.Split(path, "/"); len(parts) == 3 && parts[0] == "result" {
@@ -173,9 +174,9 @@ func (c *call) accept(method string, parameters []string, hasBody bool) (err err
 	return err
 }
 
-func (c *call) now() (now moment, err error) {
+func (c *call) now() (now timeResponse, err error) {
 	err = c.session.cluster.Do(func(c *sim.Cluster) error {
-		now = moment{c.Now(), c.Elapsed()}
+		now = timeResponse{c.Now(), c.Elapsed()}
 		return nil
 	})
 	return now, err

@@ -269,7 +269,7 @@ func TestSpeed(t *testing.T) {
 		afterAMinute := func() (now time.Duration) {
 			time.Sleep(time.Minute)
 			d.settle(ctx)
-			d.inTurn(ctx, func() { now = d.now })
+			d.withLock(ctx, func() { now = d.now })
 			return now
 		}
 		assert.Equal(t, time.Hour, afterAMinute())

@@ -9,7 +9,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// stuckAfter is longer than the default time until the pods of a lost node are evicted.
+// stuckAfter is the virtual time that /jobsim/advance?until=done lets pass before it treats a Job with no scheduled
+// task as stuck. It is longer than the default time until the pods of a lost node are evicted.
 const stuckAfter = 10 * time.Minute
 
 // untilDone returns a goal that is reached when every Job has finished or is stuck.

@@ -15,18 +15,20 @@ import (
 )
 
 const (
-	// maxTime limits virtual time. At maxSpeed it lasts for 17 real hours.
+	// maxTime is the most virtual time that a simulation may reach. At maxSpeed, that takes 17 real hours.
 	maxTime  = 200 * 365 * 24 * time.Hour
 	maxSpeed = 100_000
 	never    = time.Duration(math.MaxInt64)
 
-	// lockTime is how long the cluster runs before it is unlocked for requests.
+	// lockTime is the real time for which the driver runs the simulation before it unlocks the cluster to let requests
+	// in.
 	lockTime = time.Millisecond
-	// sliceTime is how long a goroutine runs the cluster before another gets a turn.
+	// sliceTime is the real time for which one goroutine holds the driver's lock to run the simulation, before another
+	// goroutine may take it.
 	sliceTime = 20 * time.Millisecond
-	// maxDelay is how long a request waits for the cluster to catch up with the clock.
+	// maxDelay is the longest real time that a request waits for the simulation to catch up with the driver's clock.
 	maxDelay = 200 * time.Millisecond
-	// maxLag is how far, in real time, the cluster may fall behind the clock before the clock is set back.
+	// maxLag is how far, in real time, the simulation may fall behind the driver's clock before that clock is set back.
 	maxLag = time.Second
 )
 
@@ -39,27 +41,29 @@ type driver struct {
 	updates atomic.Int64  // counts the requests served and the simulation steps run, which may change the cluster
 	turn    chan struct{} // a lock that is held while running the cluster; it also guards the fields below
 
-	// The clock advances at speed. It showed the virtual time d.base at the real time d.since.
+	// The driver's clock gives the virtual time that the cluster should have reached. It advances by speed virtual
+	// seconds per real second, and showed the virtual time base at the real time since.
 	speed float64
 	base  time.Duration
 	since time.Time
 
 	now, next time.Duration // the cluster's time, and the time of its next task
-	warned    bool          // whether the cluster has fallen behind before
-	stepError error         // the first failure of a scheduled step that advance has not returned yet
+	warned    bool          // whether the warning that the simulation cannot keep up has been printed
+	stepError error         // the first error from a step of the Cluster document that advance has not returned yet
 	scheduler schedulerWait
 	failure   error // the error that has stopped the simulation
 }
 
-// A goal returns the virtual time to run to. It is called after all tasks at the current time have run.
+// A goal tells the driver how far to advance the cluster, by returning a virtual time. The goal is reached if that time
+// is not in the future. It is called only after all tasks at the current virtual time have run.
 type goal func(*sim.Cluster) time.Duration
 
 func newDriver(speed float64, stderr io.Writer) *driver {
 	return &driver{stderr: stderr, wake: make(chan struct{}, 1), turn: make(chan struct{}, 1), speed: speed, since: time.Now()}
 }
 
-// inTurn calls f with the lock held, unless ctx is done first.
-func (d *driver) inTurn(ctx context.Context, f func()) {
+// withLock calls f with the driver's lock held. It returns without calling f if ctx is done before the lock is free.
+func (d *driver) withLock(ctx context.Context, f func()) {
 	select {
 	case d.turn <- struct{}{}:
 		defer func() { <-d.turn }()
@@ -68,7 +72,8 @@ func (d *driver) inTurn(ctx context.Context, f func()) {
 	}
 }
 
-// changed must be called after anything that may have scheduled a task or moved the clock.
+// changed wakes the goroutine that runs follow. Call it after anything that may have changed the cluster or the
+// driver's clock.
 func (d *driver) changed() {
 	d.updates.Add(1)
 	select {
@@ -127,8 +132,8 @@ func nextTask(c *sim.Cluster) time.Duration {
 	return never
 }
 
-// catchUp runs the cluster towards the clock's time. If the cluster is still far behind at the
-// deadline, catchUp sets the clock back.
+// catchUp runs the simulation until it reaches the driver's clock or real time reaches deadline. If the simulation is
+// then still more than maxLag behind, catchUp sets the clock back to the simulation's time.
 func (d *driver) catchUp(deadline time.Time) {
 	end := d.clock()
 	reached := d.run(deadline, func(*sim.Cluster) time.Duration { return end })
@@ -148,7 +153,7 @@ func (d *driver) settle(ctx context.Context) {
 	deadline := time.Now().Add(maxDelay)
 	ctx, cancel := context.WithDeadline(ctx, deadline)
 	defer cancel()
-	d.inTurn(ctx, func() { d.catchUp(deadline) })
+	d.withLock(ctx, func() { d.catchUp(deadline) })
 }
 
 // follow runs each task when the clock reaches it, until ctx is done. It returns an error if the
@@ -156,7 +161,7 @@ func (d *driver) settle(ctx context.Context) {
 func (d *driver) follow(ctx context.Context) (err error) {
 	for err == nil && ctx.Err() == nil {
 		sleep := never
-		d.inTurn(ctx, func() {
+		d.withLock(ctx, func() {
 			d.catchUp(time.Now().Add(sliceTime))
 			switch {
 			case d.failure != nil && d.speed == 0:
@@ -177,8 +182,8 @@ func (d *driver) follow(ctx context.Context) (err error) {
 	return err
 }
 
-// advance runs the cluster to the goal as fast as possible, and moves the clock along. It stops
-// early if ctx is done, or if a scheduled step or the simulation fails.
+// advance runs the simulation as fast as possible until it reaches g, and moves the driver's clock forward to match. It
+// stops early if ctx is done, or if a step of the Cluster document or the simulation fails.
 func (d *driver) advance(ctx context.Context, g goal) (err error) {
 	waitingAt := int64(-1) // the value of d.updates when pods were last found waiting for the external scheduler
 	for reached := false; !reached && err == nil; {
@@ -186,7 +191,7 @@ func (d *driver) advance(ctx context.Context, g goal) (err error) {
 			return context.Cause(ctx)
 		}
 		waits := false
-		d.inTurn(ctx, func() {
+		d.withLock(ctx, func() {
 			reached = d.run(time.Now().Add(sliceTime), func(c *sim.Cluster) time.Duration {
 				// awaitsScheduler checks each waiting pod against the nodes, so skip it while its result cannot have changed.
 				updates := d.updates.Load()
@@ -213,11 +218,11 @@ func (d *driver) advance(ctx context.Context, g goal) (err error) {
 
 // setSpeed changes the speed from the cluster's current time on.
 func (d *driver) setSpeed(ctx context.Context, speed float64) {
-	d.inTurn(ctx, func() { d.speed, d.base, d.since = speed, d.now, time.Now() })
+	d.withLock(ctx, func() { d.speed, d.base, d.since = speed, d.now, time.Now() })
 }
 
-// tolerate wraps step so that its failure is reported but does not stop the simulation. A step
-// fails if no client has created its target in time, and that must not end the server.
+// tolerate wraps a step of the Cluster document, so that its failure is reported but does not stop the simulation. A
+// step fails if no client has created its target in time, and that must not end the server.
 func (d *driver) tolerate(step sim.Step) sim.Step {
 	return sim.Step{At: step.At, Chance: step.Chance, Do: func(c *sim.Cluster) error {
 		if err := step.Do(c); err != nil {

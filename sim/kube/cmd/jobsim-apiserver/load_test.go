@@ -30,7 +30,7 @@ func TestLoad(t *testing.T) {
 	huge := jobManifest(fmt.Sprintf("parallelism: %d, completions: %[1]d,", pods), opaque)
 	for name, overload := range map[string]func(t *testing.T, p *program){
 		"CronJob at full speed": func(t *testing.T, p *program) {
-			for i := range 20 { // too many for any machine
+			for i := range 20 { // at the highest speed, 20 CronJobs overload any machine
 				p.ok("POST "+cronJobsPath, strings.Replace(minutely, "tick", fmt.Sprint("tick", i), 1))
 			}
 			p.ok("POST /jobsim/speed?factor=100000", "")

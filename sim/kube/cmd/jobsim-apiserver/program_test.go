@@ -102,7 +102,7 @@ func (p *program) ok(request, body string) (answer string) {
 // advance returns the virtual time after the request.
 func (p *program) advance(query string) time.Duration {
 	p.t.Helper()
-	var now moment
+	var now timeResponse
 	require.NoError(p.t, json.Unmarshal([]byte(p.ok("POST /jobsim/advance?"+query, "")), &now))
 	return now.Elapsed
 }

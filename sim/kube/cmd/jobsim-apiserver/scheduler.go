@@ -18,10 +18,10 @@ const (
 	maxTimeouts = 5
 )
 
-// A schedulerWait holds virtual time back while an external scheduler has pods to place.
+// A schedulerWait is the state with which the driver pauses virtual time while an external scheduler has pods to bind.
 type schedulerWait struct {
 	state    queueState
-	deadline time.Time // zero once the wait for the current state has ended
+	deadline time.Time // the real time at which to stop waiting; zero once the wait has timed out, until state changes
 	changes  int       // the number of pod creations, deletions and terminations so far
 	timeouts int
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// delayTTL makes the TTL controller see each change two real seconds late at the given speed, but at
-// most an hour of virtual time late. It keeps a lag that cfg already has.
+// delayTTL makes the TTL-after-finished controller see each change late. The lag is the virtual time that passes in two
+// real seconds at the given speed, but at most one hour. A lag that cfg already sets for that controller is kept.
 //
 // Helm fails if a hook Job is gone before Helm has started to watch it, or before Helm has stopped
 // watching it. Without a lag, a Job with ttlSecondsAfterFinished: 0 is deleted at the instant when

@@ -25,7 +25,8 @@ import (
 // that needs their verdict returns a *pendingVerdict before it has changed anything. The server then
 // calls the webhooks and runs the handler again. A verdict counts only while the object is unchanged.
 
-// maxReviews limits how often the webhooks are called again for a request whose object keeps changing.
+// maxReviews limits how often the webhooks are called for one object in one admission phase of a request. They are
+// called again whenever another client changes the object during the call.
 const maxReviews = 10
 
 // verdictKey identifies one admission phase, mutating or validating, for one object.
@@ -41,7 +42,8 @@ type verdict struct {
 	reviews int
 }
 
-// pendingVerdict is the error of a handler that needs webhooks to be called.
+// pendingVerdict is the error that a request handler returns if admission webhooks must be called first. The server
+// then unlocks the cluster, runs call to call the webhooks, and runs the handler again.
 type pendingVerdict struct {
 	call func()
 }
@@ -74,8 +76,8 @@ func (s *Server) webhooks(store Store) []webhook.Hook {
 	return s.hooks
 }
 
-// newReview returns the review of an operation on o, without the objects. options is a value such as
-// *metav1.CreateOptions.
+// newReview builds the admission request for an operation on o, and selects the mutating or validating webhooks that
+// match it. It leaves the request's Object and OldObject empty. options is a value such as *metav1.CreateOptions.
 func (r *request) newReview(mutating bool, operation admissionv1.Operation, o objects.Object, options runtime.Object, dryRun []string) *review {
 	v, all := &review{mutating: mutating}, r.server.webhooks(r.store)
 	if len(all) == 0 || r.verdicts == nil || r.gvk.Group == registrationv1.GroupName {
@@ -129,10 +131,10 @@ func (r *request) user() authenticationv1.UserInfo {
 	return user
 }
 
-// ask returns the JSON form of o as patched by the webhooks of review v, or an error if a webhook rejects the
+// webhookResult returns the JSON form of o as patched by the webhooks of review v, or an error if a webhook rejects the
 // request. It returns a *pendingVerdict if the webhooks have yet to be called. old is nil if o is new, and o is
 // nil if old is being deleted.
-func (r *request) ask(v *review, old, o objects.Object) (_ []byte, err error) {
+func (r *request) webhookResult(v *review, old, o objects.Object) (_ []byte, err error) {
 	key, version := verdictKey{v.mutating, table.KeyOf(cmp.Or(old, o))}, ""
 	if old != nil {
 		version = old.GetResourceVersion()
@@ -147,7 +149,7 @@ func (r *request) ask(v *review, old, o objects.Object) (_ []byte, err error) {
 	}
 	for raw, o := range map[*[]byte]objects.Object{&v.Object.Raw: o, &v.OldObject.Raw: old} {
 		if o != nil {
-			if *raw, err = encode(objects.WithKind(shown(o), schema.GroupVersionKind(v.Kind))); err != nil {
+			if *raw, err = encode(objects.WithKind(clientView(o), schema.GroupVersionKind(v.Kind))); err != nil {
 				return nil, err
 			}
 		}
@@ -157,7 +159,7 @@ func (r *request) ask(v *review, old, o objects.Object) (_ []byte, err error) {
 	}}
 }
 
-// reviewWrite returns the review of a request that replaces old with o. old is nil if o is new.
+// reviewWrite builds the admission request for creating o, or for updating old to o if old is not nil.
 func (r *request) reviewWrite(mutating bool, old, o objects.Object, dryRun []string) *review {
 	manager := r.query.Get("fieldManager")
 	if old == nil {
@@ -168,7 +170,8 @@ func (r *request) reviewWrite(mutating bool, old, o objects.Object, dryRun []str
 	return r.newReview(mutating, admissionv1.Update, o, options, dryRun)
 }
 
-// callMutating returns o with the changes of the mutating webhooks, which see it with its defaults.
+// callMutating sets the defaults of o, passes o to the matching mutating webhooks, and returns the object with their
+// patches applied. If no webhook matches, it returns o unchanged.
 func (r *request) callMutating(old, o objects.Object, dryRun []string) (objects.Object, error) {
 	v := r.reviewWrite(true, old, o, dryRun)
 	if len(v.hooks) == 0 {
@@ -178,7 +181,7 @@ func (r *request) callMutating(old, o objects.Object, dryRun []string) (objects.
 	if _, isService := o.(*corev1.Service); !isService { // a Service's defaults include its IP address, which is allocated later
 		r.defaultBuiltin(o)
 	}
-	data, err := r.ask(v, old, o)
+	data, err := r.webhookResult(v, old, o)
 	if err != nil {
 		return nil, err
 	}
@@ -213,7 +216,7 @@ func (r *request) callValidating(old, o objects.Object, dryRun []string) error {
 		stored, err = r.store.Defaulted(o), nil
 	}
 	if err == nil {
-		_, err = r.ask(v, old, stored)
+		_, err = r.webhookResult(v, old, stored)
 	}
 	return err
 }
@@ -230,7 +233,7 @@ func (r *request) callAll(old, o objects.Object, opts metav1.DeleteOptions) erro
 			v = r.newReview(mutating, admissionv1.Delete, old, &opts, opts.DryRun)
 		}
 		if len(v.hooks) > 0 {
-			if _, err := r.ask(v, old, o); err != nil {
+			if _, err := r.webhookResult(v, old, o); err != nil {
 				return err
 			}
 		}

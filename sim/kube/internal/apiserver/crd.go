@@ -92,7 +92,7 @@ func parseCRD(o objects.Object) (*crdSpec, error) {
 	case stored != 1 || spec.storage.Version == "":
 		invalid = field.Invalid(path.Child("versions"), field.OmitValueType{}, "must have exactly one version marked as storage version")
 	default:
-		// Existing objects stay in the table of the first storage version.
+		// Keep the version that was first used for storage, because the existing objects are in that version's table.
 		spec.storage.Version = append(crd.Status.StoredVersions, spec.storage.Version)[0]
 		return spec, spec.parseSchemas()
 	}

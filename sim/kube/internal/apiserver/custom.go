@@ -31,7 +31,8 @@ type definition struct {
 	converts bool
 }
 
-// parseSchemas sets c.definition. It returns an error if the server cannot use one of the schemas.
+// parseSchemas parses the OpenAPI schema of each version of the CustomResourceDefinition, and stores the results in
+// c.definition. It returns an error if the server cannot use one of the schemas.
 func (c *crdSpec) parseSchemas() error {
 	d := &definition{
 		schemas: map[schema.GroupVersionKind]*crdschema.Schema{}, sources: map[schema.GroupVersionKind]json.RawMessage{},

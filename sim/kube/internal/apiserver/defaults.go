@@ -23,7 +23,8 @@ var ProtectionFinalizers = map[schema.GroupVersionResource]string{
 	{Version: "v1", Resource: "persistentvolumes"}:      "kubernetes.io/pv-protection",
 }
 
-// defaultBuiltin sets the defaults of stored built-in kinds that clients depend on.
+// defaultBuiltin sets the defaults that clients depend on for built-in kinds such as Services and Deployments. The
+// simulation sets the defaults of Jobs, CronJobs and Pods.
 func (r *request) defaultBuiltin(o objects.Object) {
 	if f := ProtectionFinalizers[r.storage]; f != "" && r.rows().Get(table.KeyOf(o)) == nil && !slices.Contains(o.GetFinalizers(), f) {
 		o.SetFinalizers(append(o.GetFinalizers(), f))
@@ -73,11 +74,11 @@ func (r *request) defaultBuiltin(o objects.Object) {
 // defaultTemplate gives a pod template, which may be nil, the defaults that it would have in a Job.
 func (r *request) defaultTemplate(t *corev1.PodTemplateSpec) {
 	if t != nil {
-		t.Spec = *simulatedPodSpec(shown(r.store.Defaulted(&batchv1.Job{Spec: batchv1.JobSpec{Template: *t}})))
+		t.Spec = *simulatedPodSpec(clientView(r.store.Defaulted(&batchv1.Job{Spec: batchv1.JobSpec{Template: *t}})))
 	}
 }
 
-// setDefault sets a field that has its zero value.
+// setDefault sets *field to value if *field is the zero value.
 func setDefault[T comparable](field *T, value T) { *field = cmp.Or(*field, value) }
 
 func defaultDeployment(s *appsv1.DeploymentSpec) {

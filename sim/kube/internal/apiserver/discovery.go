@@ -14,7 +14,8 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// discover answers a request that names no resource. gv is the API version in the path, if any.
+// discover serves the paths that name no resource: discovery, OpenAPI, version and health checks. gv is the API group
+// and version in the path, if any.
 func (r *request) discover(resources []*resource, gv schema.GroupVersion) (*response, error) {
 	var value any
 	switch path := strings.Trim(r.URL.Path, "/"); {

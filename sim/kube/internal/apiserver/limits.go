@@ -19,15 +19,16 @@ import (
 const (
 	// maxDepth is how deep the objects and lists of a body may nest. A CronJob reaches about 20.
 	maxDepth = 100
-	// maxStoredDepth limits the nesting that repeated patches can build up. It leaves room for managedFields.
+	// maxStoredDepth limits how deep a stored object may nest, because repeated patches can each add levels. It exceeds
+	// maxDepth to leave room for managedFields.
 	maxStoredDepth = 2 * maxDepth
 	// maxPatchItems limits the operations of a JSON patch, as kube-apiserver does, and the items of
 	// each list in any other patch.
 	maxPatchItems = 10_000
 )
 
-// checkLimits returns an error if the body is too expensive to process. It needs no lock, and leaves
-// syntax errors to the handlers.
+// checkLimits returns an error if the request body is too large, too deeply nested or has too many patch items. It does
+// not need the cluster's lock, and does not report syntax errors.
 func (r *request) checkLimits() error {
 	data := r.body
 	mediaType, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))

@@ -124,7 +124,7 @@ func (r *request) log() (*response, error) {
 // It also reads the log whenever the pod changes, because the run and its log may be gone by the next poll.
 func (r *request) follow(l *logReader, container string, text []byte) *response {
 	c := r.store.Sim()
-	run, _ := c.Pod(l.pod.Namespace, l.pod.Name).LogRun(container, false) // the log has been read, so there is a run
+	run, _ := c.Pod(l.pod.Namespace, l.pod.Name).LogRun(container, false) // the container has started, because its log has been read
 	ended, end := context.WithCancel(context.Background())
 	collect := func(p *pod.Pod) {
 		latest, _ := p.LogRun(container, false)

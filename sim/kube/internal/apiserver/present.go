@@ -16,7 +16,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// A view is the form in which a client wants objects.
+// A view is the form in which a client asks to receive objects: whole, as metadata only, or as a Table for kubectl.
 type view int
 
 const (
@@ -36,7 +36,8 @@ func (r *request) view() view {
 	return asObject
 }
 
-// present returns o in the view that the client wants. s may be nil unless that view is a table.
+// present converts o to the form that the Accept header asks for: the whole object, its metadata or a Table. s is used
+// only for a Table, and may otherwise be nil.
 func (r *request) present(s Store, o objects.Object) runtime.Object {
 	switch r.view() {
 	case asTable:
@@ -44,7 +45,7 @@ func (r *request) present(s Store, o objects.Object) runtime.Object {
 	case asMetadata:
 		return metadataOf(o)
 	}
-	return objects.WithKind(shown(o), r.gvk)
+	return objects.WithKind(clientView(o), r.gvk)
 }
 
 func metadataOf(o objects.Object) runtime.Object {
@@ -57,7 +58,8 @@ func metaType(kind string) metav1.TypeMeta {
 	return metav1.TypeMeta{APIVersion: metav1.SchemeGroupVersion.String(), Kind: kind}
 }
 
-// presentList is like present for a list.
+// presentList converts items to the form that the Accept header asks for: a list of objects, a list of their metadata
+// or a Table.
 func (r *request) presentList(s Store, m metav1.ListMeta, items []objects.Object) runtime.Object {
 	list := &metav1.List{TypeMeta: metav1.TypeMeta{APIVersion: r.gvk.GroupVersion().String(), Kind: r.gvk.Kind + "List"}, ListMeta: m}
 	switch r.view() {
@@ -80,12 +82,12 @@ func (r *request) table(s Store, m metav1.ListMeta, items []objects.Object) *met
 		if simulated := s.Simulated(o); simulated != nil {
 			t.ColumnDefinitions, row.Cells = simulatedRow(simulated, now)
 		} else {
-			t.ColumnDefinitions, row.Cells = r.storedRow(o, now)
+			t.ColumnDefinitions, row.Cells = r.genericRow(o, now)
 		}
 		switch metav1.IncludeObjectPolicy(r.query.Get("includeObject")) {
 		case metav1.IncludeNone:
 		case metav1.IncludeObject:
-			row.Object.Object = objects.WithKind(shown(o), r.gvk)
+			row.Object.Object = objects.WithKind(clientView(o), r.gvk)
 		default:
 			row.Object.Object = metadataOf(o)
 		}
@@ -93,7 +95,7 @@ func (r *request) table(s Store, m metav1.ListMeta, items []objects.Object) *met
 	return t
 }
 
-// simulatedRow returns the columns and cells that package kubectl shows for o.
+// simulatedRow returns the Table columns and cells that kubectl get prints for a Job, CronJob, Pod, Node or Event.
 func simulatedRow(o jobsim.Object, now time.Time) (columns []metav1.TableColumnDefinition, cells []any) {
 	for _, cell := range kubectl.Cells(now, o) {
 		words := strings.Fields(cell.Heading)
@@ -118,8 +120,9 @@ type column struct {
 	JSONPath string `json:"jsonPath"`
 }
 
-// storedRow returns o's name, followed by the resource's printer columns or, if there are none, o's age.
-func (r *resource) storedRow(o objects.Object, now time.Time) (columns []metav1.TableColumnDefinition, cells []any) {
+// genericRow returns the Table columns and cells for a kind that jobsim has no printer for. They are o's name, followed
+// by the resource's additionalPrinterColumns or, if there are none, o's age.
+func (r *resource) genericRow(o objects.Object, now time.Time) (columns []metav1.TableColumnDefinition, cells []any) {
 	columns, cells = []metav1.TableColumnDefinition{{Name: "Name", Type: "string", Format: "name"}}, []any{o.GetName()}
 	if len(r.columns) == 0 {
 		age := duration.HumanDuration(now.Sub(o.GetCreationTimestamp().Time))

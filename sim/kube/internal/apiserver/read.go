@@ -26,7 +26,8 @@ func (r *request) get() (*response, error) {
 	return &response{value: r.present(r.store, o)}, nil
 }
 
-// selection returns the options and the selector of a request for a collection.
+// selection parses and validates the ListOptions in the query, and returns them with a selector for their labels and
+// fields.
 func (r *request) selection() (opts metav1.ListOptions, s table.Selector, err error) {
 	var checked internalversion.ListOptions
 	if err := r.options(&opts); err != nil {
@@ -50,7 +51,8 @@ func invalidOptions(kind string, errs field.ErrorList) error {
 	return apierrors.NewInvalid(schema.GroupKind{Group: metav1.GroupName, Kind: kind}, "", errs)
 }
 
-// cursor is the content of a continue token. All pages of a list show the same revision.
+// cursor is the decoded continue token of a paged list. It holds the revision that all pages show, and the last key of
+// the previous page.
 type cursor struct {
 	Revision int64
 	After    table.Key
@@ -95,8 +97,9 @@ func (r *request) list() (*response, error) {
 	return &response{value: deferred(func() (runtime.Object, error) { return r.buildList(list, objectsOf(rows)) })}, nil
 }
 
-// buildList is like presentList, but must be called without the lock, because a long list takes seconds
-// to build. Table rows need the store, so buildList takes the lock for a few rows at a time.
+// buildList converts items to the list or Table that the client asks for. It must be called without the cluster's lock,
+// because a long list takes seconds to build. Table rows need the store, so buildList takes the lock for 100 rows at a
+// time.
 func (r *request) buildList(m metav1.ListMeta, items []objects.Object) (runtime.Object, error) {
 	if r.view() != asTable {
 		return r.presentList(nil, m, items), nil
@@ -122,7 +125,8 @@ func objectsOf(rows []*table.Row) (all []objects.Object) {
 	return all
 }
 
-// tooNew returns the error that makes a reflector list again without a resourceVersion.
+// tooNew returns the error for a request whose resourceVersion is newer than the current revision. The error makes a
+// client-go reflector list again without a resourceVersion.
 func tooNew(revision, current int64) error {
 	err := apierrors.NewTimeoutError("Too large resource version: "+strconv.FormatInt(revision, 10)+", current: "+strconv.FormatInt(current, 10), 1)
 	err.ErrStatus.Details.Causes = []metav1.StatusCause{{Type: metav1.CauseTypeResourceVersionTooLarge, Message: "Too large resource version"}}

@@ -14,7 +14,7 @@ import (
 // resource describes one version of a resource.
 type resource struct {
 	gvk schema.GroupVersionKind
-	// storage names the table. All versions of a custom resource share one table.
+	// storage identifies the table that holds the objects. All versions of a custom resource share one table.
 	storage                    schema.GroupVersionResource
 	singular                   string
 	shortNames, categories     []string
@@ -91,7 +91,8 @@ var builtins = sync.OnceValue(func() (all []*resource) {
 	return all
 })
 
-// catalog returns the resources that the server serves.
+// catalog returns the built-in and custom resources that the server serves. It rebuilds the list if a
+// CustomResourceDefinition has changed.
 func (s *Server) catalog(store Store) []*resource {
 	if crds := store.Table(CRDs); s.resources == nil || s.crdsRead != crds.Changed() {
 		s.resources, s.crdsRead = slices.Clone(builtins()), crds.Changed()

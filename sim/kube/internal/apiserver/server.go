@@ -72,7 +72,7 @@ type Server struct {
 	do      func(func(Store) error) error
 	traffic traffic
 
-	// These fields are accessed only within do.
+	// The remaining fields are guarded by the cluster's lock, which the function in the field do holds.
 	resources []*resource
 	crdsRead  int64                      // the revision of the CustomResourceDefinitions from which resources was built
 	current   *request                   // the request in progress, or nil if there is none
@@ -81,7 +81,7 @@ type Server struct {
 	hooksRead int64           // the revision of the webhook configurations from which hooks was built
 	generated int64           // the number of names that were generated for validating webhooks
 	warned    map[string]bool // the warnings that warnOnce has already sent
-	watches   []*delivery     // copied on write, so it can be read after the lock is released
+	watches   []*watchQueue   // the open watches; the slice is copied on write, so it can be read after the lock is released
 }
 
 // New returns a server. The function do calls its argument with exclusive access to the cluster.
@@ -113,7 +113,7 @@ type request struct {
 	body        []byte
 	warnings    []string
 	verdicts    map[verdictKey]verdict // nil if the request does not pass through webhooks
-	suffix      string                 // the generated part of the object's name, if the server has chosen it
+	suffix      string                 // the random-looking suffix for generateName, if the server chose it for the validating webhooks
 }
 
 // response is the answer to a request. It has either a value, which is sent as JSON, or a stream.
@@ -127,16 +127,17 @@ type response struct {
 	next func(context.Context) ([]byte, error)
 	// stop, if not nil, releases the stream.
 	stop func()
-	// dropped is closed if the client has fallen too far behind the stream.
+	// dropped is closed when the server stops a watch, for example because the client reads too slowly.
 	dropped <-chan struct{}
 }
 
-// respond carries out a request.
+// respond serves a request and returns its response, which is a Status if the request fails. It calls admission
+// webhooks without the cluster's lock, and runs the handler again after each call.
 func (s *Server) respond(r *http.Request) (answer *response) {
 	req := &request{Request: r, server: s, query: r.URL.Query(), verdicts: map[verdictKey]verdict{}}
 	s.traffic.requests.Add(1)
 	defer s.traffic.answers.Add(1)
-	var watches []*delivery // the watches to flush; nil unless the request is a write that causes watch events
+	var watches []*watchQueue // the watches to flush; nil unless the request is a write that causes watch events
 	err := req.readBody()
 	for again := err == nil; again; {
 		err = s.do(func(store Store) (err error) {
@@ -250,7 +251,7 @@ func (r *request) rows() *table.Table { return r.store.Table(r.storage) }
 // existing returns the object that the request names, which must not be modified.
 func (r *request) existing() (objects.Object, error) {
 	if o := r.rows().Get(r.key); o != nil {
-		return shown(o), nil
+		return clientView(o), nil
 	}
 	return nil, apierrors.NewNotFound(r.storage.GroupResource(), r.key.Name)
 }

@@ -33,8 +33,9 @@ func simulatedPodSpec(o objects.Object) *corev1.PodSpec {
 	return nil
 }
 
-// shown returns o as clients see it. The result shares memory with o, and must not be modified.
-func shown(o objects.Object) objects.Object {
+// clientView returns o with the pod spec defaults and container IDs that the simulation leaves unset, if o is a Job,
+// CronJob or Pod. The result shares memory with o, and must not be modified.
+func clientView(o objects.Object) objects.Object {
 	if simulatedPodSpec(o) == nil {
 		return o
 	}
@@ -62,8 +63,8 @@ func defaultPodSpec(s *corev1.PodSpec) {
 	}
 }
 
-// addContainerIDs sets a container ID for each container run in p's status. It numbers the runs as
-// [pod.Pod.LogRun] does.
+// addContainerIDs gives each current and previous container instance in p's status a container ID, unless it has one.
+// The ID is derived from the instance's number, counted as in [pod.Pod.LogRun].
 func addContainerIDs(p *corev1.Pod) {
 	for _, s := range pointersTo(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
 		id := func(run int32) string {
@@ -84,13 +85,14 @@ func addContainerIDs(p *corev1.Pod) {
 	}
 }
 
-// unshown undoes shown for an update: it returns o without the fields that shown added to the stored object.
-func unshown(o, stored objects.Object) objects.Object {
+// undoClientView returns the updated object o without the defaults and container IDs that clientView added when the
+// client read the stored object.
+func undoClientView(o, stored objects.Object) objects.Object {
 	if simulatedPodSpec(o) == nil {
 		return o
 	}
 	o = objects.Copy(o)
-	s, old, full := simulatedPodSpec(o), simulatedPodSpec(stored), simulatedPodSpec(shown(stored))
+	s, old, full := simulatedPodSpec(o), simulatedPodSpec(stored), simulatedPodSpec(clientView(stored))
 	restore(&s.DNSPolicy, old.DNSPolicy, full.DNSPolicy)
 	restore(&s.SchedulerName, old.SchedulerName, full.SchedulerName)
 	restore(&s.SecurityContext, old.SecurityContext.DeepCopy(), full.SecurityContext)
@@ -115,7 +117,8 @@ func restore[T any](field *T, stored, shown T) {
 	}
 }
 
-// removeContainerIDs undoes addContainerIDs. The kubelet would keep a stored ID for all later runs.
+// removeContainerIDs clears the container IDs that addContainerIDs generated. If they were stored, the simulated
+// kubelet would keep the same ID after a container restarts.
 func removeContainerIDs(p *corev1.Pod) {
 	for _, s := range pointersTo(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
 		none := new(corev1.ContainerStateTerminated)

@@ -94,10 +94,11 @@ func (a *response) open(ctx context.Context) io.ReadCloser {
 	return b
 }
 
-// deferred computes a response's value after the cluster has been unlocked.
+// A deferred is a response value that is slow to build, such as a long list. The server calls it after unlocking the
+// cluster.
 type deferred func() (runtime.Object, error)
 
-// body reads a response. Close may be called during a Read.
+// body is the io.ReadCloser from which a client reads a response. Close may be called during a Read.
 type body struct {
 	*response
 	ctx    context.Context

@@ -21,7 +21,7 @@ const bookmarkPeriod = time.Minute
 // watchStream produces the body of a watch.
 type watchStream struct {
 	*request
-	queue     *delivery
+	queue     *watchQueue
 	initial   []*table.Row // the existing objects that have not been sent yet
 	synced    int64        // the revision for the bookmark that follows the initial objects, or 0 if none is due
 	bookmarks bool
@@ -34,10 +34,11 @@ type watchEvent struct {
 	Object any             `json:"object"`
 }
 
-// watch starts a watch after a revision, or at the current one if revision is 0.
+// watch starts a watch of the changes after the given revision. If revision is 0, the watch starts at the current
+// revision and by default first sends the existing objects.
 func (r *request) watch(opts metav1.ListOptions, selector table.Selector, revision int64) *response {
 	t := r.rows()
-	w := &watchStream{request: r, bookmarks: opts.AllowWatchBookmarks, queue: r.server.newDelivery()}
+	w := &watchStream{request: r, bookmarks: opts.AllowWatchBookmarks, queue: r.server.newWatchQueue()}
 	if revision > t.Revision() {
 		return watchError(tooNew(revision, t.Revision()))
 	}
@@ -111,7 +112,8 @@ func (w *watchStream) event(e table.Event) ([]byte, error) {
 	return encode(event)
 }
 
-// progress returns a bookmark if the client accepts bookmarks and has received all events.
+// progress returns an encoded Bookmark event with the current revision. It returns nil if the client does not accept
+// bookmarks or still has events to read.
 func (w *watchStream) progress() (data []byte, err error) {
 	err = w.server.do(func(s Store) (err error) {
 		if revision := s.Table(w.storage).Revision(); w.bookmarks && w.queue.Empty() {
@@ -132,35 +134,38 @@ func (w *watchStream) bookmark(revision int64, annotations map[string]string) ([
 	return encode(watchEvent{watch.Bookmark, w.present(nil, o)})
 }
 
-// A delivery is the queue of a watch. It tracks how many events the client has received.
-type delivery struct {
+// A watchQueue holds the events that wait to be sent to one watch. It counts how many events the client has received,
+// so that a write can wait for them to arrive.
+type watchQueue struct {
 	*table.Queue[table.Event]
 	traffic *traffic
 	taken   int64 // the events that the stream has taken from the queue; used only by its reader
 
 	sent, received atomic.Int64
-	slow           atomic.Bool // whether flush has timed out on the client since the client last caught up
+	slow           atomic.Bool // whether flush should skip this client, because it timed out and has not caught up since
 }
 
-func (s *Server) newDelivery() *delivery {
-	return &delivery{Queue: table.NewQueue(func(e table.Event) table.Event { return e }, true), traffic: &s.traffic}
+func (s *Server) newWatchQueue() *watchQueue {
+	return &watchQueue{Queue: table.NewQueue(func(e table.Event) table.Event { return e }, true), traffic: &s.traffic}
 }
 
-// addWatch makes later writes wait for d. The caller must have exclusive access to the cluster.
-func (s *Server) addWatch(d *delivery) {
+// addWatch registers the queue of a new watch, so that later writes wait for the watch's client to receive their
+// events. The caller must have exclusive access to the cluster.
+func (s *Server) addWatch(d *watchQueue) {
 	s.traffic.watches.Add(1)
-	s.watches = append(slices.DeleteFunc(slices.Clone(s.watches), (*delivery).Stopped), d)
+	s.watches = append(slices.DeleteFunc(slices.Clone(s.watches), (*watchQueue).Stopped), d)
 }
 
 // Send adds an event to the queue.
-func (d *delivery) Send(e table.Event) {
+func (d *watchQueue) Send(e table.Event) {
 	d.traffic.events.Add(1)
 	d.sent.Add(1)
 	d.Queue.Send(e)
 }
 
-// acknowledge records that the client has received all events taken so far, since it is asking for more.
-func (d *delivery) acknowledge() {
+// acknowledge records that the client has received all events taken from the queue so far. It is called when the client
+// asks for the next event.
+func (d *watchQueue) acknowledge() {
 	d.traffic.reads.Add(1)
 	d.received.Store(d.taken)
 	if d.taken == d.sent.Load() {
@@ -170,7 +175,7 @@ func (d *delivery) acknowledge() {
 
 // flush waits up to 20 ms for the watchers to receive their events. Kubernetes does not promise that a
 // write's events arrive before its response, but in practice they do, and test suites rely on that.
-func flush(watches []*delivery) {
+func flush(watches []*watchQueue) {
 	deadline := time.Now().Add(20 * time.Millisecond)
 	for _, d := range watches {
 		for sent := d.sent.Load(); d.received.Load() < sent && !d.slow.Load() && !d.Stopped(); {

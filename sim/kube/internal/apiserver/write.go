@@ -63,14 +63,16 @@ func (r *request) bodyObject(fieldValidation string) (objects.Object, error) {
 	return r.decode(data, fieldValidation)
 }
 
-// manager returns the owner of the fields that the request writes.
+// manager returns the field manager of the request, which is named by the fieldManager parameter or else by the
+// User-Agent.
 func (r *request) manager() objects.Manager {
 	program, _, _ := strings.Cut(r.UserAgent(), "/")
 	name := cmp.Or(r.query.Get("fieldManager"), program[:min(len(program), 128)])
 	return objects.Manager{Name: name, Kind: r.gvk, Subresource: r.subresource, Types: r.mergeTypes()}
 }
 
-// replace is like save, but first records which fields the client has changed.
+// replace serves a create, update or patch other than a server-side apply. It drops the changes in o that the request
+// may not make, updates o's managedFields, and saves o. old is nil if o is new.
 func (r *request) replace(old, o objects.Object, dryRun []string) (*response, error) {
 	o, err := r.restrict(old, o)
 	if err != nil {
@@ -143,10 +145,11 @@ func (r *request) write(old, o objects.Object, dryRun []string) (objects.Object,
 	if old == nil {
 		return r.store.Create(r.storage, o, dryRun)
 	}
-	return r.store.Update(r.storage, unshown(o, r.rows().Get(r.key)), r.subresource, dryRun)
+	return r.store.Update(r.storage, undoClientView(o, r.rows().Get(r.key)), r.subresource, dryRun)
 }
 
-// warnOfAssumptions adds a warning for each assumption about o, if o is a Job, CronJob or Pod.
+// warnOfAssumptions adds a warning for each assumption that the simulation makes about a Job, CronJob or Pod, such as
+// how its containers end. It does nothing for other kinds, or if Server.Assumptions is nil.
 func (r *request) warnOfAssumptions(o objects.Object) {
 	if r.server.Assumptions != nil && simulatedPodSpec(o) != nil {
 		r.server.Warn(r.server.Assumptions(r.store.Simulated(o))...)
@@ -228,7 +231,8 @@ func (r *request) invalid(o objects.Object, errs field.ErrorList) error {
 	return apierrors.NewInvalid(r.gvk.GroupKind(), o.GetName(), errs)
 }
 
-// setDefaults sets the defaults of stored kinds.
+// setDefaults sets the defaults of a built-in kind other than Job, CronJob and Pod. For a CustomResourceDefinition, it
+// instead validates o and sets its status.
 func (r *request) setDefaults(o objects.Object) error {
 	if crd, ok := o.(*unstructured.Unstructured); ok && r.storage == CRDs {
 		return establish(crd, r.store.Sim().Now())

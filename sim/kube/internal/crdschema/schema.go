@@ -54,8 +54,8 @@ const metadataFields = `{
 		"type": "object", "x-kubernetes-map-type": "atomic", "x-kubernetes-preserve-unknown-fields": true, "properties": {"uid": {"type": "string"}}}}
 }`
 
-// complete checks node and the schemas below it, and adds the fields and types that Kubernetes'
-// extensions imply.
+// complete returns an error if node or a schema below it uses an unsupported feature. It also adds the fields and types
+// that the x-kubernetes-* extensions imply, and sets s.HasRules.
 func (s *Schema) complete(node *spec.Schema) error {
 	if node.Ref.String() != "" {
 		return errors.New("$ref is not supported: copy the schema that it refers to")
@@ -111,7 +111,7 @@ func (s *Schema) complete(node *spec.Schema) error {
 	return nil
 }
 
-// has reports whether a Boolean extension is true.
+// has reports whether the schema node sets the named x-kubernetes-* extension to true.
 func has(node *spec.Schema, extension string) bool { return node.Extensions[extension] == true }
 
 // itemsOf returns the schema of an array's items, or nil if there is none.

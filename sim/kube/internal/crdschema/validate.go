@@ -38,7 +38,8 @@ func (s *Schema) ValidateStatus(resource, old map[string]any) field.ErrorList {
 	return status.Validate(resource, old)
 }
 
-// A ratchet is a validator that skips values that an update leaves unchanged.
+// A ratchet validates a value against the schema node, but skips the parts that an update leaves unchanged. Kubernetes
+// calls this validation ratcheting.
 type ratchet struct {
 	validate.ValueValidator // nil, because package validate calls only Validate
 	node                    *spec.Schema
@@ -142,13 +143,14 @@ func duplicates(value any, node *spec.Schema, path *field.Path) (errs field.Erro
 	return errs
 }
 
-// identityKey returns the item's identity as a string, for use as a map key.
+// identityKey returns a string that is equal for items that count as duplicates in a list with the given schema.
 func identityKey(item any, list *spec.Schema) string {
 	data, _ := json.Marshal(identity(item, list)) // cannot fail: the item was decoded from JSON
 	return string(data)
 }
 
-// identity returns the item's key fields if the list is of type map, and otherwise the whole item.
+// identity returns the part of a list item that must be unique: its x-kubernetes-list-map-keys fields if the list's
+// schema names any, and otherwise the whole item.
 func identity(item any, list *spec.Schema) any {
 	fields, isObject := item.(map[string]any)
 	names, keyed := list.Extensions.GetStringSlice(listMapKeys)

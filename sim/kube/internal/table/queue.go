@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// A bounded queue stops if its reader reads nothing for stallTime while the backlog exceeds the
-// constant history, or if the backlog reaches maxBacklog. A limit on the count alone would drop
-// healthy readers, because a run produces events much faster than a client decodes them.
+// A bounded Queue stops in two cases: its reader reads nothing for stallTime while more than 1,000 events (the constant
+// history) are waiting, or maxBacklog events are waiting. A small limit on the count alone would drop healthy readers,
+// because the simulation produces events much faster than a client decodes them.
 const (
 	stallTime  = 5 * time.Second
 	maxBacklog = 250_000
@@ -22,7 +22,7 @@ type Queue[T any] struct {
 	done    chan struct{}
 
 	mu      sync.Mutex
-	backlog []Event // not empty while drain runs
+	backlog []Event // the events that did not fit in out; the drain goroutine runs while this is not empty
 }
 
 // NewQueue returns a queue that delivers convert(e) for each event. If bounded is true, the queue
@@ -85,7 +85,8 @@ func (q *Queue[T]) Send(e Event) {
 	}
 }
 
-// drain moves the backlog, which begins with e, to the channel.
+// drain sends the events in q.backlog to the channel until the backlog is empty or the queue stops. e is the first
+// event of the backlog.
 func (q *Queue[T]) drain(e Event) {
 	for more := true; more; e, more = q.pop() {
 		q.deliver(q.convert(e))

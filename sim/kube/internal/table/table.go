@@ -57,7 +57,7 @@ type Table struct {
 	revision  *int64
 	rows      map[Key]*Row
 	changes   []change
-	forgotten int64 // the newest revision that is no longer in changes
+	forgotten int64 // the revision of the newest change that has been dropped from changes
 	watches   []subscription
 }
 

@@ -44,7 +44,7 @@ type Result struct {
 // second time if a later hook changes the object.
 func Admit(ctx context.Context, hooks []Hook, request admissionv1.AdmissionRequest) Result {
 	result := Result{Object: request.Object.Raw}
-	seen := make([][]byte, len(hooks)) // the object as each hook left it
+	seen := make([][]byte, len(hooks)) // for each hook, the object after its last call, to detect changes by later hooks
 	for pass := range 2 {
 		for i, h := range hooks {
 			if pass == 1 && (ptr.Deref(h.ReinvocationPolicy, "") != registrationv1.IfNeededReinvocationPolicy || jsonpatch.Equal(seen[i], result.Object)) {
