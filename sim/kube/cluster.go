@@ -33,8 +33,8 @@ type Cluster struct {
 	live atomic.Pointer[follower]
 
 	sim         *sim.Cluster
-	bases       map[key]object // by Job, CronJob or Pod, a k8s.io/api object that keeps the fields that jobsim's types lack
-	pendingBase object         // the client's object during a create request; the changed method moves it to bases
+	bases       map[key]object // for each Job, CronJob and Pod, a k8s.io/api copy that keeps the fields that jobsim's types lack
+	pendingBase object         // the client's object while a create request is in progress; it becomes the new entry in bases
 	// tables holds the objects of each resource as clients see them. The tables of Jobs, CronJobs and Pods share the
 	// revision counter simRevision. All other tables share unsimulatedRevision.
 	tables                           map[schema.GroupVersionResource]*table.Table
@@ -46,7 +46,7 @@ type Cluster struct {
 	mirrors
 
 	// These fields need no lock.
-	known    schemes // the Go types of the fake clients
+	known    schemes // the schemes of the fake clients, which map kinds to Go types
 	server   *apiserver.Server
 	missing  []sim.Reference
 	eventTTL time.Duration
@@ -66,7 +66,7 @@ type Cluster struct {
 	wake   chan struct{} // wakes a sleeping Run after a client has changed the cluster
 }
 
-// key identifies an object of a simulated kind.
+// key identifies a Job, CronJob or Pod.
 type key struct{ kind, namespace, name string }
 
 func keyOfMeta(kind string, m *jobsim.ObjectMeta) key { return key{kind, m.Namespace, m.Name} }

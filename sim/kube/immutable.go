@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// checkImmutable returns an error if o changes an immutable field that the simulation does not model.
+// checkImmutable returns an error if the updated object o changes an immutable field that jobsim's types lack.
 func (k *Cluster) checkImmutable(c *sim.Cluster, of *kind, o object) error {
 	at := key{of.gvk.Kind, o.GetNamespace(), o.GetName()}
 	stored := c.Object(at.kind, at.namespace, at.name)

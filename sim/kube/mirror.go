@@ -48,7 +48,7 @@ func (k *Cluster) mirrorEvent(e jobsim.Object, deleted bool) {
 	k.copyEvent(eventsResource, at, event, deleted)
 }
 
-// keysNotIn returns, in sorted order, the keys of the map originals that belong to no object in current.
+// keysNotIn returns the sorted keys of originals for which current has no object.
 func keysNotIn(originals map[table.Key]jobsim.Object, current []jobsim.Object) []table.Key {
 	gone := maps.Clone(originals)
 	for _, o := range current {

@@ -75,7 +75,7 @@ func (k *Cluster) serve(f func(apiserver.Store) error) error {
 	})
 }
 
-// store adapts a locked tracker to [apiserver.Store].
+// store implements [apiserver.Store]. It is valid only while the cluster is locked.
 type store struct{ t *tracker }
 
 func (s store) Sim() *sim.Cluster { return s.t.locked }

@@ -23,7 +23,7 @@ type tracker struct {
 	cluster *Cluster
 	// writesBack is true if Create and Update overwrite their argument with the stored object.
 	writesBack bool
-	dry        bool // whether writes are dry runs; see dryrun.go
+	dry        bool // whether writes are dry runs, which store nothing
 	imports    bool // whether created objects keep their UID, creationTimestamp and status
 	// fromAPIServer is true for a request to the API server, and false for a request from a fake client.
 	fromAPIServer bool

@@ -6,7 +6,6 @@ import "strconv"
 // meaning in list requests. In general, clients see the simulation's revision r as the even number 2r+2.
 // controller-runtime's fake client adds one to an object's resourceVersion before it passes on an update, and the odd
 // result cannot be mistaken for a newer revision.
-
 const emptyRevision = 2
 
 // clientVersion converts a simulated resourceVersion to the version that clients see.

@@ -39,8 +39,8 @@ type monitor struct {
 	// These fields are used only while the cluster is locked.
 	changed    time.Duration             // when a Job or pod last changed
 	identities map[jobsim.UID]string     // each Job's identity (see jobIdentity) when the Job was created
-	deleted    map[string]sim.WatchEvent // by jobIdentity, the deletion events of finished Jobs, which must not be created again
-	over       bool                      // whether the case has reached its end state
+	deleted    map[string]sim.WatchEvent // by jobIdentity, the deletions of completed or expired Jobs, which must not be created again
+	over       bool                      // whether the case should end, because its Jobs can make no more progress
 	outcomes   string                    // the results of the first five Jobs, for the failure report, and why the case ended
 
 	mu     sync.Mutex

@@ -112,7 +112,7 @@ func (d *driver) run(deadline time.Time, g goal) (reached bool) {
 	return reached
 }
 
-// step runs the next task, or lets time pass if the goal comes before that task.
+// step runs the simulation's next task, or advances to the time that g returns if that is earlier.
 func step(c *sim.Cluster, g goal) (reached bool, err error) {
 	if now, next := c.Elapsed(), nextTask(c); next > now {
 		switch end := g(c); {
@@ -147,8 +147,8 @@ func (d *driver) catchUp(deadline time.Time) {
 	}
 }
 
-// settle gives the cluster up to maxDelay to reach the clock's time, so that a request sees the
-// effects of earlier requests.
+// settle runs the simulation for up to maxDelay to catch up with the driver's clock, so that a request sees the effects
+// of earlier requests.
 func (d *driver) settle(ctx context.Context) {
 	deadline := time.Now().Add(maxDelay)
 	ctx, cancel := context.WithDeadline(ctx, deadline)
@@ -156,8 +156,8 @@ func (d *driver) settle(ctx context.Context) {
 	d.withLock(ctx, func() { d.catchUp(deadline) })
 }
 
-// follow runs each task when the clock reaches it, until ctx is done. It returns an error if the
-// simulation fails while the clock is running, because clients would otherwise wait forever.
+// follow runs each task of the simulation when the driver's clock reaches it, until ctx is done. It returns an error if
+// the simulation fails while the clock is running, because clients would otherwise wait forever.
 func (d *driver) follow(ctx context.Context) (err error) {
 	for err == nil && ctx.Err() == nil {
 		sleep := never

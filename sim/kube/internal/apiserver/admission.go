@@ -35,10 +35,10 @@ type verdictKey struct {
 	object   table.Key
 }
 
-// verdict is the combined result of the webhooks in one admission phase.
+// verdict is the combined result of calling the mutating or the validating webhooks for one object.
 type verdict struct {
 	webhook.Result
-	version string // the resourceVersion of the object that was replaced or deleted
+	version string // the old object's resourceVersion when the webhooks were called
 	reviews int
 }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
 )
 
-// node is an object in an OpenAPI document.
+// node is a JSON object in an OpenAPI document.
 type node = map[string]any
 
 const gvkExtension = "x-kubernetes-group-version-kind"
@@ -70,7 +70,7 @@ func apiPath(gv schema.GroupVersion) string {
 // schemaSet holds the named schemas of a document.
 type schemaSet map[string]node
 
-// of returns the schema of a Go type, and adds the structs that it refers to.
+// of returns the OpenAPI schema of a Go type, and records in s the schemas of the structs that it uses.
 func (s schemaSet) of(t reflect.Type) node {
 	switch kind := t.Kind(); {
 	case kind == reflect.Pointer:

@@ -56,7 +56,7 @@ func (r *request) patch() (*response, error) {
 	return r.replace(old, o, opts.DryRun)
 }
 
-// patched applies the body to the JSON form of an object.
+// patched applies the patch in the request body to data, the JSON form of an object.
 func (r *request) patched(data []byte, patchType types.PatchType) (result []byte, err error) {
 	defer func() {
 		if p := recover(); p != nil { // strategicpatch panics if a merge key is not a scalar

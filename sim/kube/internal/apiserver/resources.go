@@ -28,7 +28,7 @@ type resource struct {
 
 func (r *resource) has(subresource string) bool { return slices.Contains(r.subresources, subresource) }
 
-// deletesCollections reports whether one request can delete many objects.
+// deletesCollections reports whether the resource supports the verb deletecollection.
 func (r *resource) deletesCollections() bool { return r.custom || r.gvk.Kind != "Namespace" }
 
 // builtinKinds lists the built-in kinds by API version. A kind is followed by its short name, its

@@ -54,7 +54,7 @@ var builtinTypes = sync.OnceValue(func() managedfields.TypeConverter {
 	return applyconfigurations.NewTypeConverter(scheme.Scheme)
 })
 
-// prepare returns a field manager, and unstructured copies of old and o.
+// prepare returns apimachinery's field manager for m, and unstructured copies of old (live) and o (changed).
 func (m Manager) prepare(old, o Object) (fields *managedfields.FieldManager, live, changed Object, err error) {
 	types, empty := managedfields.NewDeducedTypeConverter(), New(m.Kind)
 	if m.Types != nil {
