@@ -32,7 +32,7 @@ import (
 	"k8s.io/utils/clock"
 
 	"github.com/jobsim/jobsim"
-	_ "github.com/jobsim/jobsim/internal/conformance/round" // the flags of all tests
+	_ "github.com/jobsim/jobsim/internal/conformance/round" // defines the test flags that every package must accept
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -41,7 +41,7 @@ import (
 
 const gpu = "example.com/gpu"
 
-// amounts holds increasing quantities for each resource.
+// amounts lists, for each resource name, the quantities that generated objects may use, in increasing order.
 var amounts = map[string][]string{
 	"cpu":               {"0", "100m", "0.5", "1", "1500m", "4"},
 	"memory":            {"0", "100M", "128Mi", "1G", "1.5Gi", "8Gi"},
@@ -153,7 +153,8 @@ func inBytes(message string) string {
 	return longSum.ReplaceAllStringFunc(message, func(sum string) string { return fmt.Sprint(pod.Quantity(sum).Value()) })
 }
 
-// requireOutcomes checks that the random input reaches each outcome often.
+// requireOutcomes fails the test unless each of the outcomes appears often in messages. This ensures that the random
+// input covers every case.
 func requireOutcomes(t *testing.T, messages []string, outcomes ...string) {
 	for _, outcome := range outcomes {
 		n := len(slices.DeleteFunc(slices.Clone(messages), func(m string) bool { return !strings.Contains(m, outcome) || outcome == "" && m != "" }))

@@ -31,8 +31,8 @@ const maxFailures = 3
 
 // answer is the response of jobsim or Kubernetes to a request.
 type answer struct {
-	object string   // as JSON, with the fields that jobsim knows
-	errs   []string // type, field, value, detail
+	object string   // the resulting object as JSON, with only the fields that jobsim knows
+	errs   []string // the validation errors, each with its type, field, value and detail
 	// warnings are the API server's warnings about an accepted object.
 	warnings []string
 	// panics is the panic message if the real API server's code panicked.
@@ -155,7 +155,8 @@ func common[Ours, Theirs any](object any) string {
 	return unsetDefaults.Replace(text(read[Theirs](marshal(read[Ours](marshal(object))))))
 }
 
-// unsetDefaults removes the defaults that jobsim leaves unset, each with the comma before it.
+// unsetDefaults removes from an object's JSON the fields that Kubernetes defaults and jobsim leaves unset, each with
+// the comma before it.
 var unsetDefaults = strings.NewReplacer(
 	`,"dnsPolicy":"ClusterFirst"`, "", `,"schedulerName":"default-scheduler"`, "", `,"securityContext":{}`, "", `,"enableServiceLinks":true`, "",
 	`,"terminationMessagePath":"/dev/termination-log"`, "", `,"terminationMessagePolicy":"File"`, "",
@@ -163,7 +164,8 @@ var unsetDefaults = strings.NewReplacer(
 
 func commonJob(object any) string { return common[job.Job, batchv1.Job](object) }
 
-// commonPod is common for a pod. It omits the status, which these tests do not compare.
+// commonPod encodes a pod as JSON with only the fields that both jobsim and Kubernetes have. It omits the status,
+// which these tests do not compare.
 func commonPod(object any) string {
 	p := read[pod.Pod](marshal(object))
 	p.Status = pod.Status{}
@@ -177,7 +179,8 @@ func commonPod(object any) string {
 	return common[pod.Pod, corev1.Pod](p)
 }
 
-// oursSays builds jobsim's answer. Like the API server, it includes warnings only if there are no errors.
+// oursSays builds jobsim's response to a request from the resulting object and its validation errors. Like the API
+// server, it includes warnings only if there are no errors.
 func oursSays(object string, errs []*jobsim.FieldError, warnings func() []string) answer {
 	a := answer{object: object, errs: said(errs)}
 	if len(errs) == 0 {

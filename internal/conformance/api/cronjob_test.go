@@ -107,11 +107,12 @@ func (r *random) cronJob() object {
 	return object{"metadata": meta, "spec": spec}
 }
 
-// jobTemplate returns a random Job template. In careful mode it has no selector, which is generated per Job.
+// jobTemplate returns a random Job template. If r.validOnly is set, the template has no selector, because a selector
+// is generated for each Job.
 func (r *random) jobTemplate() object {
 	template := r.job()
 	spec := template["spec"].(object)
-	if r.careful {
+	if r.validOnly {
 		delete(spec, "selector")
 		delete(spec, "manualSelector")
 	}
@@ -125,7 +126,7 @@ func (r *random) jobTemplate() object {
 func (r *random) updateCronJob() (stored, updated object) {
 	stored = r.cronJob()
 	identify(stored)
-	if raw := marshal(stored); (r.careful || r.percent(60)) && !templateCrashes(raw) {
+	if raw := marshal(stored); (r.validOnly || r.percent(60)) && !templateCrashes(raw) {
 		stored = copyOf([]byte(realCreateCronJob(raw).object))
 	}
 	if r.percent(70) {

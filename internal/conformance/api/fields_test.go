@@ -31,10 +31,11 @@ var jobFields = []drawn{
 	{"successPolicy", 20, nested([]drawn{{"rules", 100, list(2, 21, nested(successRuleFields))}})},
 }
 
-// failureRule returns a random pod failure policy rule. In careful mode it has at most one matcher.
+// failureRule returns a random pod failure policy rule. If r.validOnly is set, the rule does not have both onExitCodes
+// and onPodConditions.
 func failureRule(r *random) any {
 	rule := r.object(failureRuleFields)
-	if r.careful {
+	if r.validOnly {
 		rule["action"] = "FailJob"
 		delete(rule, []string{"onExitCodes", "onPodConditions"}[r.IntN(2)])
 	}
@@ -114,7 +115,7 @@ func containers(r *random) any {
 	if r.percent(10) {
 		first["restartPolicy"], first["restartPolicyRules"] = of("Always", "Never", "OnFailure")(r), restartRules(r)
 	}
-	if r.careful {
+	if r.validOnly {
 		return []any{first}
 	}
 	more, _ := list(2, 3, nested(containerFields))(r).([]any)

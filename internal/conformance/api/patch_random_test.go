@@ -16,7 +16,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// TestRandomPatches applies random strategic merge patches to random pods on both sides.
+// TestRandomPatches applies random strategic merge patches to random pods, and compares jobsim's result with
+// Kubernetes'.
 func TestRandomPatches(t *testing.T) {
 	applied := 0
 	for _, seed := range round.Seeds("patch", *round.Specs) {
@@ -28,7 +29,7 @@ func TestRandomPatches(t *testing.T) {
 		want, refused := strategicpatch.StrategicMergePatch(current, change, corev1.Pod{})
 		got, err := patch.Types["strategic"](copyOf(current), change)
 		if refused != nil && strings.Contains(refused.Error(), "no elements in any") {
-			continue // $setElementOrder for an empty list, which no tool sends
+			continue // skip a patch with $setElementOrder for an empty list, which no tool sends
 		}
 		if refused != nil {
 			assert.Error(t, err, "%s: %s\nand %s: %s", round.Name(seed), current, change, refused)

@@ -10,14 +10,14 @@ import (
 // random generates random specs.
 type random struct {
 	*rand.Rand
-	// careful restricts each field to valid values. It is set for half of the specs, most of which are
-	// then valid as a whole. In the other specs any field can be invalid.
-	careful bool
+	// validOnly restricts each field to valid values. It is set for half of the specs, most of which are then valid as
+	// a whole. In the other specs any field can be invalid.
+	validOnly bool
 }
 
 func newRandom(seed uint64) *random {
 	r := &random{Rand: rand.New(rand.NewPCG(seed, 0))}
-	r.careful = r.percent(50)
+	r.validOnly = r.percent(50)
 	return r
 }
 
@@ -50,10 +50,11 @@ func of(values ...any) func(*random) any {
 	return func(r *random) any { return values[r.IntN(len(values))] }
 }
 
-// either returns a generator that uses right in careful mode, and otherwise right or wrong at random.
+// either returns a generator that picks between right, which generates valid values, and wrong, which generates
+// invalid values. If validOnly is set, it always uses right.
 func either(right, wrong func(*random) any) func(*random) any {
 	return func(r *random) any {
-		if r.careful || r.percent(60) {
+		if r.validOnly || r.percent(60) {
 			return right(r)
 		}
 		return wrong(r)
@@ -65,11 +66,12 @@ func nested(fields []drawn) func(*random) any {
 	return func(r *random) any { return r.object(fields) }
 }
 
-// list returns a generator of lists of 1 to most elements, or, if not careful, also null, empty or too long.
+// list returns a generator of lists with 1 to most elements. Unless validOnly is set, a list may also be null, empty
+// or too long.
 func list(most, tooLong int, element func(*random) any) func(*random) any {
 	return func(r *random) any {
 		n := 1 + r.IntN(most)
-		if !r.careful {
+		if !r.validOnly {
 			switch r.IntN(20) {
 			case 0:
 				return nil
@@ -125,7 +127,7 @@ func (r *random) redraw(o object, fields []drawn, percent int) {
 // job returns a random Job for a create request.
 func (r *random) job() object {
 	spec := r.object(jobFields)
-	if r.careful {
+	if r.validOnly {
 		r.reconcile(spec)
 	}
 	return object{"metadata": r.object(metaFields), "spec": spec}
@@ -161,7 +163,7 @@ func (r *random) reconcile(spec object) {
 func (r *random) update() (stored, updated object) {
 	stored = r.job()
 	identify(stored)
-	if raw := marshal(stored); (r.careful || r.percent(60)) && !crashes(raw) {
+	if raw := marshal(stored); (r.validOnly || r.percent(60)) && !crashes(raw) {
 		stored = copyOf([]byte(realCreate(raw).object))
 	}
 	if r.percent(70) {
@@ -177,7 +179,7 @@ func (r *random) update() (stored, updated object) {
 func (r *random) edit(job object) {
 	spec := job["spec"].(object)
 	r.redraw(spec, slices.DeleteFunc(slices.Clone(jobFields), func(f drawn) bool {
-		return f.name == "template" || r.careful && slices.Contains(immutable, f.name)
+		return f.name == "template" || r.validOnly && slices.Contains(immutable, f.name)
 	}), 12)
 	if template, ok := spec["template"].(object); ok && r.percent(30) {
 		r.redraw(template, templateFields, 20)
@@ -196,7 +198,7 @@ func (r *random) edit(job object) {
 	}
 }
 
-// immutable are fields of a spec that cannot change.
+// immutable lists fields of a Job spec that an update must not change.
 var immutable = []string{
 	"completions", "completionMode", "selector", "manualSelector", "podFailurePolicy", "successPolicy",
 	"backoffLimitPerIndex", "managedBy", "maxFailedIndexes", "podReplacementPolicy",

@@ -15,9 +15,9 @@ import (
 	"k8s.io/apiserver/pkg/warning"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	"k8s.io/kubernetes/pkg/apis/batch"
-	_ "k8s.io/kubernetes/pkg/apis/batch/install" // registers its types
+	_ "k8s.io/kubernetes/pkg/apis/batch/install" // registers the API group's types in legacyscheme.Scheme
 	"k8s.io/kubernetes/pkg/apis/core"
-	_ "k8s.io/kubernetes/pkg/apis/core/install" // registers its types
+	_ "k8s.io/kubernetes/pkg/apis/core/install" // registers the API group's types in legacyscheme.Scheme
 	"k8s.io/kubernetes/pkg/registry/batch/job"
 	"k8s.io/kubernetes/pkg/registry/core/pod"
 
@@ -51,8 +51,8 @@ func realPod(raw []byte) (a answer) {
 	return realSays(commonPod(external[corev1.Pod](p)), err, w)
 }
 
-// realSays builds Kubernetes' answer. It drops the warnings of a rejected request, because Kubernetes
-// emits some of them before it rejects the request, and jobsim emits none.
+// realSays builds Kubernetes' response to a request, in the form that is compared with jobsim's. It drops the warnings
+// of a rejected request, because Kubernetes emits some of them before it rejects the request, and jobsim emits none.
 func realSays(object string, err error, w warnings) answer {
 	if err != nil {
 		w.texts = nil
@@ -80,7 +80,8 @@ func beforeCreate(ctx context.Context, strategy rest.RESTCreateStrategy, o metav
 	return rest.BeforeCreate(strategy, ctx, o.(runtime.Object))
 }
 
-// caught recovers from a panic and records it in a. It must be deferred.
+// caught recovers from a panic in Kubernetes' code and stores the panic message in the response a. It must be
+// deferred.
 func caught(a *answer) {
 	if r := recover(); r != nil {
 		*a = answer{panics: fmt.Sprint(r)}

@@ -58,7 +58,7 @@ var termSelectorFields = []drawn{
 
 // toleration returns a random toleration, which is usually valid.
 func toleration(r *random) any {
-	if r.careful || r.percent(60) {
+	if r.validOnly || r.percent(60) {
 		return of(
 			object{"key": "gpu", "operator": "Exists", "effect": "NoSchedule"},
 			object{"key": "gpu", "operator": "Equal", "value": "true"},
@@ -118,7 +118,7 @@ func (r *random) editPod(pod object) {
 	if affinity, ok := pod["affinity"].(object); ok && r.percent(40) {
 		r.redraw(affinity, affinityFields, 50)
 	}
-	if !r.careful && r.percent(40) {
+	if !r.validOnly && r.percent(40) {
 		r.redraw(pod, podFields, 20)
 	}
 }

@@ -18,14 +18,14 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// specsPerWorld is the ratio of the -specs flag to the number of simulations that TestStatus runs.
-const specsPerWorld = 6
+// specsPerSimulation is the ratio of the -specs flag to the number of simulations that TestStatus runs.
+const specsPerSimulation = 6
 
 // TestStatus runs random simulations and checks that the real API server would accept each Job status
 // that jobsim's controller stores, as an update of the previous status.
 func TestStatus(t *testing.T) {
 	updates, finished, failures := 0, 0, 0
-	for _, seed := range round.Seeds("status", max(1, *round.Specs/specsPerWorld)) {
+	for _, seed := range round.Seeds("status", max(1, *round.Specs/specsPerSimulation)) {
 		if failures >= maxFailures {
 			break
 		}
@@ -45,8 +45,8 @@ func TestStatus(t *testing.T) {
 	t.Logf("%d updates of a status, %d jobs finished", updates, finished)
 }
 
-// statusJudge watches a cluster and validates each update of a Job's status.
-type statusJudge struct {
+// statusValidator watches a cluster and validates each update of a Job's status.
+type statusValidator struct {
 	last    map[string]*ours.Job
 	updates int
 	refused []refusal
@@ -59,9 +59,9 @@ type refusal struct {
 	errs     []string
 }
 
-func newStatusJudge() *statusJudge { return &statusJudge{last: map[string]*ours.Job{}} }
+func newStatusJudge() *statusValidator { return &statusValidator{last: map[string]*ours.Job{}} }
 
-func (s *statusJudge) observe(e sim.WatchEvent) {
+func (s *statusValidator) observe(e sim.WatchEvent) {
 	j, ok := e.Object.(*ours.Job)
 	if !ok {
 		return
@@ -79,7 +79,7 @@ func (s *statusJudge) observe(e sim.WatchEvent) {
 	}
 }
 
-func (s *statusJudge) finished() int {
+func (s *statusValidator) finished() int {
 	n := 0
 	for _, j := range s.last {
 		if j.Status.Finished() {

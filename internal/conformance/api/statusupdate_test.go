@@ -41,7 +41,7 @@ func (r *random) statusUpdate() (stored, updated object) {
 	}
 	updated = copyOf(marshal(stored))
 	percent := 60
-	if r.careful {
+	if r.validOnly {
 		percent = 15
 	}
 	r.redraw(updated["status"].(object), jobStatusFields, percent)

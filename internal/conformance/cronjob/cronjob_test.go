@@ -34,8 +34,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// patience is the time limit for one case. Most cases take less than a millisecond.
-const patience = 60 * time.Second
+// caseTimeout is the time limit for one case. Most cases take less than a millisecond.
+const caseTimeout = 60 * time.Second
 
 // maxFailures is how many differences one test shows before it stops.
 const maxFailures = 3
@@ -52,7 +52,7 @@ func compareAll(t *testing.T, compare func(*random) compared) {
 		if failures == maxFailures {
 			return
 		}
-		watchdog := time.AfterFunc(patience, func() { panic(fmt.Sprintf("%s: seed %s does not end", t.Name(), round.Name(seed))) })
+		watchdog := time.AfterFunc(caseTimeout, func() { panic(fmt.Sprintf("%s: seed %s does not end", t.Name(), round.Name(seed))) })
 		c := compare(newRandom(seed))
 		watchdog.Stop()
 		if c.want != c.have {
@@ -63,7 +63,7 @@ func compareAll(t *testing.T, compare func(*random) compared) {
 	}
 }
 
-// count is how often something was seen, by name.
+// count records how many test cases had each named outcome, to check that the random cases cover all outcomes.
 type count map[string]int
 
 // require fails the test if one of the names was never counted. It skips the check in short runs.

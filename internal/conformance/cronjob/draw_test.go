@@ -27,7 +27,8 @@ const (
 // spans are upper bounds for the random age of a CronJob at the time of the sync.
 var spans = []time.Duration{time.Minute, time.Hour, 6 * time.Hour, 48 * time.Hour, 30 * 24 * time.Hour, 400 * 24 * time.Hour}
 
-// world returns a random world with a CronJob and no Jobs, for which the real controller's sync terminates.
+// world returns a random starting state for a sync, with a CronJob and no Jobs. It avoids states in which Kubernetes'
+// CronJob controller would loop forever.
 func (r *random) world() *world {
 	for {
 		w := r.anyWorld()
@@ -128,7 +129,8 @@ func moments(w *world, cj *batchv1.CronJob) []time.Time {
 	return list
 }
 
-// hasSlots reports whether the schedule either has a run after each of the moments, or never runs at all.
+// hasSlots reports whether the cron library finds a scheduled time after each of the given times, or the schedule
+// never fires at all.
 func hasSlots(s *cron.SpecSchedule, moments []time.Time) bool {
 	some, none := !s.Next(time.Time{}).IsZero(), false
 	for _, m := range moments {
@@ -155,7 +157,8 @@ func standsStill(s *cron.SpecSchedule, from, until time.Time) bool {
 	return false
 }
 
-// worldWithJobs returns a random world with Jobs, possibly stale caches, and failing API calls.
+// worldWithJobs returns a random starting state for a sync that includes Jobs, possibly stale caches, and failing API
+// calls.
 func (r *random) worldWithJobs() *world {
 	w := r.world()
 	s := &w.CronJob.Spec

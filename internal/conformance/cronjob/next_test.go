@@ -54,9 +54,9 @@ func isOdd(z *zones.Zone, from, until time.Time) bool {
 	return false
 }
 
-// startsOddly reports whether t's month begins with a clock change that isOdd reports. The cron library
-// advances by months from the start of the current month. If that local time does not exist, the
-// library may skip the whole next month, as it skips November 2023 in Asuncion.
+// startsOddly reports whether t's month begins with an unusual clock change, as defined by isOdd. The cron library
+// advances by months from the start of the current month. If that local time does not exist, the library may skip the
+// whole next month, as it skips November 2023 in Asuncion.
 func startsOddly(z *zones.Zone, t time.Time) bool {
 	t = t.In(z.Location)
 	first := time.Date(t.Year(), t.Month(), 1, 0, 0, 0, 0, z.Location)

@@ -41,7 +41,7 @@ func (a cronJobAPI) UpdateStatus(context.Context, *batchv1.CronJob) (*batchv1.Cr
 	panic("UpdateStatus was called")
 }
 
-// realSync runs one sync of the real controller on a world.
+// realSync runs one sync of Kubernetes' CronJob controller, starting from the cluster state w.
 func realSync(w *world) (done report) {
 	a := newAPI(w)
 	recorder := record.NewFakeRecorder(1000)
@@ -77,7 +77,8 @@ func received[T any](object *T) *T {
 	return convert[T](object)
 }
 
-// ourSync runs one sync of jobsim's controller on a world, through the public API of package cronjob.
+// ourSync runs one sync of jobsim's CronJob controller, starting from the cluster state w. It uses only the public API
+// of package cronjob.
 func ourSync(w *world) (done report) {
 	a := newAPI(w)
 	c := cronjob.Controller{TimeZone: w.Zone}
@@ -94,7 +95,8 @@ func ourSync(w *world) (done report) {
 	return done
 }
 
-// observe builds the controller's Observation from the caches, and reads from the API what they lack.
+// observe builds the input for a sync of jobsim's CronJob controller from the cached objects in w. It reads objects
+// that the caches lack from the fake API server a.
 func observe(w *world, a *api) cronjob.Observation {
 	o := cronjob.Observation{Now: w.Now, CronJob: convert[cronjob.CronJob](w.CronJob)}
 	for _, j := range w.Cached {
@@ -163,7 +165,8 @@ func create(j *job.Job, a *api) (*job.Job, error) {
 	return convert[job.Job](existing), err
 }
 
-// compareSyncs runs one sync in jobsim and in Kubernetes. It returns both results and Kubernetes' report.
+// compareSyncs runs one sync in jobsim and one in Kubernetes, both starting from the cluster state w. It returns the
+// two results for comparison, and Kubernetes' result again in structured form.
 func compareSyncs(w *world) (compared, report) {
 	have := ourSync(w) // run first, so that any change it makes to w shows up as a difference
 	want := realSync(w)

@@ -46,7 +46,7 @@ func TestEdited(t *testing.T) {
 		old.Spec.Schedule, old.Spec.TimeZone = "1 2 3 4 5", nil
 		var want time.Duration
 		var err error
-		inZone(w.Zone, func() { want, err = realLook(w) })
+		inZone(w.Zone, func() { want, err = realSyncDelay(w) })
 		change := cronjob.Controller{TimeZone: w.Zone}.Changed(convert[cronjob.CronJob](old), convert[cronjob.CronJob](w.CronJob), w.Now)
 		c := compared{drawn: w.String(), want: want.String(), have: change.After.String()}
 		if err != nil {
@@ -61,9 +61,9 @@ func TestEdited(t *testing.T) {
 	n.require(t, "parsed", "unparseable")
 }
 
-// realLook returns the delay between an edit and the real controller's next sync. Like a work queue, it
+// realSyncDelay returns the delay between an edit and the real controller's next sync. Like a work queue, it
 // treats a negative delay as zero.
-func realLook(w *world) (time.Duration, error) {
+func realSyncDelay(w *world) (time.Duration, error) {
 	schedule, err := parsers.ParseCronScheduleWithPanicRecovery(upstream.FormatSchedule(w.CronJob))
 	if err != nil {
 		return 0, err

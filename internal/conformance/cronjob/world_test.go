@@ -17,7 +17,7 @@ import (
 // world is the state of the cluster at the start of a sync.
 type world struct {
 	Now time.Time
-	// Zone is the zone of the controller's process.
+	// Zone is the name of the local time zone of the controller's process.
 	Zone string
 	// CronJob and Cached are the contents of the controller's caches: the CronJob, and the Jobs that it
 	// controls.
@@ -53,7 +53,7 @@ func (f failure) error(call string) error {
 
 var jobsResource = schema.GroupResource{Group: "batch", Resource: "jobs"}
 
-// api is a fake API server for a world. It records the create and delete calls.
+// api is a fake API server that serves the objects of one test case. It records the create and delete calls.
 type api struct {
 	world *world
 	jobs  map[string]*batchv1.Job

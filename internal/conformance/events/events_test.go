@@ -21,7 +21,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/jobsim/jobsim"
-	_ "github.com/jobsim/jobsim/internal/conformance/round" // the flags of all tests
+	_ "github.com/jobsim/jobsim/internal/conformance/round" // defines the test flags that every package must accept
 	"github.com/jobsim/jobsim/internal/k8s/correlate"
 )
 
@@ -31,7 +31,7 @@ func init() {
 	}
 }
 
-// start is the start time of every history. It is a whole number of seconds.
+// start is the time at which every generated sequence of events begins. It is a whole number of seconds.
 var start = time.Unix(1_000_000_000, 0).UTC()
 
 // written is an event as stored in the API server. Its times are whole seconds.

@@ -9,9 +9,9 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/correlate"
 )
 
-// history generates a random sequence of reports. It avoids the two differences that package correlate
-// documents: it uses far fewer keys than the 4,096 that client-go remembers, and it limits repeats (see
-// group).
+// history generates a random sequence of calls to an event recorder. It avoids the two cases in which package
+// correlate is documented to differ from client-go: it uses far fewer keys than the 4,096 that client-go remembers,
+// and it stops repeating messages once client-go would forget them at random (see group).
 type history struct {
 	at     time.Duration
 	groups map[string]*group
@@ -26,7 +26,7 @@ type group struct {
 	last time.Duration
 }
 
-// tick is the time resolution of a history. It is coarse because client-go's token bucket refills at
+// tick is the resolution of the generated event times. It is coarse because client-go's token bucket refills at
 // float32(1/300) tokens a second, which makes each token 7 µs early.
 const tick = 100 * time.Millisecond
 

@@ -43,7 +43,8 @@ func (c *cluster) createJob(j *job.Job) {
 	}
 }
 
-// refusal returns the rejected object's kind and name and err's causes, or err's message if it has no causes.
+// refusal converts an API error to the strings that the trace records: the rejected object's kind and name, followed
+// by each distinct field error. If err has no field errors, refusal returns only its message.
 func refusal(err error) []string {
 	var status apierrors.APIStatus
 	if !errors.As(err, &status) || status.Status().Details == nil || len(status.Status().Details.Causes) == 0 {
@@ -77,17 +78,17 @@ func (c *cluster) act(a scenario.Action) error {
 	case scenario.Restart:
 		c.jobController.restart()
 	case scenario.EditPod, scenario.ReleasePod, scenario.ReturnPod:
-		return c.editPod(a)
+		return c.withPod(a, func(k key) error { return c.editPod(k, a) })
 	case scenario.DeletePod:
-		return c.deletePod(a, nil)
+		return c.withPod(a, func(k key) error { return c.server.deletePod(k, nil, nil) })
 	case scenario.DeletePodNow:
-		return c.deletePod(a, new(int64))
+		return c.withPod(a, func(k key) error { return c.server.deletePod(k, new(int64), nil) })
 	case scenario.Evict:
 		c.evict(a)
 	case scenario.EvictByAPI:
-		return c.evictByAPI(a)
+		return c.withPod(a, c.server.evictPod)
 	case scenario.SetCondition:
-		return c.setCondition(a)
+		return c.withPod(a, func(k key) error { return c.setCondition(k, a) })
 	case scenario.CreateStray:
 		return c.createStray(a)
 	case scenario.LoseNode:
@@ -115,7 +116,7 @@ var propagations = map[scenario.Verb]metav1.DeletionPropagation{
 	scenario.DeleteOrphan:     metav1.DeletePropagationOrphan,
 }
 
-// editJob applies a merge patch to the Job of the n-th manifest.
+// editJob applies a JSON merge patch to the Job that was created from the scenario's n-th manifest.
 func (c *cluster) editJob(n int, patch string) error {
 	manifest := c.scenario.Manifest(n)
 	jobs := c.server.Client.BatchV1().Jobs(manifest.Namespace)
@@ -128,30 +129,31 @@ func (c *cluster) editJob(n int, patch string) error {
 	return err
 }
 
-// key returns the key of the pod that the action targets. ok is false if that pod was never created.
-func (c *cluster) key(a scenario.Action) (k key, ok bool) {
-	k, ok = c.keys[c.scenario.Pod(a)]
-	return k, ok
-}
-
-// editPod changes the metadata of a pod.
-func (c *cluster) editPod(a scenario.Action) error {
+// withPod locks the API server and calls request with the namespace and name of the pod that the action targets.
+// It does nothing if that pod was never created.
+func (c *cluster) withPod(a scenario.Action, request func(key) error) error {
 	c.server.mu.Lock()
 	defer c.server.mu.Unlock()
-	k, ok := c.key(a)
+	k, ok := c.keys[c.scenario.Pod(a)]
 	if !ok {
 		return nil
 	}
+	return request(k)
+}
+
+// editPod applies the action's metadata patch to the pod named k. The caller must hold the server's lock.
+func (c *cluster) editPod(k key, a scenario.Action) error {
 	patch := a.PodPatch(c.selector(a.Job))
 	_, err := c.server.updatePod(k, func(p *core.Pod) {
 		edited := asObject(c.server.pods, p).(*corev1.Pod)
 		must(scenario.MergePatch(edited, patch))
-		*p = *given(edited).(*core.Pod)
+		*p = *asRequest(edited).(*core.Pod)
 	})
 	return err
 }
 
-// selector returns the labels that the n-th manifest's Job selects, or nil if the Job does not exist.
+// selector returns the labels that the selector of a Job matches, or nil if the Job does not exist. n is the index of
+// the Job's manifest in the scenario.
 func (c *cluster) selector(n int) map[string]string {
 	manifest := c.scenario.Manifest(n)
 	j, err := c.server.jobs.get(key{Namespace: manifest.Namespace, Name: manifest.Name})
@@ -161,41 +163,13 @@ func (c *cluster) selector(n int) map[string]string {
 	return scenario.SelectedLabels(j.(*batchv1.Job).Spec.Selector.MatchLabels)
 }
 
-// deletePod deletes a pod as a user would.
-func (c *cluster) deletePod(a scenario.Action, grace *int64) error {
-	c.server.mu.Lock()
-	defer c.server.mu.Unlock()
-	k, ok := c.key(a)
-	if !ok {
-		return nil
-	}
-	return c.server.deletePod(k, grace, nil)
-}
-
-// setCondition sets a pod condition through the status subresource.
-func (c *cluster) setCondition(a scenario.Action) error {
-	c.server.mu.Lock()
-	defer c.server.mu.Unlock()
-	k, ok := c.key(a)
-	if !ok {
-		return nil
-	}
+// setCondition sets the action's condition in the status of the pod named k. The caller must hold the server's lock.
+func (c *cluster) setCondition(k key, a scenario.Action) error {
 	t, status := a.Condition()
 	return c.server.updatePodStatus(k, func(p *core.Pod) {
 		set := core.PodCondition{Type: core.PodConditionType(t), Status: core.ConditionStatus(status)}
 		podutil.UpdatePodCondition(&p.Status, &set)
 	})
-}
-
-// evictByAPI evicts a pod as kubectl drain does.
-func (c *cluster) evictByAPI(a scenario.Action) error {
-	c.server.mu.Lock()
-	defer c.server.mu.Unlock()
-	k, ok := c.key(a)
-	if !ok {
-		return nil
-	}
-	return c.server.evictPod(k)
 }
 
 // createStray creates a pod directly, as a user would, instead of through a Job.
@@ -211,7 +185,7 @@ func (c *cluster) createStray(a scenario.Action) error {
 func (c *cluster) evict(a scenario.Action) {
 	c.server.mu.Lock()
 	var w *worker
-	if k, ok := c.key(a); ok {
+	if k, ok := c.keys[c.scenario.Pod(a)]; ok {
 		if o, err := c.server.pods.get(k); err == nil {
 			w = c.nodes.workers[o.GetUID()]
 		}

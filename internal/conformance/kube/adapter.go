@@ -7,11 +7,9 @@ import (
 	"strings"
 	"testing/synctest"
 
-	"github.com/go-logr/logr"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/util/workqueue"
-	"k8s.io/klog/v2"
 
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 	"github.com/jobsim/jobsim/internal/podorder"
@@ -20,11 +18,12 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/controller"
 )
 
-// jobControllerOf returns a function that starts the Job controller selected by p.
+// jobControllerOf returns a function that starts the Job controller under test: p.Adapter if it is set, and
+// Kubernetes' own Job controller otherwise.
 func (c *cluster) jobControllerOf(p Plan) func(*fake.Clientset) (stop func()) {
 	return func(client *fake.Clientset) func() {
 		if p.Adapter == nil {
-			return startController(client, c.turns, c.choices, c.order)
+			return startController(client, c.dispatcher, c.choices, c.order)
 		}
 		return c.startAdapter(client, *p.Adapter)
 	}
@@ -32,7 +31,7 @@ func (c *cluster) jobControllerOf(p Plan) func(*fake.Clientset) (stop func()) {
 
 // startAdapter is like startController, but runs jobsim's controller (sim/kube/controller).
 func (c *cluster) startAdapter(client *fake.Clientset, adapter controller.Controller) (stop func()) {
-	ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), logr.Discard()))
+	ctx, cancel := silentContext()
 	jobs, pods := informers.NewSharedInformerFactory(client, 0), informers.NewSharedInformerFactory(client, 0)
 	adapter.Client, adapter.NewQueue = orderedClient{client, c.order}, c.newQueue
 	adapter.JobReconciler = ordered{adapter.Jobs, c.choices}
@@ -47,26 +46,26 @@ func (c *cluster) startAdapter(client *fake.Clientset, adapter controller.Contro
 	}, jobs, pods)
 }
 
-// newQueue creates a work queue for jobsim's controller, and lets c.turns decide when the queue hands out keys. name
-// is "job" for the queue of Jobs; any other name selects the queue of orphaned pods.
+// newQueue creates a work queue for jobsim's controller (sim/kube/controller). The queue hands out a key only when
+// c.dispatcher asks it to. name is "job" for the queue of Jobs; any other name selects the queue of orphaned pods.
 func (c *cluster) newQueue(name string, limiter workqueue.TypedRateLimiter[string]) workqueue.TypedRateLimitingInterface[string] {
-	g, queue := newGate(limiter, c.agenda)
+	g, queue := newManualQueue(limiter, c.taskQueue)
 	if name == "job" {
-		g.delays.isBefore = c.turns.isBefore(scenario.SyncJob)
-		c.turns.jobs = g
+		g.delays.isBefore = c.dispatcher.isBefore(scenario.SyncJob)
+		c.dispatcher.jobs = g
 	} else {
-		c.turns.orphans = namedPods{g}
+		c.dispatcher.orphans = namedPods{g}
 	}
 	return queue
 }
 
-// namedPods implements orphanQueue for jobsim's controller, whose keys are strings of the form "namespace/pod-name"
-// or "namespace/?selector".
-type namedPods struct{ *gate[string] }
+// namedPods adapts the work queue in which jobsim's controller keeps orphaned pods to the orphanQueue interface. That
+// queue's keys are strings of the form "namespace/pod-name" or "namespace/?selector", not orphanKey structs.
+type namedPods struct{ *manualQueue[string] }
 
 func (n namedPods) waiting() []orphanKey {
 	var all []orphanKey
-	for _, key := range n.gate.waiting() {
+	for _, key := range n.manualQueue.waiting() {
 		namespace, value, _ := strings.Cut(key, "/")
 		k := orphanKey{0, namespace, value}
 		if strings.HasPrefix(value, "?") {
@@ -77,11 +76,12 @@ func (n namedPods) waiting() []orphanKey {
 	return all
 }
 
-func (n namedPods) next(k orphanKey) bool { return n.gate.next(k.namespace + "/" + k.value) }
+func (n namedPods) next(k orphanKey) bool { return n.manualQueue.next(k.namespace + "/" + k.value) }
 
-// ordered wraps a Reconciler and sorts its pods, which informers list in any order, by creation as jobsim
-// does. The Reconciler picks the first of equal pods, so pods that jobsim released or deleted at this instant
-// go to the front. If MaxUncountedPods is set, the pods that jobsim counted go to the front instead.
+// ordered wraps jobsim's Job reconciler when it runs on client-go informers, so that it picks the same pods as it did
+// in the simulator. Informers list pods in any order, and the reconciler picks the first of equal pods. Plan therefore
+// sorts the pods by creation, and moves the pods that the simulator deleted or removed the finalizer from at this
+// instant to the front. If MaxUncountedPods is set, the pods that the simulator counted go to the front instead.
 type ordered struct {
 	job.Reconciler
 	choices *choices
@@ -97,7 +97,7 @@ func (r ordered) Plan(o job.Observation) job.Plan {
 		first, age, _ := r.choices.identities.Known(a.UID)
 		second, than, _ := r.choices.identities.Known(b.UID)
 		return cmp.Or(podorder.FalseFirst(!removed[first.String()], !removed[second.String()]),
-			cmp.Compare(turn(counting, first.String()), turn(counting, second.String())), cmp.Compare(age, than))
+			cmp.Compare(priority(counting, first.String()), priority(counting, second.String())), cmp.Compare(age, than))
 	})
 	return r.Reconciler.Plan(o)
 }

@@ -44,24 +44,30 @@ type choices struct {
 	now func() time.Duration
 	// identities identifies every pod created so far.
 	identities *scenario.Identities
-	// countsFew is true if the scenario sets MaxUncountedPods, so that a sync may not count every ended pod.
+	// countsFew is true if the scenario lowers MaxUncountedPods. One sync of the Job controller may then add only some
+	// of the ended pods to the Job's status.
 	countsFew bool
-	// listed, if not nil, returns the pods that jobsim listed for the current sync.
+	// listed returns the pods, in order, that jobsim's Job controller saw in the sync that Kubernetes' controller is
+	// now repeating. It is nil unless Plan.AsListed is set.
 	listed func() []scenario.Identity
-	// free disables the sorting, for benchmarks.
+	// free is true in benchmarks. Pods are then not sorted, so the Job controller chooses among them on its own.
 	free bool
 	// indexed is the set of the UIDs of all Indexed Jobs seen so far.
 	indexed sync.Map
-	// removed holds, per instant, the labels of the pods that jobsim released or deleted, or tried to.
+	// removed holds, for each instant, the pods that jobsim deleted or removed the tracking finalizer from, including
+	// failed attempts. Like the other sets here, it identifies a pod by its label in the trace.
 	removed map[time.Duration]map[string]bool
-	// surplus is the subset of removed that jobsim deleted, or for which an API call failed.
+	// surplus holds, for each instant, the pods that jobsim deleted and the pods for which one of its API calls
+	// failed.
 	surplus map[time.Duration]map[string]bool
-	// released is the subset of removed whose tracking finalizer jobsim removed, or tried to remove.
+	// released holds, for each instant, the pods whose tracking finalizer jobsim removed or tried to remove.
 	released map[time.Duration]map[string]bool
-	// orphaned holds, per instant, the pods that lost their owner before being released. If such a pod was
-	// released at the same instant and not counted, it was released as an orphan.
+	// orphaned holds, for each instant, the pods that lost their owner in jobsim before their tracking finalizer was
+	// removed. If the finalizer went at the same instant and the pod was not counted, the pod was cleaned up as an
+	// orphan.
 	orphaned map[time.Duration]map[string]bool
-	// uncounted holds, for each Job, the uncounted pods of each of its statuses in chronological order.
+	// uncounted holds, for each Job, the successive values of status.uncountedTerminatedPods in jobsim's run, oldest
+	// first.
 	uncounted map[string][]uncountedPods
 	// synced holds, per instant, the keys of the Jobs that jobsim synced, in order.
 	synced map[time.Duration][]string
@@ -75,8 +81,9 @@ type uncountedPods struct {
 	pods []string
 }
 
-// alike indexes the syncs and pod changes in jobsim's trace by time. The trace may be nil.
-func (c *choices) alike(other *scenario.Trace) {
+// indexTrace fills c's lookup tables from jobsim's trace of the scenario: which Jobs jobsim synced at each instant,
+// and which pods it changed. If the trace is nil, the tables stay empty.
+func (c *choices) indexTrace(other *scenario.Trace) {
 	c.removed, c.released = map[time.Duration]map[string]bool{}, map[time.Duration]map[string]bool{}
 	c.surplus = map[time.Duration]map[string]bool{}
 	c.orphaned, c.blamed = map[time.Duration]map[string]bool{}, map[time.Duration]map[string]bool{}
@@ -121,7 +128,8 @@ func (c *choices) alike(other *scenario.Trace) {
 	}
 }
 
-// firstJob returns the key in due that jobsim synced first at this instant, or due[0] if it synced none.
+// firstJob picks the Job that Kubernetes' controller syncs next from due, the keys in its work queue. It returns the
+// key that jobsim synced first at this instant, or due[0] if jobsim synced none of them.
 func (c *choices) firstJob(due []string) string {
 	for _, key := range c.synced[c.now()] {
 		if slices.Contains(due, key) {
@@ -131,6 +139,7 @@ func (c *choices) firstJob(due []string) string {
 	return due[0]
 }
 
+// note adds the pod with the given trace label to the set for the time at.
 func note(pods map[time.Duration]map[string]bool, at time.Duration, label string) {
 	if pods[at] == nil {
 		pods[at] = map[string]bool{}
@@ -138,7 +147,8 @@ func note(pods map[time.Duration]map[string]bool, at time.Duration, label string
 	pods[at][label] = true
 }
 
-// Counting priorities. The controller is made to count pods with lower values first.
+// These priorities order ended pods by when jobsim counted them in the Job's status. Pods with lower values are listed
+// first, so that Kubernetes' Job controller counts them first.
 const (
 	blamedNow = iota
 	releasedNow
@@ -147,89 +157,93 @@ const (
 	notCounted
 )
 
-// counting returns a priority, keyed by trace label, for each pod that jobsim released at this instant or listed in
-// uncountedTerminatedPods. The Job controller is made to count pods with lower values first.
+// counting returns the priority (releasedNow, countedNow or countedBefore) of each pod that jobsim is counting at this
+// instant, keyed by the pod's trace label. These are the pods that jobsim has in uncountedTerminatedPods or removes
+// the tracking finalizer from. Kubernetes' Job controller is made to count pods with lower values first.
 func (c *choices) counting() map[string]int {
 	now := c.now()
-	turns := map[string]int{}
+	priorities := map[string]int{}
 	for label := range c.released[now] {
 		if !c.orphaned[now][label] {
-			turns[label] = releasedNow
+			priorities[label] = releasedNow
 		}
 	}
 	for _, statuses := range c.uncounted {
 		later := sort.Search(len(statuses), func(i int) bool { return statuses[i].at > now })
 		for _, s := range slices.Backward(statuses[:later]) {
 			if s.at < now { // the last status before this instant
-				s.list(turns, countedBefore)
+				s.list(priorities, countedBefore)
 				break
 			}
-			s.list(turns, countedNow)
+			s.list(priorities, countedNow)
 		}
 	}
-	for label, turn := range turns {
-		if turn == countedBefore && c.released[now][label] {
-			turns[label] = releasedNow
+	for label, priority := range priorities {
+		if priority == countedBefore && c.released[now][label] {
+			priorities[label] = releasedNow
 		}
 	}
-	return turns
+	return priorities
 }
 
-// list sets turns[label] to the priority turn for each pod in s. Pods with lower values are counted first.
-func (s uncountedPods) list(turns map[string]int, turn int) {
+// list gives every pod in s the given priority in the map, which is keyed by the pods' trace labels.
+func (s uncountedPods) list(priorities map[string]int, priority int) {
 	for _, label := range s.pods {
-		turns[label] = turn
+		priorities[label] = priority
 	}
 }
 
-// turnOf returns the priority with which the Job controller should count p in the Job's status; lower is earlier. It
+// priorityOf returns the priority with which the Job controller should count p in the Job's status; lower is earlier. It
 // is normally counting[label], or notCounted if there is no entry. The pod that fails the Job in jobsim comes first,
 // unless MaxUncountedPods is set and the pod has to wait to be counted.
-func (c *choices) turnOf(label string, p *corev1.Pod, counting map[string]int) int {
+func (c *choices) priorityOf(label string, p *corev1.Pod, counting map[string]int) int {
 	if c.blamed[c.now()][label] && (!c.countsFew || !slices.Contains(p.Finalizers, job.TrackingFinalizer) || isCountedWithAnother(counting, label)) {
 		return blamedNow
 	}
-	return turn(counting, label)
+	return priority(counting, label)
 }
 
-// isCountedWithAnother reports whether the pod and at least one other are counted at this instant.
+// isCountedWithAnother reports whether jobsim added both the pod with the given trace label and at least one other pod
+// to uncountedTerminatedPods at this instant.
 func isCountedWithAnother(counting map[string]int, label string) bool {
-	for other, turn := range counting {
-		if other != label && turn == countedNow {
+	for other, priority := range counting {
+		if other != label && priority == countedNow {
 			return counting[label] == countedNow
 		}
 	}
 	return false
 }
 
-func turn(counting map[string]int, label string) int {
-	if turn, ok := counting[label]; ok {
-		return turn
+// priority returns counting[label], or notCounted if the pod with that trace label has no entry.
+func priority(counting map[string]int, label string) int {
+	if priority, ok := counting[label]; ok {
+		return priority
 	}
 	return notCounted
 }
 
 // sortKey holds a pod and the values that compareKeys sorts it by.
 type sortKey struct {
-	pod    *corev1.Pod
-	index  int  // completion index, by which the controller sorts an Indexed Job's pods
-	turn   int  // counting priority
-	spared bool // the pod did not trigger the Job's podFailurePolicy failure
-	class  int
-	late   int // deletion priority; see lateness
-	age    int
+	pod      *corev1.Pod
+	index    int  // completion index, by which the controller sorts an Indexed Job's pods
+	priority int  // counting priority
+	spared   bool // the pod did not trigger the Job's podFailurePolicy failure
+	class    int
+	late     int // see deletionPriority
+	age      int
 }
 
-// Pod classes, in sort order.
+// These are the states that classOf distinguishes, in the order in which pods are listed for the Job controller.
 const (
 	ended = iota
 	active
 	terminating
 )
 
-// order sorts pods deterministically, as described at choices. If an Indexed Job has more than 12 pods, they
-// are sorted by index, because the controller's unstable sort leaves only a sorted list unchanged. owner is
-// the Job that lists the pods and may adopt them, or "" if the list is not for a Job.
+// order sorts the pods that an informer returns to Kubernetes' Job controller, so that the controller picks the same
+// pods as jobsim did. The comment on choices lists the sort keys. If an Indexed Job has more than 12 pods, they are
+// sorted by index, because the controller's unstable sort leaves only a sorted list unchanged. owner is the Job that
+// lists the pods and may adopt them, or "" if the list is not for a Job.
 func (c *choices) order(owner types.UID, pods []*corev1.Pod) {
 	if c.free {
 		return
@@ -244,7 +258,7 @@ func (c *choices) order(owner types.UID, pods []*corev1.Pod) {
 		if isIndexed && (len(pods) > stableUpTo || scenario.Index(p.Annotations) < 0) {
 			index = scenario.Index(p.Annotations)
 		}
-		list[i] = sortKey{p, index, c.turnOf(id.String(), p, counting), !c.blamed[c.now()][id.String()], classOf(p), c.lateness(id.String(), p), age}
+		list[i] = sortKey{p, index, c.priorityOf(id.String(), p, counting), !c.blamed[c.now()][id.String()], classOf(p), c.deletionPriority(id.String(), p), age}
 	}
 	slices.SortStableFunc(list, compareKeys)
 	for i := range list {
@@ -258,8 +272,8 @@ func (c *choices) order(owner types.UID, pods []*corev1.Pod) {
 // stableUpTo is the longest slice for which package sort keeps equal elements in order.
 const stableUpTo = 12
 
-// sortsStably reports whether the controller will sort at most stableUpTo pods. It sorts all pods of an
-// Indexed Job, and only the active pods of any other Job.
+// sortsStably reports whether the Job controller's sort of these pods will keep equal pods in order, which it does for
+// at most stableUpTo pods. The controller sorts all pods of an Indexed Job, and only the active pods of any other Job.
 func (c *choices) sortsStably(owner types.UID, pods []*corev1.Pod) bool {
 	if _, isIndexed := c.indexed.Load(owner); !isIndexed {
 		pods = activeOf(pods)
@@ -271,8 +285,9 @@ func activeOf(pods []*corev1.Pod) []*corev1.Pod {
 	return slices.DeleteFunc(slices.Clone(pods), func(p *corev1.Pod) bool { return classOf(p) != active })
 }
 
-// asListed sorts pods into the order in which jobsim listed them, with unlisted pods last. jobsim's sorts are
-// stable, so if the controller's sort would be unstable, asListed also presorts the list.
+// asListed sorts pods into the order in which jobsim's Job controller saw them in the same sync. Pods that jobsim did
+// not see go last. jobsim's sorts are stable, but Kubernetes' sorts are not for long lists, so asListed also applies
+// Kubernetes' sort order to a long list in advance.
 func (c *choices) asListed(pods []*corev1.Pod, isIndexed bool) {
 	other := c.listed()
 	sortByPlace(pods, func(p *corev1.Pod) int {
@@ -297,12 +312,12 @@ func (c *choices) asListed(pods []*corev1.Pod, isIndexed bool) {
 	}
 }
 
-// lateness returns the pod's priority for deletion as a surplus pod. Lower values are deleted first.
-func (c *choices) lateness(label string, p *corev1.Pod) int {
+// deletionPriority returns the pod's priority for deletion as a surplus pod. Lower values are deleted first.
+func (c *choices) deletionPriority(label string, p *corev1.Pod) int {
 	switch {
 	case c.surplus[c.now()][label] && classOf(p) == active:
 		return 0
-	case c.removed[c.now()][label]: // it may have been released as an orphan and adopted since
+	case c.removed[c.now()][label]: // jobsim may have removed its finalizer while it was an orphan, and adopted it since
 		return 1
 	case !slices.Contains(p.Finalizers, job.TrackingFinalizer):
 		return 2
@@ -335,7 +350,7 @@ func compareKeys(a, b sortKey) int {
 	if a.class == active && b.class == active && a.index >= 0 { // pods without an index are all deleted, in list order
 		rank = compareRank(a.pod, b.pod)
 	}
-	return cmp.Or(podorder.FalseFirst(a.turn != blamedNow, b.turn != blamedNow), cmp.Compare(a.index, b.index), cmp.Compare(a.turn, b.turn),
+	return cmp.Or(podorder.FalseFirst(a.priority != blamedNow, b.priority != blamedNow), cmp.Compare(a.index, b.index), cmp.Compare(a.priority, b.priority),
 		podorder.FalseFirst(a.spared, b.spared), cmp.Compare(a.class, b.class), rank, cmp.Compare(a.late, b.late), cmp.Compare(a.age, b.age))
 }
 

@@ -25,8 +25,8 @@ func init() {
 
 // startController runs Kubernetes' Job controller until stop is called. A restarted controller begins with
 // empty caches and queues.
-func startController(client *fake.Clientset, t *turns, c *choices, order *podCalls) (stop func()) {
-	ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), logr.Discard()))
+func startController(client *fake.Clientset, t *dispatcher, c *choices, order *podCalls) (stop func()) {
+	ctx, cancel := silentContext()
 	jobs, pods := informers.NewSharedInformerFactory(client, 0), informers.NewSharedInformerFactory(client, 0)
 	var caller kubernetes.Interface = orderedClient{client, order}
 	if c.free {
@@ -35,10 +35,10 @@ func startController(client *fake.Clientset, t *turns, c *choices, order *podCal
 	controller, err := jobcontroller.NewController(ctx, caller,
 		podInformer{pods.Core().V1().Pods(), c, order}, jobInformer{jobs.Batch().V1().Jobs()}, nil, nil)
 	must(err)
-	t.jobs = gated(controller, "queue", workqueue.NewTypedItemExponentialFailureRateLimiter[string](
-		jobcontroller.DefaultJobApiBackOff, jobcontroller.MaxJobApiBackOff), t.agenda)
-	t.orphans = gated(controller, "orphanQueue", workqueue.NewTypedItemExponentialFailureRateLimiter[orphanKey](
-		jobcontroller.DefaultJobApiBackOff, jobcontroller.MaxJobApiBackOff), t.agenda)
+	t.jobs = replaceQueue(controller, "queue", workqueue.NewTypedItemExponentialFailureRateLimiter[string](
+		jobcontroller.DefaultJobApiBackOff, jobcontroller.MaxJobApiBackOff), t.taskQueue)
+	t.orphans = replaceQueue(controller, "orphanQueue", workqueue.NewTypedItemExponentialFailureRateLimiter[orphanKey](
+		jobcontroller.DefaultJobApiBackOff, jobcontroller.MaxJobApiBackOff), t.taskQueue)
 	t.jobs.delays.isBefore = t.isBefore(scenario.SyncJob)
 	jobs.Start(ctx.Done())
 	synctest.Wait() // fill the Job cache first, so that each pod's Job is known when the pod is listed
@@ -47,8 +47,13 @@ func startController(client *fake.Clientset, t *turns, c *choices, order *podCal
 	return running(ctx, cancel, controller.Run, jobs, pods)
 }
 
-// running calls run in a new goroutine with a worker count of 1. stop calls cancel, waits for run to return, and
-// shuts down the informers in caches.
+// silentContext returns a context for a controller, with a logger that discards all output.
+func silentContext() (context.Context, context.CancelFunc) {
+	return context.WithCancel(klog.NewContext(context.Background(), logr.Discard()))
+}
+
+// running starts a controller by calling its Run method, run, in a new goroutine with one worker. The returned
+// function cancels the controller's context, waits for run to return, and shuts down the informers in caches.
 func running(ctx context.Context, cancel context.CancelFunc, run func(context.Context, int), caches ...informers.SharedInformerFactory) (stop func()) {
 	done := make(chan struct{})
 	go func() {

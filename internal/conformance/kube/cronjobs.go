@@ -6,20 +6,14 @@ import (
 	"slices"
 	"testing/synctest"
 
-	"github.com/go-logr/logr"
 	batchv1 "k8s.io/api/batch/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/util/workqueue"
-	"k8s.io/klog/v2"
-	"k8s.io/kubernetes/pkg/apis/batch"
 	cronjobcontroller "k8s.io/kubernetes/pkg/controller/cronjob"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/conformance/registry"
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 	"github.com/jobsim/jobsim/internal/conformance/wire"
 	"github.com/jobsim/jobsim/job"
@@ -31,13 +25,13 @@ func cronJobOf(c *batchv1.CronJob) *cronjob.CronJob {
 
 // startCronJobController runs Kubernetes' CronJob controller until stop is called.
 func (c *cluster) startCronJobController(client *fake.Clientset) (stop func()) {
-	ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), logr.Discard()))
+	ctx, cancel := silentContext()
 	factory := informers.NewSharedInformerFactory(client, scenario.ResyncPeriod)
 	controller, err := cronjobcontroller.NewControllerV2(ctx, ownedJobInformer{factory.Batch().V1().Jobs(), c.server.oldestFirst},
 		factory.Batch().V1().CronJobs(), client)
 	must(err)
-	c.turns.cronJobs = gated(controller, "queue", workqueue.DefaultTypedControllerRateLimiter[string](), c.agenda)
-	c.turns.cronJobs.delays.isBefore = c.turns.isBefore(scenario.SyncCronJob)
+	c.dispatcher.cronJobs = replaceQueue(controller, "queue", workqueue.DefaultTypedControllerRateLimiter[string](), c.taskQueue)
+	c.dispatcher.cronJobs.delays.isBefore = c.dispatcher.isBefore(scenario.SyncCronJob)
 	factory.Start(ctx.Done())
 	synctest.Wait() // fill the caches first, so that the controller starts without delay
 	return running(ctx, cancel, controller.Run, factory)
@@ -51,38 +45,6 @@ func (s *Server) oldestFirst(jobs []*batchv1.Job) {
 	slices.SortFunc(jobs, func(a, b *batchv1.Job) int {
 		return cmp.Or(cmp.Compare(place(a), place(b)), a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	})
-}
-
-func (s *Server) createCronJob(namespace string, c *batchv1.CronJob) (object, error) {
-	return s.answer(s.cronJobs)(s.registries.cronJobs.Create(registry.CronJobs.Request(namespace, ""), given(c),
-		rest.ValidateAllObjectFunc, &metav1.CreateOptions{}))
-}
-
-// updateCronJob replaces the CronJob's status if subresource is "status", and everything else otherwise.
-func (s *Server) updateCronJob(c *batchv1.CronJob, subresource string) (object, error) {
-	if subresource == "status" {
-		return s.updated(s.cronJobs)(s.registries.cronJobStatus.Update(registry.CronJobs.Request(c.Namespace, "status"), c.Name,
-			rest.DefaultUpdatedObjectInfo(given(c)), rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{}))
-	}
-	return s.updated(s.cronJobs)(s.registries.cronJobs.Update(registry.CronJobs.Request(c.Namespace, ""), c.Name, rest.DefaultUpdatedObjectInfo(given(c)),
-		rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{}))
-}
-
-func (s *Server) deleteCronJob(k key, options *metav1.DeleteOptions) error {
-	_, _, err := s.registries.cronJobs.Delete(registry.CronJobs.Request(k.Namespace, ""), k.Name, rest.ValidateAllObjectFunc, options.DeepCopy())
-	return err
-}
-
-// releaseCronJob removes a finalizer from a CronJob, as the garbage collector does.
-func (s *Server) releaseCronJob(k key, finalizer string) error {
-	release := func(_ context.Context, _, stored runtime.Object) (runtime.Object, error) {
-		c := stored.DeepCopyObject().(*batch.CronJob)
-		c.Finalizers = slices.DeleteFunc(c.Finalizers, func(f string) bool { return f == finalizer })
-		return c, nil
-	}
-	_, _, err := s.registries.cronJobs.Update(registry.CronJobs.Request(k.Namespace, ""), k.Name, rest.DefaultUpdatedObjectInfo(nil, release),
-		rest.ValidateAllObjectFunc, rest.ValidateAllObjectUpdateFunc, false, &metav1.UpdateOptions{})
-	return err
 }
 
 // cronPropagations maps each verb that deletes the CronJob to its propagation policy.
@@ -150,11 +112,11 @@ func (c *cluster) latestJob() (latest string) {
 func (g *garbageCollector) observeCronJob(deleted bool, c *batchv1.CronJob) {
 	switch {
 	case deleted:
-		g.agenda.after(0, func() { g.deleteJobs(c, metav1.DeletePropagationBackground) })
+		g.taskQueue.after(0, func() { g.deleteJobs(c) })
 	case slices.Contains(c.Finalizers, metav1.FinalizerOrphanDependents):
-		g.agenda.after(0, func() { g.orphanJobs(c) })
+		g.taskQueue.after(0, func() { g.orphanJobs(c) })
 	case slices.Contains(c.Finalizers, metav1.FinalizerDeleteDependents):
-		g.agenda.after(0, func() { g.foregroundJobs(c) })
+		g.taskQueue.after(0, func() { g.foregroundJobs(c) })
 	}
 }
 
@@ -180,12 +142,13 @@ func (g *garbageCollector) blockingJobs(c *batchv1.CronJob) []*batchv1.Job {
 }
 
 // deleteJobs deletes the Jobs of c that are not already being deleted.
-func (g *garbageCollector) deleteJobs(c *batchv1.CronJob, policy metav1.DeletionPropagation) {
+func (g *garbageCollector) deleteJobs(c *batchv1.CronJob) {
+	policy := metav1.DeletePropagationBackground
 	g.server.mu.Lock()
 	defer g.server.mu.Unlock()
 	for _, j := range g.jobsOf(c) {
 		if j.DeletionTimestamp == nil {
-			must(g.server.deleteJob(keyOf(j), &metav1.DeleteOptions{PropagationPolicy: &policy, Preconditions: &metav1.Preconditions{UID: &j.UID}}))
+			must(g.server.jobs.delete(keyOf(j), &metav1.DeleteOptions{PropagationPolicy: &policy, Preconditions: &metav1.Preconditions{UID: &j.UID}}))
 		}
 	}
 }
@@ -200,13 +163,13 @@ func (g *garbageCollector) foregroundJobs(c *batchv1.CronJob) {
 			policy = metav1.DeletePropagationForeground
 		}
 		if j.DeletionTimestamp == nil {
-			must(g.server.deleteJob(keyOf(j), &metav1.DeleteOptions{PropagationPolicy: &policy}))
+			must(g.server.jobs.delete(keyOf(j), &metav1.DeleteOptions{PropagationPolicy: &policy}))
 		}
 	}
 	left := len(g.blockingJobs(c))
 	g.server.mu.Unlock()
 	if left == 0 {
-		g.releaseCronJob(c, metav1.FinalizerDeleteDependents)
+		g.release(g.server.cronJobs, c, metav1.FinalizerDeleteDependents)
 		return
 	}
 	g.waiting = c
@@ -218,31 +181,21 @@ func (g *garbageCollector) orphanJobs(c *batchv1.CronJob) {
 	for _, j := range g.jobsOf(c) {
 		orphan := j.DeepCopy()
 		orphan.OwnerReferences = slices.DeleteFunc(orphan.OwnerReferences, func(r metav1.OwnerReference) bool { return r.UID == c.UID })
-		_, err := g.server.updateJob(orphan)
+		_, err := g.server.jobs.replace(orphan, "")
 		must(err)
 	}
 	g.server.mu.Unlock()
-	g.releaseCronJob(c, metav1.FinalizerOrphanDependents)
+	g.release(g.server.cronJobs, c, metav1.FinalizerOrphanDependents)
 }
 
-func (g *garbageCollector) releaseCronJob(c *batchv1.CronJob, finalizer string) {
-	g.server.mu.Lock()
-	defer g.server.mu.Unlock()
-	stored, err := g.server.cronJobs.get(keyOf(c))
-	if err != nil || stored.GetUID() != c.UID || !slices.Contains(stored.GetFinalizers(), finalizer) {
-		return
-	}
-	must(g.server.releaseCronJob(keyOf(c), finalizer))
-}
-
-// jobGone is called when a Job is removed. It resumes a CronJob's foreground deletion if no blocking Job is
-// left, or if a blocking Job still has to be deleted.
+// jobGone is called when a Job is removed. If the foreground deletion of a CronJob is waiting for its Jobs, jobGone
+// resumes the deletion once no Job blocks it, or if a blocking Job is not yet being deleted.
 func (g *garbageCollector) jobGone() {
 	if c := g.waiting; c != nil {
 		if jobs := g.blockingJobs(c); len(jobs) > 0 && !slices.ContainsFunc(jobs, func(j *batchv1.Job) bool { return j.DeletionTimestamp == nil }) {
 			return
 		}
 		g.waiting = nil
-		g.agenda.after(0, func() { g.foregroundJobs(c) })
+		g.taskQueue.after(0, func() { g.foregroundJobs(c) })
 	}
 }

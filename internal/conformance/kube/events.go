@@ -21,7 +21,7 @@ func startRecorder(s *Server, node string) (recorder record.EventRecorder, stop 
 	return broadcaster.NewRecorder(legacyscheme.Scheme, source), broadcaster.Shutdown
 }
 
-// reference returns an event's reference to the pod, or to the part of the pod at fieldPath.
+// reference returns the involvedObject for an event about p. fieldPath names one of the pod's containers, or is empty.
 func reference(p *corev1.Pod, fieldPath string) *corev1.ObjectReference {
 	return &corev1.ObjectReference{
 		APIVersion: "v1", Kind: "Pod", Namespace: p.Namespace, Name: p.Name, UID: p.UID, FieldPath: fieldPath,
@@ -31,13 +31,13 @@ func reference(p *corev1.Pod, fieldPath string) *corev1.ObjectReference {
 // createEvent stores an event from a client-go recorder. The recorder names events by the nanosecond, so
 // names can collide in virtual time. A later event then gets a suffix, since a real clock would have made it
 // unique.
-func (s *Server) createEvent(given *corev1.Event) object {
-	e := given.DeepCopy()
+func (s *Server) createEvent(sent *corev1.Event) object {
+	e := sent.DeepCopy()
 	if s.events.rows[keyOf(e)] != nil {
 		e.Name += "." + strconv.Itoa(len(s.events.keys))
 	}
 	if strings.HasPrefix(e.Message, combined) {
-		s.combined[given.Name+subject(e.Message)] = e.Name
+		s.combined[sent.Name+subject(e.Message)] = e.Name
 	}
 	return s.put(s.events, e)
 }
@@ -46,17 +46,18 @@ func (s *Server) createEvent(given *corev1.Event) object {
 // recorder uses the name that it sent, not the name that the server returned.
 const combined = "(combined from similar events): "
 
-// subject returns the first word after the combined prefix, or "" if text has no such prefix. The word tells
-// apart two combined events from the same nanosecond.
+// subject returns the first word after "(combined from similar events): " in an event's message, or "" if the message
+// lacks that prefix. The word tells apart two combined events that were created in the same nanosecond and so have the
+// same name.
 func subject(text string) string {
 	_, what, _ := strings.Cut(text, combined)
 	word, _, _ := strings.Cut(what, " ")
 	return word
 }
 
-// patchEvent stores a repeat of an event. The recorder also counts events that it drops, so the first
-// occurrence may never have been stored. If another event from the same nanosecond has the name, patchEvent
-// returns NotFound.
+// patchEvent applies the patch with which client-go's recorder reports that an event occurred again. It returns
+// NotFound if the first occurrence was never stored, which happens because the recorder also counts events that it
+// drops. It also returns NotFound if the name belongs to a different event from the same nanosecond.
 func (s *Server) patchEvent(k key, patch []byte) (object, error) {
 	repeat := &corev1.Event{}
 	must(json.Unmarshal(patch, repeat))

@@ -33,8 +33,9 @@ var (
 	}
 )
 
-// faulty returns a reactor that serves a controller's API calls and injects the scenario's faults. calls maps each
-// request, as named by callOf, to the kind of call that a fault refers to.
+// faulty returns a reactor for a fake client. The reactor forwards a controller's API calls to the server, but fails
+// the calls that the scenario's faults select. calls maps a request, such as "create pods", to the scenario's name for
+// it.
 func (c *cluster) faulty(calls map[string]scenario.Call) clienttesting.ReactionFunc {
 	next := func(call scenario.Call) *scenario.Fault {
 		c.server.mu.Lock()
@@ -55,6 +56,7 @@ func (c *cluster) faulty(calls map[string]scenario.Call) clienttesting.ReactionF
 	}
 }
 
+// callOf returns the verb and resource of a request, such as "update jobs/status".
 func callOf(a clienttesting.Action) string {
 	resource := a.GetResource().Resource
 	if a.GetSubresource() != "" {

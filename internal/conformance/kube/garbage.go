@@ -15,13 +15,16 @@ import (
 // garbageCollector deletes or orphans the pods of a deleted Job. In a real cluster it races with the Job
 // controller. Here it runs at the instant of the deletion, after the Job controller has seen the deletion.
 type garbageCollector struct {
-	server *Server
-	agenda *agenda
-	// isFirst makes the collector check a foreground deletion before the Job is synced (Plan.CollectorFirst).
+	server    *Server
+	taskQueue *taskQueue
+	// isFirst is Plan.CollectorFirst. If it is true, the collector checks a Job as soon as its foreground deletion
+	// begins, before the Job controller syncs the Job, and schedules nothing if all of the Job's pods are already
+	// terminating.
 	isFirst bool
-	// owners holds the deleted Jobs that finalizers keep from being removed.
-	owners map[types.UID]held
-	// gone holds the removed objects, because a lagging controller may still create dependents for them.
+	// owners holds the Jobs that have a deletionTimestamp but still exist because they have finalizers.
+	owners map[types.UID]deletingJob
+	// gone holds the objects that no longer exist. A controller with a stale cache may still create pods or Jobs that
+	// they own, and those must be collected too.
 	gone map[types.UID]object
 	// owned holds each pod's owner references.
 	owned map[types.UID][]metav1.OwnerReference
@@ -29,8 +32,8 @@ type garbageCollector struct {
 	waiting *batchv1.CronJob
 }
 
-// held identifies a Job that is being deleted, and lists its remaining finalizers.
-type held struct {
+// deletingJob identifies a Job that is being deleted, and lists its remaining finalizers.
+type deletingJob struct {
 	key        key
 	finalizers string
 }
@@ -45,18 +48,18 @@ func (g *garbageCollector) observe(kind watch.EventType, o object) {
 	}
 	switch o := o.(type) {
 	case *batchv1.Job:
-		now := held{keyOf(o), strings.Join(o.Finalizers, ",")}
+		now := deletingJob{keyOf(o), strings.Join(o.Finalizers, ",")}
 		switch {
 		case kind == watch.Deleted:
 			delete(g.owners, o.UID)
-			g.agenda.after(0, func() { g.deleteDependents(o.UID) })
+			g.taskQueue.after(0, func() { g.deleteDependents(o.UID) })
 			g.jobGone()
 		case o.DeletionTimestamp != nil && g.owners[o.UID] != now:
 			g.owners[o.UID] = now
 			if g.isFirst && slices.Contains(o.Finalizers, metav1.FinalizerDeleteDependents) && !g.hasWork(o.UID) {
 				return
 			}
-			g.agenda.after(0, func() { g.finalize(o.UID) })
+			g.taskQueue.after(0, func() { g.finalize(o.UID) })
 		}
 	case *batchv1.CronJob:
 		g.observeCronJob(kind == watch.Deleted, o)
@@ -69,14 +72,15 @@ func (g *garbageCollector) observe(kind watch.EventType, o object) {
 		for _, ref := range before {
 			stillOwned := slices.ContainsFunc(g.owned[o.UID], func(r metav1.OwnerReference) bool { return r.UID == ref.UID })
 			if g.owners[ref.UID].key.Name != "" && !stillOwned && g.hasWork(ref.UID) {
-				g.agenda.after(0, func() { g.finalize(ref.UID) })
+				g.taskQueue.after(0, func() { g.finalize(ref.UID) })
 			}
 		}
 	}
 }
 
-// hasWork reports whether the owner can go because it has no pods, or has a pod that still needs deleting.
-// It is called as soon as the owner loses a pod, before the sync that released the pod can create another.
+// hasWork reports whether the collector has something to do for a Job that is being deleted: either the Job has no
+// pods left and can be removed, or one of its pods is not yet being deleted. It is called as soon as the Job loses a
+// pod, before the Job controller's current sync can create another.
 func (g *garbageCollector) hasWork(owner types.UID) bool {
 	left := g.dependents(owner)
 	return len(left) == 0 || slices.ContainsFunc(left, func(p *corev1.Pod) bool { return p.DeletionTimestamp == nil })
@@ -116,16 +120,18 @@ func (g *garbageCollector) finalize(owner types.UID) {
 	switch j := stored.(*batchv1.Job); {
 	case slices.Contains(j.Finalizers, metav1.FinalizerOrphanDependents):
 		g.orphanDependents(owner)
-		// Jobs and pods have separate informers. Defer this so that the controller sees the pods change first.
-		g.agenda.after(0, func() { g.release(j, metav1.FinalizerOrphanDependents) })
+		// Jobs and pods have separate informers. Remove the finalizer in a later task, so that the Job controller sees
+		// the pods lose their owner before it sees the Job disappear.
+		g.taskQueue.after(0, func() { g.release(g.server.jobs, j, metav1.FinalizerOrphanDependents) })
 	case slices.Contains(j.Finalizers, metav1.FinalizerDeleteDependents):
 		g.deleteDependents(owner)
 		g.server.mu.Lock()
 		left := len(g.dependents(owner))
 		g.server.mu.Unlock()
 		if left == 0 { // otherwise finalize runs again when the pods are gone
-			// Jobs and pods have separate informers. Defer this so that controllers see the pods go first.
-			g.agenda.ahead(func() { g.release(j, metav1.FinalizerDeleteDependents) })
+			// Jobs and pods have separate informers. Remove the finalizer in a later task, so that controllers see the
+			// pods disappear before the Job does.
+			g.taskQueue.ahead(func() { g.release(g.server.jobs, j, metav1.FinalizerDeleteDependents) })
 		}
 	}
 }
@@ -141,12 +147,13 @@ func (g *garbageCollector) orphanDependents(owner types.UID) {
 	}
 }
 
-// release removes a finalizer from the Job. Removing the last finalizer also removes the Job.
-func (g *garbageCollector) release(j *batchv1.Job, finalizer string) {
+// release removes a finalizer from owner, a Job or CronJob in t. Removing the last finalizer also removes the owner.
+func (g *garbageCollector) release(t *table, owner object, finalizer string) {
 	g.server.mu.Lock()
 	defer g.server.mu.Unlock()
-	if stored, err := g.server.jobs.get(keyOf(j)); err != nil || stored.GetUID() != j.UID {
-		return // an earlier task already removed the Job
+	stored, err := t.get(keyOf(owner))
+	if err != nil || stored.GetUID() != owner.GetUID() || !slices.Contains(stored.GetFinalizers(), finalizer) {
+		return // an earlier task already removed the owner or the finalizer
 	}
-	must(g.server.releaseJob(keyOf(j), finalizer))
+	must(t.removeFinalizer(keyOf(owner), finalizer))
 }

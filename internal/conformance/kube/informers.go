@@ -50,10 +50,14 @@ type ownedJobInformer struct {
 
 // Informer implements batchinformers.JobInformer.
 func (i ownedJobInformer) Informer() cache.SharedIndexInformer {
-	return orderedInformer[*batchv1.Job]{i.JobInformer.Informer(), i.order}
+	return orderedInformer{i.JobInformer.Informer(), func(indexer cache.Indexer, index, value string) ([]any, error) {
+		jobs, err := indexer.ByIndex(index, value)
+		return inOrder(jobs, i.order), err
+	}}
 }
 
-// podInformer is a pod informer that lists pods in the order that reproduces jobsim's choices.
+// podInformer is a pod informer that lists pods in an order that makes the Job controller pick the same pods as jobsim
+// did, for example when it deletes some of several equal pods.
 type podInformer struct {
 	coreinformers.PodInformer
 	choices *choices
@@ -62,12 +66,7 @@ type podInformer struct {
 
 // Informer implements coreinformers.PodInformer.
 func (i podInformer) Informer() cache.SharedIndexInformer {
-	return joinedInformer{i.PodInformer.Informer(), func(owner types.UID, pods []*corev1.Pod) {
-		i.choices.order(owner, pods)
-		if i.calls.asClaimed(pods) || i.choices.sortsStably(owner, pods) {
-			ownedFirst(pods)
-		}
-	}}
+	return orderedInformer{i.PodInformer.Informer(), i.byIndex}
 }
 
 // ownedFirst moves pods without a controller after the Job's own pods. Upstream always lists them in that
@@ -78,41 +77,30 @@ func ownedFirst(pods []*corev1.Pod) {
 	})
 }
 
-// joinedInformer is a pod informer whose index returns a Job's pods and the unowned pods as one list, sorted by
-// order. The Job controller looks up the two groups separately and then sorts them together. With more than
-// stableUpTo pods that sort is unstable and keeps only a presorted list unchanged, so order must be able to
-// interleave the groups, which a real cluster never does.
-type joinedInformer struct {
-	cache.SharedIndexInformer
-	order func(owner types.UID, pods []*corev1.Pod)
-}
-
-// GetIndexer implements cache.SharedIndexInformer.
-func (i joinedInformer) GetIndexer() cache.Indexer {
-	return joinedIndexer{i.SharedIndexInformer.GetIndexer(), i.order}
-}
-
-type joinedIndexer struct {
-	cache.Indexer
-	order func(owner types.UID, pods []*corev1.Pod)
-}
-
-// ByIndex implements cache.Indexer.
-func (i joinedIndexer) ByIndex(index, value string) ([]any, error) {
+// byIndex answers the Job controller's lookups in the pod cache. It returns a Job's pods and the unowned pods as one
+// sorted list, although the controller looks up the two groups separately and then sorts them together. With more
+// than stableUpTo pods, the controller's sort is unstable and keeps only a presorted list unchanged. byIndex must
+// then interleave the two groups, which a real cluster never does.
+func (i podInformer) byIndex(indexer cache.Indexer, index, value string) ([]any, error) {
 	namespace, _, isOwned := strings.Cut(value, "/")
 	switch {
 	case index != controller.PodControllerIndex:
-		return i.Indexer.ByIndex(index, value)
+		return indexer.ByIndex(index, value)
 	case !isOwned:
 		return nil, nil // the lookup of the Job's pods already returned the unowned pods
 	}
-	owned, err := i.Indexer.ByIndex(index, value)
+	owned, err := indexer.ByIndex(index, value)
 	if err != nil {
 		return nil, err
 	}
-	others, err := i.Indexer.ByIndex(index, controller.PodControllerIndexKey(namespace, nil))
+	others, err := indexer.ByIndex(index, controller.PodControllerIndexKey(namespace, nil))
 	owner := types.UID(path.Base(value))
-	return inOrder(append(owned, others...), func(pods []*corev1.Pod) { i.order(owner, pods) }), err
+	return inOrder(append(owned, others...), func(pods []*corev1.Pod) {
+		i.choices.order(owner, pods)
+		if i.calls.asClaimed(pods) || i.choices.sortsStably(owner, pods) {
+			ownedFirst(pods)
+		}
+	}), err
 }
 
 // Lister implements coreinformers.PodInformer.
@@ -142,26 +130,28 @@ func (l podNamespaceLister) List(selector labels.Selector) ([]*corev1.Pod, error
 	return pods, err
 }
 
-// orderedInformer is an informer whose index lookups are sorted by the order function.
-type orderedInformer[T any] struct {
+// indexLookup is a replacement for indexer.ByIndex that sorts the result.
+type indexLookup func(indexer cache.Indexer, index, value string) ([]any, error)
+
+// orderedInformer is an informer whose cache answers index lookups by calling lookup.
+type orderedInformer struct {
 	cache.SharedIndexInformer
-	order func([]T)
+	lookup indexLookup
 }
 
 // GetIndexer implements cache.SharedIndexInformer.
-func (i orderedInformer[T]) GetIndexer() cache.Indexer {
-	return orderedIndexer[T]{i.SharedIndexInformer.GetIndexer(), i.order}
+func (i orderedInformer) GetIndexer() cache.Indexer {
+	return orderedIndexer{i.SharedIndexInformer.GetIndexer(), i.lookup}
 }
 
-type orderedIndexer[T any] struct {
+type orderedIndexer struct {
 	cache.Indexer
-	order func([]T)
+	lookup indexLookup
 }
 
 // ByIndex implements cache.Indexer.
-func (i orderedIndexer[T]) ByIndex(index, value string) ([]any, error) {
-	objects, err := i.Indexer.ByIndex(index, value)
-	return inOrder(objects, i.order), err
+func (i orderedIndexer) ByIndex(index, value string) ([]any, error) {
+	return i.lookup(i.Indexer, index, value)
 }
 
 func inOrder[T any](objects []any, order func([]T)) []any {

@@ -1,8 +1,8 @@
 package kube
 
 import (
+	"cmp"
 	"sync"
-	"time"
 
 	jobcontroller "k8s.io/kubernetes/pkg/controller/job"
 
@@ -20,38 +20,26 @@ func useLimits(l scenario.Limits) (release func()) {
 		return limitsLock.RUnlock
 	}
 	limitsLock.Lock()
-	before := setLimits(limits{
-		l.MaxPodCreateDeletePerSync, l.MaxUncountedPods,
-		l.DefaultPodFailureBackOff, l.MaxPodFailureBackOff, l.SyncJobBatchPeriod,
-	})
+	before := setLimits(l)
 	return func() {
 		setLimits(before)
 		limitsLock.Unlock()
 	}
 }
 
-// limits holds values for the Job controller's package variables.
-type limits struct {
-	createDelete, uncounted          int
-	backOff, maxBackOff, batchPeriod time.Duration
-}
-
-// setLimits sets a package variable for each non-zero field of l, and returns all previous values.
-func setLimits(l limits) (before limits) {
-	return limits{
-		set(&jobcontroller.MaxPodCreateDeletePerSync, l.createDelete),
-		set(&jobcontroller.MaxUncountedPods, l.uncounted),
-		set(&jobcontroller.DefaultJobPodFailureBackOff, l.backOff),
-		set(&jobcontroller.MaxJobPodFailureBackOff, l.maxBackOff),
-		set(&jobcontroller.SyncJobBatchPeriod, l.batchPeriod),
+// setLimits sets a package variable of the Job controller for each non-zero field of l, and returns all previous values.
+func setLimits(l scenario.Limits) (before scenario.Limits) {
+	return scenario.Limits{
+		MaxPodCreateDeletePerSync: set(&jobcontroller.MaxPodCreateDeletePerSync, l.MaxPodCreateDeletePerSync),
+		MaxUncountedPods:          set(&jobcontroller.MaxUncountedPods, l.MaxUncountedPods),
+		DefaultPodFailureBackOff:  set(&jobcontroller.DefaultJobPodFailureBackOff, l.DefaultPodFailureBackOff),
+		MaxPodFailureBackOff:      set(&jobcontroller.MaxJobPodFailureBackOff, l.MaxPodFailureBackOff),
+		SyncJobBatchPeriod:        set(&jobcontroller.SyncJobBatchPeriod, l.SyncJobBatchPeriod),
 	}
 }
 
+// set stores value in *variable unless value is zero, and returns the variable's previous value.
 func set[T comparable](variable *T, value T) (before T) {
-	before = *variable
-	var zero T
-	if value != zero {
-		*variable = value
-	}
+	before, *variable = *variable, cmp.Or(value, *variable)
 	return before
 }

@@ -14,9 +14,9 @@ import (
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 )
 
-// memory implements a registry's storage with one table of the store, replacing etcd and the watch cache.
-// Like the real API server, it stores objects serialized and applies defaults when it reads them. Times are
-// therefore truncated to seconds, and a write that changes no bytes creates no revision.
+// memory is the storage backend of one API server registry. It keeps the objects in an in-memory table, and replaces
+// etcd and the watch cache. Like the real API server, it stores objects serialized and applies defaults when it reads
+// them. Times are therefore truncated to seconds, and a write that changes no bytes creates no revision.
 //
 // Registries only read and write by key. Lists and watches use the table directly. The store's lock is held
 // whenever a registry is called.
@@ -148,8 +148,9 @@ func internal(o runtime.Object) runtime.Object {
 	return converted
 }
 
-// given returns a defaulted, internal copy of o, as the API server would decode it from a request.
-func given(o object) runtime.Object {
+// asRequest returns o as the API server would decode it from a request body: a copy with defaults applied, converted
+// to the internal API version that registries take.
+func asRequest(o object) runtime.Object {
 	read := o.DeepCopyObject()
 	legacyscheme.Scheme.Default(read)
 	return internal(read)

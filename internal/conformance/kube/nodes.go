@@ -19,26 +19,26 @@ import (
 
 // node is the state of one simulated node.
 type node struct {
-	name   string
-	room   int                // pod capacity; 0 means unlimited
-	pods   int                // number of pods on the node that have not ended
-	images map[string]arrival // pulled images, by name
-	events record.EventRecorder
-	stop   func() // stops the event recorder
-	lost   bool   // the node is cut off from the API server
-	losses int    // number of times the node was lost; used to ignore stale timers
-	// unreachable is true once the control plane has noticed the loss; the node then gets no new pods. tainted
-	// is true while the node has the taint that evicts its pods.
+	name     string
+	capacity int                // pod capacity; 0 means unlimited
+	pods     int                // number of pods on the node that have not ended
+	images   map[string]arrival // pulled images, by name
+	events   record.EventRecorder
+	stop     func() // stops the event recorder
+	lost     bool   // the node is cut off from the API server
+	losses   int    // number of times the node was lost; used to ignore stale timers
+	// unreachable is true once the control plane has noticed that the node is cut off; the node then gets no new pods.
+	// tainted is true while the node has the NoExecute taint that evicts its pods.
 	unreachable, tainted bool
-	short                time.Time // when the kubelet stops reporting memory pressure; zero if there is none
-	pressed              bool      // the API server knows of the memory pressure, so the node gets no new pods
+	pressureUntil        time.Time // when the kubelet stops reporting memory pressure; zero if there is none
+	hasPressureTaint     bool      // the API server knows of the memory pressure, so the node gets no new pods
 	taints               int       // number of changes to tainted; used to ignore stale timers
 }
 
 // startAll creates the scenario's nodes and starts their event recorders.
 func (n *nodes) startAll() (stop func()) {
-	for i, room := range n.scenario.Rooms() {
-		one := &node{name: scenario.NodeName(i), room: room, images: map[string]arrival{}}
+	for i, capacity := range n.scenario.Rooms() {
+		one := &node{name: scenario.NodeName(i), capacity: capacity, images: map[string]arrival{}}
 		one.events, one.stop = startRecorder(n.server, one.name)
 		n.all = append(n.all, one)
 	}
@@ -63,10 +63,10 @@ func (n *nodes) count(w *worker, kind watch.EventType, p *corev1.Pod) {
 		n.waiting.Remove(w)
 	case w.node == nil && p.Spec.NodeName != "":
 		w.node = n.named(p.Spec.NodeName)
-		w.isRoom = true
+		w.usesCapacity = true
 		w.node.pods++
-	case w.isRoom && (kind == watch.Deleted || isTerminal(p)):
-		w.isRoom = false
+	case w.usesCapacity && (kind == watch.Deleted || isTerminal(p)):
+		w.usesCapacity = false
 		w.node.pods--
 		n.offer(w.node)
 	}
@@ -105,12 +105,12 @@ func (n *nodes) lose(one *node) {
 	one.lost = true
 	one.losses++
 	for _, w := range n.on(one) {
-		if w.isRoom {
+		if w.usesCapacity {
 			w.goOffline()
 		}
 	}
 	loss := one.losses
-	n.agenda.after(nodeMonitorGrace, func() {
+	n.taskQueue.after(nodeMonitorGrace, func() {
 		if !one.lost || one.losses != loss {
 			return
 		}
@@ -130,7 +130,7 @@ func (n *nodes) taint() {
 		nodes[i] = outage.Node{Silent: one.unreachable, Tainted: one.tainted}
 	}
 	if again := n.zones.Look(now, nodes); again != outage.Never {
-		n.agenda.after(again-now, n.taint)
+		n.taskQueue.after(again-now, n.taint)
 	}
 	for i, one := range n.all {
 		if one.tainted == nodes[i].Tainted {
@@ -139,10 +139,11 @@ func (n *nodes) taint() {
 		n.change(one, func() { one.tainted = nodes[i].Tainted })
 		one.taints++
 		if taint := one.taints; one.tainted {
-			// The inner after(0) lets garbage collection that is due at the same instant run first.
-			n.agenda.after(notReadyToleration, func() {
+			// Evict the pods in a separate task, so that garbage collection that is due at the same instant runs
+			// first.
+			n.taskQueue.after(notReadyToleration, func() {
 				if one.taints == taint {
-					n.agenda.after(0, func() { n.evictAll(one) })
+					n.taskQueue.after(0, func() { n.evictAll(one) })
 				}
 			})
 		}
@@ -158,12 +159,12 @@ func (n *nodes) evictAll(one *node) {
 // recover reconnects a node. Its kubelet reports the pods' statuses and stops pods deleted in the meantime.
 func (n *nodes) recover(one *node) {
 	for _, w := range n.on(one) {
-		if w.isRoom {
+		if w.usesCapacity {
 			w.offline = false
-			n.agenda.then(w, w.sync)
+			n.taskQueue.then(w, w.sync)
 		}
 	}
-	n.agenda.after(0, n.taint) // deferred, so that an eviction due at this instant still happens
+	n.taskQueue.after(0, n.taint) // deferred, so that an eviction due at this instant still happens
 	n.change(one, func() { one.lost, one.unreachable = false, false })
 }
 
@@ -171,29 +172,29 @@ func (n *nodes) recover(one *node) {
 // evictionPressureTransitionPeriod).
 const pressureTransition = 5 * time.Minute
 
-// runOut puts a node under memory pressure for pressureTransition.
-func (n *nodes) runOut(one *node) {
+// startMemoryPressure puts a node under memory pressure for pressureTransition.
+func (n *nodes) startMemoryPressure(one *node) {
 	until := time.Now().Add(pressureTransition)
-	n.change(one, func() { one.short = until })
-	n.agenda.after(pressureTransition, func() {
-		if one.short.Equal(until) {
-			n.change(one, func() { one.short = time.Time{} })
+	n.change(one, func() { one.pressureUntil = until })
+	n.taskQueue.after(pressureTransition, func() {
+		if one.pressureUntil.Equal(until) {
+			n.change(one, func() { one.pressureUntil = time.Time{} })
 		}
 	})
 }
 
-// keepsAway reports whether the node has a taint that keeps new pods away.
-func (n *node) keepsAway() bool { return n.unreachable || n.pressed }
+// rejectsNewPods reports whether the node has a taint that keeps new pods away.
+func (n *node) rejectsNewPods() bool { return n.unreachable || n.hasPressureTaint }
 
-// change calls do, which modifies the node one. If that removes the last taint that kept new pods off the node,
-// change retries the pods that were rejected because of a taint.
+// change calls do, which must modify the given node, and then informs the scheduler. If the node no longer has a taint
+// that keeps new pods off it, the pods that were unschedulable because of a taint are retried.
 func (n *nodes) change(one *node, do func()) {
-	keptAway := one.keepsAway()
+	keptAway := one.rejectsNewPods()
 	do()
 	if !one.lost {
-		one.pressed = !one.short.IsZero()
+		one.hasPressureTaint = !one.pressureUntil.IsZero()
 	}
-	if keptAway && !one.keepsAway() {
+	if keptAway && !one.rejectsNewPods() {
 		n.changed(unschedulable.Tainted)
 	} else {
 		n.changed(0)
@@ -207,7 +208,7 @@ func (n *nodes) reboot(one *node) {
 	events, stop := startRecorder(n.server, one.name)
 	one.events, one.stop = events, func() { before(); stop() }
 	for _, w := range n.on(one) {
-		if !w.isRoom {
+		if !w.usesCapacity {
 			continue
 		}
 		for i := range w.runs {
@@ -224,25 +225,25 @@ func (n *nodes) reboot(one *node) {
 		}
 		w.rebooted, w.admitted = true, false
 		w.eviction, w.restarts = nil, w.restarts+1
-		n.agenda.then(w, func() {
+		n.taskQueue.then(w, func() {
 			if w.rebooted { // false if a container creation retry has already synced the pod
 				w.sync()
 			}
 		})
 	}
-	if !one.short.IsZero() {
-		n.change(one, func() { one.short = time.Time{} })
+	if !one.pressureUntil.IsZero() {
+		n.change(one, func() { one.pressureUntil = time.Time{} })
 	}
 }
 
 // resize changes a node's pod capacity without removing pods. If the capacity grows, pods that did not fit
 // are retried (upstream: haveAnyRequestedResourcesIncreased).
-func (n *nodes) resize(one *node, room int) {
+func (n *nodes) resize(one *node, capacity int) {
 	var gone unschedulable.Reasons
-	if one.room > 0 && (room == 0 || room > one.room) {
+	if one.capacity > 0 && (capacity == 0 || capacity > one.capacity) {
 		gone = unschedulable.Full
 	}
-	one.room = room
+	one.capacity = capacity
 	n.changed(gone)
 }
 
@@ -250,7 +251,7 @@ func (n *nodes) resize(one *node, room int) {
 func (w *worker) goOffline() {
 	status := w.copy.Status
 	w.copy = *w.seen
-	if w.held {
+	if w.statusPending {
 		w.copy.Status = status
 	}
 	w.offline = true
@@ -281,21 +282,17 @@ const evictedByTaint = "DeletionByTaintManager"
 // eviction controller's addConditionAndDeletePod).
 func (w *worker) evictByTaint() {
 	w.call(func(s *Server, p *corev1.Pod) error {
-		isSaid := func(c corev1.PodCondition) bool {
+		isSet := func(c corev1.PodCondition) bool {
 			return c.Type == corev1.DisruptionTarget && c.Reason == evictedByTaint
 		}
-		if slices.ContainsFunc(p.Status.Conditions, isSaid) {
-			return s.deletePod(w.key, nil, &w.uid)
-		}
-		err := s.updatePodStatus(w.key, func(p *core.Pod) {
-			podutil.UpdatePodCondition(&p.Status, &core.PodCondition{
-				Type: core.DisruptionTarget, Status: core.ConditionTrue, ObservedGeneration: p.Generation,
-				Reason: evictedByTaint, Message: "Taint manager: deleting due to NoExecute taint",
-				LastTransitionTime: w.second(),
-			})
-		})
-		if err != nil {
-			return err
+		if !slices.ContainsFunc(p.Status.Conditions, isSet) {
+			must(s.updatePodStatus(w.key, func(p *core.Pod) {
+				podutil.UpdatePodCondition(&p.Status, &core.PodCondition{
+					Type: core.DisruptionTarget, Status: core.ConditionTrue, ObservedGeneration: p.Generation,
+					Reason: evictedByTaint, Message: "Taint manager: deleting due to NoExecute taint",
+					LastTransitionTime: w.second(),
+				})
+			}))
 		}
 		return s.deletePod(w.key, nil, &w.uid)
 	})

@@ -22,21 +22,25 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/controller"
 )
 
-// Plan selects how a run behaves where Kubernetes leaves the behavior unspecified.
+// Plan holds the options of Play. Most of them steer Kubernetes' controllers toward the choices that jobsim made, in
+// cases where Kubernetes allows several outcomes.
 type Plan struct {
-	// Like is jobsim's trace of the same scenario. If the controller may choose among pods, it chooses the pods
-	// that changed in Like at that instant, or the older pods if Like is nil. If Like records the order of the
-	// controllers' work, the real controllers follow that order.
+	// Like is jobsim's trace of the same scenario. If the Job controller may choose among pods, it is made to choose
+	// the pods that changed in Like at that instant, or the older pods if Like is nil. If Like records the order of
+	// the controllers' syncs, Kubernetes' controllers sync in that order.
 	Like *scenario.Trace
-	// ActionsSync assumes that a sync in Like at the instant of an action was caused by the action alone, and
-	// not by the end of a requeue delay. The trace does not record the cause.
+	// ActionsSync settles a question that jobsim's trace leaves open: why jobsim synced an object at the instant of a
+	// user action. If it is true, the action alone is taken as the cause. Otherwise a requeue delay is assumed to have
+	// expired at that instant too.
 	ActionsSync bool
-	// AsListed lists the pods for each sync in the order recorded in Like, instead of sorting them by outcome.
+	// AsListed gives the Job controller its pods in exactly the order in which jobsim's controller saw them in the
+	// same sync. By default, the order is inferred from which pods jobsim changed.
 	AsListed bool
 	// CollectorFirst assumes that the garbage collector checked a Job under foreground deletion before the Job
 	// was synced at that instant. The trace does not show a check that found nothing to do.
 	CollectorFirst bool
-	// Adapter, if not nil, is jobsim's controller for API servers, which replaces Kubernetes' Job controller.
+	// Adapter, if not nil, runs in place of Kubernetes' Job controller. It is jobsim's own Job controller, packaged to
+	// work against an API server through client-go.
 	Adapter *controller.Controller
 	// Count, if not nil, receives the number of succeeded pods. It is for benchmarks: no trace is recorded and
 	// the controller's choices are not forced.
@@ -53,65 +57,65 @@ func Play(t *testing.T, s *scenario.Scenario, p Plan) *scenario.Trace {
 
 // cluster holds the state of one run of a scenario against the real controllers.
 type cluster struct {
-	scenario *scenario.Scenario
-	start    time.Time
-	server   *Server
-	agenda   *agenda
-	turns    *turns
-	choices  *choices
-	order    *podCalls
-	nodes    *nodes
-	garbage  *garbageCollector
-	recorder *scenario.Recorder
-	count    *int                      // Plan.Count
-	actions  int                       // number of scenario actions performed so far
-	keys     map[scenario.Identity]key // namespace and name of each pod
-	uids     map[key]jobsim.UID        // UID of the newest pod with each name
-	faults   *scenario.Faults
+	scenario   *scenario.Scenario
+	start      time.Time
+	server     *Server
+	taskQueue  *taskQueue
+	dispatcher *dispatcher
+	choices    *choices
+	order      *podCalls
+	nodes      *nodes
+	garbage    *garbageCollector
+	recorder   *scenario.Recorder
+	count      *int                      // receives the number of succeeded pods in benchmarks; nil otherwise
+	actions    int                       // number of scenario actions performed so far
+	keys       map[scenario.Identity]key // namespace and name of each pod
+	uids       map[key]jobsim.UID        // UID of the newest pod with each name
+	faults     *scenario.Faults
 	// interrupts holds the tasks that run before all others: delayed watch events and controller crashes.
-	interrupts *agenda
+	interrupts *taskQueue
 	// jobController runs in every scenario. cronJobController runs only if the scenario has a CronJob.
 	jobController, cronJobController *process
 }
 
-// printsAsReference is true if this Kubernetes release prints a pod spec in validation errors as jobsim does.
-// That is so since 1.37, whose internal PodSpec has the v1 type's fields, including DeprecatedServiceAccount.
+// printsAsReference is true if the linked Kubernetes release prints a pod spec in validation errors as jobsim does.
+// Releases since 1.37 do, because their internal PodSpec has the v1 type's fields, including DeprecatedServiceAccount.
 var _, printsAsReference = reflect.TypeFor[core.PodSpec]().FieldByName("DeprecatedServiceAccount")
 
 func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 	time.Sleep(s.Begin)
-	c := &cluster{scenario: s, count: p.Count, faults: s.NewFaults(), interrupts: newAgenda(), start: time.Now()}
+	c := &cluster{scenario: s, count: p.Count, faults: s.NewFaults(), interrupts: newTaskQueue(), start: time.Now()}
 	c.keys, c.uids = map[scenario.Identity]key{}, map[key]jobsim.UID{}
 	c.recorder = scenario.NewRecorder(c.start)
 	c.recorder.Trace.OtherWords = !printsAsReference
-	c.agenda = newAgenda()
+	c.taskQueue = newTaskQueue()
 	c.choices = &choices{now: c.now, identities: c.recorder.Identities, countsFew: s.Limits.MaxUncountedPods > 0, free: p.Count != nil}
-	c.choices.alike(p.Like)
-	c.order = &podCalls{agenda: c.agenda, now: c.now, pod: c.podAt}
-	c.order.alike(p.Like)
-	c.turns = &turns{
-		agenda: c.agenda, start: c.start, first: c.choices.firstJob,
+	c.choices.indexTrace(p.Like)
+	c.order = &podCalls{taskQueue: c.taskQueue, now: c.now, pod: c.podAt}
+	c.order.indexTrace(p.Like)
+	c.dispatcher = &dispatcher{
+		taskQueue: c.taskQueue, start: c.start, first: c.choices.firstJob,
 		missing: c.missing, pod: func(id scenario.Identity) key { return c.keys[id] },
 	}
 	if p.Like != nil && len(p.Like.Work) > 0 {
-		c.turns.follow(p.Like.Work)
-		c.turns.isActed = func(at time.Duration) bool {
+		c.dispatcher.follow(p.Like.Work)
+		c.dispatcher.isActed = func(at time.Duration) bool {
 			return p.ActionsSync && slices.ContainsFunc(s.Actions, func(a scenario.Action) bool { return a.At == at })
 		}
 	}
 	if p.AsListed {
-		c.choices.listed = func() []scenario.Identity { return c.turns.listed }
+		c.choices.listed = func() []scenario.Identity { return c.dispatcher.listed }
 	}
 	observe := c.observe
 	if p.Count != nil {
 		observe = c.onlyCount
 	}
 	c.server = NewServer(observe)
-	c.nodes = &nodes{server: c.server, agenda: c.agenda, scenario: s, workers: map[types.UID]*worker{}, start: c.start}
+	c.nodes = &nodes{server: c.server, taskQueue: c.taskQueue, scenario: s, workers: map[types.UID]*worker{}, start: c.start}
 	defer c.nodes.startAll()()
 	c.garbage = &garbageCollector{
-		server: c.server, agenda: c.agenda, isFirst: p.CollectorFirst,
-		gone: map[types.UID]object{}, owners: map[types.UID]held{}, owned: map[types.UID][]metav1.OwnerReference{},
+		server: c.server, taskQueue: c.taskQueue, isFirst: p.CollectorFirst,
+		gone: map[types.UID]object{}, owners: map[types.UID]deletingJob{}, owned: map[types.UID][]metav1.OwnerReference{},
 	}
 	c.server.refused = func(err error) { c.recorder.StatusRefused(c.now(), refusal(err)) }
 	c.jobController = c.startProcess(s.JobController, jobCalls, c.jobControllerOf(p))
@@ -129,7 +133,7 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 		c.perform(scenario.Action{Verb: scenario.CreateCronJob})
 	}
 	for _, a := range s.Actions {
-		c.agenda.after(a.At, func() { c.perform(a) })
+		c.taskQueue.after(a.At, func() { c.perform(a) })
 	}
 	c.run(c.start.Add(s.Until + 1)) // +1ns so that tasks due exactly at Until still run
 	if p.Count != nil {
@@ -147,14 +151,16 @@ func (c *cluster) podAt(k key) (id scenario.Identity, age int) {
 	return id, age
 }
 
-// missing returns the trace entries that jobsim had recorded when it began w and that this run still lacks.
-// isEarly is true if w should wait because an entry or a scenario action is still missing.
+// missing checks whether this run has caught up with the point at which jobsim began w, a controller's sync or cleanup
+// of an orphaned pod. It returns the changes that jobsim's trace had by then and this run's trace still lacks. isEarly
+// is true if w must wait, because such a change or a user action has not happened yet.
 func (c *cluster) missing(w scenario.Work) (entries []scenario.Entry, isEarly bool) {
 	entries = c.recorder.Trace.Lacks(w.At, w.Seen)
 	return entries, len(entries) > 0 || c.actions < w.Actions
 }
 
-// run executes tasks until the clock reaches end. After each task it waits for all goroutines to block.
+// run is the test's main loop. Until the fake clock reaches end, it waits for all goroutines to block and then lets
+// one thing happen: a scheduled task, a blocked API call, or a controller's sync.
 func (c *cluster) run(end time.Time) {
 	for {
 		synctest.Wait()
@@ -162,14 +168,14 @@ func (c *cluster) run(end time.Time) {
 			do()
 			continue
 		}
-		if c.order.next() || c.turns.next() {
+		if c.order.next() || c.dispatcher.next() {
 			continue
 		}
-		if do, ok := c.agenda.due(); ok {
+		if do, ok := c.taskQueue.due(); ok {
 			do()
 			continue
 		}
-		if !c.agenda.wait(end) {
+		if !c.taskQueue.wait(end) {
 			return
 		}
 	}

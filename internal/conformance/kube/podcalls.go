@@ -22,27 +22,28 @@ import (
 // or dropped. Creations run in index order. Patches and deletions run in jobsim's order, or else oldest pod
 // first.
 type podCalls struct {
-	agenda *agenda
-	now    func() time.Duration
-	// pod returns the identity of the newest pod with a key, and the number of pods created before it.
+	taskQueue *taskQueue
+	now       func() time.Duration
+	// pod returns the trace identity of the newest pod with the given namespace and name, and the number of pods
+	// created before it.
 	pod func(key) (id scenario.Identity, age int)
-	// like holds, per instant, jobsim's calls that this run has not made yet.
+	// like holds, for each instant, the pod API calls in jobsim's trace that Kubernetes' controller has not made yet.
 	like map[time.Duration][]scenario.PodCall
 
-	mu   sync.Mutex
-	held []heldCall
+	mu      sync.Mutex
+	blocked []blockedCall
 }
 
-// heldCall is an API call that is blocked until podCalls.next releases it.
-type heldCall struct {
-	call  scenario.Call
-	index int           // completion index of the pod to create
-	pod   key           // pod to patch or delete
-	turn  chan struct{} // closed when the call may proceed
+// blockedCall is an API call that is blocked until podCalls.next releases it.
+type blockedCall struct {
+	call    scenario.Call
+	index   int           // completion index of the pod to create
+	pod     key           // pod to patch or delete
+	proceed chan struct{} // closed when the call may proceed
 }
 
-// alike indexes the pod calls in jobsim's trace by time. The trace may be nil.
-func (c *podCalls) alike(other *scenario.Trace) {
+// indexTrace groups the pod API calls in jobsim's trace by time, in c.like. The trace may be nil.
+func (c *podCalls) indexTrace(other *scenario.Trace) {
 	c.like = map[time.Duration][]scenario.PodCall{}
 	if other == nil {
 		return
@@ -52,15 +53,15 @@ func (c *podCalls) alike(other *scenario.Trace) {
 	}
 }
 
-// hold blocks until next releases the call or ctx is done.
-func (c *podCalls) hold(ctx context.Context, h heldCall) error {
-	h.turn = make(chan struct{})
+// block suspends the goroutine that makes the API call h until c.next lets the call proceed or ctx is done.
+func (c *podCalls) block(ctx context.Context, h blockedCall) error {
+	h.proceed = make(chan struct{})
 	c.mu.Lock()
-	c.held = append(c.held, h)
+	c.blocked = append(c.blocked, h)
 	c.mu.Unlock()
-	c.agenda.alert()
+	c.taskQueue.alert()
 	select {
-	case <-h.turn:
+	case <-h.proceed:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
@@ -72,29 +73,29 @@ func (c *podCalls) hold(ctx context.Context, h heldCall) error {
 func (c *podCalls) next() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if len(c.held) == 0 {
+	if len(c.blocked) == 0 {
 		return false
 	}
 	first := c.followed()
 	if first < 0 {
-		first = slices.Index(c.held, slices.MinFunc(c.held, c.compare))
+		first = slices.Index(c.blocked, slices.MinFunc(c.blocked, c.compare))
 	}
-	close(c.held[first].turn)
-	c.held = slices.Delete(c.held, first, first+1)
+	close(c.blocked[first].proceed)
+	c.blocked = slices.Delete(c.blocked, first, first+1)
 	return true
 }
 
-// followed consumes jobsim's first call at this instant that matches a held call. It returns the index of the
-// match in c.held, or -1 if there is none.
+// followed picks the blocked API call that jobsim made first at this instant, and removes it from c.like. It returns
+// the call's index in c.blocked, or -1 if jobsim made none of the blocked calls.
 func (c *podCalls) followed() int {
 	now := c.now()
-	held := map[scenario.PodCall]int{}
-	for i, h := range c.held {
+	blocked := map[scenario.PodCall]int{}
+	for i, h := range c.blocked {
 		id, _ := c.pod(h.pod)
-		held[scenario.PodCall{At: now, Call: h.call, Pod: id}] = i
+		blocked[scenario.PodCall{At: now, Call: h.call, Pod: id}] = i
 	}
 	for n, call := range c.like[now] {
-		if i, ok := held[scenario.PodCall{At: now, Call: call.Call, Pod: call.Pod}]; ok {
+		if i, ok := blocked[scenario.PodCall{At: now, Call: call.Call, Pod: call.Pod}]; ok {
 			c.like[now] = slices.Delete(c.like[now], n, n+1)
 			return i
 		}
@@ -102,8 +103,8 @@ func (c *podCalls) followed() int {
 	return -1
 }
 
-// asPatched sorts pods into the order in which jobsim patches them at this instant, with all other pods last.
-// The order matters for orphans, which the controller releases one at a time.
+// asPatched sorts pods into the order in which jobsim patched them at this instant, with all other pods last. The
+// order matters for orphaned pods, whose finalizers the Job controller removes one at a time.
 func (c *podCalls) asPatched(pods []*corev1.Pod) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -123,8 +124,9 @@ func sortByPlace(pods []*corev1.Pod, place func(*corev1.Pod) int) {
 	})
 }
 
-// asClaimed reports whether jobsim failed to adopt or orphan one of pods at this instant. If so, it sorts
-// pods with asPatched. The failure ends the sync, so nothing else in the sync depends on the order.
+// asClaimed reports whether, at this instant in jobsim's run, a patch to adopt or disown one of the pods failed. If
+// so, it sorts the pods into the order in which jobsim patched them, so that the same patch fails in Kubernetes. The
+// failure ends the sync, so nothing else in the sync depends on the order.
 func (c *podCalls) asClaimed(pods []*corev1.Pod) (fails bool) {
 	c.mu.Lock()
 	fails = slices.ContainsFunc(c.like[c.now()], func(call scenario.PodCall) bool {
@@ -137,7 +139,8 @@ func (c *podCalls) asClaimed(pods []*corev1.Pod) (fails bool) {
 	return fails
 }
 
-func (c *podCalls) compare(a, b heldCall) int {
+// compare orders blocked API calls by completion index, and then by the age of the pod, oldest first.
+func (c *podCalls) compare(a, b blockedCall) int {
 	_, age := c.pod(a.pod)
 	_, than := c.pod(b.pod)
 	return cmp.Or(cmp.Compare(a.index, b.index), cmp.Compare(age, than))
@@ -172,7 +175,7 @@ type orderedPods struct {
 
 // Create implements typedcorev1.PodInterface.
 func (c orderedPods) Create(ctx context.Context, p *corev1.Pod, o metav1.CreateOptions) (*corev1.Pod, error) {
-	if err := c.calls.hold(ctx, heldCall{call: scenario.CreatePod, index: scenario.Index(p.Annotations)}); err != nil {
+	if err := c.calls.block(ctx, blockedCall{call: scenario.CreatePod, index: scenario.Index(p.Annotations)}); err != nil {
 		return nil, err
 	}
 	return c.PodInterface.Create(ctx, p, o)
@@ -180,7 +183,7 @@ func (c orderedPods) Create(ctx context.Context, p *corev1.Pod, o metav1.CreateO
 
 // Patch implements typedcorev1.PodInterface.
 func (c orderedPods) Patch(ctx context.Context, name string, as types.PatchType, patch []byte, o metav1.PatchOptions, sub ...string) (*corev1.Pod, error) {
-	if err := c.calls.hold(ctx, heldCall{call: scenario.PatchPod, pod: key{Namespace: c.namespace, Name: name}}); err != nil {
+	if err := c.calls.block(ctx, blockedCall{call: scenario.PatchPod, pod: key{Namespace: c.namespace, Name: name}}); err != nil {
 		return nil, err
 	}
 	return c.PodInterface.Patch(ctx, name, as, patch, o, sub...)
@@ -188,7 +191,7 @@ func (c orderedPods) Patch(ctx context.Context, name string, as types.PatchType,
 
 // Delete implements typedcorev1.PodInterface.
 func (c orderedPods) Delete(ctx context.Context, name string, o metav1.DeleteOptions) error {
-	if err := c.calls.hold(ctx, heldCall{call: scenario.RemovePod, pod: key{Namespace: c.namespace, Name: name}}); err != nil {
+	if err := c.calls.block(ctx, blockedCall{call: scenario.RemovePod, pod: key{Namespace: c.namespace, Name: name}}); err != nil {
 		return err
 	}
 	return c.PodInterface.Delete(ctx, name, o)

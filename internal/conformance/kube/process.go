@@ -14,7 +14,8 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// process runs a controller, with the restarts, watch lag and crash that the scenario specifies.
+// process simulates the operating system process of one controller. It starts and stops the controller, delays its
+// watch events, and crashes it, as the scenario specifies.
 type process struct {
 	cluster *cluster
 	scenario.Process
@@ -26,12 +27,13 @@ type process struct {
 	isStopped bool   // a scenario action stopped the controller
 	isDown    bool   // the controller crashed and has not been replaced yet
 
-	matched int           // number of calls so far that match Crash.Call
+	matched int           // number of API calls so far of the kind that triggers the crash
 	crashed chan struct{} // created when the crash is triggered, closed when the process exits
 }
 
-// startProcess starts a controller by calling run, with the watch lag and crash given in as. Each restart calls run
-// again with a new client. calls maps the controller's requests to the scenario's kinds of call.
+// startProcess starts a controller by calling run. The parameter as specifies the controller's watch lag and crash.
+// Each restart calls run again with a new client. calls maps a request, such as "create pods", to the scenario's name
+// for it.
 func (c *cluster) startProcess(as scenario.Process, calls map[string]scenario.Call, run func(*fake.Clientset) (stop func())) *process {
 	p := &process{cluster: c, Process: as, calls: calls, serve: c.faulty(calls), run: run}
 	p.restart()
@@ -111,7 +113,7 @@ func (p *process) crash() {
 	p.isDown = true
 	close(p.crashed)
 	p.update()
-	p.cluster.agenda.after(p.Crash.Down, func() {
+	p.cluster.taskQueue.after(p.Crash.Down, func() {
 		p.isDown, p.crashed = false, nil
 		p.update()
 	})
@@ -131,5 +133,5 @@ func (p *process) watch(a clienttesting.Action) (bool, watch.Interface, error) {
 // interrupt schedules a task to run after d, before all other tasks of that instant.
 func (c *cluster) interrupt(d time.Duration, do func()) {
 	c.interrupts.after(d, do)
-	time.AfterFunc(d, c.agenda.alert)
+	time.AfterFunc(d, c.taskQueue.alert)
 }

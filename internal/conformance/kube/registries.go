@@ -13,30 +13,27 @@ import (
 	jobstorage "k8s.io/kubernetes/pkg/registry/batch/job/storage"
 	podstorage "k8s.io/kubernetes/pkg/registry/core/pod/storage"
 
-	_ "k8s.io/kubernetes/pkg/apis/batch/install" // the scheme knows Jobs
-	_ "k8s.io/kubernetes/pkg/apis/core/install"  // and pods
+	_ "k8s.io/kubernetes/pkg/apis/batch/install" // registers the Job and CronJob types in legacyscheme.Scheme
+	_ "k8s.io/kubernetes/pkg/apis/core/install"  // registers the Pod type in legacyscheme.Scheme
+
+	"github.com/jobsim/jobsim/internal/conformance/registry"
 )
 
-// registries holds the real API server's registries for Jobs, CronJobs and pods, backed by memory. They
-// handle defaults, strategies, validation, generated names, conflicts, graceful deletion, finalizers,
-// binding, evictions and error messages.
-type registries struct {
-	jobs          jobstorage.JobStorage
-	cronJobs      *cronjobstorage.REST
-	cronJobStatus *cronjobstorage.StatusREST
-	pods          podstorage.PodStorage
-}
-
-// newRegistries creates the registries on top of the tables in s.
-func newRegistries(s *store) registries {
-	jobs, err := jobstorage.NewStorage(restOptions{s})
+// connectRegistries creates the real API server's registries for Jobs, CronJobs and pods, which keep their objects
+// in the server's tables. The registries handle defaults, strategies, validation, generated names, conflicts,
+// graceful deletion, finalizers, binding, evictions and error messages.
+func (s *Server) connectRegistries() {
+	jobs, err := jobstorage.NewStorage(restOptions{&s.store})
 	must(err)
-	cronJobs, cronJobStatus, err := cronjobstorage.NewREST(restOptions{s})
+	cronJobs, cronJobStatus, err := cronjobstorage.NewREST(restOptions{&s.store})
 	must(err)
 	noBudgets := (&fake.Clientset{}).PolicyV1() // scenarios have no PodDisruptionBudgets
-	pods, err := podstorage.NewStorage(restOptions{s}, nil, nil, noBudgets, nil)
+	pods, err := podstorage.NewStorage(restOptions{&s.store}, nil, nil, noBudgets, nil)
 	must(err)
-	return registries{jobs, cronJobs, cronJobStatus, pods}
+	s.jobs.registry, s.jobs.status, s.jobs.request = jobs.Job.Store, jobs.Status, registry.Jobs.Request
+	s.cronJobs.registry, s.cronJobs.status, s.cronJobs.request = cronJobs.Store, cronJobStatus, registry.CronJobs.Request
+	s.pods.registry, s.pods.status, s.pods.request = pods.Pod.Store, pods.Status, registry.Pods.Request
+	s.podStorage = pods
 }
 
 // restOptions tells each registry to keep its objects in the in-memory store.

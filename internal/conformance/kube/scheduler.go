@@ -12,11 +12,11 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
 )
 
-// queue schedules the pod's first scheduling attempt once the pod has no scheduling gates.
+// queue arranges the scheduler's first attempt to place the pod, as soon as the pod has no spec.schedulingGates.
 func (n *nodes) queue(w *worker, p *corev1.Pod) {
 	if !w.queued && p.Spec.NodeName == "" && len(p.Spec.SchedulingGates) == 0 {
 		w.queued = true
-		n.agenda.after(w.latency.Schedule, w.schedule)
+		n.taskQueue.after(w.latency.Schedule, w.schedule)
 	}
 }
 
@@ -40,7 +40,7 @@ func (w *worker) schedule() {
 	case taken && chosen.lost: // the kubelet sees the pod only when the node recovers
 		w.goOffline()
 	case taken: // the kubelet is a separate component, so the Job controller may see the binding first
-		n.agenda.then(w, w.sync)
+		n.taskQueue.then(w, w.sync)
 	case chosen != nil: // this pod no longer needs the free capacity, so offer it to others
 		n.offer(chosen)
 	}
@@ -49,20 +49,22 @@ func (w *worker) schedule() {
 // choose returns the node with the fewest pods among those that can take a pod, or nil if none can.
 func (n *nodes) choose() (best *node) {
 	for _, one := range n.all {
-		if one.hasRoom() && (best == nil || one.pods < best.pods) {
+		if one.canTakePod() && (best == nil || one.pods < best.pods) {
 			best = one
 		}
 	}
 	return best
 }
 
-func (n *node) hasRoom() bool { return !n.keepsAway() && (n.room == 0 || n.pods < n.room) }
+func (n *node) canTakePod() bool {
+	return !n.rejectsNewPods() && (n.capacity == 0 || n.pods < n.capacity)
+}
 
-// reasons returns why the nodes reject a pod. It assumes that none of them can take one.
+// reasons returns why no node can take a pod: some are tainted, some are full, or both. Call it only if no node can.
 func (n *nodes) reasons() unschedulable.Reasons {
 	var all unschedulable.Reasons
 	for _, one := range n.all {
-		if one.keepsAway() {
+		if one.rejectsNewPods() {
 			all |= unschedulable.Tainted
 		} else {
 			all |= unschedulable.Full
@@ -73,9 +75,9 @@ func (n *nodes) reasons() unschedulable.Reasons {
 
 // refuse marks the pod as Unschedulable, unless its condition already has the same message.
 func (w *worker) refuse(p *corev1.Pod) error {
-	message := w.nodes.noRoom()
-	isSaid := func(c corev1.PodCondition) bool { return c.Type == corev1.PodScheduled && c.Message == message }
-	if slices.ContainsFunc(p.Status.Conditions, isSaid) {
+	message := w.nodes.noFitMessage()
+	isSet := func(c corev1.PodCondition) bool { return c.Type == corev1.PodScheduled && c.Message == message }
+	if slices.ContainsFunc(p.Status.Conditions, isSet) {
 		return nil
 	}
 	return w.nodes.server.updatePodStatus(w.key, func(p *core.Pod) {
@@ -86,11 +88,11 @@ func (w *worker) refuse(p *corev1.Pod) error {
 	})
 }
 
-// noRoom returns the scheduler's message for a pod that fits on no node.
-func (n *nodes) noRoom() string {
+// noFitMessage returns the scheduler's message for a pod that fits on no node.
+func (n *nodes) noFitMessage() string {
 	tainted := 0
 	for _, one := range n.all {
-		if one.keepsAway() {
+		if one.rejectsNewPods() {
 			tainted++
 		}
 	}
@@ -100,7 +102,7 @@ func (n *nodes) noRoom() string {
 		sentence(term{full, "No preemption victims found for incoming pod"}, term{tainted, "Preemption is not helpful for scheduling"}))
 }
 
-// term is a reason for rejecting a pod, with the number of nodes that it applies to.
+// term is one part of the scheduler's FailedScheduling message: a reason, and the number of nodes that it applies to.
 type term struct {
 	n      int
 	reason string
@@ -118,14 +120,14 @@ func sentence(terms ...term) string {
 	return strings.Join(texts, ", ") + "."
 }
 
-// offer retries the unschedulable pods that may fit now that the node has free capacity. It selects them with
-// jobsim's own rule, which package cluster tests against Kubernetes.
+// offer retries the unschedulable pods that may fit now that the node has free capacity. It selects the pods with
+// jobsim's own logic, which package cluster tests against Kubernetes' scheduler.
 func (n *nodes) offer(one *node) {
-	n.tryAgain(n.waiting.Room(func(*worker) bool { return one.hasRoom() }))
+	n.tryAgain(n.waiting.Room(func(*worker) bool { return one.canTakePod() }))
 }
 
-// changed retries, after a node change, the unschedulable pods that were rejected for a reason in gone, the set of
-// reasons that no longer apply.
+// changed is called after a node has changed. gone is the set of reasons for rejecting a pod, such as a taint, that
+// the change removed. The unschedulable pods that were rejected for one of these reasons are retried.
 func (n *nodes) changed(gone unschedulable.Reasons) {
 	n.tryAgain(n.waiting.Again(func(_ *worker, reasons unschedulable.Reasons) bool { return reasons&gone != 0 }))
 	n.waiting.Outdate()
@@ -133,6 +135,6 @@ func (n *nodes) changed(gone unschedulable.Reasons) {
 
 func (n *nodes) tryAgain(workers []*worker) {
 	for _, w := range workers {
-		n.agenda.after(w.latency.Schedule, w.schedule)
+		n.taskQueue.after(w.latency.Schedule, w.schedule)
 	}
 }

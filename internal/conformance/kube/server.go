@@ -14,8 +14,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
 	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/apiserver/pkg/registry/rest"
 	"k8s.io/client-go/kubernetes/fake"
 	clienttesting "k8s.io/client-go/testing"
+	podstorage "k8s.io/kubernetes/pkg/registry/core/pod/storage"
 
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
@@ -25,12 +27,13 @@ import (
 // and no admission except for a pod quota. Clients reach it through Client.
 type Server struct {
 	store
-	registries registries
+	podStorage podstorage.PodStorage // serves the binding and eviction subresources of pods
 	Client     *fake.Clientset
 	jobs, pods *table
 	cronJobs   *table
 	events     *table
-	// combined maps the name that the recorder sent, plus the subject, to a combined event's stored name.
+	// combined holds the stored name of each event that aggregates similar events. The key is the name that
+	// client-go's recorder sent, followed by the first word of the message (see subject).
 	combined map[string]string
 	// refused is called when a Job status update fails validation.
 	refused func(error)
@@ -50,7 +53,7 @@ func NewServer(observe func(watch.EventType, object)) *Server {
 	s.cronJobs = s.table("batch", "cronjobs", func() object { return &batchv1.CronJob{} })
 	s.pods = s.table("", "pods", func() object { return &corev1.Pod{} })
 	s.events = s.table("", "events", func() object { return &corev1.Event{} })
-	s.registries = newRegistries(&s.store)
+	s.connectRegistries()
 	s.Client = s.newClient()
 	return s
 }
@@ -107,13 +110,13 @@ func (s *Server) serve(t *table, action clienttesting.Action) (object, error) {
 	named := func(name string) key { return key{Namespace: action.GetNamespace(), Name: name} }
 	switch a := action.(type) {
 	case clienttesting.CreateActionImpl:
-		return s.create(a)
+		return s.create(t, a)
 	case clienttesting.UpdateActionImpl:
-		return s.update(a)
+		return s.update(t, a)
 	case clienttesting.PatchActionImpl:
 		switch {
 		case t == s.pods && a.Subresource == "status":
-			return nil, s.patchPodStatus(named(a.Name), a.Patch)
+			return nil, s.updatePodStatus(named(a.Name), patchedBy(a.Patch))
 		case t == s.pods && a.PatchType == types.StrategicMergePatchType:
 			return s.patchPod(named(a.Name), a.Patch)
 		case t != s.events:
@@ -121,14 +124,8 @@ func (s *Server) serve(t *table, action clienttesting.Action) (object, error) {
 		}
 		return s.patchEvent(named(a.Name), a.Patch)
 	case clienttesting.DeleteActionImpl:
-		if t == s.jobs {
-			return nil, s.deleteJob(named(a.Name), &a.DeleteOptions)
-		}
-		if t == s.cronJobs {
-			return nil, s.deleteCronJob(named(a.Name), &a.DeleteOptions)
-		}
-		if t == s.pods {
-			return nil, s.deletePodWith(named(a.Name), &a.DeleteOptions)
+		if t != s.events {
+			return nil, t.delete(named(a.Name), &a.DeleteOptions)
 		}
 	case clienttesting.GetActionImpl:
 		return t.get(named(a.Name))
@@ -136,12 +133,11 @@ func (s *Server) serve(t *table, action clienttesting.Action) (object, error) {
 	return nil, fmt.Errorf("conformance: the API server does not know how to %s %s", action.GetVerb(), action.GetResource())
 }
 
-func (s *Server) create(a clienttesting.CreateActionImpl) (object, error) {
+// create serves a create request for an object of t, or for a pod's binding.
+func (s *Server) create(t *table, a clienttesting.CreateActionImpl) (object, error) {
 	switch o := a.Object.(type) {
-	case *batchv1.Job:
-		return s.createJob(a.GetNamespace(), o)
-	case *batchv1.CronJob:
-		return s.createCronJob(a.GetNamespace(), o)
+	case *batchv1.Job, *batchv1.CronJob:
+		return t.createIn(a.GetNamespace(), o.(object), rest.ValidateAllObjectFunc)
 	case *corev1.Pod:
 		return s.createPod(a.GetNamespace(), o)
 	case *corev1.Binding:
@@ -152,25 +148,16 @@ func (s *Server) create(a clienttesting.CreateActionImpl) (object, error) {
 	return nil, fmt.Errorf("conformance: cannot create a %T", a.Object)
 }
 
-func (s *Server) update(a clienttesting.UpdateActionImpl) (object, error) {
-	if c, ok := a.Object.(*batchv1.CronJob); ok {
-		return s.updateCronJob(c, a.Subresource)
-	}
-	if p, ok := a.Object.(*corev1.Pod); ok && a.Subresource == "status" {
-		return s.replacePodStatus(p)
-	}
-	j, ok := a.Object.(*batchv1.Job)
-	switch {
-	case !ok:
+// update serves an update request for a Job, a CronJob or the status of a pod.
+func (s *Server) update(t *table, a clienttesting.UpdateActionImpl) (object, error) {
+	if t == s.events || t == s.pods && a.Subresource != "status" {
 		return nil, fmt.Errorf("conformance: cannot update a %T", a.Object)
-	case a.Subresource == "status":
-		stored, err := s.updateJobStatus(j)
-		if apierrors.IsInvalid(err) {
-			s.refused(err)
-		}
-		return stored, err
 	}
-	return s.updateJob(j)
+	stored, err := t.replace(a.Object.(object), a.Subresource)
+	if t == s.jobs && a.Subresource == "status" && apierrors.IsInvalid(err) {
+		s.refused(err)
+	}
+	return stored, err
 }
 
 // patchObject patches a Job, a CronJob or a pod. Changes to the status are ignored.
@@ -181,11 +168,11 @@ func (s *Server) patchObject(t *table, k key, kind types.PatchType, patch []byte
 	}
 	switch o := stored.(type) {
 	case *batchv1.Job:
-		return s.updateJob(patched(o, kind, patch))
+		return t.replace(patched(o, kind, patch), "")
 	case *batchv1.CronJob:
-		return s.updateCronJob(patched(o, kind, patch), "")
+		return t.replace(patched(o, kind, patch), "")
 	}
-	return s.replacePod(patched(stored.(*corev1.Pod), kind, patch))
+	return t.replace(patched(stored.(*corev1.Pod), kind, patch), "")
 }
 
 // patched returns a copy of o with the patch applied.
@@ -207,27 +194,21 @@ func patched[T any](o *T, kind types.PatchType, patch []byte) *T {
 // list returns all objects of a table as a list of its kind.
 func (s *Server) list(t *table) runtime.Object {
 	meta := metav1.ListMeta{ResourceVersion: strconv.FormatUint(s.revision, 10)}
-	cronJobs := &batchv1.CronJobList{ListMeta: meta}
-	jobs, pods, events := &batchv1.JobList{ListMeta: meta}, &corev1.PodList{ListMeta: meta}, &corev1.EventList{ListMeta: meta}
-	for o := range t.all() {
-		switch o := o.(type) {
-		case *batchv1.Job:
-			jobs.Items = append(jobs.Items, *o)
-		case *batchv1.CronJob:
-			cronJobs.Items = append(cronJobs.Items, *o)
-		case *corev1.Pod:
-			pods.Items = append(pods.Items, *o)
-		case *corev1.Event:
-			events.Items = append(events.Items, *o)
-		}
-	}
 	switch t {
 	case s.jobs:
-		return jobs
+		return &batchv1.JobList{ListMeta: meta, Items: items[batchv1.Job](t)}
 	case s.cronJobs:
-		return cronJobs
+		return &batchv1.CronJobList{ListMeta: meta, Items: items[batchv1.CronJob](t)}
 	case s.pods:
-		return pods
+		return &corev1.PodList{ListMeta: meta, Items: items[corev1.Pod](t)}
 	}
-	return events
+	return &corev1.EventList{ListMeta: meta, Items: items[corev1.Event](t)}
+}
+
+// items returns shallow copies of the table's objects, which must have the type *T, in creation order.
+func items[T any](t *table) (all []T) {
+	for o := range t.all() {
+		all = append(all, *any(o).(*T))
+	}
+	return all
 }

@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"context"
 	"iter"
 	"slices"
 	"strconv"
@@ -12,12 +13,14 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
+	genericregistry "k8s.io/apiserver/pkg/registry/generic/registry"
+	"k8s.io/apiserver/pkg/registry/rest"
 )
 
 // object is an API object in the store.
 type object = Object
 
-// Object is an API object of a group's v1 version.
+// Object is a Kubernetes API object in its v1 form, such as a *batchv1.Job, that can be serialized as protobuf.
 type Object interface {
 	metav1.Object
 	runtime.Object
@@ -42,6 +45,12 @@ type table struct {
 	rows     map[key]*row
 	keys     []key // keys of all rows, in creation order
 	watchers []func(watch.Event)
+
+	// registry and status are the real API server's handlers for the resource and its status subresource.
+	// request returns the context that they expect. All three are nil for Events.
+	registry *genericregistry.Store
+	status   rest.Updater
+	request  func(namespace, subresource string) context.Context
 }
 
 // key is the namespace and the name of an object.
@@ -81,7 +90,7 @@ func (t *table) all() iter.Seq[object] {
 	}
 }
 
-// put stores an object of a resource that has no registry.
+// put creates or replaces o directly, without defaulting or validation. It is for Events, which have no registry here.
 func (s *store) put(t *table, o object) object {
 	s.revision++
 	o.SetResourceVersion(strconv.FormatUint(s.revision, 10))

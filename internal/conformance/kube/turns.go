@@ -7,35 +7,38 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// turns decides which controller runs next, and when. In a real cluster, a sync may start before, between or
-// after the pod changes, user actions and garbage collection of the same instant. Here a controller starts
-// work only when its queue's gate hands out a key, which happens only while all other goroutines are blocked.
-// That makes runs deterministic.
+// dispatcher decides which controller runs next, and when. In a real cluster, a sync may start before, between or
+// after the pod changes, user actions and garbage collection of the same instant. Here a controller starts a sync only
+// when the dispatcher releases a key from the controller's work queue, and the dispatcher does so only while all other
+// goroutines are blocked. That makes runs deterministic.
 //
 // By default, controllers run after the tasks scheduled for an instant and before the consequences of those
 // tasks, such as garbage collection after a Job is deleted. After a call of follow, they run in jobsim's
 // order.
-type turns struct {
-	agenda *agenda
-	start  time.Time
+type dispatcher struct {
+	taskQueue *taskQueue
+	start     time.Time
 	// jobs and orphans are the queues of the current Job controller. cronJobs is the CronJob controller's queue,
 	// or nil if that controller never ran. expired is the TTL controller's queue.
-	jobs     *gate[string]
+	jobs     *manualQueue[string]
 	orphans  orphanQueue
-	cronJobs *gate[string]
-	expired  *gate[string]
+	cronJobs *manualQueue[string]
+	expired  *manualQueue[string]
 	// first picks the Job to sync next from a non-empty list of queued keys.
 	first func([]string) string
 
-	// work is the part of jobsim's recorded work that has not been replayed yet. syncs is the set of all syncs
-	// in the recording. Both are nil unless follow was called.
+	// work lists, in order, the syncs and orphaned pod cleanups in jobsim's trace that Kubernetes' controllers have
+	// not repeated yet. syncs is the set of all syncs in that trace. Both are nil unless follow was called.
 	work  []scenario.Work
 	syncs map[syncing]bool
-	// isActed reports whether the syncs at the given time are assumed to be caused by a scenario action.
+	// isActed reports whether jobsim's syncs at the given time are assumed to be caused by a user action, and not by
+	// an expired requeue delay. See Plan.ActionsSync.
 	isActed func(time.Duration) bool
-	// missing reports what must still happen before a piece of work may start. See cluster.missing.
+	// missing returns the changes that preceded a sync in jobsim and have not happened in this run yet, and reports
+	// whether the sync must wait. It is cluster.missing.
 	missing func(scenario.Work) (entries []scenario.Entry, isEarly bool)
-	// listed holds the pods that jobsim listed for the current sync, or nil if the sync is not a replay.
+	// listed holds the pods that jobsim's Job controller saw in the sync that Kubernetes' controller is now repeating.
+	// It is nil if the current sync does not repeat one of jobsim's.
 	listed []scenario.Identity
 	// pod returns the namespace and name of the pod with the given identity.
 	pod func(scenario.Identity) key
@@ -49,8 +52,9 @@ type orphanKey struct {
 
 func (k orphanKey) isSelector() bool { return k.kind != 0 }
 
-// orphanQueue is the Job controller's work queue of orphaned pods, as the test drives it. waiting lists the queued
-// keys. next hands the given key to the controller and serve the oldest; both report whether they did.
+// orphanQueue is the test's handle on the Job controller's work queue of orphaned pods. waiting lists the queued keys.
+// next hands the given key to the controller, and serve hands it the oldest key. Both report whether the controller
+// took a key.
 type orphanQueue interface {
 	waiting() []orphanKey
 	next(orphanKey) bool
@@ -64,20 +68,20 @@ type syncing struct {
 	key string
 }
 
-// follow makes the controllers work in the order that jobsim recorded. Each piece of work waits for the
-// changes that preceded it in jobsim, but not for later pod changes. Work that jobsim did not do at that
-// instant runs last.
-func (t *turns) follow(work []scenario.Work) {
+// follow makes Kubernetes' controllers sync objects and clean up orphaned pods in the order given by work, which comes
+// from jobsim's trace. Each item waits for the changes that preceded it in jobsim, but not for later pod changes.
+// Queued keys that jobsim did not process at that instant are processed last.
+func (t *dispatcher) follow(work []scenario.Work) {
 	t.work, t.syncs = work, map[syncing]bool{}
 	for _, w := range work {
 		t.syncs[syncing{w.At, w.Sort, w.Key}] = true
 	}
 }
 
-// isBefore returns the delays.isBefore function for a queue, or nil if follow was not called. The function
-// reports whether jobsim had no requeue delay for key that expired at end: either jobsim did not sync key at
-// that time, or a scenario action caused the sync.
-func (t *turns) isBefore(of scenario.Sort) func(string, time.Time) bool {
+// isBefore returns the function that decides whether a work queue drops a requeue delay that is requested just as an
+// earlier delay expires (see delays.isBefore). The delay is dropped if jobsim evidently had none: either jobsim did
+// not sync key at the time end, or a user action caused that sync. isBefore returns nil if follow was not called.
+func (t *dispatcher) isBefore(of scenario.Sort) func(string, time.Time) bool {
 	if t.syncs == nil {
 		return nil
 	}
@@ -87,13 +91,13 @@ func (t *turns) isBefore(of scenario.Sort) func(string, time.Time) bool {
 	}
 }
 
-// next lets one controller process one queued key, and reports whether it did. It returns false if no key is queued
-// or if a task on the agenda must run first.
-func (t *turns) next() bool {
+// next lets one controller process one key from its work queue, and reports whether it did. It returns false if no key
+// is queued, or if a scheduled task, such as a kubelet sync, must run first.
+func (t *dispatcher) next() bool {
 	if t.syncs != nil && t.isWaiting() {
-		return t.nextOfWork()
+		return t.nextRecorded()
 	}
-	if t.agenda.goesFirst() {
+	if t.taskQueue.goesFirst() {
 		return false
 	}
 	if waiting := t.jobs.waiting(); len(waiting) > 0 {
@@ -103,13 +107,14 @@ func (t *turns) next() bool {
 }
 
 // isWaiting reports whether the Job controller or the CronJob controller has a queued key.
-func (t *turns) isWaiting() bool {
+func (t *dispatcher) isWaiting() bool {
 	return len(t.jobs.waiting())+len(t.orphans.waiting())+len(t.cronJobs.waiting()) > 0
 }
 
-// nextOfWork is like next, but picks the key by the order in which jobsim's controllers worked (t.work).
-func (t *turns) nextOfWork() bool {
-	now, isMore := time.Since(t.start), t.agenda.hasDue() || len(t.expired.waiting()) > 0
+// nextRecorded lets a controller process the queued key that comes next in jobsim's trace (t.work), and reports
+// whether a key was processed. It returns false if scheduled tasks must first catch up with jobsim's run.
+func (t *dispatcher) nextRecorded() bool {
+	now, isMore := time.Since(t.start), t.taskQueue.hasDue() || len(t.expired.waiting()) > 0
 	for ; len(t.work) > 0 && t.work[0].At <= now; t.work = t.work[1:] {
 		w := t.work[0]
 		if w.At < now {
@@ -118,9 +123,9 @@ func (t *turns) nextOfWork() bool {
 		missing, isEarly := t.missing(w)
 		switch {
 		case isMore && isEarly:
-			t.agenda.postpone(func(of *worker) bool { return of.mayWaitFor(missing) })
+			t.taskQueue.postpone(func(of *worker) bool { return of.mayWaitFor(missing) })
 			return t.expire()
-		case w.Sort == scenario.ReleaseOrphan && t.syncWhatIsGone(now):
+		case w.Sort == scenario.ReleaseOrphan && t.syncDeletedJob(now):
 			return true
 		case t.begin(w):
 			t.work = t.work[1:]
@@ -139,16 +144,17 @@ func (t *turns) nextOfWork() bool {
 }
 
 // sync lets the Job controller sync key, and reports whether the controller took the key. listed holds the pods that
-// jobsim listed for the same sync, or nil if the sync is not a replay.
-func (t *turns) sync(key string, listed []scenario.Identity) bool {
+// jobsim's controller saw in the corresponding sync, or nil if jobsim's trace has no such sync.
+func (t *dispatcher) sync(key string, listed []scenario.Identity) bool {
 	t.listed = listed
 	return t.jobs.next(key)
 }
 
-// syncWhatIsGone syncs a deleted Job before its pods are released by selector, and reports whether it did.
-// jobsim uses the same order, but does not record a sync that finds no Job, so this picks a queued key that
-// has no recorded sync. After the releases the sync would fail, because the cache does not show them yet.
-func (t *turns) syncWhatIsGone(now time.Duration) bool {
+// syncDeletedJob lets the Job controller sync a deleted Job before it removes the finalizers of that Job's orphaned
+// pods, and reports whether it did. In the opposite order the sync would fail, because the cache would not show the
+// removals yet. jobsim also syncs first, but its trace omits a sync that finds no Job, so this function picks a queued
+// key for which the trace has no sync.
+func (t *dispatcher) syncDeletedJob(now time.Duration) bool {
 	if !slices.ContainsFunc(t.orphans.waiting(), orphanKey.isSelector) {
 		return false
 	}
@@ -157,12 +163,13 @@ func (t *turns) syncWhatIsGone(now time.Duration) bool {
 	return i >= 0 && t.sync(waiting[i], nil)
 }
 
-// expire lets the TTL controller process its oldest key unless another scheduled task must run first, and
-// reports whether it did. Unlike syncs, this work is not forced into the order that jobsim took.
-func (t *turns) expire() bool { return !t.agenda.goesFirst() && t.expired.serve() }
+// expire lets the TTL-after-finished controller process its oldest key unless a scheduled task must run first, and
+// reports whether it did. Unlike the other controllers, this controller is not forced to follow jobsim's order.
+func (t *dispatcher) expire() bool { return !t.taskQueue.goesFirst() && t.expired.serve() }
 
-// begin starts w, a sync or orphan release that jobsim recorded, if its key is queued. It reports whether it did.
-func (t *turns) begin(w scenario.Work) bool {
+// begin makes Kubernetes' controller repeat w, a sync or a cleanup of orphaned pods from jobsim's trace. It returns
+// false if the matching key is not in the controller's work queue.
+func (t *dispatcher) begin(w scenario.Work) bool {
 	switch w.Sort {
 	case scenario.SyncJob:
 		return slices.Contains(t.jobs.waiting(), w.Key) && t.sync(w.Key, w.Listed)

@@ -9,8 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// usage simulates the quota controller. A pod counts from its creation until a recount finds that it no
-// longer should. If a terminating pod is already overdue (see countsForQuota), its end triggers no recount.
+// usage simulates how the ResourceQuota controller counts pods. A pod counts from its creation until a recount finds
+// that it no longer should. A recount happens periodically, and when a pod is removed or an update ends its use of the
+// quota. If a terminating pod is so overdue that countsForQuota is already false, its end triggers no recount.
 type usage struct {
 	counted map[types.UID]*corev1.Pod
 	synced  time.Time // time of the last periodic recount

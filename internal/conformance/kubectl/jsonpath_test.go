@@ -44,7 +44,7 @@ var templates = []string{
 
 // TestJSONPath compares jobsim's -o jsonpath with client-go's JSONPath on the same objects.
 func TestJSONPath(t *testing.T) {
-	eachWorld(t, func(j *judge, seed uint64) {
+	eachWorld(t, func(j *comparer, seed uint64) {
 		c, err := worlds.New(seed)
 		require.NoError(t, err)
 		require.NoError(t, c.RunFor(time.Duration(j.Int64N(int64(worlds.Horizon)/2))))

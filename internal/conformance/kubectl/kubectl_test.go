@@ -35,8 +35,9 @@ func init() { time.Local = time.UTC } // kubectl describe prints local time, but
 // maxFailures is how many differences one test shows before it stops.
 const maxFailures = 3
 
-// eachWorld calls f for each seed, each time in a new synctest bubble.
-func eachWorld(t *testing.T, f func(j *judge, seed uint64)) {
+// eachWorld calls f once for each random seed of the test run. Each call runs in a new synctest bubble, so it has its
+// own fake clock.
+func eachWorld(t *testing.T, f func(j *comparer, seed uint64)) {
 	pages, failures := 0, 0
 	seeds := round.Seeds("world", *round.Worlds)
 	for _, seed := range seeds {
@@ -44,7 +45,7 @@ func eachWorld(t *testing.T, f func(j *judge, seed uint64)) {
 			break
 		}
 		synctest.Test(t, func(t *testing.T) {
-			j := &judge{t: t, seed: seed, Rand: rand.New(rand.NewPCG(seed, 1))}
+			j := &comparer{t: t, seed: seed, Rand: rand.New(rand.NewPCG(seed, 1))}
 			f(j, seed)
 			pages += j.pages
 			failures += j.failures
@@ -55,7 +56,7 @@ func eachWorld(t *testing.T, f func(j *judge, seed uint64)) {
 
 // TestSimulations compares kubectl's output for random simulations, each at three random times.
 func TestSimulations(t *testing.T) {
-	eachWorld(t, func(j *judge, seed uint64) {
+	eachWorld(t, func(j *comparer, seed uint64) {
 		c, err := worlds.New(seed)
 		require.NoError(t, err)
 		for range 3 {
@@ -67,14 +68,14 @@ func TestSimulations(t *testing.T) {
 
 // TestMadeUp compares kubectl's output for generated objects that are hard to print.
 func TestMadeUp(t *testing.T) {
-	eachWorld(t, func(j *judge, _ uint64) {
+	eachWorld(t, func(j *comparer, _ uint64) {
 		j.all(makeUp(&random{j.Rand, time.Now().Add(20 * 365 * 24 * time.Hour)}))
 	})
 }
 
 // TestWatch compares the output of get -w for every revision of a simulation's pods and Jobs.
 func TestWatch(t *testing.T) {
-	eachWorld(t, func(j *judge, seed uint64) {
+	eachWorld(t, func(j *comparer, seed uint64) {
 		jobs, pods := newWatch(j.options()), newWatch(j.options())
 		c, err := worlds.New(seed, func(e sim.WatchEvent) {
 			now := sim.DefaultStart.Add(e.At)
@@ -98,15 +99,15 @@ func TestWatch(t *testing.T) {
 // moveClock advances the synctest bubble's clock to the given time.
 func moveClock(to time.Time) { time.Sleep(time.Until(to)) }
 
-// judge compares the outputs of the real kubectl and sim/kubectl for one seed.
-type judge struct {
+// comparer compares the outputs of the real kubectl and sim/kubectl for one seed.
+type comparer struct {
 	*rand.Rand
 	t               *testing.T
 	seed            uint64
 	pages, failures int
 }
 
-func (j *judge) same(what, want, have string) {
+func (j *comparer) same(what, want, have string) {
 	j.pages++
 	if j.failures > 0 || want == have {
 		return
@@ -119,9 +120,9 @@ func (j *judge) same(what, want, have string) {
 // sortedInPlace is the largest number of elements for which sort.Sort is stable.
 const sortedInPlace = 12
 
-// settled sorts the event rows that show the same age. It is needed for more than sortedInPlace events:
-// kubectl describe orders events by their last timestamp with the unstable sort.Sort, while jobsim
-// keeps events of the same second in the API server's order.
+// settled takes the output of kubectl describe and sorts the event rows that show the same age. It is needed for more
+// than sortedInPlace events: kubectl describe orders events by their last timestamp with the unstable sort.Sort, while
+// jobsim keeps events of the same second in the API server's order.
 func settled(page string) string {
 	lines := strings.Split(strings.TrimSuffix(page, "\n"), "\n")
 	title := slices.Index(lines, "Events:")
@@ -151,7 +152,7 @@ type cluster interface {
 }
 
 // all compares the output of get, describe and events for all objects of a cluster.
-func (j *judge) all(c cluster) {
+func (j *comparer) all(c cluster) {
 	moveClock(c.Now())
 	jobs, pods, cronJobs, events := c.Jobs(""), c.Pods(""), c.CronJobs(""), c.Events("")
 	j.tables(c, jobs, pods, cronJobs, events)
@@ -177,7 +178,7 @@ func (j *judge) all(c cluster) {
 	}
 }
 
-func (j *judge) tables(c cluster, jobs []*job.Job, pods []*pod.Pod, cronJobs []*cronjob.CronJob, events []jobsim.Event) {
+func (j *comparer) tables(c cluster, jobs []*job.Job, pods []*pod.Pod, cronJobs []*cronjob.CronJob, events []jobsim.Event) {
 	for _, table := range []struct {
 		name string
 		real objects
@@ -199,7 +200,7 @@ func (j *judge) tables(c cluster, jobs []*job.Job, pods []*pod.Pod, cronJobs []*
 }
 
 // options returns random flags for kubectl get.
-func (j *judge) options() kubectl.TableOptions {
+func (j *comparer) options() kubectl.TableOptions {
 	o := kubectl.TableOptions{
 		Wide: j.IntN(2) == 0, NoHeaders: j.IntN(5) == 0, WithNamespace: j.IntN(3) == 0,
 		WithKind: j.IntN(4) == 0, ShowLabels: j.IntN(4) == 0,
@@ -211,7 +212,7 @@ func (j *judge) options() kubectl.TableOptions {
 }
 
 // run returns the output of sim/kubectl for the given arguments.
-func (j *judge) run(c kubectl.Cluster, args ...string) string {
+func (j *comparer) run(c kubectl.Cluster, args ...string) string {
 	var b bytes.Buffer
 	require.NoError(j.t, kubectl.Run(c, &b, args...), args)
 	return b.String()

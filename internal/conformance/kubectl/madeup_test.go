@@ -78,7 +78,8 @@ func (m *madeUp) Objects(kind, namespace string) []jobsim.Object {
 	return list
 }
 
-// APIResources, Logs, CreateAll, Update and Delete are not used here.
+// APIResources, Logs, CreateAll, Update and Delete are stubs that complete the kubectl.Cluster interface. These tests
+// do not call them.
 func (m *madeUp) APIResources() []jobsim.APIResource                    { return nil }
 func (m *madeUp) Logs(_, _, _ string, _ bool) ([]string, error)         { return nil, nil }
 func (m *madeUp) CreateAll(o ...jobsim.Object) ([]jobsim.Object, error) { return o, nil }

@@ -14,8 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	cliprinters "k8s.io/cli-runtime/pkg/printers"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
-	_ "k8s.io/kubernetes/pkg/apis/batch/install" // registers its types
-	_ "k8s.io/kubernetes/pkg/apis/core/install"  // registers its types
+	_ "k8s.io/kubernetes/pkg/apis/batch/install" // registers the API group's types in legacyscheme.Scheme
+	_ "k8s.io/kubernetes/pkg/apis/core/install"  // registers the API group's types in legacyscheme.Scheme
 	"k8s.io/kubernetes/pkg/printers"
 	"k8s.io/kubernetes/pkg/printers/internalversion"
 

@@ -16,7 +16,7 @@ var cronPropagations = map[scenario.Verb]jobsim.DeletionPropagation{
 }
 
 // actOnCronJob performs the action if it concerns the CronJob, and reports whether it did.
-func (p *player) actOnCronJob(a scenario.Action) (bool, error) {
+func (p *runner) actOnCronJob(a scenario.Action) (bool, error) {
 	if p.scenario.CronJob == nil {
 		return false, nil
 	}
@@ -50,7 +50,7 @@ func (p *player) actOnCronJob(a scenario.Action) (bool, error) {
 }
 
 // latest returns the name of the newest existing Job, or "" if there is none.
-func (p *player) latest() (latest string) {
+func (p *runner) latest() (latest string) {
 	for _, name := range p.created {
 		if p.cluster.Job(scenario.Namespace, name) != nil {
 			latest = name

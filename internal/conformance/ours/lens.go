@@ -7,15 +7,17 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Lens alters jobsim's trace, as if jobsim stored objects or worded errors wrongly. It is for testing the
-// comparison. A nil function changes nothing. The functions receive deep copies.
+// Lens injects errors into jobsim's trace, as if jobsim stored objects or worded messages wrongly. Tests use it to
+// check that the comparison with Kubernetes detects such errors. A nil function changes nothing. The functions receive
+// deep copies.
 type Lens struct {
-	// Job and Pod change a revision of an object.
+	// Job and Pod modify each revision of a Job or pod before it is recorded in the trace.
 	Job func(*job.Job)
 	Pod func(*pod.Pod)
-	// Event changes an event; false drops it.
+	// Event modifies an event before it is recorded. If it returns false, the event is left out of the trace.
 	Event func(*jobsim.Event) bool
-	// Refusal returns what a refusal says instead; nil drops it.
+	// Refusal receives the API server's reasons for rejecting a request, and returns the reasons to record instead. If
+	// it returns nil, the rejection is left out of the trace.
 	Refusal func(why []string) []string
 }
 

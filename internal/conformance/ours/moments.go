@@ -1,7 +1,8 @@
 package ours
 
 import (
-	"sort"
+	"cmp"
+	"slices"
 	"time"
 
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
@@ -12,15 +13,16 @@ import (
 
 func init() { scenario.Probe = moments }
 
-// moments runs a partly generated scenario and returns the times at which things happen in it. If the run
-// fails, moments returns the times up to the failure.
+// moments runs a partly generated scenario in jobsim and returns the times of notable changes, such as a pod's start
+// or a Job's deadline. The scenario generator uses them to schedule actions at exactly those times. If the run fails,
+// moments returns the times up to the failure.
 func moments(s *scenario.Scenario) []scenario.Moment {
 	ahead := *s
-	ahead.Actions = append([]scenario.Action(nil), s.Actions...)
-	sort.SliceStable(ahead.Actions, func(i, j int) bool { return ahead.Actions[i].At < ahead.Actions[j].At })
+	ahead.Actions = slices.Clone(s.Actions)
+	slices.SortStableFunc(ahead.Actions, func(a, b scenario.Action) int { return cmp.Compare(a.At, b.At) })
 	o := &observer{phases: map[string]pod.Phase{}, finished: map[string]bool{}}
 	_, _ = play(Lens{}, &ahead, reconcilers{}, o.observe)
-	sort.SliceStable(o.moments, func(i, j int) bool { return o.moments[i].At < o.moments[j].At })
+	slices.SortStableFunc(o.moments, func(a, b scenario.Moment) int { return cmp.Compare(a.At, b.At) })
 	return o.moments
 }
 

@@ -21,29 +21,30 @@ import (
 // maxSteps is far more steps than any scenario needs. A run that reaches it is in an endless loop.
 const maxSteps = 200_000
 
-// Play runs the scenario and returns its trace. If reconciler is not nil, it replaces jobsim's Job
-// controller, and the trace also records the order of the controllers' work.
+// Play runs the scenario in jobsim and returns its trace. If reconciler is not nil, it replaces jobsim's Job
+// controller, and the trace also records the order of the controllers' syncs.
 func Play(s *scenario.Scenario, reconciler job.Reconciler) (*scenario.Trace, error) {
 	return PlayThrough(Lens{}, s, reconciler)
 }
 
-// PlayThrough is like Play, but alters the trace with l.
+// PlayThrough is like Play, but lets l inject errors into the trace.
 func PlayThrough(l Lens, s *scenario.Scenario, reconciler job.Reconciler) (*scenario.Trace, error) {
 	return trace(l, s, reconcilers{job: reconciler})
 }
 
-// PlayCron is Play with a CronJob controller.
+// PlayCron is like Play, but reconciler replaces jobsim's CronJob controller instead of its Job controller.
 func PlayCron(s *scenario.Scenario, reconciler cronjob.Reconciler) (*scenario.Trace, error) {
 	return trace(Lens{}, s, reconcilers{cronJob: reconciler})
 }
 
-// PlayWatched is like Play with jobsim's controllers, but also records the order of their work.
+// PlayWatched runs the scenario with jobsim's own controllers. The returned trace also records the order of their
+// syncs, so that package kube can make Kubernetes' controllers follow the same order.
 func PlayWatched(s *scenario.Scenario) (*scenario.Trace, error) {
 	return trace(Lens{}, s, reconcilers{job: Controller(s.Limits)})
 }
 
-// reconcilers holds a run's controllers; nil selects jobsim's. If either is set, the syncs of both are
-// recorded.
+// reconcilers holds replacements for jobsim's Job and CronJob controllers. A nil field selects jobsim's own
+// controller. If either field is set, the trace records the syncs of both controllers.
 type reconcilers struct {
 	job     job.Reconciler
 	cronJob cronjob.Reconciler
@@ -67,7 +68,7 @@ func trace(l Lens, s *scenario.Scenario, r reconcilers) (*scenario.Trace, error)
 // play runs s once with the controllers in r and returns the trace, altered by l. If observe is not nil, object
 // changes are passed to observe instead of being recorded in the trace.
 func play(l Lens, s *scenario.Scenario, r reconcilers, observe func(sim.WatchEvent)) (*scenario.Trace, error) {
-	p := &player{scenario: s, lens: l, names: map[scenario.Identity]string{}, identities: map[string]scenario.Identity{}}
+	p := &runner{scenario: s, lens: l, names: map[scenario.Identity]string{}, identities: map[string]scenario.Identity{}}
 	if r.job != nil || r.cronJob != nil {
 		r = p.watch(r)
 	}
@@ -119,7 +120,8 @@ func play(l Lens, s *scenario.Scenario, r reconcilers, observe func(sim.WatchEve
 	return &p.recorder.Trace, nil
 }
 
-// ofNodes lists the components whose events are not compared, because package kube only has stubs for them.
+// ofNodes lists the components whose events are left out of the trace. Package kube does not run Kubernetes' versions
+// of these components, so there is nothing to compare the events with.
 var ofNodes = []sim.Component{sim.ComponentScheduler, sim.ComponentNodeController, sim.ComponentTaintEviction}
 
 // nodes returns the scenario's nodes.
@@ -131,8 +133,8 @@ func nodes(s *scenario.Scenario) []sim.Node {
 	return all
 }
 
-// player holds the state of one run of a scenario in jobsim.
-type player struct {
+// runner holds the state of one run of a scenario in jobsim.
+type runner struct {
 	lens     Lens
 	scenario *scenario.Scenario
 	cluster  *sim.Cluster
@@ -141,17 +143,17 @@ type player struct {
 	// identities maps "namespace/name" to the identity of the newest pod with that name.
 	identities map[string]scenario.Identity
 	created    []string // Job names, in creation order
-	work       *work    // nil unless the controllers' work is recorded
+	work       *work    // nil unless the trace records the order of the controllers' syncs
 }
 
 // latency returns the pod's scheduling and start delays.
-func (p *player) latency(o *pod.Pod) sim.Latency {
+func (p *runner) latency(o *pod.Pod) sim.Latency {
 	l := p.scenario.LatencyOf(p.recorder.Identities.Of(o))
 	return sim.Latency{Schedule: l.Schedule, Start: l.Start}
 }
 
 // workload returns a Workload that makes containers follow the scenario's Behaviors.
-func (p *player) workload() workload.Workload {
+func (p *runner) workload() workload.Workload {
 	return workload.Func(func(a workload.Attempt) workload.Outcome {
 		behavior := p.scenario.Behavior(p.identities[a.Namespace+"/"+a.Pod], p.scenario.Container(a.Container))
 		run := behavior.Run(a.Run)
@@ -208,7 +210,7 @@ func crashes(processes ...scenario.Process) (faults []sim.Fault) {
 
 // intercept returns a Config.Intercept hook that injects the scenario's faults and records rejected Job
 // statuses.
-func (p *player) intercept() func(sim.Call, func() error) error {
+func (p *runner) intercept() func(sim.Call, func() error) error {
 	faults := p.scenario.NewFaults()
 	return func(c sim.Call, do func() error) error {
 		which, injected := calls[call{c.Component, c.Verb, c.Kind}]
@@ -232,8 +234,9 @@ func (p *player) intercept() func(sim.Call, func() error) error {
 	}
 }
 
-// synced records which Job a Job controller call is for. It matches pods to Jobs by name prefix.
-func (p *player) synced(c sim.Call) {
+// synced records in the trace which Job the Job controller was syncing when it made the API call c. A call about a pod
+// is attributed to the first Job whose name is a prefix of the pod's name.
+func (p *runner) synced(c sim.Call) {
 	if c.Component != sim.ComponentJobController {
 		return
 	}
@@ -246,8 +249,10 @@ func (p *player) synced(c sim.Call) {
 	}
 }
 
-// called records c in the trace if its kind, which, is a pod patch or deletion. failed is true if c failed.
-func (p *player) called(which scenario.Call, c sim.Call, failed bool) {
+// called records the API call c in the trace if it patches or deletes a pod, so that package kube can order
+// Kubernetes' calls in the same way. which is the scenario's name for the call, and failed is true if a fault was
+// injected into it.
+func (p *runner) called(which scenario.Call, c sim.Call, failed bool) {
 	if which == scenario.PatchPod || which == scenario.RemovePod {
 		t := &p.recorder.Trace
 		t.PodCalls = append(t.PodCalls, scenario.PodCall{
@@ -257,9 +262,9 @@ func (p *player) called(which scenario.Call, c sim.Call, failed bool) {
 	}
 }
 
-// isToBeClaimed reports whether the named pod is a candidate for adoption or release: it exists, and either has no
-// controller or no longer matches its Job's selector.
-func (p *player) isToBeClaimed(namespace, name string) bool {
+// isToBeClaimed reports whether the Job controller may want to adopt or disown the named pod: the pod exists, and
+// either has no controller or no longer matches its Job's selector.
+func (p *runner) isToBeClaimed(namespace, name string) bool {
 	o := p.cluster.Pod(namespace, name)
 	if o == nil || o.ControllerOf() == nil {
 		return o != nil
@@ -269,7 +274,7 @@ func (p *player) isToBeClaimed(namespace, name string) bool {
 }
 
 // count records the name of each new Job, and the name and identity of each new pod.
-func (p *player) count(e sim.WatchEvent) {
+func (p *runner) count(e sim.WatchEvent) {
 	if j, ok := e.Object.(*job.Job); ok && e.Type == sim.Added {
 		p.created = append(p.created, j.Name)
 	}
@@ -283,7 +288,7 @@ func (p *player) count(e sim.WatchEvent) {
 }
 
 // record adds a revision of a Job, a CronJob or a pod to the trace.
-func (p *player) record(e sim.WatchEvent) {
+func (p *runner) record(e sim.WatchEvent) {
 	switch o := e.Object.(type) {
 	case *job.Job:
 		o = p.lens.job(o)
@@ -315,7 +320,7 @@ var propagations = map[scenario.Verb]jobsim.DeletionPropagation{
 }
 
 // perform performs a scenario action. If the API server rejects the action, perform records the error.
-func (p *player) perform(a scenario.Action) error {
+func (p *runner) perform(a scenario.Action) error {
 	defer p.work.acted()
 	if a.Verb == scenario.Create {
 		p.createJob(p.scenario.Manifest(int(a.N)))
@@ -330,14 +335,14 @@ func (p *player) perform(a scenario.Action) error {
 }
 
 // createJob creates a Job as a user would. If the API server rejects the Job, createJob records the error.
-func (p *player) createJob(j *job.Job) {
+func (p *runner) createJob(j *job.Job) {
 	if err := p.cluster.Create(j); err != nil {
 		p.refused(err, func(why []string) { p.recorder.JobRefused(p.cluster.Elapsed(), why) })
 	}
 }
 
 // statusRefused records err if it is a validation error from a Job status update.
-func (p *player) statusRefused(err error) {
+func (p *runner) statusRefused(err error) {
 	var invalid *jobsim.InvalidError
 	if errors.As(err, &invalid) {
 		p.refused(err, func(why []string) { p.recorder.StatusRefused(p.cluster.Elapsed(), why) })
@@ -345,7 +350,7 @@ func (p *player) statusRefused(err error) {
 }
 
 // refused calls record with the reasons why the API server returned err, unless p.lens filters them out.
-func (p *player) refused(err error, record func(why []string)) {
+func (p *runner) refused(err error, record func(why []string)) {
 	if why := p.lens.refusal(refusal(err)); why != nil {
 		record(why)
 	}
@@ -367,7 +372,7 @@ func refusal(err error) []string {
 var errUnknownVerb = errors.New("unknown verb")
 
 // act performs an action and returns the API server's error, if any.
-func (p *player) act(a scenario.Action) error {
+func (p *runner) act(a scenario.Action) error {
 	if done, err := p.actOnCronJob(a); done {
 		return err
 	}
@@ -401,7 +406,7 @@ func (p *player) act(a scenario.Action) error {
 }
 
 // actOnPod performs an action on one of the Job's pods. It does nothing if that pod was never created.
-func (p *player) actOnPod(a scenario.Action, manifest *job.Job) error {
+func (p *runner) actOnPod(a scenario.Action, manifest *job.Job) error {
 	namespace, name := manifest.Namespace, p.names[p.scenario.Pod(a)]
 	if name == "" {
 		return nil
@@ -429,7 +434,7 @@ func (p *player) actOnPod(a scenario.Action, manifest *job.Job) error {
 }
 
 // selector returns the labels that the manifest's Job selects, or nil if the Job does not exist.
-func (p *player) selector(manifest *job.Job) map[string]string {
+func (p *runner) selector(manifest *job.Job) map[string]string {
 	j := p.cluster.Job(manifest.Namespace, manifest.Name)
 	if j == nil {
 		return nil
@@ -437,7 +442,7 @@ func (p *player) selector(manifest *job.Job) map[string]string {
 	return scenario.SelectedLabels(j.Spec.Selector.MatchLabels)
 }
 
-// Controller is the Job controller with these settings.
+// Controller returns jobsim's Job controller, configured with a scenario's limits and delays.
 func Controller(l scenario.Limits) job.Controller {
 	c := job.Controller{MaxPodCreateDeletePerSync: l.MaxPodCreateDeletePerSync, MaxUncountedPods: l.MaxUncountedPods}
 	if l.DefaultPodFailureBackOff != 0 {

@@ -11,8 +11,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// work holds the counters used to record the order of the Job and CronJob controllers' work. The simulator
-// does one thing per step, so a step in which a controller calls Plan is one sync.
+// work holds the counters needed to record in which order jobsim's Job and CronJob controllers sync objects. The
+// simulator does one thing per step, so a step in which a controller's Plan method is called is one sync.
 type work struct {
 	steps, noted int // number of steps so far, and the last step recorded in the trace
 	actions      int // number of scenario actions performed so far
@@ -28,34 +28,34 @@ func (w *work) acted() {
 // watchedJobs wraps a Job controller and records its syncs in the trace.
 type watchedJobs struct {
 	job.Reconciler
-	player *player
+	runner *runner
 }
 
 // Plan implements job.Reconciler.
 func (w watchedJobs) Plan(o job.Observation) job.Plan {
 	sync := scenario.Work{Sort: scenario.SyncJob, Key: o.Job.Namespace + "/" + o.Job.Name}
 	for _, p := range o.Pods {
-		id, _, _ := w.player.recorder.Identities.Known(p.UID)
+		id, _, _ := w.runner.recorder.Identities.Known(p.UID)
 		sync.Listed = append(sync.Listed, id)
 	}
-	w.player.note(sync)
+	w.runner.note(sync)
 	return w.Reconciler.Plan(o)
 }
 
 // watchedCronJobs wraps a CronJob controller and records its syncs in the trace.
 type watchedCronJobs struct {
 	cronjob.Reconciler
-	player *player
+	runner *runner
 }
 
 // Plan implements cronjob.Reconciler.
 func (w watchedCronJobs) Plan(o cronjob.Observation) cronjob.Plan {
-	w.player.note(scenario.Work{Sort: scenario.SyncCronJob, Key: o.CronJob.Namespace + "/" + o.CronJob.Name})
+	w.runner.note(scenario.Work{Sort: scenario.SyncCronJob, Key: o.CronJob.Namespace + "/" + o.CronJob.Name})
 	return w.Reconciler.Plan(o)
 }
 
 // watch wraps both reconcilers so that their syncs are recorded in the trace.
-func (p *player) watch(r reconcilers) reconcilers {
+func (p *runner) watch(r reconcilers) reconcilers {
 	p.work = &work{}
 	if r.job == nil {
 		r.job = Controller(p.scenario.Limits)
@@ -66,9 +66,10 @@ func (p *player) watch(r reconcilers) reconcilers {
 	return reconcilers{job: watchedJobs{r.job, p}, cronJob: watchedCronJobs{r.cronJob, p}}
 }
 
-// released records c if the Job controller is releasing an orphaned pod outside a sync. Such a pod was either
-// queued by name or found through the selector of a deleted Job.
-func (p *player) released(c sim.Call) {
+// released records the API call c in the trace if the Job controller is removing the finalizer of an orphaned pod,
+// which it does outside a Job sync. The controller either had that pod queued by name, or found it through the
+// selector of a deleted Job.
+func (p *runner) released(c sim.Call) {
 	if p.work == nil || c.Component != sim.ComponentJobController || c.Kind != pod.Kind || c.Verb != sim.VerbPatch {
 		return
 	}
@@ -82,9 +83,10 @@ func (p *player) released(c sim.Call) {
 	}
 }
 
-// note adds w, a sync or an orphan release, to the trace. It does nothing if the controllers' work is not being
-// recorded, or if the current simulator step already has an entry.
-func (p *player) note(w scenario.Work) {
+// note appends w, a controller's sync or its cleanup of an orphaned pod, to the trace, together with the changes that
+// preceded it at this instant. It does nothing if syncs are not being recorded, or if the current simulator step
+// already has an entry.
+func (p *runner) note(w scenario.Work) {
 	if p.work == nil || p.work.noted == p.work.steps {
 		return
 	}
@@ -99,8 +101,9 @@ func (p *player) note(w scenario.Work) {
 	p.recorder.Trace.Work = append(p.recorder.Trace.Work, w)
 }
 
-// run advances the cluster to the time d. It goes step by step if the controllers' work is recorded.
-func (p *player) run(d time.Duration) error {
+// run advances the simulation to the time d. If syncs are being recorded, it goes one step at a time and counts the
+// steps.
+func (p *runner) run(d time.Duration) error {
 	if p.work == nil {
 		return p.cluster.RunFor(d - p.cluster.Elapsed())
 	}

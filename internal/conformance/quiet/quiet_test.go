@@ -4,10 +4,10 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	_ "k8s.io/component-base/metrics/prometheus/workqueue" // sets a provider
+	_ "k8s.io/component-base/metrics/prometheus/workqueue" // installs the metrics provider that Queues must turn off
 
 	"github.com/jobsim/jobsim/internal/conformance/quiet"
-	_ "github.com/jobsim/jobsim/internal/conformance/round" // its flags
+	_ "github.com/jobsim/jobsim/internal/conformance/round" // defines the test flags that every package must accept
 )
 
 func TestQueues(t *testing.T) {

@@ -7,14 +7,14 @@ import (
 	genericapirequest "k8s.io/apiserver/pkg/endpoints/request"
 )
 
-// Jobs, CronJobs and Pods are the resources that calls are about.
+// Jobs, CronJobs and Pods are the API resources for which the tests need request contexts.
 var (
 	Jobs     = Resource{"batch", "v1", "jobs"}
 	CronJobs = Resource{"batch", "v1", "cronjobs"}
 	Pods     = Resource{"", "v1", "pods"}
 )
 
-// Resource is a resource as clients call it.
+// Resource identifies an API resource by its group, version and plural name.
 type Resource struct{ Group, Version, Name string }
 
 // Request returns the context for a call on the resource or, if subresource is not empty, on a subresource

@@ -9,13 +9,13 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// Play calls judge in a subtest for each of n seeds of the given kind. It logs how to repeat a failure, and
-// stops at the first one unless the -red flag is set.
-func Play(t *testing.T, kind string, n int, judge func(t *testing.T, seed uint64)) {
+// Play runs n random test cases: it calls test in a subtest for each seed that Seeds(kind, n) returns. It logs the
+// command that repeats a failure, and stops at the first failure unless the -red flag is set.
+func Play(t *testing.T, kind string, n int, test func(t *testing.T, seed uint64)) {
 	dir, err := os.Getwd() // go test runs each test in its package's directory
 	require.NoError(t, err)
 	for _, seed := range Seeds(kind, n) {
-		if t.Run(Name(seed), func(t *testing.T) { judge(t, seed) }) {
+		if t.Run(Name(seed), func(t *testing.T) { test(t, seed) }) {
 			continue
 		}
 		t.Logf("to repeat it: go test ./%s -run %s -scenario %s", filepath.Base(dir), t.Name(), Name(seed))
@@ -26,7 +26,8 @@ func Play(t *testing.T, kind string, n int, judge func(t *testing.T, seed uint64
 	}
 }
 
-// Note writes a failure, such as the seed of a scenario, into the file that the flag -red names.
+// Note appends a line that identifies a failure, such as a scenario's seed, to the file named by the -red flag. It
+// does nothing if the flag is not set.
 func Note(t *testing.T, failure string) {
 	if *Red == "" {
 		return

@@ -37,12 +37,13 @@ import (
 
 var namespaces = []string{"default", "default", "default", "ops", "web"}
 
-// A generator makes random nodes and pods from few names, so that terms often match.
+// A generator makes random nodes and pods. It uses only a few label keys and values, so that affinity terms often
+// match.
 type generator struct{ *rand.Rand }
 
 func (g generator) pick(values ...string) string { return values[g.IntN(len(values))] }
 
-// labels returns some of the keys, with random values.
+// labels returns a label map with a random subset of the keys and random values.
 func (g generator) labels(keys ...string) map[string]string {
 	labels := map[string]string{}
 	for _, key := range keys {
@@ -132,7 +133,7 @@ func (h handle) SnapshotSharedLister() fwk.SharedLister                 { return
 func (h handle) SharedInformerFactory() informers.SharedInformerFactory { return h.factory }
 func (h handle) Parallelizer() fwk.Parallelizer                         { return parallelize.NewParallelizer(1) }
 
-// verdicts returns the plugin's status for each node.
+// verdicts runs kube-scheduler's InterPodAffinity plugin for p, and returns the plugin's filter result for each node.
 func verdicts(t *testing.T, h handle, p *corev1.Pod) map[string]*fwk.Status {
 	made, err := interpodaffinity.New(t.Context(), &config.InterPodAffinityArgs{}, h, feature.Features{})
 	require.NoError(t, err)

@@ -25,7 +25,8 @@ var special = map[reflect.Type]string{
 	reflect.TypeFor[runtime.RawExtension](): "any",
 }
 
-// table collects one line for each named type.
+// table collects the program's output: one line for each named API type, which lists its fields or its underlying
+// type.
 type table struct {
 	lines map[string]string       // by the name of the type
 	types map[string]reflect.Type // the type that each name refers to
@@ -49,8 +50,8 @@ func write(w io.Writer) error {
 	return out.Flush()
 }
 
-// expression returns a type's name in the table, and adds a line for each named type that it mentions.
-// It uses Go's type syntax, because the API server's error messages do.
+// expression returns the notation for typ in the output, such as "[]v1.Container", and adds a line to the table for
+// each named type in it. It uses Go's type syntax, because the API server's error messages do.
 func (t *table) expression(typ reflect.Type) (string, error) {
 	if typ.Kind() == reflect.Pointer {
 		return t.expression(typ.Elem())

@@ -18,10 +18,10 @@ import (
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/kubernetes/pkg/api/legacyscheme"
 	"k8s.io/kubernetes/pkg/apis/core"
-	_ "k8s.io/kubernetes/pkg/apis/core/install" // registers its types
+	_ "k8s.io/kubernetes/pkg/apis/core/install" // registers the API group's types in legacyscheme.Scheme
 	"k8s.io/kubernetes/plugin/pkg/admission/serviceaccount"
 
-	_ "github.com/jobsim/jobsim/internal/conformance/round" // the flags of all tests
+	_ "github.com/jobsim/jobsim/internal/conformance/round" // defines the test flags that every package must accept
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 )

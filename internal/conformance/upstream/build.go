@@ -16,15 +16,15 @@ var suites = []string{"job", "cronjob"}
 
 const kubernetes = "k8s.io/kubernetes"
 
-// workplace is the directory of the generated module in which the tests are built. Its path is fixed, because
+// workspace is the directory of the generated module in which the tests are built. Its path is fixed, because
 // the build cache depends on the path.
-type workplace struct{ dir, controller string }
+type workspace struct{ dir, controller string }
 
 // isTheirs reports whether the tests run against Kubernetes' own controllers instead of jobsim's.
-func (w workplace) isTheirs() bool { return w.controller == "kubernetes" }
+func (w workspace) isTheirs() bool { return w.controller == "kubernetes" }
 
 // program returns the path of a suite's test binary.
-func (w workplace) program(suite string) string {
+func (w workspace) program(suite string) string {
 	if w.isTheirs() {
 		suite += "-kubernetes"
 	}
@@ -33,7 +33,7 @@ func (w workplace) program(suite string) string {
 
 // prepare creates a copy of the conformance module's go.mod that uses jobsim from this checkout, and builds
 // etcd. Kubernetes is reached through a symlink, because go build cannot overlay files in the module cache.
-func prepare(ctx context.Context, controller string) (w workplace, err error) {
+func prepare(ctx context.Context, controller string) (w workspace, err error) {
 	w.controller = controller
 	cache, err := os.UserCacheDir()
 	if err != nil {
@@ -74,7 +74,7 @@ func prepare(ctx context.Context, controller string) (w workplace, err error) {
 }
 
 // overlay writes the go build -overlay file that replaces Kubernetes' controller packages with jobsim's.
-func (w workplace) overlay(here, link string) error {
+func (w workspace) overlay(here, link string) error {
 	replace := map[string]string{}
 	for _, suite := range suites {
 		dir := filepath.Join(link, "pkg", "controller", suite)
@@ -100,7 +100,7 @@ func (w workplace) overlay(here, link string) error {
 	return os.WriteFile(filepath.Join(w.dir, "overlay.json"), data, 0o644)
 }
 
-func (w workplace) build(ctx context.Context, suite string) error {
+func (w workspace) build(ctx context.Context, suite string) error {
 	args := []string{"test", "-c", "-mod=mod", "-o", w.program(suite)}
 	if !w.isTheirs() {
 		args = append(args, "-overlay", "overlay.json")
@@ -109,7 +109,7 @@ func (w workplace) build(ctx context.Context, suite string) error {
 }
 
 // goCommand runs the go command in w.dir.
-func (w workplace) goCommand(ctx context.Context, args ...string) error {
+func (w workspace) goCommand(ctx context.Context, args ...string) error {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = w.dir, os.Stderr, os.Stderr
 	cmd.Env = append(os.Environ(), "GOWORK=off")

@@ -22,6 +22,8 @@ import (
 	"syscall"
 )
 
+// controllers lists the values of the -controller flag. idle and keeper are deliberately broken, to show which tests
+// detect that.
 var controllers = []string{"jobsim", "kubernetes", "idle", "keeper"}
 
 func main() {
@@ -75,7 +77,7 @@ func play(ctx context.Context, run string, parallel, attempts int, controller st
 }
 
 // list builds the tests of a suite and returns their names.
-func (w workplace) list(ctx context.Context, suite string) ([]string, error) {
+func (w workspace) list(ctx context.Context, suite string) ([]string, error) {
 	if err := w.build(ctx, suite); err != nil {
 		return nil, err
 	}
@@ -86,8 +88,9 @@ func (w workplace) list(ctx context.Context, suite string) ([]string, error) {
 	return slices.DeleteFunc(strings.Fields(string(names)), func(name string) bool { return !strings.HasPrefix(name, "Test") }), nil
 }
 
-// testAll runs every applicable test in all. A failing test is run up to attempts times.
-func (w workplace) testAll(ctx context.Context, all []result, parallel, attempts int) {
+// testAll runs the tests in all, except those that need the Workload API, and stores each outcome in its element. A
+// failing test is run up to attempts times.
+func (w workspace) testAll(ctx context.Context, all []result, parallel, attempts int) {
 	var working sync.WaitGroup
 	next := make(chan *result)
 	for range max(1, parallel) {
@@ -109,7 +112,7 @@ func (w workplace) testAll(ctx context.Context, all []result, parallel, attempts
 }
 
 // test runs one test in its own process, with its own etcd, and reports whether it passed.
-func (w workplace) test(ctx context.Context, r *result) bool {
+func (w workspace) test(ctx context.Context, r *result) bool {
 	cmd := w.command(ctx, r.suite, "-test.run", "^"+r.test+"$", "-test.v", "-test.timeout", "15m")
 	output, err := cmd.CombinedOutput()
 	if err != nil && cmd.Process != nil {
@@ -123,7 +126,7 @@ func (w workplace) test(ctx context.Context, r *result) bool {
 }
 
 // command returns a command that runs a suite's test binary, using the etcd binary in w.dir.
-func (w workplace) command(ctx context.Context, suite string, args ...string) *exec.Cmd {
+func (w workspace) command(ctx context.Context, suite string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, w.program(suite), args...)
 	cmd.Dir = w.dir
 	cmd.Env = append(os.Environ(),

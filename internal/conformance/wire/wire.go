@@ -78,8 +78,9 @@ func newCopier(to, from reflect.Type) copier {
 	return func(to, from reflect.Value) { to.Set(from.Convert(to.Type())) }
 }
 
-// writesItself reports whether t has its own JSON form. A pod spec and a container are copied field
-// by field, without Extra: no controller reads it, and the real API server fills it with defaults.
+// writesItself reports whether values of type t must be copied through JSON because t has a MarshalJSON method.
+// jobsim's pod.Spec and pod.Container are exceptions. They are copied field by field, without their Extra field: no
+// controller reads it, and the real API server fills it with defaults.
 func writesItself(t reflect.Type) bool {
 	if t == reflect.TypeFor[pod.Spec]() || t == reflect.TypeFor[pod.Container]() {
 		return false

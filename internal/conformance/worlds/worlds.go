@@ -12,12 +12,11 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// Horizon is the time after which nothing new happens to a world; what has begun
-// goes on.
+// Horizon is the simulated time before which New schedules all Job creations and disruptions. Jobs may run for longer.
 const Horizon = 10 * time.Minute
 
-// New returns the world of a seed at its beginning. Observers see every
-// revision, the first ones too.
+// New returns a simulated cluster, generated from seed, that has not run yet. Random Jobs and disruptions are
+// scheduled in it. The observers receive every watch event, starting with the first.
 func New(seed uint64, observers ...func(sim.WatchEvent)) (*sim.Cluster, error) {
 	r := &random{rand.New(rand.NewPCG(seed, 0))}
 	c, err := sim.New(sim.Config{
@@ -36,7 +35,7 @@ func New(seed uint64, observers ...func(sim.WatchEvent)) (*sim.Cluster, error) {
 		j := r.job(name)
 		c.At(r.upTo(30), func(c *sim.Cluster) error { return c.Create(j) })
 	}
-	for _, d := range deeds {
+	for _, d := range operations {
 		if !r.percent(d.percent) {
 			continue
 		}
@@ -123,10 +122,10 @@ var features = []struct {
 	{"pod deadline", 10, func(r *random, j *job.Job) { j.Spec.Template.Spec.ActiveDeadlineSeconds = new(1 + r.Int64N(60)) }},
 }
 
-// deeds lists the operations, such as suspending a Job or losing a node, that New may schedule in a random cluster.
+// operations lists the actions, such as suspending a Job or losing a node, that New may schedule in a random cluster.
 // New picks each with the given percent chance, and calls do at a random time with a random Job name and a random n
 // from 0 to 9.
-var deeds = []struct {
+var operations = []struct {
 	name    string
 	percent int
 	do      func(c *sim.Cluster, job string, n int) error
@@ -143,7 +142,7 @@ var deeds = []struct {
 	{"evict a pod", 20, toPod(func(c *sim.Cluster, name string) error { return c.EvictPod(sim.DefaultNamespace, name, "memory") })},
 	{"lose a node", 15, func(c *sim.Cluster, _ string, _ int) error { return c.LoseNode("minikube") }},
 	{"recover the node", 15, func(c *sim.Cluster, _ string, _ int) error { return c.RecoverNode("minikube") }},
-	{"full nodes", 10, func(c *sim.Cluster, _ string, n int) error { return room(c, n-1) }},
+	{"full nodes", 10, func(c *sim.Cluster, _ string, n int) error { return setCapacity(c, n-1) }},
 	{"quota", 10, func(c *sim.Cluster, _ string, n int) error { return c.SetPodQuota(sim.DefaultNamespace, "few", n) }},
 	{"restart the controller", 15, func(c *sim.Cluster, _ string, _ int) error { return c.RestartJobController() }},
 	{"delete the job", 10, remove(jobsim.PropagateBackground)},
@@ -157,8 +156,8 @@ func edit(change func(s *job.Spec, n int)) func(*sim.Cluster, string, int) error
 	}
 }
 
-// toPod turns an action on a pod into a random action. The action's number n, modulo the number of
-// pods, selects the pod. The action does nothing if there are no pods.
+// toPod adapts a function that acts on a named pod for the operations table. The random number n, modulo the number of
+// pods, selects the pod. The returned function does nothing if there are no pods.
 func toPod(do func(c *sim.Cluster, pod string) error) func(*sim.Cluster, string, int) error {
 	return func(c *sim.Cluster, _ string, n int) error {
 		pods := c.Pods(sim.DefaultNamespace)
@@ -173,8 +172,8 @@ func remove(how jobsim.DeletionPropagation) func(*sim.Cluster, string, int) erro
 	return func(c *sim.Cluster, name string, _ int) error { return c.DeleteJob(sim.DefaultNamespace, name, how) }
 }
 
-// room sets the pod capacity of the node minikube. A capacity of 0 is unlimited, and -1 cordons the node.
-func room(c *sim.Cluster, pods int) error {
+// setCapacity sets the pod capacity of the node minikube. A capacity of 0 is unlimited, and -1 cordons the node.
+func setCapacity(c *sim.Cluster, pods int) error {
 	if pods < 0 {
 		return c.Cordon("minikube")
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	_ "github.com/jobsim/jobsim/internal/conformance/round" // its flags
+	_ "github.com/jobsim/jobsim/internal/conformance/round" // defines the test flags that every package must accept
 )
 
 // TestLinked checks the signatures of the linked functions against the source of the Kubernetes release

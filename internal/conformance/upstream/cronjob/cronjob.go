@@ -11,14 +11,16 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/controller"
 )
 
-// ControllerV2 is jobsim's CronJob controller behind the methods that the test calls.
+// ControllerV2 wraps jobsim's CronJob controller in the API of Kubernetes' controller, which the integration tests
+// call.
 type ControllerV2 struct {
 	controller controller.Controller
 	jobs       batchinformers.JobInformer
 	cronJobs   batchinformers.CronJobInformer
 }
 
-// NewControllerV2 returns a controller that has registered its informers.
+// NewControllerV2 returns a CronJob controller. It registers both informers with their factory, so that starting the
+// factory starts them.
 func NewControllerV2(_ context.Context, jobs batchinformers.JobInformer, cronJobs batchinformers.CronJobInformer,
 	client kubernetes.Interface) (*ControllerV2, error) {
 	jobs.Informer()

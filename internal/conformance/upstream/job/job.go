@@ -21,7 +21,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/controller"
 )
 
-// The settings that tests change before they start a controller.
+// These variables mirror the package variables of Kubernetes' Job controller. The integration tests change them before
+// they call NewController.
 var (
 	SyncJobBatchPeriod          = time.Second
 	DefaultJobPodFailureBackOff = 10 * time.Second
@@ -30,15 +31,15 @@ var (
 	MaxPodCreateDeletePerSync   = 500
 )
 
-// Controller is jobsim's Job controller behind the methods that the tests call.
+// Controller wraps jobsim's Job controller in the API of Kubernetes' controller, which the integration tests call.
 type Controller struct {
 	controller controller.Controller
 	pods       coreinformers.PodInformer
 	jobs       batchinformers.JobInformer
 }
 
-// NewController returns a controller with the settings as they are now. The last two
-// informers are those of the Workload API, which jobsim does not have.
+// NewController returns a Job controller that uses the current values of the package variables. It ignores the last
+// two informers, which belong to the Workload API that jobsim does not implement.
 func NewController(_ context.Context, client kubernetes.Interface, pods coreinformers.PodInformer, jobs batchinformers.JobInformer,
 	_ schedulinginformers.WorkloadInformer, _ schedulinginformers.PodGroupInformer) (*Controller, error) {
 	managedBy := utilfeature.DefaultFeatureGate.Enabled(features.JobManagedBy)
@@ -69,13 +70,14 @@ func (c *Controller) Run(ctx context.Context, workers int) {
 	}
 }
 
-// idle is a controller that does nothing.
+// idle is a Job controller that does nothing. A test that passes with it proves nothing about jobsim.
 type idle struct{}
 
 func (idle) Plan(job.Observation) (p job.Plan)                               { return p }
 func (idle) Settle(job.Observation, job.Plan, job.Results) (out job.Outcome) { return out }
 
-// keeper is a controller that never removes a pod's tracking finalizer.
+// keeper is a deliberately broken Job controller that never removes a pod's tracking finalizer. It shows which tests
+// detect that bug.
 type keeper struct{ job.Controller }
 
 func (k keeper) Settle(o job.Observation, p job.Plan, r job.Results) job.Outcome {

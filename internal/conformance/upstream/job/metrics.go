@@ -109,7 +109,7 @@ type measured struct{ job.Controller }
 func (m measured) Settle(o job.Observation, p job.Plan, r job.Results) job.Outcome {
 	out := m.Controller.Settle(o, p, r)
 	if r.Release != nil {
-		return out // the first Settle call of this sync already updated the metrics
+		return out // Settle is called twice in this sync, and the first call already updated the metrics
 	}
 	for _, f := range p.Findings.Finished {
 		if f.Counts == pod.Failed && f.Action != "" && slices.Contains(out.Release, f.Pod) {

@@ -6,51 +6,55 @@ import (
 	"time"
 )
 
-// agenda is a queue of tasks ordered by due time. Tasks due at the same instant run in the order in which
-// they were added, unless they are postponed.
-type agenda struct {
+// taskQueue holds the functions that the test will run at given times of the fake clock, such as a user's action or a
+// container's exit. Tasks due at the same instant run in the order in which they were added, unless they are
+// postponed.
+type taskQueue struct {
 	mu    sync.Mutex
 	tasks taskHeap
 	count int
 	wake  chan struct{} // signaled when a task is added
 }
 
+// task is a function in a taskQueue. order breaks ties between tasks that are due at the same time; lower runs first.
 type task struct {
 	at    time.Time
 	order int
-	// follows marks an immediate consequence of another task. A controller with pending work may run first.
+	// follows is true if the task is an immediate reaction to another task, such as garbage collection after a
+	// deletion. A controller that has keys in its work queue runs before such a task.
 	follows bool
 	// isAhead makes the task run before tasks that were added earlier for the same instant.
 	isAhead bool
-	// of is the pod worker that this kubelet task belongs to. If it is nil, the task is never postponed.
+	// of is the pod that the task concerns, if it is a kubelet task. Only such tasks can be postponed.
 	of *worker
 	// changes is true if the task changes the state of one of the pod's containers.
 	changes bool
 	do      func()
 }
 
-func newAgenda() *agenda { return &agenda{wake: make(chan struct{}, 1)} }
+func newTaskQueue() *taskQueue { return &taskQueue{wake: make(chan struct{}, 1)} }
 
 // after schedules a task to run after d. It is safe for concurrent use.
-func (a *agenda) after(d time.Duration, do func()) { a.put(d, task{follows: d <= 0, do: do}) }
+func (a *taskQueue) after(d time.Duration, do func()) { a.put(d, task{follows: d <= 0, do: do}) }
 
-// change schedules do to run after d, marked as a change to a container in the pod of the given worker.
-func (a *agenda) change(d time.Duration, of *worker, do func()) {
+// change schedules do to run after d. do must be a state change, such as an exit, of a container in the given worker's
+// pod. Consecutive changes to one pod share a kubelet sync (see changesNext).
+func (a *taskQueue) change(d time.Duration, of *worker, do func()) {
 	a.put(d, task{of: of, changes: true, do: do})
 }
 
-// requeue schedules do, another kubelet sync of the given worker's pod, to run after d.
-func (a *agenda) requeue(d time.Duration, of *worker, do func()) { a.put(d, task{of: of, do: do}) }
+// requeue schedules do, a later kubelet sync of the given worker's pod, to run after d.
+func (a *taskQueue) requeue(d time.Duration, of *worker, do func()) { a.put(d, task{of: of, do: do}) }
 
-// then schedules do for the current instant and makes the controllers wait for it. An example is the kubelet's
-// reaction to a new pod. of is the worker of the pod that do concerns, or nil if there is none.
-func (a *agenda) then(of *worker, do func()) { a.put(0, task{of: of, do: do}) }
+// then schedules do for the current instant. No controller starts a sync until do has run. It is used, for example,
+// for the kubelet's reaction to a new pod. of is the worker of the pod that do concerns, or nil if there is none.
+func (a *taskQueue) then(of *worker, do func()) { a.put(0, task{of: of, do: do}) }
 
-// ahead schedules a task for the current instant, before all other tasks. A controller with pending work
+// ahead schedules do for the current instant, before all other tasks. A controller that has keys in its work queue
 // still runs first.
-func (a *agenda) ahead(do func()) { a.put(0, task{follows: true, isAhead: true, do: do}) }
+func (a *taskQueue) ahead(do func()) { a.put(0, task{follows: true, isAhead: true, do: do}) }
 
-func (a *agenda) put(d time.Duration, t task) {
+func (a *taskQueue) put(d time.Duration, t task) {
 	a.mu.Lock()
 	a.count++
 	t.at, t.order = time.Now().Add(max(0, d)), a.count
@@ -63,7 +67,7 @@ func (a *agenda) put(d time.Duration, t task) {
 }
 
 // alert wakes the goroutine that is blocked in a.wait, to tell it that there is new work.
-func (a *agenda) alert() {
+func (a *taskQueue) alert() {
 	select {
 	case a.wake <- struct{}{}:
 	default:
@@ -71,7 +75,7 @@ func (a *agenda) alert() {
 }
 
 // due removes and returns the next task that is due, if there is one.
-func (a *agenda) due() (do func(), ok bool) {
+func (a *taskQueue) due() (do func(), ok bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if !a.isDue() {
@@ -80,8 +84,9 @@ func (a *agenda) due() (do func(), ok bool) {
 	return heap.Pop(&a.tasks).(task).do, true
 }
 
-// postpone moves a worker's due tasks to the end of the current instant if waits returns true for the worker.
-func (a *agenda) postpone(waits func(*worker) bool) {
+// postpone moves each kubelet task that is due now after all other due tasks, if waits returns true for the task's
+// pod.
+func (a *taskQueue) postpone(waits func(*worker) bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	var due []task
@@ -98,24 +103,24 @@ func (a *agenda) postpone(waits func(*worker) bool) {
 }
 
 // isDue reports whether a task is due now. The caller must hold a.mu.
-func (a *agenda) isDue() bool { return len(a.tasks) > 0 && !a.tasks[0].at.After(time.Now()) }
+func (a *taskQueue) isDue() bool { return len(a.tasks) > 0 && !a.tasks[0].at.After(time.Now()) }
 
 // changesNext reports whether the next task is due now and changes a container of the worker's pod.
-func (a *agenda) changesNext(of *worker) bool {
+func (a *taskQueue) changesNext(of *worker) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.isDue() && a.tasks[0].changes && a.tasks[0].of == of
 }
 
 // hasDue is like isDue, but takes the lock itself.
-func (a *agenda) hasDue() bool {
+func (a *taskQueue) hasDue() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.isDue()
 }
 
-// goesFirst reports whether a task is due that must run before any controller does.
-func (a *agenda) goesFirst() bool {
+// goesFirst reports whether a task is due now that must run before any controller starts a sync.
+func (a *taskQueue) goesFirst() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	now := time.Now()
@@ -129,7 +134,7 @@ func (a *agenda) goesFirst() bool {
 
 // wait sleeps until the next task is due, a task is added, or the clock reaches end. It reports whether end
 // is still in the future.
-func (a *agenda) wait(end time.Time) bool {
+func (a *taskQueue) wait(end time.Time) bool {
 	a.mu.Lock()
 	next := end
 	if len(a.tasks) > 0 && a.tasks[0].at.Before(end) {

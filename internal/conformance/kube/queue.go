@@ -11,36 +11,36 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// gate is a client-go work queue that hands out a key only when the test allows it, after all other
-// goroutines have blocked. A key queued several times at one instant is therefore synced once, and the caches
-// already show the controller's earlier writes. The test also picks which key comes next, which is valid
-// because a real controller has several workers. A real cluster may use other orders.
-type gate[K comparable] struct {
+// manualQueue is a client-go work queue that hands out a key only when the test asks it to, after all other goroutines
+// have blocked. A key queued several times at one instant is therefore synced once, and the caches already show the
+// controller's earlier writes. The test also picks which key comes next, which is valid because a real controller has
+// several workers. A real cluster may use other orders.
+type manualQueue[K comparable] struct {
 	workqueue.TypedInterface[K]
 	added   func()
 	keys    *keys[K]
 	delays  *delays[K]
-	turn    chan struct{}
+	proceed chan struct{}
 	stopped chan struct{}
 	once    sync.Once
 }
 
 // Add implements workqueue.TypedInterface.
-func (g *gate[K]) Add(key K) {
+func (g *manualQueue[K]) Add(key K) {
 	g.TypedInterface.Add(key)
 	g.added()
 }
 
 // Done implements workqueue.TypedInterface.
-func (g *gate[K]) Done(key K) {
+func (g *manualQueue[K]) Done(key K) {
 	g.TypedInterface.Done(key)
 	g.added() // Done requeues the key if it was added while being processed
 }
 
 // Get implements workqueue.TypedInterface. A stopped controller gets no more keys, as if it had exited.
-func (g *gate[K]) Get() (key K, shutdown bool) {
+func (g *manualQueue[K]) Get() (key K, shutdown bool) {
 	select {
-	case <-g.turn:
+	case <-g.proceed:
 		return g.TypedInterface.Get()
 	case <-g.stopped:
 		return key, true
@@ -48,13 +48,13 @@ func (g *gate[K]) Get() (key K, shutdown bool) {
 }
 
 // ShutDown implements workqueue.TypedInterface.
-func (g *gate[K]) ShutDown() {
+func (g *manualQueue[K]) ShutDown() {
 	g.once.Do(func() { close(g.stopped) })
 	g.TypedInterface.ShutDown()
 }
 
 // waiting returns the queued keys in the order in which they were added.
-func (g *gate[K]) waiting() []K {
+func (g *manualQueue[K]) waiting() []K {
 	if g == nil {
 		return nil
 	}
@@ -62,11 +62,11 @@ func (g *gate[K]) waiting() []K {
 }
 
 // next hands key to the controller. It returns false if the controller has stopped.
-func (g *gate[K]) next(key K) bool {
+func (g *manualQueue[K]) next(key K) bool {
 	g.keys.choose(key)
 	g.delays.begun(key)
 	select {
-	case g.turn <- struct{}{}:
+	case g.proceed <- struct{}{}:
 		return true
 	default:
 		return false
@@ -75,7 +75,7 @@ func (g *gate[K]) next(key K) bool {
 
 // serve hands the oldest key to the controller. It returns false if the queue is empty or the controller has
 // stopped.
-func (g *gate[K]) serve() bool {
+func (g *manualQueue[K]) serve() bool {
 	waiting := g.waiting()
 	return len(waiting) > 0 && g.next(waiting[0])
 }
@@ -122,20 +122,22 @@ func (k *keys[K]) choose(key K) {
 	k.here = slices.Insert(slices.Delete(k.here, i, i+1), 0, key)
 }
 
-// delays wraps client-go's delaying queue and tracks when each key's delay expires.
+// delays wraps client-go's delaying work queue. It tracks when each key's AddAfter delay expires, so that the test can
+// decide the outcome if AddAfter is called again at exactly that time.
 type delays[K comparable] struct {
 	workqueue.TypedDelayingInterface[K]
-	// isBefore breaks the tie if AddAfter is called at the instant when an earlier delay of key expires. It
-	// reports whether the call came first; end is when the new delay would expire. If nil, the expiry is first.
+	// isBefore decides a race: AddAfter is called for key at the instant when an earlier delay of key expires. It
+	// reports whether the call counts as happening before the expiry, in which case the new delay, which would expire
+	// at end, is dropped. If isBefore is nil, the expiry always comes first.
 	isBefore func(key K, end time.Time) bool
 
 	mu    sync.Mutex
 	ready map[K]time.Time // when each key's delay expires or expired
 }
 
-// AddAfter implements workqueue.TypedDelayingInterface. Of two pending delays, only the one that expires
-// first counts. If the earlier delay expires at this instant and the key has not been processed since,
-// isBefore decides whether that delay was still pending, in which case the call has no effect.
+// AddAfter implements workqueue.TypedDelayingInterface. If a key has two pending delays, client-go keeps only the
+// delay that expires first. If the earlier delay expires at this very instant and the key has not been processed
+// since, q.isBefore decides whether that delay is still pending. If it is, the call has no effect.
 func (q *delays[K]) AddAfter(key K, d time.Duration) {
 	if d > 0 && q.isJoined(key, time.Now(), d) {
 		return
@@ -143,6 +145,8 @@ func (q *delays[K]) AddAfter(key K, d time.Duration) {
 	q.TypedDelayingInterface.AddAfter(key, d)
 }
 
+// isJoined reports whether a new delay d for key is dropped in favor of a delay that expires right now. If not, it
+// records when the key will next be ready.
 func (q *delays[K]) isJoined(key K, now time.Time, d time.Duration) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -156,7 +160,8 @@ func (q *delays[K]) isJoined(key K, now time.Time, d time.Duration) bool {
 	return false
 }
 
-// begun records that key is being processed. If the key's delay ends at this instant, it is forgotten.
+// begun is called when the controller starts to process key. It forgets a delay of key that expires at this instant,
+// so that an AddAfter call during the sync starts a new delay.
 func (q *delays[K]) begun(key K) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -165,11 +170,12 @@ func (q *delays[K]) begun(key K) {
 	}
 }
 
-// gated replaces the work queue in the named field of controller with a queue that hands out keys only on request,
-// and returns the gate that takes those requests. It panics if the field does not exist, so that a change in
-// Kubernetes is noticed. K is the queue's key type or, if that type is unexported, a type with the same fields.
-func gated[K comparable](controller any, field string, limiter workqueue.TypedRateLimiter[K], a *agenda) *gate[K] {
-	g, limited := newGate(limiter, a)
+// replaceQueue replaces the work queue in the named unexported field of a Kubernetes controller with a manualQueue, so
+// that the test decides when the controller processes each key. It panics if the field does not exist, so that a
+// change in Kubernetes is noticed. K is the queue's key type or, if that type is unexported, a type with the same
+// fields.
+func replaceQueue[K comparable](controller any, field string, limiter workqueue.TypedRateLimiter[K], a *taskQueue) *manualQueue[K] {
+	g, limited := newManualQueue(limiter, a)
 	queue := unexported(reflect.ValueOf(controller).Elem().FieldByName(field))
 	queue.MethodByName("ShutDown").Call(nil)
 	sameKeys(queue.Type(), reflect.TypeFor[K]())
@@ -178,12 +184,13 @@ func gated[K comparable](controller any, field string, limiter workqueue.TypedRa
 	return g
 }
 
-// newGate returns a new gate and the rate-limiting work queue built on it.
-func newGate[K comparable](limiter workqueue.TypedRateLimiter[K], a *agenda) (*gate[K], workqueue.TypedRateLimitingInterface[K]) {
+// newManualQueue returns a work queue in two forms: the manualQueue through which the test releases keys, and the
+// rate-limiting queue on top of it that the controller uses.
+func newManualQueue[K comparable](limiter workqueue.TypedRateLimiter[K], a *taskQueue) (*manualQueue[K], workqueue.TypedRateLimitingInterface[K]) {
 	k := &keys[K]{}
-	g := &gate[K]{
+	g := &manualQueue[K]{
 		TypedInterface: workqueue.NewTypedWithConfig(workqueue.TypedQueueConfig[K]{Queue: k}),
-		added:          a.alert, keys: k, turn: make(chan struct{}), stopped: make(chan struct{}),
+		added:          a.alert, keys: k, proceed: make(chan struct{}), stopped: make(chan struct{}),
 	}
 	g.delays = &delays[K]{
 		TypedDelayingInterface: workqueue.NewTypedDelayingQueueWithConfig(workqueue.TypedDelayingQueueConfig[K]{Queue: g, Clock: noHeartbeat{}}),
@@ -192,7 +199,8 @@ func newGate[K comparable](limiter workqueue.TypedRateLimiter[K], a *agenda) (*g
 	return g, workqueue.NewTypedRateLimitingQueueWithConfig(limiter, workqueue.TypedRateLimitingQueueConfig[K]{DelayingQueue: g.delays})
 }
 
-// sameKeys panics unless the key type of queue has the same kind and fields as ours.
+// sameKeys panics unless the keys of the work queue type queue have the same kind and fields as the type ours. It
+// guards the unsafe cast in replaceQueue.
 func sameKeys(queue, ours reflect.Type) {
 	get, ok := queue.MethodByName("Get")
 	if !ok {
@@ -211,7 +219,7 @@ func sameKeys(queue, ours reflect.Type) {
 	}
 }
 
-// unexported returns a usable reflect.Value for an unexported struct field.
+// unexported returns a reflect.Value through which an unexported struct field can be read and set.
 func unexported(field reflect.Value) reflect.Value {
 	return reflect.NewAt(field.Type(), unsafe.Pointer(field.UnsafeAddr())).Elem()
 }
