@@ -35,6 +35,9 @@ import (
 //     released. Pods without the tracking finalizer come next.
 //   - Older pods come before newer pods.
 //
+// To release a pod is to remove its tracking finalizer, and a pod is uncounted while it is listed in the Job's
+// status.uncountedTerminatedPods.
+//
 // Both runs thus continue with the same pods. If the controller has no choice, the list order has no effect,
 // so a wrong choice by jobsim still shows up as a difference.
 //

@@ -36,9 +36,9 @@ func startController(client *fake.Clientset, t *dispatcher, c *choices, order *p
 		podInformer{pods.Core().V1().Pods(), c, order}, jobInformer{jobs.Batch().V1().Jobs()}, nil, nil)
 	must(err)
 	t.jobs = replaceQueue(controller, "queue", workqueue.NewTypedItemExponentialFailureRateLimiter[string](
-		jobcontroller.DefaultJobApiBackOff, jobcontroller.MaxJobApiBackOff), t.taskQueue)
+		jobcontroller.DefaultJobApiBackOff, jobcontroller.MaxJobApiBackOff), t.cluster.taskQueue)
 	t.orphans = replaceQueue(controller, "orphanQueue", workqueue.NewTypedItemExponentialFailureRateLimiter[orphanKey](
-		jobcontroller.DefaultJobApiBackOff, jobcontroller.MaxJobApiBackOff), t.taskQueue)
+		jobcontroller.DefaultJobApiBackOff, jobcontroller.MaxJobApiBackOff), t.cluster.taskQueue)
 	t.jobs.delays.isBefore = t.isBefore(scenario.SyncJob)
 	jobs.Start(ctx.Done())
 	synctest.Wait() // fill the Job cache first, so that each pod's Job is known when the pod is listed

@@ -120,21 +120,9 @@ func (g *garbageCollector) observeCronJob(deleted bool, c *batchv1.CronJob) {
 	}
 }
 
-// jobsOf returns the Jobs that have an owner reference to c.
-func (g *garbageCollector) jobsOf(c *batchv1.CronJob) []*batchv1.Job {
-	var found []*batchv1.Job
-	for o := range g.server.jobs.all() {
-		j := o.(*batchv1.Job)
-		if slices.ContainsFunc(j.OwnerReferences, func(r metav1.OwnerReference) bool { return r.UID == c.UID }) {
-			found = append(found, j)
-		}
-	}
-	return found
-}
-
 // blockingJobs returns the Jobs that block the foreground deletion of c.
 func (g *garbageCollector) blockingJobs(c *batchv1.CronJob) []*batchv1.Job {
-	return slices.DeleteFunc(g.jobsOf(c), func(j *batchv1.Job) bool {
+	return slices.DeleteFunc(ownedBy[*batchv1.Job](g.server.jobs, c.UID), func(j *batchv1.Job) bool {
 		return !slices.ContainsFunc(j.OwnerReferences, func(r metav1.OwnerReference) bool {
 			return r.UID == c.UID && r.BlockOwnerDeletion != nil && *r.BlockOwnerDeletion
 		})
@@ -146,7 +134,7 @@ func (g *garbageCollector) deleteJobs(c *batchv1.CronJob) {
 	policy := metav1.DeletePropagationBackground
 	g.server.mu.Lock()
 	defer g.server.mu.Unlock()
-	for _, j := range g.jobsOf(c) {
+	for _, j := range ownedBy[*batchv1.Job](g.server.jobs, c.UID) {
 		if j.DeletionTimestamp == nil {
 			must(g.server.jobs.delete(keyOf(j), &metav1.DeleteOptions{PropagationPolicy: &policy, Preconditions: &metav1.Preconditions{UID: &j.UID}}))
 		}
@@ -157,7 +145,7 @@ func (g *garbageCollector) deleteJobs(c *batchv1.CronJob) {
 // itself deleted in the foreground (upstream: attemptToDeleteItem).
 func (g *garbageCollector) foregroundJobs(c *batchv1.CronJob) {
 	g.server.mu.Lock()
-	for _, j := range g.jobsOf(c) {
+	for _, j := range ownedBy[*batchv1.Job](g.server.jobs, c.UID) {
 		policy := metav1.DeletePropagationBackground
 		if len(g.dependents(j.UID)) > 0 {
 			policy = metav1.DeletePropagationForeground
@@ -178,7 +166,7 @@ func (g *garbageCollector) foregroundJobs(c *batchv1.CronJob) {
 // orphanJobs removes the owner reference to c from its Jobs, and then removes c's orphan finalizer.
 func (g *garbageCollector) orphanJobs(c *batchv1.CronJob) {
 	g.server.mu.Lock()
-	for _, j := range g.jobsOf(c) {
+	for _, j := range ownedBy[*batchv1.Job](g.server.jobs, c.UID) {
 		orphan := j.DeepCopy()
 		orphan.OwnerReferences = slices.DeleteFunc(orphan.OwnerReferences, func(r metav1.OwnerReference) bool { return r.UID == c.UID })
 		_, err := g.server.jobs.replace(orphan, "")

@@ -82,12 +82,8 @@ func (s *Server) patchEvent(k key, patch []byte) (object, error) {
 }
 
 // Events returns the stored events in the order of their creation.
-func (s *Server) Events() []*corev1.Event {
+func (s *Server) Events() []corev1.Event {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var all []*corev1.Event
-	for o := range s.events.all() {
-		all = append(all, o.(*corev1.Event))
-	}
-	return all
+	return items[corev1.Event](s.events)
 }

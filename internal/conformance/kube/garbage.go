@@ -86,16 +86,19 @@ func (g *garbageCollector) hasWork(owner types.UID) bool {
 	return len(left) == 0 || slices.ContainsFunc(left, func(p *corev1.Pod) bool { return p.DeletionTimestamp == nil })
 }
 
-// dependents returns the pods that have an owner reference to owner.
-func (g *garbageCollector) dependents(owner types.UID) []*corev1.Pod {
-	var found []*corev1.Pod
-	for o := range g.server.pods.all() {
-		p := o.(*corev1.Pod)
-		if slices.ContainsFunc(p.OwnerReferences, func(r metav1.OwnerReference) bool { return r.UID == owner }) {
-			found = append(found, p)
+// ownedBy returns the objects in t, which must have the type T, that have an owner reference to owner.
+func ownedBy[T object](t *table, owner types.UID) (found []T) {
+	for o := range t.all() {
+		if slices.ContainsFunc(o.GetOwnerReferences(), func(r metav1.OwnerReference) bool { return r.UID == owner }) {
+			found = append(found, o.(T))
 		}
 	}
 	return found
+}
+
+// dependents returns the pods that have an owner reference to owner.
+func (g *garbageCollector) dependents(owner types.UID) []*corev1.Pod {
+	return ownedBy[*corev1.Pod](g.server.pods, owner)
 }
 
 // deleteDependents deletes the owner's pods that are not already being deleted.

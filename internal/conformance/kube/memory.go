@@ -58,25 +58,30 @@ func (m memory) Create(_ context.Context, key string, o, out runtime.Object, _ u
 	return nil
 }
 
-// Get implements storage.Interface.
-func (m memory) Get(_ context.Context, key string, _ storage.GetOptions, out runtime.Object) error {
+// find returns the object stored under key. It fails if there is none, or if the object does not meet the
+// preconditions, which may be nil.
+func (m memory) find(key string, conditions *storage.Preconditions) (*row, error) {
 	r := m.table.rows[keyIn(key)]
 	if r == nil {
-		return storage.NewKeyNotFoundError(key, 0)
+		return nil, storage.NewKeyNotFoundError(key, 0)
 	}
-	r.copyTo(out)
-	return nil
+	return r, conditions.Check(key, r.internal)
+}
+
+// Get implements storage.Interface.
+func (m memory) Get(_ context.Context, key string, _ storage.GetOptions, out runtime.Object) error {
+	r, err := m.find(key, nil)
+	if err == nil {
+		r.copyTo(out)
+	}
+	return err
 }
 
 // GuaranteedUpdate implements storage.Interface.
 func (m memory) GuaranteedUpdate(_ context.Context, key string, out runtime.Object, _ bool,
 	conditions *storage.Preconditions, update storage.UpdateFunc, _ runtime.Object) error {
-	name := keyIn(key)
-	r := m.table.rows[name]
-	if r == nil {
-		return storage.NewKeyNotFoundError(key, 0)
-	}
-	if err := conditions.Check(key, r.internal); err != nil {
+	r, err := m.find(key, conditions)
+	if err != nil {
 		return err
 	}
 	version, err := m.Versioner().ObjectResourceVersion(r.internal)
@@ -87,7 +92,7 @@ func (m memory) GuaranteedUpdate(_ context.Context, key string, out runtime.Obje
 	}
 	if written := m.encode(o); !bytes.Equal(written, r.bytes) {
 		r = m.read(written)
-		m.table.set(name, r)
+		m.table.set(keyIn(key), r)
 		m.store.notify(m.table, watch.Modified, r.object)
 	}
 	r.copyTo(out)
@@ -97,18 +102,14 @@ func (m memory) GuaranteedUpdate(_ context.Context, key string, out runtime.Obje
 // Delete implements storage.Interface. Watchers get the last stored object with a new resourceVersion.
 func (m memory) Delete(ctx context.Context, key string, out runtime.Object, conditions *storage.Preconditions,
 	validate storage.ValidateObjectFunc, _ runtime.Object, _ storage.DeleteOptions) error {
-	name := keyIn(key)
-	r := m.table.rows[name]
-	if r == nil {
-		return storage.NewKeyNotFoundError(key, 0)
-	}
-	if err := conditions.Check(key, r.internal); err != nil {
+	r, err := m.find(key, conditions)
+	if err != nil {
 		return err
 	}
 	if err := validate(ctx, r.internal); err != nil {
 		return err
 	}
-	m.table.remove(name)
+	m.table.remove(keyIn(key))
 	last := m.read(r.bytes)
 	m.store.notify(m.table, watch.Deleted, last.object)
 	last.copyTo(out)

@@ -1,10 +1,11 @@
 // Package kube runs a scenario in Kubernetes' unmodified controllers, with client-go's informers and an
-// in-memory API server, in the virtual time of a testing/synctest bubble.
+// in-memory API server, in the virtual time of a testing/synctest bubble. A scenario is a generated test case:
+// a Job or CronJob, the behavior of its containers, and timed user actions. The result is a trace, a log of the
+// changes to all objects, which the tests compare with jobsim's trace of the same scenario (package ours).
 package kube
 
 import (
 	"reflect"
-	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -93,15 +94,9 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 	c.choices.indexTrace(p.Like)
 	c.order = &podCalls{taskQueue: c.taskQueue, now: c.now, pod: c.podAt}
 	c.order.indexTrace(p.Like)
-	c.dispatcher = &dispatcher{
-		taskQueue: c.taskQueue, start: c.start, first: c.choices.firstJob,
-		missing: c.missing, pod: func(id scenario.Identity) key { return c.keys[id] },
-	}
+	c.dispatcher = &dispatcher{cluster: c, actionsSync: p.ActionsSync}
 	if p.Like != nil && len(p.Like.Work) > 0 {
 		c.dispatcher.follow(p.Like.Work)
-		c.dispatcher.isActed = func(at time.Duration) bool {
-			return p.ActionsSync && slices.ContainsFunc(s.Actions, func(a scenario.Action) bool { return a.At == at })
-		}
 	}
 	if p.AsListed {
 		c.choices.listed = func() []scenario.Identity { return c.dispatcher.listed }
@@ -140,7 +135,7 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 		return nil
 	}
 	for _, e := range c.server.Events() {
-		c.recorder.Event(wire.Over[corev1.Event, jobsim.Event](e))
+		c.recorder.Event(wire.Over[corev1.Event, jobsim.Event](&e))
 	}
 	return &c.recorder.Trace
 }

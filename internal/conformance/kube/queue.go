@@ -229,14 +229,9 @@ func unexported(field reflect.Value) reflect.Value {
 // and never found a key, because each key has its own timer.
 type noHeartbeat struct{ clock.RealClock }
 
-// NewTicker implements clock.WithTicker.
-func (noHeartbeat) NewTicker(time.Duration) clock.Ticker { return noTicks{} }
-
-// noTicks is a ticker that never ticks.
-type noTicks struct{}
-
-// C implements clock.Ticker.
-func (noTicks) C() <-chan time.Time { return nil }
-
-// Stop implements clock.Ticker.
-func (noTicks) Stop() {}
+// NewTicker implements clock.WithTicker. It returns a stopped ticker.
+func (c noHeartbeat) NewTicker(d time.Duration) clock.Ticker {
+	ticker := c.RealClock.NewTicker(d)
+	ticker.Stop()
+	return ticker
+}

@@ -1,7 +1,8 @@
 package kube
 
 import (
-	"container/heap"
+	"cmp"
+	"slices"
 	"sync"
 	"time"
 )
@@ -11,7 +12,7 @@ import (
 // postponed.
 type taskQueue struct {
 	mu    sync.Mutex
-	tasks taskHeap
+	tasks []task // sorted by compareTasks
 	count int
 	wake  chan struct{} // signaled when a task is added
 }
@@ -31,6 +32,8 @@ type task struct {
 	changes bool
 	do      func()
 }
+
+func compareTasks(a, b task) int { return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.order, b.order)) }
 
 func newTaskQueue() *taskQueue { return &taskQueue{wake: make(chan struct{}, 1)} }
 
@@ -61,7 +64,8 @@ func (a *taskQueue) put(d time.Duration, t task) {
 	if t.isAhead {
 		t.order = -a.count
 	}
-	heap.Push(&a.tasks, t)
+	i, _ := slices.BinarySearchFunc(a.tasks, t, compareTasks)
+	a.tasks = slices.Insert(a.tasks, i, t)
 	a.mu.Unlock()
 	a.alert()
 }
@@ -81,7 +85,8 @@ func (a *taskQueue) due() (do func(), ok bool) {
 	if !a.isDue() {
 		return nil, false
 	}
-	return heap.Pop(&a.tasks).(task).do, true
+	do, a.tasks = a.tasks[0].do, a.tasks[1:]
+	return do, true
 }
 
 // postpone moves each kubelet task that is due now after all other due tasks, if waits returns true for the task's
@@ -89,17 +94,13 @@ func (a *taskQueue) due() (do func(), ok bool) {
 func (a *taskQueue) postpone(waits func(*worker) bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	var due []task
-	for a.isDue() {
-		due = append(due, heap.Pop(&a.tasks).(task))
-	}
-	for _, t := range due {
-		if t.of != nil && waits(t.of) {
+	for i, t := range a.tasks {
+		if !t.at.After(time.Now()) && t.of != nil && waits(t.of) {
 			a.count++
-			t.order = a.count
+			a.tasks[i].order = a.count
 		}
-		heap.Push(&a.tasks, t)
 	}
+	slices.SortFunc(a.tasks, compareTasks)
 }
 
 // isDue reports whether a task is due now. The caller must hold a.mu.
@@ -124,12 +125,7 @@ func (a *taskQueue) goesFirst() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	now := time.Now()
-	for _, t := range a.tasks {
-		if !t.follows && !t.at.After(now) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(a.tasks, func(t task) bool { return !t.follows && !t.at.After(now) })
 }
 
 // wait sleeps until the next task is due, a task is added, or the clock reaches end. It reports whether end
@@ -148,22 +144,4 @@ func (a *taskQueue) wait(end time.Time) bool {
 	case <-a.wake:
 	}
 	return time.Now().Before(end)
-}
-
-// taskHeap orders tasks by (time, order).
-type taskHeap []task
-
-func (h taskHeap) Len() int { return len(h) }
-func (h taskHeap) Less(i, j int) bool {
-	if h[i].at.Equal(h[j].at) {
-		return h[i].order < h[j].order
-	}
-	return h[i].at.Before(h[j].at)
-}
-func (h taskHeap) Swap(i, j int) { h[i], h[j] = h[j], h[i] }
-func (h *taskHeap) Push(x any)   { *h = append(*h, x.(task)) }
-func (h *taskHeap) Pop() any {
-	last := (*h)[len(*h)-1]
-	*h = (*h)[:len(*h)-1]
-	return last
 }

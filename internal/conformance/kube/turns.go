@@ -16,32 +16,23 @@ import (
 // tasks, such as garbage collection after a Job is deleted. After a call of follow, they run in jobsim's
 // order.
 type dispatcher struct {
-	taskQueue *taskQueue
-	start     time.Time
+	cluster *cluster
 	// jobs and orphans are the queues of the current Job controller. cronJobs is the CronJob controller's queue,
 	// or nil if that controller never ran. expired is the TTL controller's queue.
 	jobs     *manualQueue[string]
 	orphans  orphanQueue
 	cronJobs *manualQueue[string]
 	expired  *manualQueue[string]
-	// first picks the Job to sync next from a non-empty list of queued keys.
-	first func([]string) string
 
 	// work lists, in order, the syncs and orphaned pod cleanups in jobsim's trace that Kubernetes' controllers have
 	// not repeated yet. syncs is the set of all syncs in that trace. Both are nil unless follow was called.
 	work  []scenario.Work
 	syncs map[syncing]bool
-	// isActed reports whether jobsim's syncs at the given time are assumed to be caused by a user action, and not by
-	// an expired requeue delay. See Plan.ActionsSync.
-	isActed func(time.Duration) bool
-	// missing returns the changes that preceded a sync in jobsim and have not happened in this run yet, and reports
-	// whether the sync must wait. It is cluster.missing.
-	missing func(scenario.Work) (entries []scenario.Entry, isEarly bool)
+	// actionsSync is Plan.ActionsSync: a sync at the time of a user action is assumed to be caused by that action alone.
+	actionsSync bool
 	// listed holds the pods that jobsim's Job controller saw in the sync that Kubernetes' controller is now repeating.
 	// It is nil if the current sync does not repeat one of jobsim's.
 	listed []scenario.Identity
-	// pod returns the namespace and name of the pod with the given identity.
-	pod func(scenario.Identity) key
 }
 
 // orphanKey is a key in the Job controller's orphan queue. It mirrors upstream's orphanPodKey.
@@ -86,8 +77,9 @@ func (t *dispatcher) isBefore(of scenario.Sort) func(string, time.Time) bool {
 		return nil
 	}
 	return func(key string, end time.Time) bool {
-		at := end.Sub(t.start)
-		return !t.syncs[syncing{at, of, key}] || t.isActed(at)
+		at := end.Sub(t.cluster.start)
+		isActed := t.actionsSync && slices.ContainsFunc(t.cluster.scenario.Actions, func(a scenario.Action) bool { return a.At == at })
+		return !t.syncs[syncing{at, of, key}] || isActed
 	}
 }
 
@@ -97,11 +89,11 @@ func (t *dispatcher) next() bool {
 	if t.syncs != nil && t.isWaiting() {
 		return t.nextRecorded()
 	}
-	if t.taskQueue.goesFirst() {
+	if t.cluster.taskQueue.goesFirst() {
 		return false
 	}
 	if waiting := t.jobs.waiting(); len(waiting) > 0 {
-		return t.sync(t.first(waiting), nil)
+		return t.sync(t.cluster.choices.firstJob(waiting), nil)
 	}
 	return t.orphans.serve() || t.cronJobs.serve() || t.expired.serve()
 }
@@ -114,16 +106,16 @@ func (t *dispatcher) isWaiting() bool {
 // nextRecorded lets a controller process the queued key that comes next in jobsim's trace (t.work), and reports
 // whether a key was processed. It returns false if scheduled tasks must first catch up with jobsim's run.
 func (t *dispatcher) nextRecorded() bool {
-	now, isMore := time.Since(t.start), t.taskQueue.hasDue() || len(t.expired.waiting()) > 0
+	now, isMore := t.cluster.now(), t.cluster.taskQueue.hasDue() || len(t.expired.waiting()) > 0
 	for ; len(t.work) > 0 && t.work[0].At <= now; t.work = t.work[1:] {
 		w := t.work[0]
 		if w.At < now {
 			continue
 		}
-		missing, isEarly := t.missing(w)
+		missing, isEarly := t.cluster.missing(w)
 		switch {
 		case isMore && isEarly:
-			t.taskQueue.postpone(func(of *worker) bool { return of.mayWaitFor(missing) })
+			t.cluster.taskQueue.postpone(func(of *worker) bool { return of.mayWaitFor(missing) })
 			return t.expire()
 		case w.Sort == scenario.ReleaseOrphan && t.syncDeletedJob(now):
 			return true
@@ -165,7 +157,7 @@ func (t *dispatcher) syncDeletedJob(now time.Duration) bool {
 
 // expire lets the TTL-after-finished controller process its oldest key unless a scheduled task must run first, and
 // reports whether it did. Unlike the other controllers, this controller is not forced to follow jobsim's order.
-func (t *dispatcher) expire() bool { return !t.taskQueue.goesFirst() && t.expired.serve() }
+func (t *dispatcher) expire() bool { return !t.cluster.taskQueue.goesFirst() && t.expired.serve() }
 
 // begin makes Kubernetes' controller repeat w, a sync or a cleanup of orphaned pods from jobsim's trace. It returns
 // false if the matching key is not in the controller's work queue.
@@ -176,7 +168,7 @@ func (t *dispatcher) begin(w scenario.Work) bool {
 	case scenario.SyncCronJob:
 		return slices.Contains(t.cronJobs.waiting(), w.Key) && t.cronJobs.next(w.Key)
 	}
-	pod, waiting := t.pod(w.Pod), t.orphans.waiting()
+	pod, waiting := t.cluster.keys[w.Pod], t.orphans.waiting()
 	if k := (orphanKey{0, pod.Namespace, pod.Name}); !w.Several && slices.Contains(waiting, k) {
 		return t.orphans.next(k)
 	}

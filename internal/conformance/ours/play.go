@@ -343,8 +343,7 @@ func (p *runner) createJob(j *job.Job) {
 
 // statusRefused records err if it is a validation error from a Job status update.
 func (p *runner) statusRefused(err error) {
-	var invalid *jobsim.InvalidError
-	if errors.As(err, &invalid) {
+	if _, ok := errors.AsType[*jobsim.InvalidError](err); ok {
 		p.refused(err, func(why []string) { p.recorder.StatusRefused(p.cluster.Elapsed(), why) })
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	basemetrics "k8s.io/component-base/metrics"
 	"k8s.io/kubernetes/pkg/controller/job/metrics"
+	"k8s.io/utils/ptr"
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -71,7 +72,8 @@ func countStatus(was, is *batchv1.Job) {
 		}
 		succeeded = newIndexes(is, was.Status.CompletedIndexes, is.Status.CompletedIndexes)
 		count(metrics.JobFinishedIndexesTotal, succeeded, metrics.Succeeded, limit)
-		count(metrics.JobFinishedIndexesTotal, newIndexes(is, text(was.Status.FailedIndexes), text(is.Status.FailedIndexes)), metrics.Failed, limit)
+		failed := newIndexes(is, ptr.Deref(was.Status.FailedIndexes, ""), ptr.Deref(is.Status.FailedIndexes, ""))
+		count(metrics.JobFinishedIndexesTotal, failed, metrics.Failed, limit)
 	}
 	count(metrics.JobPodsFinished, succeeded, mode, metrics.Succeeded)
 	count(metrics.JobPodsFinished, int(is.Status.Failed-was.Status.Failed), mode, metrics.Failed)
@@ -94,13 +96,6 @@ func newIndexes(j *batchv1.Job, was, is string) int {
 		}
 	}
 	return n
-}
-
-func text(s *string) string {
-	if s == nil {
-		return ""
-	}
-	return *s
 }
 
 // measured wraps the controller to update the metrics that depend on its decisions, not on stored objects.
