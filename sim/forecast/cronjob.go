@@ -46,7 +46,7 @@ func (s *simulator) forecastCronJob(cj *cronjob.CronJob) (f CronJob, err error) 
 	}
 	s.places[[3]string{cronjob.Kind, cj.Namespace, cj.Name}] = p
 	if p.rank <= failed || len(past) > 0 {
-		f.NextStep = s.nextStep(cj.Namespace, "cronjob/"+cj.Name, nil, diagnosis.Finding{Cause: seen.Obstacle})
+		f.NextStep = s.nextStep(cj.Namespace, "cronjob", cj.Name, nil, diagnosis.Finding{Cause: seen.Obstacle})
 	}
 	subject := "CronJob " + name(cj.Namespace, cj.Name)
 	for _, phrase := range l {
@@ -126,7 +126,7 @@ func runWords(r diagnosis.Run, seen *diagnosis.CronSnapshot) (verb, rest string)
 		diagnosis.FailedCreate:   ": the API server refused the Job (" + r.Holdup.Gist() + ")",
 		diagnosis.MissedDeadline: ", and the starting deadline has passed. The input does not say why; " + unexplained,
 	}[r.Holdup.Kind]
-	switch reason := strings.TrimSuffix(" ("+r.Reason+")", " ()"); {
+	switch reason := aside(r.Reason); {
 	case r.Outcome == diagnosis.RunMissed && seen.Obstacle.Kind != "": // the obstacle covers this run
 	case r.Outcome == diagnosis.RunMissed || r.Job == "" && r.Holdup.Detail != "":
 		return "missed", why

@@ -76,7 +76,11 @@ func (f *Forecast) Text(all bool, wrap func(line string) string) string {
 		if wrap != nil {
 			l = legible.Each(l, wrap)
 		}
-		texts = append(texts, strings.TrimSuffix(strings.Join(l, "\n")+"\nNext: "+p.nextStep, "\nNext: "))
+		text := strings.Join(l, "\n")
+		if p.nextStep != "" {
+			text += "\nNext: " + p.nextStep
+		}
+		texts = append(texts, text)
 	}
 	return cmp.Or(strings.Join(texts, "\n\n"), "There are no Jobs or CronJobs in the input.")
 }
@@ -117,10 +121,13 @@ func (f *Forecast) paragraphs(all bool) (list []paragraph) {
 	return list
 }
 
-// nextStep returns a command that shows more about the cause of an object's trouble. object is a kind and a name, such
-// as job/pi, or only a name if the object is gone. pods are its pods.
-func (s *simulator) nextStep(namespace, object string, pods []*pod.Pod, c diagnosis.Finding) string {
+// nextStep returns a command that shows more about the cause of an object's trouble. kind is the kind
+// of the object as kubectl names it, or empty if the object is gone. pods are its pods.
+func (s *simulator) nextStep(namespace, kind, object string, pods []*pod.Pod, c diagnosis.Finding) string {
 	args := []string{"describe", object}
+	if kind != "" {
+		args[1] = kind + "/" + object
+	}
 	exported := slices.ContainsFunc(pods, func(p *pod.Pod) bool { return p.Name == c.Pod })
 	switch failedPod, status := failedRun(pods, c.Cause); {
 	case c.Kind == diagnosis.Finalizer || c.Kind == diagnosis.Decided || c.Kind == diagnosis.AwaitsNextSync:
@@ -131,7 +138,7 @@ func (s *simulator) nextStep(namespace, object string, pods []*pod.Pod, c diagno
 		args[1] = "localqueue/" + c.Detail
 	case c.Kind == diagnosis.HeldBack:
 		args = []string{"logs", "job/" + c.Detail}
-	case !exported && (c.Pod != "" || !strings.Contains(object, "/")):
+	case !exported && (c.Pod != "" || kind == ""):
 		args = []string{"get", "events", "--field-selector", "involvedObject.name=" + cmp.Or(c.Pod, object)}
 	case c.Kind == "" && slices.ContainsFunc(pods, (*pod.Pod).IsActive):
 		args[0] = "logs"

@@ -46,6 +46,14 @@ func seconds(d time.Duration) string {
 	return legible.Duration(d.Truncate(time.Second))
 }
 
+// aside returns text in parentheses after a space, or "" if text is empty.
+func aside(text string) string {
+	if text == "" {
+		return ""
+	}
+	return " (" + text + ")"
+}
+
 // name returns an object's name, with its namespace unless that is the default one.
 func name(namespace, name string) string {
 	return strings.TrimPrefix(namespace+"/"+name, sim.DefaultNamespace+"/")
@@ -88,7 +96,7 @@ func (s *simulator) describe(f *Job, j *exportedJob, err error) error {
 		p.cause += j.containers[cause.Container].Image
 	}
 	if p.rank <= failed || p.rank == notable && (f.Finished || cause.Detail != "") {
-		f.NextStep = s.nextStep(j.Namespace, "job/"+j.Name, j.pods, cause)
+		f.NextStep = s.nextStep(j.Namespace, "job", j.Name, j.pods, cause)
 	}
 	s.places[[3]string{job.Kind, j.Namespace, j.Name}] = p
 	return s.tolerate(err, &f.NotSimulated, &f.Explanation)
@@ -128,7 +136,7 @@ func (s *simulator) rankOfEnd(status job.ConditionType, namespace, cronJob strin
 
 func (s *simulator) describeFinished(f *Job, j *exportedJob, past lines, cause diagnosis.Finding) (l lines) {
 	if f.End.IsZero() {
-		l.add("Job %s has finished at an unknown time: %s.", name(j.Namespace, j.Name), strings.TrimSuffix(fmt.Sprintf("%s (%s)", f.Status, f.Reason), " ()"))
+		l.add("Job %s has finished at an unknown time: %s%s.", name(j.Namespace, j.Name), f.Status, aside(f.Reason))
 		l = append(l, past[1:]...)
 	} else {
 		l = append(past, "It finished at "+f.End.In(s.now.Location()).Format(time.RFC3339)+".")
@@ -250,7 +258,7 @@ func (s *simulator) describeMissing(namespace, jobName, cronJob string) MissingJ
 	}
 	j := MissingJob{Namespace: namespace, Name: jobName, Cause: causeOf(cause), Explanation: l, Status: trace.Outcome}
 	if trace.Outcome == job.Failed || trace.Outcome == "" && cause.Kind != "" {
-		j.NextStep, p.rank = s.nextStep(namespace, jobName, own, cause), s.rankOfEnd(job.Failed, namespace, cronJob, trace.Ended)
+		j.NextStep, p.rank = s.nextStep(namespace, "", jobName, own, cause), s.rankOfEnd(job.Failed, namespace, cronJob, trace.Ended)
 	}
 	p.cause = cmp.Or(causeKey(cause.Cause), cronJob+trace.Reason)
 	s.places[[3]string{job.Kind, namespace, jobName}] = p
@@ -394,7 +402,7 @@ func (j *exportedJob) assumption() string {
 	}
 	verb := "succeeds"
 	if usual.ExitCode != 0 {
-		verb = strings.TrimSuffix(fmt.Sprintf("fails with exit code %d (%s)", usual.ExitCode, usual.Reason), " ()")
+		verb = fmt.Sprintf("fails with exit code %d%s", usual.ExitCode, aside(usual.Reason))
 	}
 	switch {
 	case j.evicted && !usual.Hang:
@@ -421,7 +429,7 @@ func (s *simulator) ending(f *Job, j *exportedJob) string {
 	case f.Status == job.Complete:
 		return "completes " + when
 	case f.Status == job.Failed:
-		return strings.TrimSuffix(fmt.Sprintf("fails %s: %s (%s)", when, f.Reason, f.FailedIndexes), " ()")
+		return "fails " + when + ": " + f.Reason + aside(f.FailedIndexes)
 	case f.Status == sim.JobDeleted:
 		return "is replaced by the next Job of its CronJob " + when
 	case !j.cutAt.IsZero():

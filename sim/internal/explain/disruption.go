@@ -38,7 +38,7 @@ func (r *Record) countEnd(h *history.Pod, p diagnosis.Pod, removed bool) {
 		return
 	}
 	note, failsJob := policyNote(&r.Job.Spec, p.Pod, cause)
-	f := finding{failure(cause) + note, cause, failsJob}
+	f := finding{failure(cause) + note, cause, note, failsJob}
 	if p.IsTerminal() || removed {
 		r.failures.add(f, h, 1)
 		return
@@ -114,7 +114,7 @@ const lostNode = "a node that was lost (unreachable)"
 // saySurvivors adds a sentence about the pods that succeeded although they were disrupted.
 func (w *writer) saySurvivors() {
 	w.eachDetail(w.survivors, 1, func(e *entry) {
-		text := pick(e.count, e.String(), plural.Replace(e.String()))
+		text := e.failure()
 		if e.cause.Kind == diagnosis.NodeLostEvicted || e.cause.Kind == diagnosis.NodeLostDeleted {
 			w.say("%s counted as succeeded when the node came back, although %s", e.subject(), text)
 			return

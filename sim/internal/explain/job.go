@@ -37,15 +37,15 @@ func Headline(j *history.Job, now time.Time) Explanation {
 	if c := j.Status.FinishedCondition(); c != nil {
 		e.Reason = c.Reason
 	}
-	succeeded := ": " + legible.Count(int(j.Status.Succeeded), "pod") + " succeeded"
-	if n := j.Spec.Completions; n != nil && *n != j.Status.Succeeded {
-		succeeded = fmt.Sprintf(", with %d of %s", j.Status.Succeeded, legible.Count(int(*n), "completion"))
-	}
 	detail := ""
-	if e.Outcome == history.Failed {
+	switch n := j.Spec.Completions; {
+	case e.Outcome == history.Failed:
 		detail = ": " + e.Reason
-	} else if j.Status.Succeeded > 0 {
-		detail = succeeded
+	case j.Status.Succeeded <= 0:
+	case n != nil && *n != j.Status.Succeeded:
+		detail = fmt.Sprintf(", with %d of %s", j.Status.Succeeded, legible.Count(int(*n), "completion"))
+	default:
+		detail = ": " + legible.Count(int(j.Status.Succeeded), "pod") + " succeeded"
 	}
 	e.Lines = []string{sentence("Job %s %s after %s%s", e.Name, verb(e.Outcome, 1), duration(e.Duration), trimmed(detail))}
 	return e
@@ -267,14 +267,9 @@ func (w *writer) sayRestarts() {
 	}
 }
 
-// plural rewrites the description of one pod's failure so that it refers to several pods.
-var plural = strings.NewReplacer("the pod was", "they were", "the pod exceeded its", "they exceeded their",
-	"before it finished", "before they finished", "evicted the pod", "evicted them", "preempted the pod", "preempted them", "rejected the pod", "rejected them",
-	"terminated the pod", "terminated them", "its own storage", "their own storage")
-
 func (w *writer) sayFailures() {
 	others := w.each(w.counted.failures, 3, func(e *entry) {
-		w.say("%s failed: %s", e.subject(), pick(e.count, e.String(), plural.Replace(e.String())))
+		w.say("%s failed: %s", e.subject(), e.failure())
 	})
 	if others > 0 {
 		w.say("%s failed for %s", legible.Count(others, "more pod"), pick(others, "another reason", "other reasons"))

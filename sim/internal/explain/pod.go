@@ -15,18 +15,9 @@ import (
 
 // fixedWords holds the description of each kind of cause that needs no parameters.
 var fixedWords = map[diagnosis.Kind]string{
-	diagnosis.Drained:         node + " was drained, which evicted the pod",
-	diagnosis.EvictedByAPI:    "the pod was evicted from " + node + " through the Eviction API",
-	diagnosis.Preempted:       "the scheduler preempted the pod on " + node + " to make room for a pod of higher priority",
-	diagnosis.NodeShutDown:    node + " shut down, which terminated the pod",
-	diagnosis.SpotPreempted:   "the pod was preempted, as on a spot node",
-	diagnosis.NodeLostEvicted: node + " was lost (unreachable), so the pod was evicted",
-	diagnosis.NodeTainted:     node + " got a NoExecute taint, which evicted the pod",
-	diagnosis.NodeMissing:     node + " does not exist",
-	diagnosis.NodeRemoved:     node + " was removed from the cluster",
-	diagnosis.NodeLostDeleted: node + " was lost (unreachable), and the pod was deleted",
-	diagnosis.Deleted:         "the pod was deleted before it finished",
-	diagnosis.Unknown:         "the pod's phase became Failed",
+	diagnosis.NodeMissing: node + " does not exist",
+	diagnosis.NodeRemoved: node + " was removed from the cluster",
+	diagnosis.Unknown:     "the pod's phase became Failed",
 
 	diagnosis.Orphaned:              "orphaned and left running",
 	diagnosis.NodeLost:              "cut off: " + node + " is lost (unreachable)",
@@ -36,25 +27,46 @@ var fixedWords = map[diagnosis.Kind]string{
 }
 
 // failure returns a phrase that describes why a pod failed, or how a container run ended.
-func failure(c diagnosis.Cause) string {
-	name := containerName(c)
-	switch c.Kind {
+func failure(c diagnosis.Cause) string { return failureOf(1, c) }
+
+// failureOf is like [failure] for n pods with the same cause.
+func failureOf(n int, c diagnosis.Cause) string {
+	them, theyWere, their := pick(n, "the pod", "them"), pick(n, "the pod was", "they were"), pick(n, "its", "their")
+	switch name := containerName(c); c.Kind {
+	case diagnosis.Drained:
+		return node + " was drained, which evicted " + them
+	case diagnosis.EvictedByAPI:
+		return theyWere + " evicted from " + node + " through the Eviction API"
+	case diagnosis.NodeShutDown:
+		return node + " shut down, which terminated " + them
+	case diagnosis.SpotPreempted:
+		return theyWere + " preempted, as on a spot node"
+	case diagnosis.NodeLostEvicted:
+		return node + " was lost (unreachable), so " + theyWere + " evicted"
+	case diagnosis.NodeLostDeleted:
+		return node + " was lost (unreachable), and " + theyWere + " deleted"
+	case diagnosis.NodeTainted:
+		return node + " got a NoExecute taint, which evicted " + them
+	case diagnosis.Deleted:
+		return theyWere + " deleted before " + pick(n, "it", "they") + " finished"
 	case diagnosis.PodDeadline:
-		text := "the pod exceeded its own activeDeadlineSeconds of " + c.Detail
+		text := pick(n, "the pod", "they") + " exceeded " + their + " own activeDeadlineSeconds of " + c.Detail
 		if len(c.Parts) > 0 {
 			text += ", because " + legible.List(legible.Each(c.Parts, containerName)) + " kept running after the others had ended"
 		}
 		return text
 	case diagnosis.Preempted:
 		if c.Message != "" {
-			return "the scheduler preempted the pod on " + node + " (" + trimmed(c.Message) + ")"
+			return "the scheduler preempted " + them + " on " + node + " (" + trimmed(c.Message) + ")"
 		}
+		return "the scheduler preempted " + them + " on " + node + " to make room for a pod of higher priority"
 	case diagnosis.NodePressure:
-		return "the kubelet evicted the pod from " + node + " (" + trimmed(c.Message) + ")"
+		return "the kubelet evicted " + them + " from " + node + " (" + trimmed(c.Message) + ")"
 	case diagnosis.StorageLimit:
-		return "the kubelet evicted the pod for exceeding its own storage limit, which sets no DisruptionTarget condition (" + trimmed(c.Message) + ")"
+		return fmt.Sprintf("the kubelet evicted %s for exceeding %s own storage limit, which sets no DisruptionTarget condition (%s)",
+			them, their, trimmed(c.Message))
 	case diagnosis.Rejected:
-		return "the kubelet of " + node + " rejected the pod (" + quoted(c) + ")"
+		return "the kubelet of " + node + " rejected " + them + " (" + quoted(c) + ")"
 	case diagnosis.CommandNotFound:
 		return fmt.Sprintf("%s could not start (command %s not found)", name, c.Detail)
 	case diagnosis.StartError:

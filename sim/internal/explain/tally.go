@@ -22,6 +22,8 @@ type tally []entry
 type finding struct {
 	text  string
 	cause diagnosis.Cause
+	// note is the end of text that says how the podFailurePolicy treats a failure.
+	note string
 	// failsJob is set if a podFailurePolicy fails the Job because of the cause.
 	failsJob bool
 }
@@ -101,13 +103,19 @@ func (e *entry) subject() string {
 // counted together.
 const node = "{node}"
 
-// String returns the cause's description, with the node placeholder replaced by the nodes' names.
-func (e *entry) String() string {
+// String returns the cause's description, with the names of the nodes.
+func (e *entry) String() string { return e.withNodes(e.text) }
+
+// failure is like String for the cause of a failure, but uses the plural for several pods.
+func (e *entry) failure() string { return e.withNodes(failureOf(e.count, e.cause) + e.note) }
+
+// withNodes fills in the node placeholder of a description.
+func (e *entry) withNodes(text string) string {
 	name := "their node (" + strings.Join(legible.Items(e.nodes, 3), ", ") + ")"
 	if len(e.nodes) == 1 {
 		if name = e.nodes[0]; !strings.HasPrefix(name, "node") {
 			name = "node " + name
 		}
 	}
-	return strings.ReplaceAll(e.text, node, name)
+	return strings.ReplaceAll(text, node, name)
 }
