@@ -16,7 +16,7 @@ import (
 
 // forecastCronJob describes a CronJob's recent runs, and predicts the next.
 func (s *simulator) forecastCronJob(cj *cronjob.CronJob) (f CronJob, err error) {
-	jobs := slices.DeleteFunc(slices.Clone(s.jobs), func(j *exportedJob) bool { return !j.belongsTo(cj) })
+	jobs := slices.DeleteFunc(slices.Clone(s.controlled[[2]string{cj.Namespace, cj.Name}]), func(j *exportedJob) bool { return !j.belongsTo(cj) })
 	seen := diagnosis.NewCronSnapshot(cj, legible.Each(jobs, func(j *exportedJob) *job.Job { return j.Job }), s.events, s.now)
 	f = CronJob{Namespace: cj.Namespace, Name: cj.Name, Cause: causeOf(diagnosis.Finding{Cause: seen.Obstacle})}
 	jobs = slices.DeleteFunc(jobs, func(j *exportedJob) bool { return j.Status.Finished() })
@@ -29,7 +29,7 @@ func (s *simulator) forecastCronJob(cj *cronjob.CronJob) (f CronJob, err error) 
 	kind, past, unsure := seen.Obstacle.Kind, s.describeRuns(seen), slices.ContainsFunc(jobs, (*exportedJob).endIsUnknown)
 	l := slices.Concat(s.describeObstacle(seen), past, s.describeNextRun(f, seen, slot, unsure))
 	for _, ref := range cj.Status.Active {
-		if named(s.jobs, cj.Namespace, ref.Name) == nil {
+		if s.objects[[3]string{job.Kind, cj.Namespace, ref.Name}] == nil {
 			l.add("lists an active Job, %s, that is not in the input. The forecast assumes that it has ended; if not, concurrencyPolicy %s applies",
 				ref.Name, cj.Spec.ConcurrencyPolicy)
 		}

@@ -39,6 +39,12 @@ type export struct {
 	// It also has an entry for each Job of which only events are in the input.
 	unowned map[[2]string][]*pod.Pod
 	events  diagnosis.Events
+	// objects holds the Jobs, CronJobs and pods by kind, namespace and name.
+	objects map[[3]string]jobsim.Object
+	// controlled holds the Jobs by the namespace and name of their controller. lastComplete holds, by
+	// the same key, when the latest complete Job of a CronJob was created.
+	controlled   map[[2]string][]*exportedJob
+	lastComplete map[[2]string]time.Time
 }
 
 // exportedJob is a Job with its pods, in creation order.
@@ -88,7 +94,7 @@ type exportedJob struct {
 // readExport reads Jobs, CronJobs, pods and Events from kubectl get output.
 func readExport(streams []io.Reader, opts Options) (*export, error) {
 	objects := map[[3]string]jobsim.Object{}
-	e := &export{unowned: map[[2]string][]*pod.Pod{}, events: diagnosis.Events{}}
+	e := &export{unowned: map[[2]string][]*pod.Pod{}, events: diagnosis.Events{}, objects: objects}
 	kinds := []string{cronjob.Kind, job.Kind, pod.Kind, history.EventKind}
 	r := history.Reader{Want: wanted, Command: command, Only: kinds, ForManifest: forManifest, Observe: func(v history.Revision) {
 		m := v.Object.GetObjectMeta()
@@ -137,7 +143,12 @@ func readExport(streams []io.Reader, opts Options) (*export, error) {
 		}
 	}
 	finished := map[[2]string][]*exportedJob{} // by the namespace and name of the CronJob
+	e.controlled, e.lastComplete = map[[2]string][]*exportedJob{}, map[[2]string]time.Time{}
 	for _, j := range e.jobs {
+		if ref := j.ControllerOf(); ref != nil {
+			owner := [2]string{j.Namespace, ref.Name}
+			e.controlled[owner] = append(e.controlled[owner], j)
+		}
 		if !j.Status.Finished() {
 			e.earliest = history.Earlier(e.earliest, j.CreationTimestamp)
 		}
@@ -147,6 +158,9 @@ func readExport(streams []io.Reader, opts Options) (*export, error) {
 			j.learnFrom(finished[owner], cmp.Or(opts.Now, history.Later(e.latest, e.latestEvent)))
 		} else if j.Status.Finished() && owner[1] != "" {
 			finished[owner] = append(finished[owner], j)
+			if j.Status.IsTrue(job.Complete) {
+				e.lastComplete[owner] = j.CreationTimestamp
+			}
 		}
 	}
 	return e, nil

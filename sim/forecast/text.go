@@ -123,12 +123,9 @@ func (s *simulator) describePast(seen *diagnosis.Snapshot, pods []*pod.Pod) (l l
 
 // rankOfEnd returns the rank of a Job that has finished. A failure is old news if a later Job of its CronJob has completed.
 func (s *simulator) rankOfEnd(status job.ConditionType, namespace, cronJob string, at time.Time) rank {
-	recovered := func(j *exportedJob) bool {
-		return j.Namespace == namespace && j.cronJobName() == cronJob && j.CreationTimestamp.After(at) && j.Status.IsTrue(job.Complete)
-	}
 	if status == job.Complete {
 		return completed
-	} else if cronJob != "" && slices.ContainsFunc(s.jobs, recovered) {
+	} else if s.lastComplete[[2]string{namespace, cronJob}].After(at) {
 		return notable
 	}
 	return failed
