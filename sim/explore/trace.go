@@ -101,14 +101,12 @@ func (t *trace) observePod(o *pod.Pod, e sim.WatchEvent) {
 	}
 	counted := o.IsTerminal() && !o.HasFinalizer(job.TrackingFinalizer)
 	state := podState{since: e.At, exposed: o.Spec.NodeName != "" && !counted && e.Type != sim.Deleted}
-	for _, statuses := range [...][]pod.ContainerStatus{o.Status.InitContainerStatuses, o.Status.ContainerStatuses} {
-		for _, s := range statuses {
-			if s.State.Running != nil {
-				state.running = append(state.running, s.Name)
-			}
-			if end := s.State.Terminated; end != nil && end.ExitCode == exitTerminated && !o.Spec.HasSidecar(s.Name) {
-				t.signaled = true
-			}
+	for s := range o.Status.AllContainers() {
+		if s.State.Running != nil {
+			state.running = append(state.running, s.Name)
+		}
+		if end := s.State.Terminated; end != nil && end.ExitCode == exitTerminated && !o.Spec.HasSidecar(s.Name) {
+			t.signaled = true
 		}
 	}
 	if n := len(p.states); n > 0 && p.states[n-1].since == e.At {

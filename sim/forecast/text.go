@@ -390,7 +390,7 @@ func (j *exportedJob) describeSources() (l lines) {
 func (j *exportedJob) assumption() string {
 	spec := &j.Spec.Template.Spec
 	usual, share := workload.Outcome{Hang: true}, "they have so far"
-	for i, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+	for i, c := range containersOf(spec) {
 		o, from := j.withoutWorkload(c.Name, -1)
 		known := from == fromExport && j.sources[c.Name] != assumedToKeepRunning
 		if known && usual.ExitCode == 0 && (o.ExitCode != 0 || i >= len(spec.InitContainers) && o.After >= usual.After) {
@@ -406,7 +406,7 @@ func (j *exportedJob) assumption() string {
 		verb = "is evicted"
 	case usual.Hang:
 		return "The input does not show how long its containers take; use --do to say how they end. If the containers keep running,"
-	case j.mixed && field.ValueOr(j.Spec.CompletionMode, "") == job.Indexed:
+	case j.mixed && j.seen.Job.Indexed():
 		return "If each index goes on as it has, and new indexes do as most have,"
 	case j.mixed:
 		share = "only some have so far"

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/job"
@@ -94,9 +93,6 @@ type podHistory struct {
 
 func (h *podHistory) last() *pod.Pod { return h.states[len(h.states)-1] }
 
-// now returns the latest timestamp in any snapshot of the pod.
-func (h *podHistory) now() time.Time { return latest(h.last()) }
-
 // historiesOf groups pod snapshots by pod, in creation order, and assigns attempt numbers.
 func historiesOf(pods []*pod.Pod) []*podHistory {
 	byIdentity := map[identity]*podHistory{}
@@ -156,17 +152,12 @@ func number(list []*podHistory) {
 
 // followed reports whether pod p was created after the earlier pod had failed.
 func followed(before, p *pod.Pod) bool {
-	return before.Status.Phase == pod.Failed && !latestEnd(before).After(p.CreationTimestamp)
-}
-
-// latestEnd returns the time at which the pod's last container exited.
-func latestEnd(p *pod.Pod) (end time.Time) {
-	for s := range p.Status.AllContainers() {
-		if t := s.State.Terminated; t != nil && t.FinishedAt.After(end) {
-			end = t.FinishedAt
+	for s := range before.Status.AllContainers() {
+		if t := s.State.Terminated; t != nil && t.FinishedAt.After(p.CreationTimestamp) {
+			return false
 		}
 	}
-	return end
+	return before.Status.Phase == pod.Failed
 }
 
 // key identifies the containers that one learned workload rule applies to, by name patterns.
@@ -206,26 +197,22 @@ func (h *podHistory) teach(learned map[key]*learner, k key) {
 		l := learned[k]
 		if l == nil {
 			l = &learner{attempts: map[int]*Attempt{}, leftOut: map[string]int{}, waiting: map[string]int{}}
-			l.isInit = i < len(p.Spec.InitContainers) && !c.IsSidecar()
-			l.isSidecar = i < len(p.Spec.InitContainers) && c.IsSidecar()
-			l.policy = p.Spec.RestartPolicy
+			l.IsInit = i < len(p.Spec.InitContainers) && !c.IsSidecar()
+			l.IsSidecar = i < len(p.Spec.InitContainers) && c.IsSidecar()
+			l.RestartPolicy = p.Spec.RestartPolicy
 			learned[k] = l
 		}
-		l.pods++
+		l.Pods++
 		l.learn(h, c.Name, p.Spec.ContainerShouldRestart(c, 0) || p.Spec.AllContainersCouldRestart())
 	}
 }
 
 // learner collects the observed container runs from which one workload rule is built.
 type learner struct {
-	isInit, isSidecar bool
-	policy            pod.RestartPolicy
-	pods              int
-	runs              []numbered
-	attempts          map[int]*Attempt
-	goingRuns         int
-	longest           time.Duration
-	leftOut, waiting  map[string]int
+	Rule             // has the counts so far
+	runs             []numbered
+	attempts         map[int]*Attempt
+	leftOut, waiting map[string]int
 }
 
 // numbered is a container run that exited on its own, with its attempt number (0 if unknown).
@@ -264,8 +251,8 @@ func (l *learner) learn(h *podHistory, container string, restarts bool) {
 		case !ok:
 			l.count(numbered{attempt: attempt, isForgotten: true})
 		case r.state == going:
-			l.goingRuns++
-			l.longest = max(l.longest, r.length)
+			l.Going++
+			l.Longest = max(l.Longest, r.length)
 		case r.state == leftOut:
 			l.leftOut[r.why]++
 		default:
@@ -284,7 +271,7 @@ func (h *podHistory) runs(container string) (shown map[int]run, begun int) {
 			if s.Name != container {
 				continue
 			}
-			now, n := runsOf(s, c, h.now())
+			now, n := runsOf(s, c, latest(h.last()))
 			maps.Copy(shown, now)
 			begun = max(begun, n)
 		}
@@ -325,17 +312,13 @@ func (r *numbered) failed() bool { return r.isForgotten || r.exitCode != 0 }
 
 // rule builds a Rule from the collected runs.
 func (l *learner) rule(k key) Rule {
-	r := Rule{
-		Namespace: k.namespace, Job: k.job, Pod: k.pod, Container: k.container,
-		IsInit: l.isInit, IsSidecar: l.isSidecar, RestartPolicy: l.policy,
-		Pods: l.pods, Going: l.goingRuns, Longest: l.longest,
-		LeftOut: counts(l.leftOut), Waiting: counts(l.waiting),
-	}
+	r := l.Rule
+	r.Namespace, r.Job, r.Pod, r.Container = k.namespace, k.job, k.pod, k.container
+	r.Runs, r.LeftOut, r.Waiting = len(l.runs), counts(l.leftOut), counts(l.waiting)
 	for _, n := range slices.Sorted(maps.Keys(l.attempts)) {
 		r.Attempts = append(r.Attempts, *l.attempts[n])
 	}
 	for _, run := range l.runs {
-		r.Runs++
 		if run.failed() {
 			r.Failures++
 		}
@@ -365,10 +348,9 @@ func (l *learner) stretches(attempts []Attempt) []Stretch {
 		}
 		s.Runs, s.Failures = 0, 0
 		for _, r := range l.runs {
-			if len(list) > 1 && (r.attempt < s.First || s.Last != 0 && r.attempt > s.Last) {
-				continue
+			if len(list) == 1 || r.attempt >= s.First && (s.Last == 0 || r.attempt <= s.Last) {
+				s.count(r)
 			}
-			s.count(r)
 		}
 		s.sort()
 	}

@@ -5,7 +5,9 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
 // run is one run of a container, as recorded in the pod's status.
@@ -47,11 +49,7 @@ func cutOf(p *pod.Pod) cut {
 		earlier(d.LastTransitionTime, d.Reason)
 	}
 	if p.DeletionTimestamp != nil { // the timestamp marks the end of the grace period
-		at := *p.DeletionTimestamp
-		if grace := p.DeletionGracePeriodSeconds; grace != nil {
-			at = at.Add(-apitime.Seconds(*grace))
-		}
-		earlier(at, "Deleted")
+		earlier(p.DeletionTimestamp.Add(-apitime.Seconds(field.ValueOr(p.DeletionGracePeriodSeconds, 0))), "Deleted")
 	}
 	if p.Status.Phase == pod.Failed && p.Status.Reason != "" {
 		earlier(failedAt(p), p.Status.Reason)
@@ -76,12 +74,7 @@ func failedAt(p *pod.Pod) time.Time {
 }
 
 // latest returns the latest timestamp in a pod. The snapshot was taken at or after that time.
-func latest(p *pod.Pod) time.Time {
-	if t := p.Status.Latest(); t.After(p.CreationTimestamp) {
-		return t
-	}
-	return p.CreationTimestamp
-}
+func latest(p *pod.Pod) time.Time { return history.Later(p.CreationTimestamp, p.Status.Latest()) }
 
 // runsOf returns the runs that a container status shows, keyed by 1-based run number, and the
 // number of the latest run that has begun. now is the latest known time.
@@ -107,13 +100,13 @@ func runsOf(s *pod.ContainerStatus, c cut, now time.Time) (shown map[int]run, be
 
 func endedRun(t *pod.ContainerStateTerminated, c cut) run {
 	r := run{exitCode: t.ExitCode, reason: t.Reason}
-	if !t.StartedAt.IsZero() && t.StartedAt.Unix() > 0 { // a process that failed to start has the Unix epoch as its start time
+	if t.StartedAt.Unix() > 0 { // a process that failed to start has the Unix epoch as its start time
 		r.length = t.FinishedAt.Sub(t.StartedAt)
 	}
 	switch {
 	case t.Reason == pod.ReasonContainerStatusUnknown:
 		r.state, r.why = leftOut, pod.ReasonContainerStatusUnknown
-	case t.Reason == "Unknown" && t.ExitCode == 255: // containerd found the process gone
+	case (&history.Run{End: t}).Rebooted():
 		r.state, r.why = leftOut, "node reboot"
 	case c.reason != "" && !t.FinishedAt.Before(c.at):
 		r.state, r.why = leftOut, c.reason

@@ -98,8 +98,9 @@ func (d *writer) comment(format string, args ...any) {
 	fmt.Fprintf(&d.text, "%s# %s\n", strings.Repeat("  ", d.indent), legible.Line(fmt.Sprintf(format, args...)))
 }
 
-// inside calls write with one more level of indentation.
-func (d *writer) inside(write func()) {
+// under writes a key, and calls write with one more level of indentation for its value.
+func (d *writer) under(key string, write func()) {
+	d.line("%s", key)
 	d.indent++
 	write()
 	d.indent--
@@ -124,11 +125,9 @@ func (d *writer) rule(r *Rule) {
 	case r.IsSidecar:
 		d.line("run: hang")
 	case len(r.Stretches) == 1:
-		d.line("run:")
-		d.inside(func() { d.stretch(&r.Stretches[0]) })
+		d.under("run:", func() { d.stretch(&r.Stretches[0]) })
 	default:
-		d.line("run:")
-		d.inside(func() { d.attempts(r.Stretches) })
+		d.under("run:", func() { d.attempts(r.Stretches) })
 	}
 	d.indent = 0
 }
@@ -238,12 +237,10 @@ func (d *writer) attempts(list []Stretch) {
 		if s.Runs < Enough {
 			d.comment("Too little to learn from: %d runs are wanted.", Enough)
 		}
-		d.inside(func() {
-			d.prefix = "- "
-			d.line("attempts: %q", r.String())
-			d.line("run:")
-			d.inside(func() { d.stretch(s) })
-		})
+		d.indent, d.prefix = d.indent+1, "- "
+		d.line("attempts: %q", r.String())
+		d.under("run:", func() { d.stretch(s) })
+		d.indent--
 	}
 }
 
@@ -278,19 +275,22 @@ func (d *writer) ends(list []End, runs, failed int) {
 		return
 	}
 	n := len(e.Times)
+	what, of := legible.Count(failed, "failure"), failed
 	if e.ExitCode == 0 {
-		d.comment("%d of %s: %s", n, legible.Count(runs, "run"), percent(sweep.NewOdds(int64(n), int64(runs))))
-		d.line("chance: %d/%d", n, runs)
-		runs -= n
+		what, of, runs = legible.Count(runs, "run"), runs, runs-n
 	} else {
-		d.comment("%d of %s: %s", n, legible.Count(failed, "failure"), percent(sweep.NewOdds(int64(n), int64(failed))))
-		d.line("chance: %d/%d", n, failed)
 		failed -= n
 	}
-	d.line("then:")
-	d.inside(func() { d.end(e) })
-	d.line("else:")
-	d.inside(func() { d.ends(rest, runs, failed) })
+	d.chance(n, of, what, func() { d.end(e) }, func() { d.ends(rest, runs, failed) })
+}
+
+// chance writes a "chance" mapping whose first branch is taken n times in total. what names the
+// total in the comment.
+func (d *writer) chance(n, total int, what string, then, otherwise func()) {
+	d.comment("%d of %s: %s", n, what, percent(sweep.NewOdds(int64(n), int64(total))))
+	d.line("chance: %d/%d", n, total)
+	d.under("then:", then)
+	d.under("else:", otherwise)
 }
 
 // end writes one outcome: its exit code, reason and run times.
@@ -322,12 +322,8 @@ func (d *writer) bands(list []End, runs int) {
 		d.times(e)
 		return
 	}
-	d.comment("%d of %s took up to %s: %s", n, legible.Count(runs, "run"), e.Times[n-1], percent(sweep.NewOdds(int64(n), int64(runs))))
-	d.line("chance: %d/%d", n, runs)
-	d.line("then:")
-	d.inside(func() { d.bands(list[:1], n) })
-	d.line("else:")
-	d.inside(func() { d.bands(list[1:], runs-n) })
+	what := fmt.Sprintf("%s took up to %s", legible.Count(runs, "run"), e.Times[n-1])
+	d.chance(n, runs, what, func() { d.bands(list[:1], n) }, func() { d.bands(list[1:], runs-n) })
 }
 
 // do writes the exit code and reason of an outcome.
@@ -355,11 +351,7 @@ func (d *writer) times(e *End) {
 	if points[0] == points[len(points)-1] {
 		points = points[:1]
 	}
-	texts := make([]string, len(points))
-	for i, p := range points {
-		texts[i] = p.String()
-	}
-	d.line("after: %s", strings.Join(texts, ".."))
+	d.line("after: %s", strings.Join(legible.Each(points, time.Duration.String), ".."))
 }
 
 func quantile(q Quantile) string {

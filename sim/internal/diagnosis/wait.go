@@ -1,8 +1,6 @@
 package diagnosis
 
 import (
-	"slices"
-
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
@@ -79,7 +77,7 @@ func State(h *history.Pod, p Pod) Cause {
 	}
 	var running, exited []Cause
 	for s := range p.Status.AllContainers() {
-		i := slices.IndexFunc(h.Containers, func(c history.Container) bool { return c.Name == s.Name })
+		i := h.IndexOf(s.Name)
 		if i < 0 {
 			continue
 		}

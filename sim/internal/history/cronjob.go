@@ -1,11 +1,10 @@
 package history
 
 import (
-	"reflect"
 	"time"
 
-	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // CronJob is the history of a CronJob.
@@ -36,12 +35,7 @@ func (f *CronJob) Observe(v Revision) {
 		now.From = v.At
 	}
 	f.Spec = now.Spec
-	if old.Spec.Schedule != now.Spec.Schedule || old.Suspended() != now.Suspended() || !reflect.DeepEqual(old.Spec.TimeZone, now.Spec.TimeZone) {
+	if old.Spec.Schedule != now.Spec.Schedule || old.Suspended() != now.Suspended() || !field.SamePointer(old.Spec.TimeZone, now.Spec.TimeZone) {
 		f.Periods = append(f.Periods, now)
 	}
-}
-
-func cronJobTimes(o jobsim.Object) []*time.Time {
-	s := &o.(*cronjob.CronJob).Status
-	return []*time.Time{s.LastScheduleTime, s.LastSuccessfulTime}
 }

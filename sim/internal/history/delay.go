@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -60,7 +61,7 @@ func (f *Job) plannedDelays() map[string][]Delay {
 		d := Delay{Until: r.Until, Planned: time.Duration(r.Args[1].Number), Reason: r}
 		d.From = d.Until.Add(-d.Planned)
 		if f.PerIndex() {
-			d.Index = indexArg(r)
+			d.Index = cmp.Or(r.Args[2].Name, fmt.Sprint(r.Args[2].Number))
 		}
 		planned[d.Index] = append(planned[d.Index], d)
 	}
@@ -131,14 +132,6 @@ func successes(pods []*Pod) []*Pod {
 	}
 	slices.SortStableFunc(list, func(x, y *Pod) int { return x.Ended.Compare(y.Ended) })
 	return list
-}
-
-// indexArg returns the completion index that a back-off reason refers to.
-func indexArg(r Reason) string {
-	if r.Args[2].Name != "" {
-		return r.Args[2].Name
-	}
-	return fmt.Sprint(r.Args[2].Number)
 }
 
 // failedPods tracks the pods of a Job that have failed since its latest success. It must be

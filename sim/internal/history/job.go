@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -50,15 +51,6 @@ func (f *Job) Observe(v Revision) {
 	}
 }
 
-func jobTimes(o jobsim.Object) []*time.Time {
-	s := &o.(*job.Job).Status
-	times := []*time.Time{s.StartTime, s.CompletionTime}
-	for i := range s.Conditions {
-		times = append(times, &s.Conditions[i].LastTransitionTime)
-	}
-	return times
-}
-
 func (f *Job) observeCondition(v Revision, c *job.Condition) {
 	latest := -1 // index of the latest entry of this type in f.Conditions
 	for i := range f.Conditions {
@@ -78,10 +70,8 @@ func (f *Job) observeCondition(v Revision, c *job.Condition) {
 // Condition returns the first condition of one of the types that became True, or nil.
 func (f *Job) Condition(types ...job.ConditionType) *Condition {
 	for i := range f.Conditions {
-		for _, t := range types {
-			if f.Conditions[i].Type == t {
-				return &f.Conditions[i]
-			}
+		if slices.Contains(types, f.Conditions[i].Type) {
+			return &f.Conditions[i]
 		}
 	}
 	return nil
@@ -119,8 +109,8 @@ func (f *Job) Indexed() bool {
 // Changes describes the changes between two Job specs, or returns "" if there are none.
 func Changes(old, spec *job.Spec) string {
 	var changes []string
-	note := func(name string, old, now any) {
-		if a, b := fmt.Sprint(old), fmt.Sprint(now); a != b {
+	note := func(name string, a, b string) {
+		if a != b {
 			changes = append(changes, fmt.Sprintf("%s: %s -> %s", name, a, b))
 		}
 	}
@@ -129,7 +119,7 @@ func Changes(old, spec *job.Spec) string {
 	note("backoffLimit", number(old.BackoffLimit), number(spec.BackoffLimit))
 	note("maxFailedIndexes", number(old.MaxFailedIndexes), number(spec.MaxFailedIndexes))
 	note("activeDeadlineSeconds", number(old.ActiveDeadlineSeconds), number(spec.ActiveDeadlineSeconds))
-	note("suspend", old.Suspend != nil && *old.Suspend, spec.Suspend != nil && *spec.Suspend)
+	note("suspend", fmt.Sprint(old.Suspend != nil && *old.Suspend), fmt.Sprint(spec.Suspend != nil && *spec.Suspend))
 	return strings.Join(changes, ", ")
 }
 

@@ -16,15 +16,13 @@ type Kind struct {
 	// NewObject returns an empty object, and NewHistory an empty history.
 	NewObject  func() jobsim.Object
 	NewHistory func() Object
-	// times returns the timestamps in an object's status. Some may be nil or zero.
-	times func(jobsim.Object) []*time.Time
 }
 
 // Kinds lists the kinds that have a history, owners first.
 var Kinds = []Kind{
-	{cronjob.APIVersion, cronjob.Kind, func() jobsim.Object { return &cronjob.CronJob{} }, func() Object { return &CronJob{} }, cronJobTimes},
-	{job.APIVersion, job.Kind, func() jobsim.Object { return &job.Job{} }, func() Object { return &Job{} }, jobTimes},
-	{pod.APIVersion, pod.Kind, func() jobsim.Object { return &pod.Pod{} }, func() Object { return &Pod{} }, podTimes},
+	{cronjob.APIVersion, cronjob.Kind, func() jobsim.Object { return &cronjob.CronJob{} }, func() Object { return &CronJob{} }},
+	{job.APIVersion, job.Kind, func() jobsim.Object { return &job.Job{} }, func() Object { return &Job{} }},
+	{pod.APIVersion, pod.Kind, func() jobsim.Object { return &pod.Pod{} }, func() Object { return &Pod{} }},
 }
 
 // KindOf returns the named kind, or nil if it has no history.
@@ -44,7 +42,19 @@ func LatestTime(object jobsim.Object) time.Time {
 	if m.DeletionTimestamp != nil {
 		t = Later(t, m.DeletionTimestamp.Add(-graceOf(m)))
 	}
-	for _, at := range KindOf(object.GetTypeMeta().Kind).times(object) {
+	var stamps []*time.Time
+	switch o := object.(type) {
+	case *pod.Pod:
+		t = Later(t, o.Status.Latest())
+	case *cronjob.CronJob:
+		stamps = append(stamps, o.Status.LastScheduleTime, o.Status.LastSuccessfulTime)
+	case *job.Job:
+		stamps = append(stamps, o.Status.StartTime, o.Status.CompletionTime)
+		for _, c := range o.Status.Conditions {
+			t = Later(t, c.LastTransitionTime)
+		}
+	}
+	for _, at := range stamps {
 		if at != nil {
 			t = Later(t, *at)
 		}

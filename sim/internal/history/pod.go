@@ -1,10 +1,12 @@
 package history
 
 import (
+	"slices"
 	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -92,10 +94,7 @@ func (f *Pod) Observe(v Revision) {
 	}
 	f.Common.Observe(v)
 	f.Spec, f.Status = p.Spec, p.Status
-	var scheduled pod.Condition
-	if c := p.Status.Condition(pod.Scheduled); c != nil {
-		scheduled = *c
-	}
+	scheduled := field.ValueOr(p.Status.Condition(pod.Scheduled), pod.Condition{})
 	if f.Bound.IsZero() && p.Spec.NodeName != "" {
 		f.Bound = v.moment(scheduled.LastTransitionTime)
 	}
@@ -107,7 +106,9 @@ func (f *Pod) Observe(v Revision) {
 		f.Stopping = v.moment(p.DeletionTimestamp.Add(-f.Grace))
 	}
 	for c := range p.Status.AllContainers() {
-		f.observeContainer(v, c)
+		if i := f.IndexOf(c.Name); i >= 0 {
+			f.Containers[i].observe(v, c)
+		}
 	}
 	if f.Ended.IsZero() && p.IsTerminal() {
 		f.Ended = v.moment(f.LatestFinish())
@@ -120,13 +121,9 @@ func (f *Pod) Observe(v Revision) {
 	}
 }
 
-func (f *Pod) observeContainer(v Revision, s *pod.ContainerStatus) {
-	for i := range f.Containers {
-		if c := &f.Containers[i]; c.Name == s.Name {
-			c.observe(v, s)
-			return
-		}
-	}
+// IndexOf returns the index of the named container in f.Containers, or -1 if there is none.
+func (f *Pod) IndexOf(container string) int {
+	return slices.IndexFunc(f.Containers, func(c Container) bool { return c.Name == container })
 }
 
 // observe updates the history from a container's status. LastTerminationState describes the run
@@ -166,9 +163,7 @@ func (c *Container) run(number int32) *Run {
 	if i > 0 && c.Runs[i-1].Number == number {
 		return &c.Runs[i-1]
 	}
-	c.Runs = append(c.Runs, Run{})
-	copy(c.Runs[i+1:], c.Runs[i:])
-	c.Runs[i] = Run{Number: number}
+	c.Runs = slices.Insert(c.Runs, i, Run{Number: number})
 	return &c.Runs[i]
 }
 
@@ -258,14 +253,9 @@ func (f *Pod) Outcome() Outcome {
 // Index returns the completion index, or "" if the pod has none.
 func (f *Pod) Index() string { return f.Meta.Annotations[job.CompletionIndexAnnotation] }
 
-func podTimes(o jobsim.Object) []*time.Time { return []*time.Time{new(o.(*pod.Pod).Status.Latest())} }
-
 // graceOf returns an object's deletion grace period, or 0 if it has none.
 func graceOf(m *jobsim.ObjectMeta) time.Duration {
-	if m.DeletionGracePeriodSeconds == nil {
-		return 0
-	}
-	return apitime.Seconds(max(0, *m.DeletionGracePeriodSeconds))
+	return apitime.Seconds(max(0, field.ValueOr(m.DeletionGracePeriodSeconds, 0)))
 }
 
 // IsPull reports whether a reason says that an image cannot be pulled (upstream:
@@ -321,11 +311,8 @@ type PullWait struct {
 func (f *Pod) PullWaits() []PullWait {
 	var list []PullWait
 	for _, c := range f.Containers {
-		for _, w := range c.Waits {
-			if IsPull(w.Reason) {
-				list = append(list, PullWait{w, c.Name})
-				break
-			}
+		if i := slices.IndexFunc(c.Waits, func(w Wait) bool { return IsPull(w.Reason) }); i >= 0 {
+			list = append(list, PullWait{c.Waits[i], c.Name})
 		}
 	}
 	return list

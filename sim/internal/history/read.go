@@ -320,14 +320,9 @@ func kindOf(raw []byte) (string, error) {
 func seconds(text string) (time.Duration, error) {
 	whole, rest, _ := strings.Cut(text, ".")
 	n, err := strconv.ParseInt(whole, 10, 64)
-	if err != nil || n < 0 || n > int64(1<<63-1)/int64(time.Second)-1 || len(rest) > 9 {
+	nanos, errRest := strconv.ParseInt(rest+strings.Repeat("0", max(0, 9-len(rest))), 10, 64)
+	if err != nil || n < 0 || n > int64(1<<63-1)/int64(time.Second)-1 || errRest != nil || nanos < 0 || len(rest) > 9 {
 		return 0, fmt.Errorf("invalid value %q: must be a number of seconds", text)
-	}
-	nanos := int64(0)
-	if rest != "" {
-		if nanos, err = strconv.ParseInt(rest+strings.Repeat("0", 9-len(rest)), 10, 64); err != nil || nanos < 0 {
-			return 0, fmt.Errorf("invalid value %q: must be a number of seconds", text)
-		}
 	}
 	return apitime.Seconds(n) + time.Duration(nanos), nil
 }
