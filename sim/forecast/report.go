@@ -101,14 +101,20 @@ func (f *Forecast) paragraphs(all bool) (list []paragraph) {
 		add(cronjob.Kind, c.Namespace, c.Name, c.NextStep, c.Explanation)
 	}
 	slices.SortStableFunc(each, func(a, b paragraph) int { return cmp.Or(cmp.Compare(a.rank, b.rank), b.at.Compare(a.at)) })
+	type topic struct {
+		rank        rank
+		kind, cause string
+	}
+	shared := map[topic]int{} // the index in list of the paragraph on each topic
 	for _, p := range each {
-		shares := func(q paragraph) bool {
-			return q.rank == p.rank && q.kind == p.kind && (p.rank >= unseen || p.cause != "" && q.cause == p.cause)
+		t := topic{p.rank, p.kind, p.cause}
+		if p.rank >= unseen {
+			t.cause = ""
 		}
-		if i := slices.IndexFunc(list, shares); i >= 0 && !all {
+		if i, ok := shared[t]; ok && !all && (p.rank >= unseen || p.cause != "") {
 			list[i].names = append(list[i].names, p.names...)
 		} else {
-			list = append(list, p)
+			shared[t], list = len(list), append(list, p)
 		}
 	}
 	if len(f.CronJobs)+len(f.MissingJobs) > 0 || slices.ContainsFunc(f.Jobs, func(j Job) bool { return !j.Finished }) {
