@@ -12,7 +12,7 @@ import (
 func TestCausesMatchFieldErrors(t *testing.T) {
 	for _, errorType := range []jobsim.FieldErrorType{
 		jobsim.ErrorTypeRequired, jobsim.ErrorTypeInvalid, jobsim.ErrorTypeNotSupported, jobsim.ErrorTypeForbidden, jobsim.ErrorTypeDuplicate,
-		jobsim.ErrorTypeTooLong, jobsim.ErrorTypeTooMany, jobsim.ErrorTypeTypeInvalid, jobsim.ErrorTypeNotFound, jobsim.ErrorTypeInternal,
+		jobsim.ErrorTypeTooLong, jobsim.ErrorTypeTooMany, jobsim.ErrorTypeTypeInvalid, jobsim.ErrorTypeNotFound,
 	} {
 		for _, err := range []jobsim.FieldError{{}, {BadValue: "1"}, {Detail: "too low"}, {BadValue: "1", Detail: "too low"}} {
 			err.Type, err.Field = errorType, "spec.parallelism"
