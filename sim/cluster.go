@@ -50,7 +50,7 @@ import (
 // safe for concurrent use, but separate Clusters may run concurrently.
 type Cluster struct {
 	cfg Config
-	disruptions
+	internals
 
 	// These fields are not pointers, so that read methods work on the zero Cluster.
 	loop    loop.Loop

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/inspect"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
@@ -18,12 +19,24 @@ func (c *Cluster) KillContainer(namespace, name, container string, exitCode int3
 	return c.changePod(namespace, name, func(r *store.Pod) error { return c.kubelets.Kill(r, container, exitCode, reason) })
 }
 
-// disruptions gives package explore access to a disrupter.
-type disruptions = hidden.Field[nodes.Disrupter]
+// internals gives the other packages of this module access to an insider.
+type internals = hidden.Field[*insider]
 
-type disrupter Cluster
+// insider has the methods of a Cluster that are not public. It implements [nodes.Disrupter].
+type insider Cluster
 
-func (d *disrupter) AddSpare(name string) error {
+// Unused returns the lines of [Cluster.Unused] in parts.
+func (d *insider) Unused() []inspect.Unused { return hidden.Of(d.workload).Unused() }
+
+// Message returns the message of an error from a run, without the name of this package.
+func (*insider) Message(err error) string {
+	if e, ok := err.(interface{ message() string }); ok {
+		return e.message()
+	}
+	return err.Error()
+}
+
+func (d *insider) AddSpare(name string) error {
 	c := (*Cluster)(d)
 	if err := c.AddNode(Node{Name: name}); err != nil {
 		return err
@@ -32,7 +45,7 @@ func (d *disrupter) AddSpare(name string) error {
 	return nil
 }
 
-func (d *disrupter) SetFull(name string, full bool) error {
+func (d *insider) SetFull(name string, full bool) error {
 	c := (*Cluster)(d)
 	return c.changeNode(name, func(n *nodes.Node) error {
 		before := *n

@@ -75,7 +75,7 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 		return err
 	}
 	c.cfg, c.workload, c.pool, c.archiveBatch = cfg, work, pool, store.ArchiveBatch
-	c.disruptions = hidden.New[nodes.Disrupter]((*disrupter)(c))
+	c.internals = hidden.New((*insider)(c))
 
 	c.loop.Start, c.loop.MaxSteps = cfg.Start, cfg.MaxSteps
 	c.guard.PanicError = c.panicError

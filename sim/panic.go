@@ -36,8 +36,10 @@ type PanicError struct {
 	Seed uint64
 }
 
-func (e *PanicError) Error() string {
-	text := fmt.Sprintf("sim: at %s: %s: ", e.At, e.During)
+func (e *PanicError) Error() string { return "sim: " + e.message() }
+
+func (e *PanicError) message() string {
+	text := fmt.Sprintf("at %s: %s: ", e.At, e.During)
 	if e.Pod != "" {
 		text += fmt.Sprintf("pod %s, container %s: ", e.Pod, e.Container)
 	}

@@ -14,7 +14,7 @@ import (
 // period also run.
 func (c *Cluster) RunFor(d time.Duration) error {
 	if d < 0 {
-		return fmt.Errorf("sim: RunFor: Invalid value: %s: must be greater than or equal to 0", d)
+		return runError(fmt.Sprintf("RunFor: Invalid value: %s: must be greater than or equal to 0", d))
 	}
 	if err := c.mayRun(); err != nil {
 		return err
@@ -46,7 +46,7 @@ func (c *Cluster) RunFor(d time.Duration) error {
 // retries are left at that point, RunUntil returns an *IdleError instead.
 func (c *Cluster) RunUntil(condition func(*Cluster) bool) error {
 	if condition == nil {
-		return errors.New("sim: RunUntil: the condition is nil")
+		return runError("RunUntil: the condition is nil")
 	}
 	if err := c.mayRun(); err != nil {
 		return err
@@ -173,11 +173,11 @@ func (c *Cluster) mayRun() error {
 	case c.guard.Broken() != nil:
 		return c.guard.Broken()
 	case c.running:
-		return errors.New("sim: a run is under way: neither a function that it calls nor another goroutine may run the cluster")
+		return runError("a run is under way: neither a function that it calls nor another goroutine may run the cluster")
 	case c.live != nil && !c.live.serving:
 		return errFollowed
 	case c.guard.Calling() != "":
-		return fmt.Errorf("sim: %s must not run the cluster", c.guard.Calling())
+		return runError(fmt.Sprintf("%s must not run the cluster", c.guard.Calling()))
 	}
 	return nil
 }

@@ -129,7 +129,7 @@ func (c *Cluster) followSlots(d time.Duration, cronJobs func() ([]*store.CronJob
 		return err
 	}
 	if d < 0 {
-		return fmt.Errorf("sim: Slots: Invalid value: %s: must be greater than or equal to 0", d)
+		return runError(fmt.Sprintf("Slots: Invalid value: %s: must be greater than or equal to 0", d))
 	}
 	return slots.Follow(slots.Options{
 		Loop: &c.loop, Objects: c.store.View(0), Controller: c.cronJobController, Settings: c.cfg.CronJobController, RunFor: c.RunFor,

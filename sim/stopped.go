@@ -41,12 +41,14 @@ type BoundError struct {
 	Seed uint64
 }
 
-func (e *BoundError) Error() string {
+func (e *BoundError) Error() string { return "sim: " + e.message() }
+
+func (e *BoundError) message() string {
 	if e.Kind == StallBound {
-		return fmt.Sprintf("sim: stopped at %s: time does not advance: there were %s, because each pod fails at once and is replaced without delay; "+
+		return fmt.Sprintf("stopped at %s: time does not advance: there were %s, because each pod fails at once and is replaced without delay; "+
 			"let the pods take time, as in \"fail after 1s\" (seed %d)%s", e.At, e.Bound, e.Seed, still(e.Going))
 	}
-	return fmt.Sprintf("sim: stopped at %s: the bound of %s was reached (seed %d)%s", e.At, e.Bound, e.Seed, still(e.Going))
+	return fmt.Sprintf("stopped at %s: the bound of %s was reached (seed %d)%s", e.At, e.Bound, e.Seed, still(e.Going))
 }
 
 func (c *Cluster) bounded(kind BoundKind, bound string) error {
@@ -75,12 +77,14 @@ type IdleError struct {
 	Seed uint64
 }
 
-func (e *IdleError) Error() string {
+func (e *IdleError) Error() string { return "sim: " + e.message() }
+
+func (e *IdleError) message() string {
 	left := "nothing is left to happen"
 	if e.Repeats {
 		left += " but the same retries"
 	}
-	return fmt.Sprintf("sim: stopped at %s: %s (seed %d)%s", e.At, left, e.Seed, still(e.Going))
+	return fmt.Sprintf("stopped at %s: %s (seed %d)%s", e.At, left, e.Seed, still(e.Going))
 }
 
 func (c *Cluster) idle(repeats bool) *IdleError {
@@ -104,6 +108,12 @@ func (e *EndlessError) Error() string {
 	return fmt.Sprintf("sim: stopped at %s: the schedule of cronjob %s has no end: use RunFor or RunUntil, "+
 		"or suspend or delete the CronJob at some time", e.At, strings.Join(e.CronJobs, ", "))
 }
+
+// A runError says why a run cannot begin.
+type runError string
+
+func (e runError) Error() string   { return "sim: " + e.message() }
+func (e runError) message() string { return string(e) }
 
 // IsBound reports whether err is or wraps a [*BoundError] or an [*IdleError]. Both mean that a
 // simulation stopped before it finished.

@@ -127,9 +127,18 @@ func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 	return status
 }
 
-// formatError formats err for printing, with the prefix "error: ". A kubectl error keeps its own
-// prefix.
+const errorPrefix = "error: "
+
+// formatError formats err for printing, with errorPrefix. A kubectl error keeps its own prefix.
 func formatError(err error) string {
+	if _, ok := errors.AsType[*kubectl.Error](err); ok {
+		return errorText(err)
+	}
+	return errorPrefix + errorText(err)
+}
+
+// errorText returns the messages of err, shortened to a readable number of lines.
+func errorText(err error) string {
 	text := strings.Join(messages(nil, err), "\n")
 	if _, ok := errors.AsType[*kubectl.Error](err); !ok { // kubectl prints the API server's message in full
 		text = withoutPodRestartPolicy(text, err)
@@ -138,10 +147,7 @@ func formatError(err error) string {
 	if more := len(lines) - legible.MaxItems; more > 1 { // a list that was already shortened has one extra line that says so
 		text = fmt.Sprintf("%s\nand %d more lines", strings.Join(lines[:legible.MaxItems], "\n"), more)
 	}
-	if _, ok := errors.AsType[*kubectl.Error](err); ok {
-		return text
-	}
-	return "error: " + strings.TrimPrefix(text, "error: ")
+	return text
 }
 
 // withoutPodRestartPolicy removes a misleading error from text, the message of err. The API server

@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -18,8 +19,8 @@ import (
 // run stopped early, the reason.
 func (s *simulation) ending(err error) error {
 	if stop := s.whyStopped(err); stop != "" {
-		const prefix = "error: " // added when the error is printed, so it counts for wrapping
-		stop = strings.TrimPrefix(screenOf(s.env.terminal).wrap(prefix+stop, "    "), prefix)
+		// The prefix is added when the error is printed, so it counts for wrapping.
+		stop = screenOf(s.env.terminal).wrap(errorPrefix+stop, "    ")[len(errorPrefix):]
 		return &statusError{exitBound, errors.New(strings.TrimSuffix(stop, "\n"))}
 	}
 	if err != nil {
@@ -62,7 +63,7 @@ func (s *simulation) whyStopped(err error) string {
 	case bounded && bound.Kind == sim.ByteBound:
 		return fmt.Sprintf("stopped at %s of virtual time%s: the cluster stores more than %d bytes; raise the limit with --max-bytes%s", at, s.podsSoFar(), s.maxBytes, listed(bound.Going))
 	case bounded && bound.Kind == sim.StallBound:
-		return strings.TrimPrefix(bound.Error(), "sim: ")
+		return hidden.Of(s.cluster).Message(bound)
 	case bounded:
 		return fmt.Sprintf("stopped at %s: the next event is later than the latest time that jobsim can simulate%s", at, listed(bound.Going))
 	case err == nil && s.cluster.Elapsed() < s.until && s.pilesUp():

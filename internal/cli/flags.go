@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -196,14 +197,14 @@ func twoDashes(cmd *cobra.Command, err error) string {
 
 // plainCause returns the message of err, with errors from package strconv put into plain English.
 func plainCause(err error) string {
-	text := err.Error()
-	if strings.HasPrefix(text, "strconv.ParseBool") {
+	number, ok := err.(*strconv.NumError)
+	switch {
+	case !ok:
+		return err.Error()
+	case number.Func == "ParseBool":
 		return "must be true or false"
 	}
-	if strings.HasPrefix(text, "strconv.") {
-		return "must be a whole number, and not too large"
-	}
-	return text
+	return "must be a whole number, and not too large"
 }
 
 // usageError returns an error for an invalid command line, with a pointer to --help.

@@ -97,7 +97,7 @@ func Preview(ctx context.Context, r PreviewRequest) PreviewReport {
 		report.Notes += fmt.Sprintf("Warning: and %d more\n", e.warnings-legible.MaxItems)
 	}
 	if err != nil && err.Error() != "" { // a failed Job is an exit status without a message
-		report.Error = strings.TrimPrefix(formatError(r.withLines(err)), "error: ")
+		report.Error = errorText(r.withLines(err))
 	}
 	if first := stdinLine.FindStringSubmatch(report.Error); first != nil {
 		report.Line, _ = strconv.Atoi(first[2])

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -99,14 +100,14 @@ func (s *simulation) warnOfUnused() {
 	if s.cutShort {
 		return
 	}
-	for _, line := range s.cluster.Unused() {
-		switch step := strings.TrimLeft(strings.TrimPrefix(line, "rule 1"), ": "); {
+	for _, part := range hidden.Of(s.cluster).Unused() {
+		switch {
 		case s.do == "":
-			s.env.warn("part of the workload was not used: " + line)
-		case strings.HasPrefix(step, "("): // the whole rule is unused
+			s.env.warn("part of the workload was not used: " + part.String())
+		case len(part) == 1: // the single rule that --do makes
 			s.env.warn(s.env.either("--do", doField) + " was not used: no container started")
 		default:
-			s.env.warn(s.env.either("--do", doField) + ": no container reached " + step)
+			s.env.warn(s.env.either("--do", doField) + ": no container reached " + part[1:].String())
 		}
 	}
 }

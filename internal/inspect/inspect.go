@@ -1,7 +1,10 @@
-// Package inspect declares the queries about a workload that the shortcuts of this module need.
+// Package inspect declares the queries about a workload that the shortcuts and commands of this module need.
 package inspect
 
-import "time"
+import (
+	"strings"
+	"time"
+)
 
 // An Inspector describes container runs without changing the state of a workload. Its type arguments
 // are workload.Attempt and workload.Outcome.
@@ -21,7 +24,15 @@ type Inspector[Attempt, Outcome any] interface {
 	// Later returns every outcome that the attempt and all later attempts can have, each with its
 	// longest run time. An outcome that cannot be predicted has Err set.
 	Later(Attempt) []Outcome
+	// Unused returns the lines of Instance.Unused in parts.
+	Unused() []Unused
 }
+
+// Unused describes a part of a workload that no container run has used. The last element names the
+// part. The elements before it are the labels of the enclosing parts, outermost first.
+type Unused []string
+
+func (u Unused) String() string { return strings.Join(u, ": ") }
 
 // End says when and how a container run ends.
 type End struct {

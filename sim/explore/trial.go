@@ -147,4 +147,4 @@ func (t *Trial) result() Result {
 	return r
 }
 
-func disrupterOf(c *sim.Cluster) nodes.Disrupter { return hidden.Of[nodes.Disrupter](c) }
+func disrupterOf(c *sim.Cluster) nodes.Disrupter { return hidden.Of(c) }

@@ -71,7 +71,7 @@ func (s *Session) kubectl(c *call) (string, error) {
 	if !s.checking && (!s.inPlanned || kubectl.Verb(args...) != "delete") {
 		k.Follow = func(limit time.Duration, over func(jobsim.Object) bool) error {
 			err := s.follow(limit, over, kubectl.FollowsLog(args...))
-			return whyStopped(err, "within 5m "+c.line)
+			return s.whyStopped(err, "within 5m "+c.line)
 		}
 	}
 	text, refused, err := s.print(func(b *strings.Builder) error {

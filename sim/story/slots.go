@@ -27,7 +27,7 @@ func (s *Session) slots(c *call) (string, error) {
 	from := s.cluster.Elapsed()
 	for slot, err := range s.cluster.Slots(r.namespace, r.name, length) {
 		if err != nil {
-			return b.String(), plain(err)
+			return b.String(), s.plain(err)
 		}
 		if s.ctx.Err() != nil {
 			s.interrupted, s.repeat = true, fmt.Sprintf("run %s", s.cluster.Elapsed()-from)
@@ -39,7 +39,7 @@ func (s *Session) slots(c *call) (string, error) {
 	}
 	if s.interrupted {
 		if err := s.interrupt(); err != nil {
-			return "", plain(err)
+			return "", s.plain(err)
 		}
 		return s.pass(lasting(0), false)
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -232,25 +233,25 @@ func (s *Session) pass(far span, events bool) (string, error) {
 // time. If the run stopped early, it returns an error that says why.
 func (s *Session) passed(err, refused error) (string, error) {
 	if err != nil {
-		return "", whyStopped(err, "run 1h")
+		return "", s.whyStopped(err, "run 1h")
 	}
 	return fmt.Sprintf("%s: now\n", s.cluster.Elapsed()), refused
 }
 
 // whyStopped rewords a simulation error for the author of a story. bounded is an example command
 // with a time limit, to suggest if the run is endless.
-func whyStopped(err error, bounded string) error {
+func (s *Session) whyStopped(err error, bounded string) error {
 	if err == nil {
 		return nil
 	}
 	if endless, ok := errors.AsType[*sim.EndlessError](err); ok {
 		return fmt.Errorf("the schedule of cronjob %s has no end: say how far to go, as in %s", strings.Join(endless.CronJobs, ", "), bounded)
 	}
-	return plain(err)
+	return s.plain(err)
 }
 
-// plain strips the "sim: " prefix from an error.
-func plain(err error) error { return errors.New(strings.TrimPrefix(err.Error(), "sim: ")) }
+// plain returns the error of a run without the name of package sim.
+func (s *Session) plain(err error) error { return errors.New(hidden.Of(s.cluster).Message(err)) }
 
 // watch implements the "watch" command, which advances time and prints changes as kubectl get -w
 // does.

@@ -33,6 +33,8 @@ func (i *inspector) Branches(a Attempt) []branch {
 	return branchesOf(i.work, &a)
 }
 
+func (i *inspector) Unused() []inspect.Unused { return appendUnused(nil, i.work) }
+
 func endOf(w Workload, a *Attempt) (inspect.End, bool) {
 	switch w := w.(type) {
 	case *choice:

@@ -114,11 +114,10 @@ func settle(w Workload, a Attempt) Outcome {
 //
 // A custom Workload can add to the list by defining a method Unused() []string.
 func (i *Instance) Unused() []string {
-	if i == nil {
-		return nil
-	}
 	var lines []string
-	collectUnused("", i.work, &lines)
+	for _, u := range appendUnused(nil, i) {
+		lines = append(lines, u.String())
+	}
 	return lines
 }
 
@@ -263,33 +262,36 @@ func (b *beginning) fail(err error) {
 	b.errs = append(b.errs, err)
 }
 
-func collectUnused(path string, w Workload, lines *[]string) {
+// appendUnused appends the unused parts of w to list. path holds the labels of the parts that enclose w.
+func appendUnused(list []inspect.Unused, w Workload, path ...string) []inspect.Unused {
+	path = slices.Clip(path) // each append must copy it
 	switch w := w.(type) {
 	case Outcome:
-		collectUnused(path, w.Next, lines)
+		return appendUnused(list, w.Next, path...)
 	case composite:
 		for _, p := range w.parts() {
-			collectUnusedPart(path, p, lines)
+			switch {
+			case p.label == "":
+				list = appendUnused(list, p.work, path...)
+			case p.used:
+				list = appendUnused(list, p.work, append(path, p.label)...)
+			case !p.optional:
+				list = append(list, append(path, p.label+" ("+describe(p.work)+")"))
+			}
 		}
 	case wrapper:
 		inner, _ := w.Wrapped()
 		for _, i := range inner {
-			collectUnused(path, i, lines)
+			list = appendUnused(list, i, path...)
+		}
+	case *Instance:
+		if w != nil {
+			return appendUnused(list, w.work, path...)
 		}
 	case interface{ Unused() []string }:
 		for _, line := range w.Unused() {
-			*lines = append(*lines, path+line)
+			list = append(list, append(path, line))
 		}
 	}
-}
-
-func collectUnusedPart(path string, p part, lines *[]string) {
-	switch {
-	case p.label == "":
-		collectUnused(path, p.work, lines)
-	case p.used:
-		collectUnused(path+p.label+": ", p.work, lines)
-	case !p.optional:
-		*lines = append(*lines, path+p.label+" ("+describe(p.work)+")")
-	}
+	return list
 }

@@ -74,7 +74,9 @@ func (q *workQueue) Unused() []string {
 	if q.state != nil && q.state.done < q.items {
 		lines = append(lines, fmt.Sprintf("work queue: %d of %d items never done", q.items-q.state.done, q.items))
 	}
-	collectUnused("work queue item: ", q.item, &lines)
+	for _, u := range appendUnused(nil, q.item, "work queue item") {
+		lines = append(lines, u.String())
+	}
 	return lines
 }
 
