@@ -178,10 +178,8 @@ func containersOf(j *job.Job) (names []string) {
 // instead returns r with its run times and outcomes replaced by --run and --ends, if those are set.
 func (o *boundsOptions) instead(r workload.Extent) workload.Extent {
 	if o.ends != nil {
-		r.MaySucceed, r.MayFail, r.MayHang, r.ExitCodes = false, false, false, nil
-		for _, end := range o.ends {
-			*map[string]*bool{"succeed": &r.MaySucceed, "fail": &r.MayFail, "hang": &r.MayHang}[end] = true
-		}
+		r.MaySucceed, r.MayFail = slices.Contains(o.ends, "succeed"), slices.Contains(o.ends, "fail")
+		r.MayHang, r.ExitCodes = slices.Contains(o.ends, "hang"), nil
 	}
 	if o.runTimes != nil {
 		r.Shortest, r.Longest = o.runTimes[0], o.runTimes[1]

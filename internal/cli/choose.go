@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -44,22 +43,15 @@ flags, 3 if interrupted.`
 
 // chooseOptions holds the arguments and flags of jobsim choose.
 type chooseOptions struct {
-	input
+	sampling
 	chooser sweep.Chooser
-	job     string
-	until   time.Duration
-	engine  string
-	output  string
-	to      string
-	quiet   bool
 }
 
 var chooseOutputs = []string{"text", "wide", "json"}
 
 func (o *chooseOptions) define(cmd *cobra.Command) {
-	*o = chooseOptions{output: "text", until: aYear}
-	o.input.define(cmd)
-	o.defineSet(cmd)
+	o.output, o.chooser.Sweep.Worst = "text", -1
+	o.sampling.define(cmd, &o.chooser.Sweep)
 	flags := cmd.Flags()
 	flags.Var(funcValue{"P", func(s string) (err error) {
 		o.chooser.Want, err = parseWant(s)
@@ -75,13 +67,8 @@ func (o *chooseOptions) define(cmd *cobra.Command) {
 		return err
 	}}, "max-limit", "largest limit to try (default 100)")
 	flags.StringVar(&o.job, "job", "", "name of the Job, if there are several; the others are ignored")
-	flags.Uint64Var(&o.chooser.Sweep.Seed, "seed", 0, "seed from which the seed of each run is derived")
 	flags.IntVar(&o.chooser.Sweep.Workers, "workers", 0, "number of concurrent runs, or 0 for one per CPU")
-	defineEngine(cmd, &o.engine)
-	flags.Var((*durationValue)(&o.until), "until", "virtual time after which a run counts as unfinished")
 	flags.VarP(choiceValue{&o.output, chooseOutputs}, "output", "o", "output format; wide shows all columns")
-	flags.StringVar(&o.to, "to", "", "write to this file instead of standard output")
-	flags.BoolVarP(&o.quiet, "quiet", "q", false, "do not show progress")
 }
 
 // take checks that --want is set, and stores the arguments as files.
@@ -111,10 +98,7 @@ func chooseCommand(e *environment) *cobra.Command {
 // run searches for the smallest sufficient retry limit and prints the report.
 func (o *chooseOptions) run(ctx context.Context, e *environment) error {
 	out := output{o.to, e.stdout}
-	if err := out.check(); err != nil {
-		return fmt.Errorf("--to: %w", err)
-	}
-	scenario, in, err := o.scenario(e, o.job, o.until, o.chooser.Sweep.Seed)
+	in, err := o.begin(e, &o.chooser.Sweep, "trying a limit: ")
 	if err != nil {
 		return err
 	}
@@ -123,11 +107,6 @@ func (o *chooseOptions) run(ctx context.Context, e *environment) error {
 	}
 	if err := checkChoice(in, o.job); err != nil {
 		return err
-	}
-	o.chooser.Sweep.Scenario, o.chooser.Sweep.Input, o.chooser.Sweep.Worst = scenario, in.Sum, -1
-	o.chooser.Sweep.FullSimulator = o.engine == engineFull
-	if !o.quiet {
-		followSweep(&o.chooser.Sweep, e, "trying a limit: ")
 	}
 	ctx, stop := untilInterrupt(ctx)
 	choice, err := o.chooser.Choose(ctx)
@@ -143,6 +122,7 @@ func (o *chooseOptions) run(ctx context.Context, e *environment) error {
 	case err != nil:
 		return err
 	}
+	scenario := o.chooser.Sweep.Scenario
 	if choice.Reached && choice.Field == "backoffLimit" {
 		warnOfLastAttempt(scenario, []sweep.Axis{{Field: choice.Field, Values: []string{fmt.Sprint(choice.Limit)}}}, e)
 	}
@@ -158,13 +138,10 @@ func (o *chooseOptions) run(ctx context.Context, e *environment) error {
 		_, err := io.WriteString(w, choiceReport(choice, scenario.Config.Latency, cause, s)+policyAdvice(spared, s))
 		return err
 	})
-	if err != nil {
-		return err
-	}
-	if !choice.Reached {
+	if err == nil && !choice.Reached {
 		return exit(exitFailed)
 	}
-	return nil
+	return err
 }
 
 // ignoringPreemption returns a copy of ch whose Job has a podFailurePolicy that ignores

@@ -57,10 +57,17 @@ func (e *environment) either(commandLine, page string) string {
 // warn prints a warning on its own line. After a hundred warnings it only counts them.
 func (e *environment) warn(text string) {
 	if e.warnings++; e.warnings <= legible.MaxItems {
-		e.status.clear()
-		line := "Warning: " + legible.Escape(legible.Short(text, longestLine), "") + "\n"
-		io.WriteString(e.stderr, screenOf(e.terminal).wrap(line, "  ")) // there is nowhere to report an error
+		e.remark("Warning: ", text)
 	}
+}
+
+// note prints a remark that needs no action. It does not count for --fail-on-warning.
+func (e *environment) note(text string) { e.remark("Note: ", text) }
+
+func (e *environment) remark(prefix, text string) {
+	e.status.clear()
+	line := prefix + legible.Escape(legible.Short(text, longestLine), "") + "\n"
+	io.WriteString(e.stderr, screenOf(e.terminal).wrap(line, "  ")) // there is nowhere to report an error
 }
 
 // statusError ends the program with an exit status. err is nil if there is no message to print.

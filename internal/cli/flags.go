@@ -67,13 +67,8 @@ type choiceValue struct {
 	allowed []string
 }
 
-func (c choiceValue) String() string {
-	if c.to == nil {
-		return ""
-	}
-	return *c.to
-}
-func (c choiceValue) Type() string { return strings.Join(c.allowed, "|") }
+func (c choiceValue) String() string { return *c.to }
+func (c choiceValue) Type() string   { return strings.Join(c.allowed, "|") }
 func (c choiceValue) Set(text string) error {
 	if err := among(c.allowed, text); err != nil {
 		return err
@@ -89,13 +84,8 @@ type choiceListValue struct {
 	allowed []string
 }
 
-func (c choiceListValue) String() string {
-	if c.to == nil {
-		return ""
-	}
-	return strings.Join(*c.to, ",")
-}
-func (c choiceListValue) Type() string { return "LIST" }
+func (c choiceListValue) String() string { return strings.Join(*c.to, ",") }
+func (c choiceListValue) Type() string   { return "LIST" }
 func (c choiceListValue) Set(text string) error {
 	words := strings.Split(text, ",")
 	if err := among(c.allowed, words...); err != nil {

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strings"
 
@@ -159,13 +158,6 @@ func parseDo(text string) (workload.Task, error) {
 // they also agree on that text.
 func extendSum(in *load.Input, text string) {
 	in.Sum = fmt.Sprintf("%x", sha256.Sum256([]byte(in.Sum+text)))
-}
-
-// note prints a remark that needs no action. It does not count for --fail-on-warning.
-func (e *environment) note(text string) {
-	e.status.clear()
-	line := "Note: " + legible.Escape(legible.Short(text, longestLine), "") + "\n"
-	io.WriteString(e.stderr, screenOf(e.terminal).wrap(line, "  ")) // there is nowhere to report an error
 }
 
 // warningLines formats the warnings from loading the manifests. how is the value of --warnings.

@@ -92,28 +92,57 @@ func jobNamed(in *load.Input, name string) (*job.Job, error) {
 	return nil, fmt.Errorf("there are several Jobs: %s; choose one with --job NAME", list)
 }
 
-// scenario reads the input and returns the scenario for a sweep. It makes one trial run with the
-// sweep's first seed, to report assumptions and any error that every run would have.
-func (in *input) scenario(e *environment, job string, until time.Duration, seed uint64) (sweep.Scenario, *load.Input, error) {
+// sampling holds the flags that sweep and choose share.
+type sampling struct {
+	input
+	job, engine, output, to string
+	until                   time.Duration
+	quiet                   bool
+}
+
+// define adds the flags whose help is the same in both commands. --seed is stored in s.
+func (o *sampling) define(cmd *cobra.Command, s *sweep.Sweep) {
+	o.until = aYear
+	o.input.define(cmd)
+	o.defineSet(cmd)
+	defineEngine(cmd, &o.engine)
+	flags := cmd.Flags()
+	flags.Uint64Var(&s.Seed, "seed", 0, "seed from which the seed of each run is derived")
+	flags.Var((*durationValue)(&o.until), "until", "virtual time after which a run counts as unfinished")
+	flags.StringVar(&o.to, "to", "", "write to this file instead of standard output")
+	flags.BoolVarP(&o.quiet, "quiet", "q", false, "do not show progress")
+}
+
+// begin reads the input and sets up s to run it. title starts each progress line. It makes one trial
+// run with the sweep's first seed, to report assumptions and any error that every run would have.
+func (o *sampling) begin(e *environment, s *sweep.Sweep, title string) (*load.Input, error) {
+	if err := (output{path: o.to}).check(); err != nil {
+		return nil, fmt.Errorf("--to: %w", err)
+	}
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(400) // a sweep makes much garbage but keeps little memory alive
 	}
-	got, err := in.read(e)
+	got, err := o.read(e)
 	if err != nil {
-		return sweep.Scenario{}, nil, err
+		return nil, err
 	}
-	settings, err := in.applySettings(e, got, job)
+	settings, err := o.applySettings(e, got, o.job)
 	if err != nil {
-		return sweep.Scenario{}, nil, err
+		return nil, err
 	}
 	warnOfCronJobs(got.Objects, e)
 	warnOfNodes(got, e)
-	run, err := in.prepare(e, got, sim.Config{MaxTime: until, KeepRemoved: -1}, settings...)
+	run, err := o.prepare(e, got, sim.Config{MaxTime: o.until, KeepRemoved: -1}, settings...)
 	if err != nil {
-		return sweep.Scenario{}, nil, err
+		return nil, err
 	}
-	got.Sum = run.Sum
-	return sweep.Scenario{Objects: run.Objects, Config: run.Config, Job: job}, got, try(e, run, got.Origins, sweep.SeedOf(seed, 0))
+	s.Scenario = sweep.Scenario{Objects: run.Objects, Config: run.Config, Job: o.job}
+	s.Input, s.FullSimulator = run.Sum, o.engine == engineFull
+	err = try(e, run, got.Origins, sweep.SeedOf(s.Seed, 0))
+	if !o.quiet { // after the trial run, which must not count as the sweep's time
+		followSweep(s, e, title)
+	}
+	return got, err
 }
 
 // warnOfCronJobs warns that each CronJob is replaced by a single Job and that its schedule is

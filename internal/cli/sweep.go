@@ -49,14 +49,8 @@ interrupted sweep still reports the runs that finished.`
 
 // sweepOptions holds the arguments and flags of jobsim sweep.
 type sweepOptions struct {
-	input
-	sweep  sweep.Sweep
-	job    string
-	until  time.Duration
-	engine string
-	output string
-	to     string
-	quiet  bool
+	sampling
+	sweep sweep.Sweep
 }
 
 var sweepOutputs = []string{"table", "wide", "json", "csv", "svg"}
@@ -65,9 +59,8 @@ var sweepOutputs = []string{"table", "wide", "json", "csv", "svg"}
 const aYear = 365 * 24 * time.Hour
 
 func (o *sweepOptions) define(cmd *cobra.Command) {
-	*o = sweepOptions{output: "table", until: aYear}
-	o.input.define(cmd)
-	o.defineSet(cmd)
+	o.output = "table"
+	o.sampling.define(cmd, &o.sweep)
 	flags := cmd.Flags()
 	flags.Int64Var(&o.sweep.Runs, "runs", 1000, "number of runs for each setting")
 	flags.Var(funcValue{"FIELD=VALUES", func(s string) error {
@@ -76,18 +69,13 @@ func (o *sweepOptions) define(cmd *cobra.Command) {
 		return err
 	}}, "vary", "field of the Job and the values to try, such as backoffLimit=0..10; may be given twice")
 	flags.StringVar(&o.job, "job", "", "name of the Job that --vary changes, if there are several")
-	flags.Uint64Var(&o.sweep.Seed, "seed", 0, "seed from which the seed of each run is derived")
 	flags.Var(funcValue{"I/N", func(s string) (err error) {
 		o.sweep.Shard, o.sweep.Shards, err = parseShard(s)
 		return err
 	}}, "shard", "run only part I of N (I from 0 to N-1); save it with -o json for jobsim merge")
 	flags.IntVar(&o.sweep.Workers, "workers", 0, "number of concurrent runs, or 0 for one per CPU; does not affect the result")
-	defineEngine(cmd, &o.engine)
 	flags.IntVar(&o.sweep.Worst, "worst", sweep.DefaultWorst, "number of worst runs to keep for each setting; a table with several rows lists only one per row")
-	flags.Var((*durationValue)(&o.until), "until", "virtual time after which a run counts as unfinished")
 	flags.VarP(choiceValue{&o.output, sweepOutputs}, "output", "o", "output format; svg is a chart")
-	flags.StringVar(&o.to, "to", "", "write to this file instead of standard output")
-	flags.BoolVarP(&o.quiet, "quiet", "q", false, "do not show progress")
 }
 
 // engineFull is the value of --engine that turns the fast path off.
@@ -118,15 +106,12 @@ func sweepCommand(e *environment) *cobra.Command {
 // run runs the sweep, until it finishes or ctx is done, and writes the result.
 func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 	out := output{o.to, e.stdout}
-	if err := out.check(); err != nil {
-		return fmt.Errorf("--to: %w", err)
-	}
-	scenario, in, err := o.scenario(e, o.job, o.until, o.sweep.Seed)
+	in, err := o.begin(e, &o.sweep, "")
 	if err != nil {
 		return err
 	}
 	planned := &sweep.Result{
-		Input: in.Sum, Seed: o.sweep.Seed, Runs: o.sweep.Runs, Axes: o.sweep.Axes, Shards: max(1, o.sweep.Shards), Have: []int64{o.sweep.Shard},
+		Input: o.sweep.Input, Seed: o.sweep.Seed, Runs: o.sweep.Runs, Axes: o.sweep.Axes, Shards: max(1, o.sweep.Shards), Have: []int64{o.sweep.Shard},
 	}
 	if err := out.spareResults(in.Files, mergeable(planned, o.output)); err != nil {
 		return err
@@ -134,14 +119,10 @@ func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 	if err := o.checkAxes(in, o.job, o.sweep.Axes, e); err != nil {
 		return err
 	}
-	o.sweep.Scenario, o.sweep.Input, o.sweep.Replay = scenario, in.Sum, o.scenarioArgs(scenario.Objects)
-	o.sweep.FullSimulator = o.engine == engineFull
-	warnOfLastAttempt(scenario, o.sweep.Axes, e)
+	o.sweep.Replay = o.scenarioArgs(o.sweep.Scenario.Objects)
+	warnOfLastAttempt(o.sweep.Scenario, o.sweep.Axes, e)
 	for _, axis := range o.sweep.Axes {
 		e.noteReplacedOutage(axis.Field, in.Workload)
-	}
-	if !o.quiet {
-		followSweep(&o.sweep, e, "")
 	}
 	ctx, stop := untilInterrupt(ctx)
 	result, err := o.sweep.Run(ctx)
@@ -160,7 +141,7 @@ func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 		return &statusError{exitBound, errInterrupted}
 	}
 	if i := slices.IndexFunc(result.Points, func(p sweep.Point) bool { return p.Unfinished > 0 && len(p.Worst) > 0 }); i >= 0 {
-		if why := whyStuck(scenario, result.Points[i].Worst[0].Seed, result.Points[i].Settings...); why != "" {
+		if why := whyStuck(o.sweep.Scenario, result.Points[i].Worst[0].Seed, result.Points[i].Settings...); why != "" {
 			e.note("an unfinished run is stuck: " + why)
 		}
 	}
