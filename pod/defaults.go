@@ -70,9 +70,7 @@ func (t *Template) SetDefaults() { t.Spec.setDefaults() }
 func (s *Spec) setDefaults() {
 	s.RestartPolicy = cmp.Or(s.RestartPolicy, RestartAlways)
 	s.Extra = filled(s.Extra, (*ExtraSpec).fill)
-	if s.TerminationGracePeriodSeconds == nil {
-		s.TerminationGracePeriodSeconds = new(int64(DefaultTerminationGracePeriodSeconds))
-	}
+	field.SetDefault(&s.TerminationGracePeriodSeconds, DefaultTerminationGracePeriodSeconds)
 	for _, containers := range [][]Container{s.InitContainers, s.Containers} {
 		for i := range containers {
 			containers[i].setDefaults()
@@ -100,14 +98,10 @@ func (c *Container) setDefaults() {
 // anything changes.
 func (p *Probe) withDefaults() *Probe {
 	next := *p
-	for _, f := range [...]struct {
-		field *int32
-		value int32
-	}{{&next.TimeoutSeconds, 1}, {&next.PeriodSeconds, 10}, {&next.SuccessThreshold, 1}, {&next.FailureThreshold, 3}} {
-		if *f.field == 0 {
-			*f.field = f.value
-		}
-	}
+	next.TimeoutSeconds = cmp.Or(p.TimeoutSeconds, 1)
+	next.PeriodSeconds = cmp.Or(p.PeriodSeconds, 10)
+	next.SuccessThreshold = cmp.Or(p.SuccessThreshold, 1)
+	next.FailureThreshold = cmp.Or(p.FailureThreshold, 3)
 	if p.HTTPGet != nil && (p.HTTPGet.Path == "" || p.HTTPGet.Scheme == "") {
 		get := *p.HTTPGet
 		get.Path, get.Scheme = cmp.Or(get.Path, "/"), cmp.Or(get.Scheme, schemeHTTP)

@@ -61,12 +61,7 @@ func (q *Quantity) UnmarshalJSON(data []byte) error {
 func (q Quantity) MarshalJSON() ([]byte, error) { return json.Marshal(q.String()) }
 
 // String returns q as a string, or "0" if q is empty.
-func (q Quantity) String() string {
-	if q == "" {
-		return "0"
-	}
-	return string(q)
-}
+func (q Quantity) String() string { return cmp.Or(string(q), "0") }
 
 // Cmp compares the numeric values of q and other. It returns a negative number
 // if q is less than other, 0 if they are equal, and a positive number

@@ -40,7 +40,7 @@ func (s *Spec) Requests() ResourceList {
 // add adds each quantity in other to the same resource in l.
 func (l ResourceList) add(other ResourceList) {
 	for name, q := range other {
-		l[name] = l[name].plus(q)
+		l[name] = l[name].Add(q)
 	}
 }
 
@@ -51,19 +51,6 @@ func (l ResourceList) raise(other ResourceList) {
 			l[name] = q
 		}
 	}
-}
-
-// plus returns the sum of two quantities, in the format of the first nonzero operand.
-func (q Quantity) plus(other Quantity) Quantity {
-	if q == "" {
-		return other
-	}
-	a, b := q.amount(), other.amount()
-	if a.nano.Sign() == 0 {
-		a.format = b.format
-	}
-	a.nano.Add(a.nano, b.nano)
-	return a.quantity()
 }
 
 // Value returns q rounded up to an integer, or math.MaxInt64 if q is larger

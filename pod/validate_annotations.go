@@ -66,12 +66,7 @@ func validateSeccomp(errs *field.Errors, p field.Path, profile string) {
 		errs.Invalid(p, profile, "must be a valid seccomp profile")
 		return
 	}
-	if strings.HasPrefix(path, "/") {
-		errs.Invalid(p, path, "must be a relative path")
-	}
-	if slices.Contains(strings.Split(path, "/"), "..") {
-		errs.Invalid(p, path, "must not contain '..'")
-	}
+	validateDescendingPath(errs, p, path)
 }
 
 func validateAppArmor(errs *field.Errors, p field.Path, s *Spec, container, profile string) {

@@ -2,12 +2,8 @@ package pod
 
 import "github.com/jobsim/jobsim/internal/k8s/field"
 
-// pullPolicy is an image pull policy. It is a named type because validation errors quote named
-// types differently from plain strings.
-type pullPolicy string
-
 // pullPolicies lists the image pull policies in the order of the API server's error message.
-var pullPolicies = []pullPolicy{PullAlways, PullIfNotPresent, PullNever}
+var pullPolicies = []enum{PullAlways, PullIfNotPresent, PullNever}
 
 func validateContainers(errs *field.Errors, p field.Path, s *Spec, volumes volumesByName, allow allowances) {
 	containers := s.Containers
@@ -19,10 +15,9 @@ func validateContainers(errs *field.Errors, p field.Path, s *Spec, volumes volum
 	for i := range containers {
 		c, at := &containers[i], p.Index(i)
 		validateContainer(errs, at, c, s, volumes, allow)
-		if seen[c.Name] {
+		if seen.add(c.Name) {
 			errs.Duplicate(at.Child("name"), c.Name)
 		}
-		seen[c.Name] = true
 		validateLifecycle(errs, at.Child("lifecycle"), c.Lifecycle, s.TerminationGracePeriodSeconds)
 		validateProbes(errs, at, c)
 		validateContainerRestartPolicy(errs, at, c)
@@ -83,7 +78,7 @@ func validateContainer(errs *field.Errors, p field.Path, c *Container, s *Spec, 
 	validateEnvFrom(errs, p.Child("envFrom"), e.EnvFrom)
 	validateMounts(errs, p.Child("volumeMounts"), e, volumes)
 	validateDevices(errs, p.Child("volumeDevices"), e, volumes)
-	field.OneOf(errs, p.Child("imagePullPolicy"), pullPolicy(c.ImagePullPolicy), pullPolicies, "")
+	field.OneOf(errs, p.Child("imagePullPolicy"), enum(c.ImagePullPolicy), pullPolicies, "")
 	validateResources(errs, p.Child("resources"), &c.Resources, allow.partialPages)
 	validateSecurity(errs, p.Child("securityContext"), e.SecurityContext, field.ValueOr(s.extra().HostUsers, true))
 }

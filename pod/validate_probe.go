@@ -8,12 +8,6 @@ import (
 
 const schemeHTTP = "HTTP"
 
-// scheme is the URI scheme of an HTTP probe. It is a named type because validation errors quote
-// named types differently from plain strings.
-type scheme string
-
-var schemes = []scheme{schemeHTTP, "HTTPS"}
-
 // fieldProbe pairs a probe with its field name in the container, such as "livenessProbe".
 type fieldProbe struct {
 	field string
@@ -47,15 +41,11 @@ func validateProbes(errs *field.Errors, p field.Path, c *Container) {
 
 func validateProbe(errs *field.Errors, p field.Path, probe *Probe) {
 	validateHandler(errs, p, probe)
-	for _, f := range [...]struct {
-		name  string
-		value int32
-	}{
-		{"initialDelaySeconds", probe.InitialDelaySeconds}, {"timeoutSeconds", probe.TimeoutSeconds}, {"periodSeconds", probe.PeriodSeconds},
-		{"successThreshold", probe.SuccessThreshold}, {"failureThreshold", probe.FailureThreshold},
-	} {
-		errs.Nonnegative(p.Child(f.name), int64(f.value))
-	}
+	errs.Nonnegative(p.Child("initialDelaySeconds"), int64(probe.InitialDelaySeconds))
+	errs.Nonnegative(p.Child("timeoutSeconds"), int64(probe.TimeoutSeconds))
+	errs.Nonnegative(p.Child("periodSeconds"), int64(probe.PeriodSeconds))
+	errs.Nonnegative(p.Child("successThreshold"), int64(probe.SuccessThreshold))
+	errs.Nonnegative(p.Child("failureThreshold"), int64(probe.FailureThreshold))
 	if grace := probe.TerminationGracePeriodSeconds; grace != nil && *grace <= 0 {
 		errs.Invalid(p.Child("terminationGracePeriodSeconds"), *grace, "must be greater than 0")
 	}
@@ -99,11 +89,9 @@ func validateExec(errs *field.Errors, p field.Path, probe *Probe) {
 
 func validateHTTPGet(errs *field.Errors, p field.Path, probe *Probe) {
 	get := probe.HTTPGet
-	if get.Path == "" {
-		errs.Required(p.Child("path"), "")
-	}
+	require(errs, p.Child("path"), get.Path)
 	validatePort(errs, p, get.Port)
-	supported(errs, p.Child("scheme"), scheme(get.Scheme), schemes)
+	optionalEnum(errs, p.Child("scheme"), &get.Scheme, schemeHTTP, "HTTPS")
 	for _, h := range get.HTTPHeaders {
 		errs.InvalidEach(p.Child("httpHeaders"), h.Name, field.IsHTTPHeaderName(h.Name))
 	}

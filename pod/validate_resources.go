@@ -2,7 +2,6 @@ package pod
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -42,12 +41,12 @@ func validateResources(errs *field.Errors, p field.Path, r *ResourceRequirements
 		return
 	}
 	limits, requests := p.Child("limits"), p.Child("requests")
-	for _, name := range slices.Sorted(maps.Keys(r.Limits)) {
+	for _, name := range field.Keys(r.Limits) {
 		at, q := limits.Key(name), r.Limits[name]
 		validateQuantityOf(errs, at, name, q)
 		validatePages(errs, at, name, q, allowPartialPages)
 	}
-	for _, name := range slices.Sorted(maps.Keys(r.Requests)) {
+	for _, name := range field.Keys(r.Requests) {
 		at, q := requests.Key(name), r.Requests[name]
 		validateQuantityOf(errs, at, name, q)
 		limit, isLimited := r.Limits[name]

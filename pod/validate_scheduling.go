@@ -29,7 +29,7 @@ func allowancesOf(old *Template) allowances {
 		invalidCost:         !hasValidDeletionCost(old.Annotations),
 		partialPages:        hasPartialPages(old),
 		selectorValues:      field.HasInvalidSelector(old.Spec.Affinity),
-		nodeAffinityValues:  old.Spec.Affinity.hasInvalidNodeValue(),
+		nodeAffinityValues:  old.Spec.hasInvalidNodeValue(),
 		comparingToleration: slices.ContainsFunc(old.Spec.Tolerations, Toleration.isComparing),
 	}
 }
@@ -210,13 +210,12 @@ func lastIndex(keys []string, key string) int {
 }
 
 func validateSchedulingGates(errs *field.Errors, p field.Path, gates []SchedulingGate) {
-	known := map[SchedulingGate]bool{}
+	seen := names{}
 	for i, gate := range gates {
 		errs.InvalidEach(p.Index(i), gate.Name, field.IsQualifiedName(gate.Name))
-		if known[gate] {
+		if seen.add(gate.Name) {
 			errs.Duplicate(p.Index(i), gate.Name)
 		}
-		known[gate] = true
 	}
 }
 
@@ -243,8 +242,8 @@ func validateToleration(errs *field.Errors, p field.Path, t *Toleration, allow a
 		errs.Invalid(p.Child("effect"), t.Effect, "effect must be 'NoExecute' when `tolerationSeconds` is set")
 	}
 	validateTolerationOperator(errs, p, t, allow)
-	if t.Effect != "" && !slices.Contains(taintEffects, t.Effect) {
-		field.NotSupported(errs, p.Child("effect"), t.Effect, taintEffects)
+	if t.Effect != "" {
+		supported(errs, p.Child("effect"), t.Effect, taintEffects)
 	}
 }
 
@@ -294,11 +293,8 @@ func (t Toleration) isComparing() bool {
 
 // hasInvalidNodeValue reports whether the required node affinity contains an invalid label value
 // (upstream: hasInvalidLabelValueInRequiredNodeAffinity).
-func (a *Affinity) hasInvalidNodeValue() bool {
-	if a == nil || a.NodeAffinity == nil || a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution == nil {
-		return false
-	}
-	for _, term := range a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms {
+func (s *Spec) hasInvalidNodeValue() bool {
+	for _, term := range requiredNodeTerms(s) {
 		for _, r := range term.MatchExpressions {
 			if slices.ContainsFunc(r.Values, func(v string) bool { return len(field.IsLabelValue(v)) > 0 }) {
 				return true

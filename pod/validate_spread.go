@@ -34,8 +34,6 @@ func validateSpread(errs *field.Errors, p field.Path, constraints []TopologySpre
 		optionalEnum(errs, at.Child("nodeTaintsPolicy"), c.NodeTaintsPolicy, "Honor", "Ignore")
 		validateLabelKeys(errs, at.Child("matchLabelKeys"), c.MatchLabelKeys, c.LabelSelector)
 		validateKeysOfSelector(errs, at, &PodAffinityTerm{LabelSelector: c.LabelSelector, MatchLabelKeys: c.MatchLabelKeys})
-		if c.LabelSelector != nil {
-			errs.LabelSelector(at.Child("labelSelector"), c.LabelSelector, false)
-		}
+		errs.LabelSelector(at.Child("labelSelector"), c.LabelSelector, false)
 	}
 }

@@ -126,7 +126,7 @@ func validateVolumeSource(errs *field.Errors, p field.Path, v *Volume) {
 	}
 	if first("image", v.Image != nil) {
 		require(errs, at.Child("reference"), v.Image.Reference)
-		field.OneOf(errs, at.Child("pullPolicy"), pullPolicy(v.Image.PullPolicy), pullPolicies, "")
+		field.OneOf(errs, at.Child("pullPolicy"), enum(v.Image.PullPolicy), pullPolicies, "")
 	}
 	if !found {
 		errs.Required(p, "must specify a volume type")
@@ -285,9 +285,7 @@ func validateClaimTemplate(errs *field.Errors, p field.Path, t *ClaimTemplate) {
 	if len(s.AccessModes) == 0 {
 		errs.Required(p.Child("accessModes"), "at least 1 access mode is required")
 	}
-	if s.Selector != nil {
-		errs.LabelSelector(p.Child("selector"), s.Selector, false)
-	}
+	errs.LabelSelector(p.Child("selector"), s.Selector, false)
 	shared := false
 	for _, mode := range s.AccessModes {
 		supported(errs, p.Child("accessModes"), enum(mode), accessModes)

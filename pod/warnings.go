@@ -3,8 +3,6 @@ package pod
 import (
 	"fmt"
 	"iter"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/k8s/field"
@@ -75,7 +73,7 @@ func TemplateWarnings(path string, t *Template) []string {
 func warningsForPodSpecAndMeta(p field.Path, t *Template, isTemplate bool) []string {
 	var warnings []string
 	spec, annotations := p.Child("spec"), t.Annotations
-	for _, key := range slices.Sorted(maps.Keys(t.Spec.NodeSelector)) {
+	for _, key := range field.Keys(t.Spec.NodeSelector) {
 		if message, deprecated := deprecatedNodeLabels[key]; deprecated {
 			warnings = append(warnings, fmt.Sprintf("%s: %s", spec.Child("nodeSelector").Key(key), message))
 		}
