@@ -52,8 +52,8 @@ func (s *syncContext) isFinishedChild(j *job.Job, end job.ConditionType) bool {
 	if !isChild(j, s.cronJob) {
 		return false
 	}
-	finished, as := finishedAs(j)
-	return finished && as == end
+	c := j.Status.FinishedCondition()
+	return c != nil && c.Type == end
 }
 
 // byJobStartTime orders Jobs by start time and then by name. Jobs without a start time come last.

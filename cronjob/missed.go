@@ -8,16 +8,6 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 )
 
-// missedSchedules classifies the number of scheduled times that passed without a Job: none, a few,
-// or more than maxMissed (upstream: missedSchedulesType).
-type missedSchedules int
-
-const (
-	noneMissed missedSchedules = iota
-	fewMissed
-	manyMissed
-)
-
 // maxMissed is the number of scheduled times that a CronJob may miss without a warning event.
 const maxMissed = 100
 
@@ -41,7 +31,7 @@ type recent struct {
 	earliest time.Time // only scheduled times after this time were considered
 	slot     time.Time // the latest scheduled time that is due, or zero if there is none
 	next     time.Time // the first upcoming scheduled time, or zero if it was not computed
-	missed   missedSchedules
+	missed   int64     // the estimated number of scheduled times that are due, or 0 if there is at most one
 }
 
 // mostRecentScheduleTime returns the latest scheduled time that is not after now. Like upstream, it
@@ -78,11 +68,7 @@ func (d due) mostRecentScheduleTime(now time.Time, withDeadline bool) (recent, e
 	if !ok {
 		return r, errNoTimeBetween
 	}
-	r.slot = slot
-	r.missed = fewMissed
-	if missed > maxMissed {
-		r.missed = manyMissed
-	}
+	r.slot, r.missed = slot, missed
 	return r, nil
 }
 

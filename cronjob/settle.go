@@ -25,19 +25,15 @@ func (s *syncContext) replaceJobs(errs []error) bool {
 		} else {
 			s.record(failedDeleteEvent(err))
 		}
-		s.fail("Job {0} could not be deleted: nothing is created, and tried again later", j.Name)
+		s.fail("Job {0} could not be deleted: nothing is created, and tried again later", name(j.Name))
 		return false
 	}
 	return true
 }
 
-func (s *syncContext) fail(text string, args ...string) {
-	named := make([]jobsim.Arg, len(args))
-	for i := range args {
-		named[i] = name(args[i])
-	}
+func (s *syncContext) fail(text string, args ...jobsim.Arg) {
 	s.outcome.Failed = true
-	s.settledBecause(ruleAPI.Reason(text, named...))
+	s.settledBecause(ruleAPI.Reason(text, args...))
 }
 
 // createJob handles the API server's response to the creation of a Job. It records an event and, if
@@ -59,7 +55,7 @@ func (s *syncContext) createJob(r Results) {
 		}
 	default:
 		s.record(warning("FailedCreate", "Error creating job: %v", err))
-		s.fail("Job {0} could not be created: tried again later", created.Name)
+		s.fail("Job {0} could not be created: tried again later", name(created.Name))
 		return
 	}
 	s.status.Active = append(slices.Clip(s.status.Active), referenceTo(created))
@@ -75,7 +71,7 @@ func (s *syncContext) takeOver(existing *job.Job) bool {
 	s.outcome.SlotDecision.Outcome = SlotNameIsTaken
 	switch {
 	case existing == nil:
-		s.fail("Job {0} exists and could not be read: tried again later", s.plan.Create.Name)
+		s.fail("Job {0} exists and could not be read: tried again later", name(s.plan.Create.Name))
 		return false
 	case !isChild(existing, s.cronJob):
 		s.settledBecause(ruleJobName.Standing("Job {0} exists and is not the CronJob's: none is created, and the CronJob is not looked at until something changes, or the next resync", name(existing.Name)))

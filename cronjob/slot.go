@@ -121,7 +121,7 @@ func (s *syncContext) nextScheduleTime(d due) (time.Time, bool) {
 	if r.slot.IsZero() {
 		return time.Time{}, true
 	}
-	if r.missed == manyMissed {
+	if r.missed > maxMissed {
 		*events = append(*events, warning("TooManyMissedTimes",
 			"too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew"))
 		s.because(ruleMissed.Standing("more than {0} slots have passed without a Job: only the latest counts", num(maxMissed)))

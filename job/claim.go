@@ -1,9 +1,8 @@
 package job
 
 import (
-	"reflect"
-
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -34,8 +33,7 @@ func (s *planContext) getPodsForJob() {
 // template do. If the Job owns one such pod, it owns both.
 func alike(p, q *pod.Pod) bool {
 	return len(p.OwnerReferences) > 0 && len(p.OwnerReferences) == len(q.OwnerReferences) &&
-		&p.OwnerReferences[0] == &q.OwnerReferences[0] &&
-		reflect.ValueOf(p.Labels).UnsafePointer() == reflect.ValueOf(q.Labels).UnsafePointer()
+		&p.OwnerReferences[0] == &q.OwnerReferences[0] && field.SameMap(p.Labels, q.Labels)
 }
 
 // owns reports whether the Job controls the pod and the pod still matches the Job's selector. If

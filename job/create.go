@@ -54,11 +54,10 @@ func SlowStart(creations []Creation, create func(Creation) error) []error {
 	}
 	return SlowStartBatches(creations, func(batch []Creation) (errs []error) {
 		for i, c := range batch {
-			err := create(c)
-			if err != nil && errs == nil {
-				errs = make([]error, len(batch))
-			}
-			if err != nil {
+			if err := create(c); err != nil {
+				if errs == nil {
+					errs = make([]error, len(batch))
+				}
 				errs[i] = err
 			}
 		}

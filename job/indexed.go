@@ -204,7 +204,7 @@ func (s *settleContext) setIndexes() {
 	if found.FailedIndexes != nil {
 		failed = new(found.FailedIndexes.String())
 	}
-	if old := s.status.FailedIndexes; (failed == nil) != (old == nil) || failed != nil && *failed != *old {
+	if !field.SamePointer(failed, s.status.FailedIndexes) {
 		s.status.FailedIndexes = failed
 		s.needsFlush = true
 	}

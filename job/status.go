@@ -5,6 +5,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // setPodCounts requests a status update if the number of active, ready or terminating pods has
@@ -14,15 +15,8 @@ func (s *settleContext) setPodCounts() {
 		s.status.Active = s.active
 		s.needsFlush = true
 	}
-	s.setPodCount(s.status.Ready, s.ready)
-	s.setPodCount(s.status.Terminating, s.terminating)
-}
-
-// setPodCount requests a status update if the count n differs from the stored count. The flush
-// method writes the new count to the status.
-func (s *settleContext) setPodCount(before *int32, n int32) {
-	if before == nil || *before != n {
-		s.needsFlush = true
+	if !field.SamePointer(s.status.Ready, &s.ready) || !field.SamePointer(s.status.Terminating, &s.terminating) {
+		s.needsFlush = true // flush writes these two counts to the status
 	}
 }
 

@@ -21,21 +21,13 @@ const (
 )
 
 func validateNumbers(errs *field.Errors, p field.Path, s *Spec) {
-	numbers := []struct {
-		field string
-		value int64
-	}{
-		{"parallelism", number(s.Parallelism)},
-		{"completions", number(s.Completions)},
-		{"activeDeadlineSeconds", field.ValueOr(s.ActiveDeadlineSeconds, 0)},
-		{"backoffLimit", number(s.BackoffLimit)},
-		{"ttlSecondsAfterFinished", number(s.TTLSecondsAfterFinished)},
-		{"backoffLimitPerIndex", number(s.BackoffLimitPerIndex)},
-		{"maxFailedIndexes", number(s.MaxFailedIndexes)},
-	}
-	for _, n := range numbers {
-		errs.Nonnegative(p.Child(n.field), n.value)
-	}
+	errs.Nonnegative(p.Child("parallelism"), number(s.Parallelism))
+	errs.Nonnegative(p.Child("completions"), number(s.Completions))
+	errs.Nonnegative(p.Child("activeDeadlineSeconds"), field.ValueOr(s.ActiveDeadlineSeconds, 0))
+	errs.Nonnegative(p.Child("backoffLimit"), number(s.BackoffLimit))
+	errs.Nonnegative(p.Child("ttlSecondsAfterFinished"), number(s.TTLSecondsAfterFinished))
+	errs.Nonnegative(p.Child("backoffLimitPerIndex"), number(s.BackoffLimitPerIndex))
+	errs.Nonnegative(p.Child("maxFailedIndexes"), number(s.MaxFailedIndexes))
 	if s.MaxFailedIndexes != nil && s.BackoffLimitPerIndex == nil {
 		errs.Required(p.Child("backoffLimitPerIndex"), "when maxFailedIndexes is specified")
 	}

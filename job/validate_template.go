@@ -31,17 +31,8 @@ func withMutableOf(s pod.Spec, other *pod.Spec) pod.Spec {
 // withNodesOf returns a copy of the affinity a with its node affinity taken from other. If other is
 // nil and the copy would be empty, it returns nil, so that the two compare as equal.
 func withNodesOf(a, other *pod.Affinity) *pod.Affinity {
-	if a == nil && other == nil {
-		return nil
-	}
-	var changed pod.Affinity
-	if a != nil {
-		changed = *a
-	}
-	changed.NodeAffinity = nil
-	if other != nil {
-		changed.NodeAffinity = other.NodeAffinity
-	}
+	changed := field.ValueOr(a, pod.Affinity{})
+	changed.NodeAffinity = field.ValueOr(other, pod.Affinity{}).NodeAffinity
 	if other == nil && changed == (pod.Affinity{}) {
 		return nil
 	}

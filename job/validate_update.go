@@ -59,7 +59,7 @@ func validateCompletionsUpdate(errs *field.Errors, p field.Path, s, old *Spec) {
 // (KEP-5440). The Job must be suspended and have no active pods. It must also either have no start
 // time or have the Suspended condition.
 func hasMutableTemplate(j *Job) bool {
-	if j.Spec.Suspend == nil || !*j.Spec.Suspend || j.Status.Active != 0 {
+	if !j.suspended() || j.Status.Active != 0 {
 		return false
 	}
 	return j.Status.StartTime == nil || j.Status.IsTrue(Suspended)

@@ -32,10 +32,7 @@ func Warnings(j *Job) []string {
 // the stored Job (old). Call [Job.PrepareForUpdate] first (upstream:
 // jobStrategy.WarningsOnUpdate).
 func UpdateWarnings(j, old *Job) []string {
-	if j == nil || old == nil {
-		return nil
-	}
-	if j.Generation == old.Generation {
+	if j == nil || old == nil || j.Generation == old.Generation {
 		return nil
 	}
 	return SpecWarnings("spec", &j.Spec)
