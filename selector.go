@@ -2,7 +2,6 @@ package jobsim
 
 import (
 	"slices"
-	"sort"
 	"strings"
 )
 
@@ -99,7 +98,7 @@ func (s *LabelSelector) String() string {
 		r := &s.MatchExpressions[i]
 		terms = append(terms, term{r.Key, r.text()})
 	}
-	sort.SliceStable(terms, func(i, j int) bool { return terms[i].key < terms[j].key })
+	slices.SortStableFunc(terms, func(a, b term) int { return strings.Compare(a.key, b.key) })
 	texts := make([]string, len(terms))
 	for i, t := range terms {
 		texts[i] = t.text

@@ -17,7 +17,11 @@
 // overflowing.
 package backoff
 
-import "time"
+import (
+	"math"
+	"slices"
+	"time"
+)
 
 // Exponential is a delay that starts at Initial and doubles after each failure,
 // up to Max.
@@ -103,9 +107,9 @@ func (r Record) Observe(succeeded, failed []time.Time) Record {
 		if len(failed) == 0 {
 			return r
 		}
-		return Record{Failures: add(r.Failures, len(failed)), LastFailure: latest(failed)}
+		return Record{Failures: add(r.Failures, len(failed)), LastFailure: slices.MaxFunc(failed, time.Time.Compare)}
 	}
-	lastSuccess := latest(succeeded)
+	lastSuccess := slices.MaxFunc(succeeded, time.Time.Compare)
 	var fresh Record
 	for _, t := range failed {
 		if !t.After(lastSuccess) {
@@ -119,19 +123,5 @@ func (r Record) Observe(succeeded, failed []time.Time) Record {
 	return fresh
 }
 
-func latest(times []time.Time) time.Time {
-	last := times[0]
-	for _, t := range times[1:] {
-		if t.After(last) {
-			last = t
-		}
-	}
-	return last
-}
-
-func add(n int32, more int) int32 {
-	if sum := int64(n) + int64(more); sum < 1<<31-1 {
-		return int32(sum)
-	}
-	return 1<<31 - 1
-}
+// add returns n plus more, or the largest int32 if the sum overflows.
+func add(n int32, more int) int32 { return int32(min(int64(n)+int64(more), math.MaxInt32)) }

@@ -15,8 +15,7 @@ func Of[T any](p *T) *T {
 	if p == nil {
 		return nil
 	}
-	fresh := new(T)
-	*fresh = *p
+	fresh := new(*p)
 	Detach(fresh)
 	return fresh
 }
@@ -98,8 +97,8 @@ func holdsReferences(t reflect.Type) bool {
 	case reflect.Pointer, reflect.Slice, reflect.Map:
 		return true
 	case reflect.Struct:
-		for i := range t.NumField() {
-			if t.Field(i).IsExported() && holdsReferences(t.Field(i).Type) {
+		for f := range t.Fields() {
+			if f.IsExported() && holdsReferences(f.Type) {
 				return true
 			}
 		}

@@ -34,6 +34,14 @@ func (f format) message() string {
 	return f.words + " (" + f.examples + "regex used for validation is '" + f.pattern + "')"
 }
 
+// check returns the format's error message, or nil if value has the format.
+func (f format) check(value string) []string {
+	if f.matches(value) {
+		return nil
+	}
+	return []string{f.message()}
+}
+
 const (
 	dnsLabelPattern = "[a-z0-9]([-a-z0-9]*[a-z0-9])?"
 	namePattern     = "([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]"
@@ -88,11 +96,7 @@ func IsDNS1123Subdomain(value string) []string {
 }
 
 func isDNS1123Subdomain(value, unit string) []string {
-	msgs := tooLong(value, maxSubdomainLen, unit)
-	if !dnsSubdomain.matches(value) {
-		msgs = append(msgs, dnsSubdomain.message())
-	}
-	return msgs
+	return append(tooLong(value, maxSubdomainLen, unit), dnsSubdomain.check(value)...)
 }
 
 // IsQualifiedName returns the reasons why value is not a name with an optional prefix, such as
@@ -125,10 +129,7 @@ func isQualifiedNamePart(name string) []string {
 	if name == "" {
 		msgs = append(msgs, mustBeNonEmpty)
 	}
-	if !qualifiedName.matches(name) {
-		msgs = append(msgs, qualifiedName.message())
-	}
-	return msgs
+	return append(msgs, qualifiedName.check(name)...)
 }
 
 const mustBeNonEmpty = "must be non-empty"
@@ -142,20 +143,11 @@ func prefixed(prefix string, msgs []string) []string {
 
 // IsLabelValue returns the reasons why value is not a valid label value.
 func IsLabelValue(value string) []string {
-	msgs := tooLong(value, maxLabelLen, "bytes")
-	if !labelValue.matches(value) {
-		msgs = append(msgs, labelValue.message())
-	}
-	return msgs
+	return append(tooLong(value, maxLabelLen, "bytes"), labelValue.check(value)...)
 }
 
 // IsHTTPHeaderName returns the reasons why value is not a valid HTTP header name.
-func IsHTTPHeaderName(value string) []string {
-	if httpHeaderName.matches(value) {
-		return nil
-	}
-	return []string{httpHeaderName.message()}
-}
+func IsHTTPHeaderName(value string) []string { return httpHeaderName.check(value) }
 
 // IsEnvVarName returns the reasons why value is not a valid environment variable name. Since
 // Kubernetes 1.34, all printable ASCII characters except "=" are allowed (KEP-4369).
@@ -198,7 +190,5 @@ func (e *Errors) DomainPrefixedPath(p Path, value string) {
 		return
 	}
 	e.InvalidEach(p, host, IsDNS1123Subdomain(host))
-	if !httpPath.matches(path) {
-		e.Invalid(p, path, httpPath.message())
-	}
+	e.InvalidEach(p, path, httpPath.check(path))
 }

@@ -43,9 +43,9 @@ func Put[M ~map[K]V, K comparable, V any](m *M, key K, value V) {
 }
 
 // CopyMap returns a copy of m that is never nil.
-func CopyMap(m map[string]string) map[string]string {
+func CopyMap[V any](m map[string]V) map[string]V {
 	if m == nil {
-		return map[string]string{}
+		return map[string]V{}
 	}
 	return maps.Clone(m)
 }

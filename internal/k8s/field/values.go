@@ -24,10 +24,7 @@ var (
 
 // IsConfigKey returns the reasons why value is not a valid ConfigMap or Secret key.
 func IsConfigKey(value string) []string {
-	msgs := tooLong(value, maxSubdomainLen, "characters")
-	if !configKey.matches(value) {
-		msgs = append(msgs, configKey.message())
-	}
+	msgs := append(tooLong(value, maxSubdomainLen, "characters"), configKey.check(value)...)
 	switch {
 	case value == ".", value == "..":
 		msgs = append(msgs, "must not be '"+value+"'")
@@ -43,11 +40,7 @@ func IsSubdomainPrefix(value string) []string { return isSubdomainName(value, tr
 // IsSearchDomain returns the reasons why value is not a valid DNS search domain. Underscores are
 // allowed.
 func IsSearchDomain(value string) []string {
-	msgs := tooLong(value, maxSubdomainLen, "characters")
-	if !searchDomain.matches(value) {
-		msgs = append(msgs, searchDomain.message())
-	}
-	return msgs
+	return append(tooLong(value, maxSubdomainLen, "characters"), searchDomain.check(value)...)
 }
 
 // IsSysctlName returns the reasons why value is not a valid kernel parameter name.

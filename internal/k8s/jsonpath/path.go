@@ -175,15 +175,8 @@ func withInner(value any) ([]any, error) {
 	if err != nil || len(values) == 0 {
 		return nil, err
 	}
-	all := []any{value}
-	for _, v := range values {
-		found, err := withInner(v)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, found...)
-	}
-	return all, nil
+	below, err := each(withInner)(values)
+	return append([]any{value}, below...), err
 }
 
 var sliceText = regexp.MustCompile(`^(-?\d*)(:-?\d*)?(:-?\d*)?$`)

@@ -9,9 +9,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"maps"
 
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
+
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // Types maps each value of kubectl patch --type to a function that applies a patch of that type.
@@ -68,7 +69,7 @@ func Decode(text []byte, v any) error {
 // Merge returns an object with a JSON merge patch applied: maps are merged, null removes a
 // field, and everything else, lists too, is replaced.
 func Merge(current, patch map[string]any) map[string]any {
-	merged := cloned(current)
+	merged := field.CopyMap(current)
 	for name, value := range patch {
 		switch value := value.(type) {
 		case nil:
@@ -80,14 +81,6 @@ func Merge(current, patch map[string]any) map[string]any {
 		}
 	}
 	return merged
-}
-
-// cloned returns a shallow copy of m that is never nil.
-func cloned(m map[string]any) map[string]any {
-	if m == nil {
-		return map[string]any{}
-	}
-	return maps.Clone(m)
 }
 
 func fields(v any) map[string]any { m, _ := v.(map[string]any); return m }

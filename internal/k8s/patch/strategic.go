@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
@@ -15,7 +16,6 @@ const (
 	directive    = "$patch"
 	toDelete     = "delete"
 	toReplace    = "replace"
-	toMerge      = "merge"
 	retainKeys   = "$retainKeys"
 	elementOrder = "$setElementOrder/"
 	deleteFrom   = "$deleteFromPrimitiveList/"
@@ -36,7 +36,7 @@ func Strategic(current, patch map[string]any) (map[string]any, error) {
 	default:
 		return nil, unknownDirective(to, patch)
 	}
-	merged := cloned(current)
+	merged := field.CopyMap(current)
 	if err := retain(merged, patch); err != nil {
 		return nil, err
 	}
