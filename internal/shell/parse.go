@@ -17,8 +17,8 @@ import (
 // recursion.
 const maxScript = 8 << 10
 
-// GuessedTime is the assumed run time of unknown programs. It defines workload.DefaultRunTime.
-const GuessedTime = 5 * time.Second
+// guessedTime is the assumed run time of unknown programs. It equals workload.DefaultRunTime.
+const guessedTime = 5 * time.Second
 
 // pipefail stands for the option of that name among a shell's one-letter flags.
 const pipefail = "|"
@@ -291,8 +291,8 @@ func (sh *shell) guess(s *syntax.Stmt, tested bool) bool {
 	}
 	if !sh.hasGuessed {
 		sh.hasGuessed = true
-		sh.wait(GuessedTime)
-		sh.assume("the parts that jobsim cannot follow take " + GuessedTime.String())
+		sh.wait(guessedTime)
+		sh.assume("the parts that jobsim cannot follow take " + guessedTime.String())
 	}
 	a, result := sh.analysis(), " succeeds"
 	f := a.statement(s, tested)

@@ -7,7 +7,6 @@ import (
 	"reflect"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -115,9 +114,9 @@ type Interrupter interface {
 	Interrupted(Attempt)
 }
 
-// DefaultRunTime is how long a container runs under [Default]. It is 5 seconds, long
+// DefaultRunTime is how long a container runs under [Default]. It is long
 // enough to be seen running.
-const DefaultRunTime = shell.GuessedTime
+const DefaultRunTime = 5 * time.Second
 
 // Default returns the workload that is used if none is configured: every container succeeds after
 // [DefaultRunTime].
