@@ -232,7 +232,7 @@ func replay(r *sweep.Result, p sweep.Point, ran sweep.Ran) string {
 	for _, s := range p.Settings {
 		words = append(words, "--set", quote(s.String()))
 	}
-	if ran.End == sweep.EndUnfinished && !strings.Contains(r.Replay, untilFlag) {
+	if ran.End == sweep.EndUnfinished && !slices.Contains(shellWord.FindAllString(r.Replay, -1), untilFlag) {
 		words = append(words, untilFlag, aYear.String())
 	}
 	words = append(words, "--seed", strconv.FormatUint(ran.Seed, 10), cmp.Or(r.Replay, "FILE..."))

@@ -17,6 +17,8 @@ import (
 	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/load"
+
+	"github.com/jobsim/jobsim/sim/sweep"
 )
 
 // flakyGood is a Job with one half of its runs failing.
@@ -132,6 +134,19 @@ func TestSweepReplays(t *testing.T) {
 		replayed++
 	}
 	assert.Equal(t, 3, replayed)
+}
+
+// The command for an unfinished run has one time limit, whatever the other arguments contain.
+func TestSweepReplaysUnfinishedRuns(t *testing.T) {
+	for args, want := range map[string]string{
+		"in.yaml":                "--until 8760h0m0s --seed 7 in.yaml",
+		"wait--until.yaml":       "--until 8760h0m0s --seed 7 wait--until.yaml",
+		"'a --until b.yaml'":     "--until 8760h0m0s --seed 7 'a --until b.yaml'",
+		"--until 1h0m0s in.yaml": "--seed 7 --until 1h0m0s in.yaml",
+	} {
+		got := replay(&sweep.Result{Replay: args}, sweep.Point{}, sweep.Ran{End: sweep.EndUnfinished, Seed: 7})
+		assert.Equal(t, "jobsim run "+want, got)
+	}
 }
 
 // flakyNightly is a CronJob of which each Job does as flakyGood does.
