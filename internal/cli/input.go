@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/manifest"
 	"github.com/jobsim/jobsim/sim/sweep"
@@ -136,7 +137,8 @@ func (in *input) read(e *environment) (*load.Input, error) {
 	if l.Lint {
 		got.Notes = nil
 		got.Warnings = slices.DeleteFunc(got.Warnings, func(w manifest.Warning) bool {
-			return w.Reason == manifest.ReasonRemovedAPI || strings.HasPrefix(w.Object, "Pod ")
+			kind, name := objectAt(w.Place)
+			return w.Reason == manifest.ReasonRemovedAPI || kind == pod.Kind && name != ""
 		})
 	}
 	for _, note := range got.Notes {
@@ -158,6 +160,12 @@ func parseDo(text string) (workload.Task, error) {
 // they also agree on that text.
 func extendSum(in *load.Input, text string) {
 	in.Sum = fmt.Sprintf("%x", sha256.Sum256([]byte(in.Sum+text)))
+}
+
+// objectAt returns the two parts of p.Object. Either is empty if it is unknown.
+func objectAt(p manifest.Place) (kind, name string) {
+	kind, name, _ = strings.Cut(p.Object, " ")
+	return kind, name
 }
 
 // warningLines formats the warnings from loading the manifests. how is the value of --warnings.

@@ -17,6 +17,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/fast"
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -211,14 +212,9 @@ func invalidSummary(invalid []*manifest.Error) error {
 	if len(invalid) == 0 {
 		return nil
 	}
-	files := slices.Compact(legible.Each(invalid, func(e *manifest.Error) string { return placeName(e.File, 0) }))
+	files := slices.Compact(legible.Each(invalid, func(e *manifest.Error) string { return document.Position(e.File, 0) }))
 	return fmt.Errorf("invalid input in %s: %s; to leave a file out, use --exclude",
 		legible.Count(len(files), "file"), strings.Join(legible.Items(files, legible.MaxNames), ", "))
-}
-
-// placeName returns FILE:LINE, or FILE if the line is 0.
-func placeName(file string, line int) string {
-	return strings.TrimSuffix(manifest.Place{File: file, Line: line}.String(), ": ")
 }
 
 // trialWorkload returns the workload for lint's trial runs, or nil if the input has no Workload. It
@@ -251,7 +247,7 @@ func (o *lintOptions) trialWorkload(e *environment, in *load.Input) (workload.Wo
 func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.Workload) (findings []finding, checked int, err error) {
 	findings = []finding{} // encode as [], not null
 	for _, e := range in.Invalid {
-		kind, name, _ := strings.Cut(e.Object, " ")
+		kind, name := objectAt(e.Place)
 		message := (&manifest.Error{Text: e.Text, Hint: e.Hint}).Error()
 		f := lint.Finding{Rule: invalidManifest, Severity: lint.Error, Kind: kind, Name: name, Field: e.Field, Message: message}
 		findings = append(findings, finding{f, e.File, e.Line, e.Line, name})
@@ -310,7 +306,7 @@ func policyScopes(in *load.Input) map[scope]scopedPolicies {
 		case *policy.ResourceQuota, *policy.LimitRange:
 			file := in.PolicyPlaces[i].File
 			s := scopeOf(o, file)
-			scopes[s] = scopedPolicies{append(scopes[s].objects, o), append(scopes[s].files, placeName(file, 0))}
+			scopes[s] = scopedPolicies{append(scopes[s].objects, o), append(scopes[s].files, document.Position(file, 0))}
 		}
 	}
 	return scopes

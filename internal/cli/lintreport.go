@@ -10,8 +10,11 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/lint"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/manifest"
@@ -92,8 +95,8 @@ func commonNote(notes []finding, rule lint.Rule, s screen) string {
 	objects, places := map[string]bool{}, map[string][]string{}
 	for _, f := range notes {
 		if f.Rule == rule {
-			objects[placeName(f.File, f.Line)+f.object()] = true
-			places[f.Message] = append(places[f.Message], strings.TrimSuffix(placeName(f.File, f.FieldLine)+": "+f.object(), ": "))
+			objects[document.Position(f.File, f.Line)+f.object()] = true
+			places[f.Message] = append(places[f.Message], strings.TrimSuffix(document.Position(f.File, f.FieldLine)+": "+f.object(), ": "))
 		}
 	}
 	if len(objects) <= 3 {
@@ -112,7 +115,8 @@ func coverage(in *load.Input, checked int) string {
 	withJobs := slices.DeleteFunc(slices.Clone(in.Skipped), func(s manifest.Skip) bool { return s.JobLine == 0 })
 	invalid := slices.Compact(legible.Each(in.Invalid, func(e *manifest.Error) manifest.Place { return manifest.Place{File: e.File, Object: e.Object} }))
 	invalid = slices.DeleteFunc(invalid, func(p manifest.Place) bool {
-		return !strings.HasPrefix(strings.TrimPrefix(p.Object, "Cron")+" ", "Job ")
+		kind, _ := objectAt(p)
+		return kind != job.Kind && kind != cronjob.Kind
 	})
 	text := legible.Count(checked+len(invalid), "Job") + " checked"
 	if len(partly) > 0 {
@@ -143,7 +147,7 @@ func annotations(findings []finding) string {
 			place = fmt.Sprintf("file=%s,line=%d,", workflowProperty.Replace(f.path()), max(1, f.FieldLine))
 		}
 		// The log shows only the message, so the message repeats the place.
-		message := placeName(f.File, f.FieldLine) + ": " + strings.Join(f.details(), "\n")
+		message := document.Position(f.File, f.FieldLine) + ": " + strings.Join(f.details(), "\n")
 		fmt.Fprintf(to, "::%s %stitle=%s::%s\n", command, place, workflowProperty.Replace(f.title()), workflowData.Replace(message))
 	}
 	return errs.String() + notes.String()
