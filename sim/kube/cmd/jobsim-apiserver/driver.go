@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"sync/atomic"
 	"time"
 
 	"github.com/jobsim/jobsim/sim"
@@ -38,7 +37,6 @@ type driver struct {
 	cluster *kube.Cluster
 	stderr  io.Writer
 	wake    chan struct{} // tells follow that the next task or the speed may have changed
-	updates atomic.Int64  // counts the requests served and the simulation steps run, which may change the cluster
 	turn    chan struct{} // a lock that is held while running the cluster; it also guards the fields below
 
 	// The driver's clock gives the virtual time that the cluster should have reached. It advances by speed virtual
@@ -75,7 +73,6 @@ func (d *driver) withLock(ctx context.Context, f func()) {
 // changed wakes the goroutine that runs follow. Call it after anything that may have changed the cluster or the
 // driver's clock.
 func (d *driver) changed() {
-	d.updates.Add(1)
 	select {
 	case d.wake <- struct{}{}:
 	default:
@@ -95,9 +92,7 @@ func (d *driver) run(deadline time.Time, g goal) (reached bool) {
 	for late := false; !reached && !late && d.failure == nil; late = time.Now().After(deadline) {
 		err := d.cluster.Do(func(c *sim.Cluster) (err error) {
 			for began := time.Now(); !reached && err == nil && time.Since(began) < lockTime; {
-				if reached, err = step(c, g); !reached {
-					d.updates.Add(1)
-				}
+				reached, err = step(c, g)
 			}
 			d.now, d.next = c.Elapsed(), nextTask(c)
 			return err
@@ -185,7 +180,6 @@ func (d *driver) follow(ctx context.Context) (err error) {
 // advance runs the simulation as fast as possible until it reaches g, and moves the driver's clock forward to match. It
 // stops early if ctx is done, or if a step of the Cluster document or the simulation fails.
 func (d *driver) advance(ctx context.Context, g goal) (err error) {
-	waitingAt := int64(-1) // the value of d.updates when pods were last found waiting for the external scheduler
 	for reached := false; !reached && err == nil; {
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
@@ -193,11 +187,7 @@ func (d *driver) advance(ctx context.Context, g goal) (err error) {
 		waits := false
 		d.withLock(ctx, func() {
 			reached = d.run(time.Now().Add(sliceTime), func(c *sim.Cluster) time.Duration {
-				// awaitsScheduler checks each waiting pod against the nodes, so skip it while its result cannot have changed.
-				updates := d.updates.Load()
-				if waits = updates == waitingAt && time.Now().Before(d.scheduler.deadline) || d.awaitsScheduler(c); waits {
-					waitingAt = updates
-				}
+				waits = d.awaitsScheduler(c)
 				if waits || d.stepError != nil {
 					return 0
 				}
