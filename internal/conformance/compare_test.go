@@ -20,7 +20,8 @@ func compare(t *testing.T, s *scenario.Scenario, reconciler job.Reconciler) (*sc
 	return compareWith(t, s, reconciler, nil)
 }
 
-// guesses are the plans that compareWith tries for the orderings that jobsim's trace does not record.
+// guesses are the variants of a Kubernetes run that compareWith tries in turn. Each makes different assumptions about
+// the order of simultaneous work that jobsim's trace does not record.
 var guesses = []kube.Plan{{}, {ActionsSync: true}, {CollectorFirst: true}, {AsListed: true}}
 
 // compareWith is like compare, but if adapter is not nil, it replaces Kubernetes' own Job controller.
@@ -50,7 +51,8 @@ func compareWith(t *testing.T, s *scenario.Scenario, reconciler job.Reconciler, 
 	return real, diff
 }
 
-// withWork returns a version of played that has Trace.Work filled in, rerunning the scenario if necessary.
+// withWork returns jobsim's trace of s with Trace.Work, the order of the controllers' work, filled in. played is an
+// earlier jobsim trace of s. If it lacks that order, the scenario is run again.
 func withWork(s *scenario.Scenario, played, real *scenario.Trace) (*scenario.Trace, error) {
 	if len(played.Work) > 0 {
 		return played, nil
@@ -59,15 +61,17 @@ func withWork(s *scenario.Scenario, played, real *scenario.Trace) (*scenario.Tra
 	if err != nil {
 		return nil, err
 	}
-	played.OtherWords = real.OtherWords // played has already lost its printed specs; drop them from watched too
+	// The specs in played's validation errors may have been removed, so remove them from watched too.
+	played.OtherWords = real.OtherWords
 	if diff := scenario.Diff(played, watched); diff != "" {
 		return nil, fmt.Errorf("a controller that is only watched does something else:\n%s", diff)
 	}
 	return watched, nil
 }
 
-// playLike runs a scenario in Kubernetes until the trace matches p.Like or differs by more than chance.
-// If no run matches exactly, it accepts a run in which combined events match only by count.
+// playLike runs a scenario in Kubernetes and compares the trace with jobsim's trace, p.Like. It repeats the run while
+// the traces differ only in events that client-go combines at random. If no run matches exactly, it accepts a run in
+// which those events match by count.
 func playLike(t *testing.T, s *scenario.Scenario, p kube.Plan) (real *scenario.Trace, diff string) {
 	var nearest *scenario.Trace
 	for range 21 {

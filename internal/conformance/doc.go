@@ -5,14 +5,14 @@
 // # Jobs and CronJobs
 //
 // TestJobs and TestCronJobs generate random scenarios (package scenario) and run each in Kubernetes' own
-// controllers (package kube) and in jobsim (package ours). Both sides record a trace, and the traces must
+// controllers (package kube) and in jobsim (package ours). Both runs record a trace, and the traces must
 // match. scenario.Recorder and scenario.Trace.canonical define the fields and orderings that are ignored.
 // The real TTL and CronJob controllers run when everything else is idle, before the garbage collector.
 //
-// Both sides use jobsim's kubelet, so these tests prove nothing about kubelet decisions. They verify that
+// Both runs use jobsim's kubelet, so these tests prove nothing about kubelet decisions. They verify that
 // the kubelet gets the same input at the same time, how the API server stores its output, and how its
-// events are aggregated. Scheduler and node controller events are not compared, because on the Kubernetes
-// side the test itself would write them. Nor is an eviction that a node does not carry out, because the
+// events are aggregated. Scheduler and node controller events are not compared, because in the Kubernetes
+// run the test itself would write them. Nor is an eviction that a node does not carry out, because the
 // API server has no part in it.
 //
 // # Unspecified behavior

@@ -15,7 +15,7 @@ import (
 // -red flag, whose output is read by a program.
 const maxFailures, maxRed = 3, 20
 
-// TestJobs plays random scenarios in jobsim and in Kubernetes.
+// TestJobs runs random Job scenarios in jobsim and in Kubernetes' controllers, and checks that the traces match.
 func TestJobs(t *testing.T) {
 	total := newCoverage()
 	enough := maxFailures

@@ -160,7 +160,7 @@ func policy(from, by cronjob.ConcurrencyPolicy) func(*cronjob.Spec) {
 	}
 }
 
-// created returns a replan function that calls f if the plan creates a Job.
+// created returns a hook for cronMutation.replan that calls f on each plan that creates a Job.
 func created(f func(*cronjob.Plan)) func(cronjob.Observation, *cronjob.Plan) {
 	return func(_ cronjob.Observation, p *cronjob.Plan) {
 		if p.Create != nil {
@@ -169,7 +169,8 @@ func created(f func(*cronjob.Plan)) func(cronjob.Observation, *cronjob.Plan) {
 	}
 }
 
-// stored returns a change function that calls f on the new status, if there is one.
+// stored returns a hook for cronMutation.change that calls f on the CronJob's new status, if the sync produced a
+// status.
 func stored(f func(cronjob.Observation, *cronjob.Status)) func(cronjob.Observation, *cronjob.Outcome) {
 	return func(o cronjob.Observation, out *cronjob.Outcome) {
 		if out.Status != nil {
@@ -178,7 +179,7 @@ func stored(f func(cronjob.Observation, *cronjob.Status)) func(cronjob.Observati
 	}
 }
 
-// without returns a change function that drops the events with the given reason.
+// without returns a hook for cronMutation.change that drops the events with the given reason from the result of a sync.
 func without(reason string) func(cronjob.Observation, *cronjob.Outcome) {
 	return func(_ cronjob.Observation, out *cronjob.Outcome) {
 		out.Events = slices.DeleteFunc(slices.Clone(out.Events), func(e jobsim.EventNote) bool { return e.Reason == reason })

@@ -28,7 +28,8 @@ var editMutations = []mutation{
 	{rule: "a suspension is not reported", change: withoutEvent("Suspended")},
 }
 
-// withoutEvent returns a change function that drops the events with the given reason.
+// withoutEvent returns a hook for mutation.change that drops the events with the given reason from the result of a
+// sync.
 func withoutEvent(reason string) func(job.Observation, *job.Outcome) {
 	return func(_ job.Observation, out *job.Outcome) {
 		is := func(e jobsim.EventNote) bool { return e.Reason == reason }
@@ -47,7 +48,7 @@ func eachStatus(out *job.Outcome, change func(*job.Status)) {
 	}
 }
 
-// editsLate ignores a Job for a second after its generation has changed.
+// editsLate returns a faulty Job controller that ignores a Job for a second after the Job's generation has changed.
 func editsLate() mutation {
 	seen := map[jobsim.UID]int64{}
 	due := map[jobsim.UID]time.Time{}
@@ -74,8 +75,8 @@ func editsLate() mutation {
 	}
 }
 
-// deadlineWhileSuspended counts the active deadline from the first start of the
-// Job, not from the last.
+// deadlineWhileSuspended returns a faulty Job controller that counts the active deadline from the Job's first start
+// instead of from its last resume.
 func deadlineWhileSuspended() mutation {
 	first := map[jobsim.UID]*time.Time{}
 	return mutation{planSees: func(o *job.Observation) {

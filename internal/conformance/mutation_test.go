@@ -77,7 +77,9 @@ func (m mutation) caughtBy(t *testing.T, run uint64, n int) int {
 	for i := range n {
 		s := scenario.Generate(round.SeedOf(run, "scenario", i))
 		if i >= 50 && !m.changes(s) {
-			continue // the mutation has no effect here, and the first 50 scenarios already check for false alarms
+			// The bug does not change this scenario's trace; only the first 50 scenarios are compared regardless, to
+			// check for false alarms.
+			continue
 		}
 		if _, diff := compare(t, s, m.of(s)); diff != "" {
 			return i + 1

@@ -30,11 +30,11 @@ func TestAdmission(t *testing.T) {
 	for n := range 500 {
 		seed := round.SeedOf(*round.Seed, "admission", n)
 		r := random{rand.New(rand.NewPCG(seed, 7))}
-		s := &Scenario{Nodes: 1, Room: []int{r.IntN(4)}, Like: []sim.Node{r.like(0)}, Pods: make([]Pod, 1+r.IntN(5))}
+		s := &Scenario{Nodes: 1, Room: []int{r.IntN(4)}, Like: []sim.Node{r.node(0)}, Pods: make([]Pod, 1+r.IntN(5))}
 		for i := range s.Pods {
-			r.ask(&s.Pods[i])
+			r.constrain(&s.Pods[i])
 		}
-		after := r.like(0)
+		after := r.node(0)
 		after.Name, after.Pods = nodeName(0), r.IntN(4)
 
 		var given []*pod.Pod

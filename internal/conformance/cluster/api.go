@@ -61,7 +61,8 @@ func newClient(trace *Trace) (*fake.Clientset, clienttesting.ObjectTracker) {
 	return server.Client, others
 }
 
-// createNode registers a ready node. If uniform is set, it copies only the name and pod capacity from like.
+// createNode creates a ready Node and its Lease, modeled on the jobsim node like. If uniform is set, it copies only the
+// name and the pod capacity, and not the labels, taints and other resources.
 func createNode(client *fake.Clientset, like sim.Node, uniform bool) error {
 	now, name := metav1.Now(), like.Name
 	ready := corev1.NodeCondition{Type: corev1.NodeReady, Status: corev1.ConditionTrue, LastHeartbeatTime: now, LastTransitionTime: now}
@@ -85,8 +86,8 @@ func createNode(client *fake.Clientset, like sim.Node, uniform bool) error {
 // ownPrefix is the key prefix of Kubernetes' built-in taints, such as outOfService.
 const ownPrefix, outOfService = "node.kubernetes.io/", corev1.TaintNodeOutOfService
 
-// makeLike copies the labels, taints and resources of like to node. It keeps the built-in taints and
-// the beta.kubernetes.io labels that the controllers added.
+// makeLike gives a Kubernetes Node the labels, taints and resources of the jobsim node like. It keeps the built-in
+// taints and the beta.kubernetes.io labels that the controllers added.
 func makeLike(node *corev1.Node, like sim.Node) {
 	before := node.Labels
 	maps.DeleteFunc(before, func(key, _ string) bool { return !strings.HasPrefix(key, "beta.kubernetes.io/") })

@@ -45,8 +45,9 @@ func (f *faults) next(who sim.Component, verb sim.Verb) (how sim.Failure) {
 	return how
 }
 
-// clientOf returns the given controller's client. The client fails calls as the scenario says.
-func (p *play) clientOf(who sim.Component) *fake.Clientset {
+// clientOf returns an API client for the named Kubernetes controller. The client injects the failures that the
+// scenario's Faults specify for that controller.
+func (p *realRun) clientOf(who sim.Component) *fake.Clientset {
 	client := &fake.Clientset{}
 	client.AddReactor("*", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {
 		verb := verbs[action.GetVerb()+" "+action.GetResource().Resource+" "+action.GetSubresource()]

@@ -46,16 +46,16 @@ func generate(seed uint64) *Scenario {
 			s.Actions = append(s.Actions, r.outages(node)...)
 		}
 	}
-	random{rand.New(rand.NewPCG(seed, 1))}.narrow(s)
+	random{rand.New(rand.NewPCG(seed, 1))}.limitCapacity(s)
 	random{rand.New(rand.NewPCG(seed, 2))}.resize(s)
-	random{rand.New(rand.NewPCG(seed, 3))}.vary(s)
-	random{rand.New(rand.NewPCG(seed, 7))}.divide(s)
+	random{rand.New(rand.NewPCG(seed, 3))}.varyNodes(s)
+	random{rand.New(rand.NewPCG(seed, 7))}.assignZones(s)
 	random{rand.New(rand.NewPCG(seed, 4))}.switchOff(s)
-	random{rand.New(rand.NewPCG(seed, 8))}.starve(s)
+	random{rand.New(rand.NewPCG(seed, 8))}.evictForMemory(s)
 	random{rand.New(rand.NewPCG(seed, 5))}.remove(s)
 	random{rand.New(rand.NewPCG(seed, 9))}.misplace(s)
 	random{rand.New(rand.NewPCG(seed, 6))}.fail(s)
-	random{rand.New(rand.NewPCG(seed, 8))}.forget(s)
+	random{rand.New(rand.NewPCG(seed, 8))}.limitTerminatedPods(s)
 	slices.SortStableFunc(s.Actions, func(a, b Action) int { return cmp.Compare(a.At, b.At) })
 	return s
 }
@@ -83,8 +83,9 @@ func (r random) switchOff(s *Scenario) {
 	}
 }
 
-// misplace binds some pods to a node that does not exist. It skips pods with a finalizer: while such a pod
-// exists, the real pod garbage collector rechecks the node every 40 s, no matter when the next pod arrives.
+// misplace binds some pods to a node that does not exist, so that the pod garbage collector deletes them. It skips pods
+// with a finalizer. While such a pod exists, Kubernetes' collector rechecks the missing node every 40 s, regardless of
+// when the next pod is bound to it.
 func (r random) misplace(s *Scenario) {
 	for i := range s.Pods {
 		if r.percent(8) && !s.Pods[i].Held {
@@ -93,8 +94,8 @@ func (r random) misplace(s *Scenario) {
 	}
 }
 
-// starve makes nodes in some scenarios run out of memory and evict pods.
-func (r random) starve(s *Scenario) {
+// evictForMemory makes nodes in some scenarios run out of memory and evict pods.
+func (r random) evictForMemory(s *Scenario) {
 	if !r.percent(30) {
 		return
 	}
@@ -122,8 +123,8 @@ func (r random) remove(s *Scenario) {
 	}
 }
 
-// narrow gives the nodes of some scenarios a small pod capacity, and cordons some of the nodes.
-func (r random) narrow(s *Scenario) {
+// limitCapacity gives the nodes of some scenarios a small pod capacity, and cordons some of the nodes.
+func (r random) limitCapacity(s *Scenario) {
 	if !r.percent(40) {
 		return
 	}
@@ -162,20 +163,20 @@ func (r random) resize(s *Scenario) {
 	}
 }
 
-// vary gives the nodes of some scenarios different resources, labels and taints, and gives the pods
+// varyNodes gives the nodes of some scenarios different resources, labels and taints, and gives the pods
 // scheduling constraints.
-func (r random) vary(s *Scenario) {
+func (r random) varyNodes(s *Scenario) {
 	if !r.percent(50) {
 		return
 	}
 	for node := range s.Nodes {
-		s.Like = append(s.Like, r.like(node))
+		s.Like = append(s.Like, r.node(node))
 		if r.percent(40) {
-			s.Actions = append(s.Actions, Action{At: r.upTo(400), Verb: Change, Of: node, Like: r.like(node)})
+			s.Actions = append(s.Actions, Action{At: r.upTo(400), Verb: Change, Of: node, Like: r.node(node)})
 		}
 	}
 	for i := range s.Pods {
-		r.ask(&s.Pods[i])
+		r.constrain(&s.Pods[i])
 	}
 	if s.allNodes() > 1 || r.percent(30) {
 		return // with several nodes, the choice of node for preemption can be random
@@ -185,8 +186,8 @@ func (r random) vary(s *Scenario) {
 	}
 }
 
-// divide assigns the nodes of some scenarios to zones. A node never changes its zone.
-func (r random) divide(s *Scenario) {
+// assignZones assigns the nodes of some scenarios to zones. A node never changes its zone.
+func (r random) assignZones(s *Scenario) {
 	if !r.percent(60) {
 		return
 	}
@@ -203,8 +204,8 @@ func (r random) divide(s *Scenario) {
 
 const zoneLabel = "topology.kubernetes.io/zone"
 
-// ask gives a pod random resource requests, node selectors and tolerations.
-func (r random) ask(p *Pod) {
+// constrain gives a pod random resource requests, node selectors and tolerations.
+func (r random) constrain(p *Pod) {
 	p.Requests = r.resources("250m", "1", "2500m", "4")
 	if r.percent(30) {
 		p.NodeSelector = pick(r, map[string]string{"disk": "fast"}, map[string]string{"disk": "slow"}, map[string]string{"beta.kubernetes.io/os": "linux"})
@@ -221,9 +222,10 @@ func (r random) ask(p *Pod) {
 	}
 }
 
-// like returns a node with random resources, labels and taints. Every node has labels, and node 0 always
-// declares its number of dongles, so that jobsim does not assume that the nodes satisfy every request.
-func (r random) like(node int) sim.Node {
+// node returns a node with random resources, labels and taints. jobsim assumes that nodes satisfy a selector or request
+// if no node declares anything about it. To prevent that, every node gets labels, and node 0 always declares the
+// extended resource example.com/dongle.
+func (r random) node(node int) sim.Node {
 	n := sim.Node{Allocatable: r.resources("1", "2", "4", "8"), Labels: map[string]string{"disk": pick(r, "fast", "fast", "slow"), "cores": pick(r, "4", "8")}}
 	if r.percent(30) {
 		n.Taints = []pod.Taint{{Key: "team", Value: pick(r, "", "a"), Effect: pick(r, pod.NoSchedule, pod.NoExecute, pod.NoExecute, pod.PreferNoSchedule)}}
@@ -336,9 +338,10 @@ func (r random) outages(node int) []Action {
 	return actions
 }
 
-// forget limits the number of terminated pods that some scenarios keep. It skips scenarios in which two
-// pods are created in the same second: Kubernetes would delete those by name, but jobsim by age.
-func (r random) forget(s *Scenario) {
+// limitTerminatedPods sets, in some scenarios, the number of terminated pods above which the pod garbage collector deletes the
+// oldest. It skips scenarios in which two pods are created in the same second, because Kubernetes would order those
+// pods by name and jobsim by age.
+func (r random) limitTerminatedPods(s *Scenario) {
 	seconds := map[time.Duration]bool{}
 	for _, p := range s.Pods {
 		seconds[p.Create/time.Second] = true
@@ -348,10 +351,10 @@ func (r random) forget(s *Scenario) {
 	}
 }
 
-// fail adds faults to some scenarios, in the calls of the taint eviction controller and the pod garbage collector. A
-// fault normally lasts for a period. It selects calls by number only for taint eviction with a single pod, because
-// pods due at the same time are handled in random order, and because the collector keeps deleting a pod that has a
-// finalizer.
+// fail makes some API calls of the taint eviction controller and the pod garbage collector fail, in some scenarios. A
+// fault normally covers a period of time. It covers a range of call numbers only for taint eviction with a single pod.
+// Elsewhere call numbers are unreliable: pods that are due together are handled in random order, and the collector
+// keeps deleting a pod that has a finalizer.
 func (r random) fail(s *Scenario) {
 	if !r.percent(40) {
 		return

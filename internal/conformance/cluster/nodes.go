@@ -22,22 +22,24 @@ import (
 	"k8s.io/kubernetes/pkg/controller/tainteviction"
 )
 
-// These are kube-controller-manager's settings for the node lifecycle controller. In a real cluster each node
-// check takes some time, so ten periods exceed the grace period. Subtracting evenLess has the same effect.
+// These are kube-controller-manager's settings for the node lifecycle controller. In a real cluster each health check
+// takes some time, so ten monitor periods last slightly longer than the grace period. Checks take no virtual time, so
+// the test shortens the grace period by clockSlack to get the same effect.
 const (
-	monitorPeriod     = 5 * time.Second
-	startupGrace      = time.Minute
-	monitorGrace      = 50 * time.Second
-	evictionRate      = 0.1
-	secondaryRate     = 0.01
-	largeCluster      = 50
-	unhealthyZone     = 0.55
-	evenLess          = time.Microsecond
-	taintsAtOneMoment = 10 * time.Second // the interval between two node taints at evictionRate
+	monitorPeriod = 5 * time.Second
+	startupGrace  = time.Minute
+	monitorGrace  = 50 * time.Second
+	evictionRate  = 0.1
+	secondaryRate = 0.01
+	largeCluster  = 50
+	unhealthyZone = 0.55
+	clockSlack    = time.Microsecond
+	taintInterval = 10 * time.Second // the interval between two node taints at evictionRate
 )
 
-// These are the pod garbage collector's settings (upstream: NewPodGC). In a real cluster each pass
-// takes some time, so two periods exceed a node's quarantine.
+// These are the pod garbage collector's settings (upstream: NewPodGC). It runs every podGCPeriod, and waits for
+// quarantine before it deletes the pods of a missing node. In a real cluster each pass takes some time, so two periods
+// last slightly longer than the quarantine.
 const (
 	podGCPeriod = 20 * time.Second
 	quarantine  = 40 * time.Second
@@ -56,7 +58,7 @@ func newNodeControllers(
 ) (*nodeControllers, *tainteviction.Controller, error) {
 	pods, nodes := factory.Core().V1().Pods(), factory.Core().V1().Nodes()
 	lifecycle, err := nodelifecycle.NewNodeLifecycleController(ctx, factory.Coordination().V1().Leases(), pods, nodes, factory.Apps().V1().DaemonSets(), client,
-		monitorPeriod, startupGrace, monitorGrace-evenLess, evictionRate, secondaryRate, largeCluster, unhealthyZone)
+		monitorPeriod, startupGrace, monitorGrace-clockSlack, evictionRate, secondaryRate, largeCluster, unhealthyZone)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -85,11 +87,11 @@ func (l inOrder) List(selector labels.Selector) ([]*corev1.Node, error) {
 	return nodes, err
 }
 
-// recorder records the events of a controller.
+// recorder is a record.EventRecorder that writes a Kubernetes controller's events to the trace.
 type recorder struct {
 	trace     *Trace
 	component string
-	marked    sync.Map // when a pod was marked for deletion, by name
+	marked    sync.Map // maps a pod's name to the time of its "Marking for deletion" event
 }
 
 // Event implements record.EventRecorder.
@@ -167,7 +169,8 @@ func (n *nodeControllers) recover(name string) error {
 	return err
 }
 
-// switchedOff is the value of an out-of-service taint that is removed when the node recovers.
+// switchedOff is the value of the out-of-service taint that a SwitchOff action adds. The test removes a taint with this
+// value when the node recovers.
 const switchedOff = "nodeshutdown"
 
 // pressureTransition is how long a kubelet reports MemoryPressure after its node runs out of memory.
@@ -211,8 +214,9 @@ func (n *nodeControllers) remove(name string) error {
 	return n.client.CoreV1().Nodes().Delete(ctx, name, metav1.DeleteOptions{})
 }
 
-// look renews the leases of the reachable nodes, then runs one health check and one tainting pass.
-func (n *nodeControllers) look() error {
+// checkHealth renews the leases of the reachable nodes, as their kubelets would. It then makes the node lifecycle
+// controller run one health check and one pass that adds NoExecute taints.
+func (n *nodeControllers) checkHealth() error {
 	nodes, err := n.client.CoreV1().Nodes().List(context.Background(), metav1.ListOptions{})
 	if err != nil {
 		return err

@@ -15,7 +15,8 @@ import (
 // ours is the result of running a scenario in jobsim.
 type ours struct {
 	*Trace
-	// calls lists the kubelets' API calls, in order.
+	// calls lists the API calls with which jobsim's kubelets changed pods, in order. The Kubernetes run has no kubelets
+	// and replays these calls.
 	calls []call
 	// nodes maps each pod's name to the node that it was bound to.
 	nodes map[string]string
@@ -29,15 +30,16 @@ type starved struct {
 	node string
 }
 
-// call is an API call that has changed a pod.
+// call is an API call with which a kubelet in jobsim changed a pod. before and after are the pod's revisions around the
+// call.
 type call struct {
 	at            time.Duration
 	verb          sim.Verb
 	before, after *pod.Pod
 }
 
-// isJudged reports whether the test runs the real Kubernetes version of the component.
-func isJudged(who sim.Component) bool {
+// isUnderTest reports whether the component is one that this package compares with Kubernetes' own implementation.
+func isUnderTest(who sim.Component) bool {
 	switch who {
 	case sim.ComponentScheduler, sim.ComponentNodeController, sim.ComponentTaintEviction, sim.ComponentPodGC, sim.ComponentGarbageCollector:
 		return true
@@ -74,7 +76,7 @@ func playOurs(s *Scenario) (*ours, error) {
 			o.object(start.Add(e.At), e.Object)
 		}
 		if p, ok := e.Object.(*pod.Pod); ok {
-			if caller != nil && !isJudged(caller.Component) {
+			if caller != nil && !isUnderTest(caller.Component) {
 				o.calls = append(o.calls, call{e.At, caller.Verb, pods[p.Name], p})
 			}
 			pods[p.Name], o.nodes[p.Name] = p, p.Spec.NodeName
@@ -110,7 +112,7 @@ func playOurs(s *Scenario) (*ours, error) {
 		return nil, err
 	}
 	for _, e := range c.Events("") {
-		if isJudged(sim.Component(e.Source.Component)) {
+		if isUnderTest(sim.Component(e.Source.Component)) {
 			o.event(e.FirstTimestamp, e.LastTimestamp, int(e.Count), e.Source.Component, string(e.Type), e.Reason, e.InvolvedObject.Name, e.Message)
 		}
 	}

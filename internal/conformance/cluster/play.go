@@ -29,8 +29,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// play is a run of a scenario with the real controllers.
-type play struct {
+// realRun holds the state of one run of a scenario under Kubernetes' own scheduler and controllers.
+type realRun struct {
 	scenario  *Scenario
 	client    *fake.Clientset
 	metadata  metadata.Interface
@@ -38,7 +38,7 @@ type play struct {
 	admission podAdmission
 	nodes     *nodeControllers
 	faults    faults
-	agenda    []task
+	tasks     []task
 }
 
 // task is a function scheduled to run at a given time.
@@ -47,7 +47,7 @@ type task struct {
 	do func() error
 }
 
-func (p *play) plan(at time.Duration, do func() error) { p.agenda = append(p.agenda, task{at, do}) }
+func (p *realRun) plan(at time.Duration, do func() error) { p.tasks = append(p.tasks, task{at, do}) }
 
 // playReal runs the scenario with the real controllers and returns the trace. It replays the kubelets'
 // calls from o, the jobsim run. It must be called in a synctest bubble.
@@ -56,7 +56,7 @@ func playReal(s *Scenario, o *ours) (*Trace, error) {
 	ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), discard))
 	defer cancel()
 	client, others := newClient(trace)
-	p := &play{
+	p := &realRun{
 		scenario: s, trace: trace, client: client, metadata: newMetadataClient(client),
 		faults: faults{rules: s.Faults, calls: make([]int, len(s.Faults))},
 	}
@@ -72,7 +72,7 @@ func playReal(s *Scenario, o *ours) (*Trace, error) {
 	}
 	p.nodes = nodes
 	collector := podgc.NewPodGCInternal(ctx, p.clientOf(sim.ComponentPodGC), factory.Core().V1().Pods(), factory.Core().V1().Nodes(),
-		s.Keeps, podGCPeriod, quarantine-evenLess)
+		s.Keeps, podGCPeriod, quarantine-clockSlack)
 	garbage, err := newGarbageCollector(ctx, p.client, p.metadata, factory)
 	if err != nil {
 		return nil, err
@@ -111,8 +111,9 @@ func playReal(s *Scenario, o *ours) (*Trace, error) {
 	return trace, err
 }
 
-// run schedules all of the scenario's tasks and performs them in time order.
-func (p *play) run(o *ours) error {
+// run performs the scenario against Kubernetes in time order. It creates the objects, performs the actions, replays the
+// kubelet calls of the jobsim run o, and triggers the node health checks.
+func (p *realRun) run(o *ours) error {
 	s := p.scenario
 	for i := range s.Owners {
 		p.plan(s.Owners[i].Create, func() error { return p.createOwner(i) })
@@ -128,16 +129,16 @@ func (p *play) run(o *ours) error {
 			if err := p.call(c); apierrors.ReasonForError(err) == metav1.StatusReasonUnknown {
 				return err
 			}
-			return nil // the effect of an API error shows in the pod's trace
+			return nil // if the API server rejects the call, the pod's trace will differ from jobsim's
 		})
 	}
 	for _, one := range o.starved {
 		p.plan(one.at, func() error { return p.nodes.starve(one.node) })
 		p.plan(one.at+pressureTransition, func() error { return p.nodes.showMemory(one.node) })
 	}
-	p.planLooks()
-	slices.SortStableFunc(p.agenda, func(a, b task) int { return int(a.at - b.at) })
-	for _, t := range p.agenda {
+	p.planHealthChecks()
+	slices.SortStableFunc(p.tasks, func(a, b task) int { return int(a.at - b.at) })
+	for _, t := range p.tasks {
 		if t.at > s.Until {
 			break
 		}
@@ -152,27 +153,28 @@ func (p *play) run(o *ours) error {
 	return nil
 }
 
-// planLooks schedules a node health check every five seconds. It adds checks at the exact times when
+// planHealthChecks schedules a node health check every five seconds. It adds checks at the exact times when
 // the result may change: when a node is lost or recovers, when its grace period ends, and when the rate
 // limit allows the next node to be tainted.
-func (p *play) planLooks() {
-	look := func() error { return p.nodes.look() }
+func (p *realRun) planHealthChecks() {
 	for at := time.Duration(0); at <= p.scenario.Until; at += monitorPeriod {
-		p.plan(at, look)
+		p.plan(at, p.nodes.checkHealth)
 	}
 	for _, a := range p.scenario.Actions {
 		for _, wait := range []time.Duration{0, monitorGrace} {
 			for n := range time.Duration(p.scenario.allNodes() + 1) {
-				p.plan(a.At+wait+n*taintsAtOneMoment, look)
+				p.plan(a.At+wait+n*taintInterval, p.nodes.checkHealth)
 			}
 		}
 	}
 }
 
-func (p *play) pods() typedcorev1.PodInterface { return p.client.CoreV1().Pods(sim.DefaultNamespace) }
+func (p *realRun) pods() typedcorev1.PodInterface {
+	return p.client.CoreV1().Pods(sim.DefaultNamespace)
+}
 
 // object returns the object with the given kind and name, or nil if there is none.
-func (p *play) object(kind, name string) metav1.Object {
+func (p *realRun) object(kind, name string) metav1.Object {
 	var o metav1.Object
 	var err error
 	ctx, batch := context.Background(), p.client.BatchV1()
@@ -190,7 +192,7 @@ func (p *play) object(kind, name string) metav1.Object {
 	return o
 }
 
-func (p *play) uid(kind, name string) jobsim.UID {
+func (p *realRun) uid(kind, name string) jobsim.UID {
 	if o := p.object(kind, name); o != nil {
 		return jobsim.UID(o.GetUID())
 	}
@@ -198,7 +200,7 @@ func (p *play) uid(kind, name string) jobsim.UID {
 }
 
 // createPod runs admission on the scenario's i-th pod and creates it.
-func (p *play) createPod(i int) error {
+func (p *realRun) createPod(i int) error {
 	admitted, err := p.admission.admit(wire.Over[pod.Pod, corev1.Pod](p.scenario.pod(i, p.uid)))
 	if apierrors.IsForbidden(err) {
 		p.trace.refused(time.Now(), podName(i), err)
@@ -212,7 +214,7 @@ func (p *play) createPod(i int) error {
 }
 
 // createOwner creates the scenario's i-th owner, a Job or a CronJob.
-func (p *play) createOwner(i int) error {
+func (p *realRun) createOwner(i int) error {
 	ctx, batch := context.Background(), p.client.BatchV1()
 	var err error
 	switch o := p.scenario.owner(i, p.uid).(type) {
@@ -225,7 +227,7 @@ func (p *play) createOwner(i int) error {
 }
 
 // act performs an action on the real API server.
-func (p *play) act(a Action) error {
+func (p *realRun) act(a Action) error {
 	kind, name := pod.Kind, podName(a.Of)
 	switch a.Verb {
 	case Lose:
@@ -254,7 +256,7 @@ func (p *play) act(a Action) error {
 			}
 		})
 	case EvictPod:
-		return nil // the eviction is replayed with the kubelets' calls
+		return nil // nothing to do: the test replays the API calls with which jobsim's kubelet evicted the pod
 	case Change:
 		return changeNode(p.client, nodeName(a.Of), func(n *corev1.Node) { makeLike(n, a.Like) })
 	case SetQuota:
@@ -283,7 +285,7 @@ func (p *play) act(a Action) error {
 }
 
 // call replays an API call that a kubelet made in jobsim.
-func (p *play) call(c call) error {
+func (p *realRun) call(c call) error {
 	ctx, name := context.Background(), c.after.Name
 	switch c.verb {
 	case sim.VerbDelete:

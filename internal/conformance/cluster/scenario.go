@@ -15,29 +15,32 @@ import (
 
 // Scenario describes a cluster and everything that happens in it. It is plain data, so it can be printed and rerun.
 type Scenario struct {
-	// Nodes is the initial number of nodes. See nodeName.
+	// Nodes is the initial number of nodes. They are named node-0, node-1 and so on.
 	Nodes int
 	// Room[i] is the pod capacity of node i. A zero or missing entry means unlimited.
 	Room []int
-	// Like[i] holds the other properties of node i. A node without an entry has enough CPU and memory for all pods.
+	// Like[i] holds the labels, taints and allocatable resources of node i. A node without an entry has enough CPU and
+	// memory for all pods.
 	Like []sim.Node
-	// Owners are Jobs and CronJobs that exist only to own other objects. See ownerName.
+	// Owners are Jobs and CronJobs that exist only to own other objects, for testing garbage collection. They are named
+	// o0, o1 and so on.
 	Owners []Owner
-	// Pods are created by a user; see podName.
+	// Pods are the pods that a user creates directly. They are named p0, p1 and so on.
 	Pods []Pod
 	// Keeps is the number of terminated pods that the pod garbage collector keeps, or 0 for no limit.
 	Keeps int
 	// Faults make controllers' API calls fail. Each must set Component, Verb, Failure and an end time.
 	Faults []sim.Fault
-	// Actions are the remaining operations, in time order.
+	// Actions lists what users do and what happens to nodes, in time order. Creating Owners and Pods needs no action.
 	Actions []Action
-	// Until is how long both sides run.
+	// Until is how long the scenario runs, in virtual time.
 	Until time.Duration
 }
 
-// Owner is a Job that no controller manages, or a CronJob that is suspended.
+// Owner describes an object that exists only to be the target of owner references. It is a Job that no controller
+// manages or a suspended CronJob, so it creates no pods itself.
 type Owner struct {
-	// Create is when it is created.
+	// Create is the time at which the Job or CronJob is created.
 	Create    time.Duration
 	IsCronJob bool
 	Refs      []Ref
@@ -45,8 +48,8 @@ type Owner struct {
 	Held bool
 }
 
-// Ref refers to Owners[Of]. If that owner does not exist when the dependent is created, the reference
-// gets a UID that no object has, as if an earlier owner of the same name had been deleted.
+// Ref describes an owner reference to Scenario.Owners[Of]. If that owner does not exist when the dependent is created,
+// the reference gets a UID that no object has, as if an earlier owner of the same name had been deleted.
 type Ref struct {
 	Of int
 	// Blocks sets blockOwnerDeletion, so that foreground deletion of the owner waits for the dependent.
@@ -55,7 +58,7 @@ type Ref struct {
 
 // Pod is a pod with one container.
 type Pod struct {
-	// Create is when it is created.
+	// Create is the time at which the pod is created.
 	Create time.Duration
 	// After is how long the container runs before it exits with ExitCode. If it is 0, it runs until stopped.
 	After    time.Duration
@@ -82,7 +85,8 @@ type Pod struct {
 type Action struct {
 	At   time.Duration
 	Verb Verb
-	// Of is the index of the node, pod or owner. For SetQuota it is the pod limit, or negative to lift the quota.
+	// Of is the index of the node, pod or owner that the action targets. For SetQuota it is instead the namespace's pod
+	// limit, or negative to remove the quota.
 	Of int
 	// Grace is the grace period for DeletePod, or nil to use the pod's own.
 	Grace *int64
@@ -90,14 +94,14 @@ type Action struct {
 	Policy jobsim.DeletionPropagation
 	// Room is the node's new pod capacity, or 0 for unlimited.
 	Room int
-	// Like holds the node's new properties. See [Scenario.Like].
+	// Like holds the labels, taints and allocatable resources that a Change action gives the node.
 	Like sim.Node
 }
 
 // Verb is what an action does.
 type Verb string
 
-// The verbs.
+// These are the operations that an Action can perform on a node, a pod, an owner or the pod quota.
 const (
 	Lose      Verb = "lose node"
 	Recover   Verb = "recover node"
@@ -114,7 +118,8 @@ const (
 	// AddNode adds a new node, or restores a removed one.
 	AddNode    Verb = "add node"
 	RemoveNode Verb = "remove node"
-	// SwitchOff marks a lost node as out of service. Taint applies that taint to a node that may still respond.
+	// SwitchOff adds the out-of-service taint to an unreachable node until the node recovers. Taint adds the same taint
+	// permanently, to a node that may still respond.
 	SwitchOff Verb = "mark node out of service"
 	Taint     Verb = "taint node out of service"
 	// EvictPod makes the kubelet evict the pod because of memory pressure.

@@ -26,8 +26,9 @@ import (
 	frameworkruntime "k8s.io/kubernetes/pkg/scheduler/framework/runtime"
 )
 
-// attempts is the time reserved for scheduling attempts that are due together. Each attempt takes a
-// nanosecond, so that no two pods are rejected at the same time, which would make their queue order random.
+// attempts is how much earlier than in jobsim Kubernetes' scheduler starts on a pod, to leave time for all the
+// scheduling attempts that are due together. The test makes each attempt take a nanosecond, because pods rejected at
+// the same instant would be requeued in random order.
 const attempts = 100 * time.Nanosecond
 
 // newScheduler returns the real scheduler and its informer factory. The scheduler takes as long per pod
@@ -70,10 +71,10 @@ func newScheduler(
 	if err != nil {
 		return nil, nil, err
 	}
-	next, changed, turns := s.NextEntity, notified(factory), turns{}
+	next, changed, due := s.NextEntity, notified(factory), dueTimes{}
 	s.NextEntity = func(logger klog.Logger) (framework.QueuedEntityInfo, error) {
 		for {
-			wait := turns.next(s.SchedulingQueue.PodsInActiveQ())
+			wait := due.next(s.SchedulingQueue.PodsInActiveQ())
 			if wait <= 0 {
 				break
 			}
@@ -91,13 +92,15 @@ func newScheduler(
 	return s, factory, nil
 }
 
-// turns maps each pod in the active queue to the time at which the scheduler may try it.
-type turns map[types.UID]time.Time
+// dueTimes maps each pod in the scheduler's active queue to the time at which the scheduler may try to place it. The
+// wait reproduces jobsim's scheduling latency.
+type dueTimes map[types.UID]time.Time
 
-// next updates t to hold the given pods and returns the time until the first of them is due.
-func (t turns) next(pods []*corev1.Pod) time.Duration {
+// next brings t up to date with pods, the contents of the scheduler's active queue, and returns the time until the
+// first pod may be scheduled.
+func (t dueTimes) next(pods []*corev1.Pod) time.Duration {
 	now, wait := time.Now(), time.Duration(math.MaxInt64)
-	waiting := turns{}
+	waiting := dueTimes{}
 	for _, p := range pods {
 		at, known := t[p.UID]
 		if !known {

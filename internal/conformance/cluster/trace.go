@@ -15,7 +15,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// Trace records the events, and each object's final state at every instant in which it changed.
+// Trace records the Kubernetes events and object changes of one run of a scenario. If an object changes several times
+// at one instant, only its last state is kept.
 type Trace struct {
 	mu      sync.Mutex
 	objects map[string][]state
@@ -137,10 +138,8 @@ func changes(before, after map[string]string) string {
 	if after == nil {
 		return " removed"
 	}
-	paths := maps.Clone(before)
-	if paths == nil {
-		paths = map[string]string{}
-	}
+	paths := map[string]string{}
+	maps.Copy(paths, before)
 	maps.Copy(paths, after)
 	var b strings.Builder
 	for _, path := range slices.Sorted(maps.Keys(paths)) {

@@ -36,6 +36,6 @@ func (n *node) rejects(ctx context.Context) bool {
 	}
 	n.workers.SyncKnownPods(klog.FromContext(ctx), []*corev1.Pod{p}) // tell the workers that the pod is not running
 	rejectPod(n.Kubelet, ctx, p, reason, message)
-	syncBatch(within(n.statuses), ctx, false)
+	syncBatch(pointerIn(n.statuses), ctx, false)
 	return true
 }

@@ -64,8 +64,9 @@ func (s *apiServer) get() *corev1.Pod {
 	return s.pod.DeepCopy()
 }
 
-// delete handles a user's request to delete the pod, copying the deletion fields from by. It removes
-// the pod immediately if the grace period is zero or the pod has terminated.
+// delete handles a user's request to delete the pod. by is the pod as jobsim stored it after the same request, and
+// supplies the deletion timestamp, grace period and generation. The pod is removed immediately if the grace period is
+// zero or the pod has terminated.
 func (s *apiServer) delete(by *pod.Pod) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

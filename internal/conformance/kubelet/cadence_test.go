@@ -162,7 +162,8 @@ func TestCadenceOnAverage(t *testing.T) {
 	}
 }
 
-// TestCadence covers timing-independent cases that unhurried removes from the random pods.
+// TestCadence compares jobsim's timing with a real kubelet's for handwritten pods. They cover cases that
+// TestWholeKubelet removes from its random pods (see unhurried), chosen so that the outcome does not depend on timing.
 func TestCadence(t *testing.T) {
 	for name, s := range map[string]*Scenario{
 		"a pod whose container ends just before its deadline has failed": {

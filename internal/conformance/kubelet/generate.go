@@ -52,7 +52,8 @@ func generate(seed uint64) *Scenario {
 	random{rand.New(rand.NewPCG(seed, 3))}.reboot(s)
 	random{rand.New(rand.NewPCG(seed, 4))}.restart(s)
 	random{rand.New(rand.NewPCG(seed, 5))}.preStop(s)
-	s.Until += 500 * time.Microsecond // end between probes, which run on whole seconds (1 ns later in the real kubelet)
+	// End between two probes, which run on whole seconds in jobsim and 1 ns later in the real kubelet.
+	s.Until += 500 * time.Microsecond
 	return s
 }
 
@@ -82,11 +83,11 @@ func (r random) restartRules(s *Scenario) {
 		}
 	}
 	if s.Spec.AllContainersCouldRestart() {
-		s.Until = 10 * time.Minute // restarting all containers has no back-off
+		s.Until = 10 * time.Minute // keep the run short, because restarting all containers has no back-off
 		for _, c := range s.Containers {
-			s.Until = min(s.Until, 150*c.Run(len(c.Runs)).After) // keep the 1 ns delays of all starts below 1 µs in total
+			s.Until = min(s.Until, 150*c.Run(len(c.Runs)).After) // each real container start takes 1 ns; keep the total below 1 µs
 			for i := range c.Runs {
-				c.Runs[i].StartFails = false // after a failed start, jobsim waits 1 s, like a real kubelet's relist
+				c.Runs[i].StartFails = false // avoid failed starts, after which jobsim waits 1 s to imitate the kubelet's polling
 			}
 		}
 	}
@@ -150,9 +151,10 @@ func (r random) probes(s *Scenario) {
 		if i < len(s.Spec.InitContainers) && !c.IsSidecar() {
 			continue
 		}
-		// A sidecar that is stopped by a deletion, eviction or deadline gets no startup or readiness probe. If it
-		// passed its startupProbe while stopping, Initialized would depend on which pod revision the kubelet has.
-		// And a real kubelet, unlike jobsim, reports it as not ready before the other containers exit.
+		// Give no startup or readiness probe to a sidecar that a deletion, eviction or deadline will stop. If it passed
+		// its startupProbe while stopping, the Initialized condition would depend on which revision of the pod the
+		// kubelet has. Also, a real kubelet reports such a sidecar as not ready before the other containers exit, and
+		// jobsim does not.
 		stopsLate := (s.Delete+s.Evict > 0 || s.Spec.ActiveDeadlineSeconds != nil) && c.IsSidecar()
 		if r.percent(30) {
 			startup := r.probe("startup") // generate it even if unused, so that later random values stay the same
@@ -170,7 +172,9 @@ func (r random) probes(s *Scenario) {
 		if r.percent(40) && !stopsLate {
 			c.ReadinessProbe = r.probe("readiness")
 			c.ReadinessProbe.TerminationGracePeriodSeconds = nil
-			if len(s.Containers) == 1 { // with more containers, the number of syncs per instant matters, as with a threshold of 3
+			// With more containers or a threshold of 3, the result would depend on how often the kubelet syncs at one
+			// instant.
+			if len(s.Containers) == 1 {
 				c.ReadinessProbe.SuccessThreshold = pick[int32](r, 0, 1, 2, 2)
 			}
 		}
@@ -183,10 +187,10 @@ func (r random) probes(s *Scenario) {
 	}
 }
 
-// keepSandbox removes c's restart rules if a failed probe would otherwise give a multi-container pod a new
-// sandbox. In a new sandbox, a real kubelet starts a crash-looping sidecar on its next sync, but jobsim
-// waits. A real kubelet also reruns finished containers. A real API server rejects the resulting status,
-// but this test's server accepts it.
+// keepSandbox removes c's restart rules if a failed probe of c could otherwise make the kubelet recreate the sandbox of
+// a multi-container pod. The test cannot compare that case, for two reasons. In a new sandbox, a real kubelet starts a
+// crash-looping sidecar on its next sync, but jobsim waits. A real kubelet also reruns finished containers, which
+// results in a status that a real API server rejects but this test's server accepts.
 func (s *Scenario) keepSandbox(c *pod.Container) {
 	if len(s.Containers) > 1 && s.Spec.RestartPolicy != pod.RestartNever && s.Spec.RestartPolicyOf(c) == pod.RestartNever {
 		c.RestartPolicyRules = nil
@@ -265,9 +269,10 @@ func (r random) reboot(s *Scenario) {
 	}
 }
 
-// restart adds a kubelet restart to some scenarios. It skips probes that depend on each other, which would
-// run in random order, and probes in a stopping pod. It also skips pods past their deadline: a restarted
-// kubelet, unlike jobsim, reports DeadlineExceeded even for a pod that ended earlier for another reason.
+// restart adds a kubelet restart to some scenarios. It skips pods in which a container has a startup probe and another
+// probe, because they would run in random order, and pods with probes that are already stopping. It also skips pods
+// past their deadline: a restarted kubelet, unlike jobsim, reports DeadlineExceeded even for a pod that ended earlier
+// for another reason.
 func (r random) restart(s *Scenario) {
 	at := r.upTo(300)
 	deadline := s.Spec.ActiveDeadlineSeconds

@@ -60,7 +60,8 @@ var knownDifferences = []struct {
 	},
 }
 
-// onePodIn limits known differences: a test run may excuse one for every onePodIn pods.
+// onePodIn limits how often the test tolerates an entry of knownDifferences: at most once for every onePodIn random
+// pods.
 const onePodIn = 500
 
 // known returns the known reason why two traces differ, or "" if there is none.

@@ -22,7 +22,7 @@ import (
 
 // These declarations link to unexported functions of the upstream kubelet package. The compiler does
 // not check their signatures, so they are valid only for the release in go.mod. TestLinks fails if that
-// release changes.
+// abortStops changes.
 
 //go:linkname newPodWorkers k8s.io/kubernetes/pkg/kubelet.newPodWorkers
 func newPodWorkers(podSyncer, record.EventRecorder, queue.WorkQueue, time.Duration, time.Duration, kubecontainer.ROCache, allocation.Manager) kubelet.PodWorkers
@@ -108,5 +108,6 @@ func syncBatch(manager unsafe.Pointer, ctx context.Context, all bool) int
 //go:linkname cleanupPodUpdates k8s.io/kubernetes/pkg/kubelet.(*podWorkers).cleanupPodUpdates
 func cleanupPodUpdates(workers unsafe.Pointer, uid types.UID)
 
-// within returns the pointer that an interface holds.
-func within(v any) unsafe.Pointer { return reflect.ValueOf(v).UnsafePointer() }
+// pointerIn returns the pointer stored in the interface value v. The linked methods of unexported kubelet types take it
+// as their receiver.
+func pointerIn(v any) unsafe.Pointer { return reflect.ValueOf(v).UnsafePointer() }

@@ -52,7 +52,7 @@ func (n *node) loop(until time.Duration) {
 	n.probes.end()
 	close(n.probes.stop)
 	time.Sleep(time.Minute) // a sync in progress may be waiting for containers to stop
-	cleanupPodUpdates(within(n.workers), uid)
+	cleanupPodUpdates(pointerIn(n.workers), uid)
 	events.(*pleg.GenericPLEG).Stop()
 	n.pods.stopped.Store(true)
 	time.Sleep(time.Minute) // the status manager exits on its next periodic sync
@@ -80,7 +80,8 @@ type handler struct{ *kubelet.Kubelet }
 // HandlePodCleanups implements kubelet.SyncHandler.
 func (handler) HandlePodCleanups(context.Context) error { return nil }
 
-// podManager ends the status manager's goroutine once stopped is set. The goroutine has no other way to exit.
+// podManager wraps the kubelet's pod manager so that the test can end the status manager's goroutine, which has no
+// other way to exit. Once stopped is set, the goroutine exits when it next calls GetUIDTranslations.
 type podManager struct {
 	kubepod.Manager
 	stopped atomic.Bool

@@ -98,7 +98,7 @@ func newNode(ctx context.Context, m *machine, api *apiServer, dir string) (*node
 	n.workers = newPodWorkers(n, events, workQueue{n.synced}, resyncInterval, backOffPeriod, n, n.allocations)
 	manager := cm.NewFakeContainerManager(logger)
 	live, ready, started := proberesults.NewManager(), proberesults.NewManager(), proberesults.NewManager()
-	m.containers.changed = n.look
+	m.containers.changed = n.requestSync
 	n.probes = &probes{containers: m.containers, live: live, ready: ready, started: started, stop: make(chan struct{})}
 	n.probes.Manager = prober.NewManager(&probedStatuses{n.statuses, n.probes}, live, ready, started, n.probes, events)
 	n.probes.began, n.probes.start = time.Now().Add(-longRun), startOf(n.probes.Manager)
@@ -138,8 +138,8 @@ func newNode(ctx context.Context, m *machine, api *apiServer, dir string) (*node
 	return n, nil
 }
 
-// look requests a sync of the pod.
-func (n *node) look() { signal(n.wake) }
+// requestSync requests a sync of the pod.
+func (n *node) requestSync() { signal(n.wake) }
 
 // Get returns the pod's current status from the container runtime. It replaces the kubelet's status cache.
 func (n *node) Get(uid types.UID) (*kubecontainer.PodStatus, error) {

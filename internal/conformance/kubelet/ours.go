@@ -14,11 +14,12 @@ var start = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 // ours is the result of running a scenario in jobsim.
 type ours struct {
 	*Trace
-	// bound is the pod as it was when it was bound to the node. deleting holds the pod's first revision at
-	// each time since its deletion was requested.
+	// bound is the pod as it was when it was bound to the node. deleting maps each time at which the pod changed while
+	// being deleted to its first revision at that time. The run with the real kubelet takes its pod and its deletion
+	// fields from these revisions.
 	bound    *pod.Pod
 	deleting map[time.Duration]*pod.Pod
-	// reported is the number of events, including repeats.
+	// reported is the number of events that jobsim reported, including repeats.
 	reported int
 }
 

@@ -41,7 +41,7 @@ func playReal(s *Scenario, o *ours, run func(n *node, until time.Duration)) (*Tr
 			if by := o.deleting[d.at]; by != nil {
 				n.api.delete(by)
 			}
-			n.look()
+			n.requestSync()
 		})
 	}
 	if s.Evict > 0 {
@@ -54,7 +54,7 @@ func playReal(s *Scenario, o *ours, run func(n *node, until time.Duration)) (*Tr
 		n.work(s.Restart)
 	}
 	if s.Restart > 0 && api.get() != nil {
-		n.leave()
+		n.kill()
 		if s.Elsewhere {
 			machine.containers.lose()
 			machine, dir = newMachine(s), filepath.Join(dir, "elsewhere")
@@ -82,18 +82,19 @@ func (n *node) run(until time.Duration) {
 // end stops the goroutines of an idle kubelet.
 func (n *node) end() {
 	close(n.probes.stop)
-	cleanupPodUpdates(within(n.workers), n.uid)
+	cleanupPodUpdates(pointerIn(n.workers), n.uid)
 }
 
-// work drives the kubelet like run, but does not shut it down afterwards.
+// work syncs the pod whenever something changes or a back-off ends, and sends the resulting statuses to the API server.
+// It returns at the given time, or once the pod is rejected or removed, and leaves the kubelet running.
 func (n *node) work(until time.Duration) {
 	ctx := context.Background()
 	if n.rejects(ctx) {
 		return
 	}
-	go n.follow()
+	go n.forwardProbeResults()
 	kind := kubetypes.SyncPodCreate
-	n.look()
+	n.requestSync()
 	for {
 		synctest.Wait()
 		p := n.api.get()
@@ -107,7 +108,7 @@ func (n *node) work(until time.Duration) {
 			continue
 		default:
 		}
-		syncBatch(within(n.statuses), ctx, false)
+		syncBatch(pointerIn(n.statuses), ctx, false)
 		p = n.api.get()
 		if p == nil {
 			return
@@ -120,12 +121,12 @@ func (n *node) work(until time.Duration) {
 		select {
 		case <-n.synced:
 		case <-n.wake:
-			n.look()
+			n.requestSync()
 		case <-time.After(wait):
 			if wait == left {
 				return
 			}
-			n.look()
+			n.requestSync()
 		}
 	}
 }
@@ -165,8 +166,8 @@ func (n *node) next(p *corev1.Pod) time.Duration {
 	return next
 }
 
-// isDone reports whether container i is a regular init container that will not run again: its last run, last,
-// succeeded, and the scenario has no reboot.
+// isDone reports whether container i is an init container, other than a sidecar, that will not run again. That is the
+// case if its latest status, last, shows success and the scenario has no reboot.
 func (n *node) isDone(i int, last *kubecontainer.Status) bool {
 	return i < len(n.scenario.Spec.InitContainers) && !n.scenario.Spec.Container(i).IsSidecar() && last.ExitCode == 0 && n.scenario.Reboot == 0
 }
@@ -179,9 +180,9 @@ func container(p *corev1.Pod, i int) *corev1.Container {
 	return &p.Spec.InitContainers[i]
 }
 
-// SyncPod calls the kubelet's SyncPod and publishes the resulting status, which a real kubelet does on
-// its next sync. It skips that step if a restarted kubelet found nothing to do, because each status
-// update probes unready containers again.
+// SyncPod calls the real kubelet's SyncPod and then publishes the pod's new status at once, instead of on the next
+// sync. It does not publish if a kubelet that has just restarted changed no container, because each status update would
+// trigger an extra probe of the unready containers.
 func (n *node) SyncPod(ctx context.Context, kind kubetypes.SyncPodType, p, mirror *corev1.Pod, seen *kubecontainer.PodStatus) (bool, func(), error) {
 	ended, _, err := n.Kubelet.SyncPod(ctx, kind, p, mirror, seen)
 	if ended {
@@ -194,7 +195,7 @@ func (n *node) SyncPod(ctx context.Context, kind kubetypes.SyncPodType, p, mirro
 	for i := range n.scenario.Containers {
 		failed := n.attempts.of(i).startFailed
 		if failed.Equal(time.Now()) && !n.crashLoop.IsInBackOffSince(kuberuntime.GetBackoffKey(p, container(p, i)), failed) {
-			n.look() // no back-off applies, so restart the container immediately
+			n.requestSync() // no back-off applies, so restart the container immediately
 		}
 	}
 	if isFirst := time.Since(n.probes.began) < time.Microsecond; !isFirst || err != nil || !reflect.DeepEqual(seen.ContainerStatuses, now.ContainerStatuses) {

@@ -19,15 +19,16 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// probes wraps the real probe manager. The scenario determines the probe results, and node.follow
-// passes them to the kubelet.
+// probes wraps the kubelet's real probe manager and answers its exec probes as the scenario specifies.
+// node.forwardProbeResults passes the results on to the kubelet.
 type probes struct {
 	prober.Manager
 	containers           *containers
 	live, ready, started results.Manager
 	stop                 chan struct{}
-	ended                atomic.Bool // set by end
-	// began is the kubelet's start time for the purposes of probing. start points to the Manager's copy of it.
+	ended                atomic.Bool // once set, no new probe workers are started
+	// began is the time at which the prober considers the kubelet to have started. start points to the real Manager's
+	// unexported copy of that time, which AddPod backdates temporarily.
 	began time.Time
 	start *time.Time
 }
@@ -80,9 +81,9 @@ func (p *probes) RunInContainer(_ context.Context, id kubecontainer.ContainerID,
 	return nil, nil
 }
 
-// follow passes changed probe results to the kubelet, as its sync loop does (upstream:
+// forwardProbeResults passes changed probe results to the kubelet, as its sync loop does (upstream:
 // syncLoopIteration). It returns when n.probes.stop is closed.
-func (n *node) follow() {
+func (n *node) forwardProbeResults() {
 	for {
 		select {
 		case u := <-n.probes.live.Updates():
@@ -106,7 +107,7 @@ func (n *node) follow() {
 // so a real kubelet syncs endlessly.
 func (n *node) changed(u results.Update) {
 	if n.probes.containers.isRunning(u.ContainerID.ID) {
-		n.look()
+		n.requestSync()
 	}
 }
 

@@ -22,7 +22,7 @@ func (n *node) reboot() {
 		n.imagePulls.DeleteEntry(string(p.UID) + "_" + c.Image)
 	}
 	set(n.Kubelet, "reasonCache", kubelet.NewReasonCache())
-	n.look()
+	n.requestSync()
 }
 
 func (c *containers) lose() {

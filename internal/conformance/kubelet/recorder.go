@@ -11,7 +11,8 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// recorder records a kubelet's events until gone is closed.
+// recorder writes a kubelet's events to the trace. gone is closed when that kubelet is shut down, and later events are
+// dropped.
 type recorder struct {
 	trace *Trace
 	gone  chan struct{}

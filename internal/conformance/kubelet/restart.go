@@ -15,12 +15,12 @@ import (
 // errGone is the error that the container runtime returns to a kubelet that has been shut down.
 var errGone = errors.New("the kubelet has ended")
 
-// leave shuts the kubelet down immediately, even in the middle of a sync.
-func (n *node) leave() {
+// kill shuts the kubelet down immediately, even in the middle of a sync.
+func (n *node) kill() {
 	close(n.events.gone)
 	n.probes.end()
 	n.end()
-	n.probes.containers.release()
+	n.probes.containers.abortStops()
 }
 
 // restarted makes the probe manager behave as if the kubelet had just started.
@@ -50,9 +50,9 @@ func (c connection) StopPodSandbox(ctx context.Context, id string) error {
 	return c.containers.StopPodSandbox(ctx, id)
 }
 
-// release aborts the StopContainer calls of a kubelet that was shut down. Their containers have
-// received SIGTERM but are not killed (containerd: StopContainer).
-func (c *containers) release() {
+// abortStops makes the pending StopContainer calls return when their kubelet is shut down. As in containerd, the
+// containers have already received SIGTERM and exit in their own time, but they get no SIGKILL.
+func (c *containers) abortStops() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	close(c.released)
@@ -78,7 +78,9 @@ type probedStatuses struct {
 	probes *probes
 }
 
-// GetPodStatus waits for all new probe workers to call it, then undoes the backdating by AddPod.
+// GetPodStatus returns the pod's status from the real status manager. If AddPod has backdated the probe manager's start
+// time, it first sleeps for a nanosecond, so that all new probe workers get past their random start delay, and then
+// restores the start time.
 func (s *probedStatuses) GetPodStatus(uid types.UID) (corev1.PodStatus, bool) {
 	if p := s.probes; !p.start.Equal(p.began) {
 		time.Sleep(time.Nanosecond)

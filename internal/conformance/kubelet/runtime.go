@@ -84,9 +84,7 @@ func (c *containers) StopContainer(ctx context.Context, id string, timeout int64
 		end.Stop()
 	}
 	c.mu.Unlock()
-	running := false
-	c.set(id, func(s *runtimeapi.ContainerStatus) { running = s.State == runtimeapi.ContainerState_CONTAINER_RUNNING })
-	if !running {
+	if !c.isRunning(id) {
 		return nil
 	}
 	does, now := c.scenario.Containers[c.scenario.index(c.name(id))], time.Now()
@@ -129,7 +127,7 @@ func (c *containers) startedAt(id string) (at time.Time) {
 func (c *containers) exit(id string, code int32) {
 	c.set(id, func(s *runtimeapi.ContainerStatus) {
 		if s.State != runtimeapi.ContainerState_CONTAINER_RUNNING {
-			return // it was killed meanwhile
+			return // the container has already exited or was killed
 		}
 		s.State, s.FinishedAt = runtimeapi.ContainerState_CONTAINER_EXITED, time.Now().UnixNano()
 		s.ExitCode, s.Reason = code, "Completed"
@@ -166,7 +164,7 @@ type attempts struct {
 
 type attempt struct {
 	runs           int // number of runs started
-	pulls, creates int // since the last start
+	pulls, creates int // numbers of image pulls and container creations tried since the last start
 	// These are the times of the last failed pull, creation and start. Each is zero if there was no such
 	// failure, and a start forgets all earlier failures.
 	pullFailed, createFailed, startFailed time.Time
@@ -218,7 +216,7 @@ func (a *attempts) of(i int) attempt {
 	return a.all[i]
 }
 
-// images is the image service of the node.
+// images is the node's fake CRI image service. Its pulls fail as the scenario specifies.
 type images struct {
 	*critesting.FakeImageService
 	scenario *Scenario

@@ -28,7 +28,7 @@ type Scenario struct {
 	// machine that has the same name but none of the containers.
 	Restart   time.Duration
 	Elsewhere bool
-	// Until is how long both sides run.
+	// Until is how long the scenario runs, in virtual time.
 	Until time.Duration
 }
 

@@ -15,7 +15,8 @@ import (
 
 func newTrace() *Trace { return &Trace{start: start, events: map[string]time.Duration{}} }
 
-// Trace records a pod's final status at every instant in which it changed.
+// Trace records a pod's statuses and the kubelet's events during one run of a scenario. If the status changes several
+// times at one instant, only the last status is compared.
 type Trace struct {
 	start   time.Time
 	entries []entry
@@ -46,8 +47,9 @@ func (t *Trace) status(at time.Time, s *pod.Status) {
 
 func (t *Trace) removed(at time.Time) { t.add(at, nil, "removed") }
 
-// add appends status to t.statuses and its formatted form, text, to t.entries. In t.entries, it replaces an earlier
-// entry with the same time unless the pod was removed, and skips text that is unchanged.
+// add records a pod status, or the pod's removal if status is nil. text is the formatted status. t.statuses gets every
+// status. t.entries, which the tests compare, keeps only the last status of each instant and omits a status equal to
+// the previous entry. A removal never replaces a status.
 func (t *Trace) add(now time.Time, status *pod.Status, text string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

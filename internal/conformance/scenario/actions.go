@@ -1,11 +1,12 @@
 package scenario
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
+
+	jsonpatch "gopkg.in/evanphx/json-patch.v4"
 )
 
 // Action is a timed operation on the cluster. Simultaneous actions run in the order listed.
@@ -27,7 +28,8 @@ type Action struct {
 // Verb is what an Action does.
 type Verb string
 
-// The verbs. An action whose pod does not exist does nothing on both sides.
+// These are the operations that an Action can perform. If an action targets a pod that does not exist, it does nothing,
+// in jobsim and in Kubernetes alike.
 const (
 	Create           Verb = "create job"
 	Edit             Verb = "edit job"
@@ -86,7 +88,7 @@ func (a Action) JobPatch() string {
 	switch {
 	case a.Verb == Edit:
 		return a.Patch
-	case bytes.ContainsRune([]byte(text), '%'):
+	case strings.Contains(text, "%"):
 		return fmt.Sprintf(text, a.N)
 	}
 	return text
@@ -95,8 +97,9 @@ func (a Action) JobPatch() string {
 // elsewhere is the label value that ReleasePod sets to take a pod out of its Job's selector.
 const elsewhere = "elsewhere"
 
-// SelectedLabels returns the labels that pod actions change, given a selector's matchLabels.
-// Selectors that have only expressions use the label "app".
+// SelectedLabels returns the pod labels that a ReleasePod action overwrites and a ReturnPod action restores, to move a
+// pod out of and back into its Job's selector. They are the selector's matchLabels, or the label "app" if the selector
+// has only expressions.
 func SelectedLabels(matchLabels map[string]string) map[string]string {
 	if len(matchLabels) == 0 {
 		return map[string]string{"app": "judged"}
@@ -104,7 +107,8 @@ func SelectedLabels(matchLabels map[string]string) map[string]string {
 	return matchLabels
 }
 
-// PodPatch returns the action's patch for a pod whose Job has the given selector.
+// PodPatch returns the JSON merge patch that an EditPod, ReleasePod or ReturnPod action applies to its pod. selector
+// holds the labels by which the Job selects the pod (see SelectedLabels).
 func (a Action) PodPatch(selector map[string]string) string {
 	if a.Verb == EditPod {
 		return a.Patch
@@ -129,16 +133,9 @@ func MergePatch[T any](o *T, patch string) error {
 	if err != nil {
 		return err
 	}
-	var target, change any
-	if err := decode(before, &target); err != nil {
-		return err
-	}
-	if err := decode([]byte(patch), &change); err != nil {
-		return fmt.Errorf("patch %s: %w", patch, err)
-	}
-	after, err := json.Marshal(merged(target, change))
+	after, err := jsonpatch.MergePatch(before, []byte(patch))
 	if err != nil {
-		return err
+		return fmt.Errorf("patch %s: %w", patch, err)
 	}
 	changed := new(T)
 	if err := json.Unmarshal(after, changed); err != nil {
@@ -148,33 +145,8 @@ func MergePatch[T any](o *T, patch string) error {
 	return nil
 }
 
-// decode unmarshals JSON and keeps numbers as json.Number, so that they lose no precision.
-func decode(text []byte, into any) error {
-	d := json.NewDecoder(bytes.NewReader(text))
-	d.UseNumber()
-	return d.Decode(into)
-}
-
-func merged(target, patch any) any {
-	changes, ok := patch.(map[string]any)
-	if !ok {
-		return patch
-	}
-	object, ok := target.(map[string]any)
-	if !ok {
-		object = map[string]any{}
-	}
-	for key, value := range changes {
-		if value == nil {
-			delete(object, key)
-			continue
-		}
-		object[key] = merged(object[key], value)
-	}
-	return object
-}
-
-// Pod returns the target of an action on a pod.
+// Pod returns the Identity of the pod that an action targets. a.N is the pod's number in creation order. For an Indexed
+// Job, a.N encodes both the completion index and the pod's number within that index.
 func (s *Scenario) Pod(a Action) Identity {
 	j := s.Manifest(a.Job)
 	id := Identity{Owner: owner(j.Namespace, j.Name), Index: -1, Replica: int(a.N)}

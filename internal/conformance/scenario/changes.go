@@ -20,7 +20,7 @@ import (
 // insertion at the front does not change the other elements. The list's order is then recorded separately.
 type changes struct {
 	recorder *Recorder
-	// without lists the paths that are not compared.
+	// without lists the field paths, such as "metadata.uid", that are not compared.
 	without []string
 	found   []string
 }
@@ -219,7 +219,7 @@ func namesOf(list reflect.Value) []string {
 func (c *changes) text(v reflect.Value) string {
 	switch v.Kind() {
 	case reflect.String:
-		s := c.recorder.known(v.String())
+		s := c.recorder.relabel(v.String())
 		if s == "" || strings.ContainsAny(s, " \n\t\"") {
 			return strconv.Quote(s)
 		}

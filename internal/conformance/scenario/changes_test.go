@@ -14,7 +14,7 @@ import (
 func TestChanges(t *testing.T) {
 	start := time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 	r := NewRecorder(start)
-	r.call("judged-abcde", "#0")
+	r.setLabel("judged-abcde", "#0")
 	old, now := &pod.Pod{}, &pod.Pod{}
 	assert.Empty(t, r.changes(old, now, nil))
 

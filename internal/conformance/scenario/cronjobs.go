@@ -12,15 +12,16 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// notOfCronJobs lists the CronJob fields that the Recorder does not compare. See notOfJobs for the reasons.
+// notOfCronJobs lists the CronJob fields that the Recorder does not compare field by field. The identifying fields are
+// either random or equal in jobsim and Kubernetes, and the status is recorded separately as one line.
 var notOfCronJobs = []string{"metadata.name", "metadata.namespace", "metadata.uid", "metadata.resourceVersion", "status"}
 
-// CronJob records what a revision of a CronJob changed.
+// CronJob adds trace entries for the fields in which c differs from the previous revision of the same CronJob.
 func (r *Recorder) CronJob(at time.Duration, c *cronjob.CronJob) {
 	before, known := r.cronJobs[c.UID]
 	r.cronJobs[c.UID] = c
 	if !known {
-		r.call(string(c.UID), "uid-of-cronjob-"+c.Name)
+		r.setLabel(string(c.UID), "uid-of-cronjob-"+c.Name)
 		before = &cronjob.CronJob{}
 		r.add(at, CronJobEntry, "cronjob created")
 	}
@@ -44,12 +45,13 @@ func (r *Recorder) CronJobRemoved(at time.Duration, c *cronjob.CronJob) {
 func (r *Recorder) cronJobStatus(s *cronjob.Status) string {
 	active := ""
 	for _, ref := range s.Active {
-		active += fmt.Sprintf(" %s/%s:%s/%s(%s)", ref.APIVersion, ref.Kind, ref.Namespace, ref.Name, r.known(string(ref.UID)))
+		active += fmt.Sprintf(" %s/%s:%s/%s(%s)", ref.APIVersion, ref.Kind, ref.Namespace, ref.Name, r.relabel(string(ref.UID)))
 	}
 	return fmt.Sprintf("active=[%s] lastSchedule=%s lastSuccessful=%s", active, r.moment(s.LastScheduleTime), r.moment(s.LastSuccessfulTime))
 }
 
-// CronOutcomeNames lists all outcomes of scenarios with a CronJob.
+// CronOutcomeNames returns the names of all results that the coverage table counts for CronJob scenarios, such as the
+// CronJob controller reporting an event with a certain reason.
 func CronOutcomeNames() []string {
 	var names []string
 	for _, o := range cronOutcomes {

@@ -56,7 +56,7 @@ var messages = map[string]string{
 // Message returns the fault's error message.
 func (f Fault) Message() string { return messages[f.Reason] }
 
-// Faults decides which calls of one run fail.
+// Faults decides which API calls fail during one run of a scenario. It counts the calls that match each Fault.
 type Faults struct {
 	list []Fault
 	seen []int

@@ -38,8 +38,8 @@ func init() {
 	}
 }
 
-// calmFeatures set up situations that most other features would cut short. A scenario with a calm
-// feature therefore gets few other features.
+// calmFeatures are the scenario features that need an undisturbed run, because most other features would end the Job or
+// its pods too early. The generator therefore adds few other features to a scenario that has one of these.
 var calmFeatures = []feature{
 	{"surplus among pods of all phases", 10, func(r *random, s *Scenario) {
 		s.calm = true
@@ -51,7 +51,8 @@ var calmFeatures = []feature{
 	}},
 }
 
-// calmPercent is the percentage of the other features that a calm scenario keeps.
+// calmPercent is the chance, in percent, that the generator still applies a randomly chosen feature once the scenario
+// has one of calmFeatures.
 const calmPercent = 10
 
 // jobFeatures set fields of the Job's manifest.

@@ -143,8 +143,8 @@ var actionFeatures = []feature{
 	}},
 }
 
-// act returns a feature function that adds an action on one of the Jobs at a random time. The action's
-// N is between least and most.
+// act returns a generator step that adds an action with the given verb to a scenario. The action targets one of the
+// Jobs at a random time, and its argument N is random between least and most.
 func act(verb Verb, least, most int64) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		s.act(Action{At: r.when(s), Verb: verb, N: *r.int64(least, most), Job: r.whichJob(s)})

@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// CronJobName is the name of the CronJob that a scenario has.
+// CronJobName is the name of the CronJob in every CronJob scenario.
 const CronJobName = "tick"
 
 // day is the length of a day without a daylight saving change.
@@ -62,8 +62,9 @@ var clockChanges = []struct {
 	{"America/Sao_Paulo", time.Date(2000, 10, 8, 3, 0, 0, 0, time.UTC)},
 }
 
-// cronSchedules average about 20 runs in three days, because running the Jobs takes most of the test's
-// time. The schedules that fire several times in an hour test missing several runs at once.
+// cronSchedules are the schedules from which the generator picks. They average only about 20 runs in three days,
+// because running the Jobs takes most of the test's time. The schedules that fire several times in an hour let the
+// controller miss several runs at once.
 var cronSchedules = []string{
 	"*/30 */4 * * *", "*/20 */6 * * *", "*/10 8 * * *", "30 2 * * *", "30 1 * * *", "0 */6 * * *", "0 0 * * *", "15 3 * * *", "@daily",
 	"@hourly", "0 9-17/2 * * 1-5", "0 12 * * sun", "5,50 */8 * * *", "0 0 1 * *", "* 4,5 */3 * *", "@every 90m", "@every 5h", "@every 4h0m30s",

@@ -18,7 +18,7 @@ type Figures struct {
 // manyCreated is the number of pods that a scenario must create to be counted in Figures.withMany.
 const manyCreated = 11
 
-// Add adds a Kubernetes trace to the statistics.
+// Add adds one scenario to the statistics. t is the trace that the scenario produced in Kubernetes.
 func (f *Figures) Add(t *Trace) {
 	created := t.Created()
 	f.pods = append(f.pods, created)
@@ -43,7 +43,8 @@ func ends(e Entry) bool {
 	return strings.Contains(e.Text, "[Complete=True") || strings.Contains(e.Text, "[Failed=True") || strings.Contains(e.Text, "job removed")
 }
 
-// String writes the figures in a few lines.
+// String formats the statistics: pods per scenario, how often a Job ended, and the virtual time that the scenarios
+// took.
 func (f *Figures) String() string {
 	n := len(f.pods)
 	if n == 0 {

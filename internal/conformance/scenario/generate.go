@@ -12,22 +12,24 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Generate returns a random scenario without the named features. Each feature has its own random stream,
-// so Shrink can remove one without changing the others. Only action times depend on earlier features,
-// because they are chosen from a run of the scenario so far.
+// Generate returns the random Job scenario for a seed. A scenario is built from optional parts called features, and
+// without names the features to leave out. Each feature has its own random stream, so Shrink can remove a feature
+// without changing the others. Only action times depend on earlier features, because they are chosen by running the
+// partly built scenario in jobsim.
 func Generate(seed uint64, without ...string) *Scenario {
 	return GenerateWith(seed, nil, without...)
 }
 
-// GenerateWith is like Generate but forces the features in with, which finds bugs in a new feature sooner.
+// GenerateWith is like Generate, but always includes the features named in with. Forcing a new feature into every
+// scenario finds its bugs sooner.
 func GenerateWith(seed uint64, with []string, without ...string) *Scenario {
 	s := base(seed)
 	s.With = with
 	return draw(s, features, without)
 }
 
-// again regenerates the scenario from its seed, leaving out the named features.
-func (s *Scenario) again(without []string) *Scenario {
+// regenerate rebuilds the scenario from its seed, leaving out the named features.
+func (s *Scenario) regenerate(without []string) *Scenario {
 	if s.CronJob != nil {
 		return GenerateCron(s.Seed, s.With, without...)
 	}
@@ -116,13 +118,11 @@ func (r *random) upTo(n int64) time.Duration {
 }
 
 func (r *random) int32(least, most int32) *int32 {
-	n := least + r.Int32N(most-least+1)
-	return &n
+	return new(least + r.Int32N(most-least+1))
 }
 
 func (r *random) int64(least, most int64) *int64 {
-	n := least + r.Int64N(most-least+1)
-	return &n
+	return new(least + r.Int64N(most-least+1))
 }
 
 // percent returns true with a probability of n percent.

@@ -12,8 +12,9 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Identity identifies a pod on both sides, unlike its random name and UID. It does not depend on the pods
-// of other owners. A pod's container behavior and latency are derived from its Identity.
+// Identity identifies the same pod in the jobsim run and in the Kubernetes run of a scenario, where the pod has
+// different random names and UIDs. It does not depend on the pods of other owners. A pod's container behavior and
+// latency are derived from its Identity.
 type Identity struct {
 	// Owner names the Job that created the pod, or the pod itself if no Job did. Adoption does not change it.
 	Owner string
@@ -60,7 +61,8 @@ func NewIdentities() *Identities {
 	return &Identities{known: map[jobsim.UID]seenIdentity{}, next: map[Identity]int{}}
 }
 
-// Of returns the Identity of p. It must first be called for each pod on creation, in creation order.
+// Of returns the Identity of p, and assigns an Identity if p is new. Pods are numbered in the order of these calls, so
+// the caller must call Of for each pod when the pod is created.
 func (all *Identities) Of(p *pod.Pod) Identity {
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -94,9 +96,10 @@ func (all *Identities) Known(uid jobsim.UID) (id Identity, age int, ok bool) {
 	return seen.id, seen.age, ok
 }
 
-// Behavior returns the behavior of a pod's container, indexed from 0 with init containers first. A sidecar
-// performs SidecarRuns and then runs until it is stopped. Pods that the main Job did not create use
-// Behaviors in reverse order, and each Job of a CronJob starts at an offset derived from its name.
+// Behavior returns how a container of the given pod runs and exits. container is an index from 0, with init containers
+// first. A sidecar performs s.SidecarRuns and then runs until it is stopped. So that Jobs differ from each other, pods
+// that the main Job did not create use s.Behaviors in reverse order, and each Job of a CronJob starts at an offset
+// derived from its name.
 func (s *Scenario) Behavior(id Identity, container int) Behavior {
 	n := id.Replica + 2*container
 	if id.Index >= 0 {
@@ -116,7 +119,8 @@ func (s *Scenario) Behavior(id Identity, container int) Behavior {
 	return behavior
 }
 
-// LatencyOf returns the delays for the given pod.
+// LatencyOf returns the scheduling and container start delays of a pod: s.Latency plus random amounts that depend only
+// on the seed and the pod's Identity.
 func (s *Scenario) LatencyOf(id Identity) Latency {
 	l := s.Latency
 	if l.Spread <= 0 {

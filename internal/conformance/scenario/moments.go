@@ -5,30 +5,31 @@ import (
 	"time"
 )
 
-// Moment is a time at which something happens in a scenario.
+// Moment is a time at which something notable, such as a pod's start, happened when jobsim ran a scenario. The
+// generator places actions at or next to such times to provoke races.
 type Moment struct {
 	At   time.Duration
 	What Happening
 }
 
-// Happening is the kind of a Moment.
+// Happening says what happened at a Moment, for example that a pod was created or that the Job finished.
 type Happening int
 
-// The kinds of Moment.
+// These are the changes to pods and Jobs that the generator can time an action against.
 const (
-	PodCreated Happening = iota // a sync, often one at the end of a back-off
+	PodCreated Happening = iota // the controller created a pod, often at the end of a back-off
 	PodStarted
 	PodEnded
 	PodRemoved
-	JobSynced   // the status changed
+	JobSynced   // the controller changed the Job's status
 	Deadline    // the Job's deadline passed
-	JobFinished // Complete or Failed
+	JobFinished // the Job got the condition Complete or Failed
 	JobExpired  // ttlSecondsAfterFinished has elapsed
 	happenings
 )
 
-// Probe runs a scenario in jobsim and returns its moments in time order.
-// Package ours sets it, to avoid an import cycle.
+// Probe runs a scenario in jobsim and returns the times at which its pods and Jobs changed, in order. The generator
+// uses these times to place actions. Package ours sets the variable, to avoid an import cycle.
 var Probe func(*Scenario) []Moment
 
 // probe caches the result of running the partly generated scenario in jobsim.
@@ -37,10 +38,12 @@ type probe struct {
 	actions int // number of actions and faults that the scenario had in that run
 }
 
-// stale is the number of new actions and faults after which the cached probe is refreshed.
+// stale is the number of actions and faults that the generator may add to a scenario before it runs the scenario in
+// jobsim again to refresh the cached Moments.
 const stale = 2
 
-// moments returns the times at which things happen in the scenario. It runs Probe if the cache is stale.
+// moments returns the times at which pods and Jobs change when jobsim runs the scenario. The result is cached until the
+// generator has added a few more actions or faults.
 func (s *Scenario) moments() []Moment {
 	if p := s.probe; p.moments == nil || len(s.Actions)+len(s.Faults) >= p.actions+stale {
 		s.probe = probe{Probe(s), len(s.Actions) + len(s.Faults)}
@@ -67,8 +70,9 @@ func (r *random) beside(at time.Duration) time.Duration {
 	return max(1, at+time.Duration(r.IntN(3)-1))
 }
 
-// happening returns the time of a random Moment of the scenario, or false if there is none. Each kind of
-// Happening is equally likely. Early times are preferred, because an early action affects more of the run.
+// happening returns a random time at which a pod or Job of the scenario changes, or sometimes the time of the sync one
+// second later. It returns false if nothing changes. Each kind of change is equally likely. Early times are preferred,
+// because an early action affects more of the run.
 func (r *random) happening(s *Scenario) (time.Duration, bool) {
 	moments := s.moments()
 	var sorts []Happening

@@ -32,15 +32,18 @@ var outcomes = []struct{ name, text string }{
 
 // Coverage table labels for scenarios whose comparison was relaxed.
 const (
-	// Raced marks a scenario in which Kubernetes had to follow jobsim's order of work. See Trace.Raced.
+	// Raced labels a scenario whose traces matched only after Kubernetes' controllers were forced to handle
+	// simultaneous work in the same order as jobsim.
 	Raced = "(race: jobsim takes another turn than the usual one)"
 	// OnlyCounted marks a scenario in which some events were compared only by count.
 	OnlyCounted = "(left out: all but the number of events that chance has combined)"
-	// OtherWords marks a scenario in which specs in errors were not compared. See Trace.OtherWords.
+	// OtherWords labels a scenario in which the specs printed in validation errors were not compared, because the
+	// Kubernetes release under test formats them differently.
 	OtherWords = "(left out: the specs that refusals print, in the form of another release)"
 )
 
-// OutcomeNames lists all outcomes.
+// OutcomeNames returns the names of all results that the coverage table counts for Job scenarios, such as "→ Complete",
+// and the labels of the relaxed comparisons.
 func OutcomeNames() []string {
 	names := []string{Raced, OnlyCounted, OtherWords}
 	for _, o := range outcomes {
@@ -61,7 +64,8 @@ func shows(text, parts string) bool {
 	return true
 }
 
-// Outcomes returns the names of the outcomes that occur in the trace.
+// Outcomes returns the coverage table rows that the trace counts toward: the results that it shows, such as a completed
+// Job, and the ways in which its comparison was relaxed.
 func (t *Trace) Outcomes() []string {
 	var seen []string
 	for _, o := range outcomes {

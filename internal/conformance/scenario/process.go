@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// Process describes the faults of a controller's process. The zero value has none.
+// Process describes how a controller's process misbehaves: it may see changes late, or crash. The zero value is a
+// healthy controller.
 type Process struct {
 	// Lag is the delay before the controller sees a change.
 	Lag time.Duration

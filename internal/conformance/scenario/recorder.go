@@ -81,8 +81,8 @@ func jobLabel(j *job.Job) string {
 	return j.Namespace + "/" + j.Name + " "
 }
 
-// listed returns the heading what followed by the items in found: a single item on the same line, several items on
-// indented lines.
+// listed formats a heading and a list of items as the text of a trace entry. A single item follows the heading on the
+// same line, and several items go on indented lines.
 func listed(what string, found []string) string {
 	switch len(found) {
 	case 0:
@@ -103,12 +103,12 @@ func (r *Recorder) changes(old, now any, without []string) []string {
 	return c.found
 }
 
-// Job records what a revision of a Job changed.
+// Job adds trace entries for the fields in which j differs from the previous revision of the same Job.
 func (r *Recorder) Job(at time.Duration, j *job.Job) {
 	before, known := r.jobs[j.UID]
 	r.jobs[j.UID] = j
 	if !known {
-		r.call(string(j.UID), "uid-of-"+owner(j.Namespace, j.Name))
+		r.setLabel(string(j.UID), "uid-of-"+owner(j.Namespace, j.Name))
 		r.addJob(at, j, "job created", r.changes(&job.Job{}, j, notOfJobs))
 	} else if found := r.changes(before, j, notOfJobs); len(found) > 0 {
 		r.addJob(at, j, "job", found)
@@ -126,16 +126,16 @@ var anyUID = regexp.MustCompile(`[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}`)
 
 // JobRefused records that a Job was not admitted, and why.
 func (r *Recorder) JobRefused(at time.Duration, why []string) {
-	why = r.knownAll(why)
+	why = r.relabelAll(why)
 	for i := range why {
 		why[i] = anyUID.ReplaceAllString(why[i], "uid") // the random UID of the rejected Job
 	}
 	r.add(at, StatusEntry, "%s", listed("job refused", why))
 }
 
-// StatusRefused records that a status of a Job was refused, and why.
+// StatusRefused records that the API server rejected an update of a Job's status. why holds the error messages.
 func (r *Recorder) StatusRefused(at time.Duration, why []string) {
-	r.add(at, StatusEntry, "%s", listed("status refused", r.knownAll(why)))
+	r.add(at, StatusEntry, "%s", listed("status refused", r.relabelAll(why)))
 }
 
 // JobRemoved records a Job's removal and its final changes.
@@ -146,7 +146,7 @@ func (r *Recorder) JobRemoved(at time.Duration, j *job.Job) {
 
 // ActionRefused records the errors with which the API server rejected an action.
 func (r *Recorder) ActionRefused(at time.Duration, a Action, why []string) {
-	r.add(at, StatusEntry, "%s", listed(fmt.Sprintf("refused: %s %d", a.Verb, a.N), r.knownAll(why)))
+	r.add(at, StatusEntry, "%s", listed(fmt.Sprintf("refused: %s %d", a.Verb, a.N), r.relabelAll(why)))
 }
 
 // statusText formats a Job's whole status as one line.
@@ -168,7 +168,7 @@ func (r *Recorder) statusText(s *job.Status) string {
 		fmt.Fprintf(&b, " completion=%s", r.moment(s.CompletionTime))
 	}
 	for _, c := range s.Conditions {
-		fmt.Fprintf(&b, " [%s=%s %s %q probe=%s transition=%s]", c.Type, c.Status, c.Reason, r.known(c.Message),
+		fmt.Fprintf(&b, " [%s=%s %s %q probe=%s transition=%s]", c.Type, c.Status, c.Reason, r.relabel(c.Message),
 			r.moment(&c.LastProbeTime), r.moment(&c.LastTransitionTime))
 	}
 	return b.String()
@@ -202,7 +202,7 @@ func (r *Recorder) moment(t *time.Time) string {
 	return strconv.FormatFloat(t.Sub(r.Start).Seconds(), 'f', -1, 64)
 }
 
-// Pod records what a revision of a pod changed.
+// Pod adds a trace entry for the fields in which p differs from the previous revision of the same pod.
 func (r *Recorder) Pod(at time.Duration, p *pod.Pod) {
 	before, known := r.pods[p.UID]
 	r.pods[p.UID] = p
@@ -220,8 +220,8 @@ func (r *Recorder) Pod(at time.Duration, p *pod.Pod) {
 // podCreated records a new pod. The first pod with a given namespace and generateName is recorded in
 // full, and later pods as differences from the first.
 func (r *Recorder) podCreated(at time.Duration, p *pod.Pod) {
-	r.call(p.Name, r.label(p))
-	r.call(string(p.UID), "uid-of-"+r.label(p))
+	r.setLabel(p.Name, r.label(p))
+	r.setLabel(string(p.UID), "uid-of-"+r.label(p))
 	what := "created, named " + nameForm(p)
 	origin := p.Namespace + "/" + p.GenerateName
 	like := r.first[origin]
@@ -257,14 +257,14 @@ func (r *Recorder) PodRemoved(at time.Duration, p *pod.Pod) {
 	delete(r.pods, p.UID)
 }
 
-// call registers label as the replacement for a name or UID in the trace.
-func (r *Recorder) call(name, label string) { r.labels[name] = label }
+// setLabel registers label as the replacement for a name or UID in the trace.
+func (r *Recorder) setLabel(name, label string) { r.labels[name] = label }
 
 // nameOrUID matches a hyphenated word, which may be a generated name or a UID.
 var nameOrUID = regexp.MustCompile(`[0-9A-Za-z]+(-[0-9A-Za-z]+)+`)
 
-// known replaces the random names and UIDs in text with their stable labels.
-func (r *Recorder) known(text string) string {
+// relabel replaces the random names and UIDs in text with their stable labels.
+func (r *Recorder) relabel(text string) string {
 	if !strings.Contains(text, "-") { // fast path: generated names and UIDs contain a hyphen
 		return text
 	}
@@ -280,10 +280,10 @@ func (r *Recorder) known(text string) string {
 	return refusedName.ReplaceAllString(text, `pods "*" is forbidden`)
 }
 
-func (r *Recorder) knownAll(texts []string) []string {
+func (r *Recorder) relabelAll(texts []string) []string {
 	known := make([]string, len(texts))
 	for i, text := range texts {
-		known[i] = r.known(text)
+		known[i] = r.relabel(text)
 	}
 	return known
 }
@@ -312,8 +312,8 @@ func (r *Recorder) Event(e *jobsim.Event) {
 	first, last := r.moment(&e.FirstTimestamp), r.moment(&e.LastTimestamp)
 	o := &e.InvolvedObject
 	r.Trace.Events = append(r.Trace.Events, Event{
-		Object: r.known(fmt.Sprintf("%s %s %s/%s %s", o.APIVersion, o.Kind, o.Namespace, o.Name, o.UID)),
-		Kind:   string(e.Type) + " " + e.Reason, Message: r.known(e.Message),
+		Object: r.relabel(fmt.Sprintf("%s %s %s/%s %s", o.APIVersion, o.Kind, o.Namespace, o.Name, o.UID)),
+		Kind:   string(e.Type) + " " + e.Reason, Message: r.relabel(e.Message),
 		Count: fmt.Sprintf("first=%s last=%s count=%d", first, last, e.Count),
 		Source: strings.TrimSpace(fmt.Sprintf("%s by %s@%s %s@%s", o.FieldPath, e.Source.Component, e.Source.Host,
 			e.ReportingController, e.ReportingInstance)),

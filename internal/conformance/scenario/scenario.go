@@ -1,5 +1,5 @@
-// Package scenario defines the test inputs that run in both jobsim and Kubernetes (the two "sides"), and
-// the traces that the runs produce.
+// Package scenario defines the inputs of the Job and CronJob conformance tests, and the traces that record their
+// results. Each scenario runs once in jobsim and once in Kubernetes' controllers, and the two traces must match.
 package scenario
 
 import (
@@ -19,17 +19,20 @@ import (
 type Scenario struct {
 	// Seed is the generator's seed, or 0 for a handwritten scenario.
 	Seed uint64
-	// Names varies the random pod names that jobsim generates, and nothing else.
+	// Names seeds the random pod names that jobsim generates. It affects nothing else.
 	Names uint64
-	// Features lists the features that the generator applied. Without were excluded, and With were forced.
+	// Features names the optional parts that the generator added to the scenario. Without names the features that it
+	// was told to leave out, and With the features that it was told to include.
 	Features, Without, With []string
-	// Job is the manifest that is created at the start, before defaults.
+	// Job is the manifest of the main Job, without API defaults. It is created at the start of the run.
 	Job *job.Job
 	// More holds further manifests for Create actions. See Manifest.
 	More []*job.Job
-	// Behaviors are the container behaviors from which Scenario.Behavior chooses.
+	// Behaviors lists the ways in which containers run and exit. The Behavior method assigns an element to each
+	// container.
 	Behaviors []Behavior
-	// SidecarRuns are the first runs of each sidecar, which exit without being stopped.
+	// SidecarRuns describes the first runs of each sidecar container, which exit on their own. The run after them lasts
+	// until the sidecar is stopped.
 	SidecarRuns []Run
 	Latency     Latency
 	// Nodes holds each node's pod capacity, where 0 is unlimited. If it is empty, there is one unlimited node.
@@ -45,12 +48,12 @@ type Scenario struct {
 	CronJob *cronjob.CronJob
 	// Begin is the start time of the run, as an offset from the start of the year 2000.
 	Begin time.Duration
-	// Until is how long both sides run.
+	// Until is how long the scenario runs, in virtual time.
 	Until time.Duration
 
 	probe     probe
-	calm      bool // a calm feature was applied, so most later features are skipped
-	corrected int  // index of the valid manifest if Job is invalid, otherwise 0
+	calm      bool // one of calmFeatures was applied, so the generator skips most other features
+	corrected int  // if the API server will reject Job, the Manifest index of its valid replacement; otherwise 0
 }
 
 // Behavior describes the successive runs of one container. The last run repeats.
@@ -103,9 +106,9 @@ func (r Run) Try(n int) (pull, config string) {
 // Run returns the n-th run, counting from 1.
 func (b Behavior) Run(n int) Run { return b.Runs[min(n, len(b.Runs))-1] }
 
-// Latency holds the cluster's delays. Generated latencies and run times vary by pod and are not whole
-// seconds. A kubelet action therefore coincides with a sync only if a feature arranges it, or because
-// the API truncates times to seconds.
+// Latency holds the delays of scheduling a pod and starting its containers. Generated delays and run times vary by pod
+// and are not whole seconds. A kubelet therefore acts at the same instant as a Job controller sync only if the
+// generator arranges it, or because the API truncates times to seconds.
 type Latency struct {
 	// Schedule is the time from a pod's creation to its binding.
 	Schedule time.Duration

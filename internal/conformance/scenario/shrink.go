@@ -2,12 +2,13 @@ package scenario
 
 import "slices"
 
-// Shrink removes features one at a time while the scenario still fails, and returns the result.
+// Shrink minimizes a failing random scenario. It regenerates the scenario with one feature fewer at a time, for as long
+// as fails reports true, and returns the smallest scenario that failed.
 func Shrink(s *Scenario, fails func(*Scenario) bool) *Scenario {
 	for again := true; again; {
 		again = false
 		for _, name := range s.Features {
-			smaller := s.again(append(slices.Clone(s.Without), name))
+			smaller := s.regenerate(append(slices.Clone(s.Without), name))
 			if fails(smaller) {
 				s, again = smaller, true
 				break

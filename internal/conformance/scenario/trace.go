@@ -12,26 +12,31 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// Trace is the observable result of running a scenario on one side, in time order.
+// Trace records, in time order, what happened to the API objects during one run of a scenario in jobsim or in
+// Kubernetes.
 type Trace struct {
 	Entries []Entry
 	// Events are the controller's events as stored at the end.
 	Events []Event
-	// Synced records the Job behind each API call of jobsim's Job controller, in order, including failed calls.
+	// Synced lists, for each API call of jobsim's Job controller, the Job that was being synced. It is in call order
+	// and includes failed calls.
 	Synced []Synced
 	// PodCalls lists the pod calls of jobsim's Job controller, in order, including failed calls.
 	PodCalls []PodCall
-	// Work lists the work items of jobsim's controllers in order. It is empty if they are unknown.
+	// Work lists the work queue items that jobsim's controllers processed, in order, so that Kubernetes' controllers
+	// can be made to follow that order. It is empty if the run did not record them.
 	Work []Work
-	// Raced is set if Kubernetes matched only after its controllers were forced into jobsim's order.
+	// Raced is set if the traces matched only after Kubernetes' controllers were forced to handle simultaneous work in
+	// the same order as jobsim.
 	Raced bool
 	// HasNamesakes is set if two pods got the same generated name.
 	HasNamesakes bool
 	// OtherWords is set if this Kubernetes release prints specs differently from the reference release.
 	// Specs in validation errors are then not compared.
 	OtherWords bool
-	leavesOut  bool // leaveOutSpecs found a message to shorten
-	// onlyCounted is set if some events matched the other trace's events only by count. See equal.
+	leavesOut  bool // specs were removed from validation errors in this trace (see OtherWords)
+	// onlyCounted is set if the trace matched another only after the events that client-go combines at random were
+	// reduced to their counts.
 	onlyCounted bool
 }
 
@@ -46,25 +51,28 @@ type PodCall struct {
 	At   time.Duration
 	Call Call
 	Pod  Identity
-	// Failed is set if the call hit an injected fault. The entries may then not show which pod was chosen.
+	// Failed is set if the call hit an injected fault. The pod may then be unchanged, so that the trace's entries do
+	// not reveal which pod the controller chose.
 	Failed bool
 	// Claims is set if the failed call tried to adopt or orphan the pod. Such a failure ends the sync.
 	Claims bool
 }
 
-// Work is one work item that a controller processed.
+// Work is one work queue item that a controller in jobsim processed, such as a sync of a Job.
 type Work struct {
 	At   time.Duration
 	Sort Sort
 	// Key is the namespace/name of the synced object, or empty for ReleaseOrphan.
 	Key string
-	// Pod is the released pod, or the first of them if Several is set.
+	// Pod is the pod whose finalizer a ReleaseOrphan item removed. If Several is set, the item handled several pods and
+	// Pod is the first.
 	Pod     Identity
 	Several bool
 	// Listed are the pods that a Job sync listed, in order.
 	Listed []Identity
-	// Seen holds the entries already recorded at time At when the work began.
-	// Actions is the number of actions performed before it began.
+	// Seen and Actions locate the item among the things that happened at the same instant. Seen holds the trace entries
+	// with time At that were recorded before the item began. Actions is the number of scenario actions performed before
+	// it began.
 	Seen    []Entry
 	Actions int
 }
@@ -80,7 +88,8 @@ const (
 	ReleaseOrphan
 )
 
-// Lacks returns the given entries that the trace has not yet recorded at or after time at.
+// Lacks returns the elements of entries that the trace does not contain yet. It searches only the part of the trace
+// from time at onward.
 func (t *Trace) Lacks(at time.Duration, entries []Entry) []Entry {
 	missing := slices.Clone(entries)
 	for _, e := range slices.Backward(t.Entries) {
@@ -94,7 +103,7 @@ func (t *Trace) Lacks(at time.Duration, entries []Entry) []Entry {
 	return missing
 }
 
-// Entry is one observed change or API error.
+// Entry is one item of a Trace: a change to a Job, pod or CronJob, or a request that the API server rejected.
 type Entry struct {
 	At   time.Duration
 	Kind Kind
@@ -105,7 +114,7 @@ type Entry struct {
 	Job string
 }
 
-// Kind is what an Entry is about.
+// Kind says whether a trace entry is about a Job, a pod or a CronJob.
 type Kind int
 
 // The kinds of Entry, in the order in which simultaneous entries are sorted.
@@ -115,10 +124,10 @@ const (
 	CronJobEntry
 )
 
-// Event is one event as stored.
+// Event is a Kubernetes Event in its final, aggregated state, with its fields formatted for comparison.
 type Event struct {
 	Object, Kind, Message, Count, Source string
-	// N is how often it was reported.
+	// N is the number of times that the event was reported.
 	N int32
 }
 
@@ -204,7 +213,8 @@ func (t *Trace) canonical() {
 	})
 }
 
-// prepare normalizes two traces so that they can be compared.
+// prepare normalizes a Kubernetes trace and a jobsim trace for comparison. It sorts simultaneous entries and, if
+// real.OtherWords is set, removes the specs that validation errors print.
 func prepare(real, ours *Trace) {
 	for _, t := range []*Trace{real, ours} {
 		if real.OtherWords {
@@ -238,9 +248,10 @@ func Same(real, ours *Trace) bool {
 	return equal(real, ours)
 }
 
-// equal reports whether two prepared traces match. client-go decides at random whether to combine a repeated
-// message with similar ones (EventAggregator evicts any one of ten). If only such events differ, equal
-// compares their counts and sets real.onlyCounted. The test run fails if that happens often.
+// equal reports whether a Kubernetes trace and a jobsim trace match. Both must have been normalized by prepare.
+// client-go decides at random whether to combine a repeated event message with similar messages (its EventAggregator
+// evicts an arbitrary one of ten). If only such events differ, equal compares their counts instead and sets
+// real.onlyCounted. The test run fails if that happens often.
 func equal(real, ours *Trace) bool {
 	if slices.Equal(real.lines(), ours.lines()) {
 		return true
@@ -252,8 +263,9 @@ func equal(real, ours *Trace) bool {
 // IsOnlyCounted reports whether the trace matched another only after some events were reduced to counts.
 func (t *Trace) IsOnlyCounted() bool { return t.onlyCounted }
 
-// isByChance reports whether e is a combined event that may include a repeated message, so that its form
-// depends on chance. SuccessfulCreate messages never repeat, because an object is created only once.
+// isByChance reports whether e is an event that client-go combined from similar events and whose form may vary between
+// runs. That requires a repeated message. SuccessfulCreate messages never repeat, because an object is created only
+// once.
 func (e Event) isByChance() bool {
 	return strings.HasPrefix(e.Message, correlate.CombinedPrefix) && e.Kind != "Normal SuccessfulCreate"
 }
@@ -291,8 +303,7 @@ func MayBeChance(a, b *Trace) bool {
 
 // Diff returns "" if the traces match. Otherwise it returns them side by side, with differences marked.
 func Diff(real, ours *Trace) string {
-	prepare(real, ours)
-	if equal(real, ours) {
+	if Same(real, ours) {
 		return ""
 	}
 	return sideBySide(real.lines(), ours.lines())
@@ -304,15 +315,10 @@ func (t *Trace) lines() []string {
 	for _, e := range t.Entries {
 		lines = append(lines, e.String())
 	}
-	return append(lines, t.eventLines()...)
-}
-
-func (t *Trace) eventLines() []string {
-	var lines []string
 	for _, e := range t.Events {
 		lines = append(lines, fmt.Sprintf("event %s %q %s on %s %s", e.Kind, e.Message, e.Count, e.Object, e.Source))
 	}
-	sort.Strings(lines)
+	slices.Sort(lines[len(t.Entries):])
 	return lines
 }
 
