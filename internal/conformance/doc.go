@@ -26,7 +26,7 @@
 //   - The pod calls of one sync are concurrent. They reach the API server in jobsim's order (kube/podcalls.go).
 //   - If a sync and something else are due in the same nanosecond, the sync normally runs last. If the
 //     traces then differ, the scenario is rerun up to four times, with the real controllers and the
-//     kubelets working in jobsim's order (kube/turns.go). TestRaces and TestOrders target this case.
+//     kubelets working in jobsim's order (kube/dispatcher.go). TestRaces and TestOrders target this case.
 //   - client-go decides at random whether to combine a repeated message with similar ones. Kubernetes runs
 //     up to 21 times, and then only the counts of such events are compared. TestJobs fails if this
 //     fallback or the previous one is needed often.
