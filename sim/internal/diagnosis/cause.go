@@ -1,9 +1,9 @@
 // Package diagnosis decides why a pod waits or failed, and why a Job does not finish. It returns
 // each answer as a [Cause]. The explanation, the error of a stuck run, the timeline and the forecast
-// only put causes into words, so they agree.
+// all use these causes, so they agree.
 //
-// The package reads objects and their histories, whether simulated or exported. It is also the one
-// place that reads the messages that Kubernetes writes.
+// The package reads objects and their histories, whether simulated or exported. It also interprets
+// the messages that Kubernetes writes.
 package diagnosis
 
 import (
