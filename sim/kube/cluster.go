@@ -27,8 +27,7 @@ import (
 // The clients and [Cluster.Do] are safe for concurrent use. Only one call of
 // Run, RunFor, RunUntil or Follow may be active at a time.
 type Cluster struct {
-	// mu guards the fields from sim to mirrors. After a call of Follow, and until it is stopped, the lock that
-	// [sim.Live.Do] holds guards those fields instead.
+	// mu guards the fields from sim to mirrors. While Follow is active, the lock of [sim.Live.Do] guards them instead.
 	mu   gate.Mutex
 	live atomic.Pointer[follower]
 
@@ -222,9 +221,9 @@ func (k *Cluster) changed(e sim.WatchEvent) {
 	}
 }
 
-// baseOf returns the k8s.io/api object that supplies the fields that jobsim's types lack, for the new object with
-// metadata m. The result is the object that the client sent or, if a controller created the new object, the owner's
-// template. It is nil if there is neither.
+// baseOf returns the base of the new object with metadata m, or nil if it has none. A base is a k8s.io/api object that
+// supplies the fields that jobsim's types lack. If a client created the object, the base is the object as sent. If a
+// controller created it, the base is the owner's template.
 func (k *Cluster) baseOf(m *jobsim.ObjectMeta) object {
 	if k.pendingBase != nil {
 		return k.pendingBase

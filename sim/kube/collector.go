@@ -29,9 +29,9 @@ func (a address) compare(b address) int {
 	return cmp.Or(cmp.Compare(a.gvr.String(), b.gvr.String()), table.Compare(a.Key, b.Key))
 }
 
-// collector is a garbage collector. The simulation handles owner references among Jobs, CronJobs and Pods, and
-// collector handles the references in which the owner or the dependent has any other kind. It ignores references to
-// owners that have never existed.
+// collector is the garbage collector for the owner references that the simulation does not handle. The simulation
+// handles a reference only if the owner and the dependent are each a Job, CronJob or Pod. References to owners that
+// never existed are ignored.
 type collector struct {
 	owners      map[address][]metav1.OwnerReference
 	dependents  map[types.UID]map[address]bool
@@ -122,8 +122,8 @@ func (g *collector) index(at address, o metav1.Object, deleted bool) {
 	}
 }
 
-// releaseAll queues the deletion of the dependents of the object with the UID owner. A dependent only loses its owner
-// reference if policy is Orphan or the dependent has other owners.
+// releaseAll queues the deletion of each dependent of owner. If policy is Orphan or a dependent has other owners, that
+// dependent is kept and only its reference to owner is removed.
 func (g *collector) releaseAll(owner types.UID, policy metav1.DeletionPropagation) {
 	for _, at := range slices.SortedFunc(maps.Keys(g.dependents[owner]), address.compare) {
 		g.todo = append(g.todo, func(t *tracker) error { return t.disown(at, owner, policy) })

@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
-// notifyControllers schedules what Kubernetes' controllers would do after the API server writes o, which is not a Job,
-// CronJob or Pod. That work runs only when virtual time advances, so a test can set up any state first.
+// notifyControllers schedules the reaction of Kubernetes' controllers to a write of o, which is not a Job, CronJob or
+// Pod. The controllers do not react until the simulation runs, so a test can set up any state first.
 func (t *tracker) notifyControllers(at address, o object, deleted bool) {
 	switch {
 	case at.gvr == namespacesResource && !deleted:

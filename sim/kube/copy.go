@@ -171,9 +171,9 @@ func copySlice(dst, src reflect.Value) {
 	dst.Set(list)
 }
 
-// matchingIndex returns the index of the element of list that corresponds to src[i], or -1 if there is none. Elements
-// correspond if the field that key names is equal, and duplicates are paired in order. If key is nil, elements
-// correspond by position.
+// matchingIndex returns the index in list of the element that matches src[i], or -1 if there is none. Elements match if
+// their key fields, such as their names, are equal. Duplicates match in order. If key is nil, elements match by
+// position.
 func matchingIndex(list, src reflect.Value, i int, key *pair) int {
 	if key == nil {
 		if i < list.Len() {

@@ -63,15 +63,16 @@ func (t *tracker) evict(ns, name string, o *metav1.DeleteOptions) error {
 }
 
 // isCalledBy reports whether the named function of controller-runtime's fake client is on the call stack. That client
-// calls a tracker's Delete method also for evictions and for some updates, and only the stack tells such requests
-// apart. The fake client itself detects status patches in the same way.
+// calls the tracker's Delete for deletions, evictions and some updates, and only the stack tells them apart. The fake
+// client itself detects status patches in the same way.
 func isCalledBy(function string) bool {
 	return bytes.Contains(debug.Stack(), []byte("sigs.k8s.io/controller-runtime/pkg/client/fake."+function+"("))
 }
 
-// clearFinalizers removes all finalizers from a terminating Job, CronJob or Pod. controller-runtime's fake client turns
-// an update that leaves such an object without finalizers into a call of Delete, and drops the update's other changes.
-// If the object already has no finalizers, the whole update would be lost, so clearFinalizers returns an error.
+// clearFinalizers removes all finalizers from a terminating Job, CronJob or Pod. If an update leaves a terminating
+// object without finalizers, controller-runtime's fake client discards the update and calls Delete instead.
+// clearFinalizers redoes the finalizer removal. If there are no finalizers to remove, it returns an error, because the
+// whole update would be lost.
 func (t *tracker) clearFinalizers(k *kind, ns, name string) error {
 	return t.write(func(c *sim.Cluster) error {
 		if o := c.Object(k.gvk.Kind, ns, name); o != nil && len(o.GetObjectMeta().Finalizers) == 0 {

@@ -17,7 +17,7 @@ import (
 
 // A dry run returns the same response as the real request, but stores nothing. It does not validate a status.
 
-// asked returns a dry-run copy of t if the request's dryRun option is set, and otherwise t.
+// withDryRun returns a dry-run copy of t if the request's dryRun option is set, and otherwise t.
 func (t *tracker) withDryRun(dryRun []string) *tracker {
 	if !isDry(dryRun) {
 		return t

@@ -17,7 +17,7 @@ import (
 	"github.com/jobsim/jobsim/sim/policy"
 )
 
-// referenceKinds maps the core resources that pods refer to, and that Config.Missing can name, to their kinds.
+// referenceKinds maps resource names to kinds, for the objects that a pod can refer to and Config.Missing can list.
 var referenceKinds = map[string]string{
 	"secrets": "Secret", "configmaps": "ConfigMap", "serviceaccounts": "ServiceAccount", "persistentvolumeclaims": "PersistentVolumeClaim",
 }
@@ -49,8 +49,8 @@ func (t *tracker) applyToSimulation(gvr schema.GroupVersionResource, o object, d
 	return nil
 }
 
-// neighborOf returns the name and pod labels of a Deployment, StatefulSet or DaemonSet, which the scheduler matches
-// against pod affinities, and its number of ready pods. For other objects, n.Kind is empty.
+// neighborOf returns the name, pod labels and number of ready pods of a Deployment, StatefulSet or DaemonSet. The
+// scheduler matches pod affinities against those labels. For other objects, n.Kind is empty.
 func neighborOf(o object) (n pod.Neighbor, ready int32) {
 	n.Namespace, n.Name = o.GetNamespace(), o.GetName()
 	switch o := o.(type) {

@@ -32,8 +32,8 @@ func (k *Cluster) mirrorEventsV1() {
 	}
 }
 
-// copyEvent repeats a change to an event in the other API group, at the same revision. It does
-// nothing for other resources.
+// copyEvent copies a change to a core Event to events.k8s.io, or the reverse. The copy has the same revision. It does
+// nothing if the resource from is not one of the two Event resources.
 func (k *Cluster) copyEvent(from schema.GroupVersionResource, at table.Key, event func() object, deleted bool) {
 	switch {
 	case from == eventsResource && k.copiesEvents:

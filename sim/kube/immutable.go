@@ -30,8 +30,8 @@ func (k *Cluster) checkImmutable(c *sim.Cluster, of *kind, o object) error {
 	return apierrors.NewInvalid(of.gvk.GroupKind(), at.name, field.ErrorList{refusal})
 }
 
-// immutableOfJob returns the immutable part of a Job, which is its template's pod spec, and the error for changing it.
-// It clears the containers' resources in o if the Job is suspended, because they may change then (upstream:
+// immutableOfJob returns the pod spec of a Job's template, which is immutable, and the error for changing it. A
+// suspended Job may change its containers' resources, so for a suspended Job immutableOfJob clears them in o (upstream:
 // validatePodTemplateUpdate).
 func immutableOfJob(o object) (any, *field.Error) {
 	j := o.(*batchv1.Job)
@@ -50,8 +50,8 @@ func dropResources(containers []corev1.Container) {
 	}
 }
 
-// immutableOfPod returns a pod's whole spec and the error for changing it. The mutable fields need not be excluded,
-// because jobsim models them all and checkImmutable compares only the other fields (upstream: ValidatePodUpdate).
+// immutableOfPod returns a pod's whole spec and the error for changing it (upstream: ValidatePodUpdate). Including the
+// mutable fields is harmless: jobsim models all of them, and checkImmutable ignores the fields that jobsim models.
 func immutableOfPod(o object) (any, *field.Error) {
 	return &o.(*corev1.Pod).Spec, field.Forbidden(field.NewPath("spec"),
 		"pod updates may not change fields other than images, activeDeadlineSeconds, tolerations and terminationGracePeriodSeconds")

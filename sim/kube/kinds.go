@@ -126,8 +126,8 @@ func (k *kind) toSim(o object) jobsim.Object {
 	return s
 }
 
-// replace returns an update function for [sim.Cluster.Update]. That function overwrites the stored object with the
-// argument by, converted to jobsim's type.
+// replace converts its argument to jobsim's type. It returns a function for [sim.Cluster.Update] that overwrites the
+// stored object with the result.
 func (k *kind) replace(by object) func(jobsim.Object) {
 	s := k.toSim(by)
 	s.GetObjectMeta().ResourceVersion = simVersion(by.GetResourceVersion())

@@ -173,8 +173,8 @@ func (n *podRunner) next(ctx context.Context) bool {
 	return true
 }
 
-// syncPod takes one step to reconcile the API server's pod named by at with the copy of that pod in the
-// simulated cluster. Each change that syncPod makes queues the pod again.
+// syncPod reconciles a pod in the API server with its copy in the simulated cluster. It makes one change at a time, and
+// each change queues the pod again.
 func (n *podRunner) syncPod(ctx context.Context, at key) error {
 	p, err := n.pods.Pods(at.namespace).Get(at.name)
 	if apierrors.IsNotFound(err) {
@@ -207,8 +207,8 @@ func (n *podRunner) syncPod(ctx context.Context, at key) error {
 	return n.report(ctx, p, run)
 }
 
-// isOnForeignNode reports whether p is bound to a node that c does not simulate. A node that was
-// removed from c still counts as simulated while run, the copy of p, is bound to it.
+// isOnForeignNode reports whether p is bound to a node that c does not simulate. run is the simulated copy of p, or
+// nil. If run is bound to the same node, the node is not foreign, even if it has since been removed from c.
 func isOnForeignNode(c *sim.Cluster, p *corev1.Pod, run *pod.Pod) bool {
 	node := p.Spec.NodeName
 	if node == "" || run != nil && run.Spec.NodeName == node {
@@ -219,8 +219,8 @@ func isOnForeignNode(c *sim.Cluster, p *corev1.Pod, run *pod.Pod) bool {
 
 var errNameInUse = errors.New("the copy of another object has the name")
 
-// needsEarlierStop reports whether the API server's pod p is being deleted, while run, the simulated
-// copy of p, either is not being deleted or has a longer grace period.
+// needsEarlierStop reports whether the deletion of p must be passed on to run, its simulated copy. That is so if p is
+// terminating and run is not, or if p has a shorter grace period than run.
 func needsEarlierStop(p *corev1.Pod, run *pod.Pod) bool {
 	asked := p.DeletionGracePeriodSeconds
 	return p.DeletionTimestamp != nil && (run.DeletionTimestamp == nil || asked != nil && *asked < *run.DeletionGracePeriodSeconds)

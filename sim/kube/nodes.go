@@ -98,7 +98,8 @@ func nodeOf(simulated jobsim.Object) *corev1.Node {
 	return n
 }
 
-// setNode applies a client's change to a Node to the simulation, and copies the resulting changes back to n.
+// setNode passes a client's write or deletion of the Node n to the simulation. After a write, it updates n from the
+// simulated node.
 func (t *tracker) setNode(n *corev1.Node, deleted bool) error {
 	k, c, at := t.cluster, t.locked, table.KeyOf(n)
 	if deleted {
@@ -139,8 +140,8 @@ func (t *tracker) setNode(n *corev1.Node, deleted bool) error {
 	return nil
 }
 
-// editNode applies a client's update of a Node, from old to n, to the simulated node s. It adds a warning instead of a
-// taint that Kubernetes itself manages.
+// editNode applies a client's update of a Node, from old to n, to the simulated node s. If the update adds a taint that
+// Kubernetes itself manages, editNode skips the taint and warns the client.
 func (k *Cluster) editNode(s *sim.Node, old, n *corev1.Node) {
 	s.Unschedulable = n.Spec.Unschedulable
 	s.Labels = applyChanges(s.Labels, old.Labels, n.Labels)

@@ -10,14 +10,14 @@ import (
 // It therefore waits until there has been no API traffic for a while. The documentation of
 // simenv.Attach states the times below.
 const (
-	// Before it advances virtual time, Run waits until there has been no API traffic for quietPeriod. Once it has
-	// waited for waitBudget in total, it uses shortQuietPeriod instead. At any one virtual time, it waits for at most
-	// maxQuietPeriods periods.
+	// Before it advances virtual time, Run waits until there has been no API traffic for quietPeriod. After Run has
+	// waited for a total of waitBudget, it switches to shortQuietPeriod. If the traffic never stops, Run advances
+	// virtual time anyway after maxQuietPeriods periods.
 	quietPeriod, shortQuietPeriod = 100 * time.Millisecond, 2 * time.Millisecond
 	waitBudget                    = 5 * time.Second
 	maxQuietPeriods               = 10
-	// syncQuietPeriods is the number of quiet periods that Run waits after a client opens a watch. The wait is longer
-	// because a starting controller polls twice, 0.1 s apart, for its caches to sync before it reacts to anything.
+	// syncQuietPeriods is the number of quiet periods that Run waits after a client opens a watch. One period is too
+	// short, because a starting controller does nothing until it has polled its caches twice, 0.1 s apart.
 	syncQuietPeriods = 3
 )
 
@@ -31,9 +31,9 @@ type pace struct {
 	deadline time.Time     // the real time at which the run stops waiting at that virtual time
 }
 
-// awaitClients waits in real time until clients have stopped reacting to the watch events sent since the previous call,
-// and reports whether it waited. now is the virtual time. The first call waits even if nobody watches, because an
-// operator may be starting. Only clusters from simenv.Attach wait, and only outside a synctest bubble.
+// awaitClients waits in real time until clients have stopped reacting to new watch events, and reports whether it
+// waited. now is the virtual time. The first call waits even if nobody watches, because an operator may be starting. It
+// waits only in a cluster from simenv.Attach, and never in a synctest bubble.
 func (k *Cluster) awaitClients(now time.Duration) bool {
 	p, traffic := &k.pace, k.server.Traffic()
 	if k.bubble || !k.server.AwaitClients || p.started && traffic.Events == p.seen.Events && traffic.Watches == p.seen.Watches {

@@ -50,8 +50,8 @@ type polling struct {
 	current   call         // the request in progress
 }
 
-// describe records the verb and target of the current request, for the error that names the request of a client that
-// polls without sleeping. Only the first call in a request counts. The cluster must be locked.
+// describe records the verb and target of the current request, so that countPoll can count it and name it in an error.
+// Later calls during the same request are ignored. The cluster must be locked.
 func (k *Cluster) describe(verb string, gvr schema.GroupVersionResource, at table.Key) {
 	if k.polling.current.verb == "" {
 		k.polling.current = call{verb, gvr.Resource, at}
@@ -78,10 +78,10 @@ func (k *Cluster) request(f func(*sim.Cluster) error) error {
 	})
 }
 
-// countPoll counts the request that has just been served, to detect a client that keeps virtual time from advancing. A
-// request makes no progress if it changes nothing, or writes an object that the same request has already written at
-// this virtual time. countPoll runs the due tasks after pollsBeforeWork such requests, and aborts the run after
-// pollsBeforeError.
+// countPoll counts the request just served, to detect a client that polls without sleeping and so stops virtual time. A
+// request makes no progress if it changes nothing, or if it repeats a write (same verb and object) at the same virtual
+// time. After pollsBeforeWork requests without progress, countPoll runs the simulation's due tasks. After
+// pollsBeforeError, it aborts the run.
 func (k *Cluster) countPoll() error {
 	p := &k.polling
 	if now := k.sim.Elapsed(); p.counts == nil || p.at != now {

@@ -104,8 +104,8 @@ func (t *tracker) assumedCondition(d *appsv1.Deployment, kind appsv1.DeploymentC
 	}
 }
 
-// setReplicaSet creates or updates the only ReplicaSet of a Deployment. Helm 3 waits for the
-// ReplicaSet instead of the Deployment.
+// setReplicaSet creates or updates the only ReplicaSet of a Deployment. The ReplicaSet is needed because Helm 3 checks
+// its readiness instead of the Deployment's.
 func (t *tracker) setReplicaSet(d *appsv1.Deployment) error {
 	spec := d.Spec.DeepCopy()
 	rs := &appsv1.ReplicaSet{

@@ -159,10 +159,9 @@ func (k *Cluster) run(done func(*sim.Cluster) (bool, error)) error {
 
 var errRunning = errors.New("kube: a run is under way: only one caller may run the cluster, or let a clock drive it")
 
-// step runs the simulation's next task, or returns the simulation's idle error if there is none. wasDue says whether a
-// task was scheduled when the caller began to sleep. In a synctest bubble, a client's request may have run or postponed
-// that task during the sleep. In that case step does nothing, because the cluster's time must never be ahead of the
-// bubble's time.
+// step runs the simulation's next task, or returns a [sim.IdleError] if there is none. wasDue reports whether a task
+// was scheduled before the caller slept. In a synctest bubble, a client's request may have run or postponed that task
+// during the sleep. If so, step does nothing, because the cluster's time must never get ahead of the bubble's time.
 func (k *Cluster) step(wasDue bool) error {
 	if err := k.enter(); err != nil {
 		return err
@@ -198,8 +197,8 @@ func (k *Cluster) wait() {
 	}
 }
 
-// checkProgress locks the cluster and calls done, whose result it returns as finished. It also returns the virtual time
-// now, whether any task is scheduled (due), and if so the time of the earliest task (next).
+// checkProgress calls done with the cluster locked, and returns its result as finished. now is the virtual time. due
+// reports whether any task is scheduled, and next is the time of the earliest one.
 func (k *Cluster) checkProgress(done func(*sim.Cluster) (bool, error)) (now, next time.Duration, due, finished bool, err error) {
 	if k.activeFollower() != nil {
 		return 0, 0, false, false, errFollowed
@@ -272,16 +271,15 @@ func (k *Cluster) Follow(clock sim.Clock) (stop func()) {
 	}
 }
 
-// A follower advances the cluster with the clock that was passed to Follow. It adds to [sim.Live] a record of whether
-// the user has stopped it. A follower that failed but was not stopped stays attached, so that later calls return its
-// error.
+// A follower is the [sim.Live] that Follow starts, with a flag for whether the user has stopped it. If a follower
+// fails, it stays active until the user stops it, so that later calls return its error.
 type follower struct {
 	*sim.Live
 	stopped atomic.Bool
 }
 
-// activeFollower returns the follower that advances the cluster with a clock, or nil if Follow was never called or its
-// stop function has taken effect. If stop is called inside Do, it takes effect only when Do returns.
+// activeFollower returns the follower that Follow started, or nil if there is none or it has been stopped. If the user
+// stops the follower inside Do, it stays active until Do returns.
 func (k *Cluster) activeFollower() *follower {
 	live := k.live.Load()
 	if live == nil || !live.stopped.Load() {

@@ -50,9 +50,9 @@ func (t *tracker) write(f func(*sim.Cluster) error) error {
 	return t.withLock(func(t *tracker) error { return t.collectAfter(func() error { return f(t.locked) }) })
 }
 
-// writeUnsimulated calls f with the cluster locked, for a write of a kind other than Job, CronJob and Pod, and then
-// collects garbage. It wakes a sleeping Run only if the time of the simulation's next task has changed, so that a
-// client that keeps renewing a Lease does not keep an idle Run from ending.
+// writeUnsimulated is like write, for kinds other than Job, CronJob and Pod. It wakes a sleeping Run only if the time
+// of the simulation's next task has changed. If every write woke Run, a client that keeps renewing a Lease would
+// prevent an idle Run from ending.
 func (t *tracker) writeUnsimulated(gvr schema.GroupVersionResource, f func(*tracker) error) error {
 	return t.withLockFor(gvr, func(t *tracker) error {
 		before, wasDue := t.locked.Next()
@@ -64,9 +64,9 @@ func (t *tracker) writeUnsimulated(gvr schema.GroupVersionResource, f func(*trac
 	})
 }
 
-// withLockFor calls f with the cluster locked, for a request for the resource gvr. A callback such as a Workload
-// already runs under the lock. withLockFor rejects a callback's requests for Jobs, CronJobs and Pods, and serves its
-// other requests without locking again.
+// withLockFor is like withLock, but also accepts some requests from callbacks, such as a Workload. A callback already
+// runs under the lock, so withLockFor calls f without locking again. If gvr is Jobs, CronJobs or Pods, a callback's
+// request still fails.
 func (t *tracker) withLockFor(gvr schema.GroupVersionResource, f func(*tracker) error) error {
 	k, called := t.cluster, false
 	err := t.withLock(func(t *tracker) error { called = true; return f(t) })
@@ -102,8 +102,8 @@ func (t *tracker) Create(gvr schema.GroupVersionResource, o runtime.Object, ns s
 	return t.writeBack(o, created, err)
 }
 
-// writeBack overwrites the caller's object o with the object that was stored, if t.writesBack is set. err is the error
-// of the write. If it is not nil, writeBack only returns it.
+// writeBack overwrites the caller's object o with the stored object, if t.writesBack is set. If the write's error err
+// is not nil, writeBack only returns it.
 func (t *tracker) writeBack(o runtime.Object, stored object, err error) error {
 	if err != nil || !t.writesBack {
 		return err
@@ -178,10 +178,9 @@ func (t *tracker) Patch(gvr schema.GroupVersionResource, o runtime.Object, ns st
 	return t.Update(gvr, o, ns, metav1.UpdateOptions{FieldManager: firstOf(opts).FieldManager})
 }
 
-// updateAny handles a call of Update, which does not say whether it is for the status subresource. If only the status
-// of a Job, CronJob or Pod differs from the stored object, updateAny updates the status. If the update sets the
-// deletionTimestamp, updateAny deletes the object, because that is how controller-runtime's fake client deletes an
-// object that has finalizers.
+// updateAny handles the tracker's Update, which fake clients call for three kinds of request. An update that sets the
+// deletionTimestamp is a deletion: controller-runtime's fake client deletes an object with finalizers that way. An
+// update that changes only the status of a Job, CronJob or Pod is a status update. Any other is a plain update.
 func (t *tracker) updateAny(w fakeWrite, o object) (object, error) {
 	k := kindOf(w.gvr)
 	stored, err := t.Get(w.gvr, o.GetNamespace(), o.GetName())
@@ -247,8 +246,7 @@ func (t *tracker) update(k *kind, o object) (updated object, err error) {
 	return updated, err
 }
 
-// updateWithBase stores base in k.bases, as the source of the fields that jobsim's type lacks for the object identified
-// by at, and then calls update. It restores the previous entry if update fails.
+// updateWithBase sets k.bases[at] to base and calls update. It restores the previous entry if update fails.
 func (k *Cluster) updateWithBase(at key, base object, update func() error) error {
 	old := k.bases[at]
 	k.bases[at] = base

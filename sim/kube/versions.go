@@ -2,10 +2,10 @@ package kube
 
 import "strconv"
 
-// emptyRevision is the resourceVersion that clients see for an empty cluster. It is not 0, because 0 has a special
-// meaning in list requests. In general, clients see the simulation's revision r as the even number 2r+2.
-// controller-runtime's fake client adds one to an object's resourceVersion before it passes on an update, and the odd
-// result cannot be mistaken for a newer revision.
+// emptyRevision is the resourceVersion that clients see for an empty cluster. Clients see the simulation's revision r
+// as 2r+2. The offset avoids 0, which has a special meaning in list requests. The doubling is for controller-runtime's
+// fake client, which adds one to the resourceVersion of an update: the odd result cannot be mistaken for a newer
+// revision.
 const emptyRevision = 2
 
 // clientVersion converts a simulated resourceVersion to the version that clients see.

@@ -83,9 +83,8 @@ type Controller struct {
 	NewQueue func(name string, limiter workqueue.TypedRateLimiter[string]) workqueue.TypedRateLimitingInterface[string]
 }
 
-// minResyncPeriod is the default of kube-controller-manager's --min-resync-period. The informers' period is up to twice
-// as long. The resync matters for a CronJob whose next Job's name is already taken, because nothing else syncs that
-// CronJob again.
+// minResyncPeriod is the default of kube-controller-manager's --min-resync-period. The informers resync after one to
+// two times this period. If the name of a CronJob's next Job is already taken, only a resync syncs the CronJob again.
 const minResyncPeriod = 12 * time.Hour
 
 // Run starts its own informers and runs the Job and CronJob controllers until

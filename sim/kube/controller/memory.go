@@ -15,15 +15,15 @@ import (
 // jobState is the state that the controller keeps for a Job between syncs.
 type jobState struct {
 	uid types.UID
-	// backoff and history need no lock, because only the Job's sync uses them. history is the set of cached pods that
-	// can no longer affect the Job, so that later syncs skip them (see job.Job.IsHistory). A pod that changes drops out
-	// of the set, because the cache has a new pointer for each revision.
+	// backoff and history need no lock, because only the Job's sync uses them. history holds the cached pods that can
+	// no longer affect the Job (see job.Job.IsHistory). Later syncs skip them. The set is keyed by pointer, so a pod
+	// that changes in the cache is no longer skipped.
 	backoff backoff.Record
 	history map[*corev1.Pod]bool
 
 	mu sync.Mutex // guards the expectations below, which the pod informer also updates
-	// creations and deletions count the requests to create and to delete pods whose effect the informer has not observed
-	// yet (upstream: ControllerExpectations). The since field is the time when both counts were last reset.
+	// creations and deletions count the requested pod creations and deletions that the informer has not observed yet
+	// (upstream: ControllerExpectations). The field since is the time when both counts were last reset.
 	creations, deletions int
 	since                time.Time
 	// releasing holds the UIDs of the pods whose tracking finalizer is being removed. The cache may
@@ -93,9 +93,9 @@ func (m *jobState) released(uid jobsim.UID) {
 // expectationsTimeout is how long the controller waits to observe its own requests (upstream: ExpectationsTimeout).
 const expectationsTimeout = 5 * time.Minute
 
-// beginSync returns the controller's requests whose effect the informer has not observed yet. pods is the number of pod
-// creations and deletions, and releasing holds the UIDs of the pods whose finalizer is being removed. beginSync resets
-// the counts of creations and deletions if none is pending or they have timed out. Call it before listing the pods.
+// beginSync returns the changes that the controller has requested but not yet observed: the number of pod creations and
+// deletions, and the UIDs of the pods whose finalizer is being removed. It first resets the creation and deletion
+// counts if nothing is pending or they have timed out. Call it before listing the pods.
 func (m *jobState) beginSync(now time.Time) (pods int, releasing map[jobsim.UID]bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -13,9 +13,8 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// bySelector separates the namespace from the label selector in a key of the orphan pod queue. A key in that queue is
-// either namespace/name for one pod, or a namespace, bySelector and a selector for several pods. No pod name contains
-// the separator (upstream: orphanPodKey).
+// bySelector is the separator in an orphan queue key that selects pods by label, as in "default/?app=x". The key of a
+// single pod is namespace/name, which never contains this separator (upstream: orphanPodKey).
 const bySelector = "/?"
 
 // enqueueOrphans queues the pods that match the selector of a finished or deleted Job as possible orphans
@@ -28,9 +27,9 @@ func (r *jobs) enqueueOrphans(j *batchv1.Job) {
 	r.orphans.queue.Add(j.Namespace + bySelector + selector.String())
 }
 
-// syncOrphan removes the tracking finalizer from the orphan pod that key names, or from all orphan pods that match the
-// label selector in key. If that fails for one of the matching pods, the pod is queued again under its own name
-// (upstream: syncOrphanPod, syncOrphanPodsBySelector).
+// syncOrphan removes the tracking finalizer from the orphan pods that key selects, by name or by label (see
+// bySelector). If the removal fails for a pod selected by label, that pod is queued again by name (upstream:
+// syncOrphanPod, syncOrphanPodsBySelector).
 func (r *jobs) syncOrphan(ctx context.Context, key string) error {
 	namespace, text, several := strings.Cut(key, bySelector)
 	if !several {

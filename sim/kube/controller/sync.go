@@ -133,7 +133,7 @@ func (s *jobSync) observe() job.Observation {
 }
 
 // candidates returns the Job's pods, followed by the pods without a controller (upstream: FilterPodsByOwner). Each
-// group is sorted by creation time. It omits the pods that an earlier sync found can no longer affect the Job.
+// group is sorted by creation time. It omits the pods already known to no longer affect the Job (s.state.history).
 func (s *jobSync) candidates() []*corev1.Pod {
 	pods := podsAt(s.pods, string(s.stored.UID), withoutController(s.stored.Namespace))
 	if len(s.state.history) > 2*len(pods) { // most entries are for pods that are no longer in the cache
@@ -236,8 +236,8 @@ func (s *jobSync) create(c job.Creation) error {
 	return nil
 }
 
-// newPod builds a pod from the Job's template, including the fields that jobsim's types lack. It adds the name prefix,
-// labels, finalizer and other values in a, which the Job controller chooses.
+// newPod builds a pod from the Job's template, including the fields that jobsim's types lack. It then applies a, the
+// values that the Job controller adds to a pod, such as its name prefix, labels and finalizer.
 func newPod(j *batchv1.Job, a job.Additions) *corev1.Pod {
 	t := j.Spec.Template.DeepCopy()
 	p := &corev1.Pod{

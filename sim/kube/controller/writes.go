@@ -40,8 +40,8 @@ func (w *writes) note(key string, now written) {
 	w.all[key] = now
 }
 
-// notePod records the resourceVersion of p, the API server's response to a write, so that the next sync of p's Job
-// waits for it. It does nothing if the pod cache has already reached that version.
+// notePod records the resourceVersion of p, a pod that the controller has just written. The next sync of p's Job waits
+// until the pod cache reaches that version. If the cache has already reached it, notePod does nothing.
 func (w *writes) notePod(p *corev1.Pod, pods cache.Store) {
 	if by := metav1.GetControllerOfNoCopy(p); by != nil && !version(p.ResourceVersion).isIn(pods) {
 		w.note(p.Namespace+"/"+by.Name, written{uid: by.UID, pod: version(p.ResourceVersion)})
@@ -71,8 +71,7 @@ func (w *writes) forget(key string, uid types.UID) {
 // version is a resourceVersion. It is empty if there has been no write.
 type version string
 
-// latest returns the later of the versions before and now. If they cannot be compared, it returns the argument now, or
-// the argument before if now is empty.
+// latest returns the later of two versions. If they cannot be compared, it prefers now, unless now is empty.
 func latest(before, now version) version {
 	if order, err := resourceversion.CompareResourceVersion(string(now), string(before)); now == "" || err == nil && order < 0 {
 		return before

@@ -124,9 +124,9 @@ func (w writer) send(action clienttesting.Action, into client.Object) error {
 	return json.Unmarshal(text, into)
 }
 
-// readBack copies the stored UID, resourceVersion, creationTimestamp and generation into o, if o is unstructured and
-// err, the result of writing o, is nil. It returns err. The copy is needed because the fake client passes the tracker
-// only a typed copy of o.
+// readBack refreshes an unstructured o after a write, by copying in the stored UID, resourceVersion, creationTimestamp
+// and generation. The tracker cannot set them, because the fake client gives it only a typed copy of o. If the write's
+// error err is not nil, readBack only returns it.
 func readBack(ctx context.Context, c client.Client, o client.Object, err error) error {
 	u, ok := o.(*unstructured.Unstructured)
 	if err != nil || !ok {
