@@ -31,8 +31,8 @@ type Case struct {
 	Config *rest.Config
 }
 
-// run runs the scenario once, with the disruptions of trial, in a new synctest bubble. It returns a *failure if that
-// case fails.
+// run runs one case in a new synctest bubble. A case is the scenario plus the disruptions of trial. run returns a
+// *failure if the case fails.
 func (s *Scenario) run(t *testing.T, m *monitor, trial *explore.Trial, crds envtest.CRDInstallOptions) (err error) {
 	defer func(handlers []func(context.Context, any)) { utilruntime.PanicHandlers = handlers }(utilruntime.PanicHandlers)
 	ended := false

@@ -85,8 +85,8 @@ func (s *Scenario) explore(t *testing.T) (text string, failed bool, err error) {
 	defer func(handlers []utilruntime.ErrorHandler) { utilruntime.ErrorHandlers = handlers }(utilruntime.ErrorHandlers)
 	utilruntime.ErrorHandlers = nil
 
-	// Record failures here too, because the search's report omits a case whose disruption never happened, even if the
-	// case failed. inStart is the first failure in Scenario.Start, and first is the first other failure.
+	// The search's report omits a failed case if the case's disruption never happened, so record failures here too.
+	// inStart is the first failure in Scenario.Start, and first is the first failure anywhere else.
 	var inStart, first error
 	var m *monitor
 	s.Search.Run = func(trial *explore.Trial) error {
@@ -117,8 +117,8 @@ func (s *Scenario) explore(t *testing.T) (text string, failed bool, err error) {
 	return "", false, errors.New("nothing could be disrupted: Scenario.Search selects no failure that applies to the operator's Jobs")
 }
 
-// withTTL returns a copy of chosen, or the default disruptions if chosen is empty. In the result, a disruption named
-// "ttl" that has no action sets a Job's ttlSecondsAfterFinished to 0.
+// withTTL returns a copy of chosen, or the default disruptions if chosen is empty. If the list has a disruption named
+// "ttl" with a nil Do, withTTL fills in a Do that sets a Job's ttlSecondsAfterFinished to 0.
 func withTTL(chosen []explore.Disruption) []explore.Disruption {
 	list := slices.Clone(chosen)
 	if len(list) == 0 {

@@ -29,8 +29,8 @@ const (
 	maxTime        = 24 * time.Hour
 )
 
-// A monitor observes the cluster and the operator's requests during one case. It detects failures
-// such as write loops, which the test does not have to assert.
+// A monitor observes the cluster and the operator's requests during one case. It detects common failures, such as write
+// loops, so that the test needs no assertions for them.
 type monitor struct {
 	stop    func() // stops the operator
 	found   atomic.Pointer[failure]
@@ -98,7 +98,7 @@ func jobIdentity(j *job.Job) string {
 	return strings.NewReplacer(string(j.UID), "", `"`+j.Name+`"`, "").Replace(identity)
 }
 
-// isIdle reports whether no Job can make progress, and no step such as the end of a disruption is pending.
+// isIdle reports whether no Job can make progress and no scheduled action, such as ending a disruption, is pending.
 func isIdle(c *sim.Cluster) bool {
 	return c.Planned() == 0 && !slices.ContainsFunc(c.Jobs(""), func(j *job.Job) bool { return c.JobGoesOn(j.Namespace, j.Name) })
 }
@@ -135,9 +135,8 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// wrap returns a transport that sends the operator's requests to server. The transport counts writes to detect
-// write loops. In watches of Jobs, it drops the last updates of a finished Job with a TTL of 0, which a busy
-// operator would miss.
+// wrap returns a transport that sends the operator's requests to server. The transport counts writes to detect write
+// loops, and filters watches of Jobs through a jobWatch.
 func (m *monitor) wrap(server http.RoundTripper) http.RoundTripper {
 	return roundTripper(func(r *http.Request) (*http.Response, error) {
 		if r.Method != http.MethodGet && !strings.Contains(r.URL.Path, "/events") {
@@ -151,9 +150,9 @@ func (m *monitor) wrap(server http.RoundTripper) http.RoundTripper {
 	})
 }
 
-// countWrite counts the write request r, and fails the case if too many writes to its path follow each other. After ten
-// such writes, it sleeps for 1/20 s on each write. The sleep lets the synctest bubble's time advance, so that the
-// cluster can make a change that might end the loop.
+// countWrite counts the write request r, and fails the case if r's path gets too many writes in a row. From the 11th
+// write in a row, it sleeps for 50 ms. Time in a synctest bubble advances only while all goroutines are blocked, so the
+// sleep gives the cluster a chance to make a change that ends the loop.
 func (m *monitor) countWrite(r *http.Request) {
 	m.mu.Lock()
 	s := m.writes[r.URL.Path]
@@ -176,8 +175,8 @@ func (m *monitor) countWrite(r *http.Request) {
 	}
 }
 
-// jobWatch wraps the body of a watch of Jobs. It drops the final updates of a finished Job with a TTL of 0, which a
-// busy operator would not see before the Job is deleted. It keeps them if a finalizer delays the deletion.
+// jobWatch wraps the body of a watch of Jobs, and drops the MODIFIED events of a finished Job whose TTL is 0. This
+// mimics a busy operator, which sees only the deletion. The events are kept if a finalizer delays the deletion.
 type jobWatch struct {
 	io.Closer
 	events *bufio.Reader

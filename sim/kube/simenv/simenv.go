@@ -32,9 +32,9 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/celrules"
 )
 
-// init makes the process's first DNS lookup outside any testing/synctest bubble. The first lookup creates the
-// resolver's channels. If those belonged to a bubble, any later lookup outside that bubble would kill the process.
-// envtest's Environment.Start looks up localhost, and may be called in a bubble.
+// init makes the process's first DNS lookup, which creates the resolver's channels. Otherwise envtest's
+// Environment.Start, which looks up localhost, might create the channels inside a testing/synctest bubble. Any later
+// lookup outside that bubble would then crash the process.
 func init() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()

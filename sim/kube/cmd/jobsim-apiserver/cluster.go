@@ -65,8 +65,8 @@ func parseFile[T any](flag, path string, parse func(string, []byte) (*T, error))
 	return parse(path, data)
 }
 
-// prepare returns the simulation's configuration and the assumptions that it makes about the objects, by the same rules
-// as the jobsim command. neighbors describes the other workloads that pod affinities can match.
+// prepare builds the simulation's configuration as the jobsim command does, and lists its assumptions about objects,
+// such as how a container ends. neighbors describes the other workloads that pod affinities can match.
 func (in inputs) prepare(neighbors []pod.Neighbor, objects ...jobsim.Object) (*load.Run, error) {
 	input := load.Input{Objects: objects, Neighbors: neighbors, Workload: in.rules, Setup: in.setup}
 	return input.Prepare(load.Options{Config: sim.Config{
@@ -117,8 +117,8 @@ func newSimulation(in inputs, stderr io.Writer) (*simulation, error) {
 	return s, nil
 }
 
-// use installs the workload of in, so that containers that start from now on behave as it specifies. It returns the
-// configuration for a new cluster with these inputs.
+// use makes in the current inputs. Containers that start afterwards follow the workload in these inputs. use also
+// returns the configuration for a new cluster.
 func (s *simulation) use(in inputs) (sim.Config, error) {
 	run, err := in.prepare(nil)
 	if err != nil {
@@ -135,8 +135,8 @@ func (s *simulation) use(in inputs) (sim.Config, error) {
 	return cfg, err
 }
 
-// replaceWorkload replaces the workload with either line, a one-line description as for --do, or rules, a Workload
-// document. Exactly one of the two must be non-nil.
+// replaceWorkload changes what containers do from now on. Exactly one argument must be non-nil. line comes from the
+// syntax of --do, and rules from the file format of --workload.
 func (s *simulation) replaceWorkload(line workload.Workload, rules *workload.Script) error {
 	return s.cluster.Do(func(c *sim.Cluster) error {
 		in := s.inputs
@@ -146,8 +146,8 @@ func (s *simulation) replaceWorkload(line workload.Workload, rules *workload.Scr
 	})
 }
 
-// assumptions returns a warning for each assumption that the simulation makes about o, such as how a container ends. A
-// container whose behavior is derived from its command gets a warning only if the command's result is conditional.
+// assumptions returns a warning for each assumption that the simulation makes about o, such as how a container ends.
+// There is no warning for a container whose result follows from the command in the manifest alone.
 func (s *simulation) assumptions(o jobsim.Object) (warnings []string) {
 	run, err := s.inputs.prepare(s.neighbors(), o)
 	if err != nil {

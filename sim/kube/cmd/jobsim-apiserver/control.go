@@ -99,7 +99,7 @@ func (s *service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(answer) // an error means that the client has gone
 }
 
-// A call is a request under /jobsim/. If its handler returns an error that has no Status, the response is 400.
+// A call is a request under /jobsim/. If a call fails with an error other than a StatusError, the response is 400.
 type call struct {
 	*http.Request
 	service *service

@@ -9,15 +9,14 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// stuckAfter is the virtual time that /jobsim/advance?until=done lets pass before it treats a Job with no scheduled
-// task as stuck. It is longer than the default time until the pods of a lost node are evicted.
+// stuckAfter is the virtual time that untilDone waits before it treats an inactive Job as stuck. A Job on a lost node
+// is inactive until its pods are evicted, so stuckAfter exceeds the default eviction delay.
 const stuckAfter = 10 * time.Minute
 
 // untilDone returns a goal that is reached when every Job has finished or is stuck.
 //
-// A cluster with an active CronJob never becomes idle. In such a cluster, the goal ignores Jobs that
-// are created later, and a Job counts as stuck if no task is scheduled for it. A Job whose node is
-// lost has no task until its pods are evicted, so the goal first waits for stuckAfter.
+// An active CronJob keeps creating Jobs, so its cluster never becomes idle. The goal then waits only for the Jobs that
+// already exist. After stuckAfter, any of those Jobs that cannot make progress by itself counts as stuck.
 func untilDone() goal {
 	var waiting []*job.Job
 	var earliest time.Duration // in a cluster with a CronJob, the earliest time at which a Job counts as stuck

@@ -22,8 +22,7 @@ const (
 	// lockTime is the real time for which the driver runs the simulation before it unlocks the cluster to let requests
 	// in.
 	lockTime = time.Millisecond
-	// sliceTime is the real time for which one goroutine holds the driver's lock to run the simulation, before another
-	// goroutine may take it.
+	// sliceTime is how long, in real time, a goroutine runs the simulation before it releases the driver's lock.
 	sliceTime = 20 * time.Millisecond
 	// maxDelay is the longest real time that a request waits for the simulation to catch up with the driver's clock.
 	maxDelay = 200 * time.Millisecond
@@ -39,8 +38,8 @@ type driver struct {
 	wake    chan struct{} // tells follow that the next task or the speed may have changed
 	turn    chan struct{} // a lock that is held while running the cluster; it also guards the fields below
 
-	// The driver's clock gives the virtual time that the cluster should have reached. It advances by speed virtual
-	// seconds per real second, and showed the virtual time base at the real time since.
+	// These fields define the driver's clock, which is the virtual time that the cluster should have reached: base +
+	// speed*time.Since(since).
 	speed float64
 	base  time.Duration
 	since time.Time
@@ -52,8 +51,8 @@ type driver struct {
 	failure   error // the error that has stopped the simulation
 }
 
-// A goal tells the driver how far to advance the cluster, by returning a virtual time. The goal is reached if that time
-// is not in the future. It is called only after all tasks at the current virtual time have run.
+// A goal returns the virtual time to which the driver should advance the cluster. The goal is reached if that time is
+// not in the future. The driver calls a goal only after all tasks at the current virtual time have run.
 type goal func(*sim.Cluster) time.Duration
 
 func newDriver(speed float64, stderr io.Writer) *driver {
@@ -84,10 +83,10 @@ func (d *driver) clock() time.Duration {
 	return d.base + time.Duration(min(float64(time.Since(d.since))*d.speed, float64(maxTime-d.base+time.Second)))
 }
 
-// run runs the cluster until it reaches g or real time reaches deadline, and reports whether it has reached g.
+// run runs the cluster until g is reached or the real-time deadline passes. It reports whether g was reached.
 //
-// It steps the cluster inside Do, because RunUntil locks it twice for each task, which doubles the cost. That is safe
-// because nothing else runs this cluster, and no clock or synctest bubble drives it.
+// It runs many tasks in one call of Do. RunUntil would lock the cluster twice per task, which doubles the cost.
+// Bypassing RunUntil is safe because no other caller, clock or synctest bubble advances this cluster.
 func (d *driver) run(deadline time.Time, g goal) (reached bool) {
 	for late := false; !reached && !late && d.failure == nil; late = time.Now().After(deadline) {
 		err := d.cluster.Do(func(c *sim.Cluster) (err error) {
@@ -151,8 +150,8 @@ func (d *driver) settle(ctx context.Context) {
 	d.withLock(ctx, func() { d.catchUp(deadline) })
 }
 
-// follow runs each task of the simulation when the driver's clock reaches it, until ctx is done. It returns an error if
-// the simulation fails while the clock is running, because clients would otherwise wait forever.
+// follow runs each task of the simulation when the driver's clock reaches it, until ctx is done. If the simulation
+// fails at a nonzero speed, follow returns the error so that the program exits. Otherwise clients would wait forever.
 func (d *driver) follow(ctx context.Context) (err error) {
 	for err == nil && ctx.Err() == nil {
 		sleep := never
@@ -178,7 +177,7 @@ func (d *driver) follow(ctx context.Context) (err error) {
 }
 
 // advance runs the simulation as fast as possible until it reaches g, and moves the driver's clock forward to match. It
-// stops early if ctx is done, or if a step of the Cluster document or the simulation fails.
+// stops early if ctx is done, if the simulation fails, or if a step scheduled by the --cluster file fails.
 func (d *driver) advance(ctx context.Context, g goal) (err error) {
 	for reached := false; !reached && err == nil; {
 		if ctx.Err() != nil {
@@ -211,8 +210,8 @@ func (d *driver) setSpeed(ctx context.Context, speed float64) {
 	d.withLock(ctx, func() { d.speed, d.base, d.since = speed, d.now, time.Now() })
 }
 
-// tolerate wraps a step of the Cluster document, so that its failure is reported but does not stop the simulation. A
-// step fails if no client has created its target in time, and that must not end the server.
+// tolerate wraps step, an action scheduled by the --cluster file, so that a failure is reported but does not stop the
+// server. For example, a step fails if it acts on a Job that no client has created yet.
 func (d *driver) tolerate(step sim.Step) sim.Step {
 	return sim.Step{At: step.At, Chance: step.Chance, Do: func(c *sim.Cluster) error {
 		if err := step.Do(c); err != nil {

@@ -14,11 +14,11 @@ const (
 	bindTime    = 3 * time.Second
 	preemptTime = 200 * time.Millisecond
 	pollTime    = 2 * time.Millisecond
-	// maxTimeouts is the number of consecutive bindTime timeouts after which advance stops waiting.
+	// maxTimeouts is how many times in a row bindTime may expire before advance stops waiting for the scheduler.
 	maxTimeouts = 5
 )
 
-// A schedulerWait is the state with which the driver pauses virtual time while an external scheduler has pods to bind.
+// A schedulerWait tracks the driver's wait for an external scheduler to bind pods. Virtual time is paused meanwhile.
 type schedulerWait struct {
 	state    queueState
 	deadline time.Time // the real time at which to stop waiting; zero once the wait has timed out, until state changes

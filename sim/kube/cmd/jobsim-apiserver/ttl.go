@@ -7,12 +7,11 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// delayTTL makes the TTL-after-finished controller see each change late. The lag is the virtual time that passes in two
-// real seconds at the given speed, but at most one hour. A lag that cfg already sets for that controller is kept.
+// delayTTL makes the TTL-after-finished controller see each change two real seconds late at the given speed. The lag is
+// at most one virtual hour. If cfg already sets a lag for that controller, delayTTL keeps it.
 //
-// Helm fails if a hook Job is gone before Helm has started to watch it, or before Helm has stopped
-// watching it. Without a lag, a Job with ttlSecondsAfterFinished: 0 is deleted at the instant when
-// it finishes.
+// Helm needs the lag: it fails if a hook Job is deleted before or while Helm watches the Job. Without a lag, a Job with
+// ttlSecondsAfterFinished: 0 is deleted as soon as it finishes.
 func delayTTL(cfg *sim.Config, speed float64) {
 	if speed == 0 {
 		return

@@ -25,8 +25,8 @@ import (
 // that needs their verdict returns a *pendingVerdict before it has changed anything. The server then
 // calls the webhooks and runs the handler again. A verdict counts only while the object is unchanged.
 
-// maxReviews limits how often the webhooks are called for one object in one admission phase of a request. They are
-// called again whenever another client changes the object during the call.
+// maxReviews limits the calls of the mutating or the validating webhooks for one object in one request. The server
+// repeats a call if another client changes the object while the webhooks run.
 const maxReviews = 10
 
 // verdictKey identifies one admission phase, mutating or validating, for one object.
@@ -43,7 +43,7 @@ type verdict struct {
 }
 
 // pendingVerdict is the error that a request handler returns if admission webhooks must be called first. The server
-// then unlocks the cluster, runs call to call the webhooks, and runs the handler again.
+// then unlocks the cluster, invokes the call field, and runs the handler again.
 type pendingVerdict struct {
 	call func()
 }
@@ -131,9 +131,9 @@ func (r *request) user() authenticationv1.UserInfo {
 	return user
 }
 
-// webhookResult returns the JSON form of o as patched by the webhooks of review v, or an error if a webhook rejects the
-// request. It returns a *pendingVerdict if the webhooks have yet to be called. old is nil if o is new, and o is
-// nil if old is being deleted.
+// webhookResult returns o as JSON, with the patches of v's webhooks applied. It returns an error if a webhook rejects
+// the request, or a *pendingVerdict if the webhooks have yet to be called. old is nil for a create, and o is nil for a
+// delete.
 func (r *request) webhookResult(v *review, old, o objects.Object) (_ []byte, err error) {
 	key, version := verdictKey{v.mutating, table.KeyOf(cmp.Or(old, o))}, ""
 	if old != nil {
@@ -221,8 +221,8 @@ func (r *request) callValidating(old, o objects.Object, dryRun []string) error {
 	return err
 }
 
-// callAll calls the mutating and validating webhooks for an operation that stores no object: the deletion of
-// old, or the creation of the eviction or binding o. It returns an error if a webhook rejects the operation.
+// callAll calls the mutating and validating webhooks for a delete, eviction or binding, and returns any rejection. For
+// a delete, old is the object and o is nil. Otherwise, old is nil and o is the Eviction or Binding.
 func (r *request) callAll(old, o objects.Object, opts metav1.DeleteOptions) error {
 	opts.TypeMeta = metaType("DeleteOptions")
 	for _, mutating := range []bool{true, false} {

@@ -55,8 +55,8 @@ func tooDeep(limit int) error {
 	return apierrors.NewBadRequest(fmt.Sprintf("the request nests objects and lists too deep: the limit is %d levels", limit))
 }
 
-// pathDepth returns how many levels of nesting a JSON patch can add to an object. Moves and copies
-// to a deeper path add up, because each can build on the previous one.
+// pathDepth returns how many levels of nesting a JSON patch can add to an object. It sums the levels that move and copy
+// operations add, because each operation can push the result of the previous one deeper.
 func pathDepth(patch []byte) int {
 	operations, _ := jsonpatch.DecodePatch(patch)
 	longest, moved := 0, 0

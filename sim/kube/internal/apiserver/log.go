@@ -22,7 +22,7 @@ import (
 // logPoll is how often a followed log is checked for new lines.
 const logPoll = 250 * time.Millisecond
 
-// logReader reads the log of one run of a container.
+// logReader reads the log of one container instance. A restart begins a new instance.
 type logReader struct {
 	pod   table.Key
 	opts  corev1.PodLogOptions
@@ -120,8 +120,8 @@ func (r *request) log() (*response, error) {
 	return r.follow(l, cmp.Or(opts.Container, spec.Containers[0].Name), text), nil
 }
 
-// follow returns a response that streams text, followed by the lines that the container's current run writes later.
-// It also reads the log whenever the pod changes, because the run and its log may be gone by the next poll.
+// follow returns a response that streams text and then each new log line, until the container exits. Besides polling,
+// it reads the log whenever the pod changes, because a restart or deletion may discard the log before the next poll.
 func (r *request) follow(l *logReader, container string, text []byte) *response {
 	c := r.store.Sim()
 	run, _ := c.Pod(l.pod.Namespace, l.pod.Name).LogRun(container, false) // the container has started, because its log has been read

@@ -85,8 +85,8 @@ func (r *request) patched(data []byte, patchType types.PatchType) (result []byte
 	return result, nil
 }
 
-// untypedRules are the rules of a strategic merge patch for the built-in kinds that client-go has no
-// type for: CustomResourceDefinition and APIService. Only the lists in the metadata are merged.
+// untypedRules tells a strategic merge patch how to merge a CustomResourceDefinition or an APIService, for which
+// client-go has no Go type. Lists in the metadata are merged, and all other lists are replaced.
 type untypedRules struct{ root bool }
 
 func (u untypedRules) LookupPatchMetadataForStruct(key string) (strategicpatch.LookupPatchMeta, strategicpatch.PatchMeta, error) {

@@ -31,9 +31,9 @@ func (r *resource) has(subresource string) bool { return slices.Contains(r.subre
 // deletesCollections reports whether the resource supports the verb deletecollection.
 func (r *resource) deletesCollections() bool { return r.custom || r.gvk.Kind != "Namespace" }
 
-// builtinKinds lists the built-in kinds by API version. A kind is followed by its short name, its
-// subresources, and the flags "cluster" (not namespaced), "review" (answered but not stored) and "all"
-// (the category).
+// builtinKinds lists the built-in kinds by API version. An entry such as "Node no /status cluster" gives the kind, its
+// short names, its subresources and its flags. The flags are "cluster" (not namespaced), "review" (answered but not
+// stored) and "all" (listed by kubectl get all).
 var builtinKinds = [][]string{
 	{"v1",
 		"Pod po /status /log /eviction /binding all", "Service svc /status all", "ReplicationController rc /status all",

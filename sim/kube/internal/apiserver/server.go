@@ -72,7 +72,7 @@ type Server struct {
 	do      func(func(Store) error) error
 	traffic traffic
 
-	// The remaining fields are guarded by the cluster's lock, which the function in the field do holds.
+	// The remaining fields are guarded by the cluster's lock. Use them only in a function passed to do.
 	resources []*resource
 	crdsRead  int64                      // the revision of the CustomResourceDefinitions from which resources was built
 	current   *request                   // the request in progress, or nil if there is none

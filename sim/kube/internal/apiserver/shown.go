@@ -33,8 +33,8 @@ func simulatedPodSpec(o objects.Object) *corev1.PodSpec {
 	return nil
 }
 
-// clientView returns o with the pod spec defaults and container IDs that the simulation leaves unset, if o is a Job,
-// CronJob or Pod. The result shares memory with o, and must not be modified.
+// clientView returns o as clients see it. For a Job, CronJob or Pod, it adds the pod spec defaults and container IDs
+// that the simulation leaves unset. The result shares memory with o, and must not be modified.
 func clientView(o objects.Object) objects.Object {
 	if simulatedPodSpec(o) == nil {
 		return o
@@ -63,8 +63,8 @@ func defaultPodSpec(s *corev1.PodSpec) {
 	}
 }
 
-// addContainerIDs gives each current and previous container instance in p's status a container ID, unless it has one.
-// The ID is derived from the instance's number, counted as in [pod.Pod.LogRun].
+// addContainerIDs fills in the missing container IDs in p's status, including lastState. An ID is a hash of the pod's
+// UID, the container's name and the instance number (see [pod.Pod.LogRun]), so each restart gets a new ID.
 func addContainerIDs(p *corev1.Pod) {
 	for _, s := range pointersTo(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
 		id := func(run int32) string {
@@ -85,8 +85,8 @@ func addContainerIDs(p *corev1.Pod) {
 	}
 }
 
-// undoClientView returns the updated object o without the defaults and container IDs that clientView added when the
-// client read the stored object.
+// undoClientView returns o, a client's update of stored, without the defaults and container IDs that clientView added.
+// It keeps the values that the client has changed.
 func undoClientView(o, stored objects.Object) objects.Object {
 	if simulatedPodSpec(o) == nil {
 		return o

@@ -52,8 +52,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// interruptWrites makes writes fail a second after dropped is closed, until stop is called. The
-// delay lets a client that still reads see a regular end of the stream.
+// interruptWrites unblocks writes to a client that has stopped reading: they fail one second after dropped is closed.
+// The delay lets a client that still reads see the stream end normally. Call stop when the response is done.
 func interruptWrites(control *http.ResponseController, dropped <-chan struct{}) (stop func()) {
 	finished := make(chan struct{})
 	go func() {

@@ -134,8 +134,8 @@ func (w *watchStream) bookmark(revision int64, annotations map[string]string) ([
 	return encode(watchEvent{watch.Bookmark, w.present(nil, o)})
 }
 
-// A watchQueue holds the events that wait to be sent to one watch. It counts how many events the client has received,
-// so that a write can wait for them to arrive.
+// A watchQueue holds the unsent events of one watch. It counts the events that the client has received, so that the
+// response to a write request can wait until the write's events have arrived (see flush).
 type watchQueue struct {
 	*table.Queue[table.Event]
 	traffic *traffic
@@ -149,8 +149,8 @@ func (s *Server) newWatchQueue() *watchQueue {
 	return &watchQueue{Queue: table.NewQueue(func(e table.Event) table.Event { return e }, true), traffic: &s.traffic}
 }
 
-// addWatch registers the queue of a new watch, so that later writes wait for the watch's client to receive their
-// events. The caller must have exclusive access to the cluster.
+// addWatch registers the queue of a new watch, so that flush waits for that watch after each later write request. The
+// caller must have exclusive access to the cluster.
 func (s *Server) addWatch(d *watchQueue) {
 	s.traffic.watches.Add(1)
 	s.watches = append(slices.DeleteFunc(slices.Clone(s.watches), (*watchQueue).Stopped), d)

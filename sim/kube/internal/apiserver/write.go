@@ -71,8 +71,8 @@ func (r *request) manager() objects.Manager {
 	return objects.Manager{Name: name, Kind: r.gvk, Subresource: r.subresource, Types: r.mergeTypes()}
 }
 
-// replace serves a create, update or patch other than a server-side apply. It drops the changes in o that the request
-// may not make, updates o's managedFields, and saves o. old is nil if o is new.
+// replace serves a create, update or patch other than a server-side apply. It applies restrict to o, updates o's
+// managedFields, and saves o. old is nil if o is new.
 func (r *request) replace(old, o objects.Object, dryRun []string) (*response, error) {
 	o, err := r.restrict(old, o)
 	if err != nil {
@@ -84,8 +84,8 @@ func (r *request) replace(old, o objects.Object, dryRun []string) (*response, er
 	return r.save(old, o, dryRun)
 }
 
-// restrict undoes the changes in o that the request may not make: changes to the status through
-// the main resource, and other changes through the status subresource.
+// restrict returns o without the changes that the request may not make. A write to the status subresource may change
+// only the status. If a resource has that subresource, a write to the main resource may not change the status.
 func (r *request) restrict(old, o objects.Object) (_ objects.Object, err error) {
 	if old != nil {
 		if old, err = objects.As(old, o); err != nil {

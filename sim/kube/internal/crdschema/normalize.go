@@ -17,8 +17,8 @@ func (s *Schema) Prune(resource map[string]any) (unknown []string) {
 	return unknown
 }
 
-// prune deletes the fields within value that the schema node does not declare, and appends their paths to unknown. keep
-// is true if value is an item of an array that preserves unknown fields.
+// prune deletes the fields within value that the schema node does not declare, and appends their paths to unknown. If
+// keep is true, value keeps its own undeclared fields. Array items inherit preserve-unknown-fields this way.
 func prune(value any, node *spec.Schema, path *field.Path, keep bool, unknown *[]string) {
 	if node == nil {
 		node = new(spec.Schema)

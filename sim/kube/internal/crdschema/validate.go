@@ -72,7 +72,7 @@ func (r ratchet) Validate(value any) *validate.Result {
 	}).Validate(value)
 }
 
-// fieldError returns an error of the OpenAPI validator as an API server reports it.
+// fieldError converts an error from the OpenAPI validator to the field.Error that kube-apiserver would report.
 func fieldError(err error) *field.Error {
 	e, ok := errors.AsType[*openapierrors.Validation](err)
 	if !ok {

@@ -74,8 +74,8 @@ func (m Manager) prepare(old, o Object) (fields *managedfields.FieldManager, liv
 	return fields, live, changed, errors.Join(liveErr, changedErr, err)
 }
 
-// untyped is a scheme of unstructured objects that have no defaults, and whose versions differ only
-// in name. Field managers do not call the other methods of ObjectConvertor.
+// untyped stands in for a runtime.Scheme in a field manager. It sets no defaults, and converts an unstructured object
+// by changing only its apiVersion. The embedded ObjectConvertor is nil, because its other methods are never called.
 type untyped struct{ runtime.ObjectConvertor }
 
 func (untyped) ConvertToVersion(o runtime.Object, target runtime.GroupVersioner) (runtime.Object, error) {

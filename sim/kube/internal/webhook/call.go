@@ -113,7 +113,7 @@ func (h Hook) admit(ctx context.Context, request admissionv1.AdmissionRequest, r
 	return nil
 }
 
-// inVersion returns the JSON form of an object with the apiVersion of kind, or nil if data is nil.
+// inVersion returns the JSON object in data with its apiVersion set to match kind. It returns nil if data is nil.
 func inVersion(data []byte, kind metav1.GroupVersionKind) []byte {
 	converted, _ := jsonpatch.MergePatch(data, fmt.Appendf(nil, `{"apiVersion": %q}`, schema.GroupVersionKind(kind).GroupVersion()))
 	return converted
