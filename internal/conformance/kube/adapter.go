@@ -78,10 +78,10 @@ func (n namedPods) waiting() []orphanKey {
 
 func (n namedPods) next(k orphanKey) bool { return n.manualQueue.next(k.namespace + "/" + k.value) }
 
-// ordered wraps jobsim's Job reconciler when it runs on client-go informers, so that it picks the same pods as it did
-// in the simulator. Informers list pods in any order, and the reconciler picks the first of equal pods. Plan therefore
-// sorts the pods by creation, and moves the pods that the simulator deleted or removed the finalizer from at this
-// instant to the front. If MaxUncountedPods is set, the pods that the simulator counted go to the front instead.
+// ordered makes jobsim's Job reconciler pick the same pods on client-go informers as it did in the simulator. The
+// reconciler picks the first of equal pods, but informers list pods in any order, so Plan sorts them, oldest first. A
+// pod moves to the front if the simulator deleted it or removed its finalizer at this instant. If MaxUncountedPods is
+// set, the priorities from choices.counting decide which pods move instead.
 type ordered struct {
 	job.Reconciler
 	choices *choices

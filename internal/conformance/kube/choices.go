@@ -18,25 +18,23 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// choices makes the real controller pick the same pods as jobsim wherever its choice depends on Go map order.
-// The informer lists a Job's pods in map order, so any order is valid. The controller sorts active pods
-// before it deletes surplus ones (controller.ActivePods), but keeps pods of equal rank in list order. It also
-// counts ended pods in list order, up to a limit. choices sorts the list by these keys:
+// choices makes Kubernetes' Job controller pick the same pods as jobsim wherever its choice depends on Go map order.
+// The informer lists a Job's pods in map order, so any order is valid. The list order decides which of several equal
+// pods the controller deletes as surplus (controller.ActivePods). It also decides which ended pods a sync counts before
+// it reaches MaxUncountedPods.
 //
-//   - The pod that fails the Job through podFailurePolicy in jobsim comes first. If MaxUncountedPods is set
-//     and that pod is not counted yet, it only comes first among the pods with the same counting priority.
-//   - Next come the pods that this sync must count: those that jobsim released at this instant, then those
-//     that it listed as uncounted at this instant (a sync stops at the pod that reaches the limit), then
-//     those that it listed as uncounted earlier.
+// To count a pod is to add it to the Job's status.uncountedTerminatedPods. To release a pod is to remove its tracking
+// finalizer. choices sorts the list by these keys:
+//
+//   - The pod that fails the Job through podFailurePolicy in jobsim comes first. If that pod must wait to be
+//     counted (see priorityOf), it is first only among the pods of its priority.
+//   - Next come the pods that jobsim released at this instant, then the pods that it counted at this instant (a
+//     sync stops at the pod that reaches the limit), then the pods still in uncountedTerminatedPods from earlier.
 //   - Ended pods come before active pods, and active pods before terminating pods.
-//   - Active pods follow the controller's own ranking, so that its sort, which is unstable above 12 elements,
-//     does not move them.
+//   - Active pods follow the controller's own ranking. Its sort, unstable above 12 elements, then does not move them.
 //   - Pods that jobsim deleted at this instant, or for which a call failed, come before pods that it
 //     released. Pods without the tracking finalizer come next.
 //   - Older pods come before newer pods.
-//
-// To release a pod is to remove its tracking finalizer, and a pod is uncounted while it is listed in the Job's
-// status.uncountedTerminatedPods.
 //
 // Both runs thus continue with the same pods. If the controller has no choice, the list order has no effect,
 // so a wrong choice by jobsim still shows up as a difference.
@@ -50,24 +48,23 @@ type choices struct {
 	// countsFew is true if the scenario lowers MaxUncountedPods. One sync of the Job controller may then add only some
 	// of the ended pods to the Job's status.
 	countsFew bool
-	// listed returns the pods, in order, that jobsim's Job controller saw in the sync that Kubernetes' controller is
-	// now repeating. It is nil unless Plan.AsListed is set.
+	// listed returns the pods of the current sync in jobsim's order (dispatcher.listed). listed is nil unless
+	// Plan.AsListed is set.
 	listed func() []scenario.Identity
 	// free is true in benchmarks. Pods are then not sorted, so the Job controller chooses among them on its own.
 	free bool
 	// indexed is the set of the UIDs of all Indexed Jobs seen so far.
 	indexed sync.Map
 	// removed holds, for each instant, the pods that jobsim deleted or removed the tracking finalizer from, including
-	// failed attempts. Like the other sets here, it identifies a pod by its label in the trace.
+	// failed attempts. All sets here identify a pod by its scenario.Identity as a string, such as "#3".
 	removed map[time.Duration]map[string]bool
-	// surplus holds, for each instant, the pods that jobsim deleted and the pods for which one of its API calls
-	// failed.
+	// surplus holds, for each instant, the pods to delete first: jobsim deleted them, or an API call on them failed.
 	surplus map[time.Duration]map[string]bool
 	// released holds, for each instant, the pods whose tracking finalizer jobsim removed or tried to remove.
 	released map[time.Duration]map[string]bool
-	// orphaned holds, for each instant, the pods that lost their owner in jobsim before their tracking finalizer was
-	// removed. If the finalizer went at the same instant and the pod was not counted, the pod was cleaned up as an
-	// orphan.
+	// orphaned holds, for each instant, the pods that lost their owner in jobsim before they lost their tracking
+	// finalizer. For these pods, a finalizer removal at that instant can be orphan cleanup, so it does not show that a
+	// Job counted the pod.
 	orphaned map[time.Duration]map[string]bool
 	// uncounted holds, for each Job, the successive values of status.uncountedTerminatedPods in jobsim's run, oldest
 	// first.
@@ -142,7 +139,7 @@ func (c *choices) firstJob(due []string) string {
 	return due[0]
 }
 
-// note adds the pod with the given trace label to the set for the time at.
+// note adds label, a pod's scenario.Identity as a string, to the set pods[at].
 func note(pods map[time.Duration]map[string]bool, at time.Duration, label string) {
 	if pods[at] == nil {
 		pods[at] = map[string]bool{}
@@ -160,9 +157,9 @@ const (
 	notCounted
 )
 
-// counting returns the priority (releasedNow, countedNow or countedBefore) of each pod that jobsim is counting at this
-// instant, keyed by the pod's trace label. These are the pods that jobsim has in uncountedTerminatedPods or removes
-// the tracking finalizer from. Kubernetes' Job controller is made to count pods with lower values first.
+// counting returns the order in which Kubernetes' Job controller should count ended pods in the Job's status, as a map
+// from pod identity to priority; lower is earlier. A pod has an entry if, at this instant, jobsim lists it in
+// uncountedTerminatedPods or removes its tracking finalizer.
 func (c *choices) counting() map[string]int {
 	now := c.now()
 	priorities := map[string]int{}
@@ -189,16 +186,16 @@ func (c *choices) counting() map[string]int {
 	return priorities
 }
 
-// list gives every pod in s the given priority in the map, which is keyed by the pods' trace labels.
+// list sets the entry in priorities of every pod in s to priority.
 func (s uncountedPods) list(priorities map[string]int, priority int) {
 	for _, label := range s.pods {
 		priorities[label] = priority
 	}
 }
 
-// priorityOf returns the priority with which the Job controller should count p in the Job's status; lower is earlier. It
-// is normally counting[label], or notCounted if there is no entry. The pod that fails the Job in jobsim comes first,
-// unless MaxUncountedPods is set and the pod has to wait to be counted.
+// priorityOf returns p's priority for being counted in the Job's status; lower is earlier. It is normally the value in
+// counting. The pod that fails the Job through podFailurePolicy in jobsim gets blamedNow instead. If MaxUncountedPods
+// is set, that pod must also have lost its tracking finalizer or satisfy isCountedWithAnother.
 func (c *choices) priorityOf(label string, p *corev1.Pod, counting map[string]int) int {
 	if c.blamed[c.now()][label] && (!c.countsFew || !slices.Contains(p.Finalizers, job.TrackingFinalizer) || isCountedWithAnother(counting, label)) {
 		return blamedNow
@@ -206,8 +203,8 @@ func (c *choices) priorityOf(label string, p *corev1.Pod, counting map[string]in
 	return priority(counting, label)
 }
 
-// isCountedWithAnother reports whether jobsim added both the pod with the given trace label and at least one other pod
-// to uncountedTerminatedPods at this instant.
+// isCountedWithAnother reports whether jobsim added at least two pods to uncountedTerminatedPods at this instant,
+// including the pod that label identifies.
 func isCountedWithAnother(counting map[string]int, label string) bool {
 	for other, priority := range counting {
 		if other != label && priority == countedNow {
@@ -217,7 +214,7 @@ func isCountedWithAnother(counting map[string]int, label string) bool {
 	return false
 }
 
-// priority returns counting[label], or notCounted if the pod with that trace label has no entry.
+// priority returns counting[label], or notCounted if there is no entry.
 func priority(counting map[string]int, label string) int {
 	if priority, ok := counting[label]; ok {
 		return priority
@@ -243,10 +240,9 @@ const (
 	terminating
 )
 
-// order sorts the pods that an informer returns to Kubernetes' Job controller, so that the controller picks the same
-// pods as jobsim did. The comment on choices lists the sort keys. If an Indexed Job has more than 12 pods, they are
-// sorted by index, because the controller's unstable sort leaves only a sorted list unchanged. owner is the Job that
-// lists the pods and may adopt them, or "" if the list is not for a Job.
+// order sorts an informer's pods so that Kubernetes' Job controller picks the same pods as jobsim did. See choices for
+// the sort keys. If an Indexed Job has more than 12 pods, they are sorted by index, because the controller's unstable
+// sort may shuffle any other order. owner is the UID of the Job being synced, or "" if the list is not for a Job.
 func (c *choices) order(owner types.UID, pods []*corev1.Pod) {
 	if c.free {
 		return
@@ -289,8 +285,8 @@ func activeOf(pods []*corev1.Pod) []*corev1.Pod {
 }
 
 // asListed sorts pods into the order in which jobsim's Job controller saw them in the same sync. Pods that jobsim did
-// not see go last. jobsim's sorts are stable, but Kubernetes' sorts are not for long lists, so asListed also applies
-// Kubernetes' sort order to a long list in advance.
+// not see go last. A list longer than stableUpTo is then sorted stably by the Job controller's own criteria. That gives
+// jobsim's result, and leaves nothing for Kubernetes' unstable sort to move.
 func (c *choices) asListed(pods []*corev1.Pod, isIndexed bool) {
 	other := c.listed()
 	sortByPlace(pods, func(p *corev1.Pod) int {

@@ -114,9 +114,9 @@ func (w *worker) tryConfig(container int) {
 	}
 }
 
-// later simulates a container state change that takes the time d, such as starting or exiting. After d it calls
-// happen(r) and syncs the pod, unless the container has exited, restarted or been asked to stop in the meantime. If d
-// is 0, later calls happen(r) immediately, does not sync, and returns true.
+// later simulates a state change of the container r, such as an exit, that takes the time d. After d it calls happen(r)
+// and syncs the pod. The change is dropped if the container exits, restarts or is asked to stop first. If d is 0, later
+// calls happen(r) immediately, does not sync, and returns true.
 func (w *worker) later(d time.Duration, r *kubelet.Run, happen func(*kubelet.Run)) bool {
 	if d == 0 {
 		happen(r)

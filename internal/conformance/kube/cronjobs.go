@@ -176,8 +176,8 @@ func (g *garbageCollector) orphanJobs(c *batchv1.CronJob) {
 	g.release(g.server.cronJobs, c, metav1.FinalizerOrphanDependents)
 }
 
-// jobGone is called when a Job is removed. If the foreground deletion of a CronJob is waiting for its Jobs, jobGone
-// resumes the deletion once no Job blocks it, or if a blocking Job is not yet being deleted.
+// jobGone resumes the foreground deletion of the CronJob g.waiting, if any, after a Job is removed. It does nothing if
+// Jobs still block the deletion and all of them are already being deleted.
 func (g *garbageCollector) jobGone() {
 	if c := g.waiting; c != nil {
 		if jobs := g.blockingJobs(c); len(jobs) > 0 && !slices.ContainsFunc(jobs, func(j *batchv1.Job) bool { return j.DeletionTimestamp == nil }) {

@@ -7,14 +7,12 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// dispatcher decides which controller runs next, and when. In a real cluster, a sync may start before, between or
-// after the pod changes, user actions and garbage collection of the same instant. Here a controller starts a sync only
-// when the dispatcher releases a key from the controller's work queue, and the dispatcher does so only while all other
-// goroutines are blocked. That makes runs deterministic.
+// dispatcher decides which controller runs next, and when. In a real cluster, a sync races with pod changes, user
+// actions and garbage collection. Here a sync starts only when the dispatcher releases a key from the controller's work
+// queue. The dispatcher does so only while all other goroutines are blocked, which makes runs deterministic.
 //
-// By default, controllers run after the tasks scheduled for an instant and before the consequences of those
-// tasks, such as garbage collection after a Job is deleted. After a call of follow, they run in jobsim's
-// order.
+// By default, each instant runs its scheduled tasks, then the controllers, then the reactions to those tasks, such as
+// garbage collection after a Job is deleted. If follow was called, the controllers run in jobsim's order.
 type dispatcher struct {
 	cluster *cluster
 	// jobs and orphans are the queues of the current Job controller. cronJobs is the CronJob controller's queue,
@@ -24,14 +22,14 @@ type dispatcher struct {
 	cronJobs *manualQueue[string]
 	expired  *manualQueue[string]
 
-	// work lists, in order, the syncs and orphaned pod cleanups in jobsim's trace that Kubernetes' controllers have
-	// not repeated yet. syncs is the set of all syncs in that trace. Both are nil unless follow was called.
+	// work is the rest of jobsim's trace for Kubernetes' controllers to repeat: syncs and cleanups of orphaned pods, in
+	// order. syncs is the set of all syncs in the whole trace. Both are nil unless follow was called.
 	work  []scenario.Work
 	syncs map[syncing]bool
-	// actionsSync is Plan.ActionsSync: a sync at the time of a user action is assumed to be caused by that action alone.
+	// actionsSync is Plan.ActionsSync: if jobsim synced at the time of a user action, assume no requeue was due too.
 	actionsSync bool
-	// listed holds the pods that jobsim's Job controller saw in the sync that Kubernetes' controller is now repeating.
-	// It is nil if the current sync does not repeat one of jobsim's.
+	// listed holds the pods that jobsim's Job controller saw in its counterpart of the current sync, in order. It is
+	// nil if jobsim had no such sync.
 	listed []scenario.Identity
 }
 
@@ -59,9 +57,9 @@ type syncing struct {
 	key string
 }
 
-// follow makes Kubernetes' controllers sync objects and clean up orphaned pods in the order given by work, which comes
-// from jobsim's trace. Each item waits for the changes that preceded it in jobsim, but not for later pod changes.
-// Queued keys that jobsim did not process at that instant are processed last.
+// follow makes Kubernetes' controllers repeat work, the syncs and orphaned pod cleanups of jobsim's trace, in order. An
+// item starts once the changes that preceded it in jobsim have happened here too. It does not wait for later pod
+// changes. Any other keys queued at an instant are processed last.
 func (t *dispatcher) follow(work []scenario.Work) {
 	t.work, t.syncs = work, map[syncing]bool{}
 	for _, w := range work {
@@ -69,9 +67,9 @@ func (t *dispatcher) follow(work []scenario.Work) {
 	}
 }
 
-// isBefore returns the function that decides whether a work queue drops a requeue delay that is requested just as an
-// earlier delay expires (see delays.isBefore). The delay is dropped if jobsim evidently had none: either jobsim did
-// not sync key at the time end, or a user action caused that sync. isBefore returns nil if follow was not called.
+// isBefore returns the delays.isBefore function for a work queue, or nil if follow was not called. The function drops a
+// requeue of key for the time end if jobsim did not sync key at that time. If t.actionsSync is set, it also drops the
+// requeue if a user action is due at end, because the action explains jobsim's sync.
 func (t *dispatcher) isBefore(of scenario.Sort) func(string, time.Time) bool {
 	if t.syncs == nil {
 		return nil
@@ -142,10 +140,10 @@ func (t *dispatcher) sync(key string, listed []scenario.Identity) bool {
 	return t.jobs.next(key)
 }
 
-// syncDeletedJob lets the Job controller sync a deleted Job before it removes the finalizers of that Job's orphaned
-// pods, and reports whether it did. In the opposite order the sync would fail, because the cache would not show the
-// removals yet. jobsim also syncs first, but its trace omits a sync that finds no Job, so this function picks a queued
-// key for which the trace has no sync.
+// syncDeletedJob lets the Job controller sync a deleted Job, and reports whether it did. As in jobsim, this sync must
+// come before the finalizers of the Job's orphaned pods are removed. Afterwards it would fail, because the cache would
+// not show the removals yet. jobsim's trace omits syncs of deleted Jobs, so syncDeletedJob picks a queued key that has
+// no sync in the trace at this instant.
 func (t *dispatcher) syncDeletedJob(now time.Duration) bool {
 	if !slices.ContainsFunc(t.orphans.waiting(), orphanKey.isSelector) {
 		return false

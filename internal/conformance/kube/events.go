@@ -28,9 +28,8 @@ func reference(p *corev1.Pod, fieldPath string) *corev1.ObjectReference {
 	}
 }
 
-// createEvent stores an event from a client-go recorder. The recorder names events by the nanosecond, so
-// names can collide in virtual time. A later event then gets a suffix, since a real clock would have made it
-// unique.
+// createEvent stores an event from a client-go recorder. If the name is taken, it appends a suffix. The recorder
+// derives names from the time in nanoseconds, so they collide on the fake clock but not on a real one.
 func (s *Server) createEvent(sent *corev1.Event) object {
 	e := sent.DeepCopy()
 	if s.events.rows[keyOf(e)] != nil {
@@ -42,8 +41,8 @@ func (s *Server) createEvent(sent *corev1.Event) object {
 	return s.put(s.events, e)
 }
 
-// combined is the message prefix of an event that aggregates similar events. To update such an event, the
-// recorder uses the name that it sent, not the name that the server returned.
+// combined is the message prefix of an event that aggregates similar events. The recorder patches a combined event
+// under its original name, even if createEvent renamed it, so Server.combined maps one name to the other.
 const combined = "(combined from similar events): "
 
 // subject returns the first word after "(combined from similar events): " in an event's message, or "" if the message
@@ -55,9 +54,9 @@ func subject(text string) string {
 	return word
 }
 
-// patchEvent applies the patch with which client-go's recorder reports that an event occurred again. It returns
-// NotFound if the first occurrence was never stored, which happens because the recorder also counts events that it
-// drops. It also returns NotFound if the name belongs to a different event from the same nanosecond.
+// patchEvent applies the recorder's patch for a repeated event. It returns NotFound if the first occurrence was never
+// stored: the recorder may have counted that occurrence but dropped it. It also returns NotFound if the name belongs to
+// a different event from the same nanosecond.
 func (s *Server) patchEvent(k key, patch []byte) (object, error) {
 	repeat := &corev1.Event{}
 	must(json.Unmarshal(patch, repeat))

@@ -18,13 +18,12 @@ type garbageCollector struct {
 	server    *Server
 	taskQueue *taskQueue
 	// isFirst is Plan.CollectorFirst. If it is true, the collector checks a Job as soon as its foreground deletion
-	// begins, before the Job controller syncs the Job, and schedules nothing if all of the Job's pods are already
-	// terminating.
+	// begins, before the Job controller's sync. If all pods are already terminating then, it schedules nothing.
 	isFirst bool
 	// owners holds the Jobs that have a deletionTimestamp but still exist because they have finalizers.
 	owners map[types.UID]deletingJob
-	// gone holds the objects that no longer exist. A controller with a stale cache may still create pods or Jobs that
-	// they own, and those must be collected too.
+	// gone holds the objects that no longer exist. A controller with a stale cache may still create a pod or Job for a
+	// deleted owner. gone lets the collector recognize and delete that dependent.
 	gone map[types.UID]object
 	// owned holds each pod's owner references.
 	owned map[types.UID][]metav1.OwnerReference
@@ -78,9 +77,9 @@ func (g *garbageCollector) observe(kind watch.EventType, o object) {
 	}
 }
 
-// hasWork reports whether the collector has something to do for a Job that is being deleted: either the Job has no
-// pods left and can be removed, or one of its pods is not yet being deleted. It is called as soon as the Job loses a
-// pod, before the Job controller's current sync can create another.
+// hasWork reports whether the collector can advance the deletion of a Job. It can if the Job has no pods left, or if
+// one of its pods is not yet being deleted. Call it as soon as the Job loses a pod, because the Job controller's
+// current sync may create another pod and change the answer.
 func (g *garbageCollector) hasWork(owner types.UID) bool {
 	left := g.dependents(owner)
 	return len(left) == 0 || slices.ContainsFunc(left, func(p *corev1.Pod) bool { return p.DeletionTimestamp == nil })

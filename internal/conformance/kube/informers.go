@@ -56,8 +56,8 @@ func (i ownedJobInformer) Informer() cache.SharedIndexInformer {
 	}}
 }
 
-// podInformer is a pod informer that lists pods in an order that makes the Job controller pick the same pods as jobsim
-// did, for example when it deletes some of several equal pods.
+// podInformer is a pod informer that sorts its results (see choices). The Job controller then picks the same pods as
+// jobsim did, for example when it deletes one of two equal pods.
 type podInformer struct {
 	coreinformers.PodInformer
 	choices *choices
@@ -77,10 +77,10 @@ func ownedFirst(pods []*corev1.Pod) {
 	})
 }
 
-// byIndex answers the Job controller's lookups in the pod cache. It returns a Job's pods and the unowned pods as one
-// sorted list, although the controller looks up the two groups separately and then sorts them together. With more
-// than stableUpTo pods, the controller's sort is unstable and keeps only a presorted list unchanged. byIndex must
-// then interleave the two groups, which a real cluster never does.
+// byIndex answers the Job controller's lookups in the pod cache. The controller looks up a Job's pods and the unowned
+// pods separately, and then sorts them together. byIndex returns both groups from the first lookup, normally with the
+// Job's pods first. Above stableUpTo pods it interleaves the groups, which a real cluster never does, because the
+// controller's unstable sort preserves only a list that is already sorted.
 func (i podInformer) byIndex(indexer cache.Indexer, index, value string) ([]any, error) {
 	namespace, _, isOwned := strings.Cut(value, "/")
 	switch {

@@ -71,9 +71,9 @@ type worker struct {
 	copy                   pod.Pod
 }
 
-// mayWaitFor reports whether the kubelet's sync of this pod may be postponed until the changes in entries, taken from
-// jobsim's trace, have also happened in this run. It may if the pod is admitted and none of the changes is to this
-// pod, because a kubelet syncs admitted pods in any order.
+// mayWaitFor reports whether the kubelet's sync of this pod may be postponed until after entries, the changes from
+// jobsim's trace that are still missing here. A kubelet syncs admitted pods in any order, so the sync may wait if the
+// pod is admitted and no entry concerns it.
 func (w *worker) mayWaitFor(entries []scenario.Entry) bool {
 	return w.admitted && !slices.ContainsFunc(entries, func(e scenario.Entry) bool { return e.Pod == w.label })
 }
@@ -161,8 +161,8 @@ func (w *worker) findImages() {
 	}
 }
 
-// arrival records when an image was pulled to a node, and for which pod. Other pods that start at the same
-// instant do not see the image yet.
+// arrival records when an image was pulled to a node, and for which pod. Only that pod can use the image at the instant
+// of the pull; other pods find it afterwards.
 type arrival struct {
 	at time.Time
 	by *worker

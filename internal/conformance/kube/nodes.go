@@ -186,8 +186,8 @@ func (n *nodes) startMemoryPressure(one *node) {
 // rejectsNewPods reports whether the node has a taint that keeps new pods away.
 func (n *node) rejectsNewPods() bool { return n.unreachable || n.hasPressureTaint }
 
-// change calls do, which must modify the given node, and then informs the scheduler. If the node no longer has a taint
-// that keeps new pods off it, the pods that were unschedulable because of a taint are retried.
+// change calls do to modify the node, and then informs the scheduler. If the node accepts new pods again, the scheduler
+// retries the pods that were unschedulable because of a taint.
 func (n *nodes) change(one *node, do func()) {
 	keptAway := one.rejectsNewPods()
 	do()
@@ -201,8 +201,8 @@ func (n *nodes) change(one *node, do func()) {
 	}
 }
 
-// reboot reboots a node that is not lost. Its containers exit, and the kubelet forgets their back-off, its
-// event history and any memory pressure. The kubelet immediately retries each pod that it admits again.
+// reboot reboots a node, which must not be cut off. Its containers exit, and the kubelet forgets their back-off, its
+// event history and any memory pressure. The kubelet then repeats admission and syncs each pod at once.
 func (n *nodes) reboot(one *node) {
 	before := one.stop // keep the old recorder running: it may still have events to send
 	events, stop := startRecorder(n.server, one.name)

@@ -80,7 +80,7 @@ type cluster struct {
 }
 
 // printsAsReference is true if the linked Kubernetes release prints a pod spec in validation errors as jobsim does.
-// Releases since 1.37 do, because their internal PodSpec has the v1 type's fields, including DeprecatedServiceAccount.
+// That holds since 1.37, whose internal PodSpec has all v1 fields. DeprecatedServiceAccount serves to detect this.
 var _, printsAsReference = reflect.TypeFor[core.PodSpec]().FieldByName("DeprecatedServiceAccount")
 
 func play(s *scenario.Scenario, p Plan) *scenario.Trace {
@@ -146,9 +146,9 @@ func (c *cluster) podAt(k key) (id scenario.Identity, age int) {
 	return id, age
 }
 
-// missing checks whether this run has caught up with the point at which jobsim began w, a controller's sync or cleanup
-// of an orphaned pod. It returns the changes that jobsim's trace had by then and this run's trace still lacks. isEarly
-// is true if w must wait, because such a change or a user action has not happened yet.
+// missing compares this run with jobsim's run at the moment when jobsim began w, a sync or an orphaned pod cleanup. It
+// returns the trace entries that jobsim had by then and this run still lacks. isEarly reports whether w must wait,
+// either for those entries or for a user action.
 func (c *cluster) missing(w scenario.Work) (entries []scenario.Entry, isEarly bool) {
 	entries = c.recorder.Trace.Lacks(w.At, w.Seen)
 	return entries, len(entries) > 0 || c.actions < w.Actions

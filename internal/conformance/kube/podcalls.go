@@ -124,9 +124,9 @@ func sortByPlace(pods []*corev1.Pod, place func(*corev1.Pod) int) {
 	})
 }
 
-// asClaimed reports whether, at this instant in jobsim's run, a patch to adopt or disown one of the pods failed. If
-// so, it sorts the pods into the order in which jobsim patched them, so that the same patch fails in Kubernetes. The
-// failure ends the sync, so nothing else in the sync depends on the order.
+// asClaimed reports whether jobsim failed to adopt or disown one of the pods at this instant. If so, it sorts the pods
+// into the order in which jobsim patched them, so that the same patch fails in Kubernetes. Overriding the previous
+// order is safe, because the failure ends the sync.
 func (c *podCalls) asClaimed(pods []*corev1.Pod) (fails bool) {
 	c.mu.Lock()
 	fails = slices.ContainsFunc(c.like[c.now()], func(call scenario.PodCall) bool {

@@ -46,13 +46,13 @@ func (p *process) stop() {
 	p.update()
 }
 
-// restart replaces the controller with a new one. After a crash, the new one starts only after Crash.Down.
+// restart replaces the controller with a new one. After a crash, the new one still waits until p.Crash.Down is over.
 func (p *process) restart() {
 	p.isStopped = false
 	p.update()
 }
 
-// update stops the running controller, and starts a new one unless the process is stopped or down.
+// update stops the running controller. It starts a new one unless stop was called or a crash's downtime is not over.
 func (p *process) update() {
 	if p.end != nil {
 		p.end()
@@ -67,7 +67,7 @@ func (p *process) update() {
 	p.end = p.run(client)
 }
 
-// errCrashed is returned to a crashed controller. client-go does not retry an event after this error.
+// errCrashed fails a crashed controller's API calls. It is a status error, so the event recorder does not retry.
 var errCrashed = apierrors.NewInternalError(errors.New("the process has ended"))
 
 // react forwards an API call to the server unless the controller has crashed. After a crash, calls block
@@ -88,8 +88,8 @@ func (p *process) react(client sync.Locker, a clienttesting.Action) (bool, runti
 	return true, o, err
 }
 
-// admit reports whether a call reaches the server, and triggers the scenario's crash at the matching call. If
-// crashed is not nil, the call must block until crashed is closed and then fail.
+// admit decides what happens to an API call, and triggers the crash if this is the call that p.Crash selects. passes
+// reports whether the call reaches the server. If crashed is not nil, the call must wait for it and then fail.
 func (p *process) admit(a clienttesting.Action) (crashed chan struct{}, passes bool) {
 	switch {
 	case a.GetResource().Resource == "events" && !p.isDown:

@@ -11,10 +11,10 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// manualQueue is a client-go work queue that hands out a key only when the test asks it to, after all other goroutines
-// have blocked. A key queued several times at one instant is therefore synced once, and the caches already show the
-// controller's earlier writes. The test also picks which key comes next, which is valid because a real controller has
-// several workers. A real cluster may use other orders.
+// manualQueue is a client-go work queue that hands out a key only when the test asks. The test asks after all other
+// goroutines have blocked. A key queued several times at one instant is therefore synced once, and the caches already
+// show the controller's earlier writes. The test also picks the key. Any order of keys is valid, because a real
+// controller has several workers. The test's order is only one of those that a real cluster may use.
 type manualQueue[K comparable] struct {
 	workqueue.TypedInterface[K]
 	added   func()
@@ -126,9 +126,9 @@ func (k *keys[K]) choose(key K) {
 // decide the outcome if AddAfter is called again at exactly that time.
 type delays[K comparable] struct {
 	workqueue.TypedDelayingInterface[K]
-	// isBefore decides a race: AddAfter is called for key at the instant when an earlier delay of key expires. It
-	// reports whether the call counts as happening before the expiry, in which case the new delay, which would expire
-	// at end, is dropped. If isBefore is nil, the expiry always comes first.
+	// isBefore decides a race: AddAfter is called for key just as an earlier delay of key expires. If it returns true,
+	// the call wins, so the earlier delay is still pending and the new delay is dropped. end is when the new delay
+	// would expire. If isBefore is nil, the expiry wins.
 	isBefore func(key K, end time.Time) bool
 
 	mu    sync.Mutex
@@ -145,8 +145,8 @@ func (q *delays[K]) AddAfter(key K, d time.Duration) {
 	q.TypedDelayingInterface.AddAfter(key, d)
 }
 
-// isJoined reports whether a new delay d for key is dropped in favor of a delay that expires right now. If not, it
-// records when the key will next be ready.
+// isJoined reports whether to drop a new delay d for key, because an earlier delay expires now and q.isBefore treats it
+// as still pending. Otherwise isJoined records when the key will next be ready.
 func (q *delays[K]) isJoined(key K, now time.Time, d time.Duration) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -199,8 +199,8 @@ func newManualQueue[K comparable](limiter workqueue.TypedRateLimiter[K], a *task
 	return g, workqueue.NewTypedRateLimitingQueueWithConfig(limiter, workqueue.TypedRateLimitingQueueConfig[K]{DelayingQueue: g.delays})
 }
 
-// sameKeys panics unless the keys of the work queue type queue have the same kind and fields as the type ours. It
-// guards the unsafe cast in replaceQueue.
+// sameKeys guards the unsafe cast in replaceQueue. queue is the type of a work queue, and ours is a key type. sameKeys
+// panics unless the queue's key type has the same kind and fields as ours.
 func sameKeys(queue, ours reflect.Type) {
 	get, ok := queue.MethodByName("Get")
 	if !ok {

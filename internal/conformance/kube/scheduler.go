@@ -126,8 +126,8 @@ func (n *nodes) offer(one *node) {
 	n.tryAgain(n.waiting.Room(func(*worker) bool { return one.canTakePod() }))
 }
 
-// changed is called after a node has changed. gone is the set of reasons for rejecting a pod, such as a taint, that
-// the change removed. The unschedulable pods that were rejected for one of these reasons are retried.
+// changed retries unschedulable pods after a node has changed. gone holds the obstacles that the change removed, such
+// as a taint. A pod is retried if it was rejected for one of them.
 func (n *nodes) changed(gone unschedulable.Reasons) {
 	n.tryAgain(n.waiting.Again(func(_ *worker, reasons unschedulable.Reasons) bool { return reasons&gone != 0 }))
 	n.waiting.Outdate()

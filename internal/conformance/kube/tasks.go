@@ -22,11 +22,11 @@ type task struct {
 	at    time.Time
 	order int
 	// follows is true if the task is an immediate reaction to another task, such as garbage collection after a
-	// deletion. A controller that has keys in its work queue runs before such a task.
+	// deletion. Controllers process their queued keys before the task runs.
 	follows bool
 	// isAhead makes the task run before tasks that were added earlier for the same instant.
 	isAhead bool
-	// of is the pod that the task concerns, if it is a kubelet task. Only such tasks can be postponed.
+	// of is the worker of the task's pod, or nil if this is not a kubelet task. Only kubelet tasks can be postponed.
 	of *worker
 	// changes is true if the task changes the state of one of the pod's containers.
 	changes bool
@@ -49,8 +49,8 @@ func (a *taskQueue) change(d time.Duration, of *worker, do func()) {
 // requeue schedules do, a later kubelet sync of the given worker's pod, to run after d.
 func (a *taskQueue) requeue(d time.Duration, of *worker, do func()) { a.put(d, task{of: of, do: do}) }
 
-// then schedules do for the current instant. No controller starts a sync until do has run. It is used, for example,
-// for the kubelet's reaction to a new pod. of is the worker of the pod that do concerns, or nil if there is none.
+// then schedules do, such as the kubelet's reaction to a new pod, for the current instant. By default, no controller
+// starts a sync until do has run. of is the worker of the pod concerned, or nil if there is none.
 func (a *taskQueue) then(of *worker, do func()) { a.put(0, task{of: of, do: do}) }
 
 // ahead schedules do for the current instant, before all other tasks. A controller that has keys in its work queue
@@ -89,8 +89,7 @@ func (a *taskQueue) due() (do func(), ok bool) {
 	return do, true
 }
 
-// postpone moves each kubelet task that is due now after all other due tasks, if waits returns true for the task's
-// pod.
+// postpone moves kubelet tasks that are due now to the end of this instant. waits selects the tasks by their pod.
 func (a *taskQueue) postpone(waits func(*worker) bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

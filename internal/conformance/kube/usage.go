@@ -9,9 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// usage simulates how the ResourceQuota controller counts pods. A pod counts from its creation until a recount finds
-// that it no longer should. A recount happens periodically, and when a pod is removed or an update ends its use of the
-// quota. If a terminating pod is so overdue that countsForQuota is already false, its end triggers no recount.
+// usage simulates how the ResourceQuota controller counts pods. A pod uses quota from its creation until a recount
+// finds countsForQuota false. Recounts happen periodically, when a pod is removed, and when an update turns
+// countsForQuota false. So the end of a long-overdue terminating pod triggers no recount: the value was already false.
 type usage struct {
 	counted map[types.UID]*corev1.Pod
 	synced  time.Time // time of the last periodic recount
@@ -63,10 +63,9 @@ func (u *usage) of(namespace string) (pods int64) {
 // --resource-quota-sync-period).
 const quotaSyncPeriod = 5 * time.Minute
 
-// countsForQuota reports whether p counts against a quota. It follows upstream's QuotaV1Pod, whose package
-// has too many dependencies to import. A terminating pod counts until one more grace period after its
-// deletionTimestamp. At that exact time it no longer counts, because the quota controller always runs
-// slightly later.
+// countsForQuota reports whether p counts against a quota. It follows upstream's QuotaV1Pod, whose package has too many
+// dependencies to import. A terminating pod stops counting at its deletionTimestamp plus its grace period. Upstream
+// still counts the pod at that exact time, but a real quota controller always runs slightly later.
 func countsForQuota(p *corev1.Pod, now time.Time) bool {
 	return !isTerminal(p) && (p.DeletionTimestamp == nil || now.Before(p.DeletionTimestamp.Add(time.Duration(*p.DeletionGracePeriodSeconds)*time.Second)))
 }
