@@ -33,8 +33,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// newClient returns a client for an API server that stores pods in the real registry. It also returns
-// the fake client-go tracker that stores nodes and the other objects that the controllers read.
+// newClient returns a client for the test's API server, which stores pods in Kubernetes' real registry. Nodes, Leases,
+// DaemonSets and ResourceQuotas are stored in a fake client-go tracker, which is the second result.
 func newClient(trace *Trace) (*fake.Clientset, clienttesting.ObjectTracker) {
 	server := kube.NewServer(func(kind watch.EventType, o kube.Object) {
 		if kind == watch.Deleted {
@@ -61,8 +61,8 @@ func newClient(trace *Trace) (*fake.Clientset, clienttesting.ObjectTracker) {
 	return server.Client, others
 }
 
-// createNode creates a ready Node and its Lease, modeled on the jobsim node like. If uniform is set, it copies only the
-// name and the pod capacity, and not the labels, taints and other resources.
+// createNode creates a ready Node and its Lease, using like as a template. If uniform is set, the Node gets only the
+// template's name and pod capacity. Otherwise it also gets the labels, taints and other resources.
 func createNode(client *fake.Clientset, like sim.Node, uniform bool) error {
 	now, name := metav1.Now(), like.Name
 	ready := corev1.NodeCondition{Type: corev1.NodeReady, Status: corev1.ConditionTrue, LastHeartbeatTime: now, LastTransitionTime: now}
@@ -86,8 +86,8 @@ func createNode(client *fake.Clientset, like sim.Node, uniform bool) error {
 // ownPrefix is the key prefix of Kubernetes' built-in taints, such as outOfService.
 const ownPrefix, outOfService = "node.kubernetes.io/", corev1.TaintNodeOutOfService
 
-// makeLike gives a Kubernetes Node the labels, taints and resources of the jobsim node like. It keeps the built-in
-// taints and the beta.kubernetes.io labels that the controllers added.
+// makeLike copies the labels, taints and resources of a jobsim node to a Kubernetes Node. It keeps the built-in taints
+// and the beta.kubernetes.io labels that the controllers added.
 func makeLike(node *corev1.Node, like sim.Node) {
 	before := node.Labels
 	maps.DeleteFunc(before, func(key, _ string) bool { return !strings.HasPrefix(key, "beta.kubernetes.io/") })

@@ -11,8 +11,9 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// generate returns the random scenario for a seed. Each optional step at the end has its own random
-// source, so that adding a step does not change the choices of the other steps.
+// generate returns the random scenario for a seed. Each call at the end gets a new random source, so adding a call does
+// not change the values that the others sample. evictForMemory and limitTerminatedPods both use stream 8, so their
+// choices are correlated.
 func generate(seed uint64) *Scenario {
 	r := random{rand.New(rand.NewPCG(seed, 0))}
 	s := &Scenario{Nodes: 1 + r.IntN(6), Until: 30 * time.Minute}
@@ -84,8 +85,8 @@ func (r random) switchOff(s *Scenario) {
 }
 
 // misplace binds some pods to a node that does not exist, so that the pod garbage collector deletes them. It skips pods
-// with a finalizer. While such a pod exists, Kubernetes' collector rechecks the missing node every 40 s, regardless of
-// when the next pod is bound to it.
+// with a finalizer, because they outlive the deletion. Kubernetes' collector would then keep rechecking the missing
+// node every 40 s, and the next pod bound to that node would not get its own 40 s delay.
 func (r random) misplace(s *Scenario) {
 	for i := range s.Pods {
 		if r.percent(8) && !s.Pods[i].Held {
@@ -222,9 +223,9 @@ func (r random) constrain(p *Pod) {
 	}
 }
 
-// node returns a node with random resources, labels and taints. jobsim assumes that nodes satisfy a selector or request
-// if no node declares anything about it. To prevent that, every node gets labels, and node 0 always declares the
-// extended resource example.com/dongle.
+// node returns a node with random resources, labels and taints. Every node gets labels, and node 0 always declares
+// example.com/dongle. If no node declared them, jobsim would assume that every node satisfies a pod's selector or
+// dongle request, unlike Kubernetes.
 func (r random) node(node int) sim.Node {
 	n := sim.Node{Allocatable: r.resources("1", "2", "4", "8"), Labels: map[string]string{"disk": pick(r, "fast", "fast", "slow"), "cores": pick(r, "4", "8")}}
 	if r.percent(30) {
@@ -321,8 +322,8 @@ func (r random) toleration() pod.Toleration {
 	return t
 }
 
-// outages returns actions that disconnect a node once or twice. The node recovers before it is marked
-// not ready, before its pods are evicted, after that, or never.
+// outages returns actions that disconnect a node once or twice. An outage ends before the node is marked not ready,
+// before its pods are evicted, after the eviction, or never.
 func (r random) outages(node int) []Action {
 	var actions []Action
 	at := time.Duration(0)
@@ -338,9 +339,9 @@ func (r random) outages(node int) []Action {
 	return actions
 }
 
-// limitTerminatedPods sets, in some scenarios, the number of terminated pods above which the pod garbage collector deletes the
-// oldest. It skips scenarios in which two pods are created in the same second, because Kubernetes would order those
-// pods by name and jobsim by age.
+// limitTerminatedPods makes the pod garbage collector keep at most one to three terminated pods, in some scenarios. The
+// collector deletes the oldest pods first. Scenarios that create two pods in the same second are skipped, because
+// Kubernetes would order the two by name and jobsim by age.
 func (r random) limitTerminatedPods(s *Scenario) {
 	seconds := map[time.Duration]bool{}
 	for _, p := range s.Pods {
@@ -351,10 +352,10 @@ func (r random) limitTerminatedPods(s *Scenario) {
 	}
 }
 
-// fail makes some API calls of the taint eviction controller and the pod garbage collector fail, in some scenarios. A
-// fault normally covers a period of time. It covers a range of call numbers only for taint eviction with a single pod.
-// Elsewhere call numbers are unreliable: pods that are due together are handled in random order, and the collector
-// keeps deleting a pod that has a finalizer.
+// fail makes some API calls of the taint eviction controller and the pod garbage collector fail, in some scenarios.
+// Most faults select calls by time, because call numbers are unreliable: pods that are due together are handled in
+// random order, and the collector repeatedly deletes a pod that has a finalizer. Only a taint eviction fault in a
+// scenario with one pod selects calls by number.
 func (r random) fail(s *Scenario) {
 	if !r.percent(40) {
 		return

@@ -47,8 +47,8 @@ func isUnderTest(who sim.Component) bool {
 	return false
 }
 
-// scheduling is the time that the scheduler takes to bind a pod. It is not zero, so that the garbage
-// collector acts first if it deletes a new pod immediately.
+// scheduling is the time that the scheduler takes to bind a pod. The garbage collector may delete a new pod
+// immediately, and a nonzero delay ensures that the deletion comes before the binding.
 const scheduling = time.Millisecond
 
 // playOurs runs the scenario in jobsim.

@@ -26,15 +26,14 @@ import (
 	frameworkruntime "k8s.io/kubernetes/pkg/scheduler/framework/runtime"
 )
 
-// attempts is how much earlier than in jobsim Kubernetes' scheduler starts on a pod, to leave time for all the
-// scheduling attempts that are due together. The test makes each attempt take a nanosecond, because pods rejected at
-// the same instant would be requeued in random order.
+// attempts is the head start that Kubernetes' scheduler gets over jobsim's. The test makes each scheduling attempt take
+// a nanosecond, because pods rejected at the same instant would be requeued in random order. The head start leaves time
+// for all the attempts that are due together.
 const attempts = 100 * time.Nanosecond
 
-// newScheduler returns the real scheduler and its informer factory. The scheduler takes as long per pod
-// as jobsim's, and retries a pod without back-off unless the scenario makes its calls fail. If several
-// nodes are possible, it picks the node that jobsim picked: among the best-scoring nodes in a uniform
-// cluster, and among all feasible nodes otherwise.
+// newScheduler returns the real scheduler and its informer factory. The scheduler takes as long per pod as jobsim's. It
+// retries without back-off, unless the scenario makes its calls fail. It prefers the node that jobsim picked. If the
+// nodes differ only in pod capacity, that preference only breaks ties. Otherwise it overrides all scores.
 func newScheduler(
 	ctx context.Context, server *fake.Clientset, others clienttesting.ObjectTracker, trace *Trace, o *ours, scenario *Scenario,
 ) (*scheduler.Scheduler, informers.SharedInformerFactory, error) {
@@ -96,8 +95,8 @@ func newScheduler(
 // wait reproduces jobsim's scheduling latency.
 type dueTimes map[types.UID]time.Time
 
-// next brings t up to date with pods, the contents of the scheduler's active queue, and returns the time until the
-// first pod may be scheduled.
+// next returns the time until the first of pods may be scheduled. pods is the content of the scheduler's active queue.
+// next also adds new pods to t and removes the pods that have left the queue.
 func (t dueTimes) next(pods []*corev1.Pod) time.Duration {
 	now, wait := time.Now(), time.Duration(math.MaxInt64)
 	waiting := dueTimes{}
@@ -214,8 +213,8 @@ func watchActive(all watch.Interface) watch.Interface {
 	return active
 }
 
-// room returns the allocatable resources of a node for the given number of pods, or for any number if pods is
-// 0. A pod counts as 1% of the CPU and memory, so the scheduler prefers the node with the fewest pods.
+// room returns the allocatable resources of a node that holds the given number of pods, where 0 means unlimited. The
+// scheduler scores a pod without requests as 1% of this CPU and memory, so it prefers the node with the fewest pods.
 func room(pods int) corev1.ResourceList {
 	if pods == 0 {
 		pods = math.MaxInt32

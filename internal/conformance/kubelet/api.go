@@ -64,9 +64,9 @@ func (s *apiServer) get() *corev1.Pod {
 	return s.pod.DeepCopy()
 }
 
-// delete handles a user's request to delete the pod. by is the pod as jobsim stored it after the same request, and
-// supplies the deletion timestamp, grace period and generation. The pod is removed immediately if the grace period is
-// zero or the pod has terminated.
+// delete handles a user's request to delete the pod. It removes the pod immediately if the grace period is zero or the
+// pod has terminated. Otherwise it copies the deletion timestamp, grace period and generation from by, which is
+// jobsim's pod after the same request.
 func (s *apiServer) delete(by *pod.Pod) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

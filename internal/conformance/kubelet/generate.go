@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// generate returns the random scenario for a seed. Each optional step at the end has its own random
-// source, so that adding a step does not change the choices of the other steps.
+// generate returns the random scenario for a seed. Each call at the end gets its own random source, so adding a call
+// does not change the values that the others sample.
 func generate(seed uint64) *Scenario {
 	r := random{rand.New(rand.NewPCG(seed, 0))}
 	s := &Scenario{Until: time.Hour}
@@ -98,8 +98,8 @@ type random struct{ *rand.Rand }
 
 func (r random) percent(n int) bool { return r.IntN(100) < n }
 
-// upTo returns a random duration of up to n seconds, usually short. Even a sum of hundreds of them is never a
-// whole number of seconds, so it cannot tie with a deadline. The order in a tie would be random.
+// upTo returns a random duration of up to n seconds, usually short. The duration has an extra microsecond, so even a
+// sum of hundreds is never a whole number of seconds. This avoids ties with deadlines, whose order would be random.
 func (r random) upTo(n int64) time.Duration {
 	if r.percent(60) {
 		n = min(n, 20)
@@ -109,9 +109,9 @@ func (r random) upTo(n int64) time.Duration {
 
 func pick[T any](r random, from ...T) T { return from[r.IntN(len(from))] }
 
-// container returns a random container behavior: a few runs, the last of which repeats forever. If mayFail is set,
-// the image pull, creation or start may fail, but only for the first run: a real kubelet raises the crash-loop
-// back-off on every restart attempt, but jobsim only on attempts that reach a start.
+// container returns a random container behavior: a few runs, the last of which repeats forever. If mayFail is set, the
+// first run's image pull, creation or start may fail. Later runs never fail that way, because the crash-loop back-off
+// would differ. A real kubelet raises it on every restart attempt, jobsim only if the attempt gets as far as the start.
 func (r random) container(mayFail bool) Container {
 	c := Container{Stop: r.upTo(50), StopsWell: r.percent(20)}
 	for n := range 1 + r.IntN(4) {
@@ -138,9 +138,9 @@ func (r random) run(mayFail bool) Run {
 	return run
 }
 
-// probes adds random probes and probe results to the containers of s, in about a third of the scenarios. If more
-// than one container gets a startup or liveness probe, it limits s to ten minutes: whenever two such probes fail
-// together, the result depends on which container is killed first.
+// probes adds random probes and probe results to the containers of s, in about a third of the scenarios. If the startup
+// or liveness probes of two containers fail together, the result depends on which container is killed first. To make
+// that rare, a scenario in which two containers have these probes lasts only ten minutes.
 func (r random) probes(s *Scenario) {
 	if !r.percent(35) || s.Spec.AllContainersCouldRestart() {
 		return
@@ -187,20 +187,19 @@ func (r random) probes(s *Scenario) {
 	}
 }
 
-// keepSandbox removes c's restart rules if a failed probe of c could otherwise make the kubelet recreate the sandbox of
-// a multi-container pod. The test cannot compare that case, for two reasons. In a new sandbox, a real kubelet starts a
-// crash-looping sidecar on its next sync, but jobsim waits. A real kubelet also reruns finished containers, which
-// results in a status that a real API server rejects but this test's server accepts.
+// keepSandbox removes c's restart rules if they could make the kubelet recreate the sandbox of a multi-container pod
+// after a failed probe. The test cannot compare what happens in a new sandbox, for two reasons. A real kubelet starts a
+// crash-looping sidecar on its next sync, but jobsim waits. A real kubelet also reruns finished containers. A real API
+// server rejects the resulting status, but this test's server accepts it.
 func (s *Scenario) keepSandbox(c *pod.Container) {
 	if len(s.Containers) > 1 && s.Spec.RestartPolicy != pod.RestartNever && s.Spec.RestartPolicyOf(c) == pod.RestartNever {
 		c.RestartPolicyRules = nil
 	}
 }
 
-// preStop gives the containers of some pods a preStop hook that sleeps. It skips pods with probes: if a
-// container exits while a failed probe is stopping it, a real kubelet waits for the hook, but jobsim
-// does not. It also skips scenarios with a reboot, because the real kubelet would keep sleeping through
-// the simulated reboot.
+// preStop gives the containers of some pods a preStop hook that sleeps. It skips scenarios with a reboot, because the
+// real kubelet would sleep through the simulated reboot. It also skips pods with probes. A container may exit during
+// the hook that follows a failed probe, and a real kubelet then waits for the hook, but jobsim does not.
 func (r random) preStop(s *Scenario) {
 	grace := int64(pod.DefaultTerminationGracePeriodSeconds)
 	if own := s.Spec.TerminationGracePeriodSeconds; own != nil {
@@ -245,10 +244,10 @@ func (r random) health() (h workload.Health) {
 	return h
 }
 
-// reboot adds a node reboot to some scenarios that have no deletion, eviction, probes or restart rules. It
-// skips containers that fail to start, because the test remembers failed attempts that a kubelet would
-// forget. It allows per-container restart policies only if there are no init containers and no container has
-// finished for good, because the API server would reject the status of a finished container that runs again.
+// reboot adds a node reboot to some scenarios that have no deletion, eviction, probes or restart rules. It skips pods
+// with a failing pull, creation or start, because the test remembers failed attempts that a rebooted kubelet forgets.
+// It also skips a pod with per-container restart policies if the pod has init containers or a container has finished
+// for good. The reboot would rerun a finished container, and the API server would reject that status.
 func (r random) reboot(s *Scenario) {
 	hasMore := func(c pod.Container) bool {
 		return c.HasProbes() || len(c.RestartPolicyRules) > 0 || c.RestartPolicy != nil && !c.IsSidecar() && len(s.Spec.InitContainers) > 0
@@ -269,10 +268,11 @@ func (r random) reboot(s *Scenario) {
 	}
 }
 
-// restart adds a kubelet restart to some scenarios. It skips pods in which a container has a startup probe and another
-// probe, because they would run in random order, and pods with probes that are already stopping. It also skips pods
-// past their deadline: a restarted kubelet, unlike jobsim, reports DeadlineExceeded even for a pod that ended earlier
-// for another reason.
+// restart adds a kubelet restart to some scenarios. It skips a pod if:
+//   - a container has a startup probe and another probe, because the two would run in random order;
+//   - the pod has probes and was deleted or evicted before the restart; or
+//   - the pod is past its deadline. A restarted kubelet, unlike jobsim, then reports DeadlineExceeded even if the pod
+//     ended earlier for another reason.
 func (r random) restart(s *Scenario) {
 	at := r.upTo(300)
 	deadline := s.Spec.ActiveDeadlineSeconds

@@ -14,10 +14,10 @@ var start = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 // ours is the result of running a scenario in jobsim.
 type ours struct {
 	*Trace
-	// bound is the pod as it was when it was bound to the node. deleting maps each time at which the pod changed while
-	// being deleted to its first revision at that time. The run with the real kubelet takes its pod and its deletion
-	// fields from these revisions.
-	bound    *pod.Pod
+	// bound is the pod just after its binding. The real kubelet starts from this pod.
+	bound *pod.Pod
+	// deleting holds the first revision of the terminating pod at each instant. The real kubelet's API server copies
+	// the deletion fields from these revisions.
 	deleting map[time.Duration]*pod.Pod
 	// reported is the number of events that jobsim reported, including repeats.
 	reported int

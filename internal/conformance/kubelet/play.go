@@ -20,9 +20,9 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// playReal runs the scenario with a real kubelet and returns the trace. It copies the pod's binding and
-// deletions from o, the jobsim run. run drives the kubelet and is (*node).run or (*node).loop. playReal
-// must be called in a synctest bubble.
+// playReal runs the scenario with a real kubelet and returns the trace. It copies the pod's binding and deletions from
+// o, the result in jobsim. The run argument drives the kubelet, and is (*node).run or (*node).loop. playReal must be
+// called in a synctest bubble.
 func playReal(s *Scenario, o *ours, run func(n *node, until time.Duration)) (*Trace, error) {
 	dir, err := temporary()
 	if err != nil {
@@ -166,8 +166,8 @@ func (n *node) next(p *corev1.Pod) time.Duration {
 	return next
 }
 
-// isDone reports whether container i is an init container, other than a sidecar, that will not run again. That is the
-// case if its latest status, last, shows success and the scenario has no reboot.
+// isDone reports whether container i is a non-sidecar init container that has finished for good. last is the
+// container's latest status. In a scenario with a reboot, isDone returns false, because init containers may run again.
 func (n *node) isDone(i int, last *kubecontainer.Status) bool {
 	return i < len(n.scenario.Spec.InitContainers) && !n.scenario.Spec.Container(i).IsSidecar() && last.ExitCode == 0 && n.scenario.Reboot == 0
 }

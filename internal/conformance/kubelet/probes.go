@@ -27,14 +27,14 @@ type probes struct {
 	live, ready, started results.Manager
 	stop                 chan struct{}
 	ended                atomic.Bool // once set, no new probe workers are started
-	// began is the time at which the prober considers the kubelet to have started. start points to the real Manager's
-	// unexported copy of that time, which AddPod backdates temporarily.
+	// began is the kubelet's start time. start points to the real Manager's unexported copy of began. AddPod briefly
+	// backdates that copy, so that probes start without a random delay.
 	began time.Time
 	start *time.Time
 }
 
-// end stops the probe workers for good. CleanupPods alone does not: a pod sync that is under way
-// calls AddPod afterwards, and the worker that it starts would outlive the synctest bubble.
+// end stops the probe workers for good. CleanupPods is not enough, because a pod sync in progress may still call
+// AddPod. That call would start a worker that outlives the synctest bubble.
 func (p *probes) end() {
 	p.ended.Store(true)
 	p.CleanupPods(nil)
@@ -102,9 +102,9 @@ func (n *node) forwardProbeResults() {
 	}
 }
 
-// changed requests a sync after a probe result changes, unless the container has exited. For an exited
-// container that is not restarted, each sync starts a new probe worker that reports a result and exits,
-// so a real kubelet syncs endlessly.
+// changed requests a sync after a probe result changes. It ignores exited containers, to avoid an endless loop that a
+// real kubelet has. If an exited container is not restarted, each sync starts a new probe worker, and the worker's
+// result triggers another sync.
 func (n *node) changed(u results.Update) {
 	if n.probes.containers.isRunning(u.ContainerID.ID) {
 		n.requestSync()

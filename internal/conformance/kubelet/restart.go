@@ -29,8 +29,8 @@ func (p *probes) restarted() {
 	*p.start = p.began
 }
 
-// connection is one kubelet's connection to the container runtime. It rejects stop requests after that
-// kubelet is shut down, which may happen while it runs a preStop hook or waits for containers.
+// connection is one kubelet's connection to the container runtime. It rejects stop requests once that kubelet is shut
+// down. A kubelet can still send them if it was running a preStop hook or waiting for containers at shutdown.
 type connection struct {
 	*containers
 	events *recorder
@@ -50,8 +50,8 @@ func (c connection) StopPodSandbox(ctx context.Context, id string) error {
 	return c.containers.StopPodSandbox(ctx, id)
 }
 
-// abortStops makes the pending StopContainer calls return when their kubelet is shut down. As in containerd, the
-// containers have already received SIGTERM and exit in their own time, but they get no SIGKILL.
+// abortStops makes the pending StopContainer calls return. It is called when the kubelet is shut down. As in
+// containerd, the containers get no SIGKILL. They have already received SIGTERM, and exit in their own time.
 func (c *containers) abortStops() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -72,7 +72,8 @@ func (p *probes) AddPod(ctx context.Context, pod *corev1.Pod) {
 	*p.start = p.began
 }
 
-// probedStatuses wraps the status manager to intercept GetPodStatus, the first call that each probe makes.
+// probedStatuses wraps the status manager to restore the probe manager's start time after AddPod has backdated it. It
+// does so in GetPodStatus, the first call that each probe makes.
 type probedStatuses struct {
 	status.Manager
 	probes *probes

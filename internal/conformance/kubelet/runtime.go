@@ -165,8 +165,8 @@ type attempts struct {
 type attempt struct {
 	runs           int // number of runs started
 	pulls, creates int // numbers of image pulls and container creations tried since the last start
-	// These are the times of the last failed pull, creation and start. Each is zero if there was no such
-	// failure, and a start forgets all earlier failures.
+	// These are the times of the last failed pull, creation and start, or zero if there was no failure. Each attempt to
+	// start the container resets all three.
 	pullFailed, createFailed, startFailed time.Time
 }
 

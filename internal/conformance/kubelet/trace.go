@@ -22,9 +22,9 @@ type Trace struct {
 	entries []entry
 	// statuses holds every recorded status, in order.
 	statuses []seen
-	// mu guards the trace. events maps each event's text to the time of its first occurrence, in whole
-	// seconds. Repeats are not recorded.
-	mu     sync.Mutex
+	// mu guards the trace.
+	mu sync.Mutex
+	// events maps each event's text to the time of its first occurrence, in whole seconds. Repeats are not recorded.
 	events map[string]time.Duration
 	over   bool // set by end to stop recording
 }
@@ -47,9 +47,9 @@ func (t *Trace) status(at time.Time, s *pod.Status) {
 
 func (t *Trace) removed(at time.Time) { t.add(at, nil, "removed") }
 
-// add records a pod status, or the pod's removal if status is nil. text is the formatted status. t.statuses gets every
-// status. t.entries, which the tests compare, keeps only the last status of each instant and omits a status equal to
-// the previous entry. A removal never replaces a status.
+// add records a pod status, or the pod's removal if status is nil. text is the formatted status. Every status goes into
+// t.statuses. The tests compare t.entries, which keeps only the last status of each instant and omits consecutive
+// duplicates. A removal does not replace the last status of its instant.
 func (t *Trace) add(now time.Time, status *pod.Status, text string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

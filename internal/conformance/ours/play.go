@@ -53,8 +53,8 @@ type reconcilers struct {
 // start is the base time of every run. Scenario.Begin is added to it.
 var start = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// trace runs s in jobsim with the controllers in r and returns the trace, altered by l. If a new pod happens to get
-// the name of a deleted pod, the trace cannot tell the two apart, so s is run once more with different random names.
+// trace runs s in jobsim with the controllers in r and returns the trace. l may inject errors into it. A trace cannot
+// tell apart two pods that happen to get the same name. In that case s is run once more with different random names.
 func trace(l Lens, s *scenario.Scenario, r reconcilers) (*scenario.Trace, error) {
 	played, err := play(l, s, r, nil)
 	if err != nil || !played.HasNamesakes {
@@ -65,8 +65,8 @@ func trace(l Lens, s *scenario.Scenario, r reconcilers) (*scenario.Trace, error)
 	return play(l, &other, r, nil)
 }
 
-// play runs s once with the controllers in r and returns the trace, altered by l. If observe is not nil, object
-// changes are passed to observe instead of being recorded in the trace.
+// play runs s once with the controllers in r and returns the trace. l may inject errors into it. If observe is not nil,
+// object changes are passed to observe instead of being recorded in the trace.
 func play(l Lens, s *scenario.Scenario, r reconcilers, observe func(sim.WatchEvent)) (*scenario.Trace, error) {
 	p := &runner{scenario: s, lens: l, names: map[scenario.Identity]string{}, identities: map[string]scenario.Identity{}}
 	if r.job != nil || r.cronJob != nil {
@@ -249,9 +249,8 @@ func (p *runner) synced(c sim.Call) {
 	}
 }
 
-// called records the API call c in the trace if it patches or deletes a pod, so that package kube can order
-// Kubernetes' calls in the same way. which is the scenario's name for the call, and failed is true if a fault was
-// injected into it.
+// called records the API call c in the trace if c patches or deletes a pod. Package kube uses these records to put
+// Kubernetes' calls in the same order. which is the kind of call, and failed reports whether a fault was injected.
 func (p *runner) called(which scenario.Call, c sim.Call, failed bool) {
 	if which == scenario.PatchPod || which == scenario.RemovePod {
 		t := &p.recorder.Trace
@@ -348,7 +347,7 @@ func (p *runner) statusRefused(err error) {
 	}
 }
 
-// refused calls record with the reasons why the API server returned err, unless p.lens filters them out.
+// refused passes the reasons for the API server's error err to record. p.lens may change or suppress the reasons.
 func (p *runner) refused(err error, record func(why []string)) {
 	if why := p.lens.refusal(refusal(err)); why != nil {
 		record(why)

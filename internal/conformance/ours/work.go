@@ -11,14 +11,14 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// work holds the counters needed to record in which order jobsim's Job and CronJob controllers sync objects. The
-// simulator does one thing per step, so a step in which a controller's Plan method is called is one sync.
+// work holds the counters used to record the order of the Job and CronJob controllers' syncs. A step is one call of
+// sim.Cluster.Step. A step does only one thing, so all calls of a controller's Plan method in a step are one sync.
 type work struct {
 	steps, noted int // number of steps so far, and the last step recorded in the trace
 	actions      int // number of scenario actions performed so far
 }
 
-// acted counts a scenario action. It does nothing if w is nil.
+// acted increments the number of scenario actions performed. It does nothing if w is nil.
 func (w *work) acted() {
 	if w != nil {
 		w.actions++
@@ -66,9 +66,8 @@ func (p *runner) watch(r reconcilers) reconcilers {
 	return reconcilers{job: watchedJobs{r.job, p}, cronJob: watchedCronJobs{r.cronJob, p}}
 }
 
-// released records the API call c in the trace if the Job controller is removing the finalizer of an orphaned pod,
-// which it does outside a Job sync. The controller either had that pod queued by name, or found it through the
-// selector of a deleted Job.
+// released records the API call c in the trace if c removes the finalizer of an orphaned pod. The Job controller makes
+// these calls outside a Job sync, either for one queued pod or for all pods that match a deleted Job's selector.
 func (p *runner) released(c sim.Call) {
 	if p.work == nil || c.Component != sim.ComponentJobController || c.Kind != pod.Kind || c.Verb != sim.VerbPatch {
 		return
@@ -83,9 +82,9 @@ func (p *runner) released(c sim.Call) {
 	}
 }
 
-// note appends w, a controller's sync or its cleanup of an orphaned pod, to the trace, together with the changes that
-// preceded it at this instant. It does nothing if syncs are not being recorded, or if the current simulator step
-// already has an entry.
+// note appends w, a sync or the cleanup of an orphaned pod, to the trace. It adds to w the changes already recorded at
+// this instant. It does nothing if syncs are not being recorded, or if the current sim.Cluster.Step already has an
+// entry.
 func (p *runner) note(w scenario.Work) {
 	if p.work == nil || p.work.noted == p.work.steps {
 		return
@@ -101,8 +100,7 @@ func (p *runner) note(w scenario.Work) {
 	p.recorder.Trace.Work = append(p.recorder.Trace.Work, w)
 }
 
-// run advances the simulation to the time d. If syncs are being recorded, it goes one step at a time and counts the
-// steps.
+// run advances the simulation to the time d. If syncs are being recorded, it counts each sim.Cluster.Step on the way.
 func (p *runner) run(d time.Duration) error {
 	if p.work == nil {
 		return p.cluster.RunFor(d - p.cluster.Elapsed())

@@ -214,8 +214,8 @@ func namesOf(list reflect.Value) []string {
 	return names
 }
 
-// text formats a value, replacing pod names with their trace labels. It quotes a string that is empty
-// or contains white space or quotes.
+// text formats a value, replacing random pod names with stable labels such as "#3". It quotes a string that is empty or
+// contains white space or quotes.
 func (c *changes) text(v reflect.Value) string {
 	switch v.Kind() {
 	case reflect.String:

@@ -9,7 +9,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// feature is an optional part of a random scenario. percent is the chance that a scenario includes it.
+// feature is an optional part of a random scenario, such as a deadline or a lost node. percent is the chance that a
+// scenario includes the feature, and draw adds the feature to a scenario.
 type feature struct {
 	name    string
 	percent int
@@ -38,8 +39,8 @@ func init() {
 	}
 }
 
-// calmFeatures are the scenario features that need an undisturbed run, because most other features would end the Job or
-// its pods too early. The generator therefore adds few other features to a scenario that has one of these.
+// calmFeatures need a Job that runs undisturbed. Most other features would end the Job or its pods too early, so the
+// generator adds few of them to a scenario that has a calm feature.
 var calmFeatures = []feature{
 	{"surplus among pods of all phases", 10, func(r *random, s *Scenario) {
 		s.calm = true
@@ -51,8 +52,7 @@ var calmFeatures = []feature{
 	}},
 }
 
-// calmPercent is the chance, in percent, that the generator still applies a randomly chosen feature once the scenario
-// has one of calmFeatures.
+// calmPercent scales down the chance of every other feature, in percent, once a scenario has one of calmFeatures.
 const calmPercent = 10
 
 // jobFeatures set fields of the Job's manifest.
@@ -196,9 +196,9 @@ func upAndDown(r *random, s *Scenario) {
 	}
 }
 
-// surplusOfAllPhases scales the Job down so that the controller must choose which pods to delete.
-// Either the pods are a mix of pending, running and waiting for a restart, or they are all ready but
-// became ready in a different order than they were created.
+// surplusOfAllPhases scales the Job down so that the controller must choose which pods to delete. In some scenarios,
+// the pods are a mix of pending, running and waiting for a restart. In the others, all pods are ready, but they did not
+// become ready in creation order.
 func surplusOfAllPhases(r *random, s *Scenario) {
 	if r.percent(40) {
 		surplusBesideCrashLoops(r, s)
@@ -297,7 +297,7 @@ func (s *Scenario) each(f func(*Behavior)) {
 	}
 }
 
-// fail makes the first n runs fail, for a random n of at least 1.
+// fail makes the container exit with an error the first n times that it runs, for a random n of at least 1.
 func (b *Behavior) fail(r *random) {
 	for i := range 1 + r.IntN(len(b.Runs)) {
 		b.Runs[i].ExitCode = 1 + r.Int32N(3)

@@ -143,23 +143,23 @@ var actionFeatures = []feature{
 	}},
 }
 
-// act returns a generator step that adds an action with the given verb to a scenario. The action targets one of the
-// Jobs at a random time, and its argument N is random between least and most.
+// act returns a feature's draw function, which adds an action with the given verb. The action targets one of the Jobs
+// at a random time. Its argument N is a random number between least and most.
 func act(verb Verb, least, most int64) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		s.act(Action{At: r.when(s), Verb: verb, N: *r.int64(least, most), Job: r.whichJob(s)})
 	}
 }
 
-// edit returns a feature function that applies one of the patches to a Job at a random time.
+// edit returns a feature's draw function, which applies one of the patches to a Job at a random time.
 func edit(patches ...string) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		s.act(Action{At: r.when(s), Verb: Edit, Patch: oneOf(r, patches...), Job: r.whichJob(s)})
 	}
 }
 
-// fault returns a feature function that makes API calls of the given kind fail for a while, starting at
-// a random time or at the beginning of the scenario.
+// fault returns a feature's draw function, which makes API calls of the given kind fail for a while. The failures start
+// at a random time or at the beginning of the scenario.
 func fault(call Call) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		f := Fault{
@@ -176,7 +176,7 @@ func fault(call Call) func(*random, *Scenario) {
 	}
 }
 
-// someCallsFail makes only some of the pod patches or deletions that a sync sends in parallel fail.
+// someCallsFail makes one to three pod patches or deletions fail, so that a sync's parallel calls partly succeed.
 func someCallsFail(r *random, s *Scenario) {
 	s.Faults = append(s.Faults, Fault{
 		Call: oneOf(r, PatchPod, RemovePod), For: 2 * time.Hour, Skip: r.IntN(oneOf(r, 3, 12)), Count: 1 + r.IntN(3),

@@ -75,9 +75,9 @@ var cronZones = []string{"UTC", "Asia/Tokyo", "Asia/Kathmandu", "America/Los_Ang
 
 func (s *Scenario) cron() *cronjob.Spec { return &s.CronJob.Spec }
 
-// sometime returns a random time for an action. Half the times are near the start of an hour, when most
-// schedules fire: just before the scheduled time, between that time and the controller's sync 100 ms
-// later, or while a short Job runs.
+// sometime returns a random time for an action. Half of the results are near the start of an hour, when most schedules
+// fire. They fall just before the hour, in the 100 ms between the hour and the controller's sync, or while a short Job
+// runs.
 func (r *random) sometime(s *Scenario) time.Duration {
 	at := r.below(s.Until)
 	if r.percent(50) {
@@ -87,14 +87,14 @@ func (r *random) sometime(s *Scenario) time.Duration {
 	return max(1, hour+oneOf(r, -r.below(time.Second), r.below(100*time.Millisecond), r.below(time.Second), r.below(20*time.Second)))
 }
 
-// jobSlow returns a feature function that makes some containers' first run last up to longest.
+// jobSlow returns a feature's draw function, which makes some containers run for up to longest before their first exit.
 func jobSlow(longest time.Duration) func(r *random, s *Scenario) {
 	return func(r *random, s *Scenario) {
 		r.some(s, func(b *Behavior) { b.Runs[0].After = r.below(longest) })
 	}
 }
 
-// editCron returns a feature function that applies one or two of the patches to the CronJob at random times.
+// editCron returns a feature's draw function, which applies one or two of the patches to the CronJob at random times.
 func editCron(patches ...string) func(r *random, s *Scenario) {
 	return func(r *random, s *Scenario) {
 		for range 1 + r.IntN(2) {
@@ -212,8 +212,8 @@ var cronFeatures = []feature{
 	{"reads of the cronjob fail", 10, readsFail(ReadCronJob, 1)},
 }
 
-// readsFail returns a feature function that makes one to four uncached reads of the kind call fail. A random number
-// of reads, less than skip, succeeds first. skip should be small, because such reads are rare.
+// readsFail returns a feature's draw function, which makes one to four uncached reads of the given kind fail. Up to
+// skip-1 reads succeed first. skip should be small, because uncached reads are rare.
 func readsFail(call Call, skip int) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		s.Faults = append(s.Faults, Fault{
@@ -223,7 +223,7 @@ func readsFail(call Call, skip int) func(*random, *Scenario) {
 	}
 }
 
-// cronFault returns a feature function that makes calls fail, either for a period or a set number of times.
+// cronFault returns a feature's draw function, which makes calls fail for a period or a set number of times.
 func cronFault(call Call) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		f := Fault{

@@ -45,7 +45,7 @@ var otherJobFeatures = []feature{
 	}},
 }
 
-// main returns the index of the main Job's valid manifest, for use with Manifest.
+// main returns the main Job's index for Manifest. If the first manifest is invalid, this is the corrected manifest.
 func (s *Scenario) main() int { return s.corrected }
 
 // another adds a small Job with the main Job's pod template. If change is not nil, it is applied to the

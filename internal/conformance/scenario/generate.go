@@ -52,9 +52,9 @@ func draw(s *Scenario, features []feature, without []string) *Scenario {
 	return s
 }
 
-// endBeforeThousandsOfPods ends the scenario soon after its last action if a pod failure policy could
-// ignore failures forever with a short back-off. The real controller reads every pod in each sync, so
-// thousands of pods would take minutes.
+// endBeforeThousandsOfPods ends the scenario at most ten minutes after its last action if it has a pod failure policy
+// and a short maximum back-off. The policy could ignore failures forever, and the Job would create thousands of pods.
+// The test would then take minutes, because the real controller reads every pod in each sync.
 func (s *Scenario) endBeforeThousandsOfPods() {
 	if s.Limits.MaxPodFailureBackOff == 0 || s.Job.Spec.PodFailurePolicy == nil {
 		return

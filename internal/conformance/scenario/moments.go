@@ -38,8 +38,7 @@ type probe struct {
 	actions int // number of actions and faults that the scenario had in that run
 }
 
-// stale is the number of actions and faults that the generator may add to a scenario before it runs the scenario in
-// jobsim again to refresh the cached Moments.
+// stale is the number of new actions and faults that makes a scenario's cached Moments out of date.
 const stale = 2
 
 // moments returns the times at which pods and Jobs change when jobsim runs the scenario. The result is cached until the
@@ -51,8 +50,8 @@ func (s *Scenario) moments() []Moment {
 	return s.probe.moments
 }
 
-// when returns a random time for an action. The time is within a nanosecond of another action, within a
-// nanosecond of something that happens in the scenario, or unrelated to either.
+// when returns a random time for an action. To provoke races, the time is often within a nanosecond of another action
+// or of a change to a pod or Job.
 func (r *random) when(s *Scenario) time.Duration {
 	switch n := r.IntN(100); {
 	case n < 12 && len(s.Actions) > 0:

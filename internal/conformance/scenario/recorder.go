@@ -174,7 +174,7 @@ func (r *Recorder) statusText(s *job.Status) string {
 	return b.String()
 }
 
-// set formats pod UIDs as a sorted set of trace labels.
+// set formats pod UIDs as a sorted set of the pods' stable labels, such as "{#0 #3}".
 func (r *Recorder) set(uids []jobsim.UID) string {
 	labels := make([]string, len(uids))
 	for i, uid := range uids {

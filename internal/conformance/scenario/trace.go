@@ -35,8 +35,7 @@ type Trace struct {
 	// Specs in validation errors are then not compared.
 	OtherWords bool
 	leavesOut  bool // specs were removed from validation errors in this trace (see OtherWords)
-	// onlyCounted is set if the trace matched another only after the events that client-go combines at random were
-	// reduced to their counts.
+	// onlyCounted is set if the traces matched only after randomly combined events were reduced to counts. See equal.
 	onlyCounted bool
 }
 
@@ -194,8 +193,8 @@ func (e Entry) String() string { return fmt.Sprintf("%16.9f %s", e.At.Seconds(),
 //   - Events are compared as a set, in their final state.
 //   - Job statuses and pods are unordered relative to each other, because they arrive on separate watches.
 //   - The UIDs in uncountedTerminatedPods are a set (see Recorder), because the controller lists its pods
-//     in Go map order. The comparison ignores that it sorts the UIDs of an Indexed Job and appends new
-//     UIDs after old ones.
+//     in Go map order. The controller does sort the UIDs of an Indexed Job, and appends new UIDs after old
+//     ones, but the comparison does not check either order.
 func (t *Trace) canonical() {
 	sort.SliceStable(t.Entries, func(i, j int) bool {
 		a, b := t.Entries[i], t.Entries[j]
@@ -227,8 +226,8 @@ func prepare(real, ours *Trace) {
 // printedSpec matches a validation error that prints the spec of an immutable field.
 var printedSpec = regexp.MustCompile(`(?m)Invalid value: \{.*\}: field is immutable$`)
 
-// notGenerated matches a validation error that Kubernetes 1.37 no longer reports. The edit is rejected
-// anyway, because the selector is immutable.
+// notGenerated matches a validation error that Kubernetes 1.37 no longer reports for an edit of a Job's selector. It is
+// safe to remove from a trace, because the edit is still rejected: the selector is immutable.
 var notGenerated = regexp.MustCompile("(?m)\n.*`selector` not auto-generated$")
 
 // leaveOutSpecs removes the printed specs from the validation errors in the trace.
@@ -248,10 +247,10 @@ func Same(real, ours *Trace) bool {
 	return equal(real, ours)
 }
 
-// equal reports whether a Kubernetes trace and a jobsim trace match. Both must have been normalized by prepare.
-// client-go decides at random whether to combine a repeated event message with similar messages (its EventAggregator
-// evicts an arbitrary one of ten). If only such events differ, equal compares their counts instead and sets
-// real.onlyCounted. The test run fails if that happens often.
+// equal reports whether a Kubernetes trace and a jobsim trace match. Both must have been normalized by prepare. Whether
+// client-go combines a repeated event with similar events is random, because its EventAggregator evicts an arbitrary
+// one of ten messages. If only these combined events differ, equal compares their counts instead and sets
+// real.onlyCounted. The test fails if that happens in many scenarios.
 func equal(real, ours *Trace) bool {
 	if slices.Equal(real.lines(), ours.lines()) {
 		return true
@@ -263,15 +262,14 @@ func equal(real, ours *Trace) bool {
 // IsOnlyCounted reports whether the trace matched another only after some events were reduced to counts.
 func (t *Trace) IsOnlyCounted() bool { return t.onlyCounted }
 
-// isByChance reports whether e is an event that client-go combined from similar events and whose form may vary between
-// runs. That requires a repeated message. SuccessfulCreate messages never repeat, because an object is created only
-// once.
+// isByChance reports whether e is a combined event whose form may vary between runs. client-go combines events at
+// random only if a message repeats. SuccessfulCreate messages never repeat, because each object is created only once.
 func (e Event) isByChance() bool {
 	return strings.HasPrefix(e.Message, correlate.CombinedPrefix) && e.Kind != "Normal SuccessfulCreate"
 }
 
-// withCombinedCounted returns a copy of the trace in which events that client-go may have combined at
-// random are replaced by one total for each object and kind of event.
+// withCombinedCounted returns a copy of the trace without the events that client-go may have combined at random. In
+// their place, the copy has one total count for each object and kind of event.
 func (t *Trace) withCombinedCounted() *Trace {
 	similar := func(e Event) Event { return Event{Object: e.Object, Kind: e.Kind} }
 	counts := map[Event]int32{}

@@ -31,8 +31,9 @@ func (w workspace) program(suite string) string {
 	return filepath.Join(w.dir, suite+".test")
 }
 
-// prepare creates a copy of the conformance module's go.mod that uses jobsim from this checkout, and builds
-// etcd. Kubernetes is reached through a symlink, because go build cannot overlay files in the module cache.
+// prepare sets up the module in which the tests are built, and builds etcd. The module's go.mod is a copy of the
+// conformance module's, and uses jobsim from this checkout. It refers to Kubernetes through a symlink, because go build
+// cannot overlay files in the module cache.
 func prepare(ctx context.Context, controller string) (w workspace, err error) {
 	w.controller = controller
 	cache, err := os.UserCacheDir()

@@ -122,8 +122,8 @@ var features = []struct {
 	{"pod deadline", 10, func(r *random, j *job.Job) { j.Spec.Template.Spec.ActiveDeadlineSeconds = new(1 + r.Int64N(60)) }},
 }
 
-// operations lists the actions, such as suspending a Job or losing a node, that New may schedule in a random cluster.
-// New picks each with the given percent chance, and calls do at a random time with a random Job name and a random n
+// operations lists the actions that New may schedule in a random cluster, such as suspending a Job or losing a node.
+// percent is the chance that New picks the action. New calls do at a random time, with a random Job name and a random n
 // from 0 to 9.
 var operations = []struct {
 	name    string

@@ -98,7 +98,7 @@ func newIndexes(j *batchv1.Job, was, is string) int {
 	return n
 }
 
-// measured wraps the controller to update the metrics that depend on its decisions, not on stored objects.
+// measured wraps the controller to update the metrics that informers cannot derive, such as why a pod was created.
 type measured struct{ job.Controller }
 
 func (m measured) Settle(o job.Observation, p job.Plan, r job.Results) job.Outcome {
