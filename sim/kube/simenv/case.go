@@ -31,8 +31,8 @@ type Case struct {
 	Config *rest.Config
 }
 
-// run runs one case in a new synctest bubble. A case is the scenario plus the disruptions of trial. run returns a
-// *failure if the case fails.
+// run runs the scenario once in a new synctest bubble, with the faults that trial injects. It returns a *failure if the
+// run fails.
 func (s *Scenario) run(t *testing.T, m *monitor, trial *explore.Trial, crds envtest.CRDInstallOptions) (err error) {
 	defer func(handlers []func(context.Context, any)) { utilruntime.PanicHandlers = handlers }(utilruntime.PanicHandlers)
 	ended := false
@@ -64,8 +64,8 @@ func (s *Scenario) run(t *testing.T, m *monitor, trial *explore.Trial, crds envt
 	return err
 }
 
-// play creates the cluster for one case, starts the operator, advances virtual time until the case ends, and checks the
-// end state.
+// play performs one run of the scenario. It creates a cluster, starts the operator under test, advances virtual time
+// until the run ends, and checks the end state.
 func (s *Scenario) play(t *recorder, m *monitor, cfg sim.Config, crds envtest.CRDInstallOptions) {
 	env := new(envtest.Environment)
 	cfg.NumberedPods, cfg.RecordRuns, cfg.DetectEndlessRetries = true, true, true

@@ -85,8 +85,8 @@ func (s *Scenario) explore(t *testing.T) (text string, failed bool, err error) {
 	defer func(handlers []utilruntime.ErrorHandler) { utilruntime.ErrorHandlers = handlers }(utilruntime.ErrorHandlers)
 	utilruntime.ErrorHandlers = nil
 
-	// The search's report omits a failed case if the case's disruption never happened, so record failures here too.
-	// inStart is the first failure in Scenario.Start, and first is the first failure anywhere else.
+	// inStart is the first failure in Scenario.Start, and first is the first failure anywhere else. They are recorded
+	// here because explore.Report omits a failed run if the fault to be injected in that run never happened.
 	var inStart, first error
 	var m *monitor
 	s.Search.Run = func(trial *explore.Trial) error {
@@ -117,8 +117,8 @@ func (s *Scenario) explore(t *testing.T) (text string, failed bool, err error) {
 	return "", false, errors.New("nothing could be disrupted: Scenario.Search selects no failure that applies to the operator's Jobs")
 }
 
-// withTTL returns a copy of chosen, or the default disruptions if chosen is empty. If the list has a disruption named
-// "ttl" with a nil Do, withTTL fills in a Do that sets a Job's ttlSecondsAfterFinished to 0.
+// withTTL returns a copy of the given list of faults to inject, or the default list if it is empty. If an entry named
+// "ttl" has a nil Do function, withTTL supplies one that sets a Job's ttlSecondsAfterFinished to 0.
 func withTTL(chosen []explore.Disruption) []explore.Disruption {
 	list := slices.Clone(chosen)
 	if len(list) == 0 {

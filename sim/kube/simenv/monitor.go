@@ -29,8 +29,8 @@ const (
 	maxTime        = 24 * time.Hour
 )
 
-// A monitor observes the cluster and the operator's requests during one case. It detects common failures, such as write
-// loops, so that the test needs no assertions for them.
+// A monitor observes the cluster and the requests of the operator under test during one test run. It detects common
+// failures, such as write loops, so that the test needs no assertions for them.
 type monitor struct {
 	stop    func() // stops the operator
 	found   atomic.Pointer[failure]
@@ -53,7 +53,7 @@ type streak struct {
 	last time.Time
 }
 
-// fail records a failure, unless the case already has one, and stops the operator.
+// fail stops the operator under test and records a failure. Only the first failure of a test run is kept.
 func (m *monitor) fail(verdict, format string, args ...any) {
 	m.found.CompareAndSwap(nil, &failure{verdict, fmt.Sprintf(format, args...)})
 	m.stop()
@@ -98,7 +98,7 @@ func jobIdentity(j *job.Job) string {
 	return strings.NewReplacer(string(j.UID), "", `"`+j.Name+`"`, "").Replace(identity)
 }
 
-// isIdle reports whether no Job can make progress and no scheduled action, such as ending a disruption, is pending.
+// isIdle reports whether no Job can make progress and no scheduled action, such as ending an injected fault, remains.
 func isIdle(c *sim.Cluster) bool {
 	return c.Planned() == 0 && !slices.ContainsFunc(c.Jobs(""), func(j *job.Job) bool { return c.JobGoesOn(j.Namespace, j.Name) })
 }
@@ -113,7 +113,7 @@ func (m *monitor) checkOver(c *sim.Cluster) error {
 	return nil
 }
 
-// finish records the results of the first five Jobs, and fails the case if a running Job can make no progress.
+// finish fails the test run if a running Job is stuck. It also saves the first five Jobs' results for the report.
 func (m *monitor) finish(c *sim.Cluster) error {
 	stuck := m.over || isIdle(c) && !c.ChangeDue(c.Elapsed()+quietPeriod)
 	for i, j := range c.Jobs("") {
@@ -135,8 +135,8 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// wrap returns a transport that sends the operator's requests to server. The transport counts writes to detect write
-// loops, and filters watches of Jobs through a jobWatch.
+// wrap returns a transport that forwards the requests of the operator under test to server. The transport counts writes
+// to detect write loops, and drops some events from watches of Jobs (see jobWatch).
 func (m *monitor) wrap(server http.RoundTripper) http.RoundTripper {
 	return roundTripper(func(r *http.Request) (*http.Response, error) {
 		if r.Method != http.MethodGet && !strings.Contains(r.URL.Path, "/events") {
@@ -150,9 +150,9 @@ func (m *monitor) wrap(server http.RoundTripper) http.RoundTripper {
 	})
 }
 
-// countWrite counts the write request r, and fails the case if r's path gets too many writes in a row. From the 11th
-// write in a row, it sleeps for 50 ms. Time in a synctest bubble advances only while all goroutines are blocked, so the
-// sleep gives the cluster a chance to make a change that ends the loop.
+// countWrite counts the write request r, and fails the test run if r's path gets too many writes in a row. From the
+// 11th write in a row, it sleeps for 50 ms to let the cluster make a change that ends the loop. The sleep is needed
+// because time in a synctest bubble advances only while all goroutines are blocked.
 func (m *monitor) countWrite(r *http.Request) {
 	m.mu.Lock()
 	s := m.writes[r.URL.Path]

@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
-// A failure is the error of a failing case.
+// A failure is the error that describes why one run of a Scenario failed.
 type failure struct {
 	verdict string // a short description for the result table
 	text    string
@@ -21,7 +21,7 @@ type failure struct {
 
 func (f *failure) Error() string { return f.text }
 
-// A row of the result table groups the cases that have the same disruptions and verdict.
+// A row identifies a line of Explore's report, which counts the test runs with the same injected faults and outcome.
 type row struct{ disruptions, verdict string }
 
 func rowOf(r explore.Result) row {
@@ -32,8 +32,8 @@ func rowOf(r explore.Result) row {
 	return w
 }
 
-// describe returns the text that Explore prints: a table of results, the details of the smallest failing case, and the
-// details of one case for each other kind of failure.
+// describe returns the text that Explore prints: a table of results, the details of the failing test run with the
+// the details of one run for each other kind of failure.
 func (s *Scenario) describe(t *testing.T, report *explore.Report) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "jobsim: %v\n\n", report)
@@ -72,8 +72,8 @@ func (s *Scenario) describe(t *testing.T, report *explore.Report) string {
 	return b.String()
 }
 
-// repeat runs the named failing case four more times. It returns a remark for the result table if the case does not
-// always fail, and otherwise "".
+// repeat reruns the named failing test case four times to see whether it is flaky. It returns a note for the report if
+// a rerun does not fail, and otherwise "".
 func (s *Scenario) repeat(t *testing.T, name string) string {
 	const runs = 5
 	search, failed := s.Search, 1

@@ -18,8 +18,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// inputs holds the parsed flags and files from which a new simulated cluster is built. It has no Jobs or pods, because
-// clients create those later.
+// inputs holds the parsed command-line flags and files from which a simulated cluster is built.
+// It includes no Jobs or pods, because clients create them later through the API.
 type inputs struct {
 	line  workload.Workload // from --do, or nil
 	rules *workload.Script  // from --workload, or nil
@@ -29,7 +29,7 @@ type inputs struct {
 	speed float64
 }
 
-// read reads and parses the workload and the files that the flags name.
+// read parses the --do flag and the files that --workload, --cluster and --crds name.
 func (o options) read() (in inputs, err error) {
 	in.seed, in.speed = o.seed, o.speed
 	if o.do != "" {
@@ -65,8 +65,8 @@ func parseFile[T any](flag, path string, parse func(string, []byte) (*T, error))
 	return parse(path, data)
 }
 
-// prepare builds the simulation's configuration as the jobsim command does, and lists its assumptions about objects,
-// such as how a container ends. neighbors describes the other workloads that pod affinities can match.
+// prepare builds the simulator's configuration as the jobsim command does. The result also lists what the simulator
+// assumes about the given objects, such as exit codes. neighbors are the other workloads that pod affinity can match.
 func (in inputs) prepare(neighbors []pod.Neighbor, objects ...jobsim.Object) (*load.Run, error) {
 	input := load.Input{Objects: objects, Neighbors: neighbors, Workload: in.rules, Setup: in.setup}
 	return input.Prepare(load.Options{Config: sim.Config{
@@ -74,7 +74,7 @@ func (in inputs) prepare(neighbors []pod.Neighbor, objects ...jobsim.Object) (*l
 	}})
 }
 
-// A simulation is the cluster that the program serves from one reset to the next.
+// A simulation is the simulated cluster that the program serves. POST /jobsim/reset replaces it with a new one.
 type simulation struct {
 	*driver
 	// These fields are guarded by the cluster's lock.
@@ -83,7 +83,7 @@ type simulation struct {
 	neighbors func() []pod.Neighbor
 }
 
-// newSimulation returns a simulation that starts at the current time, unless in.setup has a start.
+// newSimulation returns a simulation whose virtual time starts at the --cluster file's start time, or else now.
 func newSimulation(in inputs, stderr io.Writer) (*simulation, error) {
 	s := &simulation{driver: newDriver(in.speed, stderr)}
 	cfg, err := s.use(in)
@@ -117,8 +117,8 @@ func newSimulation(in inputs, stderr io.Writer) (*simulation, error) {
 	return s, nil
 }
 
-// use makes in the current inputs. Containers that start afterwards follow the workload in these inputs. use also
-// returns the configuration for a new cluster.
+// use stores its argument in s.inputs, and returns the configuration for a cluster built from those inputs. Containers
+// that start afterwards behave as the new inputs specify.
 func (s *simulation) use(in inputs) (sim.Config, error) {
 	run, err := in.prepare(nil)
 	if err != nil {
@@ -135,8 +135,8 @@ func (s *simulation) use(in inputs) (sim.Config, error) {
 	return cfg, err
 }
 
-// replaceWorkload changes what containers do from now on. Exactly one argument must be non-nil. line comes from the
-// syntax of --do, and rules from the file format of --workload.
+// replaceWorkload changes how simulated containers behave from now on. The line argument is a parsed --do value, and
+// the rules argument is a parsed --workload file. Exactly one of them must be non-nil.
 func (s *simulation) replaceWorkload(line workload.Workload, rules *workload.Script) error {
 	return s.cluster.Do(func(c *sim.Cluster) error {
 		in := s.inputs
@@ -146,8 +146,8 @@ func (s *simulation) replaceWorkload(line workload.Workload, rules *workload.Scr
 	})
 }
 
-// assumptions returns a warning for each assumption that the simulation makes about o, such as how a container ends.
-// There is no warning for a container whose result follows from the command in the manifest alone.
+// assumptions returns a warning for each guess that the simulator makes about o, such as a container's exit code. It
+// omits the warning if the container's command alone determines the result.
 func (s *simulation) assumptions(o jobsim.Object) (warnings []string) {
 	run, err := s.inputs.prepare(s.neighbors(), o)
 	if err != nil {
@@ -161,7 +161,7 @@ func (s *simulation) assumptions(o jobsim.Object) (warnings []string) {
 	return warnings
 }
 
-// replaceable is a workload that can change while the cluster runs.
+// replaceable is a workload (a model of how containers behave) that can be swapped while the cluster runs.
 type replaceable struct {
 	current  *workload.Instance
 	replaced time.Time // the virtual time of the latest change

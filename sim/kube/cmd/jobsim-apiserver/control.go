@@ -27,7 +27,7 @@ import (
 // maxControlBody is the largest body of a request under /jobsim/, in bytes.
 const maxControlBody = 1 << 20
 
-// A service serves the Kubernetes API of the current simulation, and the routes under /jobsim/.
+// A service is the program's HTTP handler. It serves the Kubernetes API and the control routes under /jobsim/.
 type service struct {
 	flags   inputs
 	stderr  io.Writer
@@ -36,7 +36,7 @@ type service struct {
 	current atomic.Pointer[session]
 }
 
-// A session is a simulation that is being served. Its context ends at the next reset.
+// A session is a simulated cluster that is being served, with a context that POST /jobsim/reset cancels.
 type session struct {
 	*simulation
 	ctx context.Context
@@ -50,7 +50,7 @@ func newService(ctx context.Context, flags inputs, stderr io.Writer) (*service, 
 	return s, err
 }
 
-// start creates a simulation from in and makes it the current session. It cancels the requests of the previous session.
+// start builds a simulated cluster from the inputs and begins to serve it. It cancels requests to the previous cluster.
 func (s *service) start(in inputs) (*session, error) {
 	simulation, err := newSimulation(in, s.stderr)
 	if err != nil {
@@ -99,7 +99,7 @@ func (s *service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(answer) // an error means that the client has gone
 }
 
-// A call is a request under /jobsim/. If a call fails with an error other than a StatusError, the response is 400.
+// A call is an HTTP request to a control route under /jobsim/. Any error but a StatusError gives a 400 response.
 type call struct {
 	*http.Request
 	service *service
@@ -107,7 +107,7 @@ type call struct {
 	body    []byte
 }
 
-// commands are the routes that change the simulation.
+// commands maps the name of each /jobsim/ route that changes the simulation to its request format and handler.
 var commands = map[string]struct {
 	method     string
 	parameters []string
@@ -216,7 +216,7 @@ func (c *call) speed() error {
 	return nil
 }
 
-// documentField matches a field that a Workload document must have.
+// documentField matches the key of a field that every --workload file has, in YAML or JSON.
 var documentField = regexp.MustCompile(`\b(apiVersion|kind|rules)"?\s*:`)
 
 func (c *call) workload() error {

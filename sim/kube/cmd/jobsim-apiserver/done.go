@@ -9,14 +9,14 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// stuckAfter is the virtual time that untilDone waits before it treats an inactive Job as stuck. A Job on a lost node
-// is inactive until its pods are evicted, so stuckAfter exceeds the default eviction delay.
+// stuckAfter is the virtual time that untilDone waits before it treats an inactive Job as stuck. It exceeds the default
+// eviction delay, because a Job on a lost node is inactive until its pods are evicted.
 const stuckAfter = 10 * time.Minute
 
-// untilDone returns a goal that is reached when every Job has finished or is stuck.
+// untilDone returns a stop condition for advancing virtual time: every Job has finished or is stuck.
 //
-// An active CronJob keeps creating Jobs, so its cluster never becomes idle. The goal then waits only for the Jobs that
-// already exist. After stuckAfter, any of those Jobs that cannot make progress by itself counts as stuck.
+// If a CronJob is active, the condition covers only the Jobs that already exist, because new Jobs never stop coming.
+// Once stuckAfter has passed, such a Job counts as stuck if it cannot make progress by itself.
 func untilDone() goal {
 	var waiting []*job.Job
 	var earliest time.Duration // in a cluster with a CronJob, the earliest time at which a Job counts as stuck

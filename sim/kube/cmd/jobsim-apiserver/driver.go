@@ -19,19 +19,18 @@ const (
 	maxSpeed = 100_000
 	never    = time.Duration(math.MaxInt64)
 
-	// lockTime is the real time for which the driver runs the simulation before it unlocks the cluster to let requests
-	// in.
+	// lockTime is how long, in real time, the simulation runs before the cluster is unlocked to let requests in.
 	lockTime = time.Millisecond
-	// sliceTime is how long, in real time, a goroutine runs the simulation before it releases the driver's lock.
+	// sliceTime is how long, in real time, one goroutine may run the simulation before another gets a turn.
 	sliceTime = 20 * time.Millisecond
-	// maxDelay is the longest real time that a request waits for the simulation to catch up with the driver's clock.
+	// maxDelay is the longest real time that a request waits for a lagging simulation to catch up.
 	maxDelay = 200 * time.Millisecond
-	// maxLag is how far, in real time, the simulation may fall behind the driver's clock before that clock is set back.
+	// maxLag is the longest delay, in real time, that a simulation running behind its set speed tries to make up.
 	maxLag = time.Second
 )
 
-// A driver advances a cluster's virtual time. Unlike a [sim.Live], it unlocks the cluster between
-// tasks, so requests are served even if the cluster cannot keep up. It is safe for concurrent use.
+// A driver advances a cluster's virtual time. Unlike a [sim.Live], it unlocks the cluster between simulation events, so
+// requests are served even if the simulation cannot keep up with its set speed. It is safe for concurrent use.
 type driver struct {
 	cluster *kube.Cluster
 	stderr  io.Writer
@@ -51,8 +50,8 @@ type driver struct {
 	failure   error // the error that has stopped the simulation
 }
 
-// A goal returns the virtual time to which the driver should advance the cluster. The goal is reached if that time is
-// not in the future. The driver calls a goal only after all tasks at the current virtual time have run.
+// A goal is a stop condition for advancing a cluster. It returns the virtual time to advance to, and is reached if that
+// time is not in the future. It is called only after all simulation events at the current virtual time have run.
 type goal func(*sim.Cluster) time.Duration
 
 func newDriver(speed float64, stderr io.Writer) *driver {
@@ -69,8 +68,8 @@ func (d *driver) withLock(ctx context.Context, f func()) {
 	}
 }
 
-// changed wakes the goroutine that runs follow. Call it after anything that may have changed the cluster or the
-// driver's clock.
+// changed wakes the background goroutine that advances virtual time (see driver.follow). Call it after anything that
+// may have changed the cluster, its time or its speed.
 func (d *driver) changed() {
 	select {
 	case d.wake <- struct{}{}:
@@ -78,15 +77,15 @@ func (d *driver) changed() {
 	}
 }
 
-// clock returns the virtual time that the cluster should have.
+// clock returns the virtual time that the cluster should have reached by now at the set speed.
 func (d *driver) clock() time.Duration {
 	return d.base + time.Duration(min(float64(time.Since(d.since))*d.speed, float64(maxTime-d.base+time.Second)))
 }
 
-// run runs the cluster until g is reached or the real-time deadline passes. It reports whether g was reached.
+// run runs the cluster until the stop condition g is met or the real-time deadline passes. It reports whether g is met.
 //
-// It runs many tasks in one call of Do. RunUntil would lock the cluster twice per task, which doubles the cost.
-// Bypassing RunUntil is safe because no other caller, clock or synctest bubble advances this cluster.
+// It runs many simulation events per Cluster.Do call, because Cluster.RunUntil locks twice per event, which doubles the
+// cost. Bypassing RunUntil is safe because no other caller, clock or synctest bubble advances this cluster.
 func (d *driver) run(deadline time.Time, g goal) (reached bool) {
 	for late := false; !reached && !late && d.failure == nil; late = time.Now().After(deadline) {
 		err := d.cluster.Do(func(c *sim.Cluster) (err error) {
@@ -106,7 +105,7 @@ func (d *driver) run(deadline time.Time, g goal) (reached bool) {
 	return reached
 }
 
-// step runs the simulation's next task, or advances to the time that g returns if that is earlier.
+// step runs the next simulation event, or advances to the time that g returns if that time is earlier.
 func step(c *sim.Cluster, g goal) (reached bool, err error) {
 	if now, next := c.Elapsed(), nextTask(c); next > now {
 		switch end := g(c); {
@@ -126,8 +125,8 @@ func nextTask(c *sim.Cluster) time.Duration {
 	return never
 }
 
-// catchUp runs the simulation until it reaches the driver's clock or real time reaches deadline. If the simulation is
-// then still more than maxLag behind, catchUp sets the clock back to the simulation's time.
+// catchUp runs the simulation up to the target virtual time, d.clock(), or until the real-time deadline. If the
+// simulation is then still more than maxLag behind, catchUp moves the target back to the simulation's time.
 func (d *driver) catchUp(deadline time.Time) {
 	end := d.clock()
 	reached := d.run(deadline, func(*sim.Cluster) time.Duration { return end })
@@ -141,8 +140,8 @@ func (d *driver) catchUp(deadline time.Time) {
 	}
 }
 
-// settle runs the simulation for up to maxDelay to catch up with the driver's clock, so that a request sees the effects
-// of earlier requests.
+// settle runs the simulation events that are already due, for at most maxDelay. It is called before each request so
+// that the request sees the effects of earlier requests.
 func (d *driver) settle(ctx context.Context) {
 	deadline := time.Now().Add(maxDelay)
 	ctx, cancel := context.WithDeadline(ctx, deadline)
@@ -150,8 +149,8 @@ func (d *driver) settle(ctx context.Context) {
 	d.withLock(ctx, func() { d.catchUp(deadline) })
 }
 
-// follow runs each task of the simulation when the driver's clock reaches it, until ctx is done. If the simulation
-// fails at a nonzero speed, follow returns the error so that the program exits. Otherwise clients would wait forever.
+// follow advances virtual time at the set speed until ctx is done. If the simulation fails while the speed is nonzero,
+// follow returns the error. The program then exits, because clients would otherwise wait forever.
 func (d *driver) follow(ctx context.Context) (err error) {
 	for err == nil && ctx.Err() == nil {
 		sleep := never
@@ -176,8 +175,8 @@ func (d *driver) follow(ctx context.Context) (err error) {
 	return err
 }
 
-// advance runs the simulation as fast as possible until it reaches g, and moves the driver's clock forward to match. It
-// stops early if ctx is done, if the simulation fails, or if a step scheduled by the --cluster file fails.
+// advance fast-forwards virtual time until the stop condition g is met. It returns early with an error if ctx is done,
+// if the simulation fails, or if an action scheduled by the --cluster file fails.
 func (d *driver) advance(ctx context.Context, g goal) (err error) {
 	for reached := false; !reached && err == nil; {
 		if ctx.Err() != nil {
@@ -205,7 +204,7 @@ func (d *driver) advance(ctx context.Context, g goal) (err error) {
 	return err
 }
 
-// setSpeed changes the speed from the cluster's current time on.
+// setSpeed sets how many virtual seconds pass per real second from now on.
 func (d *driver) setSpeed(ctx context.Context, speed float64) {
 	d.withLock(ctx, func() { d.speed, d.base, d.since = speed, d.now, time.Now() })
 }

@@ -25,7 +25,7 @@ users:
   user: {token: %q}
 `
 
-// writeKubeconfig creates the kubeconfig of s with mode 0600, and fails if path exists. Readers
+// writeKubeconfig writes a kubeconfig for the server s to a new file with mode 0600. It fails if path exists. Readers
 // never see a partial file. The returned function removes the file, unless the file has changed.
 func writeKubeconfig(path string, s *server) (remove func(), err error) {
 	text := fmt.Sprintf(kubeconfigFormat, s.url, base64.StdEncoding.EncodeToString(s.authority), s.token)

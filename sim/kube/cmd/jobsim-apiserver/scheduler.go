@@ -10,15 +10,15 @@ import (
 
 // These constants bound the real time for which advance waits for an external scheduler.
 const (
-	// bindTime is the longest wait for the scheduler if a pending pod fits a node. preemptTime applies if none fits.
+	// bindTime limits the wait for an external scheduler if a pending pod fits a node. Otherwise preemptTime does.
 	bindTime    = 3 * time.Second
 	preemptTime = 200 * time.Millisecond
 	pollTime    = 2 * time.Millisecond
-	// maxTimeouts is how many times in a row bindTime may expire before advance stops waiting for the scheduler.
+	// maxTimeouts is the number of consecutive timeouts after which an external scheduler is no longer waited for.
 	maxTimeouts = 5
 )
 
-// A schedulerWait tracks the driver's wait for an external scheduler to bind pods. Virtual time is paused meanwhile.
+// A schedulerWait is the state of a wait for an external scheduler to bind pods. Virtual time is paused meanwhile.
 type schedulerWait struct {
 	state    queueState
 	deadline time.Time // the real time at which to stop waiting; zero once the wait has timed out, until state changes

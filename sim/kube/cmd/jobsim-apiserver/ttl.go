@@ -7,8 +7,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// delayTTL makes the TTL-after-finished controller see each change two real seconds late at the given speed. The lag is
-// at most one virtual hour. If cfg already sets a lag for that controller, delayTTL keeps it.
+// delayTTL configures the TTL-after-finished controller to see each change two real seconds late, but at most one
+// virtual hour late. speed is in virtual seconds per real second. If cfg already sets this lag, it is kept.
 //
 // Helm needs the lag: it fails if a hook Job is deleted before or while Helm watches the Job. Without a lag, a Job with
 // ttlSecondsAfterFinished: 0 is deleted as soon as it finishes.

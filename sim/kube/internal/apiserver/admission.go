@@ -25,8 +25,8 @@ import (
 // that needs their verdict returns a *pendingVerdict before it has changed anything. The server then
 // calls the webhooks and runs the handler again. A verdict counts only while the object is unchanged.
 
-// maxReviews limits the calls of the mutating or the validating webhooks for one object in one request. The server
-// repeats a call if another client changes the object while the webhooks run.
+// maxReviews limits how often one request runs an admission phase (mutating or validating) for one object. The server
+// repeats a phase if another client changes the object while the webhooks run.
 const maxReviews = 10
 
 // verdictKey identifies one admission phase, mutating or validating, for one object.
@@ -42,8 +42,8 @@ type verdict struct {
 	reviews int
 }
 
-// pendingVerdict is the error that a request handler returns if admission webhooks must be called first. The server
-// then unlocks the cluster, invokes the call field, and runs the handler again.
+// pendingVerdict is the error that a request handler returns if it needs the result of admission webhooks. The server
+// then unlocks the cluster, calls the webhooks through the call field, and runs the handler again.
 type pendingVerdict struct {
 	call func()
 }

@@ -140,7 +140,7 @@ func establish(crd *unstructured.Unstructured, now time.Time) error {
 	return err
 }
 
-// installAll installs the CustomResourceDefinitions among the documents in data, and counts them.
+// installAll installs the CustomResourceDefinitions in a YAML or JSON stream, and returns how many it installed.
 func (s *Server) installAll(data []byte) (n int, err error) {
 	for documents := yaml.NewYAMLOrJSONDecoder(bytes.NewReader(data), 4096); ; {
 		var document any

@@ -27,7 +27,7 @@ type definition struct {
 	rules   map[schema.GroupVersionKind]Rules // compiled on first use
 	// types returns the type information that server-side apply uses to merge objects.
 	types func() (managedfields.TypeConverter, error)
-	// converts is true if the versions need a conversion webhook.
+	// converts reports whether the CustomResourceDefinition's conversion strategy is Webhook.
 	converts bool
 }
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 )
 
-// maxFile is the size of the largest file that is read, in bytes. Manifests have the same limit.
+// maxFile is the largest file that ReadFile accepts, in bytes. jobsim has the same limit for manifests.
 const maxFile = 32 << 20
 
 // ReadFile is like [os.ReadFile], but refuses a file that is too large or has no end.

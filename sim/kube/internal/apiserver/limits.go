@@ -17,13 +17,13 @@ import (
 // These limits bound the time for which one request holds the cluster's lock. The cost of a patch
 // grows with the square of its depth, and with the square of the length of its lists.
 const (
-	// maxDepth is how deep the objects and lists of a body may nest. A CronJob reaches about 20.
+	// maxDepth limits the nesting of objects and lists in a request body. A CronJob nests about 20 levels deep.
 	maxDepth = 100
 	// maxStoredDepth limits how deep a stored object may nest, because repeated patches can each add levels. It exceeds
 	// maxDepth to leave room for managedFields.
 	maxStoredDepth = 2 * maxDepth
-	// maxPatchItems limits the operations of a JSON patch, as kube-apiserver does, and the items of
-	// each list in any other patch.
+	// maxPatchItems limits the number of operations in a JSON patch, as kube-apiserver does. In other types of patch,
+	// it limits the length of each list.
 	maxPatchItems = 10_000
 )
 

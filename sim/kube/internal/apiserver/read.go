@@ -97,9 +97,8 @@ func (r *request) list() (*response, error) {
 	return &response{value: deferred(func() (runtime.Object, error) { return r.buildList(list, objectsOf(rows)) })}, nil
 }
 
-// buildList converts items to the list or Table that the client asks for. It must be called without the cluster's lock,
-// because a long list takes seconds to build. Table rows need the store, so buildList takes the lock for 100 rows at a
-// time.
+// buildList converts items to the list or Table that the client asks for. Call it without the cluster's lock, because a
+// long list takes seconds to build. For a Table, it takes the lock for 100 rows at a time, because rows read the store.
 func (r *request) buildList(m metav1.ListMeta, items []objects.Object) (runtime.Object, error) {
 	if r.view() != asTable {
 		return r.presentList(nil, m, items), nil

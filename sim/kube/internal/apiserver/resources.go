@@ -14,7 +14,7 @@ import (
 // resource describes one version of a resource.
 type resource struct {
 	gvk schema.GroupVersionKind
-	// storage identifies the table that holds the objects. All versions of a custom resource share one table.
+	// storage is the key under which the objects are stored. All versions of a custom resource have the same key.
 	storage                    schema.GroupVersionResource
 	singular                   string
 	shortNames, categories     []string

@@ -72,7 +72,7 @@ type Server struct {
 	do      func(func(Store) error) error
 	traffic traffic
 
-	// The remaining fields are guarded by the cluster's lock. Use them only in a function passed to do.
+	// The remaining fields are guarded by the cluster's lock. Use them only in a callback passed to Server.do.
 	resources []*resource
 	crdsRead  int64                      // the revision of the CustomResourceDefinitions from which resources was built
 	current   *request                   // the request in progress, or nil if there is none
@@ -101,7 +101,7 @@ func (s *Server) Warn(texts ...string) {
 // with more than 100 headers.
 const maxWarnings = 50
 
-// request is a request for a resource.
+// request holds an HTTP request to the Kubernetes API and the state needed to serve it.
 type request struct {
 	*http.Request
 	*resource
@@ -131,8 +131,8 @@ type response struct {
 	dropped <-chan struct{}
 }
 
-// respond serves a request and returns its response, which is a Status if the request fails. It calls admission
-// webhooks without the cluster's lock, and runs the handler again after each call.
+// respond serves a request and returns its response, which is a Status if the request fails. If the request's handler
+// needs admission webhooks, respond calls them without the cluster's lock and then runs the handler again.
 func (s *Server) respond(r *http.Request) (answer *response) {
 	req := &request{Request: r, server: s, query: r.URL.Query(), verdicts: map[verdictKey]verdict{}}
 	s.traffic.requests.Add(1)
@@ -245,10 +245,10 @@ func (r *request) options(into runtime.Object) error {
 	return badRequest(scheme.ParameterCodec.DecodeParameters(r.query, schema.GroupVersion{Version: "v1"}, into))
 }
 
-// rows returns the table of the request's resource.
+// rows returns the stored objects of the request's resource.
 func (r *request) rows() *table.Table { return r.store.Table(r.storage) }
 
-// existing returns the object that the request names, which must not be modified.
+// existing returns the stored object that the request names. The caller must not modify the object.
 func (r *request) existing() (objects.Object, error) {
 	if o := r.rows().Get(r.key); o != nil {
 		return clientView(o), nil

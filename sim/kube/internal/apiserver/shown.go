@@ -64,7 +64,7 @@ func defaultPodSpec(s *corev1.PodSpec) {
 }
 
 // addContainerIDs fills in the missing container IDs in p's status, including lastState. An ID is a hash of the pod's
-// UID, the container's name and the instance number (see [pod.Pod.LogRun]), so each restart gets a new ID.
+// UID, the container's name and how many times the container has started, so each restart gets a new ID.
 func addContainerIDs(p *corev1.Pod) {
 	for _, s := range pointersTo(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
 		id := func(run int32) string {
@@ -85,8 +85,8 @@ func addContainerIDs(p *corev1.Pod) {
 	}
 }
 
-// undoClientView returns o, a client's update of stored, without the defaults and container IDs that clientView added.
-// It keeps the values that the client has changed.
+// undoClientView returns o without the defaults and container IDs that the server adds to responses (see clientView). o
+// is a client's update of the stored object. Values that the client has changed are kept.
 func undoClientView(o, stored objects.Object) objects.Object {
 	if simulatedPodSpec(o) == nil {
 		return o
@@ -110,7 +110,7 @@ func undoClientView(o, stored objects.Object) objects.Object {
 	return o
 }
 
-// restore sets *field to stored if *field still equals shown, the value that the client was given.
+// restore resets *field to the stored value if *field still equals the value that was shown to the client.
 func restore[T any](field *T, stored, shown T) {
 	if equality.Semantic.DeepEqual(*field, shown) {
 		*field = stored

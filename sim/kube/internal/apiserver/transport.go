@@ -52,8 +52,8 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// interruptWrites unblocks writes to a client that has stopped reading: they fail one second after dropped is closed.
-// The delay lets a client that still reads see the stream end normally. Call stop when the response is done.
+// interruptWrites makes writes to the response fail one second after the dropped channel is closed. This unblocks a
+// write to a stalled client, but lets a reading client see the stream end normally. Call stop after the response.
 func interruptWrites(control *http.ResponseController, dropped <-chan struct{}) (stop func()) {
 	finished := make(chan struct{})
 	go func() {

@@ -149,8 +149,8 @@ func (s *Server) newWatchQueue() *watchQueue {
 	return &watchQueue{Queue: table.NewQueue(func(e table.Event) table.Event { return e }, true), traffic: &s.traffic}
 }
 
-// addWatch registers the queue of a new watch, so that flush waits for that watch after each later write request. The
-// caller must have exclusive access to the cluster.
+// addWatch registers the event queue of a new watch. Later write requests wait briefly for the watch's client to
+// receive their events (see flush). The caller must have exclusive access to the cluster.
 func (s *Server) addWatch(d *watchQueue) {
 	s.traffic.watches.Add(1)
 	s.watches = append(slices.DeleteFunc(slices.Clone(s.watches), (*watchQueue).Stopped), d)

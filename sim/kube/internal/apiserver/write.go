@@ -71,8 +71,8 @@ func (r *request) manager() objects.Manager {
 	return objects.Manager{Name: name, Kind: r.gvk, Subresource: r.subresource, Types: r.mergeTypes()}
 }
 
-// replace serves a create, update or patch other than a server-side apply. It applies restrict to o, updates o's
-// managedFields, and saves o. old is nil if o is new.
+// replace serves a create, update or patch other than a server-side apply. It drops the changes that the request may
+// not make (see request.restrict), updates o's managedFields, and saves o. old is nil if o is new.
 func (r *request) replace(old, o objects.Object, dryRun []string) (*response, error) {
 	o, err := r.restrict(old, o)
 	if err != nil {
@@ -104,7 +104,7 @@ func (r *request) restrict(old, o objects.Object) (_ objects.Object, err error) 
 	return o, nil
 }
 
-// save admits and stores o, which replaces old. old is nil if o is new.
+// save runs admission and validation on o, and stores it. old is the previous version, or nil if o is new.
 func (r *request) save(old, o objects.Object, dryRun []string) (*response, error) {
 	o, err := r.callMutating(old, o, dryRun)
 	if err != nil {
@@ -148,8 +148,8 @@ func (r *request) write(old, o objects.Object, dryRun []string) (objects.Object,
 	return r.store.Update(r.storage, undoClientView(o, r.rows().Get(r.key)), r.subresource, dryRun)
 }
 
-// warnOfAssumptions adds a warning for each assumption that the simulation makes about a Job, CronJob or Pod, such as
-// how its containers end. It does nothing for other kinds, or if Server.Assumptions is nil.
+// warnOfAssumptions adds a response warning for each guess that the simulator makes about a Job, CronJob or Pod, such
+// as a container's exit code. The messages come from Server.Assumptions, if that is set.
 func (r *request) warnOfAssumptions(o objects.Object) {
 	if r.server.Assumptions != nil && simulatedPodSpec(o) != nil {
 		r.server.Warn(r.server.Assumptions(r.store.Simulated(o))...)
@@ -161,7 +161,7 @@ var (
 	errModified  = errors.New("the object has been modified; please apply your changes to the latest version and try again")
 )
 
-// admit resets the metadata that only the server may set, and validates the rest.
+// admit resets the metadata fields of o that only the server may set, and validates the other metadata.
 func (r *request) admit(old, o objects.Object) error {
 	switch {
 	case old == nil && o.GetResourceVersion() != "":

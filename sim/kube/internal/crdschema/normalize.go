@@ -17,8 +17,8 @@ func (s *Schema) Prune(resource map[string]any) (unknown []string) {
 	return unknown
 }
 
-// prune deletes the fields within value that the schema node does not declare, and appends their paths to unknown. If
-// keep is true, value keeps its own undeclared fields. Array items inherit preserve-unknown-fields this way.
+// prune recursively deletes the fields of value that its schema, node, does not declare, and appends their paths to
+// *unknown. If keep is true, value is treated as if node set x-kubernetes-preserve-unknown-fields, which items inherit.
 func prune(value any, node *spec.Schema, path *field.Path, keep bool, unknown *[]string) {
 	if node == nil {
 		node = new(spec.Schema)

@@ -54,7 +54,8 @@ var builtinTypes = sync.OnceValue(func() managedfields.TypeConverter {
 	return applyconfigurations.NewTypeConverter(scheme.Scheme)
 })
 
-// prepare returns apimachinery's field manager for m, and unstructured copies of old (live) and o (changed).
+// prepare returns apimachinery's field manager for m. It also returns old and o in unstructured form, as the results
+// live and changed.
 func (m Manager) prepare(old, o Object) (fields *managedfields.FieldManager, live, changed Object, err error) {
 	types, empty := managedfields.NewDeducedTypeConverter(), New(m.Kind)
 	if m.Types != nil {

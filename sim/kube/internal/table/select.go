@@ -59,7 +59,7 @@ func (s Selector) matches(row *Row) bool {
 		s.byLabel.Matches(labels.Set(row.Object().GetLabels())) && (s.byField.Empty() || s.byField.Matches(s.fieldsOf(row.Object())))
 }
 
-// sorted returns the rows that match, ordered by key.
+// sorted returns the stored objects that match s, ordered by key.
 func (s Selector) sorted(rows map[Key]*Row) (selected []*Row) {
 	for _, row := range rows {
 		if s.matches(row) {
@@ -126,7 +126,7 @@ func fieldsToSelect(o objects.Object) fields.Set {
 	return set
 }
 
-// addReference adds the fields of the object that an event is about.
+// addReference adds to set the selectable fields of ref, the object that an Event is about, with path as their prefix.
 func addReference(set fields.Set, path string, ref corev1.ObjectReference) {
 	set[path+".kind"] = ref.Kind
 	set[path+".namespace"] = ref.Namespace

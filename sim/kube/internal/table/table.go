@@ -49,7 +49,7 @@ type change struct {
 	deleted  bool
 }
 
-// history is the minimum number of recent changes that a table keeps.
+// history is the minimum number of recent changes that are kept for each resource.
 const history = 1_000
 
 // Table holds the objects of one resource.

@@ -28,7 +28,7 @@ import (
 	"k8s.io/utils/ptr"
 )
 
-// maxBytes limits the size of a hook's response, and the data that its patch may copy.
+// maxBytes limits the size of a webhook's response, and the bytes that copy operations in its JSON patch may add.
 const maxBytes = 8 << 20
 
 // Result is the outcome of calling the hooks for a request.
