@@ -39,8 +39,8 @@ func checkNoControllerManager(ctx context.Context, client kubernetes.Interface) 
 	return errors.New("the cluster has a kube-controller-manager, whose Job controller would create the same pods: stop it, " + wayOut)
 }
 
-// checkNoNodes returns an error if the cluster has a real Node, or if its Nodes cannot be listed. A Node is a
-// placeholder rather than a real Node if it has the simulated node's name and no kubelet has registered it.
+// checkNoNodes returns an error if the cluster has a real Node, or if its Nodes cannot be listed. It allows one
+// placeholder Node, which must be named [sim.DefaultNode] and have no kubelet.
 func checkNoNodes(ctx context.Context, client kubernetes.Interface) error {
 	nodes, err := client.CoreV1().Nodes().List(ctx, metav1.ListOptions{Limit: 2}) // two are enough, because at most one Node is allowed
 	if err != nil {

@@ -27,7 +27,7 @@ import (
 // The clients and [Cluster.Do] are safe for concurrent use. Only one call of
 // Run, RunFor, RunUntil or Follow may be active at a time.
 type Cluster struct {
-	// mu guards the fields from sim to mirrors. While Follow is active, the lock of [sim.Live.Do] guards them instead.
+	// mu guards the next group of fields. While [Cluster.Follow] is active, [sim.Live.Do]'s lock guards them instead.
 	mu   gate.Mutex
 	live atomic.Pointer[follower]
 
@@ -121,8 +121,8 @@ func (k *Cluster) Do(f func(*sim.Cluster) error) error {
 	})
 }
 
-// do locks the cluster and calls f, which must be this package's own code. Unlike Do, it does not mark f as a user's
-// callback, and does not send Node changes to watches afterwards.
+// do locks the cluster and calls f. It is for this package's own code. Unlike the exported Do, it does not treat f as a
+// user's callback, and does not send Node changes to watches afterwards.
 func (k *Cluster) do(f func(*sim.Cluster) error) error {
 	if fatalErr := k.fatalErr.Load(); fatalErr != nil {
 		return *fatalErr
@@ -141,8 +141,8 @@ func (k *Cluster) do(f func(*sim.Cluster) error) error {
 	return f(k.sim)
 }
 
-// wakeRun wakes Run, RunFor or RunUntil if it is sleeping until the simulation's next task. Call it after a change that
-// may have scheduled an earlier task.
+// wakeRun interrupts the sleep of Run, RunFor or RunUntil, which sleep until the next scheduled step of the simulation.
+// Call it after a change that may have scheduled an earlier step.
 func (k *Cluster) wakeRun() {
 	select {
 	case k.wake <- struct{}{}:
@@ -221,9 +221,9 @@ func (k *Cluster) changed(e sim.WatchEvent) {
 	}
 }
 
-// baseOf returns the base of the new object with metadata m, or nil if it has none. A base is a k8s.io/api object that
-// supplies the fields that jobsim's types lack. If a client created the object, the base is the object as sent. If a
-// controller created it, the base is the owner's template.
+// baseOf returns the k8s.io/api object that supplies the fields that jobsim's types lack, for the new object with
+// metadata m. If a client created the new object, that is the object as sent. If a controller created it, that is the
+// owner's template. baseOf returns nil if there is neither.
 func (k *Cluster) baseOf(m *jobsim.ObjectMeta) object {
 	if k.pendingBase != nil {
 		return k.pendingBase

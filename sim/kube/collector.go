@@ -147,8 +147,8 @@ func (g *collector) finishWaiting(owner types.UID) {
 	})
 }
 
-// collectAfter calls write and then runs the garbage collector's queued work. If the server's HoldControllers option is
-// set, that work is postponed until the simulation next runs. The caller must hold the cluster's lock.
+// collectAfter calls the function write and then runs the garbage collector's queued work. If the API server's
+// HoldControllers option is set, that work waits until the simulation next runs. The caller must lock the cluster.
 func (t *tracker) collectAfter(write func() error) error {
 	k := t.cluster
 	if !k.server.HoldControllers || k.collector.busy {
@@ -190,7 +190,7 @@ func (t *tracker) collectNow(write func() error) error {
 	return err
 }
 
-// edit updates the object identified by at with the changes that f makes. It does nothing if there is no such object.
+// edit calls f on a copy of the object at the given address, and stores the result. A missing object is not an error.
 func (t *tracker) edit(at address, f func(object)) error {
 	o := t.cluster.table(at.gvr).Get(at.Key)
 	if o == nil {
@@ -208,8 +208,8 @@ func (t *tracker) dropFinalizer(at address, name string) error {
 	})
 }
 
-// disown deletes the object identified by at, which is a dependent of owner. If policy is Orphan or
-// the dependent has other owners, disown only removes the dependent's reference to owner.
+// disown deletes the object at the given address, because its owner is terminating or gone. If policy is Orphan or the
+// object has other owners, disown keeps the object and only removes its reference to that owner.
 func (t *tracker) disown(at address, owner types.UID, policy metav1.DeletionPropagation) error {
 	if _, owned := t.cluster.collector.dependents[owner][at]; !owned {
 		return nil

@@ -11,7 +11,8 @@ import (
 )
 
 // notifyControllers schedules the reaction of Kubernetes' controllers to a write of o, which is not a Job, CronJob or
-// Pod. The controllers do not react until the simulation runs, so a test can set up any state first.
+// Pod. For example, a new namespace gets a ServiceAccount. The reaction waits until the simulation runs, so that a test
+// can set up any state first.
 func (t *tracker) notifyControllers(at address, o object, deleted bool) {
 	switch {
 	case at.gvr == namespacesResource && !deleted:

@@ -38,8 +38,8 @@ func copyValue(dst, src reflect.Value) {
 	}
 }
 
-// copyExtra converts between the Extra field of jobsim's pod.Spec or pod.Container and the matching fields of the
-// k8s.io/api type. If src is a jobsim type whose Extra is nil, dst keeps its values of those fields.
+// copyExtra copies the fields that jobsim's pod.Spec and pod.Container group in a struct named Extra, to or from the
+// k8s.io/api type, which has them inline. If src has a nil Extra, those fields of dst are left unchanged.
 func copyExtra(dst, src reflect.Value) {
 	switch from := src.Addr().Interface().(type) {
 	case *pod.Spec:
@@ -61,7 +61,7 @@ func copyIfSet[T any](dst reflect.Value, extra *T) {
 	}
 }
 
-// extraOf copies the matching fields of src into a new T. It returns nil if they are all zero.
+// extraOf returns a new T, filled from the fields of src with the same JSON names. It returns nil if that T is zero.
 func extraOf[T any](src reflect.Value) *T {
 	extra := new(T)
 	v := reflect.ValueOf(extra).Elem()
@@ -125,8 +125,8 @@ func copyLeaf(dst, src reflect.Value) bool {
 	return true
 }
 
-// copyOptional reports whether dst or src is a pointer, and if so copies src to dst. It handles fields that
-// are a pointer in only one type, such as lastProbeTime. A nil pointer corresponds to the zero value.
+// copyOptional copies src to dst if either is a pointer, and reports whether it did. It is for fields such as
+// lastProbeTime, which are a pointer in one struct type and a value in the other. Nil corresponds to the zero value.
 func copyOptional(dst, src reflect.Value) bool {
 	switch {
 	case (dst.Kind() == reflect.Pointer || src.Kind() == reflect.Pointer) && src.IsZero():
@@ -153,8 +153,8 @@ func copyPointer(dst, src reflect.Value) {
 	copyValue(dst.Elem(), src.Elem())
 }
 
-// copySlice replaces dst with a copy of src. Each new element starts as the corresponding element of the old dst (see
-// matchingIndex), so that it keeps the fields that only dst's element type has.
+// copySlice replaces dst with a copy of src, whose element type may differ. Fields that only dst's element type has
+// keep their values from the matching element of the old dst (see matchingIndex).
 func copySlice(dst, src reflect.Value) {
 	if src.IsNil() {
 		dst.SetZero()

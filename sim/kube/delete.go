@@ -20,7 +20,7 @@ func valueOf[T any](options *T) (value T) {
 	return value
 }
 
-// deleteAll deletes the selected objects.
+// deleteAll deletes the objects of the resource gvr in namespace ns that match the selectors in the ListOptions.
 func (t *tracker) deleteAll(gvr schema.GroupVersionResource, ns string, opts metav1.DeleteOptions, selected metav1.ListOptions) error {
 	selector, err := fakeSelector(gvr, ns, selected)
 	if err != nil {
@@ -69,10 +69,10 @@ func isCalledBy(function string) bool {
 	return bytes.Contains(debug.Stack(), []byte("sigs.k8s.io/controller-runtime/pkg/client/fake."+function+"("))
 }
 
-// clearFinalizers removes all finalizers from a terminating Job, CronJob or Pod. If an update leaves a terminating
-// object without finalizers, controller-runtime's fake client discards the update and calls Delete instead.
-// clearFinalizers redoes the finalizer removal. If there are no finalizers to remove, it returns an error, because the
-// whole update would be lost.
+// clearFinalizers removes all finalizers from a terminating Job, CronJob or Pod. It is needed because
+// controller-runtime's fake client discards an update that leaves a terminating object without finalizers, and calls
+// Delete instead. If the object already has no finalizers, clearFinalizers returns an error, because the whole update
+// would be lost.
 func (t *tracker) clearFinalizers(k *kind, ns, name string) error {
 	return t.write(func(c *sim.Cluster) error {
 		if o := c.Object(k.gvk.Kind, ns, name); o != nil && len(o.GetObjectMeta().Finalizers) == 0 {

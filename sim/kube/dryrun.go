@@ -56,8 +56,8 @@ func (t *tracker) checkUpdate(k *kind, o object) (updated object, err error) {
 	return updated, k.apiError(o.GetName(), err)
 }
 
-// warnOfDryRun adds to the response the API warnings for creating o, or for updating old to o if old is not nil. The
-// simulation itself reports these warnings only for requests that are not dry runs.
+// warnOfDryRun adds API warnings to the response to a dry-run request: the warnings for creating o, or for updating old
+// to o if old is not nil. It is needed because the simulation reports warnings only for real writes.
 func (k *Cluster) warnOfDryRun(o, old jobsim.Object) {
 	var warnings []string
 	switch o := o.(type) {

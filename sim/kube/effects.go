@@ -17,7 +17,7 @@ import (
 	"github.com/jobsim/jobsim/sim/policy"
 )
 
-// referenceKinds maps resource names to kinds, for the objects that a pod can refer to and Config.Missing can list.
+// referenceKinds maps resource names to kinds, for the objects that a pod can refer to and a user can declare missing.
 var referenceKinds = map[string]string{
 	"secrets": "Secret", "configmaps": "ConfigMap", "serviceaccounts": "ServiceAccount", "persistentvolumeclaims": "PersistentVolumeClaim",
 }
@@ -64,7 +64,7 @@ func neighborOf(o object) (n pod.Neighbor, ready int32) {
 	return n, ready
 }
 
-// declaredMissing returns a reference to o, and reports whether Config.Missing names o.
+// declaredMissing returns o's kind, namespace and name, and reports whether the user listed o in [sim.Config.Missing].
 func (k *Cluster) declaredMissing(gvr schema.GroupVersionResource, o object) (sim.Reference, bool) {
 	ref := sim.Reference{Kind: referenceKinds[gvr.Resource], Namespace: o.GetNamespace(), Name: o.GetName()}
 	return ref, gvr.Group == "" && slices.ContainsFunc(k.missing, func(m sim.Reference) bool {

@@ -16,8 +16,8 @@ func (k *Cluster) enter() error {
 
 var errInside = errors.New("kube: a function that the cluster calls, such as that of At or a Workload, must not use its clients, but the cluster that it is given")
 
-// refusedCallback reports whether err is the error for a request made from a callback, such as a Workload. Callbacks
-// run with the cluster locked, so they cannot lock it again. It returns false once the cluster has a fatal error.
+// refusedCallback reports whether err means that a request was refused because it came from a user's callback, which
+// already holds the cluster's lock. It always returns false once the cluster has a fatal error.
 func (k *Cluster) refusedCallback(err error) bool {
 	return k.fatalErr.Load() == nil && (errors.Is(err, errInside) || errors.Is(err, sim.ErrInsideLive))
 }

@@ -19,8 +19,8 @@ func isEvents(gvr schema.GroupVersionResource) bool {
 	return gvr == eventsResource || gvr == eventsV1Resource
 }
 
-// mirrorEventsV1 brings the table of events.k8s.io Events up to date. The first call copies all core Events to that
-// table, and makes copyEvent copy later changes.
+// mirrorEventsV1 brings the Events in the API group events.k8s.io up to date with the core Events. The first call
+// copies all core Events, and turns on the copying of later changes (see copyEvent).
 func (k *Cluster) mirrorEventsV1() {
 	core := k.currentTable(eventsResource)
 	if k.copiesEvents {
@@ -32,8 +32,8 @@ func (k *Cluster) mirrorEventsV1() {
 	}
 }
 
-// copyEvent copies a change to a core Event to events.k8s.io, or the reverse. The copy has the same revision. It does
-// nothing if the resource from is not one of the two Event resources.
+// copyEvent copies a change to a core Event to the API group events.k8s.io, or the reverse. The copy has the same
+// resourceVersion. Changes to other resources are ignored.
 func (k *Cluster) copyEvent(from schema.GroupVersionResource, at table.Key, event func() object, deleted bool) {
 	switch {
 	case from == eventsResource && k.copiesEvents:

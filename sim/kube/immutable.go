@@ -30,9 +30,9 @@ func (k *Cluster) checkImmutable(c *sim.Cluster, of *kind, o object) error {
 	return apierrors.NewInvalid(of.gvk.GroupKind(), at.name, field.ErrorList{refusal})
 }
 
-// immutableOfJob returns the pod spec of a Job's template, which is immutable, and the error for changing it. A
-// suspended Job may change its containers' resources, so for a suspended Job immutableOfJob clears them in o (upstream:
-// validatePodTemplateUpdate).
+// immutableOfJob returns the pod spec of a Job's template, which is immutable, and the error to report if it changes.
+// If the Job is suspended, immutableOfJob first clears the containers' resources in o, because they may then change
+// (upstream: validatePodTemplateUpdate).
 func immutableOfJob(o object) (any, *field.Error) {
 	j := o.(*batchv1.Job)
 	spec, path := &j.Spec.Template.Spec, field.NewPath("spec", "template")

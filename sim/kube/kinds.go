@@ -126,8 +126,8 @@ func (k *kind) toSim(o object) jobsim.Object {
 	return s
 }
 
-// replace converts its argument to jobsim's type. It returns a function for [sim.Cluster.Update] that overwrites the
-// stored object with the result.
+// replace returns a function for [sim.Cluster.Update] that overwrites the stored object with the given object,
+// converted to jobsim's type.
 func (k *kind) replace(by object) func(jobsim.Object) {
 	s := k.toSim(by)
 	s.GetObjectMeta().ResourceVersion = simVersion(by.GetResourceVersion())

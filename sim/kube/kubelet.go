@@ -207,8 +207,8 @@ func (n *podRunner) syncPod(ctx context.Context, at key) error {
 	return n.report(ctx, p, run)
 }
 
-// isOnForeignNode reports whether p is bound to a node that c does not simulate. run is the simulated copy of p, or
-// nil. If run is bound to the same node, the node is not foreign, even if it has since been removed from c.
+// isOnForeignNode reports whether p is bound to a node that c does not simulate. It returns false if p's simulated copy
+// (the last argument, which may be nil) is bound to the same node, even if that node has since been removed from c.
 func isOnForeignNode(c *sim.Cluster, p *corev1.Pod, run *pod.Pod) bool {
 	node := p.Spec.NodeName
 	if node == "" || run != nil && run.Spec.NodeName == node {
@@ -219,15 +219,15 @@ func isOnForeignNode(c *sim.Cluster, p *corev1.Pod, run *pod.Pod) bool {
 
 var errNameInUse = errors.New("the copy of another object has the name")
 
-// needsEarlierStop reports whether the deletion of p must be passed on to run, its simulated copy. That is so if p is
-// terminating and run is not, or if p has a shorter grace period than run.
+// needsEarlierStop reports whether the deletion of the API server's pod p must be passed on to p's simulated copy. It
+// must if p is terminating and the copy is not, or if p has a shorter grace period than the copy.
 func needsEarlierStop(p *corev1.Pod, run *pod.Pod) bool {
 	asked := p.DeletionGracePeriodSeconds
 	return p.DeletionTimestamp != nil && (run.DeletionTimestamp == nil || asked != nil && *asked < *run.DeletionGracePeriodSeconds)
 }
 
 // syncJob deletes a Job's copy in the simulated cluster once the API server no longer has the Job. The copy stays while
-// it has pods, because a workload's rules may select pods by their Job.
+// it has pods, because the simulated behavior of a pod's containers may depend on the pod's Job.
 func (n *podRunner) syncJob(at key) error {
 	j, err := n.jobs.Jobs(at.namespace).Get(at.name)
 	if err != nil && !apierrors.IsNotFound(err) {
@@ -245,9 +245,9 @@ func (n *podRunner) syncJob(at key) error {
 // copied is the finalizer that keeps the simulated copy of a pod until the API server no longer has the pod.
 const copied = "jobsim.dev/copy"
 
-// begin creates a copy of the API server's pod p in the simulated cluster, which then runs it. It skips p if
-// Kubelet.ManagedBy excludes p or p has scheduling gates. If p has already terminated, begin only completes any pending
-// deletion of p.
+// begin creates a copy of the API server's pod p in the simulated cluster, which then runs the copy. It skips p if p
+// has scheduling gates, or if [Kubelet.ManagedBy] is set and differs from the spec.managedBy of p's Job. If p has
+// already terminated, begin only completes any pending deletion of p.
 func (n *podRunner) begin(ctx context.Context, p *corev1.Pod) error {
 	owner, err := n.jobOf(ctx, p)
 	if err != nil {
@@ -311,7 +311,7 @@ func addJob(c *sim.Cluster, j *job.Job) error {
 	return nil
 }
 
-// forget removes the simulated copy of the pod named by at.
+// forget removes the simulated copy of the API server's pod with the given key.
 func (n *podRunner) forget(at key) error {
 	return n.live.Do(func(c *sim.Cluster) error {
 		p := c.Pod(at.namespace, at.name)
@@ -328,8 +328,8 @@ func (n *podRunner) forget(at key) error {
 	})
 }
 
-// report makes the API server's pod p match run, its copy in the simulated cluster. It makes at most one request: it
-// binds p, updates p's status, or completes p's deletion.
+// report makes the API server's pod p match its copy in the simulated cluster. It makes at most one request: it binds
+// p, updates p's status, or completes p's deletion.
 func (n *podRunner) report(ctx context.Context, p *corev1.Pod, run *pod.Pod) error {
 	pods := n.server.CoreV1().Pods(p.Namespace)
 	if p.Spec.NodeName == "" && run.Spec.NodeName != "" {
@@ -350,8 +350,8 @@ func (n *podRunner) report(ctx context.Context, p *corev1.Pod, run *pod.Pod) err
 	return nil
 }
 
-// statusFor returns the status that the API server's pod p should have, given run, the simulated copy of p. It keeps
-// the parts that other clients have written, such as the DisruptionTarget condition (upstream: mergePodStatus).
+// statusFor returns the status to write to the API server's pod p. It takes the status of p's simulated copy, and keeps
+// the parts that other clients wrote to p, such as the DisruptionTarget condition (upstream: mergePodStatus).
 func statusFor(p *corev1.Pod, run *pod.Pod) corev1.PodStatus {
 	stored := &corev1.Pod{Status: p.Status}
 	status := run.Status

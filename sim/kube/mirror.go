@@ -15,8 +15,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
-// mirrors holds the state for copying the simulation's nodes and events to their tables. Copying
-// starts when a client first requests them.
+// mirrors holds the state for copying the simulation's Nodes and Events to the storage that clients read. Copying
+// starts when a client first requests Nodes or Events.
 type mirrors struct {
 	nodes, events map[table.Key]jobsim.Object // the version of each Node and Event that was last copied to its table
 	// hasFakeNodes is true if a fake client has created a Node. The created Nodes then hide the simulated nodes.
@@ -48,7 +48,7 @@ func (k *Cluster) mirrorEvent(e jobsim.Object, deleted bool) {
 	k.copyEvent(eventsResource, at, event, deleted)
 }
 
-// keysNotIn returns the sorted keys of originals for which current has no object.
+// keysNotIn returns the sorted keys that are in the map but belong to no object in the slice.
 func keysNotIn(originals map[table.Key]jobsim.Object, current []jobsim.Object) []table.Key {
 	gone := maps.Clone(originals)
 	for _, o := range current {
@@ -80,8 +80,8 @@ func (k *Cluster) mirrorEvents() {
 	})
 }
 
-// expireEvents removes from the clients' table the Events that the simulation has dropped after Config.EventTTL. It
-// does nothing if less than period of virtual time has passed since the previous removal.
+// expireEvents deletes the clients' copies of the Events that the simulation has dropped after [sim.Config.EventTTL].
+// It does so at most once in the given period of virtual time.
 func (k *Cluster) expireEvents(period time.Duration) {
 	if k.eventTTL > 0 && k.sim.Elapsed()-k.expired >= period {
 		k.expired = k.sim.Elapsed()

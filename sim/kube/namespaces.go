@@ -39,9 +39,9 @@ func (t *tracker) createSystemNamespaces() error {
 	return nil
 }
 
-// populateLater schedules the creation of a namespace's default ServiceAccount and root certificate ConfigMap. A delay
-// of one virtual millisecond lets a client create those objects itself while the clock is paused. System namespaces get
-// no delay, so that running an empty cluster takes no virtual time.
+// populateLater schedules the creation of a namespace's default ServiceAccount and root certificate ConfigMap. The
+// delay is one virtual millisecond, so that a client can first create those objects itself while the clock is paused.
+// System namespaces get no delay, so that running an empty cluster takes no virtual time.
 func (t *tracker) populateLater(name string) {
 	delay := time.Millisecond
 	if slices.Contains(systemNamespaces, name) {

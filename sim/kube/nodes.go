@@ -30,7 +30,7 @@ var displayedCapacity = corev1.ResourceList{
 	corev1.ResourceEphemeralStorage: resource.MustParse("1Ti"), corev1.ResourcePods: resource.MustParse("110"),
 }
 
-// mirrorNodes copies the changes to the simulation's nodes to the table.
+// mirrorNodes brings the Node objects that clients read up to date with the simulation's nodes.
 func (k *Cluster) mirrorNodes() {
 	if k.nodes == nil {
 		k.nodes = map[table.Key]jobsim.Object{}

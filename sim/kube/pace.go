@@ -16,8 +16,8 @@ const (
 	quietPeriod, shortQuietPeriod = 100 * time.Millisecond, 2 * time.Millisecond
 	waitBudget                    = 5 * time.Second
 	maxQuietPeriods               = 10
-	// syncQuietPeriods is the number of quiet periods that Run waits after a client opens a watch. One period is too
-	// short, because a starting controller does nothing until it has polled its caches twice, 0.1 s apart.
+	// syncQuietPeriods multiplies the time without API traffic that Run waits for after a client opens a watch. Run
+	// must wait longer then, because a starting controller is silent until it has polled its caches twice, 0.1 s apart.
 	syncQuietPeriods = 3
 )
 
@@ -32,8 +32,8 @@ type pace struct {
 }
 
 // awaitClients waits in real time until clients have stopped reacting to new watch events, and reports whether it
-// waited. now is the virtual time. The first call waits even if nobody watches, because an operator may be starting. It
-// waits only in a cluster from simenv.Attach, and never in a synctest bubble.
+// waited. The argument is the virtual time. The first call waits even if nobody watches, because an operator may be
+// starting. It waits only outside a synctest bubble, and only in a cluster that simenv.Attach created.
 func (k *Cluster) awaitClients(now time.Duration) bool {
 	p, traffic := &k.pace, k.server.Traffic()
 	if k.bubble || !k.server.AwaitClients || p.started && traffic.Events == p.seen.Events && traffic.Watches == p.seen.Watches {
@@ -49,8 +49,8 @@ func (k *Cluster) awaitClients(now time.Duration) bool {
 	if !began.Before(p.deadline) {
 		return false
 	}
-	// Count short sleeps instead of measuring the time. The wait then gets longer on a loaded machine, where clients
-	// are slower too.
+	// tick is the length of one sleep. The loop counts sleeps instead of measuring time, so that it waits longer on a
+	// loaded machine, where clients are slower too.
 	const tick = time.Millisecond
 	for left := period; left > 0 && time.Now().Before(p.deadline); left -= tick {
 		time.Sleep(tick)

@@ -19,11 +19,11 @@ import (
 // aborts the run if the client still keeps polling.
 
 const (
-	// pollsBeforeWork is the number of requests without progress (see countPoll) after which the cluster runs the
-	// simulation's due tasks on the polling client's goroutine.
+	// pollsBeforeWork is how many requests a client can make without progress (see countPoll) before the cluster runs
+	// the simulation's pending work for the current virtual time on that client's goroutine.
 	pollsBeforeWork = 1_000
-	// pollsBeforeError is the number of requests without progress (see countPoll) after which Run and all later calls
-	// fail.
+	// pollsBeforeError is how many requests a client can make without progress (see countPoll) before Run and all later
+	// calls fail. It stops a client that polls without sleeping.
 	pollsBeforeError = 30_000
 )
 
@@ -50,8 +50,8 @@ type polling struct {
 	current   call         // the request in progress
 }
 
-// describe records the verb and target of the current request, so that countPoll can count it and name it in an error.
-// Later calls during the same request are ignored. The cluster must be locked.
+// describe records the verb and target of the current request, for detecting and reporting a client that polls without
+// sleeping (see countPoll). Only the first call during a request has an effect. The cluster must be locked.
 func (k *Cluster) describe(verb string, gvr schema.GroupVersionResource, at table.Key) {
 	if k.polling.current.verb == "" {
 		k.polling.current = call{verb, gvr.Resource, at}
@@ -78,10 +78,10 @@ func (k *Cluster) request(f func(*sim.Cluster) error) error {
 	})
 }
 
-// countPoll counts the request just served, to detect a client that polls without sleeping and so stops virtual time. A
-// request makes no progress if it changes nothing, or if it repeats a write (same verb and object) at the same virtual
-// time. After pollsBeforeWork requests without progress, countPoll runs the simulation's due tasks. After
-// pollsBeforeError, it aborts the run.
+// countPoll counts the request just served, to detect a client that stops virtual time by polling without sleeping. A
+// request makes no progress if it changes nothing, or repeats a write (same verb and object) at the same virtual time.
+// After pollsBeforeWork such requests, countPoll runs the work that is scheduled for the current virtual time. After
+// pollsBeforeError such requests, it aborts the run.
 func (k *Cluster) countPoll() error {
 	p := &k.polling
 	if now := k.sim.Elapsed(); p.counts == nil || p.at != now {

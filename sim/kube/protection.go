@@ -32,7 +32,7 @@ func (k *Cluster) unprotectLater(at address) {
 	})
 }
 
-// inUse reports whether the PersistentVolume or PersistentVolumeClaim identified by at is in use. A volume is in
+// inUse reports whether the PersistentVolume or PersistentVolumeClaim at the given address is in use. A volume is in
 // use if it is bound. A claim is in use if a scheduled pod, even a finished one, refers to it.
 func (k *Cluster) inUse(at address) bool {
 	if at.gvr != claimsResource {

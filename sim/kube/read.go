@@ -29,8 +29,8 @@ func (k *Cluster) table(gvr schema.GroupVersionResource) *table.Table {
 	return k.tables[gvr]
 }
 
-// currentTable returns the table of a resource. For Nodes and Events, it first copies the simulation's latest changes
-// to the table.
+// currentTable returns the stored objects of a resource, as clients see them. For Nodes and Events, it first copies in
+// the simulation's latest changes.
 func (k *Cluster) currentTable(gvr schema.GroupVersionResource) *table.Table {
 	switch gvr {
 	case nodesResource:

@@ -15,8 +15,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
-// readinessDelay is the virtual time from a write of an object, such as a Deployment, until AssumeReady makes it report
-// that it is ready.
+// readinessDelay is the virtual time from a write of an object, such as a Deployment, until its status is set to ready.
+// It applies only after [Cluster.AssumeReady] has been called.
 const readinessDelay = time.Second
 
 var replicaSetsResource = appsv1.SchemeGroupVersion.WithResource("replicasets")
@@ -104,8 +104,8 @@ func (t *tracker) assumedCondition(d *appsv1.Deployment, kind appsv1.DeploymentC
 	}
 }
 
-// setReplicaSet creates or updates the only ReplicaSet of a Deployment. The ReplicaSet is needed because Helm 3 checks
-// its readiness instead of the Deployment's.
+// setReplicaSet creates or updates the only ReplicaSet of a Deployment. The ReplicaSet is needed because Helm 3 waits
+// for the ReplicaSet to be ready, not the Deployment.
 func (t *tracker) setReplicaSet(d *appsv1.Deployment) error {
 	spec := d.Spec.DeepCopy()
 	rs := &appsv1.ReplicaSet{

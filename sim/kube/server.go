@@ -61,8 +61,8 @@ func (k *Cluster) InstallCRDs(paths ...string) error {
 	return nil
 }
 
-// serve calls f with the cluster locked, for a request to the API server. The first request creates the system
-// namespaces. Creating them earlier would break a test that creates them itself through a fake client.
+// serve calls f with the cluster locked, for a request to the API server. The first request also creates the system
+// namespaces. They do not exist earlier, because a test may create them itself through a fake client.
 func (k *Cluster) serve(f func(apiserver.Store) error) error {
 	return (&tracker{cluster: k, fromAPIServer: true}).withLock(func(t *tracker) error {
 		if !k.served {

@@ -168,8 +168,8 @@ func (t *tracker) put(gvr schema.GroupVersionResource, o object, deleted bool) (
 }
 
 // countsPerObject reports whether each object has its own resourceVersion counter that starts at 1, as
-// controller-runtime's fake client expects. It is false once the API server is in use. The server's clients resume
-// watches from an object's resourceVersion, so they need cluster-wide versions.
+// controller-runtime's fake client expects. It is false once the API server is in use, because the server's clients
+// resume watches from an object's resourceVersion and so need cluster-wide versions.
 func (t *tracker) countsPerObject() bool { return t.writesBack && !t.cluster.connected.Load() }
 
 // nextVersion increments the cluster's revision, and returns the new resourceVersion for o.

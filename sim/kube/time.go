@@ -128,7 +128,7 @@ func (k *Cluster) RunFor(d time.Duration) error {
 // needed because an operator may be sleeping, or an external Job controller may be waiting for its own timers.
 const idleTimeout = 24 * time.Hour
 
-// run runs the cluster's tasks one at a time, until done returns true or an error.
+// run advances the simulation one step at a time, until the function done returns true or an error.
 func (k *Cluster) run(done func(*sim.Cluster) (bool, error)) error {
 	if !k.running.CompareAndSwap(false, true) {
 		return errRunning
@@ -159,9 +159,9 @@ func (k *Cluster) run(done func(*sim.Cluster) (bool, error)) error {
 
 var errRunning = errors.New("kube: a run is under way: only one caller may run the cluster, or let a clock drive it")
 
-// step runs the simulation's next task, or returns a [sim.IdleError] if there is none. wasDue reports whether a task
-// was scheduled before the caller slept. In a synctest bubble, a client's request may have run or postponed that task
-// during the sleep. If so, step does nothing, because the cluster's time must never get ahead of the bubble's time.
+// step runs the simulation's next scheduled action, or returns a [sim.IdleError] if there is none. wasDue is true if an
+// action was scheduled when the caller went to sleep. If a client's request has since run or postponed that action,
+// step does nothing in a synctest bubble, because the cluster's time must never get ahead of the bubble's time.
 func (k *Cluster) step(wasDue bool) error {
 	if err := k.enter(); err != nil {
 		return err
@@ -197,8 +197,8 @@ func (k *Cluster) wait() {
 	}
 }
 
-// checkProgress calls done with the cluster locked, and returns its result as finished. now is the virtual time. due
-// reports whether any task is scheduled, and next is the time of the earliest one.
+// checkProgress locks the cluster and calls the function done. It returns the virtual time (now), the time of the next
+// scheduled step (next), whether there is such a step (due), and the results of done (finished, err).
 func (k *Cluster) checkProgress(done func(*sim.Cluster) (bool, error)) (now, next time.Duration, due, finished bool, err error) {
 	if k.activeFollower() != nil {
 		return 0, 0, false, false, errFollowed
@@ -212,8 +212,8 @@ func (k *Cluster) checkProgress(done func(*sim.Cluster) (bool, error)) (now, nex
 	return now, next, due, finished, err
 }
 
-// sleepUntil sleeps until the synctest bubble reaches the virtual time at. It returns false if a client
-// changes the cluster or the run is aborted before then. Outside a bubble, it returns true at once.
+// sleepUntil sleeps until the synctest bubble reaches the given virtual time. It returns false if it wakes early,
+// because a client changed the cluster or the run was aborted. Outside a bubble, it returns true at once.
 func (k *Cluster) sleepUntil(at time.Duration) bool {
 	d := at - time.Since(k.began)
 	if !k.bubble || d <= 0 {
@@ -229,8 +229,8 @@ func (k *Cluster) sleepUntil(at time.Duration) bool {
 	}
 }
 
-// catchUp advances the cluster to the synctest bubble's current time. Of the tasks that are
-// scheduled for exactly that time, it runs at most one. The others run after the caller's request.
+// catchUp advances the simulation to the synctest bubble's current time, before a client's request is served. If
+// several steps are scheduled for exactly that time, it runs only the first. The others run after the request.
 func (k *Cluster) catchUp() error {
 	if !k.bubble || k.sim.Elapsed() >= time.Since(k.began) {
 		return nil
@@ -271,15 +271,15 @@ func (k *Cluster) Follow(clock sim.Clock) (stop func()) {
 	}
 }
 
-// A follower is the [sim.Live] that Follow starts, with a flag for whether the user has stopped it. If a follower
-// fails, it stays active until the user stops it, so that later calls return its error.
+// A follower runs the simulation in the background for [Cluster.Follow], and records whether the user has stopped it. A
+// follower that fails stays active until the user stops it, so that later calls return its error.
 type follower struct {
 	*sim.Live
 	stopped atomic.Bool
 }
 
-// activeFollower returns the follower that Follow started, or nil if there is none or it has been stopped. If the user
-// stops the follower inside Do, it stays active until Do returns.
+// activeFollower returns the background run that [Cluster.Follow] started, or nil if there is none or it has been
+// stopped. A run that the user stops from inside [Cluster.Do] stays active until Do returns.
 func (k *Cluster) activeFollower() *follower {
 	live := k.live.Load()
 	if live == nil || !live.stopped.Load() {

@@ -30,8 +30,8 @@ type tracker struct {
 	// alwaysRevises makes an update create a new resourceVersion even if nothing changes. It does not apply to Jobs,
 	// CronJobs and Pods.
 	alwaysRevises bool
-	// locked is the simulated cluster if this tracker's user already holds the cluster's lock (see withLock). If locked
-	// is nil, each method takes the lock itself.
+	// locked is the simulated cluster if the caller already holds the cluster's lock (see withLock). Otherwise it is
+	// nil, and each method takes the lock itself.
 	locked *sim.Cluster
 }
 
@@ -43,16 +43,16 @@ func (t *tracker) do(f func(*sim.Cluster) error) error {
 	return t.cluster.request(f)
 }
 
-// write calls f with the cluster locked, for a client's write. Afterwards it collects garbage, and wakes Run if Run is
-// sleeping.
+// write calls f with the cluster locked, for a client's write. Afterwards it runs the Kubernetes garbage collector, and
+// wakes [Cluster.Run] if Run is sleeping.
 func (t *tracker) write(f func(*sim.Cluster) error) error {
 	defer t.cluster.wakeRun()
 	return t.withLock(func(t *tracker) error { return t.collectAfter(func() error { return f(t.locked) }) })
 }
 
-// writeUnsimulated is like write, for kinds other than Job, CronJob and Pod. It wakes a sleeping Run only if the time
-// of the simulation's next task has changed. If every write woke Run, a client that keeps renewing a Lease would
-// prevent an idle Run from ending.
+// writeUnsimulated is like [tracker.write], for kinds other than Job, CronJob and Pod. It wakes a sleeping Run only if
+// the time of the next scheduled step has changed, because otherwise a client that keeps renewing a Lease would prevent
+// an idle Run from ending.
 func (t *tracker) writeUnsimulated(gvr schema.GroupVersionResource, f func(*tracker) error) error {
 	return t.withLockFor(gvr, func(t *tracker) error {
 		before, wasDue := t.locked.Next()
@@ -64,9 +64,8 @@ func (t *tracker) writeUnsimulated(gvr schema.GroupVersionResource, f func(*trac
 	})
 }
 
-// withLockFor is like withLock, but also accepts some requests from callbacks, such as a Workload. A callback already
-// runs under the lock, so withLockFor calls f without locking again. If gvr is Jobs, CronJobs or Pods, a callback's
-// request still fails.
+// withLockFor is like withLock, but also works inside a user's callback, where the cluster is already locked. There it
+// calls f without locking again. If gvr is Jobs, CronJobs or Pods, a request from a callback still fails.
 func (t *tracker) withLockFor(gvr schema.GroupVersionResource, f func(*tracker) error) error {
 	k, called := t.cluster, false
 	err := t.withLock(func(t *tracker) error { called = true; return f(t) })
@@ -144,7 +143,7 @@ func (t *tracker) create(k *kind, o object) (created object, err error) {
 	return created, err
 }
 
-// inNamespace sets o's namespace to ns if it is empty. It returns an error if o names a different namespace.
+// inNamespace sets o's namespace to ns if o has none. It returns an error if o names a different namespace.
 func inNamespace(o object, ns string) error {
 	if o.GetNamespace() == "" {
 		o.SetNamespace(ns)
@@ -246,7 +245,8 @@ func (t *tracker) update(k *kind, o object) (updated object, err error) {
 	return updated, err
 }
 
-// updateWithBase sets k.bases[at] to base and calls update. It restores the previous entry if update fails.
+// updateWithBase stores base, which holds the object's fields that jobsim's types lack, and then calls the function
+// update. If the update fails, it restores the previous base.
 func (k *Cluster) updateWithBase(at key, base object, update func() error) error {
 	old := k.bases[at]
 	k.bases[at] = base

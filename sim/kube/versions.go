@@ -3,9 +3,9 @@ package kube
 import "strconv"
 
 // emptyRevision is the resourceVersion that clients see for an empty cluster. Clients see the simulation's revision r
-// as 2r+2. The offset avoids 0, which has a special meaning in list requests. The doubling is for controller-runtime's
-// fake client, which adds one to the resourceVersion of an update: the odd result cannot be mistaken for a newer
-// revision.
+// as 2r+2. The offset avoids 0, which has a special meaning in list requests. Revisions are doubled because
+// controller-runtime's fake client adds one to the resourceVersion of an update, and an odd number cannot be mistaken
+// for a newer revision.
 const emptyRevision = 2
 
 // clientVersion converts a simulated resourceVersion to the version that clients see.

@@ -150,8 +150,8 @@ func (t *tracker) apply(w fakeWrite, given runtime.Object, force bool) (applied 
 	return t.cluster.known.typed(applied), nil
 }
 
-// dropNulls removes the nulls that stand for the unset fields of a typed object. In an apply
-// configuration they would clear those fields.
+// dropNulls recursively removes the null values from fields. In a typed object they only mean that a field is unset,
+// but in a server-side apply they would clear the field.
 func dropNulls(fields map[string]any) {
 	for name, value := range fields {
 		if nested, ok := value.(map[string]any); ok {

@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// keep is the name of a label and of a finalizer. The finalizer keeps a Job until the Backup records its result.
+// keep names a label and a finalizer on each Job. The finalizer keeps the Job until its Backup has recorded the result.
 const keep = "example.com/backup"
 
 // Reconciler is called whenever a Backup, or a Job that it owns, has changed.
@@ -72,7 +72,7 @@ func (r *Reconciler) release(ctx context.Context, req reconcile.Request) error {
 	return err
 }
 
-// start creates the Job that the status names.
+// start creates the Job for the current attempt of the Backup b.
 func (r *Reconciler) start(ctx context.Context, b *Backup) error {
 	memory := resource.NewQuantity(b.Spec.MemoryMiB<<(20+b.Status.Job-1), resource.BinarySI)
 	j := &batchv1.Job{

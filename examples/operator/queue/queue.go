@@ -64,8 +64,8 @@ func (q *Queue) Run(ctx context.Context) error {
 	}
 }
 
-// admit suspends the Jobs that are not at the front of the queue. It resumes the Jobs at the front
-// as slots become free.
+// admit sorts the queued Jobs by priority and age, and suspends all but the first q.Slots. It resumes those first Jobs
+// as other Jobs stop running.
 func (q *Queue) admit(ctx context.Context, all []*batchv1.Job) error {
 	var queued []*batchv1.Job
 	for _, j := range all {
@@ -102,7 +102,7 @@ func (q *Queue) admit(ctx context.Context, all []*batchv1.Job) error {
 	return nil
 }
 
-// update changes a Job. It ignores Conflict and NotFound, because the change that caused them wakes the queue again.
+// update edits j and saves it. It ignores Conflict and NotFound, because the write that caused them triggers a retry.
 func (q *Queue) update(ctx context.Context, j *batchv1.Job, change func(*batchv1.Job)) error {
 	j = j.DeepCopy()
 	change(j)

@@ -84,7 +84,7 @@ type Controller struct {
 }
 
 // minResyncPeriod is the default of kube-controller-manager's --min-resync-period. The informers resync after one to
-// two times this period. If the name of a CronJob's next Job is already taken, only a resync syncs the CronJob again.
+// two times this period. Resyncs are needed because nothing else retries a CronJob whose next Job's name is taken.
 const minResyncPeriod = 12 * time.Hour
 
 // Run starts its own informers and runs the Job and CronJob controllers until
@@ -168,7 +168,7 @@ type observed struct {
 	handler  cache.ResourceEventHandler
 }
 
-// run registers the event handlers, waits for the informers' caches to sync, and processes the work queues in loops
+// run registers the event handlers, waits for the informers' caches to sync, and then processes each loop's work queue
 // until ctx is done.
 func (c Controller) run(ctx context.Context, all []observed, loops ...*loop) error {
 	var synced []cache.ResourceEventHandlerRegistration
@@ -237,7 +237,7 @@ func (e events) on(o runtime.Object, notes ...jobsim.EventNote) {
 	}
 }
 
-// record gives e a recorder that sends Events to the API server under the component's name, until stop is called.
+// record sets e.recorder to send Events to the API server, with component as their source, until stop is called.
 func (c Controller) record(e *events, component string) (stop func()) {
 	b := record.NewBroadcaster()
 	b.StartRecordingToSink(&typedcorev1.EventSinkImpl{Interface: c.Client.CoreV1().Events("")})

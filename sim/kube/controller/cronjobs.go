@@ -67,7 +67,7 @@ func (r *cronJobs) jobChanged(was, is *batchv1.Job) {
 	}
 }
 
-// sync reconciles one CronJob. It makes the API calls in the order that cronjob.Plan and cronjob.Outcome specify.
+// sync reconciles one CronJob. Package cronjob decides which API calls to make and in what order, and sync makes them.
 func (r *cronJobs) sync(ctx context.Context, key string) error {
 	namespace, name, err := cache.SplitMetaNamespaceKey(key)
 	if err != nil {
@@ -128,8 +128,8 @@ func (r *cronJobs) observe(ctx context.Context, stored *batchv1.CronJob) cronjob
 	return o
 }
 
-// execute deletes and creates the Jobs that plan lists. It reads each Job in plan.Replace from the API server before
-// deleting it, and stores the fresh copy in plan.Replace.
+// execute deletes and creates the Jobs that plan lists. plan.Replace lists the Jobs that concurrencyPolicy Replace
+// deletes. Before deleting such a Job, execute refreshes its entry in plan.Replace from the API server.
 func (r *cronJobs) execute(ctx context.Context, stored *batchv1.CronJob, plan cronjob.Plan) (results cronjob.Results) {
 	results.Delete = each(true, plan.Delete, func(j *job.Job) error { return r.delete(ctx, j) })
 	results.Replace = make([]error, len(plan.Replace))

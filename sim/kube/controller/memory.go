@@ -15,9 +15,9 @@ import (
 // jobState is the state that the controller keeps for a Job between syncs.
 type jobState struct {
 	uid types.UID
-	// backoff and history need no lock, because only the Job's sync uses them. history holds the cached pods that can
-	// no longer affect the Job (see job.Job.IsHistory). Later syncs skip them. The set is keyed by pointer, so a pod
-	// that changes in the cache is no longer skipped.
+	// backoff and history need no lock, because only the Job's sync uses them. history is the set of pods that syncs
+	// skip, because those pods can no longer affect the Job (see job.Job.IsHistory). Its keys are pointers into the
+	// informer's cache, so a pod that changes is no longer skipped.
 	backoff backoff.Record
 	history map[*corev1.Pod]bool
 
@@ -68,7 +68,7 @@ func (m *jobStates) forget(key string) {
 	delete(m.all, key)
 }
 
-// expect adds to the expected pod creations and deletions. Callers subtract a request once it is observed or has failed.
+// expect adds to the counts of pending pod creations and deletions. Pass -1 when a request is observed or has failed.
 func (m *jobState) expect(creations, deletions int) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -58,7 +58,7 @@ func (r *jobs) sync(ctx context.Context, key string) error {
 	return s.reconcile()
 }
 
-// reconcile makes the API calls in the order that job.Plan and job.Outcome specify.
+// reconcile syncs the Job. Package job decides which API calls to make and in what order, and reconcile makes them.
 func (s *jobSync) reconcile() error {
 	o := s.observe()
 	plan := s.rules.Plan(o)
@@ -98,8 +98,8 @@ func (s *jobSync) reconcile() error {
 // firstOf returns the first non-nil error in the lists. The other errors usually have the same cause.
 func firstOf(lists ...[]error) error { return cmp.Or(slices.Concat(lists...)...) }
 
-// each calls call for every element of list, concurrently unless inTurn is set, and returns the errors in the
-// same order. It needs no limit: the reconciler bounds the list, and the client limits the request rate.
+// each calls the function on every element of list, concurrently unless inTurn is set, and returns the errors in list
+// order. It does not limit concurrency, because the reconciler bounds the list and the client limits the request rate.
 func each[E any](inTurn bool, list []E, call func(E) error) []error {
 	errs := make([]error, len(list))
 	var calls sync.WaitGroup
@@ -236,8 +236,8 @@ func (s *jobSync) create(c job.Creation) error {
 	return nil
 }
 
-// newPod builds a pod from the Job's template, including the fields that jobsim's types lack. It then applies a, the
-// values that the Job controller adds to a pod, such as its name prefix, labels and finalizer.
+// newPod builds a pod from the Job's template, including the fields that jobsim's types lack. It then sets the values
+// that the Job controller adds to every pod, such as the name prefix, labels and finalizer.
 func newPod(j *batchv1.Job, a job.Additions) *corev1.Pod {
 	t := j.Spec.Template.DeepCopy()
 	p := &corev1.Pod{

@@ -8,9 +8,8 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// waitForSync waits until the handlers have seen all existing objects. It returns false if ctx is
-// done first. Unlike cache.WaitForCacheSync, it does not delay the controller's start by a polling
-// period, which would show in virtual time.
+// waitForSync waits until the handlers have seen all existing objects, and returns false if ctx is done first. It
+// avoids cache.WaitForCacheSync, whose polling period would visibly delay the controller's start in virtual time.
 func waitForSync(ctx context.Context, handlers []cache.ResourceEventHandlerRegistration) bool {
 	for _, h := range handlers {
 		// HasSyncedChecker and its result type exist only in client-go v0.36 and later, so use reflection.

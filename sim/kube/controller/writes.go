@@ -71,7 +71,7 @@ func (w *writes) forget(key string, uid types.UID) {
 // version is a resourceVersion. It is empty if there has been no write.
 type version string
 
-// latest returns the later of two versions. If they cannot be compared, it prefers now, unless now is empty.
+// latest returns the later of two resourceVersions. If they cannot be compared, it returns the second unless it is "".
 func latest(before, now version) version {
 	if order, err := resourceversion.CompareResourceVersion(string(now), string(before)); now == "" || err == nil && order < 0 {
 		return before

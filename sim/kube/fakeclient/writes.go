@@ -106,8 +106,7 @@ func (w writer) deleteAll(ctx context.Context, c client.WithWatch, o client.Obje
 	return w.send(action, o)
 }
 
-// send sends an action to the cluster, and overwrites the caller's object, into, with the object that the cluster
-// returns.
+// send executes the action on the simulated cluster, and overwrites the caller's object with the response.
 func (w writer) send(action clienttesting.Action, into client.Object) error {
 	_, answer, err := w.cluster.React(action)
 	if err != nil || answer == nil {
