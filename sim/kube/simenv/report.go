@@ -33,7 +33,7 @@ func rowOf(r explore.Result) row {
 }
 
 // describe returns the text that Explore prints: a table of results, the details of the failing test run with the
-// the details of one run for each other kind of failure.
+// fewest injected faults, and the details of one run for each other kind of failure.
 func (s *Scenario) describe(t *testing.T, report *explore.Report) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "jobsim: %v\n\n", report)
