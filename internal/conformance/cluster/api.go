@@ -61,8 +61,8 @@ func newClient(trace *Trace) (*fake.Clientset, clienttesting.ObjectTracker) {
 	return server.Client, others
 }
 
-// createNode creates a ready Node and its Lease, using like as a template. If uniform is set, the Node gets only the
-// template's name and pod capacity. Otherwise it also gets the labels, taints and other resources.
+// createNode creates a ready Node and its Lease from a jobsim node. If uniform is true, it copies only the name and pod
+// capacity. Otherwise it also copies the labels, taints and other resources.
 func createNode(client *fake.Clientset, like sim.Node, uniform bool) error {
 	now, name := metav1.Now(), like.Name
 	ready := corev1.NodeCondition{Type: corev1.NodeReady, Status: corev1.ConditionTrue, LastHeartbeatTime: now, LastTransitionTime: now}

@@ -18,7 +18,7 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// verbs maps each controller request that can fail, as "verb resource subresource", to its jobsim verb.
+// verbs maps each API request that the test can make fail, written as "verb resource subresource", to its sim.Verb.
 var verbs = map[string]sim.Verb{"patch pods status": sim.VerbUpdateStatus, "delete pods ": sim.VerbDelete, "create pods binding": sim.VerbBind}
 
 // faults holds the fault injection rules and the number of calls that each rule has matched.
@@ -28,7 +28,7 @@ type faults struct {
 	calls []int
 }
 
-// next counts a call made now and returns the failure to inject, or "" if the call should succeed.
+// next counts an API call by the component who, and returns the failure to inject, or "" if the call should succeed.
 func (f *faults) next(who sim.Component, verb sim.Verb) (how sim.Failure) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

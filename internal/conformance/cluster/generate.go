@@ -11,9 +11,9 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// generate returns the random scenario for a seed. Each call at the end gets a new random source, so adding a call does
-// not change the values that the others sample. evictForMemory and limitTerminatedPods both use stream 8, so their
-// choices are correlated.
+// generate returns the random test scenario for a seed. Each optional step, such as adding faults, has its own random
+// source, so a new step does not change the values that the others sample. The steps evictForMemory and
+// limitTerminatedPods seed their sources identically, so their choices are correlated.
 func generate(seed uint64) *Scenario {
 	r := random{rand.New(rand.NewPCG(seed, 0))}
 	s := &Scenario{Nodes: 1 + r.IntN(6), Until: 30 * time.Minute}
@@ -70,7 +70,7 @@ func (a Action) isOfNode(node int) bool {
 	return a.Of == node
 }
 
-// switchOff marks some of the lost nodes as out of service.
+// switchOff adds actions to s that put the out-of-service taint on some of the nodes that become unreachable.
 func (r random) switchOff(s *Scenario) {
 	for _, lost := range slices.Clone(s.Actions) {
 		if lost.Verb != Lose || !r.percent(25) {
@@ -84,9 +84,9 @@ func (r random) switchOff(s *Scenario) {
 	}
 }
 
-// misplace binds some pods to a node that does not exist, so that the pod garbage collector deletes them. It skips pods
-// with a finalizer, because they outlive the deletion. Kubernetes' collector would then keep rechecking the missing
-// node every 40 s, and the next pod bound to that node would not get its own 40 s delay.
+// misplace binds some pods to a nonexistent node, so that the pod garbage collector deletes them after 40 s. It skips
+// pods with a finalizer, because such a pod outlives its deletion and keeps Kubernetes' collector rechecking the node
+// every 40 s. The next pod bound to that node would then not get a full 40 s.
 func (r random) misplace(s *Scenario) {
 	for i := range s.Pods {
 		if r.percent(8) && !s.Pods[i].Held {
@@ -105,8 +105,8 @@ func (r random) evictForMemory(s *Scenario) {
 	}
 }
 
-// remove deletes nodes in some scenarios and drops their later actions. It may add a new node with the
-// same name. It keeps the first node, because a scheduler without any nodes retries its pods endlessly.
+// remove randomly adds node deletions to s, and drops later actions on those nodes. It may recreate a deleted node. It
+// never deletes the first node, because a scheduler without any nodes retries its pods endlessly.
 func (r random) remove(s *Scenario) {
 	if s.Nodes == 1 || !r.percent(50) {
 		return
@@ -141,7 +141,7 @@ func (r random) limitCapacity(s *Scenario) {
 	}
 }
 
-// resize changes the pod capacity of some nodes. It also adds nodes, some of which are lost later.
+// resize randomly adds actions to s that change a node's pod capacity or add a node. A new node may become unreachable.
 func (r random) resize(s *Scenario) {
 	if !r.percent(40) {
 		return
@@ -223,9 +223,9 @@ func (r random) constrain(p *Pod) {
 	}
 }
 
-// node returns a node with random resources, labels and taints. Every node gets labels, and node 0 always declares
-// example.com/dongle. If no node declared them, jobsim would assume that every node satisfies a pod's selector or
-// dongle request, unlike Kubernetes.
+// node returns a node with random resources, labels and taints. Every node gets labels, and node 0 always declares the
+// extended resource example.com/dongle. This is needed because jobsim, unlike Kubernetes, assumes that every node
+// satisfies a pod's selector or resource request if no node declares labels or that resource.
 func (r random) node(node int) sim.Node {
 	n := sim.Node{Allocatable: r.resources("1", "2", "4", "8"), Labels: map[string]string{"disk": pick(r, "fast", "fast", "slow"), "cores": pick(r, "4", "8")}}
 	if r.percent(30) {
@@ -284,7 +284,7 @@ func (r random) policy() jobsim.DeletionPropagation {
 	return pick(r, "", jobsim.PropagateBackground, jobsim.PropagateForeground, jobsim.PropagateOrphan)
 }
 
-// refs returns references to a random subset of the owners numbered 0 to owners-1.
+// refs returns owner references to a random subset of the scenario's Jobs and CronJobs with an index below owners.
 func (r random) refs(owners int) []Ref {
 	var refs []Ref
 	for i := range owners {
@@ -339,9 +339,9 @@ func (r random) outages(node int) []Action {
 	return actions
 }
 
-// limitTerminatedPods makes the pod garbage collector keep at most one to three terminated pods, in some scenarios. The
-// collector deletes the oldest pods first. Scenarios that create two pods in the same second are skipped, because
-// Kubernetes would order the two by name and jobsim by age.
+// limitTerminatedPods randomly gives the pod garbage collector a limit of one to three terminated pods. It skips a
+// scenario that creates two pods in the same second, because the collector deletes the oldest pod first, and Kubernetes
+// would order those two by name but jobsim by exact age.
 func (r random) limitTerminatedPods(s *Scenario) {
 	seconds := map[time.Duration]bool{}
 	for _, p := range s.Pods {
@@ -352,10 +352,10 @@ func (r random) limitTerminatedPods(s *Scenario) {
 	}
 }
 
-// fail makes some API calls of the taint eviction controller and the pod garbage collector fail, in some scenarios.
-// Most faults select calls by time, because call numbers are unreliable: pods that are due together are handled in
-// random order, and the collector repeatedly deletes a pod that has a finalizer. Only a taint eviction fault in a
-// scenario with one pod selects calls by number.
+// fail randomly adds faults to s that make API calls of the taint eviction controller and the pod garbage collector
+// fail. Most faults apply to a time window rather than to the n-th call, because call counts are unreliable: pods that
+// are due together are handled in random order, and the collector repeatedly deletes a pod that has a finalizer. Only a
+// taint eviction fault in a scenario with one pod counts calls.
 func (r random) fail(s *Scenario) {
 	if !r.percent(40) {
 		return

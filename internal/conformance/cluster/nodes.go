@@ -169,8 +169,7 @@ func (n *nodeControllers) recover(name string) error {
 	return err
 }
 
-// switchedOff is the value of the out-of-service taint that a SwitchOff action adds. The test removes a taint with this
-// value when the node recovers.
+// switchedOff is the value of a temporary out-of-service taint, which the test removes when the node recovers.
 const switchedOff = "nodeshutdown"
 
 // pressureTransition is how long a kubelet reports MemoryPressure after its node runs out of memory.

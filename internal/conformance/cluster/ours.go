@@ -15,8 +15,8 @@ import (
 // ours is the result of running a scenario in jobsim.
 type ours struct {
 	*Trace
-	// calls lists the API calls with which jobsim's kubelets changed pods, in order. The Kubernetes run has no kubelets
-	// and replays these calls.
+	// calls lists the API calls with which jobsim's kubelets changed pods, in order. The test replays them when it runs
+	// the same scenario under Kubernetes' controllers, because that run has no kubelets.
 	calls []call
 	// nodes maps each pod's name to the node that it was bound to.
 	nodes map[string]string
@@ -47,8 +47,8 @@ func isUnderTest(who sim.Component) bool {
 	return false
 }
 
-// scheduling is the time that the scheduler takes to bind a pod. The garbage collector may delete a new pod
-// immediately, and a nonzero delay ensures that the deletion comes before the binding.
+// scheduling is the time that the scheduler takes to bind a pod. It is nonzero so that, if the garbage collector
+// deletes a new pod immediately, the deletion comes before the binding.
 const scheduling = time.Millisecond
 
 // playOurs runs the scenario in jobsim.
@@ -158,7 +158,7 @@ func find(c *sim.Cluster, kind, name string) jobsim.Object {
 	return all[i]
 }
 
-// act performs an action in jobsim. It does nothing if the target pod or owner no longer exists.
+// act performs a scenario action, such as deleting a pod, in c. It skips actions on a missing pod, Job or CronJob.
 func (s *Scenario) act(c *sim.Cluster, a Action) error {
 	kind, name := pod.Kind, podName(a.Of)
 	switch a.Verb {

@@ -49,8 +49,8 @@ type task struct {
 
 func (p *realRun) plan(at time.Duration, do func() error) { p.tasks = append(p.tasks, task{at, do}) }
 
-// playReal runs the scenario with the real controllers and returns the trace. It replays the kubelets'
-// calls from o, the jobsim run. It must be called in a synctest bubble.
+// playReal runs the scenario with Kubernetes' own controllers and returns the trace. o is the result of the same
+// scenario in jobsim, and supplies the kubelets' API calls. playReal must be called in a synctest bubble.
 func playReal(s *Scenario, o *ours) (*Trace, error) {
 	trace := newTrace()
 	ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), discard))
@@ -111,8 +111,8 @@ func playReal(s *Scenario, o *ours) (*Trace, error) {
 	return trace, err
 }
 
-// run performs the scenario against Kubernetes in time order. It creates the objects, performs the actions, replays the
-// kubelet calls of the jobsim run o, and triggers the node health checks.
+// run executes the scenario against Kubernetes in time order. It creates the objects, performs the actions and triggers
+// the node health checks. It also replays the API calls of jobsim's kubelets, which are recorded in o.
 func (p *realRun) run(o *ours) error {
 	s := p.scenario
 	for i := range s.Owners {
@@ -153,9 +153,9 @@ func (p *realRun) run(o *ours) error {
 	return nil
 }
 
-// planHealthChecks schedules a node health check every five seconds. It adds checks at the exact times when
-// the result may change: when a node is lost or recovers, when its grace period ends, and when the rate
-// limit allows the next node to be tainted.
+// planHealthChecks schedules a node health check every five seconds. It adds checks at the times when the result may
+// change: at each scenario action (such as a node outage), one node monitor grace period later, and whenever the rate
+// limit then allows another node to be tainted.
 func (p *realRun) planHealthChecks() {
 	for at := time.Duration(0); at <= p.scenario.Until; at += monitorPeriod {
 		p.plan(at, p.nodes.checkHealth)
@@ -226,7 +226,7 @@ func (p *realRun) createOwner(i int) error {
 	return err
 }
 
-// act performs an action on the real API server.
+// act performs a scenario action, such as deleting a pod, in the cluster that Kubernetes' own controllers manage.
 func (p *realRun) act(a Action) error {
 	kind, name := pod.Kind, podName(a.Of)
 	switch a.Verb {

@@ -192,7 +192,7 @@ const quotaName = "team"
 
 const finalizer = "example.com/held"
 
-// uidOf returns the UID of an owner, or "" if the owner does not exist.
+// uidOf returns the UID of the named Job or CronJob, for use in an owner reference, or "" if there is no such object.
 type uidOf func(kind, name string) jobsim.UID
 
 // gone is the UID prefix used in a reference to an owner that does not exist.
@@ -236,7 +236,7 @@ func (s *Scenario) pod(i int, uid uidOf) *pod.Pod {
 	}
 }
 
-// owner returns the manifest of the i-th owner.
+// owner returns the manifest of s.Owners[i], a Job or CronJob that exists only to be the target of owner references.
 func (s *Scenario) owner(i int, uid uidOf) jobsim.Object {
 	o := &s.Owners[i]
 	j := job.New(ownerName(i), "busybox:1.37")

@@ -26,14 +26,14 @@ import (
 	frameworkruntime "k8s.io/kubernetes/pkg/scheduler/framework/runtime"
 )
 
-// attempts is the head start that Kubernetes' scheduler gets over jobsim's. The test makes each scheduling attempt take
-// a nanosecond, because pods rejected at the same instant would be requeued in random order. The head start leaves time
-// for all the attempts that are due together.
+// attempts is subtracted from jobsim's scheduling latency to get the time that a pod waits for Kubernetes' scheduler.
+// It leaves time for a batch of scheduling attempts. The test makes each attempt take a nanosecond, because pods
+// rejected at the same instant would be requeued in random order.
 const attempts = 100 * time.Nanosecond
 
-// newScheduler returns the real scheduler and its informer factory. The scheduler takes as long per pod as jobsim's. It
-// retries without back-off, unless the scenario makes its calls fail. It prefers the node that jobsim picked. If the
-// nodes differ only in pod capacity, that preference only breaks ties. Otherwise it overrides all scores.
+// newScheduler returns Kubernetes' scheduler and its informer factory. The scheduler has jobsim's latency, and backs
+// off only if the scenario makes its API calls fail. It prefers the node that jobsim chose for each pod. If the nodes
+// differ only in pod capacity, that preference only breaks ties. Otherwise it overrides all scores.
 func newScheduler(
 	ctx context.Context, server *fake.Clientset, others clienttesting.ObjectTracker, trace *Trace, o *ours, scenario *Scenario,
 ) (*scheduler.Scheduler, informers.SharedInformerFactory, error) {
@@ -95,8 +95,8 @@ func newScheduler(
 // wait reproduces jobsim's scheduling latency.
 type dueTimes map[types.UID]time.Time
 
-// next returns the time until the first of pods may be scheduled. pods is the content of the scheduler's active queue.
-// next also adds new pods to t and removes the pods that have left the queue.
+// next returns the time until the scheduler may try to place a pod from its active queue, which is given as pods. It
+// also updates t: it adds newly queued pods and removes the pods that have left the queue.
 func (t dueTimes) next(pods []*corev1.Pod) time.Duration {
 	now, wait := time.Now(), time.Duration(math.MaxInt64)
 	waiting := dueTimes{}
@@ -129,7 +129,7 @@ func notified(factory informers.SharedInformerFactory) <-chan struct{} {
 	return changed
 }
 
-// asInJobsim is a scoring plugin that prefers the node that jobsim chose. nodes is keyed by pod name.
+// asInJobsim is a scheduler scoring plugin that prefers the node that jobsim chose. nodes maps pod names to node names.
 type asInJobsim struct{ nodes map[string]string }
 
 // Name implements fwk.Plugin.
@@ -157,8 +157,8 @@ func (r schedulerEvents) Eventf(about, _ runtime.Object, kind, reason, _, note s
 // WithLogger implements events.EventRecorderLogger.
 func (r schedulerEvents) WithLogger(klog.Logger) events.EventRecorderLogger { return r }
 
-// newSchedulerClient returns a client whose pod watch omits terminated pods, as the scheduler's field
-// selector requests. Pod requests go to server, and all other requests go to others.
+// newSchedulerClient returns a client whose pod watch omits terminated pods, as the scheduler's field selector
+// requires. The client sends pod requests to the given server, and all other requests to the given tracker.
 func newSchedulerClient(server *fake.Clientset, others clienttesting.ObjectTracker) *fake.Clientset {
 	client := &fake.Clientset{}
 	client.AddReactor("*", "pods", func(action clienttesting.Action) (bool, runtime.Object, error) {
@@ -213,8 +213,8 @@ func watchActive(all watch.Interface) watch.Interface {
 	return active
 }
 
-// room returns the allocatable resources of a node that holds the given number of pods, where 0 means unlimited. The
-// scheduler scores a pod without requests as 1% of this CPU and memory, so it prefers the node with the fewest pods.
+// room returns a node's allocatable resources for a pod capacity, where 0 means unlimited. CPU and memory are sized so
+// that the scheduler counts a pod without requests as 1% of each, and thus prefers the node with the fewest pods.
 func room(pods int) corev1.ResourceList {
 	if pods == 0 {
 		pods = math.MaxInt32

@@ -40,11 +40,11 @@ func newTrace() *Trace {
 	return &Trace{objects: map[string][]state{}, events: map[string]occurrences{}}
 }
 
-// start is the start time of both runs. It equals the initial time of a synctest bubble.
+// start is the time at which a scenario begins in both jobsim and Kubernetes. It is a synctest bubble's initial time.
 var start = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// moment converts t to a trace time. It rounds to microseconds, because some calls of the real
-// controllers take a nanosecond.
+// moment returns the time from the start of the scenario to t. It rounds to microseconds, because the test delays some
+// calls of Kubernetes' controllers by a nanosecond.
 func moment(t time.Time) time.Duration { return t.Sub(start).Round(time.Microsecond) }
 
 // object records the current state of an object. It omits fields that always differ between jobsim and
@@ -81,8 +81,8 @@ func (t *Trace) add(now time.Time, name string, fields map[string]string) {
 	t.objects[name] = append(states, state{at, fields})
 }
 
-// event records that an event about the named object occurred count times from first to last. For the scheduler only
-// the first occurrence counts, because the real scheduler repeats an event on every attempt and jobsim does not.
+// event records that a Kubernetes event occurred count times between the times first and last. It ignores repeats of a
+// scheduler event, because the real scheduler repeats an event on every attempt and jobsim does not.
 func (t *Trace) event(first, last time.Time, count int, component, kind, reason, about, message string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

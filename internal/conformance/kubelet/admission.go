@@ -14,8 +14,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// rejects runs the kubelet's admission check if the pod has a node selector, and reports whether the pod was
-// rejected. If so, it also sends the pod's status. Package cluster tests which pods are rejected.
+// rejects runs the kubelet's admission check if the pod has a node selector, and reports whether the pod was rejected.
+// It sends a rejected pod's status to the API server. Tests of which pods get rejected are in package cluster.
 func (n *node) rejects(ctx context.Context) bool {
 	p := n.api.get()
 	if p == nil || p.Spec.NodeSelector == nil {

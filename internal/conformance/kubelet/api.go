@@ -64,9 +64,9 @@ func (s *apiServer) get() *corev1.Pod {
 	return s.pod.DeepCopy()
 }
 
-// delete handles a user's request to delete the pod. It removes the pod immediately if the grace period is zero or the
-// pod has terminated. Otherwise it copies the deletion timestamp, grace period and generation from by, which is
-// jobsim's pod after the same request.
+// delete handles a user's request to delete the pod. Its argument is jobsim's version of the pod after the same
+// request. If the grace period is zero or the pod has terminated, delete removes the pod immediately. Otherwise it
+// copies the deletion timestamp, grace period and generation from the argument.
 func (s *apiServer) delete(by *pod.Pod) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

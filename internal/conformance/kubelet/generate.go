@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// generate returns the random scenario for a seed. Each call at the end gets its own random source, so adding a call
-// does not change the values that the others sample.
+// generate returns the random test scenario for a seed. Each optional step, such as adding probes, has its own random
+// source, so a new step does not change the values that the others sample.
 func generate(seed uint64) *Scenario {
 	r := random{rand.New(rand.NewPCG(seed, 0))}
 	s := &Scenario{Until: time.Hour}
@@ -98,8 +98,8 @@ type random struct{ *rand.Rand }
 
 func (r random) percent(n int) bool { return r.IntN(100) < n }
 
-// upTo returns a random duration of up to n seconds, usually short. The duration has an extra microsecond, so even a
-// sum of hundreds is never a whole number of seconds. This avoids ties with deadlines, whose order would be random.
+// upTo returns a random duration of up to n seconds, usually short. It adds a microsecond so that even hundreds of
+// results never sum to whole seconds. Such a sum could tie with a deadline, and the order would then be random.
 func (r random) upTo(n int64) time.Duration {
 	if r.percent(60) {
 		n = min(n, 20)
@@ -109,9 +109,9 @@ func (r random) upTo(n int64) time.Duration {
 
 func pick[T any](r random, from ...T) T { return from[r.IntN(len(from))] }
 
-// container returns a random container behavior: a few runs, the last of which repeats forever. If mayFail is set, the
-// first run's image pull, creation or start may fail. Later runs never fail that way, because the crash-loop back-off
-// would differ. A real kubelet raises it on every restart attempt, jobsim only if the attempt gets as far as the start.
+// container returns a random behavior for a container's first few runs; the last run repeats forever. If mayFail is
+// set, the first run's image pull, creation or start may fail. Later runs never fail that way, because a real kubelet
+// raises the crash-loop back-off on every restart attempt, but jobsim only if the attempt reaches the start step.
 func (r random) container(mayFail bool) Container {
 	c := Container{Stop: r.upTo(50), StopsWell: r.percent(20)}
 	for n := range 1 + r.IntN(4) {
@@ -138,9 +138,9 @@ func (r random) run(mayFail bool) Run {
 	return run
 }
 
-// probes adds random probes and probe results to the containers of s, in about a third of the scenarios. If the startup
-// or liveness probes of two containers fail together, the result depends on which container is killed first. To make
-// that rare, a scenario in which two containers have these probes lasts only ten minutes.
+// probes adds random probes and probe results to the containers of s, in about a third of the scenarios. If several
+// containers get a startup or liveness probe, it shortens s to ten minutes. This makes it rare for two containers to
+// fail those probes together, in which case the result would depend on which container is killed first.
 func (r random) probes(s *Scenario) {
 	if !r.percent(35) || s.Spec.AllContainersCouldRestart() {
 		return
@@ -188,18 +188,18 @@ func (r random) probes(s *Scenario) {
 }
 
 // keepSandbox removes c's restart rules if they could make the kubelet recreate the sandbox of a multi-container pod
-// after a failed probe. The test cannot compare what happens in a new sandbox, for two reasons. A real kubelet starts a
-// crash-looping sidecar on its next sync, but jobsim waits. A real kubelet also reruns finished containers. A real API
-// server rejects the resulting status, but this test's server accepts it.
+// after a failed probe. The test avoids new sandboxes because a real kubelet differs from jobsim there in two ways. It
+// starts a crash-looping sidecar on its next sync, whereas jobsim waits. It also reruns finished containers, which
+// produces a status that a real API server rejects but the test's fake server accepts.
 func (s *Scenario) keepSandbox(c *pod.Container) {
 	if len(s.Containers) > 1 && s.Spec.RestartPolicy != pod.RestartNever && s.Spec.RestartPolicyOf(c) == pod.RestartNever {
 		c.RestartPolicyRules = nil
 	}
 }
 
-// preStop gives the containers of some pods a preStop hook that sleeps. It skips scenarios with a reboot, because the
-// real kubelet would sleep through the simulated reboot. It also skips pods with probes. A container may exit during
-// the hook that follows a failed probe, and a real kubelet then waits for the hook, but jobsim does not.
+// preStop randomly gives the containers of s a preStop hook that sleeps. It skips scenarios with a node reboot, because
+// the real kubelet would sleep through the simulated reboot. It also skips pods with probes, because a container may
+// exit during the hook that follows a failed probe. A real kubelet then waits for the hook, but jobsim does not.
 func (r random) preStop(s *Scenario) {
 	grace := int64(pod.DefaultTerminationGracePeriodSeconds)
 	if own := s.Spec.TerminationGracePeriodSeconds; own != nil {
@@ -244,10 +244,10 @@ func (r random) health() (h workload.Health) {
 	return h
 }
 
-// reboot adds a node reboot to some scenarios that have no deletion, eviction, probes or restart rules. It skips pods
-// with a failing pull, creation or start, because the test remembers failed attempts that a rebooted kubelet forgets.
-// It also skips a pod with per-container restart policies if the pod has init containers or a container has finished
-// for good. The reboot would rerun a finished container, and the API server would reject that status.
+// reboot randomly adds a node reboot to s, unless s has a deletion, eviction, probes or restart rules. It skips pods
+// whose image pull, container creation or start fails, because the test remembers failures that a rebooted kubelet
+// forgets. It also skips a pod with per-container restart policies if it has init containers or a permanently finished
+// container, because the reboot would rerun a finished container and the API server would reject that status.
 func (r random) reboot(s *Scenario) {
 	hasMore := func(c pod.Container) bool {
 		return c.HasProbes() || len(c.RestartPolicyRules) > 0 || c.RestartPolicy != nil && !c.IsSidecar() && len(s.Spec.InitContainers) > 0

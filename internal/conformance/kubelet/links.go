@@ -108,6 +108,6 @@ func syncBatch(manager unsafe.Pointer, ctx context.Context, all bool) int
 //go:linkname cleanupPodUpdates k8s.io/kubernetes/pkg/kubelet.(*podWorkers).cleanupPodUpdates
 func cleanupPodUpdates(workers unsafe.Pointer, uid types.UID)
 
-// pointerIn returns the pointer stored in the interface value v. The linked methods of unexported kubelet types take it
-// as their receiver.
+// pointerIn returns the pointer stored in the interface value v. The result serves as the receiver when a method of an
+// unexported kubelet type is called through go:linkname.
 func pointerIn(v any) unsafe.Pointer { return reflect.ValueOf(v).UnsafePointer() }

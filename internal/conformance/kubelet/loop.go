@@ -58,8 +58,8 @@ func (n *node) loop(until time.Duration) {
 	time.Sleep(time.Minute) // the status manager exits on its next periodic sync
 }
 
-// slowRuntime adds a tiny delay to listing pods. The kubelet requires a listing to be newer than its last sync. In a
-// synctest bubble, the listing and the sync would otherwise have the same timestamp.
+// slowRuntime wraps a container runtime and adds a tiny delay to listing pods. The delay is needed because the kubelet
+// requires a listing to be newer than its last sync, and in a synctest bubble both would have the same timestamp.
 type slowRuntime struct{ kubecontainer.Runtime }
 
 // GetPods implements kubecontainer.Runtime.

@@ -8,16 +8,16 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// start is the start time of both runs. It equals the initial time of a synctest bubble.
+// start is the time at which a scenario begins in both jobsim and Kubernetes. It is a synctest bubble's initial time.
 var start = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 
 // ours is the result of running a scenario in jobsim.
 type ours struct {
 	*Trace
-	// bound is the pod just after its binding. The real kubelet starts from this pod.
+	// bound is jobsim's pod just after it was bound to a node. The test gives this pod to the real kubelet.
 	bound *pod.Pod
-	// deleting holds the first revision of the terminating pod at each instant. The real kubelet's API server copies
-	// the deletion fields from these revisions.
+	// deleting maps a time to the first revision of jobsim's terminating pod at that time. When the test deletes the
+	// real kubelet's pod, it copies the deletion timestamp and grace period from that revision.
 	deleting map[time.Duration]*pod.Pod
 	// reported is the number of events that jobsim reported, including repeats.
 	reported int

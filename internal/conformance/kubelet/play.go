@@ -20,9 +20,9 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// playReal runs the scenario with a real kubelet and returns the trace. It copies the pod's binding and deletions from
-// o, the result in jobsim. The run argument drives the kubelet, and is (*node).run or (*node).loop. playReal must be
-// called in a synctest bubble.
+// playReal runs the scenario with a real kubelet and returns the trace. o is the result of the same scenario in jobsim,
+// and supplies the pod's binding and deletions. The run argument drives the kubelet, and is (*node).run or
+// (*node).loop. playReal must be called in a synctest bubble.
 func playReal(s *Scenario, o *ours, run func(n *node, until time.Duration)) (*Trace, error) {
 	dir, err := temporary()
 	if err != nil {
@@ -131,8 +131,8 @@ func (n *node) work(until time.Duration) {
 	}
 }
 
-// errorShown is the delay between a failed pull or start and the next sync, which reports the back-off
-// (upstream: the relist period of the pod lifecycle event generator).
+// errorShown is how long a failed image pull or container start stays in the pod's status before the next sync reports
+// the back-off. It equals the relist period of the kubelet's pod lifecycle event generator.
 const errorShown = time.Second
 
 // next returns the time until the kubelet's next timed sync, such as the end of a back-off or the pod's
@@ -222,8 +222,8 @@ func (n *node) evict() {
 	})
 }
 
-// workQueue replaces the queue in which a pod worker schedules its next sync. It ignores the requested
-// delay, because node.run decides when to sync.
+// workQueue replaces the queue in which a kubelet pod worker schedules its next sync. It ignores the requested delay,
+// because the test decides when to sync.
 type workQueue struct{ synced chan struct{} }
 
 // GetWork is unused, because only the kubelet's own sync loop calls it.

@@ -27,14 +27,14 @@ type probes struct {
 	live, ready, started results.Manager
 	stop                 chan struct{}
 	ended                atomic.Bool // once set, no new probe workers are started
-	// began is the kubelet's start time. start points to the real Manager's unexported copy of began. AddPod briefly
-	// backdates that copy, so that probes start without a random delay.
+	// began is the kubelet's start time. start points to the real probe manager's unexported start time, which normally
+	// equals began. AddPod briefly backdates *start, so that probes begin without a random delay.
 	began time.Time
 	start *time.Time
 }
 
-// end stops the probe workers for good. CleanupPods is not enough, because a pod sync in progress may still call
-// AddPod. That call would start a worker that outlives the synctest bubble.
+// end stops the probe workers and prevents new ones. The probe manager's CleanupPods alone is not enough, because a pod
+// sync in progress may still call AddPod and start a worker that outlives the test's synctest bubble.
 func (p *probes) end() {
 	p.ended.Store(true)
 	p.CleanupPods(nil)
@@ -54,7 +54,7 @@ func (p *probes) add(ctx context.Context, pod *corev1.Pod) {
 // probeOutput is the output of a failed probe.
 const probeOutput = "unwell"
 
-// probe returns an exec probe with the settings in more. Its command is kind, such as "liveness".
+// probe returns a copy of the given probe with an exec handler. The command is the probe's kind, such as "liveness".
 func probe(kind string, more pod.Probe) *pod.Probe {
 	more.Exec = &pod.ExecAction{Command: []string{kind}}
 	return &more
@@ -102,9 +102,9 @@ func (n *node) forwardProbeResults() {
 	}
 }
 
-// changed requests a sync after a probe result changes. It ignores exited containers, to avoid an endless loop that a
-// real kubelet has. If an exited container is not restarted, each sync starts a new probe worker, and the worker's
-// result triggers another sync.
+// changed requests a pod sync after a probe result changes. It ignores exited containers, because a real kubelet loops
+// endlessly on an exited container that is not restarted: each sync starts a new probe worker, whose result triggers
+// another sync.
 func (n *node) changed(u results.Update) {
 	if n.probes.containers.isRunning(u.ContainerID.ID) {
 		n.requestSync()

@@ -11,8 +11,8 @@ import (
 	"k8s.io/klog/v2"
 )
 
-// recorder writes a kubelet's events to the trace. gone is closed when that kubelet is shut down, and later events are
-// dropped.
+// recorder writes a kubelet's events to the test's trace. It drops events once the channel gone is closed, which
+// happens when that kubelet is shut down.
 type recorder struct {
 	trace *Trace
 	gone  chan struct{}

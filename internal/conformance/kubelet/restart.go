@@ -30,7 +30,7 @@ func (p *probes) restarted() {
 }
 
 // connection is one kubelet's connection to the container runtime. It rejects stop requests once that kubelet is shut
-// down. A kubelet can still send them if it was running a preStop hook or waiting for containers at shutdown.
+// down, because the kubelet's goroutines may still send them after a preStop hook or a wait for containers ends.
 type connection struct {
 	*containers
 	events *recorder
@@ -72,8 +72,8 @@ func (p *probes) AddPod(ctx context.Context, pod *corev1.Pod) {
 	*p.start = p.began
 }
 
-// probedStatuses wraps the status manager to restore the probe manager's start time after AddPod has backdated it. It
-// does so in GetPodStatus, the first call that each probe makes.
+// probedStatuses wraps the kubelet's status manager. Its GetPodStatus, the first call that each probe makes, restores
+// the probe manager's start time. The test backdates that time so that probes start without a random delay.
 type probedStatuses struct {
 	status.Manager
 	probes *probes

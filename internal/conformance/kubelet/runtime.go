@@ -24,7 +24,7 @@ type containers struct {
 	changed  func()
 
 	mu sync.Mutex
-	// ends maps a container ID to the timer that ends its run. A run that hangs has no timer.
+	// ends maps a container ID to the timer that makes the container exit. A container that hangs has no timer.
 	ends map[string]*time.Timer
 	// signalled maps a container ID to the time of its first SIGTERM.
 	signalled map[string]time.Time
@@ -165,12 +165,12 @@ type attempts struct {
 type attempt struct {
 	runs           int // number of runs started
 	pulls, creates int // numbers of image pulls and container creations tried since the last start
-	// These are the times of the last failed pull, creation and start, or zero if there was no failure. Each attempt to
-	// start the container resets all three.
+	// These are the times of the last failed image pull, container creation and container start, or zero if there was
+	// no failure. Each attempt to start the container resets all three.
 	pullFailed, createFailed, startFailed time.Time
 }
 
-// next returns the scenario's description of the next run of container i.
+// next returns how container i will behave the next time that it is started, as the test scenario specifies.
 func (a *attempts) next(i int) Run { return a.scenario.Containers[i].Run(a.all[i].runs + 1) }
 
 func (a *attempts) started(i int) Run {

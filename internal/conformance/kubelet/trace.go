@@ -47,9 +47,9 @@ func (t *Trace) status(at time.Time, s *pod.Status) {
 
 func (t *Trace) removed(at time.Time) { t.add(at, nil, "removed") }
 
-// add records a pod status, or the pod's removal if status is nil. text is the formatted status. Every status goes into
-// t.statuses. The tests compare t.entries, which keeps only the last status of each instant and omits consecutive
-// duplicates. A removal does not replace the last status of its instant.
+// add appends a pod status to t.statuses. A nil status means that the pod was removed. add also records text, the
+// formatted status, in t.entries, which the tests compare. t.entries omits consecutive duplicates and keeps only the
+// last status of each instant, followed by the removal if there is one.
 func (t *Trace) add(now time.Time, status *pod.Status, text string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

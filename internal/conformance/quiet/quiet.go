@@ -12,8 +12,8 @@ import (
 //go:linkname globalMetricsProvider k8s.io/client-go/util/workqueue.globalMetricsProvider
 var globalMetricsProvider workqueue.MetricsProvider
 
-// noMetrics saves client-go's initial no-op provider before another package replaces it with the real provider. This
-// works because Go initializes independent packages in import path order, and this package comes first.
+// noMetrics is client-go's initial no-op provider of work queue metrics. It is saved before another package installs
+// the real provider, because Go initializes independent packages in import path order and this package comes first.
 var noMetrics = globalMetricsProvider
 
 // Queues turns off metrics for work queues that are created after the call.

@@ -17,7 +17,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// roots are the kinds that a manifest may contain. All other types in the table are reachable from them.
+// roots are the API kinds that a manifest may contain. The generated schema lists them and every type that they use.
 var roots = []reflect.Type{
 	reflect.TypeFor[batchv1.Job](),
 	reflect.TypeFor[batchv1.JobList](),

@@ -32,7 +32,7 @@ type table struct {
 	types map[string]reflect.Type // the type that each name refers to
 }
 
-// write prints the table, sorted by the names of the types.
+// write writes the generated API schema to w, one line for each type, sorted by type name.
 func write(w io.Writer) error {
 	t := table{lines: map[string]string{}, types: map[string]reflect.Type{}}
 	for _, root := range roots {
@@ -50,8 +50,8 @@ func write(w io.Writer) error {
 	return out.Flush()
 }
 
-// expression returns the notation for typ in the output, such as "[]v1.Container", and adds a line to the table for
-// each named type in it. It uses Go's type syntax, because the API server's error messages do.
+// expression returns typ as the generated schema writes it, such as "[]v1.Container", and adds a line to t for each
+// named type in typ. It uses Go's type syntax, because the API server's error messages do.
 func (t *table) expression(typ reflect.Type) (string, error) {
 	if typ.Kind() == reflect.Pointer {
 		return t.expression(typ.Elem())
@@ -87,7 +87,7 @@ func (t *table) named(typ reflect.Type) error {
 	return err
 }
 
-// shape returns the table's notation for an unnamed type, or for the underlying type of a named type.
+// shape returns the underlying type of typ in Go syntax, such as "string" or "[]v1.Container".
 func (t *table) shape(typ reflect.Type) (string, error) {
 	switch typ.Kind() {
 	case reflect.String, reflect.Bool, reflect.Int32, reflect.Int64:

@@ -16,8 +16,8 @@ var suites = []string{"job", "cronjob"}
 
 const kubernetes = "k8s.io/kubernetes"
 
-// workspace is the directory of the generated module in which the tests are built. Its path is fixed, because
-// the build cache depends on the path.
+// workspace is the directory of the generated Go module in which Kubernetes' integration tests are built. Its path is
+// fixed, because the build cache depends on the path.
 type workspace struct{ dir, controller string }
 
 // isTheirs reports whether the tests run against Kubernetes' own controllers instead of jobsim's.
@@ -31,9 +31,9 @@ func (w workspace) program(suite string) string {
 	return filepath.Join(w.dir, suite+".test")
 }
 
-// prepare sets up the module in which the tests are built, and builds etcd. The module's go.mod is a copy of the
-// conformance module's, and uses jobsim from this checkout. It refers to Kubernetes through a symlink, because go build
-// cannot overlay files in the module cache.
+// prepare sets up the Go module in which Kubernetes' integration tests are built, and builds etcd. The module copies
+// the conformance module's go.mod and uses jobsim from this checkout. It refers to Kubernetes through a symlink,
+// because go build cannot overlay files in the module cache.
 func prepare(ctx context.Context, controller string) (w workspace, err error) {
 	w.controller = controller
 	cache, err := os.UserCacheDir()

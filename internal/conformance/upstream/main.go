@@ -47,7 +47,7 @@ func main() {
 	}
 }
 
-// play builds the test suites and runs the tests that match the regexp run, up to parallel at a time.
+// play builds Kubernetes' integration tests and runs them in parallel. The run argument is a regexp that selects tests.
 func play(ctx context.Context, run string, parallel, attempts int, controller string) ([]result, error) {
 	wanted, err := regexp.Compile(run)
 	if err != nil {
@@ -88,8 +88,8 @@ func (w workspace) list(ctx context.Context, suite string) ([]string, error) {
 	return slices.DeleteFunc(strings.Fields(string(names)), func(name string) bool { return !strings.HasPrefix(name, "Test") }), nil
 }
 
-// testAll runs the tests in all, except those that need the Workload API, and stores each outcome in its element. A
-// failing test is run up to attempts times.
+// testAll runs the given tests and stores each test's outcome in the slice. It skips tests that need Kubernetes'
+// Workload API. A failing test is retried, up to the given number of attempts.
 func (w workspace) testAll(ctx context.Context, all []result, parallel, attempts int) {
 	var working sync.WaitGroup
 	next := make(chan *result)

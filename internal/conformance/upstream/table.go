@@ -55,7 +55,7 @@ func (r result) finding() finding {
 	return passed
 }
 
-// why returns the text that follows a test's outcome in the table, such as the reason for a skip or the path of a log.
+// why returns the note printed after a test's outcome, such as the reason for a skip or the path of a log.
 func (r result) why() string {
 	text := map[finding]string{provesNothing: ": " + noController, notApplicable: ": " + noWorkloadAPI, failed: ": see " + r.log}[r.finding()]
 	if r.passed && r.attempts > 1 {

@@ -23,12 +23,12 @@ func Over[From, To any](from *From) *To {
 	return to
 }
 
-// copier copies from into to. Both values must be addressable, and to must be zero.
+// copier copies its second argument into its first. Both must be addressable, and the destination must be zero.
 type copier func(to, from reflect.Value)
 
 type typePair struct{ to, from reflect.Type }
 
-// copiers caches the copier for each typePair.
+// copiers caches the copy function for each pair of destination and source types.
 var copiers sync.Map
 
 func copierOf(to, from reflect.Type) copier {

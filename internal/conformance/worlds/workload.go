@@ -6,7 +6,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// newWorkload returns a workload with random outcomes. Its success rate is sampled from r once, in this call.
+// newWorkload returns a workload whose containers succeed or fail at random. r picks the success rate once, up front.
 func newWorkload(r *random) workload.Workload {
 	succeeds := []int{20, 50, 90, 100}[r.IntN(4)]
 	slowest := []time.Duration{10 * time.Second, time.Minute, 15 * time.Minute}[r.IntN(3)]

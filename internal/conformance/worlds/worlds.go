@@ -156,8 +156,8 @@ func edit(change func(s *job.Spec, n int)) func(*sim.Cluster, string, int) error
 	}
 }
 
-// toPod adapts a function that acts on a named pod for the operations table. The random number n, modulo the number of
-// pods, selects the pod. The returned function does nothing if there are no pods.
+// toPod returns a function that calls do on one of the cluster's pods, if there are any. The returned function's int
+// argument, modulo the number of pods, selects the pod.
 func toPod(do func(c *sim.Cluster, pod string) error) func(*sim.Cluster, string, int) error {
 	return func(c *sim.Cluster, _ string, n int) error {
 		pods := c.Pods(sim.DefaultNamespace)
@@ -172,7 +172,7 @@ func remove(how jobsim.DeletionPropagation) func(*sim.Cluster, string, int) erro
 	return func(c *sim.Cluster, name string, _ int) error { return c.DeleteJob(sim.DefaultNamespace, name, how) }
 }
 
-// setCapacity sets the pod capacity of the node minikube. A capacity of 0 is unlimited, and -1 cordons the node.
+// setCapacity sets the pod capacity of the node named "minikube". 0 means unlimited, and -1 cordons the node instead.
 func setCapacity(c *sim.Cluster, pods int) error {
 	if pods < 0 {
 		return c.Cordon("minikube")

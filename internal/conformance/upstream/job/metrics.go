@@ -85,7 +85,7 @@ func countStatus(was, is *batchv1.Job) {
 	}
 }
 
-// newIndexes returns how many of the Job's indexes were added between two versions of an index list.
+// newIndexes returns how many of j's completion indexes are in the new index list (is) but not in the old list (was).
 func newIndexes(j *batchv1.Job, was, is string) int {
 	n := 0
 	before, _ := job.ParseIndexes(was) // the controller wrote both lists, so they are valid
