@@ -8,7 +8,7 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// cronPropagations maps each verb that deletes the CronJob to its propagation policy.
+// cronPropagations maps each scenario action that deletes the CronJob to the deletion's propagation policy.
 var cronPropagations = map[scenario.Verb]jobsim.DeletionPropagation{
 	scenario.DeleteCronBackground: jobsim.PropagateBackground,
 	scenario.DeleteCronForeground: jobsim.PropagateForeground,

@@ -13,9 +13,9 @@ import (
 
 func init() { scenario.Probe = moments }
 
-// moments runs a partly generated scenario in jobsim and returns the times of notable changes, such as a pod's start
-// or a Job's deadline. The scenario generator uses them to schedule actions at exactly those times. If the run fails,
-// moments returns the times up to the failure.
+// moments runs s in jobsim and returns the times of notable changes, such as a pod's start or a Job's deadline. The
+// generator of random scenarios uses these times to make user actions race with the changes. If the run fails, moments
+// returns the times up to the failure.
 func moments(s *scenario.Scenario) []scenario.Moment {
 	ahead := *s
 	ahead.Actions = slices.Clone(s.Actions)

@@ -18,7 +18,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// maxSteps is far more steps than any scenario needs. A run that reaches it is in an endless loop.
+// maxSteps limits the calls of sim.Cluster.Step per scenario. It is so high that only an endless loop reaches it.
 const maxSteps = 200_000
 
 // Play runs the scenario in jobsim and returns its trace. If reconciler is not nil, it replaces jobsim's Job
@@ -53,8 +53,8 @@ type reconcilers struct {
 // start is the base time of every run. Scenario.Begin is added to it.
 var start = time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// trace runs s in jobsim with the controllers in r and returns the trace. l may inject errors into it. A trace cannot
-// tell apart two pods that happen to get the same name. In that case s is run once more with different random names.
+// trace runs s in jobsim with the controllers in r and returns the recorded changes, as altered by l. If two pods get
+// the same random name, trace reruns s once with other names, because the result could not tell those pods apart.
 func trace(l Lens, s *scenario.Scenario, r reconcilers) (*scenario.Trace, error) {
 	played, err := play(l, s, r, nil)
 	if err != nil || !played.HasNamesakes {
@@ -65,8 +65,8 @@ func trace(l Lens, s *scenario.Scenario, r reconcilers) (*scenario.Trace, error)
 	return play(l, &other, r, nil)
 }
 
-// play runs s once with the controllers in r and returns the trace. l may inject errors into it. If observe is not nil,
-// object changes are passed to observe instead of being recorded in the trace.
+// play runs s once in jobsim with the controllers in r and returns the recorded changes, as altered by l. If observe is
+// not nil, object changes are passed to observe instead of being recorded.
 func play(l Lens, s *scenario.Scenario, r reconcilers, observe func(sim.WatchEvent)) (*scenario.Trace, error) {
 	p := &runner{scenario: s, lens: l, names: map[scenario.Identity]string{}, identities: map[string]scenario.Identity{}}
 	if r.job != nil || r.cronJob != nil {
@@ -120,8 +120,8 @@ func play(l Lens, s *scenario.Scenario, r reconcilers, observe func(sim.WatchEve
 	return &p.recorder.Trace, nil
 }
 
-// ofNodes lists the components whose events are left out of the trace. Package kube does not run Kubernetes' versions
-// of these components, so there is nothing to compare the events with.
+// ofNodes lists the components whose events are not recorded. Their events cannot be compared, because the Kubernetes
+// side of the conformance test does not run these components.
 var ofNodes = []sim.Component{sim.ComponentScheduler, sim.ComponentNodeController, sim.ComponentTaintEviction}
 
 // nodes returns the scenario's nodes.
@@ -140,7 +140,7 @@ type runner struct {
 	cluster  *sim.Cluster
 	recorder *scenario.Recorder
 	names    map[scenario.Identity]string // pod names
-	// identities maps "namespace/name" to the identity of the newest pod with that name.
+	// identities maps a pod's "namespace/name" to its ID across runs. If a name is reused, the newest pod wins.
 	identities map[string]scenario.Identity
 	created    []string // Job names, in creation order
 	work       *work    // nil unless the trace records the order of the controllers' syncs
@@ -152,7 +152,7 @@ func (p *runner) latency(o *pod.Pod) sim.Latency {
 	return sim.Latency{Schedule: l.Schedule, Start: l.Start}
 }
 
-// workload returns a Workload that makes containers follow the scenario's Behaviors.
+// workload returns a Workload that makes each container run and exit as the scenario specifies.
 func (p *runner) workload() workload.Workload {
 	return workload.Func(func(a workload.Attempt) workload.Outcome {
 		behavior := p.scenario.Behavior(p.identities[a.Namespace+"/"+a.Pod], p.scenario.Container(a.Container))
@@ -166,14 +166,14 @@ func (p *runner) workload() workload.Workload {
 	})
 }
 
-// call is a kind of API call in jobsim.
+// call identifies a kind of API call by its caller, its verb and the kind of object.
 type call struct {
 	component sim.Component
 	verb      sim.Verb
 	kind      string
 }
 
-// calls lists the API calls that a scenario can make fail.
+// calls maps each jobsim API call that a test scenario can make fail to the scenario's name for that call.
 var calls = map[call]scenario.Call{
 	{sim.ComponentJobController, sim.VerbCreate, pod.Kind}:               scenario.CreatePod,
 	{sim.ComponentJobController, sim.VerbPatch, pod.Kind}:                scenario.PatchPod,
@@ -208,8 +208,8 @@ func crashes(processes ...scenario.Process) (faults []sim.Fault) {
 	return faults
 }
 
-// intercept returns a Config.Intercept hook that injects the scenario's faults and records rejected Job
-// statuses.
+// intercept returns a sim.Config.Intercept hook that makes API calls fail as the scenario specifies. The hook also
+// records the Job status updates that the API server rejects.
 func (p *runner) intercept() func(sim.Call, func() error) error {
 	faults := p.scenario.NewFaults()
 	return func(c sim.Call, do func() error) error {
@@ -249,8 +249,8 @@ func (p *runner) synced(c sim.Call) {
 	}
 }
 
-// called records the API call c in the trace if c patches or deletes a pod. Package kube uses these records to put
-// Kubernetes' calls in the same order. which is the kind of call, and failed reports whether a fault was injected.
+// called records the API call c if c patches or deletes a pod, so that the test can make Kubernetes issue its calls in
+// the same order. The parameter which is the kind of call, and failed reports whether the test made the call fail.
 func (p *runner) called(which scenario.Call, c sim.Call, failed bool) {
 	if which == scenario.PatchPod || which == scenario.RemovePod {
 		t := &p.recorder.Trace
@@ -272,7 +272,7 @@ func (p *runner) isToBeClaimed(namespace, name string) bool {
 	return j != nil && !j.Spec.Selector.Matches(o.Labels)
 }
 
-// count records the name of each new Job, and the name and identity of each new pod.
+// count records the name of each new Job, and the name and scenario.Identity of each new pod.
 func (p *runner) count(e sim.WatchEvent) {
 	if j, ok := e.Object.(*job.Job); ok && e.Type == sim.Added {
 		p.created = append(p.created, j.Name)
@@ -347,14 +347,14 @@ func (p *runner) statusRefused(err error) {
 	}
 }
 
-// refused passes the reasons for the API server's error err to record. p.lens may change or suppress the reasons.
+// refused calls record with the messages in err, an API server error. p.lens may first alter or drop the messages.
 func (p *runner) refused(err error, record func(why []string)) {
 	if why := p.lens.refusal(refusal(err)); why != nil {
 		record(why)
 	}
 }
 
-// refusal returns the invalid object's kind and name and its field errors, or the message of any other error.
+// refusal formats err as lines: a validation error as its object and field errors, any other error as its message.
 func refusal(err error) []string {
 	var invalid *jobsim.InvalidError
 	if !errors.As(err, &invalid) {
@@ -431,7 +431,7 @@ func (p *runner) actOnPod(a scenario.Action, manifest *job.Job) error {
 	return fmt.Errorf("%w %q", errUnknownVerb, a.Verb)
 }
 
-// selector returns the labels that the manifest's Job selects, or nil if the Job does not exist.
+// selector returns the pod labels that the given Job selects, or nil if that Job is not in the cluster.
 func (p *runner) selector(manifest *job.Job) map[string]string {
 	j := p.cluster.Job(manifest.Namespace, manifest.Name)
 	if j == nil {

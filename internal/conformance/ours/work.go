@@ -11,8 +11,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// work holds the counters used to record the order of the Job and CronJob controllers' syncs. A step is one call of
-// sim.Cluster.Step. A step does only one thing, so all calls of a controller's Plan method in a step are one sync.
+// work holds the counters used to record the order of the Job and CronJob controllers' syncs. It treats all calls of a
+// controller's Plan method during one sim.Cluster.Step as one sync, because a step does only one thing.
 type work struct {
 	steps, noted int // number of steps so far, and the last step recorded in the trace
 	actions      int // number of scenario actions performed so far
@@ -54,7 +54,7 @@ func (w watchedCronJobs) Plan(o cronjob.Observation) cronjob.Plan {
 	return w.Reconciler.Plan(o)
 }
 
-// watch wraps both reconcilers so that their syncs are recorded in the trace.
+// watch wraps the Job and CronJob controllers in r so that their syncs are recorded in the trace.
 func (p *runner) watch(r reconcilers) reconcilers {
 	p.work = &work{}
 	if r.job == nil {
@@ -82,9 +82,9 @@ func (p *runner) released(c sim.Call) {
 	}
 }
 
-// note appends w, a sync or the cleanup of an orphaned pod, to the trace. It adds to w the changes already recorded at
-// this instant. It does nothing if syncs are not being recorded, or if the current sim.Cluster.Step already has an
-// entry.
+// note appends w, a controller sync or the cleanup of an orphaned pod, to the trace. It sets w.Seen to the object
+// changes already recorded at the current simulated time. At most one item is appended per sim.Cluster.Step, and none
+// if sync recording is off.
 func (p *runner) note(w scenario.Work) {
 	if p.work == nil || p.work.noted == p.work.steps {
 		return
@@ -100,7 +100,7 @@ func (p *runner) note(w scenario.Work) {
 	p.recorder.Trace.Work = append(p.recorder.Trace.Work, w)
 }
 
-// run advances the simulation to the time d. If syncs are being recorded, it counts each sim.Cluster.Step on the way.
+// run advances the simulation to elapsed time d. If controller syncs are being recorded, it also counts the steps.
 func (p *runner) run(d time.Duration) error {
 	if p.work == nil {
 		return p.cluster.RunFor(d - p.cluster.Elapsed())

@@ -71,7 +71,7 @@ const (
 	DeleteCronOrphan     Verb = "delete cronjob, orphan"
 )
 
-// jobPatches maps each verb that changes a Job to its JSON merge patch.
+// jobPatches maps each verb that sets one Job field to its JSON merge patch. %d stands for Action.N.
 var jobPatches = map[Verb]string{
 	Suspend:        `{"spec":{"suspend":true}}`,
 	Resume:         `{"spec":{"suspend":false}}`,
@@ -94,7 +94,7 @@ func (a Action) JobPatch() string {
 	return text
 }
 
-// elsewhere is the label value that ReleasePod sets to take a pod out of its Job's selector.
+// elsewhere is the label value that a ReleasePod action sets so that a pod no longer matches its Job's selector.
 const elsewhere = "elsewhere"
 
 // SelectedLabels returns the pod labels that a ReleasePod action overwrites and a ReturnPod action restores, to move a
@@ -156,7 +156,7 @@ func (s *Scenario) Pod(a Action) Identity {
 	return id
 }
 
-// indexesOfActions is the number of completion indexes, starting at 0, that an action on a pod can target.
+// indexesOfActions limits actions on an Indexed Job's pods, such as deletions, to completion indexes 0 to 2.
 const indexesOfActions = 3
 
 // Condition returns the condition type and status that a SetCondition action sets.

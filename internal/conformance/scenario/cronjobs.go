@@ -12,8 +12,8 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// notOfCronJobs lists the CronJob fields that the Recorder does not compare field by field. The identifying fields are
-// either random or equal in jobsim and Kubernetes, and the status is recorded separately as one line.
+// notOfCronJobs lists the CronJob fields that the Recorder omits when it diffs two revisions. The metadata fields are
+// either random or the same in jobsim and Kubernetes, and the status is recorded separately as one line.
 var notOfCronJobs = []string{"metadata.name", "metadata.namespace", "metadata.uid", "metadata.resourceVersion", "status"}
 
 // CronJob adds trace entries for the fields in which c differs from the previous revision of the same CronJob.

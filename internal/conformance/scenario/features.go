@@ -26,9 +26,9 @@ func FeatureNames() []string {
 	return names
 }
 
-// features lists every feature of a Job scenario in the order of application: the Job, its containers,
-// the cluster, other Jobs, actions, and user mistakes. To cover a new field, add a line to one of the
-// tables. The tables are joined in init to avoid an initialization cycle.
+// features lists the optional parts of a random Job scenario in the order in which they are applied: the Job, its
+// containers, the cluster, other Jobs, actions, and user mistakes. To test a new field, add a line to one of the tables
+// that init joins into this list. The list is built in init to avoid an initialization cycle.
 var features []feature
 
 func init() {
@@ -39,8 +39,8 @@ func init() {
 	}
 }
 
-// calmFeatures need a Job that runs undisturbed. Most other features would end the Job or its pods too early, so the
-// generator adds few of them to a scenario that has a calm feature.
+// calmFeatures are the optional parts of a random scenario that need the Job to run undisturbed. A scenario that has
+// one gets few other optional parts, because most would end the Job or its pods too early.
 var calmFeatures = []feature{
 	{"surplus among pods of all phases", 10, func(r *random, s *Scenario) {
 		s.calm = true
@@ -52,10 +52,10 @@ var calmFeatures = []feature{
 	}},
 }
 
-// calmPercent scales down the chance of every other feature, in percent, once a scenario has one of calmFeatures.
+// calmPercent is the percentage of optional parts that a random scenario keeps if its Job must run undisturbed.
 const calmPercent = 10
 
-// jobFeatures set fields of the Job's manifest.
+// jobFeatures are the optional parts of a random scenario that set fields of the Job's manifest.
 var jobFeatures = []feature{
 	{"parallelism", 70, func(r *random, s *Scenario) { s.Job.Spec.Parallelism = r.int32(1, 4) }},
 	{"completions", 70, func(r *random, s *Scenario) { s.Job.Spec.Completions = r.int32(1, 6) }},
@@ -139,7 +139,7 @@ var jobFeatures = []feature{
 	{"sidecar", 12, sidecar},
 }
 
-// containerFeatures set how the containers behave.
+// containerFeatures are the optional parts of a random scenario that set how containers run and exit.
 var containerFeatures = []feature{
 	{"failing pods", 55, func(r *random, s *Scenario) { r.some(s, func(b *Behavior) { b.fail(r) }) }},
 	{"pods that always fail", 10, func(r *random, s *Scenario) { s.each(func(b *Behavior) { b.fail(r) }) }},
@@ -169,7 +169,7 @@ var containerFeatures = []feature{
 	{"limit and completions in one sync", 8, limitAtCompletions},
 }
 
-// clusterFeatures set the cluster's latencies and the Job controller's limits.
+// clusterFeatures are the optional parts of a random scenario that set pod latencies and the Job controller's limits.
 var clusterFeatures = []feature{
 	{"slow start", 20, func(r *random, s *Scenario) { s.Latency.Start = r.upTo(15) }},
 	{"uneven nodes", 30, func(r *random, s *Scenario) { s.Latency.Spread = r.upTo(8) }},
@@ -349,8 +349,8 @@ var expressions = [][]jobsim.LabelSelectorRequirement{
 	{{Key: "app", Operator: jobsim.SelectorNotIn, Values: []string{elsewhere}}, {Key: "note", Operator: jobsim.SelectorDoesNotExist}},
 }
 
-// manyPods gives the Job more pods than the other features do. It usually raises backoffLimit as well,
-// so that the Job does not fail before it has created them all.
+// manyPods gives the Job 11 to 24 completions. It usually raises backoffLimit as well, so that the Job does not fail
+// before it has created all its pods.
 func manyPods(r *random, s *Scenario) {
 	s.Job.Spec.Parallelism = r.int32(2, 12)
 	s.Job.Spec.Completions = r.int32(11, 24)

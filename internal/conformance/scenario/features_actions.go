@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// actionFeatures add actions and faults that affect the Jobs, their pods and the cluster.
+// actionFeatures are the optional parts of a random scenario that add timed events, such as edits and API failures.
 var actionFeatures = []feature{
 	{"suspended later", 13, func(r *random, s *Scenario) {
 		at := r.when(s)
@@ -143,23 +143,23 @@ var actionFeatures = []feature{
 	}},
 }
 
-// act returns a feature's draw function, which adds an action with the given verb. The action targets one of the Jobs
-// at a random time. Its argument N is a random number between least and most.
+// act returns a function that adds an action with the given verb to a scenario. The action targets one of the Jobs at a
+// random time. Action.N, the verb's argument, is a random number in [least, most].
 func act(verb Verb, least, most int64) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		s.act(Action{At: r.when(s), Verb: verb, N: *r.int64(least, most), Job: r.whichJob(s)})
 	}
 }
 
-// edit returns a feature's draw function, which applies one of the patches to a Job at a random time.
+// edit returns a function that makes a scenario apply one of the patches to a Job at a random time.
 func edit(patches ...string) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		s.act(Action{At: r.when(s), Verb: Edit, Patch: oneOf(r, patches...), Job: r.whichJob(s)})
 	}
 }
 
-// fault returns a feature's draw function, which makes API calls of the given kind fail for a while. The failures start
-// at a random time or at the beginning of the scenario.
+// fault returns a function that adds to a scenario a period in which API calls of the given kind fail. The period
+// starts at a random time or at the beginning of the scenario.
 func fault(call Call) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		f := Fault{
@@ -184,7 +184,7 @@ func someCallsFail(r *random, s *Scenario) {
 	})
 }
 
-// whichJob picks the Job that an action targets, usually the first.
+// whichJob returns the index of a random Job in s, usually 0, for use as an action's target.
 func (r *random) whichJob(s *Scenario) int {
 	if r.percent(70) {
 		return 0
@@ -192,7 +192,7 @@ func (r *random) whichJob(s *Scenario) int {
 	return r.IntN(1 + len(s.More))
 }
 
-// gap returns a random delay between an action and the action that undoes it.
+// gap returns a random delay between an action and its reversal, such as suspending and resuming a Job.
 func (r *random) gap() time.Duration {
 	return oneOf(r, r.below(2*time.Second), r.upTo(30), r.upTo(30), r.upTo(300))
 }

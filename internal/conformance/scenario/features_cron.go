@@ -32,8 +32,8 @@ func CronFeatureNames() []string {
 	return names
 }
 
-// cronBase returns the CronJob scenario without any features. The CronJob runs every three hours, and
-// each of its Jobs has one pod that succeeds.
+// cronBase returns the minimal scenario from which random CronJob scenarios are built. The CronJob runs every three
+// hours, and each of its Jobs has one pod that succeeds.
 func cronBase(seed uint64) *Scenario {
 	s := base(seed)
 	r := &random{rand.New(rand.NewPCG(seed, 1))}
@@ -62,9 +62,9 @@ var clockChanges = []struct {
 	{"America/Sao_Paulo", time.Date(2000, 10, 8, 3, 0, 0, 0, time.UTC)},
 }
 
-// cronSchedules are the schedules from which the generator picks. They average only about 20 runs in three days,
-// because running the Jobs takes most of the test's time. The schedules that fire several times in an hour let the
-// controller miss several runs at once.
+// cronSchedules are the schedules that random CronJob scenarios use. They average only about 20 runs in three days,
+// because running the Jobs takes most of the test's time. Some fire several times in an hour, so that the controller
+// can miss several runs at once.
 var cronSchedules = []string{
 	"*/30 */4 * * *", "*/20 */6 * * *", "*/10 8 * * *", "30 2 * * *", "30 1 * * *", "0 */6 * * *", "0 0 * * *", "15 3 * * *", "@daily",
 	"@hourly", "0 9-17/2 * * 1-5", "0 12 * * sun", "5,50 */8 * * *", "0 0 1 * *", "* 4,5 */3 * *", "@every 90m", "@every 5h", "@every 4h0m30s",
@@ -75,9 +75,9 @@ var cronZones = []string{"UTC", "Asia/Tokyo", "Asia/Kathmandu", "America/Los_Ang
 
 func (s *Scenario) cron() *cronjob.Spec { return &s.CronJob.Spec }
 
-// sometime returns a random time for an action. Half of the results are near the start of an hour, when most schedules
-// fire. They fall just before the hour, in the 100 ms between the hour and the controller's sync, or while a short Job
-// runs.
+// sometime returns a random time for an action in a CronJob scenario. Half of the results are near the start of an
+// hour, when most schedules fire: just before the hour, in the 100 ms between the hour and the controller's sync, or
+// while a short Job runs.
 func (r *random) sometime(s *Scenario) time.Duration {
 	at := r.below(s.Until)
 	if r.percent(50) {
@@ -87,14 +87,14 @@ func (r *random) sometime(s *Scenario) time.Duration {
 	return max(1, hour+oneOf(r, -r.below(time.Second), r.below(100*time.Millisecond), r.below(time.Second), r.below(20*time.Second)))
 }
 
-// jobSlow returns a feature's draw function, which makes some containers run for up to longest before their first exit.
+// jobSlow returns a function that gives some of a scenario's containers a random first run time in (0, longest).
 func jobSlow(longest time.Duration) func(r *random, s *Scenario) {
 	return func(r *random, s *Scenario) {
 		r.some(s, func(b *Behavior) { b.Runs[0].After = r.below(longest) })
 	}
 }
 
-// editCron returns a feature's draw function, which applies one or two of the patches to the CronJob at random times.
+// editCron returns a function that makes a scenario apply one or two of the patches to its CronJob at random times.
 func editCron(patches ...string) func(r *random, s *Scenario) {
 	return func(r *random, s *Scenario) {
 		for range 1 + r.IntN(2) {
@@ -212,8 +212,8 @@ var cronFeatures = []feature{
 	{"reads of the cronjob fail", 10, readsFail(ReadCronJob, 1)},
 }
 
-// readsFail returns a feature's draw function, which makes one to four uncached reads of the given kind fail. Up to
-// skip-1 reads succeed first. skip should be small, because uncached reads are rare.
+// readsFail returns a function that makes one to four uncached API reads of the given kind fail in a scenario. Up to
+// skip-1 reads succeed first. The skip argument should be small, because uncached reads are rare.
 func readsFail(call Call, skip int) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		s.Faults = append(s.Faults, Fault{
@@ -223,7 +223,7 @@ func readsFail(call Call, skip int) func(*random, *Scenario) {
 	}
 }
 
-// cronFault returns a feature's draw function, which makes calls fail for a period or a set number of times.
+// cronFault returns a function that makes the given API call fail in a CronJob scenario, for a random period or count.
 func cronFault(call Call) func(*random, *Scenario) {
 	return func(r *random, s *Scenario) {
 		f := Fault{
@@ -242,7 +242,7 @@ func cronFault(call Call) func(*random, *Scenario) {
 	}
 }
 
-// cronOutcomes names the results of a CronJob scenario, each with the text that shows it in a trace.
+// cronOutcomes lists the results of CronJob scenarios that the test counts, each with the trace text that marks it.
 var cronOutcomes = []struct{ name, text string }{
 	{"→ job created", "job created"}, {"→ job removed", "job removed"}, {"→ Complete", "[Complete=True"}, {"→ Failed", "[Failed=True"},
 	{"→ cronjob removed", "cronjob removed"}, {"→ request refused", "refused: "},

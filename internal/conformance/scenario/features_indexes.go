@@ -8,7 +8,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// indexFeatures cover Indexed Jobs, pod failure policies and success policies.
+// indexFeatures are the optional parts of a random scenario that test Indexed Jobs, podFailurePolicy and successPolicy.
 var indexFeatures = []feature{
 	{"completionMode NonIndexed", 8, func(_ *random, s *Scenario) { s.Job.Spec.CompletionMode = to(job.NonIndexed) }},
 	{"completionMode Indexed", 15, indexed},

@@ -6,7 +6,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// otherJobFeatures add more Jobs, which run beside the first Job or replace it.
+// otherJobFeatures are the optional parts of a random scenario that add Jobs beside the first Job or in its place.
 var otherJobFeatures = []feature{
 	{"managedBy another controller", 8, managedElsewhere},
 	{"refused at first", 8, refusedAtFirst},
@@ -45,11 +45,11 @@ var otherJobFeatures = []feature{
 	}},
 }
 
-// main returns the main Job's index for Manifest. If the first manifest is invalid, this is the corrected manifest.
+// main returns the s.Manifest index of the Job under test: 0, or the index of a valid copy if manifest 0 is invalid.
 func (s *Scenario) main() int { return s.corrected }
 
-// another adds a small Job with the main Job's pod template. If change is not nil, it is applied to the
-// new Job's manifest.
+// another makes the scenario create one more small Job at a random time, with the same pod template as the Job under
+// test. If change is not nil, it is applied to the new Job's manifest.
 func (s *Scenario) another(r *random, change func(*job.Job)) {
 	j := manifest(OtherJobName)
 	j.Spec.Template = *copyTemplate(&s.Manifest(s.main()).Spec.Template)
@@ -106,7 +106,7 @@ var refusals = []func(*job.Job){
 	},
 }
 
-// refusedAtFirst makes the first manifest invalid, and creates the corrected Job soon after.
+// refusedAtFirst makes the scenario submit an invalid Job first, and create a corrected Job soon after.
 func refusedAtFirst(r *random, s *Scenario) {
 	corrected, wrong := s.Job, *s.Job
 	oneOf(r, refusals...)(&wrong)

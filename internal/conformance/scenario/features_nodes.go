@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// nodeFeatures make nodes full, lost, drained or rebooted.
+// nodeFeatures are the optional parts of a random scenario that fill, disconnect, drain or reboot nodes.
 var nodeFeatures = []feature{
 	{"full node", 9, func(r *random, s *Scenario) {
 		s.Nodes = []int{1 + r.IntN(3)}

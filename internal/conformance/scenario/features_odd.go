@@ -7,8 +7,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// oddFeatures are user mistakes, such as a pod template with fields that the Job controller sets
-// itself, or edits to fields that belong to the system.
+// oddFeatures are the optional parts of a random scenario that imitate user mistakes, such as a pod template with
+// fields that the Job controller sets itself, or edits to fields that belong to the system.
 var oddFeatures = []feature{
 	{"annotations of indexes in the template", 8, func(r *random, s *Scenario) {
 		name := oneOf(r, job.CompletionIndexAnnotation, job.IndexFailureCountAnnotation, job.IndexIgnoredFailureCountAnnotation)
@@ -74,7 +74,7 @@ var podEdits = []string{
 	`{"metadata":{"annotations":{"batch.kubernetes.io/job-index-ignored-failure-count":"5"}}}`,
 }
 
-// strayPods are patches for the pods that a user creates by hand.
+// strayPods are JSON patches that give a user-created pod the annotations or finalizer of a Job's pod.
 var strayPods = []string{
 	`{"metadata":{"annotations":{"batch.kubernetes.io/job-completion-index":"0"}}}`,
 	`{"metadata":{"annotations":{"batch.kubernetes.io/job-completion-index":"9"}}}`,

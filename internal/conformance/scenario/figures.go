@@ -15,7 +15,7 @@ type Figures struct {
 	withMany int
 }
 
-// manyCreated is the number of pods that a scenario must create to be counted in Figures.withMany.
+// manyCreated is the minimum number of pods that a scenario must create for the statistics to count it as large.
 const manyCreated = 11
 
 // Add adds one scenario to the statistics. t is the trace that the scenario produced in Kubernetes.

@@ -28,7 +28,7 @@ func GenerateWith(seed uint64, with []string, without ...string) *Scenario {
 	return draw(s, features, without)
 }
 
-// regenerate rebuilds the scenario from its seed, leaving out the named features.
+// regenerate rebuilds the random scenario from its seed, omitting the named optional parts.
 func (s *Scenario) regenerate(without []string) *Scenario {
 	if s.CronJob != nil {
 		return GenerateCron(s.Seed, s.With, without...)
@@ -52,9 +52,9 @@ func draw(s *Scenario, features []feature, without []string) *Scenario {
 	return s
 }
 
-// endBeforeThousandsOfPods ends the scenario at most ten minutes after its last action if it has a pod failure policy
-// and a short maximum back-off. The policy could ignore failures forever, and the Job would create thousands of pods.
-// The test would then take minutes, because the real controller reads every pod in each sync.
+// endBeforeThousandsOfPods shortens a scenario that has a pod failure policy and a short maximum back-off, so that it
+// ends at most ten minutes after its last action. Otherwise the policy could ignore failures forever, and the Job would
+// create thousands of pods. That takes minutes to test, because Kubernetes reads every pod in each sync.
 func (s *Scenario) endBeforeThousandsOfPods() {
 	if s.Limits.MaxPodFailureBackOff == 0 || s.Job.Spec.PodFailurePolicy == nil {
 		return
@@ -72,7 +72,7 @@ func hash(name string) uint64 {
 	return h.Sum64()
 }
 
-// base returns the scenario without any features: a Job with one pod that succeeds.
+// base returns the minimal scenario from which random scenarios are built: a Job with one pod that succeeds.
 func base(seed uint64) *Scenario {
 	r := &random{rand.New(rand.NewPCG(seed, 0))}
 	s := &Scenario{
@@ -131,7 +131,7 @@ func (r *random) percent(n int) bool { return r.IntN(100) < n }
 // oneOf returns a random element of list.
 func oneOf[T any](r *random, list ...T) T { return list[r.IntN(len(list))] }
 
-// some calls f for a random subset of the scenario's Behaviors.
+// some calls f for a random subset of s.Behaviors, which describe how the scenario's containers run and exit.
 func (r *random) some(s *Scenario, f func(*Behavior)) {
 	for i := range s.Behaviors {
 		if r.IntN(2) == 0 {

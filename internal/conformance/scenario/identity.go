@@ -41,7 +41,7 @@ func (id Identity) String() string {
 	return fmt.Sprintf("%s%s#%d", owner, index, id.Replica)
 }
 
-// ofTheJob reports whether the pod was created by the scenario's main Job.
+// ofTheJob reports whether the pod was created by the Job under test, the Job named JobName.
 func (id Identity) ofTheJob() bool { return id.Owner == JobName }
 
 // Identities tracks the Identity of each pod in a run. It is safe for concurrent use.
@@ -80,7 +80,7 @@ func (all *Identities) Of(p *pod.Pod) Identity {
 	return id
 }
 
-// owner returns the Identity.Owner string for a namespace and a name.
+// owner formats an object's name for Identity.Owner: "name" in the default namespace, otherwise "namespace/name".
 func owner(namespace, name string) string {
 	if namespace == Namespace {
 		return name

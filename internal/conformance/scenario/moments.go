@@ -32,13 +32,13 @@ const (
 // uses these times to place actions. Package ours sets the variable, to avoid an import cycle.
 var Probe func(*Scenario) []Moment
 
-// probe caches the result of running the partly generated scenario in jobsim.
+// probe caches the times at which pods and Jobs changed in a trial run of a scenario that is still being generated.
 type probe struct {
 	moments []Moment
 	actions int // number of actions and faults that the scenario had in that run
 }
 
-// stale is the number of new actions and faults that makes a scenario's cached Moments out of date.
+// stale is how many actions and faults can be added to a scenario before its cached event times must be recomputed.
 const stale = 2
 
 // moments returns the times at which pods and Jobs change when jobsim runs the scenario. The result is cached until the
@@ -64,14 +64,14 @@ func (r *random) when(s *Scenario) time.Duration {
 	return r.anyTime()
 }
 
-// beside returns at, or the nanosecond before or after it, at random.
+// beside returns at-1ns, at or at+1ns, chosen at random. The result is at least 1ns.
 func (r *random) beside(at time.Duration) time.Duration {
 	return max(1, at+time.Duration(r.IntN(3)-1))
 }
 
-// happening returns a random time at which a pod or Job of the scenario changes, or sometimes the time of the sync one
-// second later. It returns false if nothing changes. Each kind of change is equally likely. Early times are preferred,
-// because an early action affects more of the run.
+// happening returns a random time at which a pod or Job changes when jobsim runs s, or false if nothing changes. It
+// sometimes adds a second, to hit the sync that the change triggers. Each kind of change is equally likely. Early times
+// are preferred, because an action scheduled early affects more of the run.
 func (r *random) happening(s *Scenario) (time.Duration, bool) {
 	moments := s.moments()
 	var sorts []Happening

@@ -2,8 +2,8 @@ package scenario
 
 import "strings"
 
-// outcomes lists the results that the coverage table counts, each with the text that identifies it in a
-// trace entry. In the text, "…" matches any characters.
+// outcomes lists the results, such as a completed Job, that the test counts to report what its scenarios covered. A
+// result is counted if a trace entry contains its text, in which "…" matches any characters.
 var outcomes = []struct{ name, text string }{
 	{"→ Complete", "[Complete=True"},
 	{"→ BackoffLimitExceeded", "[Failed=True BackoffLimitExceeded"},
@@ -52,7 +52,7 @@ func OutcomeNames() []string {
 	return names
 }
 
-// shows reports whether text contains the "…"-separated substrings of parts, in order.
+// shows reports whether text contains a match for the pattern parts, in which "…" matches any characters.
 func shows(text, parts string) bool {
 	for part := range strings.SplitSeq(parts, "…") {
 		_, rest, found := strings.Cut(text, part)

@@ -27,12 +27,12 @@ type Crash struct {
 	Down time.Duration
 }
 
-// crash returns a random Crash at a call of one of the given kinds.
+// crash returns a random controller crash that is triggered by an API call of one of the given kinds.
 func (r *random) crash(calls ...Call) *Crash {
 	return &Crash{Call: oneOf(r, calls...), Number: 1 + r.IntN(oneOf(r, 2, 5, 12)), After: r.percent(50), Down: r.upTo(90)}
 }
 
-// lag returns a random Process.Lag, which may be shorter or longer than the one-second sync batch period.
+// lag returns a random delay for a controller's watch. It may be shorter or longer than the 1s sync batch period.
 func (r *random) lag() time.Duration {
 	return r.below(oneOf(r, 100*time.Millisecond, time.Second, 3*time.Second, 20*time.Second))
 }

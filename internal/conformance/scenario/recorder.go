@@ -34,12 +34,12 @@ type Recorder struct {
 	// first holds the first pod created for each namespace and generateName. Later pods are recorded as
 	// differences from that pod.
 	first map[string]*pod.Pod
-	// labels maps random names and UIDs to the stable labels that replace them in the trace.
+	// labels maps random pod names and UIDs to replacements, such as "#3", that are the same in every run.
 	labels map[string]string
 }
 
-// notOfJobs lists the Job fields that the Recorder does not compare field by field. The identifying fields
-// are either random or equal in jobsim and Kubernetes, and the status is recorded separately as one line.
+// notOfJobs lists the Job fields that the Recorder omits when it diffs two revisions. The metadata fields are either
+// random or the same in jobsim and Kubernetes, and the status is recorded separately as one line.
 var notOfJobs = []string{"metadata.name", "metadata.namespace", "metadata.uid", "metadata.resourceVersion", "status"}
 
 // notOfPods lists the pod fields that the Recorder does not compare, because their values are arbitrary.
@@ -60,7 +60,7 @@ func (r *Recorder) add(at time.Duration, k Kind, format string, args ...any) {
 	r.Trace.Entries = append(r.Trace.Entries, Entry{At: at, Kind: k, Text: fmt.Sprintf(format, args...)})
 }
 
-// addJob appends a trace entry about j. what describes the change, and found lists the changed fields.
+// addJob appends a trace entry about j. The entry has the heading what and lists the changed fields in found.
 func (r *Recorder) addJob(at time.Duration, j *job.Job, what string, found []string) {
 	text := jobLabel(j) + listed(what, found)
 	r.Trace.Entries = append(r.Trace.Entries, Entry{At: at, Kind: StatusEntry, Job: jobLabel(j), Text: text})
@@ -73,7 +73,7 @@ func (r *Recorder) addPod(at time.Duration, p *pod.Pod, what string, found []str
 	r.Trace.Entries = append(r.Trace.Entries, Entry{At: at, Kind: PodEntry, Pod: label, Text: text})
 }
 
-// jobLabel returns the prefix of a Job's trace entries, or "" for the scenario's main Job.
+// jobLabel returns "namespace/name " as a prefix for j's trace entries, or "" if j is the Job under test.
 func jobLabel(j *job.Job) string {
 	if j.Namespace == Namespace && j.Name == JobName {
 		return ""
@@ -174,7 +174,7 @@ func (r *Recorder) statusText(s *job.Status) string {
 	return b.String()
 }
 
-// set formats pod UIDs as a sorted set of the pods' stable labels, such as "{#0 #3}".
+// set formats pod UIDs as a sorted set of pod IDs that are the same in every run, such as "{#0 #3}".
 func (r *Recorder) set(uids []jobsim.UID) string {
 	labels := make([]string, len(uids))
 	for i, uid := range uids {
@@ -263,7 +263,7 @@ func (r *Recorder) setLabel(name, label string) { r.labels[name] = label }
 // nameOrUID matches a hyphenated word, which may be a generated name or a UID.
 var nameOrUID = regexp.MustCompile(`[0-9A-Za-z]+(-[0-9A-Za-z]+)+`)
 
-// relabel replaces the random names and UIDs in text with their stable labels.
+// relabel replaces the random pod names and UIDs in text with IDs, such as "#3", that are the same in every run.
 func (r *Recorder) relabel(text string) string {
 	if !strings.Contains(text, "-") { // fast path: generated names and UIDs contain a hyphen
 		return text

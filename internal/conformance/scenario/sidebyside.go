@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// mostAligned is the maximum number of lines per trace that align matches up, because its table grows
-// with the product of both lengths. The remaining lines are printed one trace after the other.
+// mostAligned is the maximum number of lines per input that the diff compares, because the memory needed is the product
+// of both lengths. Any further lines are printed without being compared.
 const mostAligned = 3000
 
 // contextLines is the number of common lines shown before and after a difference.

@@ -35,7 +35,7 @@ type Trace struct {
 	// Specs in validation errors are then not compared.
 	OtherWords bool
 	leavesOut  bool // specs were removed from validation errors in this trace (see OtherWords)
-	// onlyCounted is set if the traces matched only after randomly combined events were reduced to counts. See equal.
+	// onlyCounted is set if jobsim matched Kubernetes only when client-go's combined events were compared by count.
 	onlyCounted bool
 }
 
@@ -212,8 +212,8 @@ func (t *Trace) canonical() {
 	})
 }
 
-// prepare normalizes a Kubernetes trace and a jobsim trace for comparison. It sorts simultaneous entries and, if
-// real.OtherWords is set, removes the specs that validation errors print.
+// prepare normalizes a Kubernetes trace and a jobsim trace for comparison. It sorts simultaneous entries. It also
+// removes the specs printed in validation errors if this Kubernetes release formats them differently (real.OtherWords).
 func prepare(real, ours *Trace) {
 	for _, t := range []*Trace{real, ours} {
 		if real.OtherWords {
@@ -230,7 +230,7 @@ var printedSpec = regexp.MustCompile(`(?m)Invalid value: \{.*\}: field is immuta
 // safe to remove from a trace, because the edit is still rejected: the selector is immutable.
 var notGenerated = regexp.MustCompile("(?m)\n.*`selector` not auto-generated$")
 
-// leaveOutSpecs removes the printed specs from the validation errors in the trace.
+// leaveOutSpecs strips the release-specific text, such as printed specs, from the trace's "field is immutable" errors.
 func (t *Trace) leaveOutSpecs() {
 	for i := range t.Entries {
 		if e := &t.Entries[i]; strings.Contains(e.Text, "field is immutable") {
@@ -247,10 +247,10 @@ func Same(real, ours *Trace) bool {
 	return equal(real, ours)
 }
 
-// equal reports whether a Kubernetes trace and a jobsim trace match. Both must have been normalized by prepare. Whether
-// client-go combines a repeated event with similar events is random, because its EventAggregator evicts an arbitrary
-// one of ten messages. If only these combined events differ, equal compares their counts instead and sets
-// real.onlyCounted. The test fails if that happens in many scenarios.
+// equal reports whether a Kubernetes trace and a jobsim trace, both normalized by prepare, match. If only the events
+// that client-go combined differ, equal compares their counts instead and sets real.onlyCounted. Such events vary
+// between runs, because client-go's EventAggregator evicts an arbitrary one of ten messages. The conformance test fails
+// if many scenarios match only by count.
 func equal(real, ours *Trace) bool {
 	if slices.Equal(real.lines(), ours.lines()) {
 		return true
@@ -262,8 +262,8 @@ func equal(real, ours *Trace) bool {
 // IsOnlyCounted reports whether the trace matched another only after some events were reduced to counts.
 func (t *Trace) IsOnlyCounted() bool { return t.onlyCounted }
 
-// isByChance reports whether e is a combined event whose form may vary between runs. client-go combines events at
-// random only if a message repeats. SuccessfulCreate messages never repeat, because each object is created only once.
+// isByChance reports whether e is an event that client-go combined from similar events in a way that may vary between
+// runs. The result varies only if a message repeats, which SuccessfulCreate messages never do: each names a new object.
 func (e Event) isByChance() bool {
 	return strings.HasPrefix(e.Message, correlate.CombinedPrefix) && e.Kind != "Normal SuccessfulCreate"
 }
