@@ -18,7 +18,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// perform performs a scenario action. If the API server rejects the action, perform records the error.
+// perform performs a user action from the test scenario. If the API server rejects it, perform records the error.
 func (c *cluster) perform(a scenario.Action) {
 	defer func() { c.actions++ }()
 	if a.Verb == scenario.Create {
@@ -43,8 +43,8 @@ func (c *cluster) createJob(j *job.Job) {
 	}
 }
 
-// refusal converts an API error to the strings that the trace records: the rejected object's kind and name, followed
-// by each distinct field error. If err has no field errors, refusal returns only its message.
+// refusal converts an API error to strings for comparison with jobsim's error: the rejected object's kind and name,
+// then each distinct field error. If err has no field errors, refusal returns only err's message.
 func refusal(err error) []string {
 	var status apierrors.APIStatus
 	if !errors.As(err, &status) || status.Status().Details == nil || len(status.Status().Details.Causes) == 0 {
@@ -61,7 +61,7 @@ func refusal(err error) []string {
 	return list
 }
 
-// act performs an action and returns the API server's error, if any.
+// act performs a user action, such as deleting a pod, and returns the API server's error, if any.
 func (c *cluster) act(a scenario.Action) error {
 	if done, err := c.actOnCronJob(a); done {
 		return err
@@ -109,7 +109,7 @@ func (c *cluster) act(a scenario.Action) error {
 	return nil
 }
 
-// propagations maps each verb that deletes a Job to its propagation policy.
+// propagations maps each kind of user action that deletes a Job to its propagation policy.
 var propagations = map[scenario.Verb]metav1.DeletionPropagation{
 	scenario.DeleteBackground: metav1.DeletePropagationBackground,
 	scenario.DeleteForeground: metav1.DeletePropagationForeground,
@@ -129,8 +129,8 @@ func (c *cluster) editJob(n int, patch string) error {
 	return err
 }
 
-// withPod locks the API server and calls request with the namespace and name of the pod that the action targets.
-// It does nothing if that pod was never created.
+// withPod calls the function request with the namespace and name of the pod that the user action targets, while holding
+// the API server's lock. If that pod was never created, withPod returns nil without the call.
 func (c *cluster) withPod(a scenario.Action, request func(key) error) error {
 	c.server.mu.Lock()
 	defer c.server.mu.Unlock()
@@ -152,8 +152,8 @@ func (c *cluster) editPod(k key, a scenario.Action) error {
 	return err
 }
 
-// selector returns the labels that the selector of a Job matches, or nil if the Job does not exist. n is the index of
-// the Job's manifest in the scenario.
+// selector returns pod labels that satisfy the selector of the test scenario's n-th Job, or nil if that Job does not
+// exist.
 func (c *cluster) selector(n int) map[string]string {
 	manifest := c.scenario.Manifest(n)
 	j, err := c.server.jobs.get(key{Namespace: manifest.Namespace, Name: manifest.Name})

@@ -46,8 +46,8 @@ func (c *cluster) startAdapter(client *fake.Clientset, adapter controller.Contro
 	}, jobs, pods)
 }
 
-// newQueue creates a work queue for jobsim's controller (sim/kube/controller). The queue hands out a key only when
-// c.dispatcher asks it to. name is "job" for the queue of Jobs; any other name selects the queue of orphaned pods.
+// newQueue creates a work queue for jobsim's Job controller. The queue hands out a key only when the test asks it to.
+// If name is "job", newQueue creates the queue of Jobs, and otherwise the queue of orphaned pods.
 func (c *cluster) newQueue(name string, limiter workqueue.TypedRateLimiter[string]) workqueue.TypedRateLimitingInterface[string] {
 	g, queue := newManualQueue(limiter, c.taskQueue)
 	if name == "job" {
@@ -59,8 +59,8 @@ func (c *cluster) newQueue(name string, limiter workqueue.TypedRateLimiter[strin
 	return queue
 }
 
-// namedPods adapts the work queue in which jobsim's controller keeps orphaned pods to the orphanQueue interface. That
-// queue's keys are strings of the form "namespace/pod-name" or "namespace/?selector", not orphanKey structs.
+// namedPods implements orphanQueue for the work queue of orphaned pods in jobsim's Job controller. It converts that
+// queue's string keys, "namespace/pod-name" or "namespace/?selector", to and from orphanKey structs.
 type namedPods struct{ *manualQueue[string] }
 
 func (n namedPods) waiting() []orphanKey {
@@ -78,10 +78,10 @@ func (n namedPods) waiting() []orphanKey {
 
 func (n namedPods) next(k orphanKey) bool { return n.manualQueue.next(k.namespace + "/" + k.value) }
 
-// ordered makes jobsim's Job reconciler pick the same pods on client-go informers as it did in the simulator. The
-// reconciler picks the first of equal pods, but informers list pods in any order, so Plan sorts them, oldest first. A
-// pod moves to the front if the simulator deleted it or removed its finalizer at this instant. If MaxUncountedPods is
-// set, the priorities from choices.counting decide which pods move instead.
+// ordered wraps jobsim's Job reconciler so that it picks the same pods from informers as in an earlier simulator run.
+// It sorts the pods, because the reconciler picks the first of equal pods and informers list pods in any order. Pods
+// that the simulator deleted or removed a finalizer from at the current time come first, then the oldest pods. If the
+// test lowers MaxUncountedPods, choices.counting decides which pods come first instead.
 type ordered struct {
 	job.Reconciler
 	choices *choices

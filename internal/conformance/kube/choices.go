@@ -43,33 +43,33 @@ import (
 // getPodsWithDelayedDeletionPerIndex). For those cases, Plan.AsListed uses jobsim's own list order.
 type choices struct {
 	now func() time.Duration
-	// identities identifies every pod created so far.
+	// identities maps each pod created so far to an ID that, unlike its random name, is the same in jobsim's run.
 	identities *scenario.Identities
 	// countsFew is true if the scenario lowers MaxUncountedPods. One sync of the Job controller may then add only some
 	// of the ended pods to the Job's status.
 	countsFew bool
-	// listed returns the pods of the current sync in jobsim's order (dispatcher.listed). listed is nil unless
-	// Plan.AsListed is set.
+	// listed returns the pods that jobsim's Job controller saw, in order, in the sync that Kubernetes is now repeating.
+	// listed is nil unless the option Plan.AsListed is set.
 	listed func() []scenario.Identity
 	// free is true in benchmarks. Pods are then not sorted, so the Job controller chooses among them on its own.
 	free bool
 	// indexed is the set of the UIDs of all Indexed Jobs seen so far.
 	indexed sync.Map
-	// removed holds, for each instant, the pods that jobsim deleted or removed the tracking finalizer from, including
-	// failed attempts. All sets here identify a pod by its scenario.Identity as a string, such as "#3".
+	// removed holds, by simulated time, the pods that jobsim deleted or removed the tracking finalizer from, including
+	// failed attempts. Here and below, a pod's key is an ID such as "#3" (scenario.Identity), not its random name.
 	removed map[time.Duration]map[string]bool
-	// surplus holds, for each instant, the pods to delete first: jobsim deleted them, or an API call on them failed.
+	// surplus holds, by time, the pods to delete first: jobsim deleted them then, or its API call on them failed.
 	surplus map[time.Duration]map[string]bool
 	// released holds, for each instant, the pods whose tracking finalizer jobsim removed or tried to remove.
 	released map[time.Duration]map[string]bool
-	// orphaned holds, for each instant, the pods that lost their owner in jobsim before they lost their tracking
-	// finalizer. For these pods, a finalizer removal at that instant can be orphan cleanup, so it does not show that a
-	// Job counted the pod.
+	// orphaned holds, by time, the pods that lost their owner in jobsim's run before they lost their tracking
+	// finalizer. Removing the finalizer normally shows that a Job counted the pod in its status. For these pods it does
+	// not, because the removal may be the controller's cleanup of an orphaned pod.
 	orphaned map[time.Duration]map[string]bool
 	// uncounted holds, for each Job, the successive values of status.uncountedTerminatedPods in jobsim's run, oldest
 	// first.
 	uncounted map[string][]uncountedPods
-	// synced holds, per instant, the keys of the Jobs that jobsim synced, in order.
+	// synced maps each simulated time to the keys of the Jobs that jobsim synced at that time, in order.
 	synced map[time.Duration][]string
 	// blamed holds, per instant, the pods that made a Job fail through its podFailurePolicy.
 	blamed map[time.Duration]map[string]bool
@@ -81,8 +81,8 @@ type uncountedPods struct {
 	pods []string
 }
 
-// indexTrace fills c's lookup tables from jobsim's trace of the scenario: which Jobs jobsim synced at each instant,
-// and which pods it changed. If the trace is nil, the tables stay empty.
+// indexTrace fills c's lookup tables with the Jobs that jobsim synced and the pods that it changed at each time. The
+// argument is the log of jobsim's run of the same test. If it is nil, the tables stay empty.
 func (c *choices) indexTrace(other *scenario.Trace) {
 	c.removed, c.released = map[time.Duration]map[string]bool{}, map[time.Duration]map[string]bool{}
 	c.surplus = map[time.Duration]map[string]bool{}
@@ -128,8 +128,8 @@ func (c *choices) indexTrace(other *scenario.Trace) {
 	}
 }
 
-// firstJob picks the Job that Kubernetes' controller syncs next from due, the keys in its work queue. It returns the
-// key that jobsim synced first at this instant, or due[0] if jobsim synced none of them.
+// firstJob returns the Job that Kubernetes' controller should sync next. The slice due holds the queued Job keys.
+// firstJob picks the key that jobsim synced first at the current time, or due[0] if jobsim synced none of them.
 func (c *choices) firstJob(due []string) string {
 	for _, key := range c.synced[c.now()] {
 		if slices.Contains(due, key) {
@@ -139,7 +139,7 @@ func (c *choices) firstJob(due []string) string {
 	return due[0]
 }
 
-// note adds label, a pod's scenario.Identity as a string, to the set pods[at].
+// note adds label, a string that identifies a pod, to the set pods[at]. It creates the set if needed.
 func note(pods map[time.Duration]map[string]bool, at time.Duration, label string) {
 	if pods[at] == nil {
 		pods[at] = map[string]bool{}
@@ -157,9 +157,9 @@ const (
 	notCounted
 )
 
-// counting returns the order in which Kubernetes' Job controller should count ended pods in the Job's status, as a map
-// from pod identity to priority; lower is earlier. A pod has an entry if, at this instant, jobsim lists it in
-// uncountedTerminatedPods or removes its tracking finalizer.
+// counting returns the order in which Kubernetes' Job controller must count ended pods in the Job's status to match
+// jobsim. The result maps pod IDs to priorities; lower is earlier. A pod has an entry if, at the current time, jobsim
+// has the pod in status.uncountedTerminatedPods or removes its tracking finalizer.
 func (c *choices) counting() map[string]int {
 	now := c.now()
 	priorities := map[string]int{}
@@ -186,16 +186,16 @@ func (c *choices) counting() map[string]int {
 	return priorities
 }
 
-// list sets the entry in priorities of every pod in s to priority.
+// list sets priorities[pod] to the given priority for every pod in s.
 func (s uncountedPods) list(priorities map[string]int, priority int) {
 	for _, label := range s.pods {
 		priorities[label] = priority
 	}
 }
 
-// priorityOf returns p's priority for being counted in the Job's status; lower is earlier. It is normally the value in
-// counting. The pod that fails the Job through podFailurePolicy in jobsim gets blamedNow instead. If MaxUncountedPods
-// is set, that pod must also have lost its tracking finalizer or satisfy isCountedWithAnother.
+// priorityOf returns p's priority for being counted in the Job's status, normally counting[label]; lower is earlier. A
+// pod that triggers the Job's podFailurePolicy failure in jobsim gets the top priority. If MaxUncountedPods is lowered,
+// that applies only if the pod has no tracking finalizer, or if jobsim counted it together with another pod.
 func (c *choices) priorityOf(label string, p *corev1.Pod, counting map[string]int) int {
 	if c.blamed[c.now()][label] && (!c.countsFew || !slices.Contains(p.Finalizers, job.TrackingFinalizer) || isCountedWithAnother(counting, label)) {
 		return blamedNow
@@ -203,8 +203,8 @@ func (c *choices) priorityOf(label string, p *corev1.Pod, counting map[string]in
 	return priority(counting, label)
 }
 
-// isCountedWithAnother reports whether jobsim added at least two pods to uncountedTerminatedPods at this instant,
-// including the pod that label identifies.
+// isCountedWithAnother reports whether jobsim added both the pod with the ID label and at least one other pod to
+// status.uncountedTerminatedPods at the current time.
 func isCountedWithAnother(counting map[string]int, label string) bool {
 	for other, priority := range counting {
 		if other != label && priority == countedNow {
@@ -214,7 +214,7 @@ func isCountedWithAnother(counting map[string]int, label string) bool {
 	return false
 }
 
-// priority returns counting[label], or notCounted if there is no entry.
+// priority returns counting[label], a pod's rank for being counted in its Job's status. The default is the last rank.
 func priority(counting map[string]int, label string) int {
 	if priority, ok := counting[label]; ok {
 		return priority
@@ -240,9 +240,9 @@ const (
 	terminating
 )
 
-// order sorts an informer's pods so that Kubernetes' Job controller picks the same pods as jobsim did. See choices for
-// the sort keys. If an Indexed Job has more than 12 pods, they are sorted by index, because the controller's unstable
-// sort may shuffle any other order. owner is the UID of the Job being synced, or "" if the list is not for a Job.
+// order sorts an informer's pods so that Kubernetes' Job controller picks the same pods as jobsim did; the type choices
+// lists the sort keys. If an Indexed Job has more than 12 pods, they are sorted by index, because the controller's
+// unstable sort may shuffle any other order. owner is the UID of the Job being synced, or "" if there is none.
 func (c *choices) order(owner types.UID, pods []*corev1.Pod) {
 	if c.free {
 		return
@@ -271,8 +271,8 @@ func (c *choices) order(owner types.UID, pods []*corev1.Pod) {
 // stableUpTo is the longest slice for which package sort keeps equal elements in order.
 const stableUpTo = 12
 
-// sortsStably reports whether the Job controller's sort of these pods will keep equal pods in order, which it does for
-// at most stableUpTo pods. The controller sorts all pods of an Indexed Job, and only the active pods of any other Job.
+// sortsStably reports whether the Job controller will sort at most 12 (stableUpTo) of the pods, so that equal pods keep
+// their order. The controller sorts all pods of an Indexed Job, but only the active pods of any other Job.
 func (c *choices) sortsStably(owner types.UID, pods []*corev1.Pod) bool {
 	if _, isIndexed := c.indexed.Load(owner); !isIndexed {
 		pods = activeOf(pods)
@@ -285,8 +285,8 @@ func activeOf(pods []*corev1.Pod) []*corev1.Pod {
 }
 
 // asListed sorts pods into the order in which jobsim's Job controller saw them in the same sync. Pods that jobsim did
-// not see go last. A list longer than stableUpTo is then sorted stably by the Job controller's own criteria. That gives
-// jobsim's result, and leaves nothing for Kubernetes' unstable sort to move.
+// not see go last. If there are more than 12 pods, asListed then sorts them stably by the controller's own criteria, as
+// jobsim does, because Kubernetes' unstable sort could shuffle a list that is not already sorted.
 func (c *choices) asListed(pods []*corev1.Pod, isIndexed bool) {
 	other := c.listed()
 	sortByPlace(pods, func(p *corev1.Pod) int {
@@ -324,7 +324,7 @@ func (c *choices) deletionPriority(label string, p *corev1.Pod) int {
 	return 3
 }
 
-// isOfIndexed reports whether an Indexed Job controls p. Other pods may have an index annotation too.
+// isOfIndexed reports whether an Indexed Job controls p. The index annotation cannot tell, as any pod may have it.
 func (c *choices) isOfIndexed(p *corev1.Pod) bool {
 	by := metav1.GetControllerOf(p)
 	if by == nil {

@@ -46,8 +46,8 @@ type tries struct {
 	next int  // identifies the pending retry of the container's creation, so that older retries are ignored
 }
 
-// next counts a new attempt to start the container. It returns the image pull error and the config error that the
-// scenario specifies for the attempt, each "" if there is none.
+// next counts a new attempt to start the container. It returns the image pull error and the container config error that
+// the test injects into this attempt. Each is "" if there is none.
 func (w *worker) next(container int) (pull, config string) {
 	w.tries[container].n++
 	return w.behaviors[container].Run(int(w.runs[container].Number) + 1).Try(w.tries[container].n)
@@ -114,9 +114,9 @@ func (w *worker) tryConfig(container int) {
 	}
 }
 
-// later simulates a state change of the container r, such as an exit, that takes the time d. After d it calls happen(r)
-// and syncs the pod. The change is dropped if the container exits, restarts or is asked to stop first. If d is 0, later
-// calls happen(r) immediately, does not sync, and returns true.
+// later simulates a change to the container r, such as an exit, by calling happen(r) after the delay d. A kubelet sync
+// of the pod follows. The change is dropped if the container exits, restarts or is asked to stop during the delay. If d
+// is 0, happen(r) runs immediately, no sync follows, and the result is true.
 func (w *worker) later(d time.Duration, r *kubelet.Run, happen func(*kubelet.Run)) bool {
 	if d == 0 {
 		happen(r)
@@ -133,15 +133,15 @@ func (w *worker) later(d time.Duration, r *kubelet.Run, happen func(*kubelet.Run
 	return false
 }
 
-// syncIfChanged runs a kubelet sync of the pod if a container has changed since the last sync. It does nothing if the
-// next task of this instant changes another of the pod's containers, so that the changes share one sync.
+// syncIfChanged runs a kubelet sync of the pod if a container has changed since the last sync. If another container
+// change in this pod is about to run at the same time, the sync is skipped, because one sync then covers both changes.
 func (w *worker) syncIfChanged() {
 	if w.unseen && !w.nodes.taskQueue.changesNext(w) {
 		w.sync()
 	}
 }
 
-// started marks the container as running and schedules its exit, unless the scenario makes it hang.
+// started marks the container as running and schedules its exit, unless behavior says that the container hangs.
 func (w *worker) started(r *kubelet.Run, behavior scenario.Behavior) {
 	r.State, r.StartedAt = kubelet.Running, time.Now()
 	run := behavior.Run(int(r.Number))

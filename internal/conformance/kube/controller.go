@@ -52,8 +52,8 @@ func silentContext() (context.Context, context.CancelFunc) {
 	return context.WithCancel(klog.NewContext(context.Background(), logr.Discard()))
 }
 
-// running starts a controller by calling its Run method, run, in a new goroutine with one worker. The returned
-// function cancels the controller's context, waits for run to return, and shuts down the informers in caches.
+// running calls run(ctx, 1), a controller's Run method with one worker, in a new goroutine. The returned function
+// cancels the controller's context, waits for the goroutine to end, and shuts down the given informer factories.
 func running(ctx context.Context, cancel context.CancelFunc, run func(context.Context, int), caches ...informers.SharedInformerFactory) (stop func()) {
 	done := make(chan struct{})
 	go func() {

@@ -47,7 +47,7 @@ func (s *Server) oldestFirst(jobs []*batchv1.Job) {
 	})
 }
 
-// cronPropagations maps each verb that deletes the CronJob to its propagation policy.
+// cronPropagations maps each kind of user action that deletes a CronJob to its propagation policy.
 var cronPropagations = map[scenario.Verb]metav1.DeletionPropagation{
 	scenario.DeleteCronBackground: metav1.DeletePropagationBackground,
 	scenario.DeleteCronForeground: metav1.DeletePropagationForeground,
@@ -176,8 +176,8 @@ func (g *garbageCollector) orphanJobs(c *batchv1.CronJob) {
 	g.release(g.server.cronJobs, c, metav1.FinalizerOrphanDependents)
 }
 
-// jobGone resumes the foreground deletion of the CronJob g.waiting, if any, after a Job is removed. It does nothing if
-// Jobs still block the deletion and all of them are already being deleted.
+// jobGone is called after a Job is removed. It resumes the pending foreground deletion of a CronJob, if there is one.
+// The deletion keeps waiting if some Jobs still block it and all of those Jobs are already being deleted.
 func (g *garbageCollector) jobGone() {
 	if c := g.waiting; c != nil {
 		if jobs := g.blockingJobs(c); len(jobs) > 0 && !slices.ContainsFunc(jobs, func(j *batchv1.Job) bool { return j.DeletionTimestamp == nil }) {

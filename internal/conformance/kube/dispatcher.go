@@ -15,21 +15,21 @@ import (
 // garbage collection after a Job is deleted. If follow was called, the controllers run in jobsim's order.
 type dispatcher struct {
 	cluster *cluster
-	// jobs and orphans are the queues of the current Job controller. cronJobs is the CronJob controller's queue,
-	// or nil if that controller never ran. expired is the TTL controller's queue.
+	// jobs and orphans are the Job controller's work queues of Jobs and of orphaned pods. cronJobs is the CronJob
+	// controller's queue, or nil if that controller never ran. expired is the TTL-after-finished controller's queue.
 	jobs     *manualQueue[string]
 	orphans  orphanQueue
 	cronJobs *manualQueue[string]
 	expired  *manualQueue[string]
 
-	// work is the rest of jobsim's trace for Kubernetes' controllers to repeat: syncs and cleanups of orphaned pods, in
-	// order. syncs is the set of all syncs in the whole trace. Both are nil unless follow was called.
+	// work lists, in order, the syncs and orphaned pod cleanups from jobsim's run that Kubernetes' controllers have yet
+	// to repeat. syncs is the set of all syncs in that run. Both are nil if the test does not force jobsim's order.
 	work  []scenario.Work
 	syncs map[syncing]bool
-	// actionsSync is Plan.ActionsSync: if jobsim synced at the time of a user action, assume no requeue was due too.
+	// actionsSync means that a jobsim sync at the time of a user action is attributed to the action, not to a requeue.
 	actionsSync bool
-	// listed holds the pods that jobsim's Job controller saw in its counterpart of the current sync, in order. It is
-	// nil if jobsim had no such sync.
+	// listed holds the pods that jobsim's Job controller saw, in order, in the sync that Kubernetes is now repeating.
+	// It is nil if jobsim had no matching sync.
 	listed []scenario.Identity
 }
 
@@ -57,9 +57,9 @@ type syncing struct {
 	key string
 }
 
-// follow makes Kubernetes' controllers repeat work, the syncs and orphaned pod cleanups of jobsim's trace, in order. An
-// item starts once the changes that preceded it in jobsim have happened here too. It does not wait for later pod
-// changes. Any other keys queued at an instant are processed last.
+// follow makes Kubernetes' controllers repeat the given syncs and orphaned pod cleanups from jobsim's run, in order.
+// Each starts as soon as the changes that preceded it in jobsim's run have also happened in this run, without waiting
+// for later pod changes. Queued keys that jobsim did not process at that time are processed last.
 func (t *dispatcher) follow(work []scenario.Work) {
 	t.work, t.syncs = work, map[syncing]bool{}
 	for _, w := range work {
@@ -67,9 +67,9 @@ func (t *dispatcher) follow(work []scenario.Work) {
 	}
 }
 
-// isBefore returns the delays.isBefore function for a work queue, or nil if follow was not called. The function drops a
-// requeue of key for the time end if jobsim did not sync key at that time. If t.actionsSync is set, it also drops the
-// requeue if a user action is due at end, because the action explains jobsim's sync.
+// isBefore returns a function that resolves a work queue race the way jobsim did, or nil if jobsim's syncs are unknown.
+// The race is an AddAfter call just as the key's earlier delay expires. The function drops the new delay (returns true)
+// if jobsim had no sync at the delay's end, or if t.actionsSync is set and a user action explains that sync.
 func (t *dispatcher) isBefore(of scenario.Sort) func(string, time.Time) bool {
 	if t.syncs == nil {
 		return nil
@@ -101,8 +101,8 @@ func (t *dispatcher) isWaiting() bool {
 	return len(t.jobs.waiting())+len(t.orphans.waiting())+len(t.cronJobs.waiting()) > 0
 }
 
-// nextRecorded lets a controller process the queued key that comes next in jobsim's trace (t.work), and reports
-// whether a key was processed. It returns false if scheduled tasks must first catch up with jobsim's run.
+// nextRecorded lets a controller process the queued key that jobsim processed next in its own run, and reports whether
+// a key was processed. It returns false if a change that came first in jobsim, such as a pod update, is still to run.
 func (t *dispatcher) nextRecorded() bool {
 	now, isMore := t.cluster.now(), t.cluster.taskQueue.hasDue() || len(t.expired.waiting()) > 0
 	for ; len(t.work) > 0 && t.work[0].At <= now; t.work = t.work[1:] {
@@ -133,17 +133,17 @@ func (t *dispatcher) nextRecorded() bool {
 	return t.orphans.serve() || t.cronJobs.serve()
 }
 
-// sync lets the Job controller sync key, and reports whether the controller took the key. listed holds the pods that
-// jobsim's controller saw in the corresponding sync, or nil if jobsim's trace has no such sync.
+// sync lets Kubernetes' Job controller sync the Job with the given key, and reports whether the controller took it. The
+// slice listed holds the pods that jobsim's controller saw in the matching sync, or is nil if there was none.
 func (t *dispatcher) sync(key string, listed []scenario.Identity) bool {
 	t.listed = listed
 	return t.jobs.next(key)
 }
 
-// syncDeletedJob lets the Job controller sync a deleted Job, and reports whether it did. As in jobsim, this sync must
-// come before the finalizers of the Job's orphaned pods are removed. Afterwards it would fail, because the cache would
-// not show the removals yet. jobsim's trace omits syncs of deleted Jobs, so syncDeletedJob picks a queued key that has
-// no sync in the trace at this instant.
+// syncDeletedJob lets the Job controller sync a deleted Job, and reports whether it did. It picks a queued key that
+// jobsim logged no sync for at this time, because jobsim does not log syncs of deleted Jobs. As in jobsim, the sync
+// must run before the finalizers of the Job's orphaned pods are removed. A later sync would fail, because the informer
+// cache would not show the removals yet.
 func (t *dispatcher) syncDeletedJob(now time.Duration) bool {
 	if !slices.ContainsFunc(t.orphans.waiting(), orphanKey.isSelector) {
 		return false
@@ -153,12 +153,12 @@ func (t *dispatcher) syncDeletedJob(now time.Duration) bool {
 	return i >= 0 && t.sync(waiting[i], nil)
 }
 
-// expire lets the TTL-after-finished controller process its oldest key unless a scheduled task must run first, and
-// reports whether it did. Unlike the other controllers, this controller is not forced to follow jobsim's order.
+// expire lets the TTL-after-finished controller process its oldest key, and reports whether it did. It returns false if
+// a task such as a kubelet sync must run first. Unlike the others, this controller need not follow jobsim's sync order.
 func (t *dispatcher) expire() bool { return !t.cluster.taskQueue.goesFirst() && t.expired.serve() }
 
-// begin makes Kubernetes' controller repeat w, a sync or a cleanup of orphaned pods from jobsim's trace. It returns
-// false if the matching key is not in the controller's work queue.
+// begin makes a Kubernetes controller repeat w, a sync or a cleanup of orphaned pods from jobsim's run of the same
+// test. It returns false if the matching key is not in the controller's work queue.
 func (t *dispatcher) begin(w scenario.Work) bool {
 	switch w.Sort {
 	case scenario.SyncJob:

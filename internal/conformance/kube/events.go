@@ -28,8 +28,8 @@ func reference(p *corev1.Pod, fieldPath string) *corev1.ObjectReference {
 	}
 }
 
-// createEvent stores an event from a client-go recorder. If the name is taken, it appends a suffix. The recorder
-// derives names from the time in nanoseconds, so they collide on the fake clock but not on a real one.
+// createEvent stores an event from a client-go recorder, and appends a suffix to its name if the name is taken. Names
+// can collide because the recorder derives them from the time in nanoseconds, and the fake clock often stands still.
 func (s *Server) createEvent(sent *corev1.Event) object {
 	e := sent.DeepCopy()
 	if s.events.rows[keyOf(e)] != nil {
@@ -41,8 +41,7 @@ func (s *Server) createEvent(sent *corev1.Event) object {
 	return s.put(s.events, e)
 }
 
-// combined is the message prefix of an event that aggregates similar events. The recorder patches a combined event
-// under its original name, even if createEvent renamed it, so Server.combined maps one name to the other.
+// combined is the message prefix that client-go's event recorder gives to an event that aggregates similar events.
 const combined = "(combined from similar events): "
 
 // subject returns the first word after "(combined from similar events): " in an event's message, or "" if the message
@@ -54,9 +53,9 @@ func subject(text string) string {
 	return word
 }
 
-// patchEvent applies the recorder's patch for a repeated event. It returns NotFound if the first occurrence was never
-// stored: the recorder may have counted that occurrence but dropped it. It also returns NotFound if the name belongs to
-// a different event from the same nanosecond.
+// patchEvent applies the patch that client-go's event recorder sends when an event repeats. It returns NotFound if the
+// recorder dropped the first occurrence, so that there is nothing to patch. It also returns NotFound if the name
+// belongs to a different event from the same nanosecond.
 func (s *Server) patchEvent(k key, patch []byte) (object, error) {
 	repeat := &corev1.Event{}
 	must(json.Unmarshal(patch, repeat))

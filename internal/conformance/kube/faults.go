@@ -33,9 +33,8 @@ var (
 	}
 )
 
-// faulty returns a reactor for a fake client. The reactor forwards a controller's API calls to the server, but fails
-// the calls that the scenario's faults select. calls maps a request, such as "create pods", to the scenario's name for
-// it.
+// faulty returns a fake client reactor that forwards a controller's API calls to the server and injects the test
+// scenario's API failures. The map calls lists the requests that can fail, keyed by verb and resource ("create pods").
 func (c *cluster) faulty(calls map[string]scenario.Call) clienttesting.ReactionFunc {
 	next := func(call scenario.Call) *scenario.Fault {
 		c.server.mu.Lock()
@@ -65,7 +64,7 @@ func callOf(a clienttesting.Action) string {
 	return a.GetVerb() + " " + resource
 }
 
-// codes maps a fault's reason to its HTTP status code.
+// codes maps the status reason of an injected API failure to its HTTP status code.
 var codes = map[string]int32{
 	"Conflict": http.StatusConflict, "Timeout": http.StatusGatewayTimeout,
 	"InternalError": http.StatusInternalServerError, "Forbidden": http.StatusForbidden,

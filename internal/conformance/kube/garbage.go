@@ -17,13 +17,13 @@ import (
 type garbageCollector struct {
 	server    *Server
 	taskQueue *taskQueue
-	// isFirst is Plan.CollectorFirst. If it is true, the collector checks a Job as soon as its foreground deletion
-	// begins, before the Job controller's sync. If all pods are already terminating then, it schedules nothing.
+	// isFirst makes the garbage collector check a Job as soon as its foreground deletion begins, before the Job
+	// controller syncs it. The check does nothing if all pods are already terminating. Plan.CollectorFirst sets it.
 	isFirst bool
 	// owners holds the Jobs that have a deletionTimestamp but still exist because they have finalizers.
 	owners map[types.UID]deletingJob
-	// gone holds the objects that no longer exist. A controller with a stale cache may still create a pod or Job for a
-	// deleted owner. gone lets the collector recognize and delete that dependent.
+	// gone holds the objects that no longer exist. The garbage collector needs them to recognize and delete a pod or
+	// Job that a controller with a stale cache creates for an owner that was already deleted.
 	gone map[types.UID]object
 	// owned holds each pod's owner references.
 	owned map[types.UID][]metav1.OwnerReference

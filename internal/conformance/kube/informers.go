@@ -77,10 +77,10 @@ func ownedFirst(pods []*corev1.Pod) {
 	})
 }
 
-// byIndex answers the Job controller's lookups in the pod cache. The controller looks up a Job's pods and the unowned
-// pods separately, and then sorts them together. byIndex returns both groups from the first lookup, normally with the
-// Job's pods first. Above stableUpTo pods it interleaves the groups, which a real cluster never does, because the
-// controller's unstable sort preserves only a list that is already sorted.
+// byIndex answers the Job controller's two lookups in the pod cache, for a Job's pods and for unowned pods. The first
+// lookup returns both groups, with the Job's pods first, and the second returns nothing. Above 12 pods (stableUpTo),
+// the groups are interleaved in sorted order, which a real cluster never does. The reason is that the controller sorts
+// both groups together, and its unstable sort preserves only a list that is already sorted.
 func (i podInformer) byIndex(indexer cache.Indexer, index, value string) ([]any, error) {
 	namespace, _, isOwned := strings.Cut(value, "/")
 	switch {

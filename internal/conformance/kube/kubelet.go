@@ -21,8 +21,8 @@ import (
 )
 
 // nodes simulates the parts of the cluster that are not under test: the scheduler, the kubelets and the node
-// controllers. The kubelets use jobsim's kubelet.Kubelet, so that the two runs differ only in the Job
-// controller. Containers behave as the scenario's Behaviors specify.
+// controllers. The kubelets run jobsim's own kubelet code, so that a Kubernetes run and a jobsim run differ only in the
+// Job controller. The test scenario specifies how each container behaves.
 type nodes struct {
 	server    *Server
 	taskQueue *taskQueue
@@ -71,15 +71,15 @@ type worker struct {
 	copy                   pod.Pod
 }
 
-// mayWaitFor reports whether the kubelet's sync of this pod may be postponed until after entries, the changes from
-// jobsim's trace that are still missing here. A kubelet syncs admitted pods in any order, so the sync may wait if the
-// pod is admitted and no entry concerns it.
+// mayWaitFor reports whether the kubelet's sync of this pod may be postponed until the given changes from jobsim's run
+// have also happened in this run. It may if the pod is admitted and none of the changes concerns it, because a kubelet
+// syncs admitted pods in any order.
 func (w *worker) mayWaitFor(entries []scenario.Entry) bool {
 	return w.admitted && !slices.ContainsFunc(entries, func(e scenario.Entry) bool { return e.Pod == w.label })
 }
 
-// observe lets the simulated scheduler, kubelets and pod garbage collector react to a watch event for p. seen is p
-// converted to jobsim's type. The caller holds the server's lock, so observe schedules any API calls for later.
+// observe lets the simulated scheduler, kubelets and pod garbage collector react to a watch event for p. The argument
+// seen is p as a jobsim pod. Any API calls are scheduled for later, because the caller holds the server's lock.
 func (n *nodes) observe(kind watch.EventType, p *corev1.Pod, seen *pod.Pod, id scenario.Identity) {
 	w := n.workers[p.UID]
 	n.server.usage.observe(kind, p)
@@ -161,8 +161,8 @@ func (w *worker) findImages() {
 	}
 }
 
-// arrival records when an image was pulled to a node, and for which pod. Only that pod can use the image at the instant
-// of the pull; other pods find it afterwards.
+// arrival records when an image was pulled to a node, and for which pod. That pod can use the image immediately. Other
+// pods can use it only once the clock has advanced.
 type arrival struct {
 	at time.Time
 	by *worker
@@ -176,8 +176,8 @@ func (w *worker) container(i int) *corev1.Container {
 	return &w.spec.InitContainers[i]
 }
 
-// call locks the API server and calls request with the stored version of the worker's pod. It does nothing if the pod
-// no longer exists, and panics if request fails.
+// call locks the API server and passes the stored version of w's pod to the function request. It panics if that
+// function fails. If the pod no longer exists, the function is not called.
 func (w *worker) call(request func(*Server, *corev1.Pod) error) {
 	s := w.nodes.server
 	s.mu.Lock()
@@ -234,9 +234,9 @@ func (w *worker) admit(p *pod.Pod) {
 	}
 }
 
-// admissionFailure returns the reason to reject p, or nil. The kubelet rejects a BestEffort pod under memory
-// pressure, and any pod if the node is full. The scheduler checks both too, but the node may have changed
-// since. No scenario pod tolerates the memory-pressure taint.
+// admissionFailure returns the kubelet's reason to reject p, or nil. The kubelet rejects a BestEffort pod under memory
+// pressure, and any pod if the node is full. The scheduler checks both too, but the node may have changed since.
+// Tolerations are not checked, because no test pod tolerates the memory-pressure taint.
 func (w *worker) admissionFailure(p *pod.Pod) *kubelet.Rejection {
 	if !w.node.pressureUntil.IsZero() && p.Spec.QOSClass() == pod.QOSBestEffort {
 		return &kubelet.Rejection{Reason: "Evicted", Message: "The node had condition: [MemoryPressure]. "}

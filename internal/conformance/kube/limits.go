@@ -9,11 +9,11 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// limitsLock guards the Job controller's package variables, which the whole process shares. Runs with the
-// default values may be concurrent. A run that changes the values holds the lock exclusively.
+// limitsLock guards the package variables of Kubernetes' Job controller, such as MaxUncountedPods. Tests that use the
+// default values share the lock. A test that changes the values holds the lock exclusively.
 var limitsLock sync.RWMutex
 
-// useLimits sets the Job controller's package variables to l until release is called.
+// useLimits overrides Job controller variables, such as MaxUncountedPods, with l until release is called.
 func useLimits(l scenario.Limits) (release func()) {
 	if l == (scenario.Limits{}) {
 		limitsLock.RLock()

@@ -141,8 +141,8 @@ func (r *row) copyTo(out runtime.Object) {
 	reflect.ValueOf(out).Elem().Set(reflect.ValueOf(r.internal.DeepCopyObject()).Elem())
 }
 
-// internal converts a v1 object to the internal version that registries use. As in the real API server, it copies no
-// maps. If defaulting made two fields share one map, a registry's write to one field thus shows in both.
+// internal converts a v1 object to the API server's internal version. As in the real API server, maps are not copied.
+// So if defaulting made two fields share one map, a later write to one field shows in both.
 func internal(o runtime.Object) runtime.Object {
 	converted, err := legacyscheme.Scheme.UnsafeConvertToVersion(o, runtime.InternalGroupVersioner)
 	must(err)

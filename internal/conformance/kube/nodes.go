@@ -54,9 +54,9 @@ func (n *nodes) named(name string) *node {
 	return n.all[slices.IndexFunc(n.all, func(one *node) bool { return one.name == name })]
 }
 
-// count updates the scheduler's bookkeeping after a watch event for p, the pod of w. A newly bound pod is added to
-// its node's pod count. A pod that has ended or is gone frees its place on the node or, if it was never bound,
-// leaves the scheduling queue (upstream: deletePodFromSchedulingQueue).
+// count updates the scheduler's state after a watch event for p. A newly bound pod is added to its node's pod count. A
+// pod that has ended or is gone is subtracted from the count or, if it was never bound, leaves the scheduling queue
+// (upstream: deletePodFromSchedulingQueue).
 func (n *nodes) count(w *worker, kind watch.EventType, p *corev1.Pod) {
 	switch {
 	case p.Spec.NodeName == "" && (kind == watch.Deleted || isTerminal(p)):
@@ -76,7 +76,7 @@ func isTerminal(p *corev1.Pod) bool {
 	return p.Status.Phase == corev1.PodFailed || p.Status.Phase == corev1.PodSucceeded
 }
 
-// on returns the workers of all pods on a node, oldest first, including pods that have ended.
+// on returns the kubelet state of each pod on the node, oldest pod first, including pods that have ended.
 func (n *nodes) on(one *node) []*worker {
 	n.server.mu.Lock()
 	defer n.server.mu.Unlock()
@@ -122,8 +122,8 @@ func (n *nodes) lose(one *node) {
 	})
 }
 
-// taint adds or removes the NoExecute taint on each node, and schedules the evictions. It uses jobsim's own
-// rule (outage.Zones), which package cluster tests against Kubernetes.
+// taint adds or removes the NoExecute taint for unreachable nodes, and schedules the evictions. jobsim's own code
+// (outage.Zones) decides which nodes to taint; a separate test compares that code with Kubernetes.
 func (n *nodes) taint() {
 	now, nodes := time.Since(n.start), make([]outage.Node, len(n.all))
 	for i, one := range n.all {
@@ -186,8 +186,8 @@ func (n *nodes) startMemoryPressure(one *node) {
 // rejectsNewPods reports whether the node has a taint that keeps new pods away.
 func (n *node) rejectsNewPods() bool { return n.unreachable || n.hasPressureTaint }
 
-// change calls do to modify the node, and then informs the scheduler. If the node accepts new pods again, the scheduler
-// retries the pods that were unschedulable because of a taint.
+// change modifies a node by calling do(), and then informs the scheduler. If the node accepts new pods again, the
+// scheduler retries the pods that were unschedulable because of a taint.
 func (n *nodes) change(one *node, do func()) {
 	keptAway := one.rejectsNewPods()
 	do()

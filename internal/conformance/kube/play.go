@@ -56,7 +56,7 @@ func Play(t *testing.T, s *scenario.Scenario, p Plan) *scenario.Trace {
 	return trace
 }
 
-// cluster holds the state of one run of a scenario against the real controllers.
+// cluster holds the state of one test run of Kubernetes' real controllers against an in-memory API server.
 type cluster struct {
 	scenario   *scenario.Scenario
 	start      time.Time
@@ -73,14 +73,14 @@ type cluster struct {
 	keys       map[scenario.Identity]key // namespace and name of each pod
 	uids       map[key]jobsim.UID        // UID of the newest pod with each name
 	faults     *scenario.Faults
-	// interrupts holds the tasks that run before all others: delayed watch events and controller crashes.
+	// interrupts holds delayed watch events and controller crashes. They run before anything else due at the same time.
 	interrupts *taskQueue
 	// jobController runs in every scenario. cronJobController runs only if the scenario has a CronJob.
 	jobController, cronJobController *process
 }
 
 // printsAsReference is true if the linked Kubernetes release prints a pod spec in validation errors as jobsim does.
-// That holds since 1.37, whose internal PodSpec has all v1 fields. DeprecatedServiceAccount serves to detect this.
+// That holds since 1.37, whose internal PodSpec has all v1 fields. One of those fields is used to detect the release.
 var _, printsAsReference = reflect.TypeFor[core.PodSpec]().FieldByName("DeprecatedServiceAccount")
 
 func play(s *scenario.Scenario, p Plan) *scenario.Trace {
@@ -140,15 +140,15 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 	return &c.recorder.Trace
 }
 
-// podAt returns the identity of the newest pod named k, and the number of pods created before it.
+// podAt returns the test's ID for the newest pod named k, and the number of pods created before that pod.
 func (c *cluster) podAt(k key) (id scenario.Identity, age int) {
 	id, age, _ = c.recorder.Identities.Known(c.uids[k])
 	return id, age
 }
 
-// missing compares this run with jobsim's run at the moment when jobsim began w, a sync or an orphaned pod cleanup. It
-// returns the trace entries that jobsim had by then and this run still lacks. isEarly reports whether w must wait,
-// either for those entries or for a user action.
+// missing returns the object changes that preceded w in jobsim's run but have not yet happened in this Kubernetes run.
+// w is one of jobsim's syncs or orphaned pod cleanups. isEarly reports whether Kubernetes must wait before it repeats
+// w, either for those changes or for a user action.
 func (c *cluster) missing(w scenario.Work) (entries []scenario.Entry, isEarly bool) {
 	entries = c.recorder.Trace.Lacks(w.At, w.Seen)
 	return entries, len(entries) > 0 || c.actions < w.Actions
@@ -179,8 +179,8 @@ func (c *cluster) run(end time.Time) {
 // now returns the virtual time since the run started.
 func (c *cluster) now() time.Duration { return time.Since(c.start) }
 
-// observe records a watch event for a Job, CronJob or pod in the trace, and passes it to the garbage collector and,
-// for a pod, to the nodes. The caller must hold the server's lock.
+// observe logs a watch event for a Job, CronJob or pod, for comparison with jobsim. It passes the event on to the
+// garbage collector and, for a pod, to the simulated nodes. The caller must hold the server's lock.
 func (c *cluster) observe(kind watch.EventType, o object) {
 	switch o := o.(type) {
 	case *batchv1.Job:
@@ -214,7 +214,7 @@ func (c *cluster) observe(kind watch.EventType, o object) {
 	c.garbage.observe(kind, o)
 }
 
-// onlyCount replaces observe in benchmarks. It counts succeeded pods and records no trace.
+// onlyCount handles watch events in benchmarks. Unlike observe, it logs no changes and only counts succeeded pods.
 func (c *cluster) onlyCount(kind watch.EventType, o object) {
 	switch o := o.(type) {
 	case *batchv1.Job:

@@ -17,17 +17,17 @@ import (
 	"github.com/jobsim/jobsim/internal/podorder"
 )
 
-// podCalls serializes the pod API calls that the Job controller makes concurrently, one goroutine per pod.
-// Any order is valid, but the order decides which calls hit a quota or a fault, and which events are combined
-// or dropped. Creations run in index order. Patches and deletions run in jobsim's order, or else oldest pod
-// first.
+// podCalls serializes the pod API calls that the Job controller makes concurrently, one goroutine per pod. Creations
+// run in completion index order. Patches and deletions run in the order that jobsim used, or else oldest pod first. Any
+// order is valid, but the order decides which calls hit a quota or an injected failure, and which events are combined
+// or dropped.
 type podCalls struct {
 	taskQueue *taskQueue
 	now       func() time.Duration
-	// pod returns the trace identity of the newest pod with the given namespace and name, and the number of pods
-	// created before it.
+	// pod looks up the newest pod with the given namespace and name. It returns the pod's ID, which is the same in
+	// jobsim's run, and the number of pods created before it.
 	pod func(key) (id scenario.Identity, age int)
-	// like holds, for each instant, the pod API calls in jobsim's trace that Kubernetes' controller has not made yet.
+	// like holds, by time, the pod API calls that jobsim made and that Kubernetes' controller has not yet repeated.
 	like map[time.Duration][]scenario.PodCall
 
 	mu      sync.Mutex
@@ -42,7 +42,7 @@ type blockedCall struct {
 	proceed chan struct{} // closed when the call may proceed
 }
 
-// indexTrace groups the pod API calls in jobsim's trace by time, in c.like. The trace may be nil.
+// indexTrace stores the pod API calls from the log of jobsim's run in c.like, grouped by time. The log may be nil.
 func (c *podCalls) indexTrace(other *scenario.Trace) {
 	c.like = map[time.Duration][]scenario.PodCall{}
 	if other == nil {
@@ -85,8 +85,8 @@ func (c *podCalls) next() bool {
 	return true
 }
 
-// followed picks the blocked API call that jobsim made first at this instant, and removes it from c.like. It returns
-// the call's index in c.blocked, or -1 if jobsim made none of the blocked calls.
+// followed returns the index in c.blocked of the waiting API call that jobsim made first at the current time, or -1 if
+// jobsim made none of them. It removes that call from c.like, the jobsim calls that are still to be repeated.
 func (c *podCalls) followed() int {
 	now := c.now()
 	blocked := map[scenario.PodCall]int{}
@@ -124,9 +124,9 @@ func sortByPlace(pods []*corev1.Pod, place func(*corev1.Pod) int) {
 	})
 }
 
-// asClaimed reports whether jobsim failed to adopt or disown one of the pods at this instant. If so, it sorts the pods
-// into the order in which jobsim patched them, so that the same patch fails in Kubernetes. Overriding the previous
-// order is safe, because the failure ends the sync.
+// asClaimed reports whether jobsim's patch to adopt or release one of the pods failed at the current time. If so, it
+// sorts the pods into the order in which jobsim patched them, so that the injected failure hits the same pod in
+// Kubernetes. Losing the previous order is safe, because the failure ends the sync.
 func (c *podCalls) asClaimed(pods []*corev1.Pod) (fails bool) {
 	c.mu.Lock()
 	fails = slices.ContainsFunc(c.like[c.now()], func(call scenario.PodCall) bool {

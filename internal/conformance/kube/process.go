@@ -31,9 +31,9 @@ type process struct {
 	crashed chan struct{} // created when the crash is triggered, closed when the process exits
 }
 
-// startProcess starts a controller by calling run. The parameter as specifies the controller's watch lag and crash.
-// Each restart calls run again with a new client. calls maps a request, such as "create pods", to the scenario's name
-// for it.
+// startProcess starts a controller by calling the function run, and calls it again with a new client on each restart.
+// The scenario.Process specifies the controller's watch lag and when it crashes. The map calls lists the requests that
+// the test can make fail, keyed by verb and resource ("create pods").
 func (c *cluster) startProcess(as scenario.Process, calls map[string]scenario.Call, run func(*fake.Clientset) (stop func())) *process {
 	p := &process{cluster: c, Process: as, calls: calls, serve: c.faulty(calls), run: run}
 	p.restart()
@@ -46,13 +46,13 @@ func (p *process) stop() {
 	p.update()
 }
 
-// restart replaces the controller with a new one. After a crash, the new one still waits until p.Crash.Down is over.
+// restart replaces the controller with a new one. After a crash, the new controller starts when the downtime ends.
 func (p *process) restart() {
 	p.isStopped = false
 	p.update()
 }
 
-// update stops the running controller. It starts a new one unless stop was called or a crash's downtime is not over.
+// update stops the running controller and starts a new one, unless p is marked as stopped or as down after a crash.
 func (p *process) update() {
 	if p.end != nil {
 		p.end()
@@ -67,11 +67,11 @@ func (p *process) update() {
 	p.end = p.run(client)
 }
 
-// errCrashed fails a crashed controller's API calls. It is a status error, so the event recorder does not retry.
+// errCrashed is returned by a crashed controller's API calls. Being a status error, it stops event recorder retries.
 var errCrashed = apierrors.NewInternalError(errors.New("the process has ended"))
 
-// react forwards an API call to the server unless the controller has crashed. After a crash, calls block
-// until all goroutines are idle, so that events recorded before the crash still reach the server.
+// react forwards a controller's API call to the server. If the controller has crashed, the call blocks until all
+// goroutines are idle and then fails. The wait lets events recorded before the crash reach the server.
 func (p *process) react(client sync.Locker, a clienttesting.Action) (bool, runtime.Object, error) {
 	crashed, passes := p.admit(a)
 	var o runtime.Object
@@ -88,8 +88,8 @@ func (p *process) react(client sync.Locker, a clienttesting.Action) (bool, runti
 	return true, o, err
 }
 
-// admit decides what happens to an API call, and triggers the crash if this is the call that p.Crash selects. passes
-// reports whether the call reaches the server. If crashed is not nil, the call must wait for it and then fail.
+// admit reports, in passes, whether a controller's API call reaches the server. If the test injects a crash at this
+// call, admit triggers it. If the channel crashed is not nil, the call must wait until it is closed and then fail.
 func (p *process) admit(a clienttesting.Action) (crashed chan struct{}, passes bool) {
 	switch {
 	case a.GetResource().Resource == "events" && !p.isDown:
@@ -130,7 +130,7 @@ func (p *process) watch(a clienttesting.Action) (bool, watch.Interface, error) {
 	return true, w, nil
 }
 
-// interrupt schedules a task to run after d, before all other tasks of that instant.
+// interrupt schedules do() to run after d, before anything else that is due at the same time.
 func (c *cluster) interrupt(d time.Duration, do func()) {
 	c.interrupts.after(d, do)
 	time.AfterFunc(d, c.taskQueue.alert)

@@ -11,10 +11,10 @@ import (
 	"k8s.io/utils/clock"
 )
 
-// manualQueue is a client-go work queue that hands out a key only when the test asks. The test asks after all other
+// manualQueue is a client-go work queue that hands out a key only when the test asks, which it does after all other
 // goroutines have blocked. A key queued several times at one instant is therefore synced once, and the caches already
-// show the controller's earlier writes. The test also picks the key. Any order of keys is valid, because a real
-// controller has several workers. The test's order is only one of those that a real cluster may use.
+// show the controller's earlier writes. The test also picks the key. That is valid because a real controller has
+// several workers and may process keys in any order, but the test covers only one of those orders.
 type manualQueue[K comparable] struct {
 	workqueue.TypedInterface[K]
 	added   func()
@@ -126,9 +126,9 @@ func (k *keys[K]) choose(key K) {
 // decide the outcome if AddAfter is called again at exactly that time.
 type delays[K comparable] struct {
 	workqueue.TypedDelayingInterface[K]
-	// isBefore decides a race: AddAfter is called for key just as an earlier delay of key expires. If it returns true,
-	// the call wins, so the earlier delay is still pending and the new delay is dropped. end is when the new delay
-	// would expire. If isBefore is nil, the expiry wins.
+	// isBefore decides a race between an AddAfter call for key and the expiry of the key's earlier delay. If it returns
+	// true, the call comes first, so the queue keeps the earlier delay and drops the new one. The argument end is when
+	// the new delay would expire. If isBefore is nil, the expiry comes first.
 	isBefore func(key K, end time.Time) bool
 
 	mu    sync.Mutex
@@ -145,8 +145,8 @@ func (q *delays[K]) AddAfter(key K, d time.Duration) {
 	q.TypedDelayingInterface.AddAfter(key, d)
 }
 
-// isJoined reports whether to drop a new delay d for key, because an earlier delay expires now and q.isBefore treats it
-// as still pending. Otherwise isJoined records when the key will next be ready.
+// isJoined reports whether AddAfter should drop the new delay d for key. That is so if an earlier delay expires right
+// now and the callback q.isBefore says that it is still pending. If not, isJoined records when key will next be ready.
 func (q *delays[K]) isJoined(key K, now time.Time, d time.Duration) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -199,8 +199,8 @@ func newManualQueue[K comparable](limiter workqueue.TypedRateLimiter[K], a *task
 	return g, workqueue.NewTypedRateLimitingQueueWithConfig(limiter, workqueue.TypedRateLimitingQueueConfig[K]{DelayingQueue: g.delays})
 }
 
-// sameKeys guards the unsafe cast in replaceQueue. queue is the type of a work queue, and ours is a key type. sameKeys
-// panics unless the queue's key type has the same kind and fields as ours.
+// sameKeys panics unless the key type of a work queue has the same kind and fields as the type in the second argument.
+// The first argument is the queue's type. The check guards the unsafe cast in replaceQueue.
 func sameKeys(queue, ours reflect.Type) {
 	get, ok := queue.MethodByName("Get")
 	if !ok {
@@ -224,9 +224,9 @@ func unexported(field reflect.Value) reflect.Value {
 	return reflect.NewAt(field.Type(), unsafe.Pointer(field.UnsafeAddr())).Elem()
 }
 
-// noHeartbeat is a clock that disables the work queue's ten-second poll of delayed keys, which guards against
-// clock jumps (upstream: delayingType.heartbeat). Over days of virtual time the poll took a third of the work
-// and never found a key, because each key has its own timer.
+// noHeartbeat is a clock that disables the work queue's ten-second poll of delayed keys (upstream:
+// delayingType.heartbeat). The poll guards against clock jumps. In virtual time it never finds a key, because each key
+// has its own timer, yet it takes a third of the work in a run that simulates days.
 type noHeartbeat struct{ clock.RealClock }
 
 // NewTicker implements clock.WithTicker. It returns a stopped ticker.

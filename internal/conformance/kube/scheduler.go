@@ -108,7 +108,7 @@ type term struct {
 	reason string
 }
 
-// sentence formats the terms that apply to at least one node as a sorted, comma-separated list.
+// sentence formats per-reason node counts for a FailedScheduling message as a sorted list. It omits zero counts.
 func sentence(terms ...term) string {
 	var texts []string
 	for _, t := range terms {
@@ -120,14 +120,14 @@ func sentence(terms ...term) string {
 	return strings.Join(texts, ", ") + "."
 }
 
-// offer retries the unschedulable pods that may fit now that the node has free capacity. It selects the pods with
-// jobsim's own logic, which package cluster tests against Kubernetes' scheduler.
+// offer retries the unschedulable pods that may fit now that the node has free capacity. jobsim's own code selects the
+// pods; a separate test compares that code with Kubernetes' scheduler.
 func (n *nodes) offer(one *node) {
 	n.tryAgain(n.waiting.Room(func(*worker) bool { return one.canTakePod() }))
 }
 
-// changed retries unschedulable pods after a node has changed. gone holds the obstacles that the change removed, such
-// as a taint. A pod is retried if it was rejected for one of them.
+// changed retries unschedulable pods after a node has changed. The argument is the set of scheduling obstacles that the
+// change removed, such as a taint. A pod is retried if it was rejected for one of them.
 func (n *nodes) changed(gone unschedulable.Reasons) {
 	n.tryAgain(n.waiting.Again(func(_ *worker, reasons unschedulable.Reasons) bool { return reasons&gone != 0 }))
 	n.waiting.Outdate()

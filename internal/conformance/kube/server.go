@@ -32,8 +32,8 @@ type Server struct {
 	jobs, pods *table
 	cronJobs   *table
 	events     *table
-	// combined holds the stored name of each event that aggregates similar events. The key is the name that
-	// client-go's recorder sent, followed by the first word of the message (see subject).
+	// combined maps the name that client-go sent for an aggregated event, plus a word of its message (see subject), to
+	// the stored name. It is needed because the server may rename an event, but client-go patches the original name.
 	combined map[string]string
 	// refused is called when a Job status update fails validation.
 	refused func(error)
@@ -72,14 +72,14 @@ func (s *Server) table(group, resource string, empty func() object) *table {
 	return t
 }
 
-// watch starts a client's watch. The client listed at the same virtual instant, so no events need replaying.
+// watch starts a client's watch. It replays no events, because no virtual time has passed since the client's list.
 func (s *Server) watch(action clienttesting.Action) (bool, watch.Interface, error) {
 	w := newWatcher()
 	s.subscribe(action, w.send)
 	return true, w, nil
 }
 
-// subscribe registers send to receive every later revision of the action's resource.
+// subscribe arranges for the function send to be called on every later change to the resource that action watches.
 func (s *Server) subscribe(action clienttesting.Action, send func(watch.Event)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -133,7 +133,7 @@ func (s *Server) serve(t *table, action clienttesting.Action) (object, error) {
 	return nil, fmt.Errorf("conformance: the API server does not know how to %s %s", action.GetVerb(), action.GetResource())
 }
 
-// create serves a create request for an object of t, or for a pod's binding.
+// create serves a create request for a Job, a CronJob, a pod, a pod binding or an event.
 func (s *Server) create(t *table, a clienttesting.CreateActionImpl) (object, error) {
 	switch o := a.Object.(type) {
 	case *batchv1.Job, *batchv1.CronJob:
@@ -191,7 +191,7 @@ func patched[T any](o *T, kind types.PatchType, patch []byte) *T {
 	return o
 }
 
-// list returns all objects of a table as a list of its kind.
+// list serves a list request. It returns all objects in t as a typed list, such as a *batchv1.JobList.
 func (s *Server) list(t *table) runtime.Object {
 	meta := metav1.ListMeta{ResourceVersion: strconv.FormatUint(s.revision, 10)}
 	switch t {

@@ -34,7 +34,7 @@ type store struct {
 	mu       sync.Mutex
 	revision uint64
 	tables   map[schema.GroupResource]*table
-	// observe is called for each revision, in order.
+	// observe is called for each creation, update and deletion of an object, in order.
 	observe func(watch.EventType, object)
 }
 
@@ -66,7 +66,7 @@ func (t *table) get(k key) (object, error) {
 	return nil, apierrors.NewNotFound(t.resource, k.Name)
 }
 
-// set adds or replaces the row for k. A new row goes last.
+// set stores r as the object named k, and replaces any existing object. A new object goes last in list order.
 func (t *table) set(k key, r *row) {
 	if t.rows[k] == nil {
 		t.keys = append(t.keys, k)
@@ -90,7 +90,7 @@ func (t *table) all() iter.Seq[object] {
 	}
 }
 
-// put creates or replaces o directly, without defaulting or validation. It is for Events, which have no registry here.
+// put creates or replaces o without defaulting or validation. It is for Events, which skip the real API server code.
 func (s *store) put(t *table, o object) object {
 	s.revision++
 	o.SetResourceVersion(strconv.FormatUint(s.revision, 10))
@@ -125,7 +125,7 @@ func must(err error) {
 	}
 }
 
-// watcher is one client's watch. Its buffer holds a small Job's burst of events. If it fills, send blocks.
+// watcher is one client's watch. Its buffer fits the watch events of a small Job. Sending blocks if the buffer is full.
 type watcher struct {
 	events chan watch.Event
 	done   chan struct{}

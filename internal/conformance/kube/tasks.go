@@ -24,9 +24,9 @@ type task struct {
 	// follows is true if the task is an immediate reaction to another task, such as garbage collection after a
 	// deletion. Controllers process their queued keys before the task runs.
 	follows bool
-	// isAhead makes the task run before tasks that were added earlier for the same instant.
+	// isAhead makes this scheduled function run before the others that are already scheduled for the same time.
 	isAhead bool
-	// of is the worker of the task's pod, or nil if this is not a kubelet task. Only kubelet tasks can be postponed.
+	// of is the pod that this task acts on, or nil if this is not a kubelet task. Only kubelet tasks can be postponed.
 	of *worker
 	// changes is true if the task changes the state of one of the pod's containers.
 	changes bool
@@ -37,24 +37,24 @@ func compareTasks(a, b task) int { return cmp.Or(a.at.Compare(b.at), cmp.Compare
 
 func newTaskQueue() *taskQueue { return &taskQueue{wake: make(chan struct{}, 1)} }
 
-// after schedules a task to run after d. It is safe for concurrent use.
+// after schedules do() to run after the delay d. It is safe for concurrent use.
 func (a *taskQueue) after(d time.Duration, do func()) { a.put(d, task{follows: d <= 0, do: do}) }
 
-// change schedules do to run after d. do must be a state change, such as an exit, of a container in the given worker's
-// pod. Consecutive changes to one pod share a kubelet sync (see changesNext).
+// change schedules do() to run after d. The function must change the state of a container in the given pod, for example
+// by making it exit. Consecutive changes to one pod at the same time share a kubelet sync (see changesNext).
 func (a *taskQueue) change(d time.Duration, of *worker, do func()) {
 	a.put(d, task{of: of, changes: true, do: do})
 }
 
-// requeue schedules do, a later kubelet sync of the given worker's pod, to run after d.
+// requeue schedules a kubelet sync of the given pod after the delay d. Calling do() performs the sync.
 func (a *taskQueue) requeue(d time.Duration, of *worker, do func()) { a.put(d, task{of: of, do: do}) }
 
-// then schedules do, such as the kubelet's reaction to a new pod, for the current instant. By default, no controller
-// starts a sync until do has run. of is the worker of the pod concerned, or nil if there is none.
+// then schedules do() for the current time. By default, it runs before any controller starts a sync. An example is the
+// kubelet's reaction to a new pod. The *worker argument is the pod concerned, or nil if there is none.
 func (a *taskQueue) then(of *worker, do func()) { a.put(0, task{of: of, do: do}) }
 
-// ahead schedules do for the current instant, before all other tasks. A controller that has keys in its work queue
-// still runs first.
+// ahead schedules do() for the current time, before all other scheduled functions. A controller that has keys in its
+// work queue still runs first.
 func (a *taskQueue) ahead(do func()) { a.put(0, task{follows: true, isAhead: true, do: do}) }
 
 func (a *taskQueue) put(d time.Duration, t task) {
@@ -89,7 +89,7 @@ func (a *taskQueue) due() (do func(), ok bool) {
 	return do, true
 }
 
-// postpone moves kubelet tasks that are due now to the end of this instant. waits selects the tasks by their pod.
+// postpone moves kubelet tasks that are due now after all other due tasks, if waits returns true for the task's pod.
 func (a *taskQueue) postpone(waits func(*worker) bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -105,14 +105,14 @@ func (a *taskQueue) postpone(waits func(*worker) bool) {
 // isDue reports whether a task is due now. The caller must hold a.mu.
 func (a *taskQueue) isDue() bool { return len(a.tasks) > 0 && !a.tasks[0].at.After(time.Now()) }
 
-// changesNext reports whether the next task is due now and changes a container of the worker's pod.
+// changesNext reports whether the next scheduled task is due now and changes a container's state in the given pod.
 func (a *taskQueue) changesNext(of *worker) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.isDue() && a.tasks[0].changes && a.tasks[0].of == of
 }
 
-// hasDue is like isDue, but takes the lock itself.
+// hasDue reports whether a scheduled task is due now. Unlike isDue, it locks a.mu.
 func (a *taskQueue) hasDue() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -127,8 +127,8 @@ func (a *taskQueue) goesFirst() bool {
 	return slices.ContainsFunc(a.tasks, func(t task) bool { return !t.follows && !t.at.After(now) })
 }
 
-// wait sleeps until the next task is due, a task is added, or the clock reaches end. It reports whether end
-// is still in the future.
+// wait sleeps until the next task is due, a.alert signals new work, or the clock reaches the time end. It reports
+// whether that time is still in the future.
 func (a *taskQueue) wait(end time.Time) bool {
 	a.mu.Lock()
 	next := end

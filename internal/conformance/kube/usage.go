@@ -9,9 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 )
 
-// usage simulates how the ResourceQuota controller counts pods. A pod uses quota from its creation until a recount
-// finds countsForQuota false. Recounts happen periodically, when a pod is removed, and when an update turns
-// countsForQuota false. So the end of a long-overdue terminating pod triggers no recount: the value was already false.
+// usage simulates how the ResourceQuota controller counts pods. A pod uses quota until a recount finds that it has
+// ended or is overdue for deletion. Recounts happen periodically, when a pod is removed, and when an update ends a pod
+// or makes it overdue. A pod that was already overdue triggers no recount when it ends.
 type usage struct {
 	counted map[types.UID]*corev1.Pod
 	synced  time.Time // time of the last periodic recount
@@ -19,7 +19,7 @@ type usage struct {
 
 func newUsage() usage { return usage{counted: map[types.UID]*corev1.Pod{}, synced: time.Now()} }
 
-// observe updates the usage for a pod revision.
+// observe updates the quota usage after a watch event for p.
 func (u *usage) observe(kind watch.EventType, p *corev1.Pod) {
 	u.catchUp()
 	switch old, now := u.counted[p.UID], time.Now(); {
@@ -39,8 +39,8 @@ func (u *usage) recount(namespace string) {
 	maps.DeleteFunc(u.counted, func(_ types.UID, p *corev1.Pod) bool { return p.Namespace == namespace && !countsForQuota(p, now) })
 }
 
-// catchUp runs the latest periodic recount if it is overdue. Running it late is safe because observe calls
-// catchUp before every pod change.
+// catchUp performs the latest periodic recount of quota usage, if it is overdue. A late recount gives the same result
+// as a timely one, because catchUp is called before every pod change.
 func (u *usage) catchUp() {
 	if passed := time.Since(u.synced).Truncate(quotaSyncPeriod); passed > 0 {
 		u.synced = u.synced.Add(passed)
@@ -63,9 +63,9 @@ func (u *usage) of(namespace string) (pods int64) {
 // --resource-quota-sync-period).
 const quotaSyncPeriod = 5 * time.Minute
 
-// countsForQuota reports whether p counts against a quota. It follows upstream's QuotaV1Pod, whose package has too many
-// dependencies to import. A terminating pod stops counting at its deletionTimestamp plus its grace period. Upstream
-// still counts the pod at that exact time, but a real quota controller always runs slightly later.
+// countsForQuota reports whether p counts against a quota. It copies upstream's QuotaV1Pod, because that package has
+// too many dependencies. A terminating pod stops counting at its deletionTimestamp plus its grace period. Unlike
+// upstream, that includes the exact deadline, because a real quota controller always runs slightly later.
 func countsForQuota(p *corev1.Pod, now time.Time) bool {
 	return !isTerminal(p) && (p.DeletionTimestamp == nil || now.Before(p.DeletionTimestamp.Add(time.Duration(*p.DeletionGracePeriodSeconds)*time.Second)))
 }

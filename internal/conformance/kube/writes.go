@@ -12,7 +12,7 @@ import (
 // This file sends write requests to the real API server's registries, which implement defaulting and validation.
 // An object that a real API server would reject is therefore rejected here too.
 
-// createIn stores o as a new object of the table's resource, if admit accepts it. The namespace is a separate
+// createIn stores o as a new object, if the admission check admit returns no error. The namespace is a separate
 // parameter because controllers set it only on the request, not in the object.
 func (t *table) createIn(namespace string, o object, admit rest.ValidateObjectFunc) (object, error) {
 	created, err := t.registry.Create(t.request(namespace, ""), asRequest(o), admit, &metav1.CreateOptions{})
@@ -22,7 +22,7 @@ func (t *table) createIn(namespace string, o object, admit rest.ValidateObjectFu
 	return asObject(t, created), nil
 }
 
-// update replaces the object named k with the object that change computes. If subresource is "status", only the
+// update replaces the object named k with the result of change.UpdatedObject. If subresource is "status", only the
 // status is saved. Otherwise everything except the status is saved.
 func (t *table) update(k key, subresource string, change rest.UpdatedObjectInfo) (object, error) {
 	var updater rest.Updater = t.registry
@@ -56,7 +56,7 @@ func (t *table) removeFinalizer(k key, finalizer string) error {
 	return err
 }
 
-// changed returns an update that applies change to a copy of the stored object, like a patch.
+// changed returns an API server update that, like a patch, runs the given function on a copy of the stored object.
 func changed[T metav1.Object](change func(T)) rest.UpdatedObjectInfo {
 	return rest.DefaultUpdatedObjectInfo(nil, func(_ context.Context, _, stored runtime.Object) (runtime.Object, error) {
 		o := stored.DeepCopyObject()
