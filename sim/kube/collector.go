@@ -50,7 +50,7 @@ func newCollector() collector {
 }
 
 // observeSimulated records a change to a Job, CronJob or Pod, and queues the garbage collection that the change
-// requires. It skips references to owners of those three kinds, which the simulation handles.
+// requires. It ignores an owner that is itself a Job, CronJob or Pod, because the simulation collects its dependents.
 func (g *collector) observeSimulated(at address, m *jobsim.ObjectMeta, deleted bool) {
 	o := &metav1.ObjectMeta{UID: types.UID(m.UID), Finalizers: m.Finalizers}
 	if m.DeletionTimestamp != nil {

@@ -71,8 +71,8 @@ func isCalledBy(function string) bool {
 
 // clearFinalizers removes all finalizers from a terminating Job, CronJob or Pod. It is needed because
 // controller-runtime's fake client discards an update that leaves a terminating object without finalizers, and calls
-// Delete instead. If the object already has no finalizers, clearFinalizers returns an error, because the whole update
-// would be lost.
+// Delete instead. If the object has no finalizers to remove, the discarded update must have changed something else.
+// clearFinalizers then returns an error, so that the change is not lost silently.
 func (t *tracker) clearFinalizers(k *kind, ns, name string) error {
 	return t.write(func(c *sim.Cluster) error {
 		if o := c.Object(k.gvk.Kind, ns, name); o != nil && len(o.GetObjectMeta().Finalizers) == 0 {

@@ -271,8 +271,8 @@ func (c *choices) order(owner types.UID, pods []*corev1.Pod) {
 // stableUpTo is the longest slice for which package sort keeps equal elements in order.
 const stableUpTo = 12
 
-// sortsStably reports whether the Job controller will sort at most 12 (stableUpTo) of the pods, so that equal pods keep
-// their order. The controller sorts all pods of an Indexed Job, but only the active pods of any other Job.
+// sortsStably reports whether the Job controller's sort will keep equal pods in order, as Go's sort does for at most 12
+// elements. The controller sorts all pods of an Indexed Job, but only the active pods of any other Job.
 func (c *choices) sortsStably(owner types.UID, pods []*corev1.Pod) bool {
 	if _, isIndexed := c.indexed.Load(owner); !isIndexed {
 		pods = activeOf(pods)

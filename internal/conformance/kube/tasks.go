@@ -21,8 +21,8 @@ type taskQueue struct {
 type task struct {
 	at    time.Time
 	order int
-	// follows is true if the task is an immediate reaction to another task, such as garbage collection after a
-	// deletion. Controllers process their queued keys before the task runs.
+	// follows is true if the task was scheduled without delay in response to another task, such as garbage collection
+	// after a deletion. Such a task waits until the controllers have processed their queued keys.
 	follows bool
 	// isAhead makes this scheduled function run before the others that are already scheduled for the same time.
 	isAhead bool

@@ -187,10 +187,10 @@ func (r random) probes(s *Scenario) {
 	}
 }
 
-// keepSandbox removes c's restart rules if they could make the kubelet recreate the sandbox of a multi-container pod
-// after a failed probe. The test avoids new sandboxes because a real kubelet differs from jobsim there in two ways. It
-// starts a crash-looping sidecar on its next sync, whereas jobsim waits. It also reruns finished containers, which
-// produces a status that a real API server rejects but the test's fake server accepts.
+// keepSandbox removes c's restart rules if they could cause a new sandbox after a failed probe. The test avoids a new
+// sandbox in a pod with several containers, because jobsim and a real kubelet then differ. The real kubelet starts a
+// crash-looping sidecar on its next sync, whereas jobsim waits. The real kubelet also reruns finished containers, and
+// only the test's fake API server would accept the resulting status.
 func (s *Scenario) keepSandbox(c *pod.Container) {
 	if len(s.Containers) > 1 && s.Spec.RestartPolicy != pod.RestartNever && s.Spec.RestartPolicyOf(c) == pod.RestartNever {
 		c.RestartPolicyRules = nil

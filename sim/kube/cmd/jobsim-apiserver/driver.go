@@ -50,8 +50,8 @@ type driver struct {
 	failure   error // the error that has stopped the simulation
 }
 
-// A goal is a stop condition for advancing a cluster. It returns the virtual time to advance to, and is reached if that
-// time is not in the future. It is called only after all simulation events at the current virtual time have run.
+// A goal returns the virtual time to which a cluster should advance. Advancing stops once that time is not in the
+// future. The function is called only after all simulation events at the current virtual time have run.
 type goal func(*sim.Cluster) time.Duration
 
 func newDriver(speed float64, stderr io.Writer) *driver {
