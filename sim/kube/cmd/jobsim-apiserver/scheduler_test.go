@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/json"
 	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -55,6 +56,17 @@ func TestAdvanceWaitsForAnExternalScheduler(t *testing.T) {
 	for _, kind := range []string{"csinodes", "csistoragecapacities", "volumeattachments"} {
 		p.ok("GET /apis/storage.k8s.io/v1/"+kind, "")
 	}
+}
+
+func TestABindingMustTargetANode(t *testing.T) {
+	p := serve(t, "--do", "succeed")
+	p.ok("POST /jobsim/reset", clusterDocument("externalSchedulers: [default-scheduler]\nnames: numbered"))
+	p.ok("POST "+jobsPath, jobManifest("", opaque))
+	const request = "POST " + podsPath + "/pi-00001/binding"
+	code, answer := p.send(t.Context(), request, strings.Replace(binding("pi-00001", "node-1"), "kind: Node", "kind: Pod", 1))
+	assert.Equal(t, http.StatusBadRequest, code)
+	assert.Contains(t, answer, "target.kind: Unsupported value")
+	p.ok(request, strings.Replace(binding("pi-00001", "node-1"), "kind: Node, ", "", 1))
 }
 
 func TestTheWaitForAnAbsentSchedulerIsBounded(t *testing.T) {

@@ -18,6 +18,8 @@ func (r *request) bind() (*response, error) {
 		return nil, err
 	case binding.Name != r.key.Name:
 		return nil, apierrors.NewBadRequest("name in URL does not match name in Binding object")
+	case cmp.Or(binding.Target.Kind, "Node") != "Node":
+		return nil, apierrors.NewBadRequest(`target.kind: Unsupported value: "` + binding.Target.Kind + `": supported values: "Node", "<empty>"`)
 	case len(create.DryRun) > 0:
 		return nil, apierrors.NewBadRequest("jobsim does not support dryRun for a binding")
 	}
