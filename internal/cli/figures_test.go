@@ -86,7 +86,7 @@ func TestCommandsReadTheClustersBackOff(t *testing.T) {
 	for _, in := range []string{limited + clusterDocument(short), restarting + clusterDocument("kubelet: {crashLoop: {initial: 1s, max: 4s}}")} {
 		status, out, stderr := onFile(t, in, "lint", "--do", "fail after 1s")
 		assert.Equal(t, 0, status, out)
-		assert.NotContains(t, stderr, "Warning")
+		assert.Equal(t, "1 Job checked, 0 files skipped.\n", stderr)
 	}
 	_, out, _ := onFile(t, limited+clusterDocument(long), "lint")
 	assert.Contains(t, out, "= 4h0m0s, and the deadline is 1m40s")

@@ -21,8 +21,8 @@ func TestLintSaysWhatItChecked(t *testing.T) {
 	}{
 		{"nothing-checked-silent", 0, "", "0 Jobs checked, 0 files skipped.", ""},
 		{"placeholder-hides-all", 2, "job.yaml:8 invalid-manifest, cronjob.yaml:8 never-fires, cronjob.yaml:6 every-minute",
-			"2 Jobs checked (1 around placeholders)", "job ${APP}-init: invalid-manifest\n  spec.template.spec.restartPolicy"},
-		{"placeholder-in-label", 0, "", "4 Jobs checked (4 around placeholders), 0 files skipped.", ""},
+			"2 Jobs checked (1 with placeholders)", "job ${APP}-init: invalid-manifest\n  spec.template.spec.restartPolicy"},
+		{"placeholder-in-label", 0, "", "4 Jobs checked (4 with placeholders), 0 files skipped.", ""},
 		{"patch-in-file-name", 2, "os-patch-job.yaml:6 invalid-manifest", "1 Job checked, 1 file skipped.", `unknown field "spec.backofLimit"`},
 		{"json-fixture", 0, "", "1 Job checked, 2 files skipped.", ""},
 		{"sops-job", 0, "job.sops.yaml:1 not-checked", none + " (1 with a Job).", "sops decrypt"},

@@ -61,6 +61,9 @@ func TestLintCases(t *testing.T) {
 			assert.Equal(t, c.status, status, stderr)
 			assert.Equal(t, c.want, got)
 			assert.Equal(t, c.status == exitUsage, strings.Contains(stderr, "error: "), stderr)
+			if c.status != exitUsage {
+				assert.Regexp(t, `^\d+ Jobs? checked.* skipped.*\n$`, stderr)
+			}
 
 			status, text, _ := invoke(strings.Fields("lint " + c.args)...)
 			assert.Equal(t, c.status, status)
@@ -175,7 +178,7 @@ func TestLintWarnsOnlyOfNamespacesWithJobs(t *testing.T) {
 		"---\n{apiVersion: v1, kind: ResourceQuota, metadata: {name: q, namespace: web}, spec: {scopes: [BestEffort], hard: {pods: 1}}}\n" +
 		"---\n{apiVersion: v1, kind: Pod, metadata: {name: p, namespace: web}, spec: {containers: [{name: c, image: app}]}}\n"})
 	_, _, stderr := lintJSON(t, ".")
-	assert.NotContains(t, stderr, "Warning")
+	assert.Equal(t, "1 Job checked, 0 files skipped.\n", stderr)
 	_, _, stderr = lintJSON(t, ". -n web")
 	assert.Contains(t, stderr, "Pod Security")
 	assert.Contains(t, stderr, "spec.scopes")

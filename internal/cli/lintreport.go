@@ -120,7 +120,7 @@ func coverage(in *load.Input, checked int) string {
 	})
 	text := legible.Count(checked+len(invalid), "Job") + " checked"
 	if len(partly) > 0 {
-		text += fmt.Sprintf(" (%d around placeholders)", len(partly))
+		text += fmt.Sprintf(" (%d with placeholders)", len(partly))
 	}
 	text += ", " + legible.Count(len(in.Skipped), "file") + " skipped"
 	if len(withJobs) > 0 {

@@ -43,7 +43,7 @@ func TestRealManifests(t *testing.T) {
 		{"command", "bounds job.yaml", 0, "lasts 30s and fails", "following the command", 0},
 		{"command", "sweep job.yaml --runs 3 -o csv", 0, "\n3,0,", "following the command", 0},
 		{"helm-template-no-hint", "run job.yaml", 2, "", "job.yaml:4: this is a template, not a manifest; render it first, for Helm with: helm template CHART | jobsim run -f -", 0},
-		{"helm-template-no-hint", "lint .", 0, "", "1 Job checked (1 around placeholders)", 0},
+		{"helm-template-no-hint", "lint .", 0, "", "1 Job checked (1 with placeholders)", 0},
 		{"duplicate-key", "run job.yaml --do succeed -- kubectl get job report -o jsonpath={.spec.backoffLimit}", 0, "2", `job.yaml:7: Job report: duplicate field "spec.backoffLimit": the last value is used`, 1},
 		{"removed-api-silent", "run cron.yaml --once --do succeed", 0, "Complete", "batch/v1beta1 CronJob was removed in Kubernetes 1.25", 1},
 		{"removed-api-silent", "lint cron.yaml", 0, "note: cronjob default/tidy: removed-api", "", 0},
