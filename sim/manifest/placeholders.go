@@ -11,6 +11,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -114,11 +115,7 @@ func (s *session) aroundPlaceholders(n *document.Node) bool {
 	}
 	if len(s.entries) > before.entries {
 		text, _ := json.Marshal(written) // strings can always be encoded
-		meta := s.entries[before.entries].object.GetObjectMeta()
-		if meta.Annotations == nil {
-			meta.Annotations = map[string]string{}
-		}
-		meta.Annotations[placeholders.Annotation] = string(text)
+		field.Put(&s.entries[before.entries].object.GetObjectMeta().Annotations, placeholders.Annotation, string(text))
 	} else if len(s.errs) == before.errs {
 		s.leaveOut(ReasonPlaceholder, f.blanks[0].node.Line, document.Value{Line: n.Line, Node: n})
 	}
