@@ -142,7 +142,7 @@ type Container struct {
 	// Lifecycle holds the container's hooks. An init container may have hooks only if it
 	// is a sidecar.
 	Lifecycle *Lifecycle `json:"lifecycle,omitempty"`
-	// Extra holds the container fields that have no effect on the simulation,
+	// Extra holds the container fields that rarely affect the simulation,
 	// such as ports. It is nil if none of them is set. Pods may share it with
 	// their template, so copy it before changing it.
 	Extra *ExtraContainer `json:"-" inline:"true" default:"{}"`

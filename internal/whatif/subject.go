@@ -148,7 +148,7 @@ func (s *Subject) assumedTime(o workload.Outcome) (time.Duration, bool) {
 	return min(instantRunTime, s.runTime), o.After == 0 && !s.HasWorkload
 }
 
-// scheduled returns at most n of the CronJob's scheduled times after the virtual time from, up to to.
+// scheduled returns the first n times at which the CronJob is due between two virtual times.
 func (s *Subject) scheduled(from, to time.Duration, n int) (times []time.Time) {
 	start := s.Config.Start
 	if start.IsZero() {

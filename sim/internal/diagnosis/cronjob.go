@@ -36,9 +36,12 @@ type CronSnapshot struct {
 	Schedule cronjob.Schedule // has no times if the schedule is invalid
 	Runs     []Run            // the latest runs about which the export says something, oldest first
 	Last     time.Time        // the latest scheduled time that got a Job, or zero
-	// GapStart is the scheduled time after the last Job that precedes Runs, if an earlier successful Job is still kept.
-	// NoSuccessSince is the last known success or else the creation, if at least two runs were due between then and Last.
-	GapStart, NoSuccessSince time.Time
+	// GapStart is the first scheduled time after the newest Job that is too old to be in Runs.
+	// It is zero unless the export has a successful Job at least that old.
+	GapStart time.Time
+	// NoSuccessSince is the time of the last known success, or of the CronJob's creation if there is none.
+	// It is zero unless the Jobs have a TTL and at least two runs were due between that time and Last.
+	NoSuccessSince time.Time
 	// OtherZone is set if Last suggests that the controller does not read the schedule in UTC.
 	OtherZone bool
 	// Obstacle is what keeps the CronJob from creating a Job. Its Kind is AwaitsNextSync if a Job is overdue for no known reason.
