@@ -1,4 +1,4 @@
-// The JSON forms of cli.PreviewRequest and cli.PreviewReport.
+// The JSON forms of playground.Request and playground.Report.
 type Fields = Record<"manifest" | "do" | "seed" | "until", string>;
 type Question = { width?: number; study?: string; case?: string };
 type Row = Record<"label" | "text" | "outcome" | "case", string>;

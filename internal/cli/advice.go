@@ -13,7 +13,9 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
@@ -26,15 +28,31 @@ import (
 
 const setSuspend = "add --set suspend=false"
 
+// noteSuspendedCronJobs says how to run each suspended CronJob, unless a step could resume it.
+func noteSuspendedCronJobs(in *load.Input, e *environment) {
+	for _, o := range in.Objects {
+		cj, ok := o.(*cronjob.CronJob)
+		isSuspended := ok && field.ValueOr(cj.Spec.Suspend, false)
+		if isSuspended && !hasSteps(in) {
+			fix := e.either("add --once to run one Job from it", "remove that line to see it run")
+			e.note(fmt.Sprintf("cronjob %s has spec.suspend: true, so it creates no Jobs; %s", cj.Name, fix))
+		}
+	}
+}
+
+// hasSteps reports whether a Cluster document changes the cluster during the run.
+func hasSteps(in *load.Input) bool { return len(in.Config(sim.Config{}).Steps) > 0 }
+
 // suspended returns an error if the named Job, or any Job if the name is empty, is suspended and no
 // step of a Cluster document could resume it. fix tells the user how to resume the Job.
 func suspended(in *load.Input, name, fix string) error {
-	if len(in.Config(sim.Config{}).Steps) > 0 {
+	if hasSteps(in) {
 		return nil
 	}
 	for _, o := range in.Objects {
 		j, ok := sweep.Single(o).(*job.Job)
-		if ok && j.Spec.Suspend != nil && *j.Spec.Suspend && (name == "" || name == o.GetObjectMeta().Name) {
+		isSuspended := ok && field.ValueOr(j.Spec.Suspend, false)
+		if isSuspended && (name == "" || name == o.GetObjectMeta().Name) {
 			return fmt.Errorf("job %s has spec.suspend: true, so it creates no pods; %s to see it run", firstrun.Name(o), fix)
 		}
 	}

@@ -2,8 +2,8 @@
 // It reads files and terminals, and leaves the simulation to package sim and the public
 // packages below it.
 //
-// The command in examples/jobsim calls [Run], and documents the program for its users. The page
-// in examples/playground calls [Preview].
+// The command in examples/jobsim calls [Run], and documents the program for its users. Package
+// playground runs the same commands for a web page, through a [Page].
 package cli
 
 import (
@@ -149,13 +149,13 @@ const errorPrefix = "error: "
 // formatError formats err for printing, with errorPrefix. A kubectl error keeps its own prefix.
 func formatError(err error) string {
 	if _, ok := errors.AsType[*kubectl.Error](err); ok {
-		return errorText(err)
+		return ErrorText(err)
 	}
-	return errorPrefix + errorText(err)
+	return errorPrefix + ErrorText(err)
 }
 
-// errorText returns the messages of err, shortened to a readable number of lines.
-func errorText(err error) string {
+// ErrorText returns the messages of err, shortened to a readable number of lines.
+func ErrorText(err error) string {
 	text := strings.Join(messages(nil, err), "\n")
 	if _, ok := errors.AsType[*kubectl.Error](err); !ok { // kubectl prints the API server's message in full
 		text = withoutPodRestartPolicy(text, err)

@@ -12,8 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/cronstuck"
 	"github.com/jobsim/jobsim/internal/fast"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
@@ -178,42 +178,23 @@ func (p *perCronJob[T]) of(s *sim.Slot) *T {
 	return p.last
 }
 
-// The trial run in stopAtPileUp ends after this many simulation steps or this many Jobs.
-const (
-	pileUpSteps = 200_000
-	pileUpJobs  = 200
-)
-
 // stopAtPileUp shortens the reported period, with a warning, if a CronJob keeps creating Jobs that
-// never finish, because those Jobs slow the simulation down. It detects this with a trial run of
-// each CronJob alone, which ends as soon as a Job finishes.
+// never finish, because those Jobs slow the simulation down.
 func (o *cronOptions) stopAtPileUp(s sweep.Scenario, e *environment) {
 	cfg := s.Config
-	cfg.RecordRuns = true
 	for _, object := range s.Objects {
 		cj, ok := object.(*cronjob.CronJob)
-		if !ok || cmp.Or(cj.Spec.ConcurrencyPolicy, cronjob.AllowConcurrent) != cronjob.AllowConcurrent {
+		if !ok {
 			continue
 		}
 		cfg.MaxTime = o.length
-		c, err := sim.New(cfg)
-		if err != nil || c.Create(cj) != nil {
+		pileUp := cronstuck.FindPileUp(cj, cfg, o.seed)
+		if pileUp == nil {
 			continue
 		}
-		steps := 0
-		err = c.RunUntil(func(c *sim.Cluster) bool {
-			t := c.Totals()
-			steps++
-			return t.Complete+t.Failed > 0 || c.Planned() == 0 && (steps > pileUpSteps || t.Jobs > pileUpJobs)
-		})
-		jobs, t := c.Jobs(""), c.Totals()
-		if err != nil || t.Complete+t.Failed > 0 || len(jobs) < 2 || stuck(sweep.Scenario{Objects: []jobsim.Object{cj}, Config: cfg}, o.seed) == nil {
-			continue
-		}
-		o.length = c.Elapsed().Truncate(time.Minute)
-		result := c.Result(jobs[0].Namespace, jobs[0].Name)
+		o.length = pileUp.After
 		e.warn(fmt.Sprintf("the Jobs of cronjob %s pile up and never finish, so the report ends after %s. "+
-			"To limit them, set activeDeadlineSeconds or concurrencyPolicy. %s", cj.Name, legible.Duration(o.length), strings.Join(result.Explanation, " ")))
+			"To limit them, set activeDeadlineSeconds or concurrencyPolicy. %s", cj.Name, legible.Duration(o.length), strings.Join(pileUp.Explanation, " ")))
 	}
 }
 

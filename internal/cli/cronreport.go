@@ -11,9 +11,11 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/cronstuck"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/sweep"
 )
 
 const (
@@ -56,13 +58,11 @@ type cronReport struct {
 	// Waiting is the last slot, if it had no Job at the end of the period and could still get one.
 	Waiting *time.Time `json:"waiting,omitempty"`
 	// Trouble explains the first Job that is stuck or, if none completed, the first Job.
-	Trouble *cronTrouble `json:"trouble,omitempty"`
+	Trouble *cronstuck.Trouble `json:"trouble,omitempty"`
 
 	of         *cronjob.CronJob
 	controller cronjob.Controller
-	// firstJob and firstUnfinished are nil if there is no such slot. longestJob covers the Jobs that ended.
-	firstJob, firstUnfinished *sim.Slot
-	longestJob                time.Duration
+	jobs       cronstuck.Tracker
 	// placed and unplaced count the unfinished pods with and without a node at the end of the period.
 	placed, unplaced int
 	// current returns the CronJob as it is now in the simulation, or nil if it was deleted.
@@ -142,6 +142,7 @@ func (r *cronReport) add(s sim.Slot) {
 	if isLate(&s) {
 		r.Late++
 	}
+	r.jobs.Add(&s)
 	if !s.Start.IsZero() {
 		r.measure(&s)
 	}
@@ -181,16 +182,16 @@ func (r *cronReport) isWaiting(s *sim.Slot) bool {
 	return cj.Spec.StartingDeadlineSeconds == nil || r.To.Sub(s.Time).Seconds() < float64(*cj.Spec.StartingDeadlineSeconds)
 }
 
-// measure updates the statistics on Jobs, and on the gaps and overlaps between them.
+// diagnose finds out why the CronJob's Jobs did not complete. c is the cluster that ran the scenario.
+func (r *cronReport) diagnose(s sweep.Scenario, c *sim.Cluster) {
+	if r.jobs.HasUnfinished() {
+		r.placed, r.unplaced = cronstuck.CountPods(c, r.of)
+	}
+	r.Trouble = r.jobs.Diagnose(s, c, r.To)
+}
+
+// measure updates the statistics on the gaps and overlaps between Jobs.
 func (r *cronReport) measure(s *sim.Slot) {
-	if r.firstJob == nil && s.Job != "" {
-		r.firstJob = new(*s)
-	}
-	if !s.End.IsZero() {
-		r.longestJob = max(r.longestJob, s.End.Sub(s.Start))
-	} else if s.Result == sim.SlotUnfinished && r.firstUnfinished == nil {
-		r.firstUnfinished = new(*s)
-	}
 	r.MostAtOnce = max(r.MostAtOnce, s.Overlaps+1)
 	if s.Overlaps > 0 {
 		r.Overlapping++

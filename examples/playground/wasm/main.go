@@ -1,7 +1,7 @@
 //go:build js && wasm
 
 // Command wasm is the simulator of the playground. It defines the JavaScript function jobsim,
-// which takes a cli.PreviewRequest and returns a cli.PreviewReport, both as JSON. Its second argument
+// which takes a playground.Request and returns a playground.Report, both as JSON. Its second argument
 // is a function that receives the results of a study so far, or null if there are no new ones.
 package main
 
@@ -10,21 +10,21 @@ import (
 	"encoding/json"
 	"syscall/js"
 
-	"github.com/jobsim/jobsim/internal/cli"
+	"github.com/jobsim/jobsim/internal/playground"
 )
 
 func main() {
 	js.Global().Set("jobsim", js.FuncOf(func(_ js.Value, args []js.Value) any {
-		var request cli.PreviewRequest
-		var report cli.PreviewReport
+		var request playground.Request
+		var report playground.Report
 		if err := json.Unmarshal([]byte(args[0].String()), &request); err != nil {
 			report.Error = err.Error()
 		} else {
-			request.Progress = func(partial *cli.PreviewReport) {
+			request.Progress = func(partial *playground.Report) {
 				text, _ := json.Marshal(partial)
 				args[1].Invoke(string(text))
 			}
-			report = cli.Preview(context.Background(), request)
+			report = playground.Simulate(context.Background(), request)
 		}
 		text, _ := json.Marshal(report) // a report always has a JSON form
 		return string(text)

@@ -72,13 +72,14 @@ var mayImport = map[string][]string{
 	"sim/lint":         {".", "internal/text/legible", "internal/firstrun", "backoff", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "sim/policy", "internal/input/placeholders", "internal/k8s/podrules", "internal/shell", "internal/hidden", "sim/manifest", "internal/input/inventory", "internal/input/mesh"},
 	"sim/story":        {".", "internal/firstrun", "backoff", "pod", "job", "cronjob", "sim", "sim/kubectl", "sim/load", "sim/workload", "internal/input/bounded", "internal/text/near", "internal/text/legible", "sim/policy", "sim/setup", "internal/hidden", "internal/shell"},
 	"sim/sweep":        {".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/workload", "internal/clone", "internal/text/legible", "internal/random", "backoff", "internal/k8s/field", "internal/fast", "internal/inspect", "internal/k8s/podrules"},
-	"examples":         {"sim/explore", ".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/forecast", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/sched", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/cli", "internal/version"},
+	"examples":         {"sim/explore", ".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/forecast", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/sched", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/cli", "internal/playground", "internal/version"},
 	"examples/lessons": {},
 
-	"internal/cli":                {"internal/version", "sim/explore", "internal/whatif", ".", "sim/policy", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast", "internal/input/placeholders", "internal/k8s/podrules", "internal/hidden", "internal/input/document"},
+	"internal/cli":                {"internal/version", "sim/explore", "internal/cronstuck", "internal/whatif", ".", "sim/policy", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast", "internal/input/placeholders", "internal/k8s/podrules", "internal/hidden", "internal/input/document"},
 	"internal/casetest":           {"sim/explore"},
 	"internal/clone":              {},
 	"internal/conditions":         {"pod"},
+	"internal/cronstuck":          {".", "pod", "cronjob", "sim", "sim/sweep"},
 	"internal/dev/archtest":       {},
 	"internal/dev/cputime":        {},
 	"internal/dev/fuzz":           {},
@@ -106,6 +107,7 @@ var mayImport = map[string][]string{
 	"internal/k8s/unschedulable":  {},
 	"internal/k8s/uuid":           {},
 	"internal/k8s/zones":          {"internal/k8s/apitime"},
+	"internal/playground":         {".", "sim", "sim/explore", "sim/manifest", "sim/sweep", "sim/timeline", "internal/cli", "internal/whatif", "internal/text/legible"},
 	"internal/podorder":           {"pod"},
 	"internal/random":             {},
 	"internal/share":              {".", "pod"},
@@ -121,7 +123,7 @@ var pure = []string{
 	".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/forecast", "sim/learn", "sim/lint", "sim/policy", "sim/sched", "sim/setup", "sim/sweep", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/conditions", "internal/podorder",
 	"internal/k8s/correlate", "internal/input/document", "internal/k8s/field", "internal/k8s/image", "internal/text/legible", "internal/k8s/patch", "internal/random", "internal/share", "internal/input/strict",
 	components, "internal/fast", "internal/k8s/outage", "internal/k8s/unschedulable", "internal/k8s/uuid", "internal/k8s/zones",
-	"internal/hidden", "internal/inspect", "internal/k8s/podrules", "internal/shell",
+	"internal/hidden", "internal/inspect", "internal/k8s/podrules", "internal/shell", "internal/cronstuck",
 }
 
 // edge lists the files in pure groups that may use the real clock.

@@ -1,0 +1,147 @@
+// Package playground is the back end of the web page in examples/playground. It runs a command of
+// the jobsim program for a [Request], and arranges the output as a [Report].
+package playground
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/cli"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/timeline"
+)
+
+// Request is the form of the playground.
+type Request struct {
+	// Manifest holds YAML documents, including any Workload and Cluster documents.
+	Manifest string `json:"manifest"`
+	// Do, Seed and Until are the values of the flags with those names, or empty for the default.
+	Do    string `json:"do"`
+	Seed  string `json:"seed"`
+	Until string `json:"until"`
+	// Width is the timeline's width in pixels.
+	Width int `json:"width"`
+	// Study is "odds", "whatif", or empty for one run. Case selects one row of the study.
+	Study string `json:"study"`
+	Case  string `json:"case"`
+	// Progress, if not nil, is called during the study "whatif" with the results so far, or with nil if there
+	// are no new ones. It must not keep the report.
+	Progress func(partial *Report) `json:"-"`
+}
+
+// Report holds the output of one command in parts, so that a page can arrange them.
+type Report struct {
+	// Error says why the input was rejected or why the run stopped early. Line is its line in the manifest, or 0.
+	Error string `json:"error"`
+	Line  int    `json:"line"`
+	// Notes holds the assumptions and warnings, one on each line.
+	Notes string `json:"notes"`
+
+	// These describe one run. Timeline is an SVG image. They are empty if the input was rejected or the run was too large.
+	Outcome     outcome `json:"outcome"`
+	Explanation string  `json:"explanation"`
+	Tables      string  `json:"tables"`
+	Logs        string  `json:"logs"`
+	Timeline    string  `json:"timeline"`
+
+	// These describe a study. Complete is the fraction of the seeds that completed.
+	Summary  string   `json:"summary"`
+	Complete *float64 `json:"complete,omitempty"`
+	Rows     []row    `json:"rows"`
+	Advice   string   `json:"advice"`
+}
+
+// An outcome selects the color of a result on the page.
+type outcome string
+
+const (
+	outcomeNone       outcome = ""
+	outcomeComplete   outcome = "complete"
+	outcomeFailed     outcome = "failed"
+	outcomeUnfinished outcome = "unfinished"
+)
+
+// These limits keep a request within a few seconds and within the memory of a phone.
+const (
+	maxSteps = 50_000
+	maxBytes = 24 << 20
+	maxCases = 300
+)
+
+// Simulate answers a request with the code of jobsim run, sweep or whatif. It uses no files.
+func Simulate(ctx context.Context, r Request) Report {
+	page := cli.NewPage(r.form())
+	var report Report
+	var err error
+	switch {
+	case r.isOneSeedOfOdds():
+		err = report.addRun(ctx, page, r.Width, "--once") // like the sweep, run one Job of a CronJob
+	case r.Study == "odds":
+		err = report.addOdds(ctx, page)
+	case r.Study == "whatif":
+		err = report.addWhatif(ctx, page, r)
+	default:
+		err = report.addRun(ctx, page, r.Width)
+	}
+	report.Notes = withoutStdin(page.Notes())
+	if err != nil && err.Error() != "" { // a failed Job is an exit status without a message
+		message := cli.ErrorText(withLines(err, r.Manifest))
+		report.Line = firstLine(message)
+		report.Error = withoutStdin(message)
+	}
+	return report
+}
+
+// isOneSeedOfOdds reports whether r asks for the run behind one row of the study "odds".
+func (r Request) isOneSeedOfOdds() bool { return r.Study == "odds" && r.Case != "" }
+
+// form returns the input for the command that answers r.
+func (r Request) form() cli.Form {
+	form := cli.Form{Manifest: r.Manifest, Do: r.Do, Seed: r.Seed, Until: r.Until}
+	if r.isOneSeedOfOdds() {
+		form.Seed = r.Case
+	}
+	if r.Study == "whatif" {
+		form.Until = "" // each case runs to its end
+	}
+	return form
+}
+
+// addRun simulates one seed and describes the run. It returns the reason if the run stopped early.
+func (report *Report) addRun(ctx context.Context, page *cli.Page, width int, flags ...string) error {
+	flags = append(flags, fmt.Sprintf("--max-steps=%d", maxSteps), fmt.Sprintf("--max-bytes=%d", maxBytes))
+	run, err := page.Run(ctx, flags...)
+	if run == nil {
+		return err
+	}
+	report.Timeline = svgOf(run.Picture, width)
+	report.Explanation = run.Cluster.Explain()
+	report.Tables = strings.TrimSpace(run.Tables)
+	report.Logs = strings.TrimSpace(run.Logs)
+	report.Outcome = outcomeOf(run.Cluster)
+	return err
+}
+
+// outcomeOf sums up a cluster at the end of a run.
+func outcomeOf(c *sim.Cluster) outcome {
+	totals := c.Totals()
+	switch {
+	case totals.Failed > 0:
+		return outcomeFailed
+	case len(c.CronJobs("")) > 0: // a CronJob never ends
+		return outcomeNone
+	case !c.Settled():
+		return outcomeUnfinished
+	case totals.Complete > 0:
+		return outcomeComplete
+	}
+	return outcomeNone
+}
+
+// svgOf draws a timeline that is width pixels wide.
+func svgOf(picture *timeline.Picture, width int) string {
+	var image strings.Builder
+	_ = picture.WriteSVG(&image, timeline.SVGOptions{Width: width}) // a strings.Builder does not fail
+	return image.String()
+}

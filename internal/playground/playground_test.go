@@ -1,0 +1,142 @@
+package playground
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/dev/slow"
+)
+
+const piJob = `apiVersion: batch/v1
+kind: Job
+metadata: {name: pi}
+spec:
+  backoffLimit: 1
+  template:
+    spec:
+      restartPolicy: Never
+      containers: [{name: main, image: busybox}]
+`
+
+// These are the labels of the form's fields.
+const (
+	doField    = `"What the containers do"`
+	seedField  = `"Random seed"`
+	untilField = `"Stop after"`
+)
+
+func contentOf(t *testing.T, path string) string {
+	t.Helper()
+	data, err := os.ReadFile(path)
+	require.NoError(t, err)
+	return string(data)
+}
+
+func TestRun(t *testing.T) {
+	report := Simulate(t.Context(), Request{Manifest: piJob, Do: "fail"})
+	assert.Empty(t, report.Error+report.Notes)
+	assert.Contains(t, report.Explanation, "BackoffLimitExceeded")
+	assert.Contains(t, report.Tables, "$ kubectl get pods")
+	assert.Contains(t, report.Timeline, "<svg")
+
+	assert.Equal(t, outcomeFailed, report.Outcome)
+	assert.Empty(t, report.Logs)
+
+	report = Simulate(t.Context(), Request{Manifest: piJob, Do: `succeed saying "done"`})
+	assert.Equal(t, outcomeComplete, report.Outcome)
+	assert.Regexp(t, `^\$ kubectl logs pi-\w+\ndone$`, report.Logs)
+}
+
+func TestOdds(t *testing.T) {
+	request := Request{Manifest: piJob, Do: "50% fail after 5s", Study: "odds"}
+	report := Simulate(t.Context(), request)
+	assert.Regexp(t, `^7\d\d of 1000 runs completed, and 2\d\d failed with BackoffLimitExceeded.\nThe exact odds are 75%.`, report.Summary)
+	require.NotEmpty(t, report.Rows)
+	assert.Equal(t, "BackoffLimitExceeded after 21s", report.Rows[0].Text)
+	request.Case = report.Rows[0].Case
+	assert.Contains(t, Simulate(t.Context(), request).Explanation, "failed after 21s: BackoffLimitExceeded")
+}
+
+func TestWhatif(t *testing.T) {
+	both := strings.Replace(piJob, "name: pi", "name: first", 1) + "---\n" + strings.Replace(piJob, "Limit: 1", "Limit: 0", 1)
+	request := Request{Manifest: both, Do: "succeed after 1m", Until: "1s", Study: "whatif"}
+	var early []Report
+	request.Progress = func(partial *Report) {
+		if partial != nil {
+			early = append(early, *partial)
+		}
+	}
+	report := Simulate(t.Context(), request)
+	require.Empty(t, report.Error)
+	require.Len(t, early, 4, "the rows and then the advice, for each Job")
+	assert.NotEmpty(t, early[0].Rows)
+	assert.Empty(t, early[0].Advice)
+	assert.Contains(t, report.Advice, "activeDeadlineSeconds")
+	assert.NotRegexp(t, `--[a-z]|-o json`, report.Summary+report.Advice+report.Notes)
+	i := slices.IndexFunc(report.Rows, func(r row) bool {
+		return strings.HasSuffix(r.Label, "(drain)") && strings.HasSuffix(r.Case, " pi")
+	})
+	require.Positive(t, i, report.Rows)
+	request.Case = report.Rows[i].Case
+	report = Simulate(t.Context(), request)
+	assert.Regexp(t, `(?s)drained.*Job pi failed`, report.Explanation)
+	assert.Contains(t, report.Timeline, "Job pi")
+}
+
+func TestReportHasNoTextOfTheCommandLine(t *testing.T) {
+	with := func(line string) string { return strings.Replace(piJob, "backoffLimit: 1", line, 1) }
+	cronJob := contentOf(t, "../../examples/manifests/cron-backup.yaml")
+	for want, request := range map[string]Request{
+		"or fill in " + doField:     {Manifest: piJob},
+		doField + ": ":              {Manifest: piJob, Do: "explode"},
+		doField + ": no container":  {Manifest: piJob, Do: "succeed, fail"},
+		seedField + " must be":      {Manifest: piJob, Seed: "-1"},
+		untilField + " must be":     {Manifest: piJob, Until: "soon"},
+		"time with " + untilField:   {Manifest: cronJob},
+		untilField + " to keep":     {Manifest: with("podFailurePolicy: {rules: [{action: Ignore, onExitCodes: {operator: In, values: [1]}}]}"), Do: "fail"},
+		"no pods; remove that line": {Manifest: with("suspend: true")},
+		"no Jobs; remove that line": {Manifest: strings.Replace(cronJob, "  schedule:", "  suspend: true\n  schedule:", 1)},
+		"more lines":                {Manifest: with("completions: 50")},
+		"helm template CHART":       {Manifest: with("backoffLimit: {{ .Values.limit }}")},
+		"line 11: ":                 {Manifest: piJob + "---\n" + strings.Replace(piJob, "batch/v1", "batch/v9", 1)},
+		"no objects":                {},
+		"pi":                        {Manifest: piJob + "---\n" + piJob},
+	} {
+		r := Simulate(t.Context(), request)
+		text := r.Error + r.Notes + r.Explanation + r.Tables
+		assert.Contains(t, text, want)
+		assert.NotRegexp(t, `--[a-z]|STDIN|jobsim (run|help)|error: |(^| )-:`, text)
+	}
+}
+
+func TestErrorsNameTheirLine(t *testing.T) {
+	for manifest, want := range map[string]string{
+		strings.Replace(piJob, "Limit: 1", "Limit: a: b", 1):                                      "line 5: ",
+		strings.Replace(piJob, "Limit: 1", "Limit: -1", 1):                                        "line 5: Job pi: spec.backoffLimit",
+		strings.Replace(piJob, "Never", "never", 1):                                               "line 8: Job pi: spec.template.spec.restartPolicy",
+		piJob + "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [{run: explode}]\n": "line 13: ",
+		piJob + "---\napiVersion: jobsim.dev/v1alpha1\nkind: Cluster\nnodez: []\n":                "line 13: ",
+	} {
+		report := Simulate(t.Context(), Request{Manifest: manifest})
+		assert.Regexp(t, "^"+want, report.Error)
+		assert.Contains(t, want, fmt.Sprintf("line %d:", report.Line))
+	}
+}
+
+// The limits admit the default day of a CronJob that runs every minute.
+func TestLimits(t *testing.T) {
+	slow.Test(t)
+	report := Simulate(t.Context(), Request{Manifest: strings.Replace(contentOf(t, "../../examples/manifests/cron-hello.yaml"), "*/5", "*", 1)})
+	assert.Empty(t, report.Error)
+	assert.Contains(t, report.Tables, "$ kubectl get cronjobs")
+
+	report = Simulate(t.Context(), Request{Manifest: strings.Replace(piJob, "backoffLimit: 1", "completions: 1000000", 1)})
+	assert.Contains(t, report.Error, "too large for the page")
+	assert.Empty(t, report.Timeline)
+}

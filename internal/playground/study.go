@@ -1,0 +1,150 @@
+package playground
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/cli"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/whatif"
+	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/timeline"
+)
+
+// A row is one line of a study. Case is the [Request.Case] that shows its run.
+type row struct {
+	Label   string  `json:"label"`
+	Text    string  `json:"text"`
+	Outcome outcome `json:"outcome"`
+	Case    string  `json:"case"`
+}
+
+// addOdds sweeps the seeds, and adds a summary and a row for each of the worst runs.
+func (report *Report) addOdds(ctx context.Context, page *cli.Page) error {
+	result, err := page.Sweep(ctx)
+	if err != nil {
+		return err
+	}
+	point := &result.Points[0] // nothing is varied, so there is only one
+	report.Complete = &point.Odds.P
+	report.Summary = oddsSummary(point)
+	for i, ran := range point.Worst {
+		report.Rows = append(report.Rows, row{
+			Label:   fmt.Sprintf("Worst run %d", i+1),
+			Text:    ran.End + " after " + legible.Duration(ran.Took),
+			Outcome: outcomeOfEnd(ran.End),
+			Case:    strconv.FormatUint(ran.Seed, 10),
+		})
+	}
+	return nil
+}
+
+// oddsSummary returns three lines: how the runs ended, the odds that a run completes, and its duration.
+func oddsSummary(p *sweep.Point) string {
+	ends := fmt.Sprintf("%d of %d runs completed", p.Complete, p.Runs)
+	for _, reason := range slices.Sorted(maps.Keys(p.Failed)) {
+		ends += fmt.Sprintf(", and %d failed with %s", p.Failed[reason], reason)
+	}
+	if p.Unfinished > 0 {
+		ends += fmt.Sprintf(", and %d did not end", p.Unfinished)
+	}
+	odds := fmt.Sprintf("The true odds are between %s and %s, with 95%% confidence.", legible.Probability(&p.Odds.Low), legible.Probability(&p.Odds.High))
+	if p.Exact != nil {
+		odds = fmt.Sprintf("The exact odds are %s.", legible.Probability(p.Exact))
+	}
+	duration := fmt.Sprintf("The median duration is %s, and the 99th percentile is %s.", p.PercentileText(50), p.PercentileText(99))
+	return ends + ".\n" + odds + "\n" + duration
+}
+
+// outcomeOfEnd returns the outcome of a run of a sweep, given its [sweep.Ran.End].
+func outcomeOfEnd(end string) outcome {
+	switch end {
+	case sweep.EndComplete:
+		return outcomeComplete
+	case sweep.EndUnfinished:
+		return outcomeUnfinished
+	}
+	return outcomeFailed
+}
+
+// addWhatif tries every failure, or the one case that r.Case names as "CASE JOB".
+func (report *Report) addWhatif(ctx context.Context, page *cli.Page, r Request) error {
+	caseName, job, _ := strings.Cut(r.Case, " ")
+	study := whatifStudy{request: r, report: report}
+	return page.Whatif(ctx, study, "--budget", strconv.Itoa(maxCases), "--case", caseName, "--job", job)
+}
+
+// A whatifStudy adds the results of whatif to a report as they arrive. It is a [cli.WhatifListener].
+type whatifStudy struct {
+	request Request
+	report  *Report
+}
+
+// CaseDone tells the page that the study is still running.
+func (s whatifStudy) CaseDone() { s.progress(nil) }
+
+// Explored adds a row for the undisturbed run of one Job or CronJob, and a row for each failure.
+func (s whatifStudy) Explored(name string, w *whatif.Report) {
+	subject := w.Kind + " " + name
+	s.report.Summary += headingOf(subject, w)
+	undisturbed := w.Cases[0]
+	s.addRow(w, row{Label: subject + ", undisturbed", Text: undisturbed.Summary}, undisturbed.Case, undisturbed.Consequences)
+	for _, f := range w.Failures {
+		text := f.Summary
+		if f.NeedsIgnoredSIGTERM {
+			text += " (only if a container ignores SIGTERM)"
+		}
+		s.addRow(w, row{Label: f.Text + " (" + f.Name + ")", Text: text}, f.Worst, f.Consequences)
+	}
+	s.progress(s.report)
+}
+
+// Advised adds the advice about one Job or CronJob.
+func (s whatifStudy) Advised(text string) {
+	s.report.Advice += text
+	s.progress(s.report)
+}
+
+// Replayed describes the only case of w.
+func (s whatifStudy) Replayed(w *whatif.Report, picture *timeline.Picture) {
+	replayed := w.Cases[0]
+	s.report.Explanation = replayed.Description + "\n" + strings.Join(replayed.Explanation, "\n")
+	s.report.Timeline = svgOf(picture, s.request.Width)
+}
+
+// addRow links r to the named case of w, colors it by the case's consequences, and adds it to the
+// report. caseName is empty if no case was run.
+func (s whatifStudy) addRow(w *whatif.Report, r row, caseName string, consequences []explore.Consequence) {
+	if caseName != "" {
+		r.Case = caseName + " " + cmp.Or(w.Label, w.Name)
+		r.Outcome = outcomeComplete
+	}
+	if len(consequences) > 0 {
+		r.Outcome = outcomeFailed
+	}
+	s.report.Rows = append(s.report.Rows, r)
+}
+
+// progress calls the request's Progress, if it is set.
+func (s whatifStudy) progress(partial *Report) {
+	if s.request.Progress != nil {
+		s.request.Progress(partial)
+	}
+}
+
+// headingOf returns the line that introduces the rows of one Job or CronJob.
+func headingOf(subject string, w *whatif.Report) string {
+	switch {
+	case len(w.Failures) == 0:
+		return fmt.Sprintf("No failure was tried, because %s does not complete even without one.\n", subject)
+	case w.Exhaustive:
+		return fmt.Sprintf("The worst that happens to %s, in all %d cases:\n", subject, len(w.Cases))
+	}
+	return fmt.Sprintf("The worst that happens to %s, in a sample of %d cases:\n", subject, len(w.Cases))
+}
