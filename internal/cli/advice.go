@@ -262,7 +262,11 @@ func warnOfNodes(in *load.Input, e *environment) {
 // platform.
 func fitsDefaultNode(spec *pod.Spec) bool {
 	const name = sim.DefaultNode
-	return cmp.Or(spec.NodeName, name) == name && (podrules.MaySelect(spec, name, podrules.NodeLabels(name, nil)) || podrules.OtherPlatform(spec, name) != "")
+	if cmp.Or(spec.NodeName, name) != name {
+		return false
+	}
+	matchesLabels := podrules.MaySelect(spec, name, podrules.NodeLabels(name, nil))
+	return matchesLabels || podrules.OtherPlatform(spec, name) != ""
 }
 
 // mostNodesSuggested limits the number of nodes in the document that warnOfNodes prints.

@@ -72,7 +72,9 @@ func boundsCommand(e *environment) *cobra.Command {
 
 // forgetBackOffs resets the settings that bounds and lint read, so that no warning calls them ignored.
 func forgetBackOffs(cfg *sim.Config) {
-	cfg.Controller.PodFailureBackOff, cfg.Kubelet.CrashLoop = nil, sim.Config{}.Kubelet.CrashLoop
+	var defaults sim.Config
+	cfg.Controller.PodFailureBackOff = defaults.Controller.PodFailureBackOff
+	cfg.Kubelet.CrashLoop = defaults.Kubelet.CrashLoop
 }
 
 // run computes the bounds of the Job in the files.
@@ -156,7 +158,9 @@ func (o *boundsOptions) extents(j *job.Job, work workload.Workload) (runs []work
 	for _, c := range slices.Concat(j.Spec.Template.Spec.InitContainers, j.Spec.Template.Spec.Containers) {
 		var r workload.Extent
 		if o.needsWorkload() {
-			a.Container, a.Spec, a.Sidecar = c.Name, &c, j.Spec.Template.Spec.HasSidecar(c.Name)
+			a.Container = c.Name
+			a.Spec = &c
+			a.Sidecar = j.Spec.Template.Spec.HasSidecar(c.Name)
 			if r, err = workload.ExtentOf(work, a); err != nil {
 				return nil, fmt.Errorf("cannot bound container %s: %w; set --run and --ends", c.Name, err)
 			}
@@ -178,8 +182,10 @@ func containersOf(j *job.Job) (names []string) {
 // instead returns r with its run times and outcomes replaced by --run and --ends, if those are set.
 func (o *boundsOptions) instead(r workload.Extent) workload.Extent {
 	if o.ends != nil {
-		r.MaySucceed, r.MayFail = slices.Contains(o.ends, "succeed"), slices.Contains(o.ends, "fail")
-		r.MayHang, r.ExitCodes = slices.Contains(o.ends, "hang"), nil
+		r.MaySucceed = slices.Contains(o.ends, "succeed")
+		r.MayFail = slices.Contains(o.ends, "fail")
+		r.MayHang = slices.Contains(o.ends, "hang")
+		r.ExitCodes = nil
 	}
 	if o.runTimes != nil {
 		r.Shortest, r.Longest = o.runTimes[0], o.runTimes[1]

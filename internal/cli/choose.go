@@ -50,7 +50,8 @@ type chooseOptions struct {
 var chooseOutputs = []string{"text", "wide", "json"}
 
 func (o *chooseOptions) define(cmd *cobra.Command) {
-	o.output, o.chooser.Sweep.Worst = "text", -1
+	o.output = "text"
+	o.chooser.Sweep.Worst = -1 // the report lists no runs
 	o.sampling.define(cmd, &o.chooser.Sweep)
 	flags := cmd.Flags()
 	flags.Var(funcValue{"P", func(s string) (err error) {

@@ -57,7 +57,8 @@ func (e *environment) either(commandLine, page string) string {
 
 // warn prints a warning on its own line. After a hundred warnings it only counts them.
 func (e *environment) warn(text string) {
-	if e.warnings++; e.warnings <= legible.MaxItems {
+	e.warnings++
+	if e.warnings <= legible.MaxItems {
 		e.remark("Warning: ", text)
 	}
 }
@@ -65,6 +66,7 @@ func (e *environment) warn(text string) {
 // note prints a remark that needs no action. It does not count for --fail-on-warning.
 func (e *environment) note(text string) { e.remark("Note: ", text) }
 
+// remark prints one line on standard error, shortened, escaped and wrapped for the terminal.
 func (e *environment) remark(prefix, text string) {
 	e.status.clear()
 	line := prefix + legible.Escape(legible.Short(text, longestLine), "") + "\n"
@@ -173,17 +175,8 @@ func ErrorText(err error) string {
 func withoutPodRestartPolicy(text string, err error) string {
 	switch err := err.(type) {
 	case *jobsim.InvalidError:
-		last := map[string]*jobsim.FieldError{}
-		for _, e := range err.Errs {
-			if e.Type == jobsim.ErrorTypeNotSupported && strings.HasSuffix(e.Field, "template.spec.restartPolicy") {
-				last[e.Field] = e
-			}
-		}
-		if len(last) == 0 {
-			return text
-		}
 		shown := *err
-		shown.Errs = slices.DeleteFunc(slices.Clone(err.Errs), func(e *jobsim.FieldError) bool { return last[e.Field] != nil && last[e.Field] != e })
+		shown.Errs = withoutEarlierRestartPolicy(err.Errs)
 		return strings.Replace(text, err.Error(), shown.Error(), 1)
 	case interface{ Unwrap() error }:
 		return withoutPodRestartPolicy(text, err.Unwrap())
@@ -193,6 +186,19 @@ func withoutPodRestartPolicy(text string, err error) string {
 		}
 	}
 	return text
+}
+
+// withoutEarlierRestartPolicy returns a copy of errs that has only the last error about each
+// unsupported restartPolicy.
+func withoutEarlierRestartPolicy(errs []*jobsim.FieldError) []*jobsim.FieldError {
+	last := map[string]*jobsim.FieldError{} // by field
+	for _, e := range errs {
+		if e.Type == jobsim.ErrorTypeNotSupported && strings.HasSuffix(e.Field, "template.spec.restartPolicy") {
+			last[e.Field] = e
+		}
+	}
+	isEarlier := func(e *jobsim.FieldError) bool { return last[e.Field] != nil && last[e.Field] != e }
+	return slices.DeleteFunc(slices.Clone(errs), isEarlier)
 }
 
 // messages appends the message of each error that is joined in err. It escapes a newline inside a

@@ -172,7 +172,10 @@ func (r *cronReport) add(s sim.Slot) {
 // startingDeadlineSeconds.
 func (r *cronReport) isWaiting(s *sim.Slot) bool {
 	missed := s.Outcome == cronjob.SlotIsForbidden || s.Outcome == cronjob.SlotFails || s.Outcome == sim.SlotIsUnseen
-	if !r.Simulated || !missed || !r.schedule.Next(s.Time).After(r.To) {
+	if !r.Simulated || !missed {
+		return false
+	}
+	if isLatest := r.schedule.Next(s.Time).After(r.To); !isLatest {
 		return false
 	}
 	cj := r.current()
@@ -370,8 +373,11 @@ func (r *cronReport) heading() string {
 		zone += " (the controller's zone)"
 	}
 	days := ""
-	if fields := strings.Fields(r.Schedule); r.schedule.EitherDay() {
-		days = fmt.Sprintf("Days:      day of month %s or day of week %s; a day needs to match only one of them\n", fields[len(fields)-3], fields[len(fields)-1])
+	if r.schedule.EitherDay() {
+		fields := strings.Fields(r.Schedule) // a time zone may come first, so count from the end
+		dayOfMonth := fields[len(fields)-3]
+		dayOfWeek := fields[len(fields)-1]
+		days = fmt.Sprintf("Days:      day of month %s or day of week %s; a day needs to match only one of them\n", dayOfMonth, dayOfWeek)
 	}
 	return fmt.Sprintf("Schedule:  %q in %s, concurrencyPolicy %s\n%sPeriod:    %s to %s, %s\n",
 		r.Schedule, zone, r.Policy, days, r.From.Format(time.RFC3339), r.To.Format(time.RFC3339), source)

@@ -20,7 +20,8 @@ import (
 func (s *simulation) ending(err error) error {
 	if stop := s.whyStopped(err); stop != "" {
 		// The prefix is added when the error is printed, so it counts for wrapping.
-		stop = screenOf(s.env.terminal).wrap(errorPrefix+stop, "    ")[len(errorPrefix):]
+		wrapped := screenOf(s.env.terminal).wrap(errorPrefix+stop, "    ")
+		stop = wrapped[len(errorPrefix):]
 		return &statusError{exitBound, errors.New(strings.TrimSuffix(stop, "\n"))}
 	}
 	if err != nil {

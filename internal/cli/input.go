@@ -107,42 +107,63 @@ func (in *input) take(cmd *cobra.Command, args []string) error {
 	return nil
 }
 
-// read reads the files and prints the warnings.
+// read reads the files, applies the flags that change the input, and prints the warnings.
 func (in *input) read(e *environment) (*load.Input, error) {
 	l := in.loader
-	l.Workloads, l.Namespace, l.Recursive, l.Stdin = in.workloads, in.namespace, in.recursive, e.stdin
+	l.Workloads = in.workloads
+	l.Namespace = in.namespace
+	l.Recursive = in.recursive
+	l.Stdin = e.stdin
 	got, err := l.Files(in.files...)
 	if err != nil {
 		return got, err
 	}
-	described := got.Workload
+	workloadNotes := got.Workload.Notes()
 	if in.do != "" {
-		// Only a document has notes about its lines. If it is invalid, parseDo gives the error.
-		line, _ := json.Marshal(in.do)
-		described, _ = workload.Parse("--do", fmt.Appendf(nil, "{apiVersion: %s, kind: %s, rules: [{run: %s}]}", workload.APIVersion, workload.Kind, line))
 		run, err := parseDo(in.do)
 		if err != nil {
 			return nil, fmt.Errorf("--do: %w", err)
 		}
 		got.Workload = &workload.Script{Rules: []workload.ScriptRule{{Run: run}}}
 		extendSum(got, in.do)
+		workloadNotes = notesOfDo(in.do)
 	}
-	for _, note := range legible.Items(described.Notes(), legible.MaxNames) {
+	for _, note := range legible.Items(workloadNotes, legible.MaxNames) {
 		e.note(note)
 	}
 	for _, s := range in.settings {
 		e.noteReplacedOutage(s.Field, got.Workload)
 	}
 	in.cluster.apply(got)
-	for _, text := range got.Setup.Warnings(got.Objects) {
-		e.warn(text)
-	}
 	if l.Lint {
 		got.Notes = nil
-		got.Warnings = slices.DeleteFunc(got.Warnings, func(w manifest.Warning) bool {
-			kind, name := objectAt(w.Place)
-			return w.Reason == manifest.ReasonRemovedAPI || kind == pod.Kind && name != ""
-		})
+		got.Warnings = slices.DeleteFunc(got.Warnings, isIgnoredByLint)
+	}
+	in.printRemarks(e, got)
+	return got, nil
+}
+
+// notesOfDo returns the notes about a valid value of --do. Only a Workload document has notes, so it
+// parses the value as a document with one rule.
+func notesOfDo(do string) []string {
+	quoted, _ := json.Marshal(do) // a string always encodes
+	document := fmt.Appendf(nil, "{apiVersion: %s, kind: %s, rules: [{run: %s}]}", workload.APIVersion, workload.Kind, quoted)
+	script, _ := workload.Parse("--do", document)
+	return script.Notes()
+}
+
+// isIgnoredByLint reports whether w is about a Pod, which lint does not check, or about a removed API
+// version, for which lint has a rule.
+func isIgnoredByLint(w manifest.Warning) bool {
+	kind, name := objectAt(w.Place)
+	isAboutPod := kind == pod.Kind && name != ""
+	return isAboutPod || w.Reason == manifest.ReasonRemovedAPI
+}
+
+// printRemarks prints the warnings and notes about the files that were read.
+func (in *input) printRemarks(e *environment, got *load.Input) {
+	for _, text := range got.Setup.Warnings(got.Objects) {
+		e.warn(text)
 	}
 	for _, note := range got.Notes {
 		e.note(note.String())
@@ -156,7 +177,6 @@ func (in *input) read(e *environment) (*load.Input, error) {
 	if !in.checksOrder {
 		e.noteOrderOfCreation(got)
 	}
-	return got, nil
 }
 
 // noteUnreadFolders names each folder among the files whose subfolders only -R would read.

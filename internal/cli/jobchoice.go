@@ -27,8 +27,17 @@ type jobChoice struct {
 
 // jobChoices returns the Jobs and CronJobs that name selects, or all of them if name is empty.
 func jobChoices(objects []jobsim.Object, name string) []jobChoice {
+	all := allJobChoices(objects)
+	if name == "" {
+		return all
+	}
+	return slices.DeleteFunc(all, func(c jobChoice) bool { return !slices.Contains(c.names, name) })
+}
+
+// allJobChoices returns a choice for each Job and CronJob among the objects.
+func allJobChoices(objects []jobsim.Object) []jobChoice {
 	var all []jobChoice
-	uses := map[string]int{}
+	uses := map[string]int{} // how many objects each name selects
 	for i, o := range objects {
 		var kind string
 		switch o.(type) {
@@ -39,34 +48,40 @@ func jobChoices(objects []jobsim.Object, name string) []jobChoice {
 		default:
 			continue
 		}
-		qualified := cmp.Or(o.GetObjectMeta().Namespace, sim.DefaultNamespace) + "/" + firstrun.Name(o)
-		names := []string{firstrun.Name(o), qualified, kind + qualified, kind + firstrun.Name(o)}
-		names = append(names, qualified+"#"+strconv.Itoa(uses[qualified]+1))
-		for _, n := range names {
-			uses[n]++
+		plain := firstrun.Name(o)
+		qualified := cmp.Or(o.GetObjectMeta().Namespace, sim.DefaultNamespace) + "/" + plain
+		numbered := qualified + "#" + strconv.Itoa(uses[qualified]+1)
+		names := []string{plain, qualified, kind + qualified, kind + plain, numbered}
+		for _, name := range names {
+			uses[name]++
 		}
 		all = append(all, jobChoice{index: i, names: names})
 	}
+	isUnique := func(name string) bool { return uses[name] == 1 }
 	for i, c := range all {
-		all[i].label = c.names[slices.IndexFunc(c.names, func(n string) bool { return uses[n] == 1 })]
+		firstUnique := slices.IndexFunc(c.names, isUnique) // the numbered name is always unique
+		all[i].label = c.names[firstUnique]
 	}
-	return slices.DeleteFunc(all, func(c jobChoice) bool { return name != "" && !slices.Contains(c.names, name) })
+	return all
 }
 
 // chooseJob returns the only Job or CronJob that name selects.
 func chooseJob(objects []jobsim.Object, name string) (jobChoice, error) {
-	labels := func(list []jobChoice) string {
-		lines := legible.Each(list, func(c jobChoice) string { return legible.Line(c.label) })
-		return strings.Join(legible.Items(lines, legible.MaxNames), ", ")
-	}
-	found, all := jobChoices(objects, name), jobChoices(objects, "")
+	found := jobChoices(objects, name)
+	all := allJobChoices(objects)
 	switch {
 	case len(found) == 1:
 		return found[0], nil
 	case len(all) == 0:
 		return jobChoice{}, errors.New(strings.TrimSpace("there is no Job " + legible.Line(name)))
 	case len(found) == 0:
-		return jobChoice{}, fmt.Errorf("there is no Job %s: the files have %s", legible.Line(name), labels(all))
+		return jobChoice{}, fmt.Errorf("there is no Job %s: the files have %s", legible.Line(name), listLabels(all))
 	}
-	return jobChoice{}, fmt.Errorf("there are several Jobs: %s; choose one with --job NAME", labels(found))
+	return jobChoice{}, fmt.Errorf("there are several Jobs: %s; choose one with --job NAME", listLabels(found))
+}
+
+// listLabels joins the labels of the choices with commas. It shortens a long list.
+func listLabels(choices []jobChoice) string {
+	labels := legible.Each(choices, func(c jobChoice) string { return legible.Line(c.label) })
+	return strings.Join(legible.Items(labels, legible.MaxNames), ", ")
 }

@@ -206,10 +206,15 @@ func (o *options) run(ctx context.Context, e *environment) error {
 	if err != nil {
 		return err
 	}
-	if err = s.play(); err == nil && s.assumedSuccess && o.trial == nil && o.output == "text" && o.kubectl == nil {
-		e.note("to see what happens if something fails: " + strings.Join(slices.Concat([]string{"jobsim whatif"}, o.quotedFiles(), o.quotedFlags()), " "))
+	if err := s.play(); err != nil {
+		return err
 	}
-	return err
+	isPlainReport := o.output == "text" && o.kubectl == nil && o.trial == nil
+	if s.assumedSuccess && isPlainReport {
+		command := slices.Concat([]string{"jobsim whatif"}, o.quotedFiles(), o.quotedFlags())
+		e.note("to see what happens if something fails: " + strings.Join(command, " "))
+	}
+	return nil
 }
 
 // begin reads the input and creates its objects in a new cluster.
@@ -234,21 +239,22 @@ func (o *options) begin(ctx context.Context, e *environment) (*simulation, error
 	if err != nil {
 		return nil, err
 	}
-	if o.trial == nil {
+	isReplay := o.trial != nil // the run replays a case of whatif
+	if !isReplay {
 		warnOfNodes(in, e)
-	}
-	if err := suspended(in, "", e.either(setSuspend, "remove that line")); err != nil && o.trial == nil {
-		e.note(err.Error())
+		if err := suspended(in, "", e.either(setSuspend, "remove that line")); err != nil {
+			e.note(err.Error())
+		}
 	}
 	if o.once {
 		in.Objects = legible.Each(in.Objects, sweep.Single)
 	}
-	if o.trial == nil {
+	if !isReplay {
 		noteSuspendedCronJobs(in, e)
 	}
 	cfg := sim.Config{Seed: o.seed, Start: o.start, MaxSteps: o.maxSteps, MaxBytes: o.maxBytes, MaxTime: math.MaxInt64, RecordRuns: true}
 	run, err := o.prepare(e, in, cfg, failure...)
-	if err == nil && o.trial != nil {
+	if err == nil && isReplay {
 		err = o.disrupt(e, in, run)
 	}
 	if err != nil {

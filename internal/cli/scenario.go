@@ -51,7 +51,7 @@ func (in *input) applySettings(e *environment, got *load.Input, job string) (ofW
 		if err != nil {
 			return nil, fmt.Errorf("--set: %w", err)
 		}
-		alone, err := sweep.Scenario{Objects: changed[chosen.index : chosen.index+1]}.With(ofJob...)
+		alone, err := sweep.Scenario{Objects: []jobsim.Object{changed[chosen.index]}}.With(ofJob...)
 		if err != nil {
 			return nil, fmt.Errorf("--set: %w", err)
 		}
@@ -130,7 +130,8 @@ func (o *sampling) begin(e *environment, s *sweep.Sweep, title string) (*load.In
 		return nil, err
 	}
 	s.Scenario = sweep.Scenario{Objects: run.Objects, Config: run.Config, Job: o.job}
-	s.Input, s.FullSimulator = run.Sum, o.engine == engineFull
+	s.Input = run.Sum
+	s.FullSimulator = o.engine == engineFull
 	err = try(e, run, got.Origins, sweep.SeedOf(s.Seed, 0))
 	if !o.quiet { // after the trial run, which must not count as the sweep's time
 		followSweep(s, e, title)
@@ -154,7 +155,8 @@ const trialSteps = 200_000
 // try runs the input once to print its warnings.
 func try(e *environment, run *load.Run, origins []manifest.Origin, seed uint64) error {
 	cfg := e.reporting(run)
-	cfg.Seed, cfg.MaxSteps = seed, trialSteps
+	cfg.Seed = seed
+	cfg.MaxSteps = trialSteps
 	c, err := sim.New(cfg)
 	if err != nil {
 		return err
@@ -177,7 +179,12 @@ func try(e *environment, run *load.Run, origins []manifest.Origin, seed uint64) 
 func takesFastPath(run *load.Run) bool {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	first := sweep.Sweep{Scenario: sweep.Scenario{Objects: run.Objects, Config: run.Config}, Runs: 1, Fallback: func(string) { cancel() }}
+	first := sweep.Sweep{
+		Scenario: sweep.Scenario{Objects: run.Objects, Config: run.Config},
+		Runs:     1,
+		Fallback: func(string) { cancel() }, // stop before the full simulator makes the run
+	}
 	_, err := first.Run(ctx)
-	return err == nil && ctx.Err() == nil
+	fellBack := ctx.Err() != nil
+	return err == nil && !fellBack
 }

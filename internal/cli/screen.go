@@ -242,7 +242,8 @@ func (p *runProgress) step(c *sim.Cluster) { p.passed(c, 1) }
 
 // passed is like step, but counts several simulation steps. steps must divide stepsBetween.
 func (p *runProgress) passed(c *sim.Cluster, steps int64) {
-	if p.steps += steps; p.steps%stepsBetween != 0 {
+	p.steps += steps
+	if p.steps%stepsBetween != 0 {
 		return
 	}
 	p.queue.check(c)

@@ -29,6 +29,7 @@ func (e *environment) noteUnsimulated(in *load.Input, after []jobsim.Object) {
 	}
 }
 
+// manifestWarnings returns the warnings that o would cause if it were read from a file.
 func manifestWarnings(o jobsim.Object, schedulers []string) []string {
 	data, _ := json.Marshal(o) // the object was decoded from JSON
 	result, err := load.Loader{Stdin: bytes.NewReader(data), Schedulers: schedulers}.Files("-")

@@ -49,7 +49,8 @@ func completesInTime(cj *cronjob.CronJob, cfg sim.Config, period cronjob.Interva
 		if s.Outcome != cronjob.SlotRuns {
 			continue
 		}
-		gap, last = min(gap, s.Time.Sub(last)), s.Time
+		gap = min(gap, s.Time.Sub(last))
+		last = s.Time
 		if gap <= time.Minute { // no later gap is shorter
 			break
 		}

@@ -53,8 +53,8 @@ func newSimulation(ctx context.Context, o *options, in *load.Input, run *load.Ru
 		return nil, err
 	}
 	s := &simulation{options: o, ctx: ctx, env: e, input: in, cluster: c, stdout: e.stdout, screen: screenOf(e.stdout.to)}
-	s.assumedSuccess = slices.ContainsFunc(run.Assumptions, func(a load.Assumption) bool { return a.Kind == load.AssumedSuccess }) &&
-		len(jobChoices(run.Objects, "")) > 0
+	isSuccess := func(a load.Assumption) bool { return a.Kind == load.AssumedSuccess }
+	s.assumedSuccess = slices.ContainsFunc(run.Assumptions, isSuccess) && len(allJobChoices(run.Objects)) > 0
 	if s.colored() {
 		s.stdout = &painter{to: e.stdout}
 	}

@@ -17,37 +17,68 @@ type slowQueue struct {
 // sampleEvery is how long a run takes before it is sampled, and the time between samples.
 const sampleEvery = 3 * time.Second
 
-// check starts a sample of the cluster's changes if one is due. If quietQueue would have avoided a
-// third of those changes, it prints a note.
+const (
+	// sampleSize is the number of object changes in one sample.
+	sampleSize = 10_000
+	// longQueue is the number of waiting pods above which sim.Config.QuietQueue has an effect.
+	longQueue = 20
+)
+
+// check starts a sample of the cluster's changes if one is due.
 func (q *slowQueue) check(c *sim.Cluster) {
-	const sample, longQueue = 10_000, 20 // see sim.Config.QuietQueue
 	if q.busy || time.Now().Before(q.next) {
 		return
 	}
 	q.busy = true
-	var changes, avoidable, atOnce int
-	var at time.Duration
-	var stop func()
-	stop = c.Watch(func(e sim.WatchEvent) {
-		if e.At != at {
-			at, atOnce = e.At, 0
-		}
-		switch p, _ := e.Object.(*pod.Pod); {
-		case p == nil || p.Spec.NodeName != "" || p.DeletionTimestamp != nil:
-		case e.Type == sim.Added:
-			avoidable-- // each pod gets its first message anyway
-		default:
-			if atOnce++; atOnce > longQueue {
-				avoidable++
-			}
-		}
-		if changes++; changes == sample {
-			stop()
-			q.next, q.busy = time.Now().Add(sampleEvery), avoidable > sample/3
-			if q.busy {
-				q.note("this run is slow because the scheduler keeps rewriting the messages of many waiting pods; " +
-					"to stop that, set quietQueue: true in the Cluster document")
-			}
+	var sample queueSample
+	var stopWatching func()
+	stopWatching = c.Watch(func(e sim.WatchEvent) {
+		sample.add(e)
+		if sample.changes == sampleSize {
+			stopWatching()
+			q.conclude(sample)
 		}
 	})
+}
+
+// conclude prints a note if quietQueue would have avoided a third of the sample's changes.
+// Otherwise it schedules the next sample.
+func (q *slowQueue) conclude(sample queueSample) {
+	if sample.avoidable > sampleSize/3 {
+		q.note("this run is slow because the scheduler keeps rewriting the messages of many waiting pods; " +
+			"to stop that, set quietQueue: true in the Cluster document")
+		return
+	}
+	q.busy = false
+	q.next = time.Now().Add(sampleEvery)
+}
+
+// A queueSample counts changes to objects, and estimates how many of them quietQueue would avoid.
+type queueSample struct {
+	changes, avoidable int
+	// atOnce counts the changes to waiting pods at the virtual time at.
+	at     time.Duration
+	atOnce int
+}
+
+// add counts one change.
+func (s *queueSample) add(e sim.WatchEvent) {
+	s.changes++
+	if e.At != s.at {
+		s.at = e.At
+		s.atOnce = 0
+	}
+	p, isPod := e.Object.(*pod.Pod)
+	waitsForNode := isPod && p.Spec.NodeName == "" && p.DeletionTimestamp == nil
+	if !waitsForNode {
+		return
+	}
+	if e.Type == sim.Added {
+		s.avoidable-- // each pod gets its first message anyway
+		return
+	}
+	s.atOnce++
+	if s.atOnce > longQueue {
+		s.avoidable++
+	}
 }

@@ -154,10 +154,12 @@ func (e *environment) noteReplacedOutage(field string, script *workload.Script) 
 		return
 	}
 	var w workload.Workload = script
-	if plain, err := workload.WithCheckpointInterval(0, w); err == nil { // then only an outage needs history
-		w = plain
+	// Only checkpoints and outages need the history of a run, so remove the checkpoints and then ask.
+	if withoutCheckpoints, err := workload.WithCheckpointInterval(0, w); err == nil {
+		w = withoutCheckpoints
 	}
-	if begun, _ := workload.Start(w); begun.NeedsHistory() {
+	started, _ := workload.Start(w)
+	if hasOutage := started.NeedsHistory(); hasOutage {
 		e.note("failure replaces the Workload's outage (until): a container that exits fails with the same probability during and after it")
 	}
 }
