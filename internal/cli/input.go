@@ -32,6 +32,8 @@ type input struct {
 	cluster   clusterFlags
 	// settings holds the values of --set. It is empty if the command has no such flag.
 	settings []sweep.Setting
+	// axes holds the values of --vary.
+	axes []sweep.Axis
 	// choosesRunTime is set if the command assumes a run time of its own, and says so itself.
 	choosesRunTime bool
 	// checksOrder is set if the command itself reports objects that are created too late for a Job.
@@ -162,7 +164,7 @@ func isIgnoredByLint(w manifest.Warning) bool {
 
 // printRemarks prints the warnings and notes about the files that were read.
 func (in *input) printRemarks(e *environment, got *load.Input) {
-	for _, text := range got.Setup.Warnings(got.Objects) {
+	for _, text := range got.Setup.Warnings(in.withVariants(got)) {
 		e.warn(text)
 	}
 	for _, note := range got.Notes {

@@ -36,3 +36,22 @@ func TestAnExternalSchedulerIsSimulated(t *testing.T) {
 	assert.Equal(t, 1, strings.Count(stderr, remark), stderr)
 	assert.Contains(t, stderr, "in.yaml:4: ")
 }
+
+func TestAFlagMayReferToAMissingObject(t *testing.T) {
+	const field = "template.spec.serviceAccountName"
+	for _, test := range []struct {
+		name  string
+		args  []string
+		warns bool
+	}{
+		{"set", []string{"run", "--set", field + "=x"}, false},
+		{"set to another name", []string{"run", "--set", field + "=y"}, true},
+		{"vary", []string{"sweep", "--runs", "1", "--vary", field + "=y,x"}, false},
+		{"vary among other names", []string{"sweep", "--runs", "1", "--vary", field + "=y,z"}, true},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			_, _, stderr := onFile(t, jobWith("", "", ""), append(test.args, "--do", "succeed", "--missing", "sa/x")...)
+			assert.Equal(t, test.warns, strings.Contains(stderr, "no pod refers to it"), stderr)
+		})
+	}
+}

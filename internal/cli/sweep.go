@@ -92,6 +92,7 @@ func (o *sweepOptions) take(cmd *cobra.Command, args []string) error {
 	if o.sweep.Worst <= 0 { // in a Sweep, 0 means the default and -1 means none
 		o.sweep.Worst = -1
 	}
+	o.axes = o.sweep.Axes
 	return o.input.take(cmd, args)
 }
 
