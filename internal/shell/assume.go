@@ -25,38 +25,47 @@ var (
 	tailRetries = regexp.MustCompile(`^(-\w*F|--retry)`)
 )
 
-// assume records something that the command's result depends on.
+// assume records something that the command's result depends on. The rules V2 record nothing.
 func (sh *shell) assume(fact string) {
+	if sh.isV2() {
+		return
+	}
 	fact = legible.Line(fact)
-	if !sh.old && !slices.Contains(sh.first.assumed, fact) {
+	if !slices.Contains(sh.first.assumed, fact) {
 		sh.first.assumed = append(sh.first.assumed, fact)
 	}
 }
 
 // quote returns the start of a statement in backquotes.
 func (sh *shell) quote(s *syntax.Stmt) string {
-	words := strings.Fields(strings.TrimSuffix(sh.source(s), ";"))
-	if len(words) > 4 {
-		words = append(words[:4], "...")
+	const mostWords = 4
+	text := strings.TrimSuffix(sh.source(s), ";")
+	words := strings.Fields(text)
+	if len(words) > mostWords {
+		words = append(words[:mostWords], "...")
 	}
 	return "`" + strings.Join(words, " ") + "`"
 }
 
 // assumeProgram records what the image needs in order to run the command's first word.
 func (sh *shell) assumeProgram(program string) {
-	if len(sh.container.Command) == 0 && !baseImages.MatchString(sh.container.Image) {
+	if !hasWholeCommand(sh.container) {
 		sh.assume("the image's entry point, if any, runs the args")
 	}
-	if busyBoxImages.MatchString(sh.container.Image) && (sh.name == "bash" || sh.name == "dash" || strings.HasPrefix(program, "/usr/")) {
+	isOtherShell := sh.name == "bash" || sh.name == "dash"
+	isMissingFromBusyBox := isOtherShell || strings.HasPrefix(program, "/usr/")
+	if isMissingFromBusyBox && busyBoxImages.MatchString(sh.container.Image) {
 		sh.assume("the image has " + program)
 	}
 }
 
 // assumeOptions records the options that only some shells have.
 func (sh *shell) assumeOptions(letters string) {
-	if sh.name != "bash" && strings.Contains(letters, pipefail) {
+	switch {
+	case sh.name == "bash": // it has all of them
+	case strings.Contains(letters, pipefail):
 		sh.assume(sh.name + " is a shell with pipefail (Debian 12's exits with 2)")
-	} else if sh.name != "bash" && strings.Contains(letters, "E") {
+	case strings.Contains(letters, "E"):
 		sh.assume(sh.name + " is a shell with bash's options")
 	}
 }
@@ -75,29 +84,48 @@ func (sh *shell) assumeFiles(words []string) {
 
 // assumeImage records the syntax, files and variables that a script needs.
 func (sh *shell) assumeImage(file *syntax.File) {
-	if _, err := parseScript(sh.script, syntax.LangPOSIX); err != nil && sh.name != "bash" {
+	if sh.name != "bash" && !parses(sh.script, syntax.LangPOSIX) {
 		sh.assume(sh.name + " is a shell with bash's syntax")
 	}
-	needsVariables := sh.has("u") || setsNounset.MatchString(sh.script)
+	needsVariables := sh.has(nounset) || setsNounset.MatchString(sh.script)
 	isSet := map[string]bool{"PATH": true, "HOME": true, "HOSTNAME": true, "PWD": true}
 	for _, v := range sh.container.Env {
 		isSet[v.Name] = true
 	}
-	syntax.Walk(file, func(n syntax.Node) bool {
+	for n := range syntax.Preorder(file) {
 		switch n := n.(type) {
 		case *syntax.Redirect:
-			if target := sh.source(n.Word); !strings.HasPrefix(n.Op.String(), "<<") && !alwaysOpen.MatchString(target) {
-				sh.assume("the redirection " + n.Op.String() + target + " works")
-			}
+			sh.assumeRedirection(n)
 		case *syntax.Assign:
 			if n.Name != nil {
 				isSet[n.Name.Value] = true
 			}
 		case *syntax.ParamExp:
-			if m := needsValue.FindStringSubmatch(sh.source(n)); needsVariables && m != nil && !isSet[m[1]] {
-				sh.assume("$" + m[1] + " is set")
+			if needsVariables {
+				sh.assumeVariable(n, isSet)
 			}
 		}
-		return true
-	})
+	}
+}
+
+// assumeRedirection records that a redirection works, unless it works in every container.
+func (sh *shell) assumeRedirection(r *syntax.Redirect) {
+	operator := r.Op.String()
+	target := sh.source(r.Word)
+	isHereDocument := strings.HasPrefix(operator, "<<")
+	if !isHereDocument && !alwaysOpen.MatchString(target) {
+		sh.assume("the redirection " + operator + target + " works")
+	}
+}
+
+// assumeVariable records that a variable is set, if its expansion would otherwise fail under -u.
+// isSet holds the variables that are known to be set.
+func (sh *shell) assumeVariable(expansion *syntax.ParamExp, isSet map[string]bool) {
+	match := needsValue.FindStringSubmatch(sh.source(expansion))
+	if match == nil {
+		return
+	}
+	if name := match[1]; !isSet[name] {
+		sh.assume("$" + name + " is set")
+	}
 }

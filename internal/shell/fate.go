@@ -1,13 +1,10 @@
 package shell
 
 import (
+	"math/bits"
 	"regexp"
-	"slices"
-	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
-
-	"github.com/jobsim/jobsim/pod"
 )
 
 // A fate is the set of ways in which shell statements may end, whatever the programs that jobsim
@@ -25,21 +22,43 @@ const (
 	returns = succeeds | fails
 )
 
+// may reports whether f includes any of the ways to end.
+func (f fate) may(ways fate) bool { return f&ways != 0 }
+
+// only returns the ways to end that are in both f and ways.
+func (f fate) only(ways fate) fate { return f & ways }
+
+// without returns the ways to end that are in f but not in ways.
+func (f fate) without(ways fate) fate { return f &^ ways }
+
+// replace returns f with the ways in from replaced by the ways in to. It returns f itself if f
+// includes none of from.
+func (f fate) replace(from, to fate) fate {
+	if !f.may(from) {
+		return f
+	}
+	return f.without(from) | to
+}
+
+// negated returns the fate of ! X, if f is the fate of X.
+func (f fate) negated() fate {
+	switch f.only(returns) {
+	case succeeds:
+		return f.replace(succeeds, fails)
+	case fails:
+		return f.replace(fails, succeeds)
+	}
+	return f
+}
+
+// isAmbiguous reports whether f includes more than one way to end.
+func (f fate) isAmbiguous() bool { return bits.OnesCount8(uint8(f)) > 1 }
+
 var (
-	// leaving lists the commands that can end a script or a loop, or change what other commands do.
-	leaving = strings.Fields("exit break return exec eval source . kill pkill killall command builtin alias shift set trap")
-	// harmless matches uses of those commands after which a script goes on, or fails.
-	harmless   = regexp.MustCompile(`^(exec$|(source|\.|shift|command -v)( |$))`)
-	followFlag = regexp.MustCompile(`^(-\w*[fF]\w*|--follow(=\w+)?)$`)
 	// required matches an expansion that ends the script if its variable is not set.
 	required = regexp.MustCompile(`\$\{\w+:?\?`)
 	// fatal matches other syntax with which a script may end.
 	fatal = regexp.MustCompile(`\(\([^)]*[/%]|\breadonly\b`)
-	// stopSignals are the conditions of trap that occur only when the container is stopped.
-	stopSignals = regexp.MustCompile(`^((SIG)?(TERM|INT|HUP|QUIT)|EXIT|[0-3]|15)$`)
-	exitTrap    = regexp.MustCompile(`(?s)(exit|\$).* (EXIT|0)\b`)
-	// comparison matches a test of two constant words.
-	comparison = regexp.MustCompile(`^(\[ \w+ !?= \w+ \]|test \w+ !?= \w+)$`)
 	// copiesInput matches the commands that read their input to its end.
 	copiesInput = regexp.MustCompile(`^(tee\b|cat$)`)
 )
@@ -54,20 +73,36 @@ type analysis struct {
 	trapExits bool  // a trap may replace the exit code
 }
 
+// analysis returns an analysis that starts from the shell's current state.
 func (sh *shell) analysis() *analysis {
 	return &analysis{shell: *sh, latest: succeeds, code: 1}
 }
 
-// whole returns the fate of a script: a subset of hangs, aborts and leaves.
+// whole returns the fate of a script. It is hangs, aborts or both if the script cannot succeed, and
+// otherwise leaves.
 func (a *analysis) whole(stmts []*syntax.Stmt) fate {
-	f := a.list(stmts, false)
-	if f&fails != 0 || required.MatchString(a.script) || !a.old && fatal.MatchString(a.script) {
-		f = f&^fails | aborts
+	f := a.list(stmts, asCommand)
+	f = f.replace(fails, aborts) // the last status is the exit code
+	if a.hasFatalSyntax() {
+		f |= aborts
 	}
-	if f&^(hangs|aborts) != 0 || f != hangs && (a.trapExits || a.old) {
+	if f.may(succeeds | breaks | leaves) {
+		return leaves
+	}
+	// A trap may turn a failure into a success, and the rules V2 predict only hangs.
+	predictsFailure := !a.trapExits && !a.isV2()
+	if f.may(aborts) && !predictsFailure {
 		return leaves
 	}
 	return f
+}
+
+// hasFatalSyntax reports whether the shell itself may abort the script, as it does for ${NAME:?}.
+func (a *analysis) hasFatalSyntax() bool {
+	if required.MatchString(a.script) {
+		return true
+	}
+	return !a.isV2() && fatal.MatchString(a.script)
 }
 
 // list returns the fate of a sequence of statements. tested is true if their status is used as a
@@ -75,92 +110,110 @@ func (a *analysis) whole(stmts []*syntax.Stmt) fate {
 func (a *analysis) list(stmts []*syntax.Stmt, tested bool) fate {
 	f := succeeds
 	for _, s := range stmts {
-		if f&returns != 0 {
-			f = f&^returns | a.statement(s, tested)
+		if !f.may(returns) { // the other statements never run
+			break
 		}
+		f = f.replace(returns, a.statement(s, tested))
 	}
 	return f
 }
 
+// statement returns the fate of a statement: the fate of its command, after &, ! and set -e.
 func (a *analysis) statement(s *syntax.Stmt, tested bool) fate {
-	before := a.flags
-	f, compound := a.command(s, tested || s.Negated && !a.old)
-	if _, isSubshell := s.Cmd.(*syntax.Subshell); (isSubshell || s.Background) && !a.old {
-		f, compound, a.flags, a.jobHangs = apart(f), false, before, false
+	var f fate
+	if a.isV2() {
+		f = a.foregroundV2(s, tested)
+	} else {
+		f = a.foreground(s, tested)
 	}
-	if a.old && f&(f-1) != 0 { // the old rules know only a single fate
-		f = returns | f&leaves
+	if s.Background {
+		a.jobHangs = f == hangs
+		f = succeeds | f.only(leaves)
 	}
+	a.latest = f.only(returns)
+	return f
+}
+
+// foreground returns the fate of a statement after ! and set -e. For a background statement, it
+// returns the fate of the job.
+func (a *analysis) foreground(s *syntax.Stmt, tested bool) fate {
+	flagsBefore := a.flags
+	tested = tested || s.Negated
+	f, isCompound := a.command(s, tested)
+	_, isSubshell := s.Cmd.(*syntax.Subshell)
+	if isSubshell || s.Background {
+		// The command has its own process. Its exit is only a status, and its options and jobs are lost.
+		f = f.replace(aborts, fails)
+		isCompound = false
+		a.flags = flagsBefore
+		a.jobHangs = false
+	}
+	exitsOnFailure := a.has(errexit) && !tested && !isCompound
 	switch {
 	case s.Background:
-		a.jobHangs, f = f == hangs, succeeds|f&leaves
-	case s.Negated && (f&returns == succeeds || f&returns == fails):
-		f ^= returns
-	case a.has("e") && !tested && f&fails != 0 && a.old:
-		f = leaves
-	case a.has("e") && !tested && f&fails != 0 && !compound && !s.Negated:
-		f = f&^fails | aborts
-	}
-	a.latest = f & returns
-	return f
-}
-
-// apart returns the fate of statements that run in a process of their own.
-func apart(f fate) fate {
-	if f&aborts != 0 {
-		return f&^aborts | fails
+		return f
+	case s.Negated:
+		return f.negated()
+	case exitsOnFailure:
+		return f.replace(fails, aborts)
 	}
 	return f
 }
 
-// command returns the fate of a statement's command. compound is true if set -e has been applied to
-// its parts, and does not apply to the whole.
-func (a *analysis) command(s *syntax.Stmt, tested bool) (f fate, compound bool) {
+// foregroundV2 is like foreground, for the rules V2.
+func (a *analysis) foregroundV2(s *syntax.Stmt, tested bool) fate {
+	f, _ := a.command(s, tested)
+	if f.isAmbiguous() { // these rules know either the exact fate or nothing
+		f = returns | f.only(leaves)
+	}
+	hasKnownStatus := f == succeeds || f == fails
+	exitsOnFailure := a.has(errexit) && !tested
+	switch {
+	case s.Background:
+		return f
+	case s.Negated && hasKnownStatus:
+		return f.negated()
+	case exitsOnFailure && f.may(fails):
+		return leaves
+	}
+	return f
+}
+
+// command returns the fate of a statement's command. isCompound is true if set -e has been applied
+// to the parts of the command, and does not apply to the whole.
+func (a *analysis) command(s *syntax.Stmt, tested bool) (f fate, isCompound bool) {
 	switch cmd := s.Cmd.(type) {
 	case *syntax.Block:
 		return a.list(cmd.Stmts, tested), true
 	case *syntax.Subshell:
-		a.jobHangs = a.jobHangs && a.old
+		if !a.isV2() {
+			a.jobHangs = false // a subshell cannot wait for its parent's job
+		}
 		return a.list(cmd.Stmts, tested), true
 	case *syntax.WhileClause:
-		if f := a.list(cmd.Cond, true); f == succeeds && !cmd.Until || f == fails && cmd.Until {
-			return a.loop(cmd.Do, tested), true
+		if a.alwaysRepeats(cmd) {
+			return a.endlessLoop(cmd.Do, tested), true
 		}
 	case *syntax.ForClause:
-		if head, ok := cmd.Loop.(*syntax.CStyleLoop); ok && head.Cond == nil {
-			return a.loop(cmd.Do, tested), true
+		if lacksCondition(cmd) {
+			return a.endlessLoop(cmd.Do, tested), true
 		}
-		if list, ok := cmd.Loop.(*syntax.WordIter); ok && !a.old && len(list.Items) > 0 && list.Items[0].Lit() != "" {
-			first := *a
-			if first.list(cmd.Do, tested) == aborts { // the body runs at least once
-				a.code = first.code
-				return aborts, true
-			}
+		if !a.isV2() && a.abortsInFirstIteration(cmd, tested) {
+			return aborts, true
 		}
 	case *syntax.IfClause:
-		if a.old {
-			break
+		if !a.isV2() {
+			return a.ifClause(cmd, tested), true
 		}
-		var rest []*syntax.Stmt
-		if cmd.Else != nil {
-			rest = append(rest, &syntax.Stmt{Cmd: cmd.Else})
-		}
-		f := a.list(cmd.Cond, true)
-		return f&^returns | a.branch(f, succeeds, tested, cmd.Then...) | a.branch(f, fails, tested, rest...), true
 	case *syntax.FuncDecl:
-		if !a.old && cmd.Name != nil {
-			f := a.branch(returns, succeeds, true, cmd.Body)
-			a.functions[cmd.Name.Value] = f
-			return succeeds | f&leaves, false
+		if !a.isV2() && cmd.Name != nil {
+			return a.declare(cmd), false
 		}
 	case *syntax.BinaryCmd:
-		if when, ok := map[syntax.BinCmdOperator]fate{syntax.AndStmt: succeeds, syntax.OrStmt: fails}[cmd.Op]; ok {
-			x := a.statement(cmd.X, true)
-			if a.old && x == returns {
-				f = succeeds
-			}
-			return f | x&^when | a.branch(x, when, tested, cmd.Y), true
-		} else if !a.old {
+		if isAndOr(cmd) {
+			return a.andOr(cmd, tested), true
+		}
+		if !a.isV2() {
 			return a.pipeline(cmd), false
 		}
 	case *syntax.CallExpr:
@@ -168,157 +221,139 @@ func (a *analysis) command(s *syntax.Stmt, tested bool) (f fate, compound bool) 
 			return a.simple(a.words(cmd)), false
 		}
 	}
-	// It is unknown which parts of the statement run.
-	syntax.Walk(s, func(n syntax.Node) bool {
+	return a.anyOfItsCalls(s), false
+}
+
+// anyOfItsCalls returns the fate of a statement whose control flow is unknown. Each simple command
+// in the statement may run, and the statement may end with any status.
+func (a *analysis) anyOfItsCalls(s *syntax.Stmt) fate {
+	f := returns
+	for n := range syntax.Preorder(s) {
 		if call, ok := n.(*syntax.CallExpr); ok && len(call.Args) > 0 {
 			a.latest = returns
 			f |= a.call(a.words(call))
 		}
-		return true
-	})
+	}
 	switch s.Cmd.(type) {
-	case *syntax.WhileClause, *syntax.ForClause:
-		f &^= breaks
+	case *syntax.WhileClause, *syntax.ForClause: // a break ends only this loop
+		f = f.without(breaks)
 	}
 	a.jobHangs = false
-	return f | returns, false
+	return f
 }
 
-// branch returns the fate of statements that run only if a condition with fate f ends as when.
-func (a *analysis) branch(f, when fate, tested bool, stmts ...*syntax.Stmt) fate {
-	if f&when == 0 {
+// alwaysRepeats reports whether the condition of a while or until loop never ends the loop.
+func (a *analysis) alwaysRepeats(loop *syntax.WhileClause) bool {
+	condition := a.list(loop.Cond, asCondition)
+	if loop.Until {
+		return condition == fails
+	}
+	return condition == succeeds
+}
+
+// lacksCondition reports whether the loop has the form "for ((...; ; ...))".
+func lacksCondition(loop *syntax.ForClause) bool {
+	head, ok := loop.Loop.(*syntax.CStyleLoop)
+	return ok && head.Cond == nil
+}
+
+// abortsInFirstIteration reports whether the body of a loop "for NAME in WORDS" is certain to run
+// and to abort the script. If so, it records the exit code.
+func (a *analysis) abortsInFirstIteration(loop *syntax.ForClause, tested bool) bool {
+	head, ok := loop.Loop.(*syntax.WordIter)
+	if !ok || len(head.Items) == 0 {
+		return false
+	}
+	if head.Items[0].Lit() == "" { // the word may expand to nothing
+		return false
+	}
+	trial := *a
+	if trial.list(loop.Do, tested) != aborts {
+		return false
+	}
+	a.code = trial.code
+	return true
+}
+
+// endlessLoop returns the fate of a loop whose condition always holds.
+func (a *analysis) endlessLoop(body []*syntax.Stmt, tested bool) fate {
+	f := a.list(body, tested)
+	f = f.replace(returns, hangs)
+	return f.replace(breaks, succeeds)
+}
+
+// ifClause returns the fate of an if statement.
+func (a *analysis) ifClause(cmd *syntax.IfClause, tested bool) fate {
+	var elseStmts []*syntax.Stmt
+	if cmd.Else != nil { // the parser represents both elif and else as another IfClause
+		elseStmts = []*syntax.Stmt{{Cmd: cmd.Else}}
+	}
+	condition := a.list(cmd.Cond, asCondition)
+	thenFate := a.branch(condition, succeeds, tested, cmd.Then...)
+	elseFate := a.branch(condition, fails, tested, elseStmts...)
+	return condition.without(returns) | thenFate | elseFate
+}
+
+// andOr returns the fate of X && Y or X || Y.
+func (a *analysis) andOr(cmd *syntax.BinaryCmd, tested bool) fate {
+	runsY := succeeds
+	if cmd.Op == syntax.OrStmt {
+		runsY = fails
+	}
+	x := a.statement(cmd.X, asCondition)
+	y := a.branch(x, runsY, tested, cmd.Y)
+	f := x.without(runsY) | y
+	if a.isV2() && x == returns { // these rules take the list to succeed if the status of X is unknown
+		f |= succeeds
+	}
+	return f
+}
+
+// declare records the fate of a function's body for later calls, and returns the fate of the
+// declaration.
+func (a *analysis) declare(function *syntax.FuncDecl) fate {
+	// Like a branch after an unknown condition, the body may or may not run.
+	body := a.branch(returns, succeeds, asCondition, function.Body)
+	a.functions[function.Name.Value] = body
+	return succeeds | body.only(leaves)
+}
+
+// branch returns the fate of statements that run only if a condition has the status runsOn, which
+// is succeeds or fails. It returns the empty fate if the condition never has that status.
+func (a *analysis) branch(condition, runsOn fate, tested bool, stmts ...*syntax.Stmt) fate {
+	if !condition.may(runsOn) {
 		return 0
 	}
-	before := a.flags
-	a.latest = when
-	result := a.list(stmts, tested)
-	if f&returns != when && !a.old { // the statements may not run
+	flagsBefore := a.flags
+	a.latest = runsOn
+	f := a.list(stmts, tested)
+	mayBeSkipped := condition.only(returns) != runsOn
+	if mayBeSkipped && !a.isV2() {
 		a.jobHangs = false
-		if a.flags != before {
+		if a.flags != flagsBefore { // the options are unknown from here on
 			return leaves
 		}
-	}
-	return result
-}
-
-// loop returns the fate of a loop whose condition always holds.
-func (a *analysis) loop(body []*syntax.Stmt, tested bool) fate {
-	f := a.list(body, tested)
-	if f&returns != 0 {
-		f = f&^returns | hangs
-	}
-	if f&breaks != 0 {
-		f = f&^breaks | succeeds
 	}
 	return f
 }
 
 // pipeline returns the fate of X | Y.
 func (a *analysis) pipeline(cmd *syntax.BinaryCmd) fate {
-	side := func(s *syntax.Stmt) fate {
-		return a.statement(&syntax.Stmt{Cmd: &syntax.Subshell{Stmts: []*syntax.Stmt{s}}}, true)
-	}
-	x, y := side(cmd.X), side(cmd.Y)
+	x := a.inSubshell(cmd.X)
+	y := a.inSubshell(cmd.Y)
 	switch {
 	case x == hangs && copiesInput.MatchString(a.source(cmd.Y)):
 		return hangs
-	case y == fails, x == fails && a.has(pipefail):
+	case y == fails:
+		return fails
+	case x == fails && a.has(pipefail):
 		return fails
 	}
-	return returns | (x|y)&leaves
+	return returns | x.only(leaves) | y.only(leaves)
 }
 
-// simple returns the fate of a simple command that is certain to run, and applies it if it is set.
-func (a *analysis) simple(words []string) fate {
-	switch {
-	case words[0] == "set" && !a.old && a.set(words[1:]):
-		return succeeds
-	case words[0] == "set" && a.old && len(words) > 1 && oldFlags.MatchString(words[1]):
-		flags := strings.ReplaceAll(strings.Join(words[1:], ""), "pipefail", "")
-		a.flags += flags
-		if !strings.Contains(flags, "u") || !strings.Contains(a.script, "$") { // no variable can be unset
-			return succeeds
-		}
-	case words[0] == "wait" && a.jobHangs && (len(words) == 1 || words[1] == "$!"):
-		return hangs
-	}
-	return a.call(words)
-}
-
-// call returns the fate of a simple command, given its name and arguments.
-func (a *analysis) call(words []string) fate {
-	name, args, line := programName(words[0]), words[1:], strings.Join(words, " ")
-	if f, ok := a.functions[words[0]]; ok {
-		return f
-	}
-	alone := a.shell
-	alone.last, alone.status, alone.ended = &Trace{}, 0, false
-	alone.rules, alone.signal = max(V3, a.rules), nil // the analysis has its own rules for trap and wait
-	switch {
-	case name == "exec" && len(args) > 0 && a.call(args) == hangs:
-		return hangs
-	case name == "trap" && len(args) > 1 && !slices.ContainsFunc(args[1:], func(s string) bool { return !stopSignals.MatchString(s) }):
-		a.trapExits = a.trapExits || exitTrap.MatchString(line)
-		return succeeds
-	case a.old && slices.Contains(leaving, name), strings.Contains(name, "$") && (a.old || !strings.Contains(name, "/")):
-		return leaves
-	case name == "yes", name == "tail" && slices.ContainsFunc(args, followFlag.MatchString) && !strings.Contains(line, "--pid"):
-		a.assumeFiles(words)
-		return hangs
-	case name == ":", name == "[" && len(args) == 2 && args[0] != "" && !strings.Contains(args[0], "$"): // as in [ 1 ]
-		return succeeds
-	case !a.old && len(args) >= 3 && comparison.MatchString(line):
-		if (args[0] == args[2]) == (args[1] == "=") {
-			return succeeds
-		}
-		a.code = 1
-		return fails
-	case !a.old && slices.Contains(shells, name) && !strings.Contains(line, "$") && a.nestedFails(words):
-		return fails
-	case line == "break":
-		return breaks
-	case (line == "exit" || line == "exit $?") && a.latest == fails:
-		return aborts
-	case name == "set", !alone.call(words):
-		if harmless.MatchString(line) {
-			return returns | aborts
-		} else if slices.Contains(leaving, name) {
-			return leaves
-		}
-		return returns
-	case alone.last.hangs:
-		return hangs
-	case alone.status == 0 && alone.ended:
-		return leaves
-	case alone.status == 0:
-		return succeeds
-	}
-	a.code = alone.status
-	if alone.ended {
-		return aborts
-	}
-	return fails
-}
-
-// nestedFails reports whether a call of a shell, such as sh -c 'exit 3', is certain to fail.
-func (a *analysis) nestedFails(words []string) bool {
-	t := Parse(&pod.Container{Command: words}, a.rules)
-	if t == nil || t.Total().Hang || t.Total().ExitCode == 0 || len(t.assumed) > 0 {
-		return false
-	}
-	a.code = t.Total().ExitCode
-	return true
-}
-
-// words returns the unquoted name and arguments of a shell command. An argument with a shell
-// expansion is returned as source text that starts with "$".
-func (a *analysis) words(cmd *syntax.CallExpr) []string {
-	words := make([]string, len(cmd.Args))
-	for i, arg := range cmd.Args {
-		var ok bool
-		if words[i], ok = a.unquote(arg.Parts, bareEscape); !ok {
-			words[i] = "$" + strings.TrimPrefix(a.source(arg), "$")
-		}
-	}
-	return words
+// inSubshell returns the fate of one side of a pipeline, which runs in a subshell.
+func (a *analysis) inSubshell(s *syntax.Stmt) fate {
+	subshell := &syntax.Subshell{Stmts: []*syntax.Stmt{s}}
+	return a.statement(&syntax.Stmt{Cmd: subshell}, asCondition)
 }

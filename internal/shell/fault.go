@@ -46,53 +46,155 @@ type Fault struct {
 	IsCertain bool
 }
 
+// problemUnsplitShell is the Problem of a command that has a shell or its flag in one word with more.
+const problemUnsplitShell = "a shell, each of its flags and its script must be separate items of the list"
+
 // FaultOf returns the first mistake in a container's command.
 func FaultOf(c *pod.Container) Fault {
 	words := commandLine(c)
-	at := slices.IndexFunc(words, func(word string) bool { return !launcher.MatchString(word) })
-	if at < 0 {
+	program := indexProgram(words)
+	if program < 0 {
 		return Fault{}
 	}
-	isWhole := len(c.Command) > 0 || baseImages.MatchString(c.Image) // otherwise an entry point may get the words
-	fault := func(word int, isCertain bool, problem, evidence string) Fault {
-		return Fault{Word: word, Problem: problem, Evidence: fmt.Sprintf(evidence, words[word]), IsCertain: isCertain && isWhole}
+	isWhole := hasWholeCommand(c) // otherwise an entry point may get the words, and accept them
+	if shellName.MatchString(words[program]) {
+		fault := shellFault(c, words, program)
+		fault.IsCertain = fault.IsCertain && isWhole
+		return fault
 	}
-	const oneWord = "a shell, each of its flags and its script must be separate items of the list"
-	sh, isShell := &shell{first: &Trace{}}, shellName.MatchString(words[at])
-	operands := sh.options(words[at+1:])
-	switch {
-	case isWhole && shellWithFlag.MatchString(words[at]):
-		return fault(at, true, oneWord, "there is no program named %.60q")
-	case isShell && at+1 < len(words) && flagWithMore.MatchString(words[at+1]):
-		return fault(at+1, true, oneWord, "the shell refuses the option %.60q")
-	case isShell && sh.has("c") && len(operands) == 0:
-		return fault(len(words)-1, true, "the shell has -c but no script; add the script as the next item", "nothing follows %q")
-	case isShell && !sh.has("c") && len(operands) > 0 && likeScript.MatchString(operands[0]):
-		return fault(len(words)-len(operands), false, "the shell takes the script for a file name; put -c before it", "the shell looks for a file named %.60q")
-	case isWhole && at == 0 && strings.ContainsAny(words[0], " \t\n") && !ownSyntax.MatchString(words[0]):
-		return fault(0, false, "the program's name has a space; make each word an item of the list, or use sh -c", "Kubernetes does not split %.60q")
+	if isWhole {
+		if fault, ok := programNameFault(words, program); ok {
+			return fault
+		}
 	}
-	if rest := sh.fromScript(operands); isShell && rest != nil {
-		at = len(words) - len(rest)
-		isKnown := !hasOpenReference(rest[0], c)
-		if where, isCertain := syntaxError(rest[0]); where != "" {
-			return Fault{Word: at, Problem: "the script has a syntax error", Evidence: where, IsCertain: isCertain && isWhole && isKnown}
+	return operatorFault(words)
+}
+
+// indexProgram returns the index of the first word that is not a launcher such as env or tini, or -1
+// if there is none.
+func indexProgram(words []string) int {
+	return slices.IndexFunc(words, func(word string) bool { return !launcher.MatchString(word) })
+}
+
+// programNameFault returns a fault and true if words[program] is several words instead of the name
+// of a program.
+func programNameFault(words []string, program int) (Fault, bool) {
+	name := words[program]
+	if shellWithFlag.MatchString(name) {
+		return Fault{
+			Word:      program,
+			Problem:   problemUnsplitShell,
+			Evidence:  fmt.Sprintf("there is no program named %.60q", name),
+			IsCertain: true,
+		}, true
+	}
+	if program > 0 { // the word may be an argument of the launcher, such as env's NAME=VALUE
+		return Fault{}, false
+	}
+	if strings.ContainsAny(name, " \t\n") && !ownSyntax.MatchString(name) {
+		return Fault{
+			Word:     program,
+			Problem:  "the program's name has a space; make each word an item of the list, or use sh -c",
+			Evidence: fmt.Sprintf("Kubernetes does not split %.60q", name),
+		}, true
+	}
+	return Fault{}, false
+}
+
+// shellFault returns the first mistake in a command in which words[program] is a shell.
+func shellFault(c *pod.Container, words []string, program int) Fault {
+	args := words[program+1:]
+	if len(args) > 0 && flagWithMore.MatchString(args[0]) {
+		return Fault{
+			Word:      program + 1,
+			Problem:   problemUnsplitShell,
+			Evidence:  fmt.Sprintf("the shell refuses the option %.60q", args[0]),
+			IsCertain: true,
 		}
-		unread := slices.IndexFunc(rest[1:], func(word string) bool { return !scriptName.MatchString(word) })
-		if unread >= 0 && isKnown && !readsArguments.MatchString(rest[0]) {
-			return fault(at+1+unread, false, "the shell runs only the first item after -c; put the others into it", "the script never reads %.60q")
+	}
+	sh := &shell{first: &Trace{}}
+	operands := sh.applyOptions(args)
+	if sh.has(scriptFlag) && len(operands) == 0 {
+		last := len(words) - 1
+		return Fault{
+			Word:      last,
+			Problem:   "the shell has -c but no script; add the script as the next item",
+			Evidence:  fmt.Sprintf("nothing follows %q", words[last]),
+			IsCertain: true,
 		}
-	} else if i := indexOperator(words); i >= 0 && !slices.ContainsFunc(words[:i], ownSyntax.MatchString) {
-		return fault(i, false, "no shell interprets this command; to use its syntax, write one script for sh -c", "the program gets %q as an argument")
+	}
+	startsWithScript := len(operands) > 0 && likeScript.MatchString(operands[0])
+	if startsWithScript && !sh.has(scriptFlag) {
+		return Fault{
+			Word:     len(words) - len(operands),
+			Problem:  "the shell takes the script for a file name; put -c before it",
+			Evidence: fmt.Sprintf("the shell looks for a file named %.60q", operands[0]),
+		}
+	}
+	fromScript := sh.scriptAndArguments(operands)
+	if fromScript == nil {
+		return operatorFault(words)
+	}
+	return scriptFault(c, words, len(words)-len(fromScript))
+}
+
+// scriptFault returns the first mistake in the script words[at] of sh -c, or in the words after it.
+func scriptFault(c *pod.Container, words []string, at int) Fault {
+	script := words[at]
+	mayChange := hasOpenReference(script, c)
+	if where, isCertain := syntaxError(script); where != "" {
+		return Fault{
+			Word:      at,
+			Problem:   "the script has a syntax error",
+			Evidence:  where,
+			IsCertain: isCertain && !mayChange,
+		}
+	}
+	if mayChange || readsArguments.MatchString(script) {
+		return Fault{}
+	}
+	for i := at + 1; i < len(words); i++ {
+		if !scriptName.MatchString(words[i]) {
+			return Fault{
+				Word:     i,
+				Problem:  "the shell runs only the first item after -c; put the others into it",
+				Evidence: fmt.Sprintf("the script never reads %.60q", words[i]),
+			}
+		}
 	}
 	return Fault{}
+}
+
+// operatorFault returns a fault if a command that no shell interprets has an operator such as &&.
+func operatorFault(words []string) Fault {
+	i := indexOperator(words)
+	if i < 0 {
+		return Fault{}
+	}
+	if slices.ContainsFunc(words[:i], ownSyntax.MatchString) { // a program such as ssh interprets it
+		return Fault{}
+	}
+	return Fault{
+		Word:     i,
+		Problem:  "no shell interprets this command; to use its syntax, write one script for sh -c",
+		Evidence: fmt.Sprintf("the program gets %q as an argument", words[i]),
+	}
 }
 
 // indexOperator returns the index of the first word that seems meant for a shell, or -1 if there is none.
 func indexOperator(words []string) int {
 	for i := 1; i < len(words); i++ {
-		isData := strings.Contains(words[i], " ") || len(words[i]) == 1 && takesSymbol.MatchString(words[i-1])
-		if !isData && operator.MatchString(strings.Join(words[i:min(i+2, len(words))], " ")+" ") {
+		word := words[i]
+		isText := strings.Contains(word, " ")
+		isSymbolArgument := len(word) == 1 && takesSymbol.MatchString(words[i-1]) // as in cut -d '|'
+		if isText || isSymbolArgument {
+			continue
+		}
+		withNext := word + " "
+		if i+1 < len(words) {
+			withNext += words[i+1] + " "
+		}
+		if operator.MatchString(withNext) {
 			return i
 		}
 	}
@@ -100,24 +202,38 @@ func indexOperator(words []string) int {
 }
 
 // hasOpenReference reports whether the kubelet may replace a $(NAME) in the script with a value
-// that the manifest does not give.
+// that the manifest does not give. The references with known values must have been expanded.
 func hasOpenReference(script string, c *pod.Container) bool {
-	return c.Extra != nil && len(c.Extra.EnvFrom) > 0 && envReference.MatchString(script) ||
-		slices.ContainsFunc(c.Env, func(v pod.EnvVar) bool { return strings.Contains(script, "$("+v.Name+")") })
+	hasEnvFrom := c.Extra != nil && len(c.Extra.EnvFrom) > 0
+	if hasEnvFrom && envReference.MatchString(script) {
+		return true
+	}
+	for _, v := range c.Env {
+		if strings.Contains(script, "$("+v.Name+")") {
+			return true
+		}
+	}
+	return false
 }
 
 // syntaxError describes the first syntax error of a script, or returns "" if it has none. isCertain
 // is false if a shell may accept the script, or exit before it reads the error.
 func syntaxError(script string) (where string, isCertain bool) {
-	plain := plainExpansion.ReplaceAllString(script, "x")
-	parses := func(text string, language syntax.LangVariant) bool {
-		_, err := parseScript(text, language)
-		return err == nil
-	}
 	_, err := parseScript(script, syntax.LangBash)
-	e, isWrong := errors.AsType[syntax.ParseError](err)
-	if !isWrong || parses(plain, syntax.LangBash) || parses(plain, syntax.LangPOSIX) || strings.Contains(plain, "{{") {
+	parseErr, isWrong := errors.AsType[syntax.ParseError](err)
+	if !isWrong {
 		return "", false
 	}
-	return fmt.Sprintf("line %d of the script: %s", e.Pos.Line(), e.Text), !lenientSyntax.MatchString(plain) && !leavesEarly.MatchString(script)
+	// The error counts only if it remains without the plain expansions, in both languages.
+	plain := plainExpansion.ReplaceAllString(script, "x")
+	if parses(plain, syntax.LangBash) || parses(plain, syntax.LangPOSIX) {
+		return "", false
+	}
+	if strings.Contains(plain, "{{") { // a template, which is yet to be filled in
+		return "", false
+	}
+	where = fmt.Sprintf("line %d of the script: %s", parseErr.Pos.Line(), parseErr.Text)
+	mayBeAccepted := lenientSyntax.MatchString(plain)
+	mayExitFirst := leavesEarly.MatchString(script)
+	return where, !mayBeAccepted && !mayExitFirst
 }

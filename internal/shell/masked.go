@@ -19,35 +19,40 @@ var dumpPrograms = []string{"pg_dump", "pg_dumpall", "mysqldump", "mariadb-dump"
 // The latter counts only if isMain is true, because an init container's step is often optional.
 func MaskOf(c *pod.Container, isMain bool) Fault {
 	words := slices.Concat(c.Command, c.Args)
-	at := slices.IndexFunc(words, func(word string) bool { return !launcher.MatchString(word) })
-	if at < 0 || !shellName.MatchString(words[at]) {
+	program := indexProgram(words)
+	if program < 0 || !shellName.MatchString(words[program]) {
 		return Fault{}
 	}
 	sh := &shell{first: &Trace{}}
-	rest := sh.fromScript(words[at+1:])
-	if rest == nil {
+	fromScript := sh.scriptAndArguments(words[program+1:])
+	if fromScript == nil {
 		return Fault{}
 	}
-	script, word := rest[0], len(words)-len(rest)
-	file, err := parseScript(script, syntax.LangBash)
+	scriptIndex := len(words) - len(fromScript)
+	sh.script = words[scriptIndex]
+	file, err := parseScript(sh.script, syntax.LangBash)
 	if err != nil || len(file.Stmts) == 0 {
 		return Fault{}
 	}
 	if dump := pipedDump(file); dump != "" && !mayCheckPipes(c, file) {
 		return Fault{
-			Word:     word,
+			Word:     scriptIndex,
 			Problem:  "the container succeeds even if the dump fails; run the script with bash and set -eo pipefail, or dump to a file first",
 			Evidence: fmt.Sprintf("the output of %s is piped on without pipefail, and a pipeline has the exit code of its last command", dump),
 		}
 	}
-	if work := ignoredAtEnd(file); isMain && work != nil && !mayFailBeforeEnd(file, sh.has("e")) {
-		return Fault{
-			Word:     word,
-			Problem:  "the container succeeds even if its work fails, so the Job never retries or reports it; ignore only the failures that you expect",
-			Evidence: fmt.Sprintf("the script ends by ignoring the exit code of %.60q", script[work.Pos().Offset():work.End().Offset()]),
-		}
+	if !isMain {
+		return Fault{}
 	}
-	return Fault{}
+	work := ignoredAtEnd(file)
+	if work == nil || mayFailBeforeEnd(file, sh.has(errexit)) {
+		return Fault{}
+	}
+	return Fault{
+		Word:     scriptIndex,
+		Problem:  "the container succeeds even if its work fails, so the Job never retries or reports it; ignore only the failures that you expect",
+		Evidence: fmt.Sprintf("the script ends by ignoring the exit code of %.60q", sh.source(work)),
+	}
 }
 
 // pipedDump returns the first dump program whose output is piped on, or "" if there is none.
@@ -73,18 +78,23 @@ func mayCheckPipes(c *pod.Container, file *syntax.File) bool {
 		words = append(words, v.Value)
 	}
 	text := strings.Join(words, " ")
-	return strings.Contains(text, "pipefail") || strings.Contains(text, "PIPESTATUS") || calls(file, "source", ".")
+	mentionsCheck := strings.Contains(text, "pipefail") || strings.Contains(text, "PIPESTATUS")
+	return mentionsCheck || calls(file, "source", ".")
 }
 
 // ignoredAtEnd returns the statement before a final "|| true", or nil if the script ends otherwise.
 // It also returns nil for "timeout … || true", which is the idiom for a wait that may give up.
 func ignoredAtEnd(file *syntax.File) *syntax.Stmt {
-	or, ok := file.Stmts[len(file.Stmts)-1].Cmd.(*syntax.BinaryCmd)
-	isIgnored := ok && or.Op == syntax.OrStmt && slices.Contains([]string{"true", "/bin/true", ":"}, programOf(or.Y))
-	if isIgnored && programOf(or.X) != "timeout" {
-		return or.X
+	last := file.Stmts[len(file.Stmts)-1]
+	cmd, isBinary := last.Cmd.(*syntax.BinaryCmd)
+	if !isBinary || cmd.Op != syntax.OrStmt {
+		return nil
 	}
-	return nil
+	isIgnored := slices.Contains([]string{"true", "/bin/true", ":"}, programOf(cmd.Y))
+	if !isIgnored || programOf(cmd.X) == "timeout" {
+		return nil
+	}
+	return cmd.X
 }
 
 // mayFailBeforeEnd reports whether the script can fail before its last statement, which then is
@@ -93,19 +103,29 @@ func mayFailBeforeEnd(file *syntax.File, exitsOnError bool) bool {
 	if calls(file, "exit", "exec") {
 		return true
 	}
-	for _, s := range file.Stmts[:len(file.Stmts)-1] {
-		switch program := programOf(s); {
-		case program == "set":
-			exitsOnError = exitsOnError || slices.ContainsFunc(argumentsOf(s), isErrexit)
-		case program != "echo" && exitsOnError:
-			return true
+	beforeLast := file.Stmts[:len(file.Stmts)-1]
+	for _, s := range beforeLast {
+		switch programOf(s) {
+		case "set":
+			if slices.ContainsFunc(argumentsOf(s), isErrexit) {
+				exitsOnError = true
+			}
+		case "echo": // it does not fail
+		default:
+			if exitsOnError {
+				return true
+			}
 		}
 	}
 	return false
 }
 
+// isErrexit reports whether an argument of set is the name errexit, or a group of flags with -e.
 func isErrexit(option string) bool {
-	return option == "errexit" || strings.HasPrefix(option, "-") && strings.Contains(option, "e")
+	if strings.HasPrefix(option, "-") {
+		return strings.Contains(option, errexit)
+	}
+	return option == "errexit"
 }
 
 // calls reports whether the script runs one of the programs anywhere.
@@ -126,10 +146,11 @@ func programOf(s *syntax.Stmt) string {
 	return ""
 }
 
-// argumentsOf returns the other words of a statement for which programOf is not empty. A word with
-// quotes or expansions is "".
+// argumentsOf returns the arguments of a statement, which must be a simple command with a program.
+// An argument with quotes or expansions is "".
 func argumentsOf(s *syntax.Stmt) (words []string) {
-	for _, w := range s.Cmd.(*syntax.CallExpr).Args[1:] {
+	call := s.Cmd.(*syntax.CallExpr)
+	for _, w := range call.Args[1:] {
 		words = append(words, w.Lit())
 	}
 	return words

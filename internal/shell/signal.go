@@ -37,8 +37,12 @@ type Response struct {
 // IsInit reports whether the command of each of the pod's containers is the first process of a PID
 // namespace. The kernel drops a signal for such a process unless the process has a handler.
 func IsInit(spec *pod.Spec) bool {
-	e := spec.Extra
-	return e == nil || !e.HostPID && (e.ShareProcessNamespace == nil || !*e.ShareProcessNamespace)
+	extra := spec.Extra
+	if extra == nil {
+		return true
+	}
+	sharesNamespace := extra.ShareProcessNamespace != nil && *extra.ShareProcessNamespace
+	return !extra.HostPID && !sharesNamespace
 }
 
 // MayTrap reports whether the container's command may set a trap. If it does not, the command's
@@ -56,33 +60,46 @@ func Respond(c *pod.Container, isInit bool, start time.Time, elapsed time.Durati
 		return Response{}, false
 	}
 	s := &sigterm{at: elapsed, isInit: isInit}
-	var disturbed *Trace
-	if MayTrap(c) {
-		if disturbed = interpret(c, Current, s); disturbed == nil || s.isUnsupported {
-			return Response{}, false
-		}
+	if !MayTrap(c) {
+		return s.responseWithoutTrap(c), true
 	}
-	if s.handled == nil && slices.ContainsFunc(commandLine(c), readsScript.MatchString) {
-		s.assume("the files that the script sources set no trap")
+	disturbed := interpret(c, Current, s)
+	if disturbed == nil || s.isUnsupported {
+		return Response{}, false
+	}
+	if s.handled == nil {
+		return s.responseWithoutTrap(c), true
 	}
 	r := Response{Assumed: s.assumed}
+	total := disturbed.Total()
 	switch {
-	case s.handled == nil && (s.isIgnored || isInit):
-		r.Ignore = true
-		if !s.isIgnored && len(c.Command) == 0 && !baseImages.MatchString(c.Image) {
-			r.Assumed = append(r.Assumed, "the image's entry point starts no init process, such as tini")
-		}
-	case s.handled == nil:
-		r.ExitCode = exitTerminated
-	case disturbed.Total().Hang:
+	case total.Hang:
 		r.After = forever
-	case disturbed.Total() == undisturbed.Total(): // the trap has not cut the work short
+	case total == undisturbed.Total(): // the trap has not cut the work short
 		r.Ignore = true
 	default:
-		r.After, r.ExitCode = max(0, disturbed.Total().After-elapsed), disturbed.Total().ExitCode
+		r.After = max(0, total.After-elapsed)
+		r.ExitCode = total.ExitCode
 		r.Log = s.handled.wholeLog(start.Add(elapsed))
 	}
 	return r, true
+}
+
+// responseWithoutTrap returns the response of a command in which the signal runs no trap.
+func (s *sigterm) responseWithoutTrap(c *pod.Container) Response {
+	if slices.ContainsFunc(commandLine(c), readsScript.MatchString) {
+		s.assume("the files that the script sources set no trap")
+	}
+	switch {
+	case s.isIgnored:
+		return Response{Ignore: true, Assumed: s.assumed}
+	case s.isInit: // the kernel drops the signal
+		if !hasWholeCommand(c) {
+			s.assume("the image's entry point starts no init process, such as tini")
+		}
+		return Response{Ignore: true, Assumed: s.assumed}
+	}
+	return Response{ExitCode: exitTerminated, Assumed: s.assumed}
 }
 
 // A sigterm is the signal that interrupts the interpretation of a script.
@@ -100,85 +117,124 @@ type sigterm struct {
 	assumed []string
 }
 
+// assume records something that the response to the signal depends on.
 func (s *sigterm) assume(fact string) {
 	if !slices.Contains(s.assumed, fact) {
 		s.assumed = append(s.assumed, fact)
 	}
 }
 
-// block lets the time d pass in a foreground command or, if inWait is true, in the built-in wait. If
-// the signal arrives meanwhile, block responds to it. It returns false for an unsupported trap.
-func (sh *shell) block(d time.Duration, inWait bool) bool {
-	s := sh.signal
-	if s == nil || s.hasArrived || addTimes(sh.now, d) <= s.at {
-		sh.wait(d)
+// A blockedIn says what a shell waits for while time passes.
+type blockedIn uint8
+
+const (
+	inCommand blockedIn = iota // a foreground command, which delays a trap until it ends
+	inWait                     // the built-in wait, which a trapped signal interrupts
+)
+
+// block lets the time d pass. If the signal arrives meanwhile, block responds to it. It returns
+// false for an unsupported trap.
+func (sh *shell) block(d time.Duration, where blockedIn) bool {
+	if !sh.getsSignalWithin(d) {
+		sh.passTime(d)
 		return true
 	}
-	s.hasArrived = true
-	action, isTrapped := sh.traps["TERM"]
+	sh.signal.hasArrived = true
+	if sh.traps["TERM"] != "" {
+		return sh.runTermTrap(d, where)
+	}
+	sh.endWithoutTermTrap()
+	return true
+}
+
+// getsSignalWithin reports whether the signal arrives before the time d has passed.
+func (sh *shell) getsSignalWithin(d time.Duration) bool {
+	if sh.signal == nil || sh.signal.hasArrived {
+		return false
+	}
+	return sh.signal.at < addTimes(sh.now, d)
+}
+
+// runTermTrap responds to a signal that arrives while the shell blocks for the time d, by running
+// the TERM trap. It reports whether the trap's action is supported.
+func (sh *shell) runTermTrap(d time.Duration, where blockedIn) bool {
+	passed := sh.advanceToSignal()
+	switch {
+	case where == inWait:
+		sh.status = exitTerminated
+	case d == forever: // the foreground command never ends, so the trap never runs
+		sh.passTime(forever)
+	default: // a shell runs a trap only when the foreground command has ended
+		sh.passTime(d - passed)
+	}
+	if sh.ended {
+		return true
+	}
+	ok := sh.runTrap("TERM", sh.traps["TERM"])
+	sh.signal.isUnsupported = !ok
+	return ok
+}
+
+// endWithoutTermTrap ends the interpretation at a signal for which the script has no action.
+func (sh *shell) endWithoutTermTrap() {
 	hasExitTrap := sh.traps["EXIT"] != ""
 	switch {
-	case isTrapped && action == "":
-		s.isIgnored = true
-	case isTrapped:
-		before := max(0, s.at-sh.now)
-		sh.beginHandling(before)
-		if inWait {
-			sh.status = exitTerminated
-		} else if d == forever {
-			sh.wait(forever)
-		} else { // a shell runs a trap only when the foreground command has ended
-			sh.wait(d - before)
-		}
-		s.isUnsupported = !sh.ended && !sh.runTrap("TERM", action)
-		return !s.isUnsupported
+	case sh.ignoresTerm():
+		sh.signal.isIgnored = true
 	case hasExitTrap && sh.name == "bash": // bash catches the signal in order to run this trap
-		sh.beginHandling(max(0, s.at-sh.now))
-		sh.status, sh.ended, sh.isDying = exitTerminated, true, true
-		return true
-	case hasExitTrap && s.isInit:
+		sh.advanceToSignal()
+		sh.status = exitTerminated
+		sh.ended = true
+		sh.isDying = true
+		return
+	case hasExitTrap && sh.signal.isInit:
 		sh.assumeShell("sh is not bash, which would run the EXIT trap and exit with 143")
 	}
 	// The signal has no handler, so the rest of the script does not matter.
 	sh.ended = true
 	clear(sh.traps)
-	return true
 }
 
-// beginHandling lets the time d pass, and then starts the step in which the shell handles the signal.
-func (sh *shell) beginHandling(d time.Duration) {
-	sh.wait(d)
-	sh.last.next = &Trace{}
-	sh.last = sh.last.next
+// advanceToSignal lets the time until the signal pass, and then starts the step in which the shell
+// handles the signal. It returns the time that has passed.
+func (sh *shell) advanceToSignal() time.Duration {
+	d := max(0, sh.signal.at-sh.now)
+	sh.passTime(d)
+	sh.beginStep()
 	sh.signal.handled = sh.last
+	return d
 }
 
-// followToSignal interprets more statements than the steps of a command need, in order to find out
-// where in an endless script the signal arrives. Unknown programs succeed at once.
+// followToSignal interprets loops and unknown programs, in order to find out where in an endless
+// script the signal arrives. It returns false if there is no signal or the statement is unsupported.
 func (sh *shell) followToSignal(s *syntax.Stmt) bool {
 	if sh.signal == nil || s.Negated {
 		return false
 	}
-	if loop, ok := s.Cmd.(*syntax.WhileClause); ok && !s.Background {
-		return sh.loop(loop)
+	switch cmd := s.Cmd.(type) {
+	case *syntax.WhileClause:
+		return !s.Background && sh.loop(cmd)
+	case *syntax.CallExpr:
+		return sh.followCall(s, cmd)
 	}
-	call, ok := s.Cmd.(*syntax.CallExpr)
-	if !ok {
-		return false
-	}
+	return false
+}
+
+// followCall interprets the simple command of the statement s for followToSignal, and reports
+// whether it is supported. An unknown program succeeds at once.
+func (sh *shell) followCall(s *syntax.Stmt, call *syntax.CallExpr) bool {
 	sh.status = 0
 	if len(call.Args) == 0 { // an assignment
 		return true
 	}
 	a := sh.analysis()
 	words := a.words(call)
-	_, isFunction := sh.functions[words[0]]
-	if isFunction || s.Background || slices.Contains(leaving, words[0]) || words[0] == "wait" || programName(words[0]) == "sleep" {
+	if s.Background || sh.mayAffectResponse(words[0]) {
 		return false
 	}
 	switch a.call(words) {
 	case hangs:
-		return sh.block(forever, false)
+		return sh.block(forever, inCommand)
 	case succeeds:
 		return true
 	case returns:
@@ -188,44 +244,69 @@ func (sh *shell) followToSignal(s *syntax.Stmt) bool {
 	return false
 }
 
-// loop interprets a while or until loop, whose rounds are all alike.
+// mayAffectResponse reports whether a command of this name may take time or change the course of
+// the script, so that it cannot be assumed to succeed at once.
+func (sh *shell) mayAffectResponse(name string) bool {
+	takesTime := name == "wait" || programName(name) == "sleep"
+	changesCourse := sh.isFunction(name) || slices.Contains(leaving, name)
+	return takesTime || changesCourse
+}
+
+// loop interprets a while or until loop, whose iterations are all alike, and reports whether it is
+// supported. It interprets only four iterations: two ordinary ones, the one in which the signal
+// arrives, and one that shows whether the loop goes on.
 func (sh *shell) loop(loop *syntax.WhileClause) bool {
-	// The signal arrives in the third round at the latest, and the fourth shows whether the loop goes on.
-	const rounds = 4
+	const (
+		iterations = 4
+		// The first iteration may differ from the others, so the second is measured.
+		measuredIteration = 1
+	)
 	if sh.inLoop { // nested loops would take exponential time
 		return false
 	}
 	sh.inLoop = true
 	defer func() { sh.inLoop = false }()
-	for round := range rounds {
+	for i := range iterations {
 		began := sh.now
-		if !sh.statements(loop.Cond, true) {
+		if !sh.statements(loop.Cond, asCondition) {
 			return false
 		}
-		if !sh.ended && (sh.status == 0) == loop.Until {
+		if !sh.ended && endsLoop(loop, sh.status) {
 			sh.status = 0
 			return true
 		}
-		if !sh.statements(loop.Do, false) {
+		if !sh.statements(loop.Do, asCommand) {
 			return false
 		}
 		if sh.ended {
 			return true
 		}
-		if round == 1 && !sh.signal.hasArrived && !sh.skipRounds(sh.now-began) {
-			return false
+		if i == measuredIteration && !sh.signal.hasArrived {
+			if !sh.skipIterations(sh.now - began) {
+				return false
+			}
 		}
 	}
-	sh.wait(forever)
+	sh.passTime(forever)
 	return true
 }
 
-// skipRounds lets the rounds of a loop pass that end before the signal.
-func (sh *shell) skipRounds(length time.Duration) bool {
-	left := sh.signal.at - sh.now
-	if length == 0 { // the loop never sleeps, so the signal comes between two commands
-		return sh.block(left+1, false)
+// endsLoop reports whether a while or until loop ends if its condition has the status.
+func endsLoop(loop *syntax.WhileClause, status int32) bool {
+	if loop.Until {
+		return status == 0
 	}
-	sh.wait(left / length * length)
+	return status != 0
+}
+
+// skipIterations lets the iterations of a loop pass that end before the signal. Each takes the time
+// length. It returns false for an unsupported trap.
+func (sh *shell) skipIterations(length time.Duration) bool {
+	untilSignal := sh.signal.at - sh.now
+	if length == 0 {
+		// The loop never sleeps, so the signal comes during a command that ends right after it.
+		return sh.block(untilSignal+time.Nanosecond, inCommand)
+	}
+	sh.passTime(untilSignal.Truncate(length))
 	return true
 }

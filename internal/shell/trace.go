@@ -3,8 +3,6 @@
 package shell
 
 import (
-	"math"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -32,7 +30,7 @@ func (t *Trace) sameSteps(u *Trace) bool {
 	if t == nil || u == nil {
 		return t == u
 	}
-	return t.sleep == u.sleep && t.hangs == u.hangs && t.exitCode == u.exitCode && t.next.sameSteps(u.next)
+	return t.First() == u.First() && t.next.sameSteps(u.next)
 }
 
 // printed is the output of one echo or date. For date, text is the format.
@@ -50,21 +48,29 @@ type Step struct {
 }
 
 // First returns the first step.
-func (t *Trace) First() Step { return Step{t.sleep, t.hangs, t.exitCode} }
+func (t *Trace) First() Step { return Step{After: t.sleep, Hang: t.hangs, ExitCode: t.exitCode} }
 
 // Next returns the steps after the first, or nil if there are none.
 func (t *Trace) Next() *Trace { return t.next }
 
-// Total returns all steps as one. For a nil Trace it returns the zero Step.
-func (t *Trace) Total() (s Step) {
-	for ; t != nil; t = t.next {
-		s = Step{addTimes(s.After, t.sleep), t.hangs, t.exitCode}
+// Total returns all steps as one, which lasts as long as they do together and ends like the last
+// step. For a nil Trace it returns the zero Step.
+func (t *Trace) Total() (total Step) {
+	for step := t; step != nil; step = step.next {
+		total.After = addTimes(total.After, step.sleep)
+		total.Hang = step.hangs
+		total.ExitCode = step.exitCode
 	}
-	return s
+	return total
 }
 
-// addTimes adds two durations that are not negative, without overflow.
-func addTimes(x, y time.Duration) time.Duration { return x + min(y, math.MaxInt64-x) }
+// addTimes returns the sum of two durations that are not negative, or forever if the sum overflows.
+func addTimes(x, y time.Duration) time.Duration {
+	if y > forever-x {
+		return forever
+	}
+	return x + y
+}
 
 // Log returns the lines that the first step prints if it starts at the given time.
 func (t *Trace) Log(start time.Time) (lines []string) {
@@ -95,8 +101,10 @@ func (t *Trace) Assumption() string {
 	if t == nil || len(t.assumed) == 0 {
 		return ""
 	}
-	if len(t.assumed) > 4 {
-		return "assuming that " + strings.Join(legible.Items(t.assumed, 4), ", ")
+	const mostFacts = 4
+	if len(t.assumed) > mostFacts {
+		shown := legible.Items(t.assumed, mostFacts) // ends with "and N more"
+		return "assuming that " + strings.Join(shown, ", ")
 	}
 	return "assuming that " + legible.List(t.assumed)
 }
@@ -104,35 +112,54 @@ func (t *Trace) Assumption() string {
 // NewlyFollowed reports whether the container has a command or probe that the rules [V2]
 // interpret, but that jobsim's first release ignored.
 func NewlyFollowed(c *pod.Container) bool {
-	t := Parse(c, V2)
-	return t != nil && t.isPartial || HasActiveProbe(c, V2)
+	steps := Parse(c, V2)
+	isEndlessScript := steps != nil && steps.isPartial
+	return isEndlessScript || HasActiveProbe(c, V2)
 }
 
 // Corrected reports whether the rules [V2] and [V3] disagree about the container
 // or one of its probes.
-func Corrected(c *pod.Container) bool {
-	return slices.ContainsFunc(append(execProbes(c), c), func(c *pod.Container) bool {
-		return !Parse(c, V2).sameSteps(Parse(c, V3))
-	})
-}
+func Corrected(c *pod.Container) bool { return rulesDisagree(c, V2, V3) }
 
 // CorrectedSinceV3 reports whether the container, or one of its probes, may end differently under
 // the current rules than under the rules [V3]. See [IsInit] for isInit.
 func CorrectedSinceV3(c *pod.Container, isInit bool) bool {
-	if Parse(c, Current) != nil && (isInit || MayTrap(c)) { // it no longer exits at once on SIGTERM
-		return true
+	if Parse(c, Current) != nil {
+		// Under the rules V3, every command exits at once on SIGTERM.
+		maySurviveSignal := isInit || MayTrap(c)
+		if maySurviveSignal {
+			return true
+		}
 	}
-	return slices.ContainsFunc(append(execProbes(c), c), func(c *pod.Container) bool {
-		return !Parse(c, V3).sameSteps(Parse(c, Current))
-	})
+	return rulesDisagree(c, V3, Current)
+}
+
+// rulesDisagree reports whether the two rules give different steps for the container's command or
+// for one of its exec probes.
+func rulesDisagree(c *pod.Container, earlier, later Rules) bool {
+	for _, command := range append(execProbes(c), c) {
+		before := Parse(command, earlier)
+		after := Parse(command, later)
+		if !before.sameSteps(after) {
+			return true
+		}
+	}
+	return false
 }
 
 // HasActiveProbe reports whether the container has an exec probe that [Parse] can interpret and that
 // fails, hangs or takes time.
 func HasActiveProbe(c *pod.Container, rules Rules) bool {
-	return c.HasProbes() && slices.ContainsFunc(execProbes(c), func(probe *pod.Container) bool {
-		return Parse(probe, rules).Total() != Step{}
-	})
+	if !c.HasProbes() {
+		return false
+	}
+	for _, probe := range execProbes(c) {
+		// The total is zero if the probe succeeds at once, or if Parse cannot interpret it.
+		if total := Parse(probe, rules).Total(); total != (Step{}) {
+			return true
+		}
+	}
+	return false
 }
 
 // execProbes returns a container with the command of each of c's exec probes.
@@ -155,19 +182,22 @@ var dateLayouts = map[byte]string{
 func formatDate(format string, t time.Time) string {
 	var b strings.Builder
 	for {
-		before, after, _ := strings.Cut(format, "%")
-		b.WriteString(before)
-		if after == "" {
+		literal, rest, _ := strings.Cut(format, "%")
+		b.WriteString(literal)
+		if rest == "" {
 			return b.String()
 		}
-		switch layout, ok := dateLayouts[after[0]]; {
-		case ok:
+		conversion := rest[0]
+		layout, hasLayout := dateLayouts[conversion]
+		switch {
+		case hasLayout:
 			b.WriteString(t.Format(layout))
-		case after[0] == 's':
+		case conversion == 's':
 			b.WriteString(strconv.FormatInt(t.Unix(), 10))
 		default:
-			b.WriteString("%" + after[:1])
+			b.WriteByte('%')
+			b.WriteByte(conversion)
 		}
-		format = after[1:]
+		format = rest[1:]
 	}
 }

@@ -1,0 +1,112 @@
+package shell
+
+import (
+	"regexp"
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+)
+
+// This file parses scripts, and reads the words and redirections of their syntax trees.
+
+var (
+	// lenientSyntax matches the constructs in which a shell accepts more than the parser does.
+	lenientSyntax = regexp.MustCompile("<<|`|\\$\\{\\w*[^\\w}]|\\(\\(|\\[\\[|\\$\\[")
+	// variable matches $NAME and ${NAME}.
+	variable = regexp.MustCompile(`^\$(\w+|\{\w+\})$`)
+	// These match backslash escapes outside quotes and inside double quotes.
+	bareEscape   = regexp.MustCompile(`(?s)\\(.)`)
+	quotedEscape = regexp.MustCompile("\\\\([$`\"\\\\])")
+)
+
+func parseScript(script string, language syntax.LangVariant) (*syntax.File, error) {
+	parser := syntax.NewParser(syntax.Variant(language))
+	return parser.Parse(strings.NewReader(script), "")
+}
+
+// parses reports whether the script has no syntax error in the language.
+func parses(script string, language syntax.LangVariant) bool {
+	_, err := parseScript(script, language)
+	return err == nil
+}
+
+// linesBeforeError returns the longest run of lines from the start of an invalid script that
+// consists of complete statements.
+func linesBeforeError(script string) string {
+	for {
+		lastNewline := strings.LastIndex(script, "\n")
+		if lastNewline < 0 {
+			return ""
+		}
+		script = script[:lastNewline]
+		isContinued := strings.HasSuffix(script, `\`)
+		if !isContinued && parses(script, syntax.LangBash) {
+			return script
+		}
+	}
+}
+
+// isAndOr reports whether the command is X && Y or X || Y, rather than a pipeline.
+func isAndOr(cmd *syntax.BinaryCmd) bool {
+	return cmd.Op == syntax.AndStmt || cmd.Op == syntax.OrStmt
+}
+
+// staysInLog reports whether a redirection only joins the two output streams, as >&2 and 2>&1 do,
+// so that all output stays in the container's log.
+func staysInLog(r *syntax.Redirect) bool {
+	if r.Op != syntax.DplOut {
+		return false
+	}
+	isOutputStream := func(number string) bool { return number == "1" || number == "2" }
+	return isOutputStream(redirectedStream(r)) && isOutputStream(r.Word.Lit())
+}
+
+// hidesOutput reports whether a redirection sends standard output to a file.
+func hidesOutput(r *syntax.Redirect) bool {
+	if staysInLog(r) || strings.HasPrefix(r.Word.Lit(), "/dev/std") {
+		return false
+	}
+	return redirectedStream(r) == "1"
+}
+
+// redirectedStream returns the number of the stream that an output redirection applies to.
+func redirectedStream(r *syntax.Redirect) string {
+	if r.N == nil {
+		return "1" // standard output
+	}
+	return r.N.Value
+}
+
+// unquote returns a word without its quotes and the escapes that escape matches. It leaves
+// references to plain variables unexpanded, and returns false if the word has any other expansion.
+func (sh *shell) unquote(parts []syntax.WordPart, escape *regexp.Regexp) (word string, ok bool) {
+	for _, part := range parts {
+		text, ok := sh.unquotePart(part, escape)
+		if !ok {
+			return "", false
+		}
+		word += text
+	}
+	return word, true
+}
+
+// unquotePart is like unquote, for one part of a word.
+func (sh *shell) unquotePart(part syntax.WordPart, escape *regexp.Regexp) (text string, ok bool) {
+	switch p := part.(type) {
+	case *syntax.Lit:
+		return escape.ReplaceAllString(p.Value, "$1"), true
+	case *syntax.SglQuoted:
+		return p.Value, !p.Dollar // $'...' has escapes of its own
+	case *syntax.DblQuoted:
+		return sh.unquote(p.Parts, quotedEscape)
+	}
+	text = sh.source(part)
+	return text, variable.MatchString(text)
+}
+
+// source returns the text of a part of the script.
+func (sh *shell) source(n syntax.Node) string {
+	start := min(int(n.Pos().Offset()), len(sh.script))
+	end := min(int(n.End().Offset()), len(sh.script))
+	return sh.script[start:end]
+}
