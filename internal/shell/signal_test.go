@@ -130,3 +130,112 @@ func TestStepsWithTrapsAndJobs(t *testing.T) {
 	assert.Nil(t, shell.Parse(script("busybox", "sh", "trap : TERM; sleep 2"), shell.V3))
 	assert.Nil(t, shell.Parse(script("busybox", "sh", "sleep 2 & wait"), shell.V3))
 }
+
+func TestIsInit(t *testing.T) {
+	for _, c := range []struct {
+		name  string
+		extra *pod.ExtraSpec
+		want  bool
+	}{
+		{"a plain pod", nil, true},
+		{"other settings", &pod.ExtraSpec{}, true},
+		{"sharing is off", &pod.ExtraSpec{ShareProcessNamespace: new(false)}, true},
+		{"sharing is on", &pod.ExtraSpec{ShareProcessNamespace: new(true)}, false},
+		{"the host's namespace", &pod.ExtraSpec{HostPID: true}, false},
+	} {
+		t.Run(c.name, func(t *testing.T) { assert.Equal(t, c.want, shell.IsInit(&pod.Spec{Extra: c.extra})) })
+	}
+}
+
+// checkResponses checks the response of each script in bash, as a process that SIGTERM can end.
+func checkResponses(t *testing.T, cases []scriptCase) {
+	t.Helper()
+	for _, c := range cases {
+		t.Run(c.script, func(t *testing.T) {
+			assert.Equal(t, c.want, respond(script("app", "bash", c.script), false, signalAt))
+		})
+	}
+}
+
+func TestResponseOfTraps(t *testing.T) {
+	checkResponses(t, []scriptCase{
+		{"sleep 2.5; trap 'exit 3' TERM; sleep 20 & wait", "3 after 0s"},
+		{"sleep 2.501; trap 'exit 3' TERM; sleep 20 & wait", "143 after 0s"},
+		{"trap 'exit 3' TERM; sleep 1; sleep 4; sleep 20", "3 after 2.5s"},
+		{"trap 'exit 3' TERM; sleep 1; sleep infinity", "hangs"},
+		{"trap ./a TERM; sleep infinity", "hangs"},
+		{"trap '' TERM; sleep 20", "ignores"},
+		{"trap 'exit 4' EXIT; trap '' TERM; sleep 20", "ignores"},
+		{"trap 'echo bye; sleep 1; exit 4' EXIT; sleep 1; sleep 20", "143 after 1s; bye"},
+		{"trap 'echo $A' EXIT; sleep 20; echo never", "143 after 0s; $A"},
+		{"trap 'date +%T; sleep 2; date +%T; sleep 3; date +%T' TERM; sleep 20 & wait", "143 after 5s; 00:00:02; 00:00:04; 00:00:07"},
+		{"trap 'echo a' TERM; sleep 20 & wait; exit $?", "143 after 0s; a"},
+		{"trap : TERM; sleep 20 & wait; trap 'exit 4' EXIT", "4 after 0s"},
+		{"trap : TERM; sleep 20 & wait; true; exit", "0 after 0s"},
+		{"trap '(' TERM; sleep 20 & wait", unknown},
+		{"trap 'exit 3' TERM; ./a & sleep infinity", unknown},
+		{"trap 'exit 3' TERM; sleep 20 & sleep 1 & wait", "3 after 0s"},
+		{". ./lib.sh; trap 'exit 3' TERM; sleep infinity & wait", unknown},
+	})
+}
+
+func TestResponseOfScriptsThatFailInAnyCase(t *testing.T) {
+	checkResponses(t, []scriptCase{
+		{"trap 'exit 3' TERM; ./a; sleep 20; exit 1", "3 after 2.5s"},
+		{"trap exit TERM; ./a; exit 1", "0 after 2.5s"},
+		{"trap 'exit 3' TERM; (exit 4); exit 1", "3 after 2.5s"},
+		{"./a; trap 'exit 3' TERM; exit 1", "143 after 0s"},
+		{"trap 'kill $!' TERM; ./a; exit 1", unknown},
+		{"{ trap 'exit 3' TERM; }; exit 1", unknown},
+		{"trap : TERM; sleep 20 & wait; ./a; exit 1", "1 after 5s"},
+		{"trap './a; exit 3' TERM; sleep 20 & wait; exit 1", "3 after 0s; `./a` succeeds at once"},
+	})
+}
+
+func TestResponseInLoops(t *testing.T) {
+	const trap = "trap 'exit 3' TERM; "
+	checkResponses(t, []scriptCase{
+		{trap + "while :; do sleep 0.5; done", "3 after 500ms"},
+		{trap + "while :; do sleep 2; done", "3 after 1.5s"},
+		{trap + "while :; do sleep 7; done", "3 after 4.5s"},
+		{trap + "sleep 0.1; while :; do sleep 0.7; done", "3 after 400ms"},
+		{trap + "sleep 0.1 & while :; do wait; sleep 0.7; done", "3 after 400ms"},
+		{trap + "sleep 1; while :; do :; done", "3 after 0s"},
+		{trap + "while sleep 7; do :; done", "3 after 4.5s"},
+		{trap + "until sleep 7; do :; done; sleep infinity", "3 after 4.5s"},
+		{trap + "set -e; until false; do sleep 2; done", "3 after 1.5s"},
+		{trap + "while false; do sleep 7; done && sleep 3; sleep infinity", "3 after 500ms"},
+		{trap + "until true; do sleep 7; done; while :; do sleep 2; done", "3 after 1.5s"},
+		{trap + "while :; do false; X=1 && sleep 2; done", "3 after 1.5s"},
+		{trap + "while [ 1 ]; do ./a; ./a; sleep 2; done", "3 after 1.5s; `./a` succeeds at once"},
+		{trap + "while :; do ./a & sleep 2; done", unknown},
+		{trap + "while :; do ! ./a; sleep 2; done", unknown},
+		{trap + "while :; do [ a = b ]; sleep 2; done", unknown},
+		{trap + "while :; do wait 7; done", unknown},
+		{trap + "while :; do trap ./a EXIT; sleep 2; done", unknown},
+		{trap + "while :; do if ./a; then :; fi; sleep 2; done", unknown},
+		{trap + "while :; do while :; do sleep 1; done; done", unknown},
+		{trap + "while ! false; do sleep 2; done", unknown},
+		{trap + "while :; do sleep 2; done & wait", unknown},
+		{"trap : TERM; while :; do :; done", "hangs"},
+		{"trap : TERM; while sleep 0.3 & wait; do :; done; sleep infinity", "hangs"},
+		{"trap 'kill $!' TERM; while :; do :; done", unknown},
+	})
+}
+
+func TestShellsThatNeedNoAssumption(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		container *pod.Container
+		isInit    bool
+		want      string
+	}{
+		{"every shell exits with 143", script("app", "sh", "trap 'exit 4' EXIT; sleep 20"), false, "143 after 0s"},
+		{"ash accepts SIGTERM in any image", script("debian", "ash", "trap 'exit 3' SIGTERM; sleep 20 & wait"), true, "3 after 0s"},
+		{"dash rejects SIGTERM in any image", script("app", "dash", "trap 'exit 3' SIGTERM; sleep 20 & wait"), true, "ignores"},
+		{"an ignored signal needs no init process", argsOnly("app", "sh", "-c", "trap '' TERM; sleep 20"), true, "ignores"},
+		{"a base image has no entry point", argsOnly("busybox", "sleep", "20"), true, "ignores"},
+	} {
+		t.Run(c.name, func(t *testing.T) { assert.Equal(t, c.want, respond(c.container, c.isInit, signalAt)) })
+	}
+}

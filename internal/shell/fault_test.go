@@ -1,0 +1,144 @@
+package shell_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/jobsim/jobsim/internal/shell"
+	"github.com/jobsim/jobsim/pod"
+)
+
+// A faultCase is a container and the expected mistake in its command.
+type faultCase struct {
+	name      string
+	container *pod.Container
+	want      shell.Fault
+}
+
+var noFault shell.Fault
+
+func checkFaults(t *testing.T, cases []faultCase) {
+	t.Helper()
+	for _, c := range cases {
+		t.Run(c.name, func(t *testing.T) { assert.Equal(t, c.want, shell.FaultOf(c.container)) })
+	}
+}
+
+func certain(f shell.Fault) shell.Fault {
+	f.IsCertain = true
+	return f
+}
+
+func TestWordsThatAreNotSplit(t *testing.T) {
+	unsplit := func(word int, evidence string) shell.Fault {
+		return shell.Fault{Word: word, Problem: "a shell, each of its flags and its script must be separate items of the list", Evidence: evidence}
+	}
+	hasSpace := func(name string) shell.Fault {
+		return shell.Fault{
+			Problem:  "the program's name has a space; make each word an item of the list, or use sh -c",
+			Evidence: fmt.Sprintf("Kubernetes does not split %q", name),
+		}
+	}
+	long := "run " + strings.Repeat("x", 56)
+	checkFaults(t, []faultCase{
+		{"no command", command(), noFault},
+		{"only a launcher", command("tini", "--"), noFault},
+		{"a program", command("python", "-c a b"), noFault},
+		{"a shell without arguments", command("sh"), noFault},
+		{"a shell with its flag", command("/bin/sh -c", "true"), certain(unsplit(0, `there is no program named "/bin/sh -c"`))},
+		{"after a launcher", command("/sbin/tini", "--", "bash -c", "true"), certain(unsplit(2, `there is no program named "bash -c"`))},
+		{"an entry point may split the word", argsOnly("app", "sh -c", "true"), noFault},
+		{"a flag with its script", command("sh", "-c true"), certain(unsplit(1, `the shell refuses the option "-c true"`))},
+		{"a flag with its script after an entry point", argsOnly("app", "env", "sh", "-c true"), unsplit(2, `the shell refuses the option "-c true"`)},
+		{"a program with its arguments", command("python main.py"), hasSpace("python main.py")},
+		{"in a base image", argsOnly("alpine", "echo\thi"), hasSpace("echo\thi")},
+		{"a long word is cut", command(long + "y"), hasSpace(long)},
+		{"a variable for env", command("env", "A=b c", "run"), noFault},
+		{"a Windows path", command(`C:\Program Files\run`), noFault},
+	})
+}
+
+func TestMisplacedScripts(t *testing.T) {
+	noScript := func(word int, last string) shell.Fault {
+		return shell.Fault{Word: word, Problem: "the shell has -c but no script; add the script as the next item", Evidence: fmt.Sprintf("nothing follows %q", last)}
+	}
+	unread := func(word int, text string) shell.Fault {
+		return shell.Fault{Word: word, Problem: "the shell runs only the first item after -c; put the others into it", Evidence: fmt.Sprintf("the script never reads %q", text)}
+	}
+	secret := pod.EnvVar{Name: "S", ValueFrom: &pod.EnvVarSource{}}
+	checkFaults(t, []faultCase{
+		{"a script", command("sh", "-c", "echo a; echo b"), noFault},
+		{"a script file", command("sh", "run.sh", "a b"), noFault},
+		{"no script", command("sh", "-c", "-e"), certain(noScript(2, "-e"))},
+		{"an entry point may add the script", argsOnly("app", "sh", "-c"), noScript(1, "-c")},
+		{"no -c", command("sh", "-e", "echo a"), shell.Fault{
+			Word:     2,
+			Problem:  "the shell takes the script for a file name; put -c before it",
+			Evidence: `the shell looks for a file named "echo a"`,
+		}},
+		{"a word after the script", command("sh", "-c", "echo", "hello"), unread(3, "hello")},
+		{"a word after the script's name", command("env", "sh", "-ec", "echo", "--", "hello"), unread(5, "hello")},
+		{"only the script's name", command("sh", "-c", "echo", "sh"), noFault},
+		{"the script reads its arguments", command("sh", "-c", `echo "$1"`, "sh", "hello"), noFault},
+		{"an unknown value may read them", withEnv(command("sh", "-c", "echo $(S)", "hello"), secret), noFault},
+	})
+}
+
+func TestScriptsWithSyntaxErrors(t *testing.T) {
+	unclosed := func(line int) shell.Fault {
+		return shell.Fault{Word: 2, Problem: "the script has a syntax error", Evidence: fmt.Sprintf("line %d of the script: reached EOF without closing quote `'`", line)}
+	}
+	sh := func(text string) *pod.Container { return command("sh", "-c", text) }
+	withExtra := func(c *pod.Container, sources ...pod.EnvFromSource) *pod.Container {
+		c.Extra = &pod.ExtraContainer{EnvFrom: sources}
+		return c
+	}
+	secret := pod.EnvVar{Name: "S", ValueFrom: &pod.EnvVarSource{}}
+	checkFaults(t, []faultCase{
+		{"an open quote", sh("true\necho 'a"), certain(unclosed(2))},
+		{"after an entry point", argsOnly("app", "sh", "-c", "echo 'a"), unclosed(1)},
+		{"after a plain expansion", sh("echo ${A:-b} 'a"), certain(unclosed(1))},
+		{"after syntax that shells read differently", sh("echo `date` 'a"), unclosed(1)},
+		{"after an exit", sh("exit 0\necho 'a"), unclosed(2)},
+		{"a template", sh("echo {{ .A }} 'a"), noFault},
+		{"valid only in bash", sh("a=(1 2)"), noFault},
+		{"valid only in a POSIX shell", sh("let"), noFault},
+		{"in an expansion that a shell reads only when it runs", sh("a=(1); echo $((1 +))"), noFault},
+		{"a known value closes the quote", withEnv(sh("echo 'a$(Q)"), pod.EnvVar{Name: "Q", Value: "'"}), noFault},
+		{"an unknown value may close it", withEnv(sh("echo 'a$(S)"), secret), unclosed(1)},
+		{"an unknown value is not used", withEnv(sh("echo 'a$(T)"), secret), certain(unclosed(1))},
+		{"a value from envFrom may close it", withExtra(sh("echo 'a$(S)"), pod.EnvFromSource{}), unclosed(1)},
+		{"envFrom without a reference", withExtra(sh("echo 'a"), pod.EnvFromSource{}), certain(unclosed(1))},
+		{"a reference without envFrom", withExtra(sh("echo 'a$(S)")), certain(unclosed(1))},
+	})
+}
+
+func TestOperatorsWithoutAShell(t *testing.T) {
+	operator := func(word int, text string) shell.Fault {
+		return shell.Fault{
+			Word:     word,
+			Problem:  "no shell interprets this command; to use its syntax, write one script for sh -c",
+			Evidence: fmt.Sprintf("the program gets %q as an argument", text),
+		}
+	}
+	checkFaults(t, []faultCase{
+		{"and", command("make", "&&", "make", "test"), operator(1, "&&")},
+		{"a pipe", command("ls", "-l", "|", "wc"), operator(2, "|")},
+		{"a redirection at the end", command("run", "2>&1"), operator(1, "2>&1")},
+		{"a redirection with its file", command("run", ">", "/log"), operator(1, ">")},
+		{"after a script file", command("sh", "run.sh", "||", "true"), operator(2, "||")},
+		{"in the args", argsOnly("app", "a", "&&", "b"), operator(1, "&&")},
+		{"in the program's place", argsOnly("app", "&&", "b"), noFault},
+		{"a comparison", command("check", ">", "5"), noFault},
+		{"a symbol at the end", command("run", "|"), noFault},
+		{"within a text", command("echo", "&& more"), noFault},
+		{"a delimiter", command("cut", "-d", "|", "file"), noFault},
+		{"a long operator after a flag", command("ls", "-d", "&&", "pwd"), operator(2, "&&")},
+		{"after a delimiter", command("cut", "-d", "|", "file", "&&", "pwd"), operator(4, "&&")},
+		{"a program that passes it to a shell", command("ssh", "host", "a", "&&", "b"), noFault},
+		{"such a program after the operator", command("a", "&&", "ssh", "host"), operator(1, "&&")},
+	})
+}
