@@ -57,39 +57,64 @@ func PodSpec(o jobsim.Object) *pod.Spec {
 	return nil
 }
 
+// These suffixes stand for the generated parts of names.
+const (
+	slotPlaceholder = "-00000000" // the scheduled time, in the name of a CronJob's Job
+	podPlaceholder  = "-00000"    // the random characters in the name of a Job's pod
+)
+
 // Attempt returns the object's kind in lower case, the spec of its pods, and the first run in its
 // first pod. The caller fills in the container. The spec is nil if the object has no pods.
 func Attempt(o jobsim.Object) (kind string, spec *pod.Spec, a workload.Attempt) {
-	m := o.GetObjectMeta()
-	name := cmp.Or(m.Name, m.GenerateName+strings.Repeat("0", GeneratedLength))
-	a = workload.Attempt{
-		Namespace: cmp.Or(m.Namespace, sim.DefaultNamespace), Pod: name, Index: -1, Replica: 1, Run: 1, Try: 1,
-		Start: sim.DefaultStart, Rand: workload.NewRand(0),
+	meta := o.GetObjectMeta()
+	name := meta.Name
+	if name == "" {
+		name = meta.GenerateName + strings.Repeat("0", GeneratedLength)
 	}
-	var of *job.Spec
+	a = workload.Attempt{
+		Namespace: cmp.Or(meta.Namespace, sim.DefaultNamespace),
+		Pod:       name,
+		Index:     -1, // no completion index
+		Replica:   1,
+		Run:       1,
+		Try:       1,
+		Start:     sim.DefaultStart,
+		Rand:      workload.NewRand(0),
+	}
 	switch o := o.(type) {
 	case *pod.Pod:
-		a.SharedPID = !shell.IsInit(&o.Spec)
-		return "pod", &o.Spec, a
+		kind = "pod"
 	case *job.Job:
-		kind, of, a.Job = "job", &o.Spec, name
-	case *cronjob.CronJob: // the names of its Jobs end in the minute of their slot
-		kind, of, a.Job = "cronjob", &o.Spec.JobTemplate.Spec, name+"-00000000"
+		kind = "job"
+		moveIntoJob(&a, name, &o.Spec)
+	case *cronjob.CronJob:
+		kind = "cronjob"
+		moveIntoJob(&a, name+slotPlaceholder, &o.Spec.JobTemplate.Spec)
 	default:
 		return "", nil, a
 	}
-	a.Pod = a.Job + "-00000"
-	a.SharedPID = !shell.IsInit(&of.Template.Spec)
-	if of.CompletionMode != nil && *of.CompletionMode == job.Indexed {
-		a.Index, a.Pod = 0, a.Job+"-0-00000"
-	}
-	return kind, &of.Template.Spec, a
+	spec = PodSpec(o)
+	a.SharedPID = !shell.IsInit(spec)
+	return kind, spec, a
 }
 
-// Width returns how many pods the Job runs at once.
+// moveIntoJob makes a an attempt in the Job's first pod. It sets the names and the completion index.
+func moveIntoJob(a *workload.Attempt, jobName string, spec *job.Spec) {
+	a.Job = jobName
+	a.Pod = jobName + podPlaceholder
+	if spec.CompletionMode != nil && *spec.CompletionMode == job.Indexed {
+		a.Index = 0
+		a.Pod = jobName + "-0" + podPlaceholder
+	}
+}
+
+// Width returns how many pods the Job runs at once. The result is at least 1.
 func Width(spec *job.Spec) int32 {
-	parallelism := field.ValueOr(spec.Parallelism, 1)
-	return max(1, min(parallelism, field.ValueOr(spec.Completions, parallelism)))
+	width := field.ValueOr(spec.Parallelism, 1)
+	if spec.Completions != nil {
+		width = min(width, *spec.Completions)
+	}
+	return max(1, width)
 }
 
 // IsWorkQueue reports whether the Job's pods divide the work themselves, so that an extra pod
@@ -99,7 +124,8 @@ func IsWorkQueue(spec *job.Spec) bool { return spec.Completions == nil && Width(
 // Scheduled returns the first n times at which the CronJob is due, after the time from and up to
 // the time to. It returns nil if cron is nil.
 func Scheduled(rules cronjob.Controller, cron *cronjob.CronJob, from, to time.Time, n int) []time.Time {
-	slots, err := rules.Slots(cron, cronjob.Interval{From: from.Add(1), To: to})
+	justAfterFrom := from.Add(time.Nanosecond)
+	slots, err := rules.Slots(cron, cronjob.Interval{From: justAfterFrom, To: to})
 	if err != nil { // there is no CronJob, or it never fires
 		return nil
 	}
@@ -108,7 +134,8 @@ func Scheduled(rules cronjob.Controller, cron *cronjob.CronJob, from, to time.Ti
 		if len(times) == n {
 			break
 		}
-		if slot.Outcome != cronjob.SlotIsLeftOut && slot.Outcome != cronjob.SlotNameIsTaken {
+		canGetJob := slot.Outcome != cronjob.SlotIsLeftOut && slot.Outcome != cronjob.SlotNameIsTaken
+		if canGetJob {
 			times = append(times, slot.Time)
 		}
 	}

@@ -45,16 +45,31 @@ func RunTime(o jobsim.Object) (time.Duration, error) {
 // the entry points whose objects arrive after the workload is built.
 func RunTimeIn(c *sim.Cluster, a workload.Attempt) time.Duration {
 	p := c.Pod(a.Namespace, a.Pod)
-	if p == nil || !slices.ContainsFunc(p.Spec.Containers, func(regular pod.Container) bool { return regular.Name == a.Container }) {
+	if p == nil {
+		return 0
+	}
+	isRegular := slices.ContainsFunc(p.Spec.Containers, func(regular pod.Container) bool {
+		return regular.Name == a.Container
+	})
+	if !isRegular {
 		return 0
 	}
 	var source jobsim.Object = p
 	if j := c.Job(a.Namespace, a.Job); j != nil {
-		source = j
-		if owner := j.ControllerOf(); owner != nil && owner.Kind == cronjob.Kind && c.CronJob(a.Namespace, owner.Name) != nil {
-			source = c.CronJob(a.Namespace, owner.Name)
-		}
+		source = cronJobOrSelf(c, j)
 	}
 	d, _ := RunTime(source) // an invalid value describes nothing
 	return d
+}
+
+// cronJobOrSelf returns the CronJob that controls the Job, or the Job if the cluster has no such CronJob.
+func cronJobOrSelf(c *sim.Cluster, j *job.Job) jobsim.Object {
+	owner := j.ControllerOf()
+	if owner == nil || owner.Kind != cronjob.Kind {
+		return j
+	}
+	if cron := c.CronJob(j.Namespace, owner.Name); cron != nil {
+		return cron
+	}
+	return j
 }
