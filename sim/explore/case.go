@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -40,8 +39,13 @@ type strike struct {
 	order  int // the position of the Moment in that run, from 1
 }
 
+// String returns the strike's part of the name of a case, such as "oom@2m:pod=2".
 func (s strike) String() string {
-	text := s.Name + "@" + cmp.Or(s.moment, legible.TrimZeros(s.at.String()))
+	when := s.moment
+	if when == "" {
+		when = legible.TrimZeros(s.at.String())
+	}
+	text := s.Name + "@" + when
 	if s.job != "" {
 		text += ":job=" + s.job
 	}
@@ -57,20 +61,36 @@ func (s strike) String() string {
 	return text
 }
 
+// isTimedFromJob reports whether the strike happens at a time that counts from the creation of its Job.
+func (s strike) isTimedFromJob() bool {
+	hasJob := s.On != beforeSchedule && s.On != EachMoment
+	return hasJob && s.moment == ""
+}
+
+// String returns the name of the case.
 func (h history) String() string {
 	parts := legible.Each(h.strikes, strike.String)
 	if h.ignoreTerm {
 		parts = append(parts, ignoreSIGTERM)
 	}
-	return cmp.Or(strings.Join(parts, "+"), undisturbed)
+	if len(parts) == 0 {
+		return undisturbed
+	}
+	return strings.Join(parts, "+")
 }
 
-// parseHistory is the inverse of history.String.
+// followedBy returns a copy of the case with s as a further disruption.
+func (h history) followedBy(s strike) history {
+	h.strikes = slices.Concat(h.strikes, []strike{s})
+	return h
+}
+
+// parseHistory parses the name of a case. It is the inverse of history.String.
 func parseHistory(name string, known []Disruption) (history, error) {
 	var h history
 	for part := range strings.SplitSeq(name, "+") {
 		switch part {
-		case undisturbed:
+		case undisturbed: // adds nothing
 		case ignoreSIGTERM:
 			h.ignoreTerm = true
 		default:
@@ -84,36 +104,53 @@ func parseHistory(name string, known []Disruption) (history, error) {
 	return h, nil
 }
 
-func parseStrike(text string, known []Disruption) (s strike, err error) {
+// parseStrike parses one disruption in the name of a case, such as "oom@2m:pod=2". The disruption must
+// be a known or an [Extra] one.
+func parseStrike(text string, known []Disruption) (strike, error) {
 	fields := strings.Split(text, ":")
-	name, at, _ := strings.Cut(fields[0], "@")
-	s.Disruption = new(find(slices.Concat(known, Extra()), name))
-	if s.Do == nil {
-		return s, unknownDisruption(name, known)
+	name, when, _ := strings.Cut(fields[0], "@")
+	d := find(slices.Concat(known, Extra()), name)
+	if d.Do == nil {
+		return strike{}, unknownDisruption(name, known)
 	}
-	if validMoment.MatchString(at) && s.On.hasMoments() {
-		s.moment = at
-	} else if s.at, err = time.ParseDuration(at); err != nil || s.at < 0 {
-		return s, fmt.Errorf("%s must have a time, as in %[1]s@30s", name)
+	s := strike{Disruption: &d}
+	if d.On.hasMoments() && validMoment.MatchString(when) {
+		s.moment = when
+	} else {
+		at, err := time.ParseDuration(when)
+		if err != nil || at < 0 {
+			return strike{}, fmt.Errorf("%s must have a time, as in %s@30s", name, name)
+		}
+		s.at = at
 	}
-	for _, field := range fields[1:] {
-		key, value, _ := strings.Cut(field, "=")
-		switch n, _ := strconv.Atoi(value); {
-		case key == "job":
-			s.job = value
-		case key == "container":
-			s.container = value
-		case key == "nth" && n > 0:
-			s.nth = n - 1
-		case key == "pod" && n > 0:
-			s.pod = n - 1
-		default:
-			return s, fmt.Errorf("%q must be job=NAME, nth=N, pod=N or container=NAME, with N from 1", field)
+	for _, qualifier := range fields[1:] {
+		if err := s.setQualifier(qualifier); err != nil {
+			return strike{}, err
 		}
 	}
 	return s, nil
 }
 
+// setQualifier parses a qualifier, such as "pod=2", and sets the field that it names.
+func (s *strike) setQualifier(qualifier string) error {
+	key, value, _ := strings.Cut(qualifier, "=")
+	number, _ := strconv.Atoi(value) // 0 if the value is not a number
+	switch {
+	case key == "job":
+		s.job = value
+	case key == "container":
+		s.container = value
+	case key == "nth" && number > 0:
+		s.nth = number - 1
+	case key == "pod" && number > 0:
+		s.pod = number - 1
+	default:
+		return fmt.Errorf("%q must be job=NAME, nth=N, pod=N or container=NAME, with N from 1", qualifier)
+	}
+	return nil
+}
+
+// unknownDisruption returns the error for a name that none of the known disruptions has.
 func unknownDisruption(name string, known []Disruption) error {
 	names := legible.Each(known, func(d Disruption) string { return d.Name })
 	return fmt.Errorf("unknown failure %q: supported values: %s", name, strings.Join(names, ", "))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -59,6 +60,14 @@ func (s Scope) hasMoments() bool {
 	return s == EachJob || s == EachPod || s == EachContainer || s == EachMoment
 }
 
+// hasPod reports whether a disruption with this scope acts on one pod.
+func (s Scope) hasPod() bool { return s == EachPod || s == EachContainer }
+
+// hasContainer reports whether a disruption with this scope acts on one container.
+func (s Scope) hasContainer() bool {
+	return s == EachContainer || s == beforeEachContainer || s == beforeEachOfSeveral
+}
+
 // A Target names the objects that a [Disruption] acts on.
 type Target struct {
 	// Namespace and Job identify the Job, by the name that it has in this run.
@@ -81,6 +90,9 @@ const (
 	nodeOutage = 10 * time.Minute
 )
 
+// exitKilled is the exit code of a process that SIGKILL has ended.
+const exitKilled = 128 + 9
+
 // Transient returns the built-in failures that go away by themselves:
 //
 //	fail       a container exits with code 1, once
@@ -99,18 +111,18 @@ const (
 // If [sim.Config.Nodes] is empty, a spare node joins the cluster whenever a node fails.
 func Transient() []Disruption {
 	return []Disruption{
-		{"fail", "a container fails once", EachContainer, kill(1, "")},
-		{"oom", "a container is OOM-killed", EachContainer, kill(137, pod.ReasonOOMKilled)},
-		{"pull", "image pulls fail for 5m", BeforeEachPod, failPulls(outage)},
-		{"no-room", "no node has room for 5m", BeforeEachPod, fillNodes(outage)},
-		{"drain", "a node is drained", EachPod, failNode(drain, (*sim.Cluster).Uncordon)},
-		{"evict", "a node runs low on memory", EachPod, evict},
-		{"preempt", "a spot node is reclaimed", EachPod, failNode(shutDown, (*sim.Cluster).RecoverNode)},
-		{"delete", "a pod is deleted", EachPod, func(c *sim.Cluster, t Target) error { return c.DeletePod(t.Namespace, t.Pod, nil) }},
-		{"lose-node", "a node is lost for 10m", EachPod, failNode(loseNode, (*sim.Cluster).RecoverNode)},
-		{"suspend", "the Job is suspended for 5m", EachJob, suspend},
-		{"restart", "the Job controller restarts", EachJob, func(c *sim.Cluster, _ Target) error { return c.RestartJobController() }},
-		{"cron-down", "CronJob controller down 5m", beforeSchedule, stopCronJobs},
+		{Name: "fail", Text: "a container fails once", On: EachContainer, Do: kill(1, "")},
+		{Name: "oom", Text: "a container is OOM-killed", On: EachContainer, Do: kill(exitKilled, pod.ReasonOOMKilled)},
+		{Name: "pull", Text: "image pulls fail for 5m", On: BeforeEachPod, Do: failPulls(outage)},
+		{Name: "no-room", Text: "no node has room for 5m", On: BeforeEachPod, Do: fillNodes(outage)},
+		{Name: "drain", Text: "a node is drained", On: EachPod, Do: failNode(drain, (*sim.Cluster).Uncordon)},
+		{Name: "evict", Text: "a node runs low on memory", On: EachPod, Do: evict},
+		{Name: "preempt", Text: "a spot node is reclaimed", On: EachPod, Do: failNode(shutDown, (*sim.Cluster).RecoverNode)},
+		{Name: "delete", Text: "a pod is deleted", On: EachPod, Do: deletePod},
+		{Name: "lose-node", Text: "a node is lost for 10m", On: EachPod, Do: failNode(loseNode, (*sim.Cluster).RecoverNode)},
+		{Name: "suspend", Text: "the Job is suspended for 5m", On: EachJob, Do: suspend},
+		{Name: "restart", Text: "the Job controller restarts", On: EachJob, Do: restartJobController},
+		{Name: "cron-down", Text: "CronJob controller down 5m", On: beforeSchedule, Do: stopCronJobs},
 	}
 }
 
@@ -121,11 +133,12 @@ func Transient() []Disruption {
 //	bad-image    no image of the Job can be pulled
 //	node-gone    a pod's node is cut off for good, and nobody removes it
 func Lasting() []Disruption {
+	failsAtOnce := workload.After(time.Second, workload.Fail())
 	return []Disruption{
-		{"fail-always", "a container always fails", beforeEachContainer, override(workload.After(time.Second, workload.Fail()))},
-		{"hang", "a container hangs", beforeEachContainer, override(workload.Hang())},
-		{"bad-image", "an image can't be pulled", BeforeEachPod, failPulls(forever)},
-		{"node-gone", "a node is lost for good", EachPod, failNode(loseNode, nil)},
+		{Name: "fail-always", Text: "a container always fails", On: beforeEachContainer, Do: override(failsAtOnce)},
+		{Name: "hang", Text: "a container hangs", On: beforeEachContainer, Do: override(workload.Hang())},
+		{Name: "bad-image", Text: "an image can't be pulled", On: BeforeEachPod, Do: failPulls(forever)},
+		{Name: "node-gone", Text: "a node is lost for good", On: EachPod, Do: failNode(loseNode, nil)},
 	}
 }
 
@@ -159,106 +172,146 @@ func isRefusal(err error) bool {
 	return refused || errors.Is(err, errNoTarget)
 }
 
-// after schedules the end of a failure. By then its object may be gone.
-func after(c *sim.Cluster, d time.Duration, end func(*sim.Cluster) error) {
+// endAfter schedules the end of a failure that lasts for d, unless d is forever. It ignores a refusal,
+// because the object may be gone by then.
+func endAfter(c *sim.Cluster, d time.Duration, end func(*sim.Cluster) error) {
 	if d == forever {
 		return
 	}
 	c.At(c.Elapsed()+d, func(c *sim.Cluster) error {
-		if err := end(c); !isRefusal(err) {
-			return err
+		err := end(c)
+		if isRefusal(err) {
+			return nil
 		}
-		return nil
+		return err
 	})
 }
 
+// kill returns a disruption that ends the target's container with that exit code and reason.
 func kill(exitCode int32, reason string) func(*sim.Cluster, Target) error {
 	return func(c *sim.Cluster, t Target) error {
 		return c.KillContainer(t.Namespace, t.Pod, t.Container, exitCode, reason)
 	}
 }
 
+// override returns a disruption that makes all later runs of the target's container behave like w.
 func override(w workload.Workload) func(*sim.Cluster, Target) error {
 	return func(_ *sim.Cluster, t Target) error { return t.trial.work.override(t, w) }
 }
 
+// failPulls returns a disruption that makes the image pulls of the target's Job fail for that long.
 func failPulls(d time.Duration) func(*sim.Cluster, Target) error {
 	return func(c *sim.Cluster, t Target) error {
-		t.trial.work.pulls = append(t.trial.work.pulls, pullOutage{t.Namespace, t.jobs(), c.Now(), d})
+		work := &t.trial.work
+		work.pulls = append(work.pulls, pullOutage{namespace: t.Namespace, jobs: t.jobs(), from: c.Now(), length: d})
 		return nil
 	}
 }
 
-// failNode returns a disruption of the target's node. If end is nil, the node never recovers.
+// failNode returns a disruption that adds a spare node, and calls begin to make the target's node fail.
+// After nodeOutage it calls end with the node's name. If end is nil, the node never recovers.
 func failNode(begin func(*sim.Cluster, Target) error, end func(*sim.Cluster, string) error) func(*sim.Cluster, Target) error {
 	return func(c *sim.Cluster, t Target) error {
 		if end != nil {
-			after(c, nodeOutage, func(c *sim.Cluster) error { return end(c, t.Node) })
+			endAfter(c, nodeOutage, func(c *sim.Cluster) error { return end(c, t.Node) })
 		}
-		return errors.Join(t.trial.addSpare(c), begin(c, t))
+		spareErr := t.trial.addSpare(c)
+		return errors.Join(spareErr, begin(c, t))
 	}
 }
 
+// shutDown shuts down the target's node with the default grace period.
 func shutDown(c *sim.Cluster, t Target) error { return c.ShutdownNode(t.Node, 0) }
 
 func loseNode(c *sim.Cluster, t Target) error { return c.LoseNode(t.Node) }
 
+// deletePod deletes the target's pod with the pod's own grace period.
+func deletePod(c *sim.Cluster, t Target) error { return c.DeletePod(t.Namespace, t.Pod, nil) }
+
+func restartJobController(c *sim.Cluster, _ Target) error { return c.RestartJobController() }
+
 // drain drains the target's node, and notes if a PodDisruptionBudget keeps the target's pod on it.
 func drain(c *sim.Cluster, t Target) error {
-	err := c.DrainNode(t.Node)
-	if p := c.Pod(t.Namespace, t.Pod); err == nil && p != nil && p.DeletionTimestamp == nil {
-		t.trial.pods[podName{t.Namespace, t.Pod}].job.blocksDrain = true
+	if err := c.DrainNode(t.Node); err != nil {
+		return err
 	}
-	return err
-}
-
-func evict(c *sim.Cluster, t Target) error {
-	return errors.Join(t.trial.addSpare(c), c.EvictPod(t.Namespace, t.Pod, sim.Memory))
-}
-
-// fillNodes returns a disruption that fills the cluster for that long.
-func fillNodes(d time.Duration) func(*sim.Cluster, Target) error {
-	return func(c *sim.Cluster, t Target) error { return fill(c, t, d) }
-}
-
-// fill stands for a full cluster. It cordons the nodes, which any scheduler can see. If that
-// would not keep the Job's pods out, it also takes away the nodes' room.
-func fill(c *sim.Cluster, t Target, d time.Duration) error {
-	spec := &c.Job(t.Namespace, t.Job).Spec.Template.Spec
-	passesCordon := spec.NodeName != "" || slices.ContainsFunc(spec.Tolerations, func(t pod.Toleration) bool {
-		return t.Tolerates("node.kubernetes.io/unschedulable", "", pod.NoSchedule)
-	})
-	for node := range c.EachObject("Node", "") {
-		name := node.GetObjectMeta().Name
-		err := c.UpdateNode(name, func(n *sim.Node) {
-			if !n.Unschedulable {
-				after(c, d, func(c *sim.Cluster) error { return c.Uncordon(name) })
-			}
-			n.Unschedulable = true
-		})
-		if err == nil && passesCordon {
-			after(c, d, func(c *sim.Cluster) error { return hidden.Of(c).SetFull(name, false) })
-			err = hidden.Of(c).SetFull(name, true)
-		}
-		if err != nil {
-			return err
-		}
+	p := c.Pod(t.Namespace, t.Pod)
+	staysOnNode := p != nil && p.DeletionTimestamp == nil
+	if staysOnNode {
+		t.trial.pod(t.Namespace, t.Pod).job.blocksDrain = true
 	}
 	return nil
 }
 
-func suspend(c *sim.Cluster, t Target) error {
-	if is := c.Job(t.Namespace, t.Job).Spec.Suspend; is != nil && *is {
-		return errNoTarget
-	}
-	set := func(c *sim.Cluster, to bool) error {
-		return c.UpdateJob(t.Namespace, t.Job, func(j *job.Job) { j.Spec.Suspend = &to })
-	}
-	after(c, outage, func(c *sim.Cluster) error { return set(c, false) })
-	return set(c, true)
+// evict adds a spare node, and makes the kubelet evict the target's pod for lack of memory.
+func evict(c *sim.Cluster, t Target) error {
+	spareErr := t.trial.addSpare(c)
+	return errors.Join(spareErr, c.EvictPod(t.Namespace, t.Pod, sim.Memory))
 }
 
+// fillNodes returns a disruption that stands for a cluster that is full for that long. It cordons the
+// nodes, which any scheduler can see. If that would not keep the Job's pods out, it also takes away the
+// nodes' room.
+func fillNodes(d time.Duration) func(*sim.Cluster, Target) error {
+	return func(c *sim.Cluster, t Target) error {
+		spec := &c.Job(t.Namespace, t.Job).Spec.Template.Spec
+		cordonIsEnough := !ignoresCordon(spec)
+		for node := range c.EachObject("Node", "") {
+			name := node.GetObjectMeta().Name
+			if err := cordonFor(c, name, d); err != nil {
+				return err
+			}
+			if cordonIsEnough {
+				continue
+			}
+			if err := markFullFor(c, name, d); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+}
+
+// ignoresCordon reports whether a pod with that spec can be placed on a cordoned node.
+func ignoresCordon(spec *pod.Spec) bool {
+	if spec.NodeName != "" { // the pod bypasses the scheduler
+		return true
+	}
+	return slices.ContainsFunc(spec.Tolerations, func(t pod.Toleration) bool {
+		return t.Tolerates("node.kubernetes.io/unschedulable", "", pod.NoSchedule)
+	})
+}
+
+// cordonFor cordons the named node for that long. A node that is cordoned already stays cordoned.
+func cordonFor(c *sim.Cluster, name string, d time.Duration) error {
+	return c.UpdateNode(name, func(n *sim.Node) {
+		if !n.Unschedulable {
+			endAfter(c, d, func(c *sim.Cluster) error { return c.Uncordon(name) })
+		}
+		n.Unschedulable = true
+	})
+}
+
+// markFullFor takes away the named node's room for new pods for that long.
+func markFullFor(c *sim.Cluster, name string, d time.Duration) error {
+	endAfter(c, d, func(c *sim.Cluster) error { return hidden.Of(c).SetFull(name, false) })
+	return hidden.Of(c).SetFull(name, true)
+}
+
+// suspend suspends the target's Job for the time outage. It refuses a Job that is suspended already.
+func suspend(c *sim.Cluster, t Target) error {
+	isSuspended := field.ValueOr(c.Job(t.Namespace, t.Job).Spec.Suspend, false)
+	if isSuspended {
+		return errNoTarget
+	}
+	endAfter(c, outage, func(c *sim.Cluster) error {
+		return c.UpdateJob(t.Namespace, t.Job, func(j *job.Job) { j.Spec.Suspend = new(false) })
+	})
+	return c.UpdateJob(t.Namespace, t.Job, func(j *job.Job) { j.Spec.Suspend = new(true) })
+}
+
+// stopCronJobs stops the CronJob controller for the time outage.
 func stopCronJobs(c *sim.Cluster, _ Target) error {
-	after(c, outage, (*sim.Cluster).StartCronJobController)
+	endAfter(c, outage, (*sim.Cluster).StartCronJobController)
 	return c.StopCronJobController()
 }

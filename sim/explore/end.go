@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -68,37 +69,59 @@ func (t *Trial) Over(ids ...ID) bool {
 	if c == nil {
 		return false
 	}
-	if c.Planned() > 0 || t.hadPlans {
-		t.plansEnded = c.Elapsed()
-	}
-	t.hadPlans = c.Planned() > 0
+	t.notePlans()
 	done, err := c.Done()
-	_, hasSchedule := errors.AsType[*sim.EndlessError](err)
-	next, pending := c.Next()
-	if done && !hasSchedule || !pending {
+	_, keepsScheduling := errors.AsType[*sim.EndlessError](err) // a CronJob creates Jobs forever
+	next, hasNext := c.Next()
+	cameToRest := done && !keepsScheduling
+	if cameToRest || !hasNext {
 		t.idleAt = t.revisions
 	}
 	if t.isIdle() {
 		return true
 	}
-	if next == c.Elapsed() {
+	if next == c.Elapsed() { // more happens in this instant
 		return false
 	}
 	subjects, err := t.selected(ids)
-	if err != nil { // the object may be created later
+	if err != nil { // a planned function may still create the object
 		return c.Planned() == 0
 	}
 	if slices.ContainsFunc(subjects, t.exceedsLimit) {
 		return true
 	}
-	isOpen := func(s *subject) bool {
-		if j := s.first(); j != nil && j.ended != forever {
-			return next-j.ended-cleanUp <= gracePeriod(j.spec())
-		}
-		// Without a CronJob, the cluster itself notices when a Job is stuck.
-		return !hasSchedule || !t.standsStill(s) || !t.wasDue(s)
+	if c.Planned() > 0 || len(subjects) == 0 {
+		return false
 	}
-	return c.Planned() == 0 && len(subjects) > 0 && !slices.ContainsFunc(subjects, isOpen)
+	for _, s := range subjects {
+		if !t.fateIsKnown(s, next, keepsScheduling) {
+			return false
+		}
+	}
+	return true
+}
+
+// notePlans advances plansEnded if a function of [sim.Cluster.At] is pending, or was at the previous call.
+func (t *Trial) notePlans() {
+	hasPlans := t.cluster.Planned() > 0
+	if hasPlans || t.hadPlans {
+		t.plansEnded = t.cluster.Elapsed()
+	}
+	t.hadPlans = hasPlans
+}
+
+// fateIsKnown reports whether running the cluster further cannot change the subject's outcome. next is
+// the time of the cluster's next task. keepsScheduling is set if a CronJob creates Jobs forever.
+func (t *Trial) fateIsKnown(s *subject, next time.Duration, keepsScheduling bool) bool {
+	if j := s.first(); j != nil && j.hasEnded() {
+		// The Job's pods may run on until they are deleted and their grace period is over.
+		sinceCleanUp := next - j.ended - cleanUp
+		return sinceCleanUp > gracePeriod(j.spec())
+	}
+	if !keepsScheduling { // the cluster itself notices when a Job is stuck
+		return false
+	}
+	return t.standsStill(s) && t.wasDue(s)
 }
 
 // isIdle reports whether the cluster has said that nothing more will happen, and has not changed since.
@@ -112,23 +135,30 @@ func (t *Trial) selected(ids []ID) ([]*subject, error) {
 	subjects := make([]*subject, len(ids))
 	for i, id := range ids {
 		id.Namespace = cmp.Or(id.Namespace, sim.DefaultNamespace)
-		if subjects[i] = t.byID[id]; subjects[i] == nil {
+		subjects[i] = t.byID[id]
+		if subjects[i] == nil {
 			return nil, fmt.Errorf("explore: the case has no %s", id)
 		}
 	}
 	return subjects, nil
 }
 
+// exceedsLimit reports whether the run has taken too much work to wait any longer for the subject's fate.
 func (t *Trial) exceedsLimit(s *subject) bool {
-	if t.laterRevisions > maxRevisionsBefore || len(t.happened) > 0 && t.laterRevisions > maxRevisionsAfter {
+	laterRunsLimit := maxRevisionsBefore
+	if len(t.happened) > 0 {
+		laterRunsLimit = maxRevisionsAfter
+	}
+	if t.laterRevisions > laterRunsLimit {
 		return true
 	}
 	j := s.first()
-	if j == nil || j.ended != forever {
+	if j == nil || j.hasEnded() {
 		return false
 	}
-	pods := max(j.width, field.ValueOr(j.Spec.Completions, 1))
-	return j.steps > maxJobSteps || int64(j.revisions) > maxRevisions+revisionsPerPod*int64(pods)
+	neededPods := max(j.width, field.ValueOr(j.Spec.Completions, 1))
+	revisionLimit := maxRevisions + revisionsPerPod*int64(neededPods)
+	return j.steps > maxJobSteps || int64(j.revisions) > revisionLimit
 }
 
 // lastChange returns when the subject's Job last changed, or something planned last happened.
@@ -143,7 +173,8 @@ func (t *Trial) lastChange(s *subject) time.Duration {
 // standsStill reports whether the subject is blocked, and has been unchanged for so long that no
 // eviction can be pending.
 func (t *Trial) standsStill(s *subject) bool {
-	return t.cluster.Elapsed()-t.lastChange(s) > s.evictionDelay() && t.isBlocked(s)
+	unchangedFor := t.cluster.Elapsed() - t.lastChange(s)
+	return unchangedFor > s.evictionDelay() && t.isBlocked(s)
 }
 
 // isStuck reports whether the subject's unfinished Job will never end.
@@ -151,8 +182,9 @@ func (t *Trial) isStuck(s *subject) bool {
 	if t.isIdle() || t.standsStill(s) {
 		return true
 	}
-	now := t.cluster.Elapsed()
-	return t.isBlocked(s) && !t.cluster.ChangeDue(now+min(s.evictionDelay(), forever-now))
+	// The Job has changed recently, so an eviction from a lost node could still unblock it.
+	latestEviction := addCapped(t.cluster.Elapsed(), s.evictionDelay())
+	return t.isBlocked(s) && !t.cluster.ChangeDue(latestEviction)
 }
 
 // isBlocked reports whether nothing is planned, and the subject's Job cannot go on by itself.
@@ -161,22 +193,32 @@ func (t *Trial) isBlocked(s *subject) bool {
 		return false
 	}
 	j := s.first()
-	return j == nil || !t.cluster.JobGoesOn(j.Namespace, j.Name) && !t.waitsItsTurn(j)
+	if j == nil { // the CronJob has created no Job
+		return true
+	}
+	return !t.cluster.JobGoesOn(j.Namespace, j.Name) && !t.waitsForRoom(j)
 }
 
 // evictionDelay returns a time within which the subject's pods are evicted from a lost node.
 func (s *subject) evictionDelay() time.Duration {
 	var tolerated time.Duration
 	for _, toleration := range s.spec.Template.Spec.Tolerations {
-		tolerated = max(tolerated, apitime.Seconds(field.ValueOr(toleration.TolerationSeconds, 0)))
+		if toleration.TolerationSeconds != nil {
+			tolerated = max(tolerated, apitime.Seconds(*toleration.TolerationSeconds))
+		}
 	}
-	return stuckAfter + min(tolerated, forever-stuckAfter)
+	return addCapped(stuckAfter, tolerated)
 }
 
 // wasDue reports whether the subject is a Job, or a CronJob that has been due since its last change.
 // Only then has a case shown what a stuck Job does to the next run.
 func (t *Trial) wasDue(s *subject) bool {
-	return s.cron == nil || len(t.scheduled(s, t.lastChange(s), t.cluster.Elapsed()-time.Minute, 1)) > 0
+	if s.cron == nil {
+		return true
+	}
+	aMinuteAgo := t.cluster.Elapsed() - time.Minute // the controller has had time to react
+	dueTimes := t.scheduled(s, t.lastChange(s), aMinuteAgo, 1)
+	return len(dueTimes) > 0
 }
 
 // scheduled returns the first n times at which a CronJob is due between two virtual times.
@@ -184,19 +226,33 @@ func (t *Trial) scheduled(s *subject, from, to time.Duration, n int) []time.Time
 	return firstrun.Scheduled(t.cronRules, s.cron, t.start.Add(from), t.start.Add(to), n)
 }
 
-// waitsItsTurn reports whether the Job may be waiting for room that another Job will free.
-func (t *Trial) waitsItsTurn(j *jobTrace) bool {
+// waitsForRoom reports whether the Job may be waiting for room that another Job will free.
+func (t *Trial) waitsForRoom(j *jobTrace) bool {
 	c := t.cluster
-	isRefused := c.WaitOf(job.Kind, j.Namespace, j.Name).Reason != ""
-	isUnscheduled := slices.ContainsFunc(c.PodsOf(j.Namespace, j.Name), func(p *pod.Pod) bool { return p.Spec.NodeName == "" })
-	if !isRefused && !isUnscheduled {
+	cannotCreatePods := c.WaitOf(job.Kind, j.Namespace, j.Name).Reason != ""
+	pods := c.PodsOf(j.Namespace, j.Name)
+	hasUnscheduledPod := slices.ContainsFunc(pods, func(p *pod.Pod) bool { return p.Spec.NodeName == "" })
+	if !cannotCreatePods && !hasUnscheduledPod {
 		return false
 	}
 	return slices.ContainsFunc(t.jobs, func(other *jobTrace) bool {
-		return other.ended == forever && c.JobGoesOn(other.Namespace, other.Name)
+		return !other.hasEnded() && c.JobGoesOn(other.Namespace, other.Name)
 	})
 }
 
+// gracePeriod returns the termination grace period of pods with that spec.
 func gracePeriod(spec *pod.Spec) time.Duration {
-	return apitime.Seconds(field.ValueOr(spec.TerminationGracePeriodSeconds, pod.DefaultTerminationGracePeriodSeconds))
+	seconds := field.ValueOr(spec.TerminationGracePeriodSeconds, pod.DefaultTerminationGracePeriodSeconds)
+	return apitime.Seconds(seconds)
+}
+
+// forever is the length of a period that never ends, and the time of an event that never happens.
+const forever time.Duration = math.MaxInt64
+
+// addCapped returns at + d, or forever if the sum would overflow. at must not be negative.
+func addCapped(at, d time.Duration) time.Duration {
+	if d > forever-at {
+		return forever
+	}
+	return at + d
 }

@@ -28,30 +28,36 @@ const (
 // The first two go away by themselves, and the others last.
 func Extra() []Disruption {
 	return []Disruption{
-		{"dependency", "a dependency is down for 3m", beforeJob, failDependency},
-		{"slow-sidecar", "sidecars ignore SIGTERM", beforeJobWithSidecar, slowSidecars},
-		{"no-room-ever", "no node ever has room", beforeJob, everyJob(fillNodes(forever))},
-		{"no-exit", "one container never exits", beforeEachOfSeveral, override(workload.Hang())},
-		{"hang-all", "every run hangs", beforeFirstRun, everyJob(hangFirstContainer)},
-		{"bad-image-all", "no run can pull its image", beforeFirstRun, everyJob(failPulls(forever))},
+		{Name: "dependency", Text: "a dependency is down for 3m", On: beforeJob, Do: failDependency},
+		{Name: "slow-sidecar", Text: "sidecars ignore SIGTERM", On: beforeJobWithSidecar, Do: slowSidecars},
+		{Name: "no-room-ever", Text: "no node ever has room", On: beforeJob, Do: everyJob(fillNodes(forever))},
+		{Name: "no-exit", Text: "one container never exits", On: beforeEachOfSeveral, Do: override(workload.Hang())},
+		{Name: "hang-all", Text: "every run hangs", On: beforeFirstRun, Do: everyJob(hangFirstContainer)},
+		{Name: "bad-image-all", Text: "no run can pull its image", On: beforeFirstRun, Do: everyJob(failPulls(forever))},
 	}
 }
 
 // builtIn returns every built-in failure.
 func builtIn() []Disruption { return slices.Concat(All(), Extra()) }
 
+// failDependency makes the runs of the Job's regular containers fail for the time dependencyOutage.
 func failDependency(c *sim.Cluster, t Target) error {
+	work := &t.trial.work
+	until := c.Now().Add(dependencyOutage)
 	for _, container := range c.Job(t.Namespace, t.Job).Spec.Template.Spec.Containers {
-		t.trial.work.downtimes = append(t.trial.work.downtimes, downtime{t.Namespace, t.Job, container.Name, c.Now().Add(dependencyOutage)})
+		down := downtime{namespace: t.Namespace, job: t.Job, container: container.Name, until: until}
+		work.downtimes = append(work.downtimes, down)
 	}
 	return nil
 }
 
+// hangFirstContainer makes all later runs of the Job's first regular container hang.
 func hangFirstContainer(c *sim.Cluster, t Target) error {
 	t.Container = c.Job(t.Namespace, t.Job).Spec.Template.Spec.Containers[0].Name
 	return t.trial.work.override(t, workload.Hang())
 }
 
+// slowSidecars makes sidecars ignore SIGTERM, unless their workload or command says how they respond.
 func slowSidecars(_ *sim.Cluster, t Target) error {
 	t.trial.work.sidecarsIgnoreTerm = true
 	return nil

@@ -92,49 +92,76 @@ func (t *Trial) Outcomes(ids ...ID) ([]Outcome, error) {
 	t.Over(ids...) // notices if the cluster is idle
 	t.outcomes = nil
 	for _, s := range subjects {
-		t.outcomes = append(t.outcomes, t.judge(s))
+		t.outcomes = append(t.outcomes, t.outcomeOf(s))
 	}
 	return slices.Clone(t.outcomes), nil
 }
 
-func (t *Trial) judge(s *subject) Outcome {
-	o := Outcome{ID: s.ID, Until: t.cluster.Elapsed()}
-	add := func(c Consequence, holds bool) {
-		if holds {
-			o.Consequences = append(o.Consequences, c)
-		}
-	}
+// outcomeOf returns the subject's outcome so far.
+func (t *Trial) outcomeOf(s *subject) Outcome {
 	j := s.first()
 	if j == nil {
-		neverStarts := t.isIdle() || t.standsStill(s) && t.wasDue(s)
-		add(NeverStarts, neverStarts)
-		add(Unknown, !neverStarts)
-		o.Result.Explanation = []string{t.cluster.ExplainCronJob(s.Namespace, s.Name)}
-		return o
+		return t.outcomeWithoutJob(s)
 	}
-	o.Result = t.cluster.Result(j.Namespace, j.Name)
-	o.Scheduled = j.scheduledTime()
-	hasEnded := j.ended != forever
-	if hasEnded {
+	o := Outcome{
+		ID:        s.ID,
+		Result:    t.cluster.Result(j.Namespace, j.Name),
+		Scheduled: j.scheduledTime(),
+		Until:     t.cluster.Elapsed(),
+	}
+	if j.hasEnded() {
 		o.Ended = j.ended
 		o.SkippedRuns = t.skippedRuns(s)
 	}
-	isStuck := !hasEnded && t.isStuck(s)
-	surplus, _ := t.cluster.SurplusSuccesses(j.Namespace, j.Name)
-
-	add(NeverEnds, isStuck)
-	add(Unknown, !hasEnded && !isStuck)
-	add(Fails, j.failed)
-	add(Deleted, j.deletedUnfinished)
-	add(WorkUnfinished, o.Result.Status == job.Complete && j.earlyQuits() > surplus && !firstrun.IsWorkQueue(s.spec))
-	add(WorkRepeated, surplus > 0 && !firstrun.IsWorkQueue(s.spec))
-	add(PodsOverlap, s.overlaps())
-	add(LogsLost, j.failed && j.losesLogs())
-	add(RunsBlocked, isStuck && s.cron != nil && s.cron.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent)
-	add(RunsSkipped, o.SkippedRuns > 0)
-	add(JobsPileUp, isStuck && t.hitsEveryJob && len(s.jobs) > 1)
-	add(DrainBlocked, j.blocksDrain)
+	t.addConsequences(&o, s)
 	return o
+}
+
+// outcomeWithoutJob returns the outcome of a CronJob that has not created a Job.
+func (t *Trial) outcomeWithoutJob(s *subject) Outcome {
+	o := Outcome{ID: s.ID, Until: t.cluster.Elapsed()}
+	missedItsTime := t.standsStill(s) && t.wasDue(s)
+	if t.isIdle() || missedItsTime {
+		o.Consequences = []Consequence{NeverStarts}
+	} else {
+		o.Consequences = []Consequence{Unknown}
+	}
+	o.Result.Explanation = []string{t.cluster.ExplainCronJob(s.Namespace, s.Name)}
+	return o
+}
+
+// addConsequences adds the consequences for a subject that has a Job, from the worst to the mildest.
+// The other fields of o must be set.
+func (t *Trial) addConsequences(o *Outcome, s *subject) {
+	j := s.first()
+	isStuck := !j.hasEnded() && t.isStuck(s)
+	o.addIf(NeverEnds, isStuck)
+	o.addIf(Unknown, !j.hasEnded() && !isStuck)
+	o.addIf(Fails, j.failed)
+	o.addIf(Deleted, j.deletedUnfinished)
+
+	if !firstrun.IsWorkQueue(s.spec) {
+		surplus, _ := t.cluster.SurplusSuccesses(j.Namespace, j.Name)
+		// Each surplus success makes up for one pod that quit early.
+		o.addIf(WorkUnfinished, o.Result.Status == job.Complete && j.earlyQuits() > surplus)
+		o.addIf(WorkRepeated, surplus > 0)
+	}
+	o.addIf(PodsOverlap, s.overlaps())
+	o.addIf(LogsLost, j.failed && j.losesLogs())
+
+	forbidsConcurrency := s.cron != nil && s.cron.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent
+	laterJobsAreHitToo := t.hitsEveryJob && len(s.jobs) > 1
+	o.addIf(RunsBlocked, isStuck && forbidsConcurrency)
+	o.addIf(RunsSkipped, o.SkippedRuns > 0)
+	o.addIf(JobsPileUp, isStuck && laterJobsAreHitToo)
+	o.addIf(DrainBlocked, j.blocksDrain)
+}
+
+// addIf adds the consequence c if holds is true.
+func (o *Outcome) addIf(c Consequence, holds bool) {
+	if holds {
+		o.Consequences = append(o.Consequences, c)
+	}
 }
 
 // earlyQuits counts the Job's pods that succeeded with work left.
@@ -160,8 +187,9 @@ func (t *Trial) skippedRuns(s *subject) int {
 	for _, j := range s.jobs {
 		hasJob[j.scheduledTime().Unix()] = true
 	}
+	dueTimes := t.scheduled(s, s.created, s.first().ended, math.MaxInt)
 	skipped := 0
-	for _, at := range t.scheduled(s, s.created, s.first().ended, math.MaxInt) {
+	for _, at := range dueTimes {
 		if !hasJob[at.Unix()] {
 			skipped++
 		}
@@ -171,38 +199,62 @@ func (t *Trial) skippedRuns(s *subject) int {
 
 // losesLogs reports whether the Job had unsuccessful pods, and none of them outlived its end.
 func (j *jobTrace) losesLogs() bool {
-	return slices.ContainsFunc(j.pods, func(p *podTrace) bool { return p.failedWork }) &&
-		!slices.ContainsFunc(j.pods, func(p *podTrace) bool { return p.keepsLogs })
+	hadFailedWork := slices.ContainsFunc(j.pods, func(p *podTrace) bool { return p.failedWork })
+	keepsLogs := slices.ContainsFunc(j.pods, func(p *podTrace) bool { return p.keepsLogs })
+	return hadFailedWork && !keepsLogs
 }
 
-// overlaps reports whether a container ever ran in more pods at once than the Job asks for.
+// A workUnit is the work of one container, for one completion index if the Job has indexes.
+type workUnit struct {
+	container string
+	index     int // -1 if there is none
+}
+
+// A runEvent is the start or the end of a container run.
+type runEvent struct {
+	unit   workUnit
+	at     time.Duration
+	change int32 // 1 for the start of a run, and -1 for its end
+}
+
+// overlaps reports whether a container ever ran in more pods at once than the Job asks for, or in two
+// pods with the same completion index.
 func (s *subject) overlaps() bool {
-	type work struct {
-		container string
-		index     int
-	}
-	type edge struct {
-		work
-		at     time.Duration
-		change int32 // 1 for the start of a run, and -1 for its end
-	}
-	var edges []edge
 	var width int32
 	for _, j := range s.jobs {
 		width = max(width, j.width)
-		for _, p := range j.pods {
-			for r, end := range p.runs {
-				edges = append(edges, edge{work{r.container, p.index}, r.start, 1}, edge{work{r.container, p.index}, end, -1})
-			}
-		}
 	}
-	slices.SortFunc(edges, func(a, b edge) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.change, b.change)) })
-	running := map[work]int32{}
-	for _, e := range edges {
-		running[e.work] += e.change
-		if running[e.work] > width || e.index >= 0 && running[e.work] > 1 {
+	running := map[workUnit]int32{}
+	for _, e := range s.runEvents() {
+		running[e.unit] += e.change
+		allowed := width
+		if e.unit.index >= 0 {
+			allowed = 1
+		}
+		if running[e.unit] > allowed {
 			return true
 		}
 	}
 	return false
+}
+
+// runEvents returns the starts and ends of the container runs in the subject's Jobs, in the order of
+// time. In one instant the ends come first, so that consecutive runs do not overlap.
+func (s *subject) runEvents() []runEvent {
+	var events []runEvent
+	for _, j := range s.jobs {
+		for _, p := range j.pods {
+			for r, end := range p.runs {
+				unit := workUnit{container: r.container, index: p.index}
+				events = append(events,
+					runEvent{unit: unit, at: r.start, change: 1},
+					runEvent{unit: unit, at: end, change: -1},
+				)
+			}
+		}
+	}
+	slices.SortFunc(events, func(a, b runEvent) int {
+		return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.change, b.change))
+	})
+	return events
 }

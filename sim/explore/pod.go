@@ -37,11 +37,12 @@ type podTrace struct {
 	followsCommand map[string]bool
 }
 
+// A podState describes a pod from one of its changes until the next.
 type podState struct {
 	since time.Duration
-	// exposed is set if the pod is on a node and has not been counted.
-	exposed bool
-	running []string
+	// disruptable is set if the pod is on a node, and its Job has not counted it as succeeded or failed.
+	disruptable bool
+	running     []string // the names of the running containers
 }
 
 // A run identifies one run of a container within its pod.
@@ -53,50 +54,115 @@ type run struct {
 // cleanUp is the time in which the controllers react to the end of a Job.
 const cleanUp = 2 * time.Second
 
+// exitTerminated is the exit code of a process that SIGTERM has ended.
+const exitTerminated = 128 + 15
+
 // observe records a revision of the pod. start is the start of the cluster.
 func (p *podTrace) observe(o *pod.Pod, e sim.WatchEvent, start time.Time) {
-	counted := o.IsTerminal() && !o.HasFinalizer(job.TrackingFinalizer)
-	state := podState{since: e.At, exposed: o.Spec.NodeName != "" && !counted && e.Type != sim.Deleted}
-	failedWork := false
+	p.node = o.Spec.NodeName
+	p.recordState(o, e)
+	p.recordRuns(o, start)
+	p.recordFailedWork(o, e, start)
+	p.quitEarly = o.Status.Phase == pod.Succeeded && p.exitedWithWorkLeft(o, start)
+}
+
+// recordState adds the pod's new state. Of several states in one instant, only the last is kept.
+func (p *podTrace) recordState(o *pod.Pod, e sim.WatchEvent) {
+	isOnNode := o.Spec.NodeName != "" && e.Type != sim.Deleted
+	isCounted := o.IsTerminal() && !o.HasFinalizer(job.TrackingFinalizer)
+	state := podState{since: e.At, disruptable: isOnNode && !isCounted}
 	for s := range o.Status.AllContainers() {
 		if s.State.Running != nil {
 			state.running = append(state.running, s.Name)
 		}
-		isRegular := slices.ContainsFunc(o.Status.ContainerStatuses, func(r pod.ContainerStatus) bool { return r.Name == s.Name })
-		for _, known := range []pod.ContainerState{s.LastTerminationState, s.State} {
-			from, to, ran := spanOf(o, known, start)
-			if ran && isRegular {
-				field.Put(&p.runs, run{s.Name, from}, to)
-			}
-			if ran && (known.Terminated == nil || known.Terminated.ExitCode != 0) {
-				failedWork = true
-			}
-		}
 	}
-	if n := len(p.states); n > 0 && p.states[n-1].since == e.At {
-		p.states = p.states[:n-1]
-	}
-	p.quitEarly = o.Status.Phase == pod.Succeeded && slices.ContainsFunc(o.Status.ContainerStatuses, func(s pod.ContainerStatus) bool {
-		end := s.State.Terminated
-		return end != nil && end.FinishedAt.Sub(start) < p.workEnds[s.Name].Truncate(time.Second)
-	})
-	p.node = o.Spec.NodeName
-	p.states = append(p.states, state)
-
-	switch {
-	case o.Status.Phase == pod.Succeeded || !failedWork:
-		p.failedWork, p.keepsLogs = false, false
-	case e.At-cleanUp <= p.job.ended:
-		p.failedWork = true
-		p.keepsLogs = o.DeletionTimestamp == nil && e.Type != sim.Deleted
+	last := len(p.states) - 1
+	if last >= 0 && p.states[last].since == e.At {
+		p.states[last] = state
+	} else {
+		p.states = append(p.states, state)
 	}
 }
 
+// recordRuns records the previous and the current run of each regular container. start is the start
+// of the cluster.
+func (p *podTrace) recordRuns(o *pod.Pod, start time.Time) {
+	for _, s := range o.Status.ContainerStatuses {
+		for _, state := range []pod.ContainerState{s.LastTerminationState, s.State} {
+			if from, to, ran := spanOf(o, state, start); ran {
+				field.Put(&p.runs, run{container: s.Name, start: from}, to)
+			}
+		}
+	}
+}
+
+// recordFailedWork updates failedWork and keepsLogs. start is the start of the cluster.
+func (p *podTrace) recordFailedWork(o *pod.Pod, e sim.WatchEvent, start time.Time) {
+	if o.Status.Phase == pod.Succeeded || !hasUnsuccessfulRun(o, start) {
+		p.failedWork = false
+		p.keepsLogs = false
+		return
+	}
+	if e.At-cleanUp > p.job.ended { // a pod that is deleted this late has outlived its Job
+		return
+	}
+	p.failedWork = true
+	p.keepsLogs = o.DeletionTimestamp == nil && e.Type != sim.Deleted
+}
+
+// hasUnsuccessfulRun reports whether the previous or the current run of any container has started, and
+// has not exited with code 0. start is the start of the cluster.
+func hasUnsuccessfulRun(o *pod.Pod, start time.Time) bool {
+	for s := range o.Status.AllContainers() {
+		for _, state := range []pod.ContainerState{s.LastTerminationState, s.State} {
+			_, _, ran := spanOf(o, state, start)
+			succeeded := state.Terminated != nil && state.Terminated.ExitCode == 0
+			if ran && !succeeded {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// exitedWithWorkLeft reports whether a regular container exited before the end of its work. start is
+// the start of the cluster.
+func (p *podTrace) exitedWithWorkLeft(o *pod.Pod, start time.Time) bool {
+	for _, s := range o.Status.ContainerStatuses {
+		if s.State.Terminated == nil {
+			continue
+		}
+		exited := s.State.Terminated.FinishedAt.Sub(start)
+		workEnd := p.workEnds[s.Name].Truncate(time.Second) // a status has only whole seconds
+		if exited < workEnd {
+			return true
+		}
+	}
+	return false
+}
+
+// couldHaveIgnoredTerm reports whether SIGTERM has ended a container that might have ignored it. That
+// excludes sidecars, and containers whose command says how they respond.
+func (p *podTrace) couldHaveIgnoredTerm(o *pod.Pod) bool {
+	for s := range o.Status.AllContainers() {
+		end := s.State.Terminated
+		if end == nil || end.ExitCode != exitTerminated {
+			continue
+		}
+		if !o.Spec.HasSidecar(s.Name) && !p.followsCommand[s.Name] {
+			return true
+		}
+	}
+	return false
+}
+
 // spanOf returns the virtual times between which a container in that state is known to have run.
-// ran is false if the state describes no run in this cluster.
+// ran is false if the state describes no run in this cluster. start is the start of the cluster.
 func spanOf(o *pod.Pod, state pod.ContainerState, start time.Time) (from, to time.Duration, ran bool) {
 	if end := state.Terminated; end != nil {
-		return end.StartedAt.Sub(start), end.FinishedAt.Sub(start), !end.StartedAt.Before(start)
+		from = end.StartedAt.Sub(start)
+		to = end.FinishedAt.Sub(start)
+		return from, to, from >= 0
 	}
 	if state.Running == nil {
 		return 0, 0, false
@@ -108,11 +174,14 @@ func spanOf(o *pod.Pod, state pod.ContainerState, start time.Time) (from, to tim
 	return from, from, true // on a lost node, the container may have ended
 }
 
-// stateAt returns the pod's state before any change at the given time.
+// stateAt returns the pod's state before any change at the given time. It returns the zero state if
+// the pod did not exist before that time.
 func (p *podTrace) stateAt(at time.Duration) podState {
-	i, _ := slices.BinarySearchFunc(p.states, at, func(s podState, at time.Duration) int { return cmp.Compare(s.since, at) })
-	if i == 0 {
+	earlierStates, _ := slices.BinarySearchFunc(p.states, at, func(s podState, at time.Duration) int {
+		return cmp.Compare(s.since, at)
+	})
+	if earlierStates == 0 {
 		return podState{}
 	}
-	return p.states[i-1]
+	return p.states[earlierStates-1]
 }

@@ -3,6 +3,7 @@ package explore
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"time"
 
@@ -29,12 +30,17 @@ type Moment struct {
 
 var validMoment = regexp.MustCompile(`^[a-z][a-z0-9./-]*$`)
 
-// reached records a Moment of a run.
-type reached struct {
+// A momentKey identifies a [Moment] within a run.
+type momentKey struct {
 	name, container string
 	pod             *podTrace // nil if the Moment has no pod
-	at              time.Duration
-	after           int // how many disruptions had happened
+}
+
+// A reachedMoment records when a run came to a [Moment].
+type reachedMoment struct {
+	momentKey
+	at                time.Duration
+	disruptionsBefore int // how many disruptions had happened
 }
 
 // Reach tells the search that the scenario has come to a moment. If the case has a disruption there,
@@ -56,67 +62,115 @@ func (t *Trial) Reach(m Moment) error {
 // record adds a moment to the trace. It returns a function that applies the case's disruption at that
 // moment, or nil if there is none.
 func (t *Trial) record(m Moment) func(*sim.Cluster) error {
-	p := t.pods[podName{m.Namespace, m.Pod}]
-	key := reached{name: m.Name, container: m.Container, pod: p}
-	if m.Pod != "" && p == nil || t.hasReached[key] { // only the pods of Jobs are disrupted
+	p := t.pod(m.Namespace, m.Pod)
+	if m.Pod != "" && p == nil { // only the pods of Jobs are disrupted
+		return nil
+	}
+	key := momentKey{name: m.Name, container: m.Container, pod: p}
+	if t.hasReached[key] {
 		return nil
 	}
 	field.Put(&t.hasReached, key, true)
-	t.reached = append(t.reached, reached{m.Name, m.Container, p, t.cluster.Elapsed(), len(t.happened)})
-	for _, s := range t.strikes {
-		switch {
-		case s.moment != m.Name:
-		case p == nil && s.On == EachMoment:
-			return func(c *sim.Cluster) error { return t.strike(c, s, nil, m.Text) }
-		case p != nil && s.On != EachMoment && p.isSelected(s, m.Container):
-			return func(c *sim.Cluster) error { return t.strike(c, s, p.job, m.Text) }
-		}
+	t.reached = append(t.reached, reachedMoment{
+		momentKey:         key,
+		at:                t.cluster.Elapsed(),
+		disruptionsBefore: len(t.happened),
+	})
+
+	i := slices.IndexFunc(t.strikes, key.triggers)
+	if i < 0 {
+		return nil
 	}
-	return nil
+	var j *jobTrace
+	if p != nil {
+		j = p.job
+	}
+	return t.applier(t.strikes[i], j, m.Text)
+}
+
+// triggers reports whether the strike is to happen at this moment.
+func (k momentKey) triggers(s strike) bool {
+	if s.moment != k.name {
+		return false
+	}
+	if s.On == EachMoment {
+		return k.pod == nil
+	}
+	return k.pod != nil && k.pod.isSelected(s, k.container)
 }
 
 // isSelected reports whether the strike selects that container of the pod.
 func (p *podTrace) isSelected(s strike, container string) bool {
-	return p.job.matches(s) && s.pod == p.number && p.job.qualifier(s.container) == p.job.qualifier(container)
+	selectsPod := p.job.matches(s) && s.pod == p.number
+	return selectsPod && p.job.qualifier(s.container) == p.job.qualifier(container)
 }
 
-// observeRun records when the work of a container run ends, if SIGTERM makes the run exit with 0. The
-// cluster shortens a run with checkpoints, so only its steps tell.
+// observeRun is called before each container run. If the run may exit with code 0 on SIGTERM, it
+// records when the run's work ends, so that an earlier exit shows unfinished work.
 func (t *Trial) observeRun(a workload.Attempt, o workload.Outcome) {
-	p := t.pods[podName{a.Namespace, a.Pod}]
+	p := t.pod(a.Namespace, a.Pod)
 	if p == nil {
 		return
 	}
 	delete(p.workEnds, a.Container)
-	succeedsOnTerm := o.Term != nil && !o.Term.Ignore && o.Term.ExitCode == 0
 	followsCommand := commandResponds(a, o)
-	if followsCommand && shell.MayTrap(a.Spec) { // the trap may exit with 0 in any step
-		o, succeedsOnTerm = workload.CommandOutcome(a.Spec)
-	}
 	field.Put(&p.followsCommand, a.Container, followsCommand)
-	if succeedsOnTerm && !o.Hang && o.Checkpoint <= 0 {
+
+	maySucceedOnTerm := exitsWithZero(o.Term)
+	if followsCommand && shell.MayTrap(a.Spec) {
+		// The trap may exit with 0 in any step, so the work is the whole command and not its first step.
+		o, maySucceedOnTerm = workload.CommandOutcome(a.Spec)
+	}
+	// The cluster shortens a run with checkpoints, so only observeStep learns when its work ends.
+	hasKnownLength := !o.Hang && o.Checkpoint <= 0
+	if maySucceedOnTerm && hasKnownLength {
 		start := a.Start.Sub(t.start)
-		field.Put(&p.workEnds, a.Container, start+min(o.After, forever-start))
+		field.Put(&p.workEnds, a.Container, addCapped(start, o.After))
 	}
 }
 
-// observeStep records a step inside a container run. A step that takes time gives the time of its
-// end. A step that takes none gives a named moment, because no time lies between it and the last one.
+// exitsWithZero reports whether a process with that response to SIGTERM exits with code 0. term is
+// nil for the default response.
+func exitsWithZero(term *workload.Termination) bool {
+	if term == nil || term.Ignore {
+		return false
+	}
+	return term.ExitCode == 0
+}
+
+// observeStep records a step inside a container run. If the step takes time, the time of its end
+// becomes a moment. If it takes none, no time can select it, so it becomes a named [Moment].
 func (t *Trial) observeStep(step kubelets.Step) {
-	p := t.pods[podName{step.Namespace, step.Pod}]
+	p := t.pod(step.Namespace, step.Pod)
 	if p == nil || p.job.isLaterRun() {
 		return
 	}
 	t.steps++
 	p.job.steps++
-	field.Put(&p.steps, step.Container, p.steps[step.Container]+1)
-	field.Put(&p.workEnds, step.Container, max(p.workEnds[step.Container], step.At))
-	if step.At > t.cluster.Elapsed() {
+	number := p.steps[step.Container] + 1
+	field.Put(&p.steps, step.Container, number)
+	workEnd := max(p.workEnds[step.Container], step.At)
+	field.Put(&p.workEnds, step.Container, workEnd)
+
+	takesTime := step.At > t.cluster.Elapsed()
+	if takesTime {
 		p.stepEnds = append(p.stepEnds, step.At)
 		return
 	}
-	n := strconv.Itoa(p.steps[step.Container])
-	if apply := t.record(Moment{"step" + n, "before step " + n + " ends", step.Namespace, step.Pod, step.Container}); apply != nil {
+	apply := t.record(stepMoment(step, number))
+	if apply != nil {
 		t.cluster.At(step.At, apply) // the kubelet queues the end of the step after this call
+	}
+}
+
+// stepMoment returns the moment just before the end of a container's step. number counts from 1.
+func stepMoment(step kubelets.Step, number int) Moment {
+	n := strconv.Itoa(number)
+	return Moment{
+		Name:      "step" + n,
+		Text:      "before step " + n + " ends",
+		Namespace: step.Namespace,
+		Pod:       step.Pod,
+		Container: step.Container,
 	}
 }

@@ -53,49 +53,59 @@ func (r *Report) String() string {
 	if r == nil || len(r.Results) == 0 {
 		return "No case was run."
 	}
-	return strings.Join(append([]string{r.verdict()}, r.gaps()...), "\n")
+	lines := append([]string{r.verdict()}, r.gaps()...)
+	return strings.Join(lines, "\n")
 }
 
+// verdict says how many cases ran and failed, and describes the smallest failure.
 func (r *Report) verdict() string {
-	cases := fmt.Sprintf("a sample of %d cases", len(r.Results))
-	if r.Exhaustive && len(r.Skipped) > 0 {
-		cases = fmt.Sprintf("%d of %d cases", len(r.Results), len(r.Results)+len(r.Skipped))
-	} else if r.Exhaustive {
-		cases = fmt.Sprintf("all %d cases", len(r.Results))
+	ranOne := len(r.Results) == 1
+	if r.Smallest == nil {
+		if ranOne {
+			return fmt.Sprintf("Ran only case %s, which passes.", r.Results[0].Case)
+		}
+		return fmt.Sprintf("Ran %s: none failed.", r.extent())
 	}
-	switch {
-	case r.Smallest != nil && len(r.Results) == 1:
+	if ranOne {
 		return fmt.Sprintf("Case %s fails. %s", r.Smallest.Case, r.Smallest.Description)
-	case r.Smallest != nil:
-		failed := r.count(func(result Result) bool { return result.Err != nil })
-		return fmt.Sprintf("Ran %s: %d failed. The smallest is %s. %s", cases, failed, r.Smallest.Case, r.Smallest.Description)
-	case len(r.Results) == 1:
-		return fmt.Sprintf("Ran only case %s, which passes.", r.Results[0].Case)
 	}
-	return fmt.Sprintf("Ran %s: none failed.", cases)
+	failed := r.count(func(result Result) bool { return result.Err != nil })
+	return fmt.Sprintf("Ran %s: %d failed. The smallest is %s. %s", r.extent(), failed, r.Smallest.Case, r.Smallest.Description)
+}
+
+// extent returns a phrase for the cases that ran, such as "all 12 cases".
+func (r *Report) extent() string {
+	ran := len(r.Results)
+	switch {
+	case !r.Exhaustive:
+		return fmt.Sprintf("a sample of %d cases", ran)
+	case len(r.Skipped) > 0:
+		return fmt.Sprintf("%d of %d cases", ran, ran+len(r.Skipped))
+	}
+	return fmt.Sprintf("all %d cases", ran)
 }
 
 // gaps returns a sentence for each thing that the results do not show.
 func (r *Report) gaps() []string {
 	var lines []string
-	which := "No case"
+	noCase := "No case"
 	if len(r.Skipped) > 0 {
-		which = "Apart from the skipped cases, none"
+		noCase = "Apart from the skipped cases, none"
 	}
 	if len(r.Undisrupted) > 0 {
-		lines = append(lines, which+" disrupted "+legible.List(legible.Each(r.Undisrupted, ID.String))+".")
+		names := legible.Each(r.Undisrupted, ID.String)
+		lines = append(lines, fmt.Sprintf("%s disrupted %s.", noCase, legible.List(names)))
 	}
 	if len(r.Untried) > 0 {
-		lines = append(lines, which+" tried "+legible.List(r.Untried)+".")
+		lines = append(lines, fmt.Sprintf("%s tried %s.", noCase, legible.List(r.Untried)))
 	}
 	if len(r.Skipped) > 0 {
-		lines = append(lines, fmt.Sprintf("The test skipped %s, such as %s.", legible.Count(len(r.Skipped), "case"), r.Skipped[0].Case))
+		cases := legible.Count(len(r.Skipped), "case")
+		lines = append(lines, fmt.Sprintf("The test skipped %s, such as %s.", cases, r.Skipped[0].Case))
 	}
-	isCut := func(result Result) bool {
-		return slices.ContainsFunc(result.Outcomes, func(o Outcome) bool { return o.Has(Unknown) })
-	}
-	if i := slices.IndexFunc(r.Results, isCut); i >= 0 {
-		lines = append(lines, fmt.Sprintf("%s, such as %s, stopped while a Job could still end.", legible.Count(r.count(isCut), "case"), r.Results[i].Case))
+	if first := slices.IndexFunc(r.Results, stoppedEarly); first >= 0 {
+		cases := legible.Count(r.count(stoppedEarly), "case")
+		lines = append(lines, fmt.Sprintf("%s, such as %s, stopped while a Job could still end.", cases, r.Results[first].Case))
 	}
 	if r.Seed != nil {
 		lines = append(lines, fmt.Sprintf("The scenario is random, and the cases used only seed %d. Another seed may give other results.", *r.Seed))
@@ -103,6 +113,12 @@ func (r *Report) gaps() []string {
 	return lines
 }
 
+// stoppedEarly reports whether the case stopped while a Job could still start or end.
+func stoppedEarly(result Result) bool {
+	return slices.ContainsFunc(result.Outcomes, func(o Outcome) bool { return o.Has(Unknown) })
+}
+
+// count returns how many of r.Results match.
 func (r *Report) count(matches func(Result) bool) int {
 	n := 0
 	for _, result := range r.Results {
@@ -113,10 +129,10 @@ func (r *Report) count(matches func(Result) bool) int {
 	return n
 }
 
-// add puts the result of a trial into the list to which it belongs.
+// add puts the result of a trial into the list to which it belongs, and keeps the first seed.
 func (r *Report) add(t *Trial) {
 	switch {
-	case t.skipped && t.err == nil:
+	case t.isSkipped():
 		r.Skipped = append(r.Skipped, t.result())
 	case !t.applied():
 		r.Missed = append(r.Missed, t.result())
@@ -130,27 +146,47 @@ func (r *Report) add(t *Trial) {
 
 // addCoverage sets Undisrupted and Untried. The first trial is the undisturbed one.
 func (r *Report) addCoverage(trials []*Trial, disruptions []Disruption) {
-	disrupted, tried := map[ID]bool{}, map[string]bool{}
+	disrupted := map[ID]bool{}
+	tried := map[string]bool{}
 	for _, t := range trials {
+		if !t.isResult() {
+			continue
+		}
 		for _, s := range t.strikes {
-			if t.counts() {
-				disrupted[s.source] = true
-				tried[s.Name] = true
-			}
+			disrupted[s.source] = true
+			tried[s.Name] = true
 		}
 	}
-	hasCronJob := false
-	for _, s := range trials[0].subjects {
-		hasCronJob = hasCronJob || s.cron != nil
+	subjects := trials[0].subjects
+	for _, s := range subjects {
 		if !disrupted[s.ID] {
 			r.Undisrupted = append(r.Undisrupted, s.ID)
 		}
 	}
-	isPicked := slices.ContainsFunc(Transient(), func(d Disruption) bool { return find(disruptions, d.Name).Do == nil })
-	for _, d := range disruptions {
-		isExpected := d.On != beforeSchedule || hasCronJob || isPicked
-		if isExpected && !tried[d.Name] {
+	for _, d := range expectedDisruptions(disruptions, subjects) {
+		if !tried[d.Name] {
 			r.Untried = append(r.Untried, d.Name)
 		}
 	}
+}
+
+// expectedDisruptions returns the selected disruptions that the user expects the search to try. A user
+// who selects all [Transient] failures does not expect cron-down if there is no CronJob.
+func expectedDisruptions(selected []Disruption, subjects []*subject) []Disruption {
+	hasCronJob := slices.ContainsFunc(subjects, func(s *subject) bool { return s.cron != nil })
+	if hasCronJob || !hasAllTransient(selected) {
+		return selected
+	}
+	needsCronJob := func(d Disruption) bool { return d.On == beforeSchedule }
+	return slices.DeleteFunc(slices.Clone(selected), needsCronJob)
+}
+
+// hasAllTransient reports whether the list has the name of every [Transient] failure.
+func hasAllTransient(list []Disruption) bool {
+	for _, transient := range Transient() {
+		if !slices.ContainsFunc(list, func(d Disruption) bool { return d.Name == transient.Name }) {
+			return false
+		}
+	}
+	return true
 }

@@ -35,9 +35,9 @@ type trace struct {
 	subjects []*subject
 	byID     map[ID]*subject
 	aliases  map[string]int // how many Jobs have each alias
-	// reached lists the moments in order. The keys of hasReached lack the fields at and after.
-	reached    []reached
-	hasReached map[reached]bool
+	// reached lists the moments in order. hasReached holds the same moments as a set.
+	reached    []reachedMoment
+	hasReached map[momentKey]bool
 	// revisions counts all changes. laterRevisions counts the changes that belong to a CronJob's
 	// later Jobs, since the latest disruption.
 	revisions, laterRevisions int
@@ -56,7 +56,7 @@ type subject struct {
 	jobs    []*jobTrace // the Job, or the Jobs that the CronJob has created so far
 }
 
-// first returns the Job by which the subject is judged, or nil if there is none yet.
+// first returns the Job that decides the subject's outcome, or nil if there is none yet.
 func (s *subject) first() *jobTrace {
 	if len(s.jobs) == 0 {
 		return nil
@@ -64,15 +64,14 @@ func (s *subject) first() *jobTrace {
 	return s.jobs[0]
 }
 
+// A jobTrace records how one Job changed.
 type jobTrace struct {
 	*job.Job // as it was created
 	// source is the CronJob that created the Job in this run, or else the Job itself.
 	source *subject
-	// aliases are the values of job= that select the Job, from the widest to the narrowest. nth counts
-	// the earlier Jobs with each alias.
-	aliases        [4]string
-	nth            [4]int
-	created, ended time.Duration
+	// aliases select the Job, from the widest to the narrowest.
+	aliases        [4]alias
+	created, ended time.Duration // ended is forever while the Job is unfinished
 	changes        []time.Duration
 	width          int32       // the most pods that it has asked for at once
 	revisions      int         // of the Job and its pods
@@ -84,13 +83,21 @@ type jobTrace struct {
 	blocksDrain bool
 }
 
+// An alias is one way in which the name of a case can select a Job.
+type alias struct {
+	name string // the value of job=
+	nth  int    // counts the earlier Jobs with that name
+}
+
 type podName struct{ namespace, name string }
 
-// exitTerminated is the exit code of a process that SIGTERM has ended.
-const exitTerminated = 128 + 15
-
 func newTrace() trace {
-	return trace{byUID: map[jobsim.UID]*jobTrace{}, pods: map[podName]*podTrace{}, byID: map[ID]*subject{}, aliases: map[string]int{}}
+	return trace{
+		byUID:   map[jobsim.UID]*jobTrace{},
+		pods:    map[podName]*podTrace{},
+		byID:    map[ID]*subject{},
+		aliases: map[string]int{},
+	}
 }
 
 // follow records the changes in c from now on, and calls added for each present and future Job.
@@ -101,11 +108,12 @@ func (t *trace) follow(c *sim.Cluster, added func(*jobTrace)) {
 		switch o := e.Object.(type) {
 		case *cronjob.CronJob:
 			if e.Type == sim.Added {
-				t.addSubject(&subject{ID: ID{cronjob.Kind, o.Namespace, o.Name}, cron: o, spec: &o.Spec.JobTemplate.Spec, created: e.At})
+				t.addCronJob(o, e.At)
 			}
 		case *job.Job:
 			if t.byUID[o.UID] == nil {
-				added(t.addJob(o, e.At))
+				j := t.addJob(o, e.At)
+				added(j)
 			}
 			t.observeJob(o, e)
 		case *pod.Pod:
@@ -122,6 +130,7 @@ func (t *trace) follow(c *sim.Cluster, added func(*jobTrace)) {
 	c.Watch(observe)
 }
 
+// addSubject adds s to the subjects. It replaces an earlier subject with the same ID.
 func (t *trace) addSubject(s *subject) {
 	if earlier := t.byID[s.ID]; earlier != nil {
 		t.subjects = slices.DeleteFunc(t.subjects, func(other *subject) bool { return other == earlier })
@@ -130,37 +139,71 @@ func (t *trace) addSubject(s *subject) {
 	t.byID[s.ID] = s
 }
 
+// addCronJob starts to trace a new CronJob.
+func (t *trace) addCronJob(cron *cronjob.CronJob, now time.Duration) {
+	id := ID{Kind: cronjob.Kind, Namespace: cron.Namespace, Name: cron.Name}
+	t.addSubject(&subject{ID: id, cron: cron, spec: &cron.Spec.JobTemplate.Spec, created: now})
+}
+
+// addJob starts to trace a new Job. If a traced CronJob has created the Job, the Job joins the subject
+// of that CronJob. Otherwise it becomes a subject itself.
 func (t *trace) addJob(o *job.Job, now time.Duration) *jobTrace {
 	j := &jobTrace{Job: o, created: now, ended: forever}
-	j.source = &subject{ID: ID{job.Kind, o.Namespace, o.Name}, spec: &o.Spec, created: now, jobs: []*jobTrace{j}}
-	stable := ID{job.Kind, o.Namespace, cmp.Or(o.GenerateName, o.Name)} // has no generated part
-	owner := o.ControllerOf()
-	if owner != nil && owner.Kind == cronjob.Kind {
-		stable = ID{cronjob.Kind, o.Namespace, owner.Name}
-	}
-	if parent := t.byID[stable]; parent != nil && parent.cron != nil && parent.cron.UID == owner.UID {
-		t.byID[j.source.ID] = j.source
+	id := ID{Kind: job.Kind, Namespace: o.Namespace, Name: o.Name}
+	own := &subject{ID: id, spec: &o.Spec, created: now, jobs: []*jobTrace{j}}
+	if parent := t.cronJobOf(o); parent != nil {
 		j.source = parent
 		parent.jobs = append(parent.jobs, j)
+		t.byID[id] = own // a caller can still ask for the outcome of this Job
 	} else {
-		t.addSubject(j.source)
+		j.source = own
+		t.addSubject(own)
 	}
-	qualified := stable.Namespace + "/" + stable.Name
-	j.aliases = [...]string{"", stable.Name, qualified, strings.ToLower(stable.Kind) + "/" + qualified}
-	for i, alias := range j.aliases {
-		j.nth[i] = t.aliases[alias]
-		t.aliases[alias]++
-	}
+	t.assignAliases(j)
 	t.jobs = append(t.jobs, j)
 	t.byUID[o.UID] = j
 	return j
 }
 
+// cronJobOf returns the subject of the CronJob that controls the Job, or nil if there is none.
+func (t *trace) cronJobOf(o *job.Job) *subject {
+	owner := o.ControllerOf()
+	if owner == nil || owner.Kind != cronjob.Kind {
+		return nil
+	}
+	parent := t.byID[ID{Kind: cronjob.Kind, Namespace: o.Namespace, Name: owner.Name}]
+	if parent == nil || parent.cron.UID != owner.UID {
+		return nil
+	}
+	return parent
+}
+
+// assignAliases gives a new Job its aliases, such as "", "backup", "prod/backup" and "cronjob/prod/backup".
+func (t *trace) assignAliases(j *jobTrace) {
+	id := stableID(j.Job)
+	withNamespace := id.Namespace + "/" + id.Name
+	withKind := strings.ToLower(id.Kind) + "/" + withNamespace
+	for i, name := range [...]string{"", id.Name, withNamespace, withKind} {
+		j.aliases[i] = alias{name: name, nth: t.aliases[name]}
+		t.aliases[name]++
+	}
+}
+
+// stableID returns an ID for the Job that has no generated part, and so is the same in every run. It
+// uses the Job's CronJob or generateName if there is one.
+func stableID(o *job.Job) ID {
+	if owner := o.ControllerOf(); owner != nil && owner.Kind == cronjob.Kind {
+		return ID{Kind: cronjob.Kind, Namespace: o.Namespace, Name: owner.Name}
+	}
+	return ID{Kind: job.Kind, Namespace: o.Namespace, Name: cmp.Or(o.GenerateName, o.Name)}
+}
+
+// observeJob records a revision of a traced Job.
 func (t *trace) observeJob(o *job.Job, e sim.WatchEvent) {
 	j := t.byUID[o.UID]
 	t.countRevision(j)
 	j.width = max(j.width, firstrun.Width(&o.Spec))
-	if j.ended != forever {
+	if j.hasEnded() {
 		return
 	}
 	j.changes = append(j.changes, e.At)
@@ -171,28 +214,46 @@ func (t *trace) observeJob(o *job.Job, e sim.WatchEvent) {
 	}
 }
 
+// observePod records a revision of a pod. It ignores the pod unless a traced Job has created it.
 func (t *trace) observePod(o *pod.Pod, e sim.WatchEvent) {
-	name := podName{o.Namespace, o.Name}
-	p := t.pods[name]
-	if p == nil || p.uid != o.UID {
-		owner := o.ControllerOf()
-		if owner == nil || t.byUID[owner.UID] == nil {
-			return
-		}
-		j := t.byUID[owner.UID]
-		p = &podTrace{job: j, number: len(j.pods), uid: o.UID, name: o.Name, index: job.CompletionIndex(o)}
-		t.pods[name] = p
-		j.pods = append(j.pods, p)
+	p := t.findOrAddPod(o)
+	if p == nil {
+		return
 	}
 	t.countRevision(p.job)
 	p.observe(o, e, t.start)
-	for s := range o.Status.AllContainers() {
-		if end := s.State.Terminated; end != nil && end.ExitCode == exitTerminated && !o.Spec.HasSidecar(s.Name) && !p.followsCommand[s.Name] {
-			t.signaled = true
-		}
+	if p.couldHaveIgnoredTerm(o) {
+		t.signaled = true
 	}
 }
 
+// findOrAddPod returns the trace of the pod, and starts one if the pod is new. It returns nil for a
+// new pod that no traced Job controls.
+func (t *trace) findOrAddPod(o *pod.Pod) *podTrace {
+	name := podName{namespace: o.Namespace, name: o.Name}
+	if p := t.pods[name]; p != nil && p.uid == o.UID {
+		return p
+	}
+	owner := o.ControllerOf()
+	if owner == nil {
+		return nil
+	}
+	j := t.byUID[owner.UID]
+	if j == nil {
+		return nil
+	}
+	p := &podTrace{job: j, number: len(j.pods), uid: o.UID, name: o.Name, index: job.CompletionIndex(o)}
+	t.pods[name] = p
+	j.pods = append(j.pods, p)
+	return p
+}
+
+// pod returns the trace of the named pod, or nil if no traced Job has created such a pod.
+func (t *trace) pod(namespace, name string) *podTrace {
+	return t.pods[podName{namespace: namespace, name: name}]
+}
+
+// countRevision counts one change of the Job or of one of its pods.
 func (t *trace) countRevision(j *jobTrace) {
 	j.revisions++
 	if j.isLaterRun() {
@@ -203,14 +264,23 @@ func (t *trace) countRevision(j *jobTrace) {
 // isLaterRun reports whether the Job's CronJob has created another Job before it.
 func (j *jobTrace) isLaterRun() bool { return j.source.first() != j }
 
+// hasEnded reports whether the Job has finished or has been deleted.
+func (j *jobTrace) hasEnded() bool { return j.ended != forever }
+
+// spec returns the spec of the Job's pods.
 func (j *jobTrace) spec() *pod.Spec { return &j.Spec.Template.Spec }
 
 // containers returns the names of the init containers, followed by the regular ones.
 func (j *jobTrace) containers() []string {
-	return legible.Each(slices.Concat(j.spec().InitContainers, j.spec().Containers), func(c pod.Container) string { return c.Name })
+	return containerNames(slices.Concat(j.spec().InitContainers, j.spec().Containers))
 }
 
-// qualifier returns the container's name, or "" for the first regular container.
+func containerNames(containers []pod.Container) []string {
+	return legible.Each(containers, func(c pod.Container) string { return c.Name })
+}
+
+// qualifier returns the value of container= that selects the container in the name of a case. That is
+// the container's name, or "" for the first regular container, which is the default.
 func (j *jobTrace) qualifier(container string) string {
 	if container == j.spec().Containers[0].Name {
 		return ""
@@ -220,22 +290,27 @@ func (j *jobTrace) qualifier(container string) string {
 
 // matches reports whether the strike selects the Job.
 func (j *jobTrace) matches(s strike) bool {
-	i := slices.Index(j.aliases[:], s.job)
-	return i >= 0 && j.nth[i] == s.nth
+	return slices.Contains(j.aliases[:], alias{name: s.job, nth: s.nth})
 }
 
-// aim returns a strike that selects the Job by its widest alias that no unrelated Job has.
-func (t *trace) aim(j *jobTrace) strike {
-	related := t.aliases[j.aliases[len(j.aliases)-1]]
-	i := slices.IndexFunc(j.aliases[:], func(alias string) bool { return t.aliases[alias] == related })
-	return strike{job: j.aliases[i], nth: j.nth[i], source: j.source.ID}
+// chooseAlias returns the Job's widest alias whose name no unrelated Job has. Jobs are related if they
+// share the narrowest alias, as the Jobs of one CronJob do.
+func (t *trace) chooseAlias(j *jobTrace) alias {
+	narrowest := j.aliases[len(j.aliases)-1]
+	relatedJobs := t.aliases[narrowest.name]
+	for _, a := range j.aliases {
+		if t.aliases[a.name] == relatedJobs {
+			return a
+		}
+	}
+	return narrowest
 }
 
-// aims returns how many Jobs are selected by each alias that [trace.aim] chooses.
-func (t *trace) aims() map[string]int {
+// chosenAliases returns the names that [trace.chooseAlias] chooses, each with the number of its Jobs.
+func (t *trace) chosenAliases() map[string]int {
 	counts := map[string]int{}
 	for _, j := range t.jobs {
-		counts[t.aim(j).job]++
+		counts[t.chooseAlias(j).name]++
 	}
 	return counts
 }

@@ -1,7 +1,6 @@
 package explore
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -21,14 +20,14 @@ type Trial struct {
 	history
 	trace
 	ctx        context.Context // of the search
-	work       disturbed
+	work       disruptedWorkload
 	configured bool // Config has been called
 
 	// These fields describe the cluster, which is nil before it is built and after the case has run.
 	cluster               *sim.Cluster
 	cronRules             cronjob.Controller
 	hasNodes, recordsRuns bool
-	spares                int
+	spares                int // how many spare nodes have been added
 
 	// hadPlans is set if functions of [sim.Cluster.At] were pending at the latest call of Over, and
 	// plansEnded is the latest time at which Over saw one pending or just called.
@@ -38,13 +37,13 @@ type Trial struct {
 
 	hitsEveryJob bool // a disruption also hits the later Jobs of a CronJob
 
-	attempted bool          // the time or moment of a disruption has come
-	happened  []string      // a sentence for each disruption that has happened
-	latest    time.Duration // when the latest one did, or -1
-	outcomes  []Outcome
-	seed      *uint64 // as in Report.Seed
-	skipped   bool
-	err       error // the result of Search.Run
+	attempted   bool          // the time or moment of a disruption has come
+	happened    []string      // a sentence for each disruption that has happened
+	disruptedAt time.Duration // when the latest one did, or -1
+	outcomes    []Outcome
+	seed        *uint64 // as in Report.Seed
+	skipped     bool
+	err         error // the result of Search.Run
 }
 
 // Case returns the name of the case, such as "drain@1s". The undisturbed run is named "none".
@@ -74,88 +73,110 @@ func (t *Trial) attach(cfg *sim.Config, c *sim.Cluster) {
 	if cfg.Workload == nil {
 		cfg.Workload = workload.Default()
 	}
-	var err error
-	if t.work.base, err = t.work.start(cfg.Workload); err == nil { // otherwise sim.New reports the error
+	base, err := t.work.start(cfg.Workload)
+	t.work.base = base
+	if err == nil { // otherwise sim.New reports the error
 		cfg.Workload = &t.work
 	}
-	cfg.Steps = append(slices.Clip(cfg.Steps), sim.Step{Do: t.begin})
+	cfg.Steps = slices.Concat(cfg.Steps, []sim.Step{{Do: t.begin}}) // a copy, because cases share the list
 }
 
-// begin starts to follow the cluster, and schedules each timed disruption once its Job exists.
+// begin starts to follow the cluster, and schedules the disruptions that have a time.
 func (t *Trial) begin(c *sim.Cluster) error {
-	schedule := func(j *jobTrace) {
-		for _, s := range t.strikes {
-			if s.moment == "" && s.On != beforeSchedule && s.On != EachMoment && j.matches(s) {
-				c.At(c.Elapsed()+min(s.at, forever-c.Elapsed()), func(c *sim.Cluster) error { return t.strike(c, s, j, "") })
-			}
-		}
-	}
 	for _, s := range t.strikes {
-		if s.On == beforeSchedule {
-			c.At(s.at, func(c *sim.Cluster) error { return t.strike(c, s, nil, "") })
+		if s.On == beforeSchedule { // the time counts from the start of the cluster
+			c.At(s.at, t.applier(s, nil, ""))
 		}
 	}
-	t.follow(c, schedule)
+	t.follow(c, func(j *jobTrace) { t.scheduleStrikes(c, j) })
 	hidden.Of(c).WatchSteps(t.observeStep)
 	return nil
 }
 
-// detach notes whether the case used chance, and frees the cluster.
+// scheduleStrikes schedules the timed disruptions of a Job that has just been created.
+func (t *Trial) scheduleStrikes(c *sim.Cluster, j *jobTrace) {
+	for _, s := range t.strikes {
+		if s.isTimedFromJob() && j.matches(s) {
+			c.At(addCapped(c.Elapsed(), s.at), t.applier(s, j, ""))
+		}
+	}
+}
+
+// detach records the seed if the case used chance, and frees the cluster.
 func (t *Trial) detach() {
-	if t.cluster != nil && hidden.Of(t.cluster) != nil && hidden.Of(t.cluster).UsesChance() {
+	if t.cluster == nil {
+		return
+	}
+	internals := hidden.Of(t.cluster) // nil if sim.New has failed
+	if internals != nil && internals.UsesChance() {
 		t.seed = new(t.cluster.Seed())
 	}
 	t.cluster = nil
 }
 
-// strike applies one disruption to the Job j, which is nil if the scope has no Job. when is the text
-// of the [Moment], if there is one.
-func (t *Trial) strike(c *sim.Cluster, s strike, j *jobTrace, when string) error {
+// dropTrace frees the trace, which can be large. It keeps only whether SIGTERM ended a container.
+func (t *Trial) dropTrace() { t.trace = trace{signaled: t.signaled} }
+
+// applier returns a function for [sim.Cluster.At] that calls [Trial.apply] with these arguments.
+func (t *Trial) applier(s strike, j *jobTrace, momentText string) func(*sim.Cluster) error {
+	return func(c *sim.Cluster) error { return t.apply(c, s, j, momentText) }
+}
+
+// apply makes one disruption happen to the Job j, which is nil if the scope has no Job. momentText is
+// the text of the [Moment], if there is one. If the target is missing or the cluster refuses the
+// disruption, apply returns nil, and the disruption does not count as having happened.
+func (t *Trial) apply(c *sim.Cluster, s strike, j *jobTrace, momentText string) error {
 	t.attempted = true
-	target, ok := Target{}, true
+	var target Target
 	if j != nil {
+		var ok bool
 		target, ok = j.target(s, c.Elapsed())
+		if !ok {
+			return nil
+		}
 	}
 	target.trial = t
-	if !ok {
-		return nil
-	}
 	err := s.Do(c, target)
 	if isRefusal(err) {
 		return nil
 	}
-	t.latest = c.Elapsed()
+	t.disruptedAt = c.Elapsed()
 	t.laterRevisions = 0
-	what := strings.TrimSpace(s.Text + " " + when)
-	t.happened = append(t.happened, fmt.Sprintf("At %s, %s%s.", legible.TrimZeros(legible.Duration(c.Elapsed())), what, target.details()))
+	when := legible.TrimZeros(legible.Duration(c.Elapsed()))
+	what := strings.TrimSpace(s.Text + " " + momentText)
+	t.happened = append(t.happened, fmt.Sprintf("At %s, %s%s.", when, what, target.details()))
 	return err
 }
 
-// target resolves the target of a strike, and reports whether it can be disrupted now.
-func (j *jobTrace) target(s strike, now time.Duration) (Target, bool) {
-	t := Target{Namespace: j.Namespace, Job: j.Name}
-	container := len(j.spec().InitContainers)
-	if s.container != "" {
-		container = slices.Index(j.containers(), s.container)
+// target returns the objects that a strike selects in the Job. ok is false if they do not exist, or
+// cannot be disrupted now.
+func (j *jobTrace) target(s strike, now time.Duration) (target Target, ok bool) {
+	container := s.container
+	if container == "" {
+		container = j.spec().Containers[0].Name
 	}
-	if j.ended != forever || container < 0 {
-		return t, false
+	if j.hasEnded() || !slices.Contains(j.containers(), container) {
+		return Target{}, false
 	}
-	if s.On == EachContainer || s.On == beforeEachContainer || s.On == beforeEachOfSeveral {
-		t.Container = j.spec().Container(container).Name
+	target = Target{Namespace: j.Namespace, Job: j.Name}
+	if s.On.hasContainer() {
+		target.Container = container
 	}
-	if s.On != EachPod && s.On != EachContainer {
-		return t, true
+	if !s.On.hasPod() {
+		return target, true
 	}
 	if s.pod >= len(j.pods) {
-		return t, false
+		return Target{}, false
 	}
 	p := j.pods[s.pod]
-	t.Pod, t.Node = p.name, p.node
-	return t, p.stateAt(now + 1).exposed
+	target.Pod = p.name
+	target.Node = p.node
+	current := p.stateAt(now + time.Nanosecond) // includes the changes of this instant
+	return target, current.disruptable
 }
 
-// details returns the names that a sentence about a disruption ends with.
+// details returns the names that a sentence about a disruption ends with, such as " (Job pay)". It
+// returns "" if the target is empty.
 func (t Target) details() string {
 	var names []string
 	if t.Container != "" {
@@ -172,9 +193,14 @@ func (t Target) details() string {
 	return " (" + strings.Join(names, " of ") + ")"
 }
 
-// addSpare adds a node, unless the scenario says which nodes there are.
+// addSpare adds a spare node to the default cluster. It adds none if the scenario has nodes of its own,
+// either in its configuration or added later.
 func (t *Trial) addSpare(c *sim.Cluster) error {
-	if t.hasNodes || len(c.Objects("Node", "")) > 1+t.spares {
+	if t.hasNodes {
+		return nil
+	}
+	defaultAndSpares := 1 + t.spares
+	if len(c.Objects("Node", "")) > defaultAndSpares {
 		return nil
 	}
 	t.spares++
@@ -184,11 +210,22 @@ func (t *Trial) addSpare(c *sim.Cluster) error {
 // applied reports whether every disruption of the case has happened.
 func (t *Trial) applied() bool { return len(t.happened) == len(t.strikes) }
 
-// counts reports whether the case belongs in [Report.Results].
-func (t *Trial) counts() bool { return t.applied() && (!t.skipped || t.err != nil) }
+// failsWithAllDisruptions reports whether every disruption of the case has happened, and the case has failed.
+func (t *Trial) failsWithAllDisruptions() bool { return t.applied() && t.err != nil }
 
+// isSkipped reports whether the case belongs in [Report.Skipped]. An error overrides [Trial.Skip].
+func (t *Trial) isSkipped() bool { return t.skipped && t.err == nil }
+
+// isResult reports whether the case belongs in [Report.Results].
+func (t *Trial) isResult() bool { return t.applied() && !t.isSkipped() }
+
+// result returns the trial's entry in a [Report].
 func (t *Trial) result() Result {
-	r := Result{Case: t.Case(), Err: t.err, Outcomes: t.outcomes, Description: cmp.Or(strings.Join(t.happened, " "), "Nothing is disrupted.")}
+	r := Result{Case: t.Case(), Err: t.err, Outcomes: t.outcomes}
+	r.Description = "Nothing is disrupted."
+	if len(t.happened) > 0 {
+		r.Description = strings.Join(t.happened, " ")
+	}
 	if t.ignoreTerm {
 		r.Description += " Containers ignore SIGTERM."
 	}

@@ -2,7 +2,6 @@ package explore
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
@@ -12,11 +11,9 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-const forever time.Duration = math.MaxInt64
-
-// disturbed is the workload of a trial. It follows the scenario's workload until a disruption
+// disruptedWorkload is the workload of a trial. It follows the scenario's workload until a disruption
 // overrides it.
-type disturbed struct {
+type disruptedWorkload struct {
 	base       *workload.Instance
 	ignoreTerm bool
 	// overrides is the started form of rules, or nil if there are none.
@@ -36,26 +33,36 @@ type downtime struct {
 	until                     time.Time
 }
 
-func (w *disturbed) lacksDependency(a workload.Attempt) bool {
+// lacksDependency reports whether the attempt starts during a downtime of its container.
+func (w *disruptedWorkload) lacksDependency(a workload.Attempt) bool {
 	return slices.ContainsFunc(w.downtimes, func(d downtime) bool {
-		return d.namespace == a.Namespace && d.job == a.Job && d.container == a.Container && a.Start.Before(d.until)
+		isSameContainer := d.namespace == a.Namespace && d.job == a.Job && d.container == a.Container
+		return isSameContainer && a.Start.Before(d.until)
 	})
 }
 
-// selects reports whether jobs, the result of [Target.jobs], selects the attempt's Job.
-func selects(jobs string, a workload.Attempt) bool {
-	return jobs == a.Job || strings.HasSuffix(jobs, "*") && jobs == firstrun.AnySlot(a.Job)
+// isInJobs reports whether the attempt belongs to one of the given Jobs. jobs is the name of a Job in
+// the namespace, or a pattern such as report-* for all Jobs of a CronJob.
+func isInJobs(a workload.Attempt, namespace, jobs string) bool {
+	if a.Namespace != namespace {
+		return false
+	}
+	if strings.HasSuffix(jobs, "*") {
+		return firstrun.AnySlot(a.Job) == jobs
+	}
+	return a.Job == jobs
 }
 
 // A pullOutage is a period in which the images of a Job cannot be pulled.
 type pullOutage struct {
-	namespace, job string
-	from           time.Time
-	length         time.Duration
+	namespace, jobs string // as in isInJobs
+	from            time.Time
+	length          time.Duration
 }
 
-// start starts a workload. Sidecars are exempt from ignoreTerm, because that would delay every pod.
-func (w *disturbed) start(work workload.Workload) (*workload.Instance, error) {
+// start starts a workload, and makes it ignore SIGTERM if the case says so. Sidecars are exempt,
+// because they would delay the end of every pod.
+func (w *disruptedWorkload) start(work workload.Workload) (*workload.Instance, error) {
 	if w.ignoreTerm {
 		work = workload.IfSidecar(work, workload.IgnoreTerm(work))
 	}
@@ -63,42 +70,56 @@ func (w *disturbed) start(work workload.Workload) (*workload.Instance, error) {
 }
 
 // override makes all later runs of the target's container behave like work.
-func (w *disturbed) override(t Target, work workload.Workload) (err error) {
-	w.rules = append(w.rules, workload.ScriptRule{Namespace: t.Namespace, Job: t.jobs(), Container: t.Container, Run: work})
+func (w *disruptedWorkload) override(t Target, work workload.Workload) (err error) {
+	rule := workload.ScriptRule{Namespace: t.Namespace, Job: t.jobs(), Container: t.Container, Run: work}
+	w.rules = append(w.rules, rule)
 	w.overrides, err = w.start(&workload.Script{Rules: w.rules})
 	return err
 }
 
-func (w *disturbed) instanceFor(a workload.Attempt) *workload.Instance {
+// instanceFor returns the overrides if one of them applies to the attempt, and otherwise the
+// scenario's workload.
+func (w *disruptedWorkload) instanceFor(a workload.Attempt) *workload.Instance {
 	for _, r := range w.rules {
-		if r.Namespace == a.Namespace && selects(r.Job, a) && r.Container == a.Container {
+		if isInJobs(a, r.Namespace, r.Job) && r.Container == a.Container {
 			return w.overrides
 		}
 	}
 	return w.base
 }
 
-// pullOutage returns the length of the longest outage that affects the attempt, or 0 if none does.
-func (w *disturbed) pullOutage(a workload.Attempt) (length time.Duration) {
+// longestPullOutage returns the length of the longest outage that affects the attempt, or 0 if none does.
+func (w *disruptedWorkload) longestPullOutage(a workload.Attempt) time.Duration {
+	var longest time.Duration
 	for _, p := range w.pulls {
-		if p.namespace == a.Namespace && selects(p.job, a) && a.Start.Sub(p.from) < p.length {
-			length = max(length, p.length)
+		isOngoing := a.Start.Sub(p.from) < p.length
+		if isOngoing && isInJobs(a, p.namespace, p.jobs) {
+			longest = max(longest, p.length)
 		}
 	}
-	return length
+	return longest
 }
 
-// Run implements [workload.Workload]. A pull error has no effect if the node has the image.
-func (w *disturbed) Run(a workload.Attempt) workload.Outcome {
-	o := workload.Outcome{After: failFast, ExitCode: 1}
-	if !w.lacksDependency(a) {
+// Run implements [workload.Workload]. It returns the outcome of the attempt, as the disruptions so far
+// have changed it.
+func (w *disruptedWorkload) Run(a workload.Attempt) workload.Outcome {
+	var o workload.Outcome
+	if w.lacksDependency(a) {
+		o = workload.Outcome{After: failFast, ExitCode: 1}
+	} else {
 		o = w.instanceFor(a).Run(a)
 	}
-	if w.sidecarsIgnoreTerm && a.Sidecar && o.Term == nil && !commandResponds(a, o) {
-		o.Term = &workload.Termination{Ignore: true}
+	if w.sidecarsIgnoreTerm && a.Sidecar {
+		hasOwnResponse := o.Term != nil || commandResponds(a, o)
+		if !hasOwnResponse {
+			o.Term = &workload.Termination{Ignore: true}
+		}
 	}
 	w.onRun(a, o)
-	if length := w.pullOutage(a); length == forever {
+
+	// The rest of the outcome stays, because a pull error has no effect if the node has the image.
+	length := w.longestPullOutage(a)
+	if length == forever {
 		o.PullError = workload.ImageCannotBePulled().Run(a).PullError
 	} else if length > 0 {
 		o.PullError = fmt.Sprintf("failed to pull and unpack image %q: i/o timeout", a.Image)
@@ -107,28 +128,33 @@ func (w *disturbed) Run(a workload.Attempt) workload.Outcome {
 }
 
 // commandResponds reports whether the container's command says how the run responds to SIGTERM. It
-// asks late in the run, when any trap has been set.
+// checks the response late in the run, when any trap has been set.
 func commandResponds(a workload.Attempt, o workload.Outcome) bool {
 	if !o.FollowTerm || o.Term != nil {
 		return false
 	}
-	late := 24 * time.Hour
-	if whole, _ := workload.CommandOutcome(a.Spec); !whole.Hang {
-		late = whole.After - 1
+	late := 24 * time.Hour // for a command that never ends
+	whole, _ := workload.CommandOutcome(a.Spec)
+	if !whole.Hang {
+		late = max(0, whole.After-time.Nanosecond)
 	}
-	_, known := shell.Respond(a.Spec, !a.SharedPID, a.Start, max(0, late))
+	isInitProcess := !a.SharedPID
+	_, known := shell.Respond(a.Spec, isInitProcess, a.Start, late)
 	return known
 }
 
-// Lasts implements [workload.Lasting].
-func (w *disturbed) Lasts(a workload.Attempt, o workload.Outcome) bool {
-	if length := w.pullOutage(a); length > 0 {
+// Lasts implements [workload.Lasting]. It reports whether the container is certain to keep getting the
+// same kind of outcome. That is not so during an outage that will end.
+func (w *disruptedWorkload) Lasts(a workload.Attempt, o workload.Outcome) bool {
+	if length := w.longestPullOutage(a); length > 0 {
 		return length == forever
 	}
 	return !w.lacksDependency(a) && w.instanceFor(a).Lasts(a, o)
 }
 
-// Wrapped lets package workload forward the other optional methods.
-func (w *disturbed) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
-	return []*workload.Instance{w.overrides, w.base}, len(w.pulls)+len(w.downtimes) > 0 || w.sidecarsIgnoreTerm
+// Wrapped returns the inner workloads, so that package workload can forward the other optional methods
+// to them. changesOutcomes reports whether Run may return other outcomes than they do.
+func (w *disruptedWorkload) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
+	hasOutages := len(w.pulls) > 0 || len(w.downtimes) > 0
+	return []*workload.Instance{w.overrides, w.base}, hasOutages || w.sidecarsIgnoreTerm
 }
