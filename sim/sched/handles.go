@@ -14,6 +14,7 @@ import (
 // keep between rounds, compare and use as a map key.
 type Pod external.Pod
 
+// state returns the handle as the internal type that implements it.
 func (p *Pod) state() *external.Pod { return (*external.Pod)(p) }
 
 // String returns the pod's namespace and name, as in "default/pi-x7k2p".
@@ -46,6 +47,7 @@ func (p *Pod) Node() *Node { return (*Node)(p.state().Node()) }
 // A Node is a handle that shows the current state of a node. Like a [Pod], it may be kept.
 type Node external.Node
 
+// state returns the handle as the internal type that implements it.
 func (n *Node) state() *external.Node { return (*external.Node)(n) }
 
 // String returns the node's name.
@@ -75,6 +77,8 @@ func (n *Node) Free(resource string) int64 {
 	return allocatable - requested
 }
 
+// amounts returns how much of a resource the node has, and how much its pods request. It returns
+// math.MaxInt64 and 0 if the node does not limit the resource.
 func (n *Node) amounts(resource string) (allocatable, requested int64) {
 	entry := n.state().Entry()
 	if resource == "pods" && entry.Pods > 0 {
@@ -102,16 +106,21 @@ func (n *Node) Fits(p *Pod) bool { return n.state().Fits(p.state()) }
 // A pod on another node matters only for pod affinity and anti-affinity, and a pod without a node is
 // ignored.
 func (n *Node) FitsWithout(p *Pod, others ...*Pod) bool {
-	return n.state().FitsWithout(p.state(), legible.Each(others, (*Pod).state))
+	return n.state().FitsWithout(p.state(), podStates(others))
 }
 
 // Pods returns the pods of all schedulers that take up room on the node, in the order of binding.
 func (n *Node) Pods() []*Pod { return podHandles(n.state().Pods()) }
 
+// podStates converts public handles to internal pods.
+func podStates(list []*Pod) []*external.Pod { return legible.Each(list, (*Pod).state) }
+
+// podHandles converts internal pods to public handles.
 func podHandles(list []*external.Pod) []*Pod {
 	return legible.Each(list, func(p *external.Pod) *Pod { return (*Pod)(p) })
 }
 
+// nodeHandles converts internal nodes to public handles.
 func nodeHandles(list []*external.Node) []*Node {
 	return legible.Each(list, func(n *external.Node) *Node { return (*Node)(n) })
 }

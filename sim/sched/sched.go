@@ -43,7 +43,6 @@ import (
 	"errors"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/internal/external"
 )
 
@@ -60,6 +59,7 @@ type Scheduler interface {
 // valid only during the call. The returned slices belong to the caller.
 type Round external.Round
 
+// state returns the round as the internal type that implements it.
 func (r *Round) state() *external.Round { return (*external.Round)(r) }
 
 // Elapsed returns the virtual time since the start of the cluster.
@@ -102,7 +102,11 @@ func (r *Round) Bind(p *Pod, n *Node) error {
 // such as [Round.FirstFit], for each pod in order. During these calls, the earlier pods count on
 // their chosen nodes. If choose returns nil, or if Bind would return an error, no pod is bound.
 func (r *Round) BindGang(gang []*Pod, choose func(*Pod) *Node) (bool, error) {
-	return r.state().BindGang(legible.Each(gang, (*Pod).state), func(p *external.Pod) *external.Node { return choose((*Pod)(p)).state() })
+	chooseState := func(p *external.Pod) *external.Node {
+		n := choose((*Pod)(p))
+		return n.state()
+	}
+	return r.state().BindGang(podStates(gang), chooseState)
 }
 
 // Preempt deletes a pod of any scheduler from its node, with the DisruptionTarget condition. Unless

@@ -59,7 +59,12 @@ type Hub struct {
 
 // New returns a Hub that is subscribed to the pods.
 func New(opts Options) *Hub {
-	h := &Hub{opts: opts, pods: map[*store.Pod]*Pod{}, nodes: map[*nodes.Node]*Node{}, waiting: map[*store.Pod]bool{}}
+	h := &Hub{
+		opts:    opts,
+		pods:    map[*store.Pod]*Pod{},
+		nodes:   map[*nodes.Node]*Node{},
+		waiting: map[*store.Pod]bool{},
+	}
 	opts.Nodes.EnablePriorities() // the registry then lists the pods of each node
 	opts.Pods.Subscribe(h.podChanged)
 	return h
@@ -67,14 +72,22 @@ func New(opts Options) *Hub {
 
 // Add makes the Hub call schedule for the scheduler that has the client's name.
 func (h *Hub) Add(client *apiserver.Client, source *events.Source, schedule func(*Round) error) {
-	r := &Round{hub: h, client: client, events: source, schedule: schedule, listed: map[*Node]bool{}, alarms: map[time.Duration]bool{}}
-	r.next.allNodes = true
+	r := &Round{
+		hub:      h,
+		client:   client,
+		events:   source,
+		schedule: schedule,
+		listed:   map[*Node]bool{},
+		alarms:   map[time.Duration]bool{},
+	}
+	r.next.allNodes = true // the first round lists all nodes
 	h.rounds = append(h.rounds, r)
 }
 
 // SchedulerOf returns the name of the pod's external scheduler, or "" if it has none.
 func (h *Hub) SchedulerOf(p *pod.Pod) string {
-	if name := podrules.SchedulerName(&p.Spec); h != nil && slices.Contains(h.opts.Names, name) {
+	name := podrules.SchedulerName(&p.Spec)
+	if h != nil && slices.Contains(h.opts.Names, name) {
 		return name
 	}
 	return ""
@@ -88,14 +101,26 @@ func (h *Hub) Admit(c apiserver.Creation) error {
 		return nil
 	}
 	p := r.Get()
-	if class, _ := h.opts.Classes.Of(p); h.admitted == nil || h.template != p.Spec.Extra || h.class != class {
-		extra := field.ValueOr(p.Spec.Extra, pod.ExtraSpec{})
-		extra.SchedulerName, extra.Priority = h.SchedulerOf(p), &class.Value
-		extra.PreemptionPolicy = new(cmp.Or(class.PreemptionPolicy, pod.PreemptLowerPriority))
-		h.template, h.admitted, h.class = p.Spec.Extra, &extra, class
+	class, _ := h.opts.Classes.Of(p)
+	hasSameInput := h.template == p.Spec.Extra && h.class == class
+	if h.admitted == nil || !hasSameInput {
+		h.template = p.Spec.Extra
+		h.class = class
+		h.admitted = h.admittedSpec(p, class)
 	}
 	p.Spec.Extra = h.admitted
 	return nil
+}
+
+// admittedSpec returns a copy of the pod's ExtraSpec with the name of the pod's scheduler, and with
+// the priority and the preemption policy of the class.
+func (h *Hub) admittedSpec(p *pod.Pod, class policyrules.Class) *pod.ExtraSpec {
+	extra := field.ValueOr(p.Spec.Extra, pod.ExtraSpec{})
+	extra.SchedulerName = h.SchedulerOf(p)
+	extra.Priority = new(class.Value)
+	policy := cmp.Or(class.PreemptionPolicy, pod.PreemptLowerPriority)
+	extra.PreemptionPolicy = &policy
+	return &extra
 }
 
 // Bind assigns a pod to a node, which need not exist or have capacity.
@@ -103,10 +128,11 @@ func Bind(client *apiserver.Client, r *store.Pod, node string, now time.Time) er
 	if err := apiserver.CheckBind(r); err != nil {
 		return err
 	}
-	return client.Bind(r, node, []pod.Condition{{Type: pod.Scheduled, Status: jobsim.ConditionTrue, LastTransitionTime: now}})
+	scheduled := pod.Condition{Type: pod.Scheduled, Status: jobsim.ConditionTrue, LastTransitionTime: now}
+	return client.Bind(r, node, []pod.Condition{scheduled})
 }
 
-// Unbound counts the waiting pods, and those that fit a node.
+// Unbound returns how many pods wait for an external scheduler, and how many of them fit a node.
 func (h *Hub) Unbound() (waiting, fitting int) {
 	if h == nil {
 		return 0, 0
@@ -119,39 +145,101 @@ func (h *Hub) Unbound() (waiting, fitting int) {
 	return len(h.waiting), fitting
 }
 
+// podChanged tracks which pods wait, and tells the schedulers what the change of a pod means to them.
 func (h *Hub) podChanged(c store.Change[pod.Pod]) {
-	r, p := c.Row, c.Row.Get()
-	gone := c.Type == store.Deleted || p.IsTerminal() || p.Spec.NodeName == "" && p.DeletionTimestamp != nil
-	waits := !gone && p.Spec.NodeName == "" && len(p.Spec.SchedulingGates) == 0 && h.SchedulerOf(p) != ""
-	switch owner := h.roundOf(p); {
-	case waits && !h.waiting[r]:
-		h.waiting[r] = true
-		if owner != nil {
-			owner.next.Arrived = append(owner.next.Arrived, h.pod(r))
-			owner.request()
-		}
-	case waits && owner != nil && !owner.active: // the scheduler's own SetReason does not call it again
-		owner.noteUpdate(h.pod(r))
-	case !waits && h.waiting[r]:
-		delete(h.waiting, r)
-		if owner != nil && !owner.active { // someone else has bound or deleted the pod
-			owner.request()
-		}
+	gone := isGone(c)
+	if !gone && h.isReadyToSchedule(c.Row.Get()) {
+		h.podWaits(c.Row)
+	} else {
+		h.podDoesNotWait(c.Row)
 	}
-	if handle := h.pods[r]; gone && handle != nil {
-		delete(h.pods, r)
-		if owner := handle.owner; owner != nil {
-			owner.next.Left = append(owner.next.Left, handle)
-			owner.request()
-		}
+	if gone {
+		h.podLeft(c.Row)
 	}
-	switch {
-	case p.Spec.NodeName == "" || c.Old != nil && c.Old.IsTerminal():
-	case h.opts.Rules.HasAffinity() && (gone || c.Old == nil || c.Old.Spec.NodeName == "" || !field.SameMap(c.Old.Labels, p.Labels)):
+	h.reportAffectedNodes(c)
+}
+
+// isGone reports whether the pod neither has nor needs room on a node after the change.
+func isGone(c store.Change[pod.Pod]) bool {
+	p := c.Row.Get()
+	if c.Type == store.Deleted || p.IsTerminal() {
+		return true
+	}
+	isDeletedBeforeBinding := p.Spec.NodeName == "" && p.DeletionTimestamp != nil
+	return isDeletedBeforeBinding
+}
+
+// isReadyToSchedule reports whether the pod has an external scheduler, no node and no gates.
+func (h *Hub) isReadyToSchedule(p *pod.Pod) bool {
+	if p.Spec.NodeName != "" || len(p.Spec.SchedulingGates) > 0 {
+		return false
+	}
+	return h.SchedulerOf(p) != ""
+}
+
+// podWaits records that the pod waits, and reports it to its scheduler as arrived or updated.
+func (h *Hub) podWaits(row *store.Pod) {
+	isNew := !h.waiting[row]
+	h.waiting[row] = true
+	owner := h.roundOf(row.Get())
+	if owner == nil {
+		return
+	}
+	if isNew {
+		owner.next.Arrived = append(owner.next.Arrived, h.pod(row))
+		owner.request()
+	} else if !owner.active { // the scheduler's own SetReason does not call it again
+		owner.noteUpdate(h.pod(row))
+	}
+}
+
+// podDoesNotWait records that the pod does not wait. If someone other than its scheduler has ended
+// the wait, by binding or deleting the pod, the scheduler gets a round.
+func (h *Hub) podDoesNotWait(row *store.Pod) {
+	if !h.waiting[row] {
+		return
+	}
+	delete(h.waiting, row)
+	owner := h.roundOf(row.Get())
+	if owner != nil && !owner.active {
+		owner.request()
+	}
+}
+
+// podLeft drops the handle of a pod that is gone, and tells the scheduler that has seen it arrive.
+func (h *Hub) podLeft(row *store.Pod) {
+	handle := h.pods[row]
+	if handle == nil {
+		return
+	}
+	delete(h.pods, row)
+	if owner := handle.owner; owner != nil {
+		owner.next.Left = append(owner.next.Left, handle)
+		owner.request()
+	}
+}
+
+// reportAffectedNodes reports the nodes that may accept more pods after the change of a bound pod.
+func (h *Hub) reportAffectedNodes(c store.Change[pod.Pod]) {
+	nodeName := c.Row.Get().Spec.NodeName
+	hadTerminated := c.Old != nil && c.Old.IsTerminal() // its room was reported then
+	if nodeName == "" || hadTerminated {
+		return
+	}
+	if h.opts.Rules.HasAffinity() && mattersToAffinity(c) {
 		h.AllNodesChanged() // the pod affects whole topology domains
-	case gone:
-		h.NodeChanged(h.opts.Nodes.Find(p.Spec.NodeName))
+	} else if isGone(c) {
+		h.NodeChanged(h.opts.Nodes.Find(nodeName))
 	}
+}
+
+// mattersToAffinity reports whether a bound pod has just got its node, has left it or has new labels.
+func mattersToAffinity(c store.Change[pod.Pod]) bool {
+	isNewOnNode := c.Old == nil || c.Old.Spec.NodeName == ""
+	if isNewOnNode || isGone(c) {
+		return true
+	}
+	return !field.SameMap(c.Old.Labels, c.Row.Get().Labels)
 }
 
 // roundOf returns the Round of the pod's scheduler, or nil if that scheduler is not written in Go.
@@ -171,11 +259,14 @@ func (h *Hub) NodeChanged(n *nodes.Node) {
 	}
 	handle := h.node(n)
 	for _, r := range h.rounds {
-		r.list(handle)
-		r.next.allNodes = r.next.allNodes || h.opts.Rules.HasAffinity() // the node's pods affect whole topology domains
+		r.noteNode(handle)
+		if h.opts.Rules.HasAffinity() { // the node's pods affect whole topology domains
+			r.next.allNodes = true
+		}
 		r.request()
 	}
-	if handle.removed = h.opts.Nodes.Find(n.Name) != n; handle.removed {
+	handle.removed = h.opts.Nodes.Find(n.Name) != n // another node may have taken the name
+	if handle.removed {
 		delete(h.nodes, n)
 	}
 }
@@ -211,7 +302,7 @@ func (h *Hub) Advances(job *store.Job, e *loop.Entry) bool {
 // instant run, so that a scheduler sees simultaneous changes together.
 func (h *Hub) Fire(uint32) {
 	h.progress.polled = true
-	if h.opts.Loop.NextDue() != nil {
+	if h.opts.Loop.NextDue() != nil { // go to the back of the queue
 		h.opts.Loop.After(0, h, 0)
 		return
 	}
@@ -219,14 +310,16 @@ func (h *Hub) Fire(uint32) {
 	h.progress.idle = h.onlyPolling()
 	for _, r := range h.rounds {
 		if r.requested {
-			r.fail(r.run())
+			err := r.run()
+			r.stopOnError(err)
 		}
 	}
 }
 
-// fail stops the simulation if err is not nil.
-func (r *Round) fail(err error) {
+// stopOnError stops the simulation if err is not nil.
+func (r *Round) stopOnError(err error) {
 	if err != nil {
-		r.hub.opts.Loop.Fail(fmt.Errorf("sim: at %s: scheduler %s: %w", r.Elapsed(), r.client.Name(), err))
+		err = fmt.Errorf("sim: at %s: scheduler %s: %w", r.Elapsed(), r.client.Name(), err)
+		r.hub.opts.Loop.Fail(err)
 	}
 }

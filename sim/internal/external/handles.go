@@ -26,15 +26,17 @@ type Node struct {
 	removed bool
 }
 
+// pod returns the handle of a pod, and creates it if there is none.
 func (h *Hub) pod(r *store.Pod) *Pod {
 	if h.pods[r] == nil {
 		class, _ := h.opts.Classes.Of(r.Get())
-		h.pods[r] = &Pod{hub: h, row: r, demand: h.opts.Nodes.Demand(r.Get()), priority: class.Value}
+		demand := h.opts.Nodes.Demand(r.Get())
+		h.pods[r] = &Pod{hub: h, row: r, demand: demand, priority: class.Value}
 	}
 	return h.pods[r]
 }
 
-// node returns the handle of n, or nil if n is nil.
+// node returns the handle of n, and creates it if there is none. It returns nil if n is nil.
 func (h *Hub) node(n *nodes.Node) *Node {
 	handle := h.nodes[n]
 	if handle == nil && n != nil {
@@ -44,6 +46,7 @@ func (h *Hub) node(n *nodes.Node) *Node {
 	return handle
 }
 
+// String returns the pod's namespace and name.
 func (p *Pod) String() string { return p.row.Namespace() + "/" + p.row.Name() }
 
 // Row returns the stored pod.
@@ -61,7 +64,11 @@ func (p *Pod) Request(resource string) int64 {
 func (p *Pod) Priority() int32 { return p.priority }
 
 // Waiting reports whether the pod may be bound.
-func (p *Pod) Waiting() bool { return p.hub.waiting[p.row] && p.hub.opts.Nodes.NodeOf(p.row) == nil }
+func (p *Pod) Waiting() bool {
+	// While BindGang chooses nodes, a pod can have a node before it is bound.
+	hasNode := p.hub.opts.Nodes.NodeOf(p.row) != nil
+	return p.hub.waiting[p.row] && !hasNode
+}
 
 // Node returns the node on which the pod takes up capacity, or nil if there is none.
 func (p *Pod) Node() *Node { return p.hub.node(p.hub.opts.Nodes.NodeOf(p.row)) }
@@ -87,13 +94,19 @@ func (n *Node) Fits(p *Pod) bool { return !n.removed && n.hub.obstacle(p, n.node
 func (n *Node) FitsWithout(p *Pod, others []*Pod) bool {
 	var placed []*store.Pod
 	for _, other := range others {
-		if other.hub == n.hub && other.Node() != nil && !slices.Contains(placed, other.row) {
+		isPlaced := other.hub == n.hub && other.Node() != nil
+		if isPlaced && !slices.Contains(placed, other.row) {
 			placed = append(placed, other.row)
 		}
 	}
-	return !n.removed && n.hub.opts.Rules.Filter(n.node, p.row, p.demand, placed) == 0
+	if n.removed {
+		return false
+	}
+	obstacles := n.hub.opts.Rules.Filter(n.node, p.row, p.demand, placed)
+	return obstacles == 0
 }
 
+// firstFit returns the first node that accepts the pod, or nil if there is none.
 func (h *Hub) firstFit(p *Pod) *nodes.Node {
 	for _, n := range h.opts.Nodes.All() {
 		if h.obstacle(p, n) == 0 {

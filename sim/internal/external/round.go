@@ -37,9 +37,11 @@ type Changes struct {
 	allNodes               bool // every node has changed, even if it is not in Nodes
 }
 
-func (r *Round) list(n *Node) {
+// noteNode adds a node to the changes of the next round, unless it is already there.
+func (r *Round) noteNode(n *Node) {
 	if !r.listed[n] {
-		r.listed[n], r.next.Nodes = true, append(r.next.Nodes, n)
+		r.listed[n] = true
+		r.next.Nodes = append(r.next.Nodes, n)
 	}
 }
 
@@ -58,36 +60,52 @@ func (r *Round) request() {
 	r.wake()
 }
 
+// wake asks for a round at the current instant. One task of the Hub serves all schedulers.
 func (r *Round) wake() {
 	r.requested = true
-	if h := r.hub; !h.due {
+	h := r.hub
+	if !h.due {
 		h.due = true
 		h.opts.Loop.After(0, h, 0)
 	}
 }
 
+// run calls the scheduler with the collected changes, and returns the scheduler's error.
 func (r *Round) run() (err error) {
+	r.current = r.takeChanges()
+	r.requested = false
+	r.active = true
+	defer func() {
+		r.current = Changes{}
+		r.active = false
+	}()
+	r.hub.opts.Guard.Call("scheduler "+r.client.Name(), func() { err = r.schedule(r) })
+	return err
+}
+
+// takeChanges returns the changes since the previous round, and starts a new collection. It leaves
+// out the arrived and updated pods that no longer wait.
+func (r *Round) takeChanges() Changes {
 	if r.next.allNodes {
 		for _, n := range r.Nodes() {
-			r.list(n)
+			r.noteNode(n)
 		}
 	}
-	for _, p := range r.next.Updated {
+	changes := r.next
+	r.next = Changes{}
+	for _, n := range changes.Nodes {
+		delete(r.listed, n)
+	}
+	for _, p := range changes.Updated {
 		p.updated = false
 	}
 	stoppedWaiting := func(p *Pod) bool { return !p.Waiting() }
-	r.next.Arrived = slices.DeleteFunc(r.next.Arrived, stoppedWaiting)
-	r.next.Updated = slices.DeleteFunc(r.next.Updated, stoppedWaiting)
-	for _, p := range r.next.Arrived {
+	changes.Arrived = slices.DeleteFunc(changes.Arrived, stoppedWaiting)
+	changes.Updated = slices.DeleteFunc(changes.Updated, stoppedWaiting)
+	for _, p := range changes.Arrived {
 		p.owner = r
 	}
-	r.current, r.next, r.requested, r.active = r.next, Changes{}, false, true
-	for _, n := range r.current.Nodes {
-		delete(r.listed, n)
-	}
-	defer func() { r.current, r.active = Changes{}, false }()
-	r.hub.opts.Guard.Call("scheduler "+r.client.Name(), func() { err = r.schedule(r) })
-	return err
+	return changes
 }
 
 // Elapsed returns the virtual time since the start.
@@ -116,6 +134,7 @@ func (r *Round) check(p *Pod) error {
 var errPlanning = errors.New("the function that chooses a gang's nodes must not bind or preempt")
 
 // BindGang binds each pod to the node that choose returns, or binds none if choose returns nil.
+// It reports whether it bound the pods.
 func (r *Round) BindGang(gang []*Pod, choose func(*Pod) *Node) (bool, error) {
 	if r.planning {
 		return false, errPlanning
@@ -124,67 +143,96 @@ func (r *Round) BindGang(gang []*Pod, choose func(*Pod) *Node) (bool, error) {
 	if err != nil || len(chosen) < len(gang) {
 		return false, err
 	}
-	return true, r.hub.opts.Guard.Permit(func() error {
+	err = r.hub.opts.Guard.Permit(func() error {
 		for i, p := range gang {
-			if err := Bind(r.client, p.row, chosen[i].node.Name, r.hub.opts.Loop.Timestamp()); err != nil {
+			if err := r.bind(p, chosen[i]); err != nil {
 				return err
 			}
-			r.hub.noteProgress()
-			r.record(p, jobsim.EventNormal, "Scheduled", "Successfully assigned "+p.String()+" to "+chosen[i].node.Name)
 		}
 		return nil
 	})
+	return true, err
 }
 
-// plan returns the nodes for as many of the gang's pods as choose finds one. Each pod counts on its
-// node until plan returns.
+// bind assigns a pod to a node, and records the event.
+func (r *Round) bind(p *Pod, n *Node) error {
+	now := r.hub.opts.Loop.Timestamp()
+	if err := Bind(r.client, p.row, n.node.Name, now); err != nil {
+		return err
+	}
+	r.hub.noteProgress()
+	r.record(p, jobsim.EventNormal, "Scheduled", "Successfully assigned "+p.String()+" to "+n.node.Name)
+	return nil
+}
+
+// plan returns the node that choose picks for each of the gang's pods, up to the first pod for which
+// choose returns nil. Each pod takes up room on its node until plan returns.
 func (r *Round) plan(gang []*Pod, choose func(*Pod) *Node) (chosen []*Node, err error) {
-	h := r.hub
+	registry := r.hub.opts.Nodes
 	r.planning = true
 	defer func() {
-		for _, p := range gang[:len(chosen)] {
-			h.opts.Nodes.Unplace(p.row)
+		placed := gang[:len(chosen)]
+		for _, p := range placed {
+			registry.Unplace(p.row)
 		}
 		r.planning = false
 	}()
 	for _, p := range gang {
-		if err := r.check(p); err != nil {
+		if err := r.checkBindable(p); err != nil {
 			return chosen, err
 		}
-		if err := apiserver.CheckBind(p.row); err != nil {
-			return chosen, fmt.Errorf("%w; bind a pod only if its Waiting method returns true", err)
-		}
-		if p.owner != r {
-			return chosen, fmt.Errorf("pod %s belongs to another scheduler", p)
-		}
-		if p.Node() != nil {
-			return chosen, fmt.Errorf("pod %s is in the gang twice", p)
-		}
 		n := choose(p)
-		switch {
-		case n == nil:
+		if n == nil {
 			return chosen, nil
-		case n.hub != h || n.removed:
-			return chosen, fmt.Errorf("node %s has been removed or belongs to another cluster", n.node.Name)
-		case !n.Fits(p):
-			return chosen, fmt.Errorf("pod %s does not fit node %s (%s); check with Node.Fits first", p, n.node.Name, obstacleMessages[h.obstacle(p, n.node)])
 		}
-		h.opts.Nodes.Place(p.row, n.node)
+		if err := r.checkFit(p, n); err != nil {
+			return chosen, err
+		}
+		registry.Place(p.row, n.node)
 		chosen = append(chosen, n)
 	}
 	return chosen, nil
 }
 
+// checkBindable returns an error if the scheduler may not add the pod to the gang that it plans.
+func (r *Round) checkBindable(p *Pod) error {
+	if err := r.check(p); err != nil {
+		return err
+	}
+	if err := apiserver.CheckBind(p.row); err != nil {
+		return fmt.Errorf("%w; bind a pod only if its Waiting method returns true", err)
+	}
+	if p.owner != r {
+		return fmt.Errorf("pod %s belongs to another scheduler", p)
+	}
+	if p.Node() != nil { // the pod is not bound, so plan has placed it
+		return fmt.Errorf("pod %s is in the gang twice", p)
+	}
+	return nil
+}
+
+// checkFit returns an error if the node is not in the cluster or does not accept the pod.
+func (r *Round) checkFit(p *Pod, n *Node) error {
+	if n.hub != r.hub || n.removed {
+		return fmt.Errorf("node %s has been removed or belongs to another cluster", n.node.Name)
+	}
+	if obstacle := r.hub.obstacle(p, n.node); obstacle != 0 {
+		return fmt.Errorf("pod %s does not fit node %s (%s); check with Node.Fits first", p, n.node.Name, obstacleMessages[obstacle])
+	}
+	return nil
+}
+
 // Preempt marks a pod as disrupted and deletes it.
 func (r *Round) Preempt(p *Pod) error {
-	switch err := r.check(p); {
-	case err != nil:
+	if err := r.check(p); err != nil {
 		return err
+	}
+	switch {
 	case r.planning:
 		return errPlanning
 	case p.Node() == nil:
 		return fmt.Errorf("cannot preempt pod %s: it is not on a node", p)
-	case p.row.Get().DeletionTimestamp != nil:
+	case p.row.Get().DeletionTimestamp != nil: // the pod is already terminating
 		return nil
 	}
 	return r.hub.opts.Guard.Permit(func() error {
@@ -203,40 +251,51 @@ const reasonUnschedulable = "Unschedulable"
 // SetReason stores why a pod waits, unless it no longer waits or already has that reason.
 func (r *Round) SetReason(p *Pod, reason string) {
 	if err := r.check(p); err != nil {
-		r.fail(fmt.Errorf("SetReason: %w", err))
+		r.stopOnError(fmt.Errorf("SetReason: %w", err))
 		return
 	}
-	if old := p.row.Outline().Status.Condition(pod.Scheduled); !p.Waiting() || old != nil && old.Message == reason {
+	old := p.row.Outline().Status.Condition(pod.Scheduled)
+	hasReason := old != nil && old.Message == reason
+	if hasReason || !p.Waiting() {
 		return
 	}
-	r.fail(r.hub.opts.Guard.Permit(func() error {
+	err := r.hub.opts.Guard.Permit(func() error {
 		r.record(p, jobsim.EventWarning, "FailedScheduling", reason)
 		return r.setCondition(p, pod.Scheduled, jobsim.ConditionFalse, reasonUnschedulable, reason)
-	}))
+	})
+	r.stopOnError(err)
 }
 
+// setCondition writes a condition of the pod in the scheduler's name.
 func (r *Round) setCondition(p *Pod, t pod.ConditionType, status jobsim.ConditionStatus, reason, message string) error {
 	return r.client.SetPodCondition(p.row, pod.Condition{
-		Type: t, Status: status, Reason: reason, Message: message,
-		LastTransitionTime: r.hub.opts.Loop.Timestamp(), ObservedGeneration: p.row.Get().Generation,
+		Type:               t,
+		Status:             status,
+		Reason:             reason,
+		Message:            message,
+		LastTransitionTime: r.hub.opts.Loop.Timestamp(),
+		ObservedGeneration: p.row.Get().Generation,
 	})
 }
 
+// record records an event about the pod in the scheduler's name.
 func (r *Round) record(p *Pod, t jobsim.EventType, reason, message string) {
 	r.events.Record(p.row, jobsim.EventNote{Type: t, Reason: reason, Message: message})
 }
 
-// WakeAt requests a round at a later time.
+// WakeAt requests a round at the time t. It stops the simulation if t is not in the future.
 func (r *Round) WakeAt(t time.Duration) {
 	if t <= r.Elapsed() {
-		r.fail(fmt.Errorf("WakeAt(%s): the time is not in the future; it counts from the start of the cluster, so add Round.Elapsed to a delay", t))
-	} else if !r.alarms[t] {
+		r.stopOnError(fmt.Errorf("WakeAt(%s): the time is not in the future; it counts from the start of the cluster, so add Round.Elapsed to a delay", t))
+		return
+	}
+	if !r.alarms[t] {
 		r.alarms[t] = true
 		r.hub.opts.Loop.After(t-r.Elapsed(), r, 0)
 	}
 }
 
-// Fire is the task that WakeAt schedules.
+// Fire runs at a time that was passed to WakeAt, and asks for the round.
 func (r *Round) Fire(uint32) {
 	r.hub.progress.polled = true
 	delete(r.alarms, r.Elapsed())

@@ -18,7 +18,10 @@ type progress struct {
 }
 
 // noteProgress records that a scheduler has bound a pod or is told of a change.
-func (h *Hub) noteProgress() { h.progress.at, h.progress.idle = h.opts.Loop.Elapsed(), false }
+func (h *Hub) noteProgress() {
+	h.progress.at = h.opts.Loop.Elapsed()
+	h.progress.idle = false
+}
 
 // StepDone must be called after each step of the loop. Any task besides polling counts as progress,
 // because a scheduler may read its effect in the next round without being told of it.
@@ -26,7 +29,8 @@ func (h *Hub) StepDone() {
 	if h == nil {
 		return
 	}
-	if !h.progress.polled && !h.progress.idle {
+	isPolling := h.progress.polled || h.progress.idle
+	if !isPolling {
 		h.noteProgress()
 	}
 	h.progress.polled = false
@@ -38,8 +42,8 @@ func (h *Hub) Stalled() (since time.Duration, stalled bool) {
 	if h == nil || !h.onlyPolling() {
 		return 0, false
 	}
-	_, stalled = h.NextRound()
-	return h.progress.at, stalled
+	_, willPoll := h.NextRound()
+	return h.progress.at, willPoll
 }
 
 // onlyPolling reports whether pods wait and no pending task besides the rounds can change anything.
@@ -48,7 +52,10 @@ func (h *Hub) onlyPolling() bool {
 		return false
 	}
 	for e := range h.opts.Loop.Pending {
-		if !h.leadsToRound(e) && e.Prospect() == loop.Unknown {
+		if h.leadsToRound(e) {
+			continue
+		}
+		if e.Prospect() == loop.Unknown { // the task may change something
 			return false
 		}
 	}
@@ -63,7 +70,8 @@ func (h *Hub) NextRound() (at time.Duration, ok bool) {
 	for _, r := range h.rounds {
 		for alarm := range r.alarms {
 			if !ok || alarm < at {
-				at, ok = alarm, true
+				at = alarm
+				ok = true
 			}
 		}
 	}
@@ -73,21 +81,27 @@ func (h *Hub) NextRound() (at time.Duration, ok bool) {
 // leadsToRound reports whether the entry is a round, or an alarm that requests a round.
 func (h *Hub) leadsToRound(e *loop.Entry) bool {
 	_, isAlarm := e.Task.(*Round)
-	return isAlarm || e.Task == loop.Task(h)
+	isRound := e.Task == loop.Task(h)
+	return isAlarm || isRound
 }
 
 // Unplaced returns the oldest waiting pod for which a scheduler in Go has given a reason, or else the
 // oldest pod that waits for such a scheduler. It returns nil if there is none.
 func (h *Hub) Unplaced() (oldest *pod.Pod) {
-	for r := range h.opts.Pods.All("") {
-		if !h.waiting[r] || h.roundOf(r.Get()) == nil {
+	for row := range h.opts.Pods.All("") { // all namespaces, oldest first
+		if !h.waiting[row] {
 			continue
 		}
-		if c := r.Get().Status.Condition(pod.Scheduled); c != nil && c.Reason == reasonUnschedulable {
-			return r.Get()
+		p := row.Get()
+		if h.roundOf(p) == nil {
+			continue
+		}
+		scheduled := p.Status.Condition(pod.Scheduled)
+		if scheduled != nil && scheduled.Reason == reasonUnschedulable {
+			return p
 		}
 		if oldest == nil {
-			oldest = r.Get()
+			oldest = p
 		}
 	}
 	return oldest
