@@ -122,6 +122,7 @@ func TestChangesBetweenRules(t *testing.T) {
 		{"an endless program", sh("echo a; tail -f /log"), []string{"followed", "as init"}},
 		{"a script that V2 does not know", sh("set -e; exit 3"), []string{"corrected", "as init"}},
 		{"another exit code", sh("date -R -I"), []string{"corrected", "as init"}},
+		{"a script that only V2 knows", sh("sleep() { :; }; sleep infinity"), []string{"followed", "corrected"}},
 		{"another exit code in a later step", sh("echo a; sleep 1; date -R -I"), []string{"corrected", "as init"}},
 		{"a background job", sh("sleep 1 & wait"), []string{"as init", "shared"}},
 		{"a trap that leaves the steps as they are", sh("trap : TERM; sleep infinity"), []string{"followed", "as init", "shared"}},

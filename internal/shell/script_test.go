@@ -121,6 +121,8 @@ func TestScriptsThatFailWhateverTheirProgramsDo(t *testing.T) {
 		{"./a 1 2 3 4; exit 3", "exit 3 after 5s" + guessed + " and `./a 1 2 3 ...` succeeds"},
 		{"(exit 4)", "exit 4 after 5s" + guessed + " and `(exit 4)` exits with 4"},
 		{"(exit 4); exit 3", "exit 3 after 5s" + guessed + " and `(exit 4)` exits with 4"},
+		{"(exit 4) || exit 2; exit 3", "exit 2 after 5s" + guessed + " and `(exit 4)` exits with 4"},
+		{"false; X=1 && exit 2; exit 3", "exit 2 after 5s" + guessed + " and `X=1` succeeds"},
 		{"{ exit 4; }; exit 3", "exit 4 after 5s" + guessed + " and `{ exit 4; }` exits with 4"},
 		{"{ set -e; }; false; exit 3", "exit 1 after 5s" + guessed + " and `{ set -e; }` succeeds"},
 		{"! true", "exit 1 after 5s" + guessed + " and `! true` exits with 1"},
@@ -197,6 +199,7 @@ func TestTrapsWithoutASignal(t *testing.T) {
 		{"trap 'exit 4' EXIT; trap - EXIT", "exit 0"},
 		{"trap 'exit 4' EXIT; trap '' EXIT", "exit 0"},
 		{"trap 'exit 4' EXIT; sleep infinity", "hang"},
+		{"trap 'exit 4' EXIT; trap '' TERM; exec sleep 2", "exit 0 after 2s"},
 		{"trap 'trap - TERM; exit 4' EXIT", "exit 4"},
 		{`trap 'trap "" TERM; exit 4' EXIT`, "exit 4"},
 		{"trap 'trap : TERM; exit 4' EXIT", unknown},
@@ -213,5 +216,6 @@ func TestTrapsWithoutASignal(t *testing.T) {
 		{"trap : SIGTERM", "exit 1"},
 		{"trap 'exit 4' SIGTERM EXIT", "exit 1"},
 		{"trap 'exit 4' EXIT SIGTERM", "exit 4"},
+		{"trap 'exit -1' EXIT; trap - EXIT", "exit 0"}, // an action that never runs assumes nothing
 	})
 }
