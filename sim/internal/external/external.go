@@ -233,7 +233,8 @@ func (h *Hub) reportAffectedNodes(c store.Change[pod.Pod]) {
 	}
 }
 
-// mattersToAffinity reports whether a bound pod has just got its node, has left it or has new labels.
+// mattersToAffinity reports whether a bound pod has just got its node, has left it, or may
+// have new labels.
 func mattersToAffinity(c store.Change[pod.Pod]) bool {
 	isNewOnNode := c.Old == nil || c.Old.Spec.NodeName == ""
 	if isNewOnNode || isGone(c) {
