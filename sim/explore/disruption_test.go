@@ -214,7 +214,7 @@ func TestWhenAJobEndsAfterAnOutage(t *testing.T) {
 		{"the CronJob controller is back after 5m", "cron-down@1h", sim.Config{}, cronjob.New("pay", "@hourly", pay), time.Hour + 7*time.Minute + time.Second},
 		{"a sidecar uses its grace period", "slow-sidecar@0s", sidecars, pay.WithSidecar("proxy", "x"), 2*time.Minute + 31*time.Second},
 		{"a sidecar does not ignore SIGTERM with the others", "ignore-sigterm", sidecars, pay.WithSidecar("proxy", "x"), 2*time.Minute + time.Second},
-		{"the default workload", "none", sim.Config{Workload: workload.Default()}, pay, workload.DefaultRunTime + time.Second},
+		{"a pod is deleted just after it got its node", "delete@1ns", sim.Config{}, pay, 2*time.Minute + 11*time.Second},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, r := replay(t, c.caseName, c.cfg, c.object)
@@ -243,4 +243,16 @@ func TestADisruptionHitsOnlyItsOwnJob(t *testing.T) {
 			assert.ElementsMatch(t, []string{"Job a/mail", "Job b/pay"}, onTime)
 		})
 	}
+}
+
+func TestTheDefaultWorkloadCanIgnoreSIGTERM(t *testing.T) {
+	r := mustExplore(t, explore.Search{Case: "delete@1s+ignore-sigterm", Run: func(trial *explore.Trial) error {
+		c, err := sim.New(trial.Config(sim.Config{RecordRuns: true}))
+		require.NoError(t, err)
+		require.NoError(t, c.Create(job.New("pay", "x")))
+		_, err = trial.Finish()
+		return err
+	}})
+	require.NoError(t, r.Results[0].Err)
+	assert.True(t, r.Results[0].Outcomes[0].Has(explore.WorkRepeated))
 }

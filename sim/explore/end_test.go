@@ -228,3 +228,85 @@ func TestEvictionDelay(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) { assert.Equal(t, c.want, (&subject{spec: &c.job.Spec}).evictionDelay()) })
 	}
 }
+
+func TestOverFollowsTheCluster(t *testing.T) {
+	trial := startTrial(t, "none", sim.Config{}, job.New("pay", "x"))
+	c := trial.cluster
+	require.NoError(t, c.Run())
+	assert.True(t, trial.Over())
+
+	c.At(c.Elapsed()+time.Minute, func(c *sim.Cluster) error { return c.Create(job.New("mail", "x")) })
+	assert.False(t, trial.Over(), "a step is planned")
+	require.NoError(t, c.RunFor(90*time.Second))
+	assert.False(t, trial.Over(), "a new Job runs")
+}
+
+func TestACaseWithoutJobsRunsUntilTheClusterIsIdle(t *testing.T) {
+	bare := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: "bare"}, Spec: job.New("pay", "x").Spec.Template.Spec}
+	trial := startTrial(t, "none", sim.Config{}, bare)
+	outcomes, err := trial.Finish()
+	require.NoError(t, err)
+	assert.Empty(t, outcomes)
+	assert.Equal(t, pod.Succeeded, trial.cluster.Pod("", "bare").Status.Phase)
+}
+
+func TestOutcomesNoticeAnIdleCluster(t *testing.T) {
+	trial := startTrial(t, "none", sim.Config{}, cronjob.New("pay", "@hourly", job.New("pay", "x")).WithSuspend(true))
+	require.NoError(t, trial.cluster.RunFor(time.Second))
+	outcomes, err := trial.Outcomes()
+	require.NoError(t, err)
+	assert.Equal(t, []Consequence{NeverStarts}, outcomes[0].Consequences)
+}
+
+func TestAPlannedStepMayStillStartACronJob(t *testing.T) {
+	trial := startTrial(t, "none", planAt(3*time.Hour), cronjob.New("pay", "@hourly", job.New("pay", "x")).WithSuspend(true))
+	require.NoError(t, trial.cluster.RunFor(2*time.Hour))
+	outcomes, err := trial.Outcomes()
+	require.NoError(t, err)
+	assert.Equal(t, []Consequence{Unknown}, outcomes[0].Consequences)
+}
+
+func TestWhenAHungJobStandsStill(t *testing.T) {
+	for _, c := range []struct {
+		name string
+		cfg  sim.Config
+		// quietSince is the time of the Job's last change or of the last planned step.
+		quietSince time.Duration
+	}{
+		{"after its last change", sim.Config{Latency: sim.Latency{Pull: time.Minute}}, time.Minute + time.Second},
+		{"after the last step", planAt(3 * time.Minute), 3 * time.Minute},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			c.cfg.Workload = workload.Hang()
+			trial := startTrial(t, "none", c.cfg, job.New("pay", "x"))
+			_, err := trial.Finish()
+			require.NoError(t, err)
+			cluster := trial.cluster
+			require.NoError(t, cluster.RunFor(c.quietSince+10*time.Minute-cluster.Elapsed()))
+			assert.False(t, trial.standsStill(trial.subjects[0]))
+			require.NoError(t, cluster.RunFor(1))
+			assert.True(t, trial.standsStill(trial.subjects[0]))
+		})
+	}
+}
+
+func TestAJobMayGetTheRoomOfARunningJob(t *testing.T) {
+	for _, c := range []struct {
+		name string
+		cfg  sim.Config
+		work workload.Workload
+		want bool
+	}{
+		{"its node", sim.Config{Nodes: []sim.Node{{Name: "a", Pods: 1}}}, nil, true},
+		{"its quota", sim.Config{Quotas: []sim.PodQuota{{Namespace: "default", Name: "one", Pods: 1}}}, nil, true},
+		{"the other Job hangs", sim.Config{Nodes: []sim.Node{{Name: "a", Pods: 1}}}, workload.Hang(), false},
+		{"there is room", sim.Config{}, nil, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			c.cfg.Workload = c.work
+			trial := startTrial(t, "none", c.cfg, job.New("first", "x"), job.New("second", "x"))
+			require.NoError(t, trial.cluster.RunFor(time.Minute))
+			assert.Equal(t, c.want, trial.waitsForRoom(trial.jobs[1]))
+		})
+	}
+}

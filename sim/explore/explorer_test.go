@@ -2,6 +2,7 @@ package explore
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"testing"
 
@@ -146,5 +147,33 @@ func TestShrinkingKeepsADisruptionOnItsJob(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			assert.Equal(t, c.want, x.tryEarliest(mustParse(t, c.name, x.Disruptions)).Case())
 		})
+	}
+}
+
+func TestACaseIsQueuedOnce(t *testing.T) {
+	x := newExplorer(t.Context(), Search{})
+	first, second := mustParse(t, "oom@1s", All()), mustParse(t, "oom@2s", All())
+	assert.Equal(t, []history{first, second}, x.interleave([][]history{{first}, {first, second}}))
+	assert.Empty(t, x.interleave([][]history{{second}}))
+}
+
+func TestWhichTrialsAreRepeatedWithSIGTERMIgnored(t *testing.T) {
+	signaled := func(name string, happened ...string) *Trial {
+		return &Trial{history: mustParse(t, name, All()), trace: trace{signaled: true}, happened: happened}
+	}
+	trials := []*Trial{signaled("drain@1s"), signaled("drain@2s", "It happened."), signaled("drain@2s+ignore-sigterm", "It happened.")}
+	repeats := newExplorer(t.Context(), Search{}).repeatsIgnoringTerm(trials)
+	assert.Equal(t, "[drain@2s+ignore-sigterm]", fmt.Sprint(repeats))
+}
+
+func TestOnlyTrialsThatMayBeExtendedKeepTheirTrace(t *testing.T) {
+	x := newExplorer(t.Context(), Search{Depth: 2, Run: func(trial *Trial) error {
+		trial.revisions = 7
+		return nil
+	}})
+	for depth, want := range map[int]int{1: 7, 2: 0} {
+		trials, err := x.tryAll([]history{{}}, depth)
+		require.NoError(t, err)
+		assert.Equal(t, want, trials[0].revisions, "depth %d", depth)
 	}
 }

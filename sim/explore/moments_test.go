@@ -71,6 +71,7 @@ func TestMomentsBetweenChanges(t *testing.T) {
 		{name: "after a disruption", changes: "0s 20s 100s", after: 50 * time.Second, want: "51s 71s 75s 99s 100s"},
 		{name: "a disruption before the Job", changes: "20s 30s", after: 5 * time.Second, want: "21s 25s 29s 30s"},
 		{name: "a disruption after the Job", changes: "0s 10s", after: time.Minute, want: ""},
+		{name: "a Job that ends at once", changes: "0s", after: undisrupted, want: ""},
 		{name: "changes of a pod", changes: "0s 10s", run: "0s 6s", after: undisrupted, want: "1s 3s 5s 6s 7s 8s 9s 10s"},
 		{name: "a pod that outlives its Job", changes: "0s 10s", run: "0s 40s", after: undisrupted, want: "1s 5s 9s 10s"},
 		{name: "a run of a second", changes: "2s 3s", run: "2s 3s", after: undisrupted, want: "2.5s 3s"},
@@ -222,4 +223,23 @@ func TestStrikesLieBetweenThePreviousDisruptionAndTheEnd(t *testing.T) {
 			assert.Equal(t, "["+c.want+"]", fmt.Sprint(strikes))
 		})
 	}
+}
+
+func TestMomentsOfOtherPodsAreLeftOutOfALargeJob(t *testing.T) {
+	j := endedJob(0, time.Minute)
+	trial := &Trial{disruptedAt: undisrupted}
+	trial.jobs = []*jobTrace{j}
+	for range 9 {
+		key := momentKey{name: "write", container: "pay", pod: j.addPod(0, time.Minute)}
+		trial.reached = append(trial.reached, reachedMoment{momentKey: key})
+	}
+	next := newExplorer(t.Context(), Search{}).candidatesAfter(trial)
+	assert.Equal(t, "[oom@write oom@write:pod=5 oom@write:pod=9]", fmt.Sprint(next.stepStrikes(&Named("oom")[0])))
+}
+
+func TestPodsOfOneInstantGiveOneStrike(t *testing.T) {
+	j := endedJob(0, time.Minute)
+	j.addPod(0, time.Minute)
+	j.addPod(0, time.Minute)
+	assert.Equal(t, "[pull@0s]", fmt.Sprint(newPlan(j, strike{}, undisrupted).strikes(&Named("pull")[0])))
 }

@@ -37,6 +37,7 @@ func TestEachConsequence(t *testing.T) {
 		ObjectMeta: jobsim.ObjectMeta{Name: "all"},
 		Spec:       policy.BudgetSpec{Selector: &jobsim.LabelSelector{}, MaxUnavailable: &policy.PodCount{}},
 	}}}
+	inTokyo := sim.Config{CronJobController: cronjob.Controller{TimeZone: "Asia/Tokyo"}}
 	deletesJob := func(t time.Duration) sim.Config {
 		return at(t, func(c *sim.Cluster) error { return c.DeleteJob("default", "pay", "Background") })
 	}
@@ -77,6 +78,7 @@ func TestEachConsequence(t *testing.T) {
 		{"every run hangs", "hang-all@0s", sim.Config{}, cron, "neverEnds podsOverlap jobsPileUp"},
 		{"every run would hang with Forbid", "hang-all@0s", sim.Config{}, forbid, "neverEnds runsBlocked"},
 		{"every run is replaced", "bad-image-all@0s", sim.Config{}, cron.WithConcurrencyPolicy(cronjob.ReplaceConcurrent), "deleted"},
+		{"a schedule in the controller's time zone", "none", inTokyo, cronjob.New("pay", "0 1 * * *", pay), ""},
 		{"a budget keeps the pod", "drain@1m", keepsAll, pay, "drainBlocked"},
 		{"a drain evicts the pod", "drain@1m", sim.Config{}, pay, ""},
 	} {

@@ -140,6 +140,26 @@ func TestASucceededPodKeepsNoLogsOfAFailure(t *testing.T) {
 	assert.True(t, j.losesLogs())
 }
 
+func TestWhetherAPodQuitEarly(t *testing.T) {
+	for _, c := range []struct {
+		name string
+		pod  *pod.Pod
+		want bool
+	}{
+		{"it succeeded before the end of its work", podIn(pod.Succeeded, exited(0, 9, 0)), true},
+		{"it succeeded in the last second of its work", podIn(pod.Succeeded, exited(0, 10, 0)), false},
+		{"it failed", podIn(pod.Failed, exited(0, 9, 1)), false},
+		{"its container has no state", podIn(pod.Succeeded, pod.ContainerState{}), false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			p := endedJob(0, time.Minute).addPod(0, time.Second)
+			p.workEnds = map[string]time.Duration{"pay": 10500 * time.Millisecond}
+			p.observe(c.pod, sim.WatchEvent{At: time.Minute}, sim.DefaultStart)
+			assert.Equal(t, c.want, p.quitEarly)
+		})
+	}
+}
+
 func TestOverlappingRuns(t *testing.T) {
 	type span struct {
 		container string

@@ -137,6 +137,8 @@ func TestWorkLeftAtSIGTERM(t *testing.T) {
 		{"before a checkpoint", "delete@1m", checkpoints, pay, true},
 		{"a retry that checkpoints have shortened", "oom@1m", checkpoints, pay.WithRestartPolicy(pod.RestartOnFailure), false},
 		{"a shorter run after a restart", "oom@1m", shorterRetry, pay.WithRestartPolicy(pod.RestartOnFailure), false},
+		{"a run that ignores SIGTERM", "delete@1m45s", workload.IgnoreTerm(twoMinutes), pay, false},
+		{"a pod that fails before its replacement succeeds", "oom@1m", workload.OnTerm(*quits, twoMinutes), pay, false},
 		{"a server that has no work to finish", "delete@1m", workload.Outcome{After: time.Hour, Hang: true, Term: quits}, pay, false},
 		{"a run that starts late", "pull@0s+delete@6m", workload.OnTerm(*quits, twoMinutes), pay, true},
 		{"a run of a fraction of a second", "none", workload.Outcome{After: 1500 * time.Millisecond, Term: quits}, pay, false},

@@ -154,6 +154,21 @@ func TestWhichCasesASearchRuns(t *testing.T) {
 			results: "none a@m2 a@m3 a@m2+a@m3", exhaustive: true,
 		},
 		{
+			name:    "a refused case is not extended",
+			search:  explore.Search{Depth: 2, Disruptions: []explore.Disruption{refusedBefore("b", 2*time.Second)}, Run: visits(2, nil)},
+			results: "none b@m2", missed: "b@m1", exhaustive: true,
+		},
+		{
+			name:    "a second disruption comes later than the first",
+			search:  explore.Search{Depth: 2, Disruptions: harmlessOn(explore.BeforeEachPod), Run: finishes(sim.Config{}, job.New("pay", "x").WithCompletions(2))},
+			results: "none a@0s a@2m1s a@0s+a@2m1s", exhaustive: true,
+		},
+		{
+			name:    "the default depth is one",
+			search:  explore.Search{Disruptions: harmlessOn(explore.BeforeEachPod), Run: finishes(sim.Config{}, job.New("pay", "x").WithCompletions(2))},
+			results: "none a@0s a@2m1s", exhaustive: true,
+		},
+		{
 			name:    "a named case runs alone",
 			search:  explore.Search{Case: "a@m2", Depth: 2, Disruptions: harmless("a"), Run: visits(3, nil)},
 			results: "a@m2",
@@ -290,6 +305,11 @@ func TestInvalidSearches(t *testing.T) {
 			`case "a@m2" cannot happen: this run does not reach a moment that the case names, such as a write of an operator` + "\nlost",
 		},
 		{
+			"a time instead of a moment",
+			explore.Search{Run: finishes(sim.Config{}, job.New("pay", "x")), Disruptions: harmless("a"), Case: "a@1s"},
+			`case "a@1s" cannot happen: this run does not reach a moment that the case names, such as a write of an operator`,
+		},
+		{
 			"a Job that is not there",
 			explore.Search{Run: run, Case: "oom@1s"},
 			`case "oom@1s" cannot happen: its Job, pod or container is not there at that time`,
@@ -325,4 +345,10 @@ func TestTheScenariosOwnErrorFailsTheUndisturbedRun(t *testing.T) {
 			assert.ErrorContains(t, r.Smallest.Err, c.want)
 		})
 	}
+}
+
+func TestAResultNamesItsDisruptions(t *testing.T) {
+	r := mustExplore(t, explore.Search{Case: "b@m1+a@m2", Disruptions: harmless("a", "b"), Run: visits(2, nil)})
+	want := explore.Result{Case: "b@m1+a@m2", Disruptions: []string{"b", "a"}, Description: "At 1s, b happens. At 2s, a happens."}
+	assert.Equal(t, []explore.Result{want}, r.Results)
 }

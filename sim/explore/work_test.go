@@ -107,3 +107,9 @@ func TestSlowSidecarsKeepTheirOwnResponse(t *testing.T) {
 		})
 	}
 }
+
+func TestAnOutcomeLastsOnlyIfTheScenarioSaysSo(t *testing.T) {
+	w := startWork(t, workload.Sequence(workload.Fail(), workload.Succeed()))
+	first := workload.Attempt{Index: -1, Replica: 1, Run: 1, Try: 1}
+	assert.False(t, w.Lasts(first, w.Run(first)))
+}
