@@ -89,6 +89,10 @@ func TestRoundsReportChanges(t *testing.T) {
 	annotate := func(c *sim.Cluster) error {
 		return editPod(c, "y-00001", func(p *pod.Pod) { p.Annotations = map[string]string{"note": "1"} })
 	}
+	forceDelete := func(c *sim.Cluster) error { return c.DeletePod("", "x-00001", new(int64(0))) }
+	setCondition := func(c *sim.Cluster) error {
+		return c.SetPodCondition("", "y-00001", pod.Condition{Type: "example.com/checked", Status: jobsim.ConditionTrue})
+	}
 	var queue []*sched.Pod
 	giveReason := func(r *sched.Round) error {
 		queue = append(queue, r.Arrived()...)
@@ -108,6 +112,9 @@ func TestRoundsReportChanges(t *testing.T) {
 		{"pods of one instant arrive together", idle, newJob("x", "1"),
 			[]action{all(create(newJob("y", "1")), create(newJob("z", "1")))},
 			[]string{first, "1m0s arrived[y z]"}},
+		{"a round waits for the other tasks of its instant", idle, newJob("x", "1"),
+			[]action{all(cordon("a"), create(newJob("y", "1")))},
+			[]string{first, "1m0s arrived[y] nodes[a]"}},
 		{"a gated pod arrives without its gate", idle, gated,
 			[]action{label("x", "1"), ungate},
 			[]string{"2m0s arrived[x] nodes[a b]"}},
@@ -131,6 +138,8 @@ func TestRoundsReportChanges(t *testing.T) {
 			[]string{first, "1m0s", "11m0s nodes[b]"}},
 		{"a waiting pod is deleted", idle, once("x", "1"), []action{deletePod("x")}, []string{first, "1m0s left[x]"}},
 		{"a waiting pod without a Job is deleted", idle, barePod("x", ""), []action{deletePod("x")}, []string{first, "1m0s left[x]"}},
+		{"a running pod is deleted by force", firstFit(), barePod("x", ""), []action{forceDelete}, []string{first, "1m0s left[x] nodes[a]"}},
+		{"a pod leaves a missing node", idle, barePod("x", ""), []action{bind("x", "nowhere"), forceDelete}, []string{first, "1m0s", "2m0s left[x]"}},
 		{"a pod of the built-in scheduler frees its room", idle, builtInJob("x", "1"), nil, []string{"10m0s nodes[a b]"}},
 		{"a pod of an outside scheduler frees its room", idle, newJob("x", "1"),
 			[]action{create(newJob("y", "1").WithSchedulerName("outside")), label("y", "1"), bind("y", "b")},
@@ -143,7 +152,7 @@ func TestRoundsReportChanges(t *testing.T) {
 		{"a new neighbor affects all nodes", idle, newJob("x", "1"), []action{addNeighbor}, []string{first, "1m0s nodes[a b]"}},
 		{"with affinity, a node affects all nodes", idle, shy(), []action{cordon("b")}, []string{first, "1m0s nodes[b a]"}},
 		{"with affinity, a bound pod affects all nodes", idle, shy(),
-			[]action{create(newJob("y", "1").WithSchedulerName("outside")), bind("y", "b"), label("y", "1")},
+			[]action{create(newJob("y", "1").WithSchedulerName("outside")), bind("y", "b"), label("y", "1"), setCondition},
 			[]string{first, "2m0s nodes[a b]", "3m0s nodes[a b]", "12m0s nodes[a b]"}},
 		{"with affinity, a pod that is created on a node affects all nodes", idle, shy(),
 			[]action{create(barePod("y", "b"))},

@@ -188,6 +188,13 @@ func TestAClusterWithoutExternalSchedulers(t *testing.T) {
 	assert.Equal(t, job.Complete, c.Result("", "x").Status)
 }
 
+func TestAStuckRunWithoutExternalSchedulersBlamesNone(t *testing.T) {
+	cfg := sim.Config{Nodes: []sim.Node{{Name: "a", Allocatable: cpus("2")}}}
+	err := start(t, cfg, newJob("x", "3")).Run()
+	assert.ErrorContains(t, err, "Insufficient cpu")
+	assert.NotContains(t, err.Error(), "mine")
+}
+
 func TestAClusterIsNotSettledBeforeTheRound(t *testing.T) {
 	c := start(t, config(idle))
 	require.NoError(t, c.Run())

@@ -60,6 +60,7 @@ func TestARemovedNode(t *testing.T) {
 	require.NoError(t, c.RunFor(time.Minute))
 	assert.False(t, a.Removed())
 	assert.True(t, a.Fits(waiting))
+	assert.Len(t, a.Pods(), 1)
 
 	require.NoError(t, c.RemoveNode("a"))
 	require.NoError(t, c.AddNode(sim.Node{Name: "a"}))

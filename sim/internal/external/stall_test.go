@@ -9,8 +9,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/sched"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // polling returns a scheduler that calls s in each round, and asks for a round every minute.
@@ -59,13 +61,15 @@ func stall(stoppedAt, since string) string {
 		", nothing has happened but polling with Round.WakeAt, and the scheduler mine has placed no pod; "
 }
 
-// The Job controller syncs a Job one second after each change of its pod, which counts as progress.
+// The Job controller syncs a Job for up to two seconds after its pod has changed, which is progress.
 func TestMaxPollingStopsARun(t *testing.T) {
 	const noReason = "it has given no reason with Round.SetReason"
 	outside := newJob("outside", "1").WithSchedulerName("outside")
 	rarely := func(r *sched.Round) error {
-		for _, minutes := range []time.Duration{40, 30, 50, 60, 70, 80} {
-			r.WakeAt(minutes * time.Minute)
+		for _, minutes := range []time.Duration{40, 30, 1, 50, 60, 70, 80} {
+			if alarm := minutes * time.Minute; alarm > r.Elapsed() {
+				r.WakeAt(alarm)
+			}
 		}
 		return nil
 	}
@@ -83,7 +87,7 @@ func TestMaxPollingStopsARun(t *testing.T) {
 		{"new reasons are no progress", polling(reasonFor("x")), all(), `its reason for pod default/x-00001 is "waited 5m0s"`},
 		{"a younger pod has a reason", polling(reasonFor("y")), create(newJob("y", "3")), `its reason for pod default/y-00001 is "waited 5m0s"`},
 		{"a pod of an outside scheduler waits too", polling(idle), create(outside), stall("5m0s", "1s") + noReason},
-		{"the next round is too late", rarely, all(), stall("1s", "1s") + noReason + "; to wait for the next round at 30m0s, raise Config.MaxPolling"},
+		{"the next round is too late", rarely, all(), stall("1m0s", "1s") + noReason + "; to wait for the next round at 30m0s, raise Config.MaxPolling"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			err := runWithMaxPolling(t, test.scheduler, test.prepare, newJob("x", "3"))
@@ -93,6 +97,32 @@ func TestMaxPollingStopsARun(t *testing.T) {
 			assert.ErrorContains(t, err, test.want)
 		})
 	}
+}
+
+func TestABindingIsProgress(t *testing.T) {
+	var y *sched.Pod
+	cfg := config(polling(func(r *sched.Round) error {
+		switch r.Elapsed() {
+		case 0:
+			y = r.Arrived()[1]
+		case 4 * time.Minute:
+			return r.Bind(y, r.Nodes()[0])
+		}
+		return nil
+	}))
+	cfg.MaxPolling = 5 * time.Minute
+	cfg.Workload = workload.Hang()
+	c := start(t, cfg, newJob("x", "3"), newJob("y", "1"))
+	assert.ErrorContains(t, c.Run(), stall("9m0s", "4m2s"))
+}
+
+func TestAChangeBetweenRunsIsProgress(t *testing.T) {
+	cfg := config(polling(idle))
+	cfg.MaxPolling = 5 * time.Minute
+	c := start(t, cfg, newJob("x", "3"))
+	require.NoError(t, c.RunFor(210*time.Second))
+	require.NoError(t, c.Cordon("a"))
+	assert.ErrorContains(t, c.Run(), stall("8m0s", "3m30s"))
 }
 
 func TestMaxPollingLetsARunGoOn(t *testing.T) {
@@ -119,7 +149,11 @@ func TestTheExplanationNamesTheSchedulerOfTheOldestWaitingPod(t *testing.T) {
 	cfg.MaxPolling = 5 * time.Minute
 	ended := newJob("ended", "1").WithSchedulerName("theirs")
 	younger := newJob("younger", "3").WithSchedulerName("theirs")
+	younger.Spec.Template.Spec.SchedulingGates = []pod.SchedulingGate{{Name: "quota"}}
 	c := start(t, cfg, ended, newJob("x", "1"), younger)
+	c.At(time.Minute, func(c *sim.Cluster) error { // the condition from the gate is not a scheduler's reason
+		return editPod(c, "younger-00001", func(p *pod.Pod) { p.Spec.SchedulingGates = nil })
+	})
 	assert.ErrorContains(t, c.Run(), "the scheduler mine has placed no pod")
 }
 
