@@ -126,13 +126,14 @@ func TestTargetsThatCannotBeDisrupted(t *testing.T) {
 		{"another Job", "restart@1s:job=mail", pay},
 		{"a later Job", "restart@1s:nth=2", pay},
 		{"an unknown container", "hang@0s:container=mail", pay},
-		{"a pod that has not been created", "delete@1s:pod=2", pay},
-		{"a pod that has been counted", "delete@3m", pay.WithCompletions(2)},
+		{"a pod that has not been created", "a@1s:pod=2", pay},
+		{"a pod that has been counted", "a@3m", pay.WithCompletions(2)},
 		{"a container that has not started", "oom@1s", pay.WithInitContainer("init", "x")},
 		{"a Job that is suspended already", "suspend@1s", pay.WithSuspend(true)},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, err := explore.Search{Disruptions: explore.All(), Case: c.caseName, Run: finishes(sim.Config{}, c.object)}.Explore(t.Context())
+			disruptions := append(explore.All(), harmlessOn(explore.EachPod)...)
+			_, err := explore.Search{Disruptions: disruptions, Case: c.caseName, Run: finishes(sim.Config{}, c.object)}.Explore(t.Context())
 			assert.EqualError(t, err, fmt.Sprintf("case %q cannot happen: its Job, pod or container is not there at that time", c.caseName))
 		})
 	}

@@ -78,6 +78,7 @@ func TestHowLongACaseRuns(t *testing.T) {
 		{"a long run does not stand still", "none", sim.Config{Workload: workload.MustParseRun("succeed after 15m")}, objects(pay, tick), payID, 15, ""},
 		{"a stuck CronJob has been due for a minute", "hang@0s:job=pay", sim.Config{}, objects(forbid, tick), cronID, 61, "neverEnds runsBlocked"},
 		{"a suspended CronJob has been due for a minute", "none", sim.Config{}, objects(forbid.WithSuspend(true), tick), cronID, 31, "neverStarts"},
+		{"a suspended CronJob has not stood still yet", "none", sim.Config{MaxTime: 5*time.Minute + 30*time.Second}, objects(cronjob.New("pay", "* * * * *", pay).WithSuspend(true), tick), cronID, 5, "unknown"},
 		{"a CronJob is not yet due", "none", sim.Config{MaxTime: 15*time.Minute + 30*time.Second}, objects(forbid, tick), cronID, 15, "unknown"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
@@ -94,6 +95,11 @@ func TestReportListsUntriedDisruptions(t *testing.T) {
 			assert.Equal(t, []explore.ID{{Kind: c.kind, Namespace: "default", Name: "pay"}}, r.Undisrupted)
 		})
 	}
+}
+
+func TestARefusedDisruptionIsUntried(t *testing.T) {
+	r := mustExplore(t, explore.Search{Disruptions: append(harmless("a"), refusedBefore("b", time.Hour)), Run: visits(1, nil)})
+	assert.Equal(t, []string{"b"}, r.Untried)
 }
 
 func TestSkippedCases(t *testing.T) {
