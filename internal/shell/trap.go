@@ -35,7 +35,7 @@ func (sh *shell) trap(args []string) bool {
 	}
 	action, conditions := args[0], args[1:]
 	runsCommands := action != resetAction && action != ignoreAction
-	if runsCommands && sh.inTrap != "" { // traps that set traps could recurse without end
+	if runsCommands && sh.inTrap != "" { // within a trap, only resetting and ignoring are supported
 		return false
 	}
 	for _, condition := range conditions {

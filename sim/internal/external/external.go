@@ -240,7 +240,7 @@ func mattersToAffinity(c store.Change[pod.Pod]) bool {
 	if isNewOnNode || isGone(c) {
 		return true
 	}
-	return !field.SameMap(c.Old.Labels, c.Row.Get().Labels)
+	return !field.SameMap(c.Old.Labels, c.Row.Get().Labels) // an edit replaces the map
 }
 
 // roundOf returns the Round of the pod's scheduler, or nil if that scheduler is not written in Go.
