@@ -132,7 +132,7 @@ func (p *plan) strikes(d *Disruption) []strike {
 	var list []strike
 	switch d.On {
 	case beforeSchedule:
-		scheduled := p.created.Truncate(time.Second)
+		scheduled := p.scheduled()
 		if p.source.cron != nil && scheduled > p.after {
 			list = []strike{{Disruption: d, at: scheduled, source: p.source.ID}}
 		}
@@ -153,6 +153,9 @@ func (p *plan) strikes(d *Disruption) []strike {
 	}
 	return unique(list)
 }
+
+// scheduled returns the time for which a CronJob has created the Job.
+func (j *jobTrace) scheduled() time.Duration { return j.created.Truncate(time.Second) }
 
 // isInScope reports whether the Job has what the scope requires.
 func (j *jobTrace) isInScope(s Scope) bool {

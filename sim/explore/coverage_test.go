@@ -233,3 +233,11 @@ func TestCancelingEndsACaseThatIsUnderWay(t *testing.T) {
 	assert.ErrorIs(t, err, context.Canceled)
 	assert.Equal(t, 1, runs)
 }
+
+func TestOneOutageDisruptsEveryCronJobThatIsDue(t *testing.T) {
+	first := cronjob.New("first", "*/10 * * * *", job.New("first", "x"))
+	second := cronjob.New("second", "*/10 * * * *", job.New("second", "x"))
+	r := mustExplore(t, explore.Search{Run: finishes(sim.Config{}, first, second), Disruptions: explore.Named("cron-down")})
+	assert.Equal(t, []string{"none", "cron-down@10m"}, names(r))
+	assert.Empty(t, r.Undisrupted)
+}

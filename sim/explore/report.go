@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
@@ -148,6 +149,7 @@ func (r *Report) add(t *Trial) {
 func (r *Report) addCoverage(trials []*Trial, disruptions []Disruption) {
 	disrupted := map[ID]bool{}
 	tried := map[string]bool{}
+	outages := map[time.Duration]bool{} // the times at which a case stopped the CronJob controller
 	for _, t := range trials {
 		if !t.isResult() {
 			continue
@@ -155,11 +157,16 @@ func (r *Report) addCoverage(trials []*Trial, disruptions []Disruption) {
 		for _, s := range t.strikes {
 			disrupted[s.source] = true
 			tried[s.Name] = true
+			if s.On == beforeSchedule {
+				outages[s.at] = true
+			}
 		}
 	}
 	subjects := trials[0].subjects
 	for _, s := range subjects {
-		if !disrupted[s.ID] {
+		// CronJobs that are first due at the same time share one case, which names only one of them.
+		sharesOutage := s.cron != nil && s.first() != nil && outages[s.first().scheduled()]
+		if !disrupted[s.ID] && !sharesOutage {
 			r.Undisrupted = append(r.Undisrupted, s.ID)
 		}
 	}
