@@ -31,12 +31,14 @@ func (m Manifest) Position(kind string, line int) (int, error) {
 	}
 	position := slices.IndexFunc(objects, func(o *yaml.Node) bool {
 		_, value := lookUp(o, "kind")
-		return value != nil && value.Value == kind && o.Line >= line
+		hasKind := value != nil && value.Value == kind
+		return hasKind && o.Line >= line
 	})
 	if position < 0 {
 		return 0, errNotEditable
 	}
-	if next := position + 1; next < len(objects) && objects[next].Line == objects[position].Line {
+	next := position + 1
+	if next < len(objects) && objects[next].Line == objects[position].Line {
 		return 0, errors.New("several objects share one line")
 	}
 	return position, nil
@@ -49,92 +51,151 @@ func (m Manifest) Apply(position int, p Proposal) (Manifest, error) {
 	if err != nil {
 		return m, err
 	}
-	dotted, value, _ := strings.Cut(p.Change, ": ")
-	path := strings.Split(dotted, ".")
-	var key *yaml.Node
-	parent := objects[position]
-	for _, name := range path[:len(path)-1] {
-		if key, parent = lookUp(parent, name); parent == nil || parent.Kind != yaml.MappingNode || len(parent.Content) == 0 {
-			return m, errNotEditable
-		}
-	}
-	text, hasMark := strings.CutPrefix(string(m.Text), byteOrderMark) // columns do not count it
-	lines := strings.SplitAfter(text, "\n")
-	if last := parent.Content[len(parent.Content)-1]; last.Line > len(lines) { // YAML has more line ends than \n
+	dottedPath, value, _ := strings.Cut(p.Change, ": ")
+	path := strings.Split(dottedPath, ".")
+	parentPath, name := splitLast(path)
+	parentKey, parent := mappingAt(objects[position], parentPath)
+	if parent == nil {
 		return m, errNotEditable
 	}
-	setField(lines, key, parent, path[len(path)-1], value)
+
+	// The parser's columns do not count a byte-order mark.
+	text, hasMark := strings.CutPrefix(string(m.Text), byteOrderMark)
+	lines := strings.SplitAfter(text, "\n")
+	lastValue := parent.Content[len(parent.Content)-1]
+	if lastValue.Line > len(lines) { // the parser has also counted line ends other than \n
+		return m, errNotEditable
+	}
+	setField(lines, parentKey, parent, name, value)
 	if hasMark {
 		lines[0] = byteOrderMark + lines[0]
 	}
-	edited := Manifest{[]byte(strings.Join(lines, ""))}
+
+	edited := Manifest{Text: []byte(strings.Join(lines, ""))}
 	if !differsOnlyIn(objects, edited.Text, position, path, value) {
 		return m, errNotEditable
 	}
 	return edited, nil
 }
 
-// setField edits the lines so that the mapping parent, the value of key, has the field.
-func setField(lines []string, key, parent *yaml.Node, name, value string) {
-	first := parent.Content[0]
-	_, old := lookUp(parent, name)
+// splitLast splits the path of a field into the path of its parent and its own name.
+func splitLast(path []string) (parent []string, name string) {
+	last := len(path) - 1
+	return path[:last], path[last]
+}
+
+// mappingAt returns the mapping at a path in the object, and the key whose value it is. The mapping is
+// nil if a field on the path is missing, empty or not a mapping.
+func mappingAt(object *yaml.Node, path []string) (key, mapping *yaml.Node) {
+	mapping = object
+	for _, name := range path {
+		key, mapping = lookUp(mapping, name)
+		isMapping := mapping != nil && mapping.Kind == yaml.MappingNode
+		if !isMapping || len(mapping.Content) == 0 {
+			return nil, nil
+		}
+	}
+	return key, mapping
+}
+
+// setField edits the lines of a file so that the mapping parent has the named field with that value.
+// parentKey is the key whose value is parent.
+func setField(lines []string, parentKey, parent *yaml.Node, name, value string) {
+	_, oldValue := lookUp(parent, name)
 	isFlow := parent.Style&yaml.FlowStyle != 0
-	if isJSON := isFlow && first.Style == yaml.DoubleQuotedStyle; isJSON {
+	firstKey := parent.Content[0]
+	isJSON := isFlow && firstKey.Style == yaml.DoubleQuotedStyle
+	if isJSON {
 		encoded, _ := kyaml.YAMLToJSON([]byte(value)) // a proposal's value is valid YAML
-		name, value = `"`+name+`"`, string(encoded)
+		name = `"` + name + `"`
+		value = string(encoded)
 	}
-	split := func(n *yaml.Node) (before, from string) {
-		runes := []rune(lines[n.Line-1])
-		column := min(n.Column-1, len(runes))
-		return string(runes[:column]), string(runes[column:])
-	}
-	ending := "\n"
-	if strings.HasSuffix(lines[0], "\r\n") {
-		ending = "\r\n"
-	}
-	indent, rest := split(first)
-	_, merged := lookUp(parent, mergeKey)
 	switch {
-	case old != nil && (old.Kind != yaml.ScalarNode || strings.ContainsAny(old.Value, "${")):
-	case old != nil:
-		before, from := split(old)
-		length := len(old.Value)
-		if old.Style&(yaml.SingleQuotedStyle|yaml.DoubleQuotedStyle) != 0 {
-			length += 2
-		}
-		if length == 0 { // the key had no value
-			value = " " + value
-		}
-		lines[old.Line-1] = before + value + from[min(length, len(from)):]
-	case !isFlow && supplies(merged, name): // see isOverridden
-		lines[merged.Line-1] += indent + name + ": " + value + ending
-	case !isFlow: // below the parent's key, so that a comment stays above its own field
-		lines[key.Line-1] += indent + name + ": " + value + ending
-	case strings.TrimSpace(indent) == "":
-		lines[first.Line-1] = indent + name + ": " + value + "," + ending + indent + rest
+	case oldValue != nil:
+		replaceScalar(lines, oldValue, value)
+	case isFlow:
+		addToFlowMapping(lines, parent, name, value)
 	default:
-		lines[first.Line-1] = indent + name + ": " + value + ", " + rest
+		addToBlockMapping(lines, parentKey, parent, name, value)
 	}
 }
 
-// differsOnlyIn reports whether text has the given objects, except that one of them has the value at the path.
+// replaceScalar replaces the text of the node old with value. It changes nothing if old is not a scalar,
+// or may contain a placeholder.
+func replaceScalar(lines []string, old *yaml.Node, value string) {
+	if old.Kind != yaml.ScalarNode || strings.ContainsAny(old.Value, "${") {
+		return
+	}
+	oldLength := len(old.Value)
+	isQuoted := old.Style&(yaml.SingleQuotedStyle|yaml.DoubleQuotedStyle) != 0
+	if isQuoted {
+		oldLength += len(`""`)
+	}
+	if oldLength == 0 { // the key had no value, so the node starts right after the colon
+		value = " " + value
+	}
+	before, rest := splitLineAt(lines, old)
+	after := rest[min(oldLength, len(rest)):]
+	lines[old.Line-1] = before + value + after
+}
+
+// addToFlowMapping inserts a field before the first field of a mapping in braces. If the first field
+// starts a line, the new field gets a line of its own.
+func addToFlowMapping(lines []string, mapping *yaml.Node, name, value string) {
+	firstKey := mapping.Content[0]
+	before, rest := splitLineAt(lines, firstKey)
+	separator := ", "
+	if strings.TrimSpace(before) == "" {
+		separator = "," + lineEnding(lines) + before
+	}
+	lines[firstKey.Line-1] = before + name + ": " + value + separator + rest
+}
+
+// addToBlockMapping adds a line with a field to an indented mapping, which is the value of key. The line
+// goes right below the key, so that a comment stays above its own field.
+func addToBlockMapping(lines []string, key, mapping *yaml.Node, name, value string) {
+	lineAbove := key.Line
+	_, merged := lookUp(mapping, mergeKey)
+	if supplies(merged, name) { // kubectl lets a merge key override the fields above it
+		lineAbove = merged.Line
+	}
+	indent, _ := splitLineAt(lines, mapping.Content[0])
+	lines[lineAbove-1] += indent + name + ": " + value + lineEnding(lines)
+}
+
+// splitLineAt splits the line on which a node starts into the text before the node and the rest.
+func splitLineAt(lines []string, n *yaml.Node) (before, rest string) {
+	runes := []rune(lines[n.Line-1]) // the parser counts lines and characters from 1
+	column := min(n.Column-1, len(runes))
+	return string(runes[:column]), string(runes[column:])
+}
+
+// lineEnding returns "\r\n" if the first line ends with it, and otherwise "\n".
+func lineEnding(lines []string) string {
+	if strings.HasSuffix(lines[0], "\r\n") {
+		return "\r\n"
+	}
+	return "\n"
+}
+
+// differsOnlyIn reports whether text has the given objects, except that the object at that position has
+// the value at the path.
 func differsOnlyIn(objects []*yaml.Node, text []byte, position int, path []string, value string) bool {
 	edited, err := objectsIn(text)
-	if err != nil || len(edited) != len(objects) || isOverridden(edited[position], path) {
+	if err != nil || len(edited) != len(objects) {
+		return false
+	}
+	if isOverridden(edited[position], path) {
+		return false
+	}
+	var valueDocument yaml.Node
+	if err := yaml.Unmarshal([]byte(value), &valueDocument); err != nil {
 		return false
 	}
 	for i := range objects {
 		want := plainValue(objects[i])
 		if i == position {
-			var node yaml.Node
-			if yaml.Unmarshal([]byte(value), &node) != nil {
-				return false
-			}
-			parent := want
-			for _, name := range path[:len(path)-1] {
-				parent = parent.fields[name]
-			}
-			parent.fields[path[len(path)-1]] = plainValue(node.Content[0])
+			want.set(path, plainValue(valueDocument.Content[0]))
 		}
 		if !reflect.DeepEqual(want, plainValue(edited[i])) {
 			return false
@@ -154,8 +215,10 @@ func isOverridden(n *yaml.Node, path []string) bool {
 		if key == nil {
 			return false
 		}
-		for pair := range slices.Chunk(n.Content[slices.Index(n.Content, key):], 2) {
-			if pair[0].Value == mergeKey && supplies(pair[1], name) {
+		fromKeyOn := n.Content[slices.Index(n.Content, key):]
+		for pair := range slices.Chunk(fromKeyOn, 2) { // keys and values alternate
+			laterKey, laterValue := pair[0], pair[1]
+			if laterKey.Value == mergeKey && supplies(laterValue, name) {
 				return true
 			}
 		}
@@ -186,6 +249,16 @@ type tree struct {
 	fields map[string]tree
 }
 
+// set sets the field at the path. The field's parent must exist.
+func (t tree) set(path []string, value tree) {
+	parentPath, name := splitLast(path)
+	parent := t
+	for _, step := range parentPath {
+		parent = parent.fields[step]
+	}
+	parent.fields[name] = value
+}
+
 // plainValue returns the value of a node. The loader has limited the expansion of aliases.
 func plainValue(n *yaml.Node) tree {
 	var t tree
@@ -194,8 +267,9 @@ func plainValue(n *yaml.Node) tree {
 		return plainValue(n.Alias)
 	case yaml.MappingNode:
 		t.fields = map[string]tree{}
-		for pair := range slices.Chunk(n.Content, 2) {
-			t.fields[pair[0].Value] = plainValue(pair[1])
+		for pair := range slices.Chunk(n.Content, 2) { // keys and values alternate
+			key, value := pair[0], pair[1]
+			t.fields[key.Value] = plainValue(value)
 		}
 	case yaml.SequenceNode:
 		for _, item := range n.Content {
@@ -209,30 +283,37 @@ func plainValue(n *yaml.Node) tree {
 
 // objectsIn returns the documents of a file, with the items of a list in place of the list.
 func objectsIn(text []byte) ([]*yaml.Node, error) {
-	if bytes.IndexByte(text, 0) >= 0 {
+	if slices.Contains(text, 0) { // UTF-16 has zero bytes
 		return nil, errors.New("the file is not in UTF-8")
 	}
 	var objects []*yaml.Node
-	for decoder := yaml.NewDecoder(bytes.NewReader(text)); ; {
+	decoder := yaml.NewDecoder(bytes.NewReader(text))
+	for {
 		var document yaml.Node
-		if err := decoder.Decode(&document); err == io.EOF {
+		err := decoder.Decode(&document)
+		if err == io.EOF {
 			return objects, nil
-		} else if err != nil {
+		}
+		if err != nil {
 			return nil, errors.New("the file as a whole is not valid YAML")
 		}
-		if _, items := lookUp(document.Content[0], "items"); items != nil {
+		root := document.Content[0]
+		if _, items := lookUp(root, "items"); items != nil {
 			objects = append(objects, items.Content...)
 		} else {
-			objects = append(objects, document.Content[0])
+			objects = append(objects, root)
 		}
 	}
 }
 
 // lookUp returns the key and the value of the last field with that name, or nil if there is none.
 func lookUp(n *yaml.Node, name string) (key, value *yaml.Node) {
-	for i := 0; n.Kind == yaml.MappingNode && i+1 < len(n.Content); i += 2 {
-		if n.Content[i].Value == name {
-			key, value = n.Content[i], n.Content[i+1]
+	if n.Kind != yaml.MappingNode {
+		return nil, nil
+	}
+	for pair := range slices.Chunk(n.Content, 2) { // keys and values alternate
+		if pair[0].Value == name {
+			key, value = pair[0], pair[1]
 		}
 	}
 	return key, value

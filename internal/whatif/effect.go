@@ -6,50 +6,47 @@ import (
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
-// An end says how a Job ends at worst. A greater value is better.
-type end int
-
-const (
-	unfinished end = iota // it never ends, or it is deleted before it does
-	failed
-	completed
-)
-
-func (f Failure) end() end {
-	switch all := (Case{Consequences: f.Consequences}); {
-	case all.Has(explore.NeverStarts, explore.NeverEnds, explore.Unknown, explore.Deleted):
-		return unfinished
-	case !all.completes():
-		return failed
-	}
-	return completed
-}
-
-func (f Failure) has(harm explore.Consequence) bool { return slices.Contains(f.Consequences, harm) }
-
-// compare sets the effects of a proposal. afterLong is nil if only one run time was tried.
+// compare sets p.Fixes, p.FixesShortRuns and p.Worsens from the reports before and after the change.
+// afterLong is the report after the change with the long run time, or nil if only one run time was tried.
 func (p *Proposal) compare(before, after, afterLong *Report) {
-	if base := before.Cases[0]; !base.completes() {
-		p.Fixes = []Effect{{base.Consequences[0], []string{"none"}}}
+	if base := before.undisturbed(); !base.completes() { // no failure was tried
+		worstHarm := base.Consequences[0]
+		p.Fixes = []Effect{{Consequence: worstHarm, Failures: []string{noFailure}}}
 		return
 	}
-	for _, harm := range append(slices.Clip(bySeverity), Later, LessWork) {
+	harms := slices.Concat(bySeverity, []explore.Consequence{Later, LessWork})
+	for _, harm := range harms {
 		for _, f := range before.Failures {
-			g := after.Failure(f.Name)
-			if f.Worst == "" || g.Worst == "" || f.Name == "several" {
-				continue
-			}
-			switch {
-			case !f.has(harm) || !isGone(harm, f, g):
-			case afterLong == nil || isGone(harm, before.long.Failure(f.Name), afterLong.Failure(f.Name)):
-				addEffect(&p.Fixes, harm, f.Name)
-			default:
-				addEffect(&p.FixesShortRuns, harm, f.Name)
-			}
-			if isNew(harm, f.Name, before, after) || afterLong != nil && isNew(harm, f.Name, before.long, afterLong) {
-				addEffect(&p.Worsens, harm, f.Name)
+			wasTriedInBoth := f.wasTried() && after.Failure(f.Name).wasTried()
+			if wasTriedInBoth && f.Name != severalFailures {
+				p.noteIfFixed(harm, f.Name, before, after, afterLong)
+				p.noteIfNew(harm, f.Name, before, after, afterLong)
 			}
 		}
+	}
+}
+
+// noteIfFixed adds the named failure to p.Fixes if the change frees it of the harm, or to
+// p.FixesShortRuns if the harm remains with the long run time. afterLong may be nil.
+func (p *Proposal) noteIfFixed(harm explore.Consequence, name string, before, after, afterLong *Report) {
+	old := before.Failure(name)
+	if !old.has(harm) || !isGone(harm, old, after.Failure(name)) {
+		return
+	}
+	if afterLong == nil || isGone(harm, before.long.Failure(name), afterLong.Failure(name)) {
+		addEffect(&p.Fixes, harm, name)
+	} else {
+		addEffect(&p.FixesShortRuns, harm, name)
+	}
+}
+
+// noteIfNew adds the named failure to p.Worsens if the change adds the harm to it with either run time.
+// afterLong may be nil.
+func (p *Proposal) noteIfNew(harm explore.Consequence, name string, before, after, afterLong *Report) {
+	isNewInShortRun := isNew(harm, name, before, after)
+	isNewInLongRun := afterLong != nil && isNew(harm, name, before.long, afterLong)
+	if isNewInShortRun || isNewInLongRun {
+		addEffect(&p.Worsens, harm, name)
 	}
 }
 
@@ -62,48 +59,61 @@ func isGone(harm explore.Consequence, before, after Failure) bool {
 	case explore.Fails, explore.Deleted, explore.WorkUnfinished:
 		return after.end() == completed
 	case explore.NeverStarts, explore.NeverEnds, explore.Unknown, explore.RunsBlocked, explore.JobsPileUp:
-		return after.end() > unfinished
+		return after.end() != unfinished
 	case explore.LogsLost: // only a failed Job has logs to keep
 		return after.has(explore.Fails)
 	}
-	return after.work >= before.work && after.end() > unfinished // work that is never done is not done once
+	// Any other harm, such as repeated work, must not have gone merely because less work gets done.
+	return after.work >= before.work && after.end() != unfinished
 }
+
+// negligibleDelaySeconds is the longest further delay that does not count as the harm Later.
+const negligibleDelaySeconds = 60
 
 // isNew reports whether a change adds some harm to the named failure.
 func isNew(harm explore.Consequence, name string, before, after *Report) bool {
-	f, g := before.Failure(name), after.Failure(name)
-	if f.Worst == "" || g.Worst == "" {
+	old := before.Failure(name)
+	changed := after.Failure(name)
+	if !old.wasTried() || !changed.wasTried() {
 		return false
 	}
 	switch {
 	case harm == Later:
-		return g.end() == f.end() && g.delay > f.delay+60
+		return changed.end() == old.end() && changed.delay > old.delay+negligibleDelaySeconds
 	case harm == LessWork:
-		return g.work < f.work || someCaseDoesLess(name, before, after)
-	case harm == explore.Fails && f.end() == unfinished: // failing is better than never ending
+		return changed.work < old.work || someCaseDoesLess(name, before, after)
+	case harm == explore.Fails && old.end() == unfinished: // failing is better than never ending
 		return false
-	case harm == explore.RunsSkipped && f.has(explore.RunsBlocked): // all runs were skipped before
+	case harm == explore.RunsSkipped && old.has(explore.RunsBlocked): // all runs were skipped before
 		return false
 	}
-	return g.has(harm) && !f.has(harm)
+	return changed.has(harm) && !old.has(harm)
 }
 
 // someCaseDoesLess reports whether a case of the named failure gets less work done than the same case did before.
 func someCaseDoesLess(name string, before, after *Report) bool {
-	work := map[string]int{}
+	workBefore := map[string]int{}
 	for _, c := range before.Cases {
-		work[c.Case] = c.work
+		workBefore[c.Case] = c.work
 	}
-	return slices.ContainsFunc(after.Cases, func(c *Case) bool { return slices.Equal(c.Failures, []string{name}) && c.work < work[c.Case] })
+	for _, c := range after.casesWithOnly(name) {
+		if c.work < workBefore[c.Case] {
+			return true
+		}
+	}
+	return false
 }
 
-// addEffect adds a failure to the last effect of the list, or to a new one if that has another consequence.
+// addEffect adds a failure to the list's effect for that harm, and appends the effect if there is none.
 func addEffect(list *[]Effect, harm explore.Consequence, failure string) {
-	if len(*list) == 0 || (*list)[len(*list)-1].Consequence != harm {
-		*list = append(*list, Effect{Consequence: harm})
+	for i := range *list {
+		effect := &(*list)[i]
+		if effect.Consequence == harm {
+			effect.Failures = append(effect.Failures, failure)
+			return
+		}
 	}
-	last := &(*list)[len(*list)-1]
-	last.Failures = append(last.Failures, failure)
+	*list = append(*list, Effect{Consequence: harm, Failures: []string{failure}})
 }
 
 // hasEffect reports whether the list has any of the consequences for the failure.

@@ -1,7 +1,6 @@
 package whatif
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,71 +36,111 @@ func (in Input) Explore(ctx context.Context, search explore.Search, watch func(*
 	}
 	id := base.ids[s.Index]
 	search.Jobs = func(j *job.Job) bool { return belongs(j, id) }
-	search.Run = func(trial *explore.Trial) error {
-		if _, _, err := s.start(trial, watch); err != nil {
-			return err
-		}
-		outcomes, err := trial.Finish(id)
-		if err != nil {
-			return err
-		}
-		c := Case{Consequences: outcomes[0].Consequences}
-		if !c.completes() || c.Has(explore.WorkRepeated) && !base.Has(explore.WorkRepeated) {
-			return errHarm
-		}
-		return nil
-	}
+	search.Run = func(trial *explore.Trial) error { return s.runCase(trial, base, watch) }
 	r := &Report{
-		Kind: id.Kind, Namespace: id.Namespace, Name: firstrun.Name(s.Objects[s.Index]),
-		Assumptions: s.Assumptions, RunTime: s.RunTime, Exhaustive: true, Label: in.Label,
-		input: in, search: search, subject: s, fix: new(Fix),
+		Kind:        id.Kind,
+		Namespace:   id.Namespace,
+		Name:        firstrun.Name(s.object()),
+		Assumptions: s.Assumptions,
+		RunTime:     s.RunTime,
+		Label:       in.Label,
+		input:       in,
+		search:      search,
+		subject:     s,
+		fix:         new(Fix),
 	}
-	if err := r.addCases(ctx, search, base, false); err != nil {
+	if err := r.addMainCases(ctx, base); err != nil {
 		return nil, err
 	}
-	if search.Case != "" || !base.completes() {
+	if search.Case != "" || !base.completes() { // there are no failures to sum up
 		return r, nil
 	}
-	if len(in.Extra) > 0 {
-		extra := search
-		extra.Disruptions, extra.Depth, extra.Budget = in.Extra, 1, 0
-		if err := r.addCases(ctx, extra, base, true); err != nil {
-			return nil, err
-		}
+	if err := r.addExtraCases(ctx, base); err != nil {
+		return nil, err
 	}
 	r.sumUp()
 	return r, nil
 }
 
-// addCases runs a search and adds its cases. The search for Input.Extra adds no undisturbed case.
-func (r *Report) addCases(ctx context.Context, search explore.Search, base *baseline, isExtra bool) error {
-	found, err := search.Explore(ctx)
+// runCase runs one case until the subject's outcome is known. It returns errHarm if the Job does not
+// complete, or if it repeats work although the undisturbed run does not.
+func (s *Subject) runCase(trial *explore.Trial, base *baseline, watch func(*sim.Cluster)) error {
+	if _, _, err := s.start(trial, watch); err != nil {
+		return err
+	}
+	outcomes, err := trial.Finish(base.ids[s.Index])
 	if err != nil {
 		return err
 	}
-	for _, result := range slices.Concat(found.Results, found.Missed) {
-		if result.Err != nil && result.Err != errHarm {
-			return r.caseError(result)
-		}
+	c := Case{Consequences: outcomes[0].Consequences}
+	failureRepeatsWork := c.Has(explore.WorkRepeated) && !base.Has(explore.WorkRepeated)
+	if !c.completes() || failureRepeatsWork {
+		return errHarm
 	}
-	r.Exhaustive = r.Exhaustive && (isExtra || found.Exhaustive)
-	r.Seed = cmp.Or(r.Seed, found.Seed)
-	if isExtra {
-		found.Results = found.Results[1:]
-	} else {
-		hasReport := func(other explore.ID) bool { return slices.Contains(base.ids, other) }
-		r.Undisrupted = legible.Each(slices.DeleteFunc(found.Undisrupted, hasReport), explore.ID.String)
+	return nil
+}
+
+// addMainCases runs the report's search, and adds its cases.
+func (r *Report) addMainCases(ctx context.Context, base *baseline) error {
+	found, err := r.runSearch(ctx, r.search)
+	if err != nil {
+		return err
 	}
+	r.Exhaustive = found.Exhaustive
+	r.Seed = found.Seed
+
+	hasOwnReport := func(id explore.ID) bool { return slices.Contains(base.ids, id) }
+	createdBySteps := slices.DeleteFunc(found.Undisrupted, hasOwnReport)
+	r.Undisrupted = legible.Each(createdBySteps, explore.ID.String)
+
 	for _, result := range found.Results {
-		c := base.Case
-		if result.Case != base.Case.Case {
+		c := base.Case // it may have a longer explanation than the result
+		if result.Case != noFailure {
 			c = newCase(result, r.subject.spec)
 		}
-		c.isExtra = isExtra
 		c.compareTo(base.Case)
 		r.Cases = append(r.Cases, c)
 	}
 	return nil
+}
+
+// addExtraCases tries each failure of Input.Extra alone, and adds those cases.
+func (r *Report) addExtraCases(ctx context.Context, base *baseline) error {
+	if len(r.input.Extra) == 0 {
+		return nil
+	}
+	search := r.search
+	search.Disruptions = r.input.Extra
+	search.Depth = 1
+	search.Budget = 0 // the default
+	found, err := r.runSearch(ctx, search)
+	if err != nil {
+		return err
+	}
+	if r.Seed == nil {
+		r.Seed = found.Seed
+	}
+	for _, result := range found.Results[1:] { // the report already has the first, undisturbed case
+		c := newCase(result, r.subject.spec)
+		c.isExtra = true
+		c.compareTo(base.Case)
+		r.Cases = append(r.Cases, c)
+	}
+	return nil
+}
+
+// runSearch runs a search. It returns an error if any case has ended with an error other than errHarm.
+func (r *Report) runSearch(ctx context.Context, search explore.Search) (*explore.Report, error) {
+	found, err := search.Explore(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, result := range slices.Concat(found.Results, found.Missed) {
+		if result.Err != nil && result.Err != errHarm {
+			return nil, r.caseError(result)
+		}
+	}
+	return found, nil
 }
 
 // caseError returns the error of a case, with the name of the case. The undisturbed run has passed, so
@@ -111,7 +150,9 @@ func (r *Report) caseError(result explore.Result) error {
 		return result.Err
 	}
 	err := fmt.Errorf("%s %s/%s, case %s: %w", r.Kind, r.Namespace, r.Name, result.Case, result.Err)
-	if _, isRefused := errors.AsType[*sim.APIError](err); !isRefused || len(r.subject.Config.Steps) == 0 {
+	_, isRefusal := errors.AsType[*sim.APIError](err)
+	isRefusedStep := isRefusal && len(r.subject.Config.Steps) > 0
+	if !isRefusedStep {
 		return err
 	}
 	return fmt.Errorf("%w\nThis step of the Cluster document works in an undisturbed run, but not after the failure of this case. "+
@@ -140,37 +181,45 @@ func (s *Subject) start(trial *explore.Trial, watch func(*sim.Cluster)) (*sim.Cl
 	return c, created, err
 }
 
+// runUndisturbed runs the subject without any failure.
 func (s *Subject) runUndisturbed(ctx context.Context) (*baseline, error) {
-	base := new(baseline)
-	lacksNeighbor := false
-	found, err := explore.Search{Case: "none", Run: func(trial *explore.Trial) error {
+	var ids []explore.ID
+	var waitsForNeighbor bool
+	run := func(trial *explore.Trial) error {
 		c, created, err := s.start(trial, nil)
 		if err != nil {
 			return err
 		}
-		base.ids = legible.Each(created, func(o jobsim.Object) explore.ID {
-			return explore.ID{Kind: o.GetTypeMeta().Kind, Namespace: o.GetObjectMeta().Namespace, Name: o.GetObjectMeta().Name}
-		})
-		outcomes, err := trial.Finish(base.ids[s.Index])
+		ids = legible.Each(created, idOf)
+		outcomes, err := trial.Finish(ids[s.Index])
 		if err != nil {
 			return err
 		}
 		result := outcomes[0].Result
-		lacksNeighbor = result.Pods > 0 && len(result.Runs) == 0 && s.lacksNeighbor(c, created[s.Index])
+		podsNeverStarted := result.Pods > 0 && len(result.Runs) == 0
+		waitsForNeighbor = podsNeverStarted && s.lacksNeighbor(c, created[s.Index])
 		return nil
-	}}.Explore(ctx)
+	}
+	found, err := explore.Search{Case: noFailure, Run: run}.Explore(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if err := found.Results[0].Err; err != nil {
-		return nil, err
+	result := found.Results[0]
+	if result.Err != nil {
+		return nil, result.Err
 	}
-	base.Case = newCase(found.Results[0], s.spec)
-	if lacksNeighbor {
+	base := &baseline{Case: newCase(result, s.spec), ids: ids}
+	if waitsForNeighbor {
 		base.Explanation = append(base.Explanation, "Nothing in the input satisfies its required pod affinity. "+
 			"Also pass the manifest of the application that it must run beside, such as a Deployment.")
 	}
 	return base, nil
+}
+
+// idOf returns the ID of an object that has been created.
+func idOf(o jobsim.Object) explore.ID {
+	meta := o.GetObjectMeta()
+	return explore.ID{Kind: o.GetTypeMeta().Kind, Namespace: meta.Namespace, Name: meta.Name}
 }
 
 // lacksNeighbor reports whether nothing satisfies the required pod affinity of the created subject.
@@ -183,5 +232,11 @@ func (s *Subject) lacksNeighbor(c *sim.Cluster, created jobsim.Object) bool {
 	p.Namespace = created.GetObjectMeta().Namespace
 	p.Labels = template.Labels
 	attracts := func(other *pod.Pod) bool { return podrules.Attracts(p, other) }
-	return podrules.NeighborOf(p, s.Config.Neighbors) == "" && !attracts(p) && !slices.ContainsFunc(c.Pods(""), attracts)
+	if podrules.NeighborOf(p, s.Config.Neighbors) != "" {
+		return false
+	}
+	if attracts(p) { // the Job's pods satisfy their own affinity
+		return false
+	}
+	return !slices.ContainsFunc(c.Pods(""), attracts)
 }

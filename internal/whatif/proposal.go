@@ -39,10 +39,15 @@ type Effect struct {
 	Failures    []string            `json:"failures"`
 }
 
+// newProposal returns the proposal for a candidate, without any effects yet.
 func newProposal(c candidate) Proposal {
-	nested := "{" + strings.ReplaceAll(c.path, ".", ": {") + ": " + c.value + strings.Repeat("}", 1+strings.Count(c.path, "."))
+	// For the path "a.b", the patch is {a: {b: value}}.
+	nested := c.value
+	for _, name := range slices.Backward(strings.Split(c.path, ".")) {
+		nested = "{" + name + ": " + nested + "}"
+	}
 	patch, _ := yaml.YAMLToJSON([]byte(nested)) // the candidates are valid YAML
-	p := Proposal{Change: c.path + ": " + c.value, Patch: patch, Cost: c.cost, Fixes: []Effect{}}
+	p := Proposal{Change: c.change(), Patch: patch, Cost: c.cost, Fixes: []Effect{}}
 	if isImmutable(c.path) {
 		p.Cost += " The field is immutable, so an existing Job must be deleted and created again."
 	}
@@ -54,7 +59,7 @@ func newProposal(c candidate) Proposal {
 func (p Proposal) Helps(w Weakness) (always, shortOnly []string) {
 	failures := w.Failures
 	if w.Kind == NeverCompletes {
-		failures = []string{"none"}
+		failures = []string{noFailure}
 	}
 	for _, name := range failures {
 		if hasEffect(p.Fixes, name, w.Kind.harms()...) {
@@ -69,55 +74,73 @@ func (p Proposal) Helps(w Weakness) (always, shortOnly []string) {
 // Propose adds the remedies for r.Weaknesses. It runs the cases again with each edit alone, and then
 // with all of them, and keeps the edits that help and do not conflict.
 func (r *Report) Propose(ctx context.Context) error {
-	var tried []string
+	helpful, err := r.helpfulProposals(ctx)
+	if err != nil {
+		return err
+	}
+	r.Proposals, err = r.compatible(ctx, helpful)
+	if err != nil {
+		return err
+	}
+	for i := range r.Weaknesses {
+		r.addChanges(&r.Weaknesses[i])
+	}
+	return nil
+}
+
+// helpfulProposals tries the first candidate for each field alone, and returns the candidates that are
+// safe and help against some weakness.
+func (r *Report) helpfulProposals(ctx context.Context) ([]Proposal, error) {
+	triedPaths := map[string]bool{}
 	var helpful []Proposal
 	for _, w := range r.Weaknesses {
 		candidates, _ := r.remedies(w)
 		for _, c := range candidates {
-			if slices.Contains(tried, c.path) {
+			if triedPaths[c.path] {
 				continue
 			}
-			tried = append(tried, c.path)
+			triedPaths[c.path] = true
 			p, isSafe, err := r.try(ctx, c)
 			if err != nil {
-				return err
+				return nil, err
 			}
-			if isSafe && slices.ContainsFunc(r.Weaknesses, func(w Weakness) bool { return r.answers(p, w) }) {
+			isAnswered := func(w Weakness) bool { return r.answers(p, w) }
+			if isSafe && slices.ContainsFunc(r.Weaknesses, isAnswered) {
 				helpful = append(helpful, p)
 			}
 		}
 	}
-	var err error
-	if r.Proposals, err = r.compatible(ctx, helpful); err != nil {
-		return err
-	}
-	for i, w := range r.Weaknesses {
-		for _, p := range r.Proposals {
-			if r.answers(p, w) {
-				w.Changes = append(w.Changes, p.Change)
-			}
+	return helpful, nil
+}
+
+// addChanges lists in w.Changes the proposals and the advice that help against the weakness. It also
+// adds that advice to r.Advice.
+func (r *Report) addChanges(w *Weakness) {
+	for _, p := range r.Proposals {
+		if r.answers(p, *w) {
+			w.Changes = append(w.Changes, p.Change)
 		}
-		_, advice := r.remedies(w)
-		for _, a := range advice {
-			w.Changes = append(w.Changes, a.Change)
-			if !slices.Contains(r.Advice, a) {
-				r.Advice = append(r.Advice, a)
-			}
-		}
-		r.Weaknesses[i] = w
 	}
-	return nil
+	_, advice := r.remedies(*w)
+	for _, a := range advice {
+		w.Changes = append(w.Changes, a.Change)
+		if !slices.Contains(r.Advice, a) {
+			r.Advice = append(r.Advice, a)
+		}
+	}
 }
 
 // answers reports whether the proposal is a remedy for the weakness, and helps against it.
 func (r *Report) answers(p Proposal, w Weakness) bool {
 	candidates, _ := r.remedies(w)
+	isRemedy := slices.ContainsFunc(candidates, func(c candidate) bool { return c.change() == p.Change })
 	always, shortOnly := p.Helps(w)
-	return len(always)+len(shortOnly) > 0 && slices.ContainsFunc(candidates, func(c candidate) bool { return newProposal(c).Change == p.Change })
+	helps := len(always) > 0 || len(shortOnly) > 0
+	return isRemedy && helps
 }
 
-// try returns the candidate as a proposal. It is not safe if it is invalid or the Job then does not
-// complete undisturbed.
+// try runs the cases with the candidate, and returns it as a proposal with its effects and its cost.
+// isSafe is false if the changed manifest is invalid, or if the Job then does not complete undisturbed.
 func (r *Report) try(ctx context.Context, c candidate) (p Proposal, isSafe bool, err error) {
 	p = newProposal(c)
 	after, err := r.with(ctx, p)
@@ -126,7 +149,8 @@ func (r *Report) try(ctx context.Context, c candidate) (p Proposal, isSafe bool,
 	}
 	var afterLong *Report
 	if r.long != nil {
-		if afterLong, err = r.long.with(ctx, p); afterLong == nil {
+		afterLong, err = r.long.with(ctx, p)
+		if afterLong == nil {
 			return p, false, err
 		}
 	}
@@ -141,7 +165,7 @@ func (r *Report) with(ctx context.Context, proposals ...Proposal) (*Report, erro
 	in := r.input
 	in.guess = r.subject.guess
 	after, err := in.exploreWith(ctx, r.search, proposals)
-	if after == nil || !after.Cases[0].completes() {
+	if after == nil || !after.undisturbed().completes() {
 		return nil, err
 	}
 	return after, nil
@@ -149,21 +173,9 @@ func (r *Report) with(ctx context.Context, proposals ...Proposal) (*Report, erro
 
 // exploreWith runs the search with the proposals applied. It returns nil if the result is invalid.
 func (in Input) exploreWith(ctx context.Context, search explore.Search, proposals []Proposal) (*Report, error) {
-	text, err := json.Marshal(in.Objects[in.Index])
-	if err != nil {
+	changed, err := patched(in.object(), proposals)
+	if err != nil || changed == nil {
 		return nil, err
-	}
-	for _, p := range proposals {
-		if text, err = jsonpatch.MergePatch(text, p.Patch); err != nil {
-			return nil, err
-		}
-	}
-	var changed jobsim.Object = new(cronjob.CronJob)
-	if _, isJob := in.Objects[in.Index].(*job.Job); isJob {
-		changed = new(job.Job)
-	}
-	if err := json.Unmarshal(text, changed); err != nil {
-		return nil, nil // a number is too large for its field
 	}
 	in.Objects = slices.Clone(in.Objects)
 	in.Objects[in.Index] = changed
@@ -174,19 +186,44 @@ func (in Input) exploreWith(ctx context.Context, search explore.Search, proposal
 	return after, err
 }
 
+// patched returns a copy of a Job or CronJob with the proposals applied, or nil if a proposed number is
+// too large for its field.
+func patched(original jobsim.Object, proposals []Proposal) (jobsim.Object, error) {
+	text, err := json.Marshal(original)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range proposals {
+		text, err = jsonpatch.MergePatch(text, p.Patch)
+		if err != nil {
+			return nil, err
+		}
+	}
+	var changed jobsim.Object = new(cronjob.CronJob)
+	if _, isJob := original.(*job.Job); isJob {
+		changed = new(job.Job)
+	}
+	if err := json.Unmarshal(text, changed); err != nil {
+		return nil, nil // a number is too large for its field
+	}
+	return changed, nil
+}
+
 // compatible returns the proposals without each one that conflicts with the earlier ones.
 func (r *Report) compatible(ctx context.Context, proposals []Proposal) ([]Proposal, error) {
-	if agree, err := r.agree(ctx, proposals); agree || err != nil {
+	allAgree, err := r.agree(ctx, proposals)
+	if err != nil || allAgree {
 		return proposals, err
 	}
 	var kept []Proposal
 	for _, p := range proposals {
-		agree, err := r.agree(ctx, append(slices.Clip(kept), p))
+		extended := append(slices.Clone(kept), p)
+		agree, err := r.agree(ctx, extended)
 		if err != nil {
 			return nil, err
 		}
 		if agree {
-			kept = append(kept, p)
+			kept = extended
 		}
 	}
 	return kept, nil
@@ -202,26 +239,49 @@ func (r *Report) agree(ctx context.Context, proposals []Proposal) (bool, error) 
 	if after == nil {
 		return false, err
 	}
-	var all Proposal
-	all.compare(r, after, nil)
-	var stated []Effect
+	var combined Proposal
+	combined.compare(r, after, nil)
+	var knownHarm []Effect
 	for _, p := range proposals {
-		stated = append(stated, p.Worsens...)
-		for _, w := range r.Weaknesses {
-			alone, _ := p.Helps(w)
-			together, _ := all.Helps(w)
-			if r.answers(p, w) && slices.ContainsFunc(alone, func(name string) bool { return !slices.Contains(together, name) }) {
-				return false, nil
+		if !r.keepsBenefits(combined, p) {
+			return false, nil
+		}
+		knownHarm = append(knownHarm, p.Worsens...)
+	}
+	return !addsSeriousHarm(combined.Worsens, knownHarm), nil
+}
+
+// keepsBenefits reports whether a combination of changes still helps against every failure for which
+// the proposal p is a remedy alone.
+func (r *Report) keepsBenefits(combined, p Proposal) bool {
+	for _, w := range r.Weaknesses {
+		if !r.answers(p, w) {
+			continue
+		}
+		helpedAlone, _ := p.Helps(w)
+		helpedTogether, _ := combined.Helps(w)
+		for _, name := range helpedAlone {
+			if !slices.Contains(helpedTogether, name) {
+				return false
 			}
 		}
 	}
-	for _, e := range all.Worsens {
-		isNew := func(name string) bool { return !hasEffect(stated, name, e.Consequence) }
-		if seriousHarm[e.Consequence] != "" && slices.ContainsFunc(e.Failures, isNew) {
-			return false, nil
+	return true
+}
+
+// addsSeriousHarm reports whether the effects include serious harm that the known effects do not.
+func addsSeriousHarm(effects, known []Effect) bool {
+	for _, e := range effects {
+		if _, isSerious := seriousHarm[e.Consequence]; !isSerious {
+			continue
+		}
+		for _, name := range e.Failures {
+			if !hasEffect(known, name, e.Consequence) {
+				return true
+			}
 		}
 	}
-	return true, nil
+	return false
 }
 
 // seriousHarm has words for the new harm that a cost must state.
@@ -232,15 +292,17 @@ var seriousHarm = map[explore.Consequence]string{
 	explore.RunsBlocked: "all later runs may be blocked",
 }
 
-// furtherCost returns a sentence for each serious harm in the failures that are not covered.
+// furtherCost returns a sentence, with a leading space, for each serious harm in worsens. It names each
+// failure at most once, and leaves out the covered failures, whose harm the cost already states.
 func (r *Report) furtherCost(worsens []Effect, covered []string) string {
 	var text strings.Builder
-	covered = slices.Clone(covered)
-	for _, e := range slices.Backward(worsens) { // LessWork comes last in the list
-		names := slices.DeleteFunc(slices.Clone(e.Failures), func(name string) bool { return slices.Contains(covered, name) })
-		if words := seriousHarm[e.Consequence]; words != "" && len(names) > 0 {
+	mentioned := slices.Clone(covered)
+	for _, e := range slices.Backward(worsens) { // LessWork matters most, and is last in the list
+		words, isSerious := seriousHarm[e.Consequence]
+		names := filter(e.Failures, func(name string) bool { return !slices.Contains(mentioned, name) })
+		if isSerious && len(names) > 0 {
 			fmt.Fprintf(&text, " If %s, %s.", r.clauses(names), words)
-			covered = append(covered, names...)
+			mentioned = append(mentioned, names...)
 		}
 	}
 	return text.String()

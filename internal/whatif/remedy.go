@@ -27,6 +27,9 @@ type candidate struct {
 	covers []string
 }
 
+// change returns the candidate in the form of [Proposal.Change].
+func (c candidate) change() string { return c.path + ": " + c.value }
+
 // startingDeadline is the proposed startingDeadlineSeconds.
 const startingDeadline = 900
 
@@ -36,6 +39,30 @@ const (
 	costOfOverlap = "Two pods may then run at once, because a retry can start while the old pod is still stopping."
 	costOfForbid  = "A run that becomes due while another is active starts late or is skipped."
 	howToGetTime  = "To get a number, give the length of that run in the annotation " + firstrun.RunTimeAnnotation + "."
+)
+
+// This advice is the same for every Job.
+var (
+	narrowFailJobRule = Advice{
+		Change: "If these failures deserve a retry, narrow the FailJob rule.",
+		Cost:   costOfRetry,
+	}
+	failOnSIGTERM = Advice{
+		Change: "Make the container exit with a code other than 0, such as 143, if SIGTERM leaves work undone.",
+		Cost:   "An interruption then counts as a failed attempt. " + costOfRetry,
+	}
+	useNativeSidecar = Advice{
+		Change: "If one is a helper, make it a native sidecar: move it to initContainers, with restartPolicy: Always.",
+		Cost:   "The helper is stopped when the other containers have exited, and it needs Kubernetes 1.29 or later.",
+	}
+	avoidBudget = Advice{
+		Change: "Unless that is intended, give the Job's pods labels that the budget does not select.",
+		Cost:   "A drain then interrupts the run, and Services and policies that select the old labels no longer apply.",
+	}
+	forbidWithDeadline = Advice{
+		Change: "Set spec.concurrencyPolicy to Forbid, but only together with an activeDeadlineSeconds well above the longest run.",
+		Cost:   costOfForbid + " Without the deadline, one stuck run would block all later runs.",
+	}
 )
 
 // harms returns the consequences that a change must remove to help against that kind of weakness.
@@ -62,10 +89,10 @@ func (r *Report) remedies(w Weakness) ([]candidate, []Advice) {
 	s := r.subject
 	switch w.Kind {
 	case NeverCompletes:
-		if r.Cases[0].Has(explore.Deleted) && s.cron != nil {
+		if r.undisturbed().Has(explore.Deleted) && s.cron != nil {
 			return r.forbid()
 		}
-		if r.Cases[0].Reason == job.ReasonDeadlineExceeded {
+		if r.undisturbed().Reason == job.ReasonDeadlineExceeded {
 			return r.deadline()
 		}
 	case BlocksLaterRuns, PilesUp, NoDeadline:
@@ -83,102 +110,138 @@ func (r *Report) remedies(w Weakness) ([]candidate, []Advice) {
 	case SkipsRuns:
 		return []candidate{{path: w.Field, value: fmt.Sprint(startingDeadline), cost: "A run may start up to 15m late."}}, nil
 	case LosesLogs:
-		return s.keepLogs(), nil
+		return []candidate{s.keepLogs()}, nil
 	case EarlyReplacement:
-		return []candidate{{w.Field, "Failed", costOfWaiting, []string{"node-gone"}}}, nil
+		return []candidate{{path: w.Field, value: "Failed", cost: costOfWaiting, covers: []string{"node-gone"}}}, nil
 	case FailurePolicy:
-		return nil, []Advice{{"If these failures deserve a retry, narrow the FailJob rule.", costOfRetry}}
+		return nil, []Advice{narrowFailJobRule}
 	case FalseSuccess:
-		return nil, []Advice{{"Make the container exit with a code other than 0, such as 143, if SIGTERM leaves work undone.",
-			"An interruption then counts as a failed attempt. " + costOfRetry}}
+		return nil, []Advice{failOnSIGTERM}
 	case HelperContainer:
-		return nil, []Advice{{"If one is a helper, make it a native sidecar: move it to initContainers, with restartPolicy: Always.",
-			"The helper is stopped when the other containers have exited, and it needs Kubernetes 1.29 or later."}}
+		return nil, []Advice{useNativeSidecar}
 	case BlocksDrain:
-		return nil, []Advice{{"Unless that is intended, give the Job's pods labels that the budget does not select.",
-			"A drain then interrupts the run, and Services and policies that select the old labels no longer apply."}}
+		return nil, []Advice{avoidBudget}
 	}
 	return nil, nil
 }
 
-// deadline returns a deadline that leaves room for a run of twice the length, a retry and an outage.
+// deadline returns a candidate for activeDeadlineSeconds. If the run time is unknown, it returns advice instead.
 func (r *Report) deadline() ([]candidate, []Advice) {
-	path, given := r.subject.path("activeDeadlineSeconds"), field.ValueOr(r.subject.spec.ActiveDeadlineSeconds, 0)
-	if r.RunTime.Source == Unknown && given > 0 {
-		return nil, []Advice{{"Raise " + path + " to well above twice the longest run. " + howToGetTime, "A stuck run is stopped later than today."}}
-	}
+	path := r.subject.path("activeDeadlineSeconds")
+	current := float64(field.ValueOr(r.subject.spec.ActiveDeadlineSeconds, 0))
 	if r.RunTime.Source == Unknown {
-		return nil, []Advice{{"Set " + path + " well above the longest run. " + howToGetTime, "A run that takes longer is stopped, and its logs are deleted."}}
+		if current > 0 {
+			return nil, []Advice{{
+				Change: "Raise " + path + " to well above twice the longest run. " + howToGetTime,
+				Cost:   "A stuck run is stopped later than today.",
+			}}
+		}
+		return nil, []Advice{{
+			Change: "Set " + path + " well above the longest run. " + howToGetTime,
+			Cost:   "A run that takes longer is stopped, and its logs are deleted.",
+		}}
 	}
-	const slack, step = 20 * 60, 10 * 60
-	longest := max(r.RunTime.Seconds, r.Cases[0].took.Seconds())
-	seconds := max(math.Floor((4*longest+slack)/step)*step, 2*float64(given))
-	cost := fmt.Sprintf("A run that takes over %s, counting waiting and retries, is stopped, and its logs are deleted.", Seconds(seconds))
-	if given > 0 {
-		cost = fmt.Sprintf("A stuck run is stopped after %s instead of %s.", Seconds(seconds), Seconds(float64(given)))
+	longestRun := max(r.RunTime.Seconds, r.undisturbed().took.Seconds())
+	proposed := max(safeDeadline(longestRun), 2*current) // an existing deadline is at least doubled
+	cost := fmt.Sprintf("A run that takes over %s, counting waiting and retries, is stopped, and its logs are deleted.", Seconds(proposed))
+	if current > 0 {
+		cost = fmt.Sprintf("A stuck run is stopped after %s instead of %s.", Seconds(proposed), Seconds(current))
 	}
-	return []candidate{{path: path, value: fmt.Sprintf("%.0f", seconds), cost: cost}}, nil
+	return []candidate{{path: path, value: fmt.Sprintf("%.0f", proposed), cost: cost}}, nil
 }
 
-// forbid returns the concurrencyPolicy Forbid, which is safe only together with a deadline.
+// safeDeadline returns a deadline in seconds that leaves room for a run of twice the given length, a
+// retry of that run, and an outage. It is rounded down to a multiple of ten minutes.
+func safeDeadline(runSeconds float64) float64 {
+	const (
+		roomForOutage = 20 * 60
+		tenMinutes    = 10 * 60
+	)
+	slowRun := 2 * runSeconds
+	needed := 2*slowRun + roomForOutage
+	return math.Floor(needed/tenMinutes) * tenMinutes
+}
+
+// forbid returns a candidate that sets concurrencyPolicy to Forbid. That is safe only together with a
+// deadline, so it returns advice instead if the Job has none.
 func (r *Report) forbid() ([]candidate, []Advice) {
-	if r.subject.spec.ActiveDeadlineSeconds != nil {
-		return []candidate{{path: "spec.concurrencyPolicy", value: "Forbid", cost: costOfForbid + " A Job on a lost node blocks all later runs.", covers: []string{"node-gone"}}}, nil
+	if r.subject.spec.ActiveDeadlineSeconds == nil {
+		return nil, []Advice{forbidWithDeadline}
 	}
-	return nil, []Advice{{
-		"Set spec.concurrencyPolicy to Forbid, but only together with an activeDeadlineSeconds well above the longest run.",
-		costOfForbid + " Without the deadline, one stuck run would block all later runs.",
-	}}
+	return []candidate{{
+		path:   "spec.concurrencyPolicy",
+		value:  "Forbid",
+		cost:   costOfForbid + " A Job on a lost node blocks all later runs.",
+		covers: []string{"node-gone"},
+	}}, nil
 }
 
-// moreRetries returns a limit that covers the loss of all pods at once, and the outage of a
-// dependency if that is a weakness too.
+// moreRetries returns a candidate that raises the limit on retries. The new limit covers the loss of all
+// pods at once, and the outage of a dependency if that is a weakness too.
 func (r *Report) moreRetries() candidate {
-	name, limit := r.subject.retryLimit()
-	width := int64(firstrun.Width(r.subject.spec))
-	value := int64(limit) + width + 1
+	s := r.subject
+	name, limit := s.retryLimit()
+	podsSharingLimit := int64(firstrun.Width(s.spec))
+	proposed := int64(limit) + podsSharingLimit + 1
 	if name == "backoffLimitPerIndex" {
-		width, value = 1, int64(limit)+1
+		podsSharingLimit = 1
+		proposed = int64(limit) + 1
 	}
 	if r.has(LateDependency) {
-		retries := int64(6) // their back-off adds up to more than five minutes
-		if template := &r.subject.spec.Template.Spec; template.RestartPolicy == pod.RestartOnFailure {
-			// The first restart has no back-off, the Job fails as it reaches the limit, and every container counts.
-			retries = 8 * int64(len(template.Containers))
-		}
-		value = max(value, retries*width)
+		proposed = max(proposed, s.retriesToOutlastOutage()*podsSharingLimit)
 	}
 	cost := costOfRetry + " A run that cannot succeed fails later."
-	if limit == 0 && r.subject.replacesEarly() {
+	if limit == 0 && s.replacesEarly() { // without retries, no pod was ever replaced
 		cost += " " + costOfOverlap
 	}
-	return candidate{path: r.subject.path(name), value: fmt.Sprint(value), cost: cost}
+	return candidate{path: s.path(name), value: fmt.Sprint(proposed), cost: cost}
 }
 
-// replacesEarly reports whether the Job replaces a pod that is still terminating.
-func (s *Subject) replacesEarly() bool {
-	return s.spec.PodFailurePolicy == nil && field.ValueOr(s.spec.PodReplacementPolicy, "") != job.ReplaceFailed
+// retriesToOutlastOutage returns the limit on retries with which the back-off of one pod adds up to
+// more than five minutes.
+func (s *Subject) retriesToOutlastOutage() int64 {
+	const (
+		replacementPods = 6
+		// The first restart has no back-off, and the Job fails as soon as it reaches the limit.
+		restartsPerContainer = 8
+	)
+	template := &s.spec.Template.Spec
+	if template.RestartPolicy == pod.RestartOnFailure {
+		return restartsPerContainer * int64(len(template.Containers))
+	}
+	return replacementPods
 }
 
-// ignoreDisruptions returns a pod failure policy, if the Job can have one and has none.
+// ignoreDisruptions returns a candidate for a pod failure policy with which a disruption uses up no retry.
+// It returns nil if the Job already has a policy, or if its restartPolicy allows none.
 func (s *Subject) ignoreDisruptions() []candidate {
 	if s.spec.PodFailurePolicy != nil || s.spec.Template.Spec.RestartPolicy != pod.RestartNever {
 		return nil
 	}
-	const rules = "{rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]}"
-	return []candidate{{s.path("podFailurePolicy"), rules, costOfRetry + " " + costOfWaiting, []string{"node-gone"}}}
+	return []candidate{{
+		path:   s.path("podFailurePolicy"),
+		value:  "{rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]}",
+		cost:   costOfRetry + " " + costOfWaiting,
+		covers: []string{"node-gone"},
+	}}
 }
 
-// keepLogs returns the edit of the field that deletes the logs. If several do, no single edit helps.
-func (s *Subject) keepLogs() []candidate {
-	path := s.logsField()
+// keepLogs returns a candidate for the field that deletes the logs. If several do, no single edit helps.
+func (s *Subject) keepLogs() candidate {
+	c := candidate{path: s.logsField()}
 	switch {
 	case s.spec.Template.Spec.RestartPolicy == pod.RestartOnFailure:
-		return []candidate{{path: path, value: "Never", cost: "Each retry gets a new pod, so it runs the init containers again and starts with empty emptyDir volumes. Failed pods stay until the Job is deleted."}}
-	case s.deletesAtOnce():
-		return []candidate{{path: path, value: "3600", cost: "A finished Job stays for an hour, and no new Job can have its name until then."}}
+		c.value = "Never"
+		c.cost = "Each retry gets a new pod, so it runs the init containers again and starts with empty emptyDir volumes. " +
+			"Failed pods stay until the Job is deleted."
+	case s.deletesAtOnce(): // the field is ttlSecondsAfterFinished
+		c.value = "3600"
+		c.cost = "A finished Job stays for an hour, and no new Job can have its name until then."
+	default: // the field is failedJobsHistoryLimit
+		c.value = "1"
+		c.cost = "The latest failed Job and its pods stay in the cluster."
 	}
-	return []candidate{{path: path, value: "1", cost: "The latest failed Job and its pods stay in the cluster."}}
+	return c
 }
 
 // isImmutable reports whether an existing Job refuses a change of the field.

@@ -24,6 +24,14 @@ const (
 	LessWork explore.Consequence = "lessWork"
 )
 
+const (
+	// noFailure is the name of the undisturbed case.
+	noFailure = "none"
+	// severalFailures is the name of the Failure that stands for a combination of failures.
+	severalFailures = "several"
+)
+
+// bySeverity lists the consequences that a case can have, the worst first.
 var bySeverity = []explore.Consequence{
 	explore.NeverStarts, explore.NeverEnds, explore.Unknown, explore.Fails, explore.Deleted, explore.WorkUnfinished,
 	explore.WorkRepeated, explore.PodsOverlap, explore.LogsLost, explore.RunsBlocked, explore.RunsSkipped,
@@ -31,14 +39,22 @@ var bySeverity = []explore.Consequence{
 }
 
 // Words returns the consequence as a report shows it.
-func Words(c explore.Consequence) string {
-	return map[explore.Consequence]string{
-		explore.NeverStarts: "never starts", explore.NeverEnds: "never ends", explore.Unknown: "no end in sight",
-		explore.Fails: "fails", explore.Deleted: "is deleted unfinished", explore.WorkRepeated: "does its work twice",
-		explore.PodsOverlap: "pods overlap", explore.LogsLost: "logs lost", explore.RunsBlocked: "blocks all later runs",
-		explore.RunsSkipped: "runs skipped", explore.WorkUnfinished: "completes with its work unfinished",
-		explore.JobsPileUp: "Jobs pile up", explore.DrainBlocked: "blocks the drain",
-	}[c]
+func Words(c explore.Consequence) string { return consequenceWords[c] }
+
+var consequenceWords = map[explore.Consequence]string{
+	explore.NeverStarts:    "never starts",
+	explore.NeverEnds:      "never ends",
+	explore.Unknown:        "no end in sight",
+	explore.Fails:          "fails",
+	explore.Deleted:        "is deleted unfinished",
+	explore.WorkUnfinished: "completes with its work unfinished",
+	explore.WorkRepeated:   "does its work twice",
+	explore.PodsOverlap:    "pods overlap",
+	explore.LogsLost:       "logs lost",
+	explore.RunsBlocked:    "blocks all later runs",
+	explore.RunsSkipped:    "runs skipped",
+	explore.JobsPileUp:     "Jobs pile up",
+	explore.DrainBlocked:   "blocks the drain",
 }
 
 // A Case is the outcome of one history of failures.
@@ -71,16 +87,23 @@ type Case struct {
 func newCase(r explore.Result, spec *job.Spec) *Case {
 	o := r.Outcomes[0]
 	c := &Case{
-		Case: r.Case, Failures: r.Disruptions, Description: r.Description,
+		Case:         r.Case,
+		Failures:     r.Disruptions,
+		Description:  r.Description,
 		Consequences: append([]explore.Consequence{}, o.Consequences...), // JSON shows an empty list, not null
-		Reason:       o.Result.Reason, Explanation: o.Result.Explanation, SkippedRuns: o.SkippedRuns, Until: o.Until,
-		slot: o.Scheduled, ended: o.Ended, took: o.Result.Duration,
+		Reason:       o.Result.Reason,
+		Explanation:  o.Result.Explanation,
+		SkippedRuns:  o.SkippedRuns,
+		Until:        o.Until,
+		slot:         o.Scheduled,
+		ended:        o.Ended,
+		took:         o.Result.Duration,
 	}
 	needed := int(field.ValueOr(spec.Completions, 1))
 	switch {
 	case c.completes():
 		c.work = needed
-	case c.Has(explore.WorkUnfinished):
+	case c.Has(explore.WorkUnfinished): // a pod has succeeded without doing its work
 		c.work = needed - 1
 	default:
 		c.work = min(needed, workIn(o.Result.Runs, &spec.Template.Spec))
@@ -88,31 +111,45 @@ func newCase(r explore.Result, spec *job.Spec) *Case {
 	return c
 }
 
-// workIn counts the pods, or else the completion indexes, in which every regular container has exited with 0.
+// workIn counts the pods in which every regular container has exited with 0. In an Indexed Job, it counts
+// the completion indexes that have such a pod.
 func workIn(runs []sim.ContainerRun, spec *pod.Spec) int {
-	successes, done := map[string]int{}, map[string]bool{}
+	successesByPod := map[string]int{}
+	done := map[string]bool{} // by pod name or completion index
 	for _, run := range runs {
-		isRegular := slices.ContainsFunc(spec.Containers, func(c pod.Container) bool { return c.Name == run.Container })
-		if !isRegular || !run.Exited || run.ExitCode != 0 {
+		succeeded := run.Exited && run.ExitCode == 0
+		if !succeeded || !isRegular(spec, run.Container) {
 			continue
 		}
-		successes[run.Pod]++
-		unit := run.Pod
-		if run.Index >= 0 {
-			unit = strconv.Itoa(run.Index)
+		successesByPod[run.Pod]++
+		if successesByPod[run.Pod] != len(spec.Containers) {
+			continue
 		}
-		if successes[run.Pod] == len(spec.Containers) {
-			done[unit] = true
+		if run.Index >= 0 {
+			done[strconv.Itoa(run.Index)] = true
+		} else {
+			done[run.Pod] = true
 		}
 	}
 	return len(done)
 }
 
-// Has reports whether the case has any of the consequences.
-func (c *Case) Has(any ...explore.Consequence) bool {
-	return slices.ContainsFunc(any, func(one explore.Consequence) bool { return slices.Contains(c.Consequences, one) })
+// isRegular reports whether the named container is one of spec.Containers, and so no init container.
+func isRegular(spec *pod.Spec, container string) bool {
+	return slices.ContainsFunc(spec.Containers, func(c pod.Container) bool { return c.Name == container })
 }
 
+// Has reports whether the case has any of the consequences.
+func (c *Case) Has(consequences ...explore.Consequence) bool {
+	for _, harm := range consequences {
+		if slices.Contains(c.Consequences, harm) {
+			return true
+		}
+	}
+	return false
+}
+
+// completes reports whether the Job completes with all of its work done.
 func (c *Case) completes() bool {
 	return !c.Has(explore.NeverStarts, explore.NeverEnds, explore.Unknown, explore.Fails, explore.Deleted, explore.WorkUnfinished)
 }
@@ -120,63 +157,70 @@ func (c *Case) completes() bool {
 // transient names the failures that go away by themselves.
 var transient = append(legible.Each(explore.Transient(), func(d explore.Disruption) string { return d.Name }), "dependency", "slow-sidecar")
 
+// isTransient reports whether every failure of the case goes away by itself.
 func (c *Case) isTransient() bool {
-	return !slices.ContainsFunc(c.Failures, func(name string) bool { return !slices.Contains(transient, name) })
+	for _, name := range c.Failures {
+		if !slices.Contains(transient, name) {
+			return false
+		}
+	}
+	return true
 }
 
-// compareTo sets the fields that depend on the undisturbed case.
-func (c *Case) compareTo(baseline *Case) {
-	var words []string
-	if c.completes() && c.slot.Equal(baseline.slot) { // otherwise the run was skipped, and a later one was judged
-		delay := max(0, c.ended-baseline.ended).Round(time.Second)
+// compareTo sets c.DelaySeconds and c.Summary, which depend on the undisturbed case.
+func (c *Case) compareTo(undisturbed *Case) {
+	var phrases []string
+	isSameRun := c.slot.Equal(undisturbed.slot) // otherwise the CronJob skipped that run, and c is about a later one
+	if c.completes() && isSameRun {
+		delay := max(0, c.ended-undisturbed.ended).Round(time.Second)
 		c.DelaySeconds = delay.Seconds()
 		switch {
-		case c == baseline:
-			words = append(words, "completes after "+Duration(c.took))
+		case c == undisturbed:
+			phrases = append(phrases, "completes after "+Duration(c.took))
 		case c.Has(explore.WorkRepeated):
+			// The summary starts with the repeated work, which matters more than the delay.
 		case delay == 0:
-			words = append(words, "completes on time")
+			phrases = append(phrases, "completes on time")
 		default:
-			words = append(words, "completes "+Duration(delay)+" later")
+			phrases = append(phrases, "completes "+Duration(delay)+" later")
 		}
 	}
-	for _, consequence := range c.Consequences {
-		switch consequence {
-		case explore.Fails:
-			words = append(words, "fails: "+c.Reason)
-		case explore.Unknown:
-			words = append(words, "has not ended after "+Duration(c.took))
-		case explore.RunsSkipped:
-			words = append(words, legible.Count(c.SkippedRuns, "run")+" skipped")
-		default:
-			words = append(words, Words(consequence))
-		}
+	for _, harm := range c.Consequences {
+		phrases = append(phrases, c.describe(harm))
 	}
-	c.Summary = strings.Join(words, "; ")
+	c.Summary = strings.Join(phrases, "; ")
 }
 
-// compareHarm orders cases by their worst consequence, then by the next one, and last by delay.
+// describe returns the phrase for one consequence of the case.
+func (c *Case) describe(harm explore.Consequence) string {
+	switch harm {
+	case explore.Fails:
+		return "fails: " + c.Reason
+	case explore.Unknown:
+		return "has not ended after " + Duration(c.took)
+	case explore.RunsSkipped:
+		return legible.Count(c.SkippedRuns, "run") + " skipped"
+	}
+	return Words(harm)
+}
+
+// compareHarm returns a positive number if case a is worse than case b, and a negative number if it is
+// milder. It compares their consequences from the worst on, then the skipped runs, and last the delay.
 func compareHarm(a, b *Case) int {
-	order := slices.CompareFunc(a.Consequences, b.Consequences, func(a, b explore.Consequence) int { return slices.Index(bySeverity, b) - slices.Index(bySeverity, a) })
-	return cmp.Or(order, cmp.Compare(a.SkippedRuns, b.SkippedRuns), cmp.Compare(a.DelaySeconds, b.DelaySeconds))
+	return cmp.Or(
+		slices.CompareFunc(a.Consequences, b.Consequences, compareSeverity),
+		cmp.Compare(a.SkippedRuns, b.SkippedRuns),
+		compareDelay(a, b),
+	)
 }
 
-// A Failure sums up the cases of one kind of failure.
-type Failure struct {
-	// Name and Text are as in [explore.Disruption].
-	Name string `json:"name"`
-	Text string `json:"text"`
-	// Summary describes the worst case, and any further harm in other cases. Worst names that case.
-	Summary string `json:"summary"`
-	Worst   string `json:"worst,omitempty"`
-	// Consequences lists each kind of harm that any case of the failure has.
-	Consequences []explore.Consequence `json:"consequences"`
-	// NeedsIgnoredSIGTERM is set if the worst consequence, or else the longest delay, occurs only if containers ignore SIGTERM.
-	NeedsIgnoredSIGTERM bool `json:"needsIgnoredSigterm,omitempty"`
-
-	delay float64 // the longest
-	work  int     // the least
+// compareSeverity returns a positive number if a is worse than b, and a negative number if it is milder.
+func compareSeverity(a, b explore.Consequence) int {
+	return slices.Index(bySeverity, b) - slices.Index(bySeverity, a) // a worse consequence has a lower index
 }
+
+// compareDelay orders cases from the shortest delay to the longest.
+func compareDelay(a, b *Case) int { return cmp.Compare(a.DelaySeconds, b.DelaySeconds) }
 
 // A Report holds the findings about one Job or CronJob.
 type Report struct {
@@ -219,68 +263,38 @@ type Report struct {
 	long    *Report // the same search with a long run time, or nil if there was none
 }
 
-// sumUp adds a Failure for each disruption, and one for the shortest history that does harm which
-// none of its failures does alone.
-func (r *Report) sumUp() {
-	disruptions := r.search.Disruptions
-	for i, d := range slices.Concat(disruptions, r.input.Extra) {
-		f := Failure{Name: d.Name, Text: d.Text, Summary: "not tried: there is no moment for it", Consequences: []explore.Consequence{}}
-		cases := slices.DeleteFunc(slices.Clone(r.Cases), func(c *Case) bool { return !slices.Equal(c.Failures, []string{d.Name}) })
-		if len(cases) == 0 && i >= len(disruptions) { // nobody asked for it, and it does not apply
-			continue
-		}
-		if len(cases) > 0 {
-			f.work = slices.Min(legible.Each(cases, func(c *Case) int { return c.work }))
-			worst := slices.MaxFunc(cases, compareHarm)
-			slowest := slices.MaxFunc(cases, func(a, b *Case) int { return cmp.Compare(a.DelaySeconds, b.DelaySeconds) })
-			f.Summary, f.Worst, f.delay = worst.Summary, worst.Case, slowest.DelaySeconds
-			f.NeedsIgnoredSIGTERM = !slices.ContainsFunc(cases, func(c *Case) bool {
-				isAsBad := compareHarm(c, worst) == 0 || len(worst.Consequences) > 0 && c.Has(worst.Consequences[0])
-				return isAsBad && !strings.HasSuffix(c.Case, "+ignore-sigterm")
-			})
-			if worst.completes() && !worst.Has(explore.WorkRepeated) && f.delay > worst.DelaySeconds {
-				f.Summary += "; or completes " + Duration((slowest.ended - r.Cases[0].ended).Round(time.Second)) + " later"
-			}
-			for _, harm := range bySeverity {
-				if slices.ContainsFunc(cases, func(c *Case) bool { return c.Has(harm) }) {
-					f.Consequences = append(f.Consequences, harm)
-					if !worst.Has(harm) {
-						f.Summary += "; or " + Words(harm)
-					}
-				}
-			}
-		}
-		if d.Name == "cron-down" && r.subject.cron == nil {
-			f.Summary = "not tried: it needs a CronJob"
-			if len(disruptions) > 1 {
-				continue
-			}
-		}
-		r.Failures = append(r.Failures, f)
-	}
-	var several *Case
-	for _, c := range r.Cases {
-		isKnown := func(name string) bool { return slices.Contains(r.Failure(name).Consequences, c.Consequences[0]) }
-		isNew := len(c.Failures) > 1 && len(c.Consequences) > 0 && !slices.ContainsFunc(c.Failures, isKnown)
-		if isNew && (several == nil || several.completes() && !c.completes()) {
-			several = c
+// undisturbed returns the case without any failure.
+func (r *Report) undisturbed() *Case { return r.Cases[0] }
+
+// casesWithOnly returns the cases in which the named failure is the only one.
+func (r *Report) casesWithOnly(failure string) []*Case {
+	return filter(r.Cases, func(c *Case) bool { return len(c.Failures) == 1 && c.Failures[0] == failure })
+}
+
+// filter returns a new slice with the elements of list for which keep returns true.
+func filter[T any](list []T, keep func(T) bool) []T {
+	var kept []T
+	for _, element := range list {
+		if keep(element) {
+			kept = append(kept, element)
 		}
 	}
-	if c := several; c != nil {
-		r.Failures = append(r.Failures, Failure{Name: "several", Text: strings.Join(c.Failures, ", then "), Summary: c.Summary, Worst: c.Case, Consequences: c.Consequences})
-	}
+	return kept
 }
 
 // NeedsTimeLimit reports whether a plain run of the case would go on after the case is over.
 func (r *Report) NeedsTimeLimit(c *Case) bool {
 	isCronJob := func(o jobsim.Object) bool { return o.GetTypeMeta().Kind == cronjob.Kind }
-	return c.Has(explore.Unknown) || r.Kind == cronjob.Kind || slices.ContainsFunc(r.subject.Objects, isCronJob)
+	hasCronJob := r.Kind == cronjob.Kind || slices.ContainsFunc(r.subject.Objects, isCronJob)
+	return hasCronJob || c.Has(explore.Unknown)
 }
 
 // Failure returns the failure with that name, or the zero Failure.
 func (r *Report) Failure(name string) Failure {
-	if i := slices.IndexFunc(r.Failures, func(f Failure) bool { return f.Name == name }); i >= 0 {
-		return r.Failures[i]
+	for _, f := range r.Failures {
+		if f.Name == name {
+			return f
+		}
 	}
 	return Failure{}
 }

@@ -15,13 +15,13 @@ var Requirements = []string{"completes", "ends", "once"}
 // it adds the requirement to r.Untested. The failure node-gone counts only if nodeGone is set. A Job
 // that does not complete undisturbed meets no requirement.
 func (r *Report) Require(requirement string, nodeGone bool) {
-	baseline := r.Cases[0]
-	if !baseline.completes() || breaks(baseline, requirement) {
-		field.Put(&r.Broken, requirement, baseline.Case)
+	base := r.undisturbed()
+	if !base.completes() || breaks(base, requirement) {
+		field.Put(&r.Broken, requirement, base.Case)
 		return
 	}
 	isTested := false
-	for _, c := range r.Cases[1:] {
+	for _, c := range r.Cases[1:] { // the cases with failures
 		if !r.tests(c, requirement, nodeGone) {
 			continue
 		}
@@ -42,24 +42,31 @@ func (r *Report) Applies(requirement string) bool {
 	return requirement != "once" || !firstrun.IsWorkQueue(r.subject.spec)
 }
 
-// tests reports whether a case with failures could break the requirement.
+// tests reports whether a case with failures counts for the requirement. A case with the failure
+// node-gone counts only if nodeGone is set.
 func (r *Report) tests(c *Case, requirement string, nodeGone bool) bool {
-	losesNode := slices.Contains(c.Failures, "node-gone")
-	switch {
-	case c.isExtra, losesNode && !nodeGone:
+	if c.isExtra {
 		return false
-	case requirement == "completes":
-		return len(c.Failures) == 1 && (c.isTransient() || losesNode)
+	}
+	losesNode := slices.Contains(c.Failures, "node-gone")
+	if losesNode && !nodeGone {
+		return false
+	}
+	if requirement == "completes" { // the Job need not survive several failures, or other lasting ones
+		mustSurvive := c.isTransient() || losesNode
+		return len(c.Failures) == 1 && mustSurvive
 	}
 	return r.Applies(requirement)
 }
 
+// breaks reports whether the case does the harm that the requirement rules out.
 func breaks(c *Case, requirement string) bool {
 	switch requirement {
 	case "completes":
 		return !c.completes()
 	case "ends":
 		return c.Has(explore.NeverEnds, explore.Unknown)
+	default: // "once"
+		return c.Has(explore.WorkRepeated)
 	}
-	return c.Has(explore.WorkRepeated)
 }

@@ -53,143 +53,213 @@ const (
 	instantRunTime = 2 * time.Second
 )
 
+// With a guessed run time, the Job may use this many quarters of its deadlines and of the time between two runs.
+const (
+	shortQuarters = 1
+	longQuarters  = 3
+)
+
 // chooseRunTime sets s.guess and s.RunTime, and records the assumptions about them.
 func (s *Subject) chooseRunTime() {
-	s.guess = cmp.Or(s.guess, s.fit(shortRunTime, 1, s.interval()))
-	annotated, _ := firstrun.RunTime(s.Objects[s.Index]) // the loader has checked it
+	if s.guess == 0 {
+		s.guess = s.fit(shortRunTime, shortQuarters, s.interval())
+	}
 	s.RunTime.Source = FromCommand
-	if annotated > 0 {
+	if s.annotatedRunTime() > 0 {
 		s.RunTime.Source = FromAnnotation
 	}
 	work, err := workload.Start(s.Config.Workload)
 	if err != nil { // sim.New reports it
 		return
 	}
-	var initial, regular time.Duration
+
+	// Init containers run one after the other, and regular containers run side by side.
+	var initTime, regularTime time.Duration
 	for _, a := range s.firstAttempts() {
 		o := work.Run(a)
-		switch {
-		case !o.Assumed && s.HasWorkload && o.After != annotated && s.RunTime.Source != Unknown:
-			s.RunTime.Source = FromWorkload
-		case !o.Assumed || annotated > 0:
-		case len(s.Past) > 0:
-			s.RunTime.Source = FromHistory
-		default:
-			s.RunTime.Source = Unknown
-		}
-		longest := o.After
-		if d, assumed := s.assumedTime(a, o); assumed {
-			longest = d
-			if !o.Assumed || len(s.Past) == 0 {
-				s.assume(fmt.Sprintf("container %s succeeds after %s", a.Container, Duration(d)))
-			}
-		} else if extent, err := workload.ExtentOf(s.Config.Workload, a); err == nil {
-			longest = min(extent.Longest, sim.DefaultMaxTime)
-		}
-		if s.isRegular(a.Container) {
-			regular = max(regular, longest)
+		s.updateSource(o)
+		s.noteAssumedTime(a, o)
+		longest := s.longestTime(a, o)
+		if isRegular(&s.spec.Template.Spec, a.Container) {
+			regularTime = max(regularTime, longest)
 		} else {
-			initial += longest
+			initTime += longest
 		}
 	}
-	s.RunTime.Seconds = (initial + regular).Seconds() * float64(s.waves())
+
 	switch s.RunTime.Source {
 	case Unknown:
-		s.RunTime.Seconds, s.RunTime.ShortSeconds = 0, s.guess.Seconds()
+		s.RunTime.ShortSeconds = s.guess.Seconds()
 	case FromHistory:
-		s.RunTime.Seconds, s.RunTime.PastRuns = slices.Max(s.Past).Seconds(), len(s.Past)
+		s.RunTime.Seconds = slices.Max(s.Past).Seconds()
+		s.RunTime.PastRuns = len(s.Past)
+	default:
+		podTime := initTime + regularTime
+		s.RunTime.Seconds = podTime.Seconds() * float64(s.waves())
 	}
+}
+
+// annotatedRunTime returns the run time in the subject's annotation, or 0 if there is none.
+func (s *Subject) annotatedRunTime() time.Duration {
+	annotated, _ := firstrun.RunTime(s.object()) // the loader has checked it
+	return annotated
+}
+
+// updateSource updates s.RunTime.Source for the outcome of one more container. Once the source is
+// Unknown, it stays so.
+func (s *Subject) updateSource(o workload.Outcome) {
+	if s.RunTime.Source == Unknown {
+		return
+	}
+	annotated := s.annotatedRunTime()
+	switch {
+	case !o.Assumed:
+		if s.HasWorkload && o.After != annotated { // an equal time is taken to come from the annotation
+			s.RunTime.Source = FromWorkload
+		}
+	case annotated > 0:
+		// The annotation gives the run time, although it says nothing about this container.
+	case len(s.Past) > 0:
+		s.RunTime.Source = FromHistory
+	default:
+		s.RunTime.Source = Unknown
+	}
+}
+
+// noteAssumedTime adds an assumption if whatif chooses the container's run time, unless past Jobs give it.
+func (s *Subject) noteAssumedTime(a workload.Attempt, o workload.Outcome) {
+	d, isAssumed := s.assumedTime(a, o)
+	isFromHistory := o.Assumed && len(s.Past) > 0
+	if isAssumed && !isFromHistory {
+		s.assume(fmt.Sprintf("container %s succeeds after %s", a.Container, Duration(d)))
+	}
+}
+
+// longestTime returns the longest time for which the attempt may run. o is one of its possible outcomes.
+func (s *Subject) longestTime(a workload.Attempt, o workload.Outcome) time.Duration {
+	if d, isAssumed := s.assumedTime(a, o); isAssumed {
+		return d
+	}
+	extent, err := workload.ExtentOf(s.Config.Workload, a)
+	if err != nil { // the workload cannot tell its range
+		return o.After
+	}
+	return min(extent.Longest, sim.DefaultMaxTime)
 }
 
 // firstAttempts returns the first run of each container that is not a sidecar.
 func (s *Subject) firstAttempts() []workload.Attempt {
 	var list []workload.Attempt
-	_, spec, a := firstrun.Attempt(s.Objects[s.Index])
+	_, spec, a := firstrun.Attempt(s.object())
 	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
 		if !spec.HasSidecar(c.Name) {
-			a.Container, a.Image, a.Spec = c.Name, c.Image, &c
+			a.Container = c.Name
+			a.Image = c.Image
+			a.Spec = &c
 			list = append(list, a)
 		}
 	}
 	return list
 }
 
-func (s *Subject) isRegular(container string) bool {
-	for _, c := range s.spec.Template.Spec.Containers {
-		if c.Name == container {
-			return true
-		}
-	}
-	return false
-}
-
-// assumedTime returns the run time that replaces the outcome's, if one does. A command that ends at
-// once would leave no moment for a failure.
+// assumedTime returns the run time that whatif uses for the attempt in place of o.After. The second
+// result is false if whatif keeps o.After.
 func (s *Subject) assumedTime(a workload.Attempt, o workload.Outcome) (time.Duration, bool) {
-	if o.Hang || o.Next != nil || o.ExitCode != 0 {
+	simplySucceeds := !o.Hang && o.Next == nil && o.ExitCode == 0
+	if !simplySucceeds {
 		return 0, false
 	}
-	if !o.Assumed {
-		return min(instantRunTime, s.guess), o.After == 0 && !s.HasWorkload
+	if o.Assumed {
+		return s.undescribedTime(a, o), true
 	}
-	annotated, _ := firstrun.RunTime(s.Objects[s.Index])
-	switch {
-	case annotated == 0 && len(s.Past) == 0:
-		return s.guess, true
-	case annotated == 0 && s.isRegular(a.Container):
-		return max(time.Second, slices.Max(s.Past)/s.waves()), true
+	isInstantCommand := o.After == 0 && !s.HasWorkload
+	if isInstantCommand { // it would leave no moment for a failure
+		return min(instantRunTime, s.guess), true
 	}
-	return min(o.After, s.guess), true // an init container adds little to a known run time
+	return 0, false
 }
 
-// waves returns how many pods the Job runs one after the other.
-func (s *Subject) waves() time.Duration {
-	return time.Duration(max(0, field.ValueOr(s.spec.Completions, 1)-1)/firstrun.Width(s.spec) + 1)
+// undescribedTime returns the run time of a container that neither a workload nor its command describes.
+func (s *Subject) undescribedTime(a workload.Attempt, o workload.Outcome) time.Duration {
+	if s.annotatedRunTime() == 0 {
+		if len(s.Past) == 0 {
+			return s.guess
+		}
+		if isRegular(&s.spec.Template.Spec, a.Container) {
+			timePerPod := slices.Max(s.Past) / time.Duration(s.waves())
+			return max(time.Second, timePerPod)
+		}
+	}
+	return min(o.After, s.guess) // an init container adds little to a known run time
+}
+
+// waves returns how many pods the Job runs one after the other. That is its completions divided by the
+// number of pods that run at once, rounded up.
+func (s *Subject) waves() int32 {
+	completions := max(1, field.ValueOr(s.spec.Completions, 1))
+	return (completions-1)/firstrun.Width(s.spec) + 1
 }
 
 // scheduled returns the first n times at which the CronJob is due within that long from the start.
 func (s *Subject) scheduled(within time.Duration, n int) []time.Time {
 	start := cmp.Or(s.Config.Start, sim.DefaultStart)
-	return firstrun.Scheduled(s.Config.CronJobController, s.cron, start, start.Add(within+1), n)
+	end := start.Add(within + time.Nanosecond) // so that a run at the very end counts
+	return firstrun.Scheduled(s.Config.CronJobController, s.cron, start, end, n)
 }
 
 // interval returns the time between the first two scheduled runs, or 0 if there are none.
 func (s *Subject) interval() time.Duration {
-	if times := s.scheduled(sim.DefaultMaxTime, 2); len(times) == 2 {
-		return times[1].Sub(times[0])
+	times := s.scheduled(sim.DefaultMaxTime, 2)
+	if len(times) < 2 {
+		return 0
 	}
-	return 0
+	return times[1].Sub(times[0])
 }
 
-// fit returns a run time of each container, up to most, with which the Job needs at most that many
-// quarters of its deadlines and of the interval. An interval of 0 is ignored.
-func (s *Subject) fit(most, quarters, interval time.Duration) time.Duration {
-	template := &s.spec.Template.Spec
-	limits := []time.Duration{}
-	if seconds := template.ActiveDeadlineSeconds; seconds != nil {
+// fit returns a run time for each container, in whole seconds from 1s up to wanted. With that run time, the
+// Job needs at most the given number of quarters of its deadlines and of the interval between two runs.
+// An interval of 0 is ignored.
+func (s *Subject) fit(wanted time.Duration, quarters int, interval time.Duration) time.Duration {
+	// The init containers run one after the other, and then all regular containers at once.
+	stages := len(s.spec.Template.Spec.InitContainers) + 1
+	runTime := wanted
+	for _, podLimit := range s.podTimeLimits(interval) {
+		stageLimit := podLimit / time.Duration(stages)
+		runTime = min(runTime, stageLimit/4*time.Duration(quarters))
+	}
+	return max(time.Second, runTime.Truncate(time.Second))
+}
+
+// podTimeLimits returns how long one pod may take under each limit that exists: the pod's deadline, the
+// Job's deadline, and the interval between two runs. An interval of 0 is ignored.
+func (s *Subject) podTimeLimits(interval time.Duration) []time.Duration {
+	var limits []time.Duration
+	waves := time.Duration(s.waves())
+	if seconds := s.spec.Template.Spec.ActiveDeadlineSeconds; seconds != nil {
 		limits = append(limits, apitime.Seconds(*seconds))
 	}
 	if seconds := s.spec.ActiveDeadlineSeconds; seconds != nil {
-		limits = append(limits, apitime.Seconds(*seconds)/s.waves())
+		limits = append(limits, apitime.Seconds(*seconds)/waves)
 	}
 	if interval > 0 {
-		limits = append(limits, interval/s.waves())
+		limits = append(limits, interval/waves)
 	}
-	stages := time.Duration(1 + len(template.InitContainers))
-	for _, limit := range limits {
-		most = min(most, limit/stages/4*quarters)
-	}
-	return max(time.Second, most.Truncate(time.Second))
+	return limits
 }
 
 // longGuess returns the second run time to try, or 0 if the run time is known or no longer one fits.
 func (s *Subject) longGuess() time.Duration {
-	interval := s.interval()
-	if interval > 0 && s.cron.Spec.ConcurrencyPolicy != cronjob.ReplaceConcurrent {
-		interval = max(interval, leastLongRunTime/3*4)
+	if s.RunTime.Source != Unknown {
+		return 0
 	}
-	long := s.fit(longRunTime, 3, interval)
-	if s.RunTime.Source != Unknown || long <= s.guess {
+	interval := s.interval()
+	mayOutlastSchedule := interval > 0 && s.concurrency() != cronjob.ReplaceConcurrent
+	if mayOutlastSchedule {
+		const leastInterval = leastLongRunTime / longQuarters * 4 // leastLongRunTime just fits into it
+		interval = max(interval, leastInterval)
+	}
+	long := s.fit(longRunTime, longQuarters, interval)
+	if long <= s.guess {
 		return 0
 	}
 	return long

@@ -57,48 +57,86 @@ type Subject struct {
 // Subject applies the assumptions. It leaves out the other objects unless they can matter.
 func (in Input) Subject() *Subject {
 	s := &Subject{Input: in}
-	s.Objects = slices.Clone(in.Objects)
-	switch o := s.Objects[in.Index].(type) {
-	case *job.Job:
-		o = clone.Of(o)
-		s.Objects[in.Index], s.spec = o, &o.Spec
-	case *cronjob.CronJob:
-		s.cron = clone.Of(o)
-		s.Objects[in.Index], s.spec = s.cron, &s.cron.Spec.JobTemplate.Spec
+	s.copyObject()
+	if s.cron != nil {
 		s.resume(s.cron.Spec.Suspend)
 	}
 	s.resume(s.spec.Suspend)
 	s.chooseRunTime()
-	template := &s.spec.Template.Spec
-	if in.Node != nil {
-		s.Config.Nodes = []sim.Node{*in.Node}
-		s.assume("the node that it asks for exists, and no other suits it")
-	} else if len(in.Config.Nodes) == 0 {
-		s.assume("there is one node and a spare")
-	}
-	s.assume("SIGTERM may be ignored")
-	if firstrun.IsWorkQueue(s.spec) {
-		s.assume("its pods share a work queue that hands out no item twice")
-	}
-	if slices.ContainsFunc(template.Containers, func(c pod.Container) bool { return c.LivenessProbe != nil }) {
-		s.assume("a hung container passes its probes")
-	}
-	if len(placeholders.Of(s.Objects[in.Index].GetObjectMeta())) > 0 {
-		s.assume("its placeholders have ordinary values")
-	}
-	if len(in.Objects) > 1 && len(in.Config.Nodes)+len(in.Config.Steps) == 0 && (template.Affinity == nil || template.Affinity.PodAffinity == nil) {
-		s.Objects, s.Index = s.Objects[in.Index:in.Index+1], 0
+	s.assumeNodes()
+	s.assumeBehavior()
+	othersMatter := in.declaresCluster() || s.hasPodAffinity()
+	if len(s.Objects) > 1 && !othersMatter {
+		s.Objects = []jobsim.Object{s.object()}
+		s.Index = 0
 		s.assume("it runs alone")
 	}
 	return s
 }
 
+// object returns the chosen Job or CronJob.
+func (in Input) object() jobsim.Object { return in.Objects[in.Index] }
+
+// declaresCluster reports whether the configuration has nodes or steps.
+func (in Input) declaresCluster() bool {
+	return len(in.Config.Nodes) > 0 || len(in.Config.Steps) > 0
+}
+
+// hasPodAffinity reports whether the Job's pods ask to run beside other pods.
+func (s *Subject) hasPodAffinity() bool {
+	affinity := s.spec.Template.Spec.Affinity
+	return affinity != nil && affinity.PodAffinity != nil
+}
+
+// copyObject replaces the Job or CronJob with a copy that s may modify, and points s.cron and s.spec to the copy.
+func (s *Subject) copyObject() {
+	s.Objects = slices.Clone(s.Objects)
+	switch original := s.object().(type) {
+	case *job.Job:
+		j := clone.Of(original)
+		s.Objects[s.Index] = j
+		s.spec = &j.Spec
+	case *cronjob.CronJob:
+		s.cron = clone.Of(original)
+		s.Objects[s.Index] = s.cron
+		s.spec = &s.cron.Spec.JobTemplate.Spec
+	}
+}
+
+// assumeNodes adds s.Node to the cluster if it is set, and records which nodes are assumed.
+func (s *Subject) assumeNodes() {
+	if s.Node != nil {
+		s.Config.Nodes = []sim.Node{*s.Node}
+		s.assume("the node that it asks for exists, and no other suits it")
+	} else if len(s.Config.Nodes) == 0 {
+		s.assume("there is one node and a spare")
+	}
+}
+
+// assumeBehavior records the assumptions about what the manifest leaves open.
+func (s *Subject) assumeBehavior() {
+	s.assume("SIGTERM may be ignored")
+	if firstrun.IsWorkQueue(s.spec) {
+		s.assume("its pods share a work queue that hands out no item twice")
+	}
+	hasLivenessProbe := func(c pod.Container) bool { return c.LivenessProbe != nil }
+	if slices.ContainsFunc(s.spec.Template.Spec.Containers, hasLivenessProbe) {
+		s.assume("a hung container passes its probes")
+	}
+	if len(placeholders.Of(s.object().GetObjectMeta())) > 0 {
+		s.assume("its placeholders have ordinary values")
+	}
+}
+
+// assume adds a clause to s.Assumptions, unless it is already there.
 func (s *Subject) assume(clause string) {
 	if !slices.Contains(s.Assumptions, clause) {
 		s.Assumptions = append(s.Assumptions, clause)
 	}
 }
 
+// resume clears a suspend field that is true. If the cluster has steps, it leaves the field alone, because
+// a step may resume the object.
 func (s *Subject) resume(suspend *bool) {
 	if field.ValueOr(suspend, false) && len(s.Config.Steps) == 0 {
 		*suspend = false
@@ -110,9 +148,10 @@ func (s *Subject) resume(suspend *bool) {
 func (s *Subject) ConfigFor(trial *explore.Trial) sim.Config {
 	cfg := s.Config
 	if work, err := workload.Start(cfg.Workload); err == nil { // otherwise sim.New reports the error
-		cfg.Workload = timed{s, work}
+		cfg.Workload = timed{subject: s, work: work}
 	}
-	cfg.RecordRuns, cfg.DetectEndlessRetries = true, true
+	cfg.RecordRuns = true
+	cfg.DetectEndlessRetries = true
 	return trial.Config(cfg)
 }
 
@@ -122,6 +161,7 @@ type timed struct {
 	work    *workload.Instance
 }
 
+// Run returns the outcome of the wrapped workload, with the assumed run time if there is one.
 func (w timed) Run(a workload.Attempt) workload.Outcome {
 	o := w.work.Run(a)
 	if d, assumed := w.subject.assumedTime(a, o); assumed {

@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -10,7 +11,9 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -19,57 +22,81 @@ import (
 // other objects or does not complete. The caller must rule out Workload rules that select by name.
 func (in Input) Shape(ctx context.Context) (string, error) {
 	s := in.Subject()
-	if len(s.Objects) > 1 || len(s.Config.Nodes)+len(s.Config.Steps)+len(s.Config.Missing) > 0 {
+	hasSurroundings := len(s.Objects) > 1 || s.declaresCluster() || len(s.Config.Missing) > 0
+	if hasSurroundings {
 		return "", nil
 	}
 	base, err := s.runUndisturbed(ctx)
 	if err != nil || !base.completes() {
 		return "", err
 	}
+	spec := s.anonymousSpec()
+	parts := []any{spec, s.RunTime, s.Config.Policies, base.took, base.Consequences}
+	if annotated := s.annotatedRunTime(); annotated > 0 {
+		parts = append(parts, annotated)
+	}
+	if s.cron != nil {
+		cronSpec := s.cron.Spec
+		cronSpec.JobTemplate.ObjectMeta = jobsim.ObjectMeta{}
+		cronSpec.JobTemplate.Spec = *spec
+		parts = append(parts, cronSpec)
+	}
+	text, err := json.Marshal(parts)
+	return string(text), err
+}
+
+// anonymousSpec returns a copy of the Job's spec without the labels, names, images and commands that
+// cannot change a case.
+func (s *Subject) anonymousSpec() *job.Spec {
 	spec := clone.Of(s.spec)
 	template := &spec.Template.Spec
-	if len(s.Config.Policies) == 0 && template.Affinity == nil {
+	labelsMatter := len(s.Config.Policies) > 0 || template.Affinity != nil
+	if !labelsMatter {
 		spec.Template.ObjectMeta = jobsim.ObjectMeta{}
 	}
 	var images []string
 	for i := range len(template.InitContainers) + len(template.Containers) {
 		c := template.Container(i)
 		images = append(images, c.Image)
-		if _, isFollowed := workload.CommandOutcome(c); !isFollowed {
-			anonymize(c, slices.Index(images, c.Image))
+		if _, isCommandSimulated := workload.CommandOutcome(c); !isCommandSimulated {
+			firstWithImage := slices.Index(images, c.Image)
+			anonymize(c, firstWithImage)
 		}
 	}
-	if spec.PodFailurePolicy == nil { // the names of cases leave out the first container
+	// The names of cases leave out the first container, so only a pod failure policy can refer to it.
+	if spec.PodFailurePolicy == nil {
 		template.Containers[0].Name = ""
 	}
-	parts := []any{spec, s.RunTime, s.Config.Policies, base.took, base.Consequences}
-	if annotated, _ := firstrun.RunTime(s.Objects[0]); annotated > 0 {
-		parts = append(parts, annotated)
-	}
-	if s.cron != nil {
-		schedule := s.cron.Spec
-		schedule.JobTemplate.ObjectMeta, schedule.JobTemplate.Spec = jobsim.ObjectMeta{}, *spec
-		parts = append(parts, schedule)
-	}
-	text, err := json.Marshal(parts)
-	return string(text), err
+	return spec
 }
 
-// anonymize clears what says nothing to the simulator. Of the image, it keeps which container first
-// has it, and whether it is pulled for each run by default.
-func anonymize(c *pod.Container, first int) {
-	name := c.Image[strings.LastIndex(c.Image, "/")+1:]
-	isLatest := !strings.Contains(name, ":") || strings.HasSuffix(name, ":latest") || strings.Contains(name, ":latest@")
-	c.Image = strconv.Itoa(first) + strconv.FormatBool(isLatest)
-	c.Command, c.Args, c.Env = nil, nil, nil
+// anonymize clears the container's command, arguments and environment. It replaces the image with the two
+// facts about it that matter: the index of the first container with that image, and whether it is "latest".
+func anonymize(c *pod.Container, firstWithImage int) {
+	c.Image = strconv.Itoa(firstWithImage) + strconv.FormatBool(isLatest(c.Image))
+	c.Command = nil
+	c.Args = nil
+	c.Env = nil
+}
+
+// isLatest reports whether an image has the tag "latest", or neither a tag nor a digest. By default,
+// such an image is pulled for each run.
+func isLatest(image string) bool {
+	name := image[strings.LastIndex(image, "/")+1:] // without the registry, whose port also follows a colon
+	if !strings.Contains(name, ":") {
+		return true
+	}
+	return strings.HasSuffix(name, ":latest") || strings.Contains(name, ":latest@")
 }
 
 // For returns a copy of the report for another Job with the same [Input.Shape]. The descriptions and
 // explanations of its cases still name the pods of the first Job.
 func (r *Report) For(in Input) *Report {
-	twin, s := *r, in.Subject()
-	_, _, first := firstrun.Attempt(s.Objects[s.Index])
-	twin.Namespace, twin.Name = first.Namespace, firstrun.Name(s.Objects[s.Index])
-	twin.Assumptions, twin.Label = s.Assumptions, in.Label
+	s := in.Subject()
+	twin := *r
+	twin.Namespace = cmp.Or(s.object().GetObjectMeta().Namespace, sim.DefaultNamespace)
+	twin.Name = firstrun.Name(s.object())
+	twin.Assumptions = s.Assumptions
+	twin.Label = in.Label
 	return &twin
 }

@@ -1,0 +1,191 @@
+package whatif
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/policy"
+)
+
+// explain returns the values for the Field and the Text of a weakness.
+func (r *Report) explain(w Weakness) (path, text string) {
+	s := r.subject
+	causes := r.clauses(w.Failures)
+	deadlinePath := s.path("activeDeadlineSeconds")
+	limitName, limit := s.retryLimit()
+	switch w.Kind {
+	case NeverCompletes:
+		if r.undisturbed().Reason == job.ReasonDeadlineExceeded {
+			path = deadlinePath
+		}
+		text = "It " + r.undisturbed().Summary + "."
+	case FalseSuccess:
+		text = fmt.Sprintf("A container exits with code 0 on SIGTERM, so its pod counts as a success if %s.", causes)
+	case BlocksLaterRuns:
+		path = deadlinePath
+		text = fmt.Sprintf("If %s, the Job never ends, %s. Until it ends, concurrencyPolicy Forbid starts no other.", causes, s.deadlineClause())
+	case PilesUp:
+		path = deadlinePath
+		text = fmt.Sprintf("If %s, a Job never ends, %s. The CronJob keeps adding such Jobs: %s.", causes, s.deadlineClause(), s.rate())
+	case NoDeadline:
+		path = deadlinePath
+		text = fmt.Sprintf("If %s, the Job neither completes nor fails, %s.", causes, s.deadlineClause())
+	case FewRetries:
+		path = s.path(limitName)
+		text = fmt.Sprintf("%s is %d, so the Job can fail if %s.", limitName, limit, causes) + s.podDeadlineNote()
+	case LateDependency:
+		path = s.path(limitName)
+		text = fmt.Sprintf("If each attempt fails at once for the first 3m, as while a database starts, the Job uses up its %s of %d.", limitName, limit)
+	case FailurePolicy:
+		path = s.path("podFailurePolicy")
+		text = fmt.Sprintf("A FailJob rule matches if %s.", causes)
+	case TightDeadline:
+		path = deadlinePath
+		seconds := field.ValueOr(s.spec.ActiveDeadlineSeconds, 0)
+		text = fmt.Sprintf("activeDeadlineSeconds is %d, and it also counts waiting and retries. It can expire if %s.", seconds, causes)
+	case Replaced:
+		path = "spec.concurrencyPolicy"
+		text = fmt.Sprintf("If %s, the next run can become due first, and concurrencyPolicy is Replace.", causes)
+	case HelperContainer:
+		path = s.path("template.spec.containers")
+		text = r.explainHelper()
+	case BlocksDrain:
+		path = s.path("template.metadata.labels")
+		text = s.explainBudget()
+	case RunsOverlap:
+		path = "spec.concurrencyPolicy"
+		text = fmt.Sprintf("If %s, two Jobs can work at once, because concurrencyPolicy is Allow.", causes)
+	case SkipsRuns:
+		path = "spec.startingDeadlineSeconds"
+		text = fmt.Sprintf("startingDeadlineSeconds is %d, so a run is lost if %s.", *s.cron.Spec.StartingDeadlineSeconds, causes)
+	case LosesLogs:
+		path = s.logsField()
+		_, fieldName := splitLast(strings.Split(path, "."))
+		text = fmt.Sprintf("If %s, the pods are deleted as the Job fails, because of the value of %s.", causes, fieldName)
+	case EarlyReplacement:
+		path = s.path("podReplacementPolicy")
+		text = fmt.Sprintf("If %s, the replacement starts at once, because podReplacementPolicy is not Failed. "+
+			"A container that does not exit on SIGTERM may still finish, and the work is then done twice.", causes)
+	case SeveralFailures:
+		several := r.Failure(severalFailures)
+		text = fmt.Sprintf("After %s, the result is: %s.", several.Text, several.Summary)
+	}
+	return path, text
+}
+
+// deadlineClause returns the end of a sentence that says why a Job never ends.
+func (s *Subject) deadlineClause() string {
+	if s.spec.ActiveDeadlineSeconds == nil {
+		return "because it has no activeDeadlineSeconds"
+	}
+	return "despite its activeDeadlineSeconds"
+}
+
+// podDeadlineNote returns a sentence about the pods' own deadline, with a leading space, or "" if they have none.
+func (s *Subject) podDeadlineNote() string {
+	seconds := s.spec.Template.Spec.ActiveDeadlineSeconds
+	if seconds == nil {
+		return ""
+	}
+	return fmt.Sprintf(" A pod that exceeds its own deadline of %s also counts as failed.", Seconds(float64(*seconds)))
+}
+
+// explainHelper says what happens to the Job if one of its regular containers never exits.
+func (r *Report) explainHelper() string {
+	result := "never completes"
+	if r.Failure("no-exit").has(explore.NeverEnds) {
+		result = "never ends"
+	}
+	containers := len(r.subject.spec.Template.Spec.Containers)
+	return fmt.Sprintf("The pod has %d regular containers, and jobsim cannot tell whether all of them exit. "+
+		"If one never does, as a proxy would, the Job %s.", containers, result)
+}
+
+// clauses joins what happens in the named failures, so that it can follow "if". If there are more than
+// four clauses, it gives the first three and counts the others.
+func (r *Report) clauses(names []string) string {
+	const maxClauses = 4
+	var list []string
+	for _, name := range names {
+		if !isVariantOfAny(name, names) {
+			list = append(list, r.clause(name))
+		}
+	}
+	if len(list) > maxClauses {
+		const shown = maxClauses - 1
+		others := fmt.Sprintf("one of %d other failures happens", len(list)-shown)
+		list = append(list[:shown], others)
+	}
+	return joinWithOr(list)
+}
+
+// clause says what happens in the named failure.
+func (r *Report) clause(name string) string {
+	if name == "cron-down" { // its text is shortened to fit a table
+		return "the CronJob controller is down for 5m"
+	}
+	return r.Failure(name).Text
+}
+
+// isVariantOfAny reports whether the named failure is only a variant of one of the others: hang-all and
+// no-exit are variants of hang, for example.
+func isVariantOfAny(name string, others []string) bool {
+	if name == "no-exit" {
+		return slices.Contains(others, "hang")
+	}
+	original, hitsAllRuns := strings.CutSuffix(name, "-all")
+	return hitsAllRuns && slices.Contains(others, original)
+}
+
+// joinWithOr joins the items as in "a, b or c".
+func joinWithOr(items []string) string {
+	if len(items) < 2 {
+		return strings.Join(items, "")
+	}
+	last := len(items) - 1
+	return strings.Join(items[:last], ", ") + " or " + items[last]
+}
+
+// rate says how many Jobs the CronJob creates, as in "288 a day". It gives a number only if the schedule
+// repeats daily or weekly.
+func (s *Subject) rate() string {
+	const (
+		day         = 24 * time.Hour
+		week        = 7 * day
+		mostPerWeek = int(week / time.Minute)
+		weeks       = 5 // longer than any month, so that a monthly schedule does not pass for a weekly one
+	)
+	perDay := len(s.scheduled(day, mostPerWeek))
+	perWeek := len(s.scheduled(week, mostPerWeek))
+	if perDay > 0 && perWeek == 7*perDay {
+		return fmt.Sprintf("%d a day", perDay)
+	}
+	inAllWeeks := len(s.scheduled(weeks*week, weeks*mostPerWeek))
+	if perWeek > 0 && inAllWeeks == weeks*perWeek {
+		return fmt.Sprintf("%d a week", perWeek)
+	}
+	return "one at each scheduled time"
+}
+
+// explainBudget says which PodDisruptionBudget refuses the eviction of the Job's pods.
+func (s *Subject) explainBudget() string {
+	for _, o := range s.Config.Policies {
+		budget, isBudget := o.(*policy.PodDisruptionBudget)
+		if !isBudget || !budget.Spec.Selector.Matches(s.spec.Template.Labels) {
+			continue
+		}
+		text := "PodDisruptionBudget " + legible.Line(budget.Name) + " selects the Job's pods, and refuses to evict them while they run"
+		minAvailable := budget.Spec.MinAvailable
+		if minAvailable != nil && !minAvailable.Percent {
+			text += ", unless enough of the other pods that it selects are ready"
+		}
+		return text + "."
+	}
+	return "A PodDisruptionBudget selects the Job's pods, and refuses to evict them while they run."
+}

@@ -1,0 +1,189 @@
+package whatif
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/explore"
+)
+
+// A Failure sums up the cases of one kind of failure.
+type Failure struct {
+	// Name and Text are as in [explore.Disruption].
+	Name string `json:"name"`
+	Text string `json:"text"`
+	// Summary describes the worst case, and any further harm in other cases. Worst names that case.
+	Summary string `json:"summary"`
+	Worst   string `json:"worst,omitempty"`
+	// Consequences lists each kind of harm that any case of the failure has.
+	Consequences []explore.Consequence `json:"consequences"`
+	// NeedsIgnoredSIGTERM is set if the worst consequence, or else the longest delay, occurs only if containers ignore SIGTERM.
+	NeedsIgnoredSIGTERM bool `json:"needsIgnoredSigterm,omitempty"`
+
+	delay float64 // the longest
+	work  int     // the least
+}
+
+// An end says how a Job ends at worst. A greater value is better.
+type end int
+
+const (
+	unfinished end = iota // it never ends, or it is deleted before it does
+	failed
+	completed
+)
+
+// end returns how the Job ends in the worst case of the failure.
+func (f Failure) end() end {
+	allCases := Case{Consequences: f.Consequences}
+	switch {
+	case allCases.Has(explore.NeverStarts, explore.NeverEnds, explore.Unknown, explore.Deleted):
+		return unfinished
+	case !allCases.completes():
+		return failed
+	}
+	return completed
+}
+
+// has reports whether any case of the failure does that harm.
+func (f Failure) has(harm explore.Consequence) bool { return slices.Contains(f.Consequences, harm) }
+
+// wasTried reports whether the failure has any case.
+func (f Failure) wasTried() bool { return f.Worst != "" }
+
+// sumUp sets r.Failures. It adds a Failure for each disruption, and one for a combination of failures
+// that does harm which none of them does alone.
+func (r *Report) sumUp() {
+	for _, d := range r.search.Disruptions {
+		f := r.failureOf(d)
+		needsCronJob := d.Name == "cron-down" && r.subject.cron == nil
+		if needsCronJob {
+			if len(r.search.Disruptions) > 1 { // it is worth a mention only if nothing else was asked for
+				continue
+			}
+			f.Summary = "not tried: it needs a CronJob"
+		}
+		r.Failures = append(r.Failures, f)
+	}
+	for _, d := range r.input.Extra {
+		f := r.failureOf(d)
+		if f.wasTried() { // nobody asked for it, so it is left out if it does not apply
+			r.Failures = append(r.Failures, f)
+		}
+	}
+	if c := r.harmfulCombination(); c != nil {
+		r.Failures = append(r.Failures, Failure{
+			Name:         severalFailures,
+			Text:         strings.Join(c.Failures, ", then "),
+			Summary:      c.Summary,
+			Worst:        c.Case,
+			Consequences: c.Consequences,
+		})
+	}
+}
+
+// failureOf sums up the cases in which the disruption is the only failure.
+func (r *Report) failureOf(d explore.Disruption) Failure {
+	f := Failure{Name: d.Name, Text: d.Text, Consequences: []explore.Consequence{}}
+	cases := r.casesWithOnly(d.Name)
+	if len(cases) == 0 {
+		f.Summary = "not tried: there is no moment for it"
+		return f
+	}
+	worst := slices.MaxFunc(cases, compareHarm)
+	slowest := slices.MaxFunc(cases, compareDelay)
+	workDone := legible.Each(cases, func(c *Case) int { return c.work })
+	f.Worst = worst.Case
+	f.NeedsIgnoredSIGTERM = needsIgnoredSIGTERM(worst, cases)
+	f.delay = slowest.DelaySeconds
+	f.work = slices.Min(workDone)
+
+	// The summary describes the worst case, and then what other cases add to it.
+	f.Summary = worst.Summary
+	statesDelay := worst.completes() && !worst.Has(explore.WorkRepeated)
+	if statesDelay && slowest.DelaySeconds > worst.DelaySeconds {
+		f.Summary += "; or completes " + Seconds(slowest.DelaySeconds) + " later"
+	}
+	for _, harm := range bySeverity {
+		if !slices.ContainsFunc(cases, func(c *Case) bool { return c.Has(harm) }) {
+			continue
+		}
+		f.Consequences = append(f.Consequences, harm)
+		if !worst.Has(harm) {
+			f.Summary += "; or " + Words(harm)
+		}
+	}
+	return f
+}
+
+// needsIgnoredSIGTERM reports whether containers ignore SIGTERM in each of the cases that is as bad as
+// the worst one. A case is as bad if it has the same worst consequence, or does exactly the same harm.
+func needsIgnoredSIGTERM(worst *Case, cases []*Case) bool {
+	for _, c := range cases {
+		hasWorstConsequence := len(worst.Consequences) > 0 && c.Has(worst.Consequences[0])
+		isAsBad := hasWorstConsequence || compareHarm(c, worst) == 0
+		ignoresSIGTERM := strings.HasSuffix(c.Case, "+ignore-sigterm")
+		if isAsBad && !ignoresSIGTERM {
+			return false
+		}
+	}
+	return true
+}
+
+// harmfulCombination returns the first case whose failures together do harm that none of them does alone,
+// or nil if there is none. It prefers a case in which the Job does not complete.
+func (r *Report) harmfulCombination() *Case {
+	combinations := filter(r.Cases, r.isWorseThanItsParts)
+	if len(combinations) == 0 {
+		return nil
+	}
+	for _, c := range combinations {
+		if !c.completes() {
+			return c
+		}
+	}
+	return combinations[0]
+}
+
+// isWorseThanItsParts reports whether the case has several failures, none of which has the case's worst
+// consequence alone.
+func (r *Report) isWorseThanItsParts(c *Case) bool {
+	if len(c.Failures) < 2 || len(c.Consequences) == 0 {
+		return false
+	}
+	worstHarm := c.Consequences[0]
+	for _, name := range c.Failures {
+		if r.Failure(name).has(worstHarm) {
+			return false
+		}
+	}
+	return true
+}
+
+// Survived names the transient failures despite which the Job always completes, and the ones despite
+// which it completes only with the short run time.
+func (r *Report) Survived() (always, shortOnly []string) {
+	for _, f := range r.Failures {
+		if !f.isSurvived() {
+			continue
+		}
+		if r.long == nil || r.long.Failure(f.Name).end() == completed {
+			always = append(always, f.Name)
+		} else {
+			shortOnly = append(shortOnly, f.Name)
+		}
+	}
+	return always, shortOnly
+}
+
+// isSurvived reports whether the failure is transient and was tried, and the run completes in all its cases.
+func (f Failure) isSurvived() bool {
+	if !f.wasTried() || !slices.Contains(transient, f.Name) {
+		return false
+	}
+	if f.Name == "cron-down" && f.has(explore.RunsSkipped) { // the run that completes is a later one
+		return false
+	}
+	return f.end() == completed
+}

@@ -1,0 +1,89 @@
+package whatif
+
+import (
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+)
+
+// path returns the full path of a field of the Job's spec.
+func (s *Subject) path(name string) string {
+	if s.cron != nil {
+		return "spec.jobTemplate.spec." + name
+	}
+	return "spec." + name
+}
+
+// concurrency returns the CronJob's policy, or "" for a Job.
+func (s *Subject) concurrency() cronjob.ConcurrencyPolicy {
+	switch {
+	case s.cron == nil:
+		return ""
+	case s.cron.Spec.ConcurrencyPolicy == "":
+		return cronjob.AllowConcurrent
+	}
+	return s.cron.Spec.ConcurrencyPolicy
+}
+
+// retryLimit returns the name and the value of the field that limits retries. If both backoffLimit and
+// backoffLimitPerIndex are set, that is the lower one, or backoffLimit if they are equal.
+func (s *Subject) retryLimit() (name string, value int32) {
+	const defaultBackoffLimit = 6
+	total := s.spec.BackoffLimit
+	perIndex := s.spec.BackoffLimitPerIndex
+	if perIndex == nil {
+		return "backoffLimit", field.ValueOr(total, defaultBackoffLimit)
+	}
+	if total != nil && *total <= *perIndex {
+		return "backoffLimit", *total
+	}
+	return "backoffLimitPerIndex", *perIndex
+}
+
+// hasShortStartingDeadline reports whether the subject is a CronJob whose startingDeadlineSeconds is below
+// the value that whatif proposes.
+func (s *Subject) hasShortStartingDeadline() bool {
+	if s.cron == nil {
+		return false
+	}
+	seconds := s.cron.Spec.StartingDeadlineSeconds
+	return seconds != nil && *seconds < startingDeadline
+}
+
+// logsField returns the path of a field that deletes the pods of a failed Job, or "" if there is none.
+func (s *Subject) logsField() string {
+	switch {
+	case s.spec.Template.Spec.RestartPolicy == pod.RestartOnFailure:
+		return s.path("template.spec.restartPolicy")
+	case s.deletesAtOnce():
+		return s.path("ttlSecondsAfterFinished")
+	case s.keepsNoFailedJob():
+		return "spec.failedJobsHistoryLimit"
+	}
+	return ""
+}
+
+// deletesAtOnce reports whether ttlSecondsAfterFinished deletes a finished Job before anyone can read its logs.
+func (s *Subject) deletesAtOnce() bool {
+	const shortestUsefulTTL = 3
+	ttl := s.spec.TTLSecondsAfterFinished
+	return ttl != nil && *ttl < shortestUsefulTTL
+}
+
+// keepsNoFailedJob reports whether the subject is a CronJob whose failedJobsHistoryLimit is 0.
+func (s *Subject) keepsNoFailedJob() bool {
+	if s.cron == nil {
+		return false
+	}
+	limit := s.cron.Spec.FailedJobsHistoryLimit
+	return limit != nil && *limit == 0
+}
+
+// replacesEarly reports whether the Job replaces a pod that is still terminating.
+func (s *Subject) replacesEarly() bool {
+	if s.spec.PodFailurePolicy != nil { // it implies the podReplacementPolicy Failed
+		return false
+	}
+	return field.ValueOr(s.spec.PodReplacementPolicy, "") != job.ReplaceFailed
+}
