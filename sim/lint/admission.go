@@ -16,9 +16,12 @@ func resourcePolicies(objects []jobsim.Object) map[string][]policy.Object {
 	for _, o := range objects {
 		switch o.(type) {
 		case *policy.ResourceQuota, *policy.LimitRange:
-			if m := o.GetObjectMeta(); m != nil {
-				policies[namespaceOf(m)] = append(policies[namespaceOf(m)], o.(policy.Object))
+			meta := o.GetObjectMeta()
+			if meta == nil { // o is a nil pointer
+				continue
 			}
+			namespace := namespaceOf(meta)
+			policies[namespace] = append(policies[namespace], o.(policy.Object))
 		}
 	}
 	return policies
@@ -30,25 +33,37 @@ func (s *subject) podsRefused() (*Finding, error) {
 	if len(s.policies) == 0 {
 		return nil, nil
 	}
-	c, err := sim.New(sim.Config{Policies: s.policies})
+	refusal, err := s.simulateAdmission()
+	if err != nil || refusal == "" {
+		return nil, err
+	}
+	return &Finding{
+		Field:      s.prefix + "spec.template",
+		Message:    "a ResourceQuota or LimitRange keeps the Job from getting any pod",
+		Arithmetic: refusal,
+	}, nil
+}
+
+// simulateAdmission creates the Job in a cluster that has only the subject's policies. It returns the
+// message with which the cluster refuses the Job or its first pod, or "" if it refuses neither.
+func (s *subject) simulateAdmission() (refusal string, err error) {
+	cluster, err := sim.New(sim.Config{Policies: s.policies})
 	if err != nil {
-		return nil, err
+		return "", err
 	}
-	j := s.withoutDeadline()
+	j := s.trialJob()
 	j.Spec.Parallelism = new(int32(1))
-	found := &Finding{Field: s.prefix + "spec.template", Message: "a ResourceQuota or LimitRange keeps the Job from getting any pod"}
-	err = c.Create(j)
-	if refusal, ok := errors.AsType[*sim.APIError](err); ok {
-		found.Arithmetic = refusal.Message
-		return found, nil
+	err = cluster.Create(j)
+	if apiError, ok := errors.AsType[*sim.APIError](err); ok {
+		return apiError.Message, nil
 	}
-	if err := errors.Join(err, c.RunFor(time.Second)); err != nil {
-		return nil, err
+	if err := errors.Join(err, cluster.RunFor(time.Second)); err != nil {
+		return "", err
 	}
-	events := slices.Collect(c.EventsWhere("", func(e *jobsim.Event) bool { return e.Reason == "FailedCreate" }))
-	if len(events) == 0 || c.Totals().Pods > 0 {
-		return nil, nil
+	isRefusal := func(e *jobsim.Event) bool { return e.Reason == "FailedCreate" }
+	refusals := slices.Collect(cluster.EventsWhere("", isRefusal))
+	if len(refusals) == 0 || cluster.Totals().Pods > 0 {
+		return "", nil
 	}
-	found.Arithmetic = events[0].Message
-	return found, nil
+	return refusals[0].Message, nil
 }

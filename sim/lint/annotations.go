@@ -5,11 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/jobsim/jobsim/internal/input/mesh"
-	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/pod"
 )
 
 // These annotations of a pod configure Vault's agent injector.
@@ -40,7 +37,7 @@ func (s *subject) injectedSidecars() ([]Finding, error) {
 // hasCommand reports whether the command line of one of the Job's containers matches the pattern.
 func (s *subject) hasCommand(pattern *regexp.Regexp) bool {
 	return slices.ContainsFunc(s.containers(), func(c container) bool {
-		return pattern.MatchString(strings.Join(slices.Concat(c.Command, c.Args), " "))
+		return pattern.MatchString(c.commandLine())
 	})
 }
 
@@ -54,8 +51,13 @@ func isTrue(value string) bool {
 func (s *subject) injectedAgent() []Finding {
 	annotations := s.job.Spec.Template.Annotations
 	isInjected := isTrue(annotations[vaultInject]) && annotations[vaultStatus] != "injected"
-	mayExit := isTrue(annotations[vaultEnableQuit]) || annotations[vaultConfigMap] != "" || s.hasCommand(stopsAgent)
-	if !isInjected || isTrue(annotations[vaultPrePopulateOnly]) || mayExit {
+	isOnlyInit := isTrue(annotations[vaultPrePopulateOnly])
+	if !isInjected || isOnlyInit {
+		return nil
+	}
+	canBeStopped := isTrue(annotations[vaultEnableQuit]) || s.hasCommand(stopsAgent)
+	hasOwnConfig := annotations[vaultConfigMap] != "" // which may tell the agent to exit
+	if canBeStopped || hasOwnConfig {
 		return nil
 	}
 	advice := `unless its secrets need renewal while it runs, add ` + vaultPrePopulateOnly + `: "true"`
@@ -74,22 +76,30 @@ func (s *subject) injectedAgent() []Finding {
 }
 
 // injectedProxies reports each mesh proxy that is not a native sidecar.
-func (s *subject) injectedProxies() (list []Finding) {
-	meta, path := &s.job.Spec.Template.ObjectMeta, s.prefix+"spec.template."
-	usesHostNetwork := field.ValueOr(s.job.Spec.Template.Spec.Extra, pod.ExtraSpec{}).HostNetwork
-	if usesHostNetwork || s.hasCommand(stopsProxy) { // neither mesh injects into a pod on the host's network
+func (s *subject) injectedProxies() []Finding {
+	if s.extraPodSpec().HostNetwork { // neither mesh injects into a pod on the host's network
 		return nil
 	}
-	for _, m := range []mesh.Mesh{mesh.Istio, mesh.Linkerd} {
-		if key, value := m.Native(meta); value == "false" && !m.IsRefused(meta) {
-			list = append(list, Finding{
-				Field:      annotationField(path, key),
-				Message:    fmt.Sprintf(`an injected %s proxy never exits, so the Job never completes; on Kubernetes 1.29 or later, set this annotation to "true"`, m.Name),
-				Arithmetic: "native sidecars are turned off, so the proxy is a regular container, and a pod ends only when all its regular containers have ended",
-			})
-		}
+	if s.hasCommand(stopsProxy) {
+		return nil
 	}
-	return list
+	podMeta := &s.job.Spec.Template.ObjectMeta
+	var findings []Finding
+	for _, m := range []mesh.Mesh{mesh.Istio, mesh.Linkerd} {
+		key, value := m.Native(podMeta)
+		isRegularContainer := value == "false"
+		if !isRegularContainer || m.IsRefused(podMeta) {
+			continue
+		}
+		findings = append(findings, Finding{
+			Field: annotationField(s.prefix+"spec.template.", key),
+			Message: "an injected " + m.Name + " proxy never exits, so the Job never completes; " +
+				`on Kubernetes 1.29 or later, set this annotation to "true"`,
+			Arithmetic: "native sidecars are turned off, so the proxy is a regular container, " +
+				"and a pod ends only when all its regular containers have ended",
+		})
+	}
+	return findings
 }
 
 // podAnnotations lists annotations that take effect only on a pod.
@@ -98,31 +108,34 @@ var podAnnotations = []string{
 }
 
 // misplacedAnnotations reports each pod annotation that is on the Job or CronJob but not on its pods.
-func (s *subject) misplacedAnnotations() (list []Finding, _ error) {
-	if s.template != nil { // the controller may copy annotations
+func (s *subject) misplacedAnnotations() ([]Finding, error) {
+	if s.template != nil { // the controller of a custom resource may copy annotations to the pods
 		return nil, nil
 	}
 	template := &s.job.Spec.Template
+	var findings []Finding
 	for _, key := range podAnnotations {
-		if template.Annotations[key] != "" || template.Labels[key] != "" {
+		isOnPods := template.Annotations[key] != "" || template.Labels[key] != ""
+		path, value := s.findAnnotation(key)
+		if isOnPods || value == "" {
 			continue
 		}
-		var path, value string
-		switch {
-		case s.meta.Annotations[key] != "":
-			path, value = annotationField("", key), s.meta.Annotations[key]
-		case s.job.Annotations[key] != "":
-			path, value = annotationField(s.prefix, key), s.job.Annotations[key]
-		default:
-			continue
-		}
-		list = append(list, Finding{
+		findings = append(findings, Finding{
 			Field:      path,
 			Message:    "this annotation has no effect here; " + s.moveAdvice(key, value),
 			Arithmetic: fmt.Sprintf("%s is read from pods, and pods do not inherit the annotations of a %s", key, s.kind),
 		})
 	}
-	return list, nil
+	return findings, nil
+}
+
+// findAnnotation returns the path and value of an annotation of the subject or, for a CronJob, of its
+// Job template. The value is "" if neither has the annotation.
+func (s *subject) findAnnotation(key string) (path, value string) {
+	if value := s.meta.Annotations[key]; value != "" {
+		return annotationField("", key), value
+	}
+	return annotationField(s.prefix, key), s.job.Annotations[key]
 }
 
 // moveAdvice says where a misplaced annotation belongs. If the move turns an injector on, it also says

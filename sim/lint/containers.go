@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
@@ -21,9 +23,18 @@ type container struct {
 	isInit bool
 }
 
+// isSidecar reports whether c is a native sidecar: an init container with restartPolicy Always.
 func (c container) isSidecar() bool { return c.isInit && c.IsSidecar() }
 
-// fieldOfWord returns the path of the field that holds word i of the command followed by the args.
+// overridesRestartPolicy reports whether c sets its own restartPolicy and is not a sidecar.
+func (c container) overridesRestartPolicy() bool { return c.RestartPolicy != nil && !c.isSidecar() }
+
+// commandLine returns the container's command and args, separated by spaces.
+func (c container) commandLine() string {
+	return strings.Join(slices.Concat(c.Command, c.Args), " ")
+}
+
+// fieldOfWord returns the path of the field, command or args, that holds word i of the command line.
 func (c container) fieldOfWord(i int) string {
 	if i >= len(c.Command) {
 		return c.path + ".args"
@@ -32,13 +43,16 @@ func (c container) fieldOfWord(i int) string {
 }
 
 // containers returns the init containers and then the regular containers.
-func (s *subject) containers() (list []container) {
+func (s *subject) containers() []container {
 	spec := &s.job.Spec.Template.Spec
+	var list []container
 	for i := range spec.InitContainers {
-		list = append(list, container{&spec.InitContainers[i], fmt.Sprintf("%sspec.template.spec.initContainers[%d]", s.prefix, i), true})
+		path := fmt.Sprintf("%sspec.template.spec.initContainers[%d]", s.prefix, i)
+		list = append(list, container{Container: &spec.InitContainers[i], path: path, isInit: true})
 	}
 	for i := range spec.Containers {
-		list = append(list, container{&spec.Containers[i], fmt.Sprintf("%sspec.template.spec.containers[%d]", s.prefix, i), false})
+		path := fmt.Sprintf("%sspec.template.spec.containers[%d]", s.prefix, i)
+		list = append(list, container{Container: &spec.Containers[i], path: path})
 	}
 	return list
 }
@@ -46,62 +60,109 @@ func (s *subject) containers() (list []container) {
 // extent returns the possible run times and outcomes of a container, ignoring its probes. It
 // returns the zero Extent if they are unknown.
 func (s *subject) extent(c container) workload.Extent {
-	if s.work == nil && s.hasRunTime(c) {
-		return workload.Extent{Shortest: s.runTime, Longest: s.runTime, MaySucceed: true}
-	}
-	o, ok := workload.CommandOutcome(c.Container)
-	if isGuess := o.ExitCode != 0 && workload.CommandAssumption(c.Container) != ""; s.work == nil && (!ok || isGuess) {
-		return workload.Extent{}
+	if s.work == nil {
+		if s.hasRunTime(c) {
+			return workload.Extent{Shortest: s.runTime, Longest: s.runTime, MaySucceed: true}
+		}
+		if !c.hasKnownOutcome() {
+			return workload.Extent{}
+		}
 	}
 	unprobed := *c.Container
-	unprobed.StartupProbe, unprobed.LivenessProbe, unprobed.ReadinessProbe = nil, nil, nil
-	_, _, a := firstrun.Attempt(s.job)
-	a.Container, a.Image, a.Spec = c.Name, c.Image, &unprobed
-	e, _ := workload.ExtentOf(s.workload(), a)
-	return e
+	unprobed.StartupProbe = nil
+	unprobed.LivenessProbe = nil
+	unprobed.ReadinessProbe = nil
+
+	_, _, attempt := firstrun.Attempt(s.job)
+	attempt.Container = c.Name
+	attempt.Image = c.Image
+	attempt.Spec = &unprobed
+	extent, _ := workload.ExtentOf(s.workload(), attempt) // zero if the workload does not tell
+	return extent
+}
+
+// hasKnownOutcome reports whether the container's command shows how a run ends. A failure counts only
+// if it follows from the command without an assumption.
+func (c container) hasKnownOutcome() bool {
+	outcome, isUnderstood := workload.CommandOutcome(c.Container)
+	isGuessedFailure := outcome.ExitCode != 0 && workload.CommandAssumption(c.Container) != ""
+	return isUnderstood && !isGuessedFailure
 }
 
 // hangs reports whether no run of the container ends by itself.
 func (s *subject) hangs(c container) bool {
-	e := s.extent(c)
-	return e.MayHang && !e.MaySucceed && !e.MayFail
+	extent := s.extent(c)
+	mayEnd := extent.MaySucceed || extent.MayFail
+	return extent.MayHang && !mayEnd
 }
 
 // neverExits reports a container that runs forever and so keeps its pod from succeeding.
 func (s *subject) neverExits(c container) *Finding {
-	if c.isSidecar() || !s.hangs(c) || !c.isInit && s.mayRunForever() {
+	if c.isSidecar() || !s.hangs(c) {
 		return nil
 	}
-	found := &Finding{Field: c.path, Arithmetic: "the workload says that it hangs"}
-	byCommand, _ := workload.CommandOutcome(c.Container)
-	if byCommand.Hang {
-		found.Field, found.Arithmetic = c.path+".command", "its command runs forever"
-		if assuming := workload.CommandAssumption(c.Container); assuming != "" {
-			found.Arithmetic += ", " + assuming
-		}
-		if len(c.Command) == 0 {
-			found.Field = c.path + ".args"
-		}
+	if !c.isInit && s.mayRunForever() {
+		return nil
 	}
-	spec := &s.job.Spec.Template.Spec
+	found := &Finding{}
+	found.Field, found.Arithmetic = c.evidenceOfHang()
+	ending := s.containersThatEnd()
 	switch {
 	case c.isInit:
-		found.Message = fmt.Sprintf("init container %s never exits, so the containers after it never start; to make it a native sidecar, set restartPolicy: Always on it", c.Name)
-		return found
-	case slices.ContainsFunc(s.containers(), func(other container) bool { return !other.isInit && !s.hangs(other) }):
-		found.Message = fmt.Sprintf("container %s never exits, so the Job never completes; make it a native sidecar: move it to initContainers and set restartPolicy: Always on it", c.Name)
-		if e := field.ValueOr(spec.Extra, pod.ExtraSpec{}); e.HostPID || field.ValueOr(e.ShareProcessNamespace, false) {
-			found.Severity, found.Arithmetic = Note, found.Arithmetic+", unless another container stops it through the shared process namespace"
-		} else if !slices.ContainsFunc(s.containers(), func(other container) bool { return !other.isInit && !s.hangs(other) && !mayHang(other) }) {
+		found.Message = "init container " + c.Name + " never exits, so the containers after it never start; " +
+			"to make it a native sidecar, set restartPolicy: Always on it"
+	case len(ending) > 0: // c runs beside a container that does the work
+		found.Message = "container " + c.Name + " never exits, so the Job never completes; " +
+			"make it a native sidecar: move it to initContainers and set restartPolicy: Always on it"
+		if s.sharesProcesses() {
+			found.Severity = Note
+			found.Arithmetic += ", unless another container stops it through the shared process namespace"
+		} else if allMayHang(ending) {
 			found.Severity = Note
 		}
-	case byCommand.Hang:
+	case c.hasEndlessCommand(): // all containers run forever, which may be intended
 		found.Severity = Note
-		found.Message = fmt.Sprintf("container %s never exits, so the Job never completes; it runs until it is deleted or a deadline fails it", c.Name)
-	default: // the user asked what happens if the whole Job hangs
+		found.Message = "container " + c.Name + " never exits, so the Job never completes; " +
+			"it runs until it is deleted or a deadline fails it"
+	default: // the user's workload makes the whole Job hang, so the manifest is not at fault
 		return nil
 	}
 	return found
+}
+
+// hasEndlessCommand reports whether the container's command is known to run forever.
+func (c container) hasEndlessCommand() bool {
+	outcome, _ := workload.CommandOutcome(c.Container)
+	return outcome.Hang
+}
+
+// evidenceOfHang returns the field and the evidence for a finding about a container that hangs.
+func (c container) evidenceOfHang() (path, evidence string) {
+	if !c.hasEndlessCommand() {
+		return c.path, "the workload says that it hangs"
+	}
+	evidence = "its command runs forever"
+	if assumption := workload.CommandAssumption(c.Container); assumption != "" {
+		evidence += ", " + assumption
+	}
+	return c.fieldOfWord(0), evidence
+}
+
+// containersThatEnd returns the regular containers that are not known to run forever.
+func (s *subject) containersThatEnd() []container {
+	var ending []container
+	for _, c := range s.containers() {
+		if !c.isInit && !s.hangs(c) {
+			ending = append(ending, c)
+		}
+	}
+	return ending
+}
+
+// sharesProcesses reports whether the containers of a pod can signal each other's processes.
+func (s *subject) sharesProcesses() bool {
+	spec := s.extraPodSpec()
+	return spec.HostPID || field.ValueOr(spec.ShareProcessNamespace, false)
 }
 
 // mayRunForever reports whether the Job's owner can succeed although the Job does not complete.
@@ -109,12 +170,12 @@ func (s *subject) mayRunForever() bool { return s.template != nil && s.template.
 
 // brokenCommand reports a mistake in how a container's command is written.
 func (s *subject) brokenCommand(c container) *Finding {
-	f := shell.FaultOf(c.Container)
-	if f.Problem == "" {
+	fault := shell.FaultOf(c.Container)
+	if fault.Problem == "" {
 		return nil
 	}
-	found := &Finding{Field: c.fieldOfWord(f.Word), Message: f.Problem, Arithmetic: f.Evidence}
-	if !f.IsCertain {
+	found := &Finding{Field: c.fieldOfWord(fault.Word), Message: fault.Problem, Arithmetic: fault.Evidence}
+	if !fault.IsCertain {
 		found.Severity = Note
 	}
 	return found
@@ -122,19 +183,21 @@ func (s *subject) brokenCommand(c container) *Finding {
 
 // hiddenExitCode reports a script that succeeds even if its work fails.
 func (s *subject) hiddenExitCode(c container) *Finding {
-	if c.isSidecar() {
+	if c.isSidecar() { // a sidecar's exit code does not affect the Job
 		return nil
 	}
-	f := shell.MaskOf(c.Container, !c.isInit)
-	if f.Problem == "" {
+	isMainWork := !c.isInit
+	mask := shell.MaskOf(c.Container, isMainWork)
+	if mask.Problem == "" {
 		return nil
 	}
-	return &Finding{Field: c.fieldOfWord(f.Word), Message: f.Problem, Arithmetic: f.Evidence}
+	return &Finding{Field: c.fieldOfWord(mask.Word), Message: mask.Problem, Arithmetic: mask.Evidence}
 }
 
 // notASidecar reports a regular container with restartPolicy Always.
 func (s *subject) notASidecar(c container) *Finding {
-	if c.isInit || !c.IsSidecar() {
+	restartsAlways := c.Container.IsSidecar() // this method reads only the restartPolicy
+	if c.isInit || !restartsAlways {
 		return nil
 	}
 	return &Finding{
@@ -151,7 +214,7 @@ func (s *subject) rootUser() *Finding {
 			continue
 		}
 		path := s.prefix + "spec.template.spec"
-		if c.Extra != nil && c.Extra.SecurityContext != nil && c.Extra.SecurityContext.RunAsUser != nil {
+		if c.setsUser() {
 			path = c.path
 		}
 		return &Finding{
@@ -163,38 +226,77 @@ func (s *subject) rootUser() *Finding {
 	return nil
 }
 
+// setsUser reports whether the container has its own runAsUser, which overrides the pod's.
+func (c container) setsUser() bool {
+	if c.Extra == nil || c.Extra.SecurityContext == nil {
+		return false
+	}
+	return c.Extra.SecurityContext.RunAsUser != nil
+}
+
+// These are Kubernetes' defaults for a probe and for the grace period of a pod.
+const (
+	defaultFailureThreshold = 3
+	defaultPeriodSeconds    = 10
+	defaultGraceSeconds     = 30
+)
+
 // probeFails reports a startup or liveness probe whose command always fails, so that the kubelet
 // kills the container unless it exits first.
 func (s *subject) probeFails(c container) *Finding {
-	name, p := "startupProbe", c.StartupProbe
-	if !alwaysFails(p) {
-		name, p = "livenessProbe", c.LivenessProbe
-	}
-	if !alwaysFails(p) {
+	name, probe := c.failingProbe()
+	if probe == nil {
 		return nil
 	}
-	failures, period := int64(cmp.Or(p.FailureThreshold, 3)), int64(cmp.Or(p.PeriodSeconds, 10))
-	grace := field.ValueOr(cmp.Or(p.TerminationGracePeriodSeconds, s.job.Spec.Template.Spec.TerminationGracePeriodSeconds), 30)
-	stopped := int64(p.InitialDelaySeconds) + failures*period
-	found := &Finding{
-		Field:      c.path + "." + name,
-		Message:    fmt.Sprintf("the probe's command always fails, so the kubelet stops each run of container %s that lasts %s", c.Name, apitime.Seconds(stopped)),
-		Arithmetic: fmt.Sprintf("initialDelaySeconds %d + failureThreshold %d × periodSeconds %d = %ds", p.InitialDelaySeconds, failures, period, stopped),
-	}
-	switch {
-	case c.isSidecar() && p == c.StartupProbe:
+	found := &Finding{Field: c.path + "." + name}
+	if c.isSidecar() && probe == c.StartupProbe {
 		found.Message = fmt.Sprintf("the probe's command always fails, so the containers after sidecar %s never start", c.Name)
 		found.Arithmetic = "the kubelet starts them only after the probe succeeds"
-	case c.isSidecar() || s.extent(c).Shortest-apitime.Seconds(grace) <= apitime.Seconds(stopped):
+		return found
+	}
+
+	delay := int64(probe.InitialDelaySeconds)
+	failures := int64(cmp.Or(probe.FailureThreshold, defaultFailureThreshold))
+	period := int64(cmp.Or(probe.PeriodSeconds, defaultPeriodSeconds))
+	seconds := delay + failures*period
+	stoppedAfter := apitime.Seconds(seconds)
+	found.Message = fmt.Sprintf("the probe's command always fails, so the kubelet stops each run of container %s that lasts %s", c.Name, stoppedAfter)
+	found.Arithmetic = fmt.Sprintf("initialDelaySeconds %d + failureThreshold %d × periodSeconds %d = %ds", delay, failures, period, seconds)
+
+	// The Job can still complete if the container is a sidecar, or finishes within the grace period.
+	mayFinishFirst := s.extent(c).Shortest-s.gracePeriod(probe) <= stoppedAfter
+	if c.isSidecar() || mayFinishFirst {
 		found.Severity = Note
 	}
 	return found
 }
 
+// failingProbe returns the container's startup or liveness probe whose command always fails, with the
+// name of its field. The probe is nil if there is none.
+func (c container) failingProbe() (name string, probe *pod.Probe) {
+	switch {
+	case alwaysFails(c.StartupProbe):
+		return "startupProbe", c.StartupProbe
+	case alwaysFails(c.LivenessProbe):
+		return "livenessProbe", c.LivenessProbe
+	}
+	return "", nil
+}
+
+// gracePeriod returns how long a container may keep running after the kubelet stops it because of the probe.
+func (s *subject) gracePeriod(probe *pod.Probe) time.Duration {
+	seconds := probe.TerminationGracePeriodSeconds
+	if seconds == nil {
+		seconds = s.job.Spec.Template.Spec.TerminationGracePeriodSeconds
+	}
+	return apitime.Seconds(field.ValueOr(seconds, defaultGraceSeconds))
+}
+
+// alwaysFails reports whether the probe runs a command that is known to fail. p may be nil.
 func alwaysFails(p *pod.Probe) bool {
 	if p == nil || p.Exec == nil {
 		return false
 	}
-	o, _ := workload.CommandOutcome(&pod.Container{Command: p.Exec.Command})
-	return o.ExitCode != 0
+	outcome, _ := workload.CommandOutcome(&pod.Container{Command: p.Exec.Command})
+	return outcome.ExitCode != 0
 }

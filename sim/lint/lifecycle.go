@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/input/inventory"
-	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
@@ -22,35 +21,52 @@ var changingName = regexp.MustCompile(`[-.]v?\d+([-.]|$)|-[a-z]*\d[a-z\d]{3,}$|-
 
 // keepsItsName reports whether the next release is likely to give the Job the same name.
 func (s *subject) keepsItsName() bool {
-	return s.meta.Name != "" && !s.isUnknown("metadata.name") && !changingName.MatchString(s.meta.Name)
+	isNameKnown := s.meta.Name != "" && !s.isUnknown("metadata.name")
+	return isNameKnown && !changingName.MatchString(s.meta.Name)
 }
 
 // failedHookStays reports a hook whose delete policy removes neither a failed Job nor an earlier one.
 func (s *subject) failedHookStays() *Finding {
-	if !s.isPlainManifest() || !isHook(s.source) || !s.keepsItsName() {
+	if !s.isPlainManifest() || !isHook(s.source) {
 		return nil
 	}
-	if ttl := s.job.Spec.TTLSecondsAfterFinished; ttl != nil && apitime.Seconds(int64(*ttl)) <= installTimeout {
+	if !s.keepsItsName() || !isDeletedOnlyOnSuccess(s.source) {
+		return nil
+	}
+	ttl, hasTTL := s.ttl()
+	if hasTTL && ttl <= installTimeout {
 		return nil // the Job is gone before anyone tries again
 	}
-	t, key, remedy := helm, helmDeletePolicy, "before-hook-creation"
+	deleter := helm
+	key := helmDeletePolicy
+	remedy := "before-hook-creation"
 	if s.source.Annotations[argoDeletePolicy] != "" {
-		t, key, remedy = argoCD, argoDeletePolicy, "BeforeHookCreation"
-	}
-	policies := slices.Concat(listed(s.source, helmDeletePolicy), listed(s.source, argoDeletePolicy))
-	isOther := func(policy string) bool { return policy != "hook-succeeded" && policy != "hooksucceeded" }
-	if len(policies) == 0 || slices.ContainsFunc(policies, isOther) {
-		return nil
+		deleter = argoCD
+		key = argoDeletePolicy
+		remedy = "BeforeHookCreation"
 	}
 	found := &Finding{
-		Field:      annotationField("", key),
-		Message:    "if this hook fails, its Job stays and blocks the next attempt; add " + remedy + " to the policy",
-		Arithmetic: fmt.Sprintf("with %s alone, %s deletes the Job only after a success, and the next Job has the same name", s.source.Annotations[key], t),
+		Field:   annotationField("", key),
+		Message: "if this hook fails, its Job stays and blocks the next attempt; add " + remedy + " to the policy",
+		Arithmetic: fmt.Sprintf("with %s alone, %s deletes the Job only after a success, and the next Job has the same name",
+			s.source.Annotations[key], deleter),
 	}
-	if ttl := s.job.Spec.TTLSecondsAfterFinished; ttl != nil {
-		found.Arithmetic += "; the TTL deletes it after " + concise(apitime.Seconds(int64(*ttl)))
+	if hasTTL {
+		found.Arithmetic += "; the TTL deletes it after " + concise(ttl)
 	}
 	return found
+}
+
+// isDeletedOnlyOnSuccess reports whether a hook has a delete policy, and that policy lists nothing but
+// Helm's hook-succeeded or Argo CD's HookSucceeded.
+func isDeletedOnlyOnSuccess(hook *inventory.Object) bool {
+	policies := slices.Concat(listed(hook, helmDeletePolicy), listed(hook, argoDeletePolicy))
+	for _, policy := range policies {
+		if policy != "hook-succeeded" && policy != "hooksucceeded" {
+			return false
+		}
+	}
+	return len(policies) > 0
 }
 
 // hookDeadlock reports a Job that starts only after a workload is ready, although an init container
@@ -62,56 +78,89 @@ func (s *subject) hookDeadlock() *Finding {
 		}
 		t := toolFor(s.source, o)
 		start, ok := s.firstRun(t)
-		steps := t.steps(o)
-		if !ok || len(steps) == 0 || !s.installsTogether(t, o) {
+		if !ok || !s.installsTogether(t, o) {
 			continue
 		}
-		startsLater := start.compare(steps[0]) > 0 && (t == argoCD || steps[0].phase == mainPhase)
-		waiter, sign := s.waiterIn(o.Pods)
-		if !startsLater || waiter == "" {
+		waiter, evidence := s.waiterIn(o.Pods)
+		if waiter == "" || !t.awaitsBefore(o, start) {
 			continue
 		}
-		found := &Finding{
-			Field:      s.hookField(t),
-			Message:    fmt.Sprintf("with Argo CD, the Job and %s wait for each other; make the Job a Sync hook in the workload's wave", o),
-			Arithmetic: fmt.Sprintf("the Job is created %s, after the workload is ready, but the workload's init container %q %s", t.describe(start), waiter, sign),
+		return &Finding{
+			Field:   s.hookField(t),
+			Message: t.describeDeadlock(o),
+			Arithmetic: fmt.Sprintf("the Job is created %s, after the workload is ready, but the workload's init container %q %s",
+				t.describe(start), waiter, evidence),
 		}
-		if t == helm {
-			found.Message = fmt.Sprintf("with helm --wait, Flux or Argo CD, the Job and %s wait for each other; "+
-				"make it an ordinary Job with the release's revision in its name", o)
-		}
-		return found
 	}
 	return nil
 }
 
+// awaitsBefore reports whether t waits for a workload to be ready before it goes on to the given step.
+func (t tool) awaitsBefore(workload *inventory.Object, later step) bool {
+	steps := t.steps(workload)
+	if len(steps) == 0 {
+		return false
+	}
+	created := steps[0]
+	if t == helm && created.phase != mainPhase {
+		return false // Helm does not wait for a workload that is a hook
+	}
+	return created.compare(later) < 0
+}
+
+// describeDeadlock returns the message about a Job and a workload that wait for each other under t.
+func (t tool) describeDeadlock(workload *inventory.Object) string {
+	if t == argoCD {
+		return fmt.Sprintf("with Argo CD, the Job and %s wait for each other; make the Job a Sync hook in the workload's wave", workload)
+	}
+	return fmt.Sprintf("with helm --wait, Flux or Argo CD, the Job and %s wait for each other; "+
+		"make it an ordinary Job with the release's revision in its name", workload)
+}
+
 var (
+	// waitWord matches the name of an init container that seems to wait for something.
 	waitWord = regexp.MustCompile(`wait|check`)
+	// nameWord matches a word that can be the name of a Kubernetes object.
 	nameWord = regexp.MustCompile(`[a-z0-9]([-a-z0-9.]*[a-z0-9])?`)
 )
 
-// waiterIn returns the name of the init container that waits for the Job, and what shows that. It
-// returns "" if there is none.
-func (s *subject) waiterIn(pods *inventory.Pods) (name, sign string) {
+// waiterIn returns the name of the first init container that waits for the Job, and the evidence that
+// it does. The name is "" if there is none.
+func (s *subject) waiterIn(pods *inventory.Pods) (name, evidence string) {
 	for _, c := range pods.InitContainers {
-		command := strings.ToLower(strings.Join(slices.Concat([]string{c.Name}, c.Command, c.Args), " "))
-		text := command
-		for _, v := range c.Env {
-			if strings.Contains(strings.ToLower(v.Name), "job") {
-				text += " job " + v.Value
-			}
-		}
-		words := nameWord.FindAllString(text, -1)
-		hasJobWord := slices.ContainsFunc(words, func(word string) bool { return word != s.meta.Name && strings.HasPrefix(word, "job") })
-		switch {
-		case hasJobWord && slices.Contains(words, s.meta.Name):
+		if namesJob(c, s.meta.Name) {
 			return c.Name, "names the Job"
-		case waitWord.MatchString(c.Name) && strings.Contains(command, "migrat") && s.migrates():
+		}
+		waitsForMigration := waitWord.MatchString(c.Name) && mentionsMigration(nameAndCommand(c))
+		if waitsForMigration && s.migrates() {
 			return c.Name, "seems to wait for the migration"
 		}
 	}
 	return "", ""
 }
+
+// namesJob reports whether an init container refers to the named Job. It must mention both the name
+// and a word that starts with "job", as in "kubectl wait job/migrate" or JOB_NAME=migrate.
+func namesJob(c inventory.InitContainer, jobName string) bool {
+	text := nameAndCommand(c)
+	for _, variable := range c.Env {
+		if strings.Contains(strings.ToLower(variable.Name), "job") {
+			text += " job " + variable.Value
+		}
+	}
+	words := nameWord.FindAllString(text, -1)
+	isJobWord := func(word string) bool { return word != jobName && strings.HasPrefix(word, "job") }
+	return slices.Contains(words, jobName) && slices.ContainsFunc(words, isJobWord)
+}
+
+// nameAndCommand returns an init container's name, command and args as one line in lower case.
+func nameAndCommand(c inventory.InitContainer) string {
+	words := slices.Concat([]string{c.Name}, c.Command, c.Args)
+	return strings.ToLower(strings.Join(words, " "))
+}
+
+// mentionsMigration reports whether text has a word such as "migrate" or "Migrations".
+func mentionsMigration(text string) bool { return strings.Contains(strings.ToLower(text), "migrat") }
 
 // migrates reports whether the Job's name or one of its commands mentions a migration. An init
 // container does not count, because it may itself wait for the migration.
@@ -120,12 +169,16 @@ func (s *subject) migrates() bool {
 	for _, c := range s.job.Spec.Template.Spec.Containers {
 		words = slices.Concat(words, c.Command, c.Args)
 	}
-	return strings.Contains(strings.ToLower(strings.Join(words, " ")), "migrat")
+	return slices.ContainsFunc(words, mentionsMigration)
 }
 
 // immutableJob reports an ordinary Job of a chart that still exists at the next upgrade.
 func (s *subject) immutableJob() *Finding {
-	if !s.isPlainManifest() || isHook(s.source) || !s.keepsItsName() || s.job.Spec.TTLSecondsAfterFinished != nil {
+	if !s.isPlainManifest() || isHook(s.source) {
+		return nil
+	}
+	_, hasTTL := s.ttl()
+	if hasTTL || !s.keepsItsName() {
 		return nil
 	}
 	isInChart := s.source.Source != "" || s.meta.Labels["app.kubernetes.io/managed-by"] == "Helm"
@@ -143,25 +196,39 @@ func (s *subject) immutableJob() *Finding {
 
 // ttlReruns reports a Job that Flux creates again each time its TTL has deleted it.
 func (s *subject) ttlReruns() *Finding {
-	ttl := s.job.Spec.TTLSecondsAfterFinished
-	if ttl == nil || !s.isPlainManifest() || s.source.Source != "" {
+	ttl, hasTTL := s.ttl()
+	if !hasTTL || !s.isPlainManifest() {
 		return nil
 	}
-	if s.meta.Annotations[fluxPrefix+"reconcile"] == "disabled" || strings.EqualFold(s.meta.Annotations[fluxPrefix+"ssa"], "Ignore") {
-		return nil
-	}
-	var sign string
-	keys := slices.Concat(field.Keys(s.meta.Annotations), field.Keys(s.meta.Labels))
-	if i := slices.IndexFunc(keys, func(key string) bool { return strings.HasPrefix(key, fluxPrefix) }); i >= 0 {
-		sign = "the Job has " + keys[i]
-	} else if s.source.IsAppliedByFlux() {
-		sign = "a Flux Kustomization in the input applies this file"
-	} else {
+	isInChart := s.source.Source != "" // Helm applies it, not a Flux Kustomization
+	evidence := s.evidenceOfFlux()
+	if isInChart || evidence == "" {
 		return nil
 	}
 	return &Finding{
-		Field:      "spec.ttlSecondsAfterFinished",
-		Message:    "Flux creates the Job again after its TTL, so the Job runs over and over; to run it once, remove the TTL",
-		Arithmetic: fmt.Sprintf("%s, and the Job is deleted %s after it finishes, so the next reconciliation finds it missing", sign, concise(apitime.Seconds(int64(*ttl)))),
+		Field:   "spec.ttlSecondsAfterFinished",
+		Message: "Flux creates the Job again after its TTL, so the Job runs over and over; to run it once, remove the TTL",
+		Arithmetic: fmt.Sprintf("%s, and the Job is deleted %s after it finishes, so the next reconciliation finds it missing",
+			evidence, concise(ttl)),
 	}
+}
+
+// evidenceOfFlux returns the evidence that Flux reconciles the Job. It returns "" if there is none, or
+// if an annotation tells Flux to leave the Job alone.
+func (s *subject) evidenceOfFlux() string {
+	isDisabled := s.meta.Annotations[fluxPrefix+"reconcile"] == "disabled"
+	isIgnored := strings.EqualFold(s.meta.Annotations[fluxPrefix+"ssa"], "Ignore")
+	if isDisabled || isIgnored {
+		return ""
+	}
+	keys := slices.Concat(field.Keys(s.meta.Annotations), field.Keys(s.meta.Labels))
+	for _, key := range keys {
+		if strings.HasPrefix(key, fluxPrefix) {
+			return "the Job has " + key
+		}
+	}
+	if s.source.IsAppliedByFlux() {
+		return "a Flux Kustomization in the input applies this file"
+	}
+	return ""
 }

@@ -26,25 +26,13 @@
 package lint
 
 import (
-	"cmp"
 	"context"
-	"slices"
-	"strings"
-	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/backoff"
-	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/clone"
-	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/hidden"
-	"github.com/jobsim/jobsim/internal/input/inventory"
-	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/job"
-	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/manifest"
-	"github.com/jobsim/jobsim/sim/policy"
-	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -255,173 +243,19 @@ func (c Checker) CheckScope(ctx context.Context, objects []jobsim.Object, scope 
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		s := subject{ctx: ctx, work: c.Workload, release: c.Kubernetes, controller: c.Controller, crashLoop: c.CrashLoop, only: scope.Only}
-		switch o := o.(type) {
-		case *job.Job:
-			if o == nil {
-				continue
-			}
-			s.kind, s.meta, s.job = "Job", o.ObjectMeta, clone.Of(o)
-			s.writtenSpec = &o.Spec
-		case *cronjob.CronJob:
-			if o == nil {
-				continue
-			}
-			s.kind, s.meta, s.cronJob = "CronJob", o.ObjectMeta, clone.Of(o)
-			s.cronJob.SetDefaults()
-			s.job = sweep.Single(s.cronJob).(*job.Job)
-			s.prefix, s.writtenSpec = "spec.jobTemplate.", &o.Spec.JobTemplate.Spec
-		default:
+		s := c.newSubject(ctx, o)
+		if s == nil {
 			continue
 		}
-		s.written, s.policies = *o.GetTypeMeta(), policies[namespaceOf(&s.meta)]
-		s.unknown = placeholders.Of(&s.meta)
-		s.runTime, _ = firstrun.RunTime(o) // package load reports an invalid value
+		s.policies = policies[namespaceOf(&s.meta)]
 		if i < len(scope.Origins) {
-			s.source = hidden.Of(&scope.Origins[i])
+			s.setSource(hidden.Of(&scope.Origins[i]))
 		}
-		if s.source != nil && s.source.Template != nil {
-			s.kind, s.template = s.source.Kind, s.source.Template
-		}
-		s.job.SetDefaults()
-		found, err := s.check()
+		found, err := s.check(scope.Only)
 		if err != nil {
 			return nil, err
 		}
 		findings = append(findings, found...)
 	}
 	return findings, nil
-}
-
-func namespaceOf(m *jobsim.ObjectMeta) string { return cmp.Or(m.Namespace, sim.DefaultNamespace) }
-
-// subject is the Job or CronJob that is being checked.
-type subject struct {
-	ctx         context.Context
-	work        workload.Workload
-	controller  job.Controller
-	crashLoop   backoff.CrashLoop
-	release     int             // target Kubernetes minor version, or 0; see Checker.Kubernetes
-	policies    []policy.Object // ResourceQuotas and LimitRanges in the object's namespace
-	kind        string
-	written     jobsim.TypeMeta
-	writtenSpec *job.Spec // the Job spec as written in the manifest, without defaults
-	meta        jobsim.ObjectMeta
-	unknown     map[string]string   // the placeholders of the manifest, by the paths of their fields
-	prefix      string              // path prefix of the Job's fields in the manifest
-	cronJob     *cronjob.CronJob    // nil for a Job
-	job         *job.Job            // for a CronJob, the Job from its template
-	trials      *sweep.Tally        // cached results of simulating the Job; nil until run is called
-	only        []Rule              // see Scope.Only
-	runTime     time.Duration       // the annotated run time, or 0
-	source      *inventory.Object   // the object's place among the others of its input, or nil if it is unknown
-	template    *inventory.Template // nil unless the Job is a template in a custom resource
-}
-
-// check runs every lint rule on the object, except the rules that its IgnoreAnnotation lists.
-func (s *subject) check() ([]Finding, error) {
-	ignored := strings.FieldsFunc(s.meta.Annotations[IgnoreAnnotation], func(r rune) bool { return r == ',' || r == ' ' })
-	var findings []Finding
-	for _, c := range checks {
-		isWanted := !slices.Contains(ignored, string(c.rule)) && (len(s.only) == 0 || slices.Contains(s.only, c.rule))
-		if !isWanted || c.needsBuiltIn && (s.job.ManagedByExternalController() || s.isUnknown("spec.managedBy")) {
-			continue
-		}
-		if c.rule == TTLTooShort && s.template != nil {
-			continue // the owner watches its Jobs, and does not poll them
-		}
-		if c.rule == ForbidNoDeadline && slices.ContainsFunc(findings, func(f Finding) bool { return f.Rule == ForbidStarves }) {
-			continue // that finding already asks for a deadline
-		}
-		found, err := c.find(s)
-		if err != nil {
-			return nil, err
-		}
-		for _, f := range found {
-			f.Rule, f.Kind, f.Severity = c.rule, s.kind, cmp.Or(f.Severity, c.severity)
-			f.Name, f.Namespace = cmp.Or(s.unknown["metadata.name"], s.meta.Name), cmp.Or(s.unknown["metadata.namespace"], namespaceOf(&s.meta))
-			if s.dependsOnPlaceholder(f) {
-				continue
-			}
-			if rest, isInSpec := strings.CutPrefix(f.Field, "spec."); isInSpec && s.template != nil {
-				f.Field = s.template.Path + "." + rest
-			}
-			findings = append(findings, f)
-		}
-	}
-	return findings, nil
-}
-
-// A finder implements one lint rule. It returns the problems that it finds in a Job or CronJob.
-type finder func(*subject) ([]Finding, error)
-
-// checks lists the rules with their default severities.
-var checks = []struct {
-	rule     Rule
-	severity Severity
-	// needsBuiltIn is true if the rule is skipped for Jobs managed by an external controller.
-	needsBuiltIn bool
-	find         finder
-}{
-	{LimitUnreachable, Error, true, one((*subject).limitUnreachable)},
-	{DeadlineTooShort, Error, true, simulated((*subject).deadlineTooShort)},
-	{LogsVanish, Note, true, one((*subject).logsVanish)},
-	{UncountedLimit, Error, true, one((*subject).uncountedLimit)},
-	{TTLTooShort, Note, true, one((*subject).ttlTooShort)},
-	{ForbidStarves, Error, true, simulated((*subject).forbidStarves)},
-	{NeverFires, Error, false, one((*subject).neverFires)},
-	{EveryMinute, Note, false, one((*subject).everyMinute)},
-	{ForbidNoDeadline, Note, true, one((*subject).forbidNoDeadline)},
-	{RemovedAPI, Note, false, one((*subject).removedAPI)},
-	{PodsRefused, Note, true, simulated((*subject).podsRefused)},
-	{NeverExits, Error, true, perContainer((*subject).neverExits)},
-	{RootUser, Error, false, one((*subject).rootUser)},
-	{ProbeFails, Error, true, perContainer((*subject).probeFails)},
-	{EitherDay, Note, false, one((*subject).eitherDay)},
-	{ClockChange, Note, false, one((*subject).clockChange)},
-	{UnsupportedField, Error, false, (*subject).unsupportedFields},
-	{BrokenCommand, Error, false, perContainer((*subject).brokenCommand)},
-	{UnevenStep, Note, false, one((*subject).unevenStep)},
-	{NoFailedHistory, Note, false, one((*subject).noFailedHistory)},
-	{NotASidecar, Note, false, perContainer((*subject).notASidecar)},
-	{ReplaceStarves, Error, true, one((*subject).replaceStarves)},
-	{HiddenExitCode, Note, false, perContainer((*subject).hiddenExitCode)},
-	{InjectedSidecar, Note, true, (*subject).injectedSidecars},
-	{MisplacedAnnotation, Note, false, (*subject).misplacedAnnotations},
-	{NeededTooEarly, Error, true, simulated((*subject).neededTooEarly)},
-	{FailedHookStays, Note, false, one((*subject).failedHookStays)},
-	{HookDeadlock, Note, false, one((*subject).hookDeadlock)},
-	{ImmutableJob, Note, false, one((*subject).immutableJob)},
-	{TTLReruns, Note, false, one((*subject).ttlReruns)},
-	{ServiceSelectsJob, Note, true, perPeer((*subject).serviceSelectsJob)},
-	{BudgetSelectsJob, Note, true, perPeer((*subject).budgetSelectsJob)},
-	{AntiAffinitySelectsJob, Note, true, perPeer((*subject).antiAffinitySelectsJob)},
-}
-
-// simulated adapts a lint check that can fail, and returns at most one Finding, to the finder type.
-func simulated(find func(*subject) (*Finding, error)) finder {
-	return func(s *subject) ([]Finding, error) {
-		f, err := find(s)
-		if f == nil {
-			return nil, err
-		}
-		return []Finding{*f}, err
-	}
-}
-
-// one adapts a lint check that returns at most one Finding to the finder type.
-func one(find func(*subject) *Finding) finder {
-	return simulated(func(s *subject) (*Finding, error) { return find(s), nil })
-}
-
-// perContainer returns a lint rule that calls find for each container of the pod template.
-func perContainer(find func(*subject, container) *Finding) finder {
-	return func(s *subject) (list []Finding, _ error) {
-		for _, c := range s.containers() {
-			if f := find(s, c); f != nil {
-				list = append(list, *f)
-			}
-		}
-		return list, nil
-	}
 }

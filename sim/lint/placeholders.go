@@ -2,28 +2,28 @@ package lint
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 )
 
-// These patterns match the paths of fields, in a CronJob without spec.jobTemplate.
+// These patterns match the paths of fields, in a CronJob without spec.jobTemplate. Each starts with "|",
+// so that they can be concatenated for fieldsOf.
 const (
-	podRestart = `|spec\.restartPolicy$`
-	counts     = `|^spec\.(activeDeadlineSeconds|parallelism|completions)$`
-	limits     = `|^spec\.backoffLimit(PerIndex)?$`
-	commands   = `|\.(command|args|env|initContainers(\[\d+\])?)$|\]\.restartPolicy$`
-	trials     = counts + commands + `|Probe|spec\.(activeDeadlineSeconds|schedulerName)$|successPolicy|/run-time$`
+	podRestart  = `|spec\.restartPolicy$`
+	counts      = `|^spec\.(activeDeadlineSeconds|parallelism|completions)$`
+	limits      = `|^spec\.backoffLimit(PerIndex)?$`
+	commands    = `|\.(command|args|env|initContainers(\[\d+\])?)$|\]\.restartPolicy$`
+	trialInputs = counts + commands + `|Probe|spec\.(activeDeadlineSeconds|schedulerName)$|successPolicy|/run-time$`
 )
 
 var (
 	// reads matches the fields on which a rule's findings depend, besides the field that they name.
 	reads = map[Rule]*regexp.Regexp{
 		LimitUnreachable: fieldsOf(counts + limits + podRestart + `|initContainers$`),
-		DeadlineTooShort: fieldsOf(trials),
+		DeadlineTooShort: fieldsOf(trialInputs),
 		LogsVanish:       fieldsOf(`|\]\.restartPolicy$`),
 		UncountedLimit:   fieldsOf(podRestart),
 		TTLTooShort:      fieldsOf(counts + limits + podRestart + `|initContainers$`),
-		ForbidStarves:    fieldsOf(trials + `|^spec\.schedule$`),
+		ForbidStarves:    fieldsOf(trialInputs + `|^spec\.schedule$`),
 		NeverFires:       fieldsOf(`|^spec\.suspend$`),
 		PodsRefused:      fieldsOf(`|\.resources\b|^metadata\.namespace$|priorityClassName$`),
 		NeverExits:       fieldsOf(commands + `|\.(hostPID|shareProcessNamespace)$`),
@@ -33,7 +33,7 @@ var (
 		BrokenCommand:    fieldsOf(`|\.(command|args)$`),
 
 		NeededTooEarly:      fieldsOf(`|^metadata\.(namespace|annotations)$|^spec\.suspend$|\.optional$|(Ref|secret|configMap)\.name$|(secret|claim|serviceAccount)Name$`),
-		ReplaceStarves:      fieldsOf(trials + `|^spec\.(schedule|suspend|timeZone)$`),
+		ReplaceStarves:      fieldsOf(trialInputs + `|^spec\.(schedule|suspend|timeZone)$`),
 		InjectedSidecar:     fieldsOf(`|template\.metadata\.annotations($|\.vault\.hashicorp\.com/agent-(pre|enable|cache-enable|inject-status))|/inject$|\.hostNetwork$`),
 		MisplacedAnnotation: fieldsOf(`|template\.metadata(\.annotations)?$`),
 		FailedHookStays:     fieldsOf(`|ttlSecondsAfterFinished$`),
@@ -41,33 +41,62 @@ var (
 		HiddenExitCode:      fieldsOf(`|\.(command|args)$`),
 	}
 	// retries matches the fields that matter to trial runs only if a workload makes containers fail.
-	retries     = fieldsOf(limits + `|restartPolicy|podFailurePolicy|podReplacementPolicy|maxFailedIndexes|completionMode`)
+	retries = fieldsOf(limits + `|restartPolicy|podFailurePolicy|podReplacementPolicy|maxFailedIndexes|completionMode`)
+	// inContainer matches the start of a path up to its container, such as spec.template.spec.containers[0].
 	inContainer = regexp.MustCompile(`^.*ontainers\[\d+\]`)
 	// openEnded matches a command for which a placeholder decides whether it runs forever.
 	openEnded = regexp.MustCompile(`^((\S*/)?(sleep|tail|\w*sh)( -\w+)* )?(\$\w+|\$\{\w+\}|\{\{.*\}\})( |$)`)
 )
 
-func fieldsOf(patterns string) *regexp.Regexp { return regexp.MustCompile(patterns[1:]) }
+// fieldsOf compiles a list of alternative patterns, each of which starts with "|".
+func fieldsOf(patterns string) *regexp.Regexp {
+	return regexp.MustCompile(strings.TrimPrefix(patterns, "|"))
+}
 
 // isUnknown reports whether the manifest has a placeholder in a field of the Job.
 func (s *subject) isUnknown(path string) bool { return s.unknown[s.prefix+path] != "" }
 
 // dependsOnPlaceholder reports whether another value for a placeholder could change the finding.
 func (s *subject) dependsOnPlaceholder(f Finding) bool {
-	own := inContainer.FindString(f.Field)
 	for path := range s.unknown {
-		if in := inContainer.FindString(path); own != "" && in != "" && in != own {
+		if inDifferentContainers(path, f.Field) {
 			continue
 		}
-		inJob := strings.TrimPrefix(path, s.prefix)
-		hasRetries := s.work != nil && slices.Contains([]Rule{DeadlineTooShort, ForbidStarves}, f.Rule)
-		if path == f.Field || reads[f.Rule] != nil && reads[f.Rule].MatchString(inJob) || hasRetries && retries.MatchString(inJob) {
+		if path == f.Field || s.ruleReads(f.Rule, path) {
 			return true
 		}
 	}
 	return false
 }
 
-func mayHang(c container) bool {
-	return openEnded.MatchString(strings.Join(slices.Concat(c.Command, c.Args), " "))
+// inDifferentContainers reports whether two paths lead to fields of two different containers.
+func inDifferentContainers(a, b string) bool {
+	containerA := inContainer.FindString(a)
+	containerB := inContainer.FindString(b)
+	if containerA == "" || containerB == "" {
+		return false
+	}
+	return containerA != containerB
+}
+
+// ruleReads reports whether the findings of a rule depend on the field at a path of the manifest.
+func (s *subject) ruleReads(rule Rule, path string) bool {
+	pathInJob := strings.TrimPrefix(path, s.prefix)
+	if pattern := reads[rule]; pattern != nil && pattern.MatchString(pathInJob) {
+		return true
+	}
+	usesTrials := rule == DeadlineTooShort || rule == ForbidStarves
+	trialsMayRetry := usesTrials && s.work != nil
+	return trialsMayRetry && retries.MatchString(pathInJob)
+}
+
+// allMayHang reports whether each of the containers has a command in which a placeholder decides
+// whether it runs forever, as in "sleep ${DURATION}".
+func allMayHang(containers []container) bool {
+	for _, c := range containers {
+		if !openEnded.MatchString(c.commandLine()) {
+			return false
+		}
+	}
+	return true
 }

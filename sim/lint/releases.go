@@ -2,8 +2,10 @@ package lint
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -20,19 +22,19 @@ type feature struct {
 const dropped = "The field is dropped."
 
 var (
-	cronJobV1       = feature{21, "CronJob in `batch/v1`", "Use `batch/v1beta1`."}
-	indexedJobs     = feature{22, "A Job's `completionMode` and `suspend`", "They are dropped."}
-	timeZones       = feature{25, "`timeZone`", dropped}
-	failurePolicy   = feature{26, "`podFailurePolicy`", dropped}
-	resizing        = feature{27, "Resizing an Indexed Job", "`completions` is immutable."} // cannot be detected in a manifest
-	perIndex        = feature{29, "`backoffLimitPerIndex`, `maxFailedIndexes`, `FailIndex`, `podReplacementPolicy`", "They are dropped."}
-	sidecars        = feature{29, "Native sidecars: `restartPolicy: Always` on an init container", "The field is dropped or refused. Without it, the init container blocks the pod."}
-	sleepHook       = feature{30, "`preStop.sleep`", dropped}
-	successPolicy   = feature{31, "`successPolicy`", dropped}
-	managedBy       = feature{32, "`managedBy`", "The field is dropped, so the built-in controller runs the Job."}
-	conditionStatus = feature{34, "Leaving out `onPodConditions[].status` in a CronJob", "The CronJob is refused."}
-	restartRules    = feature{35, "A container's `restartPolicy` and `restartPolicyRules`", "They are dropped in 1.34 and refused before."}
-	restartAll      = feature{36, "The action `RestartAllContainers`", "It is not available."}
+	cronJobV1       = feature{since: 21, name: "CronJob in `batch/v1`", before: "Use `batch/v1beta1`."}
+	indexedJobs     = feature{since: 22, name: "A Job's `completionMode` and `suspend`", before: "They are dropped."}
+	timeZones       = feature{since: 25, name: "`timeZone`", before: dropped}
+	failurePolicy   = feature{since: 26, name: "`podFailurePolicy`", before: dropped}
+	resizing        = feature{since: 27, name: "Resizing an Indexed Job", before: "`completions` is immutable."} // cannot be detected in a manifest
+	perIndex        = feature{since: 29, name: "`backoffLimitPerIndex`, `maxFailedIndexes`, `FailIndex`, `podReplacementPolicy`", before: "They are dropped."}
+	sidecars        = feature{since: 29, name: "Native sidecars: `restartPolicy: Always` on an init container", before: "The field is dropped or refused. Without it, the init container blocks the pod."}
+	sleepHook       = feature{since: 30, name: "`preStop.sleep`", before: dropped}
+	successPolicy   = feature{since: 31, name: "`successPolicy`", before: dropped}
+	managedBy       = feature{since: 32, name: "`managedBy`", before: "The field is dropped, so the built-in controller runs the Job."}
+	conditionStatus = feature{since: 34, name: "Leaving out `onPodConditions[].status` in a CronJob", before: "The CronJob is refused."}
+	restartRules    = feature{since: 35, name: "A container's `restartPolicy` and `restartPolicyRules`", before: "They are dropped in 1.34 and refused before."}
+	restartAll      = feature{since: 36, name: "The action `RestartAllContainers`", before: "It is not available."}
 
 	features = []feature{
 		cronJobV1, indexedJobs, timeZones, failurePolicy, resizing, perIndex, sidecars,
@@ -40,48 +42,104 @@ var (
 	}
 )
 
+// A featureUse is a field of a manifest that needs a feature.
+type featureUse struct {
+	feature feature
+	path    string
+}
+
+// featureUses lists the fields of a manifest that need a feature.
+type featureUses []featureUse
+
+// addIf records that the field at path needs the feature, if isUsed is true.
+func (uses *featureUses) addIf(isUsed bool, f feature, path string) {
+	if isUsed {
+		*uses = append(*uses, featureUse{feature: f, path: path})
+	}
+}
+
 // unsupportedFields reports manifest fields that the targeted Kubernetes release does not support.
-func (s *subject) unsupportedFields() (list []Finding, _ error) {
+func (s *subject) unsupportedFields() ([]Finding, error) {
 	if s.release == 0 {
 		return nil, nil
 	}
-	use := func(f feature, path string, isUsed bool) {
-		if isUsed && s.release < f.since {
-			list = append(list, Finding{
-				Field:      path,
-				Message:    fmt.Sprintf("this needs Kubernetes 1.%d, but the target is 1.%d", f.since, s.release),
-				Arithmetic: strings.ReplaceAll(fmt.Sprintf("%s, before 1.%d: %s", f.name, f.since, f.before), "`", ""),
-			})
+	uses := slices.Concat(s.cronJobFeatures(), s.jobFeatures(), s.failurePolicyFeatures(), s.containerFeatures())
+	var findings []Finding
+	for _, use := range uses {
+		f := use.feature
+		if s.release >= f.since {
+			continue
+		}
+		markdown := fmt.Sprintf("%s, before 1.%d: %s", f.name, f.since, f.before)
+		findings = append(findings, Finding{
+			Field:      use.path,
+			Message:    fmt.Sprintf("this needs Kubernetes 1.%d, but the target is 1.%d", f.since, s.release),
+			Arithmetic: strings.ReplaceAll(markdown, "`", ""),
+		})
+	}
+	return findings, nil
+}
+
+// cronJobFeatures returns the features that a CronJob uses outside its Job template, or nil for a Job.
+func (s *subject) cronJobFeatures() (uses featureUses) {
+	if s.cronJob == nil {
+		return nil
+	}
+	isV1 := s.written.APIVersion == "" || s.written.APIVersion == cronjob.APIVersion
+	uses.addIf(isV1, cronJobV1, "apiVersion")
+	uses.addIf(s.cronJob.Spec.TimeZone != nil, timeZones, "spec.timeZone")
+	return uses
+}
+
+// jobFeatures returns the features that the top-level fields of the Job's spec use.
+func (s *subject) jobFeatures() (uses featureUses) {
+	spec := s.writtenSpec
+	path := s.prefix + "spec."
+	isIndexed := field.ValueOr(spec.CompletionMode, "") == job.Indexed
+	isSuspended := field.ValueOr(spec.Suspend, false)
+	uses.addIf(isIndexed, indexedJobs, path+"completionMode")
+	uses.addIf(isSuspended, indexedJobs, path+"suspend")
+	uses.addIf(spec.PodFailurePolicy != nil, failurePolicy, path+"podFailurePolicy")
+	uses.addIf(spec.BackoffLimitPerIndex != nil, perIndex, path+"backoffLimitPerIndex")
+	uses.addIf(spec.MaxFailedIndexes != nil, perIndex, path+"maxFailedIndexes")
+	uses.addIf(spec.PodReplacementPolicy != nil, perIndex, path+"podReplacementPolicy")
+	uses.addIf(spec.SuccessPolicy != nil, successPolicy, path+"successPolicy")
+	uses.addIf(spec.ManagedBy != nil, managedBy, path+"managedBy")
+	return uses
+}
+
+// failurePolicyFeatures returns the features that the rules of the Job's podFailurePolicy use.
+func (s *subject) failurePolicyFeatures() (uses featureUses) {
+	failures := s.writtenSpec.PodFailurePolicy
+	if failures == nil {
+		return nil
+	}
+	// Only a CronJob lacked the default for status. A release without podFailurePolicy drops the whole
+	// policy unchecked.
+	needsStatus := s.cronJob != nil && s.release >= failurePolicy.since
+	for i, rule := range failures.Rules {
+		rulePath := fmt.Sprintf("%sspec.podFailurePolicy.rules[%d]", s.prefix, i)
+		uses.addIf(rule.Action == job.ActionFailIndex, perIndex, rulePath+".action")
+		for k, condition := range rule.OnPodConditions {
+			statusPath := fmt.Sprintf("%s.onPodConditions[%d].status", rulePath, k)
+			uses.addIf(needsStatus && condition.Status == "", conditionStatus, statusPath)
 		}
 	}
-	if s.cronJob != nil {
-		use(cronJobV1, "apiVersion", s.written.APIVersion == "" || s.written.APIVersion == "batch/v1")
-		use(timeZones, "spec.timeZone", s.cronJob.Spec.TimeZone != nil)
-	}
-	spec, at := s.writtenSpec, s.prefix+"spec."
-	use(indexedJobs, at+"completionMode", field.ValueOr(spec.CompletionMode, "") == job.Indexed)
-	use(indexedJobs, at+"suspend", field.ValueOr(spec.Suspend, false))
-	use(failurePolicy, at+"podFailurePolicy", spec.PodFailurePolicy != nil)
-	use(perIndex, at+"backoffLimitPerIndex", spec.BackoffLimitPerIndex != nil)
-	use(perIndex, at+"maxFailedIndexes", spec.MaxFailedIndexes != nil)
-	use(perIndex, at+"podReplacementPolicy", spec.PodReplacementPolicy != nil)
-	use(successPolicy, at+"successPolicy", spec.SuccessPolicy != nil)
-	use(managedBy, at+"managedBy", spec.ManagedBy != nil)
-	for i, rule := range field.ValueOr(spec.PodFailurePolicy, job.PodFailurePolicy{}).Rules {
-		at := fmt.Sprintf("%spodFailurePolicy.rules[%d].", at, i)
-		use(perIndex, at+"action", rule.Action == job.ActionFailIndex)
-		for k, c := range rule.OnPodConditions { // a release without the policy drops it unchecked
-			use(conditionStatus, fmt.Sprintf("%sonPodConditions[%d].status", at, k), s.cronJob != nil && c.Status == "" && s.release >= failurePolicy.since)
-		}
-	}
+	return uses
+}
+
+// containerFeatures returns the features that the Job's containers use.
+func (s *subject) containerFeatures() (uses featureUses) {
 	for _, c := range s.containers() {
-		use(sidecars, c.path+".restartPolicy", c.isSidecar())
-		use(sleepHook, c.path+".lifecycle.preStop.sleep", c.Lifecycle != nil && c.Lifecycle.PreStop != nil && c.Lifecycle.PreStop.Sleep != nil)
-		use(restartRules, c.path+".restartPolicy", c.RestartPolicy != nil && !c.isSidecar())
-		use(restartRules, c.path+".restartPolicyRules", len(c.RestartPolicyRules) > 0)
+		hasPreStop := c.Lifecycle != nil && c.Lifecycle.PreStop != nil
+		uses.addIf(c.isSidecar(), sidecars, c.path+".restartPolicy")
+		uses.addIf(hasPreStop && c.Lifecycle.PreStop.Sleep != nil, sleepHook, c.path+".lifecycle.preStop.sleep")
+		uses.addIf(c.overridesRestartPolicy(), restartRules, c.path+".restartPolicy")
+		uses.addIf(len(c.RestartPolicyRules) > 0, restartRules, c.path+".restartPolicyRules")
 		for i, rule := range c.RestartPolicyRules {
-			use(restartAll, fmt.Sprintf("%s.restartPolicyRules[%d].action", c.path, i), rule.Action == pod.ActionRestartAllContainers)
+			actionPath := fmt.Sprintf("%s.restartPolicyRules[%d].action", c.path, i)
+			uses.addIf(rule.Action == pod.ActionRestartAllContainers, restartAll, actionPath)
 		}
 	}
-	return list, nil
+	return uses
 }

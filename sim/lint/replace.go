@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/sim"
 )
@@ -13,14 +12,15 @@ import (
 // replaceStarves reports a CronJob with concurrencyPolicy Replace whose every Job is still running
 // at the next scheduled time.
 func (s *subject) replaceStarves() *Finding {
-	if s.cronJob == nil || s.cronJob.Spec.ConcurrencyPolicy != cronjob.ReplaceConcurrent || field.ValueOr(s.cronJob.Spec.Suspend, false) {
+	if !s.hasConcurrencyPolicy(cronjob.ReplaceConcurrent) || s.isSuspendedCronJob() {
 		return nil
 	}
 	if field.ValueOr(s.job.Spec.Completions, 1) == 0 {
 		return nil // the Job completes without a pod
 	}
 	runTime := s.shortestRunTime()
-	if d := s.job.Spec.ActiveDeadlineSeconds; d != nil && apitime.Seconds(*d) < runTime {
+	deadline, hasDeadline := s.deadline()
+	if hasDeadline && deadline < runTime {
 		return nil // deadlineTooShort reports it
 	}
 	gap, ok := s.longestGapBelow(runTime)
@@ -38,17 +38,19 @@ func (s *subject) replaceStarves() *Finding {
 // shortestRunTime returns a lower bound on the time that a pod needs to succeed. A container whose run
 // time is unknown counts as 0.
 func (s *subject) shortestRunTime() time.Duration {
-	var inits, longest time.Duration
+	var initTime, mainTime time.Duration
 	for _, c := range s.containers() {
-		switch e := s.extent(c); {
-		case c.isSidecar() || !e.MaySucceed:
-		case c.isInit:
-			inits += e.Shortest
-		default:
-			longest = max(longest, e.Shortest)
+		extent := s.extent(c)
+		if c.isSidecar() || !extent.MaySucceed {
+			continue
+		}
+		if c.isInit { // init containers run one after another
+			initTime += extent.Shortest
+		} else { // regular containers run side by side
+			mainTime = max(mainTime, extent.Shortest)
 		}
 	}
-	return inits + longest
+	return initTime + mainTime
 }
 
 // longestGapBelow returns the longest interval between the scheduled times of a year. It reports false
@@ -58,15 +60,17 @@ func (s *subject) longestGapBelow(limit time.Duration) (longest time.Duration, o
 	if err != nil || schedule.Never() {
 		return 0, false
 	}
-	const most = 366 * 24 * 60 // only @every fires more often, and its intervals are all equal
+	// Only @every can fire more than once a minute, and its intervals are all equal.
+	const minutesPerYear = 366 * 24 * 60
 	at := schedule.Next(sim.DefaultStart)
 	end := at.AddDate(1, 0, 0)
-	for n := 0; n < most && at.Before(end); n++ {
+	for n := 0; n < minutesPerYear && at.Before(end); n++ {
 		next := schedule.Next(at)
-		if next.IsZero() || next.Sub(at) >= limit {
+		gap := next.Sub(at)
+		if next.IsZero() || gap >= limit {
 			return 0, false
 		}
-		longest = max(longest, next.Sub(at))
+		longest = max(longest, gap)
 		at = next
 	}
 	return longest, true

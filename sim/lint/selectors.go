@@ -17,19 +17,22 @@ import (
 // ownLabelsAdvice ends each message about a selector that also matches the Job's pods.
 const ownLabelsAdvice = "; give the Job's pods labels that the selector does not match"
 
-// perPeer returns a lint rule that calls find for each object that is deployed with the Job.
+// perPeer returns a lint rule about the labels of the Job's pods. The rule calls find for each object
+// that is deployed with the Job.
 func perPeer(find func(*subject, *inventory.Object) *Finding) finder {
-	return func(s *subject) (list []Finding, _ error) {
-		if s.source == nil || s.runsAlone() || s.source.MayBeRelabeled() {
+	return func(s *subject) ([]Finding, error) {
+		areLabelsKnown := s.source != nil && !s.source.MayBeRelabeled()
+		if !areLabelsKnown || s.runsAlone() {
 			return nil, nil
 		}
+		var findings []Finding
 		for _, o := range s.peers() {
 			if f := find(s, o); f != nil {
 				f.Field = s.prefix + "spec.template.metadata.labels"
-				list = append(list, *f)
+				findings = append(findings, *f)
 			}
 		}
-		return list, nil
+		return findings, nil
 	}
 }
 
@@ -37,32 +40,44 @@ func perPeer(find func(*subject, *inventory.Object) *Finding) finder {
 // are first created, or when they are deleted.
 func (s *subject) runsAlone() bool {
 	hooks := listed(s.source, helmHook)
-	hasCompany := slices.ContainsFunc(hooks, func(hook string) bool { return hook != "pre-install" && !strings.HasSuffix(hook, "-delete") })
-	return len(hooks) > 0 && !hasCompany && toolFor(s.source) == helm
+	if len(hooks) == 0 || toolFor(s.source) != helm {
+		return false
+	}
+	for _, hook := range hooks {
+		if hook != "pre-install" && !strings.HasSuffix(hook, "-delete") {
+			return false
+		}
+	}
+	return true
 }
 
 // podLabels returns the labels of the Job's pods, including those that the API server adds.
 func (s *subject) podLabels() map[string]string {
 	labels := map[string]string{}
-	if !field.ValueOr(s.job.Spec.ManualSelector, false) {
+	hasManualSelector := field.ValueOr(s.job.Spec.ManualSelector, false)
+	if !hasManualSelector {
 		const generated = "generated" // stands for a value that is not known before the Job exists
 		name := s.meta.Name
-		if s.kind != "Job" {
+		if s.kind != job.Kind { // a controller chooses the names of its Jobs
 			name = generated
 		}
-		labels[job.NameLabel], labels[job.LegacyNameLabel] = name, name
-		labels[job.ControllerUIDLabel], labels[job.LegacyControllerUIDLabel] = generated, generated
+		labels[job.NameLabel] = name
+		labels[job.LegacyNameLabel] = name
+		labels[job.ControllerUIDLabel] = generated
+		labels[job.LegacyControllerUIDLabel] = generated
 	}
 	maps.Copy(labels, s.job.Spec.Template.Labels)
 	return labels
 }
 
-// sharedWith returns the workload that a selector is meant for, if the selector also matches the Job's
-// pods. It returns nil otherwise. A selector that matches no workload may be meant for the Job, and an
-// empty selector is meant for every pod.
+// sharedWith returns the first workload whose pods the selector matches, if it also matches the Job's
+// pods. It returns nil otherwise. A selector that matches no workload may be meant for the Job.
 func (s *subject) sharedWith(selector *jobsim.LabelSelector) *inventory.Object {
-	if !selector.Matches(s.podLabels()) || len(selector.MatchLabels)+len(selector.MatchExpressions) == 0 {
+	if !selector.Matches(s.podLabels()) {
 		return nil
+	}
+	if len(selector.MatchLabels) == 0 && len(selector.MatchExpressions) == 0 {
+		return nil // an empty selector is meant for every pod
 	}
 	for _, o := range s.peers() {
 		if o.Pods != nil && selector.Matches(o.Pods.Labels) {
@@ -79,18 +94,22 @@ func (s *subject) serviceSelectsJob(o *inventory.Object) *Finding {
 	}
 	selector := &jobsim.LabelSelector{MatchLabels: o.Service.Selector}
 	owner := s.sharedWith(selector)
-	hasProbe := slices.ContainsFunc(s.containers(), func(c container) bool { return c.ReadinessProbe != nil })
+	if owner == nil {
+		return nil
+	}
+	hasReadinessProbe := slices.ContainsFunc(s.containers(), func(c container) bool { return c.ReadinessProbe != nil })
 	hasPort := slices.ContainsFunc(o.Service.Ports, s.hasTargetPort)
-	if owner == nil || hasProbe || !hasPort {
+	if hasReadinessProbe || !hasPort {
 		return nil
 	}
 	found := &Finding{
 		Message:    fmt.Sprintf("%s sends some of its traffic to the Job's pods while they run", o) + ownLabelsAdvice,
 		Arithmetic: fmt.Sprintf("the selector %s matches both %s and the Job's pods, which are ready as soon as they run", selector, owner),
 	}
-	if o.Service.ClusterIP == "None" {
-		if field.ValueOr(s.job.Spec.Template.Spec.Extra, pod.ExtraSpec{}).Subdomain == o.Name {
-			return nil
+	isHeadless := o.Service.ClusterIP == "None"
+	if isHeadless {
+		if s.extraPodSpec().Subdomain == o.Name {
+			return nil // the pods join the Service on purpose
 		}
 		found.Message = fmt.Sprintf("the name of headless %s also resolves to the Job's pods while they run", o) + ownLabelsAdvice
 	}
@@ -100,10 +119,17 @@ func (s *subject) serviceSelectsJob(o *inventory.Object) *Finding {
 // hasTargetPort reports whether a Service's targetPort leads to the Job's pods. A number leads to every
 // pod, but a name leads only to pods that declare it.
 func (s *subject) hasTargetPort(port inventory.ServicePort) bool {
-	name, _ := strconv.Unquote(string(port.TargetPort))
-	return name == "" || slices.ContainsFunc(s.containers(), func(c container) bool {
-		return c.Extra != nil && slices.ContainsFunc(c.Extra.Ports, func(p pod.ContainerPort) bool { return p.Name == name })
-	})
+	name, _ := strconv.Unquote(string(port.TargetPort)) // only a name is in quotes
+	if name == "" {
+		return true
+	}
+	hasName := func(p pod.ContainerPort) bool { return p.Name == name }
+	for _, c := range s.containers() {
+		if c.Extra != nil && slices.ContainsFunc(c.Extra.Ports, hasName) {
+			return true
+		}
+	}
+	return false
 }
 
 // budgetSelectsJob reports another workload's PodDisruptionBudget that also covers the Job's pods.
@@ -116,11 +142,16 @@ func (s *subject) budgetSelectsJob(o *inventory.Object) *Finding {
 		return nil
 	}
 	found := &Finding{Arithmetic: fmt.Sprintf("the selector %s matches both %s and the Job's pods", o.Budget.Selector, owner)}
-	switch minimum := o.Budget.MinAvailable; {
-	case o.Budget.MaxUnavailable != nil || minimum != nil && strings.Contains(string(*minimum), "%"):
+	minAvailable := "0"
+	if o.Budget.MinAvailable != nil {
+		minAvailable = string(*o.Budget.MinAvailable)
+	}
+	isPercentage := strings.Contains(minAvailable, "%")
+	switch {
+	case o.Budget.MaxUnavailable != nil || isPercentage:
 		found.Message = fmt.Sprintf("%s allows no eviction while the Job has a pod, even a finished one, so node drains wait", o) + ownLabelsAdvice
 		found.Arithmetic += ", and Kubernetes cannot compute maxUnavailable or a percentage for the pods of a Job"
-	case minimum != nil && string(*minimum) != "0":
+	case minAvailable != "0":
 		found.Message = fmt.Sprintf("%s counts the Job's running pods as available, so a drain may evict too many of the workload's pods", o) + ownLabelsAdvice
 	default:
 		return nil
@@ -134,8 +165,12 @@ func (s *subject) antiAffinitySelectsJob(o *inventory.Object) *Finding {
 		return nil
 	}
 	for _, term := range o.Pods.AntiAffinity {
-		isRefined := len(term.Namespaces)+len(term.MatchLabelKeys)+len(term.MismatchLabelKeys) > 0 || term.NamespaceSelector != nil
-		if isRefined || !term.LabelSelector.Matches(o.Pods.Labels) || s.sharedWith(term.LabelSelector) == nil {
+		if isRefined(term) {
+			continue
+		}
+		repelsReplicas := term.LabelSelector.Matches(o.Pods.Labels)
+		repelsJob := s.sharedWith(term.LabelSelector) != nil
+		if !repelsReplicas || !repelsJob {
 			continue
 		}
 		return &Finding{
@@ -145,4 +180,11 @@ func (s *subject) antiAffinitySelectsJob(o *inventory.Object) *Finding {
 		}
 	}
 	return nil
+}
+
+// isRefined reports whether more than the label selector decides which pods an affinity term matches.
+func isRefined(term pod.PodAffinityTerm) bool {
+	choosesNamespaces := len(term.Namespaces) > 0 || term.NamespaceSelector != nil
+	hasLabelKeys := len(term.MatchLabelKeys) > 0 || len(term.MismatchLabelKeys) > 0
+	return choosesNamespaces || hasLabelKeys
 }

@@ -1,0 +1,105 @@
+package lint
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/sweep"
+)
+
+// forbidStarves finds a CronJob with concurrencyPolicy Forbid whose Jobs can outlast the interval
+// between scheduled times.
+func (s *subject) forbidStarves() (*Finding, error) {
+	if !s.hasConcurrencyPolicy(cronjob.ForbidConcurrent) {
+		return nil, nil
+	}
+	trials, err := s.runTrials()
+	if trials == nil {
+		return nil, err
+	}
+	gap, ok := s.shortestGap()
+	if !ok {
+		return nil, nil
+	}
+	deadline, hasDeadline := s.deadline()
+	if hasDeadline && deadline <= gap {
+		return nil, nil // each Job ends before the next scheduled time
+	}
+	mayHang := s.work != nil && trials.Unfinished > 0
+	if !mayHang {
+		return s.outlastsGap(trials, gap), nil
+	}
+	return &Finding{
+		Field: "spec.concurrencyPolicy",
+		Message: "a Job may hang, and Forbid then skips all later runs; " +
+			"set an activeDeadlineSeconds that is shorter than the schedule's interval" + deadlineCaveat,
+		Arithmetic: fmt.Sprintf("%d of %d trial runs without a deadline did not end, and scheduled runs are %s apart",
+			trials.Unfinished, Trials, gap),
+	}, nil
+}
+
+// outlastsGap reports trial runs that completed only after the gap between two scheduled times. The
+// finding is a note if at most half of the completed runs were late, and all of those had retries.
+func (s *subject) outlastsGap(trials *sweep.Tally, gap time.Duration) *Finding {
+	late := completedAfter(trials, gap)
+	if len(late) == 0 {
+		return nil
+	}
+	found := &Finding{
+		Field:   "spec.concurrencyPolicy",
+		Message: "a successful Job may outlast the schedule's interval, and Forbid delays or skips the runs in that time",
+		Arithmetic: fmt.Sprintf("of %d trial runs without a deadline %d completed, %d of them after more than the %s between scheduled runs",
+			Trials, trials.Complete, len(late), gap),
+	}
+	isOccasional := int64(len(late)) <= trials.Complete/2
+	isLateWithoutRetry := slices.ContainsFunc(late, s.hadNoRetry)
+	if isOccasional && !isLateWithoutRetry {
+		found.Severity = Note
+	}
+	return found
+}
+
+// hadNoRetry reports whether a trial run had no container restart and no replacement pod.
+func (s *subject) hadNoRetry(run sweep.Ran) bool {
+	parallelism := field.ValueOr(s.job.Spec.Parallelism, 1)
+	podsNeeded := field.ValueOr(s.job.Spec.Completions, parallelism)
+	return run.Totals.Restarts == 0 && int64(run.Totals.Pods) <= int64(podsNeeded)
+}
+
+// These limit the scheduled times that shortestGap examines.
+const (
+	slotsSeen = 1000
+	yearsSeen = 5
+)
+
+// shortestGap returns the shortest interval between consecutive scheduled times, among the first
+// slotsSeen times after sim.DefaultStart. It reports false if there are fewer than two times.
+func (s *subject) shortestGap() (time.Duration, bool) {
+	period := cronjob.Interval{From: sim.DefaultStart, To: sim.DefaultStart.AddDate(yearsSeen, 0, 0)}
+	slots, err := cronjob.Controller{}.Slots(s.cronJob, period)
+	if err != nil {
+		return 0, false
+	}
+	var times []time.Time
+	for slot := range slots {
+		if slot.Outcome != cronjob.SlotIsLeftOut { // a clock change can skip a time
+			times = append(times, slot.Time)
+		}
+		if len(times) == slotsSeen {
+			break
+		}
+	}
+	if len(times) < 2 {
+		return 0, false
+	}
+	shortest := time.Duration(math.MaxInt64)
+	for i := 1; i < len(times); i++ {
+		shortest = min(shortest, times[i].Sub(times[i-1]))
+	}
+	return shortest, true
+}
