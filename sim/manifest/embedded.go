@@ -1,8 +1,6 @@
 package manifest
 
 import (
-	"cmp"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -23,29 +21,50 @@ type embeddedJob struct {
 
 // embeddedJobs returns the Job specs of a KEDA ScaledJob or a JobSet, with the defaults that their
 // controllers add. It returns nil for other kinds.
-func embeddedJobs(what groupVersionKind, n *document.Node) (jobs []embeddedJob) {
+func embeddedJobs(what groupVersionKind, n *document.Node) []embeddedJob {
+	var jobs []embeddedJob
 	group, _, _ := strings.Cut(what.apiVersion, "/")
 	switch {
 	case group == "keda.sh" && what.kind == "ScaledJob":
-		jobs = append(jobs, embeddedJob{inventory.Template{Path: "spec.jobTargetRef"}, at(n, "spec", "jobTargetRef")})
+		template := inventory.Template{Path: "spec.jobTargetRef"}
+		jobs = []embeddedJob{{Template: template, spec: at(n, "spec", "jobTargetRef")}}
 	case group == "jobset.x-k8s.io" && what.kind == "JobSet":
-		policy := at(n, "spec", "successPolicy")
-		targets := at(policy, "targetReplicatedJobs").Items
-		for i, item := range at(n, "spec", "replicatedJobs").Items {
-			isTarget := len(targets) == 0 || slices.ContainsFunc(targets, func(t *document.Node) bool { return t.Value == item.GetText("name") })
-			template := inventory.Template{
-				Path:          fmt.Sprintf("spec.replicatedJobs[%d].template.spec", i),
-				MayRunForever: !isTarget || policy.GetText("operator") == "Any",
-			}
-			spec := at(item, "template", "spec")
-			setDefault(spec, "completionMode", string(job.Indexed))
-			jobs = append(jobs, embeddedJob{template, spec})
-		}
+		jobs = replicatedJobs(n)
 	}
 	for _, j := range jobs {
-		setDefault(at(j.spec, "template", "spec"), "restartPolicy", string(pod.RestartOnFailure))
+		podSpec := at(j.spec, "template", "spec")
+		setDefault(podSpec, "restartPolicy", string(pod.RestartOnFailure))
 	}
 	return jobs
+}
+
+// replicatedJobs returns the Job specs of a JobSet. They are Indexed by default.
+func replicatedJobs(jobSet *document.Node) []embeddedJob {
+	successPolicy := at(jobSet, "spec", "successPolicy")
+	var jobs []embeddedJob
+	for i, item := range at(jobSet, "spec", "replicatedJobs").Items {
+		spec := at(item, "template", "spec")
+		setDefault(spec, "completionMode", string(job.Indexed))
+		template := inventory.Template{
+			Path:          fmt.Sprintf("spec.replicatedJobs[%d].template.spec", i),
+			MayRunForever: !mustComplete(item.GetText("name"), successPolicy),
+		}
+		jobs = append(jobs, embeddedJob{Template: template, spec: spec})
+	}
+	return jobs
+}
+
+// mustComplete reports whether a JobSet with the given successPolicy can succeed only if the named
+// replicated Job completes.
+func mustComplete(name string, successPolicy *document.Node) bool {
+	if successPolicy.GetText("operator") == "Any" {
+		return false
+	}
+	targets := at(successPolicy, "targetReplicatedJobs").Items
+	if len(targets) == 0 { // by default, all Jobs are targets
+		return true
+	}
+	return slices.ContainsFunc(targets, func(target *document.Node) bool { return target.Value == name })
 }
 
 // readEmbedded reads the Job templates of a custom resource, and reports whether it has any.
@@ -60,27 +79,20 @@ func (s *session) readEmbedded(what groupVersionKind, v document.Value) bool {
 // embedded reads a Job template of the custom resource v as a Job. If that Job is invalid, the
 // resource is skipped with a warning, because its controller may fill in what is missing.
 func (s *session) embedded(what groupVersionKind, v document.Value, j embeddedJob) {
-	n := &document.Node{Kind: document.Object, Line: v.Node.Line, Fields: []document.Field{
-		{Name: "metadata", Line: v.Node.Line, Value: at(v.Node, "metadata").Without("uid")},
-		{Name: "spec", Line: j.spec.Line, Value: j.spec},
-	}}
-	asJob := groupVersionKind{job.APIVersion, job.Kind}
-	n = withKind(n, asJob)
 	before := s.progress()
-	if !s.aroundPlaceholders(n) {
-		s.object(readableOf(asJob), n)
+	jobKind := groupVersionKind{apiVersion: job.APIVersion, kind: job.Kind}
+	n := withKind(j.manifest(v.Node), jobKind)
+	if !s.readWithPlaceholders(n) {
+		s.object(readableOf(jobKind), n)
 	}
 	place := Place{File: s.file, Line: v.Node.Line, Object: describe(v.Node)}
-	if len(s.entries) == before.entries {
-		found := Locate(errors.Join(s.errs[before.errs:]...), place)
-		s.undo(before)
-		s.skipJob(ReasonUnknownKind, j.spec.Line)
-		if len(found) > 0 {
-			place.Line = found[0].Line
-			s.result.Warnings = append(s.result.Warnings, Warning{Place: place, Text: j.Path + " is not a valid spec of a Job: " + found[0].Text})
-		}
+	isAccepted := len(s.entries) > before.entries
+	if !isAccepted {
+		s.skipEmbedded(j, place, before)
 		return
 	}
+
+	// Attribute the new Job and its warnings to the custom resource.
 	summary := *s.current
 	summary.Template = &j.Template
 	origin := Origin{Place: place, APIVersion: what.apiVersion, Kind: what.kind, node: v.Node}
@@ -91,11 +103,37 @@ func (s *session) embedded(what groupVersionKind, v document.Value, j embeddedJo
 	}
 }
 
+// manifest returns an object with the Job's spec and the metadata of the custom resource that holds it.
+// It leaves out the UID, which would make the Job look like an export.
+func (j embeddedJob) manifest(resource *document.Node) *document.Node {
+	return &document.Node{Kind: document.Object, Line: resource.Line, Fields: []document.Field{
+		{Name: "metadata", Line: resource.Line, Value: at(resource, "metadata").Without("uid")},
+		{Name: "spec", Line: j.spec.Line, Value: j.spec},
+	}}
+}
+
+// skipEmbedded skips an invalid Job template of the custom resource at place. It replaces the errors
+// since the checkpoint before with a warning about the first of them.
+func (s *session) skipEmbedded(j embeddedJob, place Place, before progress) {
+	errs := s.errorsSince(before, place)
+	s.undo(before)
+	s.skipJob(ReasonUnknownKind, j.spec.Line)
+	if len(errs) == 0 {
+		return
+	}
+	place.Line = errs[0].Line
+	text := j.Path + " is not a valid spec of a Job: " + errs[0].Text
+	s.result.Warnings = append(s.result.Warnings, Warning{Place: place, Text: text})
+}
+
 // releasesJob reports whether n is a Flux HelmRelease whose values describe a Job or CronJob.
 func releasesJob(n *document.Node) bool {
 	isRelease := n.GetText("kind") == "HelmRelease" && strings.Contains(n.GetText("apiVersion"), "fluxcd.io/")
+	if !isRelease {
+		return false
+	}
 	values := at(n, "spec", "values")
-	return isRelease && (jobWord.MatchString(values.GetText("kind")) || describesJob("", values))
+	return jobWord.MatchString(values.GetText("kind")) || describesJob("", values)
 }
 
 var (
@@ -109,7 +147,10 @@ func describesJob(key string, n *document.Node) bool {
 	if at(n, "enabled").Value == "false" {
 		return false
 	}
-	if jobWord.MatchString(n.GetText("type")) || cronJobKey.MatchString(key) && len(n.Fields)+len(n.Items) > 0 {
+	hasJobType := jobWord.MatchString(n.GetText("type"))
+	hasContent := len(n.Fields) > 0 || len(n.Items) > 0
+	listsCronJobs := cronJobKey.MatchString(key) && hasContent
+	if hasJobType || listsCronJobs {
 		return true
 	}
 	return slices.ContainsFunc(n.Fields, func(f document.Field) bool { return describesJob(f.Name, f.Value) })
@@ -118,7 +159,11 @@ func describesJob(key string, n *document.Node) bool {
 // at returns the value at a path of field names, or a null value if there is none.
 func at(n *document.Node, path ...string) *document.Node {
 	for _, name := range path {
-		n = cmp.Or(n.Get(name), &document.Node{Line: n.Line})
+		value := n.Get(name)
+		if value == nil {
+			return &document.Node{Kind: document.Null, Line: n.Line}
+		}
+		n = value
 	}
 	return n
 }
@@ -126,6 +171,7 @@ func at(n *document.Node, path ...string) *document.Node {
 // setDefault adds a text field to the object n, unless n has the field.
 func setDefault(n *document.Node, name, value string) {
 	if n.Kind == document.Object && n.Get(name) == nil {
-		n.Fields = append(n.Fields, document.Field{Name: name, Line: n.Line, Value: &document.Node{Kind: document.Text, Line: n.Line, Value: value}})
+		text := &document.Node{Kind: document.Text, Line: n.Line, Value: value}
+		n.Fields = append(n.Fields, document.Field{Name: name, Line: n.Line, Value: text})
 	}
 }

@@ -49,12 +49,25 @@ var (
 
 // hasEffect reports whether the label or annotation m, with the given value, affects a pod.
 func (m marker) hasEffect(value string, pod *jobsim.ObjectMeta) bool {
-	if m.effect == istioEffect && mesh.Istio.IsNative(pod) || m.effect == linkerdEffect && mesh.Linkerd.IsNative(pod) {
+	if value == "" || m.addsNativeSidecar(pod) {
 		return false
 	}
+	isActiveValue := m.values == nil || slices.Contains(m.values, value)
 	off := []string{"false", "disabled"}
-	return value != "" && (m.values == nil || slices.Contains(m.values, value)) &&
-		!slices.Contains(off, pod.Labels[m.optOut]) && !slices.Contains(off, pod.Annotations[m.optOut])
+	optsOut := slices.Contains(off, pod.Labels[m.optOut]) || slices.Contains(off, pod.Annotations[m.optOut])
+	return isActiveValue && !optsOut
+}
+
+// addsNativeSidecar reports whether m injects a proxy that the pod wants as a native sidecar. Such a
+// proxy does not keep a Job from completing.
+func (m marker) addsNativeSidecar(pod *jobsim.ObjectMeta) bool {
+	switch m.effect {
+	case istioEffect:
+		return mesh.Istio.IsNative(pod)
+	case linkerdEffect:
+		return mesh.Linkerd.IsNative(pod)
+	}
+	return false
 }
 
 // podMeta returns the metadata of an object's pods, and its path.

@@ -52,10 +52,12 @@ func as[T any, P interface {
 	*T
 	jobsim.Object
 }](known string) form {
-	return form{known, reflect.TypeFor[T](), func(data []byte) (jobsim.Object, error) {
+	decode := func(data []byte) (jobsim.Object, error) {
 		object := P(new(T))
-		return object, json.Unmarshal(data, object)
-	}}
+		err := json.Unmarshal(data, object)
+		return object, err
+	}
+	return form{known: known, simulated: reflect.TypeFor[T](), decode: decode}
 }
 
 // oldCronJob returns a decoder that converts an older CronJob version to batch/v1. It rejects

@@ -11,7 +11,8 @@ import (
 // noteNeighbor adds a Deployment, StatefulSet or DaemonSet that has replicas to the result. It
 // ignores other kinds, and objects whose fields have the wrong types.
 func (s *session) noteNeighbor(what groupVersionKind, n *document.Node) {
-	if what.apiVersion != "apps/v1" || !slices.Contains([]string{"Deployment", "StatefulSet", "DaemonSet"}, what.kind) {
+	isWorkload := slices.Contains([]string{"Deployment", "StatefulSet", "DaemonSet"}, what.kind)
+	if what.apiVersion != "apps/v1" || !isWorkload {
 		return
 	}
 	var o struct {
@@ -23,8 +24,17 @@ func (s *session) noteNeighbor(what groupVersionKind, n *document.Node) {
 			}
 		}
 	}
-	if json.Unmarshal(n.JSON(), &o) == nil && (o.Spec.Replicas == nil || *o.Spec.Replicas > 0) {
-		s.result.Neighbors = append(s.result.Neighbors,
-			pod.Neighbor{Kind: what.kind, Namespace: o.Metadata.Namespace, Name: o.Metadata.Name, Labels: o.Spec.Template.Metadata.Labels})
+	if err := json.Unmarshal(n.JSON(), &o); err != nil {
+		return
 	}
+	hasReplicas := o.Spec.Replicas == nil || *o.Spec.Replicas > 0
+	if !hasReplicas {
+		return
+	}
+	s.result.Neighbors = append(s.result.Neighbors, pod.Neighbor{
+		Kind:      what.kind,
+		Namespace: o.Metadata.Namespace,
+		Name:      o.Metadata.Name,
+		Labels:    o.Spec.Template.Metadata.Labels,
+	})
 }

@@ -3,12 +3,12 @@ package manifest
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/internal/k8s/field"
@@ -37,37 +37,154 @@ var (
 
 // maskedEnd stands for {{ end }}, which shows that a template chooses among the parts of a script.
 // maskedAction starts the name that stands for any other action.
-const maskedEnd, maskedAction = "$__end", "$_0"
+const (
+	maskedEnd    = "$__end"
+	maskedAction = "$_0"
+)
+
+// These limit the time spent on the search for valid values.
+const (
+	// maxValues is the most values that are tried for one field.
+	maxValues = 200
+	// maxSearchSize limits the number of blanks times the size of the object in bytes.
+	maxSearchSize = 1 << 20
+)
 
 // withoutBraces parses a document again with its placeholders written as $NAME, because their braces
-// may be what breaks YAML. The result has no Node if that fails, or if the structure is a template.
+// may be what breaks YAML. The result has no Node if that fails, if the document is very long, or if a
+// template adds or removes lines.
 func withoutBraces(v document.Value) document.Value {
-	if len(v.Head()) == len(v.Data) && !structure.Match(v.Data) {
-		v.Node = document.Parse(placeholder.ReplaceAllFunc(v.Data, func(text []byte) []byte {
-			if text[len(text)-1] != '}' {
-				return text
-			} else if nameFor(string(text)) == "end" {
-				return []byte(maskedEnd)
-			} else if text[len(text)-2] == '}' {
-				return []byte(maskedAction + nameFor(string(text)))
-			}
-			return []byte("$" + nameFor(string(text)))
-		}), v.Line)
+	isTooLong := len(v.Data) > len(v.Head())
+	if isTooLong || structure.Match(v.Data) {
+		return v
 	}
+	text := placeholder.ReplaceAllStringFunc(string(v.Data), mask)
+	v.Node = document.Parse([]byte(text), v.Line)
 	return v
 }
 
-// nameFor returns a valid name that resembles a placeholder.
+// mask rewrites a placeholder without braces. For example, ${TAG} becomes $TAG, and {{ .tag }} becomes
+// maskedAction followed by "tag".
+func mask(text string) string {
+	if !strings.HasSuffix(text, "}") {
+		return text
+	}
+	name := nameFor(text)
+	switch {
+	case name == "end":
+		return maskedEnd
+	case strings.HasSuffix(text, "}}"):
+		return maskedAction + name
+	}
+	return "$" + name
+}
+
+// unmask shows the masked actions in text as $NAME, for messages.
+func unmask(text string) string { return strings.ReplaceAll(text, maskedAction, "$") }
+
+// nameFor returns a valid name that resembles a placeholder: its letters and digits, from the first
+// letter on. It returns "x" if the placeholder has no letter.
 func nameFor(text string) string {
-	return cmp.Or(strings.TrimLeft(nonWord.ReplaceAllString(text, ""), "0123456789"), "x")
+	name := nonWord.ReplaceAllString(text, "")
+	name = strings.TrimLeft(name, "0123456789")
+	if name == "" {
+		return "x"
+	}
+	return name
+}
+
+// readWithPlaceholders reads a Job or CronJob that has placeholders, and reports false for any other
+// object. It gives the placeholders the values with which the object has the fewest errors, so the
+// errors that remain do not depend on them.
+func (s *session) readWithPlaceholders(n *document.Node) bool {
+	kind := jobKindOf(n)
+	if kind == nil || markedAs(n) != "" {
+		return false
+	}
+	name := unmask(describe(n)) // before its placeholders are replaced
+	f := filler{values: slices.Clone(usualValues)}
+	f.fill(known()[kind.known], n, "")
+	if len(f.blanks) == 0 {
+		return false
+	}
+
+	before := s.progress()
+	s.readFilled(kind, n, &f)
+	s.dropErrorsOfBlanks(before, &f, name)
+	isAccepted := len(s.entries) > before.entries
+	hasErrors := len(s.errs) > before.errs
+	if isAccepted {
+		f.annotate(s.entries[before.entries].object)
+	} else if !hasErrors { // only the placeholders are in the way
+		s.leaveOut(ReasonPlaceholder, f.blanks[0].node.Line, document.Value{Line: n.Line, Node: n})
+	}
+	return true
+}
+
+// jobKindOf returns how to decode n if it is a Job or CronJob, and nil otherwise. If the apiVersion is
+// a placeholder, it assumes batch/v1.
+func jobKindOf(n *document.Node) *readable {
+	what := groupVersionKind{apiVersion: n.GetText("apiVersion"), kind: n.GetText("kind")}
+	if placeholder.MatchString(what.apiVersion) {
+		what.apiVersion = job.APIVersion
+	}
+	if what.kind == pod.Kind {
+		return nil
+	}
+	return readableOf(what)
+}
+
+// readFilled reads the object n, whose placeholders f has replaced with first guesses. It first
+// searches for better values. It reads nothing if a placeholder hides an essential field.
+func (s *session) readFilled(kind *readable, n *document.Node, f *filler) {
+	isMalformed := len(check(known()[kind.known], n)) > 0
+	if isMalformed {
+		s.object(kind, n) // this reports the unknown fields and wrong types
+		return
+	}
+	if slices.ContainsFunc(f.blanks, blank.isEssential) {
+		return
+	}
+	if len(f.blanks)*len(n.JSON()) < maxSearchSize {
+		f.search(func() int { return s.countErrors(kind, n) })
+	}
+	s.object(kind, n)
+}
+
+// countErrors returns how many errors reading the object n gives. It leaves the session as it was.
+func (s *session) countErrors(kind *readable, n *document.Node) int {
+	before := s.progress()
+	s.object(kind, n)
+	count := s.reported - before.reported
+	s.undo(before)
+	return count
+}
+
+// dropErrorsOfBlanks removes, from the errors since the checkpoint before, those about a value that f
+// has filled in. The other errors get name as the name of their object.
+func (s *session) dropErrorsOfBlanks(before progress, f *filler, name string) {
+	errs := s.errorsSince(before, Place{File: s.file})
+	s.errs = s.errs[:before.errs]
+	for _, e := range errs {
+		isAboutValue := e.Reason != ReasonUnknownField
+		if isAboutValue && f.covers(e.Field) {
+			continue
+		}
+		e.Object = name
+		s.errs = append(s.errs, e)
+	}
 }
 
 // A blank is a field whose value has a placeholder.
 type blank struct {
-	path, written string
-	typ           *knownType
-	node          *document.Node
+	path    string
+	written string // the value with its placeholder
+	typ     *knownType
+	node    *document.Node
 }
+
+// isEssential reports whether the Job cannot be checked without the field's value.
+func (b blank) isEssential() bool { return essential.MatchString(b.path) }
 
 // A filler replaces the placeholders of one object.
 type filler struct {
@@ -75,115 +192,148 @@ type filler struct {
 	values []string // the values to try: usualValues, and the values of other fields, such as a volume's name
 }
 
-// aroundPlaceholders reads a Job or CronJob that has placeholders, and reports false for any other
-// object. It gives them the values with which the object has the fewest errors, so the errors that
-// remain do not depend on them.
-func (s *session) aroundPlaceholders(n *document.Node) bool {
-	kind := readableOf(groupVersionKind{n.GetText("apiVersion"), n.GetText("kind")})
-	if placeholder.MatchString(n.GetText("apiVersion")) {
-		kind = readableOf(groupVersionKind{job.APIVersion, n.GetText("kind")})
-	}
-	if kind == nil || kind.kind == pod.Kind || markedAs(n) != "" {
-		return false
-	}
-	before, object, f := s.progress(), strings.ReplaceAll(describe(n), maskedAction, "$"), filler{values: slices.Clone(usualValues)}
-	if f.fill(known()[kind.known], n, ""); len(f.blanks) == 0 {
-		return false
-	}
-	written := map[string]string{}
+// covers reports whether the field at path is a blank, or is inside one.
+func (f *filler) covers(path string) bool {
+	// A map key may be written as [key] or as .key. The final dot keeps "name" from matching "namespace".
+	normalize := func(path string) string { return dotted.Replace(path) + "." }
 	for _, b := range f.blanks {
-		written[b.path] = strings.ReplaceAll(b.written, maskedAction, "$")
-	}
-	isMalformed := len(check(known()[kind.known], n)) > 0
-	if isMalformed || !slices.ContainsFunc(f.blanks, func(b blank) bool { return essential.MatchString(b.path) }) {
-		if !isMalformed && len(f.blanks)*len(n.JSON()) < 1<<20 { // the product bounds the time
-			f.search(func() int {
-				defer s.undo(before)
-				s.object(kind, n)
-				return s.reported - before.reported
-			})
-		}
-		s.object(kind, n)
-	}
-	found := Locate(errors.Join(s.errs[before.errs:]...), Place{File: s.file})
-	s.errs = s.errs[:before.errs]
-	for _, e := range found {
-		hides := func(b blank) bool { return strings.HasPrefix(dotted.Replace(e.Field)+".", dotted.Replace(b.path)+".") }
-		if e.Reason == ReasonUnknownField || !slices.ContainsFunc(f.blanks, hides) {
-			e.Object, s.errs = object, append(s.errs, e)
-		}
-	}
-	if len(s.entries) > before.entries {
-		text, _ := json.Marshal(written) // strings can always be encoded
-		field.Put(&s.entries[before.entries].object.GetObjectMeta().Annotations, placeholders.Annotation, string(text))
-	} else if len(s.errs) == before.errs {
-		s.leaveOut(ReasonPlaceholder, f.blanks[0].node.Line, document.Value{Line: n.Line, Node: n})
-	}
-	return true
-}
-
-// fill replaces the placeholders in n, which has the type t, with first guesses.
-func (f *filler) fill(t *knownType, n *document.Node, path string) {
-	for i, item := range n.Items {
-		f.fill(cmp.Or(t.elem, t), item, path+"["+strconv.Itoa(i)+"]")
-	}
-	n.Fields = slices.DeleteFunc(n.Fields, func(field document.Field) bool {
-		if placeholder.MatchString(field.Name) {
-			f.blanks = append(f.blanks, blank{path, field.Name, t, &document.Node{Line: field.Line}})
-			return true
-		}
-		f.fill(cmp.Or(t.fields[field.Name].typ, t.elem, known()["string"]), field.Value, join(path, field.Name))
-		return false
-	})
-	b := blank{path, n.Value, t, n}
-	switch {
-	case freeText.MatchString(path) && (structure.MatchString(n.Value) || strings.Contains(n.Value, maskedEnd)):
-		n.Value = "$script"
-	case freeText.MatchString(path):
-		n.Value = masked.ReplaceAllString(n.Value, "{{ .$1 }}") // not a variable of the shell
-		return
-	case !placeholder.MatchString(n.Value):
-		if len(f.values) < 200 && !slices.Contains(f.values, n.Value) {
-			f.values = append(f.values, n.Value)
-		}
-		return
-	case !b.set(strings.ToLower(placeholder.ReplaceAllStringFunc(n.Value, nameFor))) && !b.set("1") && !b.set("false"):
-		b.set("")
-	}
-	f.blanks = append(f.blanks, b)
-}
-
-// set gives the field a value, or null for "". It reports false if the value has the wrong type.
-func (b blank) set(value string) bool {
-	kinds := []document.Kind{document.Text, document.Number}
-	if value == "" && b.path != "metadata.name" { // without a name, nothing else is validated
-		kinds = []document.Kind{document.Null}
-	} else if value == "true" || value == "false" {
-		kinds = append(kinds, document.Boolean)
-	}
-	for _, kind := range kinds {
-		if n := (document.Node{Kind: kind, Line: b.node.Line, Value: value}); len(check(b.typ, &n)) == 0 && (kind == document.Null || value != "") {
-			*b.node = n
+		if strings.HasPrefix(normalize(path), normalize(b.path)) {
 			return true
 		}
 	}
 	return false
 }
 
-// search changes the blanks, one at a time, as long as that removes errors.
+// annotate adds the annotation that tells package lint which fields of o were placeholders.
+func (f *filler) annotate(o jobsim.Object) {
+	written := map[string]string{}
+	for _, b := range f.blanks {
+		written[b.path] = unmask(b.written)
+	}
+	text, _ := json.Marshal(written) // strings can always be encoded
+	field.Put(&o.GetObjectMeta().Annotations, placeholders.Annotation, string(text))
+}
+
+// fill replaces the placeholders in n with first guesses, and records them as blanks. n has the type t,
+// and is at the given path.
+func (f *filler) fill(t *knownType, n *document.Node, path string) {
+	itemType := cmp.Or(t.elem, t) // t has no elem if the manifest has a list where none belongs
+	for i, item := range n.Items {
+		f.fill(itemType, item, path+"["+strconv.Itoa(i)+"]")
+	}
+	f.fillFields(t, n, path)
+	if freeText.MatchString(path) {
+		f.fillFreeText(t, n, path)
+	} else {
+		f.fillValue(t, n, path)
+	}
+}
+
+// fillFields calls fill for each field of n. It removes each field whose name is a placeholder, and
+// records n itself as a blank for it.
+func (f *filler) fillFields(t *knownType, n *document.Node, path string) {
+	var kept []document.Field
+	for _, member := range n.Fields {
+		if placeholder.MatchString(member.Name) {
+			detached := &document.Node{Line: member.Line} // so that the search cannot change n
+			f.blanks = append(f.blanks, blank{path: path, written: member.Name, typ: t, node: detached})
+			continue
+		}
+		// The member is a field of a struct, a value of a map, or unknown.
+		memberType := cmp.Or(t.fields[member.Name].typ, t.elem, known()["string"])
+		f.fill(memberType, member.Value, join(path, member.Name))
+		kept = append(kept, member)
+	}
+	n.Fields = kept
+}
+
+// fillFreeText handles a command, an argument or the value of an environment variable. Such a text is
+// a blank only if a template chooses among its parts.
+func (f *filler) fillFreeText(t *knownType, n *document.Node, path string) {
+	hasBranches := structure.MatchString(n.Value) || strings.Contains(n.Value, maskedEnd)
+	if hasBranches {
+		f.blanks = append(f.blanks, blank{path: path, written: n.Value, typ: t, node: n})
+		n.Value = "$script" // a command that tells nothing
+		return
+	}
+	// Give masked actions their braces back, so that they are not taken for variables of the shell.
+	n.Value = masked.ReplaceAllString(n.Value, "{{ .$1 }}")
+}
+
+// fillValue replaces the value of n with a first guess if it has a placeholder. Otherwise it keeps the
+// value as one to try for the blanks.
+func (f *filler) fillValue(t *knownType, n *document.Node, path string) {
+	if !placeholder.MatchString(n.Value) {
+		if len(f.values) < maxValues && !slices.Contains(f.values, n.Value) {
+			f.values = append(f.values, n.Value)
+		}
+		return
+	}
+	b := blank{path: path, written: n.Value, typ: t, node: n}
+	f.blanks = append(f.blanks, b)
+	asName := strings.ToLower(placeholder.ReplaceAllStringFunc(n.Value, nameFor))
+	for _, guess := range []string{asName, "1", "false", ""} { // a string, a number, a boolean, null
+		if b.set(guess) {
+			return
+		}
+	}
+}
+
+// set gives the field a value, or null for "". It reports false, and changes nothing, if the field
+// cannot have the value.
+func (b blank) set(value string) bool {
+	if value == "" && b.path == "metadata.name" {
+		return false // without a name, nothing else is validated
+	}
+	for _, kind := range kindsFor(value) {
+		candidate := document.Node{Kind: kind, Line: b.node.Line, Value: value}
+		if len(check(b.typ, &candidate)) == 0 {
+			*b.node = candidate
+			return true
+		}
+	}
+	return false
+}
+
+// kindsFor returns the JSON types to try for a value, in order.
+func kindsFor(value string) []document.Kind {
+	switch value {
+	case "":
+		return []document.Kind{document.Null}
+	case "true", "false":
+		return []document.Kind{document.Text, document.Number, document.Boolean}
+	}
+	return []document.Kind{document.Text, document.Number}
+}
+
+// search changes the blanks, one at a time, as long as that removes errors. It tries the usual values
+// in all blanks first, and then also the values of the object's other fields.
 func (f *filler) search(countErrors func() int) {
 	fewest := countErrors()
 	for _, values := range [][]string{usualValues, f.values} {
 		for _, b := range f.blanks {
-			best := *b.node
-			for _, value := range values {
-				if fewest > 0 && b.set(value) {
-					if count := countErrors(); count < fewest {
-						fewest, best = count, *b.node
-					}
-				}
-			}
-			*b.node = best
+			fewest = b.setBest(values, fewest, countErrors)
 		}
 	}
+}
+
+// setBest gives the field the first of the values with which the object has the fewest errors, and
+// returns their number. current is the number of errors now. The field keeps its value if none is better.
+func (b blank) setBest(values []string, current int, countErrors func() int) (fewest int) {
+	fewest = current
+	best := *b.node
+	for _, value := range values {
+		if fewest == 0 {
+			break
+		}
+		if !b.set(value) {
+			continue
+		}
+		if count := countErrors(); count < fewest {
+			fewest = count
+			best = *b.node
+		}
+	}
+	*b.node = best
+	return fewest
 }

@@ -15,18 +15,16 @@ import (
 // policy decodes a policy document, such as a ResourceQuota, into the empty object o and adds it to
 // the result.
 func (s *session) policy(o policy.Object, n *document.Node) {
-	if meta := n.Get("metadata"); s.Lint && meta != nil && placeholder.Match(n.JSON()) {
-		*meta = *meta.Without("labels", "annotations")
-		if placeholder.Match(n.JSON()) {
-			s.leaveOut(ReasonPlaceholder, n.Line, document.Value{Node: n})
-			return
-		}
+	if s.Lint && dependsOnPlaceholder(n) {
+		s.leaveOut(ReasonPlaceholder, n.Line, document.Value{Node: n})
+		return
 	}
 	if findings := check(known()["v1."+o.APIResource().Kind], n); len(findings) > 0 {
 		s.failObject(n, findings...)
 		return
 	}
-	kept := new(pruner).prune(withoutServerManaged(n).Without("status"), reflect.TypeOf(o), "")
+	written := withoutServerManaged(n).Without("status")
+	kept := new(pruner).prune(written, reflect.TypeOf(o), "")
 	if err := json.Unmarshal(kept.JSON(), o); err != nil {
 		s.failObject(n, finding{line: n.Line, reason: ReasonWrongType, text: err.Error()})
 		return
@@ -36,12 +34,31 @@ func (s *session) policy(o policy.Object, n *document.Node) {
 		s.wrong(s.refusal(err, place, n))
 		return
 	}
+	s.addPolicy(o, place, n)
+}
+
+// dependsOnPlaceholder reports whether the policy n has a placeholder outside its labels and
+// annotations. If n has any placeholder, it removes those two fields, which do not affect a policy.
+func dependsOnPlaceholder(n *document.Node) bool {
+	meta := n.Get("metadata")
+	if meta == nil || !placeholder.Match(n.JSON()) {
+		return false
+	}
+	*meta = *meta.Without("labels", "annotations")
+	return placeholder.Match(n.JSON())
+}
+
+// addPolicy adds the valid policy o, which was decoded from n, to the result. It replaces an earlier
+// policy with the same key, and refuses a second default PriorityClass.
+func (s *session) addPolicy(o policy.Object, place Place, n *document.Node) {
 	key := policyKey{identity: policyID(o)}
 	if s.Lint && key.namespace != "" {
-		key.namespace, key.dir = s.namespaceOf(o), filepath.Dir(s.file)
+		key.namespace = s.namespaceOf(o)
+		key.dir = filepath.Dir(s.file)
 	}
-	if i, ok := s.policies[key]; ok {
-		s.result.Policies[i], s.result.PolicyPlaces[i] = nil, Place{}
+	if earlier, ok := s.policies[key]; ok {
+		s.result.Policies[earlier] = nil // a gap, so that the other indexes stay valid
+		s.result.PolicyPlaces[earlier] = Place{}
 		if !s.Independent {
 			s.result.Warnings = append(s.result.Warnings, Warning{Place: place, Text: "replaces an earlier object of the same name"})
 		}
@@ -53,18 +70,29 @@ func (s *session) policy(o policy.Object, n *document.Node) {
 		return
 	}
 	s.policies[key] = len(s.result.Policies)
-	s.result.Policies, s.result.PolicyPlaces = append(s.result.Policies, o), append(s.result.PolicyPlaces, place)
-	if q, ok := o.(*policy.ResourceQuota); ok && (len(q.Spec.Scopes) > 0 || q.Spec.ScopeSelector != "") {
-		path := "spec.scopes"
-		if len(q.Spec.Scopes) == 0 {
-			path = "spec.scopeSelector"
-		}
-		warning := s.notSimulated(n, path, "this quota can refuse the pods in its scope; jobsim does not enforce it")
-		if s.Lint {
-			s.markers = append(s.markers, namespaceMarker{namespace: key.namespace, value: path, warning: warning})
-		} else {
-			s.result.Warnings = append(s.result.Warnings, warning)
-		}
+	s.result.Policies = append(s.result.Policies, o)
+	s.result.PolicyPlaces = append(s.result.PolicyPlaces, place)
+	if quota, ok := o.(*policy.ResourceQuota); ok {
+		s.warnOfScopes(quota, key.namespace, n)
+	}
+}
+
+// warnOfScopes warns that a quota with scopes is not enforced. n is the quota's manifest.
+func (s *session) warnOfScopes(quota *policy.ResourceQuota, namespace string, n *document.Node) {
+	var path string
+	switch {
+	case len(quota.Spec.Scopes) > 0:
+		path = "spec.scopes"
+	case quota.Spec.ScopeSelector != "":
+		path = "spec.scopeSelector"
+	default:
+		return
+	}
+	warning := s.notSimulated(n, path, "this quota can refuse the pods in its scope; jobsim does not enforce it")
+	if s.Lint { // lint warns later, and only if the namespace has a Job
+		s.markers = append(s.markers, namespaceMarker{namespace: namespace, value: path, warning: warning})
+	} else {
+		s.result.Warnings = append(s.result.Warnings, warning)
 	}
 }
 

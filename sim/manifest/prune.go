@@ -20,7 +20,8 @@ type pruner struct {
 
 // warn adds a warning about one field. The text continues a sentence that begins with the path.
 func (p *pruner) warn(line int, path, text string, reason Reason) {
-	p.warnings = append(p.warnings, Warning{Place{p.object.File, line, p.object.Object, path}, path + " " + text, reason})
+	place := Place{File: p.object.File, Line: line, Object: p.object.Object, Field: path}
+	p.warnings = append(p.warnings, Warning{Place: place, Text: path + " " + text, Reason: reason})
 }
 
 // prune returns n without the fields that t lacks, and without nulls and empty lists and maps.
@@ -43,20 +44,26 @@ func (p *pruner) prune(n *document.Node, t reflect.Type, path string) *document.
 	return n
 }
 
+// fields returns the fields of an object that have a type in types and are not empty, each pruned in
+// turn. It warns about each other field that has a value. path is the path of the object.
 func (p *pruner) fields(fields []document.Field, types map[string]reflect.Type, path string) []document.Field {
 	var kept []document.Field
 	for _, f := range fields {
-		path := join(path, f.Name)
-		t, ok := types[f.Name]
-		switch {
-		case f.Value.Kind == document.Null:
-		case ok && f.Value.IsEmpty() && (t.Kind() == reflect.Slice || t.Kind() == reflect.Map):
-		case ok:
-			f.Value = p.prune(f.Value, t, path)
-			kept = append(kept, f)
-		case !f.Value.IsEmpty() && !slices.Contains(serverManaged, f.Name):
-			p.warn(f.Line, path, "is known to Kubernetes but not simulated; left out", ReasonNotSimulated)
+		fieldPath := join(path, f.Name)
+		t, isSimulated := types[f.Name]
+		if !isSimulated {
+			if !f.Value.IsEmpty() && !slices.Contains(serverManaged, f.Name) {
+				p.warn(f.Line, fieldPath, "is known to Kubernetes but not simulated; left out", ReasonNotSimulated)
+			}
+			continue
 		}
+		isCollection := t.Kind() == reflect.Slice || t.Kind() == reflect.Map
+		isEmptyCollection := isCollection && f.Value.IsEmpty()
+		if f.Value.Kind == document.Null || isEmptyCollection {
+			continue
+		}
+		f.Value = p.prune(f.Value, t, fieldPath)
+		kept = append(kept, f)
 	}
 	return kept
 }

@@ -41,18 +41,6 @@ type session struct {
 	current   *inventory.Object
 }
 
-// skippedObject is the position and kind of an object that is not simulated.
-type skippedObject struct {
-	Place
-	kind string
-}
-
-// unknownObject is an object of an unknown kind, with the error to report if it cannot be skipped.
-type unknownObject struct {
-	err  *Error
-	kind string
-}
-
 // entry is a decoded Kubernetes object, with its position in the input.
 type entry struct {
 	object jobsim.Object
@@ -87,41 +75,6 @@ func (s *session) nothingRead(sources []Source) {
 	s.fail(0, ReasonNoObjects, "no objects passed to apply", supportedKindsHint(readables))
 }
 
-// skippedNamed is the most skipped objects that a warning lists by name. If there are more, it
-// lists only their kinds.
-const skippedNamed = 6
-
-// warnOfSkipped adds one warning for all objects that were skipped.
-func (s *session) warnOfSkipped() {
-	if len(s.skipped) == 0 || s.Lint {
-		return
-	}
-	if len(s.skipped) > skippedNamed {
-		var kinds []string
-		for _, o := range s.skipped {
-			kind, _, _ := strings.Cut(strings.TrimSpace(o.kind), " ") // an invalid kind may have several words
-			kinds = append(kinds, legible.Line(kind))
-		}
-		slices.Sort(kinds)
-		list := strings.Join(legible.Items(slices.Compact(kinds), skippedNamed), ", ")
-		text := fmt.Sprintf("%d objects of other kinds (%s): not simulated; skipped", len(s.skipped), list)
-		s.result.Warnings = append(s.result.Warnings, Warning{Text: text})
-		return
-	}
-	first := s.skipped[0]
-	names := make([]string, len(s.skipped))
-	for i, place := range s.skipped {
-		names[i] = legible.Line(place.Object)
-		if place.File != first.File {
-			names[i] += " (" + document.Position(place.File, place.Line) + ")"
-		}
-	}
-	s.result.Warnings = append(s.result.Warnings, Warning{
-		Place: Place{File: first.File, Line: first.Line},
-		Text:  strings.Join(names, ", ") + ": not simulated; skipped",
-	})
-}
-
 // enoughErrors is the total number of errors after which reading stops.
 const enoughErrors = legible.MaxItems
 
@@ -134,16 +87,8 @@ func (s *session) source(source Source) {
 			return
 		}
 		before := s.progress()
-		if err != nil && s.Lint {
-			if v := withoutBraces(err.Document); v.Node != nil && (holdsJob(v) || apikinds.Has(v.Node.GetText("apiVersion"), v.Node.GetText("kind"))) {
-				value, err = v, nil
-			}
-		}
 		if err != nil {
-			s.fail(err.Line, ReasonSyntax, err.Err.Error(), "")
-			if value = err.Document; value.Data == nil {
-				value = document.Value{Line: 1, Data: source.Data}
-			}
+			value = s.unparsed(err, source)
 		} else {
 			s.document(value)
 		}
@@ -154,21 +99,50 @@ func (s *session) source(source Source) {
 	}
 }
 
+// unparsed handles a document with a syntax error, and returns that document. Lint reads it anyway if
+// only the braces of placeholders are at fault. Otherwise unparsed records the error.
+func (s *session) unparsed(err *document.SyntaxError, source Source) document.Value {
+	if s.Lint {
+		repaired := withoutBraces(err.Document)
+		if repaired.Node != nil && isKubernetesObject(repaired) {
+			s.document(repaired)
+			return repaired
+		}
+	}
+	s.fail(err.Line, ReasonSyntax, err.Err.Error(), "")
+	if err.Document.Data == nil { // the error concerns the whole file
+		return document.Value{Line: 1, Data: source.Data}
+	}
+	return err.Document
+}
+
+// isKubernetesObject reports whether a parsed document holds a Job, or has a kind of Kubernetes itself.
+func isKubernetesObject(v document.Value) bool {
+	return holdsJob(v) || apikinds.Has(v.Node.GetText("apiVersion"), v.Node.GetText("kind"))
+}
+
 // document reads one YAML or JSON document. It warns about duplicate keys only if the object is
 // kept, or if a second "kind" key hides the first.
 func (s *session) document(v document.Value) {
-	duplicates, before := v.Node.DropDuplicates(), len(s.entries)
+	duplicates := v.Node.DropDuplicates()
+	entriesBefore := len(s.entries)
 	s.value(v)
-	place := Place{File: s.file, Object: describe(v.Node)}
-	if i := slices.IndexFunc(duplicates, func(d document.Duplicate) bool { return d.Path == "kind" }); i >= 0 {
-		place.Line = duplicates[i].Line
-		text := `duplicate field "kind": only the last object is read; is a --- missing before it?`
-		s.result.Warnings = append(s.result.Warnings, Warning{place, text, ReasonDuplicateField})
-	} else if len(s.entries) > before {
+	isKept := len(s.entries) > entriesBefore
+
+	name := describe(v.Node)
+	warn := func(line int, text string) {
+		place := Place{File: s.file, Line: line, Object: name}
+		s.result.Warnings = append(s.result.Warnings, Warning{Place: place, Text: text, Reason: ReasonDuplicateField})
+	}
+	for _, d := range duplicates {
+		if d.Path == "kind" {
+			warn(d.Line, `duplicate field "kind": only the last object is read; is a --- missing before it?`)
+			return
+		}
+	}
+	if isKept {
 		for _, d := range duplicates {
-			place.Line = d.Line
-			text := fmt.Sprintf("duplicate field %q: the last value is used", d.Path)
-			s.result.Warnings = append(s.result.Warnings, Warning{place, text, ReasonDuplicateField})
+			warn(d.Line, fmt.Sprintf("duplicate field %q: the last value is used", d.Path))
 		}
 	}
 }
@@ -189,19 +163,23 @@ func (s *session) value(v document.Value) {
 		return
 	}
 	s.current = s.inventory.Add(s.file, v)
-	if s.Lint && s.aroundPlaceholders(v.Node) {
+	if s.Lint && s.readWithPlaceholders(v.Node) {
 		return
 	}
-	if hiddenKind.MatchString(v.Node.GetText("kind")) && holdsJob(v) {
+	isJobWithHiddenKind := hiddenKind.MatchString(v.Node.GetText("kind")) && holdsJob(v)
+	if isJobWithHiddenKind {
 		s.leaveOut(ReasonPlaceholder, v.Node.LineOf("kind"), v)
 		return
 	}
-	what, ok := s.whatIs(v.Node)
-	if !ok {
-		return
+	if what, ok := s.whatIs(v.Node); ok {
+		s.readByKind(what, v)
 	}
+}
+
+// readByKind passes an object to the method that reads objects of its apiVersion and kind.
+func (s *session) readByKind(what groupVersionKind, v document.Value) {
 	if strings.HasPrefix(what.apiVersion, ownGroup) {
-		s.ownDocument(Raw{s.file, v.Line, what.apiVersion, what.kind, v.Data})
+		s.ownDocument(Raw{File: s.file, Line: v.Line, APIVersion: what.apiVersion, Kind: what.kind, Data: v.Data})
 		return
 	}
 	if listType, ok := lists[what]; ok {
@@ -212,63 +190,18 @@ func (s *session) value(v document.Value) {
 		s.policy(o, v.Node)
 		return
 	}
-	if what == (groupVersionKind{"v1", "Namespace"}) {
+	if what == (groupVersionKind{apiVersion: "v1", kind: "Namespace"}) {
 		s.noteNamespace(v.Node)
 	}
 	s.noteNeighbor(what, v.Node)
-	if s.Lint && s.JobTemplates && s.readEmbedded(what, v) {
+	wantsTemplates := s.Lint && s.JobTemplates
+	if wantsTemplates && s.readEmbedded(what, v) {
 		return
 	}
-	kind := readableOf(what)
-	if kind == nil && s.Lint && !isMistyped(what) && (wrapsJob(v.Node) || releasesJob(v.Node)) {
-		s.skipJob(ReasonUnknownKind, v.Line)
-		if releasesJob(v.Node) {
-			return
-		}
-	}
-	template := ""
-	if kind == nil && !apikinds.Has(what.apiVersion, what.kind) && !isMistyped(what) {
-		template = templateHint(v.Node)
-	}
-	if template != "" {
-		s.result.Warnings = append(s.result.Warnings, Warning{Place: Place{File: s.file, Line: v.Line, Object: describe(v.Node)}, Text: template})
-	}
-	if kind == nil && (apikinds.Has(what.apiVersion, what.kind) || s.Optional[s.file] && !isMistyped(what)) {
-		s.skipped = append(s.skipped, skippedObject{Place{File: s.file, Line: v.Line, Object: describe(v.Node)}, what.kind})
-		return
-	}
-	if kind == nil {
-		unknown := &Error{
-			Place: Place{File: s.file, Line: v.Node.Line, Object: describe(v.Node)}, Reason: ReasonUnknownKind, Hint: cmp.Or(template, hintForKind(what)),
-			Text: fmt.Sprintf("no matches for kind %q in version %q", what.kind, what.apiVersion),
-		}
-		if isMistyped(what) {
-			s.wrong(unknown)
-		} else {
-			s.custom = append(s.custom, unknownObject{unknown, what.kind})
-		}
-		return
-	}
-	s.object(kind, v.Node)
-}
-
-// isMistyped reports whether an unsupported kind is probably a typo. That is the case if it is in
-// the batch group, or if it has the name of a supported kind and is not a custom resource.
-func isMistyped(what groupVersionKind) bool {
-	group, _, _ := strings.Cut(what.apiVersion, "/")
-	isCustom := strings.Contains(group, ".") && group != "batch.k8s.io"
-	return group == "batch" || !isCustom && slices.ContainsFunc(readables, func(r readable) bool { return strings.EqualFold(r.kind, what.kind) })
-}
-
-// skipCustom skips objects of unknown kinds, such as custom resources. If the input has no other
-// objects, it reports them as errors: the file is not for jobsim, or an API group is mistyped.
-func (s *session) skipCustom() {
-	for _, unknown := range s.custom {
-		if len(s.entries)+len(s.result.Policies)+len(s.result.Invalid) > 0 {
-			s.skipped = append(s.skipped, skippedObject{unknown.err.Place, unknown.kind})
-		} else if s.belowErrorLimit() {
-			s.wrong(unknown.err)
-		}
+	if kind := readableOf(what); kind != nil {
+		s.object(kind, v.Node)
+	} else {
+		s.otherKind(what, v)
 	}
 }
 
@@ -356,33 +289,46 @@ func (s *session) object(kind *readable, n *document.Node) {
 	s.accept(kind, object, place, n)
 }
 
-// accept adds a decoded object to the results if its name is valid and it passes Reader.Check.
+// accept adds a decoded object to the results if its name is valid. With Reader.Lint, the object must
+// also pass Reader.Check.
 func (s *session) accept(kind *readable, object jobsim.Object, place Place, n *document.Node) {
-	e := entry{object: object, origin: Origin{Place: place, APIVersion: kind.apiVersion, Kind: kind.kind}, exported: s.exported(n)}
-	e.origin.summary = hidden.New(s.current)
+	origin := Origin{Place: place, APIVersion: kind.apiVersion, Kind: kind.kind, summary: hidden.New(s.current)}
 	if s.Lint {
-		e.origin.node = n
+		origin.node = n
 	}
-	e.renewed = e.exported && renew(object)
+	e := entry{object: object, origin: origin, exported: s.exported(n)}
+	if e.exported {
+		e.renewed = renew(object)
+	}
 	meta := object.GetObjectMeta()
-	e.id = identity{kind.resource, cmp.Or(meta.Namespace, "default"), meta.Name}
+	e.id = identity{resource: kind.resource, namespace: cmp.Or(meta.Namespace, "default"), name: meta.Name}
 	if err := s.identify(kind, meta, e.id, place); err != nil {
 		s.wrong(err)
 		return
 	}
-	if s.Check != nil {
-		before := len(s.errs)
-		for _, err := range each(s.Check(object)) {
-			s.wrong(s.refusal(err, place, n))
-		}
-		if len(s.errs) > before && !s.KeepExports && hasGeneratedSelector(object) {
-			s.fail(n.LineOf("spec.selector"), ReasonRefused, "this selector was generated by a cluster", "remove spec.selector and the controller-uid labels, or keep metadata.uid so that the export runs as a new Job")
-		}
-		if len(s.errs) > before && s.Lint {
-			return
-		}
+	isValid := s.validate(object, place, n)
+	if isValid || !s.Lint { // without Lint, the errors fail the whole read
+		s.entries = append(s.entries, e)
 	}
-	s.entries = append(s.entries, e)
+}
+
+// validate records the errors that Reader.Check finds in an object, and reports whether there are none.
+func (s *session) validate(object jobsim.Object, place Place, n *document.Node) bool {
+	if s.Check == nil {
+		return true
+	}
+	errs := each(s.Check(object))
+	if len(errs) == 0 {
+		return true
+	}
+	for _, err := range errs {
+		s.wrong(s.refusal(err, place, n))
+	}
+	if !s.KeepExports && hasGeneratedSelector(object) {
+		s.fail(n.LineOf("spec.selector"), ReasonRefused, "this selector was generated by a cluster",
+			"remove spec.selector and the controller-uid labels, or keep metadata.uid so that the export runs as a new Job")
+	}
+	return false
 }
 
 // identify returns an error if an object has no name or duplicates an earlier object's name. An

@@ -32,8 +32,14 @@ type spot struct {
 
 // child returns the location of the named field within the object at s. t is that object's type.
 func (s *spot) child(t *knownType, name string) spot {
-	goType := t.name[strings.LastIndexByte(t.name, '.')+1:]
-	return spot{path: join(s.path, name), goPath: join(s.goPath, t.fields[name].goPath), goType: goType, typ: t, up: s}
+	packageEnd := strings.LastIndexByte(t.name, '.') // -1 if the name has no package
+	return spot{
+		path:   join(s.path, name),
+		goPath: join(s.goPath, t.fields[name].goPath),
+		goType: t.name[packageEnd+1:], // "Job" for "v1.Job"
+		typ:    t,
+		up:     s,
+	}
 }
 
 // key returns the location of a map value.

@@ -72,27 +72,27 @@ func onlyEndingIn(t *knownType, name string) string {
 	return found[0]
 }
 
-// outwards looks for the field in the objects around: backoffLimit, written
-// into the pod template, belongs to the Job's spec. It returns the path, or "".
+// outwards returns the path of the named field in the nearest enclosing object that has it, or "" if
+// there is none. For example, a backoffLimit in the pod template belongs in the Job's spec.
 func outwards(at *spot, name string) string {
 	for s := at.up; s != nil && s.typ != nil; s = s.up {
 		if has(s.typ, name) {
-			return join(s.up.path, name)
+			return join(s.up.path, name) // s.typ is the type of the object at s.up
 		}
 	}
 	return ""
 }
 
-// inwards looks for the field in the objects within, level by level, not in
-// lists: restartPolicy, written into the Job's spec, belongs to
-// spec.template.spec. It leaves the status out, which no user writes.
+// inwards returns the path of the named field in the nearest nested object that has it, or "" if there
+// is none. For example, a restartPolicy in the Job's spec belongs in spec.template.spec. It searches
+// level by level, and skips lists and the status.
 func inwards(at *spot, name string) string {
 	const levels = 3
 	type place struct {
 		path string
 		typ  *knownType
 	}
-	level := []place{{at.path, at.typ}}
+	level := []place{{path: at.path, typ: at.typ}}
 	for range levels {
 		var next []place
 		for _, p := range level {
@@ -105,7 +105,7 @@ func inwards(at *spot, name string) string {
 				if has(t, name) {
 					return join(path, name)
 				}
-				next = append(next, place{path, t})
+				next = append(next, place{path: path, typ: t})
 			}
 		}
 		level = next

@@ -2,7 +2,6 @@ package manifest
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"path/filepath"
 	"regexp"
@@ -54,8 +53,15 @@ var (
 // so that undo can discard the later ones.
 type progress struct{ errs, reported, entries, warnings int }
 
+// progress returns a checkpoint for undo.
 func (s *session) progress() progress {
-	return progress{len(s.errs), s.reported, len(s.entries), len(s.result.Warnings)}
+	return progress{errs: len(s.errs), reported: s.reported, entries: len(s.entries), warnings: len(s.result.Warnings)}
+}
+
+// errorsSince returns one Error for each problem that was recorded after the checkpoint p. An error
+// without a position gets the given place.
+func (s *session) errorsSince(p progress, place Place) []*Error {
+	return Locate(errors.Join(s.errs[p.errs:]...), place)
 }
 
 // undo discards the errors, objects and warnings that were collected after the checkpoint p.
@@ -63,8 +69,11 @@ func (s *session) undo(p progress) {
 	for _, e := range s.entries[p.entries:] {
 		delete(s.seen, e.id)
 	}
-	s.errs, s.reported, s.gaveUp = s.errs[:p.errs], p.reported, false
-	s.entries, s.result.Warnings = s.entries[:p.entries], s.result.Warnings[:p.warnings]
+	s.errs = s.errs[:p.errs]
+	s.reported = p.reported
+	s.gaveUp = false
+	s.entries = s.entries[:p.entries]
+	s.result.Warnings = s.result.Warnings[:p.warnings]
 }
 
 // triage handles a document that caused errors after the checkpoint p. If the document is not a
@@ -72,28 +81,47 @@ func (s *session) undo(p progress) {
 // doc.Node is nil if the document could not be parsed.
 func (s *session) triage(doc document.Value, p progress) {
 	doc.Data = doc.Head()
-	reason, line := markedAs(doc.Node), doc.Line
-	if reason == "" && (!s.Lint || doc.Node == nil || !holdsJob(doc)) { // lint has looked at a Job's placeholders
-		reason, line = templateLine(doc, s.errs[p.errs:])
-	}
-	if reason == "" && s.Optional[s.file] {
-		reason = s.foreign(doc, s.errs[p.errs])
-	}
+	reason, line := s.whyUnusable(doc, s.errs[p.errs:])
 	if reason == "" {
-		if hint := doc.SpaceHint(); hint != "" && doc.Node != nil { // a syntax error has the hint already
+		isParsed := doc.Node != nil // a syntax error has the hint already
+		if hint := doc.SpaceHint(); hint != "" && isParsed {
 			s.fail(0, ReasonSyntax, hint, "")
 		}
 		return
 	}
-	if s.Optional[s.file] || reason != ReasonPlaceholder {
+	// In a file that the user named, the errors show which field has the placeholder.
+	keepsErrors := reason == ReasonPlaceholder && !s.Optional[s.file]
+	if !keepsErrors {
 		s.undo(p)
 	}
 	s.leaveOut(reason, line, doc)
 }
 
+// whyUnusable returns why a document with the given errors is not a usable manifest, and the line that
+// shows it. The reason is "" if the document is a manifest with ordinary mistakes.
+func (s *session) whyUnusable(doc document.Value, errs []error) (Reason, int) {
+	if reason := markedAs(doc.Node); reason != "" {
+		return reason, doc.Line
+	}
+	// Lint has filled in the placeholders of a Job, so they did not cause its errors.
+	isParsedJob := doc.Node != nil && holdsJob(doc)
+	isFilledIn := s.Lint && isParsedJob
+	if !isFilledIn {
+		if reason, line := templateLine(doc, errs); reason != "" {
+			return reason, line
+		}
+	}
+	if s.Optional[s.file] {
+		return s.foreign(doc, errs[0]), 0 // the document is skipped, so no error needs a line
+	}
+	return "", 0
+}
+
 // leaveOut skips a document in an optional file. In another file, it records an error at the line.
 func (s *session) leaveOut(reason Reason, line int, doc document.Value) {
-	reason = cmp.Or(markedAs(doc.Node), reason)
+	if marked := markedAs(doc.Node); marked != "" {
+		reason = marked
+	}
 	switch {
 	case s.Optional[s.file]:
 		s.skip(reason, doc)
@@ -103,30 +131,44 @@ func (s *session) leaveOut(reason Reason, line int, doc document.Value) {
 		s.fail(line, reason, "this document is encrypted", "decrypt it first, with: sops decrypt FILE | jobsim run -f -")
 	case reason == ReasonPatch:
 		s.fail(line, reason, "this is a patch, not a manifest", "apply it first, with: kubectl kustomize DIR | jobsim run -f -")
-	case s.template != s.file:
+	case s.template != s.file: // a template is reported only once for each file
 		s.template = s.file
 		s.fail(line, reason, "this is a template, not a manifest", "render it first, for Helm with: helm template CHART | jobsim run -f -")
 	}
 }
 
-// skip adds the current file to Result.Skipped.
+// skip adds the current file to Result.Skipped, and records whether the skipped document has a Job.
 func (s *session) skip(reason Reason, doc document.Value) {
-	isNested := s.Lint && (doc.Node == nil && apikinds.JobInTemplate.Match(doc.Head()) || wrapsJob(doc.Node))
-	if holdsJob(doc) || isNested {
-		s.skipJob(reason, doc.Line)
-	} else {
-		s.skipJob(reason, 0)
+	hasJobInside := s.Lint && hasNestedJob(doc) // only lint reports such Jobs
+	jobLine := 0
+	if holdsJob(doc) || hasJobInside {
+		jobLine = doc.Line
 	}
+	s.skipJob(reason, jobLine)
+}
+
+// hasNestedJob reports whether a document, which may be unparsed, has a Job or CronJob at any depth.
+func hasNestedJob(doc document.Value) bool {
+	if doc.Node == nil {
+		return apikinds.JobInTemplate.Match(doc.Head())
+	}
+	return wrapsJob(doc.Node)
 }
 
 // skipJob adds the current file to Result.Skipped. line is where the skipped document with a Job
 // starts, or 0 if the document has no Job.
 func (s *session) skipJob(reason Reason, line int) {
-	if n := len(s.result.Skipped); n == 0 || s.result.Skipped[n-1].File != s.file {
-		s.result.Skipped = append(s.result.Skipped, Skip{File: s.file, Reason: reason})
+	count := len(s.result.Skipped)
+	isListed := count > 0 && s.result.Skipped[count-1].File == s.file
+	if !isListed {
+		s.result.Skipped = append(s.result.Skipped, Skip{File: s.file, Reason: reason, JobLine: line})
+		return
 	}
-	if last := &s.result.Skipped[len(s.result.Skipped)-1]; last.JobLine == 0 && line > 0 {
-		last.Reason, last.JobLine = reason, line
+	listed := &s.result.Skipped[count-1]
+	isFirstJob := listed.JobLine == 0 && line > 0
+	if isFirstJob { // its reason matters more than the reason of an earlier document
+		listed.Reason = reason
+		listed.JobLine = line
 	}
 }
 
@@ -135,16 +177,41 @@ func wrapsJob(n *document.Node) bool {
 	if n == nil { // an item of a list that has been read
 		return false
 	}
-	return n.Get("metadata") != nil && holdsJob(document.Value{Node: n}) && bytes.Contains(n.JSON(), []byte(`"containers"`)) ||
-		strings.Contains(n.Value, "restartPolicy") && apikinds.JobInTemplate.MatchString(n.Value) ||
-		slices.ContainsFunc(n.Items, wrapsJob) || slices.ContainsFunc(n.Fields, func(f document.Field) bool { return wrapsJob(f.Value) })
+	if isWholeJob(n) {
+		return true
+	}
+	isJobAsText := strings.Contains(n.Value, "restartPolicy") && apikinds.JobInTemplate.MatchString(n.Value)
+	if isJobAsText {
+		return true
+	}
+	for _, f := range n.Fields {
+		if wrapsJob(f.Value) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(n.Items, wrapsJob)
+}
+
+// isWholeJob reports whether n is a Job or CronJob with metadata and containers, rather than a
+// reference to one.
+func isWholeJob(n *document.Node) bool {
+	if n.Get("metadata") == nil || !holdsJob(document.Value{Node: n}) {
+		return false
+	}
+	return bytes.Contains(n.JSON(), []byte(`"containers"`))
 }
 
 // markedAs returns the reason to skip a document that has the keys of SOPS or of a strategic merge
 // patch, or "" if it has none.
 func markedAs(n *document.Node) Reason {
+	if n == nil {
+		return ""
+	}
+	isSingleObject := n.GetText("kind") != "" && n.Get("items") == nil
+	if !isSingleObject {
+		return ""
+	}
 	switch {
-	case n == nil || n.GetText("kind") == "" || n.Get("items") != nil:
 	case n.Get("sops") != nil:
 		return ReasonEncrypted
 	case patchKey.Match(n.JSON()):
@@ -156,30 +223,64 @@ func markedAs(n *document.Node) Reason {
 // holdsJob reports whether a document, which may be invalid, is a Job or CronJob or a list with one.
 func holdsJob(doc document.Value) bool {
 	n := doc.Node
-	if n == nil || n.Get("items") != nil && n.Get("apiVersion") != nil {
+	if n == nil {
 		return jobText.Match(doc.Head())
 	}
+	isList := n.Get("items") != nil && n.Get("apiVersion") != nil
+	if isList { // its items may have been freed, so only the text can tell
+		return jobText.Match(doc.Head())
+	}
+	if n.Get("metadata") == nil && n.Get("spec") == nil {
+		return false // n at most refers to an object
+	}
 	kind := n.GetText("kind")
-	isJob := kind == job.Kind || kind == cronjob.Kind || hiddenKind.MatchString(kind) && jobFields.Match(doc.Head())
-	return isJob && (n.Get("metadata") != nil || n.Get("spec") != nil)
+	if hiddenKind.MatchString(kind) {
+		return jobFields.Match(doc.Head())
+	}
+	return kind == job.Kind || kind == cronjob.Kind
 }
 
 // foreign returns the reason to skip an invalid document, or "" if the document is meant for jobsim
 // and its errors should be reported. first is its first error.
 func (s *session) foreign(doc document.Value, first error) Reason {
-	e, _ := errors.AsType[*Error](first)
-	hasKind := doc.Node != nil && (e == nil || e.Reason != ReasonNoKind)
-	isPod := doc.Node != nil && doc.Node.GetText("kind") == "Pod" || doc.Node == nil && podKind.Match(doc.Data)
-	isComplete := bytes.Contains(doc.Data, []byte("restartPolicy")) && bytes.Contains(doc.Data, []byte("image"))
 	switch {
-	case !hasKind && !isPod && !holdsJob(doc) && !ownVersion.Match(doc.Data):
+	case !isManifest(doc, first):
 		return ReasonNoKind
-	case doc.Node != nil && !isComplete && !s.Resources[s.file] && patchName.MatchString(filepath.ToSlash(s.file)):
+	case s.seemsToBePatch(doc):
 		return ReasonPatch
-	case isPod && s.Independent:
+	case s.Independent && isPodDocument(doc):
 		return ReasonRefused
 	}
 	return ""
+}
+
+// isManifest reports whether an invalid document has an apiVersion and a kind, or looks like an object
+// that jobsim reads. first is its first error.
+func isManifest(doc document.Value, first error) bool {
+	e, ok := errors.AsType[*Error](first)
+	lacksKind := ok && e.Reason == ReasonNoKind
+	if doc.Node != nil && !lacksKind {
+		return true
+	}
+	return isPodDocument(doc) || holdsJob(doc) || ownVersion.Match(doc.Data)
+}
+
+// isPodDocument reports whether a document, which may be unparsed, has the kind Pod.
+func isPodDocument(doc document.Value) bool {
+	if doc.Node == nil {
+		return podKind.Match(doc.Data)
+	}
+	return doc.Node.GetText("kind") == "Pod"
+}
+
+// seemsToBePatch reports whether a document is an incomplete manifest in a file that is named like a
+// patch. A file that a kustomization lists as a resource is not a patch.
+func (s *session) seemsToBePatch(doc document.Value) bool {
+	if doc.Node == nil || s.Resources[s.file] {
+		return false
+	}
+	isComplete := bytes.Contains(doc.Data, []byte("restartPolicy")) && bytes.Contains(doc.Data, []byte("image"))
+	return !isComplete && patchName.MatchString(filepath.ToSlash(s.file))
 }
 
 // templateLine detects errors caused by an unrendered template. It returns ReasonTemplate or
@@ -192,13 +293,14 @@ func templateLine(doc document.Value, errs []error) (Reason, int) {
 			}
 		}
 	}
-	wrong, number := errorLines(errs), doc.Line
+	wrong := errorLines(errs)
+	number := doc.Line
 	for line := range bytes.Lines(doc.Data) {
-		switch {
-		case !slices.Contains(wrong, number):
-		case anyAction.Match(line):
+		hasError := slices.Contains(wrong, number)
+		if hasError && anyAction.Match(line) {
 			return ReasonTemplate, number
-		case variableLine.Match(line):
+		}
+		if hasError && variableLine.Match(line) {
 			return ReasonPlaceholder, number
 		}
 		number++

@@ -64,8 +64,9 @@ func (c *checker) time(n *document.Node, at *spot) {
 
 // quantity checks a resource.Quantity, which takes a string or a number.
 func (c *checker) quantity(n *document.Node, at *spot) {
-	if _, err := pod.ParseQuantity(strings.TrimSpace(n.Value)); err != nil { // a list or an object has an empty Value
-		c.add(finding{n.Line, at.path, ReasonWrongType, at.path + ": " + err.Error(), ""})
+	text := strings.TrimSpace(n.Value) // empty, and so invalid, for a list or an object
+	if _, err := pod.ParseQuantity(text); err != nil {
+		c.add(finding{line: n.Line, field: at.path, reason: ReasonWrongType, text: at.path + ": " + err.Error()})
 	}
 }
 

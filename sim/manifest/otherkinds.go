@@ -1,0 +1,145 @@
+package manifest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/k8s/apikinds"
+	"github.com/jobsim/jobsim/internal/text/legible"
+)
+
+// skippedObject is the position and kind of an object that is not simulated.
+type skippedObject struct {
+	Place
+	kind string
+}
+
+// unknownObject is an object of an unknown kind, with the error to report if it cannot be skipped.
+type unknownObject struct {
+	err  *Error
+	kind string
+}
+
+// otherKind handles an object of a kind that jobsim does not simulate. It skips the object, reports it
+// as an error, or leaves that decision to skipCustom.
+func (s *session) otherKind(what groupVersionKind, v document.Value) {
+	isTypo := isMistyped(what)
+	if s.Lint && !isTypo {
+		if releasesJob(v.Node) {
+			s.skipJob(ReasonUnknownKind, v.Line)
+			return
+		}
+		if wrapsJob(v.Node) {
+			s.skipJob(ReasonUnknownKind, v.Line)
+		}
+	}
+
+	place := Place{File: s.file, Line: v.Line, Object: describe(v.Node)}
+	if apikinds.Has(what.apiVersion, what.kind) { // a kind of Kubernetes itself
+		s.skipped = append(s.skipped, skippedObject{Place: place, kind: what.kind})
+		return
+	}
+	if isTypo {
+		s.wrong(s.unknownKindError(what, v.Node))
+		return
+	}
+
+	// The object is probably a custom resource.
+	howToRun := templateHint(v.Node)
+	if howToRun != "" {
+		s.result.Warnings = append(s.result.Warnings, Warning{Place: place, Text: howToRun})
+	}
+	if s.Optional[s.file] {
+		s.skipped = append(s.skipped, skippedObject{Place: place, kind: what.kind})
+		return
+	}
+	err := s.unknownKindError(what, v.Node)
+	if howToRun != "" {
+		err.Hint = howToRun
+	}
+	s.custom = append(s.custom, unknownObject{err: err, kind: what.kind})
+}
+
+// unknownKindError returns the error that kubectl prints for the object n, whose kind no API serves.
+func (s *session) unknownKindError(what groupVersionKind, n *document.Node) *Error {
+	return &Error{
+		Place:  Place{File: s.file, Line: n.Line, Object: describe(n)},
+		Reason: ReasonUnknownKind,
+		Text:   fmt.Sprintf("no matches for kind %q in version %q", what.kind, what.apiVersion),
+		Hint:   hintForKind(what),
+	}
+}
+
+// isMistyped reports whether an unsupported kind is probably a typo. That is the case if it is in
+// the batch group, or if it has the name of a supported kind and is not a custom resource.
+func isMistyped(what groupVersionKind) bool {
+	group, _, _ := strings.Cut(what.apiVersion, "/")
+	isCustom := strings.Contains(group, ".") && group != "batch.k8s.io"
+	if isCustom {
+		return false
+	}
+	hasSupportedName := slices.ContainsFunc(readables, func(r readable) bool { return strings.EqualFold(r.kind, what.kind) })
+	return group == "batch" || hasSupportedName
+}
+
+// skipCustom skips objects of unknown kinds, such as custom resources. If the input has no other
+// objects, it reports them as errors: the file is not for jobsim, or an API group is mistyped.
+func (s *session) skipCustom() {
+	hasOtherObjects := len(s.entries) > 0 || len(s.result.Policies) > 0 || len(s.result.Invalid) > 0
+	for _, unknown := range s.custom {
+		if hasOtherObjects {
+			s.skipped = append(s.skipped, skippedObject{Place: unknown.err.Place, kind: unknown.kind})
+		} else if s.belowErrorLimit() {
+			s.wrong(unknown.err)
+		}
+	}
+}
+
+// skippedNamed is the most skipped objects that a warning lists by name. If there are more, it
+// lists only their kinds.
+const skippedNamed = 6
+
+// warnOfSkipped adds one warning for all objects that were skipped.
+func (s *session) warnOfSkipped() {
+	if len(s.skipped) == 0 || s.Lint {
+		return
+	}
+	var warning Warning
+	if len(s.skipped) > skippedNamed {
+		warning.Text = fmt.Sprintf("%d objects of other kinds (%s)", len(s.skipped), listKinds(s.skipped))
+	} else {
+		first := s.skipped[0]
+		warning.Place = Place{File: first.File, Line: first.Line}
+		warning.Text = listNames(s.skipped)
+	}
+	warning.Text += ": not simulated; skipped"
+	s.result.Warnings = append(s.result.Warnings, warning)
+}
+
+// listKinds lists the distinct kinds of the objects in alphabetical order, up to skippedNamed of them.
+func listKinds(objects []skippedObject) string {
+	var kinds []string
+	for _, o := range objects {
+		firstWord, _, _ := strings.Cut(strings.TrimSpace(o.kind), " ") // an invalid kind may have several words
+		kinds = append(kinds, legible.Line(firstWord))
+	}
+	slices.Sort(kinds)
+	kinds = slices.Compact(kinds)
+	return strings.Join(legible.Items(kinds, skippedNamed), ", ")
+}
+
+// listNames lists the objects by name. It adds the position of each object that is in another file
+// than the first.
+func listNames(objects []skippedObject) string {
+	var names []string
+	for _, o := range objects {
+		name := legible.Line(o.Object)
+		if o.File != objects[0].File {
+			name += " (" + document.Position(o.File, o.Line) + ")"
+		}
+		names = append(names, name)
+	}
+	return strings.Join(names, ", ")
+}
