@@ -5,7 +5,6 @@ package inventory
 import (
 	"path"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 
@@ -21,6 +20,7 @@ type Inventory struct {
 	// kustomizations holds the kustomizations by their folders.
 	kustomizations map[string]*kustomization
 
+	// The fields below are computed once, by index.
 	once     sync.Once
 	listedBy map[string][]*kustomization // by the path of a file or folder
 	mixed    map[string]bool             // the folders that define an object twice
@@ -32,8 +32,11 @@ func (inv *Inventory) Add(file string, v document.Value) *Object {
 	o := summarize(file, v)
 	o.inventory = inv
 	inv.objects = append(inv.objects, o)
+
 	spec := child(v.Node, "spec")
-	if groupKind(v.Node) == "kustomize.toolkit.fluxcd.io/Kustomization" && child(spec, "suspend").Value != "true" {
+	isFluxKustomization := groupKind(v.Node) == "kustomize.toolkit.fluxcd.io/Kustomization"
+	isSuspended := child(spec, "suspend").Value == "true"
+	if isFluxKustomization && !isSuspended {
 		inv.fluxPaths = append(inv.fluxPaths, path.Clean("/"+spec.GetText("path")))
 	}
 	return o
@@ -58,6 +61,7 @@ func (o *Object) Peers() []*Object {
 	return o.inventory.groups[o.group()]
 }
 
+// index fills the tables that are derived from the objects and kustomizations.
 func (inv *Inventory) index() {
 	inv.listedBy = map[string][]*kustomization{}
 	for _, k := range inv.kustomizations {
@@ -65,48 +69,84 @@ func (inv *Inventory) index() {
 			inv.listedBy[resource] = append(inv.listedBy[resource], k)
 		}
 	}
-	type identity struct{ folder, kind, namespace, name string }
-	seen := map[identity]bool{}
-	inv.mixed = map[string]bool{}
-	for _, o := range inv.objects {
-		id := identity{filepath.Dir(o.File), o.Kind, o.Namespace, o.Name}
-		if seen[id] && o.Name != "" {
-			inv.mixed[id.folder] = true
-		}
-		seen[id] = true
-	}
+	inv.mixed = foldersWithDuplicates(inv.objects)
 	inv.groups = map[group][]*Object{}
 	for _, o := range inv.objects {
-		if o.Provides != (Reference{}) || o.Service != nil || o.Budget != nil || o.Pods != nil {
-			inv.groups[o.group()] = append(inv.groups[o.group()], o)
+		if o.canAffectJob() {
+			g := o.group() // this reads listedBy and mixed
+			inv.groups[g] = append(inv.groups[g], o)
 		}
 	}
 }
 
+// foldersWithDuplicates returns the set of folders in which two objects have the same kind, namespace
+// and name.
+func foldersWithDuplicates(objects []*Object) map[string]bool {
+	type identity struct{ folder, kind, namespace, name string }
+	seen := map[identity]bool{}
+	folders := map[string]bool{}
+	for _, o := range objects {
+		id := identity{folder: filepath.Dir(o.File), kind: o.Kind, namespace: o.Namespace, name: o.Name}
+		if seen[id] && o.Name != "" {
+			folders[id.folder] = true
+		}
+		seen[id] = true
+	}
+	return folders
+}
+
+// canAffectJob reports whether pods can refer to the object, or whether it can select a Job's pods.
+func (o *Object) canAffectJob() bool {
+	isReferable := o.Provides != Reference{}
+	maySelectPods := o.Service != nil || o.Budget != nil || o.Pods != nil
+	return isReferable || maySelectPods
+}
+
+// group returns the group of objects with which o is deployed. [Object.Peers] lists the rules.
 func (o *Object) group() group {
-	inv, file, folder := o.inventory, filepath.Clean(o.File), filepath.Dir(o.File)
-	switch listedBy := inv.listedBy[file]; {
-	case o.Source != "": // with --output-dir, the name of each file ends with its source
-		return group{strings.TrimSuffix(filepath.ToSlash(file), o.Source), o.Chart()}
-	case len(listedBy) == 1:
+	file := filepath.Clean(o.File)
+	if o.Source != "" {
+		// With helm template --output-dir, the name of each file ends with its source.
+		output := strings.TrimSuffix(filepath.ToSlash(file), o.Source)
+		return group{path: output, chart: o.Chart()}
+	}
+	listedBy := o.inventory.listedBy[file]
+	if len(listedBy) == 1 {
 		return group{path: listedBy[0].folder}
-	case len(listedBy) == 0 && file != "-" && inv.kustomizations[folder] == nil && !inv.mixed[folder]:
+	}
+	folder := filepath.Dir(file)
+	isFolderOneUnit := o.isInPlainFolder() && !o.inventory.mixed[folder]
+	if len(listedBy) == 0 && isFolderOneUnit {
 		return group{path: folder}
 	}
 	return group{path: file}
 }
 
+// isInPlainFolder reports whether the object comes from a file in a folder that has no kustomization.
+func (o *Object) isInPlainFolder() bool {
+	isStandardInput := o.File == "-"
+	return !isStandardInput && o.inventory.kustomizations[filepath.Dir(o.File)] == nil
+}
+
 // IsAppliedByFlux reports whether a Flux Kustomization in the input applies the object's file.
 func (o *Object) IsAppliedByFlux() bool {
-	var folders []string
 	for _, k := range o.kustomizations() {
-		folders = append(folders, k.folder)
+		if o.inventory.fluxApplies(k.folder) {
+			return true
+		}
 	}
-	if folder := filepath.Dir(o.File); o.File != "-" && o.inventory.kustomizations[folder] == nil {
-		folders = append(folders, folder)
+	// If a folder has no kustomization, Flux applies all its files.
+	return o.isInPlainFolder() && o.inventory.fluxApplies(filepath.Dir(o.File))
+}
+
+// fluxApplies reports whether the path of a Flux Kustomization names the folder. The root of the
+// repository is unknown, so it is enough that the folder ends with that path.
+func (inv *Inventory) fluxApplies(folder string) bool {
+	absolute, _ := filepath.Abs(folder) // without a working directory, nothing matches
+	for _, fluxPath := range inv.fluxPaths {
+		if strings.HasSuffix(filepath.ToSlash(absolute), fluxPath) {
+			return true
+		}
 	}
-	return slices.ContainsFunc(folders, func(folder string) bool {
-		full, _ := filepath.Abs(folder) // without a working directory, nothing matches
-		return slices.ContainsFunc(o.inventory.fluxPaths, func(p string) bool { return strings.HasSuffix(filepath.ToSlash(full), p) })
-	})
+	return false
 }

@@ -38,25 +38,47 @@ func (inv *Inventory) AddKustomization(name string, files map[string][]byte) {
 		}
 		k.resources = k.paths(v.Node, "resources", "bases", "components")
 		k.components = k.paths(v.Node, "components")
-		for _, patch := range k.paths(v.Node, "patches", "patchesStrategicMerge", "patchesJson6902", "transformers") {
-			k.setsOrder = k.setsOrder || orderAnnotation.Match(files[patch])
-			k.patchesLabels = k.patchesLabels || labelField.Match(files[patch])
-		}
-		for _, name := range []string{"patches", "patchesStrategicMerge", "patchesJson6902"} {
-			for _, item := range child(v.Node, name).Items {
-				inline := cmp.Or(item.Value, item.GetText("patch"))
-				k.patchesLabels = k.patchesLabels || labelField.MatchString(inline)
-			}
+		k.readPatchFiles(v.Node, files)
+		if hasInlineLabelPatch(v.Node) {
+			k.patchesLabels = true
 		}
 	}
 	field.Put(&inv.kustomizations, k.folder, k)
+}
+
+// readPatchFiles records whether the patch and transformer files that the kustomization n lists
+// mention the order of objects or their labels.
+func (k *kustomization) readPatchFiles(n *document.Node, files map[string][]byte) {
+	for _, name := range k.paths(n, "patches", "patchesStrategicMerge", "patchesJson6902", "transformers") {
+		if orderAnnotation.Match(files[name]) {
+			k.setsOrder = true
+		}
+		if labelField.Match(files[name]) {
+			k.patchesLabels = true
+		}
+	}
+}
+
+// hasInlineLabelPatch reports whether a patch that is written in the kustomization n mentions labels
+// or a selector.
+func hasInlineLabelPatch(n *document.Node) bool {
+	for _, name := range []string{"patches", "patchesStrategicMerge", "patchesJson6902"} {
+		for _, item := range child(n, name).Items {
+			patch := cmp.Or(item.Value, item.GetText("patch")) // an item is a string or an object
+			if labelField.MatchString(patch) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // paths returns the files and folders that the given fields of the kustomization n list.
 func (k *kustomization) paths(n *document.Node, fields ...string) (paths []string) {
 	for _, name := range fields {
 		for _, item := range child(n, name).Items {
-			paths = append(paths, filepath.Join(k.folder, cmp.Or(item.Value, item.GetText("path"))))
+			relative := cmp.Or(item.Value, item.GetText("path")) // an item is a string or an object
+			paths = append(paths, filepath.Join(k.folder, relative))
 		}
 	}
 	return paths
@@ -67,7 +89,7 @@ func (o *Object) kustomizations() []*kustomization {
 	inv := o.inventory
 	inv.once.Do(inv.index)
 	found := slices.Clone(inv.listedBy[filepath.Clean(o.File)])
-	for i := 0; i < len(found); i++ {
+	for i := 0; i < len(found); i++ { // found grows, so the parents of parents are visited too
 		for _, parent := range inv.listedBy[found[i].folder] {
 			if !slices.Contains(found, parent) {
 				found = append(found, parent)
@@ -89,13 +111,19 @@ func (o *Object) MayBeRelabeled() bool {
 	return o.isChangedBy(func(k *kustomization) bool { return k.patchesLabels })
 }
 
-// isChangedBy reports whether changes is true of a kustomization or component that applies to the object.
+// isChangedBy reports whether changes returns true for a kustomization that includes the object, or
+// for one of that kustomization's components.
 func (o *Object) isChangedBy(changes func(*kustomization) bool) bool {
-	componentChanges := func(folder string) bool {
-		k := o.inventory.kustomizations[folder]
-		return k != nil && changes(k)
+	for _, k := range o.kustomizations() {
+		if changes(k) {
+			return true
+		}
+		for _, folder := range k.components {
+			component := o.inventory.kustomizations[folder]
+			if component != nil && changes(component) {
+				return true
+			}
+		}
 	}
-	return slices.ContainsFunc(o.kustomizations(), func(k *kustomization) bool {
-		return changes(k) || slices.ContainsFunc(k.components, componentChanges)
-	})
+	return false
 }

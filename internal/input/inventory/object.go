@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim"
@@ -125,18 +124,28 @@ func summarize(file string, v document.Value) *Object {
 			field.Put(&o.Annotations, f.Name, f.Value.Value)
 		}
 	}
-	if m := sourceComment.FindSubmatch(v.Head()); m != nil {
-		o.Source = string(m[1])
+	if match := sourceComment.FindSubmatch(v.Head()); match != nil {
+		o.Source = string(match[1])
 	}
+	o.readSpec(n)
+	return o
+}
+
+// readSpec sets the one field among Provides, Service, Budget and Pods that applies to the kind of the
+// manifest n, if any.
+func (o *Object) readSpec(n *document.Node) {
 	spec := child(n, "spec")
 	switch groupKind(n) {
 	case "ServiceAccount", "Secret", "ConfigMap", "PersistentVolumeClaim":
-		o.Provides = Reference{o.Kind, o.Name}
+		o.Provides = Reference{Kind: o.Kind, Name: o.Name}
 	case "bitnami.com/SealedSecret":
-		o.Provides = Reference{"Secret", o.Name}
+		o.Provides = Reference{Kind: "Secret", Name: o.Name}
 	case "external-secrets.io/ExternalSecret":
-		if target := child(spec, "target"); slices.Contains([]string{"", "Owner"}, target.GetText("creationPolicy")) {
-			o.Provides = Reference{"Secret", cmp.Or(target.GetText("name"), o.Name)}
+		target := child(spec, "target")
+		policy := target.GetText("creationPolicy")
+		createsSecret := policy == "" || policy == "Owner"
+		if createsSecret {
+			o.Provides = Reference{Kind: "Secret", Name: cmp.Or(target.GetText("name"), o.Name)}
 		}
 	case "Service":
 		o.Service = decode[Service](spec)
@@ -145,18 +154,18 @@ func summarize(file string, v document.Value) *Object {
 	case "apps/Deployment", "apps/StatefulSet", "apps/DaemonSet":
 		o.Pods = podsOf(spec)
 	}
-	return o
 }
 
 // podsOf returns the pods of a workload's spec, or nil if there are none or the spec is invalid.
 func podsOf(spec *document.Node) *Pods {
-	template := decode[struct {
+	type podTemplate struct {
 		Metadata struct{ Labels map[string]string }
 		Spec     struct {
 			Affinity       struct{ PodAntiAffinity pod.PodAntiAffinity }
 			InitContainers []InitContainer
 		}
-	}](child(spec, "template"))
+	}
+	template := decode[podTemplate](child(spec, "template"))
 	if template == nil || child(spec, "replicas").Value == "0" {
 		return nil
 	}
@@ -169,13 +178,20 @@ func podsOf(spec *document.Node) *Pods {
 
 // groupKind returns an object's API group and kind, as in "apps/Deployment" or "Secret".
 func groupKind(n *document.Node) string {
-	version := n.GetText("apiVersion")
-	return version[:strings.Index(version, "/")+1] + n.GetText("kind")
+	kind := n.GetText("kind")
+	apiGroup, _, hasGroup := strings.Cut(n.GetText("apiVersion"), "/")
+	if !hasGroup {
+		return kind
+	}
+	return apiGroup + "/" + kind
 }
 
 // child returns the value of a field, or a null value if there is no such field.
 func child(n *document.Node, name string) *document.Node {
-	return cmp.Or(n.Get(name), &document.Node{})
+	if value := n.Get(name); value != nil {
+		return value
+	}
+	return &document.Node{Kind: document.Null}
 }
 
 // decode returns n as a T, or nil if a field has the wrong type.

@@ -18,14 +18,14 @@ type Mesh struct {
 	// Name is the product's name, as messages show it.
 	Name string
 
-	inject string
+	inject string   // the label or annotation that turns injection on or off
 	native []string // the annotations that make the proxy a native sidecar, the newest first
 }
 
 // These are the meshes that jobsim knows.
 var (
-	Istio   = Mesh{"Istio", IstioInject, []string{"sidecar.istio.io/nativeSidecar"}}
-	Linkerd = Mesh{"Linkerd", LinkerdInject, []string{
+	Istio   = Mesh{Name: "Istio", inject: IstioInject, native: []string{"sidecar.istio.io/nativeSidecar"}}
+	Linkerd = Mesh{Name: "Linkerd", inject: LinkerdInject, native: []string{
 		"config.linkerd.io/proxy-enable-native-sidecar",
 		"config.beta.linkerd.io/proxy-enable-native-sidecar",
 		"config.alpha.linkerd.io/proxy-enable-native-sidecar",
