@@ -12,10 +12,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/whatif"
-	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/timeline"
@@ -58,17 +56,26 @@ type whatifOptions struct {
 	each   func(*whatif.Report, *timeline.Picture)
 
 	// These fields hold the state of a run.
-	isSummary, hasPrepared bool
-	byShape                map[string]*whatif.Report
+	isSummary   bool // the output is a summary of several reports
+	hasPrepared bool // the cluster of some Job has been prepared
+	sharesCases bool // Jobs of one shape share the report in byShape
+	byShape     map[string]*whatif.Report
 }
 
+// whatifCommand returns the command jobsim whatif.
 func whatifCommand(e *environment) *cobra.Command {
 	return reading(e, &whatifOptions{}, &cobra.Command{
-		Use: "whatif [FILE...] [flags]", Short: "Tries every failure at every moment, and proposes changes", Long: whatifHelp,
-		Example: "  jobsim whatif job.yaml\n  jobsim whatif job.yaml --case drain\n  jobsim whatif -R . --exclude charts\n  jobsim whatif -R . --require completes -o diff > fixes.diff",
+		Use:   "whatif [FILE...] [flags]",
+		Short: "Tries every failure at every moment, and proposes changes",
+		Long:  whatifHelp,
+		Example: "  jobsim whatif job.yaml\n" +
+			"  jobsim whatif job.yaml --case drain\n" +
+			"  jobsim whatif -R . --exclude charts\n" +
+			"  jobsim whatif -R . --require completes -o diff > fixes.diff",
 	})
 }
 
+// define resets the options, and adds their flags to cmd.
 func (o *whatifOptions) define(cmd *cobra.Command) {
 	*o = whatifOptions{input: input{choosesRunTime: true}, output: "text"}
 	o.input.define(cmd)
@@ -94,22 +101,21 @@ func (o *whatifOptions) define(cmd *cobra.Command) {
 	flags.BoolVar(&o.all, "all", false, "report on each Job in full, with the worst result of every failure")
 }
 
+// take checks the parsed flags, and takes the files from args.
 func (o *whatifOptions) take(cmd *cobra.Command, args []string) error {
-	isLeftOut := func(d explore.Disruption) bool {
-		return slices.Contains(o.skip, d.Name) || len(o.only) > 0 && !slices.Contains(o.only, d.Name)
-	}
-	o.search.Disruptions, o.extra = slices.DeleteFunc(explore.All(), isLeftOut), slices.DeleteFunc(explore.Extra(), isLeftOut)
-	if len(o.only) > 0 {
-		o.search.Disruptions, o.extra = append(o.search.Disruptions, o.extra...), nil
-	}
-	o.require = slices.DeleteFunc(slices.Clone(whatif.Requirements), func(name string) bool { return !slices.Contains(o.require, name) })
+	o.selectFailures()
+	// This puts the requirements in their usual order, and drops repetitions.
+	isUnwanted := func(name string) bool { return !slices.Contains(o.require, name) }
+	o.require = slices.DeleteFunc(slices.Clone(whatif.Requirements), isUnwanted)
+
+	leastBudget := len(o.search.Disruptions) + 1 // the undisturbed case counts too
 	switch {
 	case len(o.search.Disruptions) == 0:
 		return usageError(cmd, "--only and --skip leave no failure to try")
 	case o.search.Depth < 1 || o.search.Budget < 0:
 		return usageError(cmd, "--depth and --budget must be 1 or more")
-	case o.search.Budget > 0 && o.search.Budget <= len(o.search.Disruptions):
-		return usageError(cmd, fmt.Sprintf("--budget must be at least %d to try each failure; raise it, or choose fewer with --only", len(o.search.Disruptions)+1))
+	case o.search.Budget > 0 && o.search.Budget < leastBudget:
+		return usageError(cmd, fmt.Sprintf("--budget must be at least %d to try each failure; raise it, or choose fewer with --only", leastBudget))
 	case o.search.Case != "" && len(o.require) > 0:
 		return usageError(cmd, "--case cannot be combined with --require, which needs all cases")
 	case o.output == "diff" && len(o.require) == 0:
@@ -120,6 +126,28 @@ func (o *whatifOptions) take(cmd *cobra.Command, args []string) error {
 	return o.input.take(cmd, args)
 }
 
+// selectFailures sets o.search.Disruptions and o.extra from --only and --skip. An extra failure that
+// --only names becomes an ordinary one.
+func (o *whatifOptions) selectFailures() {
+	hasOnly := len(o.only) > 0
+	isLeftOut := func(d explore.Disruption) bool {
+		if slices.Contains(o.skip, d.Name) {
+			return true
+		}
+		return hasOnly && !slices.Contains(o.only, d.Name)
+	}
+	o.search.Disruptions = slices.DeleteFunc(explore.All(), isLeftOut)
+	o.extra = slices.DeleteFunc(explore.Extra(), isLeftOut)
+	if hasOnly {
+		o.search.Disruptions = append(o.search.Disruptions, o.extra...)
+		o.extra = nil
+	}
+}
+
+// countsNodeGone reports whether the failure node-gone counts for the requirements.
+func (o *whatifOptions) countsNodeGone() bool { return slices.Contains(o.only, "node-gone") }
+
+// run reads the files, and reports on the chosen Jobs and CronJobs. Its error carries the exit status.
 func (o *whatifOptions) run(ctx context.Context, e *environment) error {
 	repo, err := o.readRepository(e, o.job)
 	if err != nil {
@@ -130,10 +158,16 @@ func (o *whatifOptions) run(ctx context.Context, e *environment) error {
 		return err
 	}
 	choices := jobChoices(repo.Objects, o.job)
-	if len(choices) == 0 || len(choices) > 1 && o.search.Case != "" {
-		_, err = chooseJob(repo.Objects, o.job)
-		return cmp.Or(repo.invalid(false), err)
+	showsOneCase := o.search.Case != ""
+	isAmbiguous := showsOneCase && len(choices) > 1
+	if len(choices) == 0 || isAmbiguous {
+		if err := repo.invalid(); err != nil { // the wanted Job may be in an invalid file
+			return err
+		}
+		_, err := chooseJob(repo.Objects, o.job) // its error explains the problem
+		return err
 	}
+
 	ctx, stop := untilInterrupt(ctx)
 	defer stop()
 	status, err := o.reportOn(ctx, e, repo, choices, settings)
@@ -141,19 +175,31 @@ func (o *whatifOptions) run(ctx context.Context, e *environment) error {
 	if errors.Is(err, context.Canceled) {
 		return &statusError{exitBound, errInterrupted}
 	}
-	return cmp.Or(errors.Join(err, repo.invalid(o.search.Case != "")), exit(status))
+	if showsOneCase {
+		err = errors.Join(err, repo.invalidForOneCase())
+	} else {
+		err = errors.Join(err, repo.invalid())
+	}
+	if err != nil {
+		return err
+	}
+	return exit(status)
 }
 
 // reportOn examines the chosen Jobs and CronJobs, prints the output, and returns the exit status.
 func (o *whatifOptions) reportOn(ctx context.Context, e *environment, repo *repository, choices []jobChoice, settings []sweep.Setting) (int, error) {
-	o.isSummary = len(choices) > 1 && o.output == "text" && !o.all && !o.onPage
+	hasSeveral := len(choices) > 1
+	wantsFullReports := o.all || o.onPage
+	o.isSummary = hasSeveral && o.output == "text" && !wantsFullReports
+	o.sharesCases = hasSeveral && o.mayShare(repo)
+	isDiffOfSeveral := hasSeveral && o.output == "diff"
 	notes := e
-	if o.isSummary || len(choices) > 1 && o.output == "diff" { // the report about one Job has them
+	if o.isSummary || isDiffOfSeveral { // only the full report about a Job comes with its notes
 		notes = &environment{stderr: io.Discard}
 	}
+
 	var reports []*whatif.Report
-	var picture *timeline.Picture
-	status, progress := exitComplete, newCaseProgress(e, len(choices))
+	progress := newCaseProgress(e, len(choices))
 	for i, chosen := range choices {
 		in, err := o.inputOf(notes, repo, chosen, settings)
 		if err != nil {
@@ -163,12 +209,7 @@ func (o *whatifOptions) reportOn(ctx context.Context, e *environment, repo *repo
 			progress.count(i)
 			o.notify(nil, nil)
 		}
-		var r *whatif.Report
-		if o.search.Case != "" {
-			r, picture, err = o.examineCase(ctx, in)
-		} else {
-			r, err = o.examine(ctx, in, len(choices) > 1 && o.mayShare(repo))
-		}
+		r, picture, err := o.examine(ctx, in)
 		e.status.clear()
 		if err != nil {
 			return 0, err
@@ -176,63 +217,62 @@ func (o *whatifOptions) reportOn(ctx context.Context, e *environment, repo *repo
 		repo.locate(r, chosen.index)
 		o.addReplays(r)
 		reports = append(reports, r)
-		if len(r.Broken) > 0 {
-			status = exitFailed
-		}
-		switch {
-		case o.onPage:
-			o.notify(r, picture)
-		case o.output != "text" || o.isSummary:
-		case picture != nil:
-			io.WriteString(e.stdout, o.caseReport(r)) // stdout records write errors
-			return status, picture.WriteText(e.stdout, timeline.TextOptions{Width: cmp.Or(screenOf(e.stdout.to).width, reportWidth)})
-		default:
-			io.WriteString(e.stdout, strings.Repeat("\n", min(i, 1))+o.report(r))
+		if err := o.writeReport(e, i, r, picture); err != nil {
+			return 0, err
 		}
 	}
-	var err error
+	return o.conclude(ctx, e, repo, reports)
+}
+
+// writeReport shows the report with that index, unless the output covers all reports at once. picture
+// is the timeline of --case, or nil without that flag.
+func (o *whatifOptions) writeReport(e *environment, index int, r *whatif.Report, picture *timeline.Picture) error {
+	if o.onPage {
+		o.notify(r, picture)
+		return nil
+	}
+	if o.output != "text" || o.isSummary {
+		return nil
+	}
+	if picture != nil {
+		io.WriteString(e.stdout, o.caseReport(r)) // stdout records write errors
+		width := cmp.Or(screenOf(e.stdout.to).width, reportWidth)
+		return picture.WriteText(e.stdout, timeline.TextOptions{Width: width})
+	}
+	text := o.report(r)
+	if index > 0 {
+		text = "\n" + text
+	}
+	io.WriteString(e.stdout, text)
+	return nil
+}
+
+// conclude prints the output that covers all reports, if there is any, and returns the exit status.
+func (o *whatifOptions) conclude(ctx context.Context, e *environment, repo *repository, reports []*whatif.Report) (int, error) {
+	status := exitComplete
+	if slices.ContainsFunc(reports, func(r *whatif.Report) bool { return len(r.Broken) > 0 }) {
+		status = exitFailed
+	}
 	switch {
 	case o.isSummary:
-		io.WriteString(e.stdout, o.summary(repo, reports))
+		io.WriteString(e.stdout, o.summary(repo, reports)) // stdout records write errors
 	case o.output == "json":
-		err = writeJSON(e.stdout, map[string][]*whatif.Report{"jobs": reports})
+		if err := writeJSON(e.stdout, map[string][]*whatif.Report{"jobs": reports}); err != nil {
+			return status, err
+		}
 	case o.output == "diff":
-		var allFixed bool
-		if allFixed, err = o.writeDiff(ctx, e, repo, reports); allFixed {
+		allFixed, err := o.writeDiff(ctx, e, repo, reports)
+		if err != nil {
+			return status, err
+		}
+		if allFixed {
 			status = exitComplete
 		}
 	}
-	return status, cmp.Or(err, o.checkTested(reports))
+	return status, o.checkTested(reports)
 }
 
-// inputOf prepares the cluster of one Job or CronJob, and prints what it assumes.
-func (o *whatifOptions) inputOf(e *environment, repo *repository, chosen jobChoice, settings []sweep.Setting) (whatif.Input, error) {
-	around, index := repo.around(chosen.index)
-	if repo.Setup != nil && o.hasPrepared { // all Jobs share one input, so the notes would repeat
-		e = &environment{stderr: io.Discard}
-	}
-	o.hasPrepared = true
-	run, err := o.prepare(e, around, sim.Config{Seed: o.search.Seed, MaxSteps: defaultMaxSteps}, settings...)
-	if err != nil {
-		return whatif.Input{}, err
-	}
-	in := subjectOf(around, run, index, repo.pastOf(chosen.index))
-	if o.output != "diff" { // they count for no requirement
-		in.Extra = o.extra
-	}
-	if len(repo.Objects) > 1 {
-		in.Label = chosen.label
-	}
-	return in, nil
-}
-
-// mayShare reports whether Jobs of one shape can share their cases. JSON names the pods of each case,
-// and a Workload document may tell Jobs apart by name.
-func (o *whatifOptions) mayShare(repo *repository) bool {
-	return o.output != "json" && !o.onPage && (repo.Workload == nil || o.do != "")
-}
-
-// addReplays sets the command that replays each case.
+// addReplays sets the command that replays each case, if the output shows such commands.
 func (o *whatifOptions) addReplays(r *whatif.Report) {
 	if o.output != "json" && o.search.Case == "" {
 		return
@@ -240,12 +280,13 @@ func (o *whatifOptions) addReplays(r *whatif.Report) {
 	for _, c := range r.Cases {
 		c.Replay = o.command("run", r, c.Case)
 		if r.NeedsTimeLimit(c) && o.live == nil {
-			c.Replay += " --until " + whatif.Duration(c.Until.Truncate(time.Second)+time.Second)
+			nextFullSecond := c.Until.Truncate(time.Second) + time.Second
+			c.Replay += " --until " + whatif.Duration(nextFullSecond)
 		}
 	}
 }
 
-// notify passes news to the playground, if it listens.
+// notify calls o.each if the command runs for the playground. r is nil if only one more case has run.
 func (o *whatifOptions) notify(r *whatif.Report, picture *timeline.Picture) {
 	if o.onPage {
 		o.each(r, picture)
@@ -260,17 +301,18 @@ type caseProgress struct {
 	due         time.Time
 }
 
+// newCaseProgress returns the progress display for that many Jobs.
 func newCaseProgress(e *environment, jobs int) *caseProgress {
 	return &caseProgress{e: e, jobs: jobs, pause: progressEvery, due: time.Now().Add(progressEvery)}
 }
 
-// count counts one case of the Job with that index.
+// count counts one case of the Job with that index, and shows the progress if that is due.
 func (p *caseProgress) count(job int) {
 	p.cases++
 	if !time.Now().After(p.due) {
 		return
 	}
-	if p.e.status.to == nil { // each line stays in the log
+	if p.e.status.to == nil { // without a terminal, each line stays in the log, so lines become rarer
 		p.pause = min(10*p.pause, time.Minute)
 	}
 	p.due = time.Now().Add(p.pause)
@@ -299,62 +341,7 @@ func (e *environment) progress(line string) {
 	}
 }
 
-// examine returns the report about one Job or CronJob. With share, it reuses the report about an
-// earlier Job of the same shape.
-func (o *whatifOptions) examine(ctx context.Context, in whatif.Input, share bool) (r *whatif.Report, err error) {
-	shape := ""
-	if share {
-		if shape, err = in.Shape(ctx); err != nil {
-			return nil, err
-		}
-	}
-	if twin := o.byShape[shape]; twin != nil {
-		return twin.For(in), nil
-	}
-	if r, err = in.Explore(ctx, o.search, nil); err != nil {
-		return nil, err
-	}
-	o.notify(r, nil)
-	for _, requirement := range o.require {
-		r.Require(requirement, slices.Contains(o.only, "node-gone"))
-	}
-	if needsNoChange := o.output == "diff" && len(r.Broken) == 0; !needsNoChange {
-		err = r.Assess(ctx)
-	}
-	if err == nil && !o.isSummary && o.output != "diff" {
-		err = r.Propose(ctx)
-	}
-	if shape != "" && r.Seed == nil { // chance depends on the names
-		field.Put(&o.byShape, shape, r)
-	}
-	return r, err
-}
-
-// examineCase returns the report about the case of --case, with its timeline.
-func (o *whatifOptions) examineCase(ctx context.Context, in whatif.Input) (*whatif.Report, *timeline.Picture, error) {
-	search, name := o.search, o.search.Case
-	in.Extra = nil
-	if name != "none" && !strings.Contains(name, "@") {
-		search.Case = ""
-		if slices.Contains(namesOf(search.Disruptions), name) || slices.Contains(namesOf(o.extra), name) {
-			search.Disruptions = explore.Named(name)
-		}
-		r, err := in.Explore(ctx, search, nil)
-		if err != nil {
-			return nil, nil, err
-		}
-		if search.Case = r.Failure(name).Worst; search.Case == "" {
-			return nil, nil, fmt.Errorf("--case: no case of %q was run; name a failure of the report, a case such as drain@30s, or none", name)
-		}
-	}
-	var recorder *timeline.Recorder
-	r, err := in.Explore(ctx, search, func(c *sim.Cluster) { recorder = timeline.Record(c) })
-	if err != nil {
-		return nil, nil, err
-	}
-	return r, recorder.Picture(), nil
-}
-
+// namesOf returns the names of the disruptions.
 func namesOf(list []explore.Disruption) []string {
 	return legible.Each(list, func(d explore.Disruption) string { return d.Name })
 }
@@ -364,7 +351,9 @@ func namesOf(list []explore.Disruption) []string {
 func (o *whatifOptions) command(verb string, r *whatif.Report, name string) string {
 	words := slices.Concat([]string{"jobsim", verb}, o.quotedFiles())
 	if o.live != nil {
-		words = slices.Concat([]string{"kubectl jobsim whatif", strings.ToLower(r.Kind) + "/" + quote(r.Name), "-n", quote(r.Namespace)}, legible.Each(o.live.flags, quote))
+		resource := strings.ToLower(r.Kind) + "/" + quote(r.Name)
+		words = []string{"kubectl jobsim whatif", resource, "-n", quote(r.Namespace)}
+		words = append(words, legible.Each(o.live.flags, quote)...)
 	}
 	words = append(words, o.quotedFlags()...)
 	for _, glob := range o.loader.Exclude {
@@ -377,7 +366,8 @@ func (o *whatifOptions) command(verb string, r *whatif.Report, name string) stri
 		words = append(words, "--job", quote(r.Label))
 	}
 	if name != "" {
-		return strings.Join(append(words, "--case", quote(name)), " ")
+		words = append(words, "--case", quote(name))
+		return strings.Join(words, " ") // one case needs neither --only nor --skip
 	}
 	if len(o.only) > 0 {
 		words = append(words, "--only", strings.Join(o.only, ","))

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/rogpeppe/go-internal/diff"
@@ -20,62 +19,92 @@ import (
 // An editedFile is a file of the input with the changes so far.
 type editedFile struct {
 	path          string // see diffPath; it is "-" for standard input
+	isOutside     bool   // the file is not below the working directory
 	before, after whatif.Manifest
+}
+
+// editedFiles lists the files that a diff changes, in the order of their first Jobs.
+type editedFiles []*editedFile
+
+// open returns the entry for a file of the repository. It reads the file and adds the entry if there is none yet.
+func (files *editedFiles) open(repo *repository, name string) (*editedFile, error) {
+	path, isOutside := diffPath(name)
+	for _, f := range *files {
+		if f.path == path {
+			return f, nil
+		}
+	}
+	text, err := repo.text(name)
+	if err != nil {
+		return nil, err
+	}
+	original := whatif.Manifest{Text: text}
+	f := &editedFile{path: path, isOutside: isOutside, before: original, after: original}
+	*files = append(*files, f)
+	return f, nil
 }
 
 // writeDiff prints a diff with which the Jobs meet the requirements, and each change's cost on standard
 // error. It reports whether every Job then meets them.
 func (o *whatifOptions) writeDiff(ctx context.Context, e *environment, repo *repository, reports []*whatif.Report) (allFixed bool, err error) {
-	var files []*editedFile
+	var files editedFiles
 	allFixed = true
 	for _, r := range reports {
 		if len(r.Broken) == 0 {
 			continue
 		}
-		fix, err := r.Fix(ctx, o.require, slices.Contains(o.only, "node-gone"))
+		fix, err := r.Fix(ctx, o.require, o.countsNodeGone())
 		if err != nil {
 			return false, err
 		}
-		path, isOutside := diffPath(r.File)
-		k := slices.IndexFunc(files, func(f *editedFile) bool { return f.path == path })
-		if k < 0 {
-			text, err := repo.text(r.File)
-			if err != nil {
-				return false, err
-			}
-			k, files = len(files), append(files, &editedFile{path, whatif.Manifest{Text: text}, whatif.Manifest{Text: text}})
+		file, err := files.open(repo, r.File)
+		if err != nil {
+			return false, err
 		}
-		if err := files[k].edit(r, fix.Changes); err != nil {
+		if err := file.edit(r, fix.Changes); err != nil {
 			changes := legible.Each(fix.Changes, func(p whatif.Proposal) string { return p.Change })
 			fix = whatif.Fix{Obstacle: fmt.Sprintf("Its text cannot be edited: %v. It needs %s.", err, legible.List(changes))}
 		}
-		e.status.clear()
-		fmt.Fprintf(e.stderr, "%s%s %s:", document.At(r.File, r.Line), r.Kind, qualifiedName(r))
 		if len(fix.Changes) == 0 {
 			allFixed = false
-			fmt.Fprint(e.stderr, " not fixed.\n", page.wrap("  "+fix.Obstacle, "  "))
-			continue
 		}
-		fmt.Fprintln(e.stderr)
-		for _, p := range fix.Changes {
-			fmt.Fprint(e.stderr, o.labelled("  Change:", p.Change), o.labelled("  Cost:", p.Cost))
-		}
-		if isOutside {
-			fmt.Fprint(e.stderr, o.labelled("  Note:", "The file is outside the working directory, so git apply will not find it. Run jobsim in a folder that contains the file."))
-		}
-		if r.RunTime.Source == whatif.Unknown {
-			fmt.Fprint(e.stderr, o.labelled("  Limit:", "The requirements are met for an assumed run time of "+whatif.Seconds(r.RunTime.ShortSeconds)+"."))
-		}
+		e.status.clear()
+		fmt.Fprint(e.stderr, o.describeFix(r, fix, file))
 	}
 	if len(files) == 0 {
 		fmt.Fprintln(e.stderr, "The diff is empty, because no case breaks a requirement.")
 	}
 	for _, f := range files {
-		text := diff.Diff("a/"+f.path, f.before.Text, "b/"+f.path, f.after.Text)
-		_, hunks, _ := bytes.Cut(text, []byte("\n")) // the first line repeats the names
-		e.stdout.Write(hunks)                        // stdout records write errors
+		e.stdout.Write(f.unifiedDiff()) // stdout records write errors
 	}
 	return allFixed, nil
+}
+
+// describeFix returns the lines about the changes to one Job or CronJob, or about why it has none.
+func (o *whatifOptions) describeFix(r *whatif.Report, fix whatif.Fix, file *editedFile) string {
+	text := fmt.Sprintf("%s%s %s:", document.At(r.File, r.Line), r.Kind, qualifiedName(r))
+	if len(fix.Changes) == 0 {
+		return text + " not fixed.\n" + page.wrap("  "+fix.Obstacle, "  ")
+	}
+	text += "\n"
+	for _, p := range fix.Changes {
+		text += o.labelled("  Change:", p.Change)
+		text += o.labelled("  Cost:", p.Cost)
+	}
+	if file.isOutside {
+		text += o.labelled("  Note:", "The file is outside the working directory, so git apply will not find it. Run jobsim in a folder that contains the file.")
+	}
+	if r.RunTime.Source == whatif.Unknown {
+		text += o.labelled("  Limit:", "The requirements are met for an assumed run time of "+whatif.Seconds(r.RunTime.ShortSeconds)+".")
+	}
+	return text
+}
+
+// unifiedDiff returns the changes to the file in the form that git apply reads.
+func (f *editedFile) unifiedDiff() []byte {
+	text := diff.Diff("a/"+f.path, f.before.Text, "b/"+f.path, f.after.Text)
+	_, rest, _ := bytes.Cut(text, []byte("\n")) // the first line only repeats the names
+	return rest
 }
 
 // edit makes all of the changes in the report's Job or CronJob, or none.
@@ -92,7 +121,8 @@ func (f *editedFile) edit(r *whatif.Report, changes []whatif.Proposal) error {
 	}
 	edited := f.after
 	for _, p := range changes {
-		if edited, err = edited.Apply(position, p); err != nil {
+		edited, err = edited.Apply(position, p)
+		if err != nil {
 			return err
 		}
 	}
@@ -107,7 +137,8 @@ func diffPath(file string) (path string, isOutside bool) {
 		return file, false
 	}
 	path = realPath(file)
-	if relative, err := filepath.Rel(realPath("."), path); err == nil && filepath.IsLocal(relative) {
+	relative, err := filepath.Rel(realPath("."), path)
+	if err == nil && filepath.IsLocal(relative) {
 		return filepath.ToSlash(relative), false
 	}
 	return strings.TrimPrefix(filepath.ToSlash(path), "/"), true

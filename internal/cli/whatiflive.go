@@ -35,29 +35,39 @@ func NewLiveWhatif(flags *pflag.FlagSet) *LiveWhatif {
 // Run examines the Jobs and CronJobs in an export, or only the one that job names as --job would. It
 // returns the exit status. Printed commands repeat clusterFlags.
 func (w *LiveWhatif) Run(ctx context.Context, export []byte, job string, clusterFlags []string, stdout, stderr io.Writer) int {
-	o := &w.options
-	o.live = &liveCluster{clusterFlags}
+	w.options.live = &liveCluster{flags: clusterFlags}
 	if job != "" {
-		o.job = job
+		w.options.job = job
 	}
-	e := &environment{stdin: bytes.NewReader(export), stdout: &stickyWriter{to: stdout}, stderr: textWriter{stderr}, terminal: stderr, status: newStatusLine(stderr)}
 	w.cmd.Use = "kubectl jobsim whatif"
 	w.cmd.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: w.cmd.Use}
-	err := o.take(&w.cmd, []string{"-"})
-	if err == nil && o.output == "diff" {
-		err = errors.New("-o diff needs the manifests: run jobsim whatif on their files")
+	e := &environment{
+		stdin:    bytes.NewReader(export),
+		stdout:   &stickyWriter{to: stdout},
+		stderr:   textWriter{stderr},
+		terminal: stderr,
+		status:   newStatusLine(stderr),
 	}
-	if err == nil {
-		err = o.run(ctx, e)
-	}
+	err := w.runOnStdin(ctx, e)
 	if err == nil {
 		return exitComplete
 	}
-	if err.Error() != "" {
+	if err.Error() != "" { // an error without a message only carries the status
 		fmt.Fprintln(e.stderr, formatError(err))
 	}
 	if s, ok := errors.AsType[*statusError](err); ok {
 		return s.status
 	}
 	return exitUsage
+}
+
+// runOnStdin checks the flags, and runs whatif on the export in e.stdin.
+func (w *LiveWhatif) runOnStdin(ctx context.Context, e *environment) error {
+	if err := w.options.take(&w.cmd, []string{"-"}); err != nil {
+		return err
+	}
+	if w.options.output == "diff" {
+		return errors.New("-o diff needs the manifests: run jobsim whatif on their files")
+	}
+	return w.options.run(ctx, e)
 }

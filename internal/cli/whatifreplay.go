@@ -10,20 +10,26 @@ import (
 	"github.com/jobsim/jobsim/sim/load"
 )
 
-// replay is jobsim run with --case.
+// replay is jobsim run with --case. It runs the command as the only case of a search.
 func (o *options) replay(ctx context.Context, e *environment) error {
-	var ended error
-	report, err := explore.Search{Disruptions: explore.All(), Case: o.whatifCase, Run: func(trial *explore.Trial) error {
-		o.trial, o.choosesRunTime = trial, true
-		ended = o.run(ctx, e)
-		return nil
-	}}.Explore(ctx)
-	if _, ran := errors.AsType[*statusError](ended); err != nil && (ran || ended == nil) {
-		return err
-	} else if err == nil {
-		e.note(report.Results[0].Description)
+	var runErr error
+	runCase := func(trial *explore.Trial) error {
+		o.trial = trial
+		o.choosesRunTime = true
+		runErr = o.run(ctx, e)
+		return nil // a failed Job is no error of the search
 	}
-	return ended
+	search := explore.Search{Disruptions: explore.All(), Case: o.whatifCase, Run: runCase}
+	report, searchErr := search.Explore(ctx)
+	if searchErr == nil {
+		e.note(report.Results[0].Description)
+		return runErr
+	}
+	_, isExitStatus := errors.AsType[*statusError](runErr)
+	if runErr != nil && !isExitStatus { // a problem such as invalid input has made the search fail too
+		return runErr
+	}
+	return searchErr
 }
 
 // readCase reads the files as whatif does, and returns the input for the Job or CronJob of --case.
@@ -32,7 +38,7 @@ func (o *options) readCase(e *environment) (*load.Input, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := repo.invalid(true); err != nil {
+	if err := repo.invalidForOneCase(); err != nil {
 		return nil, err
 	}
 	chosen, err := chooseJob(repo.Objects, o.job)
@@ -41,6 +47,7 @@ func (o *options) readCase(e *environment) (*load.Input, error) {
 	}
 	in, index := repo.around(chosen.index)
 	o.past = repo.pastOf(chosen.index)
+	// With fewer objects around it, the Job may have another label.
 	for _, c := range jobChoices(in.Objects, "") {
 		if c.index == index {
 			o.job = c.label

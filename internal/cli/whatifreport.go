@@ -38,26 +38,33 @@ func (o *whatifOptions) report(r *whatif.Report) string {
 		text += "\n" + o.weakness(r, i)
 	}
 	text += "\n" + page.fit(closingOf(r))
-	count := "Ran all %d cases."
-	switch {
-	case len(r.Failures) == 0:
-		return text + o.verdict(r)
-	case !r.Exhaustive:
-		count = "Ran a sample of %d cases."
-	case len(r.Cases) == 1:
-		count = "Ran %d case."
+	if len(r.Failures) > 0 {
+		text += o.caseCount(r)
 	}
-	count = fmt.Sprintf(count, len(r.Cases))
-	if len(r.Weaknesses) == 0 {
-		return text + o.showCommand(count+" To see one:", o.command("whatif", r, exampleOf(r))) + o.verdict(r)
+	return text + o.verdict(r)
+}
+
+// caseCount says how many cases were run, and how to see more of them.
+func (o *whatifOptions) caseCount(r *whatif.Report) string {
+	var count string
+	switch {
+	case !r.Exhaustive:
+		count = fmt.Sprintf("Ran a sample of %d cases.", len(r.Cases))
+	case len(r.Cases) == 1:
+		count = "Ran 1 case."
+	default:
+		count = fmt.Sprintf("Ran all %d cases.", len(r.Cases))
+	}
+	if len(r.Weaknesses) == 0 { // no entry above has shown a command
+		return o.showCommand(count+" To see one:", o.command("whatif", r, exampleOf(r)))
 	}
 	if !o.all {
 		count += " To see the worst result of each failure, add --all."
 	}
-	return text + count + "\n" + o.verdict(r)
+	return count + "\n"
 }
 
-// headline names the Job or CronJob, and counts its weaknesses.
+// headline names the Job or CronJob, counts its weaknesses, and says how it runs undisturbed.
 func (o *whatifOptions) headline(r *whatif.Report) string {
 	name := r.Kind + " " + qualifiedName(r)
 	if r.File != "-" {
@@ -70,11 +77,12 @@ func (o *whatifOptions) headline(r *whatif.Report) string {
 	case 1:
 		count = "1 weakness"
 	}
-	first := name + " has " + count + "."
-	if len(r.File) < reportWidth/2 { // a longer path would be cut in two
-		first = strings.TrimSuffix(o.wrap(first, ""), "\n")
+	title := name + " has " + count + "."
+	undisturbed := o.wrap("Undisturbed: "+r.Cases[0].Summary+".", "")
+	if len(r.File) >= reportWidth/2 { // wrapping would cut such a long path in two
+		return title + "\n" + undisturbed
 	}
-	return first + "\n" + o.wrap("Undisturbed: "+r.Cases[0].Summary+".", "")
+	return o.wrap(title, "") + undisturbed
 }
 
 // runTimeOf says where the run time comes from, unless a workload or a command plainly gives it.
@@ -95,6 +103,7 @@ func (o *whatifOptions) runTimeOf(r *whatif.Report) string {
 	return ""
 }
 
+// howToGiveRunTime returns a sentence that says how the user can state the run time.
 func (o *whatifOptions) howToGiveRunTime() string {
 	text := "To give it, add an annotation such as " + firstrun.RunTimeAnnotation + ": 40m, or "
 	if o.onPage {
@@ -103,31 +112,47 @@ func (o *whatifOptions) howToGiveRunTime() string {
 	return text + "use --do 'succeed after 40m'."
 }
 
+// assumptionsOf returns a line with the report's assumptions, or "" if there are none.
 func assumptionsOf(r *whatif.Report) string {
+	const maxShown = 8
 	if len(r.Assumptions) == 0 {
 		return ""
 	}
-	return "Assuming that " + strings.Join(legible.Items(r.Assumptions, 8), "; ") + ".\n"
+	return "Assuming that " + strings.Join(legible.Items(r.Assumptions, maxShown), "; ") + ".\n"
 }
 
+// explanationOf returns the lines of the case's explanation, with control characters escaped.
 func explanationOf(c *whatif.Case) string {
 	return legible.Escape(strings.Join(c.Explanation, "\n"), "\n") + "\n"
 }
 
-// failureTable returns the worst result of each failure.
+// failureTable returns a table with the worst result of each failure.
 func failureTable(r *whatif.Report) string {
-	rows, footnote, width := [][]string{{"FAILURE", "WHAT IF", "AT WORST"}}, "", len("fail-always")
+	const (
+		textWidth     = 27
+		gap           = "  "
+		hangingIndent = 2 // of the further lines of a result
+	)
+	nameWidth := len("fail-always") // the least width, so that most tables line up
 	for _, f := range r.Failures {
+		nameWidth = max(nameWidth, len(f.Name))
+	}
+	row := func(name, text, result string) string {
+		start := fmt.Sprintf("%-*s%s%-*s%s", nameWidth, name, gap, textWidth, text, gap)
+		resultColumn := nameWidth + len(gap) + textWidth + len(gap)
+		return page.wrap(start+result, strings.Repeat(" ", resultColumn+hangingIndent))
+	}
+	table := row("FAILURE", "WHAT IF", "AT WORST")
+	footnote := ""
+	for _, f := range r.Failures {
+		result := f.Summary
 		if f.NeedsIgnoredSIGTERM {
-			f.Summary, footnote = f.Summary+" *", "* Only if a container ignores SIGTERM.\n"
+			result += " *"
+			footnote = "* Only if a container ignores SIGTERM.\n"
 		}
-		rows, width = append(rows, []string{f.Name, f.Text, f.Summary}), max(width, len(f.Name))
+		table += row(f.Name, f.Text, result)
 	}
-	text := ""
-	for _, row := range rows {
-		text += page.wrap(fmt.Sprintf("%-*s  %-27s  %s", width, row[0], row[1], row[2]), strings.Repeat(" ", width+33))
-	}
-	return text + footnote
+	return table + footnote
 }
 
 // labelWidth is the column at which the text after a label such as "Cost:" starts.
@@ -141,74 +166,104 @@ func (o *whatifOptions) wrap(line, indent string) string {
 	return page.wrap(line, indent)
 }
 
+// labelled returns the label followed by the text, all of whose lines start at labelWidth.
 func (o *whatifOptions) labelled(label, text string) string {
 	return o.wrap(fmt.Sprintf("%-*s%s", labelWidth, label, text), strings.Repeat(" ", labelWidth))
 }
 
-// weakness returns the entry for the weakness with that index.
+// entryIndent is the indentation of the lines below the number of a weakness.
+const entryIndent = "   "
+
+// weakness returns the entry for the weakness with that index: its cause, its remedies, and a command
+// that shows it.
 func (o *whatifOptions) weakness(r *whatif.Report, index int) string {
+	w := r.Weaknesses[index]
+	text := o.weaknessCause(r, index)
+	for _, change := range w.Changes {
+		text += o.remedy(r, index, change)
+	}
+	if len(w.Changes) == 0 && w.Kind != whatif.NeverCompletes {
+		text += entryIndent + "No single change that jobsim knows removes it.\n"
+	}
+	if o.onPage { // the playground shows no commands
+		return text
+	}
+	return text + o.seeIt(o.command("whatif", r, w.Case))
+}
+
+// weaknessCause returns the number, the title and the explanation of the weakness with that index.
+func (o *whatifOptions) weaknessCause(r *whatif.Report, index int) string {
 	w := r.Weaknesses[index]
 	cause := w.Text
 	if w.Kind == whatif.NeverCompletes {
 		cause = "\n" + strings.TrimSuffix(explanationOf(r.Cases[0]), "\n")
 	}
 	if w.ShortRunsOnly {
-		cause += fmt.Sprintf(" This happens with a run time of %s, but not with %s.", whatif.Seconds(r.RunTime.ShortSeconds), whatif.Seconds(r.RunTime.LongSeconds))
+		cause += fmt.Sprintf(" This happens with a run time of %s, but not with %s.",
+			whatif.Seconds(r.RunTime.ShortSeconds), whatif.Seconds(r.RunTime.LongSeconds))
 	}
 	entry := fmt.Sprintf("%d. %s %s", index+1, w.Kind.Title(), cause)
-	text := o.wrap(strings.NewReplacer(" \n", "\n   ", "\n", "\n   ").Replace(entry), "   ")
-	for _, change := range w.Changes {
-		earlier := slices.IndexFunc(r.Weaknesses, func(other whatif.Weakness) bool { return slices.Contains(other.Changes, change) })
-		text += o.remedy(r, w, change, earlier, index)
-	}
-	if len(w.Changes) == 0 && w.Kind != whatif.NeverCompletes {
-		text += "   No single change that jobsim knows removes it.\n"
-	}
-	if o.onPage {
-		return text
-	}
-	label, command := "   See it: ", o.command("whatif", r, w.Case)
-	if o.needsStdin() {
-		label = "   See it, with the same standard input:"
-	}
-	if lines := page.command(label, command); strings.Count(lines, "\n") > 1 { // the command is below its label
-		indented := screen{terminal: true, width: reportWidth - 3}.command(strings.TrimRight(label, " "), command)
-		return text + strings.ReplaceAll(strings.TrimSuffix(indented, "\n"), "\n", "\n   ") + "\n"
-	}
-	return text + label + " " + command + "\n"
+	entry = strings.ReplaceAll(entry, " \n", "\n") // no line ends in a space
+	entry = strings.ReplaceAll(entry, "\n", "\n"+entryIndent)
+	return o.wrap(entry, entryIndent)
 }
 
-// remedy returns a change with its limits and its cost. first is the index of the first weakness that
-// names the change, and only that entry repeats the cost.
-func (o *whatifOptions) remedy(r *whatif.Report, w whatif.Weakness, change string, first, index int) string {
-	text, cost := o.labelled("   Change:", change), ""
+// seeIt returns the last lines of the entry for a weakness, with the command that shows the weakness.
+// A command that does not fit beside its label goes below it.
+func (o *whatifOptions) seeIt(command string) string {
+	label := entryIndent + "See it: "
+	if o.needsStdin() {
+		label = entryIndent + "See it, with the same standard input:"
+	}
+	fitsOneLine := strings.Count(page.command(label, command), "\n") <= 1
+	if fitsOneLine {
+		return label + " " + command + "\n"
+	}
+	narrower := screen{terminal: true, width: reportWidth - len(entryIndent)}
+	lines := narrower.command(strings.TrimRight(label, " "), command)
+	lines = strings.TrimSuffix(lines, "\n")
+	return strings.ReplaceAll(lines, "\n", "\n"+entryIndent) + "\n"
+}
+
+// remedy returns the lines about one change for the weakness with that index: the change, its limits and
+// its cost. If an earlier weakness names the same change, the cost refers to that entry.
+func (o *whatifOptions) remedy(r *whatif.Report, index int, change string) string {
+	text := o.labelled(entryIndent+"Change:", change)
+	var cost string
 	for _, a := range r.Advice {
 		if a.Change == change {
 			cost = a.Cost
 		}
 	}
 	for _, p := range r.Proposals {
-		if p.Change != change {
-			continue
-		}
-		cost = p.Cost
-		always, shortOnly := p.Helps(w)
-		var limits []string
-		if len(always) > 0 && len(always) < len(w.Failures) {
-			limits = append(limits, "against "+legible.List(always))
-		}
-		if len(shortOnly) > 0 {
-			limits = append(limits, fmt.Sprintf("against %s with a run time of %s but not %s", legible.List(shortOnly),
-				whatif.Seconds(r.RunTime.ShortSeconds), whatif.Seconds(r.RunTime.LongSeconds)))
-		}
-		if len(limits) > 0 {
-			text += o.labelled("   Limit:", "It helps only "+strings.Join(limits, ", and ")+".")
+		if p.Change == change {
+			cost = p.Cost
+			text += o.remedyLimits(r, r.Weaknesses[index], p)
 		}
 	}
-	if first < index {
-		cost = fmt.Sprintf("See %d.", first+1)
+	firstMention := slices.IndexFunc(r.Weaknesses, func(w whatif.Weakness) bool { return slices.Contains(w.Changes, change) })
+	if firstMention < index {
+		cost = fmt.Sprintf("See %d.", firstMention+1)
 	}
-	return text + o.labelled("   Cost:", cost)
+	return text + o.labelled(entryIndent+"Cost:", cost)
+}
+
+// remedyLimits says against which failures of a weakness the proposal helps, or returns "" if it always
+// helps against all of them.
+func (o *whatifOptions) remedyLimits(r *whatif.Report, w whatif.Weakness, p whatif.Proposal) string {
+	always, shortOnly := p.Helps(w)
+	var limits []string
+	if len(always) > 0 && len(always) < len(w.Failures) {
+		limits = append(limits, "against "+legible.List(always))
+	}
+	if len(shortOnly) > 0 {
+		limits = append(limits, fmt.Sprintf("against %s with a run time of %s but not %s", legible.List(shortOnly),
+			whatif.Seconds(r.RunTime.ShortSeconds), whatif.Seconds(r.RunTime.LongSeconds)))
+	}
+	if len(limits) == 0 {
+		return ""
+	}
+	return o.labelled(entryIndent+"Limit:", "It helps only "+strings.Join(limits, ", and ")+".")
 }
 
 // closingOf says what the Job survives, what is true of every Job, and what the cases leave open.
@@ -228,6 +283,7 @@ func closingOf(r *whatif.Report) string {
 	return text + everyJob(r) + limitsOf(r)
 }
 
+// theFailures names the failures in words that can follow "despite".
 func theFailures(names []string) string {
 	if len(names) == 1 {
 		return "the failure " + names[0]
@@ -237,16 +293,17 @@ func theFailures(names []string) string {
 
 // everyJob returns a line for each kind of harm in the reports that no field of a manifest rules out.
 func everyJob(reports ...*whatif.Report) string {
-	var repeats, waits bool
-	for _, r := range reports {
-		repeats = repeats || slices.ContainsFunc(r.Cases, func(c *whatif.Case) bool { return c.Has(explore.WorkRepeated) })
-		waits = waits || slices.Contains(r.Failure("node-gone").Consequences, explore.NeverEnds)
+	repeatsWork := func(r *whatif.Report) bool {
+		return slices.ContainsFunc(r.Cases, func(c *whatif.Case) bool { return c.Has(explore.WorkRepeated) })
+	}
+	waitsForLostNode := func(r *whatif.Report) bool {
+		return slices.Contains(r.Failure("node-gone").Consequences, explore.NeverEnds)
 	}
 	text := ""
-	if repeats {
+	if slices.ContainsFunc(reports, repeatsWork) {
 		text += "Any Job can do its work twice, so keep the work idempotent.\n"
 	}
-	if waits {
+	if slices.ContainsFunc(reports, waitsForLostNode) {
 		text += "No Job can finish while one of its pods is on a lost node.\n"
 	}
 	return text
@@ -255,15 +312,18 @@ func everyJob(reports ...*whatif.Report) string {
 // exampleOf returns the value of --case that shows a case of the report.
 func exampleOf(r *whatif.Report) string {
 	for _, f := range r.Failures {
-		if f.Worst != "" && r.Exhaustive {
-			return f.Name
-		} else if f.Worst != "" {
-			return f.Worst
+		if f.Worst == "" { // the failure was not tried
+			continue
 		}
+		if r.Exhaustive { // the name of a failure then selects the same worst case
+			return f.Name
+		}
+		return f.Worst
 	}
 	return r.Cases[0].Case
 }
 
+// qualifiedName returns the report's NAMESPACE/NAME, with control characters escaped.
 func qualifiedName(r *whatif.Report) string { return legible.Line(r.Namespace + "/" + r.Name) }
 
 // nameOf returns the name of the report's Job or CronJob, with its namespace if the name is not unique.
@@ -304,7 +364,10 @@ func (o *whatifOptions) showCommand(label, command string) string {
 
 // needsStdin reports whether a printed command must be given the same standard input.
 func (o *whatifOptions) needsStdin() bool {
-	return o.live == nil && (slices.Contains(o.files, "-") || slices.Contains(o.workloads, "-"))
+	if o.live != nil { // the command reads the cluster again
+		return false
+	}
+	return slices.Contains(o.files, "-") || slices.Contains(o.workloads, "-")
 }
 
 // aWorkQueue names the only Jobs to which a requirement does not apply.

@@ -13,32 +13,48 @@ import (
 // summary returns the text about several Jobs and CronJobs, grouped by weakness.
 func (o *whatifOptions) summary(repo *repository, reports []*whatif.Report) string {
 	text := page.fit(o.scope(repo, reports))
-	var overview, groups string
-	var weakest *whatif.Report
-	for _, kind := range whatif.Kinds {
-		list := selectReports(reports, func(r *whatif.Report) bool { return weaknessOf(r, kind) != nil })
-		if len(list) == 0 {
-			continue
-		}
-		if weakest == nil {
-			weakest = list[0]
-		}
-		overview += fmt.Sprintf("%5d  %s\n", len(list), kind.Title())
-		groups += "\n" + kind.Title() + "\n" + o.places(list, func(r *whatif.Report) string { return remarkOn(r, weaknessOf(r, kind)) })
-	}
-	if weakest != nil {
-		text += "\n JOBS  WEAKNESS, WORST FIRST\n" + overview + groups
-	}
-	if sound := selectReports(reports, func(r *whatif.Report) bool { return len(r.Weaknesses) == 0 }); len(sound) > 0 {
+	text += o.weaknessGroups(reports)
+	sound := selectReports(reports, func(r *whatif.Report) bool { return len(r.Weaknesses) == 0 })
+	if len(sound) > 0 {
 		text += "\nThe cases show no weakness.\n" + o.places(sound, nil)
 	}
 	for _, requirement := range o.require {
 		text += o.summedVerdict(reports, requirement)
 	}
-	if weakest == nil {
-		weakest = reports[0]
+	text += "\n" + page.fit(o.summedLimits(reports))
+	example := o.command("whatif", weakestReport(reports), "")
+	return text + o.showCommand("To see one Job in full, with changes that help:", example)
+}
+
+// weaknessGroups returns a table that counts the Jobs with each kind of weakness, and then lists the Jobs
+// of each kind. It returns "" if no report has a weakness.
+func (o *whatifOptions) weaknessGroups(reports []*whatif.Report) string {
+	var table, lists string
+	for _, kind := range whatif.Kinds {
+		affected := selectReports(reports, func(r *whatif.Report) bool { return weaknessOf(r, kind) != nil })
+		if len(affected) == 0 {
+			continue
+		}
+		remark := func(r *whatif.Report) string { return remarkOn(r, weaknessOf(r, kind)) }
+		table += fmt.Sprintf("%5d  %s\n", len(affected), kind.Title())
+		lists += "\n" + kind.Title() + "\n" + o.places(affected, remark)
 	}
-	return text + "\n" + page.fit(o.summedLimits(reports)) + o.showCommand("To see one Job in full, with changes that help:", o.command("whatif", weakest, ""))
+	if table == "" {
+		return ""
+	}
+	return "\n JOBS  WEAKNESS, WORST FIRST\n" + table + lists
+}
+
+// weakestReport returns the first report with the worst weakness, or the first report if none has a weakness.
+func weakestReport(reports []*whatif.Report) *whatif.Report {
+	for _, kind := range whatif.Kinds {
+		for _, r := range reports {
+			if weaknessOf(r, kind) != nil {
+				return r
+			}
+		}
+	}
+	return reports[0]
 }
 
 // scope says what was checked.
@@ -54,16 +70,19 @@ func (o *whatifOptions) scope(repo *repository, reports []*whatif.Report) string
 		text += "Invalid documents were left out; their errors follow the report.\n"
 	}
 	text += repo.unchecked()
-	if n := len(selectReports(reports, func(r *whatif.Report) bool { return r.RunTime.Source == whatif.Unknown })); n > 0 {
-		text += fmt.Sprintf("The run time of %d of them is unknown, so it was assumed. %s\n", n, o.howToGiveRunTime())
+	guessed := selectReports(reports, func(r *whatif.Report) bool { return r.RunTime.Source == whatif.Unknown })
+	if len(guessed) > 0 {
+		text += fmt.Sprintf("The run time of %d of them is unknown, so it was assumed. %s\n", len(guessed), o.howToGiveRunTime())
 	}
 	return text
 }
 
+// selectReports returns a new slice with the reports for which keep returns true.
 func selectReports(reports []*whatif.Report, keep func(*whatif.Report) bool) []*whatif.Report {
 	return slices.DeleteFunc(slices.Clone(reports), func(r *whatif.Report) bool { return !keep(r) })
 }
 
+// weaknessOf returns the report's weakness of that kind, or nil if there is none.
 func weaknessOf(r *whatif.Report, kind whatif.Kind) *whatif.Weakness {
 	if i := slices.IndexFunc(r.Weaknesses, func(w whatif.Weakness) bool { return w.Kind == kind }); i >= 0 {
 		return &r.Weaknesses[i]
@@ -71,7 +90,7 @@ func weaknessOf(r *whatif.Report, kind whatif.Kind) *whatif.Weakness {
 	return nil
 }
 
-// remarkOn returns the few words that limit a weakness in a list.
+// remarkOn returns a few words that qualify a weakness in a list of Jobs, or "" if it needs none.
 func remarkOn(r *whatif.Report, w *whatif.Weakness) string {
 	switch {
 	case w.Kind == whatif.NeverCompletes:
@@ -82,14 +101,16 @@ func remarkOn(r *whatif.Report, w *whatif.Weakness) string {
 	return ""
 }
 
-// places returns a line for each report, with its file, line, namespace and name. remark may be nil.
+// places returns a line for each report, with its file, line, namespace and name. If remark is not nil,
+// its result follows in parentheses.
 func (o *whatifOptions) places(reports []*whatif.Report, remark func(*whatif.Report) string) string {
-	const widest = 48 // a longer place does not move the other names
+	const maxWidth = 48 // of the column of places, so that one long path does not move the other names
 	placeOf := func(r *whatif.Report) string { return document.Position(r.File, r.Line) }
 	width := 0
 	for _, r := range reports {
-		width = min(widest, max(width, len(placeOf(r))))
+		width = max(width, len(placeOf(r)))
 	}
+	width = min(width, maxWidth)
 	var text strings.Builder
 	for _, r := range reports {
 		line := r.Kind + " " + qualifiedName(r)
@@ -104,32 +125,47 @@ func (o *whatifOptions) places(reports []*whatif.Report, remark func(*whatif.Rep
 	return text.String()
 }
 
-// summedVerdict returns the lines about one requirement.
+// summedVerdict returns the lines that say which Jobs meet one requirement.
 func (o *whatifOptions) summedVerdict(reports []*whatif.Report, requirement string) string {
-	broken := selectReports(reports, func(r *whatif.Report) bool { return r.Broken[requirement] != "" })
-	untested := selectReports(reports, func(r *whatif.Report) bool { return slices.Contains(r.Untested, requirement) })
+	var met, inapplicable, untested, broken []*whatif.Report
+	for _, r := range reports {
+		switch {
+		case r.Broken[requirement] != "":
+			broken = append(broken, r)
+		case !slices.Contains(r.Untested, requirement):
+			met = append(met, r)
+		case r.Applies(requirement):
+			untested = append(untested, r)
+		default:
+			inapplicable = append(inapplicable, r)
+		}
+	}
 	text := "\n"
-	if met := len(reports) - len(broken) - len(untested); met > 0 {
-		text += fmt.Sprintf("Requirement %q is met by %d of %d in these cases.\n", requirement, met, len(reports))
+	if len(met) > 0 {
+		text += fmt.Sprintf("Requirement %q is met by %d of %d in these cases.\n", requirement, len(met), len(reports))
 	}
-	if queues := selectReports(untested, func(r *whatif.Report) bool { return !r.Applies(requirement) }); len(queues) > 0 {
-		text += page.fit(fmt.Sprintf("Requirement %q was not tested for these, because it does not apply to %s:\n", requirement, aWorkQueue)) + o.places(queues, nil)
+	if len(inapplicable) > 0 {
+		text += page.fit(fmt.Sprintf("Requirement %q was not tested for these, because it does not apply to %s:\n", requirement, aWorkQueue))
+		text += o.places(inapplicable, nil)
 	}
-	untested = selectReports(untested, func(r *whatif.Report) bool { return r.Applies(requirement) })
 	if len(untested) > 0 {
-		text += fmt.Sprintf("Requirement %q was not tested for these, because no case could break it:\n", requirement) + o.places(untested, nil)
+		text += fmt.Sprintf("Requirement %q was not tested for these, because no case could break it:\n", requirement)
+		text += o.places(untested, nil)
 	}
 	if len(broken) > 0 {
-		text += fmt.Sprintf("Requirement %q is not met by these:\n", requirement) + o.places(broken, nil)
-		text += o.showCommand("To see why for the first:", o.command("whatif", broken[0], broken[0].Broken[requirement]))
+		text += fmt.Sprintf("Requirement %q is not met by these:\n", requirement)
+		text += o.places(broken, nil)
+		first := broken[0]
+		text += o.showCommand("To see why for the first:", o.command("whatif", first, first.Broken[requirement]))
 	}
 	return text
 }
 
 // summedLimits returns a line for each thing that the cases of some Jobs leave open.
 func (o *whatifOptions) summedLimits(reports []*whatif.Report) string {
-	var lines []string
-	affected := map[string][]string{}
+	const maxNames = 3
+	var lines []string                // without repetitions
+	affected := map[string][]string{} // the names of the Jobs, by line
 	for _, r := range reports {
 		limits := limitsOf(r)
 		if !r.Exhaustive && len(r.Failures) > 0 {
@@ -144,7 +180,8 @@ func (o *whatifOptions) summedLimits(reports []*whatif.Report) string {
 	}
 	text := ""
 	for _, line := range lines {
-		text += "For " + strings.Join(legible.Items(affected[line], 3), ", ") + ": " + line
+		names := legible.Items(affected[line], maxNames)
+		text += "For " + strings.Join(names, ", ") + ": " + line
 	}
 	return text + everyJob(reports...)
 }
