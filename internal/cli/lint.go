@@ -64,30 +64,48 @@ type finding struct {
 	name      string // like Name, but falls back to generateName
 }
 
+// define sets the defaults of the options, and adds their flags to cmd.
 func (o *lintOptions) define(cmd *cobra.Command) {
-	*o = lintOptions{input: input{loader: load.Loader{Lint: true, JobTemplates: true}, checksOrder: true}, output: "text", failOn: []string{string(lint.Error)}}
+	*o = lintOptions{
+		input:  input{loader: load.Loader{Lint: true, JobTemplates: true}, checksOrder: true},
+		output: "text",
+		failOn: []string{string(lint.Error)},
+	}
 	o.input.define(cmd)
+	failOn := choiceListValue{to: &o.failOn, allowed: []string{string(lint.Error), string(lint.Note), string(notChecked)}}
+	output := choiceValue{to: &o.output, allowed: []string{"text", "json", "sarif", "github"}}
+
 	flags := cmd.Flags()
-	rules := legible.Each(optionalRules, func(r lint.Rule) string { return string(r) })
-	flags.Var(funcValue{"LIST", func(s string) error {
-		words := strings.Split(s, ",")
-		o.ignore = append(o.ignore, words...)
-		return among(rules, words...)
-	}}, "ignore", "comma-separated rules to skip; may be repeated")
-	flags.Var(funcValue{"GLOB", func(s string) error {
-		o.loader.Exclude = append(o.loader.Exclude, s)
-		return nil
-	}}, "exclude", "files or folders to leave out, such as 'charts/**' or '*.tmpl.yaml'; may be repeated")
+	flags.Var(funcValue{kind: "LIST", set: o.addIgnored}, "ignore", "comma-separated rules to skip; may be repeated")
+	flags.Var(funcValue{kind: "GLOB", set: o.addExcluded}, "exclude",
+		"files or folders to leave out, such as 'charts/**' or '*.tmpl.yaml'; may be repeated")
 	flags.BoolVar(&o.loader.SkipOtherFiles, "skip-other-files", false, "skip named files that are not manifests, and succeed if there is no Job")
-	flags.Var(funcValue{"RELEASE", o.setRelease}, "kubernetes", "report the fields that this release, such as 1.30, drops or refuses")
-	flags.Var(choiceListValue{&o.failOn, []string{string(lint.Error), string(lint.Note), string(notChecked)}}, "fail-on",
-		"what gives exit status 1 besides an error: note, not-checked, or both")
-	flags.VarP(choiceValue{&o.output, []string{"text", "json", "sarif", "github"}}, "output", "o", "the output format")
+	flags.Var(funcValue{kind: "RELEASE", set: o.setRelease}, "kubernetes", "report the fields that this release, such as 1.30, drops or refuses")
+	flags.Var(failOn, "fail-on", "what gives exit status 1 besides an error: note, not-checked, or both")
+	flags.VarP(output, "output", "o", "the output format")
 }
+
+// addIgnored handles one --ignore flag. It returns an error if the list names an unknown rule.
+func (o *lintOptions) addIgnored(list string) error {
+	names := strings.Split(list, ",")
+	o.ignore = append(o.ignore, names...)
+	allowed := legible.Each(optionalRules, func(r lint.Rule) string { return string(r) })
+	return among(allowed, names...)
+}
+
+// addExcluded handles one --exclude flag.
+func (o *lintOptions) addExcluded(glob string) error {
+	o.loader.Exclude = append(o.loader.Exclude, glob)
+	return nil
+}
+
+// ignores reports whether --ignore names the rule.
+func (o *lintOptions) ignores(rule lint.Rule) bool { return slices.Contains(o.ignore, string(rule)) }
 
 // releasePattern matches a version as clusters report it, such as v1.30.2-gke.1.
 var releasePattern = regexp.MustCompile(`^v?1\.([2-9]\d)(\+|\.x|\.\d+([-+].+)?)?$`)
 
+// setRelease handles the --kubernetes flag, and keeps the minor version.
 func (o *lintOptions) setRelease(text string) (err error) {
 	m := releasePattern.FindStringSubmatch(text)
 	if m == nil {
@@ -97,6 +115,7 @@ func (o *lintOptions) setRelease(text string) (err error) {
 	return err
 }
 
+// lintCommand returns the command jobsim lint.
 func lintCommand(e *environment) *cobra.Command {
 	return reading(e, &lintOptions{}, &cobra.Command{
 		Use: "lint [FILE...] [flags]", Short: "Finds Jobs and CronJobs that will misbehave", Long: lintHelp(),
@@ -104,20 +123,17 @@ func lintCommand(e *environment) *cobra.Command {
 	})
 }
 
+// run lints the input and prints the findings. Its error determines the exit status.
 func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	if o.output == "github" {
-		e.stderr = withoutWorkflowCommands{e.stderr}
+		e.stderr = withoutWorkflowCommands{to: e.stderr}
 	}
 	in, err := o.read(e)
-	if err != nil && in == nil {
-		return err
-	}
-	if err != nil { // there is nothing to lint, but some Jobs may have been skipped
-		if findings := o.unchecked(in); len(findings) > 0 {
-			err = errors.Join(err, o.write(e, findings, 0))
+	if err != nil {
+		if in == nil {
+			return err
 		}
-		io.WriteString(e.stderr, coverage(in, 0))
-		return err
+		return o.reportNothingToLint(e, in, err)
 	}
 	work, err := o.trialWorkload(e, in)
 	if err != nil {
@@ -128,26 +144,49 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	stop()
 	switch {
 	case errors.Is(err, context.Canceled):
-		return &statusError{exitBound, errInterrupted}
+		return &statusError{status: exitBound, err: errInterrupted}
 	case err != nil:
 		return err
 	}
-	// The details of invalid input go to standard error, unless a report for people has them.
-	invalid := errors.Join(legible.Each(in.Invalid, func(e *manifest.Error) error { return e })...)
-	isForPeople := o.output == "github" || o.output == "text"
-	if hasReport := o.output != "text" || checked > 0 || len(findings) > len(in.Invalid); hasReport {
+	return o.report(e, in, findings, checked)
+}
+
+// reportNothingToLint prints which Jobs were skipped in an input that has no Job to check. It returns
+// readErr, together with any error from printing.
+func (o *lintOptions) reportNothingToLint(e *environment, in *load.Input, readErr error) error {
+	const checked = 0
+	err := readErr
+	if findings := o.unchecked(in); len(findings) > 0 {
+		err = errors.Join(readErr, o.write(e, findings, checked))
+	}
+	io.WriteString(e.stderr, coverage(in, checked)) // there is nowhere to report an error
+	return err
+}
+
+// report prints the findings and the line about what was checked. It returns an error if the input is
+// invalid, or if a finding gives exit status 1.
+func (o *lintOptions) report(e *environment, in *load.Input, findings []finding, checked int) error {
+	// If the whole input is invalid, a text report would only repeat the error.
+	isAllInvalid := checked == 0 && len(findings) <= len(in.Invalid)
+	hasReport := o.output != "text" || !isAllInvalid
+	if hasReport {
 		if err := o.write(e, findings, checked); err != nil {
 			return err
 		}
-		if isForPeople {
-			invalid = invalidSummary(in.Invalid)
-		}
 	}
 	io.WriteString(e.stderr, coverage(in, checked)) // there is nowhere to report an error
-	if invalid == nil && slices.ContainsFunc(findings, o.fails) {
+
+	if len(in.Invalid) > 0 {
+		isForPeople := o.output == "github" || o.output == "text"
+		if hasReport && isForPeople { // the report has the details
+			return invalidSummary(in.Invalid)
+		}
+		return errors.Join(legible.Each(in.Invalid, func(e *manifest.Error) error { return e })...)
+	}
+	if slices.ContainsFunc(findings, o.fails) {
 		return exit(exitFailed)
 	}
-	return invalid
+	return nil
 }
 
 // write prints the findings in the chosen format.
@@ -166,12 +205,21 @@ func (o *lintOptions) write(e *environment, findings []finding, checked int) (er
 }
 
 // unchecked returns a finding for each file with a Job that was skipped.
-func (o *lintOptions) unchecked(in *load.Input) (findings []finding) {
-	for _, s := range in.Skipped {
-		if s.JobLine > 0 && !slices.Contains(o.ignore, string(notChecked)) {
-			f := lint.Finding{Rule: notChecked, Severity: lint.Note, Message: cmp.Or(skipAdvice[s.Reason], skipAdvice[manifest.ReasonUnknownKind])}
-			findings = append(findings, finding{f, s.File, s.JobLine, s.JobLine, ""})
+func (o *lintOptions) unchecked(in *load.Input) []finding {
+	if o.ignores(notChecked) {
+		return nil
+	}
+	var findings []finding
+	for _, skip := range in.Skipped {
+		if skip.JobLine == 0 { // the file has no Job
+			continue
 		}
+		advice, ok := skipAdvice[skip.Reason]
+		if !ok {
+			advice = skipAdvice[manifest.ReasonUnknownKind]
+		}
+		f := lint.Finding{Rule: notChecked, Severity: lint.Note, Message: advice}
+		findings = append(findings, finding{Finding: f, File: skip.File, Line: skip.JobLine, FieldLine: skip.JobLine})
 	}
 	return findings
 }
@@ -184,14 +232,16 @@ func (o *lintOptions) fails(f finding) bool {
 	return f.Severity == lint.Error || slices.Contains(o.failOn, string(f.Severity))
 }
 
-// invalidSummary returns an error that names the invalid files, or nil if there are none.
+// invalidSummary returns an error that names the files of the given errors.
 func invalidSummary(invalid []*manifest.Error) error {
-	if len(invalid) == 0 {
-		return nil
-	}
-	files := slices.Compact(legible.Each(invalid, func(e *manifest.Error) string { return document.Position(e.File, 0) }))
-	return fmt.Errorf("invalid input in %s: %s; to leave a file out, use --exclude",
-		legible.Count(len(files), "file"), strings.Join(legible.Items(files, legible.MaxNames), ", "))
+	files := legible.Each(invalid, func(e *manifest.Error) string { return document.Position(e.File, 0) })
+	files = slices.Compact(files)
+	return fmt.Errorf("invalid input in %s: %s; to leave a file out, use --exclude", legible.Count(len(files), "file"), listFiles(files))
+}
+
+// listFiles joins the first few file names with commas, and counts the rest.
+func listFiles(files []string) string {
+	return strings.Join(legible.Items(files, legible.MaxNames), ", ")
 }
 
 // trialWorkload returns the workload for lint's trial runs, or nil if the input has no Workload. It
@@ -205,13 +255,18 @@ func (o *lintOptions) trialWorkload(e *environment, in *load.Input) (workload.Wo
 	if err != nil {
 		return nil, err
 	}
-	forgetBackOffs(&run.Config)
+	forgetBackOffs(&run.Config) // lint does use these settings, so they need no warning
 	settings, _ := fast.BeyondDefault(run.Config, run.Objects)
 	e.warnOfIgnored("jobsim lint ignores the Cluster document's %s", settings)
 	if in.Workload == nil {
 		return nil, nil
 	}
-	tried := slices.DeleteFunc(slices.Clone(run.Objects), func(o jobsim.Object) bool { return !lint.HasTrials(o) })
+	var tried []jobsim.Object
+	for _, object := range run.Objects {
+		if lint.HasTrials(object) {
+			tried = append(tried, object)
+		}
+	}
 	_, policies := fast.BeyondDefault(run.Config, tried)
 	e.warnOfIgnored("the trial runs of jobsim lint ignore %s", policies)
 	for _, object := range tried {
@@ -224,53 +279,79 @@ func (o *lintOptions) trialWorkload(e *environment, in *load.Input) (workload.Wo
 func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.Workload) (findings []finding, checked int, err error) {
 	findings = []finding{} // encode as [], not null
 	for _, e := range in.Invalid {
-		kind, name := objectAt(e.Place)
-		message := (&manifest.Error{Text: e.Text, Hint: e.Hint}).Error()
-		f := lint.Finding{Rule: invalidManifest, Severity: lint.Error, Kind: kind, Name: name, Field: e.Field, Message: message}
-		findings = append(findings, finding{f, e.File, e.Line, e.Line, name})
+		findings = append(findings, invalidFinding(e))
 	}
 	findings = append(findings, o.unchecked(in)...)
+
 	cfg := in.Config(sim.Config{})
-	checker, scopes := lint.Checker{Workload: work, Kubernetes: o.release, Controller: cfg.Controller, CrashLoop: cfg.Kubelet.CrashLoop}, policyScopes(in)
+	checker := lint.Checker{Workload: work, Kubernetes: o.release, Controller: cfg.Controller, CrashLoop: cfg.Kubelet.CrashLoop}
+	scopes := policyScopes(in)
 	for i, object := range in.Objects {
 		origin := in.Origins[i]
 		if origin.Kind == pod.Kind {
 			continue
 		}
 		checked++
-		*object.GetTypeMeta() = jobsim.TypeMeta{APIVersion: origin.APIVersion, Kind: origin.Kind}
 		policies := nearestPolicies(scopes, scopeOf(object, origin.File))
-		found, err := checker.CheckScope(ctx, append([]jobsim.Object{object}, policies.objects...), lint.Scope{Origins: []manifest.Origin{origin}})
+		found, err := lintObject(ctx, checker, object, origin, policies)
 		if err != nil {
 			return nil, 0, fmt.Errorf("%s%w", origin.Place, err)
 		}
 		for _, f := range found {
-			if f.Rule == lint.PodsRefused {
-				f.Message += "; see " + strings.Join(legible.Items(slices.Compact(slices.Clone(policies.files)), legible.MaxNames), ", ")
-			}
-			if !slices.Contains(o.ignore, string(f.Rule)) {
-				findings = append(findings, finding{f, origin.File, origin.Line, origin.LineOf(f.Field), cmp.Or(f.Name, firstrun.Name(object))})
+			if !o.ignores(f.Rule) {
+				findings = append(findings, f)
 			}
 		}
 	}
 	return findings, checked, nil
 }
 
+// invalidFinding converts an error in a manifest to a finding of the rule invalid-manifest.
+func invalidFinding(e *manifest.Error) finding {
+	kind, name := objectAt(e.Place)
+	withoutPlace := &manifest.Error{Text: e.Text, Hint: e.Hint}
+	f := lint.Finding{Rule: invalidManifest, Severity: lint.Error, Kind: kind, Name: name, Field: e.Field, Message: withoutPlace.Error()}
+	return finding{Finding: f, File: e.File, Line: e.Line, FieldLine: e.Line, name: name}
+}
+
+// lintObject checks one Job or CronJob together with the policies that apply to it, and returns the
+// findings with their positions.
+func lintObject(ctx context.Context, checker lint.Checker, object jobsim.Object, origin manifest.Origin, policies scopedPolicies) ([]finding, error) {
+	// Reading converted the object to batch/v1, but the rule removed-api needs the version as written.
+	*object.GetTypeMeta() = jobsim.TypeMeta{APIVersion: origin.APIVersion, Kind: origin.Kind}
+	objects := append([]jobsim.Object{object}, policies.objects...)
+	found, err := checker.CheckScope(ctx, objects, lint.Scope{Origins: []manifest.Origin{origin}})
+	if err != nil {
+		return nil, err
+	}
+	var findings []finding
+	for _, f := range found {
+		if f.Rule == lint.PodsRefused {
+			f.Message += "; see " + listFiles(policies.files)
+		}
+		name := cmp.Or(f.Name, firstrun.Name(object))
+		findings = append(findings, finding{Finding: f, File: origin.File, Line: origin.Line, FieldLine: origin.LineOf(f.Field), name: name})
+	}
+	return findings, nil
+}
+
 // A scope is a namespace in a folder and the folders below it.
 type scope struct{ folder, namespace string }
 
+// scopeOf returns the namespace of an object, and the folder of the file that declares it.
 func scopeOf(o jobsim.Object, file string) scope {
 	folder, _ := filepath.Abs(filepath.Dir(file)) // without a working directory, all files share a folder
-	return scope{folder, cmp.Or(o.GetObjectMeta().Namespace, sim.DefaultNamespace)}
+	return scope{folder: folder, namespace: cmp.Or(o.GetObjectMeta().Namespace, sim.DefaultNamespace)}
 }
 
 // scopedPolicies holds the ResourceQuotas and LimitRanges that one folder declares for one
-// namespace. files[i] is the file that declares objects[i].
+// namespace, and the files that declare them.
 type scopedPolicies struct {
 	objects []jobsim.Object
 	files   []string
 }
 
+// policyScopes groups the ResourceQuotas and LimitRanges of the input by folder and namespace.
 func policyScopes(in *load.Input) map[scope]scopedPolicies {
 	scopes := map[scope]scopedPolicies{}
 	for i, o := range in.Policies {
@@ -278,7 +359,11 @@ func policyScopes(in *load.Input) map[scope]scopedPolicies {
 		case *policy.ResourceQuota, *policy.LimitRange:
 			file := in.PolicyPlaces[i].File
 			s := scopeOf(o, file)
-			scopes[s] = scopedPolicies{append(scopes[s].objects, o), append(scopes[s].files, document.Position(file, 0))}
+			policies := scopes[s]
+			policies.objects = append(policies.objects, o)
+			policies.files = append(policies.files, document.Position(file, 0))
+			policies.files = slices.Compact(policies.files) // a file may declare several policies
+			scopes[s] = policies
 		}
 	}
 	return scopes

@@ -66,6 +66,7 @@ var rulePages = map[lint.Rule][]string{
 	lint.BudgetSelectsJob:    {"https://kubernetes.io/docs/tasks/run-application/configure-pdb/"},
 }
 
+// lintHelp returns the long help of jobsim lint, with a line for each rule.
 func lintHelp() string {
 	text := `Finds Job and CronJob settings that are valid but unlikely to work as intended. An error
 means that the Job will misbehave; a note may be intended. A Job is checked with

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
@@ -30,12 +29,20 @@ func (f finding) title() string {
 
 // object returns the kind and name of the finding's object, or "" if they are not known.
 func (f finding) object() string {
-	return legible.Line(strings.TrimSpace(strings.ToLower(f.Kind) + " " + strings.TrimPrefix(f.Namespace+"/"+f.name, "/")))
+	name := f.name
+	if f.Namespace != "" {
+		name = f.Namespace + "/" + name
+	}
+	kindAndName := strings.TrimSpace(strings.ToLower(f.Kind) + " " + name)
+	return legible.Line(kindAndName)
 }
+
+// isAboutUnreadInput reports whether the finding is about input that lint could not check.
+func (f finding) isAboutUnreadInput() bool { return f.Rule == invalidManifest || f.Rule == notChecked }
 
 // details returns the lines that explain the finding.
 func (f finding) details() []string {
-	if f.Rule == invalidManifest || f.Rule == notChecked { // the message says it all
+	if f.isAboutUnreadInput() { // the message says it all
 		return []string{f.Message}
 	}
 	return legible.Each([]string{f.Field + ": " + f.Message, f.Arithmetic}, legible.Line)
@@ -63,70 +70,143 @@ func lintReport(findings []finding, checked int, s screen) string {
 	if len(findings) == 0 {
 		return ""
 	}
-	unread := slices.DeleteFunc(slices.Clone(findings), func(f finding) bool { return slices.Contains(lint.Rules, f.Rule) })
-	unread = slices.CompactFunc(unread, func(a, b finding) bool { return a.File == b.File && a.Name == b.Name })
-	var body strings.Builder
-	var counts []string
-	for _, severity := range []lint.Severity{lint.Error, lint.Note} {
-		list := slices.DeleteFunc(slices.Clone(findings), func(f finding) bool { return f.Severity != severity })
-		counts = append(counts, legible.Count(len(list), string(severity)))
-		var common strings.Builder
-		for _, rule := range optionalRules {
-			if text := commonNote(list, rule, s); severity == lint.Note && text != "" {
-				common.WriteString(text)
-				list = slices.DeleteFunc(list, func(f finding) bool { return f.Rule == rule })
-			}
-		}
-		for _, f := range list {
-			body.WriteString("\n" + s.wrap(fmt.Sprintf("%s%s: %s\n", manifest.Place{File: f.File, Line: f.FieldLine}, severity, f.title()), "  "))
-			body.WriteString(s.wrap("  "+strings.Join(f.details(), "\n  ")+"\n", "    "))
-		}
-		body.WriteString(common.String())
+	errs := findingsWhere(findings, func(f finding) bool { return f.Severity == lint.Error })
+	notes := findingsWhere(findings, func(f finding) bool { return f.Severity == lint.Note })
+	unread := findingsWhere(findings, finding.isAboutUnreadInput)
+	manifests := checked + countUnread(unread)
+
+	totals := fmt.Sprintf("%s and %s in %s.\n",
+		legible.Count(len(errs), "error"), legible.Count(len(notes), "note"), legible.Count(manifests, "manifest"))
+	report := s.wrap(totals, "") + formatFindings(errs, s) + formatNotes(notes, s)
+	canBeSilenced := len(findings) > len(unread)
+	if canBeSilenced {
+		advice := fmt.Sprintf("\nTo silence a rule, use --ignore RULE or the annotation %s: RULE.\n", lint.IgnoreAnnotation)
+		report += s.wrap(advice, "")
 	}
-	if slices.ContainsFunc(findings, func(f finding) bool { return slices.Contains(lint.Rules, f.Rule) }) {
-		body.WriteString(s.wrap(fmt.Sprintf("\nTo silence a rule, use --ignore RULE or the annotation %s: RULE.\n", lint.IgnoreAnnotation), ""))
-	}
-	return s.wrap(fmt.Sprintf("%s in %s.\n", strings.Join(counts, " and "), legible.Count(checked+len(unread), "manifest")), "") + body.String()
+	return report
 }
 
-// commonNote formats a rule's notes as one: each message once, with its places. It returns "" unless
-// they apply to more than three objects.
-func commonNote(notes []finding, rule lint.Rule, s screen) string {
-	objects, places := map[string]bool{}, map[string][]string{}
+// findingsWhere returns the findings for which keep returns true, in a new slice.
+func findingsWhere(findings []finding, keep func(finding) bool) []finding {
+	var kept []finding
+	for _, f := range findings {
+		if keep(f) {
+			kept = append(kept, f)
+		}
+	}
+	return kept
+}
+
+// countUnread returns how many objects the findings about unread input concern. An invalid object can
+// have several findings, which are adjacent.
+func countUnread(findings []finding) int {
+	isSameObject := func(a, b finding) bool { return a.File == b.File && a.Name == b.Name }
+	return len(slices.CompactFunc(slices.Clone(findings), isSameObject))
+}
+
+// formatFindings formats each finding as a paragraph: a heading with its position, and then its details.
+func formatFindings(findings []finding, s screen) string {
+	var text strings.Builder
+	for _, f := range findings {
+		place := manifest.Place{File: f.File, Line: f.FieldLine}
+		heading := fmt.Sprintf("%s%s: %s\n", place, f.Severity, f.title())
+		details := "  " + strings.Join(f.details(), "\n  ") + "\n"
+		text.WriteString("\n" + s.wrap(heading, "  "))
+		text.WriteString(s.wrap(details, "    "))
+	}
+	return text.String()
+}
+
+// maxSeparateNotes is the most objects for which the notes of one rule are printed separately.
+const maxSeparateNotes = 3
+
+// formatNotes formats the notes one by one, except that the notes of a rule that applies to many
+// objects are merged. The merged notes come last.
+func formatNotes(notes []finding, s screen) string {
+	separate := notes
+	var merged string
+	for _, rule := range optionalRules {
+		ofRule := findingsWhere(notes, func(f finding) bool { return f.Rule == rule })
+		if countManifests(ofRule) > maxSeparateNotes {
+			merged += mergeNotes(rule, ofRule, s)
+			separate = findingsWhere(separate, func(f finding) bool { return f.Rule != rule })
+		}
+	}
+	return formatFindings(separate, s) + merged
+}
+
+// countManifests returns how many manifests the findings are about. It tells manifests apart by their
+// positions and names.
+func countManifests(findings []finding) int {
+	seen := map[string]bool{}
+	for _, f := range findings {
+		seen[document.Position(f.File, f.Line)+f.object()] = true
+	}
+	return len(seen)
+}
+
+// mergeNotes formats the notes of one rule as one paragraph that has each message once, with its places.
+func mergeNotes(rule lint.Rule, notes []finding, s screen) string {
+	placesByMessage := map[string][]string{}
 	for _, f := range notes {
-		if f.Rule == rule {
-			objects[document.Position(f.File, f.Line)+f.object()] = true
-			places[f.Message] = append(places[f.Message], strings.TrimSuffix(document.Position(f.File, f.FieldLine)+": "+f.object(), ": "))
+		place := document.Position(f.File, f.FieldLine)
+		if object := f.object(); object != "" {
+			place += ": " + object
+		}
+		placesByMessage[f.Message] = append(placesByMessage[f.Message], place)
+	}
+	var text strings.Builder
+	fmt.Fprintf(&text, "\nnote: %s, in %d manifests\n", rule, countManifests(notes))
+	for _, message := range slices.Sorted(maps.Keys(placesByMessage)) {
+		text.WriteString(s.wrap("  "+legible.Line(message)+"\n", "  "))
+		for _, place := range placesByMessage[message] {
+			text.WriteString("    " + place + "\n")
 		}
 	}
-	if len(objects) <= 3 {
-		return ""
-	}
-	text := fmt.Sprintf("\nnote: %s, in %d manifests\n", rule, len(objects))
-	for _, message := range slices.Sorted(maps.Keys(places)) {
-		text += s.wrap("  "+legible.Line(message)+"\n", "  ") + "    " + strings.Join(places[message], "\n    ") + "\n"
-	}
-	return text
+	return text.String()
 }
 
-// coverage returns the line that says how many Jobs and CronJobs were checked, and how many files were not.
+// coverage returns the line that says how many Jobs and CronJobs were checked, and how many files were
+// not. checked is the number of valid Jobs and CronJobs.
 func coverage(in *load.Input, checked int) string {
-	partly := slices.DeleteFunc(slices.Clone(in.Objects), func(o jobsim.Object) bool { return placeholders.Of(o.GetObjectMeta()) == nil })
-	withJobs := slices.DeleteFunc(slices.Clone(in.Skipped), func(s manifest.Skip) bool { return s.JobLine == 0 })
-	invalid := slices.Compact(legible.Each(in.Invalid, func(e *manifest.Error) manifest.Place { return manifest.Place{File: e.File, Object: e.Object} }))
-	invalid = slices.DeleteFunc(invalid, func(p manifest.Place) bool {
-		kind, _ := objectAt(p)
-		return kind != job.Kind && kind != cronjob.Kind
-	})
-	text := legible.Count(checked+len(invalid), "Job") + " checked"
-	if len(partly) > 0 {
-		text += fmt.Sprintf(" (%d with placeholders)", len(partly))
+	withPlaceholders := 0
+	for _, o := range in.Objects {
+		if placeholders.Of(o.GetObjectMeta()) != nil {
+			withPlaceholders++
+		}
+	}
+	skippedWithJob := 0
+	for _, skip := range in.Skipped {
+		if skip.JobLine > 0 {
+			skippedWithJob++
+		}
+	}
+	text := legible.Count(checked+countInvalidJobs(in.Invalid), "Job") + " checked"
+	if withPlaceholders > 0 {
+		text += fmt.Sprintf(" (%d with placeholders)", withPlaceholders)
 	}
 	text += ", " + legible.Count(len(in.Skipped), "file") + " skipped"
-	if len(withJobs) > 0 {
-		text += fmt.Sprintf(" (%d with a Job)", len(withJobs))
+	if skippedWithJob > 0 {
+		text += fmt.Sprintf(" (%d with a Job)", skippedWithJob)
 	}
 	return text + ".\n"
+}
+
+// countInvalidJobs returns how many Jobs and CronJobs the errors are about. The errors of one object
+// are adjacent.
+func countInvalidJobs(invalid []*manifest.Error) int {
+	count := 0
+	var previous manifest.Place
+	for _, e := range invalid {
+		object := manifest.Place{File: e.File, Object: e.Object}
+		kind, _ := objectAt(object)
+		isJob := kind == job.Kind || kind == cronjob.Kind
+		if isJob && object != previous {
+			count++
+		}
+		previous = object
+	}
+	return count
 }
 
 var (
@@ -138,19 +218,24 @@ var (
 func annotations(findings []finding) string {
 	var errs, notes strings.Builder
 	for _, f := range findings {
-		to, command := &errs, "error"
 		if f.Severity == lint.Note {
-			to, command = &notes, "notice"
+			notes.WriteString(f.workflowCommand("notice"))
+		} else {
+			errs.WriteString(f.workflowCommand("error"))
 		}
-		place := ""
-		if f.File != "-" {
-			place = fmt.Sprintf("file=%s,line=%d,", workflowProperty.Replace(f.path()), max(1, f.FieldLine))
-		}
-		// The log shows only the message, so the message repeats the place.
-		message := document.Position(f.File, f.FieldLine) + ": " + strings.Join(f.details(), "\n")
-		fmt.Fprintf(to, "::%s %stitle=%s::%s\n", command, place, workflowProperty.Replace(f.title()), workflowData.Replace(message))
 	}
 	return errs.String() + notes.String()
+}
+
+// workflowCommand returns the line that makes GitHub Actions show the finding. command is "error" or "notice".
+func (f finding) workflowCommand(command string) string {
+	properties := "title=" + workflowProperty.Replace(f.title())
+	if f.File != "-" {
+		properties = fmt.Sprintf("file=%s,line=%d,%s", workflowProperty.Replace(f.path()), max(1, f.FieldLine), properties)
+	}
+	// The log shows only the message, so the message repeats the place.
+	message := document.Position(f.File, f.FieldLine) + ": " + strings.Join(f.details(), "\n")
+	return fmt.Sprintf("::%s %s::%s\n", command, properties, workflowData.Replace(message))
 }
 
 // withoutWorkflowCommands is a writer that defuses ##[command] sequences. A GitHub runner executes

@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"net/url"
-	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/version"
@@ -65,33 +64,72 @@ type (
 // Brackets make a link only before a parenthesis, so the brackets of a field path stay as they are.
 var sarifLiteral = strings.NewReplacer("{", "{{", "}", "}}", "](", `\]\(`)
 
+// lintDocsURL is the address of the page that describes the rules.
+const lintDocsURL = "https://github.com/jobsim/jobsim/blob/main/docs/lint.md"
+
+// sarifOf returns the findings as a SARIF log with one run.
 func sarifOf(findings []finding) sarifLog {
-	run := sarifRun{Results: []sarifResult{}}
-	driver := &run.Tool.Driver
-	*driver = sarifDriver{Name: "jobsim", Version: version.Number(), InformationURI: "https://github.com/jobsim/jobsim/blob/main/docs/lint.md"}
-	for _, rule := range append(slices.Clip(optionalRules), invalidManifest) {
-		full := "This finding means that " + ruleSummaries[rule] + "."
-		help := fmt.Sprintf("%s The rule %s, and how to silence it, is described at %s.", full, rule, driver.InformationURI)
-		if pages := rulePages[rule]; pages != nil {
-			help += " See also " + strings.Join(pages, " and ")
-		}
-		driver.Rules = append(driver.Rules, sarifRule{rule, sarifText{ruleSummaries[rule]}, sarifText{full}, sarifText{help}})
+	driver := sarifDriver{Name: "jobsim", Version: version.Number(), InformationURI: lintDocsURL}
+	for _, rule := range optionalRules {
+		driver.Rules = append(driver.Rules, sarifRuleOf(rule))
 	}
-	seen := map[string]int{}
+	driver.Rules = append(driver.Rules, sarifRuleOf(invalidManifest))
+
+	run := sarifRun{Results: []sarifResult{}} // encode as [], not null
+	run.Tool.Driver = driver
+	occurrences := map[string]int{}
 	for _, f := range findings {
-		r := sarifResult{RuleID: f.Rule, Level: f.Severity, Message: sarifText{sarifLiteral.Replace(f.title() + ": " + strings.Join(f.details(), "\n"))}}
-		uri := url.URL{Path: f.path()}
-		if strings.HasPrefix(uri.Path, "/") {
-			uri.Scheme = "file"
-		}
-		at := &r.Locations[0].PhysicalLocation
-		at.ArtifactLocation.URI, at.Region.StartLine = uri.String(), max(1, f.FieldLine)
-		at.Region.StartColumn, at.Region.EndLine, at.Region.EndColumn = 1, at.Region.StartLine, 2 // jobsim knows only the line
-		// The fingerprint stays the same if lines move.
-		hash := fmt.Sprintf("%.8x", sha256.Sum256([]byte(f.path()+f.title()+f.Field)))
-		seen[hash]++
-		r.PartialFingerprints = map[string]string{"primaryLocationLineHash": fmt.Sprint(hash, ":", seen[hash])}
-		run.Results = append(run.Results, r)
+		hash := f.hash()
+		occurrences[hash]++ // findings with the same hash are numbered
+		message := f.title() + ": " + strings.Join(f.details(), "\n")
+		run.Results = append(run.Results, sarifResult{
+			RuleID:              f.Rule,
+			Level:               f.Severity,
+			Message:             sarifText{Text: sarifLiteral.Replace(message)},
+			Locations:           [1]sarifLocation{sarifLocationOf(f)},
+			PartialFingerprints: map[string]string{"primaryLocationLineHash": fmt.Sprintf("%s:%d", hash, occurrences[hash])},
+		})
 	}
-	return sarifLog{"https://json.schemastore.org/sarif-2.1.0.json", "2.1.0", []sarifRun{run}}
+	return sarifLog{Schema: "https://json.schemastore.org/sarif-2.1.0.json", Version: "2.1.0", Runs: []sarifRun{run}}
+}
+
+// sarifRuleOf returns the description of a rule.
+func sarifRuleOf(rule lint.Rule) sarifRule {
+	summary := ruleSummaries[rule]
+	full := "This finding means that " + summary + "."
+	help := fmt.Sprintf("%s The rule %s, and how to silence it, is described at %s.", full, rule, lintDocsURL)
+	if pages := rulePages[rule]; pages != nil {
+		help += " See also " + strings.Join(pages, " and ")
+	}
+	return sarifRule{
+		ID:               rule,
+		ShortDescription: sarifText{Text: summary},
+		FullDescription:  sarifText{Text: full},
+		Help:             sarifText{Text: help},
+	}
+}
+
+// sarifLocationOf returns the file and line of a finding. jobsim does not know the column, so the
+// region is the first character of the line.
+func sarifLocationOf(f finding) sarifLocation {
+	uri := url.URL{Path: f.path()}
+	if strings.HasPrefix(uri.Path, "/") {
+		uri.Scheme = "file"
+	}
+	line := max(1, f.FieldLine) // 0 stands for the whole file, but SARIF counts from 1
+
+	var location sarifLocation
+	location.PhysicalLocation.ArtifactLocation.URI = uri.String()
+	region := &location.PhysicalLocation.Region
+	region.StartLine = line
+	region.EndLine = line
+	region.StartColumn = 1
+	region.EndColumn = 2
+	return location
+}
+
+// hash returns 16 hexadecimal digits that identify the finding. They stay the same if lines move.
+func (f finding) hash() string {
+	sum := sha256.Sum256([]byte(f.path() + f.title() + f.Field))
+	return fmt.Sprintf("%.8x", sum)
 }
