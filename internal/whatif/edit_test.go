@@ -46,3 +46,102 @@ func TestKubectlReadsAFieldThatReplacesAMergedOne(t *testing.T) {
 	assert.NoError(t, err)
 	assert.JSONEq(t, `{"spec": {"backoffLimit": 2}}`, string(read))
 }
+
+func TestPosition(t *testing.T) {
+	for _, c := range []struct {
+		name, text string
+		line       int
+		want       int
+		err        string
+	}{
+		{name: "the first of two Jobs", text: "kind: Job\n---\nkind: Job\n", line: 1, want: 0},
+		{name: "the second of two Jobs", text: "kind: Job\n---\nkind: Job\n", line: 3, want: 1},
+		{name: "after documents without a kind", text: "a: 1\n---\n[kind, Job]\n---\nkind: Job\n", line: 1, want: 2},
+		{name: "an item of a list", text: "kind: Pod\n---\nitems:\n- kind: Pod\n- kind: Job\n", line: 5, want: 2},
+		{name: "no such object", text: "kind: Job\n", line: 2, err: errNotEditable.Error()},
+		{name: "two on one line", text: "items: [{kind: Job}, {kind: Job}]\n", line: 1, err: "several objects share one line"},
+		{name: "UTF-16", text: "\xff\xfek\x00", line: 1, err: "the file is not in UTF-8"},
+		{name: "a broken later document", text: "kind: Job\n---\n{", line: 1, err: "the file as a whole is not valid YAML"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			position, err := Manifest{Text: []byte(c.text)}.Position("Job", c.line)
+			if c.err != "" {
+				assert.EqualError(t, err, c.err)
+				return
+			}
+			assert.NoError(t, err)
+			assert.Equal(t, c.want, position)
+		})
+	}
+}
+
+func TestApplyKeepsTheStyleOfTheFile(t *testing.T) {
+	const change = "spec.policy: Forbid"
+	for _, c := range []struct{ name, before, change, after string }{
+		{"a value in double quotes", "spec:\n  policy: \"Allow\" # why\n", change, "spec:\n  policy: Forbid # why\n"},
+		{"a value in single quotes", "spec: {policy: 'Allow', a: 1}\n", change, "spec: {policy: Forbid, a: 1}\n"},
+		{"an empty string", "spec:\n  policy: ''\n", change, "spec:\n  policy: Forbid\n"},
+		{"no value", "spec:\n  policy:\n  a: 1\n", change, "spec:\n  policy: Forbid\n  a: 1\n"},
+		{"no final line end", "spec:\n  policy: Allow", change, "spec:\n  policy: Forbid"},
+		{"a quoted key outside JSON", "spec:\n  \"a\": 1\n", change, "spec:\n  policy: Forbid\n  \"a\": 1\n"},
+		{"a new string in JSON", `{"spec": {"a": 1}}`, change, `{"spec": {"policy": "Forbid", "a": 1}}`},
+		{"an old string in JSON", `{"spec": {"policy": "Allow"}}`, change, `{"spec": {"policy": "Forbid"}}`},
+		{"a mapping in JSON", `{"spec": {"a": 1}}`, "spec.policy: {rules: [x]}", `{"spec": {"policy": {"rules":["x"]}, "a": 1}}`},
+		{"JSON with CRLF", "{\"spec\": {\r\n\t\"a\": 1}}", change, "{\"spec\": {\r\n\t\"policy\": \"Forbid\",\r\n\t\"a\": 1}}"},
+		{"a nested field", "spec:\n  job:\n    a: 1\n", "spec.job.limit: 2", "spec:\n  job:\n    limit: 2\n    a: 1\n"},
+		{"the last of two equal keys", "spec:\n  policy: a\n  policy: b\n", change, "spec:\n  policy: a\n  policy: Forbid\n"},
+		{"a later mapping with that field", "spec:\n  policy: a\n  other: {policy: b}\n", change, "spec:\n  policy: Forbid\n  other: {policy: b}\n"},
+		{"a byte-order mark", "\ufeffspec:\n  a: 1\n", change, "\ufeffspec:\n  policy: Forbid\n  a: 1\n"},
+		{"a later document", "spec:\n  a: 1\n---\nspec:\n  a: 1\n", change, "spec:\n  policy: Forbid\n  a: 1\n---\nspec:\n  a: 1\n"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			m, err := Manifest{Text: []byte(c.before)}.Apply(0, Proposal{Change: c.change})
+			assert.NoError(t, err)
+			assert.Equal(t, c.after, string(m.Text))
+		})
+	}
+}
+
+func TestApplyRefusesAndKeepsTheText(t *testing.T) {
+	for _, c := range []struct{ name, text string }{
+		{"invalid YAML", "{"},
+		{"no parent", "kind: Job\n"},
+		{"an empty parent", "spec: {}\n"},
+		{"a parent that is a list", "spec:\n- a\n"},
+		{"a parent that is an alias", "x: &x {a: 1}\nspec: *x\n"},
+		{"a value that is an alias", "x: &x 1\nspec:\n  limit: *x\n"},
+		{"a value that is a template", "spec:\n  limit: '{{ .Values.limit }}'\n"},
+		{"a value on two lines", "spec:\n  limit: 'one\n    two'\n"},
+		{"an anchor that is used in a list", "spec: &s\n  a: 1\nlist: [*s]\n"},
+		{"an anchor whose value changes elsewhere", "spec: &s\n  limit: 1\nother: *s\n"},
+		{"a later merge key overrides the parent", "spec:\n  a: 1\n<<: {spec: {limit: 0}}\n"},
+		{"line ends that are only CR", "kind: Job\rspec:\r  a: 1\r"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			m, err := Manifest{Text: []byte(c.text)}.Apply(0, Proposal{Change: "spec.limit: 2"})
+			assert.Error(t, err)
+			assert.Equal(t, c.text, string(m.Text))
+		})
+	}
+}
+
+func TestAnEditMustChangeExactlyOneField(t *testing.T) {
+	objects, err := objectsIn([]byte("a: {b: 1, c: [x]}\n---\nd: 1\n"))
+	assert.NoError(t, err)
+	for _, c := range []struct {
+		name, edited, value string
+		want                bool
+	}{
+		{"another layout", "a:\n  c:\n  - x\n  b: 2\n---\n{d: 1}\n", "2", true},
+		{"the field is gone", "a: {c: [x]}\n---\nd: 1\n", "2", false},
+		{"a string instead of a number", "a: {b: '2', c: [x]}\n---\nd: 1\n", "2", false},
+		{"another list", "a: {b: 2, c: [y]}\n---\nd: 1\n", "2", false},
+		{"another document changes", "a: {b: 2, c: [x]}\n---\nd: 2\n", "2", false},
+		{"one more document", "a: {b: 2, c: [x]}\n---\nd: 1\n---\ne: 1\n", "2", false},
+		{"an invalid value", "a: {b: 2, c: [x]}\n---\nd: 1\n", "{", false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			assert.Equal(t, c.want, differsOnlyIn(objects, []byte(c.edited), 0, []string{"a", "b"}, c.value))
+		})
+	}
+}

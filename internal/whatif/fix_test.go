@@ -1,0 +1,166 @@
+package whatif
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+func TestFix(t *testing.T) {
+	const noChange = "No change that jobsim knows is enough."
+	fragile := pay.WithBackoffLimit(0)
+	replacing := cronjob.New("pay", "*/5 * * * *", pay).WithConcurrencyPolicy(cronjob.ReplaceConcurrent)
+	noRoomForAnHour := func(in *Input) {
+		in.Config.Nodes = []sim.Node{{Name: "a", Unschedulable: true}}
+		in.Config.Steps = []sim.Step{{At: time.Hour, Do: func(c *sim.Cluster) error { return c.Uncordon("a") }}}
+	}
+	for _, c := range []struct {
+		name                   string
+		in                     Input
+		failures, requirements []string
+		changes                []string
+		obstacle               string
+	}{
+		{
+			name: "only what the requirement needs", in: taking(fragile, time.Minute),
+			failures: []string{"oom", "hang"}, requirements: []string{"ends"},
+			changes: []string{"spec.activeDeadlineSeconds: 1200"},
+		},
+		{
+			name: "a change for each requirement", in: taking(fragile, time.Minute),
+			failures: []string{"oom", "hang"}, requirements: []string{"completes", "ends"},
+			changes: []string{"spec.activeDeadlineSeconds: 1200", "spec.backoffLimit: 2"},
+		},
+		{
+			name: "an unknown run time", in: undescribed(fragile),
+			failures: []string{"oom"}, requirements: []string{"completes"},
+			changes: []string{"spec.backoffLimit: 2"},
+		},
+		{
+			name: "Forbid comes with a deadline", in: taking(replacing, time.Minute),
+			failures: []string{"pull"}, requirements: []string{"completes"},
+			changes: []string{"spec.concurrencyPolicy: Forbid", "spec.jobTemplate.spec.activeDeadlineSeconds: 1200"},
+		},
+		{
+			name: "every run is replaced", in: taking(replacing, 6*time.Minute),
+			failures: []string{"no-room"}, requirements: []string{"ends"},
+			changes: []string{"spec.concurrencyPolicy: Forbid", "spec.jobTemplate.spec.activeDeadlineSeconds: 2400"},
+		},
+		{
+			name: "a deadline is raised twice", in: with(taking(pay.WithActiveDeadlineSeconds(30), time.Minute), noRoomForAnHour),
+			failures: []string{"hang"}, requirements: []string{"ends"},
+			changes: []string{"spec.activeDeadlineSeconds: 6000"},
+		},
+		{
+			name: "a deadline needs a run time", in: undescribed(pay),
+			failures: []string{"hang"}, requirements: []string{"ends"},
+			obstacle: "It needs a change that jobsim cannot write. Set spec.activeDeadlineSeconds well above the longest run. " + howToGetTime,
+		},
+		{
+			name: "the Job always fails", in: doing(fragile, workload.Fail()),
+			failures: []string{"oom"}, requirements: []string{"completes"},
+			obstacle: noChange,
+		},
+		{
+			name: "no deadline is long enough", in: doing(pay.WithActiveDeadlineSeconds(30), workload.Hang()),
+			failures: []string{"oom"}, requirements: []string{"completes"},
+			obstacle: noChange,
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := assessed(t, c.in, c.failures...)
+			for _, requirement := range c.requirements {
+				r.Require(requirement, false)
+			}
+			fix, err := r.Fix(t.Context(), c.requirements, false)
+			require.NoError(t, err)
+			assert.Equal(t, c.changes, changesOf(fix.Changes))
+			assert.Equal(t, c.obstacle, fix.Obstacle)
+
+			// A twin gets the same result without a search, so even a canceled context will do.
+			again, err := r.For(c.in).Fix(canceled(t), c.requirements, false)
+			require.NoError(t, err)
+			assert.Equal(t, fix, again)
+		})
+	}
+}
+
+func TestWhichRemediesAFixTries(t *testing.T) {
+	known := taking(pay.WithBackoffLimit(0), time.Minute)
+	limited := taking(hourly(pay.WithActiveDeadlineSeconds(100)), time.Minute)
+	const outOfRetries = job.ReasonBackoffLimitExceeded
+	for _, c := range []struct {
+		name        string
+		report      *Report
+		requirement string
+		changes     []string
+		advice      []Advice
+	}{
+		{
+			"harm that the requirement allows", reportOf(known, failing("oom@1s", outOfRetries), caseOf("hang@0s", explore.NeverEnds)), "ends",
+			[]string{"spec.activeDeadlineSeconds: 1200"}, nil,
+		},
+		{
+			"a failure that does not count", reportOf(known, caseOf("drain@1s", explore.WorkUnfinished), asExtra(failing("dependency@0s", outOfRetries))), "completes",
+			nil, []Advice{failOnSIGTERM},
+		},
+		{"Forbid with a deadline", reportOf(limited, caseOf("pull@0s", explore.Deleted)), "completes", []string{"spec.concurrencyPolicy: Forbid"}, nil},
+		{
+			"Forbid without a deadline", reportOf(taking(hourly(pay), time.Minute), caseOf("pull@0s", explore.Deleted)), "completes",
+			[]string{"spec.jobTemplate.spec.activeDeadlineSeconds: 1200"}, []Advice{forbidWithDeadline},
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			c.report.findWeaknesses()
+			c.report.Require(c.requirement, false)
+			candidates, advice := c.report.remediesForBroken()
+			assert.Equal(t, c.changes, legible.Each(candidates, candidate.change))
+			assert.Equal(t, c.advice, advice)
+		})
+	}
+}
+
+func TestALaterValueOfAFieldReplacesTheEarlierOne(t *testing.T) {
+	before := []candidate{{path: "a", value: "1"}, {path: "b", value: "1"}}
+	after := withCandidate(before, candidate{path: "a", value: "2"})
+	assert.Equal(t, []candidate{{path: "a", value: "2"}, {path: "b", value: "1"}}, after)
+	assert.NotEqual(t, keyOf(before), keyOf(after))
+}
+
+func TestCostOfAFix(t *testing.T) {
+	ttl := candidate{path: "spec.ttlSecondsAfterFinished", value: "3600", cost: "First."}
+	noRetries := candidate{path: "spec.backoffLimit", value: "0", cost: "Second."}
+	covering := ttl
+	covering.covers = []string{"oom"}
+	const lessWork = " If a container is OOM-killed, work that gets done today may be left undone."
+	for _, c := range []struct {
+		name     string
+		changes  []candidate
+		costs    []string
+		obstacle string
+	}{
+		{"the last change states the harm", []candidate{ttl, noRetries}, []string{"First.", "Second." + lessWork}, ""},
+		{"a cost already states the harm", []candidate{covering, noRetries}, []string{"First.", "Second."}, ""},
+		{"harm to a long run", []candidate{{path: "spec.activeDeadlineSeconds", value: "4000"}}, []string{lessWork}, ""},
+		{"a long run is stopped", []candidate{{path: "spec.activeDeadlineSeconds", value: "600"}}, nil, "The changes that would help keep a long run from completing."},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := assessed(t, undescribed(pay), "oom")
+			after, err := r.checkChanges(t.Context(), c.changes, nil, false)
+			require.NoError(t, err)
+			fix, err := r.fixOf(t.Context(), c.changes, after)
+			require.NoError(t, err)
+			assert.Equal(t, c.costs, legible.Each(fix.Changes, func(p Proposal) string { return p.Cost }))
+			assert.Equal(t, c.obstacle, fix.Obstacle)
+		})
+	}
+}

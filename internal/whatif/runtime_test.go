@@ -1,0 +1,154 @@
+package whatif
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+func withPast(in Input, past ...time.Duration) Input {
+	in.Past = past
+	return in
+}
+
+func TestRunTime(t *testing.T) {
+	after := func(d time.Duration) workload.Outcome { return workload.Outcome{After: d} }
+	// byContainer gives the named containers their outcomes, and describes no other.
+	byContainer := func(outcomes map[string]workload.Workload) workload.Workload {
+		return workload.PerContainer(outcomes).Else(firstrun.Guess(false))
+	}
+	// The loader turns the annotation into an outcome of the regular containers.
+	fromAnnotation := func(j *job.Job) Input {
+		in := undescribed(annotated(j, "40m"))
+		in.Config.Workload = byContainer(map[string]workload.Workload{"pay": after(40 * time.Minute)})
+		return in
+	}
+	byImage := workload.Func(func(a workload.Attempt) workload.Outcome {
+		d, _ := time.ParseDuration(a.Image)
+		return after(d)
+	})
+	withInit := pay.WithInitContainer("init", "x")
+	stages := job.New("pay", "3m").WithContainer("short", "1m").WithInitContainer("a", "10s").WithInitContainer("b", "20s").WithSidecar("proxy", "1h")
+	for _, c := range []struct {
+		name    string
+		in      Input
+		want    RunTime
+		assumed []string
+	}{
+		{"nothing is known", undescribed(pay), RunTime{Source: Unknown, ShortSeconds: 120}, []string{"pay succeeds after 2m"}},
+		{"a workload", taking(pay, time.Minute), RunTime{Source: FromWorkload, Seconds: 60}, nil},
+		{"a range", doing(pay, workload.AfterUniform(time.Minute, 3*time.Minute, workload.Succeed())), RunTime{Source: FromWorkload, Seconds: 180}, nil},
+		{"beyond the simulated time", doing(pay, workload.After(2*sim.DefaultMaxTime, workload.Succeed())), RunTime{Source: FromWorkload, Seconds: sim.DefaultMaxTime.Seconds()}, nil},
+		{"init containers add up", doing(stages, byImage), RunTime{Source: FromWorkload, Seconds: 210}, nil},
+		{"two waves", taking(pay.WithCompletions(4).WithParallelism(2), time.Minute), RunTime{Source: FromWorkload, Seconds: 120}, nil},
+		{"a partial third wave", taking(pay.WithCompletions(5).WithParallelism(2), time.Minute), RunTime{Source: FromWorkload, Seconds: 180}, nil},
+		{"no completions", taking(pay.WithCompletions(0), time.Minute), RunTime{Source: FromWorkload, Seconds: 60}, nil},
+		{"a command", undescribed(job.New("pay", "x", "sleep", "600")), RunTime{Source: FromCommand, Seconds: 600}, nil},
+		{"an instant command", undescribed(job.New("pay", "x", "true")), RunTime{Source: FromCommand, Seconds: 2}, []string{"pay succeeds after 2s"}},
+		{
+			"an instant command with a tight deadline", withPast(undescribed(job.New("pay", "x", "true").WithActiveDeadlineSeconds(4)), time.Hour),
+			RunTime{Source: FromCommand, Seconds: 1}, []string{"pay succeeds after 1s"},
+		},
+		{"an annotation", fromAnnotation(pay), RunTime{Source: FromAnnotation, Seconds: 2400}, nil},
+		{"an annotation and an init container", fromAnnotation(withInit), RunTime{Source: FromAnnotation, Seconds: 2405}, []string{"init succeeds after 5s"}},
+		{"a workload that agrees with the annotation", taking(annotated(pay, "40m"), 40*time.Minute), RunTime{Source: FromAnnotation, Seconds: 2400}, nil},
+		{"a workload overrides the annotation", taking(annotated(pay, "40m"), time.Minute), RunTime{Source: FromWorkload, Seconds: 60}, nil},
+		{"an annotation overrides past Jobs", withPast(fromAnnotation(withInit), time.Hour), RunTime{Source: FromAnnotation, Seconds: 2405}, nil},
+		{"one past Job", withPast(undescribed(pay), time.Hour), RunTime{Source: FromHistory, Seconds: 3600, PastRuns: 1}, nil},
+		{"the longest past Job", withPast(undescribed(pay), time.Minute, time.Hour, time.Second), RunTime{Source: FromHistory, Seconds: 3600, PastRuns: 3}, nil},
+		{
+			"a workload for only the last container", doing(withInit, byContainer(map[string]workload.Workload{"pay": after(time.Minute)})),
+			RunTime{Source: Unknown, ShortSeconds: 120}, []string{"init succeeds after 2m"},
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s := c.in.Subject()
+			var assumed []string
+			for _, clause := range s.Assumptions {
+				if rest, found := strings.CutPrefix(clause, "container "); found {
+					assumed = append(assumed, rest)
+				}
+			}
+			assert.Equal(t, c.want, s.RunTime)
+			assert.Equal(t, c.assumed, assumed)
+		})
+	}
+}
+
+func TestRunTimeOfAContainerInTheCases(t *testing.T) {
+	guess := firstrun.Guess(false)
+	fourWaves := pay.WithCompletions(4).WithInitContainer("init", "x")
+	for _, c := range []struct {
+		name      string
+		in        Input
+		container string
+		outcome   workload.Outcome
+		want      time.Duration // 0 if the outcome stays as it is
+	}{
+		{"a guess", undescribed(pay), "pay", guess, 2 * time.Minute},
+		{"a sidecar", undescribed(pay), "proxy", firstrun.Guess(true), 0},
+		{"a failure", undescribed(pay), "pay", workload.Outcome{ExitCode: 1}, 0},
+		{"the first of several steps", undescribed(pay), "pay", workload.Outcome{Next: guess}, 0},
+		{"an instant command", undescribed(pay), "pay", workload.Outcome{}, 2 * time.Second},
+		{"an instant workload", taking(pay, 0), "pay", workload.Outcome{}, 0},
+		{"a share of a past Job", withPast(undescribed(fourWaves), time.Hour), "pay", guess, 15 * time.Minute},
+		{"at least a second", withPast(undescribed(fourWaves), time.Second), "pay", guess, time.Second},
+		{"an init container of a past Job", withPast(undescribed(fourWaves), time.Hour), "init", guess, 5 * time.Second},
+		{"an init container with a tight deadline", undescribed(annotated(fourWaves.WithActiveDeadlineSeconds(64), "1s")), "init", guess, 2 * time.Second},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			d, isAssumed := c.in.Subject().assumedTime(workload.Attempt{Container: c.container}, c.outcome)
+			assert.Equal(t, c.want, d)
+			assert.Equal(t, c.want > 0, isAssumed)
+		})
+	}
+}
+
+func TestGuessedRunTimesFitTheLimits(t *testing.T) {
+	every := func(minutes string, j *job.Job) *cronjob.CronJob {
+		return cronjob.New("pay", "*/"+minutes+" * * * *", j)
+	}
+	twoWaves := pay.WithCompletions(2)
+	for _, c := range []struct {
+		name        string
+		object      jobsim.Object
+		short, long time.Duration
+	}{
+		{"no limit", pay, 2 * time.Minute, time.Hour},
+		{"a distant deadline", pay.WithActiveDeadlineSeconds(86400), 2 * time.Minute, time.Hour},
+		{"a deadline", pay.WithActiveDeadlineSeconds(60), 15 * time.Second, 45 * time.Second},
+		{"whole seconds", pay.WithActiveDeadlineSeconds(10), 2 * time.Second, 7 * time.Second},
+		{"no room for a longer run", pay.WithActiveDeadlineSeconds(1), time.Second, 0},
+		{"waves share the deadline", twoWaves.WithActiveDeadlineSeconds(80), 10 * time.Second, 30 * time.Second},
+		{"each pod has its own deadline", withPodDeadline(twoWaves, 80), 20 * time.Second, time.Minute},
+		{"the tighter deadline", withPodDeadline(pay.WithActiveDeadlineSeconds(80), 40), 10 * time.Second, 30 * time.Second},
+		{"init containers share the deadline", pay.WithInitContainer("init", "x").WithActiveDeadlineSeconds(80), 10 * time.Second, 30 * time.Second},
+		{"an hourly schedule", hourly(pay), 2 * time.Minute, 45 * time.Minute},
+		{"a frequent schedule", every("4", pay), time.Minute, 15 * time.Minute},
+		{"a frequent schedule that replaces runs", every("4", pay).WithConcurrencyPolicy(cronjob.ReplaceConcurrent), time.Minute, 3 * time.Minute},
+		{"waves share the interval", every("4", twoWaves), 30 * time.Second, 450 * time.Second},
+		{"a schedule that is never due", cronjob.New("pay", "0 0 30 2 *", pay), 2 * time.Minute, time.Hour},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			s := undescribed(c.object).Subject()
+			assert.Equal(t, c.short.Seconds(), s.RunTime.ShortSeconds)
+			assert.Equal(t, c.long, s.longGuess())
+		})
+	}
+}
+
+func TestTheScheduleIsReadFromTheStartOfTheCluster(t *testing.T) {
+	in := undescribed(cronjob.New("pay", "10,14 * * * *", pay))
+	assert.Equal(t, 4*time.Minute, in.Subject().interval())
+	in.Config.Start = sim.DefaultStart.Add(12 * time.Minute)
+	assert.Equal(t, 56*time.Minute, in.Subject().interval())
+}
