@@ -14,17 +14,23 @@ import (
 func resourcePolicies(objects []jobsim.Object) map[string][]policy.Object {
 	policies := map[string][]policy.Object{}
 	for _, o := range objects {
-		switch o.(type) {
-		case *policy.ResourceQuota, *policy.LimitRange:
-			meta := o.GetObjectMeta()
-			if meta == nil { // o is a nil pointer
-				continue
-			}
-			namespace := namespaceOf(meta)
+		if isResourcePolicy(o) {
+			namespace := namespaceOf(o.GetObjectMeta())
 			policies[namespace] = append(policies[namespace], o.(policy.Object))
 		}
 	}
 	return policies
+}
+
+// isResourcePolicy reports whether o is a ResourceQuota or LimitRange, and not a nil pointer.
+func isResourcePolicy(o jobsim.Object) bool {
+	switch o := o.(type) {
+	case *policy.ResourceQuota:
+		return o != nil
+	case *policy.LimitRange:
+		return o != nil
+	}
+	return false
 }
 
 // podsRefused reports a Job whose first pod is rejected by a ResourceQuota or LimitRange, even in

@@ -17,6 +17,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/lint"
+	"github.com/jobsim/jobsim/sim/policy"
 	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -328,6 +329,13 @@ func TestNothingPanicsOnNil(t *testing.T) {
 		Functions: map[string]any{"Check": lint.Check, "Checker.Check": lint.Checker.Check, "Checker.CheckScope": lint.Checker.CheckScope, "HasTrials": lint.HasTrials},
 		Given:     []any{(*job.Job)(nil), (*cronjob.CronJob)(nil), &job.Job{}, &cronjob.CronJob{}},
 	}.Check(t)
+}
+
+func TestCheckSkipsNilPolicies(t *testing.T) {
+	objects := []jobsim.Object{(*policy.ResourceQuota)(nil), (*policy.LimitRange)(nil), job.New("pi", "perl")}
+	found, err := lint.Check(t.Context(), objects, nil)
+	require.NoError(t, err)
+	assert.Empty(t, found)
 }
 
 func ExampleCheck() {
