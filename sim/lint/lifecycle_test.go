@@ -1,0 +1,65 @@
+package lint_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/jobsim/jobsim/sim/lint"
+	"github.com/jobsim/jobsim/sim/manifest"
+)
+
+func TestFailedHookStays(t *testing.T) {
+	const (
+		field    = "metadata.annotations[helm.sh/hook-delete-policy]"
+		message  = "if this hook fails, its Job stays and blocks the next attempt; add before-hook-creation to the policy"
+		evidence = "with hook-succeeded alone, Helm deletes the Job only after a success, and the next Job has the same name"
+	)
+	hook := func(spec string) string { return annotatedJob("check", pre+succeeded, spec, app) }
+	checkRule(t, lint.FailedHookStays, []ruleCase{
+		{name: "Helm", input: hook(""), want: aNote(field, message, evidence)},
+		{name: "a TTL of five minutes", input: hook("ttlSecondsAfterFinished: 300,")},
+		{name: "a longer TTL", input: hook("ttlSecondsAfterFinished: 301,"), want: aNote(field, message, evidence+"; the TTL deletes it after 5m1s")},
+		{name: "a generated name", input: strings.Replace(hook(""), "name: check", "generateName: check-", 1)},
+		{name: "a ScaledJob", input: scaledJob(pre+succeeded, "", app)},
+		{name: "Argo CD", input: annotatedJob("check", preSync+", argocd.argoproj.io/hook-delete-policy: HookSucceeded", "", app),
+			want: aNote("metadata.annotations[argocd.argoproj.io/hook-delete-policy]",
+				"if this hook fails, its Job stays and blocks the next attempt; add BeforeHookCreation to the policy",
+				"with HookSucceeded alone, Argo CD deletes the Job only after a success, and the next Job has the same name")},
+	})
+}
+
+func TestImmutableJob(t *testing.T) {
+	checkRule(t, lint.ImmutableJob, []ruleCase{
+		{name: "a Job of a chart", input: fromChart + jobText("", app), want: aNote("metadata.name",
+			"an upgrade that changes this Job's pod template is refused, unless the name changes too; "+
+				"if the Job is safe to repeat, put the release's revision in its name or make it a hook",
+			"the Job belongs to a chart, is not a hook and has no TTL, and the pod template of a Job is immutable")},
+		{name: "Flux creates it again", input: fromChart + annotatedJob("a", "kustomize.toolkit.fluxcd.io/force: enabled", "", app)},
+		{name: "a CronJob", input: fromChart + cron("@daily")},
+	})
+}
+
+func TestTTLReruns(t *testing.T) {
+	const (
+		ttl   = "ttlSecondsAfterFinished: 600,"
+		force = "kustomize.toolkit.fluxcd.io/force: enabled"
+	)
+	reruns := func(sign string) []verdict {
+		return aNote("spec.ttlSecondsAfterFinished", "Flux creates the Job again after its TTL, so the Job runs over and over; to run it once, remove the TTL",
+			sign+", and the Job is deleted 10m after it finishes, so the next reconciliation finds it missing")
+	}
+	fluxApplies := func(path string) string {
+		return "{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: k}, spec: {path: " + path + "}}"
+	}
+	inJobsFolder := []manifest.Source{file("jobs/a.yaml", jobText(ttl, app))}
+	checkRule(t, lint.TTLReruns, []ruleCase{
+		{name: "an annotation of Flux", input: annotatedJob("a", "a: b, "+force, ttl, app), want: reruns("the Job has kustomize.toolkit.fluxcd.io/force")},
+		{name: "a label of Flux", input: annotatedJob("a, labels: {kustomize.toolkit.fluxcd.io/name: k}", "", ttl, app),
+			want: reruns("the Job has kustomize.toolkit.fluxcd.io/name")},
+		{name: "Flux applies the folder", input: fluxApplies("./jobs"), others: inJobsFolder, want: reruns("a Flux Kustomization in the input applies this file")},
+		{name: "Flux applies another folder", input: fluxApplies("./apps"), others: inJobsFolder},
+		{name: "Flux ignores the Job", input: annotatedJob("a", "kustomize.toolkit.fluxcd.io/ssa: ignore", ttl, app)},
+		{name: "a Job of a chart", input: fromChart + annotatedJob("a", force, ttl, app)},
+		{name: "a ScaledJob", input: scaledJob(force, ttl, app)},
+	})
+}
