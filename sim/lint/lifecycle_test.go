@@ -19,6 +19,7 @@ func TestFailedHookStays(t *testing.T) {
 		{name: "Helm", input: hook(""), want: aNote(field, message, evidence)},
 		{name: "a TTL of five minutes", input: hook("ttlSecondsAfterFinished: 300,")},
 		{name: "a longer TTL", input: hook("ttlSecondsAfterFinished: 301,"), want: aNote(field, message, evidence+"; the TTL deletes it after 5m1s")},
+		{name: "an unknown name", input: strings.Replace(hook(""), "name: check", "name: $NAME", 1)},
 		{name: "a generated name", input: strings.Replace(hook(""), "name: check", "generateName: check-", 1)},
 		{name: "a ScaledJob", input: scaledJob(pre+succeeded, "", app)},
 		{name: "Argo CD", input: annotatedJob("check", preSync+", argocd.argoproj.io/hook-delete-policy: HookSucceeded", "", app),

@@ -50,6 +50,9 @@ func TestNeededTooEarly(t *testing.T) {
 
 		{name: "a PreSync hook", input: documents(migration(preSync+", "+pre+", "+wave("3")), secret("")),
 			want: lacksDB(argoHookField, "Argo CD creates it in wave 3 of the PreSync phase, but "+tooLate+"in wave 0 of the Sync phase"+move)},
+		{name: "a PreSync hook that Helm runs only on upgrades", input: documents(migration(preSync+", helm.sh/hook: pre-upgrade"), secret("")),
+			want: lacksDB(argoHookField, "Argo CD creates it in wave 0 of the PreSync phase, but "+tooLate+"in wave 0 of the Sync phase"+move)},
+		{name: "an upgrade hook with an unknown wave", input: documents(migration(pre+", "+wave("$WAVE")), secret(""))},
 		{name: "an earlier wave", input: documents(migration(wave("-1")), secret("argocd.argoproj.io/hook: PostSync")),
 			want: lacksDB(waveField, "Argo CD creates it in wave -1 of the Sync phase, but "+tooLate+"in wave 0 of the PostSync phase"+move)},
 		{name: "Helm's hook under Argo CD", input: documents(migration(pre), secret(wave("1"))),

@@ -82,7 +82,10 @@ func TestEitherDay(t *testing.T) {
 }
 
 func TestClockChange(t *testing.T) {
-	const berlin = "timeZone: Europe/Berlin"
+	const (
+		berlin   = "timeZone: Europe/Berlin"
+		lordHowe = "timeZone: Australia/Lord_Howe" // its clocks move by half an hour
+	)
 	changes := func(zone, evidence string) []verdict {
 		return aNote("spec.schedule", "a clock change in "+zone+" skips or repeats a run; choose another hour, or timeZone: Etc/UTC", evidence)
 	}
@@ -98,6 +101,11 @@ func TestClockChange(t *testing.T) {
 		{name: "every hour", input: cron("30 * * * *", berlin)},
 		{name: "every hour as a range", input: cron("30 0-23 * * *", berlin)},
 		{name: "every hour as a descriptor", input: cron("@hourly", berlin)},
+		{name: "a change of half an hour", input: cron("0 2 * 10 *", lordHowe), want: changes("Australia/Lord_Howe", "02:00 on 2026-10-04 is skipped")},
+		{name: "half an hour and every hour", input: cron("0 * * * *", lordHowe)},
+		{name: "half an hour and every hour as a range", input: cron("0 0-23 * * *", lordHowe)},
+		{name: "half an hour and every hour as a descriptor", input: cron("@hourly", lordHowe)},
+		{name: "a descriptor for midnight", input: cron("@daily", "timeZone: America/Santiago"), want: changes("America/Santiago", "00:00 on 2026-09-06 is skipped")},
 		{name: "no time zone", input: cron("30 2 * * *")},
 		{name: "an invalid schedule", input: cron("often", berlin)},
 	})
@@ -131,6 +139,7 @@ func TestReplaceDeletesEveryJob(t *testing.T) {
 		{name: "a second more than the gap", input: replacing(twice, "", app), do: "succeed after 12h1s", want: starves("12h0m1s", "12h")},
 		{name: "as long as the gap", input: replacing(twice, "", app), do: "succeed after 12h"},
 		{name: "the longest gap counts", input: replacing("0 0,8,12 * * *", "", app), do: "succeed after 13h", want: starves("13h", "12h")},
+		{name: "one completion", input: replacing(twice, "completions: 1,", app), do: "succeed after 13h", want: starves("13h", "12h")},
 		{name: "a run that never succeeds", input: replacing(twice, "", app), do: "fail after 13h"},
 		{name: "init containers add up", input: replacing(twice, "", "initContainers: ["+sixHours+", "+tenHours+"], "+app), want: starves("16h", "12h")},
 		{name: "regular containers overlap", input: replacing("0 */8 * * *", "", "containers: ["+tenHours+", "+sixHours+"]"), want: starves("10h", "8h")},

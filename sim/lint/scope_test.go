@@ -152,3 +152,8 @@ func TestPlaceholdersWithholdOnlyWhatDependsOnThem(t *testing.T) {
 		})
 	}
 }
+
+// The placeholder is invalid as the name of a controller, so the field is read as unset.
+func TestAnUnknownControllerMayBeAnother(t *testing.T) {
+	assert.Empty(t, lintText(t, onFailure(jobText("managedBy: $MANAGER,", app))))
+}

@@ -136,6 +136,8 @@ func TestForbidStarves(t *testing.T) {
 		{name: "one run is late without a retry", input: plain, checker: inSomeTrials(1, succeedsLate), want: anError(field, outlasts, late(1, "1h0m0s"))},
 		{name: "one of several pods is late without a retry", input: forbidding(twice, "parallelism: 2,", app), checker: inSomeTrials(1, succeedsLate),
 			want: anError(field, outlasts, late(1, "1h0m0s"))},
+		{name: "one of several completions is late without a retry", input: forbidding(twice, "completions: 2,", app), checker: inSomeTrials(1, succeedsLate),
+			want: anError(field, outlasts, late(1, "1h0m0s"))},
 		{name: "half are late after a retry", input: plain, checker: inSomeTrials(10, failsLate), want: aNote(field, outlasts, late(10, "1h0m0s"))},
 		{name: "most are late after a retry", input: plain, checker: inSomeTrials(11, failsLate), want: anError(field, outlasts, late(11, "1h0m0s"))},
 		{name: "one is late after a restart", input: onFailure(plain), checker: inSomeTrials(1, failsLate), want: aNote(field, outlasts, late(1, "1h0m0s"))},
@@ -201,5 +203,17 @@ func TestAJobThatCannotBeSimulatedIsAnError(t *testing.T) {
 			assert.ErrorContains(t, err, "containers[0].name: Required value")
 			assert.Empty(t, found)
 		})
+	}
+}
+
+// Without a workload, a Job is simulated only if it is known to succeed. These Jobs are also invalid,
+// so a simulation would return an error.
+func TestNoTrialsOfAJobThatCannotSucceed(t *testing.T) {
+	for name, input := range map[string]string{
+		"a command that fails": jobText("activeDeadlineSeconds: 1,", "containers: [{image: app, command: [/bin/false]}]"),
+		"a command that hangs": jobText("activeDeadlineSeconds: 1,", "containers: [{image: app, command: [sleep, infinity]}]"),
+		"no pods":              jobText("activeDeadlineSeconds: 1, parallelism: 0,", "containers: [{image: app, command: [/bin/true]}]"),
+	} {
+		checkRule(t, lint.DeadlineTooShort, []ruleCase{{name: name, input: input}})
 	}
 }
