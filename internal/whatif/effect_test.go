@@ -33,6 +33,7 @@ func TestEffectsOnOneFailure(t *testing.T) {
 		{"a completed Job fails", oom(), oom(explore.Fails), nil, harms{explore.Fails}},
 		{"a failed Job keeps its logs", oom(explore.Fails, explore.LogsLost), oom(explore.Fails), harms{explore.LogsLost}, nil},
 		{"a completed Job needs no logs", oom(explore.Fails, explore.LogsLost), oom(), harms{explore.Fails}, nil},
+		{"work is still repeated", oom(explore.WorkRepeated), oom(explore.WorkRepeated), nil, nil},
 		{"work is done once", withWork(oom(explore.WorkRepeated), 1), withWork(oom(), 1), harms{explore.WorkRepeated}, nil},
 		{"repeated work gives way to a failure", oom(explore.WorkRepeated), oom(explore.Fails), nil, harms{explore.Fails}},
 		{"repeated work gives way to less work", withWork(oom(explore.Fails, explore.WorkRepeated), 1), oom(explore.Fails), nil, harms{LessWork}},

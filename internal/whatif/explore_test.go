@@ -14,6 +14,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/simtest"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -90,14 +91,17 @@ func TestWhichCasesAreRun(t *testing.T) {
 	}
 }
 
-func TestExtraFailuresComeAloneAndCountForNoRequirement(t *testing.T) {
+func TestExtraFailuresAreNotPairedAndCountForNoRequirement(t *testing.T) {
 	in := taking(pay, time.Minute)
-	in.Extra = explore.Named("pull", "no-room")
+	in.Extra = explore.Named("restart")
 	search := searchOf("hang")
 	search.Depth = 2
 	r, err := in.Explore(t.Context(), search, nil)
 	require.NoError(t, err)
-	assert.Len(t, r.Cases, 4)
+	assert.NotEmpty(t, r.Failure("restart").Worst)
+	for _, c := range r.Cases[1:] {
+		assert.Len(t, c.Failures, 1, c.Case)
+	}
 	r.Require("completes", false)
 	assert.Equal(t, []string{"completes"}, r.Untested)
 }
@@ -236,6 +240,14 @@ func TestErrorsOfExplore(t *testing.T) {
 	}
 }
 
+func TestAnErrorBlamesOnlyWhatTheCaseHas(t *testing.T) {
+	refusal := simtest.New(t, sim.Config{}).DeletePod("", "gone", nil)
+	r := explored(t, undescribed(pay), "hang")
+	assert.Equal(t, refusal, r.caseError(explore.Result{Case: "none", Err: refusal}))
+	withoutSteps := r.caseError(explore.Result{Case: "hang@0s", Disruptions: []string{"hang"}, Err: refusal})
+	assert.EqualError(t, withoutSteps, "Job default/pay, case hang@0s: "+refusal.Error())
+}
+
 func TestCancellation(t *testing.T) {
 	fragile := undescribed(pay.WithBackoffLimit(0))
 	t.Run("Explore", func(t *testing.T) {
@@ -260,9 +272,9 @@ func TestTheHintAboutAMissingNeighbor(t *testing.T) {
 	const hint = "Nothing in the input satisfies its required pod affinity. " +
 		"Also pass the manifest of the application that it must run beside, such as a Deployment."
 	besideWiki := beside(pay, selectorOf("wiki"))
-	// No pod of these Jobs starts, whatever its affinity.
-	stuck := func(j *job.Job) *job.Job {
-		return edited(j, func(j *job.Job) { j.Spec.Template.Spec.NodeSelector = map[string]string{"gpu": "yes"} })
+	// No pod starts in this cluster, whatever its affinity.
+	cordoned := func(objects ...jobsim.Object) Input {
+		return with(undescribed(objects...), func(in *Input) { in.Config.Nodes = []sim.Node{{Name: "a", Unschedulable: true}} })
 	}
 	ownPods := &jobsim.LabelSelector{MatchLabels: map[string]string{"job-name": "pay"}}
 	hasWiki := func(in *Input) {
@@ -277,11 +289,11 @@ func TestTheHintAboutAMissingNeighbor(t *testing.T) {
 		{"no neighbor", undescribed(besideWiki), true},
 		{"no neighbor of a CronJob", undescribed(hourly(besideWiki.WithActiveDeadlineSeconds(60))), true},
 		{"a neighbor in another namespace", with(undescribed(besideWiki.WithNamespace("shop")), hasWiki), true},
-		{"a neighbor", with(undescribed(stuck(besideWiki)), hasWiki), false},
-		{"another Job is the neighbor", undescribed(stuck(besideWiki), stuck(labelled(job.New("wiki", "x"), "wiki"))), false},
-		{"its own label", undescribed(stuck(labelled(besideWiki, "wiki")).WithActiveDeadlineSeconds(60)), false},
-		{"its own generated label", undescribed(stuck(beside(pay, ownPods)).WithActiveDeadlineSeconds(60)), false},
-		{"no affinity", undescribed(stuck(pay)), false},
+		{"a Deployment is the neighbor", with(cordoned(besideWiki), hasWiki), false},
+		{"a pod of another Job is the neighbor", cordoned(besideWiki, labelled(job.New("wiki", "x"), "wiki")), false},
+		{"it has the label itself", cordoned(labelled(besideWiki, "wiki").WithActiveDeadlineSeconds(60)), false},
+		{"it has the generated label itself", cordoned(beside(pay, ownPods).WithActiveDeadlineSeconds(60)), false},
+		{"it has no affinity", cordoned(pay), false},
 		{"no pod", with(undescribed(besideWiki.WithSuspend(true)), hasStep), false},
 		{"a pod that bypasses the scheduler", undescribed(edited(besideWiki, func(j *job.Job) { j.Spec.Template.Spec.NodeName = sim.DefaultNode })), false},
 	} {

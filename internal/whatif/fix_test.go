@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"math"
 	"testing"
 	"time"
 
@@ -92,6 +93,38 @@ func TestFix(t *testing.T) {
 			assert.Equal(t, fix, again)
 		})
 	}
+}
+
+func TestFixGivesUpAfter24SetsOfChanges(t *testing.T) {
+	// No number of retries survives this failure, although it has the name of a transient one.
+	search := searchOf("fail-always")
+	search.Disruptions[0].Name = "fail"
+	searches := 0
+	search.Progress = func(casesSoFar int) {
+		if casesSoFar == 1 {
+			searches++
+		}
+	}
+	r, err := taking(pay.WithBackoffLimit(0), time.Minute).Explore(t.Context(), search, nil)
+	require.NoError(t, err)
+	require.NoError(t, r.Assess(t.Context()))
+	r.Require("completes", false)
+
+	searches = 0
+	fix, err := r.Fix(t.Context(), []string{"completes"}, false)
+	require.NoError(t, err)
+	assert.Equal(t, Fix{Obstacle: "No change that jobsim knows is enough."}, fix)
+	assert.Equal(t, 24, searches)
+}
+
+func TestFixSkipsAnInvalidChange(t *testing.T) {
+	// The first candidate is a backoffLimit that is too large for its field.
+	r := reportOf(taking(pay.WithBackoffLimit(math.MaxInt32), time.Minute), failing("evict@1s", job.ReasonBackoffLimitExceeded))
+	r.findWeaknesses()
+	r.Require("completes", false)
+	fix, err := r.Fix(t.Context(), []string{"completes"}, false)
+	require.NoError(t, err)
+	assert.Equal(t, []string{"spec.podFailurePolicy: " + ignoreDisruptionsRule}, changesOf(fix.Changes))
 }
 
 func TestWhichRemediesAFixTries(t *testing.T) {

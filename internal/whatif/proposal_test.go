@@ -150,6 +150,21 @@ func TestTryingAChange(t *testing.T) {
 	}
 }
 
+func TestAChangeIsTriedWithTheSameAssumedRunTime(t *testing.T) {
+	r := explored(t, undescribed(pay.WithActiveDeadlineSeconds(60)), "hang")
+	after, err := r.with(t.Context(), newProposal(candidate{path: "spec.activeDeadlineSeconds", value: "600"}))
+	require.NoError(t, err)
+	assert.Equal(t, RunTime{Source: Unknown, ShortSeconds: 15}, after.RunTime)
+}
+
+func TestOnlyTheIntendedHelpMustLast(t *testing.T) {
+	r := reportWith()
+	r.Weaknesses = []Weakness{{Kind: FewRetries, Failures: []string{"oom"}}, {Kind: TightDeadline, Failures: []string{"pull"}}}
+	retries := Proposal{Change: "spec.backoffLimit: 8", Fixes: []Effect{effectOf(explore.Fails, "oom", "pull")}}
+	assert.True(t, r.keepsBenefits(Proposal{Fixes: []Effect{effectOf(explore.Fails, "oom")}}, retries))
+	assert.False(t, r.keepsBenefits(Proposal{Fixes: []Effect{effectOf(explore.Fails, "pull")}}, retries))
+}
+
 func TestALimitThatCannotBeRaisedIsNotProposed(t *testing.T) {
 	r := explored(t, taking(pay.WithBackoffLimit(math.MaxInt32), time.Minute), "hang")
 	r.Weaknesses = []Weakness{{Kind: LateDependency}}

@@ -5,12 +5,14 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 func TestAssumptions(t *testing.T) {
@@ -91,4 +93,12 @@ func TestTheWantedNodeIsTheWholeCluster(t *testing.T) {
 	s := in.Subject()
 	assert.Equal(t, []sim.Node{{Name: "gpu"}}, s.Config.Nodes)
 	assert.Equal(t, []jobsim.Object{pay}, s.Objects)
+}
+
+func TestTheAssumedRunTimesChangeNoExitCode(t *testing.T) {
+	work, err := workload.Start(workload.Fail())
+	require.NoError(t, err)
+	inner, changesOutcomes := timed{subject: undescribed(pay).Subject(), work: work}.Wrapped()
+	assert.Equal(t, []*workload.Instance{work}, inner)
+	assert.False(t, changesOutcomes)
 }

@@ -81,6 +81,7 @@ func TestWhichCasesShowAWeakness(t *testing.T) {
 		{"a short starting deadline", startingWithin(899), skipped(), "skipsRuns cron-down"},
 		{"a short starting deadline that is met", startingWithin(899), []*Case{caseOf("cron-down@0s")}, ""},
 		{"a long starting deadline", startingWithin(900), skipped(), ""},
+		{"a Job has no starting deadline", plain, skipped(), ""},
 		{"no starting deadline", allow, skipped(), ""},
 		{"OnFailure loses logs", onFailure, logsLost(), "losesLogs fail-always"},
 		{"OnFailure keeps logs", onFailure, []*Case{failing("fail-always@0s", outOfRetries)}, ""},
