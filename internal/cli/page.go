@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -172,21 +171,7 @@ func (p *Page) Whatif(ctx context.Context, listener WhatifListener, flags ...str
 	if err := p.configure(o, flags); err != nil {
 		return err
 	}
-	var explored []*whatif.Report
-	o.onPage = true
-	o.each = func(r *whatif.Report, picture *timeline.Picture) {
-		switch {
-		case picture != nil:
-			listener.Replayed(r, picture)
-		case r == nil:
-			listener.CaseDone()
-		case slices.Contains(explored, r):
-			listener.Advised(o.pageReport(r))
-		default:
-			explored = append(explored, r)
-			listener.Explored(nameOf(r), r)
-		}
-	}
+	o.listener = listener
 	return o.run(ctx, p.env)
 }
 

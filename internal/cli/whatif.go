@@ -50,10 +50,8 @@ type whatifOptions struct {
 
 	// live is set if the input is an export that kubectl jobsim whatif has just made.
 	live *liveCluster
-	// onPage is set for the playground. each then receives the report about each Job, first without its
-	// weaknesses, and nil after each case.
-	onPage bool
-	each   func(*whatif.Report, *timeline.Picture)
+	// listener is set if the command runs for the playground. It then receives the reports.
+	listener WhatifListener
 
 	// These fields hold the state of a run.
 	isSummary   bool // the output is a summary of several reports
@@ -189,7 +187,7 @@ func (o *whatifOptions) run(ctx context.Context, e *environment) error {
 // reportOn examines the chosen Jobs and CronJobs, prints the output, and returns the exit status.
 func (o *whatifOptions) reportOn(ctx context.Context, e *environment, repo *repository, choices []jobChoice, settings []sweep.Setting) (int, error) {
 	hasSeveral := len(choices) > 1
-	wantsFullReports := o.all || o.onPage
+	wantsFullReports := o.all || o.onPage()
 	o.isSummary = hasSeveral && o.output == "text" && !wantsFullReports
 	o.sharesCases = hasSeveral && o.mayShare(repo)
 	isDiffOfSeveral := hasSeveral && o.output == "diff"
@@ -207,7 +205,9 @@ func (o *whatifOptions) reportOn(ctx context.Context, e *environment, repo *repo
 		}
 		o.search.Progress = func(int) {
 			progress.count(i)
-			o.notify(nil, nil)
+			if o.onPage() {
+				o.listener.CaseDone()
+			}
 		}
 		r, picture, err := o.examine(ctx, in)
 		e.status.clear()
@@ -227,8 +227,12 @@ func (o *whatifOptions) reportOn(ctx context.Context, e *environment, repo *repo
 // writeReport shows the report with that index, unless the output covers all reports at once. picture
 // is the timeline of --case, or nil without that flag.
 func (o *whatifOptions) writeReport(e *environment, index int, r *whatif.Report, picture *timeline.Picture) error {
-	if o.onPage {
-		o.notify(r, picture)
+	if o.onPage() {
+		if picture != nil {
+			o.listener.Replayed(r, picture)
+		} else {
+			o.listener.Advised(o.pageReport(r))
+		}
 		return nil
 	}
 	if o.output != "text" || o.isSummary {
@@ -286,11 +290,9 @@ func (o *whatifOptions) addReplays(r *whatif.Report) {
 	}
 }
 
-// notify calls o.each if the command runs for the playground. r is nil if only one more case has run.
-func (o *whatifOptions) notify(r *whatif.Report, picture *timeline.Picture) {
-	if o.onPage {
-		o.each(r, picture)
-	}
+// onPage reports whether the command runs for the playground.
+func (o *whatifOptions) onPage() bool {
+	return o.listener != nil
 }
 
 // caseProgress shows how many cases have run.

@@ -39,7 +39,7 @@ func (o *whatifOptions) inputOf(e *environment, repo *repository, chosen jobChoi
 // mayShare reports whether Jobs of one shape can share their cases. They cannot if the output names
 // the pods of each case, or if there is a Workload document, which may tell Jobs apart by name.
 func (o *whatifOptions) mayShare(repo *repository) bool {
-	namesPods := o.output == "json" || o.onPage
+	namesPods := o.output == "json" || o.onPage()
 	usesWorkloadDocument := repo.Workload != nil && o.do == ""
 	return !namesPods && !usesWorkloadDocument
 }
@@ -86,7 +86,9 @@ func (o *whatifOptions) examineAllCases(ctx context.Context, in whatif.Input) (*
 	if err != nil {
 		return nil, err
 	}
-	o.notify(r, nil)
+	if o.onPage() {
+		o.listener.Explored(nameOf(r), r)
+	}
 	for _, requirement := range o.require {
 		r.Require(requirement, o.countsNodeGone())
 	}

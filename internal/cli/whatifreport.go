@@ -106,7 +106,7 @@ func (o *whatifOptions) runTimeOf(r *whatif.Report) string {
 // howToGiveRunTime returns a sentence that says how the user can state the run time.
 func (o *whatifOptions) howToGiveRunTime() string {
 	text := "To give it, add an annotation such as " + firstrun.RunTimeAnnotation + ": 40m, or "
-	if o.onPage {
+	if o.onPage() {
 		return text + "fill in " + doField + "."
 	}
 	return text + "use --do 'succeed after 40m'."
@@ -160,7 +160,7 @@ const labelWidth = 12
 
 // wrap is like page.wrap, except in the playground, which wraps text to its own width.
 func (o *whatifOptions) wrap(line, indent string) string {
-	if o.onPage {
+	if o.onPage() {
 		return line + "\n"
 	}
 	return page.wrap(line, indent)
@@ -185,7 +185,7 @@ func (o *whatifOptions) weakness(r *whatif.Report, index int) string {
 	if len(w.Changes) == 0 && w.Kind != whatif.NeverCompletes {
 		text += entryIndent + "No single change that jobsim knows removes it.\n"
 	}
-	if o.onPage { // the playground shows no commands
+	if o.onPage() { // the playground shows no commands
 		return text
 	}
 	return text + o.seeIt(o.command("whatif", r, w.Case))
