@@ -56,49 +56,108 @@ type CronSnapshot struct {
 	byJob map[string]*Run
 }
 
-const maxRuns, maxZoneOffset, maxPast = 20, 14 * time.Hour, 8 * 366 * 24 * time.Hour
+const (
+	maxRuns       = 20                       // the most runs that a CronSnapshot lists
+	maxZoneOffset = 14 * time.Hour           // the largest difference between a time zone and UTC
+	maxPast       = 8 * 366 * 24 * time.Hour // how far back scheduled times are searched for
+)
 
 // NewCronSnapshot diagnoses an exported CronJob, which has its defaults. jobs are the Jobs that it controls.
 func NewCronSnapshot(c *cronjob.CronJob, jobs []*job.Job, all Events, now time.Time) *CronSnapshot {
-	s, events := &CronSnapshot{CronJob: c, now: now, byJob: map[string]*Run{}}, all.on(cronjob.Kind, &c.ObjectMeta)
+	s := &CronSnapshot{CronJob: c, now: now, byJob: map[string]*Run{}}
+	events := all.on(cronjob.Kind, &c.ObjectMeta)
 	s.Schedule, _ = cronjob.Controller{}.Schedule(c)
 	s.addJobs(jobs, events)
 	s.addScheduledTimes(events)
 	known := slices.SortedFunc(maps.Values(s.byJob), func(a, b *Run) int { return a.Scheduled.Compare(b.Scheduled) })
+	s.listRuns(known, all, events)
+	s.NoSuccessSince = s.noSuccessSince(known)
+	s.Obstacle = s.obstacle()
+	return s
+}
+
+// listRuns diagnoses the known runs, which are in order of time, and sets s.Runs and s.GapStart.
+// events are the CronJob's own events.
+func (s *CronSnapshot) listRuns(known []*Run, all Events, events []*jobsim.Event) {
 	// History limits delete the oldest Jobs first, so a run that has no Job is worth a mention if an earlier run has one.
-	afterKept, ttl := false, field.ValueOr(c.Spec.JobTemplate.Spec.TTLSecondsAfterFinished, 1)
-	success := field.ValueOr(c.Status.LastSuccessfulTime, c.CreationTimestamp)
+	afterKeptSuccess := false
 	for i, r := range known {
-		switch trace := all.Trace(c.Namespace, c.JobName(r.Scheduled)); {
-		case r.Exported:
-		case r.Scheduled.After(s.Last):
-			r.Outcome = RunMissed
-		case trace.Outcome != "":
-			r.Outcome, r.Job, r.Reason, r.Ended = string(trace.Outcome), c.JobName(r.Scheduled), trace.Reason, trace.Ended
-		case r.Outcome == "" && r.Job != "" && ttl > 0 && field.ValueOr(c.Status.LastSuccessfulTime, time.Time{}).Before(r.Scheduled):
-			r.Outcome = RunNoSuccess // with a TTL of 0, the controller may not see a success
-		}
+		s.inferOutcome(r, all)
 		r.DeletedBy = s.deletedBy(r, known[i+1:])
-		if r.Outcome == string(job.Complete) {
-			success, afterKept = history.Later(success, history.Later(r.Scheduled, r.Ended)), afterKept || r.Exported
+		if r.Outcome == string(job.Complete) && r.Exported {
+			afterKeptSuccess = true
 		}
-		if i < len(known)-maxRuns {
-			if afterKept && r.Job != "" {
+		if isTooOld := i < len(known)-maxRuns; isTooOld {
+			if afterKeptSuccess && r.Job != "" {
 				s.GapStart = s.Schedule.Next(r.Scheduled)
 			}
 			continue
 		}
-		r.Outcome, r.Holdup = cmp.Or(r.Outcome, RunUnknown), s.holdup(r, known, events)
-		isDue := r.Outcome == RunMissed && now.Sub(r.Scheduled) <= longCreation // its Job may be on the way
-		if r.Job != "" || r.Holdup.Kind != "" || !isDue && (r.Outcome == RunMissed || afterKept) {
+		r.Outcome = cmp.Or(r.Outcome, RunUnknown)
+		r.Holdup = s.holdup(r, known, events)
+		if s.isWorthListing(r, afterKeptSuccess) {
 			s.Runs = append(s.Runs, *r)
 		}
 	}
-	if second := s.Schedule.Next(s.Schedule.Next(success)); ttl > 0 && second.After(success) && !second.After(s.Last) {
-		s.NoSuccessSince = success
+}
+
+// isWorthListing reports whether a run belongs in s.Runs. afterKeptSuccess says whether the export
+// has a successful Job that is at least as old.
+func (s *CronSnapshot) isWorthListing(r *Run, afterKeptSuccess bool) bool {
+	if r.Job != "" || r.Holdup.Kind != "" {
+		return true
 	}
-	s.Obstacle = s.obstacle()
-	return s
+	if r.Outcome == RunMissed {
+		return s.now.Sub(r.Scheduled) > longCreation // otherwise its Job may be on the way
+	}
+	return afterKeptSuccess
+}
+
+// inferOutcome sets the outcome of a run whose Job is not in the export, if events or the CronJob's status show it.
+func (s *CronSnapshot) inferOutcome(r *Run, all Events) {
+	if r.Exported {
+		return
+	}
+	if r.Scheduled.After(s.Last) {
+		r.Outcome = RunMissed
+		return
+	}
+	name := s.JobName(r.Scheduled)
+	if trace := all.Trace(s.Namespace, name); trace.Outcome != "" {
+		r.Outcome = string(trace.Outcome)
+		r.Job = name
+		r.Reason = trace.Reason
+		r.Ended = trace.Ended
+		return
+	}
+	hadJobWithoutOutcome := r.Outcome == "" && r.Job != ""
+	lastSuccess := field.ValueOr(s.Status.LastSuccessfulTime, time.Time{})
+	if hadJobWithoutOutcome && s.seesEverySuccess() && lastSuccess.Before(r.Scheduled) {
+		r.Outcome = RunNoSuccess
+	}
+}
+
+// seesEverySuccess reports whether the controller sees each successful Job before its TTL deletes it.
+// With a TTL of 0, it may not.
+func (s *CronSnapshot) seesEverySuccess() bool {
+	ttl := s.Spec.JobTemplate.Spec.TTLSecondsAfterFinished
+	return ttl == nil || *ttl > 0
+}
+
+// noSuccessSince returns the value of s.NoSuccessSince, given the diagnosed runs.
+func (s *CronSnapshot) noSuccessSince(known []*Run) time.Time {
+	success := field.ValueOr(s.Status.LastSuccessfulTime, s.CreationTimestamp)
+	for _, r := range known {
+		if r.Outcome == string(job.Complete) {
+			success = history.Later(success, history.Later(r.Scheduled, r.Ended))
+		}
+	}
+	secondRun := s.Schedule.Next(s.Schedule.Next(success))
+	twoRunsWereDue := secondRun.After(success) && !secondRun.After(s.Last)
+	if s.seesEverySuccess() && twoRunsWereDue {
+		return success
+	}
+	return time.Time{}
 }
 
 // DeletedBy returns the setting that deleted the named Job, as in [Run].
@@ -108,13 +167,19 @@ func (s *CronSnapshot) DeletedBy(name string) string {
 
 // deletedBy returns the history limit or TTL that deleted a run's finished Job, or "" if neither is known to have done so.
 func (s *CronSnapshot) deletedBy(r *Run, later []*Run) string {
-	setting, limit, outcome := "failedJobsHistoryLimit", *s.Spec.FailedJobsHistoryLimit, string(job.Failed)
-	switch {
-	case r.Exported:
+	if r.Exported {
 		return ""
-	case r.Outcome == string(job.Complete):
-		setting, limit, outcome = "successfulJobsHistoryLimit", *s.Spec.SuccessfulJobsHistoryLimit, r.Outcome
-	case r.Outcome != outcome:
+	}
+	var setting string
+	var limit int32
+	switch r.Outcome {
+	case string(job.Complete):
+		setting = "successfulJobsHistoryLimit"
+		limit = *s.Spec.SuccessfulJobsHistoryLimit
+	case string(job.Failed):
+		setting = "failedJobsHistoryLimit"
+		limit = *s.Spec.FailedJobsHistoryLimit
+	default:
 		return ""
 	}
 	byLimit := fmt.Sprintf("%s: %d", setting, limit)
@@ -123,57 +188,67 @@ func (s *CronSnapshot) deletedBy(r *Run, later []*Run) string {
 	}
 	kept := int32(0)
 	for _, other := range later {
-		if other.Exported && other.Outcome == outcome {
+		if other.Exported && other.Outcome == r.Outcome {
 			kept++
 		}
 	}
+	var settings []string
+	if kept >= limit {
+		settings = append(settings, byLimit)
+	}
+	age := s.now.Sub(cmp.Or(r.Ended, r.Scheduled))
 	ttl := s.Spec.JobTemplate.Spec.TTLSecondsAfterFinished
-	if ttl == nil || s.now.Sub(cmp.Or(r.Ended, r.Scheduled)) < apitime.Seconds(int64(*ttl)) {
-		if kept < limit {
-			return ""
-		}
-		return byLimit
+	if ttl != nil && age >= apitime.Seconds(int64(*ttl)) {
+		settings = append(settings, fmt.Sprintf("ttlSecondsAfterFinished: %d", *ttl))
 	}
-	byTTL := fmt.Sprintf("ttlSecondsAfterFinished: %d", *ttl)
-	if kept < limit {
-		return byTTL
-	}
-	return byLimit + " or " + byTTL
+	return strings.Join(settings, " or ")
 }
 
-// runOf returns the run of the named Job. It is not kept if the name has no scheduled time, as after kubectl create job --from.
+// runOf returns the run of the named Job, adds it if it is new, and advances s.Last. If the name has
+// no scheduled time, as after kubectl create job --from, runOf returns a run that is not kept.
 func (s *CronSnapshot) runOf(name string) *Run {
+	// The controller names a Job after its scheduled time, in minutes since the epoch.
 	minutes, _ := strconv.ParseInt(strings.TrimPrefix(name, s.Name+"-"), 10, 32) // 0 if it is no number
 	at := time.Unix(60*minutes, 0).UTC()
-	if s.JobName(at) != name || at.After(s.now) || at.Before(s.CreationTimestamp.Truncate(time.Minute)) {
+	isInLifetime := !at.After(s.now) && !at.Before(s.CreationTimestamp.Truncate(time.Minute))
+	if s.JobName(at) != name || !isInLifetime {
 		return &Run{}
 	}
-	s.byJob[name], s.Last = cmp.Or(s.byJob[name], &Run{Scheduled: at, Job: name}), history.Later(s.Last, at)
+	if s.byJob[name] == nil {
+		s.byJob[name] = &Run{Scheduled: at, Job: name}
+	}
+	s.Last = history.Later(s.Last, at)
 	return s.byJob[name]
 }
 
 // addJobs adds the runs that are known to have had a Job.
 func (s *CronSnapshot) addJobs(jobs []*job.Job, events []*jobsim.Event) {
 	s.Last = field.ValueOr(s.Status.LastScheduleTime, time.Time{})
-	s.runOf(s.JobName(s.Last))
+	s.runOf(s.JobName(s.Last)) // adds the run
 	for _, ref := range s.Status.Active {
 		s.runOf(ref.Name).Outcome = RunUnknown // a controller that is down keeps listing a Job that has ended
 	}
 	for _, e := range events {
 		name, outcome := jobOfEvent(e.Message)
-		if r := s.runOf(name); outcome != "" {
+		r := s.runOf(name)
+		switch {
+		case outcome != "":
 			r.Outcome = outcome // the controller may have seen the end much later
-		} else if e.Reason == "SuccessfulCreate" {
+		case e.Reason == "SuccessfulCreate":
 			r.Created = e.LastTimestamp
-		} else if e.Reason == "SuccessfulDelete" {
+		case e.Reason == "SuccessfulDelete":
 			r.deletedByController = true
 		}
 	}
 	for _, j := range jobs {
 		r := s.runOf(j.Name)
-		r.Outcome, r.Exported, r.Created = RunUnfinished, true, j.CreationTimestamp
+		r.Outcome = RunUnfinished
+		r.Exported = true
+		r.Created = j.CreationTimestamp
 		if c := j.Status.FinishedCondition(); c != nil {
-			r.Outcome, r.Ended, r.Reason = string(c.Type), c.LastTransitionTime, c.Reason
+			r.Outcome = string(c.Type)
+			r.Ended = c.LastTransitionTime
+			r.Reason = c.Reason
 		}
 	}
 }
@@ -181,26 +256,70 @@ func (s *CronSnapshot) addJobs(jobs []*job.Job, events []*jobsim.Event) {
 // addScheduledTimes adds the latest times of the schedule. It leaves out the times before the last Job
 // if the Jobs do not fit today's schedule.
 func (s *CronSnapshot) addScheduledTimes(events []*jobsim.Event) {
-	isOff := func(r *Run) bool { return !s.Schedule.Next(r.Scheduled.Add(-time.Second)).Equal(r.Scheduled) }
 	from, until := s.CreationTimestamp, s.now
-	if slices.ContainsFunc(slices.Collect(maps.Values(s.byJob)), isOff) {
-		isLocal := s.Spec.TimeZone == nil && !strings.Contains(s.Spec.Schedule, "TZ=") && !strings.Contains(s.Spec.Schedule, "@every")
-		from, s.OtherZone = s.Last, isLocal && isOff(&Run{Scheduled: s.Last})
+	if !s.jobsFitSchedule() {
+		from = s.Last
+		usesLocalZone := s.Spec.TimeZone == nil && !strings.Contains(s.Spec.Schedule, "TZ=") && !strings.Contains(s.Spec.Schedule, "@every")
+		s.OtherZone = usesLocalZone && !s.isScheduled(s.Last)
 	}
 	showsHoldup := func(e *jobsim.Event) bool { return cronHoldups[e.Reason] != "" && e.LastTimestamp.After(s.Last) }
 	if s.OtherZone && !slices.ContainsFunc(events, showsHoldup) { // keep only the times that were missed in any zone
-		from, until = from.Add(maxZoneOffset), until.Add(-maxZoneOffset)
+		from = from.Add(maxZoneOffset)
+		until = until.Add(-maxZoneOffset)
 	}
+	// A schedule can only be read forward, so widen the window until it holds enough times.
 	var times []time.Time
-	for back := time.Hour; len(times) < maxRuns && back < maxPast; back *= 4 { // a schedule can only be read forward
-		times = nil
-		for t := history.Later(from, until.Add(-back)); s.Schedule.Next(t).After(t) && !s.Schedule.Next(t).After(until); times = append(times, t) {
-			t = s.Schedule.Next(t).UTC()
-		}
+	for window := time.Hour; len(times) < maxRuns && window < maxPast; window *= 4 {
+		times = s.timesBetween(history.Later(from, until.Add(-window)), until)
 	}
 	for _, t := range times {
-		s.byJob[s.JobName(t)] = cmp.Or(s.byJob[s.JobName(t)], &Run{Scheduled: t})
+		if name := s.JobName(t); s.byJob[name] == nil {
+			s.byJob[name] = &Run{Scheduled: t}
+		}
 	}
+}
+
+// jobsFitSchedule reports whether each known run is at a time of today's schedule.
+func (s *CronSnapshot) jobsFitSchedule() bool {
+	for _, r := range s.byJob {
+		if !s.isScheduled(r.Scheduled) {
+			return false
+		}
+	}
+	return true
+}
+
+// isScheduled reports whether t is a time of the schedule.
+func (s *CronSnapshot) isScheduled(t time.Time) bool {
+	return s.Schedule.Next(t.Add(-time.Second)).Equal(t)
+}
+
+// timesBetween returns the times of the schedule that are after from and not after until.
+func (s *CronSnapshot) timesBetween(from, until time.Time) (times []time.Time) {
+	for {
+		next := s.Schedule.Next(from).UTC()
+		if !next.After(from) || next.After(until) {
+			return times
+		}
+		times = append(times, next)
+		from = next
+	}
+}
+
+// blockerOf returns the first earlier run that lasted for as long as r waited for its Job, or nil if there is none.
+func (s *CronSnapshot) blockerOf(r *Run, known []*Run) *Run {
+	waitEnd := history.Earlier(s.Schedule.Next(r.Scheduled), s.now)
+	waitEnd = history.Earlier(waitEnd, s.deadlineOf(r))
+	if !r.Created.IsZero() {
+		waitEnd = r.Created.Add(-2 * time.Second) // the controller needs a moment to react
+	}
+	for _, other := range known {
+		lasted := other.Outcome == RunUnfinished || !other.Ended.Before(waitEnd)
+		if other.Scheduled.Before(r.Scheduled) && lasted {
+			return other
+		}
+	}
+	return nil
 }
 
 // holdup returns what kept a run from getting its Job on time. The controller drops many events, so a lack of events proves nothing.
@@ -211,21 +330,18 @@ func (s *CronSnapshot) holdup(r *Run, known []*Run, events []*jobsim.Event) (c C
 	next := s.Schedule.Next(r.Scheduled)
 	during := func(t time.Time) bool { return !t.Before(r.Scheduled) && t.Before(next) }
 	for _, e := range events {
-		if kind := cronHoldups[e.Reason]; kind != "" && (during(e.FirstTimestamp) || during(e.LastTimestamp)) {
+		isAboutRun := during(e.FirstTimestamp) || during(e.LastTimestamp)
+		if kind := cronHoldups[e.Reason]; kind != "" && isAboutRun {
 			c = Cause{Kind: kind, Reason: e.Reason, Message: creationError(e.Message)}
 		}
 	}
-	until := history.Earlier(history.Earlier(next, s.now), s.deadlineOf(r))
-	if !r.Created.IsZero() {
-		until = r.Created.Add(-2 * time.Second) // the controller needs a moment to react
-	}
-	for _, other := range known {
-		lasted := other.Scheduled.Before(r.Scheduled) && (other.Outcome == RunUnfinished || !other.Ended.Before(until))
-		if lasted && s.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent && c.Kind != FailedCreate {
-			return Cause{Kind: HeldBack, Detail: other.Job}
+	if s.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent && c.Kind != FailedCreate {
+		if blocker := s.blockerOf(r, known); blocker != nil {
+			return Cause{Kind: HeldBack, Detail: blocker.Job}
 		}
 	}
-	if c.Kind == "" && r.Outcome == RunMissed && s.deadlineOf(r).Before(s.now) {
+	missedDeadline := r.Outcome == RunMissed && s.deadlineOf(r).Before(s.now)
+	if c.Kind == "" && missedDeadline {
 		c.Kind = MissedDeadline
 	}
 	return c
@@ -239,26 +355,40 @@ func (s *CronSnapshot) deadlineOf(r *Run) time.Time {
 	return r.Scheduled.Add(apitime.Seconds(field.ValueOr(s.Spec.StartingDeadlineSeconds, math.MaxInt32)))
 }
 
-func (s *CronSnapshot) obstacle() (c Cause) {
+// obstacle returns what keeps the CronJob from creating a Job. The Kind is empty if nothing does.
+func (s *CronSnapshot) obstacle() Cause {
 	found := cronjob.Controller{}.Plan(cronjob.Observation{Now: s.now, CronJob: s.CronJob}).Findings
-	switch outcome := found.SlotDecision.Outcome; {
-	case outcome == cronjob.SlotIsDeleted:
+	switch found.SlotDecision.Outcome {
+	case cronjob.SlotIsDeleted:
 		return Cause{Kind: BeingDeleted}
-	case outcome == cronjob.SlotIsSuspended:
+	case cronjob.SlotIsSuspended:
 		return Cause{Kind: Suspended}
-	case outcome == cronjob.SlotIsInvalid:
+	case cronjob.SlotIsInvalid:
 		return Cause{Kind: InvalidSchedule, Message: found.Events[len(found.Events)-1].Message}
-	case field.ValueOr(s.Spec.StartingDeadlineSeconds, 1) == 0:
+	}
+	if deadline := s.Spec.StartingDeadlineSeconds; deadline != nil && *deadline == 0 {
 		return Cause{Kind: MissedDeadline}
 	}
+	return s.obstacleOfMissedRuns()
+}
+
+// obstacleOfMissedRuns returns the latest holdup of a missed run that still applies. If there is none,
+// the Kind is AwaitsNextSync if a missed run is overdue, and empty otherwise.
+func (s *CronSnapshot) obstacleOfMissedRuns() (c Cause) {
 	var ended time.Time // a run that was held back is due only from here on
 	for _, r := range s.Runs {
-		switch blocker := s.byJob[r.Holdup.Detail]; {
-		case r.Outcome != RunMissed:
+		if r.Outcome != RunMissed {
 			ended = history.Later(ended, r.Ended)
-		case r.Holdup.Kind == FailedCreate || blocker != nil && blocker.Outcome == RunUnfinished:
+			continue
+		}
+		blocker := s.byJob[r.Holdup.Detail]
+		isStillBlocked := blocker != nil && blocker.Outcome == RunUnfinished
+		canStillStart := !s.deadlineOf(&r).Before(s.now)
+		isOverdue := canStillStart && s.now.Sub(history.Later(r.Scheduled, ended)) > longCreation
+		switch {
+		case r.Holdup.Kind == FailedCreate || isStillBlocked:
 			c = r.Holdup
-		case c.Kind == "" && !s.deadlineOf(&r).Before(s.now) && s.now.Sub(history.Later(r.Scheduled, ended)) > longCreation:
+		case c.Kind == "" && isOverdue:
 			c.Kind = AwaitsNextSync
 		}
 	}

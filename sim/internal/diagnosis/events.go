@@ -50,10 +50,14 @@ func (all Events) Trace(namespace, name string) (t Trace) {
 	for _, e := range events {
 		switch e.Reason {
 		case "Completed":
-			t.Outcome, t.Reason, t.Ended = job.Complete, "", e.LastTimestamp
+			t.Outcome = job.Complete
+			t.Reason = ""
+			t.Ended = e.LastTimestamp
 		case job.ReasonBackoffLimitExceeded, job.ReasonDeadlineExceeded, job.ReasonPodFailurePolicy,
 			job.ReasonFailedIndexes, job.ReasonMaxFailedIndexesExceeded:
-			t.Outcome, t.Reason, t.Ended = job.Failed, e.Reason, e.LastTimestamp
+			t.Outcome = job.Failed
+			t.Reason = e.Reason
+			t.Ended = e.LastTimestamp
 		}
 		if _, ok := createdPod(e); ok {
 			if t.Outcome != "" && e.LastTimestamp.After(t.Ended) { // the Job was created again
@@ -128,15 +132,34 @@ func lastProblem(events []*jobsim.Event) (c Cause) {
 		case e.Reason == "Evicted" && blamesNode(e.Message):
 			return Cause{Kind: NodePressure, Reason: e.Reason, Message: e.Message}
 		case stage < reached:
-		case stage == reached && c.Kind != "" && kind == "" && (e.Reason == "Scheduled" || e.LastTimestamp.Equal(last.LastTimestamp)):
-		case c.Kind == ImagePull && isPullSummary(e):
-		case c.Kind == FailedMount && kind == FailedMount && strings.HasPrefix(e.Message, "Unable to attach or mount"):
-			// this message only summarizes the earlier, more specific error
+		// the pod has already got past this stage
+		case stage == reached && c.Kind != "" && kind == "" && mayPrecede(e, last):
+		// this event reports no problem, but does not show that the problem is over
+		case summarizes(e, kind, c):
+			// the earlier error is more specific
 		default:
-			c, last, reached = Cause{Kind: kind, Reason: e.Reason, Message: e.Message}, e, stage
+			c = Cause{Kind: kind, Reason: e.Reason, Message: e.Message}
+			last = e
+			reached = stage
 		}
 	}
 	return c
+}
+
+// mayPrecede reports whether e may have happened before an event that is listed earlier.
+func mayPrecede(e, listedEarlier *jobsim.Event) bool {
+	return e.Reason == "Scheduled" || e.LastTimestamp.Equal(listedEarlier.LastTimestamp)
+}
+
+// summarizes reports whether an event, whose problem is of the given kind, only summarizes an earlier problem.
+func summarizes(e *jobsim.Event, kind Kind, earlier Cause) bool {
+	switch earlier.Kind {
+	case ImagePull:
+		return isPullSummary(e)
+	case FailedMount:
+		return kind == FailedMount && strings.HasPrefix(e.Message, "Unable to attach or mount")
+	}
+	return false
 }
 
 // addEvent updates a pod's history with the facts that appear only in its events.

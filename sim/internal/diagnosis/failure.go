@@ -36,7 +36,8 @@ func Disruption(h *history.Pod, p Pod) (c Cause, ok bool) {
 	if c := status.Condition(pod.DisruptionTarget); c != nil && c.Status == jobsim.ConditionTrue {
 		target = c.Reason
 		if target == "TerminationByKubelet" && status.Reason == "" { // the pod exited 0, so its status has no reason
-			status.Reason, status.Message = reasonOfTermination(c.Message), c.Message
+			status.Reason = reasonOfTermination(c.Message)
+			status.Message = c.Message
 		}
 	}
 	message, rejected := rejection(status.Message)
@@ -48,11 +49,13 @@ func Disruption(h *history.Pod, p Pod) (c Cause, ok bool) {
 	case target == "EvictionByEvictionAPI":
 		c.Kind = EvictedByAPI
 	case target == "PreemptionByScheduler":
-		c.Kind, c.Message = Preempted, otherThanPriority(status.Condition(pod.DisruptionTarget).Message)
+		c.Kind = Preempted
+		c.Message = otherThanPriority(status.Condition(pod.DisruptionTarget).Message)
 	case status.Reason == "Terminated" && p.NodeShutDown:
 		c.Kind = NodeShutDown
 	case status.Reason == "Terminated":
-		c.Kind, c.Message = SpotPreempted, status.Message
+		c.Kind = SpotPreempted
+		c.Message = status.Message
 	case target == "DeletionByTaintManager" && p.NodeLost:
 		c.Kind = NodeLostEvicted
 	case target == "DeletionByTaintManager":
@@ -100,19 +103,26 @@ func pastDeadline(h *history.Pod) Cause {
 
 // Exit says how a run of the pod's i-th container ended.
 func Exit(h *history.Pod, i int, run history.Run) Cause {
-	c, end := about(Exited, &h.Containers[i]), run.End
-	c.ExitCode, c.Reason, c.Message = end.ExitCode, end.Reason, end.Message
-	switch command, missing := missingCommand(end.Message); {
+	c := about(Exited, &h.Containers[i])
+	end := run.End
+	c.ExitCode = end.ExitCode
+	c.Reason = end.Reason
+	c.Message = end.Message
+	command, missing := missingCommand(end.Message)
+	switch {
 	case missing:
-		c.Kind, c.Detail = CommandNotFound, command
+		c.Kind = CommandNotFound
+		c.Detail = command
 	case end.Reason == pod.ReasonStartError:
 		c.Kind = StartError
 	case run.FailedHook:
 		c.Kind = HookFailed
 	case run.FailedProbe != "":
-		c.Kind, c.Detail = ProbeFailed, run.FailedProbe
+		c.Kind = ProbeFailed
+		c.Detail = run.FailedProbe
 	case end.Reason == pod.ReasonOOMKilled:
-		c.Kind, c.Detail = OOMKilled, string(h.Spec.Container(i).Resources.Limits["memory"])
+		c.Kind = OOMKilled
+		c.Detail = string(h.Spec.Container(i).Resources.Limits["memory"])
 	case run.Rebooted():
 		c.Kind = Rebooted
 	}

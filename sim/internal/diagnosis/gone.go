@@ -32,20 +32,24 @@ func (all Events) gonePod(namespace string, creation *jobsim.Event, jobEvents []
 	if c, ok := evictionOf(events); ok && !g.IsDisruption() {
 		g.Cause = c
 	}
-	if g.Kind != "" && g.Kind != CrashLoop {
+	if g.Kind != "" && g.Kind != CrashLoop { // the containers' events cannot add anything
 		return g
 	}
 	for _, c := range containersIn(events, spec) {
 		found := troubleOf(&c.Container, events, g.Deleted)
 		if found.Kind == Running {
-			g.Stopped = g.Stopped || c.role != Sidecar
-			if g.Deleted.IsZero() {
+			if c.role != Sidecar {
+				g.Stopped = true
+			}
+			if g.Deleted.IsZero() { // a stop counts as trouble only if the Job controller deleted the pod
 				continue
 			}
 		}
 		if found.Kind != "" && outranks(found.Kind, c.role, g.Cause) {
-			g.Cause, g.Starts = found, startsOf(c.Name, events)
-			g.Container, g.Role = c.Name, c.role
+			g.Cause = found
+			g.Starts = startsOf(c.Name, events)
+			g.Container = c.Name
+			g.Role = c.role
 		}
 	}
 	return g
@@ -66,8 +70,10 @@ func outranks(kind Kind, role Role, found Cause) bool {
 	switch {
 	case found.Container == "":
 		return true
-	case (kind == Running) != (found.Kind == Running):
-		return kind != Running
+	case found.Kind == Running && kind != Running:
+		return true
+	case found.Kind != Running && kind == Running:
+		return false
 	}
 	return found.Role == Sidecar && role != Sidecar
 }
@@ -129,8 +135,9 @@ type containerWithRole struct {
 // containersIn returns the containers that the events name. They have only a name unless spec has them.
 func containersIn(events []*jobsim.Event, spec *pod.Spec) (list []containerWithRole) {
 	for _, e := range events {
-		c := containerWithRole{pod.Container{Name: containerOf(e)}, Regular}
-		if c.Name == "" || slices.ContainsFunc(list, func(known containerWithRole) bool { return known.Name == c.Name }) {
+		c := containerWithRole{Container: pod.Container{Name: containerOf(e)}, role: Regular}
+		isListed := slices.ContainsFunc(list, func(known containerWithRole) bool { return known.Name == c.Name })
+		if c.Name == "" || isListed {
 			continue
 		}
 		for i := 0; spec != nil && spec.Container(i) != nil; i++ {

@@ -89,15 +89,22 @@ type Overlap struct {
 func Overlaps(j *history.Job, pods []*history.Pod) (list []Overlap) {
 	for _, r := range j.Replacements(pods) {
 		from, until := r.Pod.FirstStart(), r.Old.LatestFinishOfAll()
-		if from.IsZero() || r.Old.FirstStart().IsZero() || r.Old.Stopping.IsZero() {
+		bothStarted := !from.IsZero() && !r.Old.FirstStart().IsZero()
+		if !bothStarted || r.Old.Stopping.IsZero() {
+			continue
+		}
+		if until.IsZero() { // the end of the old pod's containers is not known
+			over := r.Old.Over()
+			if over.IsZero() || over.After(from) {
+				list = append(list, Overlap{Old: r.Old, From: from})
+			}
 			continue
 		}
 		// A container that never started has a run of no length, at the time when its pod ended.
-		shared := Overlap{r.Old, history.Later(from, r.Old.FirstStart()), history.Earlier(until, r.Pod.LatestFinishOfAll())}
-		if over := r.Old.Over(); !until.IsZero() && shared.Until.After(shared.From) {
-			list = append(list, shared)
-		} else if until.IsZero() && (over.IsZero() || over.After(from)) {
-			list = append(list, Overlap{r.Old, from, until})
+		from = history.Later(from, r.Old.FirstStart())
+		until = history.Earlier(until, r.Pod.LatestFinishOfAll())
+		if until.After(from) {
+			list = append(list, Overlap{Old: r.Old, From: from, Until: until})
 		}
 	}
 	return list
@@ -110,13 +117,15 @@ func LimitReached(j *history.Job) (failures, restarts int) {
 		return 0, 0
 	}
 	for _, r := range slices.Backward(j.Why) { // an earlier sync may have failed to store its decision
-		switch {
-		case r.Rule().Name != "spec.backoffLimit":
-		case r.Args[2] == jobsim.NameArg(pod.RestartOnFailure):
-			return 0, int(r.Args[0].Number)
-		default:
-			return int(r.Args[0].Number), 0
+		if r.Rule().Name != "spec.backoffLimit" {
+			continue
 		}
+		count := int(r.Args[0].Number)
+		restartPolicy := r.Args[2]
+		if restartPolicy == jobsim.NameArg(pod.RestartOnFailure) {
+			return 0, count
+		}
+		return count, 0
 	}
 	return 0, 0
 }
@@ -125,7 +134,8 @@ func LimitReached(j *history.Job) (failures, restarts int) {
 // that then had the given spec. failed is how many of those pods failed. It returns a number below 1
 // if those pods did not decide the outcome, or if the decision had to wait for every pod.
 func Deciders(j *history.Job, spec *job.Spec, failed int) int {
-	c, excess := Decision(j), -1 // excess counts the failures after the deciding one
+	c := Decision(j)
+	excess := -1 // the number of failures after the deciding one, or negative if no failure decided
 	switch c.Reason {
 	case job.ReasonBackoffLimitExceeded:
 		failures, _ := LimitReached(j)
@@ -136,7 +146,9 @@ func Deciders(j *history.Job, spec *job.Spec, failed int) int {
 	case job.ReasonPodFailurePolicy:
 		excess = failed - 1
 	case job.ReasonSuccessPolicy:
-		if i, ok := SuccessPolicyRule(c.Message); ok && spec.SuccessPolicy != nil && i >= 0 && i < len(spec.SuccessPolicy.Rules) {
+		i, ok := SuccessPolicyRule(c.Message)
+		ruleExists := ok && spec.SuccessPolicy != nil && i >= 0 && i < len(spec.SuccessPolicy.Rules)
+		if ruleExists {
 			rule := spec.SuccessPolicy.Rules[i]
 			indexes, _ := job.ParseIndexes(field.ValueOr(rule.SucceededIndexes, ""))
 			return int(field.ValueOr(rule.SucceededCount, int32(indexes.Count())))

@@ -53,10 +53,12 @@ func failuresOf(container string, events []*jobsim.Event) (f probeFailures) {
 		if m == nil || containerOf(e) != container {
 			continue
 		}
-		if probe := strings.ToLower(m[1]); probe != f.probe {
+		probe := strings.ToLower(m[1])
+		output := m[2]
+		if probe != f.probe {
 			f = probeFailures{probe: probe}
 		}
-		f.output = strings.TrimSpace(m[2])
+		f.output = strings.TrimSpace(output)
 		f.count += e.Count
 		f.first = history.Earlier(f.first, e.FirstTimestamp)
 		f.last = e.LastTimestamp
@@ -89,16 +91,21 @@ func killsOf(c *pod.Container, events []*jobsim.Event, deleted time.Time) (kills
 			continue
 		}
 		k := kill{Cause: Cause{Container: c.Name}, first: e.FirstTimestamp, last: e.LastTimestamp}
-		switch probe := failedProbe.FindStringSubmatch(e.Message); {
+		probe := failedProbe.FindStringSubmatch(e.Message)
+		isStop := e.Reason == "Killing" && strings.HasPrefix(e.Message, "Stopping container")
+		switch {
 		case probe != nil:
-			k.Kind, k.Detail = ProbeFailed, probe[2]
+			k.Kind = ProbeFailed
+			k.Detail = probe[2] // "liveness" or "startup"
 		case e.Reason == "FailedPostStartHook":
-			k.Kind, k.evidence = HookFailed, e.Message
-		case e.Reason != "Killing" || !strings.HasPrefix(e.Message, "Stopping container"):
+			k.Kind = HookFailed
+			k.evidence = e.Message
+		case !isStop:
 			continue
 		case !c.IsSidecar() && failures.explain(c, k.first) && !stoppedFromOutside(events, deleted, k.first):
 			// If no container would be left, the kubelet stops the whole pod and does not name the probe.
-			k.Kind, k.Detail = ProbeFailed, failures.probe
+			k.Kind = ProbeFailed
+			k.Detail = failures.probe
 		default:
 			k.Kind = Terminating
 		}
@@ -142,10 +149,16 @@ func (k kill) follows(started time.Time) bool {
 
 // ended reports whether the kill ended a run. A repeated event has only the times of its first and last occurrence.
 func (k kill) ended(run history.Run) bool {
-	if run.End == nil || run.End.Reason == pod.ReasonOOMKilled || !k.follows(run.Started) || k.first.After(run.Finished) {
+	if run.End == nil || run.End.Reason == pod.ReasonOOMKilled {
 		return false
 	}
-	return !k.last.After(run.Finished) || run.End.ExitCode > 128
+	overlapsRun := k.follows(run.Started) && !k.first.After(run.Finished)
+	if !overlapsRun {
+		return false
+	}
+	// If the kill happened again after the run, only the exit code shows whether it hit this run too.
+	diedOfSignal := run.End.ExitCode > 128
+	return !k.last.After(run.Finished) || diedOfSignal
 }
 
 // addKills marks the runs that a failed probe or hook ended. It returns the evidence for the latest of them.

@@ -119,7 +119,8 @@ func (c Cause) Gist() string {
 		return ""
 	}
 	message := strings.TrimSpace(c.Message)
-	return strings.TrimSpace(message[strings.LastIndexAny(message, "\r\n")+1:])
+	lastLine := message[strings.LastIndexAny(message, "\r\n")+1:]
+	return strings.TrimSpace(lastLine)
 }
 
 // BlamesQuota reports whether the message of a refusal names a ResourceQuota.

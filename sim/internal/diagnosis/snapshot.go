@@ -81,6 +81,7 @@ func NewSnapshot(j *job.Job, pods []*pod.Pod, events Events) *Snapshot {
 	return s
 }
 
+// diagnosePod diagnoses one exported pod of the Job, given the pod's events.
 func (s *Snapshot) diagnosePod(p pod.Pod, events []*jobsim.Event) SavedPod {
 	h := &history.Pod{}
 	h.Observe(history.Revision{At: history.LatestTime(&p), Object: &p})
@@ -90,8 +91,10 @@ func (s *Snapshot) diagnosePod(p pod.Pod, events []*jobsim.Event) SavedPod {
 	if p.IsTerminal() && h.Ended.Before(h.Stopping) { // the deletion did not end the pod
 		p.DeletionTimestamp = nil
 	}
-	if c := Decision(&s.Job); p.DeletionTimestamp != nil {
-		h.Withdrawn = c != nil && !h.Stopping.Before(c.At) || field.ValueOr(s.Job.Spec.Suspend, false)
+	if p.DeletionTimestamp != nil {
+		decision := Decision(&s.Job)
+		deletedAfterDecision := decision != nil && !h.Stopping.Before(decision.At)
+		h.Withdrawn = deletedAfterDecision || field.ValueOr(s.Job.Spec.Suspend, false)
 	}
 	// An export does not show whether a node that shut down was a spot node.
 	saved := SavedPod{Pod: Pod{Pod: &p, Withdrawn: h.Withdrawn, NodeShutDown: true}, History: h, events: events}
@@ -103,15 +106,24 @@ func (s *Snapshot) diagnosePod(p pod.Pod, events []*jobsim.Event) SavedPod {
 		return saved
 	}
 	for _, c := range h.Containers {
-		if n := len(c.Runs); n > 0 && c.Runs[n-1].End == nil && !c.Sidecar {
-			saved.RunningSince = history.Earlier(saved.RunningSince, c.Runs[n-1].Started)
+		if isRunning(&c) && !c.Sidecar {
+			saved.RunningSince = history.Earlier(saved.RunningSince, c.Runs[len(c.Runs)-1].Started)
 		}
 	}
 	saved.NodeLost = ShowsLostNode(&p) || saved.missedEviction()
-	state := Present(h, saved.Pod)
-	switch problem := lastProblem(events); {
+	saved.State = Finding{Cause: saved.presentState(), Pod: p.Name}
+	if p.Status.Phase != pod.Running {
+		saved.State.Since = h.Created
+	}
+	return saved
+}
+
+// presentState is like [Present], but adds the details that the pod's spec, conditions and events show.
+func (p SavedPod) presentState() Cause {
+	state := Present(p.History, p.Pod)
+	switch {
 	case state.Kind == Unschedulable && len(p.Spec.SchedulingGates) > 0:
-		state = Cause{Kind: Gated, Reason: "SchedulingGated", Detail: p.Spec.SchedulingGates[0].Name}
+		return Cause{Kind: Gated, Reason: "SchedulingGated", Detail: p.Spec.SchedulingGates[0].Name}
 	case state.Kind == Unschedulable:
 		if c := p.Status.Condition(pod.Scheduled); c != nil {
 			state.Reason = c.Reason
@@ -119,68 +131,145 @@ func (s *Snapshot) diagnosePod(p pod.Pod, events []*jobsim.Event) SavedPod {
 		if extra := p.Spec.Extra; extra != nil && extra.SchedulerName != "default-scheduler" {
 			state.Detail = extra.SchedulerName
 		}
-	case state.Kind == Starting && h.FirstStart().IsZero() && (problem.Kind == FailedMount || problem.Kind == FailedSandbox):
-		if c := p.Status.Condition("PodReadyToStartContainers"); c == nil || c.Status != jobsim.ConditionTrue {
-			state = problem
+	case state.Kind == Starting && p.History.FirstStart().IsZero():
+		problem := lastProblem(p.events)
+		blocksSandbox := problem.Kind == FailedMount || problem.Kind == FailedSandbox
+		c := p.Status.Condition("PodReadyToStartContainers")
+		hasSandbox := c != nil && c.Status == jobsim.ConditionTrue
+		if blocksSandbox && !hasSandbox {
+			return problem
 		}
 	}
-	saved.State = Finding{Cause: state, Pod: p.Name}
-	if p.Status.Phase != pod.Running {
-		saved.State.Since = h.Created
-	}
-	return saved
+	return state
 }
 
 // diagnoseCreation finds the Job's pods that no longer exist, and determines whether the Job can
 // create the pods that it needs.
 func (s *Snapshot) diagnoseCreation(j *job.Job, pods []*pod.Pod, all Events) {
-	changed, active, known := field.ValueOr(j.Status.StartTime, j.CreationTimestamp), s.Missing.Active, map[string]bool{}
+	events := all.on(job.Kind, &j.ObjectMeta)
+	if len(events) > 0 {
+		s.HasEvents = true
+	}
+	s.Suspension = suspensionOf(j, events)
+	s.findGonePods(j, events, all)
+
+	changed := s.lastPodChange(j, events)
+	found := job.Controller{}.Plan(job.Observation{Now: changed, Job: j, Pods: pods}).Findings
+	isFinishing := found.FinishedCondition != nil
+	if isFinishing || Decision(&s.Job) != nil {
+		s.endDue = s.decisionTime(changed)
+	} else {
+		s.endDue = s.Deadline()
+	}
+
+	if s.activePods() >= wantedPods(j, found.Succeeded) {
+		return
+	}
+	awaitsPods := Unfinished(Job{Job: &s.Job}).Kind == AwaitsNextSync && !isFinishing
+	if awaitsPods {
+		s.LacksPodsSince = changed
+	}
+	if awaitsPods || s.pastDeadline() {
+		s.findRefusal(events, changed)
+	}
+}
+
+// suspensionOf returns the value of Snapshot.Suspension for a Job with the given events.
+func suspensionOf(j *job.Job, events []*jobsim.Event) Cause {
+	queue := j.Labels[KueueLabel]
+	c := Cause{Kind: Suspended, Detail: queue}
+	for _, e := range events {
+		isOtherWarning := e.Type == jobsim.EventWarning && e.Reason != "FailedCreate"
+		saysWhy := e.Reason == "Stopped" || isOtherWarning
+		if e.Reason == "Started" {
+			c.Reason = ""
+			c.Message = ""
+		} else if queue != "" && saysWhy {
+			c.Reason = e.Reason
+			c.Message = e.Message
+		}
+	}
+	return c
+}
+
+// findGonePods sets s.Gone and s.Unexported from the Job's events.
+func (s *Snapshot) findGonePods(j *job.Job, events []*jobsim.Event, all Events) {
+	exported := map[string]bool{}
 	for _, p := range s.Pods {
-		changed, known[p.Name] = history.Later(changed, history.Later(p.History.Created, p.History.Ended)), true
-		s.endDue = history.Later(s.endDue, history.LatestTime(p.Pod.Pod)) // a restart can decide the outcome too
+		exported[p.Name] = true
+	}
+	for _, e := range events {
+		name, ok := createdPod(e)
+		if !ok {
+			continue
+		}
+		s.Unexported = Finding{} // only the newest pod counts
+		if exported[name] {
+			continue
+		}
+		g := all.gonePod(j.Namespace, e, events, &j.Spec.Template.Spec)
+		s.Gone = append(s.Gone, g)
+		if s.Missing.Active > 0 && g.Blocks() {
+			s.Unexported = Finding{Cause: g.Cause, Pod: name, Since: e.LastTimestamp}
+		}
+	}
+}
+
+// lastPodChange returns when a pod was last created or ended, or when the Job started if that is later.
+func (s *Snapshot) lastPodChange(j *job.Job, events []*jobsim.Event) time.Time {
+	changed := field.ValueOr(j.Status.StartTime, j.CreationTimestamp)
+	for _, p := range s.Pods {
+		changed = history.Later(changed, history.Later(p.History.Created, p.History.Ended))
+	}
+	for _, e := range events {
+		if _, ok := createdPod(e); ok {
+			changed = history.Later(changed, e.LastTimestamp)
+		}
+	}
+	return changed
+}
+
+// decisionTime returns the latest time at which the Job's outcome may have been decided. changed is
+// the result of lastPodChange.
+func (s *Snapshot) decisionTime(changed time.Time) (at time.Time) {
+	for _, p := range s.Pods {
+		at = history.Later(at, history.LatestTime(p.Pod.Pod)) // a restart can decide the outcome too
+	}
+	at = history.Later(at, changed)
+	if c := Decision(&s.Job); c != nil {
+		at = history.Later(at, c.At)
+	}
+	return at
+}
+
+// activePods returns the number of the Job's active pods, including those that were not exported.
+func (s *Snapshot) activePods() int {
+	active := s.Missing.Active
+	for _, p := range s.Pods {
 		if !p.IsTerminal() && !p.Withdrawn {
 			active++
 		}
 	}
-	events := all.on(job.Kind, &j.ObjectMeta)
-	s.Suspension = Cause{Kind: Suspended, Detail: j.Labels[KueueLabel]}
-	for _, e := range events {
-		s.HasEvents = true
-		if e.Reason == "Started" {
-			s.Suspension.Reason, s.Suspension.Message = "", ""
-		} else if s.Suspension.Detail != "" && (e.Reason == "Stopped" || e.Type == jobsim.EventWarning && e.Reason != "FailedCreate") {
-			s.Suspension.Reason, s.Suspension.Message = e.Reason, e.Message
-		}
-		if name, ok := createdPod(e); ok {
-			changed, s.Unexported = history.Later(changed, e.LastTimestamp), Finding{}
-			if !known[name] {
-				g := all.gonePod(j.Namespace, e, events, &j.Spec.Template.Spec)
-				s.Gone = append(s.Gone, g)
-				if s.Missing.Active > 0 && g.Blocks() {
-					s.Unexported = Finding{Cause: g.Cause, Pod: name, Since: e.LastTimestamp}
-				}
-			}
-		}
-	}
-	wanted := int(*j.Spec.Parallelism)
-	found := job.Controller{}.Plan(job.Observation{Now: changed, Job: j, Pods: pods}).Findings
-	if done := int(max(found.Succeeded, j.Status.Succeeded)); j.Spec.Completions != nil {
+	return active
+}
+
+// wantedPods returns how many active pods a Job wants. succeeded is the number of successes that
+// the controller would count now.
+func wantedPods(j *job.Job, succeeded int32) int {
+	parallelism := int(*j.Spec.Parallelism)
+	done := int(max(succeeded, j.Status.Succeeded))
+	if j.Spec.Completions != nil {
 		failed, _ := job.ParseIndexes(field.ValueOr(j.Status.FailedIndexes, "")) // none if it is invalid
-		wanted = min(wanted, int(*j.Spec.Completions)-done-failed.Count())
-	} else if done > 0 {
-		wanted = 0
+		return min(parallelism, int(*j.Spec.Completions)-done-failed.Count())
 	}
-	s.endDue = history.Later(s.endDue, history.Later(changed, field.ValueOr(Decision(&s.Job), history.Condition{}).At))
-	if found.FinishedCondition == nil && Decision(&s.Job) == nil {
-		s.endDue = s.Deadline()
+	if done > 0 {
+		return 0
 	}
-	waits := Unfinished(Job{Job: &s.Job}).Kind == AwaitsNextSync && found.FinishedCondition == nil
-	if active >= wanted || !waits && !s.pastDeadline() {
-		return
-	}
-	if waits {
-		s.LacksPodsSince = changed
-	}
+	return parallelism
+}
+
+// findRefusal sets s.Refusal from the Job's events since the latest change of its pods.
+func (s *Snapshot) findRefusal(events []*jobsim.Event, changed time.Time) {
 	for _, e := range events {
 		if e.Reason == "FailedCreate" && !e.LastTimestamp.Before(changed) {
 			message := creationError(e.Message)
@@ -192,7 +281,8 @@ func (s *Snapshot) diagnoseCreation(j *job.Job, pods []*pod.Pod, all Events) {
 
 // Deadline returns when the Job reaches its activeDeadlineSeconds, or zero if it does not.
 func (s *Snapshot) Deadline() time.Time {
-	seconds, start := s.Job.Spec.ActiveDeadlineSeconds, s.Job.Status.StartTime
+	seconds := s.Job.Spec.ActiveDeadlineSeconds
+	start := s.Job.Status.StartTime
 	if seconds == nil || start == nil || field.ValueOr(s.Job.Spec.Suspend, false) {
 		return time.Time{}
 	}
@@ -201,7 +291,14 @@ func (s *Snapshot) Deadline() time.Time {
 
 // FailedEarly reports whether the Job failed for its deadline although today's spec gives it more time.
 func (s *Snapshot) FailedEarly() bool {
-	return s.pastDeadline() && (s.Job.Spec.ActiveDeadlineSeconds == nil || s.Deadline().Sub(Decision(&s.Job).At) > time.Second)
+	if !s.pastDeadline() {
+		return false
+	}
+	if s.Job.Spec.ActiveDeadlineSeconds == nil {
+		return true
+	}
+	timeLeft := s.Deadline().Sub(Decision(&s.Job).At)
+	return timeLeft > time.Second
 }
 
 func (s *Snapshot) pastDeadline() bool {
@@ -228,46 +325,6 @@ func (s *Snapshot) Obstacle() Finding {
 // stops a pod, and longCreation to a controller or the scheduler.
 const longStart, longCreation = 5 * time.Minute, time.Minute
 
-// Overdue returns a wait that has lasted unusually long although the export shows no reason for it.
-// For a pod, the reason and message are from its latest event. The kind is Finalizer for a pod that the
-// controller has not released, Decided for a Job that should have ended, and AwaitsNextSync for a Job that lacks a pod.
-func (s *Snapshot) Overdue(now time.Time) Finding {
-	if field.ValueOr(s.Job.Spec.ManagedBy, builtInController) != builtInController {
-		return Finding{}
-	}
-	decided, blocked := Decision(&s.Job) != nil, s.Obstacle().Kind != ""
-	failures, stopping := 0, false
-	for _, p := range s.Pods {
-		isNew, age := !blocked && !decided && p.History.FirstStart().IsZero() && p.Status.Phase != pod.Running, now.Sub(p.History.Created)
-		slowStart := isNew && (p.State.Kind == Starting && age > longStart || p.State.Kind == Unschedulable && age > longCreation)
-		restartDue := history.LatestTime(p.Pod.Pod).Add(backoff.CrashLoop{}.Delays().After(int(p.Status.Restarts()) + 1))
-		slowStop := p.State.Kind == Terminating && now.Sub(*p.DeletionTimestamp) > longStart
-		if slowStart || slowStop || p.State.Kind == CrashLoop && now.Sub(restartDue) > 2*longCreation {
-			wait := p.State
-			wait.Reason, wait.Message = p.LastEvent.Reason, p.LastEvent.Message
-			return wait
-		}
-		// With a limit per index, a failed pod keeps its finalizer until it is replaced.
-		held := p.IsTerminal() && p.HasFinalizer(job.TrackingFinalizer) && (p.Status.Phase == pod.Succeeded || decided || !s.Job.PerIndex())
-		if since := history.Later(p.History.Ended, history.LatestTime(p.Pod.Pod)); held && now.Sub(since) > longCreation {
-			return Finding{Cause: Cause{Kind: Finalizer, Reason: string(p.Status.Phase), Detail: job.TrackingFinalizer}, Pod: p.Name, Since: since}
-		}
-		if p.Status.Phase == pod.Failed || p.DeletionTimestamp != nil {
-			failures++
-		}
-		stopping = stopping || !p.IsTerminal() && p.DeletionTimestamp != nil
-	}
-	if !s.endDue.IsZero() && now.Sub(s.endDue) > longCreation && !stopping && field.ValueOr(s.Job.Status.Terminating, 0) == 0 {
-		return Finding{Cause: Cause{Kind: Decided}, Since: s.endDue}
-	}
-	// A pod that is missing may have ended a moment ago.
-	limit := longCreation + backoff.PodFailure().After(max(failures, len(s.Gone)))
-	if blocked || s.Missing != (history.PodCounts{}) || s.LacksPodsSince.IsZero() || now.Sub(s.LacksPodsSince) <= limit {
-		return Finding{}
-	}
-	return Finding{Cause: Cause{Kind: AwaitsNextSync}, Since: s.LacksPodsSince}
-}
-
 // LimitReached is like the function [LimitReached], but infers its answer from the Job's status.
 // failures is how many pods had failed, which need not exceed today's limit. ok is false if the limit did not end the Job.
 func (s *Snapshot) LimitReached() (failures int, byRestarts, ok bool) {
@@ -275,11 +332,12 @@ func (s *Snapshot) LimitReached() (failures int, byRestarts, ok bool) {
 		return 0, false, false
 	}
 	for _, p := range s.Pods {
-		if !p.Withdrawn && (p.Status.Phase == pod.Failed || p.DeletionTimestamp != nil) {
+		if !p.Withdrawn && p.hasFailedOrIsDeleted() {
 			failures++
 		}
 	}
-	limit, counted := int(*s.Job.Spec.BackoffLimit), int(s.Job.Status.Failed)
+	limit := int(*s.Job.Spec.BackoffLimit)
+	counted := int(s.Job.Status.Failed)
 	if uncounted := s.Job.Status.UncountedTerminatedPods; uncounted != nil {
 		counted += len(uncounted.Failed)
 	}
@@ -296,7 +354,9 @@ func (s *Snapshot) LimitReached() (failures int, byRestarts, ok bool) {
 func (s *Snapshot) LatestGone() (g GonePod, ok bool) {
 	for _, g := range slices.Backward(s.Gone) {
 		isFailing := g.Kind == ProbeFailed || g.Kind == HookFailed || g.Kind == CrashLoop
-		if g.Kind != "" && (s.Missing.Failed > 0 || g.IsDisruption() || s.Missing.Active > 0 && isFailing) {
+		mayBeActiveAndFailing := s.Missing.Active > 0 && isFailing
+		bearsOnJob := s.Missing.Failed > 0 || g.IsDisruption() || mayBeActiveAndFailing
+		if g.Kind != "" && bearsOnJob {
 			return g, true
 		}
 	}
@@ -323,10 +383,16 @@ func (s *Snapshot) LongInit(now time.Time) Finding {
 
 // SkippedBackOff reports whether a failed pod was replaced much sooner than today's shortest back-off allows.
 func (s *Snapshot) SkippedBackOff() bool {
-	for i := 1; i < len(s.Pods) && field.ValueOr(s.Job.Spec.Parallelism, 1) == 1 && !s.Job.PerIndex(); i++ {
-		old, wait := s.Pods[i-1].History, s.Pods[i].History.Created.Sub(s.Pods[i-1].History.Ended)
+	runsOnePodAtATime := field.ValueOr(s.Job.Spec.Parallelism, 1) == 1
+	if !runsOnePodAtATime || s.Job.PerIndex() {
+		return false
+	}
+	for i := 1; i < len(s.Pods); i++ {
+		old, replacement := s.Pods[i-1], s.Pods[i]
+		wait := replacement.History.Created.Sub(old.History.Ended)
+		isTooSoon := wait >= 0 && wait < backoff.PodFailure().Initial/2
 		// If a regular container never ran, the controller counts the back-off from an earlier time.
-		if c := Failure(old, s.Pods[i-1].Pod); c.Role == Regular && wait >= 0 && wait < backoff.PodFailure().Initial/2 {
+		if Failure(old.History, old.Pod).Role == Regular && isTooSoon {
 			return true
 		}
 	}

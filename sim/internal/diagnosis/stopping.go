@@ -50,11 +50,15 @@ func (p SavedPod) Stops(now time.Time) (stops []Stop) {
 			continue
 		}
 		spec := p.Spec.Container(i)
-		s.Container, s.Role = spec.Name, about("", &p.History.Containers[i]).Role
-		if own := probeOf(spec, s.Detail).TerminationGracePeriodSeconds; own != nil && s.Kind == ProbeFailed && p.killsAlone(i) {
-			s.Grace = apitime.Seconds(*own)
+		s.Container = spec.Name
+		s.Role = about("", &p.History.Containers[i]).Role
+		if s.Kind == ProbeFailed && p.killsAlone(i) {
+			if probeGrace := probeOf(spec, s.Detail).TerminationGracePeriodSeconds; probeGrace != nil {
+				s.Grace = apitime.Seconds(*probeGrace)
+			}
 		}
-		s.Signal = s.At.Add(min(s.Grace, apitime.Seconds(spec.PreStopSeconds())))
+		preStop := min(s.Grace, apitime.Seconds(spec.PreStopSeconds()))
+		s.Signal = s.At.Add(preStop)
 		if s.Role == Sidecar && s.Kind == Terminating {
 			s.Signal = p.turnOf(i, s.Signal)
 		}
@@ -81,40 +85,66 @@ func isRunning(c *history.Container) bool { return len(c.Runs) > 0 && c.Runs[len
 
 // stopOf returns the cause, start and grace period of the stop of the i-th container, if there is one.
 func (p SavedPod) stopOf(i int, now time.Time) (s Stop, ok bool) {
-	h, spec := p.History, p.Spec.Container(i)
-	c, kills := &h.Containers[i], killsOf(spec, p.events, h.Stopping)
+	h := p.History
+	spec := p.Spec.Container(i)
+	c := &h.Containers[i]
+	kills := killsOf(spec, p.events, h.Stopping)
 	s.Grace = apitime.Seconds(field.ValueOr(p.Spec.TerminationGracePeriodSeconds, 30))
 	if !isRunning(c) {
 		// The status does not show a run until its postStart hook has succeeded.
 		for _, k := range kills {
 			isNew := len(c.Runs) == 0 || k.last.After(c.Runs[len(c.Runs)-1].Finished)
 			if k.Kind == HookFailed && isNew {
-				s.Kind, s.Message, s.Started, s.At = k.Kind, k.evidence, k.last, k.last
+				s.Kind = k.Kind
+				s.Message = k.evidence
+				s.Started = k.last
+				s.At = k.last
 			}
 		}
 		return s, s.Kind != ""
 	}
 	s.Started = c.Runs[len(c.Runs)-1].Started
 	for _, k := range kills {
-		if k.follows(s.Started) && (h.Stopping.IsZero() || k.last.Before(h.Stopping)) {
-			s.Kind, s.Detail, s.Message, s.At = k.Kind, k.Detail, k.evidence, k.last
+		if k.follows(s.Started) && p.isBeforeDeletion(k.last) {
+			s.Kind = k.Kind
+			s.Detail = k.Detail
+			s.Message = k.evidence
+			s.At = k.last
 			return s, true
 		}
 	}
-	if done := p.workEnded(); c.Sidecar && !done.IsZero() && (h.Stopping.IsZero() || done.Before(h.Stopping)) {
-		s.Kind, s.At = Terminating, done
+	// Sidecars are stopped when the regular containers have ended.
+	if done := p.workEnded(); c.Sidecar && !done.IsZero() && p.isBeforeDeletion(done) {
+		s.Kind = Terminating
+		s.At = done
 		return s, true
 	}
 	if !h.Stopping.IsZero() {
-		s.Kind, s.At, s.Grace = Terminating, h.Stopping, p.DeletionTimestamp.Sub(h.Stopping)
+		s.Kind = Terminating
+		s.At = h.Stopping
+		s.Grace = p.DeletionTimestamp.Sub(h.Stopping)
 		return s, true
 	}
-	f := failuresOf(spec.Name, p.events)
-	if f.probe == "startup" && p.hasStarted(spec.Name) {
+	return p.expectProbeStop(s, spec, now)
+}
+
+// isBeforeDeletion reports whether the pod had not been deleted by the time t.
+func (p SavedPod) isBeforeDeletion(t time.Time) bool {
+	return p.History.Stopping.IsZero() || t.Before(p.History.Stopping)
+}
+
+// expectProbeStop completes s with the stop that follows if a probe of the running container keeps
+// failing. It returns false if no probe is failing.
+func (p SavedPod) expectProbeStop(s Stop, c *pod.Container, now time.Time) (_ Stop, ok bool) {
+	f := failuresOf(c.Name, p.events)
+	if f.probe == "startup" && p.hasStarted(c.Name) {
 		return s, false
 	}
-	s.Kind, s.Detail, s.Message, s.Expected = ProbeFailed, f.probe, f.output, true
-	s.At, ok = f.reachThreshold(probeOf(spec, f.probe), s.Started, now)
+	s.Kind = ProbeFailed
+	s.Detail = f.probe
+	s.Message = f.output
+	s.Expected = true
+	s.At, ok = f.reachThreshold(probeOf(c, f.probe), s.Started, now)
 	return s, ok
 }
 
@@ -131,14 +161,17 @@ func (p SavedPod) hasStarted(container string) bool {
 // reachThreshold returns when the probe reaches its failureThreshold if it keeps failing. ok is false
 // if the latest probe of the run, which began at started, is not known to have failed.
 func (f probeFailures) reachThreshold(probe pod.Probe, started, now time.Time) (at time.Time, ok bool) {
-	period, timeout := apitime.Seconds(int64(probe.PeriodSeconds)), apitime.Seconds(int64(probe.TimeoutSeconds))
-	if probe.FailureThreshold <= 0 || !f.last.After(started) || now.Sub(f.last) > max(period, timeout)+2*time.Second {
+	period := apitime.Seconds(int64(probe.PeriodSeconds))
+	timeout := apitime.Seconds(int64(probe.TimeoutSeconds))
+	interval := max(period, timeout)
+	latestProbeFailed := f.last.After(started) && now.Sub(f.last) <= interval+2*time.Second
+	if probe.FailureThreshold <= 0 || !latestProbeFailed {
 		return at, false
 	}
 	inARow := int32(1)
 	if f.first.Before(started) { // each earlier run has used up the threshold
 		inARow = max(1, f.count%probe.FailureThreshold)
-	} else if f.last.Sub(f.first) < time.Duration(f.count)*max(period, timeout) {
+	} else if f.last.Sub(f.first) < time.Duration(f.count)*interval { // there was no time for a success in between
 		inARow = min(f.count, probe.FailureThreshold)
 	}
 	left := int64(probe.FailureThreshold-inARow) * int64(probe.PeriodSeconds)
@@ -155,7 +188,8 @@ func (p SavedPod) workEnded() (at time.Time) {
 			return time.Time{}
 		}
 		last := c.Runs[len(c.Runs)-1]
-		if p.Spec.ContainerShouldRestart(p.Spec.Container(i), last.End.ExitCode) || last.End.ExitCode != 0 && p.Spec.RestartPolicy != pod.RestartNever {
+		restartsByPodPolicy := last.End.ExitCode != 0 && p.Spec.RestartPolicy != pod.RestartNever
+		if p.Spec.ContainerShouldRestart(p.Spec.Container(i), last.End.ExitCode) || restartsByPodPolicy {
 			return time.Time{}
 		}
 		at = history.Later(at, last.Finished)
@@ -185,5 +219,6 @@ func (p SavedPod) missedEviction() bool {
 			return e.Reason == reason && !e.LastTimestamp.Before(p.History.Stopping.Add(-eventLag))
 		})
 	}
-	return p.DeletionTimestamp != nil && !p.RunningSince.IsZero() && has("TaintManagerEviction") && !has("Killing")
+	isDeletedButRunning := p.DeletionTimestamp != nil && !p.RunningSince.IsZero()
+	return isDeletedButRunning && has("TaintManagerEviction") && !has("Killing")
 }

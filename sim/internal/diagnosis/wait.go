@@ -78,24 +78,28 @@ func State(h *history.Pod, p Pod) Cause {
 	case p.MountFailure != "":
 		return mount(p.MountFailure)
 	}
+	return stateOfContainers(h, p)
+}
+
+// stateOfContainers returns the state of a pod on a working node. That is the problem of its first
+// container that has one, or else a summary of the containers that run or have exited.
+func stateOfContainers(h *history.Pod, p Pod) Cause {
 	var running, exited []Cause
 	for s := range p.Status.AllContainers() {
 		i := h.IndexOf(s.Name)
 		if i < 0 {
 			continue
 		}
-		c, end, waits := &h.Containers[i], s.State.Terminated, Starting
-		if w := s.State.Waiting; w != nil {
-			waits = KindOfWait(w.Reason, w.Message)
-			if w.Reason == reasonPostStartHookError && len(c.Runs) > 0 { // the container was killed, and is restarted
-				waits = CrashLoop
-			}
-		}
+		c := &h.Containers[i]
+		end := s.State.Terminated
+		waits := waitOf(c, s.State.Waiting)
 		failed := end != nil && end.ExitCode != 0 && p.Spec.RestartPolicy == pod.RestartOnFailure
+		awaitsRestart := failed || waits == CrashLoop
+		lastRunEnded := len(c.Runs) > 0 && !isRunning(c)
 		switch {
 		case waits == ImagePull:
 			return pull(h, i)
-		case len(c.Runs) > 0 && c.Runs[len(c.Runs)-1].End != nil && (failed || waits == CrashLoop):
+		case lastRunEnded && awaitsRestart:
 			loop := about(CrashLoop, c)
 			loop.Parts = []Cause{Exit(h, i, c.Runs[len(c.Runs)-1])}
 			return loop
@@ -103,7 +107,7 @@ func State(h *history.Pod, p Pod) Cause {
 			return cannotStart(c, s.State.Waiting.Reason, s.State.Waiting.Message)
 		case c.Sidecar && s.State.Running != nil && !field.ValueOr(s.Started, true):
 			return about(SidecarProbe, c)
-		case c.Sidecar:
+		case c.Sidecar: // a sidecar does none of the pod's work
 		case s.State.Running != nil:
 			running = append(running, about(Running, c))
 		case end != nil && !c.Init:
@@ -131,11 +135,12 @@ func Holdup(h *history.Pod, activity history.Activity) (Cause, bool) {
 	}
 	for i := range h.Containers {
 		for _, w := range h.Containers[i].Waits {
+			isConfigError := w.Reason == pod.ReasonCreateContainerConfigError
+			isBlocked := !isConfigError && history.CannotStart(w.Reason, w.Message)
 			switch {
 			case activity == history.ImagePull && history.IsPull(w.Reason):
 				return pull(h, i), true
-			case activity == history.ConfigError && w.Reason == pod.ReasonCreateContainerConfigError,
-				activity == history.Blocked && w.Reason != pod.ReasonCreateContainerConfigError && history.CannotStart(w.Reason, w.Message):
+			case activity == history.ConfigError && isConfigError, activity == history.Blocked && isBlocked:
 				return cannotStart(&h.Containers[i], w.Reason, w.Message), true
 			}
 		}
@@ -150,7 +155,8 @@ func External(p *pod.Pod, scheduler string) (Cause, bool) {
 	if c := p.Status.Condition(pod.Scheduled); c != nil && c.Reason != string(Gated) {
 		cause.Message = schedulerVerdict(c.Message)
 	}
-	return cause, scheduler != "" && p.Spec.NodeName == "" && len(p.Spec.SchedulingGates) == 0
+	awaitsNode := p.Spec.NodeName == "" && len(p.Spec.SchedulingGates) == 0
+	return cause, scheduler != "" && awaitsNode
 }
 
 func unschedulable(h *history.Pod) Cause {
@@ -187,7 +193,19 @@ func cannotStart(container *history.Container, reason, message string) Cause {
 // ShowsLostNode reports whether the node lifecycle controller has marked the pod as not ready. It
 // changes only that condition, so the containers still seem ready.
 func ShowsLostNode(p *pod.Pod) bool {
-	ready, containers := p.Status.Condition(pod.Ready), p.Status.Condition(pod.ContainersReady)
+	ready := p.Status.Condition(pod.Ready)
+	containers := p.Status.Condition(pod.ContainersReady)
 	notReady := ready != nil && ready.Status == jobsim.ConditionFalse && ready.Reason != "ReadinessGatesNotReady"
 	return notReady && containers != nil && containers.Status == jobsim.ConditionTrue
+}
+
+// waitOf returns the kind of a container's waiting state, or Starting if w is nil.
+func waitOf(c *history.Container, w *pod.ContainerStateWaiting) Kind {
+	if w == nil {
+		return Starting
+	}
+	if w.Reason == reasonPostStartHookError && len(c.Runs) > 0 { // the container was killed, and is restarted
+		return CrashLoop
+	}
+	return KindOfWait(w.Reason, w.Message)
 }

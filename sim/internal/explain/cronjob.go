@@ -51,18 +51,17 @@ func (s *Summary) Add(e Explanation) {
 
 // Clone returns a copy to which Jobs can be added independently.
 func (s *Summary) Clone() *Summary {
-	return &Summary{s.Edit, s.DueByEdit, s.Repeaters, slices.Clone(s.groups)}
+	return &Summary{Edit: s.Edit, DueByEdit: s.DueByEdit, Repeaters: s.Repeaters, groups: slices.Clone(s.groups)}
 }
 
 // Lines explains the CronJob and its Jobs. why are the reasons of its controller; partial is set if
 // some of them are missing. refused is the error of the latest Job that admission refused, if any.
 func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool, refused string) []string {
-	total, jobs := 0, map[history.Outcome]int{}
-	longest := map[bool]time.Duration{} // by whether the Job has ended
+	total := 0
+	jobs := map[history.Outcome]int{}
 	for _, g := range s.groups {
-		total, jobs[g.first.Outcome] = total+g.jobs, jobs[g.first.Outcome]+g.jobs
-		ended := g.first.Outcome != history.NotEnded
-		longest[ended] = max(longest[ended], g.most)
+		total += g.jobs
+		jobs[g.first.Outcome] += g.jobs
 	}
 	var counts []string
 	for _, o := range []history.Outcome{history.Succeeded, history.Failed, history.Removed, history.NotEnded} {
@@ -70,13 +69,16 @@ func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool, r
 			counts = append(counts, fmt.Sprintf("%d %s", jobs[o], verb(o, jobs[o])))
 		}
 	}
-	lines := []string{sentence("CronJob %s created %s", qualified(&c.ObjectMeta), trimmed(legible.Count(total, "Job")+": "+legible.List(counts)))}
-	lines = append(lines, scheduleLines(&c.Spec, why, partial, total == 0 && refused == "")...)
+	created := trimmed(legible.Count(total, "Job") + ": " + legible.List(counts))
+	lines := []string{sentence("CronJob %s created %s", qualified(&c.ObjectMeta), created)}
+	noJobs := total == 0 && refused == ""
+	lines = append(lines, scheduleLines(&c.Spec, why, partial, noJobs)...)
 	if schedule, err := (cronjob.Controller{}).Schedule(c); err == nil && schedule.EitherDay() {
 		lines = append(lines, "Its schedule restricts both the day of the month and the day of the week, so it fires on every day that matches either.")
 	}
 	if s.DueByEdit > 0 {
-		lines = append(lines, sentence("An edit of the schedule made %s in the past due. How late such a Job starts depends on the controller's next sync", pick(s.DueByEdit, "a time", legible.Count(s.DueByEdit, "time"))))
+		due := pick(s.DueByEdit, "a time", legible.Count(s.DueByEdit, "time"))
+		lines = append(lines, sentence("An edit of the schedule made %s in the past due. How late such a Job starts depends on the controller's next sync", due))
 	}
 	if s.Repeaters > 0 {
 		lines = append(lines, sentence("In %s, more pods ran to exit code 0 than were needed, so work was done more than once", legible.Count(s.Repeaters, "Job")))
@@ -84,30 +86,52 @@ func (s *Summary) Lines(c *cronjob.CronJob, why history.Reasons, partial bool, r
 	if refused != "" {
 		lines = append(lines, sentence("The API server refused to create a Job: %s", trimmed(refused)))
 	}
-	// Unfinished Jobs pile up only if one of them has run for longer than any Job that ended.
-	if jobs[history.NotEnded] > 2 && longest[false] > longest[true] && c.Spec.ConcurrencyPolicy == cronjob.AllowConcurrent {
+	pileUp := jobs[history.NotEnded] > 2 && s.longestJobIsUnfinished()
+	if pileUp && c.Spec.ConcurrencyPolicy == cronjob.AllowConcurrent {
 		lines = append(lines, "Unfinished Jobs pile up: concurrencyPolicy is Allow, and the history limits remove only finished Jobs.")
 	}
-	// Each outcome's largest group comes before any second-largest one, so that rare failures show.
-	groups := slices.Clone(s.groups)
-	slices.SortStableFunc(groups, func(a, b group) int { return cmp.Compare(b.jobs, a.jobs) })
-	var first, rest []group
-	for _, g := range groups {
-		if slices.ContainsFunc(first, func(f group) bool { return f.first.Outcome == g.first.Outcome }) {
-			rest = append(rest, g)
-		} else {
-			first = append(first, g)
-		}
+	others := total
+	for _, g := range s.groupsToShow() {
+		lines = append(lines, g.lines()...)
+		others -= g.jobs
 	}
-	for _, g := range append(first, rest...)[:min(len(groups), shownGroups)] {
-		lines, total = append(lines, g.lines()...), total-g.jobs
-	}
-	if total > 0 {
-		lines = append(lines, sentence("%s went other ways", legible.Count(total, "more Job")))
+	if others > 0 {
+		lines = append(lines, sentence("%s went other ways", legible.Count(others, "more Job")))
 	}
 	return lines
 }
 
+// longestJobIsUnfinished reports whether an unfinished Job has run for longer than any Job that ended.
+func (s *Summary) longestJobIsUnfinished() bool {
+	var unfinished, ended time.Duration
+	for _, g := range s.groups {
+		if g.first.Outcome == history.NotEnded {
+			unfinished = max(unfinished, g.most)
+		} else {
+			ended = max(ended, g.most)
+		}
+	}
+	return unfinished > ended
+}
+
+// groupsToShow returns the groups that are explained in detail. Each outcome's largest group comes
+// before any second-largest one, so that rare failures show.
+func (s *Summary) groupsToShow() []group {
+	bySize := slices.Clone(s.groups)
+	slices.SortStableFunc(bySize, func(a, b group) int { return cmp.Compare(b.jobs, a.jobs) })
+	var largest, rest []group
+	for _, g := range bySize {
+		if slices.ContainsFunc(largest, func(other group) bool { return other.first.Outcome == g.first.Outcome }) {
+			rest = append(rest, g)
+		} else {
+			largest = append(largest, g)
+		}
+	}
+	ordered := slices.Concat(largest, rest)
+	return ordered[:min(len(ordered), shownGroups)]
+}
+
+// lines returns a headline for the group, followed by the indented explanation of its first Job.
 func (g *group) lines() []string {
 	e := &g.first
 	head := e.Lines[0]
@@ -121,12 +145,17 @@ func (g *group) lines() []string {
 			head += " For example, " + e.Name + ":"
 		}
 	}
-	return append([]string{head}, legible.Each(e.Lines[1:], func(line string) string { return "  " + line })...)
+	lines := []string{head}
+	for _, line := range e.Lines[1:] {
+		lines = append(lines, "  "+line)
+	}
+	return lines
 }
 
 // scheduleLines returns sentences that explain why the CronJob did not create Jobs on time.
 func scheduleLines(spec *cronjob.Spec, why history.Reasons, partial, noJobs bool) (lines []string) {
-	forbidden, missed := 0, false
+	forbidden := 0
+	missed := false
 	for _, r := range why {
 		if r.Rule().Name == "spec.concurrencyPolicy" && r.Standing {
 			forbidden++
@@ -144,14 +173,16 @@ func scheduleLines(spec *cronjob.Spec, why history.Reasons, partial, noJobs bool
 		deadline := field.ValueOr(spec.StartingDeadlineSeconds, 0)
 		lines = append(lines, sentence("Runs that could not start within the startingDeadlineSeconds of %d were skipped", deadline))
 	}
-	switch n := len(why); {
-	case field.ValueOr(spec.Suspend, false):
-		lines = append(lines, "It is suspended, and creates no Jobs until suspend is set to false.")
-	case !noJobs || missed || n == 0:
-	case why[n-1].Until.IsZero():
-		lines = append(lines, sentence("The CronJob controller's last decision was: %s", why[n-1]))
-	default:
-		lines = append(lines, sentence("Its next run is due at %s", why[n-1].Until.UTC().Format(time.RFC3339)))
+	if field.ValueOr(spec.Suspend, false) {
+		return append(lines, "It is suspended, and creates no Jobs until suspend is set to false.")
 	}
-	return lines
+	lacksExplanation := noJobs && !missed
+	if !lacksExplanation || len(why) == 0 {
+		return lines
+	}
+	last := why[len(why)-1]
+	if last.Until.IsZero() {
+		return append(lines, sentence("The CronJob controller's last decision was: %s", last))
+	}
+	return append(lines, sentence("Its next run is due at %s", last.Until.UTC().Format(time.RFC3339)))
 }

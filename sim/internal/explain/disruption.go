@@ -38,7 +38,7 @@ func (r *Record) countEnd(h *history.Pod, p diagnosis.Pod, removed bool) {
 		return
 	}
 	note, failsJob := policyNote(&r.Job.Spec, p.Pod, cause)
-	f := finding{failure(cause) + note, cause, note, failsJob}
+	f := finding{text: failure(cause) + note, cause: cause, note: note, failsJob: failsJob}
 	if p.IsTerminal() || removed {
 		r.failures.add(f, h, 1)
 		return
@@ -47,7 +47,7 @@ func (r *Record) countEnd(h *history.Pod, p diagnosis.Pod, removed bool) {
 		r.terminating = map[jobsim.UID]terminatingPod{}
 	}
 	r.terminations++
-	r.terminating[p.UID] = terminatingPod{f, h, r.terminations}
+	r.terminating[p.UID] = terminatingPod{finding: f, pod: h, order: r.terminations}
 }
 
 // settle counts a terminating pod as failed or succeeded, once the pod has ended or the Job

@@ -38,21 +38,34 @@ func (w *writer) sayEditedLimit() {
 	if c == nil {
 		return
 	}
-	limit := func(s *job.Spec) *job.Spec {
-		return map[string]*job.Spec{
-			job.ReasonBackoffLimitExceeded:     {BackoffLimit: s.BackoffLimit},
-			job.ReasonDeadlineExceeded:         {ActiveDeadlineSeconds: s.ActiveDeadlineSeconds},
-			job.ReasonMaxFailedIndexesExceeded: {MaxFailedIndexes: s.MaxFailedIndexes},
-		}[c.Reason]
+	decisive := onlyLimit(&c.Job.Spec, c.Reason)
+	if decisive == nil {
+		return
 	}
 	for _, e := range slices.Backward(w.Job.Edits) {
-		if before := limit(w.Job.SpecAt(e.At.Add(-1))); before != nil && !e.At.After(c.At) {
-			if change := history.Changes(before, limit(&c.Job.Spec)); change != "" {
-				w.say("An edit after %s set that limit (%s)", duration(e.At.Sub(w.Job.Created)), change)
-				return
-			}
+		if e.At.After(c.At) {
+			continue
+		}
+		before := onlyLimit(w.Job.SpecAt(e.At.Add(-time.Nanosecond)), c.Reason)
+		if change := history.Changes(before, decisive); change != "" {
+			w.say("An edit after %s set that limit (%s)", duration(e.At.Sub(w.Job.Created)), change)
+			return
 		}
 	}
+}
+
+// onlyLimit returns a spec with only the limit of s that fails a Job for the given reason, or nil if
+// the reason is not about a limit.
+func onlyLimit(s *job.Spec, reason string) *job.Spec {
+	switch reason {
+	case job.ReasonBackoffLimitExceeded:
+		return &job.Spec{BackoffLimit: s.BackoffLimit}
+	case job.ReasonDeadlineExceeded:
+		return &job.Spec{ActiveDeadlineSeconds: s.ActiveDeadlineSeconds}
+	case job.ReasonMaxFailedIndexesExceeded:
+		return &job.Spec{MaxFailedIndexes: s.MaxFailedIndexes}
+	}
+	return nil
 }
 
 // sayWaitForLostNode adds a sentence if a pod on a lost node kept the Job from finishing.
@@ -63,17 +76,20 @@ func (w *writer) sayWaitForLostNode() {
 	}
 	isLost := func(e entry) bool { return e.cause.Kind == diagnosis.NodeLost }
 	grace := apitime.Seconds(field.ValueOr(w.Job.Spec.Template.Spec.TerminationGracePeriodSeconds, 0))
-	if wait := w.Job.Over().Sub(c.At); wait > grace+time.Minute && slices.ContainsFunc(w.endedPods(), isLost) {
+	wait := w.Job.Over().Sub(c.At)
+	if wait > grace+time.Minute && slices.ContainsFunc(w.endedPods(), isLost) {
 		w.say("It finished %s after its outcome was decided, because a pod on a lost node could not end sooner", duration(wait))
 	}
 }
 
 // Stopped records that the i-th container of a pod has exited after the kubelet told it to stop.
 func (r *Record) Stopped(p *pod.Pod, i int, run *kubelet.Run) {
-	took, grace := run.FinishedAt.Sub(run.StopOrdered), apitime.Seconds(run.PodGraceSeconds)
+	took := run.FinishedAt.Sub(run.StopOrdered)
+	grace := apitime.Seconds(run.PodGraceSeconds)
 	// An undecided Job does not wait for a deleted pod, unless its podReplacementPolicy is Failed.
 	awaited := r.decision() != nil || p.DeletionTimestamp == nil || r.deleted[p.UID].Kind != ""
-	if took < time.Second || !awaited || !r.Job.Over().IsZero() {
+	delaysJob := awaited && r.Job.Over().IsZero()
+	if took < time.Second || !delaysJob {
 		return
 	}
 	name := "container " + p.Spec.Container(i).Name
@@ -108,7 +124,7 @@ func (b *batch) add(h *history.Pod) {
 		*b = batch{ended: h.Ended, reported: h.Reported}
 	}
 	switch {
-	case !h.Stopping.IsZero():
+	case !h.Stopping.IsZero(): // a deleted pod does not count
 	case h.Outcome() == history.Succeeded:
 		b.succeeded++
 	case h.Outcome() == history.Failed:
@@ -118,7 +134,8 @@ func (b *batch) add(h *history.Pod) {
 
 // sayLockstep adds a sentence if more pods ended in the deciding instant than the decision needed.
 func (w *writer) sayLockstep() {
-	c, b := w.decision(), w.lastEnded
+	c := w.decision()
+	b := w.lastEnded
 	if c == nil {
 		return
 	}
@@ -127,7 +144,9 @@ func (w *writer) sayLockstep() {
 		w.say("The last %d pods all stay only because they ended in the same instant. "+
 			"Pods that still run when the outcome is decided are deleted with their logs", n)
 	}
-	if b.succeeded > 0 && b.failed > 0 && c.Type == job.FailureTarget && w.Job.Spec.SuccessPolicy != nil {
+	isMixed := b.succeeded > 0 && b.failed > 0
+	failedDespitePolicy := c.Type == job.FailureTarget && w.Job.Spec.SuccessPolicy != nil
+	if isMixed && failedDespitePolicy {
 		w.say("The Job controller checks for failures before it checks the successPolicy")
 	}
 }

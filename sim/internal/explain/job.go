@@ -33,15 +33,17 @@ type Explanation struct {
 
 // Headline returns an explanation of one line that needs only the Job's latest revision.
 func Headline(j *history.Job, now time.Time) Explanation {
-	e := Explanation{Name: qualified(&j.Meta), Outcome: j.Outcome(), Duration: max(0, cmp.Or(j.Over(), now).Sub(j.Created))}
+	end := cmp.Or(j.Over(), now)
+	e := Explanation{Name: qualified(&j.Meta), Outcome: j.Outcome(), Duration: max(0, end.Sub(j.Created))}
 	if c := j.Status.FinishedCondition(); c != nil {
 		e.Reason = c.Reason
 	}
 	detail := ""
-	switch n := j.Spec.Completions; {
+	n := j.Spec.Completions
+	switch {
 	case e.Outcome == history.Failed:
 		detail = ": " + e.Reason
-	case j.Status.Succeeded <= 0:
+	case j.Status.Succeeded <= 0: // there is nothing to add
 	case n != nil && *n != j.Status.Succeeded:
 		detail = fmt.Sprintf(", with %d of %s", j.Status.Succeeded, legible.Count(int(*n), "completion"))
 	default:
@@ -148,23 +150,7 @@ func (w *writer) write() {
 	if w.Job.Meta.Labels[diagnosis.KueueLabel] != "" {
 		w.say("Kueue decides when this Job starts (label %s), and is not simulated", diagnosis.KueueLabel)
 	}
-	if n := len(w.assumed); n > 0 {
-		w.say("No workload describes %s %s, so jobsim assumed that %s after %s", pick(n, "container", "containers"),
-			strings.Join(legible.Items(w.assumed, legible.MaxNames), ", "), pick(n, "it succeeds", "they succeed"), duration(w.assumedTime))
-		w.Explanation.causes = append(w.Explanation.causes, "assumed")
-	}
-	if n := len(w.running); n > 0 {
-		w.say("No workload describes %s %s, so jobsim assumed that %s until the pod ends", pick(n, "container", "containers"),
-			strings.Join(legible.Items(w.running, legible.MaxNames), ", "), pick(n, "it runs", "they run"))
-	}
-	w.sayAssumedStops()
-	if w.neighbor != "" {
-		w.say("%s is not simulated, so jobsim assumed that its pods satisfy the podAffinity", legible.Line(w.neighbor))
-	}
-	if w.platform != "" {
-		w.say("No nodes are declared, so jobsim assumed a %s node", w.platform)
-		w.Explanation.causes = append(w.Explanation.causes, w.platform)
-	}
+	w.sayAssumptions()
 	if w.Cut {
 		w.say("The list of runs is cut after %d runs or pods; the counts of failures and restarts cover all", MaxRuns)
 	}
@@ -215,8 +201,9 @@ func (w *writer) sayObstacles() {
 	if w.suspended > 0 && !w.brief {
 		w.say("Suspending it deleted %s", legible.Count(w.suspended, "active pod"))
 	}
-	if n := w.surplus + w.withdrawn.total() - w.endedPods().total(); n > 0 && !w.brief {
-		w.say("The Job controller deleted %s that the Job no longer needed", legible.Count(n, "pod"))
+	unneeded := w.surplus + w.withdrawn.total() - w.endedPods().total()
+	if unneeded > 0 && !w.brief {
+		w.say("The Job controller deleted %s that the Job no longer needed", legible.Count(unneeded, "pod"))
 	}
 	if w.refusals > 0 {
 		if w.stillRefused && w.Outcome == history.NotEnded {
@@ -246,9 +233,12 @@ func (w *writer) endedPods() tally {
 	return w.withdrawn
 }
 
+// sayRestarts adds sentences about the main causes of container restarts, and says whether the
+// restarts used up the backoffLimit.
 func (w *writer) sayRestarts() {
 	_, restarts := diagnosis.LimitReached(&w.Job)
 	limit := int(field.ValueOr(w.decided().Spec.BackoffLimit, 0))
+	// If one cause accounts for the whole limit, one sentence says both.
 	isLimit := restarts > 0 && len(w.counted.restarts) == 1 && w.counted.restarts.total() == limit
 	others := w.each(w.counted.restarts, 2, func(e *entry) {
 		text := e.text + " and was restarted " + times(e.count)
@@ -268,6 +258,7 @@ func (w *writer) sayRestarts() {
 	}
 }
 
+// sayFailures adds sentences about the three main causes of pod failures, and counts the others.
 func (w *writer) sayFailures() {
 	others := w.each(w.counted.failures, 3, func(e *entry) {
 		w.say("%s failed: %s", e.subject(), e.failure())
@@ -333,7 +324,8 @@ func (w *writer) sayDecision() {
 	case job.ReasonSuccessPolicy:
 		w.saySuccessPolicy(c)
 	}
-	switch n := w.endedPods().total(); {
+	n := w.endedPods().total()
+	switch {
 	case w.Outcome == history.NotEnded: // the pods are still there
 	case restarts > 0 && n > 0:
 		w.say("%s. With restartPolicy: Never the failed pods would stay", pick(n, "The pod was deleted with its logs", "The pods were deleted with their logs"))
@@ -345,7 +337,8 @@ func (w *writer) sayDecision() {
 func (w *writer) saySuccessPolicy(c *history.Condition) {
 	policy := w.Job.Spec.SuccessPolicy
 	i, ok := diagnosis.SuccessPolicyRule(c.Message)
-	if !ok || policy == nil || i < 0 || i >= len(policy.Rules) {
+	ruleExists := ok && policy != nil && i >= 0 && i < len(policy.Rules)
+	if !ruleExists {
 		return
 	}
 	var fields []string
@@ -390,7 +383,8 @@ func (w *writer) sayDeadline(j *job.Job, reached time.Time) {
 	}
 	shares := history.Divide(phases, start, reached)
 	text := fmt.Sprintf("The Job reached its activeDeadlineSeconds of %d", seconds)
-	completions, succeeded := field.ValueOr(j.Spec.Completions, 1), max(j.Status.Succeeded, w.Job.Status.Succeeded) // j may not count every success yet
+	completions := field.ValueOr(j.Spec.Completions, 1)
+	succeeded := max(j.Status.Succeeded, w.Job.Status.Succeeded) // j may not count every success yet
 	if completions > 1 {
 		text += fmt.Sprintf(" with %d of %d completions", succeeded, completions)
 	}

@@ -16,12 +16,15 @@ func (w *writer) sayLastRun() {
 	}
 	for _, p := range w.Pods {
 		_, restarted := restartsUntil(p, p.Ended)
-		if p.Status.Phase != pod.Succeeded || restarted.IsZero() || p.Ended.Sub(restarted) > time.Second {
+		lastRunWasShort := !restarted.IsZero() && p.Ended.Sub(restarted) <= time.Second
+		if p.Status.Phase != pod.Succeeded || !lastRunWasShort {
 			continue
 		}
 		var restarts int32
 		for _, other := range w.Pods {
-			if other == p || other.Stopping.IsZero() && (other.Ended.IsZero() || !other.Ended.Before(restarted)) {
+			hadEnded := !other.Ended.IsZero() && other.Ended.Before(restarted)
+			wasActive := other.Stopping.IsZero() && !hadEnded
+			if other == p || wasActive {
 				n, _ := restartsUntil(other, restarted)
 				restarts += n
 			}

@@ -31,8 +31,11 @@ func failure(c diagnosis.Cause) string { return failureOf(1, c) }
 
 // failureOf is like [failure] for n pods with the same cause.
 func failureOf(n int, c diagnosis.Cause) string {
-	them, theyWere, their := pick(n, "the pod", "them"), pick(n, "the pod was", "they were"), pick(n, "its", "their")
-	switch name := containerName(c); c.Kind {
+	them := pick(n, "the pod", "them")
+	theyWere := pick(n, "the pod was", "they were")
+	their := pick(n, "its", "their")
+	name := containerName(c)
+	switch c.Kind {
 	case diagnosis.Drained:
 		return node + " was drained, which evicted " + them
 	case diagnosis.EvictedByAPI:

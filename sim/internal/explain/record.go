@@ -124,29 +124,33 @@ func (r *Record) ObservePod(now time.Time, old *pod.Pod, p diagnosis.Pod, delete
 		r.stillRefused = false
 		r.follow(p.UID)
 	}
-	r.platform, r.neighbor = cmp.Or(p.Platform, r.platform), cmp.Or(p.Neighbor, r.neighbor)
+	r.platform = cmp.Or(p.Platform, r.platform)
+	r.neighbor = cmp.Or(p.Neighbor, r.neighbor)
 	r.settle(p.Pod, deleted)
 	if p.NodeLost && !p.IsTerminal() {
 		r.Touched(diagnosis.NodeLost)
 	}
-	ends := (old == nil || !r.hasEnded(old)) && (deleted || r.hasEnded(p.Pod))
+	hadEnded := old != nil && r.hasEnded(old)
+	ends := !hadEnded && (deleted || r.hasEnded(p.Pod))
 	h := r.followed[p.UID]
-	if h == nil && !ends && !startsDeletion(old, p.Pod) {
-		return
+	if h == nil { // of a pod that is not followed, only the deletion and the end count
+		if !ends && !startsDeletion(old, p.Pod) {
+			return
+		}
+		h = &history.Pod{}
 	}
-	h = cmp.Or(h, &history.Pod{})
 	h.Scheduler = p.Scheduler
 	before := runsOf(h)
 	h.Observe(history.Revision{At: now, Exact: true, Deleted: deleted, Object: p.Pod})
 	r.countRuns(h, before)
-	if p.Withdrawn && old != nil && old.DeletionTimestamp == nil && !old.IsTerminal() {
+
+	wasActive := old != nil && old.DeletionTimestamp == nil && !old.IsTerminal()
+	if p.Withdrawn && wasActive {
 		r.withdraw(now, h, p)
 	} else if startsDeletion(old, p.Pod) {
-		if r.deleted == nil {
-			r.deleted = map[jobsim.UID]diagnosis.Cause{}
-		}
-		r.deleted[p.UID] = diagnosis.Failure(h, p)
-		r.Touched(r.deleted[p.UID].Kind)
+		cause := diagnosis.Failure(h, p)
+		field.Put(&r.deleted, p.UID, cause)
+		r.Touched(cause.Kind)
 	}
 	if ends {
 		r.countDelays(h, now)
@@ -262,7 +266,8 @@ func (r *Record) EvictionRefused(p diagnosis.Pod, err error) {
 // countRestarts counts a pod's container restarts by cause, except for those that known already shows.
 func (c *causes) countRestarts(h *history.Pod, known *pod.Status) {
 	for i := range h.Containers {
-		container, counted := &h.Containers[i], int32(0)
+		container := &h.Containers[i]
+		counted := int32(0)
 		for s := range known.AllContainers() {
 			if s.Name == container.Name {
 				counted = s.RestartCount
@@ -270,12 +275,16 @@ func (c *causes) countRestarts(h *history.Pod, known *pod.Status) {
 		}
 		// A run that is missing from the history is taken to have ended like the next known one.
 		for _, run := range container.Runs {
-			if restarted := min(run.Number, container.LatestRun()-1); run.End != nil && restarted > counted {
-				if !container.Init || run.End.ExitCode != 0 { // otherwise it only ran again after a reboot
-					c.restarts.add(worded(failure, diagnosis.Exit(h, i, run)), h, int(restarted-counted))
-				}
-				counted = restarted
+			restarts := min(run.Number, container.LatestRun()-1) // no restart has followed the latest run
+			if run.End == nil || restarts <= counted {
+				continue
 			}
+			ranAgainAfterReboot := container.Init && run.End.ExitCode == 0
+			if !ranAgainAfterReboot {
+				cause := worded(failure, diagnosis.Exit(h, i, run))
+				c.restarts.add(cause, h, int(restarts-counted))
+			}
+			counted = restarts
 		}
 	}
 }
@@ -283,12 +292,16 @@ func (c *causes) countRestarts(h *history.Pod, known *pod.Status) {
 // countDelays counts a pod's container restarts and past startup delays, by cause.
 func (c *causes) countDelays(h *history.Pod, now time.Time) {
 	c.countRestarts(h, &pod.Status{})
-	if started := h.FirstStart(); !started.IsZero() || h.Outcome() == history.Failed && !h.Withdrawn {
-		for _, share := range history.Divide(h.Phases(now), h.Created, cmp.Or(started, now)) {
-			if cause, ok := diagnosis.Holdup(h, share.Activity); ok && share.Time >= time.Second {
-				e := c.holdups.add(worded(holdup, cause), h, 1)
-				e.longest = max(e.longest, share.Time)
-			}
+	started := h.FirstStart()
+	failed := h.Outcome() == history.Failed && !h.Withdrawn
+	if started.IsZero() && !failed {
+		return
+	}
+	waitEnd := cmp.Or(started, now)
+	for _, share := range history.Divide(h.Phases(now), h.Created, waitEnd) {
+		if cause, ok := diagnosis.Holdup(h, share.Activity); ok && share.Time >= time.Second {
+			e := c.holdups.add(worded(holdup, cause), h, 1)
+			e.longest = max(e.longest, share.Time)
 		}
 	}
 }

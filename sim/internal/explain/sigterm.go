@@ -2,7 +2,6 @@ package explain
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
@@ -44,7 +43,8 @@ func (r *Record) AssumedStop(p *pod.Pod, stop diagnosis.AssumedStop) {
 	s.count++
 	s.grace = max(s.grace, stop.Grace)
 	s.containers = appendOnce(s.containers, stop.Container)
-	if stop.WouldSucceed || r.actionOn(p, stop.Container, exitTerminated) != r.actionOn(p, stop.Container, exitKilled) {
+	exitCodeMatters := r.actionOn(p, stop.Container, exitTerminated) != r.actionOn(p, stop.Container, exitKilled)
+	if stop.WouldSucceed || exitCodeMatters {
 		s.decisive = appendOnce(s.decisive, stop.Container)
 	}
 }
@@ -59,8 +59,10 @@ func appendOnce(names []string, name string) []string {
 // actionOn returns what the podFailurePolicy does if the pod fails and the container has the exit code.
 func (r *Record) actionOn(p *pod.Pod, container string, code int32) job.PodFailurePolicyAction {
 	end := pod.ContainerState{Terminated: &pod.ContainerStateTerminated{ExitCode: code}}
-	failed := pod.Pod{Status: pod.Status{Conditions: p.Status.Conditions, ContainerStatuses: []pod.ContainerStatus{{Name: container, State: end}}}}
-	if i, ok := (&job.Job{Spec: r.Job.Spec}).PodFailurePolicyRuleFor(&failed); ok {
+	statuses := []pod.ContainerStatus{{Name: container, State: end}}
+	failed := pod.Pod{Status: pod.Status{Conditions: p.Status.Conditions, ContainerStatuses: statuses}}
+	j := job.Job{Spec: r.Job.Spec}
+	if i, ok := j.PodFailurePolicyRuleFor(&failed); ok {
 		return r.Job.Spec.PodFailurePolicy.Rules[i].Action
 	}
 	return job.ActionCount
@@ -74,10 +76,12 @@ func (r *Record) mayMissDeadline() bool {
 		return false
 	}
 	start := field.ValueOr(c.Job.Status.StartTime, r.Job.Created)
-	left := start.Add(apitime.Seconds(*c.Job.Spec.ActiveDeadlineSeconds)).Sub(c.At)
-	width := max(1, int(field.ValueOr(c.Job.Spec.Parallelism, 1)))
-	inRow := (r.stops.count + width - 1) / width // the pods that run side by side also stop side by side
-	return inRow > 0 && r.stops.grace >= left/time.Duration(inRow)
+	deadline := start.Add(apitime.Seconds(*c.Job.Spec.ActiveDeadlineSeconds))
+	left := deadline.Sub(c.At)
+	// The pods that run side by side also stop side by side.
+	parallelism := max(1, int(field.ValueOr(c.Job.Spec.Parallelism, 1)))
+	waves := (r.stops.count + parallelism - 1) / parallelism // rounded up
+	return waves > 0 && r.stops.grace >= left/time.Duration(waves)
 }
 
 // sayAssumedStops adds a sentence if the outcome depends on the default response to SIGTERM, and
@@ -88,8 +92,8 @@ func (w *writer) sayAssumedStops() {
 		names = w.stops.containers
 	}
 	if n := len(names); n > 0 {
-		w.say("The outcome depends on the assumption that %s %s %s at once on SIGTERM, with code 143; a process without a handler does not (see onTerm)",
-			pick(n, "container", "containers"), strings.Join(legible.Items(names, legible.MaxNames), ", "), pick(n, "exits", "exit"))
+		w.say("The outcome depends on the assumption that %s %s at once on SIGTERM, with code 143; a process without a handler does not (see onTerm)",
+			containerList(names), pick(n, "exits", "exit"))
 	}
 	if stop := w.stops.followed; stop.Container != "" {
 		w.say("For the response of container %s to SIGTERM, jobsim assumed that %s", stop.Container,

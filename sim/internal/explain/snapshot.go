@@ -29,11 +29,7 @@ func Snapshot(s *diagnosis.Snapshot, now time.Time) (lines []string, first diagn
 		w.sayWaits()
 		w.sayObstacles()
 	}
-	if c := s.Refusal; c.Kind != "" && r.decision() != nil {
-		w.say("For the last %s, the API server refused to create its pods: %s", duration(r.decision().At.Sub(c.Since)), trimmed(c.Message))
-	} else if c.Kind != "" {
-		w.say("For %s, the API server has refused to create its pods: %s", duration(now.Sub(c.Since).Truncate(time.Second)), trimmed(c.Message))
-	}
+	w.sayExportedRefusal(s.Refusal)
 	var gone diagnosis.Finding
 	if c := s.Unexported; c.Kind != "" && !finished {
 		age := duration(now.Sub(c.Since).Truncate(time.Second))
@@ -42,30 +38,63 @@ func Snapshot(s *diagnosis.Snapshot, now time.Time) (lines []string, first diagn
 		gone = g.Finding
 		w.Lines = append(w.Lines, Gone(g))
 	}
-	const changed = "The spec may have been edited since, or the cluster may run an older release with other rules"
-	limit := field.ValueOr(r.Job.Spec.BackoffLimit, 0)
-	switch failures, byRestarts, ok := s.LimitReached(); {
-	case !ok:
+	w.sayExportedBackoffLimit(s)
+	w.sayExportedDecision(s)
+	if s.LacksRuns() && len(r.restarts) > 0 {
+		w.say("A pod shows only the last runs of a container; earlier runs are assumed to have ended in the same way")
+	}
+	// The causes are in order of importance. Each but the last may be nil.
+	mainCause := cmp.Or(present(s.Obstacle()), r.failures.first(), r.restarts.first(), present(s.Refusal), r.withdrawn.first(), &gone)
+	return w.Lines, *mainCause
+}
+
+// sayExportedRefusal adds a sentence if the API server refused to create the pods of an exported Job.
+func (w *writer) sayExportedRefusal(refusal diagnosis.Finding) {
+	if refusal.Kind == "" {
+		return
+	}
+	if c := w.decision(); c != nil {
+		w.say("For the last %s, the API server refused to create its pods: %s", duration(c.At.Sub(refusal.Since)), trimmed(refusal.Message))
+		return
+	}
+	age := w.now.Sub(refusal.Since).Truncate(time.Second)
+	w.say("For %s, the API server has refused to create its pods: %s", duration(age), trimmed(refusal.Message))
+}
+
+// specMayDiffer follows a sentence which says that today's spec does not explain a Job's failure.
+const specMayDiffer = "The spec may have been edited since, or the cluster may run an older release with other rules"
+
+// sayExportedBackoffLimit adds a sentence if the backoffLimit ended an exported Job.
+func (w *writer) sayExportedBackoffLimit(s *diagnosis.Snapshot) {
+	failures, byRestarts, ok := s.LimitReached()
+	if !ok {
+		return
+	}
+	limit := field.ValueOr(w.Job.Spec.BackoffLimit, 0)
+	switch {
 	case byRestarts:
 		w.say("Restarts of its containers used up its backoffLimit of %d. With restartPolicy: OnFailure, the Job controller then deletes the pods with their logs", limit)
 	case failures > int(limit):
 		w.say("With %s, the Job exceeded its backoffLimit of %d", legible.Count(failures, "failed pod"), limit)
 	default:
-		w.say("The input shows %s, which does not exceed today's backoffLimit of %d. %s", legible.Count(failures, "failed pod"), limit, changed)
+		w.say("The input shows %s, which does not exceed today's backoffLimit of %d. %s", legible.Count(failures, "failed pod"), limit, specMayDiffer)
 	}
-	if failed := field.ValueOr(r.Job.Status.FailedIndexes, ""); s.FailedEarly() {
-		w.say("By today's spec, the Job had not reached an activeDeadlineSeconds. %s", changed)
-	} else if r.decision() != nil {
+}
+
+// sayExportedDecision adds sentences about what decided the outcome of an exported Job, or about its
+// failed indexes if the outcome is still open.
+func (w *writer) sayExportedDecision(s *diagnosis.Snapshot) {
+	failed := field.ValueOr(w.Job.Status.FailedIndexes, "")
+	switch {
+	case s.FailedEarly():
+		w.say("By today's spec, the Job had not reached an activeDeadlineSeconds. %s", specMayDiffer)
+	case w.decision() != nil:
 		w.sayDecision()
-	} else if failed != "" && r.Job.Spec.SuccessPolicy == nil {
+	case failed != "" && w.Job.Spec.SuccessPolicy == nil:
 		w.say("%s failed for good, so the Job cannot complete", indexes(failed))
-	} else if failed != "" {
+	case failed != "":
 		w.say("%s failed for good, so only its successPolicy can complete the Job", indexes(failed))
 	}
-	if s.LacksRuns() && len(r.restarts) > 0 {
-		w.say("A pod shows only the last runs of a container; earlier runs are assumed to have ended in the same way")
-	}
-	return w.Lines, *cmp.Or(present(s.Obstacle()), r.failures.first(), r.restarts.first(), present(s.Refusal), r.withdrawn.first(), &gone)
 }
 
 // Gone says what events show of a pod that is not in the input.
@@ -88,7 +117,8 @@ func eventsOf(g diagnosis.GonePod) string {
 	if g.Starts > 1 {
 		facts = append(facts, "was started "+times(int(g.Starts)))
 	}
-	switch output := trimmed(g.Gist()); {
+	output := trimmed(g.Gist())
+	switch {
 	case g.Kind == diagnosis.Running:
 		facts = append(facts, "was still running")
 	case g.Kind == diagnosis.HookFailed:
@@ -106,17 +136,20 @@ func eventsOf(g diagnosis.GonePod) string {
 // recordOf builds a Record from a Job and its pods as exported from a cluster.
 func recordOf(s *diagnosis.Snapshot, now time.Time) *Record {
 	// Times that depend on all runs would be wrong if some are missing.
-	r := &Record{Job: s.Job, Cut: s.Missing != history.PodCounts{} || s.LacksRuns() || len(s.Pods) > MaxRuns}
-	r.Cut = r.Cut || len(s.Pods) == 0 && s.Refusal.Kind == ""
+	lacksPods := s.Missing != history.PodCounts{}
+	unexplainedNoPods := len(s.Pods) == 0 && s.Refusal.Kind == ""
+	isCut := lacksPods || s.LacksRuns() || len(s.Pods) > MaxRuns || unexplainedNoPods
+	r := &Record{Job: s.Job, Cut: isCut}
 	for _, p := range s.Pods {
 		h := p.History
 		r.Pods = append(r.Pods, h)
 		r.countDelays(h, now)
+		endedByItself := p.IsTerminal() && p.DeletionTimestamp == nil
 		switch {
 		case p.Withdrawn && r.decision() != nil && !p.IsTerminal():
 			r.withdrawnAt = h.Stopping
 			r.withdrawn.add(worded(state, diagnosis.State(h, p.Pod)), h, 1)
-		case !p.Withdrawn && (p.Status.Phase == pod.Failed || p.IsTerminal() && p.DeletionTimestamp == nil):
+		case !p.Withdrawn && (p.Status.Phase == pod.Failed || endedByItself):
 			r.countEnd(h, p.Pod, false)
 		}
 	}

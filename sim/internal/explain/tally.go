@@ -113,7 +113,8 @@ func (e *entry) failure() string { return e.withNodes(failureOf(e.count, e.cause
 func (e *entry) withNodes(text string) string {
 	name := "their node (" + strings.Join(legible.Items(e.nodes, 3), ", ") + ")"
 	if len(e.nodes) == 1 {
-		if name = e.nodes[0]; !strings.HasPrefix(name, "node") {
+		name = e.nodes[0]
+		if !strings.HasPrefix(name, "node") {
 			name = "node " + name
 		}
 	}

@@ -19,22 +19,28 @@ type Work struct {
 
 // Observe adds a revision of the Job's spec.
 func (w *Work) Observe(spec *job.Spec) {
-	if w.indexed = field.ValueOr(spec.CompletionMode, "") == job.Indexed; !w.indexed {
-		w.needed = max(w.needed, int(field.ValueOr(spec.Completions, field.ValueOr(spec.Parallelism, 1))))
+	w.indexed = field.ValueOr(spec.CompletionMode, "") == job.Indexed
+	if w.indexed { // Succeeded counts the needed successes, one for each index
+		return
 	}
+	parallelism := field.ValueOr(spec.Parallelism, 1)
+	completions := field.ValueOr(spec.Completions, parallelism)
+	w.needed = max(w.needed, int(completions))
 }
 
 // Succeeded counts a pod whose regular containers have all run to exit code 0.
 func (w *Work) Succeeded(p *pod.Pod) {
 	w.successes++
-	switch index := job.CompletionIndex(p); {
-	case !w.indexed:
-	case w.done.Contains(index):
-		w.repeated = w.repeated.Add(index)
-	default:
-		w.done = w.done.Add(index)
-		w.needed++
+	if !w.indexed {
+		return
 	}
+	index := job.CompletionIndex(p)
+	if w.done.Contains(index) {
+		w.repeated = w.repeated.Add(index)
+		return
+	}
+	w.done = w.done.Add(index)
+	w.needed++
 }
 
 // Surplus returns the number of successes that the Job did not need, or 0 if w is partial.
@@ -47,7 +53,8 @@ func (w *Work) Surplus() int {
 
 // Sentence describes the surplus, which must not be 0.
 func (w *Work) Sentence() string {
-	work, often := "some work", "more than once"
+	work := "some work"
+	often := "more than once"
 	if w.indexed {
 		work = "the work of " + indexes(w.repeated.String())
 	} else if w.needed == 1 {

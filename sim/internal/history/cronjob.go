@@ -30,12 +30,14 @@ func (p *Period) Suspended() bool { return p.Spec.Suspend != nil && *p.Spec.Susp
 // Observe implements [Object].
 func (f *CronJob) Observe(v Revision) {
 	f.Common.Observe(v)
-	old, now := Period{Spec: f.Spec}, Period{Spec: v.Object.(*cronjob.CronJob).Spec}
+	old := Period{Spec: f.Spec}
+	now := Period{Spec: v.Object.(*cronjob.CronJob).Spec}
 	if v.Exact {
 		now.From = v.At
 	}
 	f.Spec = now.Spec
-	if old.Spec.Schedule != now.Spec.Schedule || old.Suspended() != now.Suspended() || !field.SamePointer(old.Spec.TimeZone, now.Spec.TimeZone) {
+	sameSchedule := old.Spec.Schedule == now.Spec.Schedule && field.SamePointer(old.Spec.TimeZone, now.Spec.TimeZone)
+	if !sameSchedule || old.Suspended() != now.Suspended() {
 		f.Periods = append(f.Periods, now)
 	}
 }

@@ -58,10 +58,12 @@ func (f *Job) plannedDelays() map[string][]Delay {
 		if r.Rule().Name != "pod failure back-off" || r.Until.IsZero() {
 			continue
 		}
-		d := Delay{Until: r.Until, Planned: time.Duration(r.Args[1].Number), Reason: r}
+		length := time.Duration(r.Args[1].Number)
+		d := Delay{Until: r.Until, Planned: length, Reason: r}
 		d.From = d.Until.Add(-d.Planned)
 		if f.PerIndex() {
-			d.Index = cmp.Or(r.Args[2].Name, fmt.Sprint(r.Args[2].Number))
+			index := r.Args[2] // either a name or a number
+			d.Index = cmp.Or(index.Name, fmt.Sprint(index.Number))
 		}
 		planned[d.Index] = append(planned[d.Index], d)
 	}

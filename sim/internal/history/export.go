@@ -62,7 +62,7 @@ type PodCounts struct{ Active, Succeeded, Failed int }
 
 // Missing returns how many of the pods that the Job's status counts are not among the given pods.
 func (f *Job) Missing(pods []*Pod) PodCounts {
-	n := PodCounts{int(f.Status.Active), int(f.Status.Succeeded), int(f.Status.Failed)}
+	n := PodCounts{Active: int(f.Status.Active), Succeeded: int(f.Status.Succeeded), Failed: int(f.Status.Failed)}
 	if uncounted := f.Status.UncountedTerminatedPods; uncounted != nil {
 		n.Succeeded += countAbsent(uncounted.Succeeded, pods)
 		n.Failed += countAbsent(uncounted.Failed, pods)
@@ -85,7 +85,7 @@ func (f *Job) Missing(pods []*Pod) PodCounts {
 			n.Failed--
 		}
 	}
-	return PodCounts{max(0, n.Active), n.Succeeded, max(0, n.Failed)}
+	return PodCounts{Active: max(0, n.Active), Succeeded: n.Succeeded, Failed: max(0, n.Failed)}
 }
 
 // countAbsent returns how many of the UIDs belong to none of the pods.

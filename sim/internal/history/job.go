@@ -41,16 +41,19 @@ type Edit struct {
 // Observe implements [Object].
 func (f *Job) Observe(v Revision) {
 	j := v.Object.(*job.Job)
-	if text := Changes(&f.Spec, &j.Spec); text != "" && v.Exact && !f.Created.IsZero() {
-		f.Edits = append(f.Edits, Edit{v.At, text, new(f.Spec)})
+	isTimedUpdate := v.Exact && !f.Created.IsZero()
+	if text := Changes(&f.Spec, &j.Spec); text != "" && isTimedUpdate {
+		f.Edits = append(f.Edits, Edit{At: v.At, Text: text, old: new(f.Spec)})
 	}
 	f.Common.Observe(v)
-	f.Spec, f.Status = j.Spec, j.Status
+	f.Spec = j.Spec
+	f.Status = j.Status
 	for i := range j.Status.Conditions {
 		f.observeCondition(v, &j.Status.Conditions[i])
 	}
 }
 
+// observeCondition records when a condition of the revision becomes True, and when it stops being True.
 func (f *Job) observeCondition(v Revision, c *job.Condition) {
 	latest := -1 // index of the latest entry of this type in f.Conditions
 	for i := range f.Conditions {
@@ -58,11 +61,12 @@ func (f *Job) observeCondition(v Revision, c *job.Condition) {
 			latest = i
 		}
 	}
-	isTrue := latest >= 0 && f.Conditions[latest].Until.IsZero()
+	wasTrue := latest >= 0 && f.Conditions[latest].Until.IsZero()
 	switch {
-	case c.Status == jobsim.ConditionTrue && !isTrue:
-		f.Conditions = append(f.Conditions, Condition{At: v.moment(c.LastTransitionTime), Condition: *c, Job: new(*v.Object.(*job.Job))})
-	case c.Status != jobsim.ConditionTrue && isTrue:
+	case c.Status == jobsim.ConditionTrue && !wasTrue:
+		revision := *v.Object.(*job.Job)
+		f.Conditions = append(f.Conditions, Condition{At: v.moment(c.LastTransitionTime), Condition: *c, Job: &revision})
+	case c.Status != jobsim.ConditionTrue && wasTrue:
 		f.Conditions[latest].Until = v.moment(c.LastTransitionTime)
 	}
 }

@@ -45,40 +45,62 @@ func (f *Pod) Phases(now time.Time) []Phase {
 	end := Later(over, f.Reported)
 	bound := Earlier(f.Bound, end)
 	done := Earlier(f.workEnded(), over)
-	phases := []Phase{{Scheduling, f.Created, bound}, {Starting, bound, done}, {Ending, done, end}}
+	phases := []Phase{{Activity: Scheduling, From: f.Created, To: bound}, {Activity: Starting, From: bound, To: done}, {Activity: Ending, From: done, To: end}}
 	if f.MountFailure != "" {
-		phases = append(phases, Phase{Mounting, bound, Earlier(f.Mounted, over)})
+		phases = append(phases, Phase{Activity: Mounting, From: bound, To: Earlier(f.Mounted, over)})
 	}
 	for i := range f.Containers {
 		c := &f.Containers[i]
-		for n, r := range c.Runs {
-			if !c.Sidecar { // a sidecar runs all the time, and does none of the Job's work
-				phases = append(phases, Phase{Running, r.Started, Earlier(r.Finished, end)})
-			}
-			if r.End == nil || r.Rebooted() || c.Init && r.End.ExitCode == 0 { // no back-off follows
-				continue
-			}
-			if n+1 < len(c.Runs) {
-				phases = append(phases, Phase{CrashLoop, r.Finished, c.Runs[n+1].Started})
-			} else if c.WaitsAfter(&r) || r.End.ExitCode != 0 && f.Spec.RestartPolicy == pod.RestartOnFailure {
-				phases = append(phases, Phase{CrashLoop, r.Finished, end})
-			}
+		phases = c.appendRunPhases(phases, f.Spec.RestartPolicy, end)
+		phases = c.appendWaitPhases(phases, end)
+	}
+	return phases
+}
+
+// appendRunPhases appends the container's runs and the back-offs after them. A phase that is still
+// under way lasts until end.
+func (c *Container) appendRunPhases(phases []Phase, policy pod.RestartPolicy, end time.Time) []Phase {
+	for n, r := range c.Runs {
+		if !c.Sidecar { // a sidecar runs all the time, and does none of the Job's work
+			phases = append(phases, Phase{Activity: Running, From: r.Started, To: Earlier(r.Finished, end)})
 		}
-		for n, w := range c.Waits {
-			until := end
-			if n+1 < len(c.Waits) {
-				until = c.Waits[n+1].From
-			}
-			if next := slices.IndexFunc(c.Runs, func(r Run) bool { return r.Number > w.After }); next >= 0 {
-				until = Earlier(until, c.Runs[next].Started)
-			}
-			if IsPull(w.Reason) {
-				phases = append(phases, Phase{ImagePull, w.From, until})
-			} else if w.Reason == pod.ReasonCreateContainerConfigError {
-				phases = append(phases, Phase{ConfigError, w.From, until})
-			} else if CannotStart(w.Reason, w.Message) {
-				phases = append(phases, Phase{Blocked, w.From, until})
-			}
+		if r.End == nil {
+			continue
+		}
+		failed := r.End.ExitCode != 0
+		initSucceeded := c.Init && !failed
+		if r.Rebooted() || initSucceeded { // no back-off follows
+			continue
+		}
+		willRestart := failed && policy == pod.RestartOnFailure
+		if n+1 < len(c.Runs) {
+			phases = append(phases, Phase{Activity: CrashLoop, From: r.Finished, To: c.Runs[n+1].Started})
+		} else if c.WaitsAfter(&r) || willRestart {
+			phases = append(phases, Phase{Activity: CrashLoop, From: r.Finished, To: end})
+		}
+	}
+	return phases
+}
+
+// appendWaitPhases appends the times in which the container could not start. Each lasts until the
+// next wait or run, or else until end.
+func (c *Container) appendWaitPhases(phases []Phase, end time.Time) []Phase {
+	for n, w := range c.Waits {
+		until := end
+		if n+1 < len(c.Waits) {
+			until = c.Waits[n+1].From
+		}
+		nextRun := slices.IndexFunc(c.Runs, func(r Run) bool { return r.Number > w.After })
+		if nextRun >= 0 {
+			until = Earlier(until, c.Runs[nextRun].Started)
+		}
+		switch {
+		case IsPull(w.Reason):
+			phases = append(phases, Phase{Activity: ImagePull, From: w.From, To: until})
+		case w.Reason == pod.ReasonCreateContainerConfigError:
+			phases = append(phases, Phase{Activity: ConfigError, From: w.From, To: until})
+		case CannotStart(w.Reason, w.Message):
+			phases = append(phases, Phase{Activity: Blocked, From: w.From, To: until})
 		}
 	}
 	return phases
@@ -91,11 +113,15 @@ func (f *Pod) workEnded() (t time.Time) {
 		if c.Init || c.Sidecar {
 			continue
 		}
-		n := len(c.Runs) - 1
-		if n < 0 || c.Runs[n].End == nil || c.Runs[n].End.ExitCode != 0 && f.Spec.RestartPolicy != pod.RestartNever {
+		if len(c.Runs) == 0 {
 			return time.Time{}
 		}
-		t = Later(t, c.Runs[n].Finished)
+		last := c.Runs[len(c.Runs)-1]
+		endedForGood := last.End != nil && (last.End.ExitCode == 0 || f.Spec.RestartPolicy == pod.RestartNever)
+		if !endedForGood {
+			return time.Time{}
+		}
+		t = Later(t, last.Finished)
 	}
 	return t
 }
@@ -179,26 +205,12 @@ func (f *Job) Replacements(pods []*Pod) []Replacement {
 	failures := map[string][]Replacement{} // unreplaced failures by index, oldest first; Pod is not set yet
 	for _, p := range pods {
 		open := failures[p.Index()]
-		// The Job learns of an end on a lost node only when that node returns.
-		next := slices.IndexFunc(open, func(r Replacement) bool {
-			return r.Since.After(p.Created) || !r.Since.Equal(r.Old.Ended) || !r.Old.Reported.After(p.Created)
-		})
-		if next >= 0 && !open[next].Since.After(p.Created) {
-			r := open[next]
+		if i := firstKnownFailure(open, p.Created); i >= 0 {
+			r := open[i]
 			r.Pod = p
-			var all []Phase
-			for _, d := range delays {
-				if phase := (Phase{BackOff, d.From, d.Until}); phase.within(r.Since, p.Created) > 0 {
-					all = append(all, phase)
-					if d.Index == p.Index() {
-						r.BackOffs = append(r.BackOffs, phase)
-					}
-				}
-			}
-			if r.BackOffs == nil { // if several indexes back off, the controller reports only the delay that ends first
-				r.BackOffs = all
-			}
-			list, open = append(list, r), slices.Delete(open, next, next+1)
+			r.BackOffs = backOffsBefore(p, r.Since, delays)
+			list = append(list, r)
+			open = slices.Delete(open, i, i+1)
 		}
 		if at := f.failedAt(p); !at.IsZero() && !p.Withdrawn {
 			i, _ := slices.BinarySearchFunc(open, at, func(r Replacement, t time.Time) int { return r.Since.Compare(t) })
@@ -207,6 +219,40 @@ func (f *Job) Replacements(pods []*Pod) []Replacement {
 		failures[p.Index()] = open
 	}
 	return list
+}
+
+// firstKnownFailure returns the index of the oldest failure that the Job knew of at the given time,
+// or -1 if there is none. The failures must be in order of time.
+func firstKnownFailure(failures []Replacement, at time.Time) int {
+	for i, r := range failures {
+		if r.Since.After(at) {
+			break
+		}
+		// The Job learns of an end on a lost node only when that node returns.
+		isUnreported := r.Since.Equal(r.Old.Ended) && r.Old.Reported.After(at)
+		if !isUnreported {
+			return i
+		}
+	}
+	return -1
+}
+
+// backOffsBefore returns the controller's delays between a failure and the creation of the replacement p.
+func backOffsBefore(p *Pod, failure time.Time, delays []Delay) []Phase {
+	var ofAnyIndex, ofSameIndex []Phase
+	for _, d := range delays {
+		phase := Phase{Activity: BackOff, From: d.From, To: d.Until}
+		if phase.within(failure, p.Created) > 0 {
+			ofAnyIndex = append(ofAnyIndex, phase)
+			if d.Index == p.Index() {
+				ofSameIndex = append(ofSameIndex, phase)
+			}
+		}
+	}
+	if ofSameIndex == nil { // if several indexes back off, the controller reports only the delay that ends first
+		return ofAnyIndex
+	}
+	return ofSameIndex
 }
 
 // Attempt is a run of a container, with the wait before it.

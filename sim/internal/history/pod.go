@@ -91,11 +91,14 @@ func (f *Pod) Observe(v Revision) {
 			f.Containers = append(f.Containers, Container{Name: p.Spec.Containers[i].Name})
 		}
 	}
-	if p.DeletionTimestamp != nil && !p.IsTerminal() && f.Meta.HasFinalizer(job.TrackingFinalizer) && !p.HasFinalizer(job.TrackingFinalizer) {
+	isTerminating := p.DeletionTimestamp != nil && !p.IsTerminal()
+	lostFinalizer := f.Meta.HasFinalizer(job.TrackingFinalizer) && !p.HasFinalizer(job.TrackingFinalizer)
+	if isTerminating && lostFinalizer {
 		f.Released = v.At
 	}
 	f.Common.Observe(v)
-	f.Spec, f.Status = p.Spec, p.Status
+	f.Spec = p.Spec
+	f.Status = p.Status
 	scheduled := field.ValueOr(p.Status.Condition(pod.Scheduled), pod.Condition{})
 	if f.Bound.IsZero() && p.Spec.NodeName != "" {
 		f.Bound = v.moment(scheduled.LastTransitionTime)
@@ -119,7 +122,8 @@ func (f *Pod) Observe(v Revision) {
 		}
 	}
 	if v.Deleted {
-		f.Removed, f.Exact = Later(v.At, f.Ended), v.Exact
+		f.Removed = Later(v.At, f.Ended)
+		f.Exact = v.Exact
 	}
 }
 
@@ -136,7 +140,8 @@ func WithoutFalseRestart(s *pod.ContainerStatus) *pod.ContainerStatus {
 		return t != nil && t.Reason == pod.ReasonContainerStatusUnknown
 	}
 	ranAgain := s.State.Waiting == nil && !isUnknown(s.State.Terminated)
-	if s.RestartCount <= 0 || !isUnknown(s.LastTerminationState.Terminated) || ranAgain {
+	countsRemovedRun := s.RestartCount > 0 && isUnknown(s.LastTerminationState.Terminated)
+	if !countsRemovedRun || ranAgain {
 		return s
 	}
 	corrected := *s
@@ -333,7 +338,7 @@ func (f *Pod) PullWaits() []PullWait {
 	var list []PullWait
 	for _, c := range f.Containers {
 		if i := slices.IndexFunc(c.Waits, func(w Wait) bool { return IsPull(w.Reason) }); i >= 0 {
-			list = append(list, PullWait{c.Waits[i], c.Name})
+			list = append(list, PullWait{Wait: c.Waits[i], Container: c.Name})
 		}
 	}
 	return list

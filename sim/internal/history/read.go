@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -107,10 +108,16 @@ type decoded struct {
 	raw []byte
 }
 
+// UnmarshalJSON decodes an object. It keeps the JSON of a list or of an object without a kind for
+// later. It stores an error in d instead of returning it, so that the other items are still decoded.
 func (d *decoded) UnmarshalJSON(raw []byte) error {
-	if d.kind, d.err = kindOf(raw); d.err == nil && (d.kind == "" || d.isList()) {
+	d.kind, d.err = kindOf(raw)
+	if d.err != nil {
+		return nil
+	}
+	if d.kind == "" || d.isList() {
 		d.raw = bytes.Clone(raw)
-	} else if d.err == nil {
+	} else {
 		d.object, d.err = decodeAs(d.kind, "", raw)
 	}
 	return nil
@@ -140,17 +147,24 @@ func (r *Reader) read(stream io.Reader) error {
 	if err != nil && err != io.EOF {
 		return err
 	}
-	if rest, marked := bytes.CutPrefix(start, []byte("\uFEFF")); marked {
+	const byteOrderMark = "\uFEFF"
+	if rest, marked := bytes.CutPrefix(start, []byte(byteOrderMark)); marked {
 		_, _ = buffered.Discard(len(start) - len(rest)) // these bytes are buffered
 		start = rest
 	}
-	if start = bytes.TrimSpace(start); len(start) == 0 || start[0] == '{' || start[0] == '[' {
+	start = bytes.TrimSpace(start)
+	if len(start) == 0 || start[0] == '{' || start[0] == '[' {
 		return r.readJSON(buffered)
 	}
 	data, err := io.ReadAll(buffered)
 	if err != nil {
 		return err
 	}
+	return r.readYAML(data)
+}
+
+// readYAML reads YAML documents, each of which must be an export.
+func (r *Reader) readYAML(data []byte) error {
 	if len(data) > yamldoc.MaxBytes {
 		return fmt.Errorf("YAML is limited to %d MiB; export with -o json instead, which may be larger", yamldoc.MaxBytes>>20)
 	}
@@ -158,14 +172,15 @@ func (r *Reader) read(stream io.Reader) error {
 		if bad != nil {
 			return cmp.Or(r.wrongFormat(bad.Document.Head()), fmt.Errorf("line %d: %s", bad.Line, bad.Problem()))
 		}
-		switch n := value.Node; {
+		n := value.Node
+		switch {
 		case n.Kind == yamldoc.Null:
 			continue
 		case n.Kind == yamldoc.List:
 			return r.instead("an array without the List around it")
-		case n.Kind != yamldoc.Object || !isSaved(n) && n.Get("kind") == nil:
+		case n.Kind != yamldoc.Object, !isSaved(n) && n.Get("kind") == nil: // not a Kubernetes object
 			return cmp.Or(r.wrongFormat(value.Head()), fmt.Errorf("line %d: %s", value.Line, r.Want))
-		case !isSaved(n) && r.ForManifest != "" && n.GetText("kind") != EventKind:
+		case !isSaved(n) && r.ForManifest != "" && n.GetText("kind") != EventKind: // a manifest
 			return fmt.Errorf("line %d: %s; %s", value.Line, r.Want, r.ForManifest)
 		}
 		if err := r.document(value.Node.JSON()); err != nil {
@@ -204,6 +219,7 @@ func (r *Reader) readJSON(stream io.Reader) error {
 	}
 }
 
+// document reads one JSON value: a watch event, a list, a saved simulation or a single object.
 func (r *Reader) document(raw []byte) error {
 	r.values++
 	d := &document{}
@@ -219,7 +235,8 @@ func (r *Reader) document(raw []byte) error {
 		d.addItemKinds()
 		return r.list("items", "", d.Items)
 	case d.Objects != nil:
-		r.Start, r.End = Earlier(r.Start, d.Start), Later(r.End, d.End)
+		r.Start = Earlier(r.Start, d.Start)
+		r.End = Later(r.End, d.End)
 		return errors.Join(r.list("removed", "DELETED", d.Removed), r.list("objects", "", d.Objects))
 	}
 	object := &decoded{kind: d.Kind}
@@ -333,10 +350,15 @@ func kindOf(raw []byte) (string, error) {
 
 // seconds parses a decimal number of seconds without rounding.
 func seconds(text string) (time.Duration, error) {
-	whole, rest, _ := strings.Cut(text, ".")
+	const maxWhole = math.MaxInt64/int64(time.Second) - 1 // leaves room for the fraction
+	const nanoDigits = 9
+	whole, fraction, _ := strings.Cut(text, ".")
 	n, err := strconv.ParseInt(whole, 10, 64)
-	nanos, errRest := strconv.ParseInt(rest+strings.Repeat("0", max(0, 9-len(rest))), 10, 64)
-	if err != nil || n < 0 || n > int64(1<<63-1)/int64(time.Second)-1 || errRest != nil || nanos < 0 || len(rest) > 9 {
+	wholeIsValid := err == nil && n >= 0 && n <= maxWhole
+	padding := strings.Repeat("0", max(0, nanoDigits-len(fraction)))
+	nanos, err := strconv.ParseInt(fraction+padding, 10, 64)
+	fractionIsValid := err == nil && nanos >= 0 && len(fraction) <= nanoDigits
+	if !wholeIsValid || !fractionIsValid {
 		return 0, fmt.Errorf("invalid value %q: must be a number of seconds", text)
 	}
 	return apitime.Seconds(n) + time.Duration(nanos), nil

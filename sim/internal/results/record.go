@@ -57,6 +57,7 @@ func (rep *Reporter) cronJobChanged(c store.Change[cronjob.CronJob]) {
 	}
 }
 
+// jobChanged updates the record of a Job. When the Job is deleted, only its final result is kept.
 func (rep *Reporter) jobChanged(c store.Change[job.Job]) {
 	if c.Type == store.Added {
 		live := &explain.Record{EnforcesLimit: rep.opts.EnforcesLimit}
@@ -71,11 +72,14 @@ func (rep *Reporter) jobChanged(c store.Change[job.Job]) {
 	}
 	rec.live.Job.Observe(history.Revision{At: rep.opts.Loop.Now(), Exact: true, Deleted: c.Type == store.Deleted, Object: j})
 	// An imported Job has pods before it is added, or gets a status that counts pods before it has any.
-	if pods := rep.opts.Numbering.Pods(c.Row); pods > 0 && c.Type == store.Added || pods == 0 && j.Status.Active+j.Status.Succeeded+j.Status.Failed > 0 {
+	pods := rep.opts.Numbering.Pods(c.Row)
+	podsCameFirst := c.Type == store.Added && pods > 0
+	statusCameFirst := pods == 0 && j.Status.Active+j.Status.Succeeded+j.Status.Failed > 0
+	if podsCameFirst || statusCameFirst {
 		rec.work.Partial = true
 	}
 	rec.work.Observe(&j.Spec)
-	if c.Type == store.Added && rep.opts.Numbering.Pods(c.Row) > 0 { // the Job's pods were imported before the Job
+	if podsCameFirst {
 		for p := range rep.opts.Objects.Pods.All(j.Namespace) {
 			if p.Owner() == c.Row {
 				rep.podChanged(store.Change[pod.Pod]{Type: store.Added, Row: p})
@@ -103,7 +107,8 @@ func (rep *Reporter) index(j *store.Job, deleted bool) {
 	if owner == rec.owner {
 		return
 	}
-	if delete(rep.owned[rec.owner], j); len(rep.owned[rec.owner]) == 0 {
+	delete(rep.owned[rec.owner], j)
+	if len(rep.owned[rec.owner]) == 0 {
 		delete(rep.owned, rec.owner)
 	}
 	rec.owner = owner
@@ -140,9 +145,16 @@ func (rep *Reporter) podChanged(c store.Change[pod.Pod]) {
 func (rep *Reporter) withContext(r *store.Pod) diagnosis.Pod {
 	n := rep.opts.Nodes.NodeOf(r)
 	return diagnosis.Pod{
-		Pod: r.Get(), Withdrawn: rep.opts.Deletion() == ByOwner, Drained: rep.Draining, NodeLost: n != nil && n.Lost,
-		NodeShutDown: n != nil && n.NotReady, MountFailure: rep.MountFailure(r), Platform: n.AssumedPlatform(r.Get()),
-		Neighbor: podrules.NeighborOf(r.Get(), *rep.opts.Neighbors), Scheduler: rep.opts.SchedulerOf(r.Get()), Unschedulable: rep.opts.Unschedulable(r),
+		Pod:           r.Get(),
+		Withdrawn:     rep.opts.Deletion() == ByOwner,
+		Drained:       rep.Draining,
+		NodeLost:      n != nil && n.Lost,
+		NodeShutDown:  n != nil && n.NotReady,
+		MountFailure:  rep.MountFailure(r),
+		Platform:      n.AssumedPlatform(r.Get()),
+		Neighbor:      podrules.NeighborOf(r.Get(), *rep.opts.Neighbors),
+		Scheduler:     rep.opts.SchedulerOf(r.Get()),
+		Unschedulable: rep.opts.Unschedulable(r),
 	}
 }
 
@@ -161,7 +173,8 @@ func (rep *Reporter) ContainerExited(r *store.Pod, container int, run *kubelet.R
 	probe := ""
 	switch {
 	case run.StartFailed:
-		end.StartedAt, end.Reason = end.FinishedAt, cmp.Or(end.Reason, pod.ReasonStartError)
+		end.StartedAt = end.FinishedAt
+		end.Reason = cmp.Or(end.Reason, pod.ReasonStartError)
 	case run.Startup == kubelet.ProbeFailure:
 		probe = "startup"
 	case run.Liveness == kubelet.ProbeFailure:
@@ -185,7 +198,8 @@ func (rep *Reporter) WorkSucceeded(j *store.Job, r *store.Pod) {
 	}
 	before := rec.work.Surplus()
 	rec.work.Succeeded(r.Get())
-	if before == 0 && rec.work.Surplus() > 0 && rep.IsSummarized(j) {
+	isFirstSurplus := before == 0 && rec.work.Surplus() > 0
+	if isFirstSurplus && rep.IsSummarized(j) {
 		rep.removed[j.Meta().ControllerOf().UID].Repeaters++
 	}
 }
@@ -200,9 +214,13 @@ func (rep *Reporter) SurplusSuccesses(j *store.Job) (n int, known bool) {
 
 // Assumed records that the outcome of a container run is a guess.
 func (rep *Reporter) Assumed(j *store.Job, container string, o workload.Outcome) {
-	if rec := rep.liveRecord(j); rec != nil && o.Hang {
+	rec := rep.liveRecord(j)
+	if rec == nil {
+		return
+	}
+	if o.Hang {
 		rec.live.AssumedRunning(container)
-	} else if rec != nil && o.ExitCode == 0 {
+	} else if o.ExitCode == 0 {
 		rec.live.Assumed(container, o.After)
 	}
 }
@@ -221,7 +239,10 @@ func (rep *Reporter) activePods(j *store.Job) iter.Seq[diagnosis.Pod] {
 		for _, r := range slices.SortedFunc(maps.Keys(rep.records.Get(j).active), byOrdinal) {
 			p := rep.withContext(r)
 			p.Orphaned = r.Owner() != j
-			if !r.Removed() && !p.IsTerminal() && !yield(p) {
+			if r.Removed() || p.IsTerminal() {
+				continue
+			}
+			if !yield(p) {
 				return
 			}
 		}

@@ -66,7 +66,10 @@ func (c *Counter) Restarts(j *store.Job) int { return c.jobs.Of(j).restarts }
 // OnFailure, a container has restarted.
 func (c *Counter) HasRetried(r *store.Job) bool {
 	j := r.Get()
-	return c.opts.Numbering.Pods(r) > j.Status.Active+j.Status.Succeeded || j.Spec.Template.Spec.RestartPolicy == pod.RestartOnFailure && c.Restarts(r) > 0
+	if c.opts.Numbering.Pods(r) > j.Status.Active+j.Status.Succeeded {
+		return true
+	}
+	return j.Spec.Template.Spec.RestartPolicy == pod.RestartOnFailure && c.Restarts(r) > 0
 }
 
 func (c *Counter) jobChanged(change store.Change[job.Job]) {

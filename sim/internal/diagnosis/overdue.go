@@ -1,0 +1,111 @@
+package diagnosis
+
+import (
+	"time"
+
+	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/history"
+)
+
+// Overdue returns a wait that has lasted unusually long although the export shows no reason for it.
+// For a pod, the reason and message are from its latest event. The kind is Finalizer for a pod that the
+// controller has not released, Decided for a Job that should have ended, and AwaitsNextSync for a Job that lacks a pod.
+func (s *Snapshot) Overdue(now time.Time) Finding {
+	if field.ValueOr(s.Job.Spec.ManagedBy, builtInController) != builtInController {
+		return Finding{}
+	}
+	blocked := s.Obstacle().Kind != ""
+	podsShouldStart := !blocked && Decision(&s.Job) == nil
+	for _, p := range s.Pods {
+		startsSlowly := podsShouldStart && p.startsSlowly(now)
+		if startsSlowly || p.stopsSlowly(now) || p.restartsSlowly(now) {
+			wait := p.State
+			wait.Reason = p.LastEvent.Reason
+			wait.Message = p.LastEvent.Message
+			return wait
+		}
+		since := history.Later(p.History.Ended, history.LatestTime(p.Pod.Pod))
+		if s.awaitsRelease(p) && now.Sub(since) > longCreation {
+			cause := Cause{Kind: Finalizer, Reason: string(p.Status.Phase), Detail: job.TrackingFinalizer}
+			return Finding{Cause: cause, Pod: p.Name, Since: since}
+		}
+	}
+	endIsOverdue := !s.endDue.IsZero() && now.Sub(s.endDue) > longCreation
+	if endIsOverdue && !s.hasTerminatingPods() {
+		return Finding{Cause: Cause{Kind: Decided}, Since: s.endDue}
+	}
+	if !blocked && s.nextPodIsOverdue(now) {
+		return Finding{Cause: Cause{Kind: AwaitsNextSync}, Since: s.LacksPodsSince}
+	}
+	return Finding{}
+}
+
+// startsSlowly reports whether the pod has waited unusually long for a node or for its first container.
+func (p SavedPod) startsSlowly(now time.Time) bool {
+	if !p.History.FirstStart().IsZero() || p.Status.Phase == pod.Running {
+		return false
+	}
+	age := now.Sub(p.History.Created)
+	switch p.State.Kind {
+	case Starting:
+		return age > longStart
+	case Unschedulable:
+		return age > longCreation
+	}
+	return false
+}
+
+// stopsSlowly reports whether the pod is still terminating long after the end of its grace period.
+func (p SavedPod) stopsSlowly(now time.Time) bool {
+	return p.State.Kind == Terminating && now.Sub(*p.DeletionTimestamp) > longStart
+}
+
+// restartsSlowly reports whether a container still waits long after the end of its restart back-off.
+func (p SavedPod) restartsSlowly(now time.Time) bool {
+	delay := backoff.CrashLoop{}.Delays().After(int(p.Status.Restarts()) + 1)
+	due := history.LatestTime(p.Pod.Pod).Add(delay)
+	return p.State.Kind == CrashLoop && now.Sub(due) > 2*longCreation
+}
+
+// awaitsRelease reports whether the pod has ended and the controller should remove its tracking finalizer.
+func (s *Snapshot) awaitsRelease(p SavedPod) bool {
+	if !p.IsTerminal() || !p.HasFinalizer(job.TrackingFinalizer) {
+		return false
+	}
+	// With a limit per index, a failed pod keeps its finalizer until it is replaced.
+	awaitsReplacement := s.Job.PerIndex() && p.Status.Phase != pod.Succeeded && Decision(&s.Job) == nil
+	return !awaitsReplacement
+}
+
+// hasTerminatingPods reports whether the export or the Job's status shows a pod that is terminating.
+func (s *Snapshot) hasTerminatingPods() bool {
+	for _, p := range s.Pods {
+		if !p.IsTerminal() && p.DeletionTimestamp != nil {
+			return true
+		}
+	}
+	return field.ValueOr(s.Job.Status.Terminating, 0) != 0
+}
+
+// nextPodIsOverdue reports whether the Job has lacked a pod for much longer than its back-off explains.
+func (s *Snapshot) nextPodIsOverdue(now time.Time) bool {
+	// A pod that is missing may have ended a moment ago.
+	if s.Missing != (history.PodCounts{}) || s.LacksPodsSince.IsZero() {
+		return false
+	}
+	failures := 0
+	for _, p := range s.Pods {
+		if p.hasFailedOrIsDeleted() {
+			failures++
+		}
+	}
+	backOff := backoff.PodFailure().After(max(failures, len(s.Gone)))
+	return now.Sub(s.LacksPodsSince) > backOff+longCreation
+}
+
+func (p SavedPod) hasFailedOrIsDeleted() bool {
+	return p.Status.Phase == pod.Failed || p.DeletionTimestamp != nil
+}

@@ -1,0 +1,34 @@
+package explain
+
+import (
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
+)
+
+// sayAssumptions adds a sentence for each assumption that jobsim made about the Job's containers,
+// neighbors and nodes.
+func (w *writer) sayAssumptions() {
+	if n := len(w.assumed); n > 0 {
+		w.say("No workload describes %s, so jobsim assumed that %s after %s",
+			containerList(w.assumed), pick(n, "it succeeds", "they succeed"), duration(w.assumedTime))
+		w.Explanation.causes = append(w.Explanation.causes, "assumed")
+	}
+	if n := len(w.running); n > 0 {
+		w.say("No workload describes %s, so jobsim assumed that %s until the pod ends",
+			containerList(w.running), pick(n, "it runs", "they run"))
+	}
+	w.sayAssumedStops()
+	if w.neighbor != "" {
+		w.say("%s is not simulated, so jobsim assumed that its pods satisfy the podAffinity", legible.Line(w.neighbor))
+	}
+	if w.platform != "" {
+		w.say("No nodes are declared, so jobsim assumed a %s node", w.platform)
+		w.Explanation.causes = append(w.Explanation.causes, w.platform)
+	}
+}
+
+// containerList returns a phrase such as "container a" or "containers a, b".
+func containerList(names []string) string {
+	return pick(len(names), "container ", "containers ") + strings.Join(legible.Items(names, legible.MaxNames), ", ")
+}
