@@ -141,7 +141,11 @@ func (g *Registry) put(i int, o policy.Object) (policy.Object, error) {
 		g.setClass(policyrules.Class{Name: c.Name, Value: c.Value, PreemptionPolicy: c.PreemptionPolicy, GlobalDefault: c.GlobalDefault})
 		g.deleted = slices.DeleteFunc(g.deleted, func(name string) bool { return name == c.Name })
 	}
-	g.objects = slices.Replace(g.objects, i, min(i+1, len(g.objects)), o)
+	if i == len(g.objects) {
+		g.objects = append(g.objects, o)
+	} else {
+		g.objects[i] = o
+	}
 	g.Quotas.SetObjects(g.objects)
 	return g.copy(o), nil
 }

@@ -147,6 +147,8 @@ func (id objectID) scope() objectID { return objectID{id.kind, id.namespace, ""}
 // has reports whether the batch has admitted the object. A nil batch is empty.
 func (b *batch) has(id objectID) bool { return b != nil && b.counts[id] > 0 }
 
+// reservedIn returns the quota that the admitted objects of a namespace will use. It adds an empty
+// list if there is none, unless the current object is the last.
 func (b *batch) reservedIn(namespace string) pod.ResourceList {
 	if !b.last && b.reserved[namespace] == nil {
 		field.Put(&b.reserved, namespace, pod.ResourceList{})
@@ -154,6 +156,7 @@ func (b *batch) reservedIn(namespace string) pod.ResourceList {
 	return b.reserved[namespace]
 }
 
+// add counts an admitted object, both under its name and under its kind and namespace.
 func (b *batch) add(id objectID) {
 	if b.last {
 		return

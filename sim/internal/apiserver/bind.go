@@ -10,7 +10,8 @@ import (
 // (upstream: BindingREST.setPodNodeAndMetadata).
 func CheckBind(r *store.Pod) error {
 	var problem string
-	switch p := r.Outline(); {
+	p := r.Outline()
+	switch {
 	case r.Removed():
 		return NotFound("pods", r.Name())
 	case p.DeletionTimestamp != nil:

@@ -71,7 +71,8 @@ func (op creation[T]) Execute() error {
 	if op.invalid != nil {
 		return op.invalid
 	}
-	res, o := op.res, op.row.Get()
+	res := op.res
+	o := op.row.Get()
 	if err := (Creation{Row: op.row, server: res.server}).admit(res.table()); err != nil {
 		return err
 	}

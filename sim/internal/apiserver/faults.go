@@ -102,7 +102,9 @@ func (c *Client) submitUnreliably(verb Verb, kind *store.Kind, op Operation) err
 	}
 	var first *Fault
 	for i := range c.server.faults { // every fault counts the requests that it matches
-		if f := &c.server.faults[i]; f.fails(c.server.opts.Loop.Elapsed(), c.name, verb, kind.Name) && first == nil {
+		f := &c.server.faults[i]
+		fails := f.fails(c.server.opts.Loop.Elapsed(), c.name, verb, kind.Name)
+		if fails && first == nil {
 			first = &f.Fault
 		}
 	}

@@ -17,6 +17,7 @@ func (c *Client) intercept(verb Verb, kind *store.Kind, op Operation) error {
 	if s.opts.Intercept == nil {
 		return execute(s, op)
 	}
+	// Intercept may call do any number of times, but only until it returns. The request is executed once.
 	var done, returned bool
 	var result error
 	do := func() error {
@@ -32,7 +33,7 @@ func (c *Client) intercept(verb Verb, kind *store.Kind, op Operation) error {
 	var err error
 	key := op.Target()
 	s.opts.Guard.Call("the function of Intercept", func() { err = s.opts.Intercept(c.name, verb, kind.Name, key, do) })
-	if err == nil {
+	if err == nil { // Intercept lets the request pass, whether or not it has called do
 		err = do()
 	}
 	returned = true

@@ -103,14 +103,16 @@ type nameAttempt struct {
 // generateName returns a name for an object with generateName that is used neither in the table
 // nor in the batch. The batch may be nil.
 func (s *Server) generateName(t store.AnyTable, m *jobsim.ObjectMeta, b *batch) string {
-	prefix := objectID{t.Kind(), m.Namespace, m.GenerateName}
-	try := nameAttempt{1, random.New(s.opts.Seed).Name(strings.ToLower(t.Kind().Name)).Name(m.Namespace).Name(m.GenerateName).Number(s.opts.Store.Revision())}
-	if b != nil && b.generated[prefix].number > 0 {
+	prefix := objectID{kind: t.Kind(), namespace: m.Namespace, name: m.GenerateName}
+	seed := random.New(s.opts.Seed).Name(strings.ToLower(t.Kind().Name)).Name(m.Namespace).Name(m.GenerateName)
+	try := nameAttempt{number: 1, id: seed.Number(s.opts.Store.Revision())}
+	if b != nil && b.generated[prefix].number > 0 { // continue from the batch's previous name
 		try = b.generated[prefix]
 	}
 	for ; ; try.number++ {
 		name := randomName(m.GenerateName, try.id)
-		if b.has(objectID{t.Kind(), m.Namespace, name}) || t.FindAny(m.Namespace, name) != nil {
+		isTaken := b.has(objectID{kind: t.Kind(), namespace: m.Namespace, name: name}) || t.FindAny(m.Namespace, name) != nil
+		if isTaken {
 			try.id = try.id.Number(try.number)
 			continue
 		}

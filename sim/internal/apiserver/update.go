@@ -28,8 +28,12 @@ func (s *Server) Update(kind string, key store.Key, edit func(jobsim.Object), dr
 	return updated, err
 }
 
+// update applies an edit to a copy of the row's object, and validates the result. If dryRun is set,
+// it returns the result. Otherwise it stores the result and returns a nil object.
 func (res *resource[T]) update(row store.AnyRow, edit func(jobsim.Object), dryRun bool) (jobsim.Object, error) {
-	r, s, rules := row.(*store.Row[T]), res.server, res.strategy
+	r := row.(*store.Row[T])
+	s := res.server
+	rules := res.strategy
 	edited := r.Copy()
 	s.opts.Guard.Call(loop.EditCall, func() { edit(store.AsObject(edited)) })
 	o := clone.Of(edited) // the edit may have inserted values that the user still holds

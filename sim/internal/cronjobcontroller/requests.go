@@ -54,7 +54,8 @@ func (c *Controller) execute(r *store.CronJob, o cronjob.Observation, plan cronj
 	}
 	if plan.Create != nil {
 		s, generation := c.state.Of(r), c.templateGeneration(o)
-		results.Created, results.CreateErr = c.createJob(r, plan.Create, generation != 0 && generation == s.validGeneration)
+		knownValid := generation != 0 && generation == s.validGeneration
+		results.Created, results.CreateErr = c.createJob(r, plan.Create, knownValid)
 		if results.CreateErr == nil {
 			s.validGeneration = generation
 		}
@@ -114,7 +115,8 @@ func (c *Controller) createJob(owner *store.CronJob, j *job.Job, knownValid bool
 		return existing, fmt.Errorf("%w: %w", cronjob.ErrAlreadyExists, err)
 	case apiserver.ReasonForbidden:
 		s := c.state.Of(owner.Origin())
-		s.refusal, s.refusedAt = err.Error(), c.opts.Loop.Now()
+		s.refusal = err.Error()
+		s.refusedAt = c.opts.Loop.Now()
 	case apiserver.ReasonNamespaceTerminating:
 		err = fmt.Errorf("%w: %w", cronjob.ErrNamespaceTerminating, err)
 	}

@@ -2,7 +2,6 @@ package cronjobcontroller
 
 import (
 	"errors"
-	"slices"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
@@ -19,7 +18,8 @@ func (c *Controller) sync(key store.Key) error {
 	if r == nil {
 		return nil
 	}
-	revision, alive := r.Revision(), !c.opts.Client.Crashed()
+	revision := r.Revision()
+	alive := !c.opts.Client.Crashed()
 	o := c.observation(r)
 	plan := c.opts.Rules.Plan(o)
 	results := c.execute(r, o, plan)
@@ -84,11 +84,19 @@ func (c *Controller) record(r *store.CronJob, notes []jobsim.EventNote) {
 // failed call, and all later events. Only a deletion for the history limits can fail before the
 // crash, because any other failure ends the sync.
 func (c *Controller) recordUntilCrash(r *store.CronJob, notes []jobsim.EventNote, deletions []error) {
-	earlier := len(slices.DeleteFunc(deletions, func(err error) bool { return err == nil || err == apiserver.ErrCrashed }))
+	failedBeforeCrash := 0
+	for _, err := range deletions {
+		if err != nil && err != apiserver.ErrCrashed {
+			failedBeforeCrash++
+		}
+	}
 	for i, note := range notes {
-		if note.Reason == "FailedDelete" && earlier > 0 {
-			earlier--
-		} else if note.Reason == "FailedDelete" || note.Reason == "FailedGet" || note.Reason == "FailedCreate" {
+		if note.Reason == "FailedDelete" && failedBeforeCrash > 0 {
+			failedBeforeCrash--
+			continue
+		}
+		reportsFailedCall := note.Reason == "FailedDelete" || note.Reason == "FailedGet" || note.Reason == "FailedCreate"
+		if reportsFailedCall {
 			notes = notes[:i]
 			break
 		}

@@ -41,7 +41,8 @@ func (c *Controller) queueModified(ch store.Change[cronjob.CronJob]) {
 // that will create Jobs forever.
 func (c *Controller) updateState(ch store.Change[cronjob.CronJob]) {
 	s, cj := c.state.Of(ch.Row), ch.Row.Get()
-	if ch.Old == nil || ch.Old.Spec.Schedule != cj.Spec.Schedule || !reflect.DeepEqual(ch.Old.Spec.TimeZone, cj.Spec.TimeZone) {
+	sameSchedule := ch.Old != nil && ch.Old.Spec.Schedule == cj.Spec.Schedule && reflect.DeepEqual(ch.Old.Spec.TimeZone, cj.Spec.TimeZone)
+	if !sameSchedule {
 		s.schedule = nil
 		if schedule, err := c.opts.Settings.Schedule(cj); err == nil {
 			s.schedule = &schedule
@@ -51,7 +52,8 @@ func (c *Controller) updateState(ch store.Change[cronjob.CronJob]) {
 		c.endless--
 	}
 	active := ch.Type != store.Deleted && cj.DeletionTimestamp == nil && !field.ValueOr(cj.Spec.Suspend, false)
-	if s.endless = active && s.schedule != nil && !s.schedule.Never(); s.endless {
+	s.endless = active && s.schedule != nil && !s.schedule.Never()
+	if s.endless {
 		c.endless++
 	}
 	if ch.Type == store.Added {

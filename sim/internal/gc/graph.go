@@ -101,7 +101,8 @@ func (c *Collector) updateGraph(r store.AnyRow, before, now references) {
 		if d.count == 0 {
 			delete(c.byOwner, ref.UID)
 		}
-		if d.blocking > 0 && (d.undeleted == 0 || store.HasOwner(now.owners, ref.UID)) {
+		mayDeleteMore := d.undeleted != 0 && !store.HasOwner(now.owners, ref.UID)
+		if d.blocking > 0 && !mayDeleteMore {
 			continue // the owner is still blocked and has no further dependent to delete
 		}
 		if owner := c.findOwner(r.Meta().Namespace, ref); owner != nil && isDeletingDependents(owner) {

@@ -49,7 +49,7 @@ func (x *labelIndex[T]) renumber(item T) {
 
 // put adds an item to the index under a label, with the item's current insertion number.
 func (x *labelIndex[T]) put(l label, item T) {
-	field.Put(&x.lists, l, append(x.lists[l], entry[T]{item, *x.numberOf(item)}))
+	field.Put(&x.lists, l, append(x.lists[l], entry[T]{item: item, number: *x.numberOf(item)}))
 	x.size++
 }
 

@@ -37,7 +37,8 @@ func (c *Controller) reconcile(j *jobState) error {
 		return err
 	}
 	results := c.execute(j, plan)
-	j.mayRecover, j.blocked = results.Delete != nil, false
+	j.mayRecover = results.Delete != nil
+	j.blocked = false
 	out := c.opts.Rules.Settle(o, plan, results)
 	log := &c.jobOf(j.row.Origin()).why
 	before := *log
@@ -50,16 +51,17 @@ func (c *Controller) reconcile(j *jobState) error {
 	if out.RequeueAfter > 0 {
 		c.queue.AddAfter(j.key(), out.RequeueAfter)
 	}
-	failed := func(verb apiserver.Verb, kind *store.Kind) {
-		always := c.opts.Client.AlwaysFails(verb, kind)
-		j.mayRecover, j.blocked = j.mayRecover || !always, always && out.RequeueAfter == 0
+	noteFailedCall := func(verb apiserver.Verb, kind *store.Kind) { // records whether a retry can help
+		alwaysFails := c.opts.Client.AlwaysFails(verb, kind)
+		j.mayRecover = j.mayRecover || !alwaysFails
+		j.blocked = alwaysFails && out.RequeueAfter == 0
 	}
 	update := func(s *job.Status) error {
 		err := c.updateStatus(j, s)
 		if _, invalid := errors.AsType[*jobsim.InvalidError](err); invalid {
 			explain(append(slices.Clip(out.Why), job.StatusRefused(err)), true)
 		} else if err != nil {
-			failed(apiserver.VerbUpdateStatus, store.JobKind)
+			noteFailedCall(apiserver.VerbUpdateStatus, store.JobKind)
 			explain(out.Why, true)
 		}
 		return err
@@ -69,8 +71,9 @@ func (c *Controller) reconcile(j *jobState) error {
 	}
 	j.backoff = out.Backoff
 	var releaseErr error
-	if results.Release, releaseErr = c.release(j, out.Release); releaseErr != nil {
-		failed(apiserver.VerbPatch, store.PodKind)
+	results.Release, releaseErr = c.release(j, out.Release)
+	if releaseErr != nil {
+		noteFailedCall(apiserver.VerbPatch, store.PodKind)
 		out = c.opts.Rules.Settle(o, plan, results)
 		explain(out.Why, true) // the second Outcome includes the reasons of the first
 	}

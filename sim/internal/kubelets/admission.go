@@ -105,8 +105,10 @@ func checkPressure(pressure nodes.Pressure, p *pod.Pod) *kubelet.Rejection {
 // checkCapacity rejects a pod that does not fit beside the admitted pods. It ignores extended
 // resources that the node does not list (upstream: removeMissingExtendedResources).
 func (k *Kubelets) checkCapacity(n *nodes.Node, p *pod.Pod) *kubelet.Rejection {
-	want, admitted := k.opts.Nodes.Demand(p), k.stateOf(n).admitted
-	if n.Full || n.Pods > 0 && len(admitted) >= n.Pods {
+	want := k.opts.Nodes.Demand(p)
+	admitted := k.stateOf(n).admitted
+	atPodLimit := n.Pods > 0 && len(admitted) >= n.Pods
+	if n.Full || atPodLimit {
 		return outOf("pods", 1, int64(len(admitted)), int64(min(n.Pods, len(admitted))))
 	}
 	resources := slices.Clone(n.Resources())

@@ -33,7 +33,8 @@ func (p *progress) end(now time.Duration) time.Duration {
 		return 0
 	}
 	p.stop = min(p.stop, now)
-	return (p.stop - p.start) / p.cycle * p.interval
+	checkpoints := (p.stop - p.start) / p.cycle
+	return checkpoints * p.interval
 }
 
 // checkCheckpoint returns an error if several pods of the Job could use the same checkpoint at
@@ -52,10 +53,12 @@ func checkCheckpoint(j *store.Job, index int) error {
 // resume shortens a new container run by the work that earlier runs have saved in checkpoints, and
 // adds the time to save its own.
 func (c *container) resume() {
-	before, now := c.progress, c.loop().Elapsed()
+	before := c.progress
+	now := c.loop().Elapsed()
 	c.progress = new(progress)
 	if c.job != nil {
-		s, key := c.worker.kubelets.jobs.Of(c.job), progressKey{c.attempt.Index, c.attempt.Container}
+		s := c.worker.kubelets.jobs.Of(c.job)
+		key := progressKey{index: c.attempt.Index, container: c.attempt.Container}
 		before = s.progress[key]
 		field.Put(&s.progress, key, c.progress)
 	}
@@ -63,13 +66,27 @@ func (c *container) resume() {
 	if before != nil {
 		saved = before.resumed + before.end(now)
 	}
-	work, interval := max(0, max(0, c.outcome.After)-saved), c.outcome.Checkpoint
-	saving := min(max(0, c.outcome.Saving), math.MaxInt64-interval)
-	c.outcome.After = math.MaxInt64
-	if saves := max(0, work-1) / interval; saving == 0 || saves <= (math.MaxInt64-work)/saving {
-		c.outcome.After = work + saves*saving
+	interval := c.outcome.Checkpoint
+	saving := min(max(0, c.outcome.Saving), math.MaxInt64-interval) // interval+saving must not overflow
+	total := max(0, c.outcome.After)
+	c.outcome.After = withSaves(max(0, total-saved), interval, saving)
+	*c.progress = progress{
+		resumed:  saved,
+		interval: interval,
+		cycle:    interval + saving,
+		start:    now,
+		stop:     now + min(c.outcome.After, math.MaxInt64-now),
 	}
-	*c.progress = progress{saved, interval, interval + saving, now, now + min(c.outcome.After, math.MaxInt64-now)}
+}
+
+// withSaves returns how long the work takes if a checkpoint is saved after each interval of it,
+// except at its end. If that overflows, it returns the longest duration.
+func withSaves(work, interval, saving time.Duration) time.Duration {
+	saves := max(0, work-1) / interval
+	if saving != 0 && saves > (math.MaxInt64-work)/saving {
+		return math.MaxInt64
+	}
+	return work + saves*saving
 }
 
 // dropCheckpoints discards a succeeded pod's checkpoints, so the Job's next pod starts from zero.

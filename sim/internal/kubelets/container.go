@@ -238,12 +238,16 @@ func (c *container) finishStart() {
 	c.beginStep()
 }
 
+// beginStep starts the workload step in c.outcome, and schedules its end. A step may change the
+// container's response to SIGTERM and to probes.
 func (c *container) beginStep() {
 	if c.outcome.Term != nil {
-		c.term, c.termIsSet = *c.outcome.Term, true
+		c.term = *c.outcome.Term
+		c.termIsSet = true
 	}
 	if c.outcome.Health != nil {
-		c.health, c.healthSince = c.outcome.Health, c.loop().Elapsed()
+		c.health = c.outcome.Health
+		c.healthSince = c.loop().Elapsed()
 		for _, p := range c.worker.probers {
 			p.schedule()
 		}
@@ -288,14 +292,18 @@ func (c *container) succeed() {
 	}
 }
 
+// exit records the end of the container's run, reports it, and cancels the container's pending tasks.
 func (c *container) exit(code int32, reason, message string) {
 	run, o := c.run(), c.worker.opts()
 	wasRunning := run.State == kubelet.Running
-	run.State, run.FinishedAt = kubelet.Exited, o.Loop.Now()
+	run.State = kubelet.Exited
+	run.FinishedAt = o.Loop.Now()
 	if code != 0 && message == "" {
 		message = c.messageFromLog()
 	}
-	run.ExitCode, run.Reason, run.Message = code, reason, message
+	run.ExitCode = code
+	run.Reason = reason
+	run.Message = message
 	o.Budget.Add(int64(len(message)))
 	var saved time.Duration
 	if wasRunning && c.outcome.Checkpoint > 0 {
@@ -307,5 +315,6 @@ func (c *container) exit(code int32, reason, message string) {
 	c.activity = 0
 	c.token++
 	c.killToken++
-	c.outcome.Next, c.tries = nil, 0
+	c.outcome.Next = nil
+	c.tries = 0
 }

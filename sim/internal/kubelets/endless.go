@@ -42,24 +42,38 @@ func (k *Kubelets) FailsForever(r *store.Job, unlimited bool) bool {
 		if row.Owner() != r || !row.Outline().HasFinalizer(job.TrackingFinalizer) {
 			continue
 		}
-		switch p, w := row.Get(), k.workers.Get(row); {
-		case p.IsTerminal():
-			if p.Status.Phase != pod.Failed || f.hasEffect(f.ruleFor(p.Status)) {
-				return false
-			}
-		case p.DeletionTimestamp != nil, w == nil && p.Spec.NodeName != "", w != nil && (w.view.offline || w.eviction != nil || w.rejection != nil),
-			!f.isFutile(p, row.Replica(), w):
+		if !f.isExistingPodFutile(row) {
 			return false
 		}
 	}
 	return f.someFail
 }
 
+// isExistingPodFutile reports whether a pod has failed without effect, or can only hang or do so.
+func (f *fate) isExistingPodFutile(row *store.Pod) bool {
+	p := row.Get()
+	if p.IsTerminal() {
+		return p.Status.Phase == pod.Failed && !f.hasEffect(f.ruleFor(p.Status))
+	}
+	w := f.kubelets.workers.Get(row)
+	awaitsKubelet := w == nil && p.Spec.NodeName != ""
+	isDisrupted := w != nil && (w.view.offline || w.eviction != nil || w.rejection != nil)
+	if p.DeletionTimestamp != nil || awaitsKubelet || isDisrupted {
+		return false
+	}
+	return f.isFutile(p, row.Replica(), w)
+}
+
 // mayBeRefused reports whether a pod may get to a node that rejects or evicts it.
 func (k *Kubelets) mayBeRefused(spec *pod.Spec) bool {
-	return spec.NodeName != "" || len(spec.Tolerations) > 0 && slices.ContainsFunc(k.opts.Nodes.All(), func(n *nodes.Node) bool {
+	if spec.NodeName != "" {
+		return true
+	}
+	// Only a toleration lets the scheduler choose such a node.
+	mayRefuse := func(n *nodes.Node) bool {
 		return n.Lost || n.NotReady || n.Pressure != nodes.Pressure{} || len(n.NoExecuteTaints()) > 0
-	})
+	}
+	return len(spec.Tolerations) > 0 && slices.ContainsFunc(k.opts.Nodes.All(), mayRefuse)
 }
 
 // nextIndexes returns the completion indexes that get pods as long as no index ends, or only -1 if
@@ -88,6 +102,7 @@ type fate struct {
 	someFail  bool // some pod can fail instead of hanging
 }
 
+// ruleFor returns the first rule that a failed pod with the given status matches, or len(f.rules) if there is none.
 func (f *fate) ruleFor(status pod.Status) int {
 	if i, ok := f.job.PodFailurePolicyRuleFor(&pod.Pod{Status: status}); ok {
 		return i
@@ -95,6 +110,7 @@ func (f *fate) ruleFor(status pod.Status) int {
 	return len(f.rules)
 }
 
+// hasEffect reports whether a failure that matches the rule brings the Job closer to its end.
 func (f *fate) hasEffect(rule int) bool {
 	if rule == len(f.rules) || f.rules[rule].Action == job.ActionCount {
 		return !f.unlimited
@@ -112,61 +128,93 @@ func (f *fate) ruleForCondition(t pod.ConditionType, status jobsim.ConditionStat
 // The first rule that any container or condition matches decides. So a failure has no effect if the
 // pod is certain to match some rule before the first rule with an effect that it may match.
 func (f *fate) isFutile(p *pod.Pod, replica int32, w *podWorker) bool {
-	const hangs = -1
 	none := len(f.rules)
-	possible := []int{none}
+	possible := []int{none} // the rules that the pod may match
 	for _, t := range [...]pod.ConditionType{pod.Scheduled, pod.ReadyToStartContainers, pod.Initialized, pod.ContainersReady, pod.Ready} {
 		possible = append(possible, f.ruleForCondition(t, jobsim.ConditionTrue), f.ruleForCondition(t, jobsim.ConditionFalse))
 	}
 	// These are the latest rules that can decide if an init container fails, if the main containers
 	// end, and if the pod is preempted.
-	byInit, byMain, byPreemption := hangs, none, hangs
+	byInit := neverFails
+	byMain := none
+	byPreemption := neverFails
 	if f.kubelets.opts.PreemptEvery > 0 {
 		byPreemption = f.ruleForCondition(pod.DisruptionTarget, jobsim.ConditionTrue)
+		possible = append(possible, byPreemption)
 	}
-	doomed := false
+	cannotSucceed := false
 	for i := range len(p.Spec.InitContainers) + len(p.Spec.Containers) {
-		c, isInit, latest := p.Spec.Container(i), i < len(p.Spec.InitContainers), hangs
+		c := p.Spec.Container(i)
+		isInit := i < len(p.Spec.InitContainers)
 		codes, ifStopped, known := f.exitCodes(p, i, replica, w)
 		if !known {
 			return false
 		}
 		all := slices.Concat(codes, ifStopped)
-		for n, code := range all {
-			end := pod.ContainerState{Terminated: &pod.ContainerStateTerminated{ExitCode: code}}
-			rule := f.ruleFor(pod.Status{ContainerStatuses: []pod.ContainerStatus{{Name: c.Name, State: end}}})
-			possible = append(possible, rule)
-			if n < len(codes) && (code != 0 || !isInit) {
-				latest = max(latest, rule)
-			}
+		for _, code := range all {
+			possible = append(possible, f.ruleForExit(c.Name, code))
 		}
 		if isInit && c.IsSidecar() {
 			continue
 		}
-		doomed = doomed || !slices.Contains(all, 0)
+		if !slices.Contains(all, 0) {
+			cannotSucceed = true
+		}
+		latest := f.latestRule(c.Name, codes, isInit)
 		if !isInit {
 			byMain = min(byMain, latest)
 			continue
 		}
 		byInit = max(byInit, latest)
-		if doomed {
-			byMain = hangs
+		if cannotSucceed { // the main containers never start
+			byMain = neverFails
 		}
 	}
+	// A pod that has failed is not ready, so it is certain to match a rule about that.
 	notReady := min(f.ruleForCondition(pod.Ready, jobsim.ConditionFalse), f.ruleForCondition(pod.ContainersReady, jobsim.ConditionFalse))
-	decides := max(min(max(byInit, byMain), notReady), byPreemption)
-	f.someFail = f.someFail || decides != hangs
-	return doomed && !slices.ContainsFunc(append(possible, byPreemption), func(rule int) bool { return rule != hangs && rule <= decides && f.hasEffect(rule) })
+	byContainers := min(max(byInit, byMain), notReady)
+	lastToDecide := max(byContainers, byPreemption)
+	if lastToDecide != neverFails {
+		f.someFail = true
+	}
+	mayHaveEffect := func(rule int) bool { return rule <= lastToDecide && f.hasEffect(rule) }
+	return cannotSucceed && !slices.ContainsFunc(possible, mayHaveEffect)
+}
+
+// neverFails takes the place of a rule if a pod cannot fail in some way. It is less than every rule.
+const neverFails = -1
+
+// ruleForExit returns the first rule that a pod with only the given exit of a container matches.
+func (f *fate) ruleForExit(container string, code int32) int {
+	end := pod.ContainerState{Terminated: &pod.ContainerStateTerminated{ExitCode: code}}
+	return f.ruleFor(pod.Status{ContainerStatuses: []pod.ContainerStatus{{Name: container, State: end}}})
+}
+
+// latestRule returns the latest rule that can decide if a container exits with one of the codes, or
+// neverFails if none of the codes can end the pod.
+func (f *fate) latestRule(container string, codes []int32, isInit bool) int {
+	latest := neverFails
+	for _, code := range codes {
+		podContinues := isInit && code == 0
+		if !podContinues {
+			latest = max(latest, f.ruleForExit(container, code))
+		}
+	}
+	return latest
 }
 
 // exitCodes returns the codes with which container i of the pod may exit, if they are known.
 // ifStopped holds further codes for a preemption, and for a sidecar at the end of its pod.
 func (f *fate) exitCodes(p *pod.Pod, i int, replica int32, w *podWorker) (codes, ifStopped []int32, known bool) {
-	opts, spec := &f.kubelets.opts, p.Spec.Container(i)
+	opts := &f.kubelets.opts
+	spec := p.Spec.Container(i)
 	a := attemptOf(p, i, replica, opts.Loop.Now())
-	a.Job, a.Created = f.job.Name, f.job.CreationTimestamp
-	outcomes := hidden.Of[inspect.Inspector[workload.Attempt, workload.Outcome]](opts.Workload).Later(a)
-	if w != nil && (w.containers[i].prepared || w.runs[i].Number > 0) { // the workload may have been replaced since
+	a.Job = f.job.Name
+	a.Created = f.job.CreationTimestamp
+	inspector := hidden.Of[inspect.Inspector[workload.Attempt, workload.Outcome]](opts.Workload)
+	outcomes := inspector.Later(a)
+	hasOutcome := w != nil && (w.containers[i].prepared || w.runs[i].Number > 0)
+	if hasOutcome { // the workload may have been replaced since
 		current := w.containers[i].outcome
 		current.FollowTerm = w.containers[i].followTerm // only the first step has it
 		outcomes = append(outcomes, current)
@@ -177,21 +225,27 @@ func (f *fate) exitCodes(p *pod.Pod, i int, replica int32, w *podWorker) (codes,
 	left, known := f.timeToRun(p)
 	hangs := false
 	for _, o := range outcomes {
-		known = known && o.Err == nil && o.Next == nil && o.PullError+o.ConfigError+o.AdmissionError == ""
+		starts := o.Err == nil && o.PullError == "" && o.ConfigError == "" && o.AdmissionError == ""
+		if !starts || o.Next != nil {
+			known = false
+		}
 		if !o.Hang {
 			codes = append(codes, o.ExitCode)
 		}
 		overdue := p.Spec.ActiveDeadlineSeconds != nil && (o.Hang || o.After >= left)
-		if overdue || o.Health != nil && spec.HasProbes() {
+		mayFailProbe := o.Health != nil && spec.HasProbes()
+		switch {
+		case overdue || mayFailProbe:
 			codes = append(codes, codesAfterTerm(&o, &a)...)
-		} else if spec.IsSidecar() || opts.PreemptEvery > 0 {
+		case spec.IsSidecar() || opts.PreemptEvery > 0:
 			ifStopped = append(ifStopped, codesAfterTerm(&o, &a)...)
-		} else if o.Hang {
+		case o.Hang:
 			hangs = true
 		}
 	}
 	// If a container may either exit or hang, some run hangs in the end, and the retries stop.
-	return codes, ifStopped, known && len(outcomes) > 0 && !(hangs && len(codes) > 0)
+	mayExitOrHang := hangs && len(codes) > 0
+	return codes, ifStopped, known && len(outcomes) > 0 && !mayExitOrHang
 }
 
 // timeToRun returns how long each container can run at least before the pod's own deadline, if it
@@ -202,7 +256,9 @@ func (f *fate) timeToRun(p *pod.Pod) (time.Duration, bool) {
 	}
 	const margin = 3 * time.Second // for times in whole seconds, and the kubelet's cadence
 	pull, start := f.kubelets.opts.Latency(p)
-	left := apitime.Seconds(*p.Spec.ActiveDeadlineSeconds) - margin - (pull+start)*time.Duration(len(p.Spec.Containers))
+	startup := (pull + start) * time.Duration(len(p.Spec.Containers))
+	left := apitime.Seconds(*p.Spec.ActiveDeadlineSeconds) - margin - startup
 	restarts := slices.ContainsFunc(p.Spec.Containers, func(c pod.Container) bool { return c.RestartPolicy != nil })
-	return left, left > 0 && len(p.Spec.InitContainers) == 0 && !restarts && f.kubelets.opts.Missing.IsEmpty()
+	mayStartLate := len(p.Spec.InitContainers) > 0 || restarts || !f.kubelets.opts.Missing.IsEmpty()
+	return left, left > 0 && !mayStartLate
 }

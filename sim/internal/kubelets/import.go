@@ -78,14 +78,17 @@ func (c *container) restore(s *pod.ContainerStatus) {
 // restoreRunning starts the workload of a container that is already running.
 func (c *container) restoreRunning(s *pod.ContainerStatus) {
 	run := c.run()
-	run.Image, run.Number = kubelet.ImagePresent, max(0, s.RestartCount)
+	run.Image = kubelet.ImagePresent
+	run.Number = max(0, s.RestartCount)
 	c.prepareOutcome()
-	if problem := cmp.Or(c.outcome.PullError, c.outcome.ConfigError, c.outcome.StartError, c.outcome.AdmissionError); problem != "" {
+	problem := cmp.Or(c.outcome.PullError, c.outcome.ConfigError, c.outcome.StartError, c.outcome.AdmissionError)
+	if problem != "" {
 		c.discardOutcome()
 		err := fmt.Errorf("container %s of pod %s was imported as running, but its workload does not start: %s", c.attempt.Container, c.attempt.Pod, problem)
 		c.outcome = c.failWorkload(err)
 	}
-	run.Apply(kubelet.Action{Kind: kubelet.Start, KeepsStarted: s.Ready || s.Started != nil && *s.Started}, c.loop().Now())
+	hasStarted := s.Ready || field.ValueOr(s.Started, false)
+	run.Apply(kubelet.Action{Kind: kubelet.Start, KeepsStarted: hasStarted}, c.loop().Now())
 	if s.Ready {
 		run.Readiness = kubelet.ProbeSuccess
 	}

@@ -39,7 +39,8 @@ func (w *podWorker) isMissing(kind, name string) bool {
 // specError returns the first error in building the container's configuration from its spec, or ""
 // if there is none (upstream: makeEnvironmentVariables, then verifyRunAsNonRoot).
 func (c *container) specError() string {
-	l, spec := lookup{worker: c.worker}, c.spec()
+	l := lookup{worker: c.worker}
+	spec := c.spec()
 	missing.VisitEnv(spec, l.get)
 	if len(l.errs) > 0 {
 		return l.errs[0]
@@ -205,7 +206,8 @@ func (m *mounts) canMount(v *pod.Volume) bool { return m.volumeError(v) == "" }
 // volumeError returns why a volume cannot be mounted, or "" if it can (upstream: SetUpAt of the
 // secret and configmap plugins, collectData of the projected plugin, and createVolumeSpec).
 func (m *mounts) volumeError(v *pod.Volume) string {
-	if claim := v.PersistentVolumeClaim; claim != nil && m.worker.isMissing(missing.PersistentVolumeClaim, claim.ClaimName) {
+	claim := v.PersistentVolumeClaim
+	if claim != nil && m.worker.isMissing(missing.PersistentVolumeClaim, claim.ClaimName) {
 		return fmt.Sprintf("error processing PVC %s/%s: failed to fetch PVC from API server: persistentvolumeclaims %[2]q not found",
 			m.worker.pod.Namespace(), claim.ClaimName)
 	}

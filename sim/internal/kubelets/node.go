@@ -39,7 +39,7 @@ func (k *Kubelets) stateOf(n *nodes.Node) *nodeState {
 // addImage records that the image is now on the pod's node.
 func (w *podWorker) addImage(image string) {
 	if n := w.opts().Nodes.NodeOf(w.pod); n != nil {
-		field.Put(&w.kubelets.stateOf(n).images, image, imagePull{w.opts().Loop.Elapsed(), w.pod})
+		field.Put(&w.kubelets.stateOf(n).images, image, imagePull{at: w.opts().Loop.Elapsed(), by: w.pod})
 	}
 }
 

@@ -107,7 +107,8 @@ func (w *podWorker) couldFinish() bool {
 		if c.outcome.Checkpoint > 0 && c.progress != nil {
 			left = min(left, c.progress.cycle)
 		}
-		if c.activity == working && !c.outcome.Hang && left/maxSurvivableIntervals < o.PreemptEvery {
+		makesProgress := c.activity == working && !c.outcome.Hang
+		if makesProgress && left/maxSurvivableIntervals < o.PreemptEvery {
 			return true
 		}
 	}

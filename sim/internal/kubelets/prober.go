@@ -138,7 +138,8 @@ func (p *prober) afterStart() time.Duration { return p.container.run().StartedAt
 
 // schedule queues the next probe. It skips probes that would only repeat a successful result.
 func (p *prober) schedule() {
-	at, now := loop.Never, p.loop.Elapsed()
+	at := loop.Never
+	now := p.loop.Elapsed()
 	p.onlyNotices = p.awaitsStartup()
 	switch {
 	case p.probedRun > 0:
@@ -200,7 +201,8 @@ func (p *prober) Fire(token uint32) {
 		p.finishProbe()
 		return
 	}
-	c, now := p.container, p.loop.Elapsed()
+	c := p.container
+	now := p.loop.Elapsed()
 	p.tick = now + p.period()
 	if p.onlyNotices {
 		p.noticedRun = c.run().Number
@@ -220,7 +222,8 @@ func (p *prober) Fire(token uint32) {
 		}
 	}
 	takes, response := p.respond(now)
-	p.probedRun, p.response = c.run().Number, response
+	p.probedRun = c.run().Number
+	p.response = response
 	if takes > 0 {
 		p.loop.After(takes, p, p.token)
 		return

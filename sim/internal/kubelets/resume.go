@@ -31,11 +31,15 @@ func crashLoopOf(s *pod.ContainerStatus, delays backoff.Exponential) backoff.Ent
 	case s.State.Terminated != nil:
 		e.Updated = startOf(s.State.Terminated)
 	case last != nil:
-		e.Updated, last = startOf(last), nil // the status does not show the run before last
+		e.Updated = startOf(last)
+		last = nil // the status does not show the run before last
 	}
 	n := min(int(s.RestartCount), 64) // every back-off reaches its maximum within 64 restarts
-	for last != nil && n > 1 && delays.After(n-1) > e.Updated.Sub(last.FinishedAt)+time.Second {
-		n--
+	if last != nil {
+		longestWait := e.Updated.Sub(last.FinishedAt) + time.Second // the times are in whole seconds
+		for n > 1 && delays.After(n-1) > longestWait {
+			n--
+		}
 	}
 	e.Delay = delays.After(n)
 	if w := s.State.Waiting; w != nil {

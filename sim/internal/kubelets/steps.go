@@ -25,7 +25,7 @@ func (c *container) announceSteps() {
 	now := c.loop().Elapsed()
 	length := min(max(0, c.outcome.After), math.MaxInt64-now)
 	announce := func(after time.Duration) {
-		onStep(Step{c.attempt.Namespace, c.attempt.Pod, c.attempt.Container, now + after})
+		onStep(Step{Namespace: c.attempt.Namespace, Pod: c.attempt.Pod, Container: c.attempt.Container, At: now + after})
 	}
 	if c.outcome.Next != nil || c.steps > 1 {
 		announce(length)
@@ -34,12 +34,13 @@ func (c *container) announceSteps() {
 		return
 	}
 	cycle := c.progress.cycle
-	lead := min(time.Second, cycle/2)
+	lead := min(time.Second, cycle/2) // how long before the end of a save it is announced
 	if c.outcome.Saving > 0 {
 		lead = min(lead, c.outcome.Saving/2)
 	}
 	saves := (length - 1) / cycle
-	for n := time.Duration(1); n <= saves; n += saves/maxAnnouncedSaves + 1 {
+	stride := saves/maxAnnouncedSaves + 1
+	for n := time.Duration(1); n <= saves; n += stride {
 		announce(n*cycle - lead)
 		announce(n * cycle)
 	}

@@ -47,13 +47,15 @@ func (c *container) scheduleKill(d time.Duration) {
 func (c *container) signal(grace time.Duration) bool {
 	c.grace = 0
 	if !c.termIsSet {
-		c.term, c.termIsSet = c.impliedTerm(grace), true
+		c.term = c.impliedTerm(grace)
+		c.termIsSet = true
 	}
 	c.sendSIGTERM()
 	left := c.exitsAt - c.loop().Elapsed()
-	c.stopWith = stopResult{c.term.ExitCode, c.term.Log}
+	c.stopWith = stopResult{exitCode: c.term.ExitCode, log: c.term.Log}
 	if left > grace {
-		left, c.stopWith = grace, stopResult{exitCode: exitKilled}
+		left = grace
+		c.stopWith = stopResult{exitCode: exitKilled}
 	}
 	if left <= 0 {
 		c.finishStop()
@@ -66,8 +68,9 @@ func (c *container) signal(grace time.Duration) bool {
 // sendSIGTERM cancels the current step, unless the process ignores the signal. A run gets the
 // signal only once (containerd: StopContainer).
 func (c *container) sendSIGTERM() {
-	switch now := c.loop().Elapsed(); {
-	case c.exitsAt != 0:
+	now := c.loop().Elapsed()
+	switch {
+	case c.exitsAt != 0: // the run has had the signal
 	case c.term.Ignore:
 		c.exitsAt = math.MaxInt64
 		c.terminateProcess()

@@ -15,8 +15,10 @@ func (c *container) impliedTerm(grace time.Duration) workload.Termination {
 	report := c.worker.opts().OnAssumedStop
 	if c.followTerm {
 		start := c.run().StartedAt
-		if r, ok := shell.Respond(c.attempt.Spec, !c.attempt.SharedPID, start, c.loop().Now().Sub(start)); ok {
-			if stop.Facts = r.Assumed; len(stop.Facts) > 0 {
+		isPID1 := !c.attempt.SharedPID
+		if r, ok := shell.Respond(c.attempt.Spec, isPID1, start, c.loop().Now().Sub(start)); ok {
+			stop.Facts = r.Assumed
+			if len(stop.Facts) > 0 {
 				report(c.worker.pod, stop)
 			}
 			return workload.Termination{Ignore: r.Ignore, After: r.After, Log: r.Log, ExitCode: r.ExitCode}
@@ -26,7 +28,8 @@ func (c *container) impliedTerm(grace time.Duration) workload.Termination {
 		}
 	}
 	isLastStep := c.activity == working && !c.outcome.Hang && c.outcome.Next == nil
-	stop.WouldSucceed = isLastStep && c.outcome.ExitCode == 0 && !c.attempt.Sidecar && c.activityEnd-c.loop().Elapsed() <= grace
+	succeedsInTime := c.outcome.ExitCode == 0 && c.activityEnd-c.loop().Elapsed() <= grace
+	stop.WouldSucceed = isLastStep && succeedsInTime && !c.attempt.Sidecar
 	report(c.worker.pod, stop)
 	return workload.Termination{ExitCode: exitTerminated}
 }
@@ -36,13 +39,13 @@ func codesAfterTerm(o *workload.Outcome, a *workload.Attempt) []int32 {
 	switch {
 	case o.Term != nil:
 		return []int32{o.Term.ExitCode, exitKilled}
-	case o.FollowTerm && a.Spec != nil && shell.MayTrap(a.Spec):
+	case o.FollowTerm && a.Spec != nil && shell.MayTrap(a.Spec): // a trap may exit with any code
 		all := make([]int32, 256)
 		for i := range all {
 			all[i] = int32(i)
 		}
 		return all
-	case o.FollowTerm && !a.SharedPID && shell.Parse(a.Spec, shell.Current) != nil:
+	case o.FollowTerm && !a.SharedPID && shell.Parse(a.Spec, shell.Current) != nil: // PID 1 ignores SIGTERM without a trap
 		return []int32{exitKilled}
 	}
 	return []int32{exitTerminated, exitKilled}

@@ -18,7 +18,8 @@ func (c *container) prepareOutcome() {
 	if c.prepared {
 		return
 	}
-	c.prepared, c.steps = true, 0
+	c.prepared = true
+	c.steps = 0
 	c.tries++
 	if c.tries > 1 && c.failsAsBefore() {
 		c.attempt.Try = c.tries
@@ -26,18 +27,26 @@ func (c *container) prepareOutcome() {
 	}
 	r := c.worker.pod
 	c.attempt = attemptOf(r.Get(), c.index, r.Replica(), c.loop().Now())
-	c.attempt.Run, c.attempt.Try = int(c.run().Number)+1, c.tries
+	c.attempt.Run = int(c.run().Number) + 1
+	c.attempt.Try = c.tries
 	if owner := r.Owner(); owner != nil {
-		c.attempt.Job, c.attempt.Created, c.job = owner.Get().Name, owner.Get().CreationTimestamp, owner
+		c.attempt.Job = owner.Get().Name
+		c.attempt.Created = owner.Get().CreationTimestamp
+		c.job = owner
 	}
 	before := c.outcome.After
-	c.outcome, c.sameLength = c.nextOutcome(), min(c.sameLength+1, constantLengthRuns)
-	if c.outcome.After != before {
+	c.outcome = c.nextOutcome()
+	if c.outcome.After == before {
+		c.sameLength = min(c.sameLength+1, constantLengthRuns)
+	} else {
 		c.sameLength = 0
 	}
-	c.termIsSet, c.followTerm, c.health = false, c.outcome.FollowTerm, nil
+	c.termIsSet = false
+	c.followTerm = c.outcome.FollowTerm
+	c.health = nil
 	if c.outcome.AdmissionError != "" {
-		c.prepared, c.tries = false, 0
+		c.prepared = false
+		c.tries = 0
 		c.worker.reject(&kubelet.Rejection{Reason: c.outcome.Reason, Message: c.outcome.AdmissionError})
 	}
 }
@@ -59,7 +68,9 @@ func attemptOf(p *pod.Pod, i int, replica int32, start time.Time) workload.Attem
 		Start:     start,
 		Created:   p.CreationTimestamp,
 	}
-	if len(spec.Command)+len(spec.Args) > 0 || isExec(spec.StartupProbe) || isExec(spec.LivenessProbe) || isExec(spec.ReadinessProbe) {
+	hasCommand := len(spec.Command) > 0 || len(spec.Args) > 0
+	hasExecProbe := isExec(spec.StartupProbe) || isExec(spec.LivenessProbe) || isExec(spec.ReadinessProbe)
+	if hasCommand || hasExecProbe {
 		a.Spec = spec
 	}
 	return a
@@ -76,16 +87,9 @@ func (c *container) failsAsBefore() (same bool) {
 // nextOutcome asks the workload what the container does in the first or next step of its run.
 func (c *container) nextOutcome() workload.Outcome {
 	c.steps++
-	a, o := &c.attempt, c.worker.opts()
-	id := random.New(o.Seed).Name(a.Namespace).Name(a.Job)
-	if a.Job == "" {
-		id = id.Name(a.Pod)
-	}
-	if c.job != nil {
-		id = o.Numbering.Distinguish(id, c.job)
-	}
-	c.rand = workload.Rand(id.Number(int64(a.Index)).Number(int64(a.Replica)).Name(a.Container).
-		Number(int64(a.Run)).Number(int64(a.Try)).Number(int64(c.steps)).Source())
+	a := &c.attempt
+	o := c.worker.opts()
+	c.rand = c.randOfStep()
 	a.Rand = &c.rand
 	unused := c.rand
 	o.Guard.Attempt = a
@@ -108,7 +112,8 @@ func (c *container) nextOutcome() workload.Outcome {
 	if outcome.Err != nil {
 		return c.failWorkload(outcome.Err)
 	}
-	if outcome.AdmissionError != "" && (c.index > 0 || a.Run > 1 || c.steps > 1) {
+	podHasBegun := c.index > 0 || a.Run > 1 || c.steps > 1
+	if outcome.AdmissionError != "" && podHasBegun {
 		return c.failWorkload(fmt.Errorf("pod %s/%s, container %s, run %d: podRejected is valid only for the first run of the pod's first container, %s; "+
 			"limit it to that run in a Workload document, or use cannotStart", a.Namespace, a.Pod, a.Container, a.Run, c.worker.containers[0].spec().Name))
 	}
@@ -116,6 +121,23 @@ func (c *container) nextOutcome() workload.Outcome {
 		o.OnAssumed(c.job, a.Container, outcome)
 	}
 	return outcome
+}
+
+// randOfStep returns the random source of the current step. It depends only on the seed and on
+// which step of which run this is, and not on the order of events.
+func (c *container) randOfStep() workload.Rand {
+	a := &c.attempt
+	o := c.worker.opts()
+	id := random.New(o.Seed).Name(a.Namespace).Name(a.Job)
+	if a.Job == "" {
+		id = id.Name(a.Pod)
+	}
+	if c.job != nil {
+		id = o.Numbering.Distinguish(id, c.job)
+	}
+	id = id.Number(int64(a.Index)).Number(int64(a.Replica)).Name(a.Container)
+	id = id.Number(int64(a.Run)).Number(int64(a.Try)).Number(int64(c.steps))
+	return workload.Rand(id.Source())
 }
 
 // failWorkload stops the simulation with a workload's error, and returns a failed-start outcome.

@@ -80,7 +80,8 @@ func (l *Loop) AfterFunc(d time.Duration, f func()) { l.After(d, Func(f), 0) }
 
 // Next returns the time of the next task. If there is no task, ok is false.
 func (l *Loop) Next() (at time.Duration, ok bool) {
-	switch q := &l.queue; {
+	q := &l.queue
+	switch {
 	case q.next < len(q.due):
 		return l.now, true
 	case len(q.heap) > 0:
@@ -91,7 +92,8 @@ func (l *Loop) Next() (at time.Duration, ok bool) {
 
 // NextDue returns the next task if it is due at the current time, and nil otherwise.
 func (l *Loop) NextDue() Task {
-	switch q := &l.queue; {
+	q := &l.queue
+	switch {
 	case len(q.heap) > 0 && q.heap[0].At <= l.now:
 		return q.heap[0].Task
 	case q.next < len(q.due):

@@ -76,13 +76,15 @@ const (
 	tokenWake        // add the key
 )
 
+// item returns the item of a key, and adds one if there is none. It reuses the spare item if it can.
 func (q *WorkQueue[K]) item(key K) *workItem[K] {
 	if q.last != nil && q.last.key == key {
 		return q.last
 	}
 	it := q.items[key]
 	if it == nil {
-		it, q.spare = q.spare, nil
+		it = q.spare
+		q.spare = nil
 		if it == nil {
 			it = new(workItem[K])
 		}
@@ -215,11 +217,12 @@ func (q *WorkQueue[K]) WillProcess(key K, e *Entry) bool {
 func (it *workItem[K]) Fire(token uint32) {
 	q := it.queue
 	switch {
-	case it.dropped:
+	case it.dropped: // the task is out of date
 	case token == tokenTurn:
 		it.queued = false
 		q.ready--
-		if background := it.queuedInBackground; q.work(it.key) != nil {
+		background := it.queuedInBackground // the work may queue the key again
+		if err := q.work(it.key); err != nil {
 			q.retryLater(it, background)
 			break
 		}

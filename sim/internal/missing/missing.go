@@ -55,7 +55,7 @@ func (s *Set) Has(kind, namespace, name string) bool {
 // objects, it overrides all earlier declarations.
 func (s *Set) Put(r Ref, missing bool) {
 	s.count++
-	field.Put(&s.declared, r, declaration{s.count, missing})
+	field.Put(&s.declared, r, declaration{number: s.count, missing: missing})
 	if missing {
 		field.Put(&s.lacked, r.Kind, true)
 		return

@@ -12,8 +12,10 @@ type Visitor func(kind, name string, optional *bool)
 // References returns a pod's service account, and the objects that its environment variables and
 // volumes refer to. It includes optional references, but not image pull secrets.
 func References(namespace string, spec *pod.Spec) []Ref {
-	refs := []Ref{{ServiceAccount, namespace, accountOf(spec)}}
-	add := func(kind, name string, _ *bool) { refs = append(refs, Ref{kind, namespace, name}) }
+	refs := []Ref{{Kind: ServiceAccount, Namespace: namespace, Name: accountOf(spec)}}
+	add := func(kind, name string, _ *bool) {
+		refs = append(refs, Ref{Kind: kind, Namespace: namespace, Name: name})
+	}
 	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
 		VisitEnv(&c, add)
 	}

@@ -77,12 +77,17 @@ func (n *Node) request(d Demand, delta int64) {
 
 // Fits reports whether the node has capacity for another pod (upstream: fitsRequest).
 func (n *Node) Fits(d Demand) bool {
-	return !n.Full && (n.Pods == 0 || n.podCount < n.Pods) && (len(n.resources) == 0 || !slices.ContainsFunc(n.resources, d.Exceeds))
+	if n.Full || n.isAtPodLimit() {
+		return false
+	}
+	return len(n.resources) == 0 || !slices.ContainsFunc(n.resources, d.Exceeds)
 }
+
+func (n *Node) isAtPodLimit() bool { return n.Pods != 0 && n.podCount >= n.Pods }
 
 // Shortages returns the scheduler's messages for the reasons why a pod does not fit.
 func (n *Node) Shortages(d Demand) (messages []string) {
-	if n.Full || n.Pods != 0 && n.podCount >= n.Pods {
+	if n.Full || n.isAtPodLimit() {
 		messages = append(messages, "Too many pods")
 	}
 	for _, r := range n.resources {
@@ -101,8 +106,9 @@ func (n *Node) IsTooSmall(d Demand) bool {
 // IsOvercommitted reports whether the node's pods request more than it has. Pods that set nodeName
 // can cause that.
 func (n *Node) IsOvercommitted() bool {
-	return n.Full || n.Pods > 0 && n.podCount > n.Pods ||
-		slices.ContainsFunc(n.resources, func(r Resource) bool { return r.Requested > r.Allocatable })
+	tooManyPods := n.Pods > 0 && n.podCount > n.Pods
+	isExceeded := func(r Resource) bool { return r.Requested > r.Allocatable }
+	return n.Full || tooManyPods || slices.ContainsFunc(n.resources, isExceeded)
 }
 
 // HasGrown reports whether the node is large enough for a pod and has more of something that the
@@ -112,8 +118,13 @@ func (n *Node) HasGrown(before *Node, d Demand) bool {
 	if n.IsTooSmall(d) {
 		return false
 	}
-	return before == nil || before.Full && !n.Full || before.Pods > 0 && (n.Pods == 0 || n.Pods > before.Pods) ||
-		slices.ContainsFunc(d, func(r request) bool { return n.allocatable(r.name) > before.allocatable(r.name) })
+	if before == nil {
+		return true
+	}
+	noLongerFull := before.Full && !n.Full
+	takesMorePods := before.Pods > 0 && (n.Pods == 0 || n.Pods > before.Pods) // 0 means no limit
+	hasMore := func(r request) bool { return n.allocatable(r.name) > before.allocatable(r.name) }
+	return noLongerFull || takesMorePods || slices.ContainsFunc(d, hasMore)
 }
 
 func (n *Node) allocatable(name string) int64 {

@@ -42,24 +42,26 @@ func (n *Node) Object() jobsim.Object {
 		TypeMeta:   jobsim.TypeMeta{APIVersion: "v1", Kind: Kind},
 		ObjectMeta: jobsim.ObjectMeta{Name: n.Name, CreationTimestamp: n.created, Labels: maps.Clone(n.labels())},
 	}
-	o.Spec.Unschedulable, o.Spec.Taints = n.Unschedulable, slices.Clone(n.AllTaints())
+	o.Spec.Unschedulable = n.Unschedulable
+	o.Spec.Taints = slices.Clone(n.AllTaints())
 	capacity := pod.ResourceList{}
 	maps.Copy(capacity, n.Allocatable)
 	if n.Pods > 0 {
 		capacity["pods"] = pod.Quantity(strconv.Itoa(n.Pods))
 	}
-	o.Status.Capacity, o.Status.Allocatable = capacity, maps.Clone(capacity)
+	o.Status.Capacity = capacity
+	o.Status.Allocatable = maps.Clone(capacity)
 	o.Status.NodeInfo.KubeletVersion = jobsim.KubernetesVersion
 	if n.Unreachable {
-		o.Status.Conditions = []nodeCondition{{"Ready", jobsim.ConditionUnknown}}
+		o.Status.Conditions = []nodeCondition{{Type: "Ready", Status: jobsim.ConditionUnknown}}
 		return o
 	}
-	o.Status.Conditions = []nodeCondition{{"Ready", jobsim.ConditionTrue}}
+	o.Status.Conditions = []nodeCondition{{Type: "Ready", Status: jobsim.ConditionTrue}}
 	if n.NotReady {
 		o.Status.Conditions[0].Status = jobsim.ConditionFalse
 	}
 	for _, name := range n.Reported.Conditions() {
-		o.Status.Conditions = append(o.Status.Conditions, nodeCondition{name, jobsim.ConditionTrue})
+		o.Status.Conditions = append(o.Status.Conditions, nodeCondition{Type: name, Status: jobsim.ConditionTrue})
 	}
 	return o
 }

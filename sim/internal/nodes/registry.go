@@ -208,7 +208,8 @@ func (g *Registry) RecomputeAdded(n *Node) {
 // learn records the node's extended resources and whether it has labels. It reports whether the
 // other nodes must be recomputed as a result.
 func (g *Registry) learn(n *Node) bool {
-	labelled, extended := g.labelled, len(g.extended)
+	labelled := g.labelled
+	extended := len(g.extended)
 	g.labelled = g.labelled || len(n.Labels) > 0
 	for name := range n.Allocatable {
 		if !slices.Contains(StandardResources, name) {
@@ -221,7 +222,9 @@ func (g *Registry) learn(n *Node) bool {
 // reset derives the node's labels and resources from its Spec, and sets all requested amounts to
 // zero.
 func (g *Registry) reset(n *Node) {
-	n.allLabels, n.labelsCount, n.resources = nil, g.labelled, nil
+	n.allLabels = nil
+	n.labelsCount = g.labelled
+	n.resources = nil
 	has := n.Allocatable
 	if len(g.extended) > 0 {
 		has = maps.Clone(g.extended)
@@ -241,11 +244,12 @@ func (g *Registry) Demand(p *pod.Pod) Demand {
 	}
 	containers := [2]*pod.Container{first(p.Spec.InitContainers), first(p.Spec.Containers)}
 	if g.cached.containers != containers {
-		g.cached.containers, g.cached.demand = containers, Demand{}
+		g.cached.containers = containers
+		g.cached.demand = Demand{}
 		list := p.Spec.Requests()
 		for _, name := range field.Keys(list) {
 			if amount := amountOf(name, list[name]); amount > 0 {
-				g.cached.demand = append(g.cached.demand, request{name, amount})
+				g.cached.demand = append(g.cached.demand, request{name: name, amount: amount})
 			}
 		}
 	}

@@ -77,10 +77,14 @@ func (c *Collector) podChanged(change store.Change[pod.Pod]) {
 	if c.mayExceedThreshold() && r.Outline().IsTerminal() {
 		c.checks.AddAfter(struct{}{}, c.untilCheck())
 	}
-	switch node := c.opts.Nodes.NodeOf(r); {
-	case (change.Type == store.Added || change.Type == store.Modified && change.Old.Spec.NodeName == "") && c.isOrphaned(r.Get()):
+	node := c.opts.Nodes.NodeOf(r)
+	isModified := change.Type == store.Modified
+	mayHaveNewNode := change.Type == store.Added || (isModified && change.Old.Spec.NodeName == "")
+	switch {
+	case mayHaveNewNode && c.isOrphaned(r.Get()):
 		c.quarantineNodeOf(r)
-	case change.Type != store.Modified || r.Get().DeletionTimestamp == nil:
+	case !isModified || r.Get().DeletionTimestamp == nil:
+		// The other cases are about changes to a terminating pod.
 	case node != nil:
 		c.NodeChanged(node)
 	case isUnscheduledTerminating(r) && len(r.Get().Finalizers) > 0:

@@ -135,6 +135,7 @@ func prepareLimitRange(r *policy.LimitRange, errs *problems) {
 	}
 }
 
+// validateLimit adds the errors in one limit of a LimitRange, whose path is p.
 func validateLimit(l policy.Limit, errs *problems, p field.Path) {
 	lists := map[string]pod.ResourceList{
 		"max": l.Max, "min": l.Min, "default": l.Default, "defaultRequest": l.DefaultRequest, "maxLimitRequestRatio": l.MaxLimitRequestRatio,
@@ -142,7 +143,9 @@ func validateLimit(l policy.Limit, errs *problems, p field.Path) {
 	for _, key := range field.Keys(lists) {
 		errs.quantities(p.Child(key), lists[key])
 		for _, name := range field.Keys(lists[key]) {
-			if (l.Type == policy.LimitContainer || l.Type == policy.LimitPod) && !isCompute(name) && !strings.Contains(name, "/") {
+			limitsContainers := l.Type == policy.LimitContainer || l.Type == policy.LimitPod
+			isContainerResource := isCompute(name) || strings.Contains(name, "/")
+			if limitsContainers && !isContainerResource {
 				errs.Invalid(p.Child(key).Key(name), name, "must be a standard resource for containers")
 			}
 			if l.Type == policy.LimitPod && strings.HasPrefix(key, "default") {
@@ -150,6 +153,14 @@ func validateLimit(l policy.Limit, errs *problems, p field.Path) {
 			}
 		}
 	}
+	validateLimitOrder(l, lists, errs, p)
+	validateLimitRatios(l, errs, p)
+	validateLimitOvercommit(l, errs, p)
+}
+
+// validateLimitOrder checks that min <= defaultRequest <= default <= max for each resource. lists
+// holds the limit's resource lists by field name.
+func validateLimitOrder(l policy.Limit, lists map[string]pod.ResourceList, errs *problems, p field.Path) {
 	for _, order := range []struct {
 		low, high   pod.ResourceList
 		key, format string
@@ -167,17 +178,28 @@ func validateLimit(l policy.Limit, errs *problems, p field.Path) {
 			}
 		}
 	}
+}
+
+// validateLimitRatios checks that each maxLimitRequestRatio is between 1 and max/min.
+func validateLimitRatios(l policy.Limit, errs *problems, p field.Path) {
 	for _, name := range field.Keys(l.MaxLimitRequestRatio) {
-		at, ratio := p.Child("maxLimitRequestRatio").Key(name), l.MaxLimitRequestRatio[name]
+		at := p.Child("maxLimitRequestRatio").Key(name)
+		ratio := l.MaxLimitRequestRatio[name]
 		if ratio.Cmp("1") < 0 {
 			errs.Invalid(at, ratio, fmt.Sprintf("ratio %s is less than 1", ratio))
 		}
-		if most := float64(l.Max[name].MilliValue()) / float64(l.Min[name].MilliValue()); l.Max[name] != "" && float64(ratio.MilliValue())/1000 > most {
+		most := float64(l.Max[name].MilliValue()) / float64(l.Min[name].MilliValue())
+		if l.Max[name] != "" && float64(ratio.MilliValue())/1000 > most {
 			errs.Invalid(at, ratio, fmt.Sprintf("ratio %s is greater than max/min = %f", ratio, most))
 		}
 	}
+}
+
+// validateLimitOvercommit checks that default equals defaultRequest for each resource that cannot be overcommitted.
+func validateLimitOvercommit(l policy.Limit, errs *problems, p field.Path) {
 	for _, name := range field.Keys(l.Default) {
-		if request, ok := l.DefaultRequest[name]; ok && (isExtended(name) || strings.HasPrefix(name, "hugepages-")) && request.Cmp(l.Default[name]) != 0 {
+		mustBeEqual := isExtended(name) || strings.HasPrefix(name, "hugepages-")
+		if request, ok := l.DefaultRequest[name]; ok && mustBeEqual && request.Cmp(l.Default[name]) != 0 {
 			detail := fmt.Sprintf("default value %s must equal to defaultRequest value %s in %s", l.Default[name], request, name)
 			errs.Invalid(p.Child("defaultRequest").Key(name), request, detail)
 		}

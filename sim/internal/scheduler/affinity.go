@@ -23,6 +23,9 @@ func antiAffinityTerms(p *pod.Pod) []pod.PodAffinityTerm {
 // A domain is the set of nodes that have the same value for a topology key.
 type domain struct{ key, value string }
 
+// These are the values of the parameter anti.
+const forAffinity, forAntiAffinity = false, true
+
 // domainOf returns the node's topology domain for a key, and whether the node has one. A node
 // without the label may be assumed to have it (see Node.AssumesLabels). Such nodes share one domain
 // for affinity, and each has its own for anti-affinity, which is the most permissive choice.
@@ -88,17 +91,17 @@ func (b *neighbors) count(other *pod.Pod, n *nodes.Node, delta int) {
 	}
 	if podrules.Attracts(b.pod, other) {
 		for _, t := range podrules.AffinityTerms(b.pod) {
-			b.wanted.add(n, t.TopologyKey, false, delta)
+			b.wanted.add(n, t.TopologyKey, forAffinity, delta)
 		}
 	}
 	for _, t := range antiAffinityTerms(b.pod) {
 		if podrules.Selects(&t, b.pod, other) {
-			b.unwanted.add(n, t.TopologyKey, true, delta)
+			b.unwanted.add(n, t.TopologyKey, forAntiAffinity, delta)
 		}
 	}
 	for _, t := range antiAffinityTerms(other) {
 		if podrules.Selects(&t, other, b.pod) {
-			b.hostile.add(n, t.TopologyKey, true, delta)
+			b.hostile.add(n, t.TopologyKey, forAntiAffinity, delta)
 			if !slices.Contains(b.hostileKeys, t.TopologyKey) {
 				b.hostileKeys = append(b.hostileKeys, t.TopologyKey)
 			}
@@ -110,29 +113,38 @@ func (b *neighbors) count(other *pod.Pod, n *nodes.Node, delta int) {
 // InterPodAffinity.Filter).
 func (b *neighbors) filter(n *nodes.Node) unschedulable.Reasons {
 	for _, t := range podrules.AffinityTerms(b.pod) {
-		// The first pod of a group with affinity to itself may go to any domain.
-		d, ok := domainOf(n, t.TopologyKey, false)
-		if !ok || !b.assumed && b.wanted[d] == 0 && (len(b.wanted) > 0 || !podrules.Attracts(b.pod, b.pod)) {
+		d, ok := domainOf(n, t.TopologyKey, forAffinity)
+		if !ok || !b.satisfiesAffinity(d) {
 			return unschedulable.Affinity
 		}
 	}
 	for _, t := range antiAffinityTerms(b.pod) {
-		if d, ok := domainOf(n, t.TopologyKey, true); ok && b.unwanted[d] > 0 {
+		if d, ok := domainOf(n, t.TopologyKey, forAntiAffinity); ok && b.unwanted[d] > 0 {
 			return unschedulable.AntiAffinity
 		}
 	}
 	for _, key := range b.hostileKeys {
-		if d, ok := domainOf(n, key, true); ok && b.hostile[d] > 0 {
+		if d, ok := domainOf(n, key, forAntiAffinity); ok && b.hostile[d] > 0 {
 			return unschedulable.ExistingAntiAffinity
 		}
 	}
 	return 0
 }
 
+// satisfiesAffinity reports whether the pod's affinity lets it go to the domain.
+func (b *neighbors) satisfiesAffinity(d domain) bool {
+	if b.assumed || b.wanted[d] != 0 {
+		return true
+	}
+	// The first pod of a group with affinity to itself may go to any domain.
+	return len(b.wanted) == 0 && podrules.Attracts(b.pod, b.pod)
+}
+
 // noteAffinity records the label keys that a new pod's required affinity and anti-affinity terms
 // select by. The first pod with such terms turns on the affinity checks for all pods.
 func (s *Scheduler) noteAffinity(p *pod.Pod) {
-	hadAffinity, knownKeys := s.hasAffinity, len(s.selectorKeys)
+	hadAffinity := s.hasAffinity
+	knownKeys := len(s.selectorKeys)
 	for _, t := range slices.Concat(podrules.AffinityTerms(p), antiAffinityTerms(p)) {
 		s.hasAffinity = true
 		s.opts.Nodes.EnablePriorities() // affinity needs the same list of each node's pods
@@ -174,18 +186,22 @@ func (s *Scheduler) affinitySignature(p *pod.Pod) string {
 // neighborChanged retries the pods that may be helped by a pod's arrival on a node or by its new
 // labels (upstream: the EventsToRegister of InterPodAffinity). capacityFreed covers departures.
 func (s *Scheduler) neighborChanged(c store.Change[pod.Pod]) {
-	r, p := c.Row, c.Row.Get()
+	r := c.Row
+	p := c.Row.Get()
 	relabeled := c.Type == store.Modified && !maps.Equal(c.Old.Labels, p.Labels)
 	if relabeled {
 		s.reindex(r)
 	}
-	switch {
-	case s.opts.Nodes.NodeOf(r) == nil:
+	if s.opts.Nodes.NodeOf(r) == nil {
 		if relabeled && s.waiting.Remove(r) {
 			s.enqueue(r)
 		}
-	case relabeled && s.waiting.Has(unschedulable.InterPod),
-		(c.Type == store.Added || c.Old.Spec.NodeName == "") && s.waiting.Has(unschedulable.Affinity):
+		return
+	}
+	arrived := c.Type == store.Added || c.Old.Spec.NodeName == ""
+	labelsMayHelp := relabeled && s.waiting.Has(unschedulable.InterPod)
+	arrivalMayHelp := arrived && s.waiting.Has(unschedulable.Affinity)
+	if labelsMayHelp || arrivalMayHelp {
 		s.capacityFreed(nil)
 	}
 }

@@ -36,8 +36,9 @@ func (s *Scheduler) watchClaims() {
 	}
 	s.watchesClaims = true
 	s.opts.Missing.OnCreate(func(created missing.Ref) {
-		s.enqueue(s.waiting.Again(func(r *store.Pod, reasons unschedulable.Reasons) bool {
+		waitsForClaim := func(r *store.Pod, reasons unschedulable.Reasons) bool {
 			return reasons&unschedulable.NoClaim != 0 && findClaim(r.Get(), created.Covers) != ""
-		})...)
+		}
+		s.enqueue(s.waiting.Again(waitsForClaim)...)
 	})
 }

@@ -18,7 +18,8 @@ func (s *Scheduler) HasAffinity() bool { return s.hasAffinity }
 // without were gone, or 0 if it would accept the pod. The pods in without must be distinct, and each
 // must be on some node. Filter ignores nominations, which only this scheduler knows.
 func (s *Scheduler) Filter(n *nodes.Node, r *store.Pod, demand nodes.Demand, without []*store.Pod) unschedulable.Reasons {
-	registry, trial := s.opts.Nodes, n
+	registry := s.opts.Nodes
+	trial := n
 	if len(without) > 0 {
 		trial = n.Hypothetical()
 	}

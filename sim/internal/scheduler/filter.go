@@ -133,23 +133,32 @@ func (s *Scheduler) selectNode(r *store.Pod, p podInfo) *nodes.Node {
 	if n := s.nominatedNode(r); n != nil && s.check(n, s.withNominated(n, p), s.withNeighbors(p)) == 0 {
 		return n
 	}
-	if cached := s.shapes.byKey; cached != nil && cached[s.describe(r, p).shape] != nil {
+	isCached := s.shapes.byKey != nil && s.shapes.byKey[s.describe(r, p).shape] != nil
+	if isCached {
 		if i := s.bestFit(r, p); i >= 0 {
 			return s.opts.Nodes.All()[i]
 		}
 		return nil
 	}
-	p = s.withNeighbors(p)
+	return s.searchNodes(s.withNeighbors(p))
+}
+
+// searchNodes returns the best node that accepts the pod, or nil if there is none. It uses no cached verdicts.
+func (s *Scheduler) searchNodes(p podInfo) *nodes.Node {
 	var best *nodes.Node
 	bestTaints := 0
 	s.opts.Nodes.Search(func(n *nodes.Node) bool {
 		if best != nil && bestTaints == 0 && best.IsEmptierThan(n) {
 			return false
 		}
-		if s.check(n, s.withNominated(n, p), p) == 0 {
-			if taints := n.SoftTaints(p.Pod); best == nil || taints < bestTaints || taints == bestTaints && n.IsEmptierThan(best) {
-				best, bestTaints = n, taints
-			}
+		if s.check(n, s.withNominated(n, p), p) != 0 {
+			return true
+		}
+		taints := n.SoftTaints(p.Pod)
+		winsTie := best != nil && taints == bestTaints && n.IsEmptierThan(best)
+		if best == nil || taints < bestTaints || winsTie {
+			best = n
+			bestTaints = taints
 		}
 		return true
 	})

@@ -42,11 +42,11 @@ func (m podsByLabel) rarest(selector *jobsim.LabelSelector) (best label) {
 		}
 	}
 	for _, key := range field.Keys(selector.MatchLabels) {
-		consider(label{key, selector.MatchLabels[key]})
+		consider(label{key: key, value: selector.MatchLabels[key]})
 	}
 	for _, e := range selector.MatchExpressions {
 		if e.Operator == jobsim.SelectorIn && len(e.Values) == 1 {
-			consider(label{e.Key, e.Values[0]})
+			consider(label{key: e.Key, value: e.Values[0]})
 		}
 	}
 	return best
@@ -67,7 +67,7 @@ func labelsOf(p *pod.Pod, keys []string) []label {
 	labels := []label{{}}
 	for _, key := range keys {
 		if value, ok := p.Labels[key]; ok {
-			labels = append(labels, label{key, value})
+			labels = append(labels, label{key: key, value: value})
 		}
 	}
 	return labels

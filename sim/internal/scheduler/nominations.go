@@ -34,12 +34,13 @@ func (s *Scheduler) nominate(r *store.Pod, n *nodes.Node, priority int32) {
 	before := s.nominatedNode(r)
 	s.touch(before)
 	s.touch(n)
-	if before != nil && before != n && r.Get().Spec.NodeName == "" {
+	leavesNode := before != nil && before != n
+	if leavesNode && r.Get().Spec.NodeName == "" {
 		s.capacityFreed(before)
 	}
 	s.nominations = slices.DeleteFunc(s.nominations, func(m nomination) bool { return m.pod == r })
 	if n != nil {
-		s.nominations = append(s.nominations, nomination{r, n, priority})
+		s.nominations = append(s.nominations, nomination{pod: r, node: n, priority: priority})
 	}
 }
 

@@ -29,26 +29,40 @@ func (s *Scheduler) outlookOf(r *store.Pod, p podInfo) outlook {
 	if !s.hasAffinity || fit == doesNotFit {
 		return outlook{tally: &h.tally, best: best, fit: fit, hopeless: fit == doesNotFit}
 	}
-	signature, isNominated := s.signature(r, p), s.nominatedNode(r) != nil
+	signature := s.signature(r, p)
+	isNominated := s.nominatedNode(r) != nil
 	if o, ok := s.shapes.outlooks[signature]; ok && !isNominated {
 		return o
 	}
-	o := outlook{tally: &tally{
-		nodes: h.nodes, reasons: maps.Clone(h.reasons), rejections: maps.Clone(h.rejections), noPreemption: maps.Clone(h.noPreemption),
-	}}
-	p = s.withNeighbors(p)
-	bestRank := [5]int64{doesNotFit}
-	h.search(1, func(i int) bool { return h.verdicts[i].rank[0] != doesNotFit }, func(i int) {
-		v := s.evaluate(s.opts.Nodes.All()[i], p)
-		o.replace(h.verdicts[i], v)
-		if order := slices.Compare(v.rank[:], bestRank[:]); order < 0 || order == 0 && i < o.best {
-			o.best, bestRank = i, v.rank
-		}
-	})
-	o.fit = bestRank[0]
+	o := s.applyAffinity(h, s.withNeighbors(p))
 	if !isNominated && o.fit != fitsAfterPreemption { // see shapeOf for why those outlooks do not last
 		field.Put(&s.shapes.outlooks, signature, o)
 	}
+	return o
+}
+
+// applyAffinity returns the outlook of a pod of the given shape. It evaluates the nodes again on
+// which the shape fits, with or without preemption. p must have its neighbors.
+func (s *Scheduler) applyAffinity(h *shape, p podInfo) outlook {
+	o := outlook{tally: &tally{
+		nodes:        h.nodes,
+		reasons:      maps.Clone(h.reasons),
+		rejections:   maps.Clone(h.rejections),
+		noPreemption: maps.Clone(h.noPreemption),
+	}}
+	bestRank := [5]int64{doesNotFit}
+	mayFit := func(i int) bool { return h.verdicts[i].fit() != doesNotFit }
+	h.search(treeRoot, mayFit, func(i int) {
+		v := s.evaluate(s.opts.Nodes.All()[i], p)
+		o.replace(h.verdicts[i], v)
+		order := slices.Compare(v.rank[:], bestRank[:])
+		winsTie := order == 0 && i < o.best
+		if order < 0 || winsTie {
+			o.best = i
+			bestRank = v.rank
+		}
+	})
+	o.fit = bestRank[0]
 	return o
 }
 
@@ -62,13 +76,20 @@ func (s *Scheduler) bestFit(r *store.Pod, p podInfo) int {
 	case !s.hasAffinity:
 		return i
 	}
-	if o, ok := s.shapes.outlooks[s.signature(r, p)]; ok && o.fit != fits && s.nominatedNode(r) == nil {
+	o, isCached := s.shapes.outlooks[s.signature(r, p)]
+	knownNotToFit := isCached && o.fit != fits
+	if knownNotToFit && s.nominatedNode(r) == nil {
 		return -1
 	}
 	p = s.withNeighbors(p)
 	best := -1
-	isBetter := func(i int) bool { return h.verdicts[i].rank[0] == fits && (best < 0 || h.better(i, best) == i) }
-	h.search(1, isBetter, func(i int) {
+	isBetter := func(i int) bool {
+		if h.verdicts[i].fit() != fits {
+			return false
+		}
+		return best < 0 || h.better(i, best) == i
+	}
+	h.search(treeRoot, isBetter, func(i int) {
 		if n := s.opts.Nodes.All()[i]; s.check(n, s.withNominated(n, p), p) == 0 {
 			best = i
 		}

@@ -80,15 +80,18 @@ func (s *Scheduler) selectVictims(n *nodes.Node, p podInfo) (victims []*store.Po
 		return nil, messages
 	}
 	slices.SortStableFunc(lower, func(a, b *store.Pod) int {
-		return cmp.Or(cmp.Compare(s.podInfo(b).priority, s.podInfo(a).priority), s.startTime(a).Compare(s.startTime(b)))
+		highestPriorityFirst := cmp.Compare(s.podInfo(b).priority, s.podInfo(a).priority)
+		oldestFirst := s.startTime(a).Compare(s.startTime(b))
+		return cmp.Or(highestPriorityFirst, oldestFirst)
 	})
 	for _, r := range lower { // spare as many pods as possible
-		if count(1, r); s.check(n, trial, p) != 0 {
+		count(1, r)
+		if s.check(n, trial, p) != 0 {
 			count(-1, r)
 			victims = append(victims, r)
 		}
 	}
-	count(1, victims...)
+	count(1, victims...) // restore the counts
 	return victims, nil
 }
 
@@ -126,7 +129,9 @@ func (s *Scheduler) rank(victims []*store.Pod) [5]int64 {
 	for _, r := range victims {
 		sum += int64(s.podInfo(r).priority) + 1<<31 // the offset keeps a negative priority from lowering the sum
 	}
-	return [5]int64{fitsAfterPreemption, int64(s.podInfo(victims[0]).priority), sum, int64(len(victims)), -s.startTime(victims[0]).Unix()}
+	highestPriority := int64(s.podInfo(victims[0]).priority)
+	latestStartFirst := -s.startTime(victims[0]).Unix()
+	return [5]int64{fitsAfterPreemption, highestPriority, sum, int64(len(victims)), latestStartFirst}
 }
 
 // preemptOn nominates the pod for node n and deletes the victims (upstream:
@@ -142,7 +147,8 @@ func (s *Scheduler) preemptOn(n *nodes.Node, victims []*store.Pod, r *store.Pod,
 	var errs apiserver.Errors
 	for _, victim := range victims {
 		if victim.Get().DeletionTimestamp == nil {
-			errs.Add(apiserver.IgnoreNotFound(s.deleteVictim(victim, fmt.Sprintf("Preempted by pod %s on node %s", p.UID, n.Name))))
+			err := s.deleteVictim(victim, fmt.Sprintf("Preempted by pod %s on node %s", p.UID, n.Name))
+			errs.Add(apiserver.IgnoreNotFound(err))
 		}
 	}
 	return errs.Err()

@@ -88,7 +88,8 @@ func (s *Scheduler) retryIfWaitingAfter(r *store.Pod, d time.Duration) {
 func (s *Scheduler) capacityFreed(n *nodes.Node) {
 	switch {
 	case !s.opts.Nodes.PodsDiffer() && !s.wakePending:
-		s.enqueue(s.waiting.Room(func(r *store.Pod) bool { return n != nil && filter(n, s.podInfo(r)) == 0 })...)
+		fitsNode := func(r *store.Pod) bool { return n != nil && filter(n, s.podInfo(r)) == 0 }
+		s.enqueue(s.waiting.Room(fitsNode)...)
 	case s.opts.PodLatency != nil, s.wakePending && !s.retrying: // each pod needs its own delay, or its place among the woken pods
 		s.requeue(unschedulable.Full)
 	case !s.retryPending:
@@ -105,7 +106,8 @@ func (t *retryTask) Fire(uint32) { (*Scheduler)(t).retryWaiting() }
 // retryWaiting retries the pods that wait for capacity. It reports a failure only if the message
 // has changed.
 func (s *Scheduler) retryWaiting() {
-	s.retryPending, s.retrying = false, true
+	s.retryPending = false
+	s.retrying = true
 	defer func() { s.retrying = false }()
 	if !s.mayPool() {
 		s.unpool()
@@ -116,7 +118,7 @@ func (s *Scheduler) retryWaiting() {
 	}
 	s.waiting.Retry(worthwhile, func(r *store.Pod, before unschedulable.Refusal) (again unschedulable.Refusal, refused bool) {
 		p := s.podInfo(r)
-		if p.DeletionTimestamp != nil || s.selectNode(r, p) != nil && s.missingClaim(p.Pod) == "" {
+		if p.DeletionTimestamp != nil || s.canPlace(r, p) {
 			s.schedule(r)
 			return again, false
 		}
@@ -128,23 +130,18 @@ func (s *Scheduler) retryWaiting() {
 	})
 }
 
+// canPlace reports whether some node accepts the pod, and all of the pod's claims exist.
+func (s *Scheduler) canPlace(r *store.Pod, p podInfo) bool {
+	return s.selectNode(r, p) != nil && s.missingClaim(p.Pod) == ""
+}
+
 // NodeChanged retries the pods that were rejected for a reason that no longer applies to the node.
 // For a new node, before is nil (upstream: isSchedulableAfterNodeChange of the plugins). Pods that
 // failed because there were no nodes are retried after any change (upstream: isPodWorthRequeuing).
 func (s *Scheduler) NodeChanged(before, after *nodes.Node) {
 	s.ForgetShapes()
 	mayHelp := func(r *store.Pod, reasons unschedulable.Reasons) bool {
-		p := s.podInfo(r)
-		resolved := func(reason unschedulable.Reasons, applies func(*nodes.Node) bool) bool {
-			return reasons&reason != 0 && !applies(after) && (before == nil || applies(before))
-		}
-		return reasons == 0 ||
-			resolved(unschedulable.Cordoned, func(n *nodes.Node) bool { return n.Unschedulable }) ||
-			resolved(unschedulable.Tainted, func(n *nodes.Node) bool { return n.Repels(p.Pod) }) ||
-			resolved(unschedulable.Unselected, func(n *nodes.Node) bool { return !n.Matches(p.Pod) }) ||
-			reasons&unschedulable.NoClaim != 0 && before == nil ||
-			reasons&unschedulable.InterPod != 0 && (before == nil || !maps.Equal(before.Labels, after.Labels)) ||
-			reasons&unschedulable.Full != 0 && after.HasGrown(before, p.demand)
+		return changeMayHelp(before, after, s.podInfo(r), reasons)
 	}
 	switch {
 	case s.opts.PodLatency != nil:
@@ -154,6 +151,28 @@ func (s *Scheduler) NodeChanged(before, after *nodes.Node) {
 		s.opts.Loop.AfterFunc(0, s.requeueWoken)
 	}
 	s.waiting.Outdate()
+}
+
+// changeMayHelp reports whether the change of a node may remove one of the reasons for which a pod
+// was rejected. For a new node, before is nil.
+func changeMayHelp(before, after *nodes.Node, p podInfo, reasons unschedulable.Reasons) bool {
+	isNew := before == nil
+	has := func(reason unschedulable.Reasons) bool { return reasons&reason != 0 }
+	ceased := func(applies func(*nodes.Node) bool) bool { return !applies(after) && (isNew || applies(before)) }
+	isCordoned := func(n *nodes.Node) bool { return n.Unschedulable }
+	isTainted := func(n *nodes.Node) bool { return n.Repels(p.Pod) }
+	isUnselected := func(n *nodes.Node) bool { return !n.Matches(p.Pod) }
+	switch {
+	case reasons == 0, // there were no nodes
+		has(unschedulable.Cordoned) && ceased(isCordoned),
+		has(unschedulable.Tainted) && ceased(isTainted),
+		has(unschedulable.Unselected) && ceased(isUnselected),
+		has(unschedulable.NoClaim) && isNew,
+		has(unschedulable.InterPod) && (isNew || !maps.Equal(before.Labels, after.Labels)),
+		has(unschedulable.Full) && after.HasGrown(before, p.demand):
+		return true
+	}
+	return false
 }
 
 // requeueWoken retries the unschedulable pods that a node change may help. It runs as a separate

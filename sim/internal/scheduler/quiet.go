@@ -38,10 +38,15 @@ func (s *Scheduler) mayDiffer(r *store.Pod, before unschedulable.Refusal) bool {
 // Options.QuietQueue. For any other pod, it returns "".
 func (s *Scheduler) CurrentMessage(r *store.Pod) string {
 	state, p := s.states.Get(r), r.Get()
-	if !s.opts.QuietQueue || state == nil || !state.refused || p.Spec.NodeName != "" || len(s.opts.Nodes.All()) == 0 || s.missingClaim(p) != "" {
+	isWaiting := state != nil && state.refused && p.Spec.NodeName == ""
+	if !s.opts.QuietQueue || !isWaiting {
 		return ""
 	}
-	if o := s.outlookOf(r, s.podInfo(r)); o.reasons[0] == 0 {
+	if len(s.opts.Nodes.All()) == 0 || s.missingClaim(p) != "" { // these messages do not go out of date
+		return ""
+	}
+	o := s.outlookOf(r, s.podInfo(r))
+	if acceptingNodes := o.reasons[0]; acceptingNodes == 0 {
 		return o.unavailable(o.rejections)
 	}
 	return ""

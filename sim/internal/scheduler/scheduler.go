@@ -89,20 +89,26 @@ func New(opts Options) *Scheduler {
 	return s
 }
 
+// podChanged updates the scheduler's state and the nodes' counts after a change of a pod. It queues
+// the pod if it needs a node, and retries the waiting pods if it leaves one.
 func (s *Scheduler) podChanged(c store.Change[pod.Pod]) {
-	r, p, registry := c.Row, c.Row.Get(), s.opts.Nodes
+	r := c.Row
+	p := c.Row.Get()
+	registry := s.opts.Nodes
 	s.shapes.neighbors = nil // it points to a pod, which may have been replaced
 	if c.Type == store.Added {
 		s.pinClass(r)
 	}
-	if s.nominatedNode(r) != nil && (c.Type == store.Deleted || p.Spec.NodeName != "") {
+	needsNoNode := c.Type == store.Deleted || p.Spec.NodeName != ""
+	if s.nominatedNode(r) != nil && needsNoNode {
 		s.nominate(r, nil, 0)
 	}
 	if p.Spec.Affinity != nil && c.Type == store.Added {
 		s.noteAffinity(p)
 	}
 	done := c.Type == store.Deleted || p.IsTerminal()
-	if state := s.states.Get(r); done {
+	state := s.states.Get(r)
+	if done {
 		s.states.Set(r, nil)
 		s.touch(registry.NodeOf(r))
 	} else if state != nil && c.Type == store.Modified && !slices.Equal(c.Old.Spec.Tolerations, p.Spec.Tolerations) {
@@ -159,7 +165,9 @@ func (s *Scheduler) schedule(r *store.Pod) {
 		refusal := s.diagnose(r, p)
 		queued, state := s.quieten(r, refusal), s.states.Of(r)
 		s.waiting.Add(r, queued)
-		if queued.Words != "" || !state.refused || p.Status.Condition(pod.Scheduled) == nil {
+		isQuiet := queued.Words == ""
+		wasReported := state.refused && p.Status.Condition(pod.Scheduled) != nil
+		if !isQuiet || !wasReported {
 			state.refused = true
 			s.reportFailure(r, reasonUnschedulable, refusal.Words)
 		}

@@ -54,6 +54,12 @@ type verdict struct {
 
 const fits, fitsAfterPreemption, doesNotFit = 0, 1, 2
 
+// fit returns fits, fitsAfterPreemption or doesNotFit.
+func (v *verdict) fit() int64 { return v.rank[0] }
+
+// treeRoot is the index in shape.winners of the best of all nodes.
+const treeRoot = 1
+
 // ForgetShapes empties the cache. It must be called when a node or a priority class has changed.
 func (s *Scheduler) ForgetShapes() { s.shapes = shapeCache{} }
 
@@ -63,18 +69,22 @@ func (s *Scheduler) touch(n *nodes.Node) {
 	if n != nil {
 		s.forgetAffinity()
 	}
-	switch i, ok := c.index[n]; {
-	case !ok:
-	case len(c.changes) > maxChanges*(len(c.index)+extraNodes):
-		s.ForgetShapes()
-	default:
-		c.changes = append(c.changes, i)
+	i, isCached := c.index[n]
+	if !isCached {
+		return
 	}
+	if len(c.changes) > maxChanges*(len(c.index)+extraNodes) {
+		s.ForgetShapes()
+		return
+	}
+	c.changes = append(c.changes, i)
 }
 
 // shapeOf returns the pod's shape with current verdicts. The cluster must have a node.
 func (s *Scheduler) shapeOf(r *store.Pod, p podInfo) *shape {
-	c, all, key := &s.shapes, s.opts.Nodes.All(), s.describe(r, p).shape
+	c := &s.shapes
+	all := s.opts.Nodes.All()
+	key := s.describe(r, p).shape
 	h := c.byKey[key]
 	if h == nil || len(h.verdicts) != len(all) {
 		h = s.addShape(key)
@@ -88,12 +98,14 @@ func (s *Scheduler) shapeOf(r *store.Pod, p podInfo) *shape {
 		return h
 	}
 	slices.Sort(stale)
-	h.stale, h.seen = stale[:0], len(c.changes)
+	h.stale = stale[:0] // reuses the array: the loop writes only elements that it has read
+	h.seen = len(c.changes)
 	for _, i := range slices.Compact(stale) {
 		v := s.evaluate(all[i], p)
 		h.set(i, v)
 		// A pod does not compete with its own nomination, and a victim that has not started ranks by the current time.
-		if all[i] == nominated || v.rank[0] == fitsAfterPreemption && slices.ContainsFunc(all[i].Placed(), hasNotStarted) {
+		dependsOnTime := v.fit() == fitsAfterPreemption && slices.ContainsFunc(all[i].Placed(), hasNotStarted)
+		if all[i] == nominated || dependsOnTime {
 			h.stale = append(h.stale, i)
 		}
 	}
@@ -104,19 +116,29 @@ func hasNotStarted(r *store.Pod) bool { return r.Get().Status.StartTime == nil }
 
 // addShape adds a shape whose verdicts are all stale.
 func (s *Scheduler) addShape(key string) *shape {
-	c, all := &s.shapes, s.opts.Nodes.All()
-	if len(c.index) != len(all) || len(c.byKey)*(len(all)+extraNodes) >= maxVerdicts {
+	c := &s.shapes
+	all := s.opts.Nodes.All()
+	isFull := len(c.byKey)*(len(all)+extraNodes) >= maxVerdicts
+	if len(c.index) != len(all) || isFull {
 		*c = shapeCache{byKey: map[string]*shape{}, index: make(map[*nodes.Node]int, len(all))}
 		for i, n := range all {
 			c.index[n] = i
 		}
 	}
 	h := &shape{
-		seen: len(c.changes), verdicts: make([]verdict, len(all)), winners: make([]int, 2*len(all)),
-		tally: tally{nodes: len(all), reasons: map[unschedulable.Reasons]int{0: len(all)}, rejections: map[string]int{}, noPreemption: map[string]int{}},
+		seen:     len(c.changes),
+		verdicts: make([]verdict, len(all)),
+		winners:  make([]int, 2*len(all)),
+		tally: tally{
+			nodes:        len(all),
+			reasons:      map[unschedulable.Reasons]int{0: len(all)}, // the zero verdict has no reason
+			rejections:   map[string]int{},
+			noPreemption: map[string]int{},
+		},
 	}
 	for i := range all {
-		h.stale, h.winners[len(all)+i] = append(h.stale, i), i
+		h.stale = append(h.stale, i)
+		h.winners[len(all)+i] = i // the leaves are the second half of the tree
 	}
 	for k := len(all) - 1; k > 0; k-- { // all ranks are equal so far
 		h.winners[k] = min(h.winners[2*k], h.winners[2*k+1])
@@ -133,7 +155,7 @@ func (s *Scheduler) evaluate(n *nodes.Node, p podInfo) verdict {
 		return verdict{rank: [5]int64{fits, int64(n.SoftTaints(p.Pod)), int64(n.PodCount())}}
 	}
 	victims, noPreemption := s.selectVictims(n, p)
-	return verdict{reason, rejection(reason, seen, p), noPreemption, s.rank(victims)}
+	return verdict{reason: reason, rejections: rejection(reason, seen, p), noPreemption: noPreemption, rank: s.rank(victims)}
 }
 
 // set replaces the verdict of the i-th node.
@@ -141,7 +163,12 @@ func (h *shape) set(i int, v verdict) {
 	old := h.verdicts[i]
 	h.verdicts[i] = v
 	h.replace(old, v)
-	for k := (len(h.verdicts) + i) / 2; k > 0 && old.rank != v.rank; k /= 2 {
+	if old.rank == v.rank {
+		return
+	}
+	// Update the winners on the path from the node's leaf to the root.
+	leaf := len(h.verdicts) + i
+	for k := leaf / 2; k >= treeRoot; k /= 2 {
 		h.winners[k] = h.better(h.winners[2*k], h.winners[2*k+1])
 	}
 }
@@ -158,17 +185,20 @@ func (h *shape) better(i, j int) int {
 // search calls visit for the nodes in subtree k that are wanted, starting with the best. If a node is
 // not wanted, no node that ranks after it may be wanted.
 func (h *shape) search(k int, wanted func(i int) bool, visit func(i int)) {
-	switch winner := h.winners[k]; {
-	case !wanted(winner):
-	case k >= len(h.verdicts):
-		visit(winner)
-	case h.winners[2*k] == winner:
-		h.search(2*k, wanted, visit)
-		h.search(2*k+1, wanted, visit)
-	default:
-		h.search(2*k+1, wanted, visit)
-		h.search(2*k, wanted, visit)
+	winner := h.winners[k]
+	if !wanted(winner) {
+		return
 	}
+	if isLeaf := k >= len(h.verdicts); isLeaf {
+		visit(winner)
+		return
+	}
+	first, second := 2*k, 2*k+1 // the subtrees; the winner's comes first
+	if h.winners[first] != winner {
+		first, second = second, first
+	}
+	h.search(first, wanted, visit)
+	h.search(second, wanted, visit)
 }
 
 // replace counts the verdict v instead of old.
@@ -186,14 +216,18 @@ func recount[K comparable](counts map[K]int, removed, added []K) {
 		counts[key]++
 	}
 	for _, key := range removed {
-		if counts[key]--; counts[key] == 0 {
+		counts[key]--
+		if counts[key] == 0 {
 			delete(counts, key)
 		}
 	}
 }
 
 // best returns the position of the node with the lowest rank, and whether the pod fits there.
-func (h *shape) best() (i int, fit int64) { return h.winners[1], h.verdicts[h.winners[1]].rank[0] }
+func (h *shape) best() (i int, fit int64) {
+	i = h.winners[treeRoot]
+	return i, h.verdicts[i].fit()
+}
 
 // allReasons combines the reasons of all nodes.
 func (t *tally) allReasons() (all unschedulable.Reasons) {

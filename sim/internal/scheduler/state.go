@@ -23,7 +23,8 @@ type podState struct {
 func (s *Scheduler) pinClass(r *store.Pod) {
 	if class, _ := s.opts.Classes.Of(r.Get()); class.Name != "" {
 		state := s.states.Of(r)
-		state.class, state.signature = class, ""
+		state.class = class
+		state.signature = ""
 		s.poolingEnded = true
 	}
 }
