@@ -18,20 +18,24 @@ func (s store) Bind(at table.Key, b *corev1.Binding) error {
 		if err != nil {
 			return err
 		}
-		if b.UID != "" && b.UID != o.GetUID() || b.ResourceVersion != "" && b.ResourceVersion != o.GetResourceVersion() {
+		otherUID := b.UID != "" && b.UID != o.GetUID()
+		otherVersion := b.ResourceVersion != "" && b.ResourceVersion != o.GetResourceVersion()
+		if otherUID || otherVersion {
 			return k.status(at.Name, "Conflict", "Precondition failed: the UID or resourceVersion of the binding differs from the pod's", nil)
 		}
-		podKey := key{pod.Kind, at.Namespace, at.Name}
+		podKey := key{kind: pod.Kind, namespace: at.Namespace, name: at.Name}
 		base := s.t.cluster.bases[podKey]
 		if old, ok := base.(*corev1.Pod); ok {
 			cleared := old.DeepCopy()
-			cleared.Status.NominatedNodeName, base = "", cleared
+			cleared.Status.NominatedNodeName = ""
+			base = cleared
 		}
 		err = s.t.cluster.updateWithBase(podKey, base, func() error { return c.Bind(at.Namespace, at.Name, b.Target.Name) })
 		if err == nil && len(b.Labels)+len(b.Annotations) > 0 {
 			err = c.Update(pod.Kind, at.Namespace, at.Name, func(o jobsim.Object) {
 				m := o.GetObjectMeta()
-				m.Labels, m.Annotations = applyChanges(m.Labels, nil, b.Labels), applyChanges(m.Annotations, nil, b.Annotations)
+				m.Labels = applyChanges(m.Labels, nil, b.Labels)
+				m.Annotations = applyChanges(m.Annotations, nil, b.Annotations)
 			})
 		}
 		return k.apiError(at.Name, err)

@@ -203,14 +203,15 @@ func (k *Cluster) changed(e sim.WatchEvent) {
 	if e.Type == sim.Added {
 		k.bases[at] = k.baseOf(m)
 	}
-	base, deleted := k.bases[at], e.Type == sim.Deleted
+	base := k.bases[at]
+	deleted := e.Type == sim.Deleted
 	if deleted {
 		delete(k.bases, at)
 	}
 	k.simRevision, _ = table.ParseRevision(clientVersion(m.ResourceVersion))
 	k.table(kind.gvr).Put(tableKey(m), func() object { return kind.toClient(e.Object, base) }, deleted)
 	idle := len(k.collector.todo) == 0 && !k.collector.busy
-	k.collector.observeSimulated(address{kind.gvr, tableKey(m)}, m, deleted)
+	k.collector.observeSimulated(address{gvr: kind.gvr, Key: tableKey(m)}, m, deleted)
 	if idle && len(k.collector.todo) > 0 {
 		k.collectLater() // this function is a watch callback of the simulation, so it must not delete objects itself
 	}
@@ -233,7 +234,7 @@ func (k *Cluster) baseOf(m *jobsim.ObjectMeta) object {
 		return nil
 	}
 	kind := kindNamed(owner.Kind)
-	base := k.bases[key{owner.Kind, m.Namespace, owner.Name}]
+	base := k.bases[key{kind: owner.Kind, namespace: m.Namespace, name: owner.Name}]
 	if kind == nil || kind.template == nil || base == nil {
 		return nil
 	}

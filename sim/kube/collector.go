@@ -67,7 +67,8 @@ func (g *collector) observeSimulated(at address, m *jobsim.ObjectMeta, deleted b
 // observe records a change to an object, and queues the garbage collection that the change requires.
 func (g *collector) observe(at address, o metav1.Object, deleted bool) {
 	g.index(at, o, deleted)
-	uid, stored := o.GetUID(), kindOf(at.gvr) == nil
+	uid := o.GetUID()
+	stored := kindOf(at.gvr) == nil
 	finalizing := func(name string) bool {
 		return o.GetDeletionTimestamp() != nil && slices.Contains(o.GetFinalizers(), name)
 	}
@@ -116,7 +117,9 @@ func (g *collector) index(at address, o metav1.Object, deleted bool) {
 			g.dependents[ref.UID] = map[address]bool{}
 		}
 		g.dependents[ref.UID][at] = valueOf(ref.BlockOwnerDeletion)
-		if _, waits := g.waiting[ref.UID]; (waits || g.gone[ref.UID]) && o.GetDeletionTimestamp() == nil {
+		_, ownerWaits := g.waiting[ref.UID]
+		ownerIsDeleted := ownerWaits || g.gone[ref.UID]
+		if ownerIsDeleted && o.GetDeletionTimestamp() == nil {
 			g.todo = append(g.todo, func(t *tracker) error { return t.disown(at, ref.UID, metav1.DeletePropagationBackground) })
 		}
 	}
@@ -175,14 +178,15 @@ func (k *Cluster) collectLater() {
 // collectNow calls write and then runs the garbage collector's queued work, even if HoldControllers is set. A nested
 // call only calls write, and leaves the work to the outermost call.
 func (t *tracker) collectNow(write func() error) error {
-	g, plain := &t.cluster.collector, &tracker{cluster: t.cluster, locked: t.locked, fromAPIServer: t.cluster.served}
+	g := &t.cluster.collector
+	plain := &tracker{cluster: t.cluster, locked: t.locked, fromAPIServer: t.cluster.served}
 	if g.busy {
 		return write()
 	}
 	g.busy = true
 	defer func() { g.busy, g.todo = false, nil }()
 	err := write()
-	for i := 0; i < len(g.todo); i++ {
+	for i := 0; i < len(g.todo); i++ { // the work may queue more work
 		if failed := g.todo[i](plain); !apierrors.IsNotFound(failed) {
 			err = cmp.Or(err, failed)
 		}

@@ -14,10 +14,12 @@ import (
 // Pod. For example, a new namespace gets a ServiceAccount. The reaction waits until the simulation runs, so that a test
 // can set up any state first.
 func (t *tracker) notifyControllers(at address, o object, deleted bool) {
+	isDefaultAccount := at.gvr == accountsResource && at.Name == defaultAccount
+	isRootCA := at.gvr == configMapsResource && at.Name == rootCA
 	switch {
 	case at.gvr == namespacesResource && !deleted:
 		t.populateLater(at.Name)
-	case deleted && (at.gvr == accountsResource && at.Name == defaultAccount || at.gvr == configMapsResource && at.Name == rootCA):
+	case deleted && (isDefaultAccount || isRootCA):
 		t.populateLater(at.Namespace)
 	}
 	if deleted {
@@ -30,11 +32,13 @@ func (t *tracker) notifyControllers(at address, o object, deleted bool) {
 	// objects of those kinds, because there can be millions.
 	for _, ref := range o.GetOwnerReferences() {
 		k := kindNamed(ref.Kind)
-		if k == nil || k.gvk.GroupVersion().String() != ref.APIVersion || at.Namespace == "" {
+		isSimulated := k != nil && k.gvk.GroupVersion().String() == ref.APIVersion
+		if !isSimulated || at.Namespace == "" {
 			continue
 		}
 		t.after(0, func(t *tracker) error {
-			if owner := t.cluster.table(k.gvr).Get(table.Key{Namespace: at.Namespace, Name: ref.Name}); owner != nil && owner.GetUID() == ref.UID {
+			owner := t.cluster.table(k.gvr).Get(table.Key{Namespace: at.Namespace, Name: ref.Name})
+			if owner != nil && owner.GetUID() == ref.UID {
 				return nil
 			}
 			return t.disown(at, ref.UID, metav1.DeletePropagationBackground)

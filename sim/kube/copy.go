@@ -18,7 +18,13 @@ import (
 // copyValue deep-copies src into dst, which may have a different type. It matches struct fields by their
 // JSON names, and leaves the fields that only dst has unchanged. Both values must be addressable.
 func copyValue(dst, src reflect.Value) {
-	if copyRaw(dst, src) || dst.Kind() != src.Kind() && copyOptional(dst, src) || copyLeaf(dst, src) {
+	if copyRaw(dst, src) {
+		return
+	}
+	if dst.Kind() != src.Kind() && copyOptional(dst, src) {
+		return
+	}
+	if copyLeaf(dst, src) {
 		return
 	}
 	switch src.Kind() {
@@ -82,7 +88,11 @@ func copyRaw(dst, src reflect.Value) bool {
 	if src.IsZero() {
 		return true
 	}
-	if text, err := json.Marshal(src.Interface()); err != nil || json.Unmarshal(text, dst.Addr().Interface()) != nil {
+	text, err := json.Marshal(src.Interface())
+	if err == nil {
+		err = json.Unmarshal(text, dst.Addr().Interface())
+	}
+	if err != nil {
 		dst.SetZero()
 	}
 	return true
@@ -143,7 +153,8 @@ func copyOptional(dst, src reflect.Value) bool {
 }
 
 func copyPointer(dst, src reflect.Value) {
-	if src.IsNil() || src.Type() == reflect.TypeFor[*metav1.Time]() && src.Elem().IsZero() { // JSON encodes a zero time as null
+	isTime := src.Type() == reflect.TypeFor[*metav1.Time]()
+	if src.IsNil() || (isTime && src.Elem().IsZero()) { // JSON encodes a zero time as null
 		dst.SetZero()
 		return
 	}
@@ -181,7 +192,8 @@ func matchingIndex(list, src reflect.Value, i int, key *pair) int {
 		}
 		return -1
 	}
-	want, before := src.Index(i).FieldByIndex(key.src).String(), 0
+	want := src.Index(i).FieldByIndex(key.src).String()
+	before := 0 // the number of earlier elements of src with the same key
 	for j := range i {
 		if src.Index(j).FieldByIndex(key.src).String() == want {
 			before++
@@ -215,6 +227,8 @@ func keyOf(dst, src reflect.Type) *pair {
 	return nil
 }
 
+// copyMap replaces dst with a copy of src, whose key and value types may differ. Fields that only dst's value type has
+// keep their values from the old entry with the same key.
 func copyMap(dst, src reflect.Value) {
 	if src.IsNil() {
 		dst.SetZero()
@@ -222,7 +236,7 @@ func copyMap(dst, src reflect.Value) {
 	}
 	made := reflect.MakeMapWithSize(dst.Type(), src.Len())
 	for entries := src.MapRange(); entries.Next(); {
-		from := reflect.New(src.Type().Elem()).Elem()
+		from := reflect.New(src.Type().Elem()).Elem() // copyValue needs addressable values
 		from.Set(entries.Value())
 		to := reflect.New(dst.Type().Elem()).Elem()
 		key := entries.Key().Convert(dst.Type().Key())

@@ -52,14 +52,21 @@ func (t *tracker) applyToSimulation(gvr schema.GroupVersionResource, o object, d
 // neighborOf returns the name, pod labels and number of ready pods of a Deployment, StatefulSet or DaemonSet. The
 // scheduler matches pod affinities against those labels. For other objects, n.Kind is empty.
 func neighborOf(o object) (n pod.Neighbor, ready int32) {
-	n.Namespace, n.Name = o.GetNamespace(), o.GetName()
+	n.Namespace = o.GetNamespace()
+	n.Name = o.GetName()
 	switch o := o.(type) {
 	case *appsv1.Deployment:
-		n.Kind, n.Labels, ready = "Deployment", o.Spec.Template.Labels, o.Status.ReadyReplicas
+		n.Kind = "Deployment"
+		n.Labels = o.Spec.Template.Labels
+		ready = o.Status.ReadyReplicas
 	case *appsv1.StatefulSet:
-		n.Kind, n.Labels, ready = "StatefulSet", o.Spec.Template.Labels, o.Status.ReadyReplicas
+		n.Kind = "StatefulSet"
+		n.Labels = o.Spec.Template.Labels
+		ready = o.Status.ReadyReplicas
 	case *appsv1.DaemonSet:
-		n.Kind, n.Labels, ready = "DaemonSet", o.Spec.Template.Labels, o.Status.NumberReady
+		n.Kind = "DaemonSet"
+		n.Labels = o.Spec.Template.Labels
+		ready = o.Status.NumberReady
 	}
 	return n, ready
 }

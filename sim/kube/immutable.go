@@ -12,7 +12,7 @@ import (
 
 // checkImmutable returns an error if the updated object o changes an immutable field that jobsim's types lack.
 func (k *Cluster) checkImmutable(c *sim.Cluster, of *kind, o object) error {
-	at := key{of.gvk.Kind, o.GetNamespace(), o.GetName()}
+	at := key{kind: of.gvk.Kind, namespace: o.GetNamespace(), name: o.GetName()}
 	stored := c.Object(at.kind, at.namespace, at.name)
 	if stored == nil || of.immutable == nil {
 		return nil

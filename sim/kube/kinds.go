@@ -80,7 +80,10 @@ func kindNamed(name string) *kind {
 // kindOfObject returns the kind of a typed, unstructured or metadata-only object, or nil if it is not simulated.
 func kindOfObject(o runtime.Object) *kind {
 	return findKind(func(k *kind) bool {
-		return reflect.TypeOf(o) == reflect.TypeOf(k.new()) || o != nil && o.GetObjectKind().GroupVersionKind() == k.gvk
+		if reflect.TypeOf(o) == reflect.TypeOf(k.new()) {
+			return true
+		}
+		return o != nil && o.GetObjectKind().GroupVersionKind() == k.gvk
 	})
 }
 

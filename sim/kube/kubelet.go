@@ -58,7 +58,9 @@ func (l Kubelet) Run(ctx context.Context) error {
 	cfg := l.Config
 	cfg.Reconciler = noJobs{}
 	cfg.Start = cmp.Or(cfg.Start, time.Now())
-	cfg.EventTTL, cfg.KeepRemoved = cmp.Or(cfg.EventTTL, time.Hour), cmp.Or(cfg.KeepRemoved, -1) // no client reads this cluster's events or removed objects
+	// No client reads this cluster's events or removed objects.
+	cfg.EventTTL = cmp.Or(cfg.EventTTL, time.Hour)
+	cfg.KeepRemoved = cmp.Or(cfg.KeepRemoved, -1)
 	c, err := sim.New(cfg)
 	if err != nil {
 		return err
@@ -85,7 +87,7 @@ func (l Kubelet) Run(ctx context.Context) error {
 	factory.Start(ctx.Done())
 	factory.WaitForCacheSync(ctx.Done())
 	n.serve(ctx)
-	return n.live.Do(func(*sim.Cluster) error { return nil })
+	return n.live.Do(func(*sim.Cluster) error { return nil }) // returns the error that stopped the simulation, if any
 }
 
 // noJobs is a Job controller that does nothing.
@@ -121,7 +123,7 @@ func (n *podRunner) observe(c *sim.Cluster, server informers.SharedInformerFacto
 func (n *podRunner) handler(kind string) cache.ResourceEventHandler {
 	add := func(o any) {
 		if name, err := cache.DeletionHandlingObjectToName(o); err == nil {
-			n.queue.Add(key{kind, name.Namespace, name.Name})
+			n.queue.Add(key{kind: kind, namespace: name.Namespace, name: name.Name})
 		}
 	}
 	return cache.ResourceEventHandlerFuncs{AddFunc: add, UpdateFunc: func(_, o any) { add(o) }, DeleteFunc: add}
@@ -141,6 +143,8 @@ func (n *podRunner) serve(ctx context.Context) {
 	workers.Wait()
 }
 
+// next waits for a key and syncs its object. If that fails, it queues the key for a retry. It returns false once the
+// queue is shut down or the simulation has stopped.
 func (n *podRunner) next(ctx context.Context) bool {
 	at, quit := n.queue.Get()
 	if quit {
@@ -222,8 +226,14 @@ var errNameInUse = errors.New("the copy of another object has the name")
 // needsEarlierStop reports whether the deletion of the API server's pod p must be passed on to p's simulated copy. It
 // must if p is terminating and the copy is not, or if p has a shorter grace period than the copy.
 func needsEarlierStop(p *corev1.Pod, run *pod.Pod) bool {
+	if p.DeletionTimestamp == nil {
+		return false
+	}
+	if run.DeletionTimestamp == nil {
+		return true
+	}
 	asked := p.DeletionGracePeriodSeconds
-	return p.DeletionTimestamp != nil && (run.DeletionTimestamp == nil || asked != nil && *asked < *run.DeletionGracePeriodSeconds)
+	return asked != nil && *asked < *run.DeletionGracePeriodSeconds
 }
 
 // syncJob deletes a Job's copy in the simulated cluster once the API server no longer has the Job. The copy stays while
@@ -235,7 +245,11 @@ func (n *podRunner) syncJob(at key) error {
 	}
 	return n.live.Do(func(c *sim.Cluster) error {
 		copied := c.Job(at.namespace, at.name)
-		if copied == nil || err == nil && string(j.UID) == string(copied.UID) || len(c.PodsOf(at.namespace, at.name)) > 0 {
+		if copied == nil {
+			return nil
+		}
+		stillExists := err == nil && string(j.UID) == string(copied.UID)
+		if stillExists || len(c.PodsOf(at.namespace, at.name)) > 0 {
 			return nil
 		}
 		return c.DeleteJob(at.namespace, at.name, jobsim.PropagateBackground)
@@ -263,8 +277,11 @@ func (n *podRunner) begin(ctx context.Context, p *corev1.Pod) error {
 		return nil
 	}
 	run := FromPod(p)
-	run.Finalizers, run.OwnerReferences = []string{copied}, nil
-	run.Spec.NodeName, run.CreationTimestamp, run.Status = "", time.Time{}, pod.Status{}
+	run.Finalizers = []string{copied}
+	run.OwnerReferences = nil
+	run.Spec.NodeName = ""
+	run.CreationTimestamp = time.Time{}
+	run.Status = pod.Status{}
 	return n.live.Do(func(c *sim.Cluster) error {
 		if owner != nil {
 			if err := addJob(c, owner); err != nil {
@@ -287,14 +304,17 @@ func (n *podRunner) jobOf(ctx context.Context, p *corev1.Pod) (*job.Job, error) 
 	if err != nil || j.UID != ref.UID { // the informer's cache may be stale
 		j, err = n.server.BatchV1().Jobs(p.Namespace).Get(ctx, ref.Name, metav1.GetOptions{})
 	}
-	if apierrors.IsNotFound(err) || err == nil && j.UID != ref.UID {
+	isOtherJob := err == nil && j.UID != ref.UID
+	if apierrors.IsNotFound(err) || isOtherJob {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
 	run := FromJob(j)
-	run.Finalizers, run.OwnerReferences, run.Status = nil, nil, job.Status{}
+	run.Finalizers = nil
+	run.OwnerReferences = nil
+	run.Status = job.Status{}
 	return run, nil
 }
 
@@ -319,7 +339,7 @@ func (n *podRunner) forget(at key) error {
 			return nil
 		}
 		if owner := p.ControllerOf(); owner != nil {
-			n.queue.Add(key{owner.Kind, at.namespace, owner.Name})
+			n.queue.Add(key{kind: owner.Kind, namespace: at.namespace, name: owner.Name})
 		}
 		return errors.Join(
 			c.DeletePod(at.namespace, at.name, new(int64)),

@@ -41,7 +41,8 @@ func (k *Cluster) mirrorEvent(e jobsim.Object, deleted bool) {
 	event := func() object {
 		copied := convertInto(e.(*jobsim.Event), new(corev1.Event))
 		copied.TypeMeta = metav1.TypeMeta{} // typed clients return objects without a kind
-		copied.ResourceVersion, copied.UID = version, cmp.Or(copied.UID, newUID(at.String()))
+		copied.ResourceVersion = version
+		copied.UID = cmp.Or(copied.UID, newUID(at.String()))
 		return copied
 	}
 	k.table(eventsResource).Put(at, event, deleted)

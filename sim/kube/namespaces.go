@@ -54,11 +54,13 @@ func (t *tracker) populateLater(name string) {
 // unless they exist or Config.Missing names them. The system namespaces get no ConfigMap, because
 // tests written for earlier releases count the ConfigMaps there.
 func (t *tracker) populateNamespace(name string) error {
-	if ns := t.cluster.table(namespacesResource).Get(table.Key{Name: name}); ns == nil || ns.GetDeletionTimestamp() != nil {
+	ns := t.cluster.table(namespacesResource).Get(table.Key{Name: name})
+	if ns == nil || ns.GetDeletionTimestamp() != nil {
 		return nil
 	}
 	create := func(gvr schema.GroupVersionResource, o object) error {
-		if _, missing := t.cluster.declaredMissing(gvr, o); missing || t.cluster.table(gvr).Get(table.KeyOf(o)) != nil {
+		_, missing := t.cluster.declaredMissing(gvr, o)
+		if missing || t.cluster.table(gvr).Get(table.KeyOf(o)) != nil {
 			return nil
 		}
 		_, err := t.createUnsimulated(gvr, o)
@@ -74,7 +76,8 @@ func (t *tracker) populateNamespace(name string) error {
 // checkNamespace returns an error if o cannot be created because its namespace is being deleted.
 func (k *Cluster) checkNamespace(gvr schema.GroupVersionResource, o object) error {
 	name := o.GetNamespace()
-	if ns := k.table(namespacesResource).Get(table.Key{Name: name}); ns == nil || ns.GetDeletionTimestamp() == nil {
+	ns := k.table(namespacesResource).Get(table.Key{Name: name})
+	if ns == nil || ns.GetDeletionTimestamp() == nil {
 		return nil
 	}
 	err := apierrors.NewForbidden(gvr.GroupResource(), o.GetName(),
@@ -91,7 +94,8 @@ func (t *tracker) terminateNamespace(ns *corev1.Namespace) {
 	if t.dry {
 		return
 	}
-	g, at := &t.cluster.collector, address{namespacesResource, table.KeyOf(ns)}
+	g := &t.cluster.collector
+	at := address{gvr: namespacesResource, Key: table.KeyOf(ns)}
 	g.terminating[ns.Name] = true
 	g.todo = append(g.todo, func(t *tracker) error { return t.deleteContents(at) })
 	g.finishTerminating(ns.Name)
@@ -125,5 +129,6 @@ func (g *collector) finishTerminating(name string) {
 // delaysDeletion reports whether finalizers, or the contents of a namespace, delay the deletion of o.
 func (g *collector) delaysDeletion(o object) bool {
 	_, isNamespace := o.(*corev1.Namespace)
-	return len(o.GetFinalizers()) > 0 || isNamespace && g.terminating[o.GetName()]
+	awaitsContents := isNamespace && g.terminating[o.GetName()]
+	return len(o.GetFinalizers()) > 0 || awaitsContents
 }

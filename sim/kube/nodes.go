@@ -93,7 +93,8 @@ func nodeOf(simulated jobsim.Object) *corev1.Node {
 		copyValue(reflect.ValueOf(n).Elem(), reflect.ValueOf(simulated).Elem())
 		capacity := displayedCapacity.DeepCopy()
 		maps.Copy(capacity, n.Status.Capacity)
-		n.Status.Capacity, n.Status.Allocatable = capacity, capacity.DeepCopy()
+		n.Status.Capacity = capacity
+		n.Status.Allocatable = capacity.DeepCopy()
 	}
 	return n
 }

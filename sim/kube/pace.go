@@ -32,15 +32,20 @@ type pace struct {
 // starting. It waits only outside a synctest bubble, and only in a cluster that simenv.Attach created.
 func (k *Cluster) awaitClients(now time.Duration) bool {
 	p := &k.pace
-	if k.bubble || !k.server.AwaitClients || p.started && !k.server.HasNews(p.seen) {
+	if k.bubble || !k.server.AwaitClients {
 		return false
 	}
-	began, period := time.Now(), apiserver.QuietPeriod
+	if p.started && !k.server.HasNews(p.seen) {
+		return false
+	}
+	began := time.Now()
+	period := apiserver.QuietPeriod
 	if p.waited >= waitBudget {
 		period = shortQuietPeriod
 	}
 	if p.at != now {
-		p.at, p.deadline = now, began.Add(maxQuietPeriods*period)
+		p.at = now
+		p.deadline = began.Add(maxQuietPeriods * period)
 	}
 	if !began.Before(p.deadline) {
 		return false

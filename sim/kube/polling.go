@@ -91,12 +91,15 @@ func (k *Cluster) countPoll() error {
 	p.unchanged++
 	withoutProgress := p.unchanged
 	if revision := k.simRevision + k.unsimulatedRevision; revision != p.revision {
-		p.revision, p.unchanged, withoutProgress = revision, 0, 0
+		p.revision = revision
+		p.unchanged = 0
+		withoutProgress = 0
 		if p.current.Name != "" {
 			p.changes[p.current]++
 			withoutProgress = p.changes[p.current]
 		}
 	}
+	workIsDue := withoutProgress > 0 && withoutProgress%pollsBeforeWork == 0
 	switch {
 	case withoutProgress >= pollsBeforeError:
 		busiest := slices.MaxFunc(slices.Collect(maps.Keys(p.counts)), func(a, b call) int {
@@ -104,7 +107,7 @@ func (k *Cluster) countPoll() error {
 		})
 		return k.abort(fmt.Errorf("kube: virtual time cannot advance beyond %s, because a client makes requests without a pause; the busiest is %q (%d times): "+
 			"make the client sleep between requests, wait on a watch, or requeue after a delay", p.at, busiest, p.counts[busiest]))
-	case withoutProgress > 0 && withoutProgress%pollsBeforeWork == 0 && k.activeFollower() == nil: // after Follow, sim.Live runs the due tasks itself
+	case workIsDue && k.activeFollower() == nil: // after Follow, sim.Live runs the due tasks itself
 		defer k.wakeRun()
 		defer k.mu.Calls()()
 		if err := k.sim.RunFor(0); err != nil {

@@ -51,7 +51,7 @@ func (k *Cluster) inUse(at address) bool {
 func claimsOf(p *pod.Pod) (claims []address) {
 	for _, v := range valueOf(p.Spec.Extra).Volumes {
 		if c := v.PersistentVolumeClaim; c != nil {
-			claims = append(claims, address{claimsResource, table.Key{Namespace: p.Namespace, Name: c.ClaimName}})
+			claims = append(claims, address{gvr: claimsResource, Key: table.Key{Namespace: p.Namespace, Name: c.ClaimName}})
 		}
 	}
 	return claims

@@ -69,7 +69,8 @@ func (t *tracker) reportReady(at address) error {
 			ObservedGeneration: o.Generation, Replicas: n, FullyLabeledReplicas: n, ReadyReplicas: n, AvailableReplicas: n,
 		}
 	case *appsv1.StatefulSet:
-		n, revision := valueOf(o.Spec.Replicas), o.Name+"-"+hashOf(o.Spec.Template)
+		n := valueOf(o.Spec.Replicas)
+		revision := o.Name + "-" + hashOf(o.Spec.Template)
 		o.Status = appsv1.StatefulSetStatus{
 			ObservedGeneration: o.Generation, Replicas: n, CurrentReplicas: n, UpdatedReplicas: n, ReadyReplicas: n, AvailableReplicas: n,
 			CurrentRevision: revision, UpdateRevision: revision,
@@ -87,7 +88,9 @@ func (t *tracker) reportReady(at address) error {
 			o.Status.LoadBalancer.Ingress = []corev1.LoadBalancerIngress{{IP: cmp.Or(o.Spec.LoadBalancerIP, "192.0.2.1")}}
 		}
 	case *corev1.PersistentVolumeClaim:
-		o.Status.Phase, o.Status.AccessModes, o.Status.Capacity = corev1.ClaimBound, o.Spec.AccessModes, o.Spec.Resources.Requests
+		o.Status.Phase = corev1.ClaimBound
+		o.Status.AccessModes = o.Spec.AccessModes
+		o.Status.Capacity = o.Spec.Resources.Requests
 	}
 	_, err := t.updateUnsimulated(at.gvr, ready, "status")
 	return err
@@ -115,7 +118,7 @@ func (t *tracker) setReplicaSet(d *appsv1.Deployment) error {
 		},
 		Spec: appsv1.ReplicaSetSpec{Replicas: spec.Replicas, Selector: spec.Selector, Template: spec.Template},
 	}
-	at := address{replicaSetsResource, table.KeyOf(rs)}
+	at := address{gvr: replicaSetsResource, Key: table.KeyOf(rs)}
 	var err error
 	if t.cluster.table(at.gvr).Get(at.Key) == nil {
 		_, err = t.createUnsimulated(at.gvr, rs)

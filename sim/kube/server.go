@@ -90,7 +90,8 @@ func (s store) Simulated(o objects.Object) jobsim.Object {
 		e := convertInto(o, new(jobsim.Event))
 		e.FirstTimestamp = cmp.Or(e.FirstTimestamp, o.EventTime.Time)
 		if o.Series != nil {
-			e.Count, e.LastTimestamp = o.Series.Count, o.Series.LastObservedTime.Time
+			e.Count = o.Series.Count
+			e.LastTimestamp = o.Series.LastObservedTime.Time
 		}
 		return e
 	}

@@ -48,8 +48,13 @@ func (t *tracker) createUnsimulated(gvr schema.GroupVersionResource, o object) (
 	k.uidCount++
 	uid := newUID(fmt.Sprintf("%T %s/%s %d", o, o.GetNamespace(), o.GetName(), k.uidCount))
 	if prefix := o.GetGenerateName(); o.GetName() == "" && prefix != "" {
-		for seed := uid; o.GetName() == "" || all.Get(table.KeyOf(o)) != nil; seed = newUID(string(seed)) {
-			o.SetName(prefix[:min(len(prefix), 58)] + string(seed[:5]))
+		const maxPrefix, suffixLength = 58, 5
+		prefix = prefix[:min(len(prefix), maxPrefix)]
+		for seed := uid; ; seed = newUID(string(seed)) {
+			o.SetName(prefix + string(seed[:suffixLength]))
+			if isFree := all.Get(table.KeyOf(o)) == nil; isFree {
+				break
+			}
 		}
 	}
 	if all.Get(table.KeyOf(o)) != nil {
@@ -104,7 +109,8 @@ func (t *tracker) updateUnsimulated(gvr schema.GroupVersionResource, o object, s
 	if objects.HasGeneration(o) && !objects.Equal(o, old, objects.Metadata, objects.Status) {
 		o.SetGeneration(max(o.GetGeneration(), old.GetGeneration()+1))
 	}
-	return t.put(gvr, o, old.GetDeletionTimestamp() != nil && !t.cluster.collector.delaysDeletion(o))
+	completesDeletion := old.GetDeletionTimestamp() != nil && !t.cluster.collector.delaysDeletion(o)
+	return t.put(gvr, o, completesDeletion)
 }
 
 // deleteUnsimulated removes an object that is not a Job, CronJob or Pod. If finalizers or a namespace's contents delay
@@ -118,9 +124,13 @@ func (t *tracker) deleteUnsimulated(gvr schema.GroupVersionResource, at table.Ke
 		return err
 	}
 	o := objects.Copy(old)
-	finalizer := map[metav1.DeletionPropagation]string{
-		metav1.DeletePropagationOrphan: metav1.FinalizerOrphanDependents, metav1.DeletePropagationForeground: metav1.FinalizerDeleteDependents,
-	}[metav1.DeletionPropagation(deleteOptions(opts).PropagationPolicy)]
+	var finalizer string
+	switch metav1.DeletionPropagation(deleteOptions(opts).PropagationPolicy) {
+	case metav1.DeletePropagationOrphan:
+		finalizer = metav1.FinalizerOrphanDependents
+	case metav1.DeletePropagationForeground:
+		finalizer = metav1.FinalizerDeleteDependents
+	}
 	if finalizer != "" && !slices.Contains(o.GetFinalizers(), finalizer) {
 		o.SetFinalizers(append(o.GetFinalizers(), finalizer))
 	}
@@ -151,7 +161,8 @@ func (t *tracker) put(gvr schema.GroupVersionResource, o object, deleted bool) (
 		return o, err
 	}
 	o.SetResourceVersion(strconv.FormatInt(t.nextVersion(gvr, o), 10))
-	at, stored := address{gvr, table.KeyOf(o)}, func() object { return o }
+	at := address{gvr: gvr, Key: table.KeyOf(o)}
+	stored := func() object { return o }
 	k.table(gvr).Put(at.Key, stored, deleted)
 	k.copyEvent(gvr, at.Key, stored, deleted)
 	k.collector.observe(at, o, deleted)
@@ -177,7 +188,8 @@ func (t *tracker) nextVersion(gvr schema.GroupVersionResource, o object) int64 {
 	k := t.cluster
 	k.unsimulatedRevision++
 	version := k.unsimulatedRevision
-	switch given, _ := table.ParseRevision(o.GetResourceVersion()); {
+	given, _ := table.ParseRevision(o.GetResourceVersion())
+	switch {
 	case t.imports && given > 0: // a fixture keeps its version, so that the test can update it
 		version = given
 	case t.countsPerObject() && k.table(gvr).Get(table.KeyOf(o)) == nil:

@@ -51,11 +51,15 @@ func inBubble() (in bool) {
 // effect at an unpredictable later virtual time, so use a bubble or
 // [Cluster.Follow] if an operator runs concurrently with the test.
 func (k *Cluster) Run() error {
-	if err := k.runToEnd(); err != nil || !k.bubble || !k.connected.Load() {
+	if err := k.runToEnd(); err != nil {
 		return err
 	}
+	if !k.bubble || !k.connected.Load() {
+		return nil
+	}
 	// A controller-runtime Manager sleeps until its caches have synced, so wait for the first Job.
-	used, deadline := false, time.Since(k.began)+idleTimeout
+	used := false
+	deadline := time.Since(k.began) + idleTimeout
 	err := k.run(func(c *sim.Cluster) (bool, error) {
 		used = k.simRevision != emptyRevision
 		return used || c.Elapsed() >= deadline, nil
@@ -71,11 +75,13 @@ func (k *Cluster) Run() error {
 
 // runToEnd runs the cluster until its Jobs have finished or cannot finish.
 func (k *Cluster) runToEnd() error {
+	// In a bubble, a goroutine gets idleTimeout to end the repeats. repeatsSince is when they began, or -1.
 	repeatsSince := time.Duration(-1)
 	return k.run(func(c *sim.Cluster) (bool, error) {
 		done, err := c.Done()
 		idle, isIdle := errors.AsType[*sim.IdleError](err)
-		if !k.bubble || !isIdle || !idle.Repeats {
+		onlyRepeats := isIdle && idle.Repeats
+		if !k.bubble || !onlyRepeats {
 			repeatsSince = -1
 			return done, err
 		}
@@ -110,12 +116,13 @@ func (k *Cluster) RunFor(d time.Duration) error {
 		return fmt.Errorf("kube: RunFor: Invalid value: %s: must be greater than or equal to 0", d)
 	}
 	var end time.Duration
-	if err := k.Do(func(c *sim.Cluster) error {
+	err := k.Do(func(c *sim.Cluster) error {
 		end = c.Elapsed() + d
 		// Schedule an empty task at the end time, so that virtual time advances that far even if the cluster is idle.
 		c.At(end, func(*sim.Cluster) error { return nil })
 		return nil
-	}); err != nil {
+	})
+	if err != nil {
 		return err
 	}
 	return k.run(func(c *sim.Cluster) (bool, error) {
@@ -134,12 +141,15 @@ func (k *Cluster) run(done func(*sim.Cluster) (bool, error)) error {
 		return errRunning
 	}
 	defer k.running.Store(false)
-	k.pace.waited, k.pace.at = 0, -1
+	k.pace.waited = 0
+	k.pace.at = -1
 	for {
 		k.wait()
 		now, next, due, finished, err := k.checkProgress(done)
 		_, idle := errors.AsType[*sim.IdleError](err)
-		if (idle || err == nil && (finished || !due || next > now)) && k.awaitClients(now) {
+		hasWorkNow := !finished && due && next <= now
+		instantIsOver := idle || (err == nil && !hasWorkNow)
+		if instantIsOver && k.awaitClients(now) {
 			continue
 		}
 		if finished || err != nil {
@@ -171,8 +181,12 @@ func (k *Cluster) step(wasDue bool) error {
 		return errFollowed
 	}
 	at, due := k.sim.Next()
-	if k.bubble && (due && at > time.Since(k.began) || !due && wasDue) {
-		return nil
+	if k.bubble {
+		postponed := due && at > time.Since(k.began)
+		alreadyRun := !due && wasDue
+		if postponed || alreadyRun {
+			return nil
+		}
 	}
 	defer k.mu.Calls()()
 	return k.sim.Step()

@@ -67,8 +67,12 @@ func (t *tracker) writeUnsimulated(gvr schema.GroupVersionResource, f func(*trac
 // withLockFor is like withLock, but also works inside a user's callback, where the cluster is already locked. There it
 // calls f without locking again. If gvr is Jobs, CronJobs or Pods, a request from a callback still fails.
 func (t *tracker) withLockFor(gvr schema.GroupVersionResource, f func(*tracker) error) error {
-	k, called := t.cluster, false
-	err := t.withLock(func(t *tracker) error { called = true; return f(t) })
+	k := t.cluster
+	called := false
+	err := t.withLock(func(t *tracker) error {
+		called = true
+		return f(t)
+	})
 	if called || kindOf(gvr) != nil || !k.refusedCallback(err) {
 		return err
 	}
@@ -97,7 +101,7 @@ func (k *Cluster) get(c *sim.Cluster, of *kind, ns, name string) (object, error)
 }
 
 func (t *tracker) Create(gvr schema.GroupVersionResource, o runtime.Object, ns string, opts ...metav1.CreateOptions) error {
-	created, err := t.save(fakeWrite{gvr, ns, "", firstOf(opts).FieldManager}, o, true)
+	created, err := t.save(fakeWrite{gvr: gvr, namespace: ns, subresource: "", manager: firstOf(opts).FieldManager}, o, true)
 	return t.writeBack(o, created, err)
 }
 
@@ -167,9 +171,12 @@ func (t *tracker) Update(gvr schema.GroupVersionResource, o runtime.Object, ns s
 	// if nothing has changed. That is unnecessary if the call comes through package fakeclient, which reads the object
 	// back.
 	updater := *t
-	updater.alwaysRevises = kindOf(gvr) == nil && t.countsPerObject() && !o.GetObjectKind().GroupVersionKind().Empty() &&
-		!bytes.Contains(debug.Stack(), []byte("jobsim/sim/kube/fakeclient.writer."))
-	stored, err := updater.updateAny(fakeWrite{gvr, ns, "", firstOf(opts).FieldManager}, given)
+	hasKind := !o.GetObjectKind().GroupVersionKind().Empty()
+	if kindOf(gvr) == nil && t.countsPerObject() && hasKind {
+		viaFakeClient := bytes.Contains(debug.Stack(), []byte("jobsim/sim/kube/fakeclient.writer."))
+		updater.alwaysRevises = !viaFakeClient
+	}
+	stored, err := updater.updateAny(fakeWrite{gvr: gvr, namespace: ns, subresource: "", manager: firstOf(opts).FieldManager}, given)
 	return t.writeBack(o, stored, err)
 }
 
@@ -186,12 +193,14 @@ func (t *tracker) updateAny(w fakeWrite, o object) (object, error) {
 	if err != nil {
 		return nil, err
 	}
-	if stored.(object).GetDeletionTimestamp() == nil && o.GetDeletionTimestamp() != nil && (k != nil || isCalledBy("(*fakeClient).deleteObjectLocked")) {
+	setsDeletionTimestamp := stored.(object).GetDeletionTimestamp() == nil && o.GetDeletionTimestamp() != nil
+	if setsDeletionTimestamp && (k != nil || isCalledBy("(*fakeClient).deleteObjectLocked")) {
 		return t.deleteAndGet(w.gvr, o)
 	}
 	if k == nil {
 		return t.save(w, o, false)
 	}
+	// If the stored object with o's status equals o, only the status has changed.
 	rest := stored.DeepCopyObject().(object)
 	objects.CopyField(rest, o, objects.Status)
 	rest.SetResourceVersion(o.GetResourceVersion())
@@ -223,7 +232,7 @@ func (t *tracker) update(k *kind, o object) (updated object, err error) {
 	if t.dry {
 		return t.checkUpdate(k, o)
 	}
-	at := key{k.gvk.Kind, o.GetNamespace(), o.GetName()}
+	at := key{kind: k.gvk.Kind, namespace: o.GetNamespace(), name: o.GetName()}
 	err = t.write(func(c *sim.Cluster) error {
 		if err := t.cluster.checkImmutable(c, k, o); err != nil {
 			return k.apiError(at.name, err)
@@ -237,7 +246,8 @@ func (t *tracker) update(k *kind, o object) (updated object, err error) {
 		}
 		updated, err = t.cluster.get(c, k, at.namespace, at.name)
 		if apierrors.IsNotFound(err) { // removing the last finalizer has deleted the object
-			updated, err = o, nil
+			updated = o
+			err = nil
 		}
 		t.cluster.table(k.gvr).Amend(objects.Copy(updated)) // the fields that jobsim's types lack may have changed without a new revision
 		return err
@@ -265,7 +275,7 @@ func (t *tracker) updateStatus(k *kind, o object) (updated object, err error) {
 	if t.dry {
 		return t.checkStatus(k, o)
 	}
-	at := key{k.gvk.Kind, o.GetNamespace(), o.GetName()}
+	at := key{kind: k.gvk.Kind, namespace: o.GetNamespace(), name: o.GetName()}
 	err = t.write(func(c *sim.Cluster) error {
 		s := k.toSim(o)
 		s.GetObjectMeta().ResourceVersion = simVersion(o.GetResourceVersion())
@@ -296,13 +306,20 @@ func (t *tracker) Apply(gvr schema.GroupVersionResource, o runtime.Object, ns st
 	return err
 }
 
+// Delete deletes an object. controller-runtime's fake client also calls it to evict a pod, and to remove the last
+// finalizer of a terminating object. Only the call stack tells these requests apart.
 func (t *tracker) Delete(gvr schema.GroupVersionResource, ns, name string, opts ...metav1.DeleteOptions) error {
-	k, at, o := kindOf(gvr), table.Key{Namespace: ns, Name: name}, firstOf(opts)
-	switch releases := t.writesBack && isCalledBy("versionedTracker.updateObject"); {
+	k := kindOf(gvr)
+	at := table.Key{Namespace: ns, Name: name}
+	o := firstOf(opts)
+	releases := t.writesBack && isCalledBy("versionedTracker.updateObject")
+	switch {
 	case releases && k != nil:
 		return t.clearFinalizers(k, ns, name)
 	case releases:
-		return t.writeUnsimulated(gvr, func(t *tracker) error { return t.edit(address{gvr, at}, func(o object) { o.SetFinalizers(nil) }) })
+		return t.writeUnsimulated(gvr, func(t *tracker) error {
+			return t.edit(address{gvr: gvr, Key: at}, func(o object) { o.SetFinalizers(nil) })
+		})
 	case t.writesBack && k != nil && isCalledBy("(*fakeSubResourceClient).Create"):
 		return t.evict(ns, name, &o)
 	}

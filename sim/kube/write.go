@@ -20,20 +20,27 @@ func (t *tracker) createIn(gvr schema.GroupVersionResource, o object) (created o
 	if k := kindOf(gvr); k != nil {
 		return t.create(k, o)
 	}
-	err = t.writeUnsimulated(gvr, func(t *tracker) error { created, err = t.createUnsimulated(gvr, o); return err })
+	err = t.writeUnsimulated(gvr, func(t *tracker) error {
+		created, err = t.createUnsimulated(gvr, o)
+		return err
+	})
 	return created, err
 }
 
 // updateIn replaces an object of the resource gvr with o, or only its status if subresource is "status". The caller
 // must not use o afterwards.
 func (t *tracker) updateIn(gvr schema.GroupVersionResource, o object, subresource string) (updated object, err error) {
-	switch k := kindOf(gvr); {
+	k := kindOf(gvr)
+	switch {
 	case k != nil && subresource == "status":
 		return t.updateStatus(k, o)
 	case k != nil:
 		return t.update(k, o)
 	}
-	err = t.writeUnsimulated(gvr, func(t *tracker) error { updated, err = t.updateUnsimulated(gvr, o, subresource); return err })
+	err = t.writeUnsimulated(gvr, func(t *tracker) error {
+		updated, err = t.updateUnsimulated(gvr, o, subresource)
+		return err
+	})
 	return updated, err
 }
 
@@ -76,9 +83,14 @@ func (t *tracker) save(w fakeWrite, given runtime.Object, isNew bool) (saved obj
 		return nil, err
 	}
 	err = t.withLockFor(w.gvr, func(t *tracker) error {
-		t.cluster.describe(map[bool]string{true: "POST", false: "PUT"}[isNew], w.gvr, table.KeyOf(o))
+		method := "PUT"
+		if isNew {
+			method = "POST"
+		}
+		t.cluster.describe(method, w.gvr, table.KeyOf(o))
 		old := t.cluster.table(w.gvr).Get(table.KeyOf(o))
-		if kindOf(w.gvr) == nil || old != nil && len(old.GetManagedFields()) > 0 {
+		hasManagedFields := old != nil && len(old.GetManagedFields()) > 0
+		if kindOf(w.gvr) == nil || hasManagedFields {
 			if m, unknown := t.manager(w, o); unknown == nil {
 				if err := m.Track(old, o); err != nil {
 					return err

@@ -98,7 +98,9 @@ func (c Controller) Run(ctx context.Context) error {
 	defer factory.Shutdown()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	pods, jobs, cronJobs := factory.Core().V1().Pods(), factory.Batch().V1().Jobs(), factory.Batch().V1().CronJobs()
+	pods := factory.Core().V1().Pods()
+	jobs := factory.Batch().V1().Jobs()
+	cronJobs := factory.Batch().V1().CronJobs()
 	parts := []func() error{func() error { return c.RunJobs(ctx, pods, jobs) }}
 	pods.Informer()
 	jobs.Informer()

@@ -84,7 +84,8 @@ func (r *cronJobs) sync(ctx context.Context, key string) error {
 	r.on(stored, out.Events...)
 	if out.Status != nil {
 		update := stored.DeepCopy()
-		update.Status = kube.ToCronJob(&cronjob.CronJob{Status: *out.Status}, &batchv1.CronJob{Status: update.Status}).Status
+		converted := kube.ToCronJob(&cronjob.CronJob{Status: *out.Status}, &batchv1.CronJob{Status: update.Status})
+		update.Status = converted.Status
 		if _, err := r.Client.BatchV1().CronJobs(namespace).UpdateStatus(ctx, update, metav1.UpdateOptions{}); err != nil {
 			return err
 		}
@@ -140,7 +141,8 @@ func (r *cronJobs) execute(ctx context.Context, stored *batchv1.CronJob, plan cr
 			return results
 		}
 		plan.Replace[i] = kube.FromJob(read)
-		if results.Replace[i] = r.delete(ctx, j); results.Replace[i] != nil {
+		results.Replace[i] = r.delete(ctx, j)
+		if results.Replace[i] != nil {
 			return results
 		}
 	}

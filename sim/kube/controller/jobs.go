@@ -123,9 +123,9 @@ func (r *jobs) updateExpectations(was, is *corev1.Pod) {
 		_ = r.writes.ensureReady(key, r.jobStore, r.pods) // forgets the writes that the caches show, as the Job may never be synced again
 		return
 	case is == nil || is.DeletionTimestamp != nil:
-		m.expect(0, -1)
+		m.expect(0, -1) // a deletion
 	case was == nil:
-		m.expect(-1, 0)
+		m.expect(-1, 0) // a creation
 	}
 	if is == nil || !hasFinalizer(is) {
 		m.released(jobsim.UID(p.UID))

@@ -45,13 +45,16 @@ func serve(ctx context.Context, workers int, loops []*loop) {
 	all.Wait()
 }
 
+// next waits for a key and syncs it. If that fails, it queues the key for a retry. It returns false
+// once the queue is shut down.
 func (l *loop) next(ctx context.Context) bool {
 	key, quit := l.queue.Get()
 	if quit {
 		return false
 	}
 	defer l.queue.Done(key)
-	switch err := l.sync(ctx, key); {
+	err := l.sync(ctx, key)
+	switch {
 	case err == nil:
 		l.queue.Forget(key)
 		return true

@@ -101,7 +101,10 @@ func (m *jobState) beginSync(now time.Time) (pods int, releasing map[jobsim.UID]
 	defer m.mu.Unlock()
 	pods = max(0, m.creations) + max(0, m.deletions)
 	if pods == 0 || now.Sub(m.since) > expectationsTimeout {
-		pods, m.creations, m.deletions, m.since = 0, 0, 0, now
+		pods = 0
+		m.creations = 0
+		m.deletions = 0
+		m.since = now
 	}
 	return pods, maps.Clone(m.releasing)
 }

@@ -44,8 +44,9 @@ func (r *jobs) sync(ctx context.Context, key string) error {
 		return err
 	}
 	stored, err := r.lister.Jobs(namespace).Get(name)
+	hasFinished := err == nil && isFinished(stored)
 	switch {
-	case apierrors.IsNotFound(err) || err == nil && isFinished(stored):
+	case apierrors.IsNotFound(err) || hasFinished:
 		r.jobStates.forget(key)
 		return nil
 	case err != nil:
@@ -119,14 +120,17 @@ func (s *jobSync) observe() job.Observation {
 	o := job.Observation{Now: time.Now(), Job: s.job, Backoff: s.state.backoff}
 	o.PodsExpected, o.Releasing = s.state.beginSync(o.Now)
 	for _, stored := range s.candidates() {
-		isOwn, matches := metav1.GetControllerOfNoCopy(stored) != nil, s.job.Spec.Selector.Matches(stored.Labels)
+		isOwn := metav1.GetControllerOfNoCopy(stored) != nil
+		matches := s.job.Spec.Selector.Matches(stored.Labels)
 		if !isOwn && !matches {
 			continue
 		}
-		if p := kube.FromPod(stored); !isOwn || !matches || !s.job.IsHistory(p) {
-			o.Pods = append(o.Pods, p)
-		} else {
+		p := kube.FromPod(stored)
+		staysWithJob := isOwn && matches
+		if staysWithJob && s.job.IsHistory(p) {
 			s.state.history[stored] = true
+		} else {
+			o.Pods = append(o.Pods, p)
 		}
 	}
 	return o
@@ -141,7 +145,8 @@ func (s *jobSync) candidates() []*corev1.Pod {
 	}
 	pods = slices.DeleteFunc(pods, func(p *corev1.Pod) bool { return s.state.history[p] })
 	slices.SortFunc(pods, func(a, b *corev1.Pod) int {
-		return cmp.Or(podorder.FalseFirst(metav1.GetControllerOfNoCopy(a) == nil, metav1.GetControllerOfNoCopy(b) == nil), byAge(a, b))
+		ownedFirst := podorder.FalseFirst(metav1.GetControllerOfNoCopy(a) == nil, metav1.GetControllerOfNoCopy(b) == nil)
+		return cmp.Or(ownedFirst, byAge(a, b))
 	})
 	return pods
 }
@@ -162,7 +167,8 @@ func (s *jobSync) claim(plan job.Plan) (gone []*pod.Pod, err error) {
 	}
 	if len(plan.Adopt) > 0 {
 		if err := s.mayAdopt(); err != nil {
-			errs, plan.Adopt = append(errs, err), nil
+			errs = append(errs, err)
+			plan.Adopt = nil
 		}
 	}
 	for _, p := range plan.Adopt {
@@ -171,9 +177,10 @@ func (s *jobSync) claim(plan job.Plan) (gone []*pod.Pod, err error) {
 			"finalizers":      []string{job.TrackingFinalizer},
 		})
 		if apierrors.IsNotFound(err) {
-			gone, err = append(gone, p), nil
+			gone = append(gone, p)
+		} else {
+			errs = append(errs, err)
 		}
-		errs = append(errs, err)
 	}
 	return gone, errors.Join(errs...)
 }
@@ -191,8 +198,12 @@ func (s *jobSync) mayAdopt() error {
 	return nil
 }
 
+// delete deletes a pod and records an event. If the Job must not count the pod, delete first removes
+// its tracking finalizer.
 func (s *jobSync) delete(d job.Deletion) error {
-	if d.Uncounted && (d.Pod.HasFinalizer(job.TrackingFinalizer) || d.Pod.ControllerOf() == nil) {
+	// A pod without a controller has just been adopted, which has added the finalizer.
+	isTracked := d.Pod.HasFinalizer(job.TrackingFinalizer) || d.Pod.ControllerOf() == nil
+	if d.Uncounted && isTracked {
 		switch err := s.patchPod(d.Pod, withoutFinalizer()); {
 		case apierrors.IsNotFound(err):
 			return job.ErrPodGone
@@ -220,6 +231,7 @@ func (s *jobSync) delete(d job.Deletion) error {
 	return nil
 }
 
+// create creates a pod and records an event. Later syncs wait until they observe that pod.
 func (s *jobSync) create(c job.Creation) error {
 	s.state.expect(1, 0)
 	p, err := s.Client.CoreV1().Pods(s.stored.Namespace).Create(s.ctx, newPod(s.stored, c.Additions(s.job)), metav1.CreateOptions{})

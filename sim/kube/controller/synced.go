@@ -14,13 +14,17 @@ func waitForSync(ctx context.Context, handlers []cache.ResourceEventHandlerRegis
 	for _, h := range handlers {
 		// HasSyncedChecker and its result type exist only in client-go v0.36 and later, so use reflection.
 		if checker := reflect.ValueOf(h).MethodByName("HasSyncedChecker"); checker.IsValid() {
+			result := checker.Call(nil)[0].Interface()
+			synced := result.(interface{ Done() <-chan struct{} })
 			select {
-			case <-checker.Call(nil)[0].Interface().(interface{ Done() <-chan struct{} }).Done():
+			case <-synced.Done():
 			case <-ctx.Done():
 			}
 		}
-		for delay := time.Nanosecond; !h.HasSynced() && ctx.Err() == nil; delay = min(10*delay, 100*time.Millisecond) {
+		delay := time.Nanosecond
+		for !h.HasSynced() && ctx.Err() == nil {
 			time.Sleep(delay)
+			delay = min(10*delay, 100*time.Millisecond)
 		}
 	}
 	return ctx.Err() == nil

@@ -131,7 +131,8 @@ func readBack(ctx context.Context, c client.Client, o client.Object, err error) 
 	if err != nil || !ok {
 		return err
 	}
-	if stored := u.DeepCopy(); c.Get(ctx, client.ObjectKeyFromObject(u), stored) == nil { // u may not exist after a dry run or a finalizer's removal
+	stored := u.DeepCopy()
+	if err := c.Get(ctx, client.ObjectKeyFromObject(u), stored); err == nil { // u may not exist after a dry run or a finalizer's removal
 		u.SetUID(stored.GetUID())
 		u.SetResourceVersion(stored.GetResourceVersion())
 		u.SetCreationTimestamp(stored.GetCreationTimestamp())

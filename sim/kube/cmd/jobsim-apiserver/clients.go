@@ -46,6 +46,8 @@ type clientWait struct {
 	warning    string        // says when the advance first passed a change without waiting, or is empty
 }
 
+// budget returns how much real time the clients may take without writing. A client that has reacted
+// before is a controller, and gets more.
 func (w *clientWait) budget() time.Duration {
 	if w.reacted {
 		return controllerBudget
@@ -55,14 +57,16 @@ func (w *clientWait) budget() time.Duration {
 
 // pauses reports whether the advance must unlock the cluster and call await before virtual time moves on.
 func (w *clientWait) pauses(c *sim.Cluster) bool {
-	if w.restless || w.fixed != nil && *w.fixed == 0 || !w.server.IsWatched() {
+	waitIsOff := w.fixed != nil && *w.fixed == 0
+	if w.restless || waitIsOff || !w.server.IsWatched() {
 		return false
 	}
 	if w.server.Traffic().Writes != w.seen.Writes {
 		w.unanswered = 0
 	}
 	_, hasTask := c.Next()
-	if hasTask && w.fixed == nil && w.unanswered >= w.budget() {
+	budgetIsSpent := w.fixed == nil && w.unanswered >= w.budget()
+	if hasTask && budgetIsSpent {
 		if w.warning == "" && w.server.HasNews(w.seen) {
 			w.warning = fmt.Sprintf("at %s, advance stopped waiting for the watching clients, because none had written for %s of real time; "+
 				"if a client must react to later changes, add the parameter wait=%s to wait after every change", c.Elapsed(), w.budget(), apiserver.QuietPeriod)
@@ -73,18 +77,26 @@ func (w *clientWait) pauses(c *sim.Cluster) bool {
 	if w.fixed != nil {
 		w.quiet = *w.fixed
 	}
-	w.extra = 0
-	if events := w.server.Traffic().Events; events != w.idleEvents && isIdle(c) {
-		w.idleEvents = events
-		w.extra = idleTime
-		if slices.ContainsFunc(c.Jobs(""), isSuspended) {
-			w.extra = resumeTime
-		}
-	}
+	w.setExtra(c)
 	// Watches get the changes of nodes only when the cluster is unlocked, so each new time needs a pause.
 	isNewTime := c.Elapsed() != w.at
 	w.at = c.Elapsed()
 	return isNewTime || w.isDue()
+}
+
+// setExtra sets how much longer to wait for a write because the cluster is idle. That wait happens
+// only once after each watch event.
+func (w *clientWait) setExtra(c *sim.Cluster) {
+	w.extra = 0
+	events := w.server.Traffic().Events
+	if events == w.idleEvents || !isIdle(c) {
+		return
+	}
+	w.idleEvents = events
+	w.extra = idleTime
+	if slices.ContainsFunc(c.Jobs(""), isSuspended) {
+		w.extra = resumeTime
+	}
 }
 
 // isDue reports whether there is something to wait for.
@@ -92,7 +104,11 @@ func (w *clientWait) isDue() bool { return w.extra > 0 || w.server.HasNews(w.see
 
 // isIdle reports whether virtual time would leap ahead if no client acted, or every Job has finished.
 func isIdle(c *sim.Cluster) bool {
-	return c.Settled() || nextTask(c)-c.Elapsed() > time.Minute && !c.ChangeDue(never)
+	if c.Settled() {
+		return true
+	}
+	untilNextTask := nextTask(c) - c.Elapsed()
+	return untilNextTask > time.Minute && !c.ChangeDue(never)
 }
 
 func isSuspended(j *job.Job) bool {
@@ -104,11 +120,15 @@ func (w *clientWait) await(ctx context.Context) {
 	if !w.isDue() {
 		return
 	}
-	began, writes := time.Now(), w.server.Traffic().Writes
+	began := time.Now()
+	writes := w.server.Traffic().Writes
 	hasWritten := func() bool { return w.server.Traffic().Writes != writes }
 	silent := w.awaitSilence(ctx)
-	for end := time.Now().Add(w.extra); silent && !hasWritten() && time.Now().Before(end) && ctx.Err() == nil; {
-		time.Sleep(pollTime)
+	if silent { // give the clients the extra time for a write
+		end := time.Now().Add(w.extra)
+		for !hasWritten() && time.Now().Before(end) && ctx.Err() == nil {
+			time.Sleep(pollTime)
+		}
 	}
 	w.unanswered += w.quiet + w.extra // not the measured time, so that a loaded machine does not use up the budget sooner
 	if hasWritten() {

@@ -108,7 +108,8 @@ func newSimulation(in inputs, stderr io.Writer) (*simulation, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg.Workload, cfg.DetectEndlessRetries = &s.work, true
+	cfg.Workload = &s.work
+	cfg.DetectEndlessRetries = true
 	cfg.Start = cmp.Or(cfg.Start, time.Now().UTC().Truncate(time.Second))
 	cfg.EventTTL = cmp.Or(cfg.EventTTL, time.Hour)
 	for i, step := range cfg.Steps {
@@ -131,7 +132,8 @@ func newSimulation(in inputs, stderr io.Writer) (*simulation, error) {
 	}
 	s.cluster.AssumeReady()
 	api := s.cluster.Handler().(*apiserver.Server)
-	api.Assumptions, api.CompileRules = s.assumptions, celrules.Compile
+	api.Assumptions = s.assumptions
+	api.CompileRules = celrules.Compile
 	for _, files := range in.crds {
 		if err := api.Install(files); err != nil {
 			return nil, fmt.Errorf("--crds: %w", err)
@@ -153,7 +155,8 @@ func (s *simulation) use(in inputs) (sim.Config, error) {
 	}
 	work, err := workload.Start(cfg.Workload)
 	if err == nil {
-		s.inputs, s.work.current = in, work
+		s.inputs = in
+		s.work.current = work
 	}
 	return cfg, err
 }

@@ -136,7 +136,7 @@ type timeResponse struct {
 // route serves the request, and returns the value to send as JSON: a timeResponse or a sim.Result.
 func (c *call) route() (answer any, err error) {
 	path := strings.TrimPrefix(c.URL.Path, "/jobsim/")
-	if parts := strings.Split(path, "/"); len(parts) == 3 && parts[0] == "result" {
+	if parts := strings.Split(path, "/"); len(parts) == 3 && parts[0] == "result" { // result/NAMESPACE/JOB
 		if err := c.accept(http.MethodGet, nil, false); err != nil {
 			return nil, err
 		}
@@ -202,16 +202,20 @@ func (c *call) quiet() (*time.Duration, error) {
 	return &d, nil
 }
 
+// advance serves /jobsim/advance, which lets virtual time pass for a duration or until the Jobs are done.
 func (c *call) advance() error {
 	quiet, err := c.quiet()
 	if err != nil {
 		return err
 	}
-	g := untilDone()
-	switch {
-	case c.Form.Has("for") == c.Form.Has("until") || c.Form.Has("until") && c.Form.Get("until") != "done":
+	hasFor, hasUntil := c.Form.Has("for"), c.Form.Has("until")
+	isDuration := hasFor && !hasUntil
+	isUntilDone := !hasFor && c.Form.Get("until") == "done"
+	if !isDuration && !isUntilDone {
 		return errors.New("advance needs either a duration, as in ?for=10m, or ?until=done")
-	case c.Form.Has("for"):
+	}
+	g := untilDone()
+	if isDuration {
 		now, err := c.now()
 		if err != nil {
 			return err
@@ -228,7 +232,7 @@ func (c *call) advance() error {
 		return apiserver.Failure(http.StatusConflict, metav1.StatusReasonConflict, "the cluster was reset or the server is stopping")
 	case err != nil:
 		return apiserver.Failure(http.StatusInternalServerError, metav1.StatusReasonInternalError, "%v", err)
-	case c.Form.Has("until"):
+	case isUntilDone:
 		return c.session.cluster.Do(func(cluster *sim.Cluster) error {
 			c.answer.Unfinished = unfinished(cluster)
 			return nil

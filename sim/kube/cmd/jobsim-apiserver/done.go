@@ -25,12 +25,16 @@ func untilDone() goal {
 		done, err := c.Done()
 		_, endless := errors.AsType[*sim.EndlessError](err)
 		waiting = dropFinished(c, waiting)
-		if !started || len(waiting) == 0 && !endless {
-			waiting, earliest, started = dropFinished(c, c.Jobs("")), c.Elapsed()+stuckAfter, true
+		takesNewJobs := len(waiting) == 0 && !endless
+		if !started || takesNewJobs {
+			waiting = dropFinished(c, c.Jobs(""))
+			earliest = c.Elapsed() + stuckAfter
+			started = true
 		}
 		next, more := c.Next()
+		runIsOver := !more || (done && !endless)
 		switch {
-		case len(waiting) == 0 || !more || done && !endless:
+		case len(waiting) == 0 || runIsOver:
 			return c.Elapsed()
 		case !endless:
 			earliest = next + stuckAfter

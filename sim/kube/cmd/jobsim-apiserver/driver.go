@@ -159,13 +159,15 @@ func (d *driver) follow(ctx context.Context) (err error) {
 		d.withLock(ctx, func() {
 			d.catchUp(time.Now().Add(sliceTime))
 			switch {
-			case d.failure != nil && d.speed == 0:
+			case d.failure != nil && d.speed == 0: // the next call of advance reports the failure
 			case d.failure != nil:
-				sleep, err = 0, d.failure
+				sleep = 0
+				err = d.failure
 			case d.next == d.now:
 				sleep = 0
 			case d.speed > 0:
-				sleep = time.Duration(min(float64(d.next-d.clock())/d.speed, float64(time.Hour)))
+				realTimeToNext := float64(d.next-d.clock()) / d.speed
+				sleep = time.Duration(min(realTimeToNext, float64(time.Hour)))
 			}
 		})
 		select {
@@ -190,26 +192,29 @@ func (d *driver) advance(ctx context.Context, g goal, quiet *time.Duration) (war
 		if ctx.Err() != nil {
 			return nil, context.Cause(ctx)
 		}
-		var wait func(context.Context)
+		var wait func(context.Context) // set if virtual time must pause; it is called without the lock
+		goalOrPause := func(c *sim.Cluster) time.Duration {
+			switch {
+			case d.stepError != nil:
+			case d.awaitsScheduler(c):
+				wait = func(context.Context) { time.Sleep(pollTime) }
+			case clients.pauses(c):
+				wait = clients.await
+			default:
+				schedulerWarning = cmp.Or(schedulerWarning, d.scheduler.warning)
+				return g(c)
+			}
+			return 0 // a time that has been reached, so the run stops
+		}
 		d.withLock(ctx, func() {
-			reached = d.run(time.Now().Add(sliceTime), func(c *sim.Cluster) time.Duration {
-				switch {
-				case d.stepError != nil:
-				case d.awaitsScheduler(c):
-					wait = func(context.Context) { time.Sleep(pollTime) }
-				case clients.pauses(c):
-					wait = clients.await
-				default:
-					schedulerWarning = cmp.Or(schedulerWarning, d.scheduler.warning)
-					return g(c)
-				}
-				return 0
-			})
+			reached = d.run(time.Now().Add(sliceTime), goalOrPause)
 			if d.now > d.clock() {
-				d.base, d.since = d.now, time.Now()
+				d.base = d.now
+				d.since = time.Now()
 			}
 			d.clients = clients.clientHistory
-			err, d.stepError = errors.Join(d.stepError, d.failure), nil
+			err = errors.Join(d.stepError, d.failure)
+			d.stepError = nil
 		})
 		if wait != nil {
 			reached = false

@@ -135,14 +135,16 @@ func parseFlags(args []string) (o options, err error) {
 	flags.StringVar(&o.cluster, "cluster", "", "")
 	flags.BoolVar(&o.exitWithStdin, "exit-with-stdin", false, "")
 	flags.BoolVar(&o.version, "version", false, "")
-	speed, seed := flags.String("speed", "1", ""), flags.String("seed", "0", "")
+	speed := flags.String("speed", "1", "")
+	seed := flags.String("seed", "0", "")
 	flags.Func("crds", "", func(path string) error {
 		o.crds = append(o.crds, path)
 		return nil
 	})
-	switch err := flags.Parse(args); {
-	case err != nil || o.version:
+	if err := flags.Parse(args); err != nil || o.version {
 		return o, err
+	}
+	switch {
 	case flags.NArg() > 0:
 		return o, fmt.Errorf("unexpected argument %q", flags.Arg(0))
 	case o.kubeconfig == "":

@@ -44,8 +44,9 @@ func (d *driver) awaitsScheduler(c *sim.Cluster) bool {
 		w.timeouts = 0
 		w.warning = ""
 	}
-	if state := (queueState{waiting, fitting, w.changes}); state != w.state {
-		w.state, w.deadline = state, time.Now().Add(preemptTime)
+	if state := (queueState{waiting: waiting, fitting: fitting, changes: w.changes}); state != w.state {
+		w.state = state
+		w.deadline = time.Now().Add(preemptTime)
 		if fitting > 0 {
 			w.deadline = time.Now().Add(bindTime)
 		}

@@ -135,7 +135,8 @@ func (r *request) user() authenticationv1.UserInfo {
 // the request, or a *pendingVerdict if the webhooks have yet to be called. old is nil for a create, and o is nil for a
 // delete.
 func (r *request) webhookResult(v *review, old, o objects.Object) (_ []byte, err error) {
-	key, version := verdictKey{v.mutating, table.KeyOf(cmp.Or(old, o))}, ""
+	key := verdictKey{mutating: v.mutating, object: table.KeyOf(cmp.Or(old, o))}
+	version := ""
 	if old != nil {
 		version = old.GetResourceVersion()
 	}
@@ -147,16 +148,25 @@ func (r *request) webhookResult(v *review, old, o objects.Object) (_ []byte, err
 	case last.reviews == maxReviews:
 		return nil, apierrors.NewConflict(r.storage.GroupResource(), key.object.Name, errModified)
 	}
-	for raw, o := range map[*[]byte]objects.Object{&v.Object.Raw: o, &v.OldObject.Raw: old} {
-		if o != nil {
-			if *raw, err = encode(objects.WithKind(clientView(o), schema.GroupVersionKind(v.Kind))); err != nil {
-				return nil, err
-			}
-		}
+	if v.Object.Raw, err = encodeForReview(v, o); err != nil {
+		return nil, err
 	}
-	return nil, &pendingVerdict{func() {
-		r.verdicts[key] = verdict{webhook.Admit(r.Context(), v.hooks, v.AdmissionRequest), version, last.reviews + 1}
-	}}
+	if v.OldObject.Raw, err = encodeForReview(v, old); err != nil {
+		return nil, err
+	}
+	callWebhooks := func() {
+		result := webhook.Admit(r.Context(), v.hooks, v.AdmissionRequest)
+		r.verdicts[key] = verdict{Result: result, version: version, reviews: last.reviews + 1}
+	}
+	return nil, &pendingVerdict{callWebhooks}
+}
+
+// encodeForReview returns o as the webhooks of v see it, or nil if o is nil.
+func encodeForReview(v *review, o objects.Object) ([]byte, error) {
+	if o == nil {
+		return nil, nil
+	}
+	return encode(objects.WithKind(clientView(o), schema.GroupVersionKind(v.Kind)))
 }
 
 // reviewWrite builds the admission request for creating o, or for updating old to o if old is not nil.
@@ -204,21 +214,29 @@ func (r *request) callValidating(old, o objects.Object, dryRun []string) error {
 		return nil
 	}
 	if prefix := o.GetGenerateName(); o.GetName() == "" && prefix != "" {
-		if r.suffix == "" {
-			r.server.generated++
-			r.suffix = rand.SafeEncodeString(fmt.Sprintf("%05x", r.server.generated*648_391%(1<<20))) // an odd factor makes all 2^20 suffixes distinct
-		}
-		o.SetName(prefix[:min(len(prefix), 58)] + r.suffix)
+		o.SetName(r.generateName(prefix))
 		v.Name = o.GetName()
 	}
 	stored, err := r.write(old, objects.Copy(o), []string{metav1.DryRunAll})
 	if apierrors.IsAlreadyExists(err) { // Kubernetes detects a duplicate name only after admission
-		stored, err = r.store.Defaulted(o), nil
+		stored = r.store.Defaulted(o)
+		err = nil
 	}
 	if err == nil {
 		_, err = r.webhookResult(v, old, stored)
 	}
 	return err
+}
+
+// generateName returns a name for an object with the given generateName. All calls for one request use the same suffix.
+func (r *request) generateName(prefix string) string {
+	const maxPrefix = 58 // leaves room for a suffix of 5 characters in a name of 63
+	if r.suffix == "" {
+		r.server.generated++
+		scrambled := r.server.generated * 648_391 % (1 << 20) // an odd factor makes all 2^20 suffixes distinct
+		r.suffix = rand.SafeEncodeString(fmt.Sprintf("%05x", scrambled))
+	}
+	return prefix[:min(len(prefix), maxPrefix)] + r.suffix
 }
 
 // callAll calls the mutating and validating webhooks for a delete, eviction or binding, and returns any rejection. For

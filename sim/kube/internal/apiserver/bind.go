@@ -13,12 +13,13 @@ import (
 func (r *request) bind() (*response, error) {
 	var create metav1.CreateOptions
 	var binding corev1.Binding
-	switch err := cmp.Or(r.options(&create), r.decodeBody(&binding)); {
-	case err != nil:
+	if err := cmp.Or(r.options(&create), r.decodeBody(&binding)); err != nil {
 		return nil, err
+	}
+	switch {
 	case binding.Name != r.key.Name:
 		return nil, apierrors.NewBadRequest("name in URL does not match name in Binding object")
-	case cmp.Or(binding.Target.Kind, "Node") != "Node":
+	case binding.Target.Kind != "" && binding.Target.Kind != "Node":
 		return nil, apierrors.NewBadRequest(`target.kind: Unsupported value: "` + binding.Target.Kind + `": supported values: "Node", "<empty>"`)
 	case len(create.DryRun) > 0:
 		return nil, apierrors.NewBadRequest("jobsim does not support dryRun for a binding")

@@ -72,7 +72,9 @@ func parseCRD(o objects.Object) (*crdSpec, error) {
 	if err := objects.Convert(o, &crd); err != nil {
 		return nil, badRequest(err)
 	}
-	spec, path, stored := &crd.Spec, field.NewPath("spec"), 0
+	spec := &crd.Spec
+	path := field.NewPath("spec")
+	stored := 0 // the number of versions that are marked as the storage version
 	for _, v := range spec.Versions {
 		if v.Storage {
 			spec.storage = schema.GroupVersionResource{Group: spec.Group, Version: v.Name, Resource: spec.Names.Plural}
@@ -93,7 +95,9 @@ func parseCRD(o objects.Object) (*crdSpec, error) {
 		invalid = field.Invalid(path.Child("versions"), field.OmitValueType{}, "must have exactly one version marked as storage version")
 	default:
 		// Keep the version that was first used for storage, because the existing objects are in that version's table.
-		spec.storage.Version = append(crd.Status.StoredVersions, spec.storage.Version)[0]
+		if used := crd.Status.StoredVersions; len(used) > 0 {
+			spec.storage.Version = used[0]
+		}
 		return spec, spec.parseSchemas()
 	}
 	return nil, apierrors.NewInvalid(schema.GroupKind{Group: CRDs.Group, Kind: crdKind}, o.GetName(), field.ErrorList{invalid})
@@ -163,6 +167,7 @@ func (s *Server) installAll(data []byte) (n int, err error) {
 	}
 }
 
+// install creates or updates the CustomResourceDefinition that has the given fields, as a client's request would.
 func (s *Server) install(store Store, fields map[string]any) error {
 	r := &request{Request: new(http.Request), resource: find(builtins(), CRDs), server: s, store: store}
 	data, err := encode(fields)

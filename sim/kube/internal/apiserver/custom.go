@@ -86,7 +86,8 @@ func (r *request) validateCustom(old, o objects.Object) error {
 	if !r.custom {
 		return nil
 	}
-	d, name := r.definition, r.storage.GroupResource()
+	d := r.definition
+	name := r.storage.GroupResource()
 	r.warnOfConversion()
 	content := objects.WithKind(o, r.gvk).(*unstructured.Unstructured).Object
 	var before map[string]any
@@ -104,7 +105,7 @@ func (r *request) validateCustom(old, o objects.Object) error {
 	}
 	errs := validate(content, before)
 	switch {
-	case !d.schemas[r.gvk].HasRules:
+	case !d.schemas[r.gvk].HasRules: // the other cases are about CEL rules
 	case r.server.CompileRules == nil:
 		r.warnOnce(fmt.Sprintf("the CEL rules (x-kubernetes-validations) of %s are not checked, so jobsim may accept an object that Kubernetes refuses: "+
 			"to check them, create the cluster with package sim/kube/simenv", name))

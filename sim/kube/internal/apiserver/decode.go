@@ -90,7 +90,9 @@ func (r *request) decode(data []byte, fieldValidation string) (objects.Object, e
 	if err != nil {
 		return nil, r.undecodable(err)
 	}
-	if gvk := o.GetObjectKind().GroupVersionKind(); r.custom && (gvk.Kind == "" || gvk.Version == "") {
+	gvk := o.GetObjectKind().GroupVersionKind()
+	lacksType := gvk.Kind == "" || gvk.Version == ""
+	if r.custom && lacksType {
 		return nil, r.undecodable(errors.New("apiVersion and kind are required"))
 	}
 	if err := r.checkKind(o); err != nil {

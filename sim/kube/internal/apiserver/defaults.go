@@ -26,9 +26,7 @@ var ProtectionFinalizers = map[schema.GroupVersionResource]string{
 // defaultBuiltin sets the defaults that clients depend on for built-in kinds such as Services and Deployments. The
 // simulation sets the defaults of Jobs, CronJobs and Pods.
 func (r *request) defaultBuiltin(o objects.Object) {
-	if f := ProtectionFinalizers[r.storage]; f != "" && r.rows().Get(table.KeyOf(o)) == nil && !slices.Contains(o.GetFinalizers(), f) {
-		o.SetFinalizers(append(o.GetFinalizers(), f))
-	}
+	r.addProtectionFinalizer(o)
 	switch o := o.(type) {
 	case *corev1.Secret:
 		o.Data = maps.Clone(o.Data)
@@ -38,7 +36,8 @@ func (r *request) defaultBuiltin(o objects.Object) {
 		for key, value := range o.StringData {
 			o.Data[key] = []byte(value)
 		}
-		o.StringData, o.Type = nil, cmp.Or(o.Type, corev1.SecretTypeOpaque)
+		o.StringData = nil
+		o.Type = cmp.Or(o.Type, corev1.SecretTypeOpaque)
 	case *corev1.Namespace:
 		setDefault(&o.Status.Phase, corev1.NamespaceActive)
 	case *corev1.Node:
@@ -71,10 +70,23 @@ func (r *request) defaultBuiltin(o objects.Object) {
 	}
 }
 
+// addProtectionFinalizer adds the finalizer that protects a new PersistentVolume or PersistentVolumeClaim while it is in use.
+func (r *request) addProtectionFinalizer(o objects.Object) {
+	finalizer := ProtectionFinalizers[r.storage]
+	if finalizer == "" {
+		return
+	}
+	isNew := r.rows().Get(table.KeyOf(o)) == nil
+	if isNew && !slices.Contains(o.GetFinalizers(), finalizer) {
+		o.SetFinalizers(append(o.GetFinalizers(), finalizer))
+	}
+}
+
 // defaultTemplate gives a pod template, which may be nil, the defaults that it would have in a Job.
 func (r *request) defaultTemplate(t *corev1.PodTemplateSpec) {
 	if t != nil {
-		t.Spec = *simulatedPodSpec(clientView(r.store.Defaulted(&batchv1.Job{Spec: batchv1.JobSpec{Template: *t}})))
+		defaulted := r.store.Defaulted(&batchv1.Job{Spec: batchv1.JobSpec{Template: *t}})
+		t.Spec = *simulatedPodSpec(clientView(defaulted))
 	}
 }
 

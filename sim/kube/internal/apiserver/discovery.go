@@ -93,11 +93,16 @@ func resourceList(resources []*resource, gv schema.GroupVersion) metav1.APIResou
 		list.APIResources = append(list.APIResources, main)
 		for _, name := range r.subresources {
 			sub := metav1.APIResource{Name: main.Name + "/" + name, Kind: main.Kind, Namespaced: r.namespaced, Verbs: []string{"get"}}
-			if name == "eviction" {
-				sub.Group, sub.Version, sub.Kind, sub.Verbs = "policy", "v1", "Eviction", []string{"create"}
-			} else if name == "binding" {
-				sub.Kind, sub.Verbs = "Binding", []string{"create"}
-			} else if name == "status" {
+			switch name {
+			case "eviction":
+				sub.Group = "policy"
+				sub.Version = "v1"
+				sub.Kind = "Eviction"
+				sub.Verbs = []string{"create"}
+			case "binding":
+				sub.Kind = "Binding"
+				sub.Verbs = []string{"create"}
+			case "status":
 				sub.Verbs = append(sub.Verbs, "patch", "update")
 			}
 			list.APIResources = append(list.APIResources, sub)

@@ -45,7 +45,8 @@ func (r *request) checkLimits() error {
 	if r.Method == http.MethodPatch && items > maxPatchItems {
 		return apierrors.NewRequestEntityTooLargeError(fmt.Sprintf("a patch may have %d operations, or items in one list, but this one has %d", maxPatchItems, items))
 	}
-	if depth > maxDepth || mediaType == string(types.JSONPatchType) && pathDepth(data) > maxDepth {
+	isJSONPatch := mediaType == string(types.JSONPatchType)
+	if depth > maxDepth || (isJSONPatch && pathDepth(data) > maxDepth) {
 		return tooDeep(maxDepth)
 	}
 	return nil

@@ -96,6 +96,7 @@ func (l *logReader) read(c *sim.Cluster) (text []byte, err error) {
 	return text, badRequest(err)
 }
 
+// log serves pods/log. The response is empty if the pod has no node yet.
 func (r *request) log() (*response, error) {
 	var opts corev1.PodLogOptions
 	o, missing := r.existing()
@@ -104,7 +105,8 @@ func (r *request) log() (*response, error) {
 	}
 	spec := o.(*corev1.Pod).Spec
 	named := slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), func(c corev1.Container) bool { return c.Name == opts.Container })
-	if spec.NodeName == "" && (named || opts.Container == "" && len(spec.Containers) == 1) {
+	implied := opts.Container == "" && len(spec.Containers) == 1
+	if spec.NodeName == "" && (named || implied) {
 		empty := plain("text/plain", "")
 		empty.code = http.StatusNoContent
 		return empty, nil
@@ -126,6 +128,7 @@ func (r *request) follow(l *logReader, container string, text []byte) *response 
 	c := r.store.Sim()
 	run, _ := c.Pod(l.pod.Namespace, l.pod.Name).LogRun(container, false) // the container has started, because its log has been read
 	ended, end := context.WithCancel(context.Background())
+	// collect appends the run's new lines to text, and ends the stream if no more can follow.
 	collect := func(p *pod.Pod) {
 		latest, _ := p.LogRun(container, false)
 		previous, _ := p.LogRun(container, true)
@@ -136,15 +139,19 @@ func (r *request) follow(l *logReader, container string, text []byte) *response 
 		}
 		running := slices.ContainsFunc(slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses),
 			func(s pod.ContainerStatus) bool { return s.Name == container && s.State.Running != nil })
-		if !running || latest != run || l.opts.LimitBytes != nil && l.bytes == *l.opts.LimitBytes {
+		runIsOver := !running || latest != run
+		limitReached := l.opts.LimitBytes != nil && l.bytes == *l.opts.LimitBytes
+		if runIsOver || limitReached {
 			end()
 		}
 	}
 	var unwatch func()
 	unwatch = c.Watch(func(e sim.WatchEvent) {
-		if p, ok := e.Object.(*pod.Pod); ended.Err() != nil {
+		if ended.Err() != nil {
 			unwatch()
-		} else if ok && p.Namespace == l.pod.Namespace && p.Name == l.pod.Name {
+			return
+		}
+		if p, ok := e.Object.(*pod.Pod); ok && p.Namespace == l.pod.Namespace && p.Name == l.pod.Name {
 			collect(p)
 			if e.Type == sim.Deleted {
 				end()
@@ -162,7 +169,8 @@ func (r *request) follow(l *logReader, container string, text []byte) *response 
 			if ended.Err() == nil {
 				collect(c.Pod(l.pod.Namespace, l.pod.Name))
 			}
-			more, text = text, nil
+			more = text
+			text = nil
 			if ended.Err() != nil {
 				return io.EOF
 			}

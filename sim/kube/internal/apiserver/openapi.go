@@ -22,14 +22,17 @@ const gvkExtension = "x-kubernetes-group-version-kind"
 // documents if the path is empty. The documents tell kubectl that the server validates fields, and
 // how strategic merge patches merge lists.
 func openAPI(resources []*resource, path string) (*response, error) {
-	index, paths, schemas := node{}, node{}, schemaSet{}
+	index := node{}
+	paths := node{}
+	schemas := schemaSet{}
 	for _, r := range resources {
 		prefix := apiPath(r.gvk.GroupVersion())
-		index[prefix[1:]] = node{"serverRelativeURL": "/openapi/v3" + prefix}
+		index[strings.TrimPrefix(prefix, "/")] = node{"serverRelativeURL": "/openapi/v3" + prefix}
 		if prefix != path {
 			continue
 		}
-		gvk, patches := metav1.GroupVersionKind(r.gvk), node{}
+		gvk := metav1.GroupVersionKind(r.gvk)
+		patches := node{}
 		for _, mediaType := range r.patchTypes() {
 			patches[mediaType] = node{}
 		}

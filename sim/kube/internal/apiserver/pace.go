@@ -33,7 +33,14 @@ type traffic struct{ watches, events, reads, requests, answers, writes atomic.In
 // Traffic returns the current counts.
 func (s *Server) Traffic() Traffic {
 	t := &s.traffic
-	return Traffic{t.watches.Load(), t.events.Load(), t.reads.Load(), t.requests.Load(), t.answers.Load(), t.writes.Load()}
+	return Traffic{
+		Watches:  t.watches.Load(),
+		Events:   t.events.Load(),
+		Reads:    t.reads.Load(),
+		Requests: t.requests.Load(),
+		Answers:  t.answers.Load(),
+		Writes:   t.writes.Load(),
+	}
 }
 
 // IsWatched reports whether a watch is open. The caller must have exclusive access to the cluster.

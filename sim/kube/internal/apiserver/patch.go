@@ -79,7 +79,9 @@ func (r *request) patched(data []byte, patchType types.PatchType) (result []byte
 	if err != nil {
 		return nil, badRequest(err)
 	}
-	if result, err = operations.ApplyWithOptions(data, &jsonpatch.ApplyOptions{SupportNegativeIndices: true, AccumulatedCopySizeLimit: maxBody}); err != nil {
+	options := &jsonpatch.ApplyOptions{SupportNegativeIndices: true, AccumulatedCopySizeLimit: maxBody}
+	result, err = operations.ApplyWithOptions(data, options)
+	if err != nil {
 		return nil, Failure(http.StatusUnprocessableEntity, metav1.StatusReasonInvalid, "%v", err)
 	}
 	return result, nil

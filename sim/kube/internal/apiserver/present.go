@@ -78,7 +78,8 @@ func (r *request) presentList(s Store, m metav1.ListMeta, items []objects.Object
 func (r *request) table(s Store, m metav1.ListMeta, items []objects.Object) *metav1.Table {
 	t := &metav1.Table{TypeMeta: metaType("Table"), ListMeta: m, Rows: make([]metav1.TableRow, len(items))}
 	for i, o := range items {
-		row, now := &t.Rows[i], s.Sim().Now()
+		row := &t.Rows[i]
+		now := s.Sim().Now()
 		if simulated := s.Simulated(o); simulated != nil {
 			t.ColumnDefinitions, row.Cells = simulatedRow(simulated, now)
 		} else {
@@ -123,14 +124,16 @@ type column struct {
 // genericRow returns the Table columns and cells for a kind that jobsim has no printer for. They are o's name, followed
 // by the resource's additionalPrinterColumns or, if there are none, o's age.
 func (r *resource) genericRow(o objects.Object, now time.Time) (columns []metav1.TableColumnDefinition, cells []any) {
-	columns, cells = []metav1.TableColumnDefinition{{Name: "Name", Type: "string", Format: "name"}}, []any{o.GetName()}
+	columns = []metav1.TableColumnDefinition{{Name: "Name", Type: "string", Format: "name"}}
+	cells = []any{o.GetName()}
 	if len(r.columns) == 0 {
 		age := duration.HumanDuration(now.Sub(o.GetCreationTimestamp().Time))
 		return append(columns, metav1.TableColumnDefinition{Name: "Age", Type: "date"}), append(cells, age)
 	}
 	content, _ := runtime.DefaultUnstructuredConverter.ToUnstructured(o) // after an error, the cells are empty
 	for _, c := range r.columns {
-		columns, cells = append(columns, c.TableColumnDefinition), append(cells, c.cell(content, now))
+		columns = append(columns, c.TableColumnDefinition)
+		cells = append(cells, c.cell(content, now))
 	}
 	return columns, cells
 }

@@ -94,19 +94,22 @@ var builtins = sync.OnceValue(func() (all []*resource) {
 // catalog returns the built-in and custom resources that the server serves. It rebuilds the list if a
 // CustomResourceDefinition has changed.
 func (s *Server) catalog(store Store) []*resource {
-	if crds := store.Table(CRDs); s.resources == nil || s.crdsRead != crds.Changed() {
-		s.resources, s.crdsRead = slices.Clone(builtins()), crds.Changed()
-		parsed := map[*table.Row][]*resource{}
-		for _, row := range crds.List(table.Selector{}) {
-			if served, known := s.parsed[row]; known {
-				parsed[row] = served
-			} else if crd, err := parseCRD(row.Object()); err == nil { // fake clients can store invalid definitions
-				parsed[row] = crd.resources()
-			}
-			s.resources = append(s.resources, parsed[row]...)
-		}
-		s.parsed = parsed
+	crds := store.Table(CRDs)
+	if s.resources != nil && s.crdsRead == crds.Changed() {
+		return s.resources
 	}
+	s.resources = slices.Clone(builtins())
+	s.crdsRead = crds.Changed()
+	parsed := map[*table.Row][]*resource{}
+	for _, row := range crds.List(table.Selector{}) {
+		if served, known := s.parsed[row]; known {
+			parsed[row] = served
+		} else if crd, err := parseCRD(row.Object()); err == nil { // fake clients can store invalid definitions
+			parsed[row] = crd.resources()
+		}
+		s.resources = append(s.resources, parsed[row]...)
+	}
+	s.parsed = parsed
 	return s.resources
 }
 

@@ -90,8 +90,12 @@ func New(do func(func(Store) error) error) *Server { return &Server{do: do, warn
 // Warn adds warnings to the response to the request in progress, if there is one. The caller must
 // have exclusive access to the cluster.
 func (s *Server) Warn(texts ...string) {
+	r := s.current
+	if r == nil {
+		return
+	}
 	for _, text := range texts {
-		if r := s.current; r != nil && len(r.warnings) < maxWarnings && !slices.Contains(r.warnings, text) {
+		if len(r.warnings) < maxWarnings && !slices.Contains(r.warnings, text) {
 			r.warnings = append(r.warnings, text)
 		}
 	}
@@ -144,7 +148,8 @@ func (s *Server) respond(r *http.Request) (answer *response) {
 	err := req.readBody()
 	for again := err == nil; again; {
 		err = s.do(func(store Store) (err error) {
-			req.store, s.current = store, req
+			req.store = store
+			s.current = req
 			defer func() { s.current = nil }()
 			events := s.traffic.events.Load()
 			answer, err = req.route()
@@ -176,34 +181,70 @@ func (s *Server) respond(r *http.Request) (answer *response) {
 // route finds the resource of a request and calls the handler of its verb.
 func (r *request) route() (*response, error) {
 	resources := r.server.catalog(r.store)
-	gv, rest := splitPath(r.URL.Path)
-	if len(rest) == 0 {
+	gv, steps := splitPath(r.URL.Path)
+	if len(steps) == 0 {
 		return r.discover(resources, gv)
 	}
-	watches := len(rest) > 1 && rest[0] == "watch" // the deprecated form of ?watch=true
-	if watches {
-		rest = rest[1:]
+	isWatchPath := len(steps) > 1 && steps[0] == "watch" // the deprecated form of ?watch=true
+	if isWatchPath {
+		steps = steps[1:]
 	}
-	if len(rest) > 2 && rest[0] == "namespaces" && rest[2] != "status" {
-		r.key.Namespace, rest = rest[1], rest[2:]
-	}
-	r.resource = find(resources, gv.WithResource(rest[0]))
-	rest = append(rest, "", "")
-	r.key.Name, r.subresource = rest[1], rest[2]
-	inScope := r.resource != nil && (r.namespaced == (r.key.Namespace != "") || r.namespaced && r.key.Name == "")
-	if !inScope || len(rest) > 5 || r.subresource != "" && !r.has(r.subresource) {
+	if !r.setTarget(resources, gv, steps) {
 		return nil, errNoPath
 	}
 	r.store.Describe(r.Method, r.storage, r.key)
-	named, main := r.key.Name != "", r.subresource == ""
-	switch method := r.Method; {
-	case watches && method == http.MethodGet && main && !r.review:
-		r.query.Set("watch", "true")
-		if named {
-			r.query.Set("fieldSelector", fields.OneTermEqualSelector("metadata.name", r.key.Name).String())
-		}
-		return r.list()
-	case watches:
+	if isWatchPath {
+		return r.watchByPath()
+	}
+	return r.dispatch()
+}
+
+// setTarget sets the request's resource, key and subresource from the steps of its path, which are
+// [namespaces/NAMESPACE/]RESOURCE[/NAME[/SUBRESOURCE]]. It reports whether the server has that path.
+func (r *request) setTarget(resources []*resource, gv schema.GroupVersion, steps []string) bool {
+	// namespaces/NAME/status is a subresource of the namespace itself.
+	if len(steps) > 2 && steps[0] == "namespaces" && steps[2] != "status" {
+		r.key.Namespace = steps[1]
+		steps = steps[2:]
+	}
+	r.resource = find(resources, gv.WithResource(steps[0]))
+	if len(steps) > 1 {
+		r.key.Name = steps[1]
+	}
+	if len(steps) > 2 {
+		r.subresource = steps[2]
+	}
+	if r.resource == nil || len(steps) > 3 {
+		return false
+	}
+	if r.subresource != "" && !r.has(r.subresource) {
+		return false
+	}
+	hasNamespace := r.key.Namespace != ""
+	if r.namespaced {
+		return hasNamespace || r.key.Name == "" // a collection may span all namespaces
+	}
+	return !hasNamespace
+}
+
+// watchByPath serves a request whose path starts with "watch", as a list request with ?watch=true.
+func (r *request) watchByPath() (*response, error) {
+	if r.Method != http.MethodGet || r.subresource != "" || r.review {
+		return nil, errMethod
+	}
+	r.query.Set("watch", "true")
+	if r.key.Name != "" {
+		r.query.Set("fieldSelector", fields.OneTermEqualSelector("metadata.name", r.key.Name).String())
+	}
+	return r.list()
+}
+
+// dispatch calls the handler for the request's method and subresource.
+func (r *request) dispatch() (*response, error) {
+	method := r.Method
+	named := r.key.Name != ""
+	main := r.subresource == ""
+	switch {
 	case r.review:
 		return r.answerReview()
 	case r.subresource == "log" && method == http.MethodGet:
@@ -213,11 +254,13 @@ func (r *request) route() (*response, error) {
 	case r.subresource == "binding" && method == http.MethodPost:
 		return r.bind()
 	case !main && r.subresource != "status":
+		return nil, errMethod
 	case method == http.MethodGet && named:
 		return r.get()
 	case method == http.MethodGet:
 		return r.list()
-	case r.namespaced && r.key.Namespace == "":
+	case r.namespaced && r.key.Namespace == "": // only reads may span all namespaces
+		return nil, errMethod
 	case method == http.MethodPost && !named:
 		return r.create()
 	case method == http.MethodPut && named:

@@ -27,7 +27,7 @@ func NewSharedCRD(crd objects.Object) (*SharedCRD, error) {
 	o.SetUID("")
 	delete(o.Object, "status")
 	spec, err := parseCRD(o)
-	return &SharedCRD{o, spec}, err
+	return &SharedCRD{object: o, spec: spec}, err
 }
 
 // InstallShared creates a CustomResourceDefinition, in a time that does not depend on its schema.

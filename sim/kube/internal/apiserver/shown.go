@@ -1,7 +1,6 @@
 package apiserver
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"slices"
@@ -56,7 +55,8 @@ func defaultPodSpec(s *corev1.PodSpec) {
 	setDefault(&s.DNSPolicy, corev1.DNSClusterFirst)
 	setDefault(&s.SchedulerName, corev1.DefaultSchedulerName)
 	setDefault(&s.SecurityContext, new(corev1.PodSecurityContext))
-	s.InitContainers, s.Containers = slices.Clone(s.InitContainers), slices.Clone(s.Containers)
+	s.InitContainers = slices.Clone(s.InitContainers)
+	s.Containers = slices.Clone(s.Containers)
 	for _, c := range pointersTo(s.InitContainers, s.Containers) {
 		setDefault(&c.TerminationMessagePath, corev1.TerminationMessagePathDefault)
 		setDefault(&c.TerminationMessagePolicy, corev1.TerminationMessageReadFile)
@@ -70,7 +70,8 @@ func addContainerIDs(p *corev1.Pod) {
 		id := func(run int32) string {
 			return fmt.Sprintf("%s%x", containerIDPrefix, sha256.Sum256(fmt.Appendf(nil, "%s/%s/%d", p.UID, s.Name, run)))
 		}
-		started, last := s.State.Running != nil || s.State.Terminated != nil, s.LastTerminationState.Terminated
+		started := s.State.Running != nil || s.State.Terminated != nil
+		last := s.LastTerminationState.Terminated
 		if started || last != nil {
 			setDefault(&s.ContainerID, id(s.RestartCount+1))
 		}
@@ -92,12 +93,15 @@ func undoClientView(o, stored objects.Object) objects.Object {
 		return o
 	}
 	o = objects.Copy(o)
-	s, old, full := simulatedPodSpec(o), simulatedPodSpec(stored), simulatedPodSpec(clientView(stored))
+	s := simulatedPodSpec(o)
+	old := simulatedPodSpec(stored)
+	full := simulatedPodSpec(clientView(stored))
 	restore(&s.DNSPolicy, old.DNSPolicy, full.DNSPolicy)
 	restore(&s.SchedulerName, old.SchedulerName, full.SchedulerName)
 	restore(&s.SecurityContext, old.SecurityContext.DeepCopy(), full.SecurityContext)
 	restore(&s.EnableServiceLinks, old.EnableServiceLinks, full.EnableServiceLinks)
-	containers, fullContainers := pointersTo(s.InitContainers, s.Containers), pointersTo(full.InitContainers, full.Containers)
+	containers := pointersTo(s.InitContainers, s.Containers)
+	fullContainers := pointersTo(full.InitContainers, full.Containers)
 	for i, c := range pointersTo(old.InitContainers, old.Containers) {
 		if i < len(containers) && containers[i].Name == c.Name {
 			restore(&containers[i].TerminationMessagePath, c.TerminationMessagePath, fullContainers[i].TerminationMessagePath)
@@ -121,9 +125,14 @@ func restore[T any](field *T, stored, shown T) {
 // kubelet would keep the same ID after a container restarts.
 func removeContainerIDs(p *corev1.Pod) {
 	for _, s := range pointersTo(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
-		none := new(corev1.ContainerStateTerminated)
-		current, last := cmp.Or(s.State.Terminated, none), cmp.Or(s.LastTerminationState.Terminated, none)
-		for _, id := range []*string{&s.ContainerID, &current.ContainerID, &last.ContainerID} {
+		ids := []*string{&s.ContainerID}
+		if current := s.State.Terminated; current != nil {
+			ids = append(ids, &current.ContainerID)
+		}
+		if last := s.LastTerminationState.Terminated; last != nil {
+			ids = append(ids, &last.ContainerID)
+		}
+		for _, id := range ids {
 			if strings.HasPrefix(*id, containerIDPrefix) {
 				*id = ""
 			}

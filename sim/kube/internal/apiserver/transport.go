@@ -42,8 +42,10 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	control := http.NewResponseController(w)
-	defer interruptWrites(control, answer.dropped)()
-	for buffer := make([]byte, 32<<10); ; {
+	stop := interruptWrites(control, answer.dropped)
+	defer stop()
+	buffer := make([]byte, 32<<10)
+	for {
 		_ = control.Flush() // not every ResponseWriter supports flushing
 		n, readErr := body.Read(buffer)
 		if _, err := w.Write(buffer[:n]); err != nil || readErr != nil {
@@ -114,7 +116,8 @@ func (b *body) Read(p []byte) (int, error) {
 		}
 		b.unread, b.err = b.next(b.ctx)
 		if b.ctx.Err() != nil {
-			b.unread, b.err = nil, context.Cause(b.ctx)
+			b.unread = nil
+			b.err = context.Cause(b.ctx)
 		}
 	}
 	n := copy(p, b.unread)

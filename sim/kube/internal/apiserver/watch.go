@@ -60,16 +60,19 @@ func (r *request) watch(opts metav1.ListOptions, selector table.Selector, revisi
 	}
 	r.server.addWatch(w.queue)
 	if seconds := opts.TimeoutSeconds; seconds != nil && *seconds > 0 {
-		w.timeout = time.After(time.Duration(min(*seconds, 1<<31)) * time.Second)
+		const maxSeconds = 1 << 31 // keeps the duration from overflowing
+		w.timeout = time.After(time.Duration(min(*seconds, maxSeconds)) * time.Second)
 	}
 	return &response{next: w.next, stop: w.queue.Stop, dropped: w.queue.Done()}
 }
 
 // watchError returns a watch response with a single Error event. API servers report an expired version this way.
 func watchError(err error) *response {
-	return &response{value: watchEvent{watch.Error, statusOf(err)}}
+	return &response{value: watchEvent{Type: watch.Error, Object: statusOf(err)}}
 }
 
+// next waits for the next event of the watch and returns it encoded. The existing objects come first,
+// followed by a bookmark if the client asked for one. next returns io.EOF when the watch is over.
 func (w *watchStream) next(ctx context.Context) ([]byte, error) {
 	w.queue.acknowledge()
 	switch {
@@ -77,15 +80,18 @@ func (w *watchStream) next(ctx context.Context) ([]byte, error) {
 		return nil, io.EOF
 	case len(w.initial) > 0:
 		row := w.initial[0]
-		w.initial[0], w.initial = nil, w.initial[1:]
+		w.initial[0] = nil // lets the row be freed
+		w.initial = w.initial[1:]
 		return w.event(table.Event{Type: watch.Added, Row: row})
 	case w.synced != 0:
-		defer func() { w.synced = 0 }()
-		return w.bookmark(w.synced, map[string]string{metav1.InitialEventsAnnotationKey: "true"})
+		revision := w.synced
+		w.synced = 0
+		return w.bookmark(revision, map[string]string{metav1.InitialEventsAnnotationKey: "true"})
 	}
 	var quiet, timeout <-chan time.Time
 	if len(w.queue.ResultChan()) == 0 { // time out only if no events are waiting: a client that is behind may be unable to resume
-		quiet, timeout = time.After(bookmarkPeriod), w.timeout
+		quiet = time.After(bookmarkPeriod)
+		timeout = w.timeout
 	}
 	select {
 	case e, ok := <-w.queue.ResultChan():
@@ -101,12 +107,17 @@ func (w *watchStream) next(ctx context.Context) ([]byte, error) {
 	return nil, io.EOF
 }
 
+// event encodes a watch event. Only a Table needs the cluster's lock.
 func (w *watchStream) event(e table.Event) ([]byte, error) {
 	if w.view() != asTable {
-		return encode(watchEvent{e.Type, w.present(nil, e.Object())})
+		return encode(watchEvent{Type: e.Type, Object: w.present(nil, e.Object())})
 	}
 	event := watchEvent{Type: e.Type}
-	if err := w.server.do(func(s Store) error { event.Object = w.present(s, e.Object()); return nil }); err != nil {
+	err := w.server.do(func(s Store) error {
+		event.Object = w.present(s, e.Object())
+		return nil
+	})
+	if err != nil {
 		return nil, err
 	}
 	return encode(event)
@@ -129,9 +140,9 @@ func (w *watchStream) bookmark(revision int64, annotations map[string]string) ([
 	o.SetResourceVersion(strconv.FormatInt(revision, 10))
 	o.SetAnnotations(annotations)
 	if w.view() == asTable {
-		return encode(watchEvent{watch.Bookmark, w.presentList(nil, metav1.ListMeta{ResourceVersion: o.GetResourceVersion()}, nil)})
+		return encode(watchEvent{Type: watch.Bookmark, Object: w.presentList(nil, metav1.ListMeta{ResourceVersion: o.GetResourceVersion()}, nil)})
 	}
-	return encode(watchEvent{watch.Bookmark, w.present(nil, o)})
+	return encode(watchEvent{Type: watch.Bookmark, Object: w.present(nil, o)})
 }
 
 // A watchQueue holds the unsent events of one watch. It counts the events that the client has received, so that the
@@ -153,7 +164,8 @@ func (s *Server) newWatchQueue() *watchQueue {
 // receive their events (see flush). The caller must have exclusive access to the cluster.
 func (s *Server) addWatch(d *watchQueue) {
 	s.traffic.watches.Add(1)
-	s.watches = append(slices.DeleteFunc(slices.Clone(s.watches), (*watchQueue).Stopped), d)
+	open := slices.DeleteFunc(slices.Clone(s.watches), (*watchQueue).Stopped) // flush may still be reading the old slice
+	s.watches = append(open, d)
 }
 
 // Send adds an event to the queue.
@@ -178,7 +190,8 @@ func (d *watchQueue) acknowledge() {
 func flush(watches []*watchQueue) {
 	deadline := time.Now().Add(20 * time.Millisecond)
 	for _, d := range watches {
-		for sent := d.sent.Load(); d.received.Load() < sent && !d.slow.Load() && !d.Stopped(); {
+		sent := d.sent.Load()
+		for d.received.Load() < sent && !d.slow.Load() && !d.Stopped() {
 			if time.Now().After(deadline) {
 				d.slow.Store(true)
 				break

@@ -67,7 +67,8 @@ func (r *request) bodyObject(fieldValidation string) (objects.Object, error) {
 // User-Agent.
 func (r *request) manager() objects.Manager {
 	program, _, _ := strings.Cut(r.UserAgent(), "/")
-	name := cmp.Or(r.query.Get("fieldManager"), program[:min(len(program), 128)])
+	const maxLength = 128 // of a field manager's name
+	name := cmp.Or(r.query.Get("fieldManager"), program[:min(len(program), maxLength)])
 	return objects.Manager{Name: name, Kind: r.gvk, Subresource: r.subresource, Types: r.mergeTypes()}
 }
 
@@ -179,15 +180,16 @@ func (r *request) admit(old, o objects.Object) error {
 	o.SetCreationTimestamp(old.GetCreationTimestamp())
 	o.SetDeletionTimestamp(old.GetDeletionTimestamp())
 	o.SetDeletionGracePeriodSeconds(old.GetDeletionGracePeriodSeconds())
-	if old.GetName() != "" {
-		if r.custom && !r.has("status") { // without a status subresource, a change to the status also increments the generation
-			if same, err := objects.As(old, o); err == nil && !objects.Equal(same, o, objects.Metadata) {
-				o.SetGeneration(old.GetGeneration() + 1)
-			}
-		}
-		return r.invalid(o, apivalidation.ValidateObjectMetaAccessorUpdate(o, old, metadataPath))
+	if isNew := old.GetName() == ""; isNew {
+		return r.invalid(o, r.validateNew(o))
 	}
-	return r.invalid(o, r.validateNew(o))
+	if r.custom && !r.has("status") { // without a status subresource, a change to the status also increments the generation
+		before, err := objects.As(old, o)
+		if err == nil && !objects.Equal(before, o, objects.Metadata) {
+			o.SetGeneration(old.GetGeneration() + 1)
+		}
+	}
+	return r.invalid(o, apivalidation.ValidateObjectMetaAccessorUpdate(o, old, metadataPath))
 }
 
 // validateNew returns the errors in the metadata of a new object.
@@ -264,7 +266,8 @@ func (r *request) delete() (*response, error) {
 	if err := r.store.Delete(r.storage, r.key, opts); err != nil {
 		return nil, err
 	}
-	if left := r.rows().Get(r.key); left != nil || r.has("log") {
+	isPod := r.has("log")
+	if left := r.rows().Get(r.key); left != nil || isPod {
 		return &response{value: r.present(r.store, cmp.Or(left, old))}, nil
 	}
 	details := &metav1.StatusDetails{Name: r.key.Name, Group: r.gvk.Group, Kind: r.storage.Resource, UID: old.GetUID()}

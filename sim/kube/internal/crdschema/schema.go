@@ -68,22 +68,7 @@ func (s *Schema) complete(node *spec.Schema) error {
 		node.AllOf = append(node.AllOf, spec.Schema{SchemaProps: spec.SchemaProps{Type: []string{"integer", "string"}}})
 	}
 	if has(node, embeddedResource) {
-		metadata := node.Properties["metadata"]
-		metadata.Type = []string{"object"}
-		metadata.AddExtension(preserveUnknown, true)
-		if node == &s.root {
-			metadata.Type = nil                                              // the server checks the metadata's type when it decodes the object
-			_ = json.Unmarshal([]byte(metadataFields), &metadata.Properties) // the constant is valid
-		}
-		node.SetProperty("metadata", metadata)
-		for _, name := range []string{"apiVersion", "kind"} {
-			if _, declared := node.Properties[name]; !declared {
-				node.SetProperty(name, *spec.StringProperty())
-			}
-			if !slices.Contains(node.Required, name) {
-				node.Required = append(node.Required, name)
-			}
-		}
+		s.addResourceFields(node)
 	}
 	for _, name := range slices.Sorted(maps.Keys(node.Properties)) {
 		property := node.Properties[name]
@@ -105,10 +90,32 @@ func (s *Schema) complete(node *spec.Schema) error {
 			}
 		}
 	}
-	if node.Items != nil && len(node.Items.Schemas) > 0 || len(node.PatternProperties)+len(node.Dependencies) > 0 || node.AdditionalItems != nil {
+	hasArrayAsItems := node.Items != nil && len(node.Items.Schemas) > 0
+	hasUnsupportedKey := len(node.PatternProperties) > 0 || len(node.Dependencies) > 0 || node.AdditionalItems != nil
+	if hasArrayAsItems || hasUnsupportedKey {
 		return errors.New("patternProperties, dependencies, additionalItems and an array as items are not supported")
 	}
 	return nil
+}
+
+// addResourceFields adds apiVersion, kind and metadata to the schema of a Kubernetes object.
+func (s *Schema) addResourceFields(node *spec.Schema) {
+	metadata := node.Properties["metadata"]
+	metadata.Type = []string{"object"}
+	metadata.AddExtension(preserveUnknown, true)
+	if node == &s.root {
+		metadata.Type = nil                                              // the server checks the metadata's type when it decodes the object
+		_ = json.Unmarshal([]byte(metadataFields), &metadata.Properties) // the constant is valid
+	}
+	node.SetProperty("metadata", metadata)
+	for _, name := range []string{"apiVersion", "kind"} {
+		if _, declared := node.Properties[name]; !declared {
+			node.SetProperty(name, *spec.StringProperty())
+		}
+		if !slices.Contains(node.Required, name) {
+			node.Required = append(node.Required, name)
+		}
+	}
 }
 
 // has reports whether the schema node sets the named x-kubernetes-* extension to true.

@@ -34,7 +34,8 @@ func (s *Schema) Validate(resource, old map[string]any) field.ErrorList {
 
 // ValidateStatus is like Validate, but checks only the status.
 func (s *Schema) ValidateStatus(resource, old map[string]any) field.ErrorList {
-	status := Schema{root: spec.Schema{SchemaProps: spec.SchemaProps{Properties: map[string]spec.Schema{"status": s.root.Properties["status"]}}}}
+	var status Schema
+	status.root.Properties = map[string]spec.Schema{"status": s.root.Properties["status"]}
 	return status.Validate(resource, old)
 }
 
@@ -47,6 +48,8 @@ type ratchet struct {
 	old                     any // nil if there is no earlier value
 }
 
+// Validate checks a value against r.node, unless the value equals r.old. It checks each field and
+// item in the same way, against its own old value.
 func (r ratchet) Validate(value any) *validate.Result {
 	if r.old != nil && reflect.DeepEqual(value, r.old) {
 		return new(validate.Result)
@@ -128,13 +131,14 @@ func duplicates(value any, node *spec.Schema, path *field.Path) (errs field.Erro
 			errs = append(errs, duplicates(v, fieldOf(node, name), path.Child(name))...)
 		}
 	case []any:
-		unique, seen := node.Extensions[listType] == "set" || node.Extensions[listType] == "map", map[string]int{}
+		unique := node.Extensions[listType] == "set" || node.Extensions[listType] == "map"
+		seen := map[string]int{}
 		for i, item := range value {
 			errs = append(errs, duplicates(item, itemsOf(node), path.Index(i))...)
 			if unique {
 				key := identityKey(item, node)
 				seen[key]++
-				if seen[key] == 2 {
+				if seen[key] == 2 { // report each item only once
 					errs = append(errs, field.Duplicate(path.Index(i), identity(item, node)))
 				}
 			}

@@ -57,7 +57,8 @@ var builtinTypes = sync.OnceValue(func() managedfields.TypeConverter {
 // prepare returns apimachinery's field manager for m. It also returns old and o in unstructured form, as the results
 // live and changed.
 func (m Manager) prepare(old, o Object) (fields *managedfields.FieldManager, live, changed Object, err error) {
-	types, empty := managedfields.NewDeducedTypeConverter(), New(m.Kind)
+	types := managedfields.NewDeducedTypeConverter()
+	empty := New(m.Kind)
 	if m.Types != nil {
 		types = m.Types
 	} else if IsBuiltin(empty) {

@@ -119,7 +119,8 @@ func (t *Table) Put(key Key, object func() objects.Object, deleted bool) {
 		delete(t.rows, key)
 	}
 	if len(t.changes) == 2*history {
-		t.forgotten, t.changes = t.changes[history-1].revision, slices.Clone(t.changes[history:])
+		t.forgotten = t.changes[history-1].revision
+		t.changes = slices.Clone(t.changes[history:])
 	}
 	t.changes = append(t.changes, c)
 	if t.Watched() {

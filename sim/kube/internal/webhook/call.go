@@ -47,12 +47,14 @@ func Admit(ctx context.Context, hooks []Hook, request admissionv1.AdmissionReque
 	seen := make([][]byte, len(hooks)) // for each hook, the object after its last call, to detect changes by later hooks
 	for pass := range 2 {
 		for i, h := range hooks {
-			if pass == 1 && (ptr.Deref(h.ReinvocationPolicy, "") != registrationv1.IfNeededReinvocationPolicy || jsonpatch.Equal(seen[i], result.Object)) {
+			isSecondPass := pass == 1
+			if isSecondPass && !h.needsSecondCall(seen[i], result.Object) {
 				continue
 			}
 			request.Object.Raw = result.Object
 			if h.selectsObject(&request) {
-				if result.Err = h.admit(ctx, request, &result); result.Err != nil {
+				result.Err = h.admit(ctx, request, &result)
+				if result.Err != nil {
 					return result
 				}
 			}
@@ -63,6 +65,12 @@ func Admit(ctx context.Context, hooks []Hook, request admissionv1.AdmissionReque
 		}
 	}
 	return result
+}
+
+// needsSecondCall reports whether the hook asks to be called again, and the object has changed since the hook saw it.
+func (h Hook) needsSecondCall(seen, current []byte) bool {
+	asksForIt := ptr.Deref(h.ReinvocationPolicy, "") == registrationv1.IfNeededReinvocationPolicy
+	return asksForIt && !jsonpatch.Equal(seen, current)
 }
 
 // selectsObject reports whether the hook's object selector matches the new or the old object.
@@ -77,14 +85,17 @@ func (h Hook) selectsObject(request *admissionv1.AdmissionRequest) bool {
 func (h Hook) admit(ctx context.Context, request admissionv1.AdmissionRequest, result *Result) error {
 	kind := request.Kind
 	if h.Version != request.Resource.Version {
-		request.Resource.Version, request.Kind.Version = h.Version, h.Version
-		request.Object.Raw, request.OldObject.Raw = inVersion(request.Object.Raw, request.Kind), inVersion(request.OldObject.Raw, request.Kind)
+		request.Resource.Version = h.Version
+		request.Kind.Version = h.Version
+		request.Object.Raw = inVersion(request.Object.Raw, request.Kind)
+		request.OldObject.Raw = inVersion(request.OldObject.Raw, request.Kind)
 	}
 	response, err := h.call(ctx, &request)
-	switch {
-	case err != nil && ptr.Deref(h.FailurePolicy, registrationv1.Fail) == registrationv1.Ignore && ctx.Err() == nil:
-		return nil
-	case err != nil:
+	if err != nil {
+		ignoresFailure := ptr.Deref(h.FailurePolicy, registrationv1.Fail) == registrationv1.Ignore
+		if ignoresFailure && ctx.Err() == nil {
+			return nil
+		}
 		return apierrors.NewInternalError(fmt.Errorf("failed calling webhook %q: %w", h.Name, err))
 	}
 	result.Warnings = append(result.Warnings, response.Warnings...)
@@ -147,7 +158,8 @@ func (h Hook) call(ctx context.Context, request *admissionv1.AdmissionRequest) (
 		return nil, fmt.Errorf("failed to call webhook: %w", err)
 	}
 	var fault string
-	switch response := answer.Response; {
+	response := answer.Response
+	switch {
 	case response == nil:
 		fault = "webhook response was absent"
 	case version == "v1" && response.UID != request.UID:

@@ -34,7 +34,8 @@ func (h Hook) Match(request *admissionv1.AdmissionRequest, versions []string, na
 	if ptr.Deref(h.MatchPolicy, registrationv1.Equivalent) == registrationv1.Exact {
 		versions = nil
 	}
-	for _, h.Version = range append([]string{request.Resource.Version}, versions...) {
+	for _, version := range append([]string{request.Resource.Version}, versions...) { // the request's own version comes first
+		h.Version = version
 		if slices.ContainsFunc(h.Rules, func(r registrationv1.RuleWithOperations) bool { return matches(r, request, h.Version) }) {
 			return h, true
 		}
@@ -42,17 +43,22 @@ func (h Hook) Match(request *admissionv1.AdmissionRequest, versions []string, na
 	return h, false
 }
 
+// matches reports whether a webhook's rule selects the request, if it is made in the given version.
 func matches(rule registrationv1.RuleWithOperations, request *admissionv1.AdmissionRequest, version string) bool {
 	scope := registrationv1.NamespacedScope
-	if request.Namespace == "" || request.Resource.Group == "" && request.Resource.Resource == "namespaces" {
+	isNamespace := request.Resource.Group == "" && request.Resource.Resource == "namespaces"
+	if request.Namespace == "" || isNamespace {
 		scope = registrationv1.ClusterScope
 	}
-	return allows(scope, ptr.Deref(rule.Scope, "*")) && allows(registrationv1.OperationType(request.Operation), rule.Operations...) &&
-		allows(request.Resource.Group, rule.APIGroups...) && allows(version, rule.APIVersions...) &&
-		slices.ContainsFunc(rule.Resources, func(pattern string) bool {
-			resource, subresource, _ := strings.Cut(pattern, "/")
-			return allows(request.Resource.Resource, resource) && allows(request.SubResource, subresource)
-		})
+	allowsResource := func(pattern string) bool {
+		resource, subresource, _ := strings.Cut(pattern, "/")
+		return allows(request.Resource.Resource, resource) && allows(request.SubResource, subresource)
+	}
+	return allows(scope, ptr.Deref(rule.Scope, "*")) &&
+		allows(registrationv1.OperationType(request.Operation), rule.Operations...) &&
+		allows(request.Resource.Group, rule.APIGroups...) &&
+		allows(version, rule.APIVersions...) &&
+		slices.ContainsFunc(rule.Resources, allowsResource)
 }
 
 // allows reports whether the patterns contain the value or a wildcard.
