@@ -64,7 +64,8 @@ func newClient(trace *Trace) (*fake.Clientset, clienttesting.ObjectTracker) {
 // createNode creates a ready Node and its Lease from a jobsim node. If uniform is true, it copies only the name and pod
 // capacity. Otherwise it also copies the labels, taints and other resources.
 func createNode(client *fake.Clientset, like sim.Node, uniform bool) error {
-	now, name := metav1.Now(), like.Name
+	now := metav1.Now()
+	name := like.Name
 	ready := corev1.NodeCondition{Type: corev1.NodeReady, Status: corev1.ConditionTrue, LastHeartbeatTime: now, LastTransitionTime: now}
 	node := &corev1.Node{
 		ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID("of " + name)},
@@ -101,7 +102,8 @@ func makeLike(node *corev1.Node, like sim.Node) {
 	node.Spec.Taints = slices.DeleteFunc(node.Spec.Taints, func(t corev1.Taint) bool { // keep the order: reordering counts as a change
 		return !strings.HasPrefix(t.Key, ownPrefix) && !slices.Contains(taints, t)
 	})
-	node.Spec.Taints = append(node.Spec.Taints, slices.DeleteFunc(taints, func(t corev1.Taint) bool { return slices.Contains(node.Spec.Taints, t) })...)
+	added := slices.DeleteFunc(taints, func(t corev1.Taint) bool { return slices.Contains(node.Spec.Taints, t) })
+	node.Spec.Taints = append(node.Spec.Taints, added...)
 	allocatable := corev1.ResourceList{corev1.ResourcePods: node.Status.Allocatable[corev1.ResourcePods]}
 	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
 		allocatable[name] = resource.MustParse("1P") // more than all pods together request

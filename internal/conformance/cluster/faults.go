@@ -52,11 +52,12 @@ func (p *realRun) clientOf(who sim.Component) *fake.Clientset {
 	client.AddReactor("*", "*", func(action clienttesting.Action) (bool, runtime.Object, error) {
 		verb := verbs[action.GetVerb()+" "+action.GetResource().Resource+" "+action.GetSubresource()]
 		how := p.faults.next(who, verb)
-		if how == "" || how == sim.LateTimeout {
+		if how == "" {
 			o, err := p.client.Invokes(action, nil)
-			if how == "" {
-				return true, o, err
-			}
+			return true, o, err
+		}
+		if how == sim.LateTimeout {
+			_, _ = p.client.Invokes(action, nil) // the call takes effect, but its response is lost
 		}
 		return true, nil, failures[how]
 	})

@@ -47,16 +47,17 @@ func generate(seed uint64) *Scenario {
 			s.Actions = append(s.Actions, r.outages(node)...)
 		}
 	}
-	random{rand.New(rand.NewPCG(seed, 1))}.limitCapacity(s)
-	random{rand.New(rand.NewPCG(seed, 2))}.resize(s)
-	random{rand.New(rand.NewPCG(seed, 3))}.varyNodes(s)
-	random{rand.New(rand.NewPCG(seed, 7))}.assignZones(s)
-	random{rand.New(rand.NewPCG(seed, 4))}.switchOff(s)
-	random{rand.New(rand.NewPCG(seed, 8))}.evictForMemory(s)
-	random{rand.New(rand.NewPCG(seed, 5))}.remove(s)
-	random{rand.New(rand.NewPCG(seed, 9))}.misplace(s)
-	random{rand.New(rand.NewPCG(seed, 6))}.fail(s)
-	random{rand.New(rand.NewPCG(seed, 8))}.limitTerminatedPods(s)
+	source := func(stream uint64) random { return random{rand.New(rand.NewPCG(seed, stream))} }
+	source(1).limitCapacity(s)
+	source(2).resize(s)
+	source(3).varyNodes(s)
+	source(7).assignZones(s)
+	source(4).switchOff(s)
+	source(8).evictForMemory(s)
+	source(5).remove(s)
+	source(9).misplace(s)
+	source(6).fail(s)
+	source(8).limitTerminatedPods(s)
 	slices.SortStableFunc(s.Actions, func(a, b Action) int { return cmp.Compare(a.At, b.At) })
 	return s
 }

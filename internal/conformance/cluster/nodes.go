@@ -56,7 +56,8 @@ type nodeControllers struct {
 func newNodeControllers(
 	ctx context.Context, client, evicting *fake.Clientset, factory informers.SharedInformerFactory, trace *Trace,
 ) (*nodeControllers, *tainteviction.Controller, error) {
-	pods, nodes := factory.Core().V1().Pods(), factory.Core().V1().Nodes()
+	pods := factory.Core().V1().Pods()
+	nodes := factory.Core().V1().Nodes()
 	lifecycle, err := nodelifecycle.NewNodeLifecycleController(ctx, factory.Coordination().V1().Leases(), pods, nodes, factory.Apps().V1().DaemonSets(), client,
 		monitorPeriod, startupGrace, monitorGrace-clockSlack, evictionRate, secondaryRate, largeCluster, unhealthyZone)
 	if err != nil {
@@ -160,7 +161,10 @@ func (n *nodeControllers) recover(name string) error {
 		if c := &node.Status.Conditions[i]; c.Type == corev1.NodeReady {
 			c.LastHeartbeatTime = metav1.Unix(time.Now().Unix(), 0) // truncate now, or the next patch would look like a heartbeat
 			if c.Status != corev1.ConditionTrue {
-				c.Status, c.Reason, c.Message, c.LastTransitionTime = corev1.ConditionTrue, "KubeletReady", "", metav1.Now()
+				c.Status = corev1.ConditionTrue
+				c.Reason = "KubeletReady"
+				c.Message = ""
+				c.LastTransitionTime = metav1.Now()
 			}
 		}
 	}

@@ -54,12 +54,13 @@ const scheduling = time.Millisecond
 // playOurs runs the scenario in jobsim.
 func playOurs(s *Scenario) (*ours, error) {
 	o := &ours{Trace: newTrace(), nodes: map[string]string{}}
-	var caller *sim.Call
+	var caller *sim.Call // the API call in progress, or nil
 	c, err := sim.New(sim.Config{
 		Start: start, Nodes: s.nodes(), PriorityClasses: s.classes(), Workload: s.workload(), Faults: s.Faults, Latency: sim.Latency{Schedule: scheduling},
 		TerminatedPodGCThreshold: cmp.Or(s.Keeps, -1),
 		Intercept: func(made sim.Call, do func() error) error {
-			defer func(before *sim.Call) { caller = before }(caller)
+			outer := caller
+			defer func() { caller = outer }()
 			caller = &made
 			return do()
 		},
@@ -77,9 +78,10 @@ func playOurs(s *Scenario) (*ours, error) {
 		}
 		if p, ok := e.Object.(*pod.Pod); ok {
 			if caller != nil && !isUnderTest(caller.Component) {
-				o.calls = append(o.calls, call{e.At, caller.Verb, pods[p.Name], p})
+				o.calls = append(o.calls, call{at: e.At, verb: caller.Verb, before: pods[p.Name], after: p})
 			}
-			pods[p.Name], o.nodes[p.Name] = p, p.Spec.NodeName
+			pods[p.Name] = p
+			o.nodes[p.Name] = p.Spec.NodeName
 		}
 	})
 	uid := func(kind, name string) jobsim.UID {
@@ -136,7 +138,7 @@ func (o *ours) evict(c *sim.Cluster, name string) {
 	before := evictions()
 	_ = c.EvictPod(sim.DefaultNamespace, name, sim.Memory) // fails if the pod is not on a reachable node
 	if evictions() > before {
-		o.starved = append(o.starved, starved{c.Elapsed(), p.Spec.NodeName})
+		o.starved = append(o.starved, starved{at: c.Elapsed(), node: p.Spec.NodeName})
 	}
 }
 

@@ -47,7 +47,9 @@ type task struct {
 	do func() error
 }
 
-func (p *realRun) plan(at time.Duration, do func() error) { p.tasks = append(p.tasks, task{at, do}) }
+func (p *realRun) plan(at time.Duration, do func() error) {
+	p.tasks = append(p.tasks, task{at: at, do: do})
+}
 
 // playReal runs the scenario with Kubernetes' own controllers and returns the trace. o is the result of the same
 // scenario in jobsim, and supplies the kubelets' API calls. playReal must be called in a synctest bubble.
@@ -228,7 +230,8 @@ func (p *realRun) createOwner(i int) error {
 
 // act performs a scenario action, such as deleting a pod, in the cluster that Kubernetes' own controllers manage.
 func (p *realRun) act(a Action) error {
-	kind, name := pod.Kind, podName(a.Of)
+	kind := pod.Kind
+	name := podName(a.Of)
 	switch a.Verb {
 	case Lose:
 		p.nodes.lost[nodeName(a.Of)] = true
@@ -262,7 +265,8 @@ func (p *realRun) act(a Action) error {
 	case SetQuota:
 		return setQuota(p.client, a.Of)
 	case DeleteOwner, ReleaseOwner:
-		kind, name = p.scenario.Owners[a.Of].kind(), ownerName(a.Of)
+		kind = p.scenario.Owners[a.Of].kind()
+		name = ownerName(a.Of)
 	}
 	o := p.object(kind, name)
 	if o == nil {
@@ -286,7 +290,8 @@ func (p *realRun) act(a Action) error {
 
 // call replays an API call that a kubelet made in jobsim.
 func (p *realRun) call(c call) error {
-	ctx, name := context.Background(), c.after.Name
+	ctx := context.Background()
+	name := c.after.Name
 	switch c.verb {
 	case sim.VerbDelete:
 		return p.pods().Delete(ctx, name, *metav1.NewDeleteOptions(0))

@@ -52,7 +52,9 @@ func newScheduler(
 	plugins.Enabled = append(plugins.Enabled, deciding)
 	client := newSchedulerClient(server, others)
 	factory := scheduler.NewInformerFactory(client, 0, nil)
-	initialBackOff, maxBackOff, longest := int64(0), int64(0), time.Duration(math.MaxInt64)
+	initialBackOff := int64(0)
+	maxBackOff := int64(0)
+	longest := time.Duration(math.MaxInt64)
 	if scenario.failsScheduling() {
 		initialBackOff, maxBackOff, longest = 1, 10, 10*time.Millisecond // poll, since the end of a back-off is not signaled
 	}
@@ -70,7 +72,9 @@ func newScheduler(
 	if err != nil {
 		return nil, nil, err
 	}
-	next, changed, due := s.NextEntity, notified(factory), dueTimes{}
+	next := s.NextEntity
+	changed := notified(factory)
+	due := dueTimes{}
 	s.NextEntity = func(logger klog.Logger) (framework.QueuedEntityInfo, error) {
 		for {
 			wait := due.next(s.SchedulingQueue.PodsInActiveQ())
@@ -105,7 +109,8 @@ func (t dueTimes) next(pods []*corev1.Pod) time.Duration {
 		if !known {
 			at = now.Add(scheduling - attempts)
 		}
-		waiting[p.UID], wait = at, min(wait, at.Sub(now))
+		waiting[p.UID] = at
+		wait = min(wait, at.Sub(now))
 	}
 	clear(t)
 	maps.Copy(t, waiting)

@@ -96,12 +96,14 @@ func (t *Trace) event(first, last time.Time, count int, component, kind, reason,
 		if known {
 			return
 		}
-		last, count = first, 1
+		last = first
+		count = 1
 	}
 	if !known {
 		o.first = moment(first).Truncate(time.Second)
 	}
-	o.last, o.count = moment(last).Truncate(time.Second), o.count+count
+	o.last = moment(last).Truncate(time.Second)
+	o.count = o.count + count
 	t.events[text] = o
 }
 

@@ -32,9 +32,11 @@ func (c *cluster) jobControllerOf(p Plan) func(*fake.Clientset) (stop func()) {
 // startAdapter is like startController, but runs jobsim's controller (sim/kube/controller).
 func (c *cluster) startAdapter(client *fake.Clientset, adapter controller.Controller) (stop func()) {
 	ctx, cancel := silentContext()
-	jobs, pods := informers.NewSharedInformerFactory(client, 0), informers.NewSharedInformerFactory(client, 0)
-	adapter.Client, adapter.NewQueue = orderedClient{client, c.order}, c.newQueue
-	adapter.JobReconciler = ordered{adapter.Jobs, c.choices}
+	jobs := informers.NewSharedInformerFactory(client, 0)
+	pods := informers.NewSharedInformerFactory(client, 0)
+	adapter.Client = orderedClient{Interface: client, calls: c.order}
+	adapter.NewQueue = c.newQueue
+	adapter.JobReconciler = ordered{Reconciler: adapter.Jobs, choices: c.choices}
 	jobs.Batch().V1().Jobs().Informer()
 	pods.Core().V1().Pods().Informer()
 	jobs.Start(ctx.Done())
@@ -42,7 +44,7 @@ func (c *cluster) startAdapter(client *fake.Clientset, adapter controller.Contro
 	synctest.Wait() // fill the caches first, so that the controller starts without delay
 	return running(ctx, cancel, func(ctx context.Context, workers int) {
 		adapter.Workers = workers
-		must(adapter.RunJobs(ctx, podInformer{pods.Core().V1().Pods(), c.choices, c.order}, jobs.Batch().V1().Jobs()))
+		must(adapter.RunJobs(ctx, podInformer{PodInformer: pods.Core().V1().Pods(), choices: c.choices, calls: c.order}, jobs.Batch().V1().Jobs()))
 	}, jobs, pods)
 }
 
@@ -67,8 +69,8 @@ func (n namedPods) waiting() []orphanKey {
 	var all []orphanKey
 	for _, key := range n.manualQueue.waiting() {
 		namespace, value, _ := strings.Cut(key, "/")
-		k := orphanKey{0, namespace, value}
-		if strings.HasPrefix(value, "?") {
+		k := orphanKey{kind: 0, namespace: namespace, value: value}
+		if strings.HasPrefix(value, "?") { // a selector instead of a pod's name
 			k.kind = 1
 		}
 		all = append(all, k)
@@ -87,17 +89,20 @@ type ordered struct {
 	choices *choices
 }
 
-// Plan implements job.Reconciler.
+// Plan implements job.Reconciler. It first sorts the pods, so that the controller picks the same pods as jobsim did.
 func (r ordered) Plan(o job.Observation) job.Plan {
-	removed, counting := r.choices.removed[r.choices.now()], map[string]int{}
+	removed := r.choices.removed[r.choices.now()]
+	counting := map[string]int{}
 	if r.choices.countsFew {
-		removed, counting = nil, r.choices.counting()
+		removed = nil
+		counting = r.choices.counting()
 	}
 	slices.SortFunc(o.Pods, func(a, b *pod.Pod) int {
-		first, age, _ := r.choices.identities.Known(a.UID)
-		second, than, _ := r.choices.identities.Known(b.UID)
-		return cmp.Or(podorder.FalseFirst(!removed[first.String()], !removed[second.String()]),
-			cmp.Compare(priority(counting, first.String()), priority(counting, second.String())), cmp.Compare(age, than))
+		idA, ageA, _ := r.choices.identities.Known(a.UID)
+		idB, ageB, _ := r.choices.identities.Known(b.UID)
+		removedFirst := podorder.FalseFirst(!removed[idA.String()], !removed[idB.String()])
+		byPriority := cmp.Compare(priority(counting, idA.String()), priority(counting, idB.String()))
+		return cmp.Or(removedFirst, byPriority, cmp.Compare(ageA, ageB))
 	})
 	return r.Reconciler.Plan(o)
 }

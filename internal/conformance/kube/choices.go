@@ -84,10 +84,13 @@ type uncountedPods struct {
 // indexTrace fills c's lookup tables with the Jobs that jobsim synced and the pods that it changed at each time. The
 // argument is the log of jobsim's run of the same test. If it is nil, the tables stay empty.
 func (c *choices) indexTrace(other *scenario.Trace) {
-	c.removed, c.released = map[time.Duration]map[string]bool{}, map[time.Duration]map[string]bool{}
+	c.removed = map[time.Duration]map[string]bool{}
+	c.released = map[time.Duration]map[string]bool{}
 	c.surplus = map[time.Duration]map[string]bool{}
-	c.orphaned, c.blamed = map[time.Duration]map[string]bool{}, map[time.Duration]map[string]bool{}
-	c.uncounted, c.synced = map[string][]uncountedPods{}, map[time.Duration][]string{}
+	c.orphaned = map[time.Duration]map[string]bool{}
+	c.blamed = map[time.Duration]map[string]bool{}
+	c.uncounted = map[string][]uncountedPods{}
+	c.synced = map[time.Duration][]string{}
 	if other == nil {
 		return
 	}
@@ -96,7 +99,7 @@ func (c *choices) indexTrace(other *scenario.Trace) {
 	}
 	for _, e := range other.Entries {
 		if job, pods, ok := e.Uncounted(); ok {
-			c.uncounted[job] = append(c.uncounted[job], uncountedPods{e.At, pods})
+			c.uncounted[job] = append(c.uncounted[job], uncountedPods{at: e.At, pods: pods})
 		}
 		if e.Pod == "" {
 			c.synced[e.At] = append(c.synced[e.At], e.JobKey())
@@ -197,7 +200,11 @@ func (s uncountedPods) list(priorities map[string]int, priority int) {
 // pod that triggers the Job's podFailurePolicy failure in jobsim gets the top priority. If MaxUncountedPods is lowered,
 // that applies only if the pod has no tracking finalizer, or if jobsim counted it together with another pod.
 func (c *choices) priorityOf(label string, p *corev1.Pod, counting map[string]int) int {
-	if c.blamed[c.now()][label] && (!c.countsFew || !slices.Contains(p.Finalizers, job.TrackingFinalizer) || isCountedWithAnother(counting, label)) {
+	if !c.blamed[c.now()][label] {
+		return priority(counting, label)
+	}
+	isTracked := slices.Contains(p.Finalizers, job.TrackingFinalizer)
+	if !c.countsFew || !isTracked || isCountedWithAnother(counting, label) {
 		return blamedNow
 	}
 	return priority(counting, label)
@@ -257,7 +264,16 @@ func (c *choices) order(owner types.UID, pods []*corev1.Pod) {
 		if isIndexed && (len(pods) > stableUpTo || scenario.Index(p.Annotations) < 0) {
 			index = scenario.Index(p.Annotations)
 		}
-		list[i] = sortKey{p, index, c.priorityOf(id.String(), p, counting), !c.blamed[c.now()][id.String()], classOf(p), c.deletionPriority(id.String(), p), age}
+		label := id.String()
+		list[i] = sortKey{
+			pod:      p,
+			index:    index,
+			priority: c.priorityOf(label, p, counting),
+			spared:   !c.blamed[c.now()][label],
+			class:    classOf(p),
+			late:     c.deletionPriority(label, p),
+			age:      age,
+		}
 	}
 	slices.SortStableFunc(list, compareKeys)
 	for i := range list {
@@ -349,8 +365,16 @@ func compareKeys(a, b sortKey) int {
 	if a.class == active && b.class == active && a.index >= 0 { // pods without an index are all deleted, in list order
 		rank = compareRank(a.pod, b.pod)
 	}
-	return cmp.Or(podorder.FalseFirst(a.priority != blamedNow, b.priority != blamedNow), cmp.Compare(a.index, b.index), cmp.Compare(a.priority, b.priority),
-		podorder.FalseFirst(a.spared, b.spared), cmp.Compare(a.class, b.class), rank, cmp.Compare(a.late, b.late), cmp.Compare(a.age, b.age))
+	return cmp.Or(
+		podorder.FalseFirst(a.priority != blamedNow, b.priority != blamedNow),
+		cmp.Compare(a.index, b.index),
+		cmp.Compare(a.priority, b.priority),
+		podorder.FalseFirst(a.spared, b.spared),
+		cmp.Compare(a.class, b.class),
+		rank,
+		cmp.Compare(a.late, b.late),
+		cmp.Compare(a.age, b.age),
+	)
 }
 
 // compareRank compares two active pods by the controller's deletion order.

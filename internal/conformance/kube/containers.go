@@ -11,7 +11,8 @@ import (
 // request. It reports whether any action took effect immediately, in which case the kubelet must sync the pod again.
 func (w *worker) carryOut(actions []kubelet.Action, now time.Time) (again bool) {
 	for _, a := range actions {
-		r, behavior := &w.runs[a.Container], w.behaviors[a.Container]
+		r := &w.runs[a.Container]
+		behavior := w.behaviors[a.Container]
 		if a.Kind == kubelet.Start && w.lacksConfig(a.Container) {
 			again = true
 			continue
@@ -23,7 +24,10 @@ func (w *worker) carryOut(actions []kubelet.Action, now time.Time) (again bool) 
 			again = true
 		case kubelet.Start:
 			w.tries[a.Container] = tries{}
-			again = w.later(w.latency.Start, r, func(r *kubelet.Run) { w.started(r, behavior) }) || again
+			start := func(r *kubelet.Run) { w.started(r, behavior) }
+			if w.later(w.latency.Start, r, start) {
+				again = true
+			}
 		case kubelet.Reset:
 			again = true
 		case kubelet.Stop:
@@ -32,7 +36,10 @@ func (w *worker) carryOut(actions []kubelet.Action, now time.Time) (again bool) 
 				again = true
 				continue
 			}
-			again = w.later(min(a.Grace, behavior.Stop), r, func(r *kubelet.Run) { w.killed(r, behavior, a.Grace) }) || again
+			kill := func(r *kubelet.Run) { w.killed(r, behavior, a.Grace) }
+			if w.later(min(a.Grace, behavior.Stop), r, kill) {
+				again = true
+			}
 		}
 	}
 	return again
@@ -59,11 +66,14 @@ func (w *worker) pull(container int) {
 	failure, _ := w.next(container)
 	w.tries[container].made = failure == ""
 	if failure != "" {
-		r.Image, r.PullError, r.PullFailed = kubelet.ImageFailed, failure, time.Now()
+		r.Image = kubelet.ImageFailed
+		r.PullError = failure
+		r.PullFailed = time.Now()
 		return
 	}
-	r.Image, r.PullError = kubelet.ImagePresent, ""
-	w.node.images[w.container(container).Image] = arrival{time.Now(), w}
+	r.Image = kubelet.ImagePresent
+	r.PullError = ""
+	w.node.images[w.container(container).Image] = arrival{at: time.Now(), by: w}
 }
 
 // configRetry is how long the kubelet waits before it retries creating a container.
@@ -124,7 +134,8 @@ func (w *worker) later(d time.Duration, r *kubelet.Run, happen func(*kubelet.Run
 	}
 	number, stopping := r.Number, r.Stopping
 	w.nodes.taskQueue.change(d, w, func() {
-		if r.Number == number && r.Stopping == stopping && r.State != kubelet.Exited {
+		isUnchanged := r.Number == number && r.Stopping == stopping
+		if isUnchanged && r.State != kubelet.Exited {
 			happen(r)
 			w.unseen = true
 		}
@@ -143,7 +154,8 @@ func (w *worker) syncIfChanged() {
 
 // started marks the container as running and schedules its exit, unless behavior says that the container hangs.
 func (w *worker) started(r *kubelet.Run, behavior scenario.Behavior) {
-	r.State, r.StartedAt = kubelet.Running, time.Now()
+	r.State = kubelet.Running
+	r.StartedAt = time.Now()
 	run := behavior.Run(int(r.Number))
 	if run.Hang {
 		return
@@ -162,5 +174,7 @@ func (w *worker) killed(r *kubelet.Run, behavior scenario.Behavior, grace time.D
 }
 
 func (w *worker) exit(r *kubelet.Run, code int32) {
-	r.State, r.FinishedAt, r.ExitCode = kubelet.Exited, time.Now(), code
+	r.State = kubelet.Exited
+	r.FinishedAt = time.Now()
+	r.ExitCode = code
 }

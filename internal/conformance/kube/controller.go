@@ -27,13 +27,14 @@ func init() {
 // empty caches and queues.
 func startController(client *fake.Clientset, t *dispatcher, c *choices, order *podCalls) (stop func()) {
 	ctx, cancel := silentContext()
-	jobs, pods := informers.NewSharedInformerFactory(client, 0), informers.NewSharedInformerFactory(client, 0)
-	var caller kubernetes.Interface = orderedClient{client, order}
+	jobs := informers.NewSharedInformerFactory(client, 0)
+	pods := informers.NewSharedInformerFactory(client, 0)
+	var caller kubernetes.Interface = orderedClient{Interface: client, calls: order}
 	if c.free {
 		caller = client
 	}
 	controller, err := jobcontroller.NewController(ctx, caller,
-		podInformer{pods.Core().V1().Pods(), c, order}, jobInformer{jobs.Batch().V1().Jobs()}, nil, nil)
+		podInformer{PodInformer: pods.Core().V1().Pods(), choices: c, calls: order}, jobInformer{jobs.Batch().V1().Jobs()}, nil, nil)
 	must(err)
 	t.jobs = replaceQueue(controller, "queue", workqueue.NewTypedItemExponentialFailureRateLimiter[string](
 		jobcontroller.DefaultJobApiBackOff, jobcontroller.MaxJobApiBackOff), t.cluster.taskQueue)

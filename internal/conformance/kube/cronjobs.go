@@ -27,7 +27,7 @@ func cronJobOf(c *batchv1.CronJob) *cronjob.CronJob {
 func (c *cluster) startCronJobController(client *fake.Clientset) (stop func()) {
 	ctx, cancel := silentContext()
 	factory := informers.NewSharedInformerFactory(client, scenario.ResyncPeriod)
-	controller, err := cronjobcontroller.NewControllerV2(ctx, ownedJobInformer{factory.Batch().V1().Jobs(), c.server.oldestFirst},
+	controller, err := cronjobcontroller.NewControllerV2(ctx, ownedJobInformer{JobInformer: factory.Batch().V1().Jobs(), order: c.server.oldestFirst},
 		factory.Batch().V1().CronJobs(), client)
 	must(err)
 	c.dispatcher.cronJobs = replaceQueue(controller, "queue", workqueue.DefaultTypedControllerRateLimiter[string](), c.taskQueue)
@@ -59,8 +59,10 @@ func (c *cluster) actOnCronJob(a scenario.Action) (bool, error) {
 	if c.scenario.CronJob == nil {
 		return false, nil
 	}
-	ctx, name := context.Background(), c.scenario.CronJob.Name
-	cronJobs, jobs := c.server.Client.BatchV1().CronJobs(scenario.Namespace), c.server.Client.BatchV1().Jobs(scenario.Namespace)
+	ctx := context.Background()
+	name := c.scenario.CronJob.Name
+	cronJobs := c.server.Client.BatchV1().CronJobs(scenario.Namespace)
+	jobs := c.server.Client.BatchV1().Jobs(scenario.Namespace)
 	if policy := cronPropagations[a.Verb]; policy != "" {
 		return true, cronJobs.Delete(ctx, name, metav1.DeleteOptions{PropagationPolicy: &policy})
 	}
@@ -122,11 +124,11 @@ func (g *garbageCollector) observeCronJob(deleted bool, c *batchv1.CronJob) {
 
 // blockingJobs returns the Jobs that block the foreground deletion of c.
 func (g *garbageCollector) blockingJobs(c *batchv1.CronJob) []*batchv1.Job {
-	return slices.DeleteFunc(ownedBy[*batchv1.Job](g.server.jobs, c.UID), func(j *batchv1.Job) bool {
-		return !slices.ContainsFunc(j.OwnerReferences, func(r metav1.OwnerReference) bool {
-			return r.UID == c.UID && r.BlockOwnerDeletion != nil && *r.BlockOwnerDeletion
-		})
-	})
+	blocks := func(r metav1.OwnerReference) bool {
+		return r.UID == c.UID && r.BlockOwnerDeletion != nil && *r.BlockOwnerDeletion
+	}
+	owned := ownedBy[*batchv1.Job](g.server.jobs, c.UID)
+	return slices.DeleteFunc(owned, func(j *batchv1.Job) bool { return !slices.ContainsFunc(j.OwnerReferences, blocks) })
 }
 
 // deleteJobs deletes the Jobs of c that are not already being deleted.
@@ -179,11 +181,15 @@ func (g *garbageCollector) orphanJobs(c *batchv1.CronJob) {
 // jobGone is called after a Job is removed. It resumes the pending foreground deletion of a CronJob, if there is one.
 // The deletion keeps waiting if some Jobs still block it and all of those Jobs are already being deleted.
 func (g *garbageCollector) jobGone() {
-	if c := g.waiting; c != nil {
-		if jobs := g.blockingJobs(c); len(jobs) > 0 && !slices.ContainsFunc(jobs, func(j *batchv1.Job) bool { return j.DeletionTimestamp == nil }) {
-			return
-		}
-		g.waiting = nil
-		g.taskQueue.after(0, func() { g.foregroundJobs(c) })
+	c := g.waiting
+	if c == nil {
+		return
 	}
+	blocking := g.blockingJobs(c)
+	someUndeleted := slices.ContainsFunc(blocking, func(j *batchv1.Job) bool { return j.DeletionTimestamp == nil })
+	if len(blocking) > 0 && !someUndeleted {
+		return
+	}
+	g.waiting = nil
+	g.taskQueue.after(0, func() { g.foregroundJobs(c) })
 }

@@ -61,9 +61,10 @@ type syncing struct {
 // Each starts as soon as the changes that preceded it in jobsim's run have also happened in this run, without waiting
 // for later pod changes. Queued keys that jobsim did not process at that time are processed last.
 func (t *dispatcher) follow(work []scenario.Work) {
-	t.work, t.syncs = work, map[syncing]bool{}
+	t.work = work
+	t.syncs = map[syncing]bool{}
 	for _, w := range work {
-		t.syncs[syncing{w.At, w.Sort, w.Key}] = true
+		t.syncs[syncing{at: w.At, of: w.Sort, key: w.Key}] = true
 	}
 }
 
@@ -77,7 +78,7 @@ func (t *dispatcher) isBefore(of scenario.Sort) func(string, time.Time) bool {
 	return func(key string, end time.Time) bool {
 		at := end.Sub(t.cluster.start)
 		isActed := t.actionsSync && slices.ContainsFunc(t.cluster.scenario.Actions, func(a scenario.Action) bool { return a.At == at })
-		return !t.syncs[syncing{at, of, key}] || isActed
+		return !t.syncs[syncing{at: at, of: of, key: key}] || isActed
 	}
 }
 
@@ -104,7 +105,8 @@ func (t *dispatcher) isWaiting() bool {
 // nextRecorded lets a controller process the queued key that jobsim processed next in its own run, and reports whether
 // a key was processed. It returns false if a change that came first in jobsim, such as a pod update, is still to run.
 func (t *dispatcher) nextRecorded() bool {
-	now, isMore := t.cluster.now(), t.cluster.taskQueue.hasDue() || len(t.expired.waiting()) > 0
+	now := t.cluster.now()
+	isMore := t.cluster.taskQueue.hasDue() || len(t.expired.waiting()) > 0
 	for ; len(t.work) > 0 && t.work[0].At <= now; t.work = t.work[1:] {
 		w := t.work[0]
 		if w.At < now {
@@ -149,7 +151,7 @@ func (t *dispatcher) syncDeletedJob(now time.Duration) bool {
 		return false
 	}
 	waiting := t.jobs.waiting()
-	i := slices.IndexFunc(waiting, func(key string) bool { return !t.syncs[syncing{now, scenario.SyncJob, key}] })
+	i := slices.IndexFunc(waiting, func(key string) bool { return !t.syncs[syncing{at: now, of: scenario.SyncJob, key: key}] })
 	return i >= 0 && t.sync(waiting[i], nil)
 }
 
@@ -166,8 +168,9 @@ func (t *dispatcher) begin(w scenario.Work) bool {
 	case scenario.SyncCronJob:
 		return slices.Contains(t.cronJobs.waiting(), w.Key) && t.cronJobs.next(w.Key)
 	}
-	pod, waiting := t.cluster.keys[w.Pod], t.orphans.waiting()
-	if k := (orphanKey{0, pod.Namespace, pod.Name}); !w.Several && slices.Contains(waiting, k) {
+	pod := t.cluster.keys[w.Pod]
+	waiting := t.orphans.waiting()
+	if k := (orphanKey{kind: 0, namespace: pod.Namespace, value: pod.Name}); !w.Several && slices.Contains(waiting, k) {
 		return t.orphans.next(k)
 	}
 	bySelector := slices.IndexFunc(waiting, orphanKey.isSelector)

@@ -47,7 +47,7 @@ func (g *garbageCollector) observe(kind watch.EventType, o object) {
 	}
 	switch o := o.(type) {
 	case *batchv1.Job:
-		now := deletingJob{keyOf(o), strings.Join(o.Finalizers, ",")}
+		now := deletingJob{key: keyOf(o), finalizers: strings.Join(o.Finalizers, ",")}
 		switch {
 		case kind == watch.Deleted:
 			delete(g.owners, o.UID)
@@ -70,7 +70,8 @@ func (g *garbageCollector) observe(kind watch.EventType, o object) {
 		}
 		for _, ref := range before {
 			stillOwned := slices.ContainsFunc(g.owned[o.UID], func(r metav1.OwnerReference) bool { return r.UID == ref.UID })
-			if g.owners[ref.UID].key.Name != "" && !stillOwned && g.hasWork(ref.UID) {
+			ownerIsDeleted := g.owners[ref.UID].key.Name != ""
+			if ownerIsDeleted && !stillOwned && g.hasWork(ref.UID) {
 				g.taskQueue.after(0, func() { g.finalize(ref.UID) })
 			}
 		}
@@ -119,7 +120,8 @@ func (g *garbageCollector) finalize(owner types.UID) {
 	if err != nil {
 		return
 	}
-	switch j := stored.(*batchv1.Job); {
+	j := stored.(*batchv1.Job)
+	switch {
 	case slices.Contains(j.Finalizers, metav1.FinalizerOrphanDependents):
 		g.orphanDependents(owner)
 		// Jobs and pods have separate informers. Remove the finalizer in a later task, so that the Job controller sees

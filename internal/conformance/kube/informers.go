@@ -50,7 +50,7 @@ type ownedJobInformer struct {
 
 // Informer implements batchinformers.JobInformer.
 func (i ownedJobInformer) Informer() cache.SharedIndexInformer {
-	return orderedInformer{i.JobInformer.Informer(), func(indexer cache.Indexer, index, value string) ([]any, error) {
+	return orderedInformer{SharedIndexInformer: i.JobInformer.Informer(), lookup: func(indexer cache.Indexer, index, value string) ([]any, error) {
 		jobs, err := indexer.ByIndex(index, value)
 		return inOrder(jobs, i.order), err
 	}}
@@ -66,7 +66,7 @@ type podInformer struct {
 
 // Informer implements coreinformers.PodInformer.
 func (i podInformer) Informer() cache.SharedIndexInformer {
-	return orderedInformer{i.PodInformer.Informer(), i.byIndex}
+	return orderedInformer{SharedIndexInformer: i.PodInformer.Informer(), lookup: i.byIndex}
 }
 
 // ownedFirst moves pods without a controller after the Job's own pods. Upstream always lists them in that
@@ -141,7 +141,7 @@ type orderedInformer struct {
 
 // GetIndexer implements cache.SharedIndexInformer.
 func (i orderedInformer) GetIndexer() cache.Indexer {
-	return orderedIndexer{i.SharedIndexInformer.GetIndexer(), i.lookup}
+	return orderedIndexer{Indexer: i.SharedIndexInformer.GetIndexer(), lookup: i.lookup}
 }
 
 type orderedIndexer struct {

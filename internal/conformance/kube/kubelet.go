@@ -103,7 +103,7 @@ func (n *nodes) observe(kind watch.EventType, p *corev1.Pod, seen *pod.Pod, id s
 		}
 		n.workers[p.UID] = w
 		n.queue(w, p)
-	case w != nil && !w.offline && p.DeletionTimestamp != nil && p.Spec.NodeName != "" && (w.seenGrace == nil || *w.seenGrace != *p.DeletionGracePeriodSeconds):
+	case w != nil && w.seesNewDeletion(p):
 		w.seenGrace = p.DeletionGracePeriodSeconds
 		n.taskQueue.then(w, w.sync)
 	case w != nil && unscheduledTerminating(p) && len(p.Finalizers) > 0 && !w.swept:
@@ -112,9 +112,19 @@ func (n *nodes) observe(kind watch.EventType, p *corev1.Pod, seen *pod.Pod, id s
 		if len(n.swept) == 1 {
 			// The inner task runs after the other tasks of that instant, so that, as in jobsim, the pod garbage
 			// collector also finds pods that are deleted at the instant when it runs.
-			n.taskQueue.after(podGCPeriod-time.Since(n.start)%podGCPeriod, func() { n.taskQueue.then(nil, n.sweep) })
+			untilNextSweep := podGCPeriod - time.Since(n.start)%podGCPeriod
+			n.taskQueue.after(untilNextSweep, func() { n.taskQueue.then(nil, n.sweep) })
 		}
 	}
+}
+
+// seesNewDeletion reports whether p shows the pod's kubelet a deletion or a grace period that it has not seen yet.
+func (w *worker) seesNewDeletion(p *corev1.Pod) bool {
+	hasKubelet := p.Spec.NodeName != "" && !w.offline
+	if !hasKubelet || p.DeletionTimestamp == nil {
+		return false
+	}
+	return w.seenGrace == nil || *w.seenGrace != *p.DeletionGracePeriodSeconds
 }
 
 // podGCPeriod is how often the pod garbage collector runs (upstream: podgc's gcCheckPeriod).
@@ -246,7 +256,8 @@ func (w *worker) admissionFailure(p *pod.Pod) *kubelet.Rejection {
 	}
 	others := 0
 	for _, other := range w.nodes.on(w.node) {
-		if other != w && other.usesCapacity && other.admitted && other.rejection == nil {
+		wasAccepted := other.admitted && other.rejection == nil
+		if other != w && other.usesCapacity && wasAccepted {
 			others++
 		}
 	}
@@ -269,7 +280,8 @@ func (w *worker) decide(p *pod.Pod) {
 		w.report(d.Events)
 		p.Status = d.Status
 		if d.StatusChanged {
-			w.copy.Status, w.statusPending = p.Status, true
+			w.copy.Status = p.Status
+			w.statusPending = true
 		}
 		if w.carryOut(d.Actions, now) {
 			continue

@@ -40,6 +40,7 @@ func setLimits(l scenario.Limits) (before scenario.Limits) {
 
 // set stores value in *variable unless value is zero, and returns the variable's previous value.
 func set[T comparable](variable *T, value T) (before T) {
-	before, *variable = *variable, cmp.Or(value, *variable)
+	before = *variable
+	*variable = cmp.Or(value, before)
 	return before
 }

@@ -58,14 +58,15 @@ func (n *nodes) named(name string) *node {
 // pod that has ended or is gone is subtracted from the count or, if it was never bound, leaves the scheduling queue
 // (upstream: deletePodFromSchedulingQueue).
 func (n *nodes) count(w *worker, kind watch.EventType, p *corev1.Pod) {
+	isOver := kind == watch.Deleted || isTerminal(p)
 	switch {
-	case p.Spec.NodeName == "" && (kind == watch.Deleted || isTerminal(p)):
+	case p.Spec.NodeName == "" && isOver:
 		n.waiting.Remove(w)
 	case w.node == nil && p.Spec.NodeName != "":
 		w.node = n.named(p.Spec.NodeName)
 		w.usesCapacity = true
 		w.node.pods++
-	case w.usesCapacity && (kind == watch.Deleted || isTerminal(p)):
+	case w.usesCapacity && isOver:
 		w.usesCapacity = false
 		w.node.pods--
 		n.offer(w.node)
@@ -125,7 +126,8 @@ func (n *nodes) lose(one *node) {
 // taint adds or removes the NoExecute taint for unreachable nodes, and schedules the evictions. jobsim's own code
 // (outage.Zones) decides which nodes to taint; a separate test compares that code with Kubernetes.
 func (n *nodes) taint() {
-	now, nodes := time.Since(n.start), make([]outage.Node, len(n.all))
+	now := time.Since(n.start)
+	nodes := make([]outage.Node, len(n.all))
 	for i, one := range n.all {
 		nodes[i] = outage.Node{Silent: one.unreachable, Tainted: one.tainted}
 	}
@@ -206,7 +208,8 @@ func (n *nodes) change(one *node, do func()) {
 func (n *nodes) reboot(one *node) {
 	before := one.stop // keep the old recorder running: it may still have events to send
 	events, stop := startRecorder(n.server, one.name)
-	one.events, one.stop = events, func() { before(); stop() }
+	one.events = events
+	one.stop = func() { before(); stop() }
 	for _, w := range n.on(one) {
 		if !w.usesCapacity {
 			continue
@@ -223,8 +226,10 @@ func (n *nodes) reboot(one *node) {
 				w.tryConfigAfter(0, i)
 			}
 		}
-		w.rebooted, w.admitted = true, false
-		w.eviction, w.restarts = nil, w.restarts+1
+		w.rebooted = true
+		w.admitted = false
+		w.eviction = nil
+		w.restarts++
 		n.taskQueue.then(w, func() {
 			if w.rebooted { // false if a container creation retry has already synced the pod
 				w.sync()
@@ -240,7 +245,8 @@ func (n *nodes) reboot(one *node) {
 // are retried (upstream: haveAnyRequestedResourcesIncreased).
 func (n *nodes) resize(one *node, capacity int) {
 	var gone unschedulable.Reasons
-	if one.capacity > 0 && (capacity == 0 || capacity > one.capacity) {
+	grows := one.capacity > 0 && (capacity == 0 || capacity > one.capacity) // 0 means no limit
+	if grows {
 		gone = unschedulable.Full
 	}
 	one.capacity = capacity

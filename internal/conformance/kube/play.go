@@ -86,7 +86,8 @@ var _, printsAsReference = reflect.TypeFor[core.PodSpec]().FieldByName("Deprecat
 func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 	time.Sleep(s.Begin)
 	c := &cluster{scenario: s, count: p.Count, faults: s.NewFaults(), interrupts: newTaskQueue(), start: time.Now()}
-	c.keys, c.uids = map[scenario.Identity]key{}, map[key]jobsim.UID{}
+	c.keys = map[scenario.Identity]key{}
+	c.uids = map[key]jobsim.UID{}
 	c.recorder = scenario.NewRecorder(c.start)
 	c.recorder.Trace.OtherWords = !printsAsReference
 	c.taskQueue = newTaskQueue()
@@ -107,7 +108,8 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 	}
 	c.server = NewServer(observe)
 	c.nodes = &nodes{server: c.server, taskQueue: c.taskQueue, scenario: s, workers: map[types.UID]*worker{}, start: c.start}
-	defer c.nodes.startAll()()
+	stopNodes := c.nodes.startAll()
+	defer stopNodes()
 	c.garbage = &garbageCollector{
 		server: c.server, taskQueue: c.taskQueue, isFirst: p.CollectorFirst,
 		gone: map[types.UID]object{}, owners: map[types.UID]deletingJob{}, owned: map[types.UID][]metav1.OwnerReference{},
@@ -117,7 +119,8 @@ func play(s *scenario.Scenario, p Plan) *scenario.Trace {
 	defer c.jobController.stop()
 	ttlClient := c.server.newClient()
 	ttlClient.PrependReactor("*", "*", c.faulty(ttlCalls))
-	defer c.startTTLController(ttlClient)()
+	stopTTLController := c.startTTLController(ttlClient)
+	defer stopTTLController()
 
 	synctest.Wait()
 	if s.CronJob == nil {

@@ -141,9 +141,9 @@ func (c *podCalls) asClaimed(pods []*corev1.Pod) (fails bool) {
 
 // compare orders blocked API calls by completion index, and then by the age of the pod, oldest first.
 func (c *podCalls) compare(a, b blockedCall) int {
-	_, age := c.pod(a.pod)
-	_, than := c.pod(b.pod)
-	return cmp.Or(cmp.Compare(a.index, b.index), cmp.Compare(age, than))
+	_, ageA := c.pod(a.pod)
+	_, ageB := c.pod(b.pod)
+	return cmp.Or(cmp.Compare(a.index, b.index), cmp.Compare(ageA, ageB))
 }
 
 // orderedClient is a client whose pod creations, patches and deletions are serialized by podCalls.
@@ -175,7 +175,8 @@ type orderedPods struct {
 
 // Create implements typedcorev1.PodInterface.
 func (c orderedPods) Create(ctx context.Context, p *corev1.Pod, o metav1.CreateOptions) (*corev1.Pod, error) {
-	if err := c.calls.block(ctx, blockedCall{call: scenario.CreatePod, index: scenario.Index(p.Annotations)}); err != nil {
+	err := c.calls.block(ctx, blockedCall{call: scenario.CreatePod, index: scenario.Index(p.Annotations)})
+	if err != nil {
 		return nil, err
 	}
 	return c.PodInterface.Create(ctx, p, o)
@@ -183,7 +184,8 @@ func (c orderedPods) Create(ctx context.Context, p *corev1.Pod, o metav1.CreateO
 
 // Patch implements typedcorev1.PodInterface.
 func (c orderedPods) Patch(ctx context.Context, name string, as types.PatchType, patch []byte, o metav1.PatchOptions, sub ...string) (*corev1.Pod, error) {
-	if err := c.calls.block(ctx, blockedCall{call: scenario.PatchPod, pod: key{Namespace: c.namespace, Name: name}}); err != nil {
+	err := c.calls.block(ctx, blockedCall{call: scenario.PatchPod, pod: key{Namespace: c.namespace, Name: name}})
+	if err != nil {
 		return nil, err
 	}
 	return c.PodInterface.Patch(ctx, name, as, patch, o, sub...)
@@ -191,7 +193,8 @@ func (c orderedPods) Patch(ctx context.Context, name string, as types.PatchType,
 
 // Delete implements typedcorev1.PodInterface.
 func (c orderedPods) Delete(ctx context.Context, name string, o metav1.DeleteOptions) error {
-	if err := c.calls.block(ctx, blockedCall{call: scenario.RemovePod, pod: key{Namespace: c.namespace, Name: name}}); err != nil {
+	err := c.calls.block(ctx, blockedCall{call: scenario.RemovePod, pod: key{Namespace: c.namespace, Name: name}})
+	if err != nil {
 		return err
 	}
 	return c.PodInterface.Delete(ctx, name, o)

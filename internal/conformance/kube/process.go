@@ -114,7 +114,8 @@ func (p *process) crash() {
 	close(p.crashed)
 	p.update()
 	p.cluster.taskQueue.after(p.Crash.Down, func() {
-		p.isDown, p.crashed = false, nil
+		p.isDown = false
+		p.crashed = nil
 		p.update()
 	})
 }

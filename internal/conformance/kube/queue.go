@@ -119,7 +119,8 @@ func (k *keys[K]) choose(key K) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	i := slices.Index(k.here, key)
-	k.here = slices.Insert(slices.Delete(k.here, i, i+1), 0, key)
+	others := slices.Delete(k.here, i, i+1)
+	k.here = slices.Insert(others, 0, key)
 }
 
 // delays wraps client-go's delaying work queue. It tracks when each key's AddAfter delay expires, so that the test can
@@ -150,7 +151,8 @@ func (q *delays[K]) AddAfter(key K, d time.Duration) {
 func (q *delays[K]) isJoined(key K, now time.Time, d time.Duration) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	ready, at := q.ready[key], now.Add(d)
+	ready := q.ready[key]
+	at := now.Add(d)
 	if ready.Equal(now) && q.isBefore != nil && q.isBefore(key, at) {
 		return true
 	}

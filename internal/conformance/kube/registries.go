@@ -30,9 +30,15 @@ func (s *Server) connectRegistries() {
 	noBudgets := (&fake.Clientset{}).PolicyV1() // scenarios have no PodDisruptionBudgets
 	pods, err := podstorage.NewStorage(restOptions{&s.store}, nil, nil, noBudgets, nil)
 	must(err)
-	s.jobs.registry, s.jobs.status, s.jobs.request = jobs.Job.Store, jobs.Status, registry.Jobs.Request
-	s.cronJobs.registry, s.cronJobs.status, s.cronJobs.request = cronJobs.Store, cronJobStatus, registry.CronJobs.Request
-	s.pods.registry, s.pods.status, s.pods.request = pods.Pod.Store, pods.Status, registry.Pods.Request
+	s.jobs.registry = jobs.Job.Store
+	s.jobs.status = jobs.Status
+	s.jobs.request = registry.Jobs.Request
+	s.cronJobs.registry = cronJobs.Store
+	s.cronJobs.status = cronJobStatus
+	s.cronJobs.request = registry.CronJobs.Request
+	s.pods.registry = pods.Pod.Store
+	s.pods.status = pods.Status
+	s.pods.request = registry.Pods.Request
 	s.podStorage = pods
 }
 

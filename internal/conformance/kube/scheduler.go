@@ -24,7 +24,8 @@ func (n *nodes) queue(w *worker, p *corev1.Pod) {
 // node is available, the pod waits as unschedulable.
 func (w *worker) schedule() {
 	n := w.nodes
-	chosen, taken := n.choose(), false
+	chosen := n.choose()
+	taken := false
 	w.call(func(s *Server, p *corev1.Pod) error {
 		switch {
 		case p.DeletionTimestamp != nil:
@@ -98,8 +99,8 @@ func (n *nodes) noFitMessage() string {
 	}
 	full := len(n.all) - tainted
 	return fmt.Sprintf("0/%d nodes are available: %s preemption: 0/%d nodes are available: %s", len(n.all),
-		sentence(term{full, "Too many pods"}, term{tainted, "node(s) had untolerated taint(s)"}), len(n.all),
-		sentence(term{full, "No preemption victims found for incoming pod"}, term{tainted, "Preemption is not helpful for scheduling"}))
+		sentence(term{n: full, reason: "Too many pods"}, term{n: tainted, reason: "node(s) had untolerated taint(s)"}), len(n.all),
+		sentence(term{n: full, reason: "No preemption victims found for incoming pod"}, term{n: tainted, reason: "Preemption is not helpful for scheduling"}))
 }
 
 // term is one part of the scheduler's FailedScheduling message: a reason, and the number of nodes that it applies to.

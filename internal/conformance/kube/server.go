@@ -150,7 +150,8 @@ func (s *Server) create(t *table, a clienttesting.CreateActionImpl) (object, err
 
 // update serves an update request for a Job, a CronJob or the status of a pod.
 func (s *Server) update(t *table, a clienttesting.UpdateActionImpl) (object, error) {
-	if t == s.events || t == s.pods && a.Subresource != "status" {
+	updatesWholePod := t == s.pods && a.Subresource != "status"
+	if t == s.events || updatesWholePod {
 		return nil, fmt.Errorf("conformance: cannot update a %T", a.Object)
 	}
 	stored, err := t.replace(a.Object.(object), a.Subresource)

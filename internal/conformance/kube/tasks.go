@@ -57,10 +57,13 @@ func (a *taskQueue) then(of *worker, do func()) { a.put(0, task{of: of, do: do})
 // work queue still runs first.
 func (a *taskQueue) ahead(do func()) { a.put(0, task{follows: true, isAhead: true, do: do}) }
 
+// put schedules t after the delay d. Tasks of the same time run in the order of scheduling, except that a task with
+// isAhead goes before all that are already there.
 func (a *taskQueue) put(d time.Duration, t task) {
 	a.mu.Lock()
 	a.count++
-	t.at, t.order = time.Now().Add(max(0, d)), a.count
+	t.at = time.Now().Add(max(0, d))
+	t.order = a.count
 	if t.isAhead {
 		t.order = -a.count
 	}
@@ -85,7 +88,8 @@ func (a *taskQueue) due() (do func(), ok bool) {
 	if !a.isDue() {
 		return nil, false
 	}
-	do, a.tasks = a.tasks[0].do, a.tasks[1:]
+	do = a.tasks[0].do
+	a.tasks = a.tasks[1:]
 	return do, true
 }
 

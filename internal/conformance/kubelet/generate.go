@@ -21,7 +21,8 @@ func generate(seed uint64) *Scenario {
 	spec.Containers = make([]pod.Container, pick(r, 1, 1, 1, 2, 3))
 	for i := range len(spec.InitContainers) + len(spec.Containers) {
 		c := spec.Container(i)
-		c.Name, c.Image = fmt.Sprintf("c%d", i), image(i)
+		c.Name = fmt.Sprintf("c%d", i)
+		c.Image = image(i)
 		c.ImagePullPolicy = pick(r, pod.PullIfNotPresent, pod.PullIfNotPresent, pod.PullAlways)
 		if i < len(spec.InitContainers) && r.percent(50) {
 			c.RestartPolicy = new(pod.RestartAlways)
@@ -47,11 +48,12 @@ func generate(seed uint64) *Scenario {
 	} else if r.percent(20) {
 		s.Evict = r.upTo(300)
 	}
-	random{rand.New(rand.NewPCG(seed, 1))}.restartRules(s)
-	random{rand.New(rand.NewPCG(seed, 2))}.probes(s)
-	random{rand.New(rand.NewPCG(seed, 3))}.reboot(s)
-	random{rand.New(rand.NewPCG(seed, 4))}.restart(s)
-	random{rand.New(rand.NewPCG(seed, 5))}.preStop(s)
+	source := func(stream uint64) random { return random{rand.New(rand.NewPCG(seed, stream))} }
+	source(1).restartRules(s)
+	source(2).probes(s)
+	source(3).reboot(s)
+	source(4).restart(s)
+	source(5).preStop(s)
 	// End between two probes, which run on whole seconds in jobsim and 1 ns later in the real kubelet.
 	s.Until += 500 * time.Microsecond
 	return s
@@ -155,7 +157,8 @@ func (r random) probes(s *Scenario) {
 		// its startupProbe while stopping, the Initialized condition would depend on which revision of the pod the
 		// kubelet has. Also, a real kubelet reports such a sidecar as not ready before the other containers exit, and
 		// jobsim does not.
-		stopsLate := (s.Delete+s.Evict > 0 || s.Spec.ActiveDeadlineSeconds != nil) && c.IsSidecar()
+		podIsStopped := s.Delete+s.Evict > 0 || s.Spec.ActiveDeadlineSeconds != nil
+		stopsLate := podIsStopped && c.IsSidecar()
 		if r.percent(30) {
 			startup := r.probe("startup") // generate it even if unused, so that later random values stay the same
 			if !stopsLate {
@@ -180,7 +183,8 @@ func (r random) probes(s *Scenario) {
 		}
 		// Stop well within the grace period. A SIGKILL comes whole seconds after a probe, so it could tie
 		// with another probe, and goroutine scheduling would decide the order.
-		s.Containers[i].Health, s.Containers[i].Stop = r.health(), time.Duration(1+r.IntN(1999))*time.Millisecond
+		s.Containers[i].Health = r.health()
+		s.Containers[i].Stop = time.Duration(1+r.IntN(1999)) * time.Millisecond
 	}
 	if stopped > 1 {
 		s.Until = 10 * time.Minute

@@ -22,8 +22,10 @@ import (
 // receives pod updates from the API server, polls the container runtime once a second, retries with
 // jitter, and sends statuses through its status manager.
 func (n *node) loop(until time.Duration) {
-	ctx, uid := context.Background(), n.api.get().UID
-	updates, cache := make(chan kubetypes.PodUpdate, 1000), kubecontainer.NewCache()
+	ctx := context.Background()
+	uid := n.api.get().UID
+	updates := make(chan kubetypes.PodUpdate, 1000)
+	cache := kubecontainer.NewCache()
 	events := pleg.NewGenericPLEG(slowRuntime{n.runtime}, make(chan *pleg.PodLifecycleEvent, 1000),
 		&pleg.RelistDuration{RelistPeriod: time.Second, RelistThreshold: 3 * time.Minute}, cache, clock.RealClock{})
 	work := queue.NewBasicWorkQueue(clock.RealClock{})

@@ -79,7 +79,8 @@ func newMachine(s *Scenario) *machine {
 }
 
 func newNode(ctx context.Context, m *machine, api *apiServer, dir string) (*node, error) {
-	logger, s := klog.FromContext(ctx), m.attempts.scenario
+	logger := klog.FromContext(ctx)
+	s := m.attempts.scenario
 	n := &node{
 		Kubelet: &kubelet.Kubelet{}, uid: api.get().UID, api: api, scenario: s, wake: make(chan struct{}, 1), synced: make(chan struct{}, 1),
 		attempts:   m.attempts,
@@ -88,7 +89,7 @@ func newNode(ctx context.Context, m *machine, api *apiServer, dir string) (*node
 		imagePulls: flowcontrol.NewBackOff(minBackOff, maxBackOff),
 	}
 	n.crashLoop.HasExpiredFunc = func(now, updated time.Time, _ time.Duration) bool { return now.Sub(updated) > crashLoopReset }
-	events := &recorder{api.trace, make(chan struct{})}
+	events := &recorder{trace: api.trace, gone: make(chan struct{})}
 	n.events = events
 	latency := util.NewPodStartupLatencyTracker()
 	n.statuses = status.NewManager(api.client, n.pods, n, latency)
@@ -97,11 +98,14 @@ func newNode(ctx context.Context, m *machine, api *apiServer, dir string) (*node
 	n.allocations = allocation.NewInMemoryManager(logger, n.statuses, nil, nil, n.pods.GetPodByUID, sources, events)
 	n.workers = newPodWorkers(n, events, workQueue{n.synced}, resyncInterval, backOffPeriod, n, n.allocations)
 	manager := cm.NewFakeContainerManager(logger)
-	live, ready, started := proberesults.NewManager(), proberesults.NewManager(), proberesults.NewManager()
+	live := proberesults.NewManager()
+	ready := proberesults.NewManager()
+	started := proberesults.NewManager()
 	m.containers.changed = n.requestSync
 	n.probes = &probes{containers: m.containers, live: live, ready: ready, started: started, stop: make(chan struct{})}
-	n.probes.Manager = prober.NewManager(&probedStatuses{n.statuses, n.probes}, live, ready, started, n.probes, events)
-	n.probes.began, n.probes.start = time.Now().Add(-longRun), startOf(n.probes.Manager)
+	n.probes.Manager = prober.NewManager(&probedStatuses{Manager: n.statuses, probes: n.probes}, live, ready, started, n.probes, events)
+	n.probes.began = time.Now().Add(-longRun)
+	n.probes.start = startOf(n.probes.Manager)
 	*n.probes.start = n.probes.began
 
 	var err error
@@ -109,7 +113,7 @@ func newNode(ctx context.Context, m *machine, api *apiServer, dir string) (*node
 		&cadvisorapi.MachineInfo{}, n.workers, 110, &containertesting.FakeOS{},
 		&configuration{scenario: s, attempts: n.attempts}, nil, n.imagePulls, false, nil, 0, 0, "NeverVerify", nil, "", "", nil,
 		false, metav1.Duration{}, nil,
-		connection{m.containers, events}, m.images,
+		connection{containers: m.containers, events: events}, m.images,
 		manager, logs.NewStubContainerLogManager(), runtimeclass.NewManager(api.client), false, "",
 		func() corev1.ResourceList { return nil }, nil, "", latency, noop.NewTracerProvider(), nil, nil, latency)
 	if err != nil {

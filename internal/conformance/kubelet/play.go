@@ -31,7 +31,9 @@ func playReal(s *Scenario, o *ours, run func(n *node, until time.Duration)) (*Tr
 	defer os.RemoveAll(dir)
 	trace := newTrace()
 	trace.status(start, &o.bound.Status)
-	ctx, api, machine := context.Background(), newAPIServer(wire.Over[pod.Pod, corev1.Pod](o.bound), trace), newMachine(s)
+	ctx := context.Background()
+	api := newAPIServer(wire.Over[pod.Pod, corev1.Pod](o.bound), trace)
+	machine := newMachine(s)
 	n, err := newNode(ctx, machine, api, dir)
 	if err != nil {
 		return nil, err
@@ -57,7 +59,8 @@ func playReal(s *Scenario, o *ours, run func(n *node, until time.Duration)) (*Tr
 		n.kill()
 		if s.Elsewhere {
 			machine.containers.lose()
-			machine, dir = newMachine(s), filepath.Join(dir, "elsewhere")
+			machine = newMachine(s)
+			dir = filepath.Join(dir, "elsewhere")
 		}
 		if n, err = newNode(ctx, machine, api, dir); err != nil {
 			return nil, err
@@ -198,7 +201,9 @@ func (n *node) SyncPod(ctx context.Context, kind kubetypes.SyncPodType, p, mirro
 			n.requestSync() // no back-off applies, so restart the container immediately
 		}
 	}
-	if isFirst := time.Since(n.probes.began) < time.Microsecond; !isFirst || err != nil || !reflect.DeepEqual(seen.ContainerStatuses, now.ContainerStatuses) {
+	justRestarted := time.Since(n.probes.began) < time.Microsecond
+	changedNothing := err == nil && reflect.DeepEqual(seen.ContainerStatuses, now.ContainerStatuses)
+	if !justRestarted || !changedNothing {
 		n.statuses.SetPodStatus(discard, p, generateAPIPodStatus(n.Kubelet, ctx, p, now, false))
 	}
 	return false, nil, err

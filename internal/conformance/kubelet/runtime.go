@@ -62,8 +62,11 @@ func (c *containers) StartContainer(ctx context.Context, id string) error {
 	run := c.attempts.started(i)
 	if run.StartFails {
 		c.set(id, func(s *runtimeapi.ContainerStatus) {
-			s.State, s.FinishedAt = runtimeapi.ContainerState_CONTAINER_EXITED, time.Now().UnixNano()
-			s.ExitCode, s.Reason, s.Message = startErrorCode, startErrorReason, startError
+			s.State = runtimeapi.ContainerState_CONTAINER_EXITED
+			s.FinishedAt = time.Now().UnixNano()
+			s.ExitCode = startErrorCode
+			s.Reason = startErrorReason
+			s.Message = startError
 		})
 		return errors.New(startError)
 	}
@@ -87,17 +90,21 @@ func (c *containers) StopContainer(ctx context.Context, id string, timeout int64
 	if !c.isRunning(id) {
 		return nil
 	}
-	does, now := c.scenario.Containers[c.scenario.index(c.name(id))], time.Now()
+	does := c.scenario.Containers[c.scenario.index(c.name(id))]
+	now := time.Now()
 	killed := now.Add(time.Duration(timeout) * time.Second)
 	c.mu.Lock()
 	if c.signalled[id].IsZero() {
 		c.signalled[id] = now
 	}
-	ends, down, released := c.signalled[id].Add(does.Stop), c.down, c.released
+	ends := c.signalled[id].Add(does.Stop)
+	down := c.down
+	released := c.released
 	c.mu.Unlock()
 	wait, code := ends.Sub(now), does.stopCode()
 	if ends.After(killed) {
-		wait, code = killed.Sub(now), exitKilled
+		wait = killed.Sub(now)
+		code = exitKilled
 	}
 	select {
 	case <-time.After(wait):
@@ -129,8 +136,10 @@ func (c *containers) exit(id string, code int32) {
 		if s.State != runtimeapi.ContainerState_CONTAINER_RUNNING {
 			return // the container has already exited or was killed
 		}
-		s.State, s.FinishedAt = runtimeapi.ContainerState_CONTAINER_EXITED, time.Now().UnixNano()
-		s.ExitCode, s.Reason = code, "Completed"
+		s.State = runtimeapi.ContainerState_CONTAINER_EXITED
+		s.FinishedAt = time.Now().UnixNano()
+		s.ExitCode = code
+		s.Reason = "Completed"
 		if code != 0 {
 			s.Reason = "Error"
 		}

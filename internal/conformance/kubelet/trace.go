@@ -57,12 +57,12 @@ func (t *Trace) add(now time.Time, status *pod.Status, text string) {
 		return
 	}
 	at := now.Sub(t.start).Truncate(100 * time.Microsecond) // hide the nanosecond that each real container start takes
-	t.statuses = append(t.statuses, seen{at, status})
+	t.statuses = append(t.statuses, seen{at: at, status: status})
 	if n := len(t.entries); n > 0 && t.entries[n-1].at == at && text != "removed" {
 		t.entries = t.entries[:n-1]
 	}
 	if n := len(t.entries); n == 0 || t.entries[n-1].text != text {
-		t.entries = append(t.entries, entry{at, text})
+		t.entries = append(t.entries, entry{at: at, text: text})
 	}
 }
 

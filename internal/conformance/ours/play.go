@@ -93,7 +93,8 @@ func play(l Lens, s *scenario.Scenario, r reconcilers, observe func(sim.WatchEve
 	if err != nil {
 		return nil, err
 	}
-	p.cluster, p.recorder = c, scenario.NewRecorder(c.Start())
+	p.cluster = c
+	p.recorder = scenario.NewRecorder(c.Start())
 	c.Watch(p.count)
 	if observe == nil {
 		observe = p.record
@@ -213,7 +214,7 @@ func crashes(processes ...scenario.Process) (faults []sim.Fault) {
 func (p *runner) intercept() func(sim.Call, func() error) error {
 	faults := p.scenario.NewFaults()
 	return func(c sim.Call, do func() error) error {
-		which, injected := calls[call{c.Component, c.Verb, c.Kind}]
+		which, injected := calls[call{component: c.Component, verb: c.Verb, kind: c.Kind}]
 		if !injected {
 			return nil // package kube injects no faults into this call either
 		}
@@ -253,10 +254,11 @@ func (p *runner) synced(c sim.Call) {
 // the same order. The parameter which is the kind of call, and failed reports whether the test made the call fail.
 func (p *runner) called(which scenario.Call, c sim.Call, failed bool) {
 	if which == scenario.PatchPod || which == scenario.RemovePod {
+		claims := failed && which == scenario.PatchPod && p.isToBeClaimed(c.Namespace, c.Name)
 		t := &p.recorder.Trace
 		t.PodCalls = append(t.PodCalls, scenario.PodCall{
 			At: p.cluster.Elapsed(), Call: which, Pod: p.identities[c.Namespace+"/"+c.Name],
-			Failed: failed, Claims: failed && which == scenario.PatchPod && p.isToBeClaimed(c.Namespace, c.Name),
+			Failed: failed, Claims: claims,
 		})
 	}
 }
@@ -265,8 +267,11 @@ func (p *runner) called(which scenario.Call, c sim.Call, failed bool) {
 // either has no controller or no longer matches its Job's selector.
 func (p *runner) isToBeClaimed(namespace, name string) bool {
 	o := p.cluster.Pod(namespace, name)
-	if o == nil || o.ControllerOf() == nil {
-		return o != nil
+	if o == nil {
+		return false
+	}
+	if o.ControllerOf() == nil {
+		return true
 	}
 	j := p.cluster.Job(namespace, o.ControllerOf().Name)
 	return j != nil && !j.Spec.Selector.Matches(o.Labels)
@@ -282,7 +287,8 @@ func (p *runner) count(e sim.WatchEvent) {
 			p.recorder.Trace.HasNamesakes = true
 		}
 		id := p.recorder.Identities.Of(o)
-		p.names[id], p.identities[o.Namespace+"/"+o.Name] = o.Name, id
+		p.names[id] = o.Name
+		p.identities[o.Namespace+"/"+o.Name] = id
 	}
 }
 
@@ -405,7 +411,8 @@ func (p *runner) act(a scenario.Action) error {
 
 // actOnPod performs an action on one of the Job's pods. It does nothing if that pod was never created.
 func (p *runner) actOnPod(a scenario.Action, manifest *job.Job) error {
-	namespace, name := manifest.Namespace, p.names[p.scenario.Pod(a)]
+	namespace := manifest.Namespace
+	name := p.names[p.scenario.Pod(a)]
 	if name == "" {
 		return nil
 	}

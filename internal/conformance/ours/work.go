@@ -63,13 +63,14 @@ func (p *runner) watch(r reconcilers) reconcilers {
 	if r.cronJob == nil {
 		r.cronJob = cronjob.Controller{}
 	}
-	return reconcilers{job: watchedJobs{r.job, p}, cronJob: watchedCronJobs{r.cronJob, p}}
+	return reconcilers{job: watchedJobs{Reconciler: r.job, runner: p}, cronJob: watchedCronJobs{Reconciler: r.cronJob, runner: p}}
 }
 
 // released records the API call c in the trace if c removes the finalizer of an orphaned pod. The Job controller makes
 // these calls outside a Job sync, either for one queued pod or for all pods that match a deleted Job's selector.
 func (p *runner) released(c sim.Call) {
-	if p.work == nil || c.Component != sim.ComponentJobController || c.Kind != pod.Kind || c.Verb != sim.VerbPatch {
+	patchesPod := c.Component == sim.ComponentJobController && c.Kind == pod.Kind && c.Verb == sim.VerbPatch
+	if p.work == nil || !patchesPod {
 		return
 	}
 	w := scenario.Work{Sort: scenario.ReleaseOrphan, Pod: p.identities[c.Namespace+"/"+c.Name]}
@@ -77,7 +78,9 @@ func (p *runner) released(c sim.Call) {
 		p.note(w)
 		return
 	}
-	if noted := &p.recorder.Trace.Work[len(p.recorder.Trace.Work)-1]; noted.Sort == w.Sort && noted.Pod != w.Pod {
+	// This step already has an item. If that is the release of another pod, the step covers a selector.
+	noted := &p.recorder.Trace.Work[len(p.recorder.Trace.Work)-1]
+	if noted.Sort == w.Sort && noted.Pod != w.Pod {
 		noted.Several = true
 	}
 }
@@ -90,7 +93,8 @@ func (p *runner) note(w scenario.Work) {
 		return
 	}
 	p.work.noted = p.work.steps
-	w.At, w.Actions = p.cluster.Elapsed(), p.work.actions
+	w.At = p.cluster.Elapsed()
+	w.Actions = p.work.actions
 	for _, e := range slices.Backward(p.recorder.Trace.Entries) {
 		if e.At < w.At {
 			break

@@ -67,6 +67,7 @@ func (o *observer) observe(object jobsim.Object) {
 	}
 }
 
+// observePod records the pod's startup time, and the container runs whose end its status shows.
 func (o *observer) observePod(p *pod.Pod) {
 	number, seen := o.podNumbers[p.Name]
 	if !seen {
@@ -81,16 +82,17 @@ func (o *observer) observePod(p *pod.Pod) {
 		if s.State.Waiting != nil { // the count rises only when the next run starts
 			previous = s.RestartCount
 		}
-		o.observeRun(runID{number, s.Name, previous}, s.LastTerminationState.Terminated)
-		o.observeRun(runID{number, s.Name, s.RestartCount}, s.State.Terminated)
+		o.observeRun(runID{pod: number, container: s.Name, restart: previous}, s.LastTerminationState.Terminated)
+		o.observeRun(runID{pod: number, container: s.Name, restart: s.RestartCount}, s.State.Terminated)
 	}
 }
 
 // firstStart returns when the container first started or failed to, or the zero time if its status
 // does not say.
 func firstStart(s *pod.ContainerStatus) time.Time {
-	switch end := s.State.Terminated; {
-	case s.RestartCount > 0:
+	end := s.State.Terminated
+	switch {
+	case s.RestartCount > 0: // the status shows a later run
 	case s.State.Running != nil:
 		return s.State.Running.StartedAt
 	case end != nil && end.Reason == pod.ReasonStartError:
@@ -101,6 +103,7 @@ func firstStart(s *pod.ContainerStatus) time.Time {
 	return time.Time{}
 }
 
+// observeRun records how a container run ended, unless that is already known. end is nil if the run has not ended.
 func (o *observer) observeRun(id runID, end *pod.ContainerStateTerminated) {
 	// The kubelet makes up a status for a container that it has already removed, or never created.
 	if _, seen := o.runs[id]; seen || end == nil || end.Reason == "ContainerStatusUnknown" {

@@ -190,7 +190,10 @@ func (c *changes) compareElements(path string, old, now reflect.Value) {
 		}
 		from := len(c.found)
 		c.all(at, now.Index(i))
-		if from < len(c.found) && (c.found[from] == at+".name="+name || c.found[from] == at+".type="+name) {
+		if from == len(c.found) {
+			continue
+		}
+		if first := c.found[from]; first == at+".name="+name || first == at+".type="+name {
 			c.found = slices.Delete(c.found, from, from+1) // the path already contains the name
 		}
 	}

@@ -222,10 +222,13 @@ func surplusOfAllPhases(r *random, s *Scenario) {
 // surplusBesideCrashLoops scales the Job down while the older pods wait for their second restart and
 // the newer pods have not started yet.
 func surplusBesideCrashLoops(r *random, s *Scenario) {
-	s.Job.Spec.PodFailurePolicy, s.template().RestartPolicy = nil, pod.RestartOnFailure
+	s.Job.Spec.PodFailurePolicy = nil
+	s.template().RestartPolicy = pod.RestartOnFailure
 	s.Job.Spec.BackoffLimit = to(int32(100))
-	s.Job.Spec.Parallelism, s.Job.Spec.Completions = r.int32(2, 4), r.int32(8, 12)
-	s.Latency.Start, s.Latency.Spread = 2*time.Second+r.below(time.Second), 500*time.Millisecond
+	s.Job.Spec.Parallelism = r.int32(2, 4)
+	s.Job.Spec.Completions = r.int32(8, 12)
+	s.Latency.Start = 2*time.Second + r.below(time.Second)
+	s.Latency.Spread = 500 * time.Millisecond
 	s.each(func(b *Behavior) {
 		failure := Run{After: r.below(time.Second), ExitCode: 1}
 		b.Runs = []Run{failure, failure, {After: r.upTo(15)}}
@@ -239,8 +242,10 @@ func surplusBesideCrashLoops(r *random, s *Scenario) {
 // surplusByRestarts scales the Job down while its pods differ only in restart count. All pods are in
 // back-off: half of them after three runs of several seconds, and the others after four short runs.
 func surplusByRestarts(r *random, s *Scenario) {
-	s.template().RestartPolicy, s.Job.Spec.BackoffLimit = pod.RestartOnFailure, to(int32(100))
-	s.Job.Spec.Parallelism, s.Job.Spec.Completions = r.int32(6, 12), r.int32(12, 14)
+	s.template().RestartPolicy = pod.RestartOnFailure
+	s.Job.Spec.BackoffLimit = to(int32(100))
+	s.Job.Spec.Parallelism = r.int32(6, 12)
+	s.Job.Spec.Completions = r.int32(12, 14)
 	isLong := r.percent(50)
 	s.each(func(b *Behavior) {
 		failure := Run{After: r.below(time.Second), ExitCode: 1}
@@ -405,8 +410,11 @@ func limitAtCompletions(r *random, s *Scenario) {
 	if isIndexed(s.Job) {
 		return // an Indexed Job cannot be a work queue
 	}
-	spec.BackoffLimit, spec.Completions, spec.Parallelism = new(int32), nil, to(int32(2))
-	first, second := r.below(500*time.Millisecond), r.below(500*time.Millisecond)
+	spec.BackoffLimit = new(int32)
+	spec.Completions = nil
+	spec.Parallelism = to(int32(2))
+	first := r.below(500 * time.Millisecond)
+	second := r.below(500 * time.Millisecond)
 	s.Behaviors[0].Runs[0] = Run{After: 2*time.Second + first}
 	s.Behaviors[1%len(s.Behaviors)].Runs[0] = Run{After: 2*time.Second + second, ExitCode: 1}
 }

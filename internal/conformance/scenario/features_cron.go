@@ -231,7 +231,10 @@ func cronFault(call Call) func(*random, *Scenario) {
 			After: r.percent(30), Reason: oneOf(r, "Conflict", "Timeout", "InternalError", "Forbidden"),
 		}
 		if r.percent(70) { // fail a set number of calls, whenever they occur
-			f.From, f.For, f.Skip, f.Count = 0, s.Until, r.IntN(20), 1+r.IntN(12)
+			f.From = 0
+			f.For = s.Until
+			f.Skip = r.IntN(20)
+			f.Count = 1 + r.IntN(12)
 		}
 		if call == UpdateCronJobStatus && f.Count == 0 {
 			// Limit the failures: while its status cannot be stored, a CronJob that keeps no finished Jobs

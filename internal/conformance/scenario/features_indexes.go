@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/job"
@@ -130,8 +131,9 @@ func failureRule(r *random, s *Scenario) job.PodFailurePolicyRule {
 		Operator: oneOf(r, job.ExitCodesIn, job.ExitCodesIn, job.ExitCodesNotIn),
 		Values:   oneOf(r, []int32{1}, []int32{2, 3}, []int32{1, 143}, []int32{3, 137, 143}),
 	}
-	if t := s.template(); r.percent(25) {
-		all := append(append([]pod.Container(nil), t.InitContainers...), t.Containers...)
+	if r.percent(25) {
+		t := s.template()
+		all := slices.Concat(t.InitContainers, t.Containers)
 		rule.OnExitCodes.ContainerName = to(oneOf(r, all...).Name)
 	}
 	return rule

@@ -309,7 +309,8 @@ var refusedName = regexp.MustCompile(`pods "[^"]*" is forbidden`)
 
 // Event records an event in its final, aggregated state.
 func (r *Recorder) Event(e *jobsim.Event) {
-	first, last := r.moment(&e.FirstTimestamp), r.moment(&e.LastTimestamp)
+	first := r.moment(&e.FirstTimestamp)
+	last := r.moment(&e.LastTimestamp)
 	o := &e.InvolvedObject
 	r.Trace.Events = append(r.Trace.Events, Event{
 		Object: r.relabel(fmt.Sprintf("%s %s %s/%s %s", o.APIVersion, o.Kind, o.Namespace, o.Name, o.UID)),

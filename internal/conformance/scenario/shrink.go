@@ -10,7 +10,8 @@ func Shrink(s *Scenario, fails func(*Scenario) bool) *Scenario {
 		for _, name := range s.Features {
 			smaller := s.regenerate(append(slices.Clone(s.Without), name))
 			if fails(smaller) {
-				s, again = smaller, true
+				s = smaller
+				again = true
 				break
 			}
 		}

@@ -112,7 +112,9 @@ func (w workspace) build(ctx context.Context, suite string) error {
 // goCommand runs the go command in w.dir.
 func (w workspace) goCommand(ctx context.Context, args ...string) error {
 	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Dir, cmd.Stdout, cmd.Stderr = w.dir, os.Stderr, os.Stderr
+	cmd.Dir = w.dir
+	cmd.Stdout = os.Stderr
+	cmd.Stderr = os.Stderr
 	cmd.Env = append(os.Environ(), "GOWORK=off")
 	if err := cmd.Run(); err != nil {
 		return fmt.Errorf("go %s: %w", strings.Join(args, " "), err)

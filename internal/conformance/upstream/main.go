@@ -96,7 +96,11 @@ func (w workspace) testAll(ctx context.Context, all []result, parallel, attempts
 	for range max(1, parallel) {
 		working.Go(func() {
 			for r := range next {
-				for r.attempts = 1; !w.test(ctx, r) && r.attempts < attempts && ctx.Err() == nil; r.attempts++ {
+				for r.attempts = 1; ; r.attempts++ {
+					passed := w.test(ctx, r)
+					if passed || r.attempts >= attempts || ctx.Err() != nil {
+						break
+					}
 				}
 				fmt.Fprintln(os.Stderr, r.test, r.finding())
 			}
@@ -118,7 +122,8 @@ func (w workspace) test(ctx context.Context, r *result) bool {
 	if err != nil && cmd.Process != nil {
 		_ = cmd.Cancel() // a test that panics leaves its etcd running
 	}
-	r.passed, r.log = err == nil, filepath.Join(w.dir, fmt.Sprintf("%s.%d.log", r.test, r.attempts))
+	r.passed = err == nil
+	r.log = filepath.Join(w.dir, fmt.Sprintf("%s.%d.log", r.test, r.attempts))
 	if err := os.WriteFile(r.log, output, 0o644); err != nil {
 		r.log = err.Error()
 	}

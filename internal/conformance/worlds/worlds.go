@@ -19,10 +19,15 @@ const Horizon = 10 * time.Minute
 // scheduled in it. The observers receive every watch event, starting with the first.
 func New(seed uint64, observers ...func(sim.WatchEvent)) (*sim.Cluster, error) {
 	r := &random{rand.New(rand.NewPCG(seed, 0))}
+	work := newWorkload(r)
+	nodes := []sim.Node{{Name: "node-1", Pods: r.IntN(6)}, {Name: "minikube"}}
+	if r.IntN(2) == 1 { // half of the clusters have only one node
+		nodes = nodes[1:]
+	}
 	c, err := sim.New(sim.Config{
 		Seed:     seed,
-		Workload: newWorkload(r),
-		Nodes:    []sim.Node{{Name: "node-1", Pods: r.IntN(6)}, {Name: "minikube"}}[r.IntN(2):],
+		Workload: work,
+		Nodes:    nodes,
 		Latency:  sim.Latency{Schedule: r.upTo(1), Pull: r.upTo(5), Start: r.upTo(3)},
 	})
 	if err != nil {
@@ -39,7 +44,8 @@ func New(seed uint64, observers ...func(sim.WatchEvent)) (*sim.Cluster, error) {
 		if !r.percent(d.percent) {
 			continue
 		}
-		name, n := names[r.IntN(len(names))], r.IntN(10)
+		name := names[r.IntN(len(names))]
+		n := r.IntN(10)
 		c.At(r.upTo(int64(Horizon/time.Second)), func(c *sim.Cluster) error {
 			_ = d.do(c, name, n) // the API server may refuse it
 			return nil

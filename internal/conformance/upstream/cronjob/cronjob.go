@@ -25,7 +25,7 @@ func NewControllerV2(_ context.Context, jobs batchinformers.JobInformer, cronJob
 	client kubernetes.Interface) (*ControllerV2, error) {
 	jobs.Informer()
 	cronJobs.Informer()
-	return &ControllerV2{controller.Controller{Client: client}, jobs, cronJobs}, nil
+	return &ControllerV2{controller: controller.Controller{Client: client}, jobs: jobs, cronJobs: cronJobs}, nil
 }
 
 // Run runs the controller until the context is done.

@@ -78,8 +78,9 @@ func countStatus(was, is *batchv1.Job) {
 	count(metrics.JobPodsFinished, succeeded, mode, metrics.Succeeded)
 	count(metrics.JobPodsFinished, int(is.Status.Failed-was.Status.Failed), mode, metrics.Failed)
 	for _, c := range is.Status.Conditions {
-		result := map[batchv1.JobConditionType]string{batchv1.JobComplete: metrics.Succeeded, batchv1.JobFailed: metrics.Failed}[c.Type]
-		if result != "" && !slices.ContainsFunc(was.Status.Conditions, func(b batchv1.JobCondition) bool { return b.Type == c.Type }) {
+		results := map[batchv1.JobConditionType]string{batchv1.JobComplete: metrics.Succeeded, batchv1.JobFailed: metrics.Failed}
+		isNew := !slices.ContainsFunc(was.Status.Conditions, func(b batchv1.JobCondition) bool { return b.Type == c.Type })
+		if result := results[c.Type]; result != "" && isNew {
 			count(metrics.JobFinishedNum, 1, mode, result, c.Reason)
 		}
 	}
@@ -112,7 +113,8 @@ func (m measured) Settle(o job.Observation, p job.Plan, r job.Results) job.Outco
 		}
 	}
 	reason := metrics.PodCreateNew
-	switch replace := o.Job.Spec.PodReplacementPolicy; {
+	replace := o.Job.Spec.PodReplacementPolicy
+	switch {
 	case p.Findings.Failed > 0 && replace != nil && *replace == job.ReplaceFailed:
 		reason = metrics.PodRecreateFailed
 	case p.Findings.Failed+p.Findings.Terminating > 0:
