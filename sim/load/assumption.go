@@ -77,7 +77,7 @@ func (a Assumption) String() string {
 
 // guess returns the assumption about a container run that neither a rule nor a command describes.
 func guess(run workload.Attempt, subject string) Assumption {
-	a := Assumption{Kind: AssumedSuccess, Subject: subject, about: containerID{run.Namespace, run.Job, run.Pod, run.Container}}
+	a := Assumption{Kind: AssumedSuccess, Subject: subject, about: containerID{namespace: run.Namespace, job: run.Job, pod: run.Pod, container: run.Container}}
 	if run.Sidecar {
 		a.Kind = AssumedSidecar
 	}
@@ -98,41 +98,54 @@ func (in *Input) unmatched(rules *workload.Script, late bool) (list []Assumption
 		}
 		if late {
 			attempt.Replica = math.MaxInt32 - 1
-		}
-		if late && attempt.Index == 0 {
-			attempt.Index = math.MaxInt32
+			if isIndexed := attempt.Index == 0; isIndexed {
+				attempt.Index = math.MaxInt32
+			}
 		}
 		for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-			attempt.Container, attempt.Image, attempt.Spec, attempt.Sidecar = c.Name, c.Image, &c, spec.HasSidecar(c.Name)
+			attempt.Container = c.Name
+			attempt.Image = c.Image
+			attempt.Spec = &c
+			attempt.Sidecar = spec.HasSidecar(c.Name)
 			outcome := work.Run(attempt)
 			wrong, isUnmatched := errors.AsType[*workload.UnmatchedError](outcome.Err)
 			hasOnlyResponses := rules.Else == nil && (outcome.Assumed || outcome.FollowTerm)
 			if !isUnmatched && !hasOnlyResponses {
 				continue
 			}
-			a := guess(attempt, fmt.Sprintf("container %s of %s %s", c.Name, kind, firstrun.Name(o)))
+			subject := fmt.Sprintf("container %s of %s %s", c.Name, kind, firstrun.Name(o))
 			if hasOnlyResponses {
-				a.Subject += " (its rule has only onTerm or onProbe)"
+				subject += " (its rule has only onTerm or onProbe)"
 			} else if in.Workload != nil && len(rules.Rules) > 0 {
 				why := wrong.Reason()
 				if kind == "cronjob" {
 					why += "; its Jobs are named " + firstrun.Name(o) + "-*"
 				}
-				a.Subject += " (" + why + ")"
+				subject += " (" + why + ")"
 			}
-			if does, ok := workload.CommandOutcome(&c); ok {
-				a.Kind, a.Detail = AssumedCommand, does.String()
-			}
-			if assuming := workload.CommandAssumption(&c); assuming != "" {
-				a.Detail, a.Conditional = a.Detail+", "+assuming, true
-			}
-			a.corrected = shell.Corrected(&c)
-			a.correctedSinceV3 = shell.CorrectedSinceV3(&c, !attempt.SharedPID)
-			a.newlyFollowed = shell.NewlyFollowed(&c)
-			list = append(list, a)
+			list = append(list, assumptionWithoutRule(attempt, subject))
 		}
 	}
 	return list
+}
+
+// assumptionWithoutRule returns the assumption about a container run that no rule describes. If
+// jobsim can follow the container's command, the assumption says what that command does.
+func assumptionWithoutRule(run workload.Attempt, subject string) Assumption {
+	a := guess(run, subject)
+	c := run.Spec
+	if does, ok := workload.CommandOutcome(c); ok {
+		a.Kind = AssumedCommand
+		a.Detail = does.String()
+	}
+	if assuming := workload.CommandAssumption(c); assuming != "" {
+		a.Detail += ", " + assuming
+		a.Conditional = true
+	}
+	a.corrected = shell.Corrected(c)
+	a.correctedSinceV3 = shell.CorrectedSinceV3(c, !run.SharedPID)
+	a.newlyFollowed = shell.NewlyFollowed(c)
+	return a
 }
 
 // Reporting returns r.Config for one cluster that calls report if it has to assume more than
@@ -177,7 +190,7 @@ func (w *reporting) Run(a workload.Attempt) workload.Outcome {
 	if !o.Assumed {
 		return o
 	}
-	if key := w.key(containerID{a.Namespace, a.Job, a.Pod, a.Container}); !w.reported[key] {
+	if key := w.key(containerID{namespace: a.Namespace, job: a.Job, pod: a.Pod, container: a.Container}); !w.reported[key] {
 		w.reported[key] = true
 		subject := fmt.Sprintf("container %s of pod %s/%s (no rule matches its attempt %d)", a.Container, a.Namespace, legible.Line(a.Pod), a.Number())
 		w.report(guess(a, subject))
@@ -188,17 +201,24 @@ func (w *reporting) Run(a workload.Attempt) workload.Outcome {
 // key returns the key that deduplicates reports about a container. All pods of a Job share a key.
 // So do all Jobs of a CronJob, and all objects with the same generateName.
 func (w *reporting) key(id containerID) containerID {
-	name := &id.pod
-	if id.job != "" {
-		name, id.pod = &id.job, ""
-	}
-	if w.names[*name] {
+	if id.job == "" {
+		id.pod = w.nameInInput(id.pod)
 		return id
 	}
-	if prefix := (*name)[:max(0, len(*name)-firstrun.GeneratedLength)]; w.names[prefix+"*"] {
-		*name = prefix + "*"
-	} else {
-		*name = firstrun.AnySlot(*name)
-	}
+	id.job = w.nameInInput(id.job)
+	id.pod = ""
 	return id
+}
+
+// nameInInput returns the name of the input's object from which the named Job or pod came. A part
+// that was generated or scheduled becomes "*".
+func (w *reporting) nameInInput(name string) string {
+	if w.names[name] {
+		return name
+	}
+	generateName := name[:max(0, len(name)-firstrun.GeneratedLength)]
+	if w.names[generateName+"*"] {
+		return generateName + "*"
+	}
+	return firstrun.AnySlot(name)
 }

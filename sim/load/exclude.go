@@ -41,7 +41,11 @@ func (e exclusions) match(root, name string) bool {
 	below, _ := filepath.Rel(root, name)
 	return slices.ContainsFunc(e, func(re *regexp.Regexp) bool {
 		matches := func(name string) bool { return name != "." && re.MatchString(filepath.ToSlash(filepath.Clean(name))) }
-		return matches(below) || matches(name) && !matches(root)
+		if matches(below) {
+			return true
+		}
+		// A pattern may also span both parts of the path, but a match of the root alone does not count.
+		return matches(name) && !matches(root)
 	})
 }
 

@@ -65,15 +65,23 @@ func (l Loader) find(names []string) (*files, error) {
 	}
 	var named []string
 	for _, name := range names {
+		isStdin := name == bounded.Stdin
 		info, err := os.Stat(f.path(name))
-		switch isDir := err == nil && info.IsDir(); {
-		case name != bounded.Stdin && (!isDir || len(names) > 1) && excluded.matchNamed(name, isDir):
-		case name != bounded.Stdin && isDir:
+		exists := !isStdin && err == nil
+		isDir := exists && info.IsDir()
+		isSoleDirectory := isDir && len(names) == 1
+		mayBeExcluded := !isStdin && !isSoleDirectory
+		if mayBeExcluded && excluded.matchNamed(name, isDir) {
+			continue
+		}
+		switch {
+		case isDir:
 			f.addDirectory(name, l)
-		case name != bounded.Stdin && err == nil && l.SkipOtherFiles && info.Mode().IsRegular():
+		case l.SkipOtherFiles && exists && info.Mode().IsRegular():
 			f.addFound(name)
 		default: // any error is reported when the file is read
-			f.manifests, named = append(f.manifests, name), append(named, name)
+			f.manifests = append(f.manifests, name)
+			named = append(named, name)
 		}
 	}
 	for _, name := range named {
@@ -99,13 +107,13 @@ func (f *files) addDirectory(dir string, l Loader) {
 		name := filepath.Join(dir, below)
 		switch {
 		case err != nil:
-			f.failed = append(f.failed, failedDirectory{name, err})
-		case path == root:
+			f.failed = append(f.failed, failedDirectory{name: name, err: err})
+		case path == root: // enter it
 		case f.excluded.match(dir, name):
 			if d.IsDir() {
 				return fs.SkipDir
 			}
-		case l.SkipOtherFiles && d.Type() == fs.ModeSymlink && !isFile(path):
+		case l.SkipOtherFiles && d.Type() == fs.ModeSymlink && !isFile(path): // skip a broken link, or a link to a directory
 		case !d.IsDir():
 			f.addFound(name)
 		case !l.Recursive:
@@ -114,9 +122,11 @@ func (f *files) addDirectory(dir string, l Loader) {
 		}
 		return nil
 	})
-	if len(f.manifests)+len(f.failed) == before && !l.SkipOtherFiles && len(l.Exclude) == 0 {
+	foundNothing := len(f.manifests)+len(f.failed) == before
+	mayBeEmpty := l.SkipOtherFiles || len(l.Exclude) > 0
+	if foundNothing && !mayBeEmpty {
 		err := fmt.Errorf("%s: no manifest in this directory: their names end in %s%s", dir, strings.Join(extensions, ", "), f.recursionHint())
-		f.failed = append(f.failed, failedDirectory{dir, err})
+		f.failed = append(f.failed, failedDirectory{name: dir, err: err})
 	}
 }
 
@@ -132,7 +142,8 @@ func (f *files) addFound(name string) {
 	case endsIn(name, workloadEndings), endsIn(name, clusterEndings):
 		f.addWorkload(name)
 	case slices.Contains(extensions, filepath.Ext(name)):
-		f.manifests, f.inDirectory[name] = append(f.manifests, name), true
+		f.manifests = append(f.manifests, name)
+		f.inDirectory[name] = true
 	case endsIn(name, templateEndings) && isFile(f.path(name)):
 		f.templates = append(f.templates, name)
 	}
@@ -155,7 +166,9 @@ func (f *files) addBeside(name string) {
 	}
 	for _, ending := range slices.Concat(workloadEndings, clusterEndings) {
 		beside := strings.TrimSuffix(name, filepath.Ext(name)) + ending
-		if _, err := os.Stat(f.path(beside)); !errors.Is(err, fs.ErrNotExist) && !f.excluded.match(filepath.Dir(beside), beside) {
+		_, err := os.Stat(f.path(beside))
+		exists := !errors.Is(err, fs.ErrNotExist) // any other error is reported when the file is read
+		if exists && !f.excluded.match(filepath.Dir(beside), beside) {
 			f.addWorkload(beside)
 		}
 	}

@@ -53,7 +53,8 @@ func withPlainJobs(skipped []manifest.Skip, sources []manifest.Source) []manifes
 		data[s.Name] = s.Data
 	}
 	return slices.DeleteFunc(skipped, func(s manifest.Skip) bool {
-		return s.JobLine == 0 || s.Reason == manifest.ReasonNoKind || !plainJobKind.Match(data[s.File])
+		holdsJob := s.JobLine != 0 && s.Reason != manifest.ReasonNoKind
+		return !holdsJob || !plainJobKind.Match(data[s.File])
 	})
 }
 
@@ -69,7 +70,8 @@ func skipWhole(s manifest.Source, reason manifest.Reason) manifest.Skip {
 // withoutKustomize removes the kustomizations that were found in directories, and the patches that
 // they name. It also returns the names of the sources that they list as resources.
 func (l Loader) withoutKustomize(sources []manifest.Source, found *files) (kept []manifest.Source, skipped []manifest.Skip, resources map[string]bool) {
-	patches, resources := map[string]bool{}, map[string]bool{}
+	patches := map[string]bool{}
+	resources = map[string]bool{}
 	for _, s := range slices.Concat(sources, l.kustomizationsAbove(sources)) {
 		if isKustomization(s.Name) {
 			addListed(patches, s, "patches", "patchesStrategicMerge")
@@ -77,8 +79,10 @@ func (l Loader) withoutKustomize(sources []manifest.Source, found *files) (kept 
 		}
 	}
 	for _, s := range sources {
-		resources[s.Name] = resources[filepath.Clean(s.Name)]
-		if found.inDirectory[s.Name] && (isKustomization(s.Name) || patches[filepath.Clean(s.Name)] && !resources[s.Name]) {
+		path := filepath.Clean(s.Name)
+		resources[s.Name] = resources[path]
+		isOnlyPatch := patches[path] && !resources[path]
+		if found.inDirectory[s.Name] && (isKustomization(s.Name) || isOnlyPatch) {
 			skipped = append(skipped, skipWhole(s, manifest.ReasonPatch))
 		} else {
 			kept = append(kept, s)
@@ -89,12 +93,19 @@ func (l Loader) withoutKustomize(sources []manifest.Source, found *files) (kept 
 
 // addListed adds to set the files that a kustomization lists in the given fields.
 func addListed(set map[string]bool, kustomization manifest.Source, fields ...string) {
+	dir := filepath.Dir(kustomization.Name)
 	for value, err := range document.Read(kustomization.Data) {
+		if err != nil {
+			continue
+		}
 		for _, field := range fields {
-			if err == nil && value.Node.Get(field) != nil {
-				for _, item := range value.Node.Get(field).Items {
-					set[filepath.Join(filepath.Dir(kustomization.Name), cmp.Or(item.Value, item.GetText("path")))] = true
-				}
+			list := value.Node.Get(field)
+			if list == nil {
+				continue
+			}
+			for _, item := range list.Items {
+				path := cmp.Or(item.Value, item.GetText("path")) // an item is a string or a mapping
+				set[filepath.Join(dir, path)] = true
 			}
 		}
 	}
@@ -113,7 +124,8 @@ func describeSkipped(skipped []manifest.Skip) string {
 		return slices.ContainsFunc(skipped, func(s manifest.Skip) bool { return s.Reason == reason })
 	}
 	var ways []string
-	if has(manifest.ReasonTemplate) || slices.ContainsFunc(names, func(name string) bool { return filepath.Base(name) == "Chart.yaml" }) {
+	hasChart := slices.ContainsFunc(names, func(name string) bool { return filepath.Base(name) == "Chart.yaml" })
+	if has(manifest.ReasonTemplate) || hasChart {
 		ways = append(ways, "helm template CHART")
 	}
 	if has(manifest.ReasonPatch) {

@@ -170,94 +170,20 @@ func (l Loader) Files(names ...string) (*Input, error) {
 	if err != nil {
 		return nil, err
 	}
-	in := Input{Files: legible.Each(slices.Concat(found.manifests, found.workloads), l.path)}
-	var errs []error
-	fail := func(name string, err error) {
-		if l.Lint {
-			if unreadable, ok := errors.AsType[*os.PathError](err); ok {
-				err = unreadable.Err // the error's position already names the file
-			}
-			in.Invalid = append(in.Invalid, manifest.Locate(err, manifest.Place{File: name})...)
-		} else if err != nil {
-			errs = append(errs, err)
-		}
-	}
-	for _, dir := range found.failed {
-		fail(dir.name, dir.err)
-	}
-	if len(errs) > 0 {
-		return nil, errors.Join(errs...)
-	}
-	checker, err := sim.New(sim.Config{})
-	if err != nil {
+	r := &reading{loader: l, found: found}
+	if err := r.read(); err != nil {
 		return nil, err
 	}
-	sources := l.readAll(found.manifests, fail)
-	manifests, skipped, resources := l.withoutKustomize(sources, found)
-	reader := manifest.Reader{
-		Check: func(o jobsim.Object) error {
-			return errors.Join(l.checkNamespace(o), checkRunTime(o), checker.Check(o))
-		},
-		Workload: func(raw manifest.Raw) error { return in.addDocument(raw, l.Independent) },
-		Optional: found.inDirectory, Independent: l.Independent, KeepExports: l.KeepExports,
-		Lint: l.Lint, JobTemplates: l.JobTemplates, Namespace: l.Namespace, Resources: resources,
-	}
-	if len(manifests) > 0 {
-		result, err := reader.Read(manifests...)
-		if err != nil {
-			errs = append(errs, err)
-		} else {
-			in.Objects, in.Origins, in.Warnings, in.Notes = result.Objects, result.Origins, result.Warnings, result.Notes
-			in.Policies, in.Neighbors, skipped = result.Policies, result.Neighbors, append(skipped, result.Skipped...)
-			in.PolicyPlaces, in.Invalid = result.PolicyPlaces, append(in.Invalid, result.Invalid...)
-			recordKustomizations(in.Origins, slices.Concat(sources, l.kustomizationsAbove(sources)))
-		}
-	}
-	scripts := l.readAll(found.workloads, fail)
-	in.Sum = sum(append(sources, scripts...))
-	named := in.Setup != nil
-	for _, source := range scripts {
-		kind := workload.Kind
-		if endsIn(source.Name, clusterEndings) {
-			kind = setup.Kind
-		}
-		if kind == setup.Kind && named { // a Cluster document in a manifest overrides a companion file
-			continue
-		}
-		fail(source.Name, in.addDocument(manifest.Raw{File: source.Name, Line: 1, Kind: kind, Data: source.Data}, l.Independent))
-	}
-	if err := errors.Join(errs...); err != nil {
-		return nil, err
-	}
-	if l.Namespace != "" {
-		for _, o := range in.All() {
-			m := o.GetObjectMeta()
-			m.Namespace = cmp.Or(m.Namespace, l.Namespace)
-		}
-		for i, n := range in.Neighbors {
-			in.Neighbors[i].Namespace = cmp.Or(n.Namespace, l.Namespace)
-		}
-	}
-	if l.Lint {
-		in.Skipped = slices.Clone(skipped)
-		for _, s := range l.readAll(found.templates, func(string, error) {}) {
-			in.Skipped = append(in.Skipped, skipWhole(s, manifest.ReasonTemplate))
-		}
-	}
-	// A Job inside another document gets no warning.
-	skipped = slices.DeleteFunc(skipped, func(s manifest.Skip) bool { return s.Reason == manifest.ReasonUnknownKind })
-	if l.SkipOtherFiles {
-		skipped = withPlainJobs(skipped, sources)
-		if len(in.Objects) == 0 && found.hasSubdirectory {
-			in.Warnings = append(in.Warnings, manifest.Warning{Text: "no Jobs, CronJobs or Pods were found" + found.recursionHint()})
-		}
-	} else if len(in.Objects)+len(in.Invalid) == 0 && (len(in.Policies) == 0 || !l.AllowOnlyPolicies) && (len(in.Neighbors) == 0 || !l.AllowOnlyNeighbors) {
+	in := r.in
+	in.setDefaultNamespace(l.Namespace)
+	skipped := r.reportSkipped()
+	if !l.SkipOtherFiles && l.foundNothing(in) {
 		text := strings.Join(names, ", ") + ": no Jobs, CronJobs or Pods to run" + found.recursionHint()
 		if len(skipped) > 0 {
 			text += "; " + describeSkipped(skipped)
 		}
 		if l.Lint {
-			return &in, errors.New(text)
+			return in, errors.New(text)
 		}
 		return nil, errors.New(text)
 	}
@@ -270,12 +196,34 @@ func (l Loader) Files(names ...string) (*Input, error) {
 		in.Setup.Namespace = l.Namespace
 	}
 	if l.Independent {
-		return &in, nil
+		return in, nil
 	}
 	if err := in.Setup.Check(in.Objects); err != nil {
 		return nil, err
 	}
-	return &in, nil
+	return in, nil
+}
+
+// foundNothing reports whether the input has nothing that l's caller can use or report.
+func (l Loader) foundNothing(in *Input) bool {
+	hasObjects := len(in.Objects) > 0 || len(in.Invalid) > 0
+	policiesSuffice := l.AllowOnlyPolicies && len(in.Policies) > 0
+	neighborsSuffice := l.AllowOnlyNeighbors && len(in.Neighbors) > 0
+	return !hasObjects && !policiesSuffice && !neighborsSuffice
+}
+
+// setDefaultNamespace puts the objects and neighbors that have no namespace in the given one, unless it is "".
+func (in *Input) setDefaultNamespace(namespace string) {
+	if namespace == "" {
+		return
+	}
+	for _, o := range in.All() {
+		m := o.GetObjectMeta()
+		m.Namespace = cmp.Or(m.Namespace, namespace)
+	}
+	for i, n := range in.Neighbors {
+		in.Neighbors[i].Namespace = cmp.Or(n.Namespace, namespace)
+	}
 }
 
 // warnOfRemovedAPIs adds a warning for each object that a current API server would not recognize.
@@ -291,12 +239,14 @@ func (in *Input) warnOfRemovedAPIs() {
 // acceptSchedulers removes the warning about the schedulerName of each object that has one of the names.
 func (in *Input) acceptSchedulers(names []string) {
 	for i, o := range in.Objects {
-		name, place := podrules.SchedulerName(firstrun.PodSpec(o)), in.Origins[i].Place
+		name := podrules.SchedulerName(firstrun.PodSpec(o))
+		place := in.Origins[i].Place
 		if name == string(sim.ComponentScheduler) || !slices.Contains(names, name) {
 			continue
 		}
 		k := slices.IndexFunc(in.Warnings, func(w manifest.Warning) bool {
-			return w.File == place.File && w.Object == place.Object && w.Line >= place.Line && strings.HasSuffix(w.Field, "spec.schedulerName")
+			isAboutObject := w.File == place.File && w.Object == place.Object && w.Line >= place.Line
+			return isAboutObject && strings.HasSuffix(w.Field, "spec.schedulerName")
 		})
 		if k >= 0 {
 			in.Warnings = slices.Delete(in.Warnings, k, k+1)

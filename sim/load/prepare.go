@@ -68,32 +68,38 @@ func (in *Input) Prepare(o Options) (*Run, error) {
 		return nil, fmt.Errorf("no Workload describes %s", strings.Join(legible.Items(subjects, legible.MaxNames), ", "))
 	}
 	if o.Config.Workload == nil {
-		list := in.mayBeUnmatched(false)
-		if slices.ContainsFunc(list, func(a Assumption) bool { return a.Kind == AssumedCommand }) {
-			r.extendSum("FromCommand")
-		}
-		inAnyRun := slices.Concat(list, in.mayBeUnmatched(true))
-		if slices.ContainsFunc(inAnyRun, func(a Assumption) bool { return a.corrected }) {
-			r.extendSum("commands that cannot succeed")
-		}
-		if slices.ContainsFunc(list, func(a Assumption) bool { return a.newlyFollowed }) {
-			r.extendSum("endless commands and probes")
-		}
-		if slices.ContainsFunc(inAnyRun, func(a Assumption) bool { return a.Kind == AssumedSidecar }) {
-			r.extendSum("sidecars")
-		}
-		if slices.ContainsFunc(inAnyRun, func(a Assumption) bool { return a.correctedSinceV3 }) {
-			r.extendSum("SIGTERM")
-		}
-		if len(in.runTimeRules()) > 0 {
-			r.extendSum(firstrun.RunTimeAnnotation)
-		}
+		r.extendSumForDefaults(in)
 	}
 	for _, object := range in.Objects {
 		r.checkPods(object)
 	}
 	r.checkTopology()
 	return r, nil
+}
+
+// extendSumForDefaults changes the input's checksum if earlier jobsim releases simulated a container
+// without a rule differently.
+func (r *Run) extendSumForDefaults(in *Input) {
+	inFirstRun := in.mayBeUnmatched(false)
+	if slices.ContainsFunc(inFirstRun, func(a Assumption) bool { return a.Kind == AssumedCommand }) {
+		r.extendSum("FromCommand")
+	}
+	inAnyRun := slices.Concat(inFirstRun, in.mayBeUnmatched(true))
+	if slices.ContainsFunc(inAnyRun, func(a Assumption) bool { return a.corrected }) {
+		r.extendSum("commands that cannot succeed")
+	}
+	if slices.ContainsFunc(inFirstRun, func(a Assumption) bool { return a.newlyFollowed }) {
+		r.extendSum("endless commands and probes")
+	}
+	if slices.ContainsFunc(inAnyRun, func(a Assumption) bool { return a.Kind == AssumedSidecar }) {
+		r.extendSum("sidecars")
+	}
+	if slices.ContainsFunc(inAnyRun, func(a Assumption) bool { return a.correctedSinceV3 }) {
+		r.extendSum("SIGTERM")
+	}
+	if len(in.runTimeRules()) > 0 {
+		r.extendSum(firstrun.RunTimeAnnotation)
+	}
 }
 
 // checkPods records the platform and the neighbor that are assumed for an object's pods.
@@ -169,10 +175,11 @@ func (in *Input) Cluster(cfg sim.Config) (*sim.Cluster, error) {
 	return c, c.Create(in.Objects...)
 }
 
+// config returns o.Config together with the input's rules, policies, neighbors and Cluster document.
 func (in *Input) config(o Options) sim.Config {
 	cfg := o.Config
 	switch {
-	case cfg.Workload != nil:
+	case cfg.Workload != nil: // the caller's workload overrides the input's rules
 	case o.Strict:
 		cfg.Workload = in.rules()
 	default:
@@ -182,8 +189,11 @@ func (in *Input) config(o Options) sim.Config {
 		}
 		cfg.Workload = script
 	}
-	cfg.AssumePlatform = cfg.AssumePlatform || len(cfg.Nodes) == 0 && !in.Setup.DeclaresNodes()
-	cfg.Policies, cfg.Neighbors = slices.Concat(in.Policies, cfg.Policies), slices.Concat(in.Neighbors, cfg.Neighbors)
+	if len(cfg.Nodes) == 0 && !in.Setup.DeclaresNodes() {
+		cfg.AssumePlatform = true
+	}
+	cfg.Policies = slices.Concat(in.Policies, cfg.Policies)
+	cfg.Neighbors = slices.Concat(in.Neighbors, cfg.Neighbors)
 	return in.Setup.Config(cfg)
 }
 

@@ -14,7 +14,8 @@ import (
 // times. The annotation also applies to a container whose rule has only onTerm or onProbe.
 func (in *Input) withRunTimes(rules []workload.ScriptRule) []workload.ScriptRule {
 	rules = slices.Clone(rules)
-	if all := in.annotatedRules(func(workload.Attempt) bool { return false }); len(all) > 0 {
+	skipNone := func(workload.Attempt) bool { return false }
+	if all := in.annotatedRules(skipNone); len(all) > 0 {
 		for i := range rules {
 			rules[i].Run = workload.OverrideCommand(rules[i].Run, all...)
 		}
@@ -37,7 +38,9 @@ func (in *Input) annotatedRules(skip func(workload.Attempt) bool) []workload.Scr
 			continue
 		}
 		for _, c := range spec.Containers {
-			attempt.Container, attempt.Image, attempt.Spec = c.Name, c.Image, &c
+			attempt.Container = c.Name
+			attempt.Image = c.Image
+			attempt.Spec = &c
 			if skip(attempt) {
 				continue
 			}
@@ -48,7 +51,8 @@ func (in *Input) annotatedRules(skip func(workload.Attempt) bool) []workload.Scr
 				rule.Job = namePattern(o)
 			}
 			if kind == "cronjob" {
-				rule.Job += "-" + strings.Repeat("?", len("29970840"))
+				const slotDigits = 8 // the name of a scheduled Job ends in minutes since 1970, such as 29970840
+				rule.Job += "-" + strings.Repeat("?", slotDigits)
 			}
 			rules = append(rules, rule)
 		}
@@ -64,7 +68,8 @@ func (in *Input) describes(a workload.Attempt) bool {
 	certain := *in.Workload
 	certain.Rules = slices.DeleteFunc(slices.Clone(certain.Rules), func(r workload.ScriptRule) bool { return r.Pod != "" })
 	wrong, isUnmatched := errors.AsType[*workload.UnmatchedError](certain.Run(a).Err)
-	return !isUnmatched || wrong.Unit != "rule"
+	noRuleMatches := isUnmatched && wrong.Unit == "rule"
+	return !noRuleMatches
 }
 
 // namePattern returns a pattern that matches the object's name, also if the name will be generated.

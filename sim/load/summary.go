@@ -30,7 +30,8 @@ func (in *Input) Summary() []string {
 }
 
 func ofOneDocument(a, b manifest.Warning) bool {
-	return a.Reason == manifest.ReasonNotSimulated && b.Reason == a.Reason && a.File == b.File && a.Object == b.Object
+	bothNotSimulated := a.Reason == manifest.ReasonNotSimulated && b.Reason == manifest.ReasonNotSimulated
+	return bothNotSimulated && a.File == b.File && a.Object == b.Object
 }
 
 func summaryOf(list []manifest.Warning) string {

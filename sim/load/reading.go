@@ -1,0 +1,137 @@
+package load
+
+import (
+	"errors"
+	"os"
+	"slices"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/manifest"
+	"github.com/jobsim/jobsim/sim/setup"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// A reading holds the state of one call of [Loader.Files] while it reads the files that it found.
+type reading struct {
+	loader  Loader
+	found   *files
+	in      *Input
+	sources []manifest.Source // the contents of found.manifests
+	skipped []manifest.Skip   // the files and documents that are not usable manifests
+	errs    []error
+}
+
+// read reads the manifests and then the Workload and Cluster files, and sets r.in.
+func (r *reading) read() error {
+	l := r.loader
+	r.in = &Input{Files: legible.Each(slices.Concat(r.found.manifests, r.found.workloads), l.path)}
+	for _, dir := range r.found.failed {
+		r.fail(dir.name, dir.err)
+	}
+	if len(r.errs) > 0 {
+		return errors.Join(r.errs...)
+	}
+	checker, err := sim.New(sim.Config{})
+	if err != nil {
+		return err
+	}
+	r.sources = l.readAll(r.found.manifests, r.fail)
+	r.addManifests(checker)
+	scripts := l.readAll(r.found.workloads, r.fail)
+	r.in.Sum = sum(slices.Concat(r.sources, scripts))
+	r.addScripts(scripts)
+	return errors.Join(r.errs...)
+}
+
+// fail records the error in a file, unless it is nil. For lint, the error becomes part of the input.
+func (r *reading) fail(name string, err error) {
+	if !r.loader.Lint {
+		if err != nil {
+			r.errs = append(r.errs, err)
+		}
+		return
+	}
+	if unreadable, ok := errors.AsType[*os.PathError](err); ok {
+		err = unreadable.Err // the error's position already names the file
+	}
+	r.in.Invalid = append(r.in.Invalid, manifest.Locate(err, manifest.Place{File: name})...)
+}
+
+// addManifests decodes r.sources and adds their objects to the input. checker is an empty cluster
+// that validates the objects.
+func (r *reading) addManifests(checker *sim.Cluster) {
+	l, in := r.loader, r.in
+	manifests, skipped, resources := l.withoutKustomize(r.sources, r.found)
+	r.skipped = skipped
+	if len(manifests) == 0 {
+		return
+	}
+	reader := manifest.Reader{
+		Check: func(o jobsim.Object) error {
+			return errors.Join(l.checkNamespace(o), checkRunTime(o), checker.Check(o))
+		},
+		Workload:     func(raw manifest.Raw) error { return in.addDocument(raw, l.Independent) },
+		Optional:     r.found.inDirectory,
+		Independent:  l.Independent,
+		KeepExports:  l.KeepExports,
+		Lint:         l.Lint,
+		JobTemplates: l.JobTemplates,
+		Namespace:    l.Namespace,
+		Resources:    resources,
+	}
+	result, err := reader.Read(manifests...)
+	if err != nil {
+		r.errs = append(r.errs, err)
+		return
+	}
+	in.Objects = result.Objects
+	in.Origins = result.Origins
+	in.Warnings = result.Warnings
+	in.Notes = result.Notes
+	in.Policies = result.Policies
+	in.PolicyPlaces = result.PolicyPlaces
+	in.Neighbors = result.Neighbors
+	in.Invalid = append(in.Invalid, result.Invalid...)
+	r.skipped = append(r.skipped, result.Skipped...)
+	recordKustomizations(in.Origins, slices.Concat(r.sources, l.kustomizationsAbove(r.sources)))
+}
+
+// addScripts adds the contents of the Workload and Cluster files to the input.
+func (r *reading) addScripts(scripts []manifest.Source) {
+	manifestHasCluster := r.in.Setup != nil
+	for _, source := range scripts {
+		kind := workload.Kind
+		if endsIn(source.Name, clusterEndings) {
+			kind = setup.Kind
+		}
+		if kind == setup.Kind && manifestHasCluster { // a Cluster document in a manifest overrides a companion file
+			continue
+		}
+		raw := manifest.Raw{File: source.Name, Line: 1, Kind: kind, Data: source.Data}
+		r.fail(source.Name, r.in.addDocument(raw, r.loader.Independent))
+	}
+}
+
+// reportSkipped lists the skipped files in the input for lint, and warns if the Jobs may be in a
+// subdirectory that was left out. It returns the skipped files that deserve a warning.
+func (r *reading) reportSkipped() []manifest.Skip {
+	l, in := r.loader, r.in
+	if l.Lint {
+		in.Skipped = slices.Clone(r.skipped)
+		ignoreError := func(string, error) {}
+		for _, s := range l.readAll(r.found.templates, ignoreError) {
+			in.Skipped = append(in.Skipped, skipWhole(s, manifest.ReasonTemplate))
+		}
+	}
+	// A Job inside another document gets no warning.
+	skipped := slices.DeleteFunc(r.skipped, func(s manifest.Skip) bool { return s.Reason == manifest.ReasonUnknownKind })
+	if !l.SkipOtherFiles {
+		return skipped
+	}
+	if len(in.Objects) == 0 && r.found.hasSubdirectory {
+		in.Warnings = append(in.Warnings, manifest.Warning{Text: "no Jobs, CronJobs or Pods were found" + r.found.recursionHint()})
+	}
+	return withPlainJobs(skipped, r.sources)
+}
