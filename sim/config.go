@@ -270,7 +270,8 @@ func (cfg Config) withDefaults() (Config, error) {
 		cfg.Nodes = defaultNodes
 	}
 	cfg.Neighbors = copyNeighbors(cfg.Neighbors...)
-	cfg.Controller, cfg.CronJobController = ownCopy(cfg.Controller), ownCopy(cfg.CronJobController)
+	cfg.Controller = ownCopy(cfg.Controller)
+	cfg.CronJobController = ownCopy(cfg.CronJobController)
 	if cfg.Reconciler == nil && cfg.Reconcile != nil {
 		cfg.Reconciler = &funcReconciler{reconcile: cfg.Reconcile}
 	}
@@ -297,6 +298,7 @@ func ownCopy[T comparable](settings T) (none T) {
 	return *clone.Of(new(settings))
 }
 
+// validate returns an error that lists every invalid field, or nil if there is none.
 func (cfg Config) validate() error {
 	var errs apiserver.Errors
 	if year := cfg.Start.Year(); year < 1 || !cfg.Start.Before(lastMoment) {

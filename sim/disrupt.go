@@ -45,9 +45,10 @@ func (d *insider) WatchSteps(f func(kubelets.Step)) { d.kubelets.OnStep = f }
 // UsesChance reports whether the run so far may depend on the seed, apart from generated names.
 func (d *insider) UsesChance() bool {
 	isRandom := func(p workload.Probability) bool { return 0 < p && p < 1 }
-	return d.kubelets.Sampled || d.cfg.PreemptEvery > 0 || d.cfg.KubeletCadence ||
-		slices.ContainsFunc(d.cfg.Steps, func(s Step) bool { return isRandom(s.Chance) }) ||
-		slices.ContainsFunc(d.cfg.Faults, func(f Fault) bool { return isRandom(f.Chance) })
+	hasRandomStep := slices.ContainsFunc(d.cfg.Steps, func(s Step) bool { return isRandom(s.Chance) })
+	hasRandomFault := slices.ContainsFunc(d.cfg.Faults, func(f Fault) bool { return isRandom(f.Chance) })
+	hasRandomTimes := d.cfg.PreemptEvery > 0 || d.cfg.KubeletCadence
+	return d.kubelets.Sampled || hasRandomTimes || hasRandomStep || hasRandomFault
 }
 
 // AddSpare adds a node that is like the default node, including the assumed platform.

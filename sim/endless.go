@@ -15,7 +15,10 @@ import (
 // onlyEndlessJobs reports whether some Jobs retry forever and nothing else can change. Its
 // amortized cost is constant per step, because it checks less often in a larger cluster.
 func (c *Cluster) onlyEndlessJobs() bool {
-	if !c.cfg.DetectEndlessRetries || c.planned > 0 || c.loop.Steps() < c.nextProof || c.loop.NextDue() != nil {
+	if !c.cfg.DetectEndlessRetries || c.loop.Steps() < c.nextProof {
+		return false
+	}
+	if c.planned > 0 || c.loop.NextDue() != nil { // something else is still to happen
 		return false
 	}
 	c.nextProof = c.loop.Steps() + int64(c.store.Jobs.Len()+c.totals.ActivePods())
@@ -25,21 +28,34 @@ func (c *Cluster) onlyEndlessJobs() bool {
 	}
 	// Another pod or Job may be waiting for the capacity or quota that an endless Job's pods use.
 	// It has had its turn only when those pods have ended.
-	alone := true
-	for r := range c.store.Jobs.All("") {
-		alone = alone && (r.Get().Status.Finished() || slices.Contains(endless, r))
-	}
-	for r := range c.store.Pods.All("") {
-		alone = alone && (r.Outline().IsTerminal() || slices.Contains(endless, r.Owner()))
-	}
-	if len(c.classes) > 0 && (!alone || len(endless) > 1) {
+	alone := c.allEndedExcept(endless)
+	podsCompete := !alone || len(endless) > 1
+	if len(c.classes) > 0 && podsCompete {
 		return false // the scheduler may preempt a pod
 	}
 	for e := range c.loop.Pending {
-		retries := func(j *store.Job) bool {
-			return c.jobController.Advances(j, e) || alone && (c.scheduler.Advances(j, e) || c.kubelets.Advances(j, e))
+		isRetryOf := func(j *store.Job) bool {
+			if c.jobController.Advances(j, e) {
+				return true
+			}
+			return alone && (c.scheduler.Advances(j, e) || c.kubelets.Advances(j, e))
 		}
-		if e.Prospect() == loop.Unknown && !slices.ContainsFunc(endless, retries) {
+		if e.Prospect() == loop.Unknown && !slices.ContainsFunc(endless, isRetryOf) {
+			return false
+		}
+	}
+	return true
+}
+
+// allEndedExcept reports whether all Jobs and pods have ended, except for the given Jobs and their pods.
+func (c *Cluster) allEndedExcept(jobs []*store.Job) bool {
+	for r := range c.store.Jobs.All("") {
+		if !r.Get().Status.Finished() && !slices.Contains(jobs, r) {
+			return false
+		}
+	}
+	for r := range c.store.Pods.All("") {
+		if !r.Outline().IsTerminal() && !slices.Contains(jobs, r.Owner()) {
 			return false
 		}
 	}
@@ -61,7 +77,11 @@ func (c *Cluster) retriesForever(r *store.Job) bool {
 	rules, builtIn := c.cfg.Reconciler.(job.Controller)
 	unlimited := rules.IgnoreBackoffLimit && j.Spec.BackoffLimitPerIndex == nil
 	predictable := builtIn && c.cfg.PodLatency == nil && c.external == nil && !c.store.Lagging()
-	if !c.cfg.DetectEndlessRetries || !predictable || j.Spec.PodFailurePolicy == nil && !unlimited || c.mayEnd(j) {
+	if !c.cfg.DetectEndlessRetries || !predictable {
+		return false
+	}
+	everyFailureCounts := j.Spec.PodFailurePolicy == nil && !unlimited
+	if everyFailureCounts || c.mayEnd(j) {
 		return false
 	}
 	return c.totals.HasRetried(r) && c.kubelets.FailsForever(r, unlimited)
@@ -69,14 +89,31 @@ func (c *Cluster) retriesForever(r *store.Job) bool {
 
 // mayEnd reports whether the Job has ended, or may end even if no further pod counts.
 func (c *Cluster) mayEnd(j *job.Job) bool {
-	if owner := j.ControllerOf(); owner != nil {
-		r := c.store.CronJobs.Find(j.Namespace, owner.Name)
-		if r != nil && r.Get().Spec.ConcurrencyPolicy == cronjob.ReplaceConcurrent && !field.ValueOr(r.Get().Spec.Suspend, false) {
-			return true
-		}
-	}
 	s := &j.Status
 	uncounted := field.ValueOr(s.UncountedTerminatedPods, job.UncountedTerminatedPods{})
-	return s.Finished() || s.IsTrue(job.FailureTarget) || s.IsTrue(job.SuccessCriteriaMet) || len(uncounted.Succeeded)+len(uncounted.Failed) > 0 ||
-		j.DeletionTimestamp != nil || j.Spec.ActiveDeadlineSeconds != nil || j.Spec.Completions == nil && s.Succeeded > 0
+	switch {
+	case s.Finished() || s.IsTrue(job.FailureTarget) || s.IsTrue(job.SuccessCriteriaMet):
+		return true
+	case len(uncounted.Succeeded) > 0 || len(uncounted.Failed) > 0: // these pods may decide the outcome
+		return true
+	case j.DeletionTimestamp != nil || j.Spec.ActiveDeadlineSeconds != nil:
+		return true
+	case j.Spec.Completions == nil && s.Succeeded > 0: // a work queue gets no new pods after a success
+		return true
+	}
+	return c.willBeReplaced(j)
+}
+
+// willBeReplaced reports whether the Job belongs to a CronJob that deletes it at the next scheduled time.
+func (c *Cluster) willBeReplaced(j *job.Job) bool {
+	owner := j.ControllerOf()
+	if owner == nil {
+		return false
+	}
+	r := c.store.CronJobs.Find(j.Namespace, owner.Name)
+	if r == nil {
+		return false
+	}
+	spec := &r.Get().Spec
+	return spec.ConcurrencyPolicy == cronjob.ReplaceConcurrent && !field.ValueOr(spec.Suspend, false)
 }

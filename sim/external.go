@@ -24,10 +24,10 @@ import (
 // fit, and the pod garbage collector deletes a pod whose node does not exist.
 func (c *Cluster) Bind(namespace, name, node string) error {
 	return c.changePod(namespace, name, func(r *store.Pod) error {
-		switch {
-		case node == "":
+		if node == "" {
 			return apiserver.BadRequest("target.name: Required value")
-		case apiserver.CheckBind(r) == nil:
+		}
+		if apiserver.CheckBind(r) == nil { // otherwise external.Bind returns that error
 			c.scheduler.Forget(r)
 		}
 		return external.Bind(c.api.User(), r, node, c.loop.Timestamp())
@@ -59,7 +59,8 @@ func (c *Cluster) startExternal(names []string) error {
 			return fmt.Errorf("sim.Config.Schedulers[%q]: Required value: a function that returns a scheduler", name)
 		}
 		client := c.api.ReliableClient(name)
-		c.external.Add(client, c.events.Source(client, events.Plain), func(r *external.Round) error { return s.Schedule((*sched.Round)(r)) })
+		schedule := func(r *external.Round) error { return s.Schedule((*sched.Round)(r)) }
+		c.external.Add(client, c.events.Source(client, events.Plain), schedule)
 	}
 	return nil
 }
@@ -82,7 +83,9 @@ func (c *Cluster) checkPolling(at time.Duration) error {
 	if c.cfg.MaxPolling == 0 {
 		return nil
 	}
-	if since, stalled := c.external.Stalled(); !stalled || at-since <= c.cfg.MaxPolling || c.external.Unplaced() == nil {
+	since, stalled := c.external.Stalled()
+	pollsTooLong := stalled && at-since > c.cfg.MaxPolling
+	if !pollsTooLong || c.external.Unplaced() == nil {
 		return nil
 	}
 	return c.bounded(PollingBound, c.cfg.MaxPolling.String()+" of polling without progress")

@@ -73,6 +73,6 @@ func (cfg *Config) intercept() apiserver.Interceptor {
 		return nil
 	}
 	return func(component string, verb apiserver.Verb, kind string, key store.Key, do func() error) error {
-		return f(Call{Component(component), Verb(verb), kind, key.Namespace, key.Name}, do)
+		return f(Call{Component: Component(component), Verb: Verb(verb), Kind: kind, Namespace: key.Namespace, Name: key.Name}, do)
 	}
 }

@@ -32,7 +32,8 @@ func (c *Cluster) SetNeighbor(n pod.Neighbor, runs bool) error {
 // copyNeighbors returns deep copies that have a namespace.
 func copyNeighbors(list ...pod.Neighbor) (copies []pod.Neighbor) {
 	for _, n := range list {
-		n.Namespace, n.Labels = cmp.Or(n.Namespace, DefaultNamespace), maps.Clone(n.Labels)
+		n.Namespace = cmp.Or(n.Namespace, DefaultNamespace)
+		n.Labels = maps.Clone(n.Labels)
 		copies = append(copies, n)
 	}
 	return copies

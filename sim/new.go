@@ -74,10 +74,14 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 	if err := cmp.Or(errors.Join(err, workErr), cfg.validateWatchLag()); err != nil {
 		return err
 	}
-	c.cfg, c.workload, c.pool, c.archiveBatch = cfg, work, pool, store.ArchiveBatch
+	c.cfg = cfg
+	c.workload = work
+	c.pool = pool
+	c.archiveBatch = store.ArchiveBatch
 	c.internals = hidden.New((*insider)(c))
 
-	c.loop.Start, c.loop.MaxSteps = cfg.Start, cfg.MaxSteps
+	c.loop.Start = cfg.Start
+	c.loop.MaxSteps = cfg.MaxSteps
 	c.guard.PanicError = c.panicError
 	c.budget = loop.Budget{Loop: &c.loop, Max: cfg.MaxBytes, Measure: c.measure, Error: c.byteBound}
 
@@ -100,7 +104,8 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 	c.classes = cfg.priorityClasses()
 	c.nodes = nodes.NewRegistry(objects.Pods)
 	for _, n := range cfg.Nodes {
-		c.nodes.Add(nodes.Spec(n), c.loop.Timestamp()).AnyPlatform = cfg.AssumePlatform
+		added := c.nodes.Add(nodes.Spec(n), c.loop.Timestamp())
+		added.AnyPlatform = cfg.AssumePlatform
 	}
 	c.nodes.Recompute()
 
@@ -113,15 +118,7 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 		SchedulerOf:   c.schedulerOf,
 	})
 
-	c.quotas = admission.NewQuotas(admission.QuotaOptions{Loop: &c.loop, Objects: objects})
-	c.policies = admission.Registry{Loop: &c.loop, Quotas: c.quotas, Classes: &c.classes}
-	c.api.AddAdmission(c.policies.SetDefaults)
-	c.api.AddAdmission(admission.ServiceAccounts(&c.missing))
-	c.api.AddAdmission(c.policies.Admit)
-	c.api.AddAdmission(c.quotas.Admit)
-	for _, r := range cfg.Missing {
-		c.missing.Put(missing.Ref(r), true)
-	}
+	c.startAdmission(admission.NewQuotas(admission.QuotaOptions{Loop: &c.loop, Objects: objects}))
 
 	c.startWorkloadControllers(imports)
 	externals := slices.Concat(cfg.ExternalSchedulers, field.Keys(cfg.Schedulers))
@@ -144,6 +141,19 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 	}
 	c.scheduleSteps()
 	return nil
+}
+
+// startAdmission adds the admission plugins to the API server, in the order in which they run.
+func (c *Cluster) startAdmission(quotas *admission.Quotas) {
+	c.quotas = quotas
+	c.policies = admission.Registry{Loop: &c.loop, Quotas: c.quotas, Classes: &c.classes}
+	c.api.AddAdmission(c.policies.SetDefaults)
+	c.api.AddAdmission(admission.ServiceAccounts(&c.missing))
+	c.api.AddAdmission(c.policies.Admit)
+	c.api.AddAdmission(c.quotas.Admit)
+	for _, r := range c.cfg.Missing {
+		c.missing.Put(missing.Ref(r), true)
+	}
 }
 
 // startWorkloadControllers starts the Job and CronJob controllers.

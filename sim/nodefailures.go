@@ -48,7 +48,10 @@ func (c *Cluster) disconnect(n *nodes.Node) {
 func (c *Cluster) RecoverNode(name string) error {
 	return c.changeNode(name, func(n *nodes.Node) error {
 		before := *n
-		n.Lost, n.NotReady, n.OutOfService, n.Reported = false, false, false, n.Pressure
+		n.Lost = false
+		n.NotReady = false
+		n.OutOfService = false
+		n.Reported = n.Pressure
 		c.nodeLifecycle.TaintsChanged(&before, n)
 		c.kubelets.Reconnect(n)
 		c.nodeLifecycle.NodeRecovered(n) // after the kubelet, which reports the pods that have ended

@@ -91,15 +91,28 @@ func (c *Cluster) Run() error {
 // deletion is in progress. A settled cluster may still delete objects later: Jobs whose TTL
 // expires, pods whose node was removed, and pods in excess of [Config.TerminatedPodGCThreshold].
 func (c *Cluster) Settled() bool {
-	return c.isZero() || !(c.totals.ActivePods() > 0 || c.jobController.Busy() || c.cronJobController.Busy() || c.kubelets.Busy() ||
-		c.ttlController.Busy() || c.garbageCollector.Busy() || c.events.Busy() || c.external.Busy() || c.store.Lagging())
+	if c.isZero() {
+		return true
+	}
+	busy := c.totals.ActivePods() > 0 ||
+		c.jobController.Busy() ||
+		c.cronJobController.Busy() ||
+		c.kubelets.Busy() ||
+		c.ttlController.Busy() ||
+		c.garbageCollector.Busy() ||
+		c.events.Busy() ||
+		c.external.Busy() ||
+		c.store.Lagging()
+	return !busy
 }
 
 // ChangeDue reports whether a [Cluster.Settled] cluster may still change by the virtual time t,
 // for example because a lost node is marked or the pods of a removed node are deleted.
 func (c *Cluster) ChangeDue(t time.Duration) bool {
 	for e := range c.orZero().loop.Pending {
-		if e.At <= t && e.Prospect() == loop.Unknown && !c.jobController.Owns(e.Task) || e.At <= c.Elapsed() {
+		isDueNow := e.At <= c.Elapsed()
+		mayChangeInTime := e.At <= t && e.Prospect() == loop.Unknown && !c.jobController.Owns(e.Task)
+		if isDueNow || mayChangeInTime {
 			return true
 		}
 	}
@@ -132,7 +145,8 @@ func (c *Cluster) isOver() (bool, error) {
 	if c.onlyRepeats() || c.onlyEndlessJobs() {
 		return true, c.idle(true)
 	}
-	return c.guard.Broken() != nil, c.guard.Broken()
+	err := c.guard.Broken()
+	return err != nil, err
 }
 
 // onlyRepeats reports whether the only pending work is retries that will fail forever.

@@ -90,18 +90,28 @@ func (c *Cluster) startUsage() {
 		waiting: map[*store.Job]int{}, counted: map[*nodes.Node][]nodes.Resource{}, totals: map[string]*resourceTotal{},
 	}
 	c.usage = m
-	c.store.Jobs.Subscribe(func(change store.Change[job.Job]) {
-		if r := change.Row; change.Type == store.Added {
-			m.waiting[r] = len(m.jobs)
-			m.jobs = append(m.jobs, JobWait{Namespace: r.Namespace(), Name: r.Name(), Created: m.loop.Elapsed()})
-		} else if change.Type == store.Deleted {
-			delete(m.waiting, r)
-		}
-	})
-	c.store.Pods.Subscribe(func(change store.Change[pod.Pod]) { m.nodeChanged(m.nodes.Find(change.Row.Get().Spec.NodeName)) })
+	c.store.Jobs.Subscribe(m.jobChanged)
+	c.store.Pods.Subscribe(m.podChanged)
 	for _, n := range c.nodes.All() {
 		m.nodeChanged(n)
 	}
+}
+
+// jobChanged starts to measure the wait of a new Job, and stops if the Job is deleted.
+func (m *usageMeter) jobChanged(change store.Change[job.Job]) {
+	r := change.Row
+	switch change.Type {
+	case store.Added:
+		m.waiting[r] = len(m.jobs)
+		m.jobs = append(m.jobs, JobWait{Namespace: r.Namespace(), Name: r.Name(), Created: m.loop.Elapsed()})
+	case store.Deleted:
+		delete(m.waiting, r)
+	}
+}
+
+// podChanged counts the pod's node again.
+func (m *usageMeter) podChanged(change store.Change[pod.Pod]) {
+	m.nodeChanged(m.nodes.Find(change.Row.Get().Spec.NodeName))
 }
 
 // size returns the estimated number of bytes that the meter retains.
@@ -109,10 +119,11 @@ func (m *usageMeter) size() (bytes int64) {
 	if m == nil {
 		return 0
 	}
+	const bytesPerShare, bytesPerJob = 16, 100
 	for _, t := range m.totals {
-		bytes += 16 * int64(len(t.shares))
+		bytes += bytesPerShare * int64(len(t.shares))
 	}
-	return bytes + 100*int64(len(m.jobs))
+	return bytes + bytesPerJob*int64(len(m.jobs))
 }
 
 func (m *usageMeter) containerStarted(r *store.Pod) {
@@ -120,7 +131,8 @@ func (m *usageMeter) containerStarted(r *store.Pod) {
 		return
 	}
 	if i, ok := m.waiting[r.Owner()]; ok {
-		m.jobs[i].Ran, m.jobs[i].Wait = true, m.loop.Elapsed()-m.jobs[i].Created
+		m.jobs[i].Ran = true
+		m.jobs[i].Wait = m.loop.Elapsed() - m.jobs[i].Created
 		delete(m.waiting, r.Owner())
 	}
 }
@@ -153,7 +165,8 @@ func (m *usageMeter) add(resources []nodes.Resource, sign int64) {
 		t := m.totals[r.Name]
 		t.requested += float64(sign * r.Requested)
 		t.allocatable += float64(sign * r.Allocatable)
-		share := Share{m.loop.Elapsed(), t.requested / max(1, t.allocatable)}
+		share := Share{At: m.loop.Elapsed(), Requested: t.requested / max(1, t.allocatable)}
+		// Keep only the last share of each instant, and only if it is a change.
 		if last := len(t.shares) - 1; last >= 0 && t.shares[last].At == share.At {
 			t.shares = t.shares[:last]
 		}

@@ -95,7 +95,8 @@ func OfIn(cfg sim.Config, j *job.Job, runs ...workload.Extent) (*Bounds, error) 
 	if err != nil {
 		return nil, err
 	}
-	s.controller = job.Controller{PodFailureBackOff: &backoff.Exponential{Initial: cfg.Controller.ReplaceAfter(1), Max: cfg.Controller.ReplaceAfter(maxRamp)}}
+	podBackOff := backoff.Exponential{Initial: cfg.Controller.ReplaceAfter(1), Max: cfg.Controller.ReplaceAfter(maxRamp)}
+	s.controller = job.Controller{PodFailureBackOff: &podBackOff}
 	s.crashLoop = cfg.Kubelet.CrashLoop
 	if err := s.walk(); err != nil {
 		return nil, err
@@ -103,7 +104,9 @@ func OfIn(cfg sim.Config, j *job.Job, runs ...workload.Extent) (*Bounds, error) 
 	b := &Bounds{Earliest: s.earliest(), Latest: s.latest(), Pods: s.most()}
 	if slices.ContainsFunc(runs, func(r workload.Extent) bool { return r.IsWidened }) {
 		b.IsWidened = true
-		b.Earliest.IsExact, b.Latest.IsExact, b.Pods.IsExact = false, false, false
+		b.Earliest.IsExact = false
+		b.Latest.IsExact = false
+		b.Pods.IsExact = false
 	}
 	return b, nil
 }
@@ -136,18 +139,21 @@ type subject struct {
 	crashLoop  backoff.CrashLoop
 }
 
+// newSubject derives the facts that the bounds need from a copy of the Job with its defaults. It
+// returns an *UnsupportedError if the bounds cannot be computed.
 func newSubject(j *job.Job, runs []workload.Extent) (*subject, error) {
 	if j == nil {
-		return nil, &UnsupportedError{"job", "there is none"}
+		return nil, &UnsupportedError{Field: "job", Detail: "there is none"}
 	}
 	j = clone.Of(j)
 	j.SetDefaults()
-	j.Spec.Selector, j.Spec.ManualSelector = nil, nil
+	j.Spec.Selector = nil
+	j.Spec.ManualSelector = nil
 	j.ObjectMeta = jobsim.ObjectMeta{Name: cmp.Or(j.Name, "job"), Namespace: j.Namespace}
 	spec := &j.Spec
 	for _, u := range unsupported {
 		if u.is(spec) {
-			return nil, &UnsupportedError{u.field, u.detail}
+			return nil, &UnsupportedError{Field: u.field, Detail: u.detail}
 		}
 	}
 	p, err := newPods(&spec.Template.Spec, runs)
@@ -157,7 +163,8 @@ func newSubject(j *job.Job, runs []workload.Extent) (*subject, error) {
 	s := &subject{job: j, pods: p, culprits: p.culprits(spec.PodFailurePolicy), limit: int64(*spec.BackoffLimit)}
 	s.restarts = spec.Template.Spec.RestartPolicy == pod.RestartOnFailure
 	s.slots = int64(*spec.Parallelism)
-	if s.isQueue = spec.Completions == nil; s.isQueue {
+	s.isQueue = spec.Completions == nil
+	if s.isQueue {
 		s.completions = 1
 	} else {
 		s.completions = int64(*spec.Completions)
@@ -165,7 +172,8 @@ func newSubject(j *job.Job, runs []workload.Extent) (*subject, error) {
 	}
 	if l := spec.BackoffLimitPerIndex; l != nil && !s.restarts {
 		s.ofAll = s.limit
-		s.limit, s.perIndex = min(int64(*l), s.ofAll), true
+		s.limit = min(int64(*l), s.ofAll)
+		s.perIndex = true
 	}
 	if d := spec.ActiveDeadlineSeconds; d != nil {
 		s.deadline = apitime.Seconds(*d)

@@ -27,10 +27,16 @@ func (s *subject) isUnique() bool {
 // isMonotone reports whether longer runs and more failures always make the Job end later. If so,
 // the extreme run times give the extreme end times; see the package documentation.
 func (s *subject) isMonotone() bool {
-	if b := s.controller.PodFailureBackOff; s.pods.mayFail && (b.Initial%time.Second != 0 || b.Max%time.Second != 0 && b.Max < math.MaxInt64) {
+	b := s.controller.PodFailureBackOff
+	maxHasFraction := b.Max%time.Second != 0 && b.Max < math.MaxInt64
+	hasFraction := b.Initial%time.Second != 0 || maxHasFraction
+	if s.pods.mayFail && hasFraction {
 		return false // the back-off counts from a whole second, so a later failure may avoid it
 	}
-	return s.isPlain() && (s.isSequential() || s.isOneRound() && !s.pods.mayFail) && !s.mayForgetCrashLoop()
+	if !s.isPlain() || s.mayForgetCrashLoop() {
+		return false
+	}
+	return s.isSequential() || (s.isOneRound() && !s.pods.mayFail)
 }
 
 // earliest returns the lower bound on the Job's end time.
@@ -98,24 +104,27 @@ func (s *subject) completion() series {
 
 // failure returns the fastest series of runs that makes the Job Failed.
 func (s *subject) failure() series {
-	_, ofJob := s.culprits[job.ActionFailJob]
+	_, policyMayFailJob := s.culprits[job.ActionFailJob]
 	f := series{runs: ceil(s.limit+1, s.slots), each: s.pods.soonest, noticed: s.minNoticeDelay()}
 	switch {
 	case !s.pods.mayFail:
 		return never
-	case ofJob:
+	case policyMayFailJob:
 		f.runs = 1
 	case s.restarts && s.pods.hasDeadline:
-		f.runs, f.each = 1, min(s.pods.soonest, s.pods.failing)
+		f.runs = 1
+		f.each = min(s.pods.soonest, s.pods.failing)
 	case s.perIndex && s.job.Spec.MaxFailedIndexes != nil:
 		f.runs = 1
 	case s.perIndex:
 		f.runs = min(ceil(s.completions, s.slots), ceil(s.ofAll+1, s.slots))
 	case s.restarts:
-		f.runs, f.each = ceil(max(1, s.limit), s.slots*int64(len(s.pods.containers))), s.pods.failing
+		f.runs = ceil(max(1, s.limit), s.slots*int64(len(s.pods.containers)))
+		f.each = s.pods.failing
 		f.noticed += time.Second // time to notice that the pod is gone
 	case s.slots == 1 && s.pods.endsWithRun():
-		f.gap = max(0, min(s.controller.ReplaceAfter(1), s.controller.ReplaceAfter(2))-time.Second) // the back-off counts from a whole second
+		shortestBackOff := min(s.controller.ReplaceAfter(1), s.controller.ReplaceAfter(2))
+		f.gap = max(0, shortestBackOff-time.Second) // the back-off counts from a whole second
 	}
 	return f
 }
@@ -197,13 +206,15 @@ func (s *subject) most() Pods {
 		p.Why = fmt.Sprintf("each of %d indexes has up to %s that may fail, and one more", s.completions, legible.Count(replaced, "pod"))
 		if most := s.completions + s.ofAll; s.pods.mayFail && most < p.Most {
 			added := legible.Count(s.ofAll, "pod")
-			p.Most, p.Why = most, fmt.Sprintf("each of %d indexes has one pod, and failures add at most %s before the Job fails", s.completions, added)
+			p.Most = most
+			p.Why = fmt.Sprintf("each of %d indexes has one pod, and failures add at most %s before the Job fails", s.completions, added)
 		}
 	case s.isQueue || !s.pods.maySucceed:
-		p.Most, p.Why = s.slots, fmt.Sprintf("parallelism allows at most %s", legible.Count(s.slots, "pod"))
+		p.Most = s.slots
+		p.Why = fmt.Sprintf("parallelism allows at most %s", legible.Count(s.slots, "pod"))
 	}
 	if replaced > 0 && !s.perIndex {
-		p.Most = int64(plus(time.Duration(p.Most), time.Duration(replaced)))
+		p.Most = int64(plus(time.Duration(p.Most), time.Duration(replaced))) // plus does not overflow
 		p.Why += fmt.Sprintf(", and failures add at most %s", legible.Count(replaced, "pod"))
 	}
 	if c, ok := s.culprits[job.ActionIgnore]; ok {
@@ -214,13 +225,26 @@ func (s *subject) most() Pods {
 		p.Most = product(s.slots, int64(s.deadline/time.Second)+2)
 		p.Why = ignored + " until the deadline, and each replacement takes at least a second"
 	}
+	return s.withPathToMost(p)
+}
+
+// withPathToMost adds the simulated path with the most pods to the bound p. It lowers the bound to
+// that path's count if no other path can create more pods.
+func (s *subject) withPathToMost(p Pods) Pods {
 	if len(s.paths) == 0 {
 		return p
 	}
 	best := slices.MaxFunc(s.paths, func(a, b Path) int { return cmp.Compare(a.Pods, b.Pods) })
-	p.Path, p.IsExact = best, best.Pods == p.Most
-	if !p.IsExact && (s.isUnique() || s.isMonotone() && !s.skippedPlans()) {
-		p.Most, p.IsExact, p.Why = best.Pods, true, "with the shortest runs the most pods begin before the deadline"
+	p.Path = best
+	p.IsExact = best.Pods == p.Most
+	if p.IsExact {
+		return p
+	}
+	triedTheExtremes := s.isMonotone() && !s.skippedPlans()
+	if s.isUnique() || triedTheExtremes {
+		p.Most = best.Pods
+		p.IsExact = true
+		p.Why = "with the shortest runs the most pods begin before the deadline"
 	}
 	return p
 }

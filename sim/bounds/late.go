@@ -50,7 +50,9 @@ func (s *subject) notAfter() (time.Duration, string) {
 // therefore the sum of the failed runs, their back-off delays, the waves of successful pods and the
 // last pod's run.
 func (s *subject) lastEnd() (time.Duration, string) {
-	failures, longest, rounds := s.failures(), s.pods.longest, s.rounds()
+	failures := s.failures()
+	longest := s.pods.longest
+	rounds := s.rounds()
 	turn := plus(longest, s.noticed())
 	stop := s.pods.stop // time to stop the other pods when the Job fails
 	if s.slots == 1 {
@@ -63,7 +65,10 @@ func (s *subject) lastEnd() (time.Duration, string) {
 		return s.lastRestart()
 	}
 	waited := s.waits(failures)
-	bound := plus(times(rounds, turn), plus(times(failures, longest), plus(waited, plus(turn, stop))))
+	successes := times(rounds, turn)
+	failedRuns := times(failures, longest)
+	lastPod := plus(turn, stop)
+	bound := plus(successes, plus(failedRuns, plus(waited, lastPod)))
 	why := fmt.Sprintf("a pod lasts at most %s", longest)
 	if failures > 0 {
 		why += fmt.Sprintf("; up to %s in a row can precede the last pod, with %s of back-off in total", legible.Count(failures, "failure"), shownTime(waited))
@@ -81,8 +86,9 @@ func (s *subject) lastIndex(turn, stop time.Duration) (time.Duration, string) {
 	}
 	index := plus(times(failures, s.pods.longest), plus(waited, turn))
 	rounds := ceil(s.completions, s.slots)
-	return plus(times(rounds, index), stop), fmt.Sprintf("an index takes at most %s (%s of %s, and %s of back-off during which no other index starts in its place); the indexes run in %s",
+	why := fmt.Sprintf("an index takes at most %s (%s of %s, and %s of back-off during which no other index starts in its place); the indexes run in %s",
 		shownTime(index), legible.Count(failures+1, "run"), s.pods.longest, shownTime(waited), legible.Count(rounds, "round"))
+	return plus(times(rounds, index), stop), why
 }
 
 // lastRestart returns the latest end of a Job with restartPolicy OnFailure. The Job fails at the
@@ -129,7 +135,7 @@ func (s *subject) slowest(restarts int64) *restarted {
 		add := func(delays int, from *restarted, length, wait time.Duration) {
 			at := plus(from.at, plus(length, wait))
 			if next[delays] == nil || at > next[delays].at {
-				next[delays] = &restarted{at, length, from}
+				next[delays] = &restarted{at: at, length: length, before: from}
 			}
 		}
 		for delays, r := range latest {
@@ -137,13 +143,14 @@ func (s *subject) slowest(restarts int64) *restarted {
 				continue
 			}
 			if delays > 0 && mayBeKept {
-				more, wait := 1, crashLoop.After(delays)
+				wait := crashLoop.After(delays)
+				nextDelays := min(delays+1, maxRamp-1)
 				if wait == crashLoop.Max { // further delays are all the same
-					more = 0
+					nextDelays = delays
 				}
-				add(min(delays+more, maxRamp-1), r, kept, wait)
+				add(nextDelays, r, kept, wait)
 			}
-			if delays == 0 || longest > kept {
+			if delays == 0 || longest > kept { // the first restart, and one after a reset, has no delay
 				add(1, r, longest, 0)
 			}
 		}
@@ -156,7 +163,8 @@ func (s *subject) slowest(restarts int64) *restarted {
 		}
 	}
 	if more := restarts - maxRuns; more > 0 {
-		return &restarted{at: plus(best.at, times(more, max(longest, plus(kept, crashLoop.Max))))}
+		slowestRestart := max(longest, plus(kept, crashLoop.Max))
+		return &restarted{at: plus(best.at, times(more, slowestRestart))}
 	}
 	return best
 }

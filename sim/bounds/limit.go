@@ -34,13 +34,22 @@ func TimeToLimitIn(cfg sim.Config, j *job.Job) (time.Duration, error) {
 	}
 	j = clone.Of(j)
 	spec, template := &j.Spec, &j.Spec.Template.Spec
-	spec.ActiveDeadlineSeconds, spec.Suspend, template.SchedulingGates = nil, nil, nil
-	template.NodeName, template.NodeSelector, template.Affinity = "", nil, nil
+	// Remove the deadline, and all that could keep the pods from running.
+	spec.ActiveDeadlineSeconds = nil
+	spec.Suspend = nil
+	template.SchedulingGates = nil
+	template.NodeName = ""
+	template.NodeSelector = nil
+	template.Affinity = nil
 	if template.RestartPolicy == pod.RestartNever && spec.Completions != nil && *spec.Completions > 1 {
 		if spec.BackoffLimitPerIndex == nil {
 			return 0, nil
 		}
-		spec.Completions, spec.Parallelism, spec.MaxFailedIndexes, spec.SuccessPolicy = new(int32(1)), new(int32(1)), nil, nil
+		// Keep only one index.
+		spec.Completions = new(int32(1))
+		spec.Parallelism = new(int32(1))
+		spec.MaxFailedIndexes = nil
+		spec.SuccessPolicy = nil
 	}
 	var runs []workload.Extent
 	for _, c := range slices.Concat(template.InitContainers, template.Containers) {
@@ -52,7 +61,9 @@ func TimeToLimitIn(cfg sim.Config, j *job.Job) (time.Duration, error) {
 				return 0, err
 			}
 		}
-		r.MaySucceed, r.MayFail, r.MayHang = false, true, false
+		r.MaySucceed = false
+		r.MayFail = true
+		r.MayHang = false
 		runs = append(runs, r)
 	}
 	b, err := OfIn(cfg, j, runs...)

@@ -171,15 +171,20 @@ func nth(lengths []time.Duration, run int, fails bool) runPlan {
 func (s *subject) try(p plan) (*Path, error) {
 	failing := min(p.failures, s.failures()+1)
 	perPod := s.perIndex || s.restarts && s.completions > 1
-	if n := failing + s.completions + s.slots; n > maxRuns || perPod && (failing+1)*s.completions > maxRuns {
+	if failing+s.completions+s.slots > maxRuns {
+		return nil, nil
+	}
+	if perPod && (failing+1)*s.completions > maxRuns {
 		return nil, nil
 	}
 	r := &recorder{plan: p, pods: s.pods, numbers: map[string]int64{}}
 	cfg := sim.Config{Workload: workload.Func(r.run), KeepRemoved: -1, Controller: s.controller}
 	cfg.Kubelet.CrashLoop = s.crashLoop
-	if _, isIgnored := s.culprits[job.ActionIgnore]; isIgnored { // a path may have no end
+	_, ignoresFailures := s.culprits[job.ActionIgnore]
+	crashLoopIsEndless := s.restarts && s.limit == math.MaxInt32 && s.deadline == 0
+	if ignoresFailures { // a path may have no end
 		cfg.MaxSteps = 10_000
-	} else if s.restarts && s.limit == math.MaxInt32 && s.deadline == 0 { // nothing ends a crash loop
+	} else if crashLoopIsEndless {
 		cfg.MaxSteps = 40 * maxRuns
 	}
 	c, err := sim.New(cfg)

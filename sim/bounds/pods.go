@@ -53,21 +53,26 @@ type pods struct {
 func newPods(spec *pod.Spec, runs []workload.Extent) (*pods, error) {
 	p := &pods{containers: make([]container, len(spec.InitContainers)+len(spec.Containers))}
 	if len(runs) != 1 && len(runs) != len(p.containers) {
-		return nil, &UnsupportedError{"runs", fmt.Sprintf("there are %d ranges: there must be one, or one for each of %d containers", len(runs), len(p.containers))}
+		return nil, &UnsupportedError{Field: "runs", Detail: fmt.Sprintf("there are %d ranges: there must be one, or one for each of %d containers", len(runs), len(p.containers))}
 	}
 	for i := range p.containers {
 		r := runs[min(i, len(runs)-1)]
-		if !r.MaySucceed && !r.MayFail && !r.MayHang || r.Shortest < 0 || r.Longest < 0 || r.LongestStop < 0 {
-			return nil, &UnsupportedError{"runs", "the ranges are empty"}
+		mayExit := r.MaySucceed || r.MayFail
+		hasOutcome := mayExit || r.MayHang
+		hasNegativeTime := r.Shortest < 0 || r.Longest < 0 || r.LongestStop < 0
+		if !hasOutcome || hasNegativeTime {
+			return nil, &UnsupportedError{Field: "runs", Detail: "the ranges are empty"}
 		}
-		c, own, isInit := spec.Container(i), &p.containers[i], i < len(spec.InitContainers)
+		c := spec.Container(i)
+		own := &p.containers[i]
+		isInit := i < len(spec.InitContainers)
 		*own = container{Extent: r, name: c.Name, isInit: isInit, isSidecar: isInit && c.IsSidecar()}
 		own.hook = apitime.Seconds(c.PreStopSeconds())
 		own.isProbed = c.StartupProbe != nil || c.ReadinessProbe != nil
 		if own.isSidecar && c.StartupProbe != nil {
 			own.leastWait, own.mostWait = startupWait(c.StartupProbe, i == 0)
-			if (r.MaySucceed || r.MayFail) && r.Shortest <= own.mostWait {
-				return nil, &UnsupportedError{"spec.template.spec.initContainers[*].startupProbe", fmt.Sprintf(
+			if mayExit && r.Shortest <= own.mostWait {
+				return nil, &UnsupportedError{Field: "spec.template.spec.initContainers[*].startupProbe", Detail: fmt.Sprintf(
 					"the sidecar %s may exit within %s, before its probe succeeds; let it run longer or hang", c.Name, own.mostWait)}
 			}
 		}
@@ -192,16 +197,27 @@ func (p *pods) culprits(policy *job.PodFailurePolicy) map[job.PodFailurePolicyAc
 		for _, code := range p.codes(c, policy) {
 			action := actionOn(policy, c.name, code)
 			// Among the counted failures, the longest run leads to the latest end.
-			if _, ok := found[action]; !ok || action == job.ActionCount && c.Longest > longest {
-				found[action] = culprit{i, code}
+			isLongestCounted := action == job.ActionCount && c.Longest > longest
+			if _, ok := found[action]; !ok || isLongestCounted {
+				found[action] = culprit{container: i, code: code}
 			}
 			if action == job.ActionCount {
 				longest = max(longest, c.Longest)
 			}
 		}
 	}
-	var possible []job.PodFailurePolicyAction // actions without an example that reaches them
-	if p.isCut {                              // killed containers can have any exit code
+	for _, action := range p.actionsAfterStop(policy) {
+		if _, ok := found[action]; !ok {
+			found[action] = culprit{container: -1} // no example reaches the action
+		}
+	}
+	return found
+}
+
+// actionsAfterStop returns the actions that the podFailurePolicy may take because of containers
+// that the kubelet stops.
+func (p *pods) actionsAfterStop(policy *job.PodFailurePolicy) (possible []job.PodFailurePolicyAction) {
+	if p.isCut { // killed containers can have any exit code
 		possible = append(possible, job.ActionCount)
 		if policy != nil {
 			for _, rule := range policy.Rules {
@@ -215,7 +231,7 @@ func (p *pods) culprits(policy *job.PodFailurePolicy) map[job.PodFailurePolicyAc
 		if !c.isSidecar || !p.mayFail {
 			continue
 		}
-		codes := []int32{137, 143} // the sidecar of a failed pod is stopped
+		codes := []int32{137, 143} // the sidecar of a failed pod is stopped with SIGKILL or SIGTERM
 		if c.MayFail || c.LongestStop > 0 {
 			codes = append(codes, p.codes(c, policy)...)
 		}
@@ -223,12 +239,7 @@ func (p *pods) culprits(policy *job.PodFailurePolicy) map[job.PodFailurePolicyAc
 			possible = append(possible, actionOn(policy, c.name, code))
 		}
 	}
-	for _, action := range possible {
-		if _, ok := found[action]; !ok {
-			found[action] = culprit{container: -1}
-		}
-	}
-	return found
+	return possible
 }
 
 // codes returns exit codes that the container can fail with, including at least one for each rule

@@ -88,6 +88,8 @@ func (s *session) eventsOf(o jobsim.Object) []*jobsim.Event {
 	named := eventsWhere(s.cluster, m.Namespace, func(e *jobsim.Event) bool { return e.InvolvedObject.Name == m.Name })
 	return slices.DeleteFunc(named, func(e *jobsim.Event) bool {
 		ref := &e.InvolvedObject
-		return ref.Namespace != m.Namespace || m.UID != "" && ref.UID != m.UID || !r.anyInvolvedKind && ref.Kind != r.kind
+		otherUID := m.UID != "" && ref.UID != m.UID
+		otherKind := !r.anyInvolvedKind && ref.Kind != r.kind
+		return ref.Namespace != m.Namespace || otherUID || otherKind
 	})
 }

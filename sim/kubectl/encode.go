@@ -90,7 +90,8 @@ func fieldsOf(o jobsim.Object) (map[string]any, error) {
 		return nil, fmt.Errorf("encoding %s: %w", Reference(o), err)
 	}
 	r := resourceOf(o)
-	fields["apiVersion"], fields["kind"] = r.apiVersion, r.kind
+	fields["apiVersion"] = r.apiVersion
+	fields["kind"] = r.kind
 	return fields, nil
 }
 

@@ -115,7 +115,8 @@ func (s *session) applyObject(o jobsim.Object, from string) error {
 		m.Annotations[lastAppliedAnnotation] = lastApplied
 		return s.createObject(o, from)
 	}
-	asFields(asFields(manifest["metadata"])["annotations"])[lastAppliedAnnotation] = lastApplied
+	metadata := asFields(manifest["metadata"])
+	asFields(metadata["annotations"])[lastAppliedAnnotation] = lastApplied
 	if err := s.markApplied(current); err != nil {
 		return err
 	}
@@ -141,7 +142,8 @@ func (s *session) markApplied(current jobsim.Object) (err error) {
 	m := current.GetObjectMeta()
 	i := slices.IndexFunc(s.applied, func(o jobsim.Object) bool {
 		was := o.GetObjectMeta()
-		return s.kinds.of(o) == s.kinds.of(current) && was.Name == m.Name && (m.Namespace == "" || m.Namespace == cmp.Or(was.Namespace, "default"))
+		sameNamespace := m.Namespace == "" || m.Namespace == cmp.Or(was.Namespace, "default")
+		return s.kinds.of(o) == s.kinds.of(current) && was.Name == m.Name && sameNamespace
 	})
 	if i >= 0 && m.Annotations[lastAppliedAnnotation] == "" {
 		m.Annotations = field.CopyMap(m.Annotations)

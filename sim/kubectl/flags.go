@@ -108,7 +108,7 @@ func flagSet(known []flag, out *flags) *pflag.FlagSet {
 	set.Usage = func() {}
 	for i := range known {
 		f := &known[i]
-		defined := set.VarPF(&flagValue{f, out}, f.name, f.short, "")
+		defined := set.VarPF(&flagValue{flag: f, out: out}, f.name, f.short, "")
 		defined.NoOptDefVal = f.alone
 		if f.kind == boolFlag {
 			defined.NoOptDefVal = "true"

@@ -38,7 +38,10 @@ func FollowsLog(args ...string) bool {
 // "create" or "replace", and it is not a dry run.
 func Creates(args ...string) bool {
 	verb, f := flagsOf(args)
-	return slices.Contains([]string{"apply", "create", "replace"}, verb) && f.text("dry-run", string(notDry)) == string(notDry)
+	if verb != "apply" && verb != "create" && verb != "replace" {
+		return false
+	}
+	return f.text("dry-run", string(notDry)) == string(notDry)
 }
 
 // Namespace returns the value of -n in a kubectl command line, or "" if there is none.
@@ -53,7 +56,11 @@ func Namespace(args ...string) string {
 // "events", and its output format is the default or wide.
 func PrintsTable(args ...string) bool {
 	verb, f := flagsOf(args)
-	return (verb == "get" || verb == "events") && slices.Contains([]string{"", "wide"}, f.text("output", ""))
+	if verb != "get" && verb != "events" {
+		return false
+	}
+	output := f.text("output", "")
+	return output == "" || output == "wide"
 }
 
 // NeedsLegacy reports whether a kubectl command line is "get -a", which works only if
@@ -99,24 +106,32 @@ func (s *session) watch(sel *selection, output string) error {
 	case output != "" && output != "wide":
 		return errorf("the output format %q is not simulated with --watch", output)
 	}
-	r, o := groups[0].resource, s.tableOptions(groups)
+	r := groups[0].resource
+	o := s.tableOptions(groups)
 	if err := r.refuses("watching"); err != nil {
 		return err
 	}
+	table := NewWatch(s.out, o)
 	if r == events {
-		table := NewWatch(s.out, o)
-		return s.watchEvents(func(e *jobsim.Event) bool { return s.isSelected(sel, e) }, func(now time.Time, list ...*jobsim.Event) error {
-			return table.Rows(now, asObjects(list)...)
-		})
+		isSelected := func(e *jobsim.Event) bool { return s.isSelected(sel, e) }
+		printRows := func(now time.Time, list ...*jobsim.Event) error { return table.Rows(now, asObjects(list)...) }
+		return s.watchEvents(isSelected, printRows)
 	}
-	table, objects := NewWatch(s.out, o), s.objects(groups[0], sel)
-	var err error
+	objects := s.objects(groups[0], sel)
 	if !s.flag("watch-only") {
-		err = table.Rows(s.now, objects...)
+		if err := table.Rows(s.now, objects...); err != nil {
+			return err
+		}
 	}
-	if s.follow == nil || err != nil {
-		return err
+	if s.follow == nil {
+		return nil
 	}
+	return s.printChanges(table, r, sel, objects)
+}
+
+// printChanges lets time pass, and prints a row for each change to a selected object of the resource.
+// objects are the selected objects at the start.
+func (s *session) printChanges(table *Watch, r *resource, sel *selection, objects []jobsim.Object) (err error) {
 	picked := map[jobsim.UID]jobsim.Object{} // the latest version of each selected object
 	for _, o := range objects {
 		picked[o.GetObjectMeta().UID] = o
@@ -157,7 +172,8 @@ func (s *session) followLogs(source logSource, r logRequest) error {
 	if s.follow == nil {
 		return s.logsOf(source, r)
 	}
-	for end := s.cluster.Now().Add(s.podTimeout()); ; {
+	end := s.cluster.Now().Add(s.podTimeout())
+	for {
 		err := s.logsOf(source, r)
 		if err == nil {
 			return s.followLog(source, r)
@@ -198,8 +214,10 @@ func (s *session) followLog(source logSource, r logRequest) error {
 			return false
 		}
 		var lines []logLine
-		if lines, err = s.logLines(source, r); err == nil && len(lines) > printed {
-			printed, err = len(lines), s.printLog(source, r, lines[printed:])
+		lines, err = s.logLines(source, r)
+		if err == nil && len(lines) > printed {
+			err = s.printLog(source, r, lines[printed:])
+			printed = len(lines)
 		}
 		return err != nil || hasEnded(p, source.container)
 	})

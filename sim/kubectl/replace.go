@@ -1,7 +1,6 @@
 package kubectl
 
 import (
-	"cmp"
 	"errors"
 	"reflect"
 	"time"
@@ -44,7 +43,7 @@ const replaceTimeout = 5 * time.Minute
 
 // deleteAndWait deletes the objects that the manifests name, and advances time until they are gone.
 func (s *session) deleteAndWait(list []manifest) error {
-	there := func() (found []jobsim.Object) {
+	remaining := func() (found []jobsim.Object) {
 		for _, m := range list {
 			if old, err := s.stored(m.object); err == nil {
 				found = append(found, old)
@@ -52,8 +51,12 @@ func (s *session) deleteAndWait(list []manifest) error {
 		}
 		return found
 	}
-	d := &deletion{propagation: jobsim.PropagateBackground, grace: cmp.Or(s.number("grace-period", -1), 1)}
-	old := there()
+	grace := s.number("grace-period", -1)
+	if grace == 0 { // kubectl turns 0 into the shortest graceful deletion
+		grace = 1
+	}
+	d := &deletion{propagation: jobsim.PropagateBackground, grace: grace}
+	old := remaining()
 	if len(old) == 0 {
 		return say(s.out, "No resources found")
 	}
@@ -62,10 +65,12 @@ func (s *session) deleteAndWait(list []manifest) error {
 			return err
 		}
 	}
-	if err := s.passUntil(s.now.Add(replaceTimeout), func(jobsim.Object) bool { return true }, func() bool { return len(there()) == 0 }); err != nil {
+	anyChange := func(jobsim.Object) bool { return true }
+	allGone := func() bool { return len(remaining()) == 0 }
+	if err := s.passUntil(s.now.Add(replaceTimeout), anyChange, allGone); err != nil {
 		return err
 	}
-	if len(there()) > 0 {
+	if !allGone() {
 		return failedf("timed out waiting for the condition")
 	}
 	return nil

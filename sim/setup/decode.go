@@ -63,7 +63,8 @@ func (d *decoder) cluster(v strict.Value) *Cluster {
 	c.declaresNodes = len(d.addedNodes) > 0 || d.labelsNode
 	d.missing(o, c)
 	c.PreemptEvery = d.positiveDuration(o, "preemptEvery")
-	c.aims, c.created = d.aims, d.created
+	c.aims = d.aims
+	c.created = d.created
 	return c
 }
 

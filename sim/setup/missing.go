@@ -54,13 +54,25 @@ func (c *Cluster) Warnings(objects []jobsim.Object) (warnings []string) {
 	if c == nil {
 		return nil
 	}
+	return slices.Concat(c.faultWarnings(objects), c.missingWarnings(objects), c.createWarnings())
+}
+
+// faultWarnings returns a warning for each fault that forbids the creation of the only kind among the objects.
+func (c *Cluster) faultWarnings(objects []jobsim.Object) (warnings []string) {
 	for i, f := range c.config.Faults {
+		forbidsCreation := f.Failure == sim.Forbidden && f.Verb == "create"
 		isOther := func(o jobsim.Object) bool { return o.GetTypeMeta().Kind != f.Kind }
-		if f.Failure == sim.Forbidden && f.Verb == "create" && len(objects) > 0 && !slices.ContainsFunc(objects, isOther) {
+		aimsAtInput := len(objects) > 0 && !slices.ContainsFunc(objects, isOther)
+		if forbidsCreation && aimsAtInput {
 			const format = "%s: faults[%d] does not refuse the %ss in the input: faults affect only the requests of Kubernetes' components"
 			warnings = append(warnings, fmt.Sprintf(format, c.file, i, f.Kind))
 		}
 	}
+	return warnings
+}
+
+// missingWarnings returns a warning for each entry of c.Missing that no pod of the objects refers to.
+func (c *Cluster) missingWarnings(objects []jobsim.Object) (warnings []string) {
 	var used []missing.Ref
 	for _, o := range objects {
 		if spec := firstrun.PodSpec(o); spec != nil {
@@ -68,7 +80,8 @@ func (c *Cluster) Warnings(objects []jobsim.Object) (warnings []string) {
 		}
 	}
 	for i, r := range c.Missing {
-		if slices.Index(c.Missing, r) < i || slices.ContainsFunc(used, missing.Ref(r).Covers) {
+		isDuplicate := slices.Index(c.Missing, r) < i
+		if isDuplicate || slices.ContainsFunc(used, missing.Ref(r).Covers) {
 			continue
 		}
 		place := ""
@@ -81,9 +94,15 @@ func (c *Cluster) Warnings(objects []jobsim.Object) (warnings []string) {
 		}
 		warnings = append(warnings, text)
 	}
+	return warnings
+}
+
+// createWarnings returns a warning for each create step whose object is not missing.
+func (c *Cluster) createWarnings() (warnings []string) {
 	for _, m := range c.created {
 		created := missing.Ref(m.Reference)
-		if !slices.ContainsFunc(c.Missing, func(r sim.Reference) bool { return created.Covers(missing.Ref(r)) || missing.Ref(r).Covers(created) }) {
+		overlaps := func(r sim.Reference) bool { return created.Covers(missing.Ref(r)) || missing.Ref(r).Covers(created) }
+		if !slices.ContainsFunc(c.Missing, overlaps) {
 			warnings = append(warnings, fmt.Sprintf("%screate: %s is assumed to exist already; add it to the list missing", m.place, m.Reference))
 		}
 	}

@@ -82,7 +82,8 @@ func verbOf(v strict.Value) *verb {
 func (d *decoder) noVerb(v strict.Value) {
 	var names, with []string
 	for _, verb := range verbs {
-		names, with = append(names, verb.name), append(with, verb.with...)
+		names = append(names, verb.name)
+		with = append(with, verb.with...)
 	}
 	unknown := slices.DeleteFunc(slices.Clone(v.Fields), func(f document.Field) bool {
 		return f.Name == "at" || f.Name == "chance" || slices.Contains(with, f.Name)

@@ -89,7 +89,9 @@ func (d *decoder) checkFields(kind string, with strict.Value) {
 	if versions[kind] == "" {
 		return
 	}
-	object := fmt.Sprintf(`{"apiVersion":%q,"kind":%q,%s`, versions[kind], kind, strings.TrimPrefix(string(with.JSON()), "{"))
+	// Read the patch as a manifest of that kind, and keep the errors that name a field.
+	fields := strings.TrimPrefix(string(with.JSON()), "{")
+	object := fmt.Sprintf(`{"apiVersion":%q,"kind":%q,%s`, versions[kind], kind, fields)
 	_, err := manifest.Read("", []byte(object))
 	var all manifest.Errors
 	errors.As(err, &all)

@@ -29,7 +29,8 @@ const CurrentDefaults = "defaults v2"
 // selectDefaults implements the "defaults" command.
 func (s *Session) selectDefaults(c *call) (string, error) {
 	version := c.word("v2, v3 or v4")
-	rules, ok := map[string]shell.Rules{"v2": shell.V2, "v3": shell.V3, "v4": shell.Current}[version]
+	rulesByVersion := map[string]shell.Rules{"v2": shell.V2, "v3": shell.V3, "v4": shell.Current}
+	rules, ok := rulesByVersion[version]
 	if !ok && version != "" {
 		c.fail("Unsupported value: %q: supported values: v2, v3, v4", version)
 	}
@@ -39,7 +40,8 @@ func (s *Session) selectDefaults(c *call) (string, error) {
 	if s.cluster != nil {
 		return "", errors.New("defaults must come before every command that uses the cluster")
 	}
-	s.v3, s.work.v4 = rules != shell.V2, rules == shell.Current
+	s.v3 = rules != shell.V2
+	s.work.v4 = rules == shell.Current
 	s.work.runTime = func(a workload.Attempt) time.Duration { return firstrun.RunTimeIn(s.cluster, a) }
 	s.work.onUnmatched = nil
 	if s.v3 {
@@ -60,7 +62,8 @@ func (s *Session) assumptionWarner(rules shell.Rules) func(workload.Attempt) {
 			return
 		}
 		seen[subject] = true
-		if steps := shell.Parse(a.Spec, rules); steps == nil && a.Sidecar {
+		steps := shell.Parse(a.Spec, rules)
+		if steps == nil && a.Sidecar {
 			s.warnOwn(load.Assumption{Kind: load.AssumedSidecar, Subject: subject}.String())
 		} else if assuming := steps.Assumption(); assuming != "" {
 			total := steps.Total()
@@ -81,7 +84,7 @@ func unmatchedWork(rules shell.Rules) workload.Workload {
 	case shell.V2:
 		otherwise = firstrun.Guess(false)
 	}
-	return &workload.Script{Else: workload.FromCommand().Else(oldRules{otherwise, rules})}
+	return &workload.Script{Else: workload.FromCommand().Else(oldRules{Workload: otherwise, rules: rules})}
 }
 
 // oldRules makes workload.FromCommand follow commands as it did under an earlier "defaults".

@@ -70,15 +70,17 @@ type expectation struct {
 // expect implements the "expect" command. If no object is named, it checks every Job.
 func (s *Session) expect(c *call) (string, error) {
 	var of []reference
-	if len(c.args) > 0 && !strings.ContainsAny(c.args[0], "<>=") {
+	namesObject := len(c.args) > 0 && !strings.ContainsAny(c.args[0], "<>=")
+	if namesObject {
 		of = append(of, s.object(c, job.Kind, pod.Kind))
 	} else {
 		of = s.everyJob()
 	}
+	isPod := len(of) > 0 && of[0].kind == pod.Kind
 	var list []expectation
 	for _, word := range c.args {
 		e, err := parseExpectation(word)
-		if err == nil && e.ofJob && len(of) > 0 && of[0].kind == pod.Kind {
+		if err == nil && e.ofJob && isPod {
 			err = fmt.Errorf("%s: only a job has that", word)
 		}
 		if err != nil {

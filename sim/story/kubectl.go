@@ -33,42 +33,18 @@ func (s *Session) kubectl(c *call) (string, error) {
 	if c.onlyCheck {
 		return "", errChecked
 	}
-	if _, comment, _ := Pasted(c.line); strings.HasPrefix(comment, "# ") {
-		s.warnOwn("kubectl gets # as an argument: in a story, put a comment on its own line")
-	}
-	if !s.setting.legacy && kubectl.NeedsLegacy(args...) {
-		s.warnOwn(`get -a needs an old kubectl: start with "cluster release=1.2", or omit -a, because get now lists finished pods too`)
-	}
-	if kubectl.Attaches(args...) {
-		s.warnOwn("kubectl run does not attach to a simulated container; let time pass with run, then use kubectl logs")
-	}
+	s.warnOfKubectlUsage(c.line, args)
 	var remarks strings.Builder
 	k := &kubectl.Command{
 		Cluster: s.cluster, Legacy: s.setting.legacy,
 		Files: func(name string, recursive bool) ([]jobsim.Object, error) {
-			s.readsBeside = s.readsBeside || name != "-" && !filepath.IsAbs(name)
-			keepsExports := !kubectl.Creates(args...) || slices.Contains(args, "replace") && !slices.Contains(args, "--force")
-			deletes := kubectl.Verb(args...) == "delete" && !strings.Contains(c.line, "--dry-run")
-			setsNeighbors := s.v3 && (kubectl.Creates(args...) || deletes)
-			in, err := load.Loader{
-				Dir: s.Dir, Stdin: strings.NewReader(c.text), Recursive: recursive, KeepExports: keepsExports,
-				AllowOnlyPolicies: true, AllowOnlyNeighbors: setsNeighbors,
-			}.Files(name)
-			if err == nil && !s.checking && kubectl.Creates(args...) {
-				err = s.install(name, in)
-			}
-			if err == nil && setsNeighbors {
-				err = s.setNeighbors(in, args)
-			}
-			if err != nil {
-				return nil, &manifestError{err}
-			}
-			return in.All(), nil
+			return s.loadForKubectl(c, args, name, recursive)
 		},
 	}
 	// A command scheduled with "at" runs inside a simulation step, so a scheduled kubectl delete
 	// cannot wait for the deletion.
-	if !s.checking && (!s.inPlanned || kubectl.Verb(args...) != "delete") {
+	isScheduledDelete := s.inPlanned && kubectl.Verb(args...) == "delete"
+	if !s.checking && !isScheduledDelete {
 		k.Follow = func(limit time.Duration, over func(jobsim.Object) bool) error {
 			err := s.follow(limit, over, kubectl.FollowsLog(args...))
 			return s.whyStopped(err, "within 5m "+c.line)
@@ -94,6 +70,50 @@ func (s *Session) kubectl(c *call) (string, error) {
 	return text, refused
 }
 
+// warnOfKubectlUsage warns about the parts of a kubectl command line that may not do what the user expects.
+func (s *Session) warnOfKubectlUsage(line string, args []string) {
+	if _, comment, _ := Pasted(line); strings.HasPrefix(comment, "# ") {
+		s.warnOwn("kubectl gets # as an argument: in a story, put a comment on its own line")
+	}
+	if !s.setting.legacy && kubectl.NeedsLegacy(args...) {
+		s.warnOwn(`get -a needs an old kubectl: start with "cluster release=1.2", or omit -a, because get now lists finished pods too`)
+	}
+	if kubectl.Attaches(args...) {
+		s.warnOwn("kubectl run does not attach to a simulated container; let time pass with run, then use kubectl logs")
+	}
+}
+
+// loadForKubectl returns the objects in a file that the kubectl command with the given arguments
+// names. If the command creates or deletes them, loadForKubectl also updates the session.
+func (s *Session) loadForKubectl(c *call, args []string, name string, recursive bool) ([]jobsim.Object, error) {
+	if name != "-" && !filepath.IsAbs(name) {
+		s.readsBeside = true
+	}
+	creates := kubectl.Creates(args...)
+	replacesInPlace := slices.Contains(args, "replace") && !slices.Contains(args, "--force")
+	deletes := kubectl.Verb(args...) == "delete" && !strings.Contains(c.line, "--dry-run")
+	setsNeighbors := s.v3 && (creates || deletes)
+	loader := load.Loader{
+		Dir:                s.Dir,
+		Stdin:              strings.NewReader(c.text),
+		Recursive:          recursive,
+		KeepExports:        !creates || replacesInPlace,
+		AllowOnlyPolicies:  true,
+		AllowOnlyNeighbors: setsNeighbors,
+	}
+	in, err := loader.Files(name)
+	if err == nil && creates && !s.checking {
+		err = s.install(name, in)
+	}
+	if err == nil && setsNeighbors {
+		err = s.setNeighbors(in, args)
+	}
+	if err != nil {
+		return nil, &manifestError{err}
+	}
+	return in.All(), nil
+}
+
 // manifestError reports that a manifest is missing or invalid.
 type manifestError struct{ error }
 
@@ -113,7 +133,8 @@ func (s *Session) install(file string, in *load.Input) error {
 	cfg.Neighbors = s.cluster.Neighbors()
 	if run, err := in.Prepare(load.Options{Config: cfg}); err == nil && s.work.fallback != nil {
 		for _, a := range run.Assumptions { // assumptions about containers are reported later, because a "do" command may follow
-			if a.Kind == load.AssumedTopology || a.Kind == load.AssumedNeighbor && s.v3 {
+			usesNeighbor := a.Kind == load.AssumedNeighbor && s.v3
+			if a.Kind == load.AssumedTopology || usesNeighbor {
 				s.warnOwn(a.String())
 			}
 		}

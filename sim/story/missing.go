@@ -1,7 +1,6 @@
 package story
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -27,6 +26,7 @@ func createsMissing(args string) bool {
 // does not exist.
 func (s *Session) declareMissing(c *call) (string, error) { return s.setMissing(c, true) }
 
+// setMissing declares that the objects which the command names are missing or, if isMissing is false, creates them.
 func (s *Session) setMissing(c *call, isMissing bool) (string, error) {
 	var refs []sim.Reference
 	for word := c.word("TYPE/NAME"); word != ""; word = c.word("") {
@@ -52,9 +52,10 @@ func (s *Session) setMissing(c *call, isMissing bool) (string, error) {
 		}
 	}
 	switch {
-	case s.hasBegun() && isMissing:
-		s.warnOfUnused(nil, refs, nil)
 	case s.hasBegun():
+		if isMissing {
+			s.warnOfUnused(nil, refs, nil)
+		}
 	case isMissing: // stored as a setting, so it survives when a Cluster document replaces the cluster
 		s.setting.Missing = slices.Concat(s.setting.Missing, refs)
 	default:
@@ -66,7 +67,10 @@ func (s *Session) setMissing(c *call, isMissing bool) (string, error) {
 // warnOfUnused warns about objects that are declared missing but that no existing or new object
 // refers to. document may be nil.
 func (s *Session) warnOfUnused(document *setup.Cluster, refs []sim.Reference, objects []jobsim.Object) {
-	check := *cmp.Or(document, &setup.Cluster{})
+	var check setup.Cluster
+	if document != nil {
+		check = *document
+	}
 	check.Missing = refs
 	if len(refs) > 0 {
 		objects = slices.Concat(objects, s.objects())

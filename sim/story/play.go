@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/rogpeppe/go-internal/diff"
@@ -54,14 +55,17 @@ func (f Failure) String() string {
 // difference returns a unified diff of the expected and the actual output, without headers.
 func difference(want, got string) string {
 	var b strings.Builder
-	header := 3 // number of header lines to skip
-	for line := range strings.Lines(string(diff.Diff("story", []byte(want), "played", []byte(got)))) {
-		header--
+	const headerLines = 3
+	unified := string(diff.Diff("story", []byte(want), "played", []byte(got)))
+	for i, line := range slices.Collect(strings.Lines(unified)) {
+		if i < headerLines {
+			continue
+		}
+		startsHunk := strings.HasPrefix(line, "@@")
 		switch {
-		case header >= 0:
-		case !strings.HasPrefix(line, "@@"):
+		case !startsHunk:
 			b.WriteString(line)
-		case b.Len() > 0:
+		case b.Len() > 0: // an ellipsis separates the hunks
 			b.WriteString("…\n")
 		}
 	}

@@ -205,8 +205,11 @@ func (s *Session) begin(neighbors ...pod.Neighbor) error {
 		config = (&load.Input{}).Config(config)
 		config.AssumePlatform = config.AssumePlatform && !s.setting.declaresNodes
 	}
-	config.RecordRuns, config.Neighbors = true, neighbors
-	config.Workload, config.MaxSteps, config.MaxTime = &s.work, maxSteps, math.MaxInt64
+	config.RecordRuns = true
+	config.Neighbors = neighbors
+	config.Workload = &s.work
+	config.MaxSteps = maxSteps
+	config.MaxTime = math.MaxInt64
 	config.DetectEndlessRetries = s.v3
 	c, err := sim.New(config)
 	if err != nil {
@@ -217,6 +220,9 @@ func (s *Session) begin(neighbors ...pod.Neighbor) error {
 	if s.Begun != nil {
 		s.Begun(c)
 	}
-	s.cluster, s.events, s.planned, s.later = c, 0, nil, 0
+	s.cluster = c
+	s.events = 0
+	s.planned = nil
+	s.later = 0
 	return nil
 }

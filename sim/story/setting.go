@@ -41,7 +41,8 @@ func (s *Session) newCluster(c *call) (string, error) {
 		if text != "1.2" {
 			c.fail("release: Unsupported value: %q: supported values: 1.2", text)
 		}
-		to.legacy, to.Controller = true, job.WithoutLimitAndDelay()
+		to.legacy = true
+		to.Controller = job.WithoutLimitAndDelay()
 	}
 	if text, ok := c.option("names"); ok {
 		if text != "numbered" {
@@ -51,14 +52,17 @@ func (s *Session) newCluster(c *call) (string, error) {
 	}
 	to.Latency = sim.Latency{Schedule: c.duration("schedule", 0), Pull: c.duration("pull", 0), Start: c.duration("start", 0)}
 	to.Kubelet.CrashLoop = c.crashLoop()
-	to.Nodes, to.PreemptEvery = c.nodes(), c.duration("preempt", 0)
+	to.Nodes = c.nodes()
+	to.PreemptEvery = c.duration("preempt", 0)
 	if _, err := sim.New(to.Config); err != nil && len(c.wrong) == 0 {
 		c.wrong = append(c.wrong, err)
 	}
 	if err := c.end(); err != nil {
 		return "", err
 	}
-	s.setting, s.work, s.cluster = to, work{assumed: s.work.assumed, fallback: s.work.fallback, onUnmatched: s.work.onUnmatched}, nil
+	s.setting = to
+	s.work = work{assumed: s.work.assumed, fallback: s.work.fallback, onUnmatched: s.work.onUnmatched}
+	s.cluster = nil
 	return "", nil
 }
 

@@ -29,7 +29,8 @@ func (s *Session) setUp(in *load.Input) error {
 	if s.hasBegun() {
 		return errors.New("a document of kind Cluster says what a cluster is like from its beginning: begin anew, with the command cluster, before this one")
 	}
-	s.setting.Config, s.setting.from = in.Setup.Config(s.setting.Config), in.Sum
+	s.setting.Config = in.Setup.Config(s.setting.Config)
+	s.setting.from = in.Sum
 	s.setting.declaresNodes = s.setting.declaresNodes || in.Setup.DeclaresNodes()
 	var policies []jobsim.Object // carried over to the new cluster
 	for _, kind := range []string{policy.KindResourceQuota, policy.KindLimitRange, policy.KindPriorityClass, policy.KindPodDisruptionBudget} {

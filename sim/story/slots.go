@@ -30,7 +30,8 @@ func (s *Session) slots(c *call) (string, error) {
 			return b.String(), s.plain(err)
 		}
 		if s.ctx.Err() != nil {
-			s.interrupted, s.repeat = true, fmt.Sprintf("run %s", s.cluster.Elapsed()-from)
+			s.interrupted = true
+			s.repeat = fmt.Sprintf("run %s", s.cluster.Elapsed()-from)
 			break
 		}
 		if !odd || isOdd(slot) {

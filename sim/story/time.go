@@ -119,7 +119,9 @@ func (s *Session) advance(far span) error {
 		if over, err := far.over(s); over || err != nil {
 			return err
 		}
-		if at, more := s.cluster.Next(); end >= 0 && (!more || at > end) {
+		at, more := s.cluster.Next()
+		isIdleUntilEnd := !more || at > end
+		if end >= 0 && isIdleUntilEnd {
 			return s.cluster.RunFor(end - s.cluster.Elapsed())
 		}
 		if err := s.cluster.Step(); err != nil {

@@ -53,19 +53,28 @@ func containerOf(a workload.Attempt) container { return container{a.Namespace, a
 // Run returns the outcome of a container run, as decided by the newest matching rule.
 func (w *work) Run(a workload.Attempt) workload.Outcome { return w.Backdate(w.outcomeOf(a)) }
 
+// outcomeOf returns the outcome that the newest matching rule gives, or the default if no rule matches.
 func (w *work) outcomeOf(a workload.Attempt) workload.Outcome {
 	for _, r := range w.rules {
 		outcome := r.Run(a)
-		if _, unmatched := errors.AsType[*workload.UnmatchedError](outcome.Err); !unmatched || r.forAll && w.fallback == nil {
-			if outcome.PullError != "" || outcome.ConfigError != "" {
-				w.waits[containerOf(a)] = r
-			}
-			if w.v4 && firstrun.HasOnlyResponses(outcome) && w.runTime(a) > 0 {
-				return firstrun.WithResponses(workload.Outcome{After: w.runTime(a)}, outcome)
-			}
-			return outcome
+		_, unmatched := errors.AsType[*workload.UnmatchedError](outcome.Err)
+		mustMatch := r.forAll && w.fallback == nil
+		if unmatched && !mustMatch {
+			continue
 		}
+		if outcome.PullError != "" || outcome.ConfigError != "" {
+			w.waits[containerOf(a)] = r
+		}
+		if w.v4 && firstrun.HasOnlyResponses(outcome) && w.runTime(a) > 0 {
+			return firstrun.WithResponses(workload.Outcome{After: w.runTime(a)}, outcome)
+		}
+		return outcome
 	}
+	return w.outcomeWithoutRule(a)
+}
+
+// outcomeWithoutRule returns the outcome of a run that no rule matches, and records what it assumed.
+func (w *work) outcomeWithoutRule(a workload.Attempt) workload.Outcome {
 	if w.fallback == nil {
 		w.assume(a)
 		return workload.Default().Run(a)

@@ -40,7 +40,7 @@ func ParseSetting(text string) (Setting, error) {
 	if !ok || field == "" || value == "" {
 		return Setting{}, legible.Invalid("value", text, errors.New("must be FIELD=VALUE, such as backoffLimit=3"))
 	}
-	return Setting{field, value}, nil
+	return Setting{Field: field, Value: value}, nil
 }
 
 // axisWanted describes the syntax of ParseAxis, for error messages.

@@ -178,8 +178,10 @@ func (c *chart) curves(series int, full int64) {
 	for i := range c.x {
 		p := c.at(series, i)
 		o := p.Tally.Odds()
-		at := func(top int, part float64) place { return place{pixel(across(c.x[i])), pixel(height(top, part))} }
-		low, high, odds = append(low, at(oddsTop, o.Low)), append(high, at(oddsTop, o.High)), append(odds, at(oddsTop, o.P))
+		at := func(top int, part float64) place { return place{x: pixel(across(c.x[i])), y: pixel(height(top, part))} }
+		low = append(low, at(oddsTop, o.Low))
+		high = append(high, at(oddsTop, o.High))
+		odds = append(odds, at(oddsTop, o.P))
 		if d, known := p.Percentile(50); known {
 			median = append(median, at(timeTop, float64(d)/float64(full)))
 		}
@@ -193,9 +195,11 @@ func (c *chart) curves(series int, full int64) {
 	c.line(median, colour, "")
 	c.line(slow, colour, ` stroke-dasharray="5 4"`)
 	if len(c.result.Axes) > 1 {
-		y := float64(oddsTop + panelHeight - 10 - 16*(c.series()-1-series))
+		const bottomMargin, lineHeight = 10, 16
+		linesBelow := c.series() - 1 - series
+		y := float64(oddsTop + panelHeight - bottomMargin - lineHeight*linesBelow)
 		fmt.Fprintf(&c.out, `<g fill="%s">`+"\n", colour)
-		c.text(panelLeft+panelWidth-6, y, "end", Setting{c.result.Axes[1].Field, c.result.Axes[1].Values[series]}.String())
+		c.text(panelLeft+panelWidth-6, y, "end", Setting{Field: c.result.Axes[1].Field, Value: c.result.Axes[1].Values[series]}.String())
 		fmt.Fprintln(&c.out, "</g>")
 	}
 }

@@ -300,11 +300,14 @@ func (s *search) onePass(ctx context.Context) (limit int32, ok bool) {
 	if err != nil || s.Sweep.FullSimulator {
 		return 0, false
 	}
-	model, needs, failed := scenario.fastPath(), map[int32]int64{}, int64(0)
+	model := scenario.fastPath()
+	needs := map[int32]int64{} // the number of completed runs for each smallest limit
+	var failed int64
 	for number := range s.Sweep.Runs {
 		r, cause := model.run(SeedOf(s.Sweep.Seed, number))
 		failed += 1 - r.Totals.Complete
-		if cause != "" || ctx.Err() != nil || float64(failed) > (1-s.Want)*float64(s.Sweep.Runs) {
+		tooManyFail := float64(failed) > (1-s.Want)*float64(s.Sweep.Runs)
+		if cause != "" || ctx.Err() != nil || tooManyFail {
 			return 0, false
 		}
 		needs[int32(r.Needed)] += r.Totals.Complete
@@ -314,7 +317,8 @@ func (s *search) onePass(ctx context.Context) (limit int32, ok bool) {
 	}
 	var complete int64
 	for _, limit = range slices.Sorted(maps.Keys(needs)) {
-		if complete += needs[limit]; NewOdds(complete, s.Sweep.Runs).Low >= s.Want {
+		complete += needs[limit]
+		if NewOdds(complete, s.Sweep.Runs).Low >= s.Want {
 			return limit, true
 		}
 	}

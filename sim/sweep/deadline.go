@@ -24,7 +24,8 @@ func (s *search) setDeadlines(c *Choice, found *Trial) error {
 	if err != nil {
 		return err
 	}
-	c.Deadline, c.Cost = deadlineFor(found.CompleteDuration.Max()), NewOdds(0, found.Complete)
+	c.Deadline = deadlineFor(found.CompleteDuration.Max())
+	c.Cost = NewOdds(0, found.Complete)
 	c.ShorterDeadline = deadlineFor(found.CompleteDuration.Quantile(99, 100))
 	for _, o := range scenario.Objects {
 		j, ok := o.(*job.Job)
@@ -39,7 +40,8 @@ func (s *search) setDeadlines(c *Choice, found *Trial) error {
 		if err != nil {
 			return err
 		}
-		if c.LimitDeadline = int64(math.Ceil(needed.Seconds())); c.Deadline < c.LimitDeadline {
+		c.LimitDeadline = int64(math.Ceil(needed.Seconds()))
+		if c.Deadline < c.LimitDeadline {
 			c.Deadline = deadlineFor(int64(needed))
 		}
 		if !scenario.Config.KubeletCadence {
@@ -48,9 +50,13 @@ func (s *search) setDeadlines(c *Choice, found *Trial) error {
 	}
 	// The sample may be too small to show that the deadline leaves the odds above Want. The worst case
 	// needs no sample.
-	if c.DeadlineReaches = found.Exact == nil || *found.Exact*(1-c.Cost.High) >= c.Want; !c.DeadlineReaches {
+	c.DeadlineReaches = found.Exact == nil || *found.Exact*(1-c.Cost.High) >= c.Want
+	if !c.DeadlineReaches {
 		if deadline, margin, ok := scenario.worstCase(); ok {
-			c.Deadline, c.Margin, c.Cost, c.DeadlineReaches = max(c.Deadline, deadline), margin, Odds{}, true
+			c.Deadline = max(c.Deadline, deadline)
+			c.Margin = margin
+			c.Cost = Odds{}
+			c.DeadlineReaches = true
 		}
 	}
 	c.Deadline += c.Margin
@@ -66,7 +72,8 @@ func (s *Scenario) worstCase() (deadline, margin int64, ok bool) {
 	j = clone.Of(j)
 	spec, template := &j.Spec, &j.Spec.Template.Spec
 	template.NodeSelector, template.Affinity = nil, nil // the default node matches them
-	onFailure, preempts := template.RestartPolicy == pod.RestartOnFailure, s.Config.PreemptEvery > 0
+	onFailure := template.RestartPolicy == pod.RestartOnFailure
+	preempts := s.Config.PreemptEvery > 0
 	if preempts && (onFailure || spec.PodFailurePolicy != nil) {
 		return 0, 0, false
 	}
@@ -77,7 +84,8 @@ func (s *Scenario) worstCase() (deadline, margin int64, ok bool) {
 			return 0, 0, false
 		}
 		if preempts { // a preemption acts like a failure at any time
-			extent.MayFail, extent.Shortest = true, 0
+			extent.MayFail = true
+			extent.Shortest = 0
 		}
 		runs = append(runs, extent)
 	}
@@ -105,8 +113,10 @@ const (
 func (s *Scenario) kubeletMargin(spec *job.Spec, pods, restarts int64) int64 {
 	parallelism := int64(max(1, field.ValueOr(spec.Parallelism, 1)))
 	completions := int64(field.ValueOr(spec.Completions, int32(parallelism)))
-	inRow := (completions+parallelism-1)/parallelism + max(0, pods-completions)
-	runs := inRow*int64(1+len(spec.Template.Spec.InitContainers)) + restarts
+	waves := (completions + parallelism - 1) / parallelism // rounded up
+	replacements := max(0, pods-completions)
+	runsPerPod := int64(1 + len(spec.Template.Spec.InitContainers))
+	runs := (waves+replacements)*runsPerPod + restarts
 	margin := time.Duration(runs) * runMargin
 	for n := range int(restarts) { // the first restart has no back-off
 		margin += min(s.Config.Kubelet.CrashLoop.Delays().After(n)/2, maxRestartMargin)

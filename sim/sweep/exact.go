@@ -50,42 +50,65 @@ func (s *Scenario) byEnumeration(j *job.Job) (complete float64, ok bool) {
 	if err != nil || !s.isEnumerable(j) {
 		return 0, false
 	}
-	// path holds, for each random container run in order, how many outcomes remain to be tried.
-	var path []int
-	var depth, runs int
-	var chance float64
+	e := &enumeration{work: work, chance: 1}
 	leaf := *s
-	leaf.Config.Workload = workload.Func(func(a workload.Attempt) workload.Outcome {
-		branches := fast.Inspect(work).Branches(a)
-		runs++
-		if branches == nil || runs > maxEnumerated ||
-			slices.ContainsFunc(branches, func(b inspect.Branch[workload.Outcome]) bool { return b.Longest != b.Outcome.After }) {
-			return workload.Outcome{Err: errNotEnumerable}
-		}
-		if len(branches) == 1 {
-			return work.Run(a)
-		}
-		if depth++; depth > len(path) {
-			path = append(path, len(branches)-1)
-		}
-		b := &branches[path[depth-1]]
-		chance *= b.Chance
-		return b.Outcome
-	})
-	for c := new(sim.Cluster); ; path[len(path)-1]-- {
-		depth, chance = 0, 1
+	leaf.Config.Workload = workload.Func(e.run)
+	c := new(sim.Cluster)
+	for {
 		ran, err := runOne(c, leaf, 0, 0, func() error { return nil })
 		if err != nil {
 			return 0, false
 		}
 		if ran.End == EndComplete {
-			complete += chance
+			complete += e.chance
 		}
-		for len(path) > 0 && path[len(path)-1] == 0 {
-			path = path[:len(path)-1]
-		}
-		if len(path) == 0 {
+		if !e.next() {
 			return complete, true
 		}
 	}
+}
+
+// An enumeration visits each combination of a workload's random choices, one for each simulation.
+type enumeration struct {
+	work *workload.Instance
+	// path holds, for each random container run in order, the index of the outcome that is being
+	// tried. Each index counts down to 0.
+	path   []int
+	depth  int     // the number of random runs in the current simulation so far
+	chance float64 // the probability of their outcomes
+	runs   int     // the number of container runs in all simulations
+}
+
+// run returns the outcome of a container run in the current combination.
+func (e *enumeration) run(a workload.Attempt) workload.Outcome {
+	branches := fast.Inspect(e.work).Branches(a)
+	e.runs++
+	hasRandomTime := func(b inspect.Branch[workload.Outcome]) bool { return b.Longest != b.Outcome.After }
+	if branches == nil || e.runs > maxEnumerated || slices.ContainsFunc(branches, hasRandomTime) {
+		return workload.Outcome{Err: errNotEnumerable}
+	}
+	if len(branches) == 1 {
+		return e.work.Run(a)
+	}
+	if e.depth == len(e.path) {
+		e.path = append(e.path, len(branches)-1)
+	}
+	b := &branches[e.path[e.depth]]
+	e.depth++
+	e.chance *= b.Chance
+	return b.Outcome
+}
+
+// next moves on to the next combination, and reports whether there is one.
+func (e *enumeration) next() bool {
+	for len(e.path) > 0 && e.path[len(e.path)-1] == 0 {
+		e.path = e.path[:len(e.path)-1]
+	}
+	if len(e.path) == 0 {
+		return false
+	}
+	e.path[len(e.path)-1]--
+	e.depth = 0
+	e.chance = 1
+	return true
 }

@@ -72,13 +72,15 @@ type fastFailing struct {
 	inner fast.Workload
 }
 
+// End returns how the attempt ends, or false if the fast simulator cannot describe that.
 func (f *fastFailing) End(a *workload.Attempt) (inspect.End, bool) {
-	unused := *a.Rand
+	unused := *a.Rand // the check of the inner workload must not use up random numbers
 	if _, ok := f.inner.End(a); !ok {
 		return inspect.End{}, false
 	}
 	*a.Rand = unused
 	o := f.Run(*a)
 	end := inspect.End{After: max(0, o.After), ExitCode: o.ExitCode, Hangs: o.Hang, MayOutlastTerm: o.FollowTerm}
-	return end, o.Err == nil && o.Next == nil && o.Term == nil && o.Health == nil
+	hasResponses := o.Term != nil || o.Health != nil
+	return end, o.Err == nil && o.Next == nil && !hasResponses
 }

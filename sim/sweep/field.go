@@ -76,7 +76,9 @@ func jobPath(path string) string { return strings.TrimPrefix(fullPath(path), "sp
 
 // rootOf returns the object at which a path starts. A field that both kinds have, such as suspend, is the Job's.
 func (f *form) rootOf(path string) any {
-	if steps := strings.Split(fullPath(path), "."); f.cron != nil && steps[0] == "spec" && len(steps) > 1 && steps[1] != "suspend" {
+	steps := strings.Split(fullPath(path), ".")
+	isInSpec := len(steps) > 1 && steps[0] == "spec"
+	if f.cron != nil && isInSpec && steps[1] != "suspend" {
 		if field, _ := childOf(reflect.ValueOf(&f.cron.Spec).Elem(), steps[1]); field.IsValid() {
 			return f.cron
 		}

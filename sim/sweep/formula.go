@@ -45,10 +45,14 @@ type formula struct {
 // the retry limits, or fails and is ignored. After any other outcome, the Job cannot complete.
 type attemptOdds struct{ succeeds, counts, ignored float64 }
 
+// byFormula computes the probability that the Job completes without simulating it. It returns false
+// if the formula does not cover the Job, has too many terms, or if a time limit may end the Job.
 func (s *Scenario) byFormula(j *job.Job) (float64, bool) {
-	f, w := formula{hasPolicy: j.Spec.PodFailurePolicy != nil}, s.Config.Workload
+	f := formula{hasPolicy: j.Spec.PodFailurePolicy != nil}
+	w := s.Config.Workload
 	if failing, ok := w.(failingWorkload); ok {
-		f.rate, w = &failing.p, failing.w
+		f.rate = &failing.p
+		w = failing.w
 	}
 	work, err := workload.Start(w)
 	if err != nil {
@@ -56,17 +60,23 @@ func (s *Scenario) byFormula(j *job.Job) (float64, bool) {
 	}
 	f.work = fast.Inspect(work)
 	plain, podTime := s.inSequence(j, w)
-	if f.Spec, _ = fast.SpecOf(plain, &s.Config); f.Spec == nil || f.IsQueue || f.rate != nil && f.PreemptEvery > 0 {
+	f.Spec, _ = fast.SpecOf(plain, &s.Config)
+	if f.Spec == nil || f.IsQueue {
+		return 0, false
+	}
+	if f.rate != nil && f.PreemptEvery > 0 {
 		return 0, false
 	}
 	f.First.Job = sampleName(j)
 	var last workload.Extent
 	mayFail := f.rate != nil
 	for i := range f.Containers {
-		if last, err = extentOf(w, j, &f.Containers[i]); err != nil || last.MayHang {
+		last, err = extentOf(w, j, &f.Containers[i])
+		if err != nil || last.MayHang {
 			return 0, false
 		}
-		podTime, mayFail = podTime+last.Longest.Seconds(), mayFail || last.MayFail
+		podTime += last.Longest.Seconds()
+		mayFail = mayFail || last.MayFail
 	}
 	var p float64
 	f.OnFailure = f.OnFailure && mayFail
@@ -78,6 +88,7 @@ func (s *Scenario) byFormula(j *job.Job) (float64, bool) {
 	case f.OnFailure:
 		p = f.fewRestart()
 	case f.HasPerIndex && int64(f.Limit) >= int64(f.Completions)*int64(f.PerIndex):
+		// The Job's limit cannot be reached first, so the indexes are independent.
 		p = 1
 		for i := 0; i < f.Completions && f.terms <= maxTerms; i++ {
 			p *= sum(f.podsOf(i, f.PerIndex))
@@ -104,18 +115,28 @@ func (s *Scenario) inSequence(j *job.Job, w workload.Workload) (plain *job.Job, 
 		if err != nil {
 			return j, 0
 		}
-		if i >= len(spec.InitContainers) || !c.IsSidecar() {
-			c.StartupProbe, c.ReadinessProbe, c.LivenessProbe = nil, nil, nil
+		isSidecar := i < len(spec.InitContainers) && c.IsSidecar()
+		if !isSidecar {
+			c.StartupProbe = nil
+			c.ReadinessProbe = nil
+			c.LivenessProbe = nil
 			all = append(all, c)
 			continue
 		}
-		if e.MaySucceed || e.MayFail || c.ImagePullPolicy == pod.PullNever || podrules.BreaksNonRoot(spec, &c) {
+		mayExit := e.MaySucceed || e.MayFail
+		mayNotStart := c.ImagePullPolicy == pod.PullNever || podrules.BreaksNonRoot(spec, &c)
+		if mayExit || mayNotStart {
 			return j, 0 // the next container may never start
 		}
 		probe := field.ValueOr(c.StartupProbe, pod.Probe{})
-		seconds += float64(probe.InitialDelaySeconds) + 2*float64(probe.PeriodSeconds) + float64(field.ValueOr(spec.TerminationGracePeriodSeconds, 30)) + 2
+		startup := float64(probe.InitialDelaySeconds) + 2*float64(probe.PeriodSeconds)
+		grace := float64(field.ValueOr(spec.TerminationGracePeriodSeconds, pod.DefaultTerminationGracePeriodSeconds))
+		const minGrace = 2 // the kubelet waits at least this many seconds before it kills a container
+		seconds += startup + grace + minGrace
 	}
-	spec.InitContainers, spec.Containers = all[:len(all)-1], all[len(all)-1:]
+	last := len(all) - 1
+	spec.InitContainers = all[:last]
+	spec.Containers = all[last:]
 	return plain, seconds
 }
 
@@ -180,7 +201,7 @@ func (f *formula) runOdds(a workload.Attempt, c int) (odds attemptOdds) {
 	branches := f.work.Branches(a)
 	f.terms += 100 * len(branches)
 	if branches == nil {
-		f.terms = maxTerms + 1
+		f.giveUp()
 	}
 	fail := func(p float64, exitCode int32, preempted bool) {
 		switch f.Action(c, exitCode, preempted) {
@@ -192,7 +213,7 @@ func (f *formula) runOdds(a workload.Attempt, c int) (odds attemptOdds) {
 	}
 	if f.rate != nil {
 		if f.HasExitCodeRules() { // the exit codes may come from other attempts
-			f.terms = maxTerms + 1
+			f.giveUp()
 		}
 		return attemptOdds{succeeds: 1 - float64(*f.rate), counts: float64(*f.rate)}
 	}
@@ -201,7 +222,7 @@ func (f *formula) runOdds(a workload.Attempt, c int) (odds attemptOdds) {
 		ends := b.Chance
 		if f.PreemptEvery > 0 {
 			if b.Outcome.Term != nil || b.Outcome.FollowTerm { // a preempted run may then succeed
-				f.terms = maxTerms + 1
+				f.giveUp()
 			}
 			ends = float64(ends * survival(b, f.PreemptEvery))
 			fail(b.Chance-ends, fast.ExitTerminated, true)
@@ -215,6 +236,9 @@ func (f *formula) runOdds(a workload.Attempt, c int) (odds attemptOdds) {
 	return odds
 }
 
+// giveUp marks the formula as having too many terms, so that its result is not used.
+func (f *formula) giveUp() { f.terms = maxTerms + 1 }
+
 // survival returns the probability that a run ends before it is preempted. The time to preemption
 // is exponentially distributed, so each part of the run time contributes an independent factor.
 func survival(b *inspect.Branch[workload.Outcome], every time.Duration) float64 {
@@ -225,6 +249,7 @@ func survival(b *inspect.Branch[workload.Outcome], every time.Duration) float64 
 			p /= 1 + means(span.Mean)
 			continue
 		}
+		// The time is uniformly distributed between each two points, and all pieces are equally likely.
 		var total float64
 		for i, to := range span.Points[1:] {
 			piece := math.Exp(-means(span.Points[i] - span.Points[0]))

@@ -215,7 +215,8 @@ func Merge(results ...*Result) (*Result, error) {
 	if len(results) == 0 || slices.Contains(results, nil) {
 		return nil, errors.New("nothing to merge")
 	}
-	sum, overflows := &Result{}, slices.ContainsFunc(results, (*Result).overflows)
+	sum := &Result{}
+	overflows := slices.ContainsFunc(results, (*Result).overflows)
 	for i, r := range results {
 		name := cmp.Or(r.name, fmt.Sprintf("result %d", i+1))
 		if r.Interrupted {
@@ -223,35 +224,50 @@ func Merge(results ...*Result) (*Result, error) {
 		}
 		if i == 0 {
 			*sum = *r
-			sum.name, sum.Have, sum.Points = "", nil, make([]Point, len(r.Points))
+			sum.name = ""
+			sum.Have = nil
+			sum.Points = make([]Point, len(r.Points))
 		}
 		if what := differ(results[0], r); what != "" {
 			return nil, fmt.Errorf("%s: belongs to a different sweep than the first result: %s", name, what)
 		}
-		if !r.CapsWasted && r.mayOverflow() && overflows {
+		mayBeMiscounted := !r.CapsWasted && r.mayOverflow()
+		if mayBeMiscounted && overflows {
 			return nil, fmt.Errorf("%s: shard %d/%d is from an earlier release, which miscounted this sweep's wasted time: run it again", name, r.Have[0], r.Shards)
 		}
-		sum.Replay, sum.CapsWasted = min(sum.Replay, r.Replay), sum.CapsWasted || r.CapsWasted
-		for _, shard := range r.Have {
-			if slices.Contains(sum.Have, shard) {
-				return nil, fmt.Errorf("%s: shard %d/%d is given twice", name, shard, r.Shards)
-			}
-			sum.Have = append(sum.Have, shard)
-		}
-		for j := range r.Points {
-			sum.Points[j].Settings = r.Points[j].Settings
-			sum.Points[j].Exact = cmp.Or(sum.Points[j].Exact, r.Points[j].Exact) // older shards lack it
-			sum.Points[j].merge(&r.Points[j].Tally, r.Worst)
+		if err := sum.addShards(r); err != nil {
+			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 	}
 	slices.Sort(sum.Have)
 	if sum.IsWhole() { // a complete result does not depend on how it was sharded
-		sum.Shards, sum.Have = 1, []int64{0}
+		sum.Shards = 1
+		sum.Have = []int64{0}
 	}
 	for i := range sum.Points {
 		sum.Points[i].derive()
 	}
 	return sum, nil
+}
+
+// addShards adds the runs of other, which belongs to the same sweep. It returns an error if r
+// already has one of the shards of other.
+func (r *Result) addShards(other *Result) error {
+	r.Replay = min(r.Replay, other.Replay)
+	r.CapsWasted = r.CapsWasted || other.CapsWasted
+	for _, shard := range other.Have {
+		if slices.Contains(r.Have, shard) {
+			return fmt.Errorf("shard %d/%d is given twice", shard, other.Shards)
+		}
+		r.Have = append(r.Have, shard)
+	}
+	for i := range other.Points {
+		p, added := &r.Points[i], &other.Points[i]
+		p.Settings = added.Settings
+		p.Exact = cmp.Or(p.Exact, added.Exact) // older shards lack it
+		p.merge(&added.Tally, other.Worst)
+	}
+	return nil
 }
 
 // differ describes the first difference that prevents a and b from being merged. It returns "" if

@@ -191,7 +191,8 @@ func (r *runner) bring(b block, runs []Ran, err error) {
 		r.tallies[b.point].add(ran, r.sweep.Worst)
 	}
 	if err != nil && (r.failure == nil || b.number < r.failed) {
-		r.failure, r.failed = withSettings(r.points[b.point].settings, err), b.number
+		r.failure = withSettings(r.points[b.point].settings, err)
+		r.failed = b.number
 	}
 	r.done += int64(len(runs))
 	if r.sweep.Progress != nil {

@@ -121,12 +121,12 @@ func formOf(o jobsim.Object) (jobsim.Object, *form) {
 	case *job.Job:
 		if o != nil {
 			o = clone.Of(o)
-			return o, &form{o, &o.Spec, "spec", nil}
+			return o, &form{root: o, spec: &o.Spec, path: "spec", cron: nil}
 		}
 	case *cronjob.CronJob:
 		if o != nil {
 			o = clone.Of(o)
-			return o, &form{&o.Spec.JobTemplate, &o.Spec.JobTemplate.Spec, "spec.jobTemplate.spec", o}
+			return o, &form{root: &o.Spec.JobTemplate, spec: &o.Spec.JobTemplate.Spec, path: "spec.jobTemplate.spec", cron: o}
 		}
 	}
 	return o, nil

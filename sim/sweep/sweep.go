@@ -95,7 +95,8 @@ func (s *Sweep) points() ([]point, error) {
 	for _, settings := range grid(s.Axes) {
 		p := point{settings: settings}
 		var err error
-		if p.scenario, err = s.Scenario.With(settings...); err == nil {
+		p.scenario, err = s.Scenario.With(settings...)
+		if err == nil {
 			p.scenario = p.scenario.prepared()
 			err = p.scenario.startOn(new(sim.Cluster), 0)
 		}
@@ -151,16 +152,21 @@ func runOne(c *sim.Cluster, s Scenario, number int64, seed uint64, pause func() 
 		return ran, nil
 	}
 	if stoppedEarly(err) {
-		ran.Took, ran.Totals.RunTime = c.Elapsed(), unknownRunTime
+		ran.Took = c.Elapsed()
+		ran.Totals.RunTime = unknownRunTime
 		return ran, nil
 	}
 	// A stuck run stops early, but its restarts and preemptions would go on using time.
-	if idle, ok := errors.AsType[*sim.IdleError](err); ok && idle.Repeats && (ran.Totals.Restarts > 0 || s.Config.PreemptEvery > 0) {
+	idle, isIdle := errors.AsType[*sim.IdleError](err)
+	retriesUseTime := ran.Totals.Restarts > 0 || s.Config.PreemptEvery > 0
+	if isIdle && idle.Repeats && retriesUseTime {
 		if until-c.Elapsed() > maxRepeatTime {
 			ran.Totals.RunTime = unknownRunTime
 			return ran, nil
 		}
-		if err = runSteps(c, func() (bool, error) { return false, nil }, pause); !sim.IsBound(err) {
+		neverDone := func() (bool, error) { return false, nil }
+		err = runSteps(c, neverDone, pause)
+		if !sim.IsBound(err) {
 			return Ran{}, err
 		}
 	}

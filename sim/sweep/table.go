@@ -203,7 +203,8 @@ func (t *Tally) PercentileText(percent int64) string {
 
 // wasted formats a percentile of the wasted time.
 func (t *Tally) wasted(percent int64) string {
-	switch d := t.Wasted.Quantile(percent, 100); {
+	d := t.Wasted.Quantile(percent, 100)
+	switch {
 	case t.Wasted.Count() == 0:
 		return "-"
 	case d == unknownRunTime:
@@ -216,8 +217,10 @@ func (t *Tally) wasted(percent int64) string {
 // mayGrow reports whether a percentile of h could be higher if the unfinished runs had gone on. h must
 // not be empty.
 func (t *Tally) mayGrow(h *Histogram, percent int64) bool {
-	rank := max(1, (h.Count()*percent+99)/100)
-	return rank+t.Unfinished > h.Count() || h.atRank(rank+t.Unfinished) > h.atRank(rank)
+	rank := max(1, (h.Count()*percent+99)/100) // rounded up
+	// At worst, every unfinished run would move from below that rank to above it.
+	worstRank := rank + t.Unfinished
+	return worstRank > h.Count() || h.atRank(worstRank) > h.atRank(rank)
 }
 
 func lowerBoundIf(isCut bool) string {
@@ -298,26 +301,34 @@ func (p *Point) record(reasons []string) []string {
 	for _, reason := range reasons {
 		line = append(line, strconv.FormatInt(p.ended(reason), 10))
 	}
-	for _, h := range []struct {
-		*Histogram
-		isTime bool
-	}{{&p.Duration, true}, {&p.CompleteDuration, true}, {&p.Pods, false}, {&p.Restarts, false}, {&p.Wasted, true}} {
-		for _, value := range []int64{h.Quantile(50, 100), h.Quantile(90, 100), h.Quantile(99, 100), h.Max()} {
-			switch {
-			case h.Count() == 0 || value == unknownRunTime:
-				line = append(line, "")
-			case h.isTime:
-				line = append(line, fmt.Sprintf("%d.%03d", value/1e9, value%1e9/1e6))
-			default:
-				line = append(line, strconv.FormatInt(value, 10))
-			}
-		}
-	}
+	line = appendQuantiles(line, &p.Duration, csvSeconds)
+	line = appendQuantiles(line, &p.CompleteDuration, csvSeconds)
+	line = appendQuantiles(line, &p.Pods, csvCount)
+	line = appendQuantiles(line, &p.Restarts, csvCount)
+	line = appendQuantiles(line, &p.Wasted, csvSeconds)
 	for _, optional := range []*float64{p.Exact, p.ContainerHours} {
 		if optional == nil {
 			line = append(line, "")
 		} else {
 			line = append(line, strconv.FormatFloat(*optional, 'f', -1, 64))
+		}
+	}
+	return line
+}
+
+func csvCount(n int64) string { return strconv.FormatInt(n, 10) }
+
+// csvSeconds formats nanoseconds as seconds, truncated to three decimals.
+func csvSeconds(nanos int64) string { return fmt.Sprintf("%d.%03d", nanos/1e9, nanos%1e9/1e6) }
+
+// appendQuantiles appends the CSV cells for the 50th, 90th and 99th percentile of h, and for its
+// maximum. A cell is empty if its value is unknown.
+func appendQuantiles(line []string, h *Histogram, format func(int64) string) []string {
+	for _, value := range []int64{h.Quantile(50, 100), h.Quantile(90, 100), h.Quantile(99, 100), h.Max()} {
+		if h.Count() == 0 || value == unknownRunTime {
+			line = append(line, "")
+		} else {
+			line = append(line, format(value))
 		}
 	}
 	return line

@@ -168,15 +168,20 @@ func (b *builder) families() []*family {
 	return list
 }
 
+// podGroup returns the chart section for the pods without a known Job. If those pods were read from
+// a file, its summary names the Jobs that control them.
 func (b *builder) podGroup(pods []*history.Pod) Group {
 	g := Group{Kind: pod.Kind, Name: "Pods without a Job", Own: Lane{Rows: 1}, Lanes: b.podLanes(pods), Summary: tally(pods)}
 	var jobs []string
 	for _, p := range pods {
-		if name, _ := history.JobOf(&pod.Pod{ObjectMeta: p.Meta}); name != "" && b.recorder.cluster == nil && p.Meta.ControllerOf() != nil {
+		name, _ := history.JobOf(&pod.Pod{ObjectMeta: p.Meta})
+		belongsToJob := name != "" && p.Meta.ControllerOf() != nil
+		if belongsToJob && b.recorder.cluster == nil {
 			jobs = append(jobs, "Job "+name)
 		}
 	}
-	if slices.Sort(jobs); len(jobs) > 0 {
+	slices.Sort(jobs)
+	if len(jobs) > 0 {
 		g.Summary += "; not in the input: " + strings.Join(legible.Items(slices.Compact(jobs), legible.MaxNames), ", ")
 	}
 	return g

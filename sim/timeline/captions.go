@@ -53,12 +53,15 @@ func slotCaption(cron *history.CronJob, j *history.Job, slot time.Time) string {
 	var earlier string
 	i, _ := slices.BinarySearchFunc(cron.Why, slot, func(r history.Reason, t time.Time) int { return r.At.Compare(t) })
 	for ; i < len(cron.Why) && !cron.Why[i].At.After(j.Created); i++ {
-		switch r := &cron.Why[i]; {
-		case r.Rule().Name != "spec.concurrencyPolicy":
-		case r.Standing:
-			earlier = fmt.Sprintf(" It waited for Job %s (concurrencyPolicy: Forbid).", r.Args[0].Name)
-		default:
-			earlier += fmt.Sprintf(" It replaced Job %s, which was still active.", r.Args[0].Name)
+		r := &cron.Why[i]
+		if r.Rule().Name != "spec.concurrencyPolicy" {
+			continue
+		}
+		activeJob := r.Args[0].Name
+		if r.Standing {
+			earlier = fmt.Sprintf(" It waited for Job %s (concurrencyPolicy: Forbid).", activeJob)
+		} else {
+			earlier += fmt.Sprintf(" It replaced Job %s, which was still active.", activeJob)
 		}
 	}
 	return text + earlier

@@ -48,7 +48,8 @@ func (b *builder) disruptionMarks(j *history.Job, pods []*history.Pod) (marks []
 		d := b.recorder.disruptions[p]
 		loss := Mark{Kind: MarkDisruption, At: b.on(d.lostAt), Label: "node lost", Why: "Node " + p.Spec.NodeName + " was found to be unreachable."}
 		if !d.lostAt.IsZero() && !losses[loss] {
-			losses[loss], marks = true, append(marks, loss)
+			losses[loss] = true
+			marks = append(marks, loss)
 		}
 		c, at := d.cause, d.at
 		if at.IsZero() {

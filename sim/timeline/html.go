@@ -141,12 +141,14 @@ type htmlMark struct {
 
 func newPage(d drawn) *htmlPage {
 	p := d.picture
-	style := pageStyle + css(0, "") + "@media (prefers-color-scheme:dark){\n" + css(1, "") + "}\n"
+	const lightScheme, darkScheme = 0, 1
+	style := pageStyle + css(lightScheme, "") + "@media (prefers-color-scheme:dark){\n" + css(darkScheme, "") + "}\n"
 	page := &htmlPage{
 		Title: plain("Timeline. " + p.title()), Style: template.CSS(style), Script: template.JS(pageScript), Patterns: template.HTML(patterns()),
 		Policy: "default-src 'none'; style-src 'sha256-" + sum(style) + "'; script-src 'sha256-" + sum(pageScript) + "'; base-uri 'none'; form-action 'none'",
 	}
-	page.End, page.Steps = milliseconds(p.End), strings.Join(legible.Each(steps, milliseconds), " ")
+	page.End = milliseconds(p.End)
+	page.Steps = strings.Join(legible.Each(steps, milliseconds), " ")
 	b := &pageBuilder{d}
 	for i := range p.Groups {
 		page.Groups = append(page.Groups, b.group(&p.Groups[i]))
@@ -192,7 +194,7 @@ func (b *pageBuilder) group(g *Group) htmlGroup {
 		h.Lanes = legible.Each(top, func(l Lane) htmlLane { return b.lane(&l) })
 		h.Busy = own.busy(b.picture.End, usual)
 		for _, m := range own.lines() {
-			h.Lines = append(h.Lines, htmlLine{percent(b.at(m.At)), "m-" + string(m.Kind)})
+			h.Lines = append(h.Lines, htmlLine{X: percent(b.at(m.At)), Class: "m-" + string(m.Kind)})
 		}
 		for i := range min(len(g.Own.Marks), mostHappened) {
 			m := &g.Own.Marks[i]
@@ -327,23 +329,31 @@ func (b *pageBuilder) laneMarks(l *Lane) []htmlMark {
 	for i := range l.Marks {
 		m := &l.Marks[i]
 		b.marks[m.Kind] = true
-		list[i] = htmlMark{Why: plain(m.Why), Sign: template.HTML(signOf(m.Kind)), X: percent(b.at(m.At)), NumberX: px(m.half() + 2), Under: true}
-		first, last := milliseconds(m.At), milliseconds(max(m.At, m.Last))
-		list[i].Data = fmt.Sprintf("%s %s %s %d %d %s", first, last, px(m.half()), l.behind(m, b.picture.End), m.More, plain(string(m.Kind)))
+		mark := &list[i]
+		*mark = htmlMark{Why: plain(m.Why), Sign: template.HTML(signOf(m.Kind)), X: percent(b.at(m.At)), NumberX: px(m.half() + 2), Under: true}
+		first := milliseconds(m.At)
+		last := milliseconds(max(m.At, m.Last))
+		mark.Data = fmt.Sprintf("%s %s %s %d %d %s", first, last, px(m.half()), l.behind(m, b.picture.End), m.More, plain(string(m.Kind)))
 		if len(l.Pods) > 1 {
-			list[i].Pod = plain(m.Pod)
+			mark.Pod = plain(m.Pod)
 		}
 		// The drawn marks keep the order of l.Marks, and each has the time of the first mark merged
 		// into it.
-		if len(drawn) > 0 && drawn[0].Kind == m.Kind && drawn[0].At == m.At {
-			list[i].Under, list[i].Number, list[i].Shift = false, drawn[0].number(), px(places[0]-float64(b.at(m.At)*usual))
-			drawn, places = drawn[1:], places[1:]
+		isDrawn := len(drawn) > 0 && drawn[0].Kind == m.Kind && drawn[0].At == m.At
+		if isDrawn {
+			mark.Under = false
+			mark.Number = drawn[0].number()
+			mark.Shift = px(places[0] - float64(b.at(m.At)*usual))
+			drawn = drawn[1:]
+			places = places[1:]
 		}
 	}
 	return list
 }
 
+// countLane converts a series of pod counts to an area chart for the HTML template.
 func (b *pageBuilder) countLane(c *series) htmlLane {
-	area := c.area(func(t time.Duration) float64 { return b.at(t) * 1000 }, 1000, 100, 88)
+	const width, base, height = 1000, 100, 88
+	area := c.area(func(t time.Duration) float64 { return b.at(t) * width }, width, base, height)
 	return htmlLane{Name: c.name, Tail: c.name, Note: c.note, Label: c.words(), Height: seriesTop, Area: area, AreaClass: string(c.kind)}
 }

@@ -139,16 +139,18 @@ func joined(marks []Mark) []Mark {
 	var list []Mark
 	var counts []int // number of marks combined into each element of list
 	for _, m := range marks {
-		i := len(list) - 1
+		i := len(list) - 1 // search the marks of the same time for one of the same kind
 		for i >= 0 && list[i].At == m.At && list[i].Kind != m.Kind {
 			i--
 		}
 		if i < 0 || list[i].At != m.At {
-			list, counts = append(list, m), append(counts, 1)
+			list = append(list, m)
+			counts = append(counts, 1)
 			continue
 		}
 		list[i].Pod = ""
-		if counts[i]++; counts[i] <= mostJoined {
+		counts[i]++
+		if counts[i] <= mostJoined {
 			list[i].Why += " " + m.Why
 		}
 	}

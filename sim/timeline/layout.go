@@ -38,7 +38,8 @@ type view struct {
 // layout fits a chart section within the limits. It gives each pod, index or Job its own line, or
 // lets them share lines, or else draws pod counts over time plus a few failed or slow examples.
 func layout(g *Group, end time.Duration, l limits) view {
-	if len(g.Lanes) > l.lanes || g.Kind == cronjob.Kind && len(g.Lanes) > fewJobs {
+	hasManyJobs := g.Kind == cronjob.Kind && len(g.Lanes) > fewJobs
+	if len(g.Lanes) > l.lanes || hasManyJobs {
 		if v, ok := packed(g, end, l); ok {
 			return v
 		}
@@ -93,7 +94,9 @@ func (g *Group) ownLanes() []Lane {
 	if g.Kind == pod.Kind {
 		return nil
 	}
-	own, late, skipped := g.Own, Lane{Name: "late", Rows: 1}, Lane{Name: "skipped", Rows: 1}
+	own := g.Own
+	late := Lane{Name: "late", Rows: 1}
+	skipped := Lane{Name: "skipped", Rows: 1}
 	own.Spans, late.Spans = partition(own.Spans, func(s Span) bool { return s.Kind == Late })
 	own.Marks, skipped.Marks = partition(own.Marks, func(m Mark) bool { return m.Kind == MarkSkipped })
 	lanes := []Lane{own}
@@ -263,7 +266,8 @@ func outlierLanes(lanes []Lane, most int) []Lane {
 	}
 	slices.SortStableFunc(order, func(x, y int) int {
 		a, b := &lanes[x], &lanes[y]
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), cmp.Compare(b.to()-b.from(), a.to()-a.from()))
+		longestFirst := cmp.Compare(b.to()-b.from(), a.to()-a.from())
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), longestFirst)
 	})
 	order = order[:min(most, len(order))]
 	slices.Sort(order)

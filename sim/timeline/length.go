@@ -29,7 +29,8 @@ func length(d time.Duration) string {
 	if d < time.Second {
 		return d.String()
 	}
-	if d = d.Truncate(time.Millisecond); d >= 100*time.Second {
+	d = d.Truncate(time.Millisecond)
+	if d >= 100*time.Second {
 		d = d.Round(time.Second)
 	}
 	var b strings.Builder
@@ -41,7 +42,9 @@ func length(d time.Duration) string {
 		d %= u.of
 	}
 	if d > 0 {
-		b.WriteString(strings.TrimRight(strings.TrimRight(strconv.FormatFloat(d.Seconds(), 'f', 3, 64), "0"), ".") + "s")
+		seconds := strconv.FormatFloat(d.Seconds(), 'f', 3, 64)
+		seconds = strings.TrimRight(seconds, "0")
+		b.WriteString(strings.TrimSuffix(seconds, ".") + "s")
 	}
 	return b.String()
 }

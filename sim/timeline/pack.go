@@ -43,7 +43,8 @@ func packJobs(jobs []Lane, l limits) (v view, ok bool) {
 			return view{}, false
 		}
 		lane := join(line)
-		lane.Name, lane.Marks = legible.Count(len(line), "Job"), nil
+		lane.Name = legible.Count(len(line), "Job")
+		lane.Marks = nil
 		if len(line) == 1 {
 			lane = line[0]
 		}

@@ -33,7 +33,8 @@ func Read(streams ...io.Reader) (*Picture, error) {
 	if err := r.Read(streams...); err != nil {
 		return nil, err
 	}
-	recorder.start, recorder.latest = r.Start, history.Later(recorder.latest, r.End)
+	recorder.start = r.Start
+	recorder.latest = history.Later(recorder.latest, r.End)
 	return recorder.Picture(), nil
 }
 

@@ -19,13 +19,15 @@ func (b *builder) skippedMarks(f *family, late []Span) []Mark {
 	var clauses []string // the reason for each refusal
 	for _, r := range f.cron.Why {
 		if because := refusal(r); r.Standing && because != "" {
-			refusals, clauses = append(refusals, b.skipped(r.At, "No Job was created"+because+".")), append(clauses, because)
+			refusals = append(refusals, b.skipped(r.At, "No Job was created"+because+"."))
+			clauses = append(clauses, because)
 		}
 	}
 	var marks []Mark
 	end := history.Earlier(f.cron.Removed, b.end.Add(-time.Second)) // a later slot may still get its Job on time
 	for i, p := range f.cron.Periods {
-		from, to := history.Later(p.From, b.recorder.since), end
+		from := history.Later(p.From, b.recorder.since)
+		to := end
 		if i+1 < len(f.cron.Periods) {
 			to = history.Earlier(to, f.cron.Periods[i+1].From)
 		}
@@ -35,10 +37,7 @@ func (b *builder) skippedMarks(f *family, late []Span) []Mark {
 		}
 		slots, ok := slotsWithoutJob(schedule, from, to, f.jobs, mostSkipped-len(marks))
 		if !ok { // fall back to the controller's reasons, except for runs that started late
-			return slices.DeleteFunc(refusals, func(m Mark) bool {
-				i := sort.Search(len(late), func(i int) bool { return late[i].To > m.At })
-				return i < len(late) && late[i].From <= m.At
-			})
+			return slices.DeleteFunc(refusals, func(m Mark) bool { return isDuring(late, m.At) })
 		}
 		for _, slot := range slots {
 			why := "No Job was created for " + slot.In(schedule.Location()).Format(slotLayout)
@@ -52,6 +51,12 @@ func (b *builder) skippedMarks(f *family, late []Span) []Mark {
 		}
 	}
 	return marks
+}
+
+// isDuring reports whether one of the spans, which must be in order of time, contains the time.
+func isDuring(spans []Span, at time.Duration) bool {
+	i := sort.Search(len(spans), func(i int) bool { return spans[i].To > at })
+	return i < len(spans) && spans[i].From <= at
 }
 
 func (b *builder) skipped(at time.Time, why string) Mark {

@@ -35,7 +35,8 @@ func (b *builder) delays(j *history.Job, pods []*history.Pod) []Span {
 			span.Why = d.Reason.String()
 		}
 		if d.Until.After(b.end) {
-			span.To, span.Open = b.on(b.end), true
+			span.To = b.on(b.end)
+			span.Open = true
 		}
 		if span.To > span.From {
 			spans = append(spans, span)

@@ -17,8 +17,9 @@ func (b *builder) jobLane(j *history.Job) Lane {
 		c := &j.Conditions[i]
 		if c.Type == job.Suspended {
 			until := history.Earlier(c.Until, j.Over())
-			lane.Spans = append(lane.Spans, b.span(Suspended, c.At, until, fmt.Sprintf("suspended for %s", b.lasting(c.At, until)),
-				fmt.Sprintf("the Job is suspended for %s: it creates no pods", b.lasting(c.At, until))))
+			took := b.lasting(c.At, until)
+			why := fmt.Sprintf("the Job is suspended for %s: it creates no pods", took)
+			lane.Spans = append(lane.Spans, b.span(Suspended, c.At, until, "suspended for "+took, why))
 			continue
 		}
 		if !announces(j, c) {
@@ -27,8 +28,9 @@ func (b *builder) jobLane(j *history.Job) Lane {
 	}
 	if c := j.Condition(job.FailureTarget, job.SuccessCriteriaMet); c != nil {
 		over := j.Over()
-		span := b.span(Terminating, c.At, over, b.lasting(c.At, over),
-			fmt.Sprintf("the result is certain (%s) and for %s the Job waits until its pods have ended", c.Type, b.lasting(c.At, over)))
+		took := b.lasting(c.At, over)
+		why := fmt.Sprintf("the result is certain (%s) and for %s the Job waits until its pods have ended", c.Type, took)
+		span := b.span(Terminating, c.At, over, took, why)
 		if span.To > span.From {
 			lane.Spans = append(lane.Spans, span)
 		}
@@ -79,6 +81,6 @@ func (b *builder) deadline(j *history.Job) (Mark, bool) {
 	if at.After(b.orEnd(j.Over())) {
 		return Mark{}, false
 	}
-	return Mark{Kind: MarkDeadline, At: b.on(at), Label: "deadline", Why: fmt.Sprintf(
-		"The deadline passed: activeDeadlineSeconds allows %s, counted from %s.", length(limit), length(b.on(*j.Status.StartTime)))}, true
+	why := fmt.Sprintf("The deadline passed: activeDeadlineSeconds allows %s, counted from %s.", length(limit), length(b.on(*j.Status.StartTime)))
+	return Mark{Kind: MarkDeadline, At: b.on(at), Label: "deadline", Why: why}, true
 }

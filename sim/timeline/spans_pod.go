@@ -67,8 +67,10 @@ func rowsOf(f *history.Pod) int {
 // the end of the timeline. A waiting period of zero length is dropped, but a container run is not.
 func (s *podSpanner) add(kind Kind, from, to time.Time, row int, label, why string) {
 	span := s.span(kind, from, to, label, why)
-	span.Pod, span.Row = s.pod.Name, s.pod.Row+row
-	if !span.Open && span.To <= span.From && !isRun(kind) {
+	span.Pod = s.pod.Name
+	span.Row = s.pod.Row + row
+	isEmpty := !span.Open && span.To <= span.From
+	if isEmpty && !isRun(kind) {
 		return
 	}
 	s.spans = append(s.spans, span)
@@ -190,6 +192,7 @@ func (s *podSpanner) where() string {
 	return s.pod.Name
 }
 
+// run adds the bar for one run of a container.
 func (s *podSpanner) run(c *history.Container, r *history.Run) {
 	what := fmt.Sprintf("pod %s, container %s, run %d", s.where(), c.Name, r.Number)
 	if r.End == nil {

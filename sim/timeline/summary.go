@@ -111,7 +111,8 @@ const fewWaits = 8
 // are only a few. It returns "" if the total is zero.
 func waits(spans []Span, what string) string {
 	text := waitLength(total(spans)) + " of " + what
-	switch n := len(spans); {
+	n := len(spans)
+	switch {
 	case total(spans) == 0:
 		return ""
 	case n == 1:
@@ -119,7 +120,8 @@ func waits(spans []Span, what string) string {
 	case n > fewWaits:
 		return text + " in " + legible.Count(n, "wait")
 	}
-	return text + " (" + strings.Join(legible.Each(spans, func(s Span) string { return waitLength(s.To - s.From) }), " + ") + ")"
+	lengths := legible.Each(spans, func(s Span) string { return waitLength(s.To - s.From) })
+	return text + " (" + strings.Join(lengths, " + ") + ")"
 }
 
 // tally describes how many pods had each result. It adds the number of container runs if there were

@@ -31,7 +31,8 @@ func CheckpointSaving(every, saving time.Duration, w Workload) Task {
 	return Task{rewrite(w, func(leaf Workload) Workload {
 		switch leaf := leaf.(type) {
 		case Outcome:
-			leaf.Checkpoint, leaf.Saving = every, cmp.Or(saving, leaf.Saving)
+			leaf.Checkpoint = every
+			leaf.Saving = cmp.Or(saving, leaf.Saving)
 			return leaf
 		case imageNotFound, invalid:
 			return leaf

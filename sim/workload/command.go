@@ -79,14 +79,22 @@ func (f *fromCommand) traceOf(c *pod.Container) *trace {
 		return nil
 	}
 	p := f.parsed[c.Name]
-	if was := p.container; was == nil || was.Image != c.Image || !slices.Equal(was.Command, c.Command) || !slices.Equal(was.Args, c.Args) ||
-		was.IsSidecar() != c.IsSidecar() || !slices.EqualFunc(was.Env, c.Env, sameValue) {
-		p = parsedCommand{c, (*trace)(shell.Parse(c, f.rules))}
+	if p.container == nil || !sameCommand(p.container, c) {
+		p = parsedCommand{container: c, trace: (*trace)(shell.Parse(c, f.rules))}
 		if f.parsed != nil {
 			f.parsed[c.Name] = p
 		}
 	}
 	return p.trace
+}
+
+// sameCommand reports whether two containers agree in all that decides the steps of their command.
+func sameCommand(a, b *pod.Container) bool {
+	return a.Image == b.Image &&
+		slices.Equal(a.Command, b.Command) &&
+		slices.Equal(a.Args, b.Args) &&
+		a.IsSidecar() == b.IsSidecar() &&
+		slices.EqualFunc(a.Env, b.Env, sameValue)
 }
 
 func sameValue(a, b pod.EnvVar) bool {

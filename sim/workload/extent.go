@@ -56,6 +56,7 @@ func ExtentOf(w Workload, a Attempt) (Extent, error) {
 	return extentOf(w, a)
 }
 
+// extentOf returns the range of run times and exit codes that w can give the attempt's container.
 func extentOf(w Workload, a Attempt) (Extent, error) {
 	switch w := plain(w).(type) {
 	case Outcome:
@@ -125,10 +126,10 @@ func (c *choice) extent(a Attempt) (Extent, error) {
 	case byName:
 		if p.unit == byContainer || p.unit == byJob {
 			parts = nil
-			if p.pick(a) >= 0 {
-				parts = c.list[p.pick(a) : p.pick(a)+1]
+			if i := p.pick(a); i >= 0 {
+				parts = []part{c.list[i]}
 			} else if c.hasElse {
-				parts = c.list[len(c.list)-1:]
+				parts = []part{c.list[len(c.list)-1]}
 			}
 		}
 	case bySidecar:

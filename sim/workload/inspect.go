@@ -35,6 +35,8 @@ func (i *inspector) Branches(a Attempt) []branch {
 
 func (i *inspector) Unused() []inspect.Unused { return appendUnused(nil, i.work) }
 
+// endOf samples how the attempt ends under w. It returns false if the run is not a plain run time
+// followed by an exit or a hang.
 func endOf(w Workload, a *Attempt) (inspect.End, bool) {
 	switch w := w.(type) {
 	case *choice:
@@ -50,7 +52,7 @@ func endOf(w Workload, a *Attempt) (inspect.End, bool) {
 		switch m := w.modifier.(type) {
 		case span:
 			e.After = addTimes(m.draw(a.Rand), e.After)
-		case log, observed:
+		case log, observed: // these do not affect the end
 		default:
 			ok = false
 		}
@@ -62,18 +64,28 @@ func endOf(w Workload, a *Attempt) (inspect.End, bool) {
 		if t == nil {
 			return endOf(w.otherwise, a)
 		}
-		first := (*shell.Trace)(t)
-		o, last := t.total(), first
-		for last.Next() != nil {
-			last = last.Next()
-		}
-		// The steps of a command can change the order of simultaneous events. That order does not
-		// matter if the last step takes time and succeeds.
-		e := endFor(&o)
-		e.HasSteps, e.MayOutlastTerm = last != first, w.mayOutlastTerm(a)
-		return e, last == first || o.Hang || last.First().After > 0 && o.ExitCode == 0
+		return w.endOfTrace(t, a)
 	}
 	return inspect.End{}, false
+}
+
+// endOfTrace is like endOf for a command that has the steps t.
+func (f *fromCommand) endOfTrace(t *trace, a *Attempt) (inspect.End, bool) {
+	first := (*shell.Trace)(t)
+	last := first
+	for last.Next() != nil {
+		last = last.Next()
+	}
+	o := t.total()
+	e := endFor(&o)
+	e.HasSteps = last != first
+	e.MayOutlastTerm = f.mayOutlastTerm(a)
+	if !e.HasSteps || o.Hang {
+		return e, true
+	}
+	// The steps of a command can change the order of simultaneous events. That order does not
+	// matter if the last step takes time and succeeds.
+	return e, last.First().After > 0 && o.ExitCode == 0
 }
 
 func endFor(o *Outcome) inspect.End {
@@ -97,47 +109,20 @@ func (c *choice) entryForAnyPod(a *Attempt) Workload {
 	return c.list[i].work
 }
 
+// branchesOf returns the possible outcomes of the attempt under w, with their probabilities. It
+// returns nil if they cannot be listed.
 func branchesOf(w Workload, a *Attempt) []branch {
 	switch w := w.(type) {
 	case *choice:
 		if o, ok := w.picker.(*outage); ok && o.numbered {
 			return nil
 		}
-		coin, ok := w.picker.(byChance)
-		if !ok {
-			return branchesOf(w.entryForAnyPod(a), a)
+		if coin, ok := w.picker.(byChance); ok {
+			return w.branchesByChance(threshold(coin).probability(), a)
 		}
-		p := threshold(coin).probability()
-		var all []branch
-		for side, chance := range [...]Probability{p, 1 - p} {
-			list := branchesOf(w.list[side].work, a)
-			if list == nil {
-				return nil
-			}
-			for i := range list {
-				list[i].Chance *= float64(chance)
-			}
-			all = append(all, list...)
-		}
-		return slices.DeleteFunc(all, func(b branch) bool { return b.Chance == 0 })
+		return branchesOf(w.entryForAnyPod(a), a)
 	case *modified:
-		list := branchesOf(w.work, a)
-		for i := range list {
-			switch b := &list[i]; m := w.modifier.(type) {
-			case span:
-				e := Extent{Shortest: b.Outcome.After, Longest: b.Longest, MaySucceed: true}
-				m.widen(&e)
-				b.Outcome.After, b.Longest = e.Shortest, e.Longest
-				if !m.isFixed() {
-					b.Spans = append(b.Spans, inspect.Span{Points: m.points, Mean: m.mean})
-				}
-			case log, observed, answer:
-				b.Outcome = m.apply(*a, b.Outcome)
-			default:
-				return nil
-			}
-		}
-		return list
+		return w.branches(a)
 	case Outcome:
 		w.After = max(0, w.After)
 		if w.isOneStep() && w.Health == nil {
@@ -152,4 +137,43 @@ func branchesOf(w Workload, a *Attempt) []branch {
 		return branchesOf(w.otherwise, a)
 	}
 	return nil
+}
+
+// branchesByChance is like branchesOf for a choice that takes the first of its two parts with probability p.
+func (c *choice) branchesByChance(p Probability, a *Attempt) []branch {
+	var all []branch
+	for side, chance := range [...]Probability{p, 1 - p} {
+		list := branchesOf(c.list[side].work, a)
+		if list == nil {
+			return nil
+		}
+		for i := range list {
+			list[i].Chance *= float64(chance)
+		}
+		all = append(all, list...)
+	}
+	return slices.DeleteFunc(all, func(b branch) bool { return b.Chance == 0 })
+}
+
+// branches is like branchesOf. It applies the modifier to each branch of the inner workload.
+func (w *modified) branches(a *Attempt) []branch {
+	list := branchesOf(w.work, a)
+	for i := range list {
+		b := &list[i]
+		switch m := w.modifier.(type) {
+		case span:
+			e := Extent{Shortest: b.Outcome.After, Longest: b.Longest, MaySucceed: true}
+			m.widen(&e)
+			b.Outcome.After = e.Shortest
+			b.Longest = e.Longest
+			if !m.isFixed() {
+				b.Spans = append(b.Spans, inspect.Span{Points: m.points, Mean: m.mean})
+			}
+		case log, observed, answer:
+			b.Outcome = m.apply(*a, b.Outcome)
+		default:
+			return nil
+		}
+	}
+	return list
 }

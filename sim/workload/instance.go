@@ -1,7 +1,6 @@
 package workload
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -58,7 +57,13 @@ func (i *Instance) NeedsHistory() bool { return i != nil && i.needsHistory }
 // makes an extra call of Run when a kubelet admits a pod. Otherwise a rejection takes effect only
 // when the pod's first container is about to start. A custom Workload can define the same method.
 func (i *Instance) MayReject() bool {
-	return i != nil && (i.rejects || i.rejecters != nil && slices.ContainsFunc(*i.rejecters, mayReject))
+	if i == nil {
+		return false
+	}
+	if i.rejects {
+		return true
+	}
+	return i.rejecters != nil && slices.ContainsFunc(*i.rejecters, mayReject)
 }
 
 // mayReject reports whether a custom workload is known to contain a [PodRejected].
@@ -221,7 +226,9 @@ func (b *beginning) beginInside(w Workload, varies bool) Workload {
 func (b *beginning) custom(w Workload) Workload {
 	switch w.(type) {
 	case wrapper, rejecter:
-		b.rejecters = cmp.Or(b.rejecters, new([]Workload))
+		if b.rejecters == nil {
+			b.rejecters = new([]Workload)
+		}
 		*b.rejecters = append(*b.rejecters, w)
 	}
 	return w

@@ -42,10 +42,16 @@ func lasts(w Workload, a Attempt, o Outcome, counts unit) bool {
 		return lasts(w.work, a, o, counts)
 	case *choice:
 		i, stays := w.picker.stays(a, counts)
-		if stays && i < 0 && w.hasElse {
+		if i < 0 && w.hasElse {
 			i = len(w.list) - 1
 		}
-		return stays && i >= 0 && w.renumber(&a) == nil && lasts(w.list[i].work, a, o, counts)
+		if !stays || i < 0 {
+			return false
+		}
+		if err := w.renumber(&a); err != nil {
+			return false
+		}
+		return lasts(w.list[i].work, a, o, counts)
 	case Lasting:
 		return w.Lasts(a, o)
 	case wrapper:

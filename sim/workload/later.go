@@ -34,7 +34,7 @@ func later(w Workload, a Attempt) (list []Outcome) {
 		return list
 	case *modified:
 		m := w.modifier
-		if _, isSpan := m.(span); isSpan {
+		if _, isSpan := m.(span); isSpan { // use the longest run time instead of sampling one
 			e := Extent{MayFail: true}
 			m.widen(&e)
 			m = span{points: []time.Duration{e.Longest}}
@@ -43,24 +43,35 @@ func later(w Workload, a Attempt) (list []Outcome) {
 	case *choice:
 		return w.later(a)
 	case wrapper:
-		inner, changesOutcomes := w.Wrapped()
-		for _, i := range inner {
-			if i != nil && !changesOutcomes && list == nil {
-				list = later(i.work, a)
-			}
-		}
-		if dated, ok := w.(backdater); ok {
-			for i := range list {
-				list[i] = dated.Backdate(list[i])
-			}
-		}
-		if list != nil {
+		if list = laterOfWrapped(w, a); list != nil {
 			return list
 		}
 	}
 	return []Outcome{{Err: errUnpredictable}}
 }
 
+// laterOfWrapped is like later for the first of the wrapped workloads that describes the attempt. It
+// returns nil if there is none, or if the wrapper changes outcomes.
+func laterOfWrapped(w wrapper, a Attempt) (list []Outcome) {
+	inner, changesOutcomes := w.Wrapped()
+	if changesOutcomes {
+		return nil
+	}
+	for _, i := range inner {
+		if i != nil && list == nil {
+			list = later(i.work, a)
+		}
+	}
+	if dated, ok := w.(backdater); ok {
+		for i := range list {
+			list[i] = dated.Backdate(list[i])
+		}
+	}
+	return list
+}
+
+// later is like the function later. The outcome is errUnpredictable unless all later attempts take
+// the same part of the choice, or chance decides between its two parts.
 func (c *choice) later(a Attempt) []Outcome {
 	i, stays := c.stays(a, byAttempt)
 	if i < 0 && c.hasElse {
@@ -78,7 +89,7 @@ func (c *choice) later(a Attempt) []Outcome {
 		}
 		stays = len(parts) == 1 // otherwise the pod's name decides
 	case *outage: // a lower bound, because renumber would use up a number
-		a.number = max(1, p.latest[series{a.Namespace, a.Job, "", a.Container, a.Created.Unix(), a.Index}])
+		a.number = max(1, p.latest[series{namespace: a.Namespace, job: a.Job, pod: "", container: a.Container, created: a.Created.Unix(), index: a.Index}])
 	}
 	if !stays || i < 0 {
 		return []Outcome{{Err: errUnpredictable}}

@@ -36,19 +36,24 @@ func countNotes(line string) []string {
 	if p.count != 1 || last.succeeds {
 		return nil
 	}
-	var once strings.Builder
+	return []string{fmt.Sprintf("in '%s', x1 has no effect: the last entry applies to all later attempts; to use it once, write '%s, succeed'",
+		strings.TrimSpace(line), joinWithoutX1(words))}
+}
+
+// joinWithoutX1 formats the words as a line, and leaves out the count x1.
+func joinWithoutX1(words []word) string {
+	var line strings.Builder
 	for _, w := range words {
 		switch {
 		case w.quoted:
-			once.WriteString(" " + strconv.Quote(w.text))
+			line.WriteString(" " + strconv.Quote(w.text))
 		case w.text == ",":
-			once.WriteString(",")
+			line.WriteString(",")
 		case w.text != "x1":
-			once.WriteString(" " + w.text)
+			line.WriteString(" " + w.text)
 		}
 	}
-	return []string{fmt.Sprintf("in '%s', x1 has no effect: the last entry applies to all later attempts; to use it once, write '%s, succeed'",
-		strings.TrimSpace(line), strings.TrimSpace(once.String()))}
+	return strings.TrimSpace(line.String())
 }
 
 // noteUnsaved adds a note for each branch of w that has no checkpoint, but can outlast the checkpoint
@@ -67,7 +72,12 @@ func noteUnsaved(w Workload, notes *[]string) (every time.Duration) {
 			}
 		}
 	}
-	if c, ok := plain(w).(*choice); !ok || every <= 0 || slices.Contains([]unit{byRule, byJob, byContainer, byIndex}, c.unit) {
+	c, isChoice := plain(w).(*choice)
+	if !isChoice || every <= 0 {
+		return every
+	}
+	branchesDoOtherWork := slices.Contains([]unit{byRule, byJob, byContainer, byIndex}, c.unit)
+	if branchesDoOtherWork {
 		return every
 	}
 	for _, branch := range unsaved {

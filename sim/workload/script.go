@@ -104,7 +104,8 @@ func (s *Script) Append(other *Script) error {
 	case s.words+other.words > maxWords:
 		return errTooManyWords
 	}
-	s.Rules, s.words = append(s.Rules, other.Rules...), s.words+other.words
+	s.Rules = append(s.Rules, other.Rules...)
+	s.words = s.words + other.words
 	s.notes = append(s.notes, other.notes...)
 	return nil
 }

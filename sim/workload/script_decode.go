@@ -5,7 +5,6 @@ import (
 	"errors"
 	"math"
 	"path"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -98,7 +97,8 @@ func (d scriptDecoder) entry(v strict.Value, until *time.Duration) Task {
 	var fields, names []string
 	for _, form := range runForms() {
 		names = append(names, form.field)
-		fields = append(append(fields, form.field), form.with...)
+		fields = append(fields, form.field)
+		fields = append(fields, form.with...)
 	}
 	o := d.Object(v, append(fields, "after", "observedRuns", "onTerm", "onProbe", "checkpoint", "saving", "until")...)
 	if !o.IsMapping() {
@@ -108,12 +108,18 @@ func (d scriptDecoder) entry(v strict.Value, until *time.Duration) Task {
 	if !ok {
 		return Task{}
 	}
-	if length := d.interval(o, "until"); until != nil {
+	length := d.interval(o, "until")
+	if until != nil {
 		*until = length
 	} else if length > 0 {
 		d.Forbidden(o.Get("until"), `may only be given for the first entry of a "sequence", and another entry must follow`)
 	}
-	return d.onProbe(o, d.onTerm(o, d.observedRuns(o, d.checkpoint(o, d.after(o, form.decode(d, o))))))
+	t := form.decode(d, o)
+	t = d.after(o, t)
+	t = d.checkpoint(o, t)
+	t = d.observedRuns(o, t)
+	t = d.onTerm(o, t)
+	return d.onProbe(o, t)
 }
 
 // checkpoint wraps t with Checkpoint if the "checkpoint" field is set.
@@ -134,7 +140,8 @@ func (d scriptDecoder) checkpoint(o strict.Object, t Task) Task {
 	}
 	t = CheckpointSaving(every, saving, t)
 	one, isOutcome := t.work.(Outcome)
-	if _, err := Start(t); errors.Is(err, errCheckpointTime) || isOutcome && one.After == 0 {
+	takesNoTime := isOutcome && one.After == 0
+	if _, err := Start(t); errors.Is(err, errCheckpointTime) || takesNoTime {
 		d.Invalid(o.Get("checkpoint"), errCheckpointTime.Error())
 	}
 	return t
@@ -178,11 +185,15 @@ func (d scriptDecoder) formOf(o strict.Object, names []string) (found runForm, o
 			d.Forbidden(v, "may not be given together with "+strconv.Quote(found.field))
 			continue
 		}
-		found, ok = form, true
+		found = form
+		ok = true
 	}
 	isGiven := func(field string) bool { return o.Get(field).Given() }
-	if !ok && (isGiven("onTerm") || isGiven("onProbe")) && !slices.ContainsFunc([]string{"after", "checkpoint", "observedRuns"}, isGiven) {
-		found, ok = runForm{decode: func(scriptDecoder, strict.Object) Task { return leftToCommand() }}, true
+	hasResponses := isGiven("onTerm") || isGiven("onProbe")
+	describesRun := isGiven("after") || isGiven("checkpoint") || isGiven("observedRuns")
+	if !ok && hasResponses && !describesRun {
+		found = runForm{decode: func(scriptDecoder, strict.Object) Task { return leftToCommand() }}
+		ok = true
 	}
 	if !ok {
 		d.Add(jobsim.ErrorTypeRequired, o.Line, o.Path, "", "must have one of "+strict.QuoteAll(names))
@@ -198,6 +209,8 @@ func (d scriptDecoder) formOf(o strict.Object, names []string) (found runForm, o
 	return found, true
 }
 
+// line decodes a one-line workload; see entry for until. After an error, it returns an invalid Task
+// whose own message is never shown.
 func (d scriptDecoder) line(v strict.Value, until *time.Duration) Task {
 	if v.Kind != document.Text {
 		d.WrongType(v, "must be a text")
@@ -229,21 +242,24 @@ func (d scriptDecoder) do(o strict.Object) Task {
 		}
 	}
 	lines := append(outcome.Log, d.Lines(o, "log")...)
-	reason, message := d.OptionalText(o, "reason"), d.OptionalText(o, "message")
+	reason := d.OptionalText(o, "reason")
+	message := d.OptionalText(o, "message")
 	if !isOutcome {
 		return t
 	}
-	outcome.Reason, outcome.Message = cmp.Or(reason, outcome.Reason), cmp.Or(message, outcome.Message)
+	outcome.Reason = cmp.Or(reason, outcome.Reason)
+	outcome.Message = cmp.Or(message, outcome.Message)
 	return Task{outcome}.WithLog(lines...)
 }
 
+// sequence decodes the "sequence" list. Its first entry may have "until" if another entry follows.
 func (d scriptDecoder) sequence(o strict.Object) Task {
 	var until time.Duration
 	list := d.List(o, "sequence")
 	entries := make([]Workload, len(list))
 	for i, v := range list {
 		d := d
-		if i < len(list)-1 {
+		if i < len(list)-1 { // the notes about x1 apply only to the last entry
 			d.notes = nil
 		}
 		if i == 0 && len(list) > 1 {
@@ -294,7 +310,8 @@ func (d scriptDecoder) numbers(o strict.Object, field string) Range {
 	}
 	first, okFirst := parseDigits(from)
 	last, okLast := parseDigits(to)
-	if !okFirst || !okLast || first < 1 || last < first || last > math.MaxInt32 {
+	inOrder := 1 <= first && first <= last && last <= math.MaxInt32
+	if !okFirst || !okLast || !inOrder {
 		d.Invalid(v, wanted)
 		return Range{}
 	}

@@ -262,6 +262,7 @@ func (p *lineParser) coin(left *big.Rat, depth int) (Task, error) {
 	return Chance(Probability(probability), then, otherwise), nil
 }
 
+// outcome parses a verb such as "fail", and the options that follow it, such as "after 5s".
 func (p *lineParser) outcome() (Task, error) {
 	t, err := p.verb()
 	if err != nil {
@@ -330,6 +331,7 @@ func (p *lineParser) interval(keyword string, d *time.Duration) error {
 	return nil
 }
 
+// finish applies a step's options to the Task of its verb. checkpoint is 0 and saving is nil if they were not given.
 func finish(t Task, log []string, times []span, checkpoint time.Duration, saving *time.Duration) (Task, error) {
 	if len(log) > 0 {
 		if _, ok := t.work.(Outcome); !ok {
@@ -438,7 +440,8 @@ func parseSpan(text string) (span, error) {
 	valid := true
 	for _, word := range times {
 		d, ok := parseTime(word)
-		s.points, valid = append(s.points, d), valid && ok
+		s.points = append(s.points, d)
+		valid = valid && ok
 	}
 	if !valid || !areQuantiles(s.points) {
 		return span{}, fmt.Errorf("invalid time %q: %s", text, spanWanted)

@@ -26,7 +26,8 @@ func ParseAt(name string, line int, data []byte) (*Script, error) {
 		if script == nil {
 			script = next
 		} else {
-			script.Rules, script.notes = append(script.Rules, next.Rules...), append(script.notes, next.notes...)
+			script.Rules = append(script.Rules, next.Rules...)
+			script.notes = append(script.notes, next.notes...)
 		}
 		return next.Name
 	})

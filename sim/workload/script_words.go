@@ -12,6 +12,7 @@ type word struct {
 	quoted bool
 }
 
+// splitLine splits a line into words, commas and quoted strings. It stops after more than maxWords.
 func splitLine(line string) ([]word, error) {
 	var words []word
 	for {
@@ -19,30 +20,35 @@ func splitLine(line string) ([]word, error) {
 		if line == "" || len(words) > maxWords {
 			return words, nil
 		}
-		if line[0] == '\'' { // as in a shell, the string ends at the next single quote
-			text, rest, ended := strings.Cut(line[1:], "'")
-			if !ended {
-				return nil, fmt.Errorf("%s: a text must end with a quote", line)
-			}
-			words, line = append(words, word{text, true}), rest
-			continue
+		w, rest, ok := cutWord(line)
+		if !ok {
+			return nil, fmt.Errorf("%s: a text must end with a quote", line)
 		}
-		size := strings.IndexAny(line, " \t\r\n,\"")
-		switch {
-		case size < 0:
-			size = len(line)
-		case size == 0 && line[0] == ',':
-			size = 1
-		case size == 0:
-			quoted, err := strconv.QuotedPrefix(line)
-			if err != nil {
-				return nil, fmt.Errorf("%s: a text must end with a quote", line)
-			}
-			text, _ := strconv.Unquote(quoted) // QuotedPrefix has validated it
-			words, line = append(words, word{text, true}), line[len(quoted):]
-			continue
-		}
-		words = append(words, word{text: line[:size]})
-		line = line[size:]
+		words = append(words, w)
+		line = rest
 	}
+}
+
+// cutWord splits a line after the word with which it starts. It returns false if that word is a
+// quoted string without an end.
+func cutWord(line string) (w word, rest string, ok bool) {
+	switch line[0] {
+	case '\'': // as in a shell, the string ends at the next single quote
+		text, rest, ended := strings.Cut(line[1:], "'")
+		return word{text: text, quoted: true}, rest, ended
+	case '"':
+		quoted, err := strconv.QuotedPrefix(line)
+		if err != nil {
+			return word{}, "", false
+		}
+		text, _ := strconv.Unquote(quoted) // QuotedPrefix has validated it
+		return word{text: text, quoted: true}, line[len(quoted):], true
+	case ',':
+		return word{text: ","}, line[1:], true
+	}
+	size := strings.IndexAny(line, " \t\r\n,\"")
+	if size < 0 {
+		size = len(line)
+	}
+	return word{text: line[:size]}, line[size:], true
 }

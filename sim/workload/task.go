@@ -159,7 +159,7 @@ func (t Task) Else(w Workload) Task {
 	case invalid:
 		return t
 	case *modified:
-		return Task{&modified{of.modifier, Task{of.work}.Else(w).work}}
+		return Task{&modified{modifier: of.modifier, work: Task{of.work}.Else(w).work}}
 	case *fromCommand:
 		if old, ok := w.(oldRules); ok {
 			rules, otherwise := old.WithOldCommandRules()
