@@ -32,8 +32,11 @@ func (s *planContext) getPodsForJob() {
 // alike reports whether two pods share the same labels map and owner slice, as pods from one
 // template do. If the Job owns one such pod, it owns both.
 func alike(p, q *pod.Pod) bool {
-	return len(p.OwnerReferences) > 0 && len(p.OwnerReferences) == len(q.OwnerReferences) &&
-		&p.OwnerReferences[0] == &q.OwnerReferences[0] && field.SameMap(p.Labels, q.Labels)
+	if len(p.OwnerReferences) == 0 || len(p.OwnerReferences) != len(q.OwnerReferences) {
+		return false
+	}
+	sameArray := &p.OwnerReferences[0] == &q.OwnerReferences[0]
+	return sameArray && field.SameMap(p.Labels, q.Labels)
 }
 
 // owns reports whether the Job controls the pod and the pod still matches the Job's selector. If

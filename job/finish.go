@@ -179,7 +179,8 @@ func timeToDeadline(f facts) (left time.Duration, ok bool) {
 	if seconds == nil || f.job.suspended() {
 		return 0, false
 	}
-	allowed, active := apitime.Seconds(*seconds), f.now.Sub(f.startTime)
+	allowed := apitime.Seconds(*seconds)
+	active := f.now.Sub(f.startTime)
 	left = allowed - active
 	switch {
 	case active >= allowed:

@@ -38,7 +38,8 @@ func CleanUp(now time.Time, j *Job) (Cleanup, error) {
 	if j == nil {
 		return Cleanup{}, errors.New("job: CleanUp: the Job is nil")
 	}
-	ttl, finished := j.Spec.TTLSecondsAfterFinished, j.Status.FinishedCondition()
+	ttl := j.Spec.TTLSecondsAfterFinished
+	finished := j.Status.FinishedCondition()
 	if j.DeletionTimestamp != nil || ttl == nil || finished == nil {
 		return Cleanup{}, nil
 	}

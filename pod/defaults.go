@@ -104,7 +104,8 @@ func (p *Probe) withDefaults() *Probe {
 	next.FailureThreshold = cmp.Or(p.FailureThreshold, 3)
 	if p.HTTPGet != nil && (p.HTTPGet.Path == "" || p.HTTPGet.Scheme == "") {
 		get := *p.HTTPGet
-		get.Path, get.Scheme = cmp.Or(get.Path, "/"), cmp.Or(get.Scheme, schemeHTTP)
+		get.Path = cmp.Or(get.Path, "/")
+		get.Scheme = cmp.Or(get.Scheme, schemeHTTP)
 		next.HTTPGet = &get
 	}
 	if p.GRPC != nil && p.GRPC.Service == nil {

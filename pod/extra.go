@@ -255,7 +255,10 @@ func unmarshalWithExtra[P, E any](data []byte, plain *P, extra **E) error {
 	if err := unmarshal(data, plain); err != nil {
 		return err
 	}
-	fresh := cmp.Or(clone.Of(*extra), new(E))
+	fresh := clone.Of(*extra)
+	if fresh == nil {
+		fresh = new(E)
+	}
 	err := unmarshal(data, fresh)
 	*extra = fresh
 	if field.IsZero(fresh) {

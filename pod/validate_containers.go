@@ -13,7 +13,8 @@ func validateContainers(errs *field.Errors, p field.Path, s *Spec, volumes volum
 	}
 	seen := names{}
 	for i := range containers {
-		c, at := &containers[i], p.Index(i)
+		c := &containers[i]
+		at := p.Index(i)
 		validateContainer(errs, at, c, s, volumes, allow)
 		if seen.add(c.Name) {
 			errs.Duplicate(at.Child("name"), c.Name)

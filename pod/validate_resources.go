@@ -42,12 +42,14 @@ func validateResources(errs *field.Errors, p field.Path, r *ResourceRequirements
 	}
 	limits, requests := p.Child("limits"), p.Child("requests")
 	for _, name := range field.Keys(r.Limits) {
-		at, q := limits.Key(name), r.Limits[name]
+		at := limits.Key(name)
+		q := r.Limits[name]
 		validateQuantityOf(errs, at, name, q)
 		validatePages(errs, at, name, q, allowPartialPages)
 	}
 	for _, name := range field.Keys(r.Requests) {
-		at, q := requests.Key(name), r.Requests[name]
+		at := requests.Key(name)
+		q := r.Requests[name]
 		validateQuantityOf(errs, at, name, q)
 		limit, isLimited := r.Limits[name]
 		validateRequest(errs, requests, limits, name, q, limit, isLimited)

@@ -8,9 +8,10 @@ import (
 
 // validateSpread validates topologySpreadConstraints (upstream: validateTopologySpreadConstraints).
 func validateSpread(errs *field.Errors, p field.Path, constraints []TopologySpreadConstraint) {
-	last := map[[2]string]int{}
+	type identity struct{ topologyKey, whenUnsatisfiable string }
+	last := map[identity]int{} // of equal constraints, all but the last are reported
 	for i, c := range constraints {
-		last[[2]string{c.TopologyKey, c.WhenUnsatisfiable}] = i
+		last[identity{c.TopologyKey, c.WhenUnsatisfiable}] = i
 	}
 	for i, c := range constraints {
 		at := p.Index(i)
@@ -21,7 +22,7 @@ func validateSpread(errs *field.Errors, p field.Path, constraints []TopologySpre
 			errs.Required(at.Child("topologyKey"), "can not be empty")
 		}
 		optionalEnum(errs, at.Child("whenUnsatisfiable"), &c.WhenUnsatisfiable, "DoNotSchedule", "ScheduleAnyway")
-		if last[[2]string{c.TopologyKey, c.WhenUnsatisfiable}] != i {
+		if last[identity{c.TopologyKey, c.WhenUnsatisfiable}] != i {
 			errs.Duplicate(at.Child("{topologyKey, whenUnsatisfiable}"), fmt.Sprintf("{%s, %s}", c.TopologyKey, c.WhenUnsatisfiable))
 		}
 		if c.MinDomains != nil && *c.MinDomains <= 0 {

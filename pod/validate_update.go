@@ -26,11 +26,13 @@ func ValidateUpdate(p, old *Pod) []*jobsim.FieldError {
 	var errs field.Errors
 	errs.ObjectMetaUpdate("metadata", &p.ObjectMeta, &old.ObjectMeta)
 	validateOnlyDeletedGates(&errs, "spec.schedulingGates", p.Spec.SchedulingGates, old.Spec.SchedulingGates)
+	// Undo the allowed changes in a copy of the spec. Any difference that remains is an error.
 	spec := p.Spec
 	spec.SchedulingGates = old.Spec.SchedulingGates
 	if len(old.Spec.SchedulingGates) > 0 {
 		validateNarrowing(&errs, &spec, &old.Spec)
-		affinity, before := field.ValueOr(spec.Affinity, Affinity{}), field.ValueOr(old.Spec.Affinity, Affinity{})
+		affinity := field.ValueOr(spec.Affinity, Affinity{})
+		before := field.ValueOr(old.Spec.Affinity, Affinity{})
 		affinity.NodeAffinity = before.NodeAffinity
 		if field.Equal(affinity, before) {
 			spec.Affinity = old.Spec.Affinity
@@ -57,25 +59,44 @@ func validateNarrowing(errs *field.Errors, s, old *Spec) {
 		validateAffinity(errs, "spec.affinity", s.Affinity, allowancesOf(&Template{Spec: *old}))
 	}
 	const path field.Path = "spec.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms"
-	terms, oldTerms := requiredNodeTerms(s), requiredNodeTerms(old)
+	terms := requiredNodeTerms(s)
+	oldTerms := requiredNodeTerms(old)
 	if len(oldTerms) > 0 && len(terms) != len(oldTerms) {
 		errs.Invalid(path, field.Internal{Value: terms}, "no additions/deletions to non-empty NodeSelectorTerms list are allowed")
 		return
 	}
-	extends := func(list, prefix []NodeSelectorRequirement) bool {
-		return len(prefix) == 0 || len(list) >= len(prefix) && field.Equal(list[:len(prefix)], prefix)
-	}
-	isEmpty := func(t NodeSelectorTerm) bool { return len(t.MatchExpressions)+len(t.MatchFields) == 0 } // it selects no node
 	for i, was := range oldTerms {
-		if t := terms[i]; isEmpty(was) && !isEmpty(t) || !extends(t.MatchExpressions, was.MatchExpressions) || !extends(t.MatchFields, was.MatchFields) {
+		if t := terms[i]; !narrowsTerm(t, was) {
 			errs.Invalid(path.Index(i), field.Internal{Value: t}, "only additions are allowed (no mutations or deletions)")
 		}
 	}
 }
 
+// narrowsTerm reports whether t selects no more nodes than old, because it only appends requirements.
+func narrowsTerm(t, old NodeSelectorTerm) bool {
+	isEmpty := func(t NodeSelectorTerm) bool { return len(t.MatchExpressions)+len(t.MatchFields) == 0 }
+	if isEmpty(old) { // it selects no node
+		return isEmpty(t)
+	}
+	startsWith := func(list, prefix []NodeSelectorRequirement) bool {
+		if len(prefix) == 0 {
+			return true
+		}
+		return len(list) >= len(prefix) && field.Equal(list[:len(prefix)], prefix)
+	}
+	return startsWith(t.MatchExpressions, old.MatchExpressions) && startsWith(t.MatchFields, old.MatchFields)
+}
+
+// requiredNodeTerms returns the terms of the required node affinity, or nil if there is none.
 func requiredNodeTerms(s *Spec) []NodeSelectorTerm {
-	affinity := field.ValueOr(field.ValueOr(s.Affinity, Affinity{}).NodeAffinity, NodeAffinity{})
-	return field.ValueOr(affinity.RequiredDuringSchedulingIgnoredDuringExecution, NodeSelector{}).NodeSelectorTerms
+	if s.Affinity == nil || s.Affinity.NodeAffinity == nil {
+		return nil
+	}
+	required := s.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
+	if required == nil {
+		return nil
+	}
+	return required.NodeSelectorTerms
 }
 
 // validateOnlyDeletedGates rejects an update that adds a scheduling gate (upstream:

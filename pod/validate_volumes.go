@@ -54,7 +54,8 @@ func validateVolumeSource(errs *field.Errors, p field.Path, v *Volume) {
 			errs.Forbidden(p.Child(name), "may not specify more than 1 volume type")
 			return false
 		}
-		at, found = p.Child(name), true
+		at = p.Child(name)
+		found = true
 		return true
 	}
 	raw := func(name string, source RawJSON, required ...string) {
@@ -235,8 +236,9 @@ func validateProjected(errs *field.Errors, p field.Path, v *ProjectedVolume) {
 			validateExpiration(errs, at.Child("serviceAccountToken", "expirationSeconds"), token.ExpirationSeconds)
 			validateFilePath(errs, p.Child("path"), token.Path)
 		}
-		if count(s.Secret != nil, s.ConfigMap != nil, s.DownwardAPI != nil,
-			s.ServiceAccountToken != nil, s.ClusterTrustBundle != "", s.PodCertificate != "") > 1 {
+		types := count(s.Secret != nil, s.ConfigMap != nil, s.DownwardAPI != nil,
+			s.ServiceAccountToken != nil, s.ClusterTrustBundle != "", s.PodCertificate != "")
+		if types > 1 {
 			errs.Forbidden(at, "may not specify more than 1 volume type per source")
 		}
 	}
@@ -281,17 +283,20 @@ func validateClaimTemplate(errs *field.Errors, p field.Path, t *ClaimTemplate) {
 			errs.Forbidden(p.Child("metadata", f.name), "cannot be set")
 		}
 	}
-	p, s := p.Child("spec"), &t.Spec
+	p = p.Child("spec")
+	s := &t.Spec
 	if len(s.AccessModes) == 0 {
 		errs.Required(p.Child("accessModes"), "at least 1 access mode is required")
 	}
 	errs.LabelSelector(p.Child("selector"), s.Selector, false)
-	shared := false
+	hasOtherMode := false
 	for _, mode := range s.AccessModes {
 		supported(errs, p.Child("accessModes"), enum(mode), accessModes)
-		shared = shared || slices.Contains(accessModes[:3], enum(mode))
+		if mode != "ReadWriteOncePod" && slices.Contains(accessModes, enum(mode)) {
+			hasOtherMode = true
+		}
 	}
-	if shared && slices.Contains(s.AccessModes, "ReadWriteOncePod") {
+	if hasOtherMode && slices.Contains(s.AccessModes, "ReadWriteOncePod") {
 		errs.Forbidden(p.Child("accessModes"), "may not use ReadWriteOncePod with other access modes")
 	}
 	if storage, ok := s.Resources.Requests["storage"]; !ok {

@@ -72,7 +72,8 @@ func TemplateWarnings(path string, t *Template) []string {
 // order as the upstream function of this name.
 func warningsForPodSpecAndMeta(p field.Path, t *Template, isTemplate bool) []string {
 	var warnings []string
-	spec, annotations := p.Child("spec"), t.Annotations
+	spec := p.Child("spec")
+	annotations := t.Annotations
 	for _, key := range field.Keys(t.Spec.NodeSelector) {
 		if message, deprecated := deprecatedNodeLabels[key]; deprecated {
 			warnings = append(warnings, fmt.Sprintf("%s: %s", spec.Child("nodeSelector").Key(key), message))

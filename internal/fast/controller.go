@@ -24,7 +24,8 @@ func (j *Job) endPod(p *podState) {
 	}
 	action := j.spec.Action(int(p.container), p.exitCode, p.preempted)
 	j.failsByPolicy = j.failsByPolicy || action == job.ActionFailJob
-	if e.counts = action != job.ActionIgnore; e.counts {
+	e.counts = action != job.ActionIgnore
+	if e.counts {
 		j.failed++
 		e.failures++
 	}
@@ -146,7 +147,8 @@ func (j *Job) end() (failure string, ends bool) {
 // pods must be counted.
 func (j *Job) finish(failure string, until time.Duration) {
 	deletes := len(j.pods) > 0
-	j.giveUpIf(deletes && field.ValueOr(j.spec.job.Spec.Template.Spec.TerminationGracePeriodSeconds, 1) < 1, noGrace)
+	graceSeconds := field.ValueOr(j.spec.job.Spec.Template.Spec.TerminationGracePeriodSeconds, 1)
+	j.giveUpIf(deletes && graceSeconds < 1, noGrace)
 	if j.spec.HasPerIndex {
 		j.ended = append(j.ended, j.retries...)
 	}
@@ -159,20 +161,29 @@ func (j *Job) finish(failure string, until time.Duration) {
 		j.ended = append(j.ended, endedPod{index: p.index, replica: p.replica, failed: true, counts: true})
 	}
 	j.statusUpdated()
-	for first := true; j.release() == batchSize || first && deletes; first = false {
-		if first && deletes && len(j.ended) > 0 {
+	for justDeleted := deletes; ; justDeleted = false {
+		releasedFullBatch := j.release() == batchSize
+		if !releasedFullBatch && !justDeleted {
+			break
+		}
+		if justDeleted && len(j.ended) > 0 {
 			j.applyPolicyToStopped()
 		}
-		j.now, j.wake.at = j.wake.at, never
+		j.now = j.wake.at
+		j.wake.at = never
 		j.statusUpdated()
 	}
 	j.pods = j.pods[:0]
-	switch t := &j.result.Totals; {
-	case j.now > until:
+	t := &j.result.Totals
+	switch {
+	case j.now > until: // the Job is still unfinished at the end of the simulation
 	case failure == "":
-		t.Complete, t.Finished = 1, j.now
+		t.Complete = 1
+		t.Finished = j.now
 	default:
-		t.Failed, t.Finished, t.FirstFailure = 1, j.now, failure
+		t.Failed = 1
+		t.Finished = j.now
+		t.FirstFailure = failure
 	}
 }
 
@@ -190,8 +201,10 @@ func (j *Job) applyPolicyToStopped() {
 // replacePods creates the Job's missing pods, unless a back-off delays them. It returns the time at
 // which to sync again for a delayed pod, or the constant never.
 func (j *Job) replacePods(record failureRecord) time.Duration {
-	missing := min(batchSize, min(j.spec.Parallelism, j.spec.Completions-j.succeeded)-len(j.pods))
-	if missing <= 0 || j.spec.IsQueue && j.succeeded > 0 {
+	wanted := min(j.spec.Parallelism, j.spec.Completions-j.succeeded)
+	missing := min(batchSize, wanted-len(j.pods))
+	queueIsEmpty := j.spec.IsQueue && j.succeeded > 0
+	if missing <= 0 || queueIsEmpty {
 		return never
 	}
 	if record.inRow > 0 && !j.spec.HasPerIndex {
@@ -199,14 +212,16 @@ func (j *Job) replacePods(record failureRecord) time.Duration {
 			return max(at, j.now+syncDelay)
 		}
 	}
-	next, waiting := never, j.retries[:0]
+	next := never
+	waiting := j.retries[:0] // filters in place
 	for _, r := range j.retries {
 		missing--
 		switch at := r.at + j.podBackOff.After(int(r.replica)); {
 		case missing < 0:
 			waiting = append(waiting, r)
 		case j.spec.HasPerIndex && at > j.now:
-			waiting, next = append(waiting, r), min(next, at)
+			waiting = append(waiting, r)
+			next = min(next, at)
 		default:
 			j.create(r.index, r.replica+1, r.failures)
 			if j.spec.HasPerIndex {
@@ -215,7 +230,10 @@ func (j *Job) replacePods(record failureRecord) time.Duration {
 		}
 	}
 	j.retries = waiting
-	for ; missing > 0 && (!j.spec.Indexed || j.created < j.spec.Completions); missing-- {
+	for ; missing > 0; missing-- {
+		if j.spec.Indexed && j.created >= j.spec.Completions { // every index has had a pod
+			break
+		}
 		j.created++
 		if j.spec.Indexed {
 			j.create(int32(j.created-1), 1, 0)

@@ -33,33 +33,51 @@ const (
 // caller must then get the remaining slots from a [sim.Cluster].
 func Slots(objects []jobsim.Object, cfg *sim.Config, d time.Duration) iter.Seq2[sim.Slot, bool] {
 	return func(yield func(sim.Slot, bool) bool) {
-		work, _ := workload.Start(cfg.Workload) // if the workload is invalid, the first run gives up
-		var all []*cronJob
-		isDefault := len(UncoveredSettings(Relevant(*cfg, objects))) == 0
-		for _, o := range objects {
-			if isDefault && cfg.PreemptEvery == 0 && IsBystander(o, objects) && mostPods(o) <= sim.DefaultTerminatedPodGCThreshold/len(objects) {
-				continue
-			}
-			var c *cronJob
-			if cj, _ := o.(*cronjob.CronJob); cj != nil && isDefault {
-				c = newCronJob(cj, cfg, Inspect(work), d, len(objects))
-			}
-			all = append(all, c)
-			if c == nil {
-				yield(sim.Slot{}, false)
-				return
-			}
+		all, ok := newCronJobs(objects, cfg, d)
+		if !ok {
+			yield(sim.Slot{}, false)
+			return
 		}
-		more := true
+		wantsMore := true
+		yieldSlot := func(slot sim.Slot) bool {
+			wantsMore = yield(slot, true)
+			return wantsMore
+		}
 		for _, c := range all {
-			if !c.slots(func(slot sim.Slot) bool { more = yield(slot, true); return more }) {
-				if more {
+			if finished := c.slots(yieldSlot); !finished {
+				if wantsMore { // the CronJob needs the full simulator
 					yield(sim.Slot{}, false)
 				}
 				return
 			}
 		}
 	}
+}
+
+// newCronJobs prepares the simulation of the CronJobs among the objects for the period d. It returns
+// false if some object needs the full simulator.
+func newCronJobs(objects []jobsim.Object, cfg *sim.Config, d time.Duration) (all []*cronJob, ok bool) {
+	work, _ := workload.Start(cfg.Workload) // if the workload is invalid, the first run gives up
+	isDefault := len(UncoveredSettings(Relevant(*cfg, objects))) == 0
+	for _, o := range objects {
+		if !isDefault {
+			return nil, false
+		}
+		podsPerObject := sim.DefaultTerminatedPodGCThreshold / len(objects)
+		if cfg.PreemptEvery == 0 && IsBystander(o, objects) && mostPods(o) <= podsPerObject {
+			continue
+		}
+		cj, _ := o.(*cronjob.CronJob)
+		if cj == nil {
+			return nil, false
+		}
+		c := newCronJob(cj, cfg, Inspect(work), d, len(objects))
+		if c == nil {
+			return nil, false
+		}
+		all = append(all, c)
+	}
+	return all, true
 }
 
 // mostPods returns how many terminated pods a Job or Pod can leave, or math.MaxInt if that is unknown.
@@ -210,7 +228,11 @@ func (c *cronJob) firstSync(slot time.Duration) time.Duration {
 // Job that ends exactly now is still active. It returns false if the full simulator is needed.
 func (c *cronJob) endJobs(now time.Duration, planned, isLast bool) bool {
 	over := 0
-	for over < len(c.ends) && (c.ends[over] < now || c.ends[over] == now && !planned) {
+	for _, end := range c.ends {
+		isActive := end > now || (end == now && planned)
+		if isActive {
+			break
+		}
 		over++
 	}
 	c.ends = slices.Delete(c.ends, 0, over)
@@ -221,11 +243,14 @@ func (c *cronJob) endJobs(now time.Duration, planned, isLast bool) bool {
 		return false // expire has already counted the Job as finished
 	}
 	s := &c.held[0]
-	s.Result, s.End = sim.SlotReplaced, c.timeOf(now)
+	s.Result = sim.SlotReplaced
+	s.End = c.timeOf(now)
 	if isLast {
 		s.Result = sim.SlotDeleted // the Job that replaces it is outside the period
 	}
-	c.ends, c.endless, c.endlessPods = c.ends[:0], 0, 0
+	c.ends = c.ends[:0]
+	c.endless = 0
+	c.endlessPods = 0
 	c.triggers = slices.DeleteFunc(c.triggers, func(t trigger) bool { return t.result == "" })
 	return true
 }
@@ -254,12 +279,20 @@ func (c *cronJob) startLate(by time.Duration) bool {
 // create simulates the Job for the pending scheduled time, held[0]. It returns false if the full
 // simulator is needed.
 func (c *cronJob) create(now time.Duration) bool {
-	s, j, spec, until := &c.held[0], c.job, &c.object.Spec, c.until
-	s.Outcome, s.Start, s.Job, s.Overlaps = cronjob.SlotRuns, c.timeOf(now), c.object.JobName(s.Time), len(c.ends)+c.endless
-	c.lastSlot, j.attempt.Job = s.Time, s.Job
+	s := &c.held[0]
+	j := c.job
+	spec := &c.object.Spec
+	until := c.until
+	s.Outcome = cronjob.SlotRuns
+	s.Start = c.timeOf(now)
+	s.Job = c.object.JobName(s.Time)
+	s.Overlaps = len(c.ends) + c.endless
+	c.lastSlot = s.Time
+	j.attempt.Job = s.Job
 	if spec.ConcurrencyPolicy == cronjob.ReplaceConcurrent {
 		if next := c.schedule.Next(s.Time); !next.IsZero() {
-			until = min(until, next.Sub(c.start)+slotDelay-1)
+			replaced := next.Sub(c.start) + slotDelay
+			until = min(until, replaced-time.Nanosecond)
 		}
 	}
 	if !j.run(c.seed, now, until) {
@@ -271,9 +304,11 @@ func (c *cronJob) create(now time.Duration) bool {
 	c.mostPods = max(c.mostPods, int(j.result.Totals.Pods))
 	if t := &j.result.Totals; t.Complete+t.Failed == 0 {
 		s.Result = sim.SlotUnfinished
-		c.endless, c.endlessPods = c.endless+1, c.endlessPods+j.terminated
+		c.endless++
+		c.endlessPods += j.terminated
 	} else {
-		s.Result, s.End = sim.SlotCompleted, c.timeOf(t.Finished)
+		s.Result = sim.SlotCompleted
+		s.End = c.timeOf(t.Finished)
 		if t.Failed > 0 {
 			s.Result = sim.SlotFailed
 		}
@@ -283,6 +318,7 @@ func (c *cronJob) create(now time.Duration) bool {
 			return false
 		}
 	}
+	// Only the full simulator has a pod garbage collector, so the terminated pods must stay below its threshold.
 	jobs := int64(*spec.SuccessfulJobsHistoryLimit) + int64(*spec.FailedJobsHistoryLimit) + int64(len(c.ends)) + 1
 	return int64(c.endlessPods)+jobs*int64(c.mostPods) <= int64(c.maxPods)
 }
@@ -307,9 +343,10 @@ func (c *cronJob) expire(result sim.SlotResult, end time.Duration) bool {
 	if result == sim.SlotFailed {
 		room = *spec.FailedJobsHistoryLimit
 	}
-	c.triggers = slices.DeleteFunc(c.triggers, func(t trigger) bool { return t.result != "" && t.room <= 0 })
+	deletedByHistoryLimit := func(t trigger) bool { return t.result != "" && t.room <= 0 }
+	c.triggers = slices.DeleteFunc(c.triggers, deletedByHistoryLimit)
 	if at := end.Truncate(time.Second) + ttl; c.mayTrigger(at) && room > 0 {
-		c.triggers = append(c.triggers, trigger{at, result, end, room})
+		c.triggers = append(c.triggers, trigger{at: at, result: result, end: end, room: room})
 	}
 	return true
 }

@@ -37,13 +37,16 @@ func (j *Job) step() {
 	if !p.waits {
 		j.stop(p)
 	}
+	podSucceeds := p.exitCode == 0 && !j.inInit(p)
+	podFails := p.exitCode != 0 && !j.spec.OnFailure
 	switch {
-	case p.preempted, p.exitCode == 0 && !j.inInit(p), p.exitCode != 0 && !j.spec.OnFailure:
+	case p.preempted, podSucceeds, podFails:
 		j.endPod(p)
 		j.pods.removeFirst()
 		return
 	case p.exitCode == 0:
-		p.container, p.run = p.container+1, 0
+		p.container++
+		p.run = 0
 		j.start(p)
 	default:
 		j.restart(p)
@@ -51,7 +54,9 @@ func (j *Job) step() {
 	// Fall back to the full simulator if the order of simultaneous events is unknown here. That is
 	// so if a zero-length run ends at a sync, or if a pod with init containers has an event at a
 	// sync after the workload has split any run into steps.
-	j.giveUpIf(atSync && (p.at == j.now || j.hadSteps && len(j.spec.Containers) > 1), unknownOrder)
+	endsAtOnce := p.at == j.now
+	hasStepsAndInit := j.hadSteps && len(j.spec.Containers) > 1
+	j.giveUpIf(atSync && (endsAtOnce || hasStepsAndInit), unknownOrder)
 	j.pods.sinkFirst()
 }
 
@@ -83,16 +88,22 @@ func (j *Job) start(p *podState) {
 	p.run++
 	a := &j.attempt
 	j.spec.SetContainer(a, int(p.container))
-	a.Index, a.Replica, a.Run = int(p.index), int(p.replica), int(p.run)
+	a.Index = int(p.index)
+	a.Replica = int(p.replica)
+	a.Run = int(p.run)
+	// The random source must be the same as in the full simulator.
 	const try, step = 1, 1
-	j.rand = workload.Rand(j.id.Number(int64(p.index)).Number(int64(p.replica)).Name(a.Container).Number(int64(p.run)).Number(try).Number(step).Source())
+	id := j.id.Number(int64(p.index)).Number(int64(p.replica)).Name(a.Container)
+	j.rand = workload.Rand(id.Number(int64(p.run)).Number(try).Number(step).Source())
 	end, ok := j.work.End(a)
 	j.giveUpIf(!ok, otherWorkload)
 	j.hadSteps = j.hadSteps || end.HasSteps
 	if !j.inInit(p) {
 		j.running++
 	}
-	p.since, p.exitCode, p.waits = j.now, end.ExitCode, false
+	p.since = j.now
+	p.exitCode = end.ExitCode
+	p.waits = false
 	p.mayOutlastTerm = end.MayOutlastTerm
 	if end.Hangs || end.After > century {
 		j.schedule(p, never)

@@ -8,8 +8,6 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/firstrun"
-	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/policy"
 )
@@ -18,24 +16,13 @@ import (
 // CronJobs and Pods. Every shortcut applies its allow-list to the result. The result is not meant to
 // be simulated: a step, which no allow-list covers, can make a dropped object matter.
 func Relevant(cfg sim.Config, objects []jobsim.Object) *sim.Config {
-	classes := map[string]bool{"": true}
-	for _, c := range cfg.PriorityClasses {
-		classes[c.Name] = true
-	}
-	for _, p := range cfg.Policies {
-		if c, _ := p.(*policy.PriorityClass); c != nil {
-			classes[c.Name] = true
-		}
-	}
-	// Priorities matter only if pods compete for nodes or quota, which are checked separately. But
-	// once any PriorityClass exists, admission refuses a pod with an unknown class or a conflicting
-	// priority.
-	namespaces, mayRefuse := map[string]bool{}, false
+	// Priorities matter only if pods compete for nodes or quota, which are checked separately, or if
+	// admission refuses a pod because of them.
+	mayRefuse := mayRefusePriority(&cfg, objects)
+	namespaces := map[string]bool{}
 	for _, o := range objects {
-		if s := firstrun.PodSpec(o); s != nil {
+		if firstrun.PodSpec(o) != nil {
 			namespaces[cmp.Or(o.GetObjectMeta().Namespace, sim.DefaultNamespace)] = true
-			extra := field.ValueOr(s.Extra, pod.ExtraSpec{})
-			mayRefuse = mayRefuse || !classes[s.PriorityClassName] || extra.Priority != nil || extra.PreemptionPolicy != nil
 		}
 	}
 	isUnused := func(namespace string) bool { return !namespaces[cmp.Or(namespace, sim.DefaultNamespace)] }
@@ -63,6 +50,31 @@ func Relevant(cfg sim.Config, objects []jobsim.Object) *sim.Config {
 	return &cfg
 }
 
+// mayRefusePriority reports whether admission may refuse a pod of the objects. Once any PriorityClass
+// exists, it refuses a pod with an unknown class or a conflicting priority.
+func mayRefusePriority(cfg *sim.Config, objects []jobsim.Object) bool {
+	classes := map[string]bool{"": true}
+	for _, c := range cfg.PriorityClasses {
+		classes[c.Name] = true
+	}
+	for _, p := range cfg.Policies {
+		if c, _ := p.(*policy.PriorityClass); c != nil {
+			classes[c.Name] = true
+		}
+	}
+	for _, o := range objects {
+		s := firstrun.PodSpec(o)
+		if s == nil {
+			continue
+		}
+		mayConflict := s.Extra != nil && (s.Extra.Priority != nil || s.Extra.PreemptionPolicy != nil)
+		if !classes[s.PriorityClassName] || mayConflict {
+			return true
+		}
+	}
+	return false
+}
+
 // limitsOtherKinds reports whether a quota limits only objects that no Job or CronJob creates.
 func limitsOtherKinds(q *policy.ResourceQuota) bool {
 	others := strings.Fields(`services services.loadbalancers services.nodeports secrets configmaps persistentvolumeclaims
@@ -78,11 +90,22 @@ func limitsOtherKinds(q *policy.ResourceQuota) bool {
 // IsBystander reports whether o is a Job or Pod that cannot affect the CronJobs among the objects,
 // in a cluster that has the default settings.
 func IsBystander(o jobsim.Object, objects []jobsim.Object) bool {
-	if _, ok := o.(*cronjob.CronJob); ok || firstrun.PodSpec(o) == nil || len(BeyondTrial(o)) > 0 || !only(o.GetObjectMeta(), coveredMeta) {
+	if _, isCronJob := o.(*cronjob.CronJob); isCronJob || firstrun.PodSpec(o) == nil {
 		return false
 	}
-	return !slices.ContainsFunc(objects, func(other jobsim.Object) bool { // o may take the name of a scheduled Job
-		c, _ := other.(*cronjob.CronJob)
-		return c != nil && strings.HasPrefix(o.GetObjectMeta().Name, c.Name+"-") && strings.Trim(o.GetObjectMeta().Name[len(c.Name)+1:], "0123456789") == ""
-	})
+	if len(BeyondTrial(o)) > 0 || !only(o.GetObjectMeta(), coveredMeta) {
+		return false
+	}
+	for _, other := range objects {
+		if c, _ := other.(*cronjob.CronJob); c != nil && mayNameJobOf(c, o.GetObjectMeta().Name) {
+			return false
+		}
+	}
+	return true
+}
+
+// mayNameJobOf reports whether the CronJob may need the name for a scheduled Job.
+func mayNameJobOf(c *cronjob.CronJob, name string) bool {
+	suffix, ok := strings.CutPrefix(name, c.Name+"-")
+	return ok && strings.Trim(suffix, "0123456789") == ""
 }

@@ -72,7 +72,8 @@ func (s *podSync) fill(message string, i int, detail string) string {
 		return message
 	}
 	var room [256]byte
-	text, rest := room[:0], message
+	text := room[:0]
+	rest := message
 	for {
 		before, after, found := strings.Cut(rest, "{")
 		text = append(text, before...)

@@ -119,12 +119,14 @@ func (c *counter) innermost() *bracket {
 	return &c.flow[len(c.flow)-1]
 }
 
+// token consumes the next token, and counts the nodes that it adds.
 func (c *counter) token() {
-	if c.in(0) {
+	inFlow := !c.in(0)
+	if !inFlow {
 		c.indent = min(c.indent, c.column())
 	}
 	b := c.data[c.at]
-	isSign := isBlank(c.peek(1))
+	beforeBlank := isBlank(c.peek(1))
 	switch {
 	case b == '%' && c.column() == 0:
 		c.toLineEnd()
@@ -136,26 +138,27 @@ func (c *counter) token() {
 	case b == ']' || b == '}':
 		c.entryEnds()
 		c.flow = c.flow[:max(0, len(c.flow)-1)]
-		c.isDue, c.keyWasDue = false, true
+		c.isDue = false
+		c.keyWasDue = true
 		c.at++
 	case b == ',':
 		c.entryEnds()
 		c.due()
-	case b == '-' && isSign:
+	case b == '-' && beforeBlank:
 		c.indent = c.column()
 		c.due()
-	case b == '?' && (isSign || !c.in(0)): // an explicit key: count the mapping, the key and a possibly implicit value
+	case b == '?' && (beforeBlank || inFlow): // an explicit key: count the mapping, the key and a possibly implicit value
 		c.values++
 		if !c.isDue {
 			c.values++
 		}
 		c.indent = c.column()
 		c.due()
-	case b == ':' && (isSign || !c.in(0)):
+	case b == ':' && (beforeBlank || inFlow):
 		c.colon()
 	case b == '&' || b == '!':
 		c.property()
-	case (b == '|' || b == '>') && c.in(0):
+	case (b == '|' || b == '>') && !inFlow:
 		c.value()
 		c.blockText()
 	case b == '\'' || b == '"':
@@ -183,7 +186,8 @@ func (c *counter) value() {
 	if !c.isDue {
 		c.values++
 	}
-	c.isDue, c.hasProperty = false, false
+	c.isDue = false
+	c.hasProperty = false
 }
 
 // colon handles a ":". If the preceding key starts a new mapping, it counts an extra node for that
@@ -192,10 +196,12 @@ func (c *counter) colon() {
 	if c.hasProperty { // an anchor or tag on a null key
 		c.value()
 	}
-	if c.in('[') || c.in(0) && c.keyWasDue {
+	inBlock := c.in(0)
+	startsMapping := c.in('[') || (inBlock && c.keyWasDue)
+	if startsMapping {
 		c.values++
 	}
-	if c.in(0) {
+	if inBlock {
 		c.indent = c.column()
 		if c.keyStart >= c.lineStart {
 			c.indent = c.keyStart - c.lineStart

@@ -67,33 +67,51 @@ func (n *Node) Get(name string) *Node {
 func (n *Node) LineOf(path string) int {
 	line := n.Line
 	for path != "" {
-		name, rest := path, ""
-		if end := strings.IndexAny(path, ".["); end >= 0 {
-			name, rest = path[:end], path[end:]
-		}
-		if key, after, ok := strings.Cut(rest, "]"); ok && name == "" && rest[0] == '[' {
-			name, rest = key[1:], after
-		}
-		path = strings.TrimPrefix(rest, ".")
+		var name string
+		name, path = cutStep(path)
 		if name == "" { // malformed path
 			return line
 		}
-		var next *Node
-		if i, err := strconv.Atoi(name); err == nil && n.Kind == List && i >= 0 && i < len(n.Items) {
-			next = n.Items[i]
-			line = next.Line
-		}
-		for i := range n.Fields {
-			if n.Fields[i].Name == name && next == nil {
-				next, line = n.Fields[i].Value, n.Fields[i].Line
-			}
-		}
+		next, nextLine := n.child(name)
 		if next == nil {
 			return line
 		}
 		n = next
+		line = nextLine
 	}
 	return line
+}
+
+// cutStep splits a path after its first step, which is a field name or a key in brackets.
+func cutStep(path string) (name, rest string) {
+	name = path
+	if end := strings.IndexAny(path, ".["); end >= 0 {
+		name = path[:end]
+		rest = path[end:]
+	}
+	if inBrackets, ok := strings.CutPrefix(path, "["); ok {
+		if key, after, closed := strings.Cut(inBrackets, "]"); closed {
+			name = key
+			rest = after
+		}
+	}
+	return name, strings.TrimPrefix(rest, ".")
+}
+
+// child returns the list item or the field that a step of a path names, and its line. It returns nil
+// if there is none.
+func (n *Node) child(name string) (child *Node, line int) {
+	i, err := strconv.Atoi(name)
+	isIndex := err == nil && i >= 0 && i < len(n.Items)
+	if n.Kind == List && isIndex {
+		return n.Items[i], n.Items[i].Line
+	}
+	for _, f := range n.Fields {
+		if f.Name == name {
+			return f.Value, f.Line
+		}
+	}
+	return nil, 0
 }
 
 // GetText returns the string value of the named field, or "" if there is none.

@@ -80,13 +80,12 @@ func Read(data []byte) iter.Seq2[Value, *SyntaxError] {
 			values, err := parse(s)
 			if err != nil {
 				err.explain(s)
-			}
-			if err != nil && errors.Is(err.Err, errAllAliases) {
-				yield(Value{}, err)
-				return
-			}
-			if err != nil && !yield(Value{}, err) {
-				return
+				if !yield(Value{}, err) {
+					return
+				}
+				if errors.Is(err.Err, errAllAliases) { // the limit is for the whole file
+					return
+				}
 			}
 			for _, v := range values {
 				if !yield(v, nil) {
@@ -99,7 +98,9 @@ func Read(data []byte) iter.Seq2[Value, *SyntaxError] {
 
 // Parse returns the one value in text, which starts at the given line, or nil if that is not what text holds.
 func Parse(text []byte, line int) *Node {
-	if values, _ := parse(stretch{line: line, data: text, aliases: new(len(text))}); len(values) == 1 {
+	aliases := len(text)
+	values, _ := parse(stretch{line: line, data: text, aliases: &aliases})
+	if len(values) == 1 {
 		return values[0].Node
 	}
 	return nil
@@ -108,7 +109,8 @@ func Parse(text []byte, line int) *Node {
 // Position names a line of a file: "flaky.yaml:7". Line 0 leaves the line out. The file "-" is
 // called STDIN, as kubectl does.
 func Position(file string, line int) string {
-	if file = legible.Line(file); file == "-" {
+	file = legible.Line(file)
+	if file == "-" {
 		file = "STDIN"
 	}
 	if line > 0 {

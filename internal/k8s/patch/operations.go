@@ -27,7 +27,8 @@ func Operate(current map[string]any, operations jsonpatch.Patch) (changed map[st
 			err = fmt.Errorf("invalid patch: %v", value)
 		}
 		if err != nil {
-			changed, err = nil, &Error{Reason: "Invalid", Message: err.Error()}
+			changed = nil
+			err = &Error{Reason: "Invalid", Message: err.Error()}
 		}
 	}()
 	text, err := json.Marshal(current)
@@ -37,7 +38,8 @@ func Operate(current map[string]any, operations jsonpatch.Patch) (changed map[st
 	if text, err = apply(operations, text); err != nil {
 		return nil, err
 	}
-	return changed, Decode(text, &changed)
+	err = Decode(text, &changed)
+	return changed, err
 }
 
 // apply applies a JSON patch, running each copy operation separately to enforce maxCopied. It

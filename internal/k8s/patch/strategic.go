@@ -25,7 +25,8 @@ const (
 // of [MergedLists] are merged by the keys of their items, and the patch may have directives
 // (upstream: strategicpatch.StrategicMergeMapPatch).
 func Strategic(current, patch map[string]any) (map[string]any, error) {
-	switch to := patch[directive]; to {
+	to := patch[directive]
+	switch to {
 	case nil:
 	case toReplace:
 		whole := maps.Clone(patch)

@@ -35,7 +35,12 @@ func Selects(t *pod.PodAffinityTerm, owner, other *pod.Pod) bool {
 
 // Attracts reports whether all of p's affinity terms select the other pod.
 func Attracts(p, other *pod.Pod) bool {
-	return !slices.ContainsFunc(AffinityTerms(p), func(t pod.PodAffinityTerm) bool { return !Selects(&t, p, other) })
+	for _, t := range AffinityTerms(p) {
+		if !Selects(&t, p, other) {
+			return false
+		}
+	}
+	return true
 }
 
 // NeighborOf returns the first of the neighbors that satisfies p's required pod affinity, as in
@@ -46,7 +51,8 @@ func NeighborOf(p *pod.Pod, neighbors []pod.Neighbor) string {
 	}
 	for _, n := range neighbors {
 		var other pod.Pod
-		other.Namespace, other.Labels = cmp.Or(n.Namespace, "default"), n.Labels
+		other.Namespace = cmp.Or(n.Namespace, "default")
+		other.Labels = n.Labels
 		if n.Kind == "StatefulSet" { // its first pod has a known name
 			other.Labels = map[string]string{"statefulset.kubernetes.io/pod-name": n.Name + "-0", "apps.kubernetes.io/pod-index": "0"}
 			maps.Copy(other.Labels, n.Labels)

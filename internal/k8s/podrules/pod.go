@@ -16,10 +16,12 @@ func BreaksNonRoot(s *pod.Spec, c *pod.Container) bool {
 	var nonRoot *bool
 	var user *int64
 	if c.Extra != nil && c.Extra.SecurityContext != nil {
-		nonRoot, user = c.Extra.SecurityContext.RunAsNonRoot, c.Extra.SecurityContext.RunAsUser
+		nonRoot = c.Extra.SecurityContext.RunAsNonRoot
+		user = c.Extra.SecurityContext.RunAsUser
 	}
 	if s.Extra != nil && s.Extra.SecurityContext != nil {
-		nonRoot, user = cmp.Or(nonRoot, s.Extra.SecurityContext.RunAsNonRoot), cmp.Or(user, s.Extra.SecurityContext.RunAsUser)
+		nonRoot = cmp.Or(nonRoot, s.Extra.SecurityContext.RunAsNonRoot)
+		user = cmp.Or(user, s.Extra.SecurityContext.RunAsUser)
 	}
 	return nonRoot != nil && *nonRoot && user != nil && *user == 0
 }
@@ -45,7 +47,8 @@ const (
 func NodeLabels(name string, own map[string]string) map[string]string {
 	all := map[string]string{archLabel: "amd64", hostnameLabel: name, osLabel: "linux"}
 	maps.Copy(all, own)
-	all["beta."+archLabel], all["beta."+osLabel] = all[archLabel], all[osLabel]
+	all["beta."+archLabel] = all[archLabel]
+	all["beta."+osLabel] = all[osLabel]
 	return all
 }
 
@@ -54,7 +57,8 @@ func NodeLabels(name string, own map[string]string) map[string]string {
 // matches, or if no platform matches. It tries only names that a kubelet can report, so a selector
 // for x86_64 matches nothing, as in a real cluster.
 func OtherPlatform(s *pod.Spec, node string) string {
-	if s.NodeSelector == nil && s.Affinity == nil || MaySelect(s, node, NodeLabels(node, nil)) {
+	acceptsAnyNode := s.NodeSelector == nil && s.Affinity == nil
+	if acceptsAnyNode || MaySelect(s, node, NodeLabels(node, nil)) {
 		return ""
 	}
 	for _, os := range [...]string{"linux", "windows"} {
@@ -73,7 +77,8 @@ func MaySelect(s *pod.Spec, node string, labels map[string]string) bool {
 	isAssumed := func(key string) bool { _, ok := labels[key]; return !ok }
 	known := pod.Spec{NodeSelector: maps.Clone(s.NodeSelector)}
 	maps.DeleteFunc(known.NodeSelector, func(key, _ string) bool { return isAssumed(key) })
-	if a := s.Affinity; a != nil && a.NodeAffinity != nil && a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution != nil {
+	a := s.Affinity
+	if a != nil && a.NodeAffinity != nil && a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution != nil {
 		var terms []pod.NodeSelectorTerm
 		for _, term := range a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms {
 			var expressions []pod.NodeSelectorRequirement

@@ -86,12 +86,13 @@ func (w *Pods[P]) Len() int { return len(w.waiting) }
 // Add queues a pod that was refused.
 func (w *Pods[P]) Add(pod P, r Refusal) {
 	i := sort.Search(len(w.waiting), func(i int) bool { return w.waiting[i].Priority < r.Priority })
-	if w.unsorted {
-		for i = len(w.waiting); i > 0 && w.waiting[i-1].Priority < r.Priority; {
+	if w.unsorted { // the binary search does not apply
+		i = len(w.waiting)
+		for i > 0 && w.waiting[i-1].Priority < r.Priority {
 			i--
 		}
 	}
-	w.waiting = slices.Insert(w.waiting, i, waiting[P]{pod, w.note(r, i)})
+	w.waiting = slices.Insert(w.waiting, i, waiting[P]{pod: pod, refused: w.note(r, i)})
 }
 
 // note counts the i-th pod for a Refusal.
@@ -114,7 +115,8 @@ func (w *Pods[P]) note(r Refusal, i int) *refused {
 // refused for another reason.
 func (w *Pods[P]) forget(alike *refused) {
 	w.shifts++
-	if alike.pods--; alike.pods == 0 {
+	alike.pods--
+	if alike.pods == 0 {
 		delete(w.refused, alike.Refusal)
 	}
 }
@@ -167,7 +169,9 @@ func (w *Pods[P]) Wake(concerns func(P, Reasons) bool) (some bool) {
 		if r := one.Refusal; concerns(one.pod, r.Reasons) {
 			r.Reasons |= Full | Woken
 			w.forget(one.refused)
-			w.waiting[i].refused, w.mixed, some = w.note(r, i), true, true
+			w.waiting[i].refused = w.note(r, i)
+			w.mixed = true
+			some = true
 		}
 	}
 	return some
@@ -213,7 +217,8 @@ func (w *Pods[P]) Retry(worthwhile func(P, Refusal) bool, try func(P, Refusal) (
 	w.taken++
 	w.moveBack()
 	for i := w.next(0, worthwhile); i < len(w.waiting); i = w.next(i, worthwhile) {
-		one, before := w.waiting[i], w.taken
+		one := w.waiting[i]
+		before := w.taken
 		again, isRefused := try(one.pod, one.Refusal)
 		if !isRefused {
 			w.take(i)
@@ -239,20 +244,31 @@ func (w *Pods[P]) next(from int, worthwhile func(P, Refusal) bool) int {
 	}
 	first := len(w.waiting)
 	for _, alike := range w.refused {
-		i := max(0, alike.start-w.shifts)
-		for w.waiting[i].refused != alike {
+		i := w.firstOf(alike)
+		if i >= first || !isDue(alike) {
+			continue
+		}
+		if worthwhile != nil && !worthwhile(w.waiting[i].pod, alike.Refusal) {
+			continue
+		}
+		// Find the first of these pods from the given index on, unless a pod that is due comes sooner.
+		i = max(i, from)
+		for i < first && w.waiting[i].refused != alike {
 			i++
 		}
-		alike.start = i + w.shifts
-		if i < first && isDue(alike) && (worthwhile == nil || worthwhile(w.waiting[i].pod, alike.Refusal)) {
-			i = max(i, from)
-			for i < first && w.waiting[i].refused != alike {
-				i++
-			}
-			first = i
-		}
+		first = i
 	}
 	return first
+}
+
+// firstOf returns the index of the first pod with the given Refusal, and remembers it for the next search.
+func (w *Pods[P]) firstOf(alike *refused) int {
+	i := max(0, alike.start-w.shifts)
+	for w.waiting[i].refused != alike {
+		i++
+	}
+	alike.start = i + w.shifts
+	return i
 }
 
 // moveBack moves the pods that wait for node capacity behind the other pods of the same priority,

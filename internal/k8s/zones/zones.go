@@ -114,17 +114,26 @@ func load(f *zip.File) (*Zone, error) {
 // zone database skips a day every year, so no days are skipped after that range.
 const firstYear, lastYear = 1970, 2100
 
+// newZone divides the time from firstYear to lastYear into stretches between the location's clock changes.
 func newZone(location *time.Location) *Zone {
 	z := &Zone{Location: location}
 	at := time.Date(firstYear, 1, 1, 0, 0, 0, 0, location)
 	end := time.Date(lastYear, 1, 1, 0, 0, 0, 0, location)
-	for by := time.Duration(0); ; {
+	var by time.Duration // how far the clocks moved at the start of the current stretch
+	for {
 		next, nextBy := NextShift(at, end)
 		if nextBy == 0 {
 			next = end
 		}
 		_, offset := at.Zone()
-		stretch := Stretch{at.Unix(), next.Unix(), int64(offset), int64(by / time.Second), settled(at, by).Unix(), next.Add(min(0, nextBy)).Unix()}
+		stretch := Stretch{
+			From:     at.Unix(),
+			Until:    next.Unix(),
+			Offset:   int64(offset),
+			Shift:    int64(by / time.Second),
+			Settled:  settled(at, by).Unix(),
+			Doubtful: next.Add(min(0, nextBy)).Unix(),
+		}
 		z.stretches = append(z.stretches, stretch)
 		if nextBy == 0 {
 			return z
@@ -132,7 +141,8 @@ func newZone(location *time.Location) *Zone {
 		if nextBy >= 24*time.Hour {
 			z.DayGaps = append(z.DayGaps, next)
 		}
-		at, by = next, nextBy
+		at = next
+		by = nextBy
 	}
 }
 
