@@ -159,3 +159,18 @@ func TestReplacedPodRunsOnBesideTheNextOne(t *testing.T) {
 	end := removed[0].Status.ContainerStatuses[0].State.Terminated
 	assert.Equal(t, "0 after 1m2s", fmt.Sprintf("%d after %s", end.ExitCode, end.FinishedAt.Sub(end.StartedAt)))
 }
+
+func TestClusterCommandKeepsTheDefaults(t *testing.T) {
+	const manifest = `{apiVersion: batch/v1, kind: Job, metadata: {name: a, annotations: {%s}},
+  spec: {%s template: {spec: {restartPolicy: Never, containers: [{name: main, image: x, command: [sleep, "300"]}]}}}}`
+	for name, c := range map[string]struct{ annotations, spec, want string }{
+		"annotated run time":    {annotations: "jobsim.dev/run-time: 10m", want: "0 after 10m1s"},
+		"PID 1 ignores SIGTERM": {spec: deadline, want: "137 after 51s"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			text := fmt.Sprintf(manifest, c.annotations, c.spec)
+			s := playManifest(t, story.DefaultsV4, text, "cluster", "apply -f a.yaml", "run 1h")
+			assert.Equal(t, c.want, lastExit(s))
+		})
+	}
+}

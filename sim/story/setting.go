@@ -61,7 +61,7 @@ func (s *Session) newCluster(c *call) (string, error) {
 		return "", err
 	}
 	s.setting = to
-	s.work = work{assumed: s.work.assumed, fallback: s.work.fallback, onUnmatched: s.work.onUnmatched}
+	s.work.dropRules()
 	s.cluster = nil
 	return "", nil
 }

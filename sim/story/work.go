@@ -173,6 +173,12 @@ func (w *work) restart() error {
 	return nil
 }
 
+// dropRules removes all rules. The settings of the "defaults" command stay.
+func (w *work) dropRules() {
+	w.rules = nil
+	w.waits = nil
+}
+
 // setWork implements the "do" command, which specifies how containers behave.
 func (s *Session) setWork(c *call) (string, error) {
 	var begun *workload.Instance
