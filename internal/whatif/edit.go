@@ -22,8 +22,9 @@ type Manifest struct {
 	Text []byte
 }
 
-// Position returns the position of the Job or CronJob that starts at the line, among the file's objects.
-// Unlike a line, a position stays the same when the text is edited.
+// Position returns the index of a Job or CronJob among the objects of the file. It finds the first object
+// of that kind that starts at or after the line. Unlike a line number, the index stays the same when the
+// text is edited.
 func (m Manifest) Position(kind string, line int) (int, error) {
 	objects, err := objectsIn(m.Text)
 	if err != nil {
@@ -44,8 +45,9 @@ func (m Manifest) Position(kind string, line int) (int, error) {
 	return position, nil
 }
 
-// Apply returns the manifest with a proposal made in the object at that position. All other text stays
-// as it is. It fails unless the result means exactly what the proposal's patch says.
+// Apply returns the manifest with the proposal's change made in the object at that position; see
+// [Manifest.Position]. All other text stays as it is. Apply parses the result again, and fails if anything
+// but the proposed field has changed.
 func (m Manifest) Apply(position int, p Proposal) (Manifest, error) {
 	objects, err := objectsIn(m.Text)
 	if err != nil {
@@ -63,7 +65,7 @@ func (m Manifest) Apply(position int, p Proposal) (Manifest, error) {
 	text, hasMark := strings.CutPrefix(string(m.Text), byteOrderMark)
 	lines := strings.SplitAfter(text, "\n")
 	lastValue := parent.Content[len(parent.Content)-1]
-	if lastValue.Line > len(lines) { // the parser has also counted line ends other than \n
+	if lastValue.Line > len(lines) { // the parser also counts other line ends, such as \r, so its numbers do not fit lines
 		return m, errNotEditable
 	}
 	setField(lines, parentKey, parent, name, value)
@@ -121,7 +123,7 @@ func setField(lines []string, parentKey, parent *yaml.Node, name, value string) 
 }
 
 // replaceScalar replaces the text of the node old with value. It changes nothing if old is not a scalar,
-// or may contain a placeholder.
+// or if it may contain a placeholder such as ${VAR}.
 func replaceScalar(lines []string, old *yaml.Node, value string) {
 	if old.Kind != yaml.ScalarNode || strings.ContainsAny(old.Value, "${") {
 		return
@@ -156,10 +158,11 @@ func addToFlowMapping(lines []string, mapping *yaml.Node, name, value string) {
 func addToBlockMapping(lines []string, key, mapping *yaml.Node, name, value string) {
 	lineAbove := key.Line
 	_, merged := lookUp(mapping, mergeKey)
-	if supplies(merged, name) { // kubectl lets a merge key override the fields above it
+	if mergeProvides(merged, name) { // in kubectl, "<<" overrides the fields above it, so the line goes below it
 		lineAbove = merged.Line
 	}
 	indent, _ := splitLineAt(lines, mapping.Content[0])
+	// Appending to the line above keeps the indexes of the other lines. The parser counts lines from 1.
 	lines[lineAbove-1] += indent + name + ": " + value + lineEnding(lines)
 }
 
@@ -178,8 +181,9 @@ func lineEnding(lines []string) string {
 	return "\n"
 }
 
-// differsOnlyIn reports whether text has the given objects, except that the object at that position has
-// the value at the path.
+// differsOnlyIn reports whether an edit has changed exactly one field. objects are the objects before the
+// edit, and text is the file after it. The object at the given position must now have the value at the
+// path, and everything else must be equal.
 func differsOnlyIn(objects []*yaml.Node, text []byte, position int, path []string, value string) bool {
 	edited, err := objectsIn(text)
 	if err != nil || len(edited) != len(objects) {
@@ -218,7 +222,7 @@ func isOverridden(n *yaml.Node, path []string) bool {
 		fromKeyOn := n.Content[slices.Index(n.Content, key):]
 		for pair := range slices.Chunk(fromKeyOn, 2) { // keys and values alternate
 			laterKey, laterValue := pair[0], pair[1]
-			if laterKey.Value == mergeKey && supplies(laterValue, name) {
+			if laterKey.Value == mergeKey && mergeProvides(laterValue, name) {
 				return true
 			}
 		}
@@ -227,19 +231,20 @@ func isOverridden(n *yaml.Node, path []string) bool {
 	return false
 }
 
-// supplies reports whether the value of a merge key has the named field. merged may be nil.
-func supplies(merged *yaml.Node, name string) bool {
+// mergeProvides reports whether a YAML merge key (<<) brings in the named field. merged is the value of
+// that key, or nil if there is no such key.
+func mergeProvides(merged *yaml.Node, name string) bool {
 	switch {
 	case merged == nil:
 		return false
 	case merged.Kind == yaml.AliasNode:
-		return supplies(merged.Alias, name)
+		return mergeProvides(merged.Alias, name)
 	case merged.Kind == yaml.SequenceNode:
-		return slices.ContainsFunc(merged.Content, func(item *yaml.Node) bool { return supplies(item, name) })
+		return slices.ContainsFunc(merged.Content, func(item *yaml.Node) bool { return mergeProvides(item, name) })
 	}
 	key, _ := lookUp(merged, name)
 	_, nested := lookUp(merged, mergeKey)
-	return key != nil || supplies(nested, name)
+	return key != nil || mergeProvides(nested, name)
 }
 
 // A tree is a YAML value without its layout. Each alias is a copy of its anchor's value.
@@ -259,7 +264,8 @@ func (t tree) set(path []string, value tree) {
 	parent.fields[name] = value
 }
 
-// plainValue returns the value of a node. The loader has limited the expansion of aliases.
+// plainValue converts a YAML node into a tree, which has no comments, layout or aliases. The recursion is
+// bounded, because the loader has already rejected files whose aliases expand too far.
 func plainValue(n *yaml.Node) tree {
 	var t tree
 	switch n.Kind {

@@ -6,10 +6,12 @@ import (
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
-// compare sets p.Fixes, p.FixesShortRuns and p.Worsens from the reports before and after the change.
-// afterLong is the report after the change with the long run time, or nil if only one run time was tried.
-func (p *Proposal) compare(before, after, afterLong *Report) {
-	if base := before.undisturbed(); !base.completes() { // no failure was tried
+// setEffects records in p which harm its change removes (p.Fixes and p.FixesShortRuns) and which harm it
+// adds (p.Worsens). before and after are the reports without and with the change. afterLong is like after,
+// but for the long run time. It is nil if only one run time was tried.
+func (p *Proposal) setEffects(before, after, afterLong *Report) {
+	if base := before.undisturbed(); !base.completes() {
+		// No failure was tried. The caller has checked that the changed Job completes, so that is the fix.
 		worstHarm := base.Consequences[0]
 		p.Fixes = []Effect{{Consequence: worstHarm, Failures: []string{noFailure}}}
 		return
@@ -18,60 +20,68 @@ func (p *Proposal) compare(before, after, afterLong *Report) {
 	for _, harm := range harms {
 		for _, f := range before.Failures {
 			wasTriedInBoth := f.wasTried() && after.Failure(f.Name).wasTried()
-			if wasTriedInBoth && f.Name != severalFailures {
-				p.noteIfFixed(harm, f.Name, before, after, afterLong)
-				p.noteIfNew(harm, f.Name, before, after, afterLong)
+			isSingleFailure := f.Name != severalFailures
+			if wasTriedInBoth && isSingleFailure {
+				p.recordRemovedHarm(harm, f.Name, before, after, afterLong)
+				p.recordAddedHarm(harm, f.Name, before, after, afterLong)
 			}
 		}
 	}
 }
 
-// noteIfFixed adds the named failure to p.Fixes if the change frees it of the harm, or to
-// p.FixesShortRuns if the harm remains with the long run time. afterLong may be nil.
-func (p *Proposal) noteIfFixed(harm explore.Consequence, name string, before, after, afterLong *Report) {
+// recordRemovedHarm adds an entry to p.Fixes if the named failure does the harm before the change, but not
+// after it. If the harm remains with the long run time, the entry goes to p.FixesShortRuns instead.
+// afterLong is the report after the change with the long run time, or nil if that was not tried.
+func (p *Proposal) recordRemovedHarm(harm explore.Consequence, name string, before, after, afterLong *Report) {
 	old := before.Failure(name)
-	if !old.has(harm) || !isGone(harm, old, after.Failure(name)) {
+	if !old.has(harm) || !removesHarm(harm, old, after.Failure(name)) {
 		return
 	}
-	if afterLong == nil || isGone(harm, before.long.Failure(name), afterLong.Failure(name)) {
+	if afterLong == nil || removesHarm(harm, before.withLongRunTime.Failure(name), afterLong.Failure(name)) {
 		addEffect(&p.Fixes, harm, name)
 	} else {
 		addEffect(&p.FixesShortRuns, harm, name)
 	}
 }
 
-// noteIfNew adds the named failure to p.Worsens if the change adds the harm to it with either run time.
-// afterLong may be nil.
-func (p *Proposal) noteIfNew(harm explore.Consequence, name string, before, after, afterLong *Report) {
-	isNewInShortRun := isNew(harm, name, before, after)
-	isNewInLongRun := afterLong != nil && isNew(harm, name, before.long, afterLong)
+// recordAddedHarm adds an entry to p.Worsens if the named failure does the harm after the change, but did
+// not before it. Harm with either run time counts. afterLong is the report after the change with the long
+// run time, or nil if that was not tried.
+func (p *Proposal) recordAddedHarm(harm explore.Consequence, name string, before, after, afterLong *Report) {
+	isNewInShortRun := addsHarm(harm, name, before, after)
+	isNewInLongRun := afterLong != nil && addsHarm(harm, name, before.withLongRunTime, afterLong)
 	if isNewInShortRun || isNewInLongRun {
 		addEffect(&p.Worsens, harm, name)
 	}
 }
 
-// isGone reports whether a failure is free of some harm after a change, without a worse one in its place.
-func isGone(harm explore.Consequence, before, after Failure) bool {
-	if after.has(harm) || after.end() < before.end() {
+// removesHarm reports whether a change removes the harm from a failure, and puts nothing as bad in its
+// place. For example, a Job that no longer fails but never ends has gained nothing. before and after
+// describe the failure without and with the change.
+func removesHarm(harm explore.Consequence, before, after Failure) bool {
+	endsWorse := after.worstEnding() < before.worstEnding()
+	if after.has(harm) || endsWorse {
 		return false
 	}
 	switch harm {
 	case explore.Fails, explore.Deleted, explore.WorkUnfinished:
-		return after.end() == completed
+		return after.worstEnding() == completed
 	case explore.NeverStarts, explore.NeverEnds, explore.Unknown, explore.RunsBlocked, explore.JobsPileUp:
-		return after.end() != unfinished
+		return after.worstEnding() != unfinished
 	case explore.LogsLost: // only a failed Job has logs to keep
 		return after.has(explore.Fails)
 	}
-	// Any other harm, such as repeated work, must not have gone merely because less work gets done.
-	return after.work >= before.work && after.end() != unfinished
+	// Any other harm, such as repeated work, counts as removed only if as much work gets done as before.
+	return after.leastWorkDone >= before.leastWorkDone && after.worstEnding() != unfinished
 }
 
 // negligibleDelaySeconds is the longest further delay that does not count as the harm Later.
 const negligibleDelaySeconds = 60
 
-// isNew reports whether a change adds some harm to the named failure.
-func isNew(harm explore.Consequence, name string, before, after *Report) bool {
+// addsHarm reports whether the named failure does the harm in the report after a change, but not in the
+// report before it. No case has the harms Later and LessWork, so it finds those by comparing delays and
+// the work done.
+func addsHarm(harm explore.Consequence, name string, before, after *Report) bool {
 	old := before.Failure(name)
 	changed := after.Failure(name)
 	if !old.wasTried() || !changed.wasTried() {
@@ -79,12 +89,12 @@ func isNew(harm explore.Consequence, name string, before, after *Report) bool {
 	}
 	switch {
 	case harm == Later:
-		return changed.end() == old.end() && changed.delay > old.delay+negligibleDelaySeconds
+		return changed.worstEnding() == old.worstEnding() && changed.longestDelay > old.longestDelay+negligibleDelaySeconds
 	case harm == LessWork:
-		return changed.work < old.work || someCaseDoesLess(name, before, after)
-	case harm == explore.Fails && old.end() == unfinished: // failing is better than never ending
+		return changed.leastWorkDone < old.leastWorkDone || someCaseDoesLess(name, before, after)
+	case harm == explore.Fails && old.worstEnding() == unfinished: // failing is better than never ending
 		return false
-	case harm == explore.RunsSkipped && old.has(explore.RunsBlocked): // all runs were skipped before
+	case harm == explore.RunsSkipped && old.has(explore.RunsBlocked): // skipping some runs is better than blocking all
 		return false
 	}
 	return changed.has(harm) && !old.has(harm)
@@ -94,10 +104,10 @@ func isNew(harm explore.Consequence, name string, before, after *Report) bool {
 func someCaseDoesLess(name string, before, after *Report) bool {
 	workBefore := map[string]int{}
 	for _, c := range before.Cases {
-		workBefore[c.Case] = c.work
+		workBefore[c.Case] = c.workDone
 	}
 	for _, c := range after.casesWithOnly(name) {
-		if c.work < workBefore[c.Case] {
+		if c.workDone < workBefore[c.Case] {
 			return true
 		}
 	}

@@ -56,7 +56,7 @@ func TestEffectsOnOneFailure(t *testing.T) {
 			for _, harm := range c.worsens {
 				want.Worsens = append(want.Worsens, effectOf(harm, "oom"))
 			}
-			got.compare(reportWith(c.before), reportWith(c.after), nil)
+			got.setEffects(reportWith(c.before), reportWith(c.after), nil)
 			assert.Equal(t, want, got)
 		})
 	}
@@ -120,11 +120,11 @@ func TestEffectsOnSeveralCases(t *testing.T) {
 			before := reportWith(c.before...)
 			var afterLong *Report
 			if c.afterLong != nil {
-				before.long = reportWith(c.beforeLong...)
+				before.withLongRunTime = reportWith(c.beforeLong...)
 				afterLong = reportWith(c.afterLong...)
 			}
 			var got Proposal
-			got.compare(before, reportWith(c.after...), afterLong)
+			got.setEffects(before, reportWith(c.after...), afterLong)
 			assert.Equal(t, c.want, got)
 		})
 	}

@@ -13,11 +13,12 @@ import (
 	"github.com/jobsim/jobsim/sim/policy"
 )
 
-// explain returns the values for the Field and the Text of a weakness.
+// explain returns the path of the manifest field that causes the weakness, and sentences that explain the
+// weakness. The path is empty if no single field is the cause.
 func (r *Report) explain(w Weakness) (path, text string) {
 	s := r.subject
-	causes := r.clauses(w.Failures)
-	deadlinePath := s.path("activeDeadlineSeconds")
+	causes := r.describeFailures(w.Failures)
+	deadlinePath := s.specPath("activeDeadlineSeconds")
 	limitName, limit := s.retryLimit()
 	switch w.Kind {
 	case NeverCompletes:
@@ -32,18 +33,18 @@ func (r *Report) explain(w Weakness) (path, text string) {
 		text = fmt.Sprintf("If %s, the Job never ends, %s. Until it ends, concurrencyPolicy Forbid starts no other.", causes, s.deadlineClause())
 	case PilesUp:
 		path = deadlinePath
-		text = fmt.Sprintf("If %s, a Job never ends, %s. The CronJob keeps adding such Jobs: %s.", causes, s.deadlineClause(), s.rate())
+		text = fmt.Sprintf("If %s, a Job never ends, %s. The CronJob keeps adding such Jobs: %s.", causes, s.deadlineClause(), s.creationRate())
 	case NoDeadline:
 		path = deadlinePath
 		text = fmt.Sprintf("If %s, the Job neither completes nor fails, %s.", causes, s.deadlineClause())
 	case FewRetries:
-		path = s.path(limitName)
+		path = s.specPath(limitName)
 		text = fmt.Sprintf("%s is %d, so the Job can fail if %s.", limitName, limit, causes) + s.podDeadlineNote()
 	case LateDependency:
-		path = s.path(limitName)
+		path = s.specPath(limitName)
 		text = fmt.Sprintf("If each attempt fails at once for the first 3m, as while a database starts, the Job uses up its %s of %d.", limitName, limit)
 	case FailurePolicy:
-		path = s.path("podFailurePolicy")
+		path = s.specPath("podFailurePolicy")
 		text = fmt.Sprintf("A FailJob rule matches if %s.", causes)
 	case TightDeadline:
 		path = deadlinePath
@@ -53,10 +54,10 @@ func (r *Report) explain(w Weakness) (path, text string) {
 		path = "spec.concurrencyPolicy"
 		text = fmt.Sprintf("If %s, the next run can become due first, and concurrencyPolicy is Replace.", causes)
 	case HelperContainer:
-		path = s.path("template.spec.containers")
+		path = s.specPath("template.spec.containers")
 		text = r.explainHelper()
 	case BlocksDrain:
-		path = s.path("template.metadata.labels")
+		path = s.specPath("template.metadata.labels")
 		text = s.explainBudget()
 	case RunsOverlap:
 		path = "spec.concurrencyPolicy"
@@ -65,11 +66,11 @@ func (r *Report) explain(w Weakness) (path, text string) {
 		path = "spec.startingDeadlineSeconds"
 		text = fmt.Sprintf("startingDeadlineSeconds is %d, so a run is lost if %s.", *s.cron.Spec.StartingDeadlineSeconds, causes)
 	case LosesLogs:
-		path = s.logsField()
+		path = s.fieldThatDeletesLogs()
 		_, fieldName := splitLast(strings.Split(path, "."))
 		text = fmt.Sprintf("If %s, the pods are deleted as the Job fails, because of the value of %s.", causes, fieldName)
 	case EarlyReplacement:
-		path = s.path("podReplacementPolicy")
+		path = s.specPath("podReplacementPolicy")
 		text = fmt.Sprintf("If %s, the replacement starts at once, because podReplacementPolicy is not Failed. "+
 			"A container that does not exit on SIGTERM may still finish, and the work is then done twice.", causes)
 	case SeveralFailures:
@@ -107,14 +108,15 @@ func (r *Report) explainHelper() string {
 		"If one never does, as a proxy would, the Job %s.", containers, result)
 }
 
-// clauses joins what happens in the named failures, so that it can follow "if". If there are more than
-// four clauses, it gives the first three and counts the others.
-func (r *Report) clauses(names []string) string {
+// describeFailures returns a phrase about the named failures that can follow "if", such as "a container
+// hangs or a node is drained". It leaves out mere variants of a listed failure. If more than four failures
+// remain, it gives the first three and counts the others.
+func (r *Report) describeFailures(names []string) string {
 	const maxClauses = 4
 	var list []string
 	for _, name := range names {
 		if !isVariantOfAny(name, names) {
-			list = append(list, r.clause(name))
+			list = append(list, r.describeFailure(name))
 		}
 	}
 	if len(list) > maxClauses {
@@ -125,9 +127,9 @@ func (r *Report) clauses(names []string) string {
 	return joinWithOr(list)
 }
 
-// clause says what happens in the named failure.
-func (r *Report) clause(name string) string {
-	if name == "cron-down" { // its text is shortened to fit a table
+// describeFailure says what happens in the named failure.
+func (r *Report) describeFailure(name string) string {
+	if name == "cron-down" { // its Text is abbreviated for the table of failures, and is no full clause
 		return "the CronJob controller is down for 5m"
 	}
 	return r.Failure(name).Text
@@ -152,28 +154,29 @@ func joinWithOr(items []string) string {
 	return strings.Join(items[:last], ", ") + " or " + items[last]
 }
 
-// rate says how many Jobs the CronJob creates, as in "288 a day". It gives a number only if the schedule
+// creationRate says how many Jobs the CronJob creates, as in "288 a day". It gives a number only if the schedule
 // repeats daily or weekly.
-func (s *Subject) rate() string {
+func (s *Subject) creationRate() string {
 	const (
 		day         = 24 * time.Hour
 		week        = 7 * day
 		mostPerWeek = int(week / time.Minute)
 		weeks       = 5 // longer than any month, so that a monthly schedule does not pass for a weekly one
 	)
-	perDay := len(s.scheduled(day, mostPerWeek))
-	perWeek := len(s.scheduled(week, mostPerWeek))
+	perDay := len(s.scheduledTimes(day, mostPerWeek))
+	perWeek := len(s.scheduledTimes(week, mostPerWeek))
 	if perDay > 0 && perWeek == 7*perDay {
 		return fmt.Sprintf("%d a day", perDay)
 	}
-	inAllWeeks := len(s.scheduled(weeks*week, weeks*mostPerWeek))
+	inAllWeeks := len(s.scheduledTimes(weeks*week, weeks*mostPerWeek))
 	if perWeek > 0 && inAllWeeks == weeks*perWeek {
 		return fmt.Sprintf("%d a week", perWeek)
 	}
 	return "one at each scheduled time"
 }
 
-// explainBudget says which PodDisruptionBudget refuses the eviction of the Job's pods.
+// explainBudget returns a sentence that says why a drain cannot evict the Job's pods. It names the first
+// PodDisruptionBudget that selects them, if it finds one.
 func (s *Subject) explainBudget() string {
 	for _, o := range s.Config.Policies {
 		budget, isBudget := o.(*policy.PodDisruptionBudget)
@@ -181,6 +184,8 @@ func (s *Subject) explainBudget() string {
 			continue
 		}
 		text := "PodDisruptionBudget " + legible.Line(budget.Name) + " selects the Job's pods, and refuses to evict them while they run"
+		// For a Job's pods, Kubernetes can evaluate only a minAvailable that is a plain number. Any other
+		// budget refuses the eviction, however many pods are ready.
 		minAvailable := budget.Spec.MinAvailable
 		if minAvailable != nil && !minAvailable.Percent {
 			text += ", unless enough of the other pods that it selects are ready"

@@ -133,7 +133,7 @@ func TestClauses(t *testing.T) {
 		{"variants of a listed failure", []string{"hang", "no-exit", "hang-all"}, "<hang>"},
 		{"variants of another failure", []string{"no-exit", "hang-all"}, "<no-exit> or <hang-all>"},
 	} {
-		t.Run(c.name, func(t *testing.T) { assert.Equal(t, c.want, r.clauses(c.failures)) })
+		t.Run(c.name, func(t *testing.T) { assert.Equal(t, c.want, r.describeFailures(c.failures)) })
 	}
 }
 
@@ -148,7 +148,7 @@ func TestRateOfACronJob(t *testing.T) {
 		{"yearly", "0 9 1 7 *", "one at each scheduled time"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			assert.Equal(t, c.want, undescribed(cronjob.New("pay", c.schedule, pay)).Subject().rate())
+			assert.Equal(t, c.want, undescribed(cronjob.New("pay", c.schedule, pay)).Subject().creationRate())
 		})
 	}
 }

@@ -26,8 +26,9 @@ type baseline struct {
 	ids []explore.ID // of Subject.Objects, with their generated names
 }
 
-// Explore runs the cases of a search, whose Run and Jobs it sets. If watch is not nil, it is called
-// with the cluster of each case before the objects are created.
+// Explore simulates the Job or CronJob once for each case of the search, and returns the report. It
+// overwrites search.Run and search.Jobs. If watch is not nil, Explore calls it with the cluster of each
+// case before the objects are created.
 func (in Input) Explore(ctx context.Context, search explore.Search, watch func(*sim.Cluster)) (*Report, error) {
 	s := in.Subject()
 	base, err := s.runUndisturbed(ctx)
@@ -52,18 +53,20 @@ func (in Input) Explore(ctx context.Context, search explore.Search, watch func(*
 	if err := r.addMainCases(ctx, base); err != nil {
 		return nil, err
 	}
-	if search.Case != "" || !base.completes() { // there are no failures to sum up
+	ranOnlyOneCase := search.Case != "" || !base.completes() // the search stops if the undisturbed run fails
+	if ranOnlyOneCase {
 		return r, nil
 	}
 	if err := r.addExtraCases(ctx, base); err != nil {
 		return nil, err
 	}
-	r.sumUp()
+	r.summarizeFailures()
 	return r, nil
 }
 
-// runCase runs one case until the subject's outcome is known. It returns errHarm if the Job does not
-// complete, or if it repeats work although the undisturbed run does not.
+// runCase runs one case until the outcome of the Job is known. It returns errHarm if the Job does not
+// complete, or if the case's failures make it repeat work. That error tells the search not to add further
+// failures to the case.
 func (s *Subject) runCase(trial *explore.Trial, base *baseline, watch func(*sim.Cluster)) error {
 	if _, _, err := s.start(trial, watch); err != nil {
 		return err
@@ -80,7 +83,8 @@ func (s *Subject) runCase(trial *explore.Trial, base *baseline, watch func(*sim.
 	return nil
 }
 
-// addMainCases runs the report's search, and adds its cases.
+// addMainCases runs r.search, and adds its cases to the report. base is the undisturbed run, to which each
+// case is compared.
 func (r *Report) addMainCases(ctx context.Context, base *baseline) error {
 	found, err := r.runSearch(ctx, r.search)
 	if err != nil {
@@ -89,12 +93,14 @@ func (r *Report) addMainCases(ctx context.Context, base *baseline) error {
 	r.Exhaustive = found.Exhaustive
 	r.Seed = found.Seed
 
+	// Each object of the input gets a report of its own. Any other Job that no case disrupted was
+	// created by a step of the Cluster document, and this report names it.
 	hasOwnReport := func(id explore.ID) bool { return slices.Contains(base.ids, id) }
 	createdBySteps := slices.DeleteFunc(found.Undisrupted, hasOwnReport)
 	r.Undisrupted = legible.Each(createdBySteps, explore.ID.String)
 
 	for _, result := range found.Results {
-		c := base.Case // it may have a longer explanation than the result
+		c := base.Case // the undisturbed case is reused, because runUndisturbed may have added a hint to it
 		if result.Case != noFailure {
 			c = newCase(result, r.subject.spec)
 		}
@@ -129,7 +135,8 @@ func (r *Report) addExtraCases(ctx context.Context, base *baseline) error {
 	return nil
 }
 
-// runSearch runs a search. It returns an error if any case has ended with an error other than errHarm.
+// runSearch runs a search, and returns the error of the first case that could not be simulated. errHarm is
+// no such error: it only marks a case in which the Job is harmed.
 func (r *Report) runSearch(ctx context.Context, search explore.Search) (*explore.Report, error) {
 	found, err := search.Explore(ctx)
 	if err != nil {
@@ -143,10 +150,11 @@ func (r *Report) runSearch(ctx context.Context, search explore.Search) (*explore
 	return found, nil
 }
 
-// caseError returns the error of a case, with the name of the case. The undisturbed run has passed, so
-// the failure of the case is the cause.
+// caseError adds the names of the Job and of the case to the error with which the case ended. If the API
+// server refused a scripted step, it also adds a hint. The same step passed in the undisturbed run, so the
+// injected failure must be the cause.
 func (r *Report) caseError(result explore.Result) error {
-	if len(result.Disruptions) == 0 {
+	if len(result.Disruptions) == 0 { // this is the undisturbed case, which needs no name
 		return result.Err
 	}
 	err := fmt.Errorf("%s %s/%s, case %s: %w", r.Kind, r.Namespace, r.Name, result.Case, result.Err)
@@ -181,7 +189,9 @@ func (s *Subject) start(trial *explore.Trial, watch func(*sim.Cluster)) (*sim.Cl
 	return c, created, err
 }
 
-// runUndisturbed runs the subject without any failure.
+// runUndisturbed runs the Job or CronJob without any failure, and returns the result as the baseline for
+// the other cases. If its pods never start because nothing satisfies their pod affinity, the explanation
+// gets a hint.
 func (s *Subject) runUndisturbed(ctx context.Context) (*baseline, error) {
 	var ids []explore.ID
 	var waitsForNeighbor bool
@@ -222,10 +232,12 @@ func idOf(o jobsim.Object) explore.ID {
 	return explore.ID{Kind: o.GetTypeMeta().Kind, Namespace: meta.Namespace, Name: meta.Name}
 }
 
-// lacksNeighbor reports whether nothing satisfies the required pod affinity of the created subject.
+// lacksNeighbor reports whether the Job's required pod affinity matches nothing: no Deployment or other
+// application of the input, none of the Job's own pods, and no pod in the cluster. created is the Job or
+// CronJob as the cluster has stored it.
 func (s *Subject) lacksNeighbor(c *sim.Cluster, created jobsim.Object) bool {
 	template := &s.spec.Template
-	if j, isJob := created.(*job.Job); isJob { // it also has the generated labels
+	if j, isJob := created.(*job.Job); isJob { // a stored Job also has the generated labels, such as job-name
 		template = &j.Spec.Template
 	}
 	p := &pod.Pod{Spec: template.Spec}

@@ -21,22 +21,22 @@ type Failure struct {
 	// NeedsIgnoredSIGTERM is set if the worst consequence, or else the longest delay, occurs only if containers ignore SIGTERM.
 	NeedsIgnoredSIGTERM bool `json:"needsIgnoredSigterm,omitempty"`
 
-	delay float64 // the longest
-	work  int     // the least
+	longestDelay  float64 // the greatest DelaySeconds of its cases
+	leastWorkDone int     // the smallest workDone of its cases
 }
 
-// An end says how a Job ends at worst. A greater value is better.
-type end int
+// An ending says how a Job ends. A greater value is better.
+type ending int
 
 const (
-	unfinished end = iota // it never ends, or it is deleted before it does
+	unfinished ending = iota // it never ends, or it is deleted before it does
 	failed
 	completed
 )
 
-// end returns how the Job ends in the worst case of the failure.
-func (f Failure) end() end {
-	allCases := Case{Consequences: f.Consequences}
+// worstEnding returns how the Job ends in the worst case of the failure.
+func (f Failure) worstEnding() ending {
+	allCases := Case{Consequences: f.Consequences} // an imaginary case with the consequences of all cases
 	switch {
 	case allCases.Has(explore.NeverStarts, explore.NeverEnds, explore.Unknown, explore.Deleted):
 		return unfinished
@@ -52,14 +52,16 @@ func (f Failure) has(harm explore.Consequence) bool { return slices.Contains(f.C
 // wasTried reports whether the failure has any case.
 func (f Failure) wasTried() bool { return f.Worst != "" }
 
-// sumUp sets r.Failures. It adds a Failure for each disruption, and one for a combination of failures
-// that does harm which none of them does alone.
-func (r *Report) sumUp() {
+// summarizeFailures fills r.Failures with one summary for each kind of failure, such as "oom" or "drain".
+// The failures of the main search come first, and the extra failures follow. A last entry is added if
+// several failures together do harm that none of them does alone.
+func (r *Report) summarizeFailures() {
 	for _, d := range r.search.Disruptions {
-		f := r.failureOf(d)
-		needsCronJob := d.Name == "cron-down" && r.subject.cron == nil
-		if needsCronJob {
-			if len(r.search.Disruptions) > 1 { // it is worth a mention only if nothing else was asked for
+		f := r.summarizeFailure(d)
+		// An outage of the CronJob controller cannot affect a plain Job. The report leaves it out,
+		// unless it is the only failure that the user selected.
+		if d.Name == "cron-down" && r.subject.cron == nil {
+			if len(r.search.Disruptions) > 1 {
 				continue
 			}
 			f.Summary = "not tried: it needs a CronJob"
@@ -67,8 +69,8 @@ func (r *Report) sumUp() {
 		r.Failures = append(r.Failures, f)
 	}
 	for _, d := range r.input.Extra {
-		f := r.failureOf(d)
-		if f.wasTried() { // nobody asked for it, so it is left out if it does not apply
+		f := r.summarizeFailure(d)
+		if f.wasTried() { // the user did not ask for an extra failure, so it is listed only if it was tried
 			r.Failures = append(r.Failures, f)
 		}
 	}
@@ -83,8 +85,9 @@ func (r *Report) sumUp() {
 	}
 }
 
-// failureOf sums up the cases in which the disruption is the only failure.
-func (r *Report) failureOf(d explore.Disruption) Failure {
+// summarizeFailure returns the summary of all cases in which d is the only failure. These cases differ
+// mainly in the moment at which the failure happens.
+func (r *Report) summarizeFailure(d explore.Disruption) Failure {
 	f := Failure{Name: d.Name, Text: d.Text, Consequences: []explore.Consequence{}}
 	cases := r.casesWithOnly(d.Name)
 	if len(cases) == 0 {
@@ -93,16 +96,16 @@ func (r *Report) failureOf(d explore.Disruption) Failure {
 	}
 	worst := slices.MaxFunc(cases, compareHarm)
 	slowest := slices.MaxFunc(cases, compareDelay)
-	workDone := legible.Each(cases, func(c *Case) int { return c.work })
+	workDone := legible.Each(cases, func(c *Case) int { return c.workDone })
 	f.Worst = worst.Case
 	f.NeedsIgnoredSIGTERM = needsIgnoredSIGTERM(worst, cases)
-	f.delay = slowest.DelaySeconds
-	f.work = slices.Min(workDone)
+	f.longestDelay = slowest.DelaySeconds
+	f.leastWorkDone = slices.Min(workDone)
 
 	// The summary describes the worst case, and then what other cases add to it.
 	f.Summary = worst.Summary
-	statesDelay := worst.completes() && !worst.Has(explore.WorkRepeated)
-	if statesDelay && slowest.DelaySeconds > worst.DelaySeconds {
+	worstStatesDelay := worst.completes() && !worst.Has(explore.WorkRepeated) // as in "completes 1m later"
+	if worstStatesDelay && slowest.DelaySeconds > worst.DelaySeconds {
 		f.Summary += "; or completes " + Seconds(slowest.DelaySeconds) + " later"
 	}
 	for _, harm := range bySeverity {
@@ -117,8 +120,9 @@ func (r *Report) failureOf(d explore.Disruption) Failure {
 	return f
 }
 
-// needsIgnoredSIGTERM reports whether containers ignore SIGTERM in each of the cases that is as bad as
-// the worst one. A case is as bad if it has the same worst consequence, or does exactly the same harm.
+// needsIgnoredSIGTERM reports whether the result of the worst case occurs only if containers ignore
+// SIGTERM. It returns false if an equally bad case lets containers exit on SIGTERM. A case is equally bad
+// if it has the same worst consequence, or does exactly the same harm.
 func needsIgnoredSIGTERM(worst *Case, cases []*Case) bool {
 	for _, c := range cases {
 		hasWorstConsequence := len(worst.Consequences) > 0 && c.Has(worst.Consequences[0])
@@ -161,14 +165,15 @@ func (r *Report) isWorseThanItsParts(c *Case) bool {
 	return true
 }
 
-// Survived names the transient failures despite which the Job always completes, and the ones despite
-// which it completes only with the short run time.
+// Survived returns the names of the transient failures that do not keep the Job from completing. A failure
+// is in always if that holds for every run time that was tried. It is in shortOnly if that holds for the
+// short guessed run time, but not for the long one.
 func (r *Report) Survived() (always, shortOnly []string) {
 	for _, f := range r.Failures {
 		if !f.isSurvived() {
 			continue
 		}
-		if r.long == nil || r.long.Failure(f.Name).end() == completed {
+		if r.withLongRunTime == nil || r.withLongRunTime.Failure(f.Name).worstEnding() == completed {
 			always = append(always, f.Name)
 		} else {
 			shortOnly = append(shortOnly, f.Name)
@@ -182,8 +187,8 @@ func (f Failure) isSurvived() bool {
 	if !f.wasTried() || !slices.Contains(transient, f.Name) {
 		return false
 	}
-	if f.Name == "cron-down" && f.has(explore.RunsSkipped) { // the run that completes is a later one
+	if f.Name == "cron-down" && f.has(explore.RunsSkipped) { // the scheduled run was lost, and only a later run completed
 		return false
 	}
-	return f.end() == completed
+	return f.worstEnding() == completed
 }

@@ -18,25 +18,25 @@ func TestAFailureSumsUpItsCases(t *testing.T) {
 		{
 			"the longest delay is the worst",
 			[]*Case{withWork(late(caseOf("drain@1s"), time.Second), 3), withWork(late(caseOf("drain@2s"), time.Minute), 2)},
-			Failure{Summary: "completes 1m later", Worst: "drain@2s", Consequences: harms{}, delay: 60, work: 2},
+			Failure{Summary: "completes 1m later", Worst: "drain@2s", Consequences: harms{}, longestDelay: 60, leastWorkDone: 2},
 		},
 		{
 			"other cases add their harm",
 			[]*Case{caseOf("drain@1s", explore.PodsOverlap), failing("drain@2s", "X"), late(caseOf("drain@3s", explore.WorkRepeated), time.Minute)},
 			Failure{
 				Summary: "fails: X; or does its work twice; or pods overlap", Worst: "drain@2s",
-				Consequences: harms{explore.Fails, explore.WorkRepeated, explore.PodsOverlap}, delay: 60,
+				Consequences: harms{explore.Fails, explore.WorkRepeated, explore.PodsOverlap}, longestDelay: 60,
 			},
 		},
 		{
 			"a milder case is later",
 			[]*Case{caseOf("drain@1s", explore.PodsOverlap), late(caseOf("drain@2s"), time.Minute)},
-			Failure{Summary: "completes on time; pods overlap; or completes 1m later", Worst: "drain@1s", Consequences: harms{explore.PodsOverlap}, delay: 60},
+			Failure{Summary: "completes on time; pods overlap; or completes 1m later", Worst: "drain@1s", Consequences: harms{explore.PodsOverlap}, longestDelay: 60},
 		},
 		{
 			"repeated work hides a delay",
 			[]*Case{caseOf("drain@1s", explore.WorkRepeated), late(caseOf("drain@2s"), time.Minute)},
-			Failure{Summary: "does its work twice", Worst: "drain@1s", Consequences: harms{explore.WorkRepeated}, delay: 60},
+			Failure{Summary: "does its work twice", Worst: "drain@1s", Consequences: harms{explore.WorkRepeated}, longestDelay: 60},
 		},
 		{
 			"cases with other failures do not count",
@@ -90,7 +90,7 @@ func TestFailuresWithoutACase(t *testing.T) {
 			r := reportOf(c.in, caseOf("dependency@0s"))
 			r.Failures = nil
 			r.search = searchOf(c.asked...)
-			r.sumUp()
+			r.summarizeFailures()
 			var got []string
 			for _, f := range r.Failures {
 				got = append(got, f.Name+": "+f.Summary)
@@ -135,12 +135,12 @@ func TestCombinationsOfFailures(t *testing.T) {
 }
 
 func TestHowAJobEnds(t *testing.T) {
-	ends := map[end]harms{}
+	ends := map[ending]harms{}
 	for _, harm := range bySeverity {
-		e := Failure{Consequences: harms{harm}}.end()
+		e := Failure{Consequences: harms{harm}}.worstEnding()
 		ends[e] = append(ends[e], harm)
 	}
-	assert.Equal(t, map[end]harms{
+	assert.Equal(t, map[ending]harms{
 		unfinished: {explore.NeverStarts, explore.NeverEnds, explore.Unknown, explore.Deleted},
 		failed:     {explore.Fails, explore.WorkUnfinished},
 		completed: {
@@ -176,7 +176,7 @@ func TestSurvived(t *testing.T) {
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			c.short.long = c.long
+			c.short.withLongRunTime = c.long
 			always, shortOnly := c.short.Survived()
 			assert.Equal(t, c.always, always)
 			assert.Equal(t, c.shortOnly, shortOnly)

@@ -7,8 +7,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// path returns the full path of a field of the Job's spec.
-func (s *Subject) path(name string) string {
+// specPath returns the full path of a field of the Job's spec.
+func (s *Subject) specPath(name string) string {
 	if s.cron != nil {
 		return "spec.jobTemplate.spec." + name
 	}
@@ -48,24 +48,24 @@ func (s *Subject) hasShortStartingDeadline() bool {
 		return false
 	}
 	seconds := s.cron.Spec.StartingDeadlineSeconds
-	return seconds != nil && *seconds < startingDeadline
+	return seconds != nil && *seconds < proposedStartingDeadline
 }
 
-// logsField returns the path of a field that deletes the pods of a failed Job, or "" if there is none.
-func (s *Subject) logsField() string {
+// fieldThatDeletesLogs returns the path of a field that deletes the pods of a failed Job, or "" if there is none.
+func (s *Subject) fieldThatDeletesLogs() string {
 	switch {
 	case s.spec.Template.Spec.RestartPolicy == pod.RestartOnFailure:
-		return s.path("template.spec.restartPolicy")
-	case s.deletesAtOnce():
-		return s.path("ttlSecondsAfterFinished")
+		return s.specPath("template.spec.restartPolicy")
+	case s.hasVeryShortTTL():
+		return s.specPath("ttlSecondsAfterFinished")
 	case s.keepsNoFailedJob():
 		return "spec.failedJobsHistoryLimit"
 	}
 	return ""
 }
 
-// deletesAtOnce reports whether ttlSecondsAfterFinished deletes a finished Job before anyone can read its logs.
-func (s *Subject) deletesAtOnce() bool {
+// hasVeryShortTTL reports whether ttlSecondsAfterFinished deletes a finished Job before anyone can read its logs.
+func (s *Subject) hasVeryShortTTL() bool {
 	const shortestUsefulTTL = 3
 	ttl := s.spec.TTLSecondsAfterFinished
 	return ttl != nil && *ttl < shortestUsefulTTL
@@ -80,8 +80,8 @@ func (s *Subject) keepsNoFailedJob() bool {
 	return limit != nil && *limit == 0
 }
 
-// replacesEarly reports whether the Job replaces a pod that is still terminating.
-func (s *Subject) replacesEarly() bool {
+// replacesTerminatingPods reports whether the Job replaces a pod that is still terminating.
+func (s *Subject) replacesTerminatingPods() bool {
 	if s.spec.PodFailurePolicy != nil { // it implies the podReplacementPolicy Failed
 		return false
 	}

@@ -23,14 +23,14 @@ type Fix struct {
 	Obstacle string
 }
 
-// Fix searches for the fewest changes with which the Job meets the requirements; see [Report.Require].
-// r must have been assessed. Each set of changes is checked with the run time that whatif would assume
-// for the changed manifest.
-func (r *Report) Fix(ctx context.Context, requirements []string, nodeGone bool) (Fix, error) {
+// Fix searches for the fewest changes with which the Job meets the requirements. The arguments are as in
+// [Report.Require], and [Report.Assess] must have been called. The run time is guessed again for each
+// changed manifest, as a later run of whatif would guess it. Later calls return the first result.
+func (r *Report) Fix(ctx context.Context, requirements []string, countsNodeGone bool) (Fix, error) {
 	var err error
 	isCached := len(r.fix.Changes) > 0 || r.fix.Obstacle != ""
 	if !isCached {
-		*r.fix, err = r.searchFix(ctx, requirements, nodeGone)
+		*r.fix, err = r.searchFix(ctx, requirements, countsNodeGone)
 	}
 	return *r.fix, err
 }
@@ -43,7 +43,7 @@ type attempt struct {
 
 // searchFix tries sets of changes breadth first, and returns the first set that meets the requirements.
 // It extends each set that falls short with the remedies for the weaknesses that remain.
-func (r *Report) searchFix(ctx context.Context, requirements []string, nodeGone bool) (Fix, error) {
+func (r *Report) searchFix(ctx context.Context, requirements []string, countsNodeGone bool) (Fix, error) {
 	obstacle := "No change that jobsim knows is enough."
 	tried := map[string]bool{}
 	queue := []attempt{{report: r}}
@@ -64,7 +64,7 @@ func (r *Report) searchFix(ctx context.Context, requirements []string, nodeGone 
 				continue
 			}
 			tried[key] = true
-			after, err := r.checkChanges(ctx, changes, requirements, nodeGone)
+			after, err := r.checkChanges(ctx, changes, requirements, countsNodeGone)
 			if err != nil {
 				return Fix{}, err
 			}
@@ -101,19 +101,19 @@ func keyOf(changes []candidate) string {
 
 // checkChanges runs the cases with the changes, and checks the requirements. It returns the new report,
 // or nil if the changed manifest is invalid.
-func (r *Report) checkChanges(ctx context.Context, changes []candidate, requirements []string, nodeGone bool) (*Report, error) {
+func (r *Report) checkChanges(ctx context.Context, changes []candidate, requirements []string, countsNodeGone bool) (*Report, error) {
 	proposals := legible.Each(changes, newProposal)
 	after, err := r.input.exploreWith(ctx, r.search, proposals)
 	if err != nil || after == nil {
 		return nil, err
 	}
 	for _, requirement := range requirements {
-		after.Require(requirement, nodeGone)
+		after.Require(requirement, countsNodeGone)
 	}
 	return after, nil
 }
 
-// remediesForBroken returns the remedies for the weaknesses that break a requirement.
+// remediesForBroken returns the remedies for each weakness whose cases break a requirement in r.Broken.
 func (r *Report) remediesForBroken() ([]candidate, []Advice) {
 	var allCandidates []candidate
 	var allAdvice []Advice
@@ -122,10 +122,11 @@ func (r *Report) remediesForBroken() ([]candidate, []Advice) {
 			continue
 		}
 		candidates, advice := r.remedies(w)
-		// The remedy for a replaced Job is concurrencyPolicy Forbid, which is only offered with a deadline.
+		// A Job that the next run replaces needs concurrencyPolicy Forbid, which is offered only if the
+		// Job has a deadline. So propose the deadline first. The search can add Forbid in its next step.
 		isReplaced := w.Kind == Replaced || r.undisturbed().Has(explore.Deleted)
 		if isReplaced && len(candidates) == 0 {
-			candidates, _ = r.deadline()
+			candidates, _ = r.deadlineRemedy()
 		}
 		allCandidates = append(allCandidates, candidates...)
 		allAdvice = append(allAdvice, advice...)
@@ -133,39 +134,42 @@ func (r *Report) remediesForBroken() ([]candidate, []Advice) {
 	return allCandidates, allAdvice
 }
 
-// breaksRequirement reports whether a case that shows a weakness breaks any requirement in r.Broken.
+// breaksRequirement reports whether the case breaks any of the requirements in r.Broken. c must be a case
+// that shows a weakness.
 func (r *Report) breaksRequirement(c *Case) bool {
-	const nodeGone = false // no field copes with a lost node
+	const countsNodeGone = false // no change to the manifest helps against a lost node
 	for requirement := range r.Broken {
-		if c == r.undisturbed() { // the Job never completes, so it meets no requirement
+		if c == r.undisturbed() { // its only weakness is NeverCompletes, which breaks every requirement
 			return true
 		}
-		if r.tests(c, requirement, nodeGone) && breaks(c, requirement) {
+		if r.countsFor(c, requirement, countsNodeGone) && breaks(c, requirement) {
 			return true
 		}
 	}
 	return false
 }
 
-// fixOf returns the Fix that consists of the changes. after is the report with those changes. The cost
-// of the last change also states what the changes make worse together.
+// fixOf turns changes that meet the requirements into a Fix. after is the report with those changes. If
+// the changes keep the Job from completing with the long run time, the Fix has only an Obstacle.
 func (r *Report) fixOf(ctx context.Context, changes []candidate, after *Report) (Fix, error) {
 	proposals := legible.Each(changes, newProposal)
 	var afterLong *Report
-	if r.long != nil {
+	if r.withLongRunTime != nil {
 		var err error
-		afterLong, err = r.long.with(ctx, proposals...)
+		afterLong, err = r.withLongRunTime.rerunWith(ctx, proposals...)
 		if afterLong == nil {
 			return Fix{Obstacle: "The changes that would help keep a long run from completing."}, err
 		}
 	}
+
+	// The harm that the changes add together is stated once, in the cost of the last change.
 	var combined Proposal
-	combined.compare(r, after, afterLong)
-	var covered []string
+	combined.setEffects(r, after, afterLong)
+	var alreadyStated []string
 	for _, c := range changes {
-		covered = append(covered, c.covers...)
+		alreadyStated = append(alreadyStated, c.failuresInCost...)
 	}
 	last := &proposals[len(proposals)-1]
-	last.Cost += r.furtherCost(combined.Worsens, covered)
+	last.Cost += r.costOfAddedHarm(combined.Worsens, alreadyStated)
 	return Fix{Changes: proposals}, nil
 }

@@ -173,7 +173,7 @@ func TestCostOfAFix(t *testing.T) {
 	ttl := candidate{path: "spec.ttlSecondsAfterFinished", value: "3600", cost: "First."}
 	noRetries := candidate{path: "spec.backoffLimit", value: "0", cost: "Second."}
 	covering := ttl
-	covering.covers = []string{"oom"}
+	covering.failuresInCost = []string{"oom"}
 	const lessWork = " If a container is OOM-killed, work that gets done today may be left undone."
 	for _, c := range []struct {
 		name     string

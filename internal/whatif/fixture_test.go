@@ -90,7 +90,7 @@ func doing(o jobsim.Object, work workload.Workload) Input {
 // taking returns the input for an object whose containers are known to succeed after d.
 func taking(o jobsim.Object, d time.Duration) Input { return doing(o, workload.Outcome{After: d}) }
 
-// with returns the input with a change.
+// rerunWith returns the input with a change.
 func with(in Input, change func(*Input)) Input {
 	change(&in)
 	return in
@@ -141,7 +141,7 @@ func late(c *Case, delay time.Duration) *Case {
 }
 
 func withWork(c *Case, work int) *Case {
-	c.work = work
+	c.workDone = work
 	return c
 }
 
@@ -168,7 +168,7 @@ func reportOf(in Input, cases ...*Case) *Report {
 		}
 	}
 	r.search = searchOf(names...)
-	r.sumUp()
+	r.summarizeFailures()
 	return r
 }
 

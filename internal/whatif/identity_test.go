@@ -65,7 +65,7 @@ func TestNamesChangeNoVerdict(t *testing.T) {
 
 			undisturbed, name := first.Cases[0], first.Name
 			if first.Kind == cronjob.Kind {
-				name = fmt.Sprint(name, "-", undisturbed.slot.Unix()/60)
+				name = fmt.Sprint(name, "-", undisturbed.scheduledTime.Unix()/60)
 			}
 			plain := simtest.New(t, cfg, objects...)
 			require.NoError(t, plain.RunFor(time.Hour))

@@ -54,11 +54,12 @@ func newProposal(c candidate) Proposal {
 	return p
 }
 
-// Helps names the failures of a weakness against which the proposal helps: for every run time that
-// was tried, and only for the short one.
+// Helps returns the names of the weakness's failures against which the proposal helps. A failure is in
+// always if the proposal helps at every run time that was tried. It is in shortOnly if the proposal helps
+// at the short guessed run time, but not at the long one.
 func (p Proposal) Helps(w Weakness) (always, shortOnly []string) {
 	failures := w.Failures
-	if w.Kind == NeverCompletes {
+	if w.Kind == NeverCompletes { // this weakness needs no failure, so its fixes are listed under "none"
 		failures = []string{noFailure}
 	}
 	for _, name := range failures {
@@ -78,7 +79,7 @@ func (r *Report) Propose(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	r.Proposals, err = r.compatible(ctx, helpful)
+	r.Proposals, err = r.withoutConflicts(ctx, helpful)
 	if err != nil {
 		return err
 	}
@@ -88,8 +89,9 @@ func (r *Report) Propose(ctx context.Context) error {
 	return nil
 }
 
-// helpfulProposals tries the first candidate for each field alone, and returns the candidates that are
-// safe and help against some weakness.
+// helpfulProposals tries out the candidates for the report's weaknesses, one at a time. It returns those
+// that let the Job complete and help against some weakness. If several candidates change the same field,
+// it tries only the first.
 func (r *Report) helpfulProposals(ctx context.Context) ([]Proposal, error) {
 	triedPaths := map[string]bool{}
 	var helpful []Proposal
@@ -104,7 +106,7 @@ func (r *Report) helpfulProposals(ctx context.Context) ([]Proposal, error) {
 			if err != nil {
 				return nil, err
 			}
-			isAnswered := func(w Weakness) bool { return r.answers(p, w) }
+			isAnswered := func(w Weakness) bool { return r.isHelpfulRemedy(p, w) }
 			if isSafe && slices.ContainsFunc(r.Weaknesses, isAnswered) {
 				helpful = append(helpful, p)
 			}
@@ -117,7 +119,7 @@ func (r *Report) helpfulProposals(ctx context.Context) ([]Proposal, error) {
 // adds that advice to r.Advice.
 func (r *Report) addChanges(w *Weakness) {
 	for _, p := range r.Proposals {
-		if r.answers(p, *w) {
+		if r.isHelpfulRemedy(p, *w) {
 			w.Changes = append(w.Changes, p.Change)
 		}
 	}
@@ -130,8 +132,9 @@ func (r *Report) addChanges(w *Weakness) {
 	}
 }
 
-// answers reports whether the proposal is a remedy for the weakness, and helps against it.
-func (r *Report) answers(p Proposal, w Weakness) bool {
+// isHelpfulRemedy reports whether p is one of the remedies for the weakness w, and has helped against w
+// when it was tried.
+func (r *Report) isHelpfulRemedy(p Proposal, w Weakness) bool {
 	candidates, _ := r.remedies(w)
 	isRemedy := slices.ContainsFunc(candidates, func(c candidate) bool { return c.change() == p.Change })
 	always, shortOnly := p.Helps(w)
@@ -143,27 +146,28 @@ func (r *Report) answers(p Proposal, w Weakness) bool {
 // isSafe is false if the changed manifest is invalid, or if the Job then does not complete undisturbed.
 func (r *Report) try(ctx context.Context, c candidate) (p Proposal, isSafe bool, err error) {
 	p = newProposal(c)
-	after, err := r.with(ctx, p)
+	after, err := r.rerunWith(ctx, p)
 	if after == nil {
 		return p, false, err
 	}
 	var afterLong *Report
-	if r.long != nil {
-		afterLong, err = r.long.with(ctx, p)
+	if r.withLongRunTime != nil {
+		afterLong, err = r.withLongRunTime.rerunWith(ctx, p)
 		if afterLong == nil {
 			return p, false, err
 		}
 	}
-	p.compare(r, after, afterLong)
-	p.Cost += r.furtherCost(p.Worsens, c.covers)
+	p.setEffects(r, after, afterLong)
+	p.Cost += r.costOfAddedHarm(p.Worsens, c.failuresInCost)
 	return p, true, nil
 }
 
-// with runs the cases again with the proposals applied, and with the same assumed run time. It
-// returns nil if the result is invalid, or does not complete undisturbed.
-func (r *Report) with(ctx context.Context, proposals ...Proposal) (*Report, error) {
+// rerunWith runs the cases again with the proposals applied to the manifest, and returns the new report.
+// The guessed run time stays the same, so that the two reports are comparable. The report is nil if the
+// changed manifest is invalid, or if its Job does not complete even without a failure.
+func (r *Report) rerunWith(ctx context.Context, proposals ...Proposal) (*Report, error) {
 	in := r.input
-	in.guess = r.subject.guess
+	in.guessedRunTime = r.subject.guessedRunTime
 	after, err := in.exploreWith(ctx, r.search, proposals)
 	if after == nil || !after.undisturbed().completes() {
 		return nil, err
@@ -171,7 +175,8 @@ func (r *Report) with(ctx context.Context, proposals ...Proposal) (*Report, erro
 	return after, nil
 }
 
-// exploreWith runs the search with the proposals applied. It returns nil if the result is invalid.
+// exploreWith runs the search on a copy of the manifest with the proposals applied. If the changed
+// manifest is invalid, it returns a nil report and no error.
 func (in Input) exploreWith(ctx context.Context, search explore.Search, proposals []Proposal) (*Report, error) {
 	changed, err := patched(in.object(), proposals)
 	if err != nil || changed == nil {
@@ -209,38 +214,39 @@ func patched(original jobsim.Object, proposals []Proposal) (jobsim.Object, error
 	return changed, nil
 }
 
-// compatible returns the proposals without each one that conflicts with the earlier ones.
-func (r *Report) compatible(ctx context.Context, proposals []Proposal) ([]Proposal, error) {
-	allAgree, err := r.agree(ctx, proposals)
-	if err != nil || allAgree {
+// withoutConflicts returns the proposals that can be applied together. If some conflict, it goes through
+// the proposals in order, and drops each proposal that conflicts with those already kept.
+func (r *Report) withoutConflicts(ctx context.Context, proposals []Proposal) ([]Proposal, error) {
+	allFit, err := r.workTogether(ctx, proposals)
+	if err != nil || allFit {
 		return proposals, err
 	}
 	var kept []Proposal
 	for _, p := range proposals {
 		extended := append(slices.Clone(kept), p)
-		agree, err := r.agree(ctx, extended)
+		fits, err := r.workTogether(ctx, extended)
 		if err != nil {
 			return nil, err
 		}
-		if agree {
+		if fits {
 			kept = extended
 		}
 	}
 	return kept, nil
 }
 
-// agree reports whether the proposals together still help against their weaknesses, and do no
-// serious harm that none of them does alone.
-func (r *Report) agree(ctx context.Context, proposals []Proposal) (bool, error) {
+// workTogether reports whether the proposals can be applied together. Each proposal must still help as it
+// does alone. The combination must also add no serious harm beyond the harm of the single proposals.
+func (r *Report) workTogether(ctx context.Context, proposals []Proposal) (bool, error) {
 	if len(proposals) < 2 {
 		return true, nil
 	}
-	after, err := r.with(ctx, proposals...)
+	after, err := r.rerunWith(ctx, proposals...)
 	if after == nil {
 		return false, err
 	}
 	var combined Proposal
-	combined.compare(r, after, nil)
+	combined.setEffects(r, after, nil)
 	var knownHarm []Effect
 	for _, p := range proposals {
 		if !r.keepsBenefits(combined, p) {
@@ -251,11 +257,11 @@ func (r *Report) agree(ctx context.Context, proposals []Proposal) (bool, error) 
 	return !addsSeriousHarm(combined.Worsens, knownHarm), nil
 }
 
-// keepsBenefits reports whether a combination of changes still helps against every failure for which
-// the proposal p is a remedy alone.
+// keepsBenefits reports whether a combination of changes helps wherever the proposal p helps alone. It
+// checks only the weaknesses for which p is a remedy, and only help that holds at every run time.
 func (r *Report) keepsBenefits(combined, p Proposal) bool {
 	for _, w := range r.Weaknesses {
-		if !r.answers(p, w) {
+		if !r.isHelpfulRemedy(p, w) {
 			continue
 		}
 		helpedAlone, _ := p.Helps(w)
@@ -292,16 +298,17 @@ var seriousHarm = map[explore.Consequence]string{
 	explore.RunsBlocked: "all later runs may be blocked",
 }
 
-// furtherCost returns a sentence, with a leading space, for each serious harm in worsens. It names each
-// failure at most once, and leaves out the covered failures, whose harm the cost already states.
-func (r *Report) furtherCost(worsens []Effect, covered []string) string {
+// costOfAddedHarm returns a sentence for each serious harm that a change adds, such as " If a node is
+// drained, the Job may fail." Each sentence starts with a space. The text names each failure at most once,
+// and leaves out the failures in alreadyStated.
+func (r *Report) costOfAddedHarm(worsens []Effect, alreadyStated []string) string {
 	var text strings.Builder
-	mentioned := slices.Clone(covered)
-	for _, e := range slices.Backward(worsens) { // LessWork matters most, and is last in the list
+	mentioned := slices.Clone(alreadyStated)
+	for _, e := range slices.Backward(worsens) { // backward, so that LessWork, which matters most, comes first
 		words, isSerious := seriousHarm[e.Consequence]
 		names := filter(e.Failures, func(name string) bool { return !slices.Contains(mentioned, name) })
 		if isSerious && len(names) > 0 {
-			fmt.Fprintf(&text, " If %s, %s.", r.clauses(names), words)
+			fmt.Fprintf(&text, " If %s, %s.", r.describeFailures(names), words)
 			mentioned = append(mentioned, names...)
 		}
 	}

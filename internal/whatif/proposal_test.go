@@ -104,7 +104,7 @@ func TestWhichProposalAnswersAWeakness(t *testing.T) {
 		{"a remedy that does not help", Proposal{Change: "spec.backoffLimit: 8"}, false},
 		{"another change that helps", Proposal{Change: "spec.parallelism: 2", Fixes: fixed}, false},
 	} {
-		t.Run(c.name, func(t *testing.T) { assert.Equal(t, c.want, r.answers(c.proposal, w)) })
+		t.Run(c.name, func(t *testing.T) { assert.Equal(t, c.want, r.isHelpfulRemedy(c.proposal, w)) })
 	}
 }
 
@@ -152,7 +152,7 @@ func TestTryingAChange(t *testing.T) {
 
 func TestAChangeIsTriedWithTheSameAssumedRunTime(t *testing.T) {
 	r := explored(t, undescribed(pay.WithActiveDeadlineSeconds(60)), "hang")
-	after, err := r.with(t.Context(), newProposal(candidate{path: "spec.activeDeadlineSeconds", value: "600"}))
+	after, err := r.rerunWith(t.Context(), newProposal(candidate{path: "spec.activeDeadlineSeconds", value: "600"}))
 	require.NoError(t, err)
 	assert.Equal(t, RunTime{Source: Unknown, ShortSeconds: 15}, after.RunTime)
 }
@@ -201,11 +201,11 @@ func TestConflictingProposalsAreDropped(t *testing.T) {
 				require.True(t, isSafe, p.Change)
 				proposals = append(proposals, p)
 			}
-			kept, err := r.compatible(t.Context(), proposals)
+			kept, err := r.withoutConflicts(t.Context(), proposals)
 			require.NoError(t, err)
 			assert.Equal(t, legible.Each(c.want, candidate.change), changesOf(kept))
 
-			_, err = r.compatible(canceled(t), proposals)
+			_, err = r.withoutConflicts(canceled(t), proposals)
 			assert.Error(t, err)
 		})
 	}
@@ -234,6 +234,6 @@ func TestFurtherCost(t *testing.T) {
 			" If a node is drained, work that gets done today may be left undone. If a container hangs, the Job may fail.",
 		},
 	} {
-		t.Run(c.name, func(t *testing.T) { assert.Equal(t, c.want, r.furtherCost(c.worsens, c.covered)) })
+		t.Run(c.name, func(t *testing.T) { assert.Equal(t, c.want, r.costOfAddedHarm(c.worsens, c.covered)) })
 	}
 }

@@ -22,16 +22,17 @@ type Advice struct {
 // A candidate is an edit that may remove a weakness. The cases decide whether it does.
 type candidate struct {
 	path, value string // the value is YAML
-	// cost holds for every run time, and already states the harm in the failures that covers names.
-	cost   string
-	covers []string
+	// cost says in sentences what gets worse. It is true for every run time.
+	cost string
+	// failuresInCost names the failures whose added harm cost already states.
+	failuresInCost []string
 }
 
 // change returns the candidate in the form of [Proposal.Change].
 func (c candidate) change() string { return c.path + ": " + c.value }
 
-// startingDeadline is the proposed startingDeadlineSeconds.
-const startingDeadline = 900
+// proposedStartingDeadline is the proposed startingDeadlineSeconds.
+const proposedStartingDeadline = 900
 
 const (
 	costOfRetry   = "The work may run again after it was partly or fully done, so it must be safe to repeat."
@@ -79,40 +80,42 @@ func (k Kind) harms() []explore.Consequence {
 	case EarlyReplacement:
 		return []explore.Consequence{explore.WorkRepeated}
 	}
-	return []explore.Consequence{explore.Fails, explore.Deleted}
+	return []explore.Consequence{explore.Fails, explore.Deleted} // for the other kinds, the Job has to complete
 }
 
-// remedies returns the edits to try against a weakness, and the advice that needs no trial. No edit
-// may stop a run that would otherwise complete, so there is no deadline for an unknown run time, and
-// never the concurrencyPolicy Replace.
+// remedies returns the possible remedies for a weakness. A candidate is an edit of the manifest, which the
+// caller still has to try out. Advice is a change that the user has to work out.
+//
+// No candidate may stop a run that would otherwise complete. So remedies never proposes the
+// concurrencyPolicy Replace, and proposes a deadline only if the run time is known.
 func (r *Report) remedies(w Weakness) ([]candidate, []Advice) {
 	s := r.subject
 	switch w.Kind {
 	case NeverCompletes:
-		if r.undisturbed().Has(explore.Deleted) && s.cron != nil {
-			return r.forbid()
+		if r.undisturbed().Has(explore.Deleted) && s.cron != nil { // the next run replaces the Job
+			return r.forbidRemedy()
 		}
 		if r.undisturbed().Reason == job.ReasonDeadlineExceeded {
-			return r.deadline()
+			return r.deadlineRemedy()
 		}
 	case BlocksLaterRuns, PilesUp, NoDeadline:
 		if s.spec.ActiveDeadlineSeconds == nil {
-			return r.deadline()
+			return r.deadlineRemedy()
 		}
 	case TightDeadline:
-		return r.deadline()
+		return r.deadlineRemedy()
 	case FewRetries:
 		return append([]candidate{r.moreRetries()}, s.ignoreDisruptions()...), nil
 	case LateDependency:
 		return []candidate{r.moreRetries()}, nil
 	case Replaced, RunsOverlap:
-		return r.forbid()
+		return r.forbidRemedy()
 	case SkipsRuns:
-		return []candidate{{path: w.Field, value: fmt.Sprint(startingDeadline), cost: "A run may start up to 15m late."}}, nil
+		return []candidate{{path: w.Field, value: fmt.Sprint(proposedStartingDeadline), cost: "A run may start up to 15m late."}}, nil
 	case LosesLogs:
 		return []candidate{s.keepLogs()}, nil
 	case EarlyReplacement:
-		return []candidate{{path: w.Field, value: "Failed", cost: costOfWaiting, covers: []string{"node-gone"}}}, nil
+		return []candidate{{path: w.Field, value: "Failed", cost: costOfWaiting, failuresInCost: []string{"node-gone"}}}, nil
 	case FailurePolicy:
 		return nil, []Advice{narrowFailJobRule}
 	case FalseSuccess:
@@ -125,9 +128,9 @@ func (r *Report) remedies(w Weakness) ([]candidate, []Advice) {
 	return nil, nil
 }
 
-// deadline returns a candidate for activeDeadlineSeconds. If the run time is unknown, it returns advice instead.
-func (r *Report) deadline() ([]candidate, []Advice) {
-	path := r.subject.path("activeDeadlineSeconds")
+// deadlineRemedy returns a candidate for activeDeadlineSeconds. If the run time is unknown, it returns advice instead.
+func (r *Report) deadlineRemedy() ([]candidate, []Advice) {
+	path := r.subject.specPath("activeDeadlineSeconds")
 	current := float64(field.ValueOr(r.subject.spec.ActiveDeadlineSeconds, 0))
 	if r.RunTime.Source == Unknown {
 		if current > 0 {
@@ -162,79 +165,84 @@ func safeDeadline(runSeconds float64) float64 {
 	return math.Floor(needed/tenMinutes) * tenMinutes
 }
 
-// forbid returns a candidate that sets concurrencyPolicy to Forbid. That is safe only together with a
+// forbidRemedy returns a candidate that sets concurrencyPolicy to Forbid. That is safe only together with a
 // deadline, so it returns advice instead if the Job has none.
-func (r *Report) forbid() ([]candidate, []Advice) {
+func (r *Report) forbidRemedy() ([]candidate, []Advice) {
 	if r.subject.spec.ActiveDeadlineSeconds == nil {
 		return nil, []Advice{forbidWithDeadline}
 	}
 	return []candidate{{
-		path:   "spec.concurrencyPolicy",
-		value:  "Forbid",
-		cost:   costOfForbid + " A Job on a lost node blocks all later runs.",
-		covers: []string{"node-gone"},
+		path:           "spec.concurrencyPolicy",
+		value:          "Forbid",
+		cost:           costOfForbid + " A Job on a lost node blocks all later runs.",
+		failuresInCost: []string{"node-gone"},
 	}}, nil
 }
 
-// moreRetries returns a candidate that raises the limit on retries. The new limit covers the loss of all
-// pods at once, and the outage of a dependency if that is a weakness too.
+// moreRetries returns a candidate that raises backoffLimit or backoffLimitPerIndex. The new limit allows
+// one more retry for each pod that runs at once, because one failure can hit all of those pods. If an
+// outage of a dependency fails the Job, the new limit also outlasts that outage.
 func (r *Report) moreRetries() candidate {
 	s := r.subject
 	name, limit := s.retryLimit()
 	podsSharingLimit := int64(firstrun.Width(s.spec))
-	proposed := int64(limit) + podsSharingLimit + 1
-	if name == "backoffLimitPerIndex" {
+	spareRetries := int64(1)
+	if name == "backoffLimitPerIndex" { // each index counts only the failures of its own pod
 		podsSharingLimit = 1
-		proposed = int64(limit) + 1
+		spareRetries = 0
 	}
-	if r.has(LateDependency) {
+	proposed := int64(limit) + podsSharingLimit + spareRetries
+	if r.hasWeakness(LateDependency) {
 		proposed = max(proposed, s.retriesToOutlastOutage()*podsSharingLimit)
 	}
 	cost := costOfRetry + " A run that cannot succeed fails later."
-	if limit == 0 && s.replacesEarly() { // without retries, no pod was ever replaced
+	if limit == 0 && s.replacesTerminatingPods() { // this risk is new, because a limit of 0 allowed no retry
 		cost += " " + costOfOverlap
 	}
-	return candidate{path: s.path(name), value: fmt.Sprint(proposed), cost: cost}
+	return candidate{path: s.specPath(name), value: fmt.Sprint(proposed), cost: cost}
 }
 
-// retriesToOutlastOutage returns the limit on retries with which the back-off of one pod adds up to
-// more than five minutes.
+// retriesToOutlastOutage returns a backoffLimit with which a Job of one pod survives five minutes in which
+// every attempt fails at once. The back-off starts at 10s and doubles, so five back-offs add up to 310s.
 func (s *Subject) retriesToOutlastOutage() int64 {
 	const (
-		replacementPods = 6
-		// The first restart has no back-off, and the Job fails as soon as it reaches the limit.
-		restartsPerContainer = 8
+		replacementPods = 6 // five back-offs, and one retry to spare
+		// Restarts in place need two more. The first restart has no back-off, and the Job fails as soon
+		// as the restarts reach the limit, not when they exceed it.
+		restartsPerContainer = replacementPods + 2
 	)
 	template := &s.spec.Template.Spec
-	if template.RestartPolicy == pod.RestartOnFailure {
+	if template.RestartPolicy == pod.RestartOnFailure { // the restarts of all containers count toward one limit
 		return restartsPerContainer * int64(len(template.Containers))
 	}
 	return replacementPods
 }
 
-// ignoreDisruptions returns a candidate for a pod failure policy with which a disruption uses up no retry.
-// It returns nil if the Job already has a policy, or if its restartPolicy allows none.
+// ignoreDisruptions returns a candidate that adds a pod failure policy, so that a disruption such as a
+// drain does not count toward backoffLimit. It returns nil if the Job already has such a policy, or if its
+// restartPolicy is not Never, which the policy requires.
 func (s *Subject) ignoreDisruptions() []candidate {
 	if s.spec.PodFailurePolicy != nil || s.spec.Template.Spec.RestartPolicy != pod.RestartNever {
 		return nil
 	}
 	return []candidate{{
-		path:   s.path("podFailurePolicy"),
-		value:  "{rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]}",
-		cost:   costOfRetry + " " + costOfWaiting,
-		covers: []string{"node-gone"},
+		path:           s.specPath("podFailurePolicy"),
+		value:          "{rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]}",
+		cost:           costOfRetry + " " + costOfWaiting,
+		failuresInCost: []string{"node-gone"},
 	}}
 }
 
-// keepLogs returns a candidate for the field that deletes the logs. If several do, no single edit helps.
+// keepLogs returns a candidate that keeps the pods of a failed Job, and so their logs. It changes the
+// first field that deletes those pods. If other fields delete them too, the candidate will not help.
 func (s *Subject) keepLogs() candidate {
-	c := candidate{path: s.logsField()}
+	c := candidate{path: s.fieldThatDeletesLogs()}
 	switch {
 	case s.spec.Template.Spec.RestartPolicy == pod.RestartOnFailure:
 		c.value = "Never"
 		c.cost = "Each retry gets a new pod, so it runs the init containers again and starts with empty emptyDir volumes. " +
 			"Failed pods stay until the Job is deleted."
-	case s.deletesAtOnce(): // the field is ttlSecondsAfterFinished
+	case s.hasVeryShortTTL(): // the field is ttlSecondsAfterFinished
 		c.value = "3600"
 		c.cost = "A finished Job stays for an hour, and no new Job can have its name until then."
 	default: // the field is failedJobsHistoryLimit

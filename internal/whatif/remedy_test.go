@@ -26,10 +26,10 @@ func TestRemedies(t *testing.T) {
 	longerDeadline := []candidate{{path: "spec.activeDeadlineSeconds", value: "1200", cost: "A stuck run is stopped after 20m instead of 1m40s."}}
 	forbid := []candidate{{
 		path: "spec.concurrencyPolicy", value: "Forbid",
-		cost: costOfForbid + " A Job on a lost node blocks all later runs.", covers: []string{"node-gone"},
+		cost: costOfForbid + " A Job on a lost node blocks all later runs.", failuresInCost: []string{"node-gone"},
 	}}
 	retries := candidate{path: "spec.backoffLimit", value: "8", cost: costOfRetry + " A run that cannot succeed fails later."}
-	ignore := candidate{path: "spec.podFailurePolicy", value: ignoreDisruptionsRule, cost: costOfRetry + " " + costOfWaiting, covers: []string{"node-gone"}}
+	ignore := candidate{path: "spec.podFailurePolicy", value: ignoreDisruptionsRule, cost: costOfRetry + " " + costOfWaiting, failuresInCost: []string{"node-gone"}}
 	for _, c := range []struct {
 		name       string
 		kind       Kind
@@ -75,7 +75,7 @@ func TestRemedies(t *testing.T) {
 		{"the history limit loses logs", LosesLogs, reportOf(undescribed(hourly(pay).WithFailedJobsHistoryLimit(0))), []candidate{{
 			path: "spec.failedJobsHistoryLimit", value: "1", cost: "The latest failed Job and its pods stay in the cluster.",
 		}}, nil},
-		{"an early replacement", EarlyReplacement, known(pay), []candidate{{path: "the.field", value: "Failed", cost: costOfWaiting, covers: []string{"node-gone"}}}, nil},
+		{"an early replacement", EarlyReplacement, known(pay), []candidate{{path: "the.field", value: "Failed", cost: costOfWaiting, failuresInCost: []string{"node-gone"}}}, nil},
 		{"a failure policy", FailurePolicy, known(pay), nil, []Advice{narrowFailJobRule}},
 		{"a false success", FalseSuccess, known(pay), nil, []Advice{failOnSIGTERM}},
 		{"a helper", HelperContainer, known(pay), nil, []Advice{useNativeSidecar}},
@@ -105,7 +105,7 @@ func TestProposedDeadline(t *testing.T) {
 		{"twice the old deadline", pay.WithActiveDeadlineSeconds(601), time.Minute, 0, "1202"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			candidates, _ := reportOf(taking(c.job, c.runTime), &Case{Case: "none", took: c.took}).deadline()
+			candidates, _ := reportOf(taking(c.job, c.runTime), &Case{Case: "none", took: c.took}).deadlineRemedy()
 			assert.Equal(t, c.want, candidates[0].value)
 		})
 	}

@@ -77,43 +77,45 @@ type Case struct {
 	Replay string        `json:"replay"`
 	Until  time.Duration `json:"-"`
 
-	slot        time.Time
-	ended, took time.Duration
-	work        int  // how many of the Job's completions were worked through, whatever its status says
-	isExtra     bool // the failure is one of Input.Extra
+	scheduledTime time.Time     // when the CronJob's first Job was due; it is zero for a plain Job
+	ended         time.Duration // when the Job ended, measured from the start of the cluster
+	took          time.Duration // how long the Job ran
+	workDone      int           // how many of the Job's completions were worked through, whatever its status says
+	isExtra       bool          // the failure is one of Input.Extra
 }
 
-// newCase returns the Case for a result that has the outcome of the subject.
+// newCase converts a result of the search into a Case. The result's first outcome must be the outcome of
+// the examined Job, whose spec is given.
 func newCase(r explore.Result, spec *job.Spec) *Case {
 	o := r.Outcomes[0]
 	c := &Case{
-		Case:         r.Case,
-		Failures:     r.Disruptions,
-		Description:  r.Description,
-		Consequences: append([]explore.Consequence{}, o.Consequences...), // JSON shows an empty list, not null
-		Reason:       o.Result.Reason,
-		Explanation:  o.Result.Explanation,
-		SkippedRuns:  o.SkippedRuns,
-		Until:        o.Until,
-		slot:         o.Scheduled,
-		ended:        o.Ended,
-		took:         o.Result.Duration,
+		Case:          r.Case,
+		Failures:      r.Disruptions,
+		Description:   r.Description,
+		Consequences:  append([]explore.Consequence{}, o.Consequences...), // JSON shows an empty list, not null
+		Reason:        o.Result.Reason,
+		Explanation:   o.Result.Explanation,
+		SkippedRuns:   o.SkippedRuns,
+		Until:         o.Until,
+		scheduledTime: o.Scheduled,
+		ended:         o.Ended,
+		took:          o.Result.Duration,
 	}
 	needed := int(field.ValueOr(spec.Completions, 1))
 	switch {
 	case c.completes():
-		c.work = needed
-	case c.Has(explore.WorkUnfinished): // a pod has succeeded without doing its work
-		c.work = needed - 1
+		c.workDone = needed
+	case c.Has(explore.WorkUnfinished): // at least one pod exited with 0 before its work was done
+		c.workDone = needed - 1
 	default:
-		c.work = min(needed, workIn(o.Result.Runs, &spec.Template.Spec))
+		c.workDone = min(needed, countWorkDone(o.Result.Runs, &spec.Template.Spec))
 	}
 	return c
 }
 
-// workIn counts the pods in which every regular container has exited with 0. In an Indexed Job, it counts
+// countWorkDone counts the pods in which every regular container has exited with 0. In an Indexed Job, it counts
 // the completion indexes that have such a pod.
-func workIn(runs []sim.ContainerRun, spec *pod.Spec) int {
+func countWorkDone(runs []sim.ContainerRun, spec *pod.Spec) int {
 	successesByPod := map[string]int{}
 	done := map[string]bool{} // by pod name or completion index
 	for _, run := range runs {
@@ -170,7 +172,7 @@ func (c *Case) isTransient() bool {
 // compareTo sets c.DelaySeconds and c.Summary, which depend on the undisturbed case.
 func (c *Case) compareTo(undisturbed *Case) {
 	var phrases []string
-	isSameRun := c.slot.Equal(undisturbed.slot) // otherwise the CronJob skipped that run, and c is about a later one
+	isSameRun := c.scheduledTime.Equal(undisturbed.scheduledTime) // otherwise the CronJob skipped that run, and c is about a later one
 	if c.completes() && isSameRun {
 		delay := max(0, c.ended-undisturbed.ended).Round(time.Second)
 		c.DelaySeconds = delay.Seconds()
@@ -256,11 +258,11 @@ type Report struct {
 	// Label is as in [Input].
 	Label string `json:"-"`
 
-	input   Input
-	search  explore.Search
-	subject *Subject
-	fix     *Fix    // the result of Fix, which twins share; it is zero before the first call
-	long    *Report // the same search with a long run time, or nil if there was none
+	input           Input
+	search          explore.Search
+	subject         *Subject
+	fix             *Fix    // the result of Fix, which twins share; it is zero before the first call
+	withLongRunTime *Report // the same search with a long guessed run time, or nil if there was none
 }
 
 // undisturbed returns the case without any failure.
@@ -282,7 +284,8 @@ func filter[T any](list []T, keep func(T) bool) []T {
 	return kept
 }
 
-// NeedsTimeLimit reports whether a plain run of the case would go on after the case is over.
+// NeedsTimeLimit reports whether jobsim run needs the flag --until to replay the case. The simulation
+// would otherwise go on, because a CronJob keeps creating Jobs or because the Job has not ended.
 func (r *Report) NeedsTimeLimit(c *Case) bool {
 	isCronJob := func(o jobsim.Object) bool { return o.GetTypeMeta().Kind == cronjob.Kind }
 	hasCronJob := r.Kind == cronjob.Kind || slices.ContainsFunc(r.subject.Objects, isCronJob)

@@ -41,7 +41,7 @@ func TestSummaryOfACase(t *testing.T) {
 		{"repeated work", Case{ended: 4 * time.Minute, Consequences: harms{explore.WorkRepeated}}, "does its work twice", 60},
 		{"failed", Case{ended: time.Hour, Reason: "DeadlineExceeded", Consequences: harms{explore.Fails, explore.LogsLost}}, "fails: DeadlineExceeded; logs lost", 0},
 		{"stopped at a limit", Case{took: time.Hour, Consequences: harms{explore.Unknown}}, "has not ended after 1h", 0},
-		{"a later run completes", Case{ended: time.Hour, slot: sim.DefaultStart, SkippedRuns: 2, Consequences: harms{explore.RunsSkipped}}, "2 runs skipped", 0},
+		{"a later run completes", Case{ended: time.Hour, scheduledTime: sim.DefaultStart, SkippedRuns: 2, Consequences: harms{explore.RunsSkipped}}, "2 runs skipped", 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			c.given.compareTo(undisturbed)
@@ -100,7 +100,7 @@ func TestWorkDoneInACase(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			result := explore.Result{Outcomes: []explore.Outcome{{Consequences: c.harm, Result: sim.Result{Runs: c.runs}}}}
-			assert.Equal(t, c.want, newCase(result, c.in.Subject().spec).work)
+			assert.Equal(t, c.want, newCase(result, c.in.Subject().spec).workDone)
 		})
 	}
 }

@@ -11,10 +11,11 @@ import (
 // Requirements are the arguments of [Report.Require].
 var Requirements = []string{"completes", "ends", "once"}
 
-// Require adds the first case that breaks a requirement to r.Broken. If no case tests the requirement,
-// it adds the requirement to r.Untested. The failure node-gone counts only if nodeGone is set. A Job
-// that does not complete undisturbed meets no requirement.
-func (r *Report) Require(requirement string, nodeGone bool) {
+// Require checks one of the [Requirements] against the cases. If a case breaks it, Require records the
+// first such case in r.Broken. If no case counts for it, Require adds it to r.Untested. Cases with the
+// failure node-gone count only if countsNodeGone is set. A Job that does not complete even without a
+// failure breaks every requirement.
+func (r *Report) Require(requirement string, countsNodeGone bool) {
 	base := r.undisturbed()
 	if !base.completes() || breaks(base, requirement) {
 		field.Put(&r.Broken, requirement, base.Case)
@@ -22,7 +23,7 @@ func (r *Report) Require(requirement string, nodeGone bool) {
 	}
 	isTested := false
 	for _, c := range r.Cases[1:] { // the cases with failures
-		if !r.tests(c, requirement, nodeGone) {
+		if !r.countsFor(c, requirement, countsNodeGone) {
 			continue
 		}
 		if breaks(c, requirement) {
@@ -36,23 +37,24 @@ func (r *Report) Require(requirement string, nodeGone bool) {
 	}
 }
 
-// Applies reports whether the requirement has a meaning for the Job. The pods
-// of a work queue divide the work themselves, so jobsim cannot tell whether they repeat any.
+// Applies reports whether the requirement has a meaning for the Job. The only exception is "once" for a
+// work queue. Its pods divide the work among themselves, so jobsim cannot tell whether they repeat any.
 func (r *Report) Applies(requirement string) bool {
 	return requirement != "once" || !firstrun.IsWorkQueue(r.subject.spec)
 }
 
-// tests reports whether a case with failures counts for the requirement. A case with the failure
-// node-gone counts only if nodeGone is set.
-func (r *Report) tests(c *Case, requirement string, nodeGone bool) bool {
+// countsFor reports whether a case with failures is one in which the Job has to meet the requirement.
+// Cases of extra failures never count. A case with the failure node-gone counts only if countsNodeGone is
+// set.
+func (r *Report) countsFor(c *Case, requirement string, countsNodeGone bool) bool {
 	if c.isExtra {
 		return false
 	}
 	losesNode := slices.Contains(c.Failures, "node-gone")
-	if losesNode && !nodeGone {
+	if losesNode && !countsNodeGone {
 		return false
 	}
-	if requirement == "completes" { // the Job need not survive several failures, or other lasting ones
+	if requirement == "completes" { // it covers one failure that is transient, or is node-gone
 		mustSurvive := c.isTransient() || losesNode
 		return len(c.Failures) == 1 && mustSurvive
 	}

@@ -47,7 +47,7 @@ const (
 	// A container that nothing describes is tried with these run times, if they fit.
 	shortRunTime = 2 * time.Minute
 	longRunTime  = time.Hour
-	// A long run may outlast the schedule by up to leastLongRunTime, because it must outlast every outage.
+	// A frequent schedule does not shorten a long run below leastLongRunTime, so that it outlasts every outage.
 	leastLongRunTime = 15 * time.Minute
 	// instantRunTime is the run time of a command that ends at once.
 	instantRunTime = 2 * time.Second
@@ -59,12 +59,14 @@ const (
 	longQuarters  = 3
 )
 
-// chooseRunTime sets s.guess and s.RunTime, and records the assumptions about them.
+// chooseRunTime works out how long the Job runs and where that time comes from, and stores both in
+// s.RunTime. It records each run time that it has to assume. If s.guessedRunTime is not set yet, it
+// chooses a short one.
 func (s *Subject) chooseRunTime() {
-	if s.guess == 0 {
-		s.guess = s.fit(shortRunTime, shortQuarters, s.interval())
+	if s.guessedRunTime == 0 {
+		s.guessedRunTime = s.runTimeThatFits(shortRunTime, shortQuarters, s.scheduleInterval())
 	}
-	s.RunTime.Source = FromCommand
+	s.RunTime.Source = FromCommand // updateSource corrects this below, container by container
 	if s.annotatedRunTime() > 0 {
 		s.RunTime.Source = FromAnnotation
 	}
@@ -78,7 +80,7 @@ func (s *Subject) chooseRunTime() {
 	for _, a := range s.firstAttempts() {
 		o := work.Run(a)
 		s.updateSource(o)
-		s.noteAssumedTime(a, o)
+		s.recordAssumedTime(a, o)
 		longest := s.longestTime(a, o)
 		if isRegular(&s.spec.Template.Spec, a.Container) {
 			regularTime = max(regularTime, longest)
@@ -89,7 +91,7 @@ func (s *Subject) chooseRunTime() {
 
 	switch s.RunTime.Source {
 	case Unknown:
-		s.RunTime.ShortSeconds = s.guess.Seconds()
+		s.RunTime.ShortSeconds = s.guessedRunTime.Seconds()
 	case FromHistory:
 		s.RunTime.Seconds = slices.Max(s.Past).Seconds()
 		s.RunTime.PastRuns = len(s.Past)
@@ -105,34 +107,40 @@ func (s *Subject) annotatedRunTime() time.Duration {
 	return annotated
 }
 
-// updateSource updates s.RunTime.Source for the outcome of one more container. Once the source is
-// Unknown, it stays so.
+// updateSource corrects s.RunTime.Source, given the outcome of one container. It is called for each
+// container in turn. One container with an unknown run time makes the source Unknown for the whole Job.
 func (s *Subject) updateSource(o workload.Outcome) {
 	if s.RunTime.Source == Unknown {
 		return
 	}
 	annotated := s.annotatedRunTime()
 	switch {
-	case !o.Assumed:
-		if s.HasWorkload && o.After != annotated { // an equal time is taken to come from the annotation
+	case !o.Assumed: // the user's workload, the annotation or the command describes the container
+		matchesAnnotation := o.After == annotated // the time is then taken to come from the annotation
+		if s.HasWorkload && !matchesAnnotation {
 			s.RunTime.Source = FromWorkload
 		}
 	case annotated > 0:
-		// The annotation gives the run time, although it says nothing about this container.
-	case len(s.Past) > 0:
+		// Nothing describes this container, but the annotation still gives the run time of the Job.
+	case len(s.Past) > 0: // the CronJob has completed Jobs in a real cluster
 		s.RunTime.Source = FromHistory
 	default:
 		s.RunTime.Source = Unknown
 	}
 }
 
-// noteAssumedTime adds an assumption if whatif chooses the container's run time, unless past Jobs give it.
-func (s *Subject) noteAssumedTime(a workload.Attempt, o workload.Outcome) {
+// recordAssumedTime adds a clause such as "container main succeeds after 2m" to s.Assumptions, if whatif
+// chooses the run time of the container. o is the outcome that the workload gives for the attempt.
+func (s *Subject) recordAssumedTime(a workload.Attempt, o workload.Outcome) {
 	d, isAssumed := s.assumedTime(a, o)
-	isFromHistory := o.Assumed && len(s.Past) > 0
-	if isAssumed && !isFromHistory {
-		s.assume(fmt.Sprintf("container %s succeeds after %s", a.Container, Duration(d)))
+	if !isAssumed {
+		return
 	}
+	isUndescribed := o.Assumed
+	if isUndescribed && len(s.Past) > 0 { // the CronJob's past Jobs give the run time, so it is no assumption
+		return
+	}
+	s.assume(fmt.Sprintf("container %s succeeds after %s", a.Container, Duration(d)))
 }
 
 // longestTime returns the longest time for which the attempt may run. o is one of its possible outcomes.
@@ -162,35 +170,39 @@ func (s *Subject) firstAttempts() []workload.Attempt {
 	return list
 }
 
-// assumedTime returns the run time that whatif uses for the attempt in place of o.After. The second
-// result is false if whatif keeps o.After.
+// assumedTime returns the run time that whatif assumes for a container, in place of the time in the
+// workload's outcome o. The second result is false if the outcome stays as it is. whatif assumes a time
+// only for a container that nothing describes, and for a command that succeeds at once.
 func (s *Subject) assumedTime(a workload.Attempt, o workload.Outcome) (time.Duration, bool) {
 	simplySucceeds := !o.Hang && o.Next == nil && o.ExitCode == 0
 	if !simplySucceeds {
 		return 0, false
 	}
-	if o.Assumed {
+	if o.Assumed { // nothing describes the container
 		return s.undescribedTime(a, o), true
 	}
 	isInstantCommand := o.After == 0 && !s.HasWorkload
-	if isInstantCommand { // it would leave no moment for a failure
-		return min(instantRunTime, s.guess), true
+	if isInstantCommand { // a run of 0s would leave no moment at which to inject a failure
+		return min(instantRunTime, s.guessedRunTime), true
 	}
 	return 0, false
 }
 
-// undescribedTime returns the run time of a container that neither a workload nor its command describes.
+// undescribedTime returns the run time to assume for a container that neither a workload nor its command
+// describes. o is the default outcome for such a container.
 func (s *Subject) undescribedTime(a workload.Attempt, o workload.Outcome) time.Duration {
-	if s.annotatedRunTime() == 0 {
-		if len(s.Past) == 0 {
-			return s.guess
-		}
-		if isRegular(&s.spec.Template.Spec, a.Container) {
-			timePerPod := slices.Max(s.Past) / time.Duration(s.waves())
-			return max(time.Second, timePerPod)
-		}
+	hasAnnotation := s.annotatedRunTime() != 0
+	if !hasAnnotation && len(s.Past) == 0 { // nothing is known about the Job's run time
+		return s.guessedRunTime
 	}
-	return min(o.After, s.guess) // an init container adds little to a known run time
+	if !hasAnnotation && isRegular(&s.spec.Template.Spec, a.Container) {
+		// The longest past Job gives the time. Pods that run one after the other divide it among them.
+		timePerPod := slices.Max(s.Past) / time.Duration(s.waves())
+		return max(time.Second, timePerPod)
+	}
+	// The annotation and the past Jobs cover only the regular containers. An init container gets a short
+	// time, so that it adds little to the known run time.
+	return min(o.After, s.guessedRunTime)
 }
 
 // waves returns how many pods the Job runs one after the other. That is its completions divided by the
@@ -200,26 +212,29 @@ func (s *Subject) waves() int32 {
 	return (completions-1)/firstrun.Width(s.spec) + 1
 }
 
-// scheduled returns the first n times at which the CronJob is due within that long from the start.
-func (s *Subject) scheduled(within time.Duration, n int) []time.Time {
+// scheduledTimes returns the times at which the CronJob is due, in the period of the given length after
+// the simulation starts. It returns at most n times, and none for a plain Job.
+func (s *Subject) scheduledTimes(within time.Duration, n int) []time.Time {
 	start := cmp.Or(s.Config.Start, sim.DefaultStart)
 	end := start.Add(within + time.Nanosecond) // so that a run at the very end counts
 	return firstrun.Scheduled(s.Config.CronJobController, s.cron, start, end, n)
 }
 
-// interval returns the time between the first two scheduled runs, or 0 if there are none.
-func (s *Subject) interval() time.Duration {
-	times := s.scheduled(sim.DefaultMaxTime, 2)
+// scheduleInterval returns the time between the first two scheduled runs, or 0 if there are none.
+func (s *Subject) scheduleInterval() time.Duration {
+	times := s.scheduledTimes(sim.DefaultMaxTime, 2)
 	if len(times) < 2 {
 		return 0
 	}
 	return times[1].Sub(times[0])
 }
 
-// fit returns a run time for each container, in whole seconds from 1s up to wanted. With that run time, the
-// Job needs at most the given number of quarters of its deadlines and of the interval between two runs.
-// An interval of 0 is ignored.
-func (s *Subject) fit(wanted time.Duration, quarters int, interval time.Duration) time.Duration {
+// runTimeThatFits returns a run time for each container that keeps the Job within its time limits. The
+// limits are the deadlines of the Job and of its pods, and the interval between two scheduled runs unless
+// that is 0. The Job may use the given number of quarters of each limit, so 3 means 75%.
+//
+// The result is at most wanted, is rounded down to whole seconds, and is at least 1s.
+func (s *Subject) runTimeThatFits(wanted time.Duration, quarters int, interval time.Duration) time.Duration {
 	// The init containers run one after the other, and then all regular containers at once.
 	stages := len(s.spec.Template.Spec.InitContainers) + 1
 	runTime := wanted
@@ -231,7 +246,8 @@ func (s *Subject) fit(wanted time.Duration, quarters int, interval time.Duration
 }
 
 // podTimeLimits returns how long one pod may take under each limit that exists: the pod's deadline, the
-// Job's deadline, and the interval between two runs. An interval of 0 is ignored.
+// Job's deadline, and the interval between two runs. An interval of 0 is ignored. The last two limits
+// apply to the whole Job, so pods that run one after the other have to share them.
 func (s *Subject) podTimeLimits(interval time.Duration) []time.Duration {
 	var limits []time.Duration
 	waves := time.Duration(s.waves())
@@ -247,19 +263,24 @@ func (s *Subject) podTimeLimits(interval time.Duration) []time.Duration {
 	return limits
 }
 
-// longGuess returns the second run time to try, or 0 if the run time is known or no longer one fits.
-func (s *Subject) longGuess() time.Duration {
+// longRunTimeToTry returns the long run time with which whatif checks its findings again if the real run
+// time is unknown. It returns 0 if the run time is known, or if the time limits allow nothing longer than
+// the first guess.
+func (s *Subject) longRunTimeToTry() time.Duration {
 	if s.RunTime.Source != Unknown {
 		return 0
 	}
-	interval := s.interval()
+	interval := s.scheduleInterval()
+	// Only the policy Replace stops a run when the next one is due.
 	mayOutlastSchedule := interval > 0 && s.concurrency() != cronjob.ReplaceConcurrent
 	if mayOutlastSchedule {
-		const leastInterval = leastLongRunTime / longQuarters * 4 // leastLongRunTime just fits into it
+		// Pretend that the schedule is slow enough for a run of leastLongRunTime. A run may use only
+		// longQuarters quarters of the interval.
+		const leastInterval = leastLongRunTime / longQuarters * 4
 		interval = max(interval, leastInterval)
 	}
-	long := s.fit(longRunTime, longQuarters, interval)
-	if long <= s.guess {
+	long := s.runTimeThatFits(longRunTime, longQuarters, interval)
+	if long <= s.guessedRunTime {
 		return 0
 	}
 	return long

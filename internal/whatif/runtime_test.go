@@ -141,14 +141,14 @@ func TestGuessedRunTimesFitTheLimits(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			s := undescribed(c.object).Subject()
 			assert.Equal(t, c.short.Seconds(), s.RunTime.ShortSeconds)
-			assert.Equal(t, c.long, s.longGuess())
+			assert.Equal(t, c.long, s.longRunTimeToTry())
 		})
 	}
 }
 
 func TestTheScheduleIsReadFromTheStartOfTheCluster(t *testing.T) {
 	in := undescribed(cronjob.New("pay", "10,14 * * * *", pay))
-	assert.Equal(t, 4*time.Minute, in.Subject().interval())
+	assert.Equal(t, 4*time.Minute, in.Subject().scheduleInterval())
 	in.Config.Start = sim.DefaultStart.Add(12 * time.Minute)
-	assert.Equal(t, 56*time.Minute, in.Subject().interval())
+	assert.Equal(t, 56*time.Minute, in.Subject().scheduleInterval())
 }

@@ -67,13 +67,13 @@ func TestProposalsAreSafeForOtherRunTimes(t *testing.T) {
 				continue
 			}
 			for _, p := range r.Proposals {
-				after, err := before.with(t.Context(), p)
+				after, err := before.rerunWith(t.Context(), p)
 				require.NoError(t, err)
 				require.NotNil(t, after, "seed %d: %s stops a run of %s", seed, p.Change, runTime)
 				checked++
 				for _, c := range after.Cases {
 					i := slices.IndexFunc(before.Cases, func(old *Case) bool { return old.Case == c.Case })
-					if i >= 0 && c.work < before.Cases[i].work {
+					if i >= 0 && c.workDone < before.Cases[i].workDone {
 						assert.True(t, statesLoss(p.Cost, c), "seed %d, run time %s, case %s: %s: %s", seed, runTime, c.Case, p.Change, p.Cost)
 					}
 				}

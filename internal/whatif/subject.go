@@ -39,7 +39,7 @@ type Input struct {
 	// Node, if not nil, is the node that the pods ask for, although the input declares none.
 	Node *sim.Node
 
-	guess time.Duration // the run time of a container that nothing describes; if it is zero, Subject chooses it
+	guessedRunTime time.Duration // the run time of a container that nothing describes; if it is zero, Subject chooses it
 }
 
 // A Subject is an Input with the assumptions of whatif applied.
@@ -54,7 +54,9 @@ type Subject struct {
 	spec *job.Spec
 }
 
-// Subject applies the assumptions. It leaves out the other objects unless they can matter.
+// Subject returns a copy of the input that is ready to simulate. It fills in what the input leaves open,
+// such as the run time and the nodes, and records each such assumption. It drops the other objects unless
+// they can affect the chosen Job or CronJob.
 func (in Input) Subject() *Subject {
 	s := &Subject{Input: in}
 	s.copyObject()
@@ -77,7 +79,8 @@ func (in Input) Subject() *Subject {
 // object returns the chosen Job or CronJob.
 func (in Input) object() jobsim.Object { return in.Objects[in.Index] }
 
-// declaresCluster reports whether the configuration has nodes or steps.
+// declaresCluster reports whether the user has described the cluster, with nodes or with scripted steps
+// such as a drain.
 func (in Input) declaresCluster() bool {
 	return len(in.Config.Nodes) > 0 || len(in.Config.Steps) > 0
 }
@@ -103,7 +106,8 @@ func (s *Subject) copyObject() {
 	}
 }
 
-// assumeNodes adds s.Node to the cluster if it is set, and records which nodes are assumed.
+// assumeNodes records which nodes the simulation assumes. If the Job's pods ask for a particular node,
+// s.Node is set, and it becomes the only node of the cluster.
 func (s *Subject) assumeNodes() {
 	if s.Node != nil {
 		s.Config.Nodes = []sim.Node{*s.Node}
@@ -135,8 +139,8 @@ func (s *Subject) assume(clause string) {
 	}
 }
 
-// resume clears a suspend field that is true. If the cluster has steps, it leaves the field alone, because
-// a step may resume the object.
+// resume sets the suspend field of a Job or CronJob to false, so that there is a run to examine. If the
+// cluster has scripted steps, it leaves the field alone, because a step may resume the object.
 func (s *Subject) resume(suspend *bool) {
 	if field.ValueOr(suspend, false) && len(s.Config.Steps) == 0 {
 		*suspend = false
@@ -144,25 +148,26 @@ func (s *Subject) resume(suspend *bool) {
 	}
 }
 
-// ConfigFor returns the configuration for one cluster that runs the trial.
+// ConfigFor returns the cluster configuration for one trial, which is one case of the search. In that
+// cluster, the containers run for the times that whatif assumes.
 func (s *Subject) ConfigFor(trial *explore.Trial) sim.Config {
 	cfg := s.Config
 	if work, err := workload.Start(cfg.Workload); err == nil { // otherwise sim.New reports the error
-		cfg.Workload = timed{subject: s, work: work}
+		cfg.Workload = timedWorkload{subject: s, work: work}
 	}
 	cfg.RecordRuns = true
 	cfg.DetectEndlessRetries = true
 	return trial.Config(cfg)
 }
 
-// timed is a workload with the assumed run times.
-type timed struct {
+// timedWorkload is a workload with the assumed run times.
+type timedWorkload struct {
 	subject *Subject
 	work    *workload.Instance
 }
 
 // Run returns the outcome of the wrapped workload, with the assumed run time if there is one.
-func (w timed) Run(a workload.Attempt) workload.Outcome {
+func (w timedWorkload) Run(a workload.Attempt) workload.Outcome {
 	o := w.work.Run(a)
 	if d, assumed := w.subject.assumedTime(a, o); assumed {
 		o.After = d
@@ -170,8 +175,9 @@ func (w timed) Run(a workload.Attempt) workload.Outcome {
 	return o
 }
 
-// Wrapped lets package workload forward the optional methods. The exit codes do not change.
-func (w timed) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
+// Wrapped returns the workload that w wraps, so that package workload can reach its optional methods.
+// changesOutcomes is false, because w changes only run times and no exit codes.
+func (w timedWorkload) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
 	return []*workload.Instance{w.work}, false
 }
 

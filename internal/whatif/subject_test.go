@@ -98,7 +98,7 @@ func TestTheWantedNodeIsTheWholeCluster(t *testing.T) {
 func TestTheAssumedRunTimesChangeNoExitCode(t *testing.T) {
 	work, err := workload.Start(workload.Fail())
 	require.NoError(t, err)
-	inner, changesOutcomes := timed{subject: undescribed(pay).Subject(), work: work}.Wrapped()
+	inner, changesOutcomes := timedWorkload{subject: undescribed(pay).Subject(), work: work}.Wrapped()
 	assert.Equal(t, []*workload.Instance{work}, inner)
 	assert.False(t, changesOutcomes)
 }

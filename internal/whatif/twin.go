@@ -17,9 +17,12 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Shape returns a string that is equal for Jobs that differ only in what cannot change a case, such as
-// names, images and commands that jobsim does not follow. It returns "" if the Job may be affected by
-// other objects or does not complete. The caller must rule out Workload rules that select by name.
+// Shape returns a key that is equal for Jobs whose cases have the same results, so that such Jobs can
+// share one report. The key leaves out names, images, and commands that jobsim does not simulate. Shape
+// returns "" if the Job cannot share a report, because other objects may affect it or it does not
+// complete.
+//
+// The caller must not use the key if a Workload rule may select Jobs by name.
 func (in Input) Shape(ctx context.Context) (string, error) {
 	s := in.Subject()
 	hasSurroundings := len(s.Objects) > 1 || s.declaresCluster() || len(s.Config.Missing) > 0
@@ -45,12 +48,12 @@ func (in Input) Shape(ctx context.Context) (string, error) {
 	return string(text), err
 }
 
-// anonymousSpec returns a copy of the Job's spec without the labels, names, images and commands that
-// cannot change a case.
+// anonymousSpec returns a copy of the Job's spec without the details that cannot affect the simulation.
+// Two Jobs that differ only in such labels, names, images and commands get equal copies.
 func (s *Subject) anonymousSpec() *job.Spec {
 	spec := clone.Of(s.spec)
 	template := &spec.Template.Spec
-	labelsMatter := len(s.Config.Policies) > 0 || template.Affinity != nil
+	labelsMatter := len(s.Config.Policies) > 0 || template.Affinity != nil // both can select pods by label
 	if !labelsMatter {
 		spec.Template.ObjectMeta = jobsim.ObjectMeta{}
 	}
@@ -63,7 +66,8 @@ func (s *Subject) anonymousSpec() *job.Spec {
 			anonymize(c, firstWithImage)
 		}
 	}
-	// The names of cases leave out the first container, so only a pod failure policy can refer to it.
+	// The names of the other containers appear in the names of cases. The first container's name does
+	// not, so it matters only to a pod failure policy, whose rules may name a container.
 	if spec.PodFailurePolicy == nil {
 		template.Containers[0].Name = ""
 	}

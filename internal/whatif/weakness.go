@@ -80,18 +80,19 @@ type Weakness struct {
 	Changes []string `json:"changes,omitempty"`
 }
 
-// Assess sets r.Weaknesses. If the run time is unknown, it first runs the cases again with a long one.
+// Assess sets r.Weaknesses. If the run time is unknown, the cases have used a short guess. Assess then
+// first runs them again with a long guess, to learn which weaknesses depend on the run time.
 func (r *Report) Assess(ctx context.Context) error {
-	longGuess := r.subject.longGuess()
+	longGuess := r.subject.longRunTimeToTry()
 	if longGuess > 0 && r.undisturbed().completes() {
 		in := r.input
-		in.guess = longGuess
+		in.guessedRunTime = longGuess
 		long, err := in.Explore(ctx, r.search, nil)
 		if err != nil {
 			return err
 		}
 		if long.undisturbed().completes() {
-			r.long = long
+			r.withLongRunTime = long
 			r.RunTime.LongSeconds = longGuess.Seconds()
 		}
 	}
@@ -99,7 +100,8 @@ func (r *Report) Assess(ctx context.Context) error {
 	return nil
 }
 
-// findWeaknesses adds a Weakness for each kind that some case shows.
+// findWeaknesses fills r.Weaknesses, worst first. It adds one Weakness for each kind that at least one
+// case shows, with the failures that cause it, an example case and an explanation.
 func (r *Report) findWeaknesses() {
 	for _, kind := range Kinds {
 		cases := r.casesOf(kind)
@@ -110,18 +112,21 @@ func (r *Report) findWeaknesses() {
 		for _, c := range cases {
 			w.Failures = append(w.Failures, c.Failures...)
 		}
-		w.Failures = slices.Compact(w.Failures)
+		w.Failures = slices.Compact(w.Failures) // the cases are ordered by failure, so duplicates are adjacent
 		w.Case = r.exampleAmong(cases, w.Failures)
-		w.ShortRunsOnly = r.long != nil && len(r.long.casesOf(kind)) == 0
+		if long := r.withLongRunTime; long != nil { // the run time was guessed, and a long one was tried too
+			w.ShortRunsOnly = len(long.casesOf(kind)) == 0
+		}
 		w.Field, w.Text = r.explain(w)
 		r.Weaknesses = append(r.Weaknesses, w)
 	}
 }
 
-// exampleAmong returns a value of --case that selects one of the cases. It prefers the name of one of
-// the failures, which is short and selects that failure's worst case.
+// exampleAmong returns a value for the flag --case that shows one of the cases. The name of a failure,
+// such as "drain", selects that failure's worst case. exampleAmong prefers such a short name, and
+// otherwise returns the full name of the first case, such as "drain@30s".
 func (r *Report) exampleAmong(cases []*Case, failures []string) string {
-	if !r.Exhaustive { // another sample may have another worst case
+	if !r.Exhaustive { // --case drain would draw another sample, whose worst case may differ
 		return cases[0].Case
 	}
 	for _, name := range failures {
@@ -141,9 +146,9 @@ func (r *Report) casesOf(kind Kind) []*Case {
 			return c == r.undisturbed() && !c.completes()
 		case kind == SeveralFailures:
 			return c.Case == r.Failure(severalFailures).Worst
-		case len(c.Failures) != 1:
+		case len(c.Failures) != 1: // all other kinds are about a single failure
 			return false
-		case c.Failures[0] == "node-gone": // no field copes with a lost node
+		case c.Failures[0] == "node-gone": // no manifest can cope with a lost node, so that is no weakness
 			return false
 		}
 		return r.shows(c, kind)
@@ -165,7 +170,7 @@ func (r *Report) shows(c *Case, kind Kind) bool {
 	case PilesUp:
 		return c.Has(explore.JobsPileUp)
 	case NoDeadline:
-		isReportedAsWorseKind := forbidsOverlap || r.has(PilesUp)
+		isReportedAsWorseKind := forbidsOverlap || r.hasWeakness(PilesUp) // as BlocksLaterRuns or PilesUp
 		return isStuck && !isReportedAsWorseKind
 	case FewRetries:
 		return isOutOfRetries && failure != "dependency"
@@ -188,9 +193,9 @@ func (r *Report) shows(c *Case, kind Kind) bool {
 		return isSkippedInOutage && s.hasShortStartingDeadline()
 	case LosesLogs:
 		failsWithoutLogs := failure == "fail-always" && c.Has(explore.LogsLost)
-		return failsWithoutLogs && s.logsField() != ""
+		return failsWithoutLogs && s.fieldThatDeletesLogs() != ""
 	case EarlyReplacement:
-		return s.replacesEarly() && r.repeatsWorkOfDeletedPod(c)
+		return s.replacesTerminatingPods() && r.repeatsWorkOfDeletedPod(c)
 	}
 	return false
 }
@@ -208,14 +213,17 @@ func (r *Report) waitsForHelper(c *Case) bool {
 	if c.Failures[0] != "no-exit" || c.completes() {
 		return false
 	}
-	// A known run time shows that every container exits. The case then counts only if the user asked for it.
-	return r.RunTime.Source == Unknown || !c.isExtra
+	mayNeverExit := r.RunTime.Source == Unknown // a known run time shows that every container exits
+	userSelectedFailure := !c.isExtra
+	return mayNeverExit || userSelectedFailure
 }
 
 // overlapsAnotherJob reports whether, in a case with one failure, pods of two Jobs run at once.
 func (c *Case) overlapsAnotherJob() bool {
 	switch c.Failures[0] {
-	case "fail", "oom", "pull", "no-room", "dependency": // these leave no pod of the same Job running
+	case "fail", "oom", "pull", "no-room", "dependency":
+		// These failures never leave an old pod running beside its replacement. So if pods overlap,
+		// they belong to different Jobs.
 		return c.Has(explore.PodsOverlap)
 	}
 	return false
@@ -230,7 +238,7 @@ func (r *Report) repeatsWorkOfDeletedPod(c *Case) bool {
 	return deletesPod && failureRepeatsWork
 }
 
-// has reports whether the weaknesses so far include that kind.
-func (r *Report) has(kind Kind) bool {
+// hasWeakness reports whether r.Weaknesses has a weakness of that kind.
+func (r *Report) hasWeakness(kind Kind) bool {
 	return slices.ContainsFunc(r.Weaknesses, func(w Weakness) bool { return w.Kind == kind })
 }

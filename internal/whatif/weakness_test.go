@@ -130,7 +130,7 @@ func TestTheCaseThatShowsAWeakness(t *testing.T) {
 
 func TestWeaknessesOfShortRunsOnly(t *testing.T) {
 	r := reportWith(caseOf("hang@0s", explore.NeverEnds), caseOf("drain@1s", explore.WorkRepeated))
-	r.long = reportWith(caseOf("hang@0s", explore.NeverEnds), caseOf("drain@1s"))
+	r.withLongRunTime = reportWith(caseOf("hang@0s", explore.NeverEnds), caseOf("drain@1s"))
 	r.findWeaknesses()
 	require.Equal(t, "noDeadline hang; earlyReplacement drain", weaknessesOf(r))
 	assert.False(t, r.Weaknesses[0].ShortRunsOnly)
@@ -158,9 +158,9 @@ func TestAssessTriesALongRun(t *testing.T) {
 			assert.Equal(t, c.longSeconds, r.RunTime.LongSeconds)
 			assert.Equal(t, c.weaknesses, weaknessesOf(r))
 			if c.longSeconds == 0 {
-				assert.Nil(t, r.long)
+				assert.Nil(t, r.withLongRunTime)
 			} else {
-				assert.Equal(t, "completes after 1h0m1s", r.long.Cases[0].Summary)
+				assert.Equal(t, "completes after 1h0m1s", r.withLongRunTime.Cases[0].Summary)
 			}
 		})
 	}
