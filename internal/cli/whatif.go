@@ -54,10 +54,10 @@ type whatifOptions struct {
 	listener WhatifListener
 
 	// These fields hold the state of a run.
-	isSummary   bool // the output is a summary of several reports
-	hasPrepared bool // the cluster of some Job has been prepared
-	sharesCases bool // Jobs of one shape share the report in byShape
-	byShape     map[string]*whatif.Report
+	isSummary     bool // the output is a summary of several reports
+	hasPrepared   bool // the cluster of some Job has been prepared
+	sharesReports bool // Jobs of one shape share the report in reportByShape
+	reportByShape map[string]*whatif.Report
 }
 
 // whatifCommand returns the command jobsim whatif.
@@ -81,7 +81,8 @@ func (o *whatifOptions) define(cmd *cobra.Command) {
 	o.defineExclude(cmd)
 	names := namesOf(slices.Concat(explore.All(), explore.Extra()))
 	flags := cmd.Flags()
-	addList := func(to *[]string, name, usage string, allowed []string) { // unlike choiceListValue, it keeps earlier values
+	// addList adds a flag that takes a comma-separated list. If the flag is repeated, the lists add up.
+	addList := func(to *[]string, name, usage string, allowed []string) {
 		flags.Var(funcValue{"LIST", func(s string) error {
 			*to = append(*to, strings.Split(s, ",")...)
 			return among(allowed, *to...)
@@ -124,8 +125,9 @@ func (o *whatifOptions) take(cmd *cobra.Command, args []string) error {
 	return o.input.take(cmd, args)
 }
 
-// selectFailures sets o.search.Disruptions and o.extra from --only and --skip. An extra failure that
-// --only names becomes an ordinary one.
+// selectFailures sets o.search.Disruptions and o.extra from --only and --skip. The failures in o.extra are
+// tried one at a time, and count for no requirement. If --only names such a failure, it joins the main
+// search instead.
 func (o *whatifOptions) selectFailures() {
 	hasOnly := len(o.only) > 0
 	isLeftOut := func(d explore.Disruption) bool {
@@ -187,25 +189,25 @@ func (o *whatifOptions) run(ctx context.Context, e *environment) error {
 // reportOn examines the chosen Jobs and CronJobs, prints the output, and returns the exit status.
 func (o *whatifOptions) reportOn(ctx context.Context, e *environment, repo *repository, choices []jobChoice, settings []sweep.Setting) (int, error) {
 	hasSeveral := len(choices) > 1
-	wantsFullReports := o.all || o.onPage()
+	wantsFullReports := o.all || o.inPlayground()
 	o.isSummary = hasSeveral && o.output == "text" && !wantsFullReports
-	o.sharesCases = hasSeveral && o.mayShare(repo)
+	o.sharesReports = hasSeveral && o.mayShareReports(repo)
 	isDiffOfSeveral := hasSeveral && o.output == "diff"
-	notes := e
-	if o.isSummary || isDiffOfSeveral { // only the full report about a Job comes with its notes
-		notes = &environment{stderr: io.Discard}
+	notesEnv := e                       // it receives the notes about what is assumed for each Job
+	if o.isSummary || isDiffOfSeveral { // such notes belong only to a full report
+		notesEnv = &environment{stderr: io.Discard}
 	}
 
 	var reports []*whatif.Report
 	progress := newCaseProgress(e, len(choices))
 	for i, chosen := range choices {
-		in, err := o.inputOf(notes, repo, chosen, settings)
+		in, err := o.inputOf(notesEnv, repo, chosen, settings)
 		if err != nil {
 			return 0, err
 		}
 		o.search.Progress = func(int) {
 			progress.count(i)
-			if o.onPage() {
+			if o.inPlayground() {
 				o.listener.CaseDone()
 			}
 		}
@@ -224,10 +226,11 @@ func (o *whatifOptions) reportOn(ctx context.Context, e *environment, repo *repo
 	return o.conclude(ctx, e, repo, reports)
 }
 
-// writeReport shows the report with that index, unless the output covers all reports at once. picture
-// is the timeline of --case, or nil without that flag.
+// writeReport prints the report about one Job, or passes it to the playground. It prints nothing for JSON,
+// a diff or a summary, which are written when all reports are done. index is the report's position in the
+// output. picture is the timeline of --case, or nil without that flag.
 func (o *whatifOptions) writeReport(e *environment, index int, r *whatif.Report, picture *timeline.Picture) error {
-	if o.onPage() {
+	if o.inPlayground() {
 		if picture != nil {
 			o.listener.Replayed(r, picture)
 		} else {
@@ -290,8 +293,8 @@ func (o *whatifOptions) addReplays(r *whatif.Report) {
 	}
 }
 
-// onPage reports whether the command runs for the playground.
-func (o *whatifOptions) onPage() bool {
+// inPlayground reports whether the command runs for the playground.
+func (o *whatifOptions) inPlayground() bool {
 	return o.listener != nil
 }
 
@@ -321,7 +324,8 @@ func (p *caseProgress) count(job int) {
 	p.e.progress(fmt.Sprintf("Job %d of %d: %d cases so far", job+1, p.jobs, p.cases))
 }
 
-// checkTested returns an error if there are requirements, and no case of any report tests one.
+// checkTested returns an error if --require was given, but none of the requirements was tested for any
+// Job.
 func (o *whatifOptions) checkTested(reports []*whatif.Report) error {
 	testsSome := func(r *whatif.Report) bool { return len(r.Untested) < len(o.require) }
 	if len(o.require) == 0 || slices.ContainsFunc(reports, testsSome) {
@@ -348,9 +352,10 @@ func namesOf(list []explore.Disruption) []string {
 	return legible.Each(list, func(d explore.Disruption) string { return d.Name })
 }
 
-// command returns the command line that gives the report's Job to jobsim run or jobsim whatif, with
-// the named case unless the name is empty.
-func (o *whatifOptions) command(verb string, r *whatif.Report, name string) string {
+// command returns a command line that runs "jobsim VERB" on the report's Job, with the user's files and
+// flags. verb is "run" or "whatif". If caseName is not empty, the command shows only that case. For a live
+// cluster, the command is always kubectl jobsim whatif.
+func (o *whatifOptions) command(verb string, r *whatif.Report, caseName string) string {
 	words := slices.Concat([]string{"jobsim", verb}, o.quotedFiles())
 	if o.live != nil {
 		resource := strings.ToLower(r.Kind) + "/" + quote(r.Name)
@@ -367,8 +372,8 @@ func (o *whatifOptions) command(verb string, r *whatif.Report, name string) stri
 	if r.Label != "" && o.live == nil {
 		words = append(words, "--job", quote(r.Label))
 	}
-	if name != "" {
-		words = append(words, "--case", quote(name))
+	if caseName != "" {
+		words = append(words, "--case", quote(caseName))
 		return strings.Join(words, " ") // one case needs neither --only nor --skip
 	}
 	if len(o.only) > 0 {

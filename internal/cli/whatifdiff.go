@@ -84,7 +84,7 @@ func (o *whatifOptions) writeDiff(ctx context.Context, e *environment, repo *rep
 func (o *whatifOptions) describeFix(r *whatif.Report, fix whatif.Fix, file *editedFile) string {
 	text := fmt.Sprintf("%s%s %s:", document.At(r.File, r.Line), r.Kind, qualifiedName(r))
 	if len(fix.Changes) == 0 {
-		return text + " not fixed.\n" + page.wrap("  "+fix.Obstacle, "  ")
+		return text + " not fixed.\n" + reportScreen.wrap("  "+fix.Obstacle, "  ")
 	}
 	text += "\n"
 	for _, p := range fix.Changes {
@@ -107,7 +107,8 @@ func (f *editedFile) unifiedDiff() []byte {
 	return rest
 }
 
-// edit makes all of the changes in the report's Job or CronJob, or none.
+// edit applies the changes to the report's Job or CronJob in f.after. If any change cannot be applied, it
+// returns an error and leaves f as it was.
 func (f *editedFile) edit(r *whatif.Report, changes []whatif.Proposal) error {
 	if len(changes) == 0 {
 		return nil
@@ -115,7 +116,7 @@ func (f *editedFile) edit(r *whatif.Report, changes []whatif.Proposal) error {
 	if f.path == "-" {
 		return errors.New("standard input is not a file")
 	}
-	position, err := f.before.Position(r.Kind, r.Line)
+	position, err := f.before.Position(r.Kind, r.Line) // r.Line refers to the unedited text
 	if err != nil {
 		return err
 	}

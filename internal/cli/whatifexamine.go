@@ -15,19 +15,20 @@ import (
 	"github.com/jobsim/jobsim/sim/timeline"
 )
 
-// inputOf prepares the cluster of one Job or CronJob, and prints what it assumes.
+// inputOf returns the input with which package whatif examines the chosen Job or CronJob. It prints notes
+// about its assumptions to e.
 func (o *whatifOptions) inputOf(e *environment, repo *repository, chosen jobChoice, settings []sweep.Setting) (whatif.Input, error) {
-	around, index := repo.around(chosen.index)
-	if repo.Setup != nil && o.hasPrepared { // all Jobs share one input, so the notes would repeat
+	loaded, index := repo.clusterInputFor(chosen.index)
+	if repo.Setup != nil && o.hasPrepared { // with a Cluster document, the notes are the same for every Job
 		e = &environment{stderr: io.Discard}
 	}
 	o.hasPrepared = true
-	run, err := o.prepare(e, around, sim.Config{Seed: o.search.Seed, MaxSteps: defaultMaxSteps}, settings...)
+	run, err := o.prepare(e, loaded, sim.Config{Seed: o.search.Seed, MaxSteps: defaultMaxSteps}, settings...)
 	if err != nil {
 		return whatif.Input{}, err
 	}
-	in := subjectOf(around, run, index, repo.pastOf(chosen.index))
-	if o.output != "diff" { // they count for no requirement
+	in := newWhatifInput(loaded, run, index, repo.pastRunTimesOf(chosen.index))
+	if o.output != "diff" { // a diff is only about the requirements, for which extra failures do not count
 		in.Extra = o.extra
 	}
 	if len(repo.Objects) > 1 {
@@ -36,11 +37,12 @@ func (o *whatifOptions) inputOf(e *environment, repo *repository, chosen jobChoi
 	return in, nil
 }
 
-// mayShare reports whether Jobs of one shape can share their cases. They cannot if the output names
-// the pods of each case, or if there is a Workload document, which may tell Jobs apart by name.
-func (o *whatifOptions) mayShare(repo *repository) bool {
-	namesPods := o.output == "json" || o.onPage()
-	usesWorkloadDocument := repo.Workload != nil && o.do == ""
+// mayShareReports reports whether Jobs that differ only in details such as names can share one report; see
+// [whatif.Input.Shape]. They cannot if the output names the pods of each case, or if a Workload document
+// may tell Jobs apart by name.
+func (o *whatifOptions) mayShareReports(repo *repository) bool {
+	namesPods := o.output == "json" || o.inPlayground()
+	usesWorkloadDocument := repo.Workload != nil && o.do == "" // otherwise any workload comes from --do
 	return !namesPods && !usesWorkloadDocument
 }
 
@@ -51,7 +53,7 @@ func (o *whatifOptions) examine(ctx context.Context, in whatif.Input) (*whatif.R
 	}
 	var r *whatif.Report
 	var err error
-	if o.sharesCases {
+	if o.sharesReports {
 		r, err = o.examineOncePerShape(ctx, in)
 	} else {
 		r, err = o.examineAllCases(ctx, in)
@@ -59,13 +61,15 @@ func (o *whatifOptions) examine(ctx context.Context, in whatif.Input) (*whatif.R
 	return r, nil, err
 }
 
-// examineOncePerShape is like examineAllCases, but reuses the report about an earlier Job of the same shape.
+// examineOncePerShape is like examineAllCases, but reuses the report about an earlier Job of the same
+// shape. Jobs have the same shape if they differ only in details such as names and images. An empty shape
+// means that the Job cannot share a report.
 func (o *whatifOptions) examineOncePerShape(ctx context.Context, in whatif.Input) (*whatif.Report, error) {
 	shape, err := in.Shape(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if twin := o.byShape[shape]; twin != nil {
+	if twin := o.reportByShape[shape]; twin != nil {
 		return twin.For(in), nil
 	}
 	r, err := o.examineAllCases(ctx, in)
@@ -74,7 +78,7 @@ func (o *whatifOptions) examineOncePerShape(ctx context.Context, in whatif.Input
 	}
 	usesChance := r.Seed != nil // random outcomes depend on the Job's name
 	if shape != "" && !usesChance {
-		field.Put(&o.byShape, shape, r)
+		field.Put(&o.reportByShape, shape, r)
 	}
 	return r, nil
 }
@@ -86,7 +90,7 @@ func (o *whatifOptions) examineAllCases(ctx context.Context, in whatif.Input) (*
 	if err != nil {
 		return nil, err
 	}
-	if o.onPage() {
+	if o.inPlayground() {
 		o.listener.Explored(nameOf(r), r)
 	}
 	for _, requirement := range o.require {
@@ -108,7 +112,7 @@ func (o *whatifOptions) examineAllCases(ctx context.Context, in whatif.Input) (*
 func (o *whatifOptions) examineCase(ctx context.Context, in whatif.Input) (*whatif.Report, *timeline.Picture, error) {
 	in.Extra = nil
 	search := o.search
-	namesFailure := search.Case != "none" && !strings.Contains(search.Case, "@") // as drain does, unlike drain@30s
+	namesFailure := search.Case != "none" && !strings.Contains(search.Case, "@") // "drain" is a failure, "drain@30s" a case
 	if namesFailure {
 		var err error
 		search, err = o.searchForWorstCase(ctx, in, search.Case)
@@ -129,7 +133,9 @@ func (o *whatifOptions) searchForWorstCase(ctx context.Context, in whatif.Input,
 	search := o.search
 	search.Case = ""
 	selected := namesOf(slices.Concat(search.Disruptions, o.extra))
-	if slices.Contains(selected, failure) { // otherwise it may be "several", which needs all failures
+	// Run only the named failure. The name may also be "several", which stands for a combination and
+	// needs all selected failures.
+	if slices.Contains(selected, failure) {
 		search.Disruptions = explore.Named(failure)
 	}
 	r, err := in.Explore(ctx, search, nil)

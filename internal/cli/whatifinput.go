@@ -32,8 +32,8 @@ import (
 // A repository is the input of whatif: files whose Jobs need not be meant for one cluster.
 type repository struct {
 	*load.Input
-	named []string // the files and folders on the command line
-	stdin []byte
+	namedPaths []string // the files and folders on the command line
+	stdin      []byte
 	// past holds how long the completed Jobs of each CronJob took, if the files are an export.
 	past map[explore.ID][]time.Duration
 }
@@ -46,18 +46,18 @@ func (in *input) defineExclude(cmd *cobra.Command) {
 	}}, "exclude", "files or folders to leave out, such as 'charts/**' or '*.tmpl.yaml'; may be repeated")
 }
 
-// readRepository reads the files as lint does, and prints the warnings that concern the named Job, or
-// all Jobs if the name is empty.
+// readRepository reads the files as jobsim lint does. It prints the warnings that concern the named Job,
+// or all warnings if name is empty.
 func (in input) readRepository(e *environment, name string) (*repository, error) {
-	r := &repository{named: in.files}
+	r := &repository{namedPaths: in.files}
 	var err error
 	if slices.Contains(in.files, "-") || slices.Contains(in.workloads, "-") {
-		r.stdin, err = bounded.ReadFile("-", e.stdin, bounded.MaxBytes) // it is needed more than once
+		r.stdin, err = bounded.ReadFile("-", e.stdin, bounded.MaxBytes) // standard input is parsed more than once
 		if err != nil {
 			return nil, err
 		}
 	}
-	in.loader.Lint = in.hasIndependentObjects(r.stdin)
+	in.loader.Lint = in.hasIndependentObjects(r.stdin) // Lint allows duplicate names, and goes on after an invalid file
 	warnings := in.warnings
 	in.warnings = warnOfNone // r.warn prints them below
 	e.stdin = bytes.NewReader(r.stdin)
@@ -65,8 +65,8 @@ func (in input) readRepository(e *environment, name string) (*repository, error)
 	if err != nil {
 		return nil, err
 	}
-	r.addRefusedObjects()
-	r.takeHistory()
+	r.addInvalidPods()
+	r.extractPastJobs()
 	r.warn(e, name, warnings)
 	return r, nil
 }
@@ -88,9 +88,10 @@ func (in input) hasIndependentObjects(stdin []byte) bool {
 	return found.Setup == nil && len(found.Objects) > 0
 }
 
-// addRefusedObjects adds to r.Invalid the errors of the invalid Pods that the loader has skipped. The
-// loader reports such an error only if it is given the Pod's file by name.
-func (r *repository) addRefusedObjects() {
+// addInvalidPods adds to r.Invalid the errors of the invalid Pods that the loader has skipped. The loader
+// reports such an error only if it is given the Pod's file by name, so each such file is loaded again
+// alone.
+func (r *repository) addInvalidPods() {
 	loader := load.Loader{Lint: true}
 	for _, s := range r.Skipped {
 		if s.Reason != manifest.ReasonRefused {
@@ -103,9 +104,10 @@ func (r *repository) addRefusedObjects() {
 	}
 }
 
-// warn prints the warnings about the file of the named Job, or about all manifests if name does not select
-// one Job. how is the value of --warnings. For several Jobs, it prints only the number of many warnings.
-func (r *repository) warn(e *environment, name, how string) {
+// warn prints the warnings about the manifests. If name selects exactly one Job, it prints only the
+// warnings about that Job's file. mode is the value of --warnings. In the default mode, a long list about
+// several Jobs is replaced by a count.
+func (r *repository) warn(e *environment, name, mode string) {
 	const maxLines = 3
 	shown := *r.Input
 	chosen := jobChoices(r.Objects, name)
@@ -114,8 +116,8 @@ func (r *repository) warn(e *environment, name, how string) {
 		isElsewhere := func(w manifest.Warning) bool { return w.File != file }
 		shown.Warnings = slices.DeleteFunc(slices.Clone(r.Warnings), isElsewhere)
 	}
-	lines := warningLines(&shown, how)
-	mayAbridge := len(chosen) > 1 && how == warnByDocument
+	lines := warningLines(&shown, mode)
+	mayAbridge := len(chosen) > 1 && mode == warnByDocument
 	if mayAbridge && len(lines) > maxLines {
 		lines = []string{fmt.Sprintf("there are %d warnings about the manifests; to see them, use --warnings all, or --job for one Job", len(r.Warnings))}
 	}
@@ -138,12 +140,13 @@ func (r *repository) invalid() error {
 	return errors.Join(errs...)
 }
 
-// invalidForOneCase is like invalid, but ignores a manifest that was merely found in a folder, because a
-// case of another Job does not need it. Files with a Workload or Cluster document always count.
+// invalidForOneCase returns the errors of the invalid files that matter when --case shows a single Job. It
+// ignores a manifest that was merely found in a folder. A file that was named on the command line counts,
+// and so does a Workload or Cluster file.
 func (r *repository) invalidForOneCase() error {
 	var errs []error
 	for _, e := range r.Invalid {
-		isInFolder := slices.ContainsFunc(r.named, func(name string) bool { return name != e.File && isBelow(e.File, name) })
+		isInFolder := slices.ContainsFunc(r.namedPaths, func(name string) bool { return name != e.File && isBelow(e.File, name) })
 		affectsAllJobs := strings.Contains(e.File, ".workload.") || strings.Contains(e.File, ".cluster.")
 		if !isInFolder || affectsAllJobs {
 			errs = append(errs, e)
@@ -168,8 +171,10 @@ func (r *repository) idAt(index int) explore.ID {
 	return idOf(r.Origins[index].Kind, r.Objects[index].GetObjectMeta())
 }
 
-// takeHistory removes the Jobs that a CronJob of the input owns, and records how long they took.
-func (r *repository) takeHistory() {
+// extractPastJobs handles Jobs that were exported from a cluster together with their CronJob. It records
+// in r.past how long they took. It then removes them from the input, so that they get no report of their
+// own.
+func (r *repository) extractPastJobs() {
 	hasCronJob := map[explore.ID]bool{}
 	var filesWithJobs []string
 	for i, o := range r.Objects {
@@ -179,6 +184,7 @@ func (r *repository) takeHistory() {
 			hasCronJob[idOf(cronjob.Kind, o.GetObjectMeta())] = true
 		}
 	}
+	// The loader drops the status of a Job, so the files are parsed again.
 	var jobs []*job.Job
 	for _, file := range slices.Compact(filesWithJobs) {
 		text, _ := r.text(file) // it was just read
@@ -186,11 +192,11 @@ func (r *repository) takeHistory() {
 	}
 	r.past = runTimesByOwner(jobs)
 
-	isHistory := map[explore.ID]bool{}
+	isPastJob := map[explore.ID]bool{}
 	for _, j := range jobs {
-		isHistory[idOf(job.Kind, &j.ObjectMeta)] = hasCronJob[controllerIDOf(j)]
+		isPastJob[idOf(job.Kind, &j.ObjectMeta)] = hasCronJob[controllerIDOf(j)]
 	}
-	r.Input = r.keeping(func(i int) bool { return !isHistory[r.idAt(i)] })
+	r.Input = r.filterObjects(func(i int) bool { return !isPastJob[r.idAt(i)] })
 }
 
 // controllerIDOf returns the ID of the Job's controller. The Job must have one.
@@ -225,7 +231,8 @@ func runTimesByOwner(jobs []*job.Job) map[explore.ID][]time.Duration {
 	return times
 }
 
-// ownedJobs returns the Jobs in a file that have a controller, with the status that the loader drops.
+// ownedJobs parses a file, and returns the Jobs in it that have a controller. They have their metadata and
+// status, but no spec. It skips any document that it cannot parse.
 func ownedJobs(text []byte) []*job.Job {
 	var jobs []*job.Job
 	for value, err := range document.Read(text) {
@@ -252,8 +259,8 @@ func ownedJobs(text []byte) []*job.Job {
 	return jobs
 }
 
-// keeping returns a copy of the input with only the objects for whose index keep returns true.
-func (r *repository) keeping(keep func(i int) bool) *load.Input {
+// filterObjects returns a copy of the input that has the object at index i only if keep(i) is true.
+func (r *repository) filterObjects(keep func(i int) bool) *load.Input {
 	in := *r.Input
 	in.Objects = nil
 	in.Origins = nil
@@ -266,22 +273,23 @@ func (r *repository) keeping(keep func(i int) bool) *load.Input {
 	return &in
 }
 
-// around returns the input for the cluster of one Job or CronJob, and its index there. The input has
-// the objects and policies that may concern it, and no name twice.
-func (r *repository) around(index int) (*load.Input, int) {
+// clusterInputFor returns the part of the input that is simulated together with the Job or CronJob at
+// index. That part has the objects and policies that may affect the Job. The second result is the Job's
+// index in that part.
+func (r *repository) clusterInputFor(index int) (*load.Input, int) {
 	if r.Setup != nil { // a Cluster document puts all objects in one cluster
 		return r.Input, index
 	}
 	subject := r.Objects[index]
 	isCompanion := r.companionsOf(index)
-	in := r.keeping(func(i int) bool { return i == index || isCompanion[i] })
+	in := r.filterObjects(func(i int) bool { return i == index || isCompanion[i] })
 	in.Policies, in.PolicyPlaces = r.policiesOf(subject.GetObjectMeta().Namespace, r.Origins[index].File)
 	return in, slices.Index(in.Objects, subject)
 }
 
-// companionsOf returns the set of the indexes of the objects that may satisfy the pod affinity of the
-// object with that index. They are in its folder, or in a file that was named. Of objects with one name,
-// only the first counts. The set is empty if the object has no pod affinity.
+// companionsOf returns the indexes of the objects that may satisfy the pod affinity of the Job or CronJob
+// at index. These are the objects in its folder, and in the files that the command line names. If several
+// have the same name, only the first counts. The set is empty if the Job has no pod affinity.
 func (r *repository) companionsOf(index int) map[int]bool {
 	affinity := firstrun.PodSpec(r.Objects[index]).Affinity
 	if affinity == nil || affinity.PodAffinity == nil {
@@ -293,7 +301,7 @@ func (r *repository) companionsOf(index int) map[int]bool {
 	for i := range r.Objects {
 		id := r.idAt(i)
 		file := r.Origins[i].File
-		isNear := filepath.Dir(file) == folder || slices.Contains(r.named, file)
+		isNear := filepath.Dir(file) == folder || slices.Contains(r.namedPaths, file)
 		isDuplicate := id.Name != "" && taken[id] // generated names never collide
 		if isNear && !isDuplicate {
 			companions[i] = true
@@ -303,12 +311,13 @@ func (r *repository) companionsOf(index int) map[int]bool {
 	return companions
 }
 
-// policiesOf returns the policies that apply to a Job of that namespace and file, and their places. Of
-// policies with one kind and name, it returns only the nearest, or the last of the nearest.
+// policiesOf returns the policies, such as ResourceQuotas, that apply to a Job in that namespace and file.
+// places says where each policy is declared. If several policies have the same kind and name, the policy
+// whose folder is the fewest levels above the Job's wins. In a tie, the later policy wins.
 func (r *repository) policiesOf(namespace, file string) (policies []policy.Object, places []manifest.Place) {
-	foldersUpTo := func(place manifest.Place) int {
-		way, _ := filepath.Rel(filepath.Dir(file), filepath.Dir(place.File))
-		return strings.Count(way, "..")
+	levelsAboveJob := func(place manifest.Place) int {
+		relative, _ := filepath.Rel(filepath.Dir(file), filepath.Dir(place.File))
+		return strings.Count(relative, "..")
 	}
 	positionOf := map[explore.ID]int{} // in the results
 	for i, p := range r.Policies {
@@ -323,7 +332,7 @@ func (r *repository) policiesOf(namespace, file string) (policies []policy.Objec
 			positionOf[id] = len(policies)
 			policies = append(policies, p)
 			places = append(places, place)
-		} else if foldersUpTo(place) <= foldersUpTo(places[position]) {
+		} else if levelsAboveJob(place) <= levelsAboveJob(places[position]) {
 			policies[position] = p
 			places[position] = place
 		}
@@ -331,9 +340,10 @@ func (r *repository) policiesOf(namespace, file string) (policies []policy.Objec
 	return policies, places
 }
 
-// policyApplies reports whether the policy at that place applies to a Job of that namespace and file.
-// A PriorityClass always does. Any other policy must be in the Job's namespace. Unless both state that
-// namespace, the policy must also be in the Job's folder or above it, or in a file that was named.
+// policyApplies reports whether the policy p, which is declared at place, applies to a Job in that
+// namespace and file. A PriorityClass always applies. Any other policy must be in the Job's namespace.
+// That is enough if both manifests state the namespace. Otherwise the policy must also be in the Job's
+// folder or above it, or in a file that the command line names.
 func (r *repository) policyApplies(p policy.Object, place manifest.Place, namespace, file string) bool {
 	if _, isGlobal := p.(*policy.PriorityClass); isGlobal {
 		return true
@@ -345,12 +355,13 @@ func (r *repository) policyApplies(p policy.Object, place manifest.Place, namesp
 	if namespace != "" && policyNamespace != "" {
 		return true
 	}
-	return isBelow(file, filepath.Dir(place.File)) || slices.Contains(r.named, place.File)
+	return isBelow(file, filepath.Dir(place.File)) || slices.Contains(r.namedPaths, place.File)
 }
 
-// subjectOf returns the prepared input with the choice of one Job or CronJob. If its pods do not fit
-// the default node, the result has a node that suits them.
-func subjectOf(in *load.Input, run *load.Run, index int, past []time.Duration) whatif.Input {
+// newWhatifInput returns the input for package whatif about the Job or CronJob at index in run.Objects.
+// past holds the run times of the CronJob's completed Jobs. If the user has described no cluster and the
+// pods do not fit the default node, the result has a node that suits them.
+func newWhatifInput(in *load.Input, run *load.Run, index int, past []time.Duration) whatif.Input {
 	subject := whatif.Input{Config: run.Config, Objects: run.Objects, Index: index, HasWorkload: in.Workload != nil, Past: past}
 	spec := firstrun.PodSpec(run.Objects[index])
 	usesDefaultCluster := len(run.Config.Nodes) == 0 && len(run.Config.Steps) == 0
@@ -361,7 +372,8 @@ func subjectOf(in *load.Input, run *load.Run, index int, past []time.Duration) w
 	return subject
 }
 
-// locate sets the place of a report's object. A name with a placeholder is shown as it is written.
+// locate sets the report's file and line from the object at index. If the object's name or namespace has a
+// placeholder such as ${APP}, the report gets that text in place of the stand-in that was simulated.
 func (r *repository) locate(report *whatif.Report, index int) {
 	written := placeholders.Of(r.Objects[index].GetObjectMeta())
 	report.File = r.Origins[index].File
@@ -370,13 +382,14 @@ func (r *repository) locate(report *whatif.Report, index int) {
 	report.Name = cmp.Or(written["metadata.name"], report.Name)
 }
 
-// pastOf returns how long the completed Jobs of the object took.
-func (r *repository) pastOf(index int) []time.Duration {
+// pastRunTimesOf returns how long the completed Jobs of the object took.
+func (r *repository) pastRunTimesOf(index int) []time.Duration {
 	return r.past[r.idAt(index)]
 }
 
-// unchecked says how many files hold a Job that could not be read, or returns "" if none does.
-func (r *repository) unchecked() string {
+// uncheckedNote returns a line that counts the files whose Jobs the loader has skipped, or "" if there are
+// none.
+func (r *repository) uncheckedNote() string {
 	var files []string
 	for _, s := range r.Skipped {
 		if s.JobLine > 0 && !slices.Contains(files, s.File) {

@@ -32,8 +32,9 @@ func NewLiveWhatif(flags *pflag.FlagSet) *LiveWhatif {
 	return w
 }
 
-// Run examines the Jobs and CronJobs in an export, or only the one that job names as --job would. It
-// returns the exit status. Printed commands repeat clusterFlags.
+// Run examines the Jobs and CronJobs that were exported from a cluster, and returns the exit status. If
+// job is not empty, it selects one of them, as --job does. clusterFlags are the flags that select the
+// cluster. The commands in the report repeat them.
 func (w *LiveWhatif) Run(ctx context.Context, export []byte, job string, clusterFlags []string, stdout, stderr io.Writer) int {
 	w.options.live = &liveCluster{flags: clusterFlags}
 	if job != "" {

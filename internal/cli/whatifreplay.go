@@ -10,14 +10,15 @@ import (
 	"github.com/jobsim/jobsim/sim/load"
 )
 
-// replay is jobsim run with --case. It runs the command as the only case of a search.
+// replay implements jobsim run --case. It wraps the usual run in a search with only that case, so that
+// package explore injects the case's failures.
 func (o *options) replay(ctx context.Context, e *environment) error {
 	var runErr error
 	runCase := func(trial *explore.Trial) error {
 		o.trial = trial
 		o.choosesRunTime = true
 		runErr = o.run(ctx, e)
-		return nil // a failed Job is no error of the search
+		return nil // runErr may only say that the Job failed, which must not fail the search
 	}
 	search := explore.Search{Disruptions: explore.All(), Case: o.whatifCase, Run: runCase}
 	report, searchErr := search.Explore(ctx)
@@ -45,9 +46,9 @@ func (o *options) readCase(e *environment) (*load.Input, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--case: %w", err)
 	}
-	in, index := repo.around(chosen.index)
-	o.past = repo.pastOf(chosen.index)
-	// With fewer objects around it, the Job may have another label.
+	in, index := repo.clusterInputFor(chosen.index)
+	o.past = repo.pastRunTimesOf(chosen.index)
+	// The value of --job that selects the Job depends on the other objects, so find it again for the smaller input.
 	for _, c := range jobChoices(in.Objects, "") {
 		if c.index == index {
 			o.job = c.label
@@ -56,15 +57,17 @@ func (o *options) readCase(e *environment) (*load.Input, error) {
 	return in, nil
 }
 
-// disrupt applies the assumptions of whatif and the case of --case to a run.
+// disrupt changes run so that it replays the case of --case. The run gets the case's failures, and the
+// same assumptions that whatif makes. disrupt prints those assumptions.
 func (o *options) disrupt(e *environment, in *load.Input, run *load.Run) error {
 	chosen, err := chooseJob(run.Objects, o.job)
 	if err != nil {
 		return fmt.Errorf("--case: %w", err)
 	}
-	s := subjectOf(in, run, chosen.index, o.past).Subject()
+	s := newWhatifInput(in, run, chosen.index, o.past).Subject()
 	run.Config = s.ConfigFor(o.trial)
-	if len(s.Objects) < len(run.Objects) { // the subject runs alone
+	if len(s.Objects) < len(run.Objects) {
+		// Only the chosen Job is left. It now has index 0, so its origin must come first too.
 		in.Origins = in.Origins[chosen.index:]
 	}
 	run.Objects = s.Objects

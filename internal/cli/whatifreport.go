@@ -15,29 +15,30 @@ import (
 // A report is wrapped to this width, also if it is piped.
 const reportWidth = 80
 
-var page = screen{terminal: true, width: reportWidth}
+// reportScreen wraps text to reportWidth.
+var reportScreen = screen{terminal: true, width: reportWidth}
 
 // caseReport returns the text about the one case of --case.
 func (o *whatifOptions) caseReport(r *whatif.Report) string {
 	c := r.Cases[0]
 	text := fmt.Sprintf("%s %s, case %s: %s.\n%s\n", r.Kind, legible.Line(nameOf(r)), c.Case, c.Summary, c.Description)
-	text += assumptionsOf(r) + limitsOf(r) + "\n" + explanationOf(c) + "\n"
+	text += assumptionsOf(r) + caveatsOf(r) + "\n" + explanationOf(c) + "\n"
 	if o.live != nil { // jobsim run cannot read the cluster
-		return page.fit(text)
+		return reportScreen.fit(text)
 	}
-	return page.fit(text) + o.showCommand("Replay it:", c.Replay) + "\n"
+	return reportScreen.fit(text) + o.showCommand("Replay it:", c.Replay) + "\n"
 }
 
 // report returns the text about one Job or CronJob.
 func (o *whatifOptions) report(r *whatif.Report) string {
-	text := o.headline(r) + page.fit(o.runTimeOf(r)+assumptionsOf(r))
+	text := o.headline(r) + reportScreen.fit(o.runTimeOf(r)+assumptionsOf(r))
 	if o.all && len(r.Failures) > 0 {
 		text += "\n" + failureTable(r)
 	}
 	for i := range r.Weaknesses {
 		text += "\n" + o.weakness(r, i)
 	}
-	text += "\n" + page.fit(closingOf(r))
+	text += "\n" + reportScreen.fit(closingOf(r))
 	if len(r.Failures) > 0 {
 		text += o.caseCount(r)
 	}
@@ -56,7 +57,7 @@ func (o *whatifOptions) caseCount(r *whatif.Report) string {
 		count = fmt.Sprintf("Ran all %d cases.", len(r.Cases))
 	}
 	if len(r.Weaknesses) == 0 { // no entry above has shown a command
-		return o.showCommand(count+" To see one:", o.command("whatif", r, exampleOf(r)))
+		return o.showCommand(count+" To see one:", o.command("whatif", r, exampleCase(r)))
 	}
 	if !o.all {
 		count += " To see the worst result of each failure, add --all."
@@ -85,7 +86,8 @@ func (o *whatifOptions) headline(r *whatif.Report) string {
 	return o.wrap(title, "") + undisturbed
 }
 
-// runTimeOf says where the run time comes from, unless a workload or a command plainly gives it.
+// runTimeOf returns a line that says where the run time comes from. It returns "" if a workload or the
+// container's command gives the run time.
 func (o *whatifOptions) runTimeOf(r *whatif.Report) string {
 	t := r.RunTime
 	switch t.Source {
@@ -106,7 +108,7 @@ func (o *whatifOptions) runTimeOf(r *whatif.Report) string {
 // howToGiveRunTime returns a sentence that says how the user can state the run time.
 func (o *whatifOptions) howToGiveRunTime() string {
 	text := "To give it, add an annotation such as " + firstrun.RunTimeAnnotation + ": 40m, or "
-	if o.onPage() {
+	if o.inPlayground() {
 		return text + "fill in " + doField + "."
 	}
 	return text + "use --do 'succeed after 40m'."
@@ -140,7 +142,7 @@ func failureTable(r *whatif.Report) string {
 	row := func(name, text, result string) string {
 		start := fmt.Sprintf("%-*s%s%-*s%s", nameWidth, name, gap, textWidth, text, gap)
 		resultColumn := nameWidth + len(gap) + textWidth + len(gap)
-		return page.wrap(start+result, strings.Repeat(" ", resultColumn+hangingIndent))
+		return reportScreen.wrap(start+result, strings.Repeat(" ", resultColumn+hangingIndent))
 	}
 	table := row("FAILURE", "WHAT IF", "AT WORST")
 	footnote := ""
@@ -158,12 +160,12 @@ func failureTable(r *whatif.Report) string {
 // labelWidth is the column at which the text after a label such as "Cost:" starts.
 const labelWidth = 12
 
-// wrap is like page.wrap, except in the playground, which wraps text to its own width.
+// wrap is like reportScreen.wrap, except in the playground, which wraps text to its own width.
 func (o *whatifOptions) wrap(line, indent string) string {
-	if o.onPage() {
+	if o.inPlayground() {
 		return line + "\n"
 	}
-	return page.wrap(line, indent)
+	return reportScreen.wrap(line, indent)
 }
 
 // labelled returns the label followed by the text, all of whose lines start at labelWidth.
@@ -185,10 +187,10 @@ func (o *whatifOptions) weakness(r *whatif.Report, index int) string {
 	if len(w.Changes) == 0 && w.Kind != whatif.NeverCompletes {
 		text += entryIndent + "No single change that jobsim knows removes it.\n"
 	}
-	if o.onPage() { // the playground shows no commands
+	if o.inPlayground() { // the playground shows no commands
 		return text
 	}
-	return text + o.seeIt(o.command("whatif", r, w.Case))
+	return text + o.seeItLines(o.command("whatif", r, w.Case))
 }
 
 // weaknessCause returns the number, the title and the explanation of the weakness with that index.
@@ -208,14 +210,14 @@ func (o *whatifOptions) weaknessCause(r *whatif.Report, index int) string {
 	return o.wrap(entry, entryIndent)
 }
 
-// seeIt returns the last lines of the entry for a weakness, with the command that shows the weakness.
+// seeItLines returns the last lines of the entry for a weakness, with the command that shows the weakness.
 // A command that does not fit beside its label goes below it.
-func (o *whatifOptions) seeIt(command string) string {
+func (o *whatifOptions) seeItLines(command string) string {
 	label := entryIndent + "See it: "
 	if o.needsStdin() {
 		label = entryIndent + "See it, with the same standard input:"
 	}
-	fitsOneLine := strings.Count(page.command(label, command), "\n") <= 1
+	fitsOneLine := strings.Count(reportScreen.command(label, command), "\n") <= 1
 	if fitsOneLine {
 		return label + " " + command + "\n"
 	}
@@ -225,8 +227,9 @@ func (o *whatifOptions) seeIt(command string) string {
 	return strings.ReplaceAll(lines, "\n", "\n"+entryIndent) + "\n"
 }
 
-// remedy returns the lines about one change for the weakness with that index: the change, its limits and
-// its cost. If an earlier weakness names the same change, the cost refers to that entry.
+// remedy returns the lines about one change that helps against the weakness at index: the change, its
+// limits and its cost. change is the Change of one of the report's proposals or pieces of advice. If an
+// earlier weakness lists the same change, the cost only refers to that weakness's number.
 func (o *whatifOptions) remedy(r *whatif.Report, index int, change string) string {
 	text := o.labelled(entryIndent+"Change:", change)
 	var cost string
@@ -248,8 +251,8 @@ func (o *whatifOptions) remedy(r *whatif.Report, index int, change string) strin
 	return text + o.labelled(entryIndent+"Cost:", cost)
 }
 
-// remedyLimits says against which failures of a weakness the proposal helps, or returns "" if it always
-// helps against all of them.
+// remedyLimits returns a "Limit:" line if the proposal helps against only some failures of the weakness,
+// or only with the short run time. Otherwise it returns "".
 func (o *whatifOptions) remedyLimits(r *whatif.Report, w whatif.Weakness, p whatif.Proposal) string {
 	always, shortOnly := p.Helps(w)
 	var limits []string
@@ -266,10 +269,11 @@ func (o *whatifOptions) remedyLimits(r *whatif.Report, w whatif.Weakness, p what
 	return o.labelled(entryIndent+"Limit:", "It helps only "+strings.Join(limits, ", and ")+".")
 }
 
-// closingOf says what the Job survives, what is true of every Job, and what the cases leave open.
+// closingOf returns the last paragraph of a report. It lists the failures that the Job survives, the harm
+// that no Job can avoid, and the caveats of the result.
 func closingOf(r *whatif.Report) string {
 	if len(r.Failures) == 0 {
-		return "No failure was tried, because it does not complete even without one.\n" + limitsOf(r)
+		return "No failure was tried, because it does not complete even without one.\n" + caveatsOf(r)
 	}
 	text := ""
 	always, shortOnly := r.Survived()
@@ -280,7 +284,7 @@ func closingOf(r *whatif.Report) string {
 		text += fmt.Sprintf("It completes despite %s with a run time of %s, but not with %s.\n", theFailures(shortOnly),
 			whatif.Seconds(r.RunTime.ShortSeconds), whatif.Seconds(r.RunTime.LongSeconds))
 	}
-	return text + everyJob(r) + limitsOf(r)
+	return text + unavoidableHarm(r) + caveatsOf(r)
 }
 
 // theFailures names the failures in words that can follow "despite".
@@ -291,8 +295,9 @@ func theFailures(names []string) string {
 	return "any one of the failures " + legible.List(names)
 }
 
-// everyJob returns a line for each kind of harm in the reports that no field of a manifest rules out.
-func everyJob(reports ...*whatif.Report) string {
+// unavoidableHarm returns a line for each kind of harm that occurs in the reports and that no manifest can
+// prevent.
+func unavoidableHarm(reports ...*whatif.Report) string {
 	repeatsWork := func(r *whatif.Report) bool {
 		return slices.ContainsFunc(r.Cases, func(c *whatif.Case) bool { return c.Has(explore.WorkRepeated) })
 	}
@@ -309,13 +314,14 @@ func everyJob(reports ...*whatif.Report) string {
 	return text
 }
 
-// exampleOf returns the value of --case that shows a case of the report.
-func exampleOf(r *whatif.Report) string {
+// exampleCase returns a value for --case that selects the worst case of the first failure that was tried.
+// If no failure was tried, it selects the undisturbed case.
+func exampleCase(r *whatif.Report) string {
 	for _, f := range r.Failures {
 		if f.Worst == "" { // the failure was not tried
 			continue
 		}
-		if r.Exhaustive { // the name of a failure then selects the same worst case
+		if r.Exhaustive { // without sampling, the short name of the failure selects the same worst case
 			return f.Name
 		}
 		return f.Worst
@@ -328,14 +334,15 @@ func qualifiedName(r *whatif.Report) string { return legible.Line(r.Namespace + 
 
 // nameOf returns the name of the report's Job or CronJob, with its namespace if the name is not unique.
 func nameOf(r *whatif.Report) string {
-	if strings.Contains(r.Label, "/") {
+	if strings.Contains(r.Label, "/") { // the label, a value of --job, is qualified only if the name is ambiguous
 		return r.Namespace + "/" + r.Name
 	}
 	return r.Name
 }
 
-// limitsOf returns a line for each thing that the cases leave open.
-func limitsOf(r *whatif.Report) (text string) {
+// caveatsOf returns a line for each caveat of the report: random runs, Jobs that no case disrupted, and
+// failures that no case tried.
+func caveatsOf(r *whatif.Report) (text string) {
 	if r.Seed != nil {
 		text += fmt.Sprintf("The runs are random, and all cases used seed %d. Another --seed may give other results; jobsim sweep gives the odds.\n", *r.Seed)
 	}
@@ -354,12 +361,13 @@ func limitsOf(r *whatif.Report) (text string) {
 	return text
 }
 
-// showCommand returns a command with its label. It says so if the command needs standard input.
+// showCommand returns the label followed by the command. If the command has to be given the same standard
+// input again, the label says so.
 func (o *whatifOptions) showCommand(label, command string) string {
 	if o.needsStdin() {
 		label = strings.TrimSuffix(label, ":") + ", with the same standard input:"
 	}
-	return page.command(label, command)
+	return reportScreen.command(label, command)
 }
 
 // needsStdin reports whether a printed command must be given the same standard input.
@@ -382,9 +390,9 @@ func (o *whatifOptions) verdict(r *whatif.Report) (text string) {
 			label := fmt.Sprintf("Requirement %q is not met. To see why:", requirement)
 			text += o.showCommand(label, o.command("whatif", r, r.Broken[requirement]))
 		case !r.Applies(requirement):
-			text += page.fit(fmt.Sprintf("Requirement %q was not tested, because it does not apply to %s.\n", requirement, aWorkQueue))
+			text += reportScreen.fit(fmt.Sprintf("Requirement %q was not tested, because it does not apply to %s.\n", requirement, aWorkQueue))
 		case slices.Contains(r.Untested, requirement):
-			text += page.fit(fmt.Sprintf("Requirement %q was not tested, because no case could break it.\n", requirement))
+			text += reportScreen.fit(fmt.Sprintf("Requirement %q was not tested, because no case could break it.\n", requirement))
 		default:
 			met = append(met, requirement)
 		}

@@ -12,16 +12,16 @@ import (
 
 // summary returns the text about several Jobs and CronJobs, grouped by weakness.
 func (o *whatifOptions) summary(repo *repository, reports []*whatif.Report) string {
-	text := page.fit(o.scope(repo, reports))
+	text := reportScreen.fit(o.summaryIntro(repo, reports))
 	text += o.weaknessGroups(reports)
 	sound := selectReports(reports, func(r *whatif.Report) bool { return len(r.Weaknesses) == 0 })
 	if len(sound) > 0 {
-		text += "\nThe cases show no weakness.\n" + o.places(sound, nil)
+		text += "\nThe cases show no weakness.\n" + o.listJobs(sound, nil)
 	}
 	for _, requirement := range o.require {
-		text += o.summedVerdict(reports, requirement)
+		text += o.summaryVerdict(reports, requirement)
 	}
-	text += "\n" + page.fit(o.summedLimits(reports))
+	text += "\n" + reportScreen.fit(o.summaryCaveats(reports))
 	example := o.command("whatif", weakestReport(reports), "")
 	return text + o.showCommand("To see one Job in full, with changes that help:", example)
 }
@@ -37,7 +37,7 @@ func (o *whatifOptions) weaknessGroups(reports []*whatif.Report) string {
 		}
 		remark := func(r *whatif.Report) string { return remarkOn(r, weaknessOf(r, kind)) }
 		table += fmt.Sprintf("%5d  %s\n", len(affected), kind.Title())
-		lists += "\n" + kind.Title() + "\n" + o.places(affected, remark)
+		lists += "\n" + kind.Title() + "\n" + o.listJobs(affected, remark)
 	}
 	if table == "" {
 		return ""
@@ -57,8 +57,9 @@ func weakestReport(reports []*whatif.Report) *whatif.Report {
 	return reports[0]
 }
 
-// scope says what was checked.
-func (o *whatifOptions) scope(repo *repository, reports []*whatif.Report) string {
+// summaryIntro returns the first lines of a summary. They say how many Jobs were checked, what was left
+// out, and how many run times were guessed.
+func (o *whatifOptions) summaryIntro(repo *repository, reports []*whatif.Report) string {
 	text := fmt.Sprintf("Checked %d Jobs and CronJobs", len(reports))
 	if o.live == nil {
 		files := legible.Each(reports, func(r *whatif.Report) string { return r.File })
@@ -69,7 +70,7 @@ func (o *whatifOptions) scope(repo *repository, reports []*whatif.Report) string
 	if len(repo.Invalid) > 0 {
 		text += "Invalid documents were left out; their errors follow the report.\n"
 	}
-	text += repo.unchecked()
+	text += repo.uncheckedNote()
 	guessed := selectReports(reports, func(r *whatif.Report) bool { return r.RunTime.Source == whatif.Unknown })
 	if len(guessed) > 0 {
 		text += fmt.Sprintf("The run time of %d of them is unknown, so it was assumed. %s\n", len(guessed), o.howToGiveRunTime())
@@ -101,9 +102,9 @@ func remarkOn(r *whatif.Report, w *whatif.Weakness) string {
 	return ""
 }
 
-// places returns a line for each report, with its file, line, namespace and name. If remark is not nil,
+// listJobs returns a line for each report, with its file, line, namespace and name. If remark is not nil,
 // its result follows in parentheses.
-func (o *whatifOptions) places(reports []*whatif.Report, remark func(*whatif.Report) string) string {
+func (o *whatifOptions) listJobs(reports []*whatif.Report, remark func(*whatif.Report) string) string {
 	const maxWidth = 48 // of the column of places, so that one long path does not move the other names
 	placeOf := func(r *whatif.Report) string { return document.Position(r.File, r.Line) }
 	width := 0
@@ -125,8 +126,8 @@ func (o *whatifOptions) places(reports []*whatif.Report, remark func(*whatif.Rep
 	return text.String()
 }
 
-// summedVerdict returns the lines that say which Jobs meet one requirement.
-func (o *whatifOptions) summedVerdict(reports []*whatif.Report, requirement string) string {
+// summaryVerdict returns the lines that say which Jobs meet one requirement.
+func (o *whatifOptions) summaryVerdict(reports []*whatif.Report, requirement string) string {
 	var met, inapplicable, untested, broken []*whatif.Report
 	for _, r := range reports {
 		switch {
@@ -145,29 +146,30 @@ func (o *whatifOptions) summedVerdict(reports []*whatif.Report, requirement stri
 		text += fmt.Sprintf("Requirement %q is met by %d of %d in these cases.\n", requirement, len(met), len(reports))
 	}
 	if len(inapplicable) > 0 {
-		text += page.fit(fmt.Sprintf("Requirement %q was not tested for these, because it does not apply to %s:\n", requirement, aWorkQueue))
-		text += o.places(inapplicable, nil)
+		text += reportScreen.fit(fmt.Sprintf("Requirement %q was not tested for these, because it does not apply to %s:\n", requirement, aWorkQueue))
+		text += o.listJobs(inapplicable, nil)
 	}
 	if len(untested) > 0 {
 		text += fmt.Sprintf("Requirement %q was not tested for these, because no case could break it:\n", requirement)
-		text += o.places(untested, nil)
+		text += o.listJobs(untested, nil)
 	}
 	if len(broken) > 0 {
 		text += fmt.Sprintf("Requirement %q is not met by these:\n", requirement)
-		text += o.places(broken, nil)
+		text += o.listJobs(broken, nil)
 		first := broken[0]
 		text += o.showCommand("To see why for the first:", o.command("whatif", first, first.Broken[requirement]))
 	}
 	return text
 }
 
-// summedLimits returns a line for each thing that the cases of some Jobs leave open.
-func (o *whatifOptions) summedLimits(reports []*whatif.Report) string {
+// summaryCaveats returns the caveats of all reports. Each caveat appears once, after the names of the Jobs
+// that it concerns. The lines about harm that no Job can avoid come last.
+func (o *whatifOptions) summaryCaveats(reports []*whatif.Report) string {
 	const maxNames = 3
 	var lines []string                // without repetitions
 	affected := map[string][]string{} // the names of the Jobs, by line
 	for _, r := range reports {
-		limits := limitsOf(r)
+		limits := caveatsOf(r)
 		if !r.Exhaustive && len(r.Failures) > 0 {
 			limits += "Only a sample of the cases was run.\n"
 		}
@@ -183,5 +185,5 @@ func (o *whatifOptions) summedLimits(reports []*whatif.Report) string {
 		names := legible.Items(affected[line], maxNames)
 		text += "For " + strings.Join(names, ", ") + ": " + line
 	}
-	return text + everyJob(reports...)
+	return text + unavoidableHarm(reports...)
 }
