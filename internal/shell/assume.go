@@ -17,27 +17,28 @@ var (
 	busyBoxImages = regexp.MustCompile(`(^|/)(busybox|alpine)([:@][^/]*)?$`)
 	// setsNounset matches the shell option -u.
 	setsNounset = regexp.MustCompile(`\bset [^;&\n]*([-+]\w*u|nounset)`)
-	// needsValue matches an expansion that fails under -u if its variable is not set.
-	needsValue = regexp.MustCompile(`^\$\{?#?([A-Za-z1-9_]\w*)($|[}%#/])`)
+	// expansionWithoutDefault matches an expansion that fails under -u if its variable is not set.
+	expansionWithoutDefault = regexp.MustCompile(`^\$\{?#?([A-Za-z1-9_]\w*)($|[}%#/])`)
 	// tailOption matches an option of tail, or its number. tailRetries matches the options with
 	// which tail waits for a missing file.
 	tailOption  = regexp.MustCompile(`^([-+]|[\d.]+$)`)
 	tailRetries = regexp.MustCompile(`^(-\w*F|--retry)`)
 )
 
-// assume records something that the command's result depends on. The rules V2 record nothing.
+// assume records an assumption that the command's result depends on, such as "$X is set". Each
+// assumption is recorded once, on the first step. The legacy V2 rules record nothing.
 func (sh *shell) assume(fact string) {
-	if sh.isV2() {
+	if sh.usesLegacyV2Rules() {
 		return
 	}
 	fact = legible.Line(fact)
-	if !slices.Contains(sh.first.assumed, fact) {
-		sh.first.assumed = append(sh.first.assumed, fact)
+	if !slices.Contains(sh.firstStep.assumed, fact) {
+		sh.firstStep.assumed = append(sh.firstStep.assumed, fact)
 	}
 }
 
-// quote returns the start of a statement in backquotes.
-func (sh *shell) quote(s *syntax.Stmt) string {
+// excerpt returns the first few words of a statement in backquotes, for use in a message.
+func (sh *shell) excerpt(s *syntax.Stmt) string {
 	const mostWords = 4
 	text := strings.TrimSuffix(sh.source(s), ";")
 	words := strings.Fields(text)
@@ -47,19 +48,22 @@ func (sh *shell) quote(s *syntax.Stmt) string {
 	return "`" + strings.Join(words, " ") + "`"
 }
 
-// assumeProgram records what the image needs in order to run the command's first word.
+// assumeProgram records the assumptions under which the container can start program, the first word
+// of its command line. An entry point must pass the args on, and a BusyBox image must have a
+// program that such images usually lack.
 func (sh *shell) assumeProgram(program string) {
 	if !hasWholeCommand(sh.container) {
 		sh.assume("the image's entry point, if any, runs the args")
 	}
-	isOtherShell := sh.name == "bash" || sh.name == "dash"
-	isMissingFromBusyBox := isOtherShell || strings.HasPrefix(program, "/usr/")
+	isBashOrDash := sh.name == "bash" || sh.name == "dash"
+	isMissingFromBusyBox := isBashOrDash || strings.HasPrefix(program, "/usr/")
 	if isMissingFromBusyBox && busyBoxImages.MatchString(sh.container.Image) {
 		sh.assume("the image has " + program)
 	}
 }
 
-// assumeOptions records the options that only some shells have.
+// assumeOptions records the assumption that the shell has an option, if only some shells have that
+// option. letters holds the one-letter flags of the options in use.
 func (sh *shell) assumeOptions(letters string) {
 	switch {
 	case sh.name == "bash": // it has all of them
@@ -70,8 +74,10 @@ func (sh *shell) assumeOptions(letters string) {
 	}
 }
 
-// assumeFiles records the files without which a call of tail -f exits.
-func (sh *shell) assumeFiles(words []string) {
+// assumeTailFiles records the assumption that the files of a "tail -f" command exist, because tail
+// would otherwise exit instead of running forever. It records nothing for another program, or if an
+// option such as -F makes tail wait for missing files.
+func (sh *shell) assumeTailFiles(words []string) {
 	if programName(words[0]) != "tail" || slices.ContainsFunc(words, tailRetries.MatchString) {
 		return
 	}
@@ -82,12 +88,14 @@ func (sh *shell) assumeFiles(words []string) {
 	}
 }
 
-// assumeImage records the syntax, files and variables that a script needs.
-func (sh *shell) assumeImage(file *syntax.File) {
+// assumeScriptNeeds records the assumptions under which the script works in its container: the
+// shell understands the script's syntax, the redirections work, and the variables are set.
+// Variables matter only under "set -u", which makes an unset variable an error.
+func (sh *shell) assumeScriptNeeds(file *syntax.File) {
 	if sh.name != "bash" && !parses(sh.script, syntax.LangPOSIX) {
 		sh.assume(sh.name + " is a shell with bash's syntax")
 	}
-	needsVariables := sh.has(nounset) || setsNounset.MatchString(sh.script)
+	needsVariables := sh.hasOption(nounset) || setsNounset.MatchString(sh.script)
 	isSet := map[string]bool{"PATH": true, "HOME": true, "HOSTNAME": true, "PWD": true}
 	for _, v := range sh.container.Env {
 		isSet[v.Name] = true
@@ -108,7 +116,8 @@ func (sh *shell) assumeImage(file *syntax.File) {
 	}
 }
 
-// assumeRedirection records that a redirection works, unless it works in every container.
+// assumeRedirection records the assumption that a redirection works. No assumption is needed for a
+// here-document, or for a target that every container has, such as /dev/null.
 func (sh *shell) assumeRedirection(r *syntax.Redirect) {
 	operator := r.Op.String()
 	target := sh.source(r.Word)
@@ -118,10 +127,11 @@ func (sh *shell) assumeRedirection(r *syntax.Redirect) {
 	}
 }
 
-// assumeVariable records that a variable is set, if its expansion would otherwise fail under -u.
-// isSet holds the variables that are known to be set.
+// assumeVariable records the assumption that the variable in an expansion is set, for a script that
+// uses "set -u". No assumption is needed if the expansion has a default, as ${X:-a} does, or if the
+// variable is in isSet.
 func (sh *shell) assumeVariable(expansion *syntax.ParamExp, isSet map[string]bool) {
-	match := needsValue.FindStringSubmatch(sh.source(expansion))
+	match := expansionWithoutDefault.FindStringSubmatch(sh.source(expansion))
 	if match == nil {
 		return
 	}

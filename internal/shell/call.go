@@ -12,17 +12,17 @@ import (
 var (
 	// sleepTime matches an argument of sleep: a number and its unit.
 	sleepTime = regexp.MustCompile(`^(\d+\.?\d*|\.\d+)([smhd]?)$`)
-	// maybeTime matches the other arguments that a sleep may accept, possibly after an expansion.
-	maybeTime = regexp.MustCompile(`(?i)[$*?[{~]|^(-[-0.]|[\s+]|0x|inf|[\d.]+e[-+\d])`)
+	// mayBeNumber matches the other arguments that a sleep may accept, possibly after an expansion.
+	mayBeNumber = regexp.MustCompile(`(?i)[$*?[{~]|^(-[-0.]|[\s+]|0x|inf|[\d.]+e[-+\d])`)
 )
 
 // exitBadArgument is the status with which a shell exits if the argument of exit is not a number.
 const exitBadArgument = 2
 
-// call interprets one simple command, such as sleep, and reports whether the command is supported.
-func (sh *shell) call(words []string) bool {
+// runCommand interprets one simple command, such as sleep, and reports whether the command is supported.
+func (sh *shell) runCommand(words []string) bool {
 	if slices.Contains(builtins, words[0]) {
-		return sh.builtin(words[0], words[1:])
+		return sh.runBuiltin(words[0], words[1:])
 	}
 	sh.status = 0
 	args := words[1:]
@@ -33,54 +33,56 @@ func (sh *shell) call(words []string) bool {
 		sh.status = 1
 		return true
 	case "echo":
-		sh.echo(args)
+		sh.runEcho(args)
 		return true
 	case "date":
-		return sh.date(args)
+		return sh.runDate(args)
 	case "sleep":
-		return sh.sleep(args)
+		return sh.runSleep(args)
 	}
 	return false
 }
 
-// builtin interprets one of the builtins, and reports whether the rules support the command.
-func (sh *shell) builtin(name string, args []string) bool {
-	if name == "exit" {
-		return sh.exit(args)
+// runBuiltin interprets a built-in command of the shell, and reports whether the command is
+// supported. The legacy V2 rules support only "exit", and only the current rules support "trap" and
+// "wait".
+func (sh *shell) runBuiltin(name string, args []string) bool {
+	if name == "exit" { // it may need the previous status, which is reset below
+		return sh.runExit(args)
 	}
 	sh.status = 0
 	switch name {
 	case ":":
-		return !sh.isV2()
+		return !sh.usesLegacyV2Rules()
 	case "set":
-		return !sh.isV2() && sh.set(args)
+		return !sh.usesLegacyV2Rules() && sh.runSet(args)
 	case "exec":
-		return !sh.isV2() && sh.exec(args)
+		return !sh.usesLegacyV2Rules() && sh.runExec(args)
 	case "trap":
-		return sh.rules == Current && sh.trap(args)
+		return sh.rules == Current && sh.runTrapBuiltin(args)
 	case "wait":
-		return sh.rules == Current && sh.waitForJobs(args)
+		return sh.rules == Current && sh.runWait(args)
 	}
 	return false
 }
 
-// exec interprets the arguments of the built-in exec, and reports whether they name a supported
-// program.
-func (sh *shell) exec(args []string) bool {
+// runExec interprets "exec PROGRAM ARGS...", and reports whether the program is supported. The
+// program replaces the shell, so the script ends when the program does.
+func (sh *shell) runExec(args []string) bool {
 	if len(args) == 0 || slices.Contains(builtins, args[0]) {
 		return false
 	}
-	sh.replaceShell()
-	if !sh.call(args) {
+	sh.dropTrapActions()
+	if !sh.runCommand(args) {
 		return false
 	}
-	sh.ended = true
+	sh.hasEnded = true
 	return true
 }
 
-// exit interprets the arguments of the built-in exit, and reports whether they are supported.
-func (sh *shell) exit(args []string) bool {
-	sh.ended = true
+// runExit interprets the arguments of an "exit" command, and reports whether they are supported.
+func (sh *shell) runExit(args []string) bool {
+	sh.hasEnded = true
 	if len(args) == 0 {
 		sh.status = sh.bareExitStatus()
 		return true
@@ -88,16 +90,18 @@ func (sh *shell) exit(args []string) bool {
 	return sh.setExitStatus(args[0]) && len(args) == 1
 }
 
-// setExitStatus sets the status from the argument of exit, and reports whether it is supported.
+// setExitStatus sets the status for the command "exit ARG", and reports whether the argument is
+// supported. It supports a number, and a word such as "abc" that the shell is certain to reject.
 func (sh *shell) setExitStatus(arg string) bool {
 	code, err := strconv.ParseInt(arg, 10, 32)
 	sh.status = int32(uint8(code)) // an exit code keeps only its lowest byte
-	if sh.isV2() {                 // these rules support only 0 to 255
+	if sh.usesLegacyV2Rules() {
+		// These rules support only 0 to 255.
 		_, err := strconv.ParseUint(arg, 10, 8)
 		return err == nil
 	}
 	startsWithLetter := strings.IndexFunc(arg, unicode.IsLetter) == 0
-	mayExpandToNumber := maybeTime.MatchString(arg)
+	mayExpandToNumber := mayBeNumber.MatchString(arg) // it has a variable or a wildcard, for example
 	if startsWithLetter && !mayExpandToNumber {
 		sh.status = exitBadArgument
 		return true
@@ -108,8 +112,9 @@ func (sh *shell) setExitStatus(arg string) bool {
 	return err == nil
 }
 
-// echo records the output of echo with the arguments. It supports the flags -n and -e.
-func (sh *shell) echo(args []string) {
+// runEcho records the output of an "echo" command. It supports the flags -n (no final newline) and
+// -e (backslash escapes).
+func (sh *shell) runEcho(args []string) {
 	flags := ""
 	if len(args) > 0 && slices.Contains([]string{"-n", "-e", "-ne", "-en"}, args[0]) {
 		flags = args[0]
@@ -122,7 +127,7 @@ func (sh *shell) echo(args []string) {
 	if !strings.Contains(flags, "n") {
 		text += "\n"
 	}
-	sh.last.prints = append(sh.last.prints, printed{text: text})
+	sh.lastStep.prints = append(sh.lastStep.prints, printed{text: text})
 }
 
 // dateFormats are the flags of date that choose a format.
@@ -134,8 +139,9 @@ var dateFormats = map[string]string{
 // defaultDateFormat is the format of date without arguments.
 const defaultDateFormat = "%a %b %e %T %Z %Y"
 
-// date records the output of date with the arguments, and reports whether they are supported.
-func (sh *shell) date(args []string) bool {
+// runDate interprets the arguments of a "date" command, and reports whether they are supported. It
+// records only the format. [Trace.Log] fills in the time later.
+func (sh *shell) runDate(args []string) bool {
 	format := defaultDateFormat
 	formatsGiven := 0
 	for _, arg := range args {
@@ -151,11 +157,11 @@ func (sh *shell) date(args []string) bool {
 			return false
 		}
 	}
-	if formatsGiven > 1 && !sh.isV2() { // date refuses more than one format
+	if formatsGiven > 1 && !sh.usesLegacyV2Rules() { // date refuses more than one format
 		sh.status = 1
 		return true
 	}
-	sh.last.prints = append(sh.last.prints, printed{text: format + "\n", isDate: true})
+	sh.lastStep.prints = append(sh.lastStep.prints, printed{text: format + "\n", isDate: true})
 	return true
 }
 
@@ -165,23 +171,25 @@ var sleepUnits = map[string]float64{"": 1, "s": 1, "m": 60, "h": 3600, "d": 8640
 // longestSleep is a hundred years in seconds. A longer sleep is treated as endless.
 const longestSleep = 100 * 365 * 86400
 
-// sleep interprets the arguments of sleep, and reports whether they are supported.
-func (sh *shell) sleep(args []string) bool {
+// runSleep interprets the arguments of a "sleep" command, and reports whether they are supported.
+func (sh *shell) runSleep(args []string) bool {
 	seconds, ok := sleepSeconds(args)
 	if !ok {
-		// The command fails, unless some sleep accepts the arguments.
+		// "sleep abc" fails with status 1. But "sleep $N" or "sleep 1e3" may work in a real container,
+		// so such arguments are unsupported.
 		sh.status = 1
-		return !sh.isV2() && !slices.ContainsFunc(args, maybeTime.MatchString)
+		mayWork := slices.ContainsFunc(args, mayBeNumber.MatchString)
+		return !mayWork && !sh.usesLegacyV2Rules()
 	}
 	if seconds >= longestSleep {
-		return sh.block(forever, inCommand)
+		return sh.blockFor(forever, inForegroundCommand)
 	}
 	d := time.Duration(seconds * float64(time.Second))
-	return sh.block(d.Round(time.Microsecond), inCommand)
+	return sh.blockFor(d.Round(time.Microsecond), inForegroundCommand)
 }
 
-// sleepSeconds returns the sum of the arguments of sleep. It returns false if there is no argument,
-// or if an argument is not a time.
+// sleepSeconds returns the total seconds of the arguments of a "sleep" command, such as 90 for
+// "1m 30". It returns false if there is no argument, or if an argument is not a duration.
 func sleepSeconds(args []string) (seconds float64, ok bool) {
 	for _, arg := range args {
 		if arg == "infinity" || arg == "inf" {
@@ -204,18 +212,19 @@ func sleepSeconds(args []string) (seconds float64, ok bool) {
 func (sh *shell) passTime(d time.Duration) {
 	sh.now = addTimes(sh.now, d)
 	if d == forever {
-		sh.last.hangs = true
-		sh.ended = true
+		sh.lastStep.hangs = true
+		sh.hasEnded = true
 		return
 	}
-	if len(sh.last.prints) > 0 { // the output so far appears before the sleep
+	if len(sh.lastStep.prints) > 0 {
+		// A step sleeps first and prints afterwards, so a sleep after output needs a new step.
 		sh.beginStep()
 	}
-	sh.last.sleep = addTimes(sh.last.sleep, d)
+	sh.lastStep.sleep = addTimes(sh.lastStep.sleep, d)
 }
 
 // beginStep appends an empty step to the recorded steps.
 func (sh *shell) beginStep() {
-	sh.last.next = &Trace{}
-	sh.last = sh.last.next
+	sh.lastStep.next = &Trace{}
+	sh.lastStep = sh.lastStep.next
 }

@@ -14,26 +14,27 @@ import (
 
 var (
 	// launcher matches the words before a program that only pass the other words on.
-	launcher      = regexp.MustCompile(`^((\S*/)?(env|tini|dumb-init)|--)$`)
-	shellName     = regexp.MustCompile(`^(\S*/)?(ba|a|da)?sh$`)
-	shellWithFlag = regexp.MustCompile(`^(\S*/)?(ba|a|da|k|z)?sh\s+-\w`)
-	flagWithMore  = regexp.MustCompile(`^-[a-zA-Z]+\s`)
-	likeScript    = regexp.MustCompile(`^[^-+{][^\s{]*[\s;|&]`)
-	envReference  = regexp.MustCompile(`\$\([A-Z_][A-Z\d_]*\)`)
-	// ownSyntax matches the words of a command line in which shell operators may mean something.
-	ownSyntax = regexp.MustCompile(`(?i)^(\S*/)?(ssh|watch|parallel|expr|cmd|powershell|pwsh)$|\.exe\b|^\w:\\|^-\w*c$|\{\{`)
+	launcher             = regexp.MustCompile(`^((\S*/)?(env|tini|dumb-init)|--)$`)
+	shellName            = regexp.MustCompile(`^(\S*/)?(ba|a|da)?sh$`)
+	shellWithFlag        = regexp.MustCompile(`^(\S*/)?(ba|a|da|k|z)?sh\s+-\w`)
+	flagWithTrailingText = regexp.MustCompile(`^-[a-zA-Z]+\s`)
+	looksLikeScript      = regexp.MustCompile(`^[^-+{][^\s{]*[\s;|&]`)
+	envReference         = regexp.MustCompile(`\$\([A-Z_][A-Z\d_]*\)`)
+	// hasOwnSyntax matches the words of a command line in which shell operators may mean something.
+	hasOwnSyntax = regexp.MustCompile(`(?i)^(\S*/)?(ssh|watch|parallel|expr|cmd|powershell|pwsh)$|\.exe\b|^\w:\\|^-\w*c$|\{\{`)
 	// readsArguments matches a script that may use the words after it, or that is only a reference.
 	readsArguments = regexp.MustCompile(`\$\{?[!#]?[\d@*]|\$\{?#(\W|$)|\b(getopts|eval|source|BASH_ARGV)\b|\bfor \w+\s*(;|do\b)|(^|[\s;&])\. |^\$\S+\s*$|\{\{`)
-	// scriptName matches a word that is only there to be $0.
-	scriptName = regexp.MustCompile(`^(|-|--|_|(\S*/)?(ba)?sh)$`)
+	// placeholderForArg0 matches a word that is only there to be $0.
+	placeholderForArg0 = regexp.MustCompile(`^(|-|--|_|(\S*/)?(ba)?sh)$`)
 	// plainExpansion matches the uses of lenientSyntax on which the parser and the shells agree.
 	plainExpansion = regexp.MustCompile(`\$\{\w+([-:=?+#%/][-:=?+#%/\w .*]*)?\}` +
 		`|\[\[ ([-\w $=!./*]|"[-\w ${}./]*")+ \]\]|\$\(\([-\w $+*/%]+\)\)`)
-	// operator matches a word of shell syntax with the word after it. takesSymbol matches a word after which it may be data.
-	operator    = regexp.MustCompile(`^((&&|\|\|) |[12&]?>>?(/|&[12] )|([12&]?>>?|<|\|) [A-Za-z/.$]\S)`)
-	takesSymbol = regexp.MustCompile(`^(-[dFste]|--\S*(sep|delim)\S*|(\S*/)?(tr|e?grep))$`)
-	// leavesEarly matches a line after which a shell reads no more.
-	leavesEarly = regexp.MustCompile(`(?m)^(exit\b|exec [^\d<>&]).*\n.*\S`)
+	// shellOperator matches a word of shell syntax together with the word after it.
+	// takesSymbolArgument matches a word after which such a symbol may be data.
+	shellOperator       = regexp.MustCompile(`^((&&|\|\|) |[12&]?>>?(/|&[12] )|([12&]?>>?|<|\|) [A-Za-z/.$]\S)`)
+	takesSymbolArgument = regexp.MustCompile(`^(-[dFste]|--\S*(sep|delim)\S*|(\S*/)?(tr|e?grep))$`)
+	// exitBeforeLastLine matches a line after which a shell reads no more.
+	exitBeforeLastLine = regexp.MustCompile(`(?m)^(exit\b|exec [^\d<>&]).*\n.*\S`)
 )
 
 // A Fault is a mistake in a container's command. The zero value means that none was found.
@@ -52,18 +53,18 @@ const problemUnsplitShell = "a shell, each of its flags and its script must be s
 // FaultOf returns the first mistake in a container's command.
 func FaultOf(c *pod.Container) Fault {
 	words := commandLine(c)
-	program := indexProgram(words)
-	if program < 0 {
+	programIndex := indexProgram(words)
+	if programIndex < 0 {
 		return Fault{}
 	}
 	isWhole := hasWholeCommand(c) // otherwise an entry point may get the words, and accept them
-	if shellName.MatchString(words[program]) {
-		fault := shellFault(c, words, program)
+	if shellName.MatchString(words[programIndex]) {
+		fault := shellFault(c, words, programIndex)
 		fault.IsCertain = fault.IsCertain && isWhole
 		return fault
 	}
 	if isWhole {
-		if fault, ok := programNameFault(words, program); ok {
+		if fault, ok := programNameFault(words, programIndex); ok {
 			return fault
 		}
 	}
@@ -76,24 +77,24 @@ func indexProgram(words []string) int {
 	return slices.IndexFunc(words, func(word string) bool { return !launcher.MatchString(word) })
 }
 
-// programNameFault returns a fault and true if words[program] is several words instead of the name
-// of a program.
-func programNameFault(words []string, program int) (Fault, bool) {
-	name := words[program]
+// programNameFault returns a fault and true if words[programIndex], which should name a program,
+// holds several words, such as "python main.py".
+func programNameFault(words []string, programIndex int) (Fault, bool) {
+	name := words[programIndex]
 	if shellWithFlag.MatchString(name) {
 		return Fault{
-			Word:      program,
+			Word:      programIndex,
 			Problem:   problemUnsplitShell,
 			Evidence:  fmt.Sprintf("there is no program named %.60q", name),
 			IsCertain: true,
 		}, true
 	}
-	if program > 0 { // the word may be an argument of the launcher, such as env's NAME=VALUE
+	if programIndex > 0 { // after a launcher, a space may be valid, as in env "A=b c"
 		return Fault{}, false
 	}
-	if strings.ContainsAny(name, " \t\n") && !ownSyntax.MatchString(name) {
+	if strings.ContainsAny(name, " \t\n") && !hasOwnSyntax.MatchString(name) {
 		return Fault{
-			Word:     program,
+			Word:     programIndex,
 			Problem:  "the program's name has a space; make each word an item of the list, or use sh -c",
 			Evidence: fmt.Sprintf("Kubernetes does not split %.60q", name),
 		}, true
@@ -101,20 +102,21 @@ func programNameFault(words []string, program int) (Fault, bool) {
 	return Fault{}, false
 }
 
-// shellFault returns the first mistake in a command in which words[program] is a shell.
-func shellFault(c *pod.Container, words []string, program int) Fault {
-	args := words[program+1:]
-	if len(args) > 0 && flagWithMore.MatchString(args[0]) {
+// shellFault returns the first mistake in a command line that starts a shell. words[programIndex]
+// is the name of the shell. It checks the flags first, and then the script.
+func shellFault(c *pod.Container, words []string, programIndex int) Fault {
+	args := words[programIndex+1:]
+	if len(args) > 0 && flagWithTrailingText.MatchString(args[0]) {
 		return Fault{
-			Word:      program + 1,
+			Word:      programIndex + 1,
 			Problem:   problemUnsplitShell,
 			Evidence:  fmt.Sprintf("the shell refuses the option %.60q", args[0]),
 			IsCertain: true,
 		}
 	}
-	sh := &shell{first: &Trace{}}
+	sh := &shell{firstStep: &Trace{}} // a scratch shell, to parse the options
 	operands := sh.applyOptions(args)
-	if sh.has(scriptFlag) && len(operands) == 0 {
+	if sh.hasOption(scriptFlag) && len(operands) == 0 {
 		last := len(words) - 1
 		return Fault{
 			Word:      last,
@@ -123,38 +125,41 @@ func shellFault(c *pod.Container, words []string, program int) Fault {
 			IsCertain: true,
 		}
 	}
-	startsWithScript := len(operands) > 0 && likeScript.MatchString(operands[0])
-	if startsWithScript && !sh.has(scriptFlag) {
+	startsWithScript := len(operands) > 0 && looksLikeScript.MatchString(operands[0])
+	if startsWithScript && !sh.hasOption(scriptFlag) {
 		return Fault{
 			Word:     len(words) - len(operands),
 			Problem:  "the shell takes the script for a file name; put -c before it",
 			Evidence: fmt.Sprintf("the shell looks for a file named %.60q", operands[0]),
 		}
 	}
-	fromScript := sh.scriptAndArguments(operands)
-	if fromScript == nil {
+	scriptAndArgs := sh.scriptAndArguments(operands)
+	if scriptAndArgs == nil { // as in "sh run.sh", whose arguments the shell does not interpret
 		return operatorFault(words)
 	}
-	return scriptFault(c, words, len(words)-len(fromScript))
+	return scriptFault(c, words, len(words)-len(scriptAndArgs))
 }
 
-// scriptFault returns the first mistake in the script words[at] of sh -c, or in the words after it.
-func scriptFault(c *pod.Container, words []string, at int) Fault {
-	script := words[at]
-	mayChange := hasOpenReference(script, c)
+// scriptFault returns the first mistake in the script of "sh -c SCRIPT", which is
+// words[scriptIndex]. A mistake is a syntax error, or a word after the script that the script never
+// reads.
+func scriptFault(c *pod.Container, words []string, scriptIndex int) Fault {
+	script := words[scriptIndex]
+	hasUnknownText := hasUnresolvedReference(script, c)
 	if where, isCertain := syntaxError(script); where != "" {
 		return Fault{
-			Word:      at,
+			Word:      scriptIndex,
 			Problem:   "the script has a syntax error",
 			Evidence:  where,
-			IsCertain: isCertain && !mayChange,
+			IsCertain: isCertain && !hasUnknownText,
 		}
 	}
-	if mayChange || readsArguments.MatchString(script) {
+	// The words after the script become $0, $1 and so on. They are fine if the script may read them.
+	if hasUnknownText || readsArguments.MatchString(script) {
 		return Fault{}
 	}
-	for i := at + 1; i < len(words); i++ {
-		if !scriptName.MatchString(words[i]) {
+	for i := scriptIndex + 1; i < len(words); i++ {
+		if !placeholderForArg0.MatchString(words[i]) {
 			return Fault{
 				Word:     i,
 				Problem:  "the shell runs only the first item after -c; put the others into it",
@@ -171,7 +176,7 @@ func operatorFault(words []string) Fault {
 	if i < 0 {
 		return Fault{}
 	}
-	if slices.ContainsFunc(words[:i], ownSyntax.MatchString) { // a program such as ssh interprets it
+	if slices.ContainsFunc(words[:i], hasOwnSyntax.MatchString) { // a program such as ssh interprets it
 		return Fault{}
 	}
 	return Fault{
@@ -181,29 +186,32 @@ func operatorFault(words []string) Fault {
 	}
 }
 
-// indexOperator returns the index of the first word that seems meant for a shell, or -1 if there is none.
+// indexOperator returns the index of the first argument that looks like a shell operator, such as
+// && or >, or -1 if there is none. words[0] is the program, and is not checked.
 func indexOperator(words []string) int {
 	for i := 1; i < len(words); i++ {
 		word := words[i]
 		isText := strings.Contains(word, " ")
-		isSymbolArgument := len(word) == 1 && takesSymbol.MatchString(words[i-1]) // as in cut -d '|'
+		isSymbolArgument := len(word) == 1 && takesSymbolArgument.MatchString(words[i-1]) // as in cut -d '|'
 		if isText || isSymbolArgument {
 			continue
 		}
+		// The next word helps to tell "> /log" from "> 5". The pattern expects a space after each word.
 		withNext := word + " "
 		if i+1 < len(words) {
 			withNext += words[i+1] + " "
 		}
-		if operator.MatchString(withNext) {
+		if shellOperator.MatchString(withNext) {
 			return i
 		}
 	}
 	return -1
 }
 
-// hasOpenReference reports whether the kubelet may replace a $(NAME) in the script with a value
-// that the manifest does not give. The references with known values must have been expanded.
-func hasOpenReference(script string, c *pod.Container) bool {
+// hasUnresolvedReference reports whether the script has a $(NAME) that the kubelet may replace with
+// a value from outside the manifest, such as a Secret. The caller must already have expanded the
+// references with known values, so any remaining reference to one of c's variables is unresolved.
+func hasUnresolvedReference(script string, c *pod.Container) bool {
 	hasEnvFrom := c.Extra != nil && len(c.Extra.EnvFrom) > 0
 	if hasEnvFrom && envReference.MatchString(script) {
 		return true
@@ -224,7 +232,8 @@ func syntaxError(script string) (where string, isCertain bool) {
 	if !isWrong {
 		return "", false
 	}
-	// The error counts only if it remains without the plain expansions, in both languages.
+	// Simple expansions such as ${A:-b} are replaced with a placeholder, so that they do not count as
+	// lenient syntax below. The error must remain after that, both for bash and for a POSIX shell.
 	plain := plainExpansion.ReplaceAllString(script, "x")
 	if parses(plain, syntax.LangBash) || parses(plain, syntax.LangPOSIX) {
 		return "", false
@@ -234,6 +243,6 @@ func syntaxError(script string) (where string, isCertain bool) {
 	}
 	where = fmt.Sprintf("line %d of the script: %s", parseErr.Pos.Line(), parseErr.Text)
 	mayBeAccepted := lenientSyntax.MatchString(plain)
-	mayExitFirst := leavesEarly.MatchString(script)
+	mayExitFirst := exitBeforeLastLine.MatchString(script)
 	return where, !mayBeAccepted && !mayExitFirst
 }

@@ -14,21 +14,22 @@ import (
 // dumpPrograms write a database to standard output.
 var dumpPrograms = []string{"pg_dump", "pg_dumpall", "mysqldump", "mariadb-dump", "mongodump"}
 
-// MaskOf returns the first place where a container's script hides the failure of its work: a database
-// dump that is piped on without pipefail, or a final "|| true" in a script that cannot fail earlier.
-// The latter counts only if isMain is true, because an init container's step is often optional.
+// MaskOf returns the first place where a container's script hides the failure of its work. It finds
+// two patterns. One is a database dump that is piped into another command without pipefail. The
+// other is a final "|| true" in a script that cannot fail earlier. That pattern counts only in a
+// main container (isMain), because the work of an init container is often optional.
 func MaskOf(c *pod.Container, isMain bool) Fault {
 	words := slices.Concat(c.Command, c.Args)
-	program := indexProgram(words)
-	if program < 0 || !shellName.MatchString(words[program]) {
+	programIndex := indexProgram(words)
+	if programIndex < 0 || !shellName.MatchString(words[programIndex]) {
 		return Fault{}
 	}
-	sh := &shell{first: &Trace{}}
-	fromScript := sh.scriptAndArguments(words[program+1:])
-	if fromScript == nil {
+	sh := &shell{firstStep: &Trace{}} // a scratch shell, to parse the options
+	scriptAndArgs := sh.scriptAndArguments(words[programIndex+1:])
+	if scriptAndArgs == nil {
 		return Fault{}
 	}
-	scriptIndex := len(words) - len(fromScript)
+	scriptIndex := len(words) - len(scriptAndArgs)
 	sh.script = words[scriptIndex]
 	file, err := parseScript(sh.script, syntax.LangBash)
 	if err != nil || len(file.Stmts) == 0 {
@@ -45,7 +46,7 @@ func MaskOf(c *pod.Container, isMain bool) Fault {
 		return Fault{}
 	}
 	work := ignoredAtEnd(file)
-	if work == nil || mayFailBeforeEnd(file, sh.has(errexit)) {
+	if work == nil || mayFailBeforeLastStatement(file, sh.hasOption(errexit)) {
 		return Fault{}
 	}
 	return Fault{
@@ -55,7 +56,8 @@ func MaskOf(c *pod.Container, isMain bool) Fault {
 	}
 }
 
-// pipedDump returns the first dump program whose output is piped on, or "" if there is none.
+// pipedDump returns the name of the first database dump program whose output goes into a pipe, as
+// in "pg_dump | gzip", or "" if there is none.
 func pipedDump(file *syntax.File) string {
 	for n := range syntax.Preorder(file) {
 		pipe, ok := n.(*syntax.BinaryCmd)
@@ -70,8 +72,10 @@ func pipedDump(file *syntax.File) string {
 	return ""
 }
 
-// mayCheckPipes reports whether the container may notice a failure at the start of a pipeline. A
-// file that the script reads with "source" may set pipefail.
+// mayCheckPipes reports whether the script may notice that the first command of a pipeline has
+// failed. That is possible if the command line or the environment mentions pipefail or PIPESTATUS.
+// It is also possible if the script reads a file with "source", because that file may turn on
+// pipefail.
 func mayCheckPipes(c *pod.Container, file *syntax.File) bool {
 	words := slices.Concat(c.Command, c.Args)
 	for _, v := range c.Env {
@@ -79,11 +83,11 @@ func mayCheckPipes(c *pod.Container, file *syntax.File) bool {
 	}
 	text := strings.Join(words, " ")
 	mentionsCheck := strings.Contains(text, "pipefail") || strings.Contains(text, "PIPESTATUS")
-	return mentionsCheck || calls(file, "source", ".")
+	return mentionsCheck || usesCommand(file, "source", ".")
 }
 
-// ignoredAtEnd returns the statement before a final "|| true", or nil if the script ends otherwise.
-// It also returns nil for "timeout … || true", which is the idiom for a wait that may give up.
+// ignoredAtEnd returns the statement X if the script ends with "X || true", and otherwise nil. It
+// also returns nil for "timeout … || true", which is the usual way to wait for a limited time.
 func ignoredAtEnd(file *syntax.File) *syntax.Stmt {
 	last := file.Stmts[len(file.Stmts)-1]
 	cmd, isBinary := last.Cmd.(*syntax.BinaryCmd)
@@ -97,10 +101,11 @@ func ignoredAtEnd(file *syntax.File) *syntax.Stmt {
 	return cmd.X
 }
 
-// mayFailBeforeEnd reports whether the script can fail before its last statement, which then is
-// likely to be a cleanup. exitsOnError says whether the shell was started with -e.
-func mayFailBeforeEnd(file *syntax.File, exitsOnError bool) bool {
-	if calls(file, "exit", "exec") {
+// mayFailBeforeLastStatement reports whether the script may exit with an error before it gets to
+// its last statement. If so, a final "|| true" probably covers only a cleanup, and not the real
+// work. hasErrexit says whether the shell starts with -e, which makes it exit when a command fails.
+func mayFailBeforeLastStatement(file *syntax.File, hasErrexit bool) bool {
+	if usesCommand(file, "exit", "exec") { // both can end the script even without -e
 		return true
 	}
 	beforeLast := file.Stmts[:len(file.Stmts)-1]
@@ -108,11 +113,11 @@ func mayFailBeforeEnd(file *syntax.File, exitsOnError bool) bool {
 		switch programOf(s) {
 		case "set":
 			if slices.ContainsFunc(argumentsOf(s), isErrexit) {
-				exitsOnError = true
+				hasErrexit = true
 			}
-		case "echo": // it does not fail
-		default:
-			if exitsOnError {
+		case "echo": // this command does not fail
+		default: // any other command may fail
+			if hasErrexit {
 				return true
 			}
 		}
@@ -120,7 +125,8 @@ func mayFailBeforeEnd(file *syntax.File, exitsOnError bool) bool {
 	return false
 }
 
-// isErrexit reports whether an argument of set is the name errexit, or a group of flags with -e.
+// isErrexit reports whether an argument of a "set" command names the option that exits on errors.
+// That is a group of flags with e, such as -eu, or the word errexit.
 func isErrexit(option string) bool {
 	if strings.HasPrefix(option, "-") {
 		return strings.Contains(option, errexit)
@@ -128,10 +134,10 @@ func isErrexit(option string) bool {
 	return option == "errexit"
 }
 
-// calls reports whether the script runs one of the programs anywhere.
-func calls(file *syntax.File, programs ...string) bool {
+// usesCommand reports whether the script contains a command with one of the names, at any depth.
+func usesCommand(file *syntax.File, names ...string) bool {
 	for n := range syntax.Preorder(file) {
-		if s, ok := n.(*syntax.Stmt); ok && slices.Contains(programs, programOf(s)) {
+		if s, ok := n.(*syntax.Stmt); ok && slices.Contains(names, programOf(s)) {
 			return true
 		}
 	}
@@ -147,7 +153,7 @@ func programOf(s *syntax.Stmt) string {
 }
 
 // argumentsOf returns the arguments of a statement, which must be a simple command with a program.
-// An argument with quotes or expansions is "".
+// An argument with quotes or expansions is returned as the empty string.
 func argumentsOf(s *syntax.Stmt) (words []string) {
 	call := s.Cmd.(*syntax.CallExpr)
 	for _, w := range call.Args[1:] {

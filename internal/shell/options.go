@@ -20,33 +20,38 @@ const (
 var (
 	// shellOptions maps the names that may follow -o to their one-letter flags.
 	shellOptions = map[string]string{"errexit": errexit, "nounset": nounset, "xtrace": xtrace, "pipefail": pipefail}
-	// shellFlags matches a group of supported flags, and v2Flags a group that the rules V2 support.
-	shellFlags = regexp.MustCompile(`^(-[Eacefluvx]*|\+[eux]*)o?$`)
-	v2Flags    = regexp.MustCompile(`^-[celuvx]*o?$`)
+	// flagGroup matches an argument that consists of supported flags. legacyV2FlagGroup matches
+	// the smaller choice of flags that the legacy V2 rules support.
+	flagGroup         = regexp.MustCompile(`^(-[Eacefluvx]*|\+[eux]*)o?$`)
+	legacyV2FlagGroup = regexp.MustCompile(`^-[celuvx]*o?$`)
 )
 
-// has reports whether the option with the one-letter flag is on.
-func (sh *shell) has(flag string) bool { return strings.Contains(sh.flags, flag) }
+// hasOption reports whether the option with the one-letter flag is on.
+func (sh *shell) hasOption(flag string) bool { return strings.Contains(sh.flags, flag) }
 
-// turnOff turns off the option with the one-letter flag.
-func (sh *shell) turnOff(flag string) { sh.flags = strings.ReplaceAll(sh.flags, flag, "") }
+// turnOffOption turns off the option with the one-letter flag.
+func (sh *shell) turnOffOption(flag string) { sh.flags = strings.ReplaceAll(sh.flags, flag, "") }
 
-// isFlagGroup reports whether arg is a group of supported flags, such as -eu or +x.
+// isFlagGroup reports whether arg is a sign followed by one or more supported one-letter flags. For
+// example, "-eu" turns two shell options on, and "+x" turns one off.
 func (sh *shell) isFlagGroup(arg string) bool {
-	if arg == "-" || arg == "+" {
+	if arg == "-" || arg == "+" { // the patterns below would also match a sign without flags
 		return false
 	}
-	if sh.isV2() {
-		return v2Flags.MatchString(arg)
+	if sh.usesLegacyV2Rules() {
+		return legacyV2FlagGroup.MatchString(arg)
 	}
-	return shellFlags.MatchString(arg)
+	return flagGroup.MatchString(arg)
 }
 
-// applyOptions applies the supported options at the start of args, and returns the other arguments.
+// applyOptions turns shell options on or off for the flags at the start of args, such as "-eu",
+// "+x" or "-o pipefail". It stops at the first argument that is not a supported flag, and returns
+// the arguments from there on.
 func (sh *shell) applyOptions(args []string) []string {
 	for len(args) > 0 && sh.isFlagGroup(args[0]) {
 		group, rest := args[0], args[1:]
-		letters, takesName := strings.CutSuffix(group[1:], "o") // as in -euo pipefail
+		// After the sign come the letters. A final "o" takes the next argument as the name of an option.
+		letters, takesName := strings.CutSuffix(group[1:], "o")
 		if takesName {
 			if len(rest) == 0 || shellOptions[rest[0]] == "" {
 				return args
@@ -57,7 +62,7 @@ func (sh *shell) applyOptions(args []string) []string {
 		sh.assumeOptions(letters)
 		turnsOn := strings.HasPrefix(group, "-")
 		for _, letter := range strings.Split(letters, "") {
-			sh.turnOff(letter) // so that no letter is listed twice
+			sh.turnOffOption(letter) // so that no letter is listed twice
 			if turnsOn {
 				sh.flags += letter
 			}
@@ -67,10 +72,12 @@ func (sh *shell) applyOptions(args []string) []string {
 	return args
 }
 
-// set interprets the arguments of the built-in set, and reports whether all are supported options.
-func (sh *shell) set(args []string) bool {
+// runSet interprets the arguments of a "set" command, and reports whether they are all supported
+// options. The flags -c and -l are not supported here, because they are valid only on the shell's
+// command line.
+func (sh *shell) runSet(args []string) bool {
 	others := sh.applyOptions(args)
-	hasCommandLineFlag := sh.has(scriptFlag) || sh.has(loginFlag)
+	hasCommandLineFlag := sh.hasOption(scriptFlag) || sh.hasOption(loginFlag)
 	return len(others) == 0 && !hasCommandLineFlag
 }
 
@@ -78,7 +85,7 @@ func (sh *shell) set(args []string) bool {
 // the words after it, or nil if there is no script that jobsim can parse.
 func (sh *shell) scriptAndArguments(args []string) []string {
 	args = sh.applyOptions(args)
-	if !sh.has(scriptFlag) || len(args) == 0 {
+	if !sh.hasOption(scriptFlag) || len(args) == 0 {
 		return nil
 	}
 	switch {

@@ -19,8 +19,8 @@ var (
 	// baseImages matches images that have no entry point, so that a container's args are its whole
 	// command.
 	baseImages = regexp.MustCompile(`(^|/)(busybox|alpine|debian|ubuntu)([:@][^/]*)?$`)
-	// reference matches $$ and $(NAME), which the kubelet replaces.
-	reference = regexp.MustCompile(`\$\$|\$\([^)]*\)`)
+	// kubeletReference matches $$ and $(NAME), which the kubelet replaces.
+	kubeletReference = regexp.MustCompile(`\$\$|\$\([^)]*\)`)
 )
 
 // Rules selects how commands are interpreted. Stories depend on the earlier rules, which must not
@@ -40,13 +40,14 @@ const (
 // jobsim cannot interpret the command.
 func Parse(c *pod.Container, rules Rules) *Trace { return interpret(c, rules, nil) }
 
-// interpret is like Parse, but sends the command a signal unless signal is nil.
+// interpret returns the steps (sleeps, output and exit) of a container's command, or nil if jobsim
+// cannot interpret the command. If signal is not nil, the command gets that SIGTERM while it runs.
 func interpret(c *pod.Container, rules Rules, signal *sigterm) *Trace {
 	if c == nil || len(c.Command)+len(c.Args) == 0 {
 		return nil
 	}
 	words := slices.Concat(c.Command, c.Args)
-	if rules != V2 {
+	if rules != V2 { // the legacy V2 rules leave $(NAME) as it is
 		expandReferences(words, c.Env)
 	}
 	steps := &Trace{}
@@ -54,20 +55,21 @@ func interpret(c *pod.Container, rules Rules, signal *sigterm) *Trace {
 		name:      programName(words[0]),
 		container: c,
 		rules:     rules,
-		first:     steps,
-		last:      steps,
-		functions: map[string]fate{},
+		firstStep: steps,
+		lastStep:  steps,
+		functions: map[string]outcomeSet{},
 		signal:    signal,
 	}
 	if !sh.runCommandLine(words) {
 		return nil
 	}
-	if sh.hasGuessed && c.IsSidecar() { // the unknown programs of a sidecar may keep running
+	if sh.hasGuessed && c.IsSidecar() {
+		// The guess is that unknown programs end soon, but in a sidecar they may keep running.
 		return nil
 	}
 	sh.assumeProgram(words[0])
-	sh.last.exitCode = sh.status
-	steps.isPartial = sh.isPartial
+	sh.lastStep.exitCode = sh.status
+	steps.omitsLaterSteps = sh.omitsLaterSteps
 	return steps
 }
 
@@ -75,19 +77,19 @@ func interpret(c *pod.Container, rules Rules, signal *sigterm) *Trace {
 // the command is supported.
 func (sh *shell) runCommandLine(words []string) bool {
 	if slices.Contains(shells, sh.name) {
-		return sh.start(words[1:])
+		return sh.runShell(words[1:])
 	}
-	if slices.Contains(builtins, sh.name) { // there is no shell to run it
+	if slices.Contains(builtins, sh.name) { // a built-in such as "exit" needs a shell
 		return false
 	}
-	if !hasWholeCommand(sh.container) {
+	if !hasWholeCommand(sh.container) { // the image's entry point may do anything with the args
 		return false
 	}
-	if sh.call(words) {
+	if sh.runCommand(words) {
 		return true
 	}
-	if sh.analysis().call(words) == hangs { // such as tail -f
-		sh.hang()
+	if sh.newPredictor().predictSimpleCommand(words) == hangs { // such as tail -f
+		sh.recordHang()
 		return true
 	}
 	return false
@@ -123,13 +125,14 @@ func expandReferences(words []string, env []pod.EnvVar) {
 	}
 }
 
-// expand replaces each reference in text that is a key of values. It skips a text or a value that
-// is longer than maxScript, because nested references can grow exponentially.
+// expand replaces references such as $(NAME) in text. values maps each known reference to its
+// value. A text longer than maxScript is not expanded, and a value longer than maxScript is not
+// inserted, because nested references can grow exponentially.
 func expand(text string, values map[string]string) string {
 	if len(text) > maxScript {
 		return text
 	}
-	return reference.ReplaceAllStringFunc(text, func(ref string) string {
+	return kubeletReference.ReplaceAllStringFunc(text, func(ref string) string {
 		if value, ok := values[ref]; ok && len(value) <= maxScript {
 			return value
 		}
@@ -137,8 +140,8 @@ func expand(text string, values map[string]string) string {
 	})
 }
 
-// programName returns word without a leading /bin/ or /usr/bin/. It leaves /bin/exit as it is,
-// because there is no such program.
+// programName returns word without a leading /bin/ or /usr/bin/. It leaves /bin/exit as it is, so
+// that this path is not mistaken for the built-in "exit". There is no such program.
 func programName(word string) string {
 	dir, name := path.Split(word)
 	isStandardDir := dir == "/bin/" || dir == "/usr/bin/"

@@ -16,47 +16,48 @@ import (
 // guessedTime is the assumed run time of unknown programs. It equals workload.DefaultRunTime.
 const guessedTime = 5 * time.Second
 
-// These are the values of the parameter tested. A statement is tested if the script uses its status
-// as a condition. Its failure then does not exit the script under set -e.
+// These are the values of the parameter isCondition. A statement is a condition if the script tests
+// its status, as "if" and "&&" do. Its failure then does not exit the script under "set -e".
 const (
 	asCondition = true
 	asCommand   = false
 )
 
-// lastJob matches the spellings of $!, the ID of the latest background job.
-var lastJob = regexp.MustCompile(`^"?\$(!|\{!\})"?$`)
+// lastJobID matches the spellings of $!, the ID of the latest background job.
+var lastJobID = regexp.MustCompile(`^"?\$(!|\{!\})"?$`)
 
 // shell interprets a shell script and records its sleeps, output and exit code as a list of steps.
 // Its methods return false for unsupported syntax or commands.
 type shell struct {
-	name, script string
-	container    *pod.Container
-	rules        Rules
-	first, last  *Trace
-	status       int32  // exit status of the latest command
-	flags        string // the letters of the options that are on
-	ended        bool   // no further command runs
-	functions    map[string]fate
-	// isPartial is set if the script runs forever and its later steps were not recorded.
-	isPartial bool
-	// mustFail is set if the script fails whatever its unknown commands do; see guess.
-	mustFail, hasGuessed bool
+	name, script        string
+	container           *pod.Container
+	rules               Rules
+	firstStep, lastStep *Trace
+	status              int32  // exit status of the previous command
+	flags               string // the letters of the options that are on
+	hasEnded            bool   // no further command runs
+	functions           map[string]outcomeSet
+	// omitsLaterSteps is set if the script runs forever and its later steps were not recorded.
+	omitsLaterSteps bool
+	// isCertainToFail is set if the script fails whatever its unknown commands do; see guessStatement.
+	isCertainToFail, hasGuessed bool
 
 	now  time.Duration // the run time so far
 	jobs []backgroundJob
-	// traps maps TERM and EXIT to the actions of their traps. inTrap is the key of the action that
-	// is running, or "" if none is. beforeTrap is the status at the start of that action.
-	traps      map[string]string
-	inTrap     string
-	beforeTrap int32
-	// signal is nil unless the script is interpreted for [Respond]. isDying is set once bash has
-	// caught the signal only in order to run the EXIT trap.
-	signal          *sigterm
-	isDying, inLoop bool
+	// traps maps TERM and EXIT to the actions of their traps. runningTrap is the key of the action
+	// that is running, or "" if none is. statusBeforeTrap is the status at the start of that action.
+	traps            map[string]string
+	runningTrap      string
+	statusBeforeTrap int32
+	// signal is nil unless the script is interpreted for [Respond]. isExitingOnSignal is set once
+	// bash has caught the signal only in order to run the EXIT trap.
+	signal                    *sigterm
+	isExitingOnSignal, inLoop bool
 }
 
-// isV2 reports whether the shell follows the rules [V2].
-func (sh *shell) isV2() bool { return sh.rules == V2 }
+// usesLegacyV2Rules reports whether the shell follows [V2], the oldest version of the rules. Saved
+// stories depend on that version, so it keeps its limits and mistakes.
+func (sh *shell) usesLegacyV2Rules() bool { return sh.rules == V2 }
 
 // isFunction reports whether the script declares a function of that name.
 func (sh *shell) isFunction(name string) bool {
@@ -64,42 +65,46 @@ func (sh *shell) isFunction(name string) bool {
 	return ok
 }
 
-// hang records that the script runs forever from the current step on.
-func (sh *shell) hang() {
-	sh.last.hangs = true
+// recordHang records that the script runs forever from the current step on. The script then has no
+// exit code, and whatever else it does is left out of the steps.
+func (sh *shell) recordHang() {
+	sh.lastStep.hangs = true
 	sh.status = 0
-	sh.isPartial = true
+	sh.omitsLaterSteps = true
 }
 
-// start interprets the command-line arguments of a shell, including the script given with -c. It
+// runShell interprets the command-line arguments of a shell, including the script given with -c. It
 // reports whether they are supported.
-func (sh *shell) start(args []string) bool {
+func (sh *shell) runShell(args []string) bool {
 	args = sh.scriptAndArguments(args)
 	if args == nil {
 		return false
 	}
 	sh.script = args[0]
-	mayUseUnsetVariable := sh.has(nounset) && strings.Contains(sh.script, "$")
-	if sh.isV2() && mayUseUnsetVariable {
+	mayUseUnsetVariable := sh.hasOption(nounset) && strings.Contains(sh.script, "$")
+	if sh.usesLegacyV2Rules() && mayUseUnsetVariable {
 		return false
 	}
-	sh.turnOff(scriptFlag)
-	sh.turnOff(loginFlag)
-	file, err := sh.parse()
+	// The flags -c and -l are valid only on the command line. If they stayed on, runSet would reject
+	// every "set" command in the script.
+	sh.turnOffOption(scriptFlag)
+	sh.turnOffOption(loginFlag)
+	file, err := sh.parseUpToError()
 	if err != nil {
 		return false
 	}
-	ok := sh.run(file)
-	sh.assumeImage(file)
+	ok := sh.runScript(file)
+	sh.assumeScriptNeeds(file)
 	return ok
 }
 
-// parse parses the script. If the script has a syntax error, parse replaces it with a script that
-// does what a shell does: it runs the complete lines before the error, and exits with 2. parse
-// returns the error instead if a shell may accept the script, or if the rules are V2.
-func (sh *shell) parse() (*syntax.File, error) {
+// parseUpToError parses sh.script. At a syntax error, a real shell has run the complete lines
+// before the error, and exits with 2. parseUpToError therefore replaces an invalid script with
+// those lines and "exit 2". It returns the error instead if a real shell may accept the script, or
+// under the legacy V2 rules.
+func (sh *shell) parseUpToError() (*syntax.File, error) {
 	file, err := parseScript(sh.script, syntax.LangBash)
-	if err == nil || sh.isV2() {
+	if err == nil || sh.usesLegacyV2Rules() {
 		return file, err
 	}
 	mayBeAccepted := parses(sh.script, syntax.LangPOSIX) || lenientSyntax.MatchString(sh.script)
@@ -111,84 +116,93 @@ func (sh *shell) parse() (*syntax.File, error) {
 	return parseScript(sh.script, syntax.LangBash)
 }
 
-// run interprets the whole script and its EXIT trap, and reports whether they are supported.
-func (sh *shell) run(file *syntax.File) bool {
-	a := sh.analysis()
-	predicted := a.whole(file.Stmts)
-	sh.mustFail = predicted == aborts
-	if !sh.statements(file.Stmts, asCommand) {
+// runScript interprets the whole script and its EXIT trap, and reports whether they are supported.
+// It first predicts how the script may end. If the script is certain to fail or never ends, the
+// prediction makes up for unsupported statements.
+func (sh *shell) runScript(file *syntax.File) bool {
+	p := sh.newPredictor()
+	predicted := p.predictScript(file.Stmts)
+	sh.isCertainToFail = predicted == exitsWithError
+	if !sh.runStatements(file.Stmts, asCommand) {
 		return sh.hangIfEndless(predicted)
 	}
-	// A script that must fail gets the predicted exit code, unless the signal has changed its course.
-	hasHandledSignal := sh.signal != nil && sh.signal.handled != nil
-	lacksFailure := sh.mustFail && sh.status == 0
+	// Guessed statements may leave the status at 0 although the script is certain to fail. The
+	// script then gets the predicted exit code, unless a trap for the signal has changed its course.
+	hasHandledSignal := sh.signal != nil && sh.signal.stepAtSignal != nil
+	lacksFailure := sh.isCertainToFail && sh.status == 0
 	if lacksFailure && !hasHandledSignal {
-		sh.status = a.code
+		sh.status = p.failureCode
 	}
 	return sh.runExitTrap()
 }
 
-// hangIfEndless is called at an unsupported statement. If the script is predicted to run forever
-// unless it fails, hangIfEndless records a hang and returns true.
-func (sh *shell) hangIfEndless(predicted fate) bool {
+// hangIfEndless is the fallback for a script with an unsupported statement. predicted holds the
+// possible outcomes of the whole script. If they include a hang, hangIfEndless records the hang and
+// returns true.
+func (sh *shell) hangIfEndless(predicted outcomeSet) bool {
 	if sh.signal != nil { // the response to the signal depends on the unsupported statement
 		return false
 	}
-	if !predicted.may(hangs) {
+	if !predicted.hasAny(hangs) {
 		return false
 	}
-	if predicted.may(aborts) {
+	if predicted.hasAny(exitsWithError) {
 		sh.assume("it does not fail first")
 	}
-	sh.hang()
+	sh.recordHang()
 	return true
 }
 
-// statements interprets a list of statements. It returns false at the first unsupported statement.
-func (sh *shell) statements(list []*syntax.Stmt, tested bool) bool {
+// runStatements interprets a list of statements. It returns false at the first unsupported statement.
+func (sh *shell) runStatements(list []*syntax.Stmt, isCondition bool) bool {
 	for _, s := range list {
-		if !sh.statement(s, tested) {
+		if !sh.runStatement(s, isCondition) {
 			return false
 		}
 	}
 	return true
 }
 
-// statement interprets one statement, and reports whether it is supported. tested is true if the
-// statement is a condition, so that its failure does not exit the script under set -e.
-func (sh *shell) statement(s *syntax.Stmt, tested bool) bool {
-	if sh.ended {
-		return sh.skip(s, tested)
+// runStatement interprets one statement, and reports whether it is supported. isCondition is true
+// if the script tests the status of the statement, as "if" and "&&" do. A failure then does not
+// exit the script under "set -e".
+func (sh *shell) runStatement(s *syntax.Stmt, isCondition bool) bool {
+	if sh.hasEnded { // the statement comes after an exit or a hang
+		return sh.supportsSkipped(s, isCondition)
 	}
 	cmd, isBinary := s.Cmd.(*syntax.BinaryCmd)
 	if isBinary && isAndOr(cmd) && !s.Background {
-		return sh.andOr(cmd, tested)
+		return sh.runAndOr(cmd, isCondition)
 	}
-	// The first of these methods that supports the statement interprets it.
-	isSupported := sh.simple(s) || sh.background(s) || sh.guess(s, tested) || sh.followToSignal(s)
+	// Each method returns false if it cannot handle the statement, and then the next method tries.
+	isSupported := sh.runSimpleStatement(s) || // such as "sleep 5"
+		sh.runInBackground(s) || // such as "sleep 5 &"
+		sh.guessStatement(s, isCondition) || // any statement, if the script is certain to fail
+		sh.followToSignal(s) // a loop or an unknown program, if SIGTERM is being simulated
 	if !isSupported {
 		return false
 	}
-	exitsOnFailure := sh.has(errexit) && !tested && !s.Negated
+	exitsOnFailure := sh.hasOption(errexit) && !isCondition && !s.Negated
 	if exitsOnFailure && sh.status != 0 {
-		sh.ended = true
+		sh.hasEnded = true
 	}
 	return true
 }
 
-// skip reports whether a statement that does not run is supported. Only the rules V2 require that
-// jobsim can interpret such a statement.
-func (sh *shell) skip(s *syntax.Stmt, tested bool) bool {
-	if !sh.isV2() {
+// supportsSkipped reports whether a statement that never runs is supported, such as a statement
+// after "exit". Normally any such statement is. The legacy V2 rules require that it could be
+// interpreted, so they try it in a scratch shell.
+func (sh *shell) supportsSkipped(s *syntax.Stmt, isCondition bool) bool {
+	if !sh.usesLegacyV2Rules() {
 		return true
 	}
-	trial := &shell{script: sh.script, last: &Trace{}, rules: V2}
-	return trial.statement(s, tested)
+	trial := &shell{script: sh.script, lastStep: &Trace{}, rules: V2}
+	return trial.runStatement(s, isCondition)
 }
 
-// andOr interprets X && Y or X || Y, and reports whether both sides are supported.
-func (sh *shell) andOr(cmd *syntax.BinaryCmd, tested bool) bool {
-	if !sh.statement(cmd.X, asCondition) {
+// runAndOr interprets X && Y or X || Y, and reports whether both sides are supported.
+func (sh *shell) runAndOr(cmd *syntax.BinaryCmd, isCondition bool) bool {
+	if !sh.runStatement(cmd.X, asCondition) {
 		return false
 	}
 	runsY := sh.status == 0
@@ -196,45 +210,48 @@ func (sh *shell) andOr(cmd *syntax.BinaryCmd, tested bool) bool {
 		runsY = sh.status != 0
 	}
 	if !runsY {
-		return sh.skip(cmd.Y, tested)
+		return sh.supportsSkipped(cmd.Y, isCondition)
 	}
-	return sh.statement(cmd.Y, tested)
+	return sh.runStatement(cmd.Y, isCondition)
 }
 
-// simple interprets a statement that is one simple command. It returns false for any other
-// statement, and for an unsupported command.
-func (sh *shell) simple(s *syntax.Stmt) bool {
-	cmd := sh.plainCall(s)
+// runSimpleStatement interprets a statement that consists of one command with arguments, such as
+// "echo hi >/log". It returns false for any other statement, and for an unsupported command.
+func (sh *shell) runSimpleStatement(s *syntax.Stmt) bool {
+	cmd := sh.plainCommand(s)
 	if cmd == nil {
 		return false
 	}
 	args := cmd.Args
-	passesStatus := !sh.isV2() && sh.source(cmd) == "exit $?"
-	if passesStatus {
-		args = args[:1] // the value of $? is appended below
+	// "exit $?" is the only supported use of $?. literalWords would reject that argument, so it is
+	// dropped here, and the current status takes its place below.
+	isExitWithStatus := !sh.usesLegacyV2Rules() && sh.source(cmd) == "exit $?"
+	if isExitWithStatus {
+		args = args[:1]
 	}
 	words, ok := sh.literalWords(args)
 	if !ok || sh.isFunction(words[0]) {
 		return false
 	}
-	if sh.has(xtrace) && !sh.isV2() {
-		sh.echo(append([]string{"+"}, words...))
+	if sh.hasOption(xtrace) && !sh.usesLegacyV2Rules() { // "set -x" prints each command
+		sh.runEcho(append([]string{"+"}, words...))
 	}
-	if passesStatus {
+	if isExitWithStatus {
 		words = append(words, strconv.Itoa(int(sh.status)))
 	}
-	step := sh.last
+	// Output that is redirected to a file does not reach the log, so it is removed again.
+	step := sh.lastStep
 	earlierOutput := step.prints
-	ok = sh.call(words)
+	ok = sh.runCommand(words)
 	if slices.ContainsFunc(s.Redirs, hidesOutput) {
 		step.prints = earlierOutput
 	}
 	return ok
 }
 
-// plainCall returns the statement's command if it is a simple command that runs in the foreground,
+// plainCommand returns the statement's command if it is a simple command that runs in the foreground,
 // without !, assignments or unsupported redirections. Otherwise it returns nil.
-func (sh *shell) plainCall(s *syntax.Stmt) *syntax.CallExpr {
+func (sh *shell) plainCommand(s *syntax.Stmt) *syntax.CallExpr {
 	cmd, isCall := s.Cmd.(*syntax.CallExpr)
 	if !isCall || len(cmd.Assigns) > 0 {
 		return nil
@@ -250,13 +267,14 @@ func (sh *shell) plainCall(s *syntax.Stmt) *syntax.CallExpr {
 	return cmd
 }
 
-// supportsRedirection reports whether a redirection keeps the output in the log, or writes it to a
-// file with a literal name. The rules V2 support only the former.
+// supportsRedirection reports whether jobsim can interpret a redirection. It supports redirections
+// that keep the output in the log, such as 2>&1. Except under the legacy V2 rules, it also supports
+// > and >> to a file with a literal name.
 func (sh *shell) supportsRedirection(r *syntax.Redirect) bool {
 	if staysInLog(r) {
 		return true
 	}
-	if sh.isV2() {
+	if sh.usesLegacyV2Rules() {
 		return false
 	}
 	writesFile := r.Op == syntax.RdrOut || r.Op == syntax.AppOut
@@ -264,11 +282,12 @@ func (sh *shell) supportsRedirection(r *syntax.Redirect) bool {
 }
 
 // literalWords returns the unquoted words of a command, or false if a word has an unsupported
-// expansion. It accepts $! only as an argument of wait.
+// expansion. The expansion $!, the ID of the last background job, is supported only in a "wait"
+// command.
 func (sh *shell) literalWords(args []*syntax.Word) ([]string, bool) {
 	words := make([]string, len(args))
 	for i, arg := range args {
-		if words[0] == "wait" && lastJob.MatchString(sh.source(arg)) {
+		if words[0] == "wait" && lastJobID.MatchString(sh.source(arg)) {
 			words[i] = "$!"
 			continue
 		}
@@ -281,41 +300,46 @@ func (sh *shell) literalWords(args []*syntax.Word) ([]string, bool) {
 	return words, true
 }
 
-// guess stands in for an unsupported statement, if the script fails in any case. It reports whether
-// it did so. All such statements together take guessedTime.
-func (sh *shell) guess(s *syntax.Stmt, tested bool) bool {
-	if !sh.mustFail {
+// guessStatement handles an unsupported statement in a script that is certain to fail, such as
+// ./work in "./work; exit 1". It guesses the run time and status of the statement, and reports
+// whether it could do so. The first guessed statement takes guessedTime, and later ones take no
+// time.
+func (sh *shell) guessStatement(s *syntax.Stmt, isCondition bool) bool {
+	if !sh.isCertainToFail {
 		return false
 	}
-	if sh.signal != nil && trapWord.MatchString(sh.source(s)) { // the response depends on that trap
+	if sh.signal != nil && trapWord.MatchString(sh.source(s)) {
+		// The statement may set a trap, so the response to the signal is unknown.
 		return false
 	}
 	if !sh.hasGuessed {
 		sh.hasGuessed = true
-		if !sh.block(guessedTime, inCommand) {
+		if !sh.blockFor(guessedTime, inForegroundCommand) {
 			return false
 		}
-		if sh.ended { // the signal has ended the script
+		if sh.hasEnded { // the signal has ended the script
 			return true
 		}
 		sh.assume("the parts that jobsim cannot follow take " + guessedTime.String())
 	}
-	sh.guessStatus(s, tested)
+	sh.guessStatus(s, isCondition)
 	return true
 }
 
-// guessStatus sets the status after an unsupported statement, and records it as an assumption. The
-// statement succeeds if it can.
-func (sh *shell) guessStatus(s *syntax.Stmt, tested bool) {
-	a := sh.analysis()
-	predicted := a.statement(s, tested)
-	sh.flags = a.flags
-	if predicted.may(succeeds | leaves) {
+// guessStatus sets the status after an unsupported statement, and records the guess as an
+// assumption. If the statement may succeed, the guess is that it does. Otherwise the statement gets
+// the predicted exit code.
+func (sh *shell) guessStatus(s *syntax.Stmt, isCondition bool) {
+	p := sh.newPredictor()
+	predicted := p.predictStatement(s, isCondition)
+	sh.flags = p.flags // the statement may contain a "set" command
+	if predicted.hasAny(succeeds | unpredictable) {
 		sh.status = 0
-		sh.assume(sh.quote(s) + " succeeds")
+		sh.assume(sh.excerpt(s) + " succeeds")
 		return
 	}
-	sh.status = a.code
-	sh.ended = !predicted.may(fails) // the script goes on only after a plain failure
-	sh.assume(fmt.Sprintf("%s exits with %d", sh.quote(s), a.code))
+	sh.status = p.failureCode
+	mayContinue := predicted.hasAny(fails) // as opposed to exitsWithError
+	sh.hasEnded = !mayContinue
+	sh.assume(fmt.Sprintf("%s exits with %d", sh.excerpt(s), p.failureCode))
 }

@@ -12,15 +12,16 @@ import (
 )
 
 const (
-	// exitTerminated is the status of a process that SIGTERM has ended, or of a wait that it has interrupted.
+	// exitTerminated is the status of a process that SIGTERM has ended, or of a "wait" command that
+	// SIGTERM has interrupted.
 	exitTerminated = 128 + 15
 	forever        = time.Duration(math.MaxInt64)
 )
 
 var (
 	trapWord = regexp.MustCompile(`\btrap\b`)
-	// readsScript matches a command that runs code from outside the script in the same shell.
-	readsScript = regexp.MustCompile(`(?m)(^|[;&|{])\s*(source|\.) `)
+	// sourcesFile matches a command that runs code from outside the script in the same shell.
+	sourcesFile = regexp.MustCompile(`(?m)(^|[;&|{])\s*(source|\.) `)
 )
 
 // A Response is what a command does when it gets SIGTERM.
@@ -45,55 +46,57 @@ func IsInit(spec *pod.Spec) bool {
 	return !extra.HostPID && !sharesNamespace
 }
 
-// MayTrap reports whether the container's command may set a trap. If it does not, the command's
-// [Response] is the same at all times.
+// MayTrap reports whether the container's command may set a trap. Without a trap, the command's
+// [Response] does not depend on when SIGTERM arrives.
 func MayTrap(c *pod.Container) bool {
 	return slices.ContainsFunc(commandLine(c), trapWord.MatchString)
 }
 
-// Respond returns what the container's command does if it starts at the time start and gets SIGTERM
-// after running for elapsed. It returns false if jobsim cannot interpret the command or its trap.
-// See [IsInit] for isInit.
+// Respond returns what the container's command does when it gets SIGTERM. The command starts at the
+// time start, and the signal arrives after the duration elapsed. isInit says whether the command
+// runs as PID 1; see [IsInit]. Respond returns false if jobsim cannot interpret the command or its
+// trap.
 func Respond(c *pod.Container, isInit bool, start time.Time, elapsed time.Duration) (Response, bool) {
-	undisturbed := Parse(c, Current)
-	if undisturbed == nil {
+	withoutSignal := Parse(c, Current)
+	if withoutSignal == nil {
 		return Response{}, false
 	}
 	s := &sigterm{at: elapsed, isInit: isInit}
 	if !MayTrap(c) {
 		return s.responseWithoutTrap(c), true
 	}
-	disturbed := interpret(c, Current, s)
-	if disturbed == nil || s.isUnsupported {
+	withSignal := interpret(c, Current, s)
+	if withSignal == nil || s.isUnsupported {
 		return Response{}, false
 	}
-	if s.handled == nil {
+	if s.stepAtSignal == nil { // the signal has run no trap
 		return s.responseWithoutTrap(c), true
 	}
 	r := Response{Assumed: s.assumed}
-	total := disturbed.Total()
+	total := withSignal.Total()
 	switch {
 	case total.Hang:
 		r.After = forever
-	case total == undisturbed.Total(): // the trap has not cut the work short
+	case total == withoutSignal.Total(): // the command ends as it would have without the signal
 		r.Ignore = true
 	default:
 		r.After = max(0, total.After-elapsed)
 		r.ExitCode = total.ExitCode
-		r.Log = s.handled.wholeLog(start.Add(elapsed))
+		r.Log = s.stepAtSignal.wholeLog(start.Add(elapsed))
 	}
 	return r, true
 }
 
-// responseWithoutTrap returns the response of a command in which the signal runs no trap.
+// responseWithoutTrap returns a command's response to a SIGTERM that runs no trap. The signal ends
+// the command, unless the script ignores the signal or the command runs as PID 1.
 func (s *sigterm) responseWithoutTrap(c *pod.Container) Response {
-	if slices.ContainsFunc(commandLine(c), readsScript.MatchString) {
+	if slices.ContainsFunc(commandLine(c), sourcesFile.MatchString) {
 		s.assume("the files that the script sources set no trap")
 	}
 	switch {
 	case s.isIgnored:
 		return Response{Ignore: true, Assumed: s.assumed}
-	case s.isInit: // the kernel drops the signal
+	case s.isInit: // the kernel drops a signal for which PID 1 has no handler
 		if !hasWholeCommand(c) {
 			s.assume("the image's entry point starts no init process, such as tini")
 		}
@@ -113,8 +116,8 @@ type sigterm struct {
 	// isUnsupported is set if the trap has an action that jobsim cannot interpret.
 	isUnsupported bool
 	// handled is the step that begins at the signal, or nil if no trap has run.
-	handled *Trace
-	assumed []string
+	stepAtSignal *Trace
+	assumed      []string
 }
 
 // assume records something that the response to the signal depends on.
@@ -128,13 +131,14 @@ func (s *sigterm) assume(fact string) {
 type blockedIn uint8
 
 const (
-	inCommand blockedIn = iota // a foreground command, which delays a trap until it ends
-	inWait                     // the built-in wait, which a trapped signal interrupts
+	inForegroundCommand blockedIn = iota // a foreground command, which delays a trap until it ends
+	inWaitBuiltin                        // the built-in wait, which a trapped signal interrupts
 )
 
-// block lets the time d pass. If the signal arrives meanwhile, block responds to it. It returns
-// false for an unsupported trap.
-func (sh *shell) block(d time.Duration, where blockedIn) bool {
+// blockFor simulates that the shell is blocked for the duration d. The argument where says whether
+// it is blocked in a foreground command or in "wait". If SIGTERM arrives meanwhile, blockFor
+// handles the signal. It returns false if that runs an unsupported trap.
+func (sh *shell) blockFor(d time.Duration, where blockedIn) bool {
 	if !sh.getsSignalWithin(d) {
 		sh.passTime(d)
 		return true
@@ -155,27 +159,29 @@ func (sh *shell) getsSignalWithin(d time.Duration) bool {
 	return sh.signal.at < addTimes(sh.now, d)
 }
 
-// runTermTrap responds to a signal that arrives while the shell blocks for the time d, by running
-// the TERM trap. It reports whether the trap's action is supported.
+// runTermTrap runs the TERM trap for a signal that arrives while the shell is blocked for the
+// duration d. It reports whether the trap's action is supported.
 func (sh *shell) runTermTrap(d time.Duration, where blockedIn) bool {
 	passed := sh.advanceToSignal()
 	switch {
-	case where == inWait:
+	case where == inWaitBuiltin: // the signal interrupts "wait", so the trap runs at once
 		sh.status = exitTerminated
 	case d == forever: // the foreground command never ends, so the trap never runs
 		sh.passTime(forever)
 	default: // a shell runs a trap only when the foreground command has ended
 		sh.passTime(d - passed)
 	}
-	if sh.ended {
+	if sh.hasEnded {
 		return true
 	}
-	ok := sh.runTrap("TERM", sh.traps["TERM"])
+	ok := sh.runTrapAction("TERM", sh.traps["TERM"])
 	sh.signal.isUnsupported = !ok
 	return ok
 }
 
-// endWithoutTermTrap ends the interpretation at a signal for which the script has no action.
+// endWithoutTermTrap stops the interpretation when SIGTERM arrives and the script has no TERM
+// action to run. Usually no trap runs at all, and [Respond] then works out the response without the
+// rest of the script. The exception is bash with an EXIT trap.
 func (sh *shell) endWithoutTermTrap() {
 	hasExitTrap := sh.traps["EXIT"] != ""
 	switch {
@@ -184,61 +190,64 @@ func (sh *shell) endWithoutTermTrap() {
 	case hasExitTrap && sh.name == "bash": // bash catches the signal in order to run this trap
 		sh.advanceToSignal()
 		sh.status = exitTerminated
-		sh.ended = true
-		sh.isDying = true
+		sh.hasEnded = true
+		sh.isExitingOnSignal = true
 		return
-	case hasExitTrap && sh.signal.isInit:
-		sh.assumeShell("sh is not bash, which would run the EXIT trap and exit with 143")
+	case hasExitTrap && sh.signal.isInit: // as PID 1, any other shell survives the signal
+		sh.assumeAboutSh("sh is not bash, which would run the EXIT trap and exit with 143")
 	}
-	// The signal has no handler, so the rest of the script does not matter.
-	sh.ended = true
+	// Neither the rest of the script nor its EXIT trap is interpreted.
+	sh.hasEnded = true
 	clear(sh.traps)
 }
 
-// advanceToSignal lets the time until the signal pass, and then starts the step in which the shell
-// handles the signal. It returns the time that has passed.
+// advanceToSignal advances the run time to the arrival of SIGTERM, and starts the step in which the
+// shell handles the signal. It returns the time that has passed.
 func (sh *shell) advanceToSignal() time.Duration {
 	d := max(0, sh.signal.at-sh.now)
 	sh.passTime(d)
 	sh.beginStep()
-	sh.signal.handled = sh.last
+	sh.signal.stepAtSignal = sh.lastStep
 	return d
 }
 
-// followToSignal interprets loops and unknown programs, in order to find out where in an endless
-// script the signal arrives. It returns false if there is no signal or the statement is unsupported.
+// followToSignal interprets a loop or an unknown program. These are normally unsupported, but an
+// endless script must be followed through them to find out where SIGTERM arrives. It returns false
+// if no signal is being simulated, or if the statement is still unsupported.
 func (sh *shell) followToSignal(s *syntax.Stmt) bool {
 	if sh.signal == nil || s.Negated {
 		return false
 	}
 	switch cmd := s.Cmd.(type) {
 	case *syntax.WhileClause:
-		return !s.Background && sh.loop(cmd)
+		return !s.Background && sh.runLoop(cmd)
 	case *syntax.CallExpr:
-		return sh.followCall(s, cmd)
+		return sh.followSimpleCommand(s, cmd)
 	}
 	return false
 }
 
-// followCall interprets the simple command of the statement s for followToSignal, and reports
-// whether it is supported. An unknown program succeeds at once.
-func (sh *shell) followCall(s *syntax.Stmt, call *syntax.CallExpr) bool {
+// followSimpleCommand handles a command that jobsim cannot interpret, while the script is being
+// followed up to SIGTERM. call is the command of the statement s. A command that never ends blocks
+// the shell, and an unknown program is assumed to succeed at once. For other commands, the result
+// is false.
+func (sh *shell) followSimpleCommand(s *syntax.Stmt, call *syntax.CallExpr) bool {
 	sh.status = 0
 	if len(call.Args) == 0 { // an assignment
 		return true
 	}
-	a := sh.analysis()
-	words := a.words(call)
+	p := sh.newPredictor()
+	words := p.wordsOf(call)
 	if s.Background || sh.mayAffectResponse(words[0]) {
 		return false
 	}
-	switch a.call(words) {
+	switch p.predictSimpleCommand(words) {
 	case hangs:
-		return sh.block(forever, inCommand)
+		return sh.blockFor(forever, inForegroundCommand)
 	case succeeds:
 		return true
-	case returns:
-		sh.signal.assume(sh.quote(s) + " succeeds at once")
+	case succeedsOrFails: // an unknown program
+		sh.signal.assume(sh.excerpt(s) + " succeeds at once")
 		return true
 	}
 	return false
@@ -248,14 +257,15 @@ func (sh *shell) followCall(s *syntax.Stmt, call *syntax.CallExpr) bool {
 // the script, so that it cannot be assumed to succeed at once.
 func (sh *shell) mayAffectResponse(name string) bool {
 	takesTime := name == "wait" || programName(name) == "sleep"
-	changesCourse := sh.isFunction(name) || slices.Contains(leaving, name)
+	changesCourse := sh.isFunction(name) || slices.Contains(controlCommands, name)
 	return takesTime || changesCourse
 }
 
-// loop interprets a while or until loop, whose iterations are all alike, and reports whether it is
-// supported. It interprets only four iterations: two ordinary ones, the one in which the signal
-// arrives, and one that shows whether the loop goes on.
-func (sh *shell) loop(loop *syntax.WhileClause) bool {
+// runLoop interprets a "while" or "until" loop during which SIGTERM may arrive, and reports whether
+// the loop is supported. It interprets at most four iterations. After the first two, it skips ahead
+// to the iteration in which the signal arrives. The fourth shows whether the loop goes on after the
+// signal. If so, the loop is taken to run forever.
+func (sh *shell) runLoop(loop *syntax.WhileClause) bool {
 	const (
 		iterations = 4
 		// The first iteration may differ from the others, so the second is measured.
@@ -268,17 +278,17 @@ func (sh *shell) loop(loop *syntax.WhileClause) bool {
 	defer func() { sh.inLoop = false }()
 	for i := range iterations {
 		began := sh.now
-		if !sh.statements(loop.Cond, asCondition) {
+		if !sh.runStatements(loop.Cond, asCondition) {
 			return false
 		}
-		if !sh.ended && endsLoop(loop, sh.status) {
+		if !sh.hasEnded && endsLoop(loop, sh.status) {
 			sh.status = 0
 			return true
 		}
-		if !sh.statements(loop.Do, asCommand) {
+		if !sh.runStatements(loop.Do, asCommand) {
 			return false
 		}
-		if sh.ended {
+		if sh.hasEnded {
 			return true
 		}
 		if i == measuredIteration && !sh.signal.hasArrived {
@@ -291,7 +301,8 @@ func (sh *shell) loop(loop *syntax.WhileClause) bool {
 	return true
 }
 
-// endsLoop reports whether a while or until loop ends if its condition has the status.
+// endsLoop reports whether a "while" or "until" loop ends when its condition exits with the given
+// status.
 func endsLoop(loop *syntax.WhileClause, status int32) bool {
 	if loop.Until {
 		return status == 0
@@ -299,14 +310,16 @@ func endsLoop(loop *syntax.WhileClause, status int32) bool {
 	return status != 0
 }
 
-// skipIterations lets the iterations of a loop pass that end before the signal. Each takes the time
-// length. It returns false for an unsupported trap.
-func (sh *shell) skipIterations(length time.Duration) bool {
+// skipIterations advances the run time past all iterations of a loop that end before SIGTERM
+// arrives. Each iteration takes iterationTime. It returns false if the signal runs an unsupported
+// trap.
+func (sh *shell) skipIterations(iterationTime time.Duration) bool {
 	untilSignal := sh.signal.at - sh.now
-	if length == 0 {
-		// The loop never sleeps, so the signal comes during a command that ends right after it.
-		return sh.block(untilSignal+time.Nanosecond, inCommand)
+	if iterationTime == 0 {
+		// A loop that never sleeps would never reach the signal. Treat it as one command that is still
+		// running when the signal arrives, and ends a nanosecond later.
+		return sh.blockFor(untilSignal+time.Nanosecond, inForegroundCommand)
 	}
-	sh.passTime(untilSignal.Truncate(length))
+	sh.passTime(untilSignal.Truncate(iterationTime))
 	return true
 }

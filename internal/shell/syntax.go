@@ -12,13 +12,14 @@ import (
 var (
 	// lenientSyntax matches the constructs in which a shell accepts more than the parser does.
 	lenientSyntax = regexp.MustCompile("<<|`|\\$\\{\\w*[^\\w}]|\\(\\(|\\[\\[|\\$\\[")
-	// variable matches $NAME and ${NAME}.
-	variable = regexp.MustCompile(`^\$(\w+|\{\w+\})$`)
+	// plainVariable matches $NAME and ${NAME}.
+	plainVariable = regexp.MustCompile(`^\$(\w+|\{\w+\})$`)
 	// These match backslash escapes outside quotes and inside double quotes.
 	bareEscape   = regexp.MustCompile(`(?s)\\(.)`)
 	quotedEscape = regexp.MustCompile("\\\\([$`\"\\\\])")
 )
 
+// parseScript parses a script in the given shell language.
 func parseScript(script string, language syntax.LangVariant) (*syntax.File, error) {
 	parser := syntax.NewParser(syntax.Variant(language))
 	return parser.Parse(strings.NewReader(script), "")
@@ -30,8 +31,8 @@ func parses(script string, language syntax.LangVariant) bool {
 	return err == nil
 }
 
-// linesBeforeError returns the longest run of lines from the start of an invalid script that
-// consists of complete statements.
+// linesBeforeError returns the lines of an invalid script that come before the statement with the
+// syntax error. It drops lines from the end until the remaining lines are complete statements.
 func linesBeforeError(script string) string {
 	for {
 		lastNewline := strings.LastIndex(script, "\n")
@@ -77,8 +78,9 @@ func redirectedStream(r *syntax.Redirect) string {
 	return r.N.Value
 }
 
-// unquote returns a word without its quotes and the escapes that escape matches. It leaves
-// references to plain variables unexpanded, and returns false if the word has any other expansion.
+// unquote joins the parts of a shell word, and removes their quotes and backslash escapes. The
+// pattern escape matches the escapes that are valid in this context. $NAME and ${NAME} stay in the
+// result as they are. For any other expansion, ok is false.
 func (sh *shell) unquote(parts []syntax.WordPart, escape *regexp.Regexp) (word string, ok bool) {
 	for _, part := range parts {
 		text, ok := sh.unquotePart(part, escape)
@@ -90,7 +92,9 @@ func (sh *shell) unquote(parts []syntax.WordPart, escape *regexp.Regexp) (word s
 	return word, true
 }
 
-// unquotePart is like unquote, for one part of a word.
+// unquotePart returns one part of a shell word without its quotes and backslash escapes. The
+// pattern escape matches the escapes that are valid in this context, and captures the escaped
+// character. $NAME and ${NAME} are returned as they are. For any other expansion, ok is false.
 func (sh *shell) unquotePart(part syntax.WordPart, escape *regexp.Regexp) (text string, ok bool) {
 	switch p := part.(type) {
 	case *syntax.Lit:
@@ -101,7 +105,7 @@ func (sh *shell) unquotePart(part syntax.WordPart, escape *regexp.Regexp) (text 
 		return sh.unquote(p.Parts, quotedEscape)
 	}
 	text = sh.source(part)
-	return text, variable.MatchString(text)
+	return text, plainVariable.MatchString(text)
 }
 
 // source returns the text of a part of the script.

@@ -19,8 +19,8 @@ type Trace struct {
 	next     *Trace
 	hangs    bool
 	exitCode int32
-	// isPartial is set on the first step if the command runs forever and later steps are omitted.
-	isPartial bool
+	// omitsLaterSteps is set on the first step if the command runs forever and later steps are omitted.
+	omitsLaterSteps bool
 	// assumed is set on the first step. Each entry continues the words "assuming that".
 	assumed []string
 }
@@ -53,8 +53,8 @@ func (t *Trace) First() Step { return Step{After: t.sleep, Hang: t.hangs, ExitCo
 // Next returns the steps after the first, or nil if there are none.
 func (t *Trace) Next() *Trace { return t.next }
 
-// Total returns all steps as one, which lasts as long as they do together and ends like the last
-// step. For a nil Trace it returns the zero Step.
+// Total merges all steps into one Step. Its duration is the sum of their durations, and it hangs or
+// exits as the last step does. For a nil Trace, Total returns the zero Step.
 func (t *Trace) Total() (total Step) {
 	for step := t; step != nil; step = step.next {
 		total.After = addTimes(total.After, step.sleep)
@@ -72,14 +72,18 @@ func addTimes(x, y time.Duration) time.Duration {
 	return x + y
 }
 
-// Log returns the lines that the first step prints if it starts at the given time.
+// Log returns the lines that the first step of t prints. start is the time at which that step
+// begins. A step sleeps before it prints, so a "date" command shows the time after the sleep.
 func (t *Trace) Log(start time.Time) (lines []string) {
+	printTime := start.Add(t.sleep).UTC()
+	// The pieces are joined first, because "echo -n" prints only a part of a line.
 	var output strings.Builder
-	for _, p := range t.prints {
-		if p.isDate {
-			p.text = formatDate(p.text, start.Add(t.sleep).UTC())
+	for _, piece := range t.prints {
+		if piece.isDate { // the text is a format, such as %F
+			output.WriteString(formatDate(piece.text, printTime))
+		} else {
+			output.WriteString(piece.text)
 		}
-		output.WriteString(p.text)
 	}
 	for line := range strings.Lines(output.String()) {
 		lines = append(lines, strings.TrimSuffix(line, "\n"))
@@ -87,7 +91,8 @@ func (t *Trace) Log(start time.Time) (lines []string) {
 	return lines
 }
 
-// wholeLog returns the lines that all steps print if the first starts at the given time.
+// wholeLog returns the lines that all steps of t print. start is the time at which the first step
+// begins.
 func (t *Trace) wholeLog(start time.Time) (lines []string) {
 	for ; t != nil; t = t.next {
 		lines = append(lines, t.Log(start)...)
@@ -109,23 +114,26 @@ func (t *Trace) Assumption() string {
 	return "assuming that " + legible.List(t.assumed)
 }
 
-// NewlyFollowed reports whether the container has a command or probe that the rules [V2]
-// interpret, but that jobsim's first release ignored.
+// NewlyFollowed reports whether the legacy [V2] rules interpret a part of the container that
+// jobsim's first release ignored. Those parts are an endless script with unsupported statements,
+// and an exec probe that fails, hangs or takes time.
 func NewlyFollowed(c *pod.Container) bool {
 	steps := Parse(c, V2)
-	isEndlessScript := steps != nil && steps.isPartial
+	isEndlessScript := steps != nil && steps.omitsLaterSteps
 	return isEndlessScript || HasActiveProbe(c, V2)
 }
 
-// Corrected reports whether the rules [V2] and [V3] disagree about the container
-// or one of its probes.
+// Corrected reports whether version [V3] of the rules gives other steps than version [V2], for the
+// container's command or one of its exec probes.
 func Corrected(c *pod.Container) bool { return rulesDisagree(c, V2, V3) }
 
 // CorrectedSinceV3 reports whether the container, or one of its probes, may end differently under
-// the current rules than under the rules [V3]. See [IsInit] for isInit.
+// the current rules than under the legacy [V3] rules. isInit says whether the command runs as PID
+// 1; see [IsInit].
 func CorrectedSinceV3(c *pod.Container, isInit bool) bool {
 	if Parse(c, Current) != nil {
-		// Under the rules V3, every command exits at once on SIGTERM.
+		// Under the V3 rules, every command exits at once on SIGTERM. Under the current rules, PID 1
+		// ignores the signal, and a script may trap it.
 		maySurviveSignal := isInit || MayTrap(c)
 		if maySurviveSignal {
 			return true
@@ -134,8 +142,8 @@ func CorrectedSinceV3(c *pod.Container, isInit bool) bool {
 	return rulesDisagree(c, V3, Current)
 }
 
-// rulesDisagree reports whether the two rules give different steps for the container's command or
-// for one of its exec probes.
+// rulesDisagree reports whether two versions of the rules give different steps for the container's
+// command or for one of its exec probes.
 func rulesDisagree(c *pod.Container, earlier, later Rules) bool {
 	for _, command := range append(execProbes(c), c) {
 		before := Parse(command, earlier)
@@ -162,7 +170,8 @@ func HasActiveProbe(c *pod.Container, rules Rules) bool {
 	return false
 }
 
-// execProbes returns a container with the command of each of c's exec probes.
+// execProbes returns one container for each exec probe of c. Each container has only the probe's
+// command, so that [Parse] can interpret that command.
 func execProbes(c *pod.Container) (list []*pod.Container) {
 	for _, p := range [...]*pod.Probe{c.StartupProbe, c.LivenessProbe, c.ReadinessProbe} {
 		if p != nil && p.Exec != nil {

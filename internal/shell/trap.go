@@ -25,8 +25,9 @@ const (
 	resetAction  = "-"
 )
 
-// trap interprets the arguments of the built-in trap, and reports whether they are supported.
-func (sh *shell) trap(args []string) bool {
+// runTrapBuiltin interprets "trap ACTION CONDITION...", which registers the action for later. It
+// reports whether the arguments are supported.
+func (sh *shell) runTrapBuiltin(args []string) bool {
 	if len(args) > 0 && args[0] == "--" {
 		args = args[1:]
 	}
@@ -35,7 +36,7 @@ func (sh *shell) trap(args []string) bool {
 	}
 	action, conditions := args[0], args[1:]
 	runsCommands := action != resetAction && action != ignoreAction
-	if runsCommands && sh.inTrap != "" { // within a trap, only resetting and ignoring are supported
+	if runsCommands && sh.runningTrap != "" { // within a trap, only resetting and ignoring are supported
 		return false
 	}
 	for _, condition := range conditions {
@@ -43,30 +44,32 @@ func (sh *shell) trap(args []string) bool {
 			return false
 		}
 		if strings.HasPrefix(condition, "SIG") {
-			if sh.isDash() { // it reports a bad trap, and skips the other conditions
+			if sh.isDash() { // dash rejects the prefix SIG, and skips the remaining conditions
 				sh.status = 1
 				return true
 			}
-			sh.assumeShell("sh is not dash, which rejects the name " + condition)
+			sh.assumeAboutSh("sh is not dash, which rejects the name " + condition)
 		}
 		sh.setTrap(trapConditions[condition], action)
 	}
 	return true
 }
 
-// supportsTrap reports whether jobsim can follow a script that sets the action for the condition.
-// The action of a signal is checked only when the signal arrives.
+// supportsTrap reports whether jobsim can interpret "trap ACTION CONDITION". The condition must be
+// EXIT or a signal that stops the container. An EXIT action is checked now, but the action for a
+// signal is checked only when the signal arrives.
 func (sh *shell) supportsTrap(condition, action string) bool {
-	if !stopSignals.MatchString(condition) {
+	if !stopCondition.MatchString(condition) {
 		return false
 	}
 	if trapConditions[condition] == "EXIT" && action != resetAction {
-		return sh.understands(action)
+		return sh.supportsExitAction(action)
 	}
 	return true
 }
 
-// setTrap sets or resets the action for the name of a condition.
+// setTrap registers the action for a condition such as TERM or EXIT. If the action is resetAction,
+// it removes the trap instead.
 func (sh *shell) setTrap(name, action string) {
 	traps := map[string]string{} // a new map, because copies of the shell share the old map
 	maps.Copy(traps, sh.traps)
@@ -92,9 +95,10 @@ func (sh *shell) isDash() bool {
 	return sh.name == "dash"
 }
 
-// assumeShell records a fact that the response to SIGTERM depends on, if the image may have any
-// shell under the name sh.
-func (sh *shell) assumeShell(fact string) {
+// assumeAboutSh records an assumption about which shell "sh" is, for the response to SIGTERM. It
+// records nothing if no signal is being simulated, or if the shell is known from its name or from a
+// base image such as alpine or debian.
+func (sh *shell) assumeAboutSh(fact string) {
 	if sh.signal == nil {
 		return
 	}
@@ -104,54 +108,56 @@ func (sh *shell) assumeShell(fact string) {
 	}
 }
 
-// bareExitStatus returns the status of an exit without an argument. That is the status of the
-// previous command, but in a trap it is the status from before the trap. The exception is bash,
-// which takes the previous command in a TERM trap too.
+// bareExitStatus returns the exit code of an "exit" without an argument. Outside a trap, that is
+// the status of the previous command. Inside a trap, it is the status from before the trap began.
+// The exception is a TERM trap in bash, which uses the status of the previous command.
 func (sh *shell) bareExitStatus() int32 {
-	if sh.inTrap == "" {
+	if sh.runningTrap == "" {
 		return sh.status
 	}
-	if sh.inTrap == "TERM" {
+	if sh.runningTrap == "TERM" {
 		if sh.name == "bash" {
 			return sh.status
 		}
-		if sh.status != sh.beforeTrap {
-			sh.assumeShell("sh is not bash, in which the trap would exit with " + strconv.Itoa(int(sh.status)))
+		if sh.status != sh.statusBeforeTrap {
+			sh.assumeAboutSh("sh is not bash, in which the trap would exit with " + strconv.Itoa(int(sh.status)))
 		}
 	}
-	return sh.beforeTrap
+	return sh.statusBeforeTrap
 }
 
-// understands reports whether jobsim can interpret the action of an EXIT trap.
-func (sh *shell) understands(action string) bool {
+// supportsExitAction reports whether jobsim can interpret the action of an EXIT trap. It tries the
+// action in a scratch copy of the shell.
+func (sh *shell) supportsExitAction(action string) bool {
 	trial := *sh
-	trial.first = &Trace{}
-	trial.last = &Trace{}
+	trial.firstStep = &Trace{}
+	trial.lastStep = &Trace{}
 	trial.signal = nil
-	return trial.runTrap("EXIT", action)
+	return trial.runTrapAction("EXIT", action)
 }
 
-// runTrap interprets the action of a trap, and reports whether it is supported. Unless the action
-// exits, the script's status stays.
-func (sh *shell) runTrap(condition, action string) bool {
+// runTrapAction interprets the action of the trap for condition, which is TERM or EXIT, and reports
+// whether the action is supported. Afterwards it restores the script's status, unless the action
+// has ended the script.
+func (sh *shell) runTrapAction(condition, action string) bool {
 	file, err := parseScript(action, syntax.LangBash)
 	if err != nil {
 		return false
 	}
 	savedScript := sh.script
-	savedMustFail := sh.mustFail
+	savedMustFail := sh.isCertainToFail
 	sh.script = action
-	sh.mustFail = false // nothing in the action is guessed
-	sh.inTrap = condition
-	sh.beforeTrap = sh.status
+	sh.isCertainToFail = false // this turns guessStatement off for the action
+	sh.runningTrap = condition
+	sh.statusBeforeTrap = sh.status
 
-	ok := sh.statements(file.Stmts, asCommand)
+	ok := sh.runStatements(file.Stmts, asCommand)
 
 	sh.script = savedScript
-	sh.mustFail = savedMustFail
-	sh.inTrap = ""
-	if !sh.ended {
-		sh.status = sh.beforeTrap
+	sh.isCertainToFail = savedMustFail
+	sh.runningTrap = ""
+	if !sh.hasEnded {
+		sh.status = sh.statusBeforeTrap
 	}
 	return ok
 }
@@ -160,19 +166,20 @@ func (sh *shell) runTrap(condition, action string) bool {
 // returns false if the trap's action is unsupported.
 func (sh *shell) runExitTrap() bool {
 	action := sh.traps["EXIT"]
-	if action == "" || sh.last.hangs {
+	if action == "" || sh.lastStep.hangs {
 		return true
 	}
-	sh.ended = false
-	ok := sh.runTrap("EXIT", action)
-	if sh.isDying { // the trap cannot change the status
+	sh.hasEnded = false // the action's commands run although the script has ended
+	ok := sh.runTrapAction("EXIT", action)
+	if sh.isExitingOnSignal { // after SIGTERM, the trap cannot change the exit code
 		sh.status = exitTerminated
 	}
 	return ok
 }
 
-// replaceShell drops the traps, as exec does. A signal that is ignored stays so.
-func (sh *shell) replaceShell() {
+// dropTrapActions removes the traps, as "exec" does when it replaces the shell with a program. If
+// the shell ignores SIGTERM, the program ignores it too.
+func (sh *shell) dropTrapActions() {
 	if sh.ignoresTerm() {
 		sh.traps = map[string]string{"TERM": ignoreAction}
 	} else {
@@ -186,9 +193,10 @@ type backgroundJob struct {
 	status int32
 }
 
-// background interprets a simple command that is followed by &. It returns false for any other
-// statement, and for a command that is unsupported or prints something.
-func (sh *shell) background(s *syntax.Stmt) bool {
+// runInBackground interprets a simple command that is followed by "&", and adds it to the
+// background jobs. It returns false for any other statement, and for a command that is unsupported
+// or prints something. Only the current rules support background jobs.
+func (sh *shell) runInBackground(s *syntax.Stmt) bool {
 	if sh.rules != Current {
 		return false
 	}
@@ -196,20 +204,23 @@ func (sh *shell) background(s *syntax.Stmt) bool {
 	if !isSimple || !s.Background {
 		return false
 	}
+	// A child shell runs the same statement without the "&".
 	foreground := *s
 	foreground.Background = false
 	child := sh.fork()
-	steps := child.last
-	if !child.simple(&foreground) {
-		// To find the response to a signal, it is enough to know that the job never ends.
-		isEndless := sh.signal != nil && sh.analysis().statement(&foreground, asCondition) == hangs
+	steps := child.lastStep
+	if !child.runSimpleStatement(&foreground) {
+		// The command is unsupported. For the response to a signal, it is still enough to know that
+		// the command never ends, as "tail -f" does.
+		isEndless := sh.signal != nil && sh.newPredictor().predictStatement(&foreground, asCondition) == hangs
 		if !isEndless {
 			return false
 		}
 		child.passTime(forever)
 	}
 	job := backgroundJob{end: child.now, status: child.status}
-	sh.jobs = append(slices.Clip(sh.jobs), job) // copies of the shell share the old array
+	// Clip makes append allocate a new array, because copies of the shell share the old array.
+	sh.jobs = append(slices.Clip(sh.jobs), job)
 	sh.status = 0
 	isSilent := steps.next == nil && len(steps.prints) == 0
 	return isSilent
@@ -219,7 +230,7 @@ func (sh *shell) background(s *syntax.Stmt) bool {
 // has no options, traps or jobs.
 func (sh *shell) fork() *shell {
 	child := *sh
-	child.last = &Trace{}
+	child.lastStep = &Trace{}
 	child.signal = nil
 	child.flags = ""
 	child.traps = nil
@@ -227,9 +238,10 @@ func (sh *shell) fork() *shell {
 	return &child
 }
 
-// waitForJobs interprets the arguments of the built-in wait, and reports whether they are
-// supported. It supports "wait", which waits for all jobs, and "wait $!".
-func (sh *shell) waitForJobs(args []string) bool {
+// runWait interprets the arguments of a "wait" command, and reports whether they are supported. A
+// plain "wait" waits for all background jobs. "wait $!" waits for the last job, and takes its
+// status.
+func (sh *shell) runWait(args []string) bool {
 	if sh.hasGuessed { // an unknown statement may have started a job
 		return false
 	}
@@ -240,14 +252,14 @@ func (sh *shell) waitForJobs(args []string) bool {
 			end = max(end, job.end)
 		}
 	case slices.Equal(args, []string{"$!"}) && len(sh.jobs) > 0:
-		latest := sh.jobs[len(sh.jobs)-1]
-		end = max(end, latest.end)
-		sh.status = latest.status
+		lastJob := sh.jobs[len(sh.jobs)-1]
+		end = max(end, lastJob.end)
+		sh.status = lastJob.status
 	default:
 		return false
 	}
 	if end == forever {
-		return sh.block(forever, inWait)
+		return sh.blockFor(forever, inWaitBuiltin)
 	}
-	return sh.block(end-sh.now, inWait)
+	return sh.blockFor(end-sh.now, inWaitBuiltin)
 }

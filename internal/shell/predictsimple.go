@@ -1,0 +1,260 @@
+package shell
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/jobsim/jobsim/pod"
+)
+
+// This file predicts the possible outcomes of simple commands.
+
+var (
+	// controlCommands lists the commands that can end a script or a loop, or change what other commands do.
+	controlCommands = strings.Fields("exit break return exec eval source . kill pkill killall command builtin alias shift set trap")
+	// harmlessControlCommand matches uses of those commands after which a script goes on, or fails.
+	harmlessControlCommand = regexp.MustCompile(`^(exec$|(source|\.|shift|command -v)( |$))`)
+	// followFlag matches the options with which tail waits for more input.
+	followFlag = regexp.MustCompile(`^(-\w*[fF]\w*|--follow(=\w+)?)$`)
+	// stopCondition matches the conditions of trap that occur only when the container is stopped.
+	stopCondition = regexp.MustCompile(`^((SIG)?(TERM|INT|HUP|QUIT)|EXIT|[0-3]|15)$`)
+	// exitTrapThatMayExit matches a "trap" command whose EXIT action may change the exit code.
+	exitTrapThatMayExit = regexp.MustCompile(`(?s)(exit|\$).* (EXIT|0)\b`)
+	// constantComparison matches a test of two constant words.
+	constantComparison = regexp.MustCompile(`^(\[ \w+ !?= \w+ \]|test \w+ !?= \w+)$`)
+)
+
+// wordsOf returns the name and arguments of a simple command, without their quotes. If a word
+// cannot be unquoted because it has an expansion, wordsOf returns its source text with a leading
+// "$". Callers thus recognize every unknown value by a "$", even `cmd`.
+func (p *predictor) wordsOf(cmd *syntax.CallExpr) []string {
+	words := make([]string, len(cmd.Args))
+	for i, arg := range cmd.Args {
+		word, ok := p.unquote(arg.Parts, bareEscape)
+		if !ok {
+			word = "$" + strings.TrimPrefix(p.source(arg), "$")
+		}
+		words[i] = word
+	}
+	return words
+}
+
+// predictInSequence returns the possible outcomes of a simple command whose place in the control
+// flow is known. Two commands depend on that: "set" changes the options of the later commands, and
+// "wait" hangs if the most recent background job does. All other cases go to predictSimpleCommand.
+func (p *predictor) predictInSequence(words []string) outcomeSet {
+	args := words[1:]
+	switch words[0] {
+	case "set":
+		if p.applySet(args) {
+			return succeeds
+		}
+	case "wait":
+		awaitsLastJob := len(args) == 0 || args[0] == "$!" // without arguments, it waits for all jobs
+		if awaitsLastJob && p.lastJobHangs {
+			return hangs
+		}
+	}
+	return p.predictSimpleCommand(words)
+}
+
+// applySet applies the arguments of a "set" command to the shell's options, and reports whether the
+// arguments are supported.
+func (p *predictor) applySet(args []string) bool {
+	if !p.usesLegacyV2Rules() {
+		return p.runSet(args)
+	}
+	if len(args) == 0 || !legacyV2FlagGroup.MatchString(args[0]) {
+		return false
+	}
+	// The legacy V2 rules treat every letter of the arguments as a flag. The word pipefail is
+	// removed, because its "e" would count as -e.
+	flags := strings.Join(args, "")
+	flags = strings.ReplaceAll(flags, "pipefail", "")
+	p.flags += flags
+	mayUseUnsetVariable := strings.Contains(flags, nounset) && strings.Contains(p.script, "$")
+	return !mayUseUnsetVariable
+}
+
+// predictSimpleCommand returns the possible outcomes of a simple command. words holds its name and
+// arguments. The switch handles the commands that need a rule of their own, and
+// predictByInterpreting handles the others.
+func (p *predictor) predictSimpleCommand(words []string) outcomeSet {
+	if outcomes, isFunction := p.functions[words[0]]; isFunction {
+		return outcomes
+	}
+	name, args := programName(words[0]), words[1:]
+	line := strings.Join(words, " ")
+	switch {
+	case name == "exec" && p.execHangs(args):
+		return hangs
+	case name == "trap" && trapsOnlyStopSignals(args):
+		if exitTrapThatMayExit.MatchString(line) {
+			p.trapMayChangeExitCode = true
+		}
+		return succeeds
+	case p.mayDoAnything(name):
+		return unpredictable
+	case neverEnds(name, args):
+		p.assumeTailFiles(words)
+		return hangs
+	case name == ":", name == "[" && testsConstantWord(args): // both are always true
+		return succeeds
+	case !p.usesLegacyV2Rules() && comparesConstants(words):
+		left, operator, right := args[0], args[1], args[2]
+		return p.predictComparison(left, operator, right)
+	case !p.usesLegacyV2Rules() && p.isFailingShell(words):
+		return fails
+	case line == "break":
+		return breaksLoop
+	case exitsWithLastStatus(line) && p.lastStatus == fails:
+		return exitsWithError
+	case name == "set":
+		// predictInSequence has not applied this "set", so the options are unknown from here on.
+		return unpredictable
+	}
+	return p.predictByInterpreting(words)
+}
+
+// predictByInterpreting returns the possible outcomes of a simple command by interpreting the
+// command in a scratch copy of the shell. If the command fails, it records the exit code.
+func (p *predictor) predictByInterpreting(words []string) outcomeSet {
+	trial := p.shell
+	trial.lastStep = &Trace{}
+	trial.status = 0
+	trial.hasEnded = false
+	trial.signal = nil
+	if trial.rules == Current {
+		// The V3 rules leave "trap" and "wait" uninterpreted. The predictor has its own rules for them.
+		trial.rules = V3
+	}
+	if !trial.runCommand(words) {
+		return predictUnsupported(words)
+	}
+	if trial.lastStep.hangs {
+		return hangs
+	}
+	if trial.status == 0 {
+		if trial.hasEnded {
+			return unpredictable // an exit with code 0 has no outcome of its own
+		}
+		return succeeds
+	}
+	p.failureCode = trial.status
+	if trial.hasEnded {
+		return exitsWithError
+	}
+	return fails
+}
+
+// predictUnsupported returns the possible outcomes of a simple command that jobsim cannot
+// interpret. An ordinary program is taken to end, with an unknown status.
+func predictUnsupported(words []string) outcomeSet {
+	switch {
+	case harmlessControlCommand.MatchString(strings.Join(words, " ")): // such as "shift" or ". ./env"
+		return succeedsOrFails | exitsWithError
+	case slices.Contains(controlCommands, programName(words[0])): // such as "eval" or "kill"
+		return unpredictable
+	}
+	return succeedsOrFails
+}
+
+// execHangs reports whether the arguments of an "exec" command name a command that never ends.
+func (p *predictor) execHangs(args []string) bool {
+	return len(args) > 0 && p.predictSimpleCommand(args) == hangs
+}
+
+// trapsOnlyStopSignals reports whether the arguments of a "trap" command have the form
+// "ACTION CONDITION...", and each condition occurs only when the container stops, as TERM and EXIT
+// do.
+func trapsOnlyStopSignals(args []string) bool {
+	if len(args) < 2 {
+		return false
+	}
+	for _, condition := range args[1:] {
+		if !stopCondition.MatchString(condition) {
+			return false
+		}
+	}
+	return true
+}
+
+// mayDoAnything reports whether a command with this name is unpredictable, whatever its arguments
+// are. That is mainly the case if the name comes from a variable. The legacy V2 rules also give up
+// on all commands such as "exit", "eval" and "kill".
+func (p *predictor) mayDoAnything(name string) bool {
+	hasExpansion := strings.Contains(name, "$")
+	if p.usesLegacyV2Rules() {
+		return hasExpansion || slices.Contains(controlCommands, name)
+	}
+	// $CMD may be a built-in such as exit, but $DIR/run is a program.
+	return hasExpansion && !strings.Contains(name, "/")
+}
+
+// neverEnds reports whether the command is the program "yes", or a "tail -f" that follows its files
+// forever.
+func neverEnds(name string, args []string) bool {
+	if name != "tail" {
+		return name == "yes"
+	}
+	follows := slices.ContainsFunc(args, followFlag.MatchString)
+	endsWithProcess := strings.Contains(strings.Join(args, " "), "--pid")
+	return follows && !endsWithProcess
+}
+
+// testsConstantWord reports whether the arguments of [ are one constant, non-empty word and the
+// closing bracket, as in [ 1 ]. Such a test is always true.
+func testsConstantWord(args []string) bool {
+	if len(args) != 2 {
+		return false
+	}
+	return args[0] != "" && !strings.Contains(args[0], "$")
+}
+
+// comparesConstants reports whether the command compares two constant words, as in [ a = b ].
+func comparesConstants(words []string) bool {
+	// The pattern sees the joined words. The count rules out a quoted argument, as in test 'a = b'.
+	const fewestWords = 4
+	return len(words) >= fewestWords && constantComparison.MatchString(strings.Join(words, " "))
+}
+
+// predictComparison returns the outcome of "[ left = right ]" or "[ left != right ]" for two
+// constant words. If the comparison is false, it records the exit code 1.
+func (p *predictor) predictComparison(left, operator, right string) outcomeSet {
+	isTrue := left != right
+	if operator == "=" {
+		isTrue = left == right
+	}
+	if isTrue {
+		return succeeds
+	}
+	p.failureCode = 1
+	return fails
+}
+
+// isFailingShell reports whether the command starts a shell that is certain to fail, such as
+// sh -c 'exit 3'. If so, it records the exit code.
+func (p *predictor) isFailingShell(words []string) bool {
+	if !slices.Contains(shells, programName(words[0])) {
+		return false
+	}
+	if strings.Contains(strings.Join(words, " "), "$") { // the outer shell may change the script
+		return false
+	}
+	steps := Parse(&pod.Container{Command: words}, p.rules)
+	if steps == nil || len(steps.assumed) > 0 { // a result that rests on an assumption is not certain
+		return false
+	}
+	total := steps.Total()
+	if total.Hang || total.ExitCode == 0 {
+		return false
+	}
+	p.failureCode = total.ExitCode
+	return true
+}
+
+// exitsWithLastStatus reports whether the command line exits with the previous command's status.
+func exitsWithLastStatus(line string) bool { return line == "exit" || line == "exit $?" }
