@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/policy"
 )
@@ -180,7 +182,7 @@ func (s *Subject) creationRate() string {
 func (s *Subject) explainBudget() string {
 	for _, o := range s.Config.Policies {
 		budget, isBudget := o.(*policy.PodDisruptionBudget)
-		if !isBudget || !budget.Spec.Selector.Matches(s.spec.Template.Labels) {
+		if !isBudget || !s.isSelectedBy(budget) {
 			continue
 		}
 		text := "PodDisruptionBudget " + legible.Line(budget.Name) + " selects the Job's pods, and refuses to evict them while they run"
@@ -193,4 +195,11 @@ func (s *Subject) explainBudget() string {
 		return text + "."
 	}
 	return "A PodDisruptionBudget selects the Job's pods, and refuses to evict them while they run."
+}
+
+// isSelectedBy reports whether the budget is in the Job's namespace and selects the labels of its pods.
+func (s *Subject) isSelectedBy(budget *policy.PodDisruptionBudget) bool {
+	jobNamespace := cmp.Or(s.object().GetObjectMeta().Namespace, sim.DefaultNamespace)
+	budgetNamespace := cmp.Or(budget.Namespace, sim.DefaultNamespace)
+	return budgetNamespace == jobNamespace && budget.Spec.Selector.Matches(s.spec.Template.Labels)
 }

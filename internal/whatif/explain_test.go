@@ -166,7 +166,10 @@ func TestTheBudgetThatBlocksADrain(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			in := undescribed(labelled(pay, "shop"))
-			in.Config.Policies = []policy.Object{new(policy.PriorityClass), budgetFor("wiki", nil), budgetFor("shop", c.minAvailable)}
+			elsewhere := budgetFor("shop", nil)
+			elsewhere.Name = "elsewhere"
+			elsewhere.Namespace = "staging"
+			in.Config.Policies = []policy.Object{new(policy.PriorityClass), elsewhere, budgetFor("wiki", nil), budgetFor("shop", c.minAvailable)}
 			assert.Equal(t, c.want, in.Subject().explainBudget())
 		})
 	}
