@@ -44,7 +44,7 @@ func (s *subject) podsRefused() (*Finding, error) {
 		return nil, err
 	}
 	return &Finding{
-		Field:      s.prefix + "spec.template",
+		Field:      s.jobPathPrefix + "spec.template",
 		Message:    "a ResourceQuota or LimitRange keeps the Job from getting any pod",
 		Arithmetic: refusal,
 	}, nil
@@ -58,11 +58,12 @@ func (s *subject) simulateAdmission() (refusal string, err error) {
 		return "", err
 	}
 	j := s.trialJob()
-	j.Spec.Parallelism = new(int32(1))
+	j.Spec.Parallelism = new(int32(1)) // only the first pod matters
 	err = cluster.Create(j)
-	if apiError, ok := errors.AsType[*sim.APIError](err); ok {
+	if apiError, ok := errors.AsType[*sim.APIError](err); ok { // the Job itself is refused
 		return apiError.Message, nil
 	}
+	// Give the Job controller a moment to try to create the pod.
 	if err := errors.Join(err, cluster.RunFor(time.Second)); err != nil {
 		return "", err
 	}

@@ -22,77 +22,82 @@ const (
 
 // These patterns match the usual ways in which a Job tells an injected sidecar to exit.
 var (
-	stopsAgent = regexp.MustCompile(`/agent/v1/quit|pkill|killall`)
-	stopsProxy = regexp.MustCompile(`quitquitquit|scuttle|linkerd-await|/shutdown\b|pkill|killall`)
+	stopsVaultAgent = regexp.MustCompile(`/agent/v1/quit|pkill|killall`)
+	stopsProxy      = regexp.MustCompile(`quitquitquit|scuttle|linkerd-await|/shutdown\b|pkill|killall`)
 )
 
 // injectedSidecars reports each sidecar that an injector adds as a regular container that never exits.
 func (s *subject) injectedSidecars() ([]Finding, error) {
-	if s.mayRunForever() {
+	if s.isCompletionOptional() {
 		return nil, nil
 	}
-	return append(s.injectedAgent(), s.injectedProxies()...), nil
+	return append(s.injectedVaultAgent(), s.injectedProxies()...), nil
 }
 
-// hasCommand reports whether the command line of one of the Job's containers matches the pattern.
-func (s *subject) hasCommand(pattern *regexp.Regexp) bool {
+// hasCommandMatching reports whether the command line of one of the Job's containers matches the pattern.
+func (s *subject) hasCommandMatching(pattern *regexp.Regexp) bool {
 	return slices.ContainsFunc(s.containers(), func(c container) bool {
 		return pattern.MatchString(c.commandLine())
 	})
 }
 
-// isTrue reports whether Vault's injector reads the value of an annotation as true.
-func isTrue(value string) bool {
+// isVaultTrue reports whether Vault's injector reads the value of an annotation as true.
+func isVaultTrue(value string) bool {
 	on, _ := strconv.ParseBool(value)
 	return on
 }
 
-// injectedAgent reports a Vault agent that never exits.
-func (s *subject) injectedAgent() []Finding {
+// injectedVaultAgent reports a pod template whose annotations make Vault inject its agent as a regular
+// container that never exits. It returns at most one finding.
+func (s *subject) injectedVaultAgent() []Finding {
 	annotations := s.job.Spec.Template.Annotations
-	isInjected := isTrue(annotations[vaultInject]) && annotations[vaultStatus] != "injected"
-	isOnlyInit := isTrue(annotations[vaultPrePopulateOnly])
-	if !isInjected || isOnlyInit {
+	// The injector skips a pod that is marked as injected already.
+	getsAgent := isVaultTrue(annotations[vaultInject]) && annotations[vaultStatus] != "injected"
+	isOnlyInitContainer := isVaultTrue(annotations[vaultPrePopulateOnly])
+	if !getsAgent || isOnlyInitContainer {
 		return nil
 	}
-	canBeStopped := isTrue(annotations[vaultEnableQuit]) || s.hasCommand(stopsAgent)
+	canBeStopped := isVaultTrue(annotations[vaultEnableQuit]) || s.hasCommandMatching(stopsVaultAgent)
 	hasOwnConfig := annotations[vaultConfigMap] != "" // which may tell the agent to exit
 	if canBeStopped || hasOwnConfig {
 		return nil
 	}
 	advice := `unless its secrets need renewal while it runs, add ` + vaultPrePopulateOnly + `: "true"`
 	evidence := "without that annotation, the injector adds the agent both as an init container and as a regular container"
-	// A Job that uses the agent's cache, or that has no init agent, cannot do without the running agent.
-	hasInitAgent := annotations[vaultPrePopulate] == "" || isTrue(annotations[vaultPrePopulate])
-	if !hasInitAgent || isTrue(annotations[vaultCacheEnable]) {
+	// That advice leaves only the init container. It is wrong if the Job has turned the init container
+	// off (it is on by default), or if the Job uses the cache of the running agent.
+	hasInitAgent := annotations[vaultPrePopulate] == "" || isVaultTrue(annotations[vaultPrePopulate])
+	if !hasInitAgent || isVaultTrue(annotations[vaultCacheEnable]) {
 		advice = `add ` + vaultEnableQuit + `: "true", and make the Job POST to the agent's /agent/v1/quit when it ends`
 		evidence = "the injector adds the agent as a regular container, and a pod ends only when all its regular containers have ended"
 	}
 	return []Finding{{
-		Field:      annotationField(s.prefix+"spec.template.", vaultInject),
+		Field:      annotationField(s.jobPathPrefix+"spec.template.", vaultInject),
 		Message:    "the injected Vault agent never exits, so the Job never completes; " + advice,
 		Arithmetic: evidence,
 	}}
 }
 
-// injectedProxies reports each mesh proxy that is not a native sidecar.
+// injectedProxies reports each service mesh, Istio or Linkerd, for which the pod template turns native
+// sidecars off. The mesh then injects its proxy as a regular container, which never exits.
 func (s *subject) injectedProxies() []Finding {
 	if s.extraPodSpec().HostNetwork { // neither mesh injects into a pod on the host's network
 		return nil
 	}
-	if s.hasCommand(stopsProxy) {
+	if s.hasCommandMatching(stopsProxy) { // the Job tells the proxy to exit
 		return nil
 	}
 	podMeta := &s.job.Spec.Template.ObjectMeta
 	var findings []Finding
 	for _, m := range []mesh.Mesh{mesh.Istio, mesh.Linkerd} {
-		key, value := m.Native(podMeta)
+		key, value := m.Native(podMeta) // the annotation that turns native sidecars on or off
 		isRegularContainer := value == "false"
-		if !isRegularContainer || m.IsRefused(podMeta) {
+		optsOutOfInjection := m.IsRefused(podMeta)
+		if !isRegularContainer || optsOutOfInjection {
 			continue
 		}
 		findings = append(findings, Finding{
-			Field: annotationField(s.prefix+"spec.template.", key),
+			Field: annotationField(s.jobPathPrefix+"spec.template.", key),
 			Message: "an injected " + m.Name + " proxy never exits, so the Job never completes; " +
 				`on Kubernetes 1.29 or later, set this annotation to "true"`,
 			Arithmetic: "native sidecars are turned off, so the proxy is a regular container, " +
@@ -109,7 +114,7 @@ var podAnnotations = []string{
 
 // misplacedAnnotations reports each pod annotation that is on the Job or CronJob but not on its pods.
 func (s *subject) misplacedAnnotations() ([]Finding, error) {
-	if s.template != nil { // the controller of a custom resource may copy annotations to the pods
+	if s.customResource != nil { // the controller of a custom resource may copy annotations to the pods
 		return nil, nil
 	}
 	template := &s.job.Spec.Template
@@ -135,15 +140,15 @@ func (s *subject) findAnnotation(key string) (path, value string) {
 	if value := s.meta.Annotations[key]; value != "" {
 		return annotationField("", key), value
 	}
-	return annotationField(s.prefix, key), s.job.Annotations[key]
+	return annotationField(s.jobPathPrefix, key), s.job.Annotations[key]
 }
 
 // moveAdvice says where a misplaced annotation belongs. If the move turns an injector on, it also says
 // how to keep the new sidecar from blocking the Job.
 func (s *subject) moveAdvice(key, value string) string {
-	metadata := s.prefix + "spec.template.metadata"
+	metadata := s.jobPathPrefix + "spec.template.metadata"
 	switch {
-	case key == vaultInject && isTrue(value):
+	case key == vaultInject && isVaultTrue(value):
 		return "move all of Vault's annotations to " + metadata + ".annotations, and let the agent exit, for example with " + vaultPrePopulateOnly + `: "true"`
 	case key == mesh.IstioInject && value == "true": // Istio's webhook selects pods by the label alone
 		return "make it a label in " + metadata + ".labels, and use a native sidecar so that the Job can complete"

@@ -12,49 +12,50 @@ type check struct {
 	// severity applies to the findings that do not set their own.
 	severity Severity
 	find     finder
-	// needsBuiltIn is true if the rule is skipped for Jobs managed by an external controller.
-	needsBuiltIn bool
+	// needsBuiltInController is true if the rule is skipped for Jobs managed by an external controller.
+	needsBuiltInController bool
 }
 
 // checks has one entry for each rule, in the order of Rules.
 var checks = []check{
-	{rule: LimitUnreachable, severity: Error, find: one((*subject).limitUnreachable), needsBuiltIn: true},
-	{rule: DeadlineTooShort, severity: Error, find: simulated((*subject).deadlineTooShort), needsBuiltIn: true},
-	{rule: LogsVanish, severity: Note, find: one((*subject).logsVanish), needsBuiltIn: true},
-	{rule: UncountedLimit, severity: Error, find: one((*subject).uncountedLimit), needsBuiltIn: true},
-	{rule: TTLTooShort, severity: Note, find: one((*subject).ttlTooShort), needsBuiltIn: true},
-	{rule: ForbidStarves, severity: Error, find: simulated((*subject).forbidStarves), needsBuiltIn: true},
-	{rule: NeverFires, severity: Error, find: one((*subject).neverFires)},
-	{rule: EveryMinute, severity: Note, find: one((*subject).everyMinute)},
-	{rule: ForbidNoDeadline, severity: Note, find: one((*subject).forbidNoDeadline), needsBuiltIn: true},
-	{rule: RemovedAPI, severity: Note, find: one((*subject).removedAPI)},
-	{rule: PodsRefused, severity: Note, find: simulated((*subject).podsRefused), needsBuiltIn: true},
-	{rule: NeverExits, severity: Error, find: perContainer((*subject).neverExits), needsBuiltIn: true},
-	{rule: RootUser, severity: Error, find: one((*subject).rootUser)},
-	{rule: ProbeFails, severity: Error, find: perContainer((*subject).probeFails), needsBuiltIn: true},
-	{rule: EitherDay, severity: Note, find: one((*subject).eitherDay)},
-	{rule: ClockChange, severity: Note, find: one((*subject).clockChange)},
+	{rule: LimitUnreachable, severity: Error, find: oneFinding((*subject).limitUnreachable), needsBuiltInController: true},
+	{rule: DeadlineTooShort, severity: Error, find: oneFindingOrError((*subject).deadlineTooShort), needsBuiltInController: true},
+	{rule: LogsVanish, severity: Note, find: oneFinding((*subject).logsVanish), needsBuiltInController: true},
+	{rule: UncountedLimit, severity: Error, find: oneFinding((*subject).uncountedLimit), needsBuiltInController: true},
+	{rule: TTLTooShort, severity: Note, find: oneFinding((*subject).ttlTooShort), needsBuiltInController: true},
+	{rule: ForbidStarves, severity: Error, find: oneFindingOrError((*subject).forbidStarves), needsBuiltInController: true},
+	{rule: NeverFires, severity: Error, find: oneFinding((*subject).neverFires)},
+	{rule: EveryMinute, severity: Note, find: oneFinding((*subject).everyMinute)},
+	{rule: ForbidNoDeadline, severity: Note, find: oneFinding((*subject).forbidNoDeadline), needsBuiltInController: true},
+	{rule: RemovedAPI, severity: Note, find: oneFinding((*subject).removedAPI)},
+	{rule: PodsRefused, severity: Note, find: oneFindingOrError((*subject).podsRefused), needsBuiltInController: true},
+	{rule: NeverExits, severity: Error, find: perContainer((*subject).neverExits), needsBuiltInController: true},
+	{rule: RootUser, severity: Error, find: oneFinding((*subject).rootUser)},
+	{rule: ProbeFails, severity: Error, find: perContainer((*subject).probeFails), needsBuiltInController: true},
+	{rule: EitherDay, severity: Note, find: oneFinding((*subject).eitherDay)},
+	{rule: ClockChange, severity: Note, find: oneFinding((*subject).clockChange)},
 	{rule: UnsupportedField, severity: Error, find: (*subject).unsupportedFields},
 	{rule: BrokenCommand, severity: Error, find: perContainer((*subject).brokenCommand)},
-	{rule: UnevenStep, severity: Note, find: one((*subject).unevenStep)},
-	{rule: NoFailedHistory, severity: Note, find: one((*subject).noFailedHistory)},
+	{rule: UnevenStep, severity: Note, find: oneFinding((*subject).unevenStep)},
+	{rule: NoFailedHistory, severity: Note, find: oneFinding((*subject).noFailedHistory)},
 	{rule: NotASidecar, severity: Note, find: perContainer((*subject).notASidecar)},
-	{rule: ReplaceStarves, severity: Error, find: one((*subject).replaceStarves), needsBuiltIn: true},
+	{rule: ReplaceStarves, severity: Error, find: oneFinding((*subject).replaceStarves), needsBuiltInController: true},
 	{rule: HiddenExitCode, severity: Note, find: perContainer((*subject).hiddenExitCode)},
-	{rule: InjectedSidecar, severity: Note, find: (*subject).injectedSidecars, needsBuiltIn: true},
+	{rule: InjectedSidecar, severity: Note, find: (*subject).injectedSidecars, needsBuiltInController: true},
 	{rule: MisplacedAnnotation, severity: Note, find: (*subject).misplacedAnnotations},
-	{rule: NeededTooEarly, severity: Error, find: simulated((*subject).neededTooEarly), needsBuiltIn: true},
-	{rule: FailedHookStays, severity: Note, find: one((*subject).failedHookStays)},
-	{rule: HookDeadlock, severity: Note, find: one((*subject).hookDeadlock)},
-	{rule: ImmutableJob, severity: Note, find: one((*subject).immutableJob)},
-	{rule: TTLReruns, severity: Note, find: one((*subject).ttlReruns)},
-	{rule: ServiceSelectsJob, severity: Note, find: perPeer((*subject).serviceSelectsJob), needsBuiltIn: true},
-	{rule: BudgetSelectsJob, severity: Note, find: perPeer((*subject).budgetSelectsJob), needsBuiltIn: true},
-	{rule: AntiAffinitySelectsJob, severity: Note, find: perPeer((*subject).antiAffinitySelectsJob), needsBuiltIn: true},
+	{rule: NeededTooEarly, severity: Error, find: oneFindingOrError((*subject).neededTooEarly), needsBuiltInController: true},
+	{rule: FailedHookStays, severity: Note, find: oneFinding((*subject).failedHookStays)},
+	{rule: HookDeadlock, severity: Note, find: oneFinding((*subject).hookDeadlock)},
+	{rule: ImmutableJob, severity: Note, find: oneFinding((*subject).immutableJob)},
+	{rule: TTLReruns, severity: Note, find: oneFinding((*subject).ttlReruns)},
+	{rule: ServiceSelectsJob, severity: Note, find: perDeployedObject((*subject).serviceSelectsJob), needsBuiltInController: true},
+	{rule: BudgetSelectsJob, severity: Note, find: perDeployedObject((*subject).budgetSelectsJob), needsBuiltInController: true},
+	{rule: AntiAffinitySelectsJob, severity: Note, find: perDeployedObject((*subject).antiAffinitySelectsJob), needsBuiltInController: true},
 }
 
-// check applies the lint rules to the subject, and returns their findings. If only is not empty, check
-// applies just the rules that it lists.
+// check applies the lint rules to the subject, and returns their findings. If the list only is not
+// empty, the other rules are skipped. A finding is withheld if it depends on a placeholder such as
+// ${NAME}.
 func (s *subject) check(only []Rule) ([]Finding, error) {
 	var findings []Finding
 	for _, c := range checks {
@@ -70,7 +71,7 @@ func (s *subject) check(only []Rule) ([]Finding, error) {
 			f.Rule = c.rule
 			f.Severity = cmp.Or(f.Severity, c.severity)
 			if !s.dependsOnPlaceholder(f) {
-				findings = append(findings, s.located(f))
+				findings = append(findings, s.withLocation(f))
 			}
 		}
 	}
@@ -84,13 +85,15 @@ func (s *subject) skips(c check, earlier []Finding) bool {
 	if slices.Contains(ignored, string(c.rule)) {
 		return true
 	}
-	mayBeExternal := s.job.ManagedByExternalController() || s.isUnknown("spec.managedBy")
-	if c.needsBuiltIn && mayBeExternal {
+	mayBeExternal := s.job.ManagedByExternalController() || s.hasPlaceholderAt("spec.managedBy")
+	if c.needsBuiltInController && mayBeExternal {
 		return true
 	}
 	switch c.rule {
-	case TTLTooShort: // the controller of a custom resource watches its Jobs, and does not poll them
-		return s.template != nil
+	case TTLTooShort:
+		// The rule warns that a client that polls can miss the Job's result. The controller of a custom
+		// resource watches its Jobs instead.
+		return s.customResource != nil
 	case ForbidNoDeadline: // ForbidStarves already asks for a deadline
 		return slices.ContainsFunc(earlier, func(f Finding) bool { return f.Rule == ForbidStarves })
 	}
@@ -102,32 +105,33 @@ func splitList(list string) []string {
 	return strings.FieldsFunc(list, func(r rune) bool { return r == ',' || r == ' ' })
 }
 
-// located returns f with the subject's kind, namespace and name, and with the path that its field has
-// in the manifest.
-func (s *subject) located(f Finding) Finding {
+// withLocation returns f with the kind, namespace and name of the linted object. If the Job is inside
+// a custom resource, it also rewrites f.Field to the path in that resource.
+func (s *subject) withLocation(f Finding) Finding {
 	f.Kind = s.kind
-	// A placeholder is shown as it was written, not as the value that replaced it.
-	f.Name = cmp.Or(s.unknown["metadata.name"], s.meta.Name)
-	f.Namespace = cmp.Or(s.unknown["metadata.namespace"], namespaceOf(&s.meta))
-	f.Field = s.pathInResource(f.Field)
+	// If the name or namespace is a placeholder such as ${NAME}, show it instead of its substitute.
+	f.Name = cmp.Or(s.placeholders["metadata.name"], s.meta.Name)
+	f.Namespace = cmp.Or(s.placeholders["metadata.namespace"], namespaceOf(&s.meta))
+	f.Field = s.pathInCustomResource(f.Field)
 	return f
 }
 
-// pathInResource returns the path that a field of the Job's spec has in the custom resource that holds
-// the Job. It returns path unchanged if there is no such resource, or if the field is not in the spec.
-func (s *subject) pathInResource(path string) string {
+// pathInCustomResource converts a path in the Job's spec to a path in the custom resource that holds
+// the Job. For a KEDA ScaledJob, spec.backoffLimit becomes spec.jobTargetRef.backoffLimit. It returns
+// path unchanged if there is no such resource, or if the field is not in the spec.
+func (s *subject) pathInCustomResource(path string) string {
 	rest, isInSpec := strings.CutPrefix(path, "spec.")
-	if s.template == nil || !isInSpec {
+	if s.customResource == nil || !isInSpec {
 		return path
 	}
-	return s.template.Path + "." + rest
+	return s.customResource.Path + "." + rest
 }
 
 // A finder implements one lint rule. It returns the problems that it finds in a Job or CronJob.
 type finder func(*subject) ([]Finding, error)
 
-// simulated adapts a lint check that can fail, and returns at most one Finding, to the finder type.
-func simulated(find func(*subject) (*Finding, error)) finder {
+// oneFindingOrError converts a function that returns at most one Finding, or an error, to a finder.
+func oneFindingOrError(find func(*subject) (*Finding, error)) finder {
 	return func(s *subject) ([]Finding, error) {
 		f, err := find(s)
 		if f == nil {
@@ -137,8 +141,8 @@ func simulated(find func(*subject) (*Finding, error)) finder {
 	}
 }
 
-// one adapts a lint check that returns at most one Finding to the finder type.
-func one(find func(*subject) *Finding) finder {
+// oneFinding converts a function that returns at most one Finding to a finder.
+func oneFinding(find func(*subject) *Finding) finder {
 	return func(s *subject) ([]Finding, error) {
 		f := find(s)
 		if f == nil {

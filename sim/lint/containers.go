@@ -34,7 +34,8 @@ func (c container) commandLine() string {
 	return strings.Join(slices.Concat(c.Command, c.Args), " ")
 }
 
-// fieldOfWord returns the path of the field, command or args, that holds word i of the command line.
+// fieldOfWord returns the path of the field, command or args, that holds element i of the container's
+// command followed by its args.
 func (c container) fieldOfWord(i int) string {
 	if i >= len(c.Command) {
 		return c.path + ".args"
@@ -47,27 +48,29 @@ func (s *subject) containers() []container {
 	spec := &s.job.Spec.Template.Spec
 	var list []container
 	for i := range spec.InitContainers {
-		path := fmt.Sprintf("%sspec.template.spec.initContainers[%d]", s.prefix, i)
+		path := fmt.Sprintf("%sspec.template.spec.initContainers[%d]", s.jobPathPrefix, i)
 		list = append(list, container{Container: &spec.InitContainers[i], path: path, isInit: true})
 	}
 	for i := range spec.Containers {
-		path := fmt.Sprintf("%sspec.template.spec.containers[%d]", s.prefix, i)
+		path := fmt.Sprintf("%sspec.template.spec.containers[%d]", s.jobPathPrefix, i)
 		list = append(list, container{Container: &spec.Containers[i], path: path})
 	}
 	return list
 }
 
-// extent returns the possible run times and outcomes of a container, ignoring its probes. It
-// returns the zero Extent if they are unknown.
-func (s *subject) extent(c container) workload.Extent {
-	if s.work == nil {
-		if s.hasRunTime(c) {
-			return workload.Extent{Shortest: s.runTime, Longest: s.runTime, MaySucceed: true}
+// possibleRuns returns how long a run of the container can take, and whether it can succeed, fail or
+// hang. It ignores the container's probes. The answer comes from the user's workload or, if there is
+// none, from the run-time annotation or the command. The result is zero if none of them tells.
+func (s *subject) possibleRuns(c container) workload.Extent {
+	if s.userWorkload == nil {
+		if s.usesAnnotatedRunTime(c) {
+			return workload.Extent{Shortest: s.annotatedRunTime, Longest: s.annotatedRunTime, MaySucceed: true}
 		}
 		if !c.hasKnownOutcome() {
 			return workload.Extent{}
 		}
 	}
+	// Ask the workload about the container's first run, as if the container had no probes.
 	unprobed := *c.Container
 	unprobed.StartupProbe = nil
 	unprobed.LivenessProbe = nil
@@ -77,54 +80,55 @@ func (s *subject) extent(c container) workload.Extent {
 	attempt.Container = c.Name
 	attempt.Image = c.Image
 	attempt.Spec = &unprobed
-	extent, _ := workload.ExtentOf(s.workload(), attempt) // zero if the workload does not tell
-	return extent
+	runs, _ := workload.ExtentOf(s.workload(), attempt) // zero if the workload does not tell
+	return runs
 }
 
-// hasKnownOutcome reports whether the container's command shows how a run ends. A failure counts only
-// if it follows from the command without an assumption.
+// hasKnownOutcome reports whether the container's command shows how a run ends. A predicted failure
+// does not count if the prediction rests on an assumption, for example about which files exist.
 func (c container) hasKnownOutcome() bool {
 	outcome, isUnderstood := workload.CommandOutcome(c.Container)
 	isGuessedFailure := outcome.ExitCode != 0 && workload.CommandAssumption(c.Container) != ""
 	return isUnderstood && !isGuessedFailure
 }
 
-// hangs reports whether no run of the container ends by itself.
-func (s *subject) hangs(c container) bool {
-	extent := s.extent(c)
-	mayEnd := extent.MaySucceed || extent.MayFail
-	return extent.MayHang && !mayEnd
+// alwaysHangs reports whether no run of the container ends by itself.
+func (s *subject) alwaysHangs(c container) bool {
+	runs := s.possibleRuns(c)
+	mayEnd := runs.MaySucceed || runs.MayFail
+	return runs.MayHang && !mayEnd
 }
 
-// neverExits reports a container that runs forever and so keeps its pod from succeeding.
+// neverExits reports a container that runs forever and so keeps its pod from succeeding. The finding
+// is only a note if that may be intended, or if another container can stop this container.
 func (s *subject) neverExits(c container) *Finding {
-	if c.isSidecar() || !s.hangs(c) {
+	if c.isSidecar() || !s.alwaysHangs(c) {
 		return nil
 	}
-	if !c.isInit && s.mayRunForever() {
+	if !c.isInit && s.isCompletionOptional() {
 		return nil
 	}
 	found := &Finding{}
 	found.Field, found.Arithmetic = c.evidenceOfHang()
-	ending := s.containersThatEnd()
+	mayEnd := s.containersThatMayEnd()
 	switch {
 	case c.isInit:
 		found.Message = "init container " + c.Name + " never exits, so the containers after it never start; " +
 			"to make it a native sidecar, set restartPolicy: Always on it"
-	case len(ending) > 0: // c runs beside a container that does the work
+	case len(mayEnd) > 0: // c keeps running after the containers that do the work have ended
 		found.Message = "container " + c.Name + " never exits, so the Job never completes; " +
 			"make it a native sidecar: move it to initContainers and set restartPolicy: Always on it"
 		if s.sharesProcesses() {
 			found.Severity = Note
 			found.Arithmetic += ", unless another container stops it through the shared process namespace"
-		} else if allMayHang(ending) {
+		} else if allHangDependingOnPlaceholder(mayEnd) { // the whole pod may be meant to run forever
 			found.Severity = Note
 		}
-	case c.hasEndlessCommand(): // all containers run forever, which may be intended
+	case c.hasEndlessCommand(): // no regular container ends, and c's own command says so: this may be intended
 		found.Severity = Note
 		found.Message = "container " + c.Name + " never exits, so the Job never completes; " +
 			"it runs until it is deleted or a deadline fails it"
-	default: // the user's workload makes the whole Job hang, so the manifest is not at fault
+	default: // c hangs only because the user's workload says so, and the manifest is not at fault
 		return nil
 	}
 	return found
@@ -136,7 +140,8 @@ func (c container) hasEndlessCommand() bool {
 	return outcome.Hang
 }
 
-// evidenceOfHang returns the field and the evidence for a finding about a container that hangs.
+// evidenceOfHang explains why the container is known to hang: either its command runs forever, or the
+// user's workload says so. path is the field at which the finding should point.
 func (c container) evidenceOfHang() (path, evidence string) {
 	if !c.hasEndlessCommand() {
 		return c.path, "the workload says that it hangs"
@@ -145,18 +150,18 @@ func (c container) evidenceOfHang() (path, evidence string) {
 	if assumption := workload.CommandAssumption(c.Container); assumption != "" {
 		evidence += ", " + assumption
 	}
-	return c.fieldOfWord(0), evidence
+	return c.fieldOfWord(0), evidence // the field that names the program
 }
 
-// containersThatEnd returns the regular containers that are not known to run forever.
-func (s *subject) containersThatEnd() []container {
-	var ending []container
+// containersThatMayEnd returns the regular containers that are not known to run forever.
+func (s *subject) containersThatMayEnd() []container {
+	var mayEnd []container
 	for _, c := range s.containers() {
-		if !c.isInit && !s.hangs(c) {
-			ending = append(ending, c)
+		if !c.isInit && !s.alwaysHangs(c) {
+			mayEnd = append(mayEnd, c)
 		}
 	}
-	return ending
+	return mayEnd
 }
 
 // sharesProcesses reports whether the containers of a pod can signal each other's processes.
@@ -165,8 +170,11 @@ func (s *subject) sharesProcesses() bool {
 	return spec.HostPID || field.ValueOr(spec.ShareProcessNamespace, false)
 }
 
-// mayRunForever reports whether the Job's owner can succeed although the Job does not complete.
-func (s *subject) mayRunForever() bool { return s.template != nil && s.template.MayRunForever }
+// isCompletionOptional reports whether the Job belongs to a custom resource that can succeed without
+// the Job completing, such as a JobSet whose successPolicy names other Jobs.
+func (s *subject) isCompletionOptional() bool {
+	return s.customResource != nil && s.customResource.MayRunForever
+}
 
 // brokenCommand reports a mistake in how a container's command is written.
 func (s *subject) brokenCommand(c container) *Finding {
@@ -181,17 +189,18 @@ func (s *subject) brokenCommand(c container) *Finding {
 	return found
 }
 
-// hiddenExitCode reports a script that succeeds even if its work fails.
+// hiddenExitCode reports a container whose shell script exits with code 0 even if its work fails, for
+// example because it ends in "|| true".
 func (s *subject) hiddenExitCode(c container) *Finding {
 	if c.isSidecar() { // a sidecar's exit code does not affect the Job
 		return nil
 	}
-	isMainWork := !c.isInit
-	mask := shell.MaskOf(c.Container, isMainWork)
-	if mask.Problem == "" {
+	isMainWork := !c.isInit                        // an init container may end in "|| true", because its step is often optional
+	fault := shell.MaskOf(c.Container, isMainWork) // the first place where the script masks a failure
+	if fault.Problem == "" {
 		return nil
 	}
-	return &Finding{Field: c.fieldOfWord(mask.Word), Message: mask.Problem, Arithmetic: mask.Evidence}
+	return &Finding{Field: c.fieldOfWord(fault.Word), Message: fault.Problem, Arithmetic: fault.Evidence}
 }
 
 // notASidecar reports a regular container with restartPolicy Always.
@@ -213,7 +222,7 @@ func (s *subject) rootUser() *Finding {
 		if !podrules.BreaksNonRoot(&s.job.Spec.Template.Spec, c.Container) {
 			continue
 		}
-		path := s.prefix + "spec.template.spec"
+		path := s.jobPathPrefix + "spec.template.spec"
 		if c.setsUser() {
 			path = c.path
 		}
@@ -263,8 +272,10 @@ func (s *subject) probeFails(c container) *Finding {
 	found.Message = fmt.Sprintf("the probe's command always fails, so the kubelet stops each run of container %s that lasts %s", c.Name, stoppedAfter)
 	found.Arithmetic = fmt.Sprintf("initialDelaySeconds %d + failureThreshold %d × periodSeconds %d = %ds", delay, failures, period, seconds)
 
-	// The Job can still complete if the container is a sidecar, or finishes within the grace period.
-	mayFinishFirst := s.extent(c).Shortest-s.gracePeriod(probe) <= stoppedAfter
+	// The Job can still complete if the container is a sidecar, or if it finishes before the kubelet
+	// kills it. The kubelet does that one grace period after stoppedAfter.
+	shortestRun := s.possibleRuns(c).Shortest
+	mayFinishFirst := shortestRun-s.gracePeriod(probe) <= stoppedAfter
 	if c.isSidecar() || mayFinishFirst {
 		found.Severity = Note
 	}
@@ -283,7 +294,8 @@ func (c container) failingProbe() (name string, probe *pod.Probe) {
 	return "", nil
 }
 
-// gracePeriod returns how long a container may keep running after the kubelet stops it because of the probe.
+// gracePeriod returns how long a container has to exit after the probe has failed, before the kubelet
+// kills it. The probe's own setting overrides the pod's.
 func (s *subject) gracePeriod(probe *pod.Probe) time.Duration {
 	seconds := probe.TerminationGracePeriodSeconds
 	if seconds == nil {

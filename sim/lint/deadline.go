@@ -19,32 +19,34 @@ func (s *subject) deadlineTooShort() (*Finding, error) {
 		return nil, err
 	}
 	late := len(completedAfter(trials, deadline))
-	if int64(late) <= trials.Complete/2 {
+	endsMostRuns := int64(late) > trials.Complete/2
+	if !endsMostRuns {
 		return s.deadlineCutsRetries(deadline)
 	}
 	return &Finding{
-		Field:   s.prefix + "spec.activeDeadlineSeconds",
+		Field:   s.jobPathPrefix + "spec.activeDeadlineSeconds",
 		Message: "the deadline ends most runs that would complete",
 		Arithmetic: fmt.Sprintf("of %d trial runs without a deadline %d completed, %d of them after more than %s",
 			Trials, trials.Complete, late, deadline),
 	}, nil
 }
 
-// deadlineCutsRetries reports a deadline that expires before the Job reaches the backoff limit that
-// its manifest sets, even if each attempt fails as fast as the user's workload allows.
+// deadlineCutsRetries reports a deadline that leaves no time for all the retries that the manifest's
+// backoff limit allows. It assumes the best case, in which each attempt fails as fast as the user's
+// workload allows.
 func (s *subject) deadlineCutsRetries(deadline time.Duration) (*Finding, error) {
-	if s.work == nil || !s.setsLimit() {
+	if s.userWorkload == nil || !s.setsBackoffLimit() { // only the user's workload makes trial runs fail
 		return nil, nil
 	}
 	if s.limitUnreachable() != nil { // that rule reports the deadline already
 		return nil, nil
 	}
-	timeToLimit, err := bounds.TimeToLimitIn(s.config(), s.job)
+	timeToLimit, err := bounds.TimeToLimitIn(s.trialConfig(), s.job)
 	if err != nil || timeToLimit <= deadline {
 		return nil, err
 	}
 	return &Finding{
-		Field:   s.prefix + "spec.activeDeadlineSeconds",
+		Field:   s.jobPathPrefix + "spec.activeDeadlineSeconds",
 		Message: "the deadline is too short for all the attempts that the limit allows",
 		Arithmetic: fmt.Sprintf("if every attempt fails as fast as the workload allows, they take %s, and the deadline is %s",
 			timeToLimit.Round(time.Millisecond), deadline),

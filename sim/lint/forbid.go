@@ -30,7 +30,9 @@ func (s *subject) forbidStarves() (*Finding, error) {
 	if hasDeadline && deadline <= gap {
 		return nil, nil // each Job ends before the next scheduled time
 	}
-	mayHang := s.work != nil && trials.Unfinished > 0
+	// Without a workload from the user, trials run only for containers that are known to succeed, so an
+	// unfinished trial is no evidence of a hang.
+	mayHang := s.userWorkload != nil && trials.Unfinished > 0
 	if !mayHang {
 		return s.outlastsGap(trials, gap), nil
 	}
@@ -43,8 +45,9 @@ func (s *subject) forbidStarves() (*Finding, error) {
 	}, nil
 }
 
-// outlastsGap reports trial runs that completed only after the gap between two scheduled times. The
-// finding is a note if at most half of the completed runs were late, and all of those had retries.
+// outlastsGap reports a CronJob with concurrencyPolicy Forbid if some simulated runs of its Job
+// completed, but took longer than gap, the shortest interval of the schedule. The finding is only a
+// note if retries explain the late runs, and if at most half of the completed runs were late.
 func (s *subject) outlastsGap(trials *sweep.Tally, gap time.Duration) *Finding {
 	late := completedAfter(trials, gap)
 	if len(late) == 0 {
@@ -67,30 +70,30 @@ func (s *subject) outlastsGap(trials *sweep.Tally, gap time.Duration) *Finding {
 // hadNoRetry reports whether a trial run had no container restart and no replacement pod.
 func (s *subject) hadNoRetry(run sweep.Ran) bool {
 	parallelism := field.ValueOr(s.job.Spec.Parallelism, 1)
-	podsNeeded := field.ValueOr(s.job.Spec.Completions, parallelism)
+	podsNeeded := field.ValueOr(s.job.Spec.Completions, parallelism) // how many pods a run without failures has
 	return run.Totals.Restarts == 0 && int64(run.Totals.Pods) <= int64(podsNeeded)
 }
 
 // These limit the scheduled times that shortestGap examines.
 const (
-	slotsSeen = 1000
-	yearsSeen = 5
+	maxScheduledTimes = 1000
+	maxScheduleYears  = 5
 )
 
 // shortestGap returns the shortest interval between consecutive scheduled times, among the first
-// slotsSeen times after sim.DefaultStart. It reports false if there are fewer than two times.
+// maxScheduledTimes times after sim.DefaultStart. It reports false if there are fewer than two times.
 func (s *subject) shortestGap() (time.Duration, bool) {
-	period := cronjob.Interval{From: sim.DefaultStart, To: sim.DefaultStart.AddDate(yearsSeen, 0, 0)}
+	period := cronjob.Interval{From: sim.DefaultStart, To: sim.DefaultStart.AddDate(maxScheduleYears, 0, 0)}
 	slots, err := cronjob.Controller{}.Slots(s.cronJob, period)
 	if err != nil {
 		return 0, false
 	}
 	var times []time.Time
 	for slot := range slots {
-		if slot.Outcome != cronjob.SlotIsLeftOut { // a clock change can skip a time
+		if slot.Outcome != cronjob.SlotIsLeftOut { // SlotIsLeftOut marks a time that a clock change skips
 			times = append(times, slot.Time)
 		}
-		if len(times) == slotsSeen {
+		if len(times) == maxScheduledTimes {
 			break
 		}
 	}

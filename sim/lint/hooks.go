@@ -20,12 +20,12 @@ const (
 	argoDeletePolicy = "argocd.argoproj.io/hook-delete-policy"
 )
 
-// A tool is a program that creates the objects of a release in a certain order.
-type tool string
+// A deployTool is a program that creates the objects of a release in a certain order.
+type deployTool string
 
 const (
-	helm   tool = "Helm"
-	argoCD tool = "Argo CD"
+	helm   deployTool = "Helm"
+	argoCD deployTool = "Argo CD"
 )
 
 // A phase is a part of a first install. A tool finishes one phase before it starts the next.
@@ -37,20 +37,22 @@ const (
 	postInstall
 )
 
-// A step says when a tool creates an object.
-type step struct {
-	phase phase
-	rank  int // the hook's weight for Helm, and the wave for Argo CD
+// An installStep says when a tool creates an object.
+type installStep struct {
+	phase        phase
+	weightOrWave int // the hook's weight for Helm, and the wave for Argo CD
 }
 
-// compare orders steps by phase and then by rank. The result is negative if a comes before b.
-func (a step) compare(b step) int {
-	return cmp.Or(cmp.Compare(a.phase, b.phase), cmp.Compare(a.rank, b.rank))
+// compare orders the steps of an install by phase, and then by Helm's hook weight or Argo CD's wave.
+// The result is negative if a comes before b.
+func (a installStep) compare(b installStep) int {
+	return cmp.Or(cmp.Compare(a.phase, b.phase), cmp.Compare(a.weightOrWave, b.weightOrWave))
 }
 
-// toolFor returns the tool that orders the objects: Argo CD if any of them has an Argo CD hook or wave,
-// and otherwise Helm. Helm's annotations do not decide, because Argo CD obeys them too.
-func toolFor(objects ...*inventory.Object) tool {
+// toolFor returns the tool that deploys the objects, going by their annotations. It is Argo CD if any
+// of them has an Argo CD hook or wave, and otherwise Helm. Helm's annotations are no evidence for
+// Helm, because Argo CD obeys them too.
+func toolFor(objects ...*inventory.Object) deployTool {
 	for _, o := range objects {
 		if o.Annotations[argoHook] != "" || o.Annotations[argoWave] != "" {
 			return argoCD
@@ -59,8 +61,8 @@ func toolFor(objects ...*inventory.Object) tool {
 	return helm
 }
 
-// listed returns the comma-separated values of an annotation, in lower case.
-func listed(o *inventory.Object, annotation string) []string {
+// annotationValues returns the comma-separated values of an annotation, in lower case.
+func annotationValues(o *inventory.Object, annotation string) []string {
 	return splitList(strings.ToLower(o.Annotations[annotation]))
 }
 
@@ -71,7 +73,7 @@ func isHook(o *inventory.Object) bool {
 
 // hookPhases gives the phase of each type of hook that runs in a first install. Argo CD cannot
 // tell an install from an upgrade, so it runs Helm's upgrade hooks in every sync.
-var hookPhases = map[tool]map[string]phase{
+var hookPhases = map[deployTool]map[string]phase{
 	helm: {"pre-install": preInstall, "post-install": postInstall},
 	argoCD: {
 		"presync": preInstall, "sync": mainPhase, "postsync": postInstall,
@@ -79,42 +81,44 @@ var hookPhases = map[tool]map[string]phase{
 	},
 }
 
-// steps returns the steps of a first install at which t creates the object, in order. It returns
-// nil if there are none, or if a placeholder hides them.
-func (t tool) steps(o *inventory.Object) []step {
-	hooks, rankText := t.hooksAndRank(o)
-	if hasPlaceholder(rankText) || slices.ContainsFunc(hooks, hasPlaceholder) {
+// creationSteps returns the steps of a first install at which the tool creates o, earliest first. A
+// hook can have several, as with "pre-install,post-install". The result is nil if o is not part of a
+// first install, or if its hook annotations hold a placeholder such as ${WEIGHT}.
+func (tool deployTool) creationSteps(o *inventory.Object) []installStep {
+	hooks, weightOrWaveText := tool.hooksAndWeightOrWave(o)
+	if hasPlaceholder(weightOrWaveText) || slices.ContainsFunc(hooks, hasPlaceholder) {
 		return nil
 	}
-	rank, _ := strconv.Atoi(rankText) // both tools read anything but an integer as 0
-	if len(hooks) == 0 {
-		if t == helm {
-			rank = 0 // Helm ignores the weight of an object that is not a hook
+	weightOrWave, _ := strconv.Atoi(weightOrWaveText) // both tools read anything but an integer as 0
+	if len(hooks) == 0 {                              // an ordinary object is created once, in the main phase
+		if tool == helm {
+			weightOrWave = 0 // Helm ignores the weight of an object that is not a hook
 		}
-		return []step{{phase: mainPhase, rank: rank}}
+		return []installStep{{phase: mainPhase, weightOrWave: weightOrWave}}
 	}
-	var steps []step
+	var steps []installStep
 	for _, hook := range hooks {
-		if phase, ok := hookPhases[t][hook]; ok {
-			steps = append(steps, step{phase: phase, rank: rank})
+		if phase, ok := hookPhases[tool][hook]; ok { // other hooks, such as pre-delete, are not part of an install
+			steps = append(steps, installStep{phase: phase, weightOrWave: weightOrWave})
 		}
 	}
-	slices.SortFunc(steps, step.compare)
+	slices.SortFunc(steps, installStep.compare)
 	return steps
 }
 
-// hooksAndRank returns the types of hook and the weight or wave that t reads from the object's
-// annotations. Argo CD prefers its own annotations, and falls back to Helm's.
-func (t tool) hooksAndRank(o *inventory.Object) (hooks []string, rank string) {
-	hooks = listed(o, helmHook)
-	rank = o.Annotations[helmWeight]
-	if t == argoCD && o.Annotations[argoHook] != "" {
-		hooks = listed(o, argoHook)
+// hooksAndWeightOrWave returns the object's hook types, such as pre-install, and its Helm hook weight
+// or Argo CD wave, as the tool reads them. Argo CD prefers its own annotations, and falls back to
+// Helm's.
+func (tool deployTool) hooksAndWeightOrWave(o *inventory.Object) (hooks []string, weightOrWave string) {
+	hooks = annotationValues(o, helmHook)
+	weightOrWave = o.Annotations[helmWeight]
+	if tool == argoCD && o.Annotations[argoHook] != "" {
+		hooks = annotationValues(o, argoHook)
 	}
-	if t == argoCD && o.Annotations[argoWave] != "" {
-		rank = o.Annotations[argoWave]
+	if tool == argoCD && o.Annotations[argoWave] != "" {
+		weightOrWave = o.Annotations[argoWave]
 	}
-	return hooks, rank
+	return hooks, weightOrWave
 }
 
 // hasPlaceholder reports whether an annotation's value holds a placeholder, such as $NAME or {{ .name }}.
@@ -123,77 +127,89 @@ func hasPlaceholder(value string) bool { return strings.ContainsAny(value, "${")
 // argoPhaseNames holds Argo CD's names for the phases.
 var argoPhaseNames = map[phase]string{preInstall: "PreSync", mainPhase: "Sync", postInstall: "PostSync"}
 
-// describe says when t creates an object, as in "as a pre-install hook of weight 0".
-func (t tool) describe(at step) string {
+// describe returns a phrase for a step of an install in the tool's own terms, such as "as a
+// pre-install hook of weight 0".
+func (tool deployTool) describe(at installStep) string {
 	switch {
-	case t == argoCD:
-		return fmt.Sprintf("in wave %d of the %s phase", at.rank, argoPhaseNames[at.phase])
+	case tool == argoCD:
+		return fmt.Sprintf("in wave %d of the %s phase", at.weightOrWave, argoPhaseNames[at.phase])
 	case at.phase == mainPhase:
 		return "with the release's ordinary objects"
 	case at.phase == preInstall:
-		return fmt.Sprintf("as a pre-install hook of weight %d", at.rank)
+		return fmt.Sprintf("as a pre-install hook of weight %d", at.weightOrWave)
 	}
-	return fmt.Sprintf("as a post-install hook of weight %d", at.rank)
+	return fmt.Sprintf("as a post-install hook of weight %d", at.weightOrWave)
 }
 
-// firstRun returns the step at which t first creates the subject. It reports false if the subject is
-// not a Job of a first install, or if the order is unknown.
-func (s *subject) firstRun(t tool) (step, bool) {
-	if !s.isPlainManifest() || s.source.MayBeReordered() {
-		return step{}, false
+// jobCreationStep returns the earliest step of a first install at which the tool creates the Job. It
+// reports false if the subject is not a Job, if the Job is not part of a first install, or if the
+// order of creation is unknown.
+func (s *subject) jobCreationStep(tool deployTool) (installStep, bool) {
+	if !s.isJobFromInput() || s.inputObject.MayBeReordered() { // a kustomize patch may change hooks or waves
+		return installStep{}, false
 	}
-	// A Helm hook such as pre-upgrade is not meant for a first install, although Argo CD runs it then.
-	isOnlyForUpgrades := s.source.Annotations[argoHook] == "" && len(helm.steps(s.source)) == 0
-	steps := t.steps(s.source)
+	// Argo CD runs a Helm hook such as pre-upgrade even on a first install. The Job is not meant for
+	// that, so leave it out, unless it is also marked as an Argo CD hook.
+	isArgoHook := s.inputObject.Annotations[argoHook] != ""
+	isInHelmInstall := len(helm.creationSteps(s.inputObject)) > 0
+	isOnlyForUpgrades := !isArgoHook && !isInHelmInstall
+	steps := tool.creationSteps(s.inputObject)
 	if isOnlyForUpgrades || len(steps) == 0 {
-		return step{}, false
+		return installStep{}, false
 	}
 	return steps[0], true
 }
 
-// isPlainManifest reports whether the subject is a manifest of kind Job whose origin is known.
-func (s *subject) isPlainManifest() bool {
-	isJob := s.cronJob == nil && s.template == nil
-	return isJob && s.source != nil
+// isJobFromInput reports whether the subject is a Job with a manifest of its own in the input files.
+// It is false for a CronJob, for a Job template in a custom resource, and for a Job whose file is
+// unknown.
+func (s *subject) isJobFromInput() bool {
+	isJob := s.cronJob == nil && s.customResource == nil
+	return isJob && s.inputObject != nil
 }
 
-// peers returns the objects that are deployed together with the subject, in its namespace.
-func (s *subject) peers() (peers []*inventory.Object) {
-	if s.source == nil {
+// objectsDeployedWithJob returns the objects of the input that are deployed together with the Job or
+// CronJob, such as the rest of its Helm chart. It leaves out objects of other namespaces.
+func (s *subject) objectsDeployedWithJob() (deployed []*inventory.Object) {
+	if s.inputObject == nil {
 		return nil
 	}
-	for _, o := range s.source.Peers() {
+	for _, o := range s.inputObject.Peers() {
 		if o.MayBeIn(s.meta.Namespace) {
-			peers = append(peers, o)
+			deployed = append(deployed, o)
 		}
 	}
-	return peers
+	return deployed
 }
 
-// installsTogether reports whether t creates the subject and its peer o in one install.
-func (s *subject) installsTogether(t tool, o *inventory.Object) bool {
-	if t == argoCD {
+// isInSameInstall reports whether the tool is known to create the Job and o in one install, so that it
+// decides their order. o is one of the objects that are deployed with the Job.
+func (s *subject) isInSameInstall(tool deployTool, o *inventory.Object) bool {
+	if tool == argoCD { // Argo CD orders all objects that are deployed together
 		return true
 	}
-	// Helm orders only the objects of one chart. Separate files are known to be one chart only if
-	// they have Helm's Source comment.
-	return o.File == s.source.File || o.Source != ""
+	// Helm orders only the objects of one chart. Objects in separate files are known to belong to one
+	// chart only if they have the "# Source:" comment that helm template writes.
+	isSameFile := o.File == s.inputObject.File
+	hasSourceComment := o.Source != ""
+	return isSameFile || hasSourceComment
 }
 
-// hookField returns the path of the annotation that decides when t creates the subject, or "metadata"
-// if there is none.
-func (s *subject) hookField(t tool) string {
+// hookField returns the path of the Job's hook or wave annotation, which decides when the tool creates
+// the Job. It returns "metadata" if the Job has no such annotation.
+func (s *subject) hookField(tool deployTool) string {
 	keys := []string{helmHook}
-	if t == argoCD {
+	if tool == argoCD {
 		keys = []string{argoHook, helmHook, argoWave}
 	}
 	for _, key := range keys {
-		if s.source.Annotations[key] != "" {
+		if s.inputObject.Annotations[key] != "" {
 			return annotationField("", key)
 		}
 	}
 	return "metadata"
 }
 
-// annotationField returns the path of an annotation. prefix is the path of the metadata's owner.
+// annotationField returns the path of an annotation in a manifest. prefix leads to the metadata: it is
+// "" for the object itself, or for example "spec.template." for a pod template.
 func annotationField(prefix, key string) string { return prefix + "metadata.annotations[" + key + "]" }

@@ -16,31 +16,34 @@ const (
 	argoSyncOptions = "argocd.argoproj.io/sync-options"
 )
 
-// changingName matches a name that seems to have a revision, version, time or hash in it.
-var changingName = regexp.MustCompile(`[-.]v?\d+([-.]|$)|-[a-z]*\d[a-z\d]{3,}$|-[a-z\d]{3,}\d[a-z]*$|\d{4}`)
+// versionedName matches a name that seems to have a revision, version, time or hash in it.
+var versionedName = regexp.MustCompile(`[-.]v?\d+([-.]|$)|-[a-z]*\d[a-z\d]{3,}$|-[a-z\d]{3,}\d[a-z]*$|\d{4}`)
 
-// keepsItsName reports whether the next release is likely to give the Job the same name.
+// keepsItsName reports whether the next Helm release or Argo CD sync is likely to give the Job the
+// same name. A name such as migrate-1, which seems to hold a revision, version, time or hash, is
+// likely to change.
 func (s *subject) keepsItsName() bool {
-	isNameKnown := s.meta.Name != "" && !s.isUnknown("metadata.name")
-	return isNameKnown && !changingName.MatchString(s.meta.Name)
+	isNameKnown := s.meta.Name != "" && !s.hasPlaceholderAt("metadata.name")
+	return isNameKnown && !versionedName.MatchString(s.meta.Name)
 }
 
-// failedHookStays reports a hook whose delete policy removes neither a failed Job nor an earlier one.
+// failedHookStays reports a Helm or Argo CD hook whose Job is deleted only if it succeeds. A failed
+// Job then stays, and the next attempt cannot create a Job of the same name.
 func (s *subject) failedHookStays() *Finding {
-	if !s.isPlainManifest() || !isHook(s.source) {
+	if !s.isJobFromInput() || !isHook(s.inputObject) {
 		return nil
 	}
-	if !s.keepsItsName() || !isDeletedOnlyOnSuccess(s.source) {
+	if !s.keepsItsName() || !isDeletedOnlyOnSuccess(s.inputObject) {
 		return nil
 	}
 	ttl, hasTTL := s.ttl()
-	if hasTTL && ttl <= installTimeout {
-		return nil // the Job is gone before anyone tries again
+	if hasTTL && ttl <= helmHookTimeout {
+		return nil // the TTL is so short that the Job is probably gone before the next attempt
 	}
 	deleter := helm
 	key := helmDeletePolicy
 	remedy := "before-hook-creation"
-	if s.source.Annotations[argoDeletePolicy] != "" {
+	if s.inputObject.Annotations[argoDeletePolicy] != "" {
 		deleter = argoCD
 		key = argoDeletePolicy
 		remedy = "BeforeHookCreation"
@@ -49,10 +52,10 @@ func (s *subject) failedHookStays() *Finding {
 		Field:   annotationField("", key),
 		Message: "if this hook fails, its Job stays and blocks the next attempt; add " + remedy + " to the policy",
 		Arithmetic: fmt.Sprintf("with %s alone, %s deletes the Job only after a success, and the next Job has the same name",
-			s.source.Annotations[key], deleter),
+			s.inputObject.Annotations[key], deleter),
 	}
 	if hasTTL {
-		found.Arithmetic += "; the TTL deletes it after " + concise(ttl)
+		found.Arithmetic += "; the TTL deletes it after " + formatDuration(ttl)
 	}
 	return found
 }
@@ -60,57 +63,60 @@ func (s *subject) failedHookStays() *Finding {
 // isDeletedOnlyOnSuccess reports whether a hook has a delete policy, and that policy lists nothing but
 // Helm's hook-succeeded or Argo CD's HookSucceeded.
 func isDeletedOnlyOnSuccess(hook *inventory.Object) bool {
-	policies := slices.Concat(listed(hook, helmDeletePolicy), listed(hook, argoDeletePolicy))
+	policies := slices.Concat(annotationValues(hook, helmDeletePolicy), annotationValues(hook, argoDeletePolicy))
 	for _, policy := range policies {
-		if policy != "hook-succeeded" && policy != "hooksucceeded" {
+		if policy != "hook-succeeded" && policy != "hooksucceeded" { // the values are in lower case
 			return false
 		}
 	}
 	return len(policies) > 0
 }
 
-// hookDeadlock reports a Job that starts only after a workload is ready, although an init container
-// of that workload waits for the Job.
+// hookDeadlock reports a Job and a workload, such as a Deployment, that wait for each other. Helm or
+// Argo CD creates the Job only after the workload is ready, but an init container of the workload
+// waits for the Job.
 func (s *subject) hookDeadlock() *Finding {
-	for _, o := range s.peers() {
-		if o.Pods == nil {
+	for _, o := range s.objectsDeployedWithJob() {
+		if o.Pods == nil { // o is not a workload
 			continue
 		}
-		t := toolFor(s.source, o)
-		start, ok := s.firstRun(t)
-		if !ok || !s.installsTogether(t, o) {
+		tool := toolFor(s.inputObject, o)
+		jobStep, ok := s.jobCreationStep(tool)
+		if !ok || !s.isInSameInstall(tool, o) {
 			continue
 		}
-		waiter, evidence := s.waiterIn(o.Pods)
-		if waiter == "" || !t.awaitsBefore(o, start) {
+		waiter, evidence := s.initContainerAwaitingJob(o.Pods)
+		if waiter == "" || !tool.awaitsReadinessBefore(o, jobStep) {
 			continue
 		}
 		return &Finding{
-			Field:   s.hookField(t),
-			Message: t.describeDeadlock(o),
+			Field:   s.hookField(tool),
+			Message: tool.describeDeadlock(o),
 			Arithmetic: fmt.Sprintf("the Job is created %s, after the workload is ready, but the workload's init container %q %s",
-				t.describe(start), waiter, evidence),
+				tool.describe(jobStep), waiter, evidence),
 		}
 	}
 	return nil
 }
 
-// awaitsBefore reports whether t waits for a workload to be ready before it goes on to the given step.
-func (t tool) awaitsBefore(workload *inventory.Object, later step) bool {
-	steps := t.steps(workload)
+// awaitsReadinessBefore reports whether the tool waits for a workload, such as a Deployment, to be
+// ready before it goes on to the step later of the install.
+func (tool deployTool) awaitsReadinessBefore(workload *inventory.Object, later installStep) bool {
+	steps := tool.creationSteps(workload)
 	if len(steps) == 0 {
 		return false
 	}
 	created := steps[0]
-	if t == helm && created.phase != mainPhase {
+	if tool == helm && created.phase != mainPhase {
 		return false // Helm does not wait for a workload that is a hook
 	}
 	return created.compare(later) < 0
 }
 
-// describeDeadlock returns the message about a Job and a workload that wait for each other under t.
-func (t tool) describeDeadlock(workload *inventory.Object) string {
-	if t == argoCD {
+// describeDeadlock returns the message about a Job and a workload, such as a Deployment, that wait for
+// each other when the tool deploys them.
+func (tool deployTool) describeDeadlock(workload *inventory.Object) string {
+	if tool == argoCD {
 		return fmt.Sprintf("with Argo CD, the Job and %s wait for each other; make the Job a Sync hook in the workload's wave", workload)
 	}
 	return fmt.Sprintf("with helm --wait, Flux or Argo CD, the Job and %s wait for each other; "+
@@ -124,15 +130,15 @@ var (
 	nameWord = regexp.MustCompile(`[a-z0-9]([-a-z0-9.]*[a-z0-9])?`)
 )
 
-// waiterIn returns the name of the first init container that waits for the Job, and the evidence that
-// it does. The name is "" if there is none.
-func (s *subject) waiterIn(pods *inventory.Pods) (name, evidence string) {
+// initContainerAwaitingJob returns the name of the first init container in a workload's pods that
+// seems to wait for the Job, and the evidence for that. The name is "" if there is none.
+func (s *subject) initContainerAwaitingJob(pods *inventory.Pods) (name, evidence string) {
 	for _, c := range pods.InitContainers {
 		if namesJob(c, s.meta.Name) {
 			return c.Name, "names the Job"
 		}
 		waitsForMigration := waitWord.MatchString(c.Name) && mentionsMigration(nameAndCommand(c))
-		if waitsForMigration && s.migrates() {
+		if waitsForMigration && s.seemsToMigrate() {
 			return c.Name, "seems to wait for the migration"
 		}
 	}
@@ -143,12 +149,13 @@ func (s *subject) waiterIn(pods *inventory.Pods) (name, evidence string) {
 // and a word that starts with "job", as in "kubectl wait job/migrate" or JOB_NAME=migrate.
 func namesJob(c inventory.InitContainer, jobName string) bool {
 	text := nameAndCommand(c)
-	for _, variable := range c.Env {
+	for _, variable := range c.Env { // treat JOB_NAME=migrate like the words "job migrate"
 		if strings.Contains(strings.ToLower(variable.Name), "job") {
 			text += " job " + variable.Value
 		}
 	}
 	words := nameWord.FindAllString(text, -1)
+	// A name such as job-1 does not count as both the name and the word "job".
 	isJobWord := func(word string) bool { return word != jobName && strings.HasPrefix(word, "job") }
 	return slices.Contains(words, jobName) && slices.ContainsFunc(words, isJobWord)
 }
@@ -162,9 +169,9 @@ func nameAndCommand(c inventory.InitContainer) string {
 // mentionsMigration reports whether text has a word such as "migrate" or "Migrations".
 func mentionsMigration(text string) bool { return strings.Contains(strings.ToLower(text), "migrat") }
 
-// migrates reports whether the Job's name or one of its commands mentions a migration. An init
+// seemsToMigrate reports whether the Job's name or one of its commands mentions a migration. An init
 // container does not count, because it may itself wait for the migration.
-func (s *subject) migrates() bool {
+func (s *subject) seemsToMigrate() bool {
 	words := []string{s.meta.Name}
 	for _, c := range s.job.Spec.Template.Spec.Containers {
 		words = slices.Concat(words, c.Command, c.Args)
@@ -172,16 +179,19 @@ func (s *subject) migrates() bool {
 	return slices.ContainsFunc(words, mentionsMigration)
 }
 
-// immutableJob reports an ordinary Job of a chart that still exists at the next upgrade.
+// immutableJob reports a Job in a Helm chart that is not a hook, and so still exists at the next
+// upgrade. That upgrade fails if it changes the Job's pod template, which is immutable.
 func (s *subject) immutableJob() *Finding {
-	if !s.isPlainManifest() || isHook(s.source) {
+	if !s.isJobFromInput() || isHook(s.inputObject) {
 		return nil
 	}
 	_, hasTTL := s.ttl()
-	if hasTTL || !s.keepsItsName() {
+	if hasTTL || !s.keepsItsName() { // the upgrade creates a new Job instead of updating this one
 		return nil
 	}
-	isInChart := s.source.Source != "" || s.meta.Labels["app.kubernetes.io/managed-by"] == "Helm"
+	hasHelmSourceComment := s.inputObject.Source != ""
+	isInChart := hasHelmSourceComment || s.meta.Labels["app.kubernetes.io/managed-by"] == "Helm"
+	// With their force options, Argo CD and Flux delete the Job and create it again instead of updating it.
 	isRecreated := strings.Contains(s.meta.Annotations[argoSyncOptions], "Force=true") || s.meta.Annotations[fluxPrefix+"force"] != ""
 	if !isInChart || isRecreated {
 		return nil
@@ -197,10 +207,11 @@ func (s *subject) immutableJob() *Finding {
 // ttlReruns reports a Job that Flux creates again each time its TTL has deleted it.
 func (s *subject) ttlReruns() *Finding {
 	ttl, hasTTL := s.ttl()
-	if !hasTTL || !s.isPlainManifest() {
+	if !hasTTL || !s.isJobFromInput() {
 		return nil
 	}
-	isInChart := s.source.Source != "" // Helm applies it, not a Flux Kustomization
+	// A Job with Helm's "# Source:" comment is applied by Helm, and not by a Flux Kustomization.
+	isInChart := s.inputObject.Source != ""
 	evidence := s.evidenceOfFlux()
 	if isInChart || evidence == "" {
 		return nil
@@ -209,7 +220,7 @@ func (s *subject) ttlReruns() *Finding {
 		Field:   "spec.ttlSecondsAfterFinished",
 		Message: "Flux creates the Job again after its TTL, so the Job runs over and over; to run it once, remove the TTL",
 		Arithmetic: fmt.Sprintf("%s, and the Job is deleted %s after it finishes, so the next reconciliation finds it missing",
-			evidence, concise(ttl)),
+			evidence, formatDuration(ttl)),
 	}
 }
 
@@ -217,7 +228,7 @@ func (s *subject) ttlReruns() *Finding {
 // if an annotation tells Flux to leave the Job alone.
 func (s *subject) evidenceOfFlux() string {
 	isDisabled := s.meta.Annotations[fluxPrefix+"reconcile"] == "disabled"
-	isIgnored := strings.EqualFold(s.meta.Annotations[fluxPrefix+"ssa"], "Ignore")
+	isIgnored := strings.EqualFold(s.meta.Annotations[fluxPrefix+"ssa"], "Ignore") // ssa is server-side apply
 	if isDisabled || isIgnored {
 		return ""
 	}
@@ -227,7 +238,7 @@ func (s *subject) evidenceOfFlux() string {
 			return "the Job has " + key
 		}
 	}
-	if s.source.IsAppliedByFlux() {
+	if s.inputObject.IsAppliedByFlux() {
 		return "a Flux Kustomization in the input applies this file"
 	}
 	return ""

@@ -249,7 +249,8 @@ func (c Checker) CheckScope(ctx context.Context, objects []jobsim.Object, scope 
 		}
 		s.policies = policies[namespaceOf(&s.meta)]
 		if i < len(scope.Origins) {
-			s.setSource(hidden.Of(&scope.Origins[i]))
+			// An Origin has an unexported link to the object's entry in the inventory of the input.
+			s.setInputObject(hidden.Of(&scope.Origins[i]))
 		}
 		found, err := s.check(scope.Only)
 		if err != nil {

@@ -43,19 +43,19 @@ func (s *subject) forbidNoDeadline() *Finding {
 
 // removedAPI finds an apiVersion that no current API server has.
 func (s *subject) removedAPI() *Finding {
-	release := apikinds.RemovedIn(s.written.APIVersion, s.written.Kind)
+	release := apikinds.RemovedIn(s.writtenType.APIVersion, s.writtenType.Kind)
 	if release == "" {
 		return nil
 	}
 	severity := Note
 	removedInMinor, _ := strconv.Atoi(strings.TrimPrefix(release, "1."))
-	if s.release >= removedInMinor { // the target cluster does not serve it
+	if s.targetMinor >= removedInMinor { // the target cluster does not serve it
 		severity = Error
 	}
 	return &Finding{
 		Severity:   severity,
 		Field:      "apiVersion",
 		Message:    fmt.Sprintf("a current cluster refuses this manifest; write a %s of batch/v1", s.kind),
-		Arithmetic: fmt.Sprintf("%s %s was removed in Kubernetes %s", s.written.APIVersion, s.written.Kind, release),
+		Arithmetic: fmt.Sprintf("%s %s was removed in Kubernetes %s", s.writtenType.APIVersion, s.writtenType.Kind, release),
 	}
 }

@@ -17,56 +17,60 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// installTimeout is how long Helm waits for a hook by default.
-const installTimeout = 5 * time.Minute
+// helmHookTimeout is how long Helm waits for a hook by default.
+const helmHookTimeout = 5 * time.Minute
 
-// An absence is an object of the input that does not exist while the Job waits for it.
-type absence struct {
+// A missingObject is an object of the input that does not exist while the Job waits for it.
+type missingObject struct {
 	object *inventory.Object
-	tool   tool
+	tool   deployTool
 	// jobStep and objectStep are the steps at which the tool creates the Job and the object.
-	jobStep, objectStep step
+	jobStep, objectStep installStep
 }
 
-// isDeleted reports whether the object is created in an earlier phase than the Job. Such an object can
-// be missing only because it has been deleted.
-func (a absence) isDeleted() bool { return a.objectStep.phase < a.jobStep.phase }
+// isDeleted reports whether the object is missing because it has been deleted, and not because it is
+// created too late. An object from an earlier phase than the Job's was created in time, so it must
+// have been deleted.
+func (m missingObject) isDeleted() bool { return m.objectStep.phase < m.jobStep.phase }
 
-// neededTooEarly reports a Job that needs objects that the same install creates only after the Job
-// has finished, or has already deleted.
+// neededTooEarly reports a Job that cannot start on a first install by Helm or Argo CD, because an
+// object that it needs, such as a Secret, is missing. Either the install creates the object only after
+// the Job has finished, or it has already deleted the object. A simulation confirms that the Job's pod
+// waits for the object.
 func (s *subject) neededTooEarly() (*Finding, error) {
 	isSuspended := field.ValueOr(s.job.Spec.Suspend, false)
-	if !s.isPlainManifest() || isSuspended {
+	if !s.isJobFromInput() || isSuspended {
 		return nil, nil
 	}
-	var absences []absence
+	var missingObjects []missingObject
 	var evidence string // about the first missing object
-	peers := s.peers()
+	deployed := s.objectsDeployedWithJob()
 	for _, ref := range s.references() {
-		a := s.absenceOf(ref, peers)
-		if a == nil {
+		m := s.whyMissing(ref, deployed)
+		if m == nil {
 			continue
 		}
 		event, err := s.simulateWithout(ref)
 		if err != nil {
 			return nil, err
 		}
-		if event == "" { // the reference is optional, or no container mounts the volume
+		if event == "" { // the pod starts anyway: the reference is optional, or no container mounts the volume
 			continue
 		}
-		absences = append(absences, *a)
+		missingObjects = append(missingObjects, *m)
 		if evidence == "" {
 			evidence = fmt.Sprintf("in a simulation without %s %s, the Job still waits after %s: %s",
-				ref.Kind, ref.Name, concise(installTimeout), event)
+				ref.Kind, ref.Name, formatDuration(helmHookTimeout), event)
 		}
 	}
-	if len(absences) == 0 {
+	if len(missingObjects) == 0 {
 		return nil, nil
 	}
-	return &Finding{Field: s.hookField(absences[0].tool), Message: describeAbsences(absences), Arithmetic: evidence}, nil
+	return &Finding{Field: s.hookField(missingObjects[0].tool), Message: describeMissing(missingObjects), Arithmetic: evidence}, nil
 }
 
-// references returns the objects that the Job's pods refer to, each only once.
+// references returns the ServiceAccount, Secrets, ConfigMaps and claims that the Job's pods refer to,
+// without duplicates.
 func (s *subject) references() []missing.Ref {
 	var refs []missing.Ref
 	seen := map[missing.Ref]bool{}
@@ -79,41 +83,47 @@ func (s *subject) references() []missing.Ref {
 	return refs
 }
 
-// absenceOf returns why the object that ref names is missing when the Job starts. It returns nil if
-// the object exists by then, or if the input does not tell.
-func (s *subject) absenceOf(ref missing.Ref, peers []*inventory.Object) *absence {
+// whyMissing checks whether the object that ref names, such as a Secret, is missing when the Job runs
+// on a first install. If so, it returns the steps at which the object and the Job are created. It
+// returns nil if the object exists in time, or if that is unknown. deployed holds the objects that are
+// deployed with the Job.
+func (s *subject) whyMissing(ref missing.Ref, deployed []*inventory.Object) *missingObject {
 	if ref.Kind == missing.ServiceAccount && ref.Name == "default" { // Kubernetes creates it
 		return nil
 	}
-	providers := providersOf(ref, peers)
+	providers := providersOf(ref, deployed)
 	if len(providers) == 0 {
 		return nil
 	}
-	t := toolFor(append(providers, s.source)...)
-	jobStep, ok := s.firstRun(t)
+	providersAndJob := append(providers, s.inputObject)
+	tool := toolFor(providersAndJob...)
+	jobStep, ok := s.jobCreationStep(tool)
 	if !ok {
 		return nil
 	}
-	// The object is missing only if every step that creates it comes at the wrong time.
-	var last *absence
+	// The object may be created several times, and one creation in time is enough. If none is in time,
+	// describe the last one.
+	var last *missingObject
 	for _, o := range providers {
-		for _, objectStep := range t.steps(o) {
-			a := absence{object: o, tool: t, jobStep: jobStep, objectStep: objectStep}
-			if !s.installsTogether(t, o) || s.isInTime(a) {
+		for _, objectStep := range tool.creationSteps(o) {
+			m := missingObject{object: o, tool: tool, jobStep: jobStep, objectStep: objectStep}
+			isOrderUnknown := !s.isInSameInstall(tool, o)
+			if isOrderUnknown || s.isInTime(m) {
 				return nil
 			}
-			last = &a
+			last = &m
 		}
 	}
 	return last
 }
 
-// providersOf returns the peers that provide the object that ref names. There can be several, because
-// a chart may define an object both as a hook and as an ordinary object.
-func providersOf(ref missing.Ref, peers []*inventory.Object) []*inventory.Object {
+// providersOf returns the deployed objects that supply the object that ref names: that object itself,
+// or a source for it, such as a SealedSecret for a Secret. There can be several, because a chart may
+// define an object both as a hook and as an ordinary object.
+func providersOf(ref missing.Ref, deployed []*inventory.Object) []*inventory.Object {
 	wanted := inventory.Reference{Kind: ref.Kind, Name: ref.Name}
 	var providers []*inventory.Object
-	for _, o := range peers {
+	for _, o := range deployed {
 		if o.Provides == wanted {
 			providers = append(providers, o)
 		}
@@ -121,30 +131,35 @@ func providersOf(ref missing.Ref, peers []*inventory.Object) []*inventory.Object
 	return providers
 }
 
-// isInTime reports whether a.object, which the tool creates at a.objectStep, exists while the Job
-// waits for it.
-func (s *subject) isInTime(a absence) bool {
-	isEarlierStep := a.objectStep.compare(a.jobStep) < 0
-	isSameStep := a.objectStep == a.jobStep
-	if a.tool == argoCD { // it applies a whole wave, and then waits for it
+// isInTime reports whether m.object, which the Job needs, is available to the Job on a first install.
+// It is not if the tool waits for the Job to finish before it creates the object, or if the tool has
+// deleted the object before the Job starts.
+func (s *subject) isInTime(m missingObject) bool {
+	isEarlierStep := m.objectStep.compare(m.jobStep) < 0
+	isSameStep := m.objectStep == m.jobStep
+	if m.tool == argoCD { // Argo CD applies all objects of a wave before it waits for any of them
 		return isEarlierStep || isSameStep
 	}
 	switch {
-	case a.objectStep.phase < a.jobStep.phase: // Helm deletes hooks when their whole phase has succeeded
-		objectIsHook := a.objectStep.phase != mainPhase
-		isDeleted := objectIsHook && slices.Contains(listed(a.object, helmDeletePolicy), "hook-succeeded")
+	case m.objectStep.phase < m.jobStep.phase:
+		// The object was created in time. But if it is a hook with the policy hook-succeeded, Helm has
+		// deleted it at the end of its phase.
+		objectIsHook := m.objectStep.phase != mainPhase
+		isDeleted := objectIsHook && slices.Contains(annotationValues(m.object, helmDeletePolicy), "hook-succeeded")
 		return !isDeleted
-	case a.jobStep.phase == mainPhase: // by default, Helm does not wait for an ordinary Job
+	case m.jobStep.phase == mainPhase:
+		// By default, Helm does not wait for a Job that is not a hook, so it goes on to create the object.
 		return true
 	case isSameStep: // Helm runs hooks of one weight one at a time, in the order of their names
-		isOrderUnknown := s.source.Name == ""
-		return isOrderUnknown || a.object.Name <= s.source.Name
+		isOrderUnknown := s.inputObject.Name == "" // the Job has only a generateName
+		return isOrderUnknown || m.object.Name <= s.inputObject.Name
 	}
 	return isEarlierStep
 }
 
-// simulateWithout runs one pod of the Job in a cluster that lacks the object. It returns the event
-// that shows the pod waiting for the object, or "" if the pod does not need it.
+// simulateWithout runs one pod of the Job in a cluster that lacks the object that ref names. It
+// returns the text of the event that shows the pod waiting for the object, or "" if the pod does not
+// need the object.
 func (s *subject) simulateWithout(ref missing.Ref) (string, error) {
 	keepRunning := workload.Outcome{Hang: true}
 	succeed := workload.Outcome{After: time.Second}
@@ -155,10 +170,11 @@ func (s *subject) simulateWithout(ref missing.Ref) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	// Keep only the pod's spec, so that the Job has one pod and default settings.
 	j := &job.Job{}
 	j.ObjectMeta = jobsim.ObjectMeta{Name: s.meta.Name, GenerateName: s.meta.GenerateName, Namespace: s.meta.Namespace}
 	j.Spec.Template.Spec = s.trialJob().Spec.Template.Spec
-	if err := errors.Join(cluster.Create(j), cluster.RunFor(installTimeout)); err != nil {
+	if err := errors.Join(cluster.Create(j), cluster.RunFor(helmHookTimeout)); err != nil {
 		return "", err
 	}
 	notFound := fmt.Sprintf("%q not found", ref.Name)
@@ -170,55 +186,58 @@ func (s *subject) simulateWithout(ref missing.Ref) (string, error) {
 	return "", nil
 }
 
-// describeAbsences returns the message about the missing objects: the effect, the causes and the remedy.
-// absences must not be empty.
-func describeAbsences(absences []absence) string {
+// describeMissing returns the message about objects that the Job needs but does not find: the effect,
+// the causes and the remedy. missingObjects must not be empty.
+func describeMissing(missingObjects []missingObject) string {
 	var causes []string
-	for _, group := range groupByCause(absences) {
-		names := legible.Each(group, func(a absence) string { return a.object.String() })
+	for _, group := range groupByCause(missingObjects) {
+		names := legible.Each(group, func(m missingObject) string { return m.object.String() })
 		causes = append(causes, group[0].cause(legible.List(names)))
 	}
-	first := absences[0]
+	first := missingObjects[0]
 	return fmt.Sprintf("on a first install, the Job never starts its work: %s creates it %s, but %s; %s",
 		first.tool, first.tool.describe(first.jobStep), strings.Join(causes, ", and "), first.remedy())
 }
 
-// groupByCause groups the objects that the same tool creates at the same step. It keeps their order.
-func groupByCause(absences []absence) [][]absence {
-	var groups [][]absence
-	for _, a := range absences {
-		i := slices.IndexFunc(groups, func(group []absence) bool {
-			return group[0].tool == a.tool && group[0].objectStep == a.objectStep
+// groupByCause groups the missing objects that are missing for the same reason: the same tool creates
+// them at the same step of the install. It keeps their order.
+func groupByCause(missingObjects []missingObject) [][]missingObject {
+	var groups [][]missingObject
+	for _, m := range missingObjects {
+		i := slices.IndexFunc(groups, func(group []missingObject) bool {
+			return group[0].tool == m.tool && group[0].objectStep == m.objectStep
 		})
 		if i < 0 {
-			groups = append(groups, []absence{a})
+			groups = append(groups, []missingObject{m})
 		} else {
-			groups[i] = append(groups[i], a)
+			groups[i] = append(groups[i], m)
 		}
 	}
 	return groups
 }
 
-// cause says why the named objects are missing. The result continues a sentence such as "Helm …".
-func (a absence) cause(names string) string {
+// cause says why the objects with the given names are missing. The result is a sentence without its
+// subject, which is the tool: "creates Secret db only after the Job has finished, …".
+func (m missingObject) cause(names string) string {
 	switch {
-	case a.isDeleted():
+	case m.isDeleted():
 		return "has already deleted " + names + " because of the policy hook-succeeded"
-	case a.objectStep == a.jobStep:
+	case m.objectStep == m.jobStep:
 		return "creates " + names + " only after the Job has finished, because hooks of one weight run in the order of their names"
 	}
-	return "creates " + names + " only after the Job has finished, " + a.tool.describe(a.objectStep)
+	return "creates " + names + " only after the Job has finished, " + m.tool.describe(m.objectStep)
 }
 
-// remedy says how to make the object exist when the Job needs it.
-func (a absence) remedy() string {
+// remedy returns advice on how to make the missing object exist when the Job needs it.
+func (m missingObject) remedy() string {
 	switch {
-	case a.tool == argoCD:
+	case m.tool == argoCD:
 		return "move what the Job needs to an earlier phase or wave, or the Job to a later one"
-	case a.isDeleted():
+	case m.isDeleted():
 		return "remove hook-succeeded from the " + helmDeletePolicy + " of what the Job needs"
-	case a.objectStep.phase == a.jobStep.phase:
+	case m.objectStep.phase == m.jobStep.phase:
 		return "give the Job a higher " + helmWeight + " than what it needs"
 	}
+	// Helm creates the object in a later phase than the Job.
 	return "give the Job its own copies as pre-install hooks of a lower weight, or make it a post-install hook if no workload waits for it"
 }

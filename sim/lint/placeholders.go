@@ -6,7 +6,7 @@ import (
 )
 
 // These patterns match the paths of fields, in a CronJob without spec.jobTemplate. Each starts with "|",
-// so that they can be concatenated for fieldsOf.
+// so that they can be concatenated for compileAlternatives.
 const (
 	podRestart  = `|spec\.restartPolicy$`
 	counts      = `|^spec\.(activeDeadlineSeconds|parallelism|completions)$`
@@ -16,53 +16,58 @@ const (
 )
 
 var (
-	// reads matches the fields on which a rule's findings depend, besides the field that they name.
-	reads = map[Rule]*regexp.Regexp{
-		LimitUnreachable: fieldsOf(counts + limits + podRestart + `|initContainers$`),
-		DeadlineTooShort: fieldsOf(trialInputs),
-		LogsVanish:       fieldsOf(`|\]\.restartPolicy$`),
-		UncountedLimit:   fieldsOf(podRestart),
-		TTLTooShort:      fieldsOf(counts + limits + podRestart + `|initContainers$`),
-		ForbidStarves:    fieldsOf(trialInputs + `|^spec\.schedule$`),
-		NeverFires:       fieldsOf(`|^spec\.suspend$`),
-		PodsRefused:      fieldsOf(`|\.resources\b|^metadata\.namespace$|priorityClassName$`),
-		NeverExits:       fieldsOf(commands + `|\.(hostPID|shareProcessNamespace)$`),
-		RootUser:         fieldsOf(`|securityContext$`),
-		ProbeFails:       fieldsOf(`|(startup|liveness)Probe|terminationGracePeriodSeconds$|\]\.restartPolicy$`),
-		ClockChange:      fieldsOf(`|^spec\.timeZone$`),
-		BrokenCommand:    fieldsOf(`|\.(command|args)$`),
+	// fieldsReadByRule matches the fields on which a rule's findings depend, besides the field that they name.
+	fieldsReadByRule = map[Rule]*regexp.Regexp{
+		LimitUnreachable: compileAlternatives(counts + limits + podRestart + `|initContainers$`),
+		DeadlineTooShort: compileAlternatives(trialInputs),
+		LogsVanish:       compileAlternatives(`|\]\.restartPolicy$`),
+		UncountedLimit:   compileAlternatives(podRestart),
+		TTLTooShort:      compileAlternatives(counts + limits + podRestart + `|initContainers$`),
+		ForbidStarves:    compileAlternatives(trialInputs + `|^spec\.schedule$`),
+		NeverFires:       compileAlternatives(`|^spec\.suspend$`),
+		PodsRefused:      compileAlternatives(`|\.resources\b|^metadata\.namespace$|priorityClassName$`),
+		NeverExits:       compileAlternatives(commands + `|\.(hostPID|shareProcessNamespace)$`),
+		RootUser:         compileAlternatives(`|securityContext$`),
+		ProbeFails:       compileAlternatives(`|(startup|liveness)Probe|terminationGracePeriodSeconds$|\]\.restartPolicy$`),
+		ClockChange:      compileAlternatives(`|^spec\.timeZone$`),
+		BrokenCommand:    compileAlternatives(`|\.(command|args)$`),
 
-		NeededTooEarly:      fieldsOf(`|^metadata\.(namespace|annotations)$|^spec\.suspend$|\.optional$|(Ref|secret|configMap)\.name$|(secret|claim|serviceAccount)Name$`),
-		ReplaceStarves:      fieldsOf(trialInputs + `|^spec\.(schedule|suspend|timeZone)$`),
-		InjectedSidecar:     fieldsOf(`|template\.metadata\.annotations($|\.vault\.hashicorp\.com/agent-(pre|enable|cache-enable|inject-status))|/inject$|\.hostNetwork$`),
-		MisplacedAnnotation: fieldsOf(`|template\.metadata(\.annotations)?$`),
-		FailedHookStays:     fieldsOf(`|ttlSecondsAfterFinished$`),
-		ImmutableJob:        fieldsOf(`|^metadata\.annotations$|ttlSecondsAfterFinished$`),
-		HiddenExitCode:      fieldsOf(`|\.(command|args)$`),
+		NeededTooEarly:      compileAlternatives(`|^metadata\.(namespace|annotations)$|^spec\.suspend$|\.optional$|(Ref|secret|configMap)\.name$|(secret|claim|serviceAccount)Name$`),
+		ReplaceStarves:      compileAlternatives(trialInputs + `|^spec\.(schedule|suspend|timeZone)$`),
+		InjectedSidecar:     compileAlternatives(`|template\.metadata\.annotations($|\.vault\.hashicorp\.com/agent-(pre|enable|cache-enable|inject-status))|/inject$|\.hostNetwork$`),
+		MisplacedAnnotation: compileAlternatives(`|template\.metadata(\.annotations)?$`),
+		FailedHookStays:     compileAlternatives(`|ttlSecondsAfterFinished$`),
+		ImmutableJob:        compileAlternatives(`|^metadata\.annotations$|ttlSecondsAfterFinished$`),
+		HiddenExitCode:      compileAlternatives(`|\.(command|args)$`),
 	}
-	// retries matches the fields that matter to trial runs only if a workload makes containers fail.
-	retries = fieldsOf(limits + `|restartPolicy|podFailurePolicy|podReplacementPolicy|maxFailedIndexes|completionMode`)
-	// inContainer matches the start of a path up to its container, such as spec.template.spec.containers[0].
-	inContainer = regexp.MustCompile(`^.*ontainers\[\d+\]`)
-	// openEnded matches a command for which a placeholder decides whether it runs forever.
-	openEnded = regexp.MustCompile(`^((\S*/)?(sleep|tail|\w*sh)( -\w+)* )?(\$\w+|\$\{\w+\}|\{\{.*\}\})( |$)`)
+	// retryFields matches the fields that matter to trial runs only if a workload makes containers fail.
+	retryFields = compileAlternatives(limits + `|restartPolicy|podFailurePolicy|podReplacementPolicy|maxFailedIndexes|completionMode`)
+	// containerPathPrefix matches the start of a path up to its container, such as spec.template.spec.containers[0].
+	containerPathPrefix = regexp.MustCompile(`^.*ontainers\[\d+\]`)
+	// placeholderDecidesHang matches a command for which a placeholder decides whether it runs forever.
+	placeholderDecidesHang = regexp.MustCompile(`^((\S*/)?(sleep|tail|\w*sh)( -\w+)* )?(\$\w+|\$\{\w+\}|\{\{.*\}\})( |$)`)
 )
 
-// fieldsOf compiles a list of alternative patterns, each of which starts with "|".
-func fieldsOf(patterns string) *regexp.Regexp {
+// compileAlternatives compiles a regular expression of the form "|a|b" as "a|b". The leading "|" lets
+// callers concatenate lists of alternatives.
+func compileAlternatives(patterns string) *regexp.Regexp {
 	return regexp.MustCompile(strings.TrimPrefix(patterns, "|"))
 }
 
-// isUnknown reports whether the manifest has a placeholder in a field of the Job.
-func (s *subject) isUnknown(path string) bool { return s.unknown[s.prefix+path] != "" }
+// hasPlaceholderAt reports whether the manifest has a placeholder, such as ${LIMIT}, in the Job's
+// field at path. The value of that field is then unknown.
+func (s *subject) hasPlaceholderAt(path string) bool {
+	return s.placeholders[s.jobPathPrefix+path] != ""
+}
 
-// dependsOnPlaceholder reports whether another value for a placeholder could change the finding.
+// dependsOnPlaceholder reports whether the finding could change with the real value of a placeholder,
+// such as ${LIMIT}, in the manifest. Such a finding is withheld.
 func (s *subject) dependsOnPlaceholder(f Finding) bool {
-	for path := range s.unknown {
-		if inDifferentContainers(path, f.Field) {
+	for path := range s.placeholders {
+		if inDifferentContainers(path, f.Field) { // the placeholder is in a container that f is not about
 			continue
 		}
-		if path == f.Field || s.ruleReads(f.Rule, path) {
+		if path == f.Field || s.ruleDependsOn(f.Rule, path) {
 			return true
 		}
 	}
@@ -71,30 +76,33 @@ func (s *subject) dependsOnPlaceholder(f Finding) bool {
 
 // inDifferentContainers reports whether two paths lead to fields of two different containers.
 func inDifferentContainers(a, b string) bool {
-	containerA := inContainer.FindString(a)
-	containerB := inContainer.FindString(b)
+	containerA := containerPathPrefix.FindString(a)
+	containerB := containerPathPrefix.FindString(b)
 	if containerA == "" || containerB == "" {
 		return false
 	}
 	return containerA != containerB
 }
 
-// ruleReads reports whether the findings of a rule depend on the field at a path of the manifest.
-func (s *subject) ruleReads(rule Rule, path string) bool {
-	pathInJob := strings.TrimPrefix(path, s.prefix)
-	if pattern := reads[rule]; pattern != nil && pattern.MatchString(pathInJob) {
+// ruleDependsOn reports whether the findings of a rule depend on the manifest's field at path.
+func (s *subject) ruleDependsOn(rule Rule, path string) bool {
+	pathInJob := strings.TrimPrefix(path, s.jobPathPrefix)
+	if pattern := fieldsReadByRule[rule]; pattern != nil && pattern.MatchString(pathInJob) {
 		return true
 	}
+	// Two rules simulate the Job. The settings for retries affect those trial runs only if containers
+	// fail, which takes a workload from the user.
 	usesTrials := rule == DeadlineTooShort || rule == ForbidStarves
-	trialsMayRetry := usesTrials && s.work != nil
-	return trialsMayRetry && retries.MatchString(pathInJob)
+	trialsMayRetry := usesTrials && s.userWorkload != nil
+	return trialsMayRetry && retryFields.MatchString(pathInJob)
 }
 
-// allMayHang reports whether each of the containers has a command in which a placeholder decides
-// whether it runs forever, as in "sleep ${DURATION}".
-func allMayHang(containers []container) bool {
+// allHangDependingOnPlaceholder reports whether each of the containers may run forever, depending on
+// the value of a placeholder in its command. An example is "sleep ${DURATION}", where the value may be
+// "infinity".
+func allHangDependingOnPlaceholder(containers []container) bool {
 	for _, c := range containers {
-		if !openEnded.MatchString(c.commandLine()) {
+		if !placeholderDecidesHang.MatchString(c.commandLine()) {
 			return false
 		}
 	}

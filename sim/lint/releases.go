@@ -14,31 +14,31 @@ import (
 // A feature is a Job or CronJob feature that older Kubernetes releases lack. A test generates the
 // first table in docs/kubernetes-versions.md from these values.
 type feature struct {
-	since  int    // the first minor version that enables it by default
-	name   string // the feature's name, in Markdown
-	before string // the behavior of earlier releases
+	sinceMinor      int    // the first minor version that enables it by default
+	name            string // the feature's name, in Markdown
+	earlierBehavior string // the behavior of earlier releases
 }
 
 const dropped = "The field is dropped."
 
 var (
-	cronJobV1       = feature{since: 21, name: "CronJob in `batch/v1`", before: "Use `batch/v1beta1`."}
-	indexedJobs     = feature{since: 22, name: "A Job's `completionMode` and `suspend`", before: "They are dropped."}
-	timeZones       = feature{since: 25, name: "`timeZone`", before: dropped}
-	failurePolicy   = feature{since: 26, name: "`podFailurePolicy`", before: dropped}
-	resizing        = feature{since: 27, name: "Resizing an Indexed Job", before: "`completions` is immutable."} // cannot be detected in a manifest
-	perIndex        = feature{since: 29, name: "`backoffLimitPerIndex`, `maxFailedIndexes`, `FailIndex`, `podReplacementPolicy`", before: "They are dropped."}
-	sidecars        = feature{since: 29, name: "Native sidecars: `restartPolicy: Always` on an init container", before: "The field is dropped or refused. Without it, the init container blocks the pod."}
-	sleepHook       = feature{since: 30, name: "`preStop.sleep`", before: dropped}
-	successPolicy   = feature{since: 31, name: "`successPolicy`", before: dropped}
-	managedBy       = feature{since: 32, name: "`managedBy`", before: "The field is dropped, so the built-in controller runs the Job."}
-	conditionStatus = feature{since: 34, name: "Leaving out `onPodConditions[].status` in a CronJob", before: "The CronJob is refused."}
-	restartRules    = feature{since: 35, name: "A container's `restartPolicy` and `restartPolicyRules`", before: "They are dropped in 1.34 and refused before."}
-	restartAll      = feature{since: 36, name: "The action `RestartAllContainers`", before: "It is not available."}
+	cronJobV1                    = feature{sinceMinor: 21, name: "CronJob in `batch/v1`", earlierBehavior: "Use `batch/v1beta1`."}
+	indexedJobsAndSuspend        = feature{sinceMinor: 22, name: "A Job's `completionMode` and `suspend`", earlierBehavior: "They are dropped."}
+	timeZones                    = feature{sinceMinor: 25, name: "`timeZone`", earlierBehavior: dropped}
+	failurePolicy                = feature{sinceMinor: 26, name: "`podFailurePolicy`", earlierBehavior: dropped}
+	resizing                     = feature{sinceMinor: 27, name: "Resizing an Indexed Job", earlierBehavior: "`completions` is immutable."} // cannot be detected in a manifest
+	perIndexLimitsAndReplacement = feature{sinceMinor: 29, name: "`backoffLimitPerIndex`, `maxFailedIndexes`, `FailIndex`, `podReplacementPolicy`", earlierBehavior: "They are dropped."}
+	sidecars                     = feature{sinceMinor: 29, name: "Native sidecars: `restartPolicy: Always` on an init container", earlierBehavior: "The field is dropped or refused. Without it, the init container blocks the pod."}
+	sleepHook                    = feature{sinceMinor: 30, name: "`preStop.sleep`", earlierBehavior: dropped}
+	successPolicy                = feature{sinceMinor: 31, name: "`successPolicy`", earlierBehavior: dropped}
+	managedBy                    = feature{sinceMinor: 32, name: "`managedBy`", earlierBehavior: "The field is dropped, so the built-in controller runs the Job."}
+	optionalConditionStatus      = feature{sinceMinor: 34, name: "Leaving out `onPodConditions[].status` in a CronJob", earlierBehavior: "The CronJob is refused."}
+	restartRules                 = feature{sinceMinor: 35, name: "A container's `restartPolicy` and `restartPolicyRules`", earlierBehavior: "They are dropped in 1.34 and refused before."}
+	restartAll                   = feature{sinceMinor: 36, name: "The action `RestartAllContainers`", earlierBehavior: "It is not available."}
 
 	features = []feature{
-		cronJobV1, indexedJobs, timeZones, failurePolicy, resizing, perIndex, sidecars,
-		sleepHook, successPolicy, managedBy, conditionStatus, restartRules, restartAll,
+		cronJobV1, indexedJobsAndSuspend, timeZones, failurePolicy, resizing, perIndexLimitsAndReplacement, sidecars,
+		sleepHook, successPolicy, managedBy, optionalConditionStatus, restartRules, restartAll,
 	}
 )
 
@@ -60,75 +60,80 @@ func (uses *featureUses) addIf(isUsed bool, f feature, path string) {
 
 // unsupportedFields reports manifest fields that the targeted Kubernetes release does not support.
 func (s *subject) unsupportedFields() ([]Finding, error) {
-	if s.release == 0 {
+	if s.targetMinor == 0 { // the user has named no release
 		return nil, nil
 	}
 	uses := slices.Concat(s.cronJobFeatures(), s.jobFeatures(), s.failurePolicyFeatures(), s.containerFeatures())
 	var findings []Finding
 	for _, use := range uses {
 		f := use.feature
-		if s.release >= f.since {
+		if s.targetMinor >= f.sinceMinor {
 			continue
 		}
-		markdown := fmt.Sprintf("%s, before 1.%d: %s", f.name, f.since, f.before)
+		// The texts of a feature are in Markdown, because they also make a table in the documentation.
+		markdown := fmt.Sprintf("%s, before 1.%d: %s", f.name, f.sinceMinor, f.earlierBehavior)
 		findings = append(findings, Finding{
 			Field:      use.path,
-			Message:    fmt.Sprintf("this needs Kubernetes 1.%d, but the target is 1.%d", f.since, s.release),
+			Message:    fmt.Sprintf("this needs Kubernetes 1.%d, but the target is 1.%d", f.sinceMinor, s.targetMinor),
 			Arithmetic: strings.ReplaceAll(markdown, "`", ""),
 		})
 	}
 	return findings, nil
 }
 
-// cronJobFeatures returns the features that a CronJob uses outside its Job template, or nil for a Job.
+// cronJobFeatures returns the fields of a CronJob, outside its Job template, that older Kubernetes
+// releases do not support. It returns nil for a Job.
 func (s *subject) cronJobFeatures() (uses featureUses) {
 	if s.cronJob == nil {
 		return nil
 	}
-	isV1 := s.written.APIVersion == "" || s.written.APIVersion == cronjob.APIVersion
+	isV1 := s.writtenType.APIVersion == "" || s.writtenType.APIVersion == cronjob.APIVersion // batch/v1
 	uses.addIf(isV1, cronJobV1, "apiVersion")
 	uses.addIf(s.cronJob.Spec.TimeZone != nil, timeZones, "spec.timeZone")
 	return uses
 }
 
-// jobFeatures returns the features that the top-level fields of the Job's spec use.
+// jobFeatures returns the top-level fields of the Job's spec that older Kubernetes releases do not
+// support, each with the feature that it needs.
 func (s *subject) jobFeatures() (uses featureUses) {
-	spec := s.writtenSpec
-	path := s.prefix + "spec."
+	spec := s.specWithoutDefaults
+	path := s.jobPathPrefix + "spec."
 	isIndexed := field.ValueOr(spec.CompletionMode, "") == job.Indexed
 	isSuspended := field.ValueOr(spec.Suspend, false)
-	uses.addIf(isIndexed, indexedJobs, path+"completionMode")
-	uses.addIf(isSuspended, indexedJobs, path+"suspend")
+	uses.addIf(isIndexed, indexedJobsAndSuspend, path+"completionMode")
+	uses.addIf(isSuspended, indexedJobsAndSuspend, path+"suspend")
 	uses.addIf(spec.PodFailurePolicy != nil, failurePolicy, path+"podFailurePolicy")
-	uses.addIf(spec.BackoffLimitPerIndex != nil, perIndex, path+"backoffLimitPerIndex")
-	uses.addIf(spec.MaxFailedIndexes != nil, perIndex, path+"maxFailedIndexes")
-	uses.addIf(spec.PodReplacementPolicy != nil, perIndex, path+"podReplacementPolicy")
+	uses.addIf(spec.BackoffLimitPerIndex != nil, perIndexLimitsAndReplacement, path+"backoffLimitPerIndex")
+	uses.addIf(spec.MaxFailedIndexes != nil, perIndexLimitsAndReplacement, path+"maxFailedIndexes")
+	uses.addIf(spec.PodReplacementPolicy != nil, perIndexLimitsAndReplacement, path+"podReplacementPolicy")
 	uses.addIf(spec.SuccessPolicy != nil, successPolicy, path+"successPolicy")
 	uses.addIf(spec.ManagedBy != nil, managedBy, path+"managedBy")
 	return uses
 }
 
-// failurePolicyFeatures returns the features that the rules of the Job's podFailurePolicy use.
+// failurePolicyFeatures returns the fields in the Job's podFailurePolicy rules that older Kubernetes
+// releases do not support, each with the feature that it needs.
 func (s *subject) failurePolicyFeatures() (uses featureUses) {
-	failures := s.writtenSpec.PodFailurePolicy
+	failures := s.specWithoutDefaults.PodFailurePolicy
 	if failures == nil {
 		return nil
 	}
-	// Only a CronJob lacked the default for status. A release without podFailurePolicy drops the whole
-	// policy unchecked.
-	needsStatus := s.cronJob != nil && s.release >= failurePolicy.since
+	// Older releases refuse a CronJob, but not a Job, that omits onPodConditions[].status. A release
+	// that predates podFailurePolicy drops the whole policy instead, so the omission does no harm there.
+	mayRequireStatus := s.cronJob != nil && s.targetMinor >= failurePolicy.sinceMinor
 	for i, rule := range failures.Rules {
-		rulePath := fmt.Sprintf("%sspec.podFailurePolicy.rules[%d]", s.prefix, i)
-		uses.addIf(rule.Action == job.ActionFailIndex, perIndex, rulePath+".action")
+		rulePath := fmt.Sprintf("%sspec.podFailurePolicy.rules[%d]", s.jobPathPrefix, i)
+		uses.addIf(rule.Action == job.ActionFailIndex, perIndexLimitsAndReplacement, rulePath+".action")
 		for k, condition := range rule.OnPodConditions {
 			statusPath := fmt.Sprintf("%s.onPodConditions[%d].status", rulePath, k)
-			uses.addIf(needsStatus && condition.Status == "", conditionStatus, statusPath)
+			uses.addIf(mayRequireStatus && condition.Status == "", optionalConditionStatus, statusPath)
 		}
 	}
 	return uses
 }
 
-// containerFeatures returns the features that the Job's containers use.
+// containerFeatures returns the fields of the Job's containers that older Kubernetes releases do not
+// support, each with the feature that it needs.
 func (s *subject) containerFeatures() (uses featureUses) {
 	for _, c := range s.containers() {
 		hasPreStop := c.Lifecycle != nil && c.Lifecycle.PreStop != nil

@@ -20,7 +20,7 @@ func TestPageListsTheFeatures(t *testing.T) {
 	table := "| Release | Field or feature | In earlier releases |\n| --- | --- | --- |\n"
 	old := regexp.MustCompile(regexp.QuoteMeta(table) + `(\|.*\n)*`)
 	for _, f := range features {
-		table += fmt.Sprintf("| 1.%d | %s | %s |\n", f.since, f.name, f.before)
+		table += fmt.Sprintf("| 1.%d | %s | %s |\n", f.sinceMinor, f.name, f.earlierBehavior)
 	}
 	if *update {
 		require.NoError(t, os.WriteFile(name, old.ReplaceAllLiteral(page, []byte(table)), 0o644))

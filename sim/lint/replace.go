@@ -21,17 +21,17 @@ func (s *subject) replaceStarves() *Finding {
 	runTime := s.shortestRunTime()
 	deadline, hasDeadline := s.deadline()
 	if hasDeadline && deadline < runTime {
-		return nil // deadlineTooShort reports it
+		return nil // the rule DeadlineTooShort reports this Job
 	}
 	gap, ok := s.longestGapBelow(runTime)
 	if !ok {
-		return nil
+		return nil // some interval is long enough for a run, or the schedule never fires
 	}
 	return &Finding{
 		Field:   "spec.concurrencyPolicy",
 		Message: "no Job ever completes, because Replace deletes each one at the next scheduled time; schedule it less often, or shorten the run",
 		Arithmetic: fmt.Sprintf("a successful run takes at least %s, and scheduled times are at most %s apart",
-			concise(runTime), concise(gap)),
+			formatDuration(runTime), formatDuration(gap)),
 	}
 }
 
@@ -40,27 +40,32 @@ func (s *subject) replaceStarves() *Finding {
 func (s *subject) shortestRunTime() time.Duration {
 	var initTime, mainTime time.Duration
 	for _, c := range s.containers() {
-		extent := s.extent(c)
-		if c.isSidecar() || !extent.MaySucceed {
+		runs := s.possibleRuns(c)
+		if c.isSidecar() { // a pod does not wait for a sidecar to finish its work
+			continue
+		}
+		if !runs.MaySucceed { // no successful run time is known
 			continue
 		}
 		if c.isInit { // init containers run one after another
-			initTime += extent.Shortest
+			initTime += runs.Shortest
 		} else { // regular containers run side by side
-			mainTime = max(mainTime, extent.Shortest)
+			mainTime = max(mainTime, runs.Shortest)
 		}
 	}
 	return initTime + mainTime
 }
 
-// longestGapBelow returns the longest interval between the scheduled times of a year. It reports false
-// if an interval reaches the limit, or if the schedule never fires.
+// longestGapBelow returns the longest interval between consecutive scheduled times in one year,
+// provided that all intervals are shorter than limit. It reports false if some interval is at least
+// limit, or if the schedule is invalid or never fires.
 func (s *subject) longestGapBelow(limit time.Duration) (longest time.Duration, ok bool) {
 	schedule, err := cronjob.Controller{}.Schedule(s.cronJob)
 	if err != nil || schedule.Never() {
 		return 0, false
 	}
-	// Only @every can fire more than once a minute, and its intervals are all equal.
+	// Examine at most one interval for each minute of the year. That cuts short only an @every
+	// schedule such as "@every 1s", whose intervals are all equal anyway.
 	const minutesPerYear = 366 * 24 * 60
 	at := schedule.Next(sim.DefaultStart)
 	end := at.AddDate(1, 0, 0)

@@ -32,7 +32,7 @@ func (s *subject) cronFields() (cronFields, bool) {
 // isWildcard reports whether the cron library treats a field as unrestricted.
 func isWildcard(field string) bool {
 	for part := range strings.SplitSeq(field, ",") {
-		part = strings.TrimSuffix(part, "/1")
+		part = strings.TrimSuffix(part, "/1") // */1 is the same as *
 		if part == "*" || part == "?" {
 			return true
 		}
@@ -66,8 +66,9 @@ func (s *subject) neverFires() *Finding {
 	return longInterval(s.cronJob)
 }
 
-// longInterval reports an @every interval that is longer than startingDeadlineSeconds. The
-// controller starts the interval no earlier than that many seconds ago, so no Job is ever due.
+// longInterval reports an @every interval that is longer than startingDeadlineSeconds. The controller
+// counts the interval from no earlier than startingDeadlineSeconds ago. The end of a longer interval
+// therefore always lies in the future, and no Job is ever due.
 func longInterval(c *cronjob.CronJob) *Finding {
 	if c.Spec.StartingDeadlineSeconds == nil || !strings.HasPrefix(c.Spec.Schedule, "@every") {
 		return nil
@@ -88,8 +89,9 @@ func longInterval(c *cronjob.CronJob) *Finding {
 	}
 }
 
-// everyMinute finds a schedule that restricts the hour but not the minute. It accepts a plain range
-// of hours, as in "* 9-17 * * *", where every minute is probably meant.
+// everyMinute reports a schedule such as "* */3 * * *", which restricts the hour but fires in every
+// minute of it. A plain range of hours, as in "* 9-17 * * *", is not reported, because every minute is
+// probably meant.
 func (s *subject) everyMinute() *Finding {
 	fields, ok := s.cronFields()
 	if !ok || fields.minute != "*" {
@@ -135,10 +137,11 @@ func (s *subject) unevenStep() *Finding {
 	return hourUnit.unevenStep(fields.hour, isSingleHour)
 }
 
-// unevenStep reports a field of unit u whose step does not divide the period, as in */35 for minutes.
-// isSingleHour is true if the schedule names only one hour.
+// unevenStep reports a minute or hour field whose step does not divide the hour or day. For example,
+// */35 fires at minutes 0 and 35, so its gaps are 35 and 25 minutes. isSingleHour is true if the
+// schedule's hour field is a single number.
 func (u cronUnit) unevenStep(field string, isSingleHour bool) *Finding {
-	first, step, ok := u.parseWholeStep(field)
+	first, step, ok := u.parseFullPeriodStep(field)
 	if !ok || u.perPeriod%step == 0 {
 		return nil
 	}
@@ -146,13 +149,14 @@ func (u cronUnit) unevenStep(field string, isSingleHour bool) *Finding {
 		Field:   "spec.schedule",
 		Message: fmt.Sprintf("the schedule does not fire every %d %ss: the step starts again each %s", step, u.name, u.period),
 	}
-	wholeSteps := (u.perPeriod - 1 - first) / step // how many steps fit after the first value
+	highestValue := u.perPeriod - 1             // minute 59 or hour 23
+	wholeSteps := (highestValue - first) / step // how many steps fit after the first value
 	if wholeSteps == 0 {
 		found.Arithmetic = fmt.Sprintf("%s matches only %s %d of the %s", field, u.name, first, u.period)
 		return found
 	}
 	if isSingleHour {
-		return nil // the gaps within one hour are even
+		return nil // the uneven gap leads into the next hour, in which the schedule does not fire
 	}
 	lastGap := u.perPeriod - wholeSteps*step // from the last value to the first of the next period
 	found.Arithmetic = fmt.Sprintf("with %s, the gaps are %d and %s", field, step, legible.Count(lastGap, u.name))
@@ -163,9 +167,9 @@ func (u cronUnit) unevenStep(field string, isSingleHour bool) *Finding {
 // and the step.
 var stepField = regexp.MustCompile(`^(?:[*?]|(\d+)(?:-(\d+))?)/(\d+)$`)
 
-// parseWholeStep returns the first value and the step of a field that steps through a whole period,
+// parseFullPeriodStep returns the first value and the step of a field that steps through a whole period,
 // such as */7 or 3-59/7 for minutes. It reports false for any other field.
-func (u cronUnit) parseWholeStep(field string) (first, step int, ok bool) {
+func (u cronUnit) parseFullPeriodStep(field string) (first, step int, ok bool) {
 	match := stepField.FindStringSubmatch(field)
 	if match == nil {
 		return 0, 0, false
@@ -173,7 +177,7 @@ func (u cronUnit) parseWholeStep(field string) (first, step int, ok bool) {
 	startText, endText, stepText := match[1], match[2], match[3]
 	first, _ = strconv.Atoi(startText) // 0 for a wildcard
 	step, _ = strconv.Atoi(stepText)
-	startsLate := first >= step
+	startsLate := first >= step // as in 30/7, which leaves out the first half of the hour
 	endsEarly := endText != "" && endText != strconv.Itoa(u.perPeriod-1)
 	if startsLate || endsEarly {
 		return 0, 0, false

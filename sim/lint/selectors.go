@@ -17,18 +17,20 @@ import (
 // ownLabelsAdvice ends each message about a selector that also matches the Job's pods.
 const ownLabelsAdvice = "; give the Job's pods labels that the selector does not match"
 
-// perPeer returns a lint rule about the labels of the Job's pods. The rule calls find for each object
-// that is deployed with the Job.
-func perPeer(find func(*subject, *inventory.Object) *Finding) finder {
+// perDeployedObject returns a lint rule that calls find for each object that is deployed with the Job.
+// find checks whether the object's selector matches the Job's pods, so each finding points at their
+// labels. The rule skips a Job whose labels are unknown, and a hook that runs only before the other
+// objects exist or when they are deleted.
+func perDeployedObject(find func(*subject, *inventory.Object) *Finding) finder {
 	return func(s *subject) ([]Finding, error) {
-		areLabelsKnown := s.source != nil && !s.source.MayBeRelabeled()
-		if !areLabelsKnown || s.runsAlone() {
+		areLabelsKnown := s.inputObject != nil && !s.inputObject.MayBeRelabeled() // by a kustomize patch
+		if !areLabelsKnown || s.runsOnlyBeforeInstallOrOnDelete() {
 			return nil, nil
 		}
 		var findings []Finding
-		for _, o := range s.peers() {
+		for _, o := range s.objectsDeployedWithJob() {
 			if f := find(s, o); f != nil {
-				f.Field = s.prefix + "spec.template.metadata.labels"
+				f.Field = s.jobPathPrefix + "spec.template.metadata.labels"
 				findings = append(findings, *f)
 			}
 		}
@@ -36,11 +38,11 @@ func perPeer(find func(*subject, *inventory.Object) *Finding) finder {
 	}
 }
 
-// runsAlone reports whether the Job is a Helm hook that runs only before the release's other objects
-// are first created, or when they are deleted.
-func (s *subject) runsAlone() bool {
-	hooks := listed(s.source, helmHook)
-	if len(hooks) == 0 || toolFor(s.source) != helm {
+// runsOnlyBeforeInstallOrOnDelete reports whether the Job is a Helm hook whose only types are
+// pre-install, pre-delete or post-delete. Such a Job does not run while the release is in normal use.
+func (s *subject) runsOnlyBeforeInstallOrOnDelete() bool {
+	hooks := annotationValues(s.inputObject, helmHook)
+	if len(hooks) == 0 || toolFor(s.inputObject) != helm {
 		return false
 	}
 	for _, hook := range hooks {
@@ -70,16 +72,19 @@ func (s *subject) podLabels() map[string]string {
 	return labels
 }
 
-// sharedWith returns the first workload whose pods the selector matches, if it also matches the Job's
-// pods. It returns nil otherwise. A selector that matches no workload may be meant for the Job.
-func (s *subject) sharedWith(selector *jobsim.LabelSelector) *inventory.Object {
+// workloadSelectedWithJob detects a selector that is meant for a workload, such as a Deployment, but
+// also matches the Job's pods. It returns the first workload that the selector matches.
+//
+// It returns nil if the selector does not match the Job's pods. It also returns nil if the selector
+// matches no workload, because it may then be meant for the Job.
+func (s *subject) workloadSelectedWithJob(selector *jobsim.LabelSelector) *inventory.Object {
 	if !selector.Matches(s.podLabels()) {
 		return nil
 	}
 	if len(selector.MatchLabels) == 0 && len(selector.MatchExpressions) == 0 {
 		return nil // an empty selector is meant for every pod
 	}
-	for _, o := range s.peers() {
+	for _, o := range s.objectsDeployedWithJob() {
 		if o.Pods != nil && selector.Matches(o.Pods.Labels) {
 			return o
 		}
@@ -87,24 +92,25 @@ func (s *subject) sharedWith(selector *jobsim.LabelSelector) *inventory.Object {
 	return nil
 }
 
-// serviceSelectsJob reports another workload's Service that also leads to the Job's pods.
+// serviceSelectsJob reports a Service o that is meant for a workload, such as a Deployment, but also
+// sends traffic to the Job's pods.
 func (s *subject) serviceSelectsJob(o *inventory.Object) *Finding {
-	if o.Service == nil || o.Service.Type == "ExternalName" {
+	if o.Service == nil || o.Service.Type == "ExternalName" { // that type ignores the selector
 		return nil
 	}
 	selector := &jobsim.LabelSelector{MatchLabels: o.Service.Selector}
-	owner := s.sharedWith(selector)
-	if owner == nil {
+	workload := s.workloadSelectedWithJob(selector)
+	if workload == nil {
 		return nil
 	}
 	hasReadinessProbe := slices.ContainsFunc(s.containers(), func(c container) bool { return c.ReadinessProbe != nil })
 	hasPort := slices.ContainsFunc(o.Service.Ports, s.hasTargetPort)
-	if hasReadinessProbe || !hasPort {
+	if hasReadinessProbe || !hasPort { // a readiness probe may keep the pods out of the Service
 		return nil
 	}
 	found := &Finding{
 		Message:    fmt.Sprintf("%s sends some of its traffic to the Job's pods while they run", o) + ownLabelsAdvice,
-		Arithmetic: fmt.Sprintf("the selector %s matches both %s and the Job's pods, which are ready as soon as they run", selector, owner),
+		Arithmetic: fmt.Sprintf("the selector %s matches both %s and the Job's pods, which are ready as soon as they run", selector, workload),
 	}
 	isHeadless := o.Service.ClusterIP == "None"
 	if isHeadless {
@@ -116,11 +122,11 @@ func (s *subject) serviceSelectsJob(o *inventory.Object) *Finding {
 	return found
 }
 
-// hasTargetPort reports whether a Service's targetPort leads to the Job's pods. A number leads to every
-// pod, but a name leads only to pods that declare it.
+// hasTargetPort reports whether the Job's pods have the targetPort of a Service's port. A port number
+// applies to any pod. A port name applies only if a container declares a port with that name.
 func (s *subject) hasTargetPort(port inventory.ServicePort) bool {
-	name, _ := strconv.Unquote(string(port.TargetPort)) // only a name is in quotes
-	if name == "" {
+	name, _ := strconv.Unquote(string(port.TargetPort)) // TargetPort is raw JSON, such as 8080 or "http"
+	if name == "" {                                     // the port is a number, or is not set
 		return true
 	}
 	hasName := func(p pod.ContainerPort) bool { return p.Name == name }
@@ -132,17 +138,18 @@ func (s *subject) hasTargetPort(port inventory.ServicePort) bool {
 	return false
 }
 
-// budgetSelectsJob reports another workload's PodDisruptionBudget that also covers the Job's pods.
+// budgetSelectsJob reports a PodDisruptionBudget o that is meant for a workload, such as a Deployment,
+// but also covers the Job's pods.
 func (s *subject) budgetSelectsJob(o *inventory.Object) *Finding {
 	if o.Budget == nil {
 		return nil
 	}
-	owner := s.sharedWith(o.Budget.Selector)
-	if owner == nil {
+	workload := s.workloadSelectedWithJob(o.Budget.Selector)
+	if workload == nil {
 		return nil
 	}
-	found := &Finding{Arithmetic: fmt.Sprintf("the selector %s matches both %s and the Job's pods", o.Budget.Selector, owner)}
-	minAvailable := "0"
+	found := &Finding{Arithmetic: fmt.Sprintf("the selector %s matches both %s and the Job's pods", o.Budget.Selector, workload)}
+	minAvailable := "0" // raw JSON, such as 2 or "50%"
 	if o.Budget.MinAvailable != nil {
 		minAvailable = string(*o.Budget.MinAvailable)
 	}
@@ -153,23 +160,28 @@ func (s *subject) budgetSelectsJob(o *inventory.Object) *Finding {
 		found.Arithmetic += ", and Kubernetes cannot compute maxUnavailable or a percentage for the pods of a Job"
 	case minAvailable != "0":
 		found.Message = fmt.Sprintf("%s counts the Job's running pods as available, so a drain may evict too many of the workload's pods", o) + ownLabelsAdvice
-	default:
+	default: // the budget requires no available pods, so it restricts nothing
 		return nil
 	}
 	return found
 }
 
-// antiAffinitySelectsJob reports a workload whose replicas repel each other, and also the Job's pods.
+// antiAffinitySelectsJob reports a workload o, such as a Deployment, whose required pod anti-affinity
+// is meant to spread its own replicas but also matches the Job's pods. Those pods then cannot run
+// beside a replica.
 func (s *subject) antiAffinitySelectsJob(o *inventory.Object) *Finding {
-	if o.Pods == nil || s.job.Spec.Template.Spec.NodeName != "" { // only the scheduler applies anti-affinity
+	if o.Pods == nil { // o is not a workload
+		return nil
+	}
+	if s.job.Spec.Template.Spec.NodeName != "" { // the pods bypass the scheduler, which applies anti-affinity
 		return nil
 	}
 	for _, term := range o.Pods.AntiAffinity {
-		if isRefined(term) {
+		if hasExtraCriteria(term) { // the selector alone does not tell which pods the term repels
 			continue
 		}
 		repelsReplicas := term.LabelSelector.Matches(o.Pods.Labels)
-		repelsJob := s.sharedWith(term.LabelSelector) != nil
+		repelsJob := s.workloadSelectedWithJob(term.LabelSelector) != nil
 		if !repelsReplicas || !repelsJob {
 			continue
 		}
@@ -182,8 +194,9 @@ func (s *subject) antiAffinitySelectsJob(o *inventory.Object) *Finding {
 	return nil
 }
 
-// isRefined reports whether more than the label selector decides which pods an affinity term matches.
-func isRefined(term pod.PodAffinityTerm) bool {
+// hasExtraCriteria reports whether an affinity term chooses pods by more than its labelSelector: by
+// namespaces, or by matchLabelKeys or mismatchLabelKeys.
+func hasExtraCriteria(term pod.PodAffinityTerm) bool {
 	choosesNamespaces := len(term.Namespaces) > 0 || term.NamespaceSelector != nil
 	hasLabelKeys := len(term.MatchLabelKeys) > 0 || len(term.MismatchLabelKeys) > 0
 	return choosesNamespaces || hasLabelKeys

@@ -24,30 +24,37 @@ import (
 
 // subject is the Job or CronJob that is being checked.
 type subject struct {
-	ctx         context.Context
-	work        workload.Workload
-	controller  job.Controller
-	crashLoop   backoff.CrashLoop
-	release     int             // target Kubernetes minor version, or 0; see Checker.Kubernetes
-	policies    []policy.Object // ResourceQuotas and LimitRanges in the object's namespace
-	kind        string          // Job, CronJob, or the kind of a custom resource
-	written     jobsim.TypeMeta // the apiVersion and kind as written in the manifest
-	writtenSpec *job.Spec       // the Job spec as written in the manifest, without defaults
-	meta        jobsim.ObjectMeta
-	unknown     map[string]string   // the placeholders of the manifest, by the paths of their fields
-	prefix      string              // path prefix of the Job's fields in the manifest
-	cronJob     *cronjob.CronJob    // nil for a Job
-	job         *job.Job            // for a CronJob, the Job from its template
-	trials      *sweep.Tally        // cached results of simulating the Job; nil until runTrials is called
-	runTime     time.Duration       // the annotated run time, or 0
-	source      *inventory.Object   // the object's place among the others of its input, or nil if it is unknown
-	template    *inventory.Template // nil unless the Job is a template in a custom resource
+	ctx                 context.Context
+	userWorkload        workload.Workload
+	controller          job.Controller
+	crashLoop           backoff.CrashLoop
+	targetMinor         int             // target Kubernetes minor version, or 0; see Checker.Kubernetes
+	policies            []policy.Object // ResourceQuotas and LimitRanges in the object's namespace
+	kind                string          // Job, CronJob, or the kind of a custom resource
+	writtenType         jobsim.TypeMeta // the apiVersion and kind as written in the manifest
+	specWithoutDefaults *job.Spec       // the Job spec as written in the manifest, without defaults
+	meta                jobsim.ObjectMeta
+	placeholders        map[string]string   // the placeholders of the manifest, by the paths of their fields
+	jobPathPrefix       string              // "spec.jobTemplate." for a CronJob, and "" for a Job
+	cronJob             *cronjob.CronJob    // nil for a Job
+	job                 *job.Job            // for a CronJob, the Job from its template
+	trials              *sweep.Tally        // cached results of simulating the Job; nil until runTrials is called
+	annotatedRunTime    time.Duration       // the value of the annotation jobsim.dev/run-time, or 0
+	inputObject         *inventory.Object   // the subject's entry in the inventory of the input, or nil if it is unknown
+	customResource      *inventory.Template // nil unless the Job is a template in a custom resource
 }
 
-// newSubject returns a subject that holds a copy of o with its defaults set. It returns nil if o is
-// not a Job or CronJob.
+// newSubject returns the subject, that is, the object to lint with all that the rules need to know
+// about it. The rules read a copy of o that has its defaults set. For a CronJob, they also read a Job
+// that is made from its template. newSubject returns nil if o is not a Job or CronJob.
 func (c Checker) newSubject(ctx context.Context, o jobsim.Object) *subject {
-	s := &subject{ctx: ctx, work: c.Workload, release: c.Kubernetes, controller: c.Controller, crashLoop: c.CrashLoop}
+	s := &subject{
+		ctx:          ctx,
+		userWorkload: c.Workload,
+		targetMinor:  c.Kubernetes,
+		controller:   c.Controller,
+		crashLoop:    c.CrashLoop,
+	}
 	switch o := o.(type) {
 	case *job.Job:
 		if o == nil {
@@ -55,7 +62,7 @@ func (c Checker) newSubject(ctx context.Context, o jobsim.Object) *subject {
 		}
 		s.kind = job.Kind
 		s.meta = o.ObjectMeta
-		s.writtenSpec = &o.Spec
+		s.specWithoutDefaults = &o.Spec
 		s.job = clone.Of(o)
 	case *cronjob.CronJob:
 		if o == nil {
@@ -63,28 +70,29 @@ func (c Checker) newSubject(ctx context.Context, o jobsim.Object) *subject {
 		}
 		s.kind = cronjob.Kind
 		s.meta = o.ObjectMeta
-		s.writtenSpec = &o.Spec.JobTemplate.Spec
-		s.prefix = "spec.jobTemplate."
+		s.specWithoutDefaults = &o.Spec.JobTemplate.Spec
+		s.jobPathPrefix = "spec.jobTemplate."
 		s.cronJob = clone.Of(o)
 		s.cronJob.SetDefaults()
-		s.job = sweep.Single(s.cronJob).(*job.Job)
+		s.job = sweep.Single(s.cronJob).(*job.Job) // a Job as the CronJob would create it
 	default:
 		return nil
 	}
 	s.job.SetDefaults()
-	s.written = *o.GetTypeMeta()
-	s.unknown = placeholders.Of(&s.meta)
-	s.runTime, _ = firstrun.RunTime(o) // package load reports an invalid value
+	s.writtenType = *o.GetTypeMeta()            // the manifest's apiVersion and kind
+	s.placeholders = placeholders.Of(&s.meta)   // the fields that held a value such as ${NAME}
+	s.annotatedRunTime, _ = firstrun.RunTime(o) // 0 if the annotation is invalid, which package load reports
 	return s
 }
 
-// setSource records the subject's place among the objects of its input. source may be nil. If the Job
-// is a template in a custom resource, the subject takes the kind of that resource.
-func (s *subject) setSource(source *inventory.Object) {
-	s.source = source
-	if source != nil && source.Template != nil {
-		s.kind = source.Kind
-		s.template = source.Template
+// setInputObject links the subject to o, its entry in the inventory of all input files. o may be nil.
+// If the Job is a template in a custom resource, such as a JobSet, findings name the kind of that
+// resource.
+func (s *subject) setInputObject(o *inventory.Object) {
+	s.inputObject = o
+	if o != nil && o.Template != nil {
+		s.kind = o.Kind
+		s.customResource = o.Template
 	}
 }
 

@@ -25,21 +25,24 @@ func HasTrials(o jobsim.Object) bool {
 	return j != nil && j.Spec.ActiveDeadlineSeconds != nil
 }
 
-// runTrials simulates trial runs of the Job without its deadline, each for at most a year, and caches
-// the results. It returns nil if the containers' behavior is unknown or they cannot start.
+// runTrials simulates the Job several times to see how long it takes without its deadline, and caches
+// the results. It returns nil if the containers' behavior is unknown, or if they cannot start.
 func (s *subject) runTrials() (*sweep.Tally, error) {
 	if s.trials != nil {
 		return s.trials, nil
 	}
-	isBehaviorKnown := s.work != nil || s.canRunWithoutWorkload()
-	if !isBehaviorKnown || podrules.AnyBreaksNonRoot(&s.job.Spec.Template.Spec) {
+	isBehaviorKnown := s.userWorkload != nil || s.canRunWithoutWorkload()
+	if !isBehaviorKnown {
+		return nil, nil
+	}
+	if podrules.AnyBreaksNonRoot(&s.job.Spec.Template.Spec) { // runAsNonRoot with user 0 never starts
 		return nil, nil
 	}
 	j := s.trialJob()
 	j.Spec.Selector = nil // the trial cluster generates a selector
 	j.Spec.ManualSelector = nil
 	trials := sweep.Sweep{
-		Scenario: sweep.Scenario{Objects: []jobsim.Object{j}, Config: s.config()},
+		Scenario: sweep.Scenario{Objects: []jobsim.Object{j}, Config: s.trialConfig()},
 		Runs:     Trials,
 		Worst:    Trials, // keep the record of every run
 	}
@@ -54,7 +57,7 @@ func (s *subject) runTrials() (*sweep.Tally, error) {
 // completedAfter returns the trial runs in which the Job completed, but took longer than limit.
 func completedAfter(trials *sweep.Tally, limit time.Duration) []sweep.Ran {
 	var late []sweep.Ran
-	for _, run := range trials.Worst { // Worst holds every trial run
+	for _, run := range trials.Worst { // despite its name, Worst holds every run: see runTrials
 		if run.End == sweep.EndComplete && run.Took > limit {
 			late = append(late, run)
 		}
@@ -62,8 +65,8 @@ func completedAfter(trials *sweep.Tally, limit time.Duration) []sweep.Ran {
 	return late
 }
 
-// config returns the configuration of the trial runs.
-func (s *subject) config() sim.Config {
+// trialConfig returns the configuration of the trial runs.
+func (s *subject) trialConfig() sim.Config {
 	const year = 365 * 24 * time.Hour
 	cfg := sim.Config{Workload: s.workload(), Controller: s.controller, MaxTime: year}
 	cfg.KeepRemoved = -1 // keep no history of deleted objects
@@ -74,41 +77,44 @@ func (s *subject) config() sim.Config {
 // workload returns the user's workload or, if there is none, a workload derived from the
 // annotated run time and the containers' commands.
 func (s *subject) workload() workload.Workload {
-	if s.work != nil {
-		return s.work
+	if s.userWorkload != nil {
+		return s.userWorkload
 	}
-	if s.runTime == 0 {
+	if s.annotatedRunTime == 0 {
 		return workload.FromCommand()
 	}
+	// The containers without a rule behave as their commands say.
 	script := &workload.Script{Else: workload.FromCommand()}
 	for _, c := range s.containers() {
-		if s.hasRunTime(c) {
-			rule := workload.ScriptRule{Container: c.Name, Run: workload.Outcome{After: s.runTime}}
+		if s.usesAnnotatedRunTime(c) {
+			rule := workload.ScriptRule{Container: c.Name, Run: workload.Outcome{After: s.annotatedRunTime}}
 			script.Rules = append(script.Rules, rule)
 		}
 	}
 	return script
 }
 
-// hasRunTime reports whether the annotated run time applies to the container. It applies to each
-// regular container, unless the container's command runs forever.
-func (s *subject) hasRunTime(c container) bool {
-	if s.runTime == 0 || c.isInit {
+// usesAnnotatedRunTime reports whether the annotation jobsim.dev/run-time gives the container's run
+// time. If the annotation is set, it applies to each regular container, except one whose command runs
+// forever.
+func (s *subject) usesAnnotatedRunTime(c container) bool {
+	if s.annotatedRunTime == 0 || c.isInit {
 		return false
 	}
 	return !c.hasEndlessCommand()
 }
 
-// maxUnaskedPods limits the parallelism and completions of a Job that the linter simulates if the
+// maxPodsWithoutWorkload limits the parallelism and completions of a Job that the linter simulates if the
 // user gives no workload.
-const maxUnaskedPods = 100
+const maxPodsWithoutWorkload = 100
 
-// canRunWithoutWorkload reports whether the Job can be simulated from its manifest alone. It must have
-// from 1 to maxUnaskedPods pods, and every container must be known to succeed.
+// canRunWithoutWorkload reports whether the Job can be simulated from its manifest alone, without a
+// workload from the user that says how its containers behave. Every container must be known to
+// succeed. The Job must run some pods, but few enough to simulate quickly.
 func (s *subject) canRunWithoutWorkload() bool {
 	parallelism := field.ValueOr(s.job.Spec.Parallelism, 1)
 	completions := field.ValueOr(s.job.Spec.Completions, 1)
-	if parallelism == 0 || max(parallelism, completions) > maxUnaskedPods {
+	if parallelism == 0 || max(parallelism, completions) > maxPodsWithoutWorkload {
 		return false
 	}
 	for _, c := range s.containers() {
@@ -125,7 +131,7 @@ func (s *subject) isKnownToSucceed(c container) bool {
 	if c.HasProbes() || c.RestartPolicy != nil {
 		return false
 	}
-	if s.hasRunTime(c) {
+	if s.usesAnnotatedRunTime(c) {
 		return true
 	}
 	outcome, isUnderstood := workload.CommandOutcome(c.Container)
@@ -133,7 +139,8 @@ func (s *subject) isKnownToSucceed(c container) bool {
 	return isUnderstood && succeeds
 }
 
-// trialJob returns a copy of the Job without its deadline, suspension, scheduling gates and node
+// trialJob returns a shallow copy of the Job for simulations. It removes the settings that would cut
+// the run short or keep the pods from starting: the deadline, suspension, scheduling gates and node
 // constraints.
 func (s *subject) trialJob() *job.Job {
 	j := *s.job

@@ -14,8 +14,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// maxWaits limits how many back-off delays are summed. That many delays already add up to years.
-const maxWaits = 1_000_000
+// maxBackOffDelays limits how many back-off delays are summed. That many delays already add up to years.
+const maxBackOffDelays = 1_000_000
 
 const (
 	// defaultBackoffLimit is the backoffLimit of a Job that sets no limit.
@@ -24,10 +24,11 @@ const (
 	noBackoffLimit = math.MaxInt32
 )
 
-// serialLimit returns the value and field name of the limit that applies to consecutive failures:
-// backoffLimitPerIndex, or backoffLimit if the Job runs one pod at a time. It returns 0 if there is
-// no such limit.
-func serialLimit(spec *job.Spec) (limit int32, name string) {
+// consecutiveFailureLimit returns the value and field name of the backoff limit that the Job reaches
+// through failures that follow one another, so that the back-off delays are predictable. That is
+// backoffLimitPerIndex, or backoffLimit if the Job runs one pod at a time. It returns 0 and "" if
+// neither applies.
+func consecutiveFailureLimit(spec *job.Spec) (limit int32, name string) {
 	jobLimit := field.ValueOr(spec.BackoffLimit, 0)
 	podsAtOnce := field.ValueOr(spec.Parallelism, 1)
 	if spec.Completions != nil {
@@ -36,15 +37,17 @@ func serialLimit(spec *job.Spec) (limit int32, name string) {
 	isSerial := podsAtOnce == 1
 	indexLimit := spec.BackoffLimitPerIndex
 	switch {
-	case indexLimit == nil:
+	case indexLimit == nil: // all pods share backoffLimit
 		if isSerial {
 			return jobLimit, "backoffLimit"
 		}
-	case spec.Template.Spec.RestartPolicy != pod.RestartNever: // only backoffLimit counts restarts
+	case spec.Template.Spec.RestartPolicy != pod.RestartNever: // backoffLimitPerIndex does not count restarts, but backoffLimit does
 		if isSerial && jobLimit != noBackoffLimit {
 			return jobLimit, "backoffLimit"
 		}
-	default: // each index runs one pod at a time, unless backoffLimit ends the Job first
+	default:
+		// Each index runs one pod at a time. It can reach its own limit if the Job runs pods at all,
+		// and if a lower backoffLimit does not end the Job first.
 		if podsAtOnce > 0 && *indexLimit <= jobLimit {
 			return *indexLimit, "backoffLimitPerIndex"
 		}
@@ -52,56 +55,57 @@ func serialLimit(spec *job.Spec) (limit int32, name string) {
 	return 0, ""
 }
 
-// waits returns the back-off delays between the attempts of a Job or index that always fails, until
-// its backoff limit is exceeded. It returns nil if the delays are unknown because parallel pods or
-// containers count toward the same limit, or if the controller ignores the limit.
-func (s *subject) waits() (list []time.Duration) {
+// backOffDelays returns the delay before each retry of a Job, or of one index, that keeps failing
+// until it reaches its backoff limit. It returns nil if the delays cannot be predicted, because
+// parallel pods or containers count toward the same limit. It also returns nil if the controller
+// ignores the limit.
+func (s *subject) backOffDelays() (list []time.Duration) {
 	if s.controller.IgnoreBackoffLimit {
 		return nil
 	}
 	spec := &s.job.Spec
-	serial, _ := serialLimit(spec)
-	limit := min(int(serial), maxWaits)
-	if spec.Template.Spec.RestartPolicy == pod.RestartNever {
-		for n := range limit {
-			list = append(list, s.controller.ReplaceAfter(n+1))
+	limit, _ := consecutiveFailureLimit(spec) // 0 if parallel pods share the limit
+	retries := min(int(limit), maxBackOffDelays)
+	if spec.Template.Spec.RestartPolicy == pod.RestartNever { // the Job controller replaces each failed pod
+		for failures := 1; failures <= retries; failures++ {
+			list = append(list, s.controller.ReplaceAfter(failures))
 		}
 		return list
 	}
 	if len(spec.Template.Spec.Containers) != 1 || len(spec.Template.Spec.InitContainers) > 0 {
-		return nil
+		return nil // the restarts of several containers count toward the limit
 	}
-	// The Job fails when the restart count reaches the limit, or at the first restart if the limit
-	// is 0. The first restart is immediate, and back-off applies to the later restarts.
-	for n := range limit {
-		list = append(list, s.crashLoop.Delays().After(n))
+	// The kubelet restarts the container. The first restart is immediate, so the first delay is 0.
+	for earlierRestarts := range retries {
+		list = append(list, s.crashLoop.Delays().After(earlierRestarts))
 	}
 	return list
 }
 
-// shortestWaits returns the shortest sequence of back-off delays in which the Job can reach its
-// backoff limit. A successful pod resets the back-off but not the failure count, so each delay can
-// repeat once per completion. In that case, note is a remark for the lint message.
-func (s *subject) shortestWaits() (list []time.Duration, note string) {
+// shortestBackOffDelays is like backOffDelays, but returns the quickest way for the Job to reach its
+// backoff limit. A successful pod resets the back-off but not the failure count. So a Job with several
+// completions can use each short delay once per completion. In that case, note explains the repeated
+// delays for the finding.
+func (s *subject) shortestBackOffDelays() (list []time.Duration, note string) {
 	spec := &s.job.Spec
-	waits := s.waits()
+	delays := s.backOffDelays()
 	completions := int(field.ValueOr(spec.Completions, 1))
 	hasJobWideBackOff := spec.BackoffLimitPerIndex == nil && spec.Template.Spec.RestartPolicy == pod.RestartNever
 	canReset := hasJobWideBackOff && completions > 1
-	if !canReset || !slices.IsSorted(waits) { // a reset saves time only if the delays grow
-		return waits, ""
+	if !canReset || !slices.IsSorted(delays) { // a reset saves time only if the delays grow
+		return delays, ""
 	}
-	for n := range waits { // for 2 completions: 10s, 10s, 20s, 20s, …
-		list = append(list, waits[n/completions])
+	for n := range delays { // for 2 completions: 10s, 10s, 20s, 20s, …
+		list = append(list, delays[n/completions])
 	}
 	return list, fmt.Sprintf(" at least (they restart for each of %d completions)", completions)
 }
 
-// within returns the longest prefix of the back-off delays in list whose sum is at most deadline.
-func within(list []time.Duration, deadline time.Duration) []time.Duration {
+// delaysWithin returns the leading delays of list that add up to at most deadline.
+func delaysWithin(list []time.Duration, deadline time.Duration) []time.Duration {
 	remaining := deadline
-	for i, wait := range list {
-		remaining -= wait
+	for i, delay := range list {
+		remaining -= delay
 		if remaining < 0 {
 			return list[:i]
 		}
@@ -109,54 +113,57 @@ func within(list []time.Duration, deadline time.Duration) []time.Duration {
 	return list
 }
 
-// sum returns the total of the delays, or the longest Duration if the total is longer than that.
-func sum(waits []time.Duration) time.Duration {
+// saturatingSum returns the total of the delays, or the longest Duration if the total is longer than that.
+func saturatingSum(delays []time.Duration) time.Duration {
 	var total time.Duration
-	for _, wait := range waits {
-		total += min(wait, math.MaxInt64-total)
+	for _, delay := range delays {
+		total += min(delay, math.MaxInt64-total)
 	}
 	return total
 }
 
 // describeSum shows how the delays add up, as in "10s + 20s + 40s + … + 5m20s = 10m30s".
-func describeSum(waits []time.Duration) string {
+func describeSum(delays []time.Duration) string {
 	const leading = 3 // how many delays are shown before the ellipsis
 	var terms []string
-	for i, wait := range waits {
-		isLast := i == len(waits)-1
+	for i, delay := range delays {
+		isLast := i == len(delays)-1
 		if i < leading || isLast {
-			terms = append(terms, wait.String())
+			terms = append(terms, delay.String())
 		} else if i == leading {
 			terms = append(terms, "…")
 		}
 	}
-	return strings.Join(terms, " + ") + " = " + sum(waits).String()
+	return strings.Join(terms, " + ") + " = " + saturatingSum(delays).String()
 }
 
-// setsLimit reports whether the manifest sets backoffLimit or backoffLimitPerIndex explicitly. The
+// setsBackoffLimit reports whether the manifest sets backoffLimit or backoffLimitPerIndex explicitly. The
 // linter does not report a deadline that conflicts only with the default limit.
-func (s *subject) setsLimit() bool {
-	return s.writtenSpec.BackoffLimit != nil || s.writtenSpec.BackoffLimitPerIndex != nil
+func (s *subject) setsBackoffLimit() bool {
+	return s.specWithoutDefaults.BackoffLimit != nil || s.specWithoutDefaults.BackoffLimitPerIndex != nil
 }
 
-// limitUnreachable finds a deadline that expires before the last allowed attempt can begin.
+// limitUnreachable reports a backoff limit that the Job can never reach, because the back-off delays
+// alone take longer than activeDeadlineSeconds.
 func (s *subject) limitUnreachable() *Finding {
 	deadline, hasDeadline := s.deadline()
-	if !hasDeadline || !s.setsLimit() {
+	if !hasDeadline || !s.setsBackoffLimit() {
 		return nil
 	}
-	waits, note := s.shortestWaits()
+	delays, note := s.shortestBackOffDelays()
 	// Timestamps are stored in whole seconds, so each delay can be up to a second shorter.
-	rounding := apitime.Seconds(int64(len(waits)))
-	if deadline >= sum(waits)-rounding {
+	rounding := apitime.Seconds(int64(len(delays)))
+	earliestLastAttempt := saturatingSum(delays) - rounding
+	if deadline >= earliestLastAttempt {
 		return nil
 	}
 	spec := &s.job.Spec
-	highestUseful := len(within(waits, deadline))
+	// The highest limit that makes a difference allows as many retries as start before the deadline.
+	highestUseful := len(delaysWithin(delays, deadline))
 	if spec.Template.Spec.RestartPolicy != pod.RestartNever {
-		highestUseful++ // the restart that reaches the limit does not run
+		highestUseful++ // the Job fails as soon as the restarts reach the limit, so n retries need a limit of n+1
 	}
-	limit, name := serialLimit(spec)
+	limit, name := consecutiveFailureLimit(spec)
 	message := fmt.Sprintf("a %s of %d is never reached: activeDeadlineSeconds ends the Job ", name, limit)
 	if int(limit) > highestUseful {
 		message += fmt.Sprintf("first; a limit above %d makes no difference", highestUseful)
@@ -164,9 +171,9 @@ func (s *subject) limitUnreachable() *Finding {
 		message += "before the restart that would reach it"
 	}
 	return &Finding{
-		Field:      s.prefix + "spec." + name,
+		Field:      s.jobPathPrefix + "spec." + name,
 		Message:    message,
-		Arithmetic: fmt.Sprintf("the waits before the limit are %s%s, and the deadline is %s", describeSum(waits), note, deadline),
+		Arithmetic: fmt.Sprintf("the waits before the limit are %s%s, and the deadline is %s", describeSum(delays), note, deadline),
 	}
 }
 
@@ -175,7 +182,7 @@ func (s *subject) limitUnreachable() *Finding {
 func (s *subject) logsVanish() *Finding {
 	isOnFailure := s.job.Spec.Template.Spec.RestartPolicy == pod.RestartOnFailure
 	isOverridden := slices.ContainsFunc(s.containers(), container.overridesRestartPolicy)
-	if !isOnFailure || isOverridden {
+	if !isOnFailure || isOverridden { // a container's own restartPolicy replaces the pod's
 		return nil
 	}
 	setting, effect := s.endOfRestarts()
@@ -183,70 +190,72 @@ func (s *subject) logsVanish() *Finding {
 		return nil
 	}
 	return &Finding{
-		Field:      s.prefix + "spec.template.spec.restartPolicy",
+		Field:      s.jobPathPrefix + "spec.template.spec.restartPolicy",
 		Message:    "with OnFailure, a Job that fails deletes its pod and the logs that say why; Never keeps failed pods",
-		Arithmetic: s.prefix + s.pathInResource(setting) + ": " + effect,
+		Arithmetic: s.jobPathPrefix + s.pathInCustomResource(setting) + ": " + effect,
 	}
 }
 
-// endOfRestarts returns the path of the setting that ends a Job whose container keeps restarting, and
-// describes its effect. The path is "" if no setting is known to end the Job.
+// endOfRestarts returns the path of the setting that ends a Job whose container keeps restarting:
+// backoffLimit, or else activeDeadlineSeconds. effect says how the setting deletes the pod. Both
+// results are "" if no setting is known to end the Job.
 func (s *subject) endOfRestarts() (setting, effect string) {
 	const limitField, deadlineField = "spec.backoffLimit", "spec.activeDeadlineSeconds"
 	limit := field.ValueOr(s.job.Spec.BackoffLimit, defaultBackoffLimit)
-	if limit == noBackoffLimit {
+	if limit == noBackoffLimit { // the Job sets only backoffLimitPerIndex, which does not count restarts
 		deadline, hasDeadline := s.deadline()
-		if !hasDeadline || s.isUnknown(deadlineField) {
+		if !hasDeadline || s.hasPlaceholderAt(deadlineField) {
 			return "", ""
 		}
 		return deadlineField, fmt.Sprintf("no limit counts restarts, and the pods are deleted after %s", deadline)
 	}
-	if s.isUnknown(limitField) {
+	if s.hasPlaceholderAt(limitField) { // there is a limit, but its value is unknown
 		return limitField, "the limit counts restarts, and the pod is deleted when they reach it"
 	}
 	lastRestart := max(1, limit) // a limit of 0 also ends the Job at the first restart
 	return limitField, fmt.Sprintf("the limit is %d, and it counts restarts: the pod is deleted at restart %d", limit, lastRestart)
 }
 
-// uncountedLimit finds a backoffLimitPerIndex that has no effect because restartPolicy is OnFailure
-// (upstream: isIndexFailed, which counts only failed pods, and pastBackoffLimitOnFailure).
+// uncountedLimit reports a backoffLimitPerIndex that has no effect because restartPolicy is OnFailure.
+// That limit counts only failed pods, and not container restarts (upstream: isIndexFailed and
+// pastBackoffLimitOnFailure).
 func (s *subject) uncountedLimit() *Finding {
 	spec := &s.job.Spec
 	if spec.BackoffLimitPerIndex == nil || spec.Template.Spec.RestartPolicy != pod.RestartOnFailure {
 		return nil
 	}
 	return &Finding{
-		Field:      s.prefix + "spec.backoffLimitPerIndex",
+		Field:      s.jobPathPrefix + "spec.backoffLimitPerIndex",
 		Message:    "with OnFailure, a failing index never reaches its limit, because restarts do not count; use restartPolicy: Never",
 		Arithmetic: fmt.Sprintf("the limit is %d, and it counts the failed pods of each index, not the restarts in them", *spec.BackoffLimitPerIndex),
 	}
 }
 
-// ttlTooShort finds a ttlSecondsAfterFinished that is shorter than the Job's longest back-off
-// delay.
+// ttlTooShort reports a ttlSecondsAfterFinished that is shorter than the Job's longest back-off delay.
+// A client that polls the Job once per delay can then miss the result.
 func (s *subject) ttlTooShort() *Finding {
 	ttl, hasTTL := s.ttl()
 	if !hasTTL {
 		return nil
 	}
-	waits := s.waits()
+	delays := s.backOffDelays()
 	if deadline, ok := s.deadline(); ok {
-		waits = within(waits, deadline)
+		delays = delaysWithin(delays, deadline) // the deadline ends the Job before the later delays are over
 	}
-	if len(waits) == 0 || !slices.IsSorted(waits) { // the finding assumes that the last delay is the longest
+	if len(delays) == 0 || !slices.IsSorted(delays) { // the finding assumes that the last delay is the longest
 		return nil
 	}
-	longest := waits[len(waits)-1]
+	longest := delays[len(delays)-1]
 	if ttl >= longest {
 		return nil
 	}
-	lastAttempt := len(waits) + 1
+	lastAttempt := len(delays) + 1 // the first attempt has no delay
 	return &Finding{
-		Field:      s.prefix + "spec.ttlSecondsAfterFinished",
+		Field:      s.jobPathPrefix + "spec.ttlSecondsAfterFinished",
 		Message:    "the finished Job is deleted sooner than it waits between attempts, so an occasional check can miss its result and logs",
 		Arithmetic: fmt.Sprintf("the longest wait, before attempt %d, is %s; the Job is kept for %s", lastAttempt, longest, ttl),
 	}
 }
 
-// concise formats a duration without units that are zero at its end, as in "7m".
-func concise(d time.Duration) string { return legible.TrimZeros(legible.Duration(d)) }
+// formatDuration formats a duration without trailing zero units: "7m" instead of "7m0s".
+func formatDuration(d time.Duration) string { return legible.TrimZeros(legible.Duration(d)) }
