@@ -45,16 +45,16 @@ type Options struct {
 
 // A Hub serves all external schedulers. A nil Hub stands for a cluster without any.
 type Hub struct {
-	opts     Options
-	rounds   []*Round // one for each scheduler that is written in Go
-	pods     map[*store.Pod]*Pod
-	nodes    map[*nodes.Node]*Node
-	waiting  map[*store.Pod]bool // the pods that an external scheduler may bind
-	due      bool                // a call of Fire is scheduled
-	progress progress
-	// template and admitted are the latest input and result of Admit. The pods of a Job share both.
-	template, admitted *pod.ExtraSpec
-	class              policyrules.Class
+	opts            Options
+	goSchedulers    []*Round // one for each scheduler that is written in Go
+	pods            map[*store.Pod]*Pod
+	nodes           map[*nodes.Node]*Node
+	waiting         map[*store.Pod]bool // the pods that an external scheduler may bind
+	isFireScheduled bool                // a call of Fire is scheduled
+	progress        progress
+	// These cache the latest input and result of Admit. The pods of a Job share them.
+	cachedInput, cachedResult *pod.ExtraSpec
+	cachedClass               policyrules.Class
 }
 
 // New returns a Hub that is subscribed to the pods.
@@ -65,23 +65,24 @@ func New(opts Options) *Hub {
 		nodes:   map[*nodes.Node]*Node{},
 		waiting: map[*store.Pod]bool{},
 	}
-	opts.Nodes.EnablePriorities() // the registry then lists the pods of each node
+	opts.Nodes.EnablePriorities() // Node.Pods needs the list of each node's pods, which only this mode keeps
 	opts.Pods.Subscribe(h.podChanged)
 	return h
 }
 
-// Add makes the Hub call schedule for the scheduler that has the client's name.
+// Add registers a scheduler that is written in Go. The scheduler has the client's name and records its
+// events with source. The Hub calls schedule with each round of changes.
 func (h *Hub) Add(client *apiserver.Client, source *events.Source, schedule func(*Round) error) {
 	r := &Round{
-		hub:      h,
-		client:   client,
-		events:   source,
-		schedule: schedule,
-		listed:   map[*Node]bool{},
-		alarms:   map[time.Duration]bool{},
+		hub:         h,
+		client:      client,
+		events:      source,
+		schedule:    schedule,
+		queuedNodes: map[*Node]bool{},
+		wakeTimes:   map[time.Duration]bool{},
 	}
-	r.next.allNodes = true // the first round lists all nodes
-	h.rounds = append(h.rounds, r)
+	r.queued.allNodes = true // the first round lists all nodes
+	h.goSchedulers = append(h.goSchedulers, r)
 }
 
 // SchedulerOf returns the name of the pod's external scheduler, or "" if it has none.
@@ -102,18 +103,19 @@ func (h *Hub) Admit(c apiserver.Creation) error {
 	}
 	p := r.Get()
 	class, _ := h.opts.Classes.Of(p)
-	hasSameInput := h.template == p.Spec.Extra && h.class == class
-	if h.admitted == nil || !hasSameInput {
-		h.template = p.Spec.Extra
-		h.class = class
-		h.admitted = h.admittedSpec(p, class)
+	// The pods of a Job share one ExtraSpec, so let them share the admitted copy too.
+	hasSameInput := h.cachedInput == p.Spec.Extra && h.cachedClass == class
+	if h.cachedResult == nil || !hasSameInput {
+		h.cachedInput = p.Spec.Extra
+		h.cachedClass = class
+		h.cachedResult = h.admittedSpec(p, class)
 	}
-	p.Spec.Extra = h.admitted
+	p.Spec.Extra = h.cachedResult
 	return nil
 }
 
-// admittedSpec returns a copy of the pod's ExtraSpec with the name of the pod's scheduler, and with
-// the priority and the preemption policy of the class.
+// admittedSpec returns a copy of the pod's ExtraSpec with three fields filled in: the scheduler's
+// name, and the priority and preemption policy from the pod's PriorityClass.
 func (h *Hub) admittedSpec(p *pod.Pod, class policyrules.Class) *pod.ExtraSpec {
 	extra := field.ValueOr(p.Spec.Extra, pod.ExtraSpec{})
 	extra.SchedulerName = h.SchedulerOf(p)
@@ -138,29 +140,31 @@ func (h *Hub) Unbound() (waiting, fitting int) {
 		return 0, 0
 	}
 	for r := range h.waiting {
-		if h.firstFit(h.pod(r)) != nil {
+		if h.firstFit(h.podHandle(r)) != nil {
 			fitting++
 		}
 	}
 	return len(h.waiting), fitting
 }
 
-// podChanged tracks which pods wait, and tells the schedulers what the change of a pod means to them.
+// podChanged handles each change of a stored pod. It tracks which pods wait to be scheduled, and tells
+// the schedulers about pods that arrive, change or leave, and about the nodes that this affects.
 func (h *Hub) podChanged(c store.Change[pod.Pod]) {
-	gone := isGone(c)
-	if !gone && h.isReadyToSchedule(c.Row.Get()) {
-		h.podWaits(c.Row)
+	isFinishedOrDeleted := needsNoCapacity(c)
+	if !isFinishedOrDeleted && h.isReadyToSchedule(c.Row.Get()) {
+		h.markWaiting(c.Row)
 	} else {
-		h.podDoesNotWait(c.Row)
+		h.markNotWaiting(c.Row)
 	}
-	if gone {
+	if isFinishedOrDeleted {
 		h.podLeft(c.Row)
 	}
 	h.reportAffectedNodes(c)
 }
 
-// isGone reports whether the pod neither has nor needs room on a node after the change.
-func isGone(c store.Change[pod.Pod]) bool {
+// needsNoCapacity reports whether, after the change c, the pod neither takes up capacity on a node nor
+// waits for any. A bound pod that is being deleted keeps its capacity until it terminates.
+func needsNoCapacity(c store.Change[pod.Pod]) bool {
 	p := c.Row.Get()
 	if c.Type == store.Deleted || p.IsTerminal() {
 		return true
@@ -177,75 +181,80 @@ func (h *Hub) isReadyToSchedule(p *pod.Pod) bool {
 	return h.SchedulerOf(p) != ""
 }
 
-// podWaits records that the pod waits, and reports it to its scheduler as arrived or updated.
-func (h *Hub) podWaits(row *store.Pod) {
+// markWaiting records that the pod waits to be scheduled. If its scheduler is written in Go, the pod
+// is queued for that scheduler's next call, as arrived or as updated.
+func (h *Hub) markWaiting(row *store.Pod) {
 	isNew := !h.waiting[row]
 	h.waiting[row] = true
-	owner := h.roundOf(row.Get())
-	if owner == nil {
+	scheduler := h.goSchedulerOf(row.Get())
+	if scheduler == nil {
 		return
 	}
 	if isNew {
-		owner.next.Arrived = append(owner.next.Arrived, h.pod(row))
-		owner.request()
-	} else if !owner.active { // the scheduler's own SetReason does not call it again
-		owner.noteUpdate(h.pod(row))
+		scheduler.queued.Arrived = append(scheduler.queued.Arrived, h.podHandle(row))
+		scheduler.requestCallForChange()
+	} else if !scheduler.isBeingCalled { // a change that the scheduler makes itself, with SetReason, is no news to it
+		scheduler.queueUpdatedPod(h.podHandle(row))
 	}
 }
 
-// podDoesNotWait records that the pod does not wait. If someone other than its scheduler has ended
-// the wait, by binding or deleting the pod, the scheduler gets a round.
-func (h *Hub) podDoesNotWait(row *store.Pod) {
+// markNotWaiting records that the pod does not wait to be scheduled. If the pod was waiting, and
+// someone other than its scheduler has bound or deleted it, the scheduler is called again.
+func (h *Hub) markNotWaiting(row *store.Pod) {
 	if !h.waiting[row] {
 		return
 	}
 	delete(h.waiting, row)
-	owner := h.roundOf(row.Get())
-	if owner != nil && !owner.active {
-		owner.request()
+	scheduler := h.goSchedulerOf(row.Get())
+	if scheduler != nil && !scheduler.isBeingCalled {
+		scheduler.requestCallForChange()
 	}
 }
 
-// podLeft drops the handle of a pod that is gone, and tells the scheduler that has seen it arrive.
+// podLeft forgets a pod that has finished or was deleted. If a scheduler was told of the pod's
+// arrival, it is now told that the pod has left.
 func (h *Hub) podLeft(row *store.Pod) {
 	handle := h.pods[row]
 	if handle == nil {
 		return
 	}
 	delete(h.pods, row)
-	if owner := handle.owner; owner != nil {
-		owner.next.Left = append(owner.next.Left, handle)
-		owner.request()
+	if scheduler := handle.announcedTo; scheduler != nil {
+		scheduler.queued.Left = append(scheduler.queued.Left, handle)
+		scheduler.requestCallForChange()
 	}
 }
 
-// reportAffectedNodes reports the nodes that may accept more pods after the change of a bound pod.
+// reportAffectedNodes tells the schedulers which nodes may accept more pods after the change c of a
+// pod. It does nothing for a pod that has no node.
 func (h *Hub) reportAffectedNodes(c store.Change[pod.Pod]) {
 	nodeName := c.Row.Get().Spec.NodeName
-	hadTerminated := c.Old != nil && c.Old.IsTerminal() // its room was reported then
+	hadTerminated := c.Old != nil && c.Old.IsTerminal() // the freed capacity was reported when it terminated
 	if nodeName == "" || hadTerminated {
 		return
 	}
 	if h.opts.Rules.HasAffinity() && mattersToAffinity(c) {
-		h.AllNodesChanged() // the pod affects whole topology domains
-	} else if isGone(c) {
+		h.AllNodesChanged() // through pod affinity, a pod also affects the other nodes of its zone or other domain
+	} else if needsNoCapacity(c) {
 		h.NodeChanged(h.opts.Nodes.Find(nodeName))
 	}
 }
 
-// mattersToAffinity reports whether a bound pod has just got its node, has left it, or may
-// have new labels.
+// mattersToAffinity reports whether the change of a bound pod can alter the result of other pods'
+// affinity rules. That is so if the pod is new on its node, has left the node, or may have new labels.
 func mattersToAffinity(c store.Change[pod.Pod]) bool {
 	isNewOnNode := c.Old == nil || c.Old.Spec.NodeName == ""
-	if isNewOnNode || isGone(c) {
+	if isNewOnNode || needsNoCapacity(c) {
 		return true
 	}
-	return !field.SameMap(c.Old.Labels, c.Row.Get().Labels) // an edit replaces the map
+	// An edit of the labels replaces the map, so it is enough to compare the maps' identities.
+	return !field.SameMap(c.Old.Labels, c.Row.Get().Labels)
 }
 
-// roundOf returns the Round of the pod's scheduler, or nil if that scheduler is not written in Go.
-func (h *Hub) roundOf(p *pod.Pod) *Round {
-	for _, r := range h.rounds {
+// goSchedulerOf returns the Round that holds the state of the pod's scheduler. It returns nil if that
+// scheduler is not one of the schedulers in Go that Add has registered.
+func (h *Hub) goSchedulerOf(p *pod.Pod) *Round {
+	for _, r := range h.goSchedulers {
 		if r.client.Name() == podrules.SchedulerName(&p.Spec) {
 			return r
 		}
@@ -253,40 +262,43 @@ func (h *Hub) roundOf(p *pod.Pod) *Round {
 	return nil
 }
 
-// NodeChanged reports a node that was added, changed or removed, or has gained room. n may be nil.
+// NodeChanged tells the schedulers that a node was added, changed or removed, or has more free
+// capacity. n may be nil.
 func (h *Hub) NodeChanged(n *nodes.Node) {
 	if h == nil || n == nil {
 		return
 	}
-	handle := h.node(n)
-	for _, r := range h.rounds {
-		r.noteNode(handle)
-		if h.opts.Rules.HasAffinity() { // the node's pods affect whole topology domains
-			r.next.allNodes = true
+	handle := h.nodeHandle(n)
+	for _, r := range h.goSchedulers {
+		r.queueChangedNode(handle)
+		if h.opts.Rules.HasAffinity() { // through pod affinity, the node's pods also affect other nodes
+			r.queued.allNodes = true
 		}
-		r.request()
+		r.requestCallForChange()
 	}
-	handle.removed = h.opts.Nodes.Find(n.Name) != n // another node may have taken the name
+	// The node has been removed if its name now leads to no node, or to a new node.
+	handle.removed = h.opts.Nodes.Find(n.Name) != n
 	if handle.removed {
 		delete(h.nodes, n)
 	}
 }
 
-// AllNodesChanged reports a change that may let a pod onto any node.
+// AllNodesChanged tells the schedulers that any node may now accept pods that it rejected before.
 func (h *Hub) AllNodesChanged() {
 	if h == nil {
 		return
 	}
-	for _, r := range h.rounds {
-		r.next.allNodes = true
-		r.request()
+	for _, r := range h.goSchedulers {
+		r.queued.allNodes = true
+		r.requestCallForChange()
 	}
 }
 
-// Busy reports whether a scheduler has yet to see some changes.
-func (h *Hub) Busy() bool { return h != nil && h.due }
+// Busy reports whether a call of the schedulers is pending at the current instant.
+func (h *Hub) Busy() bool { return h != nil && h.isFireScheduled }
 
-// Advances reports whether the entry leads to a round in which a pod of the Job may be bound.
+// Advances reports whether the pending task e can move the Job forward. That is so if e leads to a
+// call of the schedulers, and a pod of the Job waits to be scheduled.
 func (h *Hub) Advances(job *store.Job, e *loop.Entry) bool {
 	if h == nil || !h.leadsToRound(e) {
 		return false
@@ -299,18 +311,18 @@ func (h *Hub) Advances(job *store.Job, e *loop.Entry) bool {
 	return false
 }
 
-// Fire calls the schedulers that have requested a round. It first lets all other tasks of the
-// instant run, so that a scheduler sees simultaneous changes together.
+// Fire implements [loop.Task]. It calls each scheduler for which a call has been requested. It first
+// lets all other tasks of the instant run, so that a scheduler sees simultaneous changes together.
 func (h *Hub) Fire(uint32) {
-	h.progress.polled = true
-	if h.opts.Loop.NextDue() != nil { // go to the back of the queue
+	h.progress.stepIsPoll = true      // calling the schedulers is not progress by itself; see StepDone
+	if h.opts.Loop.NextDue() != nil { // another task is due now, so try again after it
 		h.opts.Loop.After(0, h, 0)
 		return
 	}
-	h.due = false
-	h.progress.idle = h.onlyPolling()
-	for _, r := range h.rounds {
-		if r.requested {
+	h.isFireScheduled = false
+	h.progress.nothingElsePending = h.isOnlyPollingLeft()
+	for _, r := range h.goSchedulers {
+		if r.needsCall {
 			err := r.run()
 			r.stopOnError(err)
 		}

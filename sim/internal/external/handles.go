@@ -11,12 +11,12 @@ import (
 
 // A Pod is the handle of a pod.
 type Pod struct {
-	hub      *Hub
-	row      *store.Pod
-	demand   nodes.Demand
-	priority int32
-	owner    *Round // the scheduler that has seen the pod arrive, or nil
-	updated  bool   // the pod is in owner.next.Updated
+	hub            *Hub
+	row            *store.Pod
+	demand         nodes.Demand
+	priority       int32
+	announcedTo    *Round // the scheduler that has been told of the pod in Changes.Arrived, or nil
+	isUpdateQueued bool   // the pod is in announcedTo.queued.Updated
 }
 
 // A Node is the handle of a node.
@@ -26,8 +26,9 @@ type Node struct {
 	removed bool
 }
 
-// pod returns the handle of a pod, and creates it if there is none.
-func (h *Hub) pod(r *store.Pod) *Pod {
+// podHandle returns the Pod through which schedulers see a stored pod. It creates the Pod on first
+// use.
+func (h *Hub) podHandle(r *store.Pod) *Pod {
 	if h.pods[r] == nil {
 		class, _ := h.opts.Classes.Of(r.Get())
 		demand := h.opts.Nodes.Demand(r.Get())
@@ -36,8 +37,9 @@ func (h *Hub) pod(r *store.Pod) *Pod {
 	return h.pods[r]
 }
 
-// node returns the handle of n, and creates it if there is none. It returns nil if n is nil.
-func (h *Hub) node(n *nodes.Node) *Node {
+// nodeHandle returns the Node through which schedulers see n. It creates the Node on first use, and
+// returns nil if n is nil.
+func (h *Hub) nodeHandle(n *nodes.Node) *Node {
 	handle := h.nodes[n]
 	if handle == nil && n != nil {
 		handle = &Node{hub: h, node: n}
@@ -54,26 +56,26 @@ func (p *Pod) Row() *store.Pod { return p.row }
 
 // Request returns the amount of a resource that the pod requests.
 func (p *Pod) Request(resource string) int64 {
-	if resource == "pods" {
+	if resource == "pods" { // each pod takes one of the pods that a node allows
 		return 1
 	}
 	return p.demand.Of(resource)
 }
 
-// Priority returns the value of the pod's class.
+// Priority returns the value of the pod's PriorityClass.
 func (p *Pod) Priority() int32 { return p.priority }
 
 // Waiting reports whether the pod may be bound.
 func (p *Pod) Waiting() bool {
-	// While BindGang chooses nodes, a pod can have a node before it is bound.
+	// While BindGang chooses nodes, it places pods tentatively. Such a pod is still in hub.waiting.
 	hasNode := p.hub.opts.Nodes.NodeOf(p.row) != nil
 	return p.hub.waiting[p.row] && !hasNode
 }
 
 // Node returns the node on which the pod takes up capacity, or nil if there is none.
-func (p *Pod) Node() *Node { return p.hub.node(p.hub.opts.Nodes.NodeOf(p.row)) }
+func (p *Pod) Node() *Node { return p.hub.nodeHandle(p.hub.opts.Nodes.NodeOf(p.row)) }
 
-// Entry returns the node's entry in the registry.
+// Entry returns the node's record in the cluster's [nodes.Registry].
 func (n *Node) Entry() *nodes.Node { return n.node }
 
 // Removed reports whether the node has been removed from the registry.
@@ -84,14 +86,16 @@ func (n *Node) Pods() []*Pod {
 	if n.removed {
 		return nil
 	}
-	return legible.Each(n.node.Placed(), n.hub.pod)
+	return legible.Each(n.node.Placed(), n.hub.podHandle)
 }
 
 // Fits reports whether the node accepts the pod now.
-func (n *Node) Fits(p *Pod) bool { return !n.removed && n.hub.obstacle(p, n.node) == 0 }
+func (n *Node) Fits(p *Pod) bool { return !n.removed && n.hub.rejectionReason(p, n.node) == 0 }
 
-// FitsWithout reports whether the node would accept the pod if the other pods were gone.
+// FitsWithout reports whether the node would accept p if the pods in others were gone, for example
+// after their preemption.
 func (n *Node) FitsWithout(p *Pod, others []*Pod) bool {
+	// Filter requires distinct pods, each of which is on some node of this cluster.
 	var placed []*store.Pod
 	for _, other := range others {
 		isPlaced := other.hub == n.hub && other.Node() != nil
@@ -102,27 +106,28 @@ func (n *Node) FitsWithout(p *Pod, others []*Pod) bool {
 	if n.removed {
 		return false
 	}
-	obstacles := n.hub.opts.Rules.Filter(n.node, p.row, p.demand, placed)
-	return obstacles == 0
+	reason := n.hub.opts.Rules.Filter(n.node, p.row, p.demand, placed)
+	return reason == 0
 }
 
 // firstFit returns the first node that accepts the pod, or nil if there is none.
 func (h *Hub) firstFit(p *Pod) *nodes.Node {
 	for _, n := range h.opts.Nodes.All() {
-		if h.obstacle(p, n) == 0 {
+		if h.rejectionReason(p, n) == 0 {
 			return n
 		}
 	}
 	return nil
 }
 
-// obstacle returns the first reason why the node rejects the pod, or 0 if there is none.
-func (h *Hub) obstacle(p *Pod, n *nodes.Node) unschedulable.Reasons {
-	return h.opts.Rules.Filter(n, p.row, p.demand, nil)
+// rejectionReason returns the first reason why the node rejects the pod, or 0 if there is none.
+func (h *Hub) rejectionReason(p *Pod, n *nodes.Node) unschedulable.Reasons {
+	var withoutPods []*store.Pod // none: all pods stay where they are
+	return h.opts.Rules.Filter(n, p.row, p.demand, withoutPods)
 }
 
-// obstacleMessages describes each result of obstacle.
-var obstacleMessages = map[unschedulable.Reasons]string{
+// rejectionMessages describes each result of obstacle.
+var rejectionMessages = map[unschedulable.Reasons]string{
 	unschedulable.Cordoned:             "the node is cordoned",
 	unschedulable.Tainted:              "the node has an untolerated taint",
 	unschedulable.Unselected:           "the node does not match the pod's node selector or affinity",

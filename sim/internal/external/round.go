@@ -21,13 +21,13 @@ type Round struct {
 	events   *events.Source
 	schedule func(*Round) error
 
-	// current holds the changes that the running call sees, and next collects later changes.
-	current, next Changes
-	listed        map[*Node]bool         // the nodes in next
-	alarms        map[time.Duration]bool // the pending times of WakeAt
-	requested     bool                   // the scheduler is due to be called
-	active        bool                   // the scheduler is being called
-	planning      bool                   // BindGang is choosing nodes
+	// current holds the changes that the running call sees, and queued collects later changes.
+	current, queued Changes
+	queuedNodes     map[*Node]bool         // the nodes in queued
+	wakeTimes       map[time.Duration]bool // the pending times of WakeAt
+	needsCall       bool                   // the scheduler is due to be called
+	isBeingCalled   bool                   // the scheduler is being called
+	isPlanningGang  bool                   // BindGang is choosing nodes
 }
 
 // Changes are what a scheduler learns in one round.
@@ -37,35 +37,40 @@ type Changes struct {
 	allNodes               bool // every node has changed, even if it is not in Nodes
 }
 
-// noteNode adds a node to the changes of the next round, unless it is already there.
-func (r *Round) noteNode(n *Node) {
-	if !r.listed[n] {
-		r.listed[n] = true
-		r.next.Nodes = append(r.next.Nodes, n)
+// queueChangedNode adds a node to the changes for the scheduler's next call, unless the node is
+// already there.
+func (r *Round) queueChangedNode(n *Node) {
+	if !r.queuedNodes[n] {
+		r.queuedNodes[n] = true
+		r.queued.Nodes = append(r.queued.Nodes, n)
 	}
 }
 
-// noteUpdate reports a change of a waiting pod. A pod that has yet to arrive needs no report.
-func (r *Round) noteUpdate(p *Pod) {
-	if p.owner == r && !p.updated {
-		p.updated = true
-		r.next.Updated = append(r.next.Updated, p)
-		r.request()
+// queueUpdatedPod adds a changed waiting pod to the changes for the scheduler's next call, unless the
+// pod is already there. It skips a pod whose arrival the scheduler has not seen yet, because the
+// scheduler will see that pod as new.
+func (r *Round) queueUpdatedPod(p *Pod) {
+	if p.announcedTo == r && !p.isUpdateQueued {
+		p.isUpdateQueued = true
+		r.queued.Updated = append(r.queued.Updated, p)
+		r.requestCallForChange()
 	}
 }
 
-// request asks for a round because the cluster has changed.
-func (r *Round) request() {
+// requestCallForChange requests a call of the scheduler because the cluster has changed. Unlike a call
+// that the scheduler asks for with WakeAt, this counts as progress of the simulation.
+func (r *Round) requestCallForChange() {
 	r.hub.noteProgress()
-	r.wake()
+	r.requestCall()
 }
 
-// wake asks for a round at the current instant. One task of the Hub serves all schedulers.
-func (r *Round) wake() {
-	r.requested = true
+// requestCall arranges for the scheduler to be called at the current instant. It schedules Hub.Fire
+// unless that is already pending, because one Fire calls all schedulers that need it.
+func (r *Round) requestCall() {
+	r.needsCall = true
 	h := r.hub
-	if !h.due {
-		h.due = true
+	if !h.isFireScheduled {
+		h.isFireScheduled = true
 		h.opts.Loop.After(0, h, 0)
 	}
 }
@@ -73,37 +78,39 @@ func (r *Round) wake() {
 // run calls the scheduler with the collected changes, and returns the scheduler's error.
 func (r *Round) run() (err error) {
 	r.current = r.takeChanges()
-	r.requested = false
-	r.active = true
+	r.needsCall = false
+	r.isBeingCalled = true
 	defer func() {
 		r.current = Changes{}
-		r.active = false
+		r.isBeingCalled = false
 	}()
+	// The Guard keeps the scheduler from changing the cluster other than through the Round.
 	r.hub.opts.Guard.Call("scheduler "+r.client.Name(), func() { err = r.schedule(r) })
 	return err
 }
 
-// takeChanges returns the changes since the previous round, and starts a new collection. It leaves
-// out the arrived and updated pods that no longer wait.
+// takeChanges returns the changes that were queued since the scheduler's previous call, and empties
+// the queue. It leaves out the arrived and updated pods that no longer wait.
 func (r *Round) takeChanges() Changes {
-	if r.next.allNodes {
+	if r.queued.allNodes {
 		for _, n := range r.Nodes() {
-			r.noteNode(n)
+			r.queueChangedNode(n)
 		}
 	}
-	changes := r.next
-	r.next = Changes{}
+	changes := r.queued
+	r.queued = Changes{}
+	// Clear the marks that keep a node or pod from being queued twice.
 	for _, n := range changes.Nodes {
-		delete(r.listed, n)
+		delete(r.queuedNodes, n)
 	}
 	for _, p := range changes.Updated {
-		p.updated = false
+		p.isUpdateQueued = false
 	}
 	stoppedWaiting := func(p *Pod) bool { return !p.Waiting() }
 	changes.Arrived = slices.DeleteFunc(changes.Arrived, stoppedWaiting)
 	changes.Updated = slices.DeleteFunc(changes.Updated, stoppedWaiting)
 	for _, p := range changes.Arrived {
-		p.owner = r
+		p.announcedTo = r
 	}
 	return changes
 }
@@ -115,15 +122,16 @@ func (r *Round) Elapsed() time.Duration { return r.hub.opts.Loop.Elapsed() }
 func (r *Round) Changes() Changes { return r.current }
 
 // Nodes returns all nodes.
-func (r *Round) Nodes() []*Node { return legible.Each(r.hub.opts.Nodes.All(), r.hub.node) }
+func (r *Round) Nodes() []*Node { return legible.Each(r.hub.opts.Nodes.All(), r.hub.nodeHandle) }
 
 // FirstFit returns the first node that accepts the pod, or nil if there is none.
-func (r *Round) FirstFit(p *Pod) *Node { return r.hub.node(r.hub.firstFit(p)) }
+func (r *Round) FirstFit(p *Pod) *Node { return r.hub.nodeHandle(r.hub.firstFit(p)) }
 
-// check returns an error if the scheduler may not act on the pod now.
-func (r *Round) check(p *Pod) error {
+// checkUsable returns an error if the scheduler uses the Round outside of its call, or if p is not a
+// pod of this cluster.
+func (r *Round) checkUsable(p *Pod) error {
 	switch {
-	case !r.active:
+	case !r.isBeingCalled:
 		return errors.New("the Round is valid only during the call of Schedule")
 	case p == nil || p.hub != r.hub:
 		return errors.New("the pod is nil or belongs to another cluster")
@@ -133,16 +141,17 @@ func (r *Round) check(p *Pod) error {
 
 var errPlanning = errors.New("the function that chooses a gang's nodes must not bind or preempt")
 
-// BindGang binds each pod to the node that choose returns, or binds none if choose returns nil.
-// It reports whether it bound the pods.
+// BindGang binds a group of pods all or nothing. It calls choose for each pod to pick a node. If
+// choose returns nil for any pod, BindGang binds none of them. It reports whether it bound the pods.
 func (r *Round) BindGang(gang []*Pod, choose func(*Pod) *Node) (bool, error) {
-	if r.planning {
+	if r.isPlanningGang {
 		return false, errPlanning
 	}
-	chosen, err := r.plan(gang, choose)
+	chosen, err := r.planGang(gang, choose)
 	if err != nil || len(chosen) < len(gang) {
 		return false, err
 	}
+	// The Guard forbids changes to the cluster during a scheduler's call, except inside Permit.
 	err = r.hub.opts.Guard.Permit(func() error {
 		for i, p := range gang {
 			if err := r.bind(p, chosen[i]); err != nil {
@@ -161,24 +170,25 @@ func (r *Round) bind(p *Pod, n *Node) error {
 		return err
 	}
 	r.hub.noteProgress()
-	r.record(p, jobsim.EventNormal, "Scheduled", "Successfully assigned "+p.String()+" to "+n.node.Name)
+	r.recordEvent(p, jobsim.EventNormal, "Scheduled", "Successfully assigned "+p.String()+" to "+n.node.Name)
 	return nil
 }
 
-// plan returns the node that choose picks for each of the gang's pods, up to the first pod for which
-// choose returns nil. Each pod takes up room on its node until plan returns.
-func (r *Round) plan(gang []*Pod, choose func(*Pod) *Node) (chosen []*Node, err error) {
+// planGang calls choose for each pod of the gang, and returns the chosen nodes. It stops early if
+// choose returns nil. It places each pod tentatively, so that the later choices see the capacity that
+// the pod takes, and undoes all placements before it returns.
+func (r *Round) planGang(gang []*Pod, choose func(*Pod) *Node) (chosen []*Node, err error) {
 	registry := r.hub.opts.Nodes
-	r.planning = true
+	r.isPlanningGang = true
 	defer func() {
 		placed := gang[:len(chosen)]
 		for _, p := range placed {
 			registry.Unplace(p.row)
 		}
-		r.planning = false
+		r.isPlanningGang = false
 	}()
 	for _, p := range gang {
-		if err := r.checkBindable(p); err != nil {
+		if err := r.checkGangMember(p); err != nil {
 			return chosen, err
 		}
 		n := choose(p)
@@ -194,18 +204,19 @@ func (r *Round) plan(gang []*Pod, choose func(*Pod) *Node) (chosen []*Node, err 
 	return chosen, nil
 }
 
-// checkBindable returns an error if the scheduler may not add the pod to the gang that it plans.
-func (r *Round) checkBindable(p *Pod) error {
-	if err := r.check(p); err != nil {
+// checkGangMember returns an error if the scheduler may not bind the pod as the next member of a gang,
+// which is a group of pods that are bound together.
+func (r *Round) checkGangMember(p *Pod) error {
+	if err := r.checkUsable(p); err != nil {
 		return err
 	}
 	if err := apiserver.CheckBind(p.row); err != nil {
 		return fmt.Errorf("%w; bind a pod only if its Waiting method returns true", err)
 	}
-	if p.owner != r {
+	if p.announcedTo != r {
 		return fmt.Errorf("pod %s belongs to another scheduler", p)
 	}
-	if p.Node() != nil { // the pod is not bound, so plan has placed it
+	if p.Node() != nil { // an unbound pod has a node only if planGang has already placed it
 		return fmt.Errorf("pod %s is in the gang twice", p)
 	}
 	return nil
@@ -216,19 +227,19 @@ func (r *Round) checkFit(p *Pod, n *Node) error {
 	if n.hub != r.hub || n.removed {
 		return fmt.Errorf("node %s has been removed or belongs to another cluster", n.node.Name)
 	}
-	if obstacle := r.hub.obstacle(p, n.node); obstacle != 0 {
-		return fmt.Errorf("pod %s does not fit node %s (%s); check with Node.Fits first", p, n.node.Name, obstacleMessages[obstacle])
+	if reason := r.hub.rejectionReason(p, n.node); reason != 0 {
+		return fmt.Errorf("pod %s does not fit node %s (%s); check with Node.Fits first", p, n.node.Name, rejectionMessages[reason])
 	}
 	return nil
 }
 
 // Preempt marks a pod as disrupted and deletes it.
 func (r *Round) Preempt(p *Pod) error {
-	if err := r.check(p); err != nil {
+	if err := r.checkUsable(p); err != nil {
 		return err
 	}
 	switch {
-	case r.planning:
+	case r.isPlanningGang:
 		return errPlanning
 	case p.Node() == nil:
 		return fmt.Errorf("cannot preempt pod %s: it is not on a node", p)
@@ -240,7 +251,7 @@ func (r *Round) Preempt(p *Pod) error {
 		if err := r.setCondition(p, pod.DisruptionTarget, jobsim.ConditionTrue, "PreemptionByScheduler", message); err != nil {
 			return err
 		}
-		r.record(p, jobsim.EventNormal, "Preempted", "Preempted by scheduler "+r.client.Name()+" on node "+p.Node().node.Name)
+		r.recordEvent(p, jobsim.EventNormal, "Preempted", "Preempted by scheduler "+r.client.Name()+" on node "+p.Node().node.Name)
 		return r.client.Delete(p.row, jobsim.DeleteOptions{})
 	})
 }
@@ -248,19 +259,21 @@ func (r *Round) Preempt(p *Pod) error {
 // reasonUnschedulable is the reason of the PodScheduled condition that SetReason stores.
 const reasonUnschedulable = "Unschedulable"
 
-// SetReason stores why a pod waits, unless it no longer waits or already has that reason.
+// SetReason records why the scheduler cannot place a pod, in a FailedScheduling event and in the pod's
+// PodScheduled condition. It does nothing if the pod no longer waits, or already has that reason.
 func (r *Round) SetReason(p *Pod, reason string) {
-	if err := r.check(p); err != nil {
+	if err := r.checkUsable(p); err != nil {
 		r.stopOnError(fmt.Errorf("SetReason: %w", err))
 		return
 	}
+	// Outline is a cheaper Get, which is exact enough to compare the message.
 	old := p.row.Outline().Status.Condition(pod.Scheduled)
 	hasReason := old != nil && old.Message == reason
 	if hasReason || !p.Waiting() {
 		return
 	}
 	err := r.hub.opts.Guard.Permit(func() error {
-		r.record(p, jobsim.EventWarning, "FailedScheduling", reason)
+		r.recordEvent(p, jobsim.EventWarning, "FailedScheduling", reason)
 		return r.setCondition(p, pod.Scheduled, jobsim.ConditionFalse, reasonUnschedulable, reason)
 	})
 	r.stopOnError(err)
@@ -278,8 +291,8 @@ func (r *Round) setCondition(p *Pod, t pod.ConditionType, status jobsim.Conditio
 	})
 }
 
-// record records an event about the pod in the scheduler's name.
-func (r *Round) record(p *Pod, t jobsim.EventType, reason, message string) {
+// recordEvent records an event about the pod in the scheduler's name.
+func (r *Round) recordEvent(p *Pod, t jobsim.EventType, reason, message string) {
 	r.events.Record(p.row, jobsim.EventNote{Type: t, Reason: reason, Message: message})
 }
 
@@ -289,15 +302,16 @@ func (r *Round) WakeAt(t time.Duration) {
 		r.stopOnError(fmt.Errorf("WakeAt(%s): the time is not in the future; it counts from the start of the cluster, so add Round.Elapsed to a delay", t))
 		return
 	}
-	if !r.alarms[t] {
-		r.alarms[t] = true
+	if !r.wakeTimes[t] {
+		r.wakeTimes[t] = true
 		r.hub.opts.Loop.After(t-r.Elapsed(), r, 0)
 	}
 }
 
-// Fire runs at a time that was passed to WakeAt, and asks for the round.
+// Fire implements [loop.Task]. The loop calls it at a time that was passed to WakeAt, and it requests
+// a call of the scheduler.
 func (r *Round) Fire(uint32) {
-	r.hub.progress.polled = true
-	delete(r.alarms, r.Elapsed())
-	r.wake()
+	r.hub.progress.stepIsPoll = true // waking up is not progress by itself; see Hub.StepDone
+	delete(r.wakeTimes, r.Elapsed())
+	r.requestCall()
 }

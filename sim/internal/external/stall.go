@@ -10,44 +10,49 @@ import (
 // progress tracks when something other than polling last happened.
 type progress struct {
 	at time.Duration
-	// polled is true if the current step is an alarm or a round.
-	polled bool
-	// idle is true if no other task was pending at the latest round. A task that follows such a round,
-	// such as the Job sync after SetReason, is an effect of the polling.
-	idle bool
+	// stepIsPoll is true if the loop's current step is Round.Fire or Hub.Fire.
+	stepIsPoll bool
+	// nothingElsePending is true if no other task was pending at the latest round. A task that follows
+	// such a round, like the Job sync after SetReason, is an effect of the polling.
+	nothingElsePending bool
 }
 
-// noteProgress records that a scheduler has bound a pod or is told of a change.
+// noteProgress records that the simulation has made progress now: a pod was bound, or something else
+// happened besides the polling of schedulers. [Hub.Stalled] reports the time of the last progress.
 func (h *Hub) noteProgress() {
 	h.progress.at = h.opts.Loop.Elapsed()
-	h.progress.idle = false
+	h.progress.nothingElsePending = false
 }
 
-// StepDone must be called after each step of the loop. Any task besides polling counts as progress,
-// because a scheduler may read its effect in the next round without being told of it.
+// StepDone must be called after each step of the event loop, so that the Hub can detect schedulers
+// that poll without making progress. Any step besides polling counts as progress, because a scheduler
+// may notice its effect in the next call.
 func (h *Hub) StepDone() {
 	if h == nil {
 		return
 	}
-	isPolling := h.progress.polled || h.progress.idle
+	// If nothing else was pending at the latest round, any later task is only an effect of that round.
+	isPolling := h.progress.stepIsPoll || h.progress.nothingElsePending
 	if !isPolling {
 		h.noteProgress()
 	}
-	h.progress.polled = false
+	h.progress.stepIsPoll = false
 }
 
-// Stalled reports whether nothing but the polling of schedulers is left to happen. If so, since is
-// the latest time at which something else happened.
+// Stalled reports whether the schedulers keep polling with WakeAt while pods wait and nothing else is
+// left to happen. If so, since is the time of the last progress.
 func (h *Hub) Stalled() (since time.Duration, stalled bool) {
-	if h == nil || !h.onlyPolling() {
+	if h == nil || !h.isOnlyPollingLeft() {
 		return 0, false
 	}
 	_, willPoll := h.NextRound()
 	return h.progress.at, willPoll
 }
 
-// onlyPolling reports whether pods wait and no pending task besides the rounds can change anything.
-func (h *Hub) onlyPolling() bool {
+// isOnlyPollingLeft reports whether pods wait for an external scheduler, and the only pending tasks
+// that can change anything are calls of schedulers. In that state, the schedulers poll a cluster that
+// does not change.
+func (h *Hub) isOnlyPollingLeft() bool {
 	if len(h.waiting) == 0 {
 		return false
 	}
@@ -55,22 +60,23 @@ func (h *Hub) onlyPolling() bool {
 		if h.leadsToRound(e) {
 			continue
 		}
-		if e.Prospect() == loop.Unknown { // the task may change something
+		if e.Prospect() == loop.Unknown { // the task is not known to be obsolete or a futile retry
 			return false
 		}
 	}
 	return true
 }
 
-// NextRound returns the time of the next round, and whether one has been requested.
+// NextRound returns the time at which a scheduler is next called. It reports false if no call is
+// pending.
 func (h *Hub) NextRound() (at time.Duration, ok bool) {
-	if h.due {
+	if h.isFireScheduled {
 		return h.opts.Loop.Elapsed(), true
 	}
-	for _, r := range h.rounds {
-		for alarm := range r.alarms {
-			if !ok || alarm < at {
-				at = alarm
+	for _, r := range h.goSchedulers {
+		for wakeTime := range r.wakeTimes {
+			if !ok || wakeTime < at {
+				at = wakeTime
 				ok = true
 			}
 		}
@@ -78,27 +84,29 @@ func (h *Hub) NextRound() (at time.Duration, ok bool) {
 	return at, ok
 }
 
-// leadsToRound reports whether the entry is a round, or an alarm that requests a round.
+// leadsToRound reports whether the pending task e results in a call of a scheduler, either directly or
+// as a wake-up that the scheduler has set with WakeAt.
 func (h *Hub) leadsToRound(e *loop.Entry) bool {
-	_, isAlarm := e.Task.(*Round)
-	isRound := e.Task == loop.Task(h)
-	return isAlarm || isRound
+	_, isWakeAt := e.Task.(*Round)    // the task is Round.Fire
+	isRound := e.Task == loop.Task(h) // the task is Hub.Fire
+	return isWakeAt || isRound
 }
 
-// Unplaced returns the oldest waiting pod for which a scheduler in Go has given a reason, or else the
-// oldest pod that waits for such a scheduler. It returns nil if there is none.
+// Unplaced returns a waiting pod that can explain why a scheduler makes no progress. It considers only
+// the pods of schedulers that are written in Go. It prefers the oldest pod that is marked as
+// unschedulable, and otherwise returns the oldest pod. It returns nil if no such pod waits.
 func (h *Hub) Unplaced() (oldest *pod.Pod) {
 	for row := range h.opts.Pods.All("") { // all namespaces, oldest first
 		if !h.waiting[row] {
 			continue
 		}
 		p := row.Get()
-		if h.roundOf(p) == nil {
+		if h.goSchedulerOf(p) == nil {
 			continue
 		}
 		scheduled := p.Status.Condition(pod.Scheduled)
 		if scheduled != nil && scheduled.Reason == reasonUnschedulable {
-			return p
+			return p // the scheduler has called SetReason
 		}
 		if oldest == nil {
 			oldest = p
