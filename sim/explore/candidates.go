@@ -5,264 +5,285 @@ import (
 	"time"
 )
 
-// candidates holds all the strikes that can be added to a case.
+// candidates holds the times and targets at which a further disruption can be injected into a case.
 type candidates struct {
-	plans   []*plan  // one for each Job that may be disrupted
-	named   []strike // one for each Moment, without a disruption
-	partial bool     // some pods, changes or steps were left out
+	perJob    []*jobCandidates // for each Job that may be disrupted
+	atMoments []injection      // for each named Moment; the Disruption is not set
+	sampled   bool             // some pods, changes or steps were left out
 }
 
-// candidatesAfter returns the strikes that can follow the disruptions of a trial.
+// candidatesAfter returns the times and targets at which one more disruption can be injected, after
+// the disruptions that the finished trial t already has.
 func (x *explorer) candidatesAfter(t *Trial) *candidates {
 	c := new(candidates)
-	plans := map[*jobTrace]*plan{}
+	byJob := map[*jobTrace]*jobCandidates{}
 	for _, j := range t.jobs {
 		if !x.mayDisrupt(j) {
 			continue
 		}
-		p := newPlan(j, x.selector(t, j), t.disruptedAt)
-		plans[j] = p
-		c.plans = append(c.plans, p)
-		if p.partial {
-			c.partial = true
+		jc := newJobCandidates(j, x.baseInjection(t, j), t.disruptedAt)
+		byJob[j] = jc
+		c.perJob = append(c.perJob, jc)
+		if jc.sampled {
+			c.sampled = true
 		}
 	}
-	named := t.strikesAtMoments(plans)
-	if len(named) > maxSteps {
-		c.partial = true
+	atMoments := t.injectionsAtMoments(byJob)
+	if len(atMoments) > maxSteps {
+		c.sampled = true
 	}
-	c.named = spread(named, maxSteps)
+	c.atMoments = spread(atMoments, maxSteps)
 	return c
 }
 
-// mayDisrupt reports whether the search may disrupt the Job. Of a CronJob, only the first Job is disrupted.
+// mayDisrupt reports whether the search may disrupt the Job. The Job must pass the filter
+// [Search.Jobs]. If a CronJob created the Job, it must be the CronJob's first Job.
 func (x *explorer) mayDisrupt(j *jobTrace) bool {
-	if j.isLaterRun() {
+	if j.isLaterJobOfCronJob() {
 		return false
 	}
 	return x.Jobs == nil || x.Jobs(j.Job)
 }
 
-// selector returns a strike that has only the fields that select the Job j of the trial t. The fields
-// select the same Job in later runs.
-func (x *explorer) selector(t *Trial, j *jobTrace) strike {
-	chosen := j.aliases[0] // the empty name, which all Jobs have
-	if !x.byOrdinal {
-		chosen = t.chooseAlias(j)
+// baseInjection returns an injection in which only the target Job is set, to the Job j of the trial t.
+// It avoids generated names, so it selects the same Job when the scenario runs again.
+func (x *explorer) baseInjection(t *Trial, j *jobTrace) injection {
+	ref := j.refs[0] // has no name, so it selects only by the order of creation
+	if !x.selectsJobsByOrder {
+		ref = t.shortestRef(j)
 	}
-	return strike{job: chosen.name, nth: chosen.nth, source: j.source.ID}
+	return injection{jobName: ref.name, jobIndex: ref.nth, subjectID: j.subject.ID}
 }
 
-// strikesAtMoments returns a strike, without a disruption, for each [Moment] that the trial reached
-// after its last disruption. It omits the moments of pods that the plans have not chosen.
-func (t *Trial) strikesAtMoments(plans map[*jobTrace]*plan) []strike {
-	var list []strike
-	for i, r := range t.reached {
-		if r.disruptionsBefore < len(t.strikes) {
+// injectionsAtMoments returns an injection for each named [Moment] that the trial reached after its
+// last disruption. The injections have a time and a target, and the caller sets their Disruption.
+// byJob lists the pods that may be disrupted. The moments of other pods are left out.
+func (t *Trial) injectionsAtMoments(byJob map[*jobTrace]*jobCandidates) []injection {
+	var list []injection
+	for i, moment := range t.reached {
+		if moment.disruptionsBefore < len(t.injections) { // reached before the last disruption
 			continue
 		}
-		s := strike{at: r.at}
-		if r.pod != nil {
-			p := plans[r.pod.job]
-			if p == nil || !slices.Contains(p.chosen, r.pod) {
+		inj := injection{at: moment.at}
+		if moment.pod != nil {
+			jc := byJob[moment.pod.job]
+			if jc == nil || !slices.Contains(jc.targetPods, moment.pod) {
 				continue
 			}
-			s = p.strikeAt(r.at, r.container)
-			s.pod = r.pod.number
+			inj = jc.injectionAt(moment.at, moment.container)
+			inj.podIndex = moment.pod.creationIndex
 		}
-		s.moment = r.name
-		s.order = i + 1
-		list = append(list, s)
+		inj.momentName = moment.name
+		inj.momentOrder = i + 1 // 0 is for injections without a Moment
+		list = append(list, inj)
 	}
 	return list
 }
 
-// strikes returns each way in which d can happen outside the steps of container runs.
-func (c *candidates) strikes(d *Disruption) []strike {
+// injectionsAtChanges returns the injections of d around the changes of all Jobs and their pods. A
+// disruption with the scope [EachMoment] has no Job, so it is injected at named moments instead.
+func (c *candidates) injectionsAtChanges(d *Disruption) []injection {
 	if d.On == EachMoment {
-		return c.namedStrikes(d)
+		return c.momentInjections(d)
 	}
-	var list []strike
-	for _, p := range c.plans {
-		list = append(list, p.strikes(d)...)
+	var list []injection
+	for _, jc := range c.perJob {
+		list = append(list, jc.injectionsAtChanges(d)...)
 	}
 	return list
 }
 
-// stepStrikes returns each way in which d can happen at the moments inside container runs.
-func (c *candidates) stepStrikes(d *Disruption) []strike {
-	if !d.On.hasMoments() || d.On == EachMoment {
+// injectionsAtSteps returns the injections of d in the middle of a container's work: at the end of
+// each step, and at each named [Moment] that a container reached. It returns nil unless the scope of
+// d is [EachJob], [EachPod] or [EachContainer].
+func (c *candidates) injectionsAtSteps(d *Disruption) []injection {
+	if !d.On.supportsNamedMoments() || d.On == EachMoment { // injectionsAtChanges covers EachMoment
 		return nil
 	}
-	var list []strike
-	for _, p := range c.plans {
-		list = append(list, p.stepStrikes(d)...)
+	var list []injection
+	for _, jc := range c.perJob {
+		list = append(list, jc.injectionsAtSteps(d)...)
 	}
-	return append(list, c.namedStrikes(d)...)
+	return append(list, c.momentInjections(d)...)
 }
 
-// namedStrikes returns a strike of d for each [Moment] that suits its scope. The scope [EachMoment]
-// takes the moments without a pod, and the other scopes take the moments with a pod.
-func (c *candidates) namedStrikes(d *Disruption) []strike {
+// momentInjections returns an injection of d for each named [Moment] that suits the scope of d. The
+// scope [EachMoment] takes the moments without a pod, and the other scopes take the moments with a pod.
+func (c *candidates) momentInjections(d *Disruption) []injection {
 	needsPod := d.On != EachMoment
-	var list []strike
-	for _, s := range c.named {
-		hasPod := s.source != ID{}
+	var list []injection
+	for _, inj := range c.atMoments {
+		hasPod := inj.subjectID != ID{} // only the moments of a pod belong to a Job
 		if hasPod == needsPod {
-			s.Disruption = d
-			list = append(list, s)
+			inj.Disruption = d
+			list = append(list, inj)
 		}
 	}
 	return list
 }
 
-// firstLike returns the first candidate that has the same disruption and Job as s, if there is one.
-func (c *candidates) firstLike(s strike) (first strike, found bool) {
-	for _, other := range slices.Concat(c.strikes(s.Disruption), c.stepStrikes(s.Disruption)) {
-		if other.job == s.job && other.nth == s.nth {
+// firstWithSameDisruptionAndJob returns the first candidate that injects the same disruption into the
+// same Job as inj. Its time, pod and container may differ. found is false if there is no such candidate.
+func (c *candidates) firstWithSameDisruptionAndJob(inj injection) (first injection, found bool) {
+	d := inj.Disruption
+	for _, other := range slices.Concat(c.injectionsAtChanges(d), c.injectionsAtSteps(d)) {
+		if other.jobName == inj.jobName && other.jobIndex == inj.jobIndex {
 			return other, true
 		}
 	}
-	return strike{}, false
+	return injection{}, false
 }
 
-// strikes returns each way in which d can hit the Job at its moments, in the order of the pods and
-// then of time.
-func (p *plan) strikes(d *Disruption) []strike {
-	var list []strike
+// injectionsAtChanges returns the injections of d around the changes of the Job and its pods. The
+// scope of d decides which times and targets are used. The result is ordered by pod, and then by time.
+func (jc *jobCandidates) injectionsAtChanges(d *Disruption) []injection {
+	var list []injection
 	switch d.On {
-	case beforeSchedule:
-		scheduled := p.scheduled()
-		if p.source.cron != nil && scheduled > p.after {
-			list = []strike{{Disruption: d, at: scheduled, source: p.source.ID}}
+	case atCronJobDueTime:
+		// This disruption must begin before the Job exists, so its time counts from the cluster's start.
+		dueAt := jc.dueAt()
+		if jc.subject.cron != nil && dueAt > jc.previousDisruption {
+			list = []injection{{Disruption: d, at: dueAt, subjectID: jc.subject.ID}}
 		}
 	case EachJob:
-		list = p.jobStrikes(d, p.moments)
+		list = jc.jobInjections(d, jc.times)
 	case EachPod, EachContainer:
-		for _, pod := range p.chosen {
-			list = append(list, p.podStrikes(d, pod, p.moments)...)
+		for _, pod := range jc.targetPods {
+			list = append(list, jc.podInjections(d, pod, jc.times)...)
 		}
 	case BeforeEachPod, beforeEachContainer:
-		for _, pod := range p.chosen {
-			list = append(list, p.strikesBefore(d, pod)...)
+		for _, pod := range jc.targetPods {
+			list = append(list, jc.injectionsAtPodCreation(d, pod)...)
 		}
-	case beforeJob, beforeJobWithSidecar, beforeFirstRun, beforeEachOfSeveral:
-		if len(p.pods) > 0 && p.isInScope(d.On) {
-			list = p.strikesBefore(d, p.pods[0])
+	case beforeJob, beforeJobWithSidecar, beforeFirstJobOfCronJob, beforeEachOfSeveralContainers:
+		// These disruptions are injected once, when the first pod is created.
+		if len(jc.pods) > 0 && jc.meetsPrecondition(d.On) {
+			list = jc.injectionsAtPodCreation(d, jc.pods[0])
 		}
 	}
-	return unique(list)
+	return unique(list) // pods that are created in the same instant give equal injections
 }
 
-// scheduled returns the time for which a CronJob has created the Job.
-func (j *jobTrace) scheduled() time.Duration { return j.created.Truncate(time.Second) }
+// dueAt returns the time at which the Job's CronJob was due, counted from the start of the cluster. It
+// assumes that the CronJob controller created the Job less than a second after that time.
+func (j *jobTrace) dueAt() time.Duration { return j.created.Truncate(time.Second) }
 
-// isInScope reports whether the Job has what the scope requires.
-func (j *jobTrace) isInScope(s Scope) bool {
-	switch s {
+// meetsPrecondition reports whether disruptions with the given scope apply to this Job. Three scopes
+// need a certain kind of Job, such as a Job with a sidecar. The other scopes apply to every Job.
+func (j *jobTrace) meetsPrecondition(scope Scope) bool {
+	switch scope {
 	case beforeJobWithSidecar:
 		return slices.ContainsFunc(j.containers(), j.spec().HasSidecar)
-	case beforeFirstRun:
-		return j.source.cron != nil
-	case beforeEachOfSeveral:
+	case beforeFirstJobOfCronJob:
+		return j.subject.cron != nil // a CronJob created the Job
+	case beforeEachOfSeveralContainers:
 		return len(j.spec().Containers) > 1
 	}
 	return true
 }
 
-// stepStrikes returns each way in which d can hit the Job at the times of its steps. The scope of d
-// is [EachJob], [EachPod] or [EachContainer].
-func (p *plan) stepStrikes(d *Disruption) []strike {
-	var list []strike
-	for _, pod := range p.chosen {
+// injectionsAtSteps returns the injections of d at the times when a container of a target pod ends a
+// step of its work. The scope of d must be [EachJob], [EachPod] or [EachContainer].
+func (jc *jobCandidates) injectionsAtSteps(d *Disruption) []injection {
+	var list []injection
+	for _, pod := range jc.targetPods {
 		if d.On == EachJob {
-			list = append(list, p.jobStrikes(d, p.stepTimes[pod])...)
+			list = append(list, jc.jobInjections(d, jc.stepTimes[pod])...)
 		} else {
-			list = append(list, p.podStrikes(d, pod, p.stepTimes[pod])...)
+			list = append(list, jc.podInjections(d, pod, jc.stepTimes[pod])...)
 		}
 	}
 	return unique(list)
 }
 
-// jobStrikes returns a strike of d on the Job for each of the times that the plan allows.
-func (p *plan) jobStrikes(d *Disruption, times []time.Duration) []strike {
-	var list []strike
+// jobInjections returns an injection of d into the whole Job for each of the given times. It skips
+// times up to the previous disruption, and times after the end of the Job.
+func (jc *jobCandidates) jobInjections(d *Disruption, times []time.Duration) []injection {
+	var list []injection
 	for _, at := range times {
-		if p.allows(at) {
-			s := p.strikeAt(at, "")
-			s.Disruption = d
-			list = append(list, s)
+		if jc.isInWindow(at) {
+			inj := jc.injectionAt(at, noContainer)
+			inj.Disruption = d
+			list = append(list, inj)
 		}
 	}
 	return list
 }
 
-// podStrikes returns a strike of d for each of the times at which the pod can be disrupted. With the
-// scope [EachContainer], it returns a strike for each container that runs at such a time.
-func (p *plan) podStrikes(d *Disruption, pod *podTrace, times []time.Duration) []strike {
-	var list []strike
+// podInjections returns an injection of d into the pod for each of the given times at which the pod
+// can be disrupted. If the scope of d is [EachContainer], it returns an injection for each container
+// that runs at such a time.
+func (jc *jobCandidates) podInjections(d *Disruption, pod *podTrace, times []time.Duration) []injection {
+	var list []injection
 	for _, at := range times {
 		state := pod.stateAt(at)
-		if !state.disruptable || !p.allows(at) {
+		if !state.disruptable || !jc.isInWindow(at) {
 			continue
 		}
-		containers := []string{""} // one strike, which names no container
+		containers := []string{noContainer}
 		if d.On == EachContainer {
 			containers = state.running
 		}
 		for _, container := range containers {
-			s := p.strikeAt(at, container)
-			s.Disruption = d
-			s.pod = pod.number
-			list = append(list, s)
+			inj := jc.injectionAt(at, container)
+			inj.Disruption = d
+			inj.podIndex = pod.creationIndex
+			list = append(list, inj)
 		}
 	}
 	return list
 }
 
-// strikesBefore returns the strikes of d on the Job at the creation of the pod, before the pod is
-// scheduled. If the scope of d has containers, there is a strike for each of them.
-func (p *plan) strikesBefore(d *Disruption, pod *podTrace) []strike {
+// injectionsAtPodCreation returns the injections of d into the Job at the time when the pod was
+// created, which is before the pod is scheduled. If d acts on a container, there is an injection for
+// each container that its scope covers. Otherwise there is a single injection.
+func (jc *jobCandidates) injectionsAtPodCreation(d *Disruption, pod *podTrace) []injection {
 	podCreated := pod.states[0].since
-	if !p.allows(podCreated) {
+	if !jc.isInWindow(podCreated) {
 		return nil
 	}
-	containers := []string{""} // one strike, which names no container
+	containers := []string{noContainer}
 	switch d.On {
 	case beforeEachContainer:
-		containers = p.containers()
-	case beforeEachOfSeveral:
-		containers = containerNames(p.spec().Containers)
+		containers = jc.containers() // including the init containers
+	case beforeEachOfSeveralContainers:
+		containers = containerNames(jc.spec().Containers)
 	}
-	var list []strike
+	var list []injection
 	for _, container := range containers {
-		s := p.strikeAt(podCreated, container)
-		s.Disruption = d
-		list = append(list, s)
+		inj := jc.injectionAt(podCreated, container)
+		inj.Disruption = d
+		list = append(list, inj)
 	}
 	return list
 }
 
-// allows reports whether the time lies after the previous disruption, and not after the end of the Job.
-func (p *plan) allows(at time.Duration) bool { return p.after < at && at <= p.ended }
-
-// strikeAt returns a strike, without a disruption, on the plan's Job at a time that counts from the
-// start of the cluster. container is empty if the strike names no container.
-func (p *plan) strikeAt(at time.Duration, container string) strike {
-	s := p.selector
-	s.at = at - p.created
-	s.container = p.qualifier(container)
-	return s
+// isInWindow reports whether a further disruption may happen at the given time. The time must be later
+// than the previous disruption, and no later than the end of the Job.
+func (jc *jobCandidates) isInWindow(at time.Duration) bool {
+	return jc.previousDisruption < at && at <= jc.ended
 }
 
-// unique returns the strikes in order, without the repeated ones.
-func unique(list []strike) []strike {
-	var kept []strike
-	seen := map[strike]bool{}
-	for _, s := range list {
-		if !seen[s] {
-			seen[s] = true
-			kept = append(kept, s)
+// noContainer is the container name of an injection that acts on a whole pod or Job.
+const noContainer = ""
+
+// injectionAt returns an injection into the Job at the given time, which counts from the start of the
+// cluster. container is the name of the target container, or noContainer. The caller sets the Disruption.
+func (jc *jobCandidates) injectionAt(clusterTime time.Duration, container string) injection {
+	inj := jc.baseInjection
+	inj.at = clusterTime - jc.created // an injection's time counts from the creation of its Job
+	inj.container = jc.containerQualifier(container)
+	return inj
+}
+
+// unique returns the injections in their original order, without duplicates.
+func unique(list []injection) []injection {
+	var kept []injection
+	seen := map[injection]bool{}
+	for _, inj := range list {
+		if !seen[inj] {
+			seen[inj] = true
+			kept = append(kept, inj)
 		}
 	}
 	return kept

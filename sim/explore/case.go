@@ -16,61 +16,65 @@ const (
 	ignoreSIGTERM = "ignore-sigterm"
 )
 
-// A history is the data of one case.
-type history struct {
-	strikes    []strike
+// A caseSpec describes one case: which disruptions to inject, and whether containers ignore SIGTERM.
+type caseSpec struct {
+	injections []injection
 	ignoreTerm bool
 }
 
-// A strike is one disruption with its time and target. It contains no generated name.
-type strike struct {
+// An injection is one disruption with its time and target, such as "oom@2m:pod=2". It contains no
+// generated name, so it means the same in every run.
+type injection struct {
 	*Disruption
-	// moment is the name of a [Moment]. If it is empty, the strike happens at the time at, which
-	// counts from the creation of the Job.
-	moment string
-	at     time.Duration
-	job    string // one of the Job's aliases
-	// nth and pod count from 0.
-	nth, pod  int
+	// momentName is the name of a [Moment]. If it is empty, the injection happens at the time at. That
+	// time counts from the creation of the Job, or from the start of the cluster if there is no Job.
+	momentName string
+	at         time.Duration
+	// jobName and jobIndex select the Job, like the fields of a jobRef.
+	jobName   string
+	jobIndex  int
+	podIndex  int    // the pod's position in the order of creation, from 0
 	container string // empty for the first regular container
 
-	// These fields are not part of the name. They are zero if the strike was parsed.
-	source ID  // the Job or CronJob in the run for which the strike was planned
-	order  int // the position of the Moment in that run, from 1
+	// These fields are not part of the name. They are zero if the injection was parsed.
+	subjectID   ID  // the targeted Job or CronJob in the run from which the injection was derived
+	momentOrder int // the position of the Moment in that run, from 1, or 0 if there is no Moment
 }
 
-// String returns the strike's part of the name of a case, such as "oom@2m:pod=2".
-func (s strike) String() string {
-	when := s.moment
+// String returns the injection as it appears in the name of a case, such as "oom@2m:pod=2". It omits
+// qualifiers that have their default value. In the name, nth and pod count from 1.
+func (inj injection) String() string {
+	when := inj.momentName
 	if when == "" {
-		when = legible.TrimZeros(s.at.String())
+		when = legible.TrimZeros(inj.at.String())
 	}
-	text := s.Name + "@" + when
-	if s.job != "" {
-		text += ":job=" + s.job
+	text := inj.Name + "@" + when
+	if inj.jobName != "" {
+		text += ":job=" + inj.jobName
 	}
-	if s.nth > 0 {
-		text += ":nth=" + strconv.Itoa(s.nth+1)
+	if inj.jobIndex > 0 {
+		text += ":nth=" + strconv.Itoa(inj.jobIndex+1)
 	}
-	if s.pod > 0 {
-		text += ":pod=" + strconv.Itoa(s.pod+1)
+	if inj.podIndex > 0 {
+		text += ":pod=" + strconv.Itoa(inj.podIndex+1)
 	}
-	if s.container != "" {
-		text += ":container=" + s.container
+	if inj.container != "" {
+		text += ":container=" + inj.container
 	}
 	return text
 }
 
-// isTimedFromJob reports whether the strike happens at a time that counts from the creation of its Job.
-func (s strike) isTimedFromJob() bool {
-	hasJob := s.On != beforeSchedule && s.On != EachMoment
-	return hasJob && s.moment == ""
+// isTimedFromJob reports whether the injection happens a fixed time after the creation of its Job. It
+// returns false if the injection waits for a named [Moment], or if its scope has no target Job.
+func (inj injection) isTimedFromJob() bool {
+	hasJob := inj.On != atCronJobDueTime && inj.On != EachMoment
+	return hasJob && inj.momentName == ""
 }
 
-// String returns the name of the case.
-func (h history) String() string {
-	parts := legible.Each(h.strikes, strike.String)
-	if h.ignoreTerm {
+// String returns the name of the case, such as "drain@1s+oom@2m+ignore-sigterm".
+func (cs caseSpec) String() string {
+	parts := legible.Each(cs.injections, injection.String)
+	if cs.ignoreTerm {
 		parts = append(parts, ignoreSIGTERM)
 	}
 	if len(parts) == 0 {
@@ -79,78 +83,79 @@ func (h history) String() string {
 	return strings.Join(parts, "+")
 }
 
-// followedBy returns a copy of the case with s as a further disruption.
-func (h history) followedBy(s strike) history {
-	h.strikes = slices.Concat(h.strikes, []strike{s})
-	return h
+// followedBy returns a copy of the case with inj as a further disruption.
+func (cs caseSpec) followedBy(inj injection) caseSpec {
+	cs.injections = slices.Concat(cs.injections, []injection{inj})
+	return cs
 }
 
-// parseHistory parses the name of a case. It is the inverse of history.String.
-func parseHistory(name string, known []Disruption) (history, error) {
-	var h history
+// parseCase parses the name of a case. It is the inverse of caseSpec.String.
+func parseCase(name string, known []Disruption) (caseSpec, error) {
+	var cs caseSpec
 	for part := range strings.SplitSeq(name, "+") {
 		switch part {
 		case undisturbed: // adds nothing
 		case ignoreSIGTERM:
-			h.ignoreTerm = true
+			cs.ignoreTerm = true
 		default:
-			s, err := parseStrike(part, known)
+			inj, err := parseInjection(part, known)
 			if err != nil {
-				return h, fmt.Errorf("case %q: %w", name, err)
+				return cs, fmt.Errorf("case %q: %w", name, err)
 			}
-			h.strikes = append(h.strikes, s)
+			cs.injections = append(cs.injections, inj)
 		}
 	}
-	return h, nil
+	return cs, nil
 }
 
-// parseStrike parses one disruption in the name of a case, such as "oom@2m:pod=2". The disruption must
-// be a known or an [Extra] one.
-func parseStrike(text string, known []Disruption) (strike, error) {
+// parseInjection parses one disruption in the name of a case, such as "oom@2m:pod=2" or "oom@step3".
+// The disruption must be in the list known or in [Extra].
+func parseInjection(text string, known []Disruption) (injection, error) {
 	fields := strings.Split(text, ":")
 	name, when, _ := strings.Cut(fields[0], "@")
 	d := find(slices.Concat(known, Extra()), name)
 	if d.Do == nil {
-		return strike{}, unknownDisruption(name, known)
+		return injection{}, unknownDisruption(name, known)
 	}
-	s := strike{Disruption: &d}
-	if d.On.hasMoments() && validMoment.MatchString(when) {
-		s.moment = when
+	inj := injection{Disruption: &d}
+	if d.On.supportsNamedMoments() && validMoment.MatchString(when) {
+		inj.momentName = when
 	} else {
 		at, err := time.ParseDuration(when)
 		if err != nil || at < 0 {
-			return strike{}, fmt.Errorf("%s must have a time, as in %s@30s", name, name)
+			return injection{}, fmt.Errorf("%s must have a time, as in %s@30s", name, name)
 		}
-		s.at = at
+		inj.at = at
 	}
 	for _, qualifier := range fields[1:] {
-		if err := s.setQualifier(qualifier); err != nil {
-			return strike{}, err
+		if err := inj.setQualifier(qualifier); err != nil {
+			return injection{}, err
 		}
 	}
-	return s, nil
+	return inj, nil
 }
 
-// setQualifier parses a qualifier, such as "pod=2", and sets the field that it names.
-func (s *strike) setQualifier(qualifier string) error {
+// setQualifier parses a qualifier, such as "pod=2", and sets the field that it names. Numbers count
+// from 1 in a qualifier, and from 0 in the fields.
+func (inj *injection) setQualifier(qualifier string) error {
 	key, value, _ := strings.Cut(qualifier, "=")
 	number, _ := strconv.Atoi(value) // 0 if the value is not a number
 	switch {
 	case key == "job":
-		s.job = value
+		inj.jobName = value
 	case key == "container":
-		s.container = value
+		inj.container = value
 	case key == "nth" && number > 0:
-		s.nth = number - 1
+		inj.jobIndex = number - 1
 	case key == "pod" && number > 0:
-		s.pod = number - 1
+		inj.podIndex = number - 1
 	default:
 		return fmt.Errorf("%q must be job=NAME, nth=N, pod=N or container=NAME, with N from 1", qualifier)
 	}
 	return nil
 }
 
-// unknownDisruption returns the error for a name that none of the known disruptions has.
+// unknownDisruption returns the error for an unknown disruption name. The error lists the known names.
 func unknownDisruption(name string, known []Disruption) error {
 	names := legible.Each(known, func(d Disruption) string { return d.Name })
 	return fmt.Errorf("unknown failure %q: supported values: %s", name, strings.Join(names, ", "))

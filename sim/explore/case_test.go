@@ -23,7 +23,7 @@ func TestCaseNamesSurviveParsing(t *testing.T) {
 		{"ignore-sigterm+drain@1s+none+oom@2s", "drain@1s+oom@2s+ignore-sigterm"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			h, err := parseHistory(c.name, Transient())
+			h, err := parseCase(c.name, Transient())
 			require.NoError(t, err)
 			assert.Equal(t, c.want, h.String())
 		})
@@ -43,7 +43,7 @@ func TestInvalidCaseNames(t *testing.T) {
 		{"oom@1s:node=1", `"node=1"` + qualifiers},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			_, err := parseHistory(c.name, Named("oom", "pull"))
+			_, err := parseCase(c.name, Named("oom", "pull"))
 			assert.EqualError(t, err, fmt.Sprintf("case %q: %s", c.name, c.want))
 		})
 	}

@@ -46,17 +46,17 @@ const (
 	EachMoment
 
 	beforeEachContainer // like BeforeEachPod, once for each container of the pod template
-	beforeSchedule      // a CronJob's first scheduled time, measured from the start of the cluster
+	atCronJobDueTime    // a CronJob's first scheduled time, measured from the start of the cluster
 
-	// The remaining scopes have one moment, just before the Job's first pod is scheduled.
+	// The remaining scopes have one time, just before the Job's first pod is scheduled.
 	beforeJob
 	beforeJobWithSidecar
-	beforeFirstRun      // only for the Job of a CronJob
-	beforeEachOfSeveral // once for each regular container, if there are several
+	beforeFirstJobOfCronJob       // only for the Job of a CronJob
+	beforeEachOfSeveralContainers // once for each regular container, if there are several
 )
 
-// hasMoments reports whether a disruption with this scope can happen at a [Moment].
-func (s Scope) hasMoments() bool {
+// supportsNamedMoments reports whether a disruption with this scope can happen at a named [Moment].
+func (s Scope) supportsNamedMoments() bool {
 	return s == EachJob || s == EachPod || s == EachContainer || s == EachMoment
 }
 
@@ -65,7 +65,7 @@ func (s Scope) hasPod() bool { return s == EachPod || s == EachContainer }
 
 // hasContainer reports whether a disruption with this scope acts on one container.
 func (s Scope) hasContainer() bool {
-	return s == EachContainer || s == beforeEachContainer || s == beforeEachOfSeveral
+	return s == EachContainer || s == beforeEachContainer || s == beforeEachOfSeveralContainers
 }
 
 // A Target names the objects that a [Disruption] acts on.
@@ -76,18 +76,19 @@ type Target struct {
 	Pod, Node, Container string
 
 	trial *Trial
-	// anyRun is a pattern for the names of all Jobs of a CronJob, if the disruption hits them all.
-	anyRun string
+	// jobPattern is a pattern for the names of all Jobs of a CronJob, if the disruption hits them all.
+	jobPattern string
 }
 
-// jobs returns the name or the pattern that selects the Jobs whose containers are disrupted.
-func (t Target) jobs() string { return cmp.Or(t.anyRun, t.Job) }
+// jobNameOrPattern returns the name of the target's Job. If the disruption hits all Jobs of a CronJob,
+// it returns a pattern for their names instead, such as report-*.
+func (t Target) jobNameOrPattern() string { return cmp.Or(t.jobPattern, t.Job) }
 
-// A node is away for nodeOutage, which is long enough for Kubernetes to evict its pods. Any other
-// transient failure that takes time lasts for outage.
+// A node is away for nodeOutageLength, which is long enough for Kubernetes to evict its pods. Any
+// other transient failure that takes time lasts for outageLength.
 const (
-	outage     = 5 * time.Minute
-	nodeOutage = 10 * time.Minute
+	outageLength     = 5 * time.Minute
+	nodeOutageLength = 10 * time.Minute
 )
 
 // exitKilled is the exit code of a process that SIGKILL has ended.
@@ -113,8 +114,8 @@ func Transient() []Disruption {
 	return []Disruption{
 		{Name: "fail", Text: "a container fails once", On: EachContainer, Do: kill(1, "")},
 		{Name: "oom", Text: "a container is OOM-killed", On: EachContainer, Do: kill(exitKilled, pod.ReasonOOMKilled)},
-		{Name: "pull", Text: "image pulls fail for 5m", On: BeforeEachPod, Do: failPulls(outage)},
-		{Name: "no-room", Text: "no node has room for 5m", On: BeforeEachPod, Do: fillNodes(outage)},
+		{Name: "pull", Text: "image pulls fail for 5m", On: BeforeEachPod, Do: failPulls(outageLength)},
+		{Name: "no-room", Text: "no node has room for 5m", On: BeforeEachPod, Do: fillNodes(outageLength)},
 		{Name: "drain", Text: "a node is drained", On: EachPod, Do: failNode(drain, (*sim.Cluster).Uncordon)},
 		{Name: "evict", Text: "a node runs low on memory", On: EachPod, Do: evict},
 		{Name: "preempt", Text: "a spot node is reclaimed", On: EachPod, Do: failNode(shutDown, (*sim.Cluster).RecoverNode)},
@@ -122,7 +123,7 @@ func Transient() []Disruption {
 		{Name: "lose-node", Text: "a node is lost for 10m", On: EachPod, Do: failNode(loseNode, (*sim.Cluster).RecoverNode)},
 		{Name: "suspend", Text: "the Job is suspended for 5m", On: EachJob, Do: suspend},
 		{Name: "restart", Text: "the Job controller restarts", On: EachJob, Do: restartJobController},
-		{Name: "cron-down", Text: "CronJob controller down 5m", On: beforeSchedule, Do: stopCronJobs},
+		{Name: "cron-down", Text: "CronJob controller down 5m", On: atCronJobDueTime, Do: stopCronJobs},
 	}
 }
 
@@ -155,7 +156,8 @@ func Named(names ...string) []Disruption {
 	return list
 }
 
-// find returns the named disruption. If there is none, the result has only the name.
+// find returns the named disruption from the list. If there is none, it returns a Disruption in which
+// only Name is set, which lets the caller report the unknown name.
 func find(list []Disruption, name string) Disruption {
 	if i := slices.IndexFunc(list, func(d Disruption) bool { return d.Name == name }); i >= 0 {
 		return list[i]
@@ -172,8 +174,8 @@ func isRefusal(err error) bool {
 	return refused || errors.Is(err, errNoTarget)
 }
 
-// endAfter schedules the end of a failure that lasts for d, unless d is forever. It ignores a refusal,
-// because the object may be gone by then.
+// endAfter schedules a call of end after the duration d, to undo a failure. It does nothing if d is
+// forever. If the cluster refuses the call, the error is ignored, because the object may be gone by then.
 func endAfter(c *sim.Cluster, d time.Duration, end func(*sim.Cluster) error) {
 	if d == forever {
 		return
@@ -199,24 +201,25 @@ func override(w workload.Workload) func(*sim.Cluster, Target) error {
 	return func(_ *sim.Cluster, t Target) error { return t.trial.work.override(t, w) }
 }
 
-// failPulls returns a disruption that makes the image pulls of the target's Job fail for that long.
+// failPulls returns a disruption that makes the image pulls of the target's Job fail for the duration d.
 func failPulls(d time.Duration) func(*sim.Cluster, Target) error {
 	return func(c *sim.Cluster, t Target) error {
 		work := &t.trial.work
-		work.pulls = append(work.pulls, pullOutage{namespace: t.Namespace, jobs: t.jobs(), from: c.Now(), length: d})
+		work.pulls = append(work.pulls, pullOutage{namespace: t.Namespace, jobs: t.jobNameOrPattern(), from: c.Now(), length: d})
 		return nil
 	}
 }
 
-// failNode returns a disruption that adds a spare node, and calls begin to make the target's node fail.
-// After nodeOutage it calls end with the node's name. If end is nil, the node never recovers.
-func failNode(begin func(*sim.Cluster, Target) error, end func(*sim.Cluster, string) error) func(*sim.Cluster, Target) error {
+// failNode returns a disruption that adds a spare node, and then calls fail to take down the target's
+// node. After nodeOutageLength it calls restore with the node's name. If restore is nil, the node never
+// recovers.
+func failNode(fail func(*sim.Cluster, Target) error, restore func(*sim.Cluster, string) error) func(*sim.Cluster, Target) error {
 	return func(c *sim.Cluster, t Target) error {
-		if end != nil {
-			endAfter(c, nodeOutage, func(c *sim.Cluster) error { return end(c, t.Node) })
+		if restore != nil {
+			endAfter(c, nodeOutageLength, func(c *sim.Cluster) error { return restore(c, t.Node) })
 		}
 		spareErr := t.trial.addSpare(c)
-		return errors.Join(spareErr, begin(c, t))
+		return errors.Join(spareErr, fail(c, t))
 	}
 }
 
@@ -236,6 +239,7 @@ func drain(c *sim.Cluster, t Target) error {
 		return err
 	}
 	p := c.Pod(t.Namespace, t.Pod)
+	// DrainNode has started to delete each pod that it could evict.
 	staysOnNode := p != nil && p.DeletionTimestamp == nil
 	if staysOnNode {
 		t.trial.pod(t.Namespace, t.Pod).job.blocksDrain = true
@@ -249,9 +253,9 @@ func evict(c *sim.Cluster, t Target) error {
 	return errors.Join(spareErr, c.EvictPod(t.Namespace, t.Pod, sim.Memory))
 }
 
-// fillNodes returns a disruption that stands for a cluster that is full for that long. It cordons the
-// nodes, which any scheduler can see. If that would not keep the Job's pods out, it also takes away the
-// nodes' room.
+// fillNodes returns a disruption that makes the cluster look full for the duration d. It cordons all
+// nodes, because any scheduler can see a cordon. If the Job's pods ignore cordons, it also marks the
+// nodes as having no capacity.
 func fillNodes(d time.Duration) func(*sim.Cluster, Target) error {
 	return func(c *sim.Cluster, t Target) error {
 		spec := &c.Job(t.Namespace, t.Job).Spec.Template.Spec
@@ -282,7 +286,8 @@ func ignoresCordon(spec *pod.Spec) bool {
 	})
 }
 
-// cordonFor cordons the named node for that long. A node that is cordoned already stays cordoned.
+// cordonFor cordons the named node for the duration d. If the node is cordoned already, cordonFor does
+// not uncordon it later.
 func cordonFor(c *sim.Cluster, name string, d time.Duration) error {
 	return c.UpdateNode(name, func(n *sim.Node) {
 		if !n.Unschedulable {
@@ -292,26 +297,27 @@ func cordonFor(c *sim.Cluster, name string, d time.Duration) error {
 	})
 }
 
-// markFullFor takes away the named node's room for new pods for that long.
+// markFullFor marks the named node as having no capacity for new pods, for the duration d.
 func markFullFor(c *sim.Cluster, name string, d time.Duration) error {
 	endAfter(c, d, func(c *sim.Cluster) error { return hidden.Of(c).SetFull(name, false) })
 	return hidden.Of(c).SetFull(name, true)
 }
 
-// suspend suspends the target's Job for the time outage. It refuses a Job that is suspended already.
+// suspend suspends the target's Job, and resumes it after outageLength. It returns errNoTarget if the
+// Job is suspended already.
 func suspend(c *sim.Cluster, t Target) error {
 	isSuspended := field.ValueOr(c.Job(t.Namespace, t.Job).Spec.Suspend, false)
 	if isSuspended {
 		return errNoTarget
 	}
-	endAfter(c, outage, func(c *sim.Cluster) error {
+	endAfter(c, outageLength, func(c *sim.Cluster) error {
 		return c.UpdateJob(t.Namespace, t.Job, func(j *job.Job) { j.Spec.Suspend = new(false) })
 	})
 	return c.UpdateJob(t.Namespace, t.Job, func(j *job.Job) { j.Spec.Suspend = new(true) })
 }
 
-// stopCronJobs stops the CronJob controller for the time outage.
+// stopCronJobs stops the CronJob controller, and starts it again after outageLength.
 func stopCronJobs(c *sim.Cluster, _ Target) error {
-	endAfter(c, outage, (*sim.Cluster).StartCronJobController)
+	endAfter(c, outageLength, (*sim.Cluster).StartCronJobController)
 	return c.StopCronJobController()
 }

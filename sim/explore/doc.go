@@ -7,6 +7,9 @@
 //
 // # Moments
 //
+// A moment is a point in a run at which a disruption is tried. Most moments are times. A [Moment] is
+// a moment that has a name instead, so that it can be told apart from others in the same instant.
+//
 // The moments come from the undisturbed run. Between each two changes of a Job or its pods, a
 // disruption is tried just after the first change, halfway, just inside the grace period before the
 // next change, a second before that change, and in the same instant. If a container got SIGTERM, the
@@ -29,7 +32,7 @@
 //
 // # Cases
 //
-// A case is one history of disruptions. Its name is enough to replay it:
+// A case is one sequence of disruptions. Its name is enough to replay it:
 //
 //	none                       the undisturbed run
 //	drain@1s                   one second after the Job's creation, its first pod's node is drained

@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	// stuckAfter is how long a Job beside a CronJob must stand still to count as stuck. It exceeds the
-	// time until the pods of a lost node are evicted.
+	// stuckAfter is how long a Job beside a CronJob must be unchanged to count as stuck. It exceeds
+	// the time until the pods of a lost node are evicted.
 	stuckAfter = 10 * time.Minute
 	// These limits stop endless retries that the simulator cannot prove to be endless. A Job and its
 	// pods may change maxRevisions times, and revisionsPerPod times more for each pod that the Job needs.
@@ -26,9 +26,10 @@ const (
 	revisionsPerPod = 500
 	// maxJobSteps limits the steps inside the container runs of one Job, which change no object.
 	maxJobSteps = 1_000_000
-	// These limits apply to the changes in later runs of CronJobs, before and after a disruption.
-	maxRevisionsBefore = 1_000_000
-	maxRevisionsAfter  = 200_000
+	// These limits apply to the changes of the Jobs that CronJobs create after their first Job. The
+	// first limit holds until a disruption has happened, and the second limit from then on.
+	maxLaterJobRevisionsUndisrupted = 1_000_000
+	maxLaterJobRevisionsDisrupted   = 200_000
 )
 
 var errNoCluster = errors.New("explore: no cluster was built from the result of Trial.Config")
@@ -69,13 +70,13 @@ func (t *Trial) Over(ids ...ID) bool {
 	if c == nil {
 		return false
 	}
-	t.notePlans()
+	t.notePendingCalls()
 	done, err := c.Done()
 	_, keepsScheduling := errors.AsType[*sim.EndlessError](err) // a CronJob creates Jobs forever
 	next, hasNext := c.Next()
 	cameToRest := done && !keepsScheduling
 	if cameToRest || !hasNext {
-		t.idleAt = t.revisions
+		t.revisionsWhenIdle = t.revisions
 	}
 	if t.isIdle() {
 		return true
@@ -83,52 +84,62 @@ func (t *Trial) Over(ids ...ID) bool {
 	if next == c.Elapsed() { // more happens in this instant
 		return false
 	}
-	subjects, err := t.selected(ids)
-	if err != nil { // a planned function may still create the object
+	subjects, err := t.findSubjects(ids)
+	if err != nil { // an object is missing, so wait only if a pending call of Cluster.At may create it
 		return c.Planned() == 0
 	}
 	if slices.ContainsFunc(subjects, t.exceedsLimit) {
 		return true
 	}
+	// A pending call may still change any outcome. Without Jobs, the case runs until the cluster is idle.
 	if c.Planned() > 0 || len(subjects) == 0 {
 		return false
 	}
 	for _, s := range subjects {
-		if !t.fateIsKnown(s, next, keepsScheduling) {
+		if !t.outcomeIsFinal(s, next, keepsScheduling) {
 			return false
 		}
 	}
 	return true
 }
 
-// notePlans advances plansEnded if a function of [sim.Cluster.At] is pending, or was at the previous call.
-func (t *Trial) notePlans() {
-	hasPlans := t.cluster.Planned() > 0
-	if hasPlans || t.hadPlans {
-		t.plansEnded = t.cluster.Elapsed()
+// notePendingCalls sets t.lastPendingCallAt to the current time if a function that was scheduled with
+// [sim.Cluster.At] is still pending, or has run since the previous call of notePendingCalls.
+func (t *Trial) notePendingCalls() {
+	hasPendingCalls := t.cluster.Planned() > 0
+	if hasPendingCalls || t.hadPendingCalls {
+		t.lastPendingCallAt = t.cluster.Elapsed()
 	}
-	t.hadPlans = hasPlans
+	t.hadPendingCalls = hasPendingCalls
 }
 
-// fateIsKnown reports whether running the cluster further cannot change the subject's outcome. next is
-// the time of the cluster's next task. keepsScheduling is set if a CronJob creates Jobs forever.
-func (t *Trial) fateIsKnown(s *subject, next time.Duration, keepsScheduling bool) bool {
-	if j := s.first(); j != nil && j.hasEnded() {
-		// The Job's pods may run on until they are deleted and their grace period is over.
-		sinceCleanUp := next - j.ended - cleanUp
-		return sinceCleanUp > gracePeriod(j.spec())
+// outcomeIsFinal reports whether the outcome of the Job or CronJob s will stay the same if the cluster
+// runs on. nextTaskAt is the time of the cluster's next task. keepsScheduling says whether some
+// CronJob creates Jobs forever, in which case the cluster never becomes idle.
+func (t *Trial) outcomeIsFinal(s *subject, nextTaskAt time.Duration, keepsScheduling bool) bool {
+	if j := s.firstJob(); j != nil && j.hasEnded() {
+		// After the Job's end, its pods are deleted within cleanUpDelay, and may then run for their
+		// grace period. The outcome is final if the next task comes later than that.
+		sincePodDeletion := nextTaskAt - j.ended - cleanUpDelay
+		return sincePodDeletion > gracePeriod(j.spec())
 	}
-	if !keepsScheduling { // the cluster itself notices when a Job is stuck
+	if !keepsScheduling {
+		// If the Job is stuck, the cluster will become idle, and Over ends the case then.
 		return false
 	}
-	return t.standsStill(s) && t.wasDue(s)
+	// The cluster never becomes idle, so a long time without progress must show that the Job is stuck.
+	return t.isLongBlocked(s) && t.wasDue(s)
 }
 
-// isIdle reports whether the cluster has said that nothing more will happen, and has not changed since.
-func (t *Trial) isIdle() bool { return t.idleAt == t.revisions && t.cluster.Planned() == 0 }
+// isIdle reports whether nothing more will happen in the cluster. That is so if [Trial.Over] found the
+// cluster idle, no object has changed since, and no function of [sim.Cluster.At] is pending.
+func (t *Trial) isIdle() bool {
+	return t.revisionsWhenIdle == t.revisions && t.cluster.Planned() == 0
+}
 
-// selected returns the subjects with those IDs, or all subjects if there are no IDs.
-func (t *Trial) selected(ids []ID) ([]*subject, error) {
+// findSubjects returns the Jobs and CronJobs with the given IDs, or an error if one is missing. Without
+// IDs, it returns all CronJobs, and all Jobs that no CronJob has created.
+func (t *Trial) findSubjects(ids []ID) ([]*subject, error) {
 	if len(ids) == 0 {
 		return t.subjects, nil
 	}
@@ -143,64 +154,73 @@ func (t *Trial) selected(ids []ID) ([]*subject, error) {
 	return subjects, nil
 }
 
-// exceedsLimit reports whether the run has taken too much work to wait any longer for the subject's fate.
+// exceedsLimit reports whether the trial should give up waiting for the outcome of the Job or CronJob
+// s. It gives up if the Jobs that CronJobs create after their first Job have changed too often, or if
+// the unfinished Job of s has taken too many container steps or changed too often.
 func (t *Trial) exceedsLimit(s *subject) bool {
-	laterRunsLimit := maxRevisionsBefore
-	if len(t.happened) > 0 {
-		laterRunsLimit = maxRevisionsAfter
+	laterJobsLimit := maxLaterJobRevisionsUndisrupted
+	if len(t.disruptionLog) > 0 {
+		laterJobsLimit = maxLaterJobRevisionsDisrupted
 	}
-	if t.laterRevisions > laterRunsLimit {
+	if t.laterJobRevisions > laterJobsLimit {
 		return true
 	}
-	j := s.first()
+	j := s.firstJob()
 	if j == nil || j.hasEnded() {
 		return false
 	}
-	neededPods := max(j.width, field.ValueOr(j.Spec.Completions, 1))
+	// A Job with many pods changes often even without retries, so its limit is higher.
+	neededPods := max(j.peakParallelism, field.ValueOr(j.Spec.Completions, 1))
 	revisionLimit := maxRevisions + revisionsPerPod*int64(neededPods)
 	return j.steps > maxJobSteps || int64(j.revisions) > revisionLimit
 }
 
-// lastChange returns when the subject's Job last changed, or something planned last happened.
+// lastChange returns when the Job of s last changed, or when s was created if it is a CronJob without
+// a Job. If a function of [sim.Cluster.At] was pending later than that, lastChange returns that later
+// time, because the function may have changed the cluster.
 func (t *Trial) lastChange(s *subject) time.Duration {
 	changed := s.created
-	if j := s.first(); j != nil {
+	if j := s.firstJob(); j != nil {
 		changed = j.changes[len(j.changes)-1]
 	}
-	return max(changed, t.plansEnded)
+	return max(changed, t.lastPendingCallAt)
 }
 
-// standsStill reports whether the subject is blocked, and has been unchanged for so long that no
-// eviction can be pending.
-func (t *Trial) standsStill(s *subject) bool {
+// isLongBlocked reports whether the Job or CronJob s cannot make progress, and has been unchanged for
+// a long time. The time must be so long that any pod on a lost node would have been evicted, because an
+// eviction could unblock the Job.
+func (t *Trial) isLongBlocked(s *subject) bool {
 	unchangedFor := t.cluster.Elapsed() - t.lastChange(s)
-	return unchangedFor > s.evictionDelay() && t.isBlocked(s)
+	return unchangedFor > s.maxEvictionDelay() && t.isBlocked(s)
 }
 
-// isStuck reports whether the subject's unfinished Job will never end.
+// isStuck reports whether the unfinished Job of s will never end.
 func (t *Trial) isStuck(s *subject) bool {
-	if t.isIdle() || t.standsStill(s) {
+	if t.isIdle() || t.isLongBlocked(s) {
 		return true
 	}
-	// The Job has changed recently, so an eviction from a lost node could still unblock it.
-	latestEviction := addCapped(t.cluster.Elapsed(), s.evictionDelay())
+	// A Job that became blocked only recently may be unblocked by an eviction from a lost node. It is
+	// stuck only if the cluster expects no change in the time that an eviction can take.
+	latestEviction := addCapped(t.cluster.Elapsed(), s.maxEvictionDelay())
 	return t.isBlocked(s) && !t.cluster.ChangeDue(latestEviction)
 }
 
-// isBlocked reports whether nothing is planned, and the subject's Job cannot go on by itself.
+// isBlocked reports whether the Job of s has no way to make progress. That is so if the Job cannot go
+// on by itself, no other Job will free capacity for it, and no function of [sim.Cluster.At] is pending.
 func (t *Trial) isBlocked(s *subject) bool {
 	if t.cluster.Planned() > 0 {
 		return false
 	}
-	j := s.first()
-	if j == nil { // the CronJob has created no Job
+	j := s.firstJob()
+	if j == nil { // s is a CronJob without a Job, so there is no Job that could go on
 		return true
 	}
-	return !t.cluster.JobGoesOn(j.Namespace, j.Name) && !t.waitsForRoom(j)
+	return !t.cluster.JobGoesOn(j.Namespace, j.Name) && !t.mayGetCapacityFromAnotherJob(j)
 }
 
-// evictionDelay returns a time within which the subject's pods are evicted from a lost node.
-func (s *subject) evictionDelay() time.Duration {
+// maxEvictionDelay returns an upper bound for the time until the pods of s are evicted from a lost
+// node. It adds the pods' longest tolerationSeconds to stuckAfter, which covers the default delay.
+func (s *subject) maxEvictionDelay() time.Duration {
 	var tolerated time.Duration
 	for _, toleration := range s.spec.Template.Spec.Tolerations {
 		if toleration.TolerationSeconds != nil {
@@ -210,25 +230,29 @@ func (s *subject) evictionDelay() time.Duration {
 	return addCapped(stuckAfter, tolerated)
 }
 
-// wasDue reports whether the subject is a Job, or a CronJob that has been due since its last change.
-// Only then has a case shown what a stuck Job does to the next run.
+// wasDue reports whether a scheduled time of the CronJob s has passed since s last changed. Only then
+// has the case shown what a stuck Job does to the CronJob's next run. If s is a Job, there is no next
+// run to wait for, and wasDue returns true.
 func (t *Trial) wasDue(s *subject) bool {
 	if s.cron == nil {
 		return true
 	}
-	aMinuteAgo := t.cluster.Elapsed() - time.Minute // the controller has had time to react
-	dueTimes := t.scheduled(s, t.lastChange(s), aMinuteAgo, 1)
+	aMinuteAgo := t.cluster.Elapsed() - time.Minute // the CronJob controller gets a minute to create the Job
+	dueTimes := t.dueTimes(s, t.lastChange(s), aMinuteAgo, 1)
 	return len(dueTimes) > 0
 }
 
-// scheduled returns the first n times at which a CronJob is due between two virtual times.
-func (t *Trial) scheduled(s *subject, from, to time.Duration, n int) []time.Time {
-	return firstrun.Scheduled(t.cronRules, s.cron, t.start.Add(from), t.start.Add(to), n)
+// dueTimes returns the scheduled times of the CronJob s that are later than from and no later than to.
+// It returns at most limit times, and nil if s is a Job. from and to count from the start of the cluster.
+func (t *Trial) dueTimes(s *subject, from, to time.Duration, limit int) []time.Time {
+	return firstrun.Scheduled(t.cronRules, s.cron, t.start.Add(from), t.start.Add(to), limit)
 }
 
-// waitsForRoom reports whether the Job may be waiting for room that another Job will free.
-func (t *Trial) waitsForRoom(j *jobTrace) bool {
+// mayGetCapacityFromAnotherJob reports whether j is waiting for quota or for a node while some Job is
+// still making progress. That Job may free the capacity when its pods end, so j is not stuck yet.
+func (t *Trial) mayGetCapacityFromAnotherJob(j *jobTrace) bool {
 	c := t.cluster
+	// WaitOf gives a reason if the Job's new pods are rejected, for example by a ResourceQuota.
 	cannotCreatePods := c.WaitOf(job.Kind, j.Namespace, j.Name).Reason != ""
 	pods := c.PodsOf(j.Namespace, j.Name)
 	hasUnscheduledPod := slices.ContainsFunc(pods, func(p *pod.Pod) bool { return p.Spec.NodeName == "" })

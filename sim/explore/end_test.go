@@ -20,7 +20,7 @@ import (
 // unless cfg has a workload.
 func startTrial(t *testing.T, name string, cfg sim.Config, objects ...jobsim.Object) *Trial {
 	t.Helper()
-	trial := &Trial{ctx: t.Context(), history: mustParse(t, name, All()), disruptedAt: undisrupted, idleAt: -1}
+	trial := &Trial{ctx: t.Context(), caseSpec: mustParse(t, name, All()), disruptedAt: undisrupted, revisionsWhenIdle: -1}
 	if cfg.Workload == nil {
 		cfg.Workload = workload.MustParseRun("succeed after 2m")
 	}
@@ -133,10 +133,10 @@ func TestOutcomesInTheMiddleOfARun(t *testing.T) {
 }
 
 func TestTheFateOfAnEndedJobIsKnownAfterItsGracePeriod(t *testing.T) {
-	s := endedJob(0, time.Minute).source
+	s := endedJob(0, time.Minute).subject
 	const graceEnds = time.Minute + 32*time.Second
-	assert.False(t, new(Trial).fateIsKnown(s, graceEnds, true))
-	assert.True(t, new(Trial).fateIsKnown(s, graceEnds+1, true))
+	assert.False(t, new(Trial).outcomeIsFinal(s, graceEnds, true))
+	assert.True(t, new(Trial).outcomeIsFinal(s, graceEnds+1, true))
 }
 
 func TestLimits(t *testing.T) {
@@ -162,9 +162,9 @@ func TestLimits(t *testing.T) {
 		{name: "a Job that has ended", revisions: 60_000, ended: true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			trial := &Trial{trace: trace{laterRevisions: c.later}}
+			trial := &Trial{trace: trace{laterJobRevisions: c.later}}
 			if c.disrupted {
-				trial.happened = []string{"It happened."}
+				trial.disruptionLog = []string{"It happened."}
 			}
 			j := endedJob(0)
 			if !c.ended {
@@ -172,11 +172,11 @@ func TestLimits(t *testing.T) {
 			}
 			j.steps = c.steps
 			j.revisions = c.revisions
-			j.width = c.width
+			j.peakParallelism = c.width
 			if c.completions > 0 {
 				j.Spec.Completions = &c.completions
 			}
-			assert.Equal(t, c.want, trial.exceedsLimit(j.source))
+			assert.Equal(t, c.want, trial.exceedsLimit(j.subject))
 		})
 	}
 }
@@ -197,9 +197,9 @@ func TestACaseStopsAtALimit(t *testing.T) {
 	}{
 		{"steps", "none", poll, []jobsim.Object{pay}, func(t *Trial) { t.jobs[0].steps = maxJobSteps - 5 }, []Consequence{Unknown}},
 		{"retries", "fail-always@0s", hour, []jobsim.Object{pay}, func(t *Trial) { t.jobs[0].revisions = maxRevisions + revisionsPerPod - 5 }, []Consequence{Unknown}},
-		{"later runs", "none", hour, []jobsim.Object{pay, cron}, func(t *Trial) { t.laterRevisions = maxRevisionsBefore - 5 }, []Consequence{Unknown}},
-		{"first runs do not count", "none", hour, []jobsim.Object{pay}, func(t *Trial) { t.laterRevisions = maxRevisionsBefore }, nil},
-		{"a disruption resets the count", "restart@1m", hour, []jobsim.Object{pay}, func(t *Trial) { t.laterRevisions = maxRevisionsBefore }, nil},
+		{"later runs", "none", hour, []jobsim.Object{pay, cron}, func(t *Trial) { t.laterJobRevisions = maxLaterJobRevisionsUndisrupted - 5 }, []Consequence{Unknown}},
+		{"first runs do not count", "none", hour, []jobsim.Object{pay}, func(t *Trial) { t.laterJobRevisions = maxLaterJobRevisionsUndisrupted }, nil},
+		{"a disruption resets the count", "restart@1m", hour, []jobsim.Object{pay}, func(t *Trial) { t.laterJobRevisions = maxLaterJobRevisionsUndisrupted }, nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			trial := startTrial(t, c.caseName, sim.Config{Workload: c.work, MaxTime: 2 * time.Hour}, c.objects...)
@@ -226,7 +226,7 @@ func TestEvictionDelay(t *testing.T) {
 		{"the longest toleration", tolerating(new(int64(60)), new(int64(600)), new(int64(5))), 20 * time.Minute},
 		{"the longest possible toleration", tolerating(new(int64(forever / time.Second))), forever},
 	} {
-		t.Run(c.name, func(t *testing.T) { assert.Equal(t, c.want, (&subject{spec: &c.job.Spec}).evictionDelay()) })
+		t.Run(c.name, func(t *testing.T) { assert.Equal(t, c.want, (&subject{spec: &c.job.Spec}).maxEvictionDelay()) })
 	}
 }
 
@@ -284,9 +284,9 @@ func TestWhenAHungJobStandsStill(t *testing.T) {
 			require.NoError(t, err)
 			cluster := trial.cluster
 			require.NoError(t, cluster.RunFor(c.quietSince+10*time.Minute-cluster.Elapsed()))
-			assert.False(t, trial.standsStill(trial.subjects[0]))
+			assert.False(t, trial.isLongBlocked(trial.subjects[0]))
 			require.NoError(t, cluster.RunFor(1))
-			assert.True(t, trial.standsStill(trial.subjects[0]))
+			assert.True(t, trial.isLongBlocked(trial.subjects[0]))
 		})
 	}
 }
@@ -307,7 +307,7 @@ func TestAJobMayGetTheRoomOfARunningJob(t *testing.T) {
 			c.cfg.Workload = c.work
 			trial := startTrial(t, "none", c.cfg, job.New("first", "x"), job.New("second", "x"))
 			require.NoError(t, trial.cluster.RunFor(time.Minute))
-			assert.Equal(t, c.want, trial.waitsForRoom(trial.jobs[1]))
+			assert.Equal(t, c.want, trial.mayGetCapacityFromAnotherJob(trial.jobs[1]))
 		})
 	}
 }

@@ -14,24 +14,24 @@ import (
 )
 
 // The default budget is at most defaultBudget cases, with about revisionBudget changes of objects in all.
-// It takes momentsPerRevision steps or named moments to cost as much as one change.
+// It takes stepsPerRevision steps or named moments to cost as much as one change.
 const (
-	defaultBudget      = 1000
-	revisionBudget     = 1_000_000
-	momentsPerRevision = 10
+	defaultBudget    = 1000
+	revisionBudget   = 1_000_000
+	stepsPerRevision = 10
 )
 
 // explorer holds the state of one call of Explore.
 type explorer struct {
 	Search
 	ctx context.Context
-	// byOrdinal is set if the names of the Jobs differ from run to run. Cases then select a Job by the
-	// order of creation.
-	byOrdinal bool
-	partial   bool                 // some cases were left out
-	queued    map[string]bool      // the names of the cases that have been queued
-	tried     map[*Disruption]bool // the disruptions that have happened as the first of a case
-	rand      *workload.Rand
+	// selectsJobsByOrder is set if the names of the Jobs differ from run to run. Cases then select
+	// a Job only by the order of creation.
+	selectsJobsByOrder bool
+	sampled            bool                 // some cases were left out
+	queued             map[string]bool      // the names of the cases that have been queued
+	tried              map[*Disruption]bool // the disruptions that have happened as the first of a case
+	rand               *workload.Rand
 
 	mu   sync.Mutex
 	done int // how many cases have run
@@ -47,9 +47,10 @@ func newExplorer(ctx context.Context, s Search) *explorer {
 	}
 }
 
-// try runs one case and reports the progress.
-func (x *explorer) try(h history) *Trial {
-	t := &Trial{ctx: x.ctx, history: h, disruptedAt: -1, idleAt: -1}
+// try runs one case, calls [Search.Progress], and returns the finished trial.
+func (x *explorer) try(cs caseSpec) *Trial {
+	const notYet = -1
+	t := &Trial{ctx: x.ctx, caseSpec: cs, disruptedAt: notYet, revisionsWhenIdle: notYet}
 	t.err = x.Run(t)
 	t.detach()
 
@@ -66,7 +67,7 @@ func (x *explorer) try(h history) *Trial {
 // undisturbed run. search returns all trials in the order of the report, including the trials whose
 // disruptions could not happen.
 func (x *explorer) search(baseline *Trial) ([]*Trial, error) {
-	x.byOrdinal = x.jobNamesVary(baseline)
+	x.selectsJobsByOrder = x.jobNamesVary(baseline)
 	budgetLeft := x.budget(baseline) - 1 // the baseline was the first case
 	all := []*Trial{baseline}
 	parents := []*Trial{baseline}
@@ -74,43 +75,47 @@ func (x *explorer) search(baseline *Trial) ([]*Trial, error) {
 	for depth := 1; depth <= maxDepth && len(parents) > 0; depth++ {
 		queue := x.extend(parents)
 		budget := budgetForDepth(budgetLeft, depth, maxDepth)
-		trials, used, err := x.searchDepth(queue, budget, depth)
+		trials, used, err := x.runQueue(queue, budget, depth)
 		if err != nil {
 			return nil, err
 		}
 		budgetLeft -= used
 		all = append(all, trials...)
-		parents = passing(trials)
+		parents = passing(trials) // only cases that pass get a further disruption
 	}
 	slices.SortStableFunc(all, x.compareTrials)
 	return all, nil
 }
 
-// jobNamesVary reports whether the names that select the Jobs differ from run to run. To find out, it
-// runs the undisturbed case again, unless one name selects all Jobs of the baseline.
+// jobNamesVary reports whether the scenario gives its Jobs different names in each run, for example
+// with a random suffix. Cases cannot refer to such Jobs by name. To find out, jobNamesVary runs the
+// undisturbed case a second time, and compares the names with the names in baseline, the first run.
 func (x *explorer) jobNamesVary(baseline *Trial) bool {
-	aliases := baseline.chosenAliases()
-	if len(aliases) <= 1 {
+	names := baseline.countJobsByShortestName()
+	if len(names) <= 1 { // there are no names to tell apart, so cases do not use any
 		return false
 	}
-	repeated := x.try(history{})
-	return !maps.Equal(aliases, repeated.chosenAliases())
+	repeated := x.try(caseSpec{})
+	return !maps.Equal(names, repeated.countJobsByShortestName())
 }
 
-// budget returns the greatest number of cases to run. The default falls with the size of the
-// undisturbed run, but leaves two cases for each disruption.
+// budget returns the greatest number of cases to run, which is [Search.Budget] if that is set. The
+// default is lower if the undisturbed run, baseline, was expensive to simulate. It still allows two
+// cases for each disruption.
 func (x *explorer) budget(baseline *Trial) int {
 	if x.Budget > 0 {
 		return x.Budget
 	}
-	moments := max(baseline.steps, len(baseline.reached))
-	costOfCase := max(1, baseline.revisions+moments/momentsPerRevision)
+	// A step that takes no time is also a named moment, so the two counts are not added.
+	steps := max(baseline.steps, len(baseline.reached))
+	costOfCase := max(1, baseline.revisions+steps/stepsPerRevision) // measured in changes of objects
 	affordable := max(revisionBudget/costOfCase, 2*len(x.Disruptions))
 	return min(defaultBudget, affordable)
 }
 
-// budgetForDepth returns how much of the remaining budget the cases with depth disruptions may use.
-// Single disruptions may use all of it. The greater depths share the rest equally.
+// budgetForDepth returns how much of the remaining budget the search may spend at the given depth, which
+// is the number of disruptions in a case. Depth 1 may use all of it. Each greater depth gets an equal
+// share of what is left.
 func budgetForDepth(budgetLeft, depth, maxDepth int) int {
 	if depth == 1 {
 		return budgetLeft
@@ -130,11 +135,12 @@ func passing(trials []*Trial) []*Trial {
 	return list
 }
 
-// searchDepth runs cases from the queue, which all have depth disruptions, until it has used up the
-// budget. It returns the trials and how much of the budget they used.
-func (x *explorer) searchDepth(queue []history, budget, depth int) (all []*Trial, used int, err error) {
+// runQueue runs the queued cases in batches, until the queue is empty or the budget is used up. depth
+// is the number of disruptions in each case. If SIGTERM ends a container in a case, runQueue also
+// queues that case with SIGTERM ignored. It returns the trials, and how much of the budget they used.
+func (x *explorer) runQueue(queue []caseSpec, budget, depth int) (all []*Trial, used int, err error) {
 	for len(queue) > 0 && used < budget {
-		// A batch leaves a third of the budget for repeating its cases with SIGTERM ignored.
+		// A batch takes two thirds of the remaining budget, which leaves some for the SIGTERM repeats.
 		batchSize := max(1, (budget-used)*2/3)
 		batchSize = min(batchSize, len(queue))
 		trials, err := x.tryAll(queue[:batchSize], depth)
@@ -143,11 +149,13 @@ func (x *explorer) searchDepth(queue []history, budget, depth int) (all []*Trial
 		}
 		all = append(all, trials...)
 		for _, t := range trials {
-			if t.applied() {
-				x.tried[t.strikes[0].Disruption] = true
+			if t.allDisruptionsHappened() {
+				x.tried[t.injections[0].Disruption] = true
 			}
-			// At depth 1, a disruption that could not happen costs nothing, so a later moment is tried.
-			if t.applied() || depth > 1 {
+			// At depth 1, a case is free if its disruption could not happen. That leaves budget to try
+			// the disruption at another time.
+			isFree := depth == 1 && !t.allDisruptionsHappened()
+			if !isFree {
 				used++
 			}
 		}
@@ -155,20 +163,20 @@ func (x *explorer) searchDepth(queue []history, budget, depth int) (all []*Trial
 		queue = x.untriedFirst(queue)
 	}
 	if len(queue) > 0 {
-		x.partial = true
+		x.sampled = true // the budget did not cover all cases
 	}
 	return all, used, nil
 }
 
 // repeatsIgnoringTerm returns a case for each trial in which SIGTERM ended a container. The case has
 // the same disruptions, but its containers ignore the signal. No case is returned twice.
-func (x *explorer) repeatsIgnoringTerm(trials []*Trial) []history {
-	var repeats []history
+func (x *explorer) repeatsIgnoringTerm(trials []*Trial) []caseSpec {
+	var repeats []caseSpec
 	for _, t := range trials {
-		if !t.applied() || !t.signaled {
+		if !t.allDisruptionsHappened() || !t.termEndedContainer {
 			continue
 		}
-		repeat := history{strikes: t.strikes, ignoreTerm: true}
+		repeat := caseSpec{injections: t.injections, ignoreTerm: true}
 		if x.markQueued(repeat) {
 			repeats = append(repeats, repeat)
 		}
@@ -178,13 +186,13 @@ func (x *explorer) repeatsIgnoringTerm(trials []*Trial) []history {
 
 // untriedFirst returns the queue in a new order. The cases whose first disruption has not happened in
 // any trial come first, so that a small budget still covers each disruption.
-func (x *explorer) untriedFirst(queue []history) []history {
-	var untried, tried []history
-	for _, h := range queue {
-		if x.tried[h.strikes[0].Disruption] {
-			tried = append(tried, h)
+func (x *explorer) untriedFirst(queue []caseSpec) []caseSpec {
+	var untried, tried []caseSpec
+	for _, cs := range queue {
+		if x.tried[cs.injections[0].Disruption] {
+			tried = append(tried, cs)
 		} else {
-			untried = append(untried, h)
+			untried = append(untried, cs)
 		}
 	}
 	return append(untried, tried...)
@@ -193,32 +201,32 @@ func (x *explorer) untriedFirst(queue []history) []history {
 // compareTrials orders trials as in [Report.Results]: by the number of their disruptions, and then by
 // the disruptions themselves.
 func (x *explorer) compareTrials(a, b *Trial) int {
-	if len(a.strikes) != len(b.strikes) {
-		return cmp.Compare(len(a.strikes), len(b.strikes))
+	if len(a.injections) != len(b.injections) {
+		return cmp.Compare(len(a.injections), len(b.injections))
 	}
-	return slices.CompareFunc(a.strikes, b.strikes, x.compareStrikes)
+	return slices.CompareFunc(a.injections, b.injections, x.compareInjections)
 }
 
-// compareStrikes orders strikes as in [Search.Disruptions], then by Job, then by time, and then by
-// pod and container.
-func (x *explorer) compareStrikes(a, b strike) int {
-	position := func(s strike) int {
-		return slices.IndexFunc(x.Disruptions, func(d Disruption) bool { return d.Name == s.Name })
+// compareInjections orders two injections for the report. It compares the positions of their
+// disruptions in [Search.Disruptions], then their Jobs, their times, their pods and their containers.
+func (x *explorer) compareInjections(a, b injection) int {
+	disruptionIndex := func(inj injection) int {
+		return slices.IndexFunc(x.Disruptions, func(d Disruption) bool { return d.Name == inj.Name })
 	}
 	return cmp.Or(
-		cmp.Compare(position(a), position(b)),
-		cmp.Compare(a.job, b.job),
-		cmp.Compare(a.nth, b.nth),
+		cmp.Compare(disruptionIndex(a), disruptionIndex(b)),
+		cmp.Compare(a.jobName, b.jobName),
+		cmp.Compare(a.jobIndex, b.jobIndex),
 		cmp.Compare(a.at, b.at),
-		cmp.Compare(a.order, b.order),
-		cmp.Compare(a.pod, b.pod),
+		cmp.Compare(a.momentOrder, b.momentOrder), // within one instant, the order in which moments were reached
+		cmp.Compare(a.podIndex, b.podIndex),
 		cmp.Compare(a.container, b.container),
 	)
 }
 
 // markQueued records that the case is being queued. It returns false if the case was queued before.
-func (x *explorer) markQueued(h history) (isNew bool) {
-	name := h.String()
+func (x *explorer) markQueued(cs caseSpec) (isNew bool) {
+	name := cs.String()
 	if x.queued[name] {
 		return false
 	}
@@ -226,13 +234,14 @@ func (x *explorer) markQueued(h history) (isNew bool) {
 	return true
 }
 
-// tryAll runs the cases, which have depth disruptions, and returns their trials in the same order. It
-// returns an error if the search is canceled.
-func (x *explorer) tryAll(cases []history, depth int) ([]*Trial, error) {
+// tryAll runs the cases on up to [Search.Workers] goroutines, and returns their trials in the order of
+// the cases. depth is the number of disruptions in each case. tryAll returns an error if the search is
+// canceled.
+func (x *explorer) tryAll(cases []caseSpec, depth int) ([]*Trial, error) {
 	trials := make([]*Trial, len(cases))
 	run := func(i int) {
 		trials[i] = x.try(cases[i])
-		if depth >= x.Depth { // no further disruption will be planned from the trace
+		if depth >= x.Depth { // the trace is needed only to add a further disruption
 			trials[i].dropTrace()
 		}
 	}
@@ -243,7 +252,7 @@ func (x *explorer) tryAll(cases []history, depth int) ([]*Trial, error) {
 		if x.ctx.Err() != nil {
 			break
 		}
-		if workers == 1 {
+		if workers == 1 { // Search.Workers promises that Run is then called on this goroutine
 			run(i)
 			continue
 		}
@@ -256,46 +265,48 @@ func (x *explorer) tryAll(cases []history, depth int) ([]*Trial, error) {
 	return trials, x.ctx.Err()
 }
 
-// extend returns the cases that add one disruption to a parent. The cases at steps come last, so that
-// a long loop in one container cannot use up the budget.
-func (x *explorer) extend(parents []*Trial) []history {
+// extend returns the cases that add one more disruption to the case of one of the parent trials. Cases
+// that disrupt around a change of a Job or pod come first. Cases that disrupt at a step of a container's
+// work come last, so that a long loop in one container cannot use up the budget.
+func (x *explorer) extend(parents []*Trial) []caseSpec {
 	// Both lists hold one group of cases for each disruption.
-	atChanges := make([][]history, len(x.Disruptions))
-	atSteps := make([][]history, len(x.Disruptions))
+	atChanges := make([][]caseSpec, len(x.Disruptions))
+	atSteps := make([][]caseSpec, len(x.Disruptions))
 	for _, parent := range parents {
 		next := x.candidatesAfter(parent)
-		if next.partial {
-			x.partial = true
+		if next.sampled {
+			x.sampled = true
 		}
 		for i := range x.Disruptions {
 			d := &x.Disruptions[i]
-			for _, s := range next.strikes(d) {
-				atChanges[i] = append(atChanges[i], parent.followedBy(s))
+			for _, inj := range next.injectionsAtChanges(d) {
+				atChanges[i] = append(atChanges[i], parent.followedBy(inj))
 			}
-			for _, s := range next.stepStrikes(d) {
-				atSteps[i] = append(atSteps[i], parent.followedBy(s))
+			for _, inj := range next.injectionsAtSteps(d) {
+				atSteps[i] = append(atSteps[i], parent.followedBy(inj))
 			}
 		}
 	}
 	return append(x.interleave(atChanges), x.interleave(atSteps)...)
 }
 
-// interleave returns the cases of the groups that have not been queued before. The groups take turns,
-// so any prefix of the list is a fair sample. interleave reorders the groups.
-func (x *explorer) interleave(groups [][]history) []history {
+// interleave merges the groups into one list by taking a case from each group in turn, so that any
+// prefix of the list is a fair sample. It omits cases that were queued before, and marks the others as
+// queued. It shuffles each group in place.
+func (x *explorer) interleave(groups [][]caseSpec) []caseSpec {
 	longest := 0
 	for _, group := range groups {
 		longest = max(longest, len(group))
 	}
-	var list []history
+	var list []caseSpec
 	for turn := range longest {
 		for _, group := range groups {
 			if turn >= len(group) {
 				continue
 			}
-			// The cases before the index turn have been taken. Move the chosen case there too.
-			chosen := x.chooseCase(turn, len(group))
-			group[turn], group[chosen] = group[chosen], group[turn]
+			// group[:turn] holds the cases that were taken. Swap the next case to the end of that part.
+			next := x.chooseCase(turn, len(group))
+			group[turn], group[next] = group[next], group[turn]
 			if x.markQueued(group[turn]) {
 				list = append(list, group[turn])
 			}
@@ -304,8 +315,9 @@ func (x *explorer) interleave(groups [][]history) []history {
 	return list
 }
 
-// chooseCase returns the index of the case to take next from a group of the given size. The cases
-// before the index taken are gone. It chooses the first case, then the last case, and then at random.
+// chooseCase returns the index of the next case to take from a group of the given size. taken is the
+// number of cases taken so far, which are at the front of the group. It chooses the group's first
+// case, then its last case, and from then on a random remaining case.
 func (x *explorer) chooseCase(taken, size int) int {
 	switch taken {
 	case 0:

@@ -13,9 +13,9 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-func mustParse(t *testing.T, name string, known []Disruption) history {
+func mustParse(t *testing.T, name string, known []Disruption) caseSpec {
 	t.Helper()
-	h, err := parseHistory(name, known)
+	h, err := parseCase(name, known)
 	require.NoError(t, err)
 	return h
 }
@@ -67,8 +67,8 @@ func TestOrderOfCases(t *testing.T) {
 		"oom@1s+oom@3s", "oom@1s+drain@2s",
 	}
 	for i := 1; i < len(ordered); i++ {
-		first := &Trial{history: mustParse(t, ordered[i-1], x.Disruptions)}
-		second := &Trial{history: mustParse(t, ordered[i], x.Disruptions)}
+		first := &Trial{caseSpec: mustParse(t, ordered[i-1], x.Disruptions)}
+		second := &Trial{caseSpec: mustParse(t, ordered[i], x.Disruptions)}
 		assert.Negative(t, x.compareTrials(first, second), ordered[i])
 		assert.Positive(t, x.compareTrials(second, first), ordered[i])
 	}
@@ -153,13 +153,13 @@ func TestShrinkingKeepsADisruptionOnItsJob(t *testing.T) {
 func TestACaseIsQueuedOnce(t *testing.T) {
 	x := newExplorer(t.Context(), Search{})
 	first, second := mustParse(t, "oom@1s", All()), mustParse(t, "oom@2s", All())
-	assert.Equal(t, []history{first, second}, x.interleave([][]history{{first}, {first, second}}))
-	assert.Empty(t, x.interleave([][]history{{second}}))
+	assert.Equal(t, []caseSpec{first, second}, x.interleave([][]caseSpec{{first}, {first, second}}))
+	assert.Empty(t, x.interleave([][]caseSpec{{second}}))
 }
 
 func TestWhichTrialsAreRepeatedWithSIGTERMIgnored(t *testing.T) {
 	signaled := func(name string, happened ...string) *Trial {
-		return &Trial{history: mustParse(t, name, All()), trace: trace{signaled: true}, happened: happened}
+		return &Trial{caseSpec: mustParse(t, name, All()), trace: trace{termEndedContainer: true}, disruptionLog: happened}
 	}
 	trials := []*Trial{signaled("drain@1s"), signaled("drain@2s", "It happened."), signaled("drain@2s+ignore-sigterm", "It happened.")}
 	repeats := newExplorer(t.Context(), Search{}).repeatsIgnoringTerm(trials)
@@ -172,7 +172,7 @@ func TestOnlyTrialsThatMayBeExtendedKeepTheirTrace(t *testing.T) {
 		return nil
 	}})
 	for depth, want := range map[int]int{1: 7, 2: 0} {
-		trials, err := x.tryAll([]history{{}}, depth)
+		trials, err := x.tryAll([]caseSpec{{}}, depth)
 		require.NoError(t, err)
 		assert.Equal(t, want, trials[0].revisions, "depth %d", depth)
 	}

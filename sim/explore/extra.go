@@ -9,10 +9,10 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// While a dependency is down, each attempt fails after failFast.
+// While a dependency is down, each attempt fails after dependencyFailureDelay.
 const (
-	dependencyOutage = 3 * time.Minute
-	failFast         = 2 * time.Second
+	dependencyOutage       = 3 * time.Minute
+	dependencyFailureDelay = 2 * time.Second
 )
 
 // Extra returns the built-in failures that a search tries only if it lists them. Later releases may
@@ -31,16 +31,17 @@ func Extra() []Disruption {
 		{Name: "dependency", Text: "a dependency is down for 3m", On: beforeJob, Do: failDependency},
 		{Name: "slow-sidecar", Text: "sidecars ignore SIGTERM", On: beforeJobWithSidecar, Do: slowSidecars},
 		{Name: "no-room-ever", Text: "no node ever has room", On: beforeJob, Do: everyJob(fillNodes(forever))},
-		{Name: "no-exit", Text: "one container never exits", On: beforeEachOfSeveral, Do: override(workload.Hang())},
-		{Name: "hang-all", Text: "every run hangs", On: beforeFirstRun, Do: everyJob(hangFirstContainer)},
-		{Name: "bad-image-all", Text: "no run can pull its image", On: beforeFirstRun, Do: everyJob(failPulls(forever))},
+		{Name: "no-exit", Text: "one container never exits", On: beforeEachOfSeveralContainers, Do: override(workload.Hang())},
+		{Name: "hang-all", Text: "every run hangs", On: beforeFirstJobOfCronJob, Do: everyJob(hangFirstContainer)},
+		{Name: "bad-image-all", Text: "no run can pull its image", On: beforeFirstJobOfCronJob, Do: everyJob(failPulls(forever))},
 	}
 }
 
 // builtIn returns every built-in failure.
 func builtIn() []Disruption { return slices.Concat(All(), Extra()) }
 
-// failDependency makes the runs of the Job's regular containers fail for the time dependencyOutage.
+// failDependency simulates a dependency that is down from now on, for the duration dependencyOutage.
+// Each run of a regular container of the Job fails if it starts in that period.
 func failDependency(c *sim.Cluster, t Target) error {
 	work := &t.trial.work
 	until := c.Now().Add(dependencyOutage)
@@ -63,11 +64,11 @@ func slowSidecars(_ *sim.Cluster, t Target) error {
 	return nil
 }
 
-// everyJob extends a disruption of a Job to the later Jobs of its CronJob.
+// everyJob wraps a disruption of one Job, so that it also hits all later Jobs of the same CronJob.
 func everyJob(do func(*sim.Cluster, Target) error) func(*sim.Cluster, Target) error {
 	return func(c *sim.Cluster, t Target) error {
 		t.trial.hitsEveryJob = true
-		t.anyRun = firstrun.AnySlot(t.Job)
+		t.jobPattern = firstrun.AnySlot(t.Job) // such as report-*
 		return do(c, t)
 	}
 }

@@ -6,95 +6,105 @@ import (
 )
 
 // In a Job with more than maxPods pods, three represent the others. Of more than maxChanges
-// changes, only the first and the last ones give moments. Of more than maxSteps steps, an evenly
-// spread sample does.
+// changes, only the first and the last ones are used. Of more than maxSteps steps, an evenly
+// spread sample is used.
 const (
 	maxPods    = 8
 	maxChanges = 48
 	maxSteps   = 1000
 )
 
-// A plan holds the pods of one Job and the times at which a further disruption of a case can hit them.
-type plan struct {
+// jobCandidates holds the pods of one Job that a further disruption can hit, and the times at which
+// to try it. All times count from the start of the cluster.
+type jobCandidates struct {
 	*jobTrace
-	selector strike        // has only the fields that select the Job
-	after    time.Duration // strikes must be later than this
-	chosen   []*podTrace   // the pods that are targets
-	moments  []time.Duration
-	// stepTimes holds the further moments that the work inside each chosen pod gives.
+	baseInjection      injection     // has only the fields that select the Job
+	previousDisruption time.Duration // the time of the case's latest disruption, or -1
+	targetPods         []*podTrace   // all pods of the Job, or a sample
+	// times lie around the changes of the Job and of the target pods. They are sorted.
+	times []time.Duration
+	// stepTimes holds further times for each target pod, at which steps of its containers end.
 	stepTimes map[*podTrace][]time.Duration
-	partial   bool // some pods, changes or steps were left out
+	sampled   bool // some pods, changes or steps were left out
 }
 
-// newPlan returns the plan for disrupting the Job later than the time after.
-func newPlan(j *jobTrace, selector strike, after time.Duration) *plan {
-	p := &plan{jobTrace: j, selector: selector, after: after, chosen: j.pods}
+// newJobCandidates chooses the pods of the Job to disrupt, and the times at which to try that. If the
+// Job has many pods or changes, it uses only a sample. base is an injection that selects the Job.
+// previousDisruption is the time of the case's latest disruption, or -1 if there is none.
+func newJobCandidates(j *jobTrace, base injection, previousDisruption time.Duration) *jobCandidates {
+	jc := &jobCandidates{jobTrace: j, baseInjection: base, previousDisruption: previousDisruption, targetPods: j.pods}
 	jobChanges := j.changes
 	if n := len(j.pods); n > maxPods {
-		// A large Job changes with each of its pods, so only its first and its last change count.
-		p.chosen = []*podTrace{j.pods[0], j.pods[n/2], j.pods[n-1]}
+		// The first, middle and last pod represent the others. The Job's status changes with each of
+		// the other pods too, so only the Job's first and last change are kept.
+		jc.targetPods = []*podTrace{j.pods[0], j.pods[n/2], j.pods[n-1]}
 		jobChanges = []time.Duration{j.changes[0], j.changes[len(j.changes)-1]}
-		p.partial = true
+		jc.sampled = true
 	}
-	changes := p.changeTimes(jobChanges)
+	changes := jc.changeTimes(jobChanges)
 	if len(changes) > maxChanges {
 		const half = maxChanges / 2
 		changes = slices.Concat(changes[:half], changes[len(changes)-half:])
-		p.partial = true
+		jc.sampled = true
 	}
-	p.setMoments(changes)
-	p.setStepTimes()
-	return p
+	jc.setTimes(changes)
+	jc.setStepTimes()
+	return jc
 }
 
-// changeTimes returns the sorted times of the Job's given changes, of the changes of the chosen pods,
-// and of the previous disruption. It omits times before that disruption or outside the Job's life.
-func (p *plan) changeTimes(jobChanges []time.Duration) []time.Duration {
-	times := append([]time.Duration{p.after}, jobChanges...)
-	for _, pod := range p.chosen {
+// changeTimes merges jobChanges, the times at which the target pods changed, and the time of the
+// previous disruption into one sorted list. It omits times before that disruption, before the Job's
+// creation, and after the Job's end.
+func (jc *jobCandidates) changeTimes(jobChanges []time.Duration) []time.Duration {
+	times := append([]time.Duration{jc.previousDisruption}, jobChanges...)
+	for _, pod := range jc.targetPods {
 		for _, state := range pod.states {
 			times = append(times, state.since)
 		}
 	}
-	earliest := max(p.after, p.created)
-	times = slices.DeleteFunc(times, func(at time.Duration) bool { return at < earliest || at > p.ended })
+	earliest := max(jc.previousDisruption, jc.created)
+	times = slices.DeleteFunc(times, func(at time.Duration) bool { return at < earliest || at > jc.ended })
 	return sortedSet(times)
 }
 
-// setMoments derives the plan's moments from the sorted times at which the Job or its pods changed.
-func (p *plan) setMoments(changes []time.Duration) {
-	if len(changes) > 0 && !p.hasEnded() {
+// setTimes chooses the times at which to try a disruption. changes holds the sorted times at which the
+// Job or its pods changed. Between two changes, it chooses a second after the earlier change, halfway,
+// just inside the grace period before the later change, a second before that change, and the change
+// itself. For changes at 0s and 100s and a grace period of 30s, that gives 1s, 50s, 71s, 99s and 100s.
+func (jc *jobCandidates) setTimes(changes []time.Duration) {
+	if len(changes) > 0 && !jc.hasEnded() {
 		// A Job that never ends is also disrupted in the minute after its last change.
 		last := changes[len(changes)-1]
 		changes = append(changes, last+time.Minute)
 	}
-	var moments []time.Duration
+	var times []time.Duration
 	for i := 1; i < len(changes); i++ {
 		from, to := changes[i-1], changes[i]
-		// If two changes are at most a second apart, "just after" is tried only for the first.
+		// In a burst of changes at most a second apart, only the first change gets the time 1s after it.
 		followsClosely := i > 1 && from-changes[i-2] <= time.Second
 		if !followsClosely {
-			moments = append(moments, p.wholeSecondsBetween(from, to, from+time.Second)...)
+			times = append(times, jc.wholeSecondsBetween(from, to, from+time.Second)...)
 		}
 		halfway := from + (to-from)/2
-		// A container that ignores SIGTERM can just finish its work if the signal comes within the grace period.
-		withinGrace := to - gracePeriod(p.spec()) + time.Second
-		moments = append(moments, p.wholeSecondsBetween(from, to, halfway, withinGrace, to-time.Second)...)
-		moments = append(moments, to) // the strike is requested first, and races with the change
+		// A container that gets SIGTERM at this time and ignores it has just enough time to finish.
+		withinGrace := to - gracePeriod(jc.spec()) + time.Second
+		times = append(times, jc.wholeSecondsBetween(from, to, halfway, withinGrace, to-time.Second)...)
+		times = append(times, to) // the disruption comes first in this instant, and races with the change
 	}
-	for _, pod := range p.chosen {
-		moments = append(moments, pod.middlesOfShortRuns()...)
+	for _, pod := range jc.targetPods {
+		times = append(times, pod.middlesOfShortRuns()...)
 	}
-	p.moments = sortedSet(moments)
+	jc.times = sortedSet(times)
 }
 
-// wholeSecondsBetween rounds each time down to a whole second of the Job's age, which keeps the names
-// of cases short. It returns the rounded times that lie strictly between from and to.
-func (p *plan) wholeSecondsBetween(from, to time.Duration, times ...time.Duration) []time.Duration {
+// wholeSecondsBetween rounds each of the times down to a whole number of seconds after the Job's
+// creation, which keeps the names of cases short. It returns the rounded times that lie strictly
+// between from and to.
+func (jc *jobCandidates) wholeSecondsBetween(from, to time.Duration, times ...time.Duration) []time.Duration {
 	var between []time.Duration
 	for _, at := range times {
-		age := (at - p.created).Truncate(time.Second)
-		rounded := p.created + age
+		age := (at - jc.created).Truncate(time.Second)
+		rounded := jc.created + age
 		if from < rounded && rounded < to {
 			between = append(between, rounded)
 		}
@@ -102,8 +112,9 @@ func (p *plan) wholeSecondsBetween(from, to time.Duration, times ...time.Duratio
 	return between
 }
 
-// middlesOfShortRuns returns the middle of each state in which a container ran, if the state lasted at
-// most a second. Whole seconds would miss such a run.
+// middlesOfShortRuns finds the periods of at most a second between two changes of the pod in which a
+// container was running. It returns the midpoint of each period. Disruptions that are tried only at
+// whole seconds could miss such a short run.
 func (p *podTrace) middlesOfShortRuns() []time.Duration {
 	var middles []time.Duration
 	for i := 1; i < len(p.states); i++ {
@@ -116,26 +127,28 @@ func (p *podTrace) middlesOfShortRuns() []time.Duration {
 	return middles
 }
 
-// setStepTimes collects the times at which steps of the chosen pods end. It omits the times that are
-// among the plan's moments already, and the steps that a run did not reach.
-func (p *plan) setStepTimes() {
-	p.stepTimes = map[*podTrace][]time.Duration{}
-	for _, pod := range p.chosen {
+// setStepTimes fills jc.stepTimes with the times at which the containers of each target pod end a step
+// of their work. It omits times that jc.times already has, and times up to the previous disruption.
+// If a pod has more than maxSteps such times, it keeps a sample.
+func (jc *jobCandidates) setStepTimes() {
+	jc.stepTimes = map[*podTrace][]time.Duration{}
+	for _, pod := range jc.targetPods {
 		var times []time.Duration
 		for _, at := range pod.stepEnds {
-			_, isMoment := slices.BinarySearch(p.moments, at)
-			if isMoment || at <= p.after {
+			_, isCovered := slices.BinarySearch(jc.times, at)
+			if isCovered || at <= jc.previousDisruption {
 				continue
 			}
+			// A step's end is recorded in advance, so the container may have been stopped before then.
 			if len(pod.stateAt(at).running) > 0 {
 				times = append(times, at)
 			}
 		}
 		times = sortedSet(times)
 		if len(times) > maxSteps {
-			p.partial = true
+			jc.sampled = true
 		}
-		p.stepTimes[pod] = spread(times, maxSteps)
+		jc.stepTimes[pod] = spread(times, maxSteps)
 	}
 }
 

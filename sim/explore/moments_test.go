@@ -32,14 +32,14 @@ func durations(t *testing.T, list string) []time.Duration {
 // endedJob returns the trace of a Job that was created at its first change and ended at its last.
 func endedJob(changes ...time.Duration) *jobTrace {
 	j := &jobTrace{Job: job.New("pay", "x"), changes: changes, created: changes[0], ended: changes[len(changes)-1]}
-	j.source = &subject{ID: ID{Kind: job.Kind, Name: "pay"}, spec: &j.Spec, jobs: []*jobTrace{j}}
+	j.subject = &subject{ID: ID{Kind: job.Kind, Name: "pay"}, spec: &j.Spec, jobs: []*jobTrace{j}}
 	return j
 }
 
 // addPod adds a pod whose container runs between two times.
 func (j *jobTrace) addPod(from, to time.Duration) *podTrace {
 	states := []podState{{since: from, disruptable: true, running: []string{"pay"}}, {since: to}}
-	p := &podTrace{job: j, number: len(j.pods), index: -1, states: states}
+	p := &podTrace{job: j, creationIndex: len(j.pods), index: -1, states: states}
 	j.pods = append(j.pods, p)
 	return p
 }
@@ -85,9 +85,9 @@ func TestMomentsBetweenChanges(t *testing.T) {
 			if run := durations(t, c.run); run != nil {
 				j.addPod(run[0], run[1])
 			}
-			p := newPlan(j, strike{}, c.after)
-			assert.Equal(t, durations(t, c.want), p.moments)
-			assert.False(t, p.partial)
+			p := newJobCandidates(j, injection{}, c.after)
+			assert.Equal(t, durations(t, c.want), p.times)
+			assert.False(t, p.sampled)
 		})
 	}
 }
@@ -104,15 +104,15 @@ func TestOnlyTheFirstAndLastOfManyChangesGiveMoments(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			changes := multiples(c.changes, time.Millisecond)
-			p := newPlan(endedJob(changes...), strike{}, undisrupted)
+			p := newJobCandidates(endedJob(changes...), injection{}, undisrupted)
 			var omitted []time.Duration
 			for _, at := range changes[1:] {
-				if !slices.Contains(p.moments, at) {
+				if !slices.Contains(p.times, at) {
 					omitted = append(omitted, at)
 				}
 			}
 			assert.Equal(t, durations(t, c.omitted), omitted)
-			assert.Equal(t, c.omitted != "", p.partial)
+			assert.Equal(t, c.omitted != "", p.sampled)
 		})
 	}
 }
@@ -132,14 +132,14 @@ func TestThreePodsRepresentALargeJob(t *testing.T) {
 			for range c.pods {
 				j.addPod(2*time.Second, 8*time.Second)
 			}
-			p := newPlan(j, strike{}, undisrupted)
+			p := newJobCandidates(j, injection{}, undisrupted)
 			var chosen []int
-			for _, pod := range p.chosen {
-				chosen = append(chosen, pod.number)
+			for _, pod := range p.targetPods {
+				chosen = append(chosen, pod.creationIndex)
 			}
 			assert.Equal(t, c.chosen, chosen)
-			assert.Equal(t, durations(t, c.moments), p.moments)
-			assert.Equal(t, len(c.chosen) < c.pods, p.partial)
+			assert.Equal(t, durations(t, c.moments), p.times)
+			assert.Equal(t, len(c.chosen) < c.pods, p.sampled)
 		})
 	}
 }
@@ -159,7 +159,7 @@ func TestTimesOfSteps(t *testing.T) {
 			j := endedJob(0, 100*time.Second)
 			pod := j.addPod(0, 100*time.Second)
 			pod.stepEnds = durations(t, c.stepEnds)
-			assert.Equal(t, durations(t, c.want), newPlan(j, strike{}, c.after).stepTimes[pod])
+			assert.Equal(t, durations(t, c.want), newJobCandidates(j, injection{}, c.after).stepTimes[pod])
 		})
 	}
 }
@@ -183,8 +183,8 @@ func TestManyStepsAndMomentsAreSampled(t *testing.T) {
 			trial.jobs = []*jobTrace{j}
 			trial.reached = make([]reachedMoment, c.moments)
 			next := newExplorer(t.Context(), Search{}).candidatesAfter(trial)
-			assert.Equal(t, 1000, len(next.plans[0].stepTimes[pod])+len(next.named))
-			assert.Equal(t, c.partial, next.partial)
+			assert.Equal(t, 1000, len(next.perJob[0].stepTimes[pod])+len(next.atMoments))
+			assert.Equal(t, c.partial, next.sampled)
 		})
 	}
 }
@@ -197,7 +197,7 @@ func TestSpread(t *testing.T) {
 	assert.Equal(t, []int{0, 6}, spread(list, 2))
 }
 
-func TestStrikesLieBetweenThePreviousDisruptionAndTheEnd(t *testing.T) {
+func TestInjectionsLieBetweenThePreviousDisruptionAndTheEnd(t *testing.T) {
 	// The Job of a CronJob lives from 60.1s to 64.1s. Its pods are created at its start and at its end, and after its end.
 	const created = time.Minute + 100*time.Millisecond
 	for _, c := range []struct {
@@ -215,12 +215,12 @@ func TestStrikesLieBetweenThePreviousDisruptionAndTheEnd(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			j := endedJob(created, created+4*time.Second)
-			j.source.cron = new(cronjob.CronJob)
+			j.subject.cron = new(cronjob.CronJob)
 			j.addPod(created, created+time.Second)
 			j.addPod(j.ended, j.ended+time.Second)
 			j.addPod(j.ended+1, j.ended+time.Second)
-			strikes := newPlan(j, strike{}, c.after).strikes(&Named(c.disruption)[0])
-			assert.Equal(t, "["+c.want+"]", fmt.Sprint(strikes))
+			injections := newJobCandidates(j, injection{}, c.after).injectionsAtChanges(&Named(c.disruption)[0])
+			assert.Equal(t, "["+c.want+"]", fmt.Sprint(injections))
 		})
 	}
 }
@@ -234,12 +234,12 @@ func TestMomentsOfOtherPodsAreLeftOutOfALargeJob(t *testing.T) {
 		trial.reached = append(trial.reached, reachedMoment{momentKey: key})
 	}
 	next := newExplorer(t.Context(), Search{}).candidatesAfter(trial)
-	assert.Equal(t, "[oom@write oom@write:pod=5 oom@write:pod=9]", fmt.Sprint(next.stepStrikes(&Named("oom")[0])))
+	assert.Equal(t, "[oom@write oom@write:pod=5 oom@write:pod=9]", fmt.Sprint(next.injectionsAtSteps(&Named("oom")[0])))
 }
 
-func TestPodsOfOneInstantGiveOneStrike(t *testing.T) {
+func TestPodsOfOneInstantGiveOneInjection(t *testing.T) {
 	j := endedJob(0, time.Minute)
 	j.addPod(0, time.Minute)
 	j.addPod(0, time.Minute)
-	assert.Equal(t, "[pull@0s]", fmt.Sprint(newPlan(j, strike{}, undisrupted).strikes(&Named("pull")[0])))
+	assert.Equal(t, "[pull@0s]", fmt.Sprint(newJobCandidates(j, injection{}, undisrupted).injectionsAtChanges(&Named("pull")[0])))
 }

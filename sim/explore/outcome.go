@@ -85,11 +85,11 @@ func (t *Trial) Outcomes(ids ...ID) ([]Outcome, error) {
 	if !t.recordsRuns {
 		return nil, errors.New("explore: outcomes need the record of container runs: set sim.Config.RecordRuns")
 	}
-	subjects, err := t.selected(ids)
+	subjects, err := t.findSubjects(ids)
 	if err != nil {
 		return nil, err
 	}
-	t.Over(ids...) // notices if the cluster is idle
+	t.Over(ids...) // called only to record whether the cluster is idle, which outcomeOf needs
 	t.outcomes = nil
 	for _, s := range subjects {
 		t.outcomes = append(t.outcomes, t.outcomeOf(s))
@@ -97,9 +97,9 @@ func (t *Trial) Outcomes(ids ...ID) ([]Outcome, error) {
 	return slices.Clone(t.outcomes), nil
 }
 
-// outcomeOf returns the subject's outcome so far.
+// outcomeOf returns the outcome of the Job or CronJob s so far.
 func (t *Trial) outcomeOf(s *subject) Outcome {
-	j := s.first()
+	j := s.firstJob()
 	if j == nil {
 		return t.outcomeWithoutJob(s)
 	}
@@ -117,10 +117,12 @@ func (t *Trial) outcomeOf(s *subject) Outcome {
 	return o
 }
 
-// outcomeWithoutJob returns the outcome of a CronJob that has not created a Job.
+// outcomeWithoutJob returns the outcome of a CronJob that has not created a Job. The consequence is
+// [NeverStarts] if the cluster is idle, or if the CronJob has long been blocked and has missed a
+// scheduled time. Otherwise a Job may still come, and the consequence is [Unknown].
 func (t *Trial) outcomeWithoutJob(s *subject) Outcome {
 	o := Outcome{ID: s.ID, Until: t.cluster.Elapsed()}
-	missedItsTime := t.standsStill(s) && t.wasDue(s)
+	missedItsTime := t.isLongBlocked(s) && t.wasDue(s)
 	if t.isIdle() || missedItsTime {
 		o.Consequences = []Consequence{NeverStarts}
 	} else {
@@ -130,19 +132,20 @@ func (t *Trial) outcomeWithoutJob(s *subject) Outcome {
 	return o
 }
 
-// addConsequences adds the consequences for a subject that has a Job, from the worst to the mildest.
-// The other fields of o must be set.
+// addConsequences fills in o.Consequences for the Job or CronJob s, from the worst to the mildest. s
+// must have a Job, and o.Result and o.SkippedRuns must be set.
 func (t *Trial) addConsequences(o *Outcome, s *subject) {
-	j := s.first()
+	j := s.firstJob()
 	isStuck := !j.hasEnded() && t.isStuck(s)
 	o.addIf(NeverEnds, isStuck)
 	o.addIf(Unknown, !j.hasEnded() && !isStuck)
 	o.addIf(Fails, j.failed)
 	o.addIf(Deleted, j.deletedUnfinished)
 
-	if !firstrun.IsWorkQueue(s.spec) {
+	if !firstrun.IsWorkQueue(s.spec) { // the pods of a work queue share the work, so none repeats or omits any
 		surplus, _ := t.cluster.SurplusSuccesses(j.Namespace, j.Name)
-		// Each surplus success makes up for one pod that quit early.
+		// surplus counts the successful pods beyond what the Job needed. Each of them makes up for a pod
+		// that exited with code 0 before its work was done.
 		o.addIf(WorkUnfinished, o.Result.Status == job.Complete && j.earlyQuits() > surplus)
 		o.addIf(WorkRepeated, surplus > 0)
 	}
@@ -164,7 +167,7 @@ func (o *Outcome) addIf(c Consequence, holds bool) {
 	}
 }
 
-// earlyQuits counts the Job's pods that succeeded with work left.
+// earlyQuits counts the Job's pods that succeeded although a container exited before its work was done.
 func (j *jobTrace) earlyQuits() int {
 	n := 0
 	for _, p := range j.pods {
@@ -181,13 +184,14 @@ func (j *jobTrace) scheduledTime() time.Time {
 	return at
 }
 
-// skippedRuns counts the scheduled times up to the end of the subject's first Job that got no Job.
+// skippedRuns counts the scheduled times for which the CronJob s created no Job. It considers the times
+// from the creation of s until the end of its first Job. It returns 0 if s is a Job.
 func (t *Trial) skippedRuns(s *subject) int {
 	hasJob := map[int64]bool{}
 	for _, j := range s.jobs {
 		hasJob[j.scheduledTime().Unix()] = true
 	}
-	dueTimes := t.scheduled(s, s.created, s.first().ended, math.MaxInt)
+	dueTimes := t.dueTimes(s, s.created, s.firstJob().ended, math.MaxInt)
 	skipped := 0
 	for _, at := range dueTimes {
 		if !hasJob[at.Unix()] {
@@ -197,7 +201,7 @@ func (t *Trial) skippedRuns(s *subject) int {
 	return skipped
 }
 
-// losesLogs reports whether the Job had unsuccessful pods, and none of them outlived its end.
+// losesLogs reports whether the Job had unsuccessful pods, and all of them were deleted by its end.
 func (j *jobTrace) losesLogs() bool {
 	hadFailedWork := slices.ContainsFunc(j.pods, func(p *podTrace) bool { return p.failedWork })
 	keepsLogs := slices.ContainsFunc(j.pods, func(p *podTrace) bool { return p.keepsLogs })
@@ -220,15 +224,15 @@ type runEvent struct {
 // overlaps reports whether a container ever ran in more pods at once than the Job asks for, or in two
 // pods with the same completion index.
 func (s *subject) overlaps() bool {
-	var width int32
+	var parallelism int32
 	for _, j := range s.jobs {
-		width = max(width, j.width)
+		parallelism = max(parallelism, j.peakParallelism)
 	}
 	running := map[workUnit]int32{}
 	for _, e := range s.runEvents() {
 		running[e.unit] += e.change
-		allowed := width
-		if e.unit.index >= 0 {
+		allowed := parallelism
+		if e.unit.index >= 0 { // the pod has a completion index
 			allowed = 1
 		}
 		if running[e.unit] > allowed {
@@ -238,8 +242,8 @@ func (s *subject) overlaps() bool {
 	return false
 }
 
-// runEvents returns the starts and ends of the container runs in the subject's Jobs, in the order of
-// time. In one instant the ends come first, so that consecutive runs do not overlap.
+// runEvents returns the starts and ends of the container runs in all Jobs of s, in the order of time.
+// In one instant the ends come first, so that consecutive runs do not overlap.
 func (s *subject) runEvents() []runEvent {
 	var events []runEvent
 	for _, j := range s.jobs {

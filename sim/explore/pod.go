@@ -14,12 +14,12 @@ import (
 
 // A podTrace records how one pod of a Job changed.
 type podTrace struct {
-	job        *jobTrace
-	number     int // counts the Job's earlier pods
-	uid        jobsim.UID
-	name, node string
-	index      int // the completion index, or -1
-	states     []podState
+	job           *jobTrace
+	creationIndex int // counts the Job's earlier pods
+	uid           jobsim.UID
+	name, node    string
+	index         int // the completion index, or -1
+	states        []podState
 	// stepEnds holds the times of the steps and checkpoints inside its container runs. steps counts
 	// them for each container.
 	stepEnds []time.Duration
@@ -33,8 +33,8 @@ type podTrace struct {
 	// quitEarly is set if the pod has succeeded although a regular container exited before that time.
 	workEnds  map[string]time.Duration
 	quitEarly bool
-	// followsCommand is true for each container whose command says how it responds to SIGTERM.
-	followsCommand map[string]bool
+	// commandDefinesTerm is true for each container whose command says how it responds to SIGTERM.
+	commandDefinesTerm map[string]bool
 }
 
 // A podState describes a pod from one of its changes until the next.
@@ -51,24 +51,25 @@ type run struct {
 	start     time.Duration
 }
 
-// cleanUp is the time in which the controllers react to the end of a Job.
-const cleanUp = 2 * time.Second
+// cleanUpDelay is the time in which the controllers react to the end of a Job.
+const cleanUpDelay = 2 * time.Second
 
 // exitTerminated is the exit code of a process that SIGTERM has ended.
 const exitTerminated = 128 + 15
 
-// observe records a revision of the pod. start is the start of the cluster.
-func (p *podTrace) observe(o *pod.Pod, e sim.WatchEvent, start time.Time) {
+// observe records a revision of the pod.
+func (p *podTrace) observe(o *pod.Pod, e sim.WatchEvent, clusterStart time.Time) {
 	p.node = o.Spec.NodeName
 	p.recordState(o, e)
-	p.recordRuns(o, start)
-	p.recordFailedWork(o, e, start)
-	p.quitEarly = o.Status.Phase == pod.Succeeded && p.exitedWithWorkLeft(o, start)
+	p.recordRuns(o, clusterStart)
+	p.recordFailedWork(o, e, clusterStart)
+	p.quitEarly = o.Status.Phase == pod.Succeeded && p.exitedWithWorkLeft(o, clusterStart)
 }
 
 // recordState adds the pod's new state. Of several states in one instant, only the last is kept.
 func (p *podTrace) recordState(o *pod.Pod, e sim.WatchEvent) {
 	isOnNode := o.Spec.NodeName != "" && e.Type != sim.Deleted
+	// The Job controller removes its finalizer when it counts the pod as succeeded or failed.
 	isCounted := o.IsTerminal() && !o.HasFinalizer(job.TrackingFinalizer)
 	state := podState{since: e.At, disruptable: isOnNode && !isCounted}
 	for s := range o.Status.AllContainers() {
@@ -84,38 +85,41 @@ func (p *podTrace) recordState(o *pod.Pod, e sim.WatchEvent) {
 	}
 }
 
-// recordRuns records the previous and the current run of each regular container. start is the start
-// of the cluster.
-func (p *podTrace) recordRuns(o *pod.Pod, start time.Time) {
+// recordRuns records when the previous and the current run of each regular container started, and
+// until when they are known to have run.
+func (p *podTrace) recordRuns(o *pod.Pod, clusterStart time.Time) {
 	for _, s := range o.Status.ContainerStatuses {
 		for _, state := range []pod.ContainerState{s.LastTerminationState, s.State} {
-			if from, to, ran := spanOf(o, state, start); ran {
+			if from, to, ran := spanOf(o, state, clusterStart); ran {
 				field.Put(&p.runs, run{container: s.Name, start: from}, to)
 			}
 		}
 	}
 }
 
-// recordFailedWork updates failedWork and keepsLogs. start is the start of the cluster.
-func (p *podTrace) recordFailedWork(o *pod.Pod, e sim.WatchEvent, start time.Time) {
-	if o.Status.Phase == pod.Succeeded || !hasUnsuccessfulRun(o, start) {
+// recordFailedWork updates the two flags that show whether a failed Job loses its logs. p.failedWork
+// says that the pod has a container run that has not succeeded. p.keepsLogs says that such a pod was
+// not deleted by the end of its Job.
+func (p *podTrace) recordFailedWork(o *pod.Pod, e sim.WatchEvent, clusterStart time.Time) {
+	if o.Status.Phase == pod.Succeeded || !hasUnsuccessfulRun(o, clusterStart) {
 		p.failedWork = false
 		p.keepsLogs = false
 		return
 	}
-	if e.At-cleanUp > p.job.ended { // a pod that is deleted this late has outlived its Job
+	if e.At-cleanUpDelay > p.job.ended {
+		// The clean-up after the Job's end is over. A later deletion does not count as losing the logs.
 		return
 	}
 	p.failedWork = true
 	p.keepsLogs = o.DeletionTimestamp == nil && e.Type != sim.Deleted
 }
 
-// hasUnsuccessfulRun reports whether the previous or the current run of any container has started, and
-// has not exited with code 0. start is the start of the cluster.
-func hasUnsuccessfulRun(o *pod.Pod, start time.Time) bool {
+// hasUnsuccessfulRun reports whether a container of the pod is still running, or has exited with a
+// code other than 0. It checks the current and the previous run of each container.
+func hasUnsuccessfulRun(o *pod.Pod, clusterStart time.Time) bool {
 	for s := range o.Status.AllContainers() {
 		for _, state := range []pod.ContainerState{s.LastTerminationState, s.State} {
-			_, _, ran := spanOf(o, state, start)
+			_, _, ran := spanOf(o, state, clusterStart)
 			succeeded := state.Terminated != nil && state.Terminated.ExitCode == 0
 			if ran && !succeeded {
 				return true
@@ -125,14 +129,13 @@ func hasUnsuccessfulRun(o *pod.Pod, start time.Time) bool {
 	return false
 }
 
-// exitedWithWorkLeft reports whether a regular container exited before the end of its work. start is
-// the start of the cluster.
-func (p *podTrace) exitedWithWorkLeft(o *pod.Pod, start time.Time) bool {
+// exitedWithWorkLeft reports whether a regular container exited before the end of its work.
+func (p *podTrace) exitedWithWorkLeft(o *pod.Pod, clusterStart time.Time) bool {
 	for _, s := range o.Status.ContainerStatuses {
 		if s.State.Terminated == nil {
 			continue
 		}
-		exited := s.State.Terminated.FinishedAt.Sub(start)
+		exited := s.State.Terminated.FinishedAt.Sub(clusterStart)
 		workEnd := p.workEnds[s.Name].Truncate(time.Second) // a status has only whole seconds
 		if exited < workEnd {
 			return true
@@ -141,41 +144,44 @@ func (p *podTrace) exitedWithWorkLeft(o *pod.Pod, start time.Time) bool {
 	return false
 }
 
-// couldHaveIgnoredTerm reports whether SIGTERM has ended a container that might have ignored it. That
-// excludes sidecars, and containers whose command says how they respond.
+// couldHaveIgnoredTerm reports whether SIGTERM has ended a container of the pod that might ignore the
+// signal in reality. Such a case is worth repeating with SIGTERM ignored. Sidecars do not count, nor do
+// containers whose response to SIGTERM is known from their command.
 func (p *podTrace) couldHaveIgnoredTerm(o *pod.Pod) bool {
 	for s := range o.Status.AllContainers() {
 		end := s.State.Terminated
 		if end == nil || end.ExitCode != exitTerminated {
 			continue
 		}
-		if !o.Spec.HasSidecar(s.Name) && !p.followsCommand[s.Name] {
+		if !o.Spec.HasSidecar(s.Name) && !p.commandDefinesTerm[s.Name] {
 			return true
 		}
 	}
 	return false
 }
 
-// spanOf returns the virtual times between which a container in that state is known to have run.
-// ran is false if the state describes no run in this cluster. start is the start of the cluster.
-func spanOf(o *pod.Pod, state pod.ContainerState, start time.Time) (from, to time.Duration, ran bool) {
+// spanOf returns the period in which a container with the given state is known to have run, counted
+// from clusterStart. to is forever if the container is known to be still running. ran is false if the
+// container has not started, or if its finished run began before the cluster started.
+func spanOf(o *pod.Pod, state pod.ContainerState, clusterStart time.Time) (from, to time.Duration, ran bool) {
 	if end := state.Terminated; end != nil {
-		from = end.StartedAt.Sub(start)
-		to = end.FinishedAt.Sub(start)
+		from = end.StartedAt.Sub(clusterStart)
+		to = end.FinishedAt.Sub(clusterStart)
 		return from, to, from >= 0
 	}
 	if state.Running == nil {
 		return 0, 0, false
 	}
-	from = state.Running.StartedAt.Sub(start)
+	from = state.Running.StartedAt.Sub(clusterStart)
 	if o.IsActive() && o.IsReady() {
 		return from, forever, true
 	}
-	return from, from, true // on a lost node, the container may have ended
+	// The status may be stale, as on a lost node, so only the start of the run is certain.
+	return from, from, true
 }
 
-// stateAt returns the pod's state before any change at the given time. It returns the zero state if
-// the pod did not exist before that time.
+// stateAt returns the state that the pod had just before the given time, so a change at exactly that
+// time is not included. It returns the zero state if the pod did not exist before that time.
 func (p *podTrace) stateAt(at time.Duration) podState {
 	earlierStates, _ := slices.BinarySearchFunc(p.states, at, func(s podState, at time.Duration) int {
 		return cmp.Compare(s.since, at)

@@ -182,13 +182,13 @@ func TestOverlappingRuns(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			j := endedJob(0, time.Minute)
-			j.width = c.width
+			j.peakParallelism = c.width
 			for _, s := range c.runs {
 				p := j.addPod(s.from, s.to)
 				p.index = s.index
 				p.runs = map[run]time.Duration{{container: s.container, start: s.from}: s.to}
 			}
-			assert.Equal(t, c.want, j.source.overlaps())
+			assert.Equal(t, c.want, j.subject.overlaps())
 		})
 	}
 }

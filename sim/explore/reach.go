@@ -43,9 +43,12 @@ type reachedMoment struct {
 	disruptionsBefore int // how many disruptions had happened
 }
 
-// Reach tells the search that the scenario has come to a moment. If the case has a disruption there,
-// Reach applies it before it returns, so call it only while you may change the cluster. If a name
-// is reached twice, by the same container or without one, only the first time counts.
+// Reach tells the search that the scenario has come to the named point m, so that the search can try
+// disruptions there. If the current case has a disruption at m, Reach applies it before it returns.
+// Therefore call Reach only while you may change the cluster.
+//
+// A moment counts only the first time that it is reached. Two moments are the same if they have the
+// same name, pod and container.
 func (t *Trial) Reach(m Moment) error {
 	switch {
 	case t.cluster == nil:
@@ -53,15 +56,17 @@ func (t *Trial) Reach(m Moment) error {
 	case !validMoment.MatchString(m.Name):
 		return fmt.Errorf("explore: moment %q must start with a lower-case letter, followed by lower-case letters, digits, hyphens, dots or slashes", m.Name)
 	}
-	if apply := t.record(m); apply != nil {
-		return apply(t.cluster)
+	disrupt := t.recordMoment(m)
+	if disrupt == nil { // the case has no disruption here
+		return nil
 	}
-	return nil
+	return disrupt(t.cluster)
 }
 
-// record adds a moment to the trace. It returns a function that applies the case's disruption at that
-// moment, or nil if there is none.
-func (t *Trial) record(m Moment) func(*sim.Cluster) error {
+// recordMoment records that the run has reached m. If the case has a disruption at m, recordMoment
+// returns a function that applies the disruption, and otherwise nil. It ignores a moment that was
+// reached before.
+func (t *Trial) recordMoment(m Moment) func(*sim.Cluster) error {
 	p := t.pod(m.Namespace, m.Pod)
 	if m.Pod != "" && p == nil { // only the pods of Jobs are disrupted
 		return nil
@@ -74,54 +79,60 @@ func (t *Trial) record(m Moment) func(*sim.Cluster) error {
 	t.reached = append(t.reached, reachedMoment{
 		momentKey:         key,
 		at:                t.cluster.Elapsed(),
-		disruptionsBefore: len(t.happened),
+		disruptionsBefore: len(t.disruptionLog),
 	})
 
-	i := slices.IndexFunc(t.strikes, key.triggers)
+	i := slices.IndexFunc(t.injections, key.triggers)
 	if i < 0 {
 		return nil
 	}
-	var j *jobTrace
+	var j *jobTrace // stays nil for a moment without a pod
 	if p != nil {
 		j = p.job
 	}
-	return t.applier(t.strikes[i], j, m.Text)
+	return t.applier(t.injections[i], j, m.Text)
 }
 
-// triggers reports whether the strike is to happen at this moment.
-func (k momentKey) triggers(s strike) bool {
-	if s.moment != k.name {
+// triggers reports whether the injection is to happen at the named moment k. The names must be equal.
+// The scope [EachMoment] needs a moment without a pod, and other scopes a moment of their target.
+func (k momentKey) triggers(inj injection) bool {
+	if inj.momentName != k.name {
 		return false
 	}
-	if s.On == EachMoment {
+	if inj.On == EachMoment {
 		return k.pod == nil
 	}
-	return k.pod != nil && k.pod.isSelected(s, k.container)
+	return k.pod != nil && k.pod.isContainerTargetOf(inj, k.container)
 }
 
-// isSelected reports whether the strike selects that container of the pod.
-func (p *podTrace) isSelected(s strike, container string) bool {
-	selectsPod := p.job.matches(s) && s.pod == p.number
-	return selectsPod && p.job.qualifier(s.container) == p.job.qualifier(container)
+// isContainerTargetOf reports whether the injection aims at the named container of this pod.
+func (p *podTrace) isContainerTargetOf(inj injection, container string) bool {
+	selectsPod := p.job.isTargetOf(inj) && inj.podIndex == p.creationIndex
+	// containerQualifier makes "" and the name of the first regular container compare as equal.
+	return selectsPod && p.job.containerQualifier(inj.container) == p.job.containerQualifier(container)
 }
 
-// observeRun is called before each container run. If the run may exit with code 0 on SIGTERM, it
-// records when the run's work ends, so that an earlier exit shows unfinished work.
+// observeRun is called before each container run, with the outcome o that the run will have if nothing
+// disrupts it. If the container may exit with code 0 on SIGTERM, observeRun records when its work would
+// end. An earlier exit then shows that the pod succeeded with unfinished work.
 func (t *Trial) observeRun(a workload.Attempt, o workload.Outcome) {
 	p := t.pod(a.Namespace, a.Pod)
 	if p == nil {
 		return
 	}
-	delete(p.workEnds, a.Container)
-	followsCommand := commandResponds(a, o)
-	field.Put(&p.followsCommand, a.Container, followsCommand)
+	delete(p.workEnds, a.Container) // forget the container's previous run
+	commandDefinesTerm := commandDefinesTermResponse(a, o)
+	field.Put(&p.commandDefinesTerm, a.Container, commandDefinesTerm)
 
 	maySucceedOnTerm := exitsWithZero(o.Term)
-	if followsCommand && shell.MayTrap(a.Spec) {
-		// The trap may exit with 0 in any step, so the work is the whole command and not its first step.
-		o, maySucceedOnTerm = workload.CommandOutcome(a.Spec)
+	if commandDefinesTerm && shell.MayTrap(a.Spec) {
+		// A shell trap may exit with 0 during any step of the command. o describes only the first step,
+		// so it is replaced with the outcome of the whole command.
+		wholeCommand, isUnderstood := workload.CommandOutcome(a.Spec)
+		o = wholeCommand
+		maySucceedOnTerm = isUnderstood
 	}
-	// The cluster shortens a run with checkpoints, so only observeStep learns when its work ends.
+	// A run that resumes from a checkpoint is shorter than o.After, so observeStep records its end.
 	hasKnownLength := !o.Hang && o.Checkpoint <= 0
 	if maySucceedOnTerm && hasKnownLength {
 		start := a.Start.Sub(t.start)
@@ -138,17 +149,20 @@ func exitsWithZero(term *workload.Termination) bool {
 	return term.ExitCode == 0
 }
 
-// observeStep records a step inside a container run. If the step takes time, the time of its end
-// becomes a moment. If it takes none, no time can select it, so it becomes a named [Moment].
+// observeStep is called in advance for each step of a container's work, and step.At is when the step
+// will end. It records that end as a place to try disruptions. If the step takes time, a case can
+// refer to its end by time, as in oom@30s. A step that takes no time shares its instant with other
+// steps, so it gets a named [Moment], as in oom@step3.
 func (t *Trial) observeStep(step kubelets.Step) {
 	p := t.pod(step.Namespace, step.Pod)
-	if p == nil || p.job.isLaterRun() {
+	if p == nil || p.job.isLaterJobOfCronJob() { // such pods are never disrupted
 		return
 	}
 	t.steps++
 	p.job.steps++
 	number := p.steps[step.Container] + 1
 	field.Put(&p.steps, step.Container, number)
+	// The container has work left at least until this step ends.
 	workEnd := max(p.workEnds[step.Container], step.At)
 	field.Put(&p.workEnds, step.Container, workEnd)
 
@@ -157,9 +171,10 @@ func (t *Trial) observeStep(step kubelets.Step) {
 		p.stepEnds = append(p.stepEnds, step.At)
 		return
 	}
-	apply := t.record(stepMoment(step, number))
-	if apply != nil {
-		t.cluster.At(step.At, apply) // the kubelet queues the end of the step after this call
+	disrupt := t.recordMoment(stepMoment(step, number))
+	if disrupt != nil {
+		// The kubelet queues the end of the step after observeStep returns, so the disruption runs first.
+		t.cluster.At(step.At, disrupt)
 	}
 }
 

@@ -86,7 +86,8 @@ func (r *Report) extent() string {
 	return fmt.Sprintf("all %d cases", ran)
 }
 
-// gaps returns a sentence for each thing that the results do not show.
+// gaps returns a sentence for each limitation of the search, such as a Job that no case disrupted or a
+// disruption that no case tried.
 func (r *Report) gaps() []string {
 	var lines []string
 	noCase := "No case"
@@ -130,12 +131,13 @@ func (r *Report) count(matches func(Result) bool) int {
 	return n
 }
 
-// add puts the result of a trial into the list to which it belongs, and keeps the first seed.
+// add appends the trial's result to r.Skipped, r.Missed or r.Results. It also sets r.Seed from the first
+// trial that depended on random numbers.
 func (r *Report) add(t *Trial) {
 	switch {
 	case t.isSkipped():
 		r.Skipped = append(r.Skipped, t.result())
-	case !t.applied():
+	case !t.allDisruptionsHappened():
 		r.Missed = append(r.Missed, t.result())
 	default:
 		r.Results = append(r.Results, t.result())
@@ -145,28 +147,30 @@ func (r *Report) add(t *Trial) {
 	}
 }
 
-// addCoverage sets Undisrupted and Untried. The first trial is the undisturbed one.
+// addCoverage lists the Jobs and CronJobs that no trial disrupted in r.Undisrupted, and the disruptions
+// that no trial had in r.Untried. trials[0] must be the undisturbed run.
 func (r *Report) addCoverage(trials []*Trial, disruptions []Disruption) {
 	disrupted := map[ID]bool{}
 	tried := map[string]bool{}
-	outages := map[time.Duration]bool{} // the times at which a case stopped the CronJob controller
+	cronDownTimes := map[time.Duration]bool{} // the times at which a case stopped the CronJob controller
 	for _, t := range trials {
 		if !t.isResult() {
 			continue
 		}
-		for _, s := range t.strikes {
-			disrupted[s.source] = true
-			tried[s.Name] = true
-			if s.On == beforeSchedule {
-				outages[s.at] = true
+		for _, inj := range t.injections {
+			disrupted[inj.subjectID] = true
+			tried[inj.Name] = true
+			if inj.On == atCronJobDueTime {
+				cronDownTimes[inj.at] = true
 			}
 		}
 	}
 	subjects := trials[0].subjects
 	for _, s := range subjects {
-		// CronJobs that are first due at the same time share one case, which names only one of them.
-		sharesOutage := s.cron != nil && s.first() != nil && outages[s.first().scheduled()]
-		if !disrupted[s.ID] && !sharesOutage {
+		// Stopping the CronJob controller disrupts all CronJobs that are first due at that time,
+		// although the case records only one of them as its target.
+		hitByCronDown := s.cron != nil && s.firstJob() != nil && cronDownTimes[s.firstJob().dueAt()]
+		if !disrupted[s.ID] && !hitByCronDown {
 			r.Undisrupted = append(r.Undisrupted, s.ID)
 		}
 	}
@@ -177,14 +181,15 @@ func (r *Report) addCoverage(trials []*Trial, disruptions []Disruption) {
 	}
 }
 
-// expectedDisruptions returns the selected disruptions that the user expects the search to try. A user
-// who selects all [Transient] failures does not expect cron-down if there is no CronJob.
+// expectedDisruptions returns the disruptions that the report should point out if no case tried them.
+// These are the selected disruptions, with one exception. If the user selected all [Transient] failures
+// and the scenario has no CronJob, cron-down is left out, because the user did not single it out.
 func expectedDisruptions(selected []Disruption, subjects []*subject) []Disruption {
 	hasCronJob := slices.ContainsFunc(subjects, func(s *subject) bool { return s.cron != nil })
 	if hasCronJob || !hasAllTransient(selected) {
 		return selected
 	}
-	needsCronJob := func(d Disruption) bool { return d.On == beforeSchedule }
+	needsCronJob := func(d Disruption) bool { return d.On == atCronJobDueTime }
 	return slices.DeleteFunc(slices.Clone(selected), needsCronJob)
 }
 

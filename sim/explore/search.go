@@ -50,7 +50,7 @@ func (s Search) Explore(ctx context.Context) (*Report, error) {
 		return nil, err
 	}
 	firstName := cmp.Or(s.Case, undisturbed)
-	firstCase, err := parseHistory(firstName, s.Disruptions)
+	firstCase, err := parseCase(firstName, s.Disruptions)
 	if err != nil {
 		return nil, err
 	}
@@ -63,7 +63,7 @@ func (s Search) Explore(ctx context.Context) (*Report, error) {
 		return &Report{Skipped: []Result{first.result()}}, nil
 	case !first.configured:
 		return nil, errors.Join(errors.New("explore: Search.Run did not call Trial.Config"), first.err)
-	case !first.applied():
+	case !first.allDisruptionsHappened():
 		return nil, errors.Join(cannotHappen(s.Case, firstCase), first.err)
 	case first.err != nil, s.Case != "": // no other case is tried
 		return reportOfOne(first), nil
@@ -75,10 +75,11 @@ func (s Search) Explore(ctx context.Context) (*Report, error) {
 	return x.report(trials)
 }
 
-// cannotHappen returns the error for the named case h, in which a disruption did not happen.
-func cannotHappen(name string, h history) error {
+// cannotHappen returns the error for a case in which a disruption did not happen. name is the name of
+// the case as the user gave it, and cs is its parsed form.
+func cannotHappen(name string, cs caseSpec) error {
 	cause := "its Job, pod or container is not there at that time"
-	if slices.ContainsFunc(h.strikes, func(s strike) bool { return s.On == EachMoment }) {
+	if slices.ContainsFunc(cs.injections, func(inj injection) bool { return inj.On == EachMoment }) {
 		cause = "this run does not reach a moment that the case names, such as a write of an operator"
 	}
 	return fmt.Errorf("case %q cannot happen: %s", name, cause)
@@ -94,10 +95,11 @@ func reportOfOne(t *Trial) *Report {
 	return report
 }
 
-// report returns the report of a search whose trials start with the undisturbed run. It shrinks the
-// first failure. It returns an error if cases failed only before their first disruption.
+// report builds the report from the trials, of which the first is the undisturbed run. It shrinks the
+// first case that failed with all its disruptions, and stores the result in [Report.Smallest]. If there
+// is no such case, but a case failed before any disruption, the scenario is flaky, and report returns an error.
 func (x *explorer) report(trials []*Trial) (*Report, error) {
-	report := &Report{Exhaustive: !x.partial}
+	report := &Report{Exhaustive: !x.sampled}
 	report.addCoverage(trials, x.Disruptions)
 	for _, t := range trials {
 		report.add(t)
@@ -110,7 +112,7 @@ func (x *explorer) report(trials []*Trial) (*Report, error) {
 		}
 	}
 	for _, t := range trials {
-		if t.err != nil && !t.attempted {
+		if t.err != nil && !t.disruptionAttempted {
 			return nil, fmt.Errorf("case %s failed before its first disruption, so a scenario that had passed failed in a later run:\n%w", t.Case(), t.err)
 		}
 	}

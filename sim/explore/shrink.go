@@ -2,13 +2,15 @@ package explore
 
 import "slices"
 
-// shrink leaves out parts of a failing case for as long as it still fails. It returns the trial of
-// the smallest case that it finds.
+// shrink minimizes the case of the failed trial t. It reruns the case with one part removed, and
+// repeats that with the first smaller case that still fails. It returns the trial of the smallest
+// failing case, which is t if no part can be removed.
 func (x *explorer) shrink(t *Trial) *Trial {
-	for _, h := range t.smallerCases() {
-		smaller := x.try(h)
+	for _, cs := range t.smallerCases() {
+		smaller := x.try(cs)
 		if !smaller.failsWithAllDisruptions() {
-			smaller = x.tryEarliest(h)
+			// The remaining disruptions may aim at a pod or time that only the removed part brought about.
+			smaller = x.tryEarliest(cs)
 		}
 		if smaller.failsWithAllDisruptions() {
 			return x.shrink(smaller)
@@ -17,32 +19,33 @@ func (x *explorer) shrink(t *Trial) *Trial {
 	return t
 }
 
-// smallerCases returns the cases that lack one part of h: either a disruption, or that containers
-// ignore SIGTERM. It never removes the only disruption.
-func (h history) smallerCases() []history {
-	var smaller []history
-	if len(h.strikes) > 1 {
-		for i := range h.strikes {
-			others := slices.Concat(h.strikes[:i], h.strikes[i+1:])
-			smaller = append(smaller, history{strikes: others, ignoreTerm: h.ignoreTerm})
+// smallerCases returns a copy of the case for each part that can be removed, without that part. A part
+// is an injection or the setting ignoreTerm. If the case has only one injection, that injection stays.
+func (cs caseSpec) smallerCases() []caseSpec {
+	var smaller []caseSpec
+	if len(cs.injections) > 1 {
+		for i := range cs.injections {
+			others := slices.Concat(cs.injections[:i], cs.injections[i+1:])
+			smaller = append(smaller, caseSpec{injections: others, ignoreTerm: cs.ignoreTerm})
 		}
 	}
-	if h.ignoreTerm {
-		smaller = append(smaller, history{strikes: h.strikes})
+	if cs.ignoreTerm {
+		smaller = append(smaller, caseSpec{injections: cs.injections})
 	}
 	return smaller
 }
 
-// tryEarliest runs the disruptions of a case, each at the first moment at which it can hit its Job.
-// That helps if a disruption was left out, because the pod or moment of a later one may then not exist.
-// It adds one disruption at a time, stops at the first failure, and returns the latest trial.
-func (x *explorer) tryEarliest(h history) *Trial {
-	t := x.try(history{ignoreTerm: h.ignoreTerm})
-	for _, s := range h.strikes {
+// tryEarliest runs a variant of the case in which each disruption hits its Job as early as possible.
+// It starts with an undisturbed run, and adds one disruption at a time, because each run shows when
+// the next disruption can happen. It skips a disruption that cannot happen, and stops as soon as a run
+// fails. It returns the trial of the last run.
+func (x *explorer) tryEarliest(cs caseSpec) *Trial {
+	t := x.try(caseSpec{ignoreTerm: cs.ignoreTerm})
+	for _, inj := range cs.injections {
 		if t.err != nil {
 			break
 		}
-		if earliest, found := x.candidatesAfter(t).firstLike(s); found {
+		if earliest, found := x.candidatesAfter(t).firstWithSameDisruptionAndJob(inj); found {
 			t = x.try(t.followedBy(earliest))
 		}
 	}

@@ -32,19 +32,20 @@ type trace struct {
 	pods  map[podName]*podTrace
 	// subjects are the CronJobs, and the Jobs that no CronJob of this run has created. byID also has
 	// the other Jobs. If a name is used again, both hold only the latest object.
-	subjects []*subject
-	byID     map[ID]*subject
-	aliases  map[string]int // how many Jobs have each alias
-	// reached lists the moments in order. hasReached holds the same moments as a set.
+	subjects    []*subject
+	byID        map[ID]*subject
+	jobsPerName map[string]int // how many Jobs match each jobRef name
+	// reached lists the named moments in order. hasReached holds the same moments as a set.
 	reached    []reachedMoment
 	hasReached map[momentKey]bool
-	// revisions counts all changes. laterRevisions counts the changes that belong to a CronJob's
+	// revisions counts all changes. laterJobRevisions counts the changes that belong to a CronJob's
 	// later Jobs, since the latest disruption.
-	revisions, laterRevisions int
+	revisions, laterJobRevisions int
 	// steps counts the steps inside the container runs of all Jobs.
 	steps int
-	// signaled is set if SIGTERM has ended a regular or init container that might have ignored it.
-	signaled bool
+	// termEndedContainer is set if SIGTERM has ended a regular or init container that might have
+	// ignored it.
+	termEndedContainer bool
 }
 
 // A subject is a Job or a CronJob that has an [Outcome].
@@ -56,8 +57,9 @@ type subject struct {
 	jobs    []*jobTrace // the Job, or the Jobs that the CronJob has created so far
 }
 
-// first returns the Job that decides the subject's outcome, or nil if there is none yet.
-func (s *subject) first() *jobTrace {
+// firstJob returns the Job that decides the outcome of s. That is the Job itself, or a CronJob's first
+// Job. It returns nil if the CronJob has not created a Job yet.
+func (s *subject) firstJob() *jobTrace {
 	if len(s.jobs) == 0 {
 		return nil
 	}
@@ -67,24 +69,24 @@ func (s *subject) first() *jobTrace {
 // A jobTrace records how one Job changed.
 type jobTrace struct {
 	*job.Job // as it was created
-	// source is the CronJob that created the Job in this run, or else the Job itself.
-	source *subject
-	// aliases select the Job, from the widest to the narrowest.
-	aliases        [4]alias
-	created, ended time.Duration // ended is forever while the Job is unfinished
-	changes        []time.Duration
-	width          int32       // the most pods that it has asked for at once
-	revisions      int         // of the Job and its pods
-	steps          int         // inside its container runs
-	pods           []*podTrace // in the order of their creation
+	// subject is the CronJob that created the Job in this run, or else the Job itself.
+	subject *subject
+	// refs are the ways to select the Job, from the shortest name to the most qualified name.
+	refs            [4]jobRef
+	created, ended  time.Duration // ended is forever while the Job is unfinished
+	changes         []time.Duration
+	peakParallelism int32       // the most pods that it has asked for at once
+	revisions       int         // of the Job and its pods
+	steps           int         // inside its container runs
+	pods            []*podTrace // in the order of their creation
 	// failed and deletedUnfinished say how the Job ended, unless it completed.
 	failed, deletedUnfinished bool
 	// blocksDrain is set if a drain could not evict one of its pods.
 	blocksDrain bool
 }
 
-// An alias is one way in which the name of a case can select a Job.
-type alias struct {
+// A jobRef is one way in which the name of a case can refer to a Job, such as job=backup:nth=2.
+type jobRef struct {
 	name string // the value of job=
 	nth  int    // counts the earlier Jobs with that name
 }
@@ -93,15 +95,16 @@ type podName struct{ namespace, name string }
 
 func newTrace() trace {
 	return trace{
-		byUID:   map[jobsim.UID]*jobTrace{},
-		pods:    map[podName]*podTrace{},
-		byID:    map[ID]*subject{},
-		aliases: map[string]int{},
+		byUID:       map[jobsim.UID]*jobTrace{},
+		pods:        map[podName]*podTrace{},
+		byID:        map[ID]*subject{},
+		jobsPerName: map[string]int{},
 	}
 }
 
-// follow records the changes in c from now on, and calls added for each present and future Job.
-func (t *trace) follow(c *sim.Cluster, added func(*jobTrace)) {
+// follow records the changes in c from now on. It calls onNewJob once for each Job that exists already
+// or is created later.
+func (t *trace) follow(c *sim.Cluster, onNewJob func(*jobTrace)) {
 	t.start = c.Start()
 	observe := func(e sim.WatchEvent) {
 		t.revisions++
@@ -113,14 +116,15 @@ func (t *trace) follow(c *sim.Cluster, added func(*jobTrace)) {
 		case *job.Job:
 			if t.byUID[o.UID] == nil {
 				j := t.addJob(o, e.At)
-				added(j)
+				onNewJob(j)
 			}
 			t.observeJob(o, e)
 		case *pod.Pod:
 			t.observePod(o, e)
 		}
 	}
-	// The Jobs come first, because a Job that exists already is not a CronJob's first run.
+	// Existing Jobs are recorded before the CronJobs. That way they are not linked to their CronJob, and
+	// none of them is taken for the first Job that the CronJob creates in this run.
 	for _, j := range c.Jobs("") {
 		observe(sim.WatchEvent{At: c.Elapsed(), Type: sim.Added, Object: j})
 	}
@@ -130,7 +134,8 @@ func (t *trace) follow(c *sim.Cluster, added func(*jobTrace)) {
 	c.Watch(observe)
 }
 
-// addSubject adds s to the subjects. It replaces an earlier subject with the same ID.
+// addSubject adds s to the Jobs and CronJobs that get an [Outcome]. It replaces an earlier entry with
+// the same ID.
 func (t *trace) addSubject(s *subject) {
 	if earlier := t.byID[s.ID]; earlier != nil {
 		t.subjects = slices.DeleteFunc(t.subjects, func(other *subject) bool { return other == earlier })
@@ -145,27 +150,27 @@ func (t *trace) addCronJob(cron *cronjob.CronJob, now time.Duration) {
 	t.addSubject(&subject{ID: id, cron: cron, spec: &cron.Spec.JobTemplate.Spec, created: now})
 }
 
-// addJob starts to trace a new Job. If a traced CronJob has created the Job, the Job joins the subject
-// of that CronJob. Otherwise it becomes a subject itself.
+// addJob starts to trace a new Job. If a traced CronJob has created the Job, the Job counts toward the
+// outcome of that CronJob. Otherwise the Job becomes a subject, which has an outcome of its own.
 func (t *trace) addJob(o *job.Job, now time.Duration) *jobTrace {
 	j := &jobTrace{Job: o, created: now, ended: forever}
 	id := ID{Kind: job.Kind, Namespace: o.Namespace, Name: o.Name}
 	own := &subject{ID: id, spec: &o.Spec, created: now, jobs: []*jobTrace{j}}
 	if parent := t.cronJobOf(o); parent != nil {
-		j.source = parent
+		j.subject = parent
 		parent.jobs = append(parent.jobs, j)
 		t.byID[id] = own // a caller can still ask for the outcome of this Job
 	} else {
-		j.source = own
+		j.subject = own
 		t.addSubject(own)
 	}
-	t.assignAliases(j)
+	t.assignRefs(j)
 	t.jobs = append(t.jobs, j)
 	t.byUID[o.UID] = j
 	return j
 }
 
-// cronJobOf returns the subject of the CronJob that controls the Job, or nil if there is none.
+// cronJobOf returns the traced CronJob that controls the Job, or nil if there is none.
 func (t *trace) cronJobOf(o *job.Job) *subject {
 	owner := o.ControllerOf()
 	if owner == nil || owner.Kind != cronjob.Kind {
@@ -178,19 +183,21 @@ func (t *trace) cronJobOf(o *job.Job) *subject {
 	return parent
 }
 
-// assignAliases gives a new Job its aliases, such as "", "backup", "prod/backup" and "cronjob/prod/backup".
-func (t *trace) assignAliases(j *jobTrace) {
+// assignRefs records the ways in which the name of a case can refer to a new Job. Each way is a name,
+// such as "", "backup", "prod/backup" or "cronjob/prod/backup", with the number of earlier Jobs that
+// match the name. The empty name matches all Jobs.
+func (t *trace) assignRefs(j *jobTrace) {
 	id := stableID(j.Job)
 	withNamespace := id.Namespace + "/" + id.Name
 	withKind := strings.ToLower(id.Kind) + "/" + withNamespace
 	for i, name := range [...]string{"", id.Name, withNamespace, withKind} {
-		j.aliases[i] = alias{name: name, nth: t.aliases[name]}
-		t.aliases[name]++
+		j.refs[i] = jobRef{name: name, nth: t.jobsPerName[name]}
+		t.jobsPerName[name]++
 	}
 }
 
-// stableID returns an ID for the Job that has no generated part, and so is the same in every run. It
-// uses the Job's CronJob or generateName if there is one.
+// stableID returns an ID for the Job that has no generated part, and so is the same in every run. For
+// the Job of a CronJob, that is the CronJob's ID. Other Jobs use their generateName if they have one.
 func stableID(o *job.Job) ID {
 	if owner := o.ControllerOf(); owner != nil && owner.Kind == cronjob.Kind {
 		return ID{Kind: cronjob.Kind, Namespace: o.Namespace, Name: owner.Name}
@@ -202,7 +209,7 @@ func stableID(o *job.Job) ID {
 func (t *trace) observeJob(o *job.Job, e sim.WatchEvent) {
 	j := t.byUID[o.UID]
 	t.countRevision(j)
-	j.width = max(j.width, firstrun.Width(&o.Spec))
+	j.peakParallelism = max(j.peakParallelism, firstrun.Width(&o.Spec))
 	if j.hasEnded() {
 		return
 	}
@@ -223,7 +230,7 @@ func (t *trace) observePod(o *pod.Pod, e sim.WatchEvent) {
 	t.countRevision(p.job)
 	p.observe(o, e, t.start)
 	if p.couldHaveIgnoredTerm(o) {
-		t.signaled = true
+		t.termEndedContainer = true
 	}
 }
 
@@ -242,7 +249,7 @@ func (t *trace) findOrAddPod(o *pod.Pod) *podTrace {
 	if j == nil {
 		return nil
 	}
-	p := &podTrace{job: j, number: len(j.pods), uid: o.UID, name: o.Name, index: job.CompletionIndex(o)}
+	p := &podTrace{job: j, creationIndex: len(j.pods), uid: o.UID, name: o.Name, index: job.CompletionIndex(o)}
 	t.pods[name] = p
 	j.pods = append(j.pods, p)
 	return p
@@ -256,13 +263,13 @@ func (t *trace) pod(namespace, name string) *podTrace {
 // countRevision counts one change of the Job or of one of its pods.
 func (t *trace) countRevision(j *jobTrace) {
 	j.revisions++
-	if j.isLaterRun() {
-		t.laterRevisions++
+	if j.isLaterJobOfCronJob() {
+		t.laterJobRevisions++
 	}
 }
 
-// isLaterRun reports whether the Job's CronJob has created another Job before it.
-func (j *jobTrace) isLaterRun() bool { return j.source.first() != j }
+// isLaterJobOfCronJob reports whether a CronJob created the Job, and had created another Job before.
+func (j *jobTrace) isLaterJobOfCronJob() bool { return j.subject.firstJob() != j }
 
 // hasEnded reports whether the Job has finished or has been deleted.
 func (j *jobTrace) hasEnded() bool { return j.ended != forever }
@@ -279,38 +286,41 @@ func containerNames(containers []pod.Container) []string {
 	return legible.Each(containers, func(c pod.Container) string { return c.Name })
 }
 
-// qualifier returns the value of container= that selects the container in the name of a case. That is
-// the container's name, or "" for the first regular container, which is the default.
-func (j *jobTrace) qualifier(container string) string {
+// containerQualifier returns what follows "container=" in the name of a case that targets the given
+// container. That is the container's name, or "" for the first regular container, which is the default.
+func (j *jobTrace) containerQualifier(container string) string {
 	if container == j.spec().Containers[0].Name {
 		return ""
 	}
 	return container
 }
 
-// matches reports whether the strike selects the Job.
-func (j *jobTrace) matches(s strike) bool {
-	return slices.Contains(j.aliases[:], alias{name: s.job, nth: s.nth})
+// isTargetOf reports whether the injection aims at this Job, by any of the names that match the Job.
+func (j *jobTrace) isTargetOf(inj injection) bool {
+	return slices.Contains(j.refs[:], jobRef{name: inj.jobName, nth: inj.jobIndex})
 }
 
-// chooseAlias returns the Job's widest alias whose name no unrelated Job has. Jobs are related if they
-// share the narrowest alias, as the Jobs of one CronJob do.
-func (t *trace) chooseAlias(j *jobTrace) alias {
-	narrowest := j.aliases[len(j.aliases)-1]
-	relatedJobs := t.aliases[narrowest.name]
-	for _, a := range j.aliases {
-		if t.aliases[a.name] == relatedJobs {
-			return a
+// shortestRef returns the shortest way to refer to the Job in the name of a case. It tries names like
+// "", "backup", "prod/backup" and "cronjob/prod/backup", and takes the first name that matches no
+// unrelated Job. Jobs are related if even their longest name is the same, as for the Jobs of one CronJob.
+func (t *trace) shortestRef(j *jobTrace) jobRef {
+	longest := j.refs[len(j.refs)-1]
+	relatedJobs := t.jobsPerName[longest.name]
+	for _, ref := range j.refs {
+		if t.jobsPerName[ref.name] == relatedJobs {
+			return ref
 		}
 	}
-	return narrowest
+	return longest
 }
 
-// chosenAliases returns the names that [trace.chooseAlias] chooses, each with the number of its Jobs.
-func (t *trace) chosenAliases() map[string]int {
+// countJobsByShortestName groups the Jobs by the name that cases use to refer to them, and returns the
+// number of Jobs for each name. For two Jobs of the CronJob backup and the Job pay, the result is
+// {"backup": 2, "pay": 1}.
+func (t *trace) countJobsByShortestName() map[string]int {
 	counts := map[string]int{}
 	for _, j := range t.jobs {
-		counts[t.chooseAlias(j).name]++
+		counts[t.shortestRef(j).name]++
 	}
 	return counts
 }

@@ -23,9 +23,9 @@ func ownedBy(name, kind, owner string, uid jobsim.UID) jobsim.ObjectMeta {
 
 func TestWhichJobsBelongToACronJob(t *testing.T) {
 	for _, c := range []struct {
-		name          string
-		meta          jobsim.ObjectMeta
-		source, alias string
+		name             string
+		meta             jobsim.ObjectMeta
+		subject, refName string
 	}{
 		{"its own Job", ownedBy("pay-1", cronjob.Kind, "pay", "new"), "CronJob a/pay", "cronjob/a/pay"},
 		{"the Job of an earlier CronJob of that name", ownedBy("pay-1", cronjob.Kind, "pay", "old"), "Job a/pay-1", "cronjob/a/pay"},
@@ -36,8 +36,8 @@ func TestWhichJobsBelongToACronJob(t *testing.T) {
 			trace := newTrace()
 			trace.addCronJob(&cronjob.CronJob{ObjectMeta: jobsim.ObjectMeta{Namespace: "a", Name: "pay", UID: "new"}}, 0)
 			j := trace.addJob(&job.Job{ObjectMeta: c.meta}, 0)
-			assert.Equal(t, c.source, j.source.String())
-			assert.True(t, j.matches(strike{job: c.alias}), j.aliases)
+			assert.Equal(t, c.subject, j.subject.String())
+			assert.True(t, j.isTargetOf(injection{jobName: c.refName}), j.refs)
 		})
 	}
 }

@@ -17,7 +17,7 @@ import (
 // A Trial is one run of one case. [Search.Run] receives it. Like its cluster, it is not safe for
 // concurrent use.
 type Trial struct {
-	history
+	caseSpec
 	trace
 	ctx        context.Context // of the search
 	work       disruptedWorkload
@@ -29,25 +29,25 @@ type Trial struct {
 	hasNodes, recordsRuns bool
 	spares                int // how many spare nodes have been added
 
-	// hadPlans is set if functions of [sim.Cluster.At] were pending at the latest call of Over, and
-	// plansEnded is the latest time at which Over saw one pending or just called.
-	hadPlans   bool
-	plansEnded time.Duration
-	idleAt     int // the number of revisions when the cluster was last idle, or -1
+	// hadPendingCalls is set if functions of [sim.Cluster.At] were pending at the latest call of
+	// Over. lastPendingCallAt is the latest time at which Over saw one pending or just called.
+	hadPendingCalls   bool
+	lastPendingCallAt time.Duration
+	revisionsWhenIdle int // the number of revisions when the cluster was last idle, or -1
 
 	hitsEveryJob bool // a disruption also hits the later Jobs of a CronJob
 
-	attempted   bool          // the time or moment of a disruption has come
-	happened    []string      // a sentence for each disruption that has happened
-	disruptedAt time.Duration // when the latest one did, or -1
-	outcomes    []Outcome
-	seed        *uint64 // as in Report.Seed
-	skipped     bool
-	err         error // the result of Search.Run
+	disruptionAttempted bool          // the time or moment of a disruption has come
+	disruptionLog       []string      // a sentence for each disruption that has happened
+	disruptedAt         time.Duration // when the latest one did, or -1
+	outcomes            []Outcome
+	seed                *uint64 // as in Report.Seed
+	skipped             bool
+	err                 error // the result of Search.Run
 }
 
 // Case returns the name of the case, such as "drain@1s". The undisturbed run is named "none".
-func (t *Trial) Case() string { return t.history.String() }
+func (t *Trial) Case() string { return t.caseSpec.String() }
 
 // Config returns cfg with the disruptions of the case attached. They are added to the workload and the
 // steps only when a cluster is built, so you may still change the result or fill it in from a manifest.
@@ -61,7 +61,9 @@ func (t *Trial) Config(cfg sim.Config) sim.Config {
 // Skip leaves the case out of [Report.Results], unless [Search.Run] returns an error for it.
 func (t *Trial) Skip() { t.skipped = true }
 
-// attach adds the disruptions to the final configuration of the cluster c, which is being built.
+// attach connects the trial to the cluster c while [sim.New] builds c from cfg. It wraps the workload
+// in cfg, so that disruptions can change how containers behave. It also adds a step that calls
+// [Trial.begin] when the cluster starts.
 func (t *Trial) attach(cfg *sim.Config, c *sim.Cluster) {
 	t.cluster = c
 	t.trace = newTrace()
@@ -75,34 +77,37 @@ func (t *Trial) attach(cfg *sim.Config, c *sim.Cluster) {
 	}
 	base, err := t.work.start(cfg.Workload)
 	t.work.base = base
-	if err == nil { // otherwise sim.New reports the error
+	if err == nil { // an invalid workload stays in cfg, so that sim.New reports the error
 		cfg.Workload = &t.work
 	}
 	cfg.Steps = slices.Concat(cfg.Steps, []sim.Step{{Do: t.begin}}) // a copy, because cases share the list
 }
 
-// begin starts to follow the cluster, and schedules the disruptions that have a time.
+// begin starts to record the changes in the cluster, and arranges for the case's timed injections. An
+// injection into a Job is scheduled once that Job has been created.
 func (t *Trial) begin(c *sim.Cluster) error {
-	for _, s := range t.strikes {
-		if s.On == beforeSchedule { // the time counts from the start of the cluster
-			c.At(s.at, t.applier(s, nil, ""))
+	for _, inj := range t.injections {
+		if inj.On == atCronJobDueTime { // it has no Job, and its time counts from the start of the cluster
+			c.At(inj.at, t.applier(inj, nil, ""))
 		}
 	}
-	t.follow(c, func(j *jobTrace) { t.scheduleStrikes(c, j) })
+	t.follow(c, func(j *jobTrace) { t.scheduleInjections(c, j) })
 	hidden.Of(c).WatchSteps(t.observeStep)
 	return nil
 }
 
-// scheduleStrikes schedules the timed disruptions of a Job that has just been created.
-func (t *Trial) scheduleStrikes(c *sim.Cluster, j *jobTrace) {
-	for _, s := range t.strikes {
-		if s.isTimedFromJob() && j.matches(s) {
-			c.At(addCapped(c.Elapsed(), s.at), t.applier(s, j, ""))
+// scheduleInjections schedules the case's timed injections into the Job j. It must be called when j is
+// created, because their times count from then.
+func (t *Trial) scheduleInjections(c *sim.Cluster, j *jobTrace) {
+	for _, inj := range t.injections {
+		if inj.isTimedFromJob() && j.isTargetOf(inj) {
+			c.At(addCapped(c.Elapsed(), inj.at), t.applier(inj, j, ""))
 		}
 	}
 }
 
-// detach records the seed if the case used chance, and frees the cluster.
+// detach drops the reference to the cluster after the case has run. If the run depended on random
+// numbers, detach first records the cluster's seed for [Report.Seed].
 func (t *Trial) detach() {
 	if t.cluster == nil {
 		return
@@ -114,44 +119,47 @@ func (t *Trial) detach() {
 	t.cluster = nil
 }
 
-// dropTrace frees the trace, which can be large. It keeps only whether SIGTERM ended a container.
-func (t *Trial) dropTrace() { t.trace = trace{signaled: t.signaled} }
+// dropTrace frees the trace, which can be large. It keeps only whether SIGTERM ended a container,
+// because that decides whether the case is repeated with SIGTERM ignored.
+func (t *Trial) dropTrace() { t.trace = trace{termEndedContainer: t.termEndedContainer} }
 
 // applier returns a function for [sim.Cluster.At] that calls [Trial.apply] with these arguments.
-func (t *Trial) applier(s strike, j *jobTrace, momentText string) func(*sim.Cluster) error {
-	return func(c *sim.Cluster) error { return t.apply(c, s, j, momentText) }
+func (t *Trial) applier(inj injection, j *jobTrace, momentText string) func(*sim.Cluster) error {
+	return func(c *sim.Cluster) error { return t.apply(c, inj, j, momentText) }
 }
 
-// apply makes one disruption happen to the Job j, which is nil if the scope has no Job. momentText is
-// the text of the [Moment], if there is one. If the target is missing or the cluster refuses the
-// disruption, apply returns nil, and the disruption does not count as having happened.
-func (t *Trial) apply(c *sim.Cluster, s strike, j *jobTrace, momentText string) error {
-	t.attempted = true
+// apply carries out the injection, and adds a sentence about it to t.disruptionLog. j is the target Job,
+// or nil if the disruption has none. momentText is the [Moment.Text] if a named moment triggered the
+// injection. If the target is missing or the cluster refuses the disruption, apply logs nothing and
+// returns nil.
+func (t *Trial) apply(c *sim.Cluster, inj injection, j *jobTrace, momentText string) error {
+	t.disruptionAttempted = true
 	var target Target
 	if j != nil {
 		var ok bool
-		target, ok = j.target(s, c.Elapsed())
+		target, ok = j.target(inj, c.Elapsed())
 		if !ok {
 			return nil
 		}
 	}
 	target.trial = t
-	err := s.Do(c, target)
+	err := inj.Do(c, target)
 	if isRefusal(err) {
 		return nil
 	}
 	t.disruptedAt = c.Elapsed()
-	t.laterRevisions = 0
+	t.laterJobRevisions = 0 // the limit on these changes applies again from each disruption
 	when := legible.TrimZeros(legible.Duration(c.Elapsed()))
-	what := strings.TrimSpace(s.Text + " " + momentText)
-	t.happened = append(t.happened, fmt.Sprintf("At %s, %s%s.", when, what, target.details()))
+	what := strings.TrimSpace(inj.Text + " " + momentText)
+	t.disruptionLog = append(t.disruptionLog, fmt.Sprintf("At %s, %s%s.", when, what, target.details()))
 	return err
 }
 
-// target returns the objects that a strike selects in the Job. ok is false if they do not exist, or
-// cannot be disrupted now.
-func (j *jobTrace) target(s strike, now time.Duration) (target Target, ok bool) {
-	container := s.container
+// target looks up the names of the Job, pod, node and container that the injection aims at. It sets
+// only the names that the disruption's scope needs. ok is false if one of these objects does not
+// exist, or cannot be disrupted now.
+func (j *jobTrace) target(inj injection, now time.Duration) (target Target, ok bool) {
+	container := inj.container
 	if container == "" {
 		container = j.spec().Containers[0].Name
 	}
@@ -159,24 +167,24 @@ func (j *jobTrace) target(s strike, now time.Duration) (target Target, ok bool) 
 		return Target{}, false
 	}
 	target = Target{Namespace: j.Namespace, Job: j.Name}
-	if s.On.hasContainer() {
+	if inj.On.hasContainer() {
 		target.Container = container
 	}
-	if !s.On.hasPod() {
+	if !inj.On.hasPod() {
 		return target, true
 	}
-	if s.pod >= len(j.pods) {
+	if inj.podIndex >= len(j.pods) {
 		return Target{}, false
 	}
-	p := j.pods[s.pod]
+	p := j.pods[inj.podIndex]
 	target.Pod = p.name
 	target.Node = p.node
-	current := p.stateAt(now + time.Nanosecond) // includes the changes of this instant
+	current := p.stateAt(now + time.Nanosecond) // the extra nanosecond includes the changes made at now
 	return target, current.disruptable
 }
 
-// details returns the names that a sentence about a disruption ends with, such as " (Job pay)". It
-// returns "" if the target is empty.
+// details describes the target for the end of a sentence, such as " (Job pay)" or
+// " (container app of pod pay-x7k2p on node-1)". It returns "" if the target is empty.
 func (t Target) details() string {
 	var names []string
 	if t.Container != "" {
@@ -193,44 +201,45 @@ func (t Target) details() string {
 	return " (" + strings.Join(names, " of ") + ")"
 }
 
-// addSpare adds a spare node to the default cluster. It adds none if the scenario has nodes of its own,
-// either in its configuration or added later.
+// addSpare adds a spare node, so that pods have somewhere to go when a disruption hits their node. It
+// does so only in the default cluster of one node. If the scenario has nodes of its own, either in its
+// configuration or added later, addSpare does nothing.
 func (t *Trial) addSpare(c *sim.Cluster) error {
 	if t.hasNodes {
 		return nil
 	}
 	defaultAndSpares := 1 + t.spares
-	if len(c.Objects("Node", "")) > defaultAndSpares {
+	if len(c.Objects("Node", "")) > defaultAndSpares { // the scenario has added a node
 		return nil
 	}
 	t.spares++
 	return hidden.Of(c).AddSpare(fmt.Sprintf("spare-%d", t.spares))
 }
 
-// applied reports whether every disruption of the case has happened.
-func (t *Trial) applied() bool { return len(t.happened) == len(t.strikes) }
+// allDisruptionsHappened reports whether every disruption of the case has found its target and happened.
+func (t *Trial) allDisruptionsHappened() bool { return len(t.disruptionLog) == len(t.injections) }
 
 // failsWithAllDisruptions reports whether every disruption of the case has happened, and the case has failed.
-func (t *Trial) failsWithAllDisruptions() bool { return t.applied() && t.err != nil }
+func (t *Trial) failsWithAllDisruptions() bool { return t.allDisruptionsHappened() && t.err != nil }
 
 // isSkipped reports whether the case belongs in [Report.Skipped]. An error overrides [Trial.Skip].
 func (t *Trial) isSkipped() bool { return t.skipped && t.err == nil }
 
 // isResult reports whether the case belongs in [Report.Results].
-func (t *Trial) isResult() bool { return t.applied() && !t.isSkipped() }
+func (t *Trial) isResult() bool { return t.allDisruptionsHappened() && !t.isSkipped() }
 
 // result returns the trial's entry in a [Report].
 func (t *Trial) result() Result {
 	r := Result{Case: t.Case(), Err: t.err, Outcomes: t.outcomes}
 	r.Description = "Nothing is disrupted."
-	if len(t.happened) > 0 {
-		r.Description = strings.Join(t.happened, " ")
+	if len(t.disruptionLog) > 0 {
+		r.Description = strings.Join(t.disruptionLog, " ")
 	}
 	if t.ignoreTerm {
 		r.Description += " Containers ignore SIGTERM."
 	}
-	for _, s := range t.strikes {
-		r.Disruptions = append(r.Disruptions, s.Name)
+	for _, inj := range t.injections {
+		r.Disruptions = append(r.Disruptions, inj.Name)
 	}
 	return r
 }

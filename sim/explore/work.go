@@ -33,21 +33,22 @@ type downtime struct {
 	until                     time.Time
 }
 
-// lacksDependency reports whether the attempt starts during a downtime of its container.
-func (w *disruptedWorkload) lacksDependency(a workload.Attempt) bool {
+// dependencyIsDown reports whether the container run a starts while a dependency of its container is down.
+func (w *disruptedWorkload) dependencyIsDown(a workload.Attempt) bool {
 	return slices.ContainsFunc(w.downtimes, func(d downtime) bool {
 		isSameContainer := d.namespace == a.Namespace && d.job == a.Job && d.container == a.Container
 		return isSameContainer && a.Start.Before(d.until)
 	})
 }
 
-// isInJobs reports whether the attempt belongs to one of the given Jobs. jobs is the name of a Job in
-// the namespace, or a pattern such as report-* for all Jobs of a CronJob.
+// isInJobs reports whether the container run a belongs to one of the given Jobs in the namespace. jobs
+// is the name of a Job, or a pattern such as report-* for all Jobs of a CronJob.
 func isInJobs(a workload.Attempt, namespace, jobs string) bool {
 	if a.Namespace != namespace {
 		return false
 	}
 	if strings.HasSuffix(jobs, "*") {
+		// AnySlot replaces the scheduled time at the end of the Job's name with "*".
 		return firstrun.AnySlot(a.Job) == jobs
 	}
 	return a.Job == jobs
@@ -69,16 +70,17 @@ func (w *disruptedWorkload) start(work workload.Workload) (*workload.Instance, e
 	return workload.Start(work)
 }
 
-// override makes all later runs of the target's container behave like work.
+// override makes all later runs of the target's container behave like work. It adds a rule for the
+// container, and rebuilds w.overrides from all rules.
 func (w *disruptedWorkload) override(t Target, work workload.Workload) (err error) {
-	rule := workload.ScriptRule{Namespace: t.Namespace, Job: t.jobs(), Container: t.Container, Run: work}
+	rule := workload.ScriptRule{Namespace: t.Namespace, Job: t.jobNameOrPattern(), Container: t.Container, Run: work}
 	w.rules = append(w.rules, rule)
 	w.overrides, err = w.start(&workload.Script{Rules: w.rules})
 	return err
 }
 
-// instanceFor returns the overrides if one of them applies to the attempt, and otherwise the
-// scenario's workload.
+// instanceFor returns the workload that decides the outcome of the container run a. That is w.overrides
+// if a disruption has overridden the container's behavior, and otherwise the scenario's own workload.
 func (w *disruptedWorkload) instanceFor(a workload.Attempt) *workload.Instance {
 	for _, r := range w.rules {
 		if isInJobs(a, r.Namespace, r.Job) && r.Container == a.Container {
@@ -88,7 +90,8 @@ func (w *disruptedWorkload) instanceFor(a workload.Attempt) *workload.Instance {
 	return w.base
 }
 
-// longestPullOutage returns the length of the longest outage that affects the attempt, or 0 if none does.
+// longestPullOutage finds the image pull outages that affect the container run a when it starts. It
+// returns the total length of the longest outage, or 0 if there is none.
 func (w *disruptedWorkload) longestPullOutage(a workload.Attempt) time.Duration {
 	var longest time.Duration
 	for _, p := range w.pulls {
@@ -104,56 +107,59 @@ func (w *disruptedWorkload) longestPullOutage(a workload.Attempt) time.Duration 
 // have changed it.
 func (w *disruptedWorkload) Run(a workload.Attempt) workload.Outcome {
 	var o workload.Outcome
-	if w.lacksDependency(a) {
-		o = workload.Outcome{After: failFast, ExitCode: 1}
+	if w.dependencyIsDown(a) {
+		o = workload.Outcome{After: dependencyFailureDelay, ExitCode: 1}
 	} else {
 		o = w.instanceFor(a).Run(a)
 	}
 	if w.sidecarsIgnoreTerm && a.Sidecar {
-		hasOwnResponse := o.Term != nil || commandResponds(a, o)
+		hasOwnResponse := o.Term != nil || commandDefinesTermResponse(a, o)
 		if !hasOwnResponse {
 			o.Term = &workload.Termination{Ignore: true}
 		}
 	}
 	w.onRun(a, o)
 
-	// The rest of the outcome stays, because a pull error has no effect if the node has the image.
-	length := w.longestPullOutage(a)
-	if length == forever {
+	// A pull outage sets only PullError. If the node has the image already, nothing is pulled, and
+	// the rest of the outcome applies.
+	pullsFailFor := w.longestPullOutage(a)
+	if pullsFailFor == forever {
 		o.PullError = workload.ImageCannotBePulled().Run(a).PullError
-	} else if length > 0 {
+	} else if pullsFailFor > 0 {
 		o.PullError = fmt.Sprintf("failed to pull and unpack image %q: i/o timeout", a.Image)
 	}
 	return o
 }
 
-// commandResponds reports whether the container's command says how the run responds to SIGTERM. It
-// checks the response late in the run, when any trap has been set.
-func commandResponds(a workload.Attempt, o workload.Outcome) bool {
+// commandDefinesTermResponse reports whether the simulator derives the run's response to SIGTERM from
+// the container's shell command. The outcome o must leave the response to the command, and the
+// simulator must understand the command.
+func commandDefinesTermResponse(a workload.Attempt, o workload.Outcome) bool {
 	if !o.FollowTerm || o.Term != nil {
 		return false
 	}
-	late := 24 * time.Hour // for a command that never ends
-	whole, _ := workload.CommandOutcome(a.Spec)
-	if !whole.Hang {
-		late = max(0, whole.After-time.Nanosecond)
+	// Ask for the response just before the command ends, because any trap has been set by then.
+	signalAfter := 24 * time.Hour // for a command that never ends
+	wholeCommand, _ := workload.CommandOutcome(a.Spec)
+	if !wholeCommand.Hang {
+		signalAfter = max(0, wholeCommand.After-time.Nanosecond)
 	}
-	isInitProcess := !a.SharedPID
-	_, known := shell.Respond(a.Spec, isInitProcess, a.Start, late)
+	isInitProcess := !a.SharedPID // the command runs as PID 1
+	_, known := shell.Respond(a.Spec, isInitProcess, a.Start, signalAfter)
 	return known
 }
 
-// Lasts implements [workload.Lasting]. It reports whether the container is certain to keep getting the
-// same kind of outcome. That is not so during an outage that will end.
+// Lasts implements [workload.Lasting]. It reports whether all later runs of the container are certain to
+// get the same kind of outcome as o. It returns false during a pull or dependency outage that will end.
 func (w *disruptedWorkload) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	if length := w.longestPullOutage(a); length > 0 {
 		return length == forever
 	}
-	return !w.lacksDependency(a) && w.instanceFor(a).Lasts(a, o)
+	return !w.dependencyIsDown(a) && w.instanceFor(a).Lasts(a, o)
 }
 
-// Wrapped returns the inner workloads, so that package workload can forward the other optional methods
-// to them. changesOutcomes reports whether Run may return other outcomes than they do.
+// Wrapped returns the workloads that w delegates to, so that package workload can forward calls of
+// optional methods to them. changesOutcomes reports whether w.Run may alter the outcomes that they return.
 func (w *disruptedWorkload) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
 	hasOutages := len(w.pulls) > 0 || len(w.downtimes) > 0
 	return []*workload.Instance{w.overrides, w.base}, hasOutages || w.sidecarsIgnoreTerm
