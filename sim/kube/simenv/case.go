@@ -43,35 +43,46 @@ func (s *Scenario) newCase(t testing.TB, k *kube.Cluster, config, clientConfig *
 // run runs the scenario once in a new synctest bubble, with the disruptions of m's trial, and leaves the
 // results in m. check may be nil.
 func (x *exploration) run(m *monitor, check func(testing.TB, *Case)) {
-	ended := false
+	// synctest panics at the end of a bubble if the operator has left a goroutine blocked. That panic is
+	// ignored. A panic before the end of the case is not.
+	caseEnded := false
 	defer func() {
-		if ended {
-			_ = recover() // synctest panics if the operator has left a goroutine blocked
+		if caseEnded {
+			_ = recover()
 		}
 	}()
 	synctest.Test(x.t, func(t *testing.T) {
-		ctx, cancel := context.WithCancel(t.Context())
-		r := casetest.NewRecorder(ctx, t)
-		m.stop = cancel
-		m.journal = newJournal(x.baseline.isStable)
-		x.current.Store(m)
-		go x.watchdog.beat(t.Context())
-		r.Call(func() { x.play(r, m, check) })
-		m.journal.close()
-		settle()
-		cancel()
-		time.Sleep(time.Minute) // lets the operator shut down
-		r.Close()
-		if r.Failed() {
-			m.fail(testFails, "%s", r.Messages())
-		}
-		if r.Skipped() {
-			m.trial.Skip()
-			m.skipReason = r.Messages()
-		}
-		time.Sleep(time.Second) // lets the goroutine of m.fail end
-		ended = true
+		x.runInBubble(t, m, check)
+		caseEnded = true
 	})
+}
+
+// runInBubble plays the scenario, shuts the operator down, and records in m whether the scenario's
+// functions have failed or skipped the case.
+func (x *exploration) runInBubble(t *testing.T, m *monitor, check func(testing.TB, *Case)) {
+	ctx, cancel := context.WithCancel(t.Context())
+	recorder := casetest.NewRecorder(ctx, t)
+	m.stop = cancel
+	m.journal = newJournal(x.baseline.isStable)
+	x.current.Store(m)
+	go x.watchdog.beat(t.Context())
+
+	recorder.Call(func() { x.play(recorder, m, check) })
+
+	m.journal.close()
+	settle()
+	cancel()
+	time.Sleep(time.Minute) // lets the operator shut down
+	recorder.Close()
+
+	if recorder.Failed() {
+		m.fail(testFails, "%s", recorder.Messages())
+	}
+	if recorder.Skipped() {
+		m.trial.Skip()
+		m.skipReason = recorder.Messages()
+	}
+	time.Sleep(time.Second) // lets the goroutine of m.fail end
 }
 
 // catchErrors makes apimachinery pass errors and panics to the current case, until restore is called.
@@ -79,24 +90,12 @@ func (x *exploration) run(m *monitor, check func(testing.TB, *Case)) {
 // The default error handlers cannot stay. One of them limits the rate of errors by remembering the time
 // of the latest error. Each new bubble sets the clock back, so it would sleep until the remembered time.
 func (x *exploration) catchErrors() (restore func()) {
-	errorHandlers, panicHandlers, reallyCrash := utilruntime.ErrorHandlers, utilruntime.PanicHandlers, utilruntime.ReallyCrash
+	errorHandlers := utilruntime.ErrorHandlers
+	panicHandlers := utilruntime.PanicHandlers
+	reallyCrash := utilruntime.ReallyCrash
+	utilruntime.ErrorHandlers = []utilruntime.ErrorHandler{x.handleError}
+	utilruntime.PanicHandlers = []func(context.Context, any){x.handlePanic}
 	utilruntime.ReallyCrash = false
-	utilruntime.PanicHandlers = []func(context.Context, any){func(_ context.Context, p any) {
-		if m := x.current.Load(); m != nil {
-			m.fail(panics, "The operator panicked: %v\n%s", p, debug.Stack())
-		}
-	}}
-	utilruntime.ErrorHandlers = []utilruntime.ErrorHandler{func(ctx context.Context, err error, message string, _ ...any) {
-		m := x.current.Load()
-		isStopping := ctx.Err() != nil || errors.Is(err, context.Canceled)
-		if m == nil || isStopping {
-			return
-		}
-		if err != nil {
-			message = fmt.Sprintf("%s: %v", message, err)
-		}
-		m.journal.logError(message)
-	}}
 	return func() {
 		utilruntime.ErrorHandlers = errorHandlers
 		utilruntime.PanicHandlers = panicHandlers
@@ -104,76 +103,127 @@ func (x *exploration) catchErrors() (restore func()) {
 	}
 }
 
+// handlePanic fails the current case with the value and the stack of a panic.
+func (x *exploration) handlePanic(_ context.Context, value any) {
+	if m := x.current.Load(); m != nil {
+		m.fail(panics, "The operator panicked: %v\n%s", value, debug.Stack())
+	}
+}
+
+// handleError records an error of the operator in the current case, unless the operator is shutting down.
+func (x *exploration) handleError(ctx context.Context, err error, message string, _ ...any) {
+	m := x.current.Load()
+	isStopping := ctx.Err() != nil || errors.Is(err, context.Canceled)
+	if m == nil || isStopping {
+		return
+	}
+	if err != nil {
+		message = fmt.Sprintf("%s: %v", message, err)
+	}
+	m.journal.logError(message)
+}
+
 // play performs one run of the scenario. It creates a cluster, starts the operator under test, advances virtual time
 // until the run ends, and checks the end state.
 func (x *exploration) play(t testing.TB, m *monitor, check func(testing.TB, *Case)) {
-	cfg := m.trial.Config(x.Config)
-	cfg.NumberedPods, cfg.RecordRuns, cfg.DetectEndlessRetries = true, true, true
-	k, err := Attach(new(envtest.Environment), cfg)
-	must(t, err)
-	must(t, k.Do(m.watch))
-	for _, crd := range x.crds {
-		must(t, k.Handler().(*apiserver.Server).InstallShared(crd))
-	}
+	k := x.newCluster(t, m)
 	c := x.newCase(t, k, m.connect(k), k.RESTConfig())
 	x.start(t, m, c)
 	x.runToEnd(t, m, k)
 	m.journal.close()
-	if m.found.Load() != nil {
+	if m.hasFailed() {
 		return
 	}
-	must(t, k.Do(m.finish))
-	end, err := readEndState(dynamic.NewForConfigOrDie(k.RESTConfig()), m.journal.objects, x.baseline.end)
+
+	must(t, k.Do(m.finish)) // fails the case if a Job is left running
+	reader := dynamic.NewForConfigOrDie(k.RESTConfig())
+	end, err := readEndState(reader, m.journal.objects, x.baseline.end)
 	must(t, err)
 	m.end = &end
-	if m.found.Load() == nil && check != nil {
+	if !m.hasFailed() && check != nil {
 		check(t, c)
 	}
 }
 
-// start starts the operator and creates its resources.
-func (s *Scenario) start(t testing.TB, m *monitor, c *Case) {
-	m.inStart = true
-	if s.Start != nil {
-		c.Config.Wrap((&process{monitor: m, cluster: c.Cluster}).wrap)
-		blocked := time.AfterFunc(time.Hour, func() { m.fail(testFails, "Start has not returned: start the operator in a goroutine.") })
-		s.Start(t, c)
-		blocked.Stop()
-		m.inStart = t.Failed()
-		return
+// newCluster returns a cluster that has the scenario's CustomResourceDefinitions and the disruptions of
+// m's trial. m observes the cluster.
+func (x *exploration) newCluster(t testing.TB, m *monitor) *kube.Cluster {
+	cfg := m.trial.Config(x.Config)
+	cfg.NumberedPods = true
+	cfg.RecordRuns = true
+	cfg.DetectEndlessRetries = true
+	k, err := Attach(new(envtest.Environment), cfg)
+	must(t, err)
+	must(t, k.Do(m.watch))
+	server := k.Handler().(*apiserver.Server)
+	for _, crd := range x.crds {
+		must(t, server.InstallShared(crd))
 	}
-	operator := s.startOperator(t, m, c.Cluster)
-	synctest.Wait()
-	switch {
-	case m.found.Load() != nil:
-		t.FailNow()
-	case operator.Skipped():
-		t.SkipNow()
-	case s.Create != nil:
-		s.Create(t, c)
+	return k
+}
+
+// start starts the operator and creates its resources. It leaves m.inStart set if that fails.
+func (s *Scenario) start(t testing.TB, m *monitor, c *Case) {
+	m.inStart = true // stays set if FailNow ends the goroutine
+	if s.Start != nil {
+		s.callStart(t, m, c)
+	} else {
+		s.callOperatorAndCreate(t, m, c)
 	}
 	m.inStart = t.Failed()
 }
 
-// runToEnd advances virtual time until the case is over.
-func (s *Scenario) runToEnd(t testing.TB, m *monitor, k *kube.Cluster) {
-	must(t, k.RunFor(s.For))
-	for s.For == 0 && !m.over && t.Context().Err() == nil {
-		must(t, k.RunFor(quietPeriod/3))
-		must(t, k.Do(m.checkOver))
-	}
-	var owed time.Duration // the time that the operator still has to recover from a fault
-	must(t, k.Do(func(c *sim.Cluster) error {
-		if m.lastFault >= 0 {
-			owed = m.lastFault + recoveryTime - c.Elapsed()
-		}
-		return nil
-	}))
-	if owed > 0 {
-		must(t, k.RunFor(owed))
+// callStart calls Scenario.Start, and fails the case if Start blocks for an hour of virtual time.
+func (s *Scenario) callStart(t testing.TB, m *monitor, c *Case) {
+	operator := &process{monitor: m, cluster: c.Cluster}
+	c.Config.Wrap(operator.wrap)
+	timeout := time.AfterFunc(time.Hour, func() {
+		m.fail(testFails, "Start has not returned: start the operator in a goroutine.")
+	})
+	s.Start(t, c)
+	timeout.Stop()
+}
+
+// callOperatorAndCreate starts Scenario.Operator, waits until it blocks or returns, and then calls
+// Scenario.Create. It ends the case early if Operator has failed or skipped it.
+func (s *Scenario) callOperatorAndCreate(t testing.TB, m *monitor, c *Case) {
+	operatorT := s.startOperator(t, m, c.Cluster)
+	synctest.Wait()
+	switch {
+	case m.hasFailed():
+		t.FailNow()
+	case operatorT.Skipped():
+		t.SkipNow()
+	case s.Create != nil:
+		s.Create(t, c)
 	}
 }
 
+// runToEnd advances virtual time until the case is over and the operator has had the time to recover
+// from the last fault.
+func (s *Scenario) runToEnd(t testing.TB, m *monitor, k *kube.Cluster) {
+	must(t, k.RunFor(s.For))
+	if s.For == 0 {
+		const checkInterval = quietPeriod / 3
+		for !m.over && t.Context().Err() == nil {
+			must(t, k.RunFor(checkInterval))
+			must(t, k.Do(m.checkOver))
+		}
+	}
+
+	var recoveryLeft time.Duration
+	must(t, k.Do(func(c *sim.Cluster) error {
+		if m.hasHadFault() {
+			recoveryLeft = m.lastFault + recoveryTime - c.Elapsed()
+		}
+		return nil
+	}))
+	if recoveryLeft > 0 {
+		must(t, k.RunFor(recoveryLeft))
+	}
+}
+
+// must fails the case at once if err is not nil.
 func must(t testing.TB, err error) {
 	if err != nil {
 		t.Fatal(err)

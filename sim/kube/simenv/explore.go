@@ -1,13 +1,11 @@
 package simenv
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"os"
 	"runtime"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -123,52 +121,105 @@ type exploration struct {
 	startErr error
 }
 
+// explore runs the search of s. It returns the text of the report, and whether a case has failed. The text
+// is empty if the case to replay belongs to another search. An error means that the search has no verdict.
 func (s *Scenario) explore(t *testing.T) (text string, failed bool, err error) {
-	x := &exploration{Scenario: *s, t: t, observed: map[string]observation{}}
-	x.Env = cmp.Or(x.Env, new(envtest.Environment))
-	if err := x.validate(); err != nil {
+	x, err := newExploration(t, *s)
+	if err != nil {
 		return "", false, err
 	}
-	if x.crds, err = readCRDs(x.Env); err != nil {
-		return "", false, fmt.Errorf("reading the CustomResourceDefinitions: %w", err)
-	}
-	defer x.catchErrors()()
-	defer showLabelsInTracebacks()()
-	x.Search.Run = x.runCase
-	x.Search.Workers = 1
-	x.Search.Disruptions = x.disruptions()
+	restoreHandlers := x.catchErrors()
+	defer restoreHandlers()
+	restoreTracebacks := showLabelsInTracebacks()
+	defer restoreTracebacks()
 	if x.hitsWrites() {
-		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // see yieldToInformers
+		procs := runtime.GOMAXPROCS(1) // see yieldToInformers
+		defer runtime.GOMAXPROCS(procs)
 	}
+
 	search := x.Search
 	search.Progress = x.showProgress()
-	report, err := casetest.Explore(t, search, func() string { return x.current.Load().skipReason })
-	switch {
-	case err != nil && slices.ContainsFunc(search.Disruptions, func(d explore.Disruption) bool { return d.Do == nil }):
-		return "", false, fmt.Errorf("%w; for operators, also ttl, write-fails, write-timeout and crash", err)
-	case x.startErr != nil:
-		return "", false, x.startErr
-	case errors.Is(err, casetest.ErrNoJob) && !x.needsJobs():
-		return "", false, fmt.Errorf("%w: the operator must write through the Config of its Case", err)
-	case errors.Is(err, casetest.ErrNoJob) || err == nil && x.missesJobs(report):
-		return "", false, fmt.Errorf("%w: the operator must create a Job that the API server accepts%s\n%v", casetest.ErrNoJob, x.undisturbed.outcomes, x.undisturbed.journal)
-	case err != nil || report == nil: // without a report, the case to replay belongs to another search
+	skipReason := func() string { return x.current.Load().skipReason }
+	report, searchErr := casetest.Explore(t, search, skipReason)
+	if err := x.diagnose(report, searchErr); err != nil {
 		return "", false, err
 	}
-	for _, missed := range report.Missed {
-		if missed.Err != nil && report.Smallest == nil {
-			return "", false, fmt.Errorf("a case that had passed failed in a later run:\n%w", missed.Err)
-		}
+	if report == nil {
+		return "", false, nil
 	}
 	return x.describe(report), report.Smallest != nil, nil
 }
 
+// newExploration validates s, and returns an exploration with its defaults filled in.
+func newExploration(t *testing.T, s Scenario) (*exploration, error) {
+	if err := s.validate(); err != nil {
+		return nil, err
+	}
+	if s.Env == nil {
+		s.Env = new(envtest.Environment)
+	}
+	crds, err := readCRDs(s.Env)
+	if err != nil {
+		return nil, fmt.Errorf("reading the CustomResourceDefinitions: %w", err)
+	}
+	x := &exploration{Scenario: s, t: t, crds: crds, observed: map[string]observation{}}
+	x.Search.Run = x.runCase
+	x.Search.Workers = 1
+	x.Search.Disruptions = x.disruptions()
+	return x, nil
+}
+
+// diagnose takes the results of the search, and returns an error that tells the user why the search has
+// no verdict. It returns nil if the search has a verdict, or if both results are nil.
+func (x *exploration) diagnose(report *explore.Report, err error) error {
+	disruptedNothing := errors.Is(err, casetest.ErrNoJob)
+	switch {
+	case err != nil && slices.ContainsFunc(x.Search.Disruptions, isUnknown):
+		return fmt.Errorf("%w; for operators, also ttl, write-fails, write-timeout and crash", err)
+	case x.startErr != nil:
+		return x.startErr
+	case disruptedNothing && !x.needsJobs():
+		return fmt.Errorf("%w: the operator must write through the Config of its Case", err)
+	case disruptedNothing:
+		return x.noJobError()
+	case err != nil:
+		return err
+	case report == nil:
+		return nil
+	case x.missesJobs(report):
+		return x.noJobError()
+	}
+	return unexplainedFailure(report)
+}
+
+// noJobError returns the error for an operator that has created no Job in the undisturbed run.
+func (x *exploration) noJobError() error {
+	advice := joinLines("the operator must create a Job that the API server accepts", x.undisturbed.outcomes)
+	return fmt.Errorf("%w: %s\n%v", casetest.ErrNoJob, advice, x.undisturbed.journal)
+}
+
+// unexplainedFailure returns an error if the search has passed, but a case has failed before its
+// disruption could happen. Such a case has only repeated a run that had passed.
+func unexplainedFailure(report *explore.Report) error {
+	if report.Smallest != nil {
+		return nil
+	}
+	for _, missed := range report.Missed {
+		if missed.Err != nil {
+			return fmt.Errorf("a case that had passed failed in a later run:\n%w", missed.Err)
+		}
+	}
+	return nil
+}
+
+// validate returns an error if s lacks a function, or has fields that contradict each other or are out of range.
 func (s *Scenario) validate() error {
 	selectsCrash := slices.ContainsFunc(s.Search.Disruptions, func(d explore.Disruption) bool { return faultOf(d) == crash })
+	hasOperatorOrCreate := s.Operator != nil || s.Create != nil
 	switch {
 	case s.Start == nil && s.Operator == nil:
 		return errors.New("the Scenario must have a Start function or an Operator function")
-	case s.Start != nil && (s.Operator != nil || s.Create != nil):
+	case s.Start != nil && hasOperatorOrCreate:
 		return errors.New("the Scenario must not have Start together with Operator or Create: start the operator in Operator, and create its resources in Create")
 	case s.Start != nil && selectsCrash:
 		return errors.New("the failure crash restarts the operator, so the Scenario must have Operator and Create instead of Start")
@@ -190,15 +241,21 @@ func (x *exploration) needsJobs() bool {
 
 // missesJobs reports whether a search has passed without the Job that some of its disruptions need.
 func (x *exploration) missesJobs(report *explore.Report) bool {
-	hasPassed := report != nil && report.Smallest == nil && len(report.Results) > 1
-	return hasPassed && x.needsJobs() && !x.undisturbed.hasJobs
+	hasFailed := report.Smallest != nil
+	isReplay := len(report.Results) <= 1
+	if hasFailed || isReplay {
+		return false
+	}
+	return x.needsJobs() && !x.undisturbed.hasJobs
 }
 
-// readCRDs parses the CustomResourceDefinitions of env. As in envtest, the last one of a name counts.
+// readCRDs parses the CustomResourceDefinitions of env. If several have the same name, it keeps the
+// last definition, as envtest does.
 func readCRDs(env *envtest.Environment) ([]*apiserver.SharedCRD, error) {
 	options := envtest.CRDInstallOptions{
-		Paths: slices.Concat(env.CRDInstallOptions.Paths, env.CRDDirectoryPaths), ErrorIfPathMissing: env.ErrorIfCRDPathMissing,
-		CRDs: slices.Concat(env.CRDInstallOptions.CRDs, env.CRDs),
+		Paths:              slices.Concat(env.CRDInstallOptions.Paths, env.CRDDirectoryPaths),
+		CRDs:               slices.Concat(env.CRDInstallOptions.CRDs, env.CRDs),
+		ErrorIfPathMissing: env.ErrorIfCRDPathMissing,
 	}
 	if err := envtest.ReadCRDFiles(&options); err != nil {
 		return nil, err
@@ -224,88 +281,126 @@ func readCRDs(env *envtest.Environment) ([]*apiserver.SharedCRD, error) {
 func (x *exploration) disruptions() []explore.Disruption {
 	list := slices.Clone(x.Search.Disruptions)
 	if len(list) == 0 {
-		list = append(explore.Transient(), explore.Named("ttl")...)
+		list = append(explore.Transient(), ttl)
 		if x.Operator != nil {
 			list = append(list, explore.Named(writeFails.name, writeTimeout.name, crash.name)...)
 		}
 	}
 	for i, d := range list {
 		if f := faultOf(d); f != nil {
-			list[i] = explore.Disruption{Name: f.name, Text: f.text, On: explore.EachMoment, Do: func(*sim.Cluster, explore.Target) error {
-				x.current.Load().fault = f
-				return nil
-			}}
-		} else if d.Name == "ttl" && d.Do == nil {
-			list[i] = explore.Disruption{Name: d.Name, Text: "a Job gets ttlSecondsAfterFinished: 0", On: explore.BeforeEachPod, Do: expireAtOnce}
+			list[i] = x.disruptionFor(f)
+		} else if d.Name == ttl.Name && isUnknown(d) {
+			list[i] = ttl
 		}
 	}
 	return list
 }
 
+// disruptionFor returns the disruption that injects f into a write of the operator.
+func (x *exploration) disruptionFor(f *fault) explore.Disruption {
+	inject := func(*sim.Cluster, explore.Target) error {
+		x.current.Load().fault = f // monitor.reach passes it on to the write
+		return nil
+	}
+	return explore.Disruption{Name: f.name, Text: f.text, On: explore.EachMoment, Do: inject}
+}
+
+// isUnknown reports whether d is only a name, which is what [explore.Named] returns for a name that it does not know.
+func isUnknown(d explore.Disruption) bool { return d.Do == nil }
+
 // faultOf returns the fault that an entry of [explore.Named] stands for, or nil if there is none.
 func faultOf(d explore.Disruption) *fault {
-	if i := slices.IndexFunc(faults, func(f *fault) bool { return f.name == d.Name }); i >= 0 && d.Do == nil {
-		return faults[i]
+	if !isUnknown(d) {
+		return nil
+	}
+	for _, f := range faults {
+		if f.name == d.Name {
+			return f
+		}
 	}
 	return nil
 }
 
+// ttl is the disruption that has a Job deleted as soon as it finishes.
+var ttl = explore.Disruption{Name: "ttl", Text: "a Job gets ttlSecondsAfterFinished: 0", On: explore.BeforeEachPod, Do: expireAtOnce}
+
+// expireAtOnce sets the TTL of the target's Job to 0.
 func expireAtOnce(c *sim.Cluster, t explore.Target) error {
 	return c.UpdateJob(t.Namespace, t.Job, func(j *job.Job) { j.Spec.TTLSecondsAfterFinished = new(int32(0)) })
 }
 
-// runCase runs and judges one case. It returns a *failure if the case fails.
+// runCase runs one case and records its observation. It returns a *failure if the case fails.
 func (x *exploration) runCase(trial *explore.Trial) error {
-	isUndisturbed := trial.Case() == undisturbedCase
-	if x.hitsWrites() || !isUndisturbed {
+	name := trial.Case()
+	isUndisturbed := name == undisturbedCase
+	// A disrupted run is compared with the baseline. If the search hits writes, the undisturbed case needs
+	// the baseline too, because the names of the writes depend on which objects have stable names.
+	needsBaseline := !isUndisturbed || x.hitsWrites()
+	if needsBaseline {
 		x.completeBaseline()
 	}
+
 	m := x.runWatched(trial, x.Check)
+
 	if isUndisturbed && x.undisturbed == nil {
 		x.undisturbed = m
-		if !x.hitsWrites() { // otherwise the baseline is complete, and the names of the writes must not change
+		if !needsBaseline { // a baseline that is in use must not change
 			x.baseline.add(m.journal, m.end)
 		}
 	}
-	o := x.observe(m, isUndisturbed)
-	if _, ok := x.observed[trial.Case()]; !ok {
-		x.observed[trial.Case()] = o
+	seen := x.observe(m, isUndisturbed)
+	if _, isRerun := x.observed[name]; !isRerun {
+		x.observed[name] = seen
 	}
 	found := m.found.Load()
 	if found == nil {
 		return nil
 	}
-	err := &failure{found.verdict, trimTraces(found.text), strings.TrimPrefix(m.outcomes, "\n"), o}
-	if m.inStart && m.lastFault < 0 {
-		function := "the Start function"
-		if x.Start == nil {
-			function = "the Operator or Create function"
-		}
-		x.startErr = cmp.Or(x.startErr, fmt.Errorf("%s, which is called once for each case, failed:\n%w", function, err))
+	err := &failure{verdict: found.verdict, text: trimTraces(found.text), outcomes: m.outcomes, observation: seen}
+	if m.inStart && !m.hasHadFault() {
+		x.setStartErr(err)
 	}
 	return err
 }
 
+// setStartErr records that the operator has failed to start although no fault hit it. It keeps only the first error.
+func (x *exploration) setStartErr(err error) {
+	if x.startErr != nil {
+		return
+	}
+	function := "the Start function"
+	if x.Start == nil {
+		function = "the Operator or Create function"
+	}
+	x.startErr = fmt.Errorf("%s, which is called once for each case, failed:\n%w", function, err)
+}
+
 const undisturbedCase = "none"
 
-// completeBaseline adds undisturbed runs until the baseline has two. Their failures are left to the cases.
+// baselineRuns is the number of undisturbed runs that it takes to see which names and values vary.
+const baselineRuns = 2
+
+// completeBaseline adds undisturbed runs, without Check, until the baseline has enough. It ignores their
+// failures, because the cases report the same failures.
 func (x *exploration) completeBaseline() {
 	search := explore.Search{Case: undisturbedCase, Run: func(trial *explore.Trial) error {
 		m := x.runWatched(trial, nil)
 		x.baseline.add(m.journal, m.end)
 		return nil
 	}}
-	for x.baseline.runs < 2 {
+	for x.baseline.runs < baselineRuns {
 		_, _ = search.Explore(x.t.Context()) // the search is valid, and its case cannot fail
 	}
 }
 
-// runWatched runs a trial, and ends the test if its virtual time stands still.
+// runWatched runs a trial, and returns the monitor that holds the results. It ends the test if the trial's
+// virtual time stands still.
 func (x *exploration) runWatched(trial *explore.Trial, check func(testing.TB, *Case)) *monitor {
 	m := newMonitor(trial)
 	m.freshCaches = x.hitsWrites()
 	name := trial.Case()
-	if err := x.watchdog.run(name, func() { x.run(m, check) }); err != nil {
+	err := x.watchdog.run(name, func() { x.run(m, check) })
+	if err != nil {
 		x.t.Fatalf("simenv: Explore: case %s hangs: %v\nReplay it with: %s", name, err, casetest.ReplayCommand(x.t, name))
 	}
 	return m
@@ -314,17 +409,21 @@ func (x *exploration) runWatched(trial *explore.Trial, check func(testing.TB, *C
 // progressEvery is the real time between two lines of progress. It is a variable for tests.
 var progressEvery = 10 * time.Second
 
-// showProgress returns a function that prints the progress, or calls the scenario's own function.
+// showProgress returns the scenario's own Progress function, if there is one. Otherwise it returns a
+// function that prints the number of finished cases, at most once in progressEvery.
 func (x *exploration) showProgress() func(done int) {
+	if x.Search.Progress != nil {
+		return x.Search.Progress
+	}
 	began := time.Now()
-	next := began.Add(progressEvery)
+	lastShown := began
 	return func(done int) {
-		if x.Search.Progress != nil {
-			x.Search.Progress(done)
-		} else if time.Now().After(next) {
-			next = time.Now().Add(progressEvery)
-			// Unlike t.Log, standard error shows at once without -v.
-			fmt.Fprintf(os.Stderr, "jobsim: %s has run %s in %s.\n", x.t.Name(), count(done, "case"), time.Since(began).Round(time.Second))
+		if time.Since(lastShown) < progressEvery {
+			return
 		}
+		lastShown = time.Now()
+		elapsed := time.Since(began).Round(time.Second)
+		// Unlike t.Log, standard error shows at once without -v.
+		fmt.Fprintf(os.Stderr, "jobsim: %s has run %s in %s.\n", x.t.Name(), count(done, "case"), elapsed)
 	}
 }

@@ -22,15 +22,15 @@ type journal struct {
 	mu     sync.Mutex
 	closed bool
 	seen   map[write]bool
-	// rounds counts, for each name, the deletions and the objects generated from it. After either, an
+	// incarnations counts, for each name, the deletions and the objects generated from it. After either, an
 	// unchanged request creates a new object.
-	rounds  map[ref]int
-	moments map[string]int // how many distinct writes have had each name
-	aliases map[ref]string // stand-ins for the names that are not stable
-	entries []*entry       // in the order of their first occurrence
-	latest  map[action]*entry
-	objects []*objectState // the objects that the operator has changed, in the order of the first change
-	errors  []string       // the distinct errors that were passed to apimachinery's HandleError
+	incarnations map[ref]int
+	moments      map[string]int    // how many distinct writes have had each name
+	aliases      map[ref]string    // stand-ins for the names that are not stable
+	entries      []*entry          // in the order of their first occurrence
+	latest       map[action]*entry // the latest attempt of each action
+	objects      []*objectState    // the objects that the operator has changed, in the order of the first change
+	errors       []string          // the distinct errors that were passed to apimachinery's HandleError
 }
 
 // An entry stands for all equal writes that got the same answer.
@@ -42,10 +42,16 @@ type entry struct {
 	times       int
 }
 
+// newJournal returns an empty journal whose times count from now.
 func newJournal(isStable func(ref) bool) *journal {
 	return &journal{
-		began: time.Now(), isStable: isStable,
-		seen: map[write]bool{}, rounds: map[ref]int{}, moments: map[string]int{}, aliases: map[ref]string{}, latest: map[action]*entry{},
+		began:        time.Now(),
+		isStable:     isStable,
+		seen:         map[write]bool{},
+		incarnations: map[ref]int{},
+		moments:      map[string]int{},
+		aliases:      map[ref]string{},
+		latest:       map[action]*entry{},
 	}
 }
 
@@ -58,45 +64,54 @@ func (j *journal) close() {
 
 var notInMomentName = regexp.MustCompile(`[^a-z0-9./-]`)
 
-// begin notes that the operator is about to send w. If w is distinct from all earlier writes, begin
-// returns its moment, with a name such as "create/jobs/pay" or "update/backups/db/status/2".
+// begin notes that the operator is about to send w, and sets w.incarnation. If w is distinct from all
+// earlier writes, begin returns the moment at which a fault can hit w.
 func (j *journal) begin(w *write) (_ explore.Moment, isDistinct bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if w.verb == "create" {
-		w.round = j.rounds[w.object]
+		w.incarnation = j.incarnations[w.object]
 	}
 	if j.closed || j.seen[*w] {
 		return explore.Moment{}, false
 	}
 	j.seen[*w] = true
-	name := joinPath(w.verb, w.object.Resource, j.alias(w.object), w.subresource)
+	return explore.Moment{Name: j.newMomentName(w.action), Text: fmt.Sprintf("the write %q", w.action)}, true
+}
+
+// newMomentName returns a name for a distinct write, such as "create/jobs/pay". If earlier writes have
+// had the same name, it appends a number, as in "update/backups/db/status/2".
+func (j *journal) newMomentName(a action) string {
+	name := joinPath(a.verb, a.object.Resource, j.alias(a.object), a.subresource)
 	name = notInMomentName.ReplaceAllString(strings.ToLower(name), "-")
 	j.moments[name]++
 	if n := j.moments[name]; n > 1 {
 		name += "/" + strconv.Itoa(n)
 	}
-	return explore.Moment{Name: name, Text: fmt.Sprintf("the write %q", w.action)}, true
+	return name
 }
 
-// alias returns a name for an object that is the same in every run.
+// alias returns a name for an object that is the same in every run. That is the object's own name if the
+// name is stable. The other objects of each resource are called generated-1, generated-2 and so on.
 func (j *journal) alias(object ref) string {
 	if object.name == "" || j.isStable(object) {
-		return strings.TrimSuffix(object.name, "-")
+		return strings.TrimSuffix(object.name, "-") // a generateName usually ends with a hyphen
 	}
-	if j.aliases[object] == "" {
-		n := 1
-		for other := range j.aliases {
-			if other.Resource == object.Resource {
-				n++
-			}
+	if alias, ok := j.aliases[object]; ok {
+		return alias
+	}
+	number := 1
+	for other := range j.aliases {
+		if other.Resource == object.Resource {
+			number++
 		}
-		j.aliases[object] = "generated-" + strconv.Itoa(n)
 	}
+	j.aliases[object] = "generated-" + strconv.Itoa(number)
 	return j.aliases[object]
 }
 
-// end records the server's answer to w. The answer is zero if f kept the write from the server.
+// end records the server's answer to w, and the fault f that hit w, if any. The answer is zero if f kept
+// the write from the server.
 func (j *journal) end(w write, a answer, f *fault) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -104,56 +119,78 @@ func (j *journal) end(w write, a answer, f *fault) {
 		return
 	}
 	now := time.Since(j.began)
-	i := slices.IndexFunc(j.entries, func(e *entry) bool { return e.write == w && e.answer == a && e.fault == f })
-	if i < 0 {
-		i = len(j.entries)
-		j.entries = append(j.entries, &entry{write: w, answer: a, fault: f, first: now})
+	e := j.findEntry(w, a, f)
+	if e == nil {
+		e = &entry{write: w, answer: a, fault: f, first: now}
+		j.entries = append(j.entries, e)
 	}
-	e := j.entries[i]
 	e.last = now
 	e.times++
 	j.latest[w.action] = e
-	if a.code != 0 && !a.isRefusal() {
+	if a.reachedServer() && !a.isRefusal() {
 		j.applied(w, a)
 	}
+}
+
+// findEntry returns the entry with the given write, answer and fault, or nil if there is none.
+func (j *journal) findEntry(w write, a answer, f *fault) *entry {
+	for _, e := range j.entries {
+		if e.write == w && e.answer == a && e.fault == f {
+			return e
+		}
+	}
+	return nil
 }
 
 // applied notes what a successful write has done to its object.
 func (j *journal) applied(w write, a answer) {
 	isDeletion := w.verb == "delete" || w.subresource == "eviction"
 	if isDeletion || w.generatesName {
-		j.rounds[w.object]++
+		j.incarnations[w.object]++
 	}
 	object := w.object
 	if w.generatesName {
 		object.name = a.created
 	}
-	if object.name == "" { // a collection was deleted
-		for _, o := range j.objects {
-			o.deleted = o.deleted || o.GroupVersionResource == object.GroupVersionResource && o.namespace == object.namespace
-		}
+	if object.name == "" { // the only write without a name is the deletion of a collection
+		j.markCollectionDeleted(object)
 		return
 	}
-	o := find(j.objects, object)
-	if o == nil {
-		o = &objectState{ref: object, hasGeneratedName: w.generatesName}
-		j.objects = append(j.objects, o)
+	state := find(j.objects, object)
+	if state == nil {
+		state = &objectState{ref: object, hasGeneratedName: w.generatesName}
+		j.objects = append(j.objects, state)
 	}
-	o.deleted = o.deleted || isDeletion
+	if isDeletion {
+		state.deleted = true
+	}
 	if a.created != "" && w.subresource == "" {
-		o.creations++
+		state.creations++
+	}
+}
+
+// markCollectionDeleted notes that the operator has deleted the objects of one resource and namespace.
+func (j *journal) markCollectionDeleted(collection ref) {
+	for _, o := range j.objects {
+		if o.GroupVersionResource == collection.GroupVersionResource && o.namespace == collection.namespace {
+			o.deleted = true
+		}
 	}
 }
 
 // maxErrors limits the distinct errors that a journal keeps.
 const maxErrors = 10
 
-// logError records an error, unless it is the direct result of an injected failure.
+// logError records an error, unless it is the direct result of an injected failure or repeats an earlier error.
 func (j *journal) logError(message string) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+	if j.closed || len(j.errors) >= maxErrors {
+		return
+	}
+	isInjected := strings.Contains(message, injected)
 	isKnown := slices.ContainsFunc(j.errors, func(other string) bool { return gist(other) == gist(message) })
-	if !j.closed && !isKnown && len(j.errors) < maxErrors && !strings.Contains(message, injected) {
+	if !isInjected && !isKnown {
 		j.errors = append(j.errors, message)
 	}
 }
@@ -167,7 +204,11 @@ func (j *journal) names() map[ref]bool {
 	return names
 }
 
-func (r ref) withoutNamespace() ref { return ref{r.GroupVersionResource, "", r.name} }
+// withoutNamespace returns r with an empty namespace.
+func (r ref) withoutNamespace() ref {
+	r.namespace = ""
+	return r
+}
 
 // persistentAttempts is how often a write must get 404 or 409 before a stale cache no longer explains it.
 const persistentAttempts = 5
@@ -177,18 +218,43 @@ const persistentAttempts = 5
 func (j *journal) refusals(undisturbed *journal) []*entry {
 	var list []*entry
 	for _, e := range j.entries {
-		isStale := (e.code == http.StatusNotFound || e.code == http.StatusConflict) && e.times < persistentAttempts
+		if !j.isLastAttempt(e) || !e.isRefusal() {
+			continue
+		}
 		// An operator may create or delete an object in each sync, and ignore that this is already done.
-		isCreated := e.verb == "create" && e.code == http.StatusConflict
-		isDeleted := e.verb == "delete" && e.code == http.StatusNotFound
-		isHabit := (isCreated || isDeleted) && slices.ContainsFunc(undisturbed.entries, func(other *entry) bool {
-			return other.verb == e.verb && other.object.Resource == e.object.Resource && other.code == e.code
-		})
-		if j.latest[e.action] == e && e.isRefusal() && !isStale && !isHabit {
+		isRoutine := e.isAlreadyDone() && undisturbed.hasSimilarEntry(e)
+		if !isRoutine && !e.mayComeFromStaleCache() {
 			list = append(list, e)
 		}
 	}
 	return list
+}
+
+// isLastAttempt reports whether e holds the latest attempt of its action.
+func (j *journal) isLastAttempt(e *entry) bool { return j.latest[e.action] == e }
+
+// hasSimilarEntry reports whether a write in j has the verb, the resource and the status code of e.
+func (j *journal) hasSimilarEntry(e *entry) bool {
+	return slices.ContainsFunc(j.entries, func(other *entry) bool {
+		return other.verb == e.verb && other.object.Resource == e.object.Resource && other.code == e.code
+	})
+}
+
+// isAlreadyDone reports whether e tried to create an object that exists, or to delete an object that does not.
+func (e *entry) isAlreadyDone() bool {
+	switch e.verb {
+	case "create":
+		return e.code == http.StatusConflict
+	case "delete":
+		return e.code == http.StatusNotFound
+	}
+	return false
+}
+
+// mayComeFromStaleCache reports whether a cache that lags behind the server explains why e was refused.
+func (e *entry) mayComeFromStaleCache() bool {
+	isOutOfDate := e.code == http.StatusNotFound || e.code == http.StatusConflict
+	return isOutOfDate && e.times < persistentAttempts
 }
 
 // shownWrites is how many of the last writes a report shows for a case.
@@ -201,23 +267,27 @@ func (j *journal) String() string {
 		return ""
 	}
 	lines := []string{"The operator's last writes:"}
-	omits := false
+	const ellipsis = "      ..." // stands for one or more writes that are left out
 	for i, e := range j.entries {
-		goesOn := j.latest[e.action] == e && e.times >= persistentAttempts
-		isShown := i >= len(j.entries)-shownWrites || e.fault != nil || goesOn
-		if isShown {
+		isRecent := i >= len(j.entries)-shownWrites
+		keepsRepeating := j.isLastAttempt(e) && e.times >= persistentAttempts
+		isNotable := e.fault != nil || keepsRepeating
+		if isRecent || isNotable {
 			lines = append(lines, fmt.Sprintf("  %7s  %v", clock(e.first), e))
-		} else if !omits {
-			lines = append(lines, "      ...")
+		} else if lastLine := lines[len(lines)-1]; lastLine != ellipsis {
+			lines = append(lines, ellipsis)
 		}
-		omits = !isShown
 	}
 	return joinLines(lines...)
 }
 
+// maxEntryMessage is the number of characters of the server's message that the list of writes shows.
+const maxEntryMessage = 200
+
+// String describes the write and its result, as in "create jobs/pay: 201 Created".
 func (e *entry) String() string {
 	var parts []string
-	if e.code != 0 {
+	if e.reachedServer() {
 		parts = append(parts, strconv.Itoa(e.code)+" "+http.StatusText(e.code))
 	}
 	if e.generatesName && e.created != "" {
@@ -230,8 +300,10 @@ func (e *entry) String() string {
 		parts = append(parts, fmt.Sprintf("%d times until %s", e.times, clock(e.last)))
 	}
 	text := e.action.String() + ": " + strings.Join(parts, ", ")
-	if isStaleUpdate := strings.Contains(e.message, "the object has been modified"); e.message != "" && !isStaleUpdate {
-		text += ": " + shorten(e.message, maxMessage/3)
+	// The long message for an outdated resourceVersion says no more than "409 Conflict".
+	isStaleUpdate := strings.Contains(e.message, "the object has been modified")
+	if e.message != "" && !isStaleUpdate {
+		text += ": " + shorten(e.message, maxEntryMessage)
 	}
 	return text
 }

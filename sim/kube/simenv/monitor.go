@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net/http"
 	"regexp"
 	"slices"
@@ -29,11 +28,21 @@ import (
 
 // The documentation of Explore and Scenario states these limits.
 const (
-	loopWrites     = 50
-	recreateWindow = 5 * time.Minute
-	quietPeriod    = 30 * time.Minute
-	maxTime        = 24 * time.Hour
-	recoveryTime   = time.Minute
+	loopWrites     = 50               // so many writes of one object in a row are a write loop
+	recreateWindow = 5 * time.Minute  // how long after its deletion a finished Job must not be created again
+	quietPeriod    = 30 * time.Minute // how long no Job or pod must change before a case ends
+	maxTime        = 24 * time.Hour   // when a case without Scenario.For must have ended
+	recoveryTime   = time.Minute      // how long a case goes on at least after a fault
+)
+
+const (
+	// loopCreates replaces loopWrites for POST requests, because each of them may create another object.
+	loopCreates = 1_000
+	// After undelayedWrites writes in a row, each further write is delayed by writeDelay.
+	undelayedWrites = 10
+	writeDelay      = 50 * time.Millisecond
+	// shownOutcomes is the number of Jobs whose results the report of a failure shows.
+	shownOutcomes = 5
 )
 
 // A monitor observes the cluster and the requests of the operator under test during one test run. It detects common
@@ -60,15 +69,28 @@ type monitor struct {
 	fingerprints map[jobsim.UID]string     // each Job's fingerprint when the Job was created
 	deleted      map[string]sim.WatchEvent // by fingerprint, the deletions of completed or expired Jobs, which must not be created again
 	over         bool                      // whether the case should end, because its Jobs can make no more progress
-	outcomes     string                    // the results of the first five Jobs, for the failure report, and why the case ended
+	outcomes     string                    // the results of the first few Jobs, for the failure report, and why the case ended
 
 	mu     sync.Mutex
 	writes map[string]streak // by request path
 }
 
+// newMonitor returns the monitor for one run of a trial.
 func newMonitor(trial *explore.Trial) *monitor {
-	return &monitor{trial: trial, lastFault: -1, writes: map[string]streak{}, fingerprints: map[jobsim.UID]string{}, deleted: map[string]sim.WatchEvent{}}
+	return &monitor{
+		trial:        trial,
+		lastFault:    -1,
+		fingerprints: map[jobsim.UID]string{},
+		deleted:      map[string]sim.WatchEvent{},
+		writes:       map[string]streak{},
+	}
 }
+
+// hasFailed reports whether the run has failed.
+func (m *monitor) hasFailed() bool { return m.found.Load() != nil }
+
+// hasHadFault reports whether a fault has hit a write of the operator.
+func (m *monitor) hasHadFault() bool { return m.lastFault >= 0 }
 
 // A streak counts an operator's consecutive writes to one URL path that are less than a second apart.
 type streak struct {
@@ -78,7 +100,9 @@ type streak struct {
 
 // fail stops the operator under test and records a failure. Only the first failure of a test run is kept.
 func (m *monitor) fail(verdict, format string, args ...any) {
-	if !m.found.CompareAndSwap(nil, &failure{verdict: verdict, text: fmt.Sprintf(format, args...)}) {
+	f := &failure{verdict: verdict, text: fmt.Sprintf(format, args...)}
+	isFirst := m.found.CompareAndSwap(nil, f)
+	if !isFirst {
 		m.stop() // the operator may be failing in a loop, and then never settles
 		return
 	}
@@ -91,9 +115,11 @@ func (m *monitor) fail(verdict, format string, args ...any) {
 // reach reports a distinct write to the trial, and returns the fault that hits it, or nil if there is none.
 func (m *monitor) reach(k *kube.Cluster, moment explore.Moment) (f *fault, err error) {
 	err = k.Do(func(c *sim.Cluster) error {
+		// If the case has a fault at this moment, Reach calls its disruption, which sets m.fault.
 		m.fault = nil
 		err := m.trial.Reach(moment)
-		if f = m.fault; f != nil {
+		f = m.fault
+		if f != nil {
 			m.lastFault = c.Elapsed()
 			m.changed = c.Elapsed()
 		}
@@ -109,6 +135,7 @@ func (m *monitor) connect(k *kube.Cluster) *rest.Config {
 	return config
 }
 
+// watch makes m observe each change of a CronJob, Job or pod in c.
 func (m *monitor) watch(c *sim.Cluster) error {
 	c.Watch(func(e sim.WatchEvent) {
 		m.changed = e.At
@@ -119,32 +146,58 @@ func (m *monitor) watch(c *sim.Cluster) error {
 			m.hasJobs = true
 			m.observeJob(e, o)
 		case *pod.Pod:
-			if owner := o.ControllerOf(); e.Type == sim.Added && (owner == nil || owner.Kind != job.Kind) {
-				m.barePods = append(m.barePods, o.Namespace+"/"+o.Name)
-			}
-			m.mu.Lock()
-			defer m.mu.Unlock()
-			own := "/api/v1/namespaces/" + o.Namespace + "/pods/" + o.Name + "/" // a loop may itself change the pod
-			maps.DeleteFunc(m.writes, func(path string, _ streak) bool { return !strings.HasPrefix(path+"/", own) })
+			m.observePod(e, o)
 		}
 	})
 	return nil
 }
 
-func (m *monitor) observeJob(e sim.WatchEvent, j *job.Job) {
-	switch {
-	case e.Type == sim.Added:
-		m.fingerprints[j.UID] = fingerprint(j)
-		if d, ok := m.deleted[m.fingerprints[j.UID]]; ok && e.At-d.At <= recreateWindow {
-			m.fail("Job created again", "Job %s had finished and was deleted at %s. It was created again at %s.", d.Object.GetObjectMeta().Name, d.At, e.At)
+// observePod notes a new pod that has no Job. It also ends the streaks of writes, because a change of a pod
+// is a reason for the operator to write again.
+func (m *monitor) observePod(e sim.WatchEvent, p *pod.Pod) {
+	owner := p.ControllerOf()
+	hasJob := owner != nil && owner.Kind == job.Kind
+	if e.Type == sim.Added && !hasJob {
+		m.barePods = append(m.barePods, p.Namespace+"/"+p.Name)
+	}
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	podPath := "/api/v1/namespaces/" + p.Namespace + "/pods/" + p.Name
+	for path := range m.writes {
+		// A streak of writes to the pod itself goes on, because it may be what changes the pod.
+		writesPod := path == podPath || strings.HasPrefix(path, podPath+"/")
+		if !writesPod {
+			delete(m.writes, path)
 		}
-	case e.Type == sim.Deleted && (j.Status.IsTrue(job.Complete) || hasExpired(j)):
-		m.deleted[m.fingerprints[j.UID]] = e
 	}
 }
 
+// observeJob fails the run if a finished Job is deleted and soon created again. An operator may retry a
+// failed Job in this way, so a failed Job counts only if its TTL has deleted it at once.
+func (m *monitor) observeJob(e sim.WatchEvent, j *job.Job) {
+	switch e.Type {
+	case sim.Added:
+		key := fingerprint(j)
+		m.fingerprints[j.UID] = key
+		deletion, wasDeleted := m.deleted[key]
+		if wasDeleted && e.At-deletion.At <= recreateWindow {
+			name := deletion.Object.GetObjectMeta().Name
+			m.fail("Job created again", "Job %s had finished and was deleted at %s. It was created again at %s.", name, deletion.At, e.At)
+		}
+	case sim.Deleted:
+		if j.Status.IsTrue(job.Complete) || hasExpired(j) {
+			key := m.fingerprints[j.UID]
+			m.deleted[key] = e
+		}
+	}
+}
+
+// hasExpired reports whether a Job has finished and has a TTL of 0.
 func hasExpired(j *job.Job) bool {
-	return j.Status.Finished() && j.Spec.TTLSecondsAfterFinished != nil && *j.Spec.TTLSecondsAfterFinished == 0
+	seconds := j.Spec.TTLSecondsAfterFinished
+	hasZeroTTL := seconds != nil && *seconds == 0
+	return hasZeroTTL && j.Status.Finished()
 }
 
 // fingerprint returns a string that is equal for Jobs that differ only in their generated name and UID. It is used to
@@ -152,7 +205,9 @@ func hasExpired(j *job.Job) bool {
 func fingerprint(j *job.Job) string {
 	spec, _ := json.Marshal(j.Spec) // a stored Job can be encoded
 	text := fmt.Sprintf("%s/%s %q %s", j.Namespace, cmp.Or(j.GenerateName, j.Name), j.Labels, spec)
-	return strings.NewReplacer(string(j.UID), "", `"`+j.Name+`"`, "").Replace(text)
+	// The API server puts the UID and the name into the Job's labels and selector.
+	quotedName := `"` + j.Name + `"`
+	return strings.NewReplacer(string(j.UID), "", quotedName, "").Replace(text)
 }
 
 // presentJobs returns the IDs of the Jobs in the cluster.
@@ -169,10 +224,18 @@ func isLeftRunning(o explore.Outcome) bool {
 	return o.Has(explore.NeverEnds) && o.Result.Status == sim.JobRunning
 }
 
-// checkOver ends the case once the search knows the fate of the Jobs, and the operator has had the
-// time to react.
+// isUndecidedJob reports whether o belongs to a Job that is unfinished, but may still end.
+func isUndecidedJob(o explore.Outcome) bool {
+	return o.ID.Kind == job.Kind && o.Has(explore.Unknown)
+}
+
+// isQuiet reports whether no Job or pod has changed, and no fault has hit a write, for quietPeriod.
+func (m *monitor) isQuiet(c *sim.Cluster) bool { return c.Elapsed()-m.changed >= quietPeriod }
+
+// checkOver sets m.over if the cluster is quiet and the trial knows how each Job ends. At maxTime, the
+// case ends in any event, and checkOver returns an error if the Jobs are still making progress.
 func (m *monitor) checkOver(c *sim.Cluster) error {
-	m.over = c.Elapsed()-m.changed >= quietPeriod && m.trial.Over(presentJobs(c)...)
+	m.over = m.isQuiet(c) && m.trial.Over(presentJobs(c)...)
 	if m.over || c.Elapsed() < maxTime {
 		return nil
 	}
@@ -180,16 +243,16 @@ func (m *monitor) checkOver(c *sim.Cluster) error {
 	if err != nil {
 		return err
 	}
-	// Endless retries keep changing the pods of a stuck Job.
-	m.over = c.Elapsed()-m.changed >= quietPeriod || slices.ContainsFunc(outcomes, isLeftRunning)
-	mayEnd := func(o explore.Outcome) bool { return o.ID.Kind == job.Kind && o.Has(explore.Unknown) }
-	if !m.over || slices.ContainsFunc(outcomes, mayEnd) {
+	// A stuck Job need not be quiet, because endless retries keep changing its pods.
+	hasStuckJob := slices.ContainsFunc(outcomes, isLeftRunning)
+	m.over = m.isQuiet(c) || hasStuckJob
+	if !m.over || slices.ContainsFunc(outcomes, isUndecidedJob) {
 		return errors.New("the operator's Jobs have not come to rest after a day: set Scenario.For")
 	}
 	return nil
 }
 
-// finish fails the test run if a running Job is stuck. It also saves the first five Jobs' results for the report.
+// finish fails the test run if a running Job is stuck. It also saves the first few Jobs' results for the report.
 func (m *monitor) finish(c *sim.Cluster) error {
 	outcomes, err := m.trial.Outcomes(presentJobs(c)...)
 	if err != nil {
@@ -199,12 +262,13 @@ func (m *monitor) finish(c *sim.Cluster) error {
 		if isLeftRunning(o) {
 			m.fail("Job left running", "Job %s is left running at %s.", o.Result.Name, c.Elapsed())
 		}
-		if i < 5 {
-			m.outcomes += "\n" + o.Result.String()
+		if i < shownOutcomes {
+			m.outcomes = joinLines(m.outcomes, o.Result.String())
 		}
 	}
-	if m.over && c.Elapsed()-m.changed >= quietPeriod {
-		m.outcomes += "\nThe case ended because no Job or pod had changed for 30 minutes. If the operator waits longer, set Scenario.For."
+	if m.over && m.isQuiet(c) {
+		const hint = "The case ended because no Job or pod had changed for 30 minutes. If the operator waits longer, set Scenario.For."
+		m.outcomes = joinLines(m.outcomes, hint)
 	}
 	return nil
 }
@@ -215,9 +279,13 @@ var (
 	jobsPath   = regexp.MustCompile(`^/apis/batch/v1/(namespaces/[^/]+/)?jobs$`)
 )
 
+// A roundTripper is a function that implements http.RoundTripper.
 type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+// isWatch reports whether r starts a watch.
+func isWatch(r *http.Request) bool { return r.URL.Query().Get("watch") == "true" }
 
 // wrap returns a transport that forwards the requests of the operator under test to server. The transport counts writes
 // to detect write loops, and drops some events from watches of Jobs (see jobWatch).
@@ -227,36 +295,45 @@ func (m *monitor) wrap(server http.RoundTripper) http.RoundTripper {
 			m.countWrite(r)
 		}
 		response, err := server.RoundTrip(r)
-		if err == nil && r.URL.Query().Get("watch") == "true" && jobsPath.MatchString(r.URL.Path) {
+		watchesJobs := isWatch(r) && jobsPath.MatchString(r.URL.Path)
+		if err == nil && watchesJobs {
 			response.Body = &jobWatch{Closer: response.Body, events: bufio.NewReader(response.Body)}
 		}
 		return response, err
 	})
 }
 
-// countWrite counts the write request r, and fails the test run if r's path gets too many writes in a row. From the
-// 11th write in a row, it sleeps for 50 ms to let the cluster make a change that ends the loop. The sleep is needed
-// because time in a synctest bubble advances only while all goroutines are blocked.
+// countWrite counts the write request r, and fails the test run if r's path gets too many writes in a row.
+//
+// It delays the writes of a long streak, to let the cluster make a change that ends the loop. The sleep is
+// needed because time in a synctest bubble advances only while all goroutines are blocked.
 func (m *monitor) countWrite(r *http.Request) {
+	inARow := m.extendStreak(r.URL.Path)
+	limit := loopWrites
+	if r.Method == http.MethodPost {
+		limit = loopCreates
+	}
+	if inARow == limit && !eventsPath.MatchString(r.URL.Path) { // a recorder repeats an event as often as it occurs
+		m.fail("write loop", "A client writes in a loop. It sent %d writes in a row while no pod changed: %s %s", limit, r.Method, r.URL.Path)
+	}
+	if inARow > undelayedWrites {
+		time.Sleep(writeDelay)
+	}
+}
+
+// extendStreak adds a write to the streak of a path, and returns the streak's length. A pause of a second
+// starts a new streak.
+func (m *monitor) extendStreak(path string) int {
 	m.mu.Lock()
-	s := m.writes[r.URL.Path]
+	defer m.mu.Unlock()
+	s := m.writes[path]
 	if time.Since(s.last) >= time.Second {
 		s.n = 0
 	}
-	s = streak{s.n + 1, time.Now()}
-	m.writes[r.URL.Path] = s
-	m.mu.Unlock()
-
-	limit := loopWrites
-	if r.Method == http.MethodPost {
-		limit = 1_000 // each request may create another object
-	}
-	if s.n == limit && !eventsPath.MatchString(r.URL.Path) { // a recorder repeats an event as often as it occurs
-		m.fail("write loop", "A client writes in a loop. It sent %d writes in a row while no pod changed: %s %s", limit, r.Method, r.URL.Path)
-	}
-	if s.n > 10 {
-		time.Sleep(time.Second / 20)
-	}
+	s.n++
+	s.last = time.Now()
+	m.writes[path] = s
+	return s.n
 }
 
 // jobWatch wraps the body of a watch of Jobs, and drops the MODIFIED events of a finished Job whose TTL is 0. This
@@ -264,24 +341,38 @@ func (m *monitor) countWrite(r *http.Request) {
 type jobWatch struct {
 	io.Closer
 	events *bufio.Reader
-	unread []byte
+	unread []byte // the rest of the current event
 }
 
-func (w *jobWatch) Read(p []byte) (n int, err error) {
+// Read implements io.Reader. Each line of the body is one event.
+func (w *jobWatch) Read(p []byte) (int, error) {
 	for len(w.unread) == 0 {
-		if w.unread, err = w.events.ReadBytes('\n'); err != nil {
+		line, err := w.events.ReadBytes('\n')
+		if err != nil {
 			return 0, err
 		}
-		var e struct {
-			Type   string
-			Object job.Job
-		}
-		holds := func(finalizer string) bool { return finalizer != "foregroundDeletion" }
-		if json.Unmarshal(w.unread, &e) == nil && e.Type == "MODIFIED" && hasExpired(&e.Object) && !slices.ContainsFunc(e.Object.Finalizers, holds) {
-			w.unread = nil
+		if !isDroppedEvent(line) {
+			w.unread = line
 		}
 	}
-	n = copy(p, w.unread)
+	n := copy(p, w.unread)
 	w.unread = w.unread[n:]
 	return n, nil
+}
+
+// isDroppedEvent reports whether a line of a watch is the MODIFIED event of a Job that its TTL deletes at once.
+func isDroppedEvent(line []byte) bool {
+	var event struct {
+		Type   string
+		Object job.Job
+	}
+	if err := json.Unmarshal(line, &event); err != nil {
+		return false
+	}
+	if event.Type != "MODIFIED" || !hasExpired(&event.Object) {
+		return false
+	}
+	// The TTL controller's own deletion adds the finalizer foregroundDeletion. Any other finalizer keeps the Job.
+	keepsJob := func(finalizer string) bool { return finalizer != "foregroundDeletion" }
+	return !slices.ContainsFunc(event.Object.Finalizers, keepsJob)
 }

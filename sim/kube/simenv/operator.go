@@ -28,9 +28,21 @@ type fault struct {
 }
 
 var (
-	writeFails   = &fault{"write-fails", "the API server fails", "not applied, and the operator gets 500"}
-	writeTimeout = &fault{"write-timeout", "the operator gets a timeout although the API server performs", "but the operator gets 504"}
-	crash        = &fault{"crash", "the operator crashes for 10s after", "but the operator crashes before it gets the answer"}
+	writeFails = &fault{
+		name:   "write-fails",
+		text:   "the API server fails",
+		effect: "not applied, and the operator gets 500",
+	}
+	writeTimeout = &fault{
+		name:   "write-timeout",
+		text:   "the operator gets a timeout although the API server performs",
+		effect: "but the operator gets 504",
+	}
+	crash = &fault{
+		name:   "crash",
+		text:   "the operator crashes for 10s after",
+		effect: "but the operator crashes before it gets the answer",
+	}
 
 	faults = []*fault{writeFails, writeTimeout, crash}
 )
@@ -59,46 +71,58 @@ type process struct {
 // the testing.TB of the first call.
 func (s *Scenario) startOperator(t testing.TB, m *monitor, k *kube.Cluster) *casetest.Recorder {
 	ctx, cancel := context.WithCancel(t.Context())
-	r := casetest.NewRecorder(ctx, t)
+	operatorT := casetest.NewRecorder(ctx, t)
+	// The messages are forwarded once: when Operator fails, at the crash, or at the end of the case. A
+	// crashed operator may fail in any way, so its later messages do not count.
+	forwardOnce := sync.OnceFunc(func() { forwardMessages(operatorT, t, m) })
+
 	p := &process{monitor: m, cluster: k, ctx: ctx}
-	// A crashed operator may fail in any way, so only its messages up to the crash count.
-	passOn := sync.OnceFunc(func() {
-		if r.Failed() {
-			m.fail(testFails, "%s", r.Messages())
-		} else if r.Messages() != "" {
-			t.Log(r.Messages())
-		}
-	})
 	p.restart = func() {
-		passOn()
+		forwardOnce()
 		go func() {
 			settle()
 			cancel()
-			r.Close()
+			operatorT.Close()
 		}()
-		go func() {
-			select {
-			case <-time.After(restartDelay):
-				s.startOperator(t, m, k)
-			case <-t.Context().Done():
-			}
-		}()
+		go s.startOperatorLater(t, m, k)
 	}
 	t.Cleanup(func() {
-		r.Close()
-		passOn()
+		operatorT.Close()
+		forwardOnce()
 	})
 	go func() {
-		r.Call(func() {
-			config := m.connect(k)
-			config.Wrap(p.wrap)
-			s.Operator(r, s.newCase(r, k, config, config))
-		})
-		if r.Failed() {
-			passOn()
+		operatorT.Call(func() { s.callOperator(operatorT, p) })
+		if operatorT.Failed() {
+			forwardOnce()
 		}
 	}()
-	return r
+	return operatorT
+}
+
+// startOperatorLater starts the operator after restartDelay, unless the case ends first.
+func (s *Scenario) startOperatorLater(t testing.TB, m *monitor, k *kube.Cluster) {
+	select {
+	case <-time.After(restartDelay):
+		s.startOperator(t, m, k)
+	case <-t.Context().Done():
+	}
+}
+
+// callOperator calls Scenario.Operator with a Case whose requests all belong to the process p.
+func (s *Scenario) callOperator(t testing.TB, p *process) {
+	config := p.monitor.connect(p.cluster)
+	config.Wrap(p.wrap)
+	s.Operator(t, s.newCase(t, p.cluster, config, config))
+}
+
+// forwardMessages fails the case with the operator's messages if the operator has failed. Otherwise it
+// adds the messages to the log of the case.
+func forwardMessages(operatorT *casetest.Recorder, caseT testing.TB, m *monitor) {
+	if operatorT.Failed() {
+		m.fail(testFails, "%s", operatorT.Messages())
+	} else if messages := operatorT.Messages(); messages != "" {
+		caseT.Log(messages)
+	}
 }
 
 // settle waits until all goroutines of the bubble are idle. Call it before you cancel the operator's
@@ -111,7 +135,8 @@ func settle() { time.Sleep(time.Nanosecond) }
 // would do the same, but it stops the bubble's time if an event handler waits for a mutex that the
 // writer holds. Yielding is reliable only with GOMAXPROCS set to 1.
 func yieldToInformers() {
-	for range 200 {
+	const yields = 200 // enough for an event to pass through the goroutines of a watch and an informer
+	for range yields {
 		goruntime.Gosched()
 	}
 }
@@ -126,15 +151,21 @@ func (p *process) wrap(server http.RoundTripper) http.RoundTripper {
 			return p.write(server, r.Clone(r.Context()), a)
 		}
 		response, err := server.RoundTrip(r)
-		if err == nil && p.restart != nil && r.URL.Query().Get("watch") == "true" {
-			body := response.Body
-			context.AfterFunc(p.ctx, func() { body.Close() }) // the watch may have another context
+		if err != nil {
+			return response, err
 		}
-		return response, err
+		canCrash := p.restart != nil
+		if canCrash && isWatch(r) {
+			// The watch must end with the process, even if the operator has given it another context.
+			body := response.Body
+			context.AfterFunc(p.ctx, func() { body.Close() })
+		}
+		return response, nil
 	})
 }
 
-// refuse answers a request of a crashed process, whose goroutines Go cannot kill.
+// refuse returns the error for a request of a crashed process. Such requests occur because Go cannot kill
+// the goroutines of the process.
 func (p *process) refuse(r *http.Request) error {
 	if r.Body != nil {
 		r.Body.Close()
@@ -145,27 +176,49 @@ func (p *process) refuse(r *http.Request) error {
 	return errCrashed
 }
 
-// write sends the request r, which performs a, unless the case has a fault there.
+// write sends the request r, which performs a, and records it in the journal. If the case has a fault at
+// this write, write injects the fault.
 func (p *process) write(server http.RoundTripper, r *http.Request, a action) (*http.Response, error) {
 	body, err := readAll(&r.Body)
-	if err == nil {
-		err = r.Context().Err()
-	}
 	if err != nil {
 		return nil, err
 	}
-	journal := p.monitor.journal
+	if err := r.Context().Err(); err != nil {
+		return nil, err
+	}
 	w := newWrite(a, r.Header.Get("Content-Type"), body)
 	var f *fault
-	if moment, isDistinct := journal.begin(&w); isDistinct {
-		if f, err = p.monitor.reach(p.cluster, moment); err != nil {
+	if moment, isDistinct := p.monitor.journal.begin(&w); isDistinct {
+		f, err = p.monitor.reach(p.cluster, moment)
+		if err != nil {
 			return nil, err
 		}
 	}
 	if f == writeFails {
-		journal.end(w, answer{}, f)
+		p.monitor.journal.end(w, answer{}, f)
 		return failedResponse(r, http.StatusInternalServerError, metav1.StatusReasonInternalError, "Internal error occurred"), nil
 	}
+
+	response, err := p.send(server, r, w, f)
+	if err != nil {
+		return nil, err
+	}
+	switch f {
+	case writeTimeout:
+		response.Body.Close()
+		const message = "Timeout: request did not complete within requested timeout"
+		return failedResponse(r, http.StatusGatewayTimeout, metav1.StatusReasonTimeout, message), nil
+	case crash:
+		response.Body.Close()
+		p.crash()
+		return nil, errCrashed
+	}
+	return response, nil
+}
+
+// send passes the request r to the server, and records the answer to its write w in the journal. f is the
+// fault that will hit the answer, or nil.
+func (p *process) send(server http.RoundTripper, r *http.Request, w write, f *fault) (*http.Response, error) {
 	response, err := server.RoundTrip(r)
 	if err != nil {
 		return nil, err
@@ -174,32 +227,36 @@ func (p *process) write(server http.RoundTripper, r *http.Request, a action) (*h
 	if err != nil {
 		return nil, err
 	}
-	journal.end(w, answer, f)
+	p.monitor.journal.end(w, answer, f)
 	if p.monitor.freshCaches {
 		yieldToInformers()
 	}
-	if f == nil {
-		return response, nil
-	}
-	response.Body.Close()
-	if f == writeTimeout {
-		return failedResponse(r, http.StatusGatewayTimeout, metav1.StatusReasonTimeout, "Timeout: request did not complete within requested timeout"), nil
-	}
-	if !p.crashed.Swap(true) {
+	return response, nil
+}
+
+// crash makes all further requests of p fail, and restarts the operator. Only the first call has an effect.
+func (p *process) crash() {
+	hadCrashed := p.crashed.Swap(true)
+	if !hadCrashed {
 		p.restart()
 	}
-	return nil, errCrashed
 }
 
 // failedResponse returns a Status as an API server sends it. It has no Retry-After header, so
 // client-go does not repeat the request by itself.
 func failedResponse(r *http.Request, code int, reason metav1.StatusReason, message string) *http.Response {
-	body, _ := json.Marshal(metav1.Status{ // a Status can be encoded
+	status := metav1.Status{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Status"},
-		Status:   metav1.StatusFailure, Code: int32(code), Reason: reason, Message: message + " (" + injected + ")",
-	})
+		Status:   metav1.StatusFailure,
+		Code:     int32(code),
+		Reason:   reason,
+		Message:  message + " (" + injected + ")",
+	}
+	body, _ := json.Marshal(status) // a Status can be encoded
 	return &http.Response{
-		StatusCode: code, Request: r,
-		Header: http.Header{"Content-Type": {runtime.ContentTypeJSON}}, Body: io.NopCloser(bytes.NewReader(body)),
+		StatusCode: code,
+		Request:    r,
+		Header:     http.Header{"Content-Type": {runtime.ContentTypeJSON}},
+		Body:       io.NopCloser(bytes.NewReader(body)),
 	}
 }

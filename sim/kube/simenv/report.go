@@ -1,7 +1,6 @@
 package simenv
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -10,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"text/tabwriter"
+
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/jobsim/jobsim/internal/casetest"
 	"github.com/jobsim/jobsim/sim/explore"
@@ -29,8 +30,13 @@ const (
 	panics    = "panic"
 )
 
-func (f *failure) Error() string {
-	return joinLines(slices.Concat([]string{f.text}, f.warnings, []string{f.writes, f.outcomes})...)
+// Error returns the message of the failure, followed by the details.
+func (f *failure) Error() string { return joinLines(f.text, f.details()) }
+
+// details returns the warnings of the failed run, the operator's last writes and the results of the Jobs.
+func (f *failure) details() string {
+	warnings := joinLines(f.warnings...)
+	return joinLines(warnings, f.writes, f.outcomes)
 }
 
 // ownFrames matches the end of an "Error Trace" of testify, from this package's call of the scenario's function.
@@ -58,27 +64,51 @@ const (
 func (x *exploration) observe(m *monitor, isUndisturbed bool) observation {
 	o := observation{writes: m.journal.String()}
 	var refused []*entry
-	if m.end != nil {
-		if lines := x.baseline.differences(*m.end); len(lines) > 0 && !isUndisturbed {
-			lines = firstItems(lines, shownDifferences)
-			o.warnings = append(o.warnings, "The end state differs from the undisturbed one:\n  "+strings.Join(lines, "\n  "))
+	if m.end != nil { // a run that was cut short has no end state, and no last attempts
+		if !isUndisturbed {
+			o.warnings = x.endStateWarnings(*m.end)
 		}
-		refused = m.journal.refusals(cmp.Or(x.baseline.journal, m.journal))
-	}
-	for _, e := range refused {
-		o.warnings = append(o.warnings, fmt.Sprintf("The API server refused the last attempt to %v: %s", e.action, shorten(e.message, maxMessage)))
-	}
-	for _, message := range m.journal.errors {
-		if !slices.ContainsFunc(refused, func(e *entry) bool { return strings.Contains(message, e.message) }) {
-			o.warnings = append(o.warnings, "The operator reported an error: "+shorten(message, maxMessage))
+		undisturbed := x.baseline.journal
+		if undisturbed == nil {
+			undisturbed = m.journal
 		}
+		refused = m.journal.refusals(undisturbed)
 	}
+	o.warnings = append(o.warnings, errorWarnings(refused, m.journal.errors)...)
 	for _, object := range m.journal.objects {
-		if object.hasGeneratedName || !x.baseline.isStable(object.ref) {
+		if x.baseline.hasVaryingName(object) {
 			o.generated = append(o.generated, object.name)
 		}
 	}
 	return o
+}
+
+// endStateWarnings returns one warning that lists how end differs from the undisturbed end state, or nil
+// if it does not differ.
+func (x *exploration) endStateWarnings(end endState) []string {
+	lines := x.baseline.differences(end)
+	if len(lines) == 0 {
+		return nil
+	}
+	lines = firstItems(lines, shownDifferences)
+	return []string{"The end state differs from the undisturbed one:\n  " + strings.Join(lines, "\n  ")}
+}
+
+// errorWarnings returns a warning for each refused write, and for each error that the operator has
+// reported. It leaves out the errors that only repeat a refusal.
+func errorWarnings(refused []*entry, reported []string) []string {
+	var warnings []string
+	for _, e := range refused {
+		reason := shorten(e.message, maxMessage)
+		warnings = append(warnings, fmt.Sprintf("The API server refused the last attempt to %v: %s", e.action, reason))
+	}
+	for _, message := range reported {
+		repeatsRefusal := slices.ContainsFunc(refused, func(e *entry) bool { return strings.Contains(message, e.message) })
+		if !repeatsRefusal {
+			warnings = append(warnings, "The operator reported an error: "+shorten(message, maxMessage))
+		}
+	}
+	return warnings
 }
 
 // incidental matches the parts of a message that differ between runs with the same problem.
@@ -96,31 +126,48 @@ func gist(message string, names ...string) string {
 // failure and warning.
 func (x *exploration) describe(report *explore.Report) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "jobsim: %s\n\n", joinLines(append([]string{report.String()}, x.gaps(report)...)...))
+	gaps := joinLines(x.gaps(report)...)
+	fmt.Fprintf(&b, "jobsim: %s\n\n", joinLines(report.String(), gaps))
 	x.writeTable(&b, report)
 	x.writeFindings(&b, "Failure", failures(report))
 	x.writeFindings(&b, "Warning", x.warnings(report))
 	return b.String()
 }
 
+// shownBarePods is the number of pods without a Job that a report names.
+const shownBarePods = 10
+
 // gaps returns a sentence for each thing that the search did not cover, and that report does not name.
 func (x *exploration) gaps(report *explore.Report) []string {
 	var lines []string
-	missed := slices.DeleteFunc(slices.Clone(report.Missed), func(r explore.Result) bool { return !hitsWrite(r) })
-	if len(missed) > 0 {
-		lines = append(lines, fmt.Sprintf("Not tried: %s, such as %s, because the operator's writes vary from run to run.", count(len(missed), "more case"), missed[0].Case))
+	var missedWrites []string
+	for _, r := range report.Missed {
+		if hitsWrite(r) {
+			missedWrites = append(missedWrites, r.Case)
+		}
+	}
+	if len(missedWrites) > 0 {
+		const format = "Not tried: %s, such as %s, because the operator's writes vary from run to run."
+		lines = append(lines, fmt.Sprintf(format, count(len(missedWrites), "more case"), missedWrites[0]))
 	}
 	if x.undisturbed != nil && len(x.undisturbed.barePods) > 0 {
-		pods := firstItems(x.undisturbed.barePods, 10)
+		pods := firstItems(x.undisturbed.barePods, shownBarePods)
 		lines = append(lines, "Pods without a Job were not disrupted: "+strings.Join(pods, ", ")+".")
 	}
-	if hooks := x.Env.WebhookInstallOptions; len(hooks.Paths)+len(hooks.MutatingWebhooks)+len(hooks.ValidatingWebhooks) > 0 {
+	if hasWebhooks(x.Env) {
 		lines = append(lines, "The environment's webhooks were not installed.")
 	}
-	if x.baseline.journal == nil && len(report.Results) > 1 {
+	hasDisruptedCases := len(report.Results) > 1
+	if hasDisruptedCases && x.baseline.journal == nil {
 		lines = append(lines, "The end states were not compared, because the undisturbed case fails in some runs.")
 	}
 	return lines
+}
+
+// hasWebhooks reports whether env would install webhooks when it starts.
+func hasWebhooks(env *envtest.Environment) bool {
+	hooks := &env.WebhookInstallOptions
+	return len(hooks.Paths) > 0 || len(hooks.MutatingWebhooks) > 0 || len(hooks.ValidatingWebhooks) > 0
 }
 
 // hitsWrite reports whether a case has a failed write or a crash.
@@ -131,46 +178,59 @@ func hitsWrite(r explore.Result) bool {
 // A row identifies a line of the table, which counts the cases with the same disruptions and result.
 type row struct{ disruptions, verdict string }
 
+// rowOf returns the row of the table that counts the case r.
 func (x *exploration) rowOf(r explore.Result) row {
-	w := row{cmp.Or(strings.Join(r.Disruptions, "+"), undisturbedCase), "passes"}
-	if f, ok := errors.AsType[*failure](r.Err); ok {
-		w.verdict = f.verdict
-	} else if len(x.observed[r.Case].warnings) > 0 {
-		w.verdict = "passes with a warning"
+	disruptions := undisturbedCase
+	if len(r.Disruptions) > 0 {
+		disruptions = strings.Join(r.Disruptions, "+")
 	}
-	return w
+	verdict := "passes"
+	if f, ok := errors.AsType[*failure](r.Err); ok {
+		verdict = f.verdict
+	} else if len(x.observed[r.Case].warnings) > 0 {
+		verdict = "passes with a warning"
+	}
+	return row{disruptions: disruptions, verdict: verdict}
 }
 
+// writeTable writes the table of results. A row of failed cases names its first case as an example, and
+// reruns that case to say whether it is flaky.
 func (x *exploration) writeTable(b *strings.Builder, report *explore.Report) {
 	cases := map[row]int{}
+	var examples []explore.Result // the first case of each row
 	for _, r := range report.Results {
-		cases[x.rowOf(r)]++
+		key := x.rowOf(r)
+		if cases[key] == 0 {
+			examples = append(examples, r)
+		}
+		cases[key]++
 	}
-	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
+
+	const padding = 2
+	table := tabwriter.NewWriter(b, 0, 0, padding, ' ', 0)
 	fmt.Fprintln(table, "FAILURE\tCASES\tRESULT")
-	for _, r := range report.Results {
-		w, example := x.rowOf(r), ""
-		if cases[w] == 0 {
-			continue
+	for _, example := range examples {
+		key := x.rowOf(example)
+		result := key.verdict
+		if example.Err != nil {
+			result += ", as in " + example.Case + x.flakinessNote(example.Case)
 		}
-		if r.Err != nil {
-			example = ", as in " + r.Case + x.repeat(r.Case)
-		}
-		fmt.Fprintf(table, "%s\t%d\t%s%s\n", w.disruptions, cases[w], w.verdict, example)
-		delete(cases, w)
+		fmt.Fprintf(table, "%s\t%d\t%s\n", key.disruptions, cases[key], result)
 	}
 	_ = table.Flush() // a strings.Builder does not fail
 }
 
-// repeat reruns the named failing test case four times to see whether it is flaky. It returns a note for the report if
-// a rerun does not fail, and otherwise "".
-func (x *exploration) repeat(name string) string {
-	const runs = 5
-	search, failed := x.Search, 1
+// flakinessNote reruns the named case, which has failed once, four times. It returns a note for the report
+// if a rerun does not fail, and otherwise "".
+func (x *exploration) flakinessNote(name string) string {
+	const runs = 5 // including the run that has already failed
+	search := x.Search
 	search.Case = name
 	search.Progress = nil
+	failed := 1
 	for range runs - 1 {
-		if report, err := search.Explore(x.t.Context()); err == nil && report.Smallest != nil {
+		report, err := search.Explore(x.t.Context())
+		if err == nil && report.Smallest != nil {
 			failed++
 		}
 	}
@@ -191,14 +251,14 @@ type finding struct {
 
 // addFinding counts f's example under the finding with the same gist, or appends f if there is none.
 func addFinding(list []finding, f finding) []finding {
-	i := slices.IndexFunc(list, func(other finding) bool { return other.gist == f.gist })
-	if i < 0 {
-		i = len(list)
-		f.cases = map[string]bool{}
-		list = append(list, f)
+	for _, known := range list {
+		if known.gist == f.gist {
+			known.cases[f.example.Case] = true
+			return list
+		}
 	}
-	list[i].cases[f.example.Case] = true
-	return list
+	f.cases = map[string]bool{f.example.Case: true}
+	return append(list, f)
 }
 
 // failures returns the distinct failures. The smallest failing case is the first example.
@@ -207,31 +267,35 @@ func failures(report *explore.Report) []finding {
 		return nil
 	}
 	var list []finding
-	for _, r := range slices.Concat([]explore.Result{*report.Smallest}, report.Results) {
+	smallestFirst := append([]explore.Result{*report.Smallest}, report.Results...)
+	for _, r := range smallestFirst {
 		if f, ok := errors.AsType[*failure](r.Err); ok {
-			details := joinLines(slices.Concat(f.warnings, []string{f.writes, f.outcomes})...)
-			list = addFinding(list, finding{gist: gist(f.text, f.generated...), example: r, message: f.text, details: details})
+			list = addFinding(list, finding{gist: gist(f.text, f.generated...), example: r, message: f.text, details: f.details()})
 		}
 	}
 	return list
 }
 
 // warnings returns the distinct warnings of the cases that pass. A failed pod often changes the end
-// state for a good reason, and a failed write rarely does, so the latter comes first.
+// state for a good reason, and a failed write rarely does. The warnings of the undisturbed case and of
+// failed writes therefore come first.
 func (x *exploration) warnings(report *explore.Report) []finding {
-	rank := func(r explore.Result) int {
-		if r.Case == undisturbedCase || hitsWrite(r) {
-			return 0
+	var first, later []explore.Result
+	for _, r := range report.Results {
+		if r.Err != nil {
+			continue
 		}
-		return 1
+		if r.Case == undisturbedCase || hitsWrite(r) {
+			first = append(first, r)
+		} else {
+			later = append(later, r)
+		}
 	}
 	var list []finding
-	for _, r := range slices.SortedStableFunc(slices.Values(report.Results), func(a, b explore.Result) int { return rank(a) - rank(b) }) {
+	for _, r := range slices.Concat(first, later) {
 		o := x.observed[r.Case]
 		for _, message := range o.warnings {
-			if r.Err == nil {
-				list = addFinding(list, finding{gist: gist(message, o.generated...), example: r, message: message, details: o.writes})
-			}
+			list = addFinding(list, finding{gist: gist(message, o.generated...), example: r, message: message, details: o.writes})
 		}
 	}
 	return mergeFindings(list)
@@ -241,7 +305,8 @@ func (x *exploration) warnings(report *explore.Report) []finding {
 func mergeFindings(list []finding) []finding {
 	var merged []finding
 	for _, f := range list {
-		if i := slices.IndexFunc(merged, func(other finding) bool { return maps.Equal(other.cases, f.cases) }); i >= 0 {
+		hasSameCases := func(other finding) bool { return maps.Equal(other.cases, f.cases) }
+		if i := slices.IndexFunc(merged, hasSameCases); i >= 0 {
 			merged[i].message = joinLines(merged[i].message, f.message)
 		} else {
 			merged = append(merged, f)
@@ -253,6 +318,8 @@ func mergeFindings(list []finding) []finding {
 // detailedFindings is how many failures, and how many warnings, a report shows with the operator's writes.
 const detailedFindings = 5
 
+// writeFindings writes each finding with its example and the command that replays the example. kind is
+// "Failure" or "Warning". Only the first few findings are shown with their details.
 func (x *exploration) writeFindings(b *strings.Builder, kind string, list []finding) {
 	for i, f := range list {
 		if i >= detailedFindings {

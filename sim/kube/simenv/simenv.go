@@ -65,8 +65,8 @@ func Attach(env *envtest.Environment, cfg sim.Config) (*kube.Cluster, error) {
 	case len(env.KubeConfig) > 0:
 		return nil, errors.New("simenv: Attach: the environment already has a KubeConfig: call Attach before Start, on a new Environment")
 	}
-	present := cfg.Start.IsZero()
-	if present {
+	startsNow := cfg.Start.IsZero()
+	if startsNow {
 		cfg.Start = time.Now().UTC().Truncate(time.Second)
 	}
 	k, err := kube.New(cfg)
@@ -74,8 +74,11 @@ func Attach(env *envtest.Environment, cfg sim.Config) (*kube.Cluster, error) {
 		return nil, err
 	}
 	server := k.Handler().(*apiserver.Server)
-	server.CompileRules, server.HoldControllers, server.RealTimestamps = celrules.Compile, true, present
+	server.CompileRules = celrules.Compile
+	server.HoldControllers = true
+	server.RealTimestamps = startsNow
 	server.AwaitClients = true
-	env.Config, env.UseExistingCluster = k.RESTConfig(), new(true)
+	env.Config = k.RESTConfig()
+	env.UseExistingCluster = new(true)
 	return k, nil
 }

@@ -36,7 +36,8 @@ func firstItems(list []string, n int) []string {
 	if len(list) <= n {
 		return list
 	}
-	return append(list[:n:n], fmt.Sprintf("and %d more", len(list)-n))
+	first := slices.Clone(list[:n])
+	return append(first, fmt.Sprintf("and %d more", len(list)-n))
 }
 
 // shorten returns text on one line, without the middle if it has more than limit characters.
@@ -45,7 +46,10 @@ func shorten(text string, limit int) string {
 	if len(runes) <= limit {
 		return string(runes)
 	}
-	return string(runes[:limit/2]) + " … " + string(runes[len(runes)-limit/2:])
+	half := limit / 2
+	head := runes[:half]
+	tail := runes[len(runes)-half:]
+	return string(head) + " … " + string(tail)
 }
 
 // joinLines joins the texts that are not empty, each on new lines.

@@ -19,15 +19,19 @@ type watchdog struct {
 	elapsed atomic.Int64 // the bubble's time at the latest beat
 }
 
-// beat publishes the time of the caller's bubble until ctx is done. The beats slow down and end, so that
-// they cost little and do not hide a deadlock.
+// beat keeps storing the elapsed time of the caller's bubble in w until ctx is done. The pauses grow, so
+// that a long run needs few beats. The beats end after a century of virtual time, because a goroutine that
+// sleeps forever would keep synctest from reporting a deadlock.
 func (w *watchdog) beat(ctx context.Context) {
 	const century = 100 * 365 * 24 * time.Hour
-	for began := time.Now(); ctx.Err() == nil && time.Since(began) < century; {
-		w.elapsed.Store(int64(time.Since(began)))
+	began := time.Now()
+	for ctx.Err() == nil && time.Since(began) < century {
+		elapsed := time.Since(began)
+		w.elapsed.Store(int64(elapsed))
+		pause := time.Second + elapsed/100
 		select {
 		case <-ctx.Done():
-		case <-time.After(time.Second + time.Since(began)/100):
+		case <-time.After(pause):
 		}
 	}
 }
@@ -44,30 +48,51 @@ func (w *watchdog) run(name string, f func()) error {
 	const ticks = 20
 	ticker := time.NewTicker(stallLimit / ticks)
 	defer ticker.Stop()
-	var last int64
-	for unchanged := 0; unchanged < ticks; unchanged++ {
+	var lastBeat time.Duration
+	ticksWithoutBeat := 0
+	for ticksWithoutBeat < ticks {
 		select {
 		case <-done:
 			return nil
 		case <-ticker.C:
 		}
-		if now := w.elapsed.Load(); now != last {
-			last = now
-			unchanged = -1
+		beat := time.Duration(w.elapsed.Load())
+		if beat == lastBeat {
+			ticksWithoutBeat++
+		} else {
+			lastBeat = beat
+			ticksWithoutBeat = 0
 		}
 	}
-	return fmt.Errorf("virtual time has stood still at about %s for %s of real time. It advances only while all goroutines sleep or wait on channels, "+
-		"so look for an open port or other real I/O, a loop without a pause, or a mutex that is held during a sleep. These goroutines keep it from advancing:\n\n%s",
-		clock(time.Duration(last).Round(time.Second)), clock(stallLimit), busyGoroutines())
+	return stallError(lastBeat)
 }
 
-// busyGoroutines returns the stacks of the first few goroutines in bubbles that are not durably blocked.
-func busyGoroutines() string {
-	all := make([]byte, 16<<20)
+// stallError returns the error for a bubble whose time stands still after the given virtual time.
+func stallError(elapsed time.Duration) error {
+	const format = "virtual time has stood still at about %s for %s of real time. " +
+		"It advances only while all goroutines sleep or wait on channels, " +
+		"so look for an open port or other real I/O, a loop without a pause, or a mutex that is held during a sleep. " +
+		"These goroutines keep it from advancing:\n\n%s"
+	return fmt.Errorf(format, clock(elapsed.Round(time.Second)), clock(stallLimit), busyGoroutines(allStacks()))
+}
+
+// allStacks returns the stacks of all goroutines, separated by empty lines.
+func allStacks() string {
+	const maxBytes = 16 << 20
+	buffer := make([]byte, maxBytes)
+	n := runtime.Stack(buffer, true)
+	return string(buffer[:n])
+}
+
+// busyGoroutines takes the result of allStacks, and returns the stacks of the first few goroutines in
+// bubbles that are not durably blocked.
+func busyGoroutines(stacks string) string {
+	const maxShown = 5
 	var busy []string
-	for stack := range strings.SplitSeq(string(all[:runtime.Stack(all, true)]), "\n\n") {
+	for stack := range strings.SplitSeq(stacks, "\n\n") {
 		header, _, _ := strings.Cut(stack, "\n")
-		if strings.Contains(header, "synctest bubble") && !strings.Contains(header, "(durable)") && len(busy) < 5 {
+		isBusy := strings.Contains(header, "synctest bubble") && !strings.Contains(header, "(durable)")
+		if isBusy && len(busy) < maxShown {
 			busy = append(busy, stack)
 		}
 	}

@@ -2,11 +2,11 @@ package simenv
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"io"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -43,6 +43,7 @@ type action struct {
 	subresource string
 }
 
+// String returns a phrase such as "update jobs/pay/status".
 func (a action) String() string { return a.verb + " " + joinPath(a.object.String(), a.subresource) }
 
 // A write is a request of the operator that changes an object. Two writes are equal if one only
@@ -53,8 +54,8 @@ type write struct {
 	generatesName bool
 	// content is the body without the parts that change from one attempt to the next.
 	content string
-	// round tells equal requests apart that create different objects; see [journal.rounds].
-	round int
+	// incarnation tells equal requests apart that create different objects; see [journal.incarnations].
+	incarnation int
 }
 
 const (
@@ -64,61 +65,104 @@ const (
 
 var (
 	verbs = map[string]string{http.MethodPost: "create", http.MethodPut: "update", http.MethodPatch: "patch", http.MethodDelete: "delete"}
-	// objectPath matches the group, version, namespace, resource, name and subresource of a request.
-	objectPath = regexp.MustCompile(`^/(?:api|apis/([^/]+))/([^/]+)(?:/namespaces/([^/]+))?/([^/]+)(?:/([^/]+))?(?:/([^/]+))?$`)
-	volatile   = regexp.MustCompile(`"(resourceVersion|message)":"(\\.|[^"\\])*"|` + timePattern + `|` + uidPattern)
+	// objectPath matches the path of a request for an object or a collection.
+	objectPath = regexp.MustCompile(`^/(?:api|apis/(?P<group>[^/]+))/(?P<version>[^/]+)(?:/namespaces/(?P<namespace>[^/]+))?` +
+		`/(?P<resource>[^/]+)(?:/(?P<name>[^/]+))?(?:/(?P<subresource>[^/]+))?$`)
+	// volatile matches the parts of a JSON body that change from one attempt of a write to the next.
+	volatile = regexp.MustCompile(`"(resourceVersion|message)":"(\\.|[^"\\])*"|` + timePattern + `|` + uidPattern)
+	// statelessGroups are the API groups of leases and of access and token reviews.
+	statelessGroups = []string{"coordination.k8s.io", "authentication.k8s.io", "authorization.k8s.io"}
 )
 
 // parseAction returns what r does. It reports false for a read, and for a request that does not
 // hold the operator's state: a dry run, an access review, or the write of an event or a lease.
 func parseAction(r *http.Request) (action, bool) {
-	m := objectPath.FindStringSubmatch(r.URL.Path)
-	if m == nil || verbs[r.Method] == "" || r.URL.Query().Has("dryRun") {
+	verb, isWrite := verbs[r.Method]
+	if !isWrite || r.URL.Query().Has("dryRun") {
 		return action{}, false
 	}
-	gvr := schema.GroupVersionResource{Group: m[1], Version: m[2], Resource: m[4]}
-	switch {
-	case eventsPath.MatchString(r.URL.Path):
+	object, subresource, ok := parsePath(r.URL.Path)
+	if !ok {
 		return action{}, false
-	case gvr.Group == "coordination.k8s.io" || gvr.Group == "authentication.k8s.io" || gvr.Group == "authorization.k8s.io":
-		return action{}, false
-	case gvr.Group == "" && gvr.Resource == "status": // the path was /api/v1/namespaces/NAME/status
-		gvr.Resource = "namespaces"
-		return action{verbs[r.Method], ref{gvr, "", m[3]}, "status"}, true
 	}
-	return action{verbs[r.Method], ref{gvr, m[3], m[5]}, m[6]}, true
+	if eventsPath.MatchString(r.URL.Path) || slices.Contains(statelessGroups, object.Group) {
+		return action{}, false
+	}
+	return action{verb: verb, object: object, subresource: subresource}, true
+}
+
+// parsePath returns the object or collection that the path of a request names, and the subresource, if any.
+// It reports false for other paths.
+func parsePath(path string) (object ref, subresource string, ok bool) {
+	match := objectPath.FindStringSubmatch(path)
+	if match == nil {
+		return ref{}, "", false
+	}
+	part := func(name string) string { return match[objectPath.SubexpIndex(name)] }
+	object.Group = part("group")
+	object.Version = part("version")
+	// The pattern takes /api/v1/namespaces/NAME/status for a resource "status" in the namespace NAME.
+	if object.Group == "" && part("resource") == "status" {
+		object.Resource = "namespaces"
+		object.name = part("namespace")
+		return object, "status", true
+	}
+	object.Resource = part("resource")
+	object.namespace = part("namespace")
+	object.name = part("name")
+	return object, part("subresource"), true
 }
 
 // newWrite returns the write that performs a with the given request body.
 func newWrite(a action, contentType string, body []byte) write {
 	if contentType == runtime.ContentTypeProtobuf {
-		if o, _, err := protobuf.NewSerializer(scheme.Scheme, scheme.Scheme).Decode(body, nil, nil); err == nil {
-			body, _ = json.Marshal(o) // a decoded object can be encoded
-		}
+		body = protobufToJSON(body)
 	}
 	w := write{action: a}
 	var fields map[string]any
-	if json.Unmarshal(body, &fields) == nil {
-		if metadata, ok := fields["metadata"].(map[string]any); ok {
-			delete(metadata, "managedFields")
-			name, _ := metadata["name"].(string)
-			prefix, _ := metadata["generateName"].(string)
-			w.generatesName = a.object.name == "" && name == ""
-			w.object.name = cmp.Or(a.object.name, name, prefix)
+	if err := json.Unmarshal(body, &fields); err == nil { // a JSON patch, for example, is not an object
+		metadata, hasMetadata := fields["metadata"].(map[string]any)
+		if hasMetadata && w.object.name == "" { // a request to create an object has the name only in its body
+			w.setName(metadata)
 		}
-		body, _ = json.Marshal(fields)
+		delete(metadata, "managedFields")
+		body, _ = json.Marshal(fields) // decoded JSON can be encoded
 	}
 	w.content = volatile.ReplaceAllString(string(body), "")
 	return w
 }
 
+// setName sets the name of w's object to the name in metadata, or to generateName if there is no name.
+func (w *write) setName(metadata map[string]any) {
+	w.object.name, _ = metadata["name"].(string)
+	if w.object.name == "" {
+		w.generatesName = true
+		w.object.name, _ = metadata["generateName"].(string)
+	}
+}
+
+// protobufToJSON converts an object of a built-in kind to JSON. It returns body itself if it cannot decode it.
+func protobufToJSON(body []byte) []byte {
+	decoder := protobuf.NewSerializer(scheme.Scheme, scheme.Scheme)
+	object, _, err := decoder.Decode(body, nil, nil)
+	if err != nil {
+		return body
+	}
+	converted, _ := json.Marshal(object) // a decoded object can be encoded
+	return converted
+}
+
 // An answer is the API server's response to a write.
 type answer struct {
-	code    int
+	code    int    // the HTTP status code, or 0 if a fault kept the write from the server
 	message string // why the write was refused
 	created string // the name of the object that the write has created, if any
 }
 
+// reachedServer reports whether the API server has received the write.
+func (a answer) reachedServer() bool { return a.code != 0 }
+
+// isRefusal reports whether the API server has answered with an error.
 func (a answer) isRefusal() bool { return a.code >= http.StatusBadRequest }
 
 // readAnswer describes a response, and leaves its body to be read again.
@@ -128,15 +172,15 @@ func readAnswer(response *http.Response) (answer, error) {
 		return a, nil
 	}
 	body, err := readAll(&response.Body)
-	var o struct {
+	var decoded struct { // a Status for a refusal, and otherwise the created object
 		Message  string
 		Metadata struct{ Name string }
 	}
-	_ = json.Unmarshal(body, &o) // a custom resource may have a message of another type
+	_ = json.Unmarshal(body, &decoded) // a custom resource may have a message of another type
 	if a.isRefusal() {
-		a.message = o.Message
+		a.message = decoded.Message
 	} else {
-		a.created = o.Metadata.Name
+		a.created = decoded.Metadata.Name
 	}
 	return a, err
 }
