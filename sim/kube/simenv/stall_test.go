@@ -1,0 +1,65 @@
+package simenv
+
+import (
+	"context"
+	"os"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+)
+
+// In these tests, the time of a bubble stands in for real time.
+
+func TestTheWatchdogWaitsAMinuteAfterTheLastBeat(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var w watchdog
+		began := time.Now()
+		err := w.run("case", func() {
+			time.Sleep(59 * time.Second)
+			w.elapsed.Store(int64(7200 * time.Millisecond))
+			<-t.Context().Done()
+		})
+		assert.Equal(t, 2*time.Minute, time.Since(began))
+		assert.ErrorContains(t, err, "virtual time has stood still at about 7s for 1m of real time. ")
+	})
+}
+
+func TestBeatsSlowDownAndEnd(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var w watchdog
+		ctx, cancel := context.WithCancel(t.Context())
+		go w.beat(ctx)
+		time.Sleep(3 * time.Second)
+		cancel()
+		time.Sleep(time.Minute)
+		assert.Equal(t, 2010*time.Millisecond, time.Duration(w.elapsed.Load()))
+
+		began := time.Now()
+		w.beat(t.Context())
+		years := time.Since(began).Hours() / 24 / 365
+		assert.InDelta(t, 100.5, years, 0.5)
+	})
+}
+
+func TestWhichGoroutinesAreBusy(t *testing.T) {
+	const (
+		outside = "goroutine 1 [running]:\nsynctest bubble()"
+		asleep  = "goroutine 2 [sleep (durable), synctest bubble 1]:\nf()"
+		busy    = "goroutine 3 [sync.Mutex.Lock, synctest bubble 1]:\ng()"
+	)
+	assert.Equal(t, busy, busyGoroutines(outside+"\n\n"+asleep+"\n\n"+busy))
+	assert.Equal(t, strings.Repeat(busy+"\n\n", 4)+busy, busyGoroutines(strings.Repeat(busy+"\n\n", 6)))
+}
+
+func TestTracebackLabelsAreAddedToGODEBUG(t *testing.T) {
+	for before, want := range map[string]string{"": "tracebacklabels=1", "a=1": "a=1,tracebacklabels=1"} {
+		t.Setenv("GODEBUG", before)
+		restore := showLabelsInTracebacks()
+		assert.Equal(t, want, os.Getenv("GODEBUG"))
+		restore()
+		assert.Equal(t, before, os.Getenv("GODEBUG"))
+	}
+}
