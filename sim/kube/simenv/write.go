@@ -33,7 +33,13 @@ func (r ref) String() string {
 
 // joinPath joins the parts that are not empty with slashes.
 func joinPath(parts ...string) string {
-	return strings.Join(strings.Fields(strings.Join(parts, " ")), "/")
+	var present []string
+	for _, part := range parts {
+		if part != "" {
+			present = append(present, part)
+		}
+	}
+	return strings.Join(present, "/")
 }
 
 // An action is what a write does to which object.

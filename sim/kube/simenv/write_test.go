@@ -182,3 +182,8 @@ func TestReadAllAcceptsAMissingBody(t *testing.T) {
 	assert.NoError(t, err)
 	assert.Empty(t, data)
 }
+
+// A name with a space is valid for a Role. For a Job, it is a mistake that the report must show.
+func TestANameWithASpaceIsShownAsItIs(t *testing.T) {
+	assert.Equal(t, "create jobs/my job", action{verb: "create", object: jobRef("my job")}.String())
+}
