@@ -10,10 +10,12 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -32,6 +34,14 @@ func runOne(t *testing.T, s *Scenario, name string) *monitor {
 // creating returns a test of an operator that creates the given objects.
 func creating(disruption string, objects ...client.Object) *Scenario {
 	return retrying(func(ctx context.Context, c client.Client) error { return ensure(ctx, c, objects...) }, disruption)
+}
+
+func elapsedIn(t testing.TB, k *kube.Cluster) (elapsed time.Duration) {
+	must(t, k.Do(func(c *sim.Cluster) error {
+		elapsed = c.Elapsed()
+		return nil
+	}))
+	return elapsed
 }
 
 func TestWhenACaseEnds(t *testing.T) {
@@ -55,12 +65,7 @@ func TestWhenACaseEnds(t *testing.T) {
 			s.Config.Workload = workload.MustParseRun(test.run)
 			s.For = test.duration
 			var elapsed time.Duration
-			s.Check = func(t testing.TB, c *Case) {
-				must(t, c.Cluster.Do(func(c *sim.Cluster) error {
-					elapsed = c.Elapsed()
-					return nil
-				}))
-			}
+			s.Check = func(t testing.TB, c *Case) { elapsed = elapsedIn(t, c.Cluster) }
 			caseName := "none"
 			if test.fault {
 				caseName = "write-timeout@create/jobs/work"
@@ -215,10 +220,78 @@ func TestWhichHandledErrorsAreRecorded(t *testing.T) {
 	assert.Equal(t, []string{"sync: broken", "only a message"}, j.errors)
 }
 
-func TestTheHandlersOfErrorsAreRestored(t *testing.T) {
+func TestTheHandlersOfErrorsAreReplacedAndRestored(t *testing.T) {
 	handlers := func() string { return fmt.Sprintf("%p %p", utilruntime.ErrorHandlers, utilruntime.PanicHandlers) }
 	before := handlers()
-	restore := new(exploration).catchErrors()
+	j := testJournal()
+	x := new(exploration)
+	x.current.Store(&monitor{journal: j})
+	restore := x.catchErrors()
+	utilruntime.HandleErrorWithContext(t.Context(), errBroken, "sync")
+	assert.Equal(t, []string{"sync: broken"}, j.errors)
+	assert.False(t, utilruntime.ReallyCrash)
 	restore()
+	assert.True(t, utilruntime.ReallyCrash)
 	assert.Equal(t, before, handlers())
+}
+
+func TestAFailureCutsTheCaseShort(t *testing.T) {
+	var elapsed time.Duration
+	m := runOne(t, &Scenario{
+		Operator: func(t testing.TB, _ *Case) {
+			time.Sleep(time.Minute)
+			t.Fatal("bug")
+		},
+		Create: func(t testing.TB, c *Case) { t.Cleanup(func() { elapsed = elapsedIn(t, c.Cluster) }) },
+	}, "none")
+	assert.Equal(t, "the test fails: bug", verdictOf(m))
+	assert.Less(t, elapsed, quietPeriod)
+	assert.Nil(t, m.end, "an unfinished state must not be compared")
+}
+
+func TestAQuietCaseEndsAfterADayDespiteLaterPlans(t *testing.T) {
+	s := creating("oom", namedJob("work"))
+	s.Create = func(t testing.TB, c *Case) {
+		must(t, c.Cluster.Do(func(c *sim.Cluster) error {
+			c.At(48*time.Hour, func(*sim.Cluster) error { return nil })
+			return nil
+		}))
+	}
+	s.Check = func(t testing.TB, c *Case) { assert.Equal(t, 24*time.Hour, elapsedIn(t, c.Cluster)) }
+	assert.Empty(t, verdictOf(runOne(t, s, "none")))
+}
+
+func TestOnlyACaseThatEndsByItselfSaysWhy(t *testing.T) {
+	for duration, want := range map[time.Duration]string{
+		0:         "The case ended because no Job or pod had changed for 30 minutes. If the operator waits longer, set Scenario.For.",
+		time.Hour: "",
+	} {
+		assert.Equal(t, want, runOne(t, &Scenario{Start: doNothing, For: duration}, "none").outcomes)
+	}
+}
+
+func TestTheResultsLeaveOutDeletedJobs(t *testing.T) {
+	gone := namedJob("gone")
+	gone.Spec.TTLSecondsAfterFinished = new(int32(0))
+	outcomes := runOne(t, creating("oom", gone, namedJob("kept")), "none").outcomes
+	assert.Contains(t, outcomes, "Job kept completed")
+	assert.NotContains(t, outcomes, "Job gone")
+}
+
+func TestPodsAreNumbered(t *testing.T) {
+	s := creating("oom", namedJob("work"))
+	s.Check = func(t testing.TB, c *Case) {
+		var pods corev1.PodList
+		require.NoError(t, c.Client.List(t.Context(), &pods))
+		require.Len(t, pods.Items, 1)
+		assert.Regexp(t, `^work-0*1$`, pods.Items[0].Name)
+	}
+	assert.Empty(t, verdictOf(runOne(t, s, "none")))
+}
+
+func TestAnInvalidConfigFailsTheCase(t *testing.T) {
+	invalid := sim.Config{EventTTL: -1}
+	_, err := kube.New(invalid)
+	require.Error(t, err)
+	assert.Equal(t, "the test fails: "+err.Error(), verdictOf(runOne(t, &Scenario{Start: doNothing, Config: invalid}, "none")))
 }

@@ -178,3 +178,9 @@ func TestLongWarningsAreCut(t *testing.T) {
 	half := strings.Repeat("x", 300)
 	assert.Equal(t, []string{"The operator reported an error: " + half + " … " + half}, errorWarnings(nil, []string{half + "-" + half}))
 }
+
+func TestASearchWithABaselineHasNoGap(t *testing.T) {
+	x := &exploration{baseline: *baselineOf(endState{})}
+	x.Env = new(envtest.Environment)
+	assert.Empty(t, x.gaps(&explore.Report{Results: make([]explore.Result, 2)}))
+}

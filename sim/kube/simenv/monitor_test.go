@@ -144,6 +144,7 @@ func TestWhichPodsHaveNoJob(t *testing.T) {
 		p := fromYAML[pod.Pod](t, "metadata: {namespace: shop, "+metadata+"}")
 		m.observePod(sim.WatchEvent{Type: sim.Added}, p)
 		m.observePod(sim.WatchEvent{Type: sim.Modified}, p)
+		m.observePod(sim.WatchEvent{Type: sim.Deleted}, p)
 	}
 	assert.Equal(t, []string{"shop/bare", "shop/of-a-backup"}, m.barePods)
 }

@@ -3,6 +3,7 @@ package simenv
 import (
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 	"testing"
@@ -160,5 +161,40 @@ func TestHowOftenTheOperatorRuns(t *testing.T) {
 			assert.Contains(t, passes(t, s), "Ran all 2 cases")
 			assert.Equal(t, want, runs)
 		})
+	}
+}
+
+func TestAFaultInStartFailsOnlyItsCase(t *testing.T) {
+	s := withStart(retrying(nil, "write-fails"))
+	s.Start = func(t testing.TB, c *Case) {
+		operator := s.newCase(t, c.Cluster, c.Config, c.Config).Client
+		must(t, operator.Create(t.Context(), namedJob("work")))
+	}
+	s.For = time.Second
+	assert.Regexp(t, `none +1 +passes\nwrite-fails +1 +the test fails`, findings(t, s))
+}
+
+// The calls of Explore run in a child process, because two of them fail their test.
+func TestExploreReportsToItsTest(t *testing.T) {
+	const variable = "SIMENV_TEST_CHILD"
+	if os.Getenv(variable) != "" {
+		s := Scenario{Start: doNothing, For: time.Second, Search: explore.Search{Case: "none"}}
+		t.Run("passing", func(t *testing.T) { Explore(t, s) })
+		s.Check = func(t testing.TB, _ *Case) { t.Error("bug") }
+		t.Run("failing", func(t *testing.T) { Explore(t, s) })
+		s.For = -1
+		t.Run("invalid", func(t *testing.T) { Explore(t, s) })
+		return
+	}
+	child := exec.CommandContext(t.Context(), os.Args[0], "-test.v", "-test.run=^"+t.Name()+"$")
+	child.Env = append(os.Environ(), variable+"=1")
+	output, err := child.CombinedOutput()
+	assert.Error(t, err)
+	for _, want := range []string{
+		`PASS: \w+/passing`, `search_test.go:\d+: jobsim: Ran only case none, which passes`,
+		`FAIL: \w+/failing`, `search_test.go:\d+: jobsim: Case none fails`,
+		`FAIL: \w+/invalid`, `search_test.go:\d+: simenv: Explore: +Scenario.For must not be negative`,
+	} {
+		assert.Regexp(t, want, string(output))
 	}
 }

@@ -3,6 +3,7 @@ package simenv_test
 import (
 	"context"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -139,4 +140,18 @@ func TestTimestampsKeepUpWithRealTime(t *testing.T) {
 	require.NoError(t, c.Create(ctx, j))
 	require.NoError(t, c.Create(ctx, m))
 	assert.Equal(t, j.CreationTimestamp, m.CreationTimestamp)
+}
+
+func TestTheClockStartsAtThePresentUnlessStartIsSet(t *testing.T) {
+	createdAt := func(start time.Time, o client.Object) time.Time {
+		k, err := simenv.Attach(new(envtest.Environment), sim.Config{Start: start})
+		require.NoError(t, err)
+		require.NoError(t, connect(t, k.RESTConfig()).Create(ctx, o))
+		return o.GetCreationTimestamp().UTC()
+	}
+	past := time.Date(1990, time.May, 1, 0, 0, 0, 0, time.UTC)
+	assert.Equal(t, past, createdAt(past, &corev1.ConfigMap{ObjectMeta: named("m")}))
+	synctest.Test(t, func(t *testing.T) {
+		assert.Equal(t, time.Now().UTC(), createdAt(time.Time{}, newJob("j")))
+	})
 }

@@ -63,3 +63,7 @@ func TestTracebackLabelsAreAddedToGODEBUG(t *testing.T) {
 		assert.Equal(t, before, os.Getenv("GODEBUG"))
 	}
 }
+
+func TestAllStacksIncludesOtherGoroutines(t *testing.T) {
+	assert.Contains(t, allStacks(), "testing.(*M).Run(")
+}
