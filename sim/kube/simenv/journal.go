@@ -83,6 +83,8 @@ func (j *journal) begin(w *write) (_ explore.Moment, isDistinct bool) {
 // had the same name, it appends a number, as in "update/backups/db/status/2".
 func (j *journal) newMomentName(a action) string {
 	name := joinPath(a.verb, a.object.Resource, j.alias(a.object), a.subresource)
+	// Case names must not change between releases, and a space has always become a slash in them.
+	name = joinPath(strings.Fields(name)...)
 	name = notInMomentName.ReplaceAllString(strings.ToLower(name), "-")
 	j.moments[name]++
 	if n := j.moments[name]; n > 1 {

@@ -187,3 +187,8 @@ func TestReadAllAcceptsAMissingBody(t *testing.T) {
 func TestANameWithASpaceIsShownAsItIs(t *testing.T) {
 	assert.Equal(t, "create jobs/my job", action{verb: "create", object: jobRef("my job")}.String())
 }
+
+func TestASpaceBecomesASlashInACaseName(t *testing.T) {
+	j := newJournal(func(ref) bool { return true })
+	assert.Equal(t, "create/jobs/my/job", j.newMomentName(action{verb: "create", object: jobRef("my job")}))
+}
