@@ -1,10 +1,8 @@
 package forecast
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
@@ -14,50 +12,107 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// forecastCronJob describes a CronJob's recent runs, and predicts the next.
-func (s *simulator) forecastCronJob(cj *cronjob.CronJob) (f CronJob, err error) {
-	jobs := slices.DeleteFunc(slices.Clone(s.controlled[[2]string{cj.Namespace, cj.Name}]), func(j *exportedJob) bool { return !j.belongsTo(cj) })
-	seen := diagnosis.NewCronSnapshot(cj, legible.Each(jobs, func(j *exportedJob) *job.Job { return j.Job }), s.events, s.now)
-	s.crons[[2]string{cj.Namespace, cj.Name}] = seen
-	f = CronJob{Namespace: cj.Namespace, Name: cj.Name, Cause: causeOf(diagnosis.Finding{Cause: seen.Obstacle})}
-	jobs = slices.DeleteFunc(jobs, func(j *exportedJob) bool { return j.Status.Finished() })
-	slot, err := s.nextRun(&f, seen, jobs)
-	var latest diagnosis.Run
-	for _, latest = range seen.Runs {
-		f.Runs = append(f.Runs, Run{latest.Scheduled, latest.Outcome, latest.Job, causeOf(diagnosis.Finding{Cause: latest.Holdup})})
-	}
+// This file describes a CronJob's present state and its next run. Its functions return phrases whose
+// subject is the CronJob, such as "is suspended".
 
-	kind, past := seen.Obstacle.Kind, s.describeRuns(seen)
-	unsure := slices.ContainsFunc(jobs, func(j *exportedJob) bool { return j.endIsUnknown() || j.hasLostPods() })
-	l := slices.Concat(s.describeObstacle(seen), past, s.describeNextRun(f, seen, slot, unsure))
-	for _, ref := range cj.Status.Active {
-		if s.objects[[3]string{job.Kind, cj.Namespace, ref.Name}] == nil {
-			l.add("lists an active Job, %s, that is not in the input. The forecast assumes that it has ended; if not, concurrencyPolicy %s applies",
-				ref.Name, cj.Spec.ConcurrencyPolicy)
-		}
+// forecastCronJob describes a CronJob's recent runs, and predicts the next.
+func (s *simulator) forecastCronJob(cj *cronjob.CronJob) (CronJob, error) {
+	all, unfinished := s.jobsOf(cj)
+	seen := diagnosis.NewCronSnapshot(cj, all, s.events, s.now)
+	s.crons[namespacedName{namespace: cj.Namespace, name: cj.Name}] = seen
+	f := CronJob{
+		Namespace: cj.Namespace,
+		Name:      cj.Name,
+		Cause:     causeOf(diagnosis.Finding{Cause: seen.Obstacle}),
+		Runs:      runsOf(seen),
 	}
-	p := place{rank: notable, at: seen.Last, cause: causeKey(seen.Obstacle)}
-	switch {
-	case kind == diagnosis.Suspended || kind == diagnosis.BeingDeleted:
-	case kind != "" || latest.Outcome == diagnosis.RunMissed:
-		p.rank = ongoing
-	case !seen.NoSuccessSince.IsZero(), !latest.Exported && (latest.Outcome == string(job.Failed) || latest.Outcome == diagnosis.RunNoSuccess):
-		p.rank = failed
-	case len(l) == 1 && !f.Scheduled.IsZero() && (!f.Skipped || unsure):
-		p.rank, p.brief = scheduled, " (next at "+s.clock(history.Earlier(f.Next, f.Scheduled))+")"
+	slot, err := s.nextRun(&f, seen, unfinished)
+	if s.isFatal(err) {
+		return CronJob{}, err
 	}
-	s.places[[3]string{cronjob.Kind, cj.Namespace, cj.Name}] = p
-	if p.rank <= failed || len(past) > 0 {
-		f.NextStep = s.nextStep(cj.Namespace, "cronjob", cj.Name, nil, diagnosis.Finding{Cause: seen.Obstacle})
-	}
-	subject := "CronJob " + name(cj.Namespace, cj.Name)
-	for _, phrase := range l {
-		f.Explanation, subject = append(f.Explanation, legible.Line(subject)+" "+phrase+"."), "It"
-	}
-	return f, s.tolerate(err, &f.NotSimulated, &f.Explanation)
+	f.NotSimulated = firstLineOf(err)
+	s.describeCronJob(&f, seen, slot, unfinished)
+	return f, nil
 }
 
-// describeObstacle says why a CronJob creates no Job. Like the following functions, it returns phrases whose subject is the CronJob.
+// jobsOf returns all exported Jobs of a CronJob, and those that have not finished.
+func (e *export) jobsOf(cj *cronjob.CronJob) (all []*job.Job, unfinished []*exportedJob) {
+	for _, j := range e.controlled[namespacedName{namespace: cj.Namespace, name: cj.Name}] {
+		if !j.belongsTo(cj) {
+			continue
+		}
+		all = append(all, j.Job)
+		if !j.Status.Finished() {
+			unfinished = append(unfinished, j)
+		}
+	}
+	return all, unfinished
+}
+
+// describeCronJob completes the prediction f with its explanation and next step, and records the
+// CronJob's place in the text. slot is the scheduled time of its next Job.
+func (s *simulator) describeCronJob(f *CronJob, seen *diagnosis.CronSnapshot, slot time.Time, unfinished []*exportedJob) {
+	endIsUnknown := slices.ContainsFunc(unfinished, func(j *exportedJob) bool { return j.endIsUnknown() || j.hasLostPods() })
+	past := s.describeRuns(seen)
+	phrases := slices.Concat(
+		s.describeObstacle(seen),
+		past,
+		s.describeNextRun(*f, seen, slot, endIsUnknown),
+		s.describeUnexportedJobs(seen.CronJob),
+	)
+	f.Explanation = sentencesAbout("CronJob "+displayName(f.Namespace, f.Name), phrases)
+	f.Explanation = append(f.Explanation, describeNotSimulated(f.NotSimulated)...)
+
+	// The CronJob is on schedule if there is nothing to say but when its next Job starts.
+	mayRunOnTime := !f.Skipped || endIsUnknown
+	hasNextRun := !f.Scheduled.IsZero() && mayRunOnTime
+	onSchedule := hasNextRun && len(phrases) == 1
+	p := place{rank: rankOfCronJob(seen, onSchedule), at: seen.Last, cause: causeKey(seen.Obstacle)}
+	if p.rank == scheduled {
+		p.brief = aside("next at " + s.clock(history.Earlier(f.Next, f.Scheduled)))
+	}
+	s.places[objectKey{kind: cronjob.Kind, namespace: f.Namespace, name: f.Name}] = p
+
+	isInTrouble := p.rank == ongoing || p.rank == failed
+	if isInTrouble || len(past) > 0 {
+		f.NextStep = s.nextStep(f.Namespace, "cronjob", f.Name, nil, diagnosis.Finding{Cause: seen.Obstacle})
+	}
+}
+
+// sentencesAbout makes a sentence of each phrase. The first sentence names the subject, and the others call it "It".
+func sentencesAbout(subject string, phrases lines) (sentences []string) {
+	subject = legible.Line(subject)
+	for _, phrase := range phrases {
+		sentences = append(sentences, subject+" "+phrase+".")
+		subject = "It"
+	}
+	return sentences
+}
+
+// rankOfCronJob returns the rank of a CronJob. onSchedule is set if its next run is all that the text mentions.
+func rankOfCronJob(seen *diagnosis.CronSnapshot, onSchedule bool) rank {
+	var latest diagnosis.Run
+	if n := len(seen.Runs); n > 0 {
+		latest = seen.Runs[n-1]
+	}
+	latestFailed := latest.Outcome == string(job.Failed) || latest.Outcome == diagnosis.RunNoSuccess
+	obstacle := seen.Obstacle.Kind
+	switch {
+	case obstacle == diagnosis.Suspended || obstacle == diagnosis.BeingDeleted: // that may be intended
+		return notable
+	case obstacle != "" || latest.Outcome == diagnosis.RunMissed:
+		return ongoing
+	case !seen.NoSuccessSince.IsZero():
+		return failed
+	case latestFailed && !latest.Exported: // an exported Job reports its own failure
+		return failed
+	case onSchedule:
+		return scheduled
+	}
+	return notable
+}
+
+// describeObstacle says why a CronJob creates no Job, and since when.
 func (s *simulator) describeObstacle(seen *diagnosis.CronSnapshot) (l lines) {
 	switch c := seen.Obstacle; c.Kind {
 	case diagnosis.BeingDeleted:
@@ -65,10 +120,7 @@ func (s *simulator) describeObstacle(seen *diagnosis.CronSnapshot) (l lines) {
 	case diagnosis.Suspended:
 		l.add("is suspended, so it has no next run")
 	case diagnosis.InvalidSchedule:
-		if seen.Schedule.Never() && seen.Schedule.String() != "" {
-			c.Message = fmt.Sprintf("its schedule is %q, and there is no such date", seen.Spec.Schedule)
-		}
-		l.add("never runs: %s", c.Message)
+		l.add("never runs: %s", whyScheduleIsInvalid(seen))
 	case diagnosis.MissedDeadline:
 		l.add("never runs: its startingDeadlineSeconds is 0, so every run is too late to start")
 	case diagnosis.FailedCreate:
@@ -79,8 +131,12 @@ func (s *simulator) describeObstacle(seen *diagnosis.CronSnapshot) (l lines) {
 		l.add("is overdue on its schedule %q, and the input does not say why. The controller may be down or blocked, the API server may refuse "+
 			"its Jobs, the schedule may have been edited, or the export may be old", seen.Spec.Schedule)
 	}
-	if since, n := cmp.Or(seen.Last, seen.CreationTimestamp), len(seen.Runs); len(l) > 0 || n > 1 && seen.Runs[n-2].Outcome == diagnosis.RunMissed {
-		l.add("has started no run for %s, since %s", seconds(s.now.Sub(since)), s.clock(since))
+	if seen.Obstacle.Kind != "" || missedSeveralRuns(seen) {
+		idleSince := seen.Last
+		if idleSince.IsZero() {
+			idleSince = seen.CreationTimestamp
+		}
+		l.add("has started no run for %s, since %s", s.since(idleSince), s.clock(idleSince))
 	}
 	if seen.OtherZone {
 		l.add("last ran at %s, which is not on its schedule in UTC. Unless the schedule was edited, the controller uses another time zone, "+
@@ -89,104 +145,72 @@ func (s *simulator) describeObstacle(seen *diagnosis.CronSnapshot) (l lines) {
 	return l
 }
 
-// describeRuns returns a phrase for each series of recent runs with the same trouble, latest first, and for an old last success.
-func (s *simulator) describeRuns(seen *diagnosis.CronSnapshot) (l lines) {
-	var times []string
-	for i, r := range seen.Runs {
-		verb, rest := runWords(r, seen)
-		times = append(times, s.clock(r.Scheduled))
-		if i+1 < len(seen.Runs) {
-			if nextVerb, nextRest := runWords(seen.Runs[i+1], seen); nextVerb == verb && nextRest == rest {
-				continue
-			}
-		}
-		if n := len(times); n == i+1 && !seen.GapStart.IsZero() && r.Job == "" && r.Outcome == diagnosis.RunUnknown && r.Holdup.Kind == "" {
-			l.add("%s the runs from %s to %s%s", verb, s.clock(seen.GapStart), times[n-1], rest)
-		} else if verb != "" && n > 1 {
-			l.add("%s the %d runs from %s to %s%s", verb, n, times[0], times[n-1], rest)
-		} else if verb != "" {
-			l.add("%s the run of %s%s", verb, times[0], rest)
-		}
-		times = nil
+// whyScheduleIsInvalid says what is wrong with a schedule that has no times.
+func whyScheduleIsInvalid(seen *diagnosis.CronSnapshot) string {
+	wasParsed := seen.Schedule.String() != ""
+	if wasParsed && seen.Schedule.Never() {
+		return fmt.Sprintf("its schedule is %q, and there is no such date", seen.Spec.Schedule)
 	}
-	slices.Reverse(l)
-	l = l[:min(len(l), maxListed)]
-	if since := seen.NoSuccessSince; !since.IsZero() {
-		l.add("has recorded no success for %s, since %s", seconds(s.now.Sub(since)), s.clock(since))
+	return seen.Obstacle.Message
+}
+
+// missedSeveralRuns reports whether the CronJob missed at least its last two runs.
+func missedSeveralRuns(seen *diagnosis.CronSnapshot) bool {
+	n := len(seen.Runs)
+	if n < 2 {
+		return false
+	}
+	secondLast := seen.Runs[n-2] // if a run counts as missed, so do all later runs
+	return secondLast.Outcome == diagnosis.RunMissed
+}
+
+// describeUnexportedJobs returns a phrase for each Job that a CronJob lists as active, but that is not in the input.
+func (s *simulator) describeUnexportedJobs(cj *cronjob.CronJob) (l lines) {
+	for _, ref := range cj.Status.Active {
+		if !s.hasJob(cj.Namespace, ref.Name) {
+			l.add("lists an active Job, %s, that is not in the input. The forecast assumes that it has ended; if not, concurrencyPolicy %s applies",
+				ref.Name, cj.Spec.ConcurrencyPolicy)
+		}
 	}
 	return l
 }
 
-// runWords returns the words before and after "the run of 03:00", or nothing if there is no trouble to report.
-func runWords(r diagnosis.Run, seen *diagnosis.CronSnapshot) (verb, rest string) {
-	unexplained := "the controller may have been down"
-	if seen.Generation != 1 {
-		unexplained += ", or the CronJob suspended or on another schedule"
-	}
-	why := map[diagnosis.Kind]string{
-		diagnosis.HeldBack:       ": concurrencyPolicy is Forbid, and " + strings.TrimSpace("the earlier Job "+r.Holdup.Detail) + " had not finished",
-		diagnosis.FailedCreate:   ": the API server refused the Job (" + r.Holdup.Gist() + ")",
-		diagnosis.MissedDeadline: ", and the starting deadline has passed. The input does not say why; " + unexplained,
-	}[r.Holdup.Kind]
-	switch reason := aside(r.Reason); {
-	case r.Outcome == diagnosis.RunMissed && seen.Obstacle.Kind != "": // the obstacle covers this run
-	case r.Outcome == diagnosis.RunMissed || r.Job == "" && r.Holdup.Detail != "":
-		return "missed", why
-	case r.Job == "":
-		failedLater := func(o diagnosis.Run) bool { return o.Outcome == string(job.Failed) && o.Scheduled.After(r.Scheduled) }
-		if *seen.Spec.FailedJobsHistoryLimit == 0 || slices.ContainsFunc(seen.Runs, failedLater) { // history limits delete the oldest Jobs first
-			unexplained = "failedJobsHistoryLimit may have removed it after a failure, or " + unexplained
-		}
-		return "has no Job in the input for", cmp.Or(why, ". Each Job may have been refused or deleted, or "+unexplained)
-	case r.Outcome == string(job.Failed) && r.Exported:
-		return "failed in", reason
-	case r.Outcome == string(job.Failed) && r.DeletedBy != "":
-		return "failed in", reason + ", and the Job was deleted" + aside(r.DeletedBy)
-	case r.Outcome == string(job.Failed):
-		return "failed in", reason + ", and the Job was deleted or not exported"
-	case r.Outcome == diagnosis.RunNoSuccess && seen.Spec.ConcurrencyPolicy == cronjob.ReplaceConcurrent:
-		return "recorded no success for", ". With concurrencyPolicy Replace, a Job that has not finished by the next run is deleted"
-	case r.Outcome == diagnosis.RunNoSuccess:
-		return "recorded no success for", ", and the Job was deleted or not exported" + aside(cleanUpOf(seen.CronJob))
-	case why != "" || r.Created.Sub(r.Scheduled) > time.Minute:
-		return "was late for", why
-	}
-	return "", ""
-}
-
-// cleanUpOf returns the settings that delete a CronJob's latest Job after a failure, or "" if it has none.
-func cleanUpOf(cj *cronjob.CronJob) string {
-	if *cj.Spec.FailedJobsHistoryLimit == 0 {
-		return "failedJobsHistoryLimit: 0"
-	}
-	if ttl := cj.Spec.JobTemplate.Spec.TTLSecondsAfterFinished; ttl != nil {
-		return fmt.Sprintf("ttlSecondsAfterFinished: %d", *ttl)
-	}
-	return ""
-}
-
-// describeNextRun says when the CronJob creates its next Job, whose scheduled time is slot. unsure is
-// set if the input does not show when its current Job ends.
-func (s *simulator) describeNextRun(f CronJob, seen *diagnosis.CronSnapshot, slot time.Time, unsure bool) (l lines) {
-	why := ""
-	if seen.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent && len(seen.Status.Active) > 0 {
-		why = ", because concurrencyPolicy is Forbid and its Job is not expected to end in time"
-	}
-	switch {
-	case f.Cause != nil && (unsure || f.Next.Sub(s.now) < time.Minute):
+// describeNextRun says when the CronJob creates its next Job, whose scheduled time is slot.
+// endIsUnknown is set if the input does not show when its current Job ends.
+func (s *simulator) describeNextRun(f CronJob, seen *diagnosis.CronSnapshot, slot time.Time, endIsUnknown bool) (l lines) {
+	hasNextJob := !f.Next.IsZero()
+	nextIsAhead := hasNextJob && f.Next.Sub(s.now) >= time.Minute
+	knowsWhenObstacleEnds := nextIsAhead && !endIsUnknown
+	if f.Cause != nil && !knowsWhenObstacleEnds {
 		return nil
-	case f.Skipped && why != "" && unsure:
-		return lines{"starts its next Job " + s.at(f.Scheduled) + " if its current Job has finished by then (concurrencyPolicy: Forbid)"}
+	}
+	waitsForJob := seen.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent && len(seen.Status.Active) > 0
+	because := ""
+	if waitsForJob {
+		because = ", because concurrencyPolicy is Forbid and its Job is not expected to end in time"
+	}
+	skipIsUncertain := waitsForJob && endIsUnknown
+	switch {
+	case f.Skipped && skipIsUncertain:
+		l.add("starts its next Job %s if its current Job has finished by then (concurrencyPolicy: Forbid)", s.at(f.Scheduled))
 	case f.Skipped:
-		l.add("skips its run %s%s", s.at(f.Scheduled), why)
-		why = ""
-	case f.Next.IsZero():
+		l.add("skips its run %s%s", s.at(f.Scheduled), because)
+		if hasNextJob {
+			l.add("%s", s.describeNextJob(f.Next, slot, ""))
+		}
+	case hasNextJob:
+		l.add("%s", s.describeNextJob(f.Next, slot, because))
+	default:
 		l.add("has the schedule %q", seen.Spec.Schedule)
 	}
-	if f.Next.Sub(slot) > time.Second {
-		l.add("starts its next Job %s, late for the run of %s%s", s.at(f.Next), s.clock(slot), why)
-	} else if !f.Next.IsZero() {
-		l.add("starts its next Job %s", s.at(f.Next))
-	}
 	return l
+}
+
+// describeNextJob says that the CronJob creates its next Job at the time created. If that is late for
+// the scheduled time slot, it says so and appends because.
+func (s *simulator) describeNextJob(created, slot time.Time, because string) string {
+	if created.Sub(slot) > time.Second {
+		return fmt.Sprintf("starts its next Job %s, late for the run of %s%s", s.at(created), s.clock(slot), because)
+	}
+	return "starts its next Job " + s.at(created)
 }

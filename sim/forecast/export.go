@@ -6,13 +6,11 @@ import (
 	"io"
 	"maps"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/firstrun"
-	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -28,6 +26,19 @@ const (
 	forManifest = "to simulate a manifest, use jobsim run"
 )
 
+// An objectKey identifies an object in the input.
+type objectKey struct{ kind, namespace, name string }
+
+// A namespacedName identifies an object whose kind is known.
+type namespacedName struct{ namespace, name string }
+
+// An ownerKey identifies the Job that a pod belongs to. Its uid tells apart Jobs of the same name.
+type ownerKey struct{ namespace, name, uid string }
+
+// wholeJob takes the place of a completion index, and stands for all pods of a Job. It is also the
+// index of a pod in a Job that is not Indexed.
+const wholeJob = -1
+
 // export holds the objects from the user's kubectl get output, in creation order, adapted so that a
 // simulated cluster accepts them.
 type export struct {
@@ -39,14 +50,14 @@ type export struct {
 	cronJobs                          []*cronjob.CronJob
 	// unowned holds the pods whose Job is not in the input, by the namespace and name of that Job.
 	// It also has an entry for each Job of which only events are in the input.
-	unowned map[[2]string][]*pod.Pod
+	unowned map[namespacedName][]*pod.Pod
 	events  diagnosis.Events
-	// objects holds the Jobs, CronJobs and pods by kind, namespace and name.
-	objects map[[3]string]jobsim.Object
+	// objects holds the Jobs, CronJobs and pods.
+	objects map[objectKey]jobsim.Object
 	// controlled holds the Jobs by the namespace and name of their controller. lastComplete holds, by
 	// the same key, when the latest complete Job of a CronJob was created.
-	controlled   map[[2]string][]*exportedJob
-	lastComplete map[[2]string]time.Time
+	controlled   map[namespacedName][]*exportedJob
+	lastComplete map[namespacedName]time.Time
 }
 
 // exportedJob is a Job with its pods, in creation order.
@@ -58,8 +69,8 @@ type exportedJob struct {
 	// replacedAt is when a CronJob with concurrencyPolicy Replace will delete this Job if it is
 	// still running, or zero if that will not happen.
 	replacedAt time.Time
-	// missing counts, by completion index, the finished pods that are absent from the input. Key -1
-	// holds the total. The counts per index are known only if backoffLimitPerIndex is set.
+	// missing counts, by completion index, the finished pods that are absent from the input. Key
+	// wholeJob holds the total. The counts per index are known only if backoffLimitPerIndex is set.
 	missing map[int]int
 	// obstacle is the problem that blocks the Job. If ifFixed is set, the simulations assume that
 	// it has been fixed.
@@ -71,7 +82,7 @@ type exportedJob struct {
 	// name to a description of the expected run time.
 	overran map[string]string
 	// usual holds the typical past outcome of each container, by completion index and container
-	// name. Key -1 covers the whole Job.
+	// name. Key wholeJob covers all pods. mixed is set if a container has both succeeded and failed.
 	usual map[int]map[string]workload.Outcome
 	mixed bool
 	// earlier holds the typical outcome of each container in the earlier Jobs of the same CronJob.
@@ -112,31 +123,75 @@ type exportedJob struct {
 
 // readExport reads Jobs, CronJobs, pods and Events from kubectl get output.
 func readExport(streams []io.Reader, opts Options) (*export, error) {
-	objects := map[[3]string]jobsim.Object{}
-	e := &export{unowned: map[[2]string][]*pod.Pod{}, events: diagnosis.Events{}, objects: objects}
-	kinds := []string{cronjob.Kind, job.Kind, pod.Kind, history.EventKind}
-	r := history.Reader{Want: wanted, Command: command, Only: kinds, ForManifest: forManifest, Observe: func(v history.Revision) {
-		m := v.Object.GetObjectMeta()
-		m.Namespace = cmp.Or(m.Namespace, sim.DefaultNamespace)
-		if event, ok := v.Object.(*jobsim.Event); ok {
-			e.events.Add(event)
-			e.latestEvent = history.Later(e.latestEvent, v.At)
-			return
-		}
-		id := [3]string{v.Object.GetTypeMeta().Kind, m.Namespace, m.Name}
-		objects[id], e.latest = v.Object, history.Later(e.latest, v.At)
-		if id[0] != pod.Kind {
-			e.latestOfJobs = history.Later(e.latestOfJobs, v.At)
-		}
-		if v.Deleted {
-			delete(objects, id)
-		}
-	}}
+	e := &export{
+		unowned:      map[namespacedName][]*pod.Pod{},
+		events:       diagnosis.Events{},
+		objects:      map[objectKey]jobsim.Object{},
+		controlled:   map[namespacedName][]*exportedJob{},
+		lastComplete: map[namespacedName]time.Time{},
+	}
+	r := history.Reader{
+		Observe: e.observe,
+		Only:    []string{cronjob.Kind, job.Kind, pod.Kind, history.EventKind},
+		Want:    wanted, Command: command, ForManifest: forManifest,
+	}
 	if err := r.Read(streams...); err != nil {
 		return nil, err
 	}
-	podsOf := map[[3]string][]*pod.Pod{} // by the namespace, name and UID of the owner
-	for _, o := range slices.SortedFunc(maps.Values(objects), byCreation) {
+	podsOf, err := e.sortObjects()
+	if err != nil {
+		return nil, err
+	}
+	e.addJobsOfEvents()
+	for _, j := range e.jobs {
+		e.index(j)
+		j.runTime = e.runTimeOf(j)
+		j.described = opts.describes(j.Job)
+		pods := podsOf[ownerKey{namespace: j.Namespace, name: j.Name, uid: string(j.UID)}]
+		j.adapt(pods, e.events)
+	}
+	now := opts.Now
+	if now.IsZero() {
+		now = e.latestOfAll()
+	}
+	e.learnFromEarlierJobs(now)
+	return e, nil
+}
+
+// observe records one object or Event of the input. A later revision of an object replaces an earlier one.
+func (e *export) observe(v history.Revision) {
+	m := v.Object.GetObjectMeta()
+	m.Namespace = cmp.Or(m.Namespace, sim.DefaultNamespace)
+	if event, ok := v.Object.(*jobsim.Event); ok {
+		e.events.Add(event)
+		e.latestEvent = history.Later(e.latestEvent, v.At)
+		return
+	}
+	key := objectKey{kind: v.Object.GetTypeMeta().Kind, namespace: m.Namespace, name: m.Name}
+	e.latest = history.Later(e.latest, v.At)
+	if key.kind != pod.Kind {
+		e.latestOfJobs = history.Later(e.latestOfJobs, v.At)
+	}
+	if v.Deleted {
+		delete(e.objects, key)
+	} else {
+		e.objects[key] = v.Object
+	}
+}
+
+// latestOfAll returns the latest timestamp in the input, including its Events.
+func (e *export) latestOfAll() time.Time { return history.Later(e.latest, e.latestEvent) }
+
+// hasJob reports whether the named Job is in the input.
+func (e *export) hasJob(namespace, name string) bool {
+	return e.objects[objectKey{kind: job.Kind, namespace: namespace, name: name}] != nil
+}
+
+// sortObjects fills e.jobs, e.cronJobs and e.unowned from e.objects, in creation order. It returns
+// the pods of the Jobs that are in the input.
+func (e *export) sortObjects() (podsOf map[ownerKey][]*pod.Pod, err error) {
+	podsOf = map[ownerKey][]*pod.Pod{}
+	for _, o := range slices.SortedFunc(maps.Values(e.objects), byCreation) {
 		if m := o.GetObjectMeta(); m.CreationTimestamp.IsZero() {
 			return nil, fmt.Errorf("%s %s has no creationTimestamp: the input %s; %s", o.GetTypeMeta().Kind, m.Name, wanted, forManifest)
 		}
@@ -148,54 +203,72 @@ func readExport(streams []io.Reader, opts Options) (*export, error) {
 			unpin(&o.Spec.JobTemplate.Spec.Template.Spec)
 			e.cronJobs = append(e.cronJobs, o)
 		case *pod.Pod:
-			name, uid := history.JobOf(o)
-			if owner := [2]string{o.Namespace, name}; name != "" && objects[[3]string{job.Kind, o.Namespace, name}] == nil {
+			jobName, uid := history.JobOf(o)
+			if jobName != "" && !e.hasJob(o.Namespace, jobName) {
+				owner := namespacedName{namespace: o.Namespace, name: jobName}
 				e.unowned[owner] = append(e.unowned[owner], o)
-			} else if owner := [3]string{o.Namespace, name, uid}; o.ControllerOf() != nil {
+			} else if o.ControllerOf() != nil { // an orphaned pod still has the Job's labels
+				owner := ownerKey{namespace: o.Namespace, name: jobName, uid: uid}
 				podsOf[owner] = append(podsOf[owner], o)
 			}
 		}
 	}
-	for id := range e.events {
-		if owner := [2]string{id[1], id[2]}; id[0] == job.Kind && objects[id] == nil && e.unowned[owner] == nil {
-			e.unowned[owner] = nil
-		}
-	}
-	finished := map[[2]string][]*exportedJob{} // by the namespace and name of the CronJob
-	e.controlled, e.lastComplete = map[[2]string][]*exportedJob{}, map[[2]string]time.Time{}
-	for _, j := range e.jobs {
-		if ref := j.ControllerOf(); ref != nil {
-			owner := [2]string{j.Namespace, ref.Name}
-			e.controlled[owner] = append(e.controlled[owner], j)
-		}
-		if !j.Status.Finished() {
-			e.earliest = history.Earlier(e.earliest, j.CreationTimestamp)
-		}
-		j.runTime = e.runTimeOf(j)
-		j.described = opts.describes(j.Job)
-		j.adapt(podsOf[[3]string{j.Namespace, j.Name, string(j.UID)}], e.events)
-		if owner := [2]string{j.Namespace, j.cronJobName()}; !j.Status.Finished() && len(finished[owner]) > 0 {
-			j.learnFrom(finished[owner], cmp.Or(opts.Now, history.Later(e.latest, e.latestEvent)))
-		} else if j.Status.Finished() && owner[1] != "" {
-			finished[owner] = append(finished[owner], j)
-			if j.Status.IsTrue(job.Complete) {
-				e.lastComplete[owner] = j.CreationTimestamp
-			}
-		}
-	}
-	return e, nil
+	return podsOf, nil
 }
 
-// runTimeOf returns the annotated run time of a Job, or 0 if it has none.
+// addJobsOfEvents adds an entry without pods to e.unowned for each Job of which only events are in the input.
+func (e *export) addJobsOfEvents() {
+	for key := range e.events {
+		kind, namespace, name := key[0], key[1], key[2]
+		if kind != job.Kind || e.hasJob(namespace, name) {
+			continue
+		}
+		id := namespacedName{namespace: namespace, name: name}
+		if _, hasPods := e.unowned[id]; !hasPods {
+			e.unowned[id] = nil
+		}
+	}
+}
+
+// index records a Job in e.controlled, e.earliest and e.lastComplete. The Jobs must come in creation order.
+func (e *export) index(j *exportedJob) {
+	if ref := j.ControllerOf(); ref != nil {
+		controller := namespacedName{namespace: j.Namespace, name: ref.Name}
+		e.controlled[controller] = append(e.controlled[controller], j)
+	}
+	if !j.Status.Finished() {
+		e.earliest = history.Earlier(e.earliest, j.CreationTimestamp)
+	}
+	if cronJob := j.cronJobName(); cronJob != "" && j.Status.IsTrue(job.Complete) {
+		e.lastComplete[namespacedName{namespace: j.Namespace, name: cronJob}] = j.CreationTimestamp
+	}
+}
+
+// runTimeOf returns the annotated run time of a Job or else of its CronJob, or 0 if neither has one.
+// It ignores an invalid value, which must not prevent a diagnosis.
 func (e *export) runTimeOf(j *exportedJob) time.Duration {
-	d, _ := firstrun.RunTime(j.Job) // an invalid value must not prevent a diagnosis
-	if owner := e.objects[[3]string{cronjob.Kind, j.Namespace, j.cronJobName()}]; owner != nil && d == 0 {
-		d, _ = firstrun.RunTime(owner)
+	if own, _ := firstrun.RunTime(j.Job); own != 0 {
+		return own
 	}
-	return d
+	cronJob := e.objects[objectKey{kind: cronjob.Kind, namespace: j.Namespace, name: j.cronJobName()}]
+	if cronJob == nil {
+		return 0
+	}
+	inherited, _ := firstrun.RunTime(cronJob)
+	return inherited
 }
 
-// cronJobName returns the name of the CronJob that controls the Job, or "".
+// byCreation orders objects by creation time, then by namespace and name.
+func byCreation(a, b jobsim.Object) int {
+	x, y := a.GetObjectMeta(), b.GetObjectMeta()
+	return cmp.Or(
+		x.CreationTimestamp.Compare(y.CreationTimestamp),
+		cmp.Compare(x.Namespace, y.Namespace),
+		cmp.Compare(x.Name, y.Name),
+	)
+}
+
+// cronJobName returns the name of the CronJob that controls the Job, or "" if there is none.
 func (j *exportedJob) cronJobName() string {
 	if ref := j.ControllerOf(); ref != nil && ref.Kind == cronjob.Kind {
 		return ref.Name
@@ -203,101 +276,26 @@ func (j *exportedJob) cronJobName() string {
 	return ""
 }
 
+// belongsTo reports whether c controls the Job. An earlier CronJob of the same name has another UID.
 func (j *exportedJob) belongsTo(c *cronjob.CronJob) bool {
 	ref := j.ControllerOf()
-	return ref != nil && ref.UID == c.UID && ref.Name == c.Name && j.Namespace == c.Namespace
+	if ref == nil {
+		return false
+	}
+	return j.Namespace == c.Namespace && ref.Name == c.Name && ref.UID == c.UID
 }
 
-func byCreation(a, b jobsim.Object) int {
-	x, y := a.GetObjectMeta(), b.GetObjectMeta()
-	return cmp.Or(x.CreationTimestamp.Compare(y.CreationTimestamp), cmp.Compare(x.Namespace, y.Namespace), cmp.Compare(x.Name, y.Name))
+// isDecided reports whether the exported Job already has a condition that decides its outcome.
+func (j *exportedJob) isDecided() bool { return diagnosis.Decision(&j.seen.Job) != nil }
+
+// waitsFor returns what the unfinished Job waits for, going by its spec and status alone. The result is
+// AwaitsNextSync if they show nothing special.
+func (j *exportedJob) waitsFor() diagnosis.Kind {
+	return diagnosis.Unfinished(diagnosis.Job{Job: &j.seen.Job}).Kind
 }
 
-// adapt changes the Job so that a simulated cluster accepts it, and initializes the other fields of
-// j.
-func (j *exportedJob) adapt(pods []*pod.Pod, events diagnosis.Events) {
-	j.SetDefaults()
-	if j.Status.StartTime == nil && len(pods) > 0 && !field.ValueOr(j.Spec.Suspend, false) { // the status is older than the first pod
-		j.Status.StartTime = new(pods[0].CreationTimestamp)
-	}
-	j.seen = diagnosis.NewSnapshot(j.Job, pods, events)
-	j.obstacle, j.blocked, j.overran = j.seen.Obstacle(), map[string]bool{}, map[string]string{}
-	// The Job's own pods may hold the quota or the capacity that it waits for, so that wait is not endless.
-	ownPods := j.seen.Missing.Active > 0 || slices.ContainsFunc(j.seen.Pods, func(p diagnosis.SavedPod) bool { return p.State.Kind != "" && !p.State.Blocks() })
-	j.ifFixed = j.obstacle.Kind != "" && (j.described || ownPods && (j.obstacle.Kind == diagnosis.FailedCreate || j.obstacle.Kind == diagnosis.Unschedulable))
-	// With an empty selector, the Job keeps the pods that it owns, whichever labels the export has.
-	j.Spec.ManualSelector, j.Spec.Selector = new(true), &jobsim.LabelSelector{}
-	j.Spec.TTLSecondsAfterFinished = nil
-	unpin(&j.Spec.Template.Spec)
-	j.pods, j.byName, j.missing = pods, map[string]*pod.Pod{}, map[int]int{}
-	j.containers, j.started, j.sources = map[string]pod.Container{}, map[string]bool{}, map[string]source{}
-	j.commands = map[string]commandFacts{}
-	j.addContainers(&j.Spec.Template.Spec)
-	byIndex := map[int][]*pod.Pod{}
-	for n, p := range pods {
-		j.blocked[p.Name] = j.seen.Pods[n].State.Blocks() && !j.ifFixed
-		adaptPod(p, j.blocked[p.Name])
-		j.byName[p.Name] = p
-		for c := range p.Status.AllContainers() {
-			j.started[c.Name] = j.started[c.Name] || c.State.Running != nil || lastExit(c) != nil
-		}
-		j.addContainers(&p.Spec)
-		if i := job.CompletionIndex(p); i >= 0 {
-			failures, _ := strconv.Atoi(p.Annotations[job.IndexFailureCountAnnotation]) // 0 if there is none
-			j.missing[i] = max(j.missing[i], failures-len(byIndex[i]))
-			byIndex[i] = append(byIndex[i], p)
-		}
-	}
-	j.missing[-1] = j.seen.Missing.Failed + j.seen.Missing.Succeeded
-	j.usual = map[int]map[string]workload.Outcome{}
-	var succeeded []*pod.Pod
-	failing := 0 // counts the indexes that have only failed
-	for i, pods := range byIndex {
-		j.usual[i], _ = usualRuns(pods)
-		if n := slices.IndexFunc(pods, func(p *pod.Pod) bool { return p.Status.Phase == pod.Succeeded }); n >= 0 {
-			succeeded = append(succeeded, pods[n])
-		} else if len(j.usual[i]) > 0 {
-			failing++
-		}
-	}
-	j.usual[-1], j.mixed = usualRuns(pods)
-	if len(succeeded) >= max(1, failing) { // each index has one vote, however often it was retried
-		j.usual[-1], _ = usualRuns(succeeded)
-	}
-	if len(j.usual[-1]) == 0 {
-		j.repeatEvictions()
-	}
-}
+// isBlocked reports whether the export shows that a pod of the Job cannot be created or cannot start.
+func (j *exportedJob) isBlocked() bool { return j.obstacle.Kind != "" }
 
-func (j *exportedJob) addContainers(s *pod.Spec) {
-	for _, c := range containersOf(s) {
-		j.containers[c.Name] = c
-	}
-}
-
-// adaptPod changes a pod so that a simulated cluster accepts it. A blocked pod without a node is
-// made unschedulable.
-func adaptPod(p *pod.Pod, blocked bool) {
-	bound := p.Spec.NodeName != ""
-	unpin(&p.Spec)
-	if bound {
-		p.Spec.NodeName = sim.DefaultNode
-	} else if blocked {
-		p.Spec.NodeSelector = map[string]string{"kubernetes.io/hostname": "none"}
-	}
-	if p.Spec.Extra != nil {
-		p.Spec.Extra.EphemeralContainers = "" // added by kubectl debug, but not allowed when creating a pod
-	}
-	if p.IsActive() && !p.HasFinalizer(job.TrackingFinalizer) { // before Kubernetes 1.26
-		p.Finalizers = append(p.Finalizers, job.TrackingFinalizer)
-	}
-}
-
-// unpin removes the pod's node name, node selector, affinity, scheduling gates, scheduler and spread
-// constraints, which a simulated cluster could not satisfy.
-func unpin(s *pod.Spec) {
-	s.NodeName, s.NodeSelector, s.Affinity, s.SchedulingGates = "", nil, nil, nil
-	if s.Extra != nil {
-		s.Extra.TopologySpreadConstraints, s.Extra.SchedulerName = nil, ""
-	}
-}
+// staysBlocked reports whether the Job is blocked, and the forecast assumes that it remains so.
+func (j *exportedJob) staysBlocked() bool { return j.isBlocked() && !j.ifFixed }

@@ -5,19 +5,13 @@
 package forecast
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
-	"maps"
-	"slices"
-	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
-	"github.com/jobsim/jobsim/sim/internal/history"
 	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/timeline"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -68,7 +62,7 @@ type Forecast struct {
 	DeletedJobs []MissingJob `json:"deletedJobs,omitempty"`
 	// Timeline shows the past and future of the unfinished Jobs.
 	Timeline *timeline.Picture   `json:"-"`
-	places   map[[3]string]place // by kind, namespace and name
+	places   map[objectKey]place // where the text shows each Job and CronJob
 	live     bool                // see Options.Live
 }
 
@@ -134,10 +128,15 @@ func causeOf(f diagnosis.Finding) *Cause {
 	if f.Kind == "" {
 		return nil
 	}
-	if f.Kind != diagnosis.Unschedulable && f.Kind != diagnosis.Suspended && f.Kind != diagnosis.HeldBack {
-		f.Detail = ""
+	c := &Cause{
+		Kind: string(f.Kind), Pod: f.Pod, Container: f.Container, ExitCode: f.ExitCode,
+		Reason: f.Reason, Message: f.Message, Since: f.Since,
 	}
-	return &Cause{string(f.Kind), f.Pod, f.Container, f.ExitCode, f.Reason, f.Message, f.Since, f.Detail}
+	switch f.Kind {
+	case diagnosis.Unschedulable, diagnosis.Suspended, diagnosis.HeldBack:
+		c.WaitsFor = f.Detail // a scheduler, a queue or a Job
+	}
+	return c
 }
 
 // MissingJob describes a Job that is not in the input. Its fields are as in [Job].
@@ -203,50 +202,87 @@ func Read(o Options, exports ...io.Reader) (*Forecast, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &Forecast{Now: cmp.Or(o.Now, history.Later(e.latest, e.latestEvent).UTC()), NowInferred: o.Now.IsZero(), live: o.Live != nil}
-	if ahead := e.latest.Sub(f.Now); e.latestOfJobs.Sub(f.Now) > maxSkew { // the wrong clock of one node is no error
-		return nil, fmt.Errorf("the present, %s, is before the latest time in the input, %s", f.Now.Format(time.RFC3339), e.latest.Format(time.RFC3339))
-	} else if ahead > 0 && ahead <= maxSkew {
-		f.Now = f.Now.Add(ahead)
+	now, err := e.present(o.Now)
+	if err != nil {
+		return nil, err
 	}
-	s := &simulator{export: e, Options: o, now: f.Now, places: map[[3]string]place{}, crons: map[[2]string]*diagnosis.CronSnapshot{}}
 	for _, j := range e.jobs {
-		j.findStops(f.Now)
-		j.moveLostPods(f.Now)
+		j.findStops(now)
+		j.moveLostPods(now)
 	}
-	f.Timeline, f.places = &timeline.Picture{}, s.places
-	for _, cj := range e.cronJobs {
-		if c, err := s.forecastCronJob(cj); err != nil { // this also tells the Jobs when they are replaced
-			return nil, err
-		} else if o.selects("", cj.Name) {
-			f.CronJobs = append(f.CronJobs, c)
-		}
+	s := &simulator{export: e, Options: o, now: now, places: map[objectKey]place{}, crons: map[namespacedName]*diagnosis.CronSnapshot{}}
+	f := &Forecast{Now: now, NowInferred: o.Now.IsZero(), Timeline: &timeline.Picture{}, places: s.places, live: o.Live != nil}
+
+	// The CronJobs come first, because their forecasts say when their Jobs are replaced.
+	if f.CronJobs, err = s.forecastCronJobs(); err != nil {
+		return nil, err
 	}
-	for _, j := range slices.DeleteFunc(slices.Clone(e.jobs), func(j *exportedJob) bool { return !o.selects(j.Name, j.cronJobName()) }) {
-		one, err := s.forecast(j, f.Timeline)
-		if err := s.describe(&one, j, err); err != nil {
-			return nil, err
-		}
-		f.Jobs = append(f.Jobs, one)
+	if f.Jobs, err = s.forecastJobs(f.Timeline); err != nil {
+		return nil, err
 	}
-	for _, id := range slices.SortedFunc(maps.Keys(e.unowned), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
-		owner := strings.TrimSuffix(strings.TrimRight(id[1], "0123456789"), "-") // the Job's CronJob, if it has one
-		_, hasOwner := s.places[[3]string{cronjob.Kind, id[0], owner}]
-		switch j := s.describeMissing(id[0], id[1], owner); {
-		case !o.selects(id[1], owner):
-		case len(e.unowned[id]) > 0:
-			f.MissingJobs = append(f.MissingJobs, j)
-		case !hasOwner || owner == id[1] || j.Cause != nil || o.Job != "":
-			f.DeletedJobs = append(f.DeletedJobs, j)
-		}
-	}
+	f.MissingJobs, f.DeletedJobs = s.describeAbsentJobs()
 	if len(f.Jobs)+len(f.CronJobs)+len(f.MissingJobs)+len(f.DeletedJobs) == 0 {
 		return nil, ErrNoJobs
 	}
 	return f, nil
 }
 
-// selects reports whether the forecast covers the named Job of the named CronJob.
-func (o Options) selects(job, cronJob string) bool {
-	return cmp.Or(o.Job, job) == job && cmp.Or(o.CronJob, cronJob) == cronJob
+// present returns the time from which the forecast starts, given the time that the user has set.
+// If given is zero, it returns the latest time in the input.
+func (e *export) present(given time.Time) (time.Time, error) {
+	if given.IsZero() {
+		return e.latestOfAll().UTC(), nil
+	}
+	// This check ignores the times in pods, because the wrong clock of one node is no error.
+	if e.latestOfJobs.Sub(given) > maxSkew {
+		return time.Time{}, fmt.Errorf("the present, %s, is before the latest time in the input, %s",
+			given.Format(time.RFC3339), e.latest.Format(time.RFC3339))
+	}
+	// If the cluster's clock is slightly ahead, the forecast goes by that clock.
+	if ahead := e.latest.Sub(given); ahead > 0 && ahead <= maxSkew {
+		return given.Add(ahead), nil
+	}
+	return given, nil
+}
+
+// forecastCronJobs returns the forecasts for the selected CronJobs. It simulates the other CronJobs
+// too, because they may replace a selected Job.
+func (s *simulator) forecastCronJobs() ([]CronJob, error) {
+	var list []CronJob
+	for _, cj := range s.cronJobs {
+		f, err := s.forecastCronJob(cj)
+		if err != nil {
+			return nil, err
+		}
+		if s.selects("", cj.Name) {
+			list = append(list, f)
+		}
+	}
+	return list, nil
+}
+
+// forecastJobs returns the forecasts for the selected Jobs, and adds the unfinished Jobs to picture.
+func (s *simulator) forecastJobs(picture *timeline.Picture) ([]Job, error) {
+	var list []Job
+	for _, j := range s.jobs {
+		if !s.selects(j.Name, j.cronJobName()) {
+			continue
+		}
+		f, err := s.forecast(j, picture)
+		if s.isFatal(err) {
+			return nil, err
+		}
+		f.NotSimulated = firstLineOf(err)
+		s.describe(&f, j)
+		list = append(list, f)
+	}
+	return list, nil
+}
+
+// selects reports whether the forecast covers the named Job of the named CronJob. jobName is empty
+// for the CronJob itself, and cronJobName is empty for a Job without a CronJob.
+func (o Options) selects(jobName, cronJobName string) bool {
+	jobMatches := o.Job == "" || o.Job == jobName
+	cronJobMatches := o.CronJob == "" || o.CronJob == cronJobName
+	return jobMatches && cronJobMatches
 }

@@ -1,6 +1,7 @@
 package forecast
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -16,8 +17,9 @@ import (
 const (
 	// lostNode is the simulated node that stands for all lost nodes. Its taint lostTaint evicts each
 	// pod when the rest of the pod's toleration time has passed.
-	lostNode, lostTaint = "lost-node", "jobsim.dev/lost"
-	unreachableTaint    = "node.kubernetes.io/unreachable"
+	lostNode         = "lost-node"
+	lostTaint        = "jobsim.dev/lost"
+	unreachableTaint = "node.kubernetes.io/unreachable"
 	// defaultToleration is how long a pod tolerates unreachableTaint unless its spec says otherwise.
 	defaultToleration = 300 * time.Second
 	// evictionLag is how late an eviction may be before the forecast no longer expects it.
@@ -42,30 +44,42 @@ func evictionTime(p diagnosis.SavedPod) time.Time {
 	return since.Add(defaultToleration)
 }
 
-// moveLostPods moves the Job's pods that are on a lost node to the simulated lost node.
+// moveLostPods moves the Job's pods that are on a lost node to the simulated lost node. There, each
+// pod is evicted when the real pod is due to be.
 func (j *exportedJob) moveLostPods(now time.Time) {
 	for i, saved := range j.seen.Pods {
 		if !saved.NodeLost {
 			continue
 		}
-		toleration := pod.Toleration{Key: lostTaint, Operator: "Exists", Effect: pod.NoExecute}
-		if due := evictionTime(saved); !due.IsZero() && now.Sub(due) <= evictionLag {
-			toleration.TolerationSeconds = new(max(0, int64(due.Sub(now)/time.Second)))
-		}
 		p := j.pods[i]
 		p.Spec.NodeName = lostNode
-		p.Spec.Tolerations = []pod.Toleration{toleration, {Key: unreachableTaint, Operator: "Exists"}}
+		p.Spec.Tolerations = []pod.Toleration{
+			{Key: lostTaint, Operator: "Exists", Effect: pod.NoExecute, TolerationSeconds: secondsUntilEviction(saved, now)},
+			{Key: unreachableTaint, Operator: "Exists"},
+		}
 		j.Spec.Template.Spec.Tolerations = nil // no new pod may go to the lost node
 	}
 }
 
+// secondsUntilEviction returns how long a pod on a lost node has left, or nil if the forecast expects no eviction.
+func secondsUntilEviction(p diagnosis.SavedPod, now time.Time) *int64 {
+	due := evictionTime(p)
+	if due.IsZero() || now.Sub(due) > evictionLag {
+		return nil
+	}
+	left := max(0, due.Sub(now))
+	return new(int64(left / time.Second))
+}
+
+// hasLostPods reports whether an exported pod of the Job is on a lost node.
 func (j *exportedJob) hasLostPods() bool {
 	return slices.ContainsFunc(j.seen.Pods, func(p diagnosis.SavedPod) bool { return p.NodeLost })
 }
 
 // addLostNode adds the node that stands for all lost nodes.
 func addLostNode(c *sim.Cluster) error {
-	if err := c.AddNode(sim.Node{Name: lostNode, Taints: []pod.Taint{{Key: lostTaint, Effect: pod.NoExecute}}}); err != nil {
+	node := sim.Node{Name: lostNode, Taints: []pod.Taint{{Key: lostTaint, Effect: pod.NoExecute}}}
+	if err := c.AddNode(node); err != nil {
 		return err
 	}
 	return c.LoseNode(lostNode)
@@ -89,19 +103,19 @@ func (s *simulator) describeEviction(j *exportedJob) (l lines) {
 	return l
 }
 
-// endingOnLostNode says how a Job goes on that cannot finish while a node is lost.
+// endingOnLostNode returns the end of the sentence "The Job ..." for a Job that cannot finish while a node is lost.
 func (s *simulator) endingOnLostNode(f *Job, j *exportedJob) string {
-	const until = "only when the lost node comes back or is removed"
-	c := j.decision
-	if c == nil {
-		return "can finish " + until
+	const whenNodeIsBack = "only when the lost node comes back or is removed"
+	decision := j.decision
+	if decision == nil {
+		return "can finish " + whenNodeIsBack
 	}
-	verb, reason := "completes", ""
-	if c.Type == job.FailureTarget {
-		verb, reason = "fails", ": "+c.Reason
+	outcome := "completes " + whenNodeIsBack
+	if decision.Type == job.FailureTarget {
+		outcome = "fails " + whenNodeIsBack + ": " + decision.Reason
 	}
-	if diagnosis.Decision(&j.seen.Job) != nil {
-		return verb + " " + until + reason
+	if j.isDecided() { // the export already has the condition
+		return outcome
 	}
-	return "gets the condition " + string(c.Type) + " " + s.at(c.LastTransitionTime) + moreAttempts(f) + ", but " + verb + " " + until + reason
+	return fmt.Sprintf("gets the condition %s %s%s, but %s", decision.Type, s.at(decision.LastTransitionTime), moreAttempts(f), outcome)
 }

@@ -3,118 +3,179 @@ package forecast
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
-	"github.com/jobsim/jobsim/sim/workload"
+	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
-// This file describes what a Job's forecast assumes, and how the Job ends.
+// This file describes a Job's next attempt, and how the Job ends.
 
-// describeSources returns a line for each container that says how its behavior was predicted. It
-// returns nothing if all containers follow the user's workload, all repeat past runs, or all are
-// assumed to keep running, because the forecast sentence already says so.
-func (j *exportedJob) describeSources() (l lines) {
-	used := map[source]bool{fromWorkload: j.described}
-	describesOthers := false
-	for _, c := range containersOf(&j.Spec.Template.Spec) {
-		o, _ := j.withoutWorkload(c.Name, -1)
-		from, hasRun := j.sources[c.Name]
-		describesOthers = describesOthers || hasRun && from == fromWorkload
-		switch {
-		case from == fromWorkload || from == fromStop || from == assumedToKeepRunning && c.IsSidecar():
-			continue
-		case from == stoppedAgain:
-			l.add("Container %s is assumed to fail its %s in every attempt; use --do to say how it ends.", c.Name, checkOf(j.stoppedBy[c.Name].Cause))
-		case from == assumedToFail:
-			l.add("No attempt has succeeded, and the failed pods are not in the input. Container %s is assumed to fail again, after %s; use --do to say how it ends.",
-				c.Name, seconds(o.After))
-		case from == fromExport:
-			l.add("Container %s goes on as in the export (usually %s).", c.Name, o)
-		case from == fromAnnotation:
-			l.add("Container %s is assumed to succeed after %s, as the annotation %s says.", c.Name, seconds(o.After), firstrun.RunTimeAnnotation)
-		case from == fromCommand:
-			l.add("Container %s follows its command (%s).", c.Name, strings.TrimSuffix(o.String()+", "+workload.CommandAssumption(&c), ", "))
-		case from == assumedToKeepRunning:
-			l.add("Container %s is assumed to keep running, because the input does not show how long it takes; use --do to say how it ends.", c.Name)
-		default:
-			l.add("Container %s is assumed to succeed after %s; use --do to say how it ends.", c.Name, o.After)
+// describeFuture returns the lines that predict what an unfinished Job does. overdue is the wait
+// that has lasted too long, if there is one.
+func (s *simulator) describeFuture(f *Job, j *exportedJob, overdue diagnosis.Finding) (l lines) {
+	if j.knowsNextAttempt(f) && !j.dependsOnActivePods() {
+		l.add("The next attempt is due %s%s.", s.at(f.Next), j.sinceFailure(f.Next))
+	}
+	// The end of a Job that should already have ended cannot be predicted.
+	shouldHaveEnded := overdue.Kind == diagnosis.Decided
+	if j.outcomeIsCertain(f) {
+		if shouldHaveEnded || overdue.Kind == diagnosis.Finalizer {
+			return l
 		}
-		used[from] = true
-		if from == fromAnnotation || from == fromCommand || from == assumedToSucceed {
-			l = append(l, j.describeLimits(c, o)...)
+		return append(l, s.describeOutcome(f, j, "The outcome is already decided:")...)
+	}
+
+	var sources lines
+	if !j.staysBlocked() {
+		sources = j.describeSources()
+	}
+	l = append(l, sources...)
+	if shouldHaveEnded {
+		return l
+	}
+	if unknownEnd := j.describeUnknownEnd(f, sources); len(unknownEnd) > 0 {
+		return append(l, unknownEnd...)
+	}
+	premise := j.premise(f, sources)
+	if j.hasLostPods() {
+		premise += " and if the node stays lost,"
+	}
+	return slices.Concat(l, j.describeOdds(f), s.describeOutcome(f, j, premise))
+}
+
+// knowsNextAttempt reports whether the forecast has a next attempt whose time is worth stating.
+func (j *exportedJob) knowsNextAttempt(f *Job) bool {
+	if f.Next.IsZero() {
+		return false
+	}
+	if j.isBlocked() || f.Overdue { // the time depends on when that is fixed
+		return false
+	}
+	// If the status counts pods and the input has none, the simulated pod may only stand for a missing pod.
+	noPodIsMissing := j.seen.Missing == history.PodCounts{}
+	return len(j.pods) > 0 || noPodIsMissing
+}
+
+// dependsOnActivePods reports whether a container can exit before the Job's next attempt starts, so
+// that the time of that attempt depends on what the forecast assumes.
+func (j *exportedJob) dependsOnActivePods() bool {
+	for _, p := range j.seen.Pods {
+		switch p.State.Kind {
+		case "", diagnosis.Terminating: // the pod has ended, or is about to
+		case diagnosis.CrashLoop:
+			if !p.RunningSince.IsZero() { // another container of the pod is running
+				return true
+			}
+		default:
+			return true
 		}
 	}
-	needsLines := used[fromWorkload] || used[fromAnnotation] || used[fromCommand] || used[assumedToSucceed] || used[assumedToFail] || used[stoppedAgain]
-	if !needsLines && !(used[fromExport] && used[assumedToKeepRunning]) {
+	return false
+}
+
+// outcomeIsCertain reports whether the Job's outcome no longer depends on what any container does.
+func (j *exportedJob) outcomeIsCertain(f *Job) bool {
+	if j.isDecided() {
+		return true
+	}
+	if j.isBlocked() || slices.ContainsFunc(j.seen.Pods, isUnfinished) {
+		return false
+	}
+	// No pod is left, so the outcome is certain if the Job ends without another attempt.
+	return f.Next.IsZero() && !f.End.IsZero()
+}
+
+// sinceFailure returns a phrase such as ", 10s after the last failure" for the time of the next
+// attempt. It returns "" if the newest pod shows no failure, or if the Job runs pods in parallel.
+func (j *exportedJob) sinceFailure(attempt time.Time) string {
+	if len(j.pods) == 0 || *j.Spec.Parallelism > 1 {
+		return ""
+	}
+	newest := j.pods[len(j.pods)-1]
+	for status := range newest.Status.AllContainers() {
+		exit := lastExit(status)
+		if exit == nil || j.Spec.Template.Spec.HasSidecar(status.Name) {
+			continue
+		}
+		hasExitTime := exit.FinishedAt.Unix() > 0 // an unknown time is absent, or is the Unix epoch
+		if exit.ExitCode != 0 && hasExitTime {
+			return ", " + seconds(attempt.Sub(exit.FinishedAt)) + " after the last failure"
+		}
+	}
+	return ""
+}
+
+// describeUnknownEnd says so if the simulated Job never ends only because a container is assumed to
+// keep running. Otherwise it returns nothing. sources are the earlier lines that describe the containers.
+func (j *exportedJob) describeUnknownEnd(f *Job, sources lines) (l lines) {
+	if f.Odds != nil || j.staysBlocked() {
 		return nil
 	}
-	if describesOthers && len(l) > 0 {
-		l.add("The workload describes the other containers.")
+	neverEnds := f.End.IsZero() && j.cutAt.IsZero()
+	if !neverEnds {
+		return nil
+	}
+	if initContainer := j.awaitedInit(); initContainer != "" {
+		l.add("The Job's end depends on when init container %s exits, which the input does not show; use --do to say how it ends.", initContainer)
+	} else if len(sources) == 0 && j.endIsUnknown() {
+		l.add("No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.")
 	}
 	return l
 }
 
-// assumption returns the text that states what the forecast assumes about future attempts if the
-// user gave no workload. It describes the first container that usually fails, or else the slowest.
-func (j *exportedJob) assumption() string {
-	spec := &j.Spec.Template.Spec
-	usual, share := workload.Outcome{Hang: true}, "they have so far"
-	for i, c := range containersOf(spec) {
-		o, from := j.withoutWorkload(c.Name, -1)
-		known := from == fromExport && j.sources[c.Name] != assumedToKeepRunning
-		if known && usual.ExitCode == 0 && (o.ExitCode != 0 || i >= len(spec.InitContainers) && o.After >= usual.After) {
-			usual = o
-		}
+// describeOdds states the probability that the Job completes. It returns nothing unless the workload is random.
+func (j *exportedJob) describeOdds(f *Job) (l lines) {
+	if odds := f.Odds; odds != nil {
+		l.add("With this workload,%s the Job completes with a probability of %.1f%% (95%% interval: %.1f%% to %.1f%%).",
+			j.ifFixedClause(f), 100*odds.P, 100*odds.Low, 100*odds.High)
 	}
-	verb := "succeeds"
-	if usual.ExitCode != 0 {
-		verb = fmt.Sprintf("fails with exit code %d%s", usual.ExitCode, aside(usual.Reason))
-	}
-	switch {
-	case j.evicted && !usual.Hang:
-		verb = "is evicted"
-	case usual.Hang:
-		return "The input does not show how long its containers take; use --do to say how they end. If the containers keep running,"
-	case j.mixed && j.seen.Job.Indexed():
-		return "If each index goes on as it has, and new indexes do as most have,"
-	case j.mixed:
-		share = "only some have so far"
-	case len(j.usual[-1]) == 0:
-		share = "in the earlier Jobs of its CronJob"
-	}
-	return fmt.Sprintf("If every attempt %s after about %s, as %s,", verb, seconds(usual.After), share)
+	return l
 }
 
-// ending says how and when the Job ends.
-func (s *simulator) ending(f *Job, j *exportedJob) string {
-	when := s.at(f.End) + moreAttempts(f)
-	if (s.hasLateStop(j) || j.missingTerminating() > 0) && f.Next.IsZero() && f.Status != sim.JobDeleted {
-		when = "when its pods have ended"
+// describeOutcome returns the forecast sentence, which opens with premise, and the lines that qualify it.
+func (s *simulator) describeOutcome(f *Job, j *exportedJob, premise string) (l lines) {
+	l.add("%s the Job %s.", premise, s.ending(f, j))
+	if j.knowsNextAttempt(f) && j.dependsOnActivePods() {
+		l.add("In that case, the next attempt is due %s.", s.at(f.Next))
 	}
+	return slices.Concat(l, s.describeMargin(f, j), s.describeOtherTerm(j))
+}
+
+// ending returns the end of the sentence "The Job ...", which says how and when the Job ends.
+func (s *simulator) ending(f *Job, j *exportedJob) string {
 	switch {
 	case f.Status == job.Complete:
-		return "completes " + when
+		return "completes " + s.whenFinished(f, j)
 	case f.Status == job.Failed:
-		return "fails " + when + ": " + f.Reason + aside(f.FailedIndexes)
+		return "fails " + s.whenFinished(f, j) + ": " + f.Reason + aside(f.FailedIndexes)
 	case f.Status == sim.JobDeleted:
-		return "is replaced by the next Job of its CronJob " + when
+		return "is replaced by the next Job of its CronJob " + s.at(f.End) + moreAttempts(f)
 	case !j.cutAt.IsZero():
-		return "is still running " + s.at(j.cutAt) + ", after " + legible.Count(f.NewPods+f.NewRestarts, "more attempt") + ", where the simulation stops"
+		attempts := legible.Count(f.newAttempts(), "more attempt")
+		return fmt.Sprintf("is still running %s, after %s, where the simulation stops", s.at(j.cutAt), attempts)
 	case j.hasLostPods():
 		return s.endingOnLostNode(f, j)
 	}
 	return "never ends"
 }
 
+// whenFinished returns a phrase that says when the Job completes or fails.
+func (s *simulator) whenFinished(f *Job, j *exportedJob) string {
+	// Nothing says when a pod ends that has outlasted its grace period, or that is not in the input.
+	awaitsUnpredictablePods := s.hasLateStop(j) || j.missingTerminating() > 0
+	if awaitsUnpredictablePods && f.Next.IsZero() {
+		return "when its pods have ended"
+	}
+	return s.at(f.End) + moreAttempts(f)
+}
+
 // moreAttempts returns a phrase such as ", after 2 more attempts", or "" if there are none.
 func moreAttempts(f *Job) string {
-	if n := f.NewPods + f.NewRestarts; n > 0 {
+	if n := f.newAttempts(); n > 0 {
 		return ", after " + legible.Count(n, "more attempt")
 	}
 	return ""
@@ -125,44 +186,12 @@ const startMargin = 30 * time.Second
 
 // describeMargin warns if the Job completes so shortly before its deadline that a real Job may miss it.
 func (s *simulator) describeMargin(f *Job, j *exportedJob) (l lines) {
-	deadline := j.seen.Deadline()
-	if f.Status != job.Complete || deadline.IsZero() || diagnosis.Decision(&j.seen.Job) != nil {
+	if f.Status != job.Complete || j.isDecided() {
 		return nil
 	}
-	if deadline.Sub(f.End) < startMargin {
+	deadline := j.seen.Deadline()
+	if !deadline.IsZero() && deadline.Sub(f.End) < startMargin {
 		l.add("That is close to its deadline at %s. A real cluster is somewhat slower, so the Job may fail instead: DeadlineExceeded.", s.clock(deadline))
-	}
-	return l
-}
-
-// notes returns caveats about the forecast, such as pods that are missing from the input.
-func (s *simulator) notes(j *exportedJob) (l lines) {
-	if j.seen.SkippedBackOff() {
-		l.add("Note: Retries so far had no back-off, so the times may be wrong. The cluster may run an older release, or its controller was restarted.")
-	}
-	if n := j.missing[-1]; n > 0 && diagnosis.Decision(&j.seen.Job) == nil {
-		l.add("Note: The status counts %s that the input does not have, so the current back-off may be wrong.", legible.Count(n, "finished pod"))
-	}
-	if n := j.seen.Missing.Active; n > 0 {
-		l.add("Note: The status counts %s that the input does not have, so the forecast starts new pods instead.", legible.Count(n, "active pod"))
-	}
-	if n := j.missingTerminating(); n > 0 {
-		l.add("Note: The status counts %s that the input does not have. A Job does not finish while it has one.", legible.Count(n, "terminating pod"))
-	}
-	if len(l) > 0 && j.mayLackPods() && s.Live == nil {
-		l.add("Note: To export the pods too, use %s.", command)
-	}
-	if d := j.Spec.ActiveDeadlineSeconds; d != nil && j.Status.StartTime != nil && !j.cutAt.IsZero() {
-		l.add("Note: Its activeDeadlineSeconds of %d still applies.", *d)
-	}
-	if j.ManagedByExternalController() {
-		l.add("Note: The Job is managed by %s, which jobsim does not simulate.", *j.Spec.ManagedBy)
-	}
-	if j.DeletionTimestamp != nil {
-		l.add("Note: The Job is being deleted. The forecast shows what would happen otherwise.")
-	}
-	if owner := j.cronJobName(); owner != "" && !slices.ContainsFunc(s.cronJobs, j.belongsTo) {
-		l.add("Note: CronJob %s is not in the input, so the forecast ignores its next run.", owner)
 	}
 	return l
 }

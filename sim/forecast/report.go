@@ -3,7 +3,6 @@ package forecast
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -11,7 +10,6 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
-	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 )
 
@@ -31,8 +29,16 @@ const (
 	completed
 )
 
-var sharedWords = map[rank]string{running: "Jobs are running without a failure", scheduled: "CronJobs are on schedule", completed: "Jobs completed",
-	unseen: "Jobs may be running or stuck, and the input has no pods to tell which"}
+// sharesLine reports whether the objects of this rank are listed in one line, because they show no trouble.
+func (r rank) sharesLine() bool { return r >= unseen }
+
+// sharedWords holds the words that follow the number of objects in a shared line.
+var sharedWords = map[rank]string{
+	unseen:    "Jobs may be running or stuck, and the input has no pods to tell which",
+	running:   "Jobs are running without a failure",
+	scheduled: "CronJobs are on schedule",
+	completed: "Jobs completed",
+}
 
 // A place says where the text shows a Job or CronJob.
 type place struct {
@@ -42,6 +48,7 @@ type place struct {
 	brief string    // follows the name in a list of healthy objects
 }
 
+// causeKey returns a string that is equal for causes that may share a paragraph, or "" if c is empty.
 func causeKey(c diagnosis.Cause) string {
 	if c.Kind == "" {
 		return ""
@@ -49,10 +56,20 @@ func causeKey(c diagnosis.Cause) string {
 	return fmt.Sprintln(c.Kind, c.ExitCode, c.Container, c.Detail, c.Gist())
 }
 
+// A paragraph describes one object, or several objects of one kind that have the same topic.
 type paragraph struct {
 	place
-	kind, nextStep string
-	names, lines   []string
+	kind  string
+	names []string // of all its objects
+	// explanation and nextStep are from the first object.
+	explanation []string
+	nextStep    string
+}
+
+// A topic is what the objects in one paragraph have in common.
+type topic struct {
+	rank        rank
+	kind, cause string
 }
 
 // String returns the text of the forecast, as Text(false, nil) does.
@@ -64,18 +81,16 @@ func (f *Forecast) Text(all bool, wrap func(line string) string) string {
 	if f == nil {
 		return ""
 	}
+	paragraphs := f.paragraphs()
+	if !all {
+		paragraphs = mergeByTopic(paragraphs)
+	}
+	if f.dependsOnNow() {
+		paragraphs = append(paragraphs, paragraph{explanation: []string{f.describeNow()}})
+	}
 	var texts []string
-	for _, p := range f.paragraphs(all) {
-		l := lines(slices.Clone(p.lines))
-		if n := len(p.names); n > 1 && p.rank >= unseen {
-			l = nil
-			l.add("%d %s: %s.", n, sharedWords[p.rank], strings.Join(legible.Items(p.names, maxListed), ", "))
-			if p.rank == unseen && !f.live {
-				l.add("To export the pods too, use %s.", command)
-			}
-		} else if n > 1 {
-			l.add("The same cause affects %s: %s.", legible.Count(n-1, "more "+p.kind), strings.Join(legible.Items(p.names[1:], 2*maxListed), ", "))
-		}
+	for _, p := range paragraphs {
+		l := f.linesOf(p)
 		if wrap != nil {
 			l = legible.Each(l, wrap)
 		}
@@ -88,111 +103,94 @@ func (f *Forecast) Text(all bool, wrap func(line string) string) string {
 	return cmp.Or(strings.Join(texts, "\n\n"), "There are no Jobs or CronJobs in the input.")
 }
 
-func (f *Forecast) paragraphs(all bool) (list []paragraph) {
-	var each []paragraph
-	add := func(kind, namespace, object, nextStep string, l lines) {
-		p := f.places[[3]string{kind, namespace, object}]
-		each = append(each, paragraph{p, kind, nextStep, []string{name(namespace, object) + p.brief}, l})
+// linesOf returns the lines of a paragraph, without its next step.
+func (f *Forecast) linesOf(p paragraph) (l lines) {
+	if len(p.names) <= 1 {
+		return p.explanation
 	}
+	if p.rank.sharesLine() {
+		l.add("%d %s: %s.", len(p.names), sharedWords[p.rank], listOf(p.names, maxListed))
+		if p.rank == unseen && !f.live {
+			l.add("To export the pods too, use %s.", command)
+		}
+		return l
+	}
+	others := p.names[1:]
+	l = slices.Clone(p.explanation)
+	l.add("The same cause affects %s: %s.", legible.Count(len(others), "more "+p.kind), listOf(others, 2*maxListed))
+	return l
+}
+
+// listOf joins names with commas. If there are more than limit, it only counts the rest.
+func listOf(names []string, limit int) string {
+	return strings.Join(legible.Items(names, limit), ", ")
+}
+
+// paragraphs returns a paragraph for each Job and CronJob, ordered by rank and then latest first.
+func (f *Forecast) paragraphs() []paragraph {
+	var list []paragraph
 	for _, j := range f.Jobs {
-		add(job.Kind, j.Namespace, j.Name, j.NextStep, j.Explanation)
+		list = append(list, f.paragraphOf(job.Kind, j.Namespace, j.Name, j.Explanation, j.NextStep))
 	}
 	for _, j := range slices.Concat(f.MissingJobs, f.DeletedJobs) {
-		add(job.Kind, j.Namespace, j.Name, j.NextStep, j.Explanation)
+		list = append(list, f.paragraphOf(job.Kind, j.Namespace, j.Name, j.Explanation, j.NextStep))
 	}
 	for _, c := range f.CronJobs {
-		add(cronjob.Kind, c.Namespace, c.Name, c.NextStep, c.Explanation)
+		list = append(list, f.paragraphOf(cronjob.Kind, c.Namespace, c.Name, c.Explanation, c.NextStep))
 	}
-	slices.SortStableFunc(each, func(a, b paragraph) int { return cmp.Or(cmp.Compare(a.rank, b.rank), b.at.Compare(a.at)) })
-	type topic struct {
-		rank        rank
-		kind, cause string
-	}
-	shared := map[topic]int{} // the index in list of the paragraph on each topic
-	for _, p := range each {
-		t := topic{p.rank, p.kind, p.cause}
-		if p.rank >= unseen {
-			t.cause = ""
-		}
-		if i, ok := shared[t]; ok && !all && (p.rank >= unseen || p.cause != "") {
-			list[i].names = append(list[i].names, p.names...)
-		} else {
-			shared[t], list = len(list), append(list, p)
-		}
-	}
-	if len(f.CronJobs)+len(f.MissingJobs) > 0 || slices.ContainsFunc(f.Jobs, func(j Job) bool { return !j.Finished }) {
-		last := "The forecast is as of " + f.Now.Format(time.RFC3339) + "."
-		if f.NowInferred && f.live {
-			last += " That is the latest time in the cluster, whose clock is ahead of this computer's."
-		} else if f.NowInferred {
-			last += " That is the latest time in the input; for the current time, use --now now."
-		}
-		list = append(list, paragraph{lines: []string{last}})
-	}
+	slices.SortStableFunc(list, func(a, b paragraph) int {
+		return cmp.Or(cmp.Compare(a.rank, b.rank), b.at.Compare(a.at))
+	})
 	return list
 }
 
-// nextStep returns a command that shows more about the cause of an object's trouble. kind is the kind
-// of the object as kubectl names it, or empty if the object is gone. pods are its pods.
-func (s *simulator) nextStep(namespace, kind, object string, pods []*pod.Pod, c diagnosis.Finding) string {
-	args := []string{"describe", object}
-	if kind != "" {
-		args[1] = kind + "/" + object
-	}
-	exported := slices.ContainsFunc(pods, func(p *pod.Pod) bool { return p.Name == c.Pod })
-	switch failedPod, status := failedRun(pods, c.Cause); {
-	case c.Kind == diagnosis.Finalizer || c.Kind == diagnosis.Decided || c.Kind == diagnosis.AwaitsNextSync:
-		args, namespace = []string{"logs", "-l", "component=kube-controller-manager", "--tail=100"}, "kube-system"
-	case c.Kind == diagnosis.FailedCreate && c.BlamesQuota():
-		args[1] = "resourcequota"
-	case c.Kind == diagnosis.Suspended && c.Detail != "":
-		args[1] = "localqueue/" + c.Detail
-	case c.Kind == diagnosis.HeldBack:
-		args = []string{"logs", "job/" + c.Detail}
-	case !exported && (c.Pod != "" || kind == ""):
-		args = []string{"get", "events", "--field-selector", "involvedObject.name=" + cmp.Or(c.Pod, object)}
-	case c.Kind == "" && slices.ContainsFunc(pods, (*pod.Pod).IsActive):
-		args[0] = "logs"
-	case c.Kind == diagnosis.Initializing:
-		args = []string{"logs", "pod/" + c.Pod, "-c", c.Container}
-	case status != nil:
-		args = []string{"logs", "pod/" + failedPod, "-c", c.Container}
-		if status.State.Terminated == nil {
-			args = append(args, "--previous")
-		}
-	case exported:
-		args[1] = "pod/" + c.Pod
-	}
-	for _, flag := range [][]string{{"-n", namespace}, {"--context", s.Context}, {"--kubeconfig", s.Kubeconfig}} {
-		if flag[1] != "" {
-			args = append(args, flag...)
-		}
-	}
-	if s.Live != nil {
-		args = append(args, s.Live.Flags...)
-	}
-	return "kubectl " + strings.Join(legible.Each(args, shellWord), " ")
+// paragraphOf returns the paragraph that describes one object.
+func (f *Forecast) paragraphOf(kind, namespace, name string, explanation []string, nextStep string) paragraph {
+	p := f.places[objectKey{kind: kind, namespace: namespace, name: name}]
+	listedName := displayName(namespace, name) + p.brief
+	return paragraph{place: p, kind: kind, names: []string{listedName}, explanation: explanation, nextStep: nextStep}
 }
 
-// failedRun returns the latest pod in which a container has exited as the cause says and left a log, and that container's status, or nil.
-func failedRun(pods []*pod.Pod, c diagnosis.Cause) (podName string, status *pod.ContainerStatus) {
-	hasLog := c.Kind == diagnosis.Exited || c.Kind == diagnosis.OOMKilled || c.Kind == diagnosis.ProbeFailed
-	for _, p := range pods {
-		for s := range p.Status.AllContainers() {
-			if t := lastExit(s); hasLog && s.Name == c.Container && t != nil && t.ExitCode == c.ExitCode && t.Reason == c.Reason {
-				podName, status = p.Name, s
-			}
+// mergeByTopic keeps the first paragraph on each topic, and adds to it the names from the later ones.
+func mergeByTopic(paragraphs []paragraph) (merged []paragraph) {
+	first := map[topic]int{} // the index in merged of the paragraph on each topic
+	for _, p := range paragraphs {
+		t, canShare := p.topic()
+		if i, exists := first[t]; exists && canShare {
+			merged[i].names = append(merged[i].names, p.names...)
+			continue
 		}
+		first[t] = len(merged)
+		merged = append(merged, p)
 	}
-	return podName, status
+	return merged
 }
 
-var plainWord = regexp.MustCompile(`^[\w./-][\w./:=@-]*$`)
-
-// shellWord quotes a word for a shell, and makes it safe to print. It also escapes backslashes, which fish reads between quotes.
-func shellWord(word string) string {
-	if plainWord.MatchString(word) {
-		return word
+// topic returns the paragraph's topic. canShare is false for trouble without a known cause, which
+// keeps its own paragraph.
+func (p paragraph) topic() (t topic, canShare bool) {
+	if p.rank.sharesLine() {
+		return topic{rank: p.rank, kind: p.kind}, true
 	}
-	return "'" + strings.NewReplacer(`'`, `'\''`, `\`, `'\\'`).Replace(legible.Line(word)) + "'"
+	return topic{rank: p.rank, kind: p.kind, cause: p.cause}, p.cause != ""
+}
+
+// dependsOnNow reports whether the text describes anything but finished Jobs.
+func (f *Forecast) dependsOnNow() bool {
+	if len(f.CronJobs) > 0 || len(f.MissingJobs) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(f.Jobs, func(j Job) bool { return !j.Finished })
+}
+
+// describeNow returns the line that says which time the forecast takes as the present.
+func (f *Forecast) describeNow() string {
+	asOf := "The forecast is as of " + f.Now.Format(time.RFC3339) + "."
+	switch {
+	case !f.NowInferred:
+		return asOf
+	case f.live:
+		return asOf + " That is the latest time in the cluster, whose clock is ahead of this computer's."
+	}
+	return asOf + " That is the latest time in the input; for the current time, use --now now."
 }

@@ -1,7 +1,6 @@
 package forecast
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -25,7 +24,8 @@ const statusLag, killLag = 4 * time.Second, 30 * time.Second
 
 // findStops records the containers that the kubelet is stopping, or is about to stop.
 func (j *exportedJob) findStops(now time.Time) {
-	j.stops, j.stoppedBy = map[string][]diagnosis.Stop{}, map[string]diagnosis.Stop{}
+	j.stops = map[string][]diagnosis.Stop{}
+	j.stoppedBy = map[string]diagnosis.Stop{}
 	for _, p := range j.seen.Pods {
 		for _, stop := range p.Stops(now) {
 			if j.mayPass(stop) {
@@ -41,24 +41,26 @@ func (j *exportedJob) findStops(now time.Time) {
 }
 
 // mayPass reports whether the forecast assumes that a failing probe passes before it stops its container.
-// A startup probe is expected to fail for a while, unless its command cannot succeed.
 func (j *exportedJob) mayPass(stop diagnosis.Stop) bool {
-	if !stop.Expected {
+	if !stop.Expected { // the kubelet is already stopping the container
 		return false
 	}
-	if j.described {
+	if j.described { // the user's workload says what the probe does
 		return true
 	}
-	if stop.Detail != "startup" {
-		return false
-	}
-	return !alwaysFails(j.containers[stop.Container].StartupProbe)
+	// A startup probe is expected to fail for a while, unless its command cannot succeed.
+	isStartupProbe := stop.Detail == "startup"
+	return isStartupProbe && !alwaysFails(j.containers[stop.Container].StartupProbe)
 }
 
 // alwaysFails reports whether jobsim can follow a probe's command, and that command fails or times out.
 func alwaysFails(p *pod.Probe) bool {
 	o, followed := probeOutcome(p)
-	return followed && (o.ExitCode != 0 || o.Hang || o.After >= apitime.Seconds(int64(p.TimeoutSeconds)))
+	if !followed {
+		return false
+	}
+	timesOut := o.Hang || o.After >= apitime.Seconds(int64(p.TimeoutSeconds))
+	return o.ExitCode != 0 || timesOut
 }
 
 // probeOutcome returns the outcome of a probe's command, if jobsim can follow it.
@@ -81,8 +83,10 @@ func (j *exportedJob) stopOf(podName, container string) (stop diagnosis.Stop, ok
 
 // shifted returns the same stop for a run that starts at another time.
 func shifted(stop diagnosis.Stop, start time.Time) diagnosis.Stop {
-	d := start.Sub(stop.Started)
-	stop.Started, stop.At, stop.Signal = start, stop.At.Add(d), stop.Signal.Add(d)
+	shift := start.Sub(stop.Started)
+	stop.Started = start
+	stop.At = stop.At.Add(shift)
+	stop.Signal = stop.Signal.Add(shift)
 	return stop
 }
 
@@ -102,82 +106,153 @@ func (j *exportedJob) applyStops(r containerRun) (workload.Outcome, source) {
 	if stop, ok := j.stopOf(r.Pod, r.Container); ok && r.isExported {
 		return r.stoppedBy(stop, j.responseTo(stop, r), fromStop)
 	}
-	_, hasOwnRuns := j.usual[-1][r.Container]
-	isNew := r.started.Equal(r.Start)
-	if stop, ok := j.stoppedBy[r.Container]; ok && isNew && !hasOwnRuns && r.from != fromWorkload {
-		stop = shifted(stop, r.started)
+	if stop, ok := j.repeatedStop(r); ok {
 		return r.stoppedBy(stop, j.responseTo(stop, r), stoppedAgain)
 	}
-	if !j.knowsTerm(r) && j.oppositeTerm && len(j.stops) == 0 {
+	// A run with an unknown response exits on SIGTERM, so the opposite is to ignore the signal.
+	// If the export shows stops, only their responses are reversed.
+	isUnknown := !j.checkTerm(r)
+	reversesAllRuns := j.oppositeTerm && len(j.stops) == 0
+	if isUnknown && reversesAllRuns {
 		r.outcome.Term = &workload.Termination{Ignore: true}
 	}
 	return r.outcome, r.from
 }
 
-// knowsTerm reports whether the workload or the command says how the run responds to SIGTERM. If not, it sets j.unknownTerm.
-func (j *exportedJob) knowsTerm(r containerRun) bool {
-	known := r.outcome.Term != nil || r.outcome.FollowTerm && j.commandOf(r.Attempt).followsTerm
-	j.unknownTerm = j.unknownTerm || !known
-	return known
+// repeatedStop returns the stop that a new run gets because its container is failing a probe or hook
+// in the export. ok is false if there is none, or if the workload or past runs say how the run ends.
+func (j *exportedJob) repeatedStop(r containerRun) (stop diagnosis.Stop, ok bool) {
+	stop, isFailing := j.stoppedBy[r.Container]
+	isNew := r.started.Equal(r.Start)
+	if !isFailing || !isNew {
+		return diagnosis.Stop{}, false
+	}
+	if r.from == fromWorkload || j.hasOwnRuns(r.Container) {
+		return diagnosis.Stop{}, false
+	}
+	return shifted(stop, r.started), true
 }
 
-// responseTo returns the run's response to the SIGTERM of a stop. If that is unknown, the run ignores the signal.
+// checkTerm reports whether the workload or the command says how the run responds to SIGTERM.
+// If neither does, it sets j.unknownTerm.
+func (j *exportedJob) checkTerm(r containerRun) (known bool) {
+	if r.outcome.Term != nil {
+		return true
+	}
+	if r.outcome.FollowTerm && j.commandOf(r.Attempt).followsTerm {
+		return true
+	}
+	j.unknownTerm = true
+	return false
+}
+
+// responseTo returns the run's response to the SIGTERM of a stop. If that is unknown, the run ignores
+// the signal or, with j.oppositeTerm, exits at once.
 func (j *exportedJob) responseTo(stop diagnosis.Stop, r containerRun) workload.Termination {
-	signal := cmp.Or(stop.Signal, r.Start)
-	switch known := j.knowsTerm(r); {
-	case !known && j.oppositeTerm:
-		return workload.Termination{ExitCode: exitTerminated, After: max(0, r.Start.Sub(signal))}
-	case !known:
+	now := r.Start
+	signal := stop.Signal
+	if signal.IsZero() { // a sidecar that waits for other containers
+		signal = now
+	}
+	if known := j.checkTerm(r); !known {
+		if j.oppositeTerm {
+			return workload.Termination{ExitCode: exitTerminated, After: max(0, now.Sub(signal))}
+		}
 		return workload.Termination{Ignore: true}
-	case r.outcome.Term != nil:
+	}
+	if r.outcome.Term != nil {
 		return *r.outcome.Term
 	}
-	response, ok := shell.Respond(r.Spec, !r.SharedPID, r.started, max(0, signal.Sub(r.started)))
-	return workload.Termination{Ignore: response.Ignore || !ok, After: response.After, ExitCode: response.ExitCode}
+	isPID1 := !r.SharedPID
+	ranFor := max(0, signal.Sub(r.started))
+	response, followed := shell.Respond(r.Spec, isPID1, r.started, ranFor)
+	return workload.Termination{Ignore: response.Ignore || !followed, After: response.After, ExitCode: response.ExitCode}
 }
 
 // stoppedBy returns the outcome of a run that the kubelet stops, with the given source. If the run
 // ends by itself first, it keeps its own outcome and source.
 func (r containerRun) stoppedBy(stop diagnosis.Stop, response workload.Termination, from source) (workload.Outcome, source) {
 	now := r.Start
-	end, code := stop.Kill(), int32(exitKilled)
-	// A container that still runs after its expected exit does not behave as expected. But if it
-	// still runs after its kill, its status is out of date and shows nothing.
-	isPlausible := func(exit time.Time) bool { return now.Sub(exit) <= statusLag || now.After(stop.Kill()) }
-	if !response.Ignore && !stop.Signal.IsZero() {
-		if exit := stop.Signal.Add(response.After); exit.Before(end) && isPlausible(exit) {
-			end, code = exit, response.ExitCode
-		}
-	}
+	end, code := endOfStop(stop, response, now)
+
+	// The simulation may send SIGTERM again, but end already includes the response to the first signal.
 	term := &response
-	if isSignaled := !stop.Signal.IsZero() && !stop.Signal.After(now); isSignaled {
-		term = &workload.Termination{Ignore: true} // the simulation may send SIGTERM again
+	wasSignaled := !stop.Signal.IsZero() && !stop.Signal.After(now)
+	if wasSignaled {
+		term = &workload.Termination{Ignore: true}
 	}
-	o := r.outcome
-	ownEnd := r.started.Add(o.After)
-	endsFirst := !o.Hang && o.Next == nil && ownEnd.Before(end) && isPlausible(ownEnd)
-	// A typical run time is too vague to tell that a run ends within its grace period.
-	isExact := r.from == fromWorkload || r.from == fromCommand
-	if endsFirst && (isExact || ownEnd.Before(stop.At)) {
+	if r.endsByItself(stop, end) {
+		o := r.outcome
 		o.Term = term
 		return o, r.from
 	}
-	return workload.Outcome{After: history.Later(end, now).Sub(r.started), ExitCode: code, Term: term}, from
+	end = history.Later(end, now) // the run cannot end in the past
+	return workload.Outcome{After: end.Sub(r.started), ExitCode: code, Term: term}, from
+}
+
+// endOfStop returns when a stop ends its container, and the exit code. The container is killed unless
+// its response to SIGTERM ends it sooner.
+func endOfStop(stop diagnosis.Stop, response workload.Termination, now time.Time) (end time.Time, exitCode int32) {
+	if response.Ignore || stop.Signal.IsZero() {
+		return stop.Kill(), exitKilled
+	}
+	exit := stop.Signal.Add(response.After)
+	if exit.Before(stop.Kill()) && isPlausibleExit(exit, stop, now) {
+		return exit, response.ExitCode
+	}
+	return stop.Kill(), exitKilled
+}
+
+// endsByItself reports whether the run reaches its own end before the stop ends it at stopEnd.
+func (r containerRun) endsByItself(stop diagnosis.Stop, stopEnd time.Time) bool {
+	if !hasKnownEnd(r.outcome) {
+		return false
+	}
+	ownEnd := r.started.Add(r.outcome.After)
+	if !ownEnd.Before(stopEnd) || !isPlausibleExit(ownEnd, stop, r.Start) {
+		return false
+	}
+	// A typical run time is too vague to tell that a run ends within its grace period.
+	isExact := r.from == fromWorkload || r.from == fromCommand
+	return isExact || ownEnd.Before(stop.At)
+}
+
+// isPlausibleExit reports whether a stopping container that is reported as running now may end at
+// the time exit. That time may be in the past only if the status can be out of date.
+func isPlausibleExit(exit time.Time, stop diagnosis.Stop, now time.Time) bool {
+	if now.After(stop.Kill()) { // no container runs after its kill, so the status is out of date
+		return true
+	}
+	return now.Sub(exit) <= statusLag
 }
 
 // differsBySIGTERM simulates the Job with the opposite response to SIGTERM for each container whose
-// response is unknown. It returns that forecast if the Job then has another outcome than in f.
+// response is unknown. It returns that forecast if the Job then has another outcome than in f, and otherwise nil.
 func (s *simulator) differsBySIGTERM(j *exportedJob, f Job) *Job {
-	mayMatter := len(j.stops) > 0 || slices.ContainsFunc(j.Spec.Template.Spec.InitContainers, func(c pod.Container) bool { return c.IsSidecar() })
-	if !mayMatter || !j.unknownTerm || f.End.IsZero() || diagnosis.Decision(&j.seen.Job) != nil {
+	if f.End.IsZero() || !j.mayDependOnSIGTERM() {
 		return nil
 	}
+	// The simulation runs on a copy, so that j keeps what the first simulation recorded.
 	other := *j
 	other.oppositeTerm = true
-	other.sources, other.overran = maps.Clone(j.sources), maps.Clone(j.overran)
+	other.sources = maps.Clone(j.sources)
+	other.overran = maps.Clone(j.overran)
 	result, err := s.run(&other, 0, nil)
-	if err != nil || result.Status == f.Status || result.End.IsZero() {
+	if err != nil {
+		return nil
+	}
+	if result.End.IsZero() || result.Status == f.Status {
 		return nil
 	}
 	return &result
+}
+
+// mayDependOnSIGTERM reports whether a container's unknown response to SIGTERM can change the Job's outcome.
+func (j *exportedJob) mayDependOnSIGTERM() bool {
+	if !j.unknownTerm || j.isDecided() {
+		return false
+	}
+	// Only containers that are being stopped, and sidecars, are sure to get the signal.
+	hasSidecar := slices.ContainsFunc(j.Spec.Template.Spec.InitContainers, func(c pod.Container) bool { return c.IsSidecar() })
+	return len(j.stops) > 0 || hasSidecar
 }

@@ -1,6 +1,7 @@
 package forecast
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -26,23 +27,12 @@ func (s *simulator) describeOtherTerm(j *exportedJob) (l lines) {
 	return l
 }
 
-// describeStops returns a line for each pod in which the kubelet stops a container.
+// describeStops returns a line for each pod in which the kubelet stops a container, and for each
+// failing probe that is assumed to pass.
 func (s *simulator) describeStops(j *exportedJob) (l lines) {
 	for _, p := range j.seen.Pods {
-		stops := j.stops[p.Name]
-		if len(stops) == 0 {
-			continue
-		}
-		stop := mainStop(stops)
-		subject := string(stop.Role) + " " + stop.Container + " of pod " + p.Name
-		subject = strings.ToUpper(subject[:1]) + subject[1:]
-		switch grace := s.describeGrace(stop); {
-		case stop.Expected:
-			l.add("%s is failing its %s%s. If that goes on, the kubelet stops it %s.", subject, checkOf(stop.Cause), outputOf(stop.Cause), s.at(stop.At))
-		case stop.Kind != diagnosis.Terminating:
-			l.add("%s failed its %s%s, and the kubelet has been stopping it since %s. %s", subject, checkOf(stop.Cause), outputOf(stop.Cause), s.clock(stop.At), grace)
-		default:
-			l.add("%s has been stopping since %s. %s", subject, s.clock(stop.At), grace)
+		if stops := j.stops[p.Name]; len(stops) > 0 {
+			l.add("%s", s.describeStop(mainStop(stops), p.Name))
 		}
 	}
 	for _, stop := range j.stillStarting {
@@ -50,6 +40,21 @@ func (s *simulator) describeStops(j *exportedJob) (l lines) {
 			stop.Container, checkOf(stop.Cause), outputOf(stop.Cause), s.at(stop.At))
 	}
 	return legible.Items(l, maxListed)
+}
+
+// describeStop says why and when the kubelet stops a container of the named pod.
+func (s *simulator) describeStop(stop diagnosis.Stop, podName string) string {
+	role := string(stop.Role)
+	capitalizedRole := strings.ToUpper(role[:1]) + role[1:]
+	subject := fmt.Sprintf("%s %s of pod %s", capitalizedRole, stop.Container, podName)
+	if stop.Kind == diagnosis.Terminating {
+		return fmt.Sprintf("%s has been stopping since %s. %s", subject, s.clock(stop.At), s.describeGrace(stop))
+	}
+	check := checkOf(stop.Cause) + outputOf(stop.Cause)
+	if stop.Expected {
+		return fmt.Sprintf("%s is failing its %s. If that goes on, the kubelet stops it %s.", subject, check, s.at(stop.At))
+	}
+	return fmt.Sprintf("%s failed its %s, and the kubelet has been stopping it since %s. %s", subject, check, s.clock(stop.At), s.describeGrace(stop))
 }
 
 // describeGrace returns a sentence about the end of a stop's grace period.
@@ -78,17 +83,21 @@ func (s *simulator) hasLateStop(j *exportedJob) bool {
 
 // mainStop returns the stop that says most about a pod: a failed probe or hook, or else the first container to get SIGTERM.
 func mainStop(stops []diagnosis.Stop) diagnosis.Stop {
-	if i := slices.IndexFunc(stops, func(s diagnosis.Stop) bool { return s.Kind != diagnosis.Terminating }); i >= 0 {
-		return stops[i]
+	for _, stop := range stops {
+		if stop.Kind != diagnosis.Terminating {
+			return stop
+		}
 	}
-	return stops[len(stops)-1]
+	return stops[len(stops)-1] // the stops are in the order of the spec, and containers stop in reverse order
 }
 
-// failingCheck returns the first probe or hook for which the kubelet stops a container, if there is one.
+// failingCheck returns the first probe or hook for which the kubelet stops a container, or the zero Finding if there is none.
 func (j *exportedJob) failingCheck() diagnosis.Finding {
 	for _, p := range j.seen.Pods {
-		if stops := j.stops[p.Name]; len(stops) > 0 && mainStop(stops).Kind != diagnosis.Terminating {
-			return diagnosis.Finding{Cause: mainStop(stops).Cause, Pod: p.Name}
+		for _, stop := range j.stops[p.Name] {
+			if stop.Kind != diagnosis.Terminating {
+				return diagnosis.Finding{Cause: stop.Cause, Pod: p.Name}
+			}
 		}
 	}
 	return diagnosis.Finding{}
@@ -104,7 +113,7 @@ func checkOf(c diagnosis.Cause) string {
 
 // outputOf returns the last line of a failed probe's output as an aside.
 func outputOf(c diagnosis.Cause) string {
-	return aside(legible.Short(diagnosis.Cause{Message: c.Message}.Gist(), 200))
+	return aside(gistOf(c.Message, maxAsideBytes))
 }
 
 // describeChecks says what the events show of the probe or hook that ended a container. If a signal
@@ -115,15 +124,22 @@ func describeChecks(seen *diagnosis.Snapshot, cause diagnosis.Finding) (l lines)
 		return nil
 	}
 	p := seen.Pods[i]
-	output := diagnosis.Cause{Message: p.KillEvidence}.Gist()
-	switch signaled := cause.ExitCode == exitKilled || cause.ExitCode == exitTerminated; {
-	case cause.Kind == diagnosis.ProbeFailed && output != "":
-		l.add("The probe last failed with: %s", legible.Short(output, 300))
-	case cause.Kind == diagnosis.Exited && signaled && p.LastEvent.Reason == "":
-		if checks := checksOf(p.Spec.Container(p.History.IndexOf(cause.Container))); len(checks) > 0 {
-			l.add("The kubelet may have stopped container %s for its %s. Only events would show that, and the input has none.",
-				cause.Container, strings.Join(checks, " or "))
+	if cause.Kind == diagnosis.ProbeFailed {
+		if output := gistOf(p.KillEvidence, maxQuoteBytes); output != "" {
+			l.add("The probe last failed with: %s", output)
 		}
+		return l
+	}
+	hasSignalCode := cause.ExitCode == exitKilled || cause.ExitCode == exitTerminated
+	endedBySignal := cause.Kind == diagnosis.Exited && hasSignalCode
+	hasEvents := p.LastEvent.Reason != ""
+	if !endedBySignal || hasEvents {
+		return nil
+	}
+	container := p.Spec.Container(p.History.IndexOf(cause.Container))
+	if checks := checksOf(container); len(checks) > 0 {
+		l.add("The kubelet may have stopped container %s for its %s. Only events would show that, and the input has none.",
+			cause.Container, strings.Join(checks, " or "))
 	}
 	return l
 }
@@ -153,19 +169,25 @@ func unknownChecksOf(c pod.Container) []string {
 	return checksOf(&c)
 }
 
-// describeLimits says what else decides the end of a container whose own runs are not in the export.
+// describeLimits says which probes, hooks and deadlines may end a container before its predicted outcome o.
 func (j *exportedJob) describeLimits(c pod.Container, o workload.Outcome) (l lines) {
-	switch unknown := unknownChecksOf(c); {
-	case j.stoppedBy[c.Name].Kind != "":
+	_, isFailingNow := j.stoppedBy[c.Name]
+	unknownChecks := unknownChecksOf(c)
+	switch {
+	case isFailingNow: // describeStops reports that
 	case alwaysFails(c.StartupProbe):
 		l.add("The command of its startup probe cannot succeed.")
 	case alwaysFails(c.LivenessProbe):
 		l.add("The command of its liveness probe cannot succeed.")
-	case len(unknown) > 0:
-		l.add("The forecast assumes that it passes its %s.", legible.List(unknown))
+	case len(unknownChecks) > 0:
+		l.add("The forecast assumes that it passes its %s.", legible.List(unknownChecks))
 	}
-	if d := j.Spec.Template.Spec.ActiveDeadlineSeconds; d != nil && !c.IsSidecar() && (o.Hang || o.After > apitime.Seconds(*d)) {
-		l.add("It cannot finish within the pod's own activeDeadlineSeconds of %d.", *d)
+	deadline := j.Spec.Template.Spec.ActiveDeadlineSeconds
+	if deadline == nil || c.IsSidecar() {
+		return l
+	}
+	if o.Hang || o.After > apitime.Seconds(*deadline) {
+		l.add("It cannot finish within the pod's own activeDeadlineSeconds of %d.", *deadline)
 	}
 	return l
 }

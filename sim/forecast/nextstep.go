@@ -1,0 +1,130 @@
+package forecast
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+)
+
+// This file suggests the kubectl command that shows more about an object's trouble.
+
+// nextStep returns a command that shows more about the cause of an object's trouble. kind is the kind
+// of the object as kubectl names it, or empty if the object is gone. pods are its pods.
+func (s *simulator) nextStep(namespace, kind, name string, pods []*pod.Pod, c diagnosis.Finding) string {
+	switch c.Kind {
+	case diagnosis.Finalizer, diagnosis.Decided, diagnosis.AwaitsNextSync: // a controller is overdue
+		return s.kubectl("kube-system", "logs", "-l", "component=kube-controller-manager", "--tail=100")
+	case diagnosis.HeldBack: // Detail is the unfinished Job
+		return s.kubectl(namespace, "logs", "job/"+c.Detail)
+	case diagnosis.FailedCreate:
+		if c.BlamesQuota() {
+			return s.kubectl(namespace, "describe", "resourcequota")
+		}
+	case diagnosis.Suspended:
+		if queue := c.Detail; queue != "" {
+			return s.kubectl(namespace, "describe", "localqueue/"+queue)
+		}
+	}
+	switch {
+	case c.Pod != "":
+		return s.kubectl(namespace, argsForPod(pods, c)...)
+	case kind == "":
+		return s.kubectl(namespace, argsForEvents(name)...)
+	case c.Kind == "" && slices.ContainsFunc(pods, (*pod.Pod).IsActive):
+		return s.kubectl(namespace, "logs", kind+"/"+name)
+	}
+	return s.kubectl(namespace, "describe", kind+"/"+name)
+}
+
+// argsForPod returns the arguments of kubectl that show more about a cause in the pod c.Pod.
+func argsForPod(pods []*pod.Pod, c diagnosis.Finding) []string {
+	isExported := slices.ContainsFunc(pods, func(p *pod.Pod) bool { return p.Name == c.Pod })
+	if !isExported {
+		return argsForEvents(c.Pod)
+	}
+	if c.Kind == diagnosis.Initializing {
+		return []string{"logs", "pod/" + c.Pod, "-c", c.Container}
+	}
+	failedPod, status := failedRun(pods, c.Cause)
+	if status == nil {
+		return []string{"describe", "pod/" + c.Pod}
+	}
+	args := []string{"logs", "pod/" + failedPod, "-c", c.Container}
+	if status.State.Terminated == nil { // the failed run is not the container's current state
+		args = append(args, "--previous")
+	}
+	return args
+}
+
+// argsForEvents returns the arguments of kubectl that list the events of the named object.
+func argsForEvents(name string) []string {
+	return []string{"get", "events", "--field-selector", "involvedObject.name=" + name}
+}
+
+// kubectl returns a command line with the given arguments, followed by the flags that select the
+// namespace and the user's cluster. The command line is quoted for a shell.
+func (s *simulator) kubectl(namespace string, args ...string) string {
+	if namespace != "" {
+		args = append(args, "-n", namespace)
+	}
+	if s.Context != "" {
+		args = append(args, "--context", s.Context)
+	}
+	if s.Kubeconfig != "" {
+		args = append(args, "--kubeconfig", s.Kubeconfig)
+	}
+	if s.Live != nil {
+		args = append(args, s.Live.Flags...)
+	}
+	return "kubectl " + strings.Join(legible.Each(args, shellWord), " ")
+}
+
+// failedRun returns the latest pod in which a container has exited as the cause says and left a log,
+// and that container's status. The status is nil if there is no such pod.
+func failedRun(pods []*pod.Pod, c diagnosis.Cause) (podName string, status *pod.ContainerStatus) {
+	hasLog := c.Kind == diagnosis.Exited || c.Kind == diagnosis.OOMKilled || c.Kind == diagnosis.ProbeFailed
+	if !hasLog {
+		return "", nil
+	}
+	for _, p := range slices.Backward(pods) {
+		for status := range p.Status.AllContainers() {
+			if status.Name == c.Container && lastExitMatches(status, c) {
+				return p.Name, status
+			}
+		}
+	}
+	return "", nil
+}
+
+// lastExitMatches reports whether a container last exited with the exit code and reason of the cause.
+func lastExitMatches(status *pod.ContainerStatus, c diagnosis.Cause) bool {
+	exit := lastExit(status)
+	if exit == nil {
+		return false
+	}
+	return exit.ExitCode == c.ExitCode && exit.Reason == c.Reason
+}
+
+// lastExit returns the latest exit that a container's status shows, or nil if it shows none.
+func lastExit(status *pod.ContainerStatus) *pod.ContainerStateTerminated {
+	if status.State.Terminated != nil {
+		return status.State.Terminated
+	}
+	return status.LastTerminationState.Terminated
+}
+
+var plainWord = regexp.MustCompile(`^[\w./-][\w./:=@-]*$`)
+
+// shellWord quotes a word for a shell, and makes it safe to print.
+func shellWord(word string) string {
+	if plainWord.MatchString(word) {
+		return word
+	}
+	// A quote is written outside the quotes. So is a backslash, which fish interprets even between quotes.
+	escaper := strings.NewReplacer(`'`, `'\''`, `\`, `'\\'`)
+	return "'" + escaper.Replace(legible.Line(word)) + "'"
+}
