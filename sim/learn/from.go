@@ -101,7 +101,7 @@ func historiesOf(pods []*pod.Pod) []*podHistory {
 		if p == nil {
 			continue
 		}
-		id := identity{p.Namespace, p.Name, string(p.UID)}
+		id := identity{namespace: p.Namespace, name: p.Name, uid: string(p.UID)}
 		if byIdentity[id] == nil {
 			byIdentity[id] = &podHistory{}
 			list = append(list, byIdentity[id])
@@ -109,17 +109,27 @@ func historiesOf(pods []*pod.Pod) []*podHistory {
 		byIdentity[id].states = append(byIdentity[id].states, p)
 	}
 	for _, h := range list {
-		slices.SortStableFunc(h.states, func(a, b *pod.Pod) int {
-			return cmp.Or(latest(a).Compare(latest(b)), cmp.Compare(a.Status.Restarts(), b.Status.Restarts()))
-		})
+		slices.SortStableFunc(h.states, bySnapshotTime)
 	}
-	slices.SortFunc(list, func(a, b *podHistory) int {
-		p, q := a.last(), b.last()
-		return cmp.Or(p.CreationTimestamp.Compare(q.CreationTimestamp),
-			cmp.Compare(p.Namespace, q.Namespace), cmp.Compare(p.Name, q.Name), cmp.Compare(p.UID, q.UID))
-	})
+	slices.SortFunc(list, byCreation)
 	number(list)
 	return list
+}
+
+// bySnapshotTime orders the snapshots of one pod, oldest first. The restart counts decide within one second.
+func bySnapshotTime(a, b *pod.Pod) int {
+	return cmp.Or(latest(a).Compare(latest(b)), cmp.Compare(a.Status.Restarts(), b.Status.Restarts()))
+}
+
+// byCreation orders pods by creation time, then by namespace, name and UID.
+func byCreation(a, b *podHistory) int {
+	p, q := a.last(), b.last()
+	return cmp.Or(
+		p.CreationTimestamp.Compare(q.CreationTimestamp),
+		cmp.Compare(p.Namespace, q.Namespace),
+		cmp.Compare(p.Name, q.Name),
+		cmp.Compare(p.UID, q.UID),
+	)
 }
 
 // number assigns attempt numbers to the pods of each Job or completion index, provided that each
@@ -151,13 +161,16 @@ func number(list []*podHistory) {
 }
 
 // followed reports whether pod p was created after the earlier pod had failed.
-func followed(before, p *pod.Pod) bool {
-	for s := range before.Status.AllContainers() {
-		if t := s.State.Terminated; t != nil && t.FinishedAt.After(p.CreationTimestamp) {
+func followed(earlier, p *pod.Pod) bool {
+	if earlier.Status.Phase != pod.Failed {
+		return false
+	}
+	for s := range earlier.Status.AllContainers() {
+		if exit := s.State.Terminated; exit != nil && exit.FinishedAt.After(p.CreationTimestamp) {
 			return false
 		}
 	}
-	return before.Status.Phase == pod.Failed
+	return true
 }
 
 // key identifies the containers that one learned workload rule applies to, by name patterns.
@@ -194,16 +207,13 @@ func (h *podHistory) teach(learned map[key]*learner, k key) {
 	for i := 0; p.Spec.Container(i) != nil; i++ {
 		c := p.Spec.Container(i)
 		k.container = literal(c.Name)
-		l := learned[k]
-		if l == nil {
-			l = &learner{attempts: map[int]*Attempt{}, leftOut: map[string]int{}, waiting: map[string]int{}}
-			l.IsInit = i < len(p.Spec.InitContainers) && !c.IsSidecar()
-			l.IsSidecar = i < len(p.Spec.InitContainers) && c.IsSidecar()
-			l.RestartPolicy = p.Spec.RestartPolicy
-			learned[k] = l
+		if learned[k] == nil {
+			learned[k] = newLearner(&p.Spec, i)
 		}
+		l := learned[k]
 		l.Pods++
-		l.learn(h, c.Name, p.Spec.ContainerShouldRestart(c, 0) || p.Spec.AllContainersCouldRestart())
+		restartsAfterSuccess := p.Spec.ContainerShouldRestart(c, 0) || p.Spec.AllContainersCouldRestart()
+		l.learn(h, c.Name, restartsAfterSuccess)
 	}
 }
 
@@ -213,6 +223,17 @@ type learner struct {
 	runs             []numbered
 	attempts         map[int]*Attempt
 	leftOut, waiting map[string]int
+}
+
+// newLearner returns a learner for the i-th container of a pod, counting the init containers first.
+func newLearner(spec *pod.Spec, i int) *learner {
+	l := &learner{attempts: map[int]*Attempt{}, leftOut: map[string]int{}, waiting: map[string]int{}}
+	l.RestartPolicy = spec.RestartPolicy
+	if i < len(spec.InitContainers) {
+		l.IsSidecar = spec.Container(i).IsSidecar()
+		l.IsInit = !l.IsSidecar
+	}
+	return l
 }
 
 // numbered is a container run that exited on its own, with its attempt number (0 if unknown).
@@ -229,26 +250,26 @@ type numbered struct {
 const maxRuns = 120_000
 
 // learn records the runs of one container of a pod. A run that the status no longer shows is
-// assumed to have failed, unless restarts is true, which means that the container also restarts
-// after a success.
-func (l *learner) learn(h *podHistory, container string, restarts bool) {
-	shown, begun := h.runs(container)
-	if begun == 0 {
+// assumed to have failed, unless the container also restarts after a success.
+func (l *learner) learn(h *podHistory, container string, restartsAfterSuccess bool) {
+	shown, latestRun := h.runs(container)
+	if latestRun == 0 {
 		if why := h.waiting(container); why != "" {
 			l.waiting[why]++
 		}
 		return
 	}
-	for n := max(1, begun-maxRuns+1); n <= begun; n++ {
-		r, ok := shown[n]
-		attempt := 0
+	firstRun := max(1, latestRun-maxRuns+1)
+	for n := firstRun; n <= latestRun; n++ {
+		r, isShown := shown[n]
+		attempt := 0 // unknown
 		if h.replica > 0 {
 			attempt = h.replica + n - 1
 		}
 		switch {
-		case !ok && restarts:
+		case !isShown && restartsAfterSuccess:
 			l.leftOut["not shown any more"]++
-		case !ok:
+		case !isShown:
 			l.count(numbered{attempt: attempt, isForgotten: true})
 		case r.state == going:
 			l.Going++
@@ -263,22 +284,23 @@ func (l *learner) learn(h *podHistory, container string, restarts bool) {
 
 // runs returns the container's runs from all snapshots of the pod, by run number, and the number of
 // the latest run.
-func (h *podHistory) runs(container string) (shown map[int]run, begun int) {
+func (h *podHistory) runs(container string) (shown map[int]run, latestRun int) {
 	shown = map[int]run{}
+	now := latest(h.last())
 	for _, p := range h.states {
-		c := cutOf(p)
-		for s := range p.Status.AllContainers() {
-			if s.Name != container {
+		cut := cutOf(p)
+		for status := range p.Status.AllContainers() {
+			if status.Name != container {
 				continue
 			}
-			now, n := runsOf(history.WithoutFalseRestart(s), c, latest(h.last()))
-			maps.Copy(shown, now)
-			begun = max(begun, n)
+			runs, n := runsOf(history.WithoutFalseRestart(status), cut, now)
+			maps.Copy(shown, runs)
+			latestRun = max(latestRun, n)
 		}
 	}
 	// A run that an earlier snapshot showed as running must have ended if a later run has begun.
-	maps.DeleteFunc(shown, func(n int, r run) bool { return n < begun && r.state == going })
-	return shown, begun
+	maps.DeleteFunc(shown, func(n int, r run) bool { return n < latestRun && r.state == going })
+	return shown, latestRun
 }
 
 // waiting returns the reason why a container of the pod has never run.
@@ -313,8 +335,13 @@ func (r *numbered) failed() bool { return r.isForgotten || r.exitCode != 0 }
 // rule builds a Rule from the collected runs.
 func (l *learner) rule(k key) Rule {
 	r := l.Rule
-	r.Namespace, r.Job, r.Pod, r.Container = k.namespace, k.job, k.pod, k.container
-	r.Runs, r.LeftOut, r.Waiting = len(l.runs), counts(l.leftOut), counts(l.waiting)
+	r.Namespace = k.namespace
+	r.Job = k.job
+	r.Pod = k.pod
+	r.Container = k.container
+	r.Runs = len(l.runs)
+	r.LeftOut = counts(l.leftOut)
+	r.Waiting = counts(l.waiting)
 	for _, n := range slices.Sorted(maps.Keys(l.attempts)) {
 		r.Attempts = append(r.Attempts, *l.attempts[n])
 	}
@@ -340,21 +367,32 @@ func (l *learner) stretches(attempts []Attempt) []Stretch {
 	if len(list) <= 1 {
 		list = []Stretch{{}}
 	}
-	list[0].First, list[len(list)-1].Last = 1, 0
+	list[0].First = 1
 	for i := range list {
 		s := &list[i]
+		s.Last = 0           // the last stretch has no end
 		if i+1 < len(list) { // attempts that were never observed join the preceding stretch
 			s.Last = list[i+1].First - 1
 		}
-		s.Runs, s.Failures = 0, 0
+		// The runs are counted again, this time with their outcomes.
+		s.Runs = 0
+		s.Failures = 0
 		for _, r := range l.runs {
-			if len(list) == 1 || r.attempt >= s.First && (s.Last == 0 || r.attempt <= s.Last) {
+			if len(list) == 1 || s.includes(r.attempt) {
 				s.count(r)
 			}
 		}
 		s.sort()
 	}
 	return list
+}
+
+// includes reports whether an attempt number is in the stretch.
+func (s *Stretch) includes(attempt int) bool {
+	if attempt < s.First {
+		return false
+	}
+	return s.Last == 0 || attempt <= s.Last
 }
 
 func (s *Stretch) count(r numbered) {

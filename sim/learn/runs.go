@@ -40,21 +40,24 @@ type cut struct {
 // cutOf returns when and why the pod was first deleted, disrupted or failed by the kubelet.
 func cutOf(p *pod.Pod) cut {
 	var c cut
-	earlier := func(at time.Time, reason string) {
-		if c.reason == "" || at.Before(c.at) {
-			c = cut{at, reason}
-		}
-	}
 	if d := p.Status.Condition(pod.DisruptionTarget); d != nil && d.Status == jobsim.ConditionTrue {
-		earlier(d.LastTransitionTime, d.Reason)
+		c.keepEarlier(d.LastTransitionTime, d.Reason)
 	}
 	if p.DeletionTimestamp != nil { // the timestamp marks the end of the grace period
-		earlier(p.DeletionTimestamp.Add(-apitime.Seconds(field.ValueOr(p.DeletionGracePeriodSeconds, 0))), "Deleted")
+		grace := apitime.Seconds(field.ValueOr(p.DeletionGracePeriodSeconds, 0))
+		c.keepEarlier(p.DeletionTimestamp.Add(-grace), "Deleted")
 	}
 	if p.Status.Phase == pod.Failed && p.Status.Reason != "" {
-		earlier(failedAt(p), p.Status.Reason)
+		c.keepEarlier(failedAt(p), p.Status.Reason)
 	}
 	return c
+}
+
+// keepEarlier sets c to the given time and reason, if c is empty or later than that time.
+func (c *cut) keepEarlier(at time.Time, reason string) {
+	if c.reason == "" || at.Before(c.at) {
+		*c = cut{at: at, reason: reason}
+	}
 }
 
 // failedAt returns when the kubelet failed the pod. For DeadlineExceeded, that is the pod's
@@ -98,24 +101,32 @@ func runsOf(s *pod.ContainerStatus, c cut, now time.Time) (shown map[int]run, be
 	return shown, current
 }
 
+// endedRun returns the run that ended as t says, in a pod that was cut short as c says. The run is
+// marked as left out if it did not end by itself, or if its times are impossible.
 func endedRun(t *pod.ContainerStateTerminated, c cut) run {
 	r := run{exitCode: t.ExitCode, reason: t.Reason}
 	if t.StartedAt.Unix() > 0 { // a process that failed to start has the Unix epoch as its start time
 		r.length = t.FinishedAt.Sub(t.StartedAt)
 	}
+	ended := history.Run{End: t}
+	wasCutShort := c.reason != "" && !t.FinishedAt.Before(c.at)
 	switch {
 	case t.Reason == pod.ReasonContainerStatusUnknown:
-		r.state, r.why = leftOut, pod.ReasonContainerStatusUnknown
-	case (&history.Run{End: t}).Rebooted():
-		r.state, r.why = leftOut, "node reboot"
-	case c.reason != "" && !t.FinishedAt.Before(c.at):
-		r.state, r.why = leftOut, c.reason
+		r.why = pod.ReasonContainerStatusUnknown
+	case ended.Rebooted():
+		r.why = "node reboot"
+	case wasCutShort:
+		r.why = c.reason
 	case r.length < 0:
-		r.state, r.why = leftOut, "finishedAt is before startedAt"
+		r.why = "finishedAt is before startedAt"
+	}
+	if r.why != "" {
+		r.state = leftOut
 	}
 	return r
 }
 
+// goingRun returns a run that has not ended by now. The run is left out if its pod was cut short.
 func goingRun(s *pod.ContainerStateRunning, c cut, now time.Time) run {
 	if c.reason != "" {
 		return run{state: leftOut, why: c.reason}

@@ -115,12 +115,11 @@ func (d *writer) rule(r *Rule) {
 		d.comment("No run has ended of itself: there is nothing to learn from, and no rule.")
 		return
 	}
-	d.indent, d.prefix = 1, "- "
-	for _, f := range []struct{ field, pattern string }{{"namespace", r.Namespace}, {"job", r.Job}, {"pod", r.Pod}, {"container", r.Container}} {
-		if f.pattern != "" {
-			d.line("%s: %s", f.field, scalar(f.pattern))
-		}
-	}
+	d.beginItem()
+	d.pattern("namespace", r.Namespace)
+	d.pattern("job", r.Job)
+	d.pattern("pod", r.Pod)
+	d.pattern("container", r.Container)
 	switch {
 	case r.IsSidecar:
 		d.line("run: hang")
@@ -129,7 +128,23 @@ func (d *writer) rule(r *Rule) {
 	default:
 		d.under("run:", func() { d.attempts(r.Stretches) })
 	}
-	d.indent = 0
+	d.endItem()
+}
+
+// beginItem starts an item of a YAML list. The next line gets the item's dash.
+func (d *writer) beginItem() {
+	d.indent++
+	d.prefix = "- "
+}
+
+// endItem ends the item that beginItem started.
+func (d *writer) endItem() { d.indent-- }
+
+// pattern writes a field of a rule that selects containers by name, unless pattern is empty.
+func (d *writer) pattern(field, pattern string) {
+	if pattern != "" {
+		d.line("%s: %s", field, scalar(pattern))
+	}
 }
 
 // title returns the heading of a rule's YAML comment: the Job, container and number of pods.
@@ -237,10 +252,10 @@ func (d *writer) attempts(list []Stretch) {
 		if s.Runs < Enough {
 			d.comment("Too little to learn from: %d runs are wanted.", Enough)
 		}
-		d.indent, d.prefix = d.indent+1, "- "
+		d.beginItem()
 		d.line("attempts: %q", r.String())
 		d.under("run:", func() { d.stretch(s) })
-		d.indent--
+		d.endItem()
 	}
 }
 
@@ -275,19 +290,21 @@ func (d *writer) ends(list []End, runs, failed int) {
 		return
 	}
 	n := len(e.Times)
-	what, of := legible.Count(failed, "failure"), failed
-	if e.ExitCode == 0 {
-		what, of, runs = legible.Count(runs, "run"), runs, runs-n
+	writeFirst := func() { d.end(e) }
+	if e.ExitCode == 0 { // a success is a share of all runs, and a failure is a share of the failures
+		writeRest := func() { d.ends(rest, runs-n, failed) }
+		d.chance(n, runs, legible.Count(runs, "run"), writeFirst, writeRest)
 	} else {
-		failed -= n
+		writeRest := func() { d.ends(rest, runs, failed-n) }
+		d.chance(n, failed, legible.Count(failed, "failure"), writeFirst, writeRest)
 	}
-	d.chance(n, of, what, func() { d.end(e) }, func() { d.ends(rest, runs, failed) })
 }
 
-// chance writes a "chance" mapping whose first branch is taken n times in total. what names the
-// total in the comment.
-func (d *writer) chance(n, total int, what string, then, otherwise func()) {
-	d.comment("%d of %s: %s", n, what, percent(sweep.NewOdds(int64(n), int64(total))))
+// chance writes a "chance" mapping whose first branch is taken n times out of total. The functions
+// then and otherwise write the two branches. totalWords, such as "20 runs", stands for total in the comment.
+func (d *writer) chance(n, total int, totalWords string, then, otherwise func()) {
+	odds := sweep.NewOdds(int64(n), int64(total))
+	d.comment("%d of %s: %s", n, totalWords, percent(odds))
 	d.line("chance: %d/%d", n, total)
 	d.under("then:", then)
 	d.under("else:", otherwise)
@@ -316,14 +333,20 @@ func (d *writer) end(e *End) {
 // bands writes YAML that picks one of the groups of run times in list at random, weighted by size,
 // as nested "chance" mappings. runs is the total number of run times in list.
 func (d *writer) bands(list []End, runs int) {
-	e, n := &list[0], len(list[0].Times)
-	if len(list) == 1 {
-		d.do(e)
-		d.times(e)
+	first, rest := &list[0], list[1:]
+	writeFirst := func() {
+		d.do(first)
+		d.times(first)
+	}
+	if len(rest) == 0 {
+		writeFirst()
 		return
 	}
-	what := fmt.Sprintf("%s took up to %s", legible.Count(runs, "run"), e.Times[n-1])
-	d.chance(n, runs, what, func() { d.bands(list[:1], n) }, func() { d.bands(list[1:], runs-n) })
+	n := len(first.Times)
+	longest := first.Times[n-1]
+	totalWords := fmt.Sprintf("%s took up to %s", legible.Count(runs, "run"), longest)
+	writeRest := func() { d.bands(rest, runs-n) }
+	d.chance(n, runs, totalWords, writeFirst, writeRest)
 }
 
 // do writes the exit code and reason of an outcome.
@@ -348,10 +371,13 @@ func (d *writer) aboutTimes(e *End) {
 // times writes the quantiles of an outcome's run times. There must be at least one run time.
 func (d *writer) times(e *End) {
 	points := e.Quantiles()
-	if points[0] == points[len(points)-1] {
-		points = points[:1]
+	shortest, longest := points[0], points[len(points)-1]
+	if shortest == longest {
+		d.line("after: %s", shortest)
+		return
 	}
-	d.line("after: %s", strings.Join(legible.Each(points, time.Duration.String), ".."))
+	texts := legible.Each(points, time.Duration.String)
+	d.line("after: %s", strings.Join(texts, ".."))
 }
 
 func quantile(q Quantile) string {
