@@ -1,0 +1,165 @@
+package forecast_test
+
+import "testing"
+
+func TestPodOnALostNode(t *testing.T) {
+	lost := func(spec, tolerations string) string {
+		return testJob{spec: spec, main: script("sleep 20"), podSpec: "tolerations: [" + tolerations + "]", pods: pods(runningPod(0).lostAt(10))}.yaml()
+	}
+	const unreachable = "key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute"
+	checkJobs(t, map[string]scenario{
+		"default toleration": {input: lost("", ""), now: 15, want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 is cut off: node a is lost (unreachable).
+			Unless the node comes back first, pod j-1 is evicted at 10:05:10 (in 4m55s).
+			Container main follows its command (exit 0 after 20s).
+			On that basis, and if the node stays lost, the Job gets the condition SuccessCriteriaMet at 10:05:32 (in 5m17s), after 1 more attempt, but completes only when the lost node comes back or is removed.
+			In that case, the next attempt is due at 10:05:11 (in 4m56s).
+			Next: kubectl describe pod/j-1 -n default`},
+		"own toleration": {input: lost("", "{key: other, operator: Exists}, {"+unreachable+", tolerationSeconds: 60}"), now: 15, want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 is cut off: node a is lost (unreachable).
+			Unless the node comes back first, pod j-1 is evicted at 10:01:10 (in 55s).
+			Container main follows its command (exit 0 after 20s).
+			On that basis, and if the node stays lost, the Job gets the condition SuccessCriteriaMet at 10:01:32 (in 1m17s), after 1 more attempt, but completes only when the lost node comes back or is removed.
+			In that case, the next attempt is due at 10:01:11 (in 56s).
+			Next: kubectl describe pod/j-1 -n default`},
+		"negative toleration": {input: lost("", "{"+unreachable+", tolerationSeconds: -600}"), now: 15, want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 is cut off: node a is lost (unreachable).
+			Unless the node comes back first, pod j-1 is evicted now.
+			Container main follows its command (exit 0 after 20s).
+			On that basis, and if the node stays lost, the Job gets the condition SuccessCriteriaMet at 10:00:41 (in 26s), after 1 more attempt, but completes only when the lost node comes back or is removed.
+			In that case, the next attempt is due at 10:00:20 (in 5s).
+			Next: kubectl describe pod/j-1 -n default`},
+		"tolerates every taint": {input: lost("", "{operator: Exists}"), now: 15, want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 is cut off: node a is lost (unreachable).
+			Pod j-1 tolerates a lost node without a time limit, so it is not evicted.
+			On that basis, and if the node stays lost, the Job can finish only when the lost node comes back or is removed.
+			Next: kubectl describe pod/j-1 -n default`},
+		"eviction is 2m late": {input: lost("", ""), now: 430, want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 is cut off: node a is lost (unreachable).
+			Unless the node comes back first, pod j-1 is evicted now.
+			Container main follows its command (exit 0 after 20s).
+			On that basis, and if the node stays lost, the Job gets the condition SuccessCriteriaMet at 10:07:32 (in 22s), after 1 more attempt, but completes only when the lost node comes back or is removed.
+			In that case, the next attempt is due at 10:07:11 (in 1s).
+			Next: kubectl describe pod/j-1 -n default`},
+		"eviction is later": {input: lost("", ""), now: 431, want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 is cut off: node a is lost (unreachable).
+			Pod j-1 should have been evicted at 10:05:10. Kubernetes slows or stops evictions while many nodes are lost.
+			On that basis, and if the node stays lost, the Job can finish only when the lost node comes back or is removed.
+			Next: kubectl describe pod/j-1 -n default`},
+		"eviction fails the Job": {input: lost("backoffLimit: 0", ""), now: 15, want: `
+			Job j has had 0 failed pods. It gives up at 1 failed pod.
+			Pod j-1 is cut off: node a is lost (unreachable).
+			Unless the node comes back first, pod j-1 is evicted at 10:05:10 (in 4m55s).
+			On that basis, and if the node stays lost, the Job gets the condition FailureTarget at 10:05:11 (in 4m56s), but fails only when the lost node comes back or is removed: BackoffLimitExceeded.
+			Next: kubectl describe pod/j-1 -n default`},
+		"already evicted": {input: testJob{main: script("sleep 20"), status: "terminating: 1", pods: pods(runningPod(0).lostAt(10).deletedAt(310))}.yaml(), now: 315, want: `
+			Job j has had 1 failed pod. It gives up at 7 failed pods.
+			Pod j-1 is stuck terminating until node a, which is lost, comes back or is removed.
+			Container main follows its command (exit 0 after 20s).
+			On that basis, and if the node stays lost, the Job gets the condition SuccessCriteriaMet at 10:05:36 (in 21s), after 1 more attempt, but completes only when the lost node comes back or is removed.
+			In that case, the next attempt is due now.
+			Next: kubectl describe pod/j-1 -n default`},
+		"already decided": {now: 315, input: testJob{spec: "backoffLimit: 0", status: "terminating: 1, " + condition("FailureTarget", "BackoffLimitExceeded", 311), pods: pods(runningPod(0).lostAt(10).deletedAt(310))}.yaml(), want: `
+			Job j has had the condition FailureTarget (BackoffLimitExceeded) since 10:05:11, and finishes when its pods have ended.
+			With 1 failed pod, the Job exceeded its backoffLimit of 0.
+			Pod j-1 is stuck terminating until node a, which is lost, comes back or is removed.
+			The outcome is already decided: the Job fails only when the lost node comes back or is removed: BackoffLimitExceeded.
+			Next: kubectl describe pod/j-1 -n default`},
+		"other pods are not affected": {now: 15, input: testJob{spec: "parallelism: 2, completions: 3", main: script("sleep 20"), podSpec: "tolerations: [{operator: Exists}]", pods: pods(runningPod(0), runningPod(0).lostAt(10))}.yaml(), want: `
+			Job j has had 0 of 3 completions and 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 has been running since 10:00:00.
+			Pod j-2 is cut off: node a is lost (unreachable).
+			Pod j-2 tolerates a lost node without a time limit, so it is not evicted.
+			Container main follows its command (exit 0 after 20s).
+			On that basis, and if the node stays lost, the Job can finish only when the lost node comes back or is removed.
+			In that case, the next attempt is due at 10:00:21 (in 6s).
+			Next: kubectl describe pod/j-2 -n default`},
+		"with a workload": {input: lost("", "{operator: Exists}"), now: 15, do: "succeed", want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 is cut off: node a is lost (unreachable).
+			Pod j-1 tolerates a lost node without a time limit, so it is not evicted.
+			With this workload, and if the node stays lost, the Job can finish only when the lost node comes back or is removed.
+			Next: kubectl describe pod/j-1 -n default`},
+	})
+}
+
+func TestEndings(t *testing.T) {
+	takes100s := func(spec string) string {
+		return testJob{spec: spec, main: script("sleep 100"), pods: pods(runningPod(0))}.yaml()
+	}
+	running := testJob{pods: pods(runningPod(0))}.yaml()
+	replacing := testCronJob{spec: "concurrencyPolicy: Replace", status: activeRun(0)}.yaml()
+	checkJobs(t, map[string]scenario{
+		"30s before the deadline": {input: takes100s("activeDeadlineSeconds: 131"), now: 10, rank: "running", want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 has been running since 10:00:00.
+			Container main follows its command (exit 0 after 1m40s).
+			On that basis, the Job completes at 10:01:41 (in 1m31s).`},
+		"29s before the deadline": {input: takes100s("activeDeadlineSeconds: 130"), now: 10, rank: "running", want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 has been running since 10:00:00.
+			Container main follows its command (exit 0 after 1m40s).
+			On that basis, the Job completes at 10:01:41 (in 1m31s).
+			That is close to its deadline at 10:02:10. A real cluster is somewhat slower, so the Job may fail instead: DeadlineExceeded.`},
+		"after the deadline": {input: takes100s("activeDeadlineSeconds: 50"), now: 10, rank: "notable", want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 has been running since 10:00:00.
+			Container main follows its command (exit 0 after 1m40s).
+			On that basis, the Job fails at 10:01:21 (in 1m11s): DeadlineExceeded.`},
+		"on another day": {input: running, now: 10, do: "succeed after 696h", rank: "notable", want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 has been running since 10:00:00.
+			With this workload, the Job completes at 2026-03-31 10:00:01 (in 28 days).`},
+		"one container is known": {input: testJob{main: script("sleep 100"), second: secondContainer, pods: pods(runningPod(0).withContainer(isRunning("second", 0)))}.yaml(), now: 10, rank: "running", want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 has been running since 10:00:00.
+			Container main follows its command (exit 0 after 1m40s).
+			Container second is assumed to keep running, because the input does not show how long it takes; use --do to say how it ends.
+			On that basis, the Job never ends.`},
+		"rule for one container": {now: 10, rank: "notable", rules: "{container: second, run: succeed after 20s}", input: testJob{second: secondContainer, pods: pods(runningPod(0).withContainer(isRunning("second", 0)))}.yaml(), want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 has been running since 10:00:00.
+			Container main is assumed to keep running, because the input does not show how long it takes; use --do to say how it ends.
+			The workload describes the other containers.
+			On that basis, the Job never ends.`},
+		"rule for another Job": {input: takes100s(""), now: 10, rules: "{job: other, run: fail}", rank: "running", want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 has been running since 10:00:00.
+			Container main follows its command (exit 0 after 1m40s).
+			On that basis, the Job completes at 10:01:41 (in 1m31s).`},
+		"TTL does not hide the end": {input: takes100s("ttlSecondsAfterFinished: 0"), now: 10, rank: "running", want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 has been running since 10:00:00.
+			Container main follows its command (exit 0 after 1m40s).
+			On that basis, the Job completes at 10:01:41 (in 1m31s).`},
+		"replaced": {input: replacing + testJob{pods: pods(runningPod(0))}.runAt(0), now: 10, rank: "running", want: `
+			Job c-29540760 has had 0 failed pods. It gives up at 7 failed pods.
+			Pod c-29540760-1 has been running since 10:00:00.
+			The input does not show how long its containers take; use --do to say how they end. If the containers keep running, the Job is replaced by the next Job of its CronJob at 10:10:00 (in 9m50s).`},
+		"replaced now": {input: replacing + testJob{meta: runTime("1h"), pods: pods(runningPod(0))}.runAt(0), now: 600, rank: "notable", want: `
+			Job c-29540760 has had 0 failed pods. It gives up at 7 failed pods.
+			Pod c-29540760-1 has been running since 10:00:00.
+			Container main is assumed to succeed after 1h0m0s, as the annotation jobsim.dev/run-time says.
+			On that basis, the Job is replaced by the next Job of its CronJob now.`},
+		"ends before it is replaced": {input: replacing + testJob{meta: runTime("1m"), pods: pods(runningPod(0))}.runAt(0), now: 10, rank: "running", want: `
+			Job c-29540760 has had 0 failed pods. It gives up at 7 failed pods.
+			Pod c-29540760-1 has been running since 10:00:00.
+			Container main is assumed to succeed after 1m0s, as the annotation jobsim.dev/run-time says.
+			On that basis, the Job completes at 10:01:01 (in 51s).`},
+		"CronJob is not in the input": {input: testJob{pods: pods(runningPod(0))}.runAt(0), now: 10, rank: "running", want: `
+			Job c-29540760 has had 0 failed pods. It gives up at 7 failed pods.
+			Pod c-29540760-1 has been running since 10:00:00.
+			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.
+			Note: CronJob c is not in the input, so the forecast ignores its next run.`},
+		"controller is no CronJob": {input: testJob{meta: ownedBy("JobSet", "c"), pods: pods(runningPod(0))}.yaml(), now: 10, rank: "running", want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 has been running since 10:00:00.
+			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.`},
+	})
+}

@@ -1,0 +1,202 @@
+package forecast
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// This file tests rules that would take an export many simulated attempts to reach.
+
+func second(n int) time.Time { return sim.DefaultStart.Add(time.Duration(n) * time.Second) }
+
+// newExportedJob returns the Job default/j, which runs three pods in parallel and has none yet.
+func newExportedJob() *exportedJob {
+	j := &exportedJob{Job: job.New("j", "app").WithParallelism(3)}
+	j.Namespace = "default"
+	j.adapt(nil, diagnosis.Events{})
+	return j
+}
+
+func attemptOf(run, try int) workload.Attempt {
+	return workload.Attempt{Namespace: "default", Job: "j", Pod: "p", Container: "j", Index: wholeJob, Replica: 1, Run: run, Try: try, Start: second(run), Rand: &workload.Rand{}}
+}
+
+func TestFormatOfDurations(t *testing.T) {
+	for d, want := range map[time.Duration]string{
+		1900 * time.Millisecond:    "1s",
+		72*time.Hour - time.Second: "71h59m59s",
+		72 * time.Hour:             "3 days",
+		95 * time.Hour:             "3 days",
+	} {
+		assert.Equal(t, want, seconds(d))
+	}
+}
+
+func TestLargeJobsGetFewerSimulations(t *testing.T) {
+	for attempts, want := range map[int]int{0: 1000, 49: 1000, 50: 980, 99: 500, 2379: 21, 100_000: 20} {
+		assert.Equal(t, want, runsFor(attempts), "%d attempts", attempts)
+	}
+}
+
+func TestOnlyNewPodsWithoutProgressCount(t *testing.T) {
+	newPod := sim.WatchEvent{Type: sim.Added, Object: &pod.Pod{}}
+	status := func(name string, s job.Status) sim.WatchEvent {
+		return sim.WatchEvent{Type: sim.Modified, Object: &job.Job{ObjectMeta: jobsim.ObjectMeta{Name: name}, Status: s}}
+	}
+	for name, test := range map[string]struct {
+		event sim.WatchEvent
+		want  int
+	}{
+		"new pod":      {newPod, 3},
+		"changed pod":  {sim.WatchEvent{Type: sim.Modified, Object: &pod.Pod{}}, 2},
+		"failure":      {status("j", job.Status{Succeeded: 1, Failed: 1}), 2},
+		"success":      {status("j", job.Status{Succeeded: 2}), 0},
+		"failed index": {status("j", job.Status{Succeeded: 1, FailedIndexes: new("0")}), 0},
+		"new Job":      {status("k", job.Status{}), 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := &attempts{progress: map[string]jobProgress{}}
+			for _, e := range []sim.WatchEvent{status("j", job.Status{Succeeded: 1}), newPod, newPod, test.event} {
+				w.observe(e)
+			}
+			assert.Equal(t, test.want, w.fruitless)
+		})
+	}
+}
+
+// The limit is 1,000 attempts, plus 10 for each of the three parallel pods.
+func TestContainersHangAfterTooManyAttempts(t *testing.T) {
+	w := &attempts{jobs: []*exportedJob{newExportedJob()}, fruitless: 1029}
+	assert.False(t, w.Run(attemptOf(2, 1)).Hang, "the last allowed restart")
+	assert.False(t, w.Run(attemptOf(2, 2)).Hang, "another try to start the same run")
+	assert.False(t, w.Run(attemptOf(1, 1)).Hang, "the first run in a pod")
+	assert.Zero(t, w.cutAt)
+	assert.True(t, w.Run(attemptOf(3, 1)).Hang)
+	assert.True(t, w.Run(attemptOf(4, 1)).Hang)
+	assert.Equal(t, second(3), w.cutAt)
+}
+
+func TestContainersOfOtherJobsHang(t *testing.T) {
+	w := &attempts{jobs: []*exportedJob{newExportedJob()}}
+	for _, a := range []workload.Attempt{{Namespace: "default", Job: "k"}, {Namespace: "shop", Job: "j"}} {
+		assert.Equal(t, workload.Outcome{Hang: true}, w.Run(a))
+		assert.True(t, w.Lasts(a, workload.Outcome{Hang: true}))
+	}
+}
+
+func startedWith(t *testing.T, given workload.Workload, j *exportedJob) *attempts {
+	instance, err := workload.Start(given)
+	require.NoError(t, err)
+	j.described = true
+	return &attempts{jobs: []*exportedJob{j}, given: instance}
+}
+
+func TestOnlyAWorkloadChangesLaterAttempts(t *testing.T) {
+	const changesOnce = "fail x2, exit 3"
+	for name, test := range map[string]struct {
+		given       workload.Workload
+		missingPods int
+		want        bool
+	}{
+		"early attempt":       {given: workload.MustParseRun(changesOnce), want: false},
+		"late attempt":        {given: workload.MustParseRun(changesOnce), missingPods: 2, want: true},
+		"unmatched container": {given: &workload.Script{}, want: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			j := newExportedJob()
+			j.missing[wholeJob] = test.missingPods
+			w := startedWith(t, test.given, j)
+			assert.Equal(t, test.want, w.Lasts(attemptOf(1, 1), workload.Outcome{ExitCode: 1}))
+		})
+	}
+}
+
+func TestRunningContainerIsSampledUntilItFits(t *testing.T) {
+	const elapsed = time.Minute
+	tooShort := workload.Outcome{After: elapsed - 1}
+	for name, test := range map[string]struct {
+		outcome  workload.Outcome
+		isRandom bool
+		samples  int
+	}{
+		"long enough":    {workload.Outcome{After: elapsed}, true, 1},
+		"hangs":          {workload.Outcome{Hang: true}, true, 1},
+		"has more steps": {workload.Outcome{Next: workload.MustParseRun("hang")}, true, 1},
+		"too short":      {tooShort, true, 1000},
+		"not random":     {tooShort, false, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			samples := 0
+			j := newExportedJob()
+			w := startedWith(t, workload.Func(func(a workload.Attempt) workload.Outcome {
+				samples++
+				if test.isRandom {
+					a.Rand.Uint64()
+				}
+				return test.outcome
+			}), j)
+			assert.Equal(t, test.outcome.After, w.sample(attemptOf(1, 1), j, elapsed).After)
+			assert.Equal(t, test.samples, samples)
+			assert.Equal(t, test.isRandom, j.random)
+		})
+	}
+}
+
+// The run started at second 0. The kubelet begins to stop it at second 60, and kills it at second 90.
+func TestOutcomeOfAStoppedRun(t *testing.T) {
+	exits := workload.Termination{After: 10 * time.Second, ExitCode: 3}
+	ignores := workload.Termination{Ignore: true}
+	hangs := workload.Outcome{Hang: true}
+	ends := func(end int, code int32, term workload.Termination) workload.Outcome {
+		return workload.Outcome{After: time.Duration(end) * time.Second, ExitCode: code, Term: &term}
+	}
+	for name, test := range map[string]struct {
+		now      int
+		signal   time.Time
+		response workload.Termination
+		own      workload.Outcome
+		want     workload.Outcome
+		from     source
+	}{
+		"exits on the signal":               {65, second(60), exits, hangs, ends(70, 3, ignores), fromStop},
+		"signal is sent now":                {60, second(60), exits, hangs, ends(70, 3, ignores), fromStop},
+		"signal is still to come":           {61, second(65), exits, hangs, ends(75, 3, exits), fromStop},
+		"waits for its turn":                {61, time.Time{}, exits, hangs, ends(92, 137, exits), fromStop},
+		"waits for its turn after the kill": {100, time.Time{}, exits, hangs, ends(100, 137, exits), fromStop},
+		"has not exited as expected":        {90, second(60), exits, hangs, ends(90, 137, ignores), fromStop},
+		"status is out of date":             {91, second(60), exits, hangs, ends(91, 3, ignores), fromStop},
+		"ends by itself":                    {65, second(60), ignores, workload.Outcome{After: 89 * time.Second}, ends(89, 0, ignores), fromCommand},
+		"is killed as it ends":              {65, second(60), ignores, workload.Outcome{After: 90 * time.Second}, ends(90, 137, ignores), fromStop},
+	} {
+		t.Run(name, func(t *testing.T) {
+			run := containerRun{Attempt: workload.Attempt{Start: second(test.now)}, started: second(0), outcome: test.own, from: fromCommand}
+			stop := diagnosis.Stop{Started: second(0), At: second(60), Grace: 30 * time.Second, Signal: test.signal}
+			got, from := run.stoppedBy(stop, test.response, fromStop)
+			assert.Equal(t, test.want, got)
+			assert.Equal(t, test.from, from)
+		})
+	}
+}
+
+func TestStopOfALaterRunKeepsItsDistances(t *testing.T) {
+	stop := diagnosis.Stop{Started: second(10), At: second(30), Signal: second(35)}
+	assert.Equal(t, diagnosis.Stop{Started: second(100), At: second(120), Signal: second(125)}, shifted(stop, second(100)))
+}
+
+func TestOnlyATrueConditionDecides(t *testing.T) {
+	j := &job.Job{Status: job.Status{Conditions: []job.Condition{
+		{Type: job.Suspended, Status: jobsim.ConditionTrue},
+		{Type: job.FailureTarget, Status: jobsim.ConditionFalse},
+	}}}
+	assert.Nil(t, decisionOf(j))
+}
