@@ -112,6 +112,15 @@ func TestEndings(t *testing.T) {
 			Pod j-1 has been running since 10:00:00.
 			Container main follows its command (exit 0 after 1m40s).
 			On that basis, the Job fails at 10:01:21 (in 1m11s): DeadlineExceeded.`},
+		"beyond 30 days": {input: running, now: 10, do: "succeed after 744h", rank: "notable", want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 has been running since 10:00:00.
+			With this workload, the Job is still running at 2026-04-01 10:00:10 (in 30 days), after 0 more attempts, where the simulation stops.`},
+		"deadline beyond 30 days": {input: testJob{spec: "activeDeadlineSeconds: 3000000", pods: pods(runningPod(0))}.yaml(), now: 10, do: "hang", rank: "notable", want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 has been running since 10:00:00.
+			With this workload, the Job is still running at 2026-04-01 10:00:10 (in 30 days), after 0 more attempts, where the simulation stops.
+			Note: Its activeDeadlineSeconds of 3000000 still applies.`},
 		"on another day": {input: running, now: 10, do: "succeed after 696h", rank: "notable", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.

@@ -193,7 +193,7 @@ func (s *simulator) run(j *exportedJob, seed uint64, picture *timeline.Picture) 
 	if err != nil && !sim.IsBound(err) {
 		return f, err
 	}
-	_, reachedLimit := errors.AsType[*sim.BoundError](err)
+	bound, reachedLimit := errors.AsType[*sim.BoundError](err)
 
 	end := c.Job(j.Namespace, j.Name)
 	f.setOutcome(end)
@@ -213,6 +213,9 @@ func (s *simulator) run(j *exportedJob, seed uint64, picture *timeline.Picture) 
 		f.End = j.replacedAt
 	case reachedLimit && isFirst:
 		j.cutAt = c.Now()
+		if bound.Kind == sim.TimeBound { // the clock has stopped at the last change, which may be long before the limit
+			j.cutAt = s.now.Add(s.timeLimit(j))
+		}
 	}
 	return f, nil
 }
