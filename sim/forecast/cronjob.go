@@ -66,7 +66,7 @@ func (s *simulator) describeCronJob(f *CronJob, seen *diagnosis.CronSnapshot, sl
 	// The CronJob is on schedule if there is nothing to say but when its next Job starts.
 	mayRunOnTime := !f.Skipped || endIsUnknown
 	hasNextRun := !f.Scheduled.IsZero() && mayRunOnTime
-	onSchedule := hasNextRun && len(phrases) == 1
+	onSchedule := hasNextRun && len(f.Explanation) == 1
 	p := place{rank: rankOfCronJob(seen, onSchedule), at: seen.Last, cause: causeKey(seen.Obstacle)}
 	if p.rank == scheduled {
 		p.brief = aside("next at " + s.clock(history.Earlier(f.Next, f.Scheduled)))

@@ -38,6 +38,9 @@ func TestObstacleOfACronJob(t *testing.T) {
 			CronJob c is overdue on its schedule "*/10 * * * *", and the input does not say why. The controller may be down or blocked, the API server may refuse its Jobs, the schedule may have been edited, or the export may be old.
 			It has started no run for 2m1s, since 09:59:00.
 			Next: kubectl logs -l component=kube-controller-manager --tail=100 -n kube-system`},
+		"cannot be simulated": {input: testCronJob{spec: "concurrencyPolicy: Queue"}.yaml(), now: -30, rank: "notable", want: `
+			CronJob c has the schedule "*/10 * * * *".
+			There is no forecast, because jobsim cannot simulate it: The CronJob "c" is invalid: spec.concurrencyPolicy: Unsupported value: "Queue": supported values: "Allow", "Forbid", "Replace".`},
 		"other time zone": {input: testCronJob{schedule: "0 12 * * *", status: lastRun(0)}.yaml() + completeRun(0), now: 3 * 3600, rank: "notable", want: `
 			CronJob c last ran at 10:00:00, which is not on its schedule in UTC. Unless the schedule was edited, the controller uses another time zone, and the next time is wrong.
 			It starts its next Job at 2026-03-03 12:00:00 (in 23h0m0s).`},
