@@ -254,6 +254,13 @@ func TestProbesThatHaveNotRunYet(t *testing.T) {
 			The next attempt is due now.
 			Container main follows its command (exit 0 after 1m0s).
 			On that basis, the Job completes at 10:01:01 (in 1m1s), after 1 more attempt.`},
+		"pod's deadline equals the run time": {input: testJob{spec: "backoffLimit: 0", main: script("sleep 60"), podSpec: "activeDeadlineSeconds: 60"}.yaml(), rank: "notable", want: `
+			Job j has had 0 failed pods. It gives up at 1 failed pod.
+			The Job may be running or stuck, and the input has no pods to tell which.
+			The next attempt is due now.
+			Container main follows its command (exit 0 after 1m0s).
+			It cannot finish within the pod's own activeDeadlineSeconds of 60.
+			On that basis, the Job fails at 10:01:01 (in 1m1s), after 1 more attempt: BackoffLimitExceeded.`},
 		"sidecar need not finish": {input: testJob{main: script("sleep 10"), podSpec: slowSidecar}.yaml(), rank: "unseen", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			The Job may be running or stuck, and the input has no pods to tell which.

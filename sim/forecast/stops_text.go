@@ -186,7 +186,7 @@ func (j *exportedJob) describeLimits(c pod.Container, o workload.Outcome) (l lin
 	if deadline == nil || c.IsSidecar() {
 		return l
 	}
-	if o.Hang || o.After > apitime.Seconds(*deadline) {
+	if o.Hang || o.After >= apitime.Seconds(*deadline) {
 		l.add("It cannot finish within the pod's own activeDeadlineSeconds of %d.", *deadline)
 	}
 	return l
