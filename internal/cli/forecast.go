@@ -35,6 +35,7 @@ type forecastOptions struct {
 	all                        bool
 }
 
+// forecastCommand returns the command jobsim forecast.
 func forecastCommand(e *environment) *cobra.Command {
 	o := &forecastOptions{output: "text"}
 	cmd := &cobra.Command{
@@ -45,26 +46,36 @@ func forecastCommand(e *environment) *cobra.Command {
 	}
 	flags := cmd.Flags()
 	flags.StringSliceVarP(&o.files, "filename", "f", nil, "an export, or - for standard input; may be repeated; the same as FILE")
-	flags.Var(funcValue{"TIME", o.setNow}, "now", "the present, such as 2026-01-31T18:30:00Z, or now for this computer's clock (default: the latest time in the input)")
+	flags.Var(funcValue{kind: "TIME", set: o.setNow}, "now", "the present, such as 2026-01-31T18:30:00Z, or now for this computer's clock (default: the latest time in the input)")
 	flags.StringVar(&o.do, "do", "", "what every container does, such as 'succeed after 2m'")
 	flags.StringVar(&o.workload, "workload", "", "a file that says what the containers do")
 	flags.BoolVar(&o.all, "all", false, "give each Job and CronJob its own paragraph")
-	flags.VarP(choiceValue{&o.output, []string{"text", "json"}}, "output", "o", "the output format")
+	flags.VarP(choiceValue{to: &o.output, allowed: []string{"text", "json"}}, "output", "o", "the output format")
 	flags.Var(pictureValue(&o.timeline), "timeline", "write a timeline of past and future to FILE.html, FILE.svg or FILE.txt; use - to print it as text")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		switch err := o.take(cmd, args); {
-		case err != nil:
+		if err := o.take(cmd, args); err != nil {
 			return err
-		case o.do != "" && o.workload != "":
-			return usageError(cmd, "--do cannot be combined with --workload; use one or the other")
-		case o.timeline == "-" && o.output != "text":
-			return usageError(cmd, `--timeline: Invalid value: "-": -o json already uses standard output; write the timeline to a file`)
+		}
+		if err := o.checkFlags(cmd); err != nil {
+			return err
 		}
 		return o.run(e)
 	}
 	return cmd
 }
 
+// checkFlags returns a usage error if two flags conflict.
+func (o *forecastOptions) checkFlags(cmd *cobra.Command) error {
+	if o.do != "" && o.workload != "" {
+		return usageError(cmd, "--do cannot be combined with --workload; use one or the other")
+	}
+	if o.timeline == "-" && o.output != "text" {
+		return usageError(cmd, `--timeline: Invalid value: "-": -o json already uses standard output; write the timeline to a file`)
+	}
+	return nil
+}
+
+// setNow parses the value of --now.
 func (o *forecastOptions) setNow(text string) error {
 	if text == "now" {
 		o.Now = time.Now().Truncate(time.Second)
@@ -73,6 +84,7 @@ func (o *forecastOptions) setNow(text string) error {
 	return (*timeValue)(&o.Now).Set(text)
 }
 
+// readWorkload sets o.Workload from --do or --workload, if either is given.
 func (o *forecastOptions) readWorkload(e *environment) (err error) {
 	if o.do != "" {
 		if o.Workload, err = workload.ParseRun(o.do); err != nil {
@@ -87,36 +99,56 @@ func (o *forecastOptions) readWorkload(e *environment) (err error) {
 		return err
 	}
 	script, err := workload.Parse(o.workload, data)
-	o.Workload, o.AllowUnmatched = script, true
+	o.Workload = script
+	o.AllowUnmatched = true // the file need not describe every container in the export
 	return err
 }
 
+// run reads the exports, prints their forecast, and writes its timeline if --timeline is given.
 func (o *forecastOptions) run(e *environment) error {
-	if err := (output{path: o.timeline}).spare(pictureFile, append(slices.Clip(o.files), o.workload)); err != nil {
+	// The timeline must not overwrite an input.
+	timelineFile := output{path: o.timeline}
+	inputs := append(slices.Clone(o.files), o.workload)
+	if err := timelineFile.spare(pictureFile, inputs); err != nil {
 		return err
 	}
 	if err := o.readWorkload(e); err != nil {
 		return err
 	}
+	f, err := o.readForecast(e)
+	if err != nil {
+		return err
+	}
+	if err := o.print(e, f); err != nil {
+		return err
+	}
+	if o.timeline == "" {
+		return nil
+	}
+	if o.timeline == "-" {
+		fmt.Fprintln(e.stdout) // a blank line separates the timeline from the text
+	}
+	return writePicture(f.Timeline, o.timeline, screenOf(e.stdout.to).text(), e.stdout)
+}
+
+// readForecast makes the forecast from the exports. If they have no Jobs, the forecast is empty.
+func (o *forecastOptions) readForecast(e *environment) (*forecast.Forecast, error) {
 	f, err := readSaved(o.files, e.stdin, func(exports ...io.Reader) (*forecast.Forecast, error) {
 		return forecast.Read(o.Options, exports...)
 	})
 	if errors.Is(err, forecast.ErrNoJobs) {
-		f = &forecast.Forecast{Now: o.Now, Timeline: &timeline.Picture{}}
-	} else if err != nil {
-		return err
+		return &forecast.Forecast{Now: o.Now, Timeline: &timeline.Picture{}}, nil
+	}
+	return f, err
+}
+
+// print writes the forecast to standard output, as JSON or as text that is wrapped to fit the screen.
+func (o *forecastOptions) print(e *environment, f *forecast.Forecast) error {
+	if o.output == "json" {
+		return writeJSON(e.stdout, f)
 	}
 	screen := screenOf(e.stdout.to)
-	if o.output == "json" {
-		err = writeJSON(e.stdout, f)
-	} else {
-		_, err = fmt.Fprintln(e.stdout, f.Text(o.all, func(line string) string { return strings.TrimSuffix(screen.wrap(line, "  "), "\n") }))
-	}
-	if err != nil || o.timeline == "" {
-		return err
-	}
-	if o.timeline == "-" {
-		fmt.Fprintln(e.stdout)
-	}
-	return writePicture(f.Timeline, o.timeline, screen.text(), e.stdout)
+	wrap := func(line string) string { return strings.TrimSuffix(screen.wrap(line, "  "), "\n") }
+	_, err := fmt.Fprintln(e.stdout, f.Text(o.all, wrap))
+	return err
 }

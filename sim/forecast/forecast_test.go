@@ -126,6 +126,7 @@ func TestOdds(t *testing.T) {
 	require.NoError(t, err)
 	// The running attempt is too old to succeed, so only the second attempt can.
 	assert.InDelta(t, 0.5, f.Jobs[0].Odds.P, 0.05)
+	assert.Regexp(t, `probability of [45]\d\.\d% .*\nIn one of the simulations, the Job `, f.String())
 }
 
 func TestBadInput(t *testing.T) {

@@ -300,13 +300,3 @@ func TestTimeline(t *testing.T) {
 		assert.NotEqual(t, timeline.MarkNow, marks[len(marks)-1].Kind, "the Job ends after the present")
 	}
 }
-
-func TestRandomWorkload(t *testing.T) {
-	checkJobs(t, map[string]scenario{
-		"both outcomes": {input: testJob{spec: "backoffLimit: 0", pods: pods(runningPod(0))}.yaml(), now: 5, do: "20% fail after 10s else succeed after 10s", rank: "notable", want: `
-			Job j has had 0 failed pods. It gives up at 1 failed pod.
-			Pod j-1 has been running since 10:00:00.
-			With this workload, the Job completes with a probability of 79.4% (95% interval: 76.8% to 81.8%).
-			In one of the simulations, the Job fails at 10:00:11 (in 6s): BackoffLimitExceeded.`},
-	})
-}

@@ -1,6 +1,8 @@
 package forecast
 
 import (
+	"io"
+	"strings"
 	"testing"
 	"time"
 
@@ -12,6 +14,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -46,6 +49,31 @@ func TestLargeJobsGetFewerSimulations(t *testing.T) {
 	for attempts, want := range map[int]int{0: 1000, 49: 1000, 50: 980, 99: 500, 2379: 21, 100_000: 20} {
 		assert.Equal(t, want, runsFor(attempts), "%d attempts", attempts)
 	}
+}
+
+func TestOddsCountTheCompleteSimulations(t *testing.T) {
+	runs := 0
+	failsOnce := workload.Func(func(workload.Attempt) workload.Outcome {
+		if runs++; runs == 1 {
+			return workload.Outcome{ExitCode: 1}
+		}
+		return workload.Outcome{}
+	})
+	const input = `{kind: Job, metadata: {name: j, creationTimestamp: "2026-01-01T00:00:00Z"},
+  spec: {backoffLimit: 0, template: {spec: {restartPolicy: Never, containers: [{name: main, image: app}]}}}}`
+	o := Options{Workload: failsOnce}
+	e, err := readExport([]io.Reader{strings.NewReader("---\n" + input)}, o)
+	require.NoError(t, err)
+	s := &simulator{export: e, Options: o, now: e.latest}
+	j := e.jobs[0]
+
+	odds, err := s.oddsOfCompletion(j, 4)
+	require.NoError(t, err)
+	assert.Equal(t, new(sweep.NewOdds(3, 4)), odds)
+	assert.Equal(t, lines{
+		"With this workload, the Job completes with a probability of 75.0% (95% interval: 30.1% to 95.4%).",
+		"In one of the simulations, the Job never ends.",
+	}, s.describeFuture(&Job{Odds: odds}, j, diagnosis.Finding{}))
 }
 
 func TestOnlyNewPodsWithoutProgressCount(t *testing.T) {
