@@ -82,9 +82,6 @@ func (w *attempts) Run(a workload.Attempt) workload.Outcome {
 	run.outcome, run.from = w.undisturbed(a, j, elapsed)
 	o, from := j.applyStops(run)
 	j.recordSource(a.Container, from)
-	if from == fromStop { // the kubelet decides when this run ends, so it cannot overrun
-		return o
-	}
 	return j.checkOverrun(a, o, from, elapsed)
 }
 
