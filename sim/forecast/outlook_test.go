@@ -121,6 +121,24 @@ func TestEndings(t *testing.T) {
 			Pod j-1 has been running since 10:00:00.
 			With this workload, the Job is still running at 2026-04-01 10:00:10 (in 30 days), after 0 more attempts, where the simulation stops.
 			Note: Its activeDeadlineSeconds of 3000000 still applies.`},
+		"unknown containers and a deadline beyond 30 days": {input: testJob{spec: "activeDeadlineSeconds: 3000000", pods: pods(runningPod(0))}.yaml(), now: 10, rank: "running", want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 has been running since 10:00:00.
+			The input does not show how long its containers take; use --do to say how they end. If the containers keep running, the Job is still running at 2026-04-01 10:00:10 (in 30 days), after 0 more attempts, where the simulation stops.
+			Note: Its activeDeadlineSeconds of 3000000 still applies.`},
+		"command fails at a guessed time": {input: testJob{spec: "backoffLimit: 0", main: script("./work; exit 1")}.yaml(), rank: "notable", want: `
+			Job j has had 0 failed pods. It gives up at 1 failed pod.
+			The Job may be running or stuck, and the input has no pods to tell which.
+			The next attempt is due now.
+			Container main follows its command (exit 1 after 5s, assuming that the parts that jobsim cannot follow take 5s and ` + "`./work`" + ` succeeds).
+			On that basis, the Job fails at 10:00:06 (in 6s), after 1 more attempt: BackoffLimitExceeded.`},
+		"two containers are late": {now: 60, input: testJob{main: script("sleep 10"), second: "{name: second, image: app, " + script("sleep 20") + "}", pods: pods(runningPod(0).withContainer(isRunning("second", 0)))}.yaml(), want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 has been running since 10:00:00 (1m0s), longer than its command's 10s. The forecast assumes that this attempt ends now.
+			Container main follows its command (exit 0 after 10s).
+			Container second follows its command (exit 0 after 20s).
+			On that basis, the Job completes at 10:01:01 (in 1s).
+			Next: kubectl logs job/j -n default`},
 		"on another day": {input: running, now: 10, do: "succeed after 696h", rank: "notable", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.

@@ -228,6 +228,21 @@ func TestFieldsOfAJob(t *testing.T) {
 	}
 }
 
+// The containers hang once the simulation stops, so the deadline that follows means nothing.
+func TestEndlessRetriesHaveNoOutcome(t *testing.T) {
+	endless := testJob{onFailure: true, spec: "backoffLimit: 100000, activeDeadlineSeconds: 2000000", main: script("exit 1")}
+	j := read(t, forecast.Options{}, endless.yaml()).Jobs[0]
+	assert.Equal(t, sim.JobRunning, j.Status)
+	assert.Empty(t, j.Reason)
+	assert.Zero(t, j.End)
+	assert.InDelta(t, 1010, j.NewRestarts, 1)
+}
+
+func TestInferredPresentShowsThatAJobTakesLong(t *testing.T) {
+	input := completeRun(0) + testJob{active: 1}.runAt(600) + podCreated("other", "p", 900)
+	assert.Contains(t, read(t, forecast.Options{}, input).Jobs[1].Explanation, "It started 5m0s ago, but the last finished Job of its CronJob took 20s.")
+}
+
 func TestFieldsOfACronJob(t *testing.T) {
 	missed := []forecast.Run{{Scheduled: at(0), Outcome: "Missed"}}
 	refusal := &forecast.Cause{Kind: "FailedCreate", Reason: "FailedCreate", Message: "no quota"}
@@ -293,6 +308,7 @@ func TestTimeline(t *testing.T) {
 	picture := read(t, forecast.Options{Now: at(20)}, long.yaml()+short.yaml()).Timeline
 	assert.Equal(t, at(0), picture.Start)
 	assert.InDelta(t, 101, picture.End.Seconds(), 1)
+	assert.Len(t, picture.Nodes, 1)
 	require.Len(t, picture.Groups, 2)
 	for _, g := range picture.Groups {
 		marks := g.Own.Marks

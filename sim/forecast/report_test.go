@@ -52,6 +52,10 @@ func TestSharedLines(t *testing.T) {
 			2 Jobs may be running or stuck, and the input has no pods to tell which: j1 (for 30s), j2 (for 30s).
 
 			The forecast is as of 2026-03-02T10:00:30Z.`},
+		"Jobs that follow their commands": {input: numbered(2, testJob{main: script("sleep 100"), pods: pods(runningPod(0))}), now: 30, want: `
+			2 Jobs are running without a failure: j1 (for 30s), j2 (for 30s).
+
+			The forecast is as of 2026-03-02T10:00:30Z.`},
 		"CronJobs": {input: testCronJob{}.yaml() + other, now: -30, want: `
 			2 CronJobs are on schedule: c (next at 10:00:00), d (next at 10:00:00).
 

@@ -62,9 +62,15 @@ func TestNextRunOfABusyCronJob(t *testing.T) {
 	}
 	takes := func(seconds string) testJob { return testJob{main: script("sleep " + seconds)} }
 	lost := testCronJob{spec: forbid, status: activeRun(0)}.yaml() + testJob{podSpec: "tolerations: [{operator: Exists}]", pods: pods(runningPod(0).lostAt(10))}.runAt(0)
-	ofOldCronJob := strings.Replace(testJob{pods: pods(runningPod(0))}.runAt(0), "uid: uid-c,", "uid: old,", 1)
+	ofOldCronJob := strings.Replace(failedRun(0), "uid: uid-c,", "uid: old,", 1)
 	checkCronJobs(t, map[string]scenario{
 		"Allow": {input: busy("", testJob{}), now: 30, rank: "scheduled", want: `
+			CronJob c starts its next Job at 10:10:00 (in 9m30s).`},
+		"run is due beside an active Job": {input: busy("", testJob{}), now: 630, rank: "scheduled", want: `
+			CronJob c starts its next Job now, late for the run of 10:10:00.`},
+		"run is due without an active Job": {input: testCronJob{spec: forbid}.yaml(), now: 30, rank: "scheduled", want: `
+			CronJob c starts its next Job now, late for the run of 10:00:00.`},
+		"Job is assumed to end in time": {input: testCronJob{spec: forbid, status: activeRun(0)}.yaml() + testJob{active: 1}.runAt(0), now: 30, rank: "scheduled", want: `
 			CronJob c starts its next Job at 10:10:00 (in 9m30s).`},
 		"Job ends in time": {input: busy(forbid, takes("500")), now: 30, rank: "scheduled", want: `
 			CronJob c starts its next Job at 10:10:00 (in 9m30s).`},
@@ -122,6 +128,15 @@ func TestPastRunsOfACronJob(t *testing.T) {
 		"failed": {input: cron("", 0) + failedRun(0), now: 30, rank: "notable", want: `
 			CronJob c failed in the run of 10:00:00 (BackoffLimitExceeded).
 			It starts its next Job at 10:10:00 (in 9m30s).
+			Next: kubectl describe cronjob/c -n default`},
+		"failed before a suspension": {input: cron("suspend: true", 0) + failedRun(0), now: 700, rank: "notable", want: `
+			CronJob c is suspended, so it has no next run.
+			It has started no run for 11m40s, since 10:00:00.
+			It failed in the run of 10:00:00 (BackoffLimitExceeded).
+			Next: kubectl describe cronjob/c -n default`},
+		"late and gone": {input: cron(forbid, 0) + event("CronJob/c", "JobAlreadyActive", "", 0) + event("Job/"+runName(0), "Completed", "", 200), now: 300, rank: "notable", want: `
+			CronJob c was late for the run of 10:00:00: concurrencyPolicy is Forbid, and the earlier Job had not finished.
+			It starts its next Job at 10:10:00 (in 5m0s).
 			Next: kubectl describe cronjob/c -n default`},
 		"failed twice": {input: cron("", 600) + failedRun(0) + failedRun(600), now: 630, rank: "failed", want: `
 			CronJob c failed in the 2 runs from 10:00:00 to 10:10:00 (BackoffLimitExceeded).

@@ -161,6 +161,12 @@ func TestFailingProbesAndHooks(t *testing.T) {
 			On that basis, the Job fails at 10:07:32 (in 7m17s), after 6 more attempts: BackoffLimitExceeded.
 			In that case, the next attempt is due at 10:00:50 (in 35s).
 			Next: kubectl describe pod/j-1 -n default`},
+		"probe matters more than a later deletion": {now: 20, input: testJob{spec: noRetry, main: httpLiveness, second: secondContainer, pods: pods(runningPod(0).withContainer(isRunning("second", 0)).deletedAt(15))}.yaml() + livenessKill(""), want: `
+			Job j has had 1 failed pod. It gives up at 1 failed pod.
+			Pod j-1 is terminating.
+			Container main of pod j-1 failed its liveness probe, and the kubelet has been stopping it since 10:00:10. Unless it exits sooner, it is killed when its grace period of 30s ends, at 10:00:40 (in 20s).
+			On that basis, the Job fails at 10:00:46 (in 26s): BackoffLimitExceeded.
+			Next: kubectl describe pod/j-1 -n default`},
 		"hook": {input: hookFailed, now: 15, want: `
 			Job j has had 0 failed pods. It gives up at 2 failed pods.
 			Pod j-1 has been Pending for 15s, and is starting.
@@ -350,6 +356,14 @@ func TestUnknownResponseToSIGTERM(t *testing.T) {
 			Pod j-1 is not reported as ended yet, after container main exited with code 0.
 			Sidecar proxy of pod j-1 has been stopping since 10:00:10. Unless it exits sooner, it is killed when its grace period of 30s ends, at 10:00:40 (in 25s).
 			On that basis, the Job completes at 10:00:41 (in 26s).`},
+		"terminating pod decides the outcome": {now: 11, rank: "notable", input: testJob{spec: "podReplacementPolicy: Failed, activeDeadlineSeconds: 125", meta: runTime("100s"), status: "terminating: 1", pods: pods(runningPod(0).deletedAt(10).uncounted())}.yaml(), want: `
+			Job j has had 0 failed pods. It gives up at 7 failed pods.
+			Pod j-1 is terminating.
+			Container main of pod j-1 has been stopping since 10:00:10. Unless it exits sooner, it is killed when its grace period of 30s ends, at 10:00:40 (in 29s).
+			The next attempt is due at 10:00:50 (in 39s).
+			Container main is assumed to succeed after 1m40s, as the annotation jobsim.dev/run-time says.
+			On that basis, the Job fails at 10:02:06 (in 1m55s), after 1 more attempt: DeadlineExceeded.
+			The outcome depends on the response to SIGTERM, which the input does not show. If the stopping containers exit now, the Job completes at 10:02:02 (in 1m51s), after 1 more attempt.`},
 		"stopping sidecar is known": {input: testJob{spec: deadline, podSpec: knownSidecar, pods: pods(workDone)}.yaml(), now: 15, rank: "notable", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 is not reported as ended yet, after container main exited with code 0.

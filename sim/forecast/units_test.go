@@ -70,7 +70,9 @@ func TestOddsCountTheCompleteSimulations(t *testing.T) {
 	odds, err := s.oddsOfCompletion(j, 4)
 	require.NoError(t, err)
 	assert.Equal(t, new(sweep.NewOdds(3, 4)), odds)
+	j.sources["main"] = assumedToKeepRunning
 	assert.Equal(t, lines{
+		"Container main is assumed to keep running, because the input does not show how long it takes; use --do to say how it ends.",
 		"With this workload, the Job completes with a probability of 75.0% (95% interval: 30.1% to 95.4%).",
 		"In one of the simulations, the Job never ends.",
 	}, s.describeFuture(&Job{Odds: odds}, j, diagnosis.Finding{}))
@@ -184,6 +186,7 @@ func TestRunningContainerIsSampledUntilItFits(t *testing.T) {
 func TestOutcomeOfAStoppedRun(t *testing.T) {
 	exits := workload.Termination{After: 10 * time.Second, ExitCode: 3}
 	ignores := workload.Termination{Ignore: true}
+	slow := workload.Termination{After: 40 * time.Second}
 	hangs := workload.Outcome{Hang: true}
 	ends := func(end int, code int32, term workload.Termination) workload.Outcome {
 		return workload.Outcome{After: time.Duration(end) * time.Second, ExitCode: code, Term: &term}
@@ -197,6 +200,7 @@ func TestOutcomeOfAStoppedRun(t *testing.T) {
 		from     source
 	}{
 		"exits on the signal":               {65, second(60), exits, hangs, ends(70, 3, ignores), fromStop},
+		"is killed before it exits":         {65, second(60), slow, hangs, ends(90, 137, ignores), fromStop},
 		"signal is sent now":                {60, second(60), exits, hangs, ends(70, 3, ignores), fromStop},
 		"signal is still to come":           {61, second(65), exits, hangs, ends(75, 3, exits), fromStop},
 		"waits for its turn":                {61, time.Time{}, exits, hangs, ends(92, 137, exits), fromStop},
@@ -219,6 +223,21 @@ func TestOutcomeOfAStoppedRun(t *testing.T) {
 func TestStopOfALaterRunKeepsItsDistances(t *testing.T) {
 	stop := diagnosis.Stop{Started: second(10), At: second(30), Signal: second(35)}
 	assert.Equal(t, diagnosis.Stop{Started: second(100), At: second(120), Signal: second(125)}, shifted(stop, second(100)))
+}
+
+func TestSourceOfSeveralRuns(t *testing.T) {
+	for name, test := range map[string]struct{ first, later, want source }{
+		"workload after an assumption":  {assumedToSucceed, fromWorkload, assumedToSucceed},
+		"stop after a command":          {fromCommand, fromStop, fromCommand},
+		"past runs after an assumption": {assumedToKeepRunning, fromExport, fromExport},
+	} {
+		t.Run(name, func(t *testing.T) {
+			j := newExportedJob()
+			j.recordSource("j", test.first)
+			j.recordSource("j", test.later)
+			assert.Equal(t, test.want, j.sources["j"])
+		})
+	}
 }
 
 func TestOnlyATrueConditionDecides(t *testing.T) {
