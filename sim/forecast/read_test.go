@@ -129,10 +129,10 @@ func TestRunOfAnotherCronJob(t *testing.T) {
 
 // The simulated cluster has none of the real cluster's nodes, gates or schedulers.
 func TestPlacementDoesNotBlockNewPods(t *testing.T) {
-	const requirement = "{matchExpressions: [{key: a, operator: Exists}]}"
+	const requirement = "{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [real]}]}"
 	for name, podSpec := range map[string]string{
 		"node name":         "nodeName: real",
-		"node selector":     "nodeSelector: {a: b}",
+		"node selector":     "nodeSelector: {kubernetes.io/hostname: real}",
 		"affinity":          "affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [" + requirement + "]}}}",
 		"gate":              "schedulingGates: [{name: example.com/gate}]",
 		"scheduler":         "schedulerName: volcano",

@@ -49,8 +49,6 @@ func TestObstacleOfACronJob(t *testing.T) {
 		"active Job is not in the input": {input: testCronJob{spec: forbid, status: activeRun(0)}.yaml(), now: 30, rank: "notable", want: `
 			CronJob c starts its next Job at 10:10:00 (in 9m30s).
 			It lists an active Job, c-29540760, that is not in the input. The forecast assumes that it has ended; if not, concurrencyPolicy Forbid applies.`},
-		"template for special nodes": {input: strings.Replace(testCronJob{}.yaml(), "restartPolicy", "nodeSelector: {a: b}, restartPolicy", 1), now: -30, rank: "scheduled", want: `
-			CronJob c starts its next Job at 10:00:00 (in 30s).`},
 	})
 }
 
