@@ -316,3 +316,14 @@ func TestTimeline(t *testing.T) {
 		assert.NotEqual(t, timeline.MarkNow, marks[len(marks)-1].Kind, "the Job ends after the present")
 	}
 }
+
+func TestConditionWithoutAMessage(t *testing.T) {
+	for _, reason := range []string{"PodFailurePolicy", "BackoffLimitExceeded", "DeadlineExceeded", "FailedIndexes", "MaxFailedIndexesExceeded"} {
+		t.Run(reason, func(t *testing.T) {
+			input := testJob{status: condition("FailureTarget", reason, 60)}.yaml()
+			j := read(t, scenario{now: 61}.options(t), input).Jobs[0]
+			assert.Contains(t, j.Explanation[0], reason)
+			assert.NotContains(t, j.Explanation, ".")
+		})
+	}
+}

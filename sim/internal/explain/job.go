@@ -156,8 +156,11 @@ func (w *writer) write() {
 	}
 }
 
+// say adds a sentence, unless it is empty. A message in an export may be empty.
 func (w *writer) say(format string, args ...any) {
-	w.Lines = append(w.Lines, sentence(format, args...))
+	if text := fmt.Sprintf(format, args...); text != "" {
+		w.Lines = append(w.Lines, sentence("%s", text))
+	}
 }
 
 // each calls say for the n most important causes in t, and returns the total count of the rest. It
