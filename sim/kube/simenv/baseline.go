@@ -14,14 +14,17 @@ type baseline struct {
 	// journal and end belong to the first run that reached its end. They are nil if no run has.
 	journal *journal
 	end     endState
-	// names holds the names of the objects that the operator tried to write in each run.
-	names map[ref]bool
+	// stableNames holds the names of the objects that the operator tried to write in each run.
+	stableNames map[ref]bool
 	// varying holds what differs between the undisturbed runs, such as a random password.
-	varying map[subject]bool
+	varying map[location]bool
 }
 
-// add records an undisturbed run. end is nil if the run failed before its end. The first complete run
-// becomes the reference, and each later run shows which of its names and values vary.
+// add records an undisturbed run, given its journal and its end state. end is nil if the run failed before
+// its end.
+//
+// The first complete run becomes the reference. Each later run is compared with the reference, to learn
+// which object names and field values vary even without a disruption.
 func (b *baseline) add(j *journal, end *endState) {
 	b.runs++
 	if end == nil {
@@ -30,23 +33,24 @@ func (b *baseline) add(j *journal, end *endState) {
 	if b.journal == nil {
 		b.journal = j
 		b.end = *end
-		b.names = j.names()
-		b.varying = map[subject]bool{}
+		b.stableNames = j.writtenNames()
+		b.varying = map[location]bool{}
 		return
 	}
-	writtenAgain := j.names()
-	for name := range b.names {
+	writtenAgain := j.writtenNames()
+	for name := range b.stableNames {
 		if !writtenAgain[name] {
-			delete(b.names, name)
+			delete(b.stableNames, name)
 		}
 	}
 	for _, d := range b.compare(*end) {
-		b.varying[d.subject] = true
+		b.varying[d.location] = true
 	}
 }
 
-// isStable reports whether the operator has written an object of this name in every undisturbed run.
-func (b *baseline) isStable(object ref) bool { return b.names[object.withoutNamespace()] }
+// hasStableName reports whether the operator has written an object of this name in every undisturbed run. It
+// ignores the namespace, because a test may use a random namespace in each run.
+func (b *baseline) hasStableName(object ref) bool { return b.stableNames[object.withoutNamespace()] }
 
 // differences returns a sentence for each difference between end and the undisturbed end state, except
 // for the values that also vary without a disruption.
@@ -56,7 +60,7 @@ func (b *baseline) differences(end endState) []string {
 	}
 	var lines []string
 	for _, d := range b.compare(end) {
-		if !b.varying[d.subject] {
+		if !b.varying[d.location] {
 			lines = append(lines, d.text)
 		}
 	}
@@ -65,18 +69,19 @@ func (b *baseline) differences(end endState) []string {
 
 // A difference is one way in which an end state differs from the undisturbed one.
 type difference struct {
-	subject
+	location
 	text string
 }
 
-// A subject is an object of the undisturbed run, or one of its fields. For an object that the
-// undisturbed run lacks, it holds only the resource.
-type subject struct {
+// A location says where a difference is: in an object of the undisturbed run, or in one of its fields.
+// For an object that the undisturbed run lacks, it holds only the resource.
+type location struct {
 	ref
 	path string
 }
 
-// compare returns the differences between the undisturbed end state and got, the most telling first.
+// compare returns the differences between got and the end state of the undisturbed run, in the order in
+// which a report lists them.
 func (b *baseline) compare(got endState) []difference {
 	counterparts, rename := b.match(got)
 	var list []difference
@@ -87,33 +92,35 @@ func (b *baseline) compare(got endState) []difference {
 		}
 		list = append(list, compareObject(want, counterpart, rename)...)
 	}
+	// The remaining objects of got have no counterpart in the undisturbed run.
 	matched := slices.Collect(maps.Values(counterparts))
 	for _, o := range got {
 		if slices.Contains(matched, o) {
 			continue
 		}
+		// The name of such an object may vary between runs, so only its resource identifies the difference.
 		resource := ref{GroupVersionResource: o.GroupVersionResource}
-		text := fmt.Sprintf("%v is %s only in this case.", o.ref, o.change())
-		list = append(list, difference{subject: subject{ref: resource}, text: text})
+		text := fmt.Sprintf("%v is %s only in this case.", o.ref, o.changeVerb())
+		list = append(list, difference{location: location{ref: resource}, text: text})
 	}
 	slices.SortStableFunc(list, func(a, b difference) int { return a.rank() - b.rank() })
 	return list
 }
 
-// rank returns the position of d in a report. Differences in a status come first, then missing and
-// surplus objects, and then the other fields.
+// rank returns the key by which a report sorts d. Differences in a status come first, then missing and
+// surplus objects, and then differences in other fields.
 func (d difference) rank() int {
 	switch {
 	case strings.HasPrefix(d.path, "status"):
 		return 0
-	case d.path == "":
+	case d.path == "": // the difference concerns the whole object
 		return 1
 	}
 	return 2
 }
 
-// change returns the word for what the operator has done to the object.
-func (o *objectState) change() string {
+// changeVerb returns the word for what the operator has done to the object.
+func (o *objectState) changeVerb() string {
 	switch {
 	case o.creations > 0:
 		return "created"
@@ -123,19 +130,23 @@ func (o *objectState) change() string {
 	return "changed"
 }
 
-// match maps each object of the undisturbed run to its counterpart in got, if it has one. Objects with
-// generated names are paired in order. rename turns their undisturbed names into their names in got.
+// match pairs each object of the undisturbed run with its counterpart in got, the end state of another run.
+// The counterpart is the object of the same name or, failing that, the first unpaired object that may be the
+// same object under another generated name.
+//
+// counterparts is keyed by the undisturbed objects, and omits those without a counterpart. rename replaces
+// their names and namespaces in a string with the names and namespaces of their counterparts.
 func (b *baseline) match(got endState) (counterparts map[*objectState]*objectState, rename *strings.Replacer) {
 	var unmatched endState // the objects of got whose names the undisturbed run lacks
 	for _, o := range got {
-		if find(b.end, o.ref) == nil {
+		if findObject(b.end, o.ref) == nil {
 			unmatched = append(unmatched, o)
 		}
 	}
 	counterparts = map[*objectState]*objectState{}
 	newNames := map[string]string{}
 	for _, want := range b.end {
-		if same := find(got, want.ref); same != nil {
+		if same := findObject(got, want.ref); same != nil {
 			counterparts[want] = same
 			continue
 		}
@@ -167,8 +178,9 @@ func newRenamer(newNames map[string]string) *strings.Replacer {
 // timeInName matches a time such as 20260102-150405 or 1767366245.
 var timeInName = regexp.MustCompile(`\d{4}[\dt-]{2,}`)
 
-// mayBeRenamed reports whether got may be the undisturbed run's object want under another name. That is
-// so if both names vary from run to run, or if the names differ only in a time.
+// mayBeRenamed reports whether want, an object of the undisturbed run, and got, an object of another run,
+// may be the same object under two names. If want's name varies from run to run, got's name must vary too.
+// Otherwise the names may differ only in a timestamp, as in backup-1767366245 and backup-1767366305.
 func (b *baseline) mayBeRenamed(want, got *objectState) bool {
 	if want.GroupVersionResource != got.GroupVersionResource {
 		return false
@@ -179,17 +191,20 @@ func (b *baseline) mayBeRenamed(want, got *objectState) bool {
 	return timeInName.ReplaceAllString(want.name, "") == timeInName.ReplaceAllString(got.name, "")
 }
 
-// hasVaryingName reports whether the server chose the name of o, or some undisturbed run lacks the name.
+// hasVaryingName reports whether o's name may differ from run to run. That is so if o was created with
+// generateName, or if the operator did not write this name in every undisturbed run.
 func (b *baseline) hasVaryingName(o *objectState) bool {
-	return o.hasGeneratedName || !b.isStable(o.ref)
+	return o.hasGeneratedName || !b.hasStableName(o.ref)
 }
 
-// compareObject returns the differences between the undisturbed run's object want and its counterpart
-// got. rename turns the generated names of the undisturbed run into the names of got's run.
+// compareObject returns the differences between want, an object of the undisturbed run, and got, its
+// counterpart in another run. rename translates the generated names of want's run into the names of got's
+// run.
 func compareObject(want, got *objectState, rename *strings.Replacer) []difference {
 	var list []difference
-	if predicate := compareExistence(want, got); predicate != "" {
-		list = append(list, difference{subject: subject{ref: want.ref}, text: fmt.Sprintf("%v %s.", got.ref, predicate)})
+	if phrase := compareExistence(want, got); phrase != "" {
+		text := fmt.Sprintf("%v %s.", got.ref, phrase)
+		list = append(list, difference{location: location{ref: want.ref}, text: text})
 	}
 	if want.exists() && got.exists() {
 		list = append(list, compareFields(want, got, rename)...)
@@ -197,14 +212,15 @@ func compareObject(want, got *objectState, rename *strings.Replacer) []differenc
 	return list
 }
 
-// compareExistence says how got differs from the undisturbed run's object want in being created or
-// deleted, as in "is not created". It returns "" if there is no such difference.
+// compareExistence compares how often two objects were created, and whether they exist at the end. want
+// belongs to the undisturbed run, and got to another run. It returns a phrase about got, such as "is not
+// created", or "" if the objects agree.
 func compareExistence(want, got *objectState) string {
 	switch {
 	case got.creations == 0 && want.creations > 0:
 		return "is not created"
 	case got.creations != want.creations:
-		return fmt.Sprintf("is created %s instead of %s", count(got.creations, "time"), count(want.creations, "time"))
+		return fmt.Sprintf("is created %s instead of %s", pluralize(got.creations, "time"), pluralize(want.creations, "time"))
 	case want.exists() && got.isAbsentByOperator():
 		return "does not exist"
 	case got.exists() && want.isAbsentByOperator():
@@ -216,12 +232,16 @@ func compareExistence(want, got *objectState) string {
 // maxValue is the number of characters of a field's value that a difference shows.
 const maxValue = 100
 
-// compareFields returns a difference for each field whose value in got is not its value in the undisturbed
-// run's object want. Paths and values may contain generated names, which rename translates for got.
+// compareFields returns a difference for each field that differs between want, an object of the undisturbed
+// run, and got, its counterpart in another run.
+//
+// A field's path or value may contain a generated name, which is different in each run. rename translates
+// the names of want's run into the names of got's run. A path or value matches with or without that
+// translation.
 func compareFields(want, got *objectState, rename *strings.Replacer) []difference {
 	differenceAt := func(wantPath, gotPath, wantValue, gotValue string) difference {
 		text := fmt.Sprintf("%v: %s is %s instead of %s.", got.ref, gotPath, shorten(gotValue, maxValue), shorten(wantValue, maxValue))
-		return difference{subject: subject{ref: want.ref, path: wantPath}, text: text}
+		return difference{location: location{ref: want.ref, path: wantPath}, text: text}
 	}
 	var list []difference
 	onlyInGot := maps.Clone(got.fields)
@@ -236,7 +256,8 @@ func compareFields(want, got *objectState, rename *strings.Replacer) []differenc
 		if !isSet {
 			gotValue = "unset"
 		}
-		if gotValue != wantValue && gotValue != rename.Replace(wantValue) {
+		matches := gotValue == wantValue || gotValue == rename.Replace(wantValue)
+		if !matches {
 			list = append(list, differenceAt(wantPath, gotPath, wantValue, gotValue))
 		}
 	}

@@ -46,9 +46,9 @@ func TestANameIsStableIfEachRunWritesIt(t *testing.T) {
 		endState{object(inNamespace("test-1", jobRef("both"))), object(jobRef("first"))},
 		endState{object(inNamespace("test-2", jobRef("both"))), object(jobRef("second"))},
 	)
-	assert.True(t, b.isStable(jobRef("both")))
-	assert.False(t, b.isStable(jobRef("first")))
-	assert.False(t, b.isStable(jobRef("second")))
+	assert.True(t, b.hasStableName(jobRef("both")))
+	assert.False(t, b.hasStableName(jobRef("first")))
+	assert.False(t, b.hasStableName(jobRef("second")))
 }
 
 func TestDifferencesFromSeveralRuns(t *testing.T) {

@@ -33,11 +33,12 @@ type Case struct {
 	Config *rest.Config
 }
 
-// newCase returns a Case with the given Config, whose Client uses clientConfig.
-func (s *Scenario) newCase(t testing.TB, k *kube.Cluster, config, clientConfig *rest.Config) *Case {
+// newCase returns a Case for the cluster k. operatorConfig becomes Case.Config, and Case.Client connects
+// with clientConfig.
+func (s *Scenario) newCase(t testing.TB, k *kube.Cluster, operatorConfig, clientConfig *rest.Config) *Case {
 	c, err := client.New(clientConfig, client.Options{Scheme: s.Env.Scheme})
 	must(t, err)
-	return &Case{Cluster: k, Client: c, Config: config}
+	return &Case{Cluster: k, Client: c, Config: operatorConfig}
 }
 
 // run runs the scenario once in a new synctest bubble, with the disruptions of m's trial, and leaves the
@@ -57,38 +58,40 @@ func (x *exploration) run(m *monitor, check func(testing.TB, *Case)) {
 	})
 }
 
-// runInBubble plays the scenario, shuts the operator down, and records in m whether the scenario's
-// functions have failed or skipped the case.
+// runInBubble runs the scenario and then shuts the operator down. It must be called inside a synctest
+// bubble. The scenario's functions get a recorder instead of t, so that a failed or skipped case is recorded
+// in m and does not end the whole test.
 func (x *exploration) runInBubble(t *testing.T, m *monitor, check func(testing.TB, *Case)) {
 	ctx, cancel := context.WithCancel(t.Context())
 	recorder := casetest.NewRecorder(ctx, t)
 	m.stop = cancel
-	m.journal = newJournal(x.baseline.isStable)
-	x.current.Store(m)
+	m.journal = newJournal(x.baseline.hasStableName)
+	x.currentMonitor.Store(m)
 	go x.watchdog.beat(t.Context())
 
 	recorder.Call(func() { x.play(recorder, m, check) })
 
-	m.journal.close()
-	settle()
+	m.journal.close() // writes and errors during the shutdown do not count
+	waitUntilIdle()   // canceling a busy operator can deadlock its work queue
 	cancel()
 	time.Sleep(time.Minute) // lets the operator shut down
 	recorder.Close()
 
 	if recorder.Failed() {
-		m.fail(testFails, "%s", recorder.Messages())
+		m.fail(verdictTestFails, "%s", recorder.Messages())
 	}
 	if recorder.Skipped() {
 		m.trial.Skip()
 		m.skipReason = recorder.Messages()
 	}
-	time.Sleep(time.Second) // lets the goroutine of m.fail end
+	time.Sleep(time.Second) // m.fail starts a goroutine, which must end before the bubble does
 }
 
 // catchErrors makes apimachinery pass errors and panics to the current case, until restore is called.
 //
-// The default error handlers cannot stay. One of them limits the rate of errors by remembering the time
-// of the latest error. Each new bubble sets the clock back, so it would sleep until the remembered time.
+// It replaces the default error handlers instead of adding to them. One default handler limits the rate
+// of errors by remembering the time of the latest error. Each new synctest bubble sets the clock back, so
+// that handler would sleep until the remembered time.
 func (x *exploration) catchErrors() (restore func()) {
 	errorHandlers := utilruntime.ErrorHandlers
 	panicHandlers := utilruntime.PanicHandlers
@@ -105,14 +108,14 @@ func (x *exploration) catchErrors() (restore func()) {
 
 // handlePanic fails the current case with the value and the stack of a panic.
 func (x *exploration) handlePanic(_ context.Context, value any) {
-	if m := x.current.Load(); m != nil {
-		m.fail(panics, "The operator panicked: %v\n%s", value, debug.Stack())
+	if m := x.currentMonitor.Load(); m != nil {
+		m.fail(verdictPanic, "The operator panicked: %v\n%s", value, debug.Stack())
 	}
 }
 
 // handleError records an error of the operator in the current case, unless the operator is shutting down.
 func (x *exploration) handleError(ctx context.Context, err error, message string, _ ...any) {
-	m := x.current.Load()
+	m := x.currentMonitor.Load()
 	isStopping := ctx.Err() != nil || errors.Is(err, context.Canceled)
 	if m == nil || isStopping {
 		return
@@ -127,15 +130,16 @@ func (x *exploration) handleError(ctx context.Context, err error, message string
 // until the run ends, and checks the end state.
 func (x *exploration) play(t testing.TB, m *monitor, check func(testing.TB, *Case)) {
 	k := x.newCluster(t, m)
-	c := x.newCase(t, k, m.connect(k), k.RESTConfig())
+	operatorConfig := m.monitoredConfig(k)
+	c := x.newCase(t, k, operatorConfig, k.RESTConfig())
 	x.start(t, m, c)
 	x.runToEnd(t, m, k)
-	m.journal.close()
+	m.journal.close() // stops recording the operator's writes
 	if m.hasFailed() {
 		return
 	}
 
-	must(t, k.Do(m.finish)) // fails the case if a Job is left running
+	must(t, k.Do(m.recordOutcomes)) // fails the case if a Job is left running
 	reader := dynamic.NewForConfigOrDie(k.RESTConfig())
 	end, err := readEndState(reader, m.journal.objects, x.baseline.end)
 	must(t, err)
@@ -150,9 +154,9 @@ func (x *exploration) play(t testing.TB, m *monitor, check func(testing.TB, *Cas
 func (x *exploration) newCluster(t testing.TB, m *monitor) *kube.Cluster {
 	cfg := m.trial.Config(x.Config)
 	cfg.NumberedPods = true
-	cfg.RecordRuns = true
-	cfg.DetectEndlessRetries = true
-	k, err := Attach(new(envtest.Environment), cfg)
+	cfg.RecordRuns = true                           // Trial.Outcomes requires it
+	cfg.DetectEndlessRetries = true                 // lets Trial.Outcomes recognize a Job that never ends
+	k, err := Attach(new(envtest.Environment), cfg) // only the cluster is needed, not the environment
 	must(t, err)
 	must(t, k.Do(m.watch))
 	server := k.Handler().(*apiserver.Server)
@@ -162,30 +166,33 @@ func (x *exploration) newCluster(t testing.TB, m *monitor) *kube.Cluster {
 	return k
 }
 
-// start starts the operator and creates its resources. It leaves m.inStart set if that fails.
+// start starts the operator and creates its resources. Afterward, m.startIncomplete tells whether that has
+// failed.
 func (s *Scenario) start(t testing.TB, m *monitor, c *Case) {
-	m.inStart = true // stays set if FailNow ends the goroutine
+	m.startIncomplete = true // set in advance, because t.FailNow would skip the last line
 	if s.Start != nil {
 		s.callStart(t, m, c)
 	} else {
 		s.callOperatorAndCreate(t, m, c)
 	}
-	m.inStart = t.Failed()
+	m.startIncomplete = t.Failed()
 }
 
 // callStart calls Scenario.Start, and fails the case if Start blocks for an hour of virtual time.
 func (s *Scenario) callStart(t testing.TB, m *monitor, c *Case) {
-	operator := &process{monitor: m, cluster: c.Cluster}
+	// Start runs the operator with c.Config, so record the writes of that Config and inject faults into
+	// them.
+	operator := &operatorProcess{monitor: m, cluster: c.Cluster}
 	c.Config.Wrap(operator.wrap)
 	timeout := time.AfterFunc(time.Hour, func() {
-		m.fail(testFails, "Start has not returned: start the operator in a goroutine.")
+		m.fail(verdictTestFails, "Start has not returned: start the operator in a goroutine.")
 	})
 	s.Start(t, c)
 	timeout.Stop()
 }
 
 // callOperatorAndCreate starts Scenario.Operator, waits until it blocks or returns, and then calls
-// Scenario.Create. It ends the case early if Operator has failed or skipped it.
+// Scenario.Create. If Operator has already failed or called Skip, the case ends without Create.
 func (s *Scenario) callOperatorAndCreate(t testing.TB, m *monitor, c *Case) {
 	operatorT := s.startOperator(t, m, c.Cluster)
 	synctest.Wait()
@@ -199,22 +206,24 @@ func (s *Scenario) callOperatorAndCreate(t testing.TB, m *monitor, c *Case) {
 	}
 }
 
-// runToEnd advances virtual time until the case is over and the operator has had the time to recover
-// from the last fault.
+// runToEnd advances virtual time to the end of the case: by s.For or, if s.For is zero, until m finds that
+// the case is over. If a fault was injected less than recoveryTime before that end, it runs on to give the
+// operator the full recoveryTime.
 func (s *Scenario) runToEnd(t testing.TB, m *monitor, k *kube.Cluster) {
 	must(t, k.RunFor(s.For))
 	if s.For == 0 {
-		const checkInterval = quietPeriod / 3
-		for !m.over && t.Context().Err() == nil {
+		const checkInterval = quietPeriod / 3 // 10 minutes
+		for !m.caseIsOver && t.Context().Err() == nil {
 			must(t, k.RunFor(checkInterval))
-			must(t, k.Do(m.checkOver))
+			must(t, k.Do(m.updateCaseIsOver)) // updates m.caseIsOver
 		}
 	}
 
 	var recoveryLeft time.Duration
 	must(t, k.Do(func(c *sim.Cluster) error {
 		if m.hasHadFault() {
-			recoveryLeft = m.lastFault + recoveryTime - c.Elapsed()
+			sinceFault := c.Elapsed() - m.lastFaultAt
+			recoveryLeft = recoveryTime - sinceFault
 		}
 		return nil
 	}))

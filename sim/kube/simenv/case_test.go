@@ -28,7 +28,7 @@ func runOne(t *testing.T, s *Scenario, name string) *monitor {
 	x.Search.Case = name
 	_, err = x.Search.Explore(t.Context())
 	require.NoError(t, err)
-	return x.current.Load()
+	return x.currentMonitor.Load()
 }
 
 // creating returns a test of an operator that creates the given objects.
@@ -212,7 +212,7 @@ func TestWhichHandledErrorsAreRecorded(t *testing.T) {
 	x.handlePanic(t.Context(), "before the first case")
 
 	j := testJournal()
-	x.current.Store(&monitor{journal: j})
+	x.currentMonitor.Store(&monitor{journal: j})
 	x.handleError(t.Context(), errBroken, "sync")
 	x.handleError(t.Context(), nil, "only a message")
 	x.handleError(canceled, errBroken, "while stopping")
@@ -225,7 +225,7 @@ func TestTheHandlersOfErrorsAreReplacedAndRestored(t *testing.T) {
 	before := handlers()
 	j := testJournal()
 	x := new(exploration)
-	x.current.Store(&monitor{journal: j})
+	x.currentMonitor.Store(&monitor{journal: j})
 	restore := x.catchErrors()
 	utilruntime.HandleErrorWithContext(t.Context(), errBroken, "sync")
 	assert.Equal(t, []string{"sync: broken"}, j.errors)

@@ -24,20 +24,21 @@ type objectState struct {
 // exists reports whether the object exists at the end of the run.
 func (o *objectState) exists() bool { return o.fields != nil }
 
-// isAbsentByOperator reports whether the object does not exist, and the operator is responsible for that.
-// The cluster deletes Jobs and pods by itself, so they count only if the operator has deleted them.
+// isAbsentByOperator reports whether the object is absent because of the operator, which has either deleted
+// it or never created it. Kubernetes also deletes Jobs and pods by itself, so for these kinds only a
+// deletion by the operator counts.
 func (o *objectState) isAbsentByOperator() bool {
 	if o.exists() {
 		return false
 	}
-	return o.deleted || !o.isSimulated()
+	return o.deleted || !o.isManagedByCluster()
 }
 
 // An endState holds objects in the order in which the operator first changed them.
 type endState []*objectState
 
-// find returns the given object in state, or nil if state does not hold it.
-func find(state endState, object ref) *objectState {
+// findObject returns the given object in state, or nil if state does not hold it.
+func findObject(state endState, object ref) *objectState {
 	for _, o := range state {
 		if o.ref == object {
 			return o
@@ -46,8 +47,10 @@ func find(state endState, object ref) *objectState {
 	return nil
 }
 
-// readEndState reads the fields of the objects that the operator has changed in this run, and returns
-// these objects. It adds the objects that the operator has changed only in the undisturbed run, if they exist.
+// readEndState reads from the API server the final state of the objects that matter for comparing this run
+// with the undisturbed run. changed holds the objects that the operator has changed in this run, and all of
+// them are returned. undisturbed holds the objects that the operator changed in the undisturbed run. They
+// are added if they exist in this run too.
 func readEndState(c dynamic.Interface, changed, undisturbed endState) (endState, error) {
 	var state endState
 	for _, o := range changed {
@@ -57,14 +60,15 @@ func readEndState(c dynamic.Interface, changed, undisturbed endState) (endState,
 		state = append(state, o)
 	}
 	for _, other := range undisturbed {
-		if find(changed, other.ref) != nil {
+		if findObject(changed, other.ref) != nil {
 			continue
 		}
 		o := &objectState{ref: other.ref}
 		if err := o.readFields(c); err != nil {
 			return nil, err
 		}
-		// An absent object is left out, because its counterpart in this run may have another name.
+		// An object that does not exist is left out, because this run may have created it under another
+		// generated name. The comparison looks for another name only if state lacks the original name.
 		if o.exists() {
 			state = append(state, o)
 		}
@@ -86,29 +90,31 @@ func (o *objectState) readFields(c dynamic.Interface) error {
 	return nil
 }
 
-// isSimulated reports whether the cluster writes the object's status, and may delete the object.
-func (r ref) isSimulated() bool {
+// isManagedByCluster reports whether r is a pod, Job or CronJob. The simulated cluster itself writes the
+// status of these kinds, and may delete them.
+func (r ref) isManagedByCluster() bool {
 	isPod := r.Group == "" && r.Resource == "pods"
 	return isPod || r.Group == "batch"
 }
 
 var (
-	// bookkeeping matches the paths of the fields that say nothing about the result of a run.
-	bookkeeping = regexp.MustCompile(`^metadata\.(name|namespace|generation|managedFields)$|\.(resourceVersion|observedGeneration|message)$`)
-	// disrupted matches the fields of Jobs and pods that Kubernetes or a disruption sets.
-	disrupted = regexp.MustCompile(`^(status|spec\.nodeName|spec\.ttlSecondsAfterFinished)$`)
-	timeField = regexp.MustCompile(`(Time|Timestamp|At|[dD]uration)$`)
-	timeValue = regexp.MustCompile(timePattern)
-	uidValue  = regexp.MustCompile(uidPattern)
+	// bookkeepingFields matches the paths of the fields that say nothing about the result of a run.
+	bookkeepingFields = regexp.MustCompile(`^metadata\.(name|namespace|generation|managedFields)$|\.(resourceVersion|observedGeneration|message)$`)
+	// clusterSetFields matches the fields of Jobs and pods that Kubernetes or a disruption sets.
+	clusterSetFields = regexp.MustCompile(`^(status|spec\.nodeName|spec\.ttlSecondsAfterFinished)$`)
+	timeField        = regexp.MustCompile(`(Time|Timestamp|At|[dD]uration)$`)
+	timeValue        = regexp.MustCompile(timePattern)
+	uidValue         = regexp.MustCompile(uidPattern)
 )
 
-// mask replaces the times and UIDs in a string.
-func mask(s string) string {
+// maskTimesAndUIDs replaces each time and each UID in s with a placeholder.
+func maskTimesAndUIDs(s string) string {
 	s = timeValue.ReplaceAllString(s, "<time>")
 	return uidValue.ReplaceAllString(s, "<uid>")
 }
 
-// setFields sets o.fields to the comparable values in the object's unstructured content.
+// setFields flattens the object's unstructured content into o.fields, which maps a path such as
+// "spec.replicas" to a value.
 func (o *objectState) setFields(content map[string]any) {
 	o.fields = map[string]string{}
 	for name, value := range content {
@@ -116,11 +122,12 @@ func (o *objectState) setFields(content map[string]any) {
 	}
 }
 
-// addField adds a value to o.fields. For a map or a list, it adds each value inside it. It leaves out
-// or masks the values that may differ between two runs with the same result.
+// addField stores value in o.fields under path. It flattens a map or a list into one field for each leaf,
+// such as "spec.containers[main].image". Values that may differ between two runs with the same result, such
+// as times and UIDs, are left out or masked.
 func (o *objectState) addField(path string, value any) {
-	isSetByCluster := o.isSimulated() && disrupted.MatchString(path)
-	if isSetByCluster || bookkeeping.MatchString(path) {
+	isSetByCluster := o.isManagedByCluster() && clusterSetFields.MatchString(path)
+	if isSetByCluster || bookkeepingFields.MatchString(path) {
 		return
 	}
 	switch value := value.(type) {
@@ -138,12 +145,13 @@ func (o *objectState) addField(path string, value any) {
 		if timeField.MatchString(path) {
 			text = "set" // only the presence of a time is compared
 		}
-		o.fields[path] = mask(text)
+		o.fields[path] = maskTimesAndUIDs(text)
 	}
 }
 
-// itemKeys returns what identifies each item of a list regardless of the order: its name, its type as
-// for a condition, or the string itself. If none of these is unique, the keys are the indexes.
+// itemKeys returns a key for each item of list, so that two lists can be compared regardless of their order.
+// The key is the item's "name" field or, as for conditions, its "type" field. A string is its own key. If
+// that gives no unique keys, itemKeys returns the indexes.
 func itemKeys(list []any) []string {
 	for _, field := range []string{"name", "type"} {
 		if keys, ok := uniqueKeys(list, field); ok {
@@ -170,7 +178,7 @@ func uniqueKeys(list []any, field string) ([]string, bool) {
 		case map[string]any:
 			key, _ = item[field].(string)
 		}
-		key = mask(key)
+		key = maskTimesAndUIDs(key) // a key must be the same in every run
 		if key == "" || seen[key] {
 			return nil, false
 		}

@@ -53,7 +53,7 @@ func TestDifferences(t *testing.T) {
 		"another Job":        {job("a-1", 1, "{}"), job("a-2", 1, "{}"), []string{"jobs/a-1 is not created.", "jobs/a-2 is created only in this case."}},
 		"a time in the name": {job("a-20260101-1200", 1, "x: a-20260101-1200"), job("a-20260101-1201", 1, "x: a-20260101-1201"), nil},
 	} {
-		b := baseline{journal: new(journal), end: test.undisturbed, names: map[ref]bool{test.undisturbed[0].withoutNamespace(): true}}
+		b := baseline{journal: new(journal), end: test.undisturbed, stableNames: map[ref]bool{test.undisturbed[0].withoutNamespace(): true}}
 		assert.Equal(t, test.want, b.differences(test.got), name)
 	}
 }

@@ -107,10 +107,10 @@ func Explore(t *testing.T, s Scenario) {
 // An exploration holds the state of one call of Explore.
 type exploration struct {
 	Scenario
-	t        *testing.T
-	crds     []*apiserver.SharedCRD
-	watchdog watchdog
-	current  atomic.Pointer[monitor] // of the latest run
+	t              *testing.T
+	crds           []*apiserver.SharedCRD
+	watchdog       watchdog
+	currentMonitor atomic.Pointer[monitor] // of the latest run
 
 	baseline baseline
 	// undisturbed is the monitor of the case "none", or nil if another case is replayed.
@@ -121,8 +121,11 @@ type exploration struct {
 	startErr error
 }
 
-// explore runs the search of s. It returns the text of the report, and whether a case has failed. The text
-// is empty if the case to replay belongs to another search. An error means that the search has no verdict.
+// explore runs the cases of s. It returns the text of the report, and whether a case has failed. It returns
+// an error if it cannot tell whether the operator passes, for example because s is invalid.
+//
+// The text is empty if the flag -jobsim.case names a case that s does not have. Another call of Explore in
+// the same test may have that case.
 func (s *Scenario) explore(t *testing.T) (text string, failed bool, err error) {
 	x, err := newExploration(t, *s)
 	if err != nil {
@@ -132,14 +135,15 @@ func (s *Scenario) explore(t *testing.T) (text string, failed bool, err error) {
 	defer restoreHandlers()
 	restoreTracebacks := showLabelsInTracebacks()
 	defer restoreTracebacks()
-	if x.hitsWrites() {
-		procs := runtime.GOMAXPROCS(1) // see yieldToInformers
-		defer runtime.GOMAXPROCS(procs)
+	if x.injectsWriteFaults() {
+		// yieldToInformers makes the operator's writes repeat from run to run, but it needs a single processor.
+		previous := runtime.GOMAXPROCS(1)
+		defer runtime.GOMAXPROCS(previous)
 	}
 
 	search := x.Search
-	search.Progress = x.showProgress()
-	skipReason := func() string { return x.current.Load().skipReason }
+	search.Progress = x.progressFunc()
+	skipReason := func() string { return x.currentMonitor.Load().skipReason }
 	report, searchErr := casetest.Explore(t, search, skipReason)
 	if err := x.diagnose(report, searchErr); err != nil {
 		return "", false, err
@@ -169,39 +173,45 @@ func newExploration(t *testing.T, s Scenario) (*exploration, error) {
 	return x, nil
 }
 
-// diagnose takes the results of the search, and returns an error that tells the user why the search has
-// no verdict. It returns nil if the search has a verdict, or if both results are nil.
+// diagnose takes the report and the error of a search. If the search has not really tested the operator,
+// diagnose returns an error that tells the user why. Otherwise it returns nil.
 func (x *exploration) diagnose(report *explore.Report, err error) error {
 	disruptedNothing := errors.Is(err, casetest.ErrNoJob)
 	switch {
-	case err != nil && slices.ContainsFunc(x.Search.Disruptions, isUnknown):
+	case err != nil && slices.ContainsFunc(x.Search.Disruptions, isNameOnly):
+		// err lists the built-in disruption names. Add the names that only this package knows.
 		return fmt.Errorf("%w; for operators, also ttl, write-fails, write-timeout and crash", err)
 	case x.startErr != nil:
 		return x.startErr
-	case disruptedNothing && !x.needsJobs():
+	case disruptedNothing && !x.disruptsJobs(): // only write faults are selected, and no write was seen
 		return fmt.Errorf("%w: the operator must write through the Config of its Case", err)
 	case disruptedNothing:
 		return x.noJobError()
 	case err != nil:
 		return err
-	case report == nil:
+	case report == nil: // the flag -jobsim.case names a case of another search
 		return nil
-	case x.missesJobs(report):
+	case x.passedWithoutJobs(report):
 		return x.noJobError()
 	}
-	return unexplainedFailure(report)
+	return flakyFailureError(report)
 }
 
-// noJobError returns the error for an operator that has created no Job in the undisturbed run.
+// noJobError returns the error for an operator that has created no Job in the undisturbed run. The message
+// lists the operator's last writes, which may show why.
 func (x *exploration) noJobError() error {
 	advice := joinLines("the operator must create a Job that the API server accepts", x.undisturbed.outcomes)
 	return fmt.Errorf("%w: %s\n%v", casetest.ErrNoJob, advice, x.undisturbed.journal)
 }
 
-// unexplainedFailure returns an error if the search has passed, but a case has failed before its
-// disruption could happen. Such a case has only repeated a run that had passed.
-func unexplainedFailure(report *explore.Report) error {
-	if report.Smallest != nil {
+// flakyFailureError returns an error if the report counts as passed although a run has failed, and nil
+// otherwise.
+//
+// report.Missed holds the cases whose disruption never happened, and their failures do not count in the
+// report. Such a case only repeats a run that has already passed, so its failure means that the test is
+// flaky.
+func flakyFailureError(report *explore.Report) error {
+	if report.Smallest != nil { // the report already has a failing case
 		return nil
 	}
 	for _, missed := range report.Missed {
@@ -214,7 +224,7 @@ func unexplainedFailure(report *explore.Report) error {
 
 // validate returns an error if s lacks a function, or has fields that contradict each other or are out of range.
 func (s *Scenario) validate() error {
-	selectsCrash := slices.ContainsFunc(s.Search.Disruptions, func(d explore.Disruption) bool { return faultOf(d) == crash })
+	selectsCrash := slices.ContainsFunc(s.Search.Disruptions, func(d explore.Disruption) bool { return faultNamedBy(d) == crash })
 	hasOperatorOrCreate := s.Operator != nil || s.Create != nil
 	switch {
 	case s.Start == nil && s.Operator == nil:
@@ -229,24 +239,27 @@ func (s *Scenario) validate() error {
 	return nil
 }
 
-// hitsWrites reports whether the search has disruptions that act on the operator's writes.
-func (x *exploration) hitsWrites() bool {
+// injectsWriteFaults reports whether the search has disruptions that act on the operator's writes. These
+// disruptions have the target EachMoment, because each distinct write is an [explore.Moment].
+func (x *exploration) injectsWriteFaults() bool {
 	return slices.ContainsFunc(x.Search.Disruptions, func(d explore.Disruption) bool { return d.On == explore.EachMoment })
 }
 
-// needsJobs reports whether the search has disruptions that act on Jobs.
-func (x *exploration) needsJobs() bool {
+// disruptsJobs reports whether the search has disruptions that need a Job. That is every disruption except
+// those on EachMoment, which act on the operator's writes.
+func (x *exploration) disruptsJobs() bool {
 	return slices.ContainsFunc(x.Search.Disruptions, func(d explore.Disruption) bool { return d.On != explore.EachMoment })
 }
 
-// missesJobs reports whether a search has passed without the Job that some of its disruptions need.
-func (x *exploration) missesJobs(report *explore.Report) bool {
+// passedWithoutJobs reports whether the search has passed although it was meant to disrupt Jobs and the
+// operator created none. It returns false if only a single case was replayed.
+func (x *exploration) passedWithoutJobs(report *explore.Report) bool {
 	hasFailed := report.Smallest != nil
 	isReplay := len(report.Results) <= 1
 	if hasFailed || isReplay {
 		return false
 	}
-	return x.needsJobs() && !x.undisturbed.hasJobs
+	return x.disruptsJobs() && !x.undisturbed.hasJobs
 }
 
 // readCRDs parses the CustomResourceDefinitions of env. If several have the same name, it keeps the
@@ -276,42 +289,47 @@ func readCRDs(env *envtest.Environment) ([]*apiserver.SharedCRD, error) {
 	return list, nil
 }
 
-// disruptions returns the selected disruptions or the default ones, and completes the entries that
-// [explore.Named] does not know.
+// disruptions returns the disruptions that the scenario selects, or the default ones if it selects none.
+//
+// [explore.Named] does not know this package's disruptions (ttl and the write faults), and returns
+// placeholders that have only a name. disruptions replaces these placeholders with the real disruptions.
 func (x *exploration) disruptions() []explore.Disruption {
 	list := slices.Clone(x.Search.Disruptions)
 	if len(list) == 0 {
-		list = append(explore.Transient(), ttl)
+		list = append(explore.Transient(), ttlDisruption)
 		if x.Operator != nil {
 			list = append(list, explore.Named(writeFails.name, writeTimeout.name, crash.name)...)
 		}
 	}
 	for i, d := range list {
-		if f := faultOf(d); f != nil {
+		if f := faultNamedBy(d); f != nil {
 			list[i] = x.disruptionFor(f)
-		} else if d.Name == ttl.Name && isUnknown(d) {
-			list[i] = ttl
+		} else if d.Name == ttlDisruption.Name && isNameOnly(d) {
+			list[i] = ttlDisruption
 		}
 	}
 	return list
 }
 
-// disruptionFor returns the disruption that injects f into a write of the operator.
+// disruptionFor returns the disruption that injects f into a write of the operator. The disruption only
+// stores f in the monitor of the running case. The code that is sending the write picks f up from there.
 func (x *exploration) disruptionFor(f *fault) explore.Disruption {
 	inject := func(*sim.Cluster, explore.Target) error {
-		x.current.Load().fault = f // monitor.reach passes it on to the write
+		x.currentMonitor.Load().pendingFault = f // read by monitor.faultAt
 		return nil
 	}
 	return explore.Disruption{Name: f.name, Text: f.text, On: explore.EachMoment, Do: inject}
 }
 
-// isUnknown reports whether d is only a name, which is what [explore.Named] returns for a name that it does not know.
-func isUnknown(d explore.Disruption) bool { return d.Do == nil }
+// isNameOnly reports whether d is a placeholder with only a name. [explore.Named] returns such a placeholder
+// for a name that is not built in.
+func isNameOnly(d explore.Disruption) bool { return d.Do == nil }
 
-// faultOf returns the fault that an entry of [explore.Named] stands for, or nil if there is none.
-func faultOf(d explore.Disruption) *fault {
-	if !isUnknown(d) {
-		return nil
+// faultNamedBy returns the write fault that d names, if d is a name-only placeholder such as
+// explore.Named("crash") returns. Otherwise it returns nil.
+func faultNamedBy(d explore.Disruption) *fault {
+	if !isNameOnly(d) {
+		return nil // d is a complete disruption, even if it has the name of a fault
 	}
 	for _, f := range faults {
 		if f.name == d.Name {
@@ -321,49 +339,53 @@ func faultOf(d explore.Disruption) *fault {
 	return nil
 }
 
-// ttl is the disruption that has a Job deleted as soon as it finishes.
-var ttl = explore.Disruption{Name: "ttl", Text: "a Job gets ttlSecondsAfterFinished: 0", On: explore.BeforeEachPod, Do: expireAtOnce}
+// ttlDisruption is the disruption that has a Job deleted as soon as it finishes.
+var ttlDisruption = explore.Disruption{Name: "ttl", Text: "a Job gets ttlSecondsAfterFinished: 0", On: explore.BeforeEachPod, Do: expireAtOnce}
 
 // expireAtOnce sets the TTL of the target's Job to 0.
 func expireAtOnce(c *sim.Cluster, t explore.Target) error {
 	return c.UpdateJob(t.Namespace, t.Job, func(j *job.Job) { j.Spec.TTLSecondsAfterFinished = new(int32(0)) })
 }
 
-// runCase runs one case and records its observation. It returns a *failure if the case fails.
+// runCase runs one case, and saves its warnings and writes for the report. It returns a *failure if the case
+// fails.
 func (x *exploration) runCase(trial *explore.Trial) error {
 	name := trial.Case()
 	isUndisturbed := name == undisturbedCase
-	// A disrupted run is compared with the baseline. If the search hits writes, the undisturbed case needs
-	// the baseline too, because the names of the writes depend on which objects have stable names.
-	needsBaseline := !isUndisturbed || x.hitsWrites()
+	// The baseline holds what several undisturbed runs have in common. A disrupted run is compared with it.
+	// With write faults, the undisturbed case needs it too: cases are named after that run's writes, and
+	// the baseline tells which object names are the same in every run.
+	needsBaseline := !isUndisturbed || x.injectsWriteFaults()
 	if needsBaseline {
 		x.completeBaseline()
 	}
 
-	m := x.runWatched(trial, x.Check)
+	m := x.runWithWatchdog(trial, x.Check)
 
 	if isUndisturbed && x.undisturbed == nil {
 		x.undisturbed = m
-		if !needsBaseline { // a baseline that is in use must not change
+		if !needsBaseline { // the baseline is not built yet, so this run can serve as its first run
 			x.baseline.add(m.journal, m.end)
 		}
 	}
-	seen := x.observe(m, isUndisturbed)
+	observed := x.observe(m, isUndisturbed)
 	if _, isRerun := x.observed[name]; !isRerun {
-		x.observed[name] = seen
+		x.observed[name] = observed
 	}
-	found := m.found.Load()
+	found := m.firstFailure.Load()
 	if found == nil {
 		return nil
 	}
-	err := &failure{verdict: found.verdict, text: trimTraces(found.text), outcomes: m.outcomes, observation: seen}
-	if m.inStart && !m.hasHadFault() {
+	err := &failure{verdict: found.verdict, text: trimTraces(found.text), outcomes: m.outcomes, observation: observed}
+	// If the operator fails to start without an injected fault, the scenario is broken, not just this case.
+	if m.startIncomplete && !m.hasHadFault() {
 		x.setStartErr(err)
 	}
 	return err
 }
 
-// setStartErr records that the operator has failed to start although no fault hit it. It keeps only the first error.
+// setStartErr records err as the reason why the operator could not be started. It keeps only the first
+// error.
 func (x *exploration) setStartErr(err error) {
 	if x.startErr != nil {
 		return
@@ -380,11 +402,13 @@ const undisturbedCase = "none"
 // baselineRuns is the number of undisturbed runs that it takes to see which names and values vary.
 const baselineRuns = 2
 
-// completeBaseline adds undisturbed runs, without Check, until the baseline has enough. It ignores their
-// failures, because the cases report the same failures.
+// completeBaseline runs the scenario without disruptions and without Scenario.Check, until the baseline
+// holds baselineRuns runs. It ignores failures in these runs, because the regular cases report the same
+// failures.
 func (x *exploration) completeBaseline() {
+	// Only a Search can create a Trial, so each run is a search of the single undisturbed case.
 	search := explore.Search{Case: undisturbedCase, Run: func(trial *explore.Trial) error {
-		m := x.runWatched(trial, nil)
+		m := x.runWithWatchdog(trial, nil)
 		x.baseline.add(m.journal, m.end)
 		return nil
 	}}
@@ -393,11 +417,11 @@ func (x *exploration) completeBaseline() {
 	}
 }
 
-// runWatched runs a trial, and returns the monitor that holds the results. It ends the test if the trial's
+// runWithWatchdog runs a trial, and returns the monitor that holds the results. It ends the test if the trial's
 // virtual time stands still.
-func (x *exploration) runWatched(trial *explore.Trial, check func(testing.TB, *Case)) *monitor {
+func (x *exploration) runWithWatchdog(trial *explore.Trial, check func(testing.TB, *Case)) *monitor {
 	m := newMonitor(trial)
-	m.freshCaches = x.hitsWrites()
+	m.yieldAfterWrites = x.injectsWriteFaults()
 	name := trial.Case()
 	err := x.watchdog.run(name, func() { x.run(m, check) })
 	if err != nil {
@@ -409,9 +433,9 @@ func (x *exploration) runWatched(trial *explore.Trial, check func(testing.TB, *C
 // progressEvery is the real time between two lines of progress. It is a variable for tests.
 var progressEvery = 10 * time.Second
 
-// showProgress returns the scenario's own Progress function, if there is one. Otherwise it returns a
+// progressFunc returns the scenario's own Progress function, if there is one. Otherwise it returns a
 // function that prints the number of finished cases, at most once in progressEvery.
-func (x *exploration) showProgress() func(done int) {
+func (x *exploration) progressFunc() func(done int) {
 	if x.Search.Progress != nil {
 		return x.Search.Progress
 	}
@@ -424,6 +448,6 @@ func (x *exploration) showProgress() func(done int) {
 		lastShown = time.Now()
 		elapsed := time.Since(began).Round(time.Second)
 		// Unlike t.Log, standard error shows at once without -v.
-		fmt.Fprintf(os.Stderr, "jobsim: %s has run %s in %s.\n", x.t.Name(), count(done, "case"), elapsed)
+		fmt.Fprintf(os.Stderr, "jobsim: %s has run %s in %s.\n", x.t.Name(), pluralize(done, "case"), elapsed)
 	}
 }

@@ -41,12 +41,12 @@ func TestTheMessageOfAFailure(t *testing.T) {
 
 func TestGistLeavesOutWhatVaries(t *testing.T) {
 	message := "Job w-x7 (" + uid1 + ") failed 3 times at 2026-01-01T00:00:00Z after 1m2.5s in 0xc0ffee\ngoroutine 7 [running]:"
-	assert.Equal(t, "Job  () failed 3 times at  after  in \n", gist(message, "w-x7"))
+	assert.Equal(t, "Job  () failed 3 times at  after  in \n", normalizeMessage(message, "w-x7"))
 }
 
 func TestFailuresAreGroupedWithTheSmallestFirst(t *testing.T) {
 	lost := func(name string) *failure {
-		return &failure{text: name + " is lost", observation: observation{generated: []string{name}, writes: "wrote " + name}}
+		return &failure{text: name + " is lost", observation: observation{varyingNames: []string{name}, writes: "wrote " + name}}
 	}
 	smallest := result("evict@1s", lost("w-b"))
 	report := &explore.Report{Smallest: &smallest, Results: []explore.Result{
@@ -58,9 +58,9 @@ func TestFailuresAreGroupedWithTheSmallestFirst(t *testing.T) {
 func TestWarningsOfFailedWritesComeFirst(t *testing.T) {
 	x := &exploration{observed: map[string]observation{
 		"none":    {warnings: []string{"always"}},
-		"oom@1s":  {warnings: []string{"pod", "w-a is left"}, generated: []string{"w-a"}},
+		"oom@1s":  {warnings: []string{"pod", "w-a is left"}, varyingNames: []string{"w-a"}},
 		"oom@2s":  {warnings: []string{"of a failed case"}},
-		"crash@a": {warnings: []string{"w-b is left"}, generated: []string{"w-b"}, writes: "writes"},
+		"crash@a": {warnings: []string{"w-b is left"}, varyingNames: []string{"w-b"}, writes: "writes"},
 	}}
 	report := &explore.Report{Results: []explore.Result{
 		result("none", nil), result("oom@1s", nil), result("oom@2s", new(failure)), result("crash@a", nil),
@@ -71,7 +71,7 @@ func TestWarningsOfFailedWritesComeFirst(t *testing.T) {
 func TestOnlyFiveFindingsHaveDetails(t *testing.T) {
 	var list []finding
 	for i := range 6 {
-		list = addFinding(list, finding{gist: fmt.Sprint(i), example: result("oom@1s", new(failure)), message: "message", details: "details"})
+		list = addFinding(list, finding{normalized: fmt.Sprint(i), example: result("oom@1s", new(failure)), message: "message", details: "details"})
 	}
 	var b strings.Builder
 	(&exploration{t: t}).writeFindings(&b, "Failure", list)
@@ -121,7 +121,7 @@ func TestWhatAReportSaysWasNotCovered(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			x := &exploration{undisturbed: &monitor{barePods: test.barePods}}
 			x.Env = &envtest.Environment{WebhookInstallOptions: test.hooks}
-			assert.Equal(t, test.want, strings.Join(x.gaps(&test.report), "\n"))
+			assert.Equal(t, test.want, strings.Join(x.coverageGaps(&test.report), "\n"))
 		})
 	}
 }
@@ -149,7 +149,7 @@ func TestTheWarningsOfARun(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			x := &exploration{baseline: *baselineOf(endState{object(jobRef("stable"))})}
-			want := observation{warnings: test.want, writes: j.String(), generated: []string{"random"}}
+			want := observation{warnings: test.want, writes: j.String(), varyingNames: []string{"random"}}
 			assert.Equal(t, want, x.observe(&monitor{journal: j, end: test.end}, test.isUndisturbed))
 		})
 	}
@@ -182,5 +182,5 @@ func TestLongWarningsAreCut(t *testing.T) {
 func TestASearchWithABaselineHasNoGap(t *testing.T) {
 	x := &exploration{baseline: *baselineOf(endState{})}
 	x.Env = new(envtest.Environment)
-	assert.Empty(t, x.gaps(&explore.Report{Results: make([]explore.Result, 2)}))
+	assert.Empty(t, x.coverageGaps(&explore.Report{Results: make([]explore.Result, 2)}))
 }

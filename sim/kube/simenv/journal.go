@@ -16,21 +16,21 @@ import (
 // A journal records the writes and errors of the operator in one case. It is safe for concurrent use.
 type journal struct {
 	began time.Time
-	// isStable reports whether an object has the same name in every undisturbed run.
-	isStable func(ref) bool
+	// hasStableName reports whether an object has the same name in every undisturbed run.
+	hasStableName func(ref) bool
 
-	mu     sync.Mutex
-	closed bool
-	seen   map[write]bool
+	mu         sync.Mutex
+	closed     bool
+	seenWrites map[write]bool
 	// incarnations counts, for each name, the deletions and the objects generated from it. After either, an
 	// unchanged request creates a new object.
-	incarnations map[ref]int
-	moments      map[string]int    // how many distinct writes have had each name
-	aliases      map[ref]string    // stand-ins for the names that are not stable
-	entries      []*entry          // in the order of their first occurrence
-	latest       map[action]*entry // the latest attempt of each action
-	objects      []*objectState    // the objects that the operator has changed, in the order of the first change
-	errors       []string          // the distinct errors that were passed to apimachinery's HandleError
+	incarnations     map[ref]int
+	momentNameCounts map[string]int    // how many distinct writes have had each name
+	aliases          map[ref]string    // stand-ins for the names that are not stable
+	entries          []*entry          // in the order of their first occurrence
+	latest           map[action]*entry // the latest attempt of each action
+	objects          []*objectState    // the objects that the operator has changed, in the order of the first change
+	errors           []string          // the distinct errors that were passed to apimachinery's HandleError
 }
 
 // An entry stands for all equal writes that got the same answer.
@@ -42,16 +42,17 @@ type entry struct {
 	times       int
 }
 
-// newJournal returns an empty journal whose times count from now.
-func newJournal(isStable func(ref) bool) *journal {
+// newJournal returns an empty journal whose times count from now. hasStableName reports whether an object
+// has the same name in every undisturbed run.
+func newJournal(hasStableName func(ref) bool) *journal {
 	return &journal{
-		began:        time.Now(),
-		isStable:     isStable,
-		seen:         map[write]bool{},
-		incarnations: map[ref]int{},
-		moments:      map[string]int{},
-		aliases:      map[ref]string{},
-		latest:       map[action]*entry{},
+		began:            time.Now(),
+		hasStableName:    hasStableName,
+		seenWrites:       map[write]bool{},
+		incarnations:     map[ref]int{},
+		momentNameCounts: map[string]int{},
+		aliases:          map[ref]string{},
+		latest:           map[action]*entry{},
 	}
 }
 
@@ -64,40 +65,47 @@ func (j *journal) close() {
 
 var notInMomentName = regexp.MustCompile(`[^a-z0-9./-]`)
 
-// begin notes that the operator is about to send w, and sets w.incarnation. If w is distinct from all
-// earlier writes, begin returns the moment at which a fault can hit w.
-func (j *journal) begin(w *write) (_ explore.Moment, isDistinct bool) {
+// beginWrite notes that the operator is about to send w. A write is distinct if it does not merely repeat an
+// earlier write, as a retry does. Faults are injected only into distinct writes. For such a write,
+// beginWrite returns the Moment by which the search identifies it.
+//
+// For a create request, beginWrite also sets w.incarnation.
+func (j *journal) beginWrite(w *write) (_ explore.Moment, isDistinct bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if w.verb == "create" {
+		// Creating an object again, as after its deletion, is not a retry. The number makes the two writes
+		// unequal.
 		w.incarnation = j.incarnations[w.object]
 	}
-	if j.closed || j.seen[*w] {
+	if j.closed || j.seenWrites[*w] {
 		return explore.Moment{}, false
 	}
-	j.seen[*w] = true
+	j.seenWrites[*w] = true
 	return explore.Moment{Name: j.newMomentName(w.action), Text: fmt.Sprintf("the write %q", w.action)}, true
 }
 
-// newMomentName returns a name for a distinct write, such as "create/jobs/pay". If earlier writes have
-// had the same name, it appends a number, as in "update/backups/db/status/2".
+// newMomentName returns the name that identifies a write in the name of a case, such as "create/jobs/pay".
+// If earlier writes have had the same name, it appends a number, as in "update/backups/db/status/2".
 func (j *journal) newMomentName(a action) string {
 	name := joinPath(a.verb, a.object.Resource, j.alias(a.object), a.subresource)
-	// Case names must not change between releases, and a space has always become a slash in them.
+	// Turn spaces into slashes. Earlier releases did so, and case names must not change between releases.
 	name = joinPath(strings.Fields(name)...)
 	name = notInMomentName.ReplaceAllString(strings.ToLower(name), "-")
-	j.moments[name]++
-	if n := j.moments[name]; n > 1 {
+	j.momentNameCounts[name]++
+	if n := j.momentNameCounts[name]; n > 1 {
 		name += "/" + strconv.Itoa(n)
 	}
 	return name
 }
 
-// alias returns a name for an object that is the same in every run. That is the object's own name if the
-// name is stable. The other objects of each resource are called generated-1, generated-2 and so on.
+// alias returns the name by which case names refer to object. Case names must be the same in every run, so
+// an object whose name varies gets a stand-in: generated-1, generated-2 and so on, counted per resource. Any
+// other object keeps its own name.
 func (j *journal) alias(object ref) string {
-	if object.name == "" || j.isStable(object) {
-		return strings.TrimSuffix(object.name, "-") // a generateName usually ends with a hyphen
+	if object.name == "" || j.hasStableName(object) {
+		// The name is empty for a collection. For a request with generateName it is the prefix, such as "pay-".
+		return strings.TrimSuffix(object.name, "-")
 	}
 	if alias, ok := j.aliases[object]; ok {
 		return alias
@@ -112,9 +120,10 @@ func (j *journal) alias(object ref) string {
 	return j.aliases[object]
 }
 
-// end records the server's answer to w, and the fault f that hit w, if any. The answer is zero if f kept
-// the write from the server.
-func (j *journal) end(w write, a answer, f *fault) {
+// endWrite records that the server has answered w with a. Equal writes with equal results share one entry. f
+// is the fault that was injected into w, or nil if there is none. If f kept w from reaching the server, a is
+// the zero value.
+func (j *journal) endWrite(w write, a answer, f *fault) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if j.closed {
@@ -130,7 +139,7 @@ func (j *journal) end(w write, a answer, f *fault) {
 	e.times++
 	j.latest[w.action] = e
 	if a.reachedServer() && !a.isRefusal() {
-		j.applied(w, a)
+		j.recordEffect(w, a)
 	}
 }
 
@@ -144,10 +153,12 @@ func (j *journal) findEntry(w write, a answer, f *fault) *entry {
 	return nil
 }
 
-// applied notes what a successful write has done to its object.
-func (j *journal) applied(w write, a answer) {
+// recordEffect updates j.objects after the write w has succeeded with the answer a. It notes that the
+// operator has changed the object, and whether the write has created or deleted it.
+func (j *journal) recordEffect(w write, a answer) {
 	isDeletion := w.verb == "delete" || w.subresource == "eviction"
 	if isDeletion || w.generatesName {
+		// From now on, an identical create request makes a new object, and no longer counts as a retry.
 		j.incarnations[w.object]++
 	}
 	object := w.object
@@ -158,7 +169,7 @@ func (j *journal) applied(w write, a answer) {
 		j.markCollectionDeleted(object)
 		return
 	}
-	state := find(j.objects, object)
+	state := findObject(j.objects, object)
 	if state == nil {
 		state = &objectState{ref: object, hasGeneratedName: w.generatesName}
 		j.objects = append(j.objects, state)
@@ -166,7 +177,7 @@ func (j *journal) applied(w write, a answer) {
 	if isDeletion {
 		state.deleted = true
 	}
-	if a.created != "" && w.subresource == "" {
+	if a.created != "" && w.subresource == "" { // a subresource such as eviction also answers 201 Created
 		state.creations++
 	}
 }
@@ -183,24 +194,26 @@ func (j *journal) markCollectionDeleted(collection ref) {
 // maxErrors limits the distinct errors that a journal keeps.
 const maxErrors = 10
 
-// logError records an error, unless it is the direct result of an injected failure or repeats an earlier error.
+// logError records an error message of the operator. It ignores an error that an injected fault has directly
+// caused, and an error that repeats an earlier one.
 func (j *journal) logError(message string) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if j.closed || len(j.errors) >= maxErrors {
 		return
 	}
-	isInjected := strings.Contains(message, injected)
-	isKnown := slices.ContainsFunc(j.errors, func(other string) bool { return gist(other) == gist(message) })
+	isInjected := strings.Contains(message, injectedMarker)
+	isKnown := slices.ContainsFunc(j.errors, func(other string) bool { return normalizeMessage(other) == normalizeMessage(message) })
 	if !isInjected && !isKnown {
 		j.errors = append(j.errors, message)
 	}
 }
 
-// names returns the objects that the operator has tried to write, without their namespaces.
-func (j *journal) names() map[ref]bool {
+// writtenNames returns the set of objects that the operator has tried to write. It clears their namespaces,
+// because a test may use a random namespace in each run.
+func (j *journal) writtenNames() map[ref]bool {
 	names := map[ref]bool{}
-	for w := range j.seen {
+	for w := range j.seenWrites {
 		names[w.object.withoutNamespace()] = true
 	}
 	return names
@@ -215,15 +228,17 @@ func (r ref) withoutNamespace() ref {
 // persistentAttempts is how often a write must get 404 or 409 before a stale cache no longer explains it.
 const persistentAttempts = 5
 
-// refusals returns the writes whose last attempt was refused, apart from the refusals that correct
-// operators expect. undisturbed is the journal of the undisturbed run.
+// refusals returns the writes that deserve a warning because the server refused their last attempt. It
+// leaves out the refusals that a correct operator gets too. undisturbed is the journal of the run without
+// disruptions.
 func (j *journal) refusals(undisturbed *journal) []*entry {
 	var list []*entry
 	for _, e := range j.entries {
 		if !j.isLastAttempt(e) || !e.isRefusal() {
 			continue
 		}
-		// An operator may create or delete an object in each sync, and ignore that this is already done.
+		// Some operators create or delete an object in each sync, and ignore AlreadyExists or NotFound.
+		// The undisturbed run then has such a refusal too.
 		isRoutine := e.isAlreadyDone() && undisturbed.hasSimilarEntry(e)
 		if !isRoutine && !e.mayComeFromStaleCache() {
 			list = append(list, e)
@@ -232,7 +247,7 @@ func (j *journal) refusals(undisturbed *journal) []*entry {
 	return list
 }
 
-// isLastAttempt reports whether e holds the latest attempt of its action.
+// isLastAttempt reports whether e is the operator's latest write with e's verb, object and subresource.
 func (j *journal) isLastAttempt(e *entry) bool { return j.latest[e.action] == e }
 
 // hasSimilarEntry reports whether a write in j has the verb, the resource and the status code of e.
@@ -253,7 +268,8 @@ func (e *entry) isAlreadyDone() bool {
 	return false
 }
 
-// mayComeFromStaleCache reports whether a cache that lags behind the server explains why e was refused.
+// mayComeFromStaleCache reports whether e may have been refused only because the operator's cache lagged
+// behind the server. A cache catches up, so it does not explain a refusal that keeps repeating.
 func (e *entry) mayComeFromStaleCache() bool {
 	isOutOfDate := e.code == http.StatusNotFound || e.code == http.StatusConflict
 	return isOutOfDate && e.times < persistentAttempts
@@ -275,7 +291,7 @@ func (j *journal) String() string {
 		keepsRepeating := j.isLastAttempt(e) && e.times >= persistentAttempts
 		isNotable := e.fault != nil || keepsRepeating
 		if isRecent || isNotable {
-			lines = append(lines, fmt.Sprintf("  %7s  %v", clock(e.first), e))
+			lines = append(lines, fmt.Sprintf("  %7s  %v", formatDuration(e.first), e))
 		} else if lastLine := lines[len(lines)-1]; lastLine != ellipsis {
 			lines = append(lines, ellipsis)
 		}
@@ -299,7 +315,7 @@ func (e *entry) String() string {
 		parts = append(parts, e.fault.effect+" (injected)")
 	}
 	if e.times > 1 {
-		parts = append(parts, fmt.Sprintf("%d times until %s", e.times, clock(e.last)))
+		parts = append(parts, fmt.Sprintf("%d times until %s", e.times, formatDuration(e.last)))
 	}
 	text := e.action.String() + ": " + strings.Join(parts, ", ")
 	// The long message for an outdated resourceVersion says no more than "409 Conflict".

@@ -55,10 +55,10 @@ func (a attempt) with(content string) attempt {
 func record(j *journal, attempts ...attempt) []string {
 	var names []string
 	for _, a := range attempts {
-		if moment, isDistinct := j.begin(&a.write); isDistinct {
+		if moment, isDistinct := j.beginWrite(&a.write); isDistinct {
 			names = append(names, moment.Name)
 		}
-		j.end(a.write, a.answer, nil)
+		j.endWrite(a.write, a.answer, nil)
 	}
 	return names
 }
@@ -107,7 +107,7 @@ func TestTheNamesOfWrites(t *testing.T) {
 
 func TestTheMomentOfAWriteShowsTheRealName(t *testing.T) {
 	w := created(inNamespace("shop", jobRef("random-x"))).write
-	moment, _ := testJournal().begin(&w)
+	moment, _ := testJournal().beginWrite(&w)
 	assert.Equal(t, explore.Moment{Name: "create/jobs/generated-1", Text: `the write "create jobs/shop/random-x"`}, moment)
 }
 
@@ -193,7 +193,7 @@ func TestTheListOfWrites(t *testing.T) {
 		update := func(name string, code, times int, f *fault) {
 			a := tried("update", jobRef(name), code)
 			for range times {
-				j.end(a.write, a.answer, f)
+				j.endWrite(a.write, a.answer, f)
 				time.Sleep(time.Second)
 			}
 		}

@@ -28,16 +28,16 @@ import (
 
 // The documentation of Explore and Scenario states these limits.
 const (
-	loopWrites     = 50               // so many writes of one object in a row are a write loop
-	recreateWindow = 5 * time.Minute  // how long after its deletion a finished Job must not be created again
-	quietPeriod    = 30 * time.Minute // how long no Job or pod must change before a case ends
-	maxTime        = 24 * time.Hour   // when a case without Scenario.For must have ended
-	recoveryTime   = time.Minute      // how long a case goes on at least after a fault
+	writeLoopLimit  = 50               // so many writes of one object in a row are a write loop
+	recreateWindow  = 5 * time.Minute  // how long after its deletion a finished Job must not be created again
+	quietPeriod     = 30 * time.Minute // how long no Job or pod must change before a case ends
+	maxCaseDuration = 24 * time.Hour   // when a case without Scenario.For must have ended
+	recoveryTime    = time.Minute      // how long a case goes on at least after a fault
 )
 
 const (
-	// loopCreates replaces loopWrites for POST requests, because each of them may create another object.
-	loopCreates = 1_000
+	// createLoopLimit replaces writeLoopLimit for POST requests, because each of them may create another object.
+	createLoopLimit = 1_000
 	// After undelayedWrites writes in a row, each further write is delayed by writeDelay.
 	undelayedWrites = 10
 	writeDelay      = 50 * time.Millisecond
@@ -45,52 +45,56 @@ const (
 	shownOutcomes = 5
 )
 
+// noFault is the value of monitor.lastFaultAt until the first fault is injected.
+const noFault time.Duration = -1
+
 // A monitor observes the cluster and the requests of the operator under test during one test run. It detects common
 // failures, such as write loops, so that the test needs no assertions for them.
 type monitor struct {
-	trial   *explore.Trial
-	journal *journal
-	stop    func() // stops the operator
-	found   atomic.Pointer[failure]
-	inStart bool // whether Scenario.Start is running or has failed
+	trial           *explore.Trial
+	journal         *journal
+	stop            func() // stops the operator
+	firstFailure    atomic.Pointer[failure]
+	startIncomplete bool // whether the operator is still being started, or has failed to start
 	// skipReason holds the messages of a case that was skipped.
 	skipReason string
-	// freshCaches is set if the operator's caches must see each write before the writer continues.
-	freshCaches bool
+	// yieldAfterWrites is set if the operator's caches must see each write before the writer continues.
+	yieldAfterWrites bool
 	// end is the end state, or nil if the case has failed before its end.
 	end *endState
 
 	// These fields are used only while the cluster is locked.
-	changed      time.Duration             // when a Job or pod last changed, or a write failed
-	fault        *fault                    // the fault that hits the write which is being reported to the trial
-	lastFault    time.Duration             // when a fault last hit a write, or -1
+	lastActivity time.Duration             // when a Job or pod last changed, or a write failed
+	pendingFault *fault                    // the fault that hits the write which is being reported to the trial
+	lastFaultAt  time.Duration             // when a fault last hit a write, or noFault
 	hasJobs      bool                      // whether a Job or CronJob has been created
 	barePods     []string                  // the pods that no Job has created
 	fingerprints map[jobsim.UID]string     // each Job's fingerprint when the Job was created
-	deleted      map[string]sim.WatchEvent // by fingerprint, the deletions of completed or expired Jobs, which must not be created again
-	over         bool                      // whether the case should end, because its Jobs can make no more progress
+	jobDeletions map[string]sim.WatchEvent // by fingerprint, the deletions of completed or expired Jobs, which must not be created again
+	caseIsOver   bool                      // whether the case should end, because its Jobs can make no more progress
 	outcomes     string                    // the results of the first few Jobs, for the failure report, and why the case ended
 
-	mu     sync.Mutex
-	writes map[string]streak // by request path
+	mu           sync.Mutex
+	writeStreaks map[string]streak // by request path
 }
 
 // newMonitor returns the monitor for one run of a trial.
 func newMonitor(trial *explore.Trial) *monitor {
 	return &monitor{
 		trial:        trial,
-		lastFault:    -1,
+		lastFaultAt:  noFault,
 		fingerprints: map[jobsim.UID]string{},
-		deleted:      map[string]sim.WatchEvent{},
-		writes:       map[string]streak{},
+		jobDeletions: map[string]sim.WatchEvent{},
+		writeStreaks: map[string]streak{},
 	}
 }
 
 // hasFailed reports whether the run has failed.
-func (m *monitor) hasFailed() bool { return m.found.Load() != nil }
+func (m *monitor) hasFailed() bool { return m.firstFailure.Load() != nil }
 
-// hasHadFault reports whether a fault has hit a write of the operator.
-func (m *monitor) hasHadFault() bool { return m.lastFault >= 0 }
+// hasHadFault reports whether a fault, such as a timeout or a crash, has been injected into a write in this
+// run.
+func (m *monitor) hasHadFault() bool { return m.lastFaultAt != noFault }
 
 // A streak counts an operator's consecutive writes to one URL path that are less than a second apart.
 type streak struct {
@@ -98,38 +102,43 @@ type streak struct {
 	last time.Time
 }
 
-// fail stops the operator under test and records a failure. Only the first failure of a test run is kept.
+// fail records a failure and stops the operator under test. verdict is a short label for the table of
+// results, and format and args give the message. Only the first failure of a run is kept.
 func (m *monitor) fail(verdict, format string, args ...any) {
 	f := &failure{verdict: verdict, text: fmt.Sprintf(format, args...)}
-	isFirst := m.found.CompareAndSwap(nil, f)
+	isFirst := m.firstFailure.CompareAndSwap(nil, f)
 	if !isFirst {
-		m.stop() // the operator may be failing in a loop, and then never settles
+		// The operator may be failing in a loop. It would then never become idle, so stop it at once.
+		m.stop()
 		return
 	}
+	// Wait until the operator is idle, because stopping a busy operator can deadlock its work queue.
 	go func() {
-		settle()
+		waitUntilIdle()
 		m.stop()
 	}()
 }
 
-// reach reports a distinct write to the trial, and returns the fault that hits it, or nil if there is none.
-func (m *monitor) reach(k *kube.Cluster, moment explore.Moment) (f *fault, err error) {
+// faultAt tells the search that the operator is about to send the write that moment identifies. It returns
+// the fault that the current case injects into this write, or nil if there is none.
+func (m *monitor) faultAt(k *kube.Cluster, moment explore.Moment) (f *fault, err error) {
 	err = k.Do(func(c *sim.Cluster) error {
-		// If the case has a fault at this moment, Reach calls its disruption, which sets m.fault.
-		m.fault = nil
+		// If the case has a fault at this moment, Reach calls its disruption, which sets m.pendingFault.
+		m.pendingFault = nil
 		err := m.trial.Reach(moment)
-		f = m.fault
+		f = m.pendingFault
 		if f != nil {
-			m.lastFault = c.Elapsed()
-			m.changed = c.Elapsed()
+			m.lastFaultAt = c.Elapsed()
+			m.lastActivity = c.Elapsed() // restarts the quiet period after which a case ends
 		}
 		return err
 	})
 	return f, err
 }
 
-// connect returns a configuration for clients that are checked for write loops.
-func (m *monitor) connect(k *kube.Cluster) *rest.Config {
+// monitoredConfig returns a client configuration for k. m checks the requests of its clients for write
+// loops.
+func (m *monitor) monitoredConfig(k *kube.Cluster) *rest.Config {
 	config := k.RESTConfig()
 	config.Wrap(m.wrap)
 	return config
@@ -138,7 +147,7 @@ func (m *monitor) connect(k *kube.Cluster) *rest.Config {
 // watch makes m observe each change of a CronJob, Job or pod in c.
 func (m *monitor) watch(c *sim.Cluster) error {
 	c.Watch(func(e sim.WatchEvent) {
-		m.changed = e.At
+		m.lastActivity = e.At
 		switch o := e.Object.(type) {
 		case *cronjob.CronJob:
 			m.hasJobs = true
@@ -152,8 +161,9 @@ func (m *monitor) watch(c *sim.Cluster) error {
 	return nil
 }
 
-// observePod notes a new pod that has no Job. It also ends the streaks of writes, because a change of a pod
-// is a reason for the operator to write again.
+// observePod handles a watch event of the pod p. It records a new pod that no Job owns, for the report. It
+// also resets the counts of consecutive writes that detect write loops, because a changed pod is a good
+// reason for the operator to write again.
 func (m *monitor) observePod(e sim.WatchEvent, p *pod.Pod) {
 	owner := p.ControllerOf()
 	hasJob := owner != nil && owner.Kind == job.Kind
@@ -164,48 +174,51 @@ func (m *monitor) observePod(e sim.WatchEvent, p *pod.Pod) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	podPath := "/api/v1/namespaces/" + p.Namespace + "/pods/" + p.Name
-	for path := range m.writes {
-		// A streak of writes to the pod itself goes on, because it may be what changes the pod.
+	for path := range m.writeStreaks {
+		// Keep counting writes to the pod itself. Otherwise a loop that changes the pod would reset its own count.
 		writesPod := path == podPath || strings.HasPrefix(path, podPath+"/")
 		if !writesPod {
-			delete(m.writes, path)
+			delete(m.writeStreaks, path)
 		}
 	}
 }
 
-// observeJob fails the run if a finished Job is deleted and soon created again. An operator may retry a
-// failed Job in this way, so a failed Job counts only if its TTL has deleted it at once.
+// observeJob handles a watch event of the Job j. It fails the run if a completed Job is deleted and an equal
+// Job is created soon afterward, because the operator then repeats finished work.
+//
+// Recreating a failed Job is a legitimate retry, so it is allowed. The exception is a failed Job with a TTL
+// of 0, whose result the operator may never have seen.
 func (m *monitor) observeJob(e sim.WatchEvent, j *job.Job) {
 	switch e.Type {
 	case sim.Added:
 		key := fingerprint(j)
 		m.fingerprints[j.UID] = key
-		deletion, wasDeleted := m.deleted[key]
+		deletion, wasDeleted := m.jobDeletions[key]
 		if wasDeleted && e.At-deletion.At <= recreateWindow {
 			name := deletion.Object.GetObjectMeta().Name
 			m.fail("Job created again", "Job %s had finished and was deleted at %s. It was created again at %s.", name, deletion.At, e.At)
 		}
 	case sim.Deleted:
-		if j.Status.IsTrue(job.Complete) || hasExpired(j) {
-			key := m.fingerprints[j.UID]
-			m.deleted[key] = e
+		if j.Status.IsTrue(job.Complete) || isFinishedWithZeroTTL(j) {
+			key := m.fingerprints[j.UID] // from the Job's creation, because the spec may have changed since
+			m.jobDeletions[key] = e
 		}
 	}
 }
 
-// hasExpired reports whether a Job has finished and has a TTL of 0.
-func hasExpired(j *job.Job) bool {
+// isFinishedWithZeroTTL reports whether a Job has finished and has a TTL of 0.
+func isFinishedWithZeroTTL(j *job.Job) bool {
 	seconds := j.Spec.TTLSecondsAfterFinished
 	hasZeroTTL := seconds != nil && *seconds == 0
 	return hasZeroTTL && j.Status.Finished()
 }
 
-// fingerprint returns a string that is equal for Jobs that differ only in their generated name and UID. It is used to
-// detect an operator that creates the same Job again.
+// fingerprint returns a string that identifies a Job by its namespace, labels, spec, and generateName or
+// else name. Two Jobs have the same fingerprint if an operator has created the same Job twice.
 func fingerprint(j *job.Job) string {
 	spec, _ := json.Marshal(j.Spec) // a stored Job can be encoded
 	text := fmt.Sprintf("%s/%s %q %s", j.Namespace, cmp.Or(j.GenerateName, j.Name), j.Labels, spec)
-	// The API server puts the UID and the name into the Job's labels and selector.
+	// Remove the UID and the full name, which the API server copies into the Job's labels and selector.
 	quotedName := `"` + j.Name + `"`
 	return strings.NewReplacer(string(j.UID), "", quotedName, "").Replace(text)
 }
@@ -219,41 +232,50 @@ func presentJobs(c *sim.Cluster) []explore.ID {
 	return ids
 }
 
-// isLeftRunning reports whether a Job will never end, and is not suspended.
+// isLeftRunning reports whether o is the outcome of a Job that is stuck: the Job will never end, although it
+// is not suspended.
 func isLeftRunning(o explore.Outcome) bool {
 	return o.Has(explore.NeverEnds) && o.Result.Status == sim.JobRunning
 }
 
-// isUndecidedJob reports whether o belongs to a Job that is unfinished, but may still end.
+// isUndecidedJob reports whether o is the outcome of a Job that is unfinished, but may still end.
 func isUndecidedJob(o explore.Outcome) bool {
 	return o.ID.Kind == job.Kind && o.Has(explore.Unknown)
 }
 
-// isQuiet reports whether no Job or pod has changed, and no fault has hit a write, for quietPeriod.
-func (m *monitor) isQuiet(c *sim.Cluster) bool { return c.Elapsed()-m.changed >= quietPeriod }
+// isQuiet reports whether quietPeriod has passed since the last change of a Job or pod, and since the last
+// injected fault.
+func (m *monitor) isQuiet(c *sim.Cluster) bool { return c.Elapsed()-m.lastActivity >= quietPeriod }
 
-// checkOver sets m.over if the cluster is quiet and the trial knows how each Job ends. At maxTime, the
-// case ends in any event, and checkOver returns an error if the Jobs are still making progress.
-func (m *monitor) checkOver(c *sim.Cluster) error {
-	m.over = m.isQuiet(c) && m.trial.Over(presentJobs(c)...)
-	if m.over || c.Elapsed() < maxTime {
+// updateCaseIsOver decides whether the case should end now, and stores the answer in m.caseIsOver. A case
+// normally ends once nothing has changed for a while and the fate of each Job is known.
+//
+// After maxCaseDuration, the case must end. updateCaseIsOver then returns an error if Jobs may still make
+// progress.
+func (m *monitor) updateCaseIsOver(c *sim.Cluster) error {
+	m.caseIsOver = m.isQuiet(c) && m.trial.Over(presentJobs(c)...)
+	if m.caseIsOver || c.Elapsed() < maxCaseDuration {
 		return nil
 	}
+
+	// The time is up.
 	outcomes, err := m.trial.Outcomes(presentJobs(c)...)
 	if err != nil {
 		return err
 	}
-	// A stuck Job need not be quiet, because endless retries keep changing its pods.
+	// A stuck Job also ends the case. The cluster may never become quiet, because endless retries keep
+	// changing the Job's pods.
 	hasStuckJob := slices.ContainsFunc(outcomes, isLeftRunning)
-	m.over = m.isQuiet(c) || hasStuckJob
-	if !m.over || slices.ContainsFunc(outcomes, isUndecidedJob) {
+	m.caseIsOver = m.isQuiet(c) || hasStuckJob
+	if !m.caseIsOver || slices.ContainsFunc(outcomes, isUndecidedJob) {
 		return errors.New("the operator's Jobs have not come to rest after a day: set Scenario.For")
 	}
 	return nil
 }
 
-// finish fails the test run if a running Job is stuck. It also saves the first few Jobs' results for the report.
-func (m *monitor) finish(c *sim.Cluster) error {
+// recordOutcomes is called at the end of a run. It fails the run if a Job is stuck. It also saves for the
+// report the results of the first few Jobs, and a hint if the case ended for lack of activity.
+func (m *monitor) recordOutcomes(c *sim.Cluster) error {
 	outcomes, err := m.trial.Outcomes(presentJobs(c)...)
 	if err != nil {
 		return err
@@ -266,7 +288,7 @@ func (m *monitor) finish(c *sim.Cluster) error {
 			m.outcomes = joinLines(m.outcomes, o.Result.String())
 		}
 	}
-	if m.over && m.isQuiet(c) {
+	if m.caseIsOver && m.isQuiet(c) {
 		const hint = "The case ended because no Job or pod had changed for 30 minutes. If the operator waits longer, set Scenario.For."
 		m.outcomes = joinLines(m.outcomes, hint)
 	}
@@ -303,17 +325,19 @@ func (m *monitor) wrap(server http.RoundTripper) http.RoundTripper {
 	})
 }
 
-// countWrite counts the write request r, and fails the test run if r's path gets too many writes in a row.
+// countWrite counts the write request r, and fails the run if r's path gets too many writes in a row.
 //
-// It delays the writes of a long streak, to let the cluster make a change that ends the loop. The sleep is
-// needed because time in a synctest bubble advances only while all goroutines are blocked.
+// After the first few writes in a row, it also sleeps on each write. Virtual time advances only while all
+// goroutines are blocked, so without the sleep the cluster could never make a change that ends the loop.
 func (m *monitor) countWrite(r *http.Request) {
 	inARow := m.extendStreak(r.URL.Path)
-	limit := loopWrites
+	limit := writeLoopLimit
 	if r.Method == http.MethodPost {
-		limit = loopCreates
+		limit = createLoopLimit // higher, because each POST to a collection may create a different object
 	}
-	if inARow == limit && !eventsPath.MatchString(r.URL.Path) { // a recorder repeats an event as often as it occurs
+	// Events are exempt, because an event recorder writes an Event again each time that it recurs.
+	isEvent := eventsPath.MatchString(r.URL.Path)
+	if inARow == limit && !isEvent {
 		m.fail("write loop", "A client writes in a loop. It sent %d writes in a row while no pod changed: %s %s", limit, r.Method, r.URL.Path)
 	}
 	if inARow > undelayedWrites {
@@ -321,18 +345,18 @@ func (m *monitor) countWrite(r *http.Request) {
 	}
 }
 
-// extendStreak adds a write to the streak of a path, and returns the streak's length. A pause of a second
-// starts a new streak.
+// extendStreak counts a write to the URL path, and returns the number of consecutive writes to that path. A
+// pause of a second or more restarts the count.
 func (m *monitor) extendStreak(path string) int {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	s := m.writes[path]
+	s := m.writeStreaks[path]
 	if time.Since(s.last) >= time.Second {
 		s.n = 0
 	}
 	s.n++
 	s.last = time.Now()
-	m.writes[path] = s
+	m.writeStreaks[path] = s
 	return s.n
 }
 
@@ -344,7 +368,8 @@ type jobWatch struct {
 	unread []byte // the rest of the current event
 }
 
-// Read implements io.Reader. Each line of the body is one event.
+// Read implements io.Reader. It passes on the body of the watch, in which each line is one event, and skips
+// the events that isDroppedEvent selects.
 func (w *jobWatch) Read(p []byte) (int, error) {
 	for len(w.unread) == 0 {
 		line, err := w.events.ReadBytes('\n')
@@ -360,7 +385,9 @@ func (w *jobWatch) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// isDroppedEvent reports whether a line of a watch is the MODIFIED event of a Job that its TTL deletes at once.
+// isDroppedEvent reports whether to hide a line of a Job watch from the operator. It hides the MODIFIED
+// events of a finished Job that a TTL of 0 deletes at once. This mimics a busy operator, which sees only the
+// deletion and misses the Job's result.
 func isDroppedEvent(line []byte) bool {
 	var event struct {
 		Type   string
@@ -369,10 +396,11 @@ func isDroppedEvent(line []byte) bool {
 	if err := json.Unmarshal(line, &event); err != nil {
 		return false
 	}
-	if event.Type != "MODIFIED" || !hasExpired(&event.Object) {
+	if event.Type != "MODIFIED" || !isFinishedWithZeroTTL(&event.Object) {
 		return false
 	}
-	// The TTL controller's own deletion adds the finalizer foregroundDeletion. Any other finalizer keeps the Job.
+	// If a finalizer keeps the Job, even a busy operator sees the result. foregroundDeletion does not count,
+	// because the TTL controller's own deletion adds it.
 	keepsJob := func(finalizer string) bool { return finalizer != "foregroundDeletion" }
 	return !slices.ContainsFunc(event.Object.Finalizers, keepsJob)
 }

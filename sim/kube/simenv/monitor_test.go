@@ -32,7 +32,7 @@ func withMonitor(t *testing.T, f func(*testing.T, *monitor)) {
 
 // verdictOf returns the verdict and the message of m's failure, or "" if there is none.
 func verdictOf(m *monitor) string {
-	f := m.found.Load()
+	f := m.firstFailure.Load()
 	if f == nil {
 		return ""
 	}

@@ -50,13 +50,13 @@ var (
 // restartDelay is the kubelet's first back-off for a container that has crashed.
 const restartDelay = 10 * time.Second
 
-// injected is part of the message of each error that Explore causes.
-const injected = "injected by jobsim"
+// injectedMarker is part of the message of each error that Explore causes.
+const injectedMarker = "injected by jobsim"
 
-var errCrashed = errors.New("the operator has crashed (" + injected + ")")
+var errCrashed = errors.New("the operator has crashed (" + injectedMarker + ")")
 
-// A process is the life of the operator from a start to a crash, or to the end of the case.
-type process struct {
+// An operatorProcess is the life of the operator from a start to a crash, or to the end of the case.
+type operatorProcess struct {
 	monitor *monitor
 	cluster *kube.Cluster
 	ctx     context.Context
@@ -67,20 +67,21 @@ type process struct {
 	refused atomic.Int64 // the number of requests since the crash
 }
 
-// startOperator calls Scenario.Operator in a new goroutine, and again after each crash. It returns
-// the testing.TB of the first call.
+// startOperator calls Scenario.Operator in a new goroutine, and arranges to call it again after each
+// injected crash. Operator gets a recorder as its testing.TB. startOperator returns the recorder of the
+// first call.
 func (s *Scenario) startOperator(t testing.TB, m *monitor, k *kube.Cluster) *casetest.Recorder {
 	ctx, cancel := context.WithCancel(t.Context())
 	operatorT := casetest.NewRecorder(ctx, t)
-	// The messages are forwarded once: when Operator fails, at the crash, or at the end of the case. A
-	// crashed operator may fail in any way, so its later messages do not count.
+	// Operator's log and failures are passed on to the case once: when Operator fails, at the crash, or at
+	// the end of the case. A crashed operator may fail in any way, so its later messages do not count.
 	forwardOnce := sync.OnceFunc(func() { forwardMessages(operatorT, t, m) })
 
-	p := &process{monitor: m, cluster: k, ctx: ctx}
+	p := &operatorProcess{monitor: m, cluster: k, ctx: ctx}
 	p.restart = func() {
 		forwardOnce()
 		go func() {
-			settle()
+			waitUntilIdle() // canceling a busy operator can deadlock its work queue
 			cancel()
 			operatorT.Close()
 		}()
@@ -108,9 +109,10 @@ func (s *Scenario) startOperatorLater(t testing.TB, m *monitor, k *kube.Cluster)
 	}
 }
 
-// callOperator calls Scenario.Operator with a Case whose requests all belong to the process p.
-func (s *Scenario) callOperator(t testing.TB, p *process) {
-	config := p.monitor.connect(p.cluster)
+// callOperator calls Scenario.Operator. Both the Config and the Client of its Case send their requests
+// through p, which records the writes and injects faults.
+func (s *Scenario) callOperator(t testing.TB, p *operatorProcess) {
+	config := p.monitor.monitoredConfig(p.cluster)
 	config.Wrap(p.wrap)
 	s.Operator(t, s.newCase(t, p.cluster, config, config))
 }
@@ -119,21 +121,25 @@ func (s *Scenario) callOperator(t testing.TB, p *process) {
 // adds the messages to the log of the case.
 func forwardMessages(operatorT *casetest.Recorder, caseT testing.TB, m *monitor) {
 	if operatorT.Failed() {
-		m.fail(testFails, "%s", operatorT.Messages())
+		m.fail(verdictTestFails, "%s", operatorT.Messages())
 	} else if messages := operatorT.Messages(); messages != "" {
 		caseT.Log(messages)
 	}
 }
 
-// settle waits until all goroutines of the bubble are idle. Call it before you cancel the operator's
-// context. If controller-runtime's priority queue is shut down while it hands out an item, it blocks
-// with its mutex locked, and that stops the bubble's time.
-func settle() { time.Sleep(time.Nanosecond) }
+// waitUntilIdle waits until all goroutines of the synctest bubble are blocked. The shortest sleep does that,
+// because virtual time advances only then.
+//
+// Call it before you cancel the operator's context. If controller-runtime's priority queue is shut down
+// while it hands out an item, the queue blocks with its mutex locked, and virtual time stops.
+func waitUntilIdle() { time.Sleep(time.Nanosecond) }
 
-// yieldToInformers lets the operator's caches take in a write before the writer continues. Otherwise
-// chance would decide which writes follow, and a case would show its bug only in some runs. A sleep
-// would do the same, but it stops the bubble's time if an event handler waits for a mutex that the
-// writer holds. Yielding is reliable only with GOMAXPROCS set to 1.
+// yieldToInformers lets the operator's informer caches see a write before the writer continues. Otherwise
+// chance would decide which writes follow, and a case would show its bug only in some runs. It is reliable
+// only with GOMAXPROCS set to 1.
+//
+// It yields instead of sleeping. If an event handler waited for a mutex that the writer holds, virtual time
+// could not advance, and a sleep would never end.
 func yieldToInformers() {
 	const yields = 200 // enough for an event to pass through the goroutines of a watch and an informer
 	for range yields {
@@ -141,14 +147,16 @@ func yieldToInformers() {
 	}
 }
 
-// wrap returns a transport that records the writes of the process and injects the case's faults.
-func (p *process) wrap(server http.RoundTripper) http.RoundTripper {
+// wrap returns a transport for the requests of the operator process p. The transport records writes and
+// injects the case's faults into them. After a crash of p, it rejects every request.
+func (p *operatorProcess) wrap(server http.RoundTripper) http.RoundTripper {
 	return roundTripper(func(r *http.Request) (*http.Response, error) {
 		if p.crashed.Load() {
 			return nil, p.refuse(r)
 		}
 		if a, ok := parseAction(r); ok {
-			return p.write(server, r.Clone(r.Context()), a)
+			clone := r.Clone(r.Context()) // p.write replaces the body, and a transport must not modify r
+			return p.write(server, clone, a)
 		}
 		response, err := server.RoundTrip(r)
 		if err != nil {
@@ -164,22 +172,25 @@ func (p *process) wrap(server http.RoundTripper) http.RoundTripper {
 	})
 }
 
-// refuse returns the error for a request of a crashed process. Such requests occur because Go cannot kill
-// the goroutines of the process.
-func (p *process) refuse(r *http.Request) error {
+// refuse returns the error for a request that the operator sends after its simulated crash. Such requests
+// occur because Go cannot kill the operator's goroutines.
+func (p *operatorProcess) refuse(r *http.Request) error {
 	if r.Body != nil {
 		r.Body.Close()
 	}
-	if p.refused.Add(1) > loopWrites {
-		time.Sleep(time.Minute) // a retry loop without a pause would stop the bubble's time
+	// Slow down a retry loop that never pauses, because virtual time advances only while all goroutines are blocked.
+	isRetryLoop := p.refused.Add(1) > writeLoopLimit
+	if isRetryLoop {
+		time.Sleep(time.Minute)
 	}
 	return errCrashed
 }
 
-// write sends the request r, which performs a, and records it in the journal. If the case has a fault at
-// this write, write injects the fault.
-func (p *process) write(server http.RoundTripper, r *http.Request, a action) (*http.Response, error) {
-	body, err := readAll(&r.Body)
+// write sends the write request r to the server, and records it in the journal. a holds the verb and the
+// object of r. If the current case has a fault for this write, the operator gets an error or crashes instead
+// of getting the server's response.
+func (p *operatorProcess) write(server http.RoundTripper, r *http.Request, a action) (*http.Response, error) {
+	body, err := readAndRestoreBody(&r.Body)
 	if err != nil {
 		return nil, err
 	}
@@ -188,14 +199,14 @@ func (p *process) write(server http.RoundTripper, r *http.Request, a action) (*h
 	}
 	w := newWrite(a, r.Header.Get("Content-Type"), body)
 	var f *fault
-	if moment, isDistinct := p.monitor.journal.begin(&w); isDistinct {
-		f, err = p.monitor.reach(p.cluster, moment)
+	if moment, isDistinct := p.monitor.journal.beginWrite(&w); isDistinct { // a retry never gets a fault
+		f, err = p.monitor.faultAt(p.cluster, moment)
 		if err != nil {
 			return nil, err
 		}
 	}
-	if f == writeFails {
-		p.monitor.journal.end(w, answer{}, f)
+	if f == writeFails { // the request never reaches the server
+		p.monitor.journal.endWrite(w, answer{}, f)
 		return failedResponse(r, http.StatusInternalServerError, metav1.StatusReasonInternalError, "Internal error occurred"), nil
 	}
 
@@ -203,6 +214,7 @@ func (p *process) write(server http.RoundTripper, r *http.Request, a action) (*h
 	if err != nil {
 		return nil, err
 	}
+	// With the other faults, the server has handled the write, but its response is lost.
 	switch f {
 	case writeTimeout:
 		response.Body.Close()
@@ -216,9 +228,9 @@ func (p *process) write(server http.RoundTripper, r *http.Request, a action) (*h
 	return response, nil
 }
 
-// send passes the request r to the server, and records the answer to its write w in the journal. f is the
-// fault that will hit the answer, or nil.
-func (p *process) send(server http.RoundTripper, r *http.Request, w write, f *fault) (*http.Response, error) {
+// send passes the request r to the server, and records the result in the journal. w describes r. f is the
+// fault that the caller will inject afterward, or nil if there is none. send only records f.
+func (p *operatorProcess) send(server http.RoundTripper, r *http.Request, w write, f *fault) (*http.Response, error) {
 	response, err := server.RoundTrip(r)
 	if err != nil {
 		return nil, err
@@ -227,15 +239,15 @@ func (p *process) send(server http.RoundTripper, r *http.Request, w write, f *fa
 	if err != nil {
 		return nil, err
 	}
-	p.monitor.journal.end(w, answer, f)
-	if p.monitor.freshCaches {
+	p.monitor.journal.endWrite(w, answer, f)
+	if p.monitor.yieldAfterWrites {
 		yieldToInformers()
 	}
 	return response, nil
 }
 
 // crash makes all further requests of p fail, and restarts the operator. Only the first call has an effect.
-func (p *process) crash() {
+func (p *operatorProcess) crash() {
 	hadCrashed := p.crashed.Swap(true)
 	if !hadCrashed {
 		p.restart()
@@ -250,7 +262,7 @@ func failedResponse(r *http.Request, code int, reason metav1.StatusReason, messa
 		Status:   metav1.StatusFailure,
 		Code:     int32(code),
 		Reason:   reason,
-		Message:  message + " (" + injected + ")",
+		Message:  message + " (" + injectedMarker + ")",
 	}
 	body, _ := json.Marshal(status) // a Status can be encoded
 	return &http.Response{

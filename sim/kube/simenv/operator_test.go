@@ -17,7 +17,7 @@ import (
 func TestACrashedProcessIsRefusedAndThenSlowedDown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		restarts := 0
-		p := &process{restart: func() { restarts++ }}
+		p := &operatorProcess{restart: func() { restarts++ }}
 		p.crash()
 		p.crash()
 		assert.Equal(t, 1, restarts)
@@ -43,7 +43,7 @@ func TestOnlyWatchesEndWithTheProcess(t *testing.T) {
 		t.Run(line, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, cancel := context.WithCancel(t.Context())
-				p := &process{ctx: ctx, restart: func() {}}
+				p := &operatorProcess{ctx: ctx, restart: func() {}}
 				body := new(trackedBody)
 				server := roundTripper(func(*http.Request) (*http.Response, error) { return &http.Response{Body: body}, nil })
 				_, err := p.wrap(server).RoundTrip(request(line))
@@ -78,7 +78,7 @@ func TestAProcessPassesOnTransportErrors(t *testing.T) {
 		"a canceled write":      {request(update).WithContext(canceled), answering(""), context.Canceled},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := &process{monitor: &monitor{journal: testJournal()}, restart: func() {}}
+			p := &operatorProcess{monitor: &monitor{journal: testJournal()}, restart: func() {}}
 			p.monitor.journal.close() // no write is reported to a trial
 			_, err := p.wrap(test.server).RoundTrip(test.request)
 			assert.ErrorIs(t, err, test.want)

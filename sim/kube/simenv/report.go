@@ -26,8 +26,8 @@ type failure struct {
 
 // These verdicts are given in several places.
 const (
-	testFails = "the test fails"
-	panics    = "panic"
+	verdictTestFails = "the test fails"
+	verdictPanic     = "panic"
 )
 
 // Error returns the message of the failure, followed by the details.
@@ -39,18 +39,19 @@ func (f *failure) details() string {
 	return joinLines(warnings, f.writes, f.outcomes)
 }
 
-// ownFrames matches the end of an "Error Trace" of testify, from this package's call of the scenario's function.
-var ownFrames = regexp.MustCompile(`\n\t +\t+.*/simenv/(case|operator)\.go:\d+(\n\t +\t+.*:\d+)*`)
+// simenvFrames matches the end of an "Error Trace" of testify, from this package's call of the scenario's function.
+var simenvFrames = regexp.MustCompile(`\n\t +\t+.*/simenv/(case|operator)\.go:\d+(\n\t +\t+.*:\d+)*`)
 
-// trimTraces returns the messages of failed assertions with only the test's own stack frames.
-func trimTraces(messages string) string { return ownFrames.ReplaceAllString(messages, "") }
+// trimTraces shortens the stack traces in the messages of failed testify assertions. It removes the frames
+// of this package and of its callers, so that only the frames of the user's test remain.
+func trimTraces(messages string) string { return simenvFrames.ReplaceAllString(messages, "") }
 
 // An observation holds what one run has shown besides a failure.
 type observation struct {
 	warnings []string
 	writes   string // the operator's last writes
-	// generated holds the names of the run's objects that are different in each run.
-	generated []string
+	// varyingNames holds the names of the run's objects that are different in each run.
+	varyingNames []string
 }
 
 // A report lists at most shownDifferences differences of one end state, and at most maxMessage characters
@@ -60,16 +61,19 @@ const (
 	maxMessage       = 600
 )
 
-// observe returns the warnings and the writes of a run that has ended.
+// observe collects what the report needs from the finished run m: the warnings, the operator's last writes,
+// and the object names that vary between runs. isUndisturbed says that the run had no disruption.
 func (x *exploration) observe(m *monitor, isUndisturbed bool) observation {
 	o := observation{writes: m.journal.String()}
 	var refused []*entry
-	if m.end != nil { // a run that was cut short has no end state, and no last attempts
+	// A run that was cut short has no end state. Its refused writes do not count, because the operator
+	// might still have retried them.
+	if m.end != nil {
 		if !isUndisturbed {
 			o.warnings = x.endStateWarnings(*m.end)
 		}
 		undisturbed := x.baseline.journal
-		if undisturbed == nil {
+		if undisturbed == nil { // there is no baseline, so the run is its own reference
 			undisturbed = m.journal
 		}
 		refused = m.journal.refusals(undisturbed)
@@ -77,7 +81,7 @@ func (x *exploration) observe(m *monitor, isUndisturbed bool) observation {
 	o.warnings = append(o.warnings, errorWarnings(refused, m.journal.errors)...)
 	for _, object := range m.journal.objects {
 		if x.baseline.hasVaryingName(object) {
-			o.generated = append(o.generated, object.name)
+			o.varyingNames = append(o.varyingNames, object.name)
 		}
 	}
 	return o
@@ -111,22 +115,23 @@ func errorWarnings(refused []*entry, reported []string) []string {
 	return warnings
 }
 
-// incidental matches the parts of a message that differ between runs with the same problem.
-var incidental = regexp.MustCompile(timePattern + `|` + uidPattern + `|0x[0-9a-f]+|\b(\d+(\.\d+)?(h|m|s|ms|µs|ns))+\b|goroutine \d+.*`)
+// incidentalParts matches the parts of a message that differ between runs with the same problem.
+var incidentalParts = regexp.MustCompile(timePattern + `|` + uidPattern + `|0x[0-9a-f]+|\b(\d+(\.\d+)?(h|m|s|ms|µs|ns))+\b|goroutine \d+.*`)
 
-// gist returns a message without its times, addresses and goroutine numbers, and without the given names.
-func gist(message string, names ...string) string {
+// normalizeMessage removes from message the parts that differ between two runs with the same problem: times,
+// durations, UIDs, addresses, goroutine numbers and the given object names.
+func normalizeMessage(message string, names ...string) string {
 	for _, name := range names {
 		message = strings.ReplaceAll(message, name, "")
 	}
-	return incidental.ReplaceAllString(message, "")
+	return incidentalParts.ReplaceAllString(message, "")
 }
 
 // describe returns the text that Explore prints: a table of results, and one case for each distinct
 // failure and warning.
 func (x *exploration) describe(report *explore.Report) string {
 	var b strings.Builder
-	gaps := joinLines(x.gaps(report)...)
+	gaps := joinLines(x.coverageGaps(report)...)
 	fmt.Fprintf(&b, "jobsim: %s\n\n", joinLines(report.String(), gaps))
 	x.writeTable(&b, report)
 	x.writeFindings(&b, "Failure", failures(report))
@@ -137,18 +142,19 @@ func (x *exploration) describe(report *explore.Report) string {
 // shownBarePods is the number of pods without a Job that a report names.
 const shownBarePods = 10
 
-// gaps returns a sentence for each thing that the search did not cover, and that report does not name.
-func (x *exploration) gaps(report *explore.Report) []string {
+// coverageGaps returns a sentence for each thing that the search did not test, such as webhooks. These
+// sentences add to the gaps that report.String already lists.
+func (x *exploration) coverageGaps(report *explore.Report) []string {
 	var lines []string
 	var missedWrites []string
-	for _, r := range report.Missed {
-		if hitsWrite(r) {
+	for _, r := range report.Missed { // the cases whose disruption never happened
+		if hasWriteFault(r) {
 			missedWrites = append(missedWrites, r.Case)
 		}
 	}
 	if len(missedWrites) > 0 {
 		const format = "Not tried: %s, such as %s, because the operator's writes vary from run to run."
-		lines = append(lines, fmt.Sprintf(format, count(len(missedWrites), "more case"), missedWrites[0]))
+		lines = append(lines, fmt.Sprintf(format, pluralize(len(missedWrites), "more case"), missedWrites[0]))
 	}
 	if x.undisturbed != nil && len(x.undisturbed.barePods) > 0 {
 		pods := firstItems(x.undisturbed.barePods, shownBarePods)
@@ -157,8 +163,9 @@ func (x *exploration) gaps(report *explore.Report) []string {
 	if hasWebhooks(x.Env) {
 		lines = append(lines, "The environment's webhooks were not installed.")
 	}
-	hasDisruptedCases := len(report.Results) > 1
-	if hasDisruptedCases && x.baseline.journal == nil {
+	hasDisruptedCases := len(report.Results) > 1 // the first result is the undisturbed case
+	hasBaseline := x.baseline.journal != nil
+	if hasDisruptedCases && !hasBaseline {
 		lines = append(lines, "The end states were not compared, because the undisturbed case fails in some runs.")
 	}
 	return lines
@@ -170,8 +177,8 @@ func hasWebhooks(env *envtest.Environment) bool {
 	return len(hooks.Paths) > 0 || len(hooks.MutatingWebhooks) > 0 || len(hooks.ValidatingWebhooks) > 0
 }
 
-// hitsWrite reports whether a case has a failed write or a crash.
-func hitsWrite(r explore.Result) bool {
+// hasWriteFault reports whether the case r injects a fault into a write: an error, a timeout or a crash.
+func hasWriteFault(r explore.Result) bool {
 	return slices.ContainsFunc(faults, func(f *fault) bool { return slices.Contains(r.Disruptions, f.name) })
 }
 
@@ -220,8 +227,8 @@ func (x *exploration) writeTable(b *strings.Builder, report *explore.Report) {
 	_ = table.Flush() // a strings.Builder does not fail
 }
 
-// flakinessNote reruns the named case, which has failed once, four times. It returns a note for the report
-// if a rerun does not fail, and otherwise "".
+// flakinessNote checks whether the named case, which has failed once, fails every time. It reruns the case
+// four times. It returns "" if all reruns fail, and otherwise a note that says how many runs failed.
 func (x *exploration) flakinessNote(name string) string {
 	const runs = 5 // including the run that has already failed
 	search := x.Search
@@ -230,7 +237,7 @@ func (x *exploration) flakinessNote(name string) string {
 	failed := 1
 	for range runs - 1 {
 		report, err := search.Explore(x.t.Context())
-		if err == nil && report.Smallest != nil {
+		if err == nil && report.Smallest != nil { // Smallest is set if the case has failed
 			failed++
 		}
 	}
@@ -242,17 +249,18 @@ func (x *exploration) flakinessNote(name string) string {
 
 // A finding is one distinct message, with the cases that give it.
 type finding struct {
-	gist    string
-	example explore.Result
-	message string // as the example gives it
-	details string
-	cases   map[string]bool
+	normalized string // the message without the parts that vary between runs
+	example    explore.Result
+	message    string // as the example gives it
+	details    string
+	cases      map[string]bool
 }
 
-// addFinding counts f's example under the finding with the same gist, or appends f if there is none.
+// addFinding adds f, a failure or warning of the single case f.example, to list and returns the list. If a
+// finding in list has the same normalized message, addFinding only adds f's case to that finding.
 func addFinding(list []finding, f finding) []finding {
 	for _, known := range list {
-		if known.gist == f.gist {
+		if known.normalized == f.normalized {
 			known.cases[f.example.Case] = true
 			return list
 		}
@@ -261,7 +269,8 @@ func addFinding(list []finding, f finding) []finding {
 	return append(list, f)
 }
 
-// failures returns the distinct failures. The smallest failing case is the first example.
+// failures groups the failed cases of report by their message, and returns one finding for each group. The
+// first finding shows report.Smallest, the failing case with the fewest disruptions.
 func failures(report *explore.Report) []finding {
 	if report.Smallest == nil {
 		return nil
@@ -270,22 +279,24 @@ func failures(report *explore.Report) []finding {
 	smallestFirst := append([]explore.Result{*report.Smallest}, report.Results...)
 	for _, r := range smallestFirst {
 		if f, ok := errors.AsType[*failure](r.Err); ok {
-			list = addFinding(list, finding{gist: gist(f.text, f.generated...), example: r, message: f.text, details: f.details()})
+			normalized := normalizeMessage(f.text, f.varyingNames...)
+			list = addFinding(list, finding{normalized: normalized, example: r, message: f.text, details: f.details()})
 		}
 	}
 	return list
 }
 
-// warnings returns the distinct warnings of the cases that pass. A failed pod often changes the end
-// state for a good reason, and a failed write rarely does. The warnings of the undisturbed case and of
-// failed writes therefore come first.
+// warnings returns the distinct warnings of the cases that pass.
+//
+// The warnings of the undisturbed case and of write faults come first, because they most likely show a bug.
+// Other disruptions, such as a failed pod, often change the end state for a good reason.
 func (x *exploration) warnings(report *explore.Report) []finding {
 	var first, later []explore.Result
 	for _, r := range report.Results {
 		if r.Err != nil {
 			continue
 		}
-		if r.Case == undisturbedCase || hitsWrite(r) {
+		if r.Case == undisturbedCase || hasWriteFault(r) {
 			first = append(first, r)
 		} else {
 			later = append(later, r)
@@ -295,13 +306,15 @@ func (x *exploration) warnings(report *explore.Report) []finding {
 	for _, r := range slices.Concat(first, later) {
 		o := x.observed[r.Case]
 		for _, message := range o.warnings {
-			list = addFinding(list, finding{gist: gist(message, o.generated...), example: r, message: message, details: o.writes})
+			normalized := normalizeMessage(message, o.varyingNames...)
+			list = addFinding(list, finding{normalized: normalized, example: r, message: message, details: o.writes})
 		}
 	}
 	return mergeFindings(list)
 }
 
-// mergeFindings joins the messages that exactly the same cases give, so that a report shows their example once.
+// mergeFindings merges the findings that occur in exactly the same cases into one finding with all their
+// messages. The report then shows their example case only once.
 func mergeFindings(list []finding) []finding {
 	var merged []finding
 	for _, f := range list {
@@ -325,13 +338,14 @@ func (x *exploration) writeFindings(b *strings.Builder, kind string, list []find
 		if i >= detailedFindings {
 			f.details = ""
 		}
-		fmt.Fprintf(b, "\n%s %d of %d, in %s\n", kind, i+1, len(list), count(len(f.cases), "case"))
+		fmt.Fprintf(b, "\n%s %d of %d, in %s\n", kind, i+1, len(list), pluralize(len(f.cases), "case"))
 		fmt.Fprintf(b, "Case %s: %s\n", f.example.Case, f.example.Description)
 		fmt.Fprintf(b, "%s\nReplay it with: %s\n", joinLines(f.message, f.details), replayCommand(x.t, f.example))
 	}
 }
 
-// replayCommand returns the command that shows a case again. go test shows a passing test's log only with -v.
+// replayCommand returns the go test command that runs the case r again. For a case that passes, it adds -v,
+// because go test would otherwise hide the log with the warnings.
 func replayCommand(t testing.TB, r explore.Result) string {
 	command := casetest.ReplayCommand(t, r.Case)
 	if r.Err == nil {

@@ -101,7 +101,7 @@ func TestWhichRefusalsAreWarnings(t *testing.T) {
 	} {
 		j := newJournal(nil)
 		for _, code := range test.answers {
-			j.end(write{action: action{verb: "update", object: ref{name: "a"}}}, answer{code: code}, nil)
+			j.endWrite(write{action: action{verb: "update", object: ref{name: "a"}}}, answer{code: code}, nil)
 		}
 		assert.Len(t, j.refusals(new(journal)), test.want, name)
 	}

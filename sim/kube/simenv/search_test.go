@@ -109,7 +109,7 @@ func TestProgressIsShownEveryTenSeconds(t *testing.T) {
 	os.Stderr = file
 	defer func() { os.Stderr = stderr }()
 	synctest.Test(t, func(t *testing.T) {
-		progress := (&exploration{t: t}).showProgress()
+		progress := (&exploration{t: t}).progressFunc()
 		for done := 1; done <= 25; done++ {
 			time.Sleep(time.Second + time.Millisecond)
 			progress(done)

@@ -10,8 +10,9 @@ import (
 // These helpers do not use the root module's internal/text, because each internal package that a
 // release of this module imports can never change again.
 
-// clock formats a time in the style of a case's name, such as "1m30s" or "10m".
-func clock(d time.Duration) string {
+// formatDuration formats d as case names do, such as "1m30s" or "10m". It rounds d to seconds, or to
+// milliseconds if d is less than a minute.
+func formatDuration(d time.Duration) string {
 	unit := time.Millisecond
 	if d >= time.Minute {
 		unit = time.Second
@@ -23,15 +24,16 @@ func clock(d time.Duration) string {
 	return text
 }
 
-// count returns a number with its noun, such as "1 case" or "2 cases".
-func count(n int, noun string) string {
+// pluralize returns a number with its noun, such as "1 case" or "2 cases".
+func pluralize(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun
 	}
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
-// firstItems returns at most n items, followed by the number of the others.
+// firstItems returns the first n items of list. If that leaves items out, it appends an item such as "and 3
+// more".
 func firstItems(list []string, n int) []string {
 	if len(list) <= n {
 		return list
@@ -52,7 +54,7 @@ func shorten(text string, limit int) string {
 	return string(head) + " … " + string(tail)
 }
 
-// joinLines joins the texts that are not empty, each on new lines.
+// joinLines joins texts with newlines, and skips the empty texts.
 func joinLines(texts ...string) string {
 	texts = slices.DeleteFunc(slices.Clone(texts), func(text string) bool { return text == "" })
 	return strings.Join(texts, "\n")

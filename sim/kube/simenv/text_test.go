@@ -17,14 +17,14 @@ func TestClock(t *testing.T) {
 		time.Minute + 400*time.Millisecond: "1m",
 		90 * time.Second:                   "1m30s",
 	} {
-		t.Run(d.String(), func(t *testing.T) { assert.Equal(t, want, clock(d)) })
+		t.Run(d.String(), func(t *testing.T) { assert.Equal(t, want, formatDuration(d)) })
 	}
 }
 
 func TestCount(t *testing.T) {
-	assert.Equal(t, "0 cases", count(0, "case"))
-	assert.Equal(t, "1 case", count(1, "case"))
-	assert.Equal(t, "2 cases", count(2, "case"))
+	assert.Equal(t, "0 cases", pluralize(0, "case"))
+	assert.Equal(t, "1 case", pluralize(1, "case"))
+	assert.Equal(t, "2 cases", pluralize(2, "case"))
 }
 
 func TestFirstItems(t *testing.T) {

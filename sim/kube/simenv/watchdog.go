@@ -19,9 +19,11 @@ type watchdog struct {
 	elapsed atomic.Int64 // the bubble's time at the latest beat
 }
 
-// beat keeps storing the elapsed time of the caller's bubble in w until ctx is done. The pauses grow, so
-// that a long run needs few beats. The beats end after a century of virtual time, because a goroutine that
-// sleeps forever would keep synctest from reporting a deadlock.
+// beat is the heartbeat of a synctest bubble. It keeps storing the elapsed virtual time in w until ctx is
+// done, so that a goroutine outside the bubble can see whether that time advances.
+//
+// The pauses grow, so that a long run needs few beats. The beats end after a century of virtual time,
+// because endless beats would keep synctest from reporting a deadlock.
 func (w *watchdog) beat(ctx context.Context) {
 	const century = 100 * 365 * 24 * time.Hour
 	began := time.Now()
@@ -36,15 +38,16 @@ func (w *watchdog) beat(ctx context.Context) {
 	}
 }
 
-// run calls f, which must start a bubble that calls beat. If the beats stop, run abandons f and returns
-// an error. All goroutines that f starts carry the name of the case as a label.
+// run calls f, which must start a synctest bubble that runs w.beat. If the bubble's virtual time stands
+// still for stallLimit of real time, run abandons f and returns an error. All goroutines that f starts carry
+// name, the name of the case, as a pprof label.
 func (w *watchdog) run(name string, f func()) error {
 	done := make(chan struct{})
 	go pprof.Do(context.Background(), pprof.Labels("jobsim.case", name), func(context.Context) {
 		defer close(done)
 		f()
 	})
-	// Counting ticks leaves out the time for which the whole process is stopped, as in a debugger.
+	// Count ticks instead of reading the clock, so that a pause in a debugger does not look like a stall.
 	const ticks = 20
 	ticker := time.NewTicker(stallLimit / ticks)
 	defer ticker.Stop()
@@ -67,13 +70,13 @@ func (w *watchdog) run(name string, f func()) error {
 	return stallError(lastBeat)
 }
 
-// stallError returns the error for a bubble whose time stands still after the given virtual time.
+// stallError returns the error for a synctest bubble whose virtual time has stopped advancing at elapsed.
 func stallError(elapsed time.Duration) error {
 	const format = "virtual time has stood still at about %s for %s of real time. " +
 		"It advances only while all goroutines sleep or wait on channels, " +
 		"so look for an open port or other real I/O, a loop without a pause, or a mutex that is held during a sleep. " +
 		"These goroutines keep it from advancing:\n\n%s"
-	return fmt.Errorf(format, clock(elapsed.Round(time.Second)), clock(stallLimit), busyGoroutines(allStacks()))
+	return fmt.Errorf(format, formatDuration(elapsed.Round(time.Second)), formatDuration(stallLimit), busyGoroutines(allStacks()))
 }
 
 // allStacks returns the stacks of all goroutines, separated by empty lines.

@@ -74,14 +74,15 @@ var (
 	// objectPath matches the path of a request for an object or a collection.
 	objectPath = regexp.MustCompile(`^/(?:api|apis/(?P<group>[^/]+))/(?P<version>[^/]+)(?:/namespaces/(?P<namespace>[^/]+))?` +
 		`/(?P<resource>[^/]+)(?:/(?P<name>[^/]+))?(?:/(?P<subresource>[^/]+))?$`)
-	// volatile matches the parts of a JSON body that change from one attempt of a write to the next.
-	volatile = regexp.MustCompile(`"(resourceVersion|message)":"(\\.|[^"\\])*"|` + timePattern + `|` + uidPattern)
+	// volatileParts matches the parts of a JSON body that change from one attempt of a write to the next.
+	volatileParts = regexp.MustCompile(`"(resourceVersion|message)":"(\\.|[^"\\])*"|` + timePattern + `|` + uidPattern)
 	// statelessGroups are the API groups of leases and of access and token reviews.
 	statelessGroups = []string{"coordination.k8s.io", "authentication.k8s.io", "authorization.k8s.io"}
 )
 
-// parseAction returns what r does. It reports false for a read, and for a request that does not
-// hold the operator's state: a dry run, an access review, or the write of an event or a lease.
+// parseAction returns the verb and the target of the write request r. It reports false if r is a read. It
+// also reports false for writes that store none of the operator's state: dry runs, access and token reviews,
+// events and leases.
 func parseAction(r *http.Request) (action, bool) {
 	verb, isWrite := verbs[r.Method]
 	if !isWrite || r.URL.Query().Has("dryRun") {
@@ -107,7 +108,8 @@ func parsePath(path string) (object ref, subresource string, ok bool) {
 	part := func(name string) string { return match[objectPath.SubexpIndex(name)] }
 	object.Group = part("group")
 	object.Version = part("version")
-	// The pattern takes /api/v1/namespaces/NAME/status for a resource "status" in the namespace NAME.
+	// /api/v1/namespaces/NAME/status is the status of a Namespace. The pattern misreads it as a resource
+	// "status" inside that namespace.
 	if object.Group == "" && part("resource") == "status" {
 		object.Resource = "namespaces"
 		object.name = part("namespace")
@@ -119,14 +121,16 @@ func parsePath(path string) (object ref, subresource string, ok bool) {
 	return object, part("subresource"), true
 }
 
-// newWrite returns the write that performs a with the given request body.
+// newWrite returns the write for a request with the action a and the given body. It strips the parts of the
+// body that change between attempts, such as resourceVersion, so that a retry equals the first attempt.
 func newWrite(a action, contentType string, body []byte) write {
 	if contentType == runtime.ContentTypeProtobuf {
 		body = protobufToJSON(body)
 	}
 	w := write{action: a}
 	var fields map[string]any
-	if err := json.Unmarshal(body, &fields); err == nil { // a JSON patch, for example, is not an object
+	isJSONObject := json.Unmarshal(body, &fields) == nil // a JSON patch, for example, is an array
+	if isJSONObject {
 		metadata, hasMetadata := fields["metadata"].(map[string]any)
 		if hasMetadata && w.object.name == "" { // a request to create an object has the name only in its body
 			w.setName(metadata)
@@ -134,7 +138,7 @@ func newWrite(a action, contentType string, body []byte) write {
 		delete(metadata, "managedFields")
 		body, _ = json.Marshal(fields) // decoded JSON can be encoded
 	}
-	w.content = volatile.ReplaceAllString(string(body), "")
+	w.content = volatileParts.ReplaceAllString(string(body), "")
 	return w
 }
 
@@ -171,18 +175,20 @@ func (a answer) reachedServer() bool { return a.code != 0 }
 // isRefusal reports whether the API server has answered with an error.
 func (a answer) isRefusal() bool { return a.code >= http.StatusBadRequest }
 
-// readAnswer describes a response, and leaves its body to be read again.
+// readAnswer extracts the status code from response, and either the server's error message or the name of
+// the created object. The caller can still read the response's body afterward.
 func readAnswer(response *http.Response) (answer, error) {
 	a := answer{code: response.StatusCode}
 	if !a.isRefusal() && a.code != http.StatusCreated {
 		return a, nil
 	}
-	body, err := readAll(&response.Body)
+	body, err := readAndRestoreBody(&response.Body)
 	var decoded struct { // a Status for a refusal, and otherwise the created object
 		Message  string
 		Metadata struct{ Name string }
 	}
-	_ = json.Unmarshal(body, &decoded) // a custom resource may have a message of another type
+	// Ignore the error: a custom resource may have a "message" that is not a string, and its name is still decoded.
+	_ = json.Unmarshal(body, &decoded)
 	if a.isRefusal() {
 		a.message = decoded.Message
 	} else {
@@ -191,8 +197,8 @@ func readAnswer(response *http.Response) (answer, error) {
 	return a, err
 }
 
-// readAll returns the content of a body, which may be nil, and replaces the body with an unread copy.
-func readAll(body *io.ReadCloser) ([]byte, error) {
+// readAndRestoreBody returns the content of a body, which may be nil, and replaces the body with an unread copy.
+func readAndRestoreBody(body *io.ReadCloser) ([]byte, error) {
 	if *body == nil {
 		return nil, nil
 	}

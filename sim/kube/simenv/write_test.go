@@ -178,7 +178,7 @@ func TestReadAnswerReportsABrokenBody(t *testing.T) {
 
 func TestReadAllAcceptsAMissingBody(t *testing.T) {
 	var body io.ReadCloser
-	data, err := readAll(&body)
+	data, err := readAndRestoreBody(&body)
 	assert.NoError(t, err)
 	assert.Empty(t, data)
 }
