@@ -2,11 +2,7 @@ package simtest
 
 import (
 	"context"
-	"regexp"
-	"runtime"
-	"runtime/debug"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -31,7 +27,7 @@ var worlds sync.Map
 // A stuckError says why a bubble could not end.
 type stuckError struct {
 	cause  stuckCause
-	bubble string
+	bubble string   // the number of the bubble, or "" if it did not start
 	stacks []string // of the goroutines at fault, or nil for all of the bubble's
 }
 
@@ -50,120 +46,113 @@ const (
 	nestedBubble stuckCause = "ExploreProgram cannot start a bubble. Do not call it inside synctest.Test or t.Cleanup"
 )
 
+// Error returns the cause, followed by the stack traces of the first few goroutines at fault.
 func (e *stuckError) Error() string {
 	const maxStacks = 3
 	stacks := e.stacks
 	if stacks == nil && e.bubble != "" {
 		stacks = stacksOf(e.bubble)
 	}
-	return paragraphs(append([]string{string(e.cause) + "."}, stacks[:min(len(stacks), maxStacks)]...)...)
+	if len(stacks) > maxStacks {
+		stacks = stacks[:maxStacks]
+	}
+	return paragraphs(string(e.cause)+".", paragraphs(stacks...))
 }
 
-// runInBubble calls f in a new bubble, and returns nil once all its goroutines have ended. If they
-// cannot end, it leaves them behind and returns the reason.
+// A bubbleState is what the goroutines outside a bubble know about it.
+type bubbleState struct {
+	number   atomic.Pointer[string] // as in stack traces, or nil until the bubble has started
+	returned atomic.Bool            // the function that runs in the bubble has returned
+}
+
+// runInBubble calls f in a new synctest bubble, and returns nil once all its goroutines have ended.
+// If they cannot end, it leaves them behind and returns the reason.
 func (w *world) runInBubble(t *testing.T, f func(context.Context)) *stuckError {
-	var number atomic.Pointer[string]
+	bubble := new(bubbleState)
 	done := make(chan *stuckError, 1)
 	go func() {
-		var returned atomic.Bool
-		defer func() { // synctest panics if it finds blocked goroutines
-			switch {
-			case recover() == nil:
+		defer func() {
+			if recover() != nil { // synctest.Test panics if the bubble cannot start or cannot end
+				done <- bubble.explainPanic()
+			} else {
 				done <- nil
-			case number.Load() == nil:
-				done <- &stuckError{cause: nestedBubble}
-			case returned.Load():
-				done <- &stuckError{cause: leftGoroutines, bubble: *number.Load()}
-			default:
-				done <- &stuckError{cause: deadlocked, bubble: *number.Load()}
 			}
 		}()
 		synctest.Test(t, func(t *testing.T) {
-			bubble := ownBubble()
-			number.Store(&bubble)
-			worlds.Store(bubble, w)
-			defer worlds.Delete(bubble)
+			number := ownBubble()
+			bubble.number.Store(&number)
+			worlds.Store(number, w)
+			defer worlds.Delete(number)
 			f(t.Context())
-			returned.Store(true)
+			bubble.returned.Store(true)
 		})
 	}()
+	return w.watch(bubble, done)
+}
 
+// explainPanic returns why synctest.Test has panicked, which follows from how far the bubble got.
+func (b *bubbleState) explainPanic() *stuckError {
+	number := b.number.Load()
+	switch {
+	case number == nil:
+		return &stuckError{cause: nestedBubble}
+	case b.returned.Load():
+		return &stuckError{cause: leftGoroutines, bubble: *number}
+	}
+	return &stuckError{cause: deadlocked, bubble: *number}
+}
+
+// watch is the watchdog of a case. It waits for the bubble's result on done, and returns it. If the
+// case stops making progress before that, watch gives up and returns the reason.
+func (w *world) watch(bubble *bubbleState, done <-chan *stuckError) *stuckError {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
-	var progress int64
-	for idle := 0; ; {
+	var lastProgress int64
+	idlePolls := 0
+	for {
 		select {
 		case stuck := <-done:
 			return stuck
 		case <-ticker.C:
 		}
-		idle++
-		if now := w.progress.Load(); now != progress || number.Load() == nil {
-			progress = now
-			idle = 0
-		} else if idle%mutexPolls == 0 {
-			if stuck := diagnose(*number.Load(), idle); stuck != nil {
-				return stuck
-			}
+		progress := w.progress.Load()
+		number := bubble.number.Load()
+		isStarting := number == nil
+		if isStarting || progress != lastProgress {
+			lastProgress = progress
+			idlePolls = 0
+			continue
+		}
+		idlePolls++
+		if idlePolls%mutexPolls != 0 { // diagnose stops all goroutines, so it is not called at each poll
+			continue
+		}
+		if stuck := diagnose(*number, idlePolls); stuck != nil {
+			return stuck
 		}
 	}
 }
 
 // diagnose returns why a bubble has made no progress for a number of polls, or nil if it may still go on.
-func diagnose(bubble string, polls int) *stuckError {
-	active := slices.DeleteFunc(stacksOf(bubble), func(stack string) bool { return strings.Contains(header(stack), "(durable)") })
-	others := slices.DeleteFunc(slices.Clone(active), func(stack string) bool { return strings.Contains(header(stack), "Mutex.") })
+func diagnose(bubble string, idlePolls int) *stuckError {
+	// Virtual time advances only while all goroutines of the bubble are durably blocked.
+	stoppingClock := slices.DeleteFunc(stacksOf(bubble), isDurablyBlocked)
+	notAtMutex := slices.DeleteFunc(slices.Clone(stoppingClock), isWaitingForMutex)
+	onlyMutexesStopClock := len(stoppingClock) > 0 && len(notAtMutex) == 0
 	switch {
-	case len(active) > 0 && len(others) == 0:
-		return &stuckError{waitsForMutex, bubble, active}
-	case polls >= maxPolls:
-		return &stuckError{stoppedClock, bubble, others}
+	case onlyMutexesStopClock:
+		return &stuckError{cause: waitsForMutex, bubble: bubble, stacks: stoppingClock}
+	case idlePolls >= maxPolls:
+		return &stuckError{cause: stoppedClock, bubble: bubble, stacks: notAtMutex}
 	}
 	return nil
 }
 
-// stacksOf returns the stack traces of the goroutines in a bubble, except package synctest's own.
-func stacksOf(bubble string) []string {
-	buf := make([]byte, 1<<20)
-	n := runtime.Stack(buf, true)
-	for n == len(buf) {
-		buf = make([]byte, 4*len(buf))
-		n = runtime.Stack(buf, true)
-	}
-	return slices.DeleteFunc(strings.Split(strings.TrimSpace(string(buf[:n])), "\n\n"), func(stack string) bool {
-		return bubbleOf(stack) != bubble || strings.Contains(stack, "testing/synctest.")
-	})
-}
-
-// ownFrames matches the frames of a stack trace that only start a process or record the trace.
-var ownFrames = regexp.MustCompile(`(?m)^.*(runtime/debug\.Stack|/simtest\.(\(\*process\)|\(\*world\)|programStack|failOutsideProcess)).*\n\t.*\n`)
-
-// programStack returns the caller's stack trace without the frames that do not concern the program.
-func programStack() string {
-	return strings.TrimSpace(ownFrames.ReplaceAllString(string(debug.Stack()), ""))
-}
-
-// header returns the first line of a stack trace, such as "goroutine 7 [sleep (durable), synctest bubble 2]:".
-func header(stack string) string {
-	line, _, _ := strings.Cut(stack, "\n")
-	return line
-}
-
-// bubbleOf returns the number of the bubble in a stack trace, or "" if it has none.
-func bubbleOf(stack string) string {
-	_, rest, _ := strings.Cut(header(stack), "synctest bubble ")
-	return rest[:len(rest)-len(strings.TrimLeft(rest, "0123456789"))]
-}
-
-// ownBubble returns the number of the caller's bubble, or "" if it has none.
-func ownBubble() string {
-	buf := make([]byte, 128)
-	return bubbleOf(string(buf[:runtime.Stack(buf, false)]))
-}
-
 // currentWorld returns the case to which the calling goroutine belongs, or nil if there is none.
 func currentWorld() *world {
-	value, _ := worlds.Load(ownBubble())
-	w, _ := value.(*world)
-	return w
+	value, ok := worlds.Load(ownBubble())
+	if !ok {
+		return nil
+	}
+	return value.(*world)
 }

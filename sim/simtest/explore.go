@@ -26,24 +26,34 @@ func Explore(t testing.TB, j *job.Job, w workload.Workload, check func(t testing
 	var checking sync.Mutex
 	Search(t, explore.Search{Disruptions: disruptions}, func(t testing.TB, trial *explore.Trial) {
 		t.Helper()
-		c, err := sim.New(trial.Config(sim.Config{Workload: w, RecordRuns: true, DetectEndlessRetries: true}))
+		outcome, err := runTrial(trial, j, w)
 		if err != nil {
 			t.Fatal(err)
 		}
-		created, err := sim.Create(c, j)
-		if err != nil {
-			t.Fatal(err)
-		}
-		outcomes, err := trial.Finish(explore.ID{Kind: job.Kind, Namespace: created.Namespace, Name: created.Name})
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Log(outcomes[0].Result)
+		t.Log(outcome.Result)
 		checking.Lock()
 		defer checking.Unlock()
-		check(withOutcome(t, outcomes[0]), outcomes[0].Result)
+		check(withOutcome(t, outcome), outcome.Result)
 	})
 	logDefault(t, w, j)
+}
+
+// runTrial runs the Job in a new cluster with the disruptions of one case, and returns its outcome.
+func runTrial(trial *explore.Trial, j *job.Job, w workload.Workload) (explore.Outcome, error) {
+	config := trial.Config(sim.Config{Workload: w, RecordRuns: true, DetectEndlessRetries: true})
+	c, err := sim.New(config)
+	if err != nil {
+		return explore.Outcome{}, err
+	}
+	created, err := sim.Create(c, j)
+	if err != nil {
+		return explore.Outcome{}, err
+	}
+	outcomes, err := trial.Finish(explore.ID{Kind: job.Kind, Namespace: created.Namespace, Name: created.Name})
+	if err != nil {
+		return explore.Outcome{}, err
+	}
+	return outcomes[0], nil
 }
 
 // Outcome returns what the current case did to the Job. t must be the argument of a check function
@@ -65,6 +75,7 @@ func Outcome(t testing.TB) explore.Outcome {
 	return *outcome
 }
 
+// outcomeKey is the context key of a case's *explore.Outcome.
 type outcomeKey struct{}
 
 // contextT is a testing.TB with another context.
@@ -73,10 +84,13 @@ type contextT struct {
 	ctx context.Context
 }
 
+// Context returns the context that replaces the test's own.
 func (t contextT) Context() context.Context { return t.ctx }
 
+// withOutcome returns a wrapper of t for which [Outcome] returns the given outcome.
 func withOutcome(t testing.TB, outcome explore.Outcome) testing.TB {
-	return contextT{t, context.WithValue(t.Context(), outcomeKey{}, &outcome)}
+	ctx := context.WithValue(t.Context(), outcomeKey{}, &outcome)
+	return contextT{TB: t, ctx: ctx}
 }
 
 // Search is the general form of [Explore]. It sets s.Run to a function that calls run, which must
@@ -106,7 +120,8 @@ func Search(t testing.TB, s explore.Search, run func(t testing.TB, trial *explor
 		}
 		return nil
 	}
-	report, err := casetest.Explore(t, s, func() string { return firstSkipped.Load().Messages() })
+	skipReason := func() string { return firstSkipped.Load().Messages() }
+	report, err := casetest.Explore(t, s, skipReason)
 	switch {
 	case errors.Is(err, casetest.ErrNoJob):
 		t.Fatalf("jobsim: %v; the test must create a Job and run the cluster", err)
@@ -118,11 +133,17 @@ func Search(t testing.TB, s explore.Search, run func(t testing.TB, trial *explor
 	default:
 		s.Case = report.Smallest.Case
 		t.Errorf("jobsim: %v\nReplay it with: %s", report, casetest.ReplayCommand(t, s.Case))
-		s.Run = func(trial *explore.Trial) error {
-			t.Helper()
-			run(t, trial)
-			return nil
-		}
-		_, _ = s.Explore(t.Context()) // the test has already failed
+		replay(t, s, run)
 	}
+}
+
+// replay runs the failing case s.Case once more with the test's own t, which prints the messages of run.
+func replay(t testing.TB, s explore.Search, run func(testing.TB, *explore.Trial)) {
+	t.Helper()
+	s.Run = func(trial *explore.Trial) error {
+		t.Helper()
+		run(t, trial)
+		return nil
+	}
+	_, _ = s.Explore(t.Context()) // the test has already failed
 }

@@ -28,34 +28,47 @@ const (
 	lineWidth  = 70
 )
 
+// add appends an entry to the journal.
 func (j *journal) add(e entry) { *j = append(*j, e) }
 
-// String returns a table with a line for each time and pod.
+// String returns a table with a line for each time and pod. It leaves out parts of a long journal.
 func (j journal) String() string {
-	var rows []entry
-	for _, e := range j.shortened() {
-		e.text = legible.Line(e.text)
-		last := len(rows) - 1
-		if last >= 0 && rows[last].at == e.at && rows[last].pod == e.pod && len(rows[last].text)+len(e.text) <= lineWidth {
-			rows[last].text += ", " + e.text
-		} else {
-			rows = append(rows, e)
-		}
-	}
-	if extra := len(rows) - maxLines; extra > 1 {
-		rows = slices.Replace(rows, maxLines/2, maxLines/2+extra, entry{text: fmt.Sprintf("(%d more lines)", extra)})
-	}
+	rows := j.shortened().rows()
+	rows = withoutMiddle(rows, maxLines/2, "lines")
 	var timeWidth, podWidth int
 	for _, row := range rows {
 		timeWidth = max(timeWidth, len(row.time()))
 		podWidth = max(podWidth, len(row.pod))
 	}
-	return strings.Join(legible.Each(rows, func(row entry) string {
-		return fmt.Sprintf("  %-*s  %-*s  %s", timeWidth, row.time(), podWidth, row.pod, row.text)
-	}), "\n")
+	var lines []string
+	for _, row := range rows {
+		lines = append(lines, fmt.Sprintf("  %-*s  %-*s  %s", timeWidth, row.time(), podWidth, row.pod, row.text))
+	}
+	return strings.Join(lines, "\n")
 }
 
-// time returns the time of the entry, or "" if it only stands for other entries.
+// rows returns the rows of the table. Consecutive entries share a row if they fit.
+func (j journal) rows() []entry {
+	var rows []entry
+	for _, e := range j {
+		e.text = legible.Line(e.text)
+		last := len(rows) - 1
+		if len(rows) > 0 && fitsInRow(e, rows[last]) {
+			rows[last].text += ", " + e.text
+		} else {
+			rows = append(rows, e)
+		}
+	}
+	return rows
+}
+
+// fitsInRow reports whether e can be appended to a row of the table.
+func fitsInRow(e, row entry) bool {
+	sameTimeAndPod := row.at == e.at && row.pod == e.pod
+	return sameTimeAndPod && len(row.text)+len(e.text) <= lineWidth
+}
+
+// time returns the time of the entry, or "" for a placeholder such as "(3 more steps)", which has no pod.
 func (e entry) time() string {
 	if e.pod == "" {
 		return ""
@@ -69,20 +82,28 @@ func (j journal) shortened() journal {
 		return j
 	}
 	var short journal
-	for len(j) > 0 {
-		steps := slices.IndexFunc(j, func(e entry) bool { return !e.isStep })
-		if steps < 0 {
-			steps = len(j)
-		}
-		if extra := steps - 2*nearSteps; extra > 1 {
-			short = append(short, j[:nearSteps]...)
-			short = append(short, entry{text: fmt.Sprintf("(%d more steps)", extra)})
-			j = j[nearSteps+extra:]
+	var steps []entry // the steps since the last event
+	for _, e := range j {
+		if e.isStep {
+			steps = append(steps, e)
 			continue
 		}
-		shown := max(1, steps)
-		short = append(short, j[:shown]...)
-		j = j[shown:]
+		short = append(short, withoutMiddle(steps, nearSteps, "steps")...)
+		short = append(short, e)
+		steps = nil
 	}
-	return short
+	return append(short, withoutMiddle(steps, nearSteps, "steps")...)
+}
+
+// withoutMiddle keeps the first n and the last n entries, and replaces the entries between them by a
+// placeholder that counts them, such as "(3 more steps)" if the unit is "steps".
+func withoutMiddle(entries []entry, n int, unit string) []entry {
+	omitted := len(entries) - 2*n
+	if omitted <= 1 { // replacing a single entry would save nothing
+		return entries
+	}
+	first := entries[:n]
+	last := entries[len(entries)-n:]
+	placeholder := entry{text: fmt.Sprintf("(%d more %s)", omitted, unit)}
+	return slices.Concat(first, []entry{placeholder}, last)
 }

@@ -11,7 +11,7 @@ import (
 // benchmark, must not keep every cluster in memory.
 const maxLogged = 10
 
-// report describes one simulation.
+// A report returns the seed and the explanation of one simulation.
 type report func() (seed uint64, explanation string)
 
 var (
@@ -23,7 +23,7 @@ var (
 // maxLogged reports before the failure.
 func logOnFailure(t testing.TB, r report) {
 	t.Helper()
-	if casetest.IsRecorded(t) {
+	if casetest.IsRecorded(t) { // a search reports its failing case itself
 		return
 	}
 	mu.Lock()
@@ -33,7 +33,10 @@ func logOnFailure(t testing.TB, r report) {
 		if t.Failed() {
 			return
 		}
-		*kept[0], kept = nil, kept[1:]
+		// A cleanup function cannot be removed, so the oldest report is set to nil, which frees its cluster.
+		oldest := kept[0]
+		*oldest = nil
+		kept = kept[1:]
 	}
 	latest[t.Name()] = append(kept, &r)
 	t.Cleanup(func() {
@@ -41,7 +44,8 @@ func logOnFailure(t testing.TB, r report) {
 		mu.Lock()
 		delete(latest, t.Name())
 		mu.Unlock()
-		if r != nil && t.Failed() {
+		wasDropped := r == nil
+		if !wasDropped && t.Failed() {
 			seed, explanation := r()
 			t.Logf("jobsim, seed %d:\n%s", seed, explanation)
 		}

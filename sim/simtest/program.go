@@ -49,10 +49,12 @@ func ExploreProgram(t *testing.T, s Scenario, setup func(t testing.TB) Program) 
 	exploreProgram(t, t, s, setup)
 }
 
-// exploreProgram reports to t. The bubbles belong to the test parent.
+// exploreProgram implements [ExploreProgram]. It reports the result to t, and creates the bubbles in
+// the test parent. The two differ only in this package's own tests.
 func exploreProgram(parent *testing.T, t testing.TB, s Scenario, setup func(testing.TB) Program) {
 	t.Helper()
-	wanted, err := regexp.Compile("(?s)" + s.WantFailure)
+	const dotMatchesNewline = "(?s)"
+	wanted, err := regexp.Compile(dotMatchesNewline + s.WantFailure)
 	if err != nil {
 		t.Fatal("jobsim: Scenario.WantFailure:", err)
 	}
@@ -61,13 +63,18 @@ func exploreProgram(parent *testing.T, t testing.TB, s Scenario, setup func(test
 	}
 	x := &programSearch{parent: parent, t: t, setup: setup, stage: s.stage(t)}
 	text, failed, err := x.explore(s.Search)
-	switch {
-	case err != nil:
+	if err != nil {
 		t.Fatal("jobsim:", err)
-	case text == "": // the case to replay belongs to another search
-	case s.WantFailure == "" && failed:
+	}
+	if text == "" { // the case to replay belongs to another search
+		return
+	}
+	wantsFailure := s.WantFailure != ""
+	failedAsWanted := failed && wanted.MatchString(text)
+	switch {
+	case !wantsFailure && failed:
 		t.Error("jobsim:", text)
-	case s.WantFailure != "" && !(failed && wanted.MatchString(text)):
+	case wantsFailure && !failedAsWanted:
 		t.Errorf("jobsim: Scenario.WantFailure asks for a failure that matches `%s`, but this is the result:\n%s", s.WantFailure, text)
 	default:
 		t.Log("jobsim:", text)
@@ -96,7 +103,9 @@ type programSearch struct {
 	blockedStall string
 }
 
-// explore runs the search and returns its report.
+// explore runs the search. It returns the text of its report, and whether a case has failed. The text
+// is empty if the flag -jobsim.case names a case of another search. An error means that there is no
+// result that can be trusted.
 func (x *programSearch) explore(s explore.Search) (text string, failed bool, err error) {
 	ctx, stop := context.WithCancel(x.t.Context())
 	defer stop()
@@ -104,40 +113,70 @@ func (x *programSearch) explore(s explore.Search) (text string, failed bool, err
 	s.Run = x.run
 	s.Workers = 1
 	s.Disruptions = x.withStall(s.Disruptions)
-	report, err := casetest.Explore(contextT{x.t, ctx}, s, func() string { return x.skipReason })
+	skipReason := func() string { return x.skipReason }
+	report, err := casetest.Explore(contextT{TB: x.t, ctx: ctx}, s, skipReason)
 	switch {
 	case x.misuse != nil:
 		return "", false, x.misuse
-	case err != nil && slices.ContainsFunc(s.Disruptions, func(d explore.Disruption) bool { return d.Do == nil }):
+	case err != nil && slices.ContainsFunc(s.Disruptions, isPlaceholder): // err lists the known disruptions
 		return "", false, fmt.Errorf("%w; for programs, also %s", err, stallName)
 	case err != nil || report == nil:
 		return "", false, err
-	case !x.started && report.Smallest == nil && s.Case == "":
-		return "", false, fmt.Errorf("the program did not start in any case.\n%v", x.world.outcome.Result)
-	case !x.stepped && report.Smallest == nil && len(report.Results) > 1:
-		return "", false, errors.New("the program took no step, so a kill could stop none of its effects; call simtest.Step in each method of its fakes")
 	}
-	for _, missed := range report.Missed {
-		if missed.Err != nil && report.Smallest == nil {
-			return "", false, fmt.Errorf("case %s failed although its disruption did not happen, so the program does not behave the same in every run.\n%w", missed.Case, missed.Err)
+	if report.Smallest == nil {
+		if err := x.checkPass(s, report); err != nil {
+			return "", false, err
 		}
 	}
 	text = x.summary(report)
 	if len(report.Results) > 1 && x.keepsState(s) {
-		return "", false, fmt.Errorf("the cases seem to share state, so their results cannot be trusted. Without a disruption, the program %v at first, but %v in every repetition. "+
+		return "", false, fmt.Errorf("the cases seem to share state, so their results cannot be trusted. "+
+			"Without a disruption, the program %v at first, but %v in every repetition. "+
 			"Create all fakes inside the setup function, and keep no state in package variables", x.first, x.latest)
 	}
 	if report.Smallest == nil {
 		return text, false, nil
 	}
-	s.Case = report.Smallest.Case
-	return fmt.Sprintf("%s\n\n%v\n\n%sReplay it with: %s", text, report.Smallest.Err, x.rerun(s), casetest.ReplayCommand(x.t, s.Case)), true, nil
+	return text + "\n\n" + x.describeFailure(s, report.Smallest), true, nil
+}
+
+// checkPass returns an error if a search without a failing case says nothing about the program.
+func (x *programSearch) checkPass(s explore.Search, report *explore.Report) error {
+	isFullSearch := s.Case == ""
+	if isFullSearch && !x.started {
+		return fmt.Errorf("the program did not start in any case.\n%v", x.world.outcome.Result)
+	}
+	triedDisruptions := len(report.Results) > 1
+	if triedDisruptions && !x.stepped {
+		return errors.New("the program took no step, so a kill could stop none of its effects; call simtest.Step in each method of its fakes")
+	}
+	for _, missed := range report.Missed {
+		if missed.Err != nil {
+			return fmt.Errorf("case %s failed although its disruption did not happen, "+
+				"so the program does not behave the same in every run.\n%w", missed.Case, missed.Err)
+		}
+	}
+	return nil
+}
+
+// describeFailure returns what happened in a failing case, whether it fails in every run, and the
+// command that replays it.
+func (x *programSearch) describeFailure(s explore.Search, failure *explore.Result) string {
+	s.Case = failure.Case
+	flakiness := x.rerun(s)
+	return fmt.Sprintf("%v\n\n%s%s", failure.Err, flakiness, x.replayLine(failure.Case))
+}
+
+// replayLine returns the line of a report that says how to replay the named case.
+func (x *programSearch) replayLine(name string) string {
+	return "Replay it with: " + casetest.ReplayCommand(x.t, name)
 }
 
 // summary returns the verdict of the search, and says what it did not cover.
 func (x *programSearch) summary(report *explore.Report) string {
 	var notes []string
 	if x.blockedStall != "" {
+		// The report would otherwise claim that all cases ran, and that the test skipped the blocked one.
 		report.Exhaustive = false
 		report.Skipped = slices.DeleteFunc(report.Skipped, func(r explore.Result) bool { return r.Case == x.blockedStall })
 		notes = append(notes, fmt.Sprintf("No further stall was tried after case %s, whose goroutines are left blocked. "+
@@ -147,15 +186,18 @@ func (x *programSearch) summary(report *explore.Report) string {
 		notes = append(notes, fmt.Sprintf("In %s, such as %s, a process that was stopped left a goroutine blocked. That affects no result.",
 			legible.Count(len(x.leaky), "case"), x.leaky[0]))
 	}
-	return strings.Join(append([]string{report.String()}, notes...), "\n")
+	lines := append([]string{report.String()}, notes...)
+	return strings.Join(lines, "\n")
 }
 
-// rerun repeats the failing case s.Case. If it does not always fail, rerun returns a line that says so.
+// rerun repeats the failing case s.Case. It returns "" if the case fails every time, and otherwise a
+// line that says how often it fails.
 func (x *programSearch) rerun(s explore.Search) string {
 	s.Progress = nil
 	failures := 0
 	for range reruns {
-		if report, err := s.Explore(x.t.Context()); err == nil && report.Smallest != nil {
+		report, err := s.Explore(x.t.Context())
+		if err == nil && report.Smallest != nil {
 			failures++
 		}
 	}
@@ -165,7 +207,7 @@ func (x *programSearch) rerun(s explore.Search) string {
 	return fmt.Sprintf("The case fails only sometimes: in %d of %d further runs. Goroutines that run in the same instant have no fixed order.\n", failures, reruns)
 }
 
-// run runs one case, and returns its description as an error if it fails.
+// run runs one case in a bubble of its own, and returns its description as an error if it fails.
 func (x *programSearch) run(trial *explore.Trial) error {
 	if x.misuse != nil { // the search has not noticed yet that it was stopped
 		return x.misuse
@@ -173,9 +215,10 @@ func (x *programSearch) run(trial *explore.Trial) error {
 	w := &world{stage: &x.stage, trial: trial}
 	x.world = w
 	x.cases++
-	failedBefore := x.t.Failed()
+	testFailedBefore := x.t.Failed()
 	stuck := w.runInBubble(x.parent, func(ctx context.Context) { w.play(ctx, x.t, x.setup) })
 
+	// Goroutines of a stuck case may still be running.
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.over = true
@@ -184,30 +227,51 @@ func (x *programSearch) run(trial *explore.Trial) error {
 	x.stepped = x.stepped || w.steps > 0
 	switch {
 	case stuck == nil:
-	case stuck.cause == leftGoroutines && w.hasStopped:
+	case stuck.cause == leftGoroutines && w.hasStopped: // a real kill would have ended the goroutines
 		x.leaky = append(x.leaky, trial.Case())
-	case stuck.cause == waitsForMutex && w.hasStalled && x.cases > 1: // the first case may be a replay
+	case x.isBlockedStall(w, stuck):
 		x.blockedStall = trial.Case()
 		trial.Skip()
 		return nil
 	default:
 		w.abort(stuck)
 	}
-	if x.t.Failed() && !failedBefore {
+	if x.t.Failed() && !testFailedBefore {
 		w.misuse = errOuterTest // it overrides the error about the Goexit of t.Fatal
 	}
 	if w.misuse != nil {
-		x.misuse = fmt.Errorf("case %s cannot be completed: %w\n\n%s", trial.Case(), w.misuse,
-			paragraphs(w.journal.String(), "Replay it with: "+casetest.ReplayCommand(x.t, trial.Case())))
-		x.stop()
-		return x.misuse
+		return x.stopForMisuse(w)
 	}
-	x.latest = behavior{w.steps, w.t.Failed()}
+	return x.recordResult(w)
+}
+
+// isBlockedStall reports whether the case w is stuck at a mutex after a stall, so that the search can
+// go on without stalls. The first case never counts: if it stalls, it is the only case to be run.
+func (x *programSearch) isBlockedStall(w *world, stuck *stuckError) bool {
+	if x.cases == 1 {
+		return false
+	}
+	return w.hasStalled && stuck.cause == waitsForMutex
+}
+
+// stopForMisuse stops the search because the case w cannot be completed, and returns the error to report.
+func (x *programSearch) stopForMisuse(w *world) error {
+	name := w.trial.Case()
+	details := paragraphs(w.journal.String(), x.replayLine(name))
+	x.misuse = fmt.Errorf("case %s cannot be completed: %w\n\n%s", name, w.misuse, details)
+	x.stop()
+	return x.misuse
+}
+
+// recordResult notes how the completed case w behaved, and whether it was skipped. If the case failed,
+// recordResult returns its description as an error.
+func (x *programSearch) recordResult(w *world) error {
+	x.latest = behavior{steps: w.steps, failed: w.t.Failed()}
 	if x.cases == 1 {
 		x.first = x.latest
 	}
 	if w.t.Skipped() {
-		trial.Skip()
+		w.trial.Skip()
 		x.skipReason = w.t.Messages()
 	}
 	if w.t.Failed() {
@@ -218,5 +282,11 @@ func (x *programSearch) run(trial *explore.Trial) error {
 
 // paragraphs joins the texts that are not empty with blank lines.
 func paragraphs(texts ...string) string {
-	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), "\n\n")
+	var kept []string
+	for _, text := range texts {
+		if text != "" {
+			kept = append(kept, text)
+		}
+	}
+	return strings.Join(kept, "\n\n")
 }

@@ -54,29 +54,24 @@ type stage struct {
 	rule    workload.ScriptRule // selects the program's container
 }
 
-// stage reads and checks the scenario, and logs what is assumed about the other containers.
+// stage reads and checks the scenario, and returns what all its cases share. It logs what is assumed
+// about the other containers, and fails the test if the scenario is invalid.
 func (s *Scenario) stage(t testing.TB) stage {
 	t.Helper()
-	if (s.Job == nil) == (s.Manifest == "") {
-		t.Fatal("jobsim: exactly one of Scenario.Job and Scenario.Manifest must be set")
-	}
-	in := &load.Input{Objects: []jobsim.Object{s.Job}}
-	if s.Manifest != "" {
-		in = loadFiles(t, s.Config, s.Manifest)
-	} else if s.Job == (*job.Job)(nil) || s.Job == (*cronjob.CronJob)(nil) {
-		t.Fatal("jobsim: Scenario.Job is a nil pointer")
-	}
-	subject, err := s.findSubject(in.Objects)
-	if err != nil {
-		t.Fatal("jobsim:", err)
-	}
-	rule, err := s.ruleFor(in.Objects[subject])
-	if err != nil {
-		t.Fatal("jobsim:", err)
-	}
+	in := s.input(t)
 	objects := in.Objects
+	subject, err := s.findSubject(objects)
+	if err != nil {
+		t.Fatal("jobsim:", err)
+	}
+	rule, err := s.ruleFor(objects[subject])
+	if err != nil {
+		t.Fatal("jobsim:", err)
+	}
+
+	// Prepare must assume nothing about the program's container, so it gets a copy without that container.
 	in.Objects = slices.Clone(objects)
-	in.Objects[subject] = withoutContainer(objects[subject], rule.Container) // nothing is assumed about the program
+	in.Objects[subject] = withoutContainer(objects[subject], rule.Container)
 	run, err := in.Prepare(load.Options{Config: s.Config})
 	if err != nil {
 		t.Fatal("jobsim:", err)
@@ -84,10 +79,31 @@ func (s *Scenario) stage(t testing.TB) stage {
 	for _, a := range run.Assumptions {
 		t.Log("jobsim:", a)
 	}
-	run.Config.RecordRuns = true
-	run.Config.NumberedPods = true
-	run.Config.DetectEndlessRetries = true
-	return stage{run.Config, objects, subject, rule}
+
+	config := run.Config
+	config.RecordRuns = true
+	config.NumberedPods = true
+	config.DetectEndlessRetries = true
+	return stage{config: config, objects: objects, subject: subject, rule: rule}
+}
+
+// input returns the scenario's Job, or the contents of its manifest. It fails the test unless exactly
+// one of them is set.
+func (s *Scenario) input(t testing.TB) *load.Input {
+	t.Helper()
+	hasJob := s.Job != nil
+	hasManifest := s.Manifest != ""
+	if hasJob == hasManifest {
+		t.Fatal("jobsim: exactly one of Scenario.Job and Scenario.Manifest must be set")
+	}
+	if hasManifest {
+		return loadFiles(t, s.Config, s.Manifest)
+	}
+	holdsNilPointer := s.Job == (*job.Job)(nil) || s.Job == (*cronjob.CronJob)(nil)
+	if holdsNilPointer {
+		t.Fatal("jobsim: Scenario.Job is a nil pointer")
+	}
+	return &load.Input{Objects: []jobsim.Object{s.Job}}
 }
 
 // findSubject returns the index of the Job or CronJob that runs the program.
@@ -127,35 +143,51 @@ func kindOf(o jobsim.Object) string {
 
 // ruleFor returns a rule that matches the program's container in the pods of the Job or CronJob.
 func (s *Scenario) ruleFor(o jobsim.Object) (workload.ScriptRule, error) {
-	spec := firstrun.PodSpec(o)
-	rule := workload.ScriptRule{Namespace: o.GetObjectMeta().Namespace, Job: firstrun.Name(o), Container: s.Container}
+	container, err := s.findContainer(firstrun.PodSpec(o))
+	if err != nil {
+		return workload.ScriptRule{}, err
+	}
+	jobPattern := firstrun.Name(o)
 	if kindOf(o) == cronjob.Kind {
-		rule.Job += "-" + strings.Repeat("[0-9]", 8) // the scheduled minute
+		// The name of each of its Jobs ends with the scheduled time, in minutes since 1970.
+		const minuteDigits = 8
+		jobPattern += "-" + strings.Repeat("[0-9]", minuteDigits)
 	}
+	return workload.ScriptRule{Namespace: o.GetObjectMeta().Namespace, Job: jobPattern, Container: container}, nil
+}
+
+// findContainer returns the name of the pod's container that runs the program.
+func (s *Scenario) findContainer(spec *pod.Spec) (string, error) {
 	if s.Container == "" && len(spec.Containers) == 1 {
-		rule.Container = spec.Containers[0].Name
+		return spec.Containers[0].Name, nil
 	}
-	names := legible.Each(slices.Concat(spec.InitContainers, spec.Containers), func(c pod.Container) string { return c.Name })
+	var names []string
+	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+		names = append(names, c.Name)
+	}
 	switch {
-	case len(names) == 0 || slices.Contains(names, rule.Container): // the API server rejects a pod without containers
-		return rule, nil
+	case len(names) == 0: // the API server rejects such a pod later, with a better message
+		return s.Container, nil
+	case slices.Contains(names, s.Container):
+		return s.Container, nil
 	case s.Container == "":
-		return rule, fmt.Errorf("Scenario.Container must say which of %s runs the program", legible.List(names))
+		return "", fmt.Errorf("Scenario.Container must say which of %s runs the program", legible.List(names))
 	}
-	return rule, fmt.Errorf("Scenario.Container is %q, but the pod has no such container, only %s", s.Container, legible.List(names))
+	return "", fmt.Errorf("Scenario.Container is %q, but the pod has no such container, only %s", s.Container, legible.List(names))
 }
 
 // withoutContainer returns a copy of a Job or CronJob whose pods lack the named container.
 func withoutContainer(o jobsim.Object, name string) jobsim.Object {
-	switch original := o.(type) {
+	var copied jobsim.Object
+	switch o := o.(type) {
 	case *job.Job:
-		o = clone.Of(original)
+		copied = clone.Of(o)
 	case *cronjob.CronJob:
-		o = clone.Of(original)
+		copied = clone.Of(o)
 	}
-	spec := firstrun.PodSpec(o)
+	spec := firstrun.PodSpec(copied) // points into the copy
 	isNamed := func(c pod.Container) bool { return c.Name == name }
 	spec.InitContainers = slices.DeleteFunc(spec.InitContainers, isNamed)
 	spec.Containers = slices.DeleteFunc(spec.Containers, isNamed)
-	return o
+	return copied
 }

@@ -11,6 +11,7 @@ type behavior struct {
 	failed bool
 }
 
+// String returns a phrase such as "passed after 2 steps".
 func (b behavior) String() string {
 	verdict := "passed"
 	if b.failed {
@@ -19,17 +20,22 @@ func (b behavior) String() string {
 	return verdict + " after " + legible.Count(b.steps, "step")
 }
 
-// keepsState repeats the undisturbed case after a search, and reports whether its behavior has changed
-// for good. A fake that outlives its case has that effect: it can hide a bug, or fail an innocent case.
+// keepsState reports whether the program seems to keep state from one case to the next, which can hide
+// a bug or fail an innocent case. It repeats the undisturbed case after a search. The program keeps
+// state if all repetitions behave alike, but not as the first run did.
 func (x *programSearch) keepsState(s explore.Search) bool {
 	const repetitions = 100 // so many that a program with random behavior is told apart
 	s.Case = "none"
 	s.Progress = nil
 	for i := range repetitions {
 		previous := x.latest
-		_, err := s.Explore(x.t.Context())
-		varies := i > 0 && x.latest != previous
-		if err != nil || x.misuse != nil || varies || x.latest == x.first {
+		_, err := s.Explore(x.t.Context()) // sets x.latest
+		if err != nil || x.misuse != nil {
+			return false
+		}
+		isUnchanged := x.latest == x.first
+		isRandom := i > 0 && x.latest != previous
+		if isUnchanged || isRandom {
 			return false
 		}
 	}

@@ -24,7 +24,6 @@
 package simtest
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -44,7 +43,7 @@ import (
 func RunJob(t testing.TB, j *job.Job, w workload.Workload) sim.Result {
 	t.Helper()
 	r, err := sim.RunJob(j, w)
-	if r.Status != "" {
+	if r.Status != "" { // the Job has run, even if the run ended with an error
 		logOnFailure(t, func() (uint64, string) { return 0, r.String() })
 	}
 	if err != nil {
@@ -71,22 +70,32 @@ func New(t testing.TB, cfg sim.Config, objects ...jobsim.Object) *sim.Cluster {
 	return c
 }
 
-// logDefault logs that the objects' containers are assumed to succeed, if there is no workload.
+// logDefault logs that the objects' containers are assumed to succeed, if the workload w is nil.
 func logDefault(t testing.TB, w workload.Workload, objects ...jobsim.Object) {
 	t.Helper()
 	if w != nil {
 		return
 	}
-	var names []string
+	subject := "every container"
+	if names := describeContainers(objects); len(names) > 0 {
+		subject = strings.Join(legible.Items(names, legible.MaxNames), ", ")
+	}
+	t.Log("jobsim:", load.Assumption{Kind: load.AssumedSuccess, Subject: subject})
+}
+
+// describeContainers returns a phrase such as "container main of job pi" for each container of the objects.
+func describeContainers(objects []jobsim.Object) []string {
+	var phrases []string
 	for _, o := range objects {
-		if kind, spec, _ := firstrun.Attempt(o); spec != nil {
-			for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-				names = append(names, "container "+c.Name+" of "+kind+" "+firstrun.Name(o))
-			}
+		kind, spec, _ := firstrun.Attempt(o)
+		if spec == nil { // the object has no pods
+			continue
+		}
+		for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+			phrases = append(phrases, "container "+c.Name+" of "+kind+" "+firstrun.Name(o))
 		}
 	}
-	subject := cmp.Or(strings.Join(legible.Items(names, legible.MaxNames), ", "), "every container")
-	t.Log("jobsim:", load.Assumption{Kind: load.AssumedSuccess, Subject: subject})
+	return phrases
 }
 
 // Load returns a new cluster that contains the objects in the manifest files and has not run yet.
@@ -103,7 +112,9 @@ func Load(t testing.TB, files ...string) *sim.Cluster {
 func LoadInto(t testing.TB, cfg sim.Config, files ...string) *sim.Cluster {
 	t.Helper()
 	in := loadFiles(t, cfg, files...)
-	if run, err := in.Prepare(load.Options{Config: cfg, Strict: in.Workload != nil}); err == nil { // otherwise the run fails
+	// Prepare is called only for its assumptions. If it fails, creating or running the cluster fails too.
+	run, err := in.Prepare(load.Options{Config: cfg, Strict: in.Workload != nil})
+	if err == nil {
 		for _, a := range run.Assumptions {
 			t.Log("jobsim:", a)
 		}
@@ -114,7 +125,9 @@ func LoadInto(t testing.TB, cfg sim.Config, files ...string) *sim.Cluster {
 // loadFiles reads the files for a cluster with the given Config, and logs their warnings.
 func loadFiles(t testing.TB, cfg sim.Config, files ...string) *load.Input {
 	t.Helper()
-	in, err := load.Loader{Schedulers: slices.Concat(cfg.ExternalSchedulers, slices.Collect(maps.Keys(cfg.Schedulers)))}.Files(files...)
+	ownSchedulers := slices.Collect(maps.Keys(cfg.Schedulers))
+	loader := load.Loader{Schedulers: slices.Concat(cfg.ExternalSchedulers, ownSchedulers)}
+	in, err := loader.Files(files...)
 	if err != nil {
 		t.Fatal(err)
 	}

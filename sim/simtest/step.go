@@ -23,6 +23,7 @@ type Process struct {
 	run *process
 }
 
+// processKey is the context key of a program's *Process.
 type processKey struct{}
 
 // maxRefusals is how often TryStep returns errEnded to one process.
@@ -44,7 +45,7 @@ func ProcessOf(ctx context.Context) *Process {
 		}
 	}
 	failOutsideProcess()
-	return nil
+	return nil // not reached
 }
 
 // failOutsideProcess aborts the case to which the calling goroutine belongs. It does not return.
@@ -85,12 +86,15 @@ func (p *Process) TryStep(name string, details ...any) error {
 		failOutsideProcess()
 	}
 	if len(details) > 0 {
-		name += " " + strings.TrimSuffix(fmt.Sprintln(details...), "\n")
+		line := fmt.Sprintln(details...) // unlike Sprint, it puts a space between all operands
+		name += " " + strings.TrimSuffix(line, "\n")
 	}
-	if p.run.step(name) {
+	mayGoOn := p.run.step(name)
+	if mayGoOn {
 		return nil
 	}
-	if p.run.refusals.Add(1) > maxRefusals {
+	refusals := p.run.refusals.Add(1)
+	if refusals > maxRefusals {
 		runtime.Goexit()
 	}
 	return errEnded

@@ -73,6 +73,7 @@ type podState struct {
 	stalledUntil time.Time
 }
 
+// podState returns the state of the named pod, and creates it on first use.
 func (w *world) podState(name string) *podState {
 	if w.pods[name] == nil {
 		w.pods[name] = new(podState)
@@ -82,57 +83,81 @@ func (w *world) podState(name string) *podState {
 
 // play runs the case from its setup to its clean-up. ctx must belong to the bubble.
 func (w *world) play(ctx context.Context, parent testing.TB, setup func(testing.TB) Program) {
-	var outcome explore.Outcome
-	ctx, cancel := context.WithCancel(context.WithValue(ctx, outcomeKey{}, &outcome))
+	outcome := new(explore.Outcome) // for the function Outcome; empty until the cluster has run
+	ctx = context.WithValue(ctx, outcomeKey{}, outcome)
+	ctx, cancel := context.WithCancel(ctx)
 	t := casetest.NewRecorder(ctx, parent)
+
 	var program Program
-	if w.build(t) {
-		time.Sleep(time.Until(w.cluster.Start()))
+	isBuilt := w.build(t)
+	if isBuilt {
+		time.Sleep(time.Until(w.cluster.Start())) // sets the bubble's clock to the cluster's
 		w.call("the setup function", func() { program = setup(t) })
 	}
-	if w.begin(program) {
+	shouldRun := w.begin(program)
+	if shouldRun {
 		w.drive()
 	}
-	if w.finish() {
-		outcome = w.outcome
+	hasOutcome := w.finish()
+	if hasOutcome {
+		*outcome = w.outcome
 		w.call("Program.Check", func() { program.Check(outcome.Result) })
 	}
+
 	cancel()
 	t.Close()
+	w.waitForGoroutines()
+}
+
+// waitForGoroutines lets virtual time pass after a case, so that its goroutines can end. While a call
+// of Program.Main remains, it goes on for about maxRunTime, because a killed process may be in a long sleep.
+func (w *world) waitForGoroutines() {
 	time.Sleep(cleanUpTime)
-	for wait := cleanUpTime; w.mains.Load() > 0 && wait < maxRunTime; wait *= 2 {
-		time.Sleep(wait) // a killed process is still asleep
+	for wait := cleanUpTime; wait < maxRunTime; wait *= 2 {
+		if w.mains.Load() == 0 {
+			return
+		}
+		time.Sleep(wait)
 	}
 }
 
-// build creates the cluster and its objects, and reports whether that succeeded.
+// build initializes the world, with t as the case's test. It reports whether the cluster and its objects
+// could be created, and aborts the case otherwise.
 func (w *world) build(t *casetest.Recorder) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.t = t
 	w.pods = map[string]*podState{}
 	w.wake = make(chan struct{}, 1)
-	rule := w.rule
-	rule.Run = workload.Func(w.newProcess)
+	if err := w.createCluster(); err != nil {
+		w.abort(err)
+	}
+	return !w.over
+}
+
+// createCluster creates the cluster and its objects, and sets w.cluster and w.id.
+func (w *world) createCluster() error {
+	// The program's container runs as a process. The other containers keep their workload.
+	programRule := w.rule
+	programRule.Run = workload.Func(w.newProcess)
 	config := w.trial.Config(w.config)
-	config.Workload = &workload.Script{Rules: []workload.ScriptRule{rule}, Else: config.Workload}
+	config.Workload = &workload.Script{Rules: []workload.ScriptRule{programRule}, Else: config.Workload}
 	c, err := sim.New(config)
 	if err != nil {
-		w.abort(err)
-		return false
+		return err
 	}
 	w.cluster = c
 	created, err := c.CreateAll(w.objects...)
-	switch {
-	case err != nil:
-		w.abort(err)
-	case c.Start().Before(time.Now()):
-		w.abort(errors.New("Config.Start must not be before the year 2000, in which the clock of a bubble starts"))
-	default:
-		meta := created[w.subject].GetObjectMeta()
-		w.id = explore.ID{Kind: kindOf(created[w.subject]), Namespace: meta.Namespace, Name: meta.Name}
+	if err != nil {
+		return err
 	}
-	return !w.over
+	if c.Start().Before(time.Now()) {
+		return errors.New("Config.Start must not be before the year 2000, in which the clock of a bubble starts")
+	}
+	subject := created[w.subject]
+	meta := subject.GetObjectMeta()
+	w.id = explore.ID{Kind: kindOf(subject), Namespace: meta.Namespace, Name: meta.Name}
+	return nil
 }
 
 // begin checks the result of the setup function, and reports whether the cluster should run.
@@ -150,7 +175,8 @@ func (w *world) begin(program Program) bool {
 	return !w.over
 }
 
-// call calls a function of the test that is no part of a process, and waits for it.
+// call calls a function of the test that is no part of a process, such as Program.Check, and waits for
+// it. name describes the function in the error if it ends without returning.
 func (w *world) call(name string, f func()) {
 	returned := false
 	w.t.Call(func() {
@@ -164,8 +190,8 @@ func (w *world) call(name string, f func()) {
 	}
 }
 
-// checkGoexit is called if a function has neither returned nor been killed. Unless the test has ended
-// the function itself, a step did.
+// checkGoexit is called if the named function has ended without returning. That is in order after
+// t.Fatal or t.Skip. Otherwise a step must have ended it, and checkGoexit aborts the case.
 func (w *world) checkGoexit(name string) {
 	if !w.t.Failed() && !w.t.Skipped() {
 		w.abort(fmt.Errorf("%s took a step of a process that has ended, or called runtime.Goexit. "+
@@ -186,7 +212,7 @@ func (w *world) drive() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
 	for {
-		synctest.Wait()
+		synctest.Wait() // until the program's goroutines are idle
 		wait, more := w.turn()
 		if !more {
 			return
@@ -194,14 +220,15 @@ func (w *world) drive() {
 		if wait > 0 {
 			timer.Reset(wait)
 			select {
-			case <-timer.C:
-			case <-w.wake:
+			case <-timer.C: // the cluster's next task is due
+			case <-w.wake: // a process has changed what is to be done next
 			}
 		}
 	}
 }
 
-// turn runs the tasks that are due. It reports whether the case goes on, and when the next turn is due.
+// turn runs the cluster's tasks that are due, and starts the first queued function, if any. It returns
+// the time until the next turn, and whether the case goes on.
 func (w *world) turn() (wait time.Duration, more bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -211,56 +238,81 @@ func (w *world) turn() (wait time.Duration, more bool) {
 		return 0, false
 	}
 	if len(w.launches) > 0 {
-		go w.launches[0]()
+		launch := w.launches[0]
 		w.launches = w.launches[1:]
+		go launch()
 		return 0, true
 	}
-	next, pending := w.cluster.Next()
-	w.decided = w.decided || w.trial.Over(w.id)
-	if !pending || w.decided && w.running == 0 {
+	next, hasTasks := w.cluster.Next()
+	if !w.decided {
+		w.decided = w.trial.Over(w.id)
+	}
+	isFinished := w.decided && w.running == 0
+	if isFinished || !hasTasks {
 		return 0, false
 	}
 	w.nextTask = next
 	return next - w.cluster.Elapsed(), true
 }
 
-// catchUp runs the cluster's tasks up to and including the present instant.
+// catchUp runs the cluster's tasks up to and including the present instant of the bubble's clock.
+// If the cluster cannot go on, the case is over.
 func (w *world) catchUp() {
 	if w.over {
 		return
 	}
-	err := w.cluster.RunFor(time.Since(w.cluster.Now()))
-	if sim.IsBound(err) && w.running == 0 { // the outcome says that the run stopped at a limit
+	lag := time.Since(w.cluster.Now())
+	err := w.cluster.RunFor(lag)
+	switch {
+	case sim.IsBound(err) && w.running == 0:
+		// The cluster has reached a limit such as MaxTime, which the outcome will say. No process is cut off.
 		w.over = true
-	} else if err != nil {
+	case err != nil:
 		w.abort(err)
 	}
 }
 
-// reach reports a moment of a process to the search, which may disrupt the process there.
+// reach reports a moment of a process to the search, which may disrupt the process there. name
+// identifies the moment in the name of a case, and text describes it in a report.
 func (w *world) reach(p *process, name, text string) {
-	err := w.trial.Reach(explore.Moment{Name: name, Text: text, Namespace: p.attempt.Namespace, Pod: p.attempt.Pod, Container: p.attempt.Container})
-	if err != nil {
+	moment := explore.Moment{
+		Name:      name,
+		Text:      text,
+		Namespace: p.attempt.Namespace,
+		Pod:       p.attempt.Pod,
+		Container: p.attempt.Container,
+	}
+	if err := w.trial.Reach(moment); err != nil {
 		w.abort(err)
 	}
-	w.catchUp()
+	w.catchUp() // lets a disruption take effect
 }
 
-// unlock releases mu after a process may have run the cluster. It wakes the driver if its plans have changed.
+// unlock releases mu after a process may have run the cluster. If that has left work for the loop in
+// drive, unlock wakes it.
 func (w *world) unlock() {
 	defer w.mu.Unlock()
-	if !w.over {
-		if next, _ := w.cluster.Next(); next == w.nextTask && len(w.launches) == 0 {
-			return
-		}
+	if !w.needsTurn() {
+		return
 	}
 	select {
 	case w.wake <- struct{}{}:
-	default:
+	default: // a wake-up is already pending
 	}
 }
 
-// finish ends the run of the cluster, and reports whether there is an outcome to check.
+// needsTurn reports whether the loop in drive must stop waiting: the case is over, a function is queued,
+// or the cluster's next task is no longer at the time for which the loop is waiting.
+func (w *world) needsTurn() bool {
+	if w.over {
+		return true
+	}
+	next, _ := w.cluster.Next()
+	return len(w.launches) > 0 || next != w.nextTask
+}
+
+// finish ends the run of the cluster and cancels all processes. If the case has an outcome to check,
+// finish stores it in w.outcome and returns true.
 func (w *world) finish() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -268,8 +320,12 @@ func (w *world) finish() bool {
 	for _, p := range w.processes {
 		p.cancel()
 	}
-	hasRun := w.main != nil && w.misuse == nil && !w.abandoned
-	if !hasRun || w.t.Skipped() {
+	hasBegun := w.main != nil
+	wasAborted := w.misuse != nil || w.abandoned
+	if !hasBegun || wasAborted {
+		return false
+	}
+	if w.t.Skipped() {
 		return false
 	}
 	outcomes, err := w.trial.Outcomes(w.id)
