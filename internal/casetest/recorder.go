@@ -25,6 +25,7 @@ type Recorder struct {
 	cleanups        []func()
 }
 
+// recorderKey is the context key that marks the context of a Recorder.
 type recorderKey struct{}
 
 // NewRecorder returns a Recorder for one case of the test t. Its context derives from ctx.
@@ -50,20 +51,28 @@ func (r *Recorder) Call(f func()) {
 	done.Wait()
 }
 
-// Close calls the cleanup functions, the latest first.
+// Close calls the cleanup functions, the latest first. A cleanup function may register further ones.
 func (r *Recorder) Close() {
 	for {
-		r.mu.Lock()
-		n := len(r.cleanups)
-		if n == 0 {
-			r.mu.Unlock()
+		cleanup, ok := r.popCleanup()
+		if !ok {
 			return
 		}
-		latest := r.cleanups[n-1]
-		r.cleanups = r.cleanups[:n-1]
-		r.mu.Unlock()
-		r.Call(latest)
+		r.Call(cleanup)
 	}
+}
+
+// popCleanup removes and returns the latest cleanup function, and reports whether there was one.
+func (r *Recorder) popCleanup() (cleanup func(), ok bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if len(r.cleanups) == 0 {
+		return nil, false
+	}
+	last := len(r.cleanups) - 1
+	cleanup = r.cleanups[last]
+	r.cleanups = r.cleanups[:last]
+	return cleanup, true
 }
 
 // Messages returns everything that the case has logged.

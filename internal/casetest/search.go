@@ -29,52 +29,89 @@ var ErrNoJob = errors.New("nothing could be disrupted")
 // others, the report and the error are both nil.
 func Explore(t testing.TB, s explore.Search, skipReason func() string) (*explore.Report, error) {
 	t.Helper()
-	only := *caseFlag
-	if only != "" {
-		s.Case = only
+	flaggedCase := *caseFlag
+	if flaggedCase != "" {
+		s.Case = flaggedCase
 	}
 	report, err := s.Explore(t.Context())
-	switch {
-	case err != nil && only != "":
-		t.Cleanup(func() {
-			if replayed.Load() != only {
-				t.Error("jobsim: -jobsim.case:", err)
-			}
-		})
+	if err != nil && flaggedCase != "" {
+		failUnlessReplayed(t, flaggedCase, err)
 		return nil, nil
-	case err != nil:
+	}
+	if err != nil {
 		return nil, err
 	}
-	replayed.Store(only)
-	triedNothing := report.Smallest == nil && len(report.Results) == 1 && s.Case == ""
-	if len(report.Results) == 0 || triedNothing && len(report.Skipped) > 0 {
+	replayed.Store(flaggedCase)
+
+	if len(report.Results) == 0 { // the first case was skipped
 		t.Skip(skipReason())
 	}
-	switch {
-	case !triedNothing:
+	if !disruptedNothing(s, report) {
 		return report, nil
-	case s.Budget == 1:
-		return nil, errors.New("nothing was disrupted, because the undisturbed run uses up a Search.Budget of 1: raise it, or leave it 0")
-	case len(report.Undisrupted) == 0:
-		return nil, ErrNoJob
 	}
-	return nil, fmt.Errorf("nothing could be disrupted: the search selects no failure that applies to its Jobs. %v", report)
+	if len(report.Skipped) > 0 {
+		t.Skip(skipReason())
+	}
+	return nil, whyNothingWasDisrupted(s, report)
+}
+
+// failUnlessReplayed fails the test with err when it ends, unless another search has had the named
+// case by then.
+func failUnlessReplayed(t testing.TB, name string, err error) {
+	t.Helper()
+	t.Cleanup(func() {
+		if replayed.Load() != name {
+			t.Error("jobsim: -jobsim.case:", err)
+		}
+	})
+}
+
+// disruptedNothing reports whether a search of all cases has no result but the undisturbed run, which passed.
+func disruptedNothing(s explore.Search, report *explore.Report) bool {
+	if s.Case != "" { // only one case was asked for
+		return false
+	}
+	passed := report.Smallest == nil
+	return passed && len(report.Results) == 1
+}
+
+// whyNothingWasDisrupted returns the error for a search that tried only the undisturbed run.
+func whyNothingWasDisrupted(s explore.Search, report *explore.Report) error {
+	switch {
+	case s.Budget == 1:
+		return errors.New("nothing was disrupted, because the undisturbed run uses up a Search.Budget of 1: raise it, or leave it 0")
+	case len(report.Undisrupted) == 0: // any Job would be listed there
+		return ErrNoJob
+	}
+	return fmt.Errorf("nothing could be disrupted: the search selects no failure that applies to its Jobs. %v", report)
 }
 
 // ReplayCommand returns a shell command that runs one case of the test t. It works in any folder of
 // the test's module.
 func ReplayCommand(t testing.TB, name string) string {
+	pattern := regexp.QuoteMeta(t.Name())
+	pattern = strings.ReplaceAll(pattern, "/", "$/^")  // -run matches each level of subtests by itself
+	pattern = strings.ReplaceAll(pattern, "'", `'\''`) // the pattern stands in single quotes
+	return fmt.Sprintf("%s -run '^%s$' -args -jobsim.case=%s", goTestCommand(), pattern, name)
+}
+
+// goTestCommand returns "go test" with the build tags and the package of the running test binary, as
+// far as they are known.
+func goTestCommand() string {
 	command := "go test"
-	if info, ok := debug.ReadBuildInfo(); ok {
-		for _, setting := range info.Settings {
-			if setting.Key == "-tags" {
-				command += " -tags " + setting.Value
-			}
-		}
-		if path, isTest := strings.CutSuffix(info.Path, ".test"); isTest && path != "command-line-arguments" {
-			command += " " + path
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return command
+	}
+	for _, setting := range info.Settings {
+		if setting.Key == "-tags" {
+			command += " -tags " + setting.Value
 		}
 	}
-	pattern := strings.NewReplacer("/", "$/^", "'", `'\''`).Replace(regexp.QuoteMeta(t.Name()))
-	return fmt.Sprintf("%s -run '^%s$' -args -jobsim.case=%s", command, pattern, name)
+	path, isTest := strings.CutSuffix(info.Path, ".test")
+	hasImportPath := path != "command-line-arguments" // go test was given a package, and not a list of files
+	if isTest && hasImportPath {
+		command += " " + path
+	}
+	return command
 }
