@@ -24,101 +24,146 @@ type gang struct {
 	pods []*sched.Pod
 }
 
+// A running is a pod that has been bound, with the time at which it is expected to end.
 type running struct {
 	pod *sched.Pod
 	end time.Duration
 }
 
+// Schedule starts gangs from the front of the queue until one does not fit, and then backfills.
 func (s *scheduler) Schedule(r *sched.Round) error {
 	for _, p := range r.Arrived() {
-		if job := p.Job().Name; len(s.queue) == 0 || s.queue[len(s.queue)-1].job != job {
-			s.queue = append(s.queue, gang{job: job})
-		}
-		last := &s.queue[len(s.queue)-1]
-		last.pods = append(last.pods, p)
+		s.enqueue(p)
 	}
-	s.running = slices.DeleteFunc(s.running, func(run running) bool { return run.pod.Node() == nil })
+	hasEnded := func(run running) bool { return run.pod.Node() == nil }
+	s.running = slices.DeleteFunc(s.running, hasEnded)
 
-	for ; len(s.queue) > 0; s.queue = s.queue[1:] {
-		if started, err := s.start(r, &s.queue[0], r.FirstFit); err != nil {
+	for len(s.queue) > 0 {
+		first := &s.queue[0]
+		started, err := s.start(r, first, r.FirstFit)
+		if err != nil {
 			return err
-		} else if !started {
-			r.SetReason(s.queue[0].pods[0], "first in the queue, but its gang does not fit")
+		}
+		if !started {
+			r.SetReason(first.pods[0], "first in the queue, but its gang does not fit")
 			return s.backfill(r)
 		}
+		s.queue = s.queue[1:]
 	}
 	return nil
 }
 
-// start binds all waiting pods of a gang, or none.
+// enqueue adds a pod to the last gang of the queue if they belong to the same Job, and otherwise to a new gang.
+func (s *scheduler) enqueue(p *sched.Pod) {
+	job := p.Job().Name
+	if len(s.queue) > 0 {
+		last := &s.queue[len(s.queue)-1]
+		if last.job == job {
+			last.pods = append(last.pods, p)
+			return
+		}
+	}
+	s.queue = append(s.queue, gang{job: job, pods: []*sched.Pod{p}})
+}
+
+// start binds all waiting pods of a gang, or none, and reports whether it bound them. choose returns the
+// node for each pod.
 func (s *scheduler) start(r *sched.Round, g *gang, choose func(*sched.Pod) *sched.Node) (bool, error) {
 	g.pods = slices.DeleteFunc(g.pods, func(p *sched.Pod) bool { return !p.Waiting() })
-	if started, err := r.BindGang(g.pods, choose); !started {
+	started, err := r.BindGang(g.pods, choose)
+	if !started {
 		return false, err
 	}
+	byEnd := func(a, b running) int { return cmp.Compare(a.end, b.end) }
 	for _, p := range g.pods {
-		run := running{p, r.Elapsed() + s.runTimes[g.job]}
-		i, _ := slices.BinarySearchFunc(s.running, run, func(a, b running) int { return cmp.Compare(a.end, b.end) })
+		run := running{pod: p, end: r.Elapsed() + s.runTimes[g.job]}
+		i, _ := slices.BinarySearchFunc(s.running, run, byEnd)
 		s.running = slices.Insert(s.running, i, run)
 	}
 	return true, nil
 }
 
-// backfill starts the gangs that end before the first gang can start, or that avoid its nodes.
+// backfill starts later gangs that do not delay the first gang of the queue: they either end before it
+// can start, or avoid the nodes that it will use.
 func (s *scheduler) backfill(r *sched.Round) error {
 	if s.depth == 0 {
 		return nil
 	}
 	all := r.Nodes()
-	at, slots := s.reserve(all, s.queue[0].pods)
-	spare := slices.DeleteFunc(r.Nodes(), func(n *sched.Node) bool { return slots[n] > 0 })
-	for i := 1; i < len(s.queue) && i <= s.depth; i++ {
-		nodes := spare
-		if r.Elapsed()+s.runTimes[s.queue[i].job] <= at {
+	firstStart, slots := s.reserve(all, s.queue[0].pods)
+	isReserved := func(n *sched.Node) bool { return slots[n] > 0 }
+	unreserved := slices.DeleteFunc(r.Nodes(), isReserved)
+	i := 1 // the position in the queue of the next gang to try
+	for i < len(s.queue) && i <= s.depth {
+		g := &s.queue[i]
+		nodes := unreserved
+		endsInTime := r.Elapsed()+s.runTimes[g.job] <= firstStart
+		if endsInTime {
 			nodes = all
 		}
-		started, err := s.start(r, &s.queue[i], func(p *sched.Pod) *sched.Node {
-			if k := slices.IndexFunc(nodes, func(n *sched.Node) bool { return n.Fits(p) }); k >= 0 {
-				return nodes[k]
-			}
-			return nil
-		})
+		started, err := s.start(r, g, func(p *sched.Pod) *sched.Node { return firstWithRoom(nodes, p) })
 		if err != nil {
 			return err
 		}
 		if started {
-			s.queue, i = slices.Delete(s.queue, i, i+1), i-1
+			s.queue = slices.Delete(s.queue, i, i+1)
+		} else {
+			i++
 		}
 	}
 	return nil
 }
 
-// reserve returns when a gang of equal pods will fit, and how many of its pods each node takes then.
-func (s *scheduler) reserve(nodes []*sched.Node, pods []*sched.Pod) (at time.Duration, slots map[*sched.Node]int64) {
-	slots, freed, total := map[*sched.Node]int64{}, map[*sched.Node][len(resources)]int64{}, int64(0)
-	count := func(n *sched.Node) {
-		fit := int64(math.MaxInt32)
-		for i, name := range resources {
-			if need := pods[0].Request(name); need > 0 {
-				fit = min(fit, (n.Free(name)+freed[n][i])/need)
-			}
-		}
-		total, slots[n] = total+fit-slots[n], fit
-	}
+// firstWithRoom returns the first of the nodes on which p fits, or nil if there is none.
+func firstWithRoom(nodes []*sched.Node, p *sched.Pod) *sched.Node {
 	for _, n := range nodes {
-		count(n)
+		if n.Fits(p) {
+			return n
+		}
 	}
+	return nil
+}
+
+// A resourceVector holds an amount for each element of resources.
+type resourceVector [len(resources)]int64
+
+// reserve returns when a gang of equal pods will fit, and how many of its pods each node can take then.
+// It goes through the running pods in the order of their end, until they have freed enough resources.
+func (s *scheduler) reserve(nodes []*sched.Node, pods []*sched.Pod) (at time.Duration, slots map[*sched.Node]int64) {
+	sample := pods[0]
+	slots = map[*sched.Node]int64{}
+	var totalSlots int64
+	for _, n := range nodes {
+		slots[n] = slotsOn(n, sample, resourceVector{})
+		totalSlots += slots[n]
+	}
+	freedOn := map[*sched.Node]resourceVector{}
 	for _, run := range s.running {
-		if total >= int64(len(pods)) {
+		if totalSlots >= int64(len(pods)) {
 			break
 		}
+		at = run.end
 		n := run.pod.Node()
-		amounts := freed[n]
+		freed := freedOn[n]
 		for i, name := range resources {
-			amounts[i] += run.pod.Request(name)
+			freed[i] += run.pod.Request(name)
 		}
-		at, freed[n] = run.end, amounts
-		count(n)
+		freedOn[n] = freed
+		newSlots := slotsOn(n, sample, freed)
+		totalSlots += newSlots - slots[n]
+		slots[n] = newSlots
 	}
 	return at, slots
+}
+
+// slotsOn returns how many pods like p fit on a node, once the given amounts have been freed there.
+func slotsOn(n *sched.Node, p *sched.Pod, freed resourceVector) int64 {
+	slots := int64(math.MaxInt32) // for a pod that requests nothing
+	for i, name := range resources {
+		if need := p.Request(name); need > 0 {
+			available := n.Free(name) + freed[i]
+			slots = min(slots, available/need)
+		}
+	}
+	return slots
 }

@@ -1,15 +1,13 @@
 package main
 
 import (
-	"cmp"
+	"bytes"
 	"encoding/csv"
-	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim/pod"
@@ -17,7 +15,10 @@ import (
 )
 
 // gpu counts thousandths of a GPU. A node's GPUs form one pool.
-const gpu = "example.com/gpu-milli"
+const (
+	gpu         = "example.com/gpu-milli"
+	milliPerGPU = 1000
+)
 
 var resources = [...]string{"cpu", "memory", gpu}
 
@@ -29,33 +30,71 @@ type trace struct {
 	caveat  string  // what the model leaves out, printed below the figures
 }
 
+// A submission is a Job of a trace. It arrives at the time at, and each of its pods has the given requests.
 type submission struct {
 	at, runTime time.Duration
 	pods        int32
 	requests    pod.ResourceList
 }
 
+// amounts returns a resource list with the given CPU, memory and GPU.
 func amounts(milliCPU, memoryMiB, milliGPU int) pod.ResourceList {
 	return pod.ResourceList{
-		"cpu": pod.Quantity(fmt.Sprint(milliCPU, "m")), "memory": pod.Quantity(fmt.Sprint(memoryMiB, "Mi")), gpu: pod.Quantity(fmt.Sprint(milliGPU)),
+		"cpu":    pod.Quantity(fmt.Sprint(milliCPU, "m")),
+		"memory": pod.Quantity(fmt.Sprint(memoryMiB, "Mi")),
+		gpu:      pod.Quantity(fmt.Sprint(milliGPU)),
 	}
 }
 
+// These are the sizes of a generated trace.
+const (
+	nodeCount     = 16
+	nodeGPUs      = 8
+	nodeMilliCPU  = 96_000
+	nodeMemoryMiB = 512 * 1024
+
+	// A pod requests this much for each of its GPUs.
+	milliCPUPerGPU  = 8000
+	memoryMiBPerGPU = 32 * 1024
+
+	meanArrivalGap = 330 * time.Second
+	meanRunTime    = time.Hour
+)
+
 // generate returns 16 nodes of 8 GPUs, and Jobs of about an hour. One in five is a gang of whole nodes.
 func generate(jobs int) trace {
-	t, random, at := trace{failure: 0.05}, rand.New(rand.NewPCG(1, 1)), time.Duration(0)
-	for i := range 16 {
-		t.nodes = append(t.nodes, sim.Node{Name: fmt.Sprint("node-", i), Allocatable: amounts(96_000, 512<<10, 8000)})
+	t := trace{failure: 0.05}
+	for i := range nodeCount {
+		allocatable := amounts(nodeMilliCPU, nodeMemoryMiB, nodeGPUs*milliPerGPU)
+		t.nodes = append(t.nodes, sim.Node{Name: fmt.Sprint("node-", i), Allocatable: allocatable})
 	}
+	random := rand.New(rand.NewPCG(1, 1))
+	var at time.Duration
 	for range jobs {
-		gpus, pods := 1<<random.IntN(3), int32(1)
-		if random.IntN(5) == 0 {
-			gpus, pods = 8, 2<<random.IntN(3)
+		gpus := pick(random, 1, 2, 4)
+		pods := 1
+		isGang := random.IntN(5) == 0
+		if isGang {
+			gpus = nodeGPUs
+			pods = pick(random, 2, 4, 8)
 		}
-		at += time.Duration(random.ExpFloat64() * float64(330*time.Second))
-		t.jobs = append(t.jobs, submission{at, time.Duration(random.ExpFloat64() * float64(time.Hour)), pods, amounts(8000*gpus, gpus<<15, 1000*gpus)})
+		at += exponential(random, meanArrivalGap)
+		t.jobs = append(t.jobs, submission{
+			at:       at,
+			runTime:  exponential(random, meanRunTime),
+			pods:     int32(pods),
+			requests: amounts(gpus*milliCPUPerGPU, gpus*memoryMiBPerGPU, gpus*milliPerGPU),
+		})
 	}
 	return t
+}
+
+// pick returns one of the choices at random.
+func pick(random *rand.Rand, choices ...int) int { return choices[random.IntN(len(choices))] }
+
+// exponential samples a duration from the exponential distribution with the given mean.
+func exponential(random *rand.Rand, mean time.Duration) time.Duration {
+	return time.Duration(random.ExpFloat64() * float64(mean))
 }
 
 const alibabaCaveat = `This replay pools the GPUs of each node, so shares from different GPUs can add up to one request.
@@ -63,46 +102,72 @@ It also ignores gpu_spec, so a pod may run on any model of GPU. Both let pods fi
 the real cluster, so use the figures to compare policies, not to predict that cluster's waits.
 `
 
-// readAlibaba reads a list of nodes and a list of pods from cluster-trace-gpu-v2023.
-func readAlibaba(nodeFile, podFile string, every, speedup int) (t trace, err error) {
-	t.caveat = alibabaCaveat
+// readAlibaba reads a list of nodes and a list of pods from cluster-trace-gpu-v2023. Each pod becomes a
+// Job. every and speedup are the values of the flags -every and -speedup.
+func readAlibaba(nodeFile, podFile string, every, speedup int) (trace, error) {
 	nodes, err := readCSV(nodeFile, "cpu_milli", "memory_mib", "gpu")
 	if err != nil {
-		return t, err
-	}
-	for i := 0; i < len(nodes); i += every {
-		t.nodes = append(t.nodes, sim.Node{Name: fmt.Sprint("node-", i), Allocatable: amounts(nodes[i][0], nodes[i][1], 1000*nodes[i][2])})
+		return trace{}, err
 	}
 	pods, err := readCSV(podFile, "cpu_milli", "memory_mib", "num_gpu", "gpu_milli", "creation_time", "scheduled_time", "deletion_time")
-	for _, p := range pods {
-		created, scheduled, deleted := time.Duration(p[4])*time.Second, time.Duration(p[5])*time.Second, time.Duration(p[6])*time.Second
-		t.jobs = append(t.jobs, submission{created / time.Duration(speedup), max(0, deleted-max(created, scheduled)), 1, amounts(p[0], p[1], p[2]*p[3])})
+	if err != nil {
+		return trace{}, err
 	}
-	return t, err
+	t := trace{caveat: alibabaCaveat}
+	for i := 0; i < len(nodes); i += every {
+		n := nodes[i]
+		allocatable := amounts(n["cpu_milli"], n["memory_mib"], n["gpu"]*milliPerGPU)
+		t.nodes = append(t.nodes, sim.Node{Name: fmt.Sprint("node-", i), Allocatable: allocatable})
+	}
+	for _, p := range pods {
+		created := time.Duration(p["creation_time"]) * time.Second
+		scheduled := time.Duration(p["scheduled_time"]) * time.Second // 0 if the pod was never scheduled
+		deleted := time.Duration(p["deletion_time"]) * time.Second
+		started := max(created, scheduled)
+		t.jobs = append(t.jobs, submission{
+			at:       created / time.Duration(speedup),
+			runTime:  max(0, deleted-started),
+			pods:     1,
+			requests: amounts(p["cpu_milli"], p["memory_mib"], p["num_gpu"]*p["gpu_milli"]),
+		})
+	}
+	return t, nil
 }
 
-// readCSV returns the named columns of each row. An empty cell is 0.
-func readCSV(file string, columns ...string) ([][]int, error) {
+// readCSV returns the numbers in the named columns of each row, by the name of the column. An empty cell is 0.
+func readCSV(file string, columns ...string) ([]map[string]int, error) {
 	data, err := os.ReadFile(file)
 	if err != nil {
 		return nil, err
 	}
-	rows, err := csv.NewReader(strings.NewReader(string(data))).ReadAll()
-	if err != nil || len(rows) < 2 {
-		return nil, fmt.Errorf("%s: %w", file, cmp.Or(err, errors.New("there are no rows")))
+	lines, err := csv.NewReader(bytes.NewReader(data)).ReadAll()
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
 	}
-	numbers := make([][]int, len(rows)-1)
+	if len(lines) < 2 {
+		return nil, fmt.Errorf("%s: there are no rows", file)
+	}
+	header := lines[0]
+	rows := lines[1:]
+	numbers := make([]map[string]int, len(rows))
+	for i := range numbers {
+		numbers[i] = map[string]int{}
+	}
 	for _, name := range columns {
-		column := slices.Index(rows[0], name)
+		column := slices.Index(header, name)
 		if column < 0 {
 			return nil, fmt.Errorf("%s: there is no column %s; want a node list, and then a pod list with times", file, name)
 		}
-		for i, row := range rows[1:] {
-			n, err := strconv.Atoi(cmp.Or(row[column], "0"))
-			if err != nil {
-				return nil, fmt.Errorf("%s:%d: %s: %w", file, i+2, name, err)
+		for i, row := range rows {
+			if row[column] == "" {
+				continue
 			}
-			numbers[i] = append(numbers[i], n)
+			n, err := strconv.Atoi(row[column])
+			if err != nil {
+				lineNumber := i + 2 // the header is line 1
+				return nil, fmt.Errorf("%s:%d: %s: %w", file, lineNumber, name, err)
+			}
+			numbers[i][name] = n
 		}
 	}
 	return numbers, nil
