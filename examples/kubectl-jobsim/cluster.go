@@ -50,19 +50,20 @@ func newCluster(all *pflag.FlagSet, stderr io.Writer) *cluster {
 	flags.BoolP("all-namespaces", "A", false, "read all namespaces")
 	flags.String("context", "", "the kubeconfig context to use")
 	flags.String("kubeconfig", "", "the kubeconfig file to use")
+	// The remaining flags are only passed on. Each keeps all its values, and the help does not list it.
 	for _, name := range slices.Concat(identityFlags, otherFlags) {
 		flags.StringArrayP(name, shorthands[name], nil, "")
 		flag := flags.Lookup(name)
 		flag.Hidden = true
 		if slices.Contains(booleanFlags, name) {
-			flag.NoOptDefVal = "true"
+			flag.NoOptDefVal = "true" // the flag needs no value
 		}
 	}
 	all.AddFlagSet(flags)
 	return &cluster{flags: flags, stderr: stderr}
 }
 
-// value returns the value of the namespace, context or kubeconfig flag.
+// value returns the value of a flag that takes a single value, such as namespace.
 func (c *cluster) value(name string) string { return c.flags.Lookup(name).Value.String() }
 
 // arguments returns the flags that the user has set and that keep accepts, as arguments for kubectl.
@@ -106,10 +107,11 @@ func (c *cluster) export(required string) ([]byte, error) {
 	return export, nil
 }
 
-// list runs kubectl get for one resource.
+// list runs kubectl get for one resource, and returns the JSON that it prints.
 func (c *cluster) list(resource string) ([]byte, error) {
-	flags := c.arguments(func(string) bool { return true })
-	get := exec.Command("kubectl", append([]string{"get", resource, "-o", "json"}, flags...)...)
+	allFlags := c.arguments(func(string) bool { return true })
+	args := append([]string{"get", resource, "-o", "json"}, allFlags...)
+	get := exec.Command("kubectl", args...)
 	var messages bytes.Buffer
 	get.Stdin = os.Stdin // for a login prompt
 	get.Stderr = io.MultiWriter(c.stderr, &messages)
@@ -141,11 +143,26 @@ func parseObject(args []string) (resource, name string, err error) {
 	if len(args) == 0 {
 		return "", "", nil
 	}
-	kind, name, _ := strings.Cut(strings.Join(args, "/"), "/")
-	kind = strings.TrimSuffix(strings.TrimSuffix(strings.ToLower(kind), ".batch"), ".v1")
-	resource = map[string]string{"job": jobs, "jobs": jobs, "cronjob": cronJobs, "cronjobs": cronJobs, "cj": cronJobs}[kind]
-	if resource == "" || name == "" || strings.Contains(name, "/") {
+	object := strings.Join(args, "/") // turns KIND NAME into KIND/NAME
+	kind, name, _ := strings.Cut(object, "/")
+	resource = resourceOf(kind)
+	isOneName := name != "" && !strings.Contains(name, "/")
+	if resource == "" || !isOneName {
 		return "", "", fmt.Errorf("%q is neither job/NAME nor cronjob/NAME\n%s", strings.Join(args, " "), usage)
 	}
 	return resource, name, nil
+}
+
+// resourceOf returns jobs or cronJobs for any of kubectl's spellings of these kinds, and "" for another kind.
+func resourceOf(kind string) string {
+	kind = strings.ToLower(kind)
+	kind = strings.TrimSuffix(kind, ".batch")
+	kind = strings.TrimSuffix(kind, ".v1")
+	switch kind {
+	case "job", "jobs":
+		return jobs
+	case "cronjob", "cronjobs", "cj":
+		return cronJobs
+	}
+	return ""
 }

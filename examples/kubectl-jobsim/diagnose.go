@@ -36,7 +36,8 @@ func diagnose(args []string, stdout, stderr io.Writer) error {
 		o.Job = name
 	}
 	if *do != "" {
-		if o.Workload, err = workload.ParseRun(*do); err != nil {
+		o.Workload, err = workload.ParseRun(*do)
+		if err != nil {
 			return fmt.Errorf("--do: %w", err)
 		}
 	}
@@ -55,19 +56,26 @@ func diagnose(args []string, stdout, stderr io.Writer) error {
 	return err
 }
 
-// forecastOf returns the forecast for an export that has just been made.
+// forecastOf returns the forecast for an export that has just been made. An export without Jobs results
+// in an empty forecast, or in an error if the options name a Job or CronJob.
 func forecastOf(export []byte, o forecast.Options) (*forecast.Forecast, error) {
 	now := time.Now().Truncate(time.Second)
 	o.Now = now
 	f, err := forecast.Read(o, bytes.NewReader(export))
-	if err != nil { // if the cluster's clock is ahead of this computer's, the text says which time is used instead
+	if err != nil {
+		// The cluster's clock may be ahead of this computer's. Without o.Now, Read takes the time from
+		// the export, and the text says so.
 		o.Now = time.Time{}
 		f, err = forecast.Read(o, bytes.NewReader(export))
 	}
 	if !errors.Is(err, forecast.ErrNoJobs) {
 		return f, err
 	}
-	if name := o.Job + o.CronJob; name != "" {
+	name := o.Job
+	if o.CronJob != "" {
+		name = o.CronJob
+	}
+	if name != "" {
 		return nil, fmt.Errorf("%q was not found, and no pod or event of it was listed; check the kind and the namespace", name)
 	}
 	return &forecast.Forecast{Now: now}, nil

@@ -17,10 +17,11 @@ var policies = []string{"poddisruptionbudgets.policy", "resourcequotas", "limitr
 
 // isWhatif reports whether the arguments ask for kubectl jobsim whatif.
 func isWhatif(args []string) bool {
+	// Flags may come before the command, and only a parser that knows them can tell their values from it.
 	flags, _ := newFlags(io.Discard)
 	flags.BoolP("help", "h", false, "")
-	cli.NewLiveWhatif(flags)
-	_ = flags.Parse(args) // the command reports any error
+	cli.NewLiveWhatif(flags) // adds the flags of whatif
+	_ = flags.Parse(args)    // the command reports any error
 	return flags.Arg(0) == "whatif"
 }
 
@@ -40,11 +41,23 @@ func whatif(args []string, stdout, stderr io.Writer) int {
 		fmt.Fprintln(stderr, "error:", err)
 		return 2
 	}
-	kind := map[string]string{jobs: "job/", cronJobs: "cronjob/"}[resource]
-	repeated := cluster.arguments(func(name string) bool {
-		return name == "context" || name == "kubeconfig" || slices.Contains(identityFlags, name)
-	})
-	return command.Run(context.Background(), export, kind+name, repeated, stdout, stderr)
+	var object string // empty for all Jobs and CronJobs
+	switch resource {
+	case jobs:
+		object = "job/" + name
+	case cronJobs:
+		object = "cronjob/" + name
+	}
+	repeatedFlags := cluster.arguments(selectsClusterOrUser) // for the commands that the report suggests
+	return command.Run(context.Background(), export, object, repeatedFlags, stdout, stderr)
+}
+
+// selectsClusterOrUser reports whether the named flag of kubectl selects the cluster or the user.
+func selectsClusterOrUser(flag string) bool {
+	if flag == "context" || flag == "kubeconfig" {
+		return true
+	}
+	return slices.Contains(identityFlags, flag)
 }
 
 // exportJobs returns the cluster's Jobs and CronJobs, and the policies that the user may list.
@@ -52,12 +65,14 @@ func (c *cluster) exportJobs() ([]byte, error) {
 	var export []byte
 	for _, resource := range slices.Concat([]string{jobs, cronJobs}, policies) {
 		data, err := c.list(resource)
-		if err != nil && (resource == jobs || resource == cronJobs) {
+		switch {
+		case err == nil:
+			export = append(export, data...)
+		case resource == jobs || resource == cronJobs:
 			return nil, err
-		} else if err != nil {
+		default:
 			fmt.Fprintf(c.stderr, "Warning: %v. The report goes on without them, and may miss a weakness.\n", err)
 		}
-		export = append(export, data...)
 	}
 	return export, nil
 }
