@@ -57,36 +57,48 @@ func main() {
 	log.Fatal(http.Serve(listener, http.FileServerFS(site)))
 }
 
-// build returns the files of the site.
+// build returns the files of the site: the pages, Go's loader for WebAssembly, and the simulator.
 func build() (fstest.MapFS, error) {
-	pages, err := web.ReadDir("web")
+	site, err := readPages()
 	if err != nil {
 		return nil, err
 	}
-	site := fstest.MapFS{}
-	add := func(name string, data []byte, readErr error) {
-		site[name], err = &fstest.MapFile{Data: data}, errors.Join(err, readErr)
+	root, err := goTool("env", "GOROOT")
+	if err != nil {
+		return nil, err
 	}
-	for _, page := range pages {
-		data, err := fs.ReadFile(web, "web/"+page.Name())
-		add(page.Name(), data, err)
+	loader, readErr := os.ReadFile(filepath.Join(root, "lib", "wasm", "wasm_exec.js"))
+	program, compileErr := compile()
+	if err := errors.Join(readErr, compileErr); err != nil {
+		return nil, err
 	}
-	if editor, ok := site[builtEditor]; ok {
-		site["editor.js"] = editor
-		delete(site, builtEditor)
+	site["wasm_exec.js"] = &fstest.MapFile{Data: loader}
+	// The page decompresses this file. Some servers would decode a name that ends in .gz for it.
+	site["jobsim.wasm.gzip"] = &fstest.MapFile{Data: program}
+	return site, nil
+}
+
+// readPages returns the files in the folder web. The built editor, if there is one, replaces editor.js.
+func readPages() (fstest.MapFS, error) {
+	entries, err := web.ReadDir("web")
+	if err != nil {
+		return nil, err
+	}
+	pages := fstest.MapFS{}
+	for _, entry := range entries {
+		data, err := fs.ReadFile(web, "web/"+entry.Name())
+		if err != nil {
+			return nil, err
+		}
+		pages[entry.Name()] = &fstest.MapFile{Data: data}
+	}
+	if editor, ok := pages[builtEditor]; ok {
+		pages["editor.js"] = editor
+		delete(pages, builtEditor)
 	} else {
 		log.Print("The page has a plain text area. For line numbers and colors, run .ci/js first; it needs npm.")
 	}
-	root, rootErr := goTool("env", "GOROOT")
-	if rootErr != nil {
-		return nil, rootErr
-	}
-	loader, readErr := os.ReadFile(filepath.Join(root, "lib", "wasm", "wasm_exec.js"))
-	add("wasm_exec.js", loader, readErr)
-	program, compileErr := compile()
-	// The page decompresses this file. Some servers would decode a name that ends in .gz for it.
-	add("jobsim.wasm.gzip", program, compileErr)
-	return site, err
+	return pages, nil
 }
 
 // compile returns the simulator as gzipped WebAssembly.
