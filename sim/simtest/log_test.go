@@ -1,0 +1,79 @@
+package simtest_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/sched"
+	"github.com/jobsim/jobsim/sim/simtest"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+func assumed(subject string) string {
+	return "jobsim: assumed to succeed after 5s: " + subject + "; to change that, give a Workload\n"
+}
+
+func TestDefaultWorkloadIsLogged(t *testing.T) {
+	pay := job.New("pay", "pay:1")
+	withInit := job.New("load", "load:1").WithInitContainer("fetch", "fetch:1")
+	for _, c := range []struct {
+		name string
+		do   func(testing.TB)
+		want string
+	}{
+		{"RunJob", func(t testing.TB) { simtest.RunJob(t, pay, nil) }, assumed("container pay of job pay")},
+		{"RunJob with a workload", func(t testing.TB) { simtest.RunJob(t, pay, workload.Succeed()) }, ""},
+		{"New without objects", func(t testing.TB) { simtest.New(t, sim.Config{}) }, assumed("every container")},
+		{"New with several objects", func(t testing.TB) { simtest.New(t, sim.Config{}, withInit, pay) },
+			assumed("container fetch of job load, container load of job load, container pay of job pay")},
+		{"Explore", func(t testing.TB) { simtest.Explore(t, pay, nil, completes, explore.Named("pull")...) },
+			"jobsim: Ran all 2 cases: none failed.\n" + assumed("container pay of job pay")},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			assert.Equal(t, c.want, printed(t, c.do).out)
+		})
+	}
+}
+
+// idleScheduler binds no pod.
+type idleScheduler struct{}
+
+func (idleScheduler) Schedule(*sched.Round) error { return nil }
+
+func TestLoadLogsAssumptionsAndWarnings(t *testing.T) {
+	const (
+		plain = "{apiVersion: batch/v1, kind: Job, metadata: {name: pay}, spec: {template: {spec: " +
+			"{restartPolicy: Never, containers: [{name: main, image: app}]}}}}\n"
+		scheduled = "{apiVersion: batch/v1, kind: Job, metadata: {name: pay}, spec: {template: {spec: " +
+			"{schedulerName: mine, restartPolicy: Never, containers: [{name: main, image: app}]}}}}\n"
+		otherWorkload = "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Workload, rules: [{job: pay, container: other, run: succeed}]}\n"
+		unusedSecret  = "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, missing: [secret/other]}\n"
+	)
+	succeeds := workload.Succeed()
+	schedulers := map[string]func() sched.Scheduler{"mine": func() sched.Scheduler { return idleScheduler{} }}
+	for _, c := range []struct {
+		name, manifest string
+		config         sim.Config
+		want           string
+	}{
+		{"no Workload", plain, sim.Config{}, "^" + assumed("container main of job pay") + "$"},
+		{"a Workload that misses the container", plain + otherWorkload, sim.Config{}, `^(Warning: .*\n)*$`},
+		{"an unknown scheduler", scheduled, sim.Config{Workload: succeeds}, `^Warning: .*schedulerName.*\n$`},
+		{"a scheduler in the Config", scheduled, sim.Config{Workload: succeeds, Schedulers: schedulers}, `^$`},
+		{"an external scheduler", scheduled, sim.Config{Workload: succeeds, ExternalSchedulers: []string{"mine"}}, `^$`},
+		{"a missing Secret that no pod uses", plain + unusedSecret, sim.Config{Workload: succeeds}, `^Warning: .*other is declared missing.*\n$`},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			file := filepath.Join(t.TempDir(), "job.yaml")
+			require.NoError(t, os.WriteFile(file, []byte(c.manifest), 0o600))
+			assert.Regexp(t, c.want, printed(t, func(t testing.TB) { simtest.LoadInto(t, c.config, file) }).out)
+		})
+	}
+}
