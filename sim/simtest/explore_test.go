@@ -163,3 +163,21 @@ func TestAReplayNeedsOneSearchWithTheCase(t *testing.T) {
 		assert.Equal(t, name == "hang@1h", strings.Contains(p.out, "jobsim: -jobsim.case"))
 	}
 }
+
+func TestSearchCleansUpAfterEachCase(t *testing.T) {
+	var calls []string
+	simtest.Search(t, explore.Search{Disruptions: explore.Named("pull"), Workers: 1}, func(t testing.TB, trial *explore.Trial) {
+		t.Cleanup(func() { calls = append(calls, "clean up") })
+		calls = append(calls, trial.Case())
+		runsPay(t, trial)
+	})
+	assert.Equal(t, []string{"none", "clean up", "pull@0s", "clean up"}, calls)
+}
+
+func TestExploreRecordsRunsAndDetectsEndlessRetries(t *testing.T) {
+	codes := &job.PodFailurePolicyOnExitCodes{Operator: "In", Values: []int32{1}}
+	ignore := job.PodFailurePolicyRule{Action: job.ActionIgnore, OnExitCodes: codes}
+	hasRuns := func(t testing.TB, r sim.Result) { assert.NotEmpty(t, r.Runs) }
+	p := explored(t, job.New("pay", "pay:1").WithPodFailurePolicy(ignore), hasRuns, explore.Named("fail-always")...)
+	assert.Equal(t, "jobsim: Ran all 2 cases: none failed.\n", p.out)
+}

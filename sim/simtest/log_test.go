@@ -3,11 +3,13 @@ package simtest_test
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/casetest"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
@@ -75,5 +77,26 @@ func TestLoadLogsAssumptionsAndWarnings(t *testing.T) {
 			require.NoError(t, os.WriteFile(file, []byte(c.manifest), 0o600))
 			assert.Regexp(t, c.want, printed(t, func(t testing.TB) { simtest.LoadInto(t, c.config, file) }).out)
 		})
+	}
+}
+
+func TestCaseOfSearchLogsNoExplanation(t *testing.T) {
+	r := casetest.NewRecorder(t.Context(), t)
+	simtest.RunJob(r, job.New("pay", "pay:1"), workload.Succeed())
+	r.Fail()
+	r.Close()
+	assert.Empty(t, r.Messages())
+}
+
+func TestRepeatedTestLogsItsOwnRuns(t *testing.T) {
+	for range 2 { // as with go test -count 2
+		f := &failing{TB: t, why: "an assertion failed"}
+		for range 10 {
+			simtest.New(f, sim.Config{Workload: workload.Succeed()})
+		}
+		for _, cleanup := range f.cleanups {
+			cleanup()
+		}
+		assert.Equal(t, 10, strings.Count(f.log, "jobsim, seed 0"))
 	}
 }

@@ -26,6 +26,8 @@ func TestScenarioErrors(t *testing.T) {
 		want     string
 	}{
 		{"a Job and a manifest", Scenario{Job: payJob(), Manifest: "testdata/slow.yaml"}, "exactly one of Scenario.Job and Scenario.Manifest must be set"},
+		{"an invalid pattern", Scenario{Job: payJob(), WantFailure: "("}, "Scenario.WantFailure: error parsing regexp: missing closing ): `(?s)(`"},
+		{"a nil Job", Scenario{Job: (*job.Job)(nil)}, "Scenario.Job is a nil pointer"},
 		{"a nil CronJob", Scenario{Job: (*cronjob.CronJob)(nil)}, "Scenario.Job is a nil pointer"},
 		{"a pod", Scenario{Job: &pod.Pod{}}, "the Scenario has no Job or CronJob"},
 		{"another name", Scenario{Job: payJob(), Name: "x"}, `Scenario.Name is "x", but there is no such Job or CronJob, only pay`},
@@ -143,4 +145,9 @@ func TestProcessFields(t *testing.T) {
 			assert.Equal(t, c.want, got)
 		})
 	}
+}
+
+func TestScenarioDetectsEndlessRetries(t *testing.T) {
+	s := Scenario{Job: payJob()}
+	assert.True(t, s.stage(t).config.DetectEndlessRetries)
 }

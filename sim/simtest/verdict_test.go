@@ -218,3 +218,12 @@ func TestSharedStateIsFoundWithOneDisruption(t *testing.T) {
 		"Create all fakes inside the setup function, and keep no state in package variables", r.Messages())
 	assert.Equal(t, "failed after 0 steps", behavior{failed: true}.String())
 }
+
+func TestOnlyTheSmallestFailureIsRepeated(t *testing.T) {
+	runs := map[string]int{}
+	record(t, oomKills(), func(t testing.TB) Program {
+		runs[currentWorld().trial.Case()]++
+		return ifRetried(testing.TB.Fail)(t)
+	})
+	assert.Equal(t, map[string]int{"none": 2, "oom@step1": 11, "oom@exit": 1}, runs)
+}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -284,4 +285,73 @@ func TestMethodsNeedProcess(t *testing.T) {
 			assert.PanicsWithValue(t, want, call)
 		})
 	}
+}
+
+func TestRefusedStepsDoNotCount(t *testing.T) {
+	defer func(limit int) { maxSteps = limit }(maxSteps)
+	maxSteps = 1
+	_, journal := runCase(t, oneCase(payJob().WithBackoffLimit(0), "oom@step1"), func(ctx context.Context) error {
+		defer Step(ctx, "unlock")
+		return oneStep(ctx)
+	})
+	assert.Equal(t, "0s #1 starts, is killed", journal)
+}
+
+func TestNoStepAfterTheCase(t *testing.T) {
+	s := Scenario{Job: payJob(), Config: sim.Config{MaxTime: time.Minute}, Search: explore.Search{Case: "none"}}
+	var late error
+	record(t, s, unchecked(func(ctx context.Context) error {
+		time.Sleep(time.Hour)
+		late = ProcessOf(ctx).TryStep("work")
+		return nil
+	}))
+	assert.Equal(t, errEnded, late)
+}
+
+func TestAbandonedCaseIsNotChecked(t *testing.T) {
+	x := &programSearch{parent: t, t: t, setup: unchecked(oneStep), stage: (&Scenario{Job: payJob()}).stage(t)}
+	_, _, err := x.explore(explore.Search{Case: "none"})
+	assert.NoError(t, err)
+	// A goroutine of a stuck case may get this far after the search has gone on.
+	assert.False(t, x.world.finish())
+	assert.NoError(t, x.world.misuse)
+}
+
+func TestProcessWakesDriver(t *testing.T) {
+	cluster, err := sim.New(sim.Config{})
+	require.NoError(t, err)
+	cluster.At(time.Minute, func(*sim.Cluster) error { return nil })
+	require.NoError(t, cluster.RunFor(30*time.Second))
+	for _, c := range []struct {
+		name  string
+		world *world
+		wakes int
+	}{
+		{"nothing has changed", &world{nextTask: time.Minute}, 0},
+		{"there is an earlier task", &world{nextTask: time.Hour}, 1},
+		{"a function is queued", &world{nextTask: time.Minute, launches: []func(){func() {}}}, 1},
+		{"the case is over", &world{nextTask: time.Minute, over: true}, 1},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			w := c.world
+			w.cluster = cluster
+			w.wake = make(chan struct{}, 1)
+			w.mu.Lock()
+			w.unlock()
+			assert.Len(t, w.wake, c.wakes)
+		})
+	}
+}
+
+func TestNoClusterRunsAfterTheCase(t *testing.T) {
+	var w *world
+	runCase(t, oneCase(payJob(), "none"), func(context.Context) error {
+		w = currentWorld()
+		return nil
+	})
+	ended := w.cluster.Elapsed()
+	w.cluster.At(ended, func(*sim.Cluster) error { return errors.New("too late") })
+	w.catchUp()
+	assert.NoError(t, w.misuse)
+	assert.Equal(t, ended, w.cluster.Elapsed())
 }
