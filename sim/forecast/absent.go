@@ -16,15 +16,16 @@ import (
 // This file describes Jobs of which only pods or events are in the input.
 
 // describeAbsentJobs describes the selected Jobs that are not in the input, in order of their names.
-// The input has pods of the missing Jobs, and only events of the deleted Jobs.
+// missing holds the Jobs whose pods are in the input. deleted holds the Jobs that are known only from
+// events.
 func (s *simulator) describeAbsentJobs() (missing, deleted []MissingJob) {
-	for _, id := range slices.SortedFunc(maps.Keys(s.unowned), byNamespaceAndName) {
+	for _, id := range slices.SortedFunc(maps.Keys(s.podsOfAbsentJobs), byNamespaceAndName) {
 		cronJob := likelyCronJobOf(id.name)
 		if !s.selects(id.name, cronJob) {
 			continue
 		}
 		j := s.describeAbsentJob(id, cronJob)
-		if len(s.unowned[id]) > 0 {
+		if len(s.podsOfAbsentJobs[id]) > 0 {
 			missing = append(missing, j)
 		} else if !s.isCoveredByCronJob(j, cronJob) {
 			deleted = append(deleted, j)
@@ -33,61 +34,66 @@ func (s *simulator) describeAbsentJobs() (missing, deleted []MissingJob) {
 	return missing, deleted
 }
 
+// byNamespaceAndName orders objects by namespace, then by name.
 func byNamespaceAndName(a, b namespacedName) int {
 	return cmp.Or(cmp.Compare(a.namespace, b.namespace), cmp.Compare(a.name, b.name))
 }
 
-// likelyCronJobOf returns the name that a Job's CronJob has if there is one. A CronJob names each
-// Job by appending a hyphen and a number to its own name.
+// likelyCronJobOf guesses the name of a Job's CronJob from the Job's name. A CronJob appends a hyphen and a
+// number to its own name, so "backup-29000000" gives "backup".
 func likelyCronJobOf(jobName string) string {
 	withoutNumber := strings.TrimRight(jobName, "0123456789")
 	return strings.TrimSuffix(withoutNumber, "-")
 }
 
-// isCoveredByCronJob reports whether the forecast for the named CronJob says all that is known about a deleted Job.
+// isCoveredByCronJob reports whether the text can leave out a deleted Job, because the paragraph on its
+// CronJob already says all that is known. cronJob is the name that the Job's CronJob would have.
 func (s *simulator) isCoveredByCronJob(j MissingJob, cronJob string) bool {
 	if s.Job != "" { // the user has asked for this Job, so the forecast leaves out the CronJob
 		return false
 	}
-	cronJobIsExported := s.crons[namespacedName{namespace: j.Namespace, name: cronJob}] != nil
-	isRunOfCronJob := cronJobIsExported && j.Name != cronJob
+	cronJobIsExported := s.cronSnapshots[namespacedName{namespace: j.Namespace, name: cronJob}] != nil
+	hasNumberSuffix := j.Name != cronJob // cronJob is the Job's name without such a suffix
+	isRunOfCronJob := cronJobIsExported && hasNumberSuffix
 	return isRunOfCronJob && j.Cause == nil
 }
 
-// describeAbsentJob describes a Job of which only pods or events are in the input, and records its
-// place in the text. cronJob may be the name of its CronJob.
+// describeAbsentJob describes a Job that is not in the input, from its pods and events. It also records
+// where the text shows the Job. cronJob is the name that the Job's CronJob would have; the CronJob need not
+// exist.
 func (s *simulator) describeAbsentJob(id namespacedName, cronJob string) MissingJob {
-	pods := s.unowned[id]
+	pods := s.podsOfAbsentJobs[id]
 	trace := s.events.Trace(id.namespace, id.name)
-	seen := diagnosis.NewSnapshot(nil, pods, s.events)
-	past, cause := s.describePast(seen, pods)
+	snapshot := diagnosis.NewSnapshot(nil, pods, s.events)
+	past, cause := s.describePast(snapshot, pods)
 	l := slices.Concat(
 		s.describeAbsence(id, cronJob, trace),
 		past,
-		s.describePods(seen, nil),
-		s.describeOverdue(seen.Overdue(s.now), seen),
+		s.describePods(snapshot, nil),
+		s.describeOverdue(snapshot.Overdue(s.now), snapshot),
 		s.describePodCount(pods),
 	)
-	if len(pods) == 0 && trace.Gone.Kind != "" { // only events show the cause
+	if len(pods) == 0 && trace.Gone.Kind != "" { // the pods are gone, but their events show a problem
 		cause = trace.Gone.Finding
 		l = append(l, explain.Gone(trace.Gone))
 	}
 	j := MissingJob{Namespace: id.namespace, Name: id.name, Cause: causeOf(cause), Explanation: l, Status: trace.Outcome}
 
-	p := place{at: trace.Ended, cause: causeKey(cause.Cause)}
-	if p.cause == "" { // then the Jobs of one CronJob that ended for the same reason share a paragraph
-		p.cause = cronJob + trace.Reason
+	p := placement{sortTime: trace.Ended, causeKey: causeKey(cause.Cause)}
+	if p.causeKey == "" { // without a cause, group the Jobs by their CronJob and by why they ended
+		p.causeKey = cronJob + trace.Reason
 	}
 	switch {
 	case trace.Outcome == job.Complete:
-		p.rank = completed
+		p.rank = rankCompleted
 	case trace.Outcome == job.Failed || cause.Kind != "":
 		p.rank = s.rankOfFailure(id.namespace, cronJob, trace.Ended)
-		j.NextStep = s.nextStep(id.namespace, "", id.name, pods, cause)
+		const noKind = "" // kubectl cannot show a Job that is gone
+		j.NextStep = s.nextStep(id.namespace, noKind, id.name, pods, cause)
 	default:
-		p.rank = notable
+		p.rank = rankNotable
 	}
-	s.places[objectKey{kind: job.Kind, namespace: id.namespace, name: id.name}] = p
+	s.placements[objectKey{kind: job.Kind, namespace: id.namespace, name: id.name}] = p
 	return j
 }
 
@@ -96,19 +102,21 @@ func (s *simulator) describeAbsence(id namespacedName, cronJob string, trace dia
 	name := displayName(id.namespace, id.name)
 	switch trace.Outcome {
 	case job.Complete:
-		l.add("Job %s completed at %s, and %s.", name, s.clock(trace.Ended), s.removalOf(id, cronJob))
+		l.add("Job %s completed at %s, and %s.", name, s.formatTime(trace.Ended), s.describeRemoval(id, cronJob))
 	case job.Failed:
-		l.add("Job %s failed (%s) at %s, and %s.", name, trace.Reason, s.clock(trace.Ended), s.removalOf(id, cronJob))
+		l.add("Job %s failed (%s) at %s, and %s.", name, trace.Reason, s.formatTime(trace.Ended), s.describeRemoval(id, cronJob))
 	default:
 		l.add("Job %s is not in the input, so its limits and outcome are unknown.", name)
 	}
 	return l
 }
 
-// removalOf returns a phrase that says why a finished Job is not in the input. cronJob may be the name of its CronJob.
-func (s *simulator) removalOf(id namespacedName, cronJob string) string {
-	if seen := s.crons[namespacedName{namespace: id.namespace, name: cronJob}]; seen != nil {
-		if setting := seen.DeletedBy(id.name); setting != "" {
+// describeRemoval returns a phrase such as "was deleted by its CronJob's ...", which says why a finished
+// Job is not in the input. cronJob is the name that the Job's CronJob would have; the CronJob need not
+// exist.
+func (s *simulator) describeRemoval(id namespacedName, cronJob string) string {
+	if snapshot := s.cronSnapshots[namespacedName{namespace: id.namespace, name: cronJob}]; snapshot != nil {
+		if setting := snapshot.DeletedBy(id.name); setting != "" {
 			return "was deleted by its CronJob's " + setting
 		}
 	}
@@ -118,7 +126,8 @@ func (s *simulator) removalOf(id namespacedName, cronJob string) string {
 	return "was deleted, for example by its ttlSecondsAfterFinished, or not exported"
 }
 
-// describePodCount counts the exported pods of a Job that is not in the input. It returns nothing if there are none.
+// describePodCount returns a line that says how many pods of an absent Job are in the input, and how many
+// of them succeeded. It returns nothing if there are no pods.
 func (s *simulator) describePodCount(pods []*pod.Pod) (l lines) {
 	if len(pods) == 0 {
 		return nil

@@ -14,26 +14,26 @@ import (
 
 // This file prepares exported Jobs and pods for a simulated cluster.
 
-// adapt diagnoses the Job, changes it and its pods so that a simulated cluster accepts them, and
-// initializes the other fields of j.
+// adapt prepares an exported Job for simulation. It diagnoses the Job, changes the Job and its pods so that
+// a simulated cluster accepts them, and learns from the pods how the containers behave.
 func (j *exportedJob) adapt(pods []*pod.Pod, events diagnosis.Events) {
 	j.pods = pods
-	j.overran = map[string]string{}
+	j.exceededEstimates = map[string]string{}
 	j.sources = map[string]source{}
-	j.commands = map[string]commandFacts{}
+	j.commandFactsCache = map[string]commandFacts{}
 	j.SetDefaults()
 	j.inferStartTime()
 
 	// The diagnosis must see the objects before they are changed.
-	j.seen = diagnosis.NewSnapshot(j.Job, pods, events)
-	j.obstacle = j.seen.Obstacle()
-	j.ifFixed = j.assumesFix()
+	j.snapshot = diagnosis.NewSnapshot(j.Job, pods, events)
+	j.obstacle = j.snapshot.Obstacle()
+	j.assumeFixed = j.assumesFix()
 
-	// With an empty selector, the Job keeps the pods that it owns, whichever labels the export has.
+	// An empty selector matches any labels, so the Job keeps all the pods that it owns.
 	j.Spec.ManualSelector = new(true)
 	j.Spec.Selector = &jobsim.LabelSelector{}
-	j.Spec.TTLSecondsAfterFinished = nil
-	unpin(&j.Spec.Template.Spec)
+	j.Spec.TTLSecondsAfterFinished = nil // the Job must still exist when the simulation ends
+	clearSchedulingConstraints(&j.Spec.Template.Spec)
 	j.adaptPods()
 
 	j.findContainers()
@@ -41,7 +41,8 @@ func (j *exportedJob) adapt(pods []*pod.Pod, events diagnosis.Events) {
 	j.learnFromOwnPods()
 }
 
-// inferStartTime sets the Job's start time from its first pod, if the status is older than that pod.
+// inferStartTime fills in a missing status.startTime with the creation time of the Job's first pod. The
+// start time is missing if the Job was exported before the controller had updated its status.
 func (j *exportedJob) inferStartTime() {
 	suspended := field.ValueOr(j.Spec.Suspend, false) // a suspended Job needs no start time
 	if j.Status.StartTime != nil || suspended {
@@ -52,17 +53,18 @@ func (j *exportedJob) inferStartTime() {
 	}
 }
 
-// assumesFix reports whether the Job has an obstacle, and the forecast assumes that it goes away now.
+// assumesFix reports whether the forecast assumes that the problem that blocks the Job's pods goes away
+// now. It returns false if the Job is not blocked.
 func (j *exportedJob) assumesFix() bool {
 	if !j.isBlocked() {
 		return false
 	}
-	if j.described { // the user's workload only has an effect if the pods can run
+	if j.hasUserWorkload { // the user's workload would have no effect if the pods stayed blocked
 		return true
 	}
-	// The Job's own pods may hold the quota or the capacity that it waits for, so that wait is not endless.
+	// A wait for quota or for a node may end by itself if the Job's own pods use up that capacity.
 	waitsForCapacity := j.obstacle.Kind == diagnosis.FailedCreate || j.obstacle.Kind == diagnosis.Unschedulable
-	holdsCapacity := j.seen.Missing.Active > 0 || slices.ContainsFunc(j.seen.Pods, isUnderWay)
+	holdsCapacity := j.snapshot.Missing.Active > 0 || slices.ContainsFunc(j.snapshot.Pods, isUnderWay)
 	return waitsForCapacity && holdsCapacity
 }
 
@@ -70,24 +72,29 @@ func (j *exportedJob) assumesFix() bool {
 func isUnderWay(p diagnosis.SavedPod) bool { return isUnfinished(p) && !p.State.Blocks() }
 
 // isUnfinished reports whether a pod has not ended.
-func isUnfinished(p diagnosis.SavedPod) bool { return p.State.Kind != "" }
+func isUnfinished(p diagnosis.SavedPod) bool {
+	return p.State.Kind != "" // a pod that has ended has no State
+}
 
-// adaptPods changes the Job's pods so that a simulated cluster accepts them, and sets j.byName and j.blocked.
+// adaptPods changes the Job's pods so that a simulated cluster accepts them. It indexes the pods by name,
+// and records which pods the simulation must keep from starting.
 func (j *exportedJob) adaptPods() {
-	j.byName = map[string]*pod.Pod{}
-	j.blocked = map[string]bool{}
+	j.podByName = map[string]*pod.Pod{}
+	j.podStaysBlocked = map[string]bool{}
 	for i, p := range j.pods {
-		staysBlocked := j.seen.Pods[i].State.Blocks() && !j.ifFixed
+		staysBlocked := j.snapshot.Pods[i].State.Blocks() && !j.assumeFixed
 		adaptPod(p, staysBlocked)
-		j.byName[p.Name] = p
-		j.blocked[p.Name] = staysBlocked
+		j.podByName[p.Name] = p
+		j.podStaysBlocked[p.Name] = staysBlocked
 	}
 }
 
-// findContainers sets j.containers and j.started. A pod's spec of a container overrides the template's.
+// findContainers collects the containers of the Job's template and pods by name, and records which
+// containers have ever started. If a pod and the template have a container of the same name, the pod's spec
+// is used.
 func (j *exportedJob) findContainers() {
 	j.containers = map[string]pod.Container{}
-	j.started = map[string]bool{}
+	j.containerHasStarted = map[string]bool{}
 	for _, c := range containersOf(&j.Spec.Template.Spec) {
 		j.containers[c.Name] = c
 	}
@@ -97,7 +104,7 @@ func (j *exportedJob) findContainers() {
 		}
 		for status := range p.Status.AllContainers() {
 			if status.State.Running != nil || lastExit(status) != nil {
-				j.started[status.Name] = true
+				j.containerHasStarted[status.Name] = true
 			}
 		}
 	}
@@ -106,15 +113,16 @@ func (j *exportedJob) findContainers() {
 // containersOf returns the init containers of a pod, followed by its regular containers.
 func containersOf(s *pod.Spec) []pod.Container { return slices.Concat(s.InitContainers, s.Containers) }
 
-// countMissingPods sets j.missing to the number of finished pods that are not in the input, for the
-// whole Job and for each completion index.
+// countMissingPods counts the Job's finished pods that are not in the input, for the whole Job and for each
+// completion index.
 func (j *exportedJob) countMissingPods() {
-	j.missing = map[int]int{wholeJob: j.seen.Missing.Failed + j.seen.Missing.Succeeded}
+	j.missingFinishedPods = map[int]int{wholeJob: j.snapshot.Missing.Failed + j.snapshot.Missing.Succeeded}
 	for index, pods := range podsByIndex(j.pods) {
 		for exportedBefore, p := range pods {
-			// The annotation counts the earlier failures of the index. It is 0 if it is absent.
+			// The annotation says how many pods of the index failed before p. Those that are not among the
+			// exported pods before p are missing. Without the annotation, failedBefore is 0.
 			failedBefore, _ := strconv.Atoi(p.Annotations[job.IndexFailureCountAnnotation])
-			j.missing[index] = max(j.missing[index], failedBefore-exportedBefore)
+			j.missingFinishedPods[index] = max(j.missingFinishedPods[index], failedBefore-exportedBefore)
 		}
 	}
 }
@@ -130,27 +138,28 @@ func podsByIndex(pods []*pod.Pod) map[int][]*pod.Pod {
 	return byIndex
 }
 
-// adaptPod changes a pod so that a simulated cluster accepts it. A blocked pod without a node is
-// made unschedulable.
+// adaptPod changes an exported pod so that a simulated cluster accepts it. A scheduled pod moves to the
+// default node. If blocked is true, a pod that has no node yet is made unschedulable.
 func adaptPod(p *pod.Pod, blocked bool) {
 	bound := p.Spec.NodeName != ""
-	unpin(&p.Spec)
+	clearSchedulingConstraints(&p.Spec)
 	if bound {
 		p.Spec.NodeName = sim.DefaultNode
 	} else if blocked {
-		p.Spec.NodeSelector = map[string]string{"kubernetes.io/hostname": "none"}
+		p.Spec.NodeSelector = map[string]string{"kubernetes.io/hostname": "none"} // matches no node
 	}
 	if p.Spec.Extra != nil {
 		p.Spec.Extra.EphemeralContainers = "" // added by kubectl debug, but not allowed when creating a pod
 	}
-	if p.IsActive() && !p.HasFinalizer(job.TrackingFinalizer) { // before Kubernetes 1.26
+	// The simulated Job controller counts pods by this finalizer, which a pod may lack before Kubernetes 1.26.
+	if p.IsActive() && !p.HasFinalizer(job.TrackingFinalizer) {
 		p.Finalizers = append(p.Finalizers, job.TrackingFinalizer)
 	}
 }
 
-// unpin removes the pod's node name, node selector, affinity, scheduling gates, scheduler and spread
+// clearSchedulingConstraints removes the pod's node name, node selector, affinity, scheduling gates, scheduler and spread
 // constraints, which a simulated cluster could not satisfy.
-func unpin(s *pod.Spec) {
+func clearSchedulingConstraints(s *pod.Spec) {
 	s.NodeName = ""
 	s.NodeSelector = nil
 	s.Affinity = nil

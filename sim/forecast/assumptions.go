@@ -13,27 +13,28 @@ import (
 
 // This file describes what a Job's forecast assumes.
 
-// describeSources says for each container how its behavior was predicted. It returns nothing if the
-// premise of the forecast sentence can say that for all containers at once.
+// describeSources returns, for each container, the lines that state what the forecast assumes about it. It
+// returns nothing if the user gave no workload and all containers repeat their past runs, or all keep
+// running. The opening of the forecast sentence then states that assumption.
 func (j *exportedJob) describeSources() (l lines) {
 	used := map[source]bool{}
 	workloadDescribesOthers := false
 	for _, c := range containersOf(&j.Spec.Template.Spec) {
-		from, hasRun := j.sources[c.Name]
+		src, hasRun := j.sources[c.Name]
 		switch {
-		case !hasRun, from == fromStop: // no assumption was needed
-		case from == assumedToKeepRunning && c.IsSidecar(): // every sidecar does that
-		case from == fromWorkload:
+		case !hasRun, src == fromStop: // the forecast assumes nothing about a container that never runs or is being stopped
+		case src == assumedToKeepRunning && c.IsSidecar(): // that is normal for a sidecar, and not worth a line
+		case src == fromWorkload:
 			workloadDescribesOthers = true
 		default:
-			used[from] = true
-			l = append(l, j.describeSource(c, from)...)
+			used[src] = true
+			l = append(l, j.describeSource(c, src)...)
 		}
 	}
-	allRepeatPastRuns := len(used) == 1 && used[fromExport]
+	allRepeatPastRuns := len(used) == 1 && used[fromPastRuns]
 	allKeepRunning := len(used) == 1 && used[assumedToKeepRunning]
-	premiseSaysIt := allRepeatPastRuns || allKeepRunning
-	if premiseSaysIt && !j.described {
+	premiseCoversAll := allRepeatPastRuns || allKeepRunning
+	if premiseCoversAll && !j.hasUserWorkload {
 		return nil
 	}
 	if workloadDescribesOthers && len(l) > 0 {
@@ -42,71 +43,73 @@ func (j *exportedJob) describeSources() (l lines) {
 	return l
 }
 
-// describeSource says what the forecast assumes about one container, whose behavior comes from the given source.
-func (j *exportedJob) describeSource(c pod.Container, from source) (l lines) {
-	o, _ := j.withoutWorkload(c.Name, wholeJob)
-	switch from {
-	case stoppedAgain:
-		l.add("Container %s is assumed to fail its %s in every attempt; use --do to say how it ends.", c.Name, checkOf(j.stoppedBy[c.Name].Cause))
+// describeSource returns the lines that state what the forecast assumes about the container c. src says
+// what the assumption is based on.
+func (j *exportedJob) describeSource(c pod.Container, src source) (l lines) {
+	o, _ := j.inferOutcome(c.Name, wholeJob)
+	switch src {
+	case fromRepeatedStop:
+		l.add("Container %s is assumed to fail its %s in every attempt; use --do to say how it ends.", c.Name, probeOrHookName(j.probeOrHookStops[c.Name].Cause))
 	case assumedToFail:
 		l.add("No attempt has succeeded, and the failed pods are not in the input. Container %s is assumed to fail again, after %s; use --do to say how it ends.",
-			c.Name, seconds(o.After))
-	case fromExport:
+			c.Name, formatDuration(o.After))
+	case fromPastRuns:
 		l.add("Container %s goes on as in the export (usually %s).", c.Name, o)
 	case assumedToKeepRunning:
 		l.add("Container %s is assumed to keep running, because the input does not show how long it takes; use --do to say how it ends.", c.Name)
 	case fromAnnotation:
-		l.add("Container %s is assumed to succeed after %s, as the annotation %s says.", c.Name, seconds(o.After), firstrun.RunTimeAnnotation)
-		l = append(l, j.describeLimits(c, o)...)
+		l.add("Container %s is assumed to succeed after %s, as the annotation %s says.", c.Name, formatDuration(o.After), firstrun.RunTimeAnnotation)
+		l = append(l, j.describeEarlyEnds(c, o)...)
 	case fromCommand:
 		behavior := o.String()
 		if assumption := workload.CommandAssumption(&c); assumption != "" {
 			behavior += ", " + assumption
 		}
 		l.add("Container %s follows its command (%s).", c.Name, behavior)
-		l = append(l, j.describeLimits(c, o)...)
+		l = append(l, j.describeEarlyEnds(c, o)...)
 	case assumedToSucceed:
 		l.add("Container %s is assumed to succeed after %s; use --do to say how it ends.", c.Name, o.After)
-		l = append(l, j.describeLimits(c, o)...)
+		l = append(l, j.describeEarlyEnds(c, o)...)
 	}
 	return l
 }
 
-// premise returns the opening of the forecast sentence, such as "If nothing changes,". sources are
-// the lines before that sentence that describe the containers.
-func (j *exportedJob) premise(f *Job, sources lines) string {
+// premise returns the condition that opens the forecast sentence, such as "If nothing changes,".
+// sourceLines holds the preceding lines, which state the assumptions about the containers.
+func (j *exportedJob) premise(forecast *Job, sourceLines lines) string {
 	switch {
-	case f.Odds != nil:
+	case forecast.Odds != nil:
 		return "In one of the simulations,"
 	case j.staysBlocked():
 		return "If nothing changes,"
-	case len(sources) > 0 || j.followsStopsAlone():
-		return "On that basis," + j.ifFixedClause(f)
-	case j.described:
-		return "With this workload," + j.ifFixedClause(f)
+	case len(sourceLines) > 0 || j.dependsOnlyOnStops():
+		return "On that basis," + j.ifFixedClause(forecast)
+	case j.hasUserWorkload:
+		return "With this workload," + j.ifFixedClause(forecast)
 	}
-	return j.premiseFromPastRuns() + j.ifFixedClause(f)
+	return j.premiseFromPastRuns() + j.ifFixedClause(forecast)
 }
 
-// followsStopsAlone reports whether the forecast needs to know nothing about the containers except
-// that they are being stopped, or are on a lost node.
-func (j *exportedJob) followsStopsAlone() bool {
-	if j.described {
+// dependsOnlyOnStops reports whether the forecast assumes nothing about how the containers end by
+// themselves. That is the case if every simulated container is being stopped by the kubelet, or is on a
+// lost node.
+func (j *exportedJob) dependsOnlyOnStops() bool {
+	if j.hasUserWorkload {
 		return false
 	}
-	for _, from := range j.sources {
-		if from != fromStop {
+	for _, src := range j.sources {
+		if src != fromStop {
 			return false
 		}
 	}
-	return len(j.stops) > 0 || j.hasLostPods()
+	return len(j.stopsByPod) > 0 || j.hasLostPods()
 }
 
-// ifFixedClause returns a clause such as " and if that is fixed now,", or "" unless the forecast
-// assumes that whatever holds the Job up is fixed.
-func (j *exportedJob) ifFixedClause(f *Job) string {
+// ifFixedClause returns a clause such as " and if that is fixed now," if the forecast assumes that the
+// Job's current wait ends now. Otherwise it returns "".
+func (j *exportedJob) ifFixedClause(forecast *Job) string {
 	switch {
-	case !f.IfFixed:
+	case !forecast.IfFixed:
 		return ""
 	case j.obstacle.Kind == diagnosis.Gated:
 		return " and if the gate is removed now,"
@@ -116,44 +119,45 @@ func (j *exportedJob) ifFixedClause(f *Job) string {
 	return " and if the wait ends now,"
 }
 
-// premiseFromPastRuns returns the opening of the forecast sentence if the user gave no workload.
-// It states what the forecast assumes about future attempts.
+// premiseFromPastRuns returns the condition that opens the forecast sentence if the user gave no workload,
+// such as "If every attempt succeeds after about 20s, as they have so far,".
 func (j *exportedJob) premiseFromPastRuns() string {
 	usual, known := j.usualAttempt()
 	if !known {
 		return "The input does not show how long its containers take; use --do to say how they end. If the containers keep running,"
 	}
-	if j.mixed && j.seen.Job.Indexed() {
+	if j.hasMixedOutcomes && j.snapshot.Job.Indexed() {
 		return "If each index goes on as it has, and new indexes do as most have,"
 	}
 	verb := "succeeds"
-	if j.evicted {
+	if j.repeatsEvictions {
 		verb = "is evicted"
 	} else if usual.ExitCode != 0 {
-		verb = fmt.Sprintf("fails with exit code %d%s", usual.ExitCode, aside(usual.Reason))
+		verb = fmt.Sprintf("fails with exit code %d%s", usual.ExitCode, inParens(usual.Reason))
 	}
 	evidence := "they have so far"
-	if j.mixed {
+	if j.hasMixedOutcomes {
 		evidence = "only some have so far"
-	} else if len(j.usual[wholeJob]) == 0 {
+	} else if len(j.usualOutcomes[wholeJob]) == 0 { // the Job has no past runs of its own
 		evidence = "in the earlier Jobs of its CronJob"
 	}
-	return fmt.Sprintf("If every attempt %s after about %s, as %s,", verb, seconds(usual.After), evidence)
+	return fmt.Sprintf("If every attempt %s after about %s, as %s,", verb, formatDuration(usual.After), evidence)
 }
 
-// usualAttempt returns how an attempt usually ends. That is the outcome of the first container that
-// usually fails, or else of the slowest regular container. known is false if past runs show neither.
+// usualAttempt returns how a pod of the Job usually ends, according to past runs. If a container usually
+// fails, the result is the outcome of the first such container. Otherwise it is the outcome of the slowest
+// regular container. known is false if the past runs do not tell.
 func (j *exportedJob) usualAttempt() (usual workload.Outcome, known bool) {
 	for _, c := range containersOf(&j.Spec.Template.Spec) {
-		o, from := j.withoutWorkload(c.Name, wholeJob)
-		hasOutlastedPastRuns := j.sources[c.Name] == assumedToKeepRunning
-		if from != fromExport || hasOutlastedPastRuns {
+		o, src := j.inferOutcome(c.Name, wholeJob)
+		hasOutlastedPastRuns := j.sources[c.Name] == assumedToKeepRunning // see handleOverrun
+		if src != fromPastRuns || hasOutlastedPastRuns {
 			continue
 		}
 		if o.ExitCode != 0 {
 			return o, true
 		}
-		if j.isRegular(c.Name) && o.After >= usual.After {
+		if j.isRegularContainer(c.Name) && o.After >= usual.After {
 			usual = o
 			known = true
 		}
@@ -164,13 +168,13 @@ func (j *exportedJob) usualAttempt() (usual workload.Outcome, known bool) {
 // notes returns caveats about the forecast, such as pods that are missing from the input.
 func (s *simulator) notes(j *exportedJob) lines {
 	l := j.notesOnPods()
-	canExportMore := s.Live == nil && j.mayLackPods()
+	canExportMore := s.Live == nil && j.podsMayBeUnexported()
 	if len(l) > 0 && canExportMore {
-		l.add("Note: To export the pods too, use %s.", command)
+		l.add("Note: To export the pods too, use %s.", exportCommand)
 	}
 	deadlineIsRunning := j.Spec.ActiveDeadlineSeconds != nil && j.Status.StartTime != nil
-	stoppedEarly := !j.cutAt.IsZero()
-	if deadlineIsRunning && stoppedEarly {
+	stoppedEarly := !j.cutOffAt.IsZero()
+	if deadlineIsRunning && stoppedEarly { // the simulation has not shown the Job's end
 		l.add("Note: Its activeDeadlineSeconds of %d still applies.", *j.Spec.ActiveDeadlineSeconds)
 	}
 	if j.ManagedByExternalController() {
@@ -187,16 +191,16 @@ func (s *simulator) notes(j *exportedJob) lines {
 
 // notesOnPods returns the caveats about pods that are missing from the input, or were replaced too soon.
 func (j *exportedJob) notesOnPods() (l lines) {
-	if j.seen.SkippedBackOff() {
+	if j.snapshot.SkippedBackOff() {
 		l.add("Note: Retries so far had no back-off, so the times may be wrong. The cluster may run an older release, or its controller was restarted.")
 	}
-	if n := j.missing[wholeJob]; n > 0 && !j.isDecided() {
+	if n := j.missingFinishedPods[wholeJob]; n > 0 && !j.isDecided() {
 		l.add("Note: The status counts %s that the input does not have, so the current back-off may be wrong.", legible.Count(n, "finished pod"))
 	}
-	if n := j.seen.Missing.Active; n > 0 {
+	if n := j.snapshot.Missing.Active; n > 0 {
 		l.add("Note: The status counts %s that the input does not have, so the forecast starts new pods instead.", legible.Count(n, "active pod"))
 	}
-	if n := j.missingTerminating(); n > 0 {
+	if n := j.missingTerminatingPods(); n > 0 {
 		l.add("Note: The status counts %s that the input does not have. A Job does not finish while it has one.", legible.Count(n, "terminating pod"))
 	}
 	return l

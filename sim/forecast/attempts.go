@@ -11,16 +11,16 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// attempts is the Workload that decides how each container runs in one forecast simulation.
-type attempts struct {
+// forecastWorkload is the Workload that decides how each container runs in one forecast simulation.
+type forecastWorkload struct {
 	jobs           []*exportedJob
 	now            time.Time
-	given          *workload.Instance // the user's workload, or nil to repeat each container's past behavior
+	userWorkload   *workload.Instance // nil if the user gave none
 	allowUnmatched bool
-	// fruitless counts new pods and restarts since a Job last made progress. Past the limit (see
-	// maxFruitless), cutAt records the time and all later containers hang, ending the simulation.
-	fruitless int
-	cutAt     time.Time
+	// attemptsWithoutProgress counts new pods and restarts since a Job last made progress.
+	attemptsWithoutProgress int
+	// cutOffAt is when that count passed its limit, or zero. All later containers hang, which ends the simulation.
+	cutOffAt time.Time
 	// progress holds each Job's last seen progress, by name.
 	progress map[string]jobProgress
 }
@@ -31,29 +31,29 @@ type jobProgress struct {
 	failedIndexes string
 }
 
-// A simulation stops after maxFruitless attempts without progress, plus fruitlessPerPod for each
+// A simulation stops after maxAttemptsWithoutProgress attempts, plus extraAttemptsPerPod for each
 // pod that the Job runs in parallel.
-const maxFruitless, fruitlessPerPod = 1000, 10
+const maxAttemptsWithoutProgress, extraAttemptsPerPod = 1000, 10
 
-// observe handles a watch event. It increments w.fruitless for each new pod, and resets the counter
-// when a Job's successes or failed indexes change.
-func (w *attempts) observe(e sim.WatchEvent) {
+// observe counts the new pods in the cluster's watch events as attempts without progress. It resets the
+// count if a Job is new, has another success, or has another failed index.
+func (w *forecastWorkload) observe(e sim.WatchEvent) {
 	switch o := e.Object.(type) {
 	case *job.Job:
 		current := jobProgress{succeeded: o.Status.Succeeded, failedIndexes: field.ValueOr(o.Status.FailedIndexes, "")}
 		if previous, known := w.progress[o.Name]; !known || current != previous {
 			w.progress[o.Name] = current
-			w.fruitless = 0
+			w.attemptsWithoutProgress = 0
 		}
 	case *pod.Pod:
 		if e.Type == sim.Added {
-			w.fruitless++
+			w.attemptsWithoutProgress++
 		}
 	}
 }
 
 // jobOf returns the exported Job that an attempt belongs to, or nil if there is none.
-func (w *attempts) jobOf(a workload.Attempt) *exportedJob {
+func (w *forecastWorkload) jobOf(a workload.Attempt) *exportedJob {
 	for _, j := range w.jobs {
 		if j.Namespace == a.Namespace && j.Name == a.Job {
 			return j
@@ -64,13 +64,13 @@ func (w *attempts) jobOf(a workload.Attempt) *exportedJob {
 
 // Run implements [workload.Workload]. It returns the predicted outcome of a container run, and
 // records in the run's Job what the prediction is based on.
-func (w *attempts) Run(a workload.Attempt) workload.Outcome {
+func (w *forecastWorkload) Run(a workload.Attempt) workload.Outcome {
 	j := w.jobOf(a)
-	if j == nil { // a CronJob's next Job
+	if j == nil { // a simulated CronJob has created this Job, and only its creation time matters
 		return workload.Outcome{Hang: true}
 	}
-	w.countFruitless(a, j)
-	if !w.cutAt.IsZero() {
+	w.countRestartAndCheckLimit(a, j)
+	if !w.cutOffAt.IsZero() { // too many attempts have made no progress, so let the simulation come to rest
 		return workload.Outcome{Hang: true}
 	}
 	if j.keepsFromStarting(a) {
@@ -78,45 +78,46 @@ func (w *attempts) Run(a workload.Attempt) workload.Outcome {
 	}
 
 	isExported, elapsed := j.exportedRun(a, w.now)
-	run := containerRun{Attempt: a, started: a.Start.Add(-elapsed), isExported: isExported}
-	run.outcome, run.from = w.undisturbed(a, j, elapsed)
-	o, from := j.applyStops(run)
-	j.recordSource(a.Container, from)
-	return j.checkOverrun(a, o, from, elapsed)
+	run := containerRun{Attempt: a, startedAt: a.Start.Add(-elapsed), isExported: isExported}
+	run.outcome, run.src = w.outcomeWithoutStop(a, j, elapsed)
+	o, src := j.applyStops(run)
+	j.recordSource(a.Container, src)
+	return j.handleOverrun(a, o, src, elapsed)
 }
 
-// countFruitless counts an attempt if it is a restart; observe counts the new pods. It sets w.cutAt
-// once too many attempts have made no progress.
-func (w *attempts) countFruitless(a workload.Attempt, j *exportedJob) {
-	isRestart := a.Run > 1 && a.Try == 1
+// countRestartAndCheckLimit counts the attempt a if it is a container restart. New pods are counted by
+// observe. Once too many attempts have made no progress, it sets w.cutOffAt to end the simulation.
+func (w *forecastWorkload) countRestartAndCheckLimit(a workload.Attempt, j *exportedJob) {
+	isRestart := a.Run > 1 && a.Try == 1 // Try is higher if the kubelet tries again to start the same run
 	if isRestart {
-		w.fruitless++
+		w.attemptsWithoutProgress++
 	}
-	limit := maxFruitless + fruitlessPerPod*int(*j.Spec.Parallelism)
-	if w.cutAt.IsZero() && w.fruitless > limit {
-		w.cutAt = a.Start
+	limit := maxAttemptsWithoutProgress + extraAttemptsPerPod*int(*j.Spec.Parallelism)
+	if w.cutOffAt.IsZero() && w.attemptsWithoutProgress > limit {
+		w.cutOffAt = a.Start
 	}
 }
 
 // keepsFromStarting reports whether the Job's obstacle keeps an attempt's container from starting.
 func (j *exportedJob) keepsFromStarting(a workload.Attempt) bool {
-	p := j.byName[a.Pod]
+	p := j.podByName[a.Pod]
 	if p == nil { // a new pod is blocked by the same problem as the exported pods
 		return j.staysBlocked()
 	}
 	isRunning := statusOf(p, a.Container).State.Running != nil
-	return j.blocked[a.Pod] && !isRunning
+	return j.podStaysBlocked[a.Pod] && !isRunning
 }
 
-// exportedRun reports whether an attempt is its container's latest run in an exported pod. If that
-// run is under way, elapsed is how long it has lasted by now. Otherwise elapsed is 0.
+// exportedRun reports whether the attempt a resumes a run from the export, which is the latest run of a
+// container in an exported pod. If that container is running, elapsed is how long it has run by now.
+// Otherwise elapsed is 0.
 func (j *exportedJob) exportedRun(a workload.Attempt, now time.Time) (isExported bool, elapsed time.Duration) {
-	p := j.byName[a.Pod]
+	p := j.podByName[a.Pod]
 	if p == nil {
 		return false, 0
 	}
 	status := statusOf(p, a.Container)
-	latestRun := int(status.RestartCount) + 1
+	latestRun := int(status.RestartCount) + 1 // a.Run counts from 1
 	if a.Run != latestRun {
 		return false, 0
 	}
@@ -136,40 +137,43 @@ func statusOf(p *pod.Pod, container string) pod.ContainerStatus {
 	return pod.ContainerStatus{}
 }
 
-// undisturbed returns the outcome that a run has unless the kubelet stops it, and the source of that
-// outcome. The run has already lasted for elapsed.
-func (w *attempts) undisturbed(a workload.Attempt, j *exportedJob, elapsed time.Duration) (workload.Outcome, source) {
-	var given workload.Outcome
-	if j.described {
-		given = w.sample(a, j, elapsed)
-		leavesEndOpen := isUnmatched(given.Err) || firstrun.HasOnlyResponses(given)
-		if !w.allowUnmatched || !leavesEndOpen {
-			return given, fromWorkload
+// outcomeWithoutStop predicts how a container run ends if the kubelet does not stop it, and returns the
+// source of that prediction. It asks the user's workload first, and otherwise infers the outcome from the
+// export. elapsed is how long the container has already run.
+func (w *forecastWorkload) outcomeWithoutStop(a workload.Attempt, j *exportedJob, elapsed time.Duration) (workload.Outcome, source) {
+	var fromUser workload.Outcome
+	if j.hasUserWorkload {
+		fromUser = w.sample(a, j, elapsed)
+		// The workload does not say how the run ends if no rule matches, or if the rule has only onTerm or onProbe.
+		leavesEndOpen := isUnmatched(fromUser.Err) || firstrun.HasOnlyResponses(fromUser)
+		mustInferEnd := leavesEndOpen && w.allowUnmatched
+		if !mustInferEnd {
+			return fromUser, fromWorkload
 		}
 	}
-	o, from := j.withoutWorkload(a.Container, a.Index)
-	// The responses to SIGTERM and to probes come from the commands, unless the user's workload sets them.
-	o.FollowTerm = true
-	o.Health = j.commandOf(a).health
-	return firstrun.WithResponses(o, given), from
+	o, src := j.inferOutcome(a.Container, a.Index)
+	o.FollowTerm = true // respond to SIGTERM as the container's command does
+	o.Health = j.commandFactsOf(a).health
+	// An onTerm or onProbe in the user's workload overrides these two responses.
+	return firstrun.WithResponses(o, fromUser), src
 }
 
 // maxSamples limits how often the run time of an already running container is resampled to get a
 // value that is at least the elapsed time.
 const maxSamples = 1000
 
-// sample draws an outcome from the user's workload for a container that has already run for
-// elapsed. It redraws a random outcome that is shorter than elapsed.
-func (w *attempts) sample(a workload.Attempt, j *exportedJob, elapsed time.Duration) workload.Outcome {
-	a.Replica += j.missing[a.Index] // the cluster has not counted the pods that are missing
+// sample returns an outcome from the user's workload. elapsed is how long the container has already run. If
+// the workload is random, sample tries up to maxSamples times to get a run that lasts at least that long.
+func (w *forecastWorkload) sample(a workload.Attempt, j *exportedJob, elapsed time.Duration) workload.Outcome {
+	a.Replica += j.missingFinishedPods[a.Index] // Replica numbers the Job's pods, and must include the pods that are not in the input
 	var o workload.Outcome
 	for range maxSamples {
 		randBefore := *a.Rand
-		o = w.given.Run(a)
-		if *a.Rand == randBefore { // the workload drew no number, so it has no other outcome
+		o = w.userWorkload.Run(a)
+		if *a.Rand == randBefore { // the workload used no random number, so another try would give the same outcome
 			return o
 		}
-		j.random = true
+		j.dependsOnSeed = true
 		tooShort := hasKnownEnd(o) && o.After < elapsed
 		if !tooShort {
 			return o
@@ -178,22 +182,24 @@ func (w *attempts) sample(a workload.Attempt, j *exportedJob, elapsed time.Durat
 	return o
 }
 
-// Wrapped lets package workload forward the optional methods.
-func (w *attempts) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
-	return []*workload.Instance{w.given}, true
+// Wrapped returns the user's workload, so that package workload can call its optional methods.
+// changesOutcomes is true because Run does not always return that workload's outcome.
+func (w *forecastWorkload) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
+	return []*workload.Instance{w.userWorkload}, true
 }
 
-// Lasts implements [workload.Lasting], so that the cluster recognizes endless retries. It reports
-// whether all later attempts have the outcome o too, which only the user's workload can prevent.
-func (w *attempts) Lasts(a workload.Attempt, o workload.Outcome) bool {
+// Lasts implements [workload.Lasting], so that the cluster recognizes endless retries. It reports whether
+// the container's later runs in the same pod are certain to have the same kind of outcome as o.
+func (w *forecastWorkload) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	j := w.jobOf(a)
-	if j == nil || !j.described {
+	if j == nil || !j.hasUserWorkload { // only the user's workload can vary from run to run
 		return true
 	}
-	a.Replica += j.missing[a.Index] // as in sample
-	if w.given.Lasts(a, o) {
+	a.Replica += j.missingFinishedPods[a.Index] // Replica numbers the Job's pods, and must include the pods that are not in the input
+	if w.userWorkload.Lasts(a, o) {
 		return true
 	}
-	_, err := workload.ExtentOf(w.given, a)
+	// If no rule matches the container, its outcome is inferred, and an inferred outcome does not change.
+	_, err := workload.ExtentOf(w.userWorkload, a)
 	return isUnmatched(err)
 }

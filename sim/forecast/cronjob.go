@@ -18,26 +18,26 @@ import (
 // forecastCronJob describes a CronJob's recent runs, and predicts the next.
 func (s *simulator) forecastCronJob(cj *cronjob.CronJob) (CronJob, error) {
 	all, unfinished := s.jobsOf(cj)
-	seen := diagnosis.NewCronSnapshot(cj, all, s.events, s.now)
-	s.crons[namespacedName{namespace: cj.Namespace, name: cj.Name}] = seen
-	f := CronJob{
+	snapshot := diagnosis.NewCronSnapshot(cj, all, s.events, s.now)
+	s.cronSnapshots[namespacedName{namespace: cj.Namespace, name: cj.Name}] = snapshot
+	forecast := CronJob{
 		Namespace: cj.Namespace,
 		Name:      cj.Name,
-		Cause:     causeOf(diagnosis.Finding{Cause: seen.Obstacle}),
-		Runs:      runsOf(seen),
+		Cause:     causeOf(diagnosis.Finding{Cause: snapshot.Obstacle}),
+		Runs:      runsOf(snapshot),
 	}
-	slot, err := s.nextRun(&f, seen, unfinished)
+	scheduledFor, err := s.predictNextRun(&forecast, snapshot, unfinished)
 	if s.isFatal(err) {
 		return CronJob{}, err
 	}
-	f.NotSimulated = firstLineOf(err)
-	s.describeCronJob(&f, seen, slot, unfinished)
-	return f, nil
+	forecast.NotSimulated = firstLineOf(err)
+	s.describeCronJob(&forecast, snapshot, scheduledFor, unfinished)
+	return forecast, nil
 }
 
 // jobsOf returns all exported Jobs of a CronJob, and those that have not finished.
 func (e *export) jobsOf(cj *cronjob.CronJob) (all []*job.Job, unfinished []*exportedJob) {
-	for _, j := range e.controlled[namespacedName{namespace: cj.Namespace, name: cj.Name}] {
+	for _, j := range e.jobsByController[namespacedName{namespace: cj.Namespace, name: cj.Name}] {
 		if !j.belongsTo(cj) {
 			continue
 		}
@@ -49,37 +49,41 @@ func (e *export) jobsOf(cj *cronjob.CronJob) (all []*job.Job, unfinished []*expo
 	return all, unfinished
 }
 
-// describeCronJob completes the prediction f with its explanation and next step, and records the
-// CronJob's place in the text. slot is the scheduled time of its next Job.
-func (s *simulator) describeCronJob(f *CronJob, seen *diagnosis.CronSnapshot, slot time.Time, unfinished []*exportedJob) {
+// describeCronJob fills in the explanation and next step in a CronJob's forecast, and records where the
+// text shows the CronJob. scheduledFor is the scheduled time of its next Job, and unfinished holds its
+// unfinished Jobs.
+func (s *simulator) describeCronJob(forecast *CronJob, snapshot *diagnosis.CronSnapshot, scheduledFor time.Time, unfinished []*exportedJob) {
 	endIsUnknown := slices.ContainsFunc(unfinished, func(j *exportedJob) bool { return j.endIsUnknown() || j.hasLostPods() })
-	past := s.describeRuns(seen)
+	pastTrouble := s.describeRuns(snapshot)
 	phrases := slices.Concat(
-		s.describeObstacle(seen),
-		past,
-		s.describeNextRun(*f, seen, slot, endIsUnknown),
-		s.describeUnexportedJobs(seen.CronJob),
+		s.describeObstacle(snapshot),
+		pastTrouble,
+		s.describeNextRun(*forecast, snapshot, scheduledFor, endIsUnknown),
+		s.describeUnexportedJobs(snapshot.CronJob),
 	)
-	f.Explanation = sentencesAbout("CronJob "+displayName(f.Namespace, f.Name), phrases)
-	f.Explanation = append(f.Explanation, describeNotSimulated(f.NotSimulated)...)
+	forecast.Explanation = sentencesAbout("CronJob "+displayName(forecast.Namespace, forecast.Name), phrases)
+	forecast.Explanation = append(forecast.Explanation, describeNotSimulated(forecast.NotSimulated)...)
 
 	// The CronJob is on schedule if there is nothing to say but when its next Job starts.
-	mayRunOnTime := !f.Skipped || endIsUnknown
-	hasNextRun := !f.Scheduled.IsZero() && mayRunOnTime
-	onSchedule := hasNextRun && len(f.Explanation) == 1
-	p := place{rank: rankOfCronJob(seen, onSchedule), at: seen.Last, cause: causeKey(seen.Obstacle)}
-	if p.rank == scheduled {
-		p.brief = aside("next at " + s.clock(history.Earlier(f.Next, f.Scheduled)))
+	mayRunOnTime := !forecast.Skipped || endIsUnknown
+	hasNextRun := !forecast.Scheduled.IsZero() && mayRunOnTime
+	saysOnlyNextRun := len(forecast.Explanation) == 1
+	onSchedule := hasNextRun && saysOnlyNextRun
+	p := placement{rank: rankOfCronJob(snapshot, onSchedule), sortTime: snapshot.Last, causeKey: causeKey(snapshot.Obstacle)}
+	if p.rank == rankOnSchedule {
+		nextStart := history.Earlier(forecast.Next, forecast.Scheduled) // ignores a zero time
+		p.nameSuffix = inParens("next at " + s.formatTime(nextStart))
 	}
-	s.places[objectKey{kind: cronjob.Kind, namespace: f.Namespace, name: f.Name}] = p
+	s.placements[objectKey{kind: cronjob.Kind, namespace: forecast.Namespace, name: forecast.Name}] = p
 
-	isInTrouble := p.rank == ongoing || p.rank == failed
-	if isInTrouble || len(past) > 0 {
-		f.NextStep = s.nextStep(f.Namespace, "cronjob", f.Name, nil, diagnosis.Finding{Cause: seen.Obstacle})
+	isInTrouble := p.rank == rankOngoingTrouble || p.rank == rankFailed
+	if isInTrouble || len(pastTrouble) > 0 {
+		forecast.NextStep = s.nextStep(forecast.Namespace, "cronjob", forecast.Name, nil, diagnosis.Finding{Cause: snapshot.Obstacle})
 	}
 }
 
-// sentencesAbout makes a sentence of each phrase. The first sentence names the subject, and the others call it "It".
+// sentencesAbout turns phrases into sentences about one subject. For example, the subject "CronJob a" and
+// the phrases "is suspended" and "missed a run" give "CronJob a is suspended." and "It missed a run."
 func sentencesAbout(subject string, phrases lines) (sentences []string) {
 	subject = legible.Line(subject)
 	for _, phrase := range phrases {
@@ -89,78 +93,82 @@ func sentencesAbout(subject string, phrases lines) (sentences []string) {
 	return sentences
 }
 
-// rankOfCronJob returns the rank of a CronJob. onSchedule is set if its next run is all that the text mentions.
-func rankOfCronJob(seen *diagnosis.CronSnapshot, onSchedule bool) rank {
+// rankOfCronJob returns the rank of a CronJob, which orders the text by urgency. onSchedule is true if the
+// text says nothing about the CronJob except when it runs next.
+func rankOfCronJob(snapshot *diagnosis.CronSnapshot, onSchedule bool) rank {
 	var latest diagnosis.Run
-	if n := len(seen.Runs); n > 0 {
-		latest = seen.Runs[n-1]
+	if n := len(snapshot.Runs); n > 0 {
+		latest = snapshot.Runs[n-1]
 	}
 	latestFailed := latest.Outcome == string(job.Failed) || latest.Outcome == diagnosis.RunNoSuccess
-	obstacle := seen.Obstacle.Kind
+	obstacle := snapshot.Obstacle.Kind
 	switch {
-	case obstacle == diagnosis.Suspended || obstacle == diagnosis.BeingDeleted: // that may be intended
-		return notable
+	case obstacle == diagnosis.Suspended || obstacle == diagnosis.BeingDeleted: // the user may want the CronJob to stop
+		return rankNotable
 	case obstacle != "" || latest.Outcome == diagnosis.RunMissed:
-		return ongoing
-	case !seen.NoSuccessSince.IsZero():
-		return failed
-	case latestFailed && !latest.Exported: // an exported Job reports its own failure
-		return failed
+		return rankOngoingTrouble
+	case !snapshot.NoSuccessSince.IsZero(): // several runs have been due since the last success
+		return rankFailed
+	case latestFailed && !latest.Exported: // if the Job is in the input, its own paragraph reports the failure
+		return rankFailed
 	case onSchedule:
-		return scheduled
+		return rankOnSchedule
 	}
-	return notable
+	return rankNotable
 }
 
-// describeObstacle says why a CronJob creates no Job, and since when.
-func (s *simulator) describeObstacle(seen *diagnosis.CronSnapshot) (l lines) {
-	switch c := seen.Obstacle; c.Kind {
+// describeObstacle returns phrases, such as "is suspended, so it has no next run", that say why a CronJob
+// creates no Jobs and for how long it has created none. It also warns if the controller seems to use
+// another time zone.
+func (s *simulator) describeObstacle(snapshot *diagnosis.CronSnapshot) (l lines) {
+	switch c := snapshot.Obstacle; c.Kind {
 	case diagnosis.BeingDeleted:
 		l.add("is being deleted, so it has no next run")
 	case diagnosis.Suspended:
 		l.add("is suspended, so it has no next run")
 	case diagnosis.InvalidSchedule:
-		l.add("never runs: %s", whyScheduleIsInvalid(seen))
+		l.add("never runs: %s", whyScheduleIsInvalid(snapshot))
 	case diagnosis.MissedDeadline:
 		l.add("never runs: its startingDeadlineSeconds is 0, so every run is too late to start")
 	case diagnosis.FailedCreate:
 		l.add("cannot create Jobs (FailedCreate: %s)", c.Message)
 	case diagnosis.HeldBack:
 		l.add("is held back until its Job %s finishes or is deleted, because concurrencyPolicy is Forbid", c.Detail)
-	case diagnosis.AwaitsNextSync:
+	case diagnosis.AwaitsNextSync: // a Job is overdue for no known reason
 		l.add("is overdue on its schedule %q, and the input does not say why. The controller may be down or blocked, the API server may refuse "+
-			"its Jobs, the schedule may have been edited, or the export may be old", seen.Spec.Schedule)
+			"its Jobs, the schedule may have been edited, or the export may be old", snapshot.Spec.Schedule)
 	}
-	if seen.Obstacle.Kind != "" || missedSeveralRuns(seen) {
-		idleSince := seen.Last
+	if snapshot.Obstacle.Kind != "" || missedSeveralRuns(snapshot) {
+		idleSince := snapshot.Last
 		if idleSince.IsZero() {
-			idleSince = seen.CreationTimestamp
+			idleSince = snapshot.CreationTimestamp
 		}
-		l.add("has started no run for %s, since %s", s.since(idleSince), s.clock(idleSince))
+		l.add("has started no run for %s, since %s", s.formatAge(idleSince), s.formatTime(idleSince))
 	}
-	if seen.OtherZone {
+	if snapshot.OtherZone { // the last run suggests that the controller does not use UTC
 		l.add("last ran at %s, which is not on its schedule in UTC. Unless the schedule was edited, the controller uses another time zone, "+
-			"and the next time is wrong", s.clock(seen.Last))
+			"and the next time is wrong", s.formatTime(snapshot.Last))
 	}
 	return l
 }
 
-// whyScheduleIsInvalid says what is wrong with a schedule that has no times.
-func whyScheduleIsInvalid(seen *diagnosis.CronSnapshot) string {
-	wasParsed := seen.Schedule.String() != ""
-	if wasParsed && seen.Schedule.Never() {
-		return fmt.Sprintf("its schedule is %q, and there is no such date", seen.Spec.Schedule)
+// whyScheduleIsInvalid says why a CronJob's schedule never fires. Either the schedule names a date that
+// does not exist, or the diagnosis has an error message.
+func whyScheduleIsInvalid(snapshot *diagnosis.CronSnapshot) string {
+	wasParsed := snapshot.Schedule.String() != "" // Schedule is empty after a parse error
+	if wasParsed && snapshot.Schedule.Never() {
+		return fmt.Sprintf("its schedule is %q, and there is no such date", snapshot.Spec.Schedule)
 	}
-	return seen.Obstacle.Message
+	return snapshot.Obstacle.Message
 }
 
 // missedSeveralRuns reports whether the CronJob missed at least its last two runs.
-func missedSeveralRuns(seen *diagnosis.CronSnapshot) bool {
-	n := len(seen.Runs)
+func missedSeveralRuns(snapshot *diagnosis.CronSnapshot) bool {
+	n := len(snapshot.Runs)
 	if n < 2 {
 		return false
 	}
-	secondLast := seen.Runs[n-2] // if a run counts as missed, so do all later runs
+	secondLast := snapshot.Runs[n-2] // a run is Missed if it is after the last run with a Job, so the last run is Missed too
 	return secondLast.Outcome == diagnosis.RunMissed
 }
 
@@ -175,42 +183,45 @@ func (s *simulator) describeUnexportedJobs(cj *cronjob.CronJob) (l lines) {
 	return l
 }
 
-// describeNextRun says when the CronJob creates its next Job, whose scheduled time is slot.
-// endIsUnknown is set if the input does not show when its current Job ends.
-func (s *simulator) describeNextRun(f CronJob, seen *diagnosis.CronSnapshot, slot time.Time, endIsUnknown bool) (l lines) {
-	hasNextJob := !f.Next.IsZero()
-	nextIsAhead := hasNextJob && f.Next.Sub(s.now) >= time.Minute
-	knowsWhenObstacleEnds := nextIsAhead && !endIsUnknown
-	if f.Cause != nil && !knowsWhenObstacleEnds {
+// describeNextRun returns phrases, such as "skips its run at 03:00:00", that say when the CronJob creates
+// its next Job. scheduledFor is the scheduled time of that Job. endIsUnknown is true if the input does not
+// show when the current Job ends.
+func (s *simulator) describeNextRun(forecast CronJob, snapshot *diagnosis.CronSnapshot, scheduledFor time.Time, endIsUnknown bool) (l lines) {
+	hasNextJob := !forecast.Next.IsZero()
+	startsLater := hasNextJob && forecast.Next.Sub(s.now) >= time.Minute
+	knowsWhenObstacleEnds := startsLater && !endIsUnknown
+	hasObstacle := forecast.Cause != nil
+	if hasObstacle && !knowsWhenObstacleEnds { // describeObstacle has said all that is known
 		return nil
 	}
-	waitsForJob := seen.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent && len(seen.Status.Active) > 0
+	waitsForJob := snapshot.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent && len(snapshot.Status.Active) > 0
 	because := ""
 	if waitsForJob {
 		because = ", because concurrencyPolicy is Forbid and its Job is not expected to end in time"
 	}
 	skipIsUncertain := waitsForJob && endIsUnknown
 	switch {
-	case f.Skipped && skipIsUncertain:
-		l.add("starts its next Job %s if its current Job has finished by then (concurrencyPolicy: Forbid)", s.at(f.Scheduled))
-	case f.Skipped:
-		l.add("skips its run %s%s", s.at(f.Scheduled), because)
+	case forecast.Skipped && skipIsUncertain:
+		l.add("starts its next Job %s if its current Job has finished by then (concurrencyPolicy: Forbid)", s.formatFuture(forecast.Scheduled))
+	case forecast.Skipped:
+		l.add("skips its run %s%s", s.formatFuture(forecast.Scheduled), because)
 		if hasNextJob {
-			l.add("%s", s.describeNextJob(f.Next, slot, ""))
+			l.add("%s", s.describeNextJob(forecast.Next, scheduledFor, ""))
 		}
 	case hasNextJob:
-		l.add("%s", s.describeNextJob(f.Next, slot, because))
+		l.add("%s", s.describeNextJob(forecast.Next, scheduledFor, because))
 	default:
-		l.add("has the schedule %q", seen.Spec.Schedule)
+		l.add("has the schedule %q", snapshot.Spec.Schedule)
 	}
 	return l
 }
 
-// describeNextJob says that the CronJob creates its next Job at the time created. If that is late for
-// the scheduled time slot, it says so and appends because.
-func (s *simulator) describeNextJob(created, slot time.Time, because string) string {
-	if created.Sub(slot) > time.Second {
-		return fmt.Sprintf("starts its next Job %s, late for the run of %s%s", s.at(created), s.clock(slot), because)
+// describeNextJob returns a phrase that says when the CronJob creates its next Job. If the Job is created
+// more than a second after its scheduled time, the phrase calls the Job late and ends with the clause
+// because.
+func (s *simulator) describeNextJob(created, scheduledFor time.Time, because string) string {
+	if created.Sub(scheduledFor) > time.Second {
+		return fmt.Sprintf("starts its next Job %s, late for the run of %s%s", s.formatFuture(created), s.formatTime(scheduledFor), because)
 	}
-	return "starts its next Job " + s.at(created)
+	return "starts its next Job " + s.formatFuture(created)
 }

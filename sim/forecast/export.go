@@ -21,9 +21,9 @@ import (
 
 // These strings are used in error messages.
 const (
-	wanted      = "must be the output of kubectl get cronjobs,jobs,pods,events -o yaml or -o json"
-	command     = "kubectl get jobs,pods,events -o yaml"
-	forManifest = "to simulate a manifest, use jobsim run"
+	wantedInput    = "must be the output of kubectl get cronjobs,jobs,pods,events -o yaml or -o json"
+	exportCommand  = "kubectl get jobs,pods,events -o yaml"
+	manifestAdvice = "to simulate a manifest, use jobsim run"
 )
 
 // An objectKey identifies an object in the input.
@@ -42,111 +42,118 @@ const wholeJob = -1
 // export holds the objects from the user's kubectl get output, in creation order, adapted so that a
 // simulated cluster accepts them.
 type export struct {
-	earliest time.Time // when the oldest unfinished Job was created, or zero
-	// latest is the latest timestamp in the Jobs, CronJobs and pods, and latestOfJobs leaves out the
-	// pods. latestEvent is the latest timestamp in the Events.
-	latest, latestOfJobs, latestEvent time.Time
-	jobs                              []*exportedJob
-	cronJobs                          []*cronjob.CronJob
-	// unowned holds the pods whose Job is not in the input, by the namespace and name of that Job.
-	// It also has an entry for each Job of which only events are in the input.
-	unowned map[namespacedName][]*pod.Pod
-	events  diagnosis.Events
+	jobs     []*exportedJob
+	cronJobs []*cronjob.CronJob
+	events   diagnosis.Events
 	// objects holds the Jobs, CronJobs and pods.
 	objects map[objectKey]jobsim.Object
-	// controlled holds the Jobs by the namespace and name of their controller. lastComplete holds, by
-	// the same key, when the latest complete Job of a CronJob was created.
-	controlled   map[namespacedName][]*exportedJob
-	lastComplete map[namespacedName]time.Time
+	// podsOfAbsentJobs holds the pods whose Job is not in the input, by the namespace and name of that Job.
+	// It also has an entry for each Job of which only events are in the input.
+	podsOfAbsentJobs map[namespacedName][]*pod.Pod
+	// jobsByController holds the Jobs by the namespace and name of their controller.
+	jobsByController map[namespacedName][]*exportedJob
+	// lastCompleteCreated holds, for each CronJob, when its latest complete Job was created.
+	lastCompleteCreated map[namespacedName]time.Time
+
+	oldestUnfinishedAt time.Time // when the oldest unfinished Job was created, or zero
+	latestOfObjects    time.Time // the latest timestamp in the Jobs, CronJobs and pods
+	latestOfJobs       time.Time // the latest timestamp in the Jobs and CronJobs
+	latestEvent        time.Time // the latest timestamp in the Events
 }
 
-// exportedJob is a Job with its pods, in creation order.
+// exportedJob is a Job from the input with its pods, and with all that the forecast has learned about them.
 type exportedJob struct {
 	*job.Job
-	seen   *diagnosis.Snapshot
-	pods   []*pod.Pod
-	byName map[string]*pod.Pod
+	// snapshot is the diagnosis of the Job and its pods, as they were before adapt changed them.
+	snapshot  *diagnosis.Snapshot
+	pods      []*pod.Pod // in creation order, like snapshot.Pods
+	podByName map[string]*pod.Pod
 	// replacedAt is when a CronJob with concurrencyPolicy Replace will delete this Job if it is
 	// still running, or zero if that will not happen.
 	replacedAt time.Time
-	// missing counts, by completion index, the finished pods that are absent from the input. Key
+	// missingFinishedPods counts, by completion index, the finished pods that are absent from the input. Key
 	// wholeJob holds the total. The counts per index are known only if backoffLimitPerIndex is set.
-	missing map[int]int
-	// obstacle is the problem that blocks the Job. If ifFixed is set, the simulations assume that
+	missingFinishedPods map[int]int
+	// obstacle is the problem that blocks the Job. If assumeFixed is set, the simulations assume that
 	// it has been fixed.
-	obstacle diagnosis.Finding
-	ifFixed  bool
-	// blocked holds the names of the pods that the simulations keep from starting.
-	blocked map[string]bool
-	// overran lists the pods with a container that has run longer than expected. It maps the pod's
+	obstacle    diagnosis.Finding
+	assumeFixed bool
+	// podStaysBlocked says, by pod name, whether the simulations keep the pod from starting.
+	podStaysBlocked map[string]bool
+	// exceededEstimates lists the pods with a container that has run longer than expected. It maps the pod's
 	// name to a description of the expected run time.
-	overran map[string]string
-	// usual holds the typical past outcome of each container, by completion index and container
-	// name. Key wholeJob covers all pods. mixed is set if a container has both succeeded and failed.
-	usual map[int]map[string]workload.Outcome
-	mixed bool
-	// earlier holds the typical outcome of each container in the earlier Jobs of the same CronJob.
-	earlier     map[string]workload.Outcome
-	earlierTook time.Duration // the duration of the last of those Jobs
-	outlasted   bool          // whether the Job has lasted much longer than that, and its active pods are not in the input
-	evicted     bool          // whether usual holds evictions
-	// runTime is from the run-time annotation of the Job or its CronJob, or 0 if there is no valid one.
-	runTime time.Duration
-	// described is true if the user's workload covers any container of the Job.
-	described bool
-	// containers holds the containers of the Job's template and pods, by name. started is the set
-	// of container names that have run in any pod.
+	exceededEstimates map[string]string
+	// usualOutcomes holds the typical past outcome of each container, by completion index and container
+	// name. Key wholeJob covers all pods.
+	usualOutcomes    map[int]map[string]workload.Outcome
+	hasMixedOutcomes bool // whether a container has both succeeded and failed
+	repeatsEvictions bool // whether the entries of usualOutcomes stand for evictions
+	// earlierJobOutcomes holds the typical outcome of each container in the earlier Jobs of the same CronJob.
+	earlierJobOutcomes map[string]workload.Outcome
+	earlierJobDuration time.Duration // the duration of the last of those Jobs
+	outlastsEarlierJob bool          // whether this Job has lasted much longer, and its active pods are not in the input
+	// annotatedRunTime is from the run-time annotation of the Job or its CronJob, or 0 if there is no valid one.
+	annotatedRunTime time.Duration
+	// hasUserWorkload is true if the user's workload covers any container of the Job.
+	hasUserWorkload bool
+	// containers holds the containers of the Job's template and pods, by name.
 	containers map[string]pod.Container
-	started    map[string]bool
+	// containerHasStarted says, by container name, whether the container has run in any exported pod.
+	containerHasStarted map[string]bool
 	// sources records how each container's behavior was predicted, by container name.
 	sources map[string]source
-	// random is true if the workload drew a random number for this Job, so that the forecast
-	// depends on the seed. cutAt is when the first simulation was stopped by a limit, or zero.
-	random bool
-	cutAt  time.Time
-	// decision is the condition that decides the outcome in the first simulation, or nil.
-	decision *job.Condition
+	// dependsOnSeed is true if the workload drew a random number for this Job.
+	dependsOnSeed bool
+	// cutOffAt is when the first simulation was stopped by a limit, or zero.
+	cutOffAt time.Time
+	// simulatedDecision is the condition that decides the outcome in the first simulation, or nil.
+	simulatedDecision *job.Condition
 
-	// stops holds the containers that the kubelet stops, by pod name. stoppedBy holds, by container
-	// name, a stop for a failed probe or hook. stillStarting lists the failing probes that are assumed to pass.
-	stops         map[string][]diagnosis.Stop
-	stoppedBy     map[string]diagnosis.Stop
-	stillStarting []diagnosis.Stop
-	// commands caches the results of commandOf, by container name.
-	commands map[string]commandFacts
-	// unknownTerm is set if nothing says how some container responds to SIGTERM. If oppositeTerm is
-	// set, such containers do the opposite of what the forecast assumes. withOtherTerm is the result of
-	// that, or nil if the outcome is the same.
-	unknownTerm, oppositeTerm bool
-	withOtherTerm             *Job
+	// stopsByPod holds the containers that the kubelet stops, by pod name.
+	stopsByPod map[string][]diagnosis.Stop
+	// probeOrHookStops holds the stops that are due to a failed probe or hook, by container name.
+	probeOrHookStops map[string]diagnosis.Stop
+	// probesAssumedToPass lists the failing probes that are assumed to pass before they stop their containers.
+	probesAssumedToPass []diagnosis.Stop
+	// commandFactsCache holds the results of commandFactsOf, by container name.
+	commandFactsCache map[string]commandFacts
+	// hasUnknownTermResponse is set if nothing says how some container responds to SIGTERM.
+	hasUnknownTermResponse bool
+	// invertTermResponse makes such containers do the opposite of what the forecast assumes.
+	invertTermResponse bool
+	// invertedTermForecast is the result of that simulation, or nil if the outcome is the same.
+	invertedTermForecast *Job
 }
 
 // readExport reads Jobs, CronJobs, pods and Events from kubectl get output.
 func readExport(streams []io.Reader, opts Options) (*export, error) {
 	e := &export{
-		unowned:      map[namespacedName][]*pod.Pod{},
-		events:       diagnosis.Events{},
-		objects:      map[objectKey]jobsim.Object{},
-		controlled:   map[namespacedName][]*exportedJob{},
-		lastComplete: map[namespacedName]time.Time{},
+		podsOfAbsentJobs:    map[namespacedName][]*pod.Pod{},
+		events:              diagnosis.Events{},
+		objects:             map[objectKey]jobsim.Object{},
+		jobsByController:    map[namespacedName][]*exportedJob{},
+		lastCompleteCreated: map[namespacedName]time.Time{},
 	}
 	r := history.Reader{
 		Observe: e.observe,
 		Only:    []string{cronjob.Kind, job.Kind, pod.Kind, history.EventKind},
-		Want:    wanted, Command: command, ForManifest: forManifest,
+		// These three strings go into the reader's error messages.
+		Want:        wantedInput,
+		Command:     exportCommand,
+		ForManifest: manifestAdvice,
 	}
 	if err := r.Read(streams...); err != nil {
 		return nil, err
 	}
-	podsOf, err := e.sortObjects()
+	podsOf, err := e.groupObjects()
 	if err != nil {
 		return nil, err
 	}
-	e.addJobsOfEvents()
+	e.addJobsKnownFromEvents()
 	for _, j := range e.jobs {
-		e.index(j)
-		j.runTime = e.runTimeOf(j)
-		j.described = opts.describes(j.Job)
+		e.indexJob(j)
+		j.annotatedRunTime = e.runTimeOf(j)
+		j.hasUserWorkload = opts.workloadCovers(j.Job)
 		pods := podsOf[ownerKey{namespace: j.Namespace, name: j.Name, uid: string(j.UID)}]
 		j.adapt(pods, e.events)
 	}
@@ -158,7 +165,8 @@ func readExport(streams []io.Reader, opts Options) (*export, error) {
 	return e, nil
 }
 
-// observe records one object or Event of the input. A later revision of an object replaces an earlier one.
+// observe records one object or Event of the input, and keeps track of the latest timestamps. A later
+// revision of an object replaces an earlier revision.
 func (e *export) observe(v history.Revision) {
 	m := v.Object.GetObjectMeta()
 	m.Namespace = cmp.Or(m.Namespace, sim.DefaultNamespace)
@@ -168,7 +176,7 @@ func (e *export) observe(v history.Revision) {
 		return
 	}
 	key := objectKey{kind: v.Object.GetTypeMeta().Kind, namespace: m.Namespace, name: m.Name}
-	e.latest = history.Later(e.latest, v.At)
+	e.latestOfObjects = history.Later(e.latestOfObjects, v.At)
 	if key.kind != pod.Kind {
 		e.latestOfJobs = history.Later(e.latestOfJobs, v.At)
 	}
@@ -180,34 +188,34 @@ func (e *export) observe(v history.Revision) {
 }
 
 // latestOfAll returns the latest timestamp in the input, including its Events.
-func (e *export) latestOfAll() time.Time { return history.Later(e.latest, e.latestEvent) }
+func (e *export) latestOfAll() time.Time { return history.Later(e.latestOfObjects, e.latestEvent) }
 
 // hasJob reports whether the named Job is in the input.
 func (e *export) hasJob(namespace, name string) bool {
 	return e.objects[objectKey{kind: job.Kind, namespace: namespace, name: name}] != nil
 }
 
-// sortObjects fills e.jobs, e.cronJobs and e.unowned from e.objects, in creation order. It returns
-// the pods of the Jobs that are in the input.
-func (e *export) sortObjects() (podsOf map[ownerKey][]*pod.Pod, err error) {
+// groupObjects sorts e.objects by creation time and groups them by kind. It stores the Jobs, the CronJobs
+// and the pods of absent Jobs in e. It returns the remaining pods, by the Job that owns them.
+func (e *export) groupObjects() (podsOf map[ownerKey][]*pod.Pod, err error) {
 	podsOf = map[ownerKey][]*pod.Pod{}
 	for _, o := range slices.SortedFunc(maps.Values(e.objects), byCreation) {
 		if m := o.GetObjectMeta(); m.CreationTimestamp.IsZero() {
-			return nil, fmt.Errorf("%s %s has no creationTimestamp: the input %s; %s", o.GetTypeMeta().Kind, m.Name, wanted, forManifest)
+			return nil, fmt.Errorf("%s %s has no creationTimestamp: the input %s; %s", o.GetTypeMeta().Kind, m.Name, wantedInput, manifestAdvice)
 		}
 		switch o := o.(type) {
 		case *job.Job:
 			e.jobs = append(e.jobs, &exportedJob{Job: o})
 		case *cronjob.CronJob:
 			o.SetDefaults()
-			unpin(&o.Spec.JobTemplate.Spec.Template.Spec)
+			clearSchedulingConstraints(&o.Spec.JobTemplate.Spec.Template.Spec)
 			e.cronJobs = append(e.cronJobs, o)
 		case *pod.Pod:
 			jobName, uid := history.JobOf(o)
 			if jobName != "" && !e.hasJob(o.Namespace, jobName) {
 				owner := namespacedName{namespace: o.Namespace, name: jobName}
-				e.unowned[owner] = append(e.unowned[owner], o)
-			} else if o.ControllerOf() != nil { // an orphaned pod still has the Job's labels
+				e.podsOfAbsentJobs[owner] = append(e.podsOfAbsentJobs[owner], o)
+			} else if o.ControllerOf() != nil { // skip an orphaned pod, which names the Job only in its labels
 				owner := ownerKey{namespace: o.Namespace, name: jobName, uid: uid}
 				podsOf[owner] = append(podsOf[owner], o)
 			}
@@ -216,36 +224,39 @@ func (e *export) sortObjects() (podsOf map[ownerKey][]*pod.Pod, err error) {
 	return podsOf, nil
 }
 
-// addJobsOfEvents adds an entry without pods to e.unowned for each Job of which only events are in the input.
-func (e *export) addJobsOfEvents() {
+// addJobsKnownFromEvents registers each Job that has events in the input, but is not in the input itself.
+// If the Job has no exported pods, it gets an empty entry in e.podsOfAbsentJobs.
+func (e *export) addJobsKnownFromEvents() {
 	for key := range e.events {
-		kind, namespace, name := key[0], key[1], key[2]
+		kind, namespace, name := key[0], key[1], key[2] // the object that the events are about
 		if kind != job.Kind || e.hasJob(namespace, name) {
 			continue
 		}
 		id := namespacedName{namespace: namespace, name: name}
-		if _, hasPods := e.unowned[id]; !hasPods {
-			e.unowned[id] = nil
+		if _, hasPods := e.podsOfAbsentJobs[id]; !hasPods {
+			e.podsOfAbsentJobs[id] = nil
 		}
 	}
 }
 
-// index records a Job in e.controlled, e.earliest and e.lastComplete. The Jobs must come in creation order.
-func (e *export) index(j *exportedJob) {
+// indexJob adds a Job to the indexes of the export: the Jobs of each controller, the oldest unfinished Job,
+// and the latest complete Job of each CronJob. The caller must add the Jobs in creation order.
+func (e *export) indexJob(j *exportedJob) {
 	if ref := j.ControllerOf(); ref != nil {
 		controller := namespacedName{namespace: j.Namespace, name: ref.Name}
-		e.controlled[controller] = append(e.controlled[controller], j)
+		e.jobsByController[controller] = append(e.jobsByController[controller], j)
 	}
 	if !j.Status.Finished() {
-		e.earliest = history.Earlier(e.earliest, j.CreationTimestamp)
+		e.oldestUnfinishedAt = history.Earlier(e.oldestUnfinishedAt, j.CreationTimestamp)
 	}
 	if cronJob := j.cronJobName(); cronJob != "" && j.Status.IsTrue(job.Complete) {
-		e.lastComplete[namespacedName{namespace: j.Namespace, name: cronJob}] = j.CreationTimestamp
+		e.lastCompleteCreated[namespacedName{namespace: j.Namespace, name: cronJob}] = j.CreationTimestamp
 	}
 }
 
-// runTimeOf returns the annotated run time of a Job or else of its CronJob, or 0 if neither has one.
-// It ignores an invalid value, which must not prevent a diagnosis.
+// runTimeOf returns the run time from the Job's run-time annotation. If the Job has none, it uses the
+// annotation of the Job's CronJob, or else returns 0. An invalid value is ignored, so that it does not
+// prevent a diagnosis.
 func (e *export) runTimeOf(j *exportedJob) time.Duration {
 	if own, _ := firstrun.RunTime(j.Job); own != 0 {
 		return own
@@ -286,16 +297,19 @@ func (j *exportedJob) belongsTo(c *cronjob.CronJob) bool {
 }
 
 // isDecided reports whether the exported Job already has a condition that decides its outcome.
-func (j *exportedJob) isDecided() bool { return diagnosis.Decision(&j.seen.Job) != nil }
+func (j *exportedJob) isDecided() bool { return diagnosis.Decision(&j.snapshot.Job) != nil }
 
-// waitsFor returns what the unfinished Job waits for, going by its spec and status alone. The result is
-// AwaitsNextSync if they show nothing special.
+// noSpecialWait is the result of waitsFor if the Job only waits for its pods or for its controller.
+const noSpecialWait = diagnosis.AwaitsNextSync
+
+// waitsFor returns what the unfinished Job waits for, such as Suspended or NoParallelism, according to its
+// spec and status alone. It returns noSpecialWait if they show nothing special.
 func (j *exportedJob) waitsFor() diagnosis.Kind {
-	return diagnosis.Unfinished(diagnosis.Job{Job: &j.seen.Job}).Kind
+	return diagnosis.Unfinished(diagnosis.Job{Job: &j.snapshot.Job}).Kind
 }
 
 // isBlocked reports whether the export shows that a pod of the Job cannot be created or cannot start.
 func (j *exportedJob) isBlocked() bool { return j.obstacle.Kind != "" }
 
 // staysBlocked reports whether the Job is blocked, and the forecast assumes that it remains so.
-func (j *exportedJob) staysBlocked() bool { return j.isBlocked() && !j.ifFixed }
+func (j *exportedJob) staysBlocked() bool { return j.isBlocked() && !j.assumeFixed }

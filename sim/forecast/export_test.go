@@ -3,10 +3,10 @@ package forecast
 // RankOf returns the name of the rank that decides where the text shows an object.
 func RankOf(f *Forecast, kind, namespace, name string) string {
 	names := map[rank]string{
-		ongoing: "ongoing", failed: "failed", notable: "notable", unseen: "unseen",
-		running: "running", scheduled: "scheduled", completed: "completed",
+		rankOngoingTrouble: "ongoing", rankFailed: "failed", rankNotable: "notable", rankPodsMissing: "unseen",
+		rankRunning: "running", rankOnSchedule: "scheduled", rankCompleted: "completed",
 	}
-	p, ok := f.places[objectKey{kind: kind, namespace: namespace, name: name}]
+	p, ok := f.placements[objectKey{kind: kind, namespace: namespace, name: name}]
 	if !ok {
 		return "none"
 	}

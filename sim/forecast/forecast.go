@@ -61,9 +61,9 @@ type Forecast struct {
 	// DeletedJobs describes the Jobs of which only events are in the input, unless a CronJob's Runs say as much.
 	DeletedJobs []MissingJob `json:"deletedJobs,omitempty"`
 	// Timeline shows the past and future of the unfinished Jobs.
-	Timeline *timeline.Picture   `json:"-"`
-	places   map[objectKey]place // where the text shows each Job and CronJob
-	live     bool                // see Options.Live
+	Timeline   *timeline.Picture       `json:"-"`
+	placements map[objectKey]placement // where the text shows each Job and CronJob
+	live       bool                    // see Options.Live
 }
 
 // Job is the forecast for one Job. If the workload is random, Odds comes from many simulations, and
@@ -202,7 +202,7 @@ func Read(o Options, exports ...io.Reader) (*Forecast, error) {
 	if err != nil {
 		return nil, err
 	}
-	now, err := e.present(o.Now)
+	now, err := e.presentTime(o.Now)
 	if err != nil {
 		return nil, err
 	}
@@ -210,36 +210,36 @@ func Read(o Options, exports ...io.Reader) (*Forecast, error) {
 		j.findStops(now)
 		j.moveLostPods(now)
 	}
-	s := &simulator{export: e, Options: o, now: now, places: map[objectKey]place{}, crons: map[namespacedName]*diagnosis.CronSnapshot{}}
-	f := &Forecast{Now: now, NowInferred: o.Now.IsZero(), Timeline: &timeline.Picture{}, places: s.places, live: o.Live != nil}
+	s := &simulator{export: e, Options: o, now: now, placements: map[objectKey]placement{}, cronSnapshots: map[namespacedName]*diagnosis.CronSnapshot{}}
+	forecast := &Forecast{Now: now, NowInferred: o.Now.IsZero(), Timeline: &timeline.Picture{}, placements: s.placements, live: o.Live != nil}
 
 	// The CronJobs come first, because their forecasts say when their Jobs are replaced.
-	if f.CronJobs, err = s.forecastCronJobs(); err != nil {
+	if forecast.CronJobs, err = s.forecastCronJobs(); err != nil {
 		return nil, err
 	}
-	if f.Jobs, err = s.forecastJobs(f.Timeline); err != nil {
+	if forecast.Jobs, err = s.forecastJobs(forecast.Timeline); err != nil {
 		return nil, err
 	}
-	f.MissingJobs, f.DeletedJobs = s.describeAbsentJobs()
-	if len(f.Jobs)+len(f.CronJobs)+len(f.MissingJobs)+len(f.DeletedJobs) == 0 {
+	forecast.MissingJobs, forecast.DeletedJobs = s.describeAbsentJobs()
+	if len(forecast.Jobs)+len(forecast.CronJobs)+len(forecast.MissingJobs)+len(forecast.DeletedJobs) == 0 {
 		return nil, ErrNoJobs
 	}
-	return f, nil
+	return forecast, nil
 }
 
-// present returns the time from which the forecast starts, given the time that the user has set.
-// If given is zero, it returns the latest time in the input.
-func (e *export) present(given time.Time) (time.Time, error) {
+// presentTime returns the time from which the forecast starts. given is the time that the user has set, or
+// zero for the latest time in the input. It is an error if given is well before the times in the input.
+func (e *export) presentTime(given time.Time) (time.Time, error) {
 	if given.IsZero() {
 		return e.latestOfAll().UTC(), nil
 	}
-	// This check ignores the times in pods, because the wrong clock of one node is no error.
+	// Only the times in Jobs and CronJobs can cause this error. A pod's times may come from a node with a wrong clock.
 	if e.latestOfJobs.Sub(given) > maxSkew {
 		return time.Time{}, fmt.Errorf("the present, %s, is before the latest time in the input, %s",
-			given.Format(time.RFC3339), e.latest.Format(time.RFC3339))
+			given.Format(time.RFC3339), e.latestOfObjects.Format(time.RFC3339))
 	}
 	// If the cluster's clock is slightly ahead, the forecast goes by that clock.
-	if ahead := e.latest.Sub(given); ahead > 0 && ahead <= maxSkew {
+	if ahead := e.latestOfObjects.Sub(given); ahead > 0 && ahead <= maxSkew {
 		return given.Add(ahead), nil
 	}
 	return given, nil
@@ -250,12 +250,13 @@ func (e *export) present(given time.Time) (time.Time, error) {
 func (s *simulator) forecastCronJobs() ([]CronJob, error) {
 	var list []CronJob
 	for _, cj := range s.cronJobs {
-		f, err := s.forecastCronJob(cj)
+		forecast, err := s.forecastCronJob(cj)
 		if err != nil {
 			return nil, err
 		}
-		if s.selects("", cj.Name) {
-			list = append(list, f)
+		const noJob = ""
+		if s.selects(noJob, cj.Name) {
+			list = append(list, forecast)
 		}
 	}
 	return list, nil
@@ -268,13 +269,13 @@ func (s *simulator) forecastJobs(picture *timeline.Picture) ([]Job, error) {
 		if !s.selects(j.Name, j.cronJobName()) {
 			continue
 		}
-		f, err := s.forecast(j, picture)
+		forecast, err := s.predictJob(j, picture)
 		if s.isFatal(err) {
 			return nil, err
 		}
-		f.NotSimulated = firstLineOf(err)
-		s.describe(&f, j)
-		list = append(list, f)
+		forecast.NotSimulated = firstLineOf(err)
+		s.describeJob(&forecast, j)
+		list = append(list, forecast)
 	}
 	return list, nil
 }

@@ -13,27 +13,31 @@ import (
 
 // This file predicts and describes Jobs whose failed pods are not in the input.
 
-// onlyFailed reports whether no attempt has succeeded, and a pod that is not in the input may have failed by itself.
-func (j *exportedJob) onlyFailed() bool {
-	ownFailures := j.seen.Missing.Failed
-	for _, g := range j.seen.Gone {
+// hasOnlyFailedByItself reports whether the Job has had no success, and has a failed pod that is not in the
+// input and may have failed through its own fault. A pod does not count if its events show that it was
+// disrupted or stopped.
+func (j *exportedJob) hasOnlyFailedByItself() bool {
+	ownFailures := j.snapshot.Missing.Failed
+	for _, g := range j.snapshot.Gone { // the pods that are known only from their events
 		endedFromOutside := g.IsDisruption() || g.Stopped
-		if endedFromOutside && g.Kind != diagnosis.StorageLimit { // a pod that exceeds its storage limit is at fault itself
+		isOwnFault := g.Kind == diagnosis.StorageLimit // the pod was evicted because it used too much storage
+		if endedFromOutside && !isOwnFault {
 			ownFailures--
 		}
 	}
 	return ownFailures > 0 && j.Status.Succeeded == 0
 }
 
-// failureTime estimates how long the Job's failed pods ran, from the creation times of the last two
-// and the back-off between them. Without such events, it returns the default run time.
-func (j *exportedJob) failureTime() time.Duration {
-	n := len(j.seen.Gone)
-	if n < 2 || *j.Spec.Parallelism != 1 {
+// estimateFailedRunTime estimates how long the Job's failed pods ran, if only their events are in the
+// input. The estimate is the time between the creation of the last two pods, minus the back-off. If the
+// events allow no estimate, it returns the default run time.
+func (j *exportedJob) estimateFailedRunTime() time.Duration {
+	n := len(j.snapshot.Gone)
+	if n < 2 || *j.Spec.Parallelism != 1 { // the estimate needs two pods that ran one after the other
 		return workload.DefaultRunTime
 	}
-	previous, last := j.seen.Gone[n-2], j.seen.Gone[n-1]
-	backOff := backoff.PodFailure().After(n - 1) // all pods before the last one have failed
+	previous, last := j.snapshot.Gone[n-2], j.snapshot.Gone[n-1]
+	backOff := backoff.PodFailure().After(n - 1) // n-1 pods had failed when the last pod was created
 	runTime := last.Created.Sub(previous.Created) - backOff
 	if runTime <= 0 {
 		return workload.DefaultRunTime
@@ -41,24 +45,30 @@ func (j *exportedJob) failureTime() time.Duration {
 	return runTime
 }
 
-// describeGone accounts for the failed pods of a finished Job that neither the input nor its events explain.
-func (s *simulator) describeGone(j *exportedJob) (l lines) {
-	unexplained := j.seen.Missing.Failed
-	for _, g := range j.seen.Gone {
-		if g.Kind != "" || !g.Deleted.IsZero() {
+// describeMissingFailedPods returns a note if a finished Job's status counts failed pods that are not in
+// the input, and events do not show what happened to them.
+func (s *simulator) describeMissingFailedPods(j *exportedJob) (l lines) {
+	unexplained := j.snapshot.Missing.Failed
+	for _, g := range j.snapshot.Gone {
+		// g is a pod that is known only from its events.
+		showsProblem := g.Kind != ""
+		wasDeletedByController := !g.Deleted.IsZero()
+		if showsProblem || wasDeletedByController {
 			unexplained--
 		}
 	}
 	if unexplained <= 0 {
 		return nil
 	}
+	// The status also counts the pods that were still active when the Job failed. There are at most parallelism
+	// of them.
 	mayHaveBeenActive := j.failedWithActivePods() && unexplained <= int(*j.Spec.Parallelism)
-	if mayHaveBeenActive && !j.seen.HasEvents {
+	if mayHaveBeenActive && !j.snapshot.HasEvents {
 		l.add("The Job controller deletes the active pods of a Job that fails, and the input has no events to tell what they did.")
 		return l
 	}
 	advice := ""
-	if j.mayLackPods() {
+	if j.podsMayBeUnexported() {
 		advice = s.exportAdvice("Unless they were deleted, %s exports them.")
 	}
 	l.add("Note: The status counts %s that the input does not have, so the cause may be missing here.%s", legible.Count(unexplained, "failed pod"), advice)
@@ -68,30 +78,34 @@ func (s *simulator) describeGone(j *exportedJob) (l lines) {
 // failedWithActivePods reports whether the Job failed in a way that leaves active pods for the
 // controller to delete: by too many restarts, or by its deadline.
 func (j *exportedJob) failedWithActivePods() bool {
-	if _, byRestarts, _ := j.seen.LimitReached(); byRestarts {
+	if _, byRestarts, _ := j.snapshot.LimitReached(); byRestarts { // container restarts have reached the backoffLimit
 		return true
 	}
-	decision := diagnosis.Decision(&j.seen.Job)
+	decision := diagnosis.Decision(&j.snapshot.Job)
 	return decision != nil && decision.Reason == job.ReasonDeadlineExceeded
 }
 
-// missingTerminating returns how many terminating pods the Job's status counts, if the input has none
-// of the Job's pods. Otherwise it returns 0, because a pod that is missing has then been removed.
-func (j *exportedJob) missingTerminating() int {
+// missingTerminatingPods returns how many terminating pods the Job has that were left out of the export. If
+// the input has any pod of the Job, it returns 0: the user has then exported the pods, so a pod that is
+// absent has already been removed.
+func (j *exportedJob) missingTerminatingPods() int {
 	if len(j.pods) > 0 {
 		return 0
 	}
 	return int(field.ValueOr(j.Status.Terminating, 0))
 }
 
-// mayLackPods reports whether another export may have more of the Job's pods.
-func (j *exportedJob) mayLackPods() bool {
-	if len(j.pods) > 0 {
+// podsMayBeUnexported reports whether the user may have left the Job's pods out of the export, so that it
+// is worth advising another export.
+func (j *exportedJob) podsMayBeUnexported() bool {
+	if len(j.pods) > 0 { // the user has exported the pods
 		return false
 	}
-	if j.seen.Missing.Active > 0 {
+	if j.snapshot.Missing.Active > 0 { // the status counts active pods, so they exist
 		return true
 	}
-	isEnding := !j.Status.Finished() && j.isDecided() // the controller has deleted the active pods
-	return !j.seen.HasEvents && !isEnding
+	// An export with events is probably complete. A Job that is ending has no pods to export,
+	// because the controller has deleted its active pods.
+	isEnding := !j.Status.Finished() && j.isDecided()
+	return !j.snapshot.HasEvents && !isEnding
 }

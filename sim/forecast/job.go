@@ -12,161 +12,164 @@ import (
 
 // This file finds a Job's cause and its place in the text, and describes its past.
 
-// describe completes the prediction f with its cause, explanation and next step, and records the
-// Job's place in the text.
-func (s *simulator) describe(f *Job, j *exportedJob) {
-	past, cause := s.describePast(j.seen, j.pods)
+// describeJob fills in the cause, explanation and next step in a Job's forecast, and records where the text
+// shows the Job.
+func (s *simulator) describeJob(forecast *Job, j *exportedJob) {
+	past, cause := s.describePast(j.snapshot, j.pods)
 	if cause.Kind == "" {
-		cause = j.failingCheck()
+		cause = j.failingProbeOrHook()
 	}
-	// A slow init container is no problem if the forecast knows when it ends.
-	mayRunForever := f.End.IsZero() || j.awaitedInit() != ""
+	// A slow init container counts as a cause only if the forecast cannot tell when it ends.
+	mayRunForever := forecast.End.IsZero() || j.endlessInitContainer() != ""
 	if cause.Kind == "" && mayRunForever {
-		cause = j.seen.LongInit(s.now)
+		cause = j.snapshot.LongInit(s.now)
 	}
 	key := objectKey{kind: job.Kind, namespace: j.Namespace, name: j.Name}
-	if f.Finished {
-		s.places[key] = s.reportFinished(f, j, past, cause)
+	if forecast.Finished {
+		s.placements[key] = s.reportFinished(forecast, j, past, cause)
 	} else {
-		s.places[key] = s.reportUnfinished(f, j, past, cause)
+		s.placements[key] = s.reportUnfinished(forecast, j, past, cause)
 	}
 }
 
-// reportFinished sets the cause, explanation and next step of a finished Job, and returns its place in the text.
-func (s *simulator) reportFinished(f *Job, j *exportedJob, past lines, cause diagnosis.Finding) place {
-	f.Cause = causeOf(cause)
-	f.Explanation = s.describeFinished(f, j, past, cause)
-	p := place{rank: completed, at: f.End, cause: j.causeKey(cause, f.Reason)}
-	if f.Status != job.Complete {
+// reportFinished fills in the cause, explanation and next step in the forecast of a finished Job. It
+// returns where the text shows the Job. past and cause are the results of describePast.
+func (s *simulator) reportFinished(forecast *Job, j *exportedJob, past lines, cause diagnosis.Finding) placement {
+	forecast.Cause = causeOf(cause)
+	forecast.Explanation = s.describeFinished(forecast, j, past, cause)
+	p := placement{rank: rankCompleted, sortTime: forecast.End, causeKey: j.causeKeyWithImage(cause, forecast.Reason)}
+	if forecast.Status != job.Complete {
 		p.rank = s.rankOfFailure(j.Namespace, j.cronJobName(), j.CreationTimestamp)
-		f.NextStep = s.nextStep(j.Namespace, "job", j.Name, j.pods, cause)
+		forecast.NextStep = s.nextStep(j.Namespace, "job", j.Name, j.pods, cause)
 	}
 	return p
 }
 
-// reportUnfinished sets the cause, explanation and next step of an unfinished Job, and returns its place in the text.
-func (s *simulator) reportUnfinished(f *Job, j *exportedJob, past lines, cause diagnosis.Finding) place {
-	overdue := j.seen.Overdue(s.now)
-	f.Overdue = overdue.Kind != ""
-	f.Explanation = s.describeUnfinished(f, j, past, overdue)
+// reportUnfinished fills in the cause, explanation and next step in the forecast of an unfinished Job. It
+// returns where the text shows the Job. past and cause are the results of describePast.
+func (s *simulator) reportUnfinished(forecast *Job, j *exportedJob, past lines, cause diagnosis.Finding) placement {
+	overdue := j.snapshot.Overdue(s.now)
+	forecast.Overdue = overdue.Kind != ""
+	forecast.Explanation = s.describeUnfinished(forecast, j, past, overdue)
 
 	switch {
-	case overdue.Kind == diagnosis.Finalizer: // no other overdue wait shows its own cause
+	case overdue.Kind == diagnosis.Finalizer: // a stuck finalizer is a cause; the other overdue waits have no known cause
 		cause = overdue
-	case !f.Overdue && j.waitsFor() == diagnosis.Suspended:
-		cause = diagnosis.Finding{Cause: j.seen.Suspension}
+	case !forecast.Overdue && j.waitsFor() == diagnosis.Suspended:
+		cause = diagnosis.Finding{Cause: j.snapshot.Suspension}
 	}
-	f.Cause = causeOf(cause)
+	forecast.Cause = causeOf(cause)
 
 	// An overdue wait is more urgent than the cause of earlier failures.
 	mostUrgent := cause
-	if f.Overdue {
+	if forecast.Overdue {
 		mostUrgent = overdue
 	}
-	p := place{rank: j.rankOfUnfinished(f), at: j.CreationTimestamp, cause: j.causeKey(mostUrgent, f.Reason)}
-	if p.rank.sharesLine() {
-		p.brief = aside(s.briefOf(f, j))
+	p := placement{rank: j.rankOfUnfinished(forecast), sortTime: j.CreationTimestamp, causeKey: j.causeKeyWithImage(mostUrgent, forecast.Reason)}
+	if p.rank.isListedInOneLine() {
+		p.nameSuffix = inParens(s.shortStatus(forecast, j))
 	}
-	waitsInQueue := cause.Kind == diagnosis.Suspended && cause.Detail != ""
-	if p.rank == ongoing || waitsInQueue {
-		f.NextStep = s.nextStep(j.Namespace, "job", j.Name, j.pods, mostUrgent)
+	waitsInQueue := cause.Kind == diagnosis.Suspended && cause.Detail != "" // Detail is the Job's queue in Kueue
+	if p.rank == rankOngoingTrouble || waitsInQueue {
+		forecast.NextStep = s.nextStep(j.Namespace, "job", j.Name, j.pods, mostUrgent)
 	}
 	return p
 }
 
-// causeKey returns a string that is equal for Jobs that may share a paragraph, or "" if there is no
-// cause. reason is why the Job ends.
-func (j *exportedJob) causeKey(cause diagnosis.Finding, reason string) string {
+// causeKeyWithImage returns a key that is equal for Jobs with the same problem, or "" if cause is empty.
+// Jobs with the same key share a paragraph in the text. reason is the reason in the Job's final condition.
+func (j *exportedJob) causeKeyWithImage(cause diagnosis.Finding, reason string) string {
 	key := causeKey(cause.Cause)
 	image := j.containers[cause.Container].Image
 	switch cause.Kind {
-	case diagnosis.Exited, diagnosis.CrashLoop, diagnosis.Initializing: // these mean something else in each program
+	case diagnosis.Exited, diagnosis.CrashLoop, diagnosis.Initializing: // these causes are comparable only for the same image
 		return key + image
-	case diagnosis.Running: // the container was still running when the Job failed for reason
+	case diagnosis.Running: // the container was still running when the Job failed
 		return key + reason + image
 	}
 	return key
 }
 
-// rankOfFailure returns the rank of a Job that failed at about the given time. The failure matters
-// less if a later Job of the same CronJob has completed.
+// rankOfFailure returns the rank of a failed Job of the named CronJob. The failure is less urgent if the
+// CronJob created a Job after the time at, and that Job has completed.
 func (s *simulator) rankOfFailure(namespace, cronJob string, at time.Time) rank {
-	lastComplete := s.lastComplete[namespacedName{namespace: namespace, name: cronJob}]
-	if lastComplete.After(at) {
-		return notable
+	lastCompleteCreated := s.lastCompleteCreated[namespacedName{namespace: namespace, name: cronJob}]
+	if lastCompleteCreated.After(at) {
+		return rankNotable
 	}
-	return failed
+	return rankFailed
 }
 
-// rankOfUnfinished returns the rank of an unfinished Job with the forecast f.
-func (j *exportedJob) rankOfUnfinished(f *Job) rank {
+// rankOfUnfinished returns the rank of an unfinished Job, which orders the text by urgency.
+func (j *exportedJob) rankOfUnfinished(forecast *Job) rank {
 	switch {
-	case f.Overdue:
-		return ongoing
+	case forecast.Overdue:
+		return rankOngoingTrouble
 	case j.waitsFor() == diagnosis.Suspended:
-		return notable
-	case j.isInTrouble(f):
-		return ongoing
-	case j.needsOwnParagraph(f):
-		return notable
+		return rankNotable
+	case j.isInTrouble(forecast): // checked after the suspension, which sets a cause but may be intended
+		return rankOngoingTrouble
+	case j.needsOwnParagraph(forecast):
+		return rankNotable
 	case len(j.pods) == 0:
-		return unseen
+		return rankPodsMissing
 	}
-	return running
+	return rankRunning
 }
 
 // isInTrouble reports whether an unfinished Job is held up, has had a failure, or takes too long.
-func (j *exportedJob) isInTrouble(f *Job) bool {
-	switch {
-	case f.Cause != nil, j.Status.Failed > 0, j.outlasted:
+func (j *exportedJob) isInTrouble(forecast *Job) bool {
+	if forecast.Cause != nil || j.Status.Failed > 0 || j.outlastsEarlierJob {
 		return true
-	case len(j.overran) == 0:
-		return false
 	}
-	// A run that is only somewhat slower than in earlier Jobs is no trouble.
-	isExpectedToEnd := len(j.earlier) > 0 && !j.endIsUnknown()
-	return !isExpectedToEnd
+	runsLongerThanExpected := len(j.exceededEstimates) > 0
+	// A long run is no problem if it is only somewhat slower than in earlier Jobs, and so is still expected to end.
+	isExpectedToEnd := len(j.earlierJobOutcomes) > 0 && !j.endIsUnknown()
+	return runsLongerThanExpected && !isExpectedToEnd
 }
 
-// needsOwnParagraph reports whether there is more to say about a Job without trouble than that it runs.
-func (j *exportedJob) needsOwnParagraph(f *Job) bool {
-	lacksSomePods := len(j.pods) > 0 && j.seen.Missing.Active > 0
+// needsOwnParagraph reports whether an unfinished Job that has no problem still needs its own paragraph in
+// the text. If not, the Job is only named in a line that lists the running Jobs.
+func (j *exportedJob) needsOwnParagraph(forecast *Job) bool {
+	lacksSomePods := len(j.pods) > 0 && j.snapshot.Missing.Active > 0
 	waitsFor := j.waitsFor()
-	hasUnusualWait := waitsFor != diagnosis.AwaitsNextSync && waitsFor != diagnosis.Decided
-	isKnownNotToComplete := f.Status != job.Complete && !j.endIsUnknown()
+	hasUnusualWait := waitsFor != noSpecialWait && waitsFor != diagnosis.Decided
+	isKnownNotToComplete := forecast.Status != job.Complete && !j.endIsUnknown()
 	switch {
-	case j.described: // the user wants to see the effect of the workload
+	case j.hasUserWorkload: // the user wants to see the effect of the workload
 		return true
-	case f.NotSimulated != "", len(j.overran) > 0:
+	case forecast.NotSimulated != "", len(j.exceededEstimates) > 0:
 		return true
 	}
 	return lacksSomePods || hasUnusualWait || isKnownNotToComplete
 }
 
-// briefOf returns the words that follow a Job's name in a list of Jobs that show no trouble.
-func (s *simulator) briefOf(f *Job, j *exportedJob) string {
-	endsAsEarlierJobs := len(j.earlier) > 0 && f.Status == job.Complete
+// shortStatus returns a few words about a healthy unfinished Job, which follow its name in a list. They
+// give the expected duration if earlier Jobs show it, and otherwise the Job's age, as in "for 5m".
+func (s *simulator) shortStatus(forecast *Job, j *exportedJob) string {
+	endsAsEarlierJobs := len(j.earlierJobOutcomes) > 0 && forecast.Status == job.Complete
 	if endsAsEarlierJobs && len(j.pods) > 0 {
-		return "ends after about " + seconds(j.earlierTook) + ", as earlier Jobs did"
+		return "ends after about " + formatDuration(j.earlierJobDuration) + ", as earlier Jobs did"
 	}
-	return "for " + s.since(j.CreationTimestamp)
+	return "for " + s.formatAge(j.CreationTimestamp)
 }
 
 // describePast returns what has happened to a Job's pods, and the most important cause.
-func (s *simulator) describePast(seen *diagnosis.Snapshot, pods []*pod.Pod) (l lines, cause diagnosis.Finding) {
-	l, cause = explain.Snapshot(seen, s.now)
+func (s *simulator) describePast(snapshot *diagnosis.Snapshot, pods []*pod.Pod) (l lines, cause diagnosis.Finding) {
+	l, cause = explain.Snapshot(snapshot, s.now)
 	if cause.Kind == "" {
-		cause = troubleOfUnfinishedPods(seen)
+		cause = troubleOfUnfinishedPods(snapshot)
 	}
-	return slices.Concat(l, describeTerminationMessage(pods, cause), describeChecks(seen, cause)), cause
+	return slices.Concat(l, describeTerminationMessage(pods, cause), describeProbeOrHookKill(snapshot, cause)), cause
 }
 
-// troubleOfUnfinishedPods returns the trouble of the first pod that crashes, lingers or is on a lost
-// node. It returns the zero Finding if there is no such pod.
-func troubleOfUnfinishedPods(seen *diagnosis.Snapshot) diagnosis.Finding {
-	for _, p := range seen.Pods {
+// troubleOfUnfinishedPods returns the problem of the first pod that is in a crash loop, is on a lost node,
+// or lingers because only some of its containers have exited. It returns the zero Finding if there is no
+// such pod.
+func troubleOfUnfinishedPods(snapshot *diagnosis.Snapshot) diagnosis.Finding {
+	for _, p := range snapshot.Pods {
 		if p.State.Kind == diagnosis.CrashLoop {
-			lastCrash := p.State.Parts[0]
+			lastCrash := p.State.Parts[0] // the only part of a CrashLoop is the end of the latest run
 			return diagnosis.Finding{Cause: lastCrash, Pod: p.Name}
 		}
 		if p.State.Kind == diagnosis.Lingering || p.NodeLost {
@@ -178,31 +181,31 @@ func troubleOfUnfinishedPods(seen *diagnosis.Snapshot) diagnosis.Finding {
 
 // describeTerminationMessage quotes the termination message of the container that the cause blames, if it has one.
 func describeTerminationMessage(pods []*pod.Pod, cause diagnosis.Finding) (l lines) {
-	_, status := failedRun(pods, cause.Cause)
+	_, status := findFailedContainer(pods, cause.Cause)
 	if status == nil {
 		return nil
 	}
 	if message := lastExit(status).Message; message != "" {
-		l.add("The termination message of container %s ends with: %s", cause.Container, gistOf(message, maxQuoteBytes))
+		l.add("The termination message of container %s ends with: %s", cause.Container, lastLineOf(message, maxQuoteBytes))
 	}
 	return l
 }
 
 // describeFinished returns the explanation of a finished Job. past and cause are the results of describePast.
-func (s *simulator) describeFinished(f *Job, j *exportedJob, past lines, cause diagnosis.Finding) (l lines) {
-	if f.End.IsZero() {
-		// This line replaces the first line of past, which would state a wrong duration.
-		l.add("Job %s has finished at an unknown time: %s%s.", displayName(j.Namespace, j.Name), f.Status, aside(f.Reason))
+func (s *simulator) describeFinished(forecast *Job, j *exportedJob, past lines, cause diagnosis.Finding) (l lines) {
+	if forecast.End.IsZero() {
+		// The first line of past states how long the Job took, which is wrong without an end time. Replace it.
+		l.add("Job %s has finished at an unknown time: %s%s.", displayName(j.Namespace, j.Name), forecast.Status, inParens(forecast.Reason))
 		l = append(l, past[1:]...)
 	} else {
 		l = past
-		l.add("It finished at %s.", f.End.In(s.now.Location()).Format(time.RFC3339))
+		l.add("It finished at %s.", forecast.End.In(s.now.Location()).Format(time.RFC3339))
 	}
-	if gone := s.describeGone(j); len(gone) > 0 {
+	if gone := s.describeMissingFailedPods(j); len(gone) > 0 {
 		return append(l, gone...)
 	}
 	hasNoEvidence := len(j.pods) == 0 && cause.Kind == ""
-	if f.Status == job.Failed && hasNoEvidence {
+	if forecast.Status == job.Failed && hasNoEvidence {
 		l.add("The input has no pods or events to tell why.")
 	}
 	return l

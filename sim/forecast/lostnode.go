@@ -22,16 +22,17 @@ const (
 	unreachableTaint = "node.kubernetes.io/unreachable"
 	// defaultToleration is how long a pod tolerates unreachableTaint unless its spec says otherwise.
 	defaultToleration = 300 * time.Second
-	// evictionLag is how late an eviction may be before the forecast no longer expects it.
-	evictionLag = 2 * time.Minute
+	// maxEvictionDelay is how late an eviction may be before the forecast no longer expects it.
+	maxEvictionDelay = 2 * time.Minute
 )
 
-// evictionTime returns when a pod on a lost node is due to be evicted, or zero if it never is or already has been.
+// evictionTime returns when a pod on a lost node is due to be evicted. It returns zero if the pod is
+// already terminating, or tolerates the lost node forever.
 func evictionTime(p diagnosis.SavedPod) time.Time {
 	if p.DeletionTimestamp != nil {
 		return time.Time{}
 	}
-	since := p.Status.Condition(pod.Ready).LastTransitionTime // the pod was marked when the node was tainted
+	since := p.Status.Condition(pod.Ready).LastTransitionTime // the pod became unready when its node was tainted
 	for _, t := range p.Spec.Tolerations {
 		if !t.Tolerates(unreachableTaint, "", pod.NoExecute) {
 			continue
@@ -47,12 +48,14 @@ func evictionTime(p diagnosis.SavedPod) time.Time {
 // moveLostPods moves the Job's pods that are on a lost node to the simulated lost node. There, each
 // pod is evicted when the real pod is due to be.
 func (j *exportedJob) moveLostPods(now time.Time) {
-	for i, saved := range j.seen.Pods {
+	for i, saved := range j.snapshot.Pods {
 		if !saved.NodeLost {
 			continue
 		}
 		p := j.pods[i]
 		p.Spec.NodeName = lostNode
+		// The toleration for lostTaint times the eviction. The second toleration keeps Kubernetes' own
+		// taint for a lost node from evicting the pod at another time.
 		p.Spec.Tolerations = []pod.Toleration{
 			{Key: lostTaint, Operator: "Exists", Effect: pod.NoExecute, TolerationSeconds: secondsUntilEviction(saved, now)},
 			{Key: unreachableTaint, Operator: "Exists"},
@@ -64,7 +67,8 @@ func (j *exportedJob) moveLostPods(now time.Time) {
 // secondsUntilEviction returns how long a pod on a lost node has left, or nil if the forecast expects no eviction.
 func secondsUntilEviction(p diagnosis.SavedPod, now time.Time) *int64 {
 	due := evictionTime(p)
-	if due.IsZero() || now.Sub(due) > evictionLag {
+	isLongOverdue := now.Sub(due) > maxEvictionDelay
+	if due.IsZero() || isLongOverdue {
 		return nil
 	}
 	left := max(0, due.Sub(now))
@@ -73,7 +77,7 @@ func secondsUntilEviction(p diagnosis.SavedPod, now time.Time) *int64 {
 
 // hasLostPods reports whether an exported pod of the Job is on a lost node.
 func (j *exportedJob) hasLostPods() bool {
-	return slices.ContainsFunc(j.seen.Pods, func(p diagnosis.SavedPod) bool { return p.NodeLost })
+	return slices.ContainsFunc(j.snapshot.Pods, func(p diagnosis.SavedPod) bool { return p.NodeLost })
 }
 
 // addLostNode adds the node that stands for all lost nodes.
@@ -85,29 +89,32 @@ func addLostNode(c *sim.Cluster) error {
 	return c.LoseNode(lostNode)
 }
 
-// describeEviction says when the first pod on a lost node is evicted, unless all such pods are already terminating.
+// describeEviction returns a line that says when the Job's first pod on a lost node is evicted. It ignores
+// pods that are already terminating.
 func (s *simulator) describeEviction(j *exportedJob) (l lines) {
-	i := slices.IndexFunc(j.seen.Pods, func(p diagnosis.SavedPod) bool { return p.State.Kind == diagnosis.NodeLost })
+	i := slices.IndexFunc(j.snapshot.Pods, func(p diagnosis.SavedPod) bool { return p.State.Kind == diagnosis.NodeLost })
 	if i < 0 {
 		return nil
 	}
-	p := j.seen.Pods[i]
+	p := j.snapshot.Pods[i]
 	switch due := evictionTime(p); {
 	case due.IsZero():
 		l.add("Pod %s tolerates a lost node without a time limit, so it is not evicted.", p.Name)
-	case s.now.Sub(due) > evictionLag:
-		l.add("Pod %s should have been evicted at %s. Kubernetes slows or stops evictions while many nodes are lost.", p.Name, s.clock(due))
+	case s.now.Sub(due) > maxEvictionDelay:
+		l.add("Pod %s should have been evicted at %s. Kubernetes slows or stops evictions while many nodes are lost.", p.Name, s.formatTime(due))
 	default:
-		l.add("Unless the node comes back first, pod %s is evicted %s.", p.Name, s.at(due))
+		l.add("Unless the node comes back first, pod %s is evicted %s.", p.Name, s.formatFuture(due))
 	}
 	return l
 }
 
-// endingOnLostNode returns the end of the sentence "The Job ..." for a Job that cannot finish while a node is lost.
-func (s *simulator) endingOnLostNode(f *Job, j *exportedJob) string {
+// describeEndingOnLostNode completes the sentence "The Job ..." for a Job that cannot finish because a pod
+// is on a lost node. If the Job's outcome is decided before the node comes back, the sentence states that
+// outcome.
+func (s *simulator) describeEndingOnLostNode(forecast *Job, j *exportedJob) string {
 	const whenNodeIsBack = "only when the lost node comes back or is removed"
-	decision := j.decision
-	if decision == nil {
+	decision := j.simulatedDecision
+	if decision == nil { // the simulated Job got neither FailureTarget nor SuccessCriteriaMet
 		return "can finish " + whenNodeIsBack
 	}
 	outcome := "completes " + whenNodeIsBack
@@ -117,5 +124,5 @@ func (s *simulator) endingOnLostNode(f *Job, j *exportedJob) string {
 	if j.isDecided() { // the export already has the condition
 		return outcome
 	}
-	return fmt.Sprintf("gets the condition %s %s%s, but %s", decision.Type, s.at(decision.LastTransitionTime), moreAttempts(f), outcome)
+	return fmt.Sprintf("gets the condition %s %s%s, but %s", decision.Type, s.formatFuture(decision.LastTransitionTime), moreAttempts(forecast), outcome)
 }

@@ -12,11 +12,11 @@ import (
 
 // This file suggests the kubectl command that shows more about an object's trouble.
 
-// nextStep returns a command that shows more about the cause of an object's trouble. kind is the kind
-// of the object as kubectl names it, or empty if the object is gone. pods are its pods.
+// nextStep returns a kubectl command that shows more about c, the cause of a Job's or CronJob's problem.
+// kind is "job" or "cronjob", or "" if the object no longer exists. pods holds the object's exported pods.
 func (s *simulator) nextStep(namespace, kind, name string, pods []*pod.Pod, c diagnosis.Finding) string {
 	switch c.Kind {
-	case diagnosis.Finalizer, diagnosis.Decided, diagnosis.AwaitsNextSync: // a controller is overdue
+	case diagnosis.Finalizer, diagnosis.Decided, diagnosis.AwaitsNextSync: // a controller should have acted by now
 		return s.kubectl("kube-system", "logs", "-l", "component=kube-controller-manager", "--tail=100")
 	case diagnosis.HeldBack: // Detail is the unfinished Job
 		return s.kubectl(namespace, "logs", "job/"+c.Detail)
@@ -32,15 +32,17 @@ func (s *simulator) nextStep(namespace, kind, name string, pods []*pod.Pod, c di
 	switch {
 	case c.Pod != "":
 		return s.kubectl(namespace, argsForPod(pods, c)...)
-	case kind == "":
+	case kind == "": // the object is gone, so only its events are left
 		return s.kubectl(namespace, argsForEvents(name)...)
-	case c.Kind == "" && slices.ContainsFunc(pods, (*pod.Pod).IsActive):
+	case c.Kind == "" && slices.ContainsFunc(pods, (*pod.Pod).IsActive): // the cause is unknown, so show what a pod is doing
 		return s.kubectl(namespace, "logs", kind+"/"+name)
 	}
 	return s.kubectl(namespace, "describe", kind+"/"+name)
 }
 
-// argsForPod returns the arguments of kubectl that show more about a cause in the pod c.Pod.
+// argsForPod returns the kubectl arguments that show more about the cause c in the pod c.Pod. They show a
+// container's log if that helps, the pod's events if the pod is not in the input, and otherwise the pod's
+// description.
 func argsForPod(pods []*pod.Pod, c diagnosis.Finding) []string {
 	isExported := slices.ContainsFunc(pods, func(p *pod.Pod) bool { return p.Name == c.Pod })
 	if !isExported {
@@ -49,12 +51,12 @@ func argsForPod(pods []*pod.Pod, c diagnosis.Finding) []string {
 	if c.Kind == diagnosis.Initializing {
 		return []string{"logs", "pod/" + c.Pod, "-c", c.Container}
 	}
-	failedPod, status := failedRun(pods, c.Cause)
+	failedPod, status := findFailedContainer(pods, c.Cause)
 	if status == nil {
 		return []string{"describe", "pod/" + c.Pod}
 	}
 	args := []string{"logs", "pod/" + failedPod, "-c", c.Container}
-	if status.State.Terminated == nil { // the failed run is not the container's current state
+	if status.State.Terminated == nil { // the container is waiting or running again, so the failed run is its previous run
 		args = append(args, "--previous")
 	}
 	return args
@@ -83,9 +85,10 @@ func (s *simulator) kubectl(namespace string, args ...string) string {
 	return "kubectl " + strings.Join(legible.Each(args, shellWord), " ")
 }
 
-// failedRun returns the latest pod in which a container has exited as the cause says and left a log,
-// and that container's status. The status is nil if there is no such pod.
-func failedRun(pods []*pod.Pod, c diagnosis.Cause) (podName string, status *pod.ContainerStatus) {
+// findFailedContainer finds the failed container whose log explains the cause c. It returns the newest pod
+// in which that container last exited with c's exit code and reason, and the container's status. The status
+// is nil if there is no such pod, or if this kind of cause leaves no log.
+func findFailedContainer(pods []*pod.Pod, c diagnosis.Cause) (podName string, status *pod.ContainerStatus) {
 	hasLog := c.Kind == diagnosis.Exited || c.Kind == diagnosis.OOMKilled || c.Kind == diagnosis.ProbeFailed
 	if !hasLog {
 		return "", nil

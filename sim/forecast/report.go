@@ -20,35 +20,39 @@ const maxListed = 4
 type rank int
 
 const (
-	ongoing rank = iota // trouble that still lasts
-	failed
-	notable // earlier trouble, or a state that may be intended
-	unseen  // the input has no pods of the Job; from here on, the objects of a rank share a line
-	running
-	scheduled
-	completed
+	rankOngoingTrouble rank = iota // trouble that still lasts
+	rankFailed
+	rankNotable     // earlier trouble, or a state that may be intended
+	rankPodsMissing // the input has no pods of the Job
+	rankRunning
+	rankOnSchedule
+	rankCompleted
 )
 
-// sharesLine reports whether the objects of this rank are listed in one line, because they show no trouble.
-func (r rank) sharesLine() bool { return r >= unseen }
-
-// sharedWords holds the words that follow the number of objects in a shared line.
-var sharedWords = map[rank]string{
-	unseen:    "Jobs may be running or stuck, and the input has no pods to tell which",
-	running:   "Jobs are running without a failure",
-	scheduled: "CronJobs are on schedule",
-	completed: "Jobs completed",
+// isListedInOneLine reports whether the text lists all objects of this rank in one line, because they show
+// no problem.
+func (r rank) isListedInOneLine() bool {
+	return r == rankPodsMissing || r == rankRunning || r == rankOnSchedule || r == rankCompleted
 }
 
-// A place says where the text shows a Job or CronJob.
-type place struct {
-	rank  rank
-	at    time.Time // orders the objects of one rank, latest first
-	cause string    // if not empty, objects of one kind and rank with this cause share a paragraph
-	brief string    // follows the name in a list of healthy objects
+// sharedLineText holds the words that follow the number of objects in a shared line.
+var sharedLineText = map[rank]string{
+	rankPodsMissing: "Jobs may be running or stuck, and the input has no pods to tell which",
+	rankRunning:     "Jobs are running without a failure",
+	rankOnSchedule:  "CronJobs are on schedule",
+	rankCompleted:   "Jobs completed",
 }
 
-// causeKey returns a string that is equal for causes that may share a paragraph, or "" if c is empty.
+// A placement says where the text shows a Job or CronJob.
+type placement struct {
+	rank       rank
+	sortTime   time.Time // orders the objects of one rank, latest first
+	causeKey   string    // if not empty, objects of one kind and rank with the same key share a paragraph
+	nameSuffix string    // follows the name in a list of healthy objects
+}
+
+// causeKey returns a key that is equal for causes of the same problem, or "" if c is empty. Objects with
+// the same key share a paragraph in the text.
 func causeKey(c diagnosis.Cause) string {
 	if c.Kind == "" {
 		return ""
@@ -58,7 +62,7 @@ func causeKey(c diagnosis.Cause) string {
 
 // A paragraph describes one object, or several objects of one kind that have the same topic.
 type paragraph struct {
-	place
+	placement
 	kind  string
 	names []string // of all its objects
 	// explanation and nextStep are from the first object.
@@ -68,8 +72,8 @@ type paragraph struct {
 
 // A topic is what the objects in one paragraph have in common.
 type topic struct {
-	rank        rank
-	kind, cause string
+	rank           rank
+	kind, causeKey string
 }
 
 // String returns the text of the forecast, as Text(false, nil) does.
@@ -108,10 +112,10 @@ func (f *Forecast) linesOf(p paragraph) (l lines) {
 	if len(p.names) <= 1 {
 		return p.explanation
 	}
-	if p.rank.sharesLine() {
-		l.add("%d %s: %s.", len(p.names), sharedWords[p.rank], listOf(p.names, maxListed))
-		if p.rank == unseen && !f.live {
-			l.add("To export the pods too, use %s.", command)
+	if p.rank.isListedInOneLine() {
+		l.add("%d %s: %s.", len(p.names), sharedLineText[p.rank], listOf(p.names, maxListed))
+		if p.rank == rankPodsMissing && !f.live { // the user has made the export, and may have left out the pods
+			l.add("To export the pods too, use %s.", exportCommand)
 		}
 		return l
 	}
@@ -139,19 +143,20 @@ func (f *Forecast) paragraphs() []paragraph {
 		list = append(list, f.paragraphOf(cronjob.Kind, c.Namespace, c.Name, c.Explanation, c.NextStep))
 	}
 	slices.SortStableFunc(list, func(a, b paragraph) int {
-		return cmp.Or(cmp.Compare(a.rank, b.rank), b.at.Compare(a.at))
+		return cmp.Or(cmp.Compare(a.rank, b.rank), b.sortTime.Compare(a.sortTime))
 	})
 	return list
 }
 
 // paragraphOf returns the paragraph that describes one object.
 func (f *Forecast) paragraphOf(kind, namespace, name string, explanation []string, nextStep string) paragraph {
-	p := f.places[objectKey{kind: kind, namespace: namespace, name: name}]
-	listedName := displayName(namespace, name) + p.brief
-	return paragraph{place: p, kind: kind, names: []string{listedName}, explanation: explanation, nextStep: nextStep}
+	p := f.placements[objectKey{kind: kind, namespace: namespace, name: name}]
+	listedName := displayName(namespace, name) + p.nameSuffix
+	return paragraph{placement: p, kind: kind, names: []string{listedName}, explanation: explanation, nextStep: nextStep}
 }
 
-// mergeByTopic keeps the first paragraph on each topic, and adds to it the names from the later ones.
+// mergeByTopic merges the paragraphs that have the same rank, kind and cause. The merged paragraph has the
+// text of the first of them, and the object names of all.
 func mergeByTopic(paragraphs []paragraph) (merged []paragraph) {
 	first := map[topic]int{} // the index in merged of the paragraph on each topic
 	for _, p := range paragraphs {
@@ -166,16 +171,17 @@ func mergeByTopic(paragraphs []paragraph) (merged []paragraph) {
 	return merged
 }
 
-// topic returns the paragraph's topic. canShare is false for trouble without a known cause, which
-// keeps its own paragraph.
+// topic returns the key by which paragraphs are merged. canShare is false if the paragraph must not be
+// merged, because its object has a problem with an unknown cause.
 func (p paragraph) topic() (t topic, canShare bool) {
-	if p.rank.sharesLine() {
-		return topic{rank: p.rank, kind: p.kind}, true
+	if p.rank.isListedInOneLine() {
+		return topic{rank: p.rank, kind: p.kind}, true // these objects share a line whatever their cause
 	}
-	return topic{rank: p.rank, kind: p.kind, cause: p.cause}, p.cause != ""
+	return topic{rank: p.rank, kind: p.kind, causeKey: p.causeKey}, p.causeKey != ""
 }
 
-// dependsOnNow reports whether the text describes anything but finished Jobs.
+// dependsOnNow reports whether the text depends on the current time. It does unless the forecast has only
+// Jobs that have finished or were deleted.
 func (f *Forecast) dependsOnNow() bool {
 	if len(f.CronJobs) > 0 || len(f.MissingJobs) > 0 {
 		return true

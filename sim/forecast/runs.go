@@ -12,9 +12,9 @@ import (
 
 // This file describes a CronJob's past runs, in phrases whose subject is the CronJob.
 
-// runsOf converts the runs of an internal diagnosis to Runs.
-func runsOf(seen *diagnosis.CronSnapshot) (runs []Run) {
-	for _, r := range seen.Runs {
+// runsOf returns a CronJob's recent runs, converted to the public type Run.
+func runsOf(snapshot *diagnosis.CronSnapshot) (runs []Run) {
+	for _, r := range snapshot.Runs {
 		holdup := causeOf(diagnosis.Finding{Cause: r.Holdup})
 		runs = append(runs, Run{Scheduled: r.Scheduled, Outcome: r.Outcome, Job: r.Job, Holdup: holdup})
 	}
@@ -31,24 +31,27 @@ type runSeries struct {
 	runs    []diagnosis.Run
 }
 
-// describeRuns returns a phrase for each series of recent runs with the same trouble, latest first, and for an old last success.
-func (s *simulator) describeRuns(seen *diagnosis.CronSnapshot) (l lines) {
-	for _, series := range slices.Backward(seriesOf(seen)) {
+// describeRuns returns phrases about the problems in a CronJob's recent runs, latest first. Consecutive
+// runs with the same problem share a phrase. A last phrase says if the CronJob has had no success for
+// several runs.
+func (s *simulator) describeRuns(snapshot *diagnosis.CronSnapshot) (l lines) {
+	for _, series := range slices.Backward(seriesOf(snapshot)) {
 		hasTrouble := series.trouble != runTrouble{}
 		if hasTrouble && len(l) < maxListed {
-			l.add("%s %s%s", series.trouble.before, s.nameRuns(series.runs, seen), series.trouble.after)
+			l.add("%s %s%s", series.trouble.before, s.nameRuns(series.runs, snapshot), series.trouble.after)
 		}
 	}
-	if lastSuccess := seen.NoSuccessSince; !lastSuccess.IsZero() {
-		l.add("has recorded no success for %s, since %s", s.since(lastSuccess), s.clock(lastSuccess))
+	if lastSuccess := snapshot.NoSuccessSince; !lastSuccess.IsZero() {
+		l.add("has recorded no success for %s, since %s", s.formatAge(lastSuccess), s.formatTime(lastSuccess))
 	}
 	return l
 }
 
-// seriesOf splits a CronJob's recent runs into series with the same trouble, oldest first.
-func seriesOf(seen *diagnosis.CronSnapshot) (list []runSeries) {
-	for _, r := range seen.Runs {
-		trouble := troubleOf(r, seen)
+// seriesOf groups consecutive runs of a CronJob that had the same problem, or no problem. It returns the
+// groups oldest first.
+func seriesOf(snapshot *diagnosis.CronSnapshot) (list []runSeries) {
+	for _, r := range snapshot.Runs {
+		trouble := troubleOf(r, snapshot)
 		if len(list) == 0 || list[len(list)-1].trouble != trouble {
 			list = append(list, runSeries{trouble: trouble})
 		}
@@ -59,53 +62,58 @@ func seriesOf(seen *diagnosis.CronSnapshot) (list []runSeries) {
 }
 
 // nameRuns returns words such as "the 3 runs from 03:00:00 to 05:00:00" for consecutive runs of a CronJob.
-func (s *simulator) nameRuns(runs []diagnosis.Run, seen *diagnosis.CronSnapshot) string {
+func (s *simulator) nameRuns(runs []diagnosis.Run, snapshot *diagnosis.CronSnapshot) string {
 	first, last := runs[0], runs[len(runs)-1]
-	// A gap without Jobs may have begun before the oldest run in seen.Runs.
-	includesOldest := first.Scheduled.Equal(seen.Runs[0].Scheduled)
-	continuesGap := includesOldest && !seen.GapStart.IsZero()
+	// snapshot.Runs holds only the latest runs. GapStart is the first scheduled time after the last older
+	// Job, so a series of runs without Jobs may reach back to that time.
+	includesOldest := first.Scheduled.Equal(snapshot.Runs[0].Scheduled)
+	continuesGap := includesOldest && !snapshot.GapStart.IsZero()
 	switch {
 	case continuesGap && leftNoTrace(last):
-		return fmt.Sprintf("the runs from %s to %s", s.clock(seen.GapStart), s.clock(last.Scheduled))
+		return fmt.Sprintf("the runs from %s to %s", s.formatTime(snapshot.GapStart), s.formatTime(last.Scheduled))
 	case len(runs) > 1:
-		return fmt.Sprintf("the %d runs from %s to %s", len(runs), s.clock(first.Scheduled), s.clock(last.Scheduled))
+		return fmt.Sprintf("the %d runs from %s to %s", len(runs), s.formatTime(first.Scheduled), s.formatTime(last.Scheduled))
 	}
-	return "the run of " + s.clock(first.Scheduled)
+	return "the run of " + s.formatTime(first.Scheduled)
 }
 
-// leftNoTrace reports whether the input shows neither a Job of the run nor why it had none.
+// leftNoTrace reports whether the input shows nothing about a CronJob's run: no Job, no outcome, and no
+// reason why the run got no Job.
 func leftNoTrace(r diagnosis.Run) bool {
 	return r.Job == "" && r.Outcome == diagnosis.RunUnknown && r.Holdup.Kind == ""
 }
 
-// troubleOf returns the words for what went wrong with a run, or zero if there is no trouble to report.
-func troubleOf(r diagnosis.Run, seen *diagnosis.CronSnapshot) runTrouble {
-	holdup := describeHoldup(r.Holdup, seen)
+// troubleOf returns the words that go before and after the name of a CronJob's run to say what went wrong,
+// as in "missed" + "the run of 03:00" + ": the API server refused the Job". It returns the zero value if
+// there is nothing to report.
+func troubleOf(r diagnosis.Run, snapshot *diagnosis.CronSnapshot) runTrouble {
+	holdup := describeHoldup(r.Holdup, snapshot)
 	isMissed := r.Outcome == diagnosis.RunMissed
-	wasPrevented := r.Job == "" && r.Holdup.Detail != "" // Detail names the earlier Job that was still running
+	wasHeldBackByEarlierJob := r.Job == "" && r.Holdup.Detail != "" // Detail is the name of that earlier Job
+	wasCreatedLate := r.Created.Sub(r.Scheduled) > time.Minute
 	switch {
-	case isMissed && seen.Obstacle.Kind != "": // the phrase about the obstacle covers this run
+	case isMissed && snapshot.Obstacle.Kind != "": // describeObstacle already says why the CronJob misses its runs
 		return runTrouble{}
-	case isMissed || wasPrevented:
+	case isMissed || wasHeldBackByEarlierJob:
 		return runTrouble{before: "missed", after: holdup}
 	case r.Job == "":
 		if holdup == "" {
-			holdup = guessWhyJobIsAbsent(r, seen)
+			holdup = guessWhyJobIsAbsent(r, snapshot)
 		}
 		return runTrouble{before: "has no Job in the input for", after: holdup}
 	case r.Outcome == string(job.Failed):
-		return runTrouble{before: "failed in", after: aside(r.Reason) + describeDeletion(r)}
-	case r.Outcome == diagnosis.RunNoSuccess:
-		return runTrouble{before: "recorded no success for", after: guessWhyJobWasDeleted(seen.CronJob)}
-	case holdup != "" || r.Created.Sub(r.Scheduled) > time.Minute:
+		return runTrouble{before: "failed in", after: inParens(r.Reason) + describeDeletion(r)}
+	case r.Outcome == diagnosis.RunNoSuccess: // the Job is gone, and the CronJob has recorded no success since
+		return runTrouble{before: "recorded no success for", after: guessWhyJobWasDeleted(snapshot.CronJob)}
+	case holdup != "" || wasCreatedLate:
 		return runTrouble{before: "was late for", after: holdup}
 	}
 	return runTrouble{}
 }
 
-// describeHoldup returns the end of a sentence that says what kept a run from getting its Job on
-// time, or "" if holdup is empty.
-func describeHoldup(holdup diagnosis.Cause, seen *diagnosis.CronSnapshot) string {
+// describeHoldup returns the end of a sentence about a CronJob's run. It says why the run's Job was created
+// late or never. The result is "" if no reason is known.
+func describeHoldup(holdup diagnosis.Cause, snapshot *diagnosis.CronSnapshot) string {
 	switch holdup.Kind {
 	case diagnosis.HeldBack:
 		earlierJob := "the earlier Job"
@@ -116,31 +124,33 @@ func describeHoldup(holdup diagnosis.Cause, seen *diagnosis.CronSnapshot) string
 	case diagnosis.FailedCreate:
 		return ": the API server refused the Job (" + holdup.Gist() + ")"
 	case diagnosis.MissedDeadline:
-		return ", and the starting deadline has passed. The input does not say why; " + guessWhyNoJobWasCreated(seen)
+		return ", and the starting deadline has passed. The input does not say why; " + guessWhyNoJobWasCreated(snapshot)
 	}
 	return ""
 }
 
-// guessWhyNoJobWasCreated lists the reasons why a run can get no Job without leaving an event.
-func guessWhyNoJobWasCreated(seen *diagnosis.CronSnapshot) string {
-	wasNeverEdited := seen.Generation == 1
+// guessWhyNoJobWasCreated returns a clause with the possible reasons why a scheduled run got no Job, if no
+// event explains it.
+func guessWhyNoJobWasCreated(snapshot *diagnosis.CronSnapshot) string {
+	wasNeverEdited := snapshot.Generation == 1
 	if wasNeverEdited {
 		return "the controller may have been down"
 	}
 	return "the controller may have been down, or the CronJob suspended or on another schedule"
 }
 
-// guessWhyJobIsAbsent returns a further sentence that lists the reasons why a run may have left no trace.
-func guessWhyJobIsAbsent(r diagnosis.Run, seen *diagnosis.CronSnapshot) string {
+// guessWhyJobIsAbsent lists the possible reasons why the input has no Job for a CronJob's run. The result
+// begins with a period, because it is appended to an unfinished sentence.
+func guessWhyJobIsAbsent(r diagnosis.Run, snapshot *diagnosis.CronSnapshot) string {
 	guesses := ". Each Job may have been refused or deleted, or "
-	// The history limit deletes the oldest failed Jobs first, so only a later failure makes it delete this one.
-	hasLaterFailure := slices.ContainsFunc(seen.Runs, func(other diagnosis.Run) bool {
+	// A history limit above 0 keeps the newest failed Jobs, so it can have deleted this Job only if a later Job failed.
+	hasLaterFailure := slices.ContainsFunc(snapshot.Runs, func(other diagnosis.Run) bool {
 		return other.Outcome == string(job.Failed) && other.Scheduled.After(r.Scheduled)
 	})
-	if *seen.Spec.FailedJobsHistoryLimit == 0 || hasLaterFailure {
+	if *snapshot.Spec.FailedJobsHistoryLimit == 0 || hasLaterFailure {
 		guesses += "failedJobsHistoryLimit may have removed it after a failure, or "
 	}
-	return guesses + guessWhyNoJobWasCreated(seen)
+	return guesses + guessWhyNoJobWasCreated(snapshot)
 }
 
 // describeDeletion returns the end of a sentence that says what became of a run's Job, or "" if the Job is in the input.
@@ -149,7 +159,7 @@ func describeDeletion(r diagnosis.Run) string {
 	case r.Exported:
 		return ""
 	case r.DeletedBy != "":
-		return ", and the Job was deleted" + aside(r.DeletedBy)
+		return ", and the Job was deleted" + inParens(r.DeletedBy)
 	}
 	return ", and the Job was deleted or not exported"
 }

@@ -19,34 +19,35 @@ import (
 )
 
 const (
-	// horizon is how far a simulation looks ahead.
-	horizon = 30 * 24 * time.Hour
-	// The odds of completion come from maxRuns simulations. Large Jobs get fewer, but at least
-	// minRuns, to keep the total number of simulated pods and restarts near attemptBudget.
-	minRuns, maxRuns = 20, 1000
-	attemptBudget    = 50_000
+	// maxLookAhead is how far a simulation looks ahead.
+	maxLookAhead = 30 * 24 * time.Hour
+	// The odds of completion come from maxSimulations simulations. Large Jobs get fewer, but at least
+	// minSimulations, to keep the total number of simulated pods and restarts near attemptBudget.
+	minSimulations, maxSimulations = 20, 1000
+	attemptBudget                  = 50_000
 )
 
 // simulator simulates the exported objects from the present time onward.
 type simulator struct {
 	*export
 	Options
-	now    time.Time
-	places map[objectKey]place // as in Forecast
-	crons  map[namespacedName]*diagnosis.CronSnapshot
+	now           time.Time
+	placements    map[objectKey]placement // as in Forecast
+	cronSnapshots map[namespacedName]*diagnosis.CronSnapshot
 }
 
-// start creates a simulated cluster with its clock at s.now, which may run for at most limit. It
-// imports the given Jobs and, unless owner is nil, their CronJob.
-func (s *simulator) start(seed uint64, limit time.Duration, owner *cronjob.CronJob, jobs ...*exportedJob) (*sim.Cluster, *attempts, error) {
+// newCluster creates a simulated cluster whose clock is at s.now, and imports the Jobs into it. owner is
+// their CronJob, or nil to leave the CronJob out. limit is how long the cluster may run from the present.
+func (s *simulator) newCluster(seed uint64, limit time.Duration, owner *cronjob.CronJob, jobs ...*exportedJob) (*sim.Cluster, *forecastWorkload, error) {
 	given, err := s.startWorkload()
 	if err != nil {
 		return nil, nil, err
 	}
-	w := &attempts{jobs: jobs, now: s.now, given: given, allowUnmatched: s.AllowUnmatched, progress: map[string]jobProgress{}}
+	w := &forecastWorkload{jobs: jobs, now: s.now, userWorkload: given, allowUnmatched: s.AllowUnmatched, progress: map[string]jobProgress{}}
 
-	// A timeline begins at the start of its cluster, so the cluster starts with the oldest unfinished Job.
-	start := s.earliest
+	// The timeline must show the Jobs' past, and it begins when the cluster does. So the cluster starts
+	// when the oldest unfinished Job was created, and runs empty until the present.
+	start := s.oldestUnfinishedAt
 	if start.IsZero() {
 		start = s.now
 	}
@@ -58,7 +59,7 @@ func (s *simulator) start(seed uint64, limit time.Duration, owner *cronjob.CronJ
 	if err := c.RunFor(past); err != nil {
 		return nil, nil, importError{err}
 	}
-	if err := resume(c, owner, jobs); err != nil {
+	if err := importObjects(c, owner, jobs); err != nil {
 		return nil, nil, importError{err}
 	}
 	c.Watch(w.observe)
@@ -80,8 +81,9 @@ func (s *simulator) startWorkload() (*workload.Instance, error) {
 	return given, nil
 }
 
-// resume imports the Jobs with their pods and, unless owner is nil, their CronJob.
-func resume(c *sim.Cluster, owner *cronjob.CronJob, jobs []*exportedJob) error {
+// importObjects imports the Jobs and their pods into the simulated cluster c. owner is their CronJob, which
+// is imported too, or nil to simulate the Jobs without a CronJob.
+func importObjects(c *sim.Cluster, owner *cronjob.CronJob, jobs []*exportedJob) error {
 	if slices.ContainsFunc(jobs, (*exportedJob).hasLostPods) {
 		if err := addLostNode(c); err != nil {
 			return err
@@ -95,13 +97,14 @@ func resume(c *sim.Cluster, owner *cronjob.CronJob, jobs []*exportedJob) error {
 	for _, j := range jobs {
 		imported := *j.Job
 		if owner == nil {
-			imported.OwnerReferences = nil
+			imported.OwnerReferences = nil // the cluster does not have the owner
 		}
 		if err := c.Resume(&imported, j.pods); err != nil {
 			return err
 		}
-		// A quota of zero pods stands for whatever makes the API server refuse the Job's pods.
-		staysRefused := j.seen.Refusal.Kind != "" && !j.ifFixed
+		// If the real API server refuses the Job's pods, imitate that with a quota of zero pods. The quota
+		// covers the whole namespace, so it is set only if the Job is simulated without its CronJob.
+		staysRefused := j.snapshot.Refusal.Kind != "" && !j.assumeFixed
 		if staysRefused && owner == nil {
 			if err := c.SetPodQuota(j.Namespace, "refusal", 0); err != nil {
 				return err
@@ -114,8 +117,9 @@ func resume(c *sim.Cluster, owner *cronjob.CronJob, jobs []*exportedJob) error {
 // An importError means that the simulated cluster refused an exported object.
 type importError struct{ error }
 
-// isFatal reports whether the error of one object's simulation must fail the whole forecast. That is
-// so if the error may come from the user's workload. After any other error, the object is only described.
+// isFatal reports whether an error from one object's simulation fails the whole forecast. An error is fatal
+// if the user's workload may have caused it. After any other error, the text describes the object without a
+// prediction.
 func (s *simulator) isFatal(err error) bool {
 	if err == nil || s.Workload == nil {
 		return false
@@ -134,37 +138,39 @@ func firstLineOf(err error) string {
 	return line
 }
 
-// forecast predicts how a Job ends, and adds an unfinished Job to the timeline picture. If the
-// simulation fails, it returns the Job's exported state with the error.
-func (s *simulator) forecast(j *exportedJob, picture *timeline.Picture) (Job, error) {
+// predictJob predicts how a Job ends. A finished Job keeps its exported outcome. An unfinished Job is
+// simulated, and its timeline is added to picture. If that simulation fails, predictJob returns the Job's
+// exported state along with the error.
+func (s *simulator) predictJob(j *exportedJob, picture *timeline.Picture) (Job, error) {
 	exported := Job{Finished: j.Status.Finished()}
 	exported.setOutcome(j.Job)
 	if exported.Finished {
 		return exported, nil
 	}
-	f, err := s.run(j, 0, picture)
+	forecast, err := s.simulateJob(j, 0, picture)
 	if err != nil {
 		return exported, err
 	}
-	if !j.random {
-		j.withOtherTerm = s.differsBySIGTERM(j, f)
-		return f, nil
+	if !j.dependsOnSeed { // one simulation is enough, unless a response to SIGTERM is unknown
+		j.invertedTermForecast = s.forecastWithInvertedTerm(j, forecast)
+		return forecast, nil
 	}
-	f.Odds, err = s.oddsOfCompletion(j, runsFor(len(j.pods)+f.newAttempts()))
-	return f, err
+	forecast.Odds, err = s.oddsOfCompletion(j, simulationCount(len(j.pods)+forecast.newAttempts()))
+	return forecast, err
 }
 
-// runsFor returns how many simulations are used for the odds of a Job that takes the given number of attempts.
-func runsFor(attempts int) int {
-	affordable := attemptBudget / (1 + attempts)
-	return min(maxRuns, max(minRuns, affordable))
+// simulationCount returns how many simulations to run for the odds of a Job that takes the given number of
+// attempts. A larger Job gets fewer simulations, to limit the total work.
+func simulationCount(attempts int) int {
+	affordable := attemptBudget / (1 + attempts) // attempts may be 0
+	return min(maxSimulations, max(minSimulations, affordable))
 }
 
 // oddsOfCompletion simulates a Job with the given number of seeds, and returns how often it completes.
 func (s *simulator) oddsOfCompletion(j *exportedJob, runs int) (*sweep.Odds, error) {
 	var complete int64
 	for n := range int64(runs) {
-		sample, err := s.run(j, sweep.SeedOf(0, n), nil)
+		sample, err := s.simulateJob(j, sweep.SeedOf(0, n), nil)
 		if err != nil {
 			return nil, err
 		}
@@ -175,55 +181,57 @@ func (s *simulator) oddsOfCompletion(j *exportedJob, runs int) (*sweep.Odds, err
 	return new(sweep.NewOdds(complete, int64(runs))), nil
 }
 
-// run simulates a Job once with the given seed, until nothing more happens. picture is nil except in
-// the first simulation, which the text describes. That simulation adds the Job's timeline to picture.
-func (s *simulator) run(j *exportedJob, seed uint64, picture *timeline.Picture) (Job, error) {
+// simulateJob simulates a Job once with the given seed, until nothing more happens or a limit is reached,
+// and returns the result. picture is non-nil only for the first simulation, which is the basis of the text.
+// That simulation adds the Job's timeline to picture, and records in j how the outcome was decided.
+func (s *simulator) simulateJob(j *exportedJob, seed uint64, picture *timeline.Picture) (Job, error) {
 	isFirst := picture != nil
-	c, w, err := s.start(seed, s.timeLimit(j), nil, j)
+	c, w, err := s.newCluster(seed, s.timeLimit(j), nil, j)
 	if err != nil {
 		return Job{}, err
 	}
 	if isFirst {
 		recorder := timeline.Record(c)
-		defer s.draw(picture, recorder)
+		defer s.addTimeline(picture, recorder)
 	}
-	var f Job
-	f.countAttempts(c, j.pods)
+	var forecast Job
+	forecast.countAttempts(c, j.pods)
 	err = c.Run()
 	if err != nil && !sim.IsBound(err) {
-		return f, err
+		return forecast, err
 	}
 	bound, reachedLimit := errors.AsType[*sim.BoundError](err)
 
 	end := c.Job(j.Namespace, j.Name)
-	f.setOutcome(end)
+	forecast.setOutcome(end)
 	if isFirst {
-		j.decision = decisionOf(end)
+		j.simulatedDecision = decisionOf(end)
 	}
 	switch {
-	case !w.cutAt.IsZero(): // all containers were made to hang, so the simulated outcome means nothing
-		f.Status = sim.JobRunning
-		f.Reason = ""
-		f.End = time.Time{}
-		if j.cutAt.IsZero() {
-			j.cutAt = w.cutAt
+	case !w.cutOffAt.IsZero(): // too many attempts made no progress, so the simulation was cut off and has no outcome
+		forecast.Status = sim.JobRunning
+		forecast.Reason = ""
+		forecast.End = time.Time{}
+		if j.cutOffAt.IsZero() {
+			j.cutOffAt = w.cutOffAt
 		}
-	case f.End.IsZero() && !j.replacedAt.IsZero():
-		f.Status = sim.JobDeleted
-		f.End = j.replacedAt
+	case forecast.End.IsZero() && !j.replacedAt.IsZero(): // the Job is still running when its CronJob replaces it
+		forecast.Status = sim.JobDeleted
+		forecast.End = j.replacedAt
 	case reachedLimit && isFirst:
-		j.cutAt = c.Now()
+		j.cutOffAt = c.Now()
 		if bound.Kind == sim.TimeBound { // the clock has stopped at the last change, which may be long before the limit
-			j.cutAt = s.now.Add(s.timeLimit(j))
+			j.cutOffAt = s.now.Add(s.timeLimit(j))
 		}
 	}
-	return f, nil
+	return forecast, nil
 }
 
-// timeLimit returns how far the simulation of a Job looks ahead: until its CronJob replaces it, or else to the horizon.
+// timeLimit returns how far the simulation of a Job looks ahead. If the Job's CronJob will replace it, the
+// simulation ends at that time.
 func (s *simulator) timeLimit(j *exportedJob) time.Duration {
 	if j.replacedAt.IsZero() {
-		return horizon
+		return maxLookAhead
 	}
 	return max(time.Nanosecond, j.replacedAt.Sub(s.now)) // a MaxTime of 0 would select the cluster's default
 }
@@ -244,6 +252,7 @@ func (f *Job) countAttempts(c *sim.Cluster, exported []*pod.Pod) {
 		if !known {
 			f.NewPods++
 		}
+		// Ignore a count that is lower than before, so that NewRestarts never decreases.
 		after := max(before, p.Status.Restarts())
 		restarts[p.Name] = after
 		f.NewRestarts += int(after - before)
@@ -285,8 +294,8 @@ func (f *Job) setOutcome(j *job.Job) {
 	}
 }
 
-// draw adds the Job timeline recorded by r to picture, with a marker for the current time.
-func (s *simulator) draw(picture *timeline.Picture, r *timeline.Recorder) {
+// addTimeline adds the Job timeline recorded by r to picture, with a marker for the current time.
+func (s *simulator) addTimeline(picture *timeline.Picture, r *timeline.Recorder) {
 	recorded := r.Picture()
 	picture.Start = recorded.Start
 	picture.End = max(picture.End, recorded.End)
@@ -299,70 +308,71 @@ func (s *simulator) draw(picture *timeline.Picture, r *timeline.Recorder) {
 	}
 }
 
-// nextRun predicts a CronJob's next run, and sets f.Scheduled, f.Skipped and f.Next. It returns the
-// scheduled time of the next Job, or zero if there is none. jobs are the CronJob's unfinished Jobs.
-// If the next Job replaces them, nextRun sets their replacedAt.
-func (s *simulator) nextRun(f *CronJob, seen *diagnosis.CronSnapshot, jobs []*exportedJob) (slot time.Time, err error) {
-	obstacle := seen.Obstacle.Kind
+// predictNextRun predicts a CronJob's next run, and sets the forecast's Scheduled, Skipped and Next. It
+// returns the scheduled time of the next Job, or zero if there is no next Job. jobs holds the CronJob's
+// unfinished Jobs. With concurrencyPolicy Replace, it also records when those Jobs are replaced.
+func (s *simulator) predictNextRun(forecast *CronJob, snapshot *diagnosis.CronSnapshot, jobs []*exportedJob) (scheduledFor time.Time, err error) {
+	obstacle := snapshot.Obstacle.Kind
 	if obstacle != diagnosis.Suspended {
-		f.Scheduled = seen.Schedule.Next(s.now).UTC()
+		forecast.Scheduled = snapshot.Schedule.Next(s.now).UTC()
 	}
-	if f.Scheduled.IsZero() {
+	if forecast.Scheduled.IsZero() {
 		return time.Time{}, nil
 	}
 	switch obstacle {
-	case "", diagnosis.HeldBack: // only a simulation can tell
-	case diagnosis.AwaitsNextSync: // the cause is unknown, and so is its effect on the next run
+	case "", diagnosis.HeldBack: // the run may happen, so simulate it below
+	case diagnosis.AwaitsNextSync: // a Job is overdue for no known reason, so nothing can be predicted
 		return time.Time{}, nil
-	default:
-		f.Skipped = true
+	default: // any other obstacle is assumed to last
+		forecast.Skipped = true
 		return time.Time{}, nil
 	}
 
-	f.Next, slot, err = s.simulateNextJob(seen, jobs, f.Scheduled.Sub(s.now)+horizon)
+	forecast.Next, scheduledFor, err = s.simulateNextJob(snapshot, jobs, forecast.Scheduled.Sub(s.now)+maxLookAhead)
 	if err != nil {
-		return slot, err
+		return scheduledFor, err
 	}
-	f.Skipped = f.Next.IsZero() || slot.After(f.Scheduled)
-	if seen.Spec.ConcurrencyPolicy == cronjob.ReplaceConcurrent {
+	forecast.Skipped = forecast.Next.IsZero() || scheduledFor.After(forecast.Scheduled)
+	if snapshot.Spec.ConcurrencyPolicy == cronjob.ReplaceConcurrent {
 		for _, j := range jobs {
-			j.replacedAt = f.Next
+			j.replacedAt = forecast.Next
 		}
 	}
-	return slot, nil
+	return scheduledFor, nil
 }
 
 // simulateNextJob simulates a CronJob with its unfinished Jobs until it creates another Job. It returns
 // when that Job is created, and its scheduled time. Both are zero if no Job is created within limit.
-func (s *simulator) simulateNextJob(seen *diagnosis.CronSnapshot, jobs []*exportedJob, limit time.Duration) (created, slot time.Time, err error) {
-	c, _, err := s.start(0, limit, s.adaptCronJob(seen), jobs...)
+func (s *simulator) simulateNextJob(snapshot *diagnosis.CronSnapshot, jobs []*exportedJob, limit time.Duration) (created, scheduledFor time.Time, err error) {
+	c, _, err := s.newCluster(0, limit, s.adaptCronJob(snapshot), jobs...)
 	if err != nil {
-		return created, slot, err
+		return created, scheduledFor, err
 	}
 	c.Watch(func(e sim.WatchEvent) {
 		if j, ok := e.Object.(*job.Job); ok && e.Type == sim.Added {
 			created = j.CreationTimestamp
-			slot, _ = cronjob.SlotOf(j.ObjectMeta)
+			scheduledFor, _ = cronjob.SlotOf(j.ObjectMeta)
 		}
 	})
 	err = c.RunUntil(func(*sim.Cluster) bool { return !created.IsZero() })
-	if sim.IsBound(err) {
+	if sim.IsBound(err) { // the simulation has reached a limit without a new Job
 		err = nil
 	}
-	return created, slot, err
+	return created, scheduledFor, err
 }
 
 // adaptCronJob returns a copy of an exported CronJob that a simulated cluster accepts.
-func (s *simulator) adaptCronJob(seen *diagnosis.CronSnapshot) *cronjob.CronJob {
-	cj := *seen.CronJob
+func (s *simulator) adaptCronJob(snapshot *diagnosis.CronSnapshot) *cronjob.CronJob {
+	cj := *snapshot.CronJob
 	// An old CronJob may have a time zone in its schedule, but the API server refuses that in a new one.
 	firstWord, rest, _ := strings.Cut(cj.Spec.Schedule, " ")
 	if strings.Contains(firstWord, "TZ=") {
 		cj.Spec.Schedule = strings.TrimSpace(rest)
-		cj.Spec.TimeZone = new(seen.Schedule.Location().String())
+		cj.Spec.TimeZone = new(snapshot.Schedule.Location().String())
 	}
-	// If the real controller uses another time zone, a past time of the schedule in UTC is no missed run.
-	if seen.OtherZone {
+	// If the real controller uses another time zone, its last run does not fit the schedule in UTC. Mark all
+	// past times as handled, so that the simulated controller does not start a run that only seems missed.
+	if snapshot.OtherZone {
 		cj.Status.LastScheduleTime = &s.now
 	}
 	return &cj

@@ -19,10 +19,10 @@ import (
 type source int
 
 const (
-	fromWorkload source = iota
-	fromStop            // the kubelet is stopping the container
-	stoppedAgain        // a probe or hook that is failing now also stops the later runs
-	fromExport
+	fromWorkload     source = iota
+	fromStop                // the kubelet is stopping the container
+	fromRepeatedStop        // a probe or hook that is failing now also stops the later runs
+	fromPastRuns
 	fromAnnotation
 	fromCommand
 	assumedToKeepRunning
@@ -30,86 +30,95 @@ const (
 	assumedToFail
 )
 
-// isAssumption reports whether the source stands for a guess, because nothing says how the container ends.
-func (from source) isAssumption() bool { return from >= assumedToKeepRunning }
+// isAssumption reports whether the prediction is a guess, because nothing in the input says how the
+// container ends.
+func (src source) isAssumption() bool {
+	return src == assumedToKeepRunning || src == assumedToSucceed || src == assumedToFail
+}
 
-// withoutWorkload predicts the outcome of a container that the user's workload does not cover, in a
-// pod with the given completion index. It uses the first source that applies.
-func (j *exportedJob) withoutWorkload(container string, index int) (workload.Outcome, source) {
-	if o, ok := j.usual[index][container]; ok {
-		return o, fromExport
+// inferOutcome predicts the outcome of a container without the user's workload, and returns the source of
+// the prediction. index is the pod's completion index. In order of preference, it uses the Job's own past
+// runs, its missing failed pods, the run-time annotation, earlier Jobs, the container's command and a
+// default.
+func (j *exportedJob) inferOutcome(container string, index int) (workload.Outcome, source) {
+	if o, ok := j.usualOutcomes[index][container]; ok {
+		return o, fromPastRuns
 	}
-	if o, ok := j.usual[wholeJob][container]; ok {
-		return o, fromExport
+	if o, ok := j.usualOutcomes[wholeJob][container]; ok {
+		return o, fromPastRuns
 	}
-	if j.failsLikeGonePods(container) {
-		return workload.Outcome{ExitCode: 1, After: j.failureTime()}, assumedToFail
+	if j.failsLikeMissingPods(container) {
+		return workload.Outcome{ExitCode: 1, After: j.estimateFailedRunTime()}, assumedToFail
 	}
-	if j.runTime > 0 && j.isRegular(container) {
-		return workload.Outcome{After: j.runTime}, fromAnnotation
+	if j.annotatedRunTime > 0 && j.isRegularContainer(container) {
+		return workload.Outcome{After: j.annotatedRunTime}, fromAnnotation
 	}
-	if o, ok := j.earlier[container]; ok {
-		return o, fromExport
+	if o, ok := j.earlierJobOutcomes[container]; ok {
+		return o, fromPastRuns
 	}
 	if o, ok := j.commandOutcome(container); ok {
 		return o, fromCommand
 	}
 	spec := j.containers[container]
 	guess := firstrun.Guess(spec.IsSidecar())
-	mayBeRunning := j.started[container] || j.outlasted
-	if guess.Hang || mayBeRunning {
+	mayBeRunning := j.containerHasStarted[container] || j.outlastsEarlierJob
+	if guess.Hang || mayBeRunning { // the guess for a sidecar is that it never exits
 		return workload.Outcome{Hang: true}, assumedToKeepRunning
 	}
 	return guess, assumedToSucceed
 }
 
-// isRegular reports whether the Job's template has the named container, and it is no init container or sidecar.
-func (j *exportedJob) isRegular(container string) bool {
+// isRegularContainer reports whether the named container is in spec.containers of the Job's template, and
+// so is neither an init container nor a sidecar.
+func (j *exportedJob) isRegularContainer(container string) bool {
 	return slices.ContainsFunc(j.Spec.Template.Spec.Containers, func(c pod.Container) bool { return c.Name == container })
 }
 
-// failsLikeGonePods reports whether the named container is assumed to fail, because the Job has had
-// only failures and their pods are not in the input.
-func (j *exportedJob) failsLikeGonePods(container string) bool {
-	if !j.isRegular(container) || j.started[container] {
+// failsLikeMissingPods reports whether the named container is assumed to fail because the Job's earlier
+// pods failed. It applies if no pod has succeeded and the failed pods are not in the input.
+func (j *exportedJob) failsLikeMissingPods(container string) bool {
+	if !j.isRegularContainer(container) || j.containerHasStarted[container] { // an exported pod is better evidence than missing pods
 		return false
 	}
-	if !j.onlyFailed() {
+	if !j.hasOnlyFailedByItself() {
 		return false
 	}
-	// A command that explains the failures is a better source.
+	// If the command itself fails or hangs, inferOutcome predicts the run from the command instead.
 	spec := j.containers[container]
-	o, followed := workload.CommandOutcome(&spec)
+	o, understood := workload.CommandOutcome(&spec)
 	commandSucceeds := o.ExitCode == 0 && !o.Hang
-	return !followed || commandSucceeds
+	return !understood || commandSucceeds
 }
 
-// commandOutcome returns the outcome of the named container's command. ok is false if the command predicts nothing.
+// commandOutcome predicts the outcome of the named container from its command. ok is false if jobsim does
+// not understand the command, or if the prediction is unreliable.
 func (j *exportedJob) commandOutcome(container string) (o workload.Outcome, ok bool) {
 	spec := j.containers[container]
-	o, followed := workload.CommandOutcome(&spec)
-	if !followed {
+	o, understood := workload.CommandOutcome(&spec)
+	if !understood {
 		return o, false
 	}
-	if j.started[container] && o.ExitCode != 0 {
-		// A guess at when the command fails says nothing about a container that is already running.
+	if j.containerHasStarted[container] && o.ExitCode != 0 {
+		// If the failure rests on an assumption about the command, do not apply it to a container that has
+		// already started in the real cluster.
 		isGuess := workload.CommandAssumption(&spec) != ""
 		return o, !isGuess
 	}
 	return o, true
 }
 
-// describes reports whether the user's workload applies to any container of the Job.
-func (o Options) describes(j *job.Job) bool {
+// workloadCovers reports whether the user's workload applies to any container of the Job.
+func (o Options) workloadCovers(j *job.Job) bool {
 	if o.Workload == nil {
 		return false
 	}
-	if !o.AllowUnmatched {
+	if !o.AllowUnmatched { // the workload must then cover every container
 		return true
 	}
 	for _, c := range containersOf(&j.Spec.Template.Spec) {
 		attempt := workload.Attempt{Namespace: j.Namespace, Job: j.Name, Container: c.Name, Image: c.Image, Spec: &c}
-		if _, err := workload.ExtentOf(o.Workload, attempt); !isUnmatched(err) {
+		_, err := workload.ExtentOf(o.Workload, attempt) // called only to learn whether a rule matches
+		if !isUnmatched(err) {
 			return true
 		}
 	}
@@ -119,73 +128,80 @@ func (o Options) describes(j *job.Job) bool {
 // isUnmatched reports whether err says that no rule of the workload matches a container.
 func isUnmatched(err error) bool {
 	unmatched, ok := errors.AsType[*workload.UnmatchedError](err)
-	return ok && unmatched.Unit == "rule"
+	return ok && unmatched.Unit == "rule" // other units, such as "index", are for a missing entry within a workload
 }
 
 // commandFacts holds what a container's spec says apart from how its command ends.
 type commandFacts struct {
-	health      *workload.Health // follows the commands of exec probes, or nil
-	followsTerm bool             // whether the command's response to SIGTERM is known
+	health            *workload.Health // follows the commands of exec probes, or nil
+	knowsTermResponse bool             // whether the command's response to SIGTERM is known
 }
 
-// commandOf returns the facts about an attempt's container. It caches them, because parsing is slow.
-func (j *exportedJob) commandOf(a workload.Attempt) commandFacts {
-	facts, cached := j.commands[a.Container]
+// commandFactsOf returns how an attempt's container responds to probes, and whether its response to SIGTERM
+// is known. Both follow from the commands in its spec. The result is cached, because parsing commands is
+// slow.
+func (j *exportedJob) commandFactsOf(a workload.Attempt) commandFacts {
+	facts, cached := j.commandFactsCache[a.Container]
 	if cached || a.Spec == nil { // without a spec, the container has no command and no exec probe
 		return facts
 	}
-	isPID1 := !a.SharedPID
+	isPID1 := !a.SharedPID // the kernel sends PID 1 only the signals that it handles
 	facts.health = workload.FromCommand().Run(a).Health
-	_, facts.followsTerm = shell.Respond(a.Spec, isPID1, a.Start, 0)
-	j.commands[a.Container] = facts
+	_, facts.knowsTermResponse = shell.Respond(a.Spec, isPID1, a.Start, 0)
+	j.commandFactsCache[a.Container] = facts
 	return facts
 }
 
-// recordSource records how a run of the named container was predicted.
-func (j *exportedJob) recordSource(container string, from source) {
-	if from == fromWorkload || from == fromStop {
-		// These two sources do not replace a less certain source of another run, which the text must still mention.
-		from = max(from, j.sources[container])
+// recordSource records what the prediction for the named container is based on, so that the text can say
+// so.
+func (j *exportedJob) recordSource(container string, src source) {
+	if src == fromWorkload || src == fromStop {
+		// Keep the source of an earlier run if it is less certain, because the text must still mention it.
+		// A greater source is less certain.
+		src = max(src, j.sources[container])
 	}
-	j.sources[container] = from
+	j.sources[container] = src
 }
 
-// checkOverrun records in j.overran a run that has already lasted longer than its outcome o says.
-// It returns the outcome to simulate.
-func (j *exportedJob) checkOverrun(a workload.Attempt, o workload.Outcome, from source, elapsed time.Duration) workload.Outcome {
-	// An estimate that is not based on the container's own exits says nothing about a much longer run.
-	if estimate := j.roughEstimate(a.Container, o.After, from); estimate != "" && muchLonger(elapsed, o.After) {
-		j.overran[a.Pod] = estimate
+// handleOverrun handles a container that has already run longer than its predicted outcome o allows.
+// elapsed is how long the container has run, and src is the source of o. It records the exceeded run time
+// for the text, and returns the outcome to simulate.
+func (j *exportedJob) handleOverrun(a workload.Attempt, o workload.Outcome, src source, elapsed time.Duration) workload.Outcome {
+	// If the run has far exceeded a rough estimate, drop the estimate and assume that the run goes on.
+	if estimate := j.roughEstimate(a.Container, o.After, src); estimate != "" && isMuchLonger(elapsed, o.After) {
+		j.exceededEstimates[a.Pod] = estimate
 		j.sources[a.Container] = assumedToKeepRunning
 		o.After = 0
 		o.Hang = true
 		return o
 	}
+	// Otherwise keep the outcome. The simulation ends an overdue run at once, and the text says so unless the
+	// delay is small.
 	tolerance := o.After/10 + 2*time.Second
 	isLate := hasKnownEnd(o) && elapsed > o.After+tolerance
-	if isLate && j.overran[a.Pod] == "" {
-		j.overran[a.Pod] = whoseRunTime[from] + seconds(o.After) + ". The forecast assumes that this attempt ends now"
+	if isLate && j.exceededEstimates[a.Pod] == "" {
+		j.exceededEstimates[a.Pod] = runTimePrefix[src] + formatDuration(o.After) + ". The forecast assumes that this attempt ends now"
 	}
 	return o
 }
 
-// whoseRunTime holds the words that introduce the run time from each source.
-var whoseRunTime = map[source]string{
+// runTimePrefix holds the words that introduce the run time from each source.
+var runTimePrefix = map[source]string{
 	fromWorkload:   "the workload's ",
-	fromExport:     "the usual ",
+	fromPastRuns:   "the usual ",
 	fromAnnotation: "the annotated ",
 	fromCommand:    "its command's ",
 }
 
 // roughEstimate returns a phrase such as "the annotated 10m" for a run time that comes from an
 // annotation, from earlier Jobs or from evicted pods. For any other run time, it returns "".
-func (j *exportedJob) roughEstimate(container string, runTime time.Duration, from source) string {
-	hasExitedBefore := j.hasOwnRuns(container) && !j.evicted
+func (j *exportedJob) roughEstimate(container string, runTime time.Duration, src source) string {
+	hasExitedBefore := j.hasOwnPastRuns(container) && !j.repeatsEvictions
 	switch {
-	case from == fromAnnotation:
-		return "the annotated " + seconds(runTime)
-	case from == fromExport && !hasExitedBefore:
-		return "the " + seconds(runTime) + " of earlier runs"
+	case src == fromAnnotation:
+		return "the annotated " + formatDuration(runTime)
+	case src == fromPastRuns && !hasExitedBefore:
+		return "the " + formatDuration(runTime) + " of earlier runs"
 	}
 	return ""
 }
@@ -193,18 +209,20 @@ func (j *exportedJob) roughEstimate(container string, runTime time.Duration, fro
 // hasKnownEnd reports whether a run ends after o.After, and neither hangs nor has further steps.
 func hasKnownEnd(o workload.Outcome) bool { return !o.Hang && o.Next == nil }
 
-// endIsUnknown reports whether the forecast had to assume how a container of the Job ends.
+// endIsUnknown reports whether the forecast had to guess how a regular container of the Job ends, or
+// assumes that an init container keeps running.
 func (j *exportedJob) endIsUnknown() bool {
 	for _, c := range j.Spec.Template.Spec.Containers {
 		if j.sources[c.Name].isAssumption() {
 			return true
 		}
 	}
-	return j.awaitedInit() != ""
+	return j.endlessInitContainer() != ""
 }
 
-// awaitedInit returns the init container that is assumed to keep running, or "" if there is none.
-func (j *exportedJob) awaitedInit() string {
+// endlessInitContainer returns the name of the init container that the forecast assumes to keep running, or
+// "" if there is none. Sidecars do not count.
+func (j *exportedJob) endlessInitContainer() string {
 	for _, c := range j.Spec.Template.Spec.InitContainers {
 		if !c.IsSidecar() && j.sources[c.Name] == assumedToKeepRunning {
 			return c.Name

@@ -14,30 +14,32 @@ import (
 
 // This file describes the containers that the kubelet stops, and the probes and hooks that make it do so.
 
-// describeOtherTerm says how the outcome depends on an unknown response to SIGTERM, if it does.
-func (s *simulator) describeOtherTerm(j *exportedJob) (l lines) {
-	if j.withOtherTerm == nil {
+// describeInvertedTerm returns a line with the Job's other possible outcome, if the outcome depends on how
+// a container responds to SIGTERM and that response is unknown.
+func (s *simulator) describeInvertedTerm(j *exportedJob) (l lines) {
+	if j.invertedTermForecast == nil {
 		return nil
 	}
+	// Name the alternative that forecastWithInvertedTerm has simulated.
 	response := "a sidecar ignores it until the grace period ends"
-	if len(j.stops) > 0 {
+	if len(j.stopsByPod) > 0 {
 		response = "the stopping containers exit now"
 	}
-	l.add("The outcome depends on the response to SIGTERM, which the input does not show. If %s, the Job %s.", response, s.ending(j.withOtherTerm, j))
+	l.add("The outcome depends on the response to SIGTERM, which the input does not show. If %s, the Job %s.", response, s.describeEnding(j.invertedTermForecast, j))
 	return l
 }
 
 // describeStops returns a line for each pod in which the kubelet stops a container, and for each
 // failing probe that is assumed to pass.
 func (s *simulator) describeStops(j *exportedJob) (l lines) {
-	for _, p := range j.seen.Pods {
-		if stops := j.stops[p.Name]; len(stops) > 0 {
+	for _, p := range j.snapshot.Pods {
+		if stops := j.stopsByPod[p.Name]; len(stops) > 0 {
 			l.add("%s", s.describeStop(mainStop(stops), p.Name))
 		}
 	}
-	for _, stop := range j.stillStarting {
+	for _, stop := range j.probesAssumedToPass {
 		l.add("Container %s is failing its %s%s. If that goes on, the kubelet stops it %s, which the forecast does not assume.",
-			stop.Container, checkOf(stop.Cause), outputOf(stop.Cause), s.at(stop.At))
+			stop.Container, probeOrHookName(stop.Cause), outputInParens(stop.Cause), s.formatFuture(stop.At))
 	}
 	return legible.Items(l, maxListed)
 }
@@ -47,55 +49,60 @@ func (s *simulator) describeStop(stop diagnosis.Stop, podName string) string {
 	role := string(stop.Role)
 	capitalizedRole := strings.ToUpper(role[:1]) + role[1:]
 	subject := fmt.Sprintf("%s %s of pod %s", capitalizedRole, stop.Container, podName)
-	if stop.Kind == diagnosis.Terminating {
-		return fmt.Sprintf("%s has been stopping since %s. %s", subject, s.clock(stop.At), s.describeGrace(stop))
+	if !isForProbeOrHook(stop) {
+		return fmt.Sprintf("%s has been stopping since %s. %s", subject, s.formatTime(stop.At), s.describeGrace(stop))
 	}
-	check := checkOf(stop.Cause) + outputOf(stop.Cause)
-	if stop.Expected {
-		return fmt.Sprintf("%s is failing its %s. If that goes on, the kubelet stops it %s.", subject, check, s.at(stop.At))
+	check := probeOrHookName(stop.Cause) + outputInParens(stop.Cause)
+	if stop.Expected { // the probe has not reached its failureThreshold yet
+		return fmt.Sprintf("%s is failing its %s. If that goes on, the kubelet stops it %s.", subject, check, s.formatFuture(stop.At))
 	}
-	return fmt.Sprintf("%s failed its %s, and the kubelet has been stopping it since %s. %s", subject, check, s.clock(stop.At), s.describeGrace(stop))
+	return fmt.Sprintf("%s failed its %s, and the kubelet has been stopping it since %s. %s", subject, check, s.formatTime(stop.At), s.describeGrace(stop))
 }
 
-// describeGrace returns a sentence about the end of a stop's grace period.
+// describeGrace returns a sentence about when the grace period of a stopping container ends, or has ended.
 func (s *simulator) describeGrace(stop diagnosis.Stop) string {
 	switch {
-	case s.isLate(stop):
-		return "It should have been killed at " + s.clock(stop.Kill()) + ", so its node may be lost or its kubelet stuck, unless the export is old."
+	case s.isKillOverdue(stop):
+		return "It should have been killed at " + s.formatTime(stop.Kill()) + ", so its node may be lost or its kubelet stuck, unless the export is old."
 	case !stop.Kill().After(s.now):
-		return "Its grace period ended at " + s.clock(stop.Kill()) + ", so it has probably exited."
+		return "Its grace period ended at " + s.formatTime(stop.Kill()) + ", so it has probably exited."
 	}
-	return "Unless it exits sooner, it is killed when its grace period of " + seconds(stop.Grace) + " ends, " + s.at(stop.Kill()) + "."
+	return "Unless it exits sooner, it is killed when its grace period of " + formatDuration(stop.Grace) + " ends, " + s.formatFuture(stop.Kill()) + "."
 }
 
-// isLate reports whether a container is still reported as running well after its grace period.
-func (s *simulator) isLate(stop diagnosis.Stop) bool { return s.now.Sub(stop.Kill()) > killLag }
+// isKillOverdue reports whether the grace period of a stopping container ended so long ago that the kubelet
+// should have killed the container by now.
+func (s *simulator) isKillOverdue(stop diagnosis.Stop) bool {
+	return s.now.Sub(stop.Kill()) > maxKillDelay
+}
 
-// hasLateStop reports whether the Job waits for a container that should have been killed.
-func (s *simulator) hasLateStop(j *exportedJob) bool {
-	for _, stops := range j.stops {
-		if slices.ContainsFunc(stops, s.isLate) {
+// hasOverdueKill reports whether a container of the Job is still running well after its grace period has
+// ended.
+func (s *simulator) hasOverdueKill(j *exportedJob) bool {
+	for _, stops := range j.stopsByPod {
+		if slices.ContainsFunc(stops, s.isKillOverdue) {
 			return true
 		}
 	}
 	return false
 }
 
-// mainStop returns the stop that says most about a pod: a failed probe or hook, or else the first container to get SIGTERM.
+// mainStop chooses the container stop that the text reports for a pod. It prefers a stop for a failed probe
+// or hook. Otherwise it returns the stop of the last container in the pod's spec.
 func mainStop(stops []diagnosis.Stop) diagnosis.Stop {
 	for _, stop := range stops {
-		if stop.Kind != diagnosis.Terminating {
+		if isForProbeOrHook(stop) {
 			return stop
 		}
 	}
-	return stops[len(stops)-1] // the stops are in the order of the spec, and containers stop in reverse order
+	return stops[len(stops)-1] // sidecars stop last and in reverse order of the spec, so the last entry stops first
 }
 
-// failingCheck returns the first probe or hook for which the kubelet stops a container, or the zero Finding if there is none.
-func (j *exportedJob) failingCheck() diagnosis.Finding {
-	for _, p := range j.seen.Pods {
-		for _, stop := range j.stops[p.Name] {
-			if stop.Kind != diagnosis.Terminating {
+// failingProbeOrHook returns the first probe or hook for which the kubelet stops a container, or the zero Finding if there is none.
+func (j *exportedJob) failingProbeOrHook() diagnosis.Finding {
+	for _, p := range j.snapshot.Pods {
+		for _, stop := range j.stopsByPod[p.Name] {
+			if isForProbeOrHook(stop) {
 				return diagnosis.Finding{Cause: stop.Cause, Pod: p.Name}
 			}
 		}
@@ -103,29 +110,31 @@ func (j *exportedJob) failingCheck() diagnosis.Finding {
 	return diagnosis.Finding{}
 }
 
-// checkOf names the probe or hook that has failed.
-func checkOf(c diagnosis.Cause) string {
+// probeOrHookName returns the name of the probe or hook that has failed in c, such as "liveness probe".
+func probeOrHookName(c diagnosis.Cause) string {
 	if c.Kind == diagnosis.HookFailed {
 		return "postStart hook"
 	}
 	return c.Detail + " probe"
 }
 
-// outputOf returns the last line of a failed probe's output as an aside.
-func outputOf(c diagnosis.Cause) string {
-	return aside(gistOf(c.Message, maxAsideBytes))
+// outputInParens returns the last line of a failed probe's or hook's message in parentheses, or "" if there
+// is no message.
+func outputInParens(c diagnosis.Cause) string {
+	return inParens(lastLineOf(c.Message, maxAsideBytes))
 }
 
-// describeChecks says what the events show of the probe or hook that ended a container. If a signal
-// ended a container whose events are gone, it says that a probe or hook may be the reason.
-func describeChecks(seen *diagnosis.Snapshot, cause diagnosis.Finding) (l lines) {
-	i := slices.IndexFunc(seen.Pods, func(p diagnosis.SavedPod) bool { return p.Name == cause.Pod })
+// describeProbeOrHookKill returns a line about a probe or hook that may have ended the container that cause
+// names. If a probe is known to have failed, the line quotes its output. If a signal ended the container
+// and the pod has no events, the line names the probes and the hook that could be responsible.
+func describeProbeOrHookKill(snapshot *diagnosis.Snapshot, cause diagnosis.Finding) (l lines) {
+	i := slices.IndexFunc(snapshot.Pods, func(p diagnosis.SavedPod) bool { return p.Name == cause.Pod })
 	if i < 0 {
 		return nil
 	}
-	p := seen.Pods[i]
+	p := snapshot.Pods[i]
 	if cause.Kind == diagnosis.ProbeFailed {
-		if output := gistOf(p.KillEvidence, maxQuoteBytes); output != "" {
+		if output := lastLineOf(p.KillEvidence, maxQuoteBytes); output != "" {
 			l.add("The probe last failed with: %s", output)
 		}
 		return l
@@ -133,19 +142,19 @@ func describeChecks(seen *diagnosis.Snapshot, cause diagnosis.Finding) (l lines)
 	hasSignalCode := cause.ExitCode == exitKilled || cause.ExitCode == exitTerminated
 	endedBySignal := cause.Kind == diagnosis.Exited && hasSignalCode
 	hasEvents := p.LastEvent.Reason != ""
-	if !endedBySignal || hasEvents {
+	if !endedBySignal || hasEvents { // events would show a failed probe or hook
 		return nil
 	}
 	container := p.Spec.Container(p.History.IndexOf(cause.Container))
-	if checks := checksOf(container); len(checks) > 0 {
+	if checks := probeAndHookNames(container); len(checks) > 0 {
 		l.add("The kubelet may have stopped container %s for its %s. Only events would show that, and the input has none.",
 			cause.Container, strings.Join(checks, " or "))
 	}
 	return l
 }
 
-// checksOf names the probes and the hook whose failure makes the kubelet stop the container.
-func checksOf(c *pod.Container) (names []string) {
+// probeAndHookNames names the probes and the hook whose failure makes the kubelet stop the container.
+func probeAndHookNames(c *pod.Container) (names []string) {
 	if c.StartupProbe != nil {
 		names = append(names, "startup probe")
 	}
@@ -158,29 +167,31 @@ func checksOf(c *pod.Container) (names []string) {
 	return names
 }
 
-// unknownChecksOf is like [checksOf], but leaves out the probes whose commands jobsim follows.
-func unknownChecksOf(c pod.Container) []string {
-	if _, followed := probeOutcome(c.StartupProbe); followed {
+// unpredictableProbesAndHooks names the probes and the hook that can stop the container, and whose results
+// jobsim cannot predict. It leaves out each exec probe whose command jobsim understands.
+func unpredictableProbesAndHooks(c pod.Container) []string {
+	if _, understood := probeOutcome(c.StartupProbe); understood {
 		c.StartupProbe = nil
 	}
-	if _, followed := probeOutcome(c.LivenessProbe); followed {
+	if _, understood := probeOutcome(c.LivenessProbe); understood {
 		c.LivenessProbe = nil
 	}
-	return checksOf(&c)
+	return probeAndHookNames(&c)
 }
 
-// describeLimits says which probes, hooks and deadlines may end a container before its predicted outcome o.
-func (j *exportedJob) describeLimits(c pod.Container, o workload.Outcome) (l lines) {
-	_, isFailingNow := j.stoppedBy[c.Name]
-	unknownChecks := unknownChecksOf(c)
+// describeEarlyEnds returns lines about what may end the container c before it reaches its predicted
+// outcome o: a failing probe or hook, or the pod's activeDeadlineSeconds.
+func (j *exportedJob) describeEarlyEnds(c pod.Container, o workload.Outcome) (l lines) {
+	_, isFailingNow := j.probeOrHookStops[c.Name]
+	unpredictable := unpredictableProbesAndHooks(c)
 	switch {
-	case isFailingNow: // describeStops reports that
+	case isFailingNow: // describeStops already reports the failing probe or hook
 	case alwaysFails(c.StartupProbe):
 		l.add("The command of its startup probe cannot succeed.")
 	case alwaysFails(c.LivenessProbe):
 		l.add("The command of its liveness probe cannot succeed.")
-	case len(unknownChecks) > 0:
-		l.add("The forecast assumes that it passes its %s.", legible.List(unknownChecks))
+	case len(unpredictable) > 0:
+		l.add("The forecast assumes that it passes its %s.", legible.List(unpredictable))
 	}
 	deadline := j.Spec.Template.Spec.ActiveDeadlineSeconds
 	if deadline == nil || c.IsSidecar() {

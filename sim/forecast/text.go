@@ -23,26 +23,27 @@ func (l *lines) add(format string, args ...any) {
 	*l = append(*l, legible.Line(fmt.Sprintf(format, args...)))
 }
 
-// clock formats a time, with its date unless it is today.
-func (s *simulator) clock(t time.Time) string {
+// formatTime formats t in the time zone of the forecast. It leaves out the date if t is today.
+func (s *simulator) formatTime(t time.Time) string {
 	dateAndTime := t.In(s.now.Location()).Format(time.DateTime)
 	today := s.now.Format(time.DateOnly)
 	return strings.TrimPrefix(dateAndTime, today+" ")
 }
 
-// at formats a future time with its distance from the present.
-func (s *simulator) at(t time.Time) string {
+// formatFuture formats a future time as in "at 10:02:10 (in 25s)". It returns "now" if t is less than a
+// second ahead.
+func (s *simulator) formatFuture(t time.Time) string {
 	if t.Sub(s.now) < time.Second {
 		return "now"
 	}
-	return fmt.Sprintf("at %s (in %s)", s.clock(t), seconds(t.Sub(s.now)))
+	return fmt.Sprintf("at %s (in %s)", s.formatTime(t), formatDuration(t.Sub(s.now)))
 }
 
-// since formats how much time has passed between t and the present.
-func (s *simulator) since(t time.Time) string { return seconds(s.now.Sub(t)) }
+// formatAge formats how much time has passed between t and the present.
+func (s *simulator) formatAge(t time.Time) string { return formatDuration(s.now.Sub(t)) }
 
-// seconds formats a duration in whole seconds or, from three days on, in whole days.
-func seconds(d time.Duration) string {
+// formatDuration formats a duration in whole seconds or, from three days on, in whole days.
+func formatDuration(d time.Duration) string {
 	const day = 24 * time.Hour
 	if d >= 3*day {
 		return legible.Count(int64(d/day), "day")
@@ -50,16 +51,16 @@ func seconds(d time.Duration) string {
 	return legible.Duration(d.Truncate(time.Second))
 }
 
-// aside returns text in parentheses after a space, or "" if text is empty.
-func aside(text string) string {
+// inParens returns text in parentheses after a space, or "" if text is empty.
+func inParens(text string) string {
 	if text == "" {
 		return ""
 	}
 	return " (" + text + ")"
 }
 
-// gistOf returns the last line of a container's or probe's output, shortened to about maxBytes.
-func gistOf(output string, maxBytes int) string {
+// lastLineOf returns the last line of a container's or probe's output, shortened to about maxBytes.
+func lastLineOf(output string, maxBytes int) string {
 	lastLine := diagnosis.Cause{Message: output}.Gist()
 	return legible.Short(lastLine, maxBytes)
 }
@@ -70,7 +71,7 @@ func (s *simulator) exportAdvice(format string) string {
 	if s.Live != nil {
 		return ""
 	}
-	return " " + fmt.Sprintf(format, command)
+	return " " + fmt.Sprintf(format, exportCommand)
 }
 
 // displayName returns an object's name, with its namespace unless that is the default one.

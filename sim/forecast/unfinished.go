@@ -17,49 +17,50 @@ import (
 // This file describes the present state of an unfinished Job and of its pods.
 
 // describeUnfinished returns the explanation of an unfinished Job: its state, its past and its future.
-// If the explanation includes a prediction, it also sets f.IfFixed.
-func (s *simulator) describeUnfinished(f *Job, j *exportedJob, past lines, overdue diagnosis.Finding) lines {
+// If the explanation includes a prediction, it also sets forecast.IfFixed.
+func (s *simulator) describeUnfinished(forecast *Job, j *exportedJob, past lines, overdue diagnosis.Finding) lines {
 	present := slices.Concat(
-		s.describeState(f, j),
+		s.describeState(forecast, j),
 		past,
-		s.describePods(j.seen, j.overran),
+		s.describePods(j.snapshot, j.exceededEstimates),
 		s.describeStops(j),
 		s.describeEviction(j),
-		s.describeOverdue(overdue, j.seen),
+		s.describeOverdue(overdue, j.snapshot),
 	)
-	if f.NotSimulated != "" {
-		return append(present, describeNotSimulated(f.NotSimulated)...)
+	if forecast.NotSimulated != "" {
+		return append(present, describeNotSimulated(forecast.NotSimulated)...)
 	}
 	if j.waitsFor() == diagnosis.Suspended {
 		return present
 	}
-	f.IfFixed = j.ifFixed || f.Overdue
-	return slices.Concat(present, s.describeLackOfPods(f, j), s.describeFuture(f, j, overdue), s.notes(j))
+	forecast.IfFixed = j.assumeFixed || forecast.Overdue // the simulation ends an overdue wait at once
+	return slices.Concat(present, s.describeLackOfPods(forecast, j), s.describeFuture(forecast, j, overdue), s.notes(j))
 }
 
 // describeState returns the first line about an unfinished Job.
-func (s *simulator) describeState(f *Job, j *exportedJob) (l lines) {
+func (s *simulator) describeState(forecast *Job, j *exportedJob) (l lines) {
 	name := displayName(j.Namespace, j.Name)
 	waitsFor := j.waitsFor()
 	switch {
 	case waitsFor == diagnosis.Suspended:
-		return describeSuspension(name, j.seen.Suspension)
-	case f.Overdue:
+		return describeSuspension(name, j.snapshot.Suspension)
+	case forecast.Overdue:
 		l.add("Job %s is overdue.", name)
 	case waitsFor == diagnosis.Decided:
-		c := diagnosis.Decision(&j.seen.Job)
-		l.add("Job %s has had the condition %s%s since %s, and finishes when its pods have ended.", name, c.Type, aside(c.Reason), s.clock(c.At))
+		c := diagnosis.Decision(&j.snapshot.Job)
+		l.add("Job %s has had the condition %s%s since %s, and finishes when its pods have ended.", name, c.Type, inParens(c.Reason), s.formatTime(c.At))
 	case j.isStuck():
 		l.add("Job %s is stuck.", name)
 	default:
-		l.add("Job %s %s.", name, j.progress(s.now))
+		l.add("Job %s %s.", name, j.describeProgress(s.now))
 	}
 	return l
 }
 
-// isStuck reports whether the Job has an obstacle, and all of its exported pods are blocked.
+// isStuck reports whether the Job makes no progress at all: it has a pod that cannot be created or cannot
+// start, and all of its exported pods are blocked.
 func (j *exportedJob) isStuck() bool {
-	for _, p := range j.seen.Pods {
+	for _, p := range j.snapshot.Pods {
 		if !p.State.Blocks() {
 			return false
 		}
@@ -67,13 +68,14 @@ func (j *exportedJob) isStuck() bool {
 	return j.isBlocked()
 }
 
-// describeSuspension returns the first line about the named Job, which is suspended.
+// describeSuspension returns the line that says why the named Job is suspended. c is the diagnosis of the
+// suspension.
 func describeSuspension(name string, c diagnosis.Cause) (l lines) {
-	queue := c.Detail
+	queue := c.Detail // the Job's queue in Kueue, if it has one
 	switch {
 	case queue == "":
 		l.add("Job %s is suspended. It creates no pods until spec.suspend is set to false.", name)
-	case c.Reason == "":
+	case c.Reason == "": // no event says why the Job waits
 		l.add("Job %s waits for Kueue, in queue %s. The input does not say why; the status of its Kueue Workload may.", name, queue)
 	default:
 		l.add("Job %s is suspended, in Kueue's queue %s. It has the event %s: %s.", name, queue, c.Reason, strings.TrimRight(c.Message, ". "))
@@ -81,9 +83,11 @@ func describeSuspension(name string, c diagnosis.Cause) (l lines) {
 	return l
 }
 
-// progress returns the end of the sentence "Job NAME ...". It states the Job's completions and
-// failures so far, and at how many failures the Job gives up.
-func (j *exportedJob) progress(now time.Time) string {
+// describeProgress completes the sentence "Job NAME ..." with the Job's completions and failures so far,
+// and with the number of failures at which it gives up. An example is "has had 3 failed pods. It gives up
+// at 7 failed pods".
+func (j *exportedJob) describeProgress(now time.Time) string {
+	// Let the Job controller count the pods, including those that the status does not count yet.
 	found := job.Controller{}.Plan(job.Observation{Now: now, Job: j.Job, Pods: j.pods}).Findings
 	completions := ""
 	if wanted := field.ValueOr(j.Spec.Completions, 1); wanted > 1 {
@@ -101,8 +105,8 @@ func (j *exportedJob) progress(now time.Time) string {
 		limit := legible.Count(backoffLimit+1, "failed pod")
 		return fmt.Sprintf("has had %s%s. It gives up at %s", completions, failedPods, limit)
 	}
-	limit := legible.Count(max(1, backoffLimit), "restart")
-	if j.seen.Missing.Active > 0 {
+	limit := legible.Count(max(1, backoffLimit), "restart") // a limit of 0 ends the Job at the first restart
+	if j.snapshot.Missing.Active > 0 {                      // the input lacks active pods, and so their restart counts
 		return fmt.Sprintf("gives up at %s. Only its pods show how many it has had", limit)
 	}
 	return fmt.Sprintf("has had %s%s. It gives up at %s", completions, legible.Count(j.activeRestarts(), "restart"), limit)
@@ -118,17 +122,19 @@ func (j *exportedJob) activeRestarts() (restarts int64) {
 	return restarts
 }
 
-// describeLackOfPods says what is known about a Job whose active pods are not in the input, or which has none.
-func (s *simulator) describeLackOfPods(f *Job, j *exportedJob) (l lines) {
-	if j.outlasted {
-		l.add("It started %s ago, but the last finished Job of its CronJob took %s.", s.since(*j.Status.StartTime), seconds(j.earlierTook))
+// describeLackOfPods returns the lines for a Job that has no active pods in the input. They say whether the
+// Job has run much longer than the previous Job, whether its parallelism is 0, and whether its state is
+// unknown.
+func (s *simulator) describeLackOfPods(forecast *Job, j *exportedJob) (l lines) {
+	if j.outlastsEarlierJob {
+		l.add("It started %s ago, but the last finished Job of its CronJob took %s.", s.formatAge(*j.Status.StartTime), formatDuration(j.earlierJobDuration))
 	}
 	switch j.waitsFor() {
 	case diagnosis.NoParallelism:
 		l.add("Its parallelism is 0, so it creates no pods.")
-	case diagnosis.AwaitsNextSync:
-		betweenAttempts := j.Status.Active == 0 && j.seen.Missing.Failed > 0
-		stateIsKnown := betweenAttempts || j.isBlocked() || f.Overdue
+	case noSpecialWait:
+		betweenAttempts := j.Status.Active == 0 && j.snapshot.Missing.Failed > 0
+		stateIsKnown := betweenAttempts || j.isBlocked() || forecast.Overdue
 		if len(j.pods) == 0 && !stateIsKnown {
 			l.add("The Job may be running or stuck, and the input has no pods to tell which.")
 		}
@@ -136,14 +142,14 @@ func (s *simulator) describeLackOfPods(f *Job, j *exportedJob) (l lines) {
 	return l
 }
 
-// describePods returns a line for each unfinished pod, with blocked pods first. overran holds the
+// describePods returns a line for each unfinished pod, with blocked pods first. exceededEstimates holds the
 // expected run time of each pod that has exceeded it, by pod name.
-func (s *simulator) describePods(seen *diagnosis.Snapshot, overran map[string]string) lines {
+func (s *simulator) describePods(snapshot *diagnosis.Snapshot, exceededEstimates map[string]string) lines {
 	var blocked, others lines
-	for _, p := range seen.Pods {
+	for _, p := range snapshot.Pods {
 		switch {
 		case p.State.Kind == diagnosis.Running:
-			others = append(others, s.describeRunningPod(p, overran[p.Name])...)
+			others = append(others, s.describeRunningPod(p, exceededEstimates[p.Name])...)
 		case p.State.Blocks():
 			blocked = append(blocked, explain.Waiting(p, s.now))
 		case isUnfinished(p):
@@ -160,13 +166,13 @@ func (s *simulator) describeRunningPod(p diagnosis.SavedPod, exceeded string) (l
 	if exceeded != "" {
 		longer = ", longer than " + exceeded
 	}
-	started := s.clock(p.RunningSince)
+	started := s.formatTime(p.RunningSince)
 	switch {
 	case p.InitContainer() != "":
 		l.add("Pod %s has been Pending for %s, and is waiting for init container %s, which has been running since %s%s.",
-			p.Name, s.since(p.History.Created), p.InitContainer(), started, longer)
+			p.Name, s.formatAge(p.History.Created), p.InitContainer(), started, longer)
 	case exceeded != "":
-		l.add("Pod %s has been running since %s (%s)%s.", p.Name, started, s.since(p.RunningSince), longer)
+		l.add("Pod %s has been running since %s (%s)%s.", p.Name, started, s.formatAge(p.RunningSince), longer)
 	default:
 		l.add("Pod %s has been running since %s.", p.Name, started)
 	}
@@ -174,9 +180,9 @@ func (s *simulator) describeRunningPod(p diagnosis.SavedPod, exceeded string) (l
 }
 
 // describeOverdue warns about a wait that has lasted too long. It returns nothing if wait is empty.
-func (s *simulator) describeOverdue(wait diagnosis.Finding, seen *diagnosis.Snapshot) (l lines) {
+func (s *simulator) describeOverdue(wait diagnosis.Finding, snapshot *diagnosis.Snapshot) (l lines) {
 	const blameController = "The Job controller may be down, or an admission policy or webhook may block its writes, unless the export is old."
-	waited := s.since(wait.Since)
+	waited := s.formatAge(wait.Since)
 	switch wait.Kind {
 	case "":
 		return nil
@@ -184,20 +190,21 @@ func (s *simulator) describeOverdue(wait diagnosis.Finding, seen *diagnosis.Snap
 		ended := strings.ToLower(wait.Reason) // succeeded or failed
 		l.add("Pod %s %s %s ago, but keeps its finalizer %s, so the Job cannot count it.", wait.Pod, ended, waited, wait.Detail)
 		l.add(blameController)
-	case diagnosis.Decided:
+	case diagnosis.Decided: // the outcome is decided, but the Job has not finished
 		l.add("It should have ended %s ago. %s", waited, blameController)
-	case diagnosis.AwaitsNextSync:
-		l.add("The Job has lacked a pod for %s. That is overdue, unless the export is old. %s", waited, s.reasonForWait(wait, seen))
+	case diagnosis.AwaitsNextSync: // the controller has not created the next pod
+		l.add("The Job has lacked a pod for %s. That is overdue, unless the export is old. %s", waited, s.reasonForWait(wait, snapshot))
 	default:
-		l.add("Pod %s has waited unusually long, unless the export is old. %s", wait.Pod, s.reasonForWait(wait, seen))
+		l.add("Pod %s has waited unusually long, unless the export is old. %s", wait.Pod, s.reasonForWait(wait, snapshot))
 	}
 	return l
 }
 
-// reasonForWait says what the events show about an overdue wait, and what may be wrong if they show nothing.
-func (s *simulator) reasonForWait(wait diagnosis.Finding, seen *diagnosis.Snapshot) string {
+// reasonForWait returns a sentence or two about why a wait has lasted too long. It quotes the last event if
+// there is one, and otherwise says what may be wrong.
+func (s *simulator) reasonForWait(wait diagnosis.Finding, snapshot *diagnosis.Snapshot) string {
 	switch {
-	case !seen.HasEvents:
+	case !snapshot.HasEvents:
 		return "The input has no events to say why." + s.exportAdvice("You can export them with %s.")
 	case wait.Reason != "":
 		event := strings.TrimRight(wait.Reason+": "+wait.Message, ":. ") // the message may be empty, or end with a period

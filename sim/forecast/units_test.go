@@ -41,13 +41,13 @@ func TestFormatOfDurations(t *testing.T) {
 		72 * time.Hour:             "3 days",
 		95 * time.Hour:             "3 days",
 	} {
-		assert.Equal(t, want, seconds(d))
+		assert.Equal(t, want, formatDuration(d))
 	}
 }
 
 func TestLargeJobsGetFewerSimulations(t *testing.T) {
 	for attempts, want := range map[int]int{0: 1000, 49: 1000, 50: 980, 99: 500, 2379: 21, 100_000: 20} {
-		assert.Equal(t, want, runsFor(attempts), "%d attempts", attempts)
+		assert.Equal(t, want, simulationCount(attempts), "%d attempts", attempts)
 	}
 }
 
@@ -64,7 +64,7 @@ func TestOddsCountTheCompleteSimulations(t *testing.T) {
 	o := Options{Workload: failsOnce}
 	e, err := readExport([]io.Reader{strings.NewReader("---\n" + input)}, o)
 	require.NoError(t, err)
-	s := &simulator{export: e, Options: o, now: e.latest}
+	s := &simulator{export: e, Options: o, now: e.latestOfObjects}
 	j := e.jobs[0]
 
 	odds, err := s.oddsOfCompletion(j, 4)
@@ -95,40 +95,40 @@ func TestOnlyNewPodsWithoutProgressCount(t *testing.T) {
 		"new Job":      {status("k", job.Status{}), 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := &attempts{progress: map[string]jobProgress{}}
+			w := &forecastWorkload{progress: map[string]jobProgress{}}
 			for _, e := range []sim.WatchEvent{status("j", job.Status{Succeeded: 1}), newPod, newPod, test.event} {
 				w.observe(e)
 			}
-			assert.Equal(t, test.want, w.fruitless)
+			assert.Equal(t, test.want, w.attemptsWithoutProgress)
 		})
 	}
 }
 
 // The limit is 1,000 attempts, plus 10 for each of the three parallel pods.
 func TestContainersHangAfterTooManyAttempts(t *testing.T) {
-	w := &attempts{jobs: []*exportedJob{newExportedJob()}, fruitless: 1029}
+	w := &forecastWorkload{jobs: []*exportedJob{newExportedJob()}, attemptsWithoutProgress: 1029}
 	assert.False(t, w.Run(attemptOf(2, 1)).Hang, "the last allowed restart")
 	assert.False(t, w.Run(attemptOf(2, 2)).Hang, "another try to start the same run")
 	assert.False(t, w.Run(attemptOf(1, 1)).Hang, "the first run in a pod")
-	assert.Zero(t, w.cutAt)
+	assert.Zero(t, w.cutOffAt)
 	assert.True(t, w.Run(attemptOf(3, 1)).Hang)
 	assert.True(t, w.Run(attemptOf(4, 1)).Hang)
-	assert.Equal(t, second(3), w.cutAt)
+	assert.Equal(t, second(3), w.cutOffAt)
 }
 
 func TestContainersOfOtherJobsHang(t *testing.T) {
-	w := &attempts{jobs: []*exportedJob{newExportedJob()}}
+	w := &forecastWorkload{jobs: []*exportedJob{newExportedJob()}}
 	for _, a := range []workload.Attempt{{Namespace: "default", Job: "k"}, {Namespace: "shop", Job: "j"}} {
 		assert.Equal(t, workload.Outcome{Hang: true}, w.Run(a))
 		assert.True(t, w.Lasts(a, workload.Outcome{Hang: true}))
 	}
 }
 
-func startedWith(t *testing.T, given workload.Workload, j *exportedJob) *attempts {
+func startedWith(t *testing.T, given workload.Workload, j *exportedJob) *forecastWorkload {
 	instance, err := workload.Start(given)
 	require.NoError(t, err)
-	j.described = true
-	return &attempts{jobs: []*exportedJob{j}, given: instance}
+	j.hasUserWorkload = true
+	return &forecastWorkload{jobs: []*exportedJob{j}, userWorkload: instance}
 }
 
 func TestOnlyAWorkloadChangesLaterAttempts(t *testing.T) {
@@ -144,7 +144,7 @@ func TestOnlyAWorkloadChangesLaterAttempts(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			j := newExportedJob()
-			j.missing[wholeJob] = test.missingPods
+			j.missingFinishedPods[wholeJob] = test.missingPods
 			w := startedWith(t, test.given, j)
 			assert.Equal(t, test.want, w.Lasts(attemptOf(1, 1), workload.Outcome{ExitCode: 1}))
 		})
@@ -177,7 +177,7 @@ func TestRunningContainerIsSampledUntilItFits(t *testing.T) {
 			}), j)
 			assert.Equal(t, test.outcome.After, w.sample(attemptOf(1, 1), j, elapsed).After)
 			assert.Equal(t, test.samples, samples)
-			assert.Equal(t, test.isRandom, j.random)
+			assert.Equal(t, test.isRandom, j.dependsOnSeed)
 		})
 	}
 }
@@ -197,7 +197,7 @@ func TestOutcomeOfAStoppedRun(t *testing.T) {
 		response workload.Termination
 		own      workload.Outcome
 		want     workload.Outcome
-		from     source
+		src      source
 	}{
 		"exits on the signal":               {65, second(60), exits, hangs, ends(70, 3, ignores), fromStop},
 		"is killed before it exits":         {65, second(60), slow, hangs, ends(90, 137, ignores), fromStop},
@@ -211,25 +211,25 @@ func TestOutcomeOfAStoppedRun(t *testing.T) {
 		"is killed as it ends":              {65, second(60), ignores, workload.Outcome{After: 90 * time.Second}, ends(90, 137, ignores), fromStop},
 	} {
 		t.Run(name, func(t *testing.T) {
-			run := containerRun{Attempt: workload.Attempt{Start: second(test.now)}, started: second(0), outcome: test.own, from: fromCommand}
+			run := containerRun{Attempt: workload.Attempt{Start: second(test.now)}, startedAt: second(0), outcome: test.own, src: fromCommand}
 			stop := diagnosis.Stop{Started: second(0), At: second(60), Grace: 30 * time.Second, Signal: test.signal}
-			got, from := run.stoppedBy(stop, test.response, fromStop)
+			got, src := run.outcomeWithStop(stop, test.response, fromStop)
 			assert.Equal(t, test.want, got)
-			assert.Equal(t, test.from, from)
+			assert.Equal(t, test.src, src)
 		})
 	}
 }
 
 func TestStopOfALaterRunKeepsItsDistances(t *testing.T) {
 	stop := diagnosis.Stop{Started: second(10), At: second(30), Signal: second(35)}
-	assert.Equal(t, diagnosis.Stop{Started: second(100), At: second(120), Signal: second(125)}, shifted(stop, second(100)))
+	assert.Equal(t, diagnosis.Stop{Started: second(100), At: second(120), Signal: second(125)}, shiftStop(stop, second(100)))
 }
 
 func TestSourceOfSeveralRuns(t *testing.T) {
 	for name, test := range map[string]struct{ first, later, want source }{
 		"workload after an assumption":  {assumedToSucceed, fromWorkload, assumedToSucceed},
 		"stop after a command":          {fromCommand, fromStop, fromCommand},
-		"past runs after an assumption": {assumedToKeepRunning, fromExport, fromExport},
+		"past runs after an assumption": {assumedToKeepRunning, fromPastRuns, fromPastRuns},
 	} {
 		t.Run(name, func(t *testing.T) {
 			j := newExportedJob()

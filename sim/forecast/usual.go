@@ -16,9 +16,9 @@ import (
 // maxExitCode is the largest exit code that a simulated container can have.
 const maxExitCode = 255
 
-// usualRuns returns the typical outcome of each container in the pods, by name. mixed is true if a
+// typicalOutcomes returns the typical outcome of each container in the pods, by name. mixed is true if a
 // container has both succeeded and failed.
-func usualRuns(pods []*pod.Pod) (usual map[string]workload.Outcome, mixed bool) {
+func typicalOutcomes(pods []*pod.Pod) (usual map[string]workload.Outcome, mixed bool) {
 	usual = map[string]workload.Outcome{}
 	for _, r := range learn.From(pods).Rules {
 		if r.IsSidecar { // the kubelet stops a sidecar, so its exit says nothing about the Job
@@ -38,8 +38,8 @@ func usualRuns(pods []*pod.Pod) (usual map[string]workload.Outcome, mixed bool) 
 // code. ok is false if no run of the container has ended.
 func typicalOutcome(r learn.Rule) (o workload.Outcome, ok bool) {
 	var mostFrequent learn.End
-	for _, stretch := range r.Stretches {
-		for _, end := range stretch.Ends {
+	for _, stretch := range r.Stretches { // a stretch is a range of attempt numbers
+		for _, end := range stretch.Ends { // end.Times holds the duration of each run with one exit code
 			if len(end.Times) >= len(mostFrequent.Times) {
 				mostFrequent = end
 				ok = true
@@ -50,53 +50,58 @@ func typicalOutcome(r learn.Rule) (o workload.Outcome, ok bool) {
 		return o, false
 	}
 	code := mostFrequent.ExitCode
-	if code < 0 || code > maxExitCode { // Windows has such exit codes
+	if code < 0 || code > maxExitCode { // Windows has such exit codes, but a simulated container cannot
 		code = maxExitCode
 	}
 	median := mostFrequent.Quantile(50).Value
 	return workload.Outcome{ExitCode: code, Reason: mostFrequent.Reason, After: median}, true
 }
 
-// learnFromOwnPods sets j.usual and j.mixed from the past runs in the Job's pods.
+// learnFromOwnPods records how each container has usually ended in the Job's exported pods, for the whole
+// Job and for each completion index.
 func (j *exportedJob) learnFromOwnPods() {
-	j.usual = map[int]map[string]workload.Outcome{}
-	j.usual[wholeJob], j.mixed = usualRuns(j.pods)
+	j.usualOutcomes = map[int]map[string]workload.Outcome{}
+	j.usualOutcomes[wholeJob], j.hasMixedOutcomes = typicalOutcomes(j.pods)
 
 	var succeeded []*pod.Pod // one pod for each index that has succeeded
 	failing := 0             // counts the indexes that have only failed
 	for index, pods := range podsByIndex(j.pods) {
-		j.usual[index], _ = usualRuns(pods)
+		j.usualOutcomes[index], _ = typicalOutcomes(pods)
 		if i := slices.IndexFunc(pods, hasSucceeded); i >= 0 {
 			succeeded = append(succeeded, pods[i])
-		} else if len(j.usual[index]) > 0 {
+		} else if len(j.usualOutcomes[index]) > 0 {
 			failing++
 		}
 	}
-	// New indexes do as most indexes have. Each index has one vote, however often it was retried.
+	// An index that has not run yet is predicted from the wholeJob entry. If at least half of the indexes
+	// have succeeded, learn that entry from the successes alone, so that many retries of one index do not dominate.
 	if len(succeeded) > 0 && len(succeeded) >= failing {
-		j.usual[wholeJob], _ = usualRuns(succeeded)
+		j.usualOutcomes[wholeJob], _ = typicalOutcomes(succeeded)
 	}
-	if len(j.usual[wholeJob]) == 0 {
-		j.repeatEvictions()
+	if len(j.usualOutcomes[wholeJob]) == 0 { // no container has exited by itself
+		j.assumeRepeatedEvictions()
 	}
 }
 
+// hasSucceeded reports whether the pod's phase is Succeeded.
 func hasSucceeded(p *pod.Pod) bool { return p.Status.Phase == pod.Succeeded }
 
-// hasOwnRuns reports whether the Job's own pods show how the named container usually ends.
-func (j *exportedJob) hasOwnRuns(container string) bool {
-	_, ok := j.usual[wholeJob][container]
+// hasOwnPastRuns reports whether the Job's own pods show how the named container usually ends.
+func (j *exportedJob) hasOwnPastRuns(container string) bool {
+	_, ok := j.usualOutcomes[wholeJob][container]
 	return ok
 }
 
-// repeatEvictions assumes that new pods are evicted too, if at least two pods were, one after the other.
-func (j *exportedJob) repeatEvictions() {
-	// An eviction is modeled as an exit, which only counts the same without restarts and a podFailurePolicy.
+// assumeRepeatedEvictions makes the forecast assume that future pods are evicted, if at least two of the
+// Job's pods were evicted one after the other. Each future pod runs as long as the last evicted pod did.
+func (j *exportedJob) assumeRepeatedEvictions() {
+	// The simulation imitates an eviction with a failing exit code. The Job would treat that exit differently
+	// from an eviction if it had a podFailurePolicy, or if the kubelet restarted the container.
 	if j.Spec.PodFailurePolicy != nil || j.Spec.Template.Spec.RestartPolicy != pod.RestartNever {
 		return
 	}
 	var evicted []diagnosis.SavedPod
-	for _, p := range j.seen.Pods {
+	for _, p := range j.snapshot.Pods {
 		if wasEvictedAfterStart(p) {
 			evicted = append(evicted, p)
 		}
@@ -105,14 +110,14 @@ func (j *exportedJob) repeatEvictions() {
 		return
 	}
 	first, last := evicted[0].History, evicted[len(evicted)-1].History
-	if last.Created.Before(first.Ended) { // one disruption may have ended them all
+	if last.Created.Before(first.Ended) { // the pods overlapped, so a single disruption may have evicted them all
 		return
 	}
 	ranFor := last.Ended.Sub(last.FirstStart())
 	for _, c := range last.Spec.Containers {
-		j.usual[wholeJob][c.Name] = workload.Outcome{ExitCode: exitKilled, After: ranFor}
+		j.usualOutcomes[wholeJob][c.Name] = workload.Outcome{ExitCode: exitKilled, After: ranFor}
 	}
-	j.evicted = true
+	j.repeatsEvictions = true
 }
 
 // wasEvictedAfterStart reports whether a pod started a container, and then failed because of a disruption.
@@ -123,8 +128,8 @@ func wasEvictedAfterStart(p diagnosis.SavedPod) bool {
 	return diagnosis.Failure(p.History, p.Pod).IsDisruption()
 }
 
-// learnFromEarlierJobs lets each unfinished Job of a CronJob learn from the finished Jobs that the
-// CronJob created before it.
+// learnFromEarlierJobs records, for each unfinished Job of a CronJob, how the CronJob's earlier finished
+// Jobs ran. It relies on e.jobs being in creation order.
 func (e *export) learnFromEarlierJobs(now time.Time) {
 	finished := map[namespacedName][]*exportedJob{} // by CronJob
 	for _, j := range e.jobs {
@@ -135,45 +140,49 @@ func (e *export) learnFromEarlierJobs(now time.Time) {
 		if j.Status.Finished() {
 			finished[cronJob] = append(finished[cronJob], j)
 		} else if len(finished[cronJob]) > 0 {
-			j.learnFrom(finished[cronJob])
-			j.checkOutlasted(now)
+			j.learnFromFinishedJobs(finished[cronJob])
+			j.dropEarlierJobsIfOutlasted(now)
 		}
 	}
 }
 
-// learnFrom sets j.earlier and j.earlierTook from those finished Jobs that ended as the last one did.
-func (j *exportedJob) learnFrom(finished []*exportedJob) {
-	last := &finished[len(finished)-1].seen.Job
+// learnFromFinishedJobs records the typical container outcomes and the duration of earlier Jobs of the same
+// CronJob. finished holds those Jobs, oldest first. The outcomes come only from the Jobs that ended in the
+// same way as the newest Job, and the duration is the newest Job's.
+func (j *exportedJob) learnFromFinishedJobs(finished []*exportedJob) {
+	last := &finished[len(finished)-1].snapshot.Job
 	var pods []*pod.Pod
 	for _, other := range finished {
-		if other.seen.Job.Outcome() == last.Outcome() {
+		if other.snapshot.Job.Outcome() == last.Outcome() {
 			pods = append(pods, other.pods...)
 		}
 	}
-	j.earlier, _ = usualRuns(pods)
-	j.earlierTook = last.Over().Sub(last.Created)
+	j.earlierJobOutcomes, _ = typicalOutcomes(pods)
+	j.earlierJobDuration = last.Over().Sub(last.Created)
 
 	// If the pods are gone, the duration of a Job that needed only one pod is that pod's run time.
 	neededOnePod := last.Status.Succeeded == 1 && last.Status.Failed == 0
 	if len(pods) == 0 && neededOnePod {
 		for _, c := range last.Spec.Template.Spec.Containers {
-			j.earlier[c.Name] = workload.Outcome{After: j.earlierTook}
+			j.earlierJobOutcomes[c.Name] = workload.Outcome{After: j.earlierJobDuration}
 		}
 	}
 }
 
-// checkOutlasted discards j.earlier and sets j.outlasted if the Job has lasted much longer than the
-// last finished Job. It applies only if active pods are missing; checkOverrun covers exported pods.
-func (j *exportedJob) checkOutlasted(now time.Time) {
-	if j.seen.Missing.Active <= 0 || len(j.earlier) == 0 {
+// dropEarlierJobsIfOutlasted stops predicting the Job from earlier Jobs if it has already run much longer
+// than the last of them. It does so only if the Job has active pods that are not in the input. For exported
+// pods, handleOverrun makes the same check on each container.
+func (j *exportedJob) dropEarlierJobsIfOutlasted(now time.Time) {
+	if j.snapshot.Missing.Active <= 0 || len(j.earlierJobOutcomes) == 0 {
 		return
 	}
 	age := now.Sub(field.ValueOr(j.Status.StartTime, now))
-	if muchLonger(age, j.earlierTook) {
-		j.earlier = nil
-		j.outlasted = true
+	if isMuchLonger(age, j.earlierJobDuration) {
+		j.earlierJobOutcomes = nil
+		j.outlastsEarlierJob = true
 	}
 }
 
-// muchLonger reports whether d exceeds the usual duration by so much that the usual duration predicts nothing.
-func muchLonger(d, usual time.Duration) bool { return d > 2*usual+time.Minute }
+// isMuchLonger reports whether d is more than twice the usual duration plus a minute. The usual duration
+// then no longer helps to predict the end.
+func isMuchLonger(d, usual time.Duration) bool { return d > 2*usual+time.Minute }
