@@ -15,18 +15,17 @@ import (
 
 var caseFlag = flag.String("jobsim.case", "", "run only this `case` of each jobsim search, such as simtest.Explore")
 
-// replayed is the latest value of the flag for which some search had the case.
-var replayed atomic.Value
+// foundCase holds the latest value of -jobsim.case for which a search found and ran the case.
+var foundCase atomic.Value
 
 // ErrNoJob means that the undisturbed run had no Job.
 var ErrNoJob = errors.New("nothing could be disrupted")
 
-// Explore runs the search s for the test t, or only the case that the flag -jobsim.case names. It
-// returns an error if the search could disrupt nothing, and skips the test if the search's cases were
-// skipped. skipReason is then called for the message.
+// Explore runs the search s for the test t. It returns an error if the search could disrupt nothing. If the
+// undisturbed case or all other cases were skipped, Explore skips t with the message from skipReason.
 //
-// A test may hold several searches, and only one of them needs to have the flag's case. For the
-// others, the report and the error are both nil.
+// If the flag -jobsim.case is set, Explore runs only the named case. A test may have several searches, and
+// only one of them needs to have that case. For the other searches, Explore returns nil, nil.
 func Explore(t testing.TB, s explore.Search, skipReason func() string) (*explore.Report, error) {
 	t.Helper()
 	flaggedCase := *caseFlag
@@ -34,39 +33,40 @@ func Explore(t testing.TB, s explore.Search, skipReason func() string) (*explore
 		s.Case = flaggedCase
 	}
 	report, err := s.Explore(t.Context())
-	if err != nil && flaggedCase != "" {
-		failUnlessReplayed(t, flaggedCase, err)
+	if err != nil && flaggedCase != "" { // the case may belong to another search of this test
+		failUnlessCaseFound(t, flaggedCase, err)
 		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	replayed.Store(flaggedCase)
+	foundCase.Store(flaggedCase)
 
-	if len(report.Results) == 0 { // the first case was skipped
+	if len(report.Results) == 0 { // the first case was skipped, so no other case was tried
 		t.Skip(skipReason())
 	}
 	if !disruptedNothing(s, report) {
 		return report, nil
 	}
-	if len(report.Skipped) > 0 {
+	if len(report.Skipped) > 0 { // there were disrupted cases, but all of them were skipped
 		t.Skip(skipReason())
 	}
 	return nil, whyNothingWasDisrupted(s, report)
 }
 
-// failUnlessReplayed fails the test with err when it ends, unless another search has had the named
-// case by then.
-func failUnlessReplayed(t testing.TB, name string, err error) {
+// failUnlessCaseFound is called if a search could not run the case that -jobsim.case names. When the test
+// ends, it fails with err, unless another search has found and run that case.
+func failUnlessCaseFound(t testing.TB, name string, err error) {
 	t.Helper()
 	t.Cleanup(func() {
-		if replayed.Load() != name {
+		if foundCase.Load() != name {
 			t.Error("jobsim: -jobsim.case:", err)
 		}
 	})
 }
 
-// disruptedNothing reports whether a search of all cases has no result but the undisturbed run, which passed.
+// disruptedNothing reports whether a full search tested no disruption: the undisturbed run passed, and
+// it is the only result.
 func disruptedNothing(s explore.Search, report *explore.Report) bool {
 	if s.Case != "" { // only one case was asked for
 		return false
@@ -80,7 +80,7 @@ func whyNothingWasDisrupted(s explore.Search, report *explore.Report) error {
 	switch {
 	case s.Budget == 1:
 		return errors.New("nothing was disrupted, because the undisturbed run uses up a Search.Budget of 1: raise it, or leave it 0")
-	case len(report.Undisrupted) == 0: // any Job would be listed there
+	case len(report.Undisrupted) == 0: // no Job was disrupted, so an empty list means that there is no Job
 		return ErrNoJob
 	}
 	return fmt.Errorf("nothing could be disrupted: the search selects no failure that applies to its Jobs. %v", report)

@@ -10,24 +10,25 @@ import (
 	"time"
 )
 
-// The watchdog polls a case in real time. It gives up on a case that has made no progress for
-// mutexPolls if only a mutex holds it up, and for maxPolls otherwise. It counts polls instead of
-// measuring time, so that a pause in a debugger does not count.
+// The watchdog polls a case in real time. While the case makes no progress, the watchdog inspects its
+// goroutines once in pollsPerDiagnosis polls. It gives up at once if only a mutex holds up the case, and
+// otherwise after maxIdlePolls. It counts polls instead of measuring time, so that a pause in a debugger
+// does not count.
 const (
-	mutexPolls = 10
-	maxPolls   = 100
+	pollsPerDiagnosis = 10
+	maxIdlePolls      = 100
 )
 
 // pollInterval is the time between two polls. Tests lower it.
 var pollInterval = 100 * time.Millisecond
 
-// worlds holds the *world of each running case, by the number of its bubble.
-var worlds sync.Map
+// caseRunsByBubble holds the *caseRun of each running case, by the ID of its synctest bubble.
+var caseRunsByBubble sync.Map
 
 // A stuckError says why a bubble could not end.
 type stuckError struct {
 	cause  stuckCause
-	bubble string   // the number of the bubble, or "" if it did not start
+	bubble string   // the ID of the bubble, or "" if it did not start
 	stacks []string // of the goroutines at fault, or nil for all of the bubble's
 }
 
@@ -35,7 +36,7 @@ type stuckError struct {
 type stuckCause string
 
 const (
-	leftGoroutines stuckCause = "a goroutine is still there an hour of virtual time after the case. " +
+	leakedGoroutines stuckCause = "a goroutine is still there an hour of virtual time after the case. " +
 		"Make it return when its context is canceled, or stop it in OnExit or t.Cleanup"
 	deadlocked    stuckCause = "the setup function, Program.Check or a cleanup function is blocked for ever"
 	waitsForMutex stuckCause = "a goroutine waits for a mutex, which stops virtual time. That is a limit of jobsim, and the program may be correct. " +
@@ -50,8 +51,8 @@ const (
 func (e *stuckError) Error() string {
 	const maxStacks = 3
 	stacks := e.stacks
-	if stacks == nil && e.bubble != "" {
-		stacks = stacksOf(e.bubble)
+	if stacks == nil && e.bubble != "" { // no goroutine was singled out, so show any in the bubble
+		stacks = stacksInBubble(e.bubble)
 	}
 	if len(stacks) > maxStacks {
 		stacks = stacks[:maxStacks]
@@ -61,15 +62,16 @@ func (e *stuckError) Error() string {
 
 // A bubbleState is what the goroutines outside a bubble know about it.
 type bubbleState struct {
-	number   atomic.Pointer[string] // as in stack traces, or nil until the bubble has started
+	id       atomic.Pointer[string] // as in stack traces, or nil until the bubble has started
 	returned atomic.Bool            // the function that runs in the bubble has returned
 }
 
-// runInBubble calls f in a new synctest bubble, and returns nil once all its goroutines have ended.
-// If they cannot end, it leaves them behind and returns the reason.
-func (w *world) runInBubble(t *testing.T, f func(context.Context)) *stuckError {
+// runInBubble calls f in a new synctest bubble, and returns nil once all goroutines of the bubble have
+// ended. If they are stuck, runInBubble abandons them and returns the reason.
+func (cr *caseRun) runInBubble(t *testing.T, f func(context.Context)) *stuckError {
 	bubble := new(bubbleState)
 	done := make(chan *stuckError, 1)
+	// synctest.Test may never return, so it gets a goroutine of its own.
 	go func() {
 		defer func() {
 			if recover() != nil { // synctest.Test panics if the bubble cannot start or cannot end
@@ -79,32 +81,35 @@ func (w *world) runInBubble(t *testing.T, f func(context.Context)) *stuckError {
 			}
 		}()
 		synctest.Test(t, func(t *testing.T) {
-			number := ownBubble()
-			bubble.number.Store(&number)
-			worlds.Store(number, w)
-			defer worlds.Delete(number)
+			id := currentBubbleID()
+			bubble.id.Store(&id)
+			caseRunsByBubble.Store(id, cr) // for currentCaseRun
+			defer caseRunsByBubble.Delete(id)
 			f(t.Context())
 			bubble.returned.Store(true)
 		})
 	}()
-	return w.watch(bubble, done)
+	return cr.watch(bubble, done)
 }
 
-// explainPanic returns why synctest.Test has panicked, which follows from how far the bubble got.
+// explainPanic returns why synctest.Test has panicked. If the bubble never started, it was nested in
+// another bubble. If the bubble's function returned, goroutines were left behind. Otherwise the function
+// is deadlocked.
 func (b *bubbleState) explainPanic() *stuckError {
-	number := b.number.Load()
+	id := b.id.Load()
 	switch {
-	case number == nil:
+	case id == nil:
 		return &stuckError{cause: nestedBubble}
 	case b.returned.Load():
-		return &stuckError{cause: leftGoroutines, bubble: *number}
+		return &stuckError{cause: leakedGoroutines, bubble: *id}
 	}
-	return &stuckError{cause: deadlocked, bubble: *number}
+	return &stuckError{cause: deadlocked, bubble: *id}
 }
 
-// watch is the watchdog of a case. It waits for the bubble's result on done, and returns it. If the
-// case stops making progress before that, watch gives up and returns the reason.
-func (w *world) watch(bubble *bubbleState, done <-chan *stuckError) *stuckError {
+// watch is the watchdog of a case. It waits for the result of the case's synctest bubble on done, and
+// returns that result. Meanwhile it polls the case's progress counter in real time. If the case is
+// stuck, watch stops waiting and returns the reason.
+func (cr *caseRun) watch(bubble *bubbleState, done <-chan *stuckError) *stuckError {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
 	var lastProgress int64
@@ -115,44 +120,46 @@ func (w *world) watch(bubble *bubbleState, done <-chan *stuckError) *stuckError 
 			return stuck
 		case <-ticker.C:
 		}
-		progress := w.progress.Load()
-		number := bubble.number.Load()
-		isStarting := number == nil
+		progress := cr.progress.Load()
+		id := bubble.id.Load()
+		isStarting := id == nil
 		if isStarting || progress != lastProgress {
 			lastProgress = progress
 			idlePolls = 0
 			continue
 		}
 		idlePolls++
-		if idlePolls%mutexPolls != 0 { // diagnose stops all goroutines, so it is not called at each poll
+		if idlePolls%pollsPerDiagnosis != 0 { // diagnose dumps all stacks, which is too costly for every poll
 			continue
 		}
-		if stuck := diagnose(*number, idlePolls); stuck != nil {
+		if stuck := diagnose(*id, idlePolls); stuck != nil {
 			return stuck
 		}
 	}
 }
 
-// diagnose returns why a bubble has made no progress for a number of polls, or nil if it may still go on.
+// diagnose inspects the goroutines of a synctest bubble that has made no progress for idlePolls polls
+// of the watchdog. It returns why the bubble is stuck, or nil if the watchdog should keep waiting.
 func diagnose(bubble string, idlePolls int) *stuckError {
-	// Virtual time advances only while all goroutines of the bubble are durably blocked.
-	stoppingClock := slices.DeleteFunc(stacksOf(bubble), isDurablyBlocked)
-	notAtMutex := slices.DeleteFunc(slices.Clone(stoppingClock), isWaitingForMutex)
-	onlyMutexesStopClock := len(stoppingClock) > 0 && len(notAtMutex) == 0
+	// Virtual time advances only while all goroutines of the bubble are durably blocked. Waiting for
+	// a mutex does not count as durably blocked.
+	clockBlockers := slices.DeleteFunc(stacksInBubble(bubble), isDurablyBlocked)
+	busyOrInIO := slices.DeleteFunc(slices.Clone(clockBlockers), isWaitingForMutex)
+	allWaitForMutex := len(clockBlockers) > 0 && len(busyOrInIO) == 0
 	switch {
-	case onlyMutexesStopClock:
-		return &stuckError{cause: waitsForMutex, bubble: bubble, stacks: stoppingClock}
-	case idlePolls >= maxPolls:
-		return &stuckError{cause: stoppedClock, bubble: bubble, stacks: notAtMutex}
+	case allWaitForMutex: // no goroutine can run and unlock the mutex
+		return &stuckError{cause: waitsForMutex, bubble: bubble, stacks: clockBlockers}
+	case idlePolls >= maxIdlePolls:
+		return &stuckError{cause: stoppedClock, bubble: bubble, stacks: busyOrInIO}
 	}
 	return nil
 }
 
-// currentWorld returns the case to which the calling goroutine belongs, or nil if there is none.
-func currentWorld() *world {
-	value, ok := worlds.Load(ownBubble())
+// currentCaseRun returns the case to which the calling goroutine belongs, or nil if there is none.
+func currentCaseRun() *caseRun {
+	value, ok := caseRunsByBubble.Load(currentBubbleID())
 	if !ok {
 		return nil
 	}
-	return value.(*world)
+	return value.(*caseRun)
 }

@@ -25,7 +25,7 @@ func TestStackHeaders(t *testing.T) {
 		{"only the header counts", "goroutine 7 [running]:\nmain.Mutex.f(durable)\n\t/synctest bubble 3/main.go:1", "", false, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			assert.Equal(t, c.bubble, bubbleOf(c.stack))
+			assert.Equal(t, c.bubble, bubbleIDOf(c.stack))
 			assert.Equal(t, c.durable, isDurablyBlocked(c.stack))
 			assert.Equal(t, c.mutex, isWaitingForMutex(c.stack))
 		})
@@ -64,7 +64,7 @@ func TestLongStackTracesAreNotCutOff(t *testing.T) {
 			go recurse(90, func() { <-t.Context().Done() })
 		}
 		synctest.Wait()
-		assert.Equal(t, goroutines, len(stacksOf(ownBubble())))
+		assert.Equal(t, goroutines, len(stacksInBubble(currentBubbleID())))
 	})
 }
 
@@ -87,7 +87,7 @@ func blockedBubble(t *testing.T, withIO bool) string {
 			if withIO {
 				workers.Go(func() { <-outside })
 			}
-			numbers <- ownBubble()
+			numbers <- currentBubbleID()
 			workers.Wait()
 		})
 	})
@@ -97,7 +97,7 @@ func blockedBubble(t *testing.T, withIO bool) string {
 		done.Wait()
 	})
 	number := <-numbers
-	for !hasSettled(stacksOf(number)) {
+	for !hasSettled(stacksInBubble(number)) {
 		runtime.Gosched()
 	}
 	return number
@@ -133,16 +133,16 @@ func TestWatchdog(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) { // the watchdog polls in virtual time
-				w := new(world)
+				cr := new(caseRun)
 				bubble := new(bubbleState)
-				bubble.number.Store(c.bubble)
+				bubble.id.Store(c.bubble)
 				done := make(chan *stuckError, 1)
 				defer time.AfterFunc(ends, func() { done <- nil }).Stop()
 				if c.lastProgress > 0 {
-					time.AfterFunc(c.lastProgress, func() { w.progress.Add(1) })
+					time.AfterFunc(c.lastProgress, func() { cr.progress.Add(1) })
 				}
 				began := time.Now()
-				stuck := w.watch(bubble, done)
+				stuck := cr.watch(bubble, done)
 				assert.Equal(t, c.after, time.Since(began))
 				if c.cause == "" {
 					assert.Nil(t, stuck)
@@ -163,7 +163,7 @@ func TestWatchdog(t *testing.T) {
 
 func TestStepsAndTurnsCountAsProgress(t *testing.T) {
 	runCase(t, oneCase(payJob(), "none"), func(ctx context.Context) error {
-		progress := &currentWorld().progress
+		progress := &currentCaseRun().progress
 		atStart := progress.Load()
 		assert.Positive(t, atStart, "the cluster has run")
 		Step(ctx, "work")
@@ -175,9 +175,9 @@ func TestStepsAndTurnsCountAsProgress(t *testing.T) {
 func TestCaseIsFreedAfterItsBubble(t *testing.T) {
 	var bubble string
 	runCase(t, oneCase(payJob(), "none"), func(context.Context) error {
-		bubble = ownBubble()
+		bubble = currentBubbleID()
 		return nil
 	})
-	_, kept := worlds.Load(bubble)
+	_, kept := caseRunsByBubble.Load(bubble)
 	assert.False(t, kept)
 }

@@ -19,8 +19,9 @@ import (
 // fails with the smallest failing case, its explanation and the command that replays it. [Outcome]
 // tells a check more, such as whether work was repeated.
 //
-// Without disruptions, Explore tries the [explore.Transient] ones. With a lasting one, the Job may
-// never end; its status is then [sim.JobRunning]. For longer histories or other objects, use [Search].
+// If no disruptions are given, Explore tries [explore.Transient]. After an [explore.Lasting] disruption,
+// the Job may never end; its status is then [sim.JobRunning]. To combine several disruptions in one
+// case, or to create other objects, use [Search].
 func Explore(t testing.TB, j *job.Job, w workload.Workload, check func(t testing.TB, r sim.Result), disruptions ...explore.Disruption) {
 	t.Helper()
 	var checking sync.Mutex
@@ -35,7 +36,7 @@ func Explore(t testing.TB, j *job.Job, w workload.Workload, check func(t testing
 		defer checking.Unlock()
 		check(withOutcome(t, outcome), outcome.Result)
 	})
-	logDefault(t, w, j)
+	logAssumedSuccess(t, w, j)
 }
 
 // runTrial runs the Job in a new cluster with the disruptions of one case, and returns its outcome.
@@ -98,9 +99,9 @@ func withOutcome(t testing.TB, outcome explore.Outcome) testing.TB {
 // that it receives. [explore.Trial.Finish] runs any cluster to the end of the case. Unless s.Workers
 // is 1, the calls are concurrent.
 //
-// That t only records whether the case fails. Search runs the smallest failing case once more with
-// the test's own t, which prints the messages. With "go test -args -jobsim.case=NAME", it runs only
-// the named case.
+// The t that run receives prints nothing. If a case fails, Search runs the smallest failing case again
+// with the test's own t, so that its messages are printed. With
+// "go test -args -jobsim.case=NAME", Search runs only the named case.
 //
 // Search logs what it did not cover, and fails the test if it could disrupt nothing. If run skips the
 // undisturbed case, or all the others, the test is skipped.
@@ -127,7 +128,7 @@ func Search(t testing.TB, s explore.Search, run func(t testing.TB, trial *explor
 		t.Fatalf("jobsim: %v; the test must create a Job and run the cluster", err)
 	case err != nil:
 		t.Fatal("jobsim:", err)
-	case report == nil: // the case to replay belongs to another search
+	case report == nil: // -jobsim.case names a case that this search does not have
 	case report.Smallest == nil:
 		t.Log("jobsim:", report)
 	default:
@@ -137,7 +138,8 @@ func Search(t testing.TB, s explore.Search, run func(t testing.TB, trial *explor
 	}
 }
 
-// replay runs the failing case s.Case once more with the test's own t, which prints the messages of run.
+// replay calls run once more for the failing case s.Case. This time run gets the real t instead of a
+// recorder, so its messages appear in the test's output.
 func replay(t testing.TB, s explore.Search, run func(testing.TB, *explore.Trial)) {
 	t.Helper()
 	s.Run = func(trial *explore.Trial) error {

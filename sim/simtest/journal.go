@@ -19,22 +19,23 @@ type entry struct {
 	isStep    bool
 }
 
-// A journal of more than maxEntries shows only the nearSteps steps before and after each event, and at
+// A journal of more than maxEntries shows only the stepsAroundEvent steps before and after each event, and at
 // most maxLines lines. A line is wrapped after lineWidth bytes of text.
 const (
-	maxEntries = 60
-	nearSteps  = 5
-	maxLines   = 80
-	lineWidth  = 70
+	maxEntries       = 60
+	stepsAroundEvent = 5
+	maxLines         = 80
+	lineWidth        = 70
 )
 
 // add appends an entry to the journal.
 func (j *journal) add(e entry) { *j = append(*j, e) }
 
-// String returns a table with a line for each time and pod. It leaves out parts of a long journal.
+// String formats the journal as a table of time, pod and what happened. If the journal is long, String
+// omits the middle of each long series of steps, and then the middle of the table.
 func (j journal) String() string {
 	rows := j.shortened().rows()
-	rows = withoutMiddle(rows, maxLines/2, "lines")
+	rows = withoutMiddle(rows, maxLines/2, "lines") // keeps that many rows at each end
 	var timeWidth, podWidth int
 	for _, row := range rows {
 		timeWidth = max(timeWidth, len(row.time()))
@@ -47,7 +48,8 @@ func (j journal) String() string {
 	return strings.Join(lines, "\n")
 }
 
-// rows returns the rows of the table. Consecutive entries share a row if they fit.
+// rows returns the rows of the journal's table. It merges consecutive entries of the same time and pod
+// into one row, such as "starts, read, write", as long as the row does not get too wide.
 func (j journal) rows() []entry {
 	var rows []entry
 	for _, e := range j {
@@ -68,7 +70,8 @@ func fitsInRow(e, row entry) bool {
 	return sameTimeAndPod && len(row.text)+len(e.text) <= lineWidth
 }
 
-// time returns the time of the entry, or "" for a placeholder such as "(3 more steps)", which has no pod.
+// time returns the entry's time as text. It returns "" for an entry without a pod, which is a placeholder
+// such as "(3 more steps)".
 func (e entry) time() string {
 	if e.pod == "" {
 		return ""
@@ -76,7 +79,9 @@ func (e entry) time() string {
 	return legible.TrimZeros(e.at.String())
 }
 
-// shortened replaces the middle of each long series of steps by one entry, if the journal is long.
+// shortened returns a journal in which the middle of each long series of steps is replaced by an entry
+// such as "(3 more steps)". Events, such as the start or end of a process, are all kept. A short journal
+// is returned unchanged.
 func (j journal) shortened() journal {
 	if len(j) <= maxEntries {
 		return j
@@ -88,11 +93,11 @@ func (j journal) shortened() journal {
 			steps = append(steps, e)
 			continue
 		}
-		short = append(short, withoutMiddle(steps, nearSteps, "steps")...)
+		short = append(short, withoutMiddle(steps, stepsAroundEvent, "steps")...)
 		short = append(short, e)
 		steps = nil
 	}
-	return append(short, withoutMiddle(steps, nearSteps, "steps")...)
+	return append(short, withoutMiddle(steps, stepsAroundEvent, "steps")...)
 }
 
 // withoutMiddle keeps the first n and the last n entries, and replaces the entries between them by a

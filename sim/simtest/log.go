@@ -11,42 +11,44 @@ import (
 // benchmark, must not keep every cluster in memory.
 const maxLogged = 10
 
-// A report returns the seed and the explanation of one simulation.
-type report func() (seed uint64, explanation string)
+// A reportFunc returns the seed and the explanation of one simulation.
+type reportFunc func() (seed uint64, explanation string)
 
 var (
-	mu     sync.Mutex
-	latest = map[string][]*report{} // by the name of a running test
+	reportsMu     sync.Mutex
+	reportsByTest = map[string][]*reportFunc{} // by the name of a running test
 )
 
-// logOnFailure logs a report at the end of the test if the test has failed. It keeps only the last
-// maxLogged reports before the failure.
-func logOnFailure(t testing.TB, r report) {
+// logOnFailure arranges for the report of a simulation to be logged when the test ends, if the test has
+// failed. To limit memory, a test keeps at most maxLogged reports. A further report replaces the oldest
+// one, unless the test has already failed.
+func logOnFailure(t testing.TB, report reportFunc) {
 	t.Helper()
-	if casetest.IsRecorded(t) { // a search reports its failing case itself
+	if casetest.IsRecorded(t) { // t belongs to one case of a search, and the search reports failures itself
 		return
 	}
-	mu.Lock()
-	defer mu.Unlock()
-	kept := latest[t.Name()]
+	reportsMu.Lock()
+	defer reportsMu.Unlock()
+	kept := reportsByTest[t.Name()]
 	if len(kept) == maxLogged {
-		if t.Failed() {
+		if t.Failed() { // keep the reports that led up to the failure
 			return
 		}
-		// A cleanup function cannot be removed, so the oldest report is set to nil, which frees its cluster.
+		// kept points to the report variables that earlier cleanup functions have captured. A cleanup
+		// function cannot be unregistered, so set its report to nil. That frees the report's cluster.
 		oldest := kept[0]
 		*oldest = nil
 		kept = kept[1:]
 	}
-	latest[t.Name()] = append(kept, &r)
+	reportsByTest[t.Name()] = append(kept, &report)
 	t.Cleanup(func() {
 		t.Helper()
-		mu.Lock()
-		delete(latest, t.Name())
-		mu.Unlock()
-		wasDropped := r == nil
+		reportsMu.Lock()
+		delete(reportsByTest, t.Name())
+		reportsMu.Unlock()
+		wasDropped := report == nil
 		if !wasDropped && t.Failed() {
-			seed, explanation := r()
+			seed, explanation := report()
 			t.Logf("jobsim, seed %d:\n%s", seed, explanation)
 		}
 	})

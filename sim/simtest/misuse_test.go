@@ -216,5 +216,5 @@ func TestPanicShowsOnlyTheProgramsFrames(t *testing.T) {
 		return Program{func(context.Context) error { panic("oops") }, func(sim.Result) { t.Fail() }}
 	})
 	assert.Contains(t, r.Messages(), "misuse_test.go")
-	assert.NotRegexp(t, `process\.go|world\.go|bubble\.go|stack\.go|debug\.Stack`, r.Messages())
+	assert.NotRegexp(t, `process\.go|caserun\.go|bubble\.go|stack\.go|debug\.Stack`, r.Messages())
 }

@@ -49,8 +49,8 @@ func ExploreProgram(t *testing.T, s Scenario, setup func(t testing.TB) Program) 
 	exploreProgram(t, t, s, setup)
 }
 
-// exploreProgram implements [ExploreProgram]. It reports the result to t, and creates the bubbles in
-// the test parent. The two differ only in this package's own tests.
+// exploreProgram implements [ExploreProgram]. It reports the result to t, and passes parent to
+// synctest.Test, which needs a real *testing.T. t and parent differ only in this package's own tests.
 func exploreProgram(parent *testing.T, t testing.TB, s Scenario, setup func(testing.TB) Program) {
 	t.Helper()
 	const dotMatchesNewline = "(?s)"
@@ -61,12 +61,12 @@ func exploreProgram(parent *testing.T, t testing.TB, s Scenario, setup func(test
 	if setup == nil {
 		t.Fatal("jobsim: ExploreProgram: the setup function is nil")
 	}
-	x := &programSearch{parent: parent, t: t, setup: setup, stage: s.stage(t)}
+	x := &programSearch{parent: parent, t: t, setup: setup, loadedScenario: s.load(t)}
 	text, failed, err := x.explore(s.Search)
 	if err != nil {
 		t.Fatal("jobsim:", err)
 	}
-	if text == "" { // the case to replay belongs to another search
+	if text == "" { // -jobsim.case names a case that this search does not have
 		return
 	}
 	wantsFailure := s.WantFailure != ""
@@ -86,70 +86,75 @@ type programSearch struct {
 	parent *testing.T
 	t      testing.TB
 	setup  func(testing.TB) Program
-	stage
+	loadedScenario
 
-	cases      int                // how many have been run
-	world      *world             // of the current case
+	casesRun   int                // how many have been run
+	current    *caseRun           // the most recent case
 	stop       context.CancelFunc // ends the search
-	misuse     error              // why the search was stopped, or nil
+	stopErr    error              // why the search was stopped, or nil
 	skipReason string
-	// first and latest describe the first and the most recent case.
-	first, latest behavior
-	// started and stepped are set once the program has started, and has taken a step, in any case.
-	started, stepped bool
-	// leaky names the cases that left goroutines of killed or terminated processes behind.
-	leaky []string
-	// blockedStall names the case in which a stall stopped the clock. No further stall is tried then.
-	blockedStall string
+	// firstBehavior and latestBehavior describe the first and the most recent case.
+	firstBehavior, latestBehavior behavior
+	// anyProcessStarted and anyStepTaken cover all cases so far.
+	anyProcessStarted, anyStepTaken bool
+	// leakyCases names the cases that left goroutines of killed or terminated processes behind.
+	leakyCases []string
+	// stuckStallCase names the case in which a stall stopped the clock. No further stall is tried then.
+	stuckStallCase string
 }
 
-// explore runs the search. It returns the text of its report, and whether a case has failed. The text
-// is empty if the flag -jobsim.case names a case of another search. An error means that there is no
-// result that can be trusted.
+// explore runs the search s on the program. It returns the text of the report, and whether a case has
+// failed. The text is empty if the flag -jobsim.case names a case that this search does not have. An error
+// means that the search could not be completed, or that its result cannot be trusted.
 func (x *programSearch) explore(s explore.Search) (text string, failed bool, err error) {
 	ctx, stop := context.WithCancel(x.t.Context())
 	defer stop()
 	x.stop = stop
-	s.Run = x.run
-	s.Workers = 1
+	s.Run = x.runCase
+	s.Workers = 1 // x keeps track of one case at a time
 	s.Disruptions = x.withStall(s.Disruptions)
 	skipReason := func() string { return x.skipReason }
 	report, err := casetest.Explore(contextT{TB: x.t, ctx: ctx}, s, skipReason)
 	switch {
-	case x.misuse != nil:
-		return "", false, x.misuse
-	case err != nil && slices.ContainsFunc(s.Disruptions, isPlaceholder): // err lists the known disruptions
+	case x.stopErr != nil:
+		return "", false, x.stopErr
+	case err != nil && slices.ContainsFunc(s.Disruptions, isUnknownDisruption):
+		// err lists the valid names, but package explore does not know the stall.
 		return "", false, fmt.Errorf("%w; for programs, also %s", err, stallName)
 	case err != nil || report == nil:
 		return "", false, err
 	}
-	if report.Smallest == nil {
-		if err := x.checkPass(s, report); err != nil {
+	passed := report.Smallest == nil
+	if passed {
+		if err := x.checkPassIsMeaningful(s, report); err != nil {
 			return "", false, err
 		}
 	}
 	text = x.summary(report)
-	if len(report.Results) > 1 && x.keepsState(s) {
+	ranSeveralCases := len(report.Results) > 1
+	if ranSeveralCases && x.keepsState(s) {
 		return "", false, fmt.Errorf("the cases seem to share state, so their results cannot be trusted. "+
 			"Without a disruption, the program %v at first, but %v in every repetition. "+
-			"Create all fakes inside the setup function, and keep no state in package variables", x.first, x.latest)
+			"Create all fakes inside the setup function, and keep no state in package variables", x.firstBehavior, x.latestBehavior)
 	}
-	if report.Smallest == nil {
+	if passed {
 		return text, false, nil
 	}
 	return text + "\n\n" + x.describeFailure(s, report.Smallest), true, nil
 }
 
-// checkPass returns an error if a search without a failing case says nothing about the program.
-func (x *programSearch) checkPass(s explore.Search, report *explore.Report) error {
+// checkPassIsMeaningful is called after a search in which no case failed. It returns an error if that
+// result proves nothing, because the program never started, took no step or is not deterministic.
+func (x *programSearch) checkPassIsMeaningful(s explore.Search, report *explore.Report) error {
 	isFullSearch := s.Case == ""
-	if isFullSearch && !x.started {
-		return fmt.Errorf("the program did not start in any case.\n%v", x.world.outcome.Result)
+	if isFullSearch && !x.anyProcessStarted {
+		return fmt.Errorf("the program did not start in any case.\n%v", x.current.outcome.Result)
 	}
-	triedDisruptions := len(report.Results) > 1
-	if triedDisruptions && !x.stepped {
+	triedDisruptions := len(report.Results) > 1 // the first result is the undisturbed run
+	if triedDisruptions && !x.anyStepTaken {
 		return errors.New("the program took no step, so a kill could stop none of its effects; call simtest.Step in each method of its fakes")
 	}
+	// A missed case is one whose disruption could not happen. It should pass, as the undisturbed run did.
 	for _, missed := range report.Missed {
 		if missed.Err != nil {
 			return fmt.Errorf("case %s failed although its disruption did not happen, "+
@@ -163,7 +168,7 @@ func (x *programSearch) checkPass(s explore.Search, report *explore.Report) erro
 // command that replays it.
 func (x *programSearch) describeFailure(s explore.Search, failure *explore.Result) string {
 	s.Case = failure.Case
-	flakiness := x.rerun(s)
+	flakiness := x.describeFlakiness(s)
 	return fmt.Sprintf("%v\n\n%s%s", failure.Err, flakiness, x.replayLine(failure.Case))
 }
 
@@ -172,28 +177,30 @@ func (x *programSearch) replayLine(name string) string {
 	return "Replay it with: " + casetest.ReplayCommand(x.t, name)
 }
 
-// summary returns the verdict of the search, and says what it did not cover.
+// summary returns the text of the report, followed by notes about a stall that got stuck and about leaked
+// goroutines. If a stall got stuck, summary first corrects the report in place.
 func (x *programSearch) summary(report *explore.Report) string {
 	var notes []string
-	if x.blockedStall != "" {
-		// The report would otherwise claim that all cases ran, and that the test skipped the blocked one.
+	if x.stuckStallCase != "" {
+		// The remaining stalls were not tried, so the search was not exhaustive. The stuck case was
+		// skipped by runCase and not by the user's test, so it is not listed as skipped.
 		report.Exhaustive = false
-		report.Skipped = slices.DeleteFunc(report.Skipped, func(r explore.Result) bool { return r.Case == x.blockedStall })
+		report.Skipped = slices.DeleteFunc(report.Skipped, func(r explore.Result) bool { return r.Case == x.stuckStallCase })
 		notes = append(notes, fmt.Sprintf("No further stall was tried after case %s, whose goroutines are left blocked. "+
-			"One of them waited for a mutex during the stall, which stops virtual time. To cover stalls, use a channel as the lock.", x.blockedStall))
+			"One of them waited for a mutex during the stall, which stops virtual time. To cover stalls, use a channel as the lock.", x.stuckStallCase))
 	}
-	if len(x.leaky) > 0 {
+	if len(x.leakyCases) > 0 {
 		notes = append(notes, fmt.Sprintf("In %s, such as %s, a process that was stopped left a goroutine blocked. That affects no result.",
-			legible.Count(len(x.leaky), "case"), x.leaky[0]))
+			legible.Count(len(x.leakyCases), "case"), x.leakyCases[0]))
 	}
 	lines := append([]string{report.String()}, notes...)
 	return strings.Join(lines, "\n")
 }
 
-// rerun repeats the failing case s.Case. It returns "" if the case fails every time, and otherwise a
-// line that says how often it fails.
-func (x *programSearch) rerun(s explore.Search) string {
-	s.Progress = nil
+// describeFlakiness runs the failing case s.Case several more times. It returns "" if the case fails every
+// time, and otherwise a line that says how often it fails.
+func (x *programSearch) describeFlakiness(s explore.Search) string {
+	s.Progress = nil // reruns are not reported as progress
 	failures := 0
 	for range reruns {
 		report, err := s.Explore(x.t.Context())
@@ -207,80 +214,86 @@ func (x *programSearch) rerun(s explore.Search) string {
 	return fmt.Sprintf("The case fails only sometimes: in %d of %d further runs. Goroutines that run in the same instant have no fixed order.\n", failures, reruns)
 }
 
-// run runs one case in a bubble of its own, and returns its description as an error if it fails.
-func (x *programSearch) run(trial *explore.Trial) error {
-	if x.misuse != nil { // the search has not noticed yet that it was stopped
-		return x.misuse
+// runCase runs one case of the search in a new synctest bubble. If the case fails, runCase returns its
+// description as an error. If the case cannot be completed, runCase also stops the whole search.
+func (x *programSearch) runCase(trial *explore.Trial) error {
+	if x.stopErr != nil { // the search has not noticed yet that it was stopped
+		return x.stopErr
 	}
-	w := &world{stage: &x.stage, trial: trial}
-	x.world = w
-	x.cases++
-	testFailedBefore := x.t.Failed()
-	stuck := w.runInBubble(x.parent, func(ctx context.Context) { w.play(ctx, x.t, x.setup) })
+	cr := &caseRun{loadedScenario: &x.loadedScenario, trial: trial}
+	x.current = cr
+	x.casesRun++
+	outerTestHadFailed := x.t.Failed()
+	stuck := cr.runInBubble(x.parent, func(ctx context.Context) { cr.execute(ctx, x.t, x.setup) })
 
-	// Goroutines of a stuck case may still be running.
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.over = true
-	w.abandoned = true
-	x.started = x.started || len(w.processes) > 0
-	x.stepped = x.stepped || w.steps > 0
+	// Goroutines of a stuck case may still be running. Keep them from using the cluster and the trial.
+	cr.mu.Lock()
+	defer cr.mu.Unlock()
+	cr.over = true
+	cr.abandoned = true
+	x.anyProcessStarted = x.anyProcessStarted || len(cr.processes) > 0
+	x.anyStepTaken = x.anyStepTaken || cr.steps > 0
 	switch {
-	case stuck == nil:
-	case stuck.cause == leftGoroutines && w.hasStopped: // a real kill would have ended the goroutines
-		x.leaky = append(x.leaky, trial.Case())
-	case x.isBlockedStall(w, stuck):
-		x.blockedStall = trial.Case()
+	case stuck == nil: // all goroutines have ended
+	case stuck.cause == leakedGoroutines && cr.hadKillOrSIGTERM:
+		// This is not the program's fault: a real process takes its goroutines with it when it is stopped.
+		x.leakyCases = append(x.leakyCases, trial.Case())
+	case x.isStuckInStall(cr, stuck):
+		x.stuckStallCase = trial.Case()
 		trial.Skip()
 		return nil
 	default:
-		w.abort(stuck)
+		cr.abort(stuck)
 	}
-	if x.t.Failed() && !testFailedBefore {
-		w.misuse = errOuterTest // it overrides the error about the Goexit of t.Fatal
+	if x.t.Failed() && !outerTestHadFailed {
+		// The program used the enclosing test's t. If it called Fatal, the case was already aborted for
+		// an unexpected runtime.Goexit, so replace that error with the real cause.
+		cr.abortErr = errOuterTest
 	}
-	if w.misuse != nil {
-		return x.stopForMisuse(w)
+	if cr.abortErr != nil {
+		return x.stopSearch(cr)
 	}
-	return x.recordResult(w)
+	return x.recordResult(cr)
 }
 
-// isBlockedStall reports whether the case w is stuck at a mutex after a stall, so that the search can
-// go on without stalls. The first case never counts: if it stalls, it is the only case to be run.
-func (x *programSearch) isBlockedStall(w *world, stuck *stuckError) bool {
-	if x.cases == 1 {
+// isStuckInStall reports whether the case got stuck at a mutex after the stall disruption froze the
+// program. That is a limit of synctest, so the caller skips the case and continues the search.
+func (x *programSearch) isStuckInStall(cr *caseRun, stuck *stuckError) bool {
+	if x.casesRun == 1 {
+		// A full search starts with the undisturbed case, so a stall in the first case means that the
+		// user asked for this case alone. There is no search to continue, so report the error instead.
 		return false
 	}
-	return w.hasStalled && stuck.cause == waitsForMutex
+	return cr.hadStall && stuck.cause == waitsForMutex
 }
 
-// stopForMisuse stops the search because the case w cannot be completed, and returns the error to report.
-func (x *programSearch) stopForMisuse(w *world) error {
-	name := w.trial.Case()
-	details := paragraphs(w.journal.String(), x.replayLine(name))
-	x.misuse = fmt.Errorf("case %s cannot be completed: %w\n\n%s", name, w.misuse, details)
+// stopSearch stops the search because the case cr was aborted, and returns the error to report.
+func (x *programSearch) stopSearch(cr *caseRun) error {
+	name := cr.trial.Case()
+	details := paragraphs(cr.journal.String(), x.replayLine(name))
+	x.stopErr = fmt.Errorf("case %s cannot be completed: %w\n\n%s", name, cr.abortErr, details)
 	x.stop()
-	return x.misuse
+	return x.stopErr
 }
 
-// recordResult notes how the completed case w behaved, and whether it was skipped. If the case failed,
+// recordResult records how the completed case cr behaved, and whether it was skipped. If the case failed,
 // recordResult returns its description as an error.
-func (x *programSearch) recordResult(w *world) error {
-	x.latest = behavior{steps: w.steps, failed: w.t.Failed()}
-	if x.cases == 1 {
-		x.first = x.latest
+func (x *programSearch) recordResult(cr *caseRun) error {
+	x.latestBehavior = behavior{steps: cr.steps, failed: cr.t.Failed()}
+	if x.casesRun == 1 {
+		x.firstBehavior = x.latestBehavior
 	}
-	if w.t.Skipped() {
-		w.trial.Skip()
-		x.skipReason = w.t.Messages()
+	if cr.t.Skipped() {
+		cr.trial.Skip()
+		x.skipReason = cr.t.Messages()
 	}
-	if w.t.Failed() {
-		return errors.New(paragraphs(w.journal.String(), w.t.Messages(), w.outcome.Result.String()))
+	if cr.t.Failed() {
+		return errors.New(paragraphs(cr.journal.String(), cr.t.Messages(), cr.outcome.Result.String()))
 	}
 	return nil
 }
 
-// paragraphs joins the texts that are not empty with blank lines.
+// paragraphs joins the non-empty texts, with a blank line between them.
 func paragraphs(texts ...string) string {
 	var kept []string
 	for _, text := range texts {

@@ -48,7 +48,7 @@ func runCase(t *testing.T, s Scenario, main func(context.Context) error) (result
 	ExploreProgram(t, s, func(testing.TB) Program {
 		return Program{main, func(r sim.Result) {
 			result = r
-			journal = strings.Join(strings.Fields(currentWorld().journal.String()), " ")
+			journal = strings.Join(strings.Fields(currentCaseRun().journal.String()), " ")
 		}}
 	})
 	return result, strings.ReplaceAll(journal, "pay-0000", "#")
@@ -150,7 +150,7 @@ func TestProgramInScriptedCase(t *testing.T) {
 func TestStepsAreTheOnlyNamedMoments(t *testing.T) {
 	var cases []string
 	ExploreProgram(t, Scenario{Job: payJob(), Search: explore.Search{Disruptions: explore.Named("oom")}}, func(testing.TB) Program {
-		cases = append(cases, currentWorld().trial.Case())
+		cases = append(cases, currentCaseRun().trial.Case())
 		return unchecked(func(ctx context.Context) error {
 			Step(ctx, "a")
 			Step(ctx, "b")
@@ -198,7 +198,7 @@ func TestProgramFromManifest(t *testing.T) {
 	got := processes[1]
 	assert.Regexp(t, `^report-\d+-1-`, got.Pod)
 	assert.Equal(t, Process{"shop", got.Pod, "report", 1, []string{"/report"}, []string{"--format", "pdf"},
-		map[string]string{"REGION": "eu", "JOB_COMPLETION_INDEX": "1"}, got.run}, got)
+		map[string]string{"REGION": "eu", "JOB_COMPLETION_INDEX": "1"}, got.impl}, got)
 }
 
 func TestCheckSeesNoHalfDoneRunOfCronJob(t *testing.T) {
@@ -260,7 +260,7 @@ func TestTryStep(t *testing.T) {
 	})
 	assert.Equal(t, "0s #1 starts, write 0, is killed", journal)
 	assert.Equal(t, []error{nil, errEnded, errEnded}, errs[:3])
-	assert.Len(t, errs, 1+maxRefusals)
+	assert.Len(t, errs, 1+maxStepsAfterEnd)
 }
 
 func TestProgramReports(t *testing.T) {

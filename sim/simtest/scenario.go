@@ -46,32 +46,34 @@ type Scenario struct {
 	WantFailure string
 }
 
-// A stage holds what all cases of a Scenario share.
-type stage struct {
-	config  sim.Config
-	objects []jobsim.Object
-	subject int                 // the index of the Job or CronJob in objects
-	rule    workload.ScriptRule // selects the program's container
+// A loadedScenario holds what all cases of a Scenario share.
+type loadedScenario struct {
+	config      sim.Config
+	objects     []jobsim.Object
+	jobIndex    int                 // the index of the Job or CronJob in objects
+	programRule workload.ScriptRule // selects the program's container
 }
 
-// stage reads and checks the scenario, and returns what all its cases share. It logs what is assumed
-// about the other containers, and fails the test if the scenario is invalid.
-func (s *Scenario) stage(t testing.TB) stage {
+// load reads and validates the scenario, and returns the configuration and objects that all its cases
+// share. It logs how the containers that do not run the program are assumed to behave. It fails the test
+// if the scenario is invalid.
+func (s *Scenario) load(t testing.TB) loadedScenario {
 	t.Helper()
 	in := s.input(t)
 	objects := in.Objects
-	subject, err := s.findSubject(objects)
+	jobIndex, err := s.findJob(objects)
 	if err != nil {
 		t.Fatal("jobsim:", err)
 	}
-	rule, err := s.ruleFor(objects[subject])
+	programRule, err := s.programRuleFor(objects[jobIndex])
 	if err != nil {
 		t.Fatal("jobsim:", err)
 	}
 
-	// Prepare must assume nothing about the program's container, so it gets a copy without that container.
+	// Prepare guesses the behavior of each container that has no workload. The program's container needs
+	// no guess, so Prepare gets a copy of the Job without that container.
 	in.Objects = slices.Clone(objects)
-	in.Objects[subject] = withoutContainer(objects[subject], rule.Container)
+	in.Objects[jobIndex] = withoutContainer(objects[jobIndex], programRule.Container)
 	run, err := in.Prepare(load.Options{Config: s.Config})
 	if err != nil {
 		t.Fatal("jobsim:", err)
@@ -81,10 +83,10 @@ func (s *Scenario) stage(t testing.TB) stage {
 	}
 
 	config := run.Config
-	config.RecordRuns = true
-	config.NumberedPods = true
-	config.DetectEndlessRetries = true
-	return stage{config: config, objects: objects, subject: subject, rule: rule}
+	config.RecordRuns = true           // outcomes are computed from this record
+	config.NumberedPods = true         // as Process.Pod documents
+	config.DetectEndlessRetries = true // so that a Job that retries forever has a known outcome
+	return loadedScenario{config: config, objects: objects, jobIndex: jobIndex, programRule: programRule}
 }
 
 // input returns the scenario's Job, or the contents of its manifest. It fails the test unless exactly
@@ -106,8 +108,8 @@ func (s *Scenario) input(t testing.TB) *load.Input {
 	return &load.Input{Objects: []jobsim.Object{s.Job}}
 }
 
-// findSubject returns the index of the Job or CronJob that runs the program.
-func (s *Scenario) findSubject(objects []jobsim.Object) (int, error) {
+// findJob returns the index of the Job or CronJob that runs the program.
+func (s *Scenario) findJob(objects []jobsim.Object) (int, error) {
 	var names []string
 	var found []int
 	for i, o := range objects {
@@ -141,15 +143,16 @@ func kindOf(o jobsim.Object) string {
 	return ""
 }
 
-// ruleFor returns a rule that matches the program's container in the pods of the Job or CronJob.
-func (s *Scenario) ruleFor(o jobsim.Object) (workload.ScriptRule, error) {
+// programRuleFor returns a workload rule that matches the program's container in the pods of the Job or
+// CronJob o.
+func (s *Scenario) programRuleFor(o jobsim.Object) (workload.ScriptRule, error) {
 	container, err := s.findContainer(firstrun.PodSpec(o))
 	if err != nil {
 		return workload.ScriptRule{}, err
 	}
 	jobPattern := firstrun.Name(o)
 	if kindOf(o) == cronjob.Kind {
-		// The name of each of its Jobs ends with the scheduled time, in minutes since 1970.
+		// The name of a CronJob's Job ends with the scheduled time, in minutes since 1970.
 		const minuteDigits = 8
 		jobPattern += "-" + strings.Repeat("[0-9]", minuteDigits)
 	}

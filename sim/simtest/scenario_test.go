@@ -111,7 +111,7 @@ func TestScenarioSelectsJob(t *testing.T) {
 
 func TestOtherObjectsAreIgnored(t *testing.T) {
 	objects := []jobsim.Object{new(jobsim.Event), payJob()}
-	subject, err := new(Scenario).findSubject(objects)
+	subject, err := new(Scenario).findJob(objects)
 	assert.NoError(t, err)
 	assert.Equal(t, 1, subject)
 	assert.Equal(t, []string{"container pay of job pay"}, describeContainers(objects))
@@ -120,7 +120,7 @@ func TestOtherObjectsAreIgnored(t *testing.T) {
 func TestRuleMatchesOnlyJobsOfTheCronJob(t *testing.T) {
 	cron := cronjob.New("pay", "@daily", payJob())
 	cron.Namespace = "shop"
-	rule, err := new(Scenario).ruleFor(cron)
+	rule, err := new(Scenario).programRuleFor(cron)
 	assert.NoError(t, err)
 	assert.Equal(t, workload.ScriptRule{Namespace: "shop", Job: "pay-[0-9][0-9][0-9][0-9][0-9][0-9][0-9][0-9]", Container: "pay"}, rule)
 }
@@ -141,7 +141,7 @@ func TestProcessFields(t *testing.T) {
 				got = *ProcessOf(ctx)
 				return nil
 			})
-			got.run = nil
+			got.impl = nil
 			assert.Equal(t, c.want, got)
 		})
 	}
@@ -149,5 +149,5 @@ func TestProcessFields(t *testing.T) {
 
 func TestScenarioDetectsEndlessRetries(t *testing.T) {
 	s := Scenario{Job: payJob()}
-	assert.True(t, s.stage(t).config.DetectEndlessRetries)
+	assert.True(t, s.load(t).config.DetectEndlessRetries)
 }

@@ -21,20 +21,20 @@ func (b behavior) String() string {
 }
 
 // keepsState reports whether the program seems to keep state from one case to the next, which can hide
-// a bug or fail an innocent case. It repeats the undisturbed case after a search. The program keeps
-// state if all repetitions behave alike, but not as the first run did.
+// a bug or fail a correct case. It is called after a search, and repeats the undisturbed case. The program
+// keeps state if all repetitions behave alike, but differ from the search's first run of that case.
 func (x *programSearch) keepsState(s explore.Search) bool {
-	const repetitions = 100 // so many that a program with random behavior is told apart
-	s.Case = "none"
-	s.Progress = nil
+	const repetitions = 100 // enough that a random program is unlikely to behave alike in all of them
+	s.Case = "none"         // the undisturbed case
+	s.Progress = nil        // repetitions are not reported as progress
 	for i := range repetitions {
-		previous := x.latest
-		_, err := s.Explore(x.t.Context()) // sets x.latest
-		if err != nil || x.misuse != nil {
+		previous := x.latestBehavior
+		_, err := s.Explore(x.t.Context()) // sets x.latestBehavior
+		if err != nil || x.stopErr != nil {
 			return false
 		}
-		isUnchanged := x.latest == x.first
-		isRandom := i > 0 && x.latest != previous
+		isUnchanged := x.latestBehavior == x.firstBehavior
+		isRandom := i > 0 && x.latestBehavior != previous
 		if isUnchanged || isRandom {
 			return false
 		}

@@ -44,12 +44,13 @@ func RunJob(t testing.TB, j *job.Job, w workload.Workload) sim.Result {
 	t.Helper()
 	r, err := sim.RunJob(j, w)
 	if r.Status != "" { // the Job has run, even if the run ended with an error
-		logOnFailure(t, func() (uint64, string) { return 0, r.String() })
+		const defaultSeed = 0 // sim.RunJob sets no seed
+		logOnFailure(t, func() (uint64, string) { return defaultSeed, r.String() })
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	logDefault(t, w, j)
+	logAssumedSuccess(t, w, j)
 	return r
 }
 
@@ -65,13 +66,14 @@ func New(t testing.TB, cfg sim.Config, objects ...jobsim.Object) *sim.Cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	logDefault(t, cfg.Workload, objects...)
+	logAssumedSuccess(t, cfg.Workload, objects...)
 	logOnFailure(t, func() (uint64, string) { return c.Seed(), c.Explain() })
 	return c
 }
 
-// logDefault logs that the objects' containers are assumed to succeed, if the workload w is nil.
-func logDefault(t testing.TB, w workload.Workload, objects ...jobsim.Object) {
+// logAssumedSuccess logs that the objects' containers are assumed to succeed. It does nothing if the
+// test has provided a workload w.
+func logAssumedSuccess(t testing.TB, w workload.Workload, objects ...jobsim.Object) {
 	t.Helper()
 	if w != nil {
 		return
@@ -112,8 +114,10 @@ func Load(t testing.TB, files ...string) *sim.Cluster {
 func LoadInto(t testing.TB, cfg sim.Config, files ...string) *sim.Cluster {
 	t.Helper()
 	in := loadFiles(t, cfg, files...)
-	// Prepare is called only for its assumptions. If it fails, creating or running the cluster fails too.
-	run, err := in.Prepare(load.Options{Config: cfg, Strict: in.Workload != nil})
+	// Prepare is called only to log its assumptions. Its error is ignored here, because creating or
+	// running the cluster then fails too.
+	strict := in.Workload != nil // as in in.Config: if there is a Workload, it must cover every container
+	run, err := in.Prepare(load.Options{Config: cfg, Strict: strict})
 	if err == nil {
 		for _, a := range run.Assumptions {
 			t.Log("jobsim:", a)

@@ -20,13 +20,14 @@ func allStacks() []string {
 	}
 }
 
-// stacksOf returns the stack traces of the goroutines in a bubble, except package synctest's own.
-// The result is not nil.
-func stacksOf(bubble string) []string {
+// stacksInBubble returns the stack traces of the goroutines in the synctest bubble with the given ID,
+// except package synctest's own goroutines. The result is never nil, because [stuckError] takes nil to
+// mean all goroutines.
+func stacksInBubble(bubble string) []string {
 	stacks := []string{}
 	for _, stack := range allStacks() {
 		belongsToSynctest := strings.Contains(stack, "testing/synctest.")
-		if bubbleOf(stack) == bubble && !belongsToSynctest {
+		if bubbleIDOf(stack) == bubble && !belongsToSynctest {
 			stacks = append(stacks, stack)
 		}
 	}
@@ -34,9 +35,9 @@ func stacksOf(bubble string) []string {
 }
 
 // ownFrames matches the frames of a stack trace that only start a process or record the trace.
-var ownFrames = regexp.MustCompile(`(?m)^.*(runtime/debug\.Stack|/simtest\.(\(\*process\)|\(\*world\)|programStack|failOutsideProcess)).*\n\t.*\n`)
+var ownFrames = regexp.MustCompile(`(?m)^.*(runtime/debug\.Stack|/simtest\.(\(\*process\)|\(\*caseRun\)|programStack|failOutsideProcess)).*\n\t.*\n`)
 
-// programStack returns the caller's stack trace without the frames that do not concern the program.
+// programStack returns the caller's stack trace without the frames of this package's own machinery.
 func programStack() string {
 	stack := string(debug.Stack())
 	return strings.TrimSpace(ownFrames.ReplaceAllString(stack, ""))
@@ -48,23 +49,25 @@ func header(stack string) string {
 	return line
 }
 
-// isDurablyBlocked reports whether a stack trace shows a goroutine that only its own bubble can wake.
+// isDurablyBlocked reports whether a stack trace shows a goroutine that is durably blocked, as package
+// synctest defines it: only the fake clock or another goroutine of its bubble can wake it.
 func isDurablyBlocked(stack string) bool { return strings.Contains(header(stack), "(durable)") }
 
 // isWaitingForMutex reports whether a stack trace shows a goroutine that waits for a Mutex or an RWMutex.
 func isWaitingForMutex(stack string) bool { return strings.Contains(header(stack), "Mutex.") }
 
-// bubbleOf returns the number of the bubble in a stack trace, or "" if it has none.
-func bubbleOf(stack string) string {
+// bubbleIDOf returns the ID of the synctest bubble in a goroutine's stack trace, or "" if there is none.
+// For "goroutine 7 [running, synctest bubble 2]:", it returns "2".
+func bubbleIDOf(stack string) string {
 	_, rest, _ := strings.Cut(header(stack), "synctest bubble ")
 	afterNumber := strings.TrimLeft(rest, "0123456789")
 	return strings.TrimSuffix(rest, afterNumber)
 }
 
-// ownBubble returns the number of the caller's bubble, or "" if it has none.
-func ownBubble() string {
+// currentBubbleID returns the ID of the calling goroutine's synctest bubble, or "" if it is in no bubble.
+func currentBubbleID() string {
 	const headerSize = 128 // enough for the first line of a stack trace
 	buf := make([]byte, headerSize)
 	n := runtime.Stack(buf, false)
-	return bubbleOf(string(buf[:n]))
+	return bubbleIDOf(string(buf[:n]))
 }

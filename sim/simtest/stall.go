@@ -16,9 +16,9 @@ const (
 	stallTime = 9 * time.Minute
 )
 
-// withStall returns the disruptions to try: the chosen ones, or by default the transient ones and the
-// stall. Package explore does not know the stall, so [explore.Named] returns only a placeholder for it,
-// which withStall replaces.
+// withStall returns the disruptions to try. If the user has chosen none, they are the transient
+// disruptions and "stall", which this package defines. Otherwise they are the chosen disruptions. Because
+// explore.Named("stall") returns a Disruption that has only a name, withStall puts the real one in its place.
 func (x *programSearch) withStall(chosen []explore.Disruption) []explore.Disruption {
 	stall := explore.Disruption{
 		Name: stallName,
@@ -31,25 +31,29 @@ func (x *programSearch) withStall(chosen []explore.Disruption) []explore.Disrupt
 	}
 	list := slices.Clone(chosen)
 	for i, d := range list {
-		if d.Name == stallName && isPlaceholder(d) {
+		if d.Name == stallName && isUnknownDisruption(d) {
 			list[i] = stall
 		}
 	}
 	return list
 }
 
-// isPlaceholder reports whether d has nothing to do, as when [explore.Named] does not know its name.
-func isPlaceholder(d explore.Disruption) bool { return d.Do == nil }
+// isUnknownDisruption reports whether d has no action. [explore.Named] returns such a Disruption for a
+// name that it does not know.
+func isUnknownDisruption(d explore.Disruption) bool { return d.Do == nil }
 
-// stall loses the node of the target pod, and makes the pod's steps wait for stallTime.
+// stall is the action of the stall disruption. It cuts off the target pod's node, and blocks the pod's
+// program at its next step until stallTime has passed. A replacement pod can then overtake the program.
 func (x *programSearch) stall(c *sim.Cluster, target explore.Target) error {
-	if x.blockedStall != "" { // an earlier stall has stopped the clock, and so might this one
-		return new(sim.APIError) // the search takes this for a refusal, and leaves the case out
+	if x.stuckStallCase != "" {
+		// An earlier stall got stuck at a mutex, so try no more stalls. An APIError tells the search
+		// that the disruption could not happen.
+		return new(sim.APIError)
 	}
 	loseNode := explore.Named("lose-node")[0]
 	if err := loseNode.Do(c, target); err != nil {
 		return err
 	}
-	x.world.podState(target.Pod).stalledUntil = c.Now().Add(stallTime)
+	x.current.podState(target.Pod).stalledUntil = c.Now().Add(stallTime)
 	return nil
 }

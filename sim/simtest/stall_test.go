@@ -52,14 +52,14 @@ func TestSearchGoesOnOnlyAfterMutexInStall(t *testing.T) {
 		{"real I/O in a stall", 2, true, stoppedClock, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			x := &programSearch{cases: c.cases}
-			assert.Equal(t, c.want, x.isBlockedStall(&world{hasStalled: c.stalled}, &stuckError{cause: c.cause}))
+			x := &programSearch{casesRun: c.cases}
+			assert.Equal(t, c.want, x.isStuckInStall(&caseRun{hadStall: c.stalled}, &stuckError{cause: c.cause}))
 		})
 	}
 }
 
 func TestAfterBlockedStall(t *testing.T) {
-	x := &programSearch{blockedStall: "stall@step1", leaky: []string{"oom@1s", "oom@2s"}}
+	x := &programSearch{stuckStallCase: "stall@step1", leakyCases: []string{"oom@1s", "oom@2s"}}
 	_, isRefused := errors.AsType[*sim.APIError](x.stall(nil, explore.Target{}))
 	assert.True(t, isRefused, "no further stall happens")
 

@@ -20,14 +20,14 @@ type Process struct {
 	// has an index.
 	Env map[string]string
 
-	run *process
+	impl *process
 }
 
 // processKey is the context key of a program's *Process.
 type processKey struct{}
 
-// maxRefusals is how often TryStep returns errEnded to one process.
-const maxRefusals = 10_000
+// maxStepsAfterEnd is how often TryStep returns errEnded to one process.
+const maxStepsAfterEnd = 10_000
 
 var errEnded = errors.New("jobsim: the process has ended, so it can take no step")
 
@@ -48,24 +48,25 @@ func ProcessOf(ctx context.Context) *Process {
 	return nil // not reached
 }
 
-// failOutsideProcess aborts the case to which the calling goroutine belongs. It does not return.
+// failOutsideProcess reports that a function such as Step was called without a process of the program. It
+// aborts the current case and ends the calling goroutine. If no case is running on this goroutine, it panics.
 func failOutsideProcess() {
-	w := currentWorld()
-	if w == nil {
+	cr := currentCaseRun()
+	if cr == nil {
 		panic("jobsim: simtest.Step and simtest.ProcessOf need the context that simtest.ExploreProgram passes to Program.Main")
 	}
-	w.mu.Lock()
-	defer w.unlock()
-	w.abort(fmt.Errorf("%w.\n\n%s", errNoProcess, programStack()))
+	cr.mu.Lock()
+	defer cr.unlockAndWakeDriver()
+	cr.abort(fmt.Errorf("%w.\n\n%s", errNoProcess, programStack()))
 	runtime.Goexit()
 }
 
 // Step is short for ProcessOf(ctx).Step(name, details...); see [Process.Step].
 func Step(ctx context.Context, name string, details ...any) { ProcessOf(ctx).Step(name, details...) }
 
-// Step marks the effect that follows it, such as a write to a database. A fake calls it first in each
-// of its methods, before it takes a lock. The search tries each disruption just before each step.
-// Reports show the name and the details, separated by spaces.
+// Step announces that the program is about to have an effect, such as a write to a database. The search
+// tries each disruption just before each step. Call Step at the start of each method of a fake, before
+// taking any lock. Reports show the name and the details, separated by spaces.
 //
 // If the process has been killed or has exited, Step ends the calling goroutine with [runtime.Goexit].
 // Deferred functions then run, but they too end at their first step. After SIGTERM, Step returns as
@@ -82,30 +83,30 @@ func (p *Process) Step(name string, details ...any) {
 //
 // If a process that has ended keeps retrying, TryStep finally ends the goroutine as Step does.
 func (p *Process) TryStep(name string, details ...any) error {
-	if p == nil || p.run == nil {
+	if p == nil || p.impl == nil {
 		failOutsideProcess()
 	}
 	if len(details) > 0 {
 		line := fmt.Sprintln(details...) // unlike Sprint, it puts a space between all operands
 		name += " " + strings.TrimSuffix(line, "\n")
 	}
-	mayGoOn := p.run.step(name)
+	mayGoOn := p.impl.step(name)
 	if mayGoOn {
 		return nil
 	}
-	refusals := p.run.refusals.Add(1)
-	if refusals > maxRefusals {
+	stepsAfterEnd := p.impl.stepsAfterEnd.Add(1)
+	if stepsAfterEnd > maxStepsAfterEnd {
 		runtime.Goexit()
 	}
 	return errEnded
 }
 
-// OnExit registers what the operating system does when the process ends in any way, such as closing a
-// connection and so rolling back its transaction. The functions are called in reverse order, on a
-// goroutine of their own. They are no part of the process, and must not take steps.
+// OnExit registers f to be called when the process exits or is killed. Use it to imitate the operating
+// system's cleanup, such as closing a connection, which rolls back its transaction. The functions are
+// called in reverse order, on a goroutine of their own. They run outside the process, and must not call Step.
 func (p *Process) OnExit(f func()) {
-	if p == nil || p.run == nil {
+	if p == nil || p.impl == nil {
 		failOutsideProcess()
 	}
-	p.run.onExit(f)
+	p.impl.onExit(f)
 }

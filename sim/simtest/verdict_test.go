@@ -99,7 +99,7 @@ func TestProgramNeedNotStartInEveryCase(t *testing.T) {
 
 func TestSkippedCaseIsReported(t *testing.T) {
 	r := record(t, oomKills(), func(t testing.TB) Program {
-		if currentWorld().trial.Case() == "oom@exit" {
+		if currentCaseRun().trial.Case() == "oom@exit" {
 			t.Skip("not ready")
 		}
 		return unchecked(oneStep)(t)
@@ -175,7 +175,7 @@ func TestRepetitionsDetectSharedState(t *testing.T) {
 		// In the repetition with this number, the program behaves as in odd. Otherwise it has changed.
 		at       int
 		odd      behavior
-		misuse   error
+		abortErr error
 		want     bool
 		wantRuns int
 	}{
@@ -186,15 +186,15 @@ func TestRepetitionsDetectSharedState(t *testing.T) {
 		{"a misuse", 1, changed, errors.New("misuse"), false, 1},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			x := &programSearch{t: t, first: first, latest: other}
+			x := &programSearch{t: t, firstBehavior: first, latestBehavior: other}
 			runs := 0
 			run := func(trial *explore.Trial) error {
 				trial.Config(sim.Config{})
 				runs++
-				x.latest = changed
+				x.latestBehavior = changed
 				if runs == c.at {
-					x.latest = c.odd
-					x.misuse = c.misuse
+					x.latestBehavior = c.odd
+					x.stopErr = c.abortErr
 				}
 				return nil
 			}
@@ -222,7 +222,7 @@ func TestSharedStateIsFoundWithOneDisruption(t *testing.T) {
 func TestOnlyTheSmallestFailureIsRepeated(t *testing.T) {
 	runs := map[string]int{}
 	record(t, oomKills(), func(t testing.TB) Program {
-		runs[currentWorld().trial.Case()]++
+		runs[currentCaseRun().trial.Case()]++
 		return ifRetried(testing.TB.Fail)(t)
 	})
 	assert.Equal(t, map[string]int{"none": 2, "oom@step1": 11, "oom@exit": 1}, runs)

@@ -238,7 +238,7 @@ func TestProcessJournal(t *testing.T) {
 }
 
 func TestGoexitIsLikeCrash(t *testing.T) {
-	code, text := ending{}.exitCode()
+	code, text := mainResult{}.exitCode()
 	assert.Equal(t, int32(2), code)
 	assert.Equal(t, "exits with 2", text)
 
@@ -252,9 +252,9 @@ func TestGoexitIsLikeCrash(t *testing.T) {
 func TestOnlyFirstPanicIsLogged(t *testing.T) {
 	var log string
 	ExploreProgram(t, oneCase(payJob().WithBackoffLimit(1), "none"), func(testing.TB) Program {
-		return Program{func(context.Context) error { panic("oops") }, func(sim.Result) { log = currentWorld().t.Messages() }}
+		return Program{func(context.Context) error { panic("oops") }, func(sim.Result) { log = currentCaseRun().t.Messages() }}
 	})
-	assert.Regexp(t, `(?s)^panic: oops\ngoroutine .*world_test.go`, log)
+	assert.Regexp(t, `(?s)^panic: oops\ngoroutine .*caserun_test.go`, log)
 	assert.Equal(t, 1, strings.Count(log, "panic: oops"))
 }
 
@@ -309,12 +309,12 @@ func TestNoStepAfterTheCase(t *testing.T) {
 }
 
 func TestAbandonedCaseIsNotChecked(t *testing.T) {
-	x := &programSearch{parent: t, t: t, setup: unchecked(oneStep), stage: (&Scenario{Job: payJob()}).stage(t)}
+	x := &programSearch{parent: t, t: t, setup: unchecked(oneStep), loadedScenario: (&Scenario{Job: payJob()}).load(t)}
 	_, _, err := x.explore(explore.Search{Case: "none"})
 	assert.NoError(t, err)
 	// A goroutine of a stuck case may get this far after the search has gone on.
-	assert.False(t, x.world.finish())
-	assert.NoError(t, x.world.misuse)
+	assert.False(t, x.current.finish())
+	assert.NoError(t, x.current.abortErr)
 }
 
 func TestProcessWakesDriver(t *testing.T) {
@@ -323,35 +323,35 @@ func TestProcessWakesDriver(t *testing.T) {
 	cluster.At(time.Minute, func(*sim.Cluster) error { return nil })
 	require.NoError(t, cluster.RunFor(30*time.Second))
 	for _, c := range []struct {
-		name  string
-		world *world
-		wakes int
+		name    string
+		caseRun *caseRun
+		wakes   int
 	}{
-		{"nothing has changed", &world{nextTask: time.Minute}, 0},
-		{"there is an earlier task", &world{nextTask: time.Hour}, 1},
-		{"a function is queued", &world{nextTask: time.Minute, launches: []func(){func() {}}}, 1},
-		{"the case is over", &world{nextTask: time.Minute, over: true}, 1},
+		{"nothing has changed", &caseRun{awaitedTaskTime: time.Minute}, 0},
+		{"there is an earlier task", &caseRun{awaitedTaskTime: time.Hour}, 1},
+		{"a function is queued", &caseRun{awaitedTaskTime: time.Minute, queuedFuncs: []func(){func() {}}}, 1},
+		{"the case is over", &caseRun{awaitedTaskTime: time.Minute, over: true}, 1},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			w := c.world
-			w.cluster = cluster
-			w.wake = make(chan struct{}, 1)
-			w.mu.Lock()
-			w.unlock()
-			assert.Len(t, w.wake, c.wakes)
+			cr := c.caseRun
+			cr.cluster = cluster
+			cr.wake = make(chan struct{}, 1)
+			cr.mu.Lock()
+			cr.unlockAndWakeDriver()
+			assert.Len(t, cr.wake, c.wakes)
 		})
 	}
 }
 
 func TestNoClusterRunsAfterTheCase(t *testing.T) {
-	var w *world
+	var cr *caseRun
 	runCase(t, oneCase(payJob(), "none"), func(context.Context) error {
-		w = currentWorld()
+		cr = currentCaseRun()
 		return nil
 	})
-	ended := w.cluster.Elapsed()
-	w.cluster.At(ended, func(*sim.Cluster) error { return errors.New("too late") })
-	w.catchUp()
-	assert.NoError(t, w.misuse)
-	assert.Equal(t, ended, w.cluster.Elapsed())
+	ended := cr.cluster.Elapsed()
+	cr.cluster.At(ended, func(*sim.Cluster) error { return errors.New("too late") })
+	cr.advanceCluster()
+	assert.NoError(t, cr.abortErr)
+	assert.Equal(t, ended, cr.cluster.Elapsed())
 }

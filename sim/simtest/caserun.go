@@ -1,0 +1,348 @@
+package simtest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/casetest"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+const (
+	// maxRunTime limits the virtual time for which one process runs.
+	maxRunTime = 7 * 24 * time.Hour
+	// cleanUpTime is how long goroutines have to end after a case.
+	cleanUpTime = time.Hour
+)
+
+// maxSteps limits the steps of one case. Tests lower it.
+var maxSteps = 1_000_000
+
+// A caseRun is one run of one case of a program: a cluster and its processes, inside a synctest bubble.
+//
+// Two kinds of goroutine run the cluster. The driver, which is the loop in [caseRun.drive], does so
+// whenever the processes are idle. A step does so itself, and does not wait for the driver: the program
+// may hold a mutex that another goroutine is waiting for, and the bubble is then never idle.
+type caseRun struct {
+	*loadedScenario
+	progress        atomic.Int64 // counts the steps and the driver's iterations, for the watchdog
+	activeMainCalls atomic.Int64 // the calls of Program.Main that have not ended
+
+	// mu guards the other fields, the trial, the cluster and the processes. No goroutine sleeps or calls
+	// the program while it holds mu.
+	mu      sync.Mutex
+	t       *casetest.Recorder
+	trial   *explore.Trial
+	cluster *sim.Cluster
+	jobID   explore.ID // the Job or CronJob that runs the program
+	main    func(context.Context) error
+
+	processes        []*process // in the order of their start
+	pods             map[string]*podState
+	runningProcesses int // the processes that have started and not ended
+	steps            int
+	journal          journal
+	outcome          explore.Outcome
+
+	// queuedFuncs are functions that the driver calls on new goroutines. It waits until the bubble is idle
+	// before each, so that they start in a fixed order.
+	queuedFuncs     []func()
+	wake            chan struct{} // ends the driver's wait early
+	awaitedTaskTime time.Duration // the time of the cluster's task for which the driver is waiting
+
+	outcomeKnown bool  // the Job's fate is known, so that no further process starts
+	over         bool  // nothing may use the cluster or take a step any more
+	abandoned    bool  // the search has gone on without the case, which must not use its trial
+	abortErr     error // why the case cannot be completed, or nil
+	// These fields are set once any process has been killed or got SIGTERM, has stalled, or has panicked.
+	hadKillOrSIGTERM, hadStall, hadPanic bool
+}
+
+// A podState is what the runs of the program in one pod share.
+type podState struct {
+	steps        int
+	stalledUntil time.Time
+}
+
+// podState returns the state of the named pod, and creates it on first use.
+func (cr *caseRun) podState(name string) *podState {
+	if cr.pods[name] == nil {
+		cr.pods[name] = new(podState)
+	}
+	return cr.pods[name]
+}
+
+// execute runs the case from start to end. It creates the cluster, calls setup, runs the cluster with the
+// program, calls Program.Check and cleans up. ctx must belong to the case's synctest bubble.
+func (cr *caseRun) execute(ctx context.Context, parent testing.TB, setup func(testing.TB) Program) {
+	// The function Outcome finds this pointer in t.Context(). It is filled in before Program.Check.
+	outcome := new(explore.Outcome)
+	ctx = context.WithValue(ctx, outcomeKey{}, outcome)
+	ctx, cancel := context.WithCancel(ctx)
+	t := casetest.NewRecorder(ctx, parent)
+
+	var program Program
+	isBuilt := cr.build(t)
+	if isBuilt {
+		time.Sleep(time.Until(cr.cluster.Start())) // sets the bubble's clock to the cluster's
+		cr.callOutsideProcess("the setup function", func() { program = setup(t) })
+	}
+	shouldRun := cr.acceptProgram(program)
+	if shouldRun {
+		cr.drive()
+	}
+	hasOutcome := cr.finish()
+	if hasOutcome {
+		*outcome = cr.outcome
+		cr.callOutsideProcess("Program.Check", func() { program.Check(outcome.Result) })
+	}
+
+	cancel()
+	t.Close()
+	cr.waitForGoroutines()
+}
+
+// waitForGoroutines sleeps in virtual time after a case, so that the case's goroutines can end. It always
+// sleeps for cleanUpTime. A killed Program.Main may be in a longer sleep, so the wait continues in
+// doubling intervals until every call of Main has ended, or roughly maxRunTime has passed.
+func (cr *caseRun) waitForGoroutines() {
+	time.Sleep(cleanUpTime)
+	for wait := cleanUpTime; wait < maxRunTime; wait *= 2 {
+		if cr.activeMainCalls.Load() == 0 {
+			return
+		}
+		time.Sleep(wait)
+	}
+}
+
+// build initializes cr, with t as the case's test, and creates the cluster and its objects. It reports
+// whether that succeeded. If not, it aborts the case.
+func (cr *caseRun) build(t *casetest.Recorder) bool {
+	cr.mu.Lock()
+	defer cr.mu.Unlock()
+	cr.t = t
+	cr.pods = map[string]*podState{}
+	cr.wake = make(chan struct{}, 1)
+	if err := cr.createCluster(); err != nil {
+		cr.abort(err)
+	}
+	return !cr.over
+}
+
+// createCluster creates the cluster and its objects, and sets cr.cluster and cr.jobID.
+func (cr *caseRun) createCluster() error {
+	// The program's container calls Program.Main. The other containers keep their configured workload.
+	programRule := cr.programRule
+	programRule.Run = workload.Func(cr.newProcess)
+	config := cr.trial.Config(cr.config)
+	config.Workload = &workload.Script{Rules: []workload.ScriptRule{programRule}, Else: config.Workload}
+	c, err := sim.New(config)
+	if err != nil {
+		return err
+	}
+	cr.cluster = c
+	created, err := c.CreateAll(cr.objects...)
+	if err != nil {
+		return err
+	}
+	// time.Now reads the fake clock of the synctest bubble, which can only be moved forward.
+	if c.Start().Before(time.Now()) {
+		return errors.New("Config.Start must not be before the year 2000, in which the clock of a bubble starts")
+	}
+	createdJob := created[cr.jobIndex]
+	meta := createdJob.GetObjectMeta()
+	cr.jobID = explore.ID{Kind: kindOf(createdJob), Namespace: meta.Namespace, Name: meta.Name}
+	return nil
+}
+
+// acceptProgram validates the Program that the setup function returned, and stores its Main. It reports
+// whether the cluster should run, which requires that the case has not failed, been skipped or been aborted.
+func (cr *caseRun) acceptProgram(program Program) bool {
+	cr.mu.Lock()
+	defer cr.mu.Unlock()
+	switch {
+	case cr.t.Failed() || cr.t.Skipped():
+		cr.over = true
+	case program.Main == nil || program.Check == nil:
+		cr.abort(errors.New("the setup function must return a Program with both Main and Check"))
+	default:
+		cr.main = program.Main
+	}
+	return !cr.over
+}
+
+// callOutsideProcess calls f and waits for it. f is test code that runs outside the simulated container,
+// such as Program.Check. If f ends without returning and the case has neither failed nor been skipped,
+// the case is aborted with an error that refers to f by name.
+func (cr *caseRun) callOutsideProcess(name string, f func()) {
+	returned := false
+	cr.t.Call(func() {
+		f()
+		returned = true
+	})
+	if !returned {
+		cr.mu.Lock()
+		defer cr.mu.Unlock()
+		cr.abortOnUnexpectedGoexit(name)
+	}
+}
+
+// abortOnUnexpectedGoexit is called after the named function has ended without returning. That is
+// expected after t.Fatal or t.Skip. Otherwise the case is aborted. The likely cause is [Process.Step],
+// which calls runtime.Goexit if its process has ended.
+func (cr *caseRun) abortOnUnexpectedGoexit(name string) {
+	if !cr.t.Failed() && !cr.t.Skipped() {
+		cr.abort(fmt.Errorf("%s took a step of a process that has ended, or called runtime.Goexit. "+
+			"Only Program.Main may use a fake that is bound to its process; elsewhere, use the fake's state directly", name))
+	}
+}
+
+// abort ends the case because err prevents it from being completed. Only the first error is kept.
+func (cr *caseRun) abort(err error) {
+	if cr.abortErr == nil {
+		cr.abortErr = err
+	}
+	cr.over = true
+}
+
+// drive advances the cluster along with the fake clock of the synctest bubble, until the case is over.
+func (cr *caseRun) drive() {
+	timer := time.NewTimer(0)
+	defer timer.Stop()
+	for {
+		synctest.Wait() // until the program's goroutines are idle
+		wait, more := cr.driveOnce()
+		if !more {
+			return
+		}
+		if wait > 0 {
+			timer.Reset(wait)
+			select {
+			case <-timer.C: // the cluster's next task is due
+			case <-cr.wake: // a process has changed what is to be done next
+			}
+		}
+	}
+}
+
+// driveOnce is one iteration of the loop in drive. It runs the cluster's tasks that are due, and starts
+// the first queued function, if any. It returns how long the loop should wait before the next iteration.
+// more is false if the loop should end.
+func (cr *caseRun) driveOnce() (wait time.Duration, more bool) {
+	cr.mu.Lock()
+	defer cr.mu.Unlock()
+	cr.progress.Add(1)
+	cr.advanceCluster()
+	if cr.over {
+		return 0, false
+	}
+	if len(cr.queuedFuncs) > 0 {
+		// Start only one function in each iteration, so that they run in a fixed order.
+		f := cr.queuedFuncs[0]
+		cr.queuedFuncs = cr.queuedFuncs[1:]
+		go f()
+		return 0, true
+	}
+	next, hasTasks := cr.cluster.Next()
+	if !cr.outcomeKnown {
+		cr.outcomeKnown = cr.trial.Over(cr.jobID)
+	}
+	isFinished := cr.outcomeKnown && cr.runningProcesses == 0
+	if isFinished || !hasTasks {
+		return 0, false
+	}
+	cr.awaitedTaskTime = next
+	return next - cr.cluster.Elapsed(), true
+}
+
+// advanceCluster brings the cluster's clock up to time.Now, the fake time of the synctest bubble, and
+// runs all tasks that are due by then. If the cluster returns an error, the case ends.
+func (cr *caseRun) advanceCluster() {
+	if cr.over {
+		return
+	}
+	lag := time.Since(cr.cluster.Now())
+	err := cr.cluster.RunFor(lag)
+	switch {
+	case sim.IsBound(err) && cr.runningProcesses == 0:
+		// The cluster has reached a limit such as MaxTime. Since that interrupts no process, the case
+		// ends normally, and its outcome reports the limit.
+		cr.over = true
+	case err != nil:
+		cr.abort(err)
+	}
+}
+
+// reachMoment tells the search that p has reached a point at which a disruption can be injected. If the
+// current case has a disruption there, it happens now. name is the moment's part of a case name, such
+// as "step2" in "oom@step2". text describes the moment in reports.
+func (cr *caseRun) reachMoment(p *process, name, text string) {
+	moment := explore.Moment{
+		Name:      name,
+		Text:      text,
+		Namespace: p.attempt.Namespace,
+		Pod:       p.attempt.Pod,
+		Container: p.attempt.Container,
+	}
+	if err := cr.trial.Reach(moment); err != nil {
+		cr.abort(err)
+	}
+	cr.advanceCluster() // lets a disruption take effect
+}
+
+// unlockAndWakeDriver releases cr.mu. If the caller has created work for the loop in [caseRun.drive],
+// for example by advancing the cluster, it also wakes that loop.
+func (cr *caseRun) unlockAndWakeDriver() {
+	defer cr.mu.Unlock()
+	if !cr.driverMustWake() {
+		return
+	}
+	select {
+	case cr.wake <- struct{}{}:
+	default: // a wake-up is already pending
+	}
+}
+
+// driverMustWake reports whether the loop in [caseRun.drive] must stop waiting: the case is over, a function
+// is queued, or the cluster's next task is no longer at the time that the loop is waiting for.
+func (cr *caseRun) driverMustWake() bool {
+	if cr.over {
+		return true
+	}
+	next, _ := cr.cluster.Next()
+	return len(cr.queuedFuncs) > 0 || next != cr.awaitedTaskTime
+}
+
+// finish ends the run of the cluster and cancels all processes. If the case has an outcome to check,
+// finish stores it in cr.outcome and returns true.
+func (cr *caseRun) finish() bool {
+	cr.mu.Lock()
+	defer cr.mu.Unlock()
+	cr.over = true
+	for _, p := range cr.processes {
+		p.cancel()
+	}
+	setupSucceeded := cr.main != nil
+	wasAborted := cr.abortErr != nil || cr.abandoned
+	if !setupSucceeded || wasAborted {
+		return false
+	}
+	if cr.t.Skipped() {
+		return false
+	}
+	outcomes, err := cr.trial.Outcomes(cr.jobID)
+	if err != nil {
+		cr.abort(err)
+		return false
+	}
+	cr.outcome = outcomes[0]
+	return true
+}
