@@ -26,9 +26,9 @@ var (
 )
 
 // assume records an assumption that the command's result depends on, such as "$X is set". Each
-// assumption is recorded once, on the first step. The legacy V2 rules record nothing.
+// assumption is recorded once, on the first step. V2 compatibility mode records none.
 func (sh *shell) assume(fact string) {
-	if sh.usesLegacyV2Rules() {
+	if sh.inV2CompatMode() {
 		return
 	}
 	fact = legible.Line(fact)
@@ -48,9 +48,10 @@ func (sh *shell) excerpt(s *syntax.Stmt) string {
 	return "`" + strings.Join(words, " ") + "`"
 }
 
-// assumeProgram records the assumptions under which the container can start program, the first word
-// of its command line. An entry point must pass the args on, and a BusyBox image must have a
-// program that such images usually lack.
+// assumeProgram records what must be true of the image for the container to start program, the
+// first word of its command line. If the image may have an entry point, that entry point must run
+// the args. A BusyBox or Alpine image usually lacks bash, dash and programs in /usr, so their
+// presence is an assumption too.
 func (sh *shell) assumeProgram(program string) {
 	if !hasWholeCommand(sh.container) {
 		sh.assume("the image's entry point, if any, runs the args")
@@ -69,7 +70,7 @@ func (sh *shell) assumeOptions(letters string) {
 	case sh.name == "bash": // it has all of them
 	case strings.Contains(letters, pipefail):
 		sh.assume(sh.name + " is a shell with pipefail (Debian 12's exits with 2)")
-	case strings.Contains(letters, "E"):
+	case strings.Contains(letters, "E"): // -E is bash's option errtrace
 		sh.assume(sh.name + " is a shell with bash's options")
 	}
 }
@@ -96,6 +97,7 @@ func (sh *shell) assumeScriptNeeds(file *syntax.File) {
 		sh.assume(sh.name + " is a shell with bash's syntax")
 	}
 	needsVariables := sh.hasOption(nounset) || setsNounset.MatchString(sh.script)
+	// These variables are taken to be set in every container.
 	isSet := map[string]bool{"PATH": true, "HOME": true, "HOSTNAME": true, "PWD": true}
 	for _, v := range sh.container.Env {
 		isSet[v.Name] = true

@@ -44,8 +44,8 @@ func (sh *shell) runCommand(words []string) bool {
 }
 
 // runBuiltin interprets a built-in command of the shell, and reports whether the command is
-// supported. The legacy V2 rules support only "exit", and only the current rules support "trap" and
-// "wait".
+// supported. That depends on the version of the rules. The oldest, V2, supports only "exit". Only
+// the current version supports "trap" and "wait".
 func (sh *shell) runBuiltin(name string, args []string) bool {
 	if name == "exit" { // it may need the previous status, which is reset below
 		return sh.runExit(args)
@@ -53,11 +53,11 @@ func (sh *shell) runBuiltin(name string, args []string) bool {
 	sh.status = 0
 	switch name {
 	case ":":
-		return !sh.usesLegacyV2Rules()
+		return !sh.inV2CompatMode()
 	case "set":
-		return !sh.usesLegacyV2Rules() && sh.runSet(args)
+		return !sh.inV2CompatMode() && sh.runSet(args)
 	case "exec":
-		return !sh.usesLegacyV2Rules() && sh.runExec(args)
+		return !sh.inV2CompatMode() && sh.runExec(args)
 	case "trap":
 		return sh.rules == Current && sh.runTrapBuiltin(args)
 	case "wait":
@@ -69,7 +69,7 @@ func (sh *shell) runBuiltin(name string, args []string) bool {
 // runExec interprets "exec PROGRAM ARGS...", and reports whether the program is supported. The
 // program replaces the shell, so the script ends when the program does.
 func (sh *shell) runExec(args []string) bool {
-	if len(args) == 0 || slices.Contains(builtins, args[0]) {
+	if len(args) == 0 || slices.Contains(builtins, args[0]) { // there is no program to start
 		return false
 	}
 	sh.dropTrapActions()
@@ -80,7 +80,8 @@ func (sh *shell) runExec(args []string) bool {
 	return true
 }
 
-// runExit interprets the arguments of an "exit" command, and reports whether they are supported.
+// runExit interprets an "exit" command, and reports whether its arguments are supported. It
+// supports at most one argument.
 func (sh *shell) runExit(args []string) bool {
 	sh.hasEnded = true
 	if len(args) == 0 {
@@ -95,8 +96,8 @@ func (sh *shell) runExit(args []string) bool {
 func (sh *shell) setExitStatus(arg string) bool {
 	code, err := strconv.ParseInt(arg, 10, 32)
 	sh.status = int32(uint8(code)) // an exit code keeps only its lowest byte
-	if sh.usesLegacyV2Rules() {
-		// These rules support only 0 to 255.
+	if sh.inV2CompatMode() {
+		// This mode supports only 0 to 255.
 		_, err := strconv.ParseUint(arg, 10, 8)
 		return err == nil
 	}
@@ -157,7 +158,7 @@ func (sh *shell) runDate(args []string) bool {
 			return false
 		}
 	}
-	if formatsGiven > 1 && !sh.usesLegacyV2Rules() { // date refuses more than one format
+	if formatsGiven > 1 && !sh.inV2CompatMode() { // date refuses more than one format
 		sh.status = 1
 		return true
 	}
@@ -179,7 +180,7 @@ func (sh *shell) runSleep(args []string) bool {
 		// so such arguments are unsupported.
 		sh.status = 1
 		mayWork := slices.ContainsFunc(args, mayBeNumber.MatchString)
-		return !mayWork && !sh.usesLegacyV2Rules()
+		return !mayWork && !sh.inV2CompatMode()
 	}
 	if seconds >= longestSleep {
 		return sh.blockFor(forever, inForegroundCommand)

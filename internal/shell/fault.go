@@ -57,13 +57,14 @@ func FaultOf(c *pod.Container) Fault {
 	if programIndex < 0 {
 		return Fault{}
 	}
-	isWhole := hasWholeCommand(c) // otherwise an entry point may get the words, and accept them
+	// If the image has an entry point, it gets the words and may accept what looks like a mistake.
+	runsWithoutEntryPoint := hasWholeCommand(c)
 	if shellName.MatchString(words[programIndex]) {
 		fault := shellFault(c, words, programIndex)
-		fault.IsCertain = fault.IsCertain && isWhole
+		fault.IsCertain = fault.IsCertain && runsWithoutEntryPoint
 		return fault
 	}
-	if isWhole {
+	if runsWithoutEntryPoint {
 		if fault, ok := programNameFault(words, programIndex); ok {
 			return fault
 		}
@@ -92,7 +93,9 @@ func programNameFault(words []string, programIndex int) (Fault, bool) {
 	if programIndex > 0 { // after a launcher, a space may be valid, as in env "A=b c"
 		return Fault{}, false
 	}
-	if strings.ContainsAny(name, " \t\n") && !hasOwnSyntax.MatchString(name) {
+	hasSpace := strings.ContainsAny(name, " \t\n")
+	mayBeValid := hasOwnSyntax.MatchString(name) // such as a Windows path or a {{ template }}
+	if hasSpace && !mayBeValid {
 		return Fault{
 			Word:     programIndex,
 			Problem:  "the program's name has a space; make each word an item of the list, or use sh -c",
@@ -159,7 +162,7 @@ func scriptFault(c *pod.Container, words []string, scriptIndex int) Fault {
 		return Fault{}
 	}
 	for i := scriptIndex + 1; i < len(words); i++ {
-		if !placeholderForArg0.MatchString(words[i]) {
+		if !placeholderForArg0.MatchString(words[i]) { // a word such as "--" or "sh" only fills $0
 			return Fault{
 				Word:     i,
 				Problem:  "the shell runs only the first item after -c; put the others into it",
@@ -170,7 +173,8 @@ func scriptFault(c *pod.Container, words []string, scriptIndex int) Fault {
 	return Fault{}
 }
 
-// operatorFault returns a fault if a command that no shell interprets has an operator such as &&.
+// operatorFault returns a fault if a command has a shell operator, such as &&, as an argument. It
+// is for commands that no shell interprets, where the operator has no effect.
 func operatorFault(words []string) Fault {
 	i := indexOperator(words)
 	if i < 0 {
@@ -196,7 +200,8 @@ func indexOperator(words []string) int {
 		if isText || isSymbolArgument {
 			continue
 		}
-		// The next word helps to tell "> /log" from "> 5". The pattern expects a space after each word.
+		// The pattern also needs the next word, to tell the redirection "> /log" from the comparison
+		// "> 5". It expects a space after each word.
 		withNext := word + " "
 		if i+1 < len(words) {
 			withNext += words[i+1] + " "
@@ -208,9 +213,10 @@ func indexOperator(words []string) int {
 	return -1
 }
 
-// hasUnresolvedReference reports whether the script has a $(NAME) that the kubelet may replace with
-// a value from outside the manifest, such as a Secret. The caller must already have expanded the
-// references with known values, so any remaining reference to one of c's variables is unresolved.
+// hasUnresolvedReference reports whether the script has a $(NAME) whose value comes from outside
+// the manifest, such as a Secret. The caller must already have expanded the references with known
+// values. A remaining reference is unresolved if it names one of c's variables, or if envFrom may
+// supply the variable.
 func hasUnresolvedReference(script string, c *pod.Container) bool {
 	hasEnvFrom := c.Extra != nil && len(c.Extra.EnvFrom) > 0
 	if hasEnvFrom && envReference.MatchString(script) {
@@ -232,17 +238,17 @@ func syntaxError(script string) (where string, isCertain bool) {
 	if !isWrong {
 		return "", false
 	}
-	// Simple expansions such as ${A:-b} are replaced with a placeholder, so that they do not count as
-	// lenient syntax below. The error must remain after that, both for bash and for a POSIX shell.
+	// The parser is stricter than real shells about some expansions, but not about simple ones such
+	// as ${A:-b}. Replace the simple ones with a plain word, so that they cast no doubt on the error.
 	plain := plainExpansion.ReplaceAllString(script, "x")
-	if parses(plain, syntax.LangBash) || parses(plain, syntax.LangPOSIX) {
+	if parses(plain, syntax.LangBash) || parses(plain, syntax.LangPOSIX) { // the error is a false alarm
 		return "", false
 	}
 	if strings.Contains(plain, "{{") { // a template, which is yet to be filled in
 		return "", false
 	}
 	where = fmt.Sprintf("line %d of the script: %s", parseErr.Pos.Line(), parseErr.Text)
-	mayBeAccepted := lenientSyntax.MatchString(plain)
+	mayBeAccepted := lenientSyntax.MatchString(plain) // syntax about which the parser may be too strict
 	mayExitFirst := exitBeforeLastLine.MatchString(script)
 	return where, !mayBeAccepted && !mayExitFirst
 }

@@ -14,10 +14,11 @@ import (
 // dumpPrograms write a database to standard output.
 var dumpPrograms = []string{"pg_dump", "pg_dumpall", "mysqldump", "mariadb-dump", "mongodump"}
 
-// MaskOf returns the first place where a container's script hides the failure of its work. It finds
-// two patterns. One is a database dump that is piped into another command without pipefail. The
-// other is a final "|| true" in a script that cannot fail earlier. That pattern counts only in a
-// main container (isMain), because the work of an init container is often optional.
+// MaskOf returns the first place where a container's script hides the failure of its work, or the
+// zero Fault if there is none. It finds two patterns. The first is a database dump that is piped
+// into another command without pipefail. The second is a final "|| true" in a script that cannot
+// fail earlier. The second counts only if isMain is true, because the work of an init container is
+// often optional.
 func MaskOf(c *pod.Container, isMain bool) Fault {
 	words := slices.Concat(c.Command, c.Args)
 	programIndex := indexProgram(words)
@@ -65,6 +66,7 @@ func pipedDump(file *syntax.File) string {
 			continue
 		}
 		program := path.Base(programOf(pipe.X))
+		// With --version, the program dumps nothing.
 		if slices.Contains(dumpPrograms, program) && !slices.Contains(argumentsOf(pipe.X), "--version") {
 			return program
 		}

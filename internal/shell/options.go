@@ -20,10 +20,10 @@ const (
 var (
 	// shellOptions maps the names that may follow -o to their one-letter flags.
 	shellOptions = map[string]string{"errexit": errexit, "nounset": nounset, "xtrace": xtrace, "pipefail": pipefail}
-	// flagGroup matches an argument that consists of supported flags. legacyV2FlagGroup matches
-	// the smaller choice of flags that the legacy V2 rules support.
+	// flagGroup matches an argument that consists of supported flags. v2CompatFlagGroup matches
+	// the smaller choice of flags that V2 compatibility mode supports.
 	flagGroup         = regexp.MustCompile(`^(-[Eacefluvx]*|\+[eux]*)o?$`)
-	legacyV2FlagGroup = regexp.MustCompile(`^-[celuvx]*o?$`)
+	v2CompatFlagGroup = regexp.MustCompile(`^-[celuvx]*o?$`)
 )
 
 // hasOption reports whether the option with the one-letter flag is on.
@@ -38,8 +38,8 @@ func (sh *shell) isFlagGroup(arg string) bool {
 	if arg == "-" || arg == "+" { // the patterns below would also match a sign without flags
 		return false
 	}
-	if sh.usesLegacyV2Rules() {
-		return legacyV2FlagGroup.MatchString(arg)
+	if sh.inV2CompatMode() {
+		return v2CompatFlagGroup.MatchString(arg)
 	}
 	return flagGroup.MatchString(arg)
 }
@@ -81,15 +81,16 @@ func (sh *shell) runSet(args []string) bool {
 	return len(others) == 0 && !hasCommandLineFlag
 }
 
-// scriptAndArguments applies the options on a shell's command line. It returns the script of -c and
-// the words after it, or nil if there is no script that jobsim can parse.
+// scriptAndArguments reads the arguments of a shell, such as "-e -c SCRIPT ARG", and applies their
+// options to sh. It returns SCRIPT and the words after it. It returns nil if there is no -c with a
+// script, or if jobsim does not support an option or cannot parse the script.
 func (sh *shell) scriptAndArguments(args []string) []string {
 	args = sh.applyOptions(args)
 	if !sh.hasOption(scriptFlag) || len(args) == 0 {
 		return nil
 	}
 	switch {
-	case args[0] == "--":
+	case args[0] == "--": // the end of the options
 		args = args[1:]
 	case strings.HasPrefix(args[0], "-"), strings.HasPrefix(args[0], "+"): // an unknown option
 		return nil

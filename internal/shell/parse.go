@@ -47,7 +47,7 @@ func interpret(c *pod.Container, rules Rules, signal *sigterm) *Trace {
 		return nil
 	}
 	words := slices.Concat(c.Command, c.Args)
-	if rules != V2 { // the legacy V2 rules leave $(NAME) as it is
+	if rules != V2 { // V2, the oldest version of the rules, leaves $(NAME) as it is
 		expandReferences(words, c.Env)
 	}
 	steps := &Trace{}
@@ -63,8 +63,8 @@ func interpret(c *pod.Container, rules Rules, signal *sigterm) *Trace {
 	if !sh.runCommandLine(words) {
 		return nil
 	}
-	if sh.hasGuessed && c.IsSidecar() {
-		// The guess is that unknown programs end soon, but in a sidecar they may keep running.
+	if sh.hasSkippedUnsupported && c.IsSidecar() {
+		// The steps assume that the skipped programs end soon, but in a sidecar they may keep running.
 		return nil
 	}
 	sh.assumeProgram(words[0])
@@ -140,8 +140,8 @@ func expand(text string, values map[string]string) string {
 	})
 }
 
-// programName returns word without a leading /bin/ or /usr/bin/. It leaves /bin/exit as it is, so
-// that this path is not mistaken for the built-in "exit". There is no such program.
+// programName returns word without a leading /bin/ or /usr/bin/. The exception is /bin/exit or
+// /usr/bin/exit: no such program exists, and the short name would be mistaken for the built-in.
 func programName(word string) string {
 	dir, name := path.Split(word)
 	isStandardDir := dir == "/bin/" || dir == "/usr/bin/"

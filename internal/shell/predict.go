@@ -76,16 +76,14 @@ type predictor struct {
 	trapMayChangeExitCode bool
 }
 
-// newPredictor returns a predictor that starts with a copy of the shell. The predictor takes the
-// previous command to have succeeded. It takes a failure to have the exit code 1 until it finds a
-// specific code.
+// newPredictor returns a predictor that works on a copy of the shell. It starts as if the previous
+// command had succeeded. The exit code of a failure is 1 until the predictor finds a specific code.
 func (sh *shell) newPredictor() *predictor {
 	return &predictor{shell: *sh, lastStatus: succeeds, failureCode: 1}
 }
 
-// predictScript returns the possible outcomes of a whole script. If the script is known never to
-// exit with code 0, the result is the outcome hangs, exitsWithError or both. Any other script is
-// reported as unpredictable.
+// predictScript returns hangs, exitsWithError or both if the script is known never to exit with
+// code 0. For any other script, it returns unpredictable.
 func (p *predictor) predictScript(stmts []*syntax.Stmt) outcomeSet {
 	outcomes := p.predictList(stmts, asCommand)
 	outcomes = outcomes.replace(fails, exitsWithError) // the last status becomes the exit code
@@ -96,8 +94,8 @@ func (p *predictor) predictScript(stmts []*syntax.Stmt) outcomeSet {
 		return unpredictable
 	}
 	if outcomes.hasAny(exitsWithError) {
-		// A trap may turn the failure into a success, and the legacy V2 rules never predict a failure.
-		if p.trapMayChangeExitCode || p.usesLegacyV2Rules() {
+		// A trap may turn the failure into a success. V2 compatibility mode never predicts a failure.
+		if p.trapMayChangeExitCode || p.inV2CompatMode() {
 			return unpredictable
 		}
 	}
@@ -105,38 +103,38 @@ func (p *predictor) predictScript(stmts []*syntax.Stmt) outcomeSet {
 }
 
 // hasFatalSyntax reports whether the script has syntax at which the shell itself may exit with an
-// error. For example, ${NAME:?} does so if the variable is not set. The legacy V2 rules know only
-// that case.
+// error. One case is ${NAME:?}, which fails if the variable is not set. The others are a division,
+// which may be by zero, and "readonly". V2 compatibility mode knows only the first case.
 func (p *predictor) hasFatalSyntax() bool {
 	if requiredVariable.MatchString(p.script) {
 		return true
 	}
-	return !p.usesLegacyV2Rules() && divisionOrReadonly.MatchString(p.script)
+	return !p.inV2CompatMode() && divisionOrReadonly.MatchString(p.script)
 }
 
-// predictList returns the possible outcomes of a sequence of statements. isCondition is true if the
-// script tests the status, so that "set -e" does not apply.
-func (p *predictor) predictList(stmts []*syntax.Stmt, isCondition bool) outcomeSet {
+// predictList returns the possible outcomes of a sequence of statements. If isStatusTested is true,
+// as in the condition of an "if", a failure does not trigger "set -e".
+func (p *predictor) predictList(stmts []*syntax.Stmt, isStatusTested bool) outcomeSet {
 	outcomes := succeeds
 	for _, s := range stmts {
 		if !outcomes.hasAny(succeedsOrFails) { // the script never gets to s
 			break
 		}
-		// Wherever the script goes on, s decides the outcome. Earlier hangs and exits remain possible.
-		outcomes = outcomes.replace(succeedsOrFails, p.predictStatement(s, isCondition))
+		// The outcomes of s replace the outcomes that lead to s. Earlier hangs and exits remain possible.
+		outcomes = outcomes.replace(succeedsOrFails, p.predictStatement(s, isStatusTested))
 	}
 	return outcomes
 }
 
 // predictStatement returns the possible outcomes of one statement, and records its status for the
-// next statement. isCondition is true if the script tests the status, so that "set -e" does not
-// apply.
-func (p *predictor) predictStatement(s *syntax.Stmt, isCondition bool) outcomeSet {
+// next statement. If isStatusTested is true, as in the condition of an "if", a failure does not
+// trigger "set -e".
+func (p *predictor) predictStatement(s *syntax.Stmt, isStatusTested bool) outcomeSet {
 	var outcomes outcomeSet
-	if p.usesLegacyV2Rules() {
-		outcomes = p.predictAsForegroundV2(s, isCondition)
+	if p.inV2CompatMode() {
+		outcomes = p.predictToEndV2Compat(s, isStatusTested)
 	} else {
-		outcomes = p.predictAsForeground(s, isCondition)
+		outcomes = p.predictToEnd(s, isStatusTested)
 	}
 	if s.Background {
 		// The shell goes on at once with status 0. A job that hangs matters only to a later "wait", but an
@@ -148,93 +146,103 @@ func (p *predictor) predictStatement(s *syntax.Stmt, isCondition bool) outcomeSe
 	return outcomes
 }
 
-// predictAsForeground returns the possible outcomes of a statement's command, with "!" and "set -e"
-// applied. If the statement ends in "&", the result describes the background job itself.
-// isCondition is true if the script tests the status, so that "set -e" does not apply.
-func (p *predictor) predictAsForeground(s *syntax.Stmt, isCondition bool) outcomeSet {
-	flagsBefore := p.flags
-	isCondition = isCondition || s.Negated // "set -e" does not apply after "!" either
-	outcomes, isErrexitApplied := p.predictCommand(s, isCondition)
-	_, isSubshell := s.Cmd.(*syntax.Subshell)
-	if isSubshell || s.Background {
-		// The command runs in a child process. If the child exits with an error, the parent sees one
-		// failed command. The child's options and background jobs do not reach the parent.
-		outcomes = outcomes.replace(exitsWithError, fails)
-		isErrexitApplied = false // the parent applies its own "set -e" to that command
-		p.flags = flagsBefore
-		p.lastJobHangs = false
+// predictToEnd returns the ways in which a statement may end, with "!" and "set -e" applied. For
+// "cmd &", it returns the ways in which cmd may end. If isStatusTested is true, as in the condition
+// of an "if", a failure does not trigger "set -e".
+func (p *predictor) predictToEnd(s *syntax.Stmt, isStatusTested bool) outcomeSet {
+	isStatusTested = isStatusTested || s.Negated // "!" also counts as a test
+	// The shell does not wait for a background job, so it neither negates its status nor exits on it.
+	if s.Background {
+		return p.predictInChildProcess(s, isStatusTested)
 	}
-	exitsOnFailure := p.hasOption(errexit) && !isCondition && !isErrexitApplied
-	switch {
-	case s.Background:
-		return outcomes
-	case s.Negated:
+	var outcomes outcomeSet
+	isErrexitApplied := false // true for "{ a; b; }", where "set -e" has acted on a and on b
+	if _, isSubshell := s.Cmd.(*syntax.Subshell); isSubshell {
+		outcomes = p.predictInChildProcess(s, isStatusTested)
+	} else {
+		outcomes, isErrexitApplied = p.predictCommand(s, isStatusTested)
+	}
+	if s.Negated {
 		return outcomes.negated()
-	case exitsOnFailure:
+	}
+	exitsOnFailure := p.hasOption(errexit) && !isStatusTested
+	if exitsOnFailure && !isErrexitApplied {
 		return outcomes.replace(fails, exitsWithError)
 	}
 	return outcomes
 }
 
-// predictAsForegroundV2 returns the possible outcomes of a statement's command under the legacy V2
-// rules, with "!" and "set -e" applied. If the statement ends in "&", the result describes the
-// background job itself.
-func (p *predictor) predictAsForegroundV2(s *syntax.Stmt, isCondition bool) outcomeSet {
-	outcomes, _ := p.predictCommand(s, isCondition)
+// predictInChildProcess returns the possible outcomes of a command that runs in a child of the
+// shell, as in "(cmd)" or "cmd &". If the child exits with an error, the shell sees only a failed
+// command.
+func (p *predictor) predictInChildProcess(s *syntax.Stmt, isStatusTested bool) outcomeSet {
+	flagsBefore := p.flags
+	outcomes, _ := p.predictCommand(s, isStatusTested)
+	// The child's options and background jobs do not reach the parent.
+	p.flags = flagsBefore
+	p.lastJobHangs = false
+	return outcomes.replace(exitsWithError, fails)
+}
+
+// predictToEndV2Compat returns the ways in which a statement may end in V2 compatibility mode,
+// which reproduces an older and rougher prediction. It applies "!" and "set -e". For "cmd &", it
+// returns the ways in which cmd may end.
+func (p *predictor) predictToEndV2Compat(s *syntax.Stmt, isStatusTested bool) outcomeSet {
+	outcomes, _ := p.predictCommand(s, isStatusTested)
 	if outcomes.hasSeveral() {
-		// These rules keep a hang or an exit only if it is certain.
+		// This mode drops a hang or an exit that is only one of several possibilities.
 		outcomes = succeedsOrFails | outcomes.intersect(unpredictable)
 	}
 	hasKnownStatus := outcomes == succeeds || outcomes == fails
-	exitsOnFailure := p.hasOption(errexit) && !isCondition
+	exitsOnFailure := p.hasOption(errexit) && !isStatusTested
 	switch {
-	case s.Background:
+	case s.Background: // the shell does not wait for the job's status
 		return outcomes
 	case s.Negated && hasKnownStatus:
 		return outcomes.negated()
-	case exitsOnFailure && outcomes.hasAny(fails): // these rules do not predict exits
+	case exitsOnFailure && outcomes.hasAny(fails): // the script may exit, which this mode cannot predict
 		return unpredictable
 	}
 	return outcomes
 }
 
 // predictCommand returns the possible outcomes of a statement's command, ignoring the statement's
-// "!" and "&". isErrexitApplied is true if "set -e" has already been applied to each part of a
-// compound command, so that the caller must not apply it to the whole. A command that no case
-// handles gets the rough prediction of predictInAnyOrder.
-func (p *predictor) predictCommand(s *syntax.Stmt, isCondition bool) (outcomes outcomeSet, isErrexitApplied bool) {
+// "!" and "&". isErrexitApplied is true for a command such as "{ a; b; }", where "set -e" has acted
+// on each part and must not act on the whole. Other kinds of command get the rough prediction of
+// predictInAnyOrder, as do several kinds in V2 compatibility mode.
+func (p *predictor) predictCommand(s *syntax.Stmt, isStatusTested bool) (outcomes outcomeSet, isErrexitApplied bool) {
 	switch cmd := s.Cmd.(type) {
 	case *syntax.Block:
-		return p.predictList(cmd.Stmts, isCondition), true
+		return p.predictList(cmd.Stmts, isStatusTested), true
 	case *syntax.Subshell:
-		if !p.usesLegacyV2Rules() {
+		if !p.inV2CompatMode() {
 			p.lastJobHangs = false // a subshell cannot wait for its parent's job
 		}
-		return p.predictList(cmd.Stmts, isCondition), true
+		return p.predictList(cmd.Stmts, isStatusTested), true
 	case *syntax.WhileClause:
 		if p.alwaysRepeats(cmd) {
-			return p.predictEndlessLoop(cmd.Do, isCondition), true
+			return p.predictEndlessLoop(cmd.Do, isStatusTested), true
 		}
 	case *syntax.ForClause:
 		if lacksCondition(cmd) {
-			return p.predictEndlessLoop(cmd.Do, isCondition), true
+			return p.predictEndlessLoop(cmd.Do, isStatusTested), true
 		}
-		if !p.usesLegacyV2Rules() && p.exitsInFirstIteration(cmd, isCondition) {
+		if !p.inV2CompatMode() && p.exitsInFirstIteration(cmd, isStatusTested) {
 			return exitsWithError, true
 		}
 	case *syntax.IfClause:
-		if !p.usesLegacyV2Rules() {
-			return p.predictIf(cmd, isCondition), true
+		if !p.inV2CompatMode() {
+			return p.predictIf(cmd, isStatusTested), true
 		}
 	case *syntax.FuncDecl:
-		if !p.usesLegacyV2Rules() && cmd.Name != nil {
+		if !p.inV2CompatMode() && cmd.Name != nil {
 			return p.declareFunction(cmd), false
 		}
 	case *syntax.BinaryCmd:
 		if isAndOr(cmd) {
-			return p.predictAndOr(cmd, isCondition), true
+			return p.predictAndOr(cmd, isStatusTested), true
 		}
-		if !p.usesLegacyV2Rules() {
+		if !p.inV2CompatMode() {
 			return p.predictPipeline(cmd), false
 		}
 	case *syntax.CallExpr:
@@ -282,7 +290,7 @@ func lacksCondition(loop *syntax.ForClause) bool {
 
 // exitsInFirstIteration reports whether a loop "for NAME in WORDS" is certain to run its body, and
 // the body is certain to exit the script with an error. If so, it records the exit code.
-func (p *predictor) exitsInFirstIteration(loop *syntax.ForClause, isCondition bool) bool {
+func (p *predictor) exitsInFirstIteration(loop *syntax.ForClause, isStatusTested bool) bool {
 	head, ok := loop.Loop.(*syntax.WordIter)
 	if !ok || len(head.Items) == 0 {
 		return false
@@ -292,7 +300,7 @@ func (p *predictor) exitsInFirstIteration(loop *syntax.ForClause, isCondition bo
 		return false
 	}
 	trial := *p // a copy, because the caller predicts the loop again if the result is false
-	if trial.predictList(loop.Do, isCondition) != exitsWithError {
+	if trial.predictList(loop.Do, isStatusTested) != exitsWithError {
 		return false
 	}
 	p.failureCode = trial.failureCode
@@ -301,45 +309,45 @@ func (p *predictor) exitsInFirstIteration(loop *syntax.ForClause, isCondition bo
 
 // predictEndlessLoop returns the possible outcomes of a loop whose condition always holds, such as
 // "while true".
-func (p *predictor) predictEndlessLoop(body []*syntax.Stmt, isCondition bool) outcomeSet {
-	outcomes := p.predictList(body, isCondition)
+func (p *predictor) predictEndlessLoop(body []*syntax.Stmt, isStatusTested bool) outcomeSet {
+	outcomes := p.predictList(body, isStatusTested)
 	outcomes = outcomes.replace(succeedsOrFails, hangs) // a body that reaches its end repeats forever
 	return outcomes.replace(breaksLoop, succeeds)       // "break" ends the loop with status 0
 }
 
 // predictIf returns the possible outcomes of an "if" statement.
-func (p *predictor) predictIf(cmd *syntax.IfClause, isCondition bool) outcomeSet {
+func (p *predictor) predictIf(cmd *syntax.IfClause, isStatusTested bool) outcomeSet {
 	var elseStmts []*syntax.Stmt
 	if cmd.Else != nil { // the parser represents both elif and else as another IfClause
 		elseStmts = []*syntax.Stmt{{Cmd: cmd.Else}}
 	}
 	condition := p.predictList(cmd.Cond, asCondition)
-	thenOutcomes := p.predictBranch(condition, succeeds, isCondition, cmd.Then...)
-	elseOutcomes := p.predictBranch(condition, fails, isCondition, elseStmts...)
+	thenOutcomes := p.predictBranch(condition, succeeds, isStatusTested, cmd.Then...)
+	elseOutcomes := p.predictBranch(condition, fails, isStatusTested, elseStmts...)
 	// The condition itself may hang or exit, and then neither branch runs.
 	return condition.without(succeedsOrFails) | thenOutcomes | elseOutcomes
 }
 
 // predictAndOr returns the possible outcomes of "X && Y" or "X || Y".
-func (p *predictor) predictAndOr(cmd *syntax.BinaryCmd, isCondition bool) outcomeSet {
+func (p *predictor) predictAndOr(cmd *syntax.BinaryCmd, isStatusTested bool) outcomeSet {
 	statusThatRunsY := succeeds
 	if cmd.Op == syntax.OrStmt {
 		statusThatRunsY = fails
 	}
 	x := p.predictStatement(cmd.X, asCondition)
-	ifYRuns := p.predictBranch(x, statusThatRunsY, isCondition, cmd.Y)
+	ifYRuns := p.predictBranch(x, statusThatRunsY, isStatusTested, cmd.Y)
 	ifYIsSkipped := x.without(statusThatRunsY)
 	outcomes := ifYRuns | ifYIsSkipped
-	if p.usesLegacyV2Rules() && x == succeedsOrFails {
-		// If the status of X is unknown, these rules always count success as possible.
+	if p.inV2CompatMode() && x == succeedsOrFails {
+		// If X may succeed or fail, this mode counts success as possible, even for "X && false".
 		outcomes |= succeeds
 	}
 	return outcomes
 }
 
-// declareFunction records the possible outcomes of a shell function's body, for the commands that
-// call the function later. It returns the outcomes of the declaration itself. A declaration
-// succeeds, but it also counts as unpredictable if the body does.
+// declareFunction records the possible outcomes of a shell function's body, for later calls of the
+// function. It returns the outcomes of the declaration itself, which succeeds. If the body is
+// unpredictable, the result includes unpredictable too.
 func (p *predictor) declareFunction(function *syntax.FuncDecl) outcomeSet {
 	// The body may or may not run, so it is predicted like a branch whose condition is unknown.
 	body := p.predictBranch(succeedsOrFails, succeeds, asCondition, function.Body)
@@ -347,20 +355,20 @@ func (p *predictor) declareFunction(function *syntax.FuncDecl) outcomeSet {
 	return succeeds | body.intersect(unpredictable)
 }
 
-// predictBranch returns the possible outcomes of statements that depend on a condition, such as the
-// "then" part of an "if". condition holds the outcomes of that condition. The statements run if its
-// status is requiredStatus, which is succeeds or fails. If they never run, the result is the empty
-// set.
-func (p *predictor) predictBranch(condition, requiredStatus outcomeSet, isCondition bool, stmts ...*syntax.Stmt) outcomeSet {
+// predictBranch returns the possible outcomes of a branch, such as the "then" part of an "if".
+// condition holds the possible outcomes of the test before the branch. The branch runs if the test
+// ends with requiredStatus, which is succeeds or fails. If the branch never runs, the result is the
+// empty set.
+func (p *predictor) predictBranch(condition, requiredStatus outcomeSet, isStatusTested bool, stmts ...*syntax.Stmt) outcomeSet {
 	if !condition.hasAny(requiredStatus) {
 		return 0
 	}
 	flagsBefore := p.flags
-	p.lastStatus = requiredStatus
-	outcomes := p.predictList(stmts, isCondition)
+	p.lastStatus = requiredStatus // the value of $? at the start of the branch
+	outcomes := p.predictList(stmts, isStatusTested)
 	mayBeSkipped := condition.intersect(succeedsOrFails) != requiredStatus
-	if mayBeSkipped && !p.usesLegacyV2Rules() {
-		// A background job or an option from the branch cannot be relied on afterwards.
+	if mayBeSkipped && !p.inV2CompatMode() {
+		// Later statements cannot know whether the branch has started a job or changed an option.
 		p.lastJobHangs = false
 		if p.flags != flagsBefore {
 			return unpredictable

@@ -15,8 +15,8 @@ import (
 var (
 	// controlCommands lists the commands that can end a script or a loop, or change what other commands do.
 	controlCommands = strings.Fields("exit break return exec eval source . kill pkill killall command builtin alias shift set trap")
-	// harmlessControlCommand matches uses of those commands after which a script goes on, or fails.
-	harmlessControlCommand = regexp.MustCompile(`^(exec$|(source|\.|shift|command -v)( |$))`)
+	// continuesOrFails matches uses of those commands after which a script goes on, or fails.
+	continuesOrFails = regexp.MustCompile(`^(exec$|(source|\.|shift|command -v)( |$))`)
 	// followFlag matches the options with which tail waits for more input.
 	followFlag = regexp.MustCompile(`^(-\w*[fF]\w*|--follow(=\w+)?)$`)
 	// stopCondition matches the conditions of trap that occur only when the container is stopped.
@@ -27,9 +27,10 @@ var (
 	constantComparison = regexp.MustCompile(`^(\[ \w+ !?= \w+ \]|test \w+ !?= \w+)$`)
 )
 
-// wordsOf returns the name and arguments of a simple command, without their quotes. If a word
-// cannot be unquoted because it has an expansion, wordsOf returns its source text with a leading
-// "$". Callers thus recognize every unknown value by a "$", even `cmd`.
+// wordsOf returns the name and arguments of a simple command, without their quotes. A word with an
+// expansion, such as $(date), keeps its source text. If that text does not start with "$", as with
+// a command in backquotes, wordsOf adds one. Callers can thus recognize an unknown value by its
+// "$".
 func (p *predictor) wordsOf(cmd *syntax.CallExpr) []string {
 	words := make([]string, len(cmd.Args))
 	for i, arg := range cmd.Args {
@@ -42,9 +43,9 @@ func (p *predictor) wordsOf(cmd *syntax.CallExpr) []string {
 	return words
 }
 
-// predictInSequence returns the possible outcomes of a simple command whose place in the control
-// flow is known. Two commands depend on that: "set" changes the options of the later commands, and
-// "wait" hangs if the most recent background job does. All other cases go to predictSimpleCommand.
+// predictInSequence returns the possible outcomes of a simple command that is known to run right
+// after the commands predicted so far. The order matters for two commands: "set" changes the
+// options of later commands, and "wait" hangs if the most recent background job does.
 func (p *predictor) predictInSequence(words []string) outcomeSet {
 	args := words[1:]
 	switch words[0] {
@@ -62,19 +63,20 @@ func (p *predictor) predictInSequence(words []string) outcomeSet {
 }
 
 // applySet applies the arguments of a "set" command to the shell's options, and reports whether the
-// arguments are supported.
+// arguments are supported. V2 compatibility mode has its own, rougher reading of the arguments.
 func (p *predictor) applySet(args []string) bool {
-	if !p.usesLegacyV2Rules() {
+	if !p.inV2CompatMode() {
 		return p.runSet(args)
 	}
-	if len(args) == 0 || !legacyV2FlagGroup.MatchString(args[0]) {
+	if len(args) == 0 || !v2CompatFlagGroup.MatchString(args[0]) {
 		return false
 	}
-	// The legacy V2 rules treat every letter of the arguments as a flag. The word pipefail is
-	// removed, because its "e" would count as -e.
+	// This mode treats every letter of the arguments as a flag. The word pipefail is removed,
+	// because its "e" would count as -e.
 	flags := strings.Join(args, "")
 	flags = strings.ReplaceAll(flags, "pipefail", "")
 	p.flags += flags
+	// With -u, an unset variable ends the script, and this mode cannot tell which variables are set.
 	mayUseUnsetVariable := strings.Contains(flags, nounset) && strings.Contains(p.script, "$")
 	return !mayUseUnsetVariable
 }
@@ -92,6 +94,7 @@ func (p *predictor) predictSimpleCommand(words []string) outcomeSet {
 	case name == "exec" && p.execHangs(args):
 		return hangs
 	case name == "trap" && trapsOnlyStopSignals(args):
+		// Such a trap does not run while the script is at work, but an EXIT action may set the exit code.
 		if exitTrapThatMayExit.MatchString(line) {
 			p.trapMayChangeExitCode = true
 		}
@@ -103,17 +106,17 @@ func (p *predictor) predictSimpleCommand(words []string) outcomeSet {
 		return hangs
 	case name == ":", name == "[" && testsConstantWord(args): // both are always true
 		return succeeds
-	case !p.usesLegacyV2Rules() && comparesConstants(words):
+	case !p.inV2CompatMode() && comparesConstants(words):
 		left, operator, right := args[0], args[1], args[2]
 		return p.predictComparison(left, operator, right)
-	case !p.usesLegacyV2Rules() && p.isFailingShell(words):
+	case !p.inV2CompatMode() && p.isFailingShell(words):
 		return fails
 	case line == "break":
 		return breaksLoop
 	case exitsWithLastStatus(line) && p.lastStatus == fails:
 		return exitsWithError
 	case name == "set":
-		// predictInSequence has not applied this "set", so the options are unknown from here on.
+		// A "set" gets here only if its effect could not be tracked, so the options are now unknown.
 		return unpredictable
 	}
 	return p.predictByInterpreting(words)
@@ -128,7 +131,8 @@ func (p *predictor) predictByInterpreting(words []string) outcomeSet {
 	trial.hasEnded = false
 	trial.signal = nil
 	if trial.rules == Current {
-		// The V3 rules leave "trap" and "wait" uninterpreted. The predictor has its own rules for them.
+		// The predictor handles "trap" and "wait" itself. V3, the previous version of the rules, keeps
+		// the interpreter from running them.
 		trial.rules = V3
 	}
 	if !trial.runCommand(words) {
@@ -139,7 +143,7 @@ func (p *predictor) predictByInterpreting(words []string) outcomeSet {
 	}
 	if trial.status == 0 {
 		if trial.hasEnded {
-			return unpredictable // an exit with code 0 has no outcome of its own
+			return unpredictable // the script exits with code 0, which no other outcome describes
 		}
 		return succeeds
 	}
@@ -154,7 +158,7 @@ func (p *predictor) predictByInterpreting(words []string) outcomeSet {
 // interpret. An ordinary program is taken to end, with an unknown status.
 func predictUnsupported(words []string) outcomeSet {
 	switch {
-	case harmlessControlCommand.MatchString(strings.Join(words, " ")): // such as "shift" or ". ./env"
+	case continuesOrFails.MatchString(strings.Join(words, " ")): // such as "shift" or ". ./env"
 		return succeedsOrFails | exitsWithError
 	case slices.Contains(controlCommands, programName(words[0])): // such as "eval" or "kill"
 		return unpredictable
@@ -183,19 +187,19 @@ func trapsOnlyStopSignals(args []string) bool {
 }
 
 // mayDoAnything reports whether a command with this name is unpredictable, whatever its arguments
-// are. That is mainly the case if the name comes from a variable. The legacy V2 rules also give up
-// on all commands such as "exit", "eval" and "kill".
+// are. That is the case for a name such as $CMD. V2 compatibility mode is coarser: it gives up on
+// every name with a "$", and on control commands such as "exit", "eval" and "kill".
 func (p *predictor) mayDoAnything(name string) bool {
 	hasExpansion := strings.Contains(name, "$")
-	if p.usesLegacyV2Rules() {
+	if p.inV2CompatMode() {
 		return hasExpansion || slices.Contains(controlCommands, name)
 	}
 	// $CMD may be a built-in such as exit, but $DIR/run is a program.
 	return hasExpansion && !strings.Contains(name, "/")
 }
 
-// neverEnds reports whether the command is the program "yes", or a "tail -f" that follows its files
-// forever.
+// neverEnds reports whether the command runs forever: "yes", or "tail -f" without --pid. With
+// --pid, tail exits when the given process does.
 func neverEnds(name string, args []string) bool {
 	if name != "tail" {
 		return name == "yes"
@@ -216,8 +220,8 @@ func testsConstantWord(args []string) bool {
 
 // comparesConstants reports whether the command compares two constant words, as in [ a = b ].
 func comparesConstants(words []string) bool {
-	// The pattern sees the joined words. The count rules out a quoted argument, as in test 'a = b'.
-	const fewestWords = 4
+	// Once its words are joined, test 'a = b' looks like test a = b. Only the word count differs.
+	const fewestWords = 4 // test, a, = and b
 	return len(words) >= fewestWords && constantComparison.MatchString(strings.Join(words, " "))
 }
 

@@ -13,10 +13,10 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// guessedTime is the assumed run time of unknown programs. It equals workload.DefaultRunTime.
-const guessedTime = 5 * time.Second
+// unknownProgramTime is the assumed run time of unknown programs. It equals workload.DefaultRunTime.
+const unknownProgramTime = 5 * time.Second
 
-// These are the values of the parameter isCondition. A statement is a condition if the script tests
+// These are the values of the parameter isStatusTested. A statement is a condition if the script tests
 // its status, as "if" and "&&" do. Its failure then does not exit the script under "set -e".
 const (
 	asCondition = true
@@ -39,8 +39,10 @@ type shell struct {
 	functions           map[string]outcomeSet
 	// omitsLaterSteps is set if the script runs forever and its later steps were not recorded.
 	omitsLaterSteps bool
-	// isCertainToFail is set if the script fails whatever its unknown commands do; see guessStatement.
-	isCertainToFail, hasGuessed bool
+	// isCertainToFail is set if the script fails whatever its unknown commands do; see skipUnsupported.
+	isCertainToFail bool
+	// hasSkippedUnsupported is set once skipUnsupported has handled a statement.
+	hasSkippedUnsupported bool
 
 	now  time.Duration // the run time so far
 	jobs []backgroundJob
@@ -55,9 +57,10 @@ type shell struct {
 	isExitingOnSignal, inLoop bool
 }
 
-// usesLegacyV2Rules reports whether the shell follows [V2], the oldest version of the rules. Saved
-// stories depend on that version, so it keeps its limits and mistakes.
-func (sh *shell) usesLegacyV2Rules() bool { return sh.rules == V2 }
+// inV2CompatMode reports whether the shell is in V2 compatibility mode, in which it follows [V2],
+// the oldest version of the rules. Saved stories depend on that version, so the mode keeps its
+// limits and mistakes.
+func (sh *shell) inV2CompatMode() bool { return sh.rules == V2 }
 
 // isFunction reports whether the script declares a function of that name.
 func (sh *shell) isFunction(name string) bool {
@@ -82,14 +85,14 @@ func (sh *shell) runShell(args []string) bool {
 	}
 	sh.script = args[0]
 	mayUseUnsetVariable := sh.hasOption(nounset) && strings.Contains(sh.script, "$")
-	if sh.usesLegacyV2Rules() && mayUseUnsetVariable {
+	if sh.inV2CompatMode() && mayUseUnsetVariable { // this mode cannot tell whether -u ends the script
 		return false
 	}
 	// The flags -c and -l are valid only on the command line. If they stayed on, runSet would reject
 	// every "set" command in the script.
 	sh.turnOffOption(scriptFlag)
 	sh.turnOffOption(loginFlag)
-	file, err := sh.parseUpToError()
+	file, err := sh.parseRunnablePart()
 	if err != nil {
 		return false
 	}
@@ -98,39 +101,44 @@ func (sh *shell) runShell(args []string) bool {
 	return ok
 }
 
-// parseUpToError parses sh.script. At a syntax error, a real shell has run the complete lines
-// before the error, and exits with 2. parseUpToError therefore replaces an invalid script with
-// those lines and "exit 2". It returns the error instead if a real shell may accept the script, or
-// under the legacy V2 rules.
-func (sh *shell) parseUpToError() (*syntax.File, error) {
+// parseRunnablePart parses sh.script. If the script is certain to have a syntax error, it first
+// rewrites sh.script to the commands that a real shell would run. It returns an error if it cannot
+// tell what a shell would run.
+func (sh *shell) parseRunnablePart() (*syntax.File, error) {
 	file, err := parseScript(sh.script, syntax.LangBash)
-	if err == nil || sh.usesLegacyV2Rules() {
-		return file, err
+	if err == nil {
+		return file, nil
 	}
-	mayBeAccepted := parses(sh.script, syntax.LangPOSIX) || lenientSyntax.MatchString(sh.script)
-	if mayBeAccepted {
+	if sh.inV2CompatMode() { // this mode supports only valid scripts
 		return nil, err
 	}
+	// The error may be a false alarm. The script may be valid in a POSIX shell, or use a construct,
+	// such as a here-document, for which the parser is stricter than real shells.
+	mayBeValid := parses(sh.script, syntax.LangPOSIX) || lenientSyntax.MatchString(sh.script)
+	if mayBeValid {
+		return nil, err
+	}
+	// A real shell runs the lines before the syntax error, and then exits with 2.
 	sh.assume("the shell rejects the script at " + err.Error())
 	sh.script = linesBeforeError(sh.script) + "\nexit 2"
 	return parseScript(sh.script, syntax.LangBash)
 }
 
-// runScript interprets the whole script and its EXIT trap, and reports whether they are supported.
-// It first predicts how the script may end. If the script is certain to fail or never ends, the
-// prediction makes up for unsupported statements.
+// runScript interprets the whole script and then its EXIT trap. It reports whether the result is
+// known. A statement that jobsim does not support, such as ./work, normally makes the result
+// unknown. The exceptions are a script that fails anyway ("./work; exit 1") and a script that never
+// ends ("./work; sleep infinity").
 func (sh *shell) runScript(file *syntax.File) bool {
 	p := sh.newPredictor()
 	predicted := p.predictScript(file.Stmts)
-	sh.isCertainToFail = predicted == exitsWithError
+	sh.isCertainToFail = predicted == exitsWithError // if so, runStatements skips unsupported statements
 	if !sh.runStatements(file.Stmts, asCommand) {
 		return sh.hangIfEndless(predicted)
 	}
-	// Guessed statements may leave the status at 0 although the script is certain to fail. The
-	// script then gets the predicted exit code, unless a trap for the signal has changed its course.
-	hasHandledSignal := sh.signal != nil && sh.signal.stepAtSignal != nil
-	lacksFailure := sh.isCertainToFail && sh.status == 0
-	if lacksFailure && !hasHandledSignal {
+	// The failure may be inside a skipped statement. If so, the predictor supplies the exit code.
+	missedFailure := sh.isCertainToFail && sh.status == 0
+	trapRanOnSignal := sh.signal != nil && sh.signal.trapStep != nil // the trap may really exit with 0
+	if missedFailure && !trapRanOnSignal {
 		sh.status = p.failureCode
 	}
 	return sh.runExitTrap()
@@ -138,7 +146,7 @@ func (sh *shell) runScript(file *syntax.File) bool {
 
 // hangIfEndless is the fallback for a script with an unsupported statement. predicted holds the
 // possible outcomes of the whole script. If they include a hang, hangIfEndless records the hang and
-// returns true.
+// returns true. It always returns false while SIGTERM is being simulated.
 func (sh *shell) hangIfEndless(predicted outcomeSet) bool {
 	if sh.signal != nil { // the response to the signal depends on the unsupported statement
 		return false
@@ -154,54 +162,54 @@ func (sh *shell) hangIfEndless(predicted outcomeSet) bool {
 }
 
 // runStatements interprets a list of statements. It returns false at the first unsupported statement.
-func (sh *shell) runStatements(list []*syntax.Stmt, isCondition bool) bool {
+func (sh *shell) runStatements(list []*syntax.Stmt, isStatusTested bool) bool {
 	for _, s := range list {
-		if !sh.runStatement(s, isCondition) {
+		if !sh.runStatement(s, isStatusTested) {
 			return false
 		}
 	}
 	return true
 }
 
-// runStatement interprets one statement, and reports whether it is supported. isCondition is true
+// runStatement interprets one statement, and reports whether it is supported. isStatusTested is true
 // if the script tests the status of the statement, as "if" and "&&" do. A failure then does not
 // exit the script under "set -e".
-func (sh *shell) runStatement(s *syntax.Stmt, isCondition bool) bool {
+func (sh *shell) runStatement(s *syntax.Stmt, isStatusTested bool) bool {
 	if sh.hasEnded { // the statement comes after an exit or a hang
-		return sh.supportsSkipped(s, isCondition)
+		return sh.acceptsUnreached(s, isStatusTested)
 	}
 	cmd, isBinary := s.Cmd.(*syntax.BinaryCmd)
 	if isBinary && isAndOr(cmd) && !s.Background {
-		return sh.runAndOr(cmd, isCondition)
+		return sh.runAndOr(cmd, isStatusTested)
 	}
 	// Each method returns false if it cannot handle the statement, and then the next method tries.
 	isSupported := sh.runSimpleStatement(s) || // such as "sleep 5"
 		sh.runInBackground(s) || // such as "sleep 5 &"
-		sh.guessStatement(s, isCondition) || // any statement, if the script is certain to fail
-		sh.followToSignal(s) // a loop or an unknown program, if SIGTERM is being simulated
+		sh.skipUnsupported(s, isStatusTested) || // any statement, if the script is certain to fail
+		sh.runTowardSignal(s) // a loop or an unknown program, if SIGTERM is being simulated
 	if !isSupported {
 		return false
 	}
-	exitsOnFailure := sh.hasOption(errexit) && !isCondition && !s.Negated
+	exitsOnFailure := sh.hasOption(errexit) && !isStatusTested && !s.Negated
 	if exitsOnFailure && sh.status != 0 {
 		sh.hasEnded = true
 	}
 	return true
 }
 
-// supportsSkipped reports whether a statement that never runs is supported, such as a statement
-// after "exit". Normally any such statement is. The legacy V2 rules require that it could be
-// interpreted, so they try it in a scratch shell.
-func (sh *shell) supportsSkipped(s *syntax.Stmt, isCondition bool) bool {
-	if !sh.usesLegacyV2Rules() {
+// acceptsUnreached reports whether jobsim accepts a statement that never runs, such as a statement
+// after "exit". Normally it accepts any such statement. V2 compatibility mode accepts only a
+// statement that it could interpret, and tries the statement in a scratch shell to find out.
+func (sh *shell) acceptsUnreached(s *syntax.Stmt, isStatusTested bool) bool {
+	if !sh.inV2CompatMode() {
 		return true
 	}
 	trial := &shell{script: sh.script, lastStep: &Trace{}, rules: V2}
-	return trial.runStatement(s, isCondition)
+	return trial.runStatement(s, isStatusTested)
 }
 
 // runAndOr interprets X && Y or X || Y, and reports whether both sides are supported.
-func (sh *shell) runAndOr(cmd *syntax.BinaryCmd, isCondition bool) bool {
+func (sh *shell) runAndOr(cmd *syntax.BinaryCmd, isStatusTested bool) bool {
 	if !sh.runStatement(cmd.X, asCondition) {
 		return false
 	}
@@ -210,9 +218,9 @@ func (sh *shell) runAndOr(cmd *syntax.BinaryCmd, isCondition bool) bool {
 		runsY = sh.status != 0
 	}
 	if !runsY {
-		return sh.supportsSkipped(cmd.Y, isCondition)
+		return sh.acceptsUnreached(cmd.Y, isStatusTested)
 	}
-	return sh.runStatement(cmd.Y, isCondition)
+	return sh.runStatement(cmd.Y, isStatusTested)
 }
 
 // runSimpleStatement interprets a statement that consists of one command with arguments, such as
@@ -225,7 +233,7 @@ func (sh *shell) runSimpleStatement(s *syntax.Stmt) bool {
 	args := cmd.Args
 	// "exit $?" is the only supported use of $?. literalWords would reject that argument, so it is
 	// dropped here, and the current status takes its place below.
-	isExitWithStatus := !sh.usesLegacyV2Rules() && sh.source(cmd) == "exit $?"
+	isExitWithStatus := !sh.inV2CompatMode() && sh.source(cmd) == "exit $?"
 	if isExitWithStatus {
 		args = args[:1]
 	}
@@ -233,7 +241,7 @@ func (sh *shell) runSimpleStatement(s *syntax.Stmt) bool {
 	if !ok || sh.isFunction(words[0]) {
 		return false
 	}
-	if sh.hasOption(xtrace) && !sh.usesLegacyV2Rules() { // "set -x" prints each command
+	if sh.hasOption(xtrace) && !sh.inV2CompatMode() { // "set -x" prints each command
 		sh.runEcho(append([]string{"+"}, words...))
 	}
 	if isExitWithStatus {
@@ -268,13 +276,13 @@ func (sh *shell) plainCommand(s *syntax.Stmt) *syntax.CallExpr {
 }
 
 // supportsRedirection reports whether jobsim can interpret a redirection. It supports redirections
-// that keep the output in the log, such as 2>&1. Except under the legacy V2 rules, it also supports
-// > and >> to a file with a literal name.
+// that keep the output in the log, such as 2>&1. Outside V2 compatibility mode, it also supports >
+// and >> to a file with a literal name.
 func (sh *shell) supportsRedirection(r *syntax.Redirect) bool {
 	if staysInLog(r) {
 		return true
 	}
-	if sh.usesLegacyV2Rules() {
+	if sh.inV2CompatMode() {
 		return false
 	}
 	writesFile := r.Op == syntax.RdrOut || r.Op == syntax.AppOut
@@ -287,7 +295,8 @@ func (sh *shell) supportsRedirection(r *syntax.Redirect) bool {
 func (sh *shell) literalWords(args []*syntax.Word) ([]string, bool) {
 	words := make([]string, len(args))
 	for i, arg := range args {
-		if words[0] == "wait" && lastJobID.MatchString(sh.source(arg)) {
+		isArgumentOfWait := i > 0 && words[0] == "wait"
+		if isArgumentOfWait && lastJobID.MatchString(sh.source(arg)) {
 			words[i] = "$!"
 			continue
 		}
@@ -300,11 +309,11 @@ func (sh *shell) literalWords(args []*syntax.Word) ([]string, bool) {
 	return words, true
 }
 
-// guessStatement handles an unsupported statement in a script that is certain to fail, such as
-// ./work in "./work; exit 1". It guesses the run time and status of the statement, and reports
-// whether it could do so. The first guessed statement takes guessedTime, and later ones take no
-// time.
-func (sh *shell) guessStatement(s *syntax.Stmt, isCondition bool) bool {
+// skipUnsupported passes over a statement that jobsim cannot interpret, and guesses its run time
+// and status. It does so only in a script that is certain to fail, as for ./work in "./work; exit
+// 1". It reports whether it has handled the statement. All skipped statements together take
+// unknownProgramTime.
+func (sh *shell) skipUnsupported(s *syntax.Stmt, isStatusTested bool) bool {
 	if !sh.isCertainToFail {
 		return false
 	}
@@ -312,26 +321,26 @@ func (sh *shell) guessStatement(s *syntax.Stmt, isCondition bool) bool {
 		// The statement may set a trap, so the response to the signal is unknown.
 		return false
 	}
-	if !sh.hasGuessed {
-		sh.hasGuessed = true
-		if !sh.blockFor(guessedTime, inForegroundCommand) {
+	if !sh.hasSkippedUnsupported { // the first skipped statement takes all the time
+		sh.hasSkippedUnsupported = true
+		if !sh.blockFor(unknownProgramTime, inForegroundCommand) {
 			return false
 		}
 		if sh.hasEnded { // the signal has ended the script
 			return true
 		}
-		sh.assume("the parts that jobsim cannot follow take " + guessedTime.String())
+		sh.assume("the parts that jobsim cannot follow take " + unknownProgramTime.String())
 	}
-	sh.guessStatus(s, isCondition)
+	sh.guessStatus(s, isStatusTested)
 	return true
 }
 
 // guessStatus sets the status after an unsupported statement, and records the guess as an
 // assumption. If the statement may succeed, the guess is that it does. Otherwise the statement gets
 // the predicted exit code.
-func (sh *shell) guessStatus(s *syntax.Stmt, isCondition bool) {
+func (sh *shell) guessStatus(s *syntax.Stmt, isStatusTested bool) {
 	p := sh.newPredictor()
-	predicted := p.predictStatement(s, isCondition)
+	predicted := p.predictStatement(s, isStatusTested)
 	sh.flags = p.flags // the statement may contain a "set" command
 	if predicted.hasAny(succeeds | unpredictable) {
 		sh.status = 0

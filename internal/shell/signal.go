@@ -35,10 +35,11 @@ type Response struct {
 	Assumed []string
 }
 
-// IsInit reports whether the command of each of the pod's containers is the first process of a PID
-// namespace. The kernel drops a signal for such a process unless the process has a handler.
+// IsInit reports whether each container's command runs as PID 1. That is the case unless the pod
+// sets hostPID or shareProcessNamespace. The kernel drops a signal for PID 1 if the process has no
+// handler for it.
 func IsInit(spec *pod.Spec) bool {
-	extra := spec.Extra
+	extra := spec.Extra // the rarely used fields, or nil if none is set
 	if extra == nil {
 		return true
 	}
@@ -52,10 +53,10 @@ func MayTrap(c *pod.Container) bool {
 	return slices.ContainsFunc(commandLine(c), trapWord.MatchString)
 }
 
-// Respond returns what the container's command does when it gets SIGTERM. The command starts at the
-// time start, and the signal arrives after the duration elapsed. isInit says whether the command
-// runs as PID 1; see [IsInit]. Respond returns false if jobsim cannot interpret the command or its
-// trap.
+// Respond returns what the container's command does when it gets SIGTERM. start is the time at
+// which the command starts, and elapsed is how long it has run when the signal arrives. isInit says
+// whether the command runs as PID 1; see [IsInit]. Respond returns false if jobsim cannot interpret
+// the command or its trap.
 func Respond(c *pod.Container, isInit bool, start time.Time, elapsed time.Duration) (Response, bool) {
 	withoutSignal := Parse(c, Current)
 	if withoutSignal == nil {
@@ -69,7 +70,7 @@ func Respond(c *pod.Container, isInit bool, start time.Time, elapsed time.Durati
 	if withSignal == nil || s.isUnsupported {
 		return Response{}, false
 	}
-	if s.stepAtSignal == nil { // the signal has run no trap
+	if s.trapStep == nil { // the signal has run no trap
 		return s.responseWithoutTrap(c), true
 	}
 	r := Response{Assumed: s.assumed}
@@ -82,7 +83,7 @@ func Respond(c *pod.Container, isInit bool, start time.Time, elapsed time.Durati
 	default:
 		r.After = max(0, total.After-elapsed)
 		r.ExitCode = total.ExitCode
-		r.Log = s.stepAtSignal.wholeLog(start.Add(elapsed))
+		r.Log = s.trapStep.wholeLog(start.Add(elapsed))
 	}
 	return r, true
 }
@@ -115,9 +116,9 @@ type sigterm struct {
 	isIgnored bool
 	// isUnsupported is set if the trap has an action that jobsim cannot interpret.
 	isUnsupported bool
-	// handled is the step that begins at the signal, or nil if no trap has run.
-	stepAtSignal *Trace
-	assumed      []string
+	// trapStep is the step that begins at the signal, or nil if no trap has run.
+	trapStep *Trace
+	assumed  []string
 }
 
 // assume records something that the response to the signal depends on.
@@ -135,9 +136,9 @@ const (
 	inWaitBuiltin                        // the built-in wait, which a trapped signal interrupts
 )
 
-// blockFor simulates that the shell is blocked for the duration d. The argument where says whether
-// it is blocked in a foreground command or in "wait". If SIGTERM arrives meanwhile, blockFor
-// handles the signal. It returns false if that runs an unsupported trap.
+// blockFor lets the duration d pass while the shell waits, either for a foreground command or in
+// "wait". If SIGTERM arrives meanwhile, blockFor handles the signal. It returns false if the signal
+// runs a trap that jobsim cannot interpret.
 func (sh *shell) blockFor(d time.Duration, where blockedIn) bool {
 	if !sh.getsSignalWithin(d) {
 		sh.passTime(d)
@@ -159,8 +160,9 @@ func (sh *shell) getsSignalWithin(d time.Duration) bool {
 	return sh.signal.at < addTimes(sh.now, d)
 }
 
-// runTermTrap runs the TERM trap for a signal that arrives while the shell is blocked for the
-// duration d. It reports whether the trap's action is supported.
+// runTermTrap runs the TERM trap for a signal that arrives while the shell is blocked. d is how
+// long the shell would be blocked without the signal. runTermTrap returns false if the trap runs
+// and its action is unsupported.
 func (sh *shell) runTermTrap(d time.Duration, where blockedIn) bool {
 	passed := sh.advanceToSignal()
 	switch {
@@ -171,7 +173,7 @@ func (sh *shell) runTermTrap(d time.Duration, where blockedIn) bool {
 	default: // a shell runs a trap only when the foreground command has ended
 		sh.passTime(d - passed)
 	}
-	if sh.hasEnded {
+	if sh.hasEnded { // the script hangs before the trap can run
 		return true
 	}
 	ok := sh.runTrapAction("TERM", sh.traps["TERM"])
@@ -179,9 +181,9 @@ func (sh *shell) runTermTrap(d time.Duration, where blockedIn) bool {
 	return ok
 }
 
-// endWithoutTermTrap stops the interpretation when SIGTERM arrives and the script has no TERM
-// action to run. Usually no trap runs at all, and [Respond] then works out the response without the
-// rest of the script. The exception is bash with an EXIT trap.
+// endWithoutTermTrap handles a SIGTERM for which the script has no TERM trap to run, and stops the
+// interpretation. If the shell is bash and has an EXIT trap, that trap still runs. In all other
+// cases no trap runs, and [Respond] needs only to know whether the signal is ignored.
 func (sh *shell) endWithoutTermTrap() {
 	hasExitTrap := sh.traps["EXIT"] != ""
 	switch {
@@ -207,14 +209,15 @@ func (sh *shell) advanceToSignal() time.Duration {
 	d := max(0, sh.signal.at-sh.now)
 	sh.passTime(d)
 	sh.beginStep()
-	sh.signal.stepAtSignal = sh.lastStep
+	sh.signal.trapStep = sh.lastStep
 	return d
 }
 
-// followToSignal interprets a loop or an unknown program. These are normally unsupported, but an
-// endless script must be followed through them to find out where SIGTERM arrives. It returns false
-// if no signal is being simulated, or if the statement is still unsupported.
-func (sh *shell) followToSignal(s *syntax.Stmt) bool {
+// runTowardSignal interprets a "while" or "until" loop, or a call of an unknown program, in order
+// to find out where in the script SIGTERM arrives. Such statements are otherwise unsupported. It
+// returns false if no signal is being simulated, and for any statement that it cannot handle, such
+// as a negated statement or a loop in the background.
+func (sh *shell) runTowardSignal(s *syntax.Stmt) bool {
 	if sh.signal == nil || s.Negated {
 		return false
 	}
@@ -222,23 +225,23 @@ func (sh *shell) followToSignal(s *syntax.Stmt) bool {
 	case *syntax.WhileClause:
 		return !s.Background && sh.runLoop(cmd)
 	case *syntax.CallExpr:
-		return sh.followSimpleCommand(s, cmd)
+		return sh.runUnknownTowardSignal(s, cmd)
 	}
 	return false
 }
 
-// followSimpleCommand handles a command that jobsim cannot interpret, while the script is being
-// followed up to SIGTERM. call is the command of the statement s. A command that never ends blocks
-// the shell, and an unknown program is assumed to succeed at once. For other commands, the result
-// is false.
-func (sh *shell) followSimpleCommand(s *syntax.Stmt, call *syntax.CallExpr) bool {
+// runUnknownTowardSignal handles a command that jobsim cannot interpret, in order to find out where
+// in the script SIGTERM arrives. call is the command of the statement s. A command that never ends,
+// such as "tail -f", blocks the shell. An unknown program is assumed to succeed at once. The result
+// is false for a background job, and for a command that may sleep or change the control flow.
+func (sh *shell) runUnknownTowardSignal(s *syntax.Stmt, call *syntax.CallExpr) bool {
 	sh.status = 0
 	if len(call.Args) == 0 { // an assignment
 		return true
 	}
 	p := sh.newPredictor()
 	words := p.wordsOf(call)
-	if s.Background || sh.mayAffectResponse(words[0]) {
+	if s.Background || sh.takesTimeOrControlsFlow(words[0]) {
 		return false
 	}
 	switch p.predictSimpleCommand(words) {
@@ -253,18 +256,19 @@ func (sh *shell) followSimpleCommand(s *syntax.Stmt, call *syntax.CallExpr) bool
 	return false
 }
 
-// mayAffectResponse reports whether a command of this name may take time or change the course of
-// the script, so that it cannot be assumed to succeed at once.
-func (sh *shell) mayAffectResponse(name string) bool {
+// takesTimeOrControlsFlow reports whether a command of this name may take time, as "sleep" does, or
+// change which commands run next, as "exit" or a shell function may. Such a command cannot be
+// assumed to succeed at once.
+func (sh *shell) takesTimeOrControlsFlow(name string) bool {
 	takesTime := name == "wait" || programName(name) == "sleep"
 	changesCourse := sh.isFunction(name) || slices.Contains(controlCommands, name)
 	return takesTime || changesCourse
 }
 
 // runLoop interprets a "while" or "until" loop during which SIGTERM may arrive, and reports whether
-// the loop is supported. It interprets at most four iterations. After the first two, it skips ahead
-// to the iteration in which the signal arrives. The fourth shows whether the loop goes on after the
-// signal. If so, the loop is taken to run forever.
+// the loop is supported. It interprets at most four iterations: the first two, then the iteration
+// in which the signal arrives, and one more to see whether the loop goes on. The iterations in
+// between only advance the time.
 func (sh *shell) runLoop(loop *syntax.WhileClause) bool {
 	const (
 		iterations = 4
@@ -297,7 +301,7 @@ func (sh *shell) runLoop(loop *syntax.WhileClause) bool {
 			}
 		}
 	}
-	sh.passTime(forever)
+	sh.passTime(forever) // the loop is still going, so it is taken to be endless
 	return true
 }
 

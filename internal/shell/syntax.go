@@ -62,7 +62,8 @@ func staysInLog(r *syntax.Redirect) bool {
 	return isOutputStream(redirectedStream(r)) && isOutputStream(r.Word.Lit())
 }
 
-// hidesOutput reports whether a redirection sends standard output to a file.
+// hidesOutput reports whether a redirection keeps standard output out of the container's log, as
+// >file does. Output to /dev/stdout or /dev/stderr still reaches the log.
 func hidesOutput(r *syntax.Redirect) bool {
 	if staysInLog(r) || strings.HasPrefix(r.Word.Lit(), "/dev/std") {
 		return false

@@ -114,9 +114,9 @@ func (t *Trace) Assumption() string {
 	return "assuming that " + legible.List(t.assumed)
 }
 
-// NewlyFollowed reports whether the legacy [V2] rules interpret a part of the container that
-// jobsim's first release ignored. Those parts are an endless script with unsupported statements,
-// and an exec probe that fails, hangs or takes time.
+// NewlyFollowed reports whether the container behaves differently under [V2], the oldest version of
+// the rules, than in jobsim's first release. That release ignored two things: an endless script
+// with unsupported statements, and an exec probe that fails, hangs or takes time.
 func NewlyFollowed(c *pod.Container) bool {
 	steps := Parse(c, V2)
 	isEndlessScript := steps != nil && steps.omitsLaterSteps
@@ -128,10 +128,11 @@ func NewlyFollowed(c *pod.Container) bool {
 func Corrected(c *pod.Container) bool { return rulesDisagree(c, V2, V3) }
 
 // CorrectedSinceV3 reports whether the container, or one of its probes, may end differently under
-// the current rules than under the legacy [V3] rules. isInit says whether the command runs as PID
-// 1; see [IsInit].
+// the current rules than under [V3], the previous version of the rules. isInit says whether the
+// command runs as PID 1; see [IsInit].
 func CorrectedSinceV3(c *pod.Container, isInit bool) bool {
-	if Parse(c, Current) != nil {
+	isInterpreted := Parse(c, Current) != nil
+	if isInterpreted {
 		// Under the V3 rules, every command exits at once on SIGTERM. Under the current rules, PID 1
 		// ignores the signal, and a script may trap it.
 		maySurviveSignal := isInit || MayTrap(c)

@@ -50,14 +50,15 @@ func (sh *shell) runTrapBuiltin(args []string) bool {
 			}
 			sh.assumeAboutSh("sh is not dash, which rejects the name " + condition)
 		}
+		// Only TERM and EXIT have a name in trapConditions. No other signal is simulated.
 		sh.setTrap(trapConditions[condition], action)
 	}
 	return true
 }
 
 // supportsTrap reports whether jobsim can interpret "trap ACTION CONDITION". The condition must be
-// EXIT or a signal that stops the container. An EXIT action is checked now, but the action for a
-// signal is checked only when the signal arrives.
+// EXIT or a signal that stops the container. The action of an EXIT trap must be supported too. The
+// action for a signal is not checked until the signal arrives.
 func (sh *shell) supportsTrap(condition, action string) bool {
 	if !stopCondition.MatchString(condition) {
 		return false
@@ -145,16 +146,16 @@ func (sh *shell) runTrapAction(condition, action string) bool {
 		return false
 	}
 	savedScript := sh.script
-	savedMustFail := sh.isCertainToFail
+	wasCertainToFail := sh.isCertainToFail
 	sh.script = action
-	sh.isCertainToFail = false // this turns guessStatement off for the action
+	sh.isCertainToFail = false // that prediction is about the script, not about the action
 	sh.runningTrap = condition
 	sh.statusBeforeTrap = sh.status
 
 	ok := sh.runStatements(file.Stmts, asCommand)
 
 	sh.script = savedScript
-	sh.isCertainToFail = savedMustFail
+	sh.isCertainToFail = wasCertainToFail
 	sh.runningTrap = ""
 	if !sh.hasEnded {
 		sh.status = sh.statusBeforeTrap
@@ -195,7 +196,8 @@ type backgroundJob struct {
 
 // runInBackground interprets a simple command that is followed by "&", and adds it to the
 // background jobs. It returns false for any other statement, and for a command that is unsupported
-// or prints something. Only the current rules support background jobs.
+// or prints something. It also returns false under older versions of the rules, which have no
+// background jobs.
 func (sh *shell) runInBackground(s *syntax.Stmt) bool {
 	if sh.rules != Current {
 		return false
@@ -208,7 +210,7 @@ func (sh *shell) runInBackground(s *syntax.Stmt) bool {
 	foreground := *s
 	foreground.Background = false
 	child := sh.fork()
-	steps := child.lastStep
+	steps := child.lastStep // the child's first step, to which later steps are linked
 	if !child.runSimpleStatement(&foreground) {
 		// The command is unsupported. For the response to a signal, it is still enough to know that
 		// the command never ends, as "tail -f" does.
@@ -222,6 +224,7 @@ func (sh *shell) runInBackground(s *syntax.Stmt) bool {
 	// Clip makes append allocate a new array, because copies of the shell share the old array.
 	sh.jobs = append(slices.Clip(sh.jobs), job)
 	sh.status = 0
+	// The child's steps are not merged into the script's steps, so any output would be lost.
 	isSilent := steps.next == nil && len(steps.prints) == 0
 	return isSilent
 }
@@ -242,7 +245,7 @@ func (sh *shell) fork() *shell {
 // plain "wait" waits for all background jobs. "wait $!" waits for the last job, and takes its
 // status.
 func (sh *shell) runWait(args []string) bool {
-	if sh.hasGuessed { // an unknown statement may have started a job
+	if sh.hasSkippedUnsupported { // a skipped statement may have started a job that sh.jobs lacks
 		return false
 	}
 	end := sh.now
