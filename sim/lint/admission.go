@@ -69,7 +69,7 @@ func (s *subject) simulateAdmission() (refusal string, err error) {
 	}
 	isRefusal := func(e *jobsim.Event) bool { return e.Reason == "FailedCreate" }
 	refusals := slices.Collect(cluster.EventsWhere("", isRefusal))
-	if len(refusals) == 0 || cluster.Totals().Pods > 0 {
+	if len(refusals) == 0 || cluster.Totals().Pods > 0 { // a refusal counts only if the Job got no pod at all
 		return "", nil
 	}
 	return refusals[0].Message, nil

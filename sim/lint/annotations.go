@@ -26,7 +26,8 @@ var (
 	stopsProxy      = regexp.MustCompile(`quitquitquit|scuttle|linkerd-await|/shutdown\b|pkill|killall`)
 )
 
-// injectedSidecars reports each sidecar that an injector adds as a regular container that never exits.
+// injectedSidecars reports each sidecar that Vault or a service mesh injects as a regular container
+// that never exits. It reports nothing for a Job that is not required to complete.
 func (s *subject) injectedSidecars() ([]Finding, error) {
 	if s.isCompletionOptional() {
 		return nil, nil
@@ -64,8 +65,8 @@ func (s *subject) injectedVaultAgent() []Finding {
 	}
 	advice := `unless its secrets need renewal while it runs, add ` + vaultPrePopulateOnly + `: "true"`
 	evidence := "without that annotation, the injector adds the agent both as an init container and as a regular container"
-	// That advice leaves only the init container. It is wrong if the Job has turned the init container
-	// off (it is on by default), or if the Job uses the cache of the running agent.
+	// With that advice, the agent runs only as an init container. The Job needs other advice if it has
+	// turned that init container off (it is on by default), or if it uses the running agent's cache.
 	hasInitAgent := annotations[vaultPrePopulate] == "" || isVaultTrue(annotations[vaultPrePopulate])
 	if !hasInitAgent || isVaultTrue(annotations[vaultCacheEnable]) {
 		advice = `add ` + vaultEnableQuit + `: "true", and make the Job POST to the agent's /agent/v1/quit when it ends`

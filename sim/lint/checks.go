@@ -53,13 +53,13 @@ var checks = []check{
 	{rule: AntiAffinitySelectsJob, severity: Note, find: perDeployedObject((*subject).antiAffinitySelectsJob), needsBuiltInController: true},
 }
 
-// check applies the lint rules to the subject, and returns their findings. If the list only is not
-// empty, the other rules are skipped. A finding is withheld if it depends on a placeholder such as
+// check applies the lint rules to the subject, and returns their findings. If selected is not
+// empty, it applies only those rules. A finding is withheld if it depends on a placeholder such as
 // ${NAME}.
-func (s *subject) check(only []Rule) ([]Finding, error) {
+func (s *subject) check(selected []Rule) ([]Finding, error) {
 	var findings []Finding
 	for _, c := range checks {
-		isSelected := len(only) == 0 || slices.Contains(only, c.rule)
+		isSelected := len(selected) == 0 || slices.Contains(selected, c.rule)
 		if !isSelected || s.skips(c, findings) {
 			continue
 		}

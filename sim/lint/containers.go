@@ -34,8 +34,8 @@ func (c container) commandLine() string {
 	return strings.Join(slices.Concat(c.Command, c.Args), " ")
 }
 
-// fieldOfWord returns the path of the field, command or args, that holds element i of the container's
-// command followed by its args.
+// fieldOfWord returns the path of the field, command or args, that holds a word of the container's
+// command line. The index i counts the words of command first, and then the words of args.
 func (c container) fieldOfWord(i int) string {
 	if i >= len(c.Command) {
 		return c.path + ".args"
@@ -58,11 +58,12 @@ func (s *subject) containers() []container {
 	return list
 }
 
-// possibleRuns returns how long a run of the container can take, and whether it can succeed, fail or
-// hang. It ignores the container's probes. The answer comes from the user's workload or, if there is
-// none, from the run-time annotation or the command. The result is zero if none of them tells.
+// possibleRuns returns how long a run of the container can take, and whether it can succeed, fail
+// or hang. It ignores the container's probes. The answer comes from the behavior that the user has
+// scripted or, if there is none, from the run-time annotation or the command. The result is zero if
+// the behavior is unknown.
 func (s *subject) possibleRuns(c container) workload.Extent {
-	if s.userWorkload == nil {
+	if s.scriptedBehavior == nil {
 		if s.usesAnnotatedRunTime(c) {
 			return workload.Extent{Shortest: s.annotatedRunTime, Longest: s.annotatedRunTime, MaySucceed: true}
 		}
@@ -70,17 +71,17 @@ func (s *subject) possibleRuns(c container) workload.Extent {
 			return workload.Extent{}
 		}
 	}
-	// Ask the workload about the container's first run, as if the container had no probes.
+	// Look up the behavior of the container's first run, as if the container had no probes.
 	unprobed := *c.Container
 	unprobed.StartupProbe = nil
 	unprobed.LivenessProbe = nil
 	unprobed.ReadinessProbe = nil
 
-	_, _, attempt := firstrun.Attempt(s.job)
+	_, _, attempt := firstrun.Attempt(s.job) // describes a first run in the Job's first pod
 	attempt.Container = c.Name
 	attempt.Image = c.Image
 	attempt.Spec = &unprobed
-	runs, _ := workload.ExtentOf(s.workload(), attempt) // zero if the workload does not tell
+	runs, _ := workload.ExtentOf(s.containerBehavior(), attempt) // zero if the behavior is unknown
 	return runs
 }
 
@@ -105,7 +106,7 @@ func (s *subject) neverExits(c container) *Finding {
 	if c.isSidecar() || !s.alwaysHangs(c) {
 		return nil
 	}
-	if !c.isInit && s.isCompletionOptional() {
+	if !c.isInit && s.isCompletionOptional() { // an init container would still block the pod's start
 		return nil
 	}
 	found := &Finding{}
@@ -121,14 +122,14 @@ func (s *subject) neverExits(c container) *Finding {
 		if s.sharesProcesses() {
 			found.Severity = Note
 			found.Arithmetic += ", unless another container stops it through the shared process namespace"
-		} else if allHangDependingOnPlaceholder(mayEnd) { // the whole pod may be meant to run forever
+		} else if allMayHangByPlaceholder(mayEnd) { // the whole pod may be meant to run forever
 			found.Severity = Note
 		}
-	case c.hasEndlessCommand(): // no regular container ends, and c's own command says so: this may be intended
+	case c.hasEndlessCommand(): // all regular containers run forever, which may be intended
 		found.Severity = Note
 		found.Message = "container " + c.Name + " never exits, so the Job never completes; " +
 			"it runs until it is deleted or a deadline fails it"
-	default: // c hangs only because the user's workload says so, and the manifest is not at fault
+	default: // c hangs only because the user has scripted it to, so the manifest is not at fault
 		return nil
 	}
 	return found
@@ -140,8 +141,9 @@ func (c container) hasEndlessCommand() bool {
 	return outcome.Hang
 }
 
-// evidenceOfHang explains why the container is known to hang: either its command runs forever, or the
-// user's workload says so. path is the field at which the finding should point.
+// evidenceOfHang explains why the container is known to hang: either its command runs forever, or
+// the user has scripted it to hang (in a "workload"). path is the field at which the finding should
+// point.
 func (c container) evidenceOfHang() (path, evidence string) {
 	if !c.hasEndlessCommand() {
 		return c.path, "the workload says that it hangs"
@@ -195,7 +197,8 @@ func (s *subject) hiddenExitCode(c container) *Finding {
 	if c.isSidecar() { // a sidecar's exit code does not affect the Job
 		return nil
 	}
-	isMainWork := !c.isInit                        // an init container may end in "|| true", because its step is often optional
+	// An init container may end in "|| true", because its work is often optional.
+	isMainWork := !c.isInit
 	fault := shell.MaskOf(c.Container, isMainWork) // the first place where the script masks a failure
 	if fault.Problem == "" {
 		return nil
@@ -273,7 +276,7 @@ func (s *subject) probeFails(c container) *Finding {
 	found.Arithmetic = fmt.Sprintf("initialDelaySeconds %d + failureThreshold %d × periodSeconds %d = %ds", delay, failures, period, seconds)
 
 	// The Job can still complete if the container is a sidecar, or if it finishes before the kubelet
-	// kills it. The kubelet does that one grace period after stoppedAfter.
+	// kills it. The container can keep running for a grace period after stoppedAfter.
 	shortestRun := s.possibleRuns(c).Shortest
 	mayFinishFirst := shortestRun-s.gracePeriod(probe) <= stoppedAfter
 	if c.isSidecar() || mayFinishFirst {

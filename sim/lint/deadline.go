@@ -31,11 +31,14 @@ func (s *subject) deadlineTooShort() (*Finding, error) {
 	}, nil
 }
 
-// deadlineCutsRetries reports a deadline that leaves no time for all the retries that the manifest's
-// backoff limit allows. It assumes the best case, in which each attempt fails as fast as the user's
-// workload allows.
+// deadlineCutsRetries reports a deadline that leaves no time for all the retries that the
+// manifest's backoff limit allows. It assumes the best case, in which each attempt fails as early
+// as possible. The failures come from the container behavior that the user has scripted.
 func (s *subject) deadlineCutsRetries(deadline time.Duration) (*Finding, error) {
-	if s.userWorkload == nil || !s.setsBackoffLimit() { // only the user's workload makes trial runs fail
+	if s.scriptedBehavior == nil { // no simulated container fails
+		return nil, nil
+	}
+	if !s.setsBackoffLimit() { // a conflict with the default limit is not worth a finding
 		return nil, nil
 	}
 	if s.limitUnreachable() != nil { // that rule reports the deadline already

@@ -19,7 +19,7 @@ func (s *subject) forbidStarves() (*Finding, error) {
 		return nil, nil
 	}
 	trials, err := s.runTrials()
-	if trials == nil {
+	if trials == nil { // the Job cannot be simulated, or the simulation has failed
 		return nil, err
 	}
 	gap, ok := s.shortestGap()
@@ -28,11 +28,11 @@ func (s *subject) forbidStarves() (*Finding, error) {
 	}
 	deadline, hasDeadline := s.deadline()
 	if hasDeadline && deadline <= gap {
-		return nil, nil // each Job ends before the next scheduled time
+		return nil, nil // the deadline ends each Job by the next scheduled time
 	}
-	// Without a workload from the user, trials run only for containers that are known to succeed, so an
-	// unfinished trial is no evidence of a hang.
-	mayHang := s.userWorkload != nil && trials.Unfinished > 0
+	// An unfinished simulation shows a hang only if the user has scripted how containers behave.
+	// Otherwise the Job is simulated only if all its containers are known to succeed.
+	mayHang := s.scriptedBehavior != nil && trials.Unfinished > 0
 	if !mayHang {
 		return s.outlastsGap(trials, gap), nil
 	}
@@ -45,9 +45,10 @@ func (s *subject) forbidStarves() (*Finding, error) {
 	}, nil
 }
 
-// outlastsGap reports a CronJob with concurrencyPolicy Forbid if some simulated runs of its Job
-// completed, but took longer than gap, the shortest interval of the schedule. The finding is only a
-// note if retries explain the late runs, and if at most half of the completed runs were late.
+// outlastsGap reports a CronJob with concurrencyPolicy Forbid whose Job can take longer than gap,
+// the shortest interval of the schedule. It looks for simulated runs that completed late. The
+// finding is only a note if at most half of the completed runs were late, and each late run had a
+// retry.
 func (s *subject) outlastsGap(trials *sweep.Tally, gap time.Duration) *Finding {
 	late := completedAfter(trials, gap)
 	if len(late) == 0 {

@@ -148,8 +148,8 @@ func (s *subject) jobCreationStep(tool deployTool) (installStep, bool) {
 	if !s.isJobFromInput() || s.inputObject.MayBeReordered() { // a kustomize patch may change hooks or waves
 		return installStep{}, false
 	}
-	// Argo CD runs a Helm hook such as pre-upgrade even on a first install. The Job is not meant for
-	// that, so leave it out, unless it is also marked as an Argo CD hook.
+	// A Helm hook such as pre-upgrade is not meant for a first install, although Argo CD runs it then.
+	// Such a Job counts only if it is also marked as an Argo CD hook.
 	isArgoHook := s.inputObject.Annotations[argoHook] != ""
 	isInHelmInstall := len(helm.creationSteps(s.inputObject)) > 0
 	isOnlyForUpgrades := !isArgoHook && !isInHelmInstall
@@ -182,8 +182,8 @@ func (s *subject) objectsDeployedWithJob() (deployed []*inventory.Object) {
 	return deployed
 }
 
-// isInSameInstall reports whether the tool is known to create the Job and o in one install, so that it
-// decides their order. o is one of the objects that are deployed with the Job.
+// isInSameInstall reports whether the tool is known to create the Job and o in one install. Only
+// then does the tool decide which comes first. o must be an object that is deployed with the Job.
 func (s *subject) isInSameInstall(tool deployTool, o *inventory.Object) bool {
 	if tool == argoCD { // Argo CD orders all objects that are deployed together
 		return true

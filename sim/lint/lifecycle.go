@@ -28,7 +28,7 @@ func (s *subject) keepsItsName() bool {
 }
 
 // failedHookStays reports a Helm or Argo CD hook whose Job is deleted only if it succeeds. A failed
-// Job then stays, and the next attempt cannot create a Job of the same name.
+// Job then stays, and the next install or upgrade cannot create a Job of the same name.
 func (s *subject) failedHookStays() *Finding {
 	if !s.isJobFromInput() || !isHook(s.inputObject) {
 		return nil
@@ -100,17 +100,17 @@ func (s *subject) hookDeadlock() *Finding {
 }
 
 // awaitsReadinessBefore reports whether the tool waits for a workload, such as a Deployment, to be
-// ready before it goes on to the step later of the install.
-func (tool deployTool) awaitsReadinessBefore(workload *inventory.Object, later installStep) bool {
+// ready before the install reaches laterStep.
+func (tool deployTool) awaitsReadinessBefore(workload *inventory.Object, laterStep installStep) bool {
 	steps := tool.creationSteps(workload)
-	if len(steps) == 0 {
+	if len(steps) == 0 { // a first install is not known to create the workload
 		return false
 	}
 	created := steps[0]
 	if tool == helm && created.phase != mainPhase {
 		return false // Helm does not wait for a workload that is a hook
 	}
-	return created.compare(later) < 0
+	return created.compare(laterStep) < 0
 }
 
 // describeDeadlock returns the message about a Job and a workload, such as a Deployment, that wait for
@@ -179,8 +179,9 @@ func (s *subject) seemsToMigrate() bool {
 	return slices.ContainsFunc(words, mentionsMigration)
 }
 
-// immutableJob reports a Job in a Helm chart that is not a hook, and so still exists at the next
-// upgrade. That upgrade fails if it changes the Job's pod template, which is immutable.
+// immutableJob reports a Job in a Helm chart that still exists at the next upgrade: it is not a
+// hook, has no TTL and keeps its name. That upgrade fails if it changes the Job's pod template,
+// which is immutable.
 func (s *subject) immutableJob() *Finding {
 	if !s.isJobFromInput() || isHook(s.inputObject) {
 		return nil

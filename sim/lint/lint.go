@@ -197,8 +197,9 @@ type Finding struct {
 // LimitRanges for [PodsRefused], and ignores other kinds. The findings are
 // ordered by object, and then as in [Rules].
 //
-// The workload work supplies container run times. If it is nil, Check knows only the run times
-// that commands give. Check returns an error if a simulation cannot be run or ctx is canceled.
+// The parameter work says how long containers run and how they exit. If it is nil, Check knows only
+// the run times that the manifests give. Check returns an error if a simulation cannot be run or ctx
+// is canceled.
 func Check(ctx context.Context, objects []jobsim.Object, work workload.Workload) ([]Finding, error) {
 	return Checker{Workload: work}.Check(ctx, objects)
 }

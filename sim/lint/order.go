@@ -28,9 +28,9 @@ type missingObject struct {
 	jobStep, objectStep installStep
 }
 
-// isDeleted reports whether the object is missing because it has been deleted, and not because it is
-// created too late. An object from an earlier phase than the Job's was created in time, so it must
-// have been deleted.
+// isDeleted reports whether the object is missing because it has been deleted, and not because it
+// is created too late. If an earlier phase of the install has created the object, only a deletion
+// can explain its absence.
 func (m missingObject) isDeleted() bool { return m.objectStep.phase < m.jobStep.phase }
 
 // neededTooEarly reports a Job that cannot start on a first install by Helm or Argo CD, because an
@@ -92,7 +92,7 @@ func (s *subject) whyMissing(ref missing.Ref, deployed []*inventory.Object) *mis
 		return nil
 	}
 	providers := providersOf(ref, deployed)
-	if len(providers) == 0 {
+	if len(providers) == 0 { // the install does not create the object, so it may exist already
 		return nil
 	}
 	providersAndJob := append(providers, s.inputObject)
@@ -131,9 +131,9 @@ func providersOf(ref missing.Ref, deployed []*inventory.Object) []*inventory.Obj
 	return providers
 }
 
-// isInTime reports whether m.object, which the Job needs, is available to the Job on a first install.
-// It is not if the tool waits for the Job to finish before it creates the object, or if the tool has
-// deleted the object before the Job starts.
+// isInTime reports whether m.object, which the Job needs, exists when the Job needs it on a first
+// install by Helm or Argo CD. It returns false if the tool creates the object only after the Job
+// has finished, or deletes the object before the Job starts.
 func (s *subject) isInTime(m missingObject) bool {
 	isEarlierStep := m.objectStep.compare(m.jobStep) < 0
 	isSameStep := m.objectStep == m.jobStep
@@ -216,8 +216,9 @@ func groupByCause(missingObjects []missingObject) [][]missingObject {
 	return groups
 }
 
-// cause says why the objects with the given names are missing. The result is a sentence without its
-// subject, which is the tool: "creates Secret db only after the Job has finished, …".
+// cause returns the part of a message that says why objects are missing, such as "creates Secret db
+// only after the Job has finished". The caller puts the tool's name in front. names lists the
+// objects that share m's cause.
 func (m missingObject) cause(names string) string {
 	switch {
 	case m.isDeleted():

@@ -40,7 +40,7 @@ var (
 		ImmutableJob:        compileAlternatives(`|^metadata\.annotations$|ttlSecondsAfterFinished$`),
 		HiddenExitCode:      compileAlternatives(`|\.(command|args)$`),
 	}
-	// retryFields matches the fields that matter to trial runs only if a workload makes containers fail.
+	// retryFields matches the fields that matter to trial runs only if the user scripts failures.
 	retryFields = compileAlternatives(limits + `|restartPolicy|podFailurePolicy|podReplacementPolicy|maxFailedIndexes|completionMode`)
 	// containerPathPrefix matches the start of a path up to its container, such as spec.template.spec.containers[0].
 	containerPathPrefix = regexp.MustCompile(`^.*ontainers\[\d+\]`)
@@ -67,7 +67,7 @@ func (s *subject) dependsOnPlaceholder(f Finding) bool {
 		if inDifferentContainers(path, f.Field) { // the placeholder is in a container that f is not about
 			continue
 		}
-		if path == f.Field || s.ruleDependsOn(f.Rule, path) {
+		if path == f.Field || s.ruleReadsField(f.Rule, path) {
 			return true
 		}
 	}
@@ -84,23 +84,24 @@ func inDifferentContainers(a, b string) bool {
 	return containerA != containerB
 }
 
-// ruleDependsOn reports whether the findings of a rule depend on the manifest's field at path.
-func (s *subject) ruleDependsOn(rule Rule, path string) bool {
-	pathInJob := strings.TrimPrefix(path, s.jobPathPrefix)
-	if pattern := fieldsReadByRule[rule]; pattern != nil && pattern.MatchString(pathInJob) {
+// ruleReadsField reports whether a manifest field can affect the findings of a lint rule. path
+// names the field, as in "spec.backoffLimit".
+func (s *subject) ruleReadsField(rule Rule, path string) bool {
+	pathInJob := strings.TrimPrefix(path, s.jobPathPrefix) // without a CronJob's "spec.jobTemplate."
+	fieldsRead := fieldsReadByRule[rule]
+	if fieldsRead != nil && fieldsRead.MatchString(pathInJob) {
 		return true
 	}
-	// Two rules simulate the Job. The settings for retries affect those trial runs only if containers
-	// fail, which takes a workload from the user.
-	usesTrials := rule == DeadlineTooShort || rule == ForbidStarves
-	trialsMayRetry := usesTrials && s.userWorkload != nil
-	return trialsMayRetry && retryFields.MatchString(pathInJob)
+	// A rule that simulates the Job also reads the retry settings, such as backoffLimit, if a container
+	// can fail in the simulation. That happens only if the user has scripted how containers behave.
+	simulatesJob := rule == DeadlineTooShort || rule == ForbidStarves
+	containersMayFail := s.scriptedBehavior != nil
+	return simulatesJob && containersMayFail && retryFields.MatchString(pathInJob)
 }
 
-// allHangDependingOnPlaceholder reports whether each of the containers may run forever, depending on
-// the value of a placeholder in its command. An example is "sleep ${DURATION}", where the value may be
-// "infinity".
-func allHangDependingOnPlaceholder(containers []container) bool {
+// allMayHangByPlaceholder reports whether every container has a placeholder in its command that
+// could make it run forever. An example is "sleep ${DURATION}", where the value may be "infinity".
+func allMayHangByPlaceholder(containers []container) bool {
 	for _, c := range containers {
 		if !placeholderDecidesHang.MatchString(c.commandLine()) {
 			return false

@@ -56,9 +56,9 @@ func (s *subject) shortestRunTime() time.Duration {
 	return initTime + mainTime
 }
 
-// longestGapBelow returns the longest interval between consecutive scheduled times in one year,
-// provided that all intervals are shorter than limit. It reports false if some interval is at least
-// limit, or if the schedule is invalid or never fires.
+// longestGapBelow returns the longest interval between consecutive scheduled times in one year. It
+// returns false if an interval is at least as long as limit, or if the schedule is invalid or never
+// fires.
 func (s *subject) longestGapBelow(limit time.Duration) (longest time.Duration, ok bool) {
 	schedule, err := cronjob.Controller{}.Schedule(s.cronJob)
 	if err != nil || schedule.Never() {

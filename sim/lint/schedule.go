@@ -40,8 +40,9 @@ func isWildcard(field string) bool {
 	return false
 }
 
-// neverFires finds a schedule that matches no date, or a startingDeadlineSeconds that always
-// expires before the controller syncs.
+// neverFires finds a CronJob that never creates a Job. Either its schedule matches no date, or its
+// startingDeadlineSeconds is 0 or shorter than an @every interval. A suspended CronJob is not
+// reported.
 func (s *subject) neverFires() *Finding {
 	if s.cronJob == nil || s.isSuspendedCronJob() {
 		return nil
@@ -66,9 +67,9 @@ func (s *subject) neverFires() *Finding {
 	return longInterval(s.cronJob)
 }
 
-// longInterval reports an @every interval that is longer than startingDeadlineSeconds. The controller
-// counts the interval from no earlier than startingDeadlineSeconds ago. The end of a longer interval
-// therefore always lies in the future, and no Job is ever due.
+// longInterval reports an @every interval that is longer than startingDeadlineSeconds. The
+// controller looks back at most startingDeadlineSeconds, and adds the interval to that time. With a
+// longer interval, the sum always lies in the future, so no Job is ever due.
 func longInterval(c *cronjob.CronJob) *Finding {
 	if c.Spec.StartingDeadlineSeconds == nil || !strings.HasPrefix(c.Spec.Schedule, "@every") {
 		return nil
@@ -167,8 +168,9 @@ func (u cronUnit) unevenStep(field string, isSingleHour bool) *Finding {
 // and the step.
 var stepField = regexp.MustCompile(`^(?:[*?]|(\d+)(?:-(\d+))?)/(\d+)$`)
 
-// parseFullPeriodStep returns the first value and the step of a field that steps through a whole period,
-// such as */7 or 3-59/7 for minutes. It reports false for any other field.
+// parseFullPeriodStep parses a cron field with a step that spans the whole hour or day, such as */7
+// or 3-59/7 for minutes. It returns the first matching value and the step, or false for any other
+// field.
 func (u cronUnit) parseFullPeriodStep(field string) (first, step int, ok bool) {
 	match := stepField.FindStringSubmatch(field)
 	if match == nil {
@@ -232,7 +234,7 @@ func (s *subject) clockChange() *Finding {
 // firesInEveryHour reports whether the CronJob's schedule leaves the hour unrestricted.
 func (s *subject) firesInEveryHour() bool {
 	fields, ok := s.cronFields()
-	if !ok {
+	if !ok { // a shorthand such as @daily
 		return strings.TrimSpace(s.cronJob.Spec.Schedule) == "@hourly"
 	}
 	return isWildcard(fields.hour) || fields.hour == "0-23"

@@ -17,10 +17,10 @@ import (
 // ownLabelsAdvice ends each message about a selector that also matches the Job's pods.
 const ownLabelsAdvice = "; give the Job's pods labels that the selector does not match"
 
-// perDeployedObject returns a lint rule that calls find for each object that is deployed with the Job.
-// find checks whether the object's selector matches the Job's pods, so each finding points at their
-// labels. The rule skips a Job whose labels are unknown, and a hook that runs only before the other
-// objects exist or when they are deleted.
+// perDeployedObject returns a lint rule that calls find for each object that is deployed with the
+// Job. find checks whether the object's selector matches the Job's pods, so each finding points at
+// the pod labels. The rule skips a Job whose labels are unknown. It also skips a Helm hook that
+// runs only before the install or on deletion, when the other objects are not in use.
 func perDeployedObject(find func(*subject, *inventory.Object) *Finding) finder {
 	return func(s *subject) ([]Finding, error) {
 		areLabelsKnown := s.inputObject != nil && !s.inputObject.MayBeRelabeled() // by a kustomize patch
@@ -105,7 +105,8 @@ func (s *subject) serviceSelectsJob(o *inventory.Object) *Finding {
 	}
 	hasReadinessProbe := slices.ContainsFunc(s.containers(), func(c container) bool { return c.ReadinessProbe != nil })
 	hasPort := slices.ContainsFunc(o.Service.Ports, s.hasTargetPort)
-	if hasReadinessProbe || !hasPort { // a readiness probe may keep the pods out of the Service
+	// A readiness probe may keep the pods out of the Service, and pods without its port get no traffic.
+	if hasReadinessProbe || !hasPort {
 		return nil
 	}
 	found := &Finding{
@@ -181,6 +182,7 @@ func (s *subject) antiAffinitySelectsJob(o *inventory.Object) *Finding {
 			continue
 		}
 		repelsReplicas := term.LabelSelector.Matches(o.Pods.Labels)
+		// The result is nil if the selector misses the Job's pods, or is empty and so meant for all pods.
 		repelsJob := s.workloadSelectedWithJob(term.LabelSelector) != nil
 		if !repelsReplicas || !repelsJob {
 			continue

@@ -25,7 +25,7 @@ import (
 // subject is the Job or CronJob that is being checked.
 type subject struct {
 	ctx                 context.Context
-	userWorkload        workload.Workload
+	scriptedBehavior    workload.Workload // how the user says that containers behave (Checker.Workload), or nil
 	controller          job.Controller
 	crashLoop           backoff.CrashLoop
 	targetMinor         int             // target Kubernetes minor version, or 0; see Checker.Kubernetes
@@ -44,16 +44,16 @@ type subject struct {
 	customResource      *inventory.Template // nil unless the Job is a template in a custom resource
 }
 
-// newSubject returns the subject, that is, the object to lint with all that the rules need to know
-// about it. The rules read a copy of o that has its defaults set. For a CronJob, they also read a Job
-// that is made from its template. newSubject returns nil if o is not a Job or CronJob.
+// newSubject gathers what the lint rules need to know about o. The subject holds a copy of o with
+// its defaults set. For a CronJob, it also holds a Job that is made from the template. newSubject
+// returns nil if o is not a Job or CronJob.
 func (c Checker) newSubject(ctx context.Context, o jobsim.Object) *subject {
 	s := &subject{
-		ctx:          ctx,
-		userWorkload: c.Workload,
-		targetMinor:  c.Kubernetes,
-		controller:   c.Controller,
-		crashLoop:    c.CrashLoop,
+		ctx:              ctx,
+		scriptedBehavior: c.Workload,
+		targetMinor:      c.Kubernetes,
+		controller:       c.Controller,
+		crashLoop:        c.CrashLoop,
 	}
 	switch o := o.(type) {
 	case *job.Job:

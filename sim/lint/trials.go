@@ -13,9 +13,10 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// HasTrials reports whether [Check] simulates the object if it is given a workload. It does so for a
-// Job or CronJob with activeDeadlineSeconds, and for a CronJob with concurrencyPolicy Forbid. The
-// trials run in the default cluster, without policies, but with the settings of the [Checker].
+// HasTrials reports whether [Check] runs trials, that is, simulations of the Job, for the object
+// when it is given container run times. It does so for a Job or CronJob with activeDeadlineSeconds,
+// and for a CronJob with concurrencyPolicy Forbid. The trials use the default cluster and the
+// settings of the [Checker]. They ignore ResourceQuotas and LimitRanges.
 func HasTrials(o jobsim.Object) bool {
 	cronJob, _ := o.(*cronjob.CronJob)
 	if cronJob != nil && cronJob.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent {
@@ -31,7 +32,7 @@ func (s *subject) runTrials() (*sweep.Tally, error) {
 	if s.trials != nil {
 		return s.trials, nil
 	}
-	isBehaviorKnown := s.userWorkload != nil || s.canRunWithoutWorkload()
+	isBehaviorKnown := s.scriptedBehavior != nil || s.canSimulateFromManifest()
 	if !isBehaviorKnown {
 		return nil, nil
 	}
@@ -57,7 +58,7 @@ func (s *subject) runTrials() (*sweep.Tally, error) {
 // completedAfter returns the trial runs in which the Job completed, but took longer than limit.
 func completedAfter(trials *sweep.Tally, limit time.Duration) []sweep.Ran {
 	var late []sweep.Ran
-	for _, run := range trials.Worst { // despite its name, Worst holds every run: see runTrials
+	for _, run := range trials.Worst { // runTrials sets up Worst to hold every run, not only the worst
 		if run.End == sweep.EndComplete && run.Took > limit {
 			late = append(late, run)
 		}
@@ -68,22 +69,23 @@ func completedAfter(trials *sweep.Tally, limit time.Duration) []sweep.Ran {
 // trialConfig returns the configuration of the trial runs.
 func (s *subject) trialConfig() sim.Config {
 	const year = 365 * 24 * time.Hour
-	cfg := sim.Config{Workload: s.workload(), Controller: s.controller, MaxTime: year}
+	cfg := sim.Config{Workload: s.containerBehavior(), Controller: s.controller, MaxTime: year}
 	cfg.KeepRemoved = -1 // keep no history of deleted objects
 	cfg.Kubelet.CrashLoop = s.crashLoop
 	return cfg
 }
 
-// workload returns the user's workload or, if there is none, a workload derived from the
-// annotated run time and the containers' commands.
-func (s *subject) workload() workload.Workload {
-	if s.userWorkload != nil {
-		return s.userWorkload
+// containerBehavior returns how containers behave in a simulation: how long they run and how they
+// exit. It is the behavior that the user has scripted, if there is one. Otherwise it is derived
+// from the run-time annotation and the containers' commands.
+func (s *subject) containerBehavior() workload.Workload {
+	if s.scriptedBehavior != nil {
+		return s.scriptedBehavior
 	}
 	if s.annotatedRunTime == 0 {
 		return workload.FromCommand()
 	}
-	// The containers without a rule behave as their commands say.
+	// Each container that the annotation covers gets a rule. The others behave as their commands say.
 	script := &workload.Script{Else: workload.FromCommand()}
 	for _, c := range s.containers() {
 		if s.usesAnnotatedRunTime(c) {
@@ -104,17 +106,17 @@ func (s *subject) usesAnnotatedRunTime(c container) bool {
 	return !c.hasEndlessCommand()
 }
 
-// maxPodsWithoutWorkload limits the parallelism and completions of a Job that the linter simulates if the
+// maxPodsFromManifest limits the parallelism and completions of a Job that the linter simulates if the
 // user gives no workload.
-const maxPodsWithoutWorkload = 100
+const maxPodsFromManifest = 100
 
-// canRunWithoutWorkload reports whether the Job can be simulated from its manifest alone, without a
-// workload from the user that says how its containers behave. Every container must be known to
-// succeed. The Job must run some pods, but few enough to simulate quickly.
-func (s *subject) canRunWithoutWorkload() bool {
+// canSimulateFromManifest reports whether the Job can be simulated from its manifest alone, if the
+// user has not scripted how its containers behave. Every container must be known to succeed. The
+// Job must run some pods, but few enough to simulate quickly.
+func (s *subject) canSimulateFromManifest() bool {
 	parallelism := field.ValueOr(s.job.Spec.Parallelism, 1)
 	completions := field.ValueOr(s.job.Spec.Completions, 1)
-	if parallelism == 0 || max(parallelism, completions) > maxPodsWithoutWorkload {
+	if parallelism == 0 || max(parallelism, completions) > maxPodsFromManifest {
 		return false
 	}
 	for _, c := range s.containers() {

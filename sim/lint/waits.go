@@ -24,10 +24,10 @@ const (
 	noBackoffLimit = math.MaxInt32
 )
 
-// consecutiveFailureLimit returns the value and field name of the backoff limit that the Job reaches
-// through failures that follow one another, so that the back-off delays are predictable. That is
-// backoffLimitPerIndex, or backoffLimit if the Job runs one pod at a time. It returns 0 and "" if
-// neither applies.
+// consecutiveFailureLimit returns the value and field name of the backoff limit that counts the
+// failures of one pod at a time. Only for such a limit can the back-off delays be predicted. It is
+// backoffLimitPerIndex, or backoffLimit if the Job runs no pods in parallel. The results are 0 and
+// "" if there is no such limit.
 func consecutiveFailureLimit(spec *job.Spec) (limit int32, name string) {
 	jobLimit := field.ValueOr(spec.BackoffLimit, 0)
 	podsAtOnce := field.ValueOr(spec.Parallelism, 1)
@@ -82,10 +82,10 @@ func (s *subject) backOffDelays() (list []time.Duration) {
 	return list
 }
 
-// shortestBackOffDelays is like backOffDelays, but returns the quickest way for the Job to reach its
-// backoff limit. A successful pod resets the back-off but not the failure count. So a Job with several
-// completions can use each short delay once per completion. In that case, note explains the repeated
-// delays for the finding.
+// shortestBackOffDelays returns the delays before each retry if the Job reaches its backoff limit
+// as quickly as possible. A successful pod resets the delay, but not the failure count. A Job with
+// several completions can therefore repeat each short delay once per completion. In that case, note
+// is a remark for the finding that explains the repeats.
 func (s *subject) shortestBackOffDelays() (list []time.Duration, note string) {
 	spec := &s.job.Spec
 	delays := s.backOffDelays()
@@ -158,7 +158,7 @@ func (s *subject) limitUnreachable() *Finding {
 		return nil
 	}
 	spec := &s.job.Spec
-	// The highest limit that makes a difference allows as many retries as start before the deadline.
+	// Only the retries that start before the deadline can happen, so a limit above their number is useless.
 	highestUseful := len(delaysWithin(delays, deadline))
 	if spec.Template.Spec.RestartPolicy != pod.RestartNever {
 		highestUseful++ // the Job fails as soon as the restarts reach the limit, so n retries need a limit of n+1
@@ -196,9 +196,9 @@ func (s *subject) logsVanish() *Finding {
 	}
 }
 
-// endOfRestarts returns the path of the setting that ends a Job whose container keeps restarting:
-// backoffLimit, or else activeDeadlineSeconds. effect says how the setting deletes the pod. Both
-// results are "" if no setting is known to end the Job.
+// endOfRestarts returns the path of the setting that ends a Job whose container keeps restarting.
+// The setting is backoffLimit or, if the Job has none, activeDeadlineSeconds. effect is a phrase
+// that says when the pod is deleted. Both results are "" if no setting is known to end the Job.
 func (s *subject) endOfRestarts() (setting, effect string) {
 	const limitField, deadlineField = "spec.backoffLimit", "spec.activeDeadlineSeconds"
 	limit := field.ValueOr(s.job.Spec.BackoffLimit, defaultBackoffLimit)
