@@ -20,14 +20,14 @@ import (
 // events.
 func (s *simulator) describeAbsentJobs() (missing, deleted []MissingJob) {
 	for _, id := range slices.SortedFunc(maps.Keys(s.podsOfAbsentJobs), byNamespaceAndName) {
-		cronJob := likelyCronJobOf(id.name)
-		if !s.selects(id.name, cronJob) {
+		likelyCronJob := likelyCronJobOf(id.name)
+		if !s.selects(id.name, likelyCronJob) {
 			continue
 		}
-		j := s.describeAbsentJob(id, cronJob)
+		j := s.describeAbsentJob(id, likelyCronJob)
 		if len(s.podsOfAbsentJobs[id]) > 0 {
 			missing = append(missing, j)
-		} else if !s.isCoveredByCronJob(j, cronJob) {
+		} else if !s.isCoveredByCronJob(j, likelyCronJob) {
 			deleted = append(deleted, j)
 		}
 	}
@@ -46,30 +46,31 @@ func likelyCronJobOf(jobName string) string {
 	return strings.TrimSuffix(withoutNumber, "-")
 }
 
-// isCoveredByCronJob reports whether the text can leave out a deleted Job, because the paragraph on its
-// CronJob already says all that is known. cronJob is the name that the Job's CronJob would have.
-func (s *simulator) isCoveredByCronJob(j MissingJob, cronJob string) bool {
+// isCoveredByCronJob reports whether the report can leave out the deleted Job j. That is so if j has no
+// known problem and its CronJob is in the input, because the CronJob's paragraph then says all that is
+// known. likelyCronJob is j's name without any trailing number.
+func (s *simulator) isCoveredByCronJob(j MissingJob, likelyCronJob string) bool {
 	if s.Job != "" { // the user has asked for this Job, so the forecast leaves out the CronJob
 		return false
 	}
-	cronJobIsExported := s.cronSnapshots[namespacedName{namespace: j.Namespace, name: cronJob}] != nil
-	hasNumberSuffix := j.Name != cronJob // cronJob is the Job's name without such a suffix
-	isRunOfCronJob := cronJobIsExported && hasNumberSuffix
+	cronJobIsInInput := s.cronSnapshots[namespacedName{namespace: j.Namespace, name: likelyCronJob}] != nil
+	hasNumberSuffix := j.Name != likelyCronJob // a CronJob appends a number to the names of its Jobs
+	isRunOfCronJob := cronJobIsInInput && hasNumberSuffix
 	return isRunOfCronJob && j.Cause == nil
 }
 
-// describeAbsentJob describes a Job that is not in the input, from its pods and events. It also records
-// where the text shows the Job. cronJob is the name that the Job's CronJob would have; the CronJob need not
+// describeAbsentJob describes a Job that is not in the input, from its pods and events. It also records the
+// Job's position in the report. likelyCronJob is guessed from the Job's name, so that CronJob need not
 // exist.
-func (s *simulator) describeAbsentJob(id namespacedName, cronJob string) MissingJob {
+func (s *simulator) describeAbsentJob(id namespacedName, likelyCronJob string) MissingJob {
 	pods := s.podsOfAbsentJobs[id]
 	trace := s.events.Trace(id.namespace, id.name)
 	snapshot := diagnosis.NewSnapshot(nil, pods, s.events)
-	past, cause := s.describePast(snapshot, pods)
+	pastLines, cause := s.describePast(snapshot, pods)
 	l := slices.Concat(
-		s.describeAbsence(id, cronJob, trace),
-		past,
-		s.describePods(snapshot, nil),
+		s.describeAbsence(id, likelyCronJob, trace),
+		pastLines,
+		s.describePods(snapshot, nil), // nil: the pods are not simulated, so they have no expected run times
 		s.describeOverdue(snapshot.Overdue(s.now), snapshot),
 		s.describePodCount(pods),
 	)
@@ -79,32 +80,33 @@ func (s *simulator) describeAbsentJob(id namespacedName, cronJob string) Missing
 	}
 	j := MissingJob{Namespace: id.namespace, Name: id.name, Cause: causeOf(cause), Explanation: l, Status: trace.Outcome}
 
-	p := placement{sortTime: trace.Ended, causeKey: causeKey(cause.Cause)}
+	p := reportPosition{sortTime: trace.Ended, causeKey: causeKey(cause.Cause)}
 	if p.causeKey == "" { // without a cause, group the Jobs by their CronJob and by why they ended
-		p.causeKey = cronJob + trace.Reason
+		p.causeKey = likelyCronJob + trace.Reason
 	}
 	switch {
 	case trace.Outcome == job.Complete:
 		p.rank = rankCompleted
 	case trace.Outcome == job.Failed || cause.Kind != "":
-		p.rank = s.rankOfFailure(id.namespace, cronJob, trace.Ended)
+		p.rank = s.rankOfFailure(id.namespace, likelyCronJob, trace.Ended)
 		const noKind = "" // kubectl cannot show a Job that is gone
 		j.NextStep = s.nextStep(id.namespace, noKind, id.name, pods, cause)
 	default:
 		p.rank = rankNotable
 	}
-	s.placements[objectKey{kind: job.Kind, namespace: id.namespace, name: id.name}] = p
+	s.reportPositions[objectKey{kind: job.Kind, namespace: id.namespace, name: id.name}] = p
 	return j
 }
 
-// describeAbsence returns the first line about a Job that is not in the input. trace is what its events show.
-func (s *simulator) describeAbsence(id namespacedName, cronJob string, trace diagnosis.Trace) (l lines) {
+// describeAbsence returns the first line about a Job that is not in the input. trace is what the Job's
+// events show, and likelyCronJob is the CronJob name that the Job's name suggests.
+func (s *simulator) describeAbsence(id namespacedName, likelyCronJob string, trace diagnosis.Trace) (l lines) {
 	name := displayName(id.namespace, id.name)
 	switch trace.Outcome {
 	case job.Complete:
-		l.add("Job %s completed at %s, and %s.", name, s.formatTime(trace.Ended), s.describeRemoval(id, cronJob))
+		l.add("Job %s completed at %s, and %s.", name, s.formatTime(trace.Ended), s.describeRemoval(id, likelyCronJob))
 	case job.Failed:
-		l.add("Job %s failed (%s) at %s, and %s.", name, trace.Reason, s.formatTime(trace.Ended), s.describeRemoval(id, cronJob))
+		l.add("Job %s failed (%s) at %s, and %s.", name, trace.Reason, s.formatTime(trace.Ended), s.describeRemoval(id, likelyCronJob))
 	default:
 		l.add("Job %s is not in the input, so its limits and outcome are unknown.", name)
 	}
@@ -112,10 +114,9 @@ func (s *simulator) describeAbsence(id namespacedName, cronJob string, trace dia
 }
 
 // describeRemoval returns a phrase such as "was deleted by its CronJob's ...", which says why a finished
-// Job is not in the input. cronJob is the name that the Job's CronJob would have; the CronJob need not
-// exist.
-func (s *simulator) describeRemoval(id namespacedName, cronJob string) string {
-	if snapshot := s.cronSnapshots[namespacedName{namespace: id.namespace, name: cronJob}]; snapshot != nil {
+// Job is not in the input. likelyCronJob is guessed from the Job's name, so that CronJob need not exist.
+func (s *simulator) describeRemoval(id namespacedName, likelyCronJob string) string {
+	if snapshot := s.cronSnapshots[namespacedName{namespace: id.namespace, name: likelyCronJob}]; snapshot != nil {
 		if setting := snapshot.DeletedBy(id.name); setting != "" {
 			return "was deleted by its CronJob's " + setting
 		}

@@ -12,14 +12,14 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 )
 
-// This file prepares exported Jobs and pods for a simulated cluster.
+// This file prepares the Jobs and pods of the input for a simulated cluster.
 
-// adapt prepares an exported Job for simulation. It diagnoses the Job, changes the Job and its pods so that
+// adapt prepares a Job from the input for simulation. It diagnoses the Job, changes the Job and its pods so that
 // a simulated cluster accepts them, and learns from the pods how the containers behave.
-func (j *exportedJob) adapt(pods []*pod.Pod, events diagnosis.Events) {
+func (j *inputJob) adapt(pods []*pod.Pod, events diagnosis.Events) {
 	j.pods = pods
 	j.exceededEstimates = map[string]string{}
-	j.sources = map[string]source{}
+	j.outcomeSources = map[string]source{}
 	j.commandFactsCache = map[string]commandFacts{}
 	j.SetDefaults()
 	j.inferStartTime()
@@ -27,7 +27,7 @@ func (j *exportedJob) adapt(pods []*pod.Pod, events diagnosis.Events) {
 	// The diagnosis must see the objects before they are changed.
 	j.snapshot = diagnosis.NewSnapshot(j.Job, pods, events)
 	j.obstacle = j.snapshot.Obstacle()
-	j.assumeFixed = j.assumesFix()
+	j.assumeObstacleFixed = j.shouldAssumeObstacleFixed()
 
 	// An empty selector matches any labels, so the Job keeps all the pods that it owns.
 	j.Spec.ManualSelector = new(true)
@@ -42,8 +42,8 @@ func (j *exportedJob) adapt(pods []*pod.Pod, events diagnosis.Events) {
 }
 
 // inferStartTime fills in a missing status.startTime with the creation time of the Job's first pod. The
-// start time is missing if the Job was exported before the controller had updated its status.
-func (j *exportedJob) inferStartTime() {
+// start time is missing if kubectl get ran before the controller had updated its status.
+func (j *inputJob) inferStartTime() {
 	suspended := field.ValueOr(j.Spec.Suspend, false) // a suspended Job needs no start time
 	if j.Status.StartTime != nil || suspended {
 		return
@@ -53,23 +53,23 @@ func (j *exportedJob) inferStartTime() {
 	}
 }
 
-// assumesFix reports whether the forecast assumes that the problem that blocks the Job's pods goes away
-// now. It returns false if the Job is not blocked.
-func (j *exportedJob) assumesFix() bool {
+// shouldAssumeObstacleFixed reports whether the forecast should assume that the obstacle that blocks the
+// Job's pods, such as a failing image pull, goes away now. It returns false if the Job is not blocked.
+func (j *inputJob) shouldAssumeObstacleFixed() bool {
 	if !j.isBlocked() {
 		return false
 	}
-	if j.hasUserWorkload { // the user's workload would have no effect if the pods stayed blocked
+	if j.hasUserWorkload { // Options.Workload scripts the containers, which has no effect unless they can start
 		return true
 	}
 	// A wait for quota or for a node may end by itself if the Job's own pods use up that capacity.
 	waitsForCapacity := j.obstacle.Kind == diagnosis.FailedCreate || j.obstacle.Kind == diagnosis.Unschedulable
-	holdsCapacity := j.snapshot.Missing.Active > 0 || slices.ContainsFunc(j.snapshot.Pods, isUnderWay)
+	holdsCapacity := j.snapshot.Missing.Active > 0 || slices.ContainsFunc(j.snapshot.Pods, isUnfinishedAndUnblocked)
 	return waitsForCapacity && holdsCapacity
 }
 
-// isUnderWay reports whether a pod has not ended and is not blocked.
-func isUnderWay(p diagnosis.SavedPod) bool { return isUnfinished(p) && !p.State.Blocks() }
+// isUnfinishedAndUnblocked reports whether a pod has not ended and is not blocked.
+func isUnfinishedAndUnblocked(p diagnosis.SavedPod) bool { return isUnfinished(p) && !p.State.Blocks() }
 
 // isUnfinished reports whether a pod has not ended.
 func isUnfinished(p diagnosis.SavedPod) bool {
@@ -78,11 +78,11 @@ func isUnfinished(p diagnosis.SavedPod) bool {
 
 // adaptPods changes the Job's pods so that a simulated cluster accepts them. It indexes the pods by name,
 // and records which pods the simulation must keep from starting.
-func (j *exportedJob) adaptPods() {
+func (j *inputJob) adaptPods() {
 	j.podByName = map[string]*pod.Pod{}
 	j.podStaysBlocked = map[string]bool{}
 	for i, p := range j.pods {
-		staysBlocked := j.snapshot.Pods[i].State.Blocks() && !j.assumeFixed
+		staysBlocked := j.snapshot.Pods[i].State.Blocks() && !j.assumeObstacleFixed
 		adaptPod(p, staysBlocked)
 		j.podByName[p.Name] = p
 		j.podStaysBlocked[p.Name] = staysBlocked
@@ -92,7 +92,7 @@ func (j *exportedJob) adaptPods() {
 // findContainers collects the containers of the Job's template and pods by name, and records which
 // containers have ever started. If a pod and the template have a container of the same name, the pod's spec
 // is used.
-func (j *exportedJob) findContainers() {
+func (j *inputJob) findContainers() {
 	j.containers = map[string]pod.Container{}
 	j.containerHasStarted = map[string]bool{}
 	for _, c := range containersOf(&j.Spec.Template.Spec) {
@@ -115,14 +115,14 @@ func containersOf(s *pod.Spec) []pod.Container { return slices.Concat(s.InitCont
 
 // countMissingPods counts the Job's finished pods that are not in the input, for the whole Job and for each
 // completion index.
-func (j *exportedJob) countMissingPods() {
-	j.missingFinishedPods = map[int]int{wholeJob: j.snapshot.Missing.Failed + j.snapshot.Missing.Succeeded}
+func (j *inputJob) countMissingPods() {
+	j.missingFinishedPods = map[int]int{allIndexes: j.snapshot.Missing.Failed + j.snapshot.Missing.Succeeded}
 	for index, pods := range podsByIndex(j.pods) {
-		for exportedBefore, p := range pods {
-			// The annotation says how many pods of the index failed before p. Those that are not among the
-			// exported pods before p are missing. Without the annotation, failedBefore is 0.
+		for podsBefore, p := range pods {
+			// The annotation counts the pods of this index that failed before p; it reads as 0 if absent.
+			// If the input has fewer pods before p, the difference is missing.
 			failedBefore, _ := strconv.Atoi(p.Annotations[job.IndexFailureCountAnnotation])
-			j.missingFinishedPods[index] = max(j.missingFinishedPods[index], failedBefore-exportedBefore)
+			j.missingFinishedPods[index] = max(j.missingFinishedPods[index], failedBefore-podsBefore)
 		}
 	}
 }
@@ -138,7 +138,7 @@ func podsByIndex(pods []*pod.Pod) map[int][]*pod.Pod {
 	return byIndex
 }
 
-// adaptPod changes an exported pod so that a simulated cluster accepts it. A scheduled pod moves to the
+// adaptPod changes a pod from the input so that a simulated cluster accepts it. A scheduled pod moves to the
 // default node. If blocked is true, a pod that has no node yet is made unschedulable.
 func adaptPod(p *pod.Pod, blocked bool) {
 	bound := p.Spec.NodeName != ""

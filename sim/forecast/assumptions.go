@@ -13,14 +13,15 @@ import (
 
 // This file describes what a Job's forecast assumes.
 
-// describeSources returns, for each container, the lines that state what the forecast assumes about it. It
-// returns nothing if the user gave no workload and all containers repeat their past runs, or all keep
-// running. The opening of the forecast sentence then states that assumption.
-func (j *exportedJob) describeSources() (l lines) {
+// describeAssumptions returns the lines that state what the forecast assumes about each container. If one
+// assumption covers all containers (all repeat their past runs, or all keep running), openingClause states
+// it instead, and describeAssumptions returns nothing. That shortcut does not apply if the user has
+// scripted the containers.
+func (j *inputJob) describeAssumptions() (l lines) {
 	used := map[source]bool{}
 	workloadDescribesOthers := false
 	for _, c := range containersOf(&j.Spec.Template.Spec) {
-		src, hasRun := j.sources[c.Name]
+		src, hasRun := j.outcomeSources[c.Name]
 		switch {
 		case !hasRun, src == fromStop: // the forecast assumes nothing about a container that never runs or is being stopped
 		case src == assumedToKeepRunning && c.IsSidecar(): // that is normal for a sidecar, and not worth a line
@@ -28,13 +29,13 @@ func (j *exportedJob) describeSources() (l lines) {
 			workloadDescribesOthers = true
 		default:
 			used[src] = true
-			l = append(l, j.describeSource(c, src)...)
+			l = append(l, j.describeAssumption(c, src)...)
 		}
 	}
 	allRepeatPastRuns := len(used) == 1 && used[fromPastRuns]
 	allKeepRunning := len(used) == 1 && used[assumedToKeepRunning]
-	premiseCoversAll := allRepeatPastRuns || allKeepRunning
-	if premiseCoversAll && !j.hasUserWorkload {
+	openingCoversAll := allRepeatPastRuns || allKeepRunning
+	if openingCoversAll && !j.hasUserWorkload {
 		return nil
 	}
 	if workloadDescribesOthers && len(l) > 0 {
@@ -43,10 +44,10 @@ func (j *exportedJob) describeSources() (l lines) {
 	return l
 }
 
-// describeSource returns the lines that state what the forecast assumes about the container c. src says
-// what the assumption is based on.
-func (j *exportedJob) describeSource(c pod.Container, src source) (l lines) {
-	o, _ := j.inferOutcome(c.Name, wholeJob)
+// describeAssumption returns the lines that state how the forecast assumes that the container c ends. src
+// is the source of that assumption.
+func (j *inputJob) describeAssumption(c pod.Container, src source) (l lines) {
+	o, _ := j.inferOutcome(c.Name, allIndexes)
 	switch src {
 	case fromRepeatedStop:
 		l.add("Container %s is assumed to fail its %s in every attempt; use --do to say how it ends.", c.Name, probeOrHookName(j.probeOrHookStops[c.Name].Cause))
@@ -74,30 +75,31 @@ func (j *exportedJob) describeSource(c pod.Container, src source) (l lines) {
 	return l
 }
 
-// premise returns the condition that opens the forecast sentence, such as "If nothing changes,".
-// sourceLines holds the preceding lines, which state the assumptions about the containers.
-func (j *exportedJob) premise(forecast *Job, sourceLines lines) string {
+// openingClause returns the clause that opens the sentence with the Job's predicted outcome, such as "If
+// nothing changes,". assumptionLines holds the preceding lines, which state the assumptions about the
+// containers.
+func (j *inputJob) openingClause(forecast *Job, assumptionLines lines) string {
 	switch {
 	case forecast.Odds != nil:
 		return "In one of the simulations,"
 	case j.staysBlocked():
 		return "If nothing changes,"
-	case len(sourceLines) > 0 || j.dependsOnlyOnStops():
+	case len(assumptionLines) > 0 || j.dependsOnlyOnStops():
 		return "On that basis," + j.ifFixedClause(forecast)
 	case j.hasUserWorkload:
 		return "With this workload," + j.ifFixedClause(forecast)
 	}
-	return j.premiseFromPastRuns() + j.ifFixedClause(forecast)
+	return j.openingFromPastRuns() + j.ifFixedClause(forecast)
 }
 
-// dependsOnlyOnStops reports whether the forecast assumes nothing about how the containers end by
-// themselves. That is the case if every simulated container is being stopped by the kubelet, or is on a
-// lost node.
-func (j *exportedJob) dependsOnlyOnStops() bool {
+// dependsOnlyOnStops reports whether the forecast needs no assumption about how the containers end by
+// themselves. That is so if the user has not scripted the containers, and each simulated container is being
+// stopped by the kubelet or is on a lost node.
+func (j *inputJob) dependsOnlyOnStops() bool {
 	if j.hasUserWorkload {
 		return false
 	}
-	for _, src := range j.sources {
+	for _, src := range j.outcomeSources {
 		if src != fromStop {
 			return false
 		}
@@ -107,7 +109,7 @@ func (j *exportedJob) dependsOnlyOnStops() bool {
 
 // ifFixedClause returns a clause such as " and if that is fixed now," if the forecast assumes that the
 // Job's current wait ends now. Otherwise it returns "".
-func (j *exportedJob) ifFixedClause(forecast *Job) string {
+func (j *inputJob) ifFixedClause(forecast *Job) string {
 	switch {
 	case !forecast.IfFixed:
 		return ""
@@ -119,9 +121,9 @@ func (j *exportedJob) ifFixedClause(forecast *Job) string {
 	return " and if the wait ends now,"
 }
 
-// premiseFromPastRuns returns the condition that opens the forecast sentence if the user gave no workload,
-// such as "If every attempt succeeds after about 20s, as they have so far,".
-func (j *exportedJob) premiseFromPastRuns() string {
+// openingFromPastRuns returns the clause that opens the prediction if the prediction rests on past runs. An
+// example is "If every attempt succeeds after about 20s, as they have so far,".
+func (j *inputJob) openingFromPastRuns() string {
 	usual, known := j.usualAttempt()
 	if !known {
 		return "The input does not show how long its containers take; use --do to say how they end. If the containers keep running,"
@@ -138,19 +140,19 @@ func (j *exportedJob) premiseFromPastRuns() string {
 	evidence := "they have so far"
 	if j.hasMixedOutcomes {
 		evidence = "only some have so far"
-	} else if len(j.usualOutcomes[wholeJob]) == 0 { // the Job has no past runs of its own
+	} else if len(j.usualOutcomes[allIndexes]) == 0 { // the Job has no past runs of its own
 		evidence = "in the earlier Jobs of its CronJob"
 	}
 	return fmt.Sprintf("If every attempt %s after about %s, as %s,", verb, formatDuration(usual.After), evidence)
 }
 
-// usualAttempt returns how a pod of the Job usually ends, according to past runs. If a container usually
-// fails, the result is the outcome of the first such container. Otherwise it is the outcome of the slowest
-// regular container. known is false if the past runs do not tell.
-func (j *exportedJob) usualAttempt() (usual workload.Outcome, known bool) {
+// usualAttempt returns how a pod of the Job usually ends, according to past runs. If any container usually
+// fails, it returns the outcome of the first such container. Otherwise it returns the outcome of the
+// slowest regular container. known is false if no past run applies.
+func (j *inputJob) usualAttempt() (usual workload.Outcome, known bool) {
 	for _, c := range containersOf(&j.Spec.Template.Spec) {
-		o, src := j.inferOutcome(c.Name, wholeJob)
-		hasOutlastedPastRuns := j.sources[c.Name] == assumedToKeepRunning // see handleOverrun
+		o, src := j.inferOutcome(c.Name, allIndexes)
+		hasOutlastedPastRuns := j.outcomeSources[c.Name] == assumedToKeepRunning // it has run far longer than they did
 		if src != fromPastRuns || hasOutlastedPastRuns {
 			continue
 		}
@@ -165,15 +167,16 @@ func (j *exportedJob) usualAttempt() (usual workload.Outcome, known bool) {
 	return usual, known
 }
 
-// notes returns caveats about the forecast, such as pods that are missing from the input.
-func (s *simulator) notes(j *exportedJob) lines {
+// describeCaveats returns notes on the limits of the Job's forecast, such as pods that are missing from the
+// input.
+func (s *simulator) describeCaveats(j *inputJob) lines {
 	l := j.notesOnPods()
-	canExportMore := s.Live == nil && j.podsMayBeUnexported()
+	canExportMore := s.Live == nil && j.userMayHaveOmittedPods()
 	if len(l) > 0 && canExportMore {
 		l.add("Note: To export the pods too, use %s.", exportCommand)
 	}
 	deadlineIsRunning := j.Spec.ActiveDeadlineSeconds != nil && j.Status.StartTime != nil
-	stoppedEarly := !j.cutOffAt.IsZero()
+	stoppedEarly := !j.simulationCutOffAt.IsZero()
 	if deadlineIsRunning && stoppedEarly { // the simulation has not shown the Job's end
 		l.add("Note: Its activeDeadlineSeconds of %d still applies.", *j.Spec.ActiveDeadlineSeconds)
 	}
@@ -190,11 +193,11 @@ func (s *simulator) notes(j *exportedJob) lines {
 }
 
 // notesOnPods returns the caveats about pods that are missing from the input, or were replaced too soon.
-func (j *exportedJob) notesOnPods() (l lines) {
+func (j *inputJob) notesOnPods() (l lines) {
 	if j.snapshot.SkippedBackOff() {
 		l.add("Note: Retries so far had no back-off, so the times may be wrong. The cluster may run an older release, or its controller was restarted.")
 	}
-	if n := j.missingFinishedPods[wholeJob]; n > 0 && !j.isDecided() {
+	if n := j.missingFinishedPods[allIndexes]; n > 0 && !j.isOutcomeDecided() {
 		l.add("Note: The status counts %s that the input does not have, so the current back-off may be wrong.", legible.Count(n, "finished pod"))
 	}
 	if n := j.snapshot.Missing.Active; n > 0 {

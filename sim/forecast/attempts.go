@@ -13,7 +13,7 @@ import (
 
 // forecastWorkload is the Workload that decides how each container runs in one forecast simulation.
 type forecastWorkload struct {
-	jobs           []*exportedJob
+	jobs           []*inputJob
 	now            time.Time
 	userWorkload   *workload.Instance // nil if the user gave none
 	allowUnmatched bool
@@ -35,8 +35,9 @@ type jobProgress struct {
 // pod that the Job runs in parallel.
 const maxAttemptsWithoutProgress, extraAttemptsPerPod = 1000, 10
 
-// observe counts the new pods in the cluster's watch events as attempts without progress. It resets the
-// count if a Job is new, has another success, or has another failed index.
+// observe handles a watch event of the simulated cluster, in order to detect endless retries. Each new pod
+// counts as an attempt without progress. The count starts again when a Job appears, gains a succeeded pod,
+// or gains a failed index.
 func (w *forecastWorkload) observe(e sim.WatchEvent) {
 	switch o := e.Object.(type) {
 	case *job.Job:
@@ -52,8 +53,8 @@ func (w *forecastWorkload) observe(e sim.WatchEvent) {
 	}
 }
 
-// jobOf returns the exported Job that an attempt belongs to, or nil if there is none.
-func (w *forecastWorkload) jobOf(a workload.Attempt) *exportedJob {
+// jobOf returns the Job from the input that an attempt belongs to, or nil if there is none.
+func (w *forecastWorkload) jobOf(a workload.Attempt) *inputJob {
 	for _, j := range w.jobs {
 		if j.Namespace == a.Namespace && j.Name == a.Job {
 			return j
@@ -70,25 +71,25 @@ func (w *forecastWorkload) Run(a workload.Attempt) workload.Outcome {
 		return workload.Outcome{Hang: true}
 	}
 	w.countRestartAndCheckLimit(a, j)
-	if !w.cutOffAt.IsZero() { // too many attempts have made no progress, so let the simulation come to rest
+	if !w.cutOffAt.IsZero() { // too many attempts made no progress; hanging ends the retries, and so the simulation
 		return workload.Outcome{Hang: true}
 	}
-	if j.keepsFromStarting(a) {
+	if j.isKeptFromStarting(a) {
 		return workload.Outcome{ConfigError: "blocked in the export"}
 	}
 
-	isExported, elapsed := j.exportedRun(a, w.now)
-	run := containerRun{Attempt: a, startedAt: a.Start.Add(-elapsed), isExported: isExported}
+	isResumed, elapsed := j.resumedRun(a, w.now)
+	run := containerRun{Attempt: a, startedAt: a.Start.Add(-elapsed), isResumed: isResumed}
 	run.outcome, run.src = w.outcomeWithoutStop(a, j, elapsed)
 	o, src := j.applyStops(run)
 	j.recordSource(a.Container, src)
-	return j.handleOverrun(a, o, src, elapsed)
+	return j.adjustForElapsedTime(a, o, src, elapsed)
 }
 
 // countRestartAndCheckLimit counts the attempt a if it is a container restart. New pods are counted by
 // observe. Once too many attempts have made no progress, it sets w.cutOffAt to end the simulation.
-func (w *forecastWorkload) countRestartAndCheckLimit(a workload.Attempt, j *exportedJob) {
-	isRestart := a.Run > 1 && a.Try == 1 // Try is higher if the kubelet tries again to start the same run
+func (w *forecastWorkload) countRestartAndCheckLimit(a workload.Attempt, j *inputJob) {
+	isRestart := a.Run > 1 && a.Try == 1 // a.Try > 1 repeats a failed start of a run that is already counted
 	if isRestart {
 		w.attemptsWithoutProgress++
 	}
@@ -98,20 +99,21 @@ func (w *forecastWorkload) countRestartAndCheckLimit(a workload.Attempt, j *expo
 	}
 }
 
-// keepsFromStarting reports whether the Job's obstacle keeps an attempt's container from starting.
-func (j *exportedJob) keepsFromStarting(a workload.Attempt) bool {
+// isKeptFromStarting reports whether the attempt's container must not start, because the problem that
+// blocks it in the input, such as a failing image pull, is assumed to last.
+func (j *inputJob) isKeptFromStarting(a workload.Attempt) bool {
 	p := j.podByName[a.Pod]
-	if p == nil { // a new pod is blocked by the same problem as the exported pods
+	if p == nil { // a new pod is blocked by the same problem as the pods in the input
 		return j.staysBlocked()
 	}
 	isRunning := statusOf(p, a.Container).State.Running != nil
 	return j.podStaysBlocked[a.Pod] && !isRunning
 }
 
-// exportedRun reports whether the attempt a resumes a run from the export, which is the latest run of a
-// container in an exported pod. If that container is running, elapsed is how long it has run by now.
-// Otherwise elapsed is 0.
-func (j *exportedJob) exportedRun(a workload.Attempt, now time.Time) (isExported bool, elapsed time.Duration) {
+// resumedRun reports whether the attempt a continues from the input, which means that it is the latest run
+// in the container's status there. If that run is in progress, elapsed is how long it has lasted. Otherwise
+// elapsed is 0.
+func (j *inputJob) resumedRun(a workload.Attempt, now time.Time) (isResumed bool, elapsed time.Duration) {
 	p := j.podByName[a.Pod]
 	if p == nil {
 		return false, 0
@@ -138,13 +140,13 @@ func statusOf(p *pod.Pod, container string) pod.ContainerStatus {
 }
 
 // outcomeWithoutStop predicts how a container run ends if the kubelet does not stop it, and returns the
-// source of that prediction. It asks the user's workload first, and otherwise infers the outcome from the
-// export. elapsed is how long the container has already run.
-func (w *forecastWorkload) outcomeWithoutStop(a workload.Attempt, j *exportedJob, elapsed time.Duration) (workload.Outcome, source) {
+// source of that prediction. It first asks Options.Workload, the user's script for the containers, and
+// otherwise infers the outcome from the input. elapsed is how long the container has already run.
+func (w *forecastWorkload) outcomeWithoutStop(a workload.Attempt, j *inputJob, elapsed time.Duration) (workload.Outcome, source) {
 	var fromUser workload.Outcome
 	if j.hasUserWorkload {
 		fromUser = w.sample(a, j, elapsed)
-		// The workload does not say how the run ends if no rule matches, or if the rule has only onTerm or onProbe.
+		// The script leaves the end open if no rule matches, or if the rule only responds to SIGTERM or probes.
 		leavesEndOpen := isUnmatched(fromUser.Err) || firstrun.HasOnlyResponses(fromUser)
 		mustInferEnd := leavesEndOpen && w.allowUnmatched
 		if !mustInferEnd {
@@ -154,7 +156,7 @@ func (w *forecastWorkload) outcomeWithoutStop(a workload.Attempt, j *exportedJob
 	o, src := j.inferOutcome(a.Container, a.Index)
 	o.FollowTerm = true // respond to SIGTERM as the container's command does
 	o.Health = j.commandFactsOf(a).health
-	// An onTerm or onProbe in the user's workload overrides these two responses.
+	// If the script sets a response to SIGTERM or to probes, that response overrides the two lines above.
 	return firstrun.WithResponses(o, fromUser), src
 }
 
@@ -162,10 +164,11 @@ func (w *forecastWorkload) outcomeWithoutStop(a workload.Attempt, j *exportedJob
 // value that is at least the elapsed time.
 const maxSamples = 1000
 
-// sample returns an outcome from the user's workload. elapsed is how long the container has already run. If
-// the workload is random, sample tries up to maxSamples times to get a run that lasts at least that long.
-func (w *forecastWorkload) sample(a workload.Attempt, j *exportedJob, elapsed time.Duration) workload.Outcome {
-	a.Replica += j.missingFinishedPods[a.Index] // Replica numbers the Job's pods, and must include the pods that are not in the input
+// sample runs Options.Workload, the user's script for the containers, and returns the outcome for the
+// attempt a. elapsed is how long the container has already run. If the script is random, sample sets
+// j.dependsOnSeed, and tries up to maxSamples times to get a run that lasts at least that long.
+func (w *forecastWorkload) sample(a workload.Attempt, j *inputJob, elapsed time.Duration) workload.Outcome {
+	a.Replica += j.missingFinishedPods[a.Index] // a.Replica counts the earlier pods, so add those that the input lacks
 	var o workload.Outcome
 	for range maxSamples {
 		randBefore := *a.Rand
@@ -174,7 +177,7 @@ func (w *forecastWorkload) sample(a workload.Attempt, j *exportedJob, elapsed ti
 			return o
 		}
 		j.dependsOnSeed = true
-		tooShort := hasKnownEnd(o) && o.After < elapsed
+		tooShort := hasFixedRunTime(o) && o.After < elapsed
 		if !tooShort {
 			return o
 		}
@@ -182,8 +185,8 @@ func (w *forecastWorkload) sample(a workload.Attempt, j *exportedJob, elapsed ti
 	return o
 }
 
-// Wrapped returns the user's workload, so that package workload can call its optional methods.
-// changesOutcomes is true because Run does not always return that workload's outcome.
+// Wrapped returns Options.Workload, the user's script for the containers, so that package workload can call
+// the script's optional methods. changesOutcomes is true because w.Run may alter the script's outcomes.
 func (w *forecastWorkload) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
 	return []*workload.Instance{w.userWorkload}, true
 }
@@ -192,10 +195,10 @@ func (w *forecastWorkload) Wrapped() (inner []*workload.Instance, changesOutcome
 // the container's later runs in the same pod are certain to have the same kind of outcome as o.
 func (w *forecastWorkload) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	j := w.jobOf(a)
-	if j == nil || !j.hasUserWorkload { // only the user's workload can vary from run to run
+	if j == nil || !j.hasUserWorkload { // only the user's script, Options.Workload, can vary from run to run
 		return true
 	}
-	a.Replica += j.missingFinishedPods[a.Index] // Replica numbers the Job's pods, and must include the pods that are not in the input
+	a.Replica += j.missingFinishedPods[a.Index] // a.Replica counts the earlier pods, so add those that the input lacks
 	if w.userWorkload.Lasts(a, o) {
 		return true
 	}

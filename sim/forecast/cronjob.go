@@ -35,9 +35,9 @@ func (s *simulator) forecastCronJob(cj *cronjob.CronJob) (CronJob, error) {
 	return forecast, nil
 }
 
-// jobsOf returns all exported Jobs of a CronJob, and those that have not finished.
-func (e *export) jobsOf(cj *cronjob.CronJob) (all []*job.Job, unfinished []*exportedJob) {
-	for _, j := range e.jobsByController[namespacedName{namespace: cj.Namespace, name: cj.Name}] {
+// jobsOf returns all of a CronJob's Jobs in the input, and separately the unfinished Jobs.
+func (in *input) jobsOf(cj *cronjob.CronJob) (all []*job.Job, unfinished []*inputJob) {
+	for _, j := range in.jobsByController[namespacedName{namespace: cj.Namespace, name: cj.Name}] {
 		if !j.belongsTo(cj) {
 			continue
 		}
@@ -50,31 +50,31 @@ func (e *export) jobsOf(cj *cronjob.CronJob) (all []*job.Job, unfinished []*expo
 }
 
 // describeCronJob fills in the explanation and next step in a CronJob's forecast, and records where the
-// text shows the CronJob. scheduledFor is the scheduled time of its next Job, and unfinished holds its
+// report shows the CronJob. scheduledFor is the scheduled time of its next Job, and unfinished holds its
 // unfinished Jobs.
-func (s *simulator) describeCronJob(forecast *CronJob, snapshot *diagnosis.CronSnapshot, scheduledFor time.Time, unfinished []*exportedJob) {
-	endIsUnknown := slices.ContainsFunc(unfinished, func(j *exportedJob) bool { return j.endIsUnknown() || j.hasLostPods() })
+func (s *simulator) describeCronJob(forecast *CronJob, snapshot *diagnosis.CronSnapshot, scheduledFor time.Time, unfinished []*inputJob) {
+	endIsUnknown := slices.ContainsFunc(unfinished, func(j *inputJob) bool { return j.endIsUnknown() || j.hasLostPods() })
 	pastTrouble := s.describeRuns(snapshot)
 	phrases := slices.Concat(
 		s.describeObstacle(snapshot),
 		pastTrouble,
 		s.describeNextRun(*forecast, snapshot, scheduledFor, endIsUnknown),
-		s.describeUnexportedJobs(snapshot.CronJob),
+		s.describeMissingActiveJobs(snapshot.CronJob),
 	)
 	forecast.Explanation = sentencesAbout("CronJob "+displayName(forecast.Namespace, forecast.Name), phrases)
 	forecast.Explanation = append(forecast.Explanation, describeNotSimulated(forecast.NotSimulated)...)
 
 	// The CronJob is on schedule if there is nothing to say but when its next Job starts.
-	mayRunOnTime := !forecast.Skipped || endIsUnknown
+	mayRunOnTime := !forecast.Skipped || endIsUnknown // a predicted skip is uncertain if the current Job's end is unknown
 	hasNextRun := !forecast.Scheduled.IsZero() && mayRunOnTime
-	saysOnlyNextRun := len(forecast.Explanation) == 1
+	saysOnlyNextRun := len(forecast.Explanation) == 1 // each problem would add a sentence
 	onSchedule := hasNextRun && saysOnlyNextRun
-	p := placement{rank: rankOfCronJob(snapshot, onSchedule), sortTime: snapshot.Last, causeKey: causeKey(snapshot.Obstacle)}
+	p := reportPosition{rank: rankOfCronJob(snapshot, onSchedule), sortTime: snapshot.Last, causeKey: causeKey(snapshot.Obstacle)}
 	if p.rank == rankOnSchedule {
 		nextStart := history.Earlier(forecast.Next, forecast.Scheduled) // ignores a zero time
 		p.nameSuffix = inParens("next at " + s.formatTime(nextStart))
 	}
-	s.placements[objectKey{kind: cronjob.Kind, namespace: forecast.Namespace, name: forecast.Name}] = p
+	s.reportPositions[objectKey{kind: cronjob.Kind, namespace: forecast.Namespace, name: forecast.Name}] = p
 
 	isInTrouble := p.rank == rankOngoingTrouble || p.rank == rankFailed
 	if isInTrouble || len(pastTrouble) > 0 {
@@ -85,7 +85,7 @@ func (s *simulator) describeCronJob(forecast *CronJob, snapshot *diagnosis.CronS
 // sentencesAbout turns phrases into sentences about one subject. For example, the subject "CronJob a" and
 // the phrases "is suspended" and "missed a run" give "CronJob a is suspended." and "It missed a run."
 func sentencesAbout(subject string, phrases lines) (sentences []string) {
-	subject = legible.Line(subject)
+	subject = legible.Line(subject) // escape any control characters in the name
 	for _, phrase := range phrases {
 		sentences = append(sentences, subject+" "+phrase+".")
 		subject = "It"
@@ -93,8 +93,8 @@ func sentencesAbout(subject string, phrases lines) (sentences []string) {
 	return sentences
 }
 
-// rankOfCronJob returns the rank of a CronJob, which orders the text by urgency. onSchedule is true if the
-// text says nothing about the CronJob except when it runs next.
+// rankOfCronJob returns the rank of a CronJob, which orders the report by urgency. onSchedule is true if the
+// report says nothing about the CronJob except when it runs next.
 func rankOfCronJob(snapshot *diagnosis.CronSnapshot, onSchedule bool) rank {
 	var latest diagnosis.Run
 	if n := len(snapshot.Runs); n > 0 {
@@ -168,12 +168,12 @@ func missedSeveralRuns(snapshot *diagnosis.CronSnapshot) bool {
 	if n < 2 {
 		return false
 	}
-	secondLast := snapshot.Runs[n-2] // a run is Missed if it is after the last run with a Job, so the last run is Missed too
+	secondLast := snapshot.Runs[n-2] // missed runs are always at the end of Runs, so one check is enough
 	return secondLast.Outcome == diagnosis.RunMissed
 }
 
-// describeUnexportedJobs returns a phrase for each Job that a CronJob lists as active, but that is not in the input.
-func (s *simulator) describeUnexportedJobs(cj *cronjob.CronJob) (l lines) {
+// describeMissingActiveJobs returns a phrase for each Job that a CronJob lists as active, but that is not in the input.
+func (s *simulator) describeMissingActiveJobs(cj *cronjob.CronJob) (l lines) {
 	for _, ref := range cj.Status.Active {
 		if !s.hasJob(cj.Namespace, ref.Name) {
 			l.add("lists an active Job, %s, that is not in the input. The forecast assumes that it has ended; if not, concurrencyPolicy %s applies",
@@ -185,11 +185,12 @@ func (s *simulator) describeUnexportedJobs(cj *cronjob.CronJob) (l lines) {
 
 // describeNextRun returns phrases, such as "skips its run at 03:00:00", that say when the CronJob creates
 // its next Job. scheduledFor is the scheduled time of that Job. endIsUnknown is true if the input does not
-// show when the current Job ends.
+// show when the current Job ends. If the CronJob has an obstacle, it returns nothing unless it can predict
+// when the obstacle ends.
 func (s *simulator) describeNextRun(forecast CronJob, snapshot *diagnosis.CronSnapshot, scheduledFor time.Time, endIsUnknown bool) (l lines) {
 	hasNextJob := !forecast.Next.IsZero()
-	startsLater := hasNextJob && forecast.Next.Sub(s.now) >= time.Minute
-	knowsWhenObstacleEnds := startsLater && !endIsUnknown
+	isAtLeastAMinuteAway := hasNextJob && forecast.Next.Sub(s.now) >= time.Minute
+	knowsWhenObstacleEnds := isAtLeastAMinuteAway && !endIsUnknown
 	hasObstacle := forecast.Cause != nil
 	if hasObstacle && !knowsWhenObstacleEnds { // describeObstacle has said all that is known
 		return nil
@@ -217,11 +218,10 @@ func (s *simulator) describeNextRun(forecast CronJob, snapshot *diagnosis.CronSn
 }
 
 // describeNextJob returns a phrase that says when the CronJob creates its next Job. If the Job is created
-// more than a second after its scheduled time, the phrase calls the Job late and ends with the clause
-// because.
-func (s *simulator) describeNextJob(created, scheduledFor time.Time, because string) string {
+// more than a second after scheduledFor, the phrase calls it late and ends with reasonSuffix.
+func (s *simulator) describeNextJob(created, scheduledFor time.Time, reasonSuffix string) string {
 	if created.Sub(scheduledFor) > time.Second {
-		return fmt.Sprintf("starts its next Job %s, late for the run of %s%s", s.formatFuture(created), s.formatTime(scheduledFor), because)
+		return fmt.Sprintf("starts its next Job %s, late for the run of %s%s", s.formatFuture(created), s.formatTime(scheduledFor), reasonSuffix)
 	}
 	return "starts its next Job " + s.formatFuture(created)
 }

@@ -6,7 +6,7 @@ func RankOf(f *Forecast, kind, namespace, name string) string {
 		rankOngoingTrouble: "ongoing", rankFailed: "failed", rankNotable: "notable", rankPodsMissing: "unseen",
 		rankRunning: "running", rankOnSchedule: "scheduled", rankCompleted: "completed",
 	}
-	p, ok := f.placements[objectKey{kind: kind, namespace: namespace, name: name}]
+	p, ok := f.reportPositions[objectKey{kind: kind, namespace: namespace, name: name}]
 	if !ok {
 		return "none"
 	}

@@ -61,9 +61,9 @@ type Forecast struct {
 	// DeletedJobs describes the Jobs of which only events are in the input, unless a CronJob's Runs say as much.
 	DeletedJobs []MissingJob `json:"deletedJobs,omitempty"`
 	// Timeline shows the past and future of the unfinished Jobs.
-	Timeline   *timeline.Picture       `json:"-"`
-	placements map[objectKey]placement // where the text shows each Job and CronJob
-	live       bool                    // see Options.Live
+	Timeline        *timeline.Picture            `json:"-"`
+	reportPositions map[objectKey]reportPosition // where the text shows each Job and CronJob
+	live            bool                         // see Options.Live
 }
 
 // Job is the forecast for one Job. If the workload is random, Odds comes from many simulations, and
@@ -198,20 +198,20 @@ const maxSkew = time.Minute
 // -o json. It ignores other kinds, and pods that belong to no Job. If an object appears twice, the
 // last copy is used. An object that cannot be simulated is only described. See also [ErrNoJobs].
 func Read(o Options, exports ...io.Reader) (*Forecast, error) {
-	e, err := readExport(exports, o)
+	in, err := readInput(exports, o)
 	if err != nil {
 		return nil, err
 	}
-	now, err := e.presentTime(o.Now)
+	now, err := in.presentTime(o.Now)
 	if err != nil {
 		return nil, err
 	}
-	for _, j := range e.jobs {
+	for _, j := range in.jobs {
 		j.findStops(now)
 		j.moveLostPods(now)
 	}
-	s := &simulator{export: e, Options: o, now: now, placements: map[objectKey]placement{}, cronSnapshots: map[namespacedName]*diagnosis.CronSnapshot{}}
-	forecast := &Forecast{Now: now, NowInferred: o.Now.IsZero(), Timeline: &timeline.Picture{}, placements: s.placements, live: o.Live != nil}
+	s := &simulator{input: in, Options: o, now: now, reportPositions: map[objectKey]reportPosition{}, cronSnapshots: map[namespacedName]*diagnosis.CronSnapshot{}}
+	forecast := &Forecast{Now: now, NowInferred: o.Now.IsZero(), Timeline: &timeline.Picture{}, reportPositions: s.reportPositions, live: o.Live != nil}
 
 	// The CronJobs come first, because their forecasts say when their Jobs are replaced.
 	if forecast.CronJobs, err = s.forecastCronJobs(); err != nil {
@@ -227,22 +227,23 @@ func Read(o Options, exports ...io.Reader) (*Forecast, error) {
 	return forecast, nil
 }
 
-// presentTime returns the time from which the forecast starts. given is the time that the user has set, or
-// zero for the latest time in the input. It is an error if given is well before the times in the input.
-func (e *export) presentTime(given time.Time) (time.Time, error) {
-	if given.IsZero() {
-		return e.latestOfAll().UTC(), nil
+// presentTime returns the time from which the forecast starts. That is userTime or, if userTime is zero,
+// the latest time in the input. It is an error if a Job or CronJob has a timestamp more than maxSkew after
+// userTime.
+func (in *input) presentTime(userTime time.Time) (time.Time, error) {
+	if userTime.IsZero() {
+		return in.latestTime().UTC(), nil
 	}
-	// Only the times in Jobs and CronJobs can cause this error. A pod's times may come from a node with a wrong clock.
-	if e.latestOfJobs.Sub(given) > maxSkew {
+	// This check ignores the times in pods, because they may come from a node with a wrong clock.
+	if in.latestTimeInJobs.Sub(userTime) > maxSkew {
 		return time.Time{}, fmt.Errorf("the present, %s, is before the latest time in the input, %s",
-			given.Format(time.RFC3339), e.latestOfObjects.Format(time.RFC3339))
+			userTime.Format(time.RFC3339), in.latestTimeInObjects.Format(time.RFC3339))
 	}
 	// If the cluster's clock is slightly ahead, the forecast goes by that clock.
-	if ahead := e.latestOfObjects.Sub(given); ahead > 0 && ahead <= maxSkew {
-		return given.Add(ahead), nil
+	if ahead := in.latestTimeInObjects.Sub(userTime); ahead > 0 && ahead <= maxSkew {
+		return userTime.Add(ahead), nil
 	}
-	return given, nil
+	return userTime, nil
 }
 
 // forecastCronJobs returns the forecasts for the selected CronJobs. It simulates the other CronJobs

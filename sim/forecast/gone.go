@@ -13,10 +13,10 @@ import (
 
 // This file predicts and describes Jobs whose failed pods are not in the input.
 
-// hasOnlyFailedByItself reports whether the Job has had no success, and has a failed pod that is not in the
-// input and may have failed through its own fault. A pod does not count if its events show that it was
-// disrupted or stopped.
-func (j *exportedJob) hasOnlyFailedByItself() bool {
+// hasMissingFailureAndNoSuccess reports whether no pod of the Job has succeeded, and its status counts a
+// failed pod that is not in the input. A pod is ignored if its events show that it was ended from outside,
+// for example by a node drain.
+func (j *inputJob) hasMissingFailureAndNoSuccess() bool {
 	ownFailures := j.snapshot.Missing.Failed
 	for _, g := range j.snapshot.Gone { // the pods that are known only from their events
 		endedFromOutside := g.IsDisruption() || g.Stopped
@@ -31,7 +31,7 @@ func (j *exportedJob) hasOnlyFailedByItself() bool {
 // estimateFailedRunTime estimates how long the Job's failed pods ran, if only their events are in the
 // input. The estimate is the time between the creation of the last two pods, minus the back-off. If the
 // events allow no estimate, it returns the default run time.
-func (j *exportedJob) estimateFailedRunTime() time.Duration {
+func (j *inputJob) estimateFailedRunTime() time.Duration {
 	n := len(j.snapshot.Gone)
 	if n < 2 || *j.Spec.Parallelism != 1 { // the estimate needs two pods that ran one after the other
 		return workload.DefaultRunTime
@@ -45,9 +45,9 @@ func (j *exportedJob) estimateFailedRunTime() time.Duration {
 	return runTime
 }
 
-// describeMissingFailedPods returns a note if a finished Job's status counts failed pods that are not in
-// the input, and events do not show what happened to them.
-func (s *simulator) describeMissingFailedPods(j *exportedJob) (l lines) {
+// describeMissingFailedPods returns a note about the failed pods that a finished Job's status counts, but
+// that are not in the input. It returns nothing if events explain all those pods.
+func (s *simulator) describeMissingFailedPods(j *inputJob) (l lines) {
 	unexplained := j.snapshot.Missing.Failed
 	for _, g := range j.snapshot.Gone {
 		// g is a pod that is known only from its events.
@@ -60,15 +60,15 @@ func (s *simulator) describeMissingFailedPods(j *exportedJob) (l lines) {
 	if unexplained <= 0 {
 		return nil
 	}
-	// The status also counts the pods that were still active when the Job failed. There are at most parallelism
-	// of them.
+	// The failed count includes the pods that were still active when the Job failed. There are at most
+	// spec.parallelism such pods.
 	mayHaveBeenActive := j.failedWithActivePods() && unexplained <= int(*j.Spec.Parallelism)
 	if mayHaveBeenActive && !j.snapshot.HasEvents {
 		l.add("The Job controller deletes the active pods of a Job that fails, and the input has no events to tell what they did.")
 		return l
 	}
 	advice := ""
-	if j.podsMayBeUnexported() {
+	if j.userMayHaveOmittedPods() {
 		advice = s.exportAdvice("Unless they were deleted, %s exports them.")
 	}
 	l.add("Note: The status counts %s that the input does not have, so the cause may be missing here.%s", legible.Count(unexplained, "failed pod"), advice)
@@ -77,7 +77,7 @@ func (s *simulator) describeMissingFailedPods(j *exportedJob) (l lines) {
 
 // failedWithActivePods reports whether the Job failed in a way that leaves active pods for the
 // controller to delete: by too many restarts, or by its deadline.
-func (j *exportedJob) failedWithActivePods() bool {
+func (j *inputJob) failedWithActivePods() bool {
 	if _, byRestarts, _ := j.snapshot.LimitReached(); byRestarts { // container restarts have reached the backoffLimit
 		return true
 	}
@@ -85,27 +85,27 @@ func (j *exportedJob) failedWithActivePods() bool {
 	return decision != nil && decision.Reason == job.ReasonDeadlineExceeded
 }
 
-// missingTerminatingPods returns how many terminating pods the Job has that were left out of the export. If
-// the input has any pod of the Job, it returns 0: the user has then exported the pods, so a pod that is
-// absent has already been removed.
-func (j *exportedJob) missingTerminatingPods() int {
+// missingTerminatingPods returns how many terminating pods the Job's status counts, if the input has no pod
+// of the Job. Otherwise it returns 0, because the user has listed the pods, so an absent pod has already
+// been removed.
+func (j *inputJob) missingTerminatingPods() int {
 	if len(j.pods) > 0 {
 		return 0
 	}
 	return int(field.ValueOr(j.Status.Terminating, 0))
 }
 
-// podsMayBeUnexported reports whether the user may have left the Job's pods out of the export, so that it
-// is worth advising another export.
-func (j *exportedJob) podsMayBeUnexported() bool {
-	if len(j.pods) > 0 { // the user has exported the pods
+// userMayHaveOmittedPods reports whether the user may have run kubectl get without listing pods. If so, it
+// is worth advising the user to include them.
+func (j *inputJob) userMayHaveOmittedPods() bool {
+	if len(j.pods) > 0 { // the user has listed the pods
 		return false
 	}
 	if j.snapshot.Missing.Active > 0 { // the status counts active pods, so they exist
 		return true
 	}
-	// An export with events is probably complete. A Job that is ending has no pods to export,
-	// because the controller has deleted its active pods.
-	isEnding := !j.Status.Finished() && j.isDecided()
+	// A user who included events has probably included the pods too. A Job that is about to finish may
+	// really have no pods, because the controller deletes its active pods.
+	isEnding := !j.Status.Finished() && j.isOutcomeDecided()
 	return !j.snapshot.HasEvents && !isEnding
 }

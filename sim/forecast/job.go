@@ -10,12 +10,12 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/explain"
 )
 
-// This file finds a Job's cause and its place in the text, and describes its past.
+// This file finds a Job's cause and its place in the report, and describes its past.
 
-// describeJob fills in the cause, explanation and next step in a Job's forecast, and records where the text
+// describeJob fills in the cause, explanation and next step in a Job's forecast, and records where the report
 // shows the Job.
-func (s *simulator) describeJob(forecast *Job, j *exportedJob) {
-	past, cause := s.describePast(j.snapshot, j.pods)
+func (s *simulator) describeJob(forecast *Job, j *inputJob) {
+	pastLines, cause := s.describePast(j.snapshot, j.pods)
 	if cause.Kind == "" {
 		cause = j.failingProbeOrHook()
 	}
@@ -26,18 +26,19 @@ func (s *simulator) describeJob(forecast *Job, j *exportedJob) {
 	}
 	key := objectKey{kind: job.Kind, namespace: j.Namespace, name: j.Name}
 	if forecast.Finished {
-		s.placements[key] = s.reportFinished(forecast, j, past, cause)
+		s.reportPositions[key] = s.reportFinished(forecast, j, pastLines, cause)
 	} else {
-		s.placements[key] = s.reportUnfinished(forecast, j, past, cause)
+		s.reportPositions[key] = s.reportUnfinished(forecast, j, pastLines, cause)
 	}
 }
 
-// reportFinished fills in the cause, explanation and next step in the forecast of a finished Job. It
-// returns where the text shows the Job. past and cause are the results of describePast.
-func (s *simulator) reportFinished(forecast *Job, j *exportedJob, past lines, cause diagnosis.Finding) placement {
+// reportFinished fills in the cause, explanation and next step in the forecast of a finished Job, and
+// returns the Job's position in the report. pastLines describes what happened to the Job's pods, and cause
+// is their main problem.
+func (s *simulator) reportFinished(forecast *Job, j *inputJob, pastLines lines, cause diagnosis.Finding) reportPosition {
 	forecast.Cause = causeOf(cause)
-	forecast.Explanation = s.describeFinished(forecast, j, past, cause)
-	p := placement{rank: rankCompleted, sortTime: forecast.End, causeKey: j.causeKeyWithImage(cause, forecast.Reason)}
+	forecast.Explanation = s.describeFinished(forecast, j, pastLines, cause)
+	p := reportPosition{rank: rankCompleted, sortTime: forecast.End, causeKey: j.causeKeyWithImage(cause, forecast.Reason)}
 	if forecast.Status != job.Complete {
 		p.rank = s.rankOfFailure(j.Namespace, j.cronJobName(), j.CreationTimestamp)
 		forecast.NextStep = s.nextStep(j.Namespace, "job", j.Name, j.pods, cause)
@@ -45,15 +46,16 @@ func (s *simulator) reportFinished(forecast *Job, j *exportedJob, past lines, ca
 	return p
 }
 
-// reportUnfinished fills in the cause, explanation and next step in the forecast of an unfinished Job. It
-// returns where the text shows the Job. past and cause are the results of describePast.
-func (s *simulator) reportUnfinished(forecast *Job, j *exportedJob, past lines, cause diagnosis.Finding) placement {
+// reportUnfinished fills in the cause, explanation and next step in the forecast of an unfinished Job, and
+// returns the Job's position in the report. pastLines describes what has happened to the Job's pods, and
+// cause is their main problem.
+func (s *simulator) reportUnfinished(forecast *Job, j *inputJob, pastLines lines, cause diagnosis.Finding) reportPosition {
 	overdue := j.snapshot.Overdue(s.now)
 	forecast.Overdue = overdue.Kind != ""
-	forecast.Explanation = s.describeUnfinished(forecast, j, past, overdue)
+	forecast.Explanation = s.describeUnfinished(forecast, j, pastLines, overdue)
 
 	switch {
-	case overdue.Kind == diagnosis.Finalizer: // a stuck finalizer is a cause; the other overdue waits have no known cause
+	case overdue.Kind == diagnosis.Finalizer: // of all overdue waits, only a stuck finalizer names a cause
 		cause = overdue
 	case !forecast.Overdue && j.waitsFor() == diagnosis.Suspended:
 		cause = diagnosis.Finding{Cause: j.snapshot.Suspension}
@@ -65,7 +67,7 @@ func (s *simulator) reportUnfinished(forecast *Job, j *exportedJob, past lines, 
 	if forecast.Overdue {
 		mostUrgent = overdue
 	}
-	p := placement{rank: j.rankOfUnfinished(forecast), sortTime: j.CreationTimestamp, causeKey: j.causeKeyWithImage(mostUrgent, forecast.Reason)}
+	p := reportPosition{rank: j.rankOfUnfinished(forecast), sortTime: j.CreationTimestamp, causeKey: j.causeKeyWithImage(mostUrgent, forecast.Reason)}
 	if p.rank.isListedInOneLine() {
 		p.nameSuffix = inParens(s.shortStatus(forecast, j))
 	}
@@ -77,8 +79,8 @@ func (s *simulator) reportUnfinished(forecast *Job, j *exportedJob, past lines, 
 }
 
 // causeKeyWithImage returns a key that is equal for Jobs with the same problem, or "" if cause is empty.
-// Jobs with the same key share a paragraph in the text. reason is the reason in the Job's final condition.
-func (j *exportedJob) causeKeyWithImage(cause diagnosis.Finding, reason string) string {
+// Jobs with the same key share a paragraph in the report. reason is the reason in the Job's final condition.
+func (j *inputJob) causeKeyWithImage(cause diagnosis.Finding, reason string) string {
 	key := causeKey(cause.Cause)
 	image := j.containers[cause.Container].Image
 	switch cause.Kind {
@@ -90,18 +92,18 @@ func (j *exportedJob) causeKeyWithImage(cause diagnosis.Finding, reason string) 
 	return key
 }
 
-// rankOfFailure returns the rank of a failed Job of the named CronJob. The failure is less urgent if the
-// CronJob created a Job after the time at, and that Job has completed.
-func (s *simulator) rankOfFailure(namespace, cronJob string, at time.Time) rank {
-	lastCompleteCreated := s.lastCompleteCreated[namespacedName{namespace: namespace, name: cronJob}]
-	if lastCompleteCreated.After(at) {
+// rankOfFailure returns how urgent a failed Job of the named CronJob is. The failure is less urgent if the
+// CronJob created another Job after failureTime, and that Job has completed.
+func (s *simulator) rankOfFailure(namespace, cronJob string, failureTime time.Time) rank {
+	newestCompleteJobCreatedAt := s.newestCompleteJobCreatedAt[namespacedName{namespace: namespace, name: cronJob}]
+	if newestCompleteJobCreatedAt.After(failureTime) {
 		return rankNotable
 	}
 	return rankFailed
 }
 
-// rankOfUnfinished returns the rank of an unfinished Job, which orders the text by urgency.
-func (j *exportedJob) rankOfUnfinished(forecast *Job) rank {
+// rankOfUnfinished returns the rank of an unfinished Job, which orders the report by urgency.
+func (j *inputJob) rankOfUnfinished(forecast *Job) rank {
 	switch {
 	case forecast.Overdue:
 		return rankOngoingTrouble
@@ -118,25 +120,26 @@ func (j *exportedJob) rankOfUnfinished(forecast *Job) rank {
 }
 
 // isInTrouble reports whether an unfinished Job is held up, has had a failure, or takes too long.
-func (j *exportedJob) isInTrouble(forecast *Job) bool {
+func (j *inputJob) isInTrouble(forecast *Job) bool {
 	if forecast.Cause != nil || j.Status.Failed > 0 || j.outlastsEarlierJob {
 		return true
 	}
 	runsLongerThanExpected := len(j.exceededEstimates) > 0
-	// A long run is no problem if it is only somewhat slower than in earlier Jobs, and so is still expected to end.
+	// A slow run is no problem as long as the earlier Jobs of the CronJob still predict its end.
 	isExpectedToEnd := len(j.earlierJobOutcomes) > 0 && !j.endIsUnknown()
 	return runsLongerThanExpected && !isExpectedToEnd
 }
 
 // needsOwnParagraph reports whether an unfinished Job that has no problem still needs its own paragraph in
-// the text. If not, the Job is only named in a line that lists the running Jobs.
-func (j *exportedJob) needsOwnParagraph(forecast *Job) bool {
+// the report. If not, the Job is only named in a line that lists the running Jobs.
+func (j *inputJob) needsOwnParagraph(forecast *Job) bool {
 	lacksSomePods := len(j.pods) > 0 && j.snapshot.Missing.Active > 0
 	waitsFor := j.waitsFor()
-	hasUnusualWait := waitsFor != noSpecialWait && waitsFor != diagnosis.Decided
+	isAboutToFinish := waitsFor == diagnosis.Decided // the outcome is decided, and only the pods must end
+	hasUnusualWait := waitsFor != noSpecialWait && !isAboutToFinish
 	isKnownNotToComplete := forecast.Status != job.Complete && !j.endIsUnknown()
 	switch {
-	case j.hasUserWorkload: // the user wants to see the effect of the workload
+	case j.hasUserWorkload: // the user has scripted the containers in Options.Workload, and wants to see the effect
 		return true
 	case forecast.NotSimulated != "", len(j.exceededEstimates) > 0:
 		return true
@@ -144,9 +147,10 @@ func (j *exportedJob) needsOwnParagraph(forecast *Job) bool {
 	return lacksSomePods || hasUnusualWait || isKnownNotToComplete
 }
 
-// shortStatus returns a few words about a healthy unfinished Job, which follow its name in a list. They
-// give the expected duration if earlier Jobs show it, and otherwise the Job's age, as in "for 5m".
-func (s *simulator) shortStatus(forecast *Job, j *exportedJob) string {
+// shortStatus returns the words that follow the name of a healthy, unfinished Job in a list. If the input
+// has pods of the Job, and the Job is expected to complete as earlier Jobs did, the words give that
+// duration. Otherwise they give the Job's age, as in "for 5m".
+func (s *simulator) shortStatus(forecast *Job, j *inputJob) string {
 	endsAsEarlierJobs := len(j.earlierJobOutcomes) > 0 && forecast.Status == job.Complete
 	if endsAsEarlierJobs && len(j.pods) > 0 {
 		return "ends after about " + formatDuration(j.earlierJobDuration) + ", as earlier Jobs did"
@@ -154,7 +158,8 @@ func (s *simulator) shortStatus(forecast *Job, j *exportedJob) string {
 	return "for " + s.formatAge(j.CreationTimestamp)
 }
 
-// describePast returns what has happened to a Job's pods, and the most important cause.
+// describePast returns lines about what has happened to a Job's pods. It also returns their main problem,
+// or the zero Finding if there is none.
 func (s *simulator) describePast(snapshot *diagnosis.Snapshot, pods []*pod.Pod) (l lines, cause diagnosis.Finding) {
 	l, cause = explain.Snapshot(snapshot, s.now)
 	if cause.Kind == "" {
@@ -164,7 +169,7 @@ func (s *simulator) describePast(snapshot *diagnosis.Snapshot, pods []*pod.Pod) 
 }
 
 // troubleOfUnfinishedPods returns the problem of the first pod that is in a crash loop, is on a lost node,
-// or lingers because only some of its containers have exited. It returns the zero Finding if there is no
+// or keeps running although some of its containers have exited. It returns the zero Finding if there is no
 // such pod.
 func troubleOfUnfinishedPods(snapshot *diagnosis.Snapshot) diagnosis.Finding {
 	for _, p := range snapshot.Pods {
@@ -191,14 +196,15 @@ func describeTerminationMessage(pods []*pod.Pod, cause diagnosis.Finding) (l lin
 	return l
 }
 
-// describeFinished returns the explanation of a finished Job. past and cause are the results of describePast.
-func (s *simulator) describeFinished(forecast *Job, j *exportedJob, past lines, cause diagnosis.Finding) (l lines) {
+// describeFinished returns the explanation of a finished Job. pastLines describes what happened to the
+// Job's pods, and cause is their main problem.
+func (s *simulator) describeFinished(forecast *Job, j *inputJob, pastLines lines, cause diagnosis.Finding) (l lines) {
 	if forecast.End.IsZero() {
-		// The first line of past states how long the Job took, which is wrong without an end time. Replace it.
+		// The first line of pastLines states how long the Job took, which is wrong without an end time. Replace it.
 		l.add("Job %s has finished at an unknown time: %s%s.", displayName(j.Namespace, j.Name), forecast.Status, inParens(forecast.Reason))
-		l = append(l, past[1:]...)
+		l = append(l, pastLines[1:]...)
 	} else {
-		l = past
+		l = pastLines
 		l.add("It finished at %s.", forecast.End.In(s.now.Location()).Format(time.RFC3339))
 	}
 	if gone := s.describeMissingFailedPods(j); len(gone) > 0 {

@@ -47,15 +47,15 @@ func evictionTime(p diagnosis.SavedPod) time.Time {
 
 // moveLostPods moves the Job's pods that are on a lost node to the simulated lost node. There, each
 // pod is evicted when the real pod is due to be.
-func (j *exportedJob) moveLostPods(now time.Time) {
+func (j *inputJob) moveLostPods(now time.Time) {
 	for i, saved := range j.snapshot.Pods {
 		if !saved.NodeLost {
 			continue
 		}
 		p := j.pods[i]
 		p.Spec.NodeName = lostNode
-		// The toleration for lostTaint times the eviction. The second toleration keeps Kubernetes' own
-		// taint for a lost node from evicting the pod at another time.
+		// The simulated node has lostTaint, which evicts the pod when the first toleration expires. The second
+		// toleration keeps Kubernetes' own taint for a lost node from evicting the pod at another time.
 		p.Spec.Tolerations = []pod.Toleration{
 			{Key: lostTaint, Operator: "Exists", Effect: pod.NoExecute, TolerationSeconds: secondsUntilEviction(saved, now)},
 			{Key: unreachableTaint, Operator: "Exists"},
@@ -64,7 +64,8 @@ func (j *exportedJob) moveLostPods(now time.Time) {
 	}
 }
 
-// secondsUntilEviction returns how long a pod on a lost node has left, or nil if the forecast expects no eviction.
+// secondsUntilEviction returns the seconds until a pod on a lost node is evicted. It returns nil if no
+// eviction is due, or if the eviction is so long overdue that it is no longer expected.
 func secondsUntilEviction(p diagnosis.SavedPod, now time.Time) *int64 {
 	due := evictionTime(p)
 	isLongOverdue := now.Sub(due) > maxEvictionDelay
@@ -75,8 +76,8 @@ func secondsUntilEviction(p diagnosis.SavedPod, now time.Time) *int64 {
 	return new(int64(left / time.Second))
 }
 
-// hasLostPods reports whether an exported pod of the Job is on a lost node.
-func (j *exportedJob) hasLostPods() bool {
+// hasLostPods reports whether any of the Job's pods in the input is on a lost node.
+func (j *inputJob) hasLostPods() bool {
 	return slices.ContainsFunc(j.snapshot.Pods, func(p diagnosis.SavedPod) bool { return p.NodeLost })
 }
 
@@ -91,7 +92,7 @@ func addLostNode(c *sim.Cluster) error {
 
 // describeEviction returns a line that says when the Job's first pod on a lost node is evicted. It ignores
 // pods that are already terminating.
-func (s *simulator) describeEviction(j *exportedJob) (l lines) {
+func (s *simulator) describeEviction(j *inputJob) (l lines) {
 	i := slices.IndexFunc(j.snapshot.Pods, func(p diagnosis.SavedPod) bool { return p.State.Kind == diagnosis.NodeLost })
 	if i < 0 {
 		return nil
@@ -109,9 +110,9 @@ func (s *simulator) describeEviction(j *exportedJob) (l lines) {
 }
 
 // describeEndingOnLostNode completes the sentence "The Job ..." for a Job that cannot finish because a pod
-// is on a lost node. If the Job's outcome is decided before the node comes back, the sentence states that
-// outcome.
-func (s *simulator) describeEndingOnLostNode(forecast *Job, j *exportedJob) string {
+// is on a lost node. If the simulated Job decides its outcome while the node is still lost, the sentence
+// states that outcome.
+func (s *simulator) describeEndingOnLostNode(forecast *Job, j *inputJob) string {
 	const whenNodeIsBack = "only when the lost node comes back or is removed"
 	decision := j.simulatedDecision
 	if decision == nil { // the simulated Job got neither FailureTarget nor SuccessCriteriaMet
@@ -121,7 +122,7 @@ func (s *simulator) describeEndingOnLostNode(forecast *Job, j *exportedJob) stri
 	if decision.Type == job.FailureTarget {
 		outcome = "fails " + whenNodeIsBack + ": " + decision.Reason
 	}
-	if j.isDecided() { // the export already has the condition
+	if j.isOutcomeDecided() { // the input already has the condition
 		return outcome
 	}
 	return fmt.Sprintf("gets the condition %s %s%s, but %s", decision.Type, s.formatFuture(decision.LastTransitionTime), moreAttempts(forecast), outcome)

@@ -13,7 +13,7 @@ import (
 // This file suggests the kubectl command that shows more about an object's trouble.
 
 // nextStep returns a kubectl command that shows more about c, the cause of a Job's or CronJob's problem.
-// kind is "job" or "cronjob", or "" if the object no longer exists. pods holds the object's exported pods.
+// kind is "job" or "cronjob", or "" if the object no longer exists. pods holds the object's pods in the input.
 func (s *simulator) nextStep(namespace, kind, name string, pods []*pod.Pod, c diagnosis.Finding) string {
 	switch c.Kind {
 	case diagnosis.Finalizer, diagnosis.Decided, diagnosis.AwaitsNextSync: // a controller should have acted by now
@@ -44,8 +44,8 @@ func (s *simulator) nextStep(namespace, kind, name string, pods []*pod.Pod, c di
 // container's log if that helps, the pod's events if the pod is not in the input, and otherwise the pod's
 // description.
 func argsForPod(pods []*pod.Pod, c diagnosis.Finding) []string {
-	isExported := slices.ContainsFunc(pods, func(p *pod.Pod) bool { return p.Name == c.Pod })
-	if !isExported {
+	isInInput := slices.ContainsFunc(pods, func(p *pod.Pod) bool { return p.Name == c.Pod })
+	if !isInInput {
 		return argsForEvents(c.Pod)
 	}
 	if c.Kind == diagnosis.Initializing {

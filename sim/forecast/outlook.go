@@ -17,12 +17,12 @@ import (
 // describeFuture returns the lines that predict what an unfinished Job does: its next attempt, the
 // assumptions about its containers, and its outcome. overdue describes a wait that has lasted too long, and
 // is empty if there is none.
-func (s *simulator) describeFuture(forecast *Job, j *exportedJob, overdue diagnosis.Finding) (l lines) {
+func (s *simulator) describeFuture(forecast *Job, j *inputJob, overdue diagnosis.Finding) (l lines) {
 	if j.knowsNextAttempt(forecast) && !j.dependsOnActivePods() {
 		l.add("The next attempt is due %s%s.", s.formatFuture(forecast.Next), j.describeDelayAfterFailure(forecast.Next))
 	}
 	// If the Job controller is overdue, nothing says when it will act, so the Job's end is not predicted.
-	shouldHaveEnded := overdue.Kind == diagnosis.Decided
+	shouldHaveEnded := overdue.Kind == diagnosis.Decided // the outcome was decided long ago
 	shouldHaveReleasedPod := overdue.Kind == diagnosis.Finalizer
 	if j.outcomeIsCertain(forecast) {
 		if shouldHaveEnded || shouldHaveReleasedPod {
@@ -31,42 +31,43 @@ func (s *simulator) describeFuture(forecast *Job, j *exportedJob, overdue diagno
 		return append(l, s.describeOutcome(forecast, j, "The outcome is already decided:")...)
 	}
 
-	var sourceLines lines
+	var assumptionLines lines
 	if !j.staysBlocked() { // the containers of a blocked Job do not run
-		sourceLines = j.describeSources()
+		assumptionLines = j.describeAssumptions()
 	}
-	l = append(l, sourceLines...)
+	l = append(l, assumptionLines...)
 	if shouldHaveEnded {
 		return l
 	}
-	if unknownEnd := j.describeUnknownEnd(forecast, sourceLines); len(unknownEnd) > 0 {
+	if unknownEnd := j.describeUnknownEnd(forecast, assumptionLines); len(unknownEnd) > 0 {
 		return append(l, unknownEnd...)
 	}
-	premise := j.premise(forecast, sourceLines)
+	openingClause := j.openingClause(forecast, assumptionLines)
 	if j.hasLostPods() {
-		premise += " and if the node stays lost,"
+		openingClause += " and if the node stays lost,"
 	}
-	return slices.Concat(l, j.describeOdds(forecast), s.describeOutcome(forecast, j, premise))
+	return slices.Concat(l, j.describeOdds(forecast), s.describeOutcome(forecast, j, openingClause))
 }
 
 // knowsNextAttempt reports whether the forecast has a next attempt, and its time is reliable enough to
 // state.
-func (j *exportedJob) knowsNextAttempt(forecast *Job) bool {
+func (j *inputJob) knowsNextAttempt(forecast *Job) bool {
 	if forecast.Next.IsZero() {
 		return false
 	}
 	if j.isBlocked() || forecast.Overdue { // the time depends on when the problem is fixed
 		return false
 	}
-	// If the input lacks all of the Job's pods, the next simulated pod may be no new attempt, but a
-	// substitute for a pod that already exists.
+	// If the Job has pods but the input has none of them, the next simulated pod may only stand in for a pod
+	// that already exists.
 	noPodIsMissing := j.snapshot.Missing == history.PodCounts{}
 	return len(j.pods) > 0 || noPodIsMissing
 }
 
-// dependsOnActivePods reports whether the Job has a container that may still exit before the next attempt
-// starts. The time of that attempt then depends on what the forecast assumes about the container.
-func (j *exportedJob) dependsOnActivePods() bool {
+// dependsOnActivePods reports whether the time of the next attempt depends on when an active container
+// exits. That is so if the Job has a pod that has not ended, is not terminating, and is not merely waiting
+// in a crash loop.
+func (j *inputJob) dependsOnActivePods() bool {
 	for _, p := range j.snapshot.Pods {
 		switch p.State.Kind {
 		case "", diagnosis.Terminating: // the pod has ended, or is about to
@@ -82,8 +83,8 @@ func (j *exportedJob) dependsOnActivePods() bool {
 }
 
 // outcomeIsCertain reports whether the Job's outcome no longer depends on what any container does.
-func (j *exportedJob) outcomeIsCertain(forecast *Job) bool {
-	if j.isDecided() {
+func (j *inputJob) outcomeIsCertain(forecast *Job) bool {
+	if j.isOutcomeDecided() {
 		return true
 	}
 	if j.isBlocked() || slices.ContainsFunc(j.snapshot.Pods, isUnfinished) {
@@ -94,10 +95,10 @@ func (j *exportedJob) outcomeIsCertain(forecast *Job) bool {
 	return hasNoMoreAttempts && !forecast.End.IsZero()
 }
 
-// describeDelayAfterFailure returns a phrase such as ", 10s after the last failure", which says how long
-// after the newest pod's failure the next attempt starts. attempt is the time of that attempt. The result
-// is "" if the newest pod shows no failure, or if the Job runs pods in parallel.
-func (j *exportedJob) describeDelayAfterFailure(attempt time.Time) string {
+// describeDelayAfterFailure returns a phrase such as ", 10s after the last failure". The delay is the time
+// from a container's failure in the newest pod until nextAttemptAt. It returns "" if that pod shows no
+// failure, or if the Job runs pods in parallel.
+func (j *inputJob) describeDelayAfterFailure(nextAttemptAt time.Time) string {
 	if len(j.pods) == 0 || *j.Spec.Parallelism > 1 {
 		return ""
 	}
@@ -109,33 +110,34 @@ func (j *exportedJob) describeDelayAfterFailure(attempt time.Time) string {
 		}
 		hasExitTime := exit.FinishedAt.Unix() > 0 // an unknown time is absent, or is the Unix epoch
 		if exit.ExitCode != 0 && hasExitTime {
-			return ", " + formatDuration(attempt.Sub(exit.FinishedAt)) + " after the last failure"
+			return ", " + formatDuration(nextAttemptAt.Sub(exit.FinishedAt)) + " after the last failure"
 		}
 	}
 	return ""
 }
 
-// describeUnknownEnd returns a line that calls the Job's end unknown, if the simulated Job never ends only
-// because a container is assumed to keep running. sourceLines holds the lines that already state the
-// assumptions about the containers.
-func (j *exportedJob) describeUnknownEnd(forecast *Job, sourceLines lines) (l lines) {
-	if forecast.Odds != nil || j.staysBlocked() { // the text states the odds or the obstacle instead
+// describeUnknownEnd returns a line that says that the Job's end is unknown. It does so if the simulated
+// Job never ends because the input does not show when a container exits. assumptionLines holds the
+// preceding lines about the containers; if there are any, only an init container gets another line.
+func (j *inputJob) describeUnknownEnd(forecast *Job, assumptionLines lines) (l lines) {
+	if forecast.Odds != nil || j.staysBlocked() { // the report states the odds or the obstacle instead
 		return nil
 	}
-	neverEnds := forecast.End.IsZero() && j.cutOffAt.IsZero()
+	neverEnds := forecast.End.IsZero() && j.simulationCutOffAt.IsZero()
 	if !neverEnds {
 		return nil
 	}
 	if initContainer := j.endlessInitContainer(); initContainer != "" {
 		l.add("The Job's end depends on when init container %s exits, which the input does not show; use --do to say how it ends.", initContainer)
-	} else if len(sourceLines) == 0 && j.endIsUnknown() {
+	} else if len(assumptionLines) == 0 && j.endIsUnknown() {
 		l.add("No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.")
 	}
 	return l
 }
 
-// describeOdds states the probability that the Job completes. It returns nothing unless the workload is random.
-func (j *exportedJob) describeOdds(forecast *Job) (l lines) {
+// describeOdds returns a line with the probability that the Job completes. It returns nothing unless
+// Options.Workload, the user's script for the containers, has random outcomes.
+func (j *inputJob) describeOdds(forecast *Job) (l lines) {
 	if odds := forecast.Odds; odds != nil {
 		l.add("With this workload,%s the Job completes with a probability of %.1f%% (95%% interval: %.1f%% to %.1f%%).",
 			j.ifFixedClause(forecast), 100*odds.P, 100*odds.Low, 100*odds.High)
@@ -143,19 +145,19 @@ func (j *exportedJob) describeOdds(forecast *Job) (l lines) {
 	return l
 }
 
-// describeOutcome returns the sentence that predicts the Job's outcome, followed by any caveats. premise is
-// the opening of that sentence, such as "If nothing changes,".
-func (s *simulator) describeOutcome(forecast *Job, j *exportedJob, premise string) (l lines) {
-	l.add("%s the Job %s.", premise, s.describeEnding(forecast, j))
-	// If the next attempt does not depend on the premise, describeFuture has already stated its time.
+// describeOutcome returns the sentence that predicts the Job's outcome, followed by any caveats. The
+// sentence begins with openingClause, such as "If nothing changes,".
+func (s *simulator) describeOutcome(forecast *Job, j *inputJob, openingClause string) (l lines) {
+	l.add("%s the Job %s.", openingClause, s.describeEnding(forecast, j))
+	// If the time of the next attempt does not depend on active pods, describeFuture has already stated it.
 	if j.knowsNextAttempt(forecast) && j.dependsOnActivePods() {
 		l.add("In that case, the next attempt is due %s.", s.formatFuture(forecast.Next))
 	}
-	return slices.Concat(l, s.describeMargin(forecast, j), s.describeInvertedTerm(j))
+	return slices.Concat(l, s.describeMargin(forecast, j), s.describeAlternativeOutcome(j))
 }
 
 // describeEnding completes the sentence "The Job ..." with how and when the Job ends in the forecast.
-func (s *simulator) describeEnding(forecast *Job, j *exportedJob) string {
+func (s *simulator) describeEnding(forecast *Job, j *inputJob) string {
 	switch {
 	case forecast.Status == job.Complete:
 		return "completes " + s.whenFinished(forecast, j)
@@ -163,9 +165,9 @@ func (s *simulator) describeEnding(forecast *Job, j *exportedJob) string {
 		return "fails " + s.whenFinished(forecast, j) + ": " + forecast.Reason + inParens(forecast.FailedIndexes)
 	case forecast.Status == sim.JobDeleted:
 		return "is replaced by the next Job of its CronJob " + s.formatFuture(forecast.End) + moreAttempts(forecast)
-	case !j.cutOffAt.IsZero():
+	case !j.simulationCutOffAt.IsZero():
 		attempts := legible.Count(forecast.newAttempts(), "more attempt")
-		return fmt.Sprintf("is still running %s, after %s, where the simulation stops", s.formatFuture(j.cutOffAt), attempts)
+		return fmt.Sprintf("is still running %s, after %s, where the simulation stops", s.formatFuture(j.simulationCutOffAt), attempts)
 	case j.hasLostPods():
 		return s.describeEndingOnLostNode(forecast, j)
 	}
@@ -173,7 +175,7 @@ func (s *simulator) describeEnding(forecast *Job, j *exportedJob) string {
 }
 
 // whenFinished returns a phrase that says when the Job completes or fails.
-func (s *simulator) whenFinished(forecast *Job, j *exportedJob) string {
+func (s *simulator) whenFinished(forecast *Job, j *inputJob) string {
 	// The end of a terminating pod cannot be predicted if it has outlasted its grace period, or is not in the input.
 	awaitsUnpredictablePods := s.hasOverdueKill(j) || j.missingTerminatingPods() > 0
 	hasNoMoreAttempts := forecast.Next.IsZero()
@@ -195,8 +197,8 @@ func moreAttempts(forecast *Job) string {
 const deadlineMargin = 30 * time.Second
 
 // describeMargin warns if the Job completes so shortly before its deadline that a real Job may miss it.
-func (s *simulator) describeMargin(forecast *Job, j *exportedJob) (l lines) {
-	if forecast.Status != job.Complete || j.isDecided() {
+func (s *simulator) describeMargin(forecast *Job, j *inputJob) (l lines) {
+	if forecast.Status != job.Complete || j.isOutcomeDecided() {
 		return nil
 	}
 	deadline := j.snapshot.Deadline()

@@ -13,10 +13,10 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 )
 
-// maxListed is how many pods, Jobs or runs the text lists.
+// maxListed is how many pods, Jobs or runs the report lists.
 const maxListed = 4
 
-// A rank is the position of a paragraph in the text.
+// A rank is the position of a paragraph in the report.
 type rank int
 
 const (
@@ -29,7 +29,7 @@ const (
 	rankCompleted
 )
 
-// isListedInOneLine reports whether the text lists all objects of this rank in one line, because they show
+// isListedInOneLine reports whether the report lists all objects of this rank in one line, because they show
 // no problem.
 func (r rank) isListedInOneLine() bool {
 	return r == rankPodsMissing || r == rankRunning || r == rankOnSchedule || r == rankCompleted
@@ -43,8 +43,8 @@ var sharedLineText = map[rank]string{
 	rankCompleted:   "Jobs completed",
 }
 
-// A placement says where the text shows a Job or CronJob.
-type placement struct {
+// A reportPosition says where the report shows a Job or CronJob.
+type reportPosition struct {
 	rank       rank
 	sortTime   time.Time // orders the objects of one rank, latest first
 	causeKey   string    // if not empty, objects of one kind and rank with the same key share a paragraph
@@ -52,7 +52,7 @@ type placement struct {
 }
 
 // causeKey returns a key that is equal for causes of the same problem, or "" if c is empty. Objects with
-// the same key share a paragraph in the text.
+// the same key share a paragraph in the report.
 func causeKey(c diagnosis.Cause) string {
 	if c.Kind == "" {
 		return ""
@@ -62,7 +62,7 @@ func causeKey(c diagnosis.Cause) string {
 
 // A paragraph describes one object, or several objects of one kind that have the same topic.
 type paragraph struct {
-	placement
+	reportPosition
 	kind  string
 	names []string // of all its objects
 	// explanation and nextStep are from the first object.
@@ -114,7 +114,7 @@ func (f *Forecast) linesOf(p paragraph) (l lines) {
 	}
 	if p.rank.isListedInOneLine() {
 		l.add("%d %s: %s.", len(p.names), sharedLineText[p.rank], listOf(p.names, maxListed))
-		if p.rank == rankPodsMissing && !f.live { // the user has made the export, and may have left out the pods
+		if p.rank == rankPodsMissing && !f.live { // the user has run kubectl get, and may have left out the pods
 			l.add("To export the pods too, use %s.", exportCommand)
 		}
 		return l
@@ -150,9 +150,9 @@ func (f *Forecast) paragraphs() []paragraph {
 
 // paragraphOf returns the paragraph that describes one object.
 func (f *Forecast) paragraphOf(kind, namespace, name string, explanation []string, nextStep string) paragraph {
-	p := f.placements[objectKey{kind: kind, namespace: namespace, name: name}]
+	p := f.reportPositions[objectKey{kind: kind, namespace: namespace, name: name}]
 	listedName := displayName(namespace, name) + p.nameSuffix
-	return paragraph{placement: p, kind: kind, names: []string{listedName}, explanation: explanation, nextStep: nextStep}
+	return paragraph{reportPosition: p, kind: kind, names: []string{listedName}, explanation: explanation, nextStep: nextStep}
 }
 
 // mergeByTopic merges the paragraphs that have the same rank, kind and cause. The merged paragraph has the
@@ -180,7 +180,7 @@ func (p paragraph) topic() (t topic, canShare bool) {
 	return topic{rank: p.rank, kind: p.kind, causeKey: p.causeKey}, p.causeKey != ""
 }
 
-// dependsOnNow reports whether the text depends on the current time. It does unless the forecast has only
+// dependsOnNow reports whether the report depends on the current time. It does unless the forecast has only
 // Jobs that have finished or were deleted.
 func (f *Forecast) dependsOnNow() bool {
 	if len(f.CronJobs) > 0 || len(f.MissingJobs) > 0 {

@@ -64,8 +64,8 @@ func seriesOf(snapshot *diagnosis.CronSnapshot) (list []runSeries) {
 // nameRuns returns words such as "the 3 runs from 03:00:00 to 05:00:00" for consecutive runs of a CronJob.
 func (s *simulator) nameRuns(runs []diagnosis.Run, snapshot *diagnosis.CronSnapshot) string {
 	first, last := runs[0], runs[len(runs)-1]
-	// snapshot.Runs holds only the latest runs. GapStart is the first scheduled time after the last older
-	// Job, so a series of runs without Jobs may reach back to that time.
+	// snapshot.Runs holds only the latest runs. If it begins with runs that left no trace, that gap may have
+	// begun earlier, at snapshot.GapStart.
 	includesOldest := first.Scheduled.Equal(snapshot.Runs[0].Scheduled)
 	continuesGap := includesOldest && !snapshot.GapStart.IsZero()
 	switch {
@@ -143,7 +143,8 @@ func guessWhyNoJobWasCreated(snapshot *diagnosis.CronSnapshot) string {
 // begins with a period, because it is appended to an unfinished sentence.
 func guessWhyJobIsAbsent(r diagnosis.Run, snapshot *diagnosis.CronSnapshot) string {
 	guesses := ". Each Job may have been refused or deleted, or "
-	// A history limit above 0 keeps the newest failed Jobs, so it can have deleted this Job only if a later Job failed.
+	// failedJobsHistoryLimit keeps the newest failed Jobs. It explains the absence only if it is 0, or if a
+	// later Job has failed.
 	hasLaterFailure := slices.ContainsFunc(snapshot.Runs, func(other diagnosis.Run) bool {
 		return other.Outcome == string(job.Failed) && other.Scheduled.After(r.Scheduled)
 	})

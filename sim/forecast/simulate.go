@@ -27,23 +27,23 @@ const (
 	attemptBudget                  = 50_000
 )
 
-// simulator simulates the exported objects from the present time onward.
+// simulator simulates the objects of the input from the present time onward.
 type simulator struct {
-	*export
+	*input
 	Options
-	now           time.Time
-	placements    map[objectKey]placement // as in Forecast
-	cronSnapshots map[namespacedName]*diagnosis.CronSnapshot
+	now             time.Time
+	reportPositions map[objectKey]reportPosition // as in Forecast
+	cronSnapshots   map[namespacedName]*diagnosis.CronSnapshot
 }
 
 // newCluster creates a simulated cluster whose clock is at s.now, and imports the Jobs into it. owner is
 // their CronJob, or nil to leave the CronJob out. limit is how long the cluster may run from the present.
-func (s *simulator) newCluster(seed uint64, limit time.Duration, owner *cronjob.CronJob, jobs ...*exportedJob) (*sim.Cluster, *forecastWorkload, error) {
-	given, err := s.startWorkload()
+func (s *simulator) newCluster(seed uint64, limit time.Duration, owner *cronjob.CronJob, jobs ...*inputJob) (*sim.Cluster, *forecastWorkload, error) {
+	instance, err := s.startWorkload()
 	if err != nil {
 		return nil, nil, err
 	}
-	w := &forecastWorkload{jobs: jobs, now: s.now, userWorkload: given, allowUnmatched: s.AllowUnmatched, progress: map[string]jobProgress{}}
+	w := &forecastWorkload{jobs: jobs, now: s.now, userWorkload: instance, allowUnmatched: s.AllowUnmatched, progress: map[string]jobProgress{}}
 
 	// The timeline must show the Jobs' past, and it begins when the cluster does. So the cluster starts
 	// when the oldest unfinished Job was created, and runs empty until the present.
@@ -66,25 +66,26 @@ func (s *simulator) newCluster(seed uint64, limit time.Duration, owner *cronjob.
 	return c, w, nil
 }
 
-// startWorkload returns a new instance of the user's workload, or nil if the user gave none.
+// startWorkload returns a new instance of Options.Workload, the user's script for the containers, or nil if
+// there is none. It refuses a script that needs the history of earlier attempts.
 func (s *simulator) startWorkload() (*workload.Instance, error) {
 	if s.Workload == nil {
 		return nil, nil
 	}
-	given, err := workload.Start(s.Workload)
+	instance, err := workload.Start(s.Workload)
 	if err != nil {
 		return nil, err
 	}
-	if given.NeedsHistory() {
+	if instance.NeedsHistory() {
 		return nil, errors.New(`a forecast cannot use "checkpoint" or "until", because an export does not show all earlier attempts; describe the remaining attempts without them`)
 	}
-	return given, nil
+	return instance, nil
 }
 
 // importObjects imports the Jobs and their pods into the simulated cluster c. owner is their CronJob, which
 // is imported too, or nil to simulate the Jobs without a CronJob.
-func importObjects(c *sim.Cluster, owner *cronjob.CronJob, jobs []*exportedJob) error {
-	if slices.ContainsFunc(jobs, (*exportedJob).hasLostPods) {
+func importObjects(c *sim.Cluster, owner *cronjob.CronJob, jobs []*inputJob) error {
+	if slices.ContainsFunc(jobs, (*inputJob).hasLostPods) {
 		if err := addLostNode(c); err != nil {
 			return err
 		}
@@ -104,7 +105,7 @@ func importObjects(c *sim.Cluster, owner *cronjob.CronJob, jobs []*exportedJob) 
 		}
 		// If the real API server refuses the Job's pods, imitate that with a quota of zero pods. The quota
 		// covers the whole namespace, so it is set only if the Job is simulated without its CronJob.
-		staysRefused := j.snapshot.Refusal.Kind != "" && !j.assumeFixed
+		staysRefused := j.snapshot.Refusal.Kind != "" && !j.assumeObstacleFixed
 		if staysRefused && owner == nil {
 			if err := c.SetPodQuota(j.Namespace, "refusal", 0); err != nil {
 				return err
@@ -114,12 +115,12 @@ func importObjects(c *sim.Cluster, owner *cronjob.CronJob, jobs []*exportedJob) 
 	return nil
 }
 
-// An importError means that the simulated cluster refused an exported object.
+// An importError means that the simulated cluster refused an object from the input.
 type importError struct{ error }
 
 // isFatal reports whether an error from one object's simulation fails the whole forecast. An error is fatal
-// if the user's workload may have caused it. After any other error, the text describes the object without a
-// prediction.
+// if Options.Workload, the user's script for the containers, may have caused it. After any other error, the
+// report describes the object without a prediction.
 func (s *simulator) isFatal(err error) bool {
 	if err == nil || s.Workload == nil {
 		return false
@@ -138,21 +139,22 @@ func firstLineOf(err error) string {
 	return line
 }
 
-// predictJob predicts how a Job ends. A finished Job keeps its exported outcome. An unfinished Job is
-// simulated, and its timeline is added to picture. If that simulation fails, predictJob returns the Job's
-// exported state along with the error.
-func (s *simulator) predictJob(j *exportedJob, picture *timeline.Picture) (Job, error) {
-	exported := Job{Finished: j.Status.Finished()}
-	exported.setOutcome(j.Job)
-	if exported.Finished {
-		return exported, nil
+// predictJob predicts how a Job ends. A finished Job keeps the outcome in its status. An unfinished Job is
+// simulated, and its timeline is added to picture. If the result depends on random numbers, more
+// simulations estimate the odds of completion. If the first simulation fails, predictJob returns the Job's
+// current state along with the error.
+func (s *simulator) predictJob(j *inputJob, picture *timeline.Picture) (Job, error) {
+	current := Job{Finished: j.Status.Finished()}
+	current.setOutcome(j.Job)
+	if current.Finished {
+		return current, nil
 	}
 	forecast, err := s.simulateJob(j, 0, picture)
 	if err != nil {
-		return exported, err
+		return current, err
 	}
 	if !j.dependsOnSeed { // one simulation is enough, unless a response to SIGTERM is unknown
-		j.invertedTermForecast = s.forecastWithInvertedTerm(j, forecast)
+		j.oppositeTermForecast = s.forecastWithOppositeTermResponse(j, forecast)
 		return forecast, nil
 	}
 	forecast.Odds, err = s.oddsOfCompletion(j, simulationCount(len(j.pods)+forecast.newAttempts()))
@@ -167,7 +169,7 @@ func simulationCount(attempts int) int {
 }
 
 // oddsOfCompletion simulates a Job with the given number of seeds, and returns how often it completes.
-func (s *simulator) oddsOfCompletion(j *exportedJob, runs int) (*sweep.Odds, error) {
+func (s *simulator) oddsOfCompletion(j *inputJob, runs int) (*sweep.Odds, error) {
 	var complete int64
 	for n := range int64(runs) {
 		sample, err := s.simulateJob(j, sweep.SeedOf(0, n), nil)
@@ -182,9 +184,10 @@ func (s *simulator) oddsOfCompletion(j *exportedJob, runs int) (*sweep.Odds, err
 }
 
 // simulateJob simulates a Job once with the given seed, until nothing more happens or a limit is reached,
-// and returns the result. picture is non-nil only for the first simulation, which is the basis of the text.
-// That simulation adds the Job's timeline to picture, and records in j how the outcome was decided.
-func (s *simulator) simulateJob(j *exportedJob, seed uint64, picture *timeline.Picture) (Job, error) {
+// and returns the result. The report is based on the Job's first simulation, for which the caller passes a
+// non-nil picture. That simulation adds the Job's timeline to picture, and records in j how the outcome was
+// decided.
+func (s *simulator) simulateJob(j *inputJob, seed uint64, picture *timeline.Picture) (Job, error) {
 	isFirst := picture != nil
 	c, w, err := s.newCluster(seed, s.timeLimit(j), nil, j)
 	if err != nil {
@@ -202,26 +205,26 @@ func (s *simulator) simulateJob(j *exportedJob, seed uint64, picture *timeline.P
 	}
 	bound, reachedLimit := errors.AsType[*sim.BoundError](err)
 
-	end := c.Job(j.Namespace, j.Name)
-	forecast.setOutcome(end)
+	finalJob := c.Job(j.Namespace, j.Name)
+	forecast.setOutcome(finalJob)
 	if isFirst {
-		j.simulatedDecision = decisionOf(end)
+		j.simulatedDecision = decisionOf(finalJob)
 	}
 	switch {
 	case !w.cutOffAt.IsZero(): // too many attempts made no progress, so the simulation was cut off and has no outcome
 		forecast.Status = sim.JobRunning
 		forecast.Reason = ""
 		forecast.End = time.Time{}
-		if j.cutOffAt.IsZero() {
-			j.cutOffAt = w.cutOffAt
+		if j.simulationCutOffAt.IsZero() {
+			j.simulationCutOffAt = w.cutOffAt
 		}
 	case forecast.End.IsZero() && !j.replacedAt.IsZero(): // the Job is still running when its CronJob replaces it
 		forecast.Status = sim.JobDeleted
 		forecast.End = j.replacedAt
 	case reachedLimit && isFirst:
-		j.cutOffAt = c.Now()
-		if bound.Kind == sim.TimeBound { // the clock has stopped at the last change, which may be long before the limit
-			j.cutOffAt = s.now.Add(s.timeLimit(j))
+		j.simulationCutOffAt = c.Now()
+		if bound.Kind == sim.TimeBound { // c.Now() is the time of the last change, which may be long before the limit
+			j.simulationCutOffAt = s.now.Add(s.timeLimit(j))
 		}
 	}
 	return forecast, nil
@@ -229,7 +232,7 @@ func (s *simulator) simulateJob(j *exportedJob, seed uint64, picture *timeline.P
 
 // timeLimit returns how far the simulation of a Job looks ahead. If the Job's CronJob will replace it, the
 // simulation ends at that time.
-func (s *simulator) timeLimit(j *exportedJob) time.Duration {
+func (s *simulator) timeLimit(j *inputJob) time.Duration {
 	if j.replacedAt.IsZero() {
 		return maxLookAhead
 	}
@@ -237,10 +240,10 @@ func (s *simulator) timeLimit(j *exportedJob) time.Duration {
 }
 
 // countAttempts watches c, and keeps f.NewPods, f.NewRestarts and f.Next up to date while c runs.
-// The exported pods and their past restarts do not count.
-func (f *Job) countAttempts(c *sim.Cluster, exported []*pod.Pod) {
+// existingPods and their past restarts do not count.
+func (f *Job) countAttempts(c *sim.Cluster, existingPods []*pod.Pod) {
 	restarts := map[string]int64{} // the latest count of each known pod, by name
-	for _, p := range exported {
+	for _, p := range existingPods {
 		restarts[p.Name] = p.Status.Restarts()
 	}
 	c.Watch(func(e sim.WatchEvent) {
@@ -311,7 +314,7 @@ func (s *simulator) addTimeline(picture *timeline.Picture, r *timeline.Recorder)
 // predictNextRun predicts a CronJob's next run, and sets the forecast's Scheduled, Skipped and Next. It
 // returns the scheduled time of the next Job, or zero if there is no next Job. jobs holds the CronJob's
 // unfinished Jobs. With concurrencyPolicy Replace, it also records when those Jobs are replaced.
-func (s *simulator) predictNextRun(forecast *CronJob, snapshot *diagnosis.CronSnapshot, jobs []*exportedJob) (scheduledFor time.Time, err error) {
+func (s *simulator) predictNextRun(forecast *CronJob, snapshot *diagnosis.CronSnapshot, jobs []*inputJob) (scheduledFor time.Time, err error) {
 	obstacle := snapshot.Obstacle.Kind
 	if obstacle != diagnosis.Suspended {
 		forecast.Scheduled = snapshot.Schedule.Next(s.now).UTC()
@@ -320,7 +323,7 @@ func (s *simulator) predictNextRun(forecast *CronJob, snapshot *diagnosis.CronSn
 		return time.Time{}, nil
 	}
 	switch obstacle {
-	case "", diagnosis.HeldBack: // the run may happen, so simulate it below
+	case "", diagnosis.HeldBack: // there is no obstacle, or only an unfinished Job, so simulate the run below
 	case diagnosis.AwaitsNextSync: // a Job is overdue for no known reason, so nothing can be predicted
 		return time.Time{}, nil
 	default: // any other obstacle is assumed to last
@@ -343,7 +346,7 @@ func (s *simulator) predictNextRun(forecast *CronJob, snapshot *diagnosis.CronSn
 
 // simulateNextJob simulates a CronJob with its unfinished Jobs until it creates another Job. It returns
 // when that Job is created, and its scheduled time. Both are zero if no Job is created within limit.
-func (s *simulator) simulateNextJob(snapshot *diagnosis.CronSnapshot, jobs []*exportedJob, limit time.Duration) (created, scheduledFor time.Time, err error) {
+func (s *simulator) simulateNextJob(snapshot *diagnosis.CronSnapshot, jobs []*inputJob, limit time.Duration) (created, scheduledFor time.Time, err error) {
 	c, _, err := s.newCluster(0, limit, s.adaptCronJob(snapshot), jobs...)
 	if err != nil {
 		return created, scheduledFor, err
@@ -361,7 +364,7 @@ func (s *simulator) simulateNextJob(snapshot *diagnosis.CronSnapshot, jobs []*ex
 	return created, scheduledFor, err
 }
 
-// adaptCronJob returns a copy of an exported CronJob that a simulated cluster accepts.
+// adaptCronJob returns a copy of a CronJob from the input, changed so that a simulated cluster accepts it.
 func (s *simulator) adaptCronJob(snapshot *diagnosis.CronSnapshot) *cronjob.CronJob {
 	cj := *snapshot.CronJob
 	// An old CronJob may have a time zone in its schedule, but the API server refuses that in a new one.

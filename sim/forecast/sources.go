@@ -36,15 +36,15 @@ func (src source) isAssumption() bool {
 	return src == assumedToKeepRunning || src == assumedToSucceed || src == assumedToFail
 }
 
-// inferOutcome predicts the outcome of a container without the user's workload, and returns the source of
-// the prediction. index is the pod's completion index. In order of preference, it uses the Job's own past
-// runs, its missing failed pods, the run-time annotation, earlier Jobs, the container's command and a
-// default.
-func (j *exportedJob) inferOutcome(container string, index int) (workload.Outcome, source) {
+// inferOutcome predicts the outcome of a container from the input alone, and returns the source of the
+// prediction. index is the pod's completion index. It tries these sources in order: the Job's own past
+// runs, failed pods that only its status counts, the run-time annotation, earlier Jobs of its CronJob, the
+// container's command, and a default.
+func (j *inputJob) inferOutcome(container string, index int) (workload.Outcome, source) {
 	if o, ok := j.usualOutcomes[index][container]; ok {
 		return o, fromPastRuns
 	}
-	if o, ok := j.usualOutcomes[wholeJob][container]; ok {
+	if o, ok := j.usualOutcomes[allIndexes][container]; ok {
 		return o, fromPastRuns
 	}
 	if j.failsLikeMissingPods(container) {
@@ -61,8 +61,9 @@ func (j *exportedJob) inferOutcome(container string, index int) (workload.Outcom
 	}
 	spec := j.containers[container]
 	guess := firstrun.Guess(spec.IsSidecar())
+	// A container that may be running for real must not be ended at a made-up time.
 	mayBeRunning := j.containerHasStarted[container] || j.outlastsEarlierJob
-	if guess.Hang || mayBeRunning { // the guess for a sidecar is that it never exits
+	if guess.Hang || mayBeRunning { // the default for a sidecar is Hang, which means that it never exits
 		return workload.Outcome{Hang: true}, assumedToKeepRunning
 	}
 	return guess, assumedToSucceed
@@ -70,17 +71,18 @@ func (j *exportedJob) inferOutcome(container string, index int) (workload.Outcom
 
 // isRegularContainer reports whether the named container is in spec.containers of the Job's template, and
 // so is neither an init container nor a sidecar.
-func (j *exportedJob) isRegularContainer(container string) bool {
+func (j *inputJob) isRegularContainer(container string) bool {
 	return slices.ContainsFunc(j.Spec.Template.Spec.Containers, func(c pod.Container) bool { return c.Name == container })
 }
 
-// failsLikeMissingPods reports whether the named container is assumed to fail because the Job's earlier
-// pods failed. It applies if no pod has succeeded and the failed pods are not in the input.
-func (j *exportedJob) failsLikeMissingPods(container string) bool {
-	if !j.isRegularContainer(container) || j.containerHasStarted[container] { // an exported pod is better evidence than missing pods
+// failsLikeMissingPods reports whether the forecast assumes that the named container fails, as earlier pods
+// did that are not in the input. This applies only to a regular container that has not started in any pod
+// of the input, and only if the Job has had no success.
+func (j *inputJob) failsLikeMissingPods(container string) bool {
+	if !j.isRegularContainer(container) || j.containerHasStarted[container] { // a run in the input is better evidence
 		return false
 	}
-	if !j.hasOnlyFailedByItself() {
+	if !j.hasMissingFailureAndNoSuccess() {
 		return false
 	}
 	// If the command itself fails or hangs, inferOutcome predicts the run from the command instead.
@@ -90,24 +92,25 @@ func (j *exportedJob) failsLikeMissingPods(container string) bool {
 	return !understood || commandSucceeds
 }
 
-// commandOutcome predicts the outcome of the named container from its command. ok is false if jobsim does
-// not understand the command, or if the prediction is unreliable.
-func (j *exportedJob) commandOutcome(container string) (o workload.Outcome, ok bool) {
+// commandOutcome predicts the outcome of the named container by interpreting its command. ok is false if
+// jobsim does not understand the command. It is also false if a failure is only a guess and the real
+// container has already started.
+func (j *inputJob) commandOutcome(container string) (o workload.Outcome, ok bool) {
 	spec := j.containers[container]
 	o, understood := workload.CommandOutcome(&spec)
 	if !understood {
 		return o, false
 	}
 	if j.containerHasStarted[container] && o.ExitCode != 0 {
-		// If the failure rests on an assumption about the command, do not apply it to a container that has
-		// already started in the real cluster.
+		// The container has started in the real cluster, so trust a predicted failure only if it is certain.
 		isGuess := workload.CommandAssumption(&spec) != ""
 		return o, !isGuess
 	}
 	return o, true
 }
 
-// workloadCovers reports whether the user's workload applies to any container of the Job.
+// workloadCovers reports whether o.Workload, the user's script for the containers, applies to any container
+// of the Job.
 func (o Options) workloadCovers(j *job.Job) bool {
 	if o.Workload == nil {
 		return false
@@ -125,10 +128,11 @@ func (o Options) workloadCovers(j *job.Job) bool {
 	return false
 }
 
-// isUnmatched reports whether err says that no rule of the workload matches a container.
+// isUnmatched reports whether err says that Options.Workload, the user's script for the containers, has no
+// rule for a container.
 func isUnmatched(err error) bool {
 	unmatched, ok := errors.AsType[*workload.UnmatchedError](err)
-	return ok && unmatched.Unit == "rule" // other units, such as "index", are for a missing entry within a workload
+	return ok && unmatched.Unit == "rule" // with another Unit, such as "index", something other than a rule is missing
 }
 
 // commandFacts holds what a container's spec says apart from how its command ends.
@@ -137,48 +141,49 @@ type commandFacts struct {
 	knowsTermResponse bool             // whether the command's response to SIGTERM is known
 }
 
-// commandFactsOf returns how an attempt's container responds to probes, and whether its response to SIGTERM
-// is known. Both follow from the commands in its spec. The result is cached, because parsing commands is
-// slow.
-func (j *exportedJob) commandFactsOf(a workload.Attempt) commandFacts {
+// commandFactsOf interprets the commands in the spec of an attempt's container. It returns how the
+// container answers probes, and whether its response to SIGTERM is known. The result is cached, because
+// parsing commands is slow.
+func (j *inputJob) commandFactsOf(a workload.Attempt) commandFacts {
 	facts, cached := j.commandFactsCache[a.Container]
 	if cached || a.Spec == nil { // without a spec, the container has no command and no exec probe
 		return facts
 	}
 	isPID1 := !a.SharedPID // the kernel sends PID 1 only the signals that it handles
 	facts.health = workload.FromCommand().Run(a).Health
-	_, facts.knowsTermResponse = shell.Respond(a.Spec, isPID1, a.Start, 0)
+	const elapsed = 0 // ask about a SIGTERM right at the start
+	_, facts.knowsTermResponse = shell.Respond(a.Spec, isPID1, a.Start, elapsed)
 	j.commandFactsCache[a.Container] = facts
 	return facts
 }
 
-// recordSource records what the prediction for the named container is based on, so that the text can say
-// so.
-func (j *exportedJob) recordSource(container string, src source) {
+// recordSource records the source from which a run of the named container was predicted, so that the report
+// can state its assumptions. The latest run normally overwrites the source of earlier runs.
+func (j *inputJob) recordSource(container string, src source) {
 	if src == fromWorkload || src == fromStop {
-		// Keep the source of an earlier run if it is less certain, because the text must still mention it.
-		// A greater source is less certain.
-		src = max(src, j.sources[container])
+		// These two sources need no caveat, so they must not hide an earlier run's source that needs one.
+		// The constants are ordered from most to least certain, so max picks the less certain source.
+		src = max(src, j.outcomeSources[container])
 	}
-	j.sources[container] = src
+	j.outcomeSources[container] = src
 }
 
-// handleOverrun handles a container that has already run longer than its predicted outcome o allows.
-// elapsed is how long the container has run, and src is the source of o. It records the exceeded run time
-// for the text, and returns the outcome to simulate.
-func (j *exportedJob) handleOverrun(a workload.Attempt, o workload.Outcome, src source, elapsed time.Duration) workload.Outcome {
+// adjustForElapsedTime checks the predicted outcome o against elapsed, the time that the container has
+// already run, and returns the outcome to simulate. src is the source of o. If the container has run longer
+// than predicted, it records the exceeded estimate for the report.
+func (j *inputJob) adjustForElapsedTime(a workload.Attempt, o workload.Outcome, src source, elapsed time.Duration) workload.Outcome {
 	// If the run has far exceeded a rough estimate, drop the estimate and assume that the run goes on.
 	if estimate := j.roughEstimate(a.Container, o.After, src); estimate != "" && isMuchLonger(elapsed, o.After) {
 		j.exceededEstimates[a.Pod] = estimate
-		j.sources[a.Container] = assumedToKeepRunning
+		j.outcomeSources[a.Container] = assumedToKeepRunning
 		o.After = 0
 		o.Hang = true
 		return o
 	}
-	// Otherwise keep the outcome. The simulation ends an overdue run at once, and the text says so unless the
+	// Otherwise keep the outcome. The simulation ends an overdue run at once, and the report says so unless the
 	// delay is small.
-	tolerance := o.After/10 + 2*time.Second
-	isLate := hasKnownEnd(o) && elapsed > o.After+tolerance
+	tolerance := o.After/10 + 2*time.Second // o.After is the predicted run time
+	isLate := hasFixedRunTime(o) && elapsed > o.After+tolerance
 	if isLate && j.exceededEstimates[a.Pod] == "" {
 		j.exceededEstimates[a.Pod] = runTimePrefix[src] + formatDuration(o.After) + ". The forecast assumes that this attempt ends now"
 	}
@@ -193,9 +198,10 @@ var runTimePrefix = map[source]string{
 	fromCommand:    "its command's ",
 }
 
-// roughEstimate returns a phrase such as "the annotated 10m" for a run time that comes from an
-// annotation, from earlier Jobs or from evicted pods. For any other run time, it returns "".
-func (j *exportedJob) roughEstimate(container string, runTime time.Duration, src source) string {
+// roughEstimate returns a phrase such as "the annotated 10m" if runTime is only a rough estimate, and ""
+// otherwise. An estimate is rough if it comes from an annotation, from earlier Jobs or from evicted pods,
+// rather than from the container's own exits in this Job.
+func (j *inputJob) roughEstimate(container string, runTime time.Duration, src source) string {
 	hasExitedBefore := j.hasOwnPastRuns(container) && !j.repeatsEvictions
 	switch {
 	case src == fromAnnotation:
@@ -206,14 +212,15 @@ func (j *exportedJob) roughEstimate(container string, runTime time.Duration, src
 	return ""
 }
 
-// hasKnownEnd reports whether a run ends after o.After, and neither hangs nor has further steps.
-func hasKnownEnd(o workload.Outcome) bool { return !o.Hang && o.Next == nil }
+// hasFixedRunTime reports whether o.After is the whole run time. It is not if the container hangs, or if
+// o.Next adds another phase to the run.
+func hasFixedRunTime(o workload.Outcome) bool { return !o.Hang && o.Next == nil }
 
 // endIsUnknown reports whether the forecast had to guess how a regular container of the Job ends, or
 // assumes that an init container keeps running.
-func (j *exportedJob) endIsUnknown() bool {
+func (j *inputJob) endIsUnknown() bool {
 	for _, c := range j.Spec.Template.Spec.Containers {
-		if j.sources[c.Name].isAssumption() {
+		if j.outcomeSources[c.Name].isAssumption() {
 			return true
 		}
 	}
@@ -222,9 +229,9 @@ func (j *exportedJob) endIsUnknown() bool {
 
 // endlessInitContainer returns the name of the init container that the forecast assumes to keep running, or
 // "" if there is none. Sidecars do not count.
-func (j *exportedJob) endlessInitContainer() string {
+func (j *inputJob) endlessInitContainer() string {
 	for _, c := range j.Spec.Template.Spec.InitContainers {
-		if !c.IsSidecar() && j.sources[c.Name] == assumedToKeepRunning {
+		if !c.IsSidecar() && j.outcomeSources[c.Name] == assumedToKeepRunning {
 			return c.Name
 		}
 	}

@@ -25,7 +25,7 @@ const maxStatusDelay, maxKillDelay = 4 * time.Second, 30 * time.Second
 // findStops records the Job's containers that the kubelet is stopping, or will stop if a probe keeps
 // failing. If the forecast assumes that such a probe recovers, the stop is recorded in
 // j.probesAssumedToPass instead.
-func (j *exportedJob) findStops(now time.Time) {
+func (j *inputJob) findStops(now time.Time) {
 	j.stopsByPod = map[string][]diagnosis.Stop{}
 	j.probeOrHookStops = map[string]diagnosis.Stop{}
 	for _, p := range j.snapshot.Pods {
@@ -48,12 +48,12 @@ func isForProbeOrHook(stop diagnosis.Stop) bool { return stop.Kind != diagnosis.
 
 // assumesProbePasses reports whether the forecast assumes that a failing probe recovers in time. stop
 // describes how the kubelet would stop the container if the probe kept failing.
-func (j *exportedJob) assumesProbePasses(stop diagnosis.Stop) bool {
+func (j *inputJob) assumesProbePasses(stop diagnosis.Stop) bool {
 	isAlreadyStopping := !stop.Expected // Expected means that the probe has not reached its failureThreshold yet
 	if isAlreadyStopping {
 		return false
 	}
-	if j.hasUserWorkload { // the user's workload says what the probe does
+	if j.hasUserWorkload { // Options.Workload scripts the containers, so leave the probe's result to that script
 		return true
 	}
 	// A startup probe is expected to fail for a while, unless its command cannot succeed.
@@ -80,9 +80,9 @@ func probeOutcome(p *pod.Probe) (o workload.Outcome, understood bool) {
 	return workload.CommandOutcome(&pod.Container{Command: p.Exec.Command})
 }
 
-// stopOf returns how the kubelet is stopping, or is about to stop, a container of the named exported pod.
+// stopOf returns how the kubelet is stopping, or is about to stop, a container of the named pod.
 // ok is false if the kubelet leaves the container alone.
-func (j *exportedJob) stopOf(podName, container string) (stop diagnosis.Stop, ok bool) {
+func (j *inputJob) stopOf(podName, container string) (stop diagnosis.Stop, ok bool) {
 	for _, stop := range j.stopsByPod[podName] {
 		if stop.Container == container {
 			return stop, true
@@ -107,50 +107,51 @@ type containerRun struct {
 	// outcome is how the run ends unless the kubelet stops it, and src is the source of that outcome.
 	outcome   workload.Outcome
 	src       source
-	startedAt time.Time // before Attempt.Start if the run is resumed from the export
-	// isExported is set if this is the latest run in an exported pod.
-	isExported bool
+	startedAt time.Time // before Attempt.Start if the run is resumed from the input
+	// isResumed is set if this is the latest run in a pod of the input.
+	isResumed bool
 }
 
-// applyStops adjusts the predicted outcome of a container run if the kubelet stops the run. That happens if
-// the export shows that the container is being stopped, or if a failing probe or hook is assumed to fail
-// again. It returns the outcome and the source of the prediction.
-func (j *exportedJob) applyStops(r containerRun) (workload.Outcome, source) {
-	if stop, ok := j.stopOf(r.Pod, r.Container); ok && r.isExported {
+// applyStops returns the outcome of a container run and its source, taking into account that the kubelet
+// may stop the container. The kubelet does so if the input shows that it is already stopping the container,
+// or if a failing probe or hook is assumed to fail again.
+func (j *inputJob) applyStops(r containerRun) (workload.Outcome, source) {
+	if stop, ok := j.stopOf(r.Pod, r.Container); ok && r.isResumed {
 		return r.outcomeWithStop(stop, j.responseTo(stop, r), fromStop)
 	}
 	if stop, ok := j.repeatedStop(r); ok {
 		return r.outcomeWithStop(stop, j.responseTo(stop, r), fromRepeatedStop)
 	}
-	// No stop applies. If the run's response to SIGTERM is unknown, it exits at once by default, and
-	// ignores the signal in the inverted simulation. If the export shows stops, though, that simulation
-	// inverts only the responses of the stopped containers.
+	// The run may still get SIGTERM later. If its response is unknown, it exits at once by default, so the
+	// simulation of the opposite response makes it ignore the signal. That applies only if no container is
+	// being stopped; otherwise responseTo varies just the containers that are being stopped.
 	isUnknown := !j.checkTermResponseKnown(r)
-	invertsAllRuns := j.invertTermResponse && len(j.stopsByPod) == 0
-	if isUnknown && invertsAllRuns {
+	variesAllRuns := j.assumeOppositeTermResponse && len(j.stopsByPod) == 0
+	if isUnknown && variesAllRuns {
 		r.outcome.Term = &workload.Termination{Ignore: true}
 	}
 	return r.outcome, r.src
 }
 
-// repeatedStop predicts that a probe or hook that is failing in the export fails in a future run of its
-// container too. It returns how the kubelet then stops the run r. ok is false if no such failure is
-// predicted.
-func (j *exportedJob) repeatedStop(r containerRun) (stop diagnosis.Stop, ok bool) {
+// repeatedStop predicts how the kubelet stops the run r, assuming that a probe or hook that is failing now
+// fails again in each new run. ok is false if the container has no failing probe or hook, if r is not a new
+// run, or if there is better evidence of how r ends.
+func (j *inputJob) repeatedStop(r containerRun) (stop diagnosis.Stop, ok bool) {
 	stop, isFailing := j.probeOrHookStops[r.Container]
-	isNew := r.startedAt.Equal(r.Start) // a run that is resumed from the export has started earlier
+	isNew := r.startedAt.Equal(r.Start) // r.Start is the simulated present; a resumed run started before it
 	if !isFailing || !isNew {
 		return diagnosis.Stop{}, false
 	}
-	if r.src == fromWorkload || j.hasOwnPastRuns(r.Container) { // these sources already say how the run ends
+	if r.src == fromWorkload || j.hasOwnPastRuns(r.Container) { // Options.Workload or real exits are better evidence
 		return diagnosis.Stop{}, false
 	}
 	return shiftStop(stop, r.startedAt), true
 }
 
-// checkTermResponseKnown reports whether the user's workload or the container's command says how the run
-// responds to SIGTERM. If the response is unknown, it also records that in j.
-func (j *exportedJob) checkTermResponseKnown(r containerRun) (known bool) {
+// checkTermResponseKnown reports whether the run's response to SIGTERM is known, either because the user
+// has scripted it or from the container's command. If it is unknown, checkTermResponseKnown also sets
+// j.hasUnknownTermResponse.
+func (j *inputJob) checkTermResponseKnown(r containerRun) (known bool) {
 	if r.outcome.Term != nil {
 		return true
 	}
@@ -162,17 +163,17 @@ func (j *exportedJob) checkTermResponseKnown(r containerRun) (known bool) {
 }
 
 // responseTo returns how a container run responds to the SIGTERM with which the kubelet stops it. If the
-// response is unknown, the run is assumed to ignore the signal. With j.invertTermResponse, it is assumed to
-// exit now instead.
-func (j *exportedJob) responseTo(stop diagnosis.Stop, r containerRun) workload.Termination {
-	now := r.Start
+// response is unknown, the run is assumed to ignore the signal, or to exit now if
+// j.assumeOppositeTermResponse is set.
+func (j *inputJob) responseTo(stop diagnosis.Stop, r containerRun) workload.Termination {
+	now := r.Start // the simulated present; the run itself began at r.startedAt
 	signal := stop.Signal
 	if signal.IsZero() { // a sidecar gets SIGTERM only after the other containers have exited
 		signal = now
 	}
 	if known := j.checkTermResponseKnown(r); !known {
-		if j.invertTermResponse {
-			// After counts from the signal, so this makes the run exit now.
+		if j.assumeOppositeTermResponse {
+			// Termination.After is the delay from the signal to the exit, so this makes the run exit now.
 			return workload.Termination{ExitCode: exitTerminated, After: max(0, now.Sub(signal))}
 		}
 		return workload.Termination{Ignore: true}
@@ -180,7 +181,7 @@ func (j *exportedJob) responseTo(stop diagnosis.Stop, r containerRun) workload.T
 	if r.outcome.Term != nil {
 		return *r.outcome.Term
 	}
-	// The workload sets no response, so derive it from the container's command.
+	// The response is known but not scripted, so it comes from the container's command.
 	isPID1 := !r.SharedPID
 	ranFor := max(0, signal.Sub(r.startedAt))
 	response, understood := shell.Respond(r.Spec, isPID1, r.startedAt, ranFor)
@@ -189,13 +190,13 @@ func (j *exportedJob) responseTo(stop diagnosis.Stop, r containerRun) workload.T
 
 // outcomeWithStop returns the outcome of a container run that the kubelet stops, and the source of that
 // prediction. response is how the container responds to SIGTERM. If the stop ends the run, the returned
-// source is src. If the run exits by itself first, it keeps its own outcome and source.
-func (r containerRun) outcomeWithStop(stop diagnosis.Stop, response workload.Termination, src source) (workload.Outcome, source) {
-	now := r.Start
+// source is stopSource. If the container exits by itself first, the run keeps r.outcome and r.src.
+func (r containerRun) outcomeWithStop(stop diagnosis.Stop, response workload.Termination, stopSource source) (workload.Outcome, source) {
+	now := r.Start // the simulated present; the run itself began at r.startedAt
 	end, code := endOfStop(stop, response, now)
 
-	// If the real kubelet has already sent SIGTERM, end includes the response to it. The run must then
-	// ignore a second SIGTERM from the simulated kubelet.
+	// If the real kubelet has already sent SIGTERM, the exit time above includes the response. The run must
+	// then ignore a second SIGTERM from the simulated kubelet.
 	term := &response
 	wasSignaled := !stop.Signal.IsZero() && !stop.Signal.After(now)
 	if wasSignaled {
@@ -207,7 +208,7 @@ func (r containerRun) outcomeWithStop(stop diagnosis.Stop, response workload.Ter
 		return o, r.src
 	}
 	end = history.Later(end, now) // the run cannot end in the past
-	return workload.Outcome{After: end.Sub(r.startedAt), ExitCode: code, Term: term}, src
+	return workload.Outcome{After: end.Sub(r.startedAt), ExitCode: code, Term: term}, stopSource
 }
 
 // endOfStop returns when a container that the kubelet is stopping exits, and with which exit code. response
@@ -224,41 +225,43 @@ func endOfStop(stop diagnosis.Stop, response workload.Termination, now time.Time
 	return stop.Kill(), exitKilled
 }
 
-// endsByItself reports whether the run exits on its own before the kubelet's stop would end it. stopEnd is
-// when the stop would end the run.
+// endsByItself reports whether the container exits on its own before stopEnd, the time at which the
+// kubelet's stop would end it. An own exit counts only if its predicted time is trustworthy.
 func (r containerRun) endsByItself(stop diagnosis.Stop, stopEnd time.Time) bool {
-	if !hasKnownEnd(r.outcome) {
+	if !hasFixedRunTime(r.outcome) {
 		return false
 	}
 	ownEnd := r.startedAt.Add(r.outcome.After)
 	if !ownEnd.Before(stopEnd) || !isPlausibleExit(ownEnd, stop, r.Start) {
 		return false
 	}
-	// Once the stop has begun, only an exact run time is trusted. An estimate is too vague for the short grace period.
+	// An exit after the start of the stop counts only if the run time is exact, because an estimate is too
+	// vague for the short grace period.
 	isExact := r.src == fromWorkload || r.src == fromCommand
 	return isExact || ownEnd.Before(stop.At)
 }
 
-// isPlausibleExit reports whether a predicted exit time fits the export, which shows the stopping container
-// as still running at the time now. An exit in the past fits only if the pod's status may be out of date.
-func isPlausibleExit(exit time.Time, stop diagnosis.Stop, now time.Time) bool {
+// isPlausibleExit reports whether a container that is being stopped can exit at exitTime, given that its
+// pod's status still shows it as running. An exitTime in the past is plausible only if that status may be
+// out of date.
+func isPlausibleExit(exitTime time.Time, stop diagnosis.Stop, now time.Time) bool {
 	if now.After(stop.Kill()) { // the container must have been killed by now, so its status is out of date
 		return true
 	}
-	return now.Sub(exit) <= maxStatusDelay // the exit is still to come, or too recent to be in the status
+	return now.Sub(exitTime) <= maxStatusDelay // the exit is still to come, or too recent to be in the status
 }
 
-// forecastWithInvertedTerm checks whether the Job's outcome depends on an unknown response to SIGTERM. It
-// simulates the Job again, with the opposite of the response that forecast assumes. It returns the new
-// forecast if the Job ends with another status, and nil otherwise.
-func (s *simulator) forecastWithInvertedTerm(j *exportedJob, forecast Job) *Job {
+// forecastWithOppositeTermResponse checks whether the Job's outcome depends on a container's unknown
+// response to SIGTERM. It simulates the Job again, with "exits" and "ignores the signal" swapped. If both
+// simulations end, but with different statuses, it returns the second forecast. Otherwise it returns nil.
+func (s *simulator) forecastWithOppositeTermResponse(j *inputJob, forecast Job) *Job {
 	if forecast.End.IsZero() || !j.mayDependOnSIGTERM() {
 		return nil
 	}
 	// The simulation runs on a copy, so that j keeps what the first simulation recorded.
 	other := *j
-	other.invertTermResponse = true
-	other.sources = maps.Clone(j.sources)
+	other.assumeOppositeTermResponse = true
+	other.outcomeSources = maps.Clone(j.outcomeSources)
 	other.exceededEstimates = maps.Clone(j.exceededEstimates)
 	result, err := s.simulateJob(&other, 0, nil)
 	if err != nil {
@@ -271,8 +274,8 @@ func (s *simulator) forecastWithInvertedTerm(j *exportedJob, forecast Job) *Job 
 }
 
 // mayDependOnSIGTERM reports whether a container's unknown response to SIGTERM can change the Job's outcome.
-func (j *exportedJob) mayDependOnSIGTERM() bool {
-	if !j.hasUnknownTermResponse || j.isDecided() {
+func (j *inputJob) mayDependOnSIGTERM() bool {
+	if !j.hasUnknownTermResponse || j.isOutcomeDecided() {
 		return false
 	}
 	// Only containers that are being stopped, and sidecars, are sure to get the signal.

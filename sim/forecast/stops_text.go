@@ -14,24 +14,26 @@ import (
 
 // This file describes the containers that the kubelet stops, and the probes and hooks that make it do so.
 
-// describeInvertedTerm returns a line with the Job's other possible outcome, if the outcome depends on how
-// a container responds to SIGTERM and that response is unknown.
-func (s *simulator) describeInvertedTerm(j *exportedJob) (l lines) {
-	if j.invertedTermForecast == nil {
+// describeAlternativeOutcome returns a line with the Job's other possible outcome. There is such an outcome
+// only if a container's response to SIGTERM is unknown, and a second simulation with the opposite response
+// ended differently.
+func (s *simulator) describeAlternativeOutcome(j *inputJob) (l lines) {
+	if j.oppositeTermForecast == nil {
 		return nil
 	}
-	// Name the alternative that forecastWithInvertedTerm has simulated.
+	// Name the response that the second simulation assumed. It varies the containers that are being stopped
+	// or, if there are none, the sidecars.
 	response := "a sidecar ignores it until the grace period ends"
 	if len(j.stopsByPod) > 0 {
 		response = "the stopping containers exit now"
 	}
-	l.add("The outcome depends on the response to SIGTERM, which the input does not show. If %s, the Job %s.", response, s.describeEnding(j.invertedTermForecast, j))
+	l.add("The outcome depends on the response to SIGTERM, which the input does not show. If %s, the Job %s.", response, s.describeEnding(j.oppositeTermForecast, j))
 	return l
 }
 
 // describeStops returns a line for each pod in which the kubelet stops a container, and for each
 // failing probe that is assumed to pass.
-func (s *simulator) describeStops(j *exportedJob) (l lines) {
+func (s *simulator) describeStops(j *inputJob) (l lines) {
 	for _, p := range j.snapshot.Pods {
 		if stops := j.stopsByPod[p.Name]; len(stops) > 0 {
 			l.add("%s", s.describeStop(mainStop(stops), p.Name))
@@ -78,7 +80,7 @@ func (s *simulator) isKillOverdue(stop diagnosis.Stop) bool {
 
 // hasOverdueKill reports whether a container of the Job is still running well after its grace period has
 // ended.
-func (s *simulator) hasOverdueKill(j *exportedJob) bool {
+func (s *simulator) hasOverdueKill(j *inputJob) bool {
 	for _, stops := range j.stopsByPod {
 		if slices.ContainsFunc(stops, s.isKillOverdue) {
 			return true
@@ -87,19 +89,20 @@ func (s *simulator) hasOverdueKill(j *exportedJob) bool {
 	return false
 }
 
-// mainStop chooses the container stop that the text reports for a pod. It prefers a stop for a failed probe
-// or hook. Otherwise it returns the stop of the last container in the pod's spec.
+// mainStop picks which of a pod's stopping containers the report mentions. It prefers a container that is
+// stopped for a failed probe or hook, and otherwise picks the container that the kubelet stops first. stops
+// is in spec order, with init containers first.
 func mainStop(stops []diagnosis.Stop) diagnosis.Stop {
 	for _, stop := range stops {
 		if isForProbeOrHook(stop) {
 			return stop
 		}
 	}
-	return stops[len(stops)-1] // sidecars stop last and in reverse order of the spec, so the last entry stops first
+	return stops[len(stops)-1] // regular containers stop first, then the sidecars from last to first
 }
 
 // failingProbeOrHook returns the first probe or hook for which the kubelet stops a container, or the zero Finding if there is none.
-func (j *exportedJob) failingProbeOrHook() diagnosis.Finding {
+func (j *inputJob) failingProbeOrHook() diagnosis.Finding {
 	for _, p := range j.snapshot.Pods {
 		for _, stop := range j.stopsByPod[p.Name] {
 			if isForProbeOrHook(stop) {
@@ -124,9 +127,9 @@ func outputInParens(c diagnosis.Cause) string {
 	return inParens(lastLineOf(c.Message, maxAsideBytes))
 }
 
-// describeProbeOrHookKill returns a line about a probe or hook that may have ended the container that cause
-// names. If a probe is known to have failed, the line quotes its output. If a signal ended the container
-// and the pod has no events, the line names the probes and the hook that could be responsible.
+// describeProbeOrHookKill returns a line if a probe or hook may have killed the container that is blamed in
+// cause. If a probe is known to have failed, the line quotes its output. If the container died of a signal
+// and its pod has no events, the line lists the container's probes and hook as suspects.
 func describeProbeOrHookKill(snapshot *diagnosis.Snapshot, cause diagnosis.Finding) (l lines) {
 	i := slices.IndexFunc(snapshot.Pods, func(p diagnosis.SavedPod) bool { return p.Name == cause.Pod })
 	if i < 0 {
@@ -181,7 +184,7 @@ func unpredictableProbesAndHooks(c pod.Container) []string {
 
 // describeEarlyEnds returns lines about what may end the container c before it reaches its predicted
 // outcome o: a failing probe or hook, or the pod's activeDeadlineSeconds.
-func (j *exportedJob) describeEarlyEnds(c pod.Container, o workload.Outcome) (l lines) {
+func (j *inputJob) describeEarlyEnds(c pod.Container, o workload.Outcome) (l lines) {
 	_, isFailingNow := j.probeOrHookStops[c.Name]
 	unpredictable := unpredictableProbesAndHooks(c)
 	switch {

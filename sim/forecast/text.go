@@ -61,12 +61,13 @@ func inParens(text string) string {
 
 // lastLineOf returns the last line of a container's or probe's output, shortened to about maxBytes.
 func lastLineOf(output string, maxBytes int) string {
-	lastLine := diagnosis.Cause{Message: output}.Gist()
+	lastLine := diagnosis.Cause{Message: output}.Gist() // for a Cause without a Kind, Gist returns the last line
 	return legible.Short(lastLine, maxBytes)
 }
 
-// exportAdvice returns a sentence, with a leading space, that tells the user how to make a complete export.
-// The %s in format stands for the kubectl command. The result is "" if the input was listed from a live cluster.
+// exportAdvice returns a sentence that advises the user to run kubectl get with more kinds. The %s in
+// format stands for that command, and the result begins with a space. If the input came directly from a
+// cluster, it is already complete, and exportAdvice returns "".
 func (s *simulator) exportAdvice(format string) string {
 	if s.Live != nil {
 		return ""

@@ -16,12 +16,13 @@ import (
 
 // This file describes the present state of an unfinished Job and of its pods.
 
-// describeUnfinished returns the explanation of an unfinished Job: its state, its past and its future.
-// If the explanation includes a prediction, it also sets forecast.IfFixed.
-func (s *simulator) describeUnfinished(forecast *Job, j *exportedJob, past lines, overdue diagnosis.Finding) lines {
+// describeUnfinished returns the explanation of an unfinished Job: its state, its past (pastLines) and its
+// future. overdue is a wait that has lasted too long, if any. If the explanation includes a prediction,
+// describeUnfinished also sets forecast.IfFixed.
+func (s *simulator) describeUnfinished(forecast *Job, j *inputJob, pastLines lines, overdue diagnosis.Finding) lines {
 	present := slices.Concat(
 		s.describeState(forecast, j),
-		past,
+		pastLines,
 		s.describePods(j.snapshot, j.exceededEstimates),
 		s.describeStops(j),
 		s.describeEviction(j),
@@ -33,12 +34,12 @@ func (s *simulator) describeUnfinished(forecast *Job, j *exportedJob, past lines
 	if j.waitsFor() == diagnosis.Suspended {
 		return present
 	}
-	forecast.IfFixed = j.assumeFixed || forecast.Overdue // the simulation ends an overdue wait at once
-	return slices.Concat(present, s.describeLackOfPods(forecast, j), s.describeFuture(forecast, j, overdue), s.notes(j))
+	forecast.IfFixed = j.assumeObstacleFixed || forecast.Overdue // the simulation ends an overdue wait at once
+	return slices.Concat(present, s.describeLackOfPods(forecast, j), s.describeFuture(forecast, j, overdue), s.describeCaveats(j))
 }
 
 // describeState returns the first line about an unfinished Job.
-func (s *simulator) describeState(forecast *Job, j *exportedJob) (l lines) {
+func (s *simulator) describeState(forecast *Job, j *inputJob) (l lines) {
 	name := displayName(j.Namespace, j.Name)
 	waitsFor := j.waitsFor()
 	switch {
@@ -46,7 +47,7 @@ func (s *simulator) describeState(forecast *Job, j *exportedJob) (l lines) {
 		return describeSuspension(name, j.snapshot.Suspension)
 	case forecast.Overdue:
 		l.add("Job %s is overdue.", name)
-	case waitsFor == diagnosis.Decided:
+	case waitsFor == diagnosis.Decided: // the Job has FailureTarget or SuccessCriteriaMet
 		c := diagnosis.Decision(&j.snapshot.Job)
 		l.add("Job %s has had the condition %s%s since %s, and finishes when its pods have ended.", name, c.Type, inParens(c.Reason), s.formatTime(c.At))
 	case j.isStuck():
@@ -57,9 +58,9 @@ func (s *simulator) describeState(forecast *Job, j *exportedJob) (l lines) {
 	return l
 }
 
-// isStuck reports whether the Job makes no progress at all: it has a pod that cannot be created or cannot
-// start, and all of its exported pods are blocked.
-func (j *exportedJob) isStuck() bool {
+// isStuck reports whether the Job makes no progress at all: a pod cannot be created or cannot start, and
+// every pod of the Job in the input is blocked.
+func (j *inputJob) isStuck() bool {
 	for _, p := range j.snapshot.Pods {
 		if !p.State.Blocks() {
 			return false
@@ -86,7 +87,7 @@ func describeSuspension(name string, c diagnosis.Cause) (l lines) {
 // describeProgress completes the sentence "Job NAME ..." with the Job's completions and failures so far,
 // and with the number of failures at which it gives up. An example is "has had 3 failed pods. It gives up
 // at 7 failed pods".
-func (j *exportedJob) describeProgress(now time.Time) string {
+func (j *inputJob) describeProgress(now time.Time) string {
 	// Let the Job controller count the pods, including those that the status does not count yet.
 	found := job.Controller{}.Plan(job.Observation{Now: now, Job: j.Job, Pods: j.pods}).Findings
 	completions := ""
@@ -113,7 +114,7 @@ func (j *exportedJob) describeProgress(now time.Time) string {
 }
 
 // activeRestarts returns the restarts in the Job's active pods. Only these count against its backoffLimit.
-func (j *exportedJob) activeRestarts() (restarts int64) {
+func (j *inputJob) activeRestarts() (restarts int64) {
 	for _, p := range j.pods {
 		if p.IsActive() {
 			restarts += p.Status.Restarts()
@@ -122,10 +123,10 @@ func (j *exportedJob) activeRestarts() (restarts int64) {
 	return restarts
 }
 
-// describeLackOfPods returns the lines for a Job that has no active pods in the input. They say whether the
-// Job has run much longer than the previous Job, whether its parallelism is 0, and whether its state is
-// unknown.
-func (s *simulator) describeLackOfPods(forecast *Job, j *exportedJob) (l lines) {
+// describeLackOfPods returns the lines that explain a Job without active pods in the input. Each of these
+// cases gets a line: the Job has run much longer than the previous Job; its parallelism is 0; nothing shows
+// whether it is running or stuck.
+func (s *simulator) describeLackOfPods(forecast *Job, j *inputJob) (l lines) {
 	if j.outlastsEarlierJob {
 		l.add("It started %s ago, but the last finished Job of its CronJob took %s.", s.formatAge(*j.Status.StartTime), formatDuration(j.earlierJobDuration))
 	}
@@ -159,19 +160,20 @@ func (s *simulator) describePods(snapshot *diagnosis.Snapshot, exceededEstimates
 	return legible.Items(append(blocked, others...), maxListed)
 }
 
-// describeRunningPod returns the line about a pod with a running container. exceeded is the expected
-// run time if the container has run longer than that, and is otherwise empty.
-func (s *simulator) describeRunningPod(p diagnosis.SavedPod, exceeded string) (l lines) {
+// describeRunningPod returns the line about a pod with a running container. If the container has run longer
+// than expected, exceededEstimate describes the expected time, as in "the usual 20s". Otherwise it is
+// empty.
+func (s *simulator) describeRunningPod(p diagnosis.SavedPod, exceededEstimate string) (l lines) {
 	longer := ""
-	if exceeded != "" {
-		longer = ", longer than " + exceeded
+	if exceededEstimate != "" {
+		longer = ", longer than " + exceededEstimate
 	}
 	started := s.formatTime(p.RunningSince)
 	switch {
 	case p.InitContainer() != "":
 		l.add("Pod %s has been Pending for %s, and is waiting for init container %s, which has been running since %s%s.",
 			p.Name, s.formatAge(p.History.Created), p.InitContainer(), started, longer)
-	case exceeded != "":
+	case exceededEstimate != "":
 		l.add("Pod %s has been running since %s (%s)%s.", p.Name, started, s.formatAge(p.RunningSince), longer)
 	default:
 		l.add("Pod %s has been running since %s.", p.Name, started)

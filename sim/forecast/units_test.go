@@ -22,16 +22,16 @@ import (
 
 func second(n int) time.Time { return sim.DefaultStart.Add(time.Duration(n) * time.Second) }
 
-// newExportedJob returns the Job default/j, which runs three pods in parallel and has none yet.
-func newExportedJob() *exportedJob {
-	j := &exportedJob{Job: job.New("j", "app").WithParallelism(3)}
+// newInputJob returns the Job default/j, which runs three pods in parallel and has none yet.
+func newInputJob() *inputJob {
+	j := &inputJob{Job: job.New("j", "app").WithParallelism(3)}
 	j.Namespace = "default"
 	j.adapt(nil, diagnosis.Events{})
 	return j
 }
 
 func attemptOf(run, try int) workload.Attempt {
-	return workload.Attempt{Namespace: "default", Job: "j", Pod: "p", Container: "j", Index: wholeJob, Replica: 1, Run: run, Try: try, Start: second(run), Rand: &workload.Rand{}}
+	return workload.Attempt{Namespace: "default", Job: "j", Pod: "p", Container: "j", Index: allIndexes, Replica: 1, Run: run, Try: try, Start: second(run), Rand: &workload.Rand{}}
 }
 
 func TestFormatOfDurations(t *testing.T) {
@@ -62,15 +62,15 @@ func TestOddsCountTheCompleteSimulations(t *testing.T) {
 	const input = `{kind: Job, metadata: {name: j, creationTimestamp: "2026-01-01T00:00:00Z"},
   spec: {backoffLimit: 0, template: {spec: {restartPolicy: Never, containers: [{name: main, image: app}]}}}}`
 	o := Options{Workload: failsOnce}
-	e, err := readExport([]io.Reader{strings.NewReader("---\n" + input)}, o)
+	e, err := readInput([]io.Reader{strings.NewReader("---\n" + input)}, o)
 	require.NoError(t, err)
-	s := &simulator{export: e, Options: o, now: e.latestOfObjects}
+	s := &simulator{input: e, Options: o, now: e.latestTimeInObjects}
 	j := e.jobs[0]
 
 	odds, err := s.oddsOfCompletion(j, 4)
 	require.NoError(t, err)
 	assert.Equal(t, new(sweep.NewOdds(3, 4)), odds)
-	j.sources["main"] = assumedToKeepRunning
+	j.outcomeSources["main"] = assumedToKeepRunning
 	assert.Equal(t, lines{
 		"Container main is assumed to keep running, because the input does not show how long it takes; use --do to say how it ends.",
 		"With this workload, the Job completes with a probability of 75.0% (95% interval: 30.1% to 95.4%).",
@@ -106,7 +106,7 @@ func TestOnlyNewPodsWithoutProgressCount(t *testing.T) {
 
 // The limit is 1,000 attempts, plus 10 for each of the three parallel pods.
 func TestContainersHangAfterTooManyAttempts(t *testing.T) {
-	w := &forecastWorkload{jobs: []*exportedJob{newExportedJob()}, attemptsWithoutProgress: 1029}
+	w := &forecastWorkload{jobs: []*inputJob{newInputJob()}, attemptsWithoutProgress: 1029}
 	assert.False(t, w.Run(attemptOf(2, 1)).Hang, "the last allowed restart")
 	assert.False(t, w.Run(attemptOf(2, 2)).Hang, "another try to start the same run")
 	assert.False(t, w.Run(attemptOf(1, 1)).Hang, "the first run in a pod")
@@ -117,18 +117,18 @@ func TestContainersHangAfterTooManyAttempts(t *testing.T) {
 }
 
 func TestContainersOfOtherJobsHang(t *testing.T) {
-	w := &forecastWorkload{jobs: []*exportedJob{newExportedJob()}}
+	w := &forecastWorkload{jobs: []*inputJob{newInputJob()}}
 	for _, a := range []workload.Attempt{{Namespace: "default", Job: "k"}, {Namespace: "shop", Job: "j"}} {
 		assert.Equal(t, workload.Outcome{Hang: true}, w.Run(a))
 		assert.True(t, w.Lasts(a, workload.Outcome{Hang: true}))
 	}
 }
 
-func startedWith(t *testing.T, given workload.Workload, j *exportedJob) *forecastWorkload {
+func startedWith(t *testing.T, given workload.Workload, j *inputJob) *forecastWorkload {
 	instance, err := workload.Start(given)
 	require.NoError(t, err)
 	j.hasUserWorkload = true
-	return &forecastWorkload{jobs: []*exportedJob{j}, userWorkload: instance}
+	return &forecastWorkload{jobs: []*inputJob{j}, userWorkload: instance}
 }
 
 func TestOnlyAWorkloadChangesLaterAttempts(t *testing.T) {
@@ -143,8 +143,8 @@ func TestOnlyAWorkloadChangesLaterAttempts(t *testing.T) {
 		"unmatched container": {given: &workload.Script{}, want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			j := newExportedJob()
-			j.missingFinishedPods[wholeJob] = test.missingPods
+			j := newInputJob()
+			j.missingFinishedPods[allIndexes] = test.missingPods
 			w := startedWith(t, test.given, j)
 			assert.Equal(t, test.want, w.Lasts(attemptOf(1, 1), workload.Outcome{ExitCode: 1}))
 		})
@@ -167,7 +167,7 @@ func TestRunningContainerIsSampledUntilItFits(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			samples := 0
-			j := newExportedJob()
+			j := newInputJob()
 			w := startedWith(t, workload.Func(func(a workload.Attempt) workload.Outcome {
 				samples++
 				if test.isRandom {
@@ -232,10 +232,10 @@ func TestSourceOfSeveralRuns(t *testing.T) {
 		"past runs after an assumption": {assumedToKeepRunning, fromPastRuns, fromPastRuns},
 	} {
 		t.Run(name, func(t *testing.T) {
-			j := newExportedJob()
+			j := newInputJob()
 			j.recordSource("j", test.first)
 			j.recordSource("j", test.later)
-			assert.Equal(t, test.want, j.sources["j"])
+			assert.Equal(t, test.want, j.outcomeSources["j"])
 		})
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// This file learns how containers usually end, from the past runs in the export.
+// This file learns how containers usually end, from the past runs in the input.
 
 // maxExitCode is the largest exit code that a simulated container can have.
 const maxExitCode = 255
@@ -34,12 +34,13 @@ func typicalOutcomes(pods []*pod.Pod) (usual map[string]workload.Outcome, mixed 
 	return usual, mixed
 }
 
-// typicalOutcome returns a container's most frequent exit code, with the median run time for that
-// code. ok is false if no run of the container has ended.
-func typicalOutcome(r learn.Rule) (o workload.Outcome, ok bool) {
+// typicalOutcome returns the exit code and the median run time of the largest group of past runs in rule,
+// which summarizes one container. Of two equally large groups, the later wins. ok is false if no run has
+// ended.
+func typicalOutcome(rule learn.Rule) (o workload.Outcome, ok bool) {
 	var mostFrequent learn.End
-	for _, stretch := range r.Stretches { // a stretch is a range of attempt numbers
-		for _, end := range stretch.Ends { // end.Times holds the duration of each run with one exit code
+	for _, stretch := range rule.Stretches { // a stretch is a range of attempt numbers
+		for _, end := range stretch.Ends { // end groups the runs with the same exit code; Times holds their durations
 			if len(end.Times) >= len(mostFrequent.Times) {
 				mostFrequent = end
 				ok = true
@@ -57,11 +58,11 @@ func typicalOutcome(r learn.Rule) (o workload.Outcome, ok bool) {
 	return workload.Outcome{ExitCode: code, Reason: mostFrequent.Reason, After: median}, true
 }
 
-// learnFromOwnPods records how each container has usually ended in the Job's exported pods, for the whole
+// learnFromOwnPods records how each container has usually ended in the Job's pods, for the whole
 // Job and for each completion index.
-func (j *exportedJob) learnFromOwnPods() {
+func (j *inputJob) learnFromOwnPods() {
 	j.usualOutcomes = map[int]map[string]workload.Outcome{}
-	j.usualOutcomes[wholeJob], j.hasMixedOutcomes = typicalOutcomes(j.pods)
+	j.usualOutcomes[allIndexes], j.hasMixedOutcomes = typicalOutcomes(j.pods)
 
 	var succeeded []*pod.Pod // one pod for each index that has succeeded
 	failing := 0             // counts the indexes that have only failed
@@ -73,12 +74,12 @@ func (j *exportedJob) learnFromOwnPods() {
 			failing++
 		}
 	}
-	// An index that has not run yet is predicted from the wholeJob entry. If at least half of the indexes
+	// An index that has not run yet is predicted from the allIndexes entry. If at least half of the indexes
 	// have succeeded, learn that entry from the successes alone, so that many retries of one index do not dominate.
 	if len(succeeded) > 0 && len(succeeded) >= failing {
-		j.usualOutcomes[wholeJob], _ = typicalOutcomes(succeeded)
+		j.usualOutcomes[allIndexes], _ = typicalOutcomes(succeeded)
 	}
-	if len(j.usualOutcomes[wholeJob]) == 0 { // no container has exited by itself
+	if len(j.usualOutcomes[allIndexes]) == 0 { // no container has exited by itself
 		j.assumeRepeatedEvictions()
 	}
 }
@@ -87,14 +88,15 @@ func (j *exportedJob) learnFromOwnPods() {
 func hasSucceeded(p *pod.Pod) bool { return p.Status.Phase == pod.Succeeded }
 
 // hasOwnPastRuns reports whether the Job's own pods show how the named container usually ends.
-func (j *exportedJob) hasOwnPastRuns(container string) bool {
-	_, ok := j.usualOutcomes[wholeJob][container]
+func (j *inputJob) hasOwnPastRuns(container string) bool {
+	_, ok := j.usualOutcomes[allIndexes][container]
 	return ok
 }
 
-// assumeRepeatedEvictions makes the forecast assume that future pods are evicted, if at least two of the
-// Job's pods were evicted one after the other. Each future pod runs as long as the last evicted pod did.
-func (j *exportedJob) assumeRepeatedEvictions() {
+// assumeRepeatedEvictions makes the forecast assume that the Job's future pods are evicted too. It does so
+// if at least two pods were evicted one after the other, and the simulation can imitate an eviction. Each
+// future pod runs as long as the last evicted pod did.
+func (j *inputJob) assumeRepeatedEvictions() {
 	// The simulation imitates an eviction with a failing exit code. The Job would treat that exit differently
 	// from an eviction if it had a podFailurePolicy, or if the kubelet restarted the container.
 	if j.Spec.PodFailurePolicy != nil || j.Spec.Template.Spec.RestartPolicy != pod.RestartNever {
@@ -115,7 +117,7 @@ func (j *exportedJob) assumeRepeatedEvictions() {
 	}
 	ranFor := last.Ended.Sub(last.FirstStart())
 	for _, c := range last.Spec.Containers {
-		j.usualOutcomes[wholeJob][c.Name] = workload.Outcome{ExitCode: exitKilled, After: ranFor}
+		j.usualOutcomes[allIndexes][c.Name] = workload.Outcome{ExitCode: exitKilled, After: ranFor}
 	}
 	j.repeatsEvictions = true
 }
@@ -129,10 +131,10 @@ func wasEvictedAfterStart(p diagnosis.SavedPod) bool {
 }
 
 // learnFromEarlierJobs records, for each unfinished Job of a CronJob, how the CronJob's earlier finished
-// Jobs ran. It relies on e.jobs being in creation order.
-func (e *export) learnFromEarlierJobs(now time.Time) {
-	finished := map[namespacedName][]*exportedJob{} // by CronJob
-	for _, j := range e.jobs {
+// Jobs ran. It relies on in.jobs being in creation order.
+func (in *input) learnFromEarlierJobs(now time.Time) {
+	finished := map[namespacedName][]*inputJob{} // by CronJob
+	for _, j := range in.jobs {
 		cronJob := namespacedName{namespace: j.Namespace, name: j.cronJobName()}
 		if cronJob.name == "" {
 			continue
@@ -146,10 +148,10 @@ func (e *export) learnFromEarlierJobs(now time.Time) {
 	}
 }
 
-// learnFromFinishedJobs records the typical container outcomes and the duration of earlier Jobs of the same
-// CronJob. finished holds those Jobs, oldest first. The outcomes come only from the Jobs that ended in the
-// same way as the newest Job, and the duration is the newest Job's.
-func (j *exportedJob) learnFromFinishedJobs(finished []*exportedJob) {
+// learnFromFinishedJobs records in j how the earlier Jobs of the same CronJob ran. finished holds those
+// Jobs, oldest first. The duration is taken from the newest Job. The container outcomes are taken from all
+// Jobs that ended as the newest Job did.
+func (j *inputJob) learnFromFinishedJobs(finished []*inputJob) {
 	last := &finished[len(finished)-1].snapshot.Job
 	var pods []*pod.Pod
 	for _, other := range finished {
@@ -169,10 +171,10 @@ func (j *exportedJob) learnFromFinishedJobs(finished []*exportedJob) {
 	}
 }
 
-// dropEarlierJobsIfOutlasted stops predicting the Job from earlier Jobs if it has already run much longer
-// than the last of them. It does so only if the Job has active pods that are not in the input. For exported
-// pods, handleOverrun makes the same check on each container.
-func (j *exportedJob) dropEarlierJobsIfOutlasted(now time.Time) {
+// dropEarlierJobsIfOutlasted discards what was learned from the CronJob's earlier Jobs if this Job has
+// already run much longer than the last of them. It applies only if the Job has active pods that are not in
+// the input. The pods in the input are checked by adjustForElapsedTime instead.
+func (j *inputJob) dropEarlierJobsIfOutlasted(now time.Time) {
 	if j.snapshot.Missing.Active <= 0 || len(j.earlierJobOutcomes) == 0 {
 		return
 	}

@@ -35,14 +35,14 @@ type namespacedName struct{ namespace, name string }
 // An ownerKey identifies the Job that a pod belongs to. Its uid tells apart Jobs of the same name.
 type ownerKey struct{ namespace, name, uid string }
 
-// wholeJob takes the place of a completion index, and stands for all pods of a Job. It is also the
+// allIndexes takes the place of a completion index, and stands for all pods of a Job. It is also the
 // index of a pod in a Job that is not Indexed.
-const wholeJob = -1
+const allIndexes = -1
 
-// export holds the objects from the user's kubectl get output, in creation order, adapted so that a
+// input holds the objects from the user's kubectl get output, in creation order, adapted so that a
 // simulated cluster accepts them.
-type export struct {
-	jobs     []*exportedJob
+type input struct {
+	jobs     []*inputJob
 	cronJobs []*cronjob.CronJob
 	events   diagnosis.Events
 	// objects holds the Jobs, CronJobs and pods.
@@ -51,18 +51,18 @@ type export struct {
 	// It also has an entry for each Job of which only events are in the input.
 	podsOfAbsentJobs map[namespacedName][]*pod.Pod
 	// jobsByController holds the Jobs by the namespace and name of their controller.
-	jobsByController map[namespacedName][]*exportedJob
-	// lastCompleteCreated holds, for each CronJob, when its latest complete Job was created.
-	lastCompleteCreated map[namespacedName]time.Time
+	jobsByController map[namespacedName][]*inputJob
+	// newestCompleteJobCreatedAt holds, for each CronJob, when its latest complete Job was created.
+	newestCompleteJobCreatedAt map[namespacedName]time.Time
 
-	oldestUnfinishedAt time.Time // when the oldest unfinished Job was created, or zero
-	latestOfObjects    time.Time // the latest timestamp in the Jobs, CronJobs and pods
-	latestOfJobs       time.Time // the latest timestamp in the Jobs and CronJobs
-	latestEvent        time.Time // the latest timestamp in the Events
+	oldestUnfinishedAt  time.Time // when the oldest unfinished Job was created, or zero
+	latestTimeInObjects time.Time // the latest timestamp in the Jobs, CronJobs and pods
+	latestTimeInJobs    time.Time // the latest timestamp in the Jobs and CronJobs
+	latestTimeInEvents  time.Time // the latest timestamp in the Events
 }
 
-// exportedJob is a Job from the input with its pods, and with all that the forecast has learned about them.
-type exportedJob struct {
+// inputJob is a Job from the input with its pods, and with all that the forecast has learned about them.
+type inputJob struct {
 	*job.Job
 	// snapshot is the diagnosis of the Job and its pods, as they were before adapt changed them.
 	snapshot  *diagnosis.Snapshot
@@ -72,19 +72,19 @@ type exportedJob struct {
 	// still running, or zero if that will not happen.
 	replacedAt time.Time
 	// missingFinishedPods counts, by completion index, the finished pods that are absent from the input. Key
-	// wholeJob holds the total. The counts per index are known only if backoffLimitPerIndex is set.
+	// allIndexes holds the total. The counts per index are known only if backoffLimitPerIndex is set.
 	missingFinishedPods map[int]int
-	// obstacle is the problem that blocks the Job. If assumeFixed is set, the simulations assume that
+	// obstacle is the problem that blocks the Job. If assumeObstacleFixed is set, the simulations assume that
 	// it has been fixed.
-	obstacle    diagnosis.Finding
-	assumeFixed bool
+	obstacle            diagnosis.Finding
+	assumeObstacleFixed bool
 	// podStaysBlocked says, by pod name, whether the simulations keep the pod from starting.
 	podStaysBlocked map[string]bool
 	// exceededEstimates lists the pods with a container that has run longer than expected. It maps the pod's
 	// name to a description of the expected run time.
 	exceededEstimates map[string]string
 	// usualOutcomes holds the typical past outcome of each container, by completion index and container
-	// name. Key wholeJob covers all pods.
+	// name. Key allIndexes covers all pods.
 	usualOutcomes    map[int]map[string]workload.Outcome
 	hasMixedOutcomes bool // whether a container has both succeeded and failed
 	repeatsEvictions bool // whether the entries of usualOutcomes stand for evictions
@@ -94,18 +94,18 @@ type exportedJob struct {
 	outlastsEarlierJob bool          // whether this Job has lasted much longer, and its active pods are not in the input
 	// annotatedRunTime is from the run-time annotation of the Job or its CronJob, or 0 if there is no valid one.
 	annotatedRunTime time.Duration
-	// hasUserWorkload is true if the user's workload covers any container of the Job.
+	// hasUserWorkload is true if Options.Workload, the user's script, covers any container of the Job.
 	hasUserWorkload bool
 	// containers holds the containers of the Job's template and pods, by name.
 	containers map[string]pod.Container
-	// containerHasStarted says, by container name, whether the container has run in any exported pod.
+	// containerHasStarted says, by container name, whether the container has run in any pod of the input.
 	containerHasStarted map[string]bool
-	// sources records how each container's behavior was predicted, by container name.
-	sources map[string]source
+	// outcomeSources records how each container's behavior was predicted, by container name.
+	outcomeSources map[string]source
 	// dependsOnSeed is true if the workload drew a random number for this Job.
 	dependsOnSeed bool
-	// cutOffAt is when the first simulation was stopped by a limit, or zero.
-	cutOffAt time.Time
+	// simulationCutOffAt is when the first simulation was stopped by a limit, or zero.
+	simulationCutOffAt time.Time
 	// simulatedDecision is the condition that decides the outcome in the first simulation, or nil.
 	simulatedDecision *job.Condition
 
@@ -119,23 +119,23 @@ type exportedJob struct {
 	commandFactsCache map[string]commandFacts
 	// hasUnknownTermResponse is set if nothing says how some container responds to SIGTERM.
 	hasUnknownTermResponse bool
-	// invertTermResponse makes such containers do the opposite of what the forecast assumes.
-	invertTermResponse bool
-	// invertedTermForecast is the result of that simulation, or nil if the outcome is the same.
-	invertedTermForecast *Job
+	// assumeOppositeTermResponse makes such containers do the opposite of what the forecast assumes.
+	assumeOppositeTermResponse bool
+	// oppositeTermForecast is the result of that simulation, or nil if the outcome is the same.
+	oppositeTermForecast *Job
 }
 
-// readExport reads Jobs, CronJobs, pods and Events from kubectl get output.
-func readExport(streams []io.Reader, opts Options) (*export, error) {
-	e := &export{
-		podsOfAbsentJobs:    map[namespacedName][]*pod.Pod{},
-		events:              diagnosis.Events{},
-		objects:             map[objectKey]jobsim.Object{},
-		jobsByController:    map[namespacedName][]*exportedJob{},
-		lastCompleteCreated: map[namespacedName]time.Time{},
+// readInput reads Jobs, CronJobs, pods and Events from kubectl get output.
+func readInput(streams []io.Reader, opts Options) (*input, error) {
+	in := &input{
+		podsOfAbsentJobs:           map[namespacedName][]*pod.Pod{},
+		events:                     diagnosis.Events{},
+		objects:                    map[objectKey]jobsim.Object{},
+		jobsByController:           map[namespacedName][]*inputJob{},
+		newestCompleteJobCreatedAt: map[namespacedName]time.Time{},
 	}
 	r := history.Reader{
-		Observe: e.observe,
+		Observe: in.observe,
 		Only:    []string{cronjob.Kind, job.Kind, pod.Kind, history.EventKind},
 		// These three strings go into the reader's error messages.
 		Want:        wantedInput,
@@ -145,76 +145,78 @@ func readExport(streams []io.Reader, opts Options) (*export, error) {
 	if err := r.Read(streams...); err != nil {
 		return nil, err
 	}
-	podsOf, err := e.groupObjects()
+	podsOf, err := in.groupObjects()
 	if err != nil {
 		return nil, err
 	}
-	e.addJobsKnownFromEvents()
-	for _, j := range e.jobs {
-		e.indexJob(j)
-		j.annotatedRunTime = e.runTimeOf(j)
+	in.addJobsKnownFromEvents()
+	for _, j := range in.jobs {
+		in.indexJob(j)
+		j.annotatedRunTime = in.annotatedRunTimeOf(j)
 		j.hasUserWorkload = opts.workloadCovers(j.Job)
 		pods := podsOf[ownerKey{namespace: j.Namespace, name: j.Name, uid: string(j.UID)}]
-		j.adapt(pods, e.events)
+		j.adapt(pods, in.events)
 	}
 	now := opts.Now
 	if now.IsZero() {
-		now = e.latestOfAll()
+		now = in.latestTime()
 	}
-	e.learnFromEarlierJobs(now)
-	return e, nil
+	in.learnFromEarlierJobs(now)
+	return in, nil
 }
 
 // observe records one object or Event of the input, and keeps track of the latest timestamps. A later
 // revision of an object replaces an earlier revision.
-func (e *export) observe(v history.Revision) {
+func (in *input) observe(v history.Revision) {
 	m := v.Object.GetObjectMeta()
 	m.Namespace = cmp.Or(m.Namespace, sim.DefaultNamespace)
 	if event, ok := v.Object.(*jobsim.Event); ok {
-		e.events.Add(event)
-		e.latestEvent = history.Later(e.latestEvent, v.At)
+		in.events.Add(event)
+		in.latestTimeInEvents = history.Later(in.latestTimeInEvents, v.At)
 		return
 	}
 	key := objectKey{kind: v.Object.GetTypeMeta().Kind, namespace: m.Namespace, name: m.Name}
-	e.latestOfObjects = history.Later(e.latestOfObjects, v.At)
+	in.latestTimeInObjects = history.Later(in.latestTimeInObjects, v.At)
 	if key.kind != pod.Kind {
-		e.latestOfJobs = history.Later(e.latestOfJobs, v.At)
+		in.latestTimeInJobs = history.Later(in.latestTimeInJobs, v.At)
 	}
 	if v.Deleted {
-		delete(e.objects, key)
+		delete(in.objects, key)
 	} else {
-		e.objects[key] = v.Object
+		in.objects[key] = v.Object
 	}
 }
 
-// latestOfAll returns the latest timestamp in the input, including its Events.
-func (e *export) latestOfAll() time.Time { return history.Later(e.latestOfObjects, e.latestEvent) }
-
-// hasJob reports whether the named Job is in the input.
-func (e *export) hasJob(namespace, name string) bool {
-	return e.objects[objectKey{kind: job.Kind, namespace: namespace, name: name}] != nil
+// latestTime returns the latest timestamp in the input, including its Events.
+func (in *input) latestTime() time.Time {
+	return history.Later(in.latestTimeInObjects, in.latestTimeInEvents)
 }
 
-// groupObjects sorts e.objects by creation time and groups them by kind. It stores the Jobs, the CronJobs
-// and the pods of absent Jobs in e. It returns the remaining pods, by the Job that owns them.
-func (e *export) groupObjects() (podsOf map[ownerKey][]*pod.Pod, err error) {
+// hasJob reports whether the named Job is in the input.
+func (in *input) hasJob(namespace, name string) bool {
+	return in.objects[objectKey{kind: job.Kind, namespace: namespace, name: name}] != nil
+}
+
+// groupObjects groups in.objects by kind, in creation order. It fills in.jobs, in.cronJobs and
+// in.podsOfAbsentJobs. It returns the remaining pods, by the Job that owns them.
+func (in *input) groupObjects() (podsOf map[ownerKey][]*pod.Pod, err error) {
 	podsOf = map[ownerKey][]*pod.Pod{}
-	for _, o := range slices.SortedFunc(maps.Values(e.objects), byCreation) {
+	for _, o := range slices.SortedFunc(maps.Values(in.objects), byCreation) {
 		if m := o.GetObjectMeta(); m.CreationTimestamp.IsZero() {
 			return nil, fmt.Errorf("%s %s has no creationTimestamp: the input %s; %s", o.GetTypeMeta().Kind, m.Name, wantedInput, manifestAdvice)
 		}
 		switch o := o.(type) {
 		case *job.Job:
-			e.jobs = append(e.jobs, &exportedJob{Job: o})
+			in.jobs = append(in.jobs, &inputJob{Job: o})
 		case *cronjob.CronJob:
 			o.SetDefaults()
 			clearSchedulingConstraints(&o.Spec.JobTemplate.Spec.Template.Spec)
-			e.cronJobs = append(e.cronJobs, o)
+			in.cronJobs = append(in.cronJobs, o)
 		case *pod.Pod:
 			jobName, uid := history.JobOf(o)
-			if jobName != "" && !e.hasJob(o.Namespace, jobName) {
+			if jobName != "" && !in.hasJob(o.Namespace, jobName) {
 				owner := namespacedName{namespace: o.Namespace, name: jobName}
-				e.podsOfAbsentJobs[owner] = append(e.podsOfAbsentJobs[owner], o)
+				in.podsOfAbsentJobs[owner] = append(in.podsOfAbsentJobs[owner], o)
 			} else if o.ControllerOf() != nil { // skip an orphaned pod, which names the Job only in its labels
 				owner := ownerKey{namespace: o.Namespace, name: jobName, uid: uid}
 				podsOf[owner] = append(podsOf[owner], o)
@@ -225,43 +227,43 @@ func (e *export) groupObjects() (podsOf map[ownerKey][]*pod.Pod, err error) {
 }
 
 // addJobsKnownFromEvents registers each Job that has events in the input, but is not in the input itself.
-// If the Job has no exported pods, it gets an empty entry in e.podsOfAbsentJobs.
-func (e *export) addJobsKnownFromEvents() {
-	for key := range e.events {
+// If the Job has no pods in the input, it gets an empty entry in in.podsOfAbsentJobs.
+func (in *input) addJobsKnownFromEvents() {
+	for key := range in.events {
 		kind, namespace, name := key[0], key[1], key[2] // the object that the events are about
-		if kind != job.Kind || e.hasJob(namespace, name) {
+		if kind != job.Kind || in.hasJob(namespace, name) {
 			continue
 		}
 		id := namespacedName{namespace: namespace, name: name}
-		if _, hasPods := e.podsOfAbsentJobs[id]; !hasPods {
-			e.podsOfAbsentJobs[id] = nil
+		if _, hasPods := in.podsOfAbsentJobs[id]; !hasPods {
+			in.podsOfAbsentJobs[id] = nil
 		}
 	}
 }
 
-// indexJob adds a Job to the indexes of the export: the Jobs of each controller, the oldest unfinished Job,
+// indexJob adds a Job to the indexes of the input: the Jobs of each controller, the oldest unfinished Job,
 // and the latest complete Job of each CronJob. The caller must add the Jobs in creation order.
-func (e *export) indexJob(j *exportedJob) {
+func (in *input) indexJob(j *inputJob) {
 	if ref := j.ControllerOf(); ref != nil {
 		controller := namespacedName{namespace: j.Namespace, name: ref.Name}
-		e.jobsByController[controller] = append(e.jobsByController[controller], j)
+		in.jobsByController[controller] = append(in.jobsByController[controller], j)
 	}
 	if !j.Status.Finished() {
-		e.oldestUnfinishedAt = history.Earlier(e.oldestUnfinishedAt, j.CreationTimestamp)
+		in.oldestUnfinishedAt = history.Earlier(in.oldestUnfinishedAt, j.CreationTimestamp)
 	}
 	if cronJob := j.cronJobName(); cronJob != "" && j.Status.IsTrue(job.Complete) {
-		e.lastCompleteCreated[namespacedName{namespace: j.Namespace, name: cronJob}] = j.CreationTimestamp
+		in.newestCompleteJobCreatedAt[namespacedName{namespace: j.Namespace, name: cronJob}] = j.CreationTimestamp
 	}
 }
 
-// runTimeOf returns the run time from the Job's run-time annotation. If the Job has none, it uses the
-// annotation of the Job's CronJob, or else returns 0. An invalid value is ignored, so that it does not
-// prevent a diagnosis.
-func (e *export) runTimeOf(j *exportedJob) time.Duration {
+// annotatedRunTimeOf returns the expected run time that the user has set in an annotation of the Job or,
+// failing that, of its CronJob. It returns 0 if there is none. An invalid value is ignored, so that it does
+// not prevent a diagnosis.
+func (in *input) annotatedRunTimeOf(j *inputJob) time.Duration {
 	if own, _ := firstrun.RunTime(j.Job); own != 0 {
 		return own
 	}
-	cronJob := e.objects[objectKey{kind: cronjob.Kind, namespace: j.Namespace, name: j.cronJobName()}]
+	cronJob := in.objects[objectKey{kind: cronjob.Kind, namespace: j.Namespace, name: j.cronJobName()}]
 	if cronJob == nil {
 		return 0
 	}
@@ -280,7 +282,7 @@ func byCreation(a, b jobsim.Object) int {
 }
 
 // cronJobName returns the name of the CronJob that controls the Job, or "" if there is none.
-func (j *exportedJob) cronJobName() string {
+func (j *inputJob) cronJobName() string {
 	if ref := j.ControllerOf(); ref != nil && ref.Kind == cronjob.Kind {
 		return ref.Name
 	}
@@ -288,7 +290,7 @@ func (j *exportedJob) cronJobName() string {
 }
 
 // belongsTo reports whether c controls the Job. An earlier CronJob of the same name has another UID.
-func (j *exportedJob) belongsTo(c *cronjob.CronJob) bool {
+func (j *inputJob) belongsTo(c *cronjob.CronJob) bool {
 	ref := j.ControllerOf()
 	if ref == nil {
 		return false
@@ -296,20 +298,21 @@ func (j *exportedJob) belongsTo(c *cronjob.CronJob) bool {
 	return j.Namespace == c.Namespace && ref.Name == c.Name && ref.UID == c.UID
 }
 
-// isDecided reports whether the exported Job already has a condition that decides its outcome.
-func (j *exportedJob) isDecided() bool { return diagnosis.Decision(&j.snapshot.Job) != nil }
+// isOutcomeDecided reports whether the Job's status in the input already has FailureTarget,
+// SuccessCriteriaMet, Failed or Complete.
+func (j *inputJob) isOutcomeDecided() bool { return diagnosis.Decision(&j.snapshot.Job) != nil }
 
 // noSpecialWait is the result of waitsFor if the Job only waits for its pods or for its controller.
 const noSpecialWait = diagnosis.AwaitsNextSync
 
 // waitsFor returns what the unfinished Job waits for, such as Suspended or NoParallelism, according to its
 // spec and status alone. It returns noSpecialWait if they show nothing special.
-func (j *exportedJob) waitsFor() diagnosis.Kind {
+func (j *inputJob) waitsFor() diagnosis.Kind {
 	return diagnosis.Unfinished(diagnosis.Job{Job: &j.snapshot.Job}).Kind
 }
 
-// isBlocked reports whether the export shows that a pod of the Job cannot be created or cannot start.
-func (j *exportedJob) isBlocked() bool { return j.obstacle.Kind != "" }
+// isBlocked reports whether the input shows that a pod of the Job cannot be created or cannot start.
+func (j *inputJob) isBlocked() bool { return j.obstacle.Kind != "" }
 
 // staysBlocked reports whether the Job is blocked, and the forecast assumes that it remains so.
-func (j *exportedJob) staysBlocked() bool { return j.isBlocked() && !j.assumeFixed }
+func (j *inputJob) staysBlocked() bool { return j.isBlocked() && !j.assumeObstacleFixed }
