@@ -45,13 +45,13 @@ type Options struct {
 
 // A Hub serves all external schedulers. A nil Hub stands for a cluster without any.
 type Hub struct {
-	opts            Options
-	goSchedulers    []*Round // one for each scheduler that is written in Go
-	pods            map[*store.Pod]*Pod
-	nodes           map[*nodes.Node]*Node
-	waiting         map[*store.Pod]bool // the pods that an external scheduler may bind
-	isFireScheduled bool                // a call of Fire is scheduled
-	progress        progress
+	opts          Options
+	goSchedulers  []*Round // one for each scheduler that is written in Go
+	pods          map[*store.Pod]*Pod
+	nodes         map[*nodes.Node]*Node
+	waiting       map[*store.Pod]bool // the pods that an external scheduler may bind
+	isCallPending bool                // a call of Fire is scheduled
+	progress      progress
 	// These cache the latest input and result of Admit. The pods of a Job share them.
 	cachedInput, cachedResult *pod.ExtraSpec
 	cachedClass               policyrules.Class
@@ -70,8 +70,9 @@ func New(opts Options) *Hub {
 	return h
 }
 
-// Add registers a scheduler that is written in Go. The scheduler has the client's name and records its
-// events with source. The Hub calls schedule with each round of changes.
+// Add registers a scheduler that is written in Go. The scheduler takes its name from client, and records
+// its events through source. The Hub calls the function schedule whenever there are changes for the
+// scheduler.
 func (h *Hub) Add(client *apiserver.Client, source *events.Source, schedule func(*Round) error) {
 	r := &Round{
 		hub:         h,
@@ -81,7 +82,7 @@ func (h *Hub) Add(client *apiserver.Client, source *events.Source, schedule func
 		queuedNodes: map[*Node]bool{},
 		wakeTimes:   map[time.Duration]bool{},
 	}
-	r.queued.allNodes = true // the first round lists all nodes
+	r.queued.allNodes = true // the first call reports all nodes as changed
 	h.goSchedulers = append(h.goSchedulers, r)
 }
 
@@ -103,7 +104,7 @@ func (h *Hub) Admit(c apiserver.Creation) error {
 	}
 	p := r.Get()
 	class, _ := h.opts.Classes.Of(p)
-	// The pods of a Job share one ExtraSpec, so let them share the admitted copy too.
+	// Spec.Extra holds these fields. The pods of a Job share one Extra, so let them share the new copy too.
 	hasSameInput := h.cachedInput == p.Spec.Extra && h.cachedClass == class
 	if h.cachedResult == nil || !hasSameInput {
 		h.cachedInput = p.Spec.Extra
@@ -114,8 +115,8 @@ func (h *Hub) Admit(c apiserver.Creation) error {
 	return nil
 }
 
-// admittedSpec returns a copy of the pod's ExtraSpec with three fields filled in: the scheduler's
-// name, and the priority and preemption policy from the pod's PriorityClass.
+// admittedSpec returns a copy of p.Spec.Extra, which holds the less common fields of a pod spec. The copy
+// has the scheduler's name, and the priority and preemption policy from the pod's PriorityClass.
 func (h *Hub) admittedSpec(p *pod.Pod, class policyrules.Class) *pod.ExtraSpec {
 	extra := field.ValueOr(p.Spec.Extra, pod.ExtraSpec{})
 	extra.SchedulerName = h.SchedulerOf(p)
@@ -181,8 +182,8 @@ func (h *Hub) isReadyToSchedule(p *pod.Pod) bool {
 	return h.SchedulerOf(p) != ""
 }
 
-// markWaiting records that the pod waits to be scheduled. If its scheduler is written in Go, the pod
-// is queued for that scheduler's next call, as arrived or as updated.
+// markWaiting records that the pod waits to be scheduled. If the pod's scheduler was registered with Add,
+// its next call reports the pod: in Arrived if the pod has just begun to wait, and otherwise in Updated.
 func (h *Hub) markWaiting(row *store.Pod) {
 	isNew := !h.waiting[row]
 	h.waiting[row] = true
@@ -193,7 +194,7 @@ func (h *Hub) markWaiting(row *store.Pod) {
 	if isNew {
 		scheduler.queued.Arrived = append(scheduler.queued.Arrived, h.podHandle(row))
 		scheduler.requestCallForChange()
-	} else if !scheduler.isBeingCalled { // a change that the scheduler makes itself, with SetReason, is no news to it
+	} else if !scheduler.isBeingCalled { // do not tell a scheduler about its own SetReason
 		scheduler.queueUpdatedPod(h.podHandle(row))
 	}
 }
@@ -206,7 +207,7 @@ func (h *Hub) markNotWaiting(row *store.Pod) {
 	}
 	delete(h.waiting, row)
 	scheduler := h.goSchedulerOf(row.Get())
-	if scheduler != nil && !scheduler.isBeingCalled {
+	if scheduler != nil && !scheduler.isBeingCalled { // during its call, the change is the scheduler's own
 		scheduler.requestCallForChange()
 	}
 }
@@ -251,8 +252,8 @@ func mattersToAffinity(c store.Change[pod.Pod]) bool {
 	return !field.SameMap(c.Old.Labels, c.Row.Get().Labels)
 }
 
-// goSchedulerOf returns the Round that holds the state of the pod's scheduler. It returns nil if that
-// scheduler is not one of the schedulers in Go that Add has registered.
+// goSchedulerOf returns the state of the pod's scheduler, or nil if that scheduler was not registered with
+// Add.
 func (h *Hub) goSchedulerOf(p *pod.Pod) *Round {
 	for _, r := range h.goSchedulers {
 		if r.client.Name() == podrules.SchedulerName(&p.Spec) {
@@ -262,8 +263,8 @@ func (h *Hub) goSchedulerOf(p *pod.Pod) *Round {
 	return nil
 }
 
-// NodeChanged tells the schedulers that a node was added, changed or removed, or has more free
-// capacity. n may be nil.
+// NodeChanged tells the schedulers that a node was added, changed or removed, or has more free capacity. It
+// does nothing if n is nil.
 func (h *Hub) NodeChanged(n *nodes.Node) {
 	if h == nil || n == nil {
 		return
@@ -295,12 +296,12 @@ func (h *Hub) AllNodesChanged() {
 }
 
 // Busy reports whether a call of the schedulers is pending at the current instant.
-func (h *Hub) Busy() bool { return h != nil && h.isFireScheduled }
+func (h *Hub) Busy() bool { return h != nil && h.isCallPending }
 
-// Advances reports whether the pending task e can move the Job forward. That is so if e leads to a
-// call of the schedulers, and a pod of the Job waits to be scheduled.
+// Advances reports whether the pending task e can move the Job forward. That is so if e leads to a call of
+// the schedulers, and a pod of the Job waits to be scheduled.
 func (h *Hub) Advances(job *store.Job, e *loop.Entry) bool {
-	if h == nil || !h.leadsToRound(e) {
+	if h == nil || !h.leadsToSchedulerCall(e) {
 		return false
 	}
 	for r := range h.waiting {
@@ -319,8 +320,8 @@ func (h *Hub) Fire(uint32) {
 		h.opts.Loop.After(0, h, 0)
 		return
 	}
-	h.isFireScheduled = false
-	h.progress.nothingElsePending = h.isOnlyPollingLeft()
+	h.isCallPending = false
+	h.progress.onlyPollingWasLeft = h.isOnlyPollingLeft()
 	for _, r := range h.goSchedulers {
 		if r.needsCall {
 			err := r.run()

@@ -30,7 +30,7 @@ type Node struct {
 // use.
 func (h *Hub) podHandle(r *store.Pod) *Pod {
 	if h.pods[r] == nil {
-		class, _ := h.opts.Classes.Of(r.Get())
+		class, _ := h.opts.Classes.Of(r.Get()) // an unknown PriorityClass gives priority 0
 		demand := h.opts.Nodes.Demand(r.Get())
 		h.pods[r] = &Pod{hub: h, row: r, demand: demand, priority: class.Value}
 	}
@@ -122,7 +122,7 @@ func (h *Hub) firstFit(p *Pod) *nodes.Node {
 
 // rejectionReason returns the first reason why the node rejects the pod, or 0 if there is none.
 func (h *Hub) rejectionReason(p *Pod, n *nodes.Node) unschedulable.Reasons {
-	var withoutPods []*store.Pod // none: all pods stay where they are
+	var withoutPods []*store.Pod // Filter can leave pods out, but here all pods on the node count
 	return h.opts.Rules.Filter(n, p.row, p.demand, withoutPods)
 }
 

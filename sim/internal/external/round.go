@@ -46,9 +46,9 @@ func (r *Round) queueChangedNode(n *Node) {
 	}
 }
 
-// queueUpdatedPod adds a changed waiting pod to the changes for the scheduler's next call, unless the
-// pod is already there. It skips a pod whose arrival the scheduler has not seen yet, because the
-// scheduler will see that pod as new.
+// queueUpdatedPod adds a changed waiting pod to Changes.Updated for the scheduler's next call, unless the
+// pod is already there. It skips a pod that has not been announced to the scheduler yet, because that pod
+// will be in Changes.Arrived.
 func (r *Round) queueUpdatedPod(p *Pod) {
 	if p.announcedTo == r && !p.isUpdateQueued {
 		p.isUpdateQueued = true
@@ -69,9 +69,9 @@ func (r *Round) requestCallForChange() {
 func (r *Round) requestCall() {
 	r.needsCall = true
 	h := r.hub
-	if !h.isFireScheduled {
-		h.isFireScheduled = true
-		h.opts.Loop.After(0, h, 0)
+	if !h.isCallPending {
+		h.isCallPending = true
+		h.opts.Loop.After(0, h, 0) // calls h.Fire without delay
 	}
 }
 
@@ -144,10 +144,10 @@ var errPlanning = errors.New("the function that chooses a gang's nodes must not 
 // BindGang binds a group of pods all or nothing. It calls choose for each pod to pick a node. If
 // choose returns nil for any pod, BindGang binds none of them. It reports whether it bound the pods.
 func (r *Round) BindGang(gang []*Pod, choose func(*Pod) *Node) (bool, error) {
-	if r.isPlanningGang {
+	if r.isPlanningGang { // a choose function has called BindGang
 		return false, errPlanning
 	}
-	chosen, err := r.planGang(gang, choose)
+	chosen, err := r.planGang(gang, choose) // chosen is incomplete if choose returned nil
 	if err != nil || len(chosen) < len(gang) {
 		return false, err
 	}
@@ -213,7 +213,7 @@ func (r *Round) checkGangMember(p *Pod) error {
 	if err := apiserver.CheckBind(p.row); err != nil {
 		return fmt.Errorf("%w; bind a pod only if its Waiting method returns true", err)
 	}
-	if p.announcedTo != r {
+	if p.announcedTo != r { // the pod has not arrived in this scheduler's Changes
 		return fmt.Errorf("pod %s belongs to another scheduler", p)
 	}
 	if p.Node() != nil { // an unbound pod has a node only if planGang has already placed it
@@ -233,13 +233,14 @@ func (r *Round) checkFit(p *Pod, n *Node) error {
 	return nil
 }
 
-// Preempt marks a pod as disrupted and deletes it.
+// Preempt marks a pod as disrupted and deletes it. It does nothing if the pod is already terminating, and
+// returns an error if the pod is not on a node.
 func (r *Round) Preempt(p *Pod) error {
 	if err := r.checkUsable(p); err != nil {
 		return err
 	}
 	switch {
-	case r.isPlanningGang:
+	case r.isPlanningGang: // the choose function of BindGang has called Preempt
 		return errPlanning
 	case p.Node() == nil:
 		return fmt.Errorf("cannot preempt pod %s: it is not on a node", p)
@@ -260,13 +261,14 @@ func (r *Round) Preempt(p *Pod) error {
 const reasonUnschedulable = "Unschedulable"
 
 // SetReason records why the scheduler cannot place a pod, in a FailedScheduling event and in the pod's
-// PodScheduled condition. It does nothing if the pod no longer waits, or already has that reason.
+// PodScheduled condition. It does nothing if the pod no longer waits, or already has that reason. An error
+// stops the simulation.
 func (r *Round) SetReason(p *Pod, reason string) {
 	if err := r.checkUsable(p); err != nil {
 		r.stopOnError(fmt.Errorf("SetReason: %w", err))
 		return
 	}
-	// Outline is a cheaper Get, which is exact enough to compare the message.
+	// Outline is cheaper than Get. It may get the name and timestamps wrong, but only the message matters here.
 	old := p.row.Outline().Status.Condition(pod.Scheduled)
 	hasReason := old != nil && old.Message == reason
 	if hasReason || !p.Waiting() {
@@ -296,7 +298,8 @@ func (r *Round) recordEvent(p *Pod, t jobsim.EventType, reason, message string) 
 	r.events.Record(p.row, jobsim.EventNote{Type: t, Reason: reason, Message: message})
 }
 
-// WakeAt requests a round at the time t. It stops the simulation if t is not in the future.
+// WakeAt requests a call of the scheduler at the time t, which counts from the start of the simulation. It
+// stops the simulation if t is not in the future.
 func (r *Round) WakeAt(t time.Duration) {
 	if t <= r.Elapsed() {
 		r.stopOnError(fmt.Errorf("WakeAt(%s): the time is not in the future; it counts from the start of the cluster, so add Round.Elapsed to a delay", t))
@@ -304,7 +307,7 @@ func (r *Round) WakeAt(t time.Duration) {
 	}
 	if !r.wakeTimes[t] {
 		r.wakeTimes[t] = true
-		r.hub.opts.Loop.After(t-r.Elapsed(), r, 0)
+		r.hub.opts.Loop.After(t-r.Elapsed(), r, 0) // calls r.Fire
 	}
 }
 
