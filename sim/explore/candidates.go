@@ -32,7 +32,7 @@ func (x *explorer) candidatesAfter(t *Trial) *candidates {
 	if len(atMoments) > maxSteps {
 		c.sampled = true
 	}
-	c.atMoments = spread(atMoments, maxSteps)
+	c.atMoments = evenSample(atMoments, maxSteps)
 	return c
 }
 
@@ -45,23 +45,27 @@ func (x *explorer) mayDisrupt(j *jobTrace) bool {
 	return x.Jobs == nil || x.Jobs(j.Job)
 }
 
-// baseInjection returns an injection in which only the target Job is set, to the Job j of the trial t.
-// It avoids generated names, so it selects the same Job when the scenario runs again.
+// baseInjection returns an injection that targets the Job j of the trial t, and has no disruption or time
+// yet. It does not refer to the Job by a generated name, so it selects the same Job when the scenario
+// runs again.
 func (x *explorer) baseInjection(t *Trial, j *jobTrace) injection {
-	ref := j.refs[0] // has no name, so it selects only by the order of creation
-	if !x.selectsJobsByOrder {
+	var ref jobRef
+	if x.selectsJobsByOrder { // the names of the Jobs differ from run to run
+		ref = j.refs[0] // this reference has only the Job's position in the order of creation
+	} else {
 		ref = t.shortestRef(j)
 	}
 	return injection{jobName: ref.name, jobIndex: ref.nth, subjectID: j.subject.ID}
 }
 
-// injectionsAtMoments returns an injection for each named [Moment] that the trial reached after its
-// last disruption. The injections have a time and a target, and the caller sets their Disruption.
-// byJob lists the pods that may be disrupted. The moments of other pods are left out.
+// injectionsAtMoments returns an injection for each named [Moment] that the trial reached after its last
+// disruption. It leaves out a pod's moments unless the pod is one of the targetPods in byJob. The
+// injections have a time and a target, and the caller sets their Disruption.
 func (t *Trial) injectionsAtMoments(byJob map[*jobTrace]*jobCandidates) []injection {
 	var list []injection
 	for i, moment := range t.reached {
-		if moment.disruptionsBefore < len(t.injections) { // reached before the last disruption
+		precedesLastDisruption := moment.disruptionsBefore < len(t.injections)
+		if precedesLastDisruption {
 			continue
 		}
 		inj := injection{at: moment.at}
@@ -74,7 +78,7 @@ func (t *Trial) injectionsAtMoments(byJob map[*jobTrace]*jobCandidates) []inject
 			inj.podIndex = moment.pod.creationIndex
 		}
 		inj.momentName = moment.name
-		inj.momentOrder = i + 1 // 0 is for injections without a Moment
+		inj.momentOrder = i + 1 // counts from 1, because 0 means that an injection has no Moment
 		list = append(list, inj)
 	}
 	return list
@@ -97,7 +101,8 @@ func (c *candidates) injectionsAtChanges(d *Disruption) []injection {
 // each step, and at each named [Moment] that a container reached. It returns nil unless the scope of
 // d is [EachJob], [EachPod] or [EachContainer].
 func (c *candidates) injectionsAtSteps(d *Disruption) []injection {
-	if !d.On.supportsNamedMoments() || d.On == EachMoment { // injectionsAtChanges covers EachMoment
+	canInterruptWork := d.On == EachJob || d.On == EachPod || d.On == EachContainer
+	if !canInterruptWork {
 		return nil
 	}
 	var list []injection
@@ -107,13 +112,14 @@ func (c *candidates) injectionsAtSteps(d *Disruption) []injection {
 	return append(list, c.momentInjections(d)...)
 }
 
-// momentInjections returns an injection of d for each named [Moment] that suits the scope of d. The
-// scope [EachMoment] takes the moments without a pod, and the other scopes take the moments with a pod.
+// momentInjections returns an injection of d for each named [Moment] at which d can happen. If d has the
+// scope [EachMoment], those are the moments that belong to no pod. For any other scope, they are the
+// moments that a pod has reached.
 func (c *candidates) momentInjections(d *Disruption) []injection {
 	needsPod := d.On != EachMoment
 	var list []injection
 	for _, inj := range c.atMoments {
-		hasPod := inj.subjectID != ID{} // only the moments of a pod belong to a Job
+		hasPod := inj.subjectID != ID{} // subjectID names the pod's Job or CronJob, and is zero without a pod
 		if hasPod == needsPod {
 			inj.Disruption = d
 			list = append(list, inj)
@@ -164,8 +170,9 @@ func (jc *jobCandidates) injectionsAtChanges(d *Disruption) []injection {
 	return unique(list) // pods that are created in the same instant give equal injections
 }
 
-// dueAt returns the time at which the Job's CronJob was due, counted from the start of the cluster. It
-// assumes that the CronJob controller created the Job less than a second after that time.
+// dueAt returns the time at which the CronJob was due to create this Job, counted from the start of the
+// cluster. That is the Job's creation time rounded down to a second, because the CronJob controller is
+// assumed to take less than a second.
 func (j *jobTrace) dueAt() time.Duration { return j.created.Truncate(time.Second) }
 
 // meetsPrecondition reports whether disruptions with the given scope apply to this Job. Three scopes

@@ -64,10 +64,10 @@ func (inj injection) String() string {
 	return text
 }
 
-// isTimedFromJob reports whether the injection happens a fixed time after the creation of its Job. It
-// returns false if the injection waits for a named [Moment], or if its scope has no target Job.
-func (inj injection) isTimedFromJob() bool {
-	hasJob := inj.On != atCronJobDueTime && inj.On != EachMoment
+// isTimedFromJobCreation reports whether the injection happens a fixed time after the creation of its
+// Job. It returns false if the injection waits for a named [Moment], or if it has no target Job.
+func (inj injection) isTimedFromJobCreation() bool {
+	hasJob := inj.On != atCronJobDueTime && inj.On != EachMoment // only these two scopes have no target Job
 	return hasJob && inj.momentName == ""
 }
 
@@ -108,8 +108,8 @@ func parseCase(name string, known []Disruption) (caseSpec, error) {
 	return cs, nil
 }
 
-// parseInjection parses one disruption in the name of a case, such as "oom@2m:pod=2" or "oom@step3".
-// The disruption must be in the list known or in [Extra].
+// parseInjection parses one disruption in the name of a case, such as "oom@2m:pod=2" or "oom@step3". It
+// looks the disruption up in the given list, and then among the built-in failures that [Extra] returns.
 func parseInjection(text string, known []Disruption) (injection, error) {
 	fields := strings.Split(text, ":")
 	name, when, _ := strings.Cut(fields[0], "@")

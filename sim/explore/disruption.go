@@ -174,14 +174,15 @@ func isRefusal(err error) bool {
 	return refused || errors.Is(err, errNoTarget)
 }
 
-// endAfter schedules a call of end after the duration d, to undo a failure. It does nothing if d is
-// forever. If the cluster refuses the call, the error is ignored, because the object may be gone by then.
-func endAfter(c *sim.Cluster, d time.Duration, end func(*sim.Cluster) error) {
+// endAfter undoes a failure after the duration d, by scheduling a call of the function undo. It does
+// nothing if d is forever. If the cluster refuses the call, the error is ignored, because the object may
+// be gone by then.
+func endAfter(c *sim.Cluster, d time.Duration, undo func(*sim.Cluster) error) {
 	if d == forever {
 		return
 	}
 	c.At(c.Elapsed()+d, func(c *sim.Cluster) error {
-		err := end(c)
+		err := undo(c)
 		if isRefusal(err) {
 			return nil
 		}
@@ -210,9 +211,9 @@ func failPulls(d time.Duration) func(*sim.Cluster, Target) error {
 	}
 }
 
-// failNode returns a disruption that adds a spare node, and then calls fail to take down the target's
-// node. After nodeOutageLength it calls restore with the node's name. If restore is nil, the node never
-// recovers.
+// failNode returns a disruption that takes down the target's node by calling the function fail. The
+// disruption first calls [Trial.addSpare], so that the pods have somewhere to go. After nodeOutageLength
+// it calls the function restore with the node's name. If restore is nil, the node never recovers.
 func failNode(fail func(*sim.Cluster, Target) error, restore func(*sim.Cluster, string) error) func(*sim.Cluster, Target) error {
 	return func(c *sim.Cluster, t Target) error {
 		if restore != nil {

@@ -46,7 +46,7 @@ func (t *Trial) Finish(ids ...ID) ([]Outcome, error) {
 			return nil, err
 		}
 		err := t.cluster.Step()
-		if sim.IsBound(err) {
+		if sim.IsBound(err) { // the cluster has reached a limit, or has no task left
 			break
 		}
 		if err != nil {
@@ -76,7 +76,7 @@ func (t *Trial) Over(ids ...ID) bool {
 	next, hasNext := c.Next()
 	cameToRest := done && !keepsScheduling
 	if cameToRest || !hasNext {
-		t.revisionsWhenIdle = t.revisions
+		t.revisionsWhenIdle = t.revisions // isIdle holds only until the next change of an object
 	}
 	if t.isIdle() {
 		return true
@@ -86,13 +86,15 @@ func (t *Trial) Over(ids ...ID) bool {
 	}
 	subjects, err := t.findSubjects(ids)
 	if err != nil { // an object is missing, so wait only if a pending call of Cluster.At may create it
-		return c.Planned() == 0
+		return !t.hasPendingCalls()
 	}
 	if slices.ContainsFunc(subjects, t.exceedsLimit) {
 		return true
 	}
-	// A pending call may still change any outcome. Without Jobs, the case runs until the cluster is idle.
-	if c.Planned() > 0 || len(subjects) == 0 {
+	if t.hasPendingCalls() { // such a call may still change any outcome
+		return false
+	}
+	if len(subjects) == 0 { // without Jobs, the case runs until the cluster is idle
 		return false
 	}
 	for _, s := range subjects {
@@ -103,15 +105,20 @@ func (t *Trial) Over(ids ...ID) bool {
 	return true
 }
 
-// notePendingCalls sets t.lastPendingCallAt to the current time if a function that was scheduled with
-// [sim.Cluster.At] is still pending, or has run since the previous call of notePendingCalls.
+// notePendingCalls records the latest time at which a function scheduled with [sim.Cluster.At] could have
+// changed the cluster. That time is now if such a function is pending. It is also now if one was pending
+// at the previous check, because that function has just run.
 func (t *Trial) notePendingCalls() {
-	hasPendingCalls := t.cluster.Planned() > 0
+	hasPendingCalls := t.hasPendingCalls()
 	if hasPendingCalls || t.hadPendingCalls {
 		t.lastPendingCallAt = t.cluster.Elapsed()
 	}
 	t.hadPendingCalls = hasPendingCalls
 }
+
+// hasPendingCalls reports whether a function that was scheduled with [sim.Cluster.At] or
+// [sim.Config.Steps] has yet to run. Disruptions and recoveries are scheduled that way.
+func (t *Trial) hasPendingCalls() bool { return t.cluster.Planned() > 0 }
 
 // outcomeIsFinal reports whether the outcome of the Job or CronJob s will stay the same if the cluster
 // runs on. nextTaskAt is the time of the cluster's next task. keepsScheduling says whether some
@@ -120,21 +127,22 @@ func (t *Trial) outcomeIsFinal(s *subject, nextTaskAt time.Duration, keepsSchedu
 	if j := s.firstJob(); j != nil && j.hasEnded() {
 		// After the Job's end, its pods are deleted within cleanUpDelay, and may then run for their
 		// grace period. The outcome is final if the next task comes later than that.
-		sincePodDeletion := nextTaskAt - j.ended - cleanUpDelay
-		return sincePodDeletion > gracePeriod(j.spec())
+		endToNextTask := nextTaskAt - j.ended
+		return endToNextTask-cleanUpDelay > gracePeriod(j.spec())
 	}
 	if !keepsScheduling {
 		// If the Job is stuck, the cluster will become idle, and Over ends the case then.
 		return false
 	}
 	// The cluster never becomes idle, so a long time without progress must show that the Job is stuck.
-	return t.isLongBlocked(s) && t.wasDue(s)
+	return t.hasLongBeenStalled(s) && t.wasDueSinceLastChange(s)
 }
 
 // isIdle reports whether nothing more will happen in the cluster. That is so if [Trial.Over] found the
 // cluster idle, no object has changed since, and no function of [sim.Cluster.At] is pending.
 func (t *Trial) isIdle() bool {
-	return t.revisionsWhenIdle == t.revisions && t.cluster.Planned() == 0
+	unchangedSinceIdle := t.revisionsWhenIdle == t.revisions
+	return unchangedSinceIdle && !t.hasPendingCalls()
 }
 
 // findSubjects returns the Jobs and CronJobs with the given IDs, or an error if one is missing. Without
@@ -154,12 +162,12 @@ func (t *Trial) findSubjects(ids []ID) ([]*subject, error) {
 	return subjects, nil
 }
 
-// exceedsLimit reports whether the trial should give up waiting for the outcome of the Job or CronJob
-// s. It gives up if the Jobs that CronJobs create after their first Job have changed too often, or if
-// the unfinished Job of s has taken too many container steps or changed too often.
+// exceedsLimit reports whether the trial should give up waiting for the outcome of the Job or CronJob s.
+// There are three limits. One counts the changes of all Jobs that CronJobs create after their first Job.
+// The other two count the container steps and the changes of the Job of s, while that Job is unfinished.
 func (t *Trial) exceedsLimit(s *subject) bool {
 	laterJobsLimit := maxLaterJobRevisionsUndisrupted
-	if len(t.disruptionLog) > 0 {
+	if len(t.disruptionLog) > 0 { // a disruption has happened, and has reset t.laterJobRevisions
 		laterJobsLimit = maxLaterJobRevisionsDisrupted
 	}
 	if t.laterJobRevisions > laterJobsLimit {
@@ -175,9 +183,9 @@ func (t *Trial) exceedsLimit(s *subject) bool {
 	return j.steps > maxJobSteps || int64(j.revisions) > revisionLimit
 }
 
-// lastChange returns when the Job of s last changed, or when s was created if it is a CronJob without
-// a Job. If a function of [sim.Cluster.At] was pending later than that, lastChange returns that later
-// time, because the function may have changed the cluster.
+// lastChange returns the latest time at which the Job of s may have changed. For a CronJob without a Job,
+// it uses the creation of the CronJob. A pending function of [sim.Cluster.At] counts as a change too,
+// because the function may modify the cluster.
 func (t *Trial) lastChange(s *subject) time.Duration {
 	changed := s.created
 	if j := s.firstJob(); j != nil {
@@ -186,40 +194,45 @@ func (t *Trial) lastChange(s *subject) time.Duration {
 	return max(changed, t.lastPendingCallAt)
 }
 
-// isLongBlocked reports whether the Job or CronJob s cannot make progress, and has been unchanged for
-// a long time. The time must be so long that any pod on a lost node would have been evicted, because an
-// eviction could unblock the Job.
-func (t *Trial) isLongBlocked(s *subject) bool {
+// hasLongBeenStalled reports whether the Job or CronJob s cannot make progress, and has been unchanged
+// for longer than it takes to evict a pod from a lost node. A shorter wait proves nothing, because such
+// an eviction could let the Job continue.
+func (t *Trial) hasLongBeenStalled(s *subject) bool {
 	unchangedFor := t.cluster.Elapsed() - t.lastChange(s)
-	return unchangedFor > s.maxEvictionDelay() && t.isBlocked(s)
+	return unchangedFor > s.maxEvictionDelay() && t.cannotProgress(s)
 }
 
-// isStuck reports whether the unfinished Job of s will never end.
+// isStuck reports whether the Job of s will never end. The Job must be unfinished. s is that Job, or the
+// CronJob that created it.
 func (t *Trial) isStuck(s *subject) bool {
-	if t.isIdle() || t.isLongBlocked(s) {
+	if t.isIdle() || t.hasLongBeenStalled(s) {
 		return true
 	}
-	// A Job that became blocked only recently may be unblocked by an eviction from a lost node. It is
-	// stuck only if the cluster expects no change in the time that an eviction can take.
+	// A Job that stalled only recently may continue once its pod is evicted from a lost node. So the Job
+	// is stuck only if the cluster expects no change until the latest time for such an eviction.
 	latestEviction := addCapped(t.cluster.Elapsed(), s.maxEvictionDelay())
-	return t.isBlocked(s) && !t.cluster.ChangeDue(latestEviction)
+	return t.cannotProgress(s) && !t.cluster.ChangeDue(latestEviction)
 }
 
-// isBlocked reports whether the Job of s has no way to make progress. That is so if the Job cannot go
-// on by itself, no other Job will free capacity for it, and no function of [sim.Cluster.At] is pending.
-func (t *Trial) isBlocked(s *subject) bool {
-	if t.cluster.Planned() > 0 {
+// cannotProgress reports whether nothing that is known will move the Job of s forward. s is a Job, or a
+// CronJob whose first Job is checked.
+func (t *Trial) cannotProgress(s *subject) bool {
+	if t.hasPendingCalls() { // such a call may change anything
 		return false
 	}
 	j := s.firstJob()
-	if j == nil { // s is a CronJob without a Job, so there is no Job that could go on
+	if j == nil { // the CronJob has not created a Job that could make progress
 		return true
 	}
-	return !t.cluster.JobGoesOn(j.Namespace, j.Name) && !t.mayGetCapacityFromAnotherJob(j)
+	if t.cluster.JobGoesOn(j.Namespace, j.Name) { // a container exit, a retry or a deadline is scheduled
+		return false
+	}
+	return !t.mayGetCapacityFromAnotherJob(j)
 }
 
-// maxEvictionDelay returns an upper bound for the time until the pods of s are evicted from a lost
-// node. It adds the pods' longest tolerationSeconds to stuckAfter, which covers the default delay.
+// maxEvictionDelay returns an upper bound for the time that Kubernetes takes to evict a pod of s from a
+// lost node. The bound is stuckAfter, which exceeds the default eviction delay, plus the longest
+// tolerationSeconds in the pod template.
 func (s *subject) maxEvictionDelay() time.Duration {
 	var tolerated time.Duration
 	for _, toleration := range s.spec.Template.Spec.Tolerations {
@@ -230,10 +243,10 @@ func (s *subject) maxEvictionDelay() time.Duration {
 	return addCapped(stuckAfter, tolerated)
 }
 
-// wasDue reports whether a scheduled time of the CronJob s has passed since s last changed. Only then
-// has the case shown what a stuck Job does to the CronJob's next run. If s is a Job, there is no next
-// run to wait for, and wasDue returns true.
-func (t *Trial) wasDue(s *subject) bool {
+// wasDueSinceLastChange reports whether the CronJob s was due to run at some time between its last change
+// and a minute ago. A case waits for such a time to see how a stuck Job affects the next run. If s is a
+// plain Job, there is nothing to wait for, and the result is true.
+func (t *Trial) wasDueSinceLastChange(s *subject) bool {
 	if s.cron == nil {
 		return true
 	}
@@ -242,8 +255,8 @@ func (t *Trial) wasDue(s *subject) bool {
 	return len(dueTimes) > 0
 }
 
-// dueTimes returns the scheduled times of the CronJob s that are later than from and no later than to.
-// It returns at most limit times, and nil if s is a Job. from and to count from the start of the cluster.
+// dueTimes returns the scheduled times of the CronJob s in the open interval (from, to). Both ends count
+// from the start of the cluster. It returns at most limit times, and nil if s is a plain Job.
 func (t *Trial) dueTimes(s *subject, from, to time.Duration, limit int) []time.Time {
 	return firstrun.Scheduled(t.cronRules, s.cron, t.start.Add(from), t.start.Add(to), limit)
 }

@@ -284,9 +284,9 @@ func TestWhenAHungJobStandsStill(t *testing.T) {
 			require.NoError(t, err)
 			cluster := trial.cluster
 			require.NoError(t, cluster.RunFor(c.quietSince+10*time.Minute-cluster.Elapsed()))
-			assert.False(t, trial.isLongBlocked(trial.subjects[0]))
+			assert.False(t, trial.hasLongBeenStalled(trial.subjects[0]))
 			require.NoError(t, cluster.RunFor(1))
-			assert.True(t, trial.isLongBlocked(trial.subjects[0]))
+			assert.True(t, trial.hasLongBeenStalled(trial.subjects[0]))
 		})
 	}
 }

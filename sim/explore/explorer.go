@@ -87,9 +87,9 @@ func (x *explorer) search(baseline *Trial) ([]*Trial, error) {
 	return all, nil
 }
 
-// jobNamesVary reports whether the scenario gives its Jobs different names in each run, for example
-// with a random suffix. Cases cannot refer to such Jobs by name. To find out, jobNamesVary runs the
-// undisturbed case a second time, and compares the names with the names in baseline, the first run.
+// jobNamesVary reports whether the scenario gives its Jobs different names in each run, for example with
+// a random suffix. Cases cannot refer to such Jobs by name. To find out, jobNamesVary repeats the
+// undisturbed baseline run, and compares the names in the two runs.
 func (x *explorer) jobNamesVary(baseline *Trial) bool {
 	names := baseline.countJobsByShortestName()
 	if len(names) <= 1 { // there are no names to tell apart, so cases do not use any
@@ -99,14 +99,14 @@ func (x *explorer) jobNamesVary(baseline *Trial) bool {
 	return !maps.Equal(names, repeated.countJobsByShortestName())
 }
 
-// budget returns the greatest number of cases to run, which is [Search.Budget] if that is set. The
-// default is lower if the undisturbed run, baseline, was expensive to simulate. It still allows two
-// cases for each disruption.
+// budget returns the greatest number of cases to run. That is [Search.Budget] if it is set, and otherwise
+// at most defaultBudget. The more expensive the undisturbed baseline run was to simulate, the lower the
+// default gets, down to two cases for each disruption.
 func (x *explorer) budget(baseline *Trial) int {
 	if x.Budget > 0 {
 		return x.Budget
 	}
-	// A step that takes no time is also a named moment, so the two counts are not added.
+	// A container step that takes no time is also a named moment, so a sum would count it twice.
 	steps := max(baseline.steps, len(baseline.reached))
 	costOfCase := max(1, baseline.revisions+steps/stepsPerRevision) // measured in changes of objects
 	affordable := max(revisionBudget/costOfCase, 2*len(x.Disruptions))
@@ -150,7 +150,7 @@ func (x *explorer) runQueue(queue []caseSpec, budget, depth int) (all []*Trial, 
 		all = append(all, trials...)
 		for _, t := range trials {
 			if t.allDisruptionsHappened() {
-				x.tried[t.injections[0].Disruption] = true
+				x.tried[t.injections[0].Disruption] = true // untriedFirst moves its other cases to the back
 			}
 			// At depth 1, a case is free if its disruption could not happen. That leaves budget to try
 			// the disruption at another time.
@@ -159,7 +159,7 @@ func (x *explorer) runQueue(queue []caseSpec, budget, depth int) (all []*Trial, 
 				used++
 			}
 		}
-		queue = append(x.repeatsIgnoringTerm(trials), queue[batchSize:]...)
+		queue = append(x.casesIgnoringSIGTERM(trials), queue[batchSize:]...)
 		queue = x.untriedFirst(queue)
 	}
 	if len(queue) > 0 {
@@ -168,12 +168,13 @@ func (x *explorer) runQueue(queue []caseSpec, budget, depth int) (all []*Trial, 
 	return all, used, nil
 }
 
-// repeatsIgnoringTerm returns a case for each trial in which SIGTERM ended a container. The case has
-// the same disruptions, but its containers ignore the signal. No case is returned twice.
-func (x *explorer) repeatsIgnoringTerm(trials []*Trial) []caseSpec {
+// casesIgnoringSIGTERM returns a new case for each trial in which all disruptions happened and SIGTERM
+// ended a container. The new case has the same disruptions, but its containers ignore the signal. Cases
+// that were queued before are left out, and the others are marked as queued.
+func (x *explorer) casesIgnoringSIGTERM(trials []*Trial) []caseSpec {
 	var repeats []caseSpec
 	for _, t := range trials {
-		if !t.allDisruptionsHappened() || !t.termEndedContainer {
+		if !t.allDisruptionsHappened() || !t.sigtermEndedContainer {
 			continue
 		}
 		repeat := caseSpec{injections: t.injections, ignoreTerm: true}
@@ -304,7 +305,7 @@ func (x *explorer) interleave(groups [][]caseSpec) []caseSpec {
 			if turn >= len(group) {
 				continue
 			}
-			// group[:turn] holds the cases that were taken. Swap the next case to the end of that part.
+			// group[:turn] holds the cases that earlier turns took. Move this turn's case to group[turn].
 			next := x.chooseCase(turn, len(group))
 			group[turn], group[next] = group[next], group[turn]
 			if x.markQueued(group[turn]) {
@@ -315,9 +316,10 @@ func (x *explorer) interleave(groups [][]caseSpec) []caseSpec {
 	return list
 }
 
-// chooseCase returns the index of the next case to take from a group of the given size. taken is the
-// number of cases taken so far, which are at the front of the group. It chooses the group's first
-// case, then its last case, and from then on a random remaining case.
+// chooseCase returns the index of the next case to take from a group of the given size. The cases that
+// were already taken are at the front of the group, and the argument taken counts them. It chooses the
+// first case and then the last, so that even a small sample has both extremes. After that it chooses a
+// random remaining case.
 func (x *explorer) chooseCase(taken, size int) int {
 	switch taken {
 	case 0:

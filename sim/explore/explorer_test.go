@@ -159,10 +159,10 @@ func TestACaseIsQueuedOnce(t *testing.T) {
 
 func TestWhichTrialsAreRepeatedWithSIGTERMIgnored(t *testing.T) {
 	signaled := func(name string, happened ...string) *Trial {
-		return &Trial{caseSpec: mustParse(t, name, All()), trace: trace{termEndedContainer: true}, disruptionLog: happened}
+		return &Trial{caseSpec: mustParse(t, name, All()), trace: trace{sigtermEndedContainer: true}, disruptionLog: happened}
 	}
 	trials := []*Trial{signaled("drain@1s"), signaled("drain@2s", "It happened."), signaled("drain@2s+ignore-sigterm", "It happened.")}
-	repeats := newExplorer(t.Context(), Search{}).repeatsIgnoringTerm(trials)
+	repeats := newExplorer(t.Context(), Search{}).casesIgnoringSIGTERM(trials)
 	assert.Equal(t, "[drain@2s+ignore-sigterm]", fmt.Sprint(repeats))
 }
 

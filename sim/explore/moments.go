@@ -52,9 +52,9 @@ func newJobCandidates(j *jobTrace, base injection, previousDisruption time.Durat
 	return jc
 }
 
-// changeTimes merges jobChanges, the times at which the target pods changed, and the time of the
-// previous disruption into one sorted list. It omits times before that disruption, before the Job's
-// creation, and after the Job's end.
+// changeTimes returns the sorted times at which something happened to the Job. They are the times in
+// jobChanges, the times at which a target pod changed, and the time of the previous disruption. It omits
+// times before that disruption, before the Job's creation, and after the Job's end.
 func (jc *jobCandidates) changeTimes(jobChanges []time.Duration) []time.Duration {
 	times := append([]time.Duration{jc.previousDisruption}, jobChanges...)
 	for _, pod := range jc.targetPods {
@@ -67,10 +67,13 @@ func (jc *jobCandidates) changeTimes(jobChanges []time.Duration) []time.Duration
 	return sortedSet(times)
 }
 
-// setTimes chooses the times at which to try a disruption. changes holds the sorted times at which the
-// Job or its pods changed. Between two changes, it chooses a second after the earlier change, halfway,
-// just inside the grace period before the later change, a second before that change, and the change
-// itself. For changes at 0s and 100s and a grace period of 30s, that gives 1s, 50s, 71s, 99s and 100s.
+// setTimes sets jc.times to the times at which to try a disruption. The argument lists the times at which
+// the Job or its pods changed, in order.
+//
+// It picks up to five times for each gap between two changes. For changes at 0s and 100s and a grace
+// period of 30s, they are 1s (just after the first change), 50s (halfway), 71s (less than a grace period
+// before the second change), 99s (just before that change) and 100s (the change itself). It also picks
+// the middle of each very short container run.
 func (jc *jobCandidates) setTimes(changes []time.Duration) {
 	if len(changes) > 0 && !jc.hasEnded() {
 		// A Job that never ends is also disrupted in the minute after its last change.
@@ -80,9 +83,9 @@ func (jc *jobCandidates) setTimes(changes []time.Duration) {
 	var times []time.Duration
 	for i := 1; i < len(changes); i++ {
 		from, to := changes[i-1], changes[i]
-		// In a burst of changes at most a second apart, only the first change gets the time 1s after it.
-		followsClosely := i > 1 && from-changes[i-2] <= time.Second
-		if !followsClosely {
+		// Changes that are at most a second apart form a burst. "Just after" is tried only for its first change.
+		continuesBurst := i > 1 && from-changes[i-2] <= time.Second
+		if !continuesBurst {
 			times = append(times, jc.wholeSecondsBetween(from, to, from+time.Second)...)
 		}
 		halfway := from + (to-from)/2
@@ -97,9 +100,9 @@ func (jc *jobCandidates) setTimes(changes []time.Duration) {
 	jc.times = sortedSet(times)
 }
 
-// wholeSecondsBetween rounds each of the times down to a whole number of seconds after the Job's
-// creation, which keeps the names of cases short. It returns the rounded times that lie strictly
-// between from and to.
+// wholeSecondsBetween rounds each of the times down, so that the Job's age at that time is a whole number
+// of seconds. That keeps the names of cases short. It returns only the rounded times in the open interval
+// (from, to).
 func (jc *jobCandidates) wholeSecondsBetween(from, to time.Duration, times ...time.Duration) []time.Duration {
 	var between []time.Duration
 	for _, at := range times {
@@ -112,9 +115,8 @@ func (jc *jobCandidates) wholeSecondsBetween(from, to time.Duration, times ...ti
 	return between
 }
 
-// middlesOfShortRuns finds the periods of at most a second between two changes of the pod in which a
-// container was running. It returns the midpoint of each period. Disruptions that are tried only at
-// whole seconds could miss such a short run.
+// middlesOfShortRuns returns the midpoint of each pod state that had a running container and lasted at
+// most a second. Disruptions that are tried only at whole seconds could miss such a short run.
 func (p *podTrace) middlesOfShortRuns() []time.Duration {
 	var middles []time.Duration
 	for i := 1; i < len(p.states); i++ {
@@ -148,7 +150,7 @@ func (jc *jobCandidates) setStepTimes() {
 		if len(times) > maxSteps {
 			jc.sampled = true
 		}
-		jc.stepTimes[pod] = spread(times, maxSteps)
+		jc.stepTimes[pod] = evenSample(times, maxSteps)
 	}
 }
 
@@ -158,8 +160,8 @@ func sortedSet(times []time.Duration) []time.Duration {
 	return slices.Compact(times)
 }
 
-// spread returns at most n evenly spread elements of list, including the first and the last.
-func spread[T any](list []T, n int) []T {
+// evenSample returns at most n evenly spaced elements of list, including the first and the last.
+func evenSample[T any](list []T, n int) []T {
 	if len(list) <= n {
 		return list
 	}

@@ -191,10 +191,10 @@ func TestManyStepsAndMomentsAreSampled(t *testing.T) {
 
 func TestSpread(t *testing.T) {
 	list := []int{0, 1, 2, 3, 4, 5, 6}
-	assert.Equal(t, list, spread(list, 8))
-	assert.Equal(t, list, spread(list, 7))
-	assert.Equal(t, []int{0, 2, 4, 6}, spread(list, 4))
-	assert.Equal(t, []int{0, 6}, spread(list, 2))
+	assert.Equal(t, list, evenSample(list, 8))
+	assert.Equal(t, list, evenSample(list, 7))
+	assert.Equal(t, []int{0, 2, 4, 6}, evenSample(list, 4))
+	assert.Equal(t, []int{0, 6}, evenSample(list, 2))
 }
 
 func TestInjectionsLieBetweenThePreviousDisruptionAndTheEnd(t *testing.T) {

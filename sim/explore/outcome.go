@@ -118,11 +118,11 @@ func (t *Trial) outcomeOf(s *subject) Outcome {
 }
 
 // outcomeWithoutJob returns the outcome of a CronJob that has not created a Job. The consequence is
-// [NeverStarts] if the cluster is idle, or if the CronJob has long been blocked and has missed a
+// [NeverStarts] if the cluster is idle, or if the CronJob has long been stalled and has missed a
 // scheduled time. Otherwise a Job may still come, and the consequence is [Unknown].
 func (t *Trial) outcomeWithoutJob(s *subject) Outcome {
 	o := Outcome{ID: s.ID, Until: t.cluster.Elapsed()}
-	missedItsTime := t.isLongBlocked(s) && t.wasDue(s)
+	missedItsTime := t.hasLongBeenStalled(s) && t.wasDueSinceLastChange(s)
 	if t.isIdle() || missedItsTime {
 		o.Consequences = []Consequence{NeverStarts}
 	} else {
@@ -144,8 +144,8 @@ func (t *Trial) addConsequences(o *Outcome, s *subject) {
 
 	if !firstrun.IsWorkQueue(s.spec) { // the pods of a work queue share the work, so none repeats or omits any
 		surplus, _ := t.cluster.SurplusSuccesses(j.Namespace, j.Name)
-		// surplus counts the successful pods beyond what the Job needed. Each of them makes up for a pod
-		// that exited with code 0 before its work was done.
+		// surplus counts the successful pods beyond the number that the Job needed. earlyQuits counts the
+		// pods that exited with code 0 before their work was done. Each surplus pod makes up for one of those.
 		o.addIf(WorkUnfinished, o.Result.Status == job.Complete && j.earlyQuits() > surplus)
 		o.addIf(WorkRepeated, surplus > 0)
 	}
@@ -153,7 +153,7 @@ func (t *Trial) addConsequences(o *Outcome, s *subject) {
 	o.addIf(LogsLost, j.failed && j.losesLogs())
 
 	forbidsConcurrency := s.cron != nil && s.cron.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent
-	laterJobsAreHitToo := t.hitsEveryJob && len(s.jobs) > 1
+	laterJobsAreHitToo := t.hitsEveryJob && len(s.jobs) > 1 // as with hang-all, so they get stuck as well
 	o.addIf(RunsBlocked, isStuck && forbidsConcurrency)
 	o.addIf(RunsSkipped, o.SkippedRuns > 0)
 	o.addIf(JobsPileUp, isStuck && laterJobsAreHitToo)
@@ -201,11 +201,12 @@ func (t *Trial) skippedRuns(s *subject) int {
 	return skipped
 }
 
-// losesLogs reports whether the Job had unsuccessful pods, and all of them were deleted by its end.
+// losesLogs reports whether the logs of the Job's unsuccessful container runs are gone. That is so if
+// some pods had such runs, and all of those pods were deleted by the end of the Job.
 func (j *jobTrace) losesLogs() bool {
-	hadFailedWork := slices.ContainsFunc(j.pods, func(p *podTrace) bool { return p.failedWork })
+	hadUnsuccessfulRun := slices.ContainsFunc(j.pods, func(p *podTrace) bool { return p.hasUnsuccessfulRun })
 	keepsLogs := slices.ContainsFunc(j.pods, func(p *podTrace) bool { return p.keepsLogs })
-	return hadFailedWork && !keepsLogs
+	return hadUnsuccessfulRun && !keepsLogs
 }
 
 // A workUnit is the work of one container, for one completion index if the Job has indexes.
@@ -221,8 +222,9 @@ type runEvent struct {
 	change int32 // 1 for the start of a run, and -1 for its end
 }
 
-// overlaps reports whether a container ever ran in more pods at once than the Job asks for, or in two
-// pods with the same completion index.
+// overlaps reports whether too many pods of the Job or CronJob s ever ran the same container at once. The
+// limit is the Job's parallelism, or one pod for each completion index in an Indexed Job. The pods of all
+// Jobs of a CronJob are counted together.
 func (s *subject) overlaps() bool {
 	var parallelism int32
 	for _, j := range s.jobs {

@@ -26,9 +26,9 @@ type podTrace struct {
 	steps    map[string]int
 	// runs says until when each run of a regular container is known to have run.
 	runs map[run]time.Duration
-	// failedWork is set if a container has started, and the pod has not succeeded. keepsLogs is set
-	// if such a pod outlives the end of its Job.
-	failedWork, keepsLogs bool
+	// hasUnsuccessfulRun is set if the pod has not succeeded, and a container run has failed or is still
+	// going. keepsLogs is set if such a pod outlives the end of its Job.
+	hasUnsuccessfulRun, keepsLogs bool
 	// workEnds holds a time before which the latest run of each container still has work to do.
 	// quitEarly is set if the pod has succeeded although a regular container exited before that time.
 	workEnds  map[string]time.Duration
@@ -57,12 +57,12 @@ const cleanUpDelay = 2 * time.Second
 // exitTerminated is the exit code of a process that SIGTERM has ended.
 const exitTerminated = 128 + 15
 
-// observe records a revision of the pod.
+// observe updates the trace p from a watch event. o is the pod as the event shows it.
 func (p *podTrace) observe(o *pod.Pod, e sim.WatchEvent, clusterStart time.Time) {
 	p.node = o.Spec.NodeName
 	p.recordState(o, e)
 	p.recordRuns(o, clusterStart)
-	p.recordFailedWork(o, e, clusterStart)
+	p.recordLogLoss(o, e, clusterStart)
 	p.quitEarly = o.Status.Phase == pod.Succeeded && p.exitedWithWorkLeft(o, clusterStart)
 }
 
@@ -85,8 +85,8 @@ func (p *podTrace) recordState(o *pod.Pod, e sim.WatchEvent) {
 	}
 }
 
-// recordRuns records when the previous and the current run of each regular container started, and
-// until when they are known to have run.
+// recordRuns stores the start and the known end of the pod's container runs in p.runs. It covers the
+// previous and the current run of each regular container.
 func (p *podTrace) recordRuns(o *pod.Pod, clusterStart time.Time) {
 	for _, s := range o.Status.ContainerStatuses {
 		for _, state := range []pod.ContainerState{s.LastTerminationState, s.State} {
@@ -97,20 +97,20 @@ func (p *podTrace) recordRuns(o *pod.Pod, clusterStart time.Time) {
 	}
 }
 
-// recordFailedWork updates the two flags that show whether a failed Job loses its logs. p.failedWork
-// says that the pod has a container run that has not succeeded. p.keepsLogs says that such a pod was
-// not deleted by the end of its Job.
-func (p *podTrace) recordFailedWork(o *pod.Pod, e sim.WatchEvent, clusterStart time.Time) {
+// recordLogLoss updates the two flags that decide whether a failed Job loses its logs.
+// p.hasUnsuccessfulRun is set if the pod has not succeeded, and has a container run that failed or is
+// still going. p.keepsLogs is set if such a pod was not deleted by the end of its Job.
+func (p *podTrace) recordLogLoss(o *pod.Pod, e sim.WatchEvent, clusterStart time.Time) {
 	if o.Status.Phase == pod.Succeeded || !hasUnsuccessfulRun(o, clusterStart) {
-		p.failedWork = false
+		p.hasUnsuccessfulRun = false
 		p.keepsLogs = false
 		return
 	}
-	if e.At-cleanUpDelay > p.job.ended {
-		// The clean-up after the Job's end is over. A later deletion does not count as losing the logs.
+	cleanUpIsOver := e.At-cleanUpDelay > p.job.ended // the controllers have reacted to the end of the Job
+	if cleanUpIsOver {                               // a deletion this late does not count as losing the logs
 		return
 	}
-	p.failedWork = true
+	p.hasUnsuccessfulRun = true
 	p.keepsLogs = o.DeletionTimestamp == nil && e.Type != sim.Deleted
 }
 
@@ -129,7 +129,8 @@ func hasUnsuccessfulRun(o *pod.Pod, clusterStart time.Time) bool {
 	return false
 }
 
-// exitedWithWorkLeft reports whether a regular container exited before the end of its work.
+// exitedWithWorkLeft reports whether a regular container of the pod exited too early to have finished its
+// work. p.workEnds says until when each container had work to do.
 func (p *podTrace) exitedWithWorkLeft(o *pod.Pod, clusterStart time.Time) bool {
 	for _, s := range o.Status.ContainerStatuses {
 		if s.State.Terminated == nil {
@@ -144,10 +145,10 @@ func (p *podTrace) exitedWithWorkLeft(o *pod.Pod, clusterStart time.Time) bool {
 	return false
 }
 
-// couldHaveIgnoredTerm reports whether SIGTERM has ended a container of the pod that might ignore the
-// signal in reality. Such a case is worth repeating with SIGTERM ignored. Sidecars do not count, nor do
-// containers whose response to SIGTERM is known from their command.
-func (p *podTrace) couldHaveIgnoredTerm(o *pod.Pod) bool {
+// couldHaveIgnoredSIGTERM reports whether SIGTERM has ended a container of the pod, although the real
+// program might ignore the signal. The search then repeats the case with SIGTERM ignored. Sidecars do not
+// count. A container also does not count if its command shows how it responds to SIGTERM.
+func (p *podTrace) couldHaveIgnoredSIGTERM(o *pod.Pod) bool {
 	for s := range o.Status.AllContainers() {
 		end := s.State.Terminated
 		if end == nil || end.ExitCode != exitTerminated {
@@ -160,9 +161,9 @@ func (p *podTrace) couldHaveIgnoredTerm(o *pod.Pod) bool {
 	return false
 }
 
-// spanOf returns the period in which a container with the given state is known to have run, counted
-// from clusterStart. to is forever if the container is known to be still running. ran is false if the
-// container has not started, or if its finished run began before the cluster started.
+// spanOf returns the start and the end of the run that a container state describes. Both count from
+// clusterStart. The end is forever if the container is known to be still running. The last result is
+// false if the container has not started, or if its finished run began before the cluster started.
 func spanOf(o *pod.Pod, state pod.ContainerState, clusterStart time.Time) (from, to time.Duration, ran bool) {
 	if end := state.Terminated; end != nil {
 		from = end.StartedAt.Sub(clusterStart)
@@ -176,7 +177,8 @@ func spanOf(o *pod.Pod, state pod.ContainerState, clusterStart time.Time) (from,
 	if o.IsActive() && o.IsReady() {
 		return from, forever, true
 	}
-	// The status may be stale, as on a lost node, so only the start of the run is certain.
+	// The pod is not ready or not active, so its status may be stale, as on a lost node. Only the start
+	// of the run is certain.
 	return from, from, true
 }
 

@@ -93,8 +93,9 @@ func (t *Trial) recordMoment(m Moment) func(*sim.Cluster) error {
 	return t.applier(t.injections[i], j, m.Text)
 }
 
-// triggers reports whether the injection is to happen at the named moment k. The names must be equal.
-// The scope [EachMoment] needs a moment without a pod, and other scopes a moment of their target.
+// triggers reports whether the injection is to happen at the named moment k. The injection must name that
+// moment. If its scope is [EachMoment], the moment must belong to no pod. Otherwise the moment must
+// belong to the pod and container that the injection targets.
 func (k momentKey) triggers(inj injection) bool {
 	if inj.momentName != k.name {
 		return false
@@ -112,9 +113,10 @@ func (p *podTrace) isContainerTargetOf(inj injection, container string) bool {
 	return selectsPod && p.job.containerQualifier(inj.container) == p.job.containerQualifier(container)
 }
 
-// observeRun is called before each container run, with the outcome o that the run will have if nothing
-// disrupts it. If the container may exit with code 0 on SIGTERM, observeRun records when its work would
-// end. An earlier exit then shows that the pod succeeded with unfinished work.
+// observeRun prepares to detect a container that exits with code 0 on SIGTERM before its work is done. It
+// is called before each container run a, with the outcome o that the run will have if nothing disrupts
+// it. If the container may exit that way, observeRun stores the expected end of its work in the pod's
+// workEnds.
 func (t *Trial) observeRun(a workload.Attempt, o workload.Outcome) {
 	p := t.pod(a.Namespace, a.Pod)
 	if p == nil {
@@ -132,7 +134,8 @@ func (t *Trial) observeRun(a workload.Attempt, o workload.Outcome) {
 		o = wholeCommand
 		maySucceedOnTerm = isUnderstood
 	}
-	// A run that resumes from a checkpoint is shorter than o.After, so observeStep records its end.
+	// A hanging run has no end. A run with checkpoints may resume partway and take less than o.After, so
+	// its end is left to observeStep.
 	hasKnownLength := !o.Hang && o.Checkpoint <= 0
 	if maySucceedOnTerm && hasKnownLength {
 		start := a.Start.Sub(t.start)
@@ -149,10 +152,10 @@ func exitsWithZero(term *workload.Termination) bool {
 	return term.ExitCode == 0
 }
 
-// observeStep is called in advance for each step of a container's work, and step.At is when the step
-// will end. It records that end as a place to try disruptions. If the step takes time, a case can
-// refer to its end by time, as in oom@30s. A step that takes no time shares its instant with other
-// steps, so it gets a named [Moment], as in oom@step3.
+// observeStep records the end of one step of a container's work as a place to try disruptions. It is
+// called in advance, and step.At is when the step will end. If the step takes time, a case refers to its
+// end by time, as in oom@30s. A step that takes no time shares its instant with other steps, so it gets a
+// named [Moment], as in oom@step3.
 func (t *Trial) observeStep(step kubelets.Step) {
 	p := t.pod(step.Namespace, step.Pod)
 	if p == nil || p.job.isLaterJobOfCronJob() { // such pods are never disrupted

@@ -181,9 +181,9 @@ func (r *Report) addCoverage(trials []*Trial, disruptions []Disruption) {
 	}
 }
 
-// expectedDisruptions returns the disruptions that the report should point out if no case tried them.
-// These are the selected disruptions, with one exception. If the user selected all [Transient] failures
-// and the scenario has no CronJob, cron-down is left out, because the user did not single it out.
+// expectedDisruptions returns the selected disruptions, for which the report warns if no case tried them.
+// It leaves out cron-down if the scenario has no CronJob and all [Transient] failures were selected. The
+// user then did not ask for cron-down in particular.
 func expectedDisruptions(selected []Disruption, subjects []*subject) []Disruption {
 	hasCronJob := slices.ContainsFunc(subjects, func(s *subject) bool { return s.cron != nil })
 	if hasCronJob || !hasAllTransient(selected) {

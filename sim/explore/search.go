@@ -40,8 +40,9 @@ type Search struct {
 }
 
 // Explore runs the cases. A failing case is not an error. Explore returns an error if the Search is
-// invalid, if a disruption of [Search.Case] cannot happen, if a case fails before its first disruption
-// although no other case fails, or if ctx is canceled.
+// invalid, if ctx is canceled, or if a disruption of [Search.Case] cannot happen. It also returns an
+// error if a case fails before its first disruption and no case fails after its disruptions, because the
+// scenario is then flaky.
 func (s Search) Explore(ctx context.Context) (*Report, error) {
 	if len(s.Disruptions) == 0 {
 		s.Disruptions = Transient()
@@ -57,7 +58,7 @@ func (s Search) Explore(ctx context.Context) (*Report, error) {
 	x := newExplorer(ctx, s)
 	first := x.try(firstCase)
 	switch {
-	case first.err != nil && ctx.Err() != nil:
+	case first.err != nil && ctx.Err() != nil: // the cancellation may have caused the failure
 		return nil, ctx.Err()
 	case first.isSkipped():
 		return &Report{Skipped: []Result{first.result()}}, nil
@@ -65,7 +66,7 @@ func (s Search) Explore(ctx context.Context) (*Report, error) {
 		return nil, errors.Join(errors.New("explore: Search.Run did not call Trial.Config"), first.err)
 	case !first.allDisruptionsHappened():
 		return nil, errors.Join(cannotHappen(s.Case, firstCase), first.err)
-	case first.err != nil, s.Case != "": // no other case is tried
+	case first.err != nil, s.Case != "": // the undisturbed run fails, or the caller wants only one case
 		return reportOfOne(first), nil
 	}
 	trials, err := x.search(first)
@@ -95,9 +96,10 @@ func reportOfOne(t *Trial) *Report {
 	return report
 }
 
-// report builds the report from the trials, of which the first is the undisturbed run. It shrinks the
-// first case that failed with all its disruptions, and stores the result in [Report.Smallest]. If there
-// is no such case, but a case failed before any disruption, the scenario is flaky, and report returns an error.
+// report builds the report from the trials. trials[0] must be the undisturbed run. If a case failed after
+// all its disruptions happened, report minimizes the first such case and stores it in [Report.Smallest].
+// Otherwise, if a case failed before its first disruption, report returns an error, because the scenario
+// is flaky.
 func (x *explorer) report(trials []*Trial) (*Report, error) {
 	report := &Report{Exhaustive: !x.sampled}
 	report.addCoverage(trials, x.Disruptions)

@@ -9,7 +9,7 @@ func (x *explorer) shrink(t *Trial) *Trial {
 	for _, cs := range t.smallerCases() {
 		smaller := x.try(cs)
 		if !smaller.failsWithAllDisruptions() {
-			// The remaining disruptions may aim at a pod or time that only the removed part brought about.
+			// Without the removed part, a remaining disruption may miss its pod or time. Try it at another time.
 			smaller = x.tryEarliest(cs)
 		}
 		if smaller.failsWithAllDisruptions() {
@@ -19,8 +19,8 @@ func (x *explorer) shrink(t *Trial) *Trial {
 	return t
 }
 
-// smallerCases returns a copy of the case for each part that can be removed, without that part. A part
-// is an injection or the setting ignoreTerm. If the case has only one injection, that injection stays.
+// smallerCases returns each case that results from removing one part of cs. A part is an injection, or
+// the setting that containers ignore SIGTERM. The only injection of a case is never removed.
 func (cs caseSpec) smallerCases() []caseSpec {
 	var smaller []caseSpec
 	if len(cs.injections) > 1 {

@@ -43,9 +43,9 @@ type trace struct {
 	revisions, laterJobRevisions int
 	// steps counts the steps inside the container runs of all Jobs.
 	steps int
-	// termEndedContainer is set if SIGTERM has ended a regular or init container that might have
+	// sigtermEndedContainer is set if SIGTERM has ended a regular or init container that might have
 	// ignored it.
-	termEndedContainer bool
+	sigtermEndedContainer bool
 }
 
 // A subject is a Job or a CronJob that has an [Outcome].
@@ -183,9 +183,10 @@ func (t *trace) cronJobOf(o *job.Job) *subject {
 	return parent
 }
 
-// assignRefs records the ways in which the name of a case can refer to a new Job. Each way is a name,
-// such as "", "backup", "prod/backup" or "cronjob/prod/backup", with the number of earlier Jobs that
-// match the name. The empty name matches all Jobs.
+// assignRefs fills j.refs with the four ways in which the name of a case can refer to the new Job. Each
+// reference has a name, such as "", "backup", "prod/backup" or "cronjob/prod/backup". Several Jobs can
+// share a name, so the reference also has the number of earlier Jobs with that name. All Jobs share the
+// empty name.
 func (t *trace) assignRefs(j *jobTrace) {
 	id := stableID(j.Job)
 	withNamespace := id.Namespace + "/" + id.Name
@@ -229,8 +230,8 @@ func (t *trace) observePod(o *pod.Pod, e sim.WatchEvent) {
 	}
 	t.countRevision(p.job)
 	p.observe(o, e, t.start)
-	if p.couldHaveIgnoredTerm(o) {
-		t.termEndedContainer = true
+	if p.couldHaveIgnoredSIGTERM(o) {
+		t.sigtermEndedContainer = true
 	}
 }
 
@@ -286,8 +287,9 @@ func containerNames(containers []pod.Container) []string {
 	return legible.Each(containers, func(c pod.Container) string { return c.Name })
 }
 
-// containerQualifier returns what follows "container=" in the name of a case that targets the given
-// container. That is the container's name, or "" for the first regular container, which is the default.
+// containerQualifier returns the value of "container=" with which the name of a case selects the
+// container. It returns "" for the first regular container, because that container is the default. For
+// any other container, it returns the container's name.
 func (j *jobTrace) containerQualifier(container string) string {
 	if container == j.spec().Containers[0].Name {
 		return ""
@@ -295,28 +297,28 @@ func (j *jobTrace) containerQualifier(container string) string {
 	return container
 }
 
-// isTargetOf reports whether the injection aims at this Job, by any of the names that match the Job.
+// isTargetOf reports whether the injection aims at this Job. j.refs lists all ways to refer to the Job.
 func (j *jobTrace) isTargetOf(inj injection) bool {
 	return slices.Contains(j.refs[:], jobRef{name: inj.jobName, nth: inj.jobIndex})
 }
 
-// shortestRef returns the shortest way to refer to the Job in the name of a case. It tries names like
-// "", "backup", "prod/backup" and "cronjob/prod/backup", and takes the first name that matches no
-// unrelated Job. Jobs are related if even their longest name is the same, as for the Jobs of one CronJob.
+// shortestRef returns the shortest unambiguous way to refer to the Job in the name of a case. It tries
+// names like "", "backup", "prod/backup" and "cronjob/prod/backup" in that order. It takes the first name
+// that matches no more Jobs than the longest name does. Even the longest name can match several Jobs,
+// such as all Jobs of one CronJob.
 func (t *trace) shortestRef(j *jobTrace) jobRef {
 	longest := j.refs[len(j.refs)-1]
-	relatedJobs := t.jobsPerName[longest.name]
+	fewestMatches := t.jobsPerName[longest.name]
 	for _, ref := range j.refs {
-		if t.jobsPerName[ref.name] == relatedJobs {
+		if t.jobsPerName[ref.name] == fewestMatches {
 			return ref
 		}
 	}
 	return longest
 }
 
-// countJobsByShortestName groups the Jobs by the name that cases use to refer to them, and returns the
-// number of Jobs for each name. For two Jobs of the CronJob backup and the Job pay, the result is
-// {"backup": 2, "pay": 1}.
+// countJobsByShortestName returns how many Jobs share each name, using the names that cases use for them.
+// For example, two Jobs of the CronJob backup and the plain Job pay give {"backup": 2, "pay": 1}.
 func (t *trace) countJobsByShortestName() map[string]int {
 	counts := map[string]int{}
 	for _, j := range t.jobs {

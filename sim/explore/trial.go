@@ -49,12 +49,12 @@ type Trial struct {
 // Case returns the name of the case, such as "drain@1s". The undisturbed run is named "none".
 func (t *Trial) Case() string { return t.caseSpec.String() }
 
-// Config returns cfg with the disruptions of the case attached. They are added to the workload and the
-// steps only when a cluster is built, so you may still change the result or fill it in from a manifest.
-// Use the result for one cluster only. Jobs may be created in that cluster at any time.
+// Config returns cfg with the disruptions of the case attached. The disruptions are added to the workload
+// and the steps only when a cluster is built. So you may still change the returned Config, or fill it in
+// from a manifest. Use it for one cluster only. Jobs may be created in that cluster at any time.
 func (t *Trial) Config(cfg sim.Config) sim.Config {
 	t.configured = true
-	hidden.Set(&cfg, t.attach)
+	hidden.Set(&cfg, t.attach) // sim.New will call attach
 	return cfg
 }
 
@@ -83,11 +83,11 @@ func (t *Trial) attach(cfg *sim.Config, c *sim.Cluster) {
 	cfg.Steps = slices.Concat(cfg.Steps, []sim.Step{{Do: t.begin}}) // a copy, because cases share the list
 }
 
-// begin starts to record the changes in the cluster, and arranges for the case's timed injections. An
-// injection into a Job is scheduled once that Job has been created.
+// begin starts to record the changes in the cluster, and schedules the injections that happen at a fixed
+// time. An injection that targets a Job is scheduled only once that Job has been created.
 func (t *Trial) begin(c *sim.Cluster) error {
 	for _, inj := range t.injections {
-		if inj.On == atCronJobDueTime { // it has no Job, and its time counts from the start of the cluster
+		if inj.On == atCronJobDueTime { // this injection has no Job, so its time counts from the start of the cluster
 			c.At(inj.at, t.applier(inj, nil, ""))
 		}
 	}
@@ -100,7 +100,7 @@ func (t *Trial) begin(c *sim.Cluster) error {
 // created, because their times count from then.
 func (t *Trial) scheduleInjections(c *sim.Cluster, j *jobTrace) {
 	for _, inj := range t.injections {
-		if inj.isTimedFromJob() && j.isTargetOf(inj) {
+		if inj.isTimedFromJobCreation() && j.isTargetOf(inj) {
 			c.At(addCapped(c.Elapsed(), inj.at), t.applier(inj, j, ""))
 		}
 	}
@@ -121,9 +121,10 @@ func (t *Trial) detach() {
 
 // dropTrace frees the trace, which can be large. It keeps only whether SIGTERM ended a container,
 // because that decides whether the case is repeated with SIGTERM ignored.
-func (t *Trial) dropTrace() { t.trace = trace{termEndedContainer: t.termEndedContainer} }
+func (t *Trial) dropTrace() { t.trace = trace{sigtermEndedContainer: t.sigtermEndedContainer} }
 
-// applier returns a function for [sim.Cluster.At] that calls [Trial.apply] with these arguments.
+// applier returns a function that applies the injection when the cluster calls it. See [Trial.apply] for
+// the arguments.
 func (t *Trial) applier(inj injection, j *jobTrace, momentText string) func(*sim.Cluster) error {
 	return func(c *sim.Cluster) error { return t.apply(c, inj, j, momentText) }
 }

@@ -61,17 +61,20 @@ type pullOutage struct {
 	length          time.Duration
 }
 
-// start starts a workload, and makes it ignore SIGTERM if the case says so. Sidecars are exempt,
-// because they would delay the end of every pod.
+// start returns a running instance of the workload. If the case has containers ignore SIGTERM, the
+// instance ignores it in all containers except sidecars. A sidecar that ignored SIGTERM would delay the
+// end of every pod.
 func (w *disruptedWorkload) start(work workload.Workload) (*workload.Instance, error) {
 	if w.ignoreTerm {
-		work = workload.IfSidecar(work, workload.IgnoreTerm(work))
+		forSidecars := work
+		forOthers := workload.IgnoreTerm(work)
+		work = workload.IfSidecar(forSidecars, forOthers)
 	}
 	return workload.Start(work)
 }
 
-// override makes all later runs of the target's container behave like work. It adds a rule for the
-// container, and rebuilds w.overrides from all rules.
+// override replaces the behavior of the target's container with the given workload, for all later runs.
+// It adds a rule for the container, and rebuilds w.overrides from all rules.
 func (w *disruptedWorkload) override(t Target, work workload.Workload) (err error) {
 	rule := workload.ScriptRule{Namespace: t.Namespace, Job: t.jobNameOrPattern(), Container: t.Container, Run: work}
 	w.rules = append(w.rules, rule)
@@ -120,8 +123,8 @@ func (w *disruptedWorkload) Run(a workload.Attempt) workload.Outcome {
 	}
 	w.onRun(a, o)
 
-	// A pull outage sets only PullError. If the node has the image already, nothing is pulled, and
-	// the rest of the outcome applies.
+	// During a pull outage, the rest of the outcome is kept, because a node that already has the image
+	// pulls nothing and runs the container as usual.
 	pullsFailFor := w.longestPullOutage(a)
 	if pullsFailFor == forever {
 		o.PullError = workload.ImageCannotBePulled().Run(a).PullError
@@ -131,9 +134,10 @@ func (w *disruptedWorkload) Run(a workload.Attempt) workload.Outcome {
 	return o
 }
 
-// commandDefinesTermResponse reports whether the simulator derives the run's response to SIGTERM from
-// the container's shell command. The outcome o must leave the response to the command, and the
-// simulator must understand the command.
+// commandDefinesTermResponse reports whether the container's shell command decides how the run a responds
+// to SIGTERM, for example with a trap. o is the outcome of the run. The result is false if o does not
+// follow the command, if o sets a response of its own, or if the simulator does not understand the
+// command.
 func commandDefinesTermResponse(a workload.Attempt, o workload.Outcome) bool {
 	if !o.FollowTerm || o.Term != nil {
 		return false
@@ -158,8 +162,9 @@ func (w *disruptedWorkload) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	return !w.dependencyIsDown(a) && w.instanceFor(a).Lasts(a, o)
 }
 
-// Wrapped returns the workloads that w delegates to, so that package workload can forward calls of
-// optional methods to them. changesOutcomes reports whether w.Run may alter the outcomes that they return.
+// Wrapped returns the workloads that w delegates to, so that package workload can call their optional
+// methods. The second result is true if a disruption may make w.Run alter the outcomes of those
+// workloads.
 func (w *disruptedWorkload) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
 	hasOutages := len(w.pulls) > 0 || len(w.downtimes) > 0
 	return []*workload.Instance{w.overrides, w.base}, hasOutages || w.sidecarsIgnoreTerm
