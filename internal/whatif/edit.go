@@ -65,7 +65,8 @@ func (m Manifest) Apply(position int, p Proposal) (Manifest, error) {
 	text, hasMark := strings.CutPrefix(string(m.Text), byteOrderMark)
 	lines := strings.SplitAfter(text, "\n")
 	lastValue := parent.Content[len(parent.Content)-1]
-	if lastValue.Line > len(lines) { // the parser also counts other line ends, such as \r, so its numbers do not fit lines
+	if lastValue.Line > len(lines) {
+		// The parser has counted a line end other than \n, such as \r, so its line numbers cannot index lines.
 		return m, errNotEditable
 	}
 	setField(lines, parentKey, parent, name, value)
@@ -100,11 +101,11 @@ func mappingAt(object *yaml.Node, path []string) (key, mapping *yaml.Node) {
 	return key, mapping
 }
 
-// setField edits the lines of a file so that the mapping parent has the named field with that value.
-// parentKey is the key whose value is parent.
+// setField edits the lines of a file to set the named field in the YAML mapping parent. parentKey is the
+// node that introduces that mapping, such as "spec:".
 func setField(lines []string, parentKey, parent *yaml.Node, name, value string) {
 	_, oldValue := lookUp(parent, name)
-	isFlow := parent.Style&yaml.FlowStyle != 0
+	isFlow := parent.Style&yaml.FlowStyle != 0 // the mapping is in braces
 	firstKey := parent.Content[0]
 	isJSON := isFlow && firstKey.Style == yaml.DoubleQuotedStyle
 	if isJSON {
@@ -153,12 +154,14 @@ func addToFlowMapping(lines []string, mapping *yaml.Node, name, value string) {
 	lines[firstKey.Line-1] = before + name + ": " + value + separator + rest
 }
 
-// addToBlockMapping adds a line with a field to an indented mapping, which is the value of key. The line
-// goes right below the key, so that a comment stays above its own field.
+// addToBlockMapping adds the line "name: value" to an indented YAML mapping. key is the node that
+// introduces the mapping, such as "spec:". The new line goes right below that key, so that it does not
+// separate an existing field from its comment.
 func addToBlockMapping(lines []string, key, mapping *yaml.Node, name, value string) {
 	lineAbove := key.Line
 	_, merged := lookUp(mapping, mergeKey)
-	if mergeProvides(merged, name) { // in kubectl, "<<" overrides the fields above it, so the line goes below it
+	if mergeProvides(merged, name) {
+		// In kubectl, a merge key (<<) overrides the fields above it, so the new line must go below it.
 		lineAbove = merged.Line
 	}
 	indent, _ := splitLineAt(lines, mapping.Content[0])
@@ -181,15 +184,15 @@ func lineEnding(lines []string) string {
 	return "\n"
 }
 
-// differsOnlyIn reports whether an edit has changed exactly one field. objects are the objects before the
-// edit, and text is the file after it. The object at the given position must now have the value at the
-// path, and everything else must be equal.
+// differsOnlyIn reports whether an edit of a file has set one field and changed nothing else. It compares
+// the objects from before the edit with the text after the edit. The object at the given position must
+// now have the value at the path.
 func differsOnlyIn(objects []*yaml.Node, text []byte, position int, path []string, value string) bool {
 	edited, err := objectsIn(text)
 	if err != nil || len(edited) != len(objects) {
 		return false
 	}
-	if isOverridden(edited[position], path) {
+	if isOverridden(edited[position], path) { // a YAML merge key would undo the edit
 		return false
 	}
 	var valueDocument yaml.Node
@@ -211,8 +214,9 @@ func differsOnlyIn(objects []*yaml.Node, text []byte, position int, path []strin
 // mergeKey includes the fields of other mappings in a mapping.
 const mergeKey = "<<"
 
-// isOverridden reports whether a later merge key also sets a field on the path. The YAML
-// specification prefers the explicit field, but kubectl prefers whichever comes last.
+// isOverridden reports whether a field on the path is followed by a YAML merge key (<<) that sets the
+// same field. The YAML specification then prefers the explicit field, but kubectl prefers whichever comes
+// last.
 func isOverridden(n *yaml.Node, path []string) bool {
 	for _, name := range path {
 		key, value := lookUp(n, name)
@@ -287,7 +291,8 @@ func plainValue(n *yaml.Node) tree {
 	return t
 }
 
-// objectsIn returns the documents of a file, with the items of a list in place of the list.
+// objectsIn parses a YAML file and returns one node for each Kubernetes object. A document with a field
+// "items", such as a List, contributes its items instead of itself.
 func objectsIn(text []byte) ([]*yaml.Node, error) {
 	if slices.Contains(text, 0) { // UTF-16 has zero bytes
 		return nil, errors.New("the file is not in UTF-8")
@@ -312,7 +317,8 @@ func objectsIn(text []byte) ([]*yaml.Node, error) {
 	}
 }
 
-// lookUp returns the key and the value of the last field with that name, or nil if there is none.
+// lookUp returns the key and the value of the named field in the YAML mapping n. If the field occurs
+// twice, the last one wins. Both results are nil if n is not a mapping or lacks the field.
 func lookUp(n *yaml.Node, name string) (key, value *yaml.Node) {
 	if n.Kind != yaml.MappingNode {
 		return nil, nil

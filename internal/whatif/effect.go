@@ -6,12 +6,15 @@ import (
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
-// setEffects records in p which harm its change removes (p.Fixes and p.FixesShortRuns) and which harm it
-// adds (p.Worsens). before and after are the reports without and with the change. afterLong is like after,
-// but for the long run time. It is nil if only one run time was tried.
+// setEffects compares the reports before and after the change that p proposes. It records the harm that
+// the change removes in p.Fixes or p.FixesShortRuns, and the harm that it adds in p.Worsens.
+//
+// If the Job's run time is unknown, whatif tries a short and a long guess. afterLong is the report after
+// the change with the long guess, or nil if there is none.
 func (p *Proposal) setEffects(before, after, afterLong *Report) {
 	if base := before.undisturbed(); !base.completes() {
-		// No failure was tried. The caller has checked that the changed Job completes, so that is the fix.
+		// The original Job did not complete even without a failure, so no failure was tried. The caller
+		// has checked that the changed Job completes, so the change removes that harm.
 		worstHarm := base.Consequences[0]
 		p.Fixes = []Effect{{Consequence: worstHarm, Failures: []string{noFailure}}}
 		return
@@ -29,9 +32,10 @@ func (p *Proposal) setEffects(before, after, afterLong *Report) {
 	}
 }
 
-// recordRemovedHarm adds an entry to p.Fixes if the named failure does the harm before the change, but not
-// after it. If the harm remains with the long run time, the entry goes to p.FixesShortRuns instead.
-// afterLong is the report after the change with the long run time, or nil if that was not tried.
+// recordRemovedHarm adds an entry to p.Fixes if the named failure causes the harm before the proposed
+// change, but not after it. afterLong is the changed Job's report with a long guess for its run time, or
+// nil if there is none. If the change does not remove the harm in that report, the entry goes to
+// p.FixesShortRuns instead.
 func (p *Proposal) recordRemovedHarm(harm explore.Consequence, name string, before, after, afterLong *Report) {
 	old := before.Failure(name)
 	if !old.has(harm) || !removesHarm(harm, old, after.Failure(name)) {
@@ -44,9 +48,9 @@ func (p *Proposal) recordRemovedHarm(harm explore.Consequence, name string, befo
 	}
 }
 
-// recordAddedHarm adds an entry to p.Worsens if the named failure does the harm after the change, but did
-// not before it. Harm with either run time counts. afterLong is the report after the change with the long
-// run time, or nil if that was not tried.
+// recordAddedHarm adds an entry to p.Worsens if the named failure causes the harm after the proposed
+// change, but not before it. afterLong is the changed Job's report with a long guess for its run time, or
+// nil if there is none. New harm in that report counts too.
 func (p *Proposal) recordAddedHarm(harm explore.Consequence, name string, before, after, afterLong *Report) {
 	isNewInShortRun := addsHarm(harm, name, before, after)
 	isNewInLongRun := afterLong != nil && addsHarm(harm, name, before.withLongRunTime, afterLong)
@@ -55,11 +59,11 @@ func (p *Proposal) recordAddedHarm(harm explore.Consequence, name string, before
 	}
 }
 
-// removesHarm reports whether a change removes the harm from a failure, and puts nothing as bad in its
-// place. For example, a Job that no longer fails but never ends has gained nothing. before and after
-// describe the failure without and with the change.
+// removesHarm reports whether a manifest change removes the given harm, and puts nothing as bad in its
+// place. For example, a Job that no longer fails but never ends has gained nothing. The other two
+// arguments summarize the same injected failure before and after the change.
 func removesHarm(harm explore.Consequence, before, after Failure) bool {
-	endsWorse := after.worstEnding() < before.worstEnding()
+	endsWorse := after.worstEnding() < before.worstEnding() // unfinished < failed < completed
 	if after.has(harm) || endsWorse {
 		return false
 	}
@@ -78,9 +82,9 @@ func removesHarm(harm explore.Consequence, before, after Failure) bool {
 // negligibleDelaySeconds is the longest further delay that does not count as the harm Later.
 const negligibleDelaySeconds = 60
 
-// addsHarm reports whether the named failure does the harm in the report after a change, but not in the
-// report before it. No case has the harms Later and LessWork, so it finds those by comparing delays and
-// the work done.
+// addsHarm reports whether a manifest change makes the named failure cause a harm that it did not cause
+// before. It compares the reports before and after the change. The harms Later and LessWork are relative,
+// so addsHarm finds them by comparing the delays and the work done.
 func addsHarm(harm explore.Consequence, name string, before, after *Report) bool {
 	old := before.Failure(name)
 	changed := after.Failure(name)
@@ -89,9 +93,11 @@ func addsHarm(harm explore.Consequence, name string, before, after *Report) bool
 	}
 	switch {
 	case harm == Later:
-		return changed.worstEnding() == old.worstEnding() && changed.longestDelay > old.longestDelay+negligibleDelaySeconds
+		endsTheSameWay := changed.worstEnding() == old.worstEnding()
+		isMuchLater := changed.longestDelay > old.longestDelay+negligibleDelaySeconds
+		return endsTheSameWay && isMuchLater
 	case harm == LessWork:
-		return changed.leastWorkDone < old.leastWorkDone || someCaseDoesLess(name, before, after)
+		return changed.leastWorkDone < old.leastWorkDone || someCaseDoesLessWork(name, before, after)
 	case harm == explore.Fails && old.worstEnding() == unfinished: // failing is better than never ending
 		return false
 	case harm == explore.RunsSkipped && old.has(explore.RunsBlocked): // skipping some runs is better than blocking all
@@ -100,8 +106,9 @@ func addsHarm(harm explore.Consequence, name string, before, after *Report) bool
 	return changed.has(harm) && !old.has(harm)
 }
 
-// someCaseDoesLess reports whether a case of the named failure gets less work done than the same case did before.
-func someCaseDoesLess(name string, before, after *Report) bool {
+// someCaseDoesLessWork compares the reports before and after a manifest change. It reports whether any
+// case with only the named failure gets less work done after the change.
+func someCaseDoesLessWork(name string, before, after *Report) bool {
 	workBefore := map[string]int{}
 	for _, c := range before.Cases {
 		workBefore[c.Case] = c.workDone
@@ -114,7 +121,8 @@ func someCaseDoesLess(name string, before, after *Report) bool {
 	return false
 }
 
-// addEffect adds a failure to the list's effect for that harm, and appends the effect if there is none.
+// addEffect records in the list that the harm concerns the named failure. The list has one Effect for
+// each harm, so addEffect extends that Effect, or appends a new one.
 func addEffect(list *[]Effect, harm explore.Consequence, failure string) {
 	for i := range *list {
 		effect := &(*list)[i]

@@ -111,8 +111,8 @@ func (r *Report) explainHelper() string {
 }
 
 // describeFailures returns a phrase about the named failures that can follow "if", such as "a container
-// hangs or a node is drained". It leaves out mere variants of a listed failure. If more than four failures
-// remain, it gives the first three and counts the others.
+// hangs or a node is drained". It leaves out a variant such as hang-all if the basic failure, hang, is
+// named too. If more than four failures remain, it gives the first three and counts the others.
 func (r *Report) describeFailures(names []string) string {
 	const maxClauses = 4
 	var list []string

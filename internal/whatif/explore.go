@@ -36,7 +36,7 @@ func (in Input) Explore(ctx context.Context, search explore.Search, watch func(*
 		return nil, err
 	}
 	id := base.ids[s.Index]
-	search.Jobs = func(j *job.Job) bool { return belongs(j, id) }
+	search.Jobs = func(j *job.Job) bool { return isOrBelongsTo(j, id) }
 	search.Run = func(trial *explore.Trial) error { return s.runCase(trial, base, watch) }
 	r := &Report{
 		Kind:        id.Kind,
@@ -93,8 +93,8 @@ func (r *Report) addMainCases(ctx context.Context, base *baseline) error {
 	r.Exhaustive = found.Exhaustive
 	r.Seed = found.Seed
 
-	// Each object of the input gets a report of its own. Any other Job that no case disrupted was
-	// created by a step of the Cluster document, and this report names it.
+	// The search disrupts only the examined Job. The other objects of the input get reports of their own.
+	// Jobs that the cluster's scripted steps create get none, so this report lists them as undisrupted.
 	hasOwnReport := func(id explore.ID) bool { return slices.Contains(base.ids, id) }
 	createdBySteps := slices.DeleteFunc(found.Undisrupted, hasOwnReport)
 	r.Undisrupted = legible.Each(createdBySteps, explore.ID.String)
@@ -104,13 +104,14 @@ func (r *Report) addMainCases(ctx context.Context, base *baseline) error {
 		if result.Case != noFailure {
 			c = newCase(result, r.subject.spec)
 		}
-		c.compareTo(base.Case)
+		c.summarizeAgainst(base.Case)
 		r.Cases = append(r.Cases, c)
 	}
 	return nil
 }
 
-// addExtraCases tries each failure of Input.Extra alone, and adds those cases.
+// addExtraCases tries each failure in [Input.Extra] alone, and adds those cases to the report. They are
+// only informational, so they never break a requirement. base is the undisturbed run.
 func (r *Report) addExtraCases(ctx context.Context, base *baseline) error {
 	if len(r.input.Extra) == 0 {
 		return nil
@@ -128,15 +129,15 @@ func (r *Report) addExtraCases(ctx context.Context, base *baseline) error {
 	}
 	for _, result := range found.Results[1:] { // the report already has the first, undisturbed case
 		c := newCase(result, r.subject.spec)
-		c.isExtra = true
-		c.compareTo(base.Case)
+		c.isInformational = true
+		c.summarizeAgainst(base.Case)
 		r.Cases = append(r.Cases, c)
 	}
 	return nil
 }
 
-// runSearch runs a search, and returns the error of the first case that could not be simulated. errHarm is
-// no such error: it only marks a case in which the Job is harmed.
+// runSearch runs the search. If a case could not be simulated, it returns the error of the first such
+// case. It ignores errHarm, which only marks a case in which the Job is harmed.
 func (r *Report) runSearch(ctx context.Context, search explore.Search) (*explore.Report, error) {
 	found, err := search.Explore(ctx)
 	if err != nil {
@@ -167,8 +168,8 @@ func (r *Report) caseError(result explore.Result) error {
 		"If the step names a pod, name its Job instead, as job/NAME. Otherwise, leave the failure out with --skip %s", err, result.Disruptions[0])
 }
 
-// belongs reports whether j is the object with that ID, or one of its Jobs.
-func belongs(j *job.Job, id explore.ID) bool {
+// isOrBelongsTo reports whether id names the Job j itself, or the CronJob that controls j.
+func isOrBelongsTo(j *job.Job, id explore.ID) bool {
 	if id.Kind == cronjob.Kind {
 		owner := j.ControllerOf()
 		return owner != nil && id == explore.ID{Kind: owner.Kind, Namespace: j.Namespace, Name: owner.Name}
@@ -232,9 +233,9 @@ func idOf(o jobsim.Object) explore.ID {
 	return explore.ID{Kind: o.GetTypeMeta().Kind, Namespace: meta.Namespace, Name: meta.Name}
 }
 
-// lacksNeighbor reports whether the Job's required pod affinity matches nothing: no Deployment or other
-// application of the input, none of the Job's own pods, and no pod in the cluster. created is the Job or
-// CronJob as the cluster has stored it.
+// lacksNeighbor reports whether no pod satisfies the required pod affinity of the Job's pods. It checks
+// the Deployments and other applications in the input, the Job's own pods, and the pods in the cluster.
+// The argument created is the Job or CronJob as the cluster has stored it.
 func (s *Subject) lacksNeighbor(c *sim.Cluster, created jobsim.Object) bool {
 	template := &s.spec.Template
 	if j, isJob := created.(*job.Job); isJob { // a stored Job also has the generated labels, such as job-name
@@ -243,12 +244,12 @@ func (s *Subject) lacksNeighbor(c *sim.Cluster, created jobsim.Object) bool {
 	p := &pod.Pod{Spec: template.Spec}
 	p.Namespace = created.GetObjectMeta().Namespace
 	p.Labels = template.Labels
-	attracts := func(other *pod.Pod) bool { return podrules.Attracts(p, other) }
-	if podrules.NeighborOf(p, s.Config.Neighbors) != "" {
+	satisfiesAffinity := func(other *pod.Pod) bool { return podrules.Attracts(p, other) }
+	if podrules.NeighborOf(p, s.Config.Neighbors) != "" { // an application in the input satisfies it
 		return false
 	}
-	if attracts(p) { // the Job's pods satisfy their own affinity
+	if satisfiesAffinity(p) { // the Job's pods can run beside each other
 		return false
 	}
-	return !slices.ContainsFunc(c.Pods(""), attracts)
+	return !slices.ContainsFunc(c.Pods(""), satisfiesAffinity)
 }

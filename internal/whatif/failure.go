@@ -49,12 +49,12 @@ func (f Failure) worstEnding() ending {
 // has reports whether any case of the failure does that harm.
 func (f Failure) has(harm explore.Consequence) bool { return slices.Contains(f.Consequences, harm) }
 
-// wasTried reports whether the failure has any case.
+// wasTried reports whether any case has tried the failure. f.Worst then names the worst such case.
 func (f Failure) wasTried() bool { return f.Worst != "" }
 
 // summarizeFailures fills r.Failures with one summary for each kind of failure, such as "oom" or "drain".
-// The failures of the main search come first, and the extra failures follow. A last entry is added if
-// several failures together do harm that none of them does alone.
+// The failures of the main search come first, followed by the informational failures in [Input.Extra]. A
+// last entry is added if several failures together do harm that none of them does alone.
 func (r *Report) summarizeFailures() {
 	for _, d := range r.search.Disruptions {
 		f := r.summarizeFailure(d)
@@ -70,7 +70,7 @@ func (r *Report) summarizeFailures() {
 	}
 	for _, d := range r.input.Extra {
 		f := r.summarizeFailure(d)
-		if f.wasTried() { // the user did not ask for an extra failure, so it is listed only if it was tried
+		if f.wasTried() { // the user did not ask for this failure, so it is listed only if it was tried
 			r.Failures = append(r.Failures, f)
 		}
 	}
@@ -120,13 +120,13 @@ func (r *Report) summarizeFailure(d explore.Disruption) Failure {
 	return f
 }
 
-// needsIgnoredSIGTERM reports whether the result of the worst case occurs only if containers ignore
-// SIGTERM. It returns false if an equally bad case lets containers exit on SIGTERM. A case is equally bad
-// if it has the same worst consequence, or does exactly the same harm.
+// needsIgnoredSIGTERM reports whether the harm of the worst case occurs only if containers ignore
+// SIGTERM. It returns false if one of the cases is as bad although its containers exit on SIGTERM.
 func needsIgnoredSIGTERM(worst *Case, cases []*Case) bool {
 	for _, c := range cases {
-		hasWorstConsequence := len(worst.Consequences) > 0 && c.Has(worst.Consequences[0])
-		isAsBad := hasWorstConsequence || compareHarm(c, worst) == 0
+		hasWorstConsequence := len(worst.Consequences) > 0 && c.Has(worst.Consequences[0]) // the worst comes first
+		doesEqualHarm := compareHarm(c, worst) == 0                                        // this decides if the only harm is a delay
+		isAsBad := hasWorstConsequence || doesEqualHarm
 		ignoresSIGTERM := strings.HasSuffix(c.Case, "+ignore-sigterm")
 		if isAsBad && !ignoresSIGTERM {
 			return false
@@ -150,8 +150,8 @@ func (r *Report) harmfulCombination() *Case {
 	return combinations[0]
 }
 
-// isWorseThanItsParts reports whether the case has several failures, none of which has the case's worst
-// consequence alone.
+// isWorseThanItsParts reports whether the case combines several failures, and its worst consequence
+// arises only from that combination. That is so if none of the failures causes that consequence alone.
 func (r *Report) isWorseThanItsParts(c *Case) bool {
 	if len(c.Failures) < 2 || len(c.Consequences) == 0 {
 		return false
@@ -165,9 +165,10 @@ func (r *Report) isWorseThanItsParts(c *Case) bool {
 	return true
 }
 
-// Survived returns the names of the transient failures that do not keep the Job from completing. A failure
-// is in always if that holds for every run time that was tried. It is in shortOnly if that holds for the
-// short guessed run time, but not for the long one.
+// Survived returns the names of the transient failures despite which the Job completes. If the Job's run
+// time is unknown, whatif tries a short and a long guess. The first result lists the failures that the
+// Job survives at every run time that was tried. The second result lists the failures that it survives
+// only with the short guess.
 func (r *Report) Survived() (always, shortOnly []string) {
 	for _, f := range r.Failures {
 		if !f.isSurvived() {
@@ -182,7 +183,8 @@ func (r *Report) Survived() (always, shortOnly []string) {
 	return always, shortOnly
 }
 
-// isSurvived reports whether the failure is transient and was tried, and the run completes in all its cases.
+// isSurvived reports whether the Job's run completes in all cases of the failure. It returns false for a
+// failure that was not tried, and for a failure that never goes away.
 func (f Failure) isSurvived() bool {
 	if !f.wasTried() || !slices.Contains(transient, f.Name) {
 		return false

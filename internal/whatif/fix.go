@@ -24,8 +24,9 @@ type Fix struct {
 }
 
 // Fix searches for the fewest changes with which the Job meets the requirements. The arguments are as in
-// [Report.Require], and [Report.Assess] must have been called. The run time is guessed again for each
-// changed manifest, as a later run of whatif would guess it. Later calls return the first result.
+// [Report.Require], and [Report.Assess] must have been called. If the Job's run time is unknown, Fix
+// guesses it again for each changed manifest, as whatif would if the user ran it on that manifest. The
+// result is cached, so later calls ignore their arguments.
 func (r *Report) Fix(ctx context.Context, requirements []string, countsNodeGone bool) (Fix, error) {
 	var err error
 	isCached := len(r.fix.Changes) > 0 || r.fix.Obstacle != ""
@@ -41,8 +42,9 @@ type attempt struct {
 	report  *Report
 }
 
-// searchFix tries sets of changes breadth first, and returns the first set that meets the requirements.
-// It extends each set that falls short with the remedies for the weaknesses that remain.
+// searchFix searches breadth first for a set of manifest changes that meets the requirements, and returns
+// the first such set. If a set is not enough, searchFix extends it with each remedy for the remaining
+// weaknesses. If it finds no set within maxChanges and maxAttempts, the Fix has only an Obstacle.
 func (r *Report) searchFix(ctx context.Context, requirements []string, countsNodeGone bool) (Fix, error) {
 	obstacle := "No change that jobsim knows is enough."
 	tried := map[string]bool{}
@@ -68,7 +70,7 @@ func (r *Report) searchFix(ctx context.Context, requirements []string, countsNod
 			if err != nil {
 				return Fix{}, err
 			}
-			if after == nil {
+			if after == nil { // the changed manifest is invalid
 				continue
 			}
 			if len(after.Broken) == 0 {
@@ -122,8 +124,8 @@ func (r *Report) remediesForBroken() ([]candidate, []Advice) {
 			continue
 		}
 		candidates, advice := r.remedies(w)
-		// A Job that the next run replaces needs concurrencyPolicy Forbid, which is offered only if the
-		// Job has a deadline. So propose the deadline first. The search can add Forbid in its next step.
+		// If the CronJob's next run replaces the Job, the remedy is concurrencyPolicy Forbid. That is a
+		// candidate only if the Job has a deadline, so propose the deadline first. searchFix adds Forbid later.
 		isReplaced := w.Kind == Replaced || r.undisturbed().Has(explore.Deleted)
 		if isReplaced && len(candidates) == 0 {
 			candidates, _ = r.deadlineRemedy()
@@ -134,23 +136,25 @@ func (r *Report) remediesForBroken() ([]candidate, []Advice) {
 	return allCandidates, allAdvice
 }
 
-// breaksRequirement reports whether the case breaks any of the requirements in r.Broken. c must be a case
-// that shows a weakness.
+// breaksRequirement reports whether the case c breaks any of the requirements in r.Broken. c must come
+// from [Report.casesOf], so it is known to show a weakness.
 func (r *Report) breaksRequirement(c *Case) bool {
 	const countsNodeGone = false // no change to the manifest helps against a lost node
 	for requirement := range r.Broken {
-		if c == r.undisturbed() { // its only weakness is NeverCompletes, which breaks every requirement
+		// The undisturbed case shows a weakness only if the Job does not complete. That breaks every requirement.
+		if c == r.undisturbed() {
 			return true
 		}
-		if r.countsFor(c, requirement, countsNodeGone) && breaks(c, requirement) {
+		if r.requirementCovers(c, requirement, countsNodeGone) && breaks(c, requirement) {
 			return true
 		}
 	}
 	return false
 }
 
-// fixOf turns changes that meet the requirements into a Fix. after is the report with those changes. If
-// the changes keep the Job from completing with the long run time, the Fix has only an Obstacle.
+// fixOf returns the Fix for changes that meet the requirements. The argument after is the report with
+// those changes applied. If the Job's run time is unknown, fixOf also tries the changes with the long
+// guess for it. If the Job then does not complete, the Fix has an Obstacle and no changes.
 func (r *Report) fixOf(ctx context.Context, changes []candidate, after *Report) (Fix, error) {
 	proposals := legible.Each(changes, newProposal)
 	var afterLong *Report

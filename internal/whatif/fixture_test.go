@@ -146,7 +146,7 @@ func withWork(c *Case, work int) *Case {
 }
 
 func asExtra(c *Case) *Case {
-	c.isExtra = true
+	c.isInformational = true
 	return c
 }
 
@@ -160,7 +160,7 @@ func reportOf(in Input, cases ...*Case) *Report {
 	r := &Report{Cases: cases, Exhaustive: true, RunTime: s.RunTime, input: in, subject: s, fix: new(Fix)}
 	var names []string
 	for _, c := range cases {
-		c.compareTo(cases[0])
+		c.summarizeAgainst(cases[0])
 		for _, name := range c.Failures {
 			if !slices.Contains(names, name) {
 				names = append(names, name)

@@ -54,9 +54,10 @@ func newProposal(c candidate) Proposal {
 	return p
 }
 
-// Helps returns the names of the weakness's failures against which the proposal helps. A failure is in
-// always if the proposal helps at every run time that was tried. It is in shortOnly if the proposal helps
-// at the short guessed run time, but not at the long one.
+// Helps returns the failures of the weakness w against which the proposal helps. If the Job's run time is
+// unknown, whatif tries a short and a long guess. The first result lists the failures for which the
+// proposal helps at every run time that was tried. The second result lists the failures for which it
+// helps only with the short guess.
 func (p Proposal) Helps(w Weakness) (always, shortOnly []string) {
 	failures := w.Failures
 	if w.Kind == NeverCompletes { // this weakness needs no failure, so its fixes are listed under "none"
@@ -89,9 +90,9 @@ func (r *Report) Propose(ctx context.Context) error {
 	return nil
 }
 
-// helpfulProposals tries out the candidates for the report's weaknesses, one at a time. It returns those
-// that let the Job complete and help against some weakness. If several candidates change the same field,
-// it tries only the first.
+// helpfulProposals tries the candidate edits for the report's weaknesses, one at a time. It returns a
+// proposal for each edit that lets the Job complete and helps against some weakness. If several
+// candidates change the same field, it tries only the first.
 func (r *Report) helpfulProposals(ctx context.Context) ([]Proposal, error) {
 	triedPaths := map[string]bool{}
 	var helpful []Proposal
@@ -106,8 +107,8 @@ func (r *Report) helpfulProposals(ctx context.Context) ([]Proposal, error) {
 			if err != nil {
 				return nil, err
 			}
-			isAnswered := func(w Weakness) bool { return r.isHelpfulRemedy(p, w) }
-			if isSafe && slices.ContainsFunc(r.Weaknesses, isAnswered) {
+			isHelped := func(w Weakness) bool { return r.isHelpfulRemedy(p, w) }
+			if isSafe && slices.ContainsFunc(r.Weaknesses, isHelped) {
 				helpful = append(helpful, p)
 			}
 		}
@@ -115,8 +116,8 @@ func (r *Report) helpfulProposals(ctx context.Context) ([]Proposal, error) {
 	return helpful, nil
 }
 
-// addChanges lists in w.Changes the proposals and the advice that help against the weakness. It also
-// adds that advice to r.Advice.
+// addChanges fills w.Changes with the proposals that help against the weakness w, and with the advice for
+// w. It also adds that advice to r.Advice, unless it is already there.
 func (r *Report) addChanges(w *Weakness) {
 	for _, p := range r.Proposals {
 		if r.isHelpfulRemedy(p, *w) {
@@ -142,8 +143,9 @@ func (r *Report) isHelpfulRemedy(p Proposal, w Weakness) bool {
 	return isRemedy && helps
 }
 
-// try runs the cases with the candidate, and returns it as a proposal with its effects and its cost.
-// isSafe is false if the changed manifest is invalid, or if the Job then does not complete undisturbed.
+// try runs the cases again with the candidate edit applied, and returns the edit as a proposal with its
+// effects and its cost. isSafe is false if the changed manifest is invalid, or if its Job does not
+// complete even without a failure.
 func (r *Report) try(ctx context.Context, c candidate) (p Proposal, isSafe bool, err error) {
 	p = newProposal(c)
 	after, err := r.rerunWith(ctx, p)
@@ -151,7 +153,7 @@ func (r *Report) try(ctx context.Context, c candidate) (p Proposal, isSafe bool,
 		return p, false, err
 	}
 	var afterLong *Report
-	if r.withLongRunTime != nil {
+	if r.withLongRunTime != nil { // the run time is unknown, so the edit must also be safe for a long run
 		afterLong, err = r.withLongRunTime.rerunWith(ctx, p)
 		if afterLong == nil {
 			return p, false, err
@@ -246,7 +248,7 @@ func (r *Report) workTogether(ctx context.Context, proposals []Proposal) (bool, 
 		return false, err
 	}
 	var combined Proposal
-	combined.setEffects(r, after, nil)
+	combined.setEffects(r, after, nil) // nil, because the combination is not tried with the long run time
 	var knownHarm []Effect
 	for _, p := range proposals {
 		if !r.keepsBenefits(combined, p) {
@@ -257,8 +259,10 @@ func (r *Report) workTogether(ctx context.Context, proposals []Proposal) (bool, 
 	return !addsSeriousHarm(combined.Worsens, knownHarm), nil
 }
 
-// keepsBenefits reports whether a combination of changes helps wherever the proposal p helps alone. It
-// checks only the weaknesses for which p is a remedy, and only help that holds at every run time.
+// keepsBenefits reports whether the proposal p loses none of its benefit when it is combined with other
+// changes. The argument combined holds the effects of all those changes together. For each weakness that
+// p remedies, the combination must help against every failure that p alone helps against. Help that p
+// gives only to a short run is ignored.
 func (r *Report) keepsBenefits(combined, p Proposal) bool {
 	for _, w := range r.Weaknesses {
 		if !r.isHelpfulRemedy(p, w) {
@@ -275,7 +279,8 @@ func (r *Report) keepsBenefits(combined, p Proposal) bool {
 	return true
 }
 
-// addsSeriousHarm reports whether the effects include serious harm that the known effects do not.
+// addsSeriousHarm reports whether the first list pairs a serious harm with a failure, and the second list
+// lacks that pair. A harm is serious if it is a key of seriousHarm.
 func addsSeriousHarm(effects, known []Effect) bool {
 	for _, e := range effects {
 		if _, isSerious := seriousHarm[e.Consequence]; !isSerious {

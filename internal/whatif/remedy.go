@@ -66,7 +66,8 @@ var (
 	}
 )
 
-// harms returns the consequences that a change must remove to help against that kind of weakness.
+// harms returns the consequences that make up this kind of weakness. A change helps against the weakness
+// if it removes any of them.
 func (k Kind) harms() []explore.Consequence {
 	switch k {
 	case BlocksLaterRuns, PilesUp, NoDeadline:
@@ -83,11 +84,11 @@ func (k Kind) harms() []explore.Consequence {
 	return []explore.Consequence{explore.Fails, explore.Deleted} // for the other kinds, the Job has to complete
 }
 
-// remedies returns the possible remedies for a weakness. A candidate is an edit of the manifest, which the
-// caller still has to try out. Advice is a change that the user has to work out.
+// remedies returns the possible remedies for a weakness. A candidate is an edit of the manifest, which
+// the caller still has to try out. Advice describes a change that the user has to make by hand.
 //
-// No candidate may stop a run that would otherwise complete. So remedies never proposes the
-// concurrencyPolicy Replace, and proposes a deadline only if the run time is known.
+// No candidate may stop a run that would otherwise complete. So the concurrencyPolicy Replace is never
+// proposed, and a deadline is proposed only if the run time is known.
 func (r *Report) remedies(w Weakness) ([]candidate, []Advice) {
 	s := r.subject
 	switch w.Kind {
@@ -115,6 +116,7 @@ func (r *Report) remedies(w Weakness) ([]candidate, []Advice) {
 	case LosesLogs:
 		return []candidate{s.keepLogs()}, nil
 	case EarlyReplacement:
+		// w.Field is podReplacementPolicy. costOfWaiting already covers a lost node.
 		return []candidate{{path: w.Field, value: "Failed", cost: costOfWaiting, failuresInCost: []string{"node-gone"}}}, nil
 	case FailurePolicy:
 		return nil, []Advice{narrowFailJobRule}
@@ -153,8 +155,9 @@ func (r *Report) deadlineRemedy() ([]candidate, []Advice) {
 	return []candidate{{path: path, value: fmt.Sprintf("%.0f", proposed), cost: cost}}, nil
 }
 
-// safeDeadline returns a deadline in seconds that leaves room for a run of twice the given length, a
-// retry of that run, and an outage. It is rounded down to a multiple of ten minutes.
+// safeDeadline returns a deadline in seconds for a Job that normally takes runSeconds. The deadline
+// allows for two attempts that each take twice as long, and for an outage. It is rounded down to a
+// multiple of ten minutes.
 func safeDeadline(runSeconds float64) float64 {
 	const (
 		roomForOutage = 20 * 60
@@ -179,9 +182,9 @@ func (r *Report) forbidRemedy() ([]candidate, []Advice) {
 	}}, nil
 }
 
-// moreRetries returns a candidate that raises backoffLimit or backoffLimitPerIndex. The new limit allows
-// one more retry for each pod that runs at once, because one failure can hit all of those pods. If an
-// outage of a dependency fails the Job, the new limit also outlasts that outage.
+// moreRetries returns a candidate that raises backoffLimit or backoffLimitPerIndex. One failure can hit
+// all running pods, so the limit grows by the number of pods that share it. backoffLimit also gets one
+// retry to spare. If an outage of a dependency fails the Job, the new limit also outlasts that outage.
 func (r *Report) moreRetries() candidate {
 	s := r.subject
 	name, limit := s.retryLimit()
@@ -196,7 +199,7 @@ func (r *Report) moreRetries() candidate {
 		proposed = max(proposed, s.retriesToOutlastOutage()*podsSharingLimit)
 	}
 	cost := costOfRetry + " A run that cannot succeed fails later."
-	if limit == 0 && s.replacesTerminatingPods() { // this risk is new, because a limit of 0 allowed no retry
+	if limit == 0 && s.replacesTerminatingPods() { // a retry may overlap the old pod, and so far there were no retries
 		cost += " " + costOfOverlap
 	}
 	return candidate{path: s.specPath(name), value: fmt.Sprint(proposed), cost: cost}
@@ -229,7 +232,7 @@ func (s *Subject) ignoreDisruptions() []candidate {
 		path:           s.specPath("podFailurePolicy"),
 		value:          "{rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]}",
 		cost:           costOfRetry + " " + costOfWaiting,
-		failuresInCost: []string{"node-gone"},
+		failuresInCost: []string{"node-gone"}, // costOfWaiting already covers a lost node
 	}}
 }
 

@@ -77,11 +77,11 @@ type Case struct {
 	Replay string        `json:"replay"`
 	Until  time.Duration `json:"-"`
 
-	scheduledTime time.Time     // when the CronJob's first Job was due; it is zero for a plain Job
-	ended         time.Duration // when the Job ended, measured from the start of the cluster
-	took          time.Duration // how long the Job ran
-	workDone      int           // how many of the Job's completions were worked through, whatever its status says
-	isExtra       bool          // the failure is one of Input.Extra
+	scheduledTime   time.Time     // when the CronJob's first Job was due; it is zero for a plain Job
+	ended           time.Duration // when the Job ended, measured from the start of the cluster
+	took            time.Duration // how long the Job ran
+	workDone        int           // how many of the Job's completions were worked through, whatever its status says
+	isInformational bool          // the failure is one of Input.Extra, which no requirement covers
 }
 
 // newCase converts a result of the search into a Case. The result's first outcome must be the outcome of
@@ -124,10 +124,11 @@ func countWorkDone(runs []sim.ContainerRun, spec *pod.Spec) int {
 			continue
 		}
 		successesByPod[run.Pod]++
-		if successesByPod[run.Pod] != len(spec.Containers) {
+		allContainersSucceeded := successesByPod[run.Pod] == len(spec.Containers)
+		if !allContainersSucceeded {
 			continue
 		}
-		if run.Index >= 0 {
+		if run.Index >= 0 { // the Job is Indexed
 			done[strconv.Itoa(run.Index)] = true
 		} else {
 			done[run.Pod] = true
@@ -136,7 +137,7 @@ func countWorkDone(runs []sim.ContainerRun, spec *pod.Spec) int {
 	return len(done)
 }
 
-// isRegular reports whether the named container is one of spec.Containers, and so no init container.
+// isRegular reports whether the named container is in spec.Containers, as opposed to spec.InitContainers.
 func isRegular(spec *pod.Spec, container string) bool {
 	return slices.ContainsFunc(spec.Containers, func(c pod.Container) bool { return c.Name == container })
 }
@@ -169,10 +170,12 @@ func (c *Case) isTransient() bool {
 	return true
 }
 
-// compareTo sets c.DelaySeconds and c.Summary, which depend on the undisturbed case.
-func (c *Case) compareTo(undisturbed *Case) {
+// summarizeAgainst sets c.Summary, such as "completes 1m later", and c.DelaySeconds. It measures the
+// delay against the undisturbed case.
+func (c *Case) summarizeAgainst(undisturbed *Case) {
 	var phrases []string
-	isSameRun := c.scheduledTime.Equal(undisturbed.scheduledTime) // otherwise the CronJob skipped that run, and c is about a later one
+	// If the CronJob skipped a run, c describes a later run than the undisturbed case, so it has no delay.
+	isSameRun := c.scheduledTime.Equal(undisturbed.scheduledTime)
 	if c.completes() && isSameRun {
 		delay := max(0, c.ended-undisturbed.ended).Round(time.Second)
 		c.DelaySeconds = delay.Seconds()
@@ -207,7 +210,8 @@ func (c *Case) describe(harm explore.Consequence) string {
 }
 
 // compareHarm returns a positive number if case a is worse than case b, and a negative number if it is
-// milder. It compares their consequences from the worst on, then the skipped runs, and last the delay.
+// milder. It compares their consequences, starting with the worst. Ties go by the number of skipped runs,
+// and then by the delay.
 func compareHarm(a, b *Case) int {
 	return cmp.Or(
 		slices.CompareFunc(a.Consequences, b.Consequences, compareSeverity),

@@ -24,7 +24,7 @@ func TestEveryConsequenceHasWords(t *testing.T) {
 
 func TestSummaryOfACase(t *testing.T) {
 	undisturbed := &Case{ended: 3 * time.Minute, took: 2 * time.Minute}
-	undisturbed.compareTo(undisturbed)
+	undisturbed.summarizeAgainst(undisturbed)
 	assert.Equal(t, "completes after 2m", undisturbed.Summary)
 
 	for _, c := range []struct {
@@ -44,7 +44,7 @@ func TestSummaryOfACase(t *testing.T) {
 		{"a later run completes", Case{ended: time.Hour, scheduledTime: sim.DefaultStart, SkippedRuns: 2, Consequences: harms{explore.RunsSkipped}}, "2 runs skipped", 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			c.given.compareTo(undisturbed)
+			c.given.summarizeAgainst(undisturbed)
 			assert.Equal(t, c.summary, c.given.Summary)
 			assert.Equal(t, c.delay, c.given.DelaySeconds)
 		})

@@ -11,10 +11,10 @@ import (
 // Requirements are the arguments of [Report.Require].
 var Requirements = []string{"completes", "ends", "once"}
 
-// Require checks one of the [Requirements] against the cases. If a case breaks it, Require records the
-// first such case in r.Broken. If no case counts for it, Require adds it to r.Untested. Cases with the
-// failure node-gone count only if countsNodeGone is set. A Job that does not complete even without a
-// failure breaks every requirement.
+// Require checks one of the [Requirements] against the cases. If a case breaks the requirement, Require
+// records the first such case in r.Broken. If the requirement covers none of the cases, Require adds it
+// to r.Untested. It skips cases in which a node is lost for good, unless countsNodeGone is set. A Job
+// that does not complete even without a failure breaks every requirement.
 func (r *Report) Require(requirement string, countsNodeGone bool) {
 	base := r.undisturbed()
 	if !base.completes() || breaks(base, requirement) {
@@ -23,7 +23,7 @@ func (r *Report) Require(requirement string, countsNodeGone bool) {
 	}
 	isTested := false
 	for _, c := range r.Cases[1:] { // the cases with failures
-		if !r.countsFor(c, requirement, countsNodeGone) {
+		if !r.requirementCovers(c, requirement, countsNodeGone) {
 			continue
 		}
 		if breaks(c, requirement) {
@@ -37,28 +37,34 @@ func (r *Report) Require(requirement string, countsNodeGone bool) {
 	}
 }
 
-// Applies reports whether the requirement has a meaning for the Job. The only exception is "once" for a
-// work queue. Its pods divide the work among themselves, so jobsim cannot tell whether they repeat any.
+// Applies reports whether the requirement can be checked for the Job. It returns false only for "once" if
+// the Job is a work queue. The pods of such a Job divide the work among themselves, so jobsim cannot tell
+// whether they repeat any.
 func (r *Report) Applies(requirement string) bool {
 	return requirement != "once" || !firstrun.IsWorkQueue(r.subject.spec)
 }
 
-// countsFor reports whether a case with failures is one in which the Job has to meet the requirement.
-// Cases of extra failures never count. A case with the failure node-gone counts only if countsNodeGone is
-// set.
-func (r *Report) countsFor(c *Case, requirement string, countsNodeGone bool) bool {
-	if c.isExtra {
+// requirementCovers reports whether the Job has to meet the requirement in the case c, which must have at
+// least one injected failure. "completes" covers only a case with a single failure. "ends" and "once"
+// cover any number of failures. The failure node-gone, a node that is lost for good, is covered only if
+// countsNodeGone is set.
+func (r *Report) requirementCovers(c *Case, requirement string, countsNodeGone bool) bool {
+	if c.isInformational { // the case is reported, but it never breaks a requirement
 		return false
 	}
 	losesNode := slices.Contains(c.Failures, "node-gone")
 	if losesNode && !countsNodeGone {
 		return false
 	}
-	if requirement == "completes" { // it covers one failure that is transient, or is node-gone
-		mustSurvive := c.isTransient() || losesNode
-		return len(c.Failures) == 1 && mustSurvive
+	if requirement != "completes" {
+		return r.Applies(requirement) // false only for "once" in a work queue
 	}
-	return r.Applies(requirement)
+	if len(c.Failures) != 1 {
+		return false
+	}
+	// A Job need not complete under a failure that never goes away, such as a container that always
+	// hangs. The exception is node-gone, which the caller has asked to count.
+	return c.isTransient() || losesNode
 }
 
 // breaks reports whether the case does the harm that the requirement rules out.

@@ -59,9 +59,9 @@ const (
 	longQuarters  = 3
 )
 
-// chooseRunTime works out how long the Job runs and where that time comes from, and stores both in
-// s.RunTime. It records each run time that it has to assume. If s.guessedRunTime is not set yet, it
-// chooses a short one.
+// chooseRunTime sets s.RunTime to how long the Job runs, and to the source of that figure. It adds each
+// container run time that it has to assume to s.Assumptions. If s.guessedRunTime, the fallback for a
+// container with an unknown run time, is not set yet, chooseRunTime sets it to a short time.
 func (s *Subject) chooseRunTime() {
 	if s.guessedRunTime == 0 {
 		s.guessedRunTime = s.runTimeThatFits(shortRunTime, shortQuarters, s.scheduleInterval())
@@ -71,7 +71,7 @@ func (s *Subject) chooseRunTime() {
 		s.RunTime.Source = FromAnnotation
 	}
 	work, err := workload.Start(s.Config.Workload)
-	if err != nil { // sim.New reports it
+	if err != nil { // sim.New reports the invalid workload later
 		return
 	}
 
@@ -101,27 +101,30 @@ func (s *Subject) chooseRunTime() {
 	}
 }
 
-// annotatedRunTime returns the run time in the subject's annotation, or 0 if there is none.
+// annotatedRunTime returns the run time that the user has given in an annotation of the Job or CronJob,
+// or 0 if there is no such annotation.
 func (s *Subject) annotatedRunTime() time.Duration {
-	annotated, _ := firstrun.RunTime(s.object()) // the loader has checked it
+	annotated, _ := firstrun.RunTime(s.object()) // the manifest loader has already validated the annotation
 	return annotated
 }
 
-// updateSource corrects s.RunTime.Source, given the outcome of one container. It is called for each
-// container in turn. One container with an unknown run time makes the source Unknown for the whole Job.
+// updateSource updates s.RunTime.Source, which says where the Job's run time comes from. It is called for
+// each container in turn, and o is the simulated outcome of that container. One container with an unknown
+// run time makes the source Unknown for the whole Job.
 func (s *Subject) updateSource(o workload.Outcome) {
 	if s.RunTime.Source == Unknown {
 		return
 	}
 	annotated := s.annotatedRunTime()
 	switch {
-	case !o.Assumed: // the user's workload, the annotation or the command describes the container
-		matchesAnnotation := o.After == annotated // the time is then taken to come from the annotation
-		if s.HasWorkload && !matchesAnnotation {
+	case !o.Assumed:
+		// The container's run time is known. The source so far stands, unless the user's workload gives a
+		// time that differs from the annotation.
+		if s.HasWorkload && o.After != annotated {
 			s.RunTime.Source = FromWorkload
 		}
 	case annotated > 0:
-		// Nothing describes this container, but the annotation still gives the run time of the Job.
+		// The container's run time is unknown, but the annotation gives the Job's, so the source stands.
 	case len(s.Past) > 0: // the CronJob has completed Jobs in a real cluster
 		s.RunTime.Source = FromHistory
 	default:
@@ -136,14 +139,15 @@ func (s *Subject) recordAssumedTime(a workload.Attempt, o workload.Outcome) {
 	if !isAssumed {
 		return
 	}
-	isUndescribed := o.Assumed
-	if isUndescribed && len(s.Past) > 0 { // the CronJob's past Jobs give the run time, so it is no assumption
+	isUnknownContainer := o.Assumed
+	if isUnknownContainer && len(s.Past) > 0 { // the CronJob's past Jobs give the run time, so it is no assumption
 		return
 	}
 	s.assume(fmt.Sprintf("container %s succeeds after %s", a.Container, Duration(d)))
 }
 
-// longestTime returns the longest time for which the attempt may run. o is one of its possible outcomes.
+// longestTime returns the longest time that the container run a may take. A random workload has a range
+// of run times, and o is just one of its outcomes.
 func (s *Subject) longestTime(a workload.Attempt, o workload.Outcome) time.Duration {
 	if d, isAssumed := s.assumedTime(a, o); isAssumed {
 		return d
@@ -155,10 +159,11 @@ func (s *Subject) longestTime(a workload.Attempt, o workload.Outcome) time.Durat
 	return min(extent.Longest, sim.DefaultMaxTime)
 }
 
-// firstAttempts returns the first run of each container that is not a sidecar.
+// firstAttempts returns a description of the first run of each container, for which a workload can give
+// an outcome. It leaves out sidecars.
 func (s *Subject) firstAttempts() []workload.Attempt {
 	var list []workload.Attempt
-	_, spec, a := firstrun.Attempt(s.object())
+	_, spec, a := firstrun.Attempt(s.object()) // a has everything but the container
 	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
 		if !spec.HasSidecar(c.Name) {
 			a.Container = c.Name
@@ -170,27 +175,28 @@ func (s *Subject) firstAttempts() []workload.Attempt {
 	return list
 }
 
-// assumedTime returns the run time that whatif assumes for a container, in place of the time in the
-// workload's outcome o. The second result is false if the outcome stays as it is. whatif assumes a time
-// only for a container that nothing describes, and for a command that succeeds at once.
+// assumedTime returns the run time that whatif uses for a container in place of o.After. It replaces the
+// time of a successful run in two cases: if the time is unknown, and if the container's command ends at
+// once. Otherwise the second result is false.
 func (s *Subject) assumedTime(a workload.Attempt, o workload.Outcome) (time.Duration, bool) {
-	simplySucceeds := !o.Hang && o.Next == nil && o.ExitCode == 0
-	if !simplySucceeds {
+	succeedsInOneStep := !o.Hang && o.Next == nil && o.ExitCode == 0
+	if !succeedsInOneStep {
 		return 0, false
 	}
-	if o.Assumed { // nothing describes the container
-		return s.undescribedTime(a, o), true
+	if o.Assumed { // o is only a default, because nothing says what the container does
+		return s.estimateRunTime(a, o), true
 	}
-	isInstantCommand := o.After == 0 && !s.HasWorkload
-	if isInstantCommand { // a run of 0s would leave no moment at which to inject a failure
+	isInstantCommand := o.After == 0 && !s.HasWorkload // a time of 0 in the user's own workload is kept
+	if isInstantCommand {                              // a run of 0s would leave no moment at which to inject a failure
 		return min(instantRunTime, s.guessedRunTime), true
 	}
 	return 0, false
 }
 
-// undescribedTime returns the run time to assume for a container that neither a workload nor its command
-// describes. o is the default outcome for such a container.
-func (s *Subject) undescribedTime(a workload.Attempt, o workload.Outcome) time.Duration {
+// estimateRunTime returns the run time to assume for a container whose behavior is unknown. o is the
+// simulator's default outcome for such a container. The estimate depends on what is known about the whole
+// Job, from its run time annotation or from the past Jobs of its CronJob.
+func (s *Subject) estimateRunTime(a workload.Attempt, o workload.Outcome) time.Duration {
 	hasAnnotation := s.annotatedRunTime() != 0
 	if !hasAnnotation && len(s.Past) == 0 { // nothing is known about the Job's run time
 		return s.guessedRunTime
@@ -205,8 +211,8 @@ func (s *Subject) undescribedTime(a workload.Attempt, o workload.Outcome) time.D
 	return min(o.After, s.guessedRunTime)
 }
 
-// waves returns how many pods the Job runs one after the other. That is its completions divided by the
-// number of pods that run at once, rounded up.
+// waves returns how many batches of pods the Job runs one after the other. That is its completions
+// divided by the number of pods that run at once, rounded up.
 func (s *Subject) waves() int32 {
 	completions := max(1, field.ValueOr(s.spec.Completions, 1))
 	return (completions-1)/firstrun.Width(s.spec) + 1
@@ -229,11 +235,12 @@ func (s *Subject) scheduleInterval() time.Duration {
 	return times[1].Sub(times[0])
 }
 
-// runTimeThatFits returns a run time for each container that keeps the Job within its time limits. The
-// limits are the deadlines of the Job and of its pods, and the interval between two scheduled runs unless
-// that is 0. The Job may use the given number of quarters of each limit, so 3 means 75%.
+// runTimeThatFits returns the wanted run time for each container, shortened if necessary to keep the Job
+// within its time limits. The limits are the deadlines of the Job and of its pods, and the interval
+// between two scheduled runs. An interval of 0 is ignored. The Job may use only the given number of
+// quarters of each limit, so 3 means 75%.
 //
-// The result is at most wanted, is rounded down to whole seconds, and is at least 1s.
+// The result is rounded down to whole seconds, and is at least 1s.
 func (s *Subject) runTimeThatFits(wanted time.Duration, quarters int, interval time.Duration) time.Duration {
 	// The init containers run one after the other, and then all regular containers at once.
 	stages := len(s.spec.Template.Spec.InitContainers) + 1
@@ -250,7 +257,7 @@ func (s *Subject) runTimeThatFits(wanted time.Duration, quarters int, interval t
 // apply to the whole Job, so pods that run one after the other have to share them.
 func (s *Subject) podTimeLimits(interval time.Duration) []time.Duration {
 	var limits []time.Duration
-	waves := time.Duration(s.waves())
+	waves := time.Duration(s.waves()) // how many batches of pods run one after the other
 	if seconds := s.spec.Template.Spec.ActiveDeadlineSeconds; seconds != nil {
 		limits = append(limits, apitime.Seconds(*seconds))
 	}
@@ -263,9 +270,9 @@ func (s *Subject) podTimeLimits(interval time.Duration) []time.Duration {
 	return limits
 }
 
-// longRunTimeToTry returns the long run time with which whatif checks its findings again if the real run
-// time is unknown. It returns 0 if the run time is known, or if the time limits allow nothing longer than
-// the first guess.
+// longRunTimeToTry returns a second, long guess for an unknown run time, with which whatif checks its
+// findings again. It returns 0 if the run time is known, or if the Job's time limits allow nothing longer
+// than the first guess.
 func (s *Subject) longRunTimeToTry() time.Duration {
 	if s.RunTime.Source != Unknown {
 		return 0
@@ -274,8 +281,8 @@ func (s *Subject) longRunTimeToTry() time.Duration {
 	// Only the policy Replace stops a run when the next one is due.
 	mayOutlastSchedule := interval > 0 && s.concurrency() != cronjob.ReplaceConcurrent
 	if mayOutlastSchedule {
-		// Pretend that the schedule is slow enough for a run of leastLongRunTime. A run may use only
-		// longQuarters quarters of the interval.
+		// A frequent schedule must not shorten the run below leastLongRunTime. runTimeThatFits uses only
+		// longQuarters/4 of the interval, so the interval must be that much longer.
 		const leastInterval = leastLongRunTime / longQuarters * 4
 		interval = max(interval, leastInterval)
 	}

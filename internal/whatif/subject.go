@@ -117,7 +117,8 @@ func (s *Subject) assumeNodes() {
 	}
 }
 
-// assumeBehavior records the assumptions about what the manifest leaves open.
+// assumeBehavior adds to s.Assumptions what whatif assumes about the Job's containers, and about
+// placeholders such as ${VAR} in its manifest.
 func (s *Subject) assumeBehavior() {
 	s.assume("SIGTERM may be ignored")
 	if firstrun.IsWorkQueue(s.spec) {
@@ -140,7 +141,8 @@ func (s *Subject) assume(clause string) {
 }
 
 // resume sets the suspend field of a Job or CronJob to false, so that there is a run to examine. If the
-// cluster has scripted steps, it leaves the field alone, because a step may resume the object.
+// cluster has scripted steps, it leaves the field alone, because one of the steps may unsuspend the
+// object.
 func (s *Subject) resume(suspend *bool) {
 	if field.ValueOr(suspend, false) && len(s.Config.Steps) == 0 {
 		*suspend = false
@@ -166,7 +168,8 @@ type timedWorkload struct {
 	work    *workload.Instance
 }
 
-// Run returns the outcome of the wrapped workload, with the assumed run time if there is one.
+// Run returns the outcome of the wrapped workload. If whatif assumes a run time for the container, that
+// time replaces the outcome's own.
 func (w timedWorkload) Run(a workload.Attempt) workload.Outcome {
 	o := w.work.Run(a)
 	if d, assumed := w.subject.assumedTime(a, o); assumed {

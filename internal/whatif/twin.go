@@ -18,11 +18,12 @@ import (
 )
 
 // Shape returns a key that is equal for Jobs whose cases have the same results, so that such Jobs can
-// share one report. The key leaves out names, images, and commands that jobsim does not simulate. Shape
-// returns "" if the Job cannot share a report, because other objects may affect it or it does not
+// share one report. The key leaves out names, images, and the commands that jobsim does not simulate.
+// Shape returns "" if the Job cannot share a report, because other objects may affect it or it does not
 // complete.
 //
-// The caller must not use the key if a Workload rule may select Jobs by name.
+// The caller must not use the key if the user's Workload rules may select Jobs by name, because Jobs with
+// equal keys could then behave differently.
 func (in Input) Shape(ctx context.Context) (string, error) {
 	s := in.Subject()
 	hasSurroundings := len(s.Objects) > 1 || s.declaresCluster() || len(s.Config.Missing) > 0
@@ -66,16 +67,18 @@ func (s *Subject) anonymousSpec() *job.Spec {
 			anonymize(c, firstWithImage)
 		}
 	}
-	// The names of the other containers appear in the names of cases. The first container's name does
-	// not, so it matters only to a pod failure policy, whose rules may name a container.
+	// Container names are kept, because they appear in the names of cases. The first container's name
+	// never appears there, so it is kept only if a rule of a pod failure policy could refer to it.
 	if spec.PodFailurePolicy == nil {
 		template.Containers[0].Name = ""
 	}
 	return spec
 }
 
-// anonymize clears the container's command, arguments and environment. It replaces the image with the two
-// facts about it that matter: the index of the first container with that image, and whether it is "latest".
+// anonymize clears the container's command, arguments and environment. It replaces the image with a
+// string such as "0true", which holds the only two facts about the image that affect a simulation. The
+// number is the index of the pod's first container with the same image. The boolean says whether the tag
+// is "latest".
 func anonymize(c *pod.Container, firstWithImage int) {
 	c.Image = strconv.Itoa(firstWithImage) + strconv.FormatBool(isLatest(c.Image))
 	c.Command = nil

@@ -122,11 +122,12 @@ func (r *Report) findWeaknesses() {
 	}
 }
 
-// exampleAmong returns a value for the flag --case that shows one of the cases. The name of a failure,
-// such as "drain", selects that failure's worst case. exampleAmong prefers such a short name, and
-// otherwise returns the full name of the first case, such as "drain@30s".
+// exampleAmong returns a value for the flag --case that replays one of the given cases. The flag accepts
+// the name of a failure, such as "drain", and then replays that failure's worst case. exampleAmong
+// returns such a short name if that worst case is among the given cases. Otherwise it returns the full
+// name of the first case, such as "drain@30s".
 func (r *Report) exampleAmong(cases []*Case, failures []string) string {
-	if !r.Exhaustive { // --case drain would draw another sample, whose worst case may differ
+	if !r.Exhaustive { // the cases are a sample, and a replay by failure name could find another worst case
 		return cases[0].Case
 	}
 	for _, name := range failures {
@@ -155,7 +156,7 @@ func (r *Report) casesOf(kind Kind) []*Case {
 	})
 }
 
-// shows reports whether a case with one failure shows a kind of weakness.
+// shows reports whether the case c is evidence for that kind of weakness. The case must have one failure.
 func (r *Report) shows(c *Case, kind Kind) bool {
 	s := r.subject
 	failure := c.Failures[0]
@@ -207,18 +208,20 @@ func (c *Case) failsAfterTransient(reasons ...string) bool {
 	return failsForReason && c.isTransient()
 }
 
-// waitsForHelper reports whether, in a case with one failure, the Job does not complete because one of
-// its containers never exits.
+// waitsForHelper reports whether the case shows that a helper container, such as a proxy, could keep the
+// Job from completing. The case must have one failure. The failure no-exit simulates such a helper. It
+// counts only if the Job might really have one, or if the user asked for that failure.
 func (r *Report) waitsForHelper(c *Case) bool {
 	if c.Failures[0] != "no-exit" || c.completes() {
 		return false
 	}
 	mayNeverExit := r.RunTime.Source == Unknown // a known run time shows that every container exits
-	userSelectedFailure := !c.isExtra
+	userSelectedFailure := !c.isInformational
 	return mayNeverExit || userSelectedFailure
 }
 
-// overlapsAnotherJob reports whether, in a case with one failure, pods of two Jobs run at once.
+// overlapsAnotherJob reports whether the case shows that pods of two Jobs run at once. The case must have
+// one failure.
 func (c *Case) overlapsAnotherJob() bool {
 	switch c.Failures[0] {
 	case "fail", "oom", "pull", "no-room", "dependency":
@@ -226,11 +229,11 @@ func (c *Case) overlapsAnotherJob() bool {
 		// they belong to different Jobs.
 		return c.Has(explore.PodsOverlap)
 	}
-	return false
+	return false // after another failure, the overlapping pods may belong to one Job
 }
 
-// repeatsWorkOfDeletedPod reports whether, in a case with one failure, work is done twice because a pod
-// was drained or deleted.
+// repeatsWorkOfDeletedPod reports whether work is done twice in the case because a pod was drained or
+// deleted. The case must have one failure.
 func (r *Report) repeatsWorkOfDeletedPod(c *Case) bool {
 	failure := c.Failures[0]
 	deletesPod := failure == "drain" || failure == "delete"
