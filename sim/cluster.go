@@ -82,13 +82,13 @@ type Cluster struct {
 
 	watchers, eventWatchers []*watcher
 
-	running      bool       // a task or a user's stop condition is executing
-	iterators    int        // loops over Revisions or Slots in progress
-	planned      int        // functions passed to At that have not been called yet
-	nextProof    int64      // the earliest step at which onlyEndlessJobs checks again
-	archiveBatch int        // how many terminated pods are compacted at a time
-	live         *Live      // the Live that drives the cluster, or nil
-	followed     gate.Mutex // held while a Live drives the cluster
+	running          bool       // a task or a user's stop condition is executing
+	iterators        int        // loops over Revisions or Slots in progress
+	planned          int        // functions passed to At that have not been called yet
+	nextEndlessCheck int64      // the earliest step at which onlyEndlessJobs checks again
+	archiveBatch     int        // how many terminated pods are compacted at a time
+	live             *Live      // the Live that drives the cluster, or nil
+	followed         gate.Mutex // held while a Live drives the cluster
 }
 
 var errZeroCluster = errors.New("sim: the zero Cluster is of no use: make one with New")

@@ -240,8 +240,9 @@ var DefaultStart = time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 // JSON.
 var lastMoment = time.Date(9700, time.January, 1, 0, 0, 0, 0, time.UTC)
 
-// withLastChange returns cfg as its lastChange leaves it for the cluster c.
-func (cfg Config) withLastChange(c *Cluster) Config {
+// withFinalEdit returns cfg after applying the function in cfg.lastChange, if there is one. Package
+// explore uses that function to add its disruptions to the new cluster c.
+func (cfg Config) withFinalEdit(c *Cluster) Config {
 	change := hidden.Value(cfg.lastChange)
 	if change == nil {
 		return cfg

@@ -266,8 +266,8 @@ func PerIndex(indexes map[int]Workload) Workload {
 	return withWildcard(workload.PerIndex, indexes, AnyOther)
 }
 
-// withWildcard builds a Workload by calling choose with the entries. The entry whose key is
-// wildcard is left out, and is used if no other entry matches.
+// withWildcard builds a Workload that selects one of the entries, by calling choose. The entry under the
+// key wildcard is not passed to choose. It becomes the fallback for when no other entry matches.
 func withWildcard[K comparable](choose func(map[K]Workload) workload.Task, entries map[K]Workload, wildcard K) Workload {
 	others, ok := entries[wildcard]
 	if !ok {

@@ -39,7 +39,8 @@ func (*insider) Message(err error) string {
 	return err.Error()
 }
 
-// WatchSteps sets the function that learns of the steps and checkpoints of each container run.
+// WatchSteps sets f to be called for each point at which a running container's work changes, such as
+// the saving of a checkpoint.
 func (d *insider) WatchSteps(f func(kubelets.Step)) { d.kubelets.OnStep = f }
 
 // UsesChance reports whether the run so far may depend on the seed, apart from generated names.
@@ -48,10 +49,12 @@ func (d *insider) UsesChance() bool {
 	hasRandomStep := slices.ContainsFunc(d.cfg.Steps, func(s Step) bool { return isRandom(s.Chance) })
 	hasRandomFault := slices.ContainsFunc(d.cfg.Faults, func(f Fault) bool { return isRandom(f.Chance) })
 	hasRandomTimes := d.cfg.PreemptEvery > 0 || d.cfg.KubeletCadence
-	return d.kubelets.Sampled || hasRandomTimes || hasRandomStep || hasRandomFault
+	hasRandomWorkload := d.kubelets.Sampled
+	return hasRandomWorkload || hasRandomTimes || hasRandomStep || hasRandomFault
 }
 
-// AddSpare adds a node that is like the default node, including the assumed platform.
+// AddSpare adds a node that is like the cluster's default node. With [Config.AssumePlatform], it too is
+// assumed to have whichever platform a pod selects.
 func (d *insider) AddSpare(name string) error {
 	c := (*Cluster)(d)
 	if err := c.AddNode(Node{Name: name}); err != nil {

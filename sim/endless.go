@@ -12,25 +12,25 @@ import (
 
 // This file implements Config.DetectEndlessRetries. In case of doubt a Job is not endless.
 
-// onlyEndlessJobs reports whether some Jobs retry forever and nothing else can change. Its
-// amortized cost is constant per step, because it checks less often in a larger cluster.
+// onlyEndlessJobs reports whether some Jobs retry forever and nothing else can change. A check visits
+// every Job and pod. To keep the cost per step constant, it then returns false for as many steps as
+// there are Jobs and active pods.
 func (c *Cluster) onlyEndlessJobs() bool {
-	if !c.cfg.DetectEndlessRetries || c.loop.Steps() < c.nextProof {
+	if !c.cfg.DetectEndlessRetries || c.loop.Steps() < c.nextEndlessCheck {
 		return false
 	}
 	if c.planned > 0 || c.loop.NextDue() != nil { // something else is still to happen
 		return false
 	}
-	c.nextProof = c.loop.Steps() + int64(c.store.Jobs.Len()+c.totals.ActivePods())
+	c.nextEndlessCheck = c.loop.Steps() + int64(c.store.Jobs.Len()+c.totals.ActivePods())
 	endless := c.endlessJobs()
 	if len(endless) == 0 {
 		return false
 	}
-	// Another pod or Job may be waiting for the capacity or quota that an endless Job's pods use.
-	// It has had its turn only when those pods have ended.
-	alone := c.allEndedExcept(endless)
-	podsCompete := !alone || len(endless) > 1
-	if len(c.classes) > 0 && podsCompete {
+	othersEnded := c.allEndedExcept(endless)
+	podsCompete := !othersEnded || len(endless) > 1
+	hasPriorityClasses := len(c.classes) > 0
+	if hasPriorityClasses && podsCompete {
 		return false // the scheduler may preempt a pod
 	}
 	for e := range c.loop.Pending {
@@ -38,9 +38,11 @@ func (c *Cluster) onlyEndlessJobs() bool {
 			if c.jobController.Advances(j, e) {
 				return true
 			}
-			return alone && (c.scheduler.Advances(j, e) || c.kubelets.Advances(j, e))
+			// When a pod of j ends, it frees capacity or quota that another pod or Job may be waiting for.
+			return othersEnded && (c.scheduler.Advances(j, e) || c.kubelets.Advances(j, e))
 		}
-		if e.Prospect() == loop.Unknown && !slices.ContainsFunc(endless, isRetryOf) {
+		mayHaveEffect := e.Prospect() == loop.Unknown
+		if mayHaveEffect && !slices.ContainsFunc(endless, isRetryOf) {
 			return false
 		}
 	}
@@ -71,23 +73,24 @@ func (c *Cluster) endlessJobs() (list []*store.Job) {
 	return list
 }
 
-// retriesForever reports whether the Job has begun to retry, and only an outside change can end it.
+// retriesForever reports whether the Job has begun to retry, and only an outside change can end it. It
+// returns false if DetectEndlessRetries is off, or if custom code or a lagging cache makes the Job unpredictable.
 func (c *Cluster) retriesForever(r *store.Job) bool {
 	j := r.Get()
 	rules, builtIn := c.cfg.Reconciler.(job.Controller)
-	unlimited := rules.IgnoreBackoffLimit && j.Spec.BackoffLimitPerIndex == nil
+	noBackoffLimit := rules.IgnoreBackoffLimit && j.Spec.BackoffLimitPerIndex == nil
 	predictable := builtIn && c.cfg.PodLatency == nil && c.external == nil && !c.store.Lagging()
 	if !c.cfg.DetectEndlessRetries || !predictable {
 		return false
 	}
-	everyFailureCounts := j.Spec.PodFailurePolicy == nil && !unlimited
+	everyFailureCounts := j.Spec.PodFailurePolicy == nil && !noBackoffLimit
 	if everyFailureCounts || c.mayEnd(j) {
 		return false
 	}
-	return c.totals.HasRetried(r) && c.kubelets.FailsForever(r, unlimited)
+	return c.totals.HasRetried(r) && c.kubelets.FailsForever(r, noBackoffLimit)
 }
 
-// mayEnd reports whether the Job has ended, or may end even if no further pod counts.
+// mayEnd reports whether the Job has ended, or may end even if all its future pod failures are ignored.
 func (c *Cluster) mayEnd(j *job.Job) bool {
 	s := &j.Status
 	uncounted := field.ValueOr(s.UncountedTerminatedPods, job.UncountedTerminatedPods{})

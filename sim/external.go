@@ -27,15 +27,15 @@ func (c *Cluster) Bind(namespace, name, node string) error {
 		if node == "" {
 			return apiserver.BadRequest("target.name: Required value")
 		}
-		if apiserver.CheckBind(r) == nil { // otherwise external.Bind returns that error
+		if apiserver.CheckBind(r) == nil { // otherwise external.Bind fails below, and the pod stays queued
 			c.scheduler.Forget(r)
 		}
 		return external.Bind(c.api.User(), r, node, c.loop.Timestamp())
 	})
 }
 
-// Unbound returns the number of pods that wait for an external scheduler. fitting counts those
-// that fit some node, as [sched.Node.Fits] decides.
+// Unbound returns the number of pods that wait for an external scheduler, and how many of them fit some
+// node according to [sched.Node.Fits].
 func (c *Cluster) Unbound() (waiting, fitting int) { return c.orZero().external.Unbound() }
 
 // startExternal connects the named external schedulers.
@@ -71,27 +71,30 @@ func (c *Cluster) schedulerOf(p *pod.Pod) string { return c.external.SchedulerOf
 func (c *Cluster) externalWait(p *pod.Pod) (diagnosis.Cause, bool) {
 	cause, ok := diagnosis.External(p, c.schedulerOf(p))
 	reason := "it has given no reason"
-	if c.cfg.Schedulers[cause.Detail] == nil {
+	schedulerName := cause.Detail
+	if c.cfg.Schedulers[schedulerName] == nil {
 		reason = "it is external, and not part of the simulation"
 	}
-	cause.Message = "the scheduler " + cause.Detail + " has not placed the pod: " + cmp.Or(cause.Message, reason)
+	cause.Message = "the scheduler " + schedulerName + " has not placed the pod: " + cmp.Or(cause.Message, reason)
 	return cause, ok
 }
 
-// checkPolling returns an error if a step at the given time would exceed [Config.MaxPolling].
+// checkPolling returns an error if, by the given time, the external schedulers would have polled without
+// progress for longer than [Config.MaxPolling].
 func (c *Cluster) checkPolling(at time.Duration) error {
 	if c.cfg.MaxPolling == 0 {
 		return nil
 	}
 	since, stalled := c.external.Stalled()
 	pollsTooLong := stalled && at-since > c.cfg.MaxPolling
-	if !pollsTooLong || c.external.Unplaced() == nil {
+	if !pollsTooLong || c.external.Unplaced() == nil { // the limit applies only if a pod waits for a Go scheduler
 		return nil
 	}
 	return c.bounded(PollingBound, c.cfg.MaxPolling.String()+" of polling without progress")
 }
 
-// explainPolling returns a sentence about a scheduler that only polls, or "" if there is none.
+// explainPolling returns a sentence about an external scheduler that keeps asking to be called again but
+// places no pod. It returns "" if there is no such scheduler.
 func (c *Cluster) explainPolling() string {
 	since, stalled := c.external.Stalled()
 	if !stalled {
@@ -106,7 +109,8 @@ func (c *Cluster) explainPolling() string {
 	if cause.Message != "" {
 		reason = fmt.Sprintf("its reason for pod %s/%s is %q", p.Namespace, p.Name, cause.Message)
 	}
-	text := fmt.Sprintf("since %s, nothing has happened but polling with Round.WakeAt, and the scheduler %s has placed no pod; %s", since, cause.Detail, reason)
+	schedulerName := cause.Detail
+	text := fmt.Sprintf("since %s, nothing has happened but polling with Round.WakeAt, and the scheduler %s has placed no pod; %s", since, schedulerName, reason)
 	if c.cfg.MaxPolling == 0 {
 		text += "; to stop such a run sooner, set Config.MaxPolling"
 	} else if next, _ := c.external.NextRound(); next-c.loop.Elapsed() > c.cfg.MaxPolling {

@@ -48,6 +48,7 @@ func (i *isolated[O, P, R, D]) call(f func()) {
 	i.guard.Object = ""
 }
 
+// copyOf returns a deep copy of v.
 func copyOf[T any](v T) T {
 	clone.Detach(&v)
 	return v

@@ -69,7 +69,7 @@ func (c *Cluster) Reset(cfg Config) error {
 // The components are notified of each change in the order in which they are created here. That
 // order determines resource versions, so changing it changes the run that a seed gives.
 func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
-	cfg, err := cfg.withLastChange(c).withDefaults()
+	cfg, err := cfg.withFinalEdit(c).withDefaults()
 	work, workErr := workload.Start(cfg.Workload)
 	if err := cmp.Or(errors.Join(err, workErr), cfg.validateWatchLag()); err != nil {
 		return err
@@ -151,7 +151,7 @@ func (c *Cluster) startAdmission(quotas *admission.Quotas) {
 	c.api.AddAdmission(admission.ServiceAccounts(&c.missing))
 	c.api.AddAdmission(c.policies.Admit)
 	c.api.AddAdmission(c.quotas.Admit)
-	for _, r := range c.cfg.Missing {
+	for _, r := range c.cfg.Missing { // the ServiceAccounts plugin reads this set
 		c.missing.Put(missing.Ref(r), true)
 	}
 }

@@ -111,7 +111,9 @@ func (c *Cluster) Settled() bool {
 func (c *Cluster) ChangeDue(t time.Duration) bool {
 	for e := range c.orZero().loop.Pending {
 		isDueNow := e.At <= c.Elapsed()
-		mayChangeInTime := e.At <= t && e.Prospect() == loop.Unknown && !c.jobController.Owns(e.Task)
+		// All Jobs of a settled cluster have finished, so a later sync of a Job does not count.
+		mayHaveEffect := e.Prospect() == loop.Unknown && !c.jobController.Owns(e.Task)
+		mayChangeInTime := e.At <= t && mayHaveEffect
 		if isDueNow || mayChangeInTime {
 			return true
 		}

@@ -45,6 +45,7 @@ type Share struct {
 // MeanShare returns the mean requested share of a resource between two times, from 0 to 1. It
 // returns 0 for a resource that is not in Shares, because it is misspelled or no node limits it.
 func (u Usage) MeanShare(resource string, from, to time.Duration) (mean float64) {
+	// Each share applies until the next one begins. Weight it by its part of the interval.
 	end := to
 	for _, s := range slices.Backward(u.Shares[resource]) {
 		if start := max(s.At, from); start < end {
@@ -83,7 +84,8 @@ type resourceTotal struct {
 	shares                 []Share
 }
 
-// startUsage starts the meter. The scheduler must have subscribed to the pods first.
+// startUsage starts to record the cluster's [Usage]. The scheduler must have subscribed to the pods
+// first, so that a node's requests are up to date when the meter reads them.
 func (c *Cluster) startUsage() {
 	m := &usageMeter{
 		loop: &c.loop, nodes: c.nodes,
@@ -109,7 +111,7 @@ func (m *usageMeter) jobChanged(change store.Change[job.Job]) {
 	}
 }
 
-// podChanged counts the pod's node again.
+// podChanged updates the totals with the current requests on the pod's node.
 func (m *usageMeter) podChanged(change store.Change[pod.Pod]) {
 	m.nodeChanged(m.nodes.Find(change.Row.Get().Spec.NodeName))
 }
@@ -126,6 +128,7 @@ func (m *usageMeter) size() (bytes int64) {
 	return bytes + bytesPerJob*int64(len(m.jobs))
 }
 
+// containerStarted ends the wait of the pod's Job, if this is the Job's first container to start.
 func (m *usageMeter) containerStarted(r *store.Pod) {
 	if m == nil {
 		return
@@ -143,9 +146,9 @@ func (m *usageMeter) nodeChanged(n *nodes.Node) {
 		return
 	}
 	var current []nodes.Resource
-	if m.nodes.Find(n.Name) == n {
+	if stillExists := m.nodes.Find(n.Name) == n; stillExists {
 		current = slices.Clone(n.Resources())
-		if n.Pods > 0 {
+		if n.Pods > 0 { // the node limits its number of pods
 			current = append(current, nodes.Resource{Name: "pods", Allocatable: int64(n.Pods), Requested: int64(n.PodCount())})
 		}
 	}
@@ -156,7 +159,8 @@ func (m *usageMeter) nodeChanged(n *nodes.Node) {
 	}
 }
 
-// add adds resources to the totals or subtracts them, and records the resulting shares.
+// add adds resources to the totals if sign is 1, or subtracts them if sign is -1. It records the share
+// of each resource that is now requested.
 func (m *usageMeter) add(resources []nodes.Resource, sign int64) {
 	for _, r := range resources {
 		if m.totals[r.Name] == nil {

@@ -45,7 +45,7 @@ type CronSnapshot struct {
 	// It is zero unless the export has a successful Job at least that old.
 	GapStart time.Time
 	// NoSuccessSince is the time of the last known success, or of the CronJob's creation if there is none.
-	// It is zero unless the Jobs have a TTL and at least two runs were due between that time and Last.
+	// It is zero if the Jobs have a TTL of 0, or if fewer than two runs were due between that time and Last.
 	NoSuccessSince time.Time
 	// OtherZone is set if Last suggests that the controller does not read the schedule in UTC.
 	OtherZone bool
@@ -62,7 +62,8 @@ const (
 	maxPast       = 8 * 366 * 24 * time.Hour // how far back scheduled times are searched for
 )
 
-// NewCronSnapshot diagnoses an exported CronJob, which has its defaults. jobs are the Jobs that it controls.
+// NewCronSnapshot diagnoses a CronJob from kubectl get output. The API server's defaults must have been
+// applied to c. jobs are the Jobs that c controls.
 func NewCronSnapshot(c *cronjob.CronJob, jobs []*job.Job, all Events, now time.Time) *CronSnapshot {
 	s := &CronSnapshot{CronJob: c, now: now, byJob: map[string]*Run{}}
 	events := all.on(cronjob.Kind, &c.ObjectMeta)
@@ -76,41 +77,43 @@ func NewCronSnapshot(c *cronjob.CronJob, jobs []*job.Job, all Events, now time.T
 	return s
 }
 
-// listRuns diagnoses the known runs, which are in order of time, and sets s.Runs and s.GapStart.
+// listRuns diagnoses the known runs, which are oldest first, and lists at most the last maxRuns in
+// s.Runs. If that omits a Job, it may set s.GapStart to the scheduled time after that Job.
 // events are the CronJob's own events.
 func (s *CronSnapshot) listRuns(known []*Run, all Events, events []*jobsim.Event) {
-	// History limits delete the oldest Jobs first, so a run that has no Job is worth a mention if an earlier run has one.
-	afterKeptSuccess := false
+	// History limits delete the oldest Jobs first. So if a successful Job still exists, no later
+	// success was deleted, and a later run without a Job is worth a mention.
+	followsExportedSuccess := false
 	for i, r := range known {
 		s.inferOutcome(r, all)
 		r.DeletedBy = s.deletedBy(r, known[i+1:])
 		if r.Outcome == string(job.Complete) && r.Exported {
-			afterKeptSuccess = true
+			followsExportedSuccess = true
 		}
 		if isTooOld := i < len(known)-maxRuns; isTooOld {
-			if afterKeptSuccess && r.Job != "" {
+			if followsExportedSuccess && r.Job != "" {
 				s.GapStart = s.Schedule.Next(r.Scheduled)
 			}
 			continue
 		}
 		r.Outcome = cmp.Or(r.Outcome, RunUnknown)
 		r.Holdup = s.holdup(r, known, events)
-		if s.isWorthListing(r, afterKeptSuccess) {
+		if s.isWorthListing(r, followsExportedSuccess) {
 			s.Runs = append(s.Runs, *r)
 		}
 	}
 }
 
-// isWorthListing reports whether a run belongs in s.Runs. afterKeptSuccess says whether the export
-// has a successful Job that is at least as old.
-func (s *CronSnapshot) isWorthListing(r *Run, afterKeptSuccess bool) bool {
+// isWorthListing reports whether enough is known about a run to list it in s.Runs.
+// followsExportedSuccess is true if the input has a successful Job of this run or an earlier run.
+func (s *CronSnapshot) isWorthListing(r *Run, followsExportedSuccess bool) bool {
 	if r.Job != "" || r.Holdup.Kind != "" {
 		return true
 	}
 	if r.Outcome == RunMissed {
-		return s.now.Sub(r.Scheduled) > longCreation // otherwise its Job may be on the way
+		return s.now.Sub(r.Scheduled) > longControllerWait // otherwise its Job may be on the way
 	}
-	return afterKeptSuccess
+	return followsExportedSuccess // a history limit would have deleted the older success first
 }
 
 // inferOutcome sets the outcome of a run whose Job is not in the export, if events or the CronJob's status show it.
@@ -118,7 +121,7 @@ func (s *CronSnapshot) inferOutcome(r *Run, all Events) {
 	if r.Exported {
 		return
 	}
-	if r.Scheduled.After(s.Last) {
+	if r.Scheduled.After(s.Last) { // s.Last is the latest scheduled time that got a Job
 		r.Outcome = RunMissed
 		return
 	}
@@ -144,7 +147,9 @@ func (s *CronSnapshot) seesEverySuccess() bool {
 	return ttl == nil || *ttl > 0
 }
 
-// noSuccessSince returns the value of s.NoSuccessSince, given the diagnosed runs.
+// noSuccessSince returns the time of the last known success, or of the CronJob's creation if there is
+// none. It returns zero if fewer than two runs were due between that time and s.Last, or if a success
+// may have gone unnoticed.
 func (s *CronSnapshot) noSuccessSince(known []*Run) time.Time {
 	success := field.ValueOr(s.Status.LastSuccessfulTime, s.CreationTimestamp)
 	for _, r := range known {
@@ -153,19 +158,23 @@ func (s *CronSnapshot) noSuccessSince(known []*Run) time.Time {
 		}
 	}
 	secondRun := s.Schedule.Next(s.Schedule.Next(success))
-	twoRunsWereDue := secondRun.After(success) && !secondRun.After(s.Last)
+	hasSecondRun := secondRun.After(success) // false if the schedule has no further times
+	twoRunsWereDue := hasSecondRun && !secondRun.After(s.Last)
 	if s.seesEverySuccess() && twoRunsWereDue {
 		return success
 	}
 	return time.Time{}
 }
 
-// DeletedBy returns the setting that deleted the named Job, as in [Run].
+// DeletedBy returns the setting that deleted the named Job, such as "failedJobsHistoryLimit: 1", or ""
+// if that is unknown.
 func (s *CronSnapshot) DeletedBy(name string) string {
 	return field.ValueOr(s.byJob[name], Run{}).DeletedBy
 }
 
-// deletedBy returns the history limit or TTL that deleted a run's finished Job, or "" if neither is known to have done so.
+// deletedBy returns the setting that deleted a run's finished Job, such as "failedJobsHistoryLimit: 1".
+// It names both the history limit and the TTL if either may have done so, and returns "" if neither did.
+// later holds the runs after r.
 func (s *CronSnapshot) deletedBy(r *Run, later []*Run) string {
 	if r.Exported {
 		return ""
@@ -183,7 +192,7 @@ func (s *CronSnapshot) deletedBy(r *Run, later []*Run) string {
 		return ""
 	}
 	byLimit := fmt.Sprintf("%s: %d", setting, limit)
-	if r.deletedByController {
+	if r.deletedByController { // the CronJob controller applies history limits, but not the TTL
 		return byLimit
 	}
 	kept := int32(0)
@@ -204,9 +213,10 @@ func (s *CronSnapshot) deletedBy(r *Run, later []*Run) string {
 	return strings.Join(settings, " or ")
 }
 
-// runOf returns the run of the named Job, adds it if it is new, and advances s.Last. If the name has
-// no scheduled time, as after kubectl create job --from, runOf returns a run that is not kept.
-func (s *CronSnapshot) runOf(name string) *Run {
+// noteJob records that the named Job has existed, and returns its run. It advances s.Last to the run's
+// scheduled time. If the name encodes no time in the CronJob's lifetime, as after kubectl create job
+// --from, noteJob records nothing and returns a throwaway run.
+func (s *CronSnapshot) noteJob(name string) *Run {
 	// The controller names a Job after its scheduled time, in minutes since the epoch.
 	minutes, _ := strconv.ParseInt(strings.TrimPrefix(name, s.Name+"-"), 10, 32) // 0 if it is no number
 	at := time.Unix(60*minutes, 0).UTC()
@@ -221,19 +231,20 @@ func (s *CronSnapshot) runOf(name string) *Run {
 	return s.byJob[name]
 }
 
-// addJobs adds the runs that are known to have had a Job.
+// addJobs adds a run for each Job that the CronJob's status, its events or the exported Jobs show.
+// Each of these sources overrides the ones before it.
 func (s *CronSnapshot) addJobs(jobs []*job.Job, events []*jobsim.Event) {
 	s.Last = field.ValueOr(s.Status.LastScheduleTime, time.Time{})
-	s.runOf(s.JobName(s.Last)) // adds the run
+	s.noteJob(s.JobName(s.Last))
 	for _, ref := range s.Status.Active {
-		s.runOf(ref.Name).Outcome = RunUnknown // a controller that is down keeps listing a Job that has ended
+		s.noteJob(ref.Name).Outcome = RunUnknown // a controller that is down keeps listing a Job that has ended
 	}
 	for _, e := range events {
 		name, outcome := jobOfEvent(e.Message)
-		r := s.runOf(name)
+		r := s.noteJob(name)
 		switch {
 		case outcome != "":
-			r.Outcome = outcome // the controller may have seen the end much later
+			r.Outcome = outcome // r.Ended stays zero, because the event may be much later than the Job's end
 		case e.Reason == "SuccessfulCreate":
 			r.Created = e.LastTimestamp
 		case e.Reason == "SuccessfulDelete":
@@ -241,7 +252,7 @@ func (s *CronSnapshot) addJobs(jobs []*job.Job, events []*jobsim.Event) {
 		}
 	}
 	for _, j := range jobs {
-		r := s.runOf(j.Name)
+		r := s.noteJob(j.Name)
 		r.Outcome = RunUnfinished
 		r.Exported = true
 		r.Created = j.CreationTimestamp
@@ -253,8 +264,9 @@ func (s *CronSnapshot) addJobs(jobs []*job.Job, events []*jobsim.Event) {
 	}
 }
 
-// addScheduledTimes adds the latest times of the schedule. It leaves out the times before the last Job
-// if the Jobs do not fit today's schedule.
+// addScheduledTimes adds a run for each recent scheduled time that has none yet. If the known Jobs do
+// not fit the schedule, the schedule was edited or the controller uses another time zone. It then adds
+// only times after the last Job, and may set s.OtherZone.
 func (s *CronSnapshot) addScheduledTimes(events []*jobsim.Event) {
 	from, until := s.CreationTimestamp, s.now
 	if !s.jobsFitSchedule() {
@@ -263,7 +275,8 @@ func (s *CronSnapshot) addScheduledTimes(events []*jobsim.Event) {
 		s.OtherZone = usesLocalZone && !s.isScheduled(s.Last)
 	}
 	showsHoldup := func(e *jobsim.Event) bool { return cronHoldups[e.Reason] != "" && e.LastTimestamp.After(s.Last) }
-	if s.OtherZone && !slices.ContainsFunc(events, showsHoldup) { // keep only the times that were missed in any zone
+	if s.OtherZone && !slices.ContainsFunc(events, showsHoldup) {
+		// No event confirms a missed run, so keep only the times that were missed whatever the zone is.
 		from = from.Add(maxZoneOffset)
 		until = until.Add(-maxZoneOffset)
 	}
@@ -306,7 +319,9 @@ func (s *CronSnapshot) timesBetween(from, until time.Time) (times []time.Time) {
 	}
 }
 
-// blockerOf returns the first earlier run that lasted for as long as r waited for its Job, or nil if there is none.
+// blockerOf returns the earlier run whose Job was active throughout r's wait for a Job, or nil if there
+// is none. The wait ends when r gets its Job, or else at r's deadline, the next scheduled time or now,
+// whichever is first.
 func (s *CronSnapshot) blockerOf(r *Run, known []*Run) *Run {
 	waitEnd := history.Earlier(s.Schedule.Next(r.Scheduled), s.now)
 	waitEnd = history.Earlier(waitEnd, s.deadlineOf(r))
@@ -322,9 +337,11 @@ func (s *CronSnapshot) blockerOf(r *Run, known []*Run) *Run {
 	return nil
 }
 
-// holdup returns what kept a run from getting its Job on time. The controller drops many events, so a lack of events proves nothing.
+// holdup returns why a run got its Job late or never: a refused creation, an earlier Job under
+// concurrencyPolicy Forbid, or the starting deadline. The Kind is empty if the Job was on time or the
+// cause is unknown.
 func (s *CronSnapshot) holdup(r *Run, known []*Run, events []*jobsim.Event) (c Cause) {
-	if !r.Created.IsZero() && r.Created.Sub(r.Scheduled) <= longCreation {
+	if !r.Created.IsZero() && r.Created.Sub(r.Scheduled) <= longControllerWait {
 		return c
 	}
 	next := s.Schedule.Next(r.Scheduled)
@@ -335,6 +352,7 @@ func (s *CronSnapshot) holdup(r *Run, known []*Run, events []*jobsim.Event) (c C
 			c = Cause{Kind: kind, Reason: e.Reason, Message: creationError(e.Message)}
 		}
 	}
+	// The controller drops many events, so look for a blocking Job even if no event reports one.
 	if s.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent && c.Kind != FailedCreate {
 		if blocker := s.blockerOf(r, known); blocker != nil {
 			return Cause{Kind: HeldBack, Detail: blocker.Job}
@@ -350,7 +368,8 @@ func (s *CronSnapshot) holdup(r *Run, known []*Run, events []*jobsim.Event) (c C
 // cronHoldups holds the kinds of cause that a CronJob's events report, by reason.
 var cronHoldups = map[string]Kind{"FailedCreate": FailedCreate, "JobAlreadyActive": HeldBack}
 
-// deadlineOf returns the latest time at which a run can get its Job.
+// deadlineOf returns the latest time at which a run can get its Job. Without startingDeadlineSeconds,
+// that time is decades away.
 func (s *CronSnapshot) deadlineOf(r *Run) time.Time {
 	return r.Scheduled.Add(apitime.Seconds(field.ValueOr(s.Spec.StartingDeadlineSeconds, math.MaxInt32)))
 }
@@ -366,25 +385,26 @@ func (s *CronSnapshot) obstacle() Cause {
 	case cronjob.SlotIsInvalid:
 		return Cause{Kind: InvalidSchedule, Message: found.Events[len(found.Events)-1].Message}
 	}
-	if deadline := s.Spec.StartingDeadlineSeconds; deadline != nil && *deadline == 0 {
+	if deadline := s.Spec.StartingDeadlineSeconds; deadline != nil && *deadline == 0 { // every run is late
 		return Cause{Kind: MissedDeadline}
 	}
 	return s.obstacleOfMissedRuns()
 }
 
-// obstacleOfMissedRuns returns the latest holdup of a missed run that still applies. If there is none,
-// the Kind is AwaitsNextSync if a missed run is overdue, and empty otherwise.
+// obstacleOfMissedRuns returns why the missed runs get no Job: the creation was refused, or an earlier
+// Job is still unfinished. If neither applies and a missed run is overdue, the Kind is AwaitsNextSync.
+// Otherwise the Kind is empty.
 func (s *CronSnapshot) obstacleOfMissedRuns() (c Cause) {
-	var ended time.Time // a run that was held back is due only from here on
+	var ended time.Time // when the earlier Jobs ended; a run that they held back is due only from then on
 	for _, r := range s.Runs {
 		if r.Outcome != RunMissed {
 			ended = history.Later(ended, r.Ended)
 			continue
 		}
-		blocker := s.byJob[r.Holdup.Detail]
+		blocker := s.byJob[r.Holdup.Detail] // Detail names the Job that held the run back, if any
 		isStillBlocked := blocker != nil && blocker.Outcome == RunUnfinished
 		canStillStart := !s.deadlineOf(&r).Before(s.now)
-		isOverdue := canStillStart && s.now.Sub(history.Later(r.Scheduled, ended)) > longCreation
+		isOverdue := canStillStart && s.now.Sub(history.Later(r.Scheduled, ended)) > longControllerWait
 		switch {
 		case r.Holdup.Kind == FailedCreate || isStillBlocked:
 			c = r.Holdup

@@ -44,7 +44,8 @@ type Trace struct {
 	Gone    GonePod // the latest pod whose events show trouble
 }
 
-// Trace returns what events show of the latest Job with the given name.
+// Trace returns what the events show of the latest Job with the given name: how and when the Job
+// ended, and its latest pod that had a problem.
 func (all Events) Trace(namespace, name string) (t Trace) {
 	events := all.on(job.Kind, &jobsim.ObjectMeta{Namespace: namespace, Name: name})
 	for _, e := range events {
@@ -133,7 +134,7 @@ func lastProblem(events []*jobsim.Event) (c Cause) {
 			return Cause{Kind: NodePressure, Reason: e.Reason, Message: e.Message}
 		case stage < reached:
 		// the pod has already got past this stage
-		case stage == reached && c.Kind != "" && kind == "" && mayPrecede(e, last):
+		case stage == reached && c.Kind != "" && kind == "" && mayBeOutOfOrder(e, last):
 		// this event reports no problem, but does not show that the problem is over
 		case summarizes(e, kind, c):
 			// the earlier error is more specific
@@ -146,12 +147,15 @@ func lastProblem(events []*jobsim.Event) (c Cause) {
 	return c
 }
 
-// mayPrecede reports whether e may have happened before an event that is listed earlier.
-func mayPrecede(e, listedEarlier *jobsim.Event) bool {
+// mayBeOutOfOrder reports whether e may have happened before listedEarlier, although it sorts after it.
+// That is so if both have the same timestamp. It is also so for a Scheduled event, because a pod is
+// scheduled before its kubelet reports anything.
+func mayBeOutOfOrder(e, listedEarlier *jobsim.Event) bool {
 	return e.Reason == "Scheduled" || e.LastTimestamp.Equal(listedEarlier.LastTimestamp)
 }
 
-// summarizes reports whether an event, whose problem is of the given kind, only summarizes an earlier problem.
+// summarizes reports whether e only repeats an earlier problem with less detail, as "Error: ErrImagePull"
+// does after a failed pull. kind is the kind of problem that e reports.
 func summarizes(e *jobsim.Event, kind Kind, earlier Cause) bool {
 	switch earlier.Kind {
 	case ImagePull:

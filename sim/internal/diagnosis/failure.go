@@ -50,7 +50,7 @@ func Disruption(h *history.Pod, p Pod) (c Cause, ok bool) {
 		c.Kind = EvictedByAPI
 	case target == "PreemptionByScheduler":
 		c.Kind = Preempted
-		c.Message = otherThanPriority(status.Condition(pod.DisruptionTarget).Message)
+		c.Message = nonStandardPreemptionMessage(status.Condition(pod.DisruptionTarget).Message)
 	case status.Reason == "Terminated" && p.NodeShutDown:
 		c.Kind = NodeShutDown
 	case status.Reason == "Terminated":
@@ -65,7 +65,7 @@ func Disruption(h *history.Pod, p Pod) (c Cause, ok bool) {
 	case target == "DeletionByPodGC":
 		c.Kind = NodeRemoved
 	case status.Reason == "DeadlineExceeded":
-		c = pastDeadline(h)
+		c = failedByDeadline(h)
 	case status.Reason == "Evicted" && (target != "" || blamesNode(status.Message)):
 		c = Cause{Kind: NodePressure, Reason: status.Reason, Message: status.Message}
 	case status.Reason == "Evicted":
@@ -80,8 +80,8 @@ func Disruption(h *history.Pod, p Pod) (c Cause, ok bool) {
 	return c, c.Kind != ""
 }
 
-// pastDeadline returns the failure cause for a pod that exceeded its own activeDeadlineSeconds.
-func pastDeadline(h *history.Pod) Cause {
+// failedByDeadline returns the failure cause for a pod that exceeded its own activeDeadlineSeconds.
+func failedByDeadline(h *history.Pod) Cause {
 	seconds := field.ValueOr(h.Spec.ActiveDeadlineSeconds, 0)
 	due := field.ValueOr(h.Status.StartTime, h.Created).Add(apitime.Seconds(seconds))
 	var late []Cause

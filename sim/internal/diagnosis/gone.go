@@ -22,8 +22,8 @@ type GonePod struct {
 	Stopped bool
 }
 
-// gonePod diagnoses the pod whose creation an event reports. jobEvents are the events of its Job, and
-// spec is that Job's pod template, or nil if it is unknown.
+// gonePod diagnoses a pod from events alone. creation is the Job's "Created pod" event, and jobEvents
+// are all events of that Job. spec is the Job's pod template, or nil if it is unknown.
 func (all Events) gonePod(namespace string, creation *jobsim.Event, jobEvents []*jobsim.Event, spec *pod.Spec) GonePod {
 	name, _ := createdPod(creation)
 	events := all.on(pod.Kind, &jobsim.ObjectMeta{Namespace: namespace, Name: name})
@@ -37,7 +37,7 @@ func (all Events) gonePod(namespace string, creation *jobsim.Event, jobEvents []
 	}
 	for _, c := range containersIn(events, spec) {
 		found := troubleOf(&c.Container, events, g.Deleted)
-		if found.Kind == Running {
+		if wasOnlyStopped := found.Kind == Running; wasOnlyStopped {
 			if c.role != Sidecar {
 				g.Stopped = true
 			}
@@ -65,7 +65,9 @@ func deletionOf(name string, jobEvents []*jobsim.Event) time.Time {
 	return time.Time{}
 }
 
-// outranks reports whether a container's trouble says more about its pod than the cause found so far.
+// outranks reports whether a container's problem, of the given kind, explains its pod better than the
+// cause found so far. Any problem outranks the kind Running, which means that the container was only
+// stopped. Otherwise a sidecar ranks below other containers.
 func outranks(kind Kind, role Role, found Cause) bool {
 	switch {
 	case found.Container == "":
@@ -78,7 +80,8 @@ func outranks(kind Kind, role Role, found Cause) bool {
 	return found.Role == Sidecar && role != Sidecar
 }
 
-// evictionOf returns the eviction or the deadline that a pod's events report, if any.
+// evictionOf returns the eviction or the exceeded deadline that a pod's events report, if any. It takes
+// an Evicted event for a storage limit, so the caller must rule out node pressure first.
 func evictionOf(events []*jobsim.Event) (c Cause, ok bool) {
 	for _, e := range events {
 		found := Cause{Reason: e.Reason, Message: e.Message}
@@ -97,8 +100,9 @@ func evictionOf(events []*jobsim.Event) (c Cause, ok bool) {
 	return c, false
 }
 
-// troubleOf returns why a container was killed or restarted. The kind is Running if the container
-// was only stopped with its pod, and empty if the events show none of that.
+// troubleOf returns the failed probe, failed hook or crash loop that a container's events show. If the
+// container was only stopped with its pod, the Kind is Running. If the events show nothing, the Kind is
+// empty. deleted is when the pod was deleted, or zero.
 func troubleOf(c *pod.Container, events []*jobsim.Event, deleted time.Time) (found Cause) {
 	for _, k := range killsOf(c, events, deleted) {
 		if k.Kind != Terminating {
@@ -132,7 +136,8 @@ type containerWithRole struct {
 	role Role
 }
 
-// containersIn returns the containers that the events name. They have only a name unless spec has them.
+// containersIn returns the containers that the events mention, each once. A container gets its
+// settings from spec. If spec is nil or lacks the container, only its name is set.
 func containersIn(events []*jobsim.Event, spec *pod.Spec) (list []containerWithRole) {
 	for _, e := range events {
 		c := containerWithRole{Container: pod.Container{Name: containerOf(e)}, role: Regular}

@@ -130,9 +130,10 @@ func LimitReached(j *history.Job) (failures, restarts int) {
 	return 0, 0
 }
 
-// Deciders returns how many of the pods that ended last were enough to decide the outcome of a Job
-// that then had the given spec. failed is how many of those pods failed. It returns a number below 1
-// if those pods did not decide the outcome, or if the decision had to wait for every pod.
+// Deciders returns how many pods it took to decide the Job's outcome, among the pods that ended last,
+// in one instant. failed is the number of failures among those pods, and spec is the Job's spec at
+// that time. For example, if the first 5 pods fail at once and backoffLimit is 2, the result is 3.
+// The result is below 1 if those pods did not decide the outcome, or if the Job needed all its pods to end.
 func Deciders(j *history.Job, spec *job.Spec, failed int) int {
 	c := Decision(j)
 	excess := -1 // the number of failures after the deciding one, or negative if no failure decided
@@ -144,7 +145,7 @@ func Deciders(j *history.Job, spec *job.Spec, failed int) int {
 		indexes, _ := job.ParseIndexes(field.ValueOr(c.Job.Status.FailedIndexes, ""))
 		excess = indexes.Count() - int(field.ValueOr(spec.MaxFailedIndexes, math.MaxInt32)) - 1
 	case job.ReasonPodFailurePolicy:
-		excess = failed - 1
+		excess = failed - 1 // the first failure is enough
 	case job.ReasonSuccessPolicy:
 		i, ok := SuccessPolicyRule(c.Message)
 		ruleExists := ok && spec.SuccessPolicy != nil && i >= 0 && i < len(spec.SuccessPolicy.Rules)

@@ -46,8 +46,9 @@ type probeFailures struct {
 	first, last time.Time
 }
 
-// failuresOf returns the failures of the container's probe that failed last.
-func failuresOf(container string, events []*jobsim.Event) (f probeFailures) {
+// probeFailuresOf sums up the events about a container's failed liveness or startup probe. If both
+// probes have failed, it describes only the probe that failed last.
+func probeFailuresOf(container string, events []*jobsim.Event) (f probeFailures) {
 	for _, e := range events {
 		m := unhealthy.FindStringSubmatch(e.Message)
 		if m == nil || containerOf(e) != container {
@@ -83,9 +84,10 @@ type kill struct {
 	first, last time.Time
 }
 
-// killsOf returns the kills of a container, oldest first. deleted is when the pod was deleted, or zero.
+// killsOf returns a kill for each event that says that the kubelet began to stop the container, oldest
+// first. deleted is when the pod was deleted, or zero.
 func killsOf(c *pod.Container, events []*jobsim.Event, deleted time.Time) (kills []kill) {
-	failures := failuresOf(c.Name, events)
+	failures := probeFailuresOf(c.Name, events)
 	for _, e := range events {
 		if containerOf(e) != c.Name {
 			continue
@@ -102,8 +104,8 @@ func killsOf(c *pod.Container, events []*jobsim.Event, deleted time.Time) (kills
 			k.evidence = e.Message
 		case !isStop:
 			continue
-		case !c.IsSidecar() && failures.explain(c, k.first) && !stoppedFromOutside(events, deleted, k.first):
-			// If no container would be left, the kubelet stops the whole pod and does not name the probe.
+		case !c.IsSidecar() && failures.explainStopAt(c, k.first) && !stoppedFromOutside(events, deleted, k.first):
+			// If a probe kills the pod's last container, the kubelet stops the whole pod, and the event does not name the probe.
 			k.Kind = ProbeFailed
 			k.Detail = failures.probe
 		default:
@@ -117,42 +119,48 @@ func killsOf(c *pod.Container, events []*jobsim.Event, deleted time.Time) (kills
 	return kills
 }
 
-// explain reports whether the failures were enough to stop the container at the given time.
-func (f probeFailures) explain(c *pod.Container, at time.Time) bool {
-	if f.probe == "" || f.first.After(at.Add(time.Second)) {
+// explainStopAt reports whether the probe failures explain why the kubelet stopped the container at
+// the given time. They must have reached the failureThreshold, and the last must be recent.
+func (f probeFailures) explainStopAt(c *pod.Container, at time.Time) bool {
+	beganAfterStop := f.first.After(at.Add(time.Second)) // allows for times in whole seconds
+	if f.probe == "" || beganAfterStop {
 		return false
 	}
-	if f.count >= throttledCount {
+	if f.count >= throttledCount { // the kubelet may have dropped the events of later failures
 		return true
 	}
 	return f.count >= probeOf(c, f.probe).FailureThreshold && at.Sub(f.last) <= eventLag
 }
 
-// stoppedFromOutside reports whether the pod was deleted, evicted or past its deadline at the given time.
+// stoppedFromOutside reports whether something other than a probe had begun to stop the pod by the given
+// time, such as a deletion, an eviction or its deadline. deleted is when the pod was deleted, or zero.
 func stoppedFromOutside(events []*jobsim.Event, deleted, at time.Time) bool {
 	if !deleted.IsZero() && !deleted.After(at) {
 		return true
 	}
 	return slices.ContainsFunc(events, func(e *jobsim.Event) bool {
 		stopsPod := slices.Contains([]string{"Evicted", "Preempted", "Preempting", "DeadlineExceeded", "SandboxChanged"}, e.Reason)
-		return stopsPod && !e.FirstTimestamp.After(at.Add(time.Second))
+		return stopsPod && !e.FirstTimestamp.After(at.Add(time.Second)) // allows for times in whole seconds
 	})
 }
 
-// follows reports whether the kill last happened during a run that started at the given time, or later.
-func (k kill) follows(started time.Time) bool {
-	if k.Kind == ProbeFailed { // the next run may start in the second of the kill
+// happenedSince reports whether the kill's last occurrence was during or after the container run with
+// the given start time.
+func (k kill) happenedSince(started time.Time) bool {
+	// Times are whole seconds. A probe kill in the same second as the start ended the previous run.
+	if k.Kind == ProbeFailed {
 		return k.last.After(started)
 	}
 	return !k.last.Before(started)
 }
 
-// ended reports whether the kill ended a run. A repeated event has only the times of its first and last occurrence.
-func (k kill) ended(run history.Run) bool {
+// endedRun reports whether the kill ended the given container run. k may stand for many kills, of which
+// only the first and the last time are known.
+func (k kill) endedRun(run history.Run) bool {
 	if run.End == nil || run.End.Reason == pod.ReasonOOMKilled {
 		return false
 	}
-	overlapsRun := k.follows(run.Started) && !k.first.After(run.Finished)
+	overlapsRun := k.happenedSince(run.Started) && !k.first.After(run.Finished)
 	if !overlapsRun {
 		return false
 	}
@@ -161,14 +169,15 @@ func (k kill) ended(run history.Run) bool {
 	return !k.last.After(run.Finished) || diedOfSignal
 }
 
-// addKills marks the runs that a failed probe or hook ended. It returns the evidence for the latest of them.
+// addKills marks the container runs in h that the kubelet killed for a failed probe or postStart hook.
+// It returns the probe's output or the hook's error for the last run that it marks.
 func addKills(h *history.Pod, events []*jobsim.Event) (evidence string) {
 	for i := range h.Containers {
 		runs := h.Containers[i].Runs
 		for _, k := range killsOf(h.Spec.Container(i), events, h.Stopping) {
 			for n := range runs {
-				if k.Kind != Terminating && k.ended(runs[n]) {
-					runs[n].FailedProbe = k.Detail
+				if k.Kind != Terminating && k.endedRun(runs[n]) {
+					runs[n].FailedProbe = k.Detail // "liveness" or "startup", or empty for a hook
 					runs[n].FailedHook = k.Kind == HookFailed
 					evidence = k.evidence
 				}

@@ -48,8 +48,9 @@ func schedulerVerdict(message string) string {
 	return strings.Replace(message, " not found. not found", " not found", 1) // the scheduler repeats this for a claim
 }
 
-// otherThanPriority returns the message of a preemption, or "" if it is kube-scheduler's.
-func otherThanPriority(message string) string {
+// nonStandardPreemptionMessage returns the message of a preemption. It returns "" for kube-scheduler's
+// standard message, which only says that a pod of higher priority needed the room.
+func nonStandardPreemptionMessage(message string) string {
 	if strings.Contains(message, "higher priority") {
 		return ""
 	}
@@ -100,8 +101,8 @@ func reasonOfTermination(message string) string {
 
 var jobEvent = regexp.MustCompile(`(?:Created job|Deleted job|Saw completed job:|Active job went missing:) ([^\s,]+)(?:, \w+: (Complete|Failed))?`)
 
-// jobOfEvent returns the Job that the message of a CronJob's event shows to have existed, and how that Job
-// ended. Each is empty if the message does not say.
+// jobOfEvent parses the message of a CronJob's event. It returns the name of the Job that the message
+// mentions, and the outcome "Complete" or "Failed". Each is empty if the message lacks it.
 func jobOfEvent(message string) (name, outcome string) {
 	if m := jobEvent.FindStringSubmatch(message); m != nil {
 		return m[1], m[2]
@@ -109,8 +110,9 @@ func jobOfEvent(message string) (name, outcome string) {
 	return "", ""
 }
 
-// Gist returns the part of the cause's message that is the same for all objects with that cause.
-// For a container that has ended, it is the last line of the termination message.
+// Gist returns the cause's message without the parts that name one pod or node, so that equal causes
+// can be grouped. Of a message with several lines, it returns only the last line. For a disruption
+// or a crash loop, it returns "".
 func (c Cause) Gist() string {
 	if _, after, ok := strings.Cut(c.Message, " is forbidden: "); ok && c.Kind == FailedCreate {
 		return after
@@ -123,5 +125,5 @@ func (c Cause) Gist() string {
 	return strings.TrimSpace(lastLine)
 }
 
-// BlamesQuota reports whether the message of a refusal names a ResourceQuota.
+// BlamesQuota reports whether the cause's message says that a ResourceQuota refused a creation.
 func (c Cause) BlamesQuota() bool { return strings.Contains(c.Message, " quota: ") }

@@ -28,12 +28,12 @@ func (s *Snapshot) Overdue(now time.Time) Finding {
 			return wait
 		}
 		since := history.Later(p.History.Ended, history.LatestTime(p.Pod.Pod))
-		if s.awaitsRelease(p) && now.Sub(since) > longCreation {
+		if s.awaitsFinalizerRemoval(p) && now.Sub(since) > longControllerWait {
 			cause := Cause{Kind: Finalizer, Reason: string(p.Status.Phase), Detail: job.TrackingFinalizer}
 			return Finding{Cause: cause, Pod: p.Name, Since: since}
 		}
 	}
-	endIsOverdue := !s.endDue.IsZero() && now.Sub(s.endDue) > longCreation
+	endIsOverdue := !s.endDue.IsZero() && now.Sub(s.endDue) > longControllerWait
 	if endIsOverdue && !s.hasTerminatingPods() {
 		return Finding{Cause: Cause{Kind: Decided}, Since: s.endDue}
 	}
@@ -51,27 +51,29 @@ func (p SavedPod) startsSlowly(now time.Time) bool {
 	age := now.Sub(p.History.Created)
 	switch p.State.Kind {
 	case Starting:
-		return age > longStart
+		return age > longKubeletWait
 	case Unschedulable:
-		return age > longCreation
+		return age > longControllerWait
 	}
 	return false
 }
 
 // stopsSlowly reports whether the pod is still terminating long after the end of its grace period.
 func (p SavedPod) stopsSlowly(now time.Time) bool {
-	return p.State.Kind == Terminating && now.Sub(*p.DeletionTimestamp) > longStart
+	// The deletionTimestamp is the end of the grace period.
+	return p.State.Kind == Terminating && now.Sub(*p.DeletionTimestamp) > longKubeletWait
 }
 
 // restartsSlowly reports whether a container still waits long after the end of its restart back-off.
 func (p SavedPod) restartsSlowly(now time.Time) bool {
-	delay := backoff.CrashLoop{}.Delays().After(int(p.Status.Restarts()) + 1)
+	crashes := int(p.Status.Restarts()) + 1 // no restart has followed the latest crash
+	delay := backoff.CrashLoop{}.Delays().After(crashes)
 	due := history.LatestTime(p.Pod.Pod).Add(delay)
-	return p.State.Kind == CrashLoop && now.Sub(due) > 2*longCreation
+	return p.State.Kind == CrashLoop && now.Sub(due) > 2*longControllerWait
 }
 
-// awaitsRelease reports whether the pod has ended and the controller should remove its tracking finalizer.
-func (s *Snapshot) awaitsRelease(p SavedPod) bool {
+// awaitsFinalizerRemoval reports whether the pod has ended and the controller should remove its tracking finalizer.
+func (s *Snapshot) awaitsFinalizerRemoval(p SavedPod) bool {
 	if !p.IsTerminal() || !p.HasFinalizer(job.TrackingFinalizer) {
 		return false
 	}
@@ -92,8 +94,8 @@ func (s *Snapshot) hasTerminatingPods() bool {
 
 // nextPodIsOverdue reports whether the Job has lacked a pod for much longer than its back-off explains.
 func (s *Snapshot) nextPodIsOverdue(now time.Time) bool {
-	// A pod that is missing may have ended a moment ago.
-	if s.Missing != (history.PodCounts{}) || s.LacksPodsSince.IsZero() {
+	inputLacksPods := s.Missing != (history.PodCounts{}) // such a pod may have ended a moment ago
+	if inputLacksPods || s.LacksPodsSince.IsZero() {
 		return false
 	}
 	failures := 0
@@ -102,8 +104,8 @@ func (s *Snapshot) nextPodIsOverdue(now time.Time) bool {
 			failures++
 		}
 	}
-	backOff := backoff.PodFailure().After(max(failures, len(s.Gone)))
-	return now.Sub(s.LacksPodsSince) > backOff+longCreation
+	backOff := backoff.PodFailure().After(max(failures, len(s.Gone))) // the pods that only events show may all have failed
+	return now.Sub(s.LacksPodsSince) > backOff+longControllerWait
 }
 
 func (p SavedPod) hasFailedOrIsDeleted() bool {

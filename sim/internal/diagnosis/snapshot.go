@@ -110,7 +110,7 @@ func (s *Snapshot) diagnosePod(p pod.Pod, events []*jobsim.Event) SavedPod {
 			saved.RunningSince = history.Earlier(saved.RunningSince, c.Runs[len(c.Runs)-1].Started)
 		}
 	}
-	saved.NodeLost = ShowsLostNode(&p) || saved.missedEviction()
+	saved.NodeLost = ShowsLostNode(&p) || saved.kubeletMissedEviction()
 	saved.State = Finding{Cause: saved.presentState(), Pod: p.Name}
 	if p.Status.Phase != pod.Running {
 		saved.State.Since = h.Created
@@ -118,7 +118,8 @@ func (s *Snapshot) diagnosePod(p pod.Pod, events []*jobsim.Event) SavedPod {
 	return saved
 }
 
-// presentState is like [Present], but adds the details that the pod's spec, conditions and events show.
+// presentState returns what the pod is doing now. It refines the result of [Present] with the pod's
+// scheduling gates, its scheduler, and events about a failed mount or sandbox.
 func (p SavedPod) presentState() Cause {
 	state := Present(p.History, p.Pod)
 	switch {
@@ -169,19 +170,20 @@ func (s *Snapshot) diagnoseCreation(j *job.Job, pods []*pod.Pod, all Events) {
 	if awaitsPods {
 		s.LacksPodsSince = changed
 	}
-	if awaitsPods || s.pastDeadline() {
+	if awaitsPods || s.failedByDeadline() {
 		s.findRefusal(events, changed)
 	}
 }
 
-// suspensionOf returns the value of Snapshot.Suspension for a Job with the given events.
+// suspensionOf returns the cause to report if the Job is suspended. For a Job that Kueue manages, the
+// cause has the queue's name, and the latest event that may say why Kueue holds the Job.
 func suspensionOf(j *job.Job, events []*jobsim.Event) Cause {
 	queue := j.Labels[KueueLabel]
 	c := Cause{Kind: Suspended, Detail: queue}
 	for _, e := range events {
 		isOtherWarning := e.Type == jobsim.EventWarning && e.Reason != "FailedCreate"
 		saysWhy := e.Reason == "Stopped" || isOtherWarning
-		if e.Reason == "Started" {
+		if e.Reason == "Started" { // Kueue has admitted the Job, so earlier events no longer apply
 			c.Reason = ""
 			c.Message = ""
 		} else if queue != "" && saysWhy {
@@ -192,7 +194,8 @@ func suspensionOf(j *job.Job, events []*jobsim.Event) Cause {
 	return c
 }
 
-// findGonePods sets s.Gone and s.Unexported from the Job's events.
+// findGonePods sets s.Gone to the pods that the Job's events mention and the input lacks. If the newest
+// pod is such a pod, may be active and cannot start, it sets s.Unexported to that pod's problem.
 func (s *Snapshot) findGonePods(j *job.Job, events []*jobsim.Event, all Events) {
 	exported := map[string]bool{}
 	for _, p := range s.Pods {
@@ -229,20 +232,21 @@ func (s *Snapshot) lastPodChange(j *job.Job, events []*jobsim.Event) time.Time {
 	return changed
 }
 
-// decisionTime returns the latest time at which the Job's outcome may have been decided. changed is
-// the result of lastPodChange.
-func (s *Snapshot) decisionTime(changed time.Time) (at time.Time) {
+// decisionTime returns the latest time at which the Job's outcome may have been decided.
+// lastPodChange is when a pod was last created or ended.
+func (s *Snapshot) decisionTime(lastPodChange time.Time) (at time.Time) {
 	for _, p := range s.Pods {
 		at = history.Later(at, history.LatestTime(p.Pod.Pod)) // a restart can decide the outcome too
 	}
-	at = history.Later(at, changed)
+	at = history.Later(at, lastPodChange)
 	if c := Decision(&s.Job); c != nil {
 		at = history.Later(at, c.At)
 	}
 	return at
 }
 
-// activePods returns the number of the Job's active pods, including those that were not exported.
+// activePods returns the number of the Job's pods that have not ended, and that the Job controller has
+// not deleted. It includes the active pods that the Job's status counts and the input lacks.
 func (s *Snapshot) activePods() int {
 	active := s.Missing.Active
 	for _, p := range s.Pods {
@@ -262,24 +266,26 @@ func wantedPods(j *job.Job, succeeded int32) int {
 		failed, _ := job.ParseIndexes(field.ValueOr(j.Status.FailedIndexes, "")) // none if it is invalid
 		return min(parallelism, int(*j.Spec.Completions)-done-failed.Count())
 	}
-	if done > 0 {
+	if done > 0 { // a Job without completions gets no new pods after a success
 		return 0
 	}
 	return parallelism
 }
 
-// findRefusal sets s.Refusal from the Job's events since the latest change of its pods.
-func (s *Snapshot) findRefusal(events []*jobsim.Event, changed time.Time) {
+// findRefusal sets s.Refusal to the Job's latest FailedCreate event, and s.Refusal.Since to when the
+// refusals began. It ignores the time before lastPodChange, when a pod was last created or ended.
+func (s *Snapshot) findRefusal(events []*jobsim.Event, lastPodChange time.Time) {
 	for _, e := range events {
-		if e.Reason == "FailedCreate" && !e.LastTimestamp.Before(changed) {
+		if e.Reason == "FailedCreate" && !e.LastTimestamp.Before(lastPodChange) {
 			message := creationError(e.Message)
-			since := history.Earlier(s.Refusal.Since, history.Later(changed, e.FirstTimestamp))
+			since := history.Earlier(s.Refusal.Since, history.Later(lastPodChange, e.FirstTimestamp))
 			s.Refusal = Finding{Cause: Cause{Kind: FailedCreate, Reason: e.Reason, Message: message}, Since: since}
 		}
 	}
 }
 
-// Deadline returns when the Job reaches its activeDeadlineSeconds, or zero if it does not.
+// Deadline returns when the Job reaches its activeDeadlineSeconds. It returns zero if the Job has no
+// deadline, has not started or is suspended.
 func (s *Snapshot) Deadline() time.Time {
 	seconds := s.Job.Spec.ActiveDeadlineSeconds
 	start := s.Job.Status.StartTime
@@ -289,19 +295,20 @@ func (s *Snapshot) Deadline() time.Time {
 	return start.Add(apitime.Seconds(*seconds))
 }
 
-// FailedEarly reports whether the Job failed for its deadline although today's spec gives it more time.
+// FailedEarly reports whether the Job failed with DeadlineExceeded although its present spec has a later
+// deadline, or none.
 func (s *Snapshot) FailedEarly() bool {
-	if !s.pastDeadline() {
+	if !s.failedByDeadline() {
 		return false
 	}
 	if s.Job.Spec.ActiveDeadlineSeconds == nil {
 		return true
 	}
 	timeLeft := s.Deadline().Sub(Decision(&s.Job).At)
-	return timeLeft > time.Second
+	return timeLeft > time.Second // allows for times in whole seconds
 }
 
-func (s *Snapshot) pastDeadline() bool {
+func (s *Snapshot) failedByDeadline() bool {
 	c := Decision(&s.Job)
 	return c != nil && c.Reason == job.ReasonDeadlineExceeded
 }
@@ -321,9 +328,9 @@ func (s *Snapshot) Obstacle() Finding {
 	return s.Refusal
 }
 
-// A wait is unusually long if it exceeds these limits. longStart applies to a kubelet that starts or
-// stops a pod, and longCreation to a controller or the scheduler.
-const longStart, longCreation = 5 * time.Minute, time.Minute
+// A wait is unusually long if it exceeds these limits. longKubeletWait applies to a kubelet that starts or
+// stops a pod, and longControllerWait to a controller or the scheduler.
+const longKubeletWait, longControllerWait = 5 * time.Minute, time.Minute
 
 // LimitReached is like the function [LimitReached], but infers its answer from the Job's status.
 // failures is how many pods had failed, which need not exceed today's limit. ok is false if the limit did not end the Job.
@@ -350,7 +357,9 @@ func (s *Snapshot) LimitReached() (failures int, byRestarts, ok bool) {
 	return max(failures, counted), false, true
 }
 
-// LatestGone returns the latest pod that only events show, and whose trouble bears on the Job.
+// LatestGone returns the latest pod that only events show, and whose problem may explain the Job's
+// state. The pod must have been disrupted, or may be a failed or active pod that the Job's status
+// counts and the input lacks (s.Missing).
 func (s *Snapshot) LatestGone() (g GonePod, ok bool) {
 	for _, g := range slices.Backward(s.Gone) {
 		isFailing := g.Kind == ProbeFailed || g.Kind == HookFailed || g.Kind == CrashLoop
@@ -374,14 +383,16 @@ func (p SavedPod) InitContainer() string {
 // LongInit returns the first pod that has been running one init container for unusually long, if there is one.
 func (s *Snapshot) LongInit(now time.Time) Finding {
 	for _, p := range s.Pods {
-		if name := p.InitContainer(); name != "" && now.Sub(p.RunningSince) > longStart {
+		if name := p.InitContainer(); name != "" && now.Sub(p.RunningSince) > longKubeletWait {
 			return Finding{Cause: Cause{Kind: Initializing, Container: name, Role: Init}, Pod: p.Name, Since: p.RunningSince}
 		}
 	}
 	return Finding{}
 }
 
-// SkippedBackOff reports whether a failed pod was replaced much sooner than today's shortest back-off allows.
+// SkippedBackOff reports whether a failed pod was replaced in less than half of the Job controller's
+// shortest back-off. It checks only Jobs with parallelism 1 and no backoffLimitPerIndex, in which each
+// pod follows the previous pod.
 func (s *Snapshot) SkippedBackOff() bool {
 	runsOnePodAtATime := field.ValueOr(s.Job.Spec.Parallelism, 1) == 1
 	if !runsOnePodAtATime || s.Job.PerIndex() {
@@ -391,8 +402,9 @@ func (s *Snapshot) SkippedBackOff() bool {
 		old, replacement := s.Pods[i-1], s.Pods[i]
 		wait := replacement.History.Created.Sub(old.History.Ended)
 		isTooSoon := wait >= 0 && wait < backoff.PodFailure().Initial/2
-		// If a regular container never ran, the controller counts the back-off from an earlier time.
-		if Failure(old.History, old.Pod).Role == Regular && isTooSoon {
+		// After other failures, the controller may count the back-off from a time before the pod's end.
+		regularContainerFailed := Failure(old.History, old.Pod).Role == Regular
+		if regularContainerFailed && isTooSoon {
 			return true
 		}
 	}

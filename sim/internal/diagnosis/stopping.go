@@ -31,15 +31,16 @@ type Stop struct {
 	Expected bool
 }
 
-// Kill returns when the container is killed, unless it exits sooner.
+// Kill returns when the container gets SIGKILL, unless it exits sooner. That is at the end of the grace
+// period, but at least minGrace after SIGTERM.
 func (s Stop) Kill() time.Time {
-	if s.Signal.IsZero() {
+	if s.Signal.IsZero() { // a sidecar that waits for other containers gets SIGTERM by the end of the grace period
 		return s.At.Add(s.Grace + minGrace)
 	}
 	return history.Later(s.At.Add(s.Grace), s.Signal.Add(minGrace))
 }
 
-// Stops returns the stops of the pod's containers that are under way or expected at the given time.
+// Stops returns a Stop for each container that the kubelet is stopping now, or will stop if a probe keeps failing.
 func (p SavedPod) Stops(now time.Time) (stops []Stop) {
 	if p.IsTerminal() || p.NodeLost {
 		return nil
@@ -52,7 +53,7 @@ func (p SavedPod) Stops(now time.Time) (stops []Stop) {
 		spec := p.Spec.Container(i)
 		s.Container = spec.Name
 		s.Role = about("", &p.History.Containers[i]).Role
-		if s.Kind == ProbeFailed && p.killsAlone(i) {
+		if s.Kind == ProbeFailed && p.probeKillsOnlyContainer(i) {
 			if probeGrace := probeOf(spec, s.Detail).TerminationGracePeriodSeconds; probeGrace != nil {
 				s.Grace = apitime.Seconds(*probeGrace)
 			}
@@ -60,16 +61,17 @@ func (p SavedPod) Stops(now time.Time) (stops []Stop) {
 		preStop := min(s.Grace, apitime.Seconds(spec.PreStopSeconds()))
 		s.Signal = s.At.Add(preStop)
 		if s.Role == Sidecar && s.Kind == Terminating {
-			s.Signal = p.turnOf(i, s.Signal)
+			s.Signal = p.sidecarSignalTime(i, s.Signal)
 		}
 		stops = append(stops, s)
 	}
 	return stops
 }
 
-// killsAlone reports whether a failed probe stops only the i-th container. Otherwise the kubelet
-// stops the whole pod, with the pod's grace period.
-func (p SavedPod) killsAlone(i int) bool {
+// probeKillsOnlyContainer reports whether a failed probe of the i-th container stops only that
+// container. With restartPolicy Never, the kubelet stops the whole pod instead, with the pod's grace
+// period, if the container is the last regular one that runs.
+func (p SavedPod) probeKillsOnlyContainer(i int) bool {
 	if i < len(p.Spec.InitContainers) || p.Spec.RestartPolicy != pod.RestartNever {
 		return true
 	}
@@ -83,7 +85,8 @@ func (p SavedPod) killsAlone(i int) bool {
 
 func isRunning(c *history.Container) bool { return len(c.Runs) > 0 && c.Runs[len(c.Runs)-1].End == nil }
 
-// stopOf returns the cause, start and grace period of the stop of the i-th container, if there is one.
+// stopOf returns why and since when the kubelet is stopping the i-th container, and the grace period.
+// If no stop is under way, it predicts the stop that a failing probe will cause. ok is false if there is neither.
 func (p SavedPod) stopOf(i int, now time.Time) (s Stop, ok bool) {
 	h := p.History
 	spec := p.Spec.Container(i)
@@ -91,7 +94,7 @@ func (p SavedPod) stopOf(i int, now time.Time) (s Stop, ok bool) {
 	kills := killsOf(spec, p.events, h.Stopping)
 	s.Grace = apitime.Seconds(field.ValueOr(p.Spec.TerminationGracePeriodSeconds, 30))
 	if !isRunning(c) {
-		// The status does not show a run until its postStart hook has succeeded.
+		// The container may be running anyway: the status shows a run only after its postStart hook has succeeded.
 		for _, k := range kills {
 			isNew := len(c.Runs) == 0 || k.last.After(c.Runs[len(c.Runs)-1].Finished)
 			if k.Kind == HookFailed && isNew {
@@ -105,7 +108,7 @@ func (p SavedPod) stopOf(i int, now time.Time) (s Stop, ok bool) {
 	}
 	s.Started = c.Runs[len(c.Runs)-1].Started
 	for _, k := range kills {
-		if k.follows(s.Started) && p.isBeforeDeletion(k.last) {
+		if k.happenedSince(s.Started) && p.isBeforeDeletion(k.last) {
 			s.Kind = k.Kind
 			s.Detail = k.Detail
 			s.Message = k.evidence
@@ -119,7 +122,7 @@ func (p SavedPod) stopOf(i int, now time.Time) (s Stop, ok bool) {
 		s.At = done
 		return s, true
 	}
-	if !h.Stopping.IsZero() {
+	if isDeleted := !h.Stopping.IsZero(); isDeleted {
 		s.Kind = Terminating
 		s.At = h.Stopping
 		s.Grace = p.DeletionTimestamp.Sub(h.Stopping)
@@ -133,18 +136,18 @@ func (p SavedPod) isBeforeDeletion(t time.Time) bool {
 	return p.History.Stopping.IsZero() || t.Before(p.History.Stopping)
 }
 
-// expectProbeStop completes s with the stop that follows if a probe of the running container keeps
-// failing. It returns false if no probe is failing.
+// expectProbeStop predicts when the kubelet stops the running container c if its liveness or startup
+// probe keeps failing. It returns s with that cause and time, or false if no such probe is failing.
 func (p SavedPod) expectProbeStop(s Stop, c *pod.Container, now time.Time) (_ Stop, ok bool) {
-	f := failuresOf(c.Name, p.events)
-	if f.probe == "startup" && p.hasStarted(c.Name) {
+	f := probeFailuresOf(c.Name, p.events)
+	if f.probe == "startup" && p.hasStarted(c.Name) { // the probe has succeeded since
 		return s, false
 	}
 	s.Kind = ProbeFailed
 	s.Detail = f.probe
 	s.Message = f.output
 	s.Expected = true
-	s.At, ok = f.reachThreshold(probeOf(c, f.probe), s.Started, now)
+	s.At, ok = f.thresholdTime(probeOf(c, f.probe), s.Started, now)
 	return s, ok
 }
 
@@ -158,18 +161,19 @@ func (p SavedPod) hasStarted(container string) bool {
 	return false
 }
 
-// reachThreshold returns when the probe reaches its failureThreshold if it keeps failing. ok is false
-// if the latest probe of the run, which began at started, is not known to have failed.
-func (f probeFailures) reachThreshold(probe pod.Probe, started, now time.Time) (at time.Time, ok bool) {
+// thresholdTime returns when the probe reaches its failureThreshold if it keeps failing. started is when
+// the container's current run began. ok is false unless the latest probe of that run is known to have failed.
+func (f probeFailures) thresholdTime(probe pod.Probe, started, now time.Time) (at time.Time, ok bool) {
 	period := apitime.Seconds(int64(probe.PeriodSeconds))
 	timeout := apitime.Seconds(int64(probe.TimeoutSeconds))
 	interval := max(period, timeout)
-	latestProbeFailed := f.last.After(started) && now.Sub(f.last) <= interval+2*time.Second
+	const slack = 2 * time.Second
+	latestProbeFailed := f.last.After(started) && now.Sub(f.last) <= interval+slack
 	if probe.FailureThreshold <= 0 || !latestProbeFailed {
 		return at, false
 	}
-	inARow := int32(1)
-	if f.first.Before(started) { // each earlier run has used up the threshold
+	inARow := int32(1)           // the consecutive failures so far
+	if f.first.Before(started) { // f.count includes earlier runs, each of which failed failureThreshold times
 		inARow = max(1, f.count%probe.FailureThreshold)
 	} else if f.last.Sub(f.first) < time.Duration(f.count)*interval { // there was no time for a success in between
 		inARow = min(f.count, probe.FailureThreshold)
@@ -197,9 +201,10 @@ func (p SavedPod) workEnded() (at time.Time) {
 	return at
 }
 
-// turnOf returns when a sidecar gets SIGTERM, which is not before earliest. Sidecars stop after the
-// containers that follow them in the spec. turnOf returns zero if one of those is still running.
-func (p SavedPod) turnOf(sidecar int, earliest time.Time) time.Time {
+// sidecarSignalTime returns when the sidecar with the given container index gets SIGTERM. The kubelet
+// first waits for all containers that follow the sidecar in the spec. The result is not before
+// earliest, or is zero if such a container is still running.
+func (p SavedPod) sidecarSignalTime(sidecar int, earliest time.Time) time.Time {
 	for _, c := range p.History.Containers[sidecar+1:] {
 		if isRunning(&c) {
 			return time.Time{}
@@ -211,14 +216,14 @@ func (p SavedPod) turnOf(sidecar int, earliest time.Time) time.Time {
 	return earliest
 }
 
-// missedEviction reports whether a taint has evicted the running pod, and its kubelet has not begun
-// to stop it. That shows a lost node even if the pod was never ready.
-func (p SavedPod) missedEviction() bool {
-	has := func(reason string) bool {
+// kubeletMissedEviction reports whether a taint has evicted the running pod, but no event shows that
+// its kubelet has begun to stop it. That is a sign of a lost node, even if the pod was never ready.
+func (p SavedPod) kubeletMissedEviction() bool {
+	hasEventSinceDeletion := func(reason string) bool {
 		return slices.ContainsFunc(p.events, func(e *jobsim.Event) bool {
 			return e.Reason == reason && !e.LastTimestamp.Before(p.History.Stopping.Add(-eventLag))
 		})
 	}
 	isDeletedButRunning := p.DeletionTimestamp != nil && !p.RunningSince.IsZero()
-	return isDeletedButRunning && has("TaintManagerEviction") && !has("Killing")
+	return isDeletedButRunning && hasEventSinceDeletion("TaintManagerEviction") && !hasEventSinceDeletion("Killing")
 }

@@ -103,7 +103,7 @@ func stateOfContainers(h *history.Pod, p Pod) Cause {
 			loop := about(CrashLoop, c)
 			loop.Parts = []Cause{Exit(h, i, c.Runs[len(c.Runs)-1])}
 			return loop
-		case waits != Starting:
+		case waits != Starting: // any other waiting reason is an error
 			return cannotStart(c, s.State.Waiting.Reason, s.State.Waiting.Message)
 		case c.Sidecar && s.State.Running != nil && !field.ValueOr(s.Started, true):
 			return about(SidecarProbe, c)
@@ -152,7 +152,7 @@ func Holdup(h *history.Pod, activity history.Activity) (Cause, bool) {
 // empty, or if the pod has a node or scheduling gates.
 func External(p *pod.Pod, scheduler string) (Cause, bool) {
 	cause := Cause{Kind: Unschedulable, Reason: "Unschedulable", Detail: scheduler}
-	if c := p.Status.Condition(pod.Scheduled); c != nil && c.Reason != string(Gated) {
+	if c := p.Status.Condition(pod.Scheduled); c != nil && c.Reason != string(Gated) { // a message about gates is not the scheduler's
 		cause.Message = schedulerVerdict(c.Message)
 	}
 	awaitsNode := p.Spec.NodeName == "" && len(p.Spec.SchedulingGates) == 0
@@ -199,7 +199,7 @@ func ShowsLostNode(p *pod.Pod) bool {
 	return notReady && containers != nil && containers.Status == jobsim.ConditionTrue
 }
 
-// waitOf returns the kind of a container's waiting state, or Starting if w is nil.
+// waitOf classifies a container's waiting state. It returns Starting if there is no problem, or w is nil.
 func waitOf(c *history.Container, w *pod.ContainerStateWaiting) Kind {
 	if w == nil {
 		return Starting

@@ -6,8 +6,9 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// sayAssumptions adds a sentence for each assumption that jobsim made about the Job's containers,
-// neighbors and nodes.
+// sayAssumptions adds a sentence for each assumption that jobsim made: how containers behave, which other
+// pods satisfy the podAffinity, and which platform the nodes have. It also adds two of them to the
+// explanation's causes, by which a CronJob's summary groups its Jobs.
 func (w *writer) sayAssumptions() {
 	if n := len(w.assumed); n > 0 {
 		w.say("No workload describes %s, so jobsim assumed that %s after %s",

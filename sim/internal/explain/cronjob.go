@@ -26,10 +26,10 @@ type Summary struct {
 }
 
 type group struct {
-	key         string
-	first       Explanation
-	jobs        int
-	least, most time.Duration
+	key               string
+	first             Explanation
+	jobs              int
+	shortest, longest time.Duration // the durations of the Jobs
 }
 
 // shownGroups is how many groups of similar Jobs a CronJob's summary explains in detail.
@@ -43,10 +43,10 @@ func (s *Summary) Add(e Explanation) {
 	}
 	i := slices.IndexFunc(s.groups, func(g group) bool { return g.key == key })
 	if i < 0 {
-		i, s.groups = len(s.groups), append(s.groups, group{key: key, first: e, least: e.Duration})
+		i, s.groups = len(s.groups), append(s.groups, group{key: key, first: e, shortest: e.Duration})
 	}
 	g := &s.groups[i]
-	g.jobs, g.least, g.most = g.jobs+1, min(g.least, e.Duration), max(g.most, e.Duration)
+	g.jobs, g.shortest, g.longest = g.jobs+1, min(g.shortest, e.Duration), max(g.longest, e.Duration)
 }
 
 // Clone returns a copy to which Jobs can be added independently.
@@ -106,16 +106,16 @@ func (s *Summary) longestJobIsUnfinished() bool {
 	var unfinished, ended time.Duration
 	for _, g := range s.groups {
 		if g.first.Outcome == history.NotEnded {
-			unfinished = max(unfinished, g.most)
+			unfinished = max(unfinished, g.longest)
 		} else {
-			ended = max(ended, g.most)
+			ended = max(ended, g.longest)
 		}
 	}
 	return unfinished > ended
 }
 
-// groupsToShow returns the groups that are explained in detail. Each outcome's largest group comes
-// before any second-largest one, so that rare failures show.
+// groupsToShow returns the groups of similar Jobs that are explained in detail. It takes the largest
+// group of each outcome first, so that a rare failure is not crowded out, and then the rest by size.
 func (s *Summary) groupsToShow() []group {
 	bySize := slices.Clone(s.groups)
 	slices.SortStableFunc(bySize, func(a, b group) int { return cmp.Compare(b.jobs, a.jobs) })
@@ -136,7 +136,7 @@ func (g *group) lines() []string {
 	e := &g.first
 	head := e.Lines[0]
 	if g.jobs > 1 {
-		head = fmt.Sprintf("%d Jobs %s after %s", g.jobs, verb(e.Outcome, g.jobs), span(g.least, g.most))
+		head = fmt.Sprintf("%d Jobs %s after %s", g.jobs, verb(e.Outcome, g.jobs), span(g.shortest, g.longest))
 		if e.Outcome == history.Failed {
 			head += ": " + e.Reason
 		}

@@ -17,7 +17,7 @@ import (
 
 // This file reports how the timing of edits and of pods affected the end of a Job.
 
-// decided returns the revision that decided the Job's outcome, or the latest if none has.
+// decided returns the Job as it was when its outcome was decided, or as it is now if the outcome is open.
 func (r *Record) decided() *job.Job {
 	if c := r.decision(); c != nil {
 		return c.Job
@@ -25,7 +25,7 @@ func (r *Record) decided() *job.Job {
 	return &job.Job{Spec: r.Job.Spec, Status: r.Job.Status}
 }
 
-// sayLateEdit adds a sentence if the spec is no longer the one that decided the outcome.
+// sayLateEdit adds a sentence if the Job's spec was edited after its outcome was decided.
 func (w *writer) sayLateEdit() {
 	if changes := history.Changes(&w.decided().Spec, &w.Job.Spec); changes != "" {
 		w.say("It was edited after its outcome was decided (%s), which does not change the outcome", changes)
@@ -46,7 +46,8 @@ func (w *writer) sayEditedLimit() {
 		if e.At.After(c.At) {
 			continue
 		}
-		before := onlyLimit(w.Job.SpecAt(e.At.Add(-time.Nanosecond)), c.Reason)
+		specBeforeEdit := w.Job.SpecAt(e.At.Add(-time.Nanosecond))
+		before := onlyLimit(specBeforeEdit, c.Reason)
 		if change := history.Changes(before, decisive); change != "" {
 			w.say("An edit after %s set that limit (%s)", duration(e.At.Sub(w.Job.Created)), change)
 			return
@@ -54,8 +55,8 @@ func (w *writer) sayEditedLimit() {
 	}
 }
 
-// onlyLimit returns a spec with only the limit of s that fails a Job for the given reason, or nil if
-// the reason is not about a limit.
+// onlyLimit returns a spec with a single field of s: the limit that the failure reason refers to. It
+// returns nil if the reason refers to no limit.
 func onlyLimit(s *job.Spec, reason string) *job.Spec {
 	switch reason {
 	case job.ReasonBackoffLimitExceeded:
@@ -77,16 +78,19 @@ func (w *writer) sayWaitForLostNode() {
 	isLost := func(e entry) bool { return e.cause.Kind == diagnosis.NodeLost }
 	grace := apitime.Seconds(field.ValueOr(w.Job.Spec.Template.Spec.TerminationGracePeriodSeconds, 0))
 	wait := w.Job.Over().Sub(c.At)
-	if wait > grace+time.Minute && slices.ContainsFunc(w.endedPods(), isLost) {
+	waitedUnusuallyLong := wait > grace+time.Minute
+	if waitedUnusuallyLong && slices.ContainsFunc(w.endedPods(), isLost) {
 		w.say("It finished %s after its outcome was decided, because a pod on a lost node could not end sooner", duration(wait))
 	}
 }
 
-// Stopped records that the i-th container of a pod has exited after the kubelet told it to stop.
+// Stopped records that the i-th container of a pod has exited after the kubelet told it to stop. It
+// keeps only stops that took at least a second and kept the Job waiting.
 func (r *Record) Stopped(p *pod.Pod, i int, run *kubelet.Run) {
 	took := run.FinishedAt.Sub(run.StopOrdered)
 	grace := apitime.Seconds(run.PodGraceSeconds)
-	// An undecided Job does not wait for a deleted pod, unless its podReplacementPolicy is Failed.
+	// While its outcome is open, a Job waits for a deleted pod only if its podReplacementPolicy is
+	// Failed. Only then does r.deleted still list the pod.
 	awaited := r.decision() != nil || p.DeletionTimestamp == nil || r.deleted[p.UID].Kind != ""
 	delaysJob := awaited && r.Job.Over().IsZero()
 	if took < time.Second || !delaysJob {
@@ -104,7 +108,7 @@ func (r *Record) Stopped(p *pod.Pod, i int, run *kubelet.Run) {
 // exitKilled is the exit code after SIGKILL.
 const exitKilled = 128 + 9
 
-// saySlowStops adds a sentence about the longest stop that the Job waited for.
+// saySlowStops adds a sentence about the container that kept the Job waiting longest while it stopped.
 func (w *writer) saySlowStops() {
 	if len(w.slowStops) > 0 {
 		e := slices.MaxFunc(w.slowStops, func(a, b entry) int { return cmp.Compare(a.longest, b.longest) })
@@ -132,8 +136,10 @@ func (b *batch) add(h *history.Pod) {
 	}
 }
 
-// sayLockstep adds a sentence if more pods ended in the deciding instant than the decision needed.
-func (w *writer) sayLockstep() {
+// saySimultaneousEnds explains the effects of pods that ended in the same instant and decided the Job's
+// outcome. If fewer pods would have decided it, the others only just escaped deletion. If some
+// succeeded and some failed, the failures overrode the successPolicy.
+func (w *writer) saySimultaneousEnds() {
 	c := w.decision()
 	b := w.lastEnded
 	if c == nil {

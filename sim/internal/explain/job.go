@@ -125,7 +125,7 @@ func (w *writer) write() {
 	w.sayReleaseFailures()
 	w.sayDecision()
 	w.sayEditedLimit()
-	w.sayLockstep()
+	w.saySimultaneousEnds()
 	w.saySlowStops()
 	w.sayWaitForLostNode()
 	w.sayLateEdit()

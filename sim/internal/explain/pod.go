@@ -29,7 +29,7 @@ var fixedWords = map[diagnosis.Kind]string{
 // failure returns a phrase that describes why a pod failed, or how a container run ended.
 func failure(c diagnosis.Cause) string { return failureOf(1, c) }
 
-// failureOf is like [failure] for n pods with the same cause.
+// failureOf describes why n pods failed with the same cause. The text may contain the placeholder {node}.
 func failureOf(n int, c diagnosis.Cause) string {
 	them := pick(n, "the pod", "them")
 	theyWere := pick(n, "the pod was", "they were")

@@ -78,14 +78,16 @@ type Record struct {
 	running     []string // the containers without a workload that run until their pod ends
 }
 
-// AssumedRunning records that nothing describes a container, so that it runs until its pod ends.
+// AssumedRunning records that the user gave no behavior for a container, and that jobsim assumed that
+// it runs until its pod ends.
 func (r *Record) AssumedRunning(container string) {
 	if !slices.Contains(r.running, container) {
 		r.running = append(r.running, container)
 	}
 }
 
-// Assumed records that nothing describes a container, so that it succeeds after the given time.
+// Assumed records that the user gave no behavior for a container, and that jobsim assumed that it
+// succeeds after the given time.
 func (r *Record) Assumed(container string, after time.Duration) {
 	if !slices.Contains(r.assumed, container) {
 		r.assumed, r.assumedTime = append(r.assumed, container), after
@@ -263,23 +265,25 @@ func (r *Record) EvictionRefused(p diagnosis.Pod, err error) {
 	r.protected.add(finding{text: "from " + node + " (" + trimmed(err.Error()) + ")"}, h, 1)
 }
 
-// countRestarts counts a pod's container restarts by cause, except for those that known already shows.
-func (c *causes) countRestarts(h *history.Pod, known *pod.Status) {
+// countRestarts counts a pod's container restarts by cause. It skips the restarts in the status
+// alreadyCounted.
+func (c *causes) countRestarts(h *history.Pod, alreadyCounted *pod.Status) {
 	for i := range h.Containers {
 		container := &h.Containers[i]
 		counted := int32(0)
-		for s := range known.AllContainers() {
+		for s := range alreadyCounted.AllContainers() {
 			if s.Name == container.Name {
 				counted = s.RestartCount
 			}
 		}
 		// A run that is missing from the history is taken to have ended like the next known one.
 		for _, run := range container.Runs {
-			restarts := min(run.Number, container.LatestRun()-1) // no restart has followed the latest run
+			// This is the restart count once the next run has begun. No restart has followed the latest run.
+			restarts := min(run.Number, container.LatestRun()-1)
 			if run.End == nil || restarts <= counted {
 				continue
 			}
-			ranAgainAfterReboot := container.Init && run.End.ExitCode == 0
+			ranAgainAfterReboot := container.Init && run.End.ExitCode == 0 // not a failure
 			if !ranAgainAfterReboot {
 				cause := worded(failure, diagnosis.Exit(h, i, run))
 				c.restarts.add(cause, h, int(restarts-counted))

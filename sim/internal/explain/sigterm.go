@@ -23,20 +23,22 @@ type assumedStops struct {
 	// count is the number of default responses, and grace is the longest grace period among them.
 	count int
 	grace time.Duration
-	// followed is the first stop at which a command was followed under an assumption.
-	followed diagnosis.AssumedStop
+	// interpreted is the first stop at which a command was interpreted under an assumption.
+	interpreted diagnosis.AssumedStop
 }
 
-// AssumedStop records that the response of a pod's container to SIGTERM rests on an assumption.
+// AssumedStop records that jobsim had to assume how a pod's container responds to SIGTERM. It notes the
+// container as decisive if ignoring the signal would change how the Job counts the pod.
 func (r *Record) AssumedStop(p *pod.Pod, stop diagnosis.AssumedStop) {
 	s := &r.stops
-	if len(stop.Facts) > 0 {
-		if s.followed.Container == "" {
-			s.followed = stop
+	if len(stop.Facts) > 0 { // the response was read from the container's command
+		if s.interpreted.Container == "" { // only the first is reported
+			s.interpreted = stop
 		}
 		return
 	}
-	// The Job controller does not wait for a pod that it has already counted as failed.
+	// The container exits at once by default. That is irrelevant if the outcome is decided, or if the
+	// Job controller has already counted the pod.
 	if r.decision() != nil || r.hasEnded(p) {
 		return
 	}
@@ -68,8 +70,8 @@ func (r *Record) actionOn(p *pod.Pod, container string, code int32) job.PodFailu
 	return job.ActionCount
 }
 
-// mayMissDeadline reports whether the Job's outcome was decided so shortly before its deadline that
-// the grace periods of the default responses could have used up the rest.
+// mayMissDeadline reports whether the Job might have exceeded its activeDeadlineSeconds if the containers
+// that were assumed to exit at once on SIGTERM had used their whole grace period instead.
 func (r *Record) mayMissDeadline() bool {
 	c := r.decision()
 	if c == nil || c.Reason == job.ReasonDeadlineExceeded || c.Job.Spec.ActiveDeadlineSeconds == nil {
@@ -84,18 +86,18 @@ func (r *Record) mayMissDeadline() bool {
 	return waves > 0 && r.stops.grace >= left/time.Duration(waves)
 }
 
-// sayAssumedStops adds a sentence if the outcome depends on the default response to SIGTERM, and
-// another if a command's response was followed under an assumption.
+// sayAssumedStops adds a sentence if the outcome depends on the assumption that containers exit at once
+// on SIGTERM. It adds another if jobsim assumed something to interpret a container's signal handling.
 func (w *writer) sayAssumedStops() {
 	names := w.stops.decisive
-	if w.mayMissDeadline() {
+	if w.mayMissDeadline() { // then every stop matters, and not only those that change how a pod counts
 		names = w.stops.containers
 	}
 	if n := len(names); n > 0 {
 		w.say("The outcome depends on the assumption that %s %s at once on SIGTERM, with code 143; a process without a handler does not (see onTerm)",
 			containerList(names), pick(n, "exits", "exit"))
 	}
-	if stop := w.stops.followed; stop.Container != "" {
+	if stop := w.stops.interpreted; stop.Container != "" {
 		w.say("For the response of container %s to SIGTERM, jobsim assumed that %s", stop.Container,
 			legible.Line(legible.List(legible.Items(stop.Facts, legible.MaxNames))))
 	}

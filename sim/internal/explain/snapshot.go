@@ -48,12 +48,12 @@ func Snapshot(s *diagnosis.Snapshot, now time.Time) (lines []string, first diagn
 	return w.Lines, *mainCause
 }
 
-// sayExportedRefusal adds a sentence if the API server refused to create the pods of an exported Job.
+// sayExportedRefusal adds a sentence if the API server refused to create the pods of a Job from kubectl get output.
 func (w *writer) sayExportedRefusal(refusal diagnosis.Finding) {
 	if refusal.Kind == "" {
 		return
 	}
-	if c := w.decision(); c != nil {
+	if c := w.decision(); c != nil { // the refusals lasted until the Job's outcome was decided
 		w.say("For the last %s, the API server refused to create its pods: %s", duration(c.At.Sub(refusal.Since)), trimmed(refusal.Message))
 		return
 	}
@@ -64,7 +64,7 @@ func (w *writer) sayExportedRefusal(refusal diagnosis.Finding) {
 // specMayDiffer follows a sentence which says that today's spec does not explain a Job's failure.
 const specMayDiffer = "The spec may have been edited since, or the cluster may run an older release with other rules"
 
-// sayExportedBackoffLimit adds a sentence if the backoffLimit ended an exported Job.
+// sayExportedBackoffLimit adds a sentence if the backoffLimit ended a Job from kubectl get output.
 func (w *writer) sayExportedBackoffLimit(s *diagnosis.Snapshot) {
 	failures, byRestarts, ok := s.LimitReached()
 	if !ok {
@@ -81,8 +81,8 @@ func (w *writer) sayExportedBackoffLimit(s *diagnosis.Snapshot) {
 	}
 }
 
-// sayExportedDecision adds sentences about what decided the outcome of an exported Job, or about its
-// failed indexes if the outcome is still open.
+// sayExportedDecision adds sentences about what decided the outcome of a Job from kubectl get output.
+// If the outcome is still open, it describes the Job's failed indexes instead.
 func (w *writer) sayExportedDecision(s *diagnosis.Snapshot) {
 	failed := field.ValueOr(w.Job.Status.FailedIndexes, "")
 	switch {
@@ -97,7 +97,7 @@ func (w *writer) sayExportedDecision(s *diagnosis.Snapshot) {
 	}
 }
 
-// Gone says what events show of a pod that is not in the input.
+// Gone returns one or two sentences about a pod that the input shows only through events.
 func Gone(g diagnosis.GonePod) string {
 	if g.Kind == diagnosis.Preempted {
 		return sentence("The scheduler preempted pod %s to make room for a pod of higher priority (%s)", g.Pod, trimmed(g.Message))
@@ -127,7 +127,7 @@ func eventsOf(g diagnosis.GonePod) string {
 		facts = append(facts, "failed its "+g.Detail+" probe ("+output+")")
 	case g.Kind == diagnosis.ProbeFailed:
 		facts = append(facts, "failed its "+g.Detail+" probe")
-	case g.Reason != "":
+	case g.Reason != "": // the kind is CrashLoop, and a BackOff event confirms it
 		facts = append(facts, "crashed into a restart back-off (CrashLoopBackOff)")
 	}
 	return "show that " + containerName(g.Cause) + " " + legible.List(facts)

@@ -109,7 +109,8 @@ func (e *entry) String() string { return e.withNodes(e.text) }
 // failure is like String for the cause of a failure, but uses the plural for several pods.
 func (e *entry) failure() string { return e.withNodes(failureOf(e.count, e.cause) + e.note) }
 
-// withNodes fills in the node placeholder of a description.
+// withNodes replaces the placeholder {node} in text with the entry's nodes, as in "node a" or
+// "their node (a, b)".
 func (e *entry) withNodes(text string) string {
 	name := "their node (" + strings.Join(legible.Items(e.nodes, 3), ", ") + ")"
 	if len(e.nodes) == 1 {

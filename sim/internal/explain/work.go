@@ -17,10 +17,10 @@ type Work struct {
 	done, repeated job.Indexes
 }
 
-// Observe adds a revision of the Job's spec.
+// Observe updates the number of successes that the Job needs, given its latest spec. The number never falls.
 func (w *Work) Observe(spec *job.Spec) {
 	w.indexed = field.ValueOr(spec.CompletionMode, "") == job.Indexed
-	if w.indexed { // Succeeded counts the needed successes, one for each index
+	if w.indexed { // Work.Succeeded adds 1 to w.needed for each new index
 		return
 	}
 	parallelism := field.ValueOr(spec.Parallelism, 1)
@@ -40,10 +40,11 @@ func (w *Work) Succeeded(p *pod.Pod) {
 		return
 	}
 	w.done = w.done.Add(index)
-	w.needed++
+	w.needed++ // the first success of each index is needed
 }
 
-// Surplus returns the number of successes that the Job did not need, or 0 if w is partial.
+// Surplus returns the number of successes that the Job did not need. It returns 0 if the Job had started
+// before the simulation, because the earlier successes are unknown.
 func (w *Work) Surplus() int {
 	if w.Partial {
 		return 0
@@ -51,7 +52,7 @@ func (w *Work) Surplus() int {
 	return max(0, w.successes-w.needed)
 }
 
-// Sentence describes the surplus, which must not be 0.
+// Sentence says that the Job's work succeeded more often than needed. [Work.Surplus] must not be 0.
 func (w *Work) Sentence() string {
 	work := "some work"
 	often := "more than once"

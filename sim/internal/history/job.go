@@ -84,7 +84,7 @@ func (f *Job) Condition(types ...job.ConditionType) *Condition {
 // SpecAt returns the spec that the Job had at the time t.
 func (f *Job) SpecAt(t time.Time) *job.Spec {
 	for _, e := range f.Edits {
-		if e.At.After(t) {
+		if e.At.After(t) { // the first edit after t holds the spec that it replaced
 			return e.old
 		}
 	}

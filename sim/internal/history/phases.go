@@ -82,15 +82,16 @@ func (c *Container) appendRunPhases(phases []Phase, policy pod.RestartPolicy, en
 	return phases
 }
 
-// appendWaitPhases appends the times in which the container could not start. Each lasts until the
-// next wait or run, or else until end.
+// appendWaitPhases appends a phase for each period in which the container could not start. A period
+// lasts until the container's next wait or next run, or else until the time end.
 func (c *Container) appendWaitPhases(phases []Phase, end time.Time) []Phase {
 	for n, w := range c.Waits {
 		until := end
 		if n+1 < len(c.Waits) {
 			until = c.Waits[n+1].From
 		}
-		nextRun := slices.IndexFunc(c.Runs, func(r Run) bool { return r.Number > w.After })
+		previousRunNumber := w.After
+		nextRun := slices.IndexFunc(c.Runs, func(r Run) bool { return r.Number > previousRunNumber })
 		if nextRun >= 0 {
 			until = Earlier(until, c.Runs[nextRun].Started)
 		}
@@ -228,8 +229,9 @@ func firstKnownFailure(failures []Replacement, at time.Time) int {
 		if r.Since.After(at) {
 			break
 		}
-		// The Job learns of an end on a lost node only when that node returns.
-		isUnreported := r.Since.Equal(r.Old.Ended) && r.Old.Reported.After(at)
+		// If a pod ends on a lost node, the Job learns of that only when the node returns.
+		failedByEnding := r.Since.Equal(r.Old.Ended) // rather than by being deleted
+		isUnreported := failedByEnding && r.Old.Reported.After(at)
 		if !isUnreported {
 			return i
 		}
@@ -237,7 +239,8 @@ func firstKnownFailure(failures []Replacement, at time.Time) int {
 	return -1
 }
 
-// backOffsBefore returns the controller's delays between a failure and the creation of the replacement p.
+// backOffsBefore returns the Job controller's back-offs between the time of a failure and the creation
+// of the replacement p. It prefers the back-offs of p's completion index, if there are any.
 func backOffsBefore(p *Pod, failure time.Time, delays []Delay) []Phase {
 	var ofAnyIndex, ofSameIndex []Phase
 	for _, d := range delays {
@@ -249,7 +252,8 @@ func backOffsBefore(p *Pod, failure time.Time, delays []Delay) []Phase {
 			}
 		}
 	}
-	if ofSameIndex == nil { // if several indexes back off, the controller reports only the delay that ends first
+	// If several indexes back off, the controller reports only the delay that ends first. So p's own may be missing.
+	if ofSameIndex == nil {
 		return ofAnyIndex
 	}
 	return ofSameIndex

@@ -146,7 +146,7 @@ func WithoutFalseRestart(s *pod.ContainerStatus) *pod.ContainerStatus {
 	}
 	corrected := *s
 	corrected.RestartCount--
-	if s.State.Terminated != nil {
+	if s.State.Terminated != nil { // the current state already shows the removed run
 		corrected.LastTerminationState = pod.ContainerState{}
 	}
 	return &corrected

@@ -163,7 +163,8 @@ func (r *Reader) read(stream io.Reader) error {
 	return r.readYAML(data)
 }
 
-// readYAML reads YAML documents, each of which must be an export.
+// readYAML reads YAML documents that were saved from a cluster or a simulated run, as by kubectl get -o yaml.
+// It rejects a manifest if r.ForManifest is set.
 func (r *Reader) readYAML(data []byte) error {
 	if len(data) > yamldoc.MaxBytes {
 		return fmt.Errorf("YAML is limited to %d MiB; export with -o json instead, which may be larger", yamldoc.MaxBytes>>20)
@@ -174,7 +175,7 @@ func (r *Reader) readYAML(data []byte) error {
 		}
 		n := value.Node
 		switch {
-		case n.Kind == yamldoc.Null:
+		case n.Kind == yamldoc.Null: // an empty document
 			continue
 		case n.Kind == yamldoc.List:
 			return r.instead("an array without the List around it")

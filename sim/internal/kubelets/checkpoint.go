@@ -79,14 +79,14 @@ func (c *container) resume() {
 	}
 }
 
-// withSaves returns how long the work takes if a checkpoint is saved after each interval of it,
-// except at its end. If that overflows, it returns the longest duration.
-func withSaves(work, interval, saving time.Duration) time.Duration {
-	saves := max(0, work-1) / interval
-	if saving != 0 && saves > (math.MaxInt64-work)/saving {
+// withSaves returns how long the work takes, including checkpoints. A checkpoint follows each full
+// interval of work and takes the time saveTime. If the sum overflows, withSaves returns the longest duration.
+func withSaves(work, interval, saveTime time.Duration) time.Duration {
+	saves := max(0, work-1) / interval // -1, because no checkpoint is saved at the very end
+	if saveTime != 0 && saves > (math.MaxInt64-work)/saveTime {
 		return math.MaxInt64
 	}
-	return work + saves*saving
+	return work + saves*saveTime
 }
 
 // dropCheckpoints discards a succeeded pod's checkpoints, so the Job's next pod starts from zero.

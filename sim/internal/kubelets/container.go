@@ -277,7 +277,8 @@ func (c *container) finishStep() {
 	}
 }
 
-// succeed records the container's success, and reports the pod's if no other container has work left.
+// succeed records that the container has succeeded. If it is the last regular container of a Job's pod
+// to do so, succeed calls OnSuccess.
 func (c *container) succeed() {
 	c.succeeded = true
 	w := c.worker

@@ -17,12 +17,12 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// FailsForever reports whether each present and future pod of the Job is certain to hang or to fail
-// without effect on the Job, and not all of them hang. If unlimited is set, a failure that counts
-// against the backoffLimit has no effect.
-func (k *Kubelets) FailsForever(r *store.Job, unlimited bool) bool {
+// FailsForever reports whether the Job is certain to retry forever. Each present and future pod must
+// either hang or fail without bringing the Job closer to its end, and some pod must be able to fail.
+// noBackoffLimit says that the Job controller ignores the backoffLimit.
+func (k *Kubelets) FailsForever(r *store.Job, noBackoffLimit bool) bool {
 	j := r.Get()
-	f := fate{kubelets: k, job: j, unlimited: unlimited}
+	f := failurePredictor{kubelets: k, job: j, noBackoffLimit: noBackoffLimit}
 	if j.Spec.PodFailurePolicy != nil {
 		f.rules = j.Spec.PodFailurePolicy.Rules
 	}
@@ -34,7 +34,7 @@ func (k *Kubelets) FailsForever(r *store.Job, unlimited bool) bool {
 		if index >= 0 {
 			next.Index = &index
 		}
-		if !f.isFutile(j.NewPod(next), k.opts.Numbering.NextReplica(r, index), nil) {
+		if !f.cannotAdvanceJob(j.NewPod(next), k.opts.Numbering.NextReplica(r, index), nil) {
 			return false
 		}
 	}
@@ -42,18 +42,19 @@ func (k *Kubelets) FailsForever(r *store.Job, unlimited bool) bool {
 		if row.Owner() != r || !row.Outline().HasFinalizer(job.TrackingFinalizer) {
 			continue
 		}
-		if !f.isExistingPodFutile(row) {
+		if !f.existingPodCannotAdvanceJob(row) {
 			return false
 		}
 	}
 	return f.someFail
 }
 
-// isExistingPodFutile reports whether a pod has failed without effect, or can only hang or do so.
-func (f *fate) isExistingPodFutile(row *store.Pod) bool {
+// existingPodCannotAdvanceJob reports whether an existing pod is certain not to bring its Job closer to
+// its end. It returns false in case of doubt, as for a pod that is being deleted or evicted.
+func (f *failurePredictor) existingPodCannotAdvanceJob(row *store.Pod) bool {
 	p := row.Get()
 	if p.IsTerminal() {
-		return p.Status.Phase == pod.Failed && !f.hasEffect(f.ruleFor(p.Status))
+		return p.Status.Phase == pod.Failed && !f.advancesJob(f.ruleFor(p.Status))
 	}
 	w := f.kubelets.workers.Get(row)
 	awaitsKubelet := w == nil && p.Spec.NodeName != ""
@@ -61,12 +62,12 @@ func (f *fate) isExistingPodFutile(row *store.Pod) bool {
 	if p.DeletionTimestamp != nil || awaitsKubelet || isDisrupted {
 		return false
 	}
-	return f.isFutile(p, row.Replica(), w)
+	return f.cannotAdvanceJob(p, row.Replica(), w)
 }
 
-// mayBeRefused reports whether a pod may get to a node that rejects or evicts it.
+// mayBeRefused reports whether a pod with the given spec may end up on a node that rejects or evicts it.
 func (k *Kubelets) mayBeRefused(spec *pod.Spec) bool {
-	if spec.NodeName != "" {
+	if spec.NodeName != "" { // the pod bypasses the scheduler's checks
 		return true
 	}
 	// Only a toleration lets the scheduler choose such a node.
@@ -76,8 +77,8 @@ func (k *Kubelets) mayBeRefused(spec *pod.Spec) bool {
 	return len(spec.Tolerations) > 0 && slices.ContainsFunc(k.opts.Nodes.All(), mayRefuse)
 }
 
-// nextIndexes returns the completion indexes that get pods as long as no index ends, or only -1 if
-// the Job is not Indexed.
+// nextIndexes returns the completion indexes that the Job is working on: the lowest unfinished indexes,
+// up to its parallelism. If the Job is not Indexed, the list holds only -1.
 func nextIndexes(j *job.Job) (list []int) {
 	if field.ValueOr(j.Spec.CompletionMode, "") != job.Indexed {
 		return []int{-1}
@@ -92,51 +93,56 @@ func nextIndexes(j *job.Job) (list []int) {
 	return list
 }
 
-// A fate predicts which rules of a Job's podFailurePolicy its pods will match. The number len(rules)
+// A failurePredictor predicts which rules of a Job's podFailurePolicy its pods will match. The number len(rules)
 // stands for no rule.
-type fate struct {
-	kubelets  *Kubelets
-	job       *job.Job
-	rules     []job.PodFailurePolicyRule
-	unlimited bool
-	someFail  bool // some pod can fail instead of hanging
+type failurePredictor struct {
+	kubelets       *Kubelets
+	job            *job.Job
+	rules          []job.PodFailurePolicyRule
+	noBackoffLimit bool
+	someFail       bool // some pod can fail instead of hanging
 }
 
-// ruleFor returns the first rule that a failed pod with the given status matches, or len(f.rules) if there is none.
-func (f *fate) ruleFor(status pod.Status) int {
+// ruleFor returns the index of the first podFailurePolicy rule that matches a failed pod with the given
+// status, or len(f.rules) if there is none.
+func (f *failurePredictor) ruleFor(status pod.Status) int {
 	if i, ok := f.job.PodFailurePolicyRuleFor(&pod.Pod{Status: status}); ok {
 		return i
 	}
 	return len(f.rules)
 }
 
-// hasEffect reports whether a failure that matches the rule brings the Job closer to its end.
-func (f *fate) hasEffect(rule int) bool {
+// advancesJob reports whether a pod failure brings the Job closer to its end. rule is the index of the
+// podFailurePolicy rule that the failure matches, or len(f.rules) if it matches none.
+func (f *failurePredictor) advancesJob(rule int) bool {
 	if rule == len(f.rules) || f.rules[rule].Action == job.ActionCount {
-		return !f.unlimited
+		return !f.noBackoffLimit
 	}
 	return f.rules[rule].Action != job.ActionIgnore
 }
 
-// ruleForCondition returns the first rule that a pod with only the given condition matches.
-func (f *fate) ruleForCondition(t pod.ConditionType, status jobsim.ConditionStatus) int {
+// ruleForCondition returns the index of the first podFailurePolicy rule that matches a pod condition, or
+// len(f.rules) if there is none.
+func (f *failurePredictor) ruleForCondition(t pod.ConditionType, status jobsim.ConditionStatus) int {
 	return f.ruleFor(pod.Status{Conditions: []pod.Condition{{Type: t, Status: status}}})
 }
 
-// isFutile reports whether a pod can only hang or fail without effect. w is its worker, or nil.
+// cannotAdvanceJob reports whether a pod can only hang, or fail without bringing its Job closer to its
+// end. w is its worker, or nil. It sets f.someFail if the pod can fail.
 //
-// The first rule that any container or condition matches decides. So a failure has no effect if the
-// pod is certain to match some rule before the first rule with an effect that it may match.
-func (f *fate) isFutile(p *pod.Pod, replica int32, w *podWorker) bool {
-	none := len(f.rules)
-	possible := []int{none} // the rules that the pod may match
+// A failed pod is handled by the first podFailurePolicy rule that it matches. The function collects
+// the indexes of the rules that the pod may match, and finds an upper bound for the first match. No
+// possible rule up to that bound may advance the Job.
+func (f *failurePredictor) cannotAdvanceJob(p *pod.Pod, replica int32, w *podWorker) bool {
+	noRule := len(f.rules)
+	possible := []int{noRule} // the rules that the pod may match
 	for _, t := range [...]pod.ConditionType{pod.Scheduled, pod.ReadyToStartContainers, pod.Initialized, pod.ContainersReady, pod.Ready} {
 		possible = append(possible, f.ruleForCondition(t, jobsim.ConditionTrue), f.ruleForCondition(t, jobsim.ConditionFalse))
 	}
-	// These are the latest rules that can decide if an init container fails, if the main containers
-	// end, and if the pod is preempted.
+	// There is one upper bound for each way to fail: an init container fails, the main containers
+	// end, or the pod is preempted.
 	byInit := neverFails
-	byMain := none
+	byMain := noRule
 	byPreemption := neverFails
 	if f.kubelets.opts.PreemptEvery > 0 {
 		byPreemption = f.ruleForCondition(pod.DisruptionTarget, jobsim.ConditionTrue)
@@ -154,79 +160,83 @@ func (f *fate) isFutile(p *pod.Pod, replica int32, w *podWorker) bool {
 		for _, code := range all {
 			possible = append(possible, f.ruleForExit(c.Name, code))
 		}
-		if isInit && c.IsSidecar() {
+		if isInit && c.IsSidecar() { // a sidecar's exit does not fail the pod
 			continue
 		}
 		if !slices.Contains(all, 0) {
 			cannotSucceed = true
 		}
-		latest := f.latestRule(c.Name, codes, isInit)
+		highest := f.highestRuleForExits(c.Name, codes, isInit)
 		if !isInit {
-			byMain = min(byMain, latest)
+			byMain = min(byMain, highest) // all main containers end, so the lowest bound holds
 			continue
 		}
-		byInit = max(byInit, latest)
-		if cannotSucceed { // the main containers never start
+		byInit = max(byInit, highest) // any one init container may be the one that fails
+		if cannotSucceed {            // the main containers never start
 			byMain = neverFails
 		}
 	}
 	// A pod that has failed is not ready, so it is certain to match a rule about that.
 	notReady := min(f.ruleForCondition(pod.Ready, jobsim.ConditionFalse), f.ruleForCondition(pod.ContainersReady, jobsim.ConditionFalse))
 	byContainers := min(max(byInit, byMain), notReady)
-	lastToDecide := max(byContainers, byPreemption)
-	if lastToDecide != neverFails {
+	upperBound := max(byContainers, byPreemption)
+	if upperBound != neverFails {
 		f.someFail = true
 	}
-	mayHaveEffect := func(rule int) bool { return rule <= lastToDecide && f.hasEffect(rule) }
-	return cannotSucceed && !slices.ContainsFunc(possible, mayHaveEffect)
+	mayAdvanceJob := func(rule int) bool { return rule <= upperBound && f.advancesJob(rule) }
+	return cannotSucceed && !slices.ContainsFunc(possible, mayAdvanceJob)
 }
 
 // neverFails takes the place of a rule if a pod cannot fail in some way. It is less than every rule.
 const neverFails = -1
 
-// ruleForExit returns the first rule that a pod with only the given exit of a container matches.
-func (f *fate) ruleForExit(container string, code int32) int {
+// ruleForExit returns the index of the first podFailurePolicy rule that matches a container's exit code,
+// or len(f.rules) if there is none.
+func (f *failurePredictor) ruleForExit(container string, code int32) int {
 	end := pod.ContainerState{Terminated: &pod.ContainerStateTerminated{ExitCode: code}}
 	return f.ruleFor(pod.Status{ContainerStatuses: []pod.ContainerStatus{{Name: container, State: end}}})
 }
 
-// latestRule returns the latest rule that can decide if a container exits with one of the codes, or
-// neverFails if none of the codes can end the pod.
-func (f *fate) latestRule(container string, codes []int32, isInit bool) int {
-	latest := neverFails
+// highestRuleForExits finds the podFailurePolicy rule that each exit code of a container matches, and
+// returns the highest rule index. It returns neverFails if none of the codes can end the pod.
+func (f *failurePredictor) highestRuleForExits(container string, codes []int32, isInit bool) int {
+	highest := neverFails
 	for _, code := range codes {
 		podContinues := isInit && code == 0
 		if !podContinues {
-			latest = max(latest, f.ruleForExit(container, code))
+			highest = max(highest, f.ruleForExit(container, code))
 		}
 	}
-	return latest
+	return highest
 }
 
-// exitCodes returns the codes with which container i of the pod may exit, if they are known.
-// ifStopped holds further codes for a preemption, and for a sidecar at the end of its pod.
-func (f *fate) exitCodes(p *pod.Pod, i int, replica int32, w *podWorker) (codes, ifStopped []int32, known bool) {
+// exitCodes predicts the exit codes of the pod's i-th container. codes holds the codes with which it may
+// exit by itself, at the pod's deadline or after a failed probe. ifStopped holds the codes after a
+// preemption or, for a sidecar, at the end of its pod. known is false if no prediction is possible.
+// w is the pod's worker, or nil.
+func (f *failurePredictor) exitCodes(p *pod.Pod, i int, replica int32, w *podWorker) (codes, ifStopped []int32, known bool) {
 	opts := &f.kubelets.opts
 	spec := p.Spec.Container(i)
 	a := attemptOf(p, i, replica, opts.Loop.Now())
 	a.Job = f.job.Name
 	a.Created = f.job.CreationTimestamp
 	inspector := hidden.Of[inspect.Inspector[workload.Attempt, workload.Outcome]](opts.Workload)
-	outcomes := inspector.Later(a)
+	outcomes := inspector.Later(a) // all that this run and later runs can do
 	hasOutcome := w != nil && (w.containers[i].prepared || w.runs[i].Number > 0)
-	if hasOutcome { // the workload may have been replaced since
+	if hasOutcome { // it may come from a workload that has since been replaced
 		current := w.containers[i].outcome
-		current.FollowTerm = w.containers[i].followTerm // only the first step has it
+		current.FollowTerm = w.containers[i].followTerm // the outcomes of a run's later steps lack this field
 		outcomes = append(outcomes, current)
 		if w.runs[i].State == kubelet.Exited {
 			codes = append(codes, w.runs[i].ExitCode)
 		}
 	}
-	left, known := f.timeToRun(p)
+	left, known := f.minTimeBeforeDeadline(p)
 	hangs := false
 	for _, o := range outcomes {
 		starts := o.Err == nil && o.PullError == "" && o.ConfigError == "" && o.AdmissionError == ""
-		if !starts || o.Next != nil {
+		hasFurtherSteps := o.Next != nil
+		if !starts || hasFurtherSteps {
 			known = false
 		}
 		if !o.Hang {
@@ -248,9 +258,10 @@ func (f *fate) exitCodes(p *pod.Pod, i int, replica int32, w *podWorker) (codes,
 	return codes, ifStopped, known && len(outcomes) > 0 && !mayExitOrHang
 }
 
-// timeToRun returns how long each container can run at least before the pod's own deadline, if it
-// has one. It returns false if some container may not have started by then.
-func (f *fate) timeToRun(p *pod.Pod) (time.Duration, bool) {
+// minTimeBeforeDeadline returns the least time that each container gets to run before the pod's
+// activeDeadlineSeconds, or 0 if the pod has no deadline. It returns false if some container may not
+// have started by the deadline.
+func (f *failurePredictor) minTimeBeforeDeadline(p *pod.Pod) (time.Duration, bool) {
 	if p.Spec.ActiveDeadlineSeconds == nil {
 		return 0, true
 	}
@@ -259,6 +270,7 @@ func (f *fate) timeToRun(p *pod.Pod) (time.Duration, bool) {
 	startup := (pull + start) * time.Duration(len(p.Spec.Containers))
 	left := apitime.Seconds(*p.Spec.ActiveDeadlineSeconds) - margin - startup
 	restarts := slices.ContainsFunc(p.Spec.Containers, func(c pod.Container) bool { return c.RestartPolicy != nil })
-	mayStartLate := len(p.Spec.InitContainers) > 0 || restarts || !f.kubelets.opts.Missing.IsEmpty()
+	mayLackObject := !f.kubelets.opts.Missing.IsEmpty() // such as a Secret
+	mayStartLate := len(p.Spec.InitContainers) > 0 || restarts || mayLackObject
 	return left, left > 0 && !mayStartLate
 }

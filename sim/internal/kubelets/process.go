@@ -17,7 +17,8 @@ type Process interface {
 	Terminate()
 }
 
-// startProcess starts the run's Process, and reports whether the run has one.
+// startProcess starts the [Process] that runs the container, and reports whether there is one. Most
+// containers have none, because their end is known in advance.
 func (c *container) startProcess() bool {
 	p, ok := c.outcome.Next.(Process)
 	if ok {
@@ -26,13 +27,14 @@ func (c *container) startProcess() bool {
 	return ok
 }
 
+// exitProcess ends the container's run now with the given exit code. The container's [Process] calls it.
 func (c *container) exitProcess(code int32) {
 	c.outcome.Next = nil
 	c.outcome.ExitCode = code
-	c.schedule(working, 0)
+	c.schedule(working, 0) // replaces the planned end of the run
 }
 
-// terminateProcess sends SIGTERM to the run's Process, if it has one.
+// terminateProcess sends SIGTERM to the [Process] that runs the container, if there is one.
 func (c *container) terminateProcess() {
 	if p, ok := c.outcome.Next.(Process); ok {
 		p.Terminate()

@@ -15,15 +15,16 @@ type Step struct {
 // maxAnnouncedSaves is about how many checkpoints of one run are announced. They are evenly spread.
 const maxAnnouncedSaves = 2000
 
-// announceSteps calls OnStep for the end of the step that begins now, if the run has several steps.
-// For a run with checkpoints, it calls OnStep just before and at the end of each save.
+// announceSteps tells OnStep in advance at which times the container's work changes. If the run consists
+// of several steps, one such time is the end of the step that begins now. If the run saves checkpoints,
+// the times are just before and at the end of each save.
 func (c *container) announceSteps() {
 	onStep := c.worker.kubelets.OnStep
 	if onStep == nil {
 		return
 	}
 	now := c.loop().Elapsed()
-	length := min(max(0, c.outcome.After), math.MaxInt64-now)
+	length := min(max(0, c.outcome.After), math.MaxInt64-now) // now+length must not overflow
 	announce := func(after time.Duration) {
 		onStep(Step{Namespace: c.attempt.Namespace, Pod: c.attempt.Pod, Container: c.attempt.Container, At: now + after})
 	}
@@ -33,13 +34,13 @@ func (c *container) announceSteps() {
 	if c.outcome.Checkpoint <= 0 {
 		return
 	}
-	cycle := c.progress.cycle
-	lead := min(time.Second, cycle/2) // how long before the end of a save it is announced
+	cycle := c.progress.cycle         // the time from the end of one save to the end of the next
+	lead := min(time.Second, cycle/2) // how long "just before" is
 	if c.outcome.Saving > 0 {
 		lead = min(lead, c.outcome.Saving/2)
 	}
-	saves := (length - 1) / cycle
-	stride := saves/maxAnnouncedSaves + 1
+	saves := (length - 1) / cycle         // -1, because no checkpoint is saved at the very end
+	stride := saves/maxAnnouncedSaves + 1 // skips saves if there are too many
 	for n := time.Duration(1); n <= saves; n += stride {
 		announce(n*cycle - lead)
 		announce(n * cycle)

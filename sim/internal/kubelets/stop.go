@@ -47,7 +47,7 @@ func (c *container) scheduleKill(d time.Duration) {
 func (c *container) signal(grace time.Duration) bool {
 	c.grace = 0
 	if !c.termIsSet {
-		c.term = c.impliedTerm(grace)
+		c.term = c.defaultSIGTERMResponse(grace)
 		c.termIsSet = true
 	}
 	c.sendSIGTERM()

@@ -8,9 +8,10 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// impliedTerm returns the response to SIGTERM of a run whose workload sets none. The container's
-// command decides if it is followed. Otherwise the process exits at once.
-func (c *container) impliedTerm(grace time.Duration) workload.Termination {
+// defaultSIGTERMResponse returns how the container responds to SIGTERM if the user has not specified
+// that. If c.followTerm is set, it tries to read the response from the container's shell command.
+// Otherwise the process exits at once with 143. It reports each assumption to OnAssumedStop.
+func (c *container) defaultSIGTERMResponse(grace time.Duration) workload.Termination {
 	stop := diagnosis.AssumedStop{Container: c.attempt.Container, Grace: grace}
 	report := c.worker.opts().OnAssumedStop
 	if c.followTerm {
@@ -23,7 +24,7 @@ func (c *container) impliedTerm(grace time.Duration) workload.Termination {
 			}
 			return workload.Termination{Ignore: r.Ignore, After: r.After, Log: r.Log, ExitCode: r.ExitCode}
 		}
-		if c.attempt.Spec != nil && shell.MayTrap(c.attempt.Spec) { // a trap may exit with any code, so the default always matters
+		if c.attempt.Spec != nil && shell.MayTrap(c.attempt.Spec) { // a trap may exit with any code, so always tell the user
 			stop.Facts = []string{"it exits at once with 143, because its trap is too complex to follow (see onTerm)"}
 		}
 	}
@@ -34,7 +35,8 @@ func (c *container) impliedTerm(grace time.Duration) workload.Termination {
 	return workload.Termination{ExitCode: exitTerminated}
 }
 
-// codesAfterTerm returns the exit codes with which SIGTERM and SIGKILL may end a run.
+// codesAfterTerm returns the exit codes that a container run may have if the kubelet stops it.
+// o.Term is an explicit response to SIGTERM. With o.FollowTerm, the container's shell command decides.
 func codesAfterTerm(o *workload.Outcome, a *workload.Attempt) []int32 {
 	switch {
 	case o.Term != nil:

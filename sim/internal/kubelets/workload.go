@@ -51,7 +51,8 @@ func (c *container) prepareOutcome() {
 	}
 }
 
-// attemptOf describes the first run of container i of the pod, without the fields from its Job.
+// attemptOf describes the first run of the pod's i-th container, as input for a workload. If a Job owns
+// the pod, the caller must set the fields Job and Created.
 func attemptOf(p *pod.Pod, i int, replica int32, start time.Time) workload.Attempt {
 	spec := p.Spec.Container(i)
 	a := workload.Attempt{
@@ -70,7 +71,7 @@ func attemptOf(p *pod.Pod, i int, replica int32, start time.Time) workload.Attem
 	}
 	hasCommand := len(spec.Command) > 0 || len(spec.Args) > 0
 	hasExecProbe := isExec(spec.StartupProbe) || isExec(spec.LivenessProbe) || isExec(spec.ReadinessProbe)
-	if hasCommand || hasExecProbe {
+	if hasCommand || hasExecProbe { // otherwise the spec has no command to interpret
 		a.Spec = spec
 	}
 	return a
@@ -123,8 +124,8 @@ func (c *container) nextOutcome() workload.Outcome {
 	return outcome
 }
 
-// randOfStep returns the random source of the current step. It depends only on the seed and on
-// which step of which run this is, and not on the order of events.
+// randOfStep returns the random source for the current step of the container's run. The source depends
+// only on the seed and on the identity of the pod, container, run and step. So the order of events does not affect it.
 func (c *container) randOfStep() workload.Rand {
 	a := &c.attempt
 	o := c.worker.opts()
@@ -133,7 +134,7 @@ func (c *container) randOfStep() workload.Rand {
 		id = id.Name(a.Pod)
 	}
 	if c.job != nil {
-		id = o.Numbering.Distinguish(id, c.job)
+		id = o.Numbering.Distinguish(id, c.job) // from earlier Jobs of the same name
 	}
 	id = id.Number(int64(a.Index)).Number(int64(a.Replica)).Name(a.Container)
 	id = id.Number(int64(a.Run)).Number(int64(a.Try)).Number(int64(c.steps))

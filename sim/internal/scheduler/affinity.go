@@ -131,9 +131,10 @@ func (b *neighbors) filter(n *nodes.Node) unschedulable.Reasons {
 	return 0
 }
 
-// satisfiesAffinity reports whether the pod's affinity lets it go to the domain.
+// satisfiesAffinity reports whether the pod's required pod affinity lets it run in the topology domain d.
 func (b *neighbors) satisfiesAffinity(d domain) bool {
-	if b.assumed || b.wanted[d] != 0 {
+	hasMatchingPod := b.wanted[d] != 0
+	if b.assumed || hasMatchingPod { // assumed is set if pods outside the simulation match everywhere
 		return true
 	}
 	// The first pod of a group with affinity to itself may go to any domain.
@@ -206,7 +207,8 @@ func (s *Scheduler) neighborChanged(c store.Change[pod.Pod]) {
 	}
 }
 
-// NeighborAdded retries the pods that a new pod.Neighbor may help.
+// NeighborAdded retries the unschedulable pods if any of them waits for pod affinity. A new
+// [pod.Neighbor], which stands for pods outside the simulation, may satisfy that affinity.
 func (s *Scheduler) NeighborAdded() {
 	if s.waiting.Has(unschedulable.Affinity) {
 		s.capacityFreed(nil)

@@ -14,16 +14,16 @@ func (s *Scheduler) Forget(r *store.Pod) { s.waiting.Remove(r) }
 // HasAffinity reports whether any pod has had required pod affinity or anti-affinity.
 func (s *Scheduler) HasAffinity() bool { return s.hasAffinity }
 
-// Filter returns the first reason why node n would reject a pod with the given demand if the pods in
-// without were gone, or 0 if it would accept the pod. The pods in without must be distinct, and each
-// must be on some node. Filter ignores nominations, which only this scheduler knows.
-func (s *Scheduler) Filter(n *nodes.Node, r *store.Pod, demand nodes.Demand, without []*store.Pod) unschedulable.Reasons {
+// Filter returns the first reason why node n would reject pod r, or 0 if it would accept the pod. demand
+// holds the pod's requests. The pods in assumeGone are treated as deleted. They must be distinct, and
+// each must be on some node. Filter ignores nominations, which only this scheduler knows.
+func (s *Scheduler) Filter(n *nodes.Node, r *store.Pod, demand nodes.Demand, assumeGone []*store.Pod) unschedulable.Reasons {
 	registry := s.opts.Nodes
 	trial := n
-	if len(without) > 0 {
+	if len(assumeGone) > 0 {
 		trial = n.Hypothetical()
 	}
-	for _, other := range without {
+	for _, other := range assumeGone {
 		if registry.NodeOf(other) == n {
 			trial.Count(registry.Demand(other.Get()), -1)
 		}
@@ -33,11 +33,11 @@ func (s *Scheduler) Filter(n *nodes.Node, r *store.Pod, demand nodes.Demand, wit
 	}
 	counts := s.neighborsOf(r.Get())
 	count := func(delta int) {
-		for _, other := range without {
+		for _, other := range assumeGone {
 			counts.count(other.Get(), registry.NodeOf(other), delta)
 		}
 	}
 	count(-1)
-	defer count(1) // the counts are cached
+	defer count(1) // restores the counts, because they are cached
 	return counts.filter(n)
 }

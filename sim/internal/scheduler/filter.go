@@ -44,13 +44,15 @@ func (s *Scheduler) signature(r *store.Pod, p podInfo) string {
 	return s.describe(r, p).signature + s.affinitySignature(p.Pod)
 }
 
-// describe returns the pod's state, with its shape and signature filled in.
+// describe returns the pod's state, with two cache keys filled in. state.signature encodes the pod's
+// scheduling requirements. state.shape is the same without pod affinity and anti-affinity.
 func (s *Scheduler) describe(r *store.Pod, p podInfo) *podState {
 	state := s.states.Of(r)
-	if state.signature != "" && state.differed == s.opts.Nodes.PodsDiffer() {
+	// p has requests and a priority only if PodsDiffer is true, so the keys expire when that changes.
+	if state.signature != "" && state.podsDiffered == s.opts.Nodes.PodsDiffer() {
 		return state
 	}
-	state.differed = s.opts.Nodes.PodsDiffer()
+	state.podsDiffered = s.opts.Nodes.PodsDiffer()
 	placement := pod.Spec{NodeSelector: p.Spec.NodeSelector, Tolerations: p.Spec.Tolerations}
 	if a := p.Spec.Affinity; a != nil && a.NodeAffinity != nil {
 		placement.Affinity = &pod.Affinity{NodeAffinity: a.NodeAffinity}
@@ -143,13 +145,14 @@ func (s *Scheduler) selectNode(r *store.Pod, p podInfo) *nodes.Node {
 	return s.searchNodes(s.withNeighbors(p))
 }
 
-// searchNodes returns the best node that accepts the pod, or nil if there is none. It uses no cached verdicts.
+// searchNodes returns the best node that accepts the pod, or nil if there is none. The best node has the
+// fewest untolerated PreferNoSchedule taints, and then the fewest pods. searchNodes does not use the cache.
 func (s *Scheduler) searchNodes(p podInfo) *nodes.Node {
 	var best *nodes.Node
 	bestTaints := 0
 	s.opts.Nodes.Search(func(n *nodes.Node) bool {
 		if best != nil && bestTaints == 0 && best.IsEmptierThan(n) {
-			return false
+			return false // neither n nor a fuller node can win
 		}
 		if s.check(n, s.withNominated(n, p), p) != 0 {
 			return true
@@ -182,7 +185,7 @@ func (s *Scheduler) diagnose(r *store.Pod, p podInfo) unschedulable.Refusal {
 	}
 	o := s.outlookOf(r, p)
 	refusal.Reasons = o.allReasons()
-	refusal.Of = s.groupOf(r, p, o)
+	refusal.Of = s.retryGroupOf(r, p, o)
 	refusal.Words = s.preempt(r, p, o)
 	return refusal
 }

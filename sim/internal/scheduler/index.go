@@ -30,9 +30,9 @@ func (m podsByLabel) remove(l label, r *store.Pod) {
 	}
 }
 
-// rarest returns a label that every pod must have to match the selector. Among such labels, it
-// returns the label with the smallest set. If there is none, it returns the zero label.
-func (m podsByLabel) rarest(selector *jobsim.LabelSelector) (best label) {
+// rarestRequiredLabel returns the label that the fewest pods in m have, among the labels that the
+// selector requires. If the selector requires none, it returns the zero label, which stands for every pod.
+func (m podsByLabel) rarestRequiredLabel(selector *jobsim.LabelSelector) (best label) {
 	if selector == nil {
 		return best
 	}
@@ -62,7 +62,8 @@ type placedIndex struct {
 	labels map[*store.Pod][]label
 }
 
-// labelsOf returns the zero label, and the pod's labels that have one of the keys.
+// labelsOf returns the pod's labels that have one of the keys. The list starts with the zero label,
+// which stands for every pod.
 func labelsOf(p *pod.Pod, keys []string) []label {
 	labels := []label{{}}
 	for _, key := range keys {
@@ -80,7 +81,7 @@ func (x *placedIndex) add(r *store.Pod, keys []string) {
 		x.having.add(l, r)
 	}
 	for _, t := range antiAffinityTerms(r.Get()) {
-		l := x.avoiding.rarest(t.LabelSelector)
+		l := x.avoiding.rarestRequiredLabel(t.LabelSelector)
 		x.avoiding.add(l, r)
 		labels = append(labels, l)
 	}
@@ -95,13 +96,13 @@ func (x *placedIndex) remove(r *store.Pod) {
 	delete(x.labels, r)
 }
 
-// related returns the pods that p's terms select, and the pods whose anti-affinity selects p. The
-// result may include other pods too.
+// related returns the scheduled pods that p's affinity or anti-affinity selects, and the pods whose
+// anti-affinity selects p. The result may include other pods too. keys are all label keys that any selector uses.
 func (x *placedIndex) related(p *pod.Pod, keys []string) map[*store.Pod]bool {
 	pods := map[*store.Pod]bool{}
 	for _, terms := range [][]pod.PodAffinityTerm{podrules.AffinityTerms(p), antiAffinityTerms(p)} {
 		for _, t := range terms {
-			maps.Copy(pods, x.having[x.having.rarest(t.LabelSelector)])
+			maps.Copy(pods, x.having[x.having.rarestRequiredLabel(t.LabelSelector)])
 		}
 	}
 	for _, l := range labelsOf(p, keys) {

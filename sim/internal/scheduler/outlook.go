@@ -19,10 +19,10 @@ type outlook struct {
 	hopeless bool
 }
 
-// outlookOf returns the pod's outlook. The cluster must have a node.
+// outlookOf returns the result of trying the pod on all nodes. The cluster must have a node.
 //
-// Pod affinity is the last filter, so it can only turn away a pod that otherwise fits a node, with
-// or without preemption. outlookOf evaluates only those nodes again. A full cluster has few of them.
+// It starts from the cached results that ignore pod affinity. Pod affinity can only reject further
+// nodes, so only the nodes on which the pod may fit are evaluated again. A full cluster has few of them.
 func (s *Scheduler) outlookOf(r *store.Pod, p podInfo) outlook {
 	h := s.shapeOf(r, p)
 	best, fit := h.best()
@@ -35,14 +35,16 @@ func (s *Scheduler) outlookOf(r *store.Pod, p podInfo) outlook {
 		return o
 	}
 	o := s.applyAffinity(h, s.withNeighbors(p))
-	if !isNominated && o.fit != fitsAfterPreemption { // see shapeOf for why those outlooks do not last
+	// A nominated pod's result holds for no other pod, and a choice of victims may depend on the time.
+	if !isNominated && o.fit != fitsAfterPreemption {
 		field.Put(&s.shapes.outlooks, signature, o)
 	}
 	return o
 }
 
-// applyAffinity returns the outlook of a pod of the given shape. It evaluates the nodes again on
-// which the shape fits, with or without preemption. p must have its neighbors.
+// applyAffinity returns the result of trying the pod on all nodes, including pod affinity. h holds the
+// results without pod affinity, so only the nodes on which the pod may fit are evaluated again.
+// p must come from withNeighbors.
 func (s *Scheduler) applyAffinity(h *shape, p podInfo) outlook {
 	o := outlook{tally: &tally{
 		nodes:        h.nodes,
@@ -62,12 +64,13 @@ func (s *Scheduler) applyAffinity(h *shape, p podInfo) outlook {
 			bestRank = v.rank
 		}
 	})
-	o.fit = bestRank[0]
+	o.fit = bestRank[0] // a rank starts with fits, fitsAfterPreemption or doesNotFit
 	return o
 }
 
-// bestFit returns the position of the best node that accepts the pod, or -1 if there is none. Unlike
-// outlookOf, it skips the nodes that rank after the best node so far.
+// bestFit returns the index of the best node that accepts the pod without preemption, or -1 if there is
+// none. It takes the cached results, which ignore pod affinity. It then checks pod affinity only on
+// the nodes that could beat the best node so far.
 func (s *Scheduler) bestFit(r *store.Pod, p podInfo) int {
 	h := s.shapeOf(r, p)
 	switch i, fit := h.best(); {
@@ -78,7 +81,7 @@ func (s *Scheduler) bestFit(r *store.Pod, p podInfo) int {
 	}
 	o, isCached := s.shapes.outlooks[s.signature(r, p)]
 	knownNotToFit := isCached && o.fit != fits
-	if knownNotToFit && s.nominatedNode(r) == nil {
+	if knownNotToFit && s.nominatedNode(r) == nil { // the cached result does not hold for a nominated pod
 		return -1
 	}
 	p = s.withNeighbors(p)

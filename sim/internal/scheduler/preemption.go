@@ -119,8 +119,9 @@ func (s *Scheduler) startTime(r *store.Pod) time.Time {
 	return s.opts.Loop.Timestamp()
 }
 
-// rank orders the nodes for preemption. It compares the victims' highest priority, the sum of their
-// priorities, their number, and how long the first victim has run (upstream: pickOneNodeForPreemption).
+// rank returns the sort key of a node on which the given pods would be preempted. The lowest key wins.
+// It compares the victims' highest priority, the sum of their priorities, their number, and how long
+// the first victim has run (upstream: pickOneNodeForPreemption). victims[0] must have the highest priority.
 func (s *Scheduler) rank(victims []*store.Pod) [5]int64 {
 	if len(victims) == 0 {
 		return [5]int64{doesNotFit}

@@ -114,7 +114,7 @@ func (s *Scheduler) retryWaiting() {
 	}
 	var worthwhile func(*store.Pod, unschedulable.Refusal) bool
 	if s.isQuiet() {
-		worthwhile = s.mayDiffer
+		worthwhile = s.retryMayDiffer
 	}
 	s.waiting.Retry(worthwhile, func(r *store.Pod, before unschedulable.Refusal) (again unschedulable.Refusal, refused bool) {
 		p := s.podInfo(r)
@@ -126,7 +126,7 @@ func (s *Scheduler) retryWaiting() {
 		if again.Words != before.Words {
 			s.reportFailure(r, reasonUnschedulable, again.Words)
 		}
-		return s.quieten(r, again), true
+		return s.dropMessageIfQuiet(r, again), true
 	})
 }
 

@@ -8,21 +8,25 @@ import (
 // longQueue is the number of waiting pods above which Options.QuietQueue takes effect.
 const longQueue = 20
 
+// isQuiet reports whether Options.QuietQueue is in effect. If so, the scheduler skips the retries that
+// would only update a pod's message.
 func (s *Scheduler) isQuiet() bool { return s.opts.QuietQueue && s.waiting.Len() > longQueue }
 
-// quieten drops the refusal's message if the queue is quiet, so that the pods of a shape stay in one
-// group. It keeps the message of a pod whose result does not follow from its shape alone.
-func (s *Scheduler) quieten(r *store.Pod, refusal unschedulable.Refusal) unschedulable.Refusal {
-	if s.isQuiet() && refusal.Of != "" && s.nominatedNode(r) == nil {
+// dropMessageIfQuiet removes the message from a refusal while Options.QuietQueue is in effect. Pods
+// with equal requirements then stay in one retry group, although their messages would differ.
+func (s *Scheduler) dropMessageIfQuiet(r *store.Pod, refusal unschedulable.Refusal) unschedulable.Refusal {
+	hasRetryGroup := refusal.Of != ""
+	if s.isQuiet() && hasRetryGroup && s.nominatedNode(r) == nil { // a nominated pod has a result of its own
 		refusal.Words = ""
 	}
 	return refusal
 }
 
-// mayDiffer reports whether retrying the pod may change more than the counts in its message. The
-// reasons must stay current, because they decide which node changes wake the pod.
-func (s *Scheduler) mayDiffer(r *store.Pod, before unschedulable.Refusal) bool {
-	if before.Words != "" || len(s.opts.Nodes.All()) == 0 {
+// retryMayDiffer reports whether retrying a refused pod may change more than the node counts in its
+// message. A change of the reasons matters too, because they decide which node changes wake the pod.
+func (s *Scheduler) retryMayDiffer(r *store.Pod, before unschedulable.Refusal) bool {
+	keptMessage := before.Words != "" // see dropMessageIfQuiet
+	if keptMessage || len(s.opts.Nodes.All()) == 0 {
 		return true
 	}
 	p := s.podInfo(r)
@@ -30,12 +34,14 @@ func (s *Scheduler) mayDiffer(r *store.Pod, before unschedulable.Refusal) bool {
 	if o.fit != doesNotFit || o.allReasons() != before.Reasons {
 		return true
 	}
-	isPooled := s.pooled && before.Of == poolOf(s.describe(r, p))
+	// The pod must also still belong to its retry group, whose key is before.Of.
+	isPooled := s.pooled && before.Of == poolKey(s.describe(r, p))
 	return !isPooled && before.Of != s.signature(r, p)
 }
 
-// CurrentMessage returns why no node accepts a pod whose condition may be out of date because of
-// Options.QuietQueue. For any other pod, it returns "".
+// CurrentMessage returns the up-to-date reason why no node accepts a waiting pod. With
+// Options.QuietQueue, the message in the pod's condition may be out of date. CurrentMessage returns ""
+// if that message cannot be out of date, or if a node now accepts the pod.
 func (s *Scheduler) CurrentMessage(r *store.Pod) string {
 	state, p := s.states.Get(r), r.Get()
 	isWaiting := state != nil && state.refused && p.Spec.NodeName == ""
@@ -46,7 +52,7 @@ func (s *Scheduler) CurrentMessage(r *store.Pod) string {
 		return ""
 	}
 	o := s.outlookOf(r, s.podInfo(r))
-	if acceptingNodes := o.reasons[0]; acceptingNodes == 0 {
+	if acceptingNodes := o.reasons[0]; acceptingNodes == 0 { // reason 0 means that the node accepts the pod
 		return o.unavailable(o.rejections)
 	}
 	return ""

@@ -163,7 +163,7 @@ func (s *Scheduler) schedule(r *store.Pod) {
 		s.release(n)
 	case n == nil || s.missingClaim(p.Pod) != "":
 		refusal := s.diagnose(r, p)
-		queued, state := s.quieten(r, refusal), s.states.Of(r)
+		queued, state := s.dropMessageIfQuiet(r, refusal), s.states.Of(r)
 		s.waiting.Add(r, queued)
 		isQuiet := queued.Words == ""
 		wasReported := state.refused && p.Status.Condition(pod.Scheduled) != nil

@@ -60,10 +60,12 @@ func (v *verdict) fit() int64 { return v.rank[0] }
 // treeRoot is the index in shape.winners of the best of all nodes.
 const treeRoot = 1
 
-// ForgetShapes empties the cache. It must be called when a node or a priority class has changed.
+// ForgetShapes empties the cache of which pods fit which nodes. It must be called when a node or a
+// priority class has changed.
 func (s *Scheduler) ForgetShapes() { s.shapes = shapeCache{} }
 
-// touch records that the pods or nominations of node n have changed. n may be nil.
+// touch records that the pods on node n, or the pods nominated to it, have changed. The cached results
+// for n are then computed again when they are next needed. If n is nil, touch does nothing.
 func (s *Scheduler) touch(n *nodes.Node) {
 	c := &s.shapes
 	if n != nil {
@@ -73,14 +75,17 @@ func (s *Scheduler) touch(n *nodes.Node) {
 	if !isCached {
 		return
 	}
-	if len(c.changes) > maxChanges*(len(c.index)+extraNodes) {
+	logIsTooLong := len(c.changes) > maxChanges*(len(c.index)+extraNodes)
+	if logIsTooLong {
 		s.ForgetShapes()
 		return
 	}
 	c.changes = append(c.changes, i)
 }
 
-// shapeOf returns the pod's shape with current verdicts. The cluster must have a node.
+// shapeOf returns each node's result for the pod, ignoring pod affinity. Pods with equal requirements
+// share these results, so it evaluates only the nodes that have changed or are marked as stale.
+// The cluster must have a node.
 func (s *Scheduler) shapeOf(r *store.Pod, p podInfo) *shape {
 	c := &s.shapes
 	all := s.opts.Nodes.All()
@@ -90,7 +95,7 @@ func (s *Scheduler) shapeOf(r *store.Pod, p podInfo) *shape {
 		h = s.addShape(key)
 	}
 	nominated := s.nominatedNode(r)
-	if nominated != nil {
+	if nominated != nil { // the pod does not compete with its own nomination, so the shared result is wrong for it
 		h.stale = append(h.stale, c.index[nominated])
 	}
 	stale := append(h.stale, c.changes[h.seen:]...)
@@ -103,7 +108,8 @@ func (s *Scheduler) shapeOf(r *store.Pod, p podInfo) *shape {
 	for _, i := range slices.Compact(stale) {
 		v := s.evaluate(all[i], p)
 		h.set(i, v)
-		// A pod does not compete with its own nomination, and a victim that has not started ranks by the current time.
+		// The result stays stale if it holds only for this pod, or only for now. A preemption victim
+		// that has not started is ranked by the current time.
 		dependsOnTime := v.fit() == fitsAfterPreemption && slices.ContainsFunc(all[i].Placed(), hasNotStarted)
 		if all[i] == nominated || dependsOnTime {
 			h.stale = append(h.stale, i)
@@ -114,7 +120,9 @@ func (s *Scheduler) shapeOf(r *store.Pod, p podInfo) *shape {
 
 func hasNotStarted(r *store.Pod) bool { return r.Get().Status.StartTime == nil }
 
-// addShape adds a shape whose verdicts are all stale.
+// addShape adds and returns a cache entry for the pods whose requirements have the given key. All nodes
+// are marked as stale, so the caller must evaluate them. addShape first empties the cache if the cache
+// is full or the number of nodes has changed.
 func (s *Scheduler) addShape(key string) *shape {
 	c := &s.shapes
 	all := s.opts.Nodes.All()
@@ -136,29 +144,31 @@ func (s *Scheduler) addShape(key string) *shape {
 			noPreemption: map[string]int{},
 		},
 	}
+	// Build the tournament tree, in which winners[k] is the better of winners[2k] and winners[2k+1].
 	for i := range all {
 		h.stale = append(h.stale, i)
 		h.winners[len(all)+i] = i // the leaves are the second half of the tree
 	}
-	for k := len(all) - 1; k > 0; k-- { // all ranks are equal so far
+	for k := len(all) - 1; k > 0; k-- { // all ranks are equal so far, so the lower index wins
 		h.winners[k] = min(h.winners[2*k], h.winners[2*k+1])
 	}
 	c.byKey[key] = h
 	return h
 }
 
-// evaluate returns the node's verdict on the pod.
+// evaluate tries the pod on the node. The result says why the node rejects the pod, if it does, and
+// ranks the node against others. If the pod does not fit, the rank depends on the preemption victims.
 func (s *Scheduler) evaluate(n *nodes.Node, p podInfo) verdict {
-	seen := s.withNominated(n, p)
-	reason := s.check(n, seen, p)
+	withNominees := s.withNominated(n, p)
+	reason := s.check(n, withNominees, p)
 	if reason == 0 {
 		return verdict{rank: [5]int64{fits, int64(n.SoftTaints(p.Pod)), int64(n.PodCount())}}
 	}
 	victims, noPreemption := s.selectVictims(n, p)
-	return verdict{reason: reason, rejections: rejection(reason, seen, p), noPreemption: noPreemption, rank: s.rank(victims)}
+	return verdict{reason: reason, rejections: rejection(reason, withNominees, p), noPreemption: noPreemption, rank: s.rank(victims)}
 }
 
-// set replaces the verdict of the i-th node.
+// set stores the result of trying the pod on the i-th node, and updates the counts and the ranking.
 func (h *shape) set(i int, v verdict) {
 	old := h.verdicts[i]
 	h.verdicts[i] = v
@@ -173,7 +183,7 @@ func (h *shape) set(i int, v verdict) {
 	}
 }
 
-// better returns the position of the node with the lower rank, or the lower position if both rank the same.
+// better returns the better of two node indexes. The lower rank wins, and then the lower index.
 func (h *shape) better(i, j int) int {
 	first, second := min(i, j), max(i, j)
 	if slices.Compare(h.verdicts[second].rank[:], h.verdicts[first].rank[:]) < 0 {
@@ -182,8 +192,9 @@ func (h *shape) better(i, j int) int {
 	return first
 }
 
-// search calls visit for the nodes in subtree k that are wanted, starting with the best. If a node is
-// not wanted, no node that ranks after it may be wanted.
+// search walks the subtree k of the tournament tree, and calls visit with the index of each wanted node.
+// It starts with the best node. It skips a subtree whose best node is not wanted, so wanted must
+// reject every node that ranks below a rejected node.
 func (h *shape) search(k int, wanted func(i int) bool, visit func(i int)) {
 	winner := h.winners[k]
 	if !wanted(winner) {
@@ -201,16 +212,18 @@ func (h *shape) search(k int, wanted func(i int) bool, visit func(i int)) {
 	h.search(second, wanted, visit)
 }
 
-// replace counts the verdict v instead of old.
+// replace updates the counts after a node's result has changed from old to v.
 func (t *tally) replace(old, v verdict) {
 	if old.reason != v.reason || !slices.Equal(old.rejections, v.rejections) || !slices.Equal(old.noPreemption, v.noPreemption) {
 		recount(t.reasons, []unschedulable.Reasons{old.reason}, []unschedulable.Reasons{v.reason})
 		recount(t.rejections, old.rejections, v.rejections)
 		recount(t.noPreemption, old.noPreemption, v.noPreemption)
-		t.message = ""
+		t.message = "" // the cached message is out of date
 	}
 }
 
+// recount increments the count of each added key, and decrements the count of each removed key. It
+// deletes the counts that reach zero.
 func recount[K comparable](counts map[K]int, removed, added []K) {
 	for _, key := range added {
 		counts[key]++
@@ -223,24 +236,25 @@ func recount[K comparable](counts map[K]int, removed, added []K) {
 	}
 }
 
-// best returns the position of the node with the lowest rank, and whether the pod fits there.
+// best returns the index of the best node, and fits, fitsAfterPreemption or doesNotFit for that node.
 func (h *shape) best() (i int, fit int64) {
 	i = h.winners[treeRoot]
 	return i, h.verdicts[i].fit()
 }
 
-// allReasons combines the reasons of all nodes.
+// allReasons returns the union of the reasons for which the nodes reject the pod.
 func (t *tally) allReasons() (all unschedulable.Reasons) {
 	for reason := range t.reasons {
 		all |= reason
 	}
 	if all&unschedulable.InterPod != 0 {
-		all |= unschedulable.Full // a pod that leaves may help, as if it freed capacity
+		all |= unschedulable.Full // so that the pod is retried when another pod leaves a node
 	}
 	return all
 }
 
-// unavailable formats the number of nodes for each message (upstream: framework.FitError).
+// unavailable returns a message such as "0/3 nodes are available: 3 Insufficient cpu." counts holds the
+// number of nodes for each reason (upstream: framework.FitError).
 func (t *tally) unavailable(counts map[string]int) string {
 	return fmt.Sprintf("0/%d nodes are available: %s", t.nodes, histogram(counts))
 }

@@ -12,10 +12,10 @@ type podState struct {
 	demand nodes.Demand
 	// signature encodes the pod's requirements, and is empty until it is needed. shape is the same
 	// without pod affinity and anti-affinity.
-	signature, shape string
-	refusedAs        string // the result of Scheduler.signature when the pod was last refused
-	differed         bool   // the value of Registry.PodsDiffer when signature was set
-	refused          bool   // the pod has been reported as unschedulable
+	signature, shape     string
+	signatureWhenRefused string // the result of Scheduler.signature when the pod was last refused
+	podsDiffered         bool   // the value of Registry.PodsDiffer when signature was set
+	refused              bool   // the pod has been reported as unschedulable
 }
 
 // pinClass records the pod's priority class, so that later changes to the classes do not affect the
