@@ -28,7 +28,8 @@ import (
 
 const setSuspend = "add --set suspend=false"
 
-// noteSuspendedCronJobs says how to run each suspended CronJob, unless a step could resume it.
+// noteSuspendedCronJobs prints a note for each suspended CronJob that says how to run it. It prints
+// nothing if the Cluster document has steps, because a step could resume the CronJob.
 func noteSuspendedCronJobs(in *load.Input, e *environment) {
 	for _, o := range in.Objects {
 		cj, ok := o.(*cronjob.CronJob)

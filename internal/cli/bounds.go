@@ -70,8 +70,10 @@ func boundsCommand(e *environment) *cobra.Command {
 	})
 }
 
-// forgetBackOffs resets the settings that bounds and lint read, so that no warning calls them ignored.
-func forgetBackOffs(cfg *sim.Config) {
+// resetBackOffs resets the back-off settings in cfg to their defaults. A later warning lists the changed
+// settings that the command ignores. The commands bounds and lint do use the back-offs, so that warning
+// must not list them.
+func resetBackOffs(cfg *sim.Config) {
 	var defaults sim.Config
 	cfg.Controller.PodFailureBackOff = defaults.Controller.PodFailureBackOff
 	cfg.Kubelet.CrashLoop = defaults.Kubelet.CrashLoop
@@ -119,7 +121,7 @@ func (o *boundsOptions) run(_ context.Context, e *environment) error {
 			e.note("the bounds assume that probes succeed, so the sidecar " + c.Name + " passes its first startup probe")
 		}
 	}
-	forgetBackOffs(&run.Config)
+	resetBackOffs(&run.Config)
 	settings, policies := fast.BeyondDefault(run.Config, run.Objects)
 	e.warnOfIgnored("jobsim bounds ignores the Cluster document's %s", settings)
 	e.warnOfIgnored("jobsim bounds ignores %s", policies)

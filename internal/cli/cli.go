@@ -44,12 +44,12 @@ type environment struct {
 	status           statusLine
 	warnings         int
 	failOnWarning    bool
-	page             bool // the output is for the playground, which has no flags
+	inPlayground     bool // the output is for the playground, which has no flags
 }
 
-// either returns the words for the command line or for the playground.
+// either returns the second text if the output is for the playground, and the first text otherwise.
 func (e *environment) either(commandLine, page string) string {
-	if e.page {
+	if e.inPlayground {
 		return page
 	}
 	return commandLine
@@ -112,6 +112,7 @@ var commandGroups = []commandGroup{
 	{"Use kubectl's verbs on manifests:", []func(*environment) *cobra.Command{getCommand, describeCommand, eventsCommand, applyCommand}},
 }
 
+// init makes the help list the commands in the order in which they are added, not alphabetically.
 func init() { cobra.EnableCommandSorting = false }
 
 // Run runs the command that args name and returns the exit status. Args does not include the
@@ -163,7 +164,8 @@ func ErrorText(err error) string {
 		text = withoutPodRestartPolicy(text, err)
 	}
 	lines := strings.Split(text, "\n")
-	if more := len(lines) - legible.MaxItems; more > 1 { // a list that was already shortened has one extra line that says so
+	// Allow one line too many, because a list that was already shortened ends with a line that says so.
+	if more := len(lines) - legible.MaxItems; more > 1 {
 		text = fmt.Sprintf("%s\nand %d more lines", strings.Join(lines[:legible.MaxItems], "\n"), more)
 	}
 	return text
@@ -188,8 +190,9 @@ func withoutPodRestartPolicy(text string, err error) string {
 	return text
 }
 
-// withoutEarlierRestartPolicy returns a copy of errs that has only the last error about each
-// unsupported restartPolicy.
+// withoutEarlierRestartPolicy returns a copy of errs without repeated errors about an unsupported
+// restartPolicy. The API server rejects that field first by the rules for pods, and then by the rules for
+// Jobs. Only the last error is kept.
 func withoutEarlierRestartPolicy(errs []*jobsim.FieldError) []*jobsim.FieldError {
 	last := map[string]*jobsim.FieldError{} // by field
 	for _, e := range errs {

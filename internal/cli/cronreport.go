@@ -185,7 +185,8 @@ func (r *cronReport) isWaiting(s *sim.Slot) bool {
 	return cj.Spec.StartingDeadlineSeconds == nil || r.To.Sub(s.Time).Seconds() < float64(*cj.Spec.StartingDeadlineSeconds)
 }
 
-// diagnose finds out why the CronJob's Jobs did not complete. c is the cluster that ran the scenario.
+// diagnose records in r why the CronJob's Jobs did not complete. If a Job is unfinished, it also counts
+// the pods with and without a node. c is the cluster that ran the scenario.
 func (r *cronReport) diagnose(s sweep.Scenario, c *sim.Cluster) {
 	if r.jobs.HasUnfinished() {
 		r.placed, r.unplaced = cronstuck.CountPods(c, r.of)
@@ -278,6 +279,7 @@ func remarks(s *sim.Slot) (list []string) {
 	return list
 }
 
+// othersUnfinished returns a clause which says that n other Jobs were unfinished.
 func othersUnfinished(n int) string {
 	if n == 1 {
 		return "another Job was unfinished"

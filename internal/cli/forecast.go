@@ -131,7 +131,8 @@ func (o *forecastOptions) run(e *environment) error {
 	return writePicture(f.Timeline, o.timeline, screenOf(e.stdout.to).text(), e.stdout)
 }
 
-// readForecast makes the forecast from the exports. If they have no Jobs, the forecast is empty.
+// readForecast makes the forecast from the files, which hold the output of kubectl get. If they have no
+// Jobs, the forecast is empty.
 func (o *forecastOptions) readForecast(e *environment) (*forecast.Forecast, error) {
 	f, err := readSaved(o.files, e.stdin, func(exports ...io.Reader) (*forecast.Forecast, error) {
 		return forecast.Read(o.Options, exports...)

@@ -145,8 +145,8 @@ func (in *input) read(e *environment) (*load.Input, error) {
 	return got, nil
 }
 
-// notesOfDo returns the notes about a valid value of --do. Only a Workload document has notes, so it
-// parses the value as a document with one rule.
+// notesOfDo returns the notes about parts of a valid --do value that are easy to misread. Package workload
+// gives such notes only for a Workload document, so notesOfDo wraps the value in a document.
 func notesOfDo(do string) []string {
 	quoted, _ := json.Marshal(do) // a string always encodes
 	document := fmt.Appendf(nil, "{apiVersion: %s, kind: %s, rules: [{run: %s}]}", workload.APIVersion, workload.Kind, quoted)
@@ -164,7 +164,7 @@ func isIgnoredByLint(w manifest.Warning) bool {
 
 // printRemarks prints the warnings and notes about the files that were read.
 func (in *input) printRemarks(e *environment, got *load.Input) {
-	for _, text := range got.Setup.Warnings(in.withVariants(got)) {
+	for _, text := range got.Setup.Warnings(in.objectsWithVariants(got)) {
 		e.warn(text)
 	}
 	for _, note := range got.Notes {
@@ -181,11 +181,12 @@ func (in *input) printRemarks(e *environment, got *load.Input) {
 	}
 }
 
-// noteUnreadFolders names each folder among the files whose subfolders only -R would read.
-func (e *environment) noteUnreadFolders(files []string) {
+// noteUnreadFolders prints a note for each of the paths that is a folder with subfolders, because those
+// are read only with -R.
+func (e *environment) noteUnreadFolders(paths []string) {
 	isSubfolder := func(entry os.DirEntry) bool { return entry.IsDir() && !strings.HasPrefix(entry.Name(), ".") }
-	for _, name := range files {
-		if info, err := os.Stat(name); err != nil || !info.IsDir() { // opening a named pipe again would block
+	for _, name := range paths {
+		if info, err := os.Stat(name); err != nil || !info.IsDir() { // check before ReadDir, because opening a named pipe could block
 			continue
 		}
 		if entries, _ := os.ReadDir(name); slices.ContainsFunc(entries, isSubfolder) {
@@ -206,7 +207,8 @@ func extendSum(in *load.Input, text string) {
 	in.Sum = fmt.Sprintf("%x", sha256.Sum256([]byte(in.Sum+text)))
 }
 
-// objectAt returns the two parts of p.Object. Either is empty if it is unknown.
+// objectAt splits p.Object, such as "Job pi", into the kind and the name. Either is empty if it is
+// unknown.
 func objectAt(p manifest.Place) (kind, name string) {
 	kind, name, _ = strings.Cut(p.Object, " ")
 	return kind, name

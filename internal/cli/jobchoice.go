@@ -34,7 +34,9 @@ func jobChoices(objects []jobsim.Object, name string) []jobChoice {
 	return slices.DeleteFunc(all, func(c jobChoice) bool { return !slices.Contains(c.names, name) })
 }
 
-// allJobChoices returns a choice for each Job and CronJob among the objects.
+// allJobChoices returns a choice for each Job and CronJob among the objects. A choice lists the names that
+// --job accepts for the object, such as pi, default/pi, job/pi and default/pi#1. Its label is the first of
+// those names that selects no other object.
 func allJobChoices(objects []jobsim.Object) []jobChoice {
 	var all []jobChoice
 	uses := map[string]int{} // how many objects each name selects

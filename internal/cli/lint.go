@@ -34,8 +34,8 @@ const (
 	notChecked      lint.Rule = "not-checked"
 )
 
-// optionalRules are the rules that --ignore accepts.
-var optionalRules = append(slices.Clip(lint.Rules), notChecked)
+// ignorableRules are the rules that --ignore accepts.
+var ignorableRules = append(slices.Clip(lint.Rules), notChecked)
 
 // skipAdvice says why a Job was not checked, and how to check it.
 var skipAdvice = map[manifest.Reason]string{
@@ -89,7 +89,7 @@ func (o *lintOptions) define(cmd *cobra.Command) {
 func (o *lintOptions) addIgnored(list string) error {
 	names := strings.Split(list, ",")
 	o.ignore = append(o.ignore, names...)
-	allowed := legible.Each(optionalRules, func(r lint.Rule) string { return string(r) })
+	allowed := legible.Each(ignorableRules, func(r lint.Rule) string { return string(r) })
 	return among(allowed, names...)
 }
 
@@ -151,8 +151,8 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	return o.report(e, in, findings, checked)
 }
 
-// reportNothingToLint prints which Jobs were skipped in an input that has no Job to check. It returns
-// readErr, together with any error from printing.
+// reportNothingToLint handles an input in which no Job can be checked. It prints the Jobs that were
+// skipped, and the line with the totals. It returns readErr, joined with any error from printing.
 func (o *lintOptions) reportNothingToLint(e *environment, in *load.Input, readErr error) error {
 	const checked = 0
 	err := readErr
@@ -255,7 +255,7 @@ func (o *lintOptions) trialWorkload(e *environment, in *load.Input) (workload.Wo
 	if err != nil {
 		return nil, err
 	}
-	forgetBackOffs(&run.Config) // lint does use these settings, so they need no warning
+	resetBackOffs(&run.Config) // lint does use these settings, so they need no warning
 	settings, _ := fast.BeyondDefault(run.Config, run.Objects)
 	e.warnOfIgnored("jobsim lint ignores the Cluster document's %s", settings)
 	if in.Workload == nil {

@@ -74,7 +74,7 @@ the objects that are deployed with it, such as the rest of its Helm chart.
 
 Rules:
 `
-	for _, rule := range optionalRules {
+	for _, rule := range ignorableRules {
 		text += fmt.Sprintf("  %-25s %s\n", rule, ruleSummaries[rule])
 		for _, page := range rulePages[rule] {
 			text += "      " + page + "\n"

@@ -261,7 +261,7 @@ func TestLintAnnotations(t *testing.T) {
 
 func TestEveryRuleIsDescribed(t *testing.T) {
 	page := readText(t, "../../docs/lint.md")
-	for _, rule := range optionalRules {
+	for _, rule := range ignorableRules {
 		assert.NotEmpty(t, ruleSummaries[rule], rule)
 		assert.Contains(t, page, "| `"+string(rule)+"` |")
 	}

@@ -37,12 +37,14 @@ func (f finding) object() string {
 	return legible.Line(kindAndName)
 }
 
-// isAboutUnreadInput reports whether the finding is about input that lint could not check.
-func (f finding) isAboutUnreadInput() bool { return f.Rule == invalidManifest || f.Rule == notChecked }
+// isAboutUncheckedInput reports whether the finding is about input that lint could not check.
+func (f finding) isAboutUncheckedInput() bool {
+	return f.Rule == invalidManifest || f.Rule == notChecked
+}
 
 // details returns the lines that explain the finding.
 func (f finding) details() []string {
-	if f.isAboutUnreadInput() { // the message says it all
+	if f.isAboutUncheckedInput() { // the message says it all
 		return []string{f.Message}
 	}
 	return legible.Each([]string{f.Field + ": " + f.Message, f.Arithmetic}, legible.Line)
@@ -72,13 +74,13 @@ func lintReport(findings []finding, checked int, s screen) string {
 	}
 	errs := findingsWhere(findings, func(f finding) bool { return f.Severity == lint.Error })
 	notes := findingsWhere(findings, func(f finding) bool { return f.Severity == lint.Note })
-	unread := findingsWhere(findings, finding.isAboutUnreadInput)
-	manifests := checked + countUnread(unread)
+	unchecked := findingsWhere(findings, finding.isAboutUncheckedInput)
+	manifests := checked + countUncheckedObjects(unchecked)
 
 	totals := fmt.Sprintf("%s and %s in %s.\n",
 		legible.Count(len(errs), "error"), legible.Count(len(notes), "note"), legible.Count(manifests, "manifest"))
 	report := s.wrap(totals, "") + formatFindings(errs, s) + formatNotes(notes, s)
-	canBeSilenced := len(findings) > len(unread)
+	canBeSilenced := len(findings) > len(unchecked)
 	if canBeSilenced {
 		advice := fmt.Sprintf("\nTo silence a rule, use --ignore RULE or the annotation %s: RULE.\n", lint.IgnoreAnnotation)
 		report += s.wrap(advice, "")
@@ -97,9 +99,9 @@ func findingsWhere(findings []finding, keep func(finding) bool) []finding {
 	return kept
 }
 
-// countUnread returns how many objects the findings about unread input concern. An invalid object can
-// have several findings, which are adjacent.
-func countUnread(findings []finding) int {
+// countUncheckedObjects returns how many objects lint could not check, given the findings about those objects. An
+// invalid object can have several findings, which are adjacent.
+func countUncheckedObjects(findings []finding) int {
 	isSameObject := func(a, b finding) bool { return a.File == b.File && a.Name == b.Name }
 	return len(slices.CompactFunc(slices.Clone(findings), isSameObject))
 }
@@ -120,12 +122,12 @@ func formatFindings(findings []finding, s screen) string {
 // maxSeparateNotes is the most objects for which the notes of one rule are printed separately.
 const maxSeparateNotes = 3
 
-// formatNotes formats the notes one by one, except that the notes of a rule that applies to many
-// objects are merged. The merged notes come last.
+// formatNotes formats each note as its own paragraph. The exception is a rule with notes about more than
+// maxSeparateNotes manifests. Its notes are merged into one paragraph, which comes after the others.
 func formatNotes(notes []finding, s screen) string {
 	separate := notes
 	var merged string
-	for _, rule := range optionalRules {
+	for _, rule := range ignorableRules {
 		ofRule := findingsWhere(notes, func(f finding) bool { return f.Rule == rule })
 		if countManifests(ofRule) > maxSeparateNotes {
 			merged += mergeNotes(rule, ofRule, s)
@@ -145,7 +147,8 @@ func countManifests(findings []finding) int {
 	return len(seen)
 }
 
-// mergeNotes formats the notes of one rule as one paragraph that has each message once, with its places.
+// mergeNotes formats the notes of one rule as one paragraph. Each distinct message appears once, followed
+// by the places to which it applies.
 func mergeNotes(rule lint.Rule, notes []finding, s screen) string {
 	placesByMessage := map[string][]string{}
 	for _, f := range notes {
@@ -166,8 +169,8 @@ func mergeNotes(rule lint.Rule, notes []finding, s screen) string {
 	return text.String()
 }
 
-// coverage returns the line that says how many Jobs and CronJobs were checked, and how many files were
-// not. checked is the number of valid Jobs and CronJobs.
+// coverage returns a line such as "3 Jobs checked, 1 file skipped." checked is the number of valid Jobs
+// and CronJobs. The line also counts the invalid ones as checked.
 func coverage(in *load.Input, checked int) string {
 	withPlaceholders := 0
 	for _, o := range in.Objects {

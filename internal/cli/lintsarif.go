@@ -70,7 +70,7 @@ const lintDocsURL = "https://github.com/jobsim/jobsim/blob/main/docs/lint.md"
 // sarifOf returns the findings as a SARIF log with one run.
 func sarifOf(findings []finding) sarifLog {
 	driver := sarifDriver{Name: "jobsim", Version: version.Number(), InformationURI: lintDocsURL}
-	for _, rule := range optionalRules {
+	for _, rule := range ignorableRules {
 		driver.Rules = append(driver.Rules, sarifRuleOf(rule))
 	}
 	driver.Rules = append(driver.Rules, sarifRuleOf(invalidManifest))

@@ -43,16 +43,17 @@ type Page struct {
 func NewPage(form Form) *Page {
 	p := &Page{form: form}
 	p.env = &environment{
-		stdin:    strings.NewReader(form.Manifest),
-		stdout:   &stickyWriter{to: &p.stdout},
-		stderr:   textWriter{&p.stderr},
-		terminal: io.Discard,
-		page:     true,
+		stdin:        strings.NewReader(form.Manifest),
+		stdout:       &stickyWriter{to: &p.stdout},
+		stderr:       textWriter{&p.stderr},
+		terminal:     io.Discard,
+		inPlayground: true,
 	}
 	return p
 }
 
-// Notes returns the command's assumptions and warnings, one on each line.
+// Notes returns the command's assumptions and warnings, one on each line. Warnings beyond the first
+// [legible.MaxItems] are only counted.
 func (p *Page) Notes() string {
 	notes := p.stderr.String()
 	if more := p.env.warnings - legible.MaxItems; more > 0 {
@@ -140,7 +141,7 @@ func isTooLarge(err error) bool {
 	return ok && (bound.Kind == sim.StepBound || bound.Kind == sim.ByteBound)
 }
 
-// Sweep runs jobsim sweep.
+// Sweep runs jobsim sweep with JSON output, and returns the parsed result.
 func (p *Page) Sweep(ctx context.Context) (*sweep.Result, error) {
 	o := &sweepOptions{}
 	if err := p.configure(o, []string{"--quiet", "--output=json"}); err != nil {
@@ -149,7 +150,8 @@ func (p *Page) Sweep(ctx context.Context) (*sweep.Result, error) {
 	if err := o.run(ctx, p.env); err != nil {
 		return nil, err
 	}
-	return sweep.ReadResult("the odds", []byte(p.stdout.String()))
+	const nameInErrors = "the odds"
+	return sweep.ReadResult(nameInErrors, []byte(p.stdout.String()))
 }
 
 // A WhatifListener receives the results of [Page.Whatif] as they become known.
@@ -175,12 +177,12 @@ func (p *Page) Whatif(ctx context.Context, listener WhatifListener, flags ...str
 	return o.run(ctx, p.env)
 }
 
-// pageReport returns the report about one Job or CronJob without commands, and without line breaks
-// inside its sentences.
+// pageReport returns the playground's version of the report about one Job or CronJob. That version has no
+// shell commands, and its lines are not wrapped.
 func (o *whatifOptions) pageReport(w *whatif.Report) string {
-	text := o.headline(w) + o.runTimeOf(w) + assumptionsOf(w)
+	text := o.headline(w) + o.runTimeLine(w) + assumptionsOf(w)
 	for i := range w.Weaknesses {
 		text += "\n" + o.weakness(w, i)
 	}
-	return text + "\n" + closingOf(w) + "\n"
+	return text + "\n" + closingParagraph(w) + "\n"
 }

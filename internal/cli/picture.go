@@ -23,7 +23,8 @@ var pictureFormats = map[string]pictureFormat{
 	".txt": asText,
 }
 
-// pictureValue returns a flag value that stores the name of a timeline's file in *name.
+// pictureValue returns the value of a flag that names an output file for a timeline. Setting the flag
+// stores the file's name in *name, and validates it.
 func pictureValue(name *string) funcValue {
 	return funcValue{"FILE", func(s string) error {
 		*name = s

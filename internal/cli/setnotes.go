@@ -13,26 +13,27 @@ import (
 	"github.com/jobsim/jobsim/sim/sweep"
 )
 
-// noteUnsimulated prints a note for each field that --set has added to an object and that would
-// cause a warning in a manifest. after is parallel to in.Objects.
+// noteUnsimulated prints a note for each manifest warning that --set has introduced, such as a warning
+// about a field that is not simulated. after[i] is in.Objects[i] with --set applied.
 func (e *environment) noteUnsimulated(in *load.Input, after []jobsim.Object) {
-	external := in.Setup.Config(sim.Config{}).ExternalSchedulers
+	schedulers := in.Setup.Config(sim.Config{}).ExternalSchedulers
 	for i, before := range in.Objects {
 		if after[i] == before {
 			continue
 		}
-		known := manifestWarnings(before, external)
-		for _, text := range manifestWarnings(after[i], external) {
-			if !slices.Contains(known, text) {
+		warningsBefore := manifestWarnings(before, schedulers)
+		for _, text := range manifestWarnings(after[i], schedulers) {
+			if !slices.Contains(warningsBefore, text) {
 				e.note("--set: " + text)
 			}
 		}
 	}
 }
 
-// withVariants returns the input's objects, followed by the copies that --set and --vary make of them.
-// It makes no copies if the input declares no object missing, because only that warning needs them.
-func (in *input) withVariants(got *load.Input) []jobsim.Object {
+// objectsWithVariants returns the objects of got, followed by the modified copies that --set and --vary make of
+// them. Only the warning about the Cluster document's list of missing objects needs those copies, so there
+// are none if that list is empty.
+func (in *input) objectsWithVariants(got *load.Input) []jobsim.Object {
 	if got.Setup == nil || len(got.Setup.Missing) == 0 {
 		return got.Objects
 	}
@@ -43,12 +44,12 @@ func (in *input) withVariants(got *load.Input) []jobsim.Object {
 			objects = append(objects, changed.Objects...)
 		}
 	}
-	fixed := slices.DeleteFunc(slices.Clone(in.settings), func(s sweep.Setting) bool { return changesWorkload(s.Field) })
+	objectSettings := slices.DeleteFunc(slices.Clone(in.settings), func(s sweep.Setting) bool { return changesWorkload(s.Field) })
 	for _, o := range got.Objects {
-		addVariant(o, fixed)
+		addVariant(o, objectSettings)
 		for _, axis := range in.axes {
 			for _, value := range axis.Values {
-				addVariant(o, slices.Concat(fixed, []sweep.Setting{{Field: axis.Field, Value: value}}))
+				addVariant(o, slices.Concat(objectSettings, []sweep.Setting{{Field: axis.Field, Value: value}}))
 			}
 		}
 	}

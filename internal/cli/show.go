@@ -165,7 +165,7 @@ func (s *simulation) printLogs() error {
 			}
 		}
 	}
-	if all.Len() == 0 && !s.env.page {
+	if all.Len() == 0 && !s.env.inPlayground {
 		all.WriteString("\n# No container has written a log\n")
 	}
 	s.print(s.shorten(all.String()))

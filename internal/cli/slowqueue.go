@@ -41,8 +41,9 @@ func (q *slowQueue) check(c *sim.Cluster) {
 	})
 }
 
-// conclude prints a note if quietQueue would have avoided a third of the sample's changes.
-// Otherwise it schedules the next sample.
+// conclude evaluates a full sample of the cluster's object changes. If the setting quietQueue would have
+// avoided more than a third of them, it prints a note and stops sampling. Otherwise it schedules the next
+// sample.
 func (q *slowQueue) conclude(sample queueSample) {
 	if sample.avoidable > sampleSize/3 {
 		q.note("this run is slow because the scheduler keeps rewriting the messages of many waiting pods; " +

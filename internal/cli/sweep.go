@@ -149,13 +149,14 @@ func (o *sweepOptions) run(ctx context.Context, e *environment) error {
 	return nil
 }
 
-// noteReplacedOutage prints a note if a field of --set or --vary overrides an outage in the script, which may be nil.
+// noteReplacedOutage prints a note if the field of --set or --vary is the failure probability, and the
+// script has an outage such as "fail until 3m". That probability replaces the outage. script may be nil.
 func (e *environment) noteReplacedOutage(field string, script *workload.Script) {
 	if field != sweep.FailureField || script == nil {
 		return
 	}
 	var w workload.Workload = script
-	// Only checkpoints and outages need the history of a run, so remove the checkpoints and then ask.
+	// NeedsHistory is true for checkpoints and for outages. Without checkpoints, it detects an outage.
 	if withoutCheckpoints, err := workload.WithCheckpointInterval(0, w); err == nil {
 		w = withoutCheckpoints
 	}

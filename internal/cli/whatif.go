@@ -54,10 +54,10 @@ type whatifOptions struct {
 	listener WhatifListener
 
 	// These fields hold the state of a run.
-	isSummary     bool // the output is a summary of several reports
-	hasPrepared   bool // the cluster of some Job has been prepared
-	sharesReports bool // Jobs of one shape share the report in reportByShape
-	reportByShape map[string]*whatif.Report
+	isSummary       bool // the output is a summary of several reports
+	hasPreparedAJob bool // the cluster of some Job has been prepared
+	sharesReports   bool // Jobs of one shape share the report in reportByShape
+	reportByShape   map[string]*whatif.Report
 }
 
 // whatifCommand returns the command jobsim whatif.
@@ -125,9 +125,9 @@ func (o *whatifOptions) take(cmd *cobra.Command, args []string) error {
 	return o.input.take(cmd, args)
 }
 
-// selectFailures sets o.search.Disruptions and o.extra from --only and --skip. The failures in o.extra are
-// tried one at a time, and count for no requirement. If --only names such a failure, it joins the main
-// search instead.
+// selectFailures applies --only and --skip to the two lists of failures. o.search.Disruptions is the main
+// list. o.extra lists further failures, which are tried only one at a time and cannot break a
+// requirement. With --only, all selected failures go into the main list.
 func (o *whatifOptions) selectFailures() {
 	hasOnly := len(o.only) > 0
 	isLeftOut := func(d explore.Disruption) bool {
@@ -144,7 +144,8 @@ func (o *whatifOptions) selectFailures() {
 	}
 }
 
-// countsNodeGone reports whether the failure node-gone counts for the requirements.
+// countsNodeGone reports whether Jobs must meet the requirements of --require even if a node is lost. That
+// is so only if --only names the failure node-gone.
 func (o *whatifOptions) countsNodeGone() bool { return slices.Contains(o.only, "node-gone") }
 
 // run reads the files, and reports on the chosen Jobs and CronJobs. Its error carries the exit status.
@@ -193,8 +194,10 @@ func (o *whatifOptions) reportOn(ctx context.Context, e *environment, repo *repo
 	o.isSummary = hasSeveral && o.output == "text" && !wantsFullReports
 	o.sharesReports = hasSeveral && o.mayShareReports(repo)
 	isDiffOfSeveral := hasSeveral && o.output == "diff"
-	notesEnv := e                       // it receives the notes about what is assumed for each Job
-	if o.isSummary || isDiffOfSeveral { // such notes belong only to a full report
+
+	// The notes about each Job's assumptions go to notesEnv. They would clutter a summary or a long diff.
+	notesEnv := e
+	if o.isSummary || isDiffOfSeveral {
 		notesEnv = &environment{stderr: io.Discard}
 	}
 
@@ -254,7 +257,8 @@ func (o *whatifOptions) writeReport(e *environment, index int, r *whatif.Report,
 	return nil
 }
 
-// conclude prints the output that covers all reports, if there is any, and returns the exit status.
+// conclude prints the summary, the JSON or the diff, if the output has one of those forms. It returns the
+// exit status, which is exitFailed if a requirement is broken and no diff fixes it.
 func (o *whatifOptions) conclude(ctx context.Context, e *environment, repo *repository, reports []*whatif.Report) (int, error) {
 	status := exitComplete
 	if slices.ContainsFunc(reports, func(r *whatif.Report) bool { return len(r.Broken) > 0 }) {
@@ -279,14 +283,15 @@ func (o *whatifOptions) conclude(ctx context.Context, e *environment, repo *repo
 	return status, o.checkTested(reports)
 }
 
-// addReplays sets the command that replays each case, if the output shows such commands.
+// addReplays gives each of the report's cases the jobsim run command that replays it. It does so only for
+// -o json and --case, because no other output shows those commands.
 func (o *whatifOptions) addReplays(r *whatif.Report) {
 	if o.output != "json" && o.search.Case == "" {
 		return
 	}
 	for _, c := range r.Cases {
 		c.Replay = o.command("run", r, c.Case)
-		if r.NeedsTimeLimit(c) && o.live == nil {
+		if r.NeedsTimeLimit(c) && o.live == nil { // for a live cluster, the command is not jobsim run
 			nextFullSecond := c.Until.Truncate(time.Second) + time.Second
 			c.Replay += " --until " + whatif.Duration(nextFullSecond)
 		}
@@ -302,47 +307,49 @@ func (o *whatifOptions) inPlayground() bool {
 type caseProgress struct {
 	e           *environment
 	jobs, cases int
-	pause       time.Duration
+	interval    time.Duration
 	due         time.Time
 }
 
 // newCaseProgress returns the progress display for that many Jobs.
 func newCaseProgress(e *environment, jobs int) *caseProgress {
-	return &caseProgress{e: e, jobs: jobs, pause: progressEvery, due: time.Now().Add(progressEvery)}
+	return &caseProgress{e: e, jobs: jobs, interval: progressEvery, due: time.Now().Add(progressEvery)}
 }
 
-// count counts one case of the Job with that index, and shows the progress if that is due.
+// count records that one more case has run, and shows the progress if an update is due. job is the index
+// of the current Job.
 func (p *caseProgress) count(job int) {
 	p.cases++
 	if !time.Now().After(p.due) {
 		return
 	}
 	if p.e.status.to == nil { // without a terminal, each line stays in the log, so lines become rarer
-		p.pause = min(10*p.pause, time.Minute)
+		p.interval = min(10*p.interval, time.Minute)
 	}
-	p.due = time.Now().Add(p.pause)
+	p.due = time.Now().Add(p.interval)
 	p.e.progress(fmt.Sprintf("Job %d of %d: %d cases so far", job+1, p.jobs, p.cases))
 }
 
-// checkTested returns an error if --require was given, but none of the requirements was tested for any
-// Job.
+// checkTested returns an error if --require was given, but no case of any Job tested any of the
+// requirements.
 func (o *whatifOptions) checkTested(reports []*whatif.Report) error {
 	testsSome := func(r *whatif.Report) bool { return len(r.Untested) < len(o.require) }
 	if len(o.require) == 0 || slices.ContainsFunc(reports, testsSome) {
 		return nil
 	}
 	applies := func(r *whatif.Report) bool { return slices.ContainsFunc(o.require, r.Applies) }
-	if !slices.ContainsFunc(reports, applies) {
+	if !slices.ContainsFunc(reports, applies) { // "once" is the only requirement that can be inapplicable
 		return fmt.Errorf("--require: once does not apply to %s; choose another requirement", aWorkQueue)
 	}
 	return fmt.Errorf("--require: no case tests %s; choose other failures with --only, or another requirement", legible.List(o.require))
 }
 
-// progress shows a line about long work, in place if standard error is a terminal.
+// progress shows a line about the progress of long work. On a terminal, the line overwrites the previous
+// one. The playground shows nothing.
 func (e *environment) progress(line string) {
 	if e.status.to != nil {
 		e.status.set(line)
-	} else if !e.page {
+	} else if !e.inPlayground {
 		fmt.Fprintln(e.stderr, line)
 	}
 }

@@ -44,8 +44,8 @@ func (files *editedFiles) open(repo *repository, name string) (*editedFile, erro
 	return f, nil
 }
 
-// writeDiff prints a diff with which the Jobs meet the requirements, and each change's cost on standard
-// error. It reports whether every Job then meets them.
+// writeDiff prints a diff that makes the Jobs meet the requirements. On standard error, it describes each
+// change and its cost. It reports whether it could fix every Job that breaks a requirement.
 func (o *whatifOptions) writeDiff(ctx context.Context, e *environment, repo *repository, reports []*whatif.Report) (allFixed bool, err error) {
 	var files editedFiles
 	allFixed = true
@@ -131,8 +131,9 @@ func (f *editedFile) edit(r *whatif.Report, changes []whatif.Proposal) error {
 	return nil
 }
 
-// diffPath returns the path by which git apply finds the file from the working directory. For a file
-// elsewhere, it returns the path from the root. It follows symbolic links, because git apply does not.
+// diffPath returns the path that names the file in a diff. The path is relative to the working directory.
+// If the file is outside that directory, the path is relative to the root instead, and isOutside is true.
+// Symbolic links are resolved, because git apply does not follow them.
 func diffPath(file string) (path string, isOutside bool) {
 	if file == "-" {
 		return file, false

@@ -19,30 +19,31 @@ import (
 // about its assumptions to e.
 func (o *whatifOptions) inputOf(e *environment, repo *repository, chosen jobChoice, settings []sweep.Setting) (whatif.Input, error) {
 	loaded, index := repo.clusterInputFor(chosen.index)
-	if repo.Setup != nil && o.hasPrepared { // with a Cluster document, the notes are the same for every Job
+	// With a Cluster document, all Jobs have the same notes, so print them only for the first Job.
+	if repo.Setup != nil && o.hasPreparedAJob {
 		e = &environment{stderr: io.Discard}
 	}
-	o.hasPrepared = true
+	o.hasPreparedAJob = true
 	run, err := o.prepare(e, loaded, sim.Config{Seed: o.search.Seed, MaxSteps: defaultMaxSteps}, settings...)
 	if err != nil {
 		return whatif.Input{}, err
 	}
 	in := newWhatifInput(loaded, run, index, repo.pastRunTimesOf(chosen.index))
-	if o.output != "diff" { // a diff is only about the requirements, for which extra failures do not count
+	if o.output != "diff" { // a diff only serves the requirements
 		in.Extra = o.extra
 	}
-	if len(repo.Objects) > 1 {
+	if len(repo.Objects) > 1 { // printed commands then need --job LABEL
 		in.Label = chosen.label
 	}
 	return in, nil
 }
 
-// mayShareReports reports whether Jobs that differ only in details such as names can share one report; see
-// [whatif.Input.Shape]. They cannot if the output names the pods of each case, or if a Workload document
-// may tell Jobs apart by name.
+// mayShareReports reports whether one report can be reused for Jobs that differ only in details such as
+// their names. It cannot be reused if the output names the pods of each case, or if a Workload document is
+// used, because its rules may match Jobs by name.
 func (o *whatifOptions) mayShareReports(repo *repository) bool {
 	namesPods := o.output == "json" || o.inPlayground()
-	usesWorkloadDocument := repo.Workload != nil && o.do == "" // otherwise any workload comes from --do
+	usesWorkloadDocument := repo.Workload != nil && o.do == "" // with --do, repo.Workload does not come from a document
 	return !namesPods && !usesWorkloadDocument
 }
 
@@ -83,8 +84,8 @@ func (o *whatifOptions) examineOncePerShape(ctx context.Context, in whatif.Input
 	return r, nil
 }
 
-// examineAllCases runs the cases of one Job or CronJob, and checks the requirements. It adds weaknesses
-// and proposals to the report if the output needs them.
+// examineAllCases simulates one Job or CronJob under the selected failures, and checks the requirements of
+// --require. If the output needs them, it also finds the weaknesses and proposes changes.
 func (o *whatifOptions) examineAllCases(ctx context.Context, in whatif.Input) (*whatif.Report, error) {
 	r, err := in.Explore(ctx, o.search, nil)
 	if err != nil {
@@ -108,9 +109,10 @@ func (o *whatifOptions) examineAllCases(ctx context.Context, in whatif.Input) (*
 	return r, r.Propose(ctx)
 }
 
-// examineCase returns the report about the case of --case, with its timeline.
+// examineCase runs the one case that --case selects, and returns its report and its timeline. If --case
+// names only a failure, it selects the worst case of that failure.
 func (o *whatifOptions) examineCase(ctx context.Context, in whatif.Input) (*whatif.Report, *timeline.Picture, error) {
-	in.Extra = nil
+	in.Extra = nil // otherwise Explore would add cases for those failures
 	search := o.search
 	namesFailure := search.Case != "none" && !strings.Contains(search.Case, "@") // "drain" is a failure, "drain@30s" a case
 	if namesFailure {
@@ -133,8 +135,8 @@ func (o *whatifOptions) searchForWorstCase(ctx context.Context, in whatif.Input,
 	search := o.search
 	search.Case = ""
 	selected := namesOf(slices.Concat(search.Disruptions, o.extra))
-	// Run only the named failure. The name may also be "several", which stands for a combination and
-	// needs all selected failures.
+	// Narrow the search to the named failure. The name "several" is not in selected. It stands for
+	// combinations of failures, so its search keeps them all.
 	if slices.Contains(selected, failure) {
 		search.Disruptions = explore.Named(failure)
 	}

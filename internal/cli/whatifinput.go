@@ -46,8 +46,8 @@ func (in *input) defineExclude(cmd *cobra.Command) {
 	}}, "exclude", "files or folders to leave out, such as 'charts/**' or '*.tmpl.yaml'; may be repeated")
 }
 
-// readRepository reads the files as jobsim lint does. It prints the warnings that concern the named Job,
-// or all warnings if name is empty.
+// readRepository reads the files as jobsim lint does, unless they have a Cluster document or no objects.
+// It prints the warnings that concern the named Job, or all warnings if name is empty.
 func (in input) readRepository(e *environment, name string) (*repository, error) {
 	r := &repository{namedPaths: in.files}
 	var err error
@@ -58,8 +58,8 @@ func (in input) readRepository(e *environment, name string) (*repository, error)
 		}
 	}
 	in.loader.Lint = in.hasIndependentObjects(r.stdin) // Lint allows duplicate names, and goes on after an invalid file
-	warnings := in.warnings
-	in.warnings = warnOfNone // r.warn prints them below
+	warningMode := in.warnings
+	in.warnings = warnOfNone // keep in.read quiet, because r.warn prints the warnings below
 	e.stdin = bytes.NewReader(r.stdin)
 	r.Input, err = in.read(e)
 	if err != nil {
@@ -67,12 +67,12 @@ func (in input) readRepository(e *environment, name string) (*repository, error)
 	}
 	r.addInvalidPods()
 	r.extractPastJobs()
-	r.warn(e, name, warnings)
+	r.warn(e, name, warningMode)
 	return r, nil
 }
 
-// hasIndependentObjects reports whether the files have objects, and no Cluster document that puts them all
-// in one cluster. stdin is the content of the file "-".
+// hasIndependentObjects reports whether the files have objects that can be simulated separately. That is
+// not so if a Cluster document puts them all in one cluster. stdin is the content of the file "-".
 func (in input) hasIndependentObjects(stdin []byte) bool {
 	loader := load.Loader{
 		Lint:      true,
@@ -140,9 +140,9 @@ func (r *repository) invalid() error {
 	return errors.Join(errs...)
 }
 
-// invalidForOneCase returns the errors of the invalid files that matter when --case shows a single Job. It
-// ignores a manifest that was merely found in a folder. A file that was named on the command line counts,
-// and so does a Workload or Cluster file.
+// invalidForOneCase returns the errors of the invalid files that matter when --case shows a single Job.
+// Those are the files that the command line names, and all Workload and Cluster files. Other files, which
+// were only found in a named folder, are ignored.
 func (r *repository) invalidForOneCase() error {
 	var errs []error
 	for _, e := range r.Invalid {
@@ -171,9 +171,9 @@ func (r *repository) idAt(index int) explore.ID {
 	return idOf(r.Origins[index].Kind, r.Objects[index].GetObjectMeta())
 }
 
-// extractPastJobs handles Jobs that were exported from a cluster together with their CronJob. It records
-// in r.past how long they took. It then removes them from the input, so that they get no report of their
-// own.
+// extractPastJobs handles the Jobs that a CronJob has already run, as in the output of kubectl get
+// cronjobs,jobs. It records in r.past how long they took. If their CronJob is in the input too, it removes
+// them, so that they get no report of their own.
 func (r *repository) extractPastJobs() {
 	hasCronJob := map[explore.ID]bool{}
 	var filesWithJobs []string
@@ -205,8 +205,9 @@ func controllerIDOf(j *job.Job) explore.ID {
 	return explore.ID{Kind: owner.Kind, Namespace: cmp.Or(j.Namespace, sim.DefaultNamespace), Name: owner.Name}
 }
 
-// runTimesByOwner returns how long the completed Jobs of each controller took. The time of a Job with
-// failed pods includes the failed attempts, so it counts only if the controller has no other completed Job.
+// runTimesByOwner returns the run times of the completed Jobs, grouped by their controllers. Retries
+// inflate a run time, so Jobs with failed pods count only if all the controller's completed Jobs had
+// failed pods.
 func runTimesByOwner(jobs []*job.Job) map[explore.ID][]time.Duration {
 	times := map[explore.ID][]time.Duration{}
 	timesWithRetries := map[explore.ID][]time.Duration{}
@@ -273,9 +274,9 @@ func (r *repository) filterObjects(keep func(i int) bool) *load.Input {
 	return &in
 }
 
-// clusterInputFor returns the part of the input that is simulated together with the Job or CronJob at
-// index. That part has the objects and policies that may affect the Job. The second result is the Job's
-// index in that part.
+// clusterInputFor returns the input for simulating the Job or CronJob at index. That input has the Job,
+// and the objects and policies that may affect it. The second result is the Job's index in the returned
+// input.
 func (r *repository) clusterInputFor(index int) (*load.Input, int) {
 	if r.Setup != nil { // a Cluster document puts all objects in one cluster
 		return r.Input, index
@@ -288,8 +289,8 @@ func (r *repository) clusterInputFor(index int) (*load.Input, int) {
 }
 
 // companionsOf returns the indexes of the objects that may satisfy the pod affinity of the Job or CronJob
-// at index. These are the objects in its folder, and in the files that the command line names. If several
-// have the same name, only the first counts. The set is empty if the Job has no pod affinity.
+// at index, or nil if it has no pod affinity. The candidates are the objects in the Job's folder and in
+// the files that the command line names. Of several objects with the same ID, only the first counts.
 func (r *repository) companionsOf(index int) map[int]bool {
 	affinity := firstrun.PodSpec(r.Objects[index]).Affinity
 	if affinity == nil || affinity.PodAffinity == nil {
@@ -312,20 +313,20 @@ func (r *repository) companionsOf(index int) map[int]bool {
 }
 
 // policiesOf returns the policies, such as ResourceQuotas, that apply to a Job in that namespace and file.
-// places says where each policy is declared. If several policies have the same kind and name, the policy
-// whose folder is the fewest levels above the Job's wins. In a tie, the later policy wins.
+// places says where each policy is declared. If several policies have the same kind, namespace and name,
+// only the one that is the fewest folder levels above the Job is kept. In a tie, the later policy is kept.
 func (r *repository) policiesOf(namespace, file string) (policies []policy.Object, places []manifest.Place) {
 	levelsAboveJob := func(place manifest.Place) int {
 		relative, _ := filepath.Rel(filepath.Dir(file), filepath.Dir(place.File))
 		return strings.Count(relative, "..")
 	}
-	positionOf := map[explore.ID]int{} // in the results
+	positionOf := map[explore.ID]int{} // indexes in policies and places
 	for i, p := range r.Policies {
 		place := r.PolicyPlaces[i]
 		if !r.policyApplies(p, place, namespace, file) {
 			continue
 		}
-		goType := fmt.Sprintf("%T", p) // it stands for the kind
+		goType := fmt.Sprintf("%T", p) // each kind has its own Go type
 		id := idOf(goType, p.GetObjectMeta())
 		position, isKnown := positionOf[id]
 		if !isKnown {
@@ -342,8 +343,9 @@ func (r *repository) policiesOf(namespace, file string) (policies []policy.Objec
 
 // policyApplies reports whether the policy p, which is declared at place, applies to a Job in that
 // namespace and file. A PriorityClass always applies. Any other policy must be in the Job's namespace.
-// That is enough if both manifests state the namespace. Otherwise the policy must also be in the Job's
-// folder or above it, or in a file that the command line names.
+//
+// If either manifest omits its namespace, the policy's file must also be related to the Job. It must be in
+// the Job's folder, in a folder above it, or named on the command line.
 func (r *repository) policyApplies(p policy.Object, place manifest.Place, namespace, file string) bool {
 	if _, isGlobal := p.(*policy.PriorityClass); isGlobal {
 		return true
@@ -358,9 +360,9 @@ func (r *repository) policyApplies(p policy.Object, place manifest.Place, namesp
 	return isBelow(file, filepath.Dir(place.File)) || slices.Contains(r.namedPaths, place.File)
 }
 
-// newWhatifInput returns the input for package whatif about the Job or CronJob at index in run.Objects.
-// past holds the run times of the CronJob's completed Jobs. If the user has described no cluster and the
-// pods do not fit the default node, the result has a node that suits them.
+// newWhatifInput returns the input with which package whatif examines run.Objects[index], a Job or
+// CronJob. past holds the run times of the CronJob's completed Jobs. If no Cluster document declares nodes
+// or steps, and the pods do not fit the default node, the result gets a node that fits them.
 func newWhatifInput(in *load.Input, run *load.Run, index int, past []time.Duration) whatif.Input {
 	subject := whatif.Input{Config: run.Config, Objects: run.Objects, Index: index, HasWorkload: in.Workload != nil, Past: past}
 	spec := firstrun.PodSpec(run.Objects[index])
@@ -372,8 +374,8 @@ func newWhatifInput(in *load.Input, run *load.Run, index int, past []time.Durati
 	return subject
 }
 
-// locate sets the report's file and line from the object at index. If the object's name or namespace has a
-// placeholder such as ${APP}, the report gets that text in place of the stand-in that was simulated.
+// locate sets the report's file and line from the object at index. If the manifest has a placeholder such
+// as ${APP} in its name or namespace, locate also puts that original text back into the report.
 func (r *repository) locate(report *whatif.Report, index int) {
 	written := placeholders.Of(r.Objects[index].GetObjectMeta())
 	report.File = r.Origins[index].File
@@ -382,7 +384,7 @@ func (r *repository) locate(report *whatif.Report, index int) {
 	report.Name = cmp.Or(written["metadata.name"], report.Name)
 }
 
-// pastRunTimesOf returns how long the completed Jobs of the object took.
+// pastRunTimesOf returns the run times of the completed Jobs of the CronJob at index.
 func (r *repository) pastRunTimesOf(index int) []time.Duration {
 	return r.past[r.idAt(index)]
 }
@@ -392,7 +394,8 @@ func (r *repository) pastRunTimesOf(index int) []time.Duration {
 func (r *repository) uncheckedNote() string {
 	var files []string
 	for _, s := range r.Skipped {
-		if s.JobLine > 0 && !slices.Contains(files, s.File) {
+		hasJob := s.JobLine > 0
+		if hasJob && !slices.Contains(files, s.File) {
 			files = append(files, s.File)
 		}
 	}

@@ -62,7 +62,7 @@ func (w *LiveWhatif) Run(ctx context.Context, export []byte, job string, cluster
 	return exitUsage
 }
 
-// runOnStdin checks the flags, and runs whatif on the export in e.stdin.
+// runOnStdin checks the flags, and runs jobsim whatif on the live cluster's objects, which are in e.stdin.
 func (w *LiveWhatif) runOnStdin(ctx context.Context, e *environment) error {
 	if err := w.options.take(&w.cmd, []string{"-"}); err != nil {
 		return err

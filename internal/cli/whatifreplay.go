@@ -33,7 +33,8 @@ func (o *options) replay(ctx context.Context, e *environment) error {
 	return searchErr
 }
 
-// readCase reads the files as whatif does, and returns the input for the Job or CronJob of --case.
+// readCase reads the files as jobsim whatif does, and returns the input for the one Job or CronJob whose
+// case --case replays. It also sets o.past, and updates o.job to select that Job in the returned input.
 func (o *options) readCase(e *environment) (*load.Input, error) {
 	repo, err := o.readRepository(e, o.job)
 	if err != nil {
@@ -48,7 +49,7 @@ func (o *options) readCase(e *environment) (*load.Input, error) {
 	}
 	in, index := repo.clusterInputFor(chosen.index)
 	o.past = repo.pastRunTimesOf(chosen.index)
-	// The value of --job that selects the Job depends on the other objects, so find it again for the smaller input.
+	// A label such as default/pi#2 depends on the other objects, and the new input may have fewer of them.
 	for _, c := range jobChoices(in.Objects, "") {
 		if c.index == index {
 			o.job = c.label
@@ -57,22 +58,22 @@ func (o *options) readCase(e *environment) (*load.Input, error) {
 	return in, nil
 }
 
-// disrupt changes run so that it replays the case of --case. The run gets the case's failures, and the
-// same assumptions that whatif makes. disrupt prints those assumptions.
+// disrupt changes run so that it replays the case that --case selects. It injects the case's failures, and
+// applies and prints the assumptions that jobsim whatif makes, such as the run time.
 func (o *options) disrupt(e *environment, in *load.Input, run *load.Run) error {
 	chosen, err := chooseJob(run.Objects, o.job)
 	if err != nil {
 		return fmt.Errorf("--case: %w", err)
 	}
-	s := newWhatifInput(in, run, chosen.index, o.past).Subject()
-	run.Config = s.ConfigFor(o.trial)
-	if len(s.Objects) < len(run.Objects) {
-		// Only the chosen Job is left. It now has index 0, so its origin must come first too.
+	subject := newWhatifInput(in, run, chosen.index, o.past).Subject()
+	run.Config = subject.ConfigFor(o.trial)
+	if len(subject.Objects) < len(run.Objects) {
+		// Subject has dropped all objects but the chosen Job. Move that Job's origin to index 0 too.
 		in.Origins = in.Origins[chosen.index:]
 	}
-	run.Objects = s.Objects
-	if len(s.Assumptions) > 0 {
-		e.note("assuming that " + strings.Join(s.Assumptions, "; "))
+	run.Objects = subject.Objects
+	if len(subject.Assumptions) > 0 {
+		e.note("assuming that " + strings.Join(subject.Assumptions, "; "))
 	}
 	return nil
 }

@@ -31,14 +31,14 @@ func (o *whatifOptions) caseReport(r *whatif.Report) string {
 
 // report returns the text about one Job or CronJob.
 func (o *whatifOptions) report(r *whatif.Report) string {
-	text := o.headline(r) + reportScreen.fit(o.runTimeOf(r)+assumptionsOf(r))
+	text := o.headline(r) + reportScreen.fit(o.runTimeLine(r)+assumptionsOf(r))
 	if o.all && len(r.Failures) > 0 {
 		text += "\n" + failureTable(r)
 	}
 	for i := range r.Weaknesses {
 		text += "\n" + o.weakness(r, i)
 	}
-	text += "\n" + reportScreen.fit(closingOf(r))
+	text += "\n" + reportScreen.fit(closingParagraph(r))
 	if len(r.Failures) > 0 {
 		text += o.caseCount(r)
 	}
@@ -65,7 +65,8 @@ func (o *whatifOptions) caseCount(r *whatif.Report) string {
 	return count + "\n"
 }
 
-// headline names the Job or CronJob, counts its weaknesses, and says how it runs undisturbed.
+// headline returns the first lines of a report. They name the Job or CronJob, count its weaknesses, and
+// say how it runs without any failure.
 func (o *whatifOptions) headline(r *whatif.Report) string {
 	name := r.Kind + " " + qualifiedName(r)
 	if r.File != "-" {
@@ -86,9 +87,9 @@ func (o *whatifOptions) headline(r *whatif.Report) string {
 	return o.wrap(title, "") + undisturbed
 }
 
-// runTimeOf returns a line that says where the run time comes from. It returns "" if a workload or the
-// container's command gives the run time.
-func (o *whatifOptions) runTimeOf(r *whatif.Report) string {
+// runTimeLine returns a line that says where the run time comes from. It returns "" if --do, a Workload
+// document or the container's command gives the run time.
+func (o *whatifOptions) runTimeLine(r *whatif.Report) string {
 	t := r.RunTime
 	switch t.Source {
 	case whatif.FromAnnotation:
@@ -168,7 +169,7 @@ func (o *whatifOptions) wrap(line, indent string) string {
 	return reportScreen.wrap(line, indent)
 }
 
-// labelled returns the label followed by the text, all of whose lines start at labelWidth.
+// labelled returns the label and the wrapped text as two columns. The text starts in column labelWidth.
 func (o *whatifOptions) labelled(label, text string) string {
 	return o.wrap(fmt.Sprintf("%-*s%s", labelWidth, label, text), strings.Repeat(" ", labelWidth))
 }
@@ -197,7 +198,7 @@ func (o *whatifOptions) weakness(r *whatif.Report, index int) string {
 func (o *whatifOptions) weaknessCause(r *whatif.Report, index int) string {
 	w := r.Weaknesses[index]
 	cause := w.Text
-	if w.Kind == whatif.NeverCompletes {
+	if w.Kind == whatif.NeverCompletes { // explain the first case, which is the run without any failure
 		cause = "\n" + strings.TrimSuffix(explanationOf(r.Cases[0]), "\n")
 	}
 	if w.ShortRunsOnly {
@@ -210,8 +211,8 @@ func (o *whatifOptions) weaknessCause(r *whatif.Report, index int) string {
 	return o.wrap(entry, entryIndent)
 }
 
-// seeItLines returns the last lines of the entry for a weakness, with the command that shows the weakness.
-// A command that does not fit beside its label goes below it.
+// seeItLines returns the "See it:" lines that end the entry for a weakness. They hold the given shell
+// command. If the command does not fit beside the label, it goes below the label.
 func (o *whatifOptions) seeItLines(command string) string {
 	label := entryIndent + "See it: "
 	if o.needsStdin() {
@@ -221,15 +222,16 @@ func (o *whatifOptions) seeItLines(command string) string {
 	if fitsOneLine {
 		return label + " " + command + "\n"
 	}
+	// Wrap to a smaller width, to leave room for indenting the lines below the label.
 	narrower := screen{terminal: true, width: reportWidth - len(entryIndent)}
 	lines := narrower.command(strings.TrimRight(label, " "), command)
 	lines = strings.TrimSuffix(lines, "\n")
 	return strings.ReplaceAll(lines, "\n", "\n"+entryIndent) + "\n"
 }
 
-// remedy returns the lines about one change that helps against the weakness at index: the change, its
-// limits and its cost. change is the Change of one of the report's proposals or pieces of advice. If an
-// earlier weakness lists the same change, the cost only refers to that weakness's number.
+// remedy returns the "Change:", "Limit:" and "Cost:" lines for one change that helps against the weakness
+// at index. change is the text that identifies an entry of r.Advice or r.Proposals. If an earlier weakness
+// lists the same change, the cost is only a reference such as "See 1."
 func (o *whatifOptions) remedy(r *whatif.Report, index int, change string) string {
 	text := o.labelled(entryIndent+"Change:", change)
 	var cost string
@@ -251,8 +253,8 @@ func (o *whatifOptions) remedy(r *whatif.Report, index int, change string) strin
 	return text + o.labelled(entryIndent+"Cost:", cost)
 }
 
-// remedyLimits returns a "Limit:" line if the proposal helps against only some failures of the weakness,
-// or only with the short run time. Otherwise it returns "".
+// remedyLimits returns a "Limit:" line if proposal p helps against only some of the failures that expose
+// weakness w, or only with the shorter of the two assumed run times. Otherwise it returns "".
 func (o *whatifOptions) remedyLimits(r *whatif.Report, w whatif.Weakness, p whatif.Proposal) string {
 	always, shortOnly := p.Helps(w)
 	var limits []string
@@ -269,26 +271,26 @@ func (o *whatifOptions) remedyLimits(r *whatif.Report, w whatif.Weakness, p what
 	return o.labelled(entryIndent+"Limit:", "It helps only "+strings.Join(limits, ", and ")+".")
 }
 
-// closingOf returns the last paragraph of a report. It lists the failures that the Job survives, the harm
+// closingParagraph returns the last paragraph of a report. It lists the failures that the Job survives, the harm
 // that no Job can avoid, and the caveats of the result.
-func closingOf(r *whatif.Report) string {
+func closingParagraph(r *whatif.Report) string {
 	if len(r.Failures) == 0 {
 		return "No failure was tried, because it does not complete even without one.\n" + caveatsOf(r)
 	}
 	text := ""
 	always, shortOnly := r.Survived()
 	if len(always) > 0 {
-		text += "It completes despite " + theFailures(always) + ".\n"
+		text += "It completes despite " + failuresPhrase(always) + ".\n"
 	}
 	if len(shortOnly) > 0 {
-		text += fmt.Sprintf("It completes despite %s with a run time of %s, but not with %s.\n", theFailures(shortOnly),
+		text += fmt.Sprintf("It completes despite %s with a run time of %s, but not with %s.\n", failuresPhrase(shortOnly),
 			whatif.Seconds(r.RunTime.ShortSeconds), whatif.Seconds(r.RunTime.LongSeconds))
 	}
 	return text + unavoidableHarm(r) + caveatsOf(r)
 }
 
-// theFailures names the failures in words that can follow "despite".
-func theFailures(names []string) string {
+// failuresPhrase names the failures in words that can follow "despite".
+func failuresPhrase(names []string) string {
 	if len(names) == 1 {
 		return "the failure " + names[0]
 	}
@@ -314,14 +316,14 @@ func unavoidableHarm(reports ...*whatif.Report) string {
 	return text
 }
 
-// exampleCase returns a value for --case that selects the worst case of the first failure that was tried.
-// If no failure was tried, it selects the undisturbed case.
+// exampleCase returns a value for --case to show as an example. The value selects the worst case of the
+// first failure that was tried. If no failure was tried, it selects the run without any failure.
 func exampleCase(r *whatif.Report) string {
 	for _, f := range r.Failures {
 		if f.Worst == "" { // the failure was not tried
 			continue
 		}
-		if r.Exhaustive { // without sampling, the short name of the failure selects the same worst case
+		if r.Exhaustive { // all cases were run, so --case with the failure's name finds the same worst case
 			return f.Name
 		}
 		return f.Worst
@@ -332,16 +334,18 @@ func exampleCase(r *whatif.Report) string {
 // qualifiedName returns the report's NAMESPACE/NAME, with control characters escaped.
 func qualifiedName(r *whatif.Report) string { return legible.Line(r.Namespace + "/" + r.Name) }
 
-// nameOf returns the name of the report's Job or CronJob, with its namespace if the name is not unique.
+// nameOf returns the name of the report's Job or CronJob. It adds the namespace if the input has another
+// Job or CronJob of that name.
 func nameOf(r *whatif.Report) string {
-	if strings.Contains(r.Label, "/") { // the label, a value of --job, is qualified only if the name is ambiguous
+	isAmbiguous := strings.Contains(r.Label, "/") // Label is the plain name if that name is unique
+	if isAmbiguous {
 		return r.Namespace + "/" + r.Name
 	}
 	return r.Name
 }
 
-// caveatsOf returns a line for each caveat of the report: random runs, Jobs that no case disrupted, and
-// failures that no case tried.
+// caveatsOf returns a line for each of these limits of the report: the runs depend on the seed, some Jobs
+// got no failure, or some failures were never tried.
 func caveatsOf(r *whatif.Report) (text string) {
 	if r.Seed != nil {
 		text += fmt.Sprintf("The runs are random, and all cases used seed %d. Another --seed may give other results; jobsim sweep gives the odds.\n", *r.Seed)
@@ -381,7 +385,8 @@ func (o *whatifOptions) needsStdin() bool {
 // aWorkQueue names the only Jobs to which a requirement does not apply.
 const aWorkQueue = "a work queue (parallelism without completions)"
 
-// verdict returns the lines about --require.
+// verdict returns the lines that say, for each requirement of --require, whether it is met, broken or
+// untested.
 func (o *whatifOptions) verdict(r *whatif.Report) (text string) {
 	var met []string
 	for _, requirement := range o.require {

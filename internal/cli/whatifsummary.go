@@ -61,7 +61,7 @@ func weakestReport(reports []*whatif.Report) *whatif.Report {
 // out, and how many run times were guessed.
 func (o *whatifOptions) summaryIntro(repo *repository, reports []*whatif.Report) string {
 	text := fmt.Sprintf("Checked %d Jobs and CronJobs", len(reports))
-	if o.live == nil {
+	if o.live == nil { // objects from a live cluster have no files
 		files := legible.Each(reports, func(r *whatif.Report) string { return r.File })
 		slices.Sort(files)
 		text += " in " + legible.Count(len(slices.Compact(files)), "file")
@@ -91,11 +91,12 @@ func weaknessOf(r *whatif.Report, kind whatif.Kind) *whatif.Weakness {
 	return nil
 }
 
-// remarkOn returns a few words that qualify a weakness in a list of Jobs, or "" if it needs none.
+// remarkOn returns the remark that follows a Job in the list of Jobs with weakness w, or "" if there is
+// none.
 func remarkOn(r *whatif.Report, w *whatif.Weakness) string {
 	switch {
 	case w.Kind == whatif.NeverCompletes:
-		return r.Cases[0].Summary
+		return r.Cases[0].Summary // the run without any failure
 	case w.ShortRunsOnly:
 		return "if a run takes " + whatif.Seconds(r.RunTime.ShortSeconds)
 	}
@@ -105,7 +106,7 @@ func remarkOn(r *whatif.Report, w *whatif.Weakness) string {
 // listJobs returns a line for each report, with its file, line, namespace and name. If remark is not nil,
 // its result follows in parentheses.
 func (o *whatifOptions) listJobs(reports []*whatif.Report, remark func(*whatif.Report) string) string {
-	const maxWidth = 48 // of the column of places, so that one long path does not move the other names
+	const maxWidth = 48 // limits the padding, so that one long path does not push all names to the right
 	placeOf := func(r *whatif.Report) string { return document.Position(r.File, r.Line) }
 	width := 0
 	for _, r := range reports {
@@ -115,7 +116,7 @@ func (o *whatifOptions) listJobs(reports []*whatif.Report, remark func(*whatif.R
 	var text strings.Builder
 	for _, r := range reports {
 		line := r.Kind + " " + qualifiedName(r)
-		if o.live == nil {
+		if o.live == nil { // an object from a live cluster has no file
 			line = fmt.Sprintf("%-*s  %s", width, placeOf(r), line)
 		}
 		if remark != nil && remark(r) != "" {
@@ -169,11 +170,11 @@ func (o *whatifOptions) summaryCaveats(reports []*whatif.Report) string {
 	var lines []string                // without repetitions
 	affected := map[string][]string{} // the names of the Jobs, by line
 	for _, r := range reports {
-		limits := caveatsOf(r)
+		caveats := caveatsOf(r)
 		if !r.Exhaustive && len(r.Failures) > 0 {
-			limits += "Only a sample of the cases was run.\n"
+			caveats += "Only a sample of the cases was run.\n"
 		}
-		for line := range strings.Lines(limits) {
+		for line := range strings.Lines(caveats) {
 			if affected[line] == nil {
 				lines = append(lines, line)
 			}

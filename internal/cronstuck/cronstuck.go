@@ -33,7 +33,8 @@ type Tracker struct {
 	anyCompleted           bool
 }
 
-// Add records the outcome of the CronJob's next slot.
+// Add records the outcome of a slot, which is one scheduled time of the CronJob. Slots must be added in
+// order.
 func (t *Tracker) Add(s *sim.Slot) {
 	if s.Start.IsZero() { // the slot got no Job
 		return
@@ -54,63 +55,68 @@ func (t *Tracker) Add(s *sim.Slot) {
 // HasUnfinished reports whether one of the slots has a Job that did not finish.
 func (t *Tracker) HasUnfinished() bool { return t.firstUnfinished != nil }
 
-// Diagnose explains the first unfinished Job if that Job is stuck, and otherwise the first Job if it
-// ended and no Job completed. It returns nil if there is nothing to explain.
+// Diagnose explains one of the CronJob's Jobs, or returns nil if there is nothing to explain. It prefers
+// the first unfinished Job, if that Job is stuck. Otherwise, if no Job completed and the very first Job
+// has ended, it explains that Job.
 //
-// c is the cluster that ran the scenario until end. It has not advanced if the fast path was used instead.
-func (t *Tracker) Diagnose(s sweep.Scenario, c *sim.Cluster, end time.Time) *Trouble {
-	if t.mayBeStuck(c, end) {
-		if trouble := replayJob(s, t.firstUnfinished, end); trouble != nil {
+// c is the cluster that ran the scenario until endTime. If the slots were computed without a simulation, c
+// is still at its start.
+func (t *Tracker) Diagnose(s sweep.Scenario, c *sim.Cluster, endTime time.Time) *Trouble {
+	if t.mayBeStuck(c, endTime) {
+		if trouble := replayJob(s, t.firstUnfinished, endTime); trouble != nil {
 			return trouble
 		}
 	}
 	firstHasEnded := t.first != nil && t.first.Result != sim.SlotUnfinished
 	if firstHasEnded && !t.anyCompleted {
-		return replayJob(s, t.first, end)
+		return replayJob(s, t.first, endTime)
 	}
 	return nil
 }
 
-// mayBeStuck reports whether the first unfinished Job is worth a second run of the scenario. A Job
-// that merely started late in the period is not.
-func (t *Tracker) mayBeStuck(c *sim.Cluster, end time.Time) bool {
+// mayBeStuck reports whether the first unfinished Job may be stuck at endTime. The Job must be older than
+// the longest duration of any finished Job, and c must have no progress scheduled for it. The age check
+// rules out a Job that merely started shortly before endTime.
+func (t *Tracker) mayBeStuck(c *sim.Cluster, endTime time.Time) bool {
 	slot := t.firstUnfinished
 	if slot == nil {
 		return false
 	}
-	isOverdue := end.Sub(slot.Start) > t.longest
+	isOverdue := endTime.Sub(slot.Start) > t.longest
 	return isOverdue && !c.JobGoesOn(slot.Namespace, slot.Job)
 }
 
 // longestPause is the longest time between two checks of a Job in replayJob.
 const longestPause = 365 * 24 * time.Hour
 
-// replayJob runs the scenario again, this time recording causes, until the slot's Job has ended or
-// is stuck. It returns nil if the Job still makes progress at the time end.
-func replayJob(s sweep.Scenario, slot *sim.Slot, end time.Time) *Trouble {
+// replayJob runs the scenario again and records its container runs, in order to explain the slot's Job. It
+// stops when that Job has ended or is stuck. It returns nil if the Job still makes progress at endTime, or
+// if the simulation fails.
+func replayJob(s sweep.Scenario, slot *sim.Slot, endTime time.Time) *Trouble {
 	s.Config.RecordRuns = true
 	s.Config.DetectEndlessRetries = true
 	c, err := sim.New(s.Config)
 	if err != nil || c.Create(s.Objects...) != nil {
 		return nil
 	}
-	ends := !slot.End.IsZero()
-	// A Job that ends is checked at its end. Any other Job is checked whenever its age has doubled.
-	for age := time.Hour; c.Now().Before(end); age += min(age, longestPause) {
+	jobEnds := !slot.End.IsZero()
+	// A Job that ended in the first run is checked once, when it ends. Any other Job is checked
+	// whenever its age has doubled.
+	for age := time.Hour; c.Now().Before(endTime); age += min(age, longestPause) {
 		checkAt := slot.Start.Add(age)
-		if ends {
+		if jobEnds {
 			checkAt = slot.End
 		}
-		if checkAt.After(end) {
-			checkAt = end
+		if checkAt.After(endTime) {
+			checkAt = endTime
 		}
 		if c.RunFor(checkAt.Sub(c.Now())) != nil {
 			return nil
 		}
-		if ends || !c.JobGoesOn(slot.Namespace, slot.Job) {
+		if jobEnds || !c.JobGoesOn(slot.Namespace, slot.Job) {
 			return &Trouble{
 				Job:         slot.Job,
-				Stuck:       !ends,
+				Stuck:       !jobEnds,
 				At:          c.Now().In(slot.Time.Location()),
 				Explanation: c.Result(slot.Namespace, slot.Job).Explanation,
 			}

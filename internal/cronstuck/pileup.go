@@ -24,11 +24,12 @@ type PileUp struct {
 	Explanation []string
 }
 
-// FindPileUp makes a trial run of the CronJob alone, for at most cfg.MaxTime. It returns nil unless the
-// run has several Jobs, none of them finishes, and a single Job with the given seed would wait forever.
+// FindPileUp detects a CronJob that keeps creating Jobs that never finish. It makes a trial run of the
+// CronJob alone, for at most cfg.MaxTime. There is a pile-up if the trial has several Jobs, none of them
+// finishes, and a single Job with the given seed would wait forever. Otherwise FindPileUp returns nil.
 func FindPileUp(cj *cronjob.CronJob, cfg sim.Config, seed uint64) *PileUp {
 	policy := cj.Spec.ConcurrencyPolicy
-	if policy != "" && policy != cronjob.AllowConcurrent {
+	if policy != "" && policy != cronjob.AllowConcurrent { // Forbid and Replace allow only one Job at a time
 		return nil
 	}
 	cfg.RecordRuns = true
@@ -63,6 +64,7 @@ func runTrial(c *sim.Cluster) error {
 	})
 }
 
+// anyJobFinished reports whether a Job in c has completed or failed.
 func anyJobFinished(c *sim.Cluster) bool {
 	totals := c.Totals()
 	return totals.Complete+totals.Failed > 0
@@ -71,6 +73,7 @@ func anyJobFinished(c *sim.Cluster) bool {
 // waitsForever reports whether a single Job of the CronJob comes to a standstill without finishing.
 func waitsForever(cj *cronjob.CronJob, cfg sim.Config, seed uint64) bool {
 	cfg.MaxSteps = trialSteps
+	// A Scenario runs one Job in place of a CronJob.
 	c, err := sweep.Scenario{Objects: []jobsim.Object{cj}, Config: cfg}.Start(seed)
 	if err != nil {
 		return false

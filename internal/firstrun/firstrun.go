@@ -33,10 +33,13 @@ func Name(o jobsim.Object) string {
 // slotSuffix matches the scheduled time that a CronJob appends to the names of its Jobs.
 var slotSuffix = regexp.MustCompile(`-\d{8,}$`)
 
-// AnySlot returns a pattern such as report-* for the name of a CronJob's Job, and other names unchanged.
+// AnySlot replaces the scheduled time in the name of a CronJob's Job with *, so that report-29970840
+// becomes report-*. It returns other names unchanged.
 func AnySlot(jobName string) string { return slotSuffix.ReplaceAllString(jobName, "-*") }
 
-// Guess returns the outcome that is assumed for a container that neither a rule nor its command describes.
+// Guess returns the default outcome of a container that has no Workload rule and no command that jobsim
+// understands. A sidecar runs until it is stopped. Any other container succeeds after the default run
+// time.
 func Guess(sidecar bool) workload.Outcome {
 	if sidecar {
 		return workload.Outcome{Hang: true, Assumed: true}
@@ -98,13 +101,14 @@ func Attempt(o jobsim.Object) (kind string, spec *pod.Spec, a workload.Attempt) 
 	return kind, spec, a
 }
 
-// moveIntoJob makes a an attempt in the Job's first pod. It sets the names and the completion index.
-func moveIntoJob(a *workload.Attempt, jobName string, spec *job.Spec) {
-	a.Job = jobName
-	a.Pod = jobName + podPlaceholder
+// moveIntoJob changes the attempt so that it belongs to the first pod of the named Job. It sets the names
+// of the Job and the pod and, for an Indexed Job, the completion index.
+func moveIntoJob(attempt *workload.Attempt, jobName string, spec *job.Spec) {
+	attempt.Job = jobName
+	attempt.Pod = jobName + podPlaceholder
 	if spec.CompletionMode != nil && *spec.CompletionMode == job.Indexed {
-		a.Index = 0
-		a.Pod = jobName + "-0" + podPlaceholder
+		attempt.Index = 0
+		attempt.Pod = jobName + "-0" + podPlaceholder
 	}
 }
 
@@ -117,15 +121,15 @@ func Width(spec *job.Spec) int32 {
 	return max(1, width)
 }
 
-// IsWorkQueue reports whether the Job's pods divide the work themselves, so that an extra pod
-// repeats none.
+// IsWorkQueue reports whether the Job is a work queue: it runs pods in parallel and sets no completions.
+// Such pods divide the work among themselves.
 func IsWorkQueue(spec *job.Spec) bool { return spec.Completions == nil && Width(spec) > 1 }
 
-// Scheduled returns the first n times at which the CronJob is due, after the time from and up to
-// the time to. It returns nil if cron is nil.
-func Scheduled(rules cronjob.Controller, cron *cronjob.CronJob, from, to time.Time, n int) []time.Time {
-	justAfterFrom := from.Add(time.Nanosecond)
-	slots, err := rules.Slots(cron, cronjob.Interval{From: justAfterFrom, To: to})
+// Scheduled returns the first n scheduled times at which the CronJob can get a Job. The times are later
+// than start, and the search stops at end. It returns nil if cron is nil or its schedule is unusable.
+func Scheduled(rules cronjob.Controller, cron *cronjob.CronJob, start, end time.Time, n int) []time.Time {
+	justAfterStart := start.Add(time.Nanosecond)
+	slots, err := rules.Slots(cron, cronjob.Interval{From: justAfterStart, To: end})
 	if err != nil { // there is no CronJob, or it never fires
 		return nil
 	}

@@ -2,23 +2,24 @@ package firstrun
 
 import "github.com/jobsim/jobsim/sim/workload"
 
-// HasOnlyResponses reports whether an outcome comes from a rule that has only onTerm or onProbe. Such
-// a rule does not say how the run ends.
+// HasOnlyResponses reports whether an outcome comes from a Workload rule that sets only onTerm or onProbe.
+// Such a rule says how the container responds to SIGTERM or to probes, but not how its run ends.
 func HasOnlyResponses(o workload.Outcome) bool {
 	endIsNotFromRule := o.Assumed || o.FollowTerm // the end is a guess, or follows from the command
 	hasResponse := o.Term != nil || hasOnProbe(o)
 	return endIsNotFromRule && hasResponse
 }
 
-// WithResponses returns the outcome o with the onTerm and onProbe of the rule that gave the outcome from.
-func WithResponses(o, from workload.Outcome) workload.Outcome {
-	o.Term = from.Term
-	if hasOnProbe(from) {
-		o.Health = from.Health
+// WithResponses returns o with the responses to SIGTERM and to probes copied from source. The response to
+// probes is copied only if a rule's onProbe has set it.
+func WithResponses(o, source workload.Outcome) workload.Outcome {
+	o.Term = source.Term
+	if hasOnProbe(source) {
+		o.Health = source.Health
 	}
 	return o
 }
 
-// hasOnProbe reports whether a rule has set how the run responds to probes, so that the response does
-// not follow from the command of an exec probe.
+// hasOnProbe reports whether the outcome's probe results come from a rule's onProbe. Results with
+// FollowExec come from the command of an exec probe instead.
 func hasOnProbe(o workload.Outcome) bool { return o.Health != nil && !o.Health.FollowExec }

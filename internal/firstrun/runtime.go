@@ -41,8 +41,9 @@ func RunTime(o jobsim.Object) (time.Duration, error) {
 	return 0, nil
 }
 
-// RunTimeIn returns the annotated run time of an attempt in a cluster, or 0 if there is none. It serves
-// the entry points whose objects arrive after the workload is built.
+// RunTimeIn returns the annotated run time for the attempt's container, or 0 if there is none. It looks up
+// the pod and its owners in c, so it also works for objects that were created while c was running. The
+// annotation applies only to regular containers, not to init containers.
 func RunTimeIn(c *sim.Cluster, a workload.Attempt) time.Duration {
 	p := c.Pod(a.Namespace, a.Pod)
 	if p == nil {
@@ -58,7 +59,7 @@ func RunTimeIn(c *sim.Cluster, a workload.Attempt) time.Duration {
 	if j := c.Job(a.Namespace, a.Job); j != nil {
 		source = cronJobOrSelf(c, j)
 	}
-	d, _ := RunTime(source) // an invalid value describes nothing
+	d, _ := RunTime(source) // an invalid value counts as no annotation
 	return d
 }
 

@@ -69,7 +69,7 @@ const (
 	maxCases = 300
 )
 
-// Simulate answers a request with the code of jobsim run, sweep or whatif. It uses no files.
+// Simulate answers a request by running jobsim run, sweep or whatif in memory, as r.Study selects.
 func Simulate(ctx context.Context, r Request) Report {
 	page := cli.NewPage(r.form())
 	var report Report
@@ -85,7 +85,7 @@ func Simulate(ctx context.Context, r Request) Report {
 		err = report.addRun(ctx, page, r.Width)
 	}
 	report.Notes = withoutStdin(page.Notes())
-	if err != nil && err.Error() != "" { // a failed Job is an exit status without a message
+	if err != nil && err.Error() != "" { // an error without a message only carries the exit status of a failed Job
 		message := cli.ErrorText(withLines(err, r.Manifest))
 		report.Line = firstLine(message)
 		report.Error = withoutStdin(message)
@@ -93,7 +93,8 @@ func Simulate(ctx context.Context, r Request) Report {
 	return report
 }
 
-// isOneSeedOfOdds reports whether r asks for the run behind one row of the study "odds".
+// isOneSeedOfOdds reports whether r asks to replay one of the runs that the study "odds" has listed.
+// r.Case then holds the seed of that run.
 func (r Request) isOneSeedOfOdds() bool { return r.Study == "odds" && r.Case != "" }
 
 // form returns the input for the command that answers r.
@@ -108,7 +109,8 @@ func (r Request) form() cli.Form {
 	return form
 }
 
-// addRun simulates one seed and describes the run. It returns the reason if the run stopped early.
+// addRun simulates one seed, and adds the run's timeline, explanation, tables and logs to the report. If
+// the run stops early, addRun still adds them, and returns the error.
 func (report *Report) addRun(ctx context.Context, page *cli.Page, width int, flags ...string) error {
 	flags = append(flags, fmt.Sprintf("--max-steps=%d", maxSteps), fmt.Sprintf("--max-bytes=%d", maxBytes))
 	run, err := page.Run(ctx, flags...)

@@ -25,13 +25,14 @@ type row struct {
 	Case    string  `json:"case"`
 }
 
-// addOdds sweeps the seeds, and adds a summary and a row for each of the worst runs.
+// addOdds simulates the manifest with many seeds. It adds to the report the odds of completing, and a row
+// for each of the worst runs.
 func (report *Report) addOdds(ctx context.Context, page *cli.Page) error {
 	result, err := page.Sweep(ctx)
 	if err != nil {
 		return err
 	}
-	point := &result.Points[0] // nothing is varied, so there is only one
+	point := &result.Points[0] // a sweep without --vary has only one point
 	report.Complete = &point.Odds.P
 	report.Summary = oddsSummary(point)
 	for i, ran := range point.Worst {
@@ -73,7 +74,8 @@ func outcomeOfEnd(end string) outcome {
 	return outcomeFailed
 }
 
-// addWhatif tries every failure, or the one case that r.Case names as "CASE JOB".
+// addWhatif runs jobsim whatif and adds its results to the report. If r.Case is empty, it tries every
+// failure. Otherwise r.Case holds a case and a Job, as in "drain@30s pi", and only that case is replayed.
 func (report *Report) addWhatif(ctx context.Context, page *cli.Page, r Request) error {
 	caseName, job, _ := strings.Cut(r.Case, " ")
 	study := whatifStudy{request: r, report: report}
@@ -89,7 +91,8 @@ type whatifStudy struct {
 // CaseDone tells the page that the study is still running.
 func (s whatifStudy) CaseDone() { s.progress(nil) }
 
-// Explored adds a row for the undisturbed run of one Job or CronJob, and a row for each failure.
+// Explored receives the results for one Job or CronJob. It adds a row for the run without any failure, and
+// a row for the worst case of each failure.
 func (s whatifStudy) Explored(name string, w *whatif.Report) {
 	subject := w.Kind + " " + name
 	s.report.Summary += headingOf(subject, w)
@@ -111,15 +114,16 @@ func (s whatifStudy) Advised(text string) {
 	s.progress(s.report)
 }
 
-// Replayed describes the only case of w.
+// Replayed adds the explanation and the timeline of a replayed case to the report. That case is the only
+// one in w.
 func (s whatifStudy) Replayed(w *whatif.Report, picture *timeline.Picture) {
 	replayed := w.Cases[0]
 	s.report.Explanation = replayed.Description + "\n" + strings.Join(replayed.Explanation, "\n")
 	s.report.Timeline = svgOf(picture, s.request.Width)
 }
 
-// addRow links r to the named case of w, colors it by the case's consequences, and adds it to the
-// report. caseName is empty if no case was run.
+// addRow adds r to the report. If caseName is not empty, the row links to that case of w. The row is
+// marked as failed if the case has any harmful consequences.
 func (s whatifStudy) addRow(w *whatif.Report, r row, caseName string, consequences []explore.Consequence) {
 	if caseName != "" {
 		r.Case = caseName + " " + cmp.Or(w.Label, w.Name)

@@ -21,10 +21,10 @@ type Inventory struct {
 	kustomizations map[string]*kustomization
 
 	// The fields below are computed once, by index.
-	once     sync.Once
-	listedBy map[string][]*kustomization // by the path of a file or folder
-	mixed    map[string]bool             // the folders that define an object twice
-	groups   map[group][]*Object
+	once          sync.Once
+	listedBy      map[string][]*kustomization // by the path of a file or folder
+	hasDuplicates map[string]bool             // the folders that define an object twice
+	groups        map[group][]*Object
 }
 
 // Add records a manifest of the named file, and returns its summary.
@@ -69,11 +69,11 @@ func (inv *Inventory) index() {
 			inv.listedBy[resource] = append(inv.listedBy[resource], k)
 		}
 	}
-	inv.mixed = foldersWithDuplicates(inv.objects)
+	inv.hasDuplicates = foldersWithDuplicates(inv.objects)
 	inv.groups = map[group][]*Object{}
 	for _, o := range inv.objects {
 		if o.canAffectJob() {
-			g := o.group() // this reads listedBy and mixed
+			g := o.group() // this reads listedBy and hasDuplicates
 			inv.groups[g] = append(inv.groups[g], o)
 		}
 	}
@@ -95,18 +95,20 @@ func foldersWithDuplicates(objects []*Object) map[string]bool {
 	return folders
 }
 
-// canAffectJob reports whether pods can refer to the object, or whether it can select a Job's pods.
+// canAffectJob reports whether the object can matter to a Job's pods. Either pods can refer to it, as to a
+// Secret, or it can select pods, as a Service, a disruption budget or a pod anti-affinity does.
 func (o *Object) canAffectJob() bool {
 	isReferable := o.Provides != Reference{}
 	maySelectPods := o.Service != nil || o.Budget != nil || o.Pods != nil
 	return isReferable || maySelectPods
 }
 
-// group returns the group of objects with which o is deployed. [Object.Peers] lists the rules.
+// group returns the key that o shares with the objects that are deployed together with it. The key stands
+// for o's Helm chart, its only kustomization, its folder or its file, in that order of preference.
 func (o *Object) group() group {
 	file := filepath.Clean(o.File)
-	if o.Source != "" {
-		// With helm template --output-dir, the name of each file ends with its source.
+	if o.Source != "" { // Helm rendered o from the template at that path
+		// helm template --output-dir writes o to DIR/Source. Trimming Source gives all its files the same path.
 		output := strings.TrimSuffix(filepath.ToSlash(file), o.Source)
 		return group{path: output, chart: o.Chart()}
 	}
@@ -115,7 +117,7 @@ func (o *Object) group() group {
 		return group{path: listedBy[0].folder}
 	}
 	folder := filepath.Dir(file)
-	isFolderOneUnit := o.isInPlainFolder() && !o.inventory.mixed[folder]
+	isFolderOneUnit := o.isInPlainFolder() && !o.inventory.hasDuplicates[folder]
 	if len(listedBy) == 0 && isFolderOneUnit {
 		return group{path: folder}
 	}

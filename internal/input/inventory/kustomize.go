@@ -46,8 +46,8 @@ func (inv *Inventory) AddKustomization(name string, files map[string][]byte) {
 	field.Put(&inv.kustomizations, k.folder, k)
 }
 
-// readPatchFiles records whether the patch and transformer files that the kustomization n lists
-// mention the order of objects or their labels.
+// readPatchFiles scans the patch and transformer files that the kustomization n lists. It records whether
+// they mention labels, or an annotation that sets the order of creation.
 func (k *kustomization) readPatchFiles(n *document.Node, files map[string][]byte) {
 	for _, name := range k.paths(n, "patches", "patchesStrategicMerge", "patchesJson6902", "transformers") {
 		if orderAnnotation.Match(files[name]) {
@@ -99,28 +99,28 @@ func (o *Object) kustomizations() []*kustomization {
 	return found
 }
 
-// MayBeReordered reports whether a kustomization may change the hooks or waves of the object or of
-// its peers, so that their files do not tell the order of creation.
+// MayBeReordered reports whether a kustomization that includes the object may set Helm hooks or Argo CD
+// sync waves. If so, the manifests alone do not show in which order their objects are created.
 func (o *Object) MayBeReordered() bool {
 	return o.isChangedBy(func(k *kustomization) bool { return k.setsOrder })
 }
 
-// MayBeRelabeled reports whether a patch may change the labels or selectors of the object or of its
-// peers, so that their files do not tell which pods a selector matches.
+// MayBeRelabeled reports whether a kustomization that includes the object may patch labels or selectors.
+// If so, the manifests alone do not show which pods a selector matches.
 func (o *Object) MayBeRelabeled() bool {
 	return o.isChangedBy(func(k *kustomization) bool { return k.patchesLabels })
 }
 
-// isChangedBy reports whether changes returns true for a kustomization that includes the object, or
-// for one of that kustomization's components.
-func (o *Object) isChangedBy(changes func(*kustomization) bool) bool {
+// isChangedBy reports whether any kustomization that affects the object satisfies the predicate. It tests
+// the kustomizations that include the object, and their components.
+func (o *Object) isChangedBy(predicate func(*kustomization) bool) bool {
 	for _, k := range o.kustomizations() {
-		if changes(k) {
+		if predicate(k) {
 			return true
 		}
 		for _, folder := range k.components {
 			component := o.inventory.kustomizations[folder]
-			if component != nil && changes(component) {
+			if component != nil && predicate(component) {
 				return true
 			}
 		}

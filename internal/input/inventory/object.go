@@ -100,8 +100,8 @@ func (o *Object) Chart() string {
 	return chart
 }
 
-// MayBeIn reports whether the object is in the namespace, or may be deployed to it. An empty
-// namespace stands for the namespace of the release, which the input does not tell.
+// MayBeIn reports whether the object is in the namespace, or may be deployed to it. An empty namespace on
+// either side matches any other, because the real namespace is chosen only at deployment.
 func (o *Object) MayBeIn(namespace string) bool {
 	return o.Namespace == "" || namespace == "" || o.Namespace == namespace
 }
@@ -131,8 +131,8 @@ func summarize(file string, v document.Value) *Object {
 	return o
 }
 
-// readSpec sets the one field among Provides, Service, Budget and Pods that applies to the kind of the
-// manifest n, if any.
+// readSpec reads the fields of the manifest n that depend on its kind. It sets at most one of o.Provides,
+// o.Service, o.Budget and o.Pods.
 func (o *Object) readSpec(n *document.Node) {
 	spec := child(n, "spec")
 	switch groupKind(n) {
@@ -156,7 +156,8 @@ func (o *Object) readSpec(n *document.Node) {
 	}
 }
 
-// podsOf returns the pods of a workload's spec, or nil if there are none or the spec is invalid.
+// podsOf summarizes the pod template in the spec of a Deployment, StatefulSet or DaemonSet. It returns nil
+// if the template is missing or invalid, or if there are 0 replicas.
 func podsOf(spec *document.Node) *Pods {
 	type podTemplate struct {
 		Metadata struct{ Labels map[string]string }
