@@ -25,11 +25,11 @@ type Assumption struct {
 	// then ends with the [workload.CommandAssumption].
 	Conditional bool
 
-	corrected        bool // see shell.Corrected
-	correctedSinceV3 bool // see shell.CorrectedSinceV3
+	changedInV3    bool // see shell.Corrected
+	changedSinceV3 bool // see shell.CorrectedSinceV3
 
-	about         containerID
-	newlyFollowed bool // see shell.NewlyFollowed
+	about       containerID
+	changedInV2 bool // see shell.NewlyFollowed
 }
 
 // containerID names a container of a Job, or of a pod that has no Job.
@@ -75,8 +75,9 @@ func (a Assumption) String() string {
 	return fmt.Sprintf("assumed to succeed after %s: %s; to change that, give a Workload", workload.DefaultRunTime, a.Subject)
 }
 
-// guess returns the assumption about a container run that neither a rule nor a command describes.
-func guess(run workload.Attempt, subject string) Assumption {
+// defaultAssumption returns the assumption about a container run that has no Workload rule and no command that jobsim
+// understands. A sidecar runs until its pod ends, and any other container succeeds.
+func defaultAssumption(run workload.Attempt, subject string) Assumption {
 	a := Assumption{Kind: AssumedSuccess, Subject: subject, about: containerID{namespace: run.Namespace, job: run.Job, pod: run.Pod, container: run.Container}}
 	if run.Sidecar {
 		a.Kind = AssumedSidecar
@@ -129,10 +130,10 @@ func (in *Input) unmatched(rules *workload.Script, late bool) (list []Assumption
 	return list
 }
 
-// assumptionWithoutRule returns the assumption about a container run that no rule describes. If
-// jobsim can follow the container's command, the assumption says what that command does.
+// assumptionWithoutRule returns the assumption about a container run that matches no Workload rule. If
+// jobsim understands the container's command, the assumption says what that command does.
 func assumptionWithoutRule(run workload.Attempt, subject string) Assumption {
-	a := guess(run, subject)
+	a := defaultAssumption(run, subject)
 	c := run.Spec
 	if does, ok := workload.CommandOutcome(c); ok {
 		a.Kind = AssumedCommand
@@ -142,9 +143,10 @@ func assumptionWithoutRule(run workload.Attempt, subject string) Assumption {
 		a.Detail += ", " + assuming
 		a.Conditional = true
 	}
-	a.corrected = shell.Corrected(c)
-	a.correctedSinceV3 = shell.CorrectedSinceV3(c, !run.SharedPID)
-	a.newlyFollowed = shell.NewlyFollowed(c)
+	// For the checksum, record which versions of the rules for commands changed the result.
+	a.changedInV3 = shell.Corrected(c)
+	a.changedSinceV3 = shell.CorrectedSinceV3(c, !run.SharedPID)
+	a.changedInV2 = shell.NewlyFollowed(c)
 	return a
 }
 
@@ -180,7 +182,8 @@ type reporting struct {
 	names    map[string]bool // the input's objects, as firstrun.Name names them
 }
 
-// Wrapped lets package workload forward the optional methods.
+// Wrapped returns the inner workload, so that package workload can call its optional methods, such as
+// MayReject. w passes its outcomes on unchanged.
 func (w *reporting) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
 	return []*workload.Instance{w.work}, false
 }
@@ -193,7 +196,7 @@ func (w *reporting) Run(a workload.Attempt) workload.Outcome {
 	if key := w.key(containerID{namespace: a.Namespace, job: a.Job, pod: a.Pod, container: a.Container}); !w.reported[key] {
 		w.reported[key] = true
 		subject := fmt.Sprintf("container %s of pod %s/%s (no rule matches its attempt %d)", a.Container, a.Namespace, legible.Line(a.Pod), a.Number())
-		w.report(guess(a, subject))
+		w.report(defaultAssumption(a, subject))
 	}
 	return o
 }
@@ -210,8 +213,9 @@ func (w *reporting) key(id containerID) containerID {
 	return id
 }
 
-// nameInInput returns the name of the input's object from which the named Job or pod came. A part
-// that was generated or scheduled becomes "*".
+// nameInInput maps the name of a running Job or pod to a name that is the same for all objects from one
+// manifest. It replaces the suffix from generateName, or a CronJob's scheduled time, with "*". For
+// example, pi-x7k2p becomes pi-*.
 func (w *reporting) nameInInput(name string) string {
 	if w.names[name] {
 		return name

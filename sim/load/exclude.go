@@ -49,8 +49,9 @@ func (e exclusions) match(root, name string) bool {
 	})
 }
 
-// matchNamed reports whether a pattern matches a named file or directory. The directories above it
-// count only for a file in the working directory, as a pre-commit hook names it.
+// matchNamed reports whether a pattern excludes a file or directory that the user has named explicitly.
+// Usually a match of a parent directory alone does not count. The exception is a file with a relative path
+// below the working directory, because a pre-commit hook passes its files that way.
 func (e exclusions) matchNamed(name string, isDir bool) bool {
 	if !isDir && filepath.IsLocal(name) {
 		return e.match(".", name)

@@ -46,7 +46,8 @@ var jobKind = regexp.MustCompile(apikinds.JobInTemplate.String() + `|"kind":\s*"
 // plainJobKind matches a Job's kind that is not a template. A skipped file gets a warning only if it matches.
 var plainJobKind = regexp.MustCompile(`(?m)^kind:\s*["']?(Cron)?Job\b|"kind":\s*"(Cron)?Job"`)
 
-// withPlainJobs returns the skipped files that hold a Job whose kind is written out.
+// withPlainJobs filters skipped in place. It keeps the files that hold a Job or CronJob whose kind is
+// literal text, not a template expression.
 func withPlainJobs(skipped []manifest.Skip, sources []manifest.Source) []manifest.Skip {
 	data := map[string][]byte{}
 	for _, s := range sources {
@@ -54,11 +55,13 @@ func withPlainJobs(skipped []manifest.Skip, sources []manifest.Source) []manifes
 	}
 	return slices.DeleteFunc(skipped, func(s manifest.Skip) bool {
 		holdsJob := s.JobLine != 0 && s.Reason != manifest.ReasonNoKind
-		return !holdsJob || !plainJobKind.Match(data[s.File])
+		keep := holdsJob && plainJobKind.Match(data[s.File])
+		return !keep
 	})
 }
 
-// skipWhole returns the Skip for a file that is not decoded at all.
+// skipWhole returns the Skip for a file that is not decoded at all. It searches the file's text for the
+// line of the first Job.
 func skipWhole(s manifest.Source, reason manifest.Reason) manifest.Skip {
 	skip := manifest.Skip{File: s.Name, Reason: reason}
 	if m := jobKind.FindIndex(s.Data); m != nil {

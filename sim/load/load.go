@@ -204,7 +204,8 @@ func (l Loader) Files(names ...string) (*Input, error) {
 	return in, nil
 }
 
-// foundNothing reports whether the input has nothing that l's caller can use or report.
+// foundNothing reports whether the input has no objects, valid or invalid. Policies and neighbors, such as
+// Deployments, count as objects only if l allows an input that has nothing else.
 func (l Loader) foundNothing(in *Input) bool {
 	hasObjects := len(in.Objects) > 0 || len(in.Invalid) > 0
 	policiesSuffice := l.AllowOnlyPolicies && len(in.Policies) > 0
@@ -212,7 +213,8 @@ func (l Loader) foundNothing(in *Input) bool {
 	return !hasObjects && !policiesSuffice && !neighborsSuffice
 }
 
-// setDefaultNamespace puts the objects and neighbors that have no namespace in the given one, unless it is "".
+// setDefaultNamespace sets the namespace of each object that has none. That includes the neighbors, such
+// as Deployments. It does nothing if namespace is "".
 func (in *Input) setDefaultNamespace(namespace string) {
 	if namespace == "" {
 		return
@@ -236,7 +238,8 @@ func (in *Input) warnOfRemovedAPIs() {
 	}
 }
 
-// acceptSchedulers removes the warning about the schedulerName of each object that has one of the names.
+// acceptSchedulers takes the names of the custom schedulers that the user has declared. For each object
+// that uses one of them, it removes the warning about spec.schedulerName.
 func (in *Input) acceptSchedulers(names []string) {
 	for i, o := range in.Objects {
 		name := podrules.SchedulerName(firstrun.PodSpec(o))

@@ -77,24 +77,25 @@ func (in *Input) Prepare(o Options) (*Run, error) {
 	return r, nil
 }
 
-// extendSumForDefaults changes the input's checksum if earlier jobsim releases simulated a container
-// without a rule differently.
+// extendSumForDefaults mixes a tag into r.Sum for each change between jobsim releases that affects a
+// container without a Workload rule. Results from before and after such a change then cannot be merged.
 func (r *Run) extendSumForDefaults(in *Input) {
-	inFirstRun := in.mayBeUnmatched(false)
+	const firstAttempt, lastAttempt = false, true
+	inFirstRun := in.mayBeUnmatched(firstAttempt)
 	if slices.ContainsFunc(inFirstRun, func(a Assumption) bool { return a.Kind == AssumedCommand }) {
 		r.extendSum("FromCommand")
 	}
-	inAnyRun := slices.Concat(inFirstRun, in.mayBeUnmatched(true))
-	if slices.ContainsFunc(inAnyRun, func(a Assumption) bool { return a.corrected }) {
+	inAnyRun := slices.Concat(inFirstRun, in.mayBeUnmatched(lastAttempt))
+	if slices.ContainsFunc(inAnyRun, func(a Assumption) bool { return a.changedInV3 }) {
 		r.extendSum("commands that cannot succeed")
 	}
-	if slices.ContainsFunc(inFirstRun, func(a Assumption) bool { return a.newlyFollowed }) {
+	if slices.ContainsFunc(inFirstRun, func(a Assumption) bool { return a.changedInV2 }) {
 		r.extendSum("endless commands and probes")
 	}
 	if slices.ContainsFunc(inAnyRun, func(a Assumption) bool { return a.Kind == AssumedSidecar }) {
 		r.extendSum("sidecars")
 	}
-	if slices.ContainsFunc(inAnyRun, func(a Assumption) bool { return a.correctedSinceV3 }) {
+	if slices.ContainsFunc(inAnyRun, func(a Assumption) bool { return a.changedSinceV3 }) {
 		r.extendSum("SIGTERM")
 	}
 	if len(in.runTimeRules()) > 0 {
@@ -109,7 +110,7 @@ func (r *Run) checkPods(o jobsim.Object) {
 	if spec == nil {
 		return
 	}
-	if seesStartErrorCode(o) {
+	if distinguishes127From128(o) {
 		r.extendSum("commandNotFound")
 	}
 	if podrules.AnyBreaksNonRoot(spec) {
@@ -126,9 +127,10 @@ func (r *Run) checkPods(o jobsim.Object) {
 	}
 }
 
-// seesStartErrorCode reports whether the object has a rule that tells the exit code of
-// [workload.CommandNotFound], which is 128, from the 127 of earlier releases.
-func seesStartErrorCode(o jobsim.Object) bool {
+// distinguishes127From128 reports whether the object has a pod failure rule or a restart rule that lists
+// exactly one of the exit codes 127 and 128. The difference matters because [workload.CommandNotFound]
+// exits with 128, but exited with 127 in earlier releases.
+func distinguishes127From128(o jobsim.Object) bool {
 	var lists [][]int32
 	var policy *job.PodFailurePolicy
 	switch o := o.(type) {

@@ -41,11 +41,12 @@ func (r *reading) read() error {
 	r.addManifests(checker)
 	scripts := l.readAll(r.found.workloads, r.fail)
 	r.in.Sum = sum(slices.Concat(r.sources, scripts))
-	r.addScripts(scripts)
+	r.addCompanionFiles(scripts)
 	return errors.Join(r.errs...)
 }
 
-// fail records the error in a file, unless it is nil. For lint, the error becomes part of the input.
+// fail records an error about the named file. It does nothing if err is nil. With Loader.Lint, the error
+// goes into Input.Invalid instead, so that loading still succeeds.
 func (r *reading) fail(name string, err error) {
 	if !r.loader.Lint {
 		if err != nil {
@@ -98,10 +99,10 @@ func (r *reading) addManifests(checker *sim.Cluster) {
 	recordKustomizations(in.Origins, slices.Concat(r.sources, l.kustomizationsAbove(r.sources)))
 }
 
-// addScripts adds the contents of the Workload and Cluster files to the input.
-func (r *reading) addScripts(scripts []manifest.Source) {
+// addCompanionFiles adds the contents of the Workload and Cluster files to the input.
+func (r *reading) addCompanionFiles(sources []manifest.Source) {
 	manifestHasCluster := r.in.Setup != nil
-	for _, source := range scripts {
+	for _, source := range sources {
 		kind := workload.Kind
 		if endsIn(source.Name, clusterEndings) {
 			kind = setup.Kind
@@ -114,8 +115,9 @@ func (r *reading) addScripts(scripts []manifest.Source) {
 	}
 }
 
-// reportSkipped lists the skipped files in the input for lint, and warns if the Jobs may be in a
-// subdirectory that was left out. It returns the skipped files that deserve a warning.
+// reportSkipped returns the skipped files that deserve a warning. With Loader.Lint, it also lists all
+// skipped files in Input.Skipped. With Loader.SkipOtherFiles, it also warns if no objects were found but a
+// subdirectory was not read.
 func (r *reading) reportSkipped() []manifest.Skip {
 	l, in := r.loader, r.in
 	if l.Lint {
@@ -125,7 +127,7 @@ func (r *reading) reportSkipped() []manifest.Skip {
 			in.Skipped = append(in.Skipped, skipWhole(s, manifest.ReasonTemplate))
 		}
 	}
-	// A Job inside another document gets no warning.
+	// ReasonUnknownKind marks a Job inside another document, which gets no warning.
 	skipped := slices.DeleteFunc(r.skipped, func(s manifest.Skip) bool { return s.Reason == manifest.ReasonUnknownKind })
 	if !l.SkipOtherFiles {
 		return skipped

@@ -10,8 +10,9 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// withRunTimes returns a copy of the Workload's rules, followed by the rules for the annotated run
-// times. The annotation also applies to a container whose rule has only onTerm or onProbe.
+// withRunTimes returns a copy of the Workload's rules that also honors the run-time annotations. It
+// appends rules for the annotated containers that lack one. It also changes the given rules, so that an
+// annotation takes precedence wherever a rule would follow the container's command.
 func (in *Input) withRunTimes(rules []workload.ScriptRule) []workload.ScriptRule {
 	rules = slices.Clone(rules)
 	skipNone := func(workload.Attempt) bool { return false }
@@ -23,12 +24,13 @@ func (in *Input) withRunTimes(rules []workload.ScriptRule) []workload.ScriptRule
 	return append(rules, in.runTimeRules()...)
 }
 
-// runTimeRules returns a rule for each regular container that has an annotated run time, unless a
-// Workload rule describes all of its runs.
-func (in *Input) runTimeRules() []workload.ScriptRule { return in.annotatedRules(in.describes) }
+// runTimeRules returns the rules for the run-time annotations. It leaves out the containers that already
+// have a Workload rule.
+func (in *Input) runTimeRules() []workload.ScriptRule { return in.annotatedRules(in.hasRuleFor) }
 
-// annotatedRules returns a rule for each regular container that has an annotated run time, unless
-// skip returns true for its first run.
+// annotatedRules turns the run-time annotations of the objects into Workload rules. Each rule makes one
+// regular container succeed after the annotated time. A container gets no rule if skip returns true for
+// its first attempt.
 func (in *Input) annotatedRules(skip func(workload.Attempt) bool) []workload.ScriptRule {
 	var rules []workload.ScriptRule
 	for _, o := range in.Objects {
@@ -60,15 +62,16 @@ func (in *Input) annotatedRules(skip func(workload.Attempt) bool) []workload.Scr
 	return rules
 }
 
-// describes reports whether a Workload rule decides the attempt, whatever the name of its pod.
-func (in *Input) describes(a workload.Attempt) bool {
+// hasRuleFor reports whether the Workload document has a rule for the attempt. Rules with a pod pattern do
+// not count, because they may match only some pods.
+func (in *Input) hasRuleFor(a workload.Attempt) bool {
 	if in.Workload == nil {
 		return false
 	}
-	certain := *in.Workload
-	certain.Rules = slices.DeleteFunc(slices.Clone(certain.Rules), func(r workload.ScriptRule) bool { return r.Pod != "" })
-	wrong, isUnmatched := errors.AsType[*workload.UnmatchedError](certain.Run(a).Err)
-	noRuleMatches := isUnmatched && wrong.Unit == "rule"
+	forAllPods := *in.Workload
+	forAllPods.Rules = slices.DeleteFunc(slices.Clone(forAllPods.Rules), func(r workload.ScriptRule) bool { return r.Pod != "" })
+	unmatched, isUnmatched := errors.AsType[*workload.UnmatchedError](forAllPods.Run(a).Err)
+	noRuleMatches := isUnmatched && unmatched.Unit == "rule" // any other unit is a mismatch inside a matching rule
 	return !noRuleMatches
 }
 

@@ -27,12 +27,12 @@ func embeddedJobs(what groupVersionKind, n *document.Node) []embeddedJob {
 	switch {
 	case group == "keda.sh" && what.kind == "ScaledJob":
 		template := inventory.Template{Path: "spec.jobTargetRef"}
-		jobs = []embeddedJob{{Template: template, spec: at(n, "spec", "jobTargetRef")}}
+		jobs = []embeddedJob{{Template: template, spec: valueAt(n, "spec", "jobTargetRef")}}
 	case group == "jobset.x-k8s.io" && what.kind == "JobSet":
 		jobs = replicatedJobs(n)
 	}
 	for _, j := range jobs {
-		podSpec := at(j.spec, "template", "spec")
+		podSpec := valueAt(j.spec, "template", "spec")
 		setDefault(podSpec, "restartPolicy", string(pod.RestartOnFailure))
 	}
 	return jobs
@@ -40,10 +40,10 @@ func embeddedJobs(what groupVersionKind, n *document.Node) []embeddedJob {
 
 // replicatedJobs returns the Job specs of a JobSet. They are Indexed by default.
 func replicatedJobs(jobSet *document.Node) []embeddedJob {
-	successPolicy := at(jobSet, "spec", "successPolicy")
+	successPolicy := valueAt(jobSet, "spec", "successPolicy")
 	var jobs []embeddedJob
-	for i, item := range at(jobSet, "spec", "replicatedJobs").Items {
-		spec := at(item, "template", "spec")
+	for i, item := range valueAt(jobSet, "spec", "replicatedJobs").Items {
+		spec := valueAt(item, "template", "spec")
 		setDefault(spec, "completionMode", string(job.Indexed))
 		template := inventory.Template{
 			Path:          fmt.Sprintf("spec.replicatedJobs[%d].template.spec", i),
@@ -60,7 +60,7 @@ func mustComplete(name string, successPolicy *document.Node) bool {
 	if successPolicy.GetText("operator") == "Any" {
 		return false
 	}
-	targets := at(successPolicy, "targetReplicatedJobs").Items
+	targets := valueAt(successPolicy, "targetReplicatedJobs").Items
 	if len(targets) == 0 { // by default, all Jobs are targets
 		return true
 	}
@@ -71,19 +71,20 @@ func mustComplete(name string, successPolicy *document.Node) bool {
 func (s *session) readEmbedded(what groupVersionKind, v document.Value) bool {
 	jobs := embeddedJobs(what, v.Node)
 	for _, j := range jobs {
-		s.embedded(what, v, j)
+		s.readEmbeddedJob(what, v, j)
 	}
 	return len(jobs) > 0
 }
 
-// embedded reads a Job template of the custom resource v as a Job. If that Job is invalid, the
-// resource is skipped with a warning, because its controller may fill in what is missing.
-func (s *session) embedded(what groupVersionKind, v document.Value, j embeddedJob) {
-	before := s.progress()
+// readEmbeddedJob reads j, a Job template in the custom resource v, as if it were a Job. If that Job is invalid,
+// the template is skipped with a warning instead of an error, because the resource's controller may fill
+// in what is missing.
+func (s *session) readEmbeddedJob(what groupVersionKind, v document.Value, j embeddedJob) {
+	before := s.checkpoint()
 	jobKind := groupVersionKind{apiVersion: job.APIVersion, kind: job.Kind}
 	n := withKind(j.manifest(v.Node), jobKind)
 	if !s.readWithPlaceholders(n) {
-		s.object(readableOf(jobKind), n)
+		s.readObject(readableOf(jobKind), n)
 	}
 	place := Place{File: s.file, Line: v.Node.Line, Object: describe(v.Node)}
 	isAccepted := len(s.entries) > before.entries
@@ -103,21 +104,21 @@ func (s *session) embedded(what groupVersionKind, v document.Value, j embeddedJo
 	}
 }
 
-// manifest returns an object with the Job's spec and the metadata of the custom resource that holds it.
-// It leaves out the UID, which would make the Job look like an export.
+// manifest builds a Job's manifest from the embedded spec and the metadata of the custom resource that
+// holds it. It leaves out the UID, because a Job with a UID is taken to come from a real cluster.
 func (j embeddedJob) manifest(resource *document.Node) *document.Node {
 	return &document.Node{Kind: document.Object, Line: resource.Line, Fields: []document.Field{
-		{Name: "metadata", Line: resource.Line, Value: at(resource, "metadata").Without("uid")},
+		{Name: "metadata", Line: resource.Line, Value: valueAt(resource, "metadata").Without("uid")},
 		{Name: "spec", Line: j.spec.Line, Value: j.spec},
 	}}
 }
 
-// skipEmbedded skips an invalid Job template of the custom resource at place. It replaces the errors
-// since the checkpoint before with a warning about the first of them.
-func (s *session) skipEmbedded(j embeddedJob, place Place, before progress) {
-	errs := s.errorsSince(before, place)
-	s.undo(before)
-	s.skipJob(ReasonUnknownKind, j.spec.Line)
+// skipEmbedded skips j, an invalid Job template in the custom resource at place. It discards the errors
+// that were recorded since start, and turns the first of them into a warning.
+func (s *session) skipEmbedded(j embeddedJob, place Place, start checkpoint) {
+	errs := s.errorsSince(start, place)
+	s.undo(start)
+	s.listSkippedFile(ReasonUnknownKind, j.spec.Line)
 	if len(errs) == 0 {
 		return
 	}
@@ -126,13 +127,13 @@ func (s *session) skipEmbedded(j embeddedJob, place Place, before progress) {
 	s.result.Warnings = append(s.result.Warnings, Warning{Place: place, Text: text})
 }
 
-// releasesJob reports whether n is a Flux HelmRelease whose values describe a Job or CronJob.
-func releasesJob(n *document.Node) bool {
+// isHelmReleaseWithJob reports whether n is a Flux HelmRelease whose values describe a Job or CronJob.
+func isHelmReleaseWithJob(n *document.Node) bool {
 	isRelease := n.GetText("kind") == "HelmRelease" && strings.Contains(n.GetText("apiVersion"), "fluxcd.io/")
 	if !isRelease {
 		return false
 	}
-	values := at(n, "spec", "values")
+	values := valueAt(n, "spec", "values")
 	return jobWord.MatchString(values.GetText("kind")) || describesJob("", values)
 }
 
@@ -141,10 +142,11 @@ var (
 	cronJobKey = regexp.MustCompile(`(?i)^cron_?jobs?$`)
 )
 
-// describesJob reports whether the Helm values n, which have the given key, describe a Job or CronJob
-// in one of the usual ways: as "type: cronjob", or under a key such as "cronjobs".
+// describesJob reports whether Helm values seem to configure a Job or CronJob, at any depth. It looks for
+// "type: cronjob" or a key such as "cronjobs", and ignores disabled sections. n is a section of the
+// values, and key is its name.
 func describesJob(key string, n *document.Node) bool {
-	if at(n, "enabled").Value == "false" {
+	if valueAt(n, "enabled").Value == "false" {
 		return false
 	}
 	hasJobType := jobWord.MatchString(n.GetText("type"))
@@ -156,8 +158,8 @@ func describesJob(key string, n *document.Node) bool {
 	return slices.ContainsFunc(n.Fields, func(f document.Field) bool { return describesJob(f.Name, f.Value) })
 }
 
-// at returns the value at a path of field names, or a null value if there is none.
-func at(n *document.Node, path ...string) *document.Node {
+// valueAt returns the value at a path of field names, or a null value if there is none.
+func valueAt(n *document.Node, path ...string) *document.Node {
 	for _, name := range path {
 		value := n.Get(name)
 		if value == nil {

@@ -58,8 +58,8 @@ func (m marker) hasEffect(value string, pod *jobsim.ObjectMeta) bool {
 	return isActiveValue && !optsOut
 }
 
-// addsNativeSidecar reports whether m injects a proxy that the pod wants as a native sidecar. Such a
-// proxy does not keep a Job from completing.
+// addsNativeSidecar reports whether the marker m injects a service mesh's proxy into the pod as a native
+// sidecar. Such a proxy does not keep a Job from completing.
 func (m marker) addsNativeSidecar(pod *jobsim.ObjectMeta) bool {
 	switch m.effect {
 	case istioEffect:

@@ -24,7 +24,7 @@ func (s *session) setAside(line int) {
 // Locate splits an error from reading a file into one [Error] for each problem. The place at
 // is used where err does not name a file or a line.
 func Locate(err error, at Place) (list []*Error) {
-	for _, err := range each(err) {
+	for _, err := range flattenErrors(err) {
 		if e, ok := errors.AsType[*Error](err); ok {
 			list = append(list, e)
 			continue

@@ -28,8 +28,8 @@ type readable struct {
 
 // form describes how to validate and decode the objects of a kind.
 type form struct {
-	// known is the type's name in the embedded Kubernetes API schema, such as "v1.Job".
-	known string
+	// typeName is the type's name in the embedded Kubernetes API schema, such as "v1.Job".
+	typeName string
 	// simulated is the Go type to decode into. Fields that it lacks are dropped.
 	simulated reflect.Type
 	// decode builds the object from validated JSON, from which unsupported fields were removed.
@@ -38,32 +38,33 @@ type form struct {
 
 // readables lists the supported kinds. To support another kind, add a row.
 var readables = []readable{
-	{job.APIVersion, job.Kind, "jobs.batch", as[job.Job]("v1.Job")},
+	{job.APIVersion, job.Kind, "jobs.batch", formFor[job.Job]("v1.Job")},
 	{"extensions/v1beta1", job.Kind, "jobs.batch", form{"v1beta1.Job", reflect.TypeFor[oldJob](), decodeOldJob}},
-	{pod.APIVersion, pod.Kind, "pods", as[pod.Pod]("v1.Pod")},
-	{cronjob.APIVersion, cronjob.Kind, "cronjobs.batch", as[cronjob.CronJob]("v1.CronJob")},
+	{pod.APIVersion, pod.Kind, "pods", formFor[pod.Pod]("v1.Pod")},
+	{cronjob.APIVersion, cronjob.Kind, "cronjobs.batch", formFor[cronjob.CronJob]("v1.CronJob")},
 	{"batch/v1beta1", cronjob.Kind, "cronjobs.batch", oldCronJob("v1beta1.CronJob")},
 	{"batch/v2alpha1", cronjob.Kind, "cronjobs.batch", oldCronJob("v2alpha1.CronJob")},
 	{"batch/v2alpha1", "ScheduledJob", "cronjobs.batch", oldCronJob("v2alpha1.ScheduledJob")},
 }
 
-// as returns a decoder that validates an object against the named API type and decodes it into a T.
-func as[T any, P interface {
+// formFor returns the form of a kind whose objects are validated against the named API type, and then
+// decoded into a T.
+func formFor[T any, P interface {
 	*T
 	jobsim.Object
-}](known string) form {
+}](typeName string) form {
 	decode := func(data []byte) (jobsim.Object, error) {
 		object := P(new(T))
 		err := json.Unmarshal(data, object)
 		return object, err
 	}
-	return form{known: known, simulated: reflect.TypeFor[T](), decode: decode}
+	return form{typeName: typeName, simulated: reflect.TypeFor[T](), decode: decode}
 }
 
 // oldCronJob returns a decoder that converts an older CronJob version to batch/v1. It rejects
 // fields that the older version did not have.
-func oldCronJob(known string) form {
-	f := as[cronjob.CronJob](known)
+func oldCronJob(typeName string) form {
+	f := formFor[cronjob.CronJob](typeName)
 	read := f.decode
 	f.decode = func(data []byte) (jobsim.Object, error) {
 		object, err := read(data)

@@ -8,8 +8,9 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// noteNeighbor adds a Deployment, StatefulSet or DaemonSet that has replicas to the result. It
-// ignores other kinds, and objects whose fields have the wrong types.
+// noteNeighbor adds a Deployment, StatefulSet or DaemonSet to Result.Neighbors, because its pods may
+// satisfy a Job's pod affinity. It ignores other kinds, objects with 0 replicas, and objects whose fields
+// have the wrong types.
 func (s *session) noteNeighbor(what groupVersionKind, n *document.Node) {
 	isWorkload := slices.Contains([]string{"Deployment", "StatefulSet", "DaemonSet"}, what.kind)
 	if what.apiVersion != "apps/v1" || !isWorkload {

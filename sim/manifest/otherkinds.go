@@ -22,17 +22,18 @@ type unknownObject struct {
 	kind string
 }
 
-// otherKind handles an object of a kind that jobsim does not simulate. It skips the object, reports it
-// as an error, or leaves that decision to skipCustom.
+// otherKind handles an object of a kind that jobsim does not simulate. A built-in kind is skipped, and a
+// mistyped kind is an error. A custom resource is skipped if its file is optional. Otherwise skipCustom
+// decides later, depending on whether the input has other objects.
 func (s *session) otherKind(what groupVersionKind, v document.Value) {
 	isTypo := isMistyped(what)
-	if s.Lint && !isTypo {
-		if releasesJob(v.Node) {
-			s.skipJob(ReasonUnknownKind, v.Line)
+	if s.Lint && !isTypo { // lint reports the Jobs that it cannot check
+		if isHelmReleaseWithJob(v.Node) {
+			s.listSkippedFile(ReasonUnknownKind, v.Line)
 			return
 		}
 		if wrapsJob(v.Node) {
-			s.skipJob(ReasonUnknownKind, v.Line)
+			s.listSkippedFile(ReasonUnknownKind, v.Line)
 		}
 	}
 
@@ -42,7 +43,7 @@ func (s *session) otherKind(what groupVersionKind, v document.Value) {
 		return
 	}
 	if isTypo {
-		s.wrong(s.unknownKindError(what, v.Node))
+		s.addError(s.unknownKindError(what, v.Node))
 		return
 	}
 
@@ -92,14 +93,14 @@ func (s *session) skipCustom() {
 		if hasOtherObjects {
 			s.skipped = append(s.skipped, skippedObject{Place: unknown.err.Place, kind: unknown.kind})
 		} else if s.belowErrorLimit() {
-			s.wrong(unknown.err)
+			s.addError(unknown.err)
 		}
 	}
 }
 
-// skippedNamed is the most skipped objects that a warning lists by name. If there are more, it
+// maxSkippedNames is the most skipped objects that a warning lists by name. If there are more, it
 // lists only their kinds.
-const skippedNamed = 6
+const maxSkippedNames = 6
 
 // warnOfSkipped adds one warning for all objects that were skipped.
 func (s *session) warnOfSkipped() {
@@ -107,7 +108,7 @@ func (s *session) warnOfSkipped() {
 		return
 	}
 	var warning Warning
-	if len(s.skipped) > skippedNamed {
+	if len(s.skipped) > maxSkippedNames {
 		warning.Text = fmt.Sprintf("%d objects of other kinds (%s)", len(s.skipped), listKinds(s.skipped))
 	} else {
 		first := s.skipped[0]
@@ -118,7 +119,7 @@ func (s *session) warnOfSkipped() {
 	s.result.Warnings = append(s.result.Warnings, warning)
 }
 
-// listKinds lists the distinct kinds of the objects in alphabetical order, up to skippedNamed of them.
+// listKinds lists the distinct kinds of the objects in alphabetical order, up to maxSkippedNames of them.
 func listKinds(objects []skippedObject) string {
 	var kinds []string
 	for _, o := range objects {
@@ -127,11 +128,11 @@ func listKinds(objects []skippedObject) string {
 	}
 	slices.Sort(kinds)
 	kinds = slices.Compact(kinds)
-	return strings.Join(legible.Items(kinds, skippedNamed), ", ")
+	return strings.Join(legible.Items(kinds, maxSkippedNames), ", ")
 }
 
-// listNames lists the objects by name. It adds the position of each object that is in another file
-// than the first.
+// listNames joins the names of the objects with commas. If an object is not in the same file as the first
+// object, its file and line follow its name.
 func listNames(objects []skippedObject) string {
 	var names []string
 	for _, o := range objects {

@@ -19,15 +19,15 @@ import (
 var (
 	// placeholder matches ${VAR}, $VAR, $(VAR), or a {{ template action }} on one line.
 	placeholder = regexp.MustCompile(`\$?\{\{.*?\}\}|\$\{[A-Za-z_]([^{}\n]|\{[^{}\n]*\})*\}|\$\(\w+\)|\$[A-Za-z_]\w*`)
-	// structure matches the start of a line with which a template adds or removes lines.
-	structure = regexp.MustCompile(`(?m)^[ \t]*(\{%|\{\{-|\{\{ *(if|else|end|range|with|define|include|template|toYaml)\b)`)
-	// freeText matches the paths of fields that accept any text, and in which $VAR may be for a shell.
-	freeText = regexp.MustCompile(`\.(command|args)\[\d+\]$|\.env\[\d+\]\.value$`)
-	// essential matches the paths of fields without which a Job cannot be checked.
-	essential = regexp.MustCompile(`^(metadata|(spec\.jobTemplate\.?)?(spec(\.template(\.spec(\.containers(\[\d+\])?)?)?)?)?)$|/lint-ignore$`)
-	nonWord   = regexp.MustCompile(`[\W_]+`)
-	masked    = regexp.MustCompile(regexp.QuoteMeta(maskedAction) + `(\w+)`)
-	dotted    = strings.NewReplacer("[", ".", "]", "")
+	// templateLogic matches the start of a line with which a template adds or removes lines.
+	templateLogic = regexp.MustCompile(`(?m)^[ \t]*(\{%|\{\{-|\{\{ *(if|else|end|range|with|define|include|template|toYaml)\b)`)
+	// freeTextPath matches the paths of fields that accept any text, and in which $VAR may be for a shell.
+	freeTextPath = regexp.MustCompile(`\.(command|args)\[\d+\]$|\.env\[\d+\]\.value$`)
+	// essentialPath matches the paths of fields without which a Job cannot be checked.
+	essentialPath  = regexp.MustCompile(`^(metadata|(spec\.jobTemplate\.?)?(spec(\.template(\.spec(\.containers(\[\d+\])?)?)?)?)?)$|/lint-ignore$`)
+	nonWord        = regexp.MustCompile(`[\W_]+`)
+	masked         = regexp.MustCompile(regexp.QuoteMeta(maskedAction) + `(\w+)`)
+	bracketsToDots = strings.NewReplacer("[", ".", "]", "")
 	// usualValues satisfy, between them, the fields that accept few values. "" stands for null.
 	usualValues = []string{
 		"", "placeholder", "0 0 * * *", "Never", "Always", "Indexed", "In", "Exists", "Ignore", "Restart", "RuntimeDefault", "Localhost",
@@ -46,16 +46,16 @@ const (
 const (
 	// maxValues is the most values that are tried for one field.
 	maxValues = 200
-	// maxSearchSize limits the number of blanks times the size of the object in bytes.
+	// maxSearchSize limits the number of placeholder fields times the size of the object in bytes.
 	maxSearchSize = 1 << 20
 )
 
-// withoutBraces parses a document again with its placeholders written as $NAME, because their braces
-// may be what breaks YAML. The result has no Node if that fails, if the document is very long, or if a
-// template adds or removes lines.
+// withoutBraces retries a document that could not be parsed. Braces can break YAML, so it first rewrites
+// the placeholders as $NAME. The result has no Node if parsing fails again, if the document is very long,
+// or if it has template actions that add or remove lines.
 func withoutBraces(v document.Value) document.Value {
 	isTooLong := len(v.Data) > len(v.Head())
-	if isTooLong || structure.Match(v.Data) {
+	if isTooLong || templateLogic.Match(v.Data) {
 		return v
 	}
 	text := placeholder.ReplaceAllStringFunc(string(v.Data), mask)
@@ -63,8 +63,8 @@ func withoutBraces(v document.Value) document.Value {
 	return v
 }
 
-// mask rewrites a placeholder without braces. For example, ${TAG} becomes $TAG, and {{ .tag }} becomes
-// maskedAction followed by "tag".
+// mask rewrites a placeholder so that it has no braces, which can break YAML. ${TAG} becomes $TAG. The
+// template action {{ .tag }} becomes the prefix maskedAction followed by "tag".
 func mask(text string) string {
 	if !strings.HasSuffix(text, "}") {
 		return text
@@ -79,11 +79,12 @@ func mask(text string) string {
 	return "$" + name
 }
 
-// unmask shows the masked actions in text as $NAME, for messages.
+// unmask prepares text for a message. It shows each template action that mask has rewritten as $NAME, so
+// that {{ .tag }} appears as $tag.
 func unmask(text string) string { return strings.ReplaceAll(text, maskedAction, "$") }
 
-// nameFor returns a valid name that resembles a placeholder: its letters and digits, from the first
-// letter on. It returns "x" if the placeholder has no letter.
+// nameFor derives a valid name from a placeholder, as in "IMAGETAG" for ${IMAGE_TAG}. It keeps only
+// letters and digits, and drops leading digits. It returns "x" if nothing is left.
 func nameFor(text string) string {
 	name := nonWord.ReplaceAllString(text, "")
 	name = strings.TrimLeft(name, "0123456789")
@@ -93,90 +94,91 @@ func nameFor(text string) string {
 	return name
 }
 
-// readWithPlaceholders reads a Job or CronJob that has placeholders, and reports false for any other
-// object. It gives the placeholders the values with which the object has the fewest errors, so the
-// errors that remain do not depend on them.
+// readWithPlaceholders reads a Job or CronJob that has placeholders such as ${TAG}. It replaces them with
+// the values that cause the fewest errors, and reports only the errors in other fields. It returns false
+// if n is another kind, is encrypted or a patch, or has no placeholders.
 func (s *session) readWithPlaceholders(n *document.Node) bool {
 	kind := jobKindOf(n)
-	if kind == nil || markedAs(n) != "" {
+	if kind == nil || encryptedOrPatch(n) != "" {
 		return false
 	}
 	name := unmask(describe(n)) // before its placeholders are replaced
-	f := filler{values: slices.Clone(usualValues)}
-	f.fill(known()[kind.known], n, "")
-	if len(f.blanks) == 0 {
+	f := filler{candidates: slices.Clone(usualValues)}
+	f.fill(schemaTypes()[kind.typeName], n, "")
+	if len(f.filledFields) == 0 {
 		return false
 	}
 
-	before := s.progress()
+	before := s.checkpoint()
 	s.readFilled(kind, n, &f)
-	s.dropErrorsOfBlanks(before, &f, name)
+	s.dropPlaceholderErrors(before, &f, name)
 	isAccepted := len(s.entries) > before.entries
 	hasErrors := len(s.errs) > before.errs
 	if isAccepted {
 		f.annotate(s.entries[before.entries].object)
 	} else if !hasErrors { // only the placeholders are in the way
-		s.leaveOut(ReasonPlaceholder, f.blanks[0].node.Line, document.Value{Line: n.Line, Node: n})
+		s.skipOrReject(ReasonPlaceholder, f.filledFields[0].node.Line, document.Value{Line: n.Line, Node: n})
 	}
 	return true
 }
 
-// jobKindOf returns how to decode n if it is a Job or CronJob, and nil otherwise. If the apiVersion is
-// a placeholder, it assumes batch/v1.
+// jobKindOf returns the decoder for n if n is a Job or CronJob, and nil otherwise. If the apiVersion is a
+// placeholder, it assumes batch/v1.
 func jobKindOf(n *document.Node) *readable {
 	what := groupVersionKind{apiVersion: n.GetText("apiVersion"), kind: n.GetText("kind")}
 	if placeholder.MatchString(what.apiVersion) {
 		what.apiVersion = job.APIVersion
 	}
-	if what.kind == pod.Kind {
+	if what.kind == pod.Kind { // Pod is the only other kind that has a decoder
 		return nil
 	}
 	return readableOf(what)
 }
 
-// readFilled reads the object n, whose placeholders f has replaced with first guesses. It first
-// searches for better values. It reads nothing if a placeholder hides an essential field.
+// readFilled reads the object n, in which f has replaced the placeholders with initial values. Unless n is
+// too large, it first searches for values that cause fewer errors. It reads nothing if a placeholder
+// stands for an essential part, such as the whole spec.
 func (s *session) readFilled(kind *readable, n *document.Node, f *filler) {
-	isMalformed := len(check(known()[kind.known], n)) > 0
+	isMalformed := len(check(schemaTypes()[kind.typeName], n)) > 0
 	if isMalformed {
-		s.object(kind, n) // this reports the unknown fields and wrong types
+		s.readObject(kind, n) // this reports the unknown fields and wrong types
 		return
 	}
-	if slices.ContainsFunc(f.blanks, blank.isEssential) {
+	if slices.ContainsFunc(f.filledFields, filledField.isEssential) {
 		return
 	}
-	if len(f.blanks)*len(n.JSON()) < maxSearchSize {
+	if len(f.filledFields)*len(n.JSON()) < maxSearchSize {
 		f.search(func() int { return s.countErrors(kind, n) })
 	}
-	s.object(kind, n)
+	s.readObject(kind, n)
 }
 
 // countErrors returns how many errors reading the object n gives. It leaves the session as it was.
 func (s *session) countErrors(kind *readable, n *document.Node) int {
-	before := s.progress()
-	s.object(kind, n)
-	count := s.reported - before.reported
+	before := s.checkpoint()
+	s.readObject(kind, n)
+	count := s.errorLines - before.errorLines
 	s.undo(before)
 	return count
 }
 
-// dropErrorsOfBlanks removes, from the errors since the checkpoint before, those about a value that f
-// has filled in. The other errors get name as the name of their object.
-func (s *session) dropErrorsOfBlanks(before progress, f *filler, name string) {
-	errs := s.errorsSince(before, Place{File: s.file})
-	s.errs = s.errs[:before.errs]
+// dropPlaceholderErrors filters the errors that were recorded since start. It drops the errors about values
+// that f has made up. It labels the other errors with objectName, the name as the manifest writes it.
+func (s *session) dropPlaceholderErrors(start checkpoint, f *filler, objectName string) {
+	errs := s.errorsSince(start, Place{File: s.file})
+	s.errs = s.errs[:start.errs]
 	for _, e := range errs {
 		isAboutValue := e.Reason != ReasonUnknownField
 		if isAboutValue && f.covers(e.Field) {
 			continue
 		}
-		e.Object = name
+		e.Object = objectName
 		s.errs = append(s.errs, e)
 	}
 }
 
-// A blank is a field whose value has a placeholder.
-type blank struct {
+// A filledField is a field in which a placeholder has been replaced with a made-up value.
+type filledField struct {
 	path    string
 	written string // the value with its placeholder
 	typ     *knownType
@@ -184,19 +186,19 @@ type blank struct {
 }
 
 // isEssential reports whether the Job cannot be checked without the field's value.
-func (b blank) isEssential() bool { return essential.MatchString(b.path) }
+func (b filledField) isEssential() bool { return essentialPath.MatchString(b.path) }
 
 // A filler replaces the placeholders of one object.
 type filler struct {
-	blanks []blank
-	values []string // the values to try: usualValues, and the values of other fields, such as a volume's name
+	filledFields []filledField
+	candidates   []string // the values to try: usualValues, and the values of other fields, such as a volume's name
 }
 
-// covers reports whether the field at path is a blank, or is inside one.
+// covers reports whether the field at path had a placeholder, or is inside a field that had one.
 func (f *filler) covers(path string) bool {
 	// A map key may be written as [key] or as .key. The final dot keeps "name" from matching "namespace".
-	normalize := func(path string) string { return dotted.Replace(path) + "." }
-	for _, b := range f.blanks {
+	normalize := func(path string) string { return bracketsToDots.Replace(path) + "." }
+	for _, b := range f.filledFields {
 		if strings.HasPrefix(normalize(path), normalize(b.path)) {
 			return true
 		}
@@ -207,70 +209,72 @@ func (f *filler) covers(path string) bool {
 // annotate adds the annotation that tells package lint which fields of o were placeholders.
 func (f *filler) annotate(o jobsim.Object) {
 	written := map[string]string{}
-	for _, b := range f.blanks {
+	for _, b := range f.filledFields {
 		written[b.path] = unmask(b.written)
 	}
 	text, _ := json.Marshal(written) // strings can always be encoded
 	field.Put(&o.GetObjectMeta().Annotations, placeholders.Annotation, string(text))
 }
 
-// fill replaces the placeholders in n with first guesses, and records them as blanks. n has the type t,
-// and is at the given path.
+// fill replaces the placeholders in n and its descendants with initial values, and records their fields in
+// f. t is the schema type of n, and path is its field path.
 func (f *filler) fill(t *knownType, n *document.Node, path string) {
 	itemType := cmp.Or(t.elem, t) // t has no elem if the manifest has a list where none belongs
 	for i, item := range n.Items {
 		f.fill(itemType, item, path+"["+strconv.Itoa(i)+"]")
 	}
 	f.fillFields(t, n, path)
-	if freeText.MatchString(path) {
+	if freeTextPath.MatchString(path) {
 		f.fillFreeText(t, n, path)
 	} else {
 		f.fillValue(t, n, path)
 	}
 }
 
-// fillFields calls fill for each field of n. It removes each field whose name is a placeholder, and
-// records n itself as a blank for it.
+// fillFields calls fill for each field of the object n. If a field's name is itself a placeholder, the
+// field is removed, and n's own path is recorded as having a placeholder.
 func (f *filler) fillFields(t *knownType, n *document.Node, path string) {
 	var kept []document.Field
 	for _, member := range n.Fields {
 		if placeholder.MatchString(member.Name) {
 			detached := &document.Node{Line: member.Line} // so that the search cannot change n
-			f.blanks = append(f.blanks, blank{path: path, written: member.Name, typ: t, node: detached})
+			f.filledFields = append(f.filledFields, filledField{path: path, written: member.Name, typ: t, node: detached})
 			continue
 		}
 		// The member is a field of a struct, a value of a map, or unknown.
-		memberType := cmp.Or(t.fields[member.Name].typ, t.elem, known()["string"])
+		memberType := cmp.Or(t.fields[member.Name].typ, t.elem, schemaTypes()["string"])
 		f.fill(memberType, member.Value, join(path, member.Name))
 		kept = append(kept, member)
 	}
 	n.Fields = kept
 }
 
-// fillFreeText handles a command, an argument or the value of an environment variable. Such a text is
-// a blank only if a template chooses among its parts.
+// fillFreeText handles a command, an argument or the value of an environment variable. In such a text,
+// $VAR may be meant for the shell, so the text is normally kept. It is replaced only if it has template
+// logic such as {{ if }}, because the final text is then unknown.
 func (f *filler) fillFreeText(t *knownType, n *document.Node, path string) {
-	hasBranches := structure.MatchString(n.Value) || strings.Contains(n.Value, maskedEnd)
+	hasBranches := templateLogic.MatchString(n.Value) || strings.Contains(n.Value, maskedEnd)
 	if hasBranches {
-		f.blanks = append(f.blanks, blank{path: path, written: n.Value, typ: t, node: n})
-		n.Value = "$script" // a command that tells nothing
+		f.filledFields = append(f.filledFields, filledField{path: path, written: n.Value, typ: t, node: n})
+		n.Value = "$script" // a command whose behavior is unknown
 		return
 	}
-	// Give masked actions their braces back, so that they are not taken for variables of the shell.
+	// Restore the braces that mask has removed, so that template actions do not look like shell variables.
 	n.Value = masked.ReplaceAllString(n.Value, "{{ .$1 }}")
 }
 
-// fillValue replaces the value of n with a first guess if it has a placeholder. Otherwise it keeps the
-// value as one to try for the blanks.
+// fillValue handles the scalar value of n. If the value has a placeholder, fillValue records the field and
+// gives it an initial value of the right type. Otherwise it saves the value as a candidate for other
+// fields.
 func (f *filler) fillValue(t *knownType, n *document.Node, path string) {
 	if !placeholder.MatchString(n.Value) {
-		if len(f.values) < maxValues && !slices.Contains(f.values, n.Value) {
-			f.values = append(f.values, n.Value)
+		if len(f.candidates) < maxValues && !slices.Contains(f.candidates, n.Value) {
+			f.candidates = append(f.candidates, n.Value)
 		}
 		return
 	}
-	b := blank{path: path, written: n.Value, typ: t, node: n}
-	f.blanks = append(f.blanks, b)
+	b := filledField{path: path, written: n.Value, typ: t, node: n}
+	f.filledFields = append(f.filledFields, b)
 	asName := strings.ToLower(placeholder.ReplaceAllStringFunc(n.Value, nameFor))
 	for _, guess := range []string{asName, "1", "false", ""} { // a string, a number, a boolean, null
 		if b.set(guess) {
@@ -279,9 +283,9 @@ func (f *filler) fillValue(t *knownType, n *document.Node, path string) {
 	}
 }
 
-// set gives the field a value, or null for "". It reports false, and changes nothing, if the field
-// cannot have the value.
-func (b blank) set(value string) bool {
+// set stores the value in the field, as the first JSON type that the schema accepts. "" stands for null.
+// It returns false, and changes nothing, if the field cannot have the value.
+func (b filledField) set(value string) bool {
 	if value == "" && b.path == "metadata.name" {
 		return false // without a name, nothing else is validated
 	}
@@ -306,21 +310,23 @@ func kindsFor(value string) []document.Kind {
 	return []document.Kind{document.Text, document.Number}
 }
 
-// search changes the blanks, one at a time, as long as that removes errors. It tries the usual values
-// in all blanks first, and then also the values of the object's other fields.
+// search looks for values of the placeholder fields that minimize countErrors. It improves one field at a
+// time, in two passes. The first pass tries only usualValues. The second also tries the values of the
+// object's other fields.
 func (f *filler) search(countErrors func() int) {
 	fewest := countErrors()
-	for _, values := range [][]string{usualValues, f.values} {
-		for _, b := range f.blanks {
+	for _, values := range [][]string{usualValues, f.candidates} {
+		for _, b := range f.filledFields {
 			fewest = b.setBest(values, fewest, countErrors)
 		}
 	}
 }
 
-// setBest gives the field the first of the values with which the object has the fewest errors, and
-// returns their number. current is the number of errors now. The field keeps its value if none is better.
-func (b blank) setBest(values []string, current int, countErrors func() int) (fewest int) {
-	fewest = current
+// setBest tries each of the values in the field, and keeps the first value that causes the fewest errors.
+// It returns that number of errors. errorsNow is the number with the field's present value, which stays if
+// no other value is better.
+func (b filledField) setBest(values []string, errorsNow int, countErrors func() int) (fewest int) {
+	fewest = errorsNow
 	best := *b.node
 	for _, value := range values {
 		if fewest == 0 {

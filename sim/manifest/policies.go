@@ -16,10 +16,10 @@ import (
 // the result.
 func (s *session) policy(o policy.Object, n *document.Node) {
 	if s.Lint && dependsOnPlaceholder(n) {
-		s.leaveOut(ReasonPlaceholder, n.Line, document.Value{Node: n})
+		s.skipOrReject(ReasonPlaceholder, n.Line, document.Value{Node: n})
 		return
 	}
-	if findings := check(known()["v1."+o.APIResource().Kind], n); len(findings) > 0 {
+	if findings := check(schemaTypes()["v1."+o.APIResource().Kind], n); len(findings) > 0 {
 		s.failObject(n, findings...)
 		return
 	}
@@ -31,14 +31,15 @@ func (s *session) policy(o policy.Object, n *document.Node) {
 	}
 	place := Place{File: s.file, Line: n.Line, Object: describe(n)}
 	if _, err := policyrules.Prepare(o); err != nil {
-		s.wrong(s.refusal(err, place, n))
+		s.addError(s.withPosition(err, place, n))
 		return
 	}
 	s.addPolicy(o, place, n)
 }
 
-// dependsOnPlaceholder reports whether the policy n has a placeholder outside its labels and
-// annotations. If n has any placeholder, it removes those two fields, which do not affect a policy.
+// dependsOnPlaceholder reports whether the policy n has a placeholder that affects what it does. Labels
+// and annotations have no such effect. If n has any placeholder, dependsOnPlaceholder removes those two
+// fields from n, and then checks again.
 func dependsOnPlaceholder(n *document.Node) bool {
 	meta := n.Get("metadata")
 	if meta == nil || !placeholder.Match(n.JSON()) {
@@ -49,10 +50,10 @@ func dependsOnPlaceholder(n *document.Node) bool {
 }
 
 // addPolicy adds the valid policy o, which was decoded from n, to the result. It replaces an earlier
-// policy with the same key, and refuses a second default PriorityClass.
+// policy of the same kind, namespace and name. A second default PriorityClass is not added.
 func (s *session) addPolicy(o policy.Object, place Place, n *document.Node) {
 	key := policyKey{identity: policyID(o)}
-	if s.Lint && key.namespace != "" {
+	if s.Lint && key.namespace != "" { // for lint, namespaced policies in different directories do not collide
 		key.namespace = s.namespaceOf(o)
 		key.dir = filepath.Dir(s.file)
 	}
@@ -64,7 +65,7 @@ func (s *session) addPolicy(o policy.Object, place Place, n *document.Node) {
 		}
 	}
 	if isDefaultClass(o) && slices.ContainsFunc(s.result.Policies, isDefaultClass) {
-		if !s.Independent {
+		if !s.Independent { // independent objects are not in one cluster, so they do not conflict
 			s.failObject(n, finding{line: n.LineOf("globalDefault"), reason: ReasonRefused, text: "globalDefault: Forbidden: only one default can exist"})
 		}
 		return

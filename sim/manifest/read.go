@@ -183,7 +183,7 @@ func (r Reader) Read(sources ...Source) (*Result, error) {
 		s.source(source)
 		s.setAside(0)
 		if r.Lint { // each file has its own limit on errors
-			s.reported, s.gaveUp = 0, false
+			s.errorLines, s.gaveUp = 0, false
 		}
 	}
 	s.skipCustom()

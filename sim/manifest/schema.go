@@ -63,8 +63,8 @@ type knownField struct {
 // knownTypes maps the names of Kubernetes API types, such as v1.PodSpec, to their schemas.
 type knownTypes map[string]*knownType
 
-// known returns the schemas of the Kubernetes API types. It parses them on first use.
-var known = sync.OnceValue(func() knownTypes {
+// schemaTypes returns the schemas of the Kubernetes API types. It parses them on first use.
+var schemaTypes = sync.OnceValue(func() knownTypes {
 	return readTables(kubernetesTable, oldGroupTable, oldCronJobsTable, policiesTable)
 })
 

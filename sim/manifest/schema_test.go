@@ -13,14 +13,14 @@ import (
 
 func TestTablesAreComplete(t *testing.T) {
 	for _, r := range readables {
-		if r.known != "" {
-			assert.Contains(t, known(), r.known, "%s %s", r.apiVersion, r.kind)
+		if r.typeName != "" {
+			assert.Contains(t, schemaTypes(), r.typeName, "%s %s", r.apiVersion, r.kind)
 		}
 	}
 	for what, name := range lists {
-		assert.Contains(t, known(), name, "%v", what)
+		assert.Contains(t, schemaTypes(), name, "%v", what)
 	}
-	for name, typ := range known() {
+	for name, typ := range schemaTypes() {
 		if typ.shape == isList || typ.shape == isMap {
 			assert.NotNil(t, typ.elem, name)
 		}
@@ -65,8 +65,8 @@ func TestSimulatedFieldsAreKnown(t *testing.T) {
 		}
 	}
 	for _, r := range readables {
-		if version = r.apiVersion; r.known != "" {
-			walk(r.kind, r.simulated, known()[r.known])
+		if version = r.apiVersion; r.typeName != "" {
+			walk(r.kind, r.simulated, schemaTypes()[r.typeName])
 		}
 	}
 }
@@ -115,7 +115,7 @@ func TestWholePodSpecIsKept(t *testing.T) {
 			}
 		}
 	}
-	walk(reflect.TypeFor[pod.Spec](), known()["v1.PodSpec"])
+	walk(reflect.TypeFor[pod.Spec](), schemaTypes()["v1.PodSpec"])
 	assert.Equal(t, []string{
 		"bindMountOptions", "defaultUser", "evictionResponders", "managedFields", "mode", "protocol", "schedulingGroup", "selfLink", "stopSignal", "user",
 	}, field.Keys(lacking))
@@ -123,7 +123,7 @@ func TestWholePodSpecIsKept(t *testing.T) {
 
 // The two versions of old CronJobs differ by what came later.
 func TestTableOfOldCronJobs(t *testing.T) {
-	types := known()
+	types := schemaTypes()
 	beta, alpha := types["v1beta1.CronJobSpec"].fields, types["v2alpha1.CronJobSpec"].fields
 	assert.Len(t, beta, 8)
 	assert.Len(t, alpha, 7)

@@ -21,14 +21,14 @@ import (
 // session holds the state of one Read call.
 type session struct {
 	Reader
-	file     string
-	template string // the latest file that was reported as an unrendered template
-	entries  []entry
-	result   Result
-	errs     Errors
-	reported int // number of error lines in errs
-	gaveUp   bool
-	seen     map[identity]Place
+	file             string
+	lastTemplateFile string // the latest file that was reported as an unrendered template
+	entries          []entry
+	result           Result
+	errs             Errors
+	errorLines       int // number of error lines in errs
+	gaveUp           bool
+	seen             map[identity]Place
 	// policies locates each quota or other policy object in result.Policies, to replace duplicates.
 	policies map[policyKey]int
 	// custom holds the objects of unknown kinds, such as custom resources.
@@ -57,15 +57,15 @@ type identity struct{ resource, namespace, name string }
 // fail records an error at the given line of the current file, or about the whole file if line is
 // 0.
 func (s *session) fail(line int, reason Reason, text, hint string) {
-	s.wrong(&Error{Place: Place{File: s.file, Line: line}, Reason: reason, Text: text, Hint: hint})
+	s.addError(&Error{Place: Place{File: s.file, Line: line}, Reason: reason, Text: text, Hint: hint})
 }
 
-// wrong records an error. Each field error in an InvalidError counts toward the error limit.
-func (s *session) wrong(err error) {
+// addError records an error. Each field error in an InvalidError counts toward the error limit.
+func (s *session) addError(err error) {
 	s.errs = append(s.errs, err)
-	s.reported++
+	s.errorLines++
 	if invalid, ok := errors.AsType[*jobsim.InvalidError](err); ok {
-		s.reported += len(invalid.Errs) - 1
+		s.errorLines += len(invalid.Errs) - 1
 	}
 }
 
@@ -86,9 +86,9 @@ func (s *session) source(source Source) {
 		if !s.belowErrorLimit() {
 			return
 		}
-		before := s.progress()
+		before := s.checkpoint()
 		if err != nil {
-			value = s.unparsed(err, source)
+			value = s.handleSyntaxError(err, source)
 		} else {
 			s.document(value)
 		}
@@ -99,9 +99,9 @@ func (s *session) source(source Source) {
 	}
 }
 
-// unparsed handles a document with a syntax error, and returns that document. Lint reads it anyway if
-// only the braces of placeholders are at fault. Otherwise unparsed records the error.
-func (s *session) unparsed(err *document.SyntaxError, source Source) document.Value {
+// handleSyntaxError handles a document with a syntax error, and returns that document. With Lint, it first tries to
+// read the document without the braces of its placeholders. If that is not possible, it records the error.
+func (s *session) handleSyntaxError(err *document.SyntaxError, source Source) document.Value {
 	if s.Lint {
 		repaired := withoutBraces(err.Document)
 		if repaired.Node != nil && isKubernetesObject(repaired) {
@@ -150,7 +150,7 @@ func (s *session) document(v document.Value) {
 // belowErrorLimit reports whether the error count is still below the limit. When the limit is first reached,
 // it records a "too many errors" error.
 func (s *session) belowErrorLimit() bool {
-	if s.reported >= enoughErrors && !s.gaveUp {
+	if s.errorLines >= enoughErrors && !s.gaveUp {
 		s.gaveUp = true
 		s.fail(0, ReasonSyntax, "too many errors: the rest is not read", "")
 	}
@@ -168,7 +168,7 @@ func (s *session) value(v document.Value) {
 	}
 	isJobWithHiddenKind := hiddenKind.MatchString(v.Node.GetText("kind")) && holdsJob(v)
 	if isJobWithHiddenKind {
-		s.leaveOut(ReasonPlaceholder, v.Node.LineOf("kind"), v)
+		s.skipOrReject(ReasonPlaceholder, v.Node.LineOf("kind"), v)
 		return
 	}
 	if what, ok := s.whatIs(v.Node); ok {
@@ -183,7 +183,7 @@ func (s *session) readByKind(what groupVersionKind, v document.Value) {
 		return
 	}
 	if listType, ok := lists[what]; ok {
-		s.list(what, known()[listType], v.Node)
+		s.list(what, schemaTypes()[listType], v.Node)
 		return
 	}
 	if o := policy.New(what.kind); o != nil && o.APIResource().APIVersion == what.apiVersion {
@@ -199,7 +199,7 @@ func (s *session) readByKind(what groupVersionKind, v document.Value) {
 		return
 	}
 	if kind := readableOf(what); kind != nil {
-		s.object(kind, v.Node)
+		s.readObject(kind, v.Node)
 	} else {
 		s.otherKind(what, v)
 	}
@@ -212,7 +212,7 @@ func (s *session) ownDocument(raw Raw) {
 		return
 	}
 	if err := s.Workload(raw); err != nil {
-		s.wrong(err)
+		s.addError(err)
 	}
 }
 
@@ -270,9 +270,9 @@ func (s *session) list(what groupVersionKind, t *knownType, n *document.Node) {
 	}
 }
 
-// object validates, prunes and decodes an object of a supported kind.
-func (s *session) object(kind *readable, n *document.Node) {
-	if findings := check(known()[kind.known], n); len(findings) > 0 {
+// readObject validates, prunes and decodes an object of a supported kind.
+func (s *session) readObject(kind *readable, n *document.Node) {
+	if findings := check(schemaTypes()[kind.typeName], n); len(findings) > 0 {
 		s.failObject(n, findings...)
 		return
 	}
@@ -303,7 +303,7 @@ func (s *session) accept(kind *readable, object jobsim.Object, place Place, n *d
 	meta := object.GetObjectMeta()
 	e.id = identity{resource: kind.resource, namespace: cmp.Or(meta.Namespace, "default"), name: meta.Name}
 	if err := s.identify(kind, meta, e.id, place); err != nil {
-		s.wrong(err)
+		s.addError(err)
 		return
 	}
 	isValid := s.validate(object, place, n)
@@ -317,14 +317,14 @@ func (s *session) validate(object jobsim.Object, place Place, n *document.Node) 
 	if s.Check == nil {
 		return true
 	}
-	errs := each(s.Check(object))
+	errs := flattenErrors(s.Check(object))
 	if len(errs) == 0 {
 		return true
 	}
 	for _, err := range errs {
-		s.wrong(s.refusal(err, place, n))
+		s.addError(s.withPosition(err, place, n))
 	}
-	if !s.KeepExports && hasGeneratedSelector(object) {
+	if !s.KeepExports && hasGeneratedSelector(object) { // add a hint for a Job that was copied from kubectl get
 		s.fail(n.LineOf("spec.selector"), ReasonRefused, "this selector was generated by a cluster",
 			"remove spec.selector and the controller-uid labels, or keep metadata.uid so that the export runs as a new Job")
 	}
@@ -354,8 +354,8 @@ func (s *session) identify(kind *readable, meta *jobsim.ObjectMeta, id identity,
 	return nil
 }
 
-// each flattens joined errors into a list.
-func each(err error) []error {
+// flattenErrors flattens joined errors into a list.
+func flattenErrors(err error) []error {
 	if err == nil {
 		return nil
 	}
@@ -365,13 +365,13 @@ func each(err error) []error {
 	}
 	var errs []error
 	for _, err := range list.Unwrap() {
-		errs = append(errs, each(err)...)
+		errs = append(errs, flattenErrors(err)...)
 	}
 	return errs
 }
 
-// refusal adds the file and line numbers to a validation error.
-func (s *session) refusal(err error, place Place, n *document.Node) error {
+// withPosition adds the file and line numbers to a validation error.
+func (s *session) withPosition(err error, place Place, n *document.Node) error {
 	if invalid, ok := errors.AsType[*jobsim.InvalidError](err); ok {
 		if invalid.File == "" && (place.File != "-" || s.Lint) { // kubectl prints no file name for standard input
 			invalid.File = place.File
@@ -393,7 +393,7 @@ func (s *session) failObject(n *document.Node, findings ...finding) {
 	name := describe(n)
 	slices.SortStableFunc(findings, func(a, b finding) int { return a.line - b.line })
 	for _, f := range findings {
-		s.wrong(&Error{
+		s.addError(&Error{
 			Place:  Place{File: s.file, Line: f.line, Object: name, Field: f.field},
 			Reason: f.reason, Text: f.text, Hint: f.hint,
 		})

@@ -16,16 +16,16 @@ func suggest(at *spot, name string) string {
 	if similar := cmp.Or(nearest(at.typ, name), onlyEndingIn(at.typ, name)); similar != "" {
 		return "did you mean " + similar + "?"
 	}
-	if at.typ.name == "v1.PodSecurityContext" && has(known()["v1.SecurityContext"], name) {
+	if at.typ.name == "v1.PodSecurityContext" && has(schemaTypes()["v1.SecurityContext"], name) {
 		return "that is a field of a container's securityContext"
 	}
-	if at.typ.name == "v1.SecurityContext" && has(known()["v1.PodSecurityContext"], name) {
+	if at.typ.name == "v1.SecurityContext" && has(schemaTypes()["v1.PodSecurityContext"], name) {
 		return "that is a field of the pod's securityContext"
 	}
 	if path := cmp.Or(outwards(at, name), inwards(at, name)); path != "" {
 		return "did you mean " + path + "?"
 	}
-	if at.typ.name == "v1beta1.JobSpec" && has(known()["v1.JobSpec"], name) {
+	if at.typ.name == "v1beta1.JobSpec" && has(schemaTypes()["v1.JobSpec"], name) {
 		return "that is a field of batch/v1"
 	}
 	return ""

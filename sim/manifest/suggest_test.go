@@ -18,6 +18,6 @@ func TestNearest(t *testing.T) {
 		{"v1.Container", "picture", "", "a synonym is not near"},
 		{"v1.JobSpec", "completion", "completions", "not completionMode"},
 	} {
-		assert.Equal(t, c.want, nearest(known()[c.typ], c.name), c.why)
+		assert.Equal(t, c.want, nearest(schemaTypes()[c.typ], c.name), c.why)
 	}
 }

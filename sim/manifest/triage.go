@@ -49,28 +49,28 @@ var (
 	patchName = regexp.MustCompile(`(^|[^a-z])patch(es)?([^a-z/][^/]*)?$|(^|/)patch(es)?/[^/]*$`)
 )
 
-// progress records how many errors, objects and warnings were collected before a document was read,
+// A checkpoint records how many errors, objects and warnings were collected before a document was read,
 // so that undo can discard the later ones.
-type progress struct{ errs, reported, entries, warnings int }
+type checkpoint struct{ errs, errorLines, entries, warnings int }
 
-// progress returns a checkpoint for undo.
-func (s *session) progress() progress {
-	return progress{errs: len(s.errs), reported: s.reported, entries: len(s.entries), warnings: len(s.result.Warnings)}
+// checkpoint returns the current counts, for undo.
+func (s *session) checkpoint() checkpoint {
+	return checkpoint{errs: len(s.errs), errorLines: s.errorLines, entries: len(s.entries), warnings: len(s.result.Warnings)}
 }
 
 // errorsSince returns one Error for each problem that was recorded after the checkpoint p. An error
 // without a position gets the given place.
-func (s *session) errorsSince(p progress, place Place) []*Error {
+func (s *session) errorsSince(p checkpoint, place Place) []*Error {
 	return Locate(errors.Join(s.errs[p.errs:]...), place)
 }
 
 // undo discards the errors, objects and warnings that were collected after the checkpoint p.
-func (s *session) undo(p progress) {
+func (s *session) undo(p checkpoint) {
 	for _, e := range s.entries[p.entries:] {
 		delete(s.seen, e.id)
 	}
 	s.errs = s.errs[:p.errs]
-	s.reported = p.reported
+	s.errorLines = p.errorLines
 	s.gaveUp = false
 	s.entries = s.entries[:p.entries]
 	s.result.Warnings = s.result.Warnings[:p.warnings]
@@ -79,7 +79,7 @@ func (s *session) undo(p progress) {
 // triage handles a document that caused errors after the checkpoint p. If the document is not a
 // usable manifest, triage leaves it out. Otherwise it adds advice about the cause to the errors.
 // doc.Node is nil if the document could not be parsed.
-func (s *session) triage(doc document.Value, p progress) {
+func (s *session) triage(doc document.Value, p checkpoint) {
 	doc.Data = doc.Head()
 	reason, line := s.whyUnusable(doc, s.errs[p.errs:])
 	if reason == "" {
@@ -94,16 +94,17 @@ func (s *session) triage(doc document.Value, p progress) {
 	if !keepsErrors {
 		s.undo(p)
 	}
-	s.leaveOut(reason, line, doc)
+	s.skipOrReject(reason, line, doc)
 }
 
-// whyUnusable returns why a document with the given errors is not a usable manifest, and the line that
-// shows it. The reason is "" if the document is a manifest with ordinary mistakes.
+// whyUnusable classifies a document that has caused errors. If the document is not a usable manifest, such
+// as a template, it returns the reason and the line that shows it. The reason is "" for a manifest with
+// ordinary mistakes.
 func (s *session) whyUnusable(doc document.Value, errs []error) (Reason, int) {
-	if reason := markedAs(doc.Node); reason != "" {
+	if reason := encryptedOrPatch(doc.Node); reason != "" {
 		return reason, doc.Line
 	}
-	// Lint has filled in the placeholders of a Job, so they did not cause its errors.
+	// With Lint, the placeholders of a parsed Job have been replaced, so they did not cause its errors.
 	isParsedJob := doc.Node != nil && holdsJob(doc)
 	isFilledIn := s.Lint && isParsedJob
 	if !isFilledIn {
@@ -112,14 +113,16 @@ func (s *session) whyUnusable(doc document.Value, errs []error) (Reason, int) {
 		}
 	}
 	if s.Optional[s.file] {
-		return s.foreign(doc, errs[0]), 0 // the document is skipped, so no error needs a line
+		return s.reasonToSkip(doc, errs[0]), 0 // the document is skipped, so no error needs a line
 	}
 	return "", 0
 }
 
-// leaveOut skips a document in an optional file. In another file, it records an error at the line.
-func (s *session) leaveOut(reason Reason, line int, doc document.Value) {
-	if marked := markedAs(doc.Node); marked != "" {
+// skipOrReject handles a document that is not a usable manifest, such as a template. If the file is optional,
+// as when it was found in a directory, the document is skipped. Otherwise skipOrReject records an error at the
+// line, with a hint on how to get a usable manifest.
+func (s *session) skipOrReject(reason Reason, line int, doc document.Value) {
+	if marked := encryptedOrPatch(doc.Node); marked != "" {
 		reason = marked
 	}
 	switch {
@@ -131,20 +134,21 @@ func (s *session) leaveOut(reason Reason, line int, doc document.Value) {
 		s.fail(line, reason, "this document is encrypted", "decrypt it first, with: sops decrypt FILE | jobsim run -f -")
 	case reason == ReasonPatch:
 		s.fail(line, reason, "this is a patch, not a manifest", "apply it first, with: kubectl kustomize DIR | jobsim run -f -")
-	case s.template != s.file: // a template is reported only once for each file
-		s.template = s.file
+	case s.lastTemplateFile != s.file: // a template is reported only once for each file
+		s.lastTemplateFile = s.file
 		s.fail(line, reason, "this is a template, not a manifest", "render it first, for Helm with: helm template CHART | jobsim run -f -")
 	}
 }
 
-// skip adds the current file to Result.Skipped, and records whether the skipped document has a Job.
+// skip lists the current file in Result.Skipped because doc is skipped. If doc has a Job, it also records
+// doc's line.
 func (s *session) skip(reason Reason, doc document.Value) {
 	hasJobInside := s.Lint && hasNestedJob(doc) // only lint reports such Jobs
 	jobLine := 0
 	if holdsJob(doc) || hasJobInside {
 		jobLine = doc.Line
 	}
-	s.skipJob(reason, jobLine)
+	s.listSkippedFile(reason, jobLine)
 }
 
 // hasNestedJob reports whether a document, which may be unparsed, has a Job or CronJob at any depth.
@@ -155,26 +159,26 @@ func hasNestedJob(doc document.Value) bool {
 	return wrapsJob(doc.Node)
 }
 
-// skipJob adds the current file to Result.Skipped. line is where the skipped document with a Job
-// starts, or 0 if the document has no Job.
-func (s *session) skipJob(reason Reason, line int) {
+// listSkippedFile lists the current file in Result.Skipped, at most once. jobLine is the line of the skipped Job,
+// or 0 if the skipped document has no Job.
+func (s *session) listSkippedFile(reason Reason, jobLine int) {
 	count := len(s.result.Skipped)
 	isListed := count > 0 && s.result.Skipped[count-1].File == s.file
 	if !isListed {
-		s.result.Skipped = append(s.result.Skipped, Skip{File: s.file, Reason: reason, JobLine: line})
+		s.result.Skipped = append(s.result.Skipped, Skip{File: s.file, Reason: reason, JobLine: jobLine})
 		return
 	}
 	listed := &s.result.Skipped[count-1]
-	isFirstJob := listed.JobLine == 0 && line > 0
-	if isFirstJob { // its reason matters more than the reason of an earlier document
+	isFirstJob := listed.JobLine == 0 && jobLine > 0
+	if isFirstJob { // the reason for skipping a Job replaces the reason for an earlier document
 		listed.Reason = reason
-		listed.JobLine = line
+		listed.JobLine = jobLine
 	}
 }
 
 // wrapsJob reports whether n has a whole Job or CronJob at any depth, as an object or as text.
 func wrapsJob(n *document.Node) bool {
-	if n == nil { // an item of a list that has been read
+	if n == nil { // the items of a list are set to nil once they are read
 		return false
 	}
 	if isWholeJob(n) {
@@ -201,9 +205,9 @@ func isWholeJob(n *document.Node) bool {
 	return bytes.Contains(n.JSON(), []byte(`"containers"`))
 }
 
-// markedAs returns the reason to skip a document that has the keys of SOPS or of a strategic merge
-// patch, or "" if it has none.
-func markedAs(n *document.Node) Reason {
+// encryptedOrPatch returns ReasonEncrypted if the object n has the key that SOPS adds, and ReasonPatch if it has a
+// key of a strategic merge patch, such as $patch. Otherwise, and for a list, it returns "".
+func encryptedOrPatch(n *document.Node) Reason {
 	if n == nil {
 		return ""
 	}
@@ -220,29 +224,30 @@ func markedAs(n *document.Node) Reason {
 	return ""
 }
 
-// holdsJob reports whether a document, which may be invalid, is a Job or CronJob or a list with one.
+// holdsJob reports whether a document is a Job, a CronJob, or a list that contains one. The document may
+// be invalid. If it could not be parsed, its text is searched instead.
 func holdsJob(doc document.Value) bool {
 	n := doc.Node
 	if n == nil {
 		return jobText.Match(doc.Head())
 	}
 	isList := n.Get("items") != nil && n.Get("apiVersion") != nil
-	if isList { // its items may have been freed, so only the text can tell
+	if isList { // items are freed once they are read, so search the text
 		return jobText.Match(doc.Head())
 	}
 	if n.Get("metadata") == nil && n.Get("spec") == nil {
-		return false // n at most refers to an object
+		return false // n is at most a reference to an object
 	}
 	kind := n.GetText("kind")
-	if hiddenKind.MatchString(kind) {
+	if hiddenKind.MatchString(kind) { // the kind is encrypted or a placeholder, so look for typical fields
 		return jobFields.Match(doc.Head())
 	}
 	return kind == job.Kind || kind == cronjob.Kind
 }
 
-// foreign returns the reason to skip an invalid document, or "" if the document is meant for jobsim
+// reasonToSkip returns the reason to skip an invalid document, or "" if the document is meant for jobsim
 // and its errors should be reported. first is its first error.
-func (s *session) foreign(doc document.Value, first error) Reason {
+func (s *session) reasonToSkip(doc document.Value, first error) Reason {
 	switch {
 	case !isManifest(doc, first):
 		return ReasonNoKind
@@ -254,10 +259,11 @@ func (s *session) foreign(doc document.Value, first error) Reason {
 	return ""
 }
 
-// isManifest reports whether an invalid document has an apiVersion and a kind, or looks like an object
-// that jobsim reads. first is its first error.
-func isManifest(doc document.Value, first error) bool {
-	e, ok := errors.AsType[*Error](first)
+// isManifest reports whether an invalid document is meant to be a manifest. It is if it has an apiVersion
+// and a kind. Otherwise it must look like a Pod or a Job, or name the API group batch or jobsim.dev.
+// firstErr is the document's first error.
+func isManifest(doc document.Value, firstErr error) bool {
+	e, ok := errors.AsType[*Error](firstErr)
 	lacksKind := ok && e.Reason == ReasonNoKind
 	if doc.Node != nil && !lacksKind {
 		return true

@@ -74,7 +74,7 @@ func (c *checker) quantity(n *document.Node, at *spot) {
 // string field (such as an environment variable's value), a quoted value in a number or boolean
 // field, and a number out of range.
 func hintForMismatch(typeName string, n *document.Node, path string) string {
-	t, ok := known()[typeName]
+	t, ok := schemaTypes()[typeName]
 	switch {
 	case ok && t.shape == isString && (n.Kind == document.Number || n.Kind == document.Boolean):
 		quoted, _ := json.Marshal(n.Written)

@@ -40,11 +40,11 @@ func (s *Session) selectDefaults(c *call) (string, error) {
 	if s.cluster != nil {
 		return "", errors.New("defaults must come before every command that uses the cluster")
 	}
-	s.v3 = rules != shell.V2
-	s.work.v4 = rules == shell.Current
-	s.work.runTime = func(a workload.Attempt) time.Duration { return firstrun.RunTimeIn(s.cluster, a) }
+	s.atLeastDefaultsV3 = rules != shell.V2
+	s.work.usesDefaultsV4 = rules == shell.Current
+	s.work.annotatedRunTime = func(a workload.Attempt) time.Duration { return firstrun.RunTimeIn(s.cluster, a) }
 	s.work.onUnmatched = nil
-	if s.v3 {
+	if s.atLeastDefaultsV3 {
 		s.work.onUnmatched = s.assumptionWarner(rules)
 	}
 	var err error
@@ -52,8 +52,9 @@ func (s *Session) selectDefaults(c *call) (string, error) {
 	return "", err
 }
 
-// assumptionWarner returns a function that warns, once for each container, if the result of its
-// command rests on an assumption, or if it is a sidecar whose command is not followed.
+// assumptionWarner returns a function that warns about what jobsim assumes for a container, at most once
+// for each container. It warns about a sidecar whose command jobsim does not understand, and about a
+// command whose result depends on an assumption, such as that a file exists.
 func (s *Session) assumptionWarner(rules shell.Rules) func(workload.Attempt) {
 	seen := map[string]bool{}
 	return func(a workload.Attempt) {
@@ -73,16 +74,19 @@ func (s *Session) assumptionWarner(rules shell.Rules) func(workload.Attempt) {
 	}
 }
 
-// unmatchedWork returns the workload of containers that no rule matches, after a "defaults" command.
+// unmatchedWork returns the behavior of containers that match no rule, for the version that a "defaults"
+// command has selected. A container follows its command if jobsim understands it, and otherwise gets a
+// default outcome. Version v2 has no separate default for sidecars.
 func unmatchedWork(rules shell.Rules) workload.Workload {
+	const sidecar, regular = true, false
 	var otherwise workload.Workload
 	switch rules {
-	case shell.Current:
+	case shell.Current: // do what package load does for an input without a Workload
 		return (&load.Input{}).Config(sim.Config{}).Workload
 	case shell.V3:
-		otherwise = workload.IfSidecar(firstrun.Guess(true), firstrun.Guess(false))
+		otherwise = workload.IfSidecar(firstrun.Guess(sidecar), firstrun.Guess(regular))
 	case shell.V2:
-		otherwise = firstrun.Guess(false)
+		otherwise = firstrun.Guess(regular)
 	}
 	return &workload.Script{Else: workload.FromCommand().Else(oldRules{Workload: otherwise, rules: rules})}
 }
@@ -93,20 +97,24 @@ type oldRules struct {
 	rules shell.Rules
 }
 
+// WithOldCommandRules tells package workload which earlier rules to use for commands. It also returns the
+// workload for the containers whose commands those rules do not cover.
 func (r oldRules) WithOldCommandRules() (shell.Rules, workload.Workload) { return r.rules, r.Workload }
 
 // exitAtOnce is the default response to SIGTERM.
 var exitAtOnce = workload.Termination{ExitCode: 143}
 
-// Backdate returns the outcome as it was before "defaults v4", unless the session uses those defaults.
+// Backdate changes an outcome to match the releases before "defaults v4", which older stories rely on. In
+// those releases, commandNotFound exits with 127, and a container exits at once on SIGTERM. If the session
+// uses "defaults v4", Backdate returns o unchanged.
 func (w *work) Backdate(o workload.Outcome) workload.Outcome {
-	if w.v4 {
+	if w.usesDefaultsV4 {
 		return o
 	}
 	if o.StartError != "" { // only commandNotFound sets it
 		o.ExitCode = 127
 	}
-	if o.Term == nil { // an explanation does not remark on a response that is set
+	if o.Term == nil { // setting the default explicitly keeps explanations from remarking on it
 		o.Term = &exitAtOnce
 	}
 	return o

@@ -83,16 +83,18 @@ func (s *Session) warnOfKubectlUsage(line string, args []string) {
 	}
 }
 
-// loadForKubectl returns the objects in a file that the kubectl command with the given arguments
-// names. If the command creates or deletes them, loadForKubectl also updates the session.
+// loadForKubectl loads the named file for a kubectl command with the given arguments, and returns its
+// objects. If the command creates objects, the session also adopts the file's cluster settings and
+// Workload rules. If it creates or deletes objects, the file's Deployments and similar neighbors are added
+// or removed.
 func (s *Session) loadForKubectl(c *call, args []string, name string, recursive bool) ([]jobsim.Object, error) {
 	if name != "-" && !filepath.IsAbs(name) {
-		s.readsBeside = true
+		s.hasReadRelativePath = true
 	}
 	creates := kubectl.Creates(args...)
 	replacesInPlace := slices.Contains(args, "replace") && !slices.Contains(args, "--force")
 	deletes := kubectl.Verb(args...) == "delete" && !strings.Contains(c.line, "--dry-run")
-	setsNeighbors := s.v3 && (creates || deletes)
+	setsNeighbors := s.atLeastDefaultsV3 && (creates || deletes)
 	loader := load.Loader{
 		Dir:                s.Dir,
 		Stdin:              strings.NewReader(c.text),
@@ -133,7 +135,7 @@ func (s *Session) install(file string, in *load.Input) error {
 	cfg.Neighbors = s.cluster.Neighbors()
 	if run, err := in.Prepare(load.Options{Config: cfg}); err == nil && s.work.fallback != nil {
 		for _, a := range run.Assumptions { // assumptions about containers are reported later, because a "do" command may follow
-			usesNeighbor := a.Kind == load.AssumedNeighbor && s.v3
+			usesNeighbor := a.Kind == load.AssumedNeighbor && s.atLeastDefaultsV3
 			if a.Kind == load.AssumedTopology || usesNeighbor {
 				s.warnOwn(a.String())
 			}

@@ -28,13 +28,13 @@ type Session struct {
 	// call. Use it to show progress. It must not change the cluster.
 	Passing func(c *sim.Cluster, steps int64)
 
-	readsBeside bool // see ReadsBeside
+	hasReadRelativePath bool // see ReadsBeside
 	// checking is true during Story.Check, which runs commands only to find errors and does not
 	// advance time.
 	checking bool
-	// v3 is true after "defaults v3" or v4. Otherwise the session keeps the earlier rules for sidecars, pod
+	// atLeastDefaultsV3 is true after "defaults v3" or v4. Otherwise the session keeps the earlier rules for sidecars, pod
 	// affinity, commands and endless retries, which stored stories depend on.
-	v3 bool
+	atLeastDefaultsV3 bool
 
 	ctx      context.Context // context of the running command
 	setting  setting
@@ -104,7 +104,7 @@ func (s *Session) Cluster() *sim.Cluster {
 
 // ReadsBeside reports whether any command so far has read a file by a path relative to
 // [Session.Dir]. If so, the session's commands can be replayed only in that directory.
-func (s *Session) ReadsBeside() bool { return s != nil && s.readsBeside }
+func (s *Session) ReadsBeside() bool { return s != nil && s.hasReadRelativePath }
 
 // Assumed lists the containers that were assumed to succeed because neither a "do" command nor a
 // manifest defined their behavior, for example "container main of job pi". A long list is
@@ -210,7 +210,7 @@ func (s *Session) begin(neighbors ...pod.Neighbor) error {
 	config.Workload = &s.work
 	config.MaxSteps = maxSteps
 	config.MaxTime = math.MaxInt64
-	config.DetectEndlessRetries = s.v3
+	config.DetectEndlessRetries = s.atLeastDefaultsV3
 	c, err := sim.New(config)
 	if err != nil {
 		return err

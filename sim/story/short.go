@@ -41,14 +41,15 @@ var cronJobWords = map[string]func(c *call, s *cronjob.Spec, value string){
 	},
 }
 
-// setWords applies the command's options, such as limit=3, to spec using the setters in words.
-func setWords[S any](c *call, words map[string]func(*call, *S, string), spec *S) {
+// setWords applies the command's options, such as limit=3, to spec, and removes them from c.args. setters
+// maps each option to its function. Arguments without a setter stay in c.args.
+func setWords[S any](c *call, setters map[string]func(*call, *S, string), spec *S) {
 	c.args = slices.DeleteFunc(slices.Clone(c.args), func(word string) bool {
 		key, value := word, ""
-		if name, text, ok := strings.Cut(word, "="); ok { // the table's key includes the "="
+		if name, text, ok := strings.Cut(word, "="); ok { // the key in setters includes the "="
 			key, value = name+"=", text
 		}
-		set := words[key]
+		set := setters[key]
 		if set != nil {
 			set(c, spec, value)
 		}

@@ -31,10 +31,10 @@ type work struct {
 	fallback *workload.Instance
 	// onUnmatched, if not nil, is called for each run of a command or a sidecar that no rule matches.
 	onUnmatched func(workload.Attempt)
-	// runTime returns the annotated run time of an attempt, or 0 if it has none. It is set if v4 is.
-	runTime func(workload.Attempt) time.Duration
-	// v4 is true after "defaults v4"; see Backdate.
-	v4 bool
+	// annotatedRunTime returns the annotated run time of an attempt, or 0 if it has none. The "defaults" command sets it.
+	annotatedRunTime func(workload.Attempt) time.Duration
+	// usesDefaultsV4 is true after "defaults v4"; see Backdate.
+	usesDefaultsV4 bool
 }
 
 // rule is the container behavior that one "do" command or one manifest specifies.
@@ -58,41 +58,46 @@ func (w *work) outcomeOf(a workload.Attempt) workload.Outcome {
 	for _, r := range w.rules {
 		outcome := r.Run(a)
 		_, unmatched := errors.AsType[*workload.UnmatchedError](outcome.Err)
+		// Without a "defaults" command, a mismatch in the catch-all rule is an error.
 		mustMatch := r.forAll && w.fallback == nil
 		if unmatched && !mustMatch {
 			continue
 		}
 		if outcome.PullError != "" || outcome.ConfigError != "" {
-			w.waits[containerOf(a)] = r
+			w.waits[containerOf(a)] = r // remember which rule keeps the container from starting
 		}
-		if w.v4 && firstrun.HasOnlyResponses(outcome) && w.runTime(a) > 0 {
-			return firstrun.WithResponses(workload.Outcome{After: w.runTime(a)}, outcome)
+		// If the rule sets only onTerm or onProbe, the run-time annotation says when the run ends.
+		if w.usesDefaultsV4 && firstrun.HasOnlyResponses(outcome) && w.annotatedRunTime(a) > 0 {
+			return firstrun.WithResponses(workload.Outcome{After: w.annotatedRunTime(a)}, outcome)
 		}
 		return outcome
 	}
 	return w.outcomeWithoutRule(a)
 }
 
-// outcomeWithoutRule returns the outcome of a run that no rule matches, and records what it assumed.
+// outcomeWithoutRule returns the outcome of a run that matches no rule. If it merely assumes that the run
+// succeeds, it records that for [Session.Assumed].
 func (w *work) outcomeWithoutRule(a workload.Attempt) workload.Outcome {
-	if w.fallback == nil {
+	if w.fallback == nil { // there was no "defaults" command
 		w.assume(a)
 		return workload.Default().Run(a)
 	}
-	if w.v4 && w.runTime(a) > 0 {
-		return workload.Outcome{After: w.runTime(a)}
+	if w.usesDefaultsV4 && w.annotatedRunTime(a) > 0 {
+		return workload.Outcome{After: w.annotatedRunTime(a)}
 	}
-	if w.onUnmatched != nil && (a.Spec != nil || a.Sidecar) {
+	mayNeedWarning := a.Spec != nil || a.Sidecar // the warnings are about commands and sidecars
+	if w.onUnmatched != nil && mayNeedWarning {
 		w.onUnmatched(a)
 	}
 	outcome := w.fallback.Run(a)
-	if outcome.Assumed && !outcome.Hang {
+	if outcome.Assumed && !outcome.Hang { // only a sidecar is assumed to hang
 		w.assume(a)
 	}
 	return outcome
 }
 
-// containerName names a container in a warning. The Jobs of one CronJob have the same name.
+// containerName returns the name of the attempt's container for a warning. All Jobs of one CronJob are
+// shown under one name, such as report-*.
 func containerName(a workload.Attempt) string {
 	if a.Job == "" {
 		return "container " + a.Container + " of pod " + a.Pod
@@ -127,7 +132,8 @@ func (w *work) Lasts(a workload.Attempt, o workload.Outcome) bool {
 	return w.fallback.Lasts(a, o)
 }
 
-// Wrapped lets package workload forward the optional methods.
+// Wrapped returns the workloads of the rules in the order in which they are tried, and then the fallback.
+// Package workload calls their optional methods, such as MayReject.
 func (w *work) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
 	for _, r := range w.rules {
 		inner = append(inner, r.Instance)

@@ -18,9 +18,9 @@ import (
 // cluster stops with an error. A custom workload sets [Outcome.Checkpoint] instead.
 func Checkpoint(every time.Duration, w Workload) Task { return CheckpointSaving(every, 0, w) }
 
-// CheckpointSaving is like [Checkpoint], but the work pauses for the time saving after each interval.
-// A checkpoint counts only once that pause is over. No checkpoint is saved at the end of the work.
-// If saving is 0, the checkpoints of w keep any cost that they have.
+// CheckpointSaving is like [Checkpoint], but each checkpoint takes time to save. The parameter saving is
+// that time, during which the work pauses. A checkpoint counts only once the pause is over. No checkpoint
+// is saved at the end of the work. If saving is 0, any saving time that w already has stays in effect.
 func CheckpointSaving(every, saving time.Duration, w Workload) Task {
 	if saving < 0 {
 		return invalidf("CheckpointSaving: %v must be 0 or more", saving)

@@ -41,9 +41,12 @@ func CommandOutcome(c *pod.Container) (Outcome, bool) {
 // not understand the command.
 func CommandAssumption(c *pod.Container) string { return shell.Parse(c, shell.Current).Assumption() }
 
-// OverrideCommand returns a copy of w in which the first matching rule decides a run wherever w
-// would use [FromCommand]. That includes a rule of a [Script] that has only onTerm or onProbe,
-// whose responses still apply. [Instance.Unused] does not list the given rules.
+// OverrideCommand returns a copy of w in which the rules take precedence over the container's command.
+// Wherever w would use [FromCommand], the first matching rule decides the run instead. If no rule matches,
+// the command still decides.
+//
+// A rule of a [Script] that has only onTerm or onProbe uses FromCommand too. Its onTerm and onProbe still
+// apply. [Instance.Unused] does not list the given rules.
 func OverrideCommand(w Workload, rules ...ScriptRule) Task {
 	return Task{rewrite(w, func(leaf Workload) Workload {
 		if _, ok := leaf.(*fromCommand); !ok {
@@ -88,16 +91,19 @@ func (f *fromCommand) traceOf(c *pod.Container) *trace {
 	return p.trace
 }
 
-// sameCommand reports whether two containers agree in all that decides the steps of their command.
+// sameCommand reports whether two containers are equal in every field that affects how their command is
+// interpreted.
 func sameCommand(a, b *pod.Container) bool {
 	return a.Image == b.Image &&
 		slices.Equal(a.Command, b.Command) &&
 		slices.Equal(a.Args, b.Args) &&
 		a.IsSidecar() == b.IsSidecar() &&
-		slices.EqualFunc(a.Env, b.Env, sameValue)
+		slices.EqualFunc(a.Env, b.Env, sameEnvVar)
 }
 
-func sameValue(a, b pod.EnvVar) bool {
+// sameEnvVar reports whether two environment variables are the same to a command. For valueFrom, only its
+// presence matters.
+func sameEnvVar(a, b pod.EnvVar) bool {
 	return a.Name == b.Name && a.Value == b.Value && (a.ValueFrom == nil) == (b.ValueFrom == nil)
 }
 
@@ -121,10 +127,12 @@ func (f *fromCommand) total(t *trace) Outcome {
 	return o
 }
 
-// mayOutlastTerm reports whether the response to SIGTERM that the command gives may differ from the
-// default response.
+// mayOutlastTerm reports whether the attempt's command may keep running after SIGTERM. It may if it runs
+// as PID 1, which ignores unhandled signals, or if it may set a trap. Under the rules of earlier releases,
+// every command exits at once.
 func (f *fromCommand) mayOutlastTerm(a *Attempt) bool {
-	return f.rules == shell.Current && (!a.SharedPID || shell.MayTrap(a.Spec))
+	isPID1 := !a.SharedPID
+	return f.rules == shell.Current && (isPID1 || shell.MayTrap(a.Spec))
 }
 
 func (f *fromCommand) parts() []part { return []part{{work: f.otherwise}} }
@@ -151,6 +159,7 @@ func (t *trace) Run(a Attempt) Outcome {
 // total returns an Outcome with the command's total run time, its exit code and whether it hangs.
 func (t *trace) total() Outcome { return outcomeOf((*shell.Trace)(t).Total()) }
 
+// outcomeOf converts one step of a shell command to an Outcome.
 func outcomeOf(s shell.Step) Outcome {
 	return Outcome{After: s.After, Hang: s.Hang, ExitCode: s.ExitCode}
 }
@@ -161,8 +170,9 @@ type oldRules interface {
 	WithOldCommandRules() (shell.Rules, Workload)
 }
 
-// leftToCommand returns the workload of a rule that does not say how a run ends. It does what
-// package load does for a container without a rule.
+// leftToCommand returns the behavior for a rule that does not say how a run ends. The container follows
+// its command if jobsim understands it. Otherwise a sidecar runs until it is stopped, and any other
+// container succeeds. Package load treats a container without a rule the same way.
 func leftToCommand() Task {
 	return FromCommand().Else(IfSidecar(Outcome{Hang: true, Assumed: true}, Outcome{After: DefaultRunTime, Assumed: true}))
 }

@@ -69,7 +69,8 @@ func endOf(w Workload, a *Attempt) (inspect.End, bool) {
 	return inspect.End{}, false
 }
 
-// endOfTrace is like endOf for a command that has the steps t.
+// endOfTrace returns how the attempt ends if its command takes the steps t. The boolean is false if the
+// steps cannot be treated as one plain run, and must be simulated one by one.
 func (f *fromCommand) endOfTrace(t *trace, a *Attempt) (inspect.End, bool) {
 	first := (*shell.Trace)(t)
 	last := first
@@ -139,7 +140,9 @@ func branchesOf(w Workload, a *Attempt) []branch {
 	return nil
 }
 
-// branchesByChance is like branchesOf for a choice that takes the first of its two parts with probability p.
+// branchesByChance returns the possible outcomes of a random choice between two parts, with their
+// probabilities. p is the probability of the first part. It returns nil if the outcomes of either part
+// cannot be listed.
 func (c *choice) branchesByChance(p Probability, a *Attempt) []branch {
 	var all []branch
 	for side, chance := range [...]Probability{p, 1 - p} {
@@ -155,13 +158,15 @@ func (c *choice) branchesByChance(p Probability, a *Attempt) []branch {
 	return slices.DeleteFunc(all, func(b branch) bool { return b.Chance == 0 })
 }
 
-// branches is like branchesOf. It applies the modifier to each branch of the inner workload.
+// branches returns the possible outcomes of the attempt with their probabilities. They are the outcomes of
+// the inner workload, with the modifier applied. It returns nil if they cannot be listed.
 func (w *modified) branches(a *Attempt) []branch {
 	list := branchesOf(w.work, a)
 	for i := range list {
 		b := &list[i]
 		switch m := w.modifier.(type) {
-		case span:
+		case span: // a distribution of run times
+			// MaySucceed is set because widen ignores a run that cannot end.
 			e := Extent{Shortest: b.Outcome.After, Longest: b.Longest, MaySucceed: true}
 			m.widen(&e)
 			b.Outcome.After = e.Shortest
@@ -169,7 +174,7 @@ func (w *modified) branches(a *Attempt) []branch {
 			if !m.isFixed() {
 				b.Spans = append(b.Spans, inspect.Span{Points: m.points, Mean: m.mean})
 			}
-		case log, observed, answer:
+		case log, observed, answer: // these modifiers involve no chance
 			b.Outcome = m.apply(*a, b.Outcome)
 		default:
 			return nil

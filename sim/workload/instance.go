@@ -66,7 +66,8 @@ func (i *Instance) MayReject() bool {
 	return i.rejecters != nil && slices.ContainsFunc(*i.rejecters, mayReject)
 }
 
-// mayReject reports whether a custom workload is known to contain a [PodRejected].
+// mayReject reports whether a custom workload is known to contain a [PodRejected]. w must be a wrapper or
+// a rejecter.
 func mayReject(w Workload) bool {
 	if w, ok := w.(wrapper); ok {
 		inner, _ := w.Wrapped()
@@ -269,16 +270,17 @@ func (b *beginning) fail(err error) {
 	b.errs = append(b.errs, err)
 }
 
-// appendUnused appends the unused parts of w to list. path holds the labels of the parts that enclose w.
+// appendUnused appends to list the parts of w that no container run has selected. Each entry is a path of
+// labels that leads to such a part. path holds the labels of the parts that enclose w.
 func appendUnused(list []inspect.Unused, w Workload, path ...string) []inspect.Unused {
-	path = slices.Clip(path) // each append must copy it
+	path = slices.Clip(path) // so that the appends below do not share memory
 	switch w := w.(type) {
 	case Outcome:
 		return appendUnused(list, w.Next, path...)
 	case composite:
 		for _, p := range w.parts() {
 			switch {
-			case p.label == "":
+			case p.label == "": // an only child, which messages do not name
 				list = appendUnused(list, p.work, path...)
 			case p.used:
 				list = appendUnused(list, p.work, append(path, p.label)...)

@@ -8,17 +8,18 @@ import (
 	"github.com/jobsim/jobsim/internal/shell"
 )
 
-// Later implements [inspect.Inspector].
-func (i *inspector) Later(a Attempt) []Outcome { return later(i.work, a) }
+// Later returns the outcomes that the workload can give attempt a and all later attempts. It implements
+// [inspect.Inspector].
+func (i *inspector) Later(a Attempt) []Outcome { return laterOutcomes(i.work, a) }
 
 // A backdater is a wrapper that changes each outcome to match an earlier release, as a story does.
 type backdater interface{ Backdate(Outcome) Outcome }
 
 var errUnpredictable = errors.New("the outcome cannot be predicted")
 
-// later returns the outcomes that w can give the attempt a and all later attempts. It returns nil
-// if w is a Script without a rule for the container.
-func later(w Workload, a Attempt) (list []Outcome) {
+// laterOutcomes returns the outcomes that w can give attempt a and all later attempts. If they are not
+// known, an outcome has errUnpredictable. It returns nil if w is a Script without a rule for the container.
+func laterOutcomes(w Workload, a Attempt) (list []Outcome) {
 	switch w := w.(type) {
 	case Outcome:
 		return []Outcome{w}
@@ -26,43 +27,44 @@ func later(w Workload, a Attempt) (list []Outcome) {
 		if t := w.traceOf(a.Spec); t != nil {
 			list = []Outcome{w.total(t)}
 		} else {
-			list = later(w.otherwise, a)
+			list = laterOutcomes(w.otherwise, a)
 		}
-		if shell.HasActiveProbe(a.Spec, w.rules) {
+		if shell.HasActiveProbe(a.Spec, w.rules) { // as in fromCommand.Run, an exec probe follows its own command
 			return applyToAll(condition{&Health{FollowExec: true}}, a, list)
 		}
 		return list
 	case *modified:
 		m := w.modifier
 		if _, isSpan := m.(span); isSpan { // use the longest run time instead of sampling one
-			e := Extent{MayFail: true}
+			e := Extent{MayFail: true} // widen ignores a run that cannot end
 			m.widen(&e)
 			m = span{points: []time.Duration{e.Longest}}
 		}
-		return applyToAll(m, a, later(w.work, a))
+		return applyToAll(m, a, laterOutcomes(w.work, a))
 	case *choice:
-		return w.later(a)
+		return w.laterOutcomes(a)
 	case wrapper:
-		if list = laterOfWrapped(w, a); list != nil {
+		if list = laterOutcomesOfWrapped(w, a); list != nil {
 			return list
 		}
 	}
 	return []Outcome{{Err: errUnpredictable}}
 }
 
-// laterOfWrapped is like later for the first of the wrapped workloads that describes the attempt. It
-// returns nil if there is none, or if the wrapper changes outcomes.
-func laterOfWrapped(w wrapper, a Attempt) (list []Outcome) {
+// laterOutcomesOfWrapped returns the possible outcomes of attempt a and all later attempts, from the first
+// workload in w that has a rule for a. It returns nil if there is no such workload, or if w changes
+// outcomes.
+func laterOutcomesOfWrapped(w wrapper, a Attempt) (list []Outcome) {
 	inner, changesOutcomes := w.Wrapped()
 	if changesOutcomes {
 		return nil
 	}
 	for _, i := range inner {
 		if i != nil && list == nil {
-			list = later(i.work, a)
+			list = laterOutcomes(i.work, a)
 		}
 	}
-	if dated, ok := w.(backdater); ok {
+	if dated, ok := w.(backdater); ok { // w imitates an earlier release
 		for i := range list {
 			list[i] = dated.Backdate(list[i])
 		}
@@ -70,33 +72,38 @@ func laterOfWrapped(w wrapper, a Attempt) (list []Outcome) {
 	return list
 }
 
-// later is like the function later. The outcome is errUnpredictable unless all later attempts take
-// the same part of the choice, or chance decides between its two parts.
-func (c *choice) later(a Attempt) []Outcome {
-	i, stays := c.stays(a, byAttempt)
-	if i < 0 && c.hasElse {
+// laterOutcomes returns the outcomes that the choice can give attempt a and all later attempts. They are
+// known if all those attempts select the same part, or if the choice between two parts is random.
+// Otherwise the only outcome has errUnpredictable. The result is nil if no rule of a Script matches.
+func (c *choice) laterOutcomes(a Attempt) []Outcome {
+	i, staysSelected := c.stays(a, byAttempt)
+	if i < 0 && c.hasElse { // no part matches, so the last part, Else, applies
 		i = len(c.list) - 1
 	}
 	switch p := c.picker.(type) {
 	case byChance:
-		if !stays {
-			return slices.Concat(later(c.list[0].work, a), later(c.list[1].work, a))
+		if !staysSelected {
+			return slices.Concat(laterOutcomes(c.list[0].work, a), laterOutcomes(c.list[1].work, a))
 		}
 	case byPatterns:
 		parts := c.matching(p, a)
 		if len(parts) == 0 {
 			return nil
 		}
-		stays = len(parts) == 1 // otherwise the pod's name decides
-	case *outage: // a lower bound, because renumber would use up a number
-		a.number = max(1, p.latest[series{namespace: a.Namespace, job: a.Job, pod: "", container: a.Container, created: a.Created.Unix(), index: a.Index}])
+		staysSelected = len(parts) == 1 // with several matching rules, the name of each later pod decides
+	case *outage:
+		// Attempt numbers restart after an outage. Assigning the next number would change the outage's
+		// state, so use the latest number as a lower bound.
+		counter := series{namespace: a.Namespace, job: a.Job, container: a.Container, created: a.Created.Unix(), index: a.Index}
+		a.number = max(1, p.latest[counter])
 	}
-	if !stays || i < 0 {
+	if !staysSelected || i < 0 {
 		return []Outcome{{Err: errUnpredictable}}
 	}
-	return later(c.list[i].work, a)
+	return laterOutcomes(c.list[i].work, a)
 }
 
+// applyToAll applies the modifier to each outcome of the list in place, and returns the list.
 func applyToAll(m modifier, a Attempt, list []Outcome) []Outcome {
 	for i := range list {
 		list[i] = m.apply(a, list[i])

@@ -16,13 +16,13 @@ func (s *Script) Notes() []string {
 		return nil
 	}
 	notes := slices.Clone(s.notes)
-	noteUnsaved(s.choice(), &notes)
+	noteMissingCheckpoints(s.choice(), &notes)
 	slices.Sort(notes)
 	return slices.Compact(notes)
 }
 
-// countNotes returns a note if the last step of a valid line has the count x1. Unlike a higher count,
-// it does not imply that later attempts succeed.
+// countNotes returns a note if a valid line ends in a step with the repeat count x1, as in "fail x1",
+// unless that step succeeds. After "fail x2", later attempts succeed, but "fail x1" fails every attempt.
 func countNotes(line string) []string {
 	words, _ := splitLine(line)
 	if !slices.Contains(words, word{text: "x1"}) {
@@ -33,6 +33,7 @@ func countNotes(line string) []string {
 	for p.take(",") {
 		last, _ = p.step()
 	}
+	// p.count is now the repeat count of the last step.
 	if p.count != 1 || last.succeeds {
 		return nil
 	}
@@ -56,35 +57,36 @@ func joinWithoutX1(words []word) string {
 	return strings.TrimSpace(line.String())
 }
 
-// noteUnsaved adds a note for each branch of w that has no checkpoint, but can outlast the checkpoint
-// interval of another branch for the same work. It returns an interval of w, or 0 if there is none.
-func noteUnsaved(w Workload, notes *[]string) (every time.Duration) {
-	var unsaved []Workload
+// noteMissingCheckpoints looks for alternatives in w, such as a first attempt and its retry, of which only some save
+// checkpoints. It adds a note for each alternative that saves none, but may run for a whole checkpoint
+// interval. It returns the first checkpoint interval in w, or 0 if there is none.
+func noteMissingCheckpoints(w Workload, notes *[]string) (firstInterval time.Duration) {
+	var withoutCheckpoint []Workload
 	switch w := plain(w).(type) {
 	case Outcome:
 		return w.Checkpoint
 	case composite:
 		for _, p := range w.parts() {
-			interval := noteUnsaved(p.work, notes)
-			every = cmp.Or(every, interval)
+			interval := noteMissingCheckpoints(p.work, notes)
+			firstInterval = cmp.Or(firstInterval, interval)
 			if interval <= 0 {
-				unsaved = append(unsaved, p.work)
+				withoutCheckpoint = append(withoutCheckpoint, p.work)
 			}
 		}
 	}
 	c, isChoice := plain(w).(*choice)
-	if !isChoice || every <= 0 {
-		return every
+	if !isChoice || firstInterval <= 0 {
+		return firstInterval
 	}
-	branchesDoOtherWork := slices.Contains([]unit{byRule, byJob, byContainer, byIndex}, c.unit)
-	if branchesDoOtherWork {
-		return every
+	branchesAreSeparateTasks := slices.Contains([]unit{byRule, byJob, byContainer, byIndex}, c.unit)
+	if branchesAreSeparateTasks {
+		return firstInterval
 	}
-	for _, branch := range unsaved {
-		if e, err := ExtentOf(branch, Attempt{}); err == nil && e.Longest >= every {
+	for _, branch := range withoutCheckpoint {
+		if e, err := ExtentOf(branch, Attempt{}); err == nil && e.Longest >= firstInterval {
 			*notes = append(*notes, fmt.Sprintf("a checkpoint covers only the branch that names it, so the attempts with (%s) save no work and resume none; "+
 				"if that branch gets a checkpoint too, its run time counts from the start of the whole work", describe(branch)))
 		}
 	}
-	return every
+	return firstInterval
 }
