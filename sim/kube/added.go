@@ -46,6 +46,7 @@ func (t *tracker) add(k *kind, given runtime.Object) (object, error) {
 // resource from the kind.
 func (t *tracker) addUnsimulated(given runtime.Object) error {
 	gvks, _, err := t.cluster.known.ObjectKinds(given)
+	// A PartialObjectMetadata stands for an object of another kind, which its TypeMeta names.
 	if partial, ok := given.(*metav1.PartialObjectMetadata); ok && partial.APIVersion != "" {
 		gvks = []schema.GroupVersionKind{partial.GroupVersionKind()}
 	}
@@ -54,7 +55,7 @@ func (t *tracker) addUnsimulated(given runtime.Object) error {
 	}
 	for _, gvk := range gvks {
 		gvr, _ := meta.UnsafeGuessKindToResource(gvk)
-		o, err := accept(gvr, given, "")
+		o, err := accept(gvr, given, "") // returns a copy
 		if err == nil {
 			_, err = t.createIn(gvr, o)
 		}

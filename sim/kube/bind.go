@@ -18,12 +18,13 @@ func (s store) Bind(at table.Key, b *corev1.Binding) error {
 		if err != nil {
 			return err
 		}
-		otherUID := b.UID != "" && b.UID != o.GetUID()
-		otherVersion := b.ResourceVersion != "" && b.ResourceVersion != o.GetResourceVersion()
-		if otherUID || otherVersion {
+		uidDiffers := b.UID != "" && b.UID != o.GetUID()
+		versionDiffers := b.ResourceVersion != "" && b.ResourceVersion != o.GetResourceVersion()
+		if uidDiffers || versionDiffers {
 			return k.status(at.Name, "Conflict", "Precondition failed: the UID or resourceVersion of the binding differs from the pod's", nil)
 		}
 		podKey := key{kind: pod.Kind, namespace: at.Namespace, name: at.Name}
+		// The nominated node is stored in the pod's base, which holds the fields that jobsim's types lack.
 		base := s.t.cluster.bases[podKey]
 		if old, ok := base.(*corev1.Pod); ok {
 			cleared := old.DeepCopy()

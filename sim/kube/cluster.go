@@ -40,7 +40,7 @@ type Cluster struct {
 	simRevision, unsimulatedRevision int64
 	uidCount                         int64 // the number of UIDs generated for objects other than Jobs, CronJobs and Pods
 	collector                        collector
-	served                           bool // whether the API server has received a request
+	serverUsed                       bool // whether the API server has received a request
 	polling                          polling
 	mirrors
 

@@ -116,7 +116,7 @@ func (g *collector) index(at address, o metav1.Object, deleted bool) {
 		if g.dependents[ref.UID] == nil {
 			g.dependents[ref.UID] = map[address]bool{}
 		}
-		g.dependents[ref.UID][at] = valueOf(ref.BlockOwnerDeletion)
+		g.dependents[ref.UID][at] = valueOrZero(ref.BlockOwnerDeletion)
 		_, ownerWaits := g.waiting[ref.UID]
 		ownerIsDeleted := ownerWaits || g.gone[ref.UID]
 		if ownerIsDeleted && o.GetDeletionTimestamp() == nil {
@@ -179,7 +179,7 @@ func (k *Cluster) collectLater() {
 // call only calls write, and leaves the work to the outermost call.
 func (t *tracker) collectNow(write func() error) error {
 	g := &t.cluster.collector
-	plain := &tracker{cluster: t.cluster, locked: t.locked, fromAPIServer: t.cluster.served}
+	plain := &tracker{cluster: t.cluster, locked: t.locked, fromAPIServer: t.cluster.serverUsed}
 	if g.busy {
 		return write()
 	}

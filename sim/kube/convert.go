@@ -43,15 +43,15 @@ func ToCronJob(c *cronjob.CronJob, like *batchv1.CronJob) *batchv1.CronJob {
 	return convertInto(c, like.DeepCopy())
 }
 
-// convertInto copies the fields of *from to the fields of *onto that have the same JSON names, and returns onto. It
-// allocates onto if onto is nil, and returns nil if from is nil.
-func convertInto[From, Onto any](from *From, onto *Onto) *Onto {
-	if from == nil {
+// convertInto copies the fields of *src to the fields of *dst that have the same JSON names, and returns dst. It
+// allocates dst if dst is nil, and returns nil if src is nil.
+func convertInto[Src, Dst any](src *Src, dst *Dst) *Dst {
+	if src == nil {
 		return nil
 	}
-	if onto == nil {
-		onto = new(Onto)
+	if dst == nil {
+		dst = new(Dst)
 	}
-	copyValue(reflect.ValueOf(onto).Elem(), reflect.ValueOf(from).Elem())
-	return onto
+	copyValue(reflect.ValueOf(dst).Elem(), reflect.ValueOf(src).Elem())
+	return dst
 }

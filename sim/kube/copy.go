@@ -18,6 +18,7 @@ import (
 // copyValue deep-copies src into dst, which may have a different type. It matches struct fields by their
 // JSON names, and leaves the fields that only dst has unchanged. Both values must be addressable.
 func copyValue(dst, src reflect.Value) {
+	// Try the special cases first. Each function reports whether it has done the copy.
 	if copyRaw(dst, src) {
 		return
 	}
@@ -32,7 +33,7 @@ func copyValue(dst, src reflect.Value) {
 		for _, p := range pairsOf(dst.Type(), src.Type()) {
 			copyValue(dst.FieldByIndex(p.dst), src.FieldByIndex(p.src))
 		}
-		copyExtra(dst, src)
+		copyExtra(dst, src) // the fields that jobsim's pod types nest in a struct named Extra
 	case reflect.Pointer:
 		copyPointer(dst, src)
 	case reflect.Slice:
@@ -44,8 +45,9 @@ func copyValue(dst, src reflect.Value) {
 	}
 }
 
-// copyExtra copies the fields that jobsim's pod.Spec and pod.Container group in a struct named Extra, to or from the
-// k8s.io/api type, which has them inline. If src has a nil Extra, those fields of dst are left unchanged.
+// copyExtra handles a difference in layout. jobsim's pod.Spec and pod.Container nest some fields in a struct named Extra,
+// while the k8s.io/api types have the same fields at the top level. copyExtra copies these fields in either direction.
+// If src's Extra is nil, dst keeps its values.
 func copyExtra(dst, src reflect.Value) {
 	switch from := src.Addr().Interface().(type) {
 	case *pod.Spec:
@@ -61,9 +63,10 @@ func copyExtra(dst, src reflect.Value) {
 	}
 }
 
-func copyIfSet[T any](dst reflect.Value, extra *T) {
-	if extra != nil {
-		copyValue(dst, reflect.ValueOf(extra).Elem())
+// copyIfSet copies *src into dst, unless src is nil.
+func copyIfSet[T any](dst reflect.Value, src *T) {
+	if src != nil {
+		copyValue(dst, reflect.ValueOf(src).Elem())
 	}
 }
 
@@ -118,6 +121,7 @@ func copyLeaf(dst, src reflect.Value) bool {
 		*dst.Addr().Interface().(*pod.Quantity) = pod.Quantity(from.String())
 	case *pod.Quantity:
 		to := dst.Addr().Interface().(*resource.Quantity)
+		// If the amounts are equal, keep the notation that dst already has.
 		if q, err := resource.ParseQuantity(from.String()); err == nil && q.Cmp(*to) != 0 {
 			*to = q
 		}
@@ -135,8 +139,9 @@ func copyLeaf(dst, src reflect.Value) bool {
 	return true
 }
 
-// copyOptional copies src to dst if either is a pointer, and reports whether it did. It is for fields such as
-// lastProbeTime, which are a pointer in one struct type and a value in the other. Nil corresponds to the zero value.
+// copyOptional copies a field that is a pointer in one struct type and a plain value in the other, such as lastProbeTime.
+// A nil pointer corresponds to the zero value. copyOptional returns false, and does nothing, if neither dst nor src is a
+// pointer.
 func copyOptional(dst, src reflect.Value) bool {
 	switch {
 	case (dst.Kind() == reflect.Pointer || src.Kind() == reflect.Pointer) && src.IsZero():
@@ -152,6 +157,8 @@ func copyOptional(dst, src reflect.Value) bool {
 	return true
 }
 
+// copyPointer copies the value that src points to into the value that dst points to, and allocates dst if it is nil. If
+// src is nil, dst becomes nil.
 func copyPointer(dst, src reflect.Value) {
 	isTime := src.Type() == reflect.TypeFor[*metav1.Time]()
 	if src.IsNil() || (isTime && src.Elem().IsZero()) { // JSON encodes a zero time as null
@@ -164,15 +171,15 @@ func copyPointer(dst, src reflect.Value) {
 	copyValue(dst.Elem(), src.Elem())
 }
 
-// copySlice replaces dst with a copy of src, whose element type may differ. Fields that only dst's element type has
-// keep their values from the matching element of the old dst (see matchingIndex).
+// copySlice replaces dst with a copy of src, whose element type may differ. Each new element starts from the matching
+// old element of dst, such as the container of the same name. Fields that src's element type lacks thus keep their values.
 func copySlice(dst, src reflect.Value) {
 	if src.IsNil() {
 		dst.SetZero()
 		return
 	}
 	list := reflect.MakeSlice(dst.Type(), src.Len(), src.Len())
-	key := keyOf(dst.Type().Elem(), src.Type().Elem())
+	key := keyOf(dst.Type().Elem(), src.Type().Elem()) // the field by which elements match, if any
 	for i := range src.Len() {
 		if j := matchingIndex(dst, src, i, key); j >= 0 {
 			list.Index(i).Set(dst.Index(j))
@@ -182,9 +189,9 @@ func copySlice(dst, src reflect.Value) {
 	dst.Set(list)
 }
 
-// matchingIndex returns the index in list of the element that matches src[i], or -1 if there is none. Elements match if
-// their key fields, such as their names, are equal. Duplicates match in order. If key is nil, elements match by
-// position.
+// matchingIndex returns the index of the element of list that has the same key as src[i], or -1 if there is none. key
+// locates the key field, such as Name, in both element types. If several elements share a key, the nth in src matches the
+// nth in list. If key is nil, elements match by position.
 func matchingIndex(list, src reflect.Value, i int, key *pair) int {
 	if key == nil {
 		if i < list.Len() {
@@ -193,20 +200,20 @@ func matchingIndex(list, src reflect.Value, i int, key *pair) int {
 		return -1
 	}
 	want := src.Index(i).FieldByIndex(key.src).String()
-	before := 0 // the number of earlier elements of src with the same key
+	duplicatesToSkip := 0 // the number of earlier elements of src with the same key
 	for j := range i {
 		if src.Index(j).FieldByIndex(key.src).String() == want {
-			before++
+			duplicatesToSkip++
 		}
 	}
 	for j := range list.Len() {
 		if list.Index(j).FieldByIndex(key.dst).String() != want {
 			continue
 		}
-		if before == 0 {
+		if duplicatesToSkip == 0 {
 			return j
 		}
-		before--
+		duplicatesToSkip--
 	}
 	return -1
 }

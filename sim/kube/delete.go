@@ -13,9 +13,10 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-func valueOf[T any](options *T) (value T) {
-	if options != nil {
-		value = *options
+// valueOrZero returns *p, or the zero value if p is nil.
+func valueOrZero[T any](p *T) (value T) {
+	if p != nil {
+		value = *p
 	}
 	return value
 }
@@ -59,7 +60,7 @@ func (t *tracker) delete(k *kind, ns, name string, o metav1.DeleteOptions, evict
 }
 
 func (t *tracker) evict(ns, name string, o *metav1.DeleteOptions) error {
-	return t.delete(kindNamed(pod.Kind), ns, name, valueOf(o), true)
+	return t.delete(kindNamed(pod.Kind), ns, name, valueOrZero(o), true)
 }
 
 // isCalledBy reports whether the named function of controller-runtime's fake client is on the call stack. That client
@@ -69,10 +70,11 @@ func isCalledBy(function string) bool {
 	return bytes.Contains(debug.Stack(), []byte("sigs.k8s.io/controller-runtime/pkg/client/fake."+function+"("))
 }
 
-// clearFinalizers removes all finalizers from a terminating Job, CronJob or Pod. It is needed because
-// controller-runtime's fake client discards an update that leaves a terminating object without finalizers, and calls
-// Delete instead. If the object has no finalizers to remove, the discarded update must have changed something else.
-// clearFinalizers then returns an error, so that the change is not lost silently.
+// clearFinalizers removes all finalizers from a terminating Job, CronJob or Pod.
+//
+// If an update leaves a terminating object without finalizers, controller-runtime's fake client drops the update and
+// calls Delete instead. clearFinalizers makes up for the dropped update. If the object had no finalizers, the update was
+// meant to change something else, so clearFinalizers returns an error instead of losing that change silently.
 func (t *tracker) clearFinalizers(k *kind, ns, name string) error {
 	return t.write(func(c *sim.Cluster) error {
 		if o := c.Object(k.gvk.Kind, ns, name); o != nil && len(o.GetObjectMeta().Finalizers) == 0 {

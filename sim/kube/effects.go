@@ -30,27 +30,29 @@ var policyKinds = map[schema.GroupVersionResource]string{
 	{Group: "policy", Version: "v1", Resource: "poddisruptionbudgets"}:       policy.KindPodDisruptionBudget,
 }
 
-// applyToSimulation passes a write or deletion of o to the simulation if o can affect pods, as a ResourceQuota, a Node
-// or a missing Secret can. It returns an error if the simulation rejects the object.
+// applyToSimulation tells the simulation that o was written or deleted, if o can affect pods. It returns an error if the
+// simulation rejects the object.
 func (t *tracker) applyToSimulation(gvr schema.GroupVersionResource, o object, deleted bool) error {
-	if name := policyKinds[gvr]; name != "" {
+	if name := policyKinds[gvr]; name != "" { // a ResourceQuota, for example
 		k := kind{gvr: gvr, gvk: gvr.GroupVersion().WithKind(name)}
 		return k.apiError(o.GetName(), t.setPolicy(k.gvk, o, deleted))
 	}
-	if n, ok := o.(*corev1.Node); ok && !t.cluster.hasFakeNodes {
+	if n, ok := o.(*corev1.Node); ok && !t.cluster.hasFakeNodes { // a fake client's Nodes are not simulated
 		return t.setNode(n, deleted)
 	}
+	// Pod affinities can match the ready pods of a Deployment, StatefulSet or DaemonSet.
 	if n, ready := neighborOf(o); n.Kind != "" && !t.dry {
 		return t.locked.SetNeighbor(n, ready > 0 && !deleted)
 	}
+	// An object that the user has declared missing, such as a Secret, is present from its creation until its deletion.
 	if ref, missing := t.cluster.declaredMissing(gvr, o); missing && !t.dry {
 		return t.locked.SetMissing(ref, deleted)
 	}
 	return nil
 }
 
-// neighborOf returns the name, pod labels and number of ready pods of a Deployment, StatefulSet or DaemonSet. The
-// scheduler matches pod affinities against those labels. For other objects, n.Kind is empty.
+// neighborOf describes a Deployment, StatefulSet or DaemonSet as a neighbor: a group of pods that is not simulated, but
+// whose labels pod affinities can match. It also returns the number of ready pods. For other objects, n.Kind is empty.
 func neighborOf(o object) (n pod.Neighbor, ready int32) {
 	n.Namespace = o.GetNamespace()
 	n.Name = o.GetName()

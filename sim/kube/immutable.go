@@ -36,7 +36,7 @@ func (k *Cluster) checkImmutable(c *sim.Cluster, of *kind, o object) error {
 func immutableOfJob(o object) (any, *field.Error) {
 	j := o.(*batchv1.Job)
 	spec, path := &j.Spec.Template.Spec, field.NewPath("spec", "template")
-	if valueOf(j.Spec.Suspend) {
+	if valueOrZero(j.Spec.Suspend) {
 		path = path.Child("spec")
 		dropResources(spec.InitContainers)
 		dropResources(spec.Containers)

@@ -87,6 +87,7 @@ func kindOfObject(o runtime.Object) *kind {
 	})
 }
 
+// findKind returns the first of the simulated kinds for which matches returns true, or nil if there is none.
 func findKind(matches func(*kind) bool) *kind {
 	if i := slices.IndexFunc(kinds, matches); i >= 0 {
 		return kinds[i]

@@ -223,17 +223,17 @@ func isOnForeignNode(c *sim.Cluster, p *corev1.Pod, run *pod.Pod) bool {
 
 var errNameInUse = errors.New("the copy of another object has the name")
 
-// needsEarlierStop reports whether the deletion of the API server's pod p must be passed on to p's simulated copy. It
-// must if p is terminating and the copy is not, or if p has a shorter grace period than the copy.
-func needsEarlierStop(p *corev1.Pod, run *pod.Pod) bool {
+// needsEarlierStop reports whether the API server's pod p is to stop sooner than its simulated copy. That is so if only
+// p is terminating, or if both are terminating and p has the shorter grace period.
+func needsEarlierStop(p *corev1.Pod, simulated *pod.Pod) bool {
 	if p.DeletionTimestamp == nil {
 		return false
 	}
-	if run.DeletionTimestamp == nil {
+	if simulated.DeletionTimestamp == nil {
 		return true
 	}
-	asked := p.DeletionGracePeriodSeconds
-	return asked != nil && *asked < *run.DeletionGracePeriodSeconds
+	grace := p.DeletionGracePeriodSeconds
+	return grace != nil && *grace < *simulated.DeletionGracePeriodSeconds
 }
 
 // syncJob deletes a Job's copy in the simulated cluster once the API server no longer has the Job. The copy stays while
@@ -267,7 +267,7 @@ func (n *podRunner) begin(ctx context.Context, p *corev1.Pod) error {
 	if err != nil {
 		return err
 	}
-	if n.managedBy != "" && (owner == nil || valueOf(owner.Spec.ManagedBy) != n.managedBy) {
+	if n.managedBy != "" && (owner == nil || valueOrZero(owner.Spec.ManagedBy) != n.managedBy) {
 		return nil
 	}
 	if p.Status.Phase == corev1.PodSucceeded || p.Status.Phase == corev1.PodFailed {

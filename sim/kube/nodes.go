@@ -80,6 +80,7 @@ func (k *Cluster) showNode(n *corev1.Node) {
 	copyIfChanged(&n.Status.NodeInfo, before.Status.NodeInfo, after.Status.NodeInfo)
 }
 
+// copyIfChanged sets *to to after if after differs from before. Otherwise *to keeps its value.
 func copyIfChanged[T any](to *T, before, after T) {
 	if !equality.Semantic.DeepEqual(before, after) {
 		*to = after
@@ -164,7 +165,8 @@ func (k *Cluster) editNode(s *sim.Node, old, n *corev1.Node) {
 	}
 }
 
-// applyChanges applies the differences between before and after to m, and returns the result. It may modify m.
+// applyChanges edits m in the same way as the map before was edited to give the map after. It deletes the keys that were
+// removed, and sets the keys that were added or changed. It returns m, which it allocates if necessary.
 func applyChanges[M ~map[K]V, K, V comparable](m, before, after M) M {
 	for key := range before {
 		if _, kept := after[key]; !kept {

@@ -28,21 +28,23 @@ type pace struct {
 }
 
 // awaitClients waits in real time until clients have stopped reacting to new watch events, and reports whether it
-// waited. The argument is the virtual time. The first call waits even if nobody watches, because an operator may be
-// starting. It waits only outside a synctest bubble, and only in a cluster that simenv.Attach created.
+// waited. now is the current virtual time. It never waits in a synctest bubble, or unless simenv.Attach has set the
+// server's AwaitClients option.
 func (k *Cluster) awaitClients(now time.Duration) bool {
 	p := &k.pace
 	if k.bubble || !k.server.AwaitClients {
 		return false
 	}
+	// The first call waits even without new watch events, because an operator may be starting.
 	if p.started && !k.server.HasNews(p.seen) {
 		return false
 	}
 	began := time.Now()
 	period := apiserver.QuietPeriod
-	if p.waited >= waitBudget {
+	if p.waited >= waitBudget { // the run has waited long enough, so hurry
 		period = shortQuietPeriod
 	}
+	// All waits at one virtual time share a deadline, so that a client that never falls silent cannot stop the clock.
 	if p.at != now {
 		p.at = now
 		p.deadline = began.Add(maxQuietPeriods * period)

@@ -12,20 +12,22 @@ import (
 
 var claimsResource = corev1.SchemeGroupVersion.WithResource("persistentvolumeclaims")
 
-// unprotectLater schedules the removal of the protection finalizer from a PersistentVolumeClaim or
-// PersistentVolume that is being deleted and is no longer in use (upstream: the pvc-protection and
-// pv-protection controllers). The cluster must be locked.
+// unprotectLater schedules the removal of the protection finalizer from a terminating PersistentVolumeClaim or
+// PersistentVolume (upstream: the pvc-protection and pv-protection controllers). The finalizer stays if the object is
+// still in use by then. unprotectLater does nothing for other objects, or if only fake clients have used the cluster. The
+// cluster must be locked.
 func (k *Cluster) unprotectLater(at address) {
 	finalizer := apiserver.ProtectionFinalizers[at.gvr]
-	held := func() bool {
+	awaitsRemoval := func() bool {
 		o := k.table(at.gvr).Get(at.Key)
 		return o != nil && o.GetDeletionTimestamp() != nil && slices.Contains(o.GetFinalizers(), finalizer)
 	}
-	if finalizer == "" || !k.served || !held() {
+	if finalizer == "" || !k.serverUsed || !awaitsRemoval() {
 		return
 	}
-	(&tracker{cluster: k, locked: k.sim}).after(0, func(t *tracker) error {
-		if !held() || k.inUse(at) {
+	locked := &tracker{cluster: k, locked: k.sim}
+	locked.after(0, func(t *tracker) error {
+		if !awaitsRemoval() || k.inUse(at) {
 			return nil
 		}
 		return t.dropFinalizer(at, finalizer)
@@ -49,7 +51,7 @@ func (k *Cluster) inUse(at address) bool {
 
 // claimsOf returns the PersistentVolumeClaims that p's volumes refer to.
 func claimsOf(p *pod.Pod) (claims []address) {
-	for _, v := range valueOf(p.Spec.Extra).Volumes {
+	for _, v := range valueOrZero(p.Spec.Extra).Volumes { // Extra holds the less common fields of a pod spec, and may be nil
 		if c := v.PersistentVolumeClaim; c != nil {
 			claims = append(claims, address{gvr: claimsResource, Key: table.Key{Namespace: p.Namespace, Name: c.ClaimName}})
 		}

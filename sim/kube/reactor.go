@@ -105,7 +105,7 @@ func (r *reactor) log(action clienttesting.Action) (log []byte, err error) {
 				"kube: the fake clientset does not pass on the pod's name in GetLogs, and namespace %q has %d pods: make the client from Cluster.RESTConfig",
 				action.GetNamespace(), len(pods)))
 		}
-		log, err = apiserver.Log(c, pods[0].Key, valueOf(opts))
+		log, err = apiserver.Log(c, pods[0].Key, valueOrZero(opts))
 		return err
 	})
 	return log, err
@@ -133,7 +133,7 @@ func (r *reactor) patch(w fakeWrite, a clienttesting.PatchActionImpl) (stored ob
 			return err
 		}
 		if a.GetPatchType() == types.ApplyPatchType {
-			stored, err = t.apply(w, p.object, valueOf(a.PatchOptions.Force))
+			stored, err = t.apply(w, p.object, valueOrZero(a.PatchOptions.Force))
 		} else {
 			stored, err = t.save(w, p.object, false)
 		}

@@ -52,7 +52,7 @@ func (t *tracker) reportReady(at address) error {
 		if err := t.setReplicaSet(o); err != nil {
 			return err
 		}
-		n := valueOf(o.Spec.Replicas)
+		n := valueOrZero(o.Spec.Replicas)
 		o.Status = appsv1.DeploymentStatus{
 			ObservedGeneration: o.Generation, Replicas: n, UpdatedReplicas: n, ReadyReplicas: n, AvailableReplicas: n,
 			Conditions: []appsv1.DeploymentCondition{
@@ -61,15 +61,15 @@ func (t *tracker) reportReady(at address) error {
 			},
 		}
 	case *appsv1.ReplicaSet:
-		n := valueOf(o.Spec.Replicas)
+		n := valueOrZero(o.Spec.Replicas)
 		o.Status = appsv1.ReplicaSetStatus{ObservedGeneration: o.Generation, Replicas: n, FullyLabeledReplicas: n, ReadyReplicas: n, AvailableReplicas: n}
 	case *corev1.ReplicationController:
-		n := valueOf(o.Spec.Replicas)
+		n := valueOrZero(o.Spec.Replicas)
 		o.Status = corev1.ReplicationControllerStatus{
 			ObservedGeneration: o.Generation, Replicas: n, FullyLabeledReplicas: n, ReadyReplicas: n, AvailableReplicas: n,
 		}
 	case *appsv1.StatefulSet:
-		n := valueOf(o.Spec.Replicas)
+		n := valueOrZero(o.Spec.Replicas)
 		revision := o.Name + "-" + hashOf(o.Spec.Template)
 		o.Status = appsv1.StatefulSetStatus{
 			ObservedGeneration: o.Generation, Replicas: n, CurrentReplicas: n, UpdatedReplicas: n, ReadyReplicas: n, AvailableReplicas: n,

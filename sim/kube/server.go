@@ -65,8 +65,8 @@ func (k *Cluster) InstallCRDs(paths ...string) error {
 // namespaces. They do not exist earlier, because a test may create them itself through a fake client.
 func (k *Cluster) serve(f func(apiserver.Store) error) error {
 	return (&tracker{cluster: k, fromAPIServer: true}).withLock(func(t *tracker) error {
-		if !k.served {
-			k.served = true
+		if !k.serverUsed {
+			k.serverUsed = true
 			if err := t.createSystemNamespaces(); err != nil {
 				return err
 			}

@@ -42,14 +42,15 @@ func (t *tracker) now() metav1.Time {
 func (t *tracker) createUnsimulated(gvr schema.GroupVersionResource, o object) (object, error) {
 	k := t.cluster
 	if gvr == nodesResource && !t.fromAPIServer {
-		k.hasFakeNodes = true
+		k.hasFakeNodes = true // from now on, the Nodes that clients create hide the simulated nodes
 	}
 	all := k.currentTable(gvr)
 	k.uidCount++
 	uid := newUID(fmt.Sprintf("%T %s/%s %d", o, o.GetNamespace(), o.GetName(), k.uidCount))
 	if prefix := o.GetGenerateName(); o.GetName() == "" && prefix != "" {
-		const maxPrefix, suffixLength = 58, 5
+		const maxPrefix, suffixLength = 58, 5 // a generated name has at most 63 characters
 		prefix = prefix[:min(len(prefix), maxPrefix)]
+		// Take the suffix from the UID, so that names are repeatable. If the name is taken, hash again.
 		for seed := uid; ; seed = newUID(string(seed)) {
 			o.SetName(prefix + string(seed[:suffixLength]))
 			if isFree := all.Get(table.KeyOf(o)) == nil; isFree {
@@ -65,7 +66,8 @@ func (t *tracker) createUnsimulated(gvr schema.GroupVersionResource, o object) (
 	if objects.HasGeneration(o) {
 		o.SetGeneration(max(o.GetGeneration(), 1))
 	}
-	return t.put(gvr, o, false)
+	const deleted = false
+	return t.put(gvr, o, deleted)
 }
 
 // findUnsimulated returns the object that a request is about to update or delete. The caller must not modify it. It
@@ -73,10 +75,11 @@ func (t *tracker) createUnsimulated(gvr schema.GroupVersionResource, o object) (
 // that error.
 func (t *tracker) findUnsimulated(gvr schema.GroupVersionResource, at table.Key, verb string) (object, error) {
 	o := t.cluster.currentTable(gvr).Get(at)
+	isSimulatedNode := gvr == nodesResource && !t.cluster.hasFakeNodes
 	switch {
 	case o == nil:
 		return nil, apierrors.NewNotFound(gvr.GroupResource(), at.Name)
-	case gvr == nodesResource && !t.cluster.hasFakeNodes && !t.fromAPIServer:
+	case isSimulatedNode && !t.fromAPIServer:
 		return nil, apierrors.NewMethodNotSupported(gvr.GroupResource(), verb)
 	}
 	return o, nil
@@ -89,7 +92,7 @@ func (t *tracker) updateUnsimulated(gvr schema.GroupVersionResource, o object, s
 	if err != nil {
 		return nil, err
 	}
-	if old, err = objects.As(old, o); err != nil {
+	if old, err = objects.As(old, o); err != nil { // comparing the objects requires the same Go type
 		return nil, err
 	}
 	if subresource == "status" {
@@ -98,6 +101,7 @@ func (t *tracker) updateUnsimulated(gvr schema.GroupVersionResource, o object, s
 		objects.CopyStatus(o, given)
 		o.SetManagedFields(given.GetManagedFields())
 	}
+	// Carry over the metadata that the server manages. Like a fake client, accept some values that o sets itself.
 	o.SetUID(old.GetUID())
 	o.SetResourceVersion(old.GetResourceVersion())
 	o.SetCreationTimestamp(cmp.Or(o.GetCreationTimestamp(), old.GetCreationTimestamp()))
@@ -106,6 +110,7 @@ func (t *tracker) updateUnsimulated(gvr schema.GroupVersionResource, o object, s
 	if objects.Equal(o, old) && !t.alwaysRevises {
 		return old, nil
 	}
+	// A change outside the metadata and the status starts a new generation.
 	if objects.HasGeneration(o) && !objects.Equal(o, old, objects.Metadata, objects.Status) {
 		o.SetGeneration(max(o.GetGeneration(), old.GetGeneration()+1))
 	}
@@ -135,18 +140,20 @@ func (t *tracker) deleteUnsimulated(gvr schema.GroupVersionResource, at table.Ke
 		o.SetFinalizers(append(o.GetFinalizers(), finalizer))
 	}
 	if ns, ok := o.(*corev1.Namespace); ok && t.fromAPIServer && ns.DeletionTimestamp == nil {
+		// Queue the deletion of the namespace's contents. A fake client deletes only the Namespace object.
 		t.withDryRun(opts.DryRun).terminateNamespace(ns)
 	}
-	held := t.cluster.collector.delaysDeletion(o)
-	if held && o.GetDeletionTimestamp() == nil {
+	isDelayed := t.cluster.collector.delaysDeletion(o)
+	if isDelayed && o.GetDeletionTimestamp() == nil {
 		o.SetDeletionTimestamp(new(t.now()))
 		o.SetDeletionGracePeriodSeconds(new(int64(0)))
-		if o.GetGeneration() > 0 {
+		if o.GetGeneration() > 0 { // as upstream, the start of a deletion counts as a new generation
 			o.SetGeneration(o.GetGeneration() + 1)
 		}
 	}
-	if !held || !objects.Equal(o, old) {
-		_, err = t.withDryRun(opts.DryRun).put(gvr, o, !held)
+	removesNow := !isDelayed
+	if removesNow || !objects.Equal(o, old) {
+		_, err = t.withDryRun(opts.DryRun).put(gvr, o, removesNow)
 	}
 	return err
 }

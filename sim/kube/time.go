@@ -211,19 +211,20 @@ func (k *Cluster) wait() {
 	}
 }
 
-// checkProgress locks the cluster and calls the function done. It returns the virtual time (now), the time of the next
-// scheduled step (next), whether there is such a step (due), and the results of done (finished, err).
-func (k *Cluster) checkProgress(done func(*sim.Cluster) (bool, error)) (now, next time.Duration, due, finished bool, err error) {
+// checkProgress evaluates a run's stop condition, isFinished, with the cluster locked. It also returns the current
+// virtual time and, if hasNext is true, the time of the next scheduled step. It fails while [Cluster.Follow] drives the
+// cluster.
+func (k *Cluster) checkProgress(isFinished func(*sim.Cluster) (bool, error)) (now, next time.Duration, hasNext, finished bool, err error) {
 	if k.activeFollower() != nil {
 		return 0, 0, false, false, errFollowed
 	}
 	err = k.Do(func(c *sim.Cluster) error {
-		finished, err = done(c)
+		finished, err = isFinished(c)
 		now = c.Elapsed()
-		next, due = c.Next()
+		next, hasNext = c.Next()
 		return err
 	})
-	return now, next, due, finished, err
+	return now, next, hasNext, finished, err
 }
 
 // sleepUntil sleeps until the synctest bubble reaches the given virtual time. It returns false if it wakes early,
@@ -292,8 +293,8 @@ type follower struct {
 	stopped atomic.Bool
 }
 
-// activeFollower returns the background run that [Cluster.Follow] started, or nil if there is none or it has been
-// stopped. A run that the user stops from inside [Cluster.Do] stays active until Do returns.
+// activeFollower returns the background run that [Cluster.Follow] started, or nil if there is none. A run counts as
+// active until the user has stopped it and it has also ended.
 func (k *Cluster) activeFollower() *follower {
 	live := k.live.Load()
 	if live == nil || !live.stopped.Load() {
@@ -302,7 +303,7 @@ func (k *Cluster) activeFollower() *follower {
 	select {
 	case <-live.Done():
 		return nil
-	default:
+	default: // a run that is stopped from inside Cluster.Do ends only after Do returns
 		return live
 	}
 }

@@ -50,9 +50,11 @@ func (t *tracker) write(f func(*sim.Cluster) error) error {
 	return t.withLock(func(t *tracker) error { return t.collectAfter(func() error { return f(t.locked) }) })
 }
 
-// writeUnsimulated is like [tracker.write], for kinds other than Job, CronJob and Pod. It wakes a sleeping Run only if
-// the time of the next scheduled step has changed, because otherwise a client that keeps renewing a Lease would prevent
-// an idle Run from ending.
+// writeUnsimulated performs a client's write to a kind other than Job, CronJob and Pod. It calls f with the cluster
+// locked, and then runs the Kubernetes garbage collector.
+//
+// It wakes a sleeping [Cluster.Run] only if the write has changed the time of the next scheduled step. Otherwise a client
+// that keeps renewing a Lease would prevent an idle Run from ending.
 func (t *tracker) writeUnsimulated(gvr schema.GroupVersionResource, f func(*tracker) error) error {
 	return t.withLockFor(gvr, func(t *tracker) error {
 		before, wasDue := t.locked.Next()
@@ -64,8 +66,10 @@ func (t *tracker) writeUnsimulated(gvr schema.GroupVersionResource, f func(*trac
 	})
 }
 
-// withLockFor is like withLock, but also works inside a user's callback, where the cluster is already locked. There it
-// calls f without locking again. If gvr is Jobs, CronJobs or Pods, a request from a callback still fails.
+// withLockFor is like withLock, for a request that concerns the resource gvr.
+//
+// A user's callback runs with the cluster locked, so withLock refuses the callback's requests. withLockFor then calls f
+// under the lock that the callback already holds. It makes no such exception for Jobs, CronJobs and Pods.
 func (t *tracker) withLockFor(gvr schema.GroupVersionResource, f func(*tracker) error) error {
 	k := t.cluster
 	called := false
@@ -73,7 +77,8 @@ func (t *tracker) withLockFor(gvr schema.GroupVersionResource, f func(*tracker) 
 		called = true
 		return f(t)
 	})
-	if called || kindOf(gvr) != nil || !k.refusedCallback(err) {
+	isJobCronJobOrPod := kindOf(gvr) != nil
+	if called || isJobCronJobOrPod || !k.refusedCallback(err) {
 		return err
 	}
 	within := *t
@@ -105,8 +110,8 @@ func (t *tracker) Create(gvr schema.GroupVersionResource, o runtime.Object, ns s
 	return t.writeBack(o, created, err)
 }
 
-// writeBack overwrites the caller's object o with the stored object, if t.writesBack is set. If the write's error err
-// is not nil, writeBack only returns it.
+// writeBack completes a write whose results are stored and err. If the write has succeeded and t.writesBack is set,
+// writeBack overwrites the caller's object o with the stored object. Otherwise it just returns err.
 func (t *tracker) writeBack(o runtime.Object, stored object, err error) error {
 	if err != nil || !t.writesBack {
 		return err
@@ -255,8 +260,8 @@ func (t *tracker) update(k *kind, o object) (updated object, err error) {
 	return updated, err
 }
 
-// updateWithBase stores base, which holds the object's fields that jobsim's types lack, and then calls the function
-// update. If the update fails, it restores the previous base.
+// updateWithBase replaces an object's base and then calls update. The base is a k8s.io/api copy of the object, which
+// preserves the fields that jobsim's types lack. It may be nil. If update fails, the previous base is restored.
 func (k *Cluster) updateWithBase(at key, base object, update func() error) error {
 	old := k.bases[at]
 	k.bases[at] = base
@@ -302,7 +307,7 @@ func (t *tracker) Apply(gvr schema.GroupVersionResource, o runtime.Object, ns st
 	if kindOf(gvr) != nil && isCalledBy("(*fakeSubResourceClient).statusPatch") {
 		w.subresource = "status"
 	}
-	_, err := t.apply(w, o, valueOf(firstOf(opts).Force))
+	_, err := t.apply(w, o, valueOrZero(firstOf(opts).Force))
 	return err
 }
 
@@ -343,7 +348,7 @@ func checkPreconditions(gvr schema.GroupVersionResource, o object, p *metav1.Pre
 }
 
 func deleteOptions(o metav1.DeleteOptions) jobsim.DeleteOptions {
-	d := jobsim.DeleteOptions{GracePeriodSeconds: o.GracePeriodSeconds, PropagationPolicy: jobsim.DeletionPropagation(valueOf(o.PropagationPolicy))}
+	d := jobsim.DeleteOptions{GracePeriodSeconds: o.GracePeriodSeconds, PropagationPolicy: jobsim.DeletionPropagation(valueOrZero(o.PropagationPolicy))}
 	//lint:ignore SA1019 API servers still honor the deprecated field.
 	if orphan := o.OrphanDependents; d.PropagationPolicy == "" && orphan != nil {
 		d.PropagationPolicy = jobsim.PropagateBackground

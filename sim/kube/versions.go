@@ -8,7 +8,9 @@ import "strconv"
 // for a newer revision.
 const emptyRevision = 2
 
-// clientVersion converts a simulated resourceVersion to the version that clients see.
+// clientVersion converts the simulation's resourceVersion r to 2r+2, the version that clients see. The offset avoids 0,
+// which is special in list requests. The doubling keeps a fake client, which adds 1 to the version of an update, from
+// producing a valid newer version. The result is empty if version is not a number.
 func clientVersion(version string) string {
 	revision, err := strconv.ParseInt(version, 10, 64)
 	if err != nil {
@@ -17,14 +19,15 @@ func clientVersion(version string) string {
 	return strconv.FormatInt(2*revision+2, 10)
 }
 
-// simVersion converts a client's resourceVersion to the simulated version. An empty version, which
-// matches any revision, stays empty. An invalid version becomes "-1", which matches no revision.
+// simVersion converts a client's resourceVersion to the simulation's version. It is the inverse of clientVersion, which
+// maps r to 2r+2. An empty version, which matches any revision, stays empty. An invalid version becomes "-1", which
+// matches no revision.
 func simVersion(version string) string {
 	if version == "" {
 		return ""
 	}
 	n, err := strconv.ParseInt(version, 10, 64)
-	if err != nil || n < 2 {
+	if err != nil || n < emptyRevision {
 		return "-1"
 	}
 	return strconv.FormatInt(n/2-1, 10)

@@ -142,7 +142,7 @@ func (c Controller) RunJobs(ctx context.Context, pods coreinformers.PodInformer,
 	stop := c.record(&r.events, "job-controller")
 	defer stop()
 	return c.run(ctx, []observed{
-		{jobs.Informer(), changes(r.jobChanged)}, {pods.Informer(), changes(unlessSame(r.podChanged))},
+		{jobs.Informer(), changes(r.jobChanged)}, {pods.Informer(), changes(skipResyncs(r.podChanged))},
 	}, r.jobs, r.orphans)
 }
 
@@ -160,7 +160,7 @@ func (c Controller) RunCronJobs(ctx context.Context, cronJobs batchinformers.Cro
 	stop := c.record(&r.events, "cronjob-controller")
 	defer stop()
 	return c.run(ctx, []observed{
-		{cronJobs.Informer(), changes(r.cronJobChanged)}, {jobs.Informer(), changes(unlessSame(r.jobChanged))},
+		{cronJobs.Informer(), changes(r.cronJobChanged)}, {jobs.Informer(), changes(skipResyncs(r.jobChanged))},
 	}, r.cronJobs)
 }
 
@@ -201,14 +201,14 @@ func (c Controller) run(ctx context.Context, all []observed, loops ...*loop) err
 func changes[O interface {
 	comparable
 	metav1.Object
-}](f func(was, is O)) cache.ResourceEventHandler {
+}](f func(old, current O)) cache.ResourceEventHandler {
 	var none O
 	return cache.ResourceEventHandlerFuncs{
 		AddFunc:    func(o any) { f(none, o.(O)) },
-		UpdateFunc: func(was, is any) { f(was.(O), is.(O)) },
+		UpdateFunc: func(old, current any) { f(old.(O), current.(O)) },
 		DeleteFunc: func(o any) {
-			if unseen, ok := o.(cache.DeletedFinalStateUnknown); ok {
-				o = unseen.Obj
+			if tombstone, ok := o.(cache.DeletedFinalStateUnknown); ok {
+				o = tombstone.Obj
 			}
 			if gone, ok := o.(O); ok {
 				f(gone, none)
@@ -217,15 +217,16 @@ func changes[O interface {
 	}
 }
 
-// unlessSame wraps f so that it skips resyncs, which are updates with an unchanged resourceVersion.
-func unlessSame[O interface {
+// skipResyncs wraps f so that it skips resyncs, which are updates with an unchanged resourceVersion.
+func skipResyncs[O interface {
 	comparable
 	metav1.Object
-}](f func(was, is O)) func(was, is O) {
+}](f func(old, current O)) func(old, current O) {
 	var none O
-	return func(was, is O) {
-		if was == none || is == none || was.GetResourceVersion() != is.GetResourceVersion() {
-			f(was, is)
+	return func(old, current O) {
+		isAddOrDelete := old == none || current == none
+		if isAddOrDelete || old.GetResourceVersion() != current.GetResourceVersion() {
+			f(old, current)
 		}
 	}
 }

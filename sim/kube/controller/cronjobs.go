@@ -129,10 +129,12 @@ func (r *cronJobs) observe(ctx context.Context, stored *batchv1.CronJob) cronjob
 	return o
 }
 
-// execute deletes and creates the Jobs that plan lists. plan.Replace lists the Jobs that concurrencyPolicy Replace
-// deletes. Before deleting such a Job, execute refreshes its entry in plan.Replace from the API server.
-func (r *cronJobs) execute(ctx context.Context, stored *batchv1.CronJob, plan cronjob.Plan) (results cronjob.Results) {
-	results.Delete = each(true, plan.Delete, func(j *job.Job) error { return r.delete(ctx, j) })
+// execute makes the API calls that plan lists for cronJob. It deletes the Jobs that exceed the history limits, then
+// deletes the active Jobs that concurrencyPolicy Replace removes, and then creates the new Job. If an active Job cannot
+// be read or deleted, execute stops there.
+func (r *cronJobs) execute(ctx context.Context, cronJob *batchv1.CronJob, plan cronjob.Plan) (results cronjob.Results) {
+	const sequential = true
+	results.Delete = each(sequential, plan.Delete, func(j *job.Job) error { return r.delete(ctx, j) })
 	results.Replace = make([]error, len(plan.Replace))
 	for i, j := range plan.Replace {
 		read, err := r.Client.BatchV1().Jobs(j.Namespace).Get(ctx, j.Name, metav1.GetOptions{})
@@ -140,14 +142,14 @@ func (r *cronJobs) execute(ctx context.Context, stored *batchv1.CronJob, plan cr
 			results.Replace[i] = &cronjob.GetError{Err: err}
 			return results
 		}
-		plan.Replace[i] = kube.FromJob(read)
+		plan.Replace[i] = kube.FromJob(read) // cronjob.Plan asks for the fresh copy
 		results.Replace[i] = r.delete(ctx, j)
 		if results.Replace[i] != nil {
 			return results
 		}
 	}
 	if plan.Create != nil {
-		results.Created, results.CreateErr = r.create(ctx, stored, plan.Create)
+		results.Created, results.CreateErr = r.create(ctx, cronJob, plan.Create)
 	}
 	return results
 }

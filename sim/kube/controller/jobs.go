@@ -106,29 +106,32 @@ func (r *jobs) podChanged(was, is *corev1.Pod) {
 	}
 }
 
-// updateExpectations updates the expectations of the pod's Job with an observed creation, deletion or finalizer removal.
-func (r *jobs) updateExpectations(was, is *corev1.Pod) {
-	p := cmp.Or(is, was)
-	by := metav1.GetControllerOfNoCopy(p)
-	if by == nil && was != nil {
-		by = metav1.GetControllerOfNoCopy(was)
+// updateExpectations records that the informer has observed the creation or deletion of a pod, or the removal of its
+// finalizer, so that the pod's Job no longer waits for that change. old is nil for a new pod, and current is nil for a
+// deleted pod.
+func (r *jobs) updateExpectations(old, current *corev1.Pod) {
+	p := cmp.Or(current, old)
+	owner := metav1.GetControllerOfNoCopy(p)
+	if owner == nil && old != nil { // the update may have removed the owner reference
+		owner = metav1.GetControllerOfNoCopy(old)
 	}
-	if by == nil {
+	if owner == nil {
 		return
 	}
-	key := p.Namespace + "/" + by.Name
-	m := r.jobStates.find(key, by.UID)
+	key := p.Namespace + "/" + owner.Name
+	state := r.jobStates.find(key, owner.UID)
 	switch {
-	case m == nil:
-		_ = r.writes.ensureReady(key, r.jobStore, r.pods) // forgets the writes that the caches show, as the Job may never be synced again
+	case state == nil:
+		// The Job may never be synced again, so drop the record of its writes here, once the caches show them.
+		_ = r.writes.ensureReady(key, r.jobStore, r.pods)
 		return
-	case is == nil || is.DeletionTimestamp != nil:
-		m.expect(0, -1) // a deletion
-	case was == nil:
-		m.expect(-1, 0) // a creation
+	case current == nil || current.DeletionTimestamp != nil:
+		state.expect(0, -1) // one deletion fewer to wait for
+	case old == nil:
+		state.expect(-1, 0) // one creation fewer to wait for
 	}
-	if is == nil || !hasFinalizer(is) {
-		m.released(jobsim.UID(p.UID))
+	if current == nil || !hasFinalizer(current) {
+		state.released(jobsim.UID(p.UID))
 	}
 }
 
@@ -143,7 +146,8 @@ func (r *jobs) syncOwner(p *corev1.Pod) {
 	}
 }
 
-// podDeleted handles a pod that has been deleted or is terminating (upstream: deletePod).
+// podDeleted handles a pod that has been deleted or is terminating (upstream: deletePod). If the pod's Job is unfinished,
+// podDeleted queues the Job. Otherwise no Job will count the pod, so it queues the removal of the pod's finalizer.
 func (r *jobs) podDeleted(p *corev1.Pod) {
 	owner := r.owner(p.Namespace, metav1.GetControllerOfNoCopy(p))
 	switch {

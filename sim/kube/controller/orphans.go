@@ -13,25 +13,25 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// bySelector is the separator in an orphan queue key that selects pods by label, as in "default/?app=x". The key of a
+// selectorSeparator marks an orphan queue key that selects pods by label, as in "default/?app=x". The key of a
 // single pod is namespace/name, which never contains this separator (upstream: orphanPodKey).
-const bySelector = "/?"
+const selectorSeparator = "/?"
 
-// enqueueOrphans queues the pods that match the selector of a finished or deleted Job as possible orphans
-// (upstream: enqueueLabelSelector).
+// enqueueOrphans is called for a finished or deleted Job. It queues the Job's selector, so that a worker removes the
+// tracking finalizer from the pods that the Job has left behind (upstream: enqueueLabelSelector).
 func (r *jobs) enqueueOrphans(j *batchv1.Job) {
 	selector, err := metav1.LabelSelectorAsSelector(j.Spec.Selector)
 	if err != nil {
 		return // an API server rejects a Job with an invalid selector
 	}
-	r.orphans.queue.Add(j.Namespace + bySelector + selector.String())
+	r.orphans.queue.Add(j.Namespace + selectorSeparator + selector.String())
 }
 
 // syncOrphan removes the tracking finalizer from the orphan pods that key selects, by name or by label (see
-// bySelector). If the removal fails for a pod selected by label, that pod is queued again by name (upstream:
+// selectorSeparator). If the removal fails for a pod selected by label, that pod is queued again by name (upstream:
 // syncOrphanPod, syncOrphanPodsBySelector).
 func (r *jobs) syncOrphan(ctx context.Context, key string) error {
-	namespace, text, several := strings.Cut(key, bySelector)
+	namespace, text, several := strings.Cut(key, selectorSeparator)
 	if !several {
 		p, there, err := r.pods.GetByKey(key)
 		if !there || err != nil {

@@ -99,14 +99,15 @@ func (s *jobSync) reconcile() error {
 // firstOf returns the first non-nil error in the lists. The other errors usually have the same cause.
 func firstOf(lists ...[]error) error { return cmp.Or(slices.Concat(lists...)...) }
 
-// each calls the function on every element of list, concurrently unless inTurn is set, and returns the errors in list
-// order. It does not limit concurrency, because the reconciler bounds the list and the client limits the request rate.
-func each[E any](inTurn bool, list []E, call func(E) error) []error {
+// each passes every element of list to call, and returns the errors in list order. The calls run concurrently unless
+// sequential is set. Their number needs no limit here, because the reconciler keeps the list short and the client limits
+// the request rate.
+func each[E any](sequential bool, list []E, call func(E) error) []error {
 	errs := make([]error, len(list))
 	var calls sync.WaitGroup
 	for i, e := range list {
 		calls.Go(func() { errs[i] = call(e) })
-		if inTurn {
+		if sequential {
 			calls.Wait()
 		}
 	}

@@ -98,7 +98,7 @@ func (b *baseline) compare(got endState) []difference {
 		if slices.Contains(matched, o) {
 			continue
 		}
-		// The name of such an object may vary between runs, so only its resource identifies the difference.
+		// The object's name may vary between runs, so the location of the difference omits the name.
 		resource := ref{GroupVersionResource: o.GroupVersionResource}
 		text := fmt.Sprintf("%v is %s only in this case.", o.ref, o.changeVerb())
 		list = append(list, difference{location: location{ref: resource}, text: text})
@@ -130,12 +130,11 @@ func (o *objectState) changeVerb() string {
 	return "changed"
 }
 
-// match pairs each object of the undisturbed run with its counterpart in got, the end state of another run.
-// The counterpart is the object of the same name or, failing that, the first unpaired object that may be the
-// same object under another generated name.
+// match pairs each object of the undisturbed run with its counterpart in got, the end state of another run. It looks for
+// an object of the same name first, and then for an object that may differ only in its generated name.
 //
-// counterparts is keyed by the undisturbed objects, and omits those without a counterpart. rename replaces
-// their names and namespaces in a string with the names and namespaces of their counterparts.
+// counterparts maps each undisturbed object to its counterpart, if it has one. rename rewrites a string from the
+// undisturbed run so that it uses the names and namespaces of the counterparts.
 func (b *baseline) match(got endState) (counterparts map[*objectState]*objectState, rename *strings.Replacer) {
 	var unmatched endState // the objects of got whose names the undisturbed run lacks
 	for _, o := range got {
@@ -191,8 +190,8 @@ func (b *baseline) mayBeRenamed(want, got *objectState) bool {
 	return timeInName.ReplaceAllString(want.name, "") == timeInName.ReplaceAllString(got.name, "")
 }
 
-// hasVaryingName reports whether o's name may differ from run to run. That is so if o was created with
-// generateName, or if the operator did not write this name in every undisturbed run.
+// hasVaryingName reports whether o's name may differ from run to run. That is so if o was created with generateName, or if
+// some undisturbed run wrote no object of this name.
 func (b *baseline) hasVaryingName(o *objectState) bool {
 	return o.hasGeneratedName || !b.hasStableName(o.ref)
 }

@@ -41,11 +41,11 @@ func (s *Scenario) newCase(t testing.TB, k *kube.Cluster, operatorConfig, client
 	return &Case{Cluster: k, Client: c, Config: operatorConfig}
 }
 
-// run runs the scenario once in a new synctest bubble, with the disruptions of m's trial, and leaves the
-// results in m. check may be nil.
+// run runs one test case in a new synctest bubble. The monitor m holds the case's disruptions, and receives the results.
+// check makes assertions about the end state, and may be nil.
 func (x *exploration) run(m *monitor, check func(testing.TB, *Case)) {
-	// synctest panics at the end of a bubble if the operator has left a goroutine blocked. That panic is
-	// ignored. A panic before the end of the case is not.
+	// synctest panics at the end of a bubble if the operator has left a goroutine blocked. Ignore that panic, but let
+	// any earlier panic through.
 	caseEnded := false
 	defer func() {
 		if caseEnded {
@@ -149,11 +149,11 @@ func (x *exploration) play(t testing.TB, m *monitor, check func(testing.TB, *Cas
 	}
 }
 
-// newCluster returns a cluster that has the scenario's CustomResourceDefinitions and the disruptions of
-// m's trial. m observes the cluster.
+// newCluster returns the cluster for one test case. The cluster has the scenario's CustomResourceDefinitions, suffers the
+// case's disruptions, and is observed by m.
 func (x *exploration) newCluster(t testing.TB, m *monitor) *kube.Cluster {
 	cfg := m.trial.Config(x.Config)
-	cfg.NumberedPods = true
+	cfg.NumberedPods = true                         // pod names end in a number instead of a random suffix
 	cfg.RecordRuns = true                           // Trial.Outcomes requires it
 	cfg.DetectEndlessRetries = true                 // lets Trial.Outcomes recognize a Job that never ends
 	k, err := Attach(new(envtest.Environment), cfg) // only the cluster is needed, not the environment
@@ -166,8 +166,7 @@ func (x *exploration) newCluster(t testing.TB, m *monitor) *kube.Cluster {
 	return k
 }
 
-// start starts the operator and creates its resources. Afterward, m.startIncomplete tells whether that has
-// failed.
+// start starts the operator and creates its resources. If that fails, it leaves m.startIncomplete set.
 func (s *Scenario) start(t testing.TB, m *monitor, c *Case) {
 	m.startIncomplete = true // set in advance, because t.FailNow would skip the last line
 	if s.Start != nil {
@@ -206,9 +205,9 @@ func (s *Scenario) callOperatorAndCreate(t testing.TB, m *monitor, c *Case) {
 	}
 }
 
-// runToEnd advances virtual time to the end of the case: by s.For or, if s.For is zero, until m finds that
-// the case is over. If a fault was injected less than recoveryTime before that end, it runs on to give the
-// operator the full recoveryTime.
+// runToEnd advances virtual time to the end of the case. If Scenario.For is set, the case lasts that long. Otherwise it
+// lasts until the monitor m finds that it is over. runToEnd then continues, if necessary, until recoveryTime has passed
+// since the last injected fault.
 func (s *Scenario) runToEnd(t testing.TB, m *monitor, k *kube.Cluster) {
 	must(t, k.RunFor(s.For))
 	if s.For == 0 {

@@ -24,9 +24,9 @@ type objectState struct {
 // exists reports whether the object exists at the end of the run.
 func (o *objectState) exists() bool { return o.fields != nil }
 
-// isAbsentByOperator reports whether the object is absent because of the operator, which has either deleted
-// it or never created it. Kubernetes also deletes Jobs and pods by itself, so for these kinds only a
-// deletion by the operator counts.
+// isAbsentByOperator reports whether the object is missing at the end of the run, and the operator is responsible for
+// that. A missing Job, CronJob or pod counts only if the operator deleted it, because Kubernetes deletes such objects too.
+// A missing object of any other kind always counts.
 func (o *objectState) isAbsentByOperator() bool {
 	if o.exists() {
 		return false
@@ -47,11 +47,11 @@ func findObject(state endState, object ref) *objectState {
 	return nil
 }
 
-// readEndState reads from the API server the final state of the objects that matter for comparing this run
-// with the undisturbed run. changed holds the objects that the operator has changed in this run, and all of
-// them are returned. undisturbed holds the objects that the operator changed in the undisturbed run. They
-// are added if they exist in this run too.
-func readEndState(c dynamic.Interface, changed, undisturbed endState) (endState, error) {
+// readEndState reads the final state of objects from the API server, for a comparison with the undisturbed run.
+//
+// It returns every object in changed, which lists the objects that the operator changed in this run. It adds the objects
+// in changedUndisturbed, the same list for the undisturbed run, if they exist in this run.
+func readEndState(c dynamic.Interface, changed, changedUndisturbed endState) (endState, error) {
 	var state endState
 	for _, o := range changed {
 		if err := o.readFields(c); err != nil {
@@ -59,7 +59,7 @@ func readEndState(c dynamic.Interface, changed, undisturbed endState) (endState,
 		}
 		state = append(state, o)
 	}
-	for _, other := range undisturbed {
+	for _, other := range changedUndisturbed {
 		if findObject(changed, other.ref) != nil {
 			continue
 		}
@@ -67,8 +67,7 @@ func readEndState(c dynamic.Interface, changed, undisturbed endState) (endState,
 		if err := o.readFields(c); err != nil {
 			return nil, err
 		}
-		// An object that does not exist is left out, because this run may have created it under another
-		// generated name. The comparison looks for another name only if state lacks the original name.
+		// Leave out a missing object, so that the comparison looks for it under another generated name.
 		if o.exists() {
 			state = append(state, o)
 		}

@@ -168,7 +168,7 @@ func newExploration(t *testing.T, s Scenario) (*exploration, error) {
 	}
 	x := &exploration{Scenario: s, t: t, crds: crds, observed: map[string]observation{}}
 	x.Search.Run = x.runCase
-	x.Search.Workers = 1
+	x.Search.Workers = 1 // the cases share x and apimachinery's global error handlers
 	x.Search.Disruptions = x.disruptions()
 	return x, nil
 }
@@ -179,7 +179,7 @@ func (x *exploration) diagnose(report *explore.Report, err error) error {
 	disruptedNothing := errors.Is(err, casetest.ErrNoJob)
 	switch {
 	case err != nil && slices.ContainsFunc(x.Search.Disruptions, isNameOnly):
-		// err lists the built-in disruption names. Add the names that only this package knows.
+		// A disruption has an unknown name, and err lists the built-in names. Add the names of this package.
 		return fmt.Errorf("%w; for operators, also ttl, write-fails, write-timeout and crash", err)
 	case x.startErr != nil:
 		return x.startErr
@@ -204,12 +204,10 @@ func (x *exploration) noJobError() error {
 	return fmt.Errorf("%w: %s\n%v", casetest.ErrNoJob, advice, x.undisturbed.journal)
 }
 
-// flakyFailureError returns an error if the report counts as passed although a run has failed, and nil
-// otherwise.
+// flakyFailureError returns an error if the report shows no failure although a run has failed. Otherwise it returns nil.
 //
-// report.Missed holds the cases whose disruption never happened, and their failures do not count in the
-// report. Such a case only repeats a run that has already passed, so its failure means that the test is
-// flaky.
+// The report ignores the failures in report.Missed, which holds the cases whose disruption never happened. Without its
+// disruption, such a case repeats a run that has already passed. If it fails, the test is flaky.
 func flakyFailureError(report *explore.Report) error {
 	if report.Smallest != nil { // the report already has a failing case
 		return nil
@@ -245,13 +243,13 @@ func (x *exploration) injectsWriteFaults() bool {
 	return slices.ContainsFunc(x.Search.Disruptions, func(d explore.Disruption) bool { return d.On == explore.EachMoment })
 }
 
-// disruptsJobs reports whether the search has disruptions that need a Job. That is every disruption except
-// those on EachMoment, which act on the operator's writes.
+// disruptsJobs reports whether the search has a disruption that acts on a Job or its pods, and not on a write of the
+// operator. The disruptions that act on writes have the target EachMoment.
 func (x *exploration) disruptsJobs() bool {
 	return slices.ContainsFunc(x.Search.Disruptions, func(d explore.Disruption) bool { return d.On != explore.EachMoment })
 }
 
-// passedWithoutJobs reports whether the search has passed although it was meant to disrupt Jobs and the
+// passedWithoutJobs reports whether the search has passed without testing anything: it was meant to disrupt Jobs, but the
 // operator created none. It returns false if only a single case was replayed.
 func (x *exploration) passedWithoutJobs(report *explore.Report) bool {
 	hasFailed := report.Smallest != nil
@@ -352,9 +350,9 @@ func expireAtOnce(c *sim.Cluster, t explore.Target) error {
 func (x *exploration) runCase(trial *explore.Trial) error {
 	name := trial.Case()
 	isUndisturbed := name == undisturbedCase
-	// The baseline holds what several undisturbed runs have in common. A disrupted run is compared with it.
-	// With write faults, the undisturbed case needs it too: cases are named after that run's writes, and
-	// the baseline tells which object names are the same in every run.
+	// A disrupted run is compared with the baseline, which is built from several undisturbed runs. If write faults
+	// are injected, even the undisturbed case needs the baseline. Its writes give the other cases their names, and
+	// these names may contain only the object names that the baseline shows to be stable.
 	needsBaseline := !isUndisturbed || x.injectsWriteFaults()
 	if needsBaseline {
 		x.completeBaseline()
@@ -402,9 +400,9 @@ const undisturbedCase = "none"
 // baselineRuns is the number of undisturbed runs that it takes to see which names and values vary.
 const baselineRuns = 2
 
-// completeBaseline runs the scenario without disruptions and without Scenario.Check, until the baseline
-// holds baselineRuns runs. It ignores failures in these runs, because the regular cases report the same
-// failures.
+// completeBaseline adds undisturbed runs to the baseline until it holds baselineRuns runs. The baseline is the reference
+// with which disrupted runs are compared. These runs skip Scenario.Check, and their failures are ignored, because the
+// regular cases report the same failures.
 func (x *exploration) completeBaseline() {
 	// Only a Search can create a Trial, so each run is a search of the single undisturbed case.
 	search := explore.Search{Case: undisturbedCase, Run: func(trial *explore.Trial) error {

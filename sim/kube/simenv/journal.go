@@ -65,17 +65,17 @@ func (j *journal) close() {
 
 var notInMomentName = regexp.MustCompile(`[^a-z0-9./-]`)
 
-// beginWrite notes that the operator is about to send w. A write is distinct if it does not merely repeat an
-// earlier write, as a retry does. Faults are injected only into distinct writes. For such a write,
-// beginWrite returns the Moment by which the search identifies it.
+// beginWrite notes that the operator is about to send w, and reports whether w is distinct from all earlier writes. A
+// retry is not distinct. For a distinct write, beginWrite also returns a Moment: a named point in the run at which the
+// search can inject a fault.
 //
 // For a create request, beginWrite also sets w.incarnation.
 func (j *journal) beginWrite(w *write) (_ explore.Moment, isDistinct bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if w.verb == "create" {
-		// Creating an object again, as after its deletion, is not a retry. The number makes the two writes
-		// unequal.
+		// Creating an object again after its deletion is not a retry. The incarnation number has grown by then, so
+		// the new write differs from the first.
 		w.incarnation = j.incarnations[w.object]
 	}
 	if j.closed || j.seenWrites[*w] {
@@ -99,9 +99,10 @@ func (j *journal) newMomentName(a action) string {
 	return name
 }
 
-// alias returns the name by which case names refer to object. Case names must be the same in every run, so
-// an object whose name varies gets a stand-in: generated-1, generated-2 and so on, counted per resource. Any
-// other object keeps its own name.
+// alias returns the name to use for object within the name of a test case, such as "pay" in "create/jobs/pay".
+//
+// A case must have the same name in every run. If the object's name varies between runs, alias therefore returns a
+// stand-in: generated-1, generated-2 and so on, counted per resource.
 func (j *journal) alias(object ref) string {
 	if object.name == "" || j.hasStableName(object) {
 		// The name is empty for a collection. For a request with generateName it is the prefix, such as "pay-".
@@ -120,9 +121,8 @@ func (j *journal) alias(object ref) string {
 	return j.aliases[object]
 }
 
-// endWrite records that the server has answered w with a. Equal writes with equal results share one entry. f
-// is the fault that was injected into w, or nil if there is none. If f kept w from reaching the server, a is
-// the zero value.
+// endWrite records the write w with the server's answer and with the injected fault f, which may be nil. If the fault kept
+// w from reaching the server, the answer is the zero value. Equal writes with equal results share one entry.
 func (j *journal) endWrite(w write, a answer, f *fault) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -153,8 +153,8 @@ func (j *journal) findEntry(w write, a answer, f *fault) *entry {
 	return nil
 }
 
-// recordEffect updates j.objects after the write w has succeeded with the answer a. It notes that the
-// operator has changed the object, and whether the write has created or deleted it.
+// recordEffect notes in j.objects which object the successful write w has changed, and whether w has created or deleted
+// it. The argument a is the server's answer to w.
 func (j *journal) recordEffect(w write, a answer) {
 	isDeletion := w.verb == "delete" || w.subresource == "eviction"
 	if isDeletion || w.generatesName {
@@ -228,8 +228,8 @@ func (r ref) withoutNamespace() ref {
 // persistentAttempts is how often a write must get 404 or 409 before a stale cache no longer explains it.
 const persistentAttempts = 5
 
-// refusals returns the writes that deserve a warning because the server refused their last attempt. It
-// leaves out the refusals that a correct operator gets too. undisturbed is the journal of the run without
+// refusals returns the writes whose last attempt the API server refused, so that the report can warn about them. It
+// leaves out the harmless refusals that a correct operator also gets. undisturbed is the journal of the run without
 // disruptions.
 func (j *journal) refusals(undisturbed *journal) []*entry {
 	var list []*entry

@@ -78,7 +78,7 @@ type monitor struct {
 	writeStreaks map[string]streak // by request path
 }
 
-// newMonitor returns the monitor for one run of a trial.
+// newMonitor returns the monitor for one run of a test case. trial holds the disruptions of that case.
 func newMonitor(trial *explore.Trial) *monitor {
 	return &monitor{
 		trial:        trial,
@@ -119,8 +119,9 @@ func (m *monitor) fail(verdict, format string, args ...any) {
 	}()
 }
 
-// faultAt tells the search that the operator is about to send the write that moment identifies. It returns
-// the fault that the current case injects into this write, or nil if there is none.
+// faultAt returns the fault that the current case injects into a write, or nil if there is none. moment identifies the
+// write that the operator is about to send. faultAt also reports the moment to the search, so that other cases can inject
+// faults there.
 func (m *monitor) faultAt(k *kube.Cluster, moment explore.Moment) (f *fault, err error) {
 	err = k.Do(func(c *sim.Cluster) error {
 		// If the case has a fault at this moment, Reach calls its disruption, which sets m.pendingFault.
@@ -161,9 +162,10 @@ func (m *monitor) watch(c *sim.Cluster) error {
 	return nil
 }
 
-// observePod handles a watch event of the pod p. It records a new pod that no Job owns, for the report. It
-// also resets the counts of consecutive writes that detect write loops, because a changed pod is a good
-// reason for the operator to write again.
+// observePod handles a watch event of the pod p. If p is new and no Job owns it, observePod notes p for the report.
+//
+// A changed pod is a good reason for the operator to write again. observePod therefore also resets the counts of
+// consecutive writes, which the monitor uses to detect write loops.
 func (m *monitor) observePod(e sim.WatchEvent, p *pod.Pod) {
 	owner := p.ControllerOf()
 	hasJob := owner != nil && owner.Kind == job.Kind
@@ -191,7 +193,7 @@ func (m *monitor) observePod(e sim.WatchEvent, p *pod.Pod) {
 func (m *monitor) observeJob(e sim.WatchEvent, j *job.Job) {
 	switch e.Type {
 	case sim.Added:
-		key := fingerprint(j)
+		key := fingerprint(j) // the same for two equal Jobs
 		m.fingerprints[j.UID] = key
 		deletion, wasDeleted := m.jobDeletions[key]
 		if wasDeleted && e.At-deletion.At <= recreateWindow {
@@ -247,11 +249,10 @@ func isUndecidedJob(o explore.Outcome) bool {
 // injected fault.
 func (m *monitor) isQuiet(c *sim.Cluster) bool { return c.Elapsed()-m.lastActivity >= quietPeriod }
 
-// updateCaseIsOver decides whether the case should end now, and stores the answer in m.caseIsOver. A case
-// normally ends once nothing has changed for a while and the fate of each Job is known.
+// updateCaseIsOver decides whether the case should end now, and stores the answer in m.caseIsOver. A case normally ends
+// once nothing has changed for a while, and each Job has either ended or is known never to end.
 //
-// After maxCaseDuration, the case must end. updateCaseIsOver then returns an error if Jobs may still make
-// progress.
+// After maxCaseDuration, the case must end. updateCaseIsOver then returns an error if Jobs may still make progress.
 func (m *monitor) updateCaseIsOver(c *sim.Cluster) error {
 	m.caseIsOver = m.isQuiet(c) && m.trial.Over(presentJobs(c)...)
 	if m.caseIsOver || c.Elapsed() < maxCaseDuration {
@@ -273,8 +274,8 @@ func (m *monitor) updateCaseIsOver(c *sim.Cluster) error {
 	return nil
 }
 
-// recordOutcomes is called at the end of a run. It fails the run if a Job is stuck. It also saves for the
-// report the results of the first few Jobs, and a hint if the case ended for lack of activity.
+// recordOutcomes is called at the end of a run. It fails the run if a Job is stuck. It also saves the results of the
+// first few Jobs in m.outcomes, for the report. If the case ended for lack of activity, it adds a hint.
 func (m *monitor) recordOutcomes(c *sim.Cluster) error {
 	outcomes, err := m.trial.Outcomes(presentJobs(c)...)
 	if err != nil {
@@ -304,13 +305,14 @@ var (
 // A roundTripper is a function that implements http.RoundTripper.
 type roundTripper func(*http.Request) (*http.Response, error)
 
+// RoundTrip implements http.RoundTripper by calling f.
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
 // isWatch reports whether r starts a watch.
 func isWatch(r *http.Request) bool { return r.URL.Query().Get("watch") == "true" }
 
-// wrap returns a transport that forwards the requests of the operator under test to server. The transport counts writes
-// to detect write loops, and drops some events from watches of Jobs (see jobWatch).
+// wrap returns a transport that forwards the operator's requests to server. The transport counts writes, to detect write
+// loops. In watches of Jobs, it hides the result of a Job whose TTL is 0, as a busy operator might miss it.
 func (m *monitor) wrap(server http.RoundTripper) http.RoundTripper {
 	return roundTripper(func(r *http.Request) (*http.Response, error) {
 		if r.Method != http.MethodGet {
@@ -327,8 +329,8 @@ func (m *monitor) wrap(server http.RoundTripper) http.RoundTripper {
 
 // countWrite counts the write request r, and fails the run if r's path gets too many writes in a row.
 //
-// After the first few writes in a row, it also sleeps on each write. Virtual time advances only while all
-// goroutines are blocked, so without the sleep the cluster could never make a change that ends the loop.
+// After the first few writes in a row, it also sleeps on each write. A client that writes without pause would stop
+// virtual time, and the cluster could then never make the change that the client is waiting for.
 func (m *monitor) countWrite(r *http.Request) {
 	inARow := m.extendStreak(r.URL.Path)
 	limit := writeLoopLimit
@@ -385,9 +387,9 @@ func (w *jobWatch) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// isDroppedEvent reports whether to hide a line of a Job watch from the operator. It hides the MODIFIED
-// events of a finished Job that a TTL of 0 deletes at once. This mimics a busy operator, which sees only the
-// deletion and misses the Job's result.
+// isDroppedEvent reports whether line, one JSON event of a Job watch, must be hidden from the operator. It selects the
+// MODIFIED events of a finished Job whose TTL is 0. Such a Job is deleted at once, so a busy operator may see only the
+// deletion. Hiding the events simulates that.
 func isDroppedEvent(line []byte) bool {
 	var event struct {
 		Type   string

@@ -73,8 +73,8 @@ type operatorProcess struct {
 func (s *Scenario) startOperator(t testing.TB, m *monitor, k *kube.Cluster) *casetest.Recorder {
 	ctx, cancel := context.WithCancel(t.Context())
 	operatorT := casetest.NewRecorder(ctx, t)
-	// Operator's log and failures are passed on to the case once: when Operator fails, at the crash, or at
-	// the end of the case. A crashed operator may fail in any way, so its later messages do not count.
+	// Pass Operator's log and failures on to t only once: when Operator fails, crashes or reaches the end of the
+	// case, whichever comes first. A crashed operator may fail in any way, so its later messages do not count.
 	forwardOnce := sync.OnceFunc(func() { forwardMessages(operatorT, t, m) })
 
 	p := &operatorProcess{monitor: m, cluster: k, ctx: ctx}
@@ -186,10 +186,10 @@ func (p *operatorProcess) refuse(r *http.Request) error {
 	return errCrashed
 }
 
-// write sends the write request r to the server, and records it in the journal. a holds the verb and the
-// object of r. If the current case has a fault for this write, the operator gets an error or crashes instead
-// of getting the server's response.
-func (p *operatorProcess) write(server http.RoundTripper, r *http.Request, a action) (*http.Response, error) {
+// write sends the operator's write request r to the server, and records it in the journal. target holds r's verb and
+// object. If the current case injects a fault into this write, the operator gets an error or crashes instead of getting
+// the server's response.
+func (p *operatorProcess) write(server http.RoundTripper, r *http.Request, target action) (*http.Response, error) {
 	body, err := readAndRestoreBody(&r.Body)
 	if err != nil {
 		return nil, err
@@ -197,7 +197,7 @@ func (p *operatorProcess) write(server http.RoundTripper, r *http.Request, a act
 	if err := r.Context().Err(); err != nil {
 		return nil, err
 	}
-	w := newWrite(a, r.Header.Get("Content-Type"), body)
+	w := newWrite(target, r.Header.Get("Content-Type"), body)
 	var f *fault
 	if moment, isDistinct := p.monitor.journal.beginWrite(&w); isDistinct { // a retry never gets a fault
 		f, err = p.monitor.faultAt(p.cluster, moment)
@@ -228,8 +228,8 @@ func (p *operatorProcess) write(server http.RoundTripper, r *http.Request, a act
 	return response, nil
 }
 
-// send passes the request r to the server, and records the result in the journal. w describes r. f is the
-// fault that the caller will inject afterward, or nil if there is none. send only records f.
+// send passes the request r to the server, and records the write w and its answer in the journal. f is the fault that the
+// caller will inject afterward, or nil if there is none. send needs f only for the journal.
 func (p *operatorProcess) send(server http.RoundTripper, r *http.Request, w write, f *fault) (*http.Response, error) {
 	response, err := server.RoundTrip(r)
 	if err != nil {

@@ -61,8 +61,8 @@ const (
 	maxMessage       = 600
 )
 
-// observe collects what the report needs from the finished run m: the warnings, the operator's last writes,
-// and the object names that vary between runs. isUndisturbed says that the run had no disruption.
+// observe collects the data for the report from m, the monitor of a finished run. The data are the warnings, the
+// operator's last writes, and the object names that vary between runs. isUndisturbed is true if the run had no disruption.
 func (x *exploration) observe(m *monitor, isUndisturbed bool) observation {
 	o := observation{writes: m.journal.String()}
 	var refused []*entry
@@ -72,6 +72,7 @@ func (x *exploration) observe(m *monitor, isUndisturbed bool) observation {
 		if !isUndisturbed {
 			o.warnings = x.endStateWarnings(*m.end)
 		}
+		// Some refusals are harmless if the undisturbed run has them too.
 		undisturbed := x.baseline.journal
 		if undisturbed == nil { // there is no baseline, so the run is its own reference
 			undisturbed = m.journal
@@ -142,8 +143,8 @@ func (x *exploration) describe(report *explore.Report) string {
 // shownBarePods is the number of pods without a Job that a report names.
 const shownBarePods = 10
 
-// coverageGaps returns a sentence for each thing that the search did not test, such as webhooks. These
-// sentences add to the gaps that report.String already lists.
+// coverageGaps returns a sentence for each thing that the search did not test, such as webhooks. It leaves out the gaps
+// that report.String mentions.
 func (x *exploration) coverageGaps(report *explore.Report) []string {
 	var lines []string
 	var missedWrites []string
@@ -185,7 +186,8 @@ func hasWriteFault(r explore.Result) bool {
 // A row identifies a line of the table, which counts the cases with the same disruptions and result.
 type row struct{ disruptions, verdict string }
 
-// rowOf returns the row of the table that counts the case r.
+// rowOf returns the row under which the table of results counts the case r. A row is identified by the names of the
+// case's disruptions and by its verdict.
 func (x *exploration) rowOf(r explore.Result) row {
 	disruptions := undisturbedCase
 	if len(r.Disruptions) > 0 {
@@ -200,8 +202,8 @@ func (x *exploration) rowOf(r explore.Result) row {
 	return row{disruptions: disruptions, verdict: verdict}
 }
 
-// writeTable writes the table of results. A row of failed cases names its first case as an example, and
-// reruns that case to say whether it is flaky.
+// writeTable writes the table of results. Each row counts the cases that have the same disruptions and the same verdict.
+// For a row of failures, writeTable names the first case, and reruns that case to see whether it is flaky.
 func (x *exploration) writeTable(b *strings.Builder, report *explore.Report) {
 	cases := map[row]int{}
 	var examples []explore.Result // the first case of each row
@@ -256,8 +258,8 @@ type finding struct {
 	cases      map[string]bool
 }
 
-// addFinding adds f, a failure or warning of the single case f.example, to list and returns the list. If a
-// finding in list has the same normalized message, addFinding only adds f's case to that finding.
+// addFinding adds f, a failure or warning that one case has produced, to list and returns the list. If list already has a
+// finding with the same normalized message, addFinding only notes that f's case has that finding too.
 func addFinding(list []finding, f finding) []finding {
 	for _, known := range list {
 		if known.normalized == f.normalized {

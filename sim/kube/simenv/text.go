@@ -42,7 +42,7 @@ func firstItems(list []string, n int) []string {
 	return append(first, fmt.Sprintf("and %d more", len(list)-n))
 }
 
-// shorten returns text on one line, without the middle if it has more than limit characters.
+// shorten replaces the newlines in text with spaces. If text has more than limit characters, it also cuts out the middle.
 func shorten(text string, limit int) string {
 	runes := []rune(strings.ReplaceAll(text, "\n", " "))
 	if len(runes) <= limit {

@@ -70,7 +70,8 @@ func (w *watchdog) run(name string, f func()) error {
 	return stallError(lastBeat)
 }
 
-// stallError returns the error for a synctest bubble whose virtual time has stopped advancing at elapsed.
+// stallError returns the error for a synctest bubble whose virtual time has stopped advancing. elapsed is the virtual
+// time that the bubble has reached.
 func stallError(elapsed time.Duration) error {
 	const format = "virtual time has stood still at about %s for %s of real time. " +
 		"It advances only while all goroutines sleep or wait on channels, " +
@@ -87,8 +88,8 @@ func allStacks() string {
 	return string(buffer[:n])
 }
 
-// busyGoroutines takes the result of allStacks, and returns the stacks of the first few goroutines in
-// bubbles that are not durably blocked.
+// busyGoroutines returns the stacks of the first few goroutines that keep virtual time from advancing. Such a goroutine is
+// in a synctest bubble and is not durably blocked. stacks is the result of allStacks.
 func busyGoroutines(stacks string) string {
 	const maxShown = 5
 	var busy []string

@@ -121,8 +121,8 @@ func parsePath(path string) (object ref, subresource string, ok bool) {
 	return object, part("subresource"), true
 }
 
-// newWrite returns the write for a request with the action a and the given body. It strips the parts of the
-// body that change between attempts, such as resourceVersion, so that a retry equals the first attempt.
+// newWrite returns the journal's record of a write request, given the request's action and body. It strips the parts of
+// the body that change between attempts, such as resourceVersion, so that a retry equals the first attempt.
 func newWrite(a action, contentType string, body []byte) write {
 	if contentType == runtime.ContentTypeProtobuf {
 		body = protobufToJSON(body)

@@ -26,28 +26,28 @@ const (
 
 // clientHistory is what one advance tells the next about the clients.
 type clientHistory struct {
-	seen       apiserver.Traffic // the traffic at the end of the latest wait
-	reacted    bool              // a client has written during a wait
-	idleEvents int64             // the number of watch events when an advance last found the cluster idle
+	seen             apiserver.Traffic // the traffic at the end of the latest wait
+	reacted          bool              // a client has written during a wait
+	eventsAtLastIdle int64             // the number of watch events when an advance last found the cluster idle
 }
 
 // A clientWait holds virtual time during one advance, so that watching clients can react to each change.
 type clientWait struct {
 	clientHistory
 	server *apiserver.Server
-	// fixed is the silence that the request asks for, or nil. If it is set, no budget applies.
-	fixed *time.Duration
+	// requestedQuiet is the silence that the request asks for, or nil. If it is set, no budget applies.
+	requestedQuiet *time.Duration
 
-	at         time.Duration // the virtual time of the latest pause, or -1
-	quiet      time.Duration // the silence that ends the next wait
-	extra      time.Duration // how much longer the next wait lasts if no client writes
-	unanswered time.Duration // how long the advance has waited since the latest write
-	restless   bool          // a wait has timed out, so the advance no longer waits
-	warning    string        // says when the advance first passed a change without waiting, or is empty
+	pausedAt         time.Duration // the virtual time of the latest pause, or -1
+	quietPeriod      time.Duration // the silence that ends the next wait
+	idleWait         time.Duration // how much longer the next wait lasts if no client writes
+	waitedSinceWrite time.Duration // how long the advance has waited since the latest write
+	gaveUp           bool          // a wait has timed out, so the advance no longer waits
+	warning          string        // says when the advance first passed a change without waiting, or is empty
 }
 
-// budget returns how much real time the clients may take without writing. A client that has reacted
-// before is a controller, and gets more.
+// budget returns how much real time an advance may spend waiting while no client writes. The budget is larger if a
+// client has written during an earlier wait, because that client is evidently a controller.
 func (w *clientWait) budget() time.Duration {
 	if w.reacted {
 		return controllerBudget
@@ -55,54 +55,61 @@ func (w *clientWait) budget() time.Duration {
 	return watcherBudget
 }
 
-// pauses reports whether the advance must unlock the cluster and call await before virtual time moves on.
-func (w *clientWait) pauses(c *sim.Cluster) bool {
-	waitIsOff := w.fixed != nil && *w.fixed == 0
-	if w.restless || waitIsOff || !w.server.IsWatched() {
+// needsPause reports whether virtual time must pause, so that watching clients can react to the latest changes. If so,
+// it also sets the length of the wait, and the caller must unlock the cluster and call await.
+//
+// If no client has written for too long (see budget), needsPause lets the next task run, and records a warning if
+// the clients may miss a change as a result.
+func (w *clientWait) needsPause(c *sim.Cluster) bool {
+	waitIsOff := w.requestedQuiet != nil && *w.requestedQuiet == 0
+	if w.gaveUp || waitIsOff || !w.server.IsWatched() {
 		return false
 	}
-	if w.server.Traffic().Writes != w.seen.Writes {
-		w.unanswered = 0
+	if w.server.Traffic().Writes != w.seen.Writes { // a client has written since the last wait
+		w.waitedSinceWrite = 0
 	}
 	_, hasTask := c.Next()
-	budgetIsSpent := w.fixed == nil && w.unanswered >= w.budget()
-	if hasTask && budgetIsSpent {
+	budgetIsSpent := w.requestedQuiet == nil && w.waitedSinceWrite >= w.budget()
+	if hasTask && budgetIsSpent { // if the simulation has no task left, only a client can act, so wait anyway
 		if w.warning == "" && w.server.HasNews(w.seen) {
 			w.warning = fmt.Sprintf("at %s, advance stopped waiting for the watching clients, because none had written for %s of real time; "+
 				"if a client must react to later changes, add the parameter wait=%s to wait after every change", c.Elapsed(), w.budget(), apiserver.QuietPeriod)
 		}
 		return false
 	}
-	w.quiet = apiserver.QuietPeriod
-	if w.fixed != nil {
-		w.quiet = *w.fixed
+	w.quietPeriod = apiserver.QuietPeriod
+	if w.requestedQuiet != nil {
+		w.quietPeriod = *w.requestedQuiet
 	}
-	w.setExtra(c)
-	// Watches get the changes of nodes only when the cluster is unlocked, so each new time needs a pause.
-	isNewTime := c.Elapsed() != w.at
-	w.at = c.Elapsed()
-	return isNewTime || w.isDue()
+	w.setIdleWait(c)
+	// Watches get the changes of nodes only while the cluster is unlocked, so pause at least once at each virtual time.
+	isNewTime := c.Elapsed() != w.pausedAt
+	w.pausedAt = c.Elapsed()
+	return isNewTime || w.hasReasonToWait()
 }
 
-// setExtra sets how much longer to wait for a write because the cluster is idle. That wait happens
-// only once after each watch event.
-func (w *clientWait) setExtra(c *sim.Cluster) {
-	w.extra = 0
+// setIdleWait sets w.idleWait, the additional time for which the next wait gives clients a chance to write. That time
+// is zero unless the cluster is idle and a watch event has occurred since the last additional wait.
+func (w *clientWait) setIdleWait(c *sim.Cluster) {
+	w.idleWait = 0
 	events := w.server.Traffic().Events
-	if events == w.idleEvents || !isIdle(c) {
+	if events == w.eventsAtLastIdle || !isIdle(c) {
 		return
 	}
-	w.idleEvents = events
-	w.extra = idleTime
-	if slices.ContainsFunc(c.Jobs(""), isSuspended) {
-		w.extra = resumeTime
+	w.eventsAtLastIdle = events
+	w.idleWait = idleTime
+	if slices.ContainsFunc(c.Jobs(""), awaitsResume) {
+		w.idleWait = resumeTime
 	}
 }
 
-// isDue reports whether there is something to wait for.
-func (w *clientWait) isDue() bool { return w.extra > 0 || w.server.HasNews(w.seen) }
+// hasReasonToWait reports whether an additional wait for an idle cluster is planned, or whether there has been a new
+// watch or watch event since the last wait.
+func (w *clientWait) hasReasonToWait() bool { return w.idleWait > 0 || w.server.HasNews(w.seen) }
 
-// isIdle reports whether virtual time would leap ahead if no client acted, or every Job has finished.
+// isIdle reports whether nothing will happen soon unless a client acts. That is so if all Jobs and pods have finished.
+// It is also so if the simulation's next task is over a minute away and no delayed change is pending, such as the
+// marking of a lost node.
 func isIdle(c *sim.Cluster) bool {
 	if c.Settled() {
 		return true
@@ -111,44 +118,51 @@ func isIdle(c *sim.Cluster) bool {
 	return untilNextTask > time.Minute && !c.ChangeDue(never)
 }
 
-func isSuspended(j *job.Job) bool {
+// awaitsResume reports whether j is suspended and has not finished.
+func awaitsResume(j *job.Job) bool {
 	return j.Spec.Suspend != nil && *j.Spec.Suspend && !j.Status.Finished()
 }
 
-// await waits until the clients are silent. The cluster must not be locked.
+// await gives the watching clients real time to react to any news. It waits until they fall silent, and then up to
+// w.idleWait for a late write. If they never fall silent, await records a warning and turns off later waits. The
+// cluster must not be locked.
 func (w *clientWait) await(ctx context.Context) {
-	if !w.isDue() {
+	if !w.hasReasonToWait() {
 		return
 	}
 	began := time.Now()
 	writes := w.server.Traffic().Writes
 	hasWritten := func() bool { return w.server.Traffic().Writes != writes }
 	silent := w.awaitSilence(ctx)
-	if silent { // give the clients the extra time for a write
-		end := time.Now().Add(w.extra)
+	if silent {
+		end := time.Now().Add(w.idleWait)
 		for !hasWritten() && time.Now().Before(end) && ctx.Err() == nil {
 			time.Sleep(pollTime)
 		}
 	}
-	w.unanswered += w.quiet + w.extra // not the measured time, so that a loaded machine does not use up the budget sooner
+	// Count the planned time, not the measured time, so that a loaded machine does not use up the budget sooner.
+	w.waitedSinceWrite += w.quietPeriod + w.idleWait
 	if hasWritten() {
 		w.reacted = true
-		w.unanswered = 0
-		if !silent || w.server.Traffic() != w.seen { // a controller gets the larger budget to finish its work
+		w.waitedSinceWrite = 0
+		isStillBusy := !silent || w.server.Traffic() != w.seen
+		if isStillBusy { // wait again, with the larger budget that w.reacted grants
 			silent = w.awaitSilence(ctx)
 		}
 	}
 	if !silent {
-		w.restless = true
+		w.gaveUp = true
 		w.warning = fmt.Sprintf("at %s, advance stopped waiting for the watching clients, because their requests did not pause for %s within %s of real time; "+
-			"the clients may have reacted late to the changes after that", w.at, w.quiet, time.Since(began).Round(time.Second))
+			"the clients may have reacted late to the changes after that", w.pausedAt, w.quietPeriod, time.Since(began).Round(time.Second))
 	}
 }
 
-// awaitSilence reports whether the clients fall silent within the budget.
+// awaitSilence waits until the clients have caused no API traffic for w.quietPeriod. It returns false if it times
+// out first.
 func (w *clientWait) awaitSilence(ctx context.Context) (silent bool) {
-	ctx, cancel := context.WithTimeout(ctx, w.budget()+10*w.quiet)
+	timeout := w.budget() + 10*w.quietPeriod // the budget alone may be shorter than one quiet period
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	w.seen, silent = w.server.AwaitSilence(ctx, w.seen, w.quiet)
+	w.seen, silent = w.server.AwaitSilence(ctx, w.seen, w.quietPeriod)
 	return silent
 }

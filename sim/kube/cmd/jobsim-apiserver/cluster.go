@@ -76,9 +76,10 @@ func (in inputs) prepare(neighbors []pod.Neighbor, objects ...jobsim.Object) (*l
 	}})
 }
 
-// runTime returns the annotated run time of an attempt, or 0 if it has none or a workload describes it.
+// runTime returns the run time that an annotation gives the container run a, or 0 if there is no such annotation. The
+// flags override the annotation: runTime also returns 0 if --do is set, or if a rule of the --workload file matches a.
 func (in inputs) runTime(c *sim.Cluster, a workload.Attempt) time.Duration {
-	if in.line != nil {
+	if in.line != nil { // --do applies to every container
 		return 0
 	}
 	d := firstrun.RunTimeIn(c, a)
@@ -86,7 +87,7 @@ func (in inputs) runTime(c *sim.Cluster, a workload.Attempt) time.Duration {
 		return d
 	}
 	_, err := workload.ExtentOf(in.rules, a)
-	if unmatched, ok := errors.AsType[*workload.UnmatchedError](err); ok && unmatched.Unit == "rule" {
+	if unmatched, ok := errors.AsType[*workload.UnmatchedError](err); ok && unmatched.Unit == "rule" { // no rule matches a
 		return d
 	}
 	return 0
@@ -204,7 +205,8 @@ func (w *replaceable) Run(a workload.Attempt) workload.Outcome {
 	return w.current.Run(a)
 }
 
-// Wrapped returns the current workload, so that package workload can call the optional methods that it implements.
+// Wrapped returns the workload (the scripted container behavior) that w currently delegates to. Package workload uses
+// Wrapped to find the optional methods of that inner workload.
 func (w *replaceable) Wrapped() (inner []*workload.Instance, changesOutcomes bool) {
 	return []*workload.Instance{w.current}, false
 }

@@ -190,7 +190,8 @@ func (c *call) now() (now timeResponse, err error) {
 	return now, err
 }
 
-// quiet returns the value of the parameter "wait", or nil if there is none.
+// quiet returns the request's parameter "wait", or nil if it is absent. The parameter says how long clients must be
+// silent before virtual time advances.
 func (c *call) quiet() (*time.Duration, error) {
 	if !c.Form.Has("wait") {
 		return nil, nil

@@ -36,7 +36,7 @@ type driver struct {
 	cluster *kube.Cluster
 	stderr  io.Writer
 	wake    chan struct{} // tells follow that the next task or the speed may have changed
-	turn    chan struct{} // a lock that is held while running the cluster; it also guards the fields below
+	lock    chan struct{} // a lock that is held while running the cluster; it also guards the fields below
 
 	// These fields define the driver's clock, which is the virtual time that the cluster should have reached: base +
 	// speed*time.Since(since).
@@ -57,14 +57,14 @@ type driver struct {
 type goal func(*sim.Cluster) time.Duration
 
 func newDriver(speed float64, stderr io.Writer) *driver {
-	return &driver{stderr: stderr, wake: make(chan struct{}, 1), turn: make(chan struct{}, 1), speed: speed, since: time.Now()}
+	return &driver{stderr: stderr, wake: make(chan struct{}, 1), lock: make(chan struct{}, 1), speed: speed, since: time.Now()}
 }
 
 // withLock calls f with the driver's lock held. It returns without calling f if ctx is done before the lock is free.
 func (d *driver) withLock(ctx context.Context, f func()) {
 	select {
-	case d.turn <- struct{}{}:
-		defer func() { <-d.turn }()
+	case d.lock <- struct{}{}:
+		defer func() { <-d.lock }()
 		f()
 	case <-ctx.Done():
 	}
@@ -185,7 +185,7 @@ func (d *driver) follow(ctx context.Context) (err error) {
 // After each change, advance holds virtual time for external schedulers and watching clients. quiet is how long the
 // clients must be silent, or nil for the default. The warnings say when advance stopped waiting.
 func (d *driver) advance(ctx context.Context, g goal, quiet *time.Duration) (warnings []string, err error) {
-	clients := &clientWait{server: d.cluster.Handler().(*apiserver.Server), fixed: quiet, at: -1}
+	clients := &clientWait{server: d.cluster.Handler().(*apiserver.Server), requestedQuiet: quiet, pausedAt: -1}
 	d.withLock(ctx, func() { clients.clientHistory = d.clients })
 	schedulerWarning := ""
 	for reached := false; !reached && err == nil; {
@@ -198,7 +198,7 @@ func (d *driver) advance(ctx context.Context, g goal, quiet *time.Duration) (war
 			case d.stepError != nil:
 			case d.awaitsScheduler(c):
 				wait = func(context.Context) { time.Sleep(pollTime) }
-			case clients.pauses(c):
+			case clients.needsPause(c):
 				wait = clients.await
 			default:
 				schedulerWarning = cmp.Or(schedulerWarning, d.scheduler.warning)

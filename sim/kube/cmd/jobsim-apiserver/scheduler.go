@@ -31,33 +31,39 @@ type queueState struct{ waiting, fitting, changes int }
 
 // observe counts e if it is the creation, deletion or termination of a pod. Call it for each change in the cluster.
 func (w *schedulerWait) observe(e sim.WatchEvent) {
-	if p, ok := e.Object.(*pod.Pod); ok && (e.Type != sim.Modified || p.IsTerminal()) {
+	p, isPod := e.Object.(*pod.Pod)
+	isAddedOrDeleted := e.Type != sim.Modified
+	if isPod && (isAddedOrDeleted || p.IsTerminal()) {
 		w.changes++
 	}
 }
 
-// awaitsScheduler reports whether virtual time must stay paused for an external scheduler to bind pods.
+// awaitsScheduler reports whether virtual time must stay paused for an external scheduler to bind pods. Each change of
+// the pending pods starts a new wait with a real-time deadline. If the deadline passes although a pod fits a node,
+// awaitsScheduler prints a warning. After maxTimeouts such timeouts in a row, it stops waiting.
 func (d *driver) awaitsScheduler(c *sim.Cluster) bool {
 	w := &d.scheduler
 	waiting, fitting := c.Unbound()
-	if waiting < w.state.waiting {
+	if waiting < w.state.waiting { // a pod has left the queue, so forget the earlier timeouts
 		w.timeouts = 0
 		w.warning = ""
 	}
-	if state := (queueState{waiting: waiting, fitting: fitting, changes: w.changes}); state != w.state {
+	state := queueState{waiting: waiting, fitting: fitting, changes: w.changes}
+	if state != w.state {
 		w.state = state
-		w.deadline = time.Now().Add(preemptTime)
+		w.deadline = time.Now().Add(preemptTime) // if no pod fits a node, the scheduler can only preempt
 		if fitting > 0 {
 			w.deadline = time.Now().Add(bindTime)
 		}
 	}
-	if waiting == 0 || w.deadline.IsZero() || w.timeouts >= maxTimeouts {
+	hasGivenUp := w.deadline.IsZero() || w.timeouts >= maxTimeouts
+	if waiting == 0 || hasGivenUp {
 		return false
 	}
 	if time.Now().Before(w.deadline) {
 		return true
 	}
-	w.deadline = time.Time{}
+	w.deadline = time.Time{} // timed out: wait no more until the state changes
 	if fitting > 0 {
 		w.timeouts++
 		w.warning = fmt.Sprintf("at %s, no external scheduler bound a pod within %s, although %d would fit a node apart from topology spread",

@@ -131,9 +131,11 @@ func (r *request) user() authenticationv1.UserInfo {
 	return user
 }
 
-// webhookResult returns o as JSON, with the patches of v's webhooks applied. It returns an error if a webhook rejects
-// the request, or a *pendingVerdict if the webhooks have yet to be called. old is nil for a create, and o is nil for a
-// delete.
+// webhookResult returns o as JSON, patched by the webhooks of the admission request v, or an error if a webhook rejects
+// the request. old is nil for a create, and o is nil for a delete.
+//
+// If the webhooks have yet to be called, webhookResult returns a *pendingVerdict error. The server then calls them
+// without the cluster's lock, and runs the request's handler again.
 func (r *request) webhookResult(v *review, old, o objects.Object) (_ []byte, err error) {
 	key := verdictKey{mutating: v.mutating, object: table.KeyOf(cmp.Or(old, o))}
 	version := ""
@@ -142,10 +144,10 @@ func (r *request) webhookResult(v *review, old, o objects.Object) (_ []byte, err
 	}
 	last, asked := r.verdicts[key]
 	switch {
-	case asked && last.version == version:
+	case asked && last.version == version: // the stored object has not changed since the webhooks answered
 		r.server.Warn(last.Warnings...)
 		return last.Object, last.Err
-	case last.reviews == maxReviews:
+	case last.reviews == maxReviews: // other clients keep changing the object
 		return nil, apierrors.NewConflict(r.storage.GroupResource(), key.object.Name, errModified)
 	}
 	if v.Object.Raw, err = encodeForReview(v, o); err != nil {
@@ -161,7 +163,7 @@ func (r *request) webhookResult(v *review, old, o objects.Object) (_ []byte, err
 	return nil, &pendingVerdict{callWebhooks}
 }
 
-// encodeForReview returns o as the webhooks of v see it, or nil if o is nil.
+// encodeForReview returns o as JSON for the admission request v, or nil if o is nil.
 func encodeForReview(v *review, o objects.Object) ([]byte, error) {
 	if o == nil {
 		return nil, nil
@@ -233,15 +235,16 @@ func (r *request) generateName(prefix string) string {
 	const maxPrefix = 58 // leaves room for a suffix of 5 characters in a name of 63
 	if r.suffix == "" {
 		r.server.generated++
-		scrambled := r.server.generated * 648_391 % (1 << 20) // an odd factor makes all 2^20 suffixes distinct
+		// Scramble the counter into five hex digits that look random. An odd factor keeps all 2^20 values distinct.
+		scrambled := r.server.generated * 648_391 % (1 << 20)
 		r.suffix = rand.SafeEncodeString(fmt.Sprintf("%05x", scrambled))
 	}
 	return prefix[:min(len(prefix), maxPrefix)] + r.suffix
 }
 
-// callAll calls the mutating and validating webhooks for a delete, eviction or binding, and returns any rejection. For
+// callAllWebhooks calls both kinds of admission webhooks for a delete, eviction or binding, and returns any rejection. For
 // a delete, old is the object and o is nil. Otherwise, old is nil and o is the Eviction or Binding.
-func (r *request) callAll(old, o objects.Object, opts metav1.DeleteOptions) error {
+func (r *request) callAllWebhooks(old, o objects.Object, opts metav1.DeleteOptions) error {
 	opts.TypeMeta = metaType("DeleteOptions")
 	for _, mutating := range []bool{true, false} {
 		var v *review

@@ -24,7 +24,7 @@ func (r *request) bind() (*response, error) {
 	case len(create.DryRun) > 0:
 		return nil, apierrors.NewBadRequest("jobsim does not support dryRun for a binding")
 	}
-	if err := r.callAll(nil, &binding, metav1.DeleteOptions{}); err != nil {
+	if err := r.callAllWebhooks(nil, &binding, metav1.DeleteOptions{}); err != nil {
 		return nil, err
 	}
 	success := metav1.Status{TypeMeta: statusType, Status: metav1.StatusSuccess, Code: http.StatusCreated}

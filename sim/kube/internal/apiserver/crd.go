@@ -134,7 +134,8 @@ func establish(crd *unstructured.Unstructured, now time.Time) error {
 	return spec.setStatus(crd, now)
 }
 
-// setStatus marks crd, whose spec is c, as established.
+// setStatus gives the CustomResourceDefinition crd the status of an established definition. c is its parsed spec. The
+// conditions date from crd's creation, or from now if crd has no creationTimestamp yet.
 func (c *crdSpec) setStatus(crd *unstructured.Unstructured, now time.Time) error {
 	since := cmp.Or(crd.GetCreationTimestamp(), metav1.NewTime(now))
 	var status map[string]any

@@ -82,7 +82,8 @@ func (r *request) addProtectionFinalizer(o objects.Object) {
 	}
 }
 
-// defaultTemplate gives a pod template, which may be nil, the defaults that it would have in a Job.
+// defaultTemplate sets the defaults of the pod template t, unless t is nil. It wraps the template in a temporary Job, to
+// reuse the defaulting of Jobs.
 func (r *request) defaultTemplate(t *corev1.PodTemplateSpec) {
 	if t != nil {
 		defaulted := r.store.Defaulted(&batchv1.Job{Spec: batchv1.JobSpec{Template: *t}})

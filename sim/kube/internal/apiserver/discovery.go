@@ -85,7 +85,7 @@ func resourceList(resources []*resource, gv schema.GroupVersion) metav1.APIResou
 			Name: r.storage.Resource, SingularName: r.singular, Kind: r.gvk.Kind, Namespaced: r.namespaced,
 			ShortNames: r.shortNames, Categories: r.categories, Verbs: []string{"get", "list", "watch", "create", "update", "patch", "delete"},
 		}
-		if r.review {
+		if r.isAuthReview {
 			main.Verbs = []string{"create"}
 		} else if r.deletesCollections() {
 			main.Verbs = append(main.Verbs, "deletecollection")

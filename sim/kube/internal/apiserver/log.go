@@ -51,7 +51,8 @@ func validateLogOptions(opts *corev1.PodLogOptions) error {
 	return invalidOptions("PodLogOptions", errs)
 }
 
-// validateSince validates sinceSeconds and sinceTime. Requests from the fake clientset skip this check.
+// validateSince checks that a log request sets at most one of sinceSeconds and sinceTime, and that sinceSeconds is
+// positive. Requests from the fake clientset skip this check.
 func validateSince(opts *corev1.PodLogOptions) error {
 	var errs field.ErrorList
 	if n := opts.SinceSeconds; n != nil && opts.SinceTime != nil {
@@ -122,24 +123,27 @@ func (r *request) log() (*response, error) {
 	return r.follow(l, cmp.Or(opts.Container, spec.Containers[0].Name), text), nil
 }
 
-// follow returns a response that streams text and then each new log line, until the container exits. Besides polling,
-// it reads the log whenever the pod changes, because a restart or deletion may discard the log before the next poll.
-func (r *request) follow(l *logReader, container string, text []byte) *response {
+// follow serves a log request with follow=true. The response streams unsent, which is the log so far, and then each new
+// line until the container exits or restarts. Besides polling, it reads the log whenever the pod changes, because a
+// restart or deletion may discard the log before the next poll.
+func (r *request) follow(l *logReader, container string, unsent []byte) *response {
 	c := r.store.Sim()
-	run, _ := c.Pod(l.pod.Namespace, l.pod.Name).LogRun(container, false) // the container has started, because its log has been read
+	// LogRun identifies one start of the container. It cannot fail here, because the log has just been read.
+	followedRun, _ := c.Pod(l.pod.Namespace, l.pod.Name).LogRun(container, false)
 	ended, end := context.WithCancel(context.Background())
-	// collect appends the run's new lines to text, and ends the stream if no more can follow.
+	// collect appends the followed run's new lines to unsent, and ends the stream if no more can follow.
 	collect := func(p *pod.Pod) {
 		latest, _ := p.LogRun(container, false)
 		previous, _ := p.LogRun(container, true)
-		l.opts.Previous = latest != run
-		if latest == run || previous == run {
+		// After one restart, the followed run's log is the "previous" log. After two restarts, it is gone.
+		l.opts.Previous = latest != followedRun
+		if latest == followedRun || previous == followedRun {
 			more, _ := l.read(c) // fails if the pod is deleted and not retained
-			text = append(text, more...)
+			unsent = append(unsent, more...)
 		}
 		running := slices.ContainsFunc(slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses),
 			func(s pod.ContainerStatus) bool { return s.Name == container && s.State.Running != nil })
-		runIsOver := !running || latest != run
+		runIsOver := !running || latest != followedRun
 		limitReached := l.opts.LimitBytes != nil && l.bytes == *l.opts.LimitBytes
 		if runIsOver || limitReached {
 			end()
@@ -158,7 +162,7 @@ func (r *request) follow(l *logReader, container string, text []byte) *response 
 			}
 		}
 	})
-	var wait time.Duration
+	var wait time.Duration // zero, so that the first chunk is sent at once
 	return &response{contentType: "text/plain", stop: end, next: func(context.Context) (more []byte, err error) {
 		select {
 		case <-time.After(wait):
@@ -169,8 +173,8 @@ func (r *request) follow(l *logReader, container string, text []byte) *response 
 			if ended.Err() == nil {
 				collect(c.Pod(l.pod.Namespace, l.pod.Name))
 			}
-			more = text
-			text = nil
+			more = unsent
+			unsent = nil
 			if ended.Err() != nil {
 				return io.EOF
 			}

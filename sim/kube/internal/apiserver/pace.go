@@ -30,7 +30,7 @@ type Traffic struct {
 
 type traffic struct{ watches, events, reads, requests, answers, writes atomic.Int64 }
 
-// Traffic returns the current counts.
+// Traffic returns the numbers of watches, events and requests that the server has handled so far.
 func (s *Server) Traffic() Traffic {
 	t := &s.traffic
 	return Traffic{
@@ -48,15 +48,15 @@ func (s *Server) IsWatched() bool {
 	return slices.ContainsFunc(s.watches, func(w *watchQueue) bool { return !w.Stopped() })
 }
 
-// HasNews reports whether a client may have something to react to: since the traffic was as seen, a watch has been
-// opened or has got an event.
+// HasNews reports whether a client may have something to react to, because a watch has been opened or has got an event.
+// It compares the current counts with seen, an earlier result of [Server.Traffic].
 func (s *Server) HasNews(seen Traffic) bool {
 	return s.traffic.events.Load() != seen.Events || s.traffic.watches.Load() != seen.Watches
 }
 
-// AwaitSilence waits in real time until there has been no traffic for a period, or until ctx is done. seen is the
-// result of the previous call. AwaitSilence returns the latest traffic, and whether the clients fell silent. The
-// cluster must not be locked.
+// AwaitSilence waits until clients have caused no API traffic for the given period of real time, or until ctx is done.
+// seen holds the traffic counts that the previous call returned. AwaitSilence returns the latest counts, and whether the
+// clients fell silent. The cluster must not be locked.
 func (s *Server) AwaitSilence(ctx context.Context, seen Traffic, period time.Duration) (latest Traffic, silent bool) {
 	// tick is the length of one sleep. The loop counts sleeps instead of measuring time, so that it waits longer on a
 	// loaded machine, where clients are slower too.
@@ -69,10 +69,10 @@ func (s *Server) AwaitSilence(ctx context.Context, seen Traffic, period time.Dur
 		time.Sleep(tick)
 		traffic := s.Traffic()
 		switch {
-		case traffic.Watches != seen.Watches:
+		case traffic.Watches != seen.Watches: // a controller is starting, and is silent for longer while its caches sync
 			left = syncQuietPeriods * period
 			lastTraffic = time.Now()
-		case traffic != seen || traffic.Requests != traffic.Answers:
+		case traffic != seen || traffic.Requests != traffic.Answers: // new traffic, or a request in flight
 			left = max(left, period)
 			lastTraffic = time.Now()
 		}

@@ -91,6 +91,8 @@ func (r *request) patched(data []byte, patchType types.PatchType) (result []byte
 // client-go has no Go type. Lists in the metadata are merged, and all other lists are replaced.
 type untypedRules struct{ root bool }
 
+// LookupPatchMetadataForStruct returns the strategic merge rules for the field named key. The object's top-level metadata
+// follows the rules of ObjectMeta. Other fields have no special rules.
 func (u untypedRules) LookupPatchMetadataForStruct(key string) (strategicpatch.LookupPatchMeta, strategicpatch.PatchMeta, error) {
 	if u.root && key == "metadata" {
 		return strategicpatch.PatchMetaFromStruct{T: reflect.TypeFor[metav1.ObjectMeta]()}, strategicpatch.PatchMeta{}, nil
@@ -98,10 +100,12 @@ func (u untypedRules) LookupPatchMetadataForStruct(key string) (strategicpatch.L
 	return untypedRules{}, strategicpatch.PatchMeta{}, nil
 }
 
+// LookupPatchMetadataForSlice returns no merge strategy, so a strategic merge patch replaces the whole list.
 func (untypedRules) LookupPatchMetadataForSlice(string) (strategicpatch.LookupPatchMeta, strategicpatch.PatchMeta, error) {
 	return untypedRules{}, strategicpatch.PatchMeta{}, nil
 }
 
+// Name implements [strategicpatch.LookupPatchMeta]. It returns a generic type name, because there is no Go type.
 func (untypedRules) Name() string { return "object" }
 
 // decodePatched decodes the result of a patch.

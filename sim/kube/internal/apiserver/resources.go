@@ -15,12 +15,12 @@ import (
 type resource struct {
 	gvk schema.GroupVersionKind
 	// storage is the key under which the objects are stored. All versions of a custom resource have the same key.
-	storage                    schema.GroupVersionResource
-	singular                   string
-	shortNames, categories     []string
-	subresources               []string
-	namespaced, review, custom bool
-	columns                    []column
+	storage                          schema.GroupVersionResource
+	singular                         string
+	shortNames, categories           []string
+	subresources                     []string
+	namespaced, isAuthReview, custom bool
+	columns                          []column
 	// These fields are set only for a custom resource.
 	definition *definition
 	selectable []string // the paths that field selectors may name
@@ -76,7 +76,7 @@ var builtins = sync.OnceValue(func() (all []*resource) {
 				case word == "cluster":
 					r.namespaced = false
 				case word == "review":
-					r.review = true
+					r.isAuthReview = true
 				case word == "all":
 					r.categories = []string{word}
 				case word[0] == '/':

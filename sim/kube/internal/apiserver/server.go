@@ -199,22 +199,22 @@ func (r *request) route() (*response, error) {
 	return r.dispatch()
 }
 
-// setTarget sets the request's resource, key and subresource from the steps of its path, which are
+// setTarget sets the request's resource, key and subresource from the segments of its path, which are
 // [namespaces/NAMESPACE/]RESOURCE[/NAME[/SUBRESOURCE]]. It reports whether the server has that path.
-func (r *request) setTarget(resources []*resource, gv schema.GroupVersion, steps []string) bool {
+func (r *request) setTarget(resources []*resource, gv schema.GroupVersion, segments []string) bool {
 	// namespaces/NAME/status is a subresource of the namespace itself.
-	if len(steps) > 2 && steps[0] == "namespaces" && steps[2] != "status" {
-		r.key.Namespace = steps[1]
-		steps = steps[2:]
+	if len(segments) > 2 && segments[0] == "namespaces" && segments[2] != "status" {
+		r.key.Namespace = segments[1]
+		segments = segments[2:]
 	}
-	r.resource = find(resources, gv.WithResource(steps[0]))
-	if len(steps) > 1 {
-		r.key.Name = steps[1]
+	r.resource = find(resources, gv.WithResource(segments[0]))
+	if len(segments) > 1 {
+		r.key.Name = segments[1]
 	}
-	if len(steps) > 2 {
-		r.subresource = steps[2]
+	if len(segments) > 2 {
+		r.subresource = segments[2]
 	}
-	if r.resource == nil || len(steps) > 3 {
+	if r.resource == nil || len(segments) > 3 {
 		return false
 	}
 	if r.subresource != "" && !r.has(r.subresource) {
@@ -227,9 +227,10 @@ func (r *request) setTarget(resources []*resource, gv schema.GroupVersion, steps
 	return !hasNamespace
 }
 
-// watchByPath serves a request whose path starts with "watch", as a list request with ?watch=true.
+// watchByPath serves a watch in the deprecated path form, such as /api/v1/watch/pods. It turns the request into a list
+// request with ?watch=true.
 func (r *request) watchByPath() (*response, error) {
-	if r.Method != http.MethodGet || r.subresource != "" || r.review {
+	if r.Method != http.MethodGet || r.subresource != "" || r.isAuthReview {
 		return nil, errMethod
 	}
 	r.query.Set("watch", "true")
@@ -243,9 +244,9 @@ func (r *request) watchByPath() (*response, error) {
 func (r *request) dispatch() (*response, error) {
 	method := r.Method
 	named := r.key.Name != ""
-	main := r.subresource == ""
+	noSubresource := r.subresource == ""
 	switch {
-	case r.review:
+	case r.isAuthReview: // such as a SubjectAccessReview, which is answered but not stored
 		return r.answerReview()
 	case r.subresource == "log" && method == http.MethodGet:
 		return r.log()
@@ -253,7 +254,7 @@ func (r *request) dispatch() (*response, error) {
 		return r.evict()
 	case r.subresource == "binding" && method == http.MethodPost:
 		return r.bind()
-	case !main && r.subresource != "status":
+	case r.subresource != "" && r.subresource != "status":
 		return nil, errMethod
 	case method == http.MethodGet && named:
 		return r.get()
@@ -267,9 +268,9 @@ func (r *request) dispatch() (*response, error) {
 		return r.update()
 	case method == http.MethodPatch && named:
 		return r.patch()
-	case method == http.MethodDelete && named && main:
+	case method == http.MethodDelete && named && noSubresource:
 		return r.delete()
-	case method == http.MethodDelete && main && r.deletesCollections():
+	case method == http.MethodDelete && noSubresource && r.deletesCollections():
 		return r.deleteCollection()
 	}
 	return nil, errMethod

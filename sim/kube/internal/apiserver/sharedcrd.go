@@ -23,6 +23,7 @@ func NewSharedCRD(crd objects.Object) (*SharedCRD, error) {
 		return nil, err
 	}
 	o.SetGroupVersionKind(CRDs.GroupVersion().WithKind(crdKind))
+	// Clear the fields that a server sets, in case crd was read from a cluster.
 	o.SetResourceVersion("")
 	o.SetUID("")
 	delete(o.Object, "status")
@@ -30,10 +31,11 @@ func NewSharedCRD(crd objects.Object) (*SharedCRD, error) {
 	return &SharedCRD{object: o, spec: spec}, err
 }
 
-// InstallShared creates a CustomResourceDefinition, in a time that does not depend on its schema.
+// InstallShared adds a parsed CustomResourceDefinition to the server. It is fast even for a large schema, because it
+// neither copies nor parses the spec.
 func (s *Server) InstallShared(crd *SharedCRD) error {
 	return s.do(func(store Store) error {
-		// The store copies the objects that it creates, so the spec is added afterwards.
+		// The store copies the objects that it creates, so create the object without its spec and attach the spec later.
 		header := &unstructured.Unstructured{Object: maps.Clone(crd.object.Object)}
 		delete(header.Object, "spec")
 		header = header.DeepCopy()
@@ -47,6 +49,7 @@ func (s *Server) InstallShared(crd *SharedCRD) error {
 		created.(*unstructured.Unstructured).Object["spec"] = crd.object.Object["spec"]
 		rows := store.Table(CRDs)
 		rows.Amend(created)
+		// Fill the cache of parsed definitions, so that the server does not parse this one again.
 		if s.parsed == nil {
 			s.parsed = map[*table.Row][]*resource{}
 		}

@@ -64,7 +64,7 @@ func defaultPodSpec(s *corev1.PodSpec) {
 }
 
 // addContainerIDs fills in the missing container IDs in p's status, including lastState. An ID is a hash of the pod's
-// UID, the container's name and how many times the container has started, so each restart gets a new ID.
+// UID, the container's name and the number of the run, so each restart gets a new ID.
 func addContainerIDs(p *corev1.Pod) {
 	for _, s := range pointersTo(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
 		id := func(run int32) string {
@@ -73,39 +73,40 @@ func addContainerIDs(p *corev1.Pod) {
 		started := s.State.Running != nil || s.State.Terminated != nil
 		last := s.LastTerminationState.Terminated
 		if started || last != nil {
-			setDefault(&s.ContainerID, id(s.RestartCount+1))
+			setDefault(&s.ContainerID, id(s.RestartCount+1)) // runs are numbered from 1
 		}
 		if s.State.Terminated != nil {
 			setDefault(&s.State.Terminated.ContainerID, s.ContainerID)
 		}
 		if last != nil && started {
-			setDefault(&last.ContainerID, id(s.RestartCount))
-		} else if last != nil {
+			setDefault(&last.ContainerID, id(s.RestartCount)) // the run before the current run
+		} else if last != nil { // the container waits to restart, so lastState is its latest run
 			setDefault(&last.ContainerID, s.ContainerID)
 		}
 	}
 }
 
-// undoClientView returns o without the defaults and container IDs that the server adds to responses (see clientView). o
-// is a client's update of the stored object. Values that the client has changed are kept.
+// undoClientView prepares o, a client's update of the stored object, for storage. The server adds defaults and container
+// IDs to its responses (see clientView), and clients send them back. undoClientView returns o without these additions.
+// Values that the client has changed are kept.
 func undoClientView(o, stored objects.Object) objects.Object {
 	if simulatedPodSpec(o) == nil {
 		return o
 	}
 	o = objects.Copy(o)
-	s := simulatedPodSpec(o)
+	updated := simulatedPodSpec(o)
 	old := simulatedPodSpec(stored)
-	full := simulatedPodSpec(clientView(stored))
-	restore(&s.DNSPolicy, old.DNSPolicy, full.DNSPolicy)
-	restore(&s.SchedulerName, old.SchedulerName, full.SchedulerName)
-	restore(&s.SecurityContext, old.SecurityContext.DeepCopy(), full.SecurityContext)
-	restore(&s.EnableServiceLinks, old.EnableServiceLinks, full.EnableServiceLinks)
-	containers := pointersTo(s.InitContainers, s.Containers)
-	fullContainers := pointersTo(full.InitContainers, full.Containers)
+	shown := simulatedPodSpec(clientView(stored))
+	restoreIfUnchanged(&updated.DNSPolicy, old.DNSPolicy, shown.DNSPolicy)
+	restoreIfUnchanged(&updated.SchedulerName, old.SchedulerName, shown.SchedulerName)
+	restoreIfUnchanged(&updated.SecurityContext, old.SecurityContext.DeepCopy(), shown.SecurityContext)
+	restoreIfUnchanged(&updated.EnableServiceLinks, old.EnableServiceLinks, shown.EnableServiceLinks)
+	containers := pointersTo(updated.InitContainers, updated.Containers)
+	shownContainers := pointersTo(shown.InitContainers, shown.Containers)
 	for i, c := range pointersTo(old.InitContainers, old.Containers) {
 		if i < len(containers) && containers[i].Name == c.Name {
-			restore(&containers[i].TerminationMessagePath, c.TerminationMessagePath, fullContainers[i].TerminationMessagePath)
-			restore(&containers[i].TerminationMessagePolicy, c.TerminationMessagePolicy, fullContainers[i].TerminationMessagePolicy)
+			restoreIfUnchanged(&containers[i].TerminationMessagePath, c.TerminationMessagePath, shownContainers[i].TerminationMessagePath)
+			restoreIfUnchanged(&containers[i].TerminationMessagePolicy, c.TerminationMessagePolicy, shownContainers[i].TerminationMessagePolicy)
 		}
 	}
 	if p, ok := o.(*corev1.Pod); ok {
@@ -114,8 +115,8 @@ func undoClientView(o, stored objects.Object) objects.Object {
 	return o
 }
 
-// restore resets *field to the stored value if *field still equals the value that was shown to the client.
-func restore[T any](field *T, stored, shown T) {
+// restoreIfUnchanged resets *field to the stored value if *field still equals the value that was shown to the client.
+func restoreIfUnchanged[T any](field *T, stored, shown T) {
 	if equality.Semantic.DeepEqual(*field, shown) {
 		*field = stored
 	}

@@ -156,8 +156,11 @@ type watchQueue struct {
 	slow           atomic.Bool // whether flush should skip this client, because it timed out and has not caught up since
 }
 
+// newWatchQueue returns an empty event queue for one watch. The queue stops if its reader falls too far behind.
 func (s *Server) newWatchQueue() *watchQueue {
-	return &watchQueue{Queue: table.NewQueue(func(e table.Event) table.Event { return e }, true), traffic: &s.traffic}
+	const bounded = true
+	unconverted := func(e table.Event) table.Event { return e }
+	return &watchQueue{Queue: table.NewQueue(unconverted, bounded), traffic: &s.traffic}
 }
 
 // addWatch registers the event queue of a new watch. Later write requests wait briefly for the watch's client to
@@ -180,7 +183,7 @@ func (d *watchQueue) Send(e table.Event) {
 func (d *watchQueue) acknowledge() {
 	d.traffic.reads.Add(1)
 	d.received.Store(d.taken)
-	if d.taken == d.sent.Load() {
+	if d.taken == d.sent.Load() { // the client has caught up, so writes wait for it again
 		d.slow.Store(false)
 	}
 }
@@ -193,7 +196,7 @@ func flush(watches []*watchQueue) {
 		sent := d.sent.Load()
 		for d.received.Load() < sent && !d.slow.Load() && !d.Stopped() {
 			if time.Now().After(deadline) {
-				d.slow.Store(true)
+				d.slow.Store(true) // later flushes skip this watcher until it catches up
 				break
 			}
 			time.Sleep(time.Millisecond)

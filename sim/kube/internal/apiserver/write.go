@@ -260,7 +260,7 @@ func (r *request) delete() (*response, error) {
 	if r.storage.GroupResource() == corev1.Resource("namespaces") && slices.Contains(permanent, r.key.Name) {
 		return nil, apierrors.NewForbidden(r.storage.GroupResource(), r.key.Name, errors.New("this namespace may not be deleted"))
 	}
-	if err := r.callAll(old, nil, opts); err != nil {
+	if err := r.callAllWebhooks(old, nil, opts); err != nil {
 		return nil, err
 	}
 	if err := r.store.Delete(r.storage, r.key, opts); err != nil {
@@ -282,7 +282,7 @@ func (r *request) deleteCollection() (*response, error) {
 	}
 	deleted := objectsOf(r.rows().List(selector))
 	for _, o := range deleted {
-		if err := r.callAll(o, nil, opts); err != nil {
+		if err := r.callAllWebhooks(o, nil, opts); err != nil {
 			return nil, err
 		}
 	}
@@ -308,7 +308,7 @@ func (r *request) evict() (*response, error) {
 	if err := invalidOptions("DeleteOptions", validation.ValidateDeleteOptions(opts)); err != nil {
 		return nil, err
 	}
-	if err := r.callAll(nil, &eviction, *opts); err != nil {
+	if err := r.callAllWebhooks(nil, &eviction, *opts); err != nil {
 		return nil, err
 	}
 	success := metav1.Status{TypeMeta: statusType, Status: metav1.StatusSuccess, Code: http.StatusCreated}
