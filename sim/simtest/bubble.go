@@ -51,7 +51,7 @@ const (
 func (e *stuckError) Error() string {
 	const maxStacks = 3
 	stacks := e.stacks
-	if stacks == nil && e.bubble != "" { // no goroutine was singled out, so show any in the bubble
+	if stacks == nil && e.bubble != "" { // the culprit is not known, so use all of the bubble's goroutines
 		stacks = stacksInBubble(e.bubble)
 	}
 	if len(stacks) > maxStacks {
@@ -92,23 +92,21 @@ func (cr *caseRun) runInBubble(t *testing.T, f func(context.Context)) *stuckErro
 	return cr.watch(bubble, done)
 }
 
-// explainPanic returns why synctest.Test has panicked. If the bubble never started, it was nested in
-// another bubble. If the bubble's function returned, goroutines were left behind. Otherwise the function
-// is deadlocked.
+// explainPanic returns the reason for a panic of synctest.Test, judging by how far the bubble got.
 func (b *bubbleState) explainPanic() *stuckError {
 	id := b.id.Load()
 	switch {
-	case id == nil:
+	case id == nil: // the bubble never started
 		return &stuckError{cause: nestedBubble}
-	case b.returned.Load():
+	case b.returned.Load(): // the bubble's function returned, but other goroutines remain
 		return &stuckError{cause: leakedGoroutines, bubble: *id}
 	}
-	return &stuckError{cause: deadlocked, bubble: *id}
+	return &stuckError{cause: deadlocked, bubble: *id} // the bubble's function never returned
 }
 
-// watch is the watchdog of a case. It waits for the result of the case's synctest bubble on done, and
-// returns that result. Meanwhile it polls the case's progress counter in real time. If the case is
-// stuck, watch stops waiting and returns the reason.
+// watch is the watchdog of a case. It waits until the case's synctest bubble sends its result on the
+// channel done, and returns that result. Meanwhile it polls the case's progress counter in real time. If
+// the case is stuck, watch stops waiting and returns the reason.
 func (cr *caseRun) watch(bubble *bubbleState, done <-chan *stuckError) *stuckError {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
@@ -140,17 +138,17 @@ func (cr *caseRun) watch(bubble *bubbleState, done <-chan *stuckError) *stuckErr
 
 // diagnose inspects the goroutines of a synctest bubble that has made no progress for idlePolls polls
 // of the watchdog. It returns why the bubble is stuck, or nil if the watchdog should keep waiting.
-func diagnose(bubble string, idlePolls int) *stuckError {
-	// Virtual time advances only while all goroutines of the bubble are durably blocked. Waiting for
-	// a mutex does not count as durably blocked.
-	clockBlockers := slices.DeleteFunc(stacksInBubble(bubble), isDurablyBlocked)
+func diagnose(bubbleID string, idlePolls int) *stuckError {
+	// Virtual time advances only while every goroutine is "durably blocked", for example in a sleep. The
+	// other goroutines hold up the clock: they wait for a mutex, compute, or do real I/O.
+	clockBlockers := slices.DeleteFunc(stacksInBubble(bubbleID), isDurablyBlocked)
 	busyOrInIO := slices.DeleteFunc(slices.Clone(clockBlockers), isWaitingForMutex)
 	allWaitForMutex := len(clockBlockers) > 0 && len(busyOrInIO) == 0
 	switch {
 	case allWaitForMutex: // no goroutine can run and unlock the mutex
-		return &stuckError{cause: waitsForMutex, bubble: bubble, stacks: clockBlockers}
+		return &stuckError{cause: waitsForMutex, bubble: bubbleID, stacks: clockBlockers}
 	case idlePolls >= maxIdlePolls:
-		return &stuckError{cause: stoppedClock, bubble: bubble, stacks: busyOrInIO}
+		return &stuckError{cause: stoppedClock, bubble: bubbleID, stacks: busyOrInIO}
 	}
 	return nil
 }

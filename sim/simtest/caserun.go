@@ -63,7 +63,7 @@ type caseRun struct {
 	abandoned    bool  // the search has gone on without the case, which must not use its trial
 	abortErr     error // why the case cannot be completed, or nil
 	// These fields are set once any process has been killed or got SIGTERM, has stalled, or has panicked.
-	hadKillOrSIGTERM, hadStall, hadPanic bool
+	hadKillOrSIGTERM, hadStall, loggedPanic bool
 }
 
 // A podState is what the runs of the program in one pod share.
@@ -82,16 +82,16 @@ func (cr *caseRun) podState(name string) *podState {
 
 // execute runs the case from start to end. It creates the cluster, calls setup, runs the cluster with the
 // program, calls Program.Check and cleans up. ctx must belong to the case's synctest bubble.
-func (cr *caseRun) execute(ctx context.Context, parent testing.TB, setup func(testing.TB) Program) {
-	// The function Outcome finds this pointer in t.Context(). It is filled in before Program.Check.
+func (cr *caseRun) execute(ctx context.Context, outerTest testing.TB, setup func(testing.TB) Program) {
+	// Program.Check may call simtest.Outcome, which reads this variable through t.Context().
 	outcome := new(explore.Outcome)
 	ctx = context.WithValue(ctx, outcomeKey{}, outcome)
 	ctx, cancel := context.WithCancel(ctx)
-	t := casetest.NewRecorder(ctx, parent)
+	t := casetest.NewRecorder(ctx, outerTest) // collects failures, and does not fail outerTest
 
 	var program Program
-	isBuilt := cr.build(t)
-	if isBuilt {
+	hasCluster := cr.initialize(t)
+	if hasCluster {
 		time.Sleep(time.Until(cr.cluster.Start())) // sets the bubble's clock to the cluster's
 		cr.callOutsideProcess("the setup function", func() { program = setup(t) })
 	}
@@ -106,13 +106,13 @@ func (cr *caseRun) execute(ctx context.Context, parent testing.TB, setup func(te
 	}
 
 	cancel()
-	t.Close()
+	t.Close() // calls the functions passed to t.Cleanup
 	cr.waitForGoroutines()
 }
 
-// waitForGoroutines sleeps in virtual time after a case, so that the case's goroutines can end. It always
-// sleeps for cleanUpTime. A killed Program.Main may be in a longer sleep, so the wait continues in
-// doubling intervals until every call of Main has ended, or roughly maxRunTime has passed.
+// waitForGoroutines gives the goroutines of a finished case virtual time in which to end. It first sleeps
+// for cleanUpTime. A killed Program.Main may itself be sleeping for longer than that. waitForGoroutines
+// therefore keeps sleeping until every call of Main has ended, but gives up after about maxRunTime.
 func (cr *caseRun) waitForGoroutines() {
 	time.Sleep(cleanUpTime)
 	for wait := cleanUpTime; wait < maxRunTime; wait *= 2 {
@@ -123,9 +123,9 @@ func (cr *caseRun) waitForGoroutines() {
 	}
 }
 
-// build initializes cr, with t as the case's test, and creates the cluster and its objects. It reports
-// whether that succeeded. If not, it aborts the case.
-func (cr *caseRun) build(t *casetest.Recorder) bool {
+// initialize prepares cr for a run, and creates the cluster and its objects. t records the failures of
+// the case. If the cluster cannot be created, initialize aborts the case and returns false.
+func (cr *caseRun) initialize(t *casetest.Recorder) bool {
 	cr.mu.Lock()
 	defer cr.mu.Unlock()
 	cr.t = t
@@ -163,8 +163,9 @@ func (cr *caseRun) createCluster() error {
 	return nil
 }
 
-// acceptProgram validates the Program that the setup function returned, and stores its Main. It reports
-// whether the cluster should run, which requires that the case has not failed, been skipped or been aborted.
+// acceptProgram stores the Main of the Program that the setup function returned, and reports whether the
+// cluster should run. It returns false if the case has already failed, been skipped or been aborted. If
+// the Program is incomplete, acceptProgram aborts the case and returns false.
 func (cr *caseRun) acceptProgram(program Program) bool {
 	cr.mu.Lock()
 	defer cr.mu.Unlock()
@@ -180,28 +181,28 @@ func (cr *caseRun) acceptProgram(program Program) bool {
 }
 
 // callOutsideProcess calls f and waits for it. f is test code that runs outside the simulated container,
-// such as Program.Check. If f ends without returning and the case has neither failed nor been skipped,
-// the case is aborted with an error that refers to f by name.
-func (cr *caseRun) callOutsideProcess(name string, f func()) {
+// such as Program.Check. If f calls runtime.Goexit other than through t.Fatal or t.Skip, the case is
+// aborted. funcName describes f in that error.
+func (cr *caseRun) callOutsideProcess(funcName string, f func()) {
 	returned := false
-	cr.t.Call(func() {
+	cr.t.Call(func() { // on a new goroutine, so that Goexit does not end the caller
 		f()
 		returned = true
 	})
 	if !returned {
 		cr.mu.Lock()
 		defer cr.mu.Unlock()
-		cr.abortOnUnexpectedGoexit(name)
+		cr.abortOnUnexpectedGoexit(funcName)
 	}
 }
 
-// abortOnUnexpectedGoexit is called after the named function has ended without returning. That is
-// expected after t.Fatal or t.Skip. Otherwise the case is aborted. The likely cause is [Process.Step],
-// which calls runtime.Goexit if its process has ended.
-func (cr *caseRun) abortOnUnexpectedGoexit(name string) {
+// abortOnUnexpectedGoexit is called after the function that funcName describes has ended without returning.
+// If the case has failed or been skipped, t.Fatal or t.Skip explains that, and nothing is done. Otherwise
+// the case is aborted. The likely cause is [Process.Step], which calls runtime.Goexit if its process has ended.
+func (cr *caseRun) abortOnUnexpectedGoexit(funcName string) {
 	if !cr.t.Failed() && !cr.t.Skipped() {
 		cr.abort(fmt.Errorf("%s took a step of a process that has ended, or called runtime.Goexit. "+
-			"Only Program.Main may use a fake that is bound to its process; elsewhere, use the fake's state directly", name))
+			"Only Program.Main may use a fake that is bound to its process; elsewhere, use the fake's state directly", funcName))
 	}
 }
 
@@ -219,27 +220,27 @@ func (cr *caseRun) drive() {
 	defer timer.Stop()
 	for {
 		synctest.Wait() // until the program's goroutines are idle
-		wait, more := cr.driveOnce()
-		if !more {
+		wait, keepGoing := cr.driveOnce()
+		if !keepGoing {
 			return
 		}
 		if wait > 0 {
 			timer.Reset(wait)
 			select {
 			case <-timer.C: // the cluster's next task is due
-			case <-cr.wake: // a process has changed what is to be done next
+			case <-cr.wake: // a process has ended the case, queued a function or changed the next task
 			}
 		}
 	}
 }
 
-// driveOnce is one iteration of the loop in drive. It runs the cluster's tasks that are due, and starts
-// the first queued function, if any. It returns how long the loop should wait before the next iteration.
-// more is false if the loop should end.
-func (cr *caseRun) driveOnce() (wait time.Duration, more bool) {
+// driveOnce is one iteration of the loop in [caseRun.drive]. It runs the cluster's tasks that are due. It
+// then starts the first queued function, such as a call of Program.Main, if there is one. It returns how
+// long the loop should wait before the next iteration. keepGoing is false if the loop should end.
+func (cr *caseRun) driveOnce() (wait time.Duration, keepGoing bool) {
 	cr.mu.Lock()
 	defer cr.mu.Unlock()
-	cr.progress.Add(1)
+	cr.progress.Add(1) // tells the watchdog that the case is not stuck
 	cr.advanceCluster()
 	if cr.over {
 		return 0, false
@@ -251,16 +252,16 @@ func (cr *caseRun) driveOnce() (wait time.Duration, more bool) {
 		go f()
 		return 0, true
 	}
-	next, hasTasks := cr.cluster.Next()
+	nextTaskTime, hasTasks := cr.cluster.Next()
 	if !cr.outcomeKnown {
-		cr.outcomeKnown = cr.trial.Over(cr.jobID)
+		cr.outcomeKnown = cr.trial.Over(cr.jobID) // for example, the Job has ended, or can never end
 	}
 	isFinished := cr.outcomeKnown && cr.runningProcesses == 0
 	if isFinished || !hasTasks {
 		return 0, false
 	}
-	cr.awaitedTaskTime = next
-	return next - cr.cluster.Elapsed(), true
+	cr.awaitedTaskTime = nextTaskTime // for driverMustWake
+	return nextTaskTime - cr.cluster.Elapsed(), true
 }
 
 // advanceCluster brings the cluster's clock up to time.Now, the fake time of the synctest bubble, and
@@ -273,17 +274,17 @@ func (cr *caseRun) advanceCluster() {
 	err := cr.cluster.RunFor(lag)
 	switch {
 	case sim.IsBound(err) && cr.runningProcesses == 0:
-		// The cluster has reached a limit such as MaxTime. Since that interrupts no process, the case
-		// ends normally, and its outcome reports the limit.
+		// The cluster has reached a limit such as MaxTime. No process is running, so no work is cut
+		// short. The case ends normally, and its outcome reports the limit.
 		cr.over = true
 	case err != nil:
 		cr.abort(err)
 	}
 }
 
-// reachMoment tells the search that p has reached a point at which a disruption can be injected. If the
-// current case has a disruption there, it happens now. name is the moment's part of a case name, such
-// as "step2" in "oom@step2". text describes the moment in reports.
+// reachMoment tells the search that p has reached a moment, which is a point at which a disruption can be
+// injected. If the current case has a disruption at that moment, the disruption happens now. name is a
+// short ID, such as "step2" in the case name "oom@step2". text describes the moment in reports.
 func (cr *caseRun) reachMoment(p *process, name, text string) {
 	moment := explore.Moment{
 		Name:      name,
@@ -311,18 +312,19 @@ func (cr *caseRun) unlockAndWakeDriver() {
 	}
 }
 
-// driverMustWake reports whether the loop in [caseRun.drive] must stop waiting: the case is over, a function
-// is queued, or the cluster's next task is no longer at the time that the loop is waiting for.
+// driverMustWake reports whether the loop in [caseRun.drive] must stop waiting. That is so if the case is
+// over, if a function is queued, or if the time of the cluster's next task has changed.
 func (cr *caseRun) driverMustWake() bool {
 	if cr.over {
 		return true
 	}
-	next, _ := cr.cluster.Next()
-	return len(cr.queuedFuncs) > 0 || next != cr.awaitedTaskTime
+	nextTaskTime, _ := cr.cluster.Next()
+	return len(cr.queuedFuncs) > 0 || nextTaskTime != cr.awaitedTaskTime
 }
 
-// finish ends the run of the cluster and cancels all processes. If the case has an outcome to check,
-// finish stores it in cr.outcome and returns true.
+// finish marks the case as over and cancels the context of every process. It then stores the Job's outcome
+// in cr.outcome and returns true. It returns false instead if the setup function failed, or if the case
+// was aborted or skipped.
 func (cr *caseRun) finish() bool {
 	cr.mu.Lock()
 	defer cr.mu.Unlock()
@@ -331,7 +333,7 @@ func (cr *caseRun) finish() bool {
 		p.cancel()
 	}
 	setupSucceeded := cr.main != nil
-	wasAborted := cr.abortErr != nil || cr.abandoned
+	wasAborted := cr.abortErr != nil || cr.abandoned // the search abandons a case that is stuck
 	if !setupSucceeded || wasAborted {
 		return false
 	}
@@ -343,6 +345,6 @@ func (cr *caseRun) finish() bool {
 		cr.abort(err)
 		return false
 	}
-	cr.outcome = outcomes[0]
+	cr.outcome = outcomes[0] // there is one outcome for each ID
 	return true
 }

@@ -309,7 +309,7 @@ func TestNoStepAfterTheCase(t *testing.T) {
 }
 
 func TestAbandonedCaseIsNotChecked(t *testing.T) {
-	x := &programSearch{parent: t, t: t, setup: unchecked(oneStep), loadedScenario: (&Scenario{Job: payJob()}).load(t)}
+	x := &programSearch{realT: t, t: t, setup: unchecked(oneStep), loadedScenario: (&Scenario{Job: payJob()}).load(t)}
 	_, _, err := x.explore(explore.Search{Case: "none"})
 	assert.NoError(t, err)
 	// A goroutine of a stuck case may get this far after the search has gone on.

@@ -24,7 +24,7 @@ import (
 // case, or to create other objects, use [Search].
 func Explore(t testing.TB, j *job.Job, w workload.Workload, check func(t testing.TB, r sim.Result), disruptions ...explore.Disruption) {
 	t.Helper()
-	var checking sync.Mutex
+	var checking sync.Mutex // cases run concurrently, but calls of check must not
 	Search(t, explore.Search{Disruptions: disruptions}, func(t testing.TB, trial *explore.Trial) {
 		t.Helper()
 		outcome, err := runTrial(trial, j, w)
@@ -70,7 +70,7 @@ func Outcome(t testing.TB) explore.Outcome {
 	if !ok {
 		t.Fatal("jobsim: simtest.Outcome needs the t that simtest.Explore passes to its check; in simtest.Search, call trial.Finish")
 	}
-	if outcome.ID == (explore.ID{}) {
+	if outcome.ID == (explore.ID{}) { // still the zero value, because the Job has not run yet
 		t.Fatal("jobsim: the case has no outcome yet; call simtest.Outcome in Program.Check")
 	}
 	return *outcome
@@ -94,20 +94,20 @@ func withOutcome(t testing.TB, outcome explore.Outcome) testing.TB {
 	return contextT{TB: t, ctx: ctx}
 }
 
-// Search is the general form of [Explore]. It sets s.Run to a function that calls run, which must
-// build a cluster from the result of [explore.Trial.Config], run it and make its assertions on the t
-// that it receives. [explore.Trial.Finish] runs any cluster to the end of the case. Unless s.Workers
-// is 1, the calls are concurrent.
+// Search is the general form of [Explore]. It calls the function run for each case, and ignores s.Run.
+// The function must build a cluster from the result of [explore.Trial.Config], and run that cluster, for
+// example with [explore.Trial.Finish]. It must make its assertions on the t that it receives. Unless
+// s.Workers is 1, the calls are concurrent.
 //
 // The t that run receives prints nothing. If a case fails, Search runs the smallest failing case again
 // with the test's own t, so that its messages are printed. With
 // "go test -args -jobsim.case=NAME", Search runs only the named case.
 //
-// Search logs what it did not cover, and fails the test if it could disrupt nothing. If run skips the
-// undisturbed case, or all the others, the test is skipped.
+// Search logs what it did not cover. It fails the test if no disruption could be injected. It skips the
+// test if the function skips the undisturbed case, or skips all disrupted cases.
 func Search(t testing.TB, s explore.Search, run func(t testing.TB, trial *explore.Trial)) {
 	t.Helper()
-	var firstSkipped atomic.Pointer[casetest.Recorder]
+	var firstSkipped atomic.Pointer[casetest.Recorder] // its message is used if the whole test is skipped
 	s.Run = func(trial *explore.Trial) error {
 		r := casetest.NewRecorder(t.Context(), t)
 		r.Call(func() { run(r, trial) })
@@ -129,7 +129,7 @@ func Search(t testing.TB, s explore.Search, run func(t testing.TB, trial *explor
 	case err != nil:
 		t.Fatal("jobsim:", err)
 	case report == nil: // -jobsim.case names a case that this search does not have
-	case report.Smallest == nil:
+	case report.Smallest == nil: // no case failed
 		t.Log("jobsim:", report)
 	default:
 		s.Case = report.Smallest.Case
@@ -138,8 +138,8 @@ func Search(t testing.TB, s explore.Search, run func(t testing.TB, trial *explor
 	}
 }
 
-// replay calls run once more for the failing case s.Case. This time run gets the real t instead of a
-// recorder, so its messages appear in the test's output.
+// replay repeats the failing case s.Case. This time the function run gets the test's real t instead of a
+// recorder, so that its messages appear in the test's output.
 func replay(t testing.TB, s explore.Search, run func(testing.TB, *explore.Trial)) {
 	t.Helper()
 	s.Run = func(trial *explore.Trial) error {

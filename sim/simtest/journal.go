@@ -19,13 +19,13 @@ type entry struct {
 	isStep    bool
 }
 
-// A journal of more than maxEntries shows only the stepsAroundEvent steps before and after each event, and at
-// most maxLines lines. A line is wrapped after lineWidth bytes of text.
+// A journal of more than maxUnshortenedEntries shows only both ends of each series of steps, and at most
+// maxLines lines. A line is wrapped after lineWidth bytes of text.
 const (
-	maxEntries       = 60
-	stepsAroundEvent = 5
-	maxLines         = 80
-	lineWidth        = 70
+	maxUnshortenedEntries = 60
+	stepsKeptAtEachEnd    = 5
+	maxLines              = 80
+	lineWidth             = 70
 )
 
 // add appends an entry to the journal.
@@ -35,7 +35,8 @@ func (j *journal) add(e entry) { *j = append(*j, e) }
 // omits the middle of each long series of steps, and then the middle of the table.
 func (j journal) String() string {
 	rows := j.shortened().rows()
-	rows = withoutMiddle(rows, maxLines/2, "lines") // keeps that many rows at each end
+	const rowsKeptAtEachEnd = maxLines / 2
+	rows = withoutMiddle(rows, rowsKeptAtEachEnd, "lines")
 	var timeWidth, podWidth int
 	for _, row := range rows {
 		timeWidth = max(timeWidth, len(row.time()))
@@ -64,7 +65,8 @@ func (j journal) rows() []entry {
 	return rows
 }
 
-// fitsInRow reports whether e can be appended to a row of the table.
+// fitsInRow reports whether e can be appended to a row of the journal's table. e must have the same time
+// and pod as the row, and the two texts together must not exceed lineWidth.
 func fitsInRow(e, row entry) bool {
 	sameTimeAndPod := row.at == e.at && row.pod == e.pod
 	return sameTimeAndPod && len(row.text)+len(e.text) <= lineWidth
@@ -79,29 +81,29 @@ func (e entry) time() string {
 	return legible.TrimZeros(e.at.String())
 }
 
-// shortened returns a journal in which the middle of each long series of steps is replaced by an entry
-// such as "(3 more steps)". Events, such as the start or end of a process, are all kept. A short journal
-// is returned unchanged.
+// shortened returns the journal with the middle of each long series of steps replaced by an entry such as
+// "(3 more steps)". It keeps every entry that is not a step, such as the start or the end of a process.
+// A short journal is returned unchanged.
 func (j journal) shortened() journal {
-	if len(j) <= maxEntries {
+	if len(j) <= maxUnshortenedEntries {
 		return j
 	}
 	var short journal
-	var steps []entry // the steps since the last event
+	var steps []entry // the current series of consecutive steps
 	for _, e := range j {
 		if e.isStep {
 			steps = append(steps, e)
 			continue
 		}
-		short = append(short, withoutMiddle(steps, stepsAroundEvent, "steps")...)
+		short = append(short, withoutMiddle(steps, stepsKeptAtEachEnd, "steps")...)
 		short = append(short, e)
 		steps = nil
 	}
-	return append(short, withoutMiddle(steps, stepsAroundEvent, "steps")...)
+	return append(short, withoutMiddle(steps, stepsKeptAtEachEnd, "steps")...)
 }
 
-// withoutMiddle keeps the first n and the last n entries, and replaces the entries between them by a
-// placeholder that counts them, such as "(3 more steps)" if the unit is "steps".
+// withoutMiddle keeps the first n and the last n entries. It replaces the entries between them with one
+// placeholder, such as "(3 more steps)". unit is the last word of that placeholder.
 func withoutMiddle(entries []entry, n int, unit string) []entry {
 	omitted := len(entries) - 2*n
 	if omitted <= 1 { // replacing a single entry would save nothing

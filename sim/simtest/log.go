@@ -34,13 +34,13 @@ func logOnFailure(t testing.TB, report reportFunc) {
 		if t.Failed() { // keep the reports that led up to the failure
 			return
 		}
-		// kept points to the report variables that earlier cleanup functions have captured. A cleanup
-		// function cannot be unregistered, so set its report to nil. That frees the report's cluster.
+		// Drop the oldest report. Its cleanup function cannot be unregistered, so clear the variable
+		// that the function has captured. The report's cluster can then be garbage collected.
 		oldest := kept[0]
 		*oldest = nil
 		kept = kept[1:]
 	}
-	reportsByTest[t.Name()] = append(kept, &report)
+	reportsByTest[t.Name()] = append(kept, &report) // a pointer, so that a later call can clear report
 	t.Cleanup(func() {
 		t.Helper()
 		reportsMu.Lock()

@@ -30,29 +30,29 @@ type process struct {
 
 var _ kubelets.Process = (*process)(nil)
 
-// newProcess is the workload function of the program's container. It creates a process for one run of
-// the container. The process decides when the run ends and how it reacts to SIGTERM. The Outcome
-// therefore only sets an upper limit on the run time, and keeps the kubelet from ending the run at SIGTERM.
+// newProcess creates the process for one run of the program's container. It returns an Outcome that hands
+// control of the run to that process: the simulated kubelet does not end the run, but calls the process's
+// methods, beginning with Started.
 func (cr *caseRun) newProcess(a workload.Attempt) workload.Outcome {
 	return workload.Outcome{
-		After: maxRunTime,
-		Term:  &workload.Termination{Ignore: true},
-		Next:  &process{caseRun: cr, attempt: a}, // the kubelet calls its methods, beginning with Started
+		After: maxRunTime,                          // the kubelet then calls process.Run, which aborts a program that is still running
+		Term:  &workload.Termination{Ignore: true}, // the program itself reacts to SIGTERM
+		Next:  &process{caseRun: cr, attempt: a},
 	}
 }
 
 // Started is called by the kubelet when the container starts. It queues the call of Program.Main.
-// The process later calls exit to end the container's run.
-func (p *process) Started(spec *pod.Container, exit func(code int32)) {
+// exitContainer is the kubelet's callback with which the process later ends the container's run.
+func (p *process) Started(spec *pod.Container, exitContainer func(code int32)) {
 	cr := p.caseRun
 	if cr.outcomeKnown {
-		// The case is about to end, so this container belongs to a later Job of a CronJob. Do not
-		// start the program, because Program.Check would see its work half done.
+		// The Job under test already has its outcome, so this container belongs to a later Job of a CronJob.
+		// Do not start the program: the case is about to end, and Program.Check would see half-done work.
 		return
 	}
 	ctx := context.WithValue(context.Background(), processKey{}, p.publicProcess(spec))
 	ctx, p.cancel = context.WithCancel(ctx)
-	p.exitContainer = exit
+	p.exitContainer = exitContainer
 	p.addToJournal("starts")
 	cr.processes = append(cr.processes, p)
 	cr.runningProcesses++
@@ -63,11 +63,11 @@ func (p *process) Started(spec *pod.Container, exit func(code int32)) {
 func (p *process) publicProcess(spec *pod.Container) *Process {
 	a := &p.attempt
 	env := map[string]string{}
-	if a.Index >= 0 {
+	if a.Index >= 0 { // the pod belongs to an Indexed Job
 		env["JOB_COMPLETION_INDEX"] = strconv.Itoa(a.Index)
 	}
 	for _, v := range spec.Env {
-		if v.ValueFrom == nil {
+		if v.ValueFrom == nil { // Process.Env holds only literal values
 			env[v.Name] = v.Value
 		}
 	}
@@ -83,8 +83,9 @@ func (p *process) publicProcess(spec *pod.Container) *Process {
 	}
 }
 
-// Run is called by the kubelet once the container has run for maxRunTime, which is a week. If the
-// program is still running, Run aborts the case with advice. The result leaves the container running.
+// Run is called by the kubelet once the container has run for maxRunTime, which is a week. If the program
+// is still running, Run aborts the case with an error that suggests a fix. Run always returns an Outcome
+// that hangs, so that the kubelet does not make the container exit.
 func (p *process) Run(workload.Attempt) workload.Outcome {
 	if p.isRunning() {
 		advice := "Program.Main must return when its work is done"
@@ -113,9 +114,10 @@ func (p *process) Interrupted(workload.Attempt) {
 	}
 }
 
-// isRunning reports whether the process has started and has not ended, in a case that is not over.
+// isRunning reports whether the process has started and has not ended. Once the test case is over, every
+// process counts as ended.
 func (p *process) isRunning() bool {
-	hasStarted := p.exitContainer != nil
+	hasStarted := p.exitContainer != nil // set by Started
 	hasEnded := p.ended || p.caseRun.over
 	return hasStarted && !hasEnded
 }
@@ -125,10 +127,11 @@ func (p *process) addToJournal(text string) {
 	p.caseRun.journal.add(entry{at: p.caseRun.cluster.Elapsed(), pod: p.attempt.Pod, text: text})
 }
 
-// end marks the process as ended, which makes all its further steps fail, and adds text to the journal.
-// It cancels the context, so that the remaining goroutines end.
-func (p *process) end(text string) {
-	p.addToJournal(text)
+// end marks the process as ended, so that all its further steps fail, and adds journalText to the journal.
+// It cancels the program's context, which tells the remaining goroutines to return, and queues the
+// functions that were passed to OnExit.
+func (p *process) end(journalText string) {
+	p.addToJournal(journalText)
 	p.ended = true
 	p.caseRun.runningProcesses--
 	p.cancel()
@@ -159,13 +162,13 @@ func (p *process) queueExitFuncs() {
 }
 
 // step implements [Process.TryStep]. The program is about to have the named effect, such as a database
-// write. step lets the search inject a disruption first. It reports whether the process is still running
-// afterwards, in which case the effect may happen.
+// write. step first lets the search inject a disruption, such as a kill. It reports whether the process is
+// still running afterwards. Only then may the effect happen.
 func (p *process) step(name string) bool {
 	cr := p.caseRun
 	cr.mu.Lock()
 	defer cr.unlockAndWakeDriver()
-	cr.advanceCluster()
+	cr.advanceCluster() // a kill that is due by now comes before the step
 	if !p.isRunning() {
 		return false
 	}
@@ -190,8 +193,8 @@ func (p *process) step(name string) bool {
 }
 
 // waitOutStall implements the stall disruption, which freezes a program at its next step. It sleeps until
-// stalledUntil, or returns at once if that time has passed. The caller must hold caseRun.mu, which is
-// released during the sleep.
+// the time stalledUntil. It returns at once if that time has passed or the process has ended. The caller
+// must hold caseRun.mu, which is released during the sleep.
 func (p *process) waitOutStall(stalledUntil time.Time, stepName string) {
 	wait := time.Until(stalledUntil)
 	if wait <= 0 || !p.isRunning() {
@@ -203,7 +206,7 @@ func (p *process) waitOutStall(stalledUntil time.Time, stepName string) {
 	cr.unlockAndWakeDriver()
 	time.Sleep(wait)
 	cr.mu.Lock()
-	cr.advanceCluster()
+	cr.advanceCluster() // catches up with the time that has passed
 }
 
 // A mainResult says how a call of Program.Main ended.
@@ -235,34 +238,35 @@ func (p *process) callMain(ctx context.Context) {
 // mainEnded is called when Program.Main has ended. It makes the container exit with the matching code.
 // The search can inject a disruption just before the exit, so the process may be killed instead.
 func (p *process) mainEnded(result mainResult) {
-	code, text := result.exitCode()
+	code, journalText := result.exitCode()
 	cr := p.caseRun
 	cr.mu.Lock()
 	defer cr.unlockAndWakeDriver()
-	cr.advanceCluster()
+	cr.advanceCluster() // a kill that is due by now comes before the exit
 	if !p.isRunning() {
 		return
 	}
 	p.reportAbnormalEnd(result)
-	moment := "exit"
-	if p.attempt.Run > 1 { // each restart of the container needs a moment with a name of its own
-		moment += strconv.Itoa(p.attempt.Run)
+	// The name must be unique in the pod: "exit" for the container's first run, then "exit2", "exit3" and so on.
+	momentName := "exit"
+	if p.attempt.Run > 1 {
+		momentName += strconv.Itoa(p.attempt.Run)
 	}
-	cr.reachMoment(p, moment, "just before the program exits")
+	cr.reachMoment(p, momentName, "just before the program exits")
 	if p.isRunning() { // no disruption has killed the process
-		p.end(text)
+		p.end(journalText)
 		p.exitContainer(code)
 	}
 }
 
-// reportAbnormalEnd handles a Program.Main that did not return. It logs a panic, and aborts the case
-// after an unexpected runtime.Goexit. It does nothing if Main returned.
+// reportAbnormalEnd handles a Program.Main that did not return. If Main panicked, the panic is logged. If
+// Main called runtime.Goexit other than through t.Fatal or t.Skip, the case is aborted.
 func (p *process) reportAbnormalEnd(result mainResult) {
 	cr := p.caseRun
 	switch {
 	case result.panicValue != nil:
-		if !cr.hadPanic { // one stack trace for each case is enough
-			cr.hadPanic = true
+		if !cr.loggedPanic { // one stack trace for each case is enough
+			cr.loggedPanic = true
 			cr.t.Logf("panic: %v\n%s", result.panicValue, result.stack)
 		}
 	case !result.returned:

@@ -49,19 +49,19 @@ func ExploreProgram(t *testing.T, s Scenario, setup func(t testing.TB) Program) 
 	exploreProgram(t, t, s, setup)
 }
 
-// exploreProgram implements [ExploreProgram]. It reports the result to t, and passes parent to
-// synctest.Test, which needs a real *testing.T. t and parent differ only in this package's own tests.
-func exploreProgram(parent *testing.T, t testing.TB, s Scenario, setup func(testing.TB) Program) {
+// exploreProgram implements [ExploreProgram], and reports the result to t. This package's own tests pass a
+// fake as t. realT is for synctest.Test, which needs a real *testing.T.
+func exploreProgram(realT *testing.T, t testing.TB, s Scenario, setup func(testing.TB) Program) {
 	t.Helper()
 	const dotMatchesNewline = "(?s)"
-	wanted, err := regexp.Compile(dotMatchesNewline + s.WantFailure)
+	wantedFailure, err := regexp.Compile(dotMatchesNewline + s.WantFailure)
 	if err != nil {
 		t.Fatal("jobsim: Scenario.WantFailure:", err)
 	}
 	if setup == nil {
 		t.Fatal("jobsim: ExploreProgram: the setup function is nil")
 	}
-	x := &programSearch{parent: parent, t: t, setup: setup, loadedScenario: s.load(t)}
+	x := &programSearch{realT: realT, t: t, setup: setup, loadedScenario: s.load(t)}
 	text, failed, err := x.explore(s.Search)
 	if err != nil {
 		t.Fatal("jobsim:", err)
@@ -70,7 +70,7 @@ func exploreProgram(parent *testing.T, t testing.TB, s Scenario, setup func(test
 		return
 	}
 	wantsFailure := s.WantFailure != ""
-	failedAsWanted := failed && wanted.MatchString(text)
+	failedAsWanted := failed && wantedFailure.MatchString(text)
 	switch {
 	case !wantsFailure && failed:
 		t.Error("jobsim:", text)
@@ -83,9 +83,9 @@ func exploreProgram(parent *testing.T, t testing.TB, s Scenario, setup func(test
 
 // A programSearch holds the state of one call of ExploreProgram.
 type programSearch struct {
-	parent *testing.T
-	t      testing.TB
-	setup  func(testing.TB) Program
+	realT *testing.T // for synctest.Test
+	t     testing.TB
+	setup func(testing.TB) Program
 	loadedScenario
 
 	casesRun   int                // how many have been run
@@ -97,8 +97,8 @@ type programSearch struct {
 	firstBehavior, latestBehavior behavior
 	// anyProcessStarted and anyStepTaken cover all cases so far.
 	anyProcessStarted, anyStepTaken bool
-	// leakyCases names the cases that left goroutines of killed or terminated processes behind.
-	leakyCases []string
+	// casesWithLeakedGoroutines names the cases that left goroutines of killed or terminated processes behind.
+	casesWithLeakedGoroutines []string
 	// stuckStallCase names the case in which a stall stopped the clock. No further stall is tried then.
 	stuckStallCase string
 }
@@ -119,12 +119,12 @@ func (x *programSearch) explore(s explore.Search) (text string, failed bool, err
 	case x.stopErr != nil:
 		return "", false, x.stopErr
 	case err != nil && slices.ContainsFunc(s.Disruptions, isUnknownDisruption):
-		// err lists the valid names, but package explore does not know the stall.
+		// err lists the valid names of disruptions. Add "stall", which only this package defines.
 		return "", false, fmt.Errorf("%w; for programs, also %s", err, stallName)
 	case err != nil || report == nil:
 		return "", false, err
 	}
-	passed := report.Smallest == nil
+	passed := report.Smallest == nil // Smallest is the smallest failing case
 	if passed {
 		if err := x.checkPassIsMeaningful(s, report); err != nil {
 			return "", false, err
@@ -132,7 +132,7 @@ func (x *programSearch) explore(s explore.Search) (text string, failed bool, err
 	}
 	text = x.summary(report)
 	ranSeveralCases := len(report.Results) > 1
-	if ranSeveralCases && x.keepsState(s) {
+	if ranSeveralCases && x.sharesStateBetweenCases(s) {
 		return "", false, fmt.Errorf("the cases seem to share state, so their results cannot be trusted. "+
 			"Without a disruption, the program %v at first, but %v in every repetition. "+
 			"Create all fakes inside the setup function, and keep no state in package variables", x.firstBehavior, x.latestBehavior)
@@ -144,9 +144,9 @@ func (x *programSearch) explore(s explore.Search) (text string, failed bool, err
 }
 
 // checkPassIsMeaningful is called after a search in which no case failed. It returns an error if that
-// result proves nothing, because the program never started, took no step or is not deterministic.
+// result proves nothing: the program never started, never called Step, or is not deterministic.
 func (x *programSearch) checkPassIsMeaningful(s explore.Search, report *explore.Report) error {
-	isFullSearch := s.Case == ""
+	isFullSearch := s.Case == "" // a single case may well keep the program from starting
 	if isFullSearch && !x.anyProcessStarted {
 		return fmt.Errorf("the program did not start in any case.\n%v", x.current.outcome.Result)
 	}
@@ -154,7 +154,7 @@ func (x *programSearch) checkPassIsMeaningful(s explore.Search, report *explore.
 	if triedDisruptions && !x.anyStepTaken {
 		return errors.New("the program took no step, so a kill could stop none of its effects; call simtest.Step in each method of its fakes")
 	}
-	// A missed case is one whose disruption could not happen. It should pass, as the undisturbed run did.
+	// report.Missed lists the cases whose disruption did not happen. They should pass, as the undisturbed run did.
 	for _, missed := range report.Missed {
 		if missed.Err != nil {
 			return fmt.Errorf("case %s failed although its disruption did not happen, "+
@@ -164,10 +164,10 @@ func (x *programSearch) checkPassIsMeaningful(s explore.Search, report *explore.
 	return nil
 }
 
-// describeFailure returns what happened in a failing case, whether it fails in every run, and the
-// command that replays it.
+// describeFailure returns the text for a failing case: its error, a note if it fails only sometimes, and
+// the command that replays it.
 func (x *programSearch) describeFailure(s explore.Search, failure *explore.Result) string {
-	s.Case = failure.Case
+	s.Case = failure.Case // restricts the reruns to this case
 	flakiness := x.describeFlakiness(s)
 	return fmt.Sprintf("%v\n\n%s%s", failure.Err, flakiness, x.replayLine(failure.Case))
 }
@@ -177,21 +177,22 @@ func (x *programSearch) replayLine(name string) string {
 	return "Replay it with: " + casetest.ReplayCommand(x.t, name)
 }
 
-// summary returns the text of the report, followed by notes about a stall that got stuck and about leaked
-// goroutines. If a stall got stuck, summary first corrects the report in place.
+// summary returns the text of the report, followed by up to two notes. One note says that the stall
+// disruption, which freezes the program, left a case stuck at a mutex. summary then also corrects the report
+// in place. The other note says that stopped processes have leaked goroutines.
 func (x *programSearch) summary(report *explore.Report) string {
 	var notes []string
 	if x.stuckStallCase != "" {
-		// The remaining stalls were not tried, so the search was not exhaustive. The stuck case was
-		// skipped by runCase and not by the user's test, so it is not listed as skipped.
+		// The remaining stalls were not tried, so the search was not exhaustive.
 		report.Exhaustive = false
+		// List only the cases that the user's test has skipped. runCase itself skipped the stuck case.
 		report.Skipped = slices.DeleteFunc(report.Skipped, func(r explore.Result) bool { return r.Case == x.stuckStallCase })
 		notes = append(notes, fmt.Sprintf("No further stall was tried after case %s, whose goroutines are left blocked. "+
 			"One of them waited for a mutex during the stall, which stops virtual time. To cover stalls, use a channel as the lock.", x.stuckStallCase))
 	}
-	if len(x.leakyCases) > 0 {
+	if len(x.casesWithLeakedGoroutines) > 0 {
 		notes = append(notes, fmt.Sprintf("In %s, such as %s, a process that was stopped left a goroutine blocked. That affects no result.",
-			legible.Count(len(x.leakyCases), "case"), x.leakyCases[0]))
+			legible.Count(len(x.casesWithLeakedGoroutines), "case"), x.casesWithLeakedGoroutines[0]))
 	}
 	lines := append([]string{report.String()}, notes...)
 	return strings.Join(lines, "\n")
@@ -204,7 +205,8 @@ func (x *programSearch) describeFlakiness(s explore.Search) string {
 	failures := 0
 	for range reruns {
 		report, err := s.Explore(x.t.Context())
-		if err == nil && report.Smallest != nil {
+		caseFailed := err == nil && report.Smallest != nil
+		if caseFailed {
 			failures++
 		}
 	}
@@ -224,7 +226,7 @@ func (x *programSearch) runCase(trial *explore.Trial) error {
 	x.current = cr
 	x.casesRun++
 	outerTestHadFailed := x.t.Failed()
-	stuck := cr.runInBubble(x.parent, func(ctx context.Context) { cr.execute(ctx, x.t, x.setup) })
+	stuck := cr.runInBubble(x.realT, func(ctx context.Context) { cr.execute(ctx, x.t, x.setup) })
 
 	// Goroutines of a stuck case may still be running. Keep them from using the cluster and the trial.
 	cr.mu.Lock()
@@ -237,17 +239,17 @@ func (x *programSearch) runCase(trial *explore.Trial) error {
 	case stuck == nil: // all goroutines have ended
 	case stuck.cause == leakedGoroutines && cr.hadKillOrSIGTERM:
 		// This is not the program's fault: a real process takes its goroutines with it when it is stopped.
-		x.leakyCases = append(x.leakyCases, trial.Case())
-	case x.isStuckInStall(cr, stuck):
-		x.stuckStallCase = trial.Case()
+		x.casesWithLeakedGoroutines = append(x.casesWithLeakedGoroutines, trial.Case())
+	case x.shouldSkipStuckStall(cr, stuck):
+		x.stuckStallCase = trial.Case() // no further stall is tried
 		trial.Skip()
 		return nil
 	default:
 		cr.abort(stuck)
 	}
 	if x.t.Failed() && !outerTestHadFailed {
-		// The program used the enclosing test's t. If it called Fatal, the case was already aborted for
-		// an unexpected runtime.Goexit, so replace that error with the real cause.
+		// The program used the enclosing test's t instead of the case's t. Overwrite any earlier error:
+		// a call of Fatal on the wrong t has been misreported as an unexpected runtime.Goexit.
 		cr.abortErr = errOuterTest
 	}
 	if cr.abortErr != nil {
@@ -256,12 +258,13 @@ func (x *programSearch) runCase(trial *explore.Trial) error {
 	return x.recordResult(cr)
 }
 
-// isStuckInStall reports whether the case got stuck at a mutex after the stall disruption froze the
-// program. That is a limit of synctest, so the caller skips the case and continues the search.
-func (x *programSearch) isStuckInStall(cr *caseRun, stuck *stuckError) bool {
+// shouldSkipStuckStall reports whether the search should skip the stuck case cr and go on. It should if a
+// goroutine waits for a mutex after the stall disruption froze the program. Such a wait stops the clock of
+// synctest, which is not the program's fault. The first case of a search is never skipped.
+func (x *programSearch) shouldSkipStuckStall(cr *caseRun, stuck *stuckError) bool {
 	if x.casesRun == 1 {
-		// A full search starts with the undisturbed case, so a stall in the first case means that the
-		// user asked for this case alone. There is no search to continue, so report the error instead.
+		// The first case is either the undisturbed case or the only case that the user asked for.
+		// In both situations, the user needs to see the error.
 		return false
 	}
 	return cr.hadStall && stuck.cause == waitsForMutex
@@ -276,8 +279,9 @@ func (x *programSearch) stopSearch(cr *caseRun) error {
 	return x.stopErr
 }
 
-// recordResult records how the completed case cr behaved, and whether it was skipped. If the case failed,
-// recordResult returns its description as an error.
+// recordResult records the step count and the verdict of the completed case cr, so that runs can be compared
+// later. If the case was skipped, recordResult tells the search. If the case failed, recordResult returns
+// its description as an error.
 func (x *programSearch) recordResult(cr *caseRun) error {
 	x.latestBehavior = behavior{steps: cr.steps, failed: cr.t.Failed()}
 	if x.casesRun == 1 {

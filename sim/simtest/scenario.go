@@ -70,8 +70,8 @@ func (s *Scenario) load(t testing.TB) loadedScenario {
 		t.Fatal("jobsim:", err)
 	}
 
-	// Prepare guesses the behavior of each container that has no workload. The program's container needs
-	// no guess, so Prepare gets a copy of the Job without that container.
+	// Prepare makes an assumption about each container whose behavior is not scripted. The program's
+	// container needs no assumption, so Prepare gets a copy of the Job without that container.
 	in.Objects = slices.Clone(objects)
 	in.Objects[jobIndex] = withoutContainer(objects[jobIndex], programRule.Container)
 	run, err := in.Prepare(load.Options{Config: s.Config})
@@ -84,7 +84,7 @@ func (s *Scenario) load(t testing.TB) loadedScenario {
 
 	config := run.Config
 	config.RecordRuns = true           // outcomes are computed from this record
-	config.NumberedPods = true         // as Process.Pod documents
+	config.NumberedPods = true         // Process.Pod promises names such as pay-00001
 	config.DetectEndlessRetries = true // so that a Job that retries forever has a known outcome
 	return loadedScenario{config: config, objects: objects, jobIndex: jobIndex, programRule: programRule}
 }
@@ -108,12 +108,13 @@ func (s *Scenario) input(t testing.TB) *load.Input {
 	return &load.Input{Objects: []jobsim.Object{s.Job}}
 }
 
-// findJob returns the index of the Job or CronJob that runs the program.
+// findJob returns the index of the Job or CronJob that runs the program. If s.Name is set, the object must
+// have that name. findJob returns an error unless exactly one object matches.
 func (s *Scenario) findJob(objects []jobsim.Object) (int, error) {
 	var names []string
 	var found []int
 	for i, o := range objects {
-		if kindOf(o) == "" {
+		if kindOf(o) == "" { // neither a Job nor a CronJob
 			continue
 		}
 		names = append(names, firstrun.Name(o))
@@ -143,8 +144,8 @@ func kindOf(o jobsim.Object) string {
 	return ""
 }
 
-// programRuleFor returns a workload rule that matches the program's container in the pods of the Job or
-// CronJob o.
+// programRuleFor returns a rule that selects the container in which the program runs. o is the Job or
+// CronJob that has this container. The caller fills in what the selected container does.
 func (s *Scenario) programRuleFor(o jobsim.Object) (workload.ScriptRule, error) {
 	container, err := s.findContainer(firstrun.PodSpec(o))
 	if err != nil {
@@ -159,7 +160,8 @@ func (s *Scenario) programRuleFor(o jobsim.Object) (workload.ScriptRule, error) 
 	return workload.ScriptRule{Namespace: o.GetObjectMeta().Namespace, Job: jobPattern, Container: container}, nil
 }
 
-// findContainer returns the name of the pod's container that runs the program.
+// findContainer returns the name of the container that runs the program. That is s.Container or, if
+// s.Container is empty, the pod's only regular container. It returns an error if there is no such container.
 func (s *Scenario) findContainer(spec *pod.Spec) (string, error) {
 	if s.Container == "" && len(spec.Containers) == 1 {
 		return spec.Containers[0].Name, nil

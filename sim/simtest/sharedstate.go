@@ -20,10 +20,10 @@ func (b behavior) String() string {
 	return verdict + " after " + legible.Count(b.steps, "step")
 }
 
-// keepsState reports whether the program seems to keep state from one case to the next, which can hide
-// a bug or fail a correct case. It is called after a search, and repeats the undisturbed case. The program
-// keeps state if all repetitions behave alike, but differ from the search's first run of that case.
-func (x *programSearch) keepsState(s explore.Search) bool {
+// sharesStateBetweenCases reports whether the program seems to keep state from one case to the next, which
+// can hide a bug or fail a correct case. It is called after a search, and repeats the undisturbed case.
+// It returns true if all repetitions agree with each other, but differ from the search's first run.
+func (x *programSearch) sharesStateBetweenCases(s explore.Search) bool {
 	const repetitions = 100 // enough that a random program is unlikely to behave alike in all of them
 	s.Case = "none"         // the undisturbed case
 	s.Progress = nil        // repetitions are not reported as progress
@@ -33,9 +33,9 @@ func (x *programSearch) keepsState(s explore.Search) bool {
 		if err != nil || x.stopErr != nil {
 			return false
 		}
-		isUnchanged := x.latestBehavior == x.firstBehavior
-		isRandom := i > 0 && x.latestBehavior != previous
-		if isUnchanged || isRandom {
+		matchesFirstRun := x.latestBehavior == x.firstBehavior
+		repetitionsDiffer := i > 0 && x.latestBehavior != previous // the program is just random
+		if matchesFirstRun || repetitionsDiffer {
 			return false
 		}
 	}

@@ -71,8 +71,8 @@ func New(t testing.TB, cfg sim.Config, objects ...jobsim.Object) *sim.Cluster {
 	return c
 }
 
-// logAssumedSuccess logs that the objects' containers are assumed to succeed. It does nothing if the
-// test has provided a workload w.
+// logAssumedSuccess logs that the objects' containers are assumed to succeed. It does nothing if w is not
+// nil, because w then says how the containers behave.
 func logAssumedSuccess(t testing.TB, w workload.Workload, objects ...jobsim.Object) {
 	t.Helper()
 	if w != nil {
@@ -114,9 +114,9 @@ func Load(t testing.TB, files ...string) *sim.Cluster {
 func LoadInto(t testing.TB, cfg sim.Config, files ...string) *sim.Cluster {
 	t.Helper()
 	in := loadFiles(t, cfg, files...)
-	// Prepare is called only to log its assumptions. Its error is ignored here, because creating or
-	// running the cluster then fails too.
-	strict := in.Workload != nil // as in in.Config: if there is a Workload, it must cover every container
+	// Prepare is called only to log what it assumes about containers that have no Workload. Its error is
+	// ignored here, because creating or running the cluster then fails too.
+	strict := in.Workload != nil // a Workload in the files must cover every container, as Input.Config requires
 	run, err := in.Prepare(load.Options{Config: cfg, Strict: strict})
 	if err == nil {
 		for _, a := range run.Assumptions {
@@ -129,6 +129,7 @@ func LoadInto(t testing.TB, cfg sim.Config, files ...string) *sim.Cluster {
 // loadFiles reads the files for a cluster with the given Config, and logs their warnings.
 func loadFiles(t testing.TB, cfg sim.Config, files ...string) *load.Input {
 	t.Helper()
+	// The loader needs the names of the schedulers, or it would warn about the pods that use them.
 	ownSchedulers := slices.Collect(maps.Keys(cfg.Schedulers))
 	loader := load.Loader{Schedulers: slices.Concat(cfg.ExternalSchedulers, ownSchedulers)}
 	in, err := loader.Files(files...)

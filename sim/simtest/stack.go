@@ -20,11 +20,10 @@ func allStacks() []string {
 	}
 }
 
-// stacksInBubble returns the stack traces of the goroutines in the synctest bubble with the given ID,
-// except package synctest's own goroutines. The result is never nil, because [stuckError] takes nil to
-// mean all goroutines.
+// stacksInBubble returns the stack traces of the goroutines in the synctest bubble with the given ID. It
+// leaves out package synctest's own goroutines.
 func stacksInBubble(bubble string) []string {
-	stacks := []string{}
+	stacks := []string{} // not nil, which in a stuckError stands for all goroutines
 	for _, stack := range allStacks() {
 		belongsToSynctest := strings.Contains(stack, "testing/synctest.")
 		if bubbleIDOf(stack) == bubble && !belongsToSynctest {
@@ -34,13 +33,13 @@ func stacksInBubble(bubble string) []string {
 	return stacks
 }
 
-// ownFrames matches the frames of a stack trace that only start a process or record the trace.
-var ownFrames = regexp.MustCompile(`(?m)^.*(runtime/debug\.Stack|/simtest\.(\(\*process\)|\(\*caseRun\)|programStack|failOutsideProcess)).*\n\t.*\n`)
+// internalFrames matches the frames of a stack trace that only start a process or record the trace.
+var internalFrames = regexp.MustCompile(`(?m)^.*(runtime/debug\.Stack|/simtest\.(\(\*process\)|\(\*caseRun\)|programStack|failOutsideProcess)).*\n\t.*\n`)
 
 // programStack returns the caller's stack trace without the frames of this package's own machinery.
 func programStack() string {
 	stack := string(debug.Stack())
-	return strings.TrimSpace(ownFrames.ReplaceAllString(stack, ""))
+	return strings.TrimSpace(internalFrames.ReplaceAllString(stack, ""))
 }
 
 // header returns the first line of a stack trace, such as "goroutine 7 [sleep (durable), synctest bubble 2]:".
@@ -60,7 +59,7 @@ func isWaitingForMutex(stack string) bool { return strings.Contains(header(stack
 // For "goroutine 7 [running, synctest bubble 2]:", it returns "2".
 func bubbleIDOf(stack string) string {
 	_, rest, _ := strings.Cut(header(stack), "synctest bubble ")
-	afterNumber := strings.TrimLeft(rest, "0123456789")
+	afterNumber := strings.TrimLeft(rest, "0123456789") // "]:" in the example
 	return strings.TrimSuffix(rest, afterNumber)
 }
 

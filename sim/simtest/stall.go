@@ -16,9 +16,9 @@ const (
 	stallTime = 9 * time.Minute
 )
 
-// withStall returns the disruptions to try. If the user has chosen none, they are the transient
-// disruptions and "stall", which this package defines. Otherwise they are the chosen disruptions. Because
-// explore.Named("stall") returns a Disruption that has only a name, withStall puts the real one in its place.
+// withStall returns the disruptions to try, given the user's choice. It adds support for "stall", a
+// disruption that package explore does not know. If the user chose nothing, the result is
+// [explore.Transient] plus the stall.
 func (x *programSearch) withStall(chosen []explore.Disruption) []explore.Disruption {
 	stall := explore.Disruption{
 		Name: stallName,
@@ -29,6 +29,7 @@ func (x *programSearch) withStall(chosen []explore.Disruption) []explore.Disrupt
 	if len(chosen) == 0 {
 		return append(explore.Transient(), stall)
 	}
+	// explore.Named("stall") returns a placeholder that has only a name. Replace it with the real stall.
 	list := slices.Clone(chosen)
 	for i, d := range list {
 		if d.Name == stallName && isUnknownDisruption(d) {
@@ -46,8 +47,8 @@ func isUnknownDisruption(d explore.Disruption) bool { return d.Do == nil }
 // program at its next step until stallTime has passed. A replacement pod can then overtake the program.
 func (x *programSearch) stall(c *sim.Cluster, target explore.Target) error {
 	if x.stuckStallCase != "" {
-		// An earlier stall got stuck at a mutex, so try no more stalls. An APIError tells the search
-		// that the disruption could not happen.
+		// An earlier case got stuck at a mutex during its stall, so try no more stalls. The search takes
+		// any APIError, even an empty one, to mean that the disruption could not happen.
 		return new(sim.APIError)
 	}
 	loseNode := explore.Named("lose-node")[0]

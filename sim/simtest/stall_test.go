@@ -53,13 +53,13 @@ func TestSearchGoesOnOnlyAfterMutexInStall(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			x := &programSearch{casesRun: c.cases}
-			assert.Equal(t, c.want, x.isStuckInStall(&caseRun{hadStall: c.stalled}, &stuckError{cause: c.cause}))
+			assert.Equal(t, c.want, x.shouldSkipStuckStall(&caseRun{hadStall: c.stalled}, &stuckError{cause: c.cause}))
 		})
 	}
 }
 
 func TestAfterBlockedStall(t *testing.T) {
-	x := &programSearch{stuckStallCase: "stall@step1", leakyCases: []string{"oom@1s", "oom@2s"}}
+	x := &programSearch{stuckStallCase: "stall@step1", casesWithLeakedGoroutines: []string{"oom@1s", "oom@2s"}}
 	_, isRefused := errors.AsType[*sim.APIError](x.stall(nil, explore.Target{}))
 	assert.True(t, isRefused, "no further stall happens")
 

@@ -48,8 +48,9 @@ func ProcessOf(ctx context.Context) *Process {
 	return nil // not reached
 }
 
-// failOutsideProcess reports that a function such as Step was called without a process of the program. It
-// aborts the current case and ends the calling goroutine. If no case is running on this goroutine, it panics.
+// failOutsideProcess handles a misuse: a function such as Step was called without a valid Process. If the
+// calling goroutine belongs to a case, failOutsideProcess aborts that case and ends the goroutine.
+// Otherwise it panics.
 func failOutsideProcess() {
 	cr := currentCaseRun()
 	if cr == nil {
@@ -69,19 +70,21 @@ func Step(ctx context.Context, name string, details ...any) { ProcessOf(ctx).Ste
 // taking any lock. Reports show the name and the details, separated by spaces.
 //
 // If the process has been killed or has exited, Step ends the calling goroutine with [runtime.Goexit].
-// Deferred functions then run, but they too end at their first step. After SIGTERM, Step returns as
-// usual. If a caller of the fake unlocks a mutex without defer, use [Process.TryStep].
+// Deferred functions still run, but each of them also ends when it calls Step. SIGTERM does not end the
+// process, so Step then returns as usual. If a caller of the fake unlocks a mutex without defer, Goexit
+// would leave the mutex locked; use [Process.TryStep] instead.
 func (p *Process) Step(name string, details ...any) {
 	if p.TryStep(name, details...) != nil {
 		runtime.Goexit()
 	}
 }
 
-// TryStep is like [Process.Step], but if the process has ended, it returns an error. The fake must then
-// return that error, and have no effect. The program unwinds along its ordinary error paths, which
-// releases all its locks. Use TryStep in a driver for database/sql, which does not survive Goexit.
+// TryStep is like [Process.Step], but if the process has ended, it returns an error instead of calling
+// [runtime.Goexit]. The fake must then return that error, and have no effect. The program follows its
+// ordinary error paths, and so releases its locks. Use TryStep in a fake driver for database/sql,
+// because Goexit would leave that package's mutexes locked.
 //
-// If a process that has ended keeps retrying, TryStep finally ends the goroutine as Step does.
+// To stop endless retries, TryStep does call Goexit once it has returned 10,000 errors to one process.
 func (p *Process) TryStep(name string, details ...any) error {
 	if p == nil || p.impl == nil {
 		failOutsideProcess()

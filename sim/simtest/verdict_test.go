@@ -198,7 +198,7 @@ func TestRepetitionsDetectSharedState(t *testing.T) {
 				}
 				return nil
 			}
-			assert.Equal(t, c.want, x.keepsState(explore.Search{Run: run}))
+			assert.Equal(t, c.want, x.sharesStateBetweenCases(explore.Search{Run: run}))
 			assert.Equal(t, c.wantRuns, runs)
 		})
 	}
