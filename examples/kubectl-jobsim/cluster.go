@@ -43,14 +43,15 @@ type cluster struct {
 	stderr io.Writer
 }
 
-// newCluster returns a cluster, and adds the flags that configure it to the given set.
-func newCluster(all *pflag.FlagSet, stderr io.Writer) *cluster {
+// newCluster defines kubectl's global flags and adds them to commandFlags. It returns a cluster that passes
+// the values of these flags to kubectl.
+func newCluster(commandFlags *pflag.FlagSet, stderr io.Writer) *cluster {
 	flags := pflag.NewFlagSet("kubectl", pflag.ContinueOnError)
 	flags.StringP("namespace", "n", "", "the namespace (default: the context's namespace)")
 	flags.BoolP("all-namespaces", "A", false, "read all namespaces")
 	flags.String("context", "", "the kubeconfig context to use")
 	flags.String("kubeconfig", "", "the kubeconfig file to use")
-	// The remaining flags are only passed on. Each keeps all its values, and the help does not list it.
+	// The remaining flags are only passed on to kubectl. They may be repeated, and are hidden from the help.
 	for _, name := range slices.Concat(identityFlags, otherFlags) {
 		flags.StringArrayP(name, shorthands[name], nil, "")
 		flag := flags.Lookup(name)
@@ -59,22 +60,23 @@ func newCluster(all *pflag.FlagSet, stderr io.Writer) *cluster {
 			flag.NoOptDefVal = "true" // the flag needs no value
 		}
 	}
-	all.AddFlagSet(flags)
+	commandFlags.AddFlagSet(flags)
 	return &cluster{flags: flags, stderr: stderr}
 }
 
 // value returns the value of a flag that takes a single value, such as namespace.
 func (c *cluster) value(name string) string { return c.flags.Lookup(name).Value.String() }
 
-// arguments returns the flags that the user has set and that keep accepts, as arguments for kubectl.
-func (c *cluster) arguments(keep func(name string) bool) []string {
+// arguments returns the flags that the user has set, as --name=value arguments for kubectl. It includes a
+// flag only if include returns true for the flag's name.
+func (c *cluster) arguments(include func(name string) bool) []string {
 	var args []string
 	c.flags.VisitAll(func(flag *pflag.Flag) {
-		if !flag.Changed || !keep(flag.Name) {
+		if !flag.Changed || !include(flag.Name) {
 			return
 		}
 		values := []string{flag.Value.String()}
-		if list, ok := flag.Value.(pflag.SliceValue); ok {
+		if list, ok := flag.Value.(pflag.SliceValue); ok { // the flag may have been given several times
 			values = list.GetSlice()
 		}
 		for _, value := range values {
@@ -84,27 +86,28 @@ func (c *cluster) arguments(keep func(name string) bool) []string {
 	return args
 }
 
-// identity returns the arguments that another kubectl command needs to reach the cluster as the same user.
-func (c *cluster) identity() []string {
+// identityArguments returns the arguments that another kubectl command needs to reach the cluster as the same user.
+func (c *cluster) identityArguments() []string {
 	return c.arguments(func(name string) bool { return slices.Contains(identityFlags, name) })
 }
 
-// export returns the cluster's Jobs, CronJobs, pods and events as kubectl prints them. It fails if it
-// cannot list the Jobs or the required resource, and warns about any other resource that it cannot list.
-func (c *cluster) export(required string) ([]byte, error) {
-	var export []byte
+// listForDiagnose returns the JSON that kubectl get prints for Jobs, CronJobs, pods and events. It fails if
+// it cannot list Jobs or requiredResource, which is the resource that the user asked about, if any. If it
+// cannot list another resource, it only prints a warning.
+func (c *cluster) listForDiagnose(requiredResource string) ([]byte, error) {
+	var objectsJSON []byte
 	for _, resource := range []string{jobs, cronJobs, pods, events} {
 		data, err := c.list(resource)
 		switch {
 		case err == nil:
-			export = append(export, data...)
-		case resource == jobs || resource == required:
+			objectsJSON = append(objectsJSON, data...)
+		case resource == jobs || resource == requiredResource:
 			return nil, err
 		default:
 			fmt.Fprintf(c.stderr, "Warning: %v. The report goes on without them, and may miss a cause.\n", err)
 		}
 	}
-	return export, nil
+	return objectsJSON, nil
 }
 
 // list runs kubectl get for one resource, and returns the JSON that it prints.
@@ -125,7 +128,7 @@ func (c *cluster) list(resource string) ([]byte, error) {
 	return nil, fmt.Errorf("kubectl cannot list %s (%w)", resource, err)
 }
 
-// scope says where the objects are listed.
+// scope returns a phrase for error messages that names the namespaces being listed, such as "in namespace db".
 func (c *cluster) scope() string {
 	if c.value("all-namespaces") == "true" {
 		return "in all namespaces (try -n NAMESPACE)"
@@ -153,7 +156,8 @@ func parseObject(args []string) (resource, name string, err error) {
 	return resource, name, nil
 }
 
-// resourceOf returns jobs or cronJobs for any of kubectl's spellings of these kinds, and "" for another kind.
+// resourceOf returns the resource name for any of kubectl's spellings of Job or CronJob, such as "cj" or
+// "jobs.v1.batch". It returns "" for any other kind.
 func resourceOf(kind string) string {
 	kind = strings.ToLower(kind)
 	kind = strings.TrimSuffix(kind, ".batch")

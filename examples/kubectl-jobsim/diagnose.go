@@ -28,7 +28,7 @@ func diagnose(args []string, stdout, stderr io.Writer) error {
 	o := forecast.Options{
 		Context:    cluster.value("context"),
 		Kubeconfig: cluster.value("kubeconfig"),
-		Live:       &forecast.Live{Flags: cluster.identity()},
+		Live:       &forecast.Live{Flags: cluster.identityArguments()},
 	}
 	if resource == cronJobs {
 		o.CronJob = name
@@ -41,32 +41,32 @@ func diagnose(args []string, stdout, stderr io.Writer) error {
 			return fmt.Errorf("--do: %w", err)
 		}
 	}
-	export, err := cluster.export(resource)
+	objectsJSON, err := cluster.listForDiagnose(resource)
 	if err != nil {
 		return err
 	}
-	f, err := forecastOf(export, o)
+	f, err := forecastOf(objectsJSON, o)
 	if err != nil {
 		return err
 	}
 	if *output == "json" {
 		return json.NewEncoder(stdout).Encode(f)
 	}
-	_, err = fmt.Fprintln(stdout, f.Text(*all, nil))
+	_, err = fmt.Fprintln(stdout, f.Text(*all, nil)) // nil means that lines are not wrapped
 	return err
 }
 
-// forecastOf returns the forecast for an export that has just been made. An export without Jobs results
-// in an empty forecast, or in an error if the options name a Job or CronJob.
-func forecastOf(export []byte, o forecast.Options) (*forecast.Forecast, error) {
+// forecastOf returns the forecast for the objects that kubectl get has just printed. If they include no Jobs,
+// the forecast is empty. If they include no Jobs but o names a Job or CronJob, forecastOf returns an error.
+func forecastOf(objectsJSON []byte, o forecast.Options) (*forecast.Forecast, error) {
 	now := time.Now().Truncate(time.Second)
 	o.Now = now
-	f, err := forecast.Read(o, bytes.NewReader(export))
+	f, err := forecast.Read(o, bytes.NewReader(objectsJSON))
 	if err != nil {
-		// The cluster's clock may be ahead of this computer's. Without o.Now, Read takes the time from
-		// the export, and the text says so.
+		// The cluster's clock may be ahead of this computer's, so try again without o.Now. Read then takes
+		// the latest timestamp in the objects as the present.
 		o.Now = time.Time{}
-		f, err = forecast.Read(o, bytes.NewReader(export))
+		f, err = forecast.Read(o, bytes.NewReader(objectsJSON))
 	}
 	if !errors.Is(err, forecast.ErrNoJobs) {
 		return f, err

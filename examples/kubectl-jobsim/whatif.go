@@ -17,11 +17,11 @@ var policies = []string{"poddisruptionbudgets.policy", "resourcequotas", "limitr
 
 // isWhatif reports whether the arguments ask for kubectl jobsim whatif.
 func isWhatif(args []string) bool {
-	// Flags may come before the command, and only a parser that knows them can tell their values from it.
+	// Flags may come before the command, as in "-n db whatif". Parse them, so that "db" is not taken for the command.
 	flags, _ := newFlags(io.Discard)
-	flags.BoolP("help", "h", false, "")
-	cli.NewLiveWhatif(flags) // adds the flags of whatif
-	_ = flags.Parse(args)    // the command reports any error
+	flags.BoolP("help", "h", false, "") // otherwise parsing stops at --help
+	cli.NewLiveWhatif(flags)            // adds the flags of whatif
+	_ = flags.Parse(args)               // the command reports any error
 	return flags.Arg(0) == "whatif"
 }
 
@@ -33,9 +33,9 @@ func whatif(args []string, stdout, stderr io.Writer) int {
 	if errors.Is(err, pflag.ErrHelp) {
 		return 0
 	}
-	var export []byte
+	var objectsJSON []byte
 	if err == nil {
-		export, err = cluster.exportJobs()
+		objectsJSON, err = cluster.listForWhatif()
 	}
 	if err != nil {
 		fmt.Fprintln(stderr, "error:", err)
@@ -49,7 +49,7 @@ func whatif(args []string, stdout, stderr io.Writer) int {
 		object = "cronjob/" + name
 	}
 	repeatedFlags := cluster.arguments(selectsClusterOrUser) // for the commands that the report suggests
-	return command.Run(context.Background(), export, object, repeatedFlags, stdout, stderr)
+	return command.Run(context.Background(), objectsJSON, object, repeatedFlags, stdout, stderr)
 }
 
 // selectsClusterOrUser reports whether the named flag of kubectl selects the cluster or the user.
@@ -60,19 +60,21 @@ func selectsClusterOrUser(flag string) bool {
 	return slices.Contains(identityFlags, flag)
 }
 
-// exportJobs returns the cluster's Jobs and CronJobs, and the policies that the user may list.
-func (c *cluster) exportJobs() ([]byte, error) {
-	var export []byte
+// listForWhatif returns the JSON that kubectl get prints for Jobs, CronJobs and the resources that can affect
+// their pods, such as quotas. It fails if it cannot list Jobs or CronJobs. If it cannot list another
+// resource, it only prints a warning.
+func (c *cluster) listForWhatif() ([]byte, error) {
+	var objectsJSON []byte
 	for _, resource := range slices.Concat([]string{jobs, cronJobs}, policies) {
 		data, err := c.list(resource)
 		switch {
 		case err == nil:
-			export = append(export, data...)
+			objectsJSON = append(objectsJSON, data...)
 		case resource == jobs || resource == cronJobs:
 			return nil, err
 		default:
 			fmt.Fprintf(c.stderr, "Warning: %v. The report goes on without them, and may miss a weakness.\n", err)
 		}
 	}
-	return export, nil
+	return objectsJSON, nil
 }

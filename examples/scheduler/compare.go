@@ -11,8 +11,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// backfillDepth is how many gangs may overtake the first gang under backfilling.
-const backfillDepth = 100
+// backfillLookahead is how many waiting gangs behind the first are considered for backfilling.
+const backfillLookahead = 100
 
 // kinds are the results of submission.kind.
 var kinds = []string{"single", "gang"}
@@ -24,13 +24,14 @@ type result struct {
 	lastStart time.Duration // when the last Job started
 }
 
-// compare prints and draws the waits and the use of GPUs under both policies, on the same scales.
+// compare replays the trace under two policies: first come, first served, and backfilling. For each policy,
+// it prints the Jobs' waiting times and a chart of GPU use. Both policies are drawn to the same scale.
 func compare(w io.Writer, t trace) error {
 	inOrder, err := measure(t, 0)
 	if err != nil {
 		return err
 	}
-	backfilled, err := measure(t, backfillDepth)
+	backfilled, err := measure(t, backfillLookahead)
 	if err != nil {
 		return err
 	}
@@ -42,9 +43,10 @@ func compare(w io.Writer, t trace) error {
 	return nil
 }
 
-// measure replays a trace under a scheduler that looks depth gangs ahead, and returns the figures.
-func measure(t trace, depth int) (result, error) {
-	c, err := replay(t, depth)
+// measure replays a trace and returns its statistics. lookahead is how many queued gangs the scheduler
+// considers for backfilling. 0 means first come, first served.
+func measure(t trace, lookahead int) (result, error) {
+	c, err := replay(t, lookahead)
 	if err != nil {
 		return result{}, err
 	}
@@ -56,7 +58,7 @@ func measure(t trace, depth int) (result, error) {
 	return r, nil
 }
 
-// longestMeanWait returns the mean wait of the kind of Job that waits longest.
+// longestMeanWait computes the mean wait of each kind of Job (single and gang), and returns the larger mean.
 func (r result) longestMeanWait() time.Duration {
 	var longest time.Duration
 	for _, kind := range kinds {
@@ -66,9 +68,9 @@ func (r result) longestMeanWait() time.Duration {
 	return longest
 }
 
-// print prints the result of the named policy. A full bar stands for longestWait, and the chart's time
-// axis runs until end.
-func (r result) print(w io.Writer, policy string, longestWait, end time.Duration) {
+// print prints the result of the named policy: a bar for the mean wait of each kind of Job, and a chart of
+// GPU use. longestWait is the wait that fills a whole bar. chartEnd is the end of the chart's time axis.
+func (r result) print(w io.Writer, policy string, longestWait, chartEnd time.Duration) {
 	const barWidth = 40
 	fmt.Fprintf(w, "%s: %d of %d Jobs complete, with %d pods\n", policy, r.totals.Complete, r.totals.Jobs, r.totals.Pods)
 	for _, kind := range kinds {
@@ -81,21 +83,22 @@ func (r result) print(w io.Writer, policy string, longestWait, end time.Duration
 	}
 	share := r.usage.MeanShare(gpu, 0, r.lastStart)
 	fmt.Fprintf(w, "  GPUs requested: %.0f%% until the last Job starts, on day %.1f\n", 100*share, days(r.lastStart))
-	drawShare(w, r.usage, end)
+	drawGPUChart(w, r.usage, chartEnd)
 	fmt.Fprintln(w)
 }
 
 // days returns a duration in days.
 func days(d time.Duration) float64 { return d.Hours() / 24 }
 
-// drawShare draws a bar chart of the requested share of the GPUs from the start until end.
-func drawShare(w io.Writer, u sim.Usage, end time.Duration) {
+// drawGPUChart draws a bar chart of the share of all GPUs that pods request. Its time axis runs from 0 to
+// chartEnd. Block characters divide each row of text into eight levels.
+func drawGPUChart(w io.Writer, u sim.Usage, chartEnd time.Duration) {
 	const rows, columns = 4, 60
 	const levelsPerRow = 8
 	blocks := []rune(" ▁▂▃▄▅▆▇█") // by the number of levels that are filled
 
 	var heights []int // of each column, in levels
-	period := end / columns
+	period := chartEnd / columns
 	for column := range columns {
 		from := time.Duration(column) * period
 		share := u.MeanShare(gpu, from, from+period)
@@ -112,7 +115,7 @@ func drawShare(w io.Writer, u sim.Usage, end time.Duration) {
 		fmt.Fprintf(w, "  %3d%% ┤%s\n", 100*row/rows, strings.TrimRight(string(line), " "))
 	}
 	fmt.Fprintf(w, "    0%% └%s\n", strings.Repeat("─", columns))
-	endLabel := fmt.Sprintf("day %.1f", days(end))
+	endLabel := fmt.Sprintf("day %.1f", days(chartEnd))
 	fmt.Fprintf(w, "        day 0%*s\n", columns-len("day 0"), endLabel)
 }
 
@@ -120,7 +123,7 @@ func drawShare(w io.Writer, u sim.Usage, end time.Duration) {
 func waits(u sim.Usage, kind string) (n int, mean, p95 time.Duration) {
 	var all []time.Duration
 	for _, j := range u.Jobs {
-		if strings.HasPrefix(j.Name, kind) {
+		if strings.HasPrefix(j.Name, kind) { // Jobs have names such as gang-7
 			all = append(all, j.Wait)
 		}
 	}

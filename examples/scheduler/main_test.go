@@ -19,12 +19,12 @@ func TestBackfillingDoesNotDelayTheFirstGang(t *testing.T) {
 		nodes: []sim.Node{{Name: "a", Allocatable: amounts(9, 9, 8000)}, {Name: "b", Allocatable: amounts(9, 9, 8000)}},
 		jobs:  []submission{{0, 2 * time.Hour, 1, whole}, {0, time.Hour, 2, whole}, {0, 3 * time.Hour, 1, whole}, {0, time.Hour, 1, whole}},
 	}
-	for depth, want := range map[int][]float64{0: {0, 2, 3, 3}, 100: {0, 2, 3, 0}} {
-		c, err := replay(tr, depth)
+	for lookahead, want := range map[int][]float64{0: {0, 2, 3, 3}, 100: {0, 2, 3, 0}} {
+		c, err := replay(tr, lookahead)
 		require.NoError(t, err)
 		u, _ := c.Usage()
 		for i, j := range u.Jobs {
-			assert.Equal(t, want[i], j.Wait.Hours(), "%s at depth %d", j.Name, depth)
+			assert.Equal(t, want[i], j.Wait.Hours(), "%s at lookahead %d", j.Name, lookahead)
 		}
 	}
 }

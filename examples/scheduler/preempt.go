@@ -14,7 +14,8 @@ type preemptor struct{ queue []*sched.Pod }
 // byPriority sorts pods with the highest priority first.
 func byPriority(a, b *sched.Pod) int { return cmp.Compare(b.Priority(), a.Priority()) }
 
-// Schedule binds the waiting pods that fit. It stops at the first pod for which it has to make room.
+// Schedule binds the waiting pods that fit, highest priority first. If a pod fits only after pods of lower
+// priority are evicted, Schedule evicts them and stops for this round.
 func (s *preemptor) Schedule(r *sched.Round) (err error) {
 	s.queue = append(s.queue, r.Arrived()...)
 	s.queue = slices.DeleteFunc(s.queue, func(p *sched.Pod) bool { return !p.Waiting() })
@@ -24,8 +25,8 @@ func (s *preemptor) Schedule(r *sched.Round) (err error) {
 			err = errors.Join(err, r.Bind(p, n))
 			continue
 		}
-		victims, helps := fewestVictims(r.Nodes(), p)
-		if !helps {
+		victims, found := fewestVictims(r.Nodes(), p)
+		if !found {
 			r.SetReason(p, "no node has room, even without its pods of lower priority")
 			continue
 		}
@@ -33,14 +34,14 @@ func (s *preemptor) Schedule(r *sched.Round) (err error) {
 			err = errors.Join(err, r.Preempt(victim))
 		}
 		r.SetReason(p, "other pods are terminating to make room")
-		break // the room is not reserved, so the later pods must wait too
+		break // a later pod could take the capacity that is being freed for p
 	}
 	return err
 }
 
 // fewestVictims returns the smallest set of pods to evict so that p fits on one of the nodes, and
 // whether there is such a set.
-func fewestVictims(nodes []*sched.Node, p *sched.Pod) (victims []*sched.Pod, helps bool) {
+func fewestVictims(nodes []*sched.Node, p *sched.Pod) (victims []*sched.Pod, found bool) {
 	var options [][]*sched.Pod
 	for _, n := range nodes {
 		if option, ok := victimsOn(n, p); ok {
@@ -54,9 +55,9 @@ func fewestVictims(nodes []*sched.Node, p *sched.Pod) (victims []*sched.Pod, hel
 	return slices.MinFunc(options, bySize), true
 }
 
-// victimsOn returns the pods to evict so that p fits on n, and whether there is such a set. Pods that
-// are already terminating count as gone, so the set is empty while p waits for its victims.
-func victimsOn(n *sched.Node, p *sched.Pod) (victims []*sched.Pod, helps bool) {
+// victimsOn returns the pods of lower priority to evict so that p fits on n. found is false if evicting all
+// of them is not enough. Terminating pods count as gone, so no more pods are evicted while p waits for them.
+func victimsOn(n *sched.Node, p *sched.Pod) (victims []*sched.Pod, found bool) {
 	var leaving, lower []*sched.Pod
 	for _, q := range n.Pods() {
 		if q.Object().DeletionTimestamp != nil {
@@ -70,7 +71,8 @@ func victimsOn(n *sched.Node, p *sched.Pod) (victims []*sched.Pod, helps bool) {
 		return nil, false
 	}
 	slices.SortStableFunc(lower, byPriority)
-	for i, q := range lower { // spare each pod that can stay, starting with the most important
+	// Assume that all these pods are evicted. Then put back each pod that leaves room for p, highest priority first.
+	for i, q := range lower {
 		undecided := lower[i+1:]
 		canStay := n.FitsWithout(p, slices.Concat(leaving, victims, undecided)...)
 		if !canStay {

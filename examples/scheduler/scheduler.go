@@ -9,13 +9,13 @@ import (
 	"github.com/jobsim/jobsim/sim/sched"
 )
 
-// A scheduler starts gangs in the order of their arrival. While the first gang waits, up to depth
-// later gangs may overtake it if that does not delay it (EASY backfilling).
+// A scheduler starts gangs in the order of their arrival. While the first gang waits, later gangs
+// may overtake it if that does not delay it (EASY backfilling).
 type scheduler struct {
-	depth    int
-	runTimes map[string]time.Duration // the expected run time of each Job
-	queue    []gang
-	running  []running // ordered by end
+	lookahead int                      // how many waiting gangs behind the first are considered; 0 turns backfilling off
+	runTimes  map[string]time.Duration // the expected run time of each Job
+	queue     []gang
+	running   []running // ordered by end
 }
 
 // A gang is the pods of one Job that arrive together. The replacement of a failed pod is a new gang.
@@ -30,12 +30,13 @@ type running struct {
 	end time.Duration
 }
 
-// Schedule starts gangs from the front of the queue until one does not fit, and then backfills.
+// Schedule starts gangs, which are groups of pods that must start together, in the order of the queue.
+// If a gang does not fit, Schedule lets later gangs use the idle capacity (backfilling).
 func (s *scheduler) Schedule(r *sched.Round) error {
 	for _, p := range r.Arrived() {
 		s.enqueue(p)
 	}
-	hasEnded := func(run running) bool { return run.pod.Node() == nil }
+	hasEnded := func(run running) bool { return run.pod.Node() == nil } // the pod has left its node
 	s.running = slices.DeleteFunc(s.running, hasEnded)
 
 	for len(s.queue) > 0 {
@@ -53,7 +54,8 @@ func (s *scheduler) Schedule(r *sched.Round) error {
 	return nil
 }
 
-// enqueue adds a pod to the last gang of the queue if they belong to the same Job, and otherwise to a new gang.
+// enqueue adds a pod to the queue. The pod joins the last gang if that gang belongs to the same Job.
+// Otherwise the pod forms a new gang.
 func (s *scheduler) enqueue(p *sched.Pod) {
 	job := p.Job().Name
 	if len(s.queue) > 0 {
@@ -66,11 +68,11 @@ func (s *scheduler) enqueue(p *sched.Pod) {
 	s.queue = append(s.queue, gang{job: job, pods: []*sched.Pod{p}})
 }
 
-// start binds all waiting pods of a gang, or none, and reports whether it bound them. choose returns the
-// node for each pod.
-func (s *scheduler) start(r *sched.Round, g *gang, choose func(*sched.Pod) *sched.Node) (bool, error) {
+// start binds all waiting pods of a gang, or none, and reports whether it bound them. chooseNode returns
+// the node for each pod. start adds the bound pods to s.running, which is sorted by expected end time.
+func (s *scheduler) start(r *sched.Round, g *gang, chooseNode func(*sched.Pod) *sched.Node) (bool, error) {
 	g.pods = slices.DeleteFunc(g.pods, func(p *sched.Pod) bool { return !p.Waiting() })
-	started, err := r.BindGang(g.pods, choose)
+	started, err := r.BindGang(g.pods, chooseNode)
 	if !started {
 		return false, err
 	}
@@ -83,21 +85,22 @@ func (s *scheduler) start(r *sched.Round, g *gang, choose func(*sched.Pod) *sche
 	return true, nil
 }
 
-// backfill starts later gangs that do not delay the first gang of the queue: they either end before it
-// can start, or avoid the nodes that it will use.
+// backfill starts later gangs while the first gang of the queue waits, without delaying that gang. A later
+// gang may use any node if it will end before the first gang can start. Otherwise it must avoid the nodes
+// on which the first gang can run at that time.
 func (s *scheduler) backfill(r *sched.Round) error {
-	if s.depth == 0 {
+	if s.lookahead == 0 { // backfilling is off
 		return nil
 	}
 	all := r.Nodes()
-	firstStart, slots := s.reserve(all, s.queue[0].pods)
-	isReserved := func(n *sched.Node) bool { return slots[n] > 0 }
+	firstGangStart, slots := s.earliestStart(all, s.queue[0].pods)
+	isReserved := func(n *sched.Node) bool { return slots[n] > 0 } // a pod of the first gang will fit on n
 	unreserved := slices.DeleteFunc(r.Nodes(), isReserved)
 	i := 1 // the position in the queue of the next gang to try
-	for i < len(s.queue) && i <= s.depth {
+	for i < len(s.queue) && i <= s.lookahead {
 		g := &s.queue[i]
 		nodes := unreserved
-		endsInTime := r.Elapsed()+s.runTimes[g.job] <= firstStart
+		endsInTime := r.Elapsed()+s.runTimes[g.job] <= firstGangStart
 		if endsInTime {
 			nodes = all
 		}
@@ -127,9 +130,9 @@ func firstWithRoom(nodes []*sched.Node, p *sched.Pod) *sched.Node {
 // A resourceVector holds an amount for each element of resources.
 type resourceVector [len(resources)]int64
 
-// reserve returns when a gang of equal pods will fit, and how many of its pods each node can take then.
-// It goes through the running pods in the order of their end, until they have freed enough resources.
-func (s *scheduler) reserve(nodes []*sched.Node, pods []*sched.Pod) (at time.Duration, slots map[*sched.Node]int64) {
+// earliestStart predicts when enough running pods will have ended for a gang of identical pods to fit.
+// It returns that time, and how many of the gang's pods each node can then take.
+func (s *scheduler) earliestStart(nodes []*sched.Node, pods []*sched.Pod) (start time.Duration, slots map[*sched.Node]int64) {
 	sample := pods[0]
 	slots = map[*sched.Node]int64{}
 	var totalSlots int64
@@ -138,11 +141,11 @@ func (s *scheduler) reserve(nodes []*sched.Node, pods []*sched.Pod) (at time.Dur
 		totalSlots += slots[n]
 	}
 	freedOn := map[*sched.Node]resourceVector{}
-	for _, run := range s.running {
+	for _, run := range s.running { // in the order in which they will end
 		if totalSlots >= int64(len(pods)) {
 			break
 		}
-		at = run.end
+		start = run.end
 		n := run.pod.Node()
 		freed := freedOn[n]
 		for i, name := range resources {
@@ -153,7 +156,7 @@ func (s *scheduler) reserve(nodes []*sched.Node, pods []*sched.Pod) (at time.Dur
 		totalSlots += newSlots - slots[n]
 		slots[n] = newSlots
 	}
-	return at, slots
+	return start, slots
 }
 
 // slotsOn returns how many pods like p fit on a node, once the given amounts have been freed there.

@@ -24,10 +24,10 @@ var resources = [...]string{"cpu", "memory", gpu}
 
 // A trace is a cluster and the Jobs that arrive in it.
 type trace struct {
-	nodes   []sim.Node
-	jobs    []submission
-	failure float64 // the probability that a pod fails
-	caveat  string  // what the model leaves out, printed below the figures
+	nodes       []sim.Node
+	jobs        []submission
+	failureRate float64 // the probability that a pod fails
+	caveat      string  // what the model leaves out, printed below the figures
 }
 
 // A submission is a Job of a trace. It arrives at the time at, and each of its pods has the given requests.
@@ -61,9 +61,10 @@ const (
 	meanRunTime    = time.Hour
 )
 
-// generate returns 16 nodes of 8 GPUs, and Jobs of about an hour. One in five is a gang of whole nodes.
+// generate returns a random trace with 16 nodes of 8 GPUs each, and the given number of Jobs. A Job runs for
+// about an hour. One Job in five is a gang of several pods, each of which needs a whole node.
 func generate(jobs int) trace {
-	t := trace{failure: 0.05}
+	t := trace{failureRate: 0.05}
 	for i := range nodeCount {
 		allocatable := amounts(nodeMilliCPU, nodeMemoryMiB, nodeGPUs*milliPerGPU)
 		t.nodes = append(t.nodes, sim.Node{Name: fmt.Sprint("node-", i), Allocatable: allocatable})
@@ -102,9 +103,9 @@ It also ignores gpu_spec, so a pod may run on any model of GPU. Both let pods fi
 the real cluster, so use the figures to compare policies, not to predict that cluster's waits.
 `
 
-// readAlibaba reads a list of nodes and a list of pods from cluster-trace-gpu-v2023. Each pod becomes a
-// Job. every and speedup are the values of the flags -every and -speedup.
-func readAlibaba(nodeFile, podFile string, every, speedup int) (trace, error) {
+// readAlibaba reads the node list and the pod list of Alibaba's cluster-trace-gpu-v2023. Each pod becomes a
+// Job. A nodeStride of 20 keeps every 20th node, and a speedup of 1000 makes Jobs arrive 1000 times faster.
+func readAlibaba(nodeFile, podFile string, nodeStride, speedup int) (trace, error) {
 	nodes, err := readCSV(nodeFile, "cpu_milli", "memory_mib", "gpu")
 	if err != nil {
 		return trace{}, err
@@ -114,7 +115,7 @@ func readAlibaba(nodeFile, podFile string, every, speedup int) (trace, error) {
 		return trace{}, err
 	}
 	t := trace{caveat: alibabaCaveat}
-	for i := 0; i < len(nodes); i += every {
+	for i := 0; i < len(nodes); i += nodeStride {
 		n := nodes[i]
 		allocatable := amounts(n["cpu_milli"], n["memory_mib"], n["gpu"]*milliPerGPU)
 		t.nodes = append(t.nodes, sim.Node{Name: fmt.Sprint("node-", i), Allocatable: allocatable})
@@ -134,7 +135,8 @@ func readAlibaba(nodeFile, podFile string, every, speedup int) (trace, error) {
 	return t, nil
 }
 
-// readCSV returns the numbers in the named columns of each row, by the name of the column. An empty cell is 0.
+// readCSV reads the named columns of a CSV file as integers. It returns one map for each row, from column
+// name to value. An empty cell reads as 0.
 func readCSV(file string, columns ...string) ([]map[string]int, error) {
 	data, err := os.ReadFile(file)
 	if err != nil {
