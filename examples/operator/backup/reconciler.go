@@ -32,10 +32,12 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if client.IgnoreNotFound(err) != nil {
 		return reconcile.Result{}, err
 	}
-	if err != nil || b.DeletionTimestamp != nil || b.Status.Phase == Done || b.Status.Phase == Failed {
+	isDeleted := apierrors.IsNotFound(err) || b.DeletionTimestamp != nil
+	isFinished := b.Status.Phase == Done || b.Status.Phase == Failed
+	if isDeleted || isFinished {
 		return reconcile.Result{}, r.release(ctx, req)
 	}
-	if b.Status.Job == 0 {
+	if b.Status.Job == 0 { // the Backup is new
 		b.Status = Status{Job: 1, Phase: Running}
 		return reconcile.Result{}, r.Status().Update(ctx, &b)
 	}
@@ -74,9 +76,17 @@ func (r *Reconciler) release(ctx context.Context, req reconcile.Request) error {
 
 // start creates the Job for the current attempt of the Backup b.
 func (r *Reconciler) start(ctx context.Context, b *Backup) error {
-	memory := resource.NewQuantity(b.Spec.MemoryMiB<<(20+b.Status.Job-1), resource.BinarySI)
+	const mebibyte = 1 << 20
+	doublings := b.Status.Job - 1
+	memoryMiB := b.Spec.MemoryMiB << doublings
+	memory := resource.NewQuantity(memoryMiB*mebibyte, resource.BinarySI)
 	j := &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Namespace: b.Namespace, Name: b.jobName(), Labels: map[string]string{keep: b.Name}, Finalizers: []string{keep}},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace:  b.Namespace,
+			Name:       b.jobName(),
+			Labels:     map[string]string{keep: b.Name},
+			Finalizers: []string{keep},
+		},
 		Spec: batchv1.JobSpec{BackoffLimit: new(int32(0)), Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 			RestartPolicy: corev1.RestartPolicyNever,
 			Containers: []corev1.Container{{
@@ -97,22 +107,36 @@ func (r *Reconciler) failed(ctx context.Context, b *Backup, j *batchv1.Job) erro
 	if err := r.List(ctx, &pods, client.InNamespace(j.Namespace), client.MatchingLabels{batchv1.JobNameLabel: j.Name}); err != nil {
 		return err
 	}
-	retry, message := true, "the pod is gone"
-	for _, p := range pods.Items {
-		disrupted := slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.DisruptionTarget })
+	retry, message := diagnose(pods.Items)
+	if retry && b.Status.Job < b.Spec.Jobs {
+		b.Status.Job++
+	} else {
+		b.Status.Phase = Failed
+		b.Status.Message = message
+	}
+	return nil
+}
+
+// diagnose reports whether another Job might succeed where these pods have failed, and describes the failure.
+func diagnose(pods []corev1.Pod) (retry bool, message string) {
+	retry = true
+	message = "the pod is gone"
+	for _, p := range pods {
 		for _, c := range p.Status.ContainerStatuses {
-			if end := c.State.Terminated; end != nil && end.ExitCode != 0 {
-				retry = end.Reason == "OOMKilled" || disrupted || p.DeletionTimestamp != nil
+			end := c.State.Terminated
+			if end != nil && end.ExitCode != 0 {
+				retry = end.Reason == "OOMKilled" || isDisrupted(&p)
 				message = fmt.Sprintf("%s: %s (exit code %d)", p.Name, end.Reason, end.ExitCode)
 			}
 		}
 	}
-	if retry && b.Status.Job < b.Spec.Jobs {
-		b.Status.Job++
-	} else {
-		b.Status.Phase, b.Status.Message = Failed, message
-	}
-	return nil
+	return retry, message
+}
+
+// isDisrupted reports whether the pod was evicted or deleted.
+func isDisrupted(p *corev1.Pod) bool {
+	isDisruptionTarget := func(c corev1.PodCondition) bool { return c.Type == corev1.DisruptionTarget }
+	return p.DeletionTimestamp != nil || slices.ContainsFunc(p.Status.Conditions, isDisruptionTarget)
 }
 
 func isTrue(j *batchv1.Job, t batchv1.JobConditionType) bool {
