@@ -25,8 +25,9 @@ var (
 	tailRetries = regexp.MustCompile(`^(-\w*F|--retry)`)
 )
 
-// assume records an assumption that the command's result depends on, such as "$X is set". Each
-// assumption is recorded once, on the first step. V2 compatibility mode records none.
+// assume records an assumption that the command's result depends on, such as "$X is set". The command's
+// trace is a list of steps, and the first step holds the assumptions of the whole command, each once.
+// Old stories ("defaults v2") must keep their output, so their commands record none.
 func (sh *shell) assume(fact string) {
 	if sh.inV2CompatMode() {
 		return

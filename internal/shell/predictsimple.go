@@ -131,8 +131,8 @@ func (p *predictor) predictByInterpreting(words []string) outcomeSet {
 	trial.hasEnded = false
 	trial.signal = nil
 	if trial.rules == Current {
-		// The predictor handles "trap" and "wait" itself. V3, the previous version of the rules, keeps
-		// the interpreter from running them.
+		// The predictor handles "trap" and "wait" itself, so the interpreter must not run them. The older
+		// rules V3 do not know those commands.
 		trial.rules = V3
 	}
 	if !trial.runCommand(words) {
@@ -143,7 +143,7 @@ func (p *predictor) predictByInterpreting(words []string) outcomeSet {
 	}
 	if trial.status == 0 {
 		if trial.hasEnded {
-			return unpredictable // the script exits with code 0, which no other outcome describes
+			return unpredictable // an outcomeSet has no member for a script that exits early with code 0
 		}
 		return succeeds
 	}

@@ -98,7 +98,7 @@ func (s *sigterm) responseWithoutTrap(c *pod.Container) Response {
 	case s.isIgnored:
 		return Response{Ignore: true, Assumed: s.assumed}
 	case s.isInit: // the kernel drops a signal for which PID 1 has no handler
-		if !hasWholeCommand(c) {
+		if !hasWholeCommand(c) { // the image may have an entry point, which would be PID 1 instead
 			s.assume("the image's entry point starts no init process, such as tini")
 		}
 		return Response{Ignore: true, Assumed: s.assumed}

@@ -33,9 +33,11 @@ func (p *Proposal) setEffects(before, after, afterLong *Report) {
 }
 
 // recordRemovedHarm adds an entry to p.Fixes if the named failure causes the harm before the proposed
-// change, but not after it. afterLong is the changed Job's report with a long guess for its run time, or
-// nil if there is none. If the change does not remove the harm in that report, the entry goes to
-// p.FixesShortRuns instead.
+// change, but not after it.
+//
+// If the Job's run time is unknown, the reports before and after assume a short run, and
+// before.withLongRunTime and afterLong assume a long run. A change that helps only the short run goes to
+// p.FixesShortRuns instead. afterLong is nil if there is no report for a long run.
 func (p *Proposal) recordRemovedHarm(harm explore.Consequence, name string, before, after, afterLong *Report) {
 	old := before.Failure(name)
 	if !old.has(harm) || !removesHarm(harm, old, after.Failure(name)) {

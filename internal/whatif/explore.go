@@ -93,8 +93,8 @@ func (r *Report) addMainCases(ctx context.Context, base *baseline) error {
 	r.Exhaustive = found.Exhaustive
 	r.Seed = found.Seed
 
-	// The search disrupts only the examined Job. The other objects of the input get reports of their own.
-	// Jobs that the cluster's scripted steps create get none, so this report lists them as undisrupted.
+	// Name the Jobs that no case disrupted, except the objects of the input (base.ids), which get reports
+	// of their own. That leaves the Jobs that a Cluster document creates during the run.
 	hasOwnReport := func(id explore.ID) bool { return slices.Contains(base.ids, id) }
 	createdBySteps := slices.DeleteFunc(found.Undisrupted, hasOwnReport)
 	r.Undisrupted = legible.Each(createdBySteps, explore.ID.String)

@@ -55,8 +55,8 @@ const (
 
 // With a guessed run time, the Job may use this many quarters of its deadlines and of the time between two runs.
 const (
-	shortQuarters = 1
-	longQuarters  = 3
+	shortQuartersOfLimit = 1
+	longQuartersOfLimit  = 3
 )
 
 // chooseRunTime sets s.RunTime to how long the Job runs, and to the source of that figure. It adds each
@@ -64,7 +64,7 @@ const (
 // container with an unknown run time, is not set yet, chooseRunTime sets it to a short time.
 func (s *Subject) chooseRunTime() {
 	if s.guessedRunTime == 0 {
-		s.guessedRunTime = s.runTimeThatFits(shortRunTime, shortQuarters, s.scheduleInterval())
+		s.guessedRunTime = s.runTimeThatFits(shortRunTime, shortQuartersOfLimit, s.scheduleInterval())
 	}
 	s.RunTime.Source = FromCommand // updateSource corrects this below, container by container
 	if s.annotatedRunTime() > 0 {
@@ -97,7 +97,7 @@ func (s *Subject) chooseRunTime() {
 		s.RunTime.PastRuns = len(s.Past)
 	default:
 		podTime := initTime + regularTime
-		s.RunTime.Seconds = podTime.Seconds() * float64(s.waves())
+		s.RunTime.Seconds = podTime.Seconds() * float64(s.podBatches())
 	}
 }
 
@@ -203,7 +203,7 @@ func (s *Subject) estimateRunTime(a workload.Attempt, o workload.Outcome) time.D
 	}
 	if !hasAnnotation && isRegular(&s.spec.Template.Spec, a.Container) {
 		// The longest past Job gives the time. Pods that run one after the other divide it among them.
-		timePerPod := slices.Max(s.Past) / time.Duration(s.waves())
+		timePerPod := slices.Max(s.Past) / time.Duration(s.podBatches())
 		return max(time.Second, timePerPod)
 	}
 	// The annotation and the past Jobs cover only the regular containers. An init container gets a short
@@ -211,9 +211,9 @@ func (s *Subject) estimateRunTime(a workload.Attempt, o workload.Outcome) time.D
 	return min(o.After, s.guessedRunTime)
 }
 
-// waves returns how many batches of pods the Job runs one after the other. That is its completions
+// podBatches returns how many batches of pods the Job runs one after the other. That is its completions
 // divided by the number of pods that run at once, rounded up.
-func (s *Subject) waves() int32 {
+func (s *Subject) podBatches() int32 {
 	completions := max(1, field.ValueOr(s.spec.Completions, 1))
 	return (completions-1)/firstrun.Width(s.spec) + 1
 }
@@ -257,7 +257,7 @@ func (s *Subject) runTimeThatFits(wanted time.Duration, quarters int, interval t
 // apply to the whole Job, so pods that run one after the other have to share them.
 func (s *Subject) podTimeLimits(interval time.Duration) []time.Duration {
 	var limits []time.Duration
-	waves := time.Duration(s.waves()) // how many batches of pods run one after the other
+	waves := time.Duration(s.podBatches()) // how many batches of pods run one after the other
 	if seconds := s.spec.Template.Spec.ActiveDeadlineSeconds; seconds != nil {
 		limits = append(limits, apitime.Seconds(*seconds))
 	}
@@ -282,11 +282,11 @@ func (s *Subject) longRunTimeToTry() time.Duration {
 	mayOutlastSchedule := interval > 0 && s.concurrency() != cronjob.ReplaceConcurrent
 	if mayOutlastSchedule {
 		// A frequent schedule must not shorten the run below leastLongRunTime. runTimeThatFits uses only
-		// longQuarters/4 of the interval, so the interval must be that much longer.
-		const leastInterval = leastLongRunTime / longQuarters * 4
+		// longQuartersOfLimit/4 of the interval, so the interval must be that much longer.
+		const leastInterval = leastLongRunTime / longQuartersOfLimit * 4
 		interval = max(interval, leastInterval)
 	}
-	long := s.runTimeThatFits(longRunTime, longQuarters, interval)
+	long := s.runTimeThatFits(longRunTime, longQuartersOfLimit, interval)
 	if long <= s.guessedRunTime {
 		return 0
 	}

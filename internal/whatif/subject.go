@@ -55,15 +55,15 @@ type Subject struct {
 }
 
 // Subject returns a copy of the input that is ready to simulate. It fills in what the input leaves open,
-// such as the run time and the nodes, and records each such assumption. It drops the other objects unless
-// they can affect the chosen Job or CronJob.
+// such as the run time and the nodes, and records each such assumption. It resumes a suspended Job or
+// CronJob, and drops the other objects unless they can affect the chosen one.
 func (in Input) Subject() *Subject {
 	s := &Subject{Input: in}
 	s.copyObject()
 	if s.cron != nil {
-		s.resume(s.cron.Spec.Suspend)
+		s.clearSuspend(s.cron.Spec.Suspend)
 	}
-	s.resume(s.spec.Suspend)
+	s.clearSuspend(s.spec.Suspend)
 	s.chooseRunTime()
 	s.assumeNodes()
 	s.assumeBehavior()
@@ -140,10 +140,10 @@ func (s *Subject) assume(clause string) {
 	}
 }
 
-// resume sets the suspend field of a Job or CronJob to false, so that there is a run to examine. If the
+// clearSuspend sets the suspend field of a Job or CronJob to false, so that there is a run to examine. If the
 // cluster has scripted steps, it leaves the field alone, because one of the steps may unsuspend the
 // object.
-func (s *Subject) resume(suspend *bool) {
+func (s *Subject) clearSuspend(suspend *bool) {
 	if field.ValueOr(suspend, false) && len(s.Config.Steps) == 0 {
 		*suspend = false
 		s.assume("it is not suspended")

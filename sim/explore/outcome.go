@@ -97,7 +97,8 @@ func (t *Trial) Outcomes(ids ...ID) ([]Outcome, error) {
 	return slices.Clone(t.outcomes), nil
 }
 
-// outcomeOf returns the outcome of the Job or CronJob s so far.
+// outcomeOf returns the outcome of the Job or CronJob s so far. A search disrupts only the first Job of a
+// CronJob, so that Job gives the CronJob's result.
 func (t *Trial) outcomeOf(s *subject) Outcome {
 	j := s.firstJob()
 	if j == nil {

@@ -45,7 +45,8 @@ func (j *inputJob) describeAssumptions() (l lines) {
 }
 
 // describeAssumption returns the lines that state how the forecast assumes that the container c ends. src
-// is the source of that assumption.
+// is the source of that assumption. If the end comes from the manifest or from a guess of success, the
+// lines also say what could stop the container sooner, such as a failing probe.
 func (j *inputJob) describeAssumption(c pod.Container, src source) (l lines) {
 	o, _ := j.inferOutcome(c.Name, allIndexes)
 	switch src {

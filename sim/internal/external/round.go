@@ -109,6 +109,7 @@ func (r *Round) takeChanges() Changes {
 	stoppedWaiting := func(p *Pod) bool { return !p.Waiting() }
 	changes.Arrived = slices.DeleteFunc(changes.Arrived, stoppedWaiting)
 	changes.Updated = slices.DeleteFunc(changes.Updated, stoppedWaiting)
+	// The scheduler now knows these pods, so later changes to them are queued for it as updates.
 	for _, p := range changes.Arrived {
 		p.announcedTo = r
 	}
