@@ -350,6 +350,7 @@ func (p *predictor) predictAndOr(cmd *syntax.BinaryCmd, isStatusTested bool) out
 // unpredictable, the result includes unpredictable too.
 func (p *predictor) declareFunction(function *syntax.FuncDecl) outcomeSet {
 	// The body may or may not run, so it is predicted like a branch whose condition is unknown.
+	// A caller may test the function's status, so "set -e" is not applied to the body (asCondition).
 	body := p.predictBranch(succeedsOrFails, succeeds, asCondition, function.Body)
 	p.functions[function.Name.Value] = body
 	return succeeds | body.intersect(unpredictable)

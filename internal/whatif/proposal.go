@@ -54,13 +54,13 @@ func newProposal(c candidate) Proposal {
 	return p
 }
 
-// Helps returns the failures of the weakness w against which the proposal helps. If the Job's run time is
-// unknown, whatif tries a short and a long guess. The first result lists the failures for which the
-// proposal helps at every run time that was tried. The second result lists the failures for which it
-// helps only with the short guess.
+// Helps takes the injected failures that expose the weakness w, and returns those whose harm the proposal
+// removes. If the Job's run time is unknown, whatif tries a short and a long guess. The first result lists
+// the failures for which the proposal helps at every run time that was tried. The second result lists the
+// failures for which it helps only with the short guess.
 func (p Proposal) Helps(w Weakness) (always, shortOnly []string) {
 	failures := w.Failures
-	if w.Kind == NeverCompletes { // this weakness needs no failure, so its fixes are listed under "none"
+	if w.Kind == NeverCompletes { // the undisturbed run exposes this weakness
 		failures = []string{noFailure}
 	}
 	for _, name := range failures {

@@ -178,7 +178,7 @@ func (r *Report) forbidRemedy() ([]candidate, []Advice) {
 		path:           "spec.concurrencyPolicy",
 		value:          "Forbid",
 		cost:           costOfForbid + " A Job on a lost node blocks all later runs.",
-		failuresInCost: []string{"node-gone"},
+		failuresInCost: []string{"node-gone"}, // the cost names the lost node, so the report need not repeat that harm
 	}}, nil
 }
 

@@ -28,6 +28,8 @@ func (x *explorer) candidatesAfter(t *Trial) *candidates {
 			c.sampled = true
 		}
 	}
+	// Besides times, the scenario may have named moments, such as each step of a user's program. If there
+	// are too many, only a sample is tried.
 	atMoments := t.injectionsAtMoments(byJob)
 	if len(atMoments) > maxSteps {
 		c.sampled = true
@@ -243,7 +245,7 @@ func (jc *jobCandidates) podInjections(d *Disruption, pod *podTrace, times []tim
 
 // injectionsAtPodCreation returns the injections of d into the Job at the time when the pod was
 // created, which is before the pod is scheduled. If d acts on a container, there is an injection for
-// each container that its scope covers. Otherwise there is a single injection.
+// each container that d.On covers. Otherwise there is a single injection.
 func (jc *jobCandidates) injectionsAtPodCreation(d *Disruption, pod *podTrace) []injection {
 	podCreated := pod.states[0].since
 	if !jc.isInWindow(podCreated) {
@@ -254,7 +256,7 @@ func (jc *jobCandidates) injectionsAtPodCreation(d *Disruption, pod *podTrace) [
 	case beforeEachContainer:
 		containers = jc.containers() // including the init containers
 	case beforeEachOfSeveralContainers:
-		containers = containerNames(jc.spec().Containers)
+		containers = containerNames(jc.spec().Containers) // meetsPrecondition has checked that there are several
 	}
 	var list []injection
 	for _, container := range containers {

@@ -131,8 +131,11 @@ func (t *Trial) observeRun(a workload.Attempt, o workload.Outcome) {
 		// A shell trap may exit with 0 during any step of the command. o describes only the first step,
 		// so it is replaced with the outcome of the whole command.
 		wholeCommand, isUnderstood := workload.CommandOutcome(a.Spec)
+		if !isUnderstood { // the length of the command's work is unknown
+			return
+		}
 		o = wholeCommand
-		maySucceedOnTerm = isUnderstood
+		maySucceedOnTerm = true
 	}
 	// A hanging run has no end. A run with checkpoints may resume partway and take less than o.After, so
 	// its end is left to observeStep.

@@ -15,7 +15,8 @@ import (
 // This file describes a CronJob's present state and its next run. Its functions return phrases whose
 // subject is the CronJob, such as "is suspended".
 
-// forecastCronJob describes a CronJob's recent runs, and predicts the next.
+// forecastCronJob describes a CronJob's recent runs, and predicts the next. The result's Cause says what
+// keeps the CronJob from starting Jobs, if anything does.
 func (s *simulator) forecastCronJob(cj *cronjob.CronJob) (CronJob, error) {
 	all, unfinished := s.jobsOf(cj)
 	snapshot := diagnosis.NewCronSnapshot(cj, all, s.events, s.now)
@@ -30,7 +31,7 @@ func (s *simulator) forecastCronJob(cj *cronjob.CronJob) (CronJob, error) {
 	if s.isFatal(err) {
 		return CronJob{}, err
 	}
-	forecast.NotSimulated = firstLineOf(err)
+	forecast.NotSimulated = firstLineOf(err) // the reason why there is no prediction, or "" if err is nil
 	s.describeCronJob(&forecast, snapshot, scheduledFor, unfinished)
 	return forecast, nil
 }

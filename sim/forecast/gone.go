@@ -104,8 +104,10 @@ func (j *inputJob) userMayHaveOmittedPods() bool {
 	if j.snapshot.Missing.Active > 0 { // the status counts active pods, so they exist
 		return true
 	}
-	// A user who included events has probably included the pods too. A Job that is about to finish may
-	// really have no pods, because the controller deletes its active pods.
+	if j.snapshot.HasEvents { // a user who included events has probably included the pods too
+		return false
+	}
+	// A Job that is about to finish may really have no pods, because the controller deletes its active pods.
 	isEnding := !j.Status.Finished() && j.isOutcomeDecided()
-	return !j.snapshot.HasEvents && !isEnding
+	return !isEnding
 }

@@ -217,10 +217,13 @@ func (in *input) groupObjects() (podsOf map[ownerKey][]*pod.Pod, err error) {
 			if jobName != "" && !in.hasJob(o.Namespace, jobName) {
 				owner := namespacedName{namespace: o.Namespace, name: jobName}
 				in.podsOfAbsentJobs[owner] = append(in.podsOfAbsentJobs[owner], o)
-			} else if o.ControllerOf() != nil { // skip an orphaned pod, which names the Job only in its labels
-				owner := ownerKey{namespace: o.Namespace, name: jobName, uid: uid}
-				podsOf[owner] = append(podsOf[owner], o)
+				continue
 			}
+			if o.ControllerOf() == nil { // an orphaned pod names the Job only in its labels
+				continue
+			}
+			owner := ownerKey{namespace: o.Namespace, name: jobName, uid: uid}
+			podsOf[owner] = append(podsOf[owner], o)
 		}
 	}
 	return podsOf, nil

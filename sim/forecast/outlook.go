@@ -118,11 +118,12 @@ func (j *inputJob) describeDelayAfterFailure(nextAttemptAt time.Time) string {
 
 // describeUnknownEnd returns a line that says that the Job's end is unknown. It does so if the simulated
 // Job never ends because the input does not show when a container exits. assumptionLines holds the
-// preceding lines about the containers; if there are any, only an init container gets another line.
+// preceding lines about the containers. They already say what is unknown about a regular container.
 func (j *inputJob) describeUnknownEnd(forecast *Job, assumptionLines lines) (l lines) {
 	if forecast.Odds != nil || j.staysBlocked() { // the report states the odds or the obstacle instead
 		return nil
 	}
+	// A simulation that was cut off still had changes ahead. One that stopped by itself without an end has none.
 	neverEnds := forecast.End.IsZero() && j.simulationCutOffAt.IsZero()
 	if !neverEnds {
 		return nil

@@ -61,7 +61,8 @@ func seriesOf(snapshot *diagnosis.CronSnapshot) (list []runSeries) {
 	return list
 }
 
-// nameRuns returns words such as "the 3 runs from 03:00:00 to 05:00:00" for consecutive runs of a CronJob.
+// nameRuns returns words such as "the 3 runs from 03:00:00 to 05:00:00" for consecutive runs of a CronJob,
+// which all had the same trouble.
 func (s *simulator) nameRuns(runs []diagnosis.Run, snapshot *diagnosis.CronSnapshot) string {
 	first, last := runs[0], runs[len(runs)-1]
 	// snapshot.Runs holds only the latest runs. If it begins with runs that left no trace, that gap may have

@@ -36,6 +36,7 @@ func (j *inputJob) findStops(now time.Time) {
 			}
 			j.stopsByPod[p.Name] = append(j.stopsByPod[p.Name], stop)
 			if isForProbeOrHook(stop) {
+				// The pods of a Job share their probes and hooks, so one example for each container is enough.
 				j.probeOrHookStops[stop.Container] = stop
 			}
 		}

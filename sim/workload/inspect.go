@@ -160,22 +160,22 @@ func (c *choice) branchesByChance(p Probability, a *Attempt) []branch {
 
 // branches returns the possible outcomes of the attempt with their probabilities. They are the outcomes of
 // the inner workload, with the modifier applied. It returns nil if they cannot be listed.
-func (w *modified) branches(a *Attempt) []branch {
-	list := branchesOf(w.work, a)
+func (m *modified) branches(a *Attempt) []branch {
+	list := branchesOf(m.work, a)
 	for i := range list {
 		b := &list[i]
-		switch m := w.modifier.(type) {
+		switch modifier := m.modifier.(type) {
 		case span: // a distribution of run times
 			// MaySucceed is set because widen ignores a run that cannot end.
 			e := Extent{Shortest: b.Outcome.After, Longest: b.Longest, MaySucceed: true}
-			m.widen(&e)
+			modifier.widen(&e)
 			b.Outcome.After = e.Shortest
 			b.Longest = e.Longest
-			if !m.isFixed() {
-				b.Spans = append(b.Spans, inspect.Span{Points: m.points, Mean: m.mean})
+			if !modifier.isFixed() {
+				b.Spans = append(b.Spans, inspect.Span{Points: modifier.points, Mean: modifier.mean})
 			}
 		case log, observed, answer: // these modifiers involve no chance
-			b.Outcome = m.apply(*a, b.Outcome)
+			b.Outcome = modifier.apply(*a, b.Outcome)
 		default:
 			return nil
 		}

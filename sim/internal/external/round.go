@@ -241,13 +241,14 @@ func (r *Round) Preempt(p *Pod) error {
 		return err
 	}
 	switch {
-	case r.isPlanningGang: // the choose function of BindGang has called Preempt
+	case r.isPlanningGang: // BindGang is trying out placements, and the cluster must not change meanwhile
 		return errPlanning
 	case p.Node() == nil:
 		return fmt.Errorf("cannot preempt pod %s: it is not on a node", p)
 	case p.row.Get().DeletionTimestamp != nil: // the pod is already terminating
 		return nil
 	}
+	// A scheduler runs as a callback, which may change the cluster only inside Permit.
 	return r.hub.opts.Guard.Permit(func() error {
 		message := r.client.Name() + ": preempting to accommodate another pod"
 		if err := r.setCondition(p, pod.DisruptionTarget, jobsim.ConditionTrue, "PreemptionByScheduler", message); err != nil {
