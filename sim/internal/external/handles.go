@@ -126,7 +126,7 @@ func (h *Hub) rejectionReason(p *Pod, n *nodes.Node) unschedulable.Reasons {
 	return h.opts.Rules.Filter(n, p.row, p.demand, withoutPods)
 }
 
-// rejectionMessages describes each result of obstacle.
+// rejectionMessages describes each result of rejectionReason.
 var rejectionMessages = map[unschedulable.Reasons]string{
 	unschedulable.Cordoned:             "the node is cordoned",
 	unschedulable.Tainted:              "the node has an untolerated taint",
