@@ -29,6 +29,16 @@ func TestEffectsOnOneFailure(t *testing.T) {
 		{"a deleted Job fails", oom(explore.Deleted), oom(explore.Fails), nil, nil},
 		{"a false success becomes a failure", oom(explore.WorkUnfinished), oom(explore.Fails), nil, harms{explore.Fails}},
 		{"a stuck Job fails", withWork(oom(explore.NeverEnds), 1), oom(explore.Fails), harms{explore.NeverEnds}, harms{LessWork}},
+		{"a Job without an end in sight fails", withWork(oom(explore.Unknown), 1), oom(explore.Fails), harms{explore.Unknown}, harms{LessWork}},
+		{"a Job that never started fails", withWork(oom(explore.NeverStarts), 1), oom(explore.Fails), harms{explore.NeverStarts}, harms{LessWork}},
+		{
+			"a Job that blocked later runs fails", withWork(oom(explore.NeverEnds, explore.RunsBlocked), 1), oom(explore.Fails),
+			harms{explore.NeverEnds, explore.RunsBlocked}, harms{LessWork},
+		},
+		{
+			"Jobs that piled up fail", withWork(oom(explore.NeverEnds, explore.JobsPileUp), 1), oom(explore.Fails),
+			harms{explore.NeverEnds, explore.JobsPileUp}, harms{LessWork},
+		},
 		{"a stuck Job is deleted", oom(explore.NeverEnds), oom(explore.Deleted), nil, harms{explore.Deleted}},
 		{"a completed Job fails", oom(), oom(explore.Fails), nil, harms{explore.Fails}},
 		{"a failed Job keeps its logs", oom(explore.Fails, explore.LogsLost), oom(explore.Fails), harms{explore.LogsLost}, nil},

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -145,6 +146,26 @@ func TestProposedRetries(t *testing.T) {
 			got := r.moreRetries()
 			assert.Equal(t, c.want, got.change())
 			assert.Equal(t, cost, got.cost)
+		})
+	}
+}
+
+func TestAdviceNamesTheChangeAndItsCost(t *testing.T) {
+	for _, c := range []struct {
+		kind         Kind
+		change, cost string
+	}{
+		{FailurePolicy, "narrow the FailJob rule", "must be safe to repeat"},
+		{FalseSuccess, "exit with a code other than 0, such as 143", "counts as a failed attempt"},
+		{HelperContainer, "move it to initContainers, with restartPolicy: Always", "needs Kubernetes 1.29 or later"},
+		{BlocksDrain, "labels that the budget does not select", "A drain then interrupts the run"},
+		{RunsOverlap, "to Forbid, but only together with an activeDeadlineSeconds", "starts late or is skipped"},
+	} {
+		t.Run(string(c.kind), func(t *testing.T) {
+			_, advice := reportWith().remedies(Weakness{Kind: c.kind})
+			require.Len(t, advice, 1)
+			assert.Contains(t, advice[0].Change, c.change)
+			assert.Contains(t, advice[0].Cost, c.cost)
 		})
 	}
 }

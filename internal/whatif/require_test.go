@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -51,4 +52,21 @@ func TestRequire(t *testing.T) {
 			assert.Equal(t, c.untested, c.report.Untested)
 		})
 	}
+}
+
+func TestWhichFailuresAJobMustCompleteAfter(t *testing.T) {
+	transient := []string{
+		"fail", "oom", "pull", "no-room", "drain", "evict", "preempt", "delete", "lose-node", "suspend", "restart", "cron-down",
+		"dependency", "slow-sidecar",
+	}
+	lasting := []string{"fail-always", "hang", "bad-image", "node-gone", "no-room-ever", "no-exit", "hang-all", "bad-image-all"}
+	var got []string
+	for _, name := range slices.Concat(transient, lasting) {
+		r := reportWith(failing(name+"@1s", "X"))
+		r.Require("completes", false)
+		if len(r.Broken) > 0 {
+			got = append(got, name)
+		}
+	}
+	assert.Equal(t, transient, got)
 }

@@ -174,3 +174,29 @@ func TestEveryKindHasItsOwnTitle(t *testing.T) {
 	}
 	assert.Len(t, seen, len(titles))
 }
+
+func TestOrderAndTitlesOfWeaknesses(t *testing.T) {
+	var got []string
+	for _, kind := range Kinds {
+		got = append(got, string(kind)+": "+kind.Title())
+	}
+	assert.Equal(t, []string{
+		"neverCompletes: The Job does not complete even if nothing goes wrong.",
+		"falseSuccess: The Job can complete with its work unfinished.",
+		"blocksLaterRuns: One stuck run blocks all later runs.",
+		"pilesUp: Stuck runs pile up.",
+		"fewRetries: One interruption fails the run.",
+		"failurePolicy: The pod failure policy fails the run without a retry.",
+		"tightDeadline: One delay can make the run miss its deadline.",
+		"replaced: A delayed run is deleted before it finishes.",
+		"noDeadline: A stuck run never ends.",
+		"helperContainer: A helper container would keep the run from completing.",
+		"lateDependency: A short outage of a dependency fails the run.",
+		"blocksDrain: A running Job blocks the drain of its node.",
+		"runsOverlap: A delayed run overlaps the next run.",
+		"skipsRuns: A run that cannot start on time is skipped.",
+		"losesLogs: A failed run leaves no logs.",
+		"earlyReplacement: A pod that is slow to stop runs beside its replacement.",
+		"severalFailures: Several failures together do more harm than each alone.",
+	}, got)
+}

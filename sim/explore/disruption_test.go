@@ -59,6 +59,16 @@ func TestDescriptions(t *testing.T) {
 		{"cron-down@30s", "At 30s, CronJob controller down 5m."},
 		{"hang@0s", "At 0s, a container hangs (container pay of Job pay)."},
 		{"no-exit@0s:container=mail", "At 0s, one container never exits (container mail of Job pay)."},
+		{"no-room@0s", "At 0s, no node has room for 5m (Job pay)."},
+		{"drain@1m", "At 1m, a node is drained (" + ofPod + ")."},
+		{"evict@1m", "At 1m, a node runs low on memory (" + ofPod + ")."},
+		{"preempt@1m", "At 1m, a spot node is reclaimed (" + ofPod + ")."},
+		{"lose-node@1m", "At 1m, a node is lost for 10m (" + ofPod + ")."},
+		{"node-gone@1m", "At 1m, a node is lost for good (" + ofPod + ")."},
+		{"fail-always@0s", "At 0s, a container always fails (container pay of Job pay)."},
+		{"bad-image@0s", "At 0s, an image can't be pulled (Job pay)."},
+		{"dependency@0s", "At 0s, a dependency is down for 3m (Job pay)."},
+		{"no-room-ever@0s", "At 0s, no node ever has room (Job pay)."},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			_, r := replay(t, c.name, sim.Config{}, pay)
@@ -91,6 +101,11 @@ func TestCasesOfEachScope(t *testing.T) {
 		{"a pod once for all its containers", "lose-node", pay.WithContainer("mail", "x"), "@1s @1m @1m31s @1m59s @2m @2m1s"},
 		{"a pod that has no node", "delete", withPodSpec(func(s *pod.Spec) { s.NodeSelector = map[string]string{"kubernetes.io/arch": "arm64"} }), ""},
 		{"before each pod", "pull", pay.WithCompletions(2), "@0s @2m1s"},
+		{"a full cluster before each pod", "no-room", pay.WithCompletions(2), "@0s @2m1s"},
+		{"a bad image before each pod", "bad-image", pay.WithCompletions(2), "@0s @2m1s"},
+		{"a cluster that stays full before the first pod only", "no-room-ever", pay.WithCompletions(2), "@0s"},
+		{"a bad image from the first run of a CronJob", "bad-image-all", cron, "@0s"},
+		{"a Job has no first run for a bad image", "bad-image-all", pay, ""},
 		{"before pods of one instant", "pull", pay.WithParallelism(2), "@0s"},
 		{"before each container", "hang", several, "@0s @0s:container=init @0s:container=mail"},
 		{"before the first pod only", "dependency", pay.WithCompletions(2), "@0s"},
@@ -206,6 +221,9 @@ func TestWhenAJobEndsAfterAnOutage(t *testing.T) {
 		want           time.Duration
 	}{
 		{"the only node is uncordoned after 10m", "drain@1m", oneNode, pay, 13*time.Minute + time.Second},
+		{"the only node is back 10m after it was reclaimed", "preempt@1m", oneNode, pay, 13*time.Minute + time.Second},
+		{"an image stays bad", "bad-image@0s", sim.Config{}, pay, never},
+		{"a node stays lost", "node-gone@1m", sim.Config{}, pay, never},
 		{"a drained node is removed before its uncordon", "drain@1m", removesNode, pay, 3*time.Minute + 11*time.Second},
 		{"every node is full", "no-room@0s", twoNodes, pay, 7*time.Minute + time.Second},
 		{"every node is full for a pod that tolerates a cordon", "no-room@0s", twoNodes, tolerant, 7*time.Minute + time.Second},

@@ -2,6 +2,7 @@ package explore_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -45,5 +46,19 @@ func TestConsequencesOfSingleCases(t *testing.T) {
 		}}.Explore(t.Context())
 		require.NoError(t, err)
 		assert.Equal(t, c.want, report.Results[0].Outcomes[0].Consequences, c.name)
+	}
+}
+
+func TestNamesOfTheBuiltInFailures(t *testing.T) {
+	for want, list := range map[string][]explore.Disruption{
+		"fail oom pull no-room drain evict preempt delete lose-node suspend restart cron-down": explore.Transient(),
+		"fail-always hang bad-image node-gone":                                                 explore.Lasting(),
+		"dependency slow-sidecar no-room-ever no-exit hang-all bad-image-all":                  explore.Extra(),
+	} {
+		var got []string
+		for _, d := range list {
+			got = append(got, d.Name)
+		}
+		assert.Equal(t, want, strings.Join(got, " "))
 	}
 }

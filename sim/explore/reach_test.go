@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
@@ -173,4 +174,16 @@ func TestWhichCasesAreRepeatedWithSIGTERMIgnored(t *testing.T) {
 			assert.Equal(t, c.want, slices.Contains(names(r), c.disruption+"@1s+ignore-sigterm"))
 		})
 	}
+}
+
+func TestCharactersInTheNameOfACase(t *testing.T) {
+	r := mustExplore(t, explore.Search{Disruptions: harmless("http-503"), Run: func(trial *explore.Trial) error {
+		_, err := sim.New(trial.Config(sim.Config{}))
+		require.NoError(t, err)
+		for _, name := range []string{"", "Put", "puT", "a b", "a+b", "a:b", "a@b"} {
+			assert.ErrorContains(t, trial.Reach(explore.Moment{Name: name}), "must start with a lower-case letter", name)
+		}
+		return trial.Reach(explore.Moment{Name: "put/part-09.csv"})
+	}})
+	assert.Equal(t, []string{"none", "http-503@put/part-09.csv"}, names(r))
 }

@@ -106,6 +106,9 @@ func TestOrderAndGroupingOfParagraphs(t *testing.T) {
 	evicted := func(name string) testJob {
 		return testJob{name: name, spec: "backoffLimit: 0", status: failedAt(20), pods: pods(evictedPod(0, 20))}
 	}
+	crashing := func(name string) testJob {
+		return testJob{name: name, onFailure: true, pods: pods(testPod{phase: "Running", containers: isCrashLooping("main", 2, 390, 395)})}
+	}
 	initializing := func(name string) testJob {
 		return testJob{name: name, podSpec: withInit, pods: pods(initializingPod(0))}
 	}
@@ -140,6 +143,7 @@ func TestOrderAndGroupingOfParagraphs(t *testing.T) {
 		"nine more names":                   {input: numbered(9, exitedJob("", 20, 1)) + exitedJob("k", 20, 1).yaml(), want: []string{"j1", "9 more Jobs: j2, j3, j4, j5, j6, j7, j8, j9, and 1 more"}},
 		"same exit in two images":           {input: exitedJob("a", 20, 1).yaml() + withImage(exitedJob("b", 20, 1), "other"), want: []string{"a", "b"}},
 		"eviction in two images":            {input: evicted("a").yaml() + withImage(evicted("b"), "other"), want: []string{"a", "1 more Job: b"}},
+		"crash loop in two images":          {input: crashing("a").yaml() + withImage(crashing("b"), "other") + crashing("c").yaml(), want: []string{"a", "1 more Job: c", "b"}},
 		"slow init containers": {
 			input: initializing("a").yaml() + strings.ReplaceAll(initializing("b").yaml(), "init, image: app", "init, image: other") + initializing("c").yaml(),
 			want:  []string{"a", "1 more Job: c", "b"},
@@ -231,6 +235,14 @@ func TestNextStep(t *testing.T) {
 		"flags that select the cluster": {
 			options: forecast.Options{Context: "prod", Kubeconfig: "/my files/config", Live: &forecast.Live{Flags: []string{"--as=alice"}}},
 			input:   failed, want: "kubectl logs pod/j-1 -c main -n default --context prod --kubeconfig '/my files/config' --as=alice",
+		},
+		"a context that needs no quotes": {
+			options: forecast.Options{Context: "me@arn:aws:eks/prod_1.a"},
+			input:   failed, want: "kubectl logs pod/j-1 -c main -n default --context me@arn:aws:eks/prod_1.a",
+		},
+		"a path that a shell would expand": {
+			options: forecast.Options{Kubeconfig: "~/config"},
+			input:   failed, want: "kubectl logs pod/j-1 -c main -n default --kubeconfig '~/config'",
 		},
 		"latest pod with the exit code": {input: failedWith(exit(1, "Error"), exit(1, "Error"), exit(2, "Error")), want: "kubectl logs pod/j-2 -c main -n default"},
 		"latest pod with the reason":    {input: failedWith(exit(137, "OOMKilled"), exit(137, "OOMKilled"), exit(137, "Error")), want: "kubectl logs pod/j-2 -c main -n default"},

@@ -260,7 +260,7 @@ func TestTryStep(t *testing.T) {
 	})
 	assert.Equal(t, "0s #1 starts, write 0, is killed", journal)
 	assert.Equal(t, []error{nil, errEnded, errEnded}, errs[:3])
-	assert.Len(t, errs, 1+maxStepsAfterEnd)
+	assert.Len(t, errs, 1+10_000)
 }
 
 func TestProgramReports(t *testing.T) {

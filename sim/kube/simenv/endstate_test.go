@@ -52,6 +52,17 @@ func TestDifferences(t *testing.T) {
 		"a repeated Job":     {job("a", 1, "{}"), job("a", 2, "{}"), []string{"jobs/a is created 2 times instead of 1 time."}},
 		"another Job":        {job("a-1", 1, "{}"), job("a-2", 1, "{}"), []string{"jobs/a-1 is not created.", "jobs/a-2 is created only in this case."}},
 		"a time in the name": {job("a-20260101-1200", 1, "x: a-20260101-1200"), job("a-20260101-1201", 1, "x: a-20260101-1201"), nil},
+
+		"Unix time in the name":        {job("a-1767366245", 1, "{}"), job("a-1767366305", 1, "{}"), nil},
+		"a t before the hour":          {job("a-2026-01-01t12", 1, "{}"), job("a-2026-01-01t13", 1, "{}"), nil},
+		"bookkeeping":                  {backup("{}"), backup("metadata: {name: a, namespace: b, generation: 2, resourceVersion: '3', managedFields: [x]}"), nil},
+		"an observed generation":       {backup("status: {observedGeneration: 1}"), backup("status: {observedGeneration: 2}"), nil},
+		"each name for a time":         {backup("{endTime: 1, aTimestamp: 1, doneAt: 1, runDuration: 1}"), backup("{endTime: 2, aTimestamp: 2, doneAt: 2, runDuration: 2}"), nil},
+		"a time west of UTC":           {backup("s: '2026-01-01T00:00:00Z'"), backup("s: '2026-01-01T00:00:00-05:00'"), nil},
+		"order of named items":         {backup("c: [{name: a}, {name: b}]"), backup("c: [{name: b}, {name: a}]"), nil},
+		"fields that the cluster sets": {job("a", 1, "{}"), job("a", 1, "spec: {nodeName: a, ttlSecondsAfterFinished: 0}"), nil},
+		"a name outside the metadata":  {backup("spec: {name: a}"), backup("spec: {name: b}"), []string{`backups/db: spec.name is "b" instead of "a".`}},
+		"a time inside a field's name": {backup("maxAttempts: 1"), backup("maxAttempts: 2"), []string{"backups/db: maxAttempts is 2 instead of 1."}},
 	} {
 		b := baseline{journal: new(journal), end: test.undisturbed, stableNames: map[ref]bool{test.undisturbed[0].withoutNamespace(): true}}
 		assert.Equal(t, test.want, b.differences(test.got), name)

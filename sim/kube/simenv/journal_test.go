@@ -240,3 +240,11 @@ func TestTheLineOfAWrite(t *testing.T) {
 		t.Run(name, func(t *testing.T) { assert.Equal(t, "create jobs/a: "+test.want, test.entry.String()) })
 	}
 }
+
+func TestErrorsThatDifferInADurationAreKeptOnce(t *testing.T) {
+	j := testJournal()
+	for _, d := range []string{"1s", "2h", "3m", "4.5ms", "6µs", "7ns"} {
+		j.logError("timeout after " + d)
+	}
+	assert.Equal(t, []string{"timeout after 1s"}, j.errors)
+}
