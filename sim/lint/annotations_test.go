@@ -32,11 +32,21 @@ func TestInjectedSidecar(t *testing.T) {
 	}
 	annotated := func(text, annotations string) string { return withPodMetadata(text, "annotations: {"+annotations+"}") }
 	plain := jobText("", app)
+	for _, stop := range []string{"curl :8200/agent/v1/quit", "killall vault"} {
+		checkRule(t, lint.InjectedSidecar, []ruleCase{{name: stop, input: annotated(jobText("", mainWith("args: ['"+stop+"']")), injectVault)}})
+	}
+	for _, stop := range []string{"curl :15020/quitquitquit", "scuttle", "linkerd-await", "curl :4191/shutdown", "pkill envoy", "killall envoy"} {
+		checkRule(t, lint.InjectedSidecar, []ruleCase{{name: stop, input: annotated(jobText("", mainWith("args: ['"+stop+"']")), istio+": 'false'")}})
+	}
 	checkRule(t, lint.InjectedSidecar, []ruleCase{
 		{name: "Vault", input: annotated(plain, injectVault), want: initOnly},
 		{name: "Vault with an init agent", input: annotated(plain, injectVault+", "+vaultAgent+"pre-populate: 'true'"), want: initOnly},
 		{name: "Vault without an init agent", input: annotated(plain, injectVault+", "+vaultAgent+"pre-populate: 'false'"), want: quit},
 		{name: "Vault with its own configuration", input: annotated(plain, injectVault+", "+vaultAgent+"configmap: agent")},
+		{name: "Vault with a cache", input: annotated(plain, injectVault+", "+vaultAgent+"cache-enable: 'true'"), want: quit},
+		{name: "Vault has injected already", input: annotated(plain, injectVault+", "+vaultAgent+"inject-status: injected")},
+		{name: "Vault only as an init container", input: annotated(plain, injectVault+", "+vaultAgent+"pre-populate-only: 'true'")},
+		{name: "Vault can be told to quit", input: annotated(plain, injectVault+", "+vaultAgent+"enable-quit: 'true'")},
 		{name: "a command stops the agent", input: annotated(jobText("", mainWith("command: [sh, -c], args: ['work; pkill vault']")), injectVault)},
 		{name: "Linkerd", input: annotated(plain, linkerd+": 'false'"), want: proxy("Linkerd", linkerd)},
 		{name: "a native sidecar", input: annotated(plain, istio+": 'true'")},
@@ -50,6 +60,7 @@ func TestInjectedSidecar(t *testing.T) {
 func TestMisplacedAnnotation(t *testing.T) {
 	const (
 		disrupt = "karpenter.sh/do-not-disrupt"
+		evict   = "cluster-autoscaler.kubernetes.io/safe-to-evict"
 		istio   = "sidecar.istio.io/inject"
 		vault   = vaultAgent + "inject"
 		move    = "move it to spec.template.metadata.annotations"
@@ -67,6 +78,7 @@ func TestMisplacedAnnotation(t *testing.T) {
 	const annotations = "annotations: {" + disrupt + ": 'true'}"
 	checkRule(t, lint.MisplacedAnnotation, []ruleCase{
 		{name: "Karpenter", input: onJob(disrupt, "true"), want: misplaced(disrupt, move)},
+		{name: "the cluster autoscaler", input: onJob(evict, "false"), want: misplaced(evict, move)},
 		{name: "Vault on", input: onJob(vault, "true"), want: misplaced(vault, "move all of Vault's annotations to spec.template.metadata.annotations, "+
 			`and let the agent exit, for example with vault.hashicorp.com/agent-pre-populate-only: "true"`)},
 		{name: "Vault off", input: onJob(vault, "false"), want: misplaced(vault, move)},

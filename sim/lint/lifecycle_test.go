@@ -15,6 +15,14 @@ func TestFailedHookStays(t *testing.T) {
 		evidence = "with hook-succeeded alone, Helm deletes the Job only after a success, and the next Job has the same name"
 	)
 	hook := func(spec string) string { return annotatedJob("check", pre+succeeded, spec, app) }
+	for _, name := range []string{"a-1", "a.1", "a-v2", "a-1-b", "a-1.b", "a-f3abc", "a-abc3f", "a2026"} {
+		checkRule(t, lint.FailedHookStays, []ruleCase{{name: "the version in " + name, input: annotatedJob(name, pre+succeeded, "", app)}})
+	}
+	for _, name := range []string{"a-s3", "a-3ab", "a-ab3", "a202"} {
+		checkRule(t, lint.FailedHookStays, []ruleCase{
+			{name: "no version in " + name, input: annotatedJob(name, pre+succeeded, "", app), want: aNote(field, message, evidence)},
+		})
+	}
 	checkRule(t, lint.FailedHookStays, []ruleCase{
 		{name: "Helm", input: hook(""), want: aNote(field, message, evidence)},
 		{name: "a TTL of five minutes", input: hook("ttlSecondsAfterFinished: 300,")},

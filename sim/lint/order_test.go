@@ -33,6 +33,18 @@ func TestNeededTooEarly(t *testing.T) {
 	secret := func(annotations string) string { return object("Secret", "db", annotations) }
 	generated := strings.Replace(migration(pre), "name: migrate", "generateName: migrate-", 1)
 	beforeOrdinary := lacksDB(helmHookField, asPreHook+tooLate+ordinarily+ownCopies)
+	for hook, phase := range map[string]string{
+		"argocd.argoproj.io/hook: Sync": "Sync",
+		"helm.sh/hook: post-install":    "PostSync",
+		"helm.sh/hook: pre-upgrade":     "PreSync",
+		"helm.sh/hook: post-upgrade":    "PostSync",
+	} {
+		checkRule(t, lint.NeededTooEarly, []ruleCase{{
+			name:  "Argo CD's phase for " + hook,
+			input: documents(migration(preSync), secret(hook+", "+wave("1"))),
+			want:  lacksDB(argoHookField, "Argo CD creates it in wave 0 of the PreSync phase, but "+tooLate+"in wave 1 of the "+phase+" phase"+move),
+		}})
+	}
 	checkRule(t, lint.NeededTooEarly, []ruleCase{
 		{name: "an ordinary object", input: documents(migration(pre), secret("")), want: beforeOrdinary},
 		{name: "a later hook", input: documents(migration(pre), secret(post+weight("2"))),
@@ -118,6 +130,8 @@ func TestJobAndWorkloadWaitForEachOther(t *testing.T) {
 		{name: "a command checks the migration", input: withInit("{name: check-db, args: [showMigrations]}"),
 			want: aNote(helmHookField, helmAdvice, postHook+afterReady+`"check-db" seems to wait for the migration`)},
 		{name: "it waits for something else", input: withInit("{name: wait-for-db}")},
+		{name: "its name says that it waits for the migration", input: withInit("{name: wait-for-migrations}"),
+			want: aNote(helmHookField, helmAdvice, postHook+afterReady+`"wait-for-migrations" seems to wait for the migration`)},
 		{name: "the Job's name alone starts with job", input: documents(annotatedJob("jobs", post, "", app), deployment("", "", "initContainers: [{name: w, args: [jobs]}]"))},
 		{name: "the workload is not part of a first install", input: documents(migration(post), deployment("helm.sh/hook: pre-upgrade", "", waits))},
 		{name: "the Job is not part of a first install", input: documents(migration("helm.sh/hook: post-upgrade"), deployment(preSync+", "+wave("-1"), "", waits))},

@@ -56,11 +56,21 @@ func TestDeadlineTooShort(t *testing.T) {
 	}
 	endsAll := endsRuns("20")
 	slow := workload.Outcome{After: time.Hour}
+	var started atomic.Int32
+	mostlyFails := lint.Checker{Workload: workload.Func(func(workload.Attempt) workload.Outcome {
+		if started.Add(1) <= 5 {
+			return slow
+		}
+		return workload.Outcome{ExitCode: 1}
+	})}
 	checkRule(t, lint.DeadlineTooShort, []ruleCase{
 		{name: "no deadline", input: jobText("", sleeps)},
 		{name: "more than half of the runs are late", input: jobText(minute, app), checker: inSomeTrials(11, slow), want: endsRuns("11")},
 		{name: "half of the runs are late", input: jobText(minute, app), checker: inSomeTrials(10, slow)},
 		{name: "runs that fail late", input: jobText(minute, app), do: "fail after 1h"},
+		{name: "most runs fail and the others are late", input: jobText(minute+"backoffLimit: 0,", app), checker: mostlyFails,
+			want: anError(field, "the deadline ends most runs that would complete",
+				"of 20 trial runs without a deadline 5 completed, 5 of them after more than 1m0s")},
 
 		{name: "a known command", input: jobText(minute, sleeps), want: endsAll},
 		{name: "an unknown command in another container", input: jobText(minute, "initContainers: [{name: i, image: i}], "+sleeps)},
