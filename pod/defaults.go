@@ -78,18 +78,34 @@ func (s *Spec) setDefaults() {
 	}
 }
 
+// setDefaults writes only the fields that change. A new pod shares its containers with a stored
+// template, which has its defaults already, and which another goroutine may be reading.
 func (c *Container) setDefaults() {
-	c.Env = replacing(c.Env, func(v *EnvVar) **EnvVarSource { return &v.ValueFrom }, (*EnvVarSource).fill)
-	c.Lifecycle = filled(c.Lifecycle, (*Lifecycle).fill)
-	c.Extra = filled(c.Extra, (*ExtraContainer).fill)
+	env := replacing(c.Env, func(v *EnvVar) **EnvVarSource { return &v.ValueFrom }, (*EnvVarSource).fill)
+	if !slices.Equal(c.Env, env) {
+		c.Env = env
+	}
+	setIfDifferent(&c.Lifecycle, filled(c.Lifecycle, (*Lifecycle).fill))
+	setIfDifferent(&c.Extra, filled(c.Extra, (*ExtraContainer).fill))
 	for _, probe := range [...]**Probe{&c.StartupProbe, &c.LivenessProbe, &c.ReadinessProbe} {
 		if *probe != nil {
-			*probe = (*probe).withDefaults()
+			setIfDifferent(probe, (*probe).withDefaults())
 		}
 	}
-	c.Resources.Limits, c.Resources.Requests = c.Resources.Limits.roundUp(), c.Resources.Requests.roundUp()
+	for _, list := range [...]*ResourceList{&c.Resources.Limits, &c.Resources.Requests} {
+		if rounded := list.roundUp(); !maps.Equal(*list, rounded) {
+			*list = rounded
+		}
+	}
 	if c.ImagePullPolicy == "" {
 		c.ImagePullPolicy = defaultPullPolicy(c.Image)
+	}
+}
+
+// setIfDifferent stores value in *to, unless *to has that value already.
+func setIfDifferent[T comparable](to *T, value T) {
+	if *to != value {
+		*to = value
 	}
 }
 
