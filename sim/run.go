@@ -110,11 +110,15 @@ func (c *Cluster) Settled() bool {
 // for example because a lost node is marked or the pods of a removed node are deleted.
 func (c *Cluster) ChangeDue(t time.Duration) bool {
 	for e := range c.orZero().loop.Pending {
-		isDueNow := e.At <= c.Elapsed()
+		if e.At <= c.Elapsed() {
+			return true
+		}
+		if e.At > t {
+			continue
+		}
 		// All Jobs of a settled cluster have finished, so a later sync of a Job does not count.
 		mayHaveEffect := e.Prospect() == loop.Unknown && !c.jobController.Owns(e.Task)
-		mayChangeInTime := e.At <= t && mayHaveEffect
-		if isDueNow || mayChangeInTime {
+		if mayHaveEffect {
 			return true
 		}
 	}

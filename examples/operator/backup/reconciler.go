@@ -77,7 +77,7 @@ func (r *Reconciler) release(ctx context.Context, req reconcile.Request) error {
 // start creates the Job for the current attempt of the Backup b.
 func (r *Reconciler) start(ctx context.Context, b *Backup) error {
 	const mebibyte = 1 << 20
-	doublings := b.Status.Job - 1
+	doublings := max(0, b.Status.Job-1)
 	memoryMiB := b.Spec.MemoryMiB << doublings
 	memory := resource.NewQuantity(memoryMiB*mebibyte, resource.BinarySI)
 	j := &batchv1.Job{

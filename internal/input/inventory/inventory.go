@@ -126,7 +126,7 @@ func (o *Object) group() group {
 
 // isInPlainFolder reports whether the object comes from a file in a folder that has no kustomization.
 func (o *Object) isInPlainFolder() bool {
-	isStandardInput := o.File == "-"
+	isStandardInput := filepath.Clean(o.File) == "-"
 	return !isStandardInput && o.inventory.kustomizations[filepath.Dir(o.File)] == nil
 }
 

@@ -88,9 +88,9 @@ func (j *journal) beginWrite(w *write) (_ explore.Moment, isDistinct bool) {
 // newMomentName returns the name that identifies a write in the name of a case, such as "create/jobs/pay".
 // If earlier writes have had the same name, it appends a number, as in "update/backups/db/status/2".
 func (j *journal) newMomentName(a action) string {
-	name := joinPath(a.verb, a.object.Resource, j.alias(a.object), a.subresource)
+	words := strings.Join([]string{a.verb, a.object.Resource, j.alias(a.object), a.subresource}, " ")
 	// Turn spaces into slashes. Earlier releases did so, and case names must not change between releases.
-	name = joinPath(strings.Fields(name)...)
+	name := joinPath(strings.Fields(words)...)
 	name = notInMomentName.ReplaceAllString(strings.ToLower(name), "-")
 	j.momentNameCounts[name]++
 	if n := j.momentNameCounts[name]; n > 1 {

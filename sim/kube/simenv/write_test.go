@@ -191,4 +191,5 @@ func TestANameWithASpaceIsShownAsItIs(t *testing.T) {
 func TestASpaceBecomesASlashInACaseName(t *testing.T) {
 	j := newJournal(func(ref) bool { return true })
 	assert.Equal(t, "create/jobs/my/job", j.newMomentName(action{verb: "create", object: jobRef("my job")}))
+	assert.Equal(t, "update/jobs/a/status", j.newMomentName(action{verb: "update", object: jobRef(" a "), subresource: "status"}))
 }
