@@ -14,7 +14,7 @@ import (
 )
 
 // lastRelease is the commit whose API must keep working.
-const lastRelease = "4c9aa55d8a9f3c1c8004d6b4ecf9c5ec280570c5"
+const lastRelease = "bd924f66a975676fa53a4c82b228292c68e86d6a"
 
 // usedByKube are the internal packages that released versions of sim/kube import. A user may
 // upgrade the root module alone, so they must stay compatible too.
