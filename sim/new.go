@@ -187,7 +187,8 @@ func (c *Cluster) startNodeComponents(numbering *store.Numbering, externals []st
 
 	client, source = c.connect(ComponentKubelet, events.PerNode)
 	c.kubelets = kubelets.New(kubelets.Options{
-		Loop: &c.loop, Guard: &c.guard, Budget: &c.budget, Pods: pods, Jobs: &c.store.Jobs, Numbering: numbering, Nodes: c.nodes,
+		Loop: &c.loop, Guard: &c.guard, Budget: &c.budget, Pods: pods, Jobs: &c.store.Jobs, CronJobs: &c.store.CronJobs,
+		Numbering: numbering, Nodes: c.nodes,
 		Workload: c.workload, Rules: cfg.Kubelet, Cadence: cfg.KubeletCadence, Seed: cfg.Seed, Latency: c.startLatency, Pool: c.pool,
 		Client: client, Events: source, Missing: &c.missing, PreemptEvery: cfg.PreemptEvery,
 		OnMount:   c.results.Mounted,

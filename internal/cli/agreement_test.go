@@ -39,13 +39,18 @@ func pick(t *rapid.T, label string, options ...string) string {
 
 func generatedJobSpec(t *rapid.T) string {
 	container := func(name string) string {
-		command := pick(t, "command", "", "sleep 30; exit 1", "sleep 7", "echo a && sleep 90 && exit 0", "false", "python x.py", "while true; do sleep 5; done")
+		command := pick(t, "command", "", "sleep 30; exit 1", "sleep 7", "echo a && sleep 90 && exit 0", "false", "python x.py", "while true; do sleep 5; done",
+			"./work; exit 3", "trap 'exit 0' TERM; sleep 20 & wait")
 		if command == "" {
 			return "{name: " + name + ", image: busybox}"
 		}
 		return fmt.Sprintf("{name: %s, image: busybox, command: [sh, -c, %q]}", name, command)
 	}
-	pod := "restartPolicy: " + pick(t, "policy", "Never", "OnFailure") + ", containers: [" + container("main") + "]"
+	containers := container("main")
+	if pick(t, "helper", "no", "no", "yes") == "yes" {
+		containers += ", " + container("helper")
+	}
+	pod := "restartPolicy: " + pick(t, "policy", "Never", "OnFailure") + ", containers: [" + containers + "]"
 	if pick(t, "init", "no", "no", "yes") == "yes" {
 		pod += ", initContainers: [{" + pick(t, "role", "", "restartPolicy: Always, ") + container("init")[1:] + "]"
 	}
@@ -54,12 +59,16 @@ func generatedJobSpec(t *rapid.T) string {
 		pick(t, "size", "", "completions: 3, parallelism: 2, "), pick(t, "deadline", "", "activeDeadlineSeconds: 400, "), pod)
 }
 
+func generatedMetadata(t *rapid.T) string {
+	return "{name: pi" + pick(t, "annotation", "", ", annotations: {jobsim.dev/run-time: 50s}") + "}"
+}
+
 func generatedDocuments(t *rapid.T, in *generatedInput, steps ...string) {
 	const head = "---\napiVersion: jobsim.dev/v1alpha1\n"
 	if rules := pick(t, "rules", "", "", "{run: %q}", "{container: main, run: %q}"); rules != "" {
 		run := pick(t, "run", "40% fail after 5s..40s else succeed after 10s..2m", "fail x2 after 3s, succeed after 1m")
 		in.Text += head + "kind: Workload\nrules: [" + fmt.Sprintf(rules, run) + "]\n"
-		in.Partial = strings.Contains(rules, "container") && strings.Contains(in.Text, "initContainers")
+		in.Partial = strings.Contains(rules, "container") && (strings.Contains(in.Text, "initContainers") || strings.Contains(in.Text, "helper"))
 	}
 	if step := pick(t, "step", append(steps, "", "")...); step != "" {
 		in.Text += head + "kind: Cluster\n" + step + "\n"
@@ -68,7 +77,7 @@ func generatedDocuments(t *rapid.T, in *generatedInput, steps ...string) {
 }
 
 var jobInputs = rapid.Custom(func(t *rapid.T) generatedInput {
-	in := generatedInput{Text: "apiVersion: batch/v1\nkind: Job\nmetadata: {name: pi}\nspec: " + generatedJobSpec(t) + "\n"}
+	in := generatedInput{Text: "apiVersion: batch/v1\nkind: Job\nmetadata: " + generatedMetadata(t) + "\nspec: " + generatedJobSpec(t) + "\n"}
 	generatedDocuments(t, &in,
 		"steps: [{at: 2s, suspend: job/pi}, {at: 1m, resume: job/pi}]",
 		"steps: [{at: 3s, evict: job/pi, chance: 70%}]",
@@ -78,8 +87,8 @@ var jobInputs = rapid.Custom(func(t *rapid.T) generatedInput {
 })
 
 var cronJobInputs = rapid.Custom(func(t *rapid.T) generatedInput {
-	in := generatedInput{Text: fmt.Sprintf("apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: pi}\nspec: {schedule: %q, concurrencyPolicy: %s, jobTemplate: {spec: %s}}\n",
-		pick(t, "schedule", "* * * * *", "*/5 * * * *"), pick(t, "concurrency", "Allow", "Forbid", "Replace"), generatedJobSpec(t))}
+	in := generatedInput{Text: fmt.Sprintf("apiVersion: batch/v1\nkind: CronJob\nmetadata: %s\nspec: {schedule: %q, concurrencyPolicy: %s, jobTemplate: {spec: %s}}\n",
+		generatedMetadata(t), pick(t, "schedule", "* * * * *", "*/5 * * * *"), pick(t, "concurrency", "Allow", "Forbid", "Replace"), generatedJobSpec(t))}
 	generatedDocuments(t, &in,
 		"steps: [{at: 4m, suspend: cronjob/pi}, {at: 17m, resume: cronjob/pi}]",
 		"steps: [{at: 3m, stopController: cronjob-controller}, {at: 16m, startController: cronjob-controller}]",

@@ -138,7 +138,7 @@ func (in *input) read(e *environment) (*load.Input, error) {
 	}
 	in.cluster.apply(got)
 	if l.Lint {
-		got.Notes = nil
+		got.Notes = slices.DeleteFunc(got.Notes, func(note manifest.Warning) bool { return note.Reason != manifest.ReasonUnknownField })
 		got.Warnings = slices.DeleteFunc(got.Warnings, isIgnoredByLint)
 	}
 	in.printRemarks(e, got)

@@ -44,7 +44,7 @@ func (e *environment) assume(list ...load.Assumption) {
 			followed = append(followed, a.Subject+": "+a.Detail)
 		case load.AssumedSuccess:
 			succeed = append(succeed, a.Subject)
-		case load.AssumedPlatform, load.AssumedSidecar, load.AssumedNeighbor:
+		case load.AssumedPlatform, load.AssumedSidecar, load.AssumedNeighbor, load.AssumedDespiteAnnotation:
 			e.note(a.String())
 		default:
 			e.warn(a.String())

@@ -59,7 +59,7 @@ func shellCommand(e *environment) *cobra.Command {
 			sh := newShell(e)
 			sh.greet()
 			if !slices.ContainsFunc(files, isStory) { // a story selects its own defaults
-				if err := sh.do(cmd.Context(), story.DefaultsV4, io.Discard); err != nil {
+				if err := sh.do(cmd.Context(), story.DefaultsV5, io.Discard); err != nil {
 					return err
 				}
 			}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/annotation"
+	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/job"
@@ -98,6 +100,8 @@ func Attempt(o jobsim.Object) (kind string, spec *pod.Spec, a workload.Attempt) 
 	}
 	spec = PodSpec(o)
 	a.SharedPID = !shell.IsInit(spec)
+	runTime, _ := RunTime(o) // an invalid value counts as no annotation
+	hidden.Set(&a, annotation.Pod{Spec: spec, RunTime: runTime})
 	return kind, spec, a
 }
 

@@ -10,10 +10,12 @@ func HasOnlyResponses(o workload.Outcome) bool {
 	return endIsNotFromRule && hasResponse
 }
 
-// WithResponses returns o with the responses to SIGTERM and to probes copied from source. The response to
-// probes is copied only if a rule's onProbe has set it.
+// WithResponses returns o with the responses to SIGTERM and to probes copied from source. A response
+// is copied only if a rule's onTerm or onProbe has set it.
 func WithResponses(o, source workload.Outcome) workload.Outcome {
-	o.Term = source.Term
+	if source.Term != nil {
+		o.Term = source.Term
+	}
 	if hasOnProbe(source) {
 		o.Health = source.Health
 	}

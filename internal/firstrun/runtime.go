@@ -1,25 +1,23 @@
 package firstrun
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/annotation"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// RunTimeAnnotation says how long the regular containers of a Job, CronJob or Pod run before they succeed.
-const RunTimeAnnotation = "jobsim.dev/run-time"
+// RunTimeAnnotation says how long the work of the regular containers of a Job, CronJob or Pod takes.
+const RunTimeAnnotation = annotation.RunTime
 
-// RunTime returns the object's annotated run time, or 0 if it has none. The annotation may be on the
-// object, on its Job template or on its pod template, and the outermost one counts. If the value is
-// invalid, RunTime returns 0 and an error.
-func RunTime(o jobsim.Object) (time.Duration, error) {
+// Annotations returns the annotations of the object, of its Job template and of its pod template, in that order.
+func Annotations(o jobsim.Object) []map[string]string {
 	places := []map[string]string{o.GetObjectMeta().Annotations}
 	switch o := o.(type) {
 	case *job.Job:
@@ -27,32 +25,25 @@ func RunTime(o jobsim.Object) (time.Duration, error) {
 	case *cronjob.CronJob:
 		places = append(places, o.Spec.JobTemplate.Annotations, o.Spec.JobTemplate.Spec.Template.Annotations)
 	}
-	for _, annotations := range places {
-		text, found := annotations[RunTimeAnnotation]
-		if !found {
-			continue
-		}
-		d, err := time.ParseDuration(text)
-		if err != nil || d <= 0 {
-			return 0, fmt.Errorf("annotation %s: Invalid value: %q: must be a length of time above 0, such as 90s, 40m or 26h", RunTimeAnnotation, text)
-		}
-		return d, nil
-	}
-	return 0, nil
+	return places
+}
+
+// RunTime returns the object's annotated run time, or 0 if it has none. The annotation may be on the
+// object, on its Job template or on its pod template, and the outermost one counts. If the value is
+// invalid, RunTime returns 0 and an error.
+func RunTime(o jobsim.Object) (time.Duration, error) {
+	return annotation.ParseRunTime(Annotations(o)...)
 }
 
 // RunTimeIn returns the annotated run time for the attempt's container, or 0 if there is none. It looks up
-// the pod and its owners in c, so it also works for objects that were created while c was running. The
-// annotation applies only to regular containers, not to init containers.
+// the pod and its owners in c. Only stories with "defaults v4" and released versions of sim/kube use it. All
+// other code uses [RunTimeRule].
 func RunTimeIn(c *sim.Cluster, a workload.Attempt) time.Duration {
 	p := c.Pod(a.Namespace, a.Pod)
 	if p == nil {
 		return 0
 	}
-	isRegular := slices.ContainsFunc(p.Spec.Containers, func(regular pod.Container) bool {
-		return regular.Name == a.Container
-	})
-	if !isRegular {
+	if !IsRegular(&p.Spec, a.Container) {
 		return 0
 	}
 	var source jobsim.Object = p
@@ -73,4 +64,9 @@ func cronJobOrSelf(c *sim.Cluster, j *job.Job) jobsim.Object {
 		return cron
 	}
 	return j
+}
+
+// IsRegular reports whether the named container is in spec.containers, and so is neither an init container nor a sidecar.
+func IsRegular(spec *pod.Spec, container string) bool {
+	return slices.ContainsFunc(spec.Containers, func(c pod.Container) bool { return c.Name == container })
 }

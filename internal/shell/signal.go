@@ -91,7 +91,7 @@ func Respond(c *pod.Container, isInit bool, start time.Time, elapsed time.Durati
 // responseWithoutTrap returns a command's response to a SIGTERM that runs no trap. The signal ends
 // the command, unless the script ignores the signal or the command runs as PID 1.
 func (s *sigterm) responseWithoutTrap(c *pod.Container) Response {
-	if slices.ContainsFunc(commandLine(c), sourcesFile.MatchString) {
+	if SourcesFile(c) {
 		s.assume("the files that the script sources set no trap")
 	}
 	switch {

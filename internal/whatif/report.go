@@ -9,6 +9,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
@@ -120,7 +121,7 @@ func countWorkDone(runs []sim.ContainerRun, spec *pod.Spec) int {
 	done := map[string]bool{} // by pod name or completion index
 	for _, run := range runs {
 		succeeded := run.Exited && run.ExitCode == 0
-		if !succeeded || !isRegular(spec, run.Container) {
+		if !succeeded || !firstrun.IsRegular(spec, run.Container) {
 			continue
 		}
 		successesByPod[run.Pod]++
@@ -135,11 +136,6 @@ func countWorkDone(runs []sim.ContainerRun, spec *pod.Spec) int {
 		}
 	}
 	return len(done)
-}
-
-// isRegular reports whether the named container is in spec.Containers, as opposed to spec.InitContainers.
-func isRegular(spec *pod.Spec, container string) bool {
-	return slices.ContainsFunc(spec.Containers, func(c pod.Container) bool { return c.Name == container })
 }
 
 // Has reports whether the case has any of the consequences.

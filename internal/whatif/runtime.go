@@ -10,6 +10,7 @@ import (
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -77,12 +78,16 @@ func (s *Subject) chooseRunTime() {
 
 	// Init containers run one after the other, and regular containers run side by side.
 	var initTime, regularTime time.Duration
+	var longestSleep time.Duration // of the containers whose run time is unknown
 	for _, a := range s.firstAttempts() {
 		o := work.Run(a)
 		s.updateSource(o)
 		s.recordAssumedTime(a, o)
+		if o.Assumed {
+			longestSleep = max(longestSleep, leastTime(a))
+		}
 		longest := s.longestTime(a, o)
-		if isRegular(&s.spec.Template.Spec, a.Container) {
+		if firstrun.IsRegular(&s.spec.Template.Spec, a.Container) {
 			regularTime = max(regularTime, longest)
 		} else {
 			initTime += longest
@@ -91,7 +96,7 @@ func (s *Subject) chooseRunTime() {
 
 	switch s.RunTime.Source {
 	case Unknown:
-		s.RunTime.ShortSeconds = s.guessedRunTime.Seconds()
+		s.RunTime.ShortSeconds = max(s.guessedRunTime, longestSleep).Seconds()
 	case FromHistory:
 		s.RunTime.Seconds = slices.Max(s.Past).Seconds()
 		s.RunTime.PastRuns = len(s.Past)
@@ -184,13 +189,21 @@ func (s *Subject) assumedTime(a workload.Attempt, o workload.Outcome) (time.Dura
 		return 0, false
 	}
 	if o.Assumed { // o is only a default, because nothing says what the container does
-		return s.estimateRunTime(a, o), true
+		return max(s.estimateRunTime(a, o), leastTime(a)), true
 	}
 	isInstantCommand := o.After == 0 && !s.HasWorkload // a time of 0 in the user's own workload is kept
 	if isInstantCommand {                              // a run of 0s would leave no moment at which to inject a failure
 		return min(instantRunTime, s.guessedRunTime), true
 	}
 	return 0, false
+}
+
+// leastTime returns the total of the sleeps that the attempt's command must pass in order to succeed.
+func leastTime(a workload.Attempt) time.Duration {
+	if a.Spec == nil {
+		return 0
+	}
+	return shell.LeastTime(a.Spec)
 }
 
 // estimateRunTime returns the run time to assume for a container whose behavior is unknown. o is the
@@ -201,7 +214,7 @@ func (s *Subject) estimateRunTime(a workload.Attempt, o workload.Outcome) time.D
 	if !hasAnnotation && len(s.Past) == 0 { // nothing is known about the Job's run time
 		return s.guessedRunTime
 	}
-	if !hasAnnotation && isRegular(&s.spec.Template.Spec, a.Container) {
+	if !hasAnnotation && firstrun.IsRegular(&s.spec.Template.Spec, a.Container) {
 		// The longest past Job gives the time. Pods that run one after the other divide it among them.
 		timePerPod := slices.Max(s.Past) / time.Duration(s.podBatches())
 		return max(time.Second, timePerPod)
@@ -287,7 +300,7 @@ func (s *Subject) longRunTimeToTry() time.Duration {
 		interval = max(interval, leastInterval)
 	}
 	long := s.runTimeThatFits(longRunTime, longQuartersOfLimit, interval)
-	if long <= s.guessedRunTime {
+	if long.Seconds() <= s.RunTime.ShortSeconds {
 		return 0
 	}
 	return long

@@ -11,6 +11,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -62,7 +63,7 @@ func (s *Subject) anonymousSpec() *job.Spec {
 	for i := range len(template.InitContainers) + len(template.Containers) {
 		c := template.Container(i)
 		images = append(images, c.Image)
-		if _, isCommandSimulated := workload.CommandOutcome(c); !isCommandSimulated {
+		if _, isCommandSimulated := workload.CommandOutcome(c); !isCommandSimulated && shell.LeastTime(c) == 0 {
 			firstWithImage := slices.Index(images, c.Image)
 			anonymize(c, firstWithImage)
 		}

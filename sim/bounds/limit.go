@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -55,8 +56,11 @@ func TimeToLimitIn(cfg sim.Config, j *job.Job) (time.Duration, error) {
 	for _, c := range slices.Concat(template.InitContainers, template.Containers) {
 		var r workload.Extent
 		if cfg.Workload != nil {
+			_, _, a := firstrun.Attempt(j)
+			a.Container = c.Name
+			a.Spec = &c
 			var err error
-			r, err = workload.ExtentOf(cfg.Workload, workload.Attempt{Namespace: j.Namespace, Job: j.Name, Container: c.Name, Spec: &c})
+			r, err = workload.ExtentOf(cfg.Workload, a)
 			if err != nil && !errors.Is(err, workload.ErrNoExtent) {
 				return 0, err
 			}

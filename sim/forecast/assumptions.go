@@ -60,7 +60,12 @@ func (j *inputJob) describeAssumption(c pod.Container, src source) (l lines) {
 	case assumedToKeepRunning:
 		l.add("Container %s is assumed to keep running, because the input does not show how long it takes; use --do to say how it ends.", c.Name)
 	case fromAnnotation:
-		l.add("Container %s is assumed to succeed after %s, as the annotation %s says.", c.Name, formatDuration(o.After), firstrun.RunTimeAnnotation)
+		if o.ExitCode == 0 {
+			l.add("Container %s is assumed to succeed after %s, as the annotation %s says.", c.Name, formatDuration(o.After), firstrun.RunTimeAnnotation)
+		} else {
+			l.add("Container %s is assumed to run for %s, as the annotation %s says. Its command then exits with %d; use --do if it does not.",
+				c.Name, formatDuration(o.After), firstrun.RunTimeAnnotation, o.ExitCode)
+		}
 		l = append(l, j.describeEarlyEnds(c, o)...)
 	case fromCommand:
 		behavior := o.String()

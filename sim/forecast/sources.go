@@ -2,13 +2,11 @@ package forecast
 
 import (
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/job"
-	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -51,7 +49,12 @@ func (j *inputJob) inferOutcome(container string, index int) (workload.Outcome, 
 		return workload.Outcome{ExitCode: 1, After: j.estimateFailedRunTime()}, assumedToFail
 	}
 	if j.annotatedRunTime > 0 && j.isRegularContainer(container) {
-		return workload.Outcome{After: j.annotatedRunTime}, fromAnnotation
+		spec := j.containers[container]
+		o := firstrun.Annotated(&j.Spec.Template.Spec, &spec, j.annotatedRunTime)
+		if o.Hang {
+			return o, fromCommand
+		}
+		return o, fromAnnotation
 	}
 	if o, ok := j.earlierJobOutcomes[container]; ok {
 		return o, fromPastRuns
@@ -72,7 +75,7 @@ func (j *inputJob) inferOutcome(container string, index int) (workload.Outcome, 
 // isRegularContainer reports whether the named container is in spec.containers of the Job's template, and
 // so is neither an init container nor a sidecar.
 func (j *inputJob) isRegularContainer(container string) bool {
-	return slices.ContainsFunc(j.Spec.Template.Spec.Containers, func(c pod.Container) bool { return c.Name == container })
+	return firstrun.IsRegular(&j.Spec.Template.Spec, container)
 }
 
 // failsLikeMissingPods reports whether the forecast assumes that the named container fails, as earlier pods

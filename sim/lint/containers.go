@@ -63,13 +63,8 @@ func (s *subject) containers() []container {
 // scripted or, if there is none, from the run-time annotation or the command. The result is zero if
 // the behavior is unknown.
 func (s *subject) possibleRuns(c container) workload.Extent {
-	if s.scriptedBehavior == nil {
-		if s.usesAnnotatedRunTime(c) {
-			return workload.Extent{Shortest: s.annotatedRunTime, Longest: s.annotatedRunTime, MaySucceed: true}
-		}
-		if !c.hasKnownOutcome() {
-			return workload.Extent{}
-		}
+	if s.scriptedBehavior == nil && !s.usesAnnotatedRunTime(c) && !c.hasKnownOutcome() {
+		return workload.Extent{}
 	}
 	// Look up the behavior of the container's first run, as if the container had no probes.
 	unprobed := *c.Container

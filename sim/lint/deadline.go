@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/sim/bounds"
 )
 
@@ -15,8 +16,11 @@ func (s *subject) deadlineTooShort() (*Finding, error) {
 		return nil, nil
 	}
 	trials, err := s.runTrials()
-	if err != nil || trials == nil {
+	if err != nil {
 		return nil, err
+	}
+	if trials == nil {
+		return s.sleepsPastDeadline(deadline), nil
 	}
 	late := len(completedAfter(trials, deadline))
 	endsMostRuns := int64(late) > trials.Complete/2
@@ -29,6 +33,27 @@ func (s *subject) deadlineTooShort() (*Finding, error) {
 		Arithmetic: fmt.Sprintf("of %d trial runs without a deadline %d completed, %d of them after more than %s",
 			Trials, trials.Complete, late, deadline),
 	}, nil
+}
+
+// sleepsPastDeadline reports a deadline that expires while a container still sleeps. The rest of the
+// container's command may be unknown.
+func (s *subject) sleepsPastDeadline(deadline time.Duration) *Finding {
+	if s.isCompletionOptional() || s.sharesProcesses() { // another container may end the sleep
+		return nil
+	}
+	for _, c := range s.containers() {
+		least := shell.LeastTime(c.Container)
+		runs := s.possibleRuns(c)
+		hasOtherFault := runs.MayFail || runs.MayHang
+		if least > deadline && !c.isSidecar() && !s.usesAnnotatedRunTime(c) && !hasOtherFault {
+			return &Finding{
+				Field:      s.jobPathPrefix + "spec.activeDeadlineSeconds",
+				Message:    "the deadline ends every run before it can complete",
+				Arithmetic: fmt.Sprintf("the command of container %s sleeps for %s, and the deadline is %s", c.Name, least, deadline),
+			}
+		}
+	}
+	return nil
 }
 
 // deadlineCutsRetries reports a deadline that leaves no time for all the retries that the

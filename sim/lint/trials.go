@@ -5,6 +5,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/job"
@@ -82,29 +83,11 @@ func (s *subject) containerBehavior() workload.Workload {
 	if s.scriptedBehavior != nil {
 		return s.scriptedBehavior
 	}
-	if s.annotatedRunTime == 0 {
-		return workload.FromCommand()
-	}
-	// Each container that the annotation covers gets a rule. The others behave as their commands say.
-	script := &workload.Script{Else: workload.FromCommand()}
-	for _, c := range s.containers() {
-		if s.usesAnnotatedRunTime(c) {
-			rule := workload.ScriptRule{Container: c.Name, Run: workload.Outcome{After: s.annotatedRunTime}}
-			script.Rules = append(script.Rules, rule)
-		}
-	}
-	return script
+	return &workload.Script{Rules: []workload.ScriptRule{firstrun.RunTimeRule()}, Else: workload.FromCommand()}
 }
 
-// usesAnnotatedRunTime reports whether the annotation jobsim.dev/run-time gives the container's run
-// time. If the annotation is set, it applies to each regular container, except one whose command runs
-// forever.
-func (s *subject) usesAnnotatedRunTime(c container) bool {
-	if s.annotatedRunTime == 0 || c.isInit {
-		return false
-	}
-	return !c.hasEndlessCommand()
-}
+// usesAnnotatedRunTime reports whether the annotation jobsim.dev/run-time applies to the container.
+func (s *subject) usesAnnotatedRunTime(c container) bool { return s.annotatedRunTime > 0 && !c.isInit }
 
 // maxPodsFromManifest limits the parallelism and completions of a Job that the linter simulates if the
 // user gives no workload.
@@ -127,18 +110,14 @@ func (s *subject) canSimulateFromManifest() bool {
 	return true
 }
 
-// isKnownToSucceed reports whether the container has an annotated run time or a command that exits
-// with code 0, and has no probe or restartPolicy that could change its outcome.
+// isKnownToSucceed reports whether the container succeeds according to its annotated run time or its
+// command, and has no probe or restartPolicy that could change its outcome.
 func (s *subject) isKnownToSucceed(c container) bool {
 	if c.HasProbes() || c.RestartPolicy != nil {
 		return false
 	}
-	if s.usesAnnotatedRunTime(c) {
-		return true
-	}
-	outcome, isUnderstood := workload.CommandOutcome(c.Container)
-	succeeds := !outcome.Hang && outcome.ExitCode == 0
-	return isUnderstood && succeeds
+	runs := s.possibleRuns(c)
+	return runs.MaySucceed && !runs.MayFail && !runs.MayHang
 }
 
 // trialJob returns a shallow copy of the Job for simulations. It removes the settings that would cut

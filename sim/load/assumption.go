@@ -42,6 +42,9 @@ type AssumptionKind string
 const (
 	// AssumedCommand means that a container does what its command says. It needs no action.
 	AssumedCommand AssumptionKind = "Command"
+	// AssumedDespiteAnnotation means that the command of a container conflicts with its annotated run time.
+	// Detail says how, as in "never exits".
+	AssumedDespiteAnnotation AssumptionKind = "DespiteAnnotation"
 	// AssumedSuccess means that nothing describes a container, so it succeeds after
 	// [workload.DefaultRunTime].
 	AssumedSuccess AssumptionKind = "Success"
@@ -63,6 +66,9 @@ func (a Assumption) String() string {
 	switch a.Kind {
 	case AssumedCommand:
 		return "following the command of " + a.Subject + ": " + a.Detail
+	case AssumedDespiteAnnotation:
+		return a.Subject + " has the annotation " + firstrun.RunTimeAnnotation + ", but its command " + a.Detail +
+			"; to change that, give a Workload or use --do"
 	case AssumedSidecar:
 		return "assuming that a sidecar runs until its pod ends: " + a.Subject
 	case AssumedNeighbor:
@@ -97,6 +103,7 @@ func (in *Input) unmatched(rules *workload.Script, late bool) (list []Assumption
 		if spec == nil {
 			continue
 		}
+		runTime, _ := firstrun.RunTime(o)
 		if late {
 			attempt.Replica = math.MaxInt32 - 1
 			if isIndexed := attempt.Index == 0; isIndexed {
@@ -110,14 +117,15 @@ func (in *Input) unmatched(rules *workload.Script, late bool) (list []Assumption
 			attempt.Sidecar = spec.HasSidecar(c.Name)
 			outcome := work.Run(attempt)
 			wrong, isUnmatched := errors.AsType[*workload.UnmatchedError](outcome.Err)
-			hasOnlyResponses := rules.Else == nil && (outcome.Assumed || outcome.FollowTerm)
+			isAnnotated := runTime > 0 && firstrun.IsRegular(spec, c.Name)
+			hasOnlyResponses := rules.Else == nil && !isAnnotated && (outcome.Assumed || outcome.FollowTerm)
 			if !isUnmatched && !hasOnlyResponses {
 				continue
 			}
 			subject := fmt.Sprintf("container %s of %s %s", c.Name, kind, firstrun.Name(o))
 			if hasOnlyResponses {
 				subject += " (its rule has only onTerm or onProbe)"
-			} else if in.Workload != nil && len(rules.Rules) > 0 {
+			} else if in.Workload != nil && len(wrong.Keys) > 0 {
 				why := wrong.Reason()
 				if kind == "cronjob" {
 					why += "; its Jobs are named " + firstrun.Name(o) + "-*"

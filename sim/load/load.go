@@ -191,6 +191,7 @@ func (l Loader) Files(names ...string) (*Input, error) {
 		in.Warnings = append(in.Warnings, manifest.Warning{Text: describeSkipped(skipped)})
 	}
 	in.warnOfRemovedAPIs()
+	in.noteUnknownAnnotations()
 	in.acceptSchedulers(slices.Concat(l.Schedulers, in.Setup.Config(sim.Config{}).ExternalSchedulers))
 	if in.Setup != nil {
 		in.Setup.Namespace = l.Namespace

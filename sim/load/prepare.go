@@ -45,8 +45,9 @@ type Run struct {
 // and the other methods of Input make this decision through the same code, so they give the same results.
 //
 // A container does what the first matching Workload rule says. Without a rule, a regular container
-// succeeds after the time in the annotation jobsim.dev/run-time of its Job, CronJob or Pod. Without
-// either, a container follows its command, if [workload.FromCommand] understands it. Otherwise it is
+// runs for the time in the annotation jobsim.dev/run-time of its Job, CronJob or Pod. It then succeeds,
+// unless its command is certain to fail or never to exit. Without a rule or an annotation, a container
+// follows its command, if [workload.FromCommand] understands it. Otherwise it is
 // assumed to succeed after [workload.DefaultRunTime] or, if it is a native sidecar, to run until its
 // pod ends. The Job's explanation says so.
 //
@@ -98,8 +99,11 @@ func (r *Run) extendSumForDefaults(in *Input) {
 	if slices.ContainsFunc(inAnyRun, func(a Assumption) bool { return a.changedSinceV3 }) {
 		r.extendSum("SIGTERM")
 	}
-	if len(in.runTimeRules()) > 0 {
+	if slices.ContainsFunc(in.Objects, func(o jobsim.Object) bool { return len(in.annotatedRuns(o)) > 0 }) {
 		r.extendSum(firstrun.RunTimeAnnotation)
+	}
+	for _, o := range in.Objects {
+		r.checkAnnotated(in, o)
 	}
 }
 
@@ -199,8 +203,8 @@ func (in *Input) config(o Options) sim.Config {
 	return in.Setup.Config(cfg)
 }
 
-// rules returns a copy of the input's rules for container behavior, followed by the rules for its
-// annotated run times. There may be no rules.
+// rules returns a copy of the input's rules for container behavior, followed by the rule for
+// annotated run times.
 func (in *Input) rules() *workload.Script {
 	var script workload.Script
 	if in.Workload != nil {

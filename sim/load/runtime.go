@@ -2,67 +2,98 @@ package load
 
 import (
 	"errors"
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/annotation"
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/input/placeholders"
+	"github.com/jobsim/jobsim/internal/shell"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/text/near"
+	"github.com/jobsim/jobsim/sim/manifest"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // withRunTimes returns a copy of the Workload's rules that also honors the run-time annotations. It
-// appends rules for the annotated containers that lack one. It also changes the given rules, so that an
-// annotation takes precedence wherever a rule would follow the container's command.
+// appends a rule for the annotated containers. It also changes the given rules, so that an annotation
+// applies wherever a rule would follow the container's command.
 func (in *Input) withRunTimes(rules []workload.ScriptRule) []workload.ScriptRule {
+	annotated := firstrun.RunTimeRule(in.Objects...)
 	rules = slices.Clone(rules)
-	skipNone := func(workload.Attempt) bool { return false }
-	if all := in.annotatedRules(skipNone); len(all) > 0 {
-		for i := range rules {
-			rules[i].Run = workload.OverrideCommand(rules[i].Run, all...)
-		}
+	for i := range rules {
+		rules[i].Run = workload.OverrideCommand(rules[i].Run, annotated)
 	}
-	return append(rules, in.runTimeRules()...)
+	return append(rules, annotated)
 }
 
-// runTimeRules returns the rules for the run-time annotations. It leaves out the containers that already
-// have a Workload rule.
-func (in *Input) runTimeRules() []workload.ScriptRule { return in.annotatedRules(in.hasRuleFor) }
-
-// annotatedRules turns the run-time annotations of the objects into Workload rules. Each rule makes one
-// regular container succeed after the annotated time. A container gets no rule if skip returns true for
-// its first attempt.
-func (in *Input) annotatedRules(skip func(workload.Attempt) bool) []workload.ScriptRule {
-	var rules []workload.ScriptRule
-	for _, o := range in.Objects {
-		runTime, _ := firstrun.RunTime(o) // the Loader reports an invalid value
-		kind, spec, attempt := firstrun.Attempt(o)
-		if runTime == 0 || spec == nil {
-			continue
-		}
-		for _, c := range spec.Containers {
-			attempt.Container = c.Name
-			attempt.Image = c.Image
-			attempt.Spec = &c
-			if skip(attempt) {
-				continue
-			}
-			rule := workload.ScriptRule{Namespace: attempt.Namespace, Container: c.Name, Run: workload.Outcome{After: runTime}}
-			if kind == "pod" {
-				rule.Pod = namePattern(o)
-			} else {
-				rule.Job = namePattern(o)
-			}
-			if kind == "cronjob" {
-				const slotDigits = 8 // the name of a scheduled Job ends in minutes since 1970, such as 29970840
-				rule.Job += "-" + strings.Repeat("?", slotDigits)
-			}
-			rules = append(rules, rule)
-		}
-	}
-	return rules
+// An annotatedRun is the first run of a container whose outcome comes from the run-time annotation.
+type annotatedRun struct {
+	subject string
+	attempt workload.Attempt
+	outcome workload.Outcome
 }
 
-// hasRuleFor reports whether the Workload document has a rule for the attempt. Rules with a pod pattern do
+// annotatedRuns lists the containers of o that have an annotated run time, and whose end no Workload rule decides.
+func (in *Input) annotatedRuns(o jobsim.Object) (list []annotatedRun) {
+	runTime, _ := firstrun.RunTime(o) // the Loader reports an invalid value
+	kind, spec, attempt := firstrun.Attempt(o)
+	if runTime == 0 || spec == nil {
+		return nil
+	}
+	for _, c := range spec.Containers {
+		attempt.Container = c.Name
+		attempt.Image = c.Image
+		attempt.Spec = &c
+		if !in.hasRuleFor(attempt) {
+			subject := fmt.Sprintf("container %s of %s %s", c.Name, kind, firstrun.Name(o))
+			list = append(list, annotatedRun{subject: subject, attempt: attempt, outcome: firstrun.Annotated(spec, &c, runTime)})
+		}
+	}
+	return list
+}
+
+// checkAnnotated records where the commands of an object's containers conflict with its annotated run time.
+// It also changes the input's checksum if earlier jobsim releases simulated those containers differently.
+func (r *Run) checkAnnotated(in *Input, o jobsim.Object) {
+	for _, run := range in.annotatedRuns(o) {
+		if run.followsCommand() {
+			r.extendSum("annotation and command")
+		}
+		if conflict := run.conflict(); conflict != "" {
+			r.Assumptions = append(r.Assumptions, Assumption{Kind: AssumedDespiteAnnotation, Subject: run.subject, Detail: conflict})
+		}
+	}
+}
+
+// followsCommand reports whether the container does more than succeed after the annotated time.
+func (r annotatedRun) followsCommand() bool {
+	o := r.outcome
+	return o.Hang || o.ExitCode != 0 || o.FollowTerm || o.Term != nil || o.Health != nil
+}
+
+// conflict says how the container's command contradicts the annotation, or returns "" if it does not.
+func (r annotatedRun) conflict() string {
+	switch {
+	case r.outcome.Hang:
+		if assuming := workload.CommandAssumption(r.attempt.Spec); assuming != "" {
+			return "never exits, " + assuming
+		}
+		return "never exits"
+	case r.outcome.ExitCode != 0:
+		return fmt.Sprintf("ends with a failure, so each attempt exits with %d after %s", r.outcome.ExitCode, r.outcome.After)
+	case shell.LeastTime(r.attempt.Spec) > r.outcome.After:
+		return fmt.Sprintf("sleeps for %s, but is simulated with the annotated %s", shell.LeastTime(r.attempt.Spec), r.outcome.After)
+	case r.outcome.Term != nil:
+		return "traps SIGTERM, so the trap decides how the container stops"
+	}
+	return ""
+}
+
+// hasRuleFor reports whether the Workload document says how the attempt ends. Rules with a pod pattern do
 // not count, because they may match only some pods.
 func (in *Input) hasRuleFor(a workload.Attempt) bool {
 	if in.Workload == nil {
@@ -70,22 +101,42 @@ func (in *Input) hasRuleFor(a workload.Attempt) bool {
 	}
 	forAllPods := *in.Workload
 	forAllPods.Rules = slices.DeleteFunc(slices.Clone(forAllPods.Rules), func(r workload.ScriptRule) bool { return r.Pod != "" })
-	unmatched, isUnmatched := errors.AsType[*workload.UnmatchedError](forAllPods.Run(a).Err)
+	o := forAllPods.Run(a)
+	unmatched, isUnmatched := errors.AsType[*workload.UnmatchedError](o.Err)
 	noRuleMatches := isUnmatched && unmatched.Unit == "rule" // any other unit is a mismatch inside a matching rule
-	return !noRuleMatches
-}
-
-// namePattern returns a pattern that matches the object's name, also if the name will be generated.
-func namePattern(o jobsim.Object) string {
-	m := o.GetObjectMeta()
-	if m.Name == "" {
-		return m.GenerateName + strings.Repeat("?", firstrun.GeneratedLength)
-	}
-	return m.Name
+	return !noRuleMatches && !firstrun.HasOnlyResponses(o)
 }
 
 // checkRunTime returns an error if the object's annotated run time is invalid.
 func checkRunTime(o jobsim.Object) error {
 	_, err := firstrun.RunTime(o)
 	return err
+}
+
+// noteUnknownAnnotations adds a note for each annotation that looks like a misspelling of one of jobsim's own.
+func (in *Input) noteUnknownAnnotations() {
+	for i, o := range in.Objects {
+		for _, annotations := range firstrun.Annotations(o) {
+			for _, key := range slices.Sorted(maps.Keys(annotations)) {
+				if text := describeUnknownAnnotation(key); text != "" {
+					in.Notes = append(in.Notes, manifest.Warning{Place: in.Origins[i].Place, Text: text, Reason: manifest.ReasonUnknownField})
+				}
+			}
+		}
+	}
+}
+
+// describeUnknownAnnotation returns a note about an annotation's key, or "" if the key is known or not meant for jobsim.
+func describeUnknownAnnotation(key string) string {
+	if slices.Contains(annotation.Keys, key) || key == placeholders.Annotation {
+		return ""
+	}
+	text := "jobsim ignores the annotation " + legible.Line(key)
+	if meant := near.Word(key, annotation.Keys); meant != "" {
+		return text + "; did you mean " + meant + "?"
+	}
+	if strings.HasPrefix(key, annotation.Prefix) {
+		return text + "; it knows " + legible.List(annotation.Keys)
+	}
+	return ""
 }

@@ -101,8 +101,8 @@ type Warning struct {
 	Place
 	// Text names the field or object and describes the possible consequence.
 	Text string
-	// Reason classifies the warning for programs. It is [ReasonDuplicateField],
-	// [ReasonRemovedAPI], or empty for any other warning.
+	// Reason classifies the warning for programs. It is [ReasonDuplicateField], [ReasonRemovedAPI],
+	// [ReasonUnknownField] for a misspelled annotation of jobsim's, or empty for any other warning.
 	Reason Reason
 }
 

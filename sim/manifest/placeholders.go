@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/annotation"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/internal/k8s/field"
@@ -239,6 +240,11 @@ func (f *filler) fillFields(t *knownType, n *document.Node, path string) {
 		if placeholder.MatchString(member.Name) {
 			detached := &document.Node{Line: member.Line} // so that the search cannot change n
 			f.filledFields = append(f.filledFields, filledField{path: path, written: member.Name, typ: t, node: detached})
+			continue
+		}
+		if member.Name == annotation.RunTime && placeholder.MatchString(member.Value.Value) { // a made-up time would count as known
+			detached := &document.Node{Line: member.Line}
+			f.filledFields = append(f.filledFields, filledField{path: join(path, member.Name), written: member.Value.Value, typ: t, node: detached})
 			continue
 		}
 		// The member is a field of a struct, a value of a map, or unknown.

@@ -11,9 +11,13 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// DefaultsV4 is the command that makes a [Session] treat its input as every other part of jobsim
+// DefaultsV5 is the command that makes a [Session] treat its input as every other part of jobsim
 // does; see [load.Input.Prepare]. Without a "defaults" command, a container that no rule matches
 // succeeds whatever its command says, as stories from the first releases expect.
+const DefaultsV5 = "defaults v5"
+
+// DefaultsV4 is like [DefaultsV5], but a container with an annotated run time always succeeds after
+// that time, whatever its command says.
 const DefaultsV4 = "defaults v4"
 
 // DefaultsV3 is like [DefaultsV4], but keeps the earlier rules for processes: a command exits at
@@ -23,16 +27,16 @@ const DefaultsV3 = "defaults v3"
 // CurrentDefaults is like [DefaultsV3], but keeps the earlier rules for sidecars, pod affinity,
 // commands and endless retries.
 //
-// Deprecated: Use DefaultsV4.
+// Deprecated: Use DefaultsV5.
 const CurrentDefaults = "defaults v2"
 
 // selectDefaults implements the "defaults" command.
 func (s *Session) selectDefaults(c *call) (string, error) {
-	version := c.word("v2, v3 or v4")
-	rulesByVersion := map[string]shell.Rules{"v2": shell.V2, "v3": shell.V3, "v4": shell.Current}
+	version := c.word("v2, v3, v4 or v5")
+	rulesByVersion := map[string]shell.Rules{"v2": shell.V2, "v3": shell.V3, "v4": shell.Current, "v5": shell.Current}
 	rules, ok := rulesByVersion[version]
 	if !ok && version != "" {
-		c.fail("Unsupported value: %q: supported values: v2, v3, v4", version)
+		c.fail("Unsupported value: %q: supported values: v2, v3, v4, v5", version)
 	}
 	if err := c.end(); err != nil {
 		return "", err
@@ -41,7 +45,8 @@ func (s *Session) selectDefaults(c *call) (string, error) {
 		return "", errors.New("defaults must come before every command that uses the cluster")
 	}
 	s.atLeastDefaultsV3 = rules != shell.V2
-	s.work.usesDefaultsV4 = rules == shell.Current
+	s.work.atLeastDefaultsV4 = rules == shell.Current
+	s.work.annotationHidesCommand = version == "v4"
 	s.work.annotatedRunTime = func(a workload.Attempt) time.Duration { return firstrun.RunTimeIn(s.cluster, a) }
 	s.work.onUnmatched = nil
 	if s.atLeastDefaultsV3 {
@@ -106,9 +111,9 @@ var exitAtOnce = workload.Termination{ExitCode: 143}
 
 // Backdate changes an outcome to match the releases before "defaults v4", which older stories rely on. In
 // those releases, commandNotFound exits with 127, and a container exits at once on SIGTERM. If the session
-// uses "defaults v4", Backdate returns o unchanged.
+// uses "defaults v4" or later, Backdate returns o unchanged.
 func (w *work) Backdate(o workload.Outcome) workload.Outcome {
-	if w.usesDefaultsV4 {
+	if w.atLeastDefaultsV4 {
 		return o
 	}
 	if o.StartError != "" { // only commandNotFound sets it

@@ -136,7 +136,8 @@ func (s *Session) install(file string, in *load.Input) error {
 	if run, err := in.Prepare(load.Options{Config: cfg}); err == nil && s.work.fallback != nil {
 		for _, a := range run.Assumptions { // assumptions about containers are reported later, because a "do" command may follow
 			usesNeighbor := a.Kind == load.AssumedNeighbor && s.atLeastDefaultsV3
-			if a.Kind == load.AssumedTopology || usesNeighbor {
+			followsCommand := a.Kind == load.AssumedDespiteAnnotation && s.work.atLeastDefaultsV4 && !s.work.annotationHidesCommand
+			if a.Kind == load.AssumedTopology || usesNeighbor || followsCommand {
 				s.warnOwn(a.String())
 			}
 		}

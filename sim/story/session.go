@@ -32,7 +32,7 @@ type Session struct {
 	// checking is true during Story.Check, which runs commands only to find errors and does not
 	// advance time.
 	checking bool
-	// atLeastDefaultsV3 is true after "defaults v3" or v4. Otherwise the session keeps the earlier rules for sidecars, pod
+	// atLeastDefaultsV3 is true after "defaults v3" or later. Otherwise the session keeps the earlier rules for sidecars, pod
 	// affinity, commands and endless retries, which stored stories depend on.
 	atLeastDefaultsV3 bool
 

@@ -33,8 +33,10 @@ type work struct {
 	onUnmatched func(workload.Attempt)
 	// annotatedRunTime returns the annotated run time of an attempt, or 0 if it has none. The "defaults" command sets it.
 	annotatedRunTime func(workload.Attempt) time.Duration
-	// usesDefaultsV4 is true after "defaults v4"; see Backdate.
-	usesDefaultsV4 bool
+	// atLeastDefaultsV4 is true after "defaults v4" or v5; see Backdate.
+	atLeastDefaultsV4 bool
+	// annotationHidesCommand is true after "defaults v4". A container with an annotated run time then always succeeds.
+	annotationHidesCommand bool
 }
 
 // rule is the container behavior that one "do" command or one manifest specifies.
@@ -67,8 +69,8 @@ func (w *work) outcomeOf(a workload.Attempt) workload.Outcome {
 			w.waits[containerOf(a)] = r // remember which rule keeps the container from starting
 		}
 		// If the rule sets only onTerm or onProbe, the run-time annotation says when the run ends.
-		if w.usesDefaultsV4 && firstrun.HasOnlyResponses(outcome) && w.annotatedRunTime(a) > 0 {
-			return firstrun.WithResponses(workload.Outcome{After: w.annotatedRunTime(a)}, outcome)
+		if w.atLeastDefaultsV4 && firstrun.HasOnlyResponses(outcome) && w.annotatedRunTime(a) > 0 {
+			return firstrun.WithResponses(w.annotatedOutcome(a), outcome)
 		}
 		return outcome
 	}
@@ -82,8 +84,8 @@ func (w *work) outcomeWithoutRule(a workload.Attempt) workload.Outcome {
 		w.assume(a)
 		return workload.Default().Run(a)
 	}
-	if w.usesDefaultsV4 && w.annotatedRunTime(a) > 0 {
-		return workload.Outcome{After: w.annotatedRunTime(a)}
+	if w.atLeastDefaultsV4 && w.annotatedRunTime(a) > 0 {
+		return w.annotatedOutcome(a)
 	}
 	mayNeedWarning := a.Spec != nil || a.Sidecar // the warnings are about commands and sidecars
 	if w.onUnmatched != nil && mayNeedWarning {
@@ -94,6 +96,14 @@ func (w *work) outcomeWithoutRule(a workload.Attempt) workload.Outcome {
 		w.assume(a)
 	}
 	return outcome
+}
+
+// annotatedOutcome returns the outcome of a run that has an annotated run time.
+func (w *work) annotatedOutcome(a workload.Attempt) workload.Outcome {
+	if w.annotationHidesCommand {
+		return workload.Outcome{After: w.annotatedRunTime(a)}
+	}
+	return w.fallback.Run(a)
 }
 
 // containerName returns the name of the attempt's container for a warning. All Jobs of one CronJob are

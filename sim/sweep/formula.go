@@ -9,6 +9,7 @@ import (
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/fast"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/inspect"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/k8s/podrules"
@@ -142,10 +143,12 @@ func (s *Scenario) inSequence(j *job.Job, w workload.Workload) (plain *job.Job, 
 
 // extentOf returns the range of run times and outcomes that w can give container c of the Job.
 func extentOf(w workload.Workload, j *job.Job, c *pod.Container) (workload.Extent, error) {
-	return workload.ExtentOf(w, workload.Attempt{
-		Namespace: cmp.Or(j.Namespace, sim.DefaultNamespace), Job: sampleName(j),
-		Container: c.Name, Image: c.Image, Spec: c, Sidecar: j.Spec.Template.Spec.HasSidecar(c.Name),
-	})
+	_, spec, a := firstrun.Attempt(j)
+	a.Container = c.Name
+	a.Image = c.Image
+	a.Spec = c
+	a.Sidecar = spec.HasSidecar(c.Name)
+	return workload.ExtentOf(w, a)
 }
 
 // sampleName returns the Job's name, or an example of a name built from its generateName.

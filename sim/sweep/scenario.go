@@ -8,6 +8,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
@@ -38,6 +39,9 @@ func Single(o jobsim.Object) jobsim.Object {
 	}
 	j := c.NewJob(sim.DefaultStart, nil)
 	j.OwnerReferences = nil
+	if runTime, ok := c.Annotations[firstrun.RunTimeAnnotation]; ok { // the Job has no owner to inherit it from
+		j.Annotations[firstrun.RunTimeAnnotation] = runTime
+	}
 	if c.Name == "" {
 		j.Name, j.GenerateName = "", c.GenerateName
 	}

@@ -34,6 +34,8 @@ func CheckpointSaving(every, saving time.Duration, w Workload) Task {
 			leaf.Checkpoint = every
 			leaf.Saving = cmp.Or(saving, leaf.Saving)
 			return leaf
+		case fromManifest:
+			return Func(func(a Attempt) Outcome { return CheckpointSaving(every, saving, leaf.Run(a)).Run(a) })
 		case imageNotFound, invalid:
 			return leaf
 		}

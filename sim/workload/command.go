@@ -60,6 +60,14 @@ func OverrideCommand(w Workload, rules ...ScriptRule) Task {
 	})}
 }
 
+// fromManifest is the workload of the rule for annotated run times, which package load adds to a [Script].
+// Its Run method uses no random numbers, and returns one step that is the same for all runs of a container.
+type fromManifest interface {
+	Workload
+	// Describes reports whether the rule matches the attempt.
+	Describes(Attempt) bool
+}
+
 // fromCommand is a Workload that derives a container's behavior from its command; see FromCommand.
 type fromCommand struct {
 	otherwise Workload

@@ -39,6 +39,8 @@ func narrowed(w Workload, a Attempt, fails bool) (Workload, Probability) {
 		if w.traceOf(a.Spec) == nil {
 			return narrowed(w.otherwise, a, fails)
 		}
+	case fromManifest:
+		return narrowed(w.Run(a), a, fails)
 	case *Instance:
 		return narrowed(w.work, a, fails)
 	}

@@ -85,6 +85,8 @@ func extentOf(w Workload, a Attempt) (Extent, error) {
 			return w.total(t).extent(a)
 		}
 		return extentOf(w.otherwise, a)
+	case fromManifest:
+		return w.Run(a).extent(a)
 	case *Instance:
 		return extentOf(w.work, a)
 	}

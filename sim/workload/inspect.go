@@ -65,6 +65,8 @@ func endOf(w Workload, a *Attempt) (inspect.End, bool) {
 			return endOf(w.otherwise, a)
 		}
 		return w.endOfTrace(t, a)
+	case fromManifest:
+		return endOf(w.Run(*a), a)
 	}
 	return inspect.End{}, false
 }
@@ -136,6 +138,8 @@ func branchesOf(w Workload, a *Attempt) []branch {
 			return branchesOf(o, a)
 		}
 		return branchesOf(w.otherwise, a)
+	case fromManifest:
+		return branchesOf(w.Run(*a), a)
 	}
 	return nil
 }

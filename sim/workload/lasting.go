@@ -34,7 +34,7 @@ func lasts(w Workload, a Attempt, o Outcome, counts unit) bool {
 	switch w := w.(type) {
 	case Outcome:
 		return w.Next == nil
-	case imageNotFound:
+	case imageNotFound, fromManifest:
 		return true
 	case *fromCommand:
 		return w.traceOf(a.Spec) != nil || lasts(w.otherwise, a, o, counts)

@@ -23,6 +23,8 @@ func laterOutcomes(w Workload, a Attempt) (list []Outcome) {
 	switch w := w.(type) {
 	case Outcome:
 		return []Outcome{w}
+	case fromManifest:
+		return []Outcome{w.Run(a)}
 	case *fromCommand:
 		if t := w.traceOf(a.Spec); t != nil {
 			list = []Outcome{w.total(t)}

@@ -133,6 +133,10 @@ func (s *Script) choice() *choice {
 	for i, r := range s.Rules {
 		label := r.label(i)
 		parts[i] = part{key: label, label: label, work: plain(r.Run)}
+		if _, ok := r.Run.(fromManifest); ok { // the user has not written this rule
+			parts[i].key = ""
+			parts[i].optional = true
+		}
 		for _, f := range r.patterns() {
 			if _, err := path.Match(f.pattern, ""); err != nil {
 				parts[i].work = invalidf("%s: %q: %s", f.field, f.pattern, patternWanted).work
@@ -181,6 +185,9 @@ type byPatterns []ScriptRule
 func (rules byPatterns) pick(a Attempt) int {
 	for i := range rules {
 		r := &rules[i]
+		if w, ok := r.Run.(fromManifest); ok && !w.Describes(a) {
+			continue
+		}
 		if matches(r.Namespace, a.Namespace) && matches(r.Job, a.Job) &&
 			matches(r.Pod, a.Pod) && matches(r.Container, a.Container) {
 			return i

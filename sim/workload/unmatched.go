@@ -63,7 +63,9 @@ func (c *choice) unmatched(a Attempt) error {
 		e.Value = strconv.Itoa(a.Try)
 	}
 	for _, p := range c.entries() {
-		e.Keys = append(e.Keys, p.key)
+		if p.key != "" {
+			e.Keys = append(e.Keys, p.key)
+		}
 	}
 	return e
 }

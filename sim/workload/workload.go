@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/annotation"
+	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -92,7 +94,11 @@ type Attempt struct {
 	number int
 	// hasTerm is set while [ExtentOf] examines the workload inside an [OnTerm].
 	hasTerm bool
+	attemptPod
 }
+
+// attemptPod lets the packages of this module tell a workload about the attempt's pod and its owners.
+type attemptPod = hidden.Field[annotation.Pod]
 
 // Number returns the attempt number, a.Replica + a.Run − 1. It starts at 1 and increases with
 // each retry, whether the retry is a replacement pod (restartPolicy Never) or a container restart

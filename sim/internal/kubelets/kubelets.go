@@ -9,6 +9,7 @@ package kubelets
 import (
 	"time"
 
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
@@ -35,6 +36,8 @@ type Options struct {
 	Pods *store.Table[pod.Pod]
 	// Jobs is the store's table of Jobs. The kubelets count the preemptions of each Job.
 	Jobs *store.Table[job.Job]
+	// CronJobs is the store's table of CronJobs, whose annotations may give the run time of a container.
+	CronJobs *store.Table[cronjob.CronJob]
 	// Numbering gives Jobs of the same name different random numbers.
 	Numbering *store.Numbering
 	// Client updates the status of pods and deletes pods that have stopped.

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/annotation"
+	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/random"
 	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/job"
@@ -34,6 +37,7 @@ func (c *container) prepareOutcome() {
 		c.attempt.Created = owner.Get().CreationTimestamp
 		c.job = owner
 	}
+	hidden.Set(&c.attempt, annotation.Pod{Spec: &r.Get().Spec, RunTime: c.worker.annotatedRunTime()})
 	before := c.outcome.After
 	c.outcome = c.nextOutcome()
 	if c.outcome.After == before {
@@ -49,6 +53,23 @@ func (c *container) prepareOutcome() {
 		c.tries = 0
 		c.worker.reject(&kubelet.Rejection{Reason: c.outcome.Reason, Message: c.outcome.AdmissionError})
 	}
+}
+
+// annotatedRunTime returns the run time in the annotations of the pod, its Job or that Job's CronJob. It
+// returns 0 if there is none, or if the value is invalid.
+func (w *podWorker) annotatedRunTime() time.Duration {
+	var ofCronJob, ofJob map[string]string
+	if owner := w.pod.Owner(); owner != nil {
+		j := owner.Get()
+		ofJob = j.Annotations
+		if ref := j.ControllerOf(); ref != nil && ref.Kind == cronjob.Kind {
+			if cron := w.opts().CronJobs.Find(j.Namespace, ref.Name); cron != nil {
+				ofCronJob = cron.Get().Annotations
+			}
+		}
+	}
+	runTime, _ := annotation.ParseRunTime(ofCronJob, ofJob, w.pod.Get().Annotations)
+	return runTime
 }
 
 // attemptOf describes the first run of the pod's i-th container, as input for a workload. If a Job owns

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube"
@@ -76,23 +75,6 @@ func (in inputs) prepare(neighbors []pod.Neighbor, objects ...jobsim.Object) (*l
 	}})
 }
 
-// runTime returns the run time that an annotation gives the container run a, or 0 if there is no such annotation. The
-// flags override the annotation: runTime also returns 0 if --do is set, or if a rule of the --workload file matches a.
-func (in inputs) runTime(c *sim.Cluster, a workload.Attempt) time.Duration {
-	if in.line != nil { // --do applies to every container
-		return 0
-	}
-	d := firstrun.RunTimeIn(c, a)
-	if d == 0 || in.rules == nil {
-		return d
-	}
-	_, err := workload.ExtentOf(in.rules, a)
-	if unmatched, ok := errors.AsType[*workload.UnmatchedError](err); ok && unmatched.Unit == "rule" { // no rule matches a
-		return d
-	}
-	return 0
-}
-
 // A simulation is the simulated cluster that the program serves. POST /jobsim/reset replaces it with a new one.
 type simulation struct {
 	*driver
@@ -122,7 +104,6 @@ func newSimulation(in inputs, stderr io.Writer) (*simulation, error) {
 	}
 	err = s.cluster.Do(func(c *sim.Cluster) error {
 		s.neighbors = c.Neighbors
-		s.work.runTime = func(a workload.Attempt) time.Duration { return s.inputs.runTime(c, a) }
 		return nil
 	})
 	if err != nil {
@@ -192,18 +173,9 @@ func (s *simulation) assumptions(o jobsim.Object) (warnings []string) {
 type replaceable struct {
 	current  *workload.Instance
 	replaced time.Time // the virtual time of the latest change
-	// runTime, if not nil, returns the annotated run time that decides an attempt, or 0.
-	runTime func(workload.Attempt) time.Duration
 }
 
-func (w *replaceable) Run(a workload.Attempt) workload.Outcome {
-	if w.runTime != nil {
-		if d := w.runTime(a); d > 0 {
-			return workload.Outcome{After: d}
-		}
-	}
-	return w.current.Run(a)
-}
+func (w *replaceable) Run(a workload.Attempt) workload.Outcome { return w.current.Run(a) }
 
 // Wrapped returns the workload (the scripted container behavior) that w currently delegates to. Package workload uses
 // Wrapped to find the optional methods of that inner workload.

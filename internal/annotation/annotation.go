@@ -1,0 +1,46 @@
+// Package annotation names the annotations that users write for jobsim, and reads the run time.
+package annotation
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/jobsim/jobsim/pod"
+)
+
+// These are the annotations that users write.
+const (
+	Prefix = "jobsim.dev/"
+	// RunTime says how long the work of a pod's regular containers takes.
+	RunTime = Prefix + "run-time"
+	// LintIgnore lists the lint rules that do not apply to an object.
+	LintIgnore = Prefix + "lint-ignore"
+)
+
+// Keys lists the annotations that users write.
+var Keys = []string{RunTime, LintIgnore}
+
+// A Pod holds what the manifests of a pod and its owners say about the pod's containers. Each
+// workload.Attempt has a Pod in a hidden field. The zero Pod belongs to an Attempt that a user has built.
+type Pod struct {
+	Spec *pod.Spec
+	// RunTime is the annotated run time, or 0 if there is none.
+	RunTime time.Duration
+}
+
+// ParseRunTime returns the first run time in the given annotations, or 0 if there is none. The caller passes
+// the annotations of the outermost owner first. If the value is invalid, ParseRunTime returns 0 and an error.
+func ParseRunTime(outermostFirst ...map[string]string) (time.Duration, error) {
+	for _, annotations := range outermostFirst {
+		text, found := annotations[RunTime]
+		if !found {
+			continue
+		}
+		d, err := time.ParseDuration(text)
+		if err != nil || d <= 0 {
+			return 0, fmt.Errorf("annotation %s: Invalid value: %q: must be a length of time above 0, such as 90s, 40m or 26h", RunTime, text)
+		}
+		return d, nil
+	}
+	return 0, nil
+}

@@ -1,0 +1,58 @@
+package firstrun
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+func TestAnnotated(t *testing.T) {
+	const d = 10 * time.Minute
+	type outcome = workload.Outcome
+	shared := &pod.ExtraSpec{ShareProcessNamespace: new(true)}
+	for name, c := range map[string]struct {
+		script, other string
+		extra         *pod.ExtraSpec
+		want          outcome
+	}{
+		"unknown program":  {script: "./work", want: outcome{After: d}},
+		"sleep":            {script: "sleep 9", want: outcome{After: d, FollowTerm: true}},
+		"certain failure":  {script: "./work; exit 3", want: outcome{After: d, ExitCode: 3, FollowTerm: true}},
+		"endless helper":   {script: "tail -f /dev/null", other: "./work", want: outcome{Hang: true, FollowTerm: true}},
+		"worker loop":      {script: "while true; do ./work; done", want: outcome{After: d}},
+		"all endless":      {script: "tail -f /dev/null", other: "sleep infinity", want: outcome{After: d}},
+		"shared processes": {script: "tail -f /dev/null", other: "./work", extra: shared, want: outcome{After: d}},
+		"sourced file":     {script: ". ./env; exit 3", want: outcome{After: d}},
+		"trap": {
+			script: "trap 'sleep 2; exit 7' TERM; sleep 60 & wait",
+			want:   outcome{After: d, Term: &workload.Termination{After: 2 * time.Second, ExitCode: 7}},
+		},
+		"trap after the work":  {script: "trap 'exit 7' TERM; sleep 60", want: outcome{After: d, Term: &workload.Termination{Ignore: true}}},
+		"trap with equal time": {script: "trap 'exit 7' TERM; sleep 600", want: outcome{After: d, FollowTerm: true}},
+	} {
+		spec := &pod.Spec{Extra: c.extra, Containers: []pod.Container{{Command: []string{"sh", "-c", c.script}}}}
+		if c.other != "" {
+			spec.Containers = append(spec.Containers, pod.Container{Command: []string{"sh", "-c", c.other}})
+		}
+		assert.Equal(t, c.want, Annotated(spec, &spec.Containers[0], d), name)
+	}
+}
+
+func TestAnnotatedFollowsAFailingProbe(t *testing.T) {
+	spec := &pod.Spec{Containers: []pod.Container{{LivenessProbe: &pod.Probe{}}}}
+	spec.Containers[0].LivenessProbe.Exec = &pod.ExecAction{Command: []string{"false"}}
+	assert.Equal(t, &workload.Health{FollowExec: true}, Annotated(spec, &spec.Containers[0], time.Minute).Health)
+}
+
+func TestRunTimeRuleFindsTheJobOfAnAttemptWithoutAPod(t *testing.T) {
+	j := job.New("pi", "perl")
+	j.Annotations = map[string]string{RunTimeAnnotation: "40m"}
+	script := &workload.Script{Rules: []workload.ScriptRule{RunTimeRule(j)}, Else: workload.Default()}
+	assert.Equal(t, 40*time.Minute, script.Run(workload.Attempt{Namespace: "default", Job: "pi", Container: "pi"}).After)
+	assert.Equal(t, workload.DefaultRunTime, script.Run(workload.Attempt{Namespace: "default", Job: "pi2", Container: "pi"}).After)
+}
