@@ -23,6 +23,7 @@ var Keys = []string{RunTime, LintIgnore}
 // A Pod holds what the manifests of a pod and its owners say about the pod's containers. Each
 // workload.Attempt has a Pod in a hidden field. The zero Pod belongs to an Attempt that a user has built.
 type Pod struct {
+	// Spec is shared with the pod or its template, and must not be modified.
 	Spec *pod.Spec
 	// RunTime is the annotated run time, or 0 if there is none.
 	RunTime time.Duration

@@ -39,7 +39,7 @@ func TestRunTimeAnnotationAndCommands(t *testing.T) {
 	}{
 		"endless helper":  {annotatedJob(annotated, "", "", "tail -f /dev/null"), "whatif --require completes", 1, "but its command never exits; to change that, give a Workload or use --do", ""},
 		"helper ends":     {annotatedJob(annotated, "", "", "./help"), "whatif --only oom --require completes", 0, "completes after 10m1s", "Note"},
-		"strict helper":   {annotatedJob(annotated, "", "", "tail -f /dev/null"), "run --strict", 1, "still running container c1", "no Workload describes"},
+		"strict helper":   {annotatedJob(annotated, "", "", "tail -f /dev/null"), "run --strict", 3, "still running container c1", "no Workload describes"},
 		"worker loop":     {annotatedJob(annotated, "", "while true; do ./work; done"), "run", 0, "completed after 10m1s", "Note"},
 		"certain failure": {annotatedJob(annotated, "backoffLimit: 0, ", "./work; exit 3"), "run", 1, "each attempt exits with 3 after 10m0s", ""},
 		"--do wins":       {annotatedJob(annotated, "", "./work; exit 3"), "run --do succeed", 0, "completed", "annotation"},

@@ -11,6 +11,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/random"
@@ -149,7 +150,7 @@ func newCronJob(cj *cronjob.CronJob, cfg *sim.Config, work Workload, d time.Dura
 		maxPods: sim.DefaultTerminatedPodGCThreshold / cronJobs,
 	}
 	cj.Namespace, cj.CreationTimestamp = cmp.Or(cj.Namespace, sim.DefaultNamespace), c.start
-	j := cj.NewJob(c.start, nil)
+	j := firstrun.NewJob(cj, c.start)
 	j.OwnerReferences = nil
 	spec, _ := SpecOf(j, cfg)
 	if spec == nil {

@@ -35,6 +35,16 @@ func RunTime(o jobsim.Object) (time.Duration, error) {
 	return annotation.ParseRunTime(Annotations(o)...)
 }
 
+// NewJob returns the CronJob's Job for a scheduled time, to be simulated without the CronJob. The Job gets
+// the CronJob's annotated run time, which a simulated cluster would find through the Job's owner.
+func NewJob(cron *cronjob.CronJob, slot time.Time) *job.Job {
+	j := cron.NewJob(slot, nil)
+	if runTime, ok := cron.Annotations[RunTimeAnnotation]; ok {
+		j.Annotations[RunTimeAnnotation] = runTime
+	}
+	return j
+}
+
 // RunTimeIn returns the annotated run time for the attempt's container, or 0 if there is none. It looks up
 // the pod and its owners in c. Only stories with "defaults v4" and released versions of sim/kube use it. All
 // other code uses [RunTimeRule].

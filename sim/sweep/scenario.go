@@ -37,11 +37,8 @@ func Single(o jobsim.Object) jobsim.Object {
 	if !ok || c == nil {
 		return o
 	}
-	j := c.NewJob(sim.DefaultStart, nil)
+	j := firstrun.NewJob(c, sim.DefaultStart)
 	j.OwnerReferences = nil
-	if runTime, ok := c.Annotations[firstrun.RunTimeAnnotation]; ok { // the Job has no owner to inherit it from
-		j.Annotations[firstrun.RunTimeAnnotation] = runTime
-	}
 	if c.Name == "" {
 		j.Name, j.GenerateName = "", c.GenerateName
 	}
