@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -18,6 +17,7 @@ import (
 	"github.com/jobsim/jobsim/internal/fast"
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/input/policyscope"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -285,15 +285,13 @@ func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.W
 
 	cfg := in.Config(sim.Config{})
 	checker := lint.Checker{Workload: work, Kubernetes: o.release, Controller: cfg.Controller, CrashLoop: cfg.Kubelet.CrashLoop}
-	scopes := policyScopes(in)
 	for i, object := range in.Objects {
 		origin := in.Origins[i]
 		if origin.Kind == pod.Kind {
 			continue
 		}
 		checked++
-		policies := nearestPolicies(scopes, scopeOf(object, origin.File))
-		found, err := lintObject(ctx, checker, object, origin, policies)
+		found, err := lintObject(ctx, checker, object, origin, o.resourcePoliciesOf(in, i))
 		if err != nil {
 			return nil, 0, fmt.Errorf("%s%w", origin.Place, err)
 		}
@@ -316,7 +314,7 @@ func invalidFinding(e *manifest.Error) finding {
 
 // lintObject checks one Job or CronJob together with the policies that apply to it, and returns the
 // findings with their positions.
-func lintObject(ctx context.Context, checker lint.Checker, object jobsim.Object, origin manifest.Origin, policies scopedPolicies) ([]finding, error) {
+func lintObject(ctx context.Context, checker lint.Checker, object jobsim.Object, origin manifest.Origin, policies resourcePolicies) ([]finding, error) {
 	// Reading converted the object to batch/v1, but the rule removed-api needs the version as written.
 	*object.GetTypeMeta() = jobsim.TypeMeta{APIVersion: origin.APIVersion, Kind: origin.Kind}
 	objects := append([]jobsim.Object{object}, policies.objects...)
@@ -335,45 +333,25 @@ func lintObject(ctx context.Context, checker lint.Checker, object jobsim.Object,
 	return findings, nil
 }
 
-// A scope is a namespace in a folder and the folders below it.
-type scope struct{ folder, namespace string }
-
-// scopeOf returns the namespace of an object, and the folder of the file that declares it.
-func scopeOf(o jobsim.Object, file string) scope {
-	folder, _ := filepath.Abs(filepath.Dir(file)) // without a working directory, all files share a folder
-	return scope{folder: folder, namespace: cmp.Or(o.GetObjectMeta().Namespace, sim.DefaultNamespace)}
-}
-
-// scopedPolicies holds the ResourceQuotas and LimitRanges that one folder declares for one
-// namespace, and the files that declare them.
-type scopedPolicies struct {
+// resourcePolicies holds the ResourceQuotas and LimitRanges that apply to a Job, and the files that
+// declare them.
+type resourcePolicies struct {
 	objects []jobsim.Object
 	files   []string
 }
 
-// policyScopes groups the ResourceQuotas and LimitRanges of the input by folder and namespace.
-func policyScopes(in *load.Input) map[scope]scopedPolicies {
-	scopes := map[scope]scopedPolicies{}
-	for i, o := range in.Policies {
-		switch o.(type) {
+// resourcePoliciesOf returns the ResourceQuotas and LimitRanges that apply to in.Objects[index].
+func (o *lintOptions) resourcePoliciesOf(in *load.Input, index int) resourcePolicies {
+	var found resourcePolicies
+	policies, places := policyscope.For(in, index, o.files)
+	for i, p := range policies {
+		switch p.(type) {
 		case *policy.ResourceQuota, *policy.LimitRange:
-			file := in.PolicyPlaces[i].File
-			s := scopeOf(o, file)
-			policies := scopes[s]
-			policies.objects = append(policies.objects, o)
-			policies.files = append(policies.files, document.Position(file, 0))
-			policies.files = slices.Compact(policies.files) // a file may declare several policies
-			scopes[s] = policies
+			found.objects = append(found.objects, p)
+			if file := document.Position(places[i].File, 0); !slices.Contains(found.files, file) {
+				found.files = append(found.files, file)
+			}
 		}
 	}
-	return scopes
-}
-
-// nearestPolicies returns the ResourceQuotas and LimitRanges for the namespace and folder of s. If
-// that folder has none, it uses the nearest parent folder that has any.
-func nearestPolicies(scopes map[scope]scopedPolicies, s scope) scopedPolicies {
-	for scopes[s].objects == nil && s.folder != filepath.Dir(s.folder) {
-		s.folder = filepath.Dir(s.folder)
-	}
-	return scopes[s]
+	return found
 }

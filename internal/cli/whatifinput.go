@@ -19,6 +19,7 @@ import (
 	"github.com/jobsim/jobsim/internal/input/bounded"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
+	"github.com/jobsim/jobsim/internal/input/policyscope"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/whatif"
 	"github.com/jobsim/jobsim/job"
@@ -26,7 +27,6 @@ import (
 	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/manifest"
-	"github.com/jobsim/jobsim/sim/policy"
 )
 
 // A repository is the input of whatif: files whose Jobs need not be meant for one cluster.
@@ -284,7 +284,7 @@ func (r *repository) clusterInputFor(index int) (*load.Input, int) {
 	subject := r.Objects[index]
 	isCompanion := r.companionsOf(index)
 	in := r.filterObjects(func(i int) bool { return i == index || isCompanion[i] })
-	in.Policies, in.PolicyPlaces = r.policiesOf(subject.GetObjectMeta().Namespace, r.Origins[index].File)
+	in.Policies, in.PolicyPlaces = policyscope.For(r.Input, index, r.namedPaths)
 	return in, slices.Index(in.Objects, subject)
 }
 
@@ -310,54 +310,6 @@ func (r *repository) companionsOf(index int) map[int]bool {
 		}
 	}
 	return companions
-}
-
-// policiesOf returns the policies, such as ResourceQuotas, that apply to a Job in that namespace and file.
-// places says where each policy is declared. If several policies have the same kind, namespace and name,
-// only the one that is the fewest folder levels above the Job is kept. In a tie, the later policy is kept.
-func (r *repository) policiesOf(namespace, file string) (policies []policy.Object, places []manifest.Place) {
-	levelsAboveJob := func(place manifest.Place) int {
-		relative, _ := filepath.Rel(filepath.Dir(file), filepath.Dir(place.File))
-		return strings.Count(relative, "..")
-	}
-	positionOf := map[explore.ID]int{} // indexes in policies and places
-	for i, p := range r.Policies {
-		place := r.PolicyPlaces[i]
-		if !r.policyApplies(p, place, namespace, file) {
-			continue
-		}
-		goType := fmt.Sprintf("%T", p) // each kind has its own Go type
-		id := idOf(goType, p.GetObjectMeta())
-		position, isKnown := positionOf[id]
-		if !isKnown {
-			positionOf[id] = len(policies)
-			policies = append(policies, p)
-			places = append(places, place)
-		} else if levelsAboveJob(place) <= levelsAboveJob(places[position]) {
-			policies[position] = p
-			places[position] = place
-		}
-	}
-	return policies, places
-}
-
-// policyApplies reports whether the policy p, which is declared at place, applies to a Job in that
-// namespace and file. A PriorityClass always applies. Any other policy must be in the Job's namespace.
-//
-// If either manifest omits its namespace, the policy's file must also be related to the Job. It must be in
-// the Job's folder, in a folder above it, or named on the command line.
-func (r *repository) policyApplies(p policy.Object, place manifest.Place, namespace, file string) bool {
-	if _, isGlobal := p.(*policy.PriorityClass); isGlobal {
-		return true
-	}
-	policyNamespace := p.GetObjectMeta().Namespace
-	if cmp.Or(policyNamespace, sim.DefaultNamespace) != cmp.Or(namespace, sim.DefaultNamespace) {
-		return false
-	}
-	if namespace != "" && policyNamespace != "" {
-		return true
-	}
-	return isBelow(file, filepath.Dir(place.File)) || slices.Contains(r.namedPaths, place.File)
 }
 
 // newWhatifInput returns the input with which package whatif examines run.Objects[index], a Job or

@@ -75,7 +75,7 @@ var mayImport = map[string][]string{
 	"examples":         {"sim/explore", ".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/forecast", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/sched", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/cli", "internal/playground", "internal/version"},
 	"examples/lessons": {},
 
-	"internal/cli":                {"internal/version", "sim/explore", "internal/cronstuck", "internal/whatif", ".", "sim/policy", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast", "internal/input/placeholders", "internal/k8s/podrules", "internal/hidden", "internal/input/document"},
+	"internal/cli":                {"internal/input/policyscope", "internal/version", "sim/explore", "internal/cronstuck", "internal/whatif", ".", "sim/policy", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast", "internal/input/placeholders", "internal/k8s/podrules", "internal/hidden", "internal/input/document"},
 	"internal/casetest":           {"sim/explore"},
 	"internal/clone":              {},
 	"internal/conditions":         {"pod"},
@@ -91,6 +91,7 @@ var mayImport = map[string][]string{
 	"internal/input/bounded":      {"internal/input/document", "internal/text/legible"},
 	"internal/input/document":     {"internal/text/legible"},
 	"internal/input/inventory":    {".", "pod", "internal/input/document", "internal/k8s/field"},
+	"internal/input/policyscope":  {"sim", "sim/load", "sim/manifest", "sim/policy"},
 	"internal/input/mesh":         {"."},
 	"internal/input/placeholders": {"."},
 	"internal/input/strict":       {".", "internal/input/document", "internal/text/legible"},

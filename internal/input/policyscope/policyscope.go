@@ -1,0 +1,97 @@
+// Package policyscope decides which policies, such as ResourceQuotas, apply to a Job if the files of an
+// input need not be meant for one cluster. The commands lint and whatif both follow it.
+package policyscope
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/manifest"
+	"github.com/jobsim/jobsim/sim/policy"
+)
+
+// For returns the policies that apply to in.Objects[index], and the place where each is declared.
+// named holds the paths on the command line.
+//
+// A PriorityClass always applies. Any other policy must be in the Job's namespace. If either manifest
+// omits its namespace, the policy's file must also be named, or be in the Job's folder or a folder above it.
+// Of several policies with the same kind, namespace and name, the nearest applies. In a tie, the last applies.
+//
+// A Cluster document puts all objects in one cluster, so that folders do not matter.
+func For(in *load.Input, index int, named []string) (policies []policy.Object, places []manifest.Place) {
+	type identity struct {
+		kind reflect.Type
+		name string
+	}
+	workingDir, _ := os.Getwd() // without a working directory, paths stay relative
+	absolute := func(path string) string {
+		if filepath.IsAbs(path) {
+			return path
+		}
+		return filepath.Join(workingDir, path)
+	}
+	distanceTo := func(place manifest.Place) distance {
+		if in.Setup != nil {
+			return distance{}
+		}
+		return distanceBetween(absolute(in.Origins[index].File), absolute(place.File))
+	}
+
+	namespace := in.Objects[index].GetObjectMeta().Namespace
+	positionOf := map[identity]int{} // indexes in policies and places
+	for i, p := range in.Policies {
+		meta, place := p.GetObjectMeta(), in.PolicyPlaces[i]
+		if _, isGlobal := p.(*policy.PriorityClass); !isGlobal {
+			if cmp.Or(meta.Namespace, sim.DefaultNamespace) != cmp.Or(namespace, sim.DefaultNamespace) {
+				continue
+			}
+			bothStateNamespace := namespace != "" && meta.Namespace != ""
+			isInFolderOrAbove := distanceTo(place).down == 0
+			if !bothStateNamespace && !isInFolderOrAbove && !slices.Contains(named, place.File) {
+				continue
+			}
+		}
+		id := identity{kind: reflect.TypeOf(p), name: meta.Name}
+		position, isKnown := positionOf[id]
+		if !isKnown {
+			positionOf[id] = len(policies)
+			policies = append(policies, p)
+			places = append(places, place)
+		} else if distanceTo(place).compare(distanceTo(places[position])) <= 0 {
+			policies[position] = p
+			places[position] = place
+		}
+	}
+	return policies, places
+}
+
+// A distance counts the folder levels on the way from one file to another: first up, and then down.
+type distance struct{ up, down int }
+
+// distanceBetween returns the distance between two files, given their absolute paths.
+func distanceBetween(from, to string) distance {
+	// Rel fails for files on different volumes. Its empty result then counts as one level down.
+	relative, _ := filepath.Rel(filepath.Dir(from), filepath.Dir(to))
+	var d distance
+	for level := range strings.SplitSeq(relative, string(filepath.Separator)) {
+		switch level {
+		case ".":
+		case "..":
+			d.up++
+		default:
+			d.down++
+		}
+	}
+	return d
+}
+
+// compare orders distances by their levels up, and then by their levels down.
+func (d distance) compare(other distance) int {
+	return cmp.Or(cmp.Compare(d.up, other.up), cmp.Compare(d.down, other.down))
+}
