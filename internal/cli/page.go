@@ -5,15 +5,19 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/whatif"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/timeline"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // A Form holds the input of a command that runs on a web page.
@@ -73,6 +77,7 @@ func (p *Page) configure(o manifestCommand, flags []string) error {
 		if _, err := parseDo(do); err != nil {
 			return fmt.Errorf("%s: %w", doField, err)
 		}
+		p.noteOverriddenCommands()
 	}
 	fields := []struct{ flag, label, value, want string }{
 		{flag: "do", label: doField, value: p.form.Do},
@@ -89,6 +94,35 @@ func (p *Page) configure(o manifestCommand, flags []string) error {
 		}
 	}
 	return o.take(cmd, []string{"-"})
+}
+
+// noteOverriddenCommands prints a note if the manifest has commands that jobsim understands. The form's Do
+// overrides them, and may be left over from an example that the visitor has pasted over.
+func (p *Page) noteOverriddenCommands() {
+	in, err := load.Loader{Lint: true, Stdin: strings.NewReader(p.form.Manifest)}.Files("-")
+	if err != nil { // the command reads the manifest again, and reports the error
+		return
+	}
+	var overridden []string
+	for _, o := range in.Objects {
+		kind, spec, _ := firstrun.Attempt(o)
+		for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+			outcome, isUnderstood := workload.CommandOutcome(&c)
+			if !isUnderstood {
+				continue
+			}
+			does := outcome.String()
+			if assuming := workload.CommandAssumption(&c); assuming != "" {
+				does += ", " + assuming
+			}
+			overridden = append(overridden, fmt.Sprintf("container %s of %s %s (%s)", c.Name, kind, firstrun.Name(o), does))
+		}
+	}
+	if len(overridden) == 0 {
+		return
+	}
+	remedy := "to simulate the manifest as written, clear that field"
+	p.env.note(doField + " overrides the command of " + strings.Join(legible.Items(overridden, legible.MaxNames), ", ") + "; " + remedy)
 }
 
 // A PageRun is the output of jobsim run, in parts.

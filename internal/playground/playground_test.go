@@ -53,6 +53,30 @@ func TestRun(t *testing.T) {
 	assert.Regexp(t, `^\$ kubectl logs pi-\w+\ndone$`, report.Logs)
 }
 
+func TestNoteThatTheFieldOverridesACommand(t *testing.T) {
+	withCommand := func(script string) string {
+		return strings.Replace(piJob, "busybox", fmt.Sprintf("busybox, command: [sh, -c, %q]", script), 1)
+	}
+	const note = "Note: " + doField + " overrides the command of container main of job pi (exit 1); " +
+		"to simulate the manifest as written, clear that field\n"
+	exit1 := withCommand("exit 1")
+	for _, study := range []string{"", "odds", "whatif"} {
+		report := Simulate(t.Context(), Request{Manifest: exit1, Do: "succeed", Study: study})
+		assert.Equal(t, note, report.Error+report.Notes, study)
+	}
+
+	// The note changes nothing else, so a saved link gives the same run.
+	report := Simulate(t.Context(), Request{Manifest: exit1, Do: "succeed"})
+	assert.Equal(t, outcomeComplete, report.Outcome)
+	report = Simulate(t.Context(), Request{Manifest: exit1, Do: " "})
+	assert.Equal(t, outcomeFailed, report.Outcome)
+	assert.NotContains(t, report.Notes, "overrides")
+	assert.Empty(t, Simulate(t.Context(), Request{Manifest: withCommand("./work"), Do: "succeed"}).Notes)
+
+	withInit := piJob + "      initContainers: [{name: wait, image: busybox, command: [sleep, '9']}]\n"
+	assert.Contains(t, Simulate(t.Context(), Request{Manifest: withInit, Do: "succeed"}).Notes, "overrides the command of container wait of job pi")
+}
+
 func TestOdds(t *testing.T) {
 	request := Request{Manifest: piJob, Do: "50% fail after 5s", Study: "odds"}
 	report := Simulate(t.Context(), request)
