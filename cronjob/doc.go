@@ -30,10 +30,11 @@
 //
 // # Time zones
 //
-// The package embeds release 2025c of the time zone database, whereas
-// Kubernetes reads the host's database. Results are therefore the same on every
-// machine, and programs need not import time/tzdata. See [Schedule.Next] for
-// the effects of daylight saving time.
+// The package embeds the IANA time zone database, whereas Kubernetes reads the
+// host's database. "jobsim version" prints the embedded release. Results are
+// the same on every machine, and programs need not import time/tzdata. A cluster
+// with another release may differ in zones whose rules have changed. See
+// [Schedule.Next] for the effects of daylight saving time.
 //
 // # Running CronJobs in your own scheduler
 //

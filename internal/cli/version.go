@@ -13,11 +13,15 @@ func versionCommand(e *environment) *cobra.Command {
 	var output string
 	cmd := &cobra.Command{
 		Use:   "version [flags]",
-		Short: "Prints the jobsim version and the simulated Kubernetes version",
+		Short: "Prints the versions of jobsim, Kubernetes and the time zone data",
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			if output == "json" {
-				return writeJSON(e.stdout, map[string]string{"jobsim": version.Number(), "kubernetes": jobsim.KubernetesVersion})
+				return writeJSON(e.stdout, map[string]string{
+					"jobsim":     version.Number(),
+					"kubernetes": jobsim.KubernetesVersion,
+					"timeZones":  version.TimeZones,
+				})
 			}
 			_, err := fmt.Fprint(e.stdout, version.Text("jobsim"))
 			return err

@@ -8,10 +8,14 @@ import (
 	"runtime/debug"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/zones"
 )
 
 // release is the tag of a release build. The linker sets it; see .goreleaser.yaml.
 var release string
+
+// TimeZones is the release of the embedded time zone database.
+const TimeZones = zones.Release
 
 // Number returns the release's tag, or else the module version from the build information, or "(devel)".
 func Number() string {
@@ -26,5 +30,5 @@ func Number() string {
 
 // Text returns the lines that the named program prints for --version.
 func Text(program string) string {
-	return fmt.Sprintf("%s %s\nKubernetes %s\n", program, Number(), jobsim.KubernetesVersion)
+	return fmt.Sprintf("%s %s\nKubernetes %s\nIANA time zones %s\n", program, Number(), jobsim.KubernetesVersion, TimeZones)
 }

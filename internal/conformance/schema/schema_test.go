@@ -139,9 +139,6 @@ func FuzzYAML(f *testing.F) {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
-		if strings.Contains(s, "<<") {
-			t.Skip("where a merge comes after a field that it also brings, the reference lets it win, against the specification")
-		}
 		if nonSpecificTag.MatchString(s) {
 			t.Skip("the parser does not tell that a scalar has the tag !, which makes it a string")
 		}

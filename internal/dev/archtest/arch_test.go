@@ -116,7 +116,7 @@ var mayImport = map[string][]string{
 	"internal/shell":              {"pod", "internal/text/legible"},
 	"internal/text/legible":       {},
 	"internal/text/near":          {},
-	"internal/version":            {"."},
+	"internal/version":            {".", "internal/k8s/zones"},
 	"internal/whatif":             {"internal/shell", ".", "pod", "job", "cronjob", "sim", "sim/explore", "sim/workload", "internal/clone", "internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", "internal/text/legible", "internal/k8s/podrules", "internal/input/placeholders", "sim/policy"},
 }
 

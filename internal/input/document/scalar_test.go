@@ -45,7 +45,12 @@ func TestScalars(t *testing.T) {
 		{`!mine 5`, `"5"`, "a tag that means nothing here"},
 		{`{1: a, 1.5: b, yes: c, "2": d}`, `{"1":"a","1.5":"b","true":"c","2":"d"}`, "keys become strings"},
 		{`{<<: {a: 1, b: 2}, b: 3}`, `{"b":3,"a":1}`, "a merge loses against what is written out"},
-		{`{b: 3, <<: [{a: 1}, {a: 2, b: 4, c: 5}]}`, `{"b":3,"a":1,"c":5}`, "and against an earlier one, wherever it stands"},
+		{`{b: 3, <<: {b: 4}}`, `{"b":4}`, "a merge overrides a field above it"},
+		{`{b: 3, <<: {b: 4}, c: 1, <<: {b: 5}}`, `{"b":5,"c":1}`, "a merge overrides a merge above it"},
+		{`{b: {x: 1}, <<: {b: {z: 2}}}`, `{"b":{"z":2}}`, "a merge replaces a whole value"},
+		{`{<<: {a: 1, <<: {a: 2}}}`, `{"a":2}`, "a nested merge follows the same rule"},
+		{`{<<: {a: 1, a: 2}}`, `{"a":2}`, "the last duplicate in a merged mapping wins"},
+		{`{b: 3, <<: [{a: 1}, {a: 2, b: 4, c: 5}]}`, `{"b":4,"a":1,"c":5}`, "the first mapping of a list wins"},
 		{`[&x a, *x]`, `["a","a"]`, "an alias"},
 		{`<&>`, `"<&>"`, "nothing is escaped that need not be"},
 	} {

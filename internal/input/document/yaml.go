@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -77,16 +79,41 @@ func yamlSyntaxError(doc stretch, err error) *SyntaxError {
 	digits, problem, found := strings.Cut(rest, ": ")
 	n, bad := strconv.Atoi(digits)
 	if !ok || !found || bad != nil {
-		return conversionError(doc.line, err)
+		// The parser omits the line number of an error on the first line.
+		return conversionError(doc.line, fmt.Errorf("%w%s", err, quotingHint(doc.data, 1, err.Error())))
 	}
 	if countsFromZero[problem] {
 		n++
 	}
 	last := 1 + bytes.Count(bytes.TrimRight(doc.data, " \t\r\n"), []byte("\n"))
 	line := doc.line - 1 + min(n, last)
+	problem += quotingHint(doc.data, min(n, last), problem)
 	located := conversionError(line, fmt.Errorf("yaml: line %d: %s", line, problem))
 	located.problem = "yaml: " + problem
 	return located
+}
+
+// unquotedSchedule matches a schedule whose first character is reserved in YAML.
+var unquotedSchedule = regexp.MustCompile(`(?i)schedule["']?:\s+([*@])`)
+
+// quotingHint returns advice to append to the parser's problem if an unquoted schedule on the given
+// line of data caused it. Otherwise it returns "". Lines count from 1.
+func quotingHint(data []byte, line int, problem string) string {
+	for text := range bytes.Lines(data) {
+		if line--; line > 0 {
+			continue
+		}
+		match := unquotedSchedule.FindSubmatch(text)
+		switch {
+		case match == nil:
+		case match[1][0] == '*' && strings.HasSuffix(problem, "expected alphabetic or numeric character"):
+			return `; quote a schedule that starts with a star, as in "*/5 * * * *"`
+		case match[1][0] == '@' && strings.HasSuffix(problem, "character that cannot start any token"):
+			return `; quote a schedule that starts with @, as in "@daily"`
+		}
+		break
+	}
+	return ""
 }
 
 // countsFromZero lists the messages whose line number is too small by one. They come from the YAML
@@ -202,7 +229,7 @@ func (r *yamlReader) sequence(y *yaml.Node, depth int) (*Node, error) {
 
 func (r *yamlReader) mapping(y *yaml.Node, depth int) (*Node, error) {
 	n := &Node{Kind: Object, Line: r.line}
-	var merged []Field
+	var merged mergedFields
 	for i := 0; i+1 < len(y.Content); i += 2 {
 		key, value := y.Content[i], y.Content[i+1]
 		if isMerge(key) {
@@ -210,7 +237,7 @@ func (r *yamlReader) mapping(y *yaml.Node, depth int) (*Node, error) {
 			if err != nil {
 				return nil, err
 			}
-			merged = append(merged, brought...)
+			merged.add(brought)
 			continue
 		}
 		f := Field{Line: r.offset + key.Line}
@@ -228,9 +255,10 @@ func (r *yamlReader) mapping(y *yaml.Node, depth int) (*Node, error) {
 			return nil, err
 		}
 		n.Fields = append(n.Fields, f)
+		delete(merged.byName, f.Name) // the field overrides the merge keys above it
 		r.free(y, i, i+1)
 	}
-	n.addMerged(merged)
+	merged.applyTo(n)
 	return n, nil
 }
 
@@ -244,17 +272,42 @@ func (r *yamlReader) free(y *yaml.Node, read ...int) {
 	}
 }
 
-// addMerged adds the fields from merge keys ("<<") that n does not have yet. An explicit field
-// overrides a merged field, and an earlier merge overrides a later merge.
-func (n *Node) addMerged(merged []Field) {
-	have := make(map[string]bool, len(n.Fields))
-	for i := range n.Fields {
-		have[n.Fields[i].Name] = true
+// mergedFields collects the fields that the merge keys ("<<") of one mapping contribute.
+//
+// kubectl assigns keys from top to bottom, so a merge key overrides the fields and merge keys above
+// it. This differs from the YAML specification, in which an explicit field always wins.
+type mergedFields struct {
+	names  []string         // in order of assignment, with repetitions
+	byName map[string]Field // the fields that nothing has overridden
+}
+
+// add records fields, each of which overrides an earlier field of the same name.
+func (m *mergedFields) add(fields []Field) {
+	if m.byName == nil {
+		m.byName = map[string]Field{}
 	}
-	for _, f := range merged {
-		if !have[f.Name] {
-			have[f.Name] = true
+	for _, f := range fields {
+		m.names = append(m.names, f.Name)
+		m.byName[f.Name] = f
+	}
+}
+
+// applyTo replaces the explicit fields of n that are overridden, and appends the other merged fields.
+func (m *mergedFields) applyTo(n *Node) {
+	if len(m.byName) == 0 {
+		return
+	}
+	present := map[string]bool{}
+	for i, explicit := range n.Fields {
+		if f, ok := m.byName[explicit.Name]; ok {
+			n.Fields[i] = f
+			present[f.Name] = true
+		}
+	}
+	for _, name := range m.names {
+		if f, ok := m.byName[name]; ok && !present[name] {
 			n.Fields = append(n.Fields, f)
+			present[name] = true
 		}
 	}
 }
@@ -267,7 +320,8 @@ func isMerge(key *yaml.Node) bool {
 
 var errMerge = errors.New("yaml: map merge requires map or sequence of maps as the value")
 
-// merge returns the fields that a merge key ("<<") with value y contributes.
+// merge returns the fields that a merge key ("<<") with value y contributes, in order of
+// assignment. In a list of mappings, the first mapping wins, so its fields come last.
 func (r *yamlReader) merge(y *yaml.Node, depth int) ([]Field, error) {
 	switch y.Kind {
 	case yaml.AliasNode:
@@ -276,7 +330,7 @@ func (r *yamlReader) merge(y *yaml.Node, depth int) ([]Field, error) {
 		}
 	case yaml.SequenceNode:
 		var all []Field
-		for _, item := range y.Content {
+		for _, item := range slices.Backward(y.Content) {
 			if item.Kind == yaml.SequenceNode {
 				return nil, errMerge
 			}

@@ -1,9 +1,9 @@
-// Package zones embeds the IANA time zone database, release 2025c.
+// Package zones embeds the IANA time zone database.
 //
 // time.LoadLocation prefers the machine's database, even if the program imports time/tzdata. Clock
 // changes would then depend on the machine, and runs would not be reproducible elsewhere. The
-// archive is lib/time/zoneinfo.zip from the Go distribution. To make Kubernetes' own code use the
-// same data, set ZONEINFO to its path. The data is in the public domain.
+// script .ci/zones updates the archive. To make Kubernetes' own code use the same data, set ZONEINFO
+// to its path. The data is in the public domain.
 package zones
 
 import (
@@ -18,6 +18,9 @@ import (
 
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 )
+
+// Release is the IANA release of the embedded database.
+const Release = "2026f"
 
 //go:embed zoneinfo.zip
 var archive string

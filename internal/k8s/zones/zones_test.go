@@ -68,6 +68,8 @@ func TestNextShift(t *testing.T) {
 		{"Pacific/Apia", "2011-12-01T00:00:00Z", "2011-12-30T10:00:00Z", 24 * time.Hour, "a day"},
 		{"Europe/Berlin", "2028-12-30T23:00:00Z", "2029-03-25T01:00:00Z", time.Hour, "after the last day of a leap year"},
 		{"Asia/Tokyo", "2026-01-01T00:00:00Z", "", 0, "none any more"},
+		{"Asia/Gaza", "2073-06-01T00:00:00Z", "2073-09-01T23:00:00Z", -time.Hour, "a change that older versions of zic drop"},
+		{"America/Vancouver", "2026-04-01T00:00:00Z", "", 0, "permanent summer time since release 2026b"},
 	} {
 		z, err := zones.Load(c.zone)
 		require.NoError(t, err)
