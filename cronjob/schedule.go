@@ -159,7 +159,7 @@ func (s Schedule) Never() bool { return s.fields == nil && s.every == 0 || s.nev
 //     day may be skipped.
 //   - If midnight occurs twice, as in Lisbon in 1976, a schedule that restricts
 //     days may skip the times before the second midnight.
-//   - If the clocks go forward at midnight, as in Havana, a schedule for the
+//   - If the clocks go forward at midnight, as Havana's did, a schedule for the
 //     previous day may fire a day late. For example, Saturday's "0 */2 * * 6"
 //     fires on Sunday at 02:00. If that midnight begins a month, as in Paraguay
 //     in 1975, whole months may be skipped.
