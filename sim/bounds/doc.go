@@ -15,15 +15,16 @@
 // A Job with one completion and one pod at a time needs no formula, because its timing is
 // monotonic: a run that starts later never ends earlier. The earliest end therefore uses the
 // shortest run time throughout, and the latest end uses the longest. Only the number of
-// failures remains to be chosen. There are two exceptions, in which a bound is again exact only
+// failures remains to be chosen. There are three exceptions, in which a bound is again exact only
 // if the formula agrees. First, the kubelet resets the back-off of a container that ran for
 // more than ten minutes, so a longer run can end the Job sooner. Second, the end at a deadline
-// depends on whether a pod is running.
+// depends on whether a pod is running. Third, a startup or readiness probe triggers a sync of the
+// Job, which may or may not see the exit of a restarted container.
 //
 // # Exact bounds
 //
-// If run times are whole seconds and processes exit immediately on SIGTERM, these bounds are
-// exact:
+// If run times are whole seconds, processes exit immediately on SIGTERM, and there is no startup
+// or readiness probe, these bounds are exact:
 //
 //   - The latest end of a Job with completions and restartPolicy Never, at any parallelism. In
 //     the worst case, the last pod uses up the backoff limit after all other pods have

@@ -36,6 +36,9 @@ func (s *subject) isMonotone() bool {
 	if !s.isPlain() || s.mayForgetCrashLoop() {
 		return false
 	}
+	if s.pods.containers[0].isProbed && (s.slots > 1 || s.restarts && s.pods.mayFail) {
+		return false // a shorter run can shift the sync that a probe triggers to just before the last exit
+	}
 	return s.isSequential() || (s.isOneRound() && !s.pods.mayFail)
 }
 
