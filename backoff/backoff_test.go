@@ -11,6 +11,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/jobsim/jobsim/backoff"
+	_ "github.com/jobsim/jobsim/internal/dev/seed"
 )
 
 var epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	_ "github.com/jobsim/jobsim/internal/dev/seed"
 	"github.com/jobsim/jobsim/job"
 )
 

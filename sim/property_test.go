@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/jobsim/jobsim/internal/dev/fuzz"
+	_ "github.com/jobsim/jobsim/internal/dev/seed"
 	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/sim"
 )

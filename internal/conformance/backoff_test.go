@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/jobsim/jobsim/backoff"
+	_ "github.com/jobsim/jobsim/internal/dev/seed"
 )
 
 // TestCrashLoop compares backoff.CrashLoop with client-go's Backoff, used as in the kubelet's doBackOff: a

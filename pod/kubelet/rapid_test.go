@@ -12,6 +12,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/internal/dev/fuzz"
+	_ "github.com/jobsim/jobsim/internal/dev/seed"
 	"github.com/jobsim/jobsim/pod"
 )
 

@@ -3,6 +3,7 @@ package bounds_test
 import (
 	"cmp"
 	"errors"
+	"flag"
 	"fmt"
 	"math"
 	"slices"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/internal/dev/nilcall"
+	_ "github.com/jobsim/jobsim/internal/dev/seed"
 	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -519,4 +521,35 @@ func TestSidecarWithStartupProbe(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, 25*second, b.Earliest.At)
 	assert.Equal(t, 36*second, b.Latest.At)
+}
+
+// If all pods end together, the sync that their probes have triggered sees them end at once. If one
+// ends earlier, that sync comes too soon for the others, so a shorter run ends the Job later.
+func TestAShorterRunEndsAProbedJobLater(t *testing.T) {
+	j := job.New("queue", "app:1")
+	j.Spec.Completions, j.Spec.Parallelism, j.Spec.BackoffLimit = nil, new(int32(4)), new(int32(0))
+	j.Spec.Template.Spec.Containers[0].StartupProbe = &pod.Probe{Exec: &pod.ExecAction{Command: []string{"true"}}, InitialDelaySeconds: 25, PeriodSeconds: 2}
+	b, err := bounds.Of(j, workload.Extent{Shortest: 17 * second, Longest: 27 * second, MaySucceed: true})
+	require.NoError(t, err)
+
+	lengths := []time.Duration{25500 * time.Millisecond, 27 * second, 27 * second, 27 * second}
+	r := play(t, j, 0, workload.Func(func(workload.Attempt) workload.Outcome {
+		o := workload.Outcome{After: lengths[0]}
+		lengths = lengths[1:]
+		return o
+	}))
+	assert.Greater(t, r.at, play(t, j, 0, workload.After(27*second, workload.Succeed())).at)
+	assert.LessOrEqual(t, r.at, b.Latest.At)
+	assert.Equal(t, 28*second, b.Latest.At)
+	assert.Equal(t, 18*second, b.Earliest.At)
+}
+
+// This seed gives a rare case: a shorter run ends the Job later.
+func TestARareRunIsWithinTheBounds(t *testing.T) {
+	for name, value := range map[string]string{"rapid.seed": "11794934537315136484", "rapid.checks": "1"} {
+		before := flag.Lookup(name).Value.String()
+		t.Cleanup(func() { assert.NoError(t, flag.Set(name, before)) })
+		require.NoError(t, flag.Set(name, value))
+	}
+	TestEveryRunIsWithinTheBounds(t)
 }

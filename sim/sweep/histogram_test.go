@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	_ "github.com/jobsim/jobsim/internal/dev/seed"
 	"github.com/jobsim/jobsim/sim/sweep"
 )
 

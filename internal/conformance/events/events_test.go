@@ -22,6 +22,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	_ "github.com/jobsim/jobsim/internal/conformance/round" // defines the test flags that every package must accept
+	_ "github.com/jobsim/jobsim/internal/dev/seed"
 	"github.com/jobsim/jobsim/internal/k8s/correlate"
 )
 

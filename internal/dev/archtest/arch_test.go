@@ -84,6 +84,7 @@ var mayImport = map[string][]string{
 	"internal/dev/cputime":        {},
 	"internal/dev/fuzz":           {},
 	"internal/dev/nilcall":        {},
+	"internal/dev/seed":           {},
 	"internal/dev/slow":           {},
 	"internal/firstrun":           {"internal/annotation", "internal/hidden", "internal/k8s/field", ".", "pod", "job", "cronjob", "sim", "sim/workload", "internal/shell"},
 	"internal/gate":               {},

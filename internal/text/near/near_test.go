@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"pgregory.net/rapid"
+
+	_ "github.com/jobsim/jobsim/internal/dev/seed"
 )
 
 // TestDistance: no shorter way round is missed, in either direction.
