@@ -1,12 +1,14 @@
 package job
 
 import (
+	"strings"
+
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/pod"
 )
 
 // New returns a Job that runs one pod with restartPolicy Never. The pod has one container, which
-// is named after the Job. The command is optional.
+// is named after the Job, with a hyphen for each dot. The command is optional.
 //
 // The With methods set the usual fields. Each returns a changed copy and leaves its receiver as it
 // is, so the cases of a table test can share one base Job:
@@ -21,7 +23,7 @@ func New(name, image string, command ...string) *Job {
 		ObjectMeta: jobsim.ObjectMeta{Name: name},
 		Spec: Spec{Template: pod.Template{Spec: pod.Spec{
 			RestartPolicy: pod.RestartNever,
-			Containers:    []pod.Container{{Name: name, Image: image, Command: command}},
+			Containers:    []pod.Container{{Name: strings.ReplaceAll(name, ".", "-"), Image: image, Command: command}},
 		}}},
 	}
 }

@@ -11,8 +11,8 @@ import (
 
 // Prepare does to a new Job what the API server does when it creates one. It sets the namespace,
 // the UID, the defaults and the selector, clears the status, and validates the result. Call it once
-// before you pass the Job to a [Controller] in your own scheduler. A Job that is created in a
-// simulated cluster does not need it.
+// before you pass the Job to a [Controller] in your own scheduler. Do not call it for a Job that you
+// create in a simulated cluster: the cluster assigns another UID, and then rejects the selector.
 //
 // If the Job has no UID, Prepare derives one from the namespace and name. If
 // pods of an earlier Job with the same name may still exist, set a unique UID

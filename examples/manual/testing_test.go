@@ -21,6 +21,12 @@ func TestManifest(t *testing.T) {
 	assert.Equal(t, job.Complete, c.Result("default", "flaky").Status)
 }
 
+func TestLoadObjects(t *testing.T) {
+	j := job.New("work", "app:1", "sh", "-c", "exit 1")
+	c := simtest.Run(t, simtest.LoadObjects(t, sim.Config{}, j))
+	assert.Equal(t, job.Failed, c.Result("default", "work").Status)
+}
+
 func TestDisruption(t *testing.T) {
 	config := sim.Config{
 		Nodes:    []sim.Node{{Name: "a"}, {Name: "b"}},

@@ -21,40 +21,47 @@ import (
 //
 // If no disruptions are given, Explore tries [explore.Transient]. After an [explore.Lasting] disruption,
 // the Job may never end; its status is then [sim.JobRunning]. To combine several disruptions in one
-// case, or to create other objects, use [Search].
+// case, or to create other objects, use [Search]. Use Search with [LoadObjects] to follow the Job's
+// commands and annotations, which a nil workload ignores.
 func Explore(t testing.TB, j *job.Job, w workload.Workload, check func(t testing.TB, r sim.Result), disruptions ...explore.Disruption) {
 	t.Helper()
 	var checking sync.Mutex // cases run concurrently, but calls of check must not
+	var unused []string     // the parts of w that the undisturbed case has not used
 	Search(t, explore.Search{Disruptions: disruptions}, func(t testing.TB, trial *explore.Trial) {
 		t.Helper()
-		outcome, err := runTrial(trial, j, w)
+		c, outcome, err := runTrial(trial, j, w)
 		if err != nil {
 			t.Fatal(err)
 		}
 		t.Log(outcome.Result)
 		checking.Lock()
 		defer checking.Unlock()
+		if trial.Case() == "none" {
+			unused = c.Unused()
+		}
 		check(withOutcome(t, outcome), outcome.Result)
 	})
-	logAssumedSuccess(t, w, j)
+	logDefaults(t, sim.Config{Workload: w}, j)
+	logUnused(t, " in the undisturbed case", unused)
 }
 
-// runTrial runs the Job in a new cluster with the disruptions of one case, and returns its outcome.
-func runTrial(trial *explore.Trial, j *job.Job, w workload.Workload) (explore.Outcome, error) {
+// runTrial runs the Job in a new cluster with the disruptions of one case, and returns the cluster
+// and the Job's outcome.
+func runTrial(trial *explore.Trial, j *job.Job, w workload.Workload) (*sim.Cluster, explore.Outcome, error) {
 	config := trial.Config(sim.Config{Workload: w, RecordRuns: true, DetectEndlessRetries: true})
 	c, err := sim.New(config)
 	if err != nil {
-		return explore.Outcome{}, err
+		return nil, explore.Outcome{}, err
 	}
 	created, err := sim.Create(c, j)
 	if err != nil {
-		return explore.Outcome{}, err
+		return nil, explore.Outcome{}, err
 	}
 	outcomes, err := trial.Finish(explore.ID{Kind: job.Kind, Namespace: created.Namespace, Name: created.Name})
 	if err != nil {
-		return explore.Outcome{}, err
+		return nil, explore.Outcome{}, err
 	}
-	return outcomes[0], nil
+	return c, outcomes[0], nil
 }
 
 // Outcome returns what the current case did to the Job. t must be the argument of a check function

@@ -14,6 +14,9 @@
 //	c := simtest.Run(t, simtest.Load(t, "testdata/flaky.yaml"))
 //	r := c.Result("default", "flaky")
 //
+// [LoadObjects] is like Load for objects that are built in Go. Unlike RunJob and New, it makes the
+// assumptions of "jobsim run": containers follow their commands and the annotation jobsim.dev/run-time.
+//
 // [Explore] checks an assertion against every failure at every moment, and reports the smallest
 // history that breaks it. [ExploreProgram] does the same with your own Go code as the container.
 //
@@ -26,12 +29,11 @@ package simtest
 import (
 	"maps"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/firstrun"
-	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
@@ -40,9 +42,13 @@ import (
 
 // RunJob calls [sim.RunJob] and fails the test if it returns an error. A Job that fails or waits
 // forever does not fail the test; check the result's Status.
+//
+// If w is nil, every container succeeds after [workload.DefaultRunTime], whatever its command or
+// annotation says; see [LoadObjects]. RunJob logs the parts of w that no container has used.
 func RunJob(t testing.TB, j *job.Job, w workload.Workload) sim.Result {
 	t.Helper()
-	r, err := sim.RunJob(j, w)
+	observed, unused := observe(w)
+	r, err := sim.RunJob(j, observed)
 	if r.Status != "" { // the Job has run, even if the run ended with an error
 		const defaultSeed = 0 // sim.RunJob sets no seed
 		logOnFailure(t, func() (uint64, string) { return defaultSeed, r.String() })
@@ -50,13 +56,23 @@ func RunJob(t testing.TB, j *job.Job, w workload.Workload) sim.Result {
 	if err != nil {
 		t.Fatal(err)
 	}
-	logAssumedSuccess(t, w, j)
+	logDefaults(t, sim.Config{Workload: w}, j)
+	logUnused(t, "", unused())
 	return r
 }
 
 // New returns a new cluster that contains the objects and has not run yet. It fails the test if cfg
 // or an object is invalid. If cfg has no Workload, New logs that every container is assumed to succeed.
+// To follow the containers' commands and annotations instead, use [LoadObjects].
 func New(t testing.TB, cfg sim.Config, objects ...jobsim.Object) *sim.Cluster {
+	t.Helper()
+	c := newCluster(t, cfg, objects)
+	logDefaults(t, cfg, objects...)
+	return c
+}
+
+// newCluster is like [New], but logs no assumptions.
+func newCluster(t testing.TB, cfg sim.Config, objects []jobsim.Object) *sim.Cluster {
 	t.Helper()
 	cfg.RecordRuns = true
 	c, err := sim.New(cfg)
@@ -66,38 +82,8 @@ func New(t testing.TB, cfg sim.Config, objects ...jobsim.Object) *sim.Cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	logAssumedSuccess(t, cfg.Workload, objects...)
 	logOnFailure(t, func() (uint64, string) { return c.Seed(), c.Explain() })
 	return c
-}
-
-// logAssumedSuccess logs that the objects' containers are assumed to succeed. It does nothing if w is not
-// nil, because w then says how the containers behave.
-func logAssumedSuccess(t testing.TB, w workload.Workload, objects ...jobsim.Object) {
-	t.Helper()
-	if w != nil {
-		return
-	}
-	subject := "every container"
-	if names := describeContainers(objects); len(names) > 0 {
-		subject = strings.Join(legible.Items(names, legible.MaxNames), ", ")
-	}
-	t.Log("jobsim:", load.Assumption{Kind: load.AssumedSuccess, Subject: subject})
-}
-
-// describeContainers returns a phrase such as "container main of job pi" for each container of the objects.
-func describeContainers(objects []jobsim.Object) []string {
-	var phrases []string
-	for _, o := range objects {
-		kind, spec, _ := firstrun.Attempt(o)
-		if spec == nil { // the object has no pods
-			continue
-		}
-		for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
-			phrases = append(phrases, "container "+c.Name+" of "+kind+" "+firstrun.Name(o))
-		}
-	}
-	return phrases
 }
 
 // Load returns a new cluster that contains the objects in the manifest files and has not run yet.
@@ -113,7 +99,33 @@ func Load(t testing.TB, files ...string) *sim.Cluster {
 // LoadInto is like [Load], but creates the cluster with the given Config.
 func LoadInto(t testing.TB, cfg sim.Config, files ...string) *sim.Cluster {
 	t.Helper()
-	in := loadFiles(t, cfg, files...)
+	return loadInput(t, cfg, loadFiles(t, cfg, files...))
+}
+
+// LoadObjects is like [LoadInto] for objects that are built in Go. It makes and logs the assumptions of
+// "jobsim run", so a Job ends as its manifest would; see [load.Input.Prepare]. Unless cfg has a Workload,
+// containers follow their commands and the annotation jobsim.dev/run-time. Unless cfg has Nodes, the
+// default node has the platform that each pod asks for.
+//
+//	c := simtest.Run(t, simtest.LoadObjects(t, sim.Config{}, j))
+//
+// To inject failures, call it inside [Search] with the result of Trial.Config.
+func LoadObjects(t testing.TB, cfg sim.Config, objects ...jobsim.Object) *sim.Cluster {
+	t.Helper()
+	for _, o := range objects {
+		if field.IsNil(o) {
+			t.Fatal("jobsim: LoadObjects: an object is nil")
+		}
+		if _, err := firstrun.RunTime(o); err != nil {
+			t.Fatal("jobsim: "+firstrun.Name(o)+":", err)
+		}
+	}
+	return loadInput(t, cfg, &load.Input{Objects: objects})
+}
+
+// loadInput returns a new cluster that contains the input's objects, and logs what it assumes.
+func loadInput(t testing.TB, cfg sim.Config, in *load.Input) *sim.Cluster {
+	t.Helper()
 	// Prepare is called only to log what it assumes about containers that have no Workload. Its error is
 	// ignored here, because creating or running the cluster then fails too.
 	strict := in.Workload != nil // a Workload in the files must cover every container, as Input.Config requires
@@ -123,7 +135,7 @@ func LoadInto(t testing.TB, cfg sim.Config, files ...string) *sim.Cluster {
 			t.Log("jobsim:", a)
 		}
 	}
-	return New(t, in.Config(cfg), in.Objects...)
+	return newCluster(t, in.Config(cfg), in.Objects)
 }
 
 // loadFiles reads the files for a cluster with the given Config, and logs their warnings.
@@ -146,11 +158,13 @@ func loadFiles(t testing.TB, cfg sim.Config, files ...string) *load.Input {
 }
 
 // Run runs c until every Job has finished and every pod has terminated, and returns c. It fails the
-// test if [sim.Cluster.Run] returns an error, for example because a Job would wait forever.
+// test if [sim.Cluster.Run] returns an error, for example because a Job would wait forever. It logs
+// the parts of the workload that no container has used.
 func Run(t testing.TB, c *sim.Cluster) *sim.Cluster {
 	t.Helper()
 	if err := c.Run(); err != nil {
 		t.Fatal(err)
 	}
+	logUnused(t, "", c.Unused())
 	return c
 }
