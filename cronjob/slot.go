@@ -124,7 +124,11 @@ func (s *syncContext) nextScheduleTime(d due) (time.Time, bool) {
 	if r.missed > maxMissed {
 		*events = append(*events, warning("TooManyMissedTimes",
 			"too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew"))
-		s.because(ruleMissed.Standing("more than {0} slots have passed without a Job: only the latest counts", num(maxMissed)))
+		if r.earliest.IsZero() {
+			s.because(ruleMissed.Standing("the CronJob has no creation time, so all earlier slots count as missed: set metadata.creationTimestamp"))
+		} else {
+			s.because(ruleMissed.Standing("more than {0} slots have passed without a Job: only the latest counts", num(maxMissed)))
+		}
 	}
 	return r.slot, true
 }

@@ -104,6 +104,9 @@ var ErrNoSlots = errors.New("the schedule has no slot")
 // order. The optional outages are periods, in any order, in which the
 // controller is down. The controller syncs as soon as an outage ends.
 //
+// A scheduled time at during.From is included, unless the CronJob was created
+// at that time or later. A scheduled time at during.To is not included.
+//
 // Slots does not simulate Jobs, and it assumes that:
 //
 //   - The CronJob is not edited.

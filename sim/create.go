@@ -1,9 +1,11 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
@@ -60,7 +62,27 @@ func (c *Cluster) create(objects []jobsim.Object) ([]store.AnyRow, error) {
 	if c.isZero() {
 		return nil, errZeroCluster
 	}
-	return c.api.Create(objects)
+	rows, err := c.api.Create(objects)
+	return rows, explainPrepared(err, objects)
+}
+
+// explainPrepared adds the cause to an error from creating the objects, if one of them has been through
+// [job.Job.Prepare]. The API server's own message only lists labels that do not match.
+func explainPrepared(err error, objects []jobsim.Object) error {
+	if err == nil {
+		return nil
+	}
+	for _, o := range objects {
+		j, _ := o.(*job.Job)
+		if j == nil || j.UID == "" || !j.CreationTimestamp.IsZero() {
+			continue
+		}
+		isManual := j.Spec.ManualSelector != nil && *j.Spec.ManualSelector
+		if !isManual && j.Spec.Template.Labels[job.ControllerUIDLabel] == string(j.UID) {
+			return fmt.Errorf("sim: Job %q is already prepared, so its selector names another UID; create it without calling Job.Prepare: %w", j.Name, err)
+		}
+	}
+	return err
 }
 
 // Check returns the error that [Cluster.Create] would return for the objects, without creating

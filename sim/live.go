@@ -110,6 +110,9 @@ var errZeroLive = errors.New("sim: the zero Live is of no use: make one with Fol
 // Do advances the cluster to the clock's current time and then calls f with exclusive access to it.
 // f may read and change the cluster, but must not run or retain it.
 //
+// f must not sleep or otherwise wait for the clock. The cluster cannot advance while f runs, and in a
+// testing/synctest bubble the test may hang. Sleep between two calls of Do instead.
+//
 // Do returns the error from f without wrapping it. If the Live has stopped, either earlier or
 // because of a change that f made, Do returns the error that stopped it. If f fails and the Live
 // also stops, Do returns both errors, joined.

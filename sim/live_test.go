@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
@@ -201,5 +202,21 @@ func TestLiveLeavesNoGoroutineAfterAWakeUp(t *testing.T) {
 			time.Sleep(time.Second)
 		}
 		assert.Less(t, runtime.NumGoroutine(), before+100) // the count includes other tests' goroutines
+	})
+}
+
+// The comment of Live.Do rules out a sleep inside Do, and recommends this instead.
+func TestSleepBetweenCallsOfDo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, err := sim.New(sim.Config{})
+		require.NoError(t, err)
+		live := sim.Follow(c, sim.RealClock{})
+		defer live.Stop()
+		require.NoError(t, live.Do(func(c *sim.Cluster) error { return c.Create(job.New("work", "app:1")) }))
+		time.Sleep(time.Minute)
+		require.NoError(t, live.Do(func(c *sim.Cluster) error {
+			assert.Equal(t, job.Complete, c.Result("", "work").Status)
+			return nil
+		}))
 	})
 }

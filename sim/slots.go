@@ -77,6 +77,10 @@ const (
 //		…
 //	}
 //
+// A scheduled time at the very end of d is not included, and neither is one at the instant of the
+// CronJob's creation. The default cluster starts at midnight, so a new "@daily" CronJob has six slots
+// in a week. To get seven, add a minute to d.
+//
 // The slots come from the CronJob's schedule at the time of the call, plus a slot for any other Job
 // that the CronJob creates. Outcomes that depend only on the schedule, such as times skipped by
 // daylight saving, are the same as in [cronjob.Controller.Slots]. A long-running Job delays all

@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/dev/slow"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -148,4 +150,27 @@ func TestSlotsWhereTheLibraryStandsStill(t *testing.T) {
 	}
 	assert.Equal(t, []string{"02T02:54 InvalidSchedule", "02T03:54 InvalidSchedule", "03T03:54 InvalidSchedule", "04T03:54 InvalidSchedule"}, outcomes)
 	assert.Empty(t, c.Jobs("default"))
+}
+
+func TestDailyForAWeek(t *testing.T) {
+	const week = 7 * 24 * time.Hour
+	daily := cronjob.New("daily", "@daily", job.New("work", "app:1"))
+	for d, want := range map[time.Duration]int{week: 6, week + time.Minute: 7} {
+		c, err := sim.New(sim.Config{})
+		require.NoError(t, err)
+		require.NoError(t, c.Create(daily))
+		completed := 0
+		for s, err := range c.Slots("", "daily", d) {
+			require.NoError(t, err)
+			assert.Equal(t, sim.SlotCompleted, s.Result)
+			completed++
+		}
+		assert.Equal(t, want, completed, d)
+	}
+	for created, want := range map[time.Time]int{{}: 7, sim.DefaultStart: 6} {
+		daily.CreationTimestamp = created
+		slots, err := cronjob.Controller{}.Slots(daily, cronjob.Interval{From: sim.DefaultStart, To: sim.DefaultStart.Add(week)})
+		require.NoError(t, err)
+		assert.Len(t, slices.Collect(slots), want, created)
+	}
 }
