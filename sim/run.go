@@ -169,8 +169,8 @@ func JobFinished(namespace, name string) func(*Cluster) bool {
 
 // JobGoesOn reports whether an unfinished Job can still make progress by itself. It returns true if
 // something is scheduled for the Job: a container start or exit, a deadline, or a retry that might
-// have a different result. It returns false for a stuck Job, even though an outside change could
-// still unblock it, such as an edit or another pod freeing capacity.
+// have a different result. It returns false even if an outside change could still unblock the Job,
+// such as an edit or another pod freeing capacity. See also [Cluster.JobIsStuck].
 func (c *Cluster) JobGoesOn(namespace, name string) bool {
 	r := c.orZero().store.Jobs.Find(namespace, name)
 	if r == nil || r.Get().Status.Finished() {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/text/legible"
@@ -104,12 +103,12 @@ func (s *simulation) stuckPile() int {
 // cluster's single CronJob. Each such Job slows down the rest of the simulation.
 func (s *simulation) pilesUp() bool {
 	c, pile := s.cluster, s.stuckPile()
-	if t := c.Totals(); !s.untilAssumed || int(t.Jobs) < pile || t.Complete+t.Failed > 0 || c.Planned() > 0 {
+	if t := c.Totals(); !s.untilAssumed || int(t.Jobs) < pile || t.Complete+t.Failed > 0 {
 		return false
 	}
 	stuck := 0
 	for o := range c.EachObject(job.Kind, "") {
-		if m := o.GetObjectMeta(); stuck == pile || c.JobGoesOn(m.Namespace, m.Name) {
+		if m := o.GetObjectMeta(); stuck == pile || !c.JobIsStuck(m.Namespace, m.Name) {
 			break
 		}
 		stuck++
@@ -121,28 +120,15 @@ func (s *simulation) pilesUp() bool {
 // 24-hour run, or "" if there are none. A Job that is merely still running is not an error.
 func (s *simulation) stuckAtHorizon() string {
 	var stuck []*job.Job
-	moving := map[jobsim.UID]bool{} // the CronJobs that have a Job which makes progress
+	cronJobGoesOn := false // whether some CronJob has a Job that may still finish
 	for _, j := range s.cluster.Jobs("") {
-		switch owner := j.ControllerOf(); {
-		case j.Status.Finished():
-		case !s.cluster.JobGoesOn(j.Namespace, j.Name):
+		if s.cluster.JobIsStuck(j.Namespace, j.Name) {
 			stuck = append(stuck, j)
-		case owner != nil:
-			moving[owner.UID] = true
+		} else if !j.Status.Finished() && j.ControllerOf() != nil {
+			cronJobGoesOn = true
 		}
 	}
-	// A Job that waits for node capacity or quota is not stuck if another Job is making progress
-	// and an earlier Job of the same CronJob has succeeded.
-	for _, c := range s.cluster.CronJobs("") {
-		if len(moving) > 0 && c.Status.LastSuccessfulTime != nil {
-			moving[c.UID] = true
-		}
-	}
-	stuck = slices.DeleteFunc(stuck, func(j *job.Job) bool {
-		owner := j.ControllerOf()
-		return owner != nil && moving[owner.UID] && s.waitsForRoom(j)
-	})
-	if len(stuck) == 0 && len(moving) == 0 {
+	if len(stuck) == 0 && !cronJobGoesOn {
 		return s.refusedAtHorizon()
 	}
 	if len(stuck) == 0 {
@@ -163,13 +149,6 @@ func (s *simulation) refusedAtHorizon() string {
 		}
 	}
 	return ""
-}
-
-// waitsForRoom reports whether a Job is not suspended, wants to run a pod and has none on a node.
-func (s *simulation) waitsForRoom(j *job.Job) bool {
-	isPlaced := func(p *pod.Pod) bool { return !p.IsTerminal() && p.Spec.NodeName != "" }
-	wantsPod := j.Status.Active > 0 || s.cluster.WaitOf(job.Kind, j.Namespace, j.Name).Reason != ""
-	return wantsPod && !j.Status.IsTrue(job.Suspended) && !slices.ContainsFunc(s.cluster.PodsOf(j.Namespace, j.Name), isPlaced)
 }
 
 // isIdle reports whether a run has ended because nothing new is left to happen.

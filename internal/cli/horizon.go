@@ -89,7 +89,7 @@ func (s *simulation) firstJobIsOver() bool {
 		s.firstJob = jobs[0]
 	}
 	j := c.Job(s.firstJob.Namespace, s.firstJob.Name)
-	return j == nil || j.Status.Finished() || c.Planned() == 0 && !c.JobGoesOn(j.Namespace, j.Name)
+	return j == nil || j.Status.Finished() || c.JobIsStuck(j.Namespace, j.Name)
 }
 
 // stoppedAtHorizon returns the prefix of the error message for a run that reached its default end.

@@ -75,7 +75,7 @@ func (t *Tracker) Diagnose(s sweep.Scenario, c *sim.Cluster, endTime time.Time) 
 }
 
 // mayBeStuck reports whether the first unfinished Job may be stuck at endTime. The Job must be older than
-// the longest duration of any finished Job, and c must have no progress scheduled for it. The age check
+// the longest duration of any finished Job, and it must be stuck in c if c has run. The age check
 // rules out a Job that merely started shortly before endTime.
 func (t *Tracker) mayBeStuck(c *sim.Cluster, endTime time.Time) bool {
 	slot := t.firstUnfinished
@@ -83,14 +83,15 @@ func (t *Tracker) mayBeStuck(c *sim.Cluster, endTime time.Time) bool {
 		return false
 	}
 	isOverdue := endTime.Sub(slot.Start) > t.longest
-	return isOverdue && !c.JobGoesOn(slot.Namespace, slot.Job)
+	wasSimulated := c.Job(slot.Namespace, slot.Job) != nil
+	return isOverdue && (!wasSimulated || c.JobIsStuck(slot.Namespace, slot.Job))
 }
 
 // longestPause is the longest time between two checks of a Job in replayJob.
 const longestPause = 365 * 24 * time.Hour
 
 // replayJob runs the scenario again and records its container runs, in order to explain the slot's Job. It
-// stops when that Job has ended or is stuck. It returns nil if the Job still makes progress at endTime, or
+// stops when that Job has ended or is stuck. It returns nil if the Job may still finish at endTime, or
 // if the simulation fails.
 func replayJob(s sweep.Scenario, slot *sim.Slot, endTime time.Time) *Trouble {
 	s.Config.RecordRuns = true
@@ -113,7 +114,7 @@ func replayJob(s sweep.Scenario, slot *sim.Slot, endTime time.Time) *Trouble {
 		if c.RunFor(checkAt.Sub(c.Now())) != nil {
 			return nil
 		}
-		if jobEnds || !c.JobGoesOn(slot.Namespace, slot.Job) {
+		if jobEnds || c.JobIsStuck(slot.Namespace, slot.Job) {
 			return &Trouble{
 				Job:         slot.Job,
 				Stuck:       !jobEnds,

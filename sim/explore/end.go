@@ -11,7 +11,6 @@ import (
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 )
@@ -217,17 +216,11 @@ func (t *Trial) isStuck(s *subject) bool {
 // cannotProgress reports whether nothing that is known will move the Job of s forward. s is a Job, or a
 // CronJob whose first Job is checked.
 func (t *Trial) cannotProgress(s *subject) bool {
-	if t.hasPendingCalls() { // such a call may change anything
-		return false
-	}
 	j := s.firstJob()
-	if j == nil { // the CronJob has not created a Job that could make progress
-		return true
+	if j == nil { // the CronJob has no Job, but a pending call may change that
+		return !t.hasPendingCalls()
 	}
-	if t.cluster.JobGoesOn(j.Namespace, j.Name) { // a container exit, a retry or a deadline is scheduled
-		return false
-	}
-	return !t.mayGetCapacityFromAnotherJob(j)
+	return t.cluster.JobIsStuck(j.Namespace, j.Name)
 }
 
 // maxEvictionDelay returns an upper bound for the time that Kubernetes takes to evict a pod of s from a
@@ -259,22 +252,6 @@ func (t *Trial) wasDueSinceLastChange(s *subject) bool {
 // from the start of the cluster. It returns at most limit times, and nil if s is a plain Job.
 func (t *Trial) dueTimes(s *subject, from, to time.Duration, limit int) []time.Time {
 	return firstrun.Scheduled(t.cronRules, s.cron, t.start.Add(from), t.start.Add(to), limit)
-}
-
-// mayGetCapacityFromAnotherJob reports whether j is waiting for quota or for a node while some Job is
-// still making progress. That Job may free the capacity when its pods end, so j is not stuck yet.
-func (t *Trial) mayGetCapacityFromAnotherJob(j *jobTrace) bool {
-	c := t.cluster
-	// WaitOf gives a reason if the Job's new pods are rejected, for example by a ResourceQuota.
-	cannotCreatePods := c.WaitOf(job.Kind, j.Namespace, j.Name).Reason != ""
-	pods := c.PodsOf(j.Namespace, j.Name)
-	hasUnscheduledPod := slices.ContainsFunc(pods, func(p *pod.Pod) bool { return p.Spec.NodeName == "" })
-	if !cannotCreatePods && !hasUnscheduledPod {
-		return false
-	}
-	return slices.ContainsFunc(t.jobs, func(other *jobTrace) bool {
-		return !other.hasEnded() && c.JobGoesOn(other.Namespace, other.Name)
-	})
 }
 
 // gracePeriod returns the termination grace period of pods with that spec.

@@ -2,6 +2,7 @@ package explore
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -291,23 +292,34 @@ func TestWhenAHungJobStandsStill(t *testing.T) {
 	}
 }
 
-func TestAJobMayGetTheRoomOfARunningJob(t *testing.T) {
-	for _, c := range []struct {
-		name string
-		cfg  sim.Config
-		work workload.Workload
-		want bool
-	}{
-		{"its node", sim.Config{Nodes: []sim.Node{{Name: "a", Pods: 1}}}, nil, true},
-		{"its quota", sim.Config{Quotas: []sim.PodQuota{{Namespace: "default", Name: "one", Pods: 1}}}, nil, true},
-		{"the other Job hangs", sim.Config{Nodes: []sim.Node{{Name: "a", Pods: 1}}}, workload.Hang(), false},
-		{"there is room", sim.Config{}, nil, false},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			c.cfg.Workload = c.work
-			trial := startTrial(t, "none", c.cfg, job.New("first", "x"), job.New("second", "x"))
-			require.NoError(t, trial.cluster.RunFor(time.Minute))
-			assert.Equal(t, c.want, trial.mayGetCapacityFromAnotherJob(trial.jobs[1]))
-		})
+func TestAJobThatNeverEndsDoesNotFinishLater(t *testing.T) {
+	verdicts := 0
+	for seed := range uint64(60) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		cfg := sim.Config{
+			Nodes:    []sim.Node{{Name: "a", Pods: 1 + random.IntN(2)}},
+			Quotas:   []sim.PodQuota{{Namespace: "default", Name: "q", Pods: 1 + random.IntN(4)}},
+			Workload: workload.MustParseRun([]string{"hang", "hang", "succeed after 5h"}[random.IntN(3)]),
+		}
+		objects := []jobsim.Object{cronjob.New("daily", "0 3 * * *", job.New("daily", "x"))}
+		for _, name := range []string{"a", "b", "c"} {
+			j := job.New(name, "x")
+			switch random.IntN(4) {
+			case 0:
+				j.Spec.ActiveDeadlineSeconds = new(int64(30 * 3600))
+			case 1:
+				j.Spec.Template.Spec.NodeSelector = map[string]string{"kubernetes.io/hostname": "none"}
+			}
+			objects = append(objects, j)
+		}
+		trial := startTrial(t, "none", cfg, objects...)
+		outcomes, err := trial.Finish(ID{Kind: job.Kind, Name: "c"})
+		require.NoError(t, err)
+		if outcomes[0].Has(NeverEnds) {
+			verdicts++
+			require.NoError(t, trial.cluster.RunFor(100*time.Hour))
+			assert.False(t, trial.cluster.Job("default", "c").Status.Finished(), "seed %d", seed)
+		}
 	}
+	assert.Greater(t, verdicts, 10)
 }

@@ -1,0 +1,97 @@
+package sim
+
+import (
+	"slices"
+
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+	"github.com/jobsim/jobsim/sim/internal/nodes"
+	"github.com/jobsim/jobsim/sim/internal/store"
+)
+
+// JobIsStuck reports whether the named Job is unfinished and can neither complete nor fail. Unlike
+// [Cluster.JobGoesOn], it considers the rest of the cluster. A Job is not stuck if it waits for node
+// capacity or quota that other pods will free, or if a step or a call of [Cluster.At] is pending.
+//
+// JobIsStuck does not foresee the effects of pods that do not exist yet, or an eviction from a node
+// that was lost recently.
+func (c *Cluster) JobIsStuck(namespace, name string) bool {
+	r := c.orZero().store.Jobs.Find(namespace, name)
+	if r == nil || r.Get().Status.Finished() || c.planned > 0 || c.JobGoesOn(namespace, name) {
+		return false
+	}
+	return c.retriesForever(r) || !c.mayGetCapacity(r)
+}
+
+// mayGetCapacity reports whether the Job waits for a node or for quota, and the end of other pods may
+// end that wait.
+func (c *Cluster) mayGetCapacity(j *store.Job) bool {
+	var unplaced, others []*store.Pod
+	for r := range c.store.Pods.All("") {
+		switch p := r.Outline(); {
+		case p.IsTerminal():
+		case r.Owner() != j:
+			others = append(others, r)
+		case p.Spec.NodeName == "":
+			unplaced = append(unplaced, r)
+		}
+	}
+	needsQuota := diagnosis.WaitsForQuota(c.waitOfJob(j).Message)
+	if len(unplaced) == 0 && !needsQuota {
+		return false
+	}
+
+	ending := c.podsThatMayEnd(others)
+	if len(ending) == 0 {
+		return false
+	}
+	placed := slices.DeleteFunc(slices.Clone(ending), func(r *store.Pod) bool { return c.nodes.NodeOf(r) == nil })
+	mayGetNode := func(r *store.Pod) bool { return c.fitsWithout(r, placed) }
+	if slices.ContainsFunc(unplaced, mayGetNode) {
+		return true
+	}
+	// A pod that is queued for a node also uses quota, and frees the quota after it has run.
+	mayFreeQuota := func(r *store.Pod) bool {
+		return r.Namespace() == j.Namespace() && (slices.Contains(ending, r) || mayGetNode(r))
+	}
+	return needsQuota && slices.ContainsFunc(others, mayFreeQuota)
+}
+
+// podsThatMayEnd returns the pods that may end or be deleted without help. It judges the pods of a Job
+// together, and likewise all pods without a Job.
+func (c *Cluster) podsThatMayEnd(pods []*store.Pod) []*store.Pod {
+	mayEnd := map[*store.Job]bool{}
+	var ending []*store.Pod
+	for _, r := range pods {
+		owner := r.Owner()
+		if _, known := mayEnd[owner]; !known {
+			mayEnd[owner] = c.mayEndPodsOf(owner)
+		}
+		if mayEnd[owner] {
+			ending = append(ending, r)
+		}
+	}
+	return ending
+}
+
+// mayEndPodsOf reports whether a kubelet or a controller may end a pod of the Job. If j is nil, it
+// checks the pods without a Job.
+func (c *Cluster) mayEndPodsOf(j *store.Job) bool {
+	for e := range c.loop.Pending {
+		if c.kubelets.Advances(j, e) {
+			return true
+		}
+	}
+	return j != nil && (c.JobGoesOn(j.Namespace(), j.Name()) || c.willBeReplaced(j.Get()))
+}
+
+// fitsWithout reports whether a pod waits for a node, and some node accepts the pod once the pods in
+// gone have left. It is false if the nodes accept the pod now, because something else then blocks it.
+func (c *Cluster) fitsWithout(r *store.Pod, gone []*store.Pod) bool {
+	if r.Get().Spec.NodeName != "" || diagnosis.WaitsForClaim(c.waitOf(r).Message) {
+		return false
+	}
+	demand := c.nodes.Demand(r.Get())
+	return slices.ContainsFunc(c.nodes.All(), func(n *nodes.Node) bool {
+		return c.scheduler.Filter(n, r, demand, nil) != 0 && c.scheduler.Filter(n, r, demand, gone) == 0
+	})
+}
