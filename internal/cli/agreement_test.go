@@ -7,6 +7,7 @@ import (
 	"io"
 	"math"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -177,6 +178,52 @@ func TestEntryPointsAgreeOnAJob(t *testing.T) {
 		require.Equal(rt, want, answerOfSweep(rt, in.Seed), "sweep")
 		if !in.Partial {
 			require.Equal(rt, want, answerOfCluster(rt, simtest.LoadInto(&logRecorder{TB: t}, sim.Config{Seed: seed}, "in.yaml")), "simtest")
+		}
+	})
+}
+
+// TestCheckersAgreeWithRun puts a Job beside a CronJob whose Jobs have similar names and another run time.
+func TestCheckersAgreeWithRun(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const (
+		name     = "backup-postgres"
+		endless  = "tail -f /dev/null"
+		failing  = "./work; exit 3"
+		neighbor = "---\napiVersion: batch/v1\nkind: CronJob\nmetadata: {name: backup, annotations: {jobsim.dev/run-time: 1s}}\n" +
+			"spec: {schedule: '@yearly', jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: c0, image: app}]}}}}}\n"
+	)
+	rapid.Check(t, func(rt *rapid.T) {
+		scripts := rapid.SliceOfN(rapid.SampledFrom([]string{"", "sleep 7", "sleep 400", "./work", endless, failing}), 1, 3).Draw(rt, "scripts")
+		annotation := pick(rt, "annotation", "", ", annotations: {jobsim.dev/run-time: 50s}", ", annotations: {jobsim.dev/run-time: 5h}")
+		text := annotatedJob("name: "+name+annotation, "backoffLimit: 1, activeDeadlineSeconds: 300, ", scripts...) + neighbor
+		require.NoError(rt, os.WriteFile("in.yaml", []byte(text), 0o600))
+
+		_, stdout, stderr := invoke("run", "in.yaml", "--until", "1h", "-o", "json")
+		var out struct {
+			Results []struct{ Status job.ConditionType }
+		}
+		require.NoError(rt, json.Unmarshal([]byte(stdout), &out), stderr)
+		completes := out.Results[0].Status == job.Complete
+
+		hasEndingContainer := slices.ContainsFunc(scripts, func(script string) bool { return script != endless })
+		if slices.Contains(scripts, failing) || slices.Contains(scripts, endless) && hasEndingContainer {
+			require.False(rt, completes, "the annotation hides an endless helper or a certain failure")
+		}
+
+		files, err := load.Files("in.yaml")
+		require.NoError(rt, err)
+		c := simtest.LoadObjects(&logRecorder{TB: t}, sim.Config{}, files.Objects...)
+		require.NoError(rt, c.RunFor(time.Hour))
+		require.Equal(rt, out.Results[0].Status, c.Result("default", name).Status, "LoadObjects")
+
+		_, report, _ := invoke("whatif", "in.yaml", "--job", name, "--only", "pull")
+		require.Equal(rt, completes, strings.Contains(report, "Undisturbed: completes"), report)
+
+		status, findings, _ := invoke("lint", "in.yaml")
+		if completes {
+			require.Zero(rt, status, findings)
+		} else if slices.Contains(scripts, endless) {
+			require.Regexp(rt, "never-exits|deadline-too-short", findings)
 		}
 	})
 }

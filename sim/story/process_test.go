@@ -174,3 +174,10 @@ func TestClusterCommandKeepsTheDefaults(t *testing.T) {
 		})
 	}
 }
+
+func TestAnnotationHidesTheCommandOnlyInV4(t *testing.T) {
+	const manifest = `{apiVersion: batch/v1, kind: Job, metadata: {name: a, annotations: {jobsim.dev/run-time: 10m}},
+  spec: {backoffLimit: 0, template: {spec: {restartPolicy: Never, containers: [{name: main, image: x, command: [sh, -c, "./work; exit 3"]}]}}}}`
+	assert.Equal(t, "0 after 10m1s", lastExit(playManifest(t, story.DefaultsV4, manifest, "run 1h")))
+	assert.Equal(t, "3 after 10m1s", lastExit(playManifest(t, story.DefaultsV5, manifest, "run 1h")))
+}
