@@ -80,6 +80,7 @@ func (t *Trial) injectionsAtMoments(byJob map[*jobTrace]*jobCandidates) []inject
 			inj.podIndex = moment.pod.creationIndex
 		}
 		inj.momentName = moment.name
+		inj.atCall = moment.isCall
 		inj.momentOrder = i + 1 // counts from 1, because 0 means that an injection has no Moment
 		list = append(list, inj)
 	}
@@ -101,8 +102,11 @@ func (c *candidates) injectionsAtChanges(d *Disruption) []injection {
 
 // injectionsAtSteps returns the injections of d in the middle of a container's work: at the end of
 // each step, and at each named [Moment] that a container reached. It returns nil unless the scope of
-// d is [EachJob], [EachPod] or [EachContainer].
+// d is [EachJob], [EachPod], [EachContainer] or [EachCall].
 func (c *candidates) injectionsAtSteps(d *Disruption) []injection {
+	if d.On == EachCall {
+		return slices.DeleteFunc(c.momentInjections(d), func(inj injection) bool { return !inj.atCall })
+	}
 	canInterruptWork := d.On == EachJob || d.On == EachPod || d.On == EachContainer
 	if !canInterruptWork {
 		return nil

@@ -37,8 +37,9 @@ type injection struct {
 	container string // empty for the first regular container
 
 	// These fields are not part of the name. They are zero if the injection was parsed.
-	subjectID   ID  // the targeted Job or CronJob in the run from which the injection was derived
-	momentOrder int // the position of the Moment in that run, from 1, or 0 if there is no Moment
+	subjectID   ID   // the targeted Job or CronJob in the run from which the injection was derived
+	momentOrder int  // the position of the Moment in that run, from 1, or 0 if there is no Moment
+	atCall      bool // the Moment is a call
 }
 
 // String returns the injection as it appears in the name of a case, such as "oom@2m:pod=2". It omits

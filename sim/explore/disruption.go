@@ -44,6 +44,8 @@ const (
 	BeforeEachPod
 	// EachMoment is each [Moment] without a pod. Its [Target] is empty.
 	EachMoment
+	// EachCall is a pod of a Job, at each [Moment] at which one of its containers makes a call.
+	EachCall
 
 	beforeEachContainer // like BeforeEachPod, once for each container of the pod template
 	atCronJobDueTime    // a CronJob's first scheduled time, measured from the start of the cluster
@@ -57,11 +59,11 @@ const (
 
 // supportsNamedMoments reports whether a disruption with this scope can happen at a named [Moment].
 func (s Scope) supportsNamedMoments() bool {
-	return s == EachJob || s == EachPod || s == EachContainer || s == EachMoment
+	return s == EachJob || s == EachPod || s == EachContainer || s == EachMoment || s == EachCall
 }
 
 // hasPod reports whether a disruption with this scope acts on one pod.
-func (s Scope) hasPod() bool { return s == EachPod || s == EachContainer }
+func (s Scope) hasPod() bool { return s == EachPod || s == EachContainer || s == EachCall }
 
 // hasContainer reports whether a disruption with this scope acts on one container.
 func (s Scope) hasContainer() bool {
@@ -72,7 +74,7 @@ func (s Scope) hasContainer() bool {
 type Target struct {
 	// Namespace and Job identify the Job, by the name that it has in this run.
 	Namespace, Job string
-	// Pod and Node are set for the scopes [EachPod] and [EachContainer], and Container for the latter.
+	// Pod and Node are set for the scopes [EachPod], [EachCall] and [EachContainer], and Container for the last.
 	Pod, Node, Container string
 
 	trial *Trial

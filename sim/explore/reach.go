@@ -26,6 +26,9 @@ type Moment struct {
 	// With a container, the search tries the disruptions on [EachJob], [EachPod] and [EachContainer].
 	// Without one, it tries the disruptions on [EachMoment].
 	Namespace, Pod, Container string
+	// CallText, if not empty, says that the container makes a call that can fail. The search then also
+	// tries the disruptions on [EachCall], and describes them with CallText instead of Text.
+	CallText string
 }
 
 var validMoment = regexp.MustCompile(`^[a-z][a-z0-9./-]*$`)
@@ -41,6 +44,7 @@ type reachedMoment struct {
 	momentKey
 	at                time.Duration
 	disruptionsBefore int // how many disruptions had happened
+	isCall            bool
 }
 
 // Reach tells the search that the scenario has come to the named point m, so that the search can try
@@ -80,6 +84,7 @@ func (t *Trial) recordMoment(m Moment) func(*sim.Cluster) error {
 		momentKey:         key,
 		at:                t.cluster.Elapsed(),
 		disruptionsBefore: len(t.disruptionLog),
+		isCall:            m.CallText != "",
 	})
 
 	i := slices.IndexFunc(t.injections, key.triggers)
@@ -89,6 +94,9 @@ func (t *Trial) recordMoment(m Moment) func(*sim.Cluster) error {
 	var j *jobTrace // stays nil for a moment without a pod
 	if p != nil {
 		j = p.job
+	}
+	if t.injections[i].On == EachCall {
+		return t.applier(t.injections[i], j, m.CallText)
 	}
 	return t.applier(t.injections[i], j, m.Text)
 }
