@@ -106,15 +106,21 @@ func (o *sampling) define(cmd *cobra.Command, s *sweep.Sweep) {
 	flags.BoolVarP(&o.quiet, "quiet", "q", false, "do not show progress")
 }
 
+// collectGarbageRarely tunes the garbage collector for many short simulations, which make much garbage but
+// keep little memory alive. The environment variable GOGC overrides it.
+func collectGarbageRarely() {
+	if os.Getenv("GOGC") == "" {
+		debug.SetGCPercent(400)
+	}
+}
+
 // begin reads the input and sets up s to run it. title starts each progress line. It makes one trial
 // run with the sweep's first seed, to report assumptions and any error that every run would have.
 func (o *sampling) begin(e *environment, s *sweep.Sweep, title string) (*load.Input, error) {
 	if err := (output{path: o.to}).check(); err != nil {
 		return nil, fmt.Errorf("--to: %w", err)
 	}
-	if os.Getenv("GOGC") == "" {
-		debug.SetGCPercent(400) // a sweep makes much garbage but keeps little memory alive
-	}
+	collectGarbageRarely()
 	got, err := o.read(e)
 	if err != nil {
 		return nil, err

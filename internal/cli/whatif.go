@@ -169,6 +169,7 @@ func (o *whatifOptions) run(ctx context.Context, e *environment) error {
 		return err
 	}
 
+	collectGarbageRarely()
 	ctx, stop := untilInterrupt(ctx)
 	defer stop()
 	status, err := o.reportOn(ctx, e, repo, choices, settings)
@@ -216,6 +217,10 @@ func (o *whatifOptions) reportOn(ctx context.Context, e *environment, repo *repo
 		}
 		r, picture, err := o.examine(ctx, in)
 		e.status.clear()
+		if errors.Is(err, context.Canceled) && o.isSummary && len(reports) > 0 {
+			fmt.Fprintf(e.stdout, "Interrupted: this summary covers only %d of %d Jobs and CronJobs.\n", len(reports), len(choices))
+			io.WriteString(e.stdout, o.summary(repo, reports))
+		}
 		if err != nil {
 			return 0, err
 		}
