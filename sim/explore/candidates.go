@@ -126,7 +126,7 @@ func (c *candidates) momentInjections(d *Disruption) []injection {
 	var list []injection
 	for _, inj := range c.atMoments {
 		hasPod := inj.subjectID != ID{} // subjectID names the pod's Job or CronJob, and is zero without a pod
-		if hasPod == needsPod {
+		if hasPod == needsPod && d.appliesAt(inj.momentName) {
 			inj.Disruption = d
 			list = append(list, inj)
 		}

@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// A Disruption is one kind of failure. To add your own, fill in all four fields.
+// A Disruption is one kind of failure. To add your own, fill in Name, Text, On and Do.
 type Disruption struct {
 	// Name identifies the disruption in the name of a case. It consists of lower-case letters,
 	// digits and hyphens.
@@ -27,7 +27,12 @@ type Disruption struct {
 	// part, such as a recovery. If it returns a *[sim.APIError], the cluster has refused the
 	// disruption, and the case is left out. Any other error stops the cluster.
 	Do func(*sim.Cluster, Target) error
+	// AppliesAt, if not nil, reports whether the disruption can happen at the [Moment] of that name.
+	AppliesAt func(moment string) bool
 }
+
+// appliesAt reports whether d can happen at the [Moment] of that name.
+func (d *Disruption) appliesAt(moment string) bool { return d.AppliesAt == nil || d.AppliesAt(moment) }
 
 // A Scope says what a [Disruption] acts on, and when.
 type Scope int

@@ -105,7 +105,7 @@ func (t *Trial) recordMoment(m Moment) func(*sim.Cluster) error {
 // moment. If its scope is [EachMoment], the moment must belong to no pod. Otherwise the moment must
 // belong to the pod and container that the injection targets.
 func (k momentKey) triggers(inj injection) bool {
-	if inj.momentName != k.name {
+	if inj.momentName != k.name || !inj.appliesAt(k.name) {
 		return false
 	}
 	if inj.On == EachMoment {

@@ -187,3 +187,21 @@ func TestCharactersInTheNameOfACase(t *testing.T) {
 	}})
 	assert.Equal(t, []string{"none", "http-503@put/part-09.csv"}, names(r))
 }
+
+func TestADisruptionCanSelectItsMoments(t *testing.T) {
+	disruptions := harmlessOn(explore.EachMoment)
+	disruptions[0].AppliesAt = func(moment string) bool { return moment == "read" }
+	search := explore.Search{Disruptions: disruptions, Run: func(trial *explore.Trial) error {
+		c, err := sim.New(trial.Config(sim.Config{}))
+		require.NoError(t, err)
+		require.NoError(t, c.RunFor(time.Second))
+		return errors.Join(trial.Reach(explore.Moment{Name: "write"}), trial.Reach(explore.Moment{Name: "read"}))
+	}}
+	r := mustExplore(t, search)
+	assert.Equal(t, []string{"none", "a@read"}, names(r))
+	assert.Empty(t, r.Missed)
+
+	search.Case = "a@write"
+	_, err := search.Explore(t.Context())
+	assert.ErrorContains(t, err, "cannot happen")
+}
