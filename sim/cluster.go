@@ -81,6 +81,7 @@ type Cluster struct {
 	pool              *kubelets.Pool // reusable kubelet memory, which survives Reset
 
 	watchers, eventWatchers []*watcher
+	logWatchers             []*func(LogLine)
 
 	running          bool       // a task or a user's stop condition is executing
 	iterators        int        // loops over Revisions or Slots in progress

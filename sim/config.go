@@ -172,6 +172,9 @@ type Config struct {
 	// NumberedPods gives the pods of a Job sequential names, such as pi-00001, instead of a random
 	// five-character suffix. It is useful when a test or a document refers to pods by name.
 	NumberedPods bool
+	// CountPodsDown makes the numbers of NumberedPods count down from 99999, so that a Job's newest
+	// pod sorts first by name. It has no effect without NumberedPods.
+	CountPodsDown bool
 	// RecordRuns records the container runs of each Job, including those of deleted pods, so that
 	// [Cluster.Result] can list and explain them. It does not change what happens in the cluster.
 	RecordRuns bool

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
 // Logs returns the log lines of a container's latest run. If the argument previous is true, it
@@ -31,4 +32,37 @@ func (c *Cluster) log(namespace, name, container string, previous bool) ([]strin
 		return nil, nil, apiserver.NotFound("pods", name)
 	}
 	return c.kubelets.Log(r, container, previous)
+}
+
+// A LogLine is one line that a container has written to its log.
+type LogLine struct {
+	Namespace, Pod, Container string
+	// Run is the number of the container's run. The first run is 1, and each restart begins a new run.
+	Run  int32
+	Time time.Time
+	Text string
+}
+
+// WatchLogs calls f for each line that a container writes from now on, until the returned stop
+// function is called. As with [Cluster.Watch], f must not change the cluster, and may be nil.
+func (c *Cluster) WatchLogs(f func(LogLine)) (stop func()) {
+	if f == nil {
+		return func() {}
+	}
+	c = c.orZero()
+	c.logWatchers = append(c.logWatchers, &f)
+	return func() {
+		f = func(LogLine) {} // notifyLogWatchers may be iterating over the old list
+		c.logWatchers = slices.DeleteFunc(slices.Clone(c.logWatchers), func(other *func(LogLine)) bool { return other == &f })
+	}
+}
+
+func (c *Cluster) notifyLogWatchers(r *store.Pod, container string, run int32, lines []string) {
+	for _, f := range c.logWatchers {
+		c.guard.Call("a function of WatchLogs", func() {
+			for _, text := range lines {
+				(*f)(LogLine{Namespace: r.Namespace(), Pod: r.Name(), Container: container, Run: run, Time: c.Now(), Text: text})
+			}
+		})
+	}
 }

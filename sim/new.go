@@ -96,7 +96,8 @@ func (c *Cluster) start(cfg Config, pool *kubelets.Pool) error {
 
 	c.api = apiserver.New(apiserver.Options{
 		Loop: &c.loop, Guard: &c.guard, Store: &c.store, Numbering: numbering, Imports: imports,
-		Seed: cfg.Seed, NumberedPods: cfg.NumberedPods, Faults: cfg.faults(), Intercept: cfg.intercept(),
+		Seed: cfg.Seed, NumberedPods: cfg.NumberedPods, CountPodsDown: cfg.CountPodsDown,
+		Faults: cfg.faults(), Intercept: cfg.intercept(),
 	})
 	c.events = events.New(events.Options{
 		Loop: &c.loop, Budget: &c.budget, Objects: objects, Seed: cfg.Seed, TTL: cfg.EventTTL, OnWrite: c.notifyEventWatchers,
@@ -191,7 +192,7 @@ func (c *Cluster) startNodeComponents(numbering *store.Numbering, externals []st
 		Numbering: numbering, Nodes: c.nodes,
 		Workload: c.workload, Rules: cfg.Kubelet, Cadence: cfg.KubeletCadence, Seed: cfg.Seed, Latency: c.startLatency, Pool: c.pool,
 		Client: client, Events: source, Missing: &c.missing, PreemptEvery: cfg.PreemptEvery,
-		OnMount:   c.results.Mounted,
+		OnMount: c.results.Mounted, OnLog: c.notifyLogWatchers,
 		OnAssumed: c.results.Assumed, OnAssumedStop: c.results.AssumedStop,
 		OnStart: func(r *store.Pod, run *kubelet.Run) {
 			c.totals.ContainerStarted(r, run)

@@ -22,6 +22,9 @@ const (
 	maxNamePrefix = 63 - suffixLength
 )
 
+// suffixNumbers is how many numbers fit in a suffix.
+const suffixNumbers = 100_000
+
 // randomName appends a random suffix to prefix. id seeds the random numbers.
 func randomName(prefix string, id random.Identity) string {
 	r := workload.Rand(id.Source())
@@ -62,7 +65,11 @@ func (s *Server) numberedName(namespace, prefix string, replica int) string {
 		return fmt.Sprintf("%sx%0*d", prefix, suffixLength-1, -replica)
 	}
 	for ; ; replica++ {
-		name := fmt.Sprintf("%s%0*d", prefix, suffixLength, replica)
+		number := replica
+		if s.opts.CountPodsDown && replica < suffixNumbers {
+			number = suffixNumbers - replica
+		}
+		name := fmt.Sprintf("%s%0*d", prefix, suffixLength, number)
 		if s.opts.Store.Pods.Find(namespace, name) == nil {
 			return name
 		}

@@ -34,11 +34,12 @@ type Options struct {
 	Numbering *store.Numbering
 	Imports   *store.Imports
 
-	// Seed, NumberedPods, Faults and Intercept correspond to the fields of sim.Config.
-	Seed         uint64
-	NumberedPods bool
-	Faults       []Fault
-	Intercept    Interceptor
+	// Seed, NumberedPods, CountPodsDown, Faults and Intercept correspond to the fields of sim.Config.
+	Seed          uint64
+	NumberedPods  bool
+	CountPodsDown bool
+	Faults        []Fault
+	Intercept     Interceptor
 }
 
 // A Server handles API requests.

@@ -75,6 +75,8 @@ type Options struct {
 	// OnMount is called with the message of a failed mount, and with "" when such a pod
 	// has mounted all its volumes.
 	OnMount func(r *store.Pod, failure string)
+	// OnLog is called after a run of a container has written lines to its log.
+	OnLog func(r *store.Pod, container string, run int32, lines []string)
 	// OnAssumed is called when a container of a Job gets an outcome that is a guess.
 	OnAssumed func(j *store.Job, container string, o workload.Outcome)
 	// OnAssumedStop is called when a container gets SIGTERM and its response rests on an assumption.

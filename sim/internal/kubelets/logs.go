@@ -45,6 +45,7 @@ func (c *container) log(output []string) {
 	for range lines {
 		l.times = append(l.times, k.opts.Loop.Elapsed())
 	}
+	k.opts.OnLog(c.worker.pod, c.spec().Name, run, lines)
 }
 
 // These constants limit a termination message that is taken from the log (upstream:
