@@ -38,12 +38,12 @@ const (
 var ignorableRules = append(slices.Clip(lint.Rules), notChecked)
 
 // skipAdvice says why a Job was not checked, and how to check it.
-var skipAdvice = map[manifest.Reason]string{
-	manifest.ReasonTemplate:    "this file is a template; render it first, for Helm with: helm template CHART | jobsim lint -",
-	manifest.ReasonPlaceholder: "the Job cannot be read without the values of its placeholders; fill them in, and pipe the result into jobsim lint -",
-	manifest.ReasonPatch:       "this file is a patch; to check the patched Job: kubectl kustomize DIR | jobsim lint -",
-	manifest.ReasonUnknownKind: "a Job is inside this document; render or extract the Job, and pipe it into jobsim lint -",
-	manifest.ReasonEncrypted:   "this file is encrypted; to check it: sops decrypt FILE | jobsim lint -",
+var skipAdvice = map[manifest.Reason]struct{ cause, remedy string }{
+	manifest.ReasonTemplate:    {"this file is a template", "render it first, for Helm with: helm template CHART | jobsim lint -"},
+	manifest.ReasonPlaceholder: {"the Job cannot be read without the values of its placeholders", "fill them in, and pipe the result into jobsim lint -"},
+	manifest.ReasonPatch:       {"this file is a patch", "to check the patched Job: kubectl kustomize DIR | jobsim lint -"},
+	manifest.ReasonUnknownKind: {"a Job is inside this document", "render or extract the Job, and pipe it into jobsim lint -"},
+	manifest.ReasonEncrypted:   {"this file is encrypted", "to check it: sops decrypt FILE | jobsim lint -"},
 }
 
 // lintOptions holds the arguments and flags of jobsim lint.
@@ -218,7 +218,7 @@ func (o *lintOptions) unchecked(in *load.Input) []finding {
 		if !ok {
 			advice = skipAdvice[manifest.ReasonUnknownKind]
 		}
-		f := lint.Finding{Rule: notChecked, Severity: lint.Note, Message: advice}
+		f := lint.Finding{Rule: notChecked, Severity: lint.Note, Message: cmp.Or(skip.Detail, advice.cause) + "; " + advice.remedy}
 		findings = append(findings, finding{Finding: f, File: skip.File, Line: skip.JobLine, FieldLine: skip.JobLine})
 	}
 	return findings

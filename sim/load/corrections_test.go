@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
 )
 
@@ -89,4 +90,21 @@ func TestRuleWithOnlyOnTermKeepsTheAssumptions(t *testing.T) {
 	require.Len(t, run.Assumptions, 2)
 	assert.Equal(t, load.AssumedSuccess, run.Assumptions[0].Kind)
 	assert.Equal(t, "following the command of container b of job a (its rule has only onTerm or onProbe): exit 0 after 7s", run.Assumptions[1].String())
+}
+
+func TestNamespaceAppliesToDuplicates(t *testing.T) {
+	const quota = "---\n{apiVersion: v1, kind: ResourceQuota, metadata: {name: q%s}, spec: {hard: {pods: '%d'}}}\n"
+	const job = "---\n{apiVersion: batch/v1, kind: Job, metadata: {name: a%s}, spec: {template: {spec: {restartPolicy: Never, containers: [{name: m, image: app}]}}}}\n"
+	read := func(text string) (*load.Input, error) {
+		return load.Loader{Namespace: "team", Stdin: strings.NewReader(text)}.Files("-")
+	}
+	in, err := read(fmt.Sprintf(quota+quota+job, "", 0, ", namespace: team", 1, ""))
+	require.NoError(t, err)
+	require.Len(t, in.PolicyPlaces, 1)
+	assert.Equal(t, 4, in.PolicyPlaces[0].Line, "the later quota replaces the earlier one")
+	_, err = in.Cluster(sim.Config{})
+	assert.NoError(t, err)
+
+	_, err = read(fmt.Sprintf(job+job, "", ", namespace: team"))
+	assert.ErrorContains(t, err, `STDIN:4: Job team/a: jobs.batch "a" already exists`)
 }

@@ -77,7 +77,7 @@ func (l Loader) withoutKustomize(sources []manifest.Source, found *files) (kept 
 	resources = map[string]bool{}
 	for _, s := range slices.Concat(sources, l.kustomizationsAbove(sources)) {
 		if isKustomization(s.Name) {
-			addListed(patches, s, "patches", "patchesStrategicMerge")
+			addListed(patches, s, "patches", "patchesStrategicMerge", "patchesJson6902")
 			addListed(resources, s, "resources")
 		}
 	}

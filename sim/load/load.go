@@ -177,7 +177,7 @@ func (l Loader) Files(names ...string) (*Input, error) {
 	in := r.in
 	in.setDefaultNamespace(l.Namespace)
 	skipped := r.reportSkipped()
-	if !l.SkipOtherFiles && l.foundNothing(in) {
+	if !l.SkipOtherFiles && !r.hasIncompleteJob && l.foundNothing(in) {
 		text := strings.Join(names, ", ") + ": no Jobs, CronJobs or Pods to run" + found.recursionHint()
 		if len(skipped) > 0 {
 			text += "; " + describeSkipped(skipped)

@@ -21,6 +21,8 @@ type reading struct {
 	sources []manifest.Source // the contents of found.manifests
 	skipped []manifest.Skip   // the files and documents that are not usable manifests
 	errs    []error
+	// hasIncompleteJob is true if a Job was skipped because it is valid only with a patch.
+	hasIncompleteJob bool
 }
 
 // read reads the manifests and then the Workload and Cluster files, and sets r.in.
@@ -96,7 +98,19 @@ func (r *reading) addManifests(checker *sim.Cluster) {
 	in.Neighbors = result.Neighbors
 	in.Invalid = append(in.Invalid, result.Invalid...)
 	r.skipped = append(r.skipped, result.Skipped...)
-	recordKustomizations(in.Origins, slices.Concat(r.sources, l.kustomizationsAbove(r.sources)))
+	inv := recordKustomizations(in.Origins, slices.Concat(r.sources, l.kustomizationsAbove(r.sources)))
+	r.markJobPatches(inv)
+	r.skipIncompleteJobs(inv)
+}
+
+// skipJob lists a file in which a Job is skipped, unless the file is already listed for another Job.
+func (r *reading) skipJob(skip manifest.Skip) {
+	i := slices.IndexFunc(r.skipped, func(s manifest.Skip) bool { return s.File == skip.File })
+	if i < 0 {
+		r.skipped = append(r.skipped, skip)
+	} else if r.skipped[i].JobLine == 0 {
+		r.skipped[i] = skip
+	}
 }
 
 // addCompanionFiles adds the contents of the Workload and Cluster files to the input.

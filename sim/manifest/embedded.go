@@ -45,6 +45,7 @@ func replicatedJobs(jobSet *document.Node) []embeddedJob {
 	for i, item := range valueAt(jobSet, "spec", "replicatedJobs").Items {
 		spec := valueAt(item, "template", "spec")
 		setDefault(spec, "completionMode", string(job.Indexed))
+		addClaimVolumes(valueAt(spec, "template", "spec"), jobSet)
 		template := inventory.Template{
 			Path:          fmt.Sprintf("spec.replicatedJobs[%d].template.spec", i),
 			MayRunForever: !mustComplete(item.GetText("name"), successPolicy),
@@ -52,6 +53,25 @@ func replicatedJobs(jobSet *document.Node) []embeddedJob {
 		jobs = append(jobs, embeddedJob{Template: template, spec: spec})
 	}
 	return jobs
+}
+
+// addClaimVolumes adds to a pod spec the volumes that JobSet makes from its volumeClaimPolicies.
+func addClaimVolumes(podSpec, jobSet *document.Node) {
+	volumes := valueAt(podSpec, "volumes").Items
+	for _, policy := range valueAt(jobSet, "spec", "volumeClaimPolicies").Items {
+		for _, template := range valueAt(policy, "templates").Items {
+			name := valueAt(template, "metadata").GetText("name")
+			claim := name + "-" + valueAt(jobSet, "metadata").GetText("name")
+			text := fmt.Appendf(nil, "{name: %q, persistentVolumeClaim: {claimName: %q}}", name, claim)
+			if volume := document.Parse(text, template.Line); volume != nil {
+				volumes = append(volumes, volume)
+			}
+		}
+	}
+	if len(volumes) > len(valueAt(podSpec, "volumes").Items) {
+		list := &document.Node{Kind: document.List, Line: podSpec.Line, Items: volumes}
+		podSpec.Fields = append(podSpec.Without("volumes").Fields, document.Field{Name: "volumes", Line: list.Line, Value: list})
+	}
 }
 
 // mustComplete reports whether a JobSet with the given successPolicy can succeed only if the named

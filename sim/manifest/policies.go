@@ -1,7 +1,6 @@
 package manifest
 
 import (
-	"cmp"
 	"encoding/json"
 	"path/filepath"
 	"reflect"
@@ -52,9 +51,8 @@ func dependsOnPlaceholder(n *document.Node) bool {
 // addPolicy adds the valid policy o, which was decoded from n, to the result. It replaces an earlier
 // policy of the same kind, namespace and name. A second default PriorityClass is not added.
 func (s *session) addPolicy(o policy.Object, place Place, n *document.Node) {
-	key := policyKey{identity: policyID(o)}
+	key := policyKey{identity: s.policyID(o)}
 	if s.Lint && key.namespace != "" { // for lint, namespaced policies in different directories do not collide
-		key.namespace = s.namespaceOf(o)
 		key.dir = filepath.Dir(s.file)
 	}
 	if earlier, ok := s.policies[key]; ok {
@@ -104,12 +102,12 @@ type policyKey struct {
 	dir string
 }
 
-func policyID(o policy.Object) identity {
+func (s *session) policyID(o policy.Object) identity {
 	r, m := o.APIResource(), o.GetObjectMeta()
 	if r.Kind == policy.KindPriorityClass {
 		return identity{r.Name, "", m.Name}
 	}
-	return identity{r.Name, cmp.Or(m.Namespace, "default"), m.Name}
+	return identity{r.Name, s.namespaceOf(o), m.Name}
 }
 
 func isDefaultClass(o policy.Object) bool {

@@ -165,8 +165,8 @@ type Reader struct {
 	// JobTemplates makes Lint also return each Job template of a KEDA ScaledJob or a JobSet as a Job.
 	// Its [Origin] has the kind of the custom resource.
 	JobTemplates bool
-	// Namespace is the namespace that Lint assumes for objects that have none. If it is empty, Lint
-	// assumes the default namespace.
+	// Namespace is the namespace that is assumed for objects that have none, for example to find
+	// duplicates. If it is empty, the default namespace is assumed. The objects are not changed.
 	Namespace string
 }
 

@@ -1,7 +1,6 @@
 package manifest
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -255,7 +254,7 @@ func (s *session) list(what groupVersionKind, t *knownType, n *document.Node) {
 	if findings := check(t, around); len(findings) > 0 {
 		s.failObject(n, findings...)
 	}
-	if around == n {
+	if around == n || encryptedOrPatch(n) == ReasonEncrypted {
 		return
 	}
 	for i, item := range items.Items {
@@ -301,7 +300,7 @@ func (s *session) accept(kind *readable, object jobsim.Object, place Place, n *d
 		e.renewed = renew(object)
 	}
 	meta := object.GetObjectMeta()
-	e.id = identity{resource: kind.resource, namespace: cmp.Or(meta.Namespace, "default"), name: meta.Name}
+	e.id = identity{resource: kind.resource, namespace: s.namespaceOf(object), name: meta.Name}
 	if err := s.identify(kind, meta, e.id, place); err != nil {
 		s.addError(err)
 		return

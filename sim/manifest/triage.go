@@ -25,7 +25,10 @@ type Skip struct {
 	// ReasonUnknownKind for an object with a Job inside it, or ReasonNoKind for any other document.
 	Reason Reason
 	// JobLine is the line of the first skipped document that holds a Job or CronJob, or 0 if there is none.
+	// In a kustomization, package load sets it to the line of a patch that changes a Job or CronJob.
 	JobLine int
+	// Detail describes the cause, if the Reason alone does not. It is usually empty.
+	Detail string
 }
 
 var (
@@ -206,19 +209,15 @@ func isWholeJob(n *document.Node) bool {
 }
 
 // encryptedOrPatch returns ReasonEncrypted if the object n has the key that SOPS adds, and ReasonPatch if it has a
-// key of a strategic merge patch, such as $patch. Otherwise, and for a list, it returns "".
+// key of a strategic merge patch, such as $patch. Otherwise it returns "". A list is never a patch.
 func encryptedOrPatch(n *document.Node) Reason {
-	if n == nil {
-		return ""
-	}
-	isSingleObject := n.GetText("kind") != "" && n.Get("items") == nil
-	if !isSingleObject {
+	if n == nil || n.GetText("kind") == "" {
 		return ""
 	}
 	switch {
 	case n.Get("sops") != nil:
 		return ReasonEncrypted
-	case patchKey.Match(n.JSON()):
+	case n.Get("items") == nil && patchKey.Match(n.JSON()):
 		return ReasonPatch
 	}
 	return ""

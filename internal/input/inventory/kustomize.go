@@ -20,6 +20,7 @@ type kustomization struct {
 	setsOrder bool
 	// patchesLabels is true if one of its patches mentions labels or a selector.
 	patchesLabels bool
+	patches       []Patch
 }
 
 // orderAnnotation matches the name of an annotation that orders objects, also in a JSON pointer.
@@ -38,6 +39,7 @@ func (inv *Inventory) AddKustomization(name string, files map[string][]byte) {
 		}
 		k.resources = k.paths(v.Node, "resources", "bases", "components")
 		k.components = k.paths(v.Node, "components")
+		k.patches = readPatches(name, v.Node, files)
 		k.readPatchFiles(v.Node, files)
 		if hasInlineLabelPatch(v.Node) {
 			k.patchesLabels = true

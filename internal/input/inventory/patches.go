@@ -1,0 +1,118 @@
+package inventory
+
+import (
+	"cmp"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/input/document"
+)
+
+// A Patch is a change that a kustomization makes to the objects that it includes.
+type Patch struct {
+	// Kustomization and Line say where the patch is listed.
+	Kustomization string
+	Line          int
+	// File is the file that holds the patch, or "" if the patch is written in the kustomization.
+	File string
+
+	text string
+	// kind and name are regular expressions that select the objects. An empty one selects all.
+	kind, name    string
+	labelSelector string
+}
+
+// readPatches returns the patches that n, the content of the named kustomization file, lists. files
+// holds the contents of the input's files by their clean paths.
+func readPatches(name string, n *document.Node, files map[string][]byte) []Patch {
+	var patches []Patch
+	for _, field := range []string{"patches", "patchesStrategicMerge", "patchesJson6902"} {
+		for _, item := range child(n, field).Items {
+			p := Patch{Kustomization: name, Line: item.Line, text: cmp.Or(item.Value, item.GetText("patch"))}
+			file := filepath.Join(filepath.Dir(name), cmp.Or(item.Value, item.GetText("path")))
+			if data, ok := files[file]; ok {
+				p.File, p.text = file, string(data)
+			}
+			patches = append(patches, p.withTargets(item.Get("target"))...)
+		}
+	}
+	return patches
+}
+
+// withTargets returns a copy of p for each of its targets. If target is nil, each document of the patch
+// names its own target.
+func (p Patch) withTargets(target *document.Node) []Patch {
+	if target != nil {
+		p.kind, p.name = target.GetText("kind"), target.GetText("name")
+		p.labelSelector = target.GetText("labelSelector")
+		return []Patch{p}
+	}
+	var patches []Patch
+	for v, err := range document.Read([]byte(p.text)) {
+		if err == nil && v.Node.GetText("kind") != "" {
+			p.text = string(v.Data)
+			p.kind, p.name = v.Node.GetText("kind"), child(v.Node, "metadata").GetText("name")
+			patches = append(patches, p)
+		}
+	}
+	return patches
+}
+
+var labelTerm = regexp.MustCompile(`^\s*([\w./-]+)\s*==?\s*(\S*)\s*$`)
+
+// selects reports whether the patch may apply to an object. Of a label selector, it evaluates only
+// the terms of the form key=value, and only if the patch does not name a kind.
+func (p Patch) selects(kind, name string, labels map[string]string) bool {
+	for term := range strings.SplitSeq(p.labelSelector, ",") {
+		if m := labelTerm.FindStringSubmatch(term); m != nil && p.kind == "" && labels[m[1]] != m[2] {
+			return false
+		}
+	}
+	mayBeRenamed := strings.Contains(p.name, "-"+name) || strings.Contains(p.name, name+"-") // by namePrefix or nameSuffix
+	return matchesWhole(p.kind, kind) && (matchesWhole(p.name, name) || mayBeRenamed)
+}
+
+// matchesWhole reports whether the regular expression is empty or matches the whole text.
+func matchesWhole(expr, text string) bool {
+	if regexp.QuoteMeta(expr) == expr {
+		return expr == "" || expr == text
+	}
+	matches, _ := regexp.MatchString("^(?:"+expr+")$", text) // an invalid expression matches nothing
+	return matches
+}
+
+// PatchesOf returns the patches that may change an object of the named file.
+func (inv *Inventory) PatchesOf(file, kind, name string, labels map[string]string) []Patch {
+	var patches []Patch
+	o := Object{File: file, inventory: inv}
+	o.isChangedBy(func(k *kustomization) bool {
+		for _, p := range k.patches {
+			if p.selects(kind, name, labels) {
+				patches = append(patches, p)
+			}
+		}
+		return false // visit the other kustomizations too
+	})
+	return patches
+}
+
+// PatchesForJobs returns the patches of the named kustomization file whose target has the kind Job or
+// CronJob. The target need not be in the input.
+func (inv *Inventory) PatchesForJobs(kustomization string) []Patch {
+	var patches []Patch
+	if k := inv.kustomizations[filepath.Dir(kustomization)]; k != nil {
+		for _, p := range k.patches {
+			if p.kind != "" && (matchesWhole(p.kind, "Job") || matchesWhole(p.kind, "CronJob")) {
+				patches = append(patches, p)
+			}
+		}
+	}
+	return patches
+}
+
+// Mentions reports whether the patch has a field of that name, as a key or in a JSON pointer.
+func (p Patch) Mentions(field string) bool {
+	name := regexp.QuoteMeta(field)
+	return regexp.MustCompile(`\b` + name + `"?:|/` + name + `(/-|/\d+)?["']?\s*([,}\n]|$)`).MatchString(p.text)
+}
