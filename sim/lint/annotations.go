@@ -18,12 +18,28 @@ const (
 	vaultStatus          = "vault.hashicorp.com/agent-inject-status"
 	vaultPrePopulate     = "vault.hashicorp.com/agent-pre-populate"
 	vaultCacheEnable     = "vault.hashicorp.com/agent-cache-enable"
+	vaultShareProcesses  = "vault.hashicorp.com/agent-share-process-namespace"
+)
+
+// linkerdShutdown is the annotation that turns the shutdown endpoint of Linkerd's proxy on or off.
+const linkerdShutdown = "config.linkerd.io/proxy-admin-shutdown"
+
+const (
+	// nativeSidecarsMinor is the first Kubernetes release that has native sidecars by default.
+	nativeSidecarsMinor = 29
+	// istioNativeMinor is the first Kubernetes release on which Istio chooses native sidecars by itself.
+	istioNativeMinor = 33
 )
 
 // These patterns match the usual ways in which a Job tells an injected sidecar to exit.
 var (
-	stopsVaultAgent = regexp.MustCompile(`/agent/v1/quit|pkill|killall`)
-	stopsProxy      = regexp.MustCompile(`quitquitquit|scuttle|linkerd-await|/shutdown\b|pkill|killall`)
+	stopsVaultAgent = regexp.MustCompile(`/agent/v1/quit`)
+	stopsIstio      = regexp.MustCompile(`quitquitquit|scuttle|envoy-preflight`)
+	stopsLinkerd    = regexp.MustCompile(`/shutdown\b|linkerd-await.* (--shutdown|-S)\b`)
+	killsProcess    = regexp.MustCompile(`\b(pkill|killall|kill)\b`)
+	// httpClientCall matches a call of curl or wget with its arguments, and postFlag a flag that makes it POST.
+	httpClientCall = regexp.MustCompile(`\b(curl|wget) (\\\n|[^;&|\n])*`)
+	postFlag       = regexp.MustCompile(`(?i:post)|--data|--json| -[a-zA-Z]*d`)
 )
 
 // injectedSidecars reports each sidecar that Vault or a service mesh injects as a regular container
@@ -35,11 +51,34 @@ func (s *subject) injectedSidecars() ([]Finding, error) {
 	return append(s.injectedVaultAgent(), s.injectedProxies()...), nil
 }
 
-// hasCommandMatching reports whether the command line of one of the Job's containers matches the pattern.
-func (s *subject) hasCommandMatching(pattern *regexp.Regexp) bool {
+// hasStopCommand reports whether the command line of one of the Job's containers matches the pattern.
+// It leaves out GET requests, because the sidecars exit only after a POST.
+func (s *subject) hasStopCommand(pattern *regexp.Regexp) bool {
+	dropIfGet := func(call string) string {
+		if postFlag.MatchString(call) {
+			return call
+		}
+		return ""
+	}
 	return slices.ContainsFunc(s.containers(), func(c container) bool {
-		return pattern.MatchString(c.commandLine())
+		return pattern.MatchString(httpClientCall.ReplaceAllStringFunc(c.commandLine(), dropIfGet))
 	})
+}
+
+// killsSidecar reports whether a command of the Job sends a signal that can reach a sidecar.
+func (s *subject) killsSidecar() bool {
+	sharesProcesses := s.sharesProcesses() || isVaultTrue(s.job.Spec.Template.Annotations[vaultShareProcesses])
+	return sharesProcesses && s.hasStopCommand(killsProcess)
+}
+
+// mayQuitVaultAgent reports whether the Job may POST to the agent's quit endpoint. If no command names
+// the endpoint, a program that jobsim does not know may still call it.
+func (s *subject) mayQuitVaultAgent() bool {
+	containers := s.containers()
+	if slices.ContainsFunc(containers, func(c container) bool { return stopsVaultAgent.MatchString(c.commandLine()) }) {
+		return s.hasStopCommand(stopsVaultAgent)
+	}
+	return slices.ContainsFunc(containers, func(c container) bool { return !c.hasKnownOutcome() })
 }
 
 // isVaultTrue reports whether Vault's injector reads the value of an annotation as true.
@@ -58,7 +97,7 @@ func (s *subject) injectedVaultAgent() []Finding {
 	if !getsAgent || isOnlyInitContainer {
 		return nil
 	}
-	canBeStopped := isVaultTrue(annotations[vaultEnableQuit]) || s.hasCommandMatching(stopsVaultAgent)
+	canBeStopped := isVaultTrue(annotations[vaultEnableQuit]) && s.mayQuitVaultAgent() || s.killsSidecar()
 	hasOwnConfig := annotations[vaultConfigMap] != "" // which may tell the agent to exit
 	if canBeStopped || hasOwnConfig {
 		return nil
@@ -72,6 +111,10 @@ func (s *subject) injectedVaultAgent() []Finding {
 		advice = `add ` + vaultEnableQuit + `: "true", and make the Job POST to the agent's /agent/v1/quit when it ends`
 		evidence = "the injector adds the agent as a regular container, and a pod ends only when all its regular containers have ended"
 	}
+	if s.hasStopCommand(stopsVaultAgent) {
+		advice = `add ` + vaultEnableQuit + `: "true"`
+		evidence = "the Job calls /agent/v1/quit, but the agent has that endpoint only with the annotation"
+	}
 	return []Finding{{
 		Field:      annotationField(s.jobPathPrefix+"spec.template.", vaultInject),
 		Message:    "the injected Vault agent never exits, so the Job never completes; " + advice,
@@ -79,49 +122,70 @@ func (s *subject) injectedVaultAgent() []Finding {
 	}}
 }
 
-// injectedProxies reports each service mesh, Istio or Linkerd, for which the pod template turns native
-// sidecars off. The mesh then injects its proxy as a regular container, which never exits.
+// injectedProxies reports each service mesh, Istio or Linkerd, that injects its proxy as a regular
+// container, which never exits.
 func (s *subject) injectedProxies() []Finding {
-	if s.extraPodSpec().HostNetwork { // neither mesh injects into a pod on the host's network
+	if s.extraPodSpec().HostNetwork || s.killsSidecar() { // neither mesh injects into a pod on the host's network
 		return nil
 	}
-	if s.hasCommandMatching(stopsProxy) { // the Job tells the proxy to exit
-		return nil
-	}
-	podMeta := &s.job.Spec.Template.ObjectMeta
 	var findings []Finding
-	for _, m := range []mesh.Mesh{mesh.Istio, mesh.Linkerd} {
-		key, value := m.Native(podMeta) // the annotation that turns native sidecars on or off
-		isRegularContainer := value == "false"
-		optsOutOfInjection := m.IsRefused(podMeta)
-		if !isRegularContainer || optsOutOfInjection {
-			continue
-		}
-		findings = append(findings, Finding{
-			Field: annotationField(s.jobPathPrefix+"spec.template.", key),
-			Message: "an injected " + m.Name + " proxy never exits, so the Job never completes; " +
-				`on Kubernetes 1.29 or later, set this annotation to "true"`,
-			Arithmetic: "native sidecars are turned off, so the proxy is a regular container, " +
-				"and a pod ends only when all its regular containers have ended",
-		})
+	if !s.hasStopCommand(stopsIstio) {
+		findings = s.injectedProxy(mesh.Istio, "POST to localhost:15020/quitquitquit when it ends")
+	}
+	if !s.hasStopCommand(stopsLinkerd) || s.job.Spec.Template.Annotations[linkerdShutdown] == "disabled" {
+		howToStop := "run its command with linkerd-await --shutdown, and add " + linkerdShutdown + ": enabled"
+		findings = append(findings, s.injectedProxy(mesh.Linkerd, howToStop)...)
 	}
 	return findings
 }
 
-// podAnnotations lists annotations that take effect only on a pod.
-var podAnnotations = []string{
-	"cluster-autoscaler.kubernetes.io/safe-to-evict", "karpenter.sh/do-not-disrupt", mesh.IstioInject, vaultInject,
+// injectedProxy returns a finding if the mesh's proxy is not a native sidecar, because of the pod's
+// annotations or the target cluster's release. howToStop says how a Job makes the proxy exit.
+func (s *subject) injectedProxy(m mesh.Mesh, howToStop string) []Finding {
+	podMeta := &s.job.Spec.Template.ObjectMeta
+	request, isRequested := m.Request(podMeta)
+	if request != "" && !isRequested { // the pod opts out
+		return nil
+	}
+	nativeKey, native := m.Native(podMeta) // the annotation that turns native sidecars on or off
+	path := annotationField(s.jobPathPrefix+"spec.template.", nativeKey)
+	if nativeKey == "" {
+		path = s.jobPathPrefix + "spec.template.metadata." + request
+	}
+	isBefore := func(minor int) bool { return s.targetMinor != 0 && s.targetMinor < minor }
+	var advice, cause string
+	switch {
+	case isBefore(nativeSidecarsMinor) && (isRequested || native != ""):
+		advice = "make the Job " + howToStop
+		cause = fmt.Sprintf("Kubernetes 1.%d has no native sidecars by default", s.targetMinor)
+	case native == "false":
+		advice = `on Kubernetes 1.29 or later, set this annotation to "true"`
+		cause = "native sidecars are turned off"
+	case m.Name == mesh.Istio.Name && isBefore(istioNativeMinor) && isRequested && native == "":
+		advice = `unless the mesh turns native sidecars on, add the annotation sidecar.istio.io/nativeSidecar: "true"`
+		cause = "by default, Istio uses native sidecars only from Kubernetes 1.33"
+	default:
+		return nil
+	}
+	return []Finding{{
+		Field:      path,
+		Message:    "an injected " + m.Name + " proxy never exits, so the Job never completes; " + advice,
+		Arithmetic: cause + ", so the proxy is a regular container, and a pod ends only when all its regular containers have ended",
+	}}
 }
 
-// misplacedAnnotations reports each pod annotation that is on the Job or CronJob but not on its pods.
+// podAnnotations lists annotations that take effect only on a pod.
+var podAnnotations = []string{
+	"cluster-autoscaler.kubernetes.io/safe-to-evict", "karpenter.sh/do-not-disrupt", mesh.IstioInject, mesh.LinkerdInject, vaultInject,
+}
+
+// misplacedAnnotations reports each pod annotation that is on the subject but not on its pods.
 func (s *subject) misplacedAnnotations() ([]Finding, error) {
-	if s.customResource != nil { // the controller of a custom resource may copy annotations to the pods
-		return nil, nil
-	}
 	template := &s.job.Spec.Template
 	var findings []Finding
 	for _, key := range podAnnotations {
-		isOnPods := template.Annotations[key] != "" || template.Labels[key] != ""
+		isIstioLabel := key == mesh.IstioInject && template.Labels[key] != "" // the other tools read no label
+		isOnPods := template.Annotations[key] != "" || isIstioLabel
 		path, value := s.findAnnotation(key)
 		if isOnPods || value == "" {
 			continue
@@ -147,12 +211,14 @@ func (s *subject) findAnnotation(key string) (path, value string) {
 // moveAdvice says where a misplaced annotation belongs. If the move turns an injector on, it also says
 // how to keep the new sidecar from blocking the Job.
 func (s *subject) moveAdvice(key, value string) string {
-	metadata := s.jobPathPrefix + "spec.template.metadata"
+	metadata := s.jobPathPrefix + s.pathInCustomResource("spec.template.metadata")
 	switch {
 	case key == vaultInject && isVaultTrue(value):
 		return "move all of Vault's annotations to " + metadata + ".annotations, and let the agent exit, for example with " + vaultPrePopulateOnly + `: "true"`
 	case key == mesh.IstioInject && value == "true": // Istio's webhook selects pods by the label alone
 		return "make it a label in " + metadata + ".labels, and use a native sidecar so that the Job can complete"
+	case key == mesh.LinkerdInject && value != "disabled":
+		return "move it to " + metadata + ".annotations, and use a native sidecar so that the Job can complete"
 	case key == mesh.IstioInject:
 		return "make it a label in " + metadata + ".labels"
 	}

@@ -5,6 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
 	"github.com/jobsim/jobsim/sim/lint"
 )
 
@@ -32,12 +35,6 @@ func TestInjectedSidecar(t *testing.T) {
 	}
 	annotated := func(text, annotations string) string { return withPodMetadata(text, "annotations: {"+annotations+"}") }
 	plain := jobText("", app)
-	for _, stop := range []string{"curl :8200/agent/v1/quit", "killall vault"} {
-		checkRule(t, lint.InjectedSidecar, []ruleCase{{name: stop, input: annotated(jobText("", mainWith("args: ['"+stop+"']")), injectVault)}})
-	}
-	for _, stop := range []string{"curl :15020/quitquitquit", "scuttle", "linkerd-await", "curl :4191/shutdown", "pkill envoy", "killall envoy"} {
-		checkRule(t, lint.InjectedSidecar, []ruleCase{{name: stop, input: annotated(jobText("", mainWith("args: ['"+stop+"']")), istio+": 'false'")}})
-	}
 	checkRule(t, lint.InjectedSidecar, []ruleCase{
 		{name: "Vault", input: annotated(plain, injectVault), want: initOnly},
 		{name: "Vault with an init agent", input: annotated(plain, injectVault+", "+vaultAgent+"pre-populate: 'true'"), want: initOnly},
@@ -47,7 +44,6 @@ func TestInjectedSidecar(t *testing.T) {
 		{name: "Vault has injected already", input: annotated(plain, injectVault+", "+vaultAgent+"inject-status: injected")},
 		{name: "Vault only as an init container", input: annotated(plain, injectVault+", "+vaultAgent+"pre-populate-only: 'true'")},
 		{name: "Vault can be told to quit", input: annotated(plain, injectVault+", "+vaultAgent+"enable-quit: 'true'")},
-		{name: "a command stops the agent", input: annotated(jobText("", mainWith("command: [sh, -c], args: ['work; pkill vault']")), injectVault)},
 		{name: "Linkerd", input: annotated(plain, linkerd+": 'false'"), want: proxy("Linkerd", linkerd)},
 		{name: "a native sidecar", input: annotated(plain, istio+": 'true'")},
 		{name: "all three", input: annotated(plain, injectVault+", "+istio+": 'false', "+linkerd+": 'false'"),
@@ -55,6 +51,73 @@ func TestInjectedSidecar(t *testing.T) {
 		{name: "a JobSet does not need the Job", input: strings.Replace(jobSet("Any", app),
 			"template: {spec: {restartPolicy", "template: {metadata: {annotations: {"+injectVault+"}}, spec: {restartPolicy", 1)},
 	})
+}
+
+func TestStoppingASidecar(t *testing.T) {
+	const (
+		canQuit = injectVault + ", " + vaultAgent + "enable-quit: 'true'"
+		istio   = "sidecar.istio.io/nativeSidecar: 'false'"
+		linkerd = "config.linkerd.io/proxy-enable-native-sidecar: 'false'"
+		shares  = "shareProcessNamespace: true, "
+	)
+	for _, c := range []struct{ annotations, pod, script, want string }{
+		{injectVault, "", "curl -XPOST :8200/agent/v1/quit", "has that endpoint only with the annotation"},
+		{canQuit, "", "work; curl -XPOST :8200/agent/v1/quit", ""},
+		{canQuit, "", "work; curl :8200/agent/v1/quit", "Vault"},
+		{canQuit, "", "work", ""},
+		{canQuit, "", "sleep 5", "Vault"},
+		{injectVault, "", "pkill vault", "Vault"},
+		{injectVault, shares, "pkill vault", ""},
+		{injectVault + ", " + vaultAgent + "share-process-namespace: 'true'", "", "killall vault", ""},
+		{istio, "", "curl -fsI :15021/ready; curl -d x :15020/quitquitquit", ""},
+		{istio, "", "curl -X POST app; curl :15020/quitquitquit", "Istio"},
+		{istio, "", "wget --post-data x :15020/quitquitquit", ""},
+		{istio, "", "scuttle work", ""},
+		{istio, "", "linkerd-await --shutdown work", "Istio"},
+		{istio, "", "pkill envoy", "Istio"},
+		{istio, shares, "pkill envoy", ""},
+		{linkerd, "", "linkerd-await -S -- work", ""},
+		{linkerd, "", "curl -X POST :4191/shutdown", ""},
+		{linkerd, "", "scuttle work", "Linkerd"},
+		{linkerd + ", config.linkerd.io/proxy-admin-shutdown: disabled", "", "linkerd-await --shutdown -- work", "Linkerd"},
+		{linkerd + ", linkerd.io/inject: disabled", "", "work", ""},
+	} {
+		text := jobText("", c.pod+mainWith("command: [sh, -c, '"+c.script+"']"))
+		expect(t, lint.InjectedSidecar, c.want, withPodMetadata(text, "annotations: {"+c.annotations+"}"))
+	}
+}
+
+func TestProxyOnOlderClusters(t *testing.T) {
+	const (
+		istio   = "labels: {sidecar.istio.io/inject: 'true'}"
+		native  = ", annotations: {sidecar.istio.io/nativeSidecar: 'true'}"
+		linkerd = "annotations: {linkerd.io/inject: enabled}"
+	)
+	for _, c := range []struct {
+		minor          int
+		metadata, want string
+	}{
+		{28, istio, "POST to localhost:15020/quitquitquit"},
+		{28, istio + native, "POST to localhost:15020/quitquitquit"},
+		{28, "labels: {istio.io/rev: stable}", "Istio"},
+		{28, "labels: {istio.io/rev: stable}, annotations: {sidecar.istio.io/inject: 'false'}", ""},
+		{28, "labels: {sidecar.istio.io/inject: 'false'}" + native, ""},
+		{28, linkerd, "linkerd-await --shutdown"},
+		{28, "labels: {linkerd.io/inject: enabled}", ""},
+		{29, linkerd, ""},
+		{29, istio + native, ""},
+		{32, istio, "add the annotation"},
+		{33, istio, ""},
+	} {
+		r := readForLint(t, withPodMetadata(jobText("", app), c.metadata))
+		found, err := lint.Checker{Kubernetes: c.minor}.CheckScope(t.Context(), r.Objects, lint.Scope{Only: []lint.Rule{lint.InjectedSidecar}})
+		require.NoError(t, err)
+		if c.want == "" {
+			assert.Empty(t, found, c)
+		} else if assert.Len(t, found, 1, c) {
+			assert.Contains(t, found[0].Message, c.want)
+		}
+	}
 }
 
 func TestMisplacedAnnotation(t *testing.T) {
@@ -89,6 +152,11 @@ func TestMisplacedAnnotation(t *testing.T) {
 		{name: "on a CronJob", input: strings.Replace(cron("@daily"), "{name: a}", "{name: a, "+annotations+"}", 1), want: inCronJob("")},
 		{name: "on a Job template", input: strings.Replace(cron("@daily"), "jobTemplate: {", "jobTemplate: {metadata: {"+annotations+"}, ", 1),
 			want: inCronJob("spec.jobTemplate.")},
-		{name: "on a ScaledJob", input: scaledJob(disrupt+": 'true'", "", app)},
+		{name: "on a ScaledJob", input: scaledJob(disrupt+": 'true'", "", app), want: aNote("metadata.annotations["+disrupt+"]",
+			"this annotation has no effect here; move it to spec.jobTargetRef.template.metadata.annotations",
+			disrupt+" is read from pods, and pods do not inherit the annotations of a ScaledJob")},
+		{name: "only Istio reads a label", input: withPodMetadata(onJob(evict, "false"), "labels: {"+evict+": 'false'}"), want: misplaced(evict, move)},
+		{name: "Linkerd on", input: onJob("linkerd.io/inject", "enabled"),
+			want: misplaced("linkerd.io/inject", move+", and use a native sidecar so that the Job can complete")},
 	})
 }

@@ -112,10 +112,11 @@ func scaledJob(annotations, spec, pod string) string {
 		"spec: {jobTargetRef: " + jobSpecText(spec, pod) + "}}"
 }
 
-// jobSet returns a JobSet with one Job. With the operator Any, that Job need not complete.
+// jobSet returns a JobSet with a Job that has the given pod, and a plain Job. With the operator Any,
+// neither has to complete.
 func jobSet(operator, pod string) string {
 	return "{apiVersion: jobset.x-k8s.io/v1alpha2, kind: JobSet, metadata: {name: a}, spec: {successPolicy: {operator: " + operator + "}, " +
-		"replicatedJobs: [{name: w, template: {spec: " + jobSpecText("", pod) + "}}]}}"
+		"replicatedJobs: [{name: w, template: {spec: " + jobSpecText("", pod) + "}}, {name: plain, template: {spec: " + jobSpecText("", app) + "}}]}}"
 }
 
 const (

@@ -51,6 +51,14 @@ var checks = []check{
 	{rule: ServiceSelectsJob, severity: Note, find: perDeployedObject((*subject).serviceSelectsJob), needsBuiltInController: true},
 	{rule: BudgetSelectsJob, severity: Note, find: perDeployedObject((*subject).budgetSelectsJob), needsBuiltInController: true},
 	{rule: AntiAffinitySelectsJob, severity: Note, find: perDeployedObject((*subject).antiAffinitySelectsJob), needsBuiltInController: true},
+	{rule: UnknownHook, severity: Note, find: oneFinding((*subject).unknownHook)},
+	{rule: HookTimeout, severity: Note, find: oneFinding((*subject).hookTimeout)},
+	{rule: LaterService, severity: Note, find: oneFinding((*subject).laterService)},
+	{rule: AwaitedJobDeleted, severity: Note, find: oneFinding((*subject).awaitedJobDeleted)},
+	{rule: SharedClaim, severity: Note, find: oneFinding((*subject).sharedClaim), needsBuiltInController: true},
+	{rule: MissingKey, severity: Note, find: (*subject).missingKeys, needsBuiltInController: true},
+	{rule: NotExecutable, severity: Note, find: perContainer((*subject).notExecutable)},
+	{rule: SuspendedTemplate, severity: Note, find: oneFinding((*subject).suspendedTemplate), needsBuiltInController: true},
 }
 
 // check applies the lint rules to the subject, and returns their findings. If selected is not

@@ -61,9 +61,17 @@ func toolFor(objects ...*inventory.Object) deployTool {
 	return helm
 }
 
-// annotationValues returns the comma-separated values of an annotation, in lower case.
-func annotationValues(o *inventory.Object, annotation string) []string {
-	return splitList(strings.ToLower(o.Annotations[annotation]))
+// annotationValues returns the comma-separated values of an annotation, in lower case. As for Helm, a
+// space does not separate values, and an empty annotation has one empty value.
+func annotationValues(o *inventory.Object, annotation string) (values []string) {
+	list, ok := o.Annotations[annotation]
+	if !ok {
+		return nil
+	}
+	for value := range strings.SplitSeq(strings.ToLower(list), ",") {
+		values = append(values, strings.TrimSpace(value))
+	}
+	return values
 }
 
 // isHook reports whether Helm or Argo CD treats the object as a hook.
@@ -87,6 +95,9 @@ var hookPhases = map[deployTool]map[string]phase{
 func (tool deployTool) creationSteps(o *inventory.Object) []installStep {
 	hooks, weightOrWaveText := tool.hooksAndWeightOrWave(o)
 	if hasPlaceholder(weightOrWaveText) || slices.ContainsFunc(hooks, hasPlaceholder) {
+		return nil
+	}
+	if _, isSkipped := unknownHelmHook(o); isSkipped && tool == helm {
 		return nil
 	}
 	weightOrWave, _ := strconv.Atoi(weightOrWaveText) // both tools read anything but an integer as 0
@@ -148,13 +159,8 @@ func (s *subject) jobCreationStep(tool deployTool) (installStep, bool) {
 	if !s.isJobFromInput() || s.inputObject.MayBeReordered() { // a kustomize patch may change hooks or waves
 		return installStep{}, false
 	}
-	// A Helm hook such as pre-upgrade is not meant for a first install, although Argo CD runs it then.
-	// Such a Job counts only if it is also marked as an Argo CD hook.
-	isArgoHook := s.inputObject.Annotations[argoHook] != ""
-	isInHelmInstall := len(helm.creationSteps(s.inputObject)) > 0
-	isOnlyForUpgrades := !isArgoHook && !isInHelmInstall
 	steps := tool.creationSteps(s.inputObject)
-	if isOnlyForUpgrades || len(steps) == 0 {
+	if len(steps) == 0 {
 		return installStep{}, false
 	}
 	return steps[0], true

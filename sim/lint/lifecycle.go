@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jobsim/jobsim/internal/input/inventory"
 	"github.com/jobsim/jobsim/internal/k8s/field"
@@ -16,60 +17,105 @@ const (
 	argoSyncOptions = "argocd.argoproj.io/sync-options"
 )
 
-// versionedName matches a name that seems to have a revision, version, time or hash in it.
-var versionedName = regexp.MustCompile(`[-.]v?\d+([-.]|$)|-[a-z]*\d[a-z\d]{3,}$|-[a-z\d]{3,}\d[a-z]*$|\d{4}`)
+var (
+	// versionPart matches a part of a name that seems to be a revision, version, time or hash. A word that
+	// ends in a number, such as oauth2, is none of these.
+	versionPart = regexp.MustCompile(`^(v|r|rev)?\d+$|\d{4}|^[\da-f]{5,}$|\d[a-z]\w{3}|\w\d[a-z]\w\w|\w\w\d[a-z]\w|\w{3}\d[a-z]`)
+	// wordWithDigit matches common words that have a digit inside.
+	wordWithDigit = regexp.MustCompile(`k[38]s|s3|ec2|e2e|2fa|oauth2|i18n|l10n|(neo|log)4j`)
+)
 
 // keepsItsName reports whether the next Helm release or Argo CD sync is likely to give the Job the
 // same name. A name such as migrate-1, which seems to hold a revision, version, time or hash, is
 // likely to change.
 func (s *subject) keepsItsName() bool {
-	isNameKnown := s.meta.Name != "" && !s.hasPlaceholderAt("metadata.name")
-	return isNameKnown && !versionedName.MatchString(s.meta.Name)
+	if s.meta.Name == "" || s.hasPlaceholderAt("metadata.name") {
+		return false
+	}
+	parts := strings.FieldsFunc(s.meta.Name, func(r rune) bool { return r == '-' || r == '.' })
+	return !slices.ContainsFunc(parts, func(part string) bool {
+		hasDigit := strings.ContainsAny(wordWithDigit.ReplaceAllString(part, ""), "0123456789")
+		return hasDigit && versionPart.MatchString(part)
+	})
 }
 
-// failedHookStays reports a Helm or Argo CD hook whose Job is deleted only if it succeeds. A failed
-// Job then stays, and the next install or upgrade cannot create a Job of the same name.
+// failedHookStays reports a Helm or Argo CD hook whose delete policy keeps the Job after a failure, or
+// after a success. The next install or upgrade then cannot create a Job of the same name.
 func (s *subject) failedHookStays() *Finding {
-	if !s.isJobFromInput() || !isHook(s.inputObject) {
-		return nil
-	}
-	if !s.keepsItsName() || !isDeletedOnlyOnSuccess(s.inputObject) {
+	if !s.isJobFromInput() || !isHook(s.inputObject) || !s.keepsItsName() {
 		return nil
 	}
 	ttl, hasTTL := s.ttl()
 	if hasTTL && ttl <= helmHookTimeout {
 		return nil // the TTL is so short that the Job is probably gone before the next attempt
 	}
-	deleter := helm
-	key := helmDeletePolicy
-	remedy := "before-hook-creation"
-	if s.inputObject.Annotations[argoDeletePolicy] != "" {
-		deleter = argoCD
-		key = argoDeletePolicy
-		remedy = "BeforeHookCreation"
+	// Helm ignores Argo CD's policy, so a hook for both tools must work with each.
+	for _, tool := range []deployTool{helm, argoCD} {
+		found := tool.stayingHook(s.inputObject)
+		if found == nil {
+			continue
+		}
+		if hasTTL {
+			found.Arithmetic += "; the TTL deletes it after " + formatDuration(ttl)
+		}
+		return found
 	}
-	found := &Finding{
-		Field:   annotationField("", key),
-		Message: "if this hook fails, its Job stays and blocks the next attempt; add " + remedy + " to the policy",
-		Arithmetic: fmt.Sprintf("with %s alone, %s deletes the Job only after a success, and the next Job has the same name",
-			s.inputObject.Annotations[key], deleter),
-	}
-	if hasTTL {
-		found.Arithmetic += "; the TTL deletes it after " + formatDuration(ttl)
-	}
-	return found
+	return nil
 }
 
-// isDeletedOnlyOnSuccess reports whether a hook has a delete policy, and that policy lists nothing but
-// Helm's hook-succeeded or Argo CD's HookSucceeded.
-func isDeletedOnlyOnSuccess(hook *inventory.Object) bool {
-	policies := slices.Concat(annotationValues(hook, helmDeletePolicy), annotationValues(hook, argoDeletePolicy))
-	for _, policy := range policies {
-		if policy != "hook-succeeded" && policy != "hooksucceeded" { // the values are in lower case
-			return false
-		}
+// stayingHook returns a finding if the tool's delete policy can leave the hook in the cluster until its
+// next run. Otherwise it returns nil.
+func (tool deployTool) stayingHook(hook *inventory.Object) *Finding {
+	deletes := tool.deletions(hook)
+	if deletes.beforeCreation || deletes.onSuccess && deletes.onFailure {
+		return nil
 	}
-	return len(policies) > 0
+	key, remedy := helmDeletePolicy, "before-hook-creation"
+	if tool == argoCD && hook.Annotations[argoDeletePolicy] != "" {
+		key, remedy = argoDeletePolicy, "BeforeHookCreation"
+	}
+	policy := hook.Annotations[key]
+	effect := "after a success, this hook's Job stays, so the next upgrade fails or does not run the hook"
+	cause := fmt.Sprintf("with %s alone, %s deletes the Job only after a failure", policy, tool)
+	switch {
+	case deletes.onSuccess:
+		effect = "if this hook fails, its Job stays and blocks the next attempt"
+		cause = fmt.Sprintf("with %s alone, %s deletes the Job only after a success", policy, tool)
+	case !deletes.onFailure:
+		cause = fmt.Sprintf("%s does not know the policy %q, so it never deletes the Job", tool, policy)
+	}
+	return &Finding{
+		Field:      annotationField("", key),
+		Message:    effect + "; add " + remedy + " to the policy",
+		Arithmetic: cause + ", and the next Job has the same name",
+	}
+}
+
+// hookDeletions says when a tool deletes a hook.
+type hookDeletions struct{ beforeCreation, onSuccess, onFailure bool }
+
+// deletions returns when the tool deletes a hook. It returns the tools' default if the policy has a
+// placeholder, or if the tool does not treat o as a hook.
+func (tool deployTool) deletions(o *inventory.Object) hookDeletions {
+	policies := annotationValues(o, helmDeletePolicy)
+	if tool == argoCD { // Argo CD also obeys Helm's policies
+		policies = append(policies, annotationValues(o, argoDeletePolicy)...)
+	}
+	has := func(helmName, argoName string) bool {
+		return slices.Contains(policies, helmName) || tool == argoCD && slices.Contains(policies, argoName)
+	}
+	d := hookDeletions{
+		beforeCreation: has("before-hook-creation", "beforehookcreation"),
+		onSuccess:      has("hook-succeeded", "hooksucceeded"),
+		onFailure:      has("hook-failed", "hookfailed"),
+	}
+	hooks, _ := tool.hooksAndWeightOrWave(o)
+	// Argo CD drops the policies that it does not know. For Helm, they replace the default.
+	hasPolicy := d != hookDeletions{} || tool == helm && len(policies) > 0
+	if len(hooks) == 0 || !hasPolicy || slices.ContainsFunc(policies, hasPlaceholder) {
+		return hookDeletions{beforeCreation: true}
+	}
+	return d
 }
 
 // hookDeadlock reports a Job and a workload, such as a Deployment, that wait for each other. Helm or
@@ -179,58 +225,130 @@ func (s *subject) seemsToMigrate() bool {
 	return slices.ContainsFunc(words, mentionsMigration)
 }
 
+// awaitedJobDeleted reports a Job that is deleted after it finishes, although an init container of a
+// workload waits for it. Pods that the workload creates later cannot find the Job.
+func (s *subject) awaitedJobDeleted() *Finding {
+	if !s.isJobFromInput() {
+		return nil
+	}
+	var path, when, remedy string
+	tool := toolFor(s.inputObject)
+	ttl, hasTTL := s.ttl()
+	switch {
+	case hasTTL:
+		path, when, remedy = "spec.ttlSecondsAfterFinished", formatDuration(ttl)+" after it finishes", "remove the TTL"
+	case tool.deletions(s.inputObject).onSuccess:
+		path, when, remedy = s.hookField(tool), "after a success", "make the hook's delete policy before-hook-creation alone"
+		if tool == argoCD {
+			remedy = "make the hook's delete policy BeforeHookCreation alone"
+		}
+	default:
+		return nil
+	}
+	for _, o := range s.objectsDeployedWithJob() {
+		if o.Pods == nil { // o is not a workload
+			continue
+		}
+		for _, c := range o.Pods.InitContainers {
+			if namesJob(c, s.meta.Name) {
+				return &Finding{
+					Field: path,
+					Message: fmt.Sprintf("once the Job is deleted, new pods of %s cannot start, for example after a node drain; "+
+						"%s, or wait for the Job's result instead of the Job", o, remedy),
+					Arithmetic: fmt.Sprintf("the workload's init container %q names the Job, and the Job is deleted %s", c.Name, when),
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// maxTTLBetweenUpgrades is the longest TTL that is assumed to delete a Job before the next upgrade.
+const maxTTLBetweenUpgrades = time.Hour
+
 // immutableJob reports a Job in a Helm chart that still exists at the next upgrade: it is not a
-// hook, has no TTL and keeps its name. That upgrade fails if it changes the Job's pod template,
+// hook, has no short TTL and keeps its name. That upgrade fails if it changes the Job's pod template,
 // which is immutable.
 func (s *subject) immutableJob() *Finding {
 	if !s.isJobFromInput() || isHook(s.inputObject) {
 		return nil
 	}
-	_, hasTTL := s.ttl()
-	if hasTTL || !s.keepsItsName() { // the upgrade creates a new Job instead of updating this one
+	ttl, hasTTL := s.ttl()
+	isDeletedSoon := hasTTL && ttl <= maxTTLBetweenUpgrades
+	if isDeletedSoon || !s.keepsItsName() { // the upgrade creates a new Job instead of updating this one
 		return nil
 	}
 	hasHelmSourceComment := s.inputObject.Source != ""
 	isInChart := hasHelmSourceComment || s.meta.Labels["app.kubernetes.io/managed-by"] == "Helm"
 	// With their force options, Argo CD and Flux delete the Job and create it again instead of updating it.
-	isRecreated := strings.Contains(s.meta.Annotations[argoSyncOptions], "Force=true") || s.meta.Annotations[fluxPrefix+"force"] != ""
+	isRecreated := strings.Contains(s.meta.Annotations[argoSyncOptions], "Force=true") || s.hasFluxOption("force", "enabled")
 	if !isInChart || isRecreated {
 		return nil
+	}
+	lifetime := "has no TTL"
+	if hasTTL {
+		lifetime = "stays for " + formatDuration(ttl) + " after it finishes"
 	}
 	return &Finding{
 		Field: "metadata.name",
 		Message: "an upgrade that changes this Job's pod template is refused, unless the name changes too; " +
-			"if the Job is safe to repeat, put the release's revision in its name or make it a hook",
-		Arithmetic: "the Job belongs to a chart, is not a hook and has no TTL, and the pod template of a Job is immutable",
+			"if the Job is safe to repeat, put the release's revision in its name or make it a hook. " +
+			"A TTL of at most 1h also helps, but an upgrade before the TTL has deleted the Job still fails",
+		Arithmetic: "the Job belongs to a chart, is not a hook and " + lifetime + ", and the pod template of a Job is immutable",
 	}
 }
 
-// ttlReruns reports a Job that Flux creates again each time its TTL has deleted it.
+// hasFluxOption reports whether the Job sets an option of Flux, such as force. Flux reads its options
+// from labels and annotations, and ignores the case of their values.
+func (s *subject) hasFluxOption(name, value string) bool {
+	key := fluxPrefix + name
+	return strings.EqualFold(s.meta.Annotations[key], value) || strings.EqualFold(s.meta.Labels[key], value)
+}
+
+// ttlReruns reports a Job that Flux or Argo CD creates again each time its TTL has deleted it.
 func (s *subject) ttlReruns() *Finding {
 	ttl, hasTTL := s.ttl()
 	if !hasTTL || !s.isJobFromInput() {
 		return nil
 	}
-	// A Job with Helm's "# Source:" comment is applied by Helm, and not by a Flux Kustomization.
-	isInChart := s.inputObject.Source != ""
-	evidence := s.evidenceOfFlux()
-	if isInChart || evidence == "" {
+	var message, evidence string
+	if evidence = s.evidenceOfFlux(); evidence != "" {
+		message = "Flux creates the Job again after its TTL, so the Job runs over and over; to run it once, remove the TTL"
+	} else if evidence = s.evidenceOfArgoCD(); evidence != "" {
+		message = "after the TTL, the Argo CD application is OutOfSync, and the next sync or self-heal runs the Job again; " +
+			"to run it once, remove the TTL, or to run it in every sync, make it a hook"
+	} else {
 		return nil
 	}
 	return &Finding{
 		Field:   "spec.ttlSecondsAfterFinished",
-		Message: "Flux creates the Job again after its TTL, so the Job runs over and over; to run it once, remove the TTL",
+		Message: message,
 		Arithmetic: fmt.Sprintf("%s, and the Job is deleted %s after it finishes, so the next reconciliation finds it missing",
 			evidence, formatDuration(ttl)),
 	}
 }
 
-// evidenceOfFlux returns the evidence that Flux reconciles the Job. It returns "" if there is none, or
-// if an annotation tells Flux to leave the Job alone.
+// evidenceOfArgoCD returns the evidence that Argo CD expects the Job to exist, or "" if there is none.
+func (s *subject) evidenceOfArgoCD() string {
+	if isHook(s.inputObject) { // a missing hook does not make an application OutOfSync
+		return ""
+	}
+	for _, key := range field.Keys(s.meta.Annotations) {
+		if strings.HasPrefix(key, "argocd.argoproj.io/") {
+			return "the Job has " + key
+		}
+	}
+	if s.inputObject.IsAppliedByArgoCD() {
+		return "an Argo CD Application in the input applies this file"
+	}
+	return ""
+}
+
+// evidenceOfFlux returns the evidence that a Flux Kustomization reconciles the Job. It returns "" if
+// there is none, or if an option tells Flux to leave the Job alone.
 func (s *subject) evidenceOfFlux() string {
-	isDisabled := s.meta.Annotations[fluxPrefix+"reconcile"] == "disabled"
-	isIgnored := strings.EqualFold(s.meta.Annotations[fluxPrefix+"ssa"], "Ignore") // ssa is server-side apply
-	if isDisabled || isIgnored {
+	isAppliedByHelm := s.inputObject.Source != ""
+	if isAppliedByHelm || s.hasFluxOption("reconcile", "disabled") || s.hasFluxOption("ssa", "Ignore") {
 		return ""
 	}
 	keys := slices.Concat(field.Keys(s.meta.Annotations), field.Keys(s.meta.Labels))

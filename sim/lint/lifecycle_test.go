@@ -15,10 +15,10 @@ func TestFailedHookStays(t *testing.T) {
 		evidence = "with hook-succeeded alone, Helm deletes the Job only after a success, and the next Job has the same name"
 	)
 	hook := func(spec string) string { return annotatedJob("check", pre+succeeded, spec, app) }
-	for _, name := range []string{"a-1", "a.1", "a-v2", "a-1-b", "a-1.b", "a-f3abc", "a-abc3f", "a2026"} {
+	for _, name := range []string{"a-1", "a.1", "a-v2", "a-1-b", "a-1.b", "a-f3abc", "a-abc3f", "a2026", "a-r3", "a-dfa12", "a-x7kqp"} {
 		checkRule(t, lint.FailedHookStays, []ruleCase{{name: "the version in " + name, input: annotatedJob(name, pre+succeeded, "", app)}})
 	}
-	for _, name := range []string{"a-s3", "a-3ab", "a-ab3", "a202"} {
+	for _, name := range []string{"a-s3", "a-3ab", "a-ab3", "a202", "a-oauth2", "a-base64", "a-postgres15", "a-neo4j", "a-k8sgpt"} {
 		checkRule(t, lint.FailedHookStays, []ruleCase{
 			{name: "no version in " + name, input: annotatedJob(name, pre+succeeded, "", app), want: aNote(field, message, evidence)},
 		})
@@ -41,7 +41,8 @@ func TestImmutableJob(t *testing.T) {
 	checkRule(t, lint.ImmutableJob, []ruleCase{
 		{name: "a Job of a chart", input: fromChart + jobText("", app), want: aNote("metadata.name",
 			"an upgrade that changes this Job's pod template is refused, unless the name changes too; "+
-				"if the Job is safe to repeat, put the release's revision in its name or make it a hook",
+				"if the Job is safe to repeat, put the release's revision in its name or make it a hook. "+
+				"A TTL of at most 1h also helps, but an upgrade before the TTL has deleted the Job still fails",
 			"the Job belongs to a chart, is not a hook and has no TTL, and the pod template of a Job is immutable")},
 		{name: "Flux creates it again", input: fromChart + annotatedJob("a", "kustomize.toolkit.fluxcd.io/force: enabled", "", app)},
 		{name: "a CronJob", input: fromChart + cron("@daily")},
@@ -68,7 +69,27 @@ func TestTTLReruns(t *testing.T) {
 		{name: "Flux applies the folder", input: fluxApplies("./jobs"), others: inJobsFolder, want: reruns("a Flux Kustomization in the input applies this file")},
 		{name: "Flux applies another folder", input: fluxApplies("./apps"), others: inJobsFolder},
 		{name: "Flux ignores the Job", input: annotatedJob("a", "kustomize.toolkit.fluxcd.io/ssa: ignore", ttl, app)},
+		{name: "Argo CD applies the folder", others: inJobsFolder,
+			input: "{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: a}, spec: {sources: [{chart: db}, {path: jobs}]}}",
+			want: aNote("spec.ttlSecondsAfterFinished", "after the TTL, the Argo CD application is OutOfSync, and the next sync or self-heal runs the Job again; "+
+				"to run it once, remove the TTL, or to run it in every sync, make it a hook",
+				"an Argo CD Application in the input applies this file, and the Job is deleted 10m after it finishes, so the next reconciliation finds it missing")},
 		{name: "a Job of a chart", input: fromChart + annotatedJob("a", force, ttl, app)},
 		{name: "a ScaledJob", input: scaledJob(force, ttl, app)},
 	})
+}
+
+func TestAwaitedJobDeleted(t *testing.T) {
+	const waits, ttl = "initContainers: [{name: w, args: [job, migrate]}]", "ttlSecondsAfterFinished: 600,"
+	for _, c := range []struct{ annotations, spec, pod, want string }{
+		{"", ttl, waits, "deleted 10m after it finishes"},
+		{"", "", waits, ""},
+		{"", ttl, "initContainers: [{name: wait-for-migrations}]", ""},
+		{pre + succeeded, "", waits, "before-hook-creation alone"},
+		{pre, "", waits, ""},
+		{succeeded[1:], "", waits, ""},
+		{preSync + ", argocd.argoproj.io/hook-delete-policy: HookSucceeded", "", waits, "BeforeHookCreation alone"},
+	} {
+		expect(t, lint.AwaitedJobDeleted, c.want, annotatedJob("migrate", c.annotations, c.spec, app), deployment("", "", c.pod))
+	}
 }

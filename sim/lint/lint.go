@@ -129,6 +129,10 @@ const (
 	InjectedSidecar Rule = "injected-sidecar"
 	// MisplacedAnnotation reports an annotation for pods that is on the Job or CronJob instead.
 	MisplacedAnnotation Rule = "misplaced-annotation"
+	// NotExecutable reports a command that runs a file of a ConfigMap or Secret without an execute bit.
+	NotExecutable Rule = "not-executable"
+	// SuspendedTemplate reports a CronJob whose Jobs are created suspended, and name no queue that resumes them.
+	SuspendedTemplate Rule = "suspended-template"
 )
 
 // The lint rules that need [Scope.Origins].
@@ -136,16 +140,16 @@ const (
 	// NeededTooEarly reports a Job that needs a ServiceAccount, Secret, ConfigMap or claim that, on a
 	// first install, Helm or Argo CD creates only after the Job or has already deleted.
 	NeededTooEarly Rule = "needed-too-early"
-	// FailedHookStays reports a hook that is deleted only if it succeeds, so that a failed Job blocks
-	// the next attempt.
+	// FailedHookStays reports a hook whose delete policy keeps the Job after a failure or after a success,
+	// so that the Job blocks the hook's next run.
 	FailedHookStays Rule = "failed-hook-stays"
 	// HookDeadlock reports a Job that starts only after a workload is ready, although that workload
 	// waits for the Job.
 	HookDeadlock Rule = "hook-deadlock"
-	// ImmutableJob reports a Job of a Helm chart that has a fixed name, no hook and no TTL. An upgrade
-	// cannot change its pod template.
+	// ImmutableJob reports a Job of a Helm chart that has a fixed name, no hook and no TTL of at most
+	// an hour. An upgrade cannot change its pod template.
 	ImmutableJob Rule = "immutable-job"
-	// TTLReruns reports a Job that Flux creates again after ttlSecondsAfterFinished has deleted it.
+	// TTLReruns reports a Job that Flux or Argo CD creates again after ttlSecondsAfterFinished has deleted it.
 	TTLReruns Rule = "ttl-reruns"
 	// ServiceSelectsJob reports another workload's Service that also leads to the Job's pods.
 	ServiceSelectsJob Rule = "service-selects-job"
@@ -154,6 +158,21 @@ const (
 	// AntiAffinitySelectsJob reports another workload's required pod anti-affinity that also repels
 	// the Job's pods.
 	AntiAffinitySelectsJob Rule = "anti-affinity-selects-job"
+	// UnknownHook reports a type of hook that Helm or Argo CD does not know, such as pre-update.
+	UnknownHook Rule = "unknown-hook"
+	// HookTimeout reports a Helm hook whose known run time is longer than Helm waits by default.
+	HookTimeout Rule = "hook-timeout"
+	// LaterService reports a Job that connects to a Service, although a first install creates that
+	// Service or its workload only after the Job.
+	LaterService Rule = "later-service"
+	// AwaitedJobDeleted reports a Job that is deleted after it finishes, although the pods of a workload
+	// wait for it whenever they start.
+	AwaitedJobDeleted Rule = "awaited-job-deleted"
+	// SharedClaim reports a Job that shares a ReadWriteOnce claim with a workload but may run on another
+	// node, or that shares a ReadWriteOncePod claim.
+	SharedClaim Rule = "shared-claim"
+	// MissingKey reports a required key that the ConfigMap or Secret in the input does not have.
+	MissingKey Rule = "missing-key"
 )
 
 // Severity says how serious a finding is.
@@ -173,6 +192,7 @@ var Rules = []Rule{
 	PodsRefused, NeverExits, RootUser, ProbeFails, EitherDay, ClockChange, UnsupportedField, BrokenCommand, UnevenStep, NoFailedHistory, NotASidecar,
 	ReplaceStarves, HiddenExitCode, InjectedSidecar, MisplacedAnnotation,
 	NeededTooEarly, FailedHookStays, HookDeadlock, ImmutableJob, TTLReruns, ServiceSelectsJob, BudgetSelectsJob, AntiAffinitySelectsJob,
+	UnknownHook, HookTimeout, LaterService, AwaitedJobDeleted, SharedClaim, MissingKey, NotExecutable, SuspendedTemplate,
 }
 
 // Finding describes one problem that a rule found in a Job or CronJob.

@@ -46,6 +46,14 @@ func TestRuleNames(t *testing.T) {
 		"service-selects-job":       lint.ServiceSelectsJob,
 		"budget-selects-job":        lint.BudgetSelectsJob,
 		"anti-affinity-selects-job": lint.AntiAffinitySelectsJob,
+		"unknown-hook":              lint.UnknownHook,
+		"hook-timeout":              lint.HookTimeout,
+		"later-service":             lint.LaterService,
+		"awaited-job-deleted":       lint.AwaitedJobDeleted,
+		"shared-claim":              lint.SharedClaim,
+		"missing-key":               lint.MissingKey,
+		"not-executable":            lint.NotExecutable,
+		"suspended-template":        lint.SuspendedTemplate,
 	}
 	for name, rule := range rules {
 		assert.Equal(t, name, string(rule))

@@ -2,11 +2,13 @@ package lint
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/k8s/apikinds"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // noFailedHistory finds a CronJob that keeps no failed Job.
@@ -23,6 +25,29 @@ func (s *subject) noFailedHistory() *Finding {
 		Message:    "a failed Job and its logs are deleted at once; keep at least 1 to see why it failed",
 		Arithmetic: "the limit is 0, and a Job's pods are deleted with it",
 	}
+}
+
+// suspendedTemplate finds a CronJob whose Jobs are created suspended, with no sign of a controller that
+// resumes them.
+func (s *subject) suspendedTemplate() *Finding {
+	if s.cronJob == nil || s.isSuspendedCronJob() || !field.ValueOr(s.specWithoutDefaults.Suspend, false) {
+		return nil
+	}
+	template := &s.cronJob.Spec.JobTemplate
+	keys := slices.Concat(field.Keys(template.Labels), field.Keys(template.Annotations))
+	if slices.ContainsFunc(keys, func(key string) bool { return strings.Contains(key, "queue") }) { // as in kueue.x-k8s.io/queue-name
+		return nil
+	}
+	found := &Finding{
+		Field: "spec.jobTemplate.spec.suspend",
+		Message: "each Job is created suspended, and never runs unless something resumes it; " +
+			"remove this field, and set the CronJob's own spec.suspend if you want to pause it",
+		Arithmetic: "the Job template names no queue, such as a Kueue queue, and a deadline does not end a suspended Job",
+	}
+	if s.hasConcurrencyPolicy(cronjob.ForbidConcurrent) {
+		found.Arithmetic += "; with Forbid, the first Job blocks all later runs"
+	}
+	return found
 }
 
 // deadlineCaveat follows the advice to give a CronJob with Forbid a deadline.

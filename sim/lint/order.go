@@ -46,7 +46,7 @@ func (s *subject) neededTooEarly() (*Finding, error) {
 	var evidence string // about the first missing object
 	deployed := s.objectsDeployedWithJob()
 	for _, ref := range s.references() {
-		m := s.whyMissing(ref, deployed)
+		m := s.whyMissing(providersOf(ref, deployed))
 		if m == nil {
 			continue
 		}
@@ -59,14 +59,52 @@ func (s *subject) neededTooEarly() (*Finding, error) {
 		}
 		missingObjects = append(missingObjects, *m)
 		if evidence == "" {
-			evidence = fmt.Sprintf("in a simulation without %s %s, the Job still waits after %s: %s",
-				ref.Kind, ref.Name, formatDuration(helmHookTimeout), event)
+			evidence = describeWait(ref, event)
 		}
 	}
 	if len(missingObjects) == 0 {
-		return nil, nil
+		return s.deletedBeforeUpgrade(deployed)
 	}
 	return &Finding{Field: s.hookField(missingObjects[0].tool), Message: describeMissing(missingObjects), Arithmetic: evidence}, nil
+}
+
+// deletedBeforeUpgrade reports a Helm hook that cannot start on an upgrade, because an object that it
+// needs is a hook of other types, which Helm has deleted after its success.
+func (s *subject) deletedBeforeUpgrade(deployed []*inventory.Object) (*Finding, error) {
+	for _, hook := range annotationValues(s.inputObject, helmHook) {
+		if hook != "pre-upgrade" && hook != "post-upgrade" {
+			continue
+		}
+		mayExist := func(o *inventory.Object) bool {
+			isOrderKnown := toolFor(s.inputObject, o) == helm && s.isInSameInstall(helm, o) && !o.MayBeReordered()
+			return !isOrderKnown || !helm.deletions(o).onSuccess || slices.Contains(annotationValues(o, helmHook), hook)
+		}
+		for _, ref := range s.references() {
+			providers := providersOf(ref, deployed)
+			if len(providers) == 0 || slices.ContainsFunc(providers, mayExist) {
+				continue
+			}
+			event, err := s.simulateWithout(ref)
+			if err != nil {
+				return nil, err
+			}
+			if event != "" {
+				return &Finding{
+					Severity: Note,
+					Field:    s.hookField(helm),
+					Message: fmt.Sprintf("on an upgrade, the Job never starts its work: Helm has deleted %s because of the policy hook-succeeded; "+
+						"make that object a %s hook too, with a lower weight than the Job", providers[0], hook),
+					Arithmetic: describeWait(ref, event),
+				}, nil
+			}
+		}
+	}
+	return nil, nil
+}
+
+// describeWait returns the evidence that the Job waits for an object. event is the result of simulateWithout.
+func describeWait(ref missing.Ref, event string) string {
+	return fmt.Sprintf("in a simulation without %s %s, the Job still waits after %s: %s", ref.Kind, ref.Name, formatDuration(helmHookTimeout), event)
 }
 
 // references returns the ServiceAccount, Secrets, ConfigMaps and claims that the Job's pods refer to,
@@ -83,15 +121,11 @@ func (s *subject) references() []missing.Ref {
 	return refs
 }
 
-// whyMissing checks whether the object that ref names, such as a Secret, is missing when the Job runs
-// on a first install. If so, it returns the steps at which the object and the Job are created. It
-// returns nil if the object exists in time, or if that is unknown. deployed holds the objects that are
-// deployed with the Job.
-func (s *subject) whyMissing(ref missing.Ref, deployed []*inventory.Object) *missingObject {
-	if ref.Kind == missing.ServiceAccount && ref.Name == "default" { // Kubernetes creates it
-		return nil
-	}
-	providers := providersOf(ref, deployed)
+// whyMissing checks whether an object, such as a Secret, is missing when the Job runs on a first
+// install. providers holds the manifests that create the object. If it is missing, whyMissing returns
+// the steps at which the object and the Job are created. It returns nil if the object exists in time,
+// or if that is unknown.
+func (s *subject) whyMissing(providers []*inventory.Object) *missingObject {
 	if len(providers) == 0 { // the install does not create the object, so it may exist already
 		return nil
 	}
@@ -121,6 +155,9 @@ func (s *subject) whyMissing(ref missing.Ref, deployed []*inventory.Object) *mis
 // or a source for it, such as a SealedSecret for a Secret. There can be several, because a chart may
 // define an object both as a hook and as an ordinary object.
 func providersOf(ref missing.Ref, deployed []*inventory.Object) []*inventory.Object {
+	if ref.Kind == missing.ServiceAccount && ref.Name == "default" { // Kubernetes creates it
+		return nil
+	}
 	wanted := inventory.Reference{Kind: ref.Kind, Name: ref.Name}
 	var providers []*inventory.Object
 	for _, o := range deployed {
@@ -144,9 +181,7 @@ func (s *subject) isInTime(m missingObject) bool {
 	case m.objectStep.phase < m.jobStep.phase:
 		// The object was created in time. But if it is a hook with the policy hook-succeeded, Helm has
 		// deleted it at the end of its phase.
-		objectIsHook := m.objectStep.phase != mainPhase
-		isDeleted := objectIsHook && slices.Contains(annotationValues(m.object, helmDeletePolicy), "hook-succeeded")
-		return !isDeleted
+		return !helm.deletions(m.object).onSuccess
 	case m.jobStep.phase == mainPhase:
 		// By default, Helm does not wait for a Job that is not a hook, so it goes on to create the object.
 		return true
@@ -229,6 +264,9 @@ func (m missingObject) cause(names string) string {
 	return "creates " + names + " only after the Job has finished, " + m.tool.describe(m.objectStep)
 }
 
+// runLaterAdvice says how to make Helm run a pre-install hook only after it has created the ordinary objects.
+const runLaterAdvice = "make the Job a post-install hook if no workload waits for it, or else an ordinary Job with the release's revision in its name"
+
 // remedy returns advice on how to make the missing object exist when the Job needs it.
 func (m missingObject) remedy() string {
 	switch {
@@ -238,6 +276,8 @@ func (m missingObject) remedy() string {
 		return "remove hook-succeeded from the " + helmDeletePolicy + " of what the Job needs"
 	case m.objectStep.phase == m.jobStep.phase:
 		return "give the Job a higher " + helmWeight + " than what it needs"
+	case m.object.Claim != nil: // a copy would be another volume, and Helm deletes a hook before its next run
+		return runLaterAdvice
 	}
 	// Helm creates the object in a later phase than the Job.
 	return "give the Job its own copies as pre-install hooks of a lower weight, or make it a post-install hook if no workload waits for it"

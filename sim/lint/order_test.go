@@ -134,7 +134,7 @@ func TestJobAndWorkloadWaitForEachOther(t *testing.T) {
 			want: aNote(helmHookField, helmAdvice, postHook+afterReady+`"wait-for-migrations" seems to wait for the migration`)},
 		{name: "the Job's name alone starts with job", input: documents(annotatedJob("jobs", post, "", app), deployment("", "", "initContainers: [{name: w, args: [jobs]}]"))},
 		{name: "the workload is not part of a first install", input: documents(migration(post), deployment("helm.sh/hook: pre-upgrade", "", waits))},
-		{name: "the Job is not part of a first install", input: documents(migration("helm.sh/hook: post-upgrade"), deployment(preSync+", "+wave("-1"), "", waits))},
+		{name: "the Job is not part of a first install", input: documents(migration("helm.sh/hook: post-upgrade"), waiting)},
 		{name: "a CronJob", input: documents(strings.Replace(cron("@daily"), "{name: a}", "{name: migrate, annotations: {"+post+"}}", 1), waiting)},
 		{name: "another file may be another chart", input: migration(post), others: []manifest.Source{file("shop.yaml", waiting)}},
 		{name: "no workload", input: documents(migration(post), object("Secret", "db", ""))},

@@ -34,10 +34,16 @@ var (
 
 		NeededTooEarly:      compileAlternatives(`|^metadata\.(namespace|annotations)$|^spec\.suspend$|\.optional$|(Ref|secret|configMap)\.name$|(secret|claim|serviceAccount)Name$`),
 		ReplaceStarves:      compileAlternatives(trialInputs + `|^spec\.(schedule|suspend|timeZone)$`),
-		InjectedSidecar:     compileAlternatives(`|template\.metadata\.annotations($|\.vault\.hashicorp\.com/agent-(pre|enable|cache-enable|inject-status))|/inject$|\.hostNetwork$`),
+		InjectedSidecar:     compileAlternatives(`|template\.metadata\.annotations($|\.vault\.hashicorp\.com/agent-(pre|enable|cache-enable|inject-status|share))|/inject$|\.(hostNetwork|hostPID|shareProcessNamespace)$`),
 		MisplacedAnnotation: compileAlternatives(`|template\.metadata(\.annotations)?$`),
 		FailedHookStays:     compileAlternatives(`|ttlSecondsAfterFinished$`),
 		ImmutableJob:        compileAlternatives(`|^metadata\.annotations$|ttlSecondsAfterFinished$`),
+		SuspendedTemplate:   compileAlternatives(`|^spec\.suspend$|^metadata(\.labels)?$`),
+		NotExecutable:       compileAlternatives(`|\.(command|args|workingDir)$|\.volume`),
+		MissingKey:          compileAlternatives(`|^metadata\.namespace$|\.optional$|\.key$`),
+		SharedClaim:         compileAlternatives(`|^metadata\.namespace$|\.(affinity|nodeSelector|nodeName)\b`),
+		LaterService:        compileAlternatives(`|^metadata\.(namespace|annotations)$`),
+		HookTimeout:         compileAlternatives(commands + `|/run-time$`),
 		HiddenExitCode:      compileAlternatives(`|\.(command|args)$`),
 	}
 	// retryFields matches the fields that matter to trial runs only if the user scripts failures.

@@ -24,7 +24,7 @@ const ownLabelsAdvice = "; give the Job's pods labels that the selector does not
 func perDeployedObject(find func(*subject, *inventory.Object) *Finding) finder {
 	return func(s *subject) ([]Finding, error) {
 		areLabelsKnown := s.inputObject != nil && !s.inputObject.MayBeRelabeled() // by a kustomize patch
-		if !areLabelsKnown || s.runsOnlyBeforeInstallOrOnDelete() {
+		if !areLabelsKnown || s.runsOnlyAsHook("pre-install", "pre-delete", "post-delete") {
 			return nil, nil
 		}
 		var findings []Finding
@@ -38,15 +38,14 @@ func perDeployedObject(find func(*subject, *inventory.Object) *Finding) finder {
 	}
 }
 
-// runsOnlyBeforeInstallOrOnDelete reports whether the Job is a Helm hook whose only types are
-// pre-install, pre-delete or post-delete. Such a Job does not run while the release is in normal use.
-func (s *subject) runsOnlyBeforeInstallOrOnDelete() bool {
+// runsOnlyAsHook reports whether the Job is a Helm hook that has none but the given types.
+func (s *subject) runsOnlyAsHook(types ...string) bool {
 	hooks := annotationValues(s.inputObject, helmHook)
 	if len(hooks) == 0 || toolFor(s.inputObject) != helm {
 		return false
 	}
 	for _, hook := range hooks {
-		if hook != "pre-install" && !strings.HasSuffix(hook, "-delete") {
+		if !slices.Contains(types, hook) {
 			return false
 		}
 	}
@@ -106,7 +105,7 @@ func (s *subject) serviceSelectsJob(o *inventory.Object) *Finding {
 	hasReadinessProbe := slices.ContainsFunc(s.containers(), func(c container) bool { return c.ReadinessProbe != nil })
 	hasPort := slices.ContainsFunc(o.Service.Ports, s.hasTargetPort)
 	// A readiness probe may keep the pods out of the Service, and pods without its port get no traffic.
-	if hasReadinessProbe || !hasPort {
+	if hasReadinessProbe && !o.Service.PublishNotReadyAddresses || !hasPort {
 		return nil
 	}
 	found := &Finding{

@@ -43,7 +43,7 @@ func TestRulesThatAPlaceholderSilences(t *testing.T) {
 		"metadata.namespace":                                                          {PodsRefused, NeededTooEarly},
 		"metadata.annotations":                                                        {NeededTooEarly, ImmutableJob},
 		"MAIN.resources.limits.cpu POD.priorityClassName":                             {PodsRefused},
-		"POD.hostPID POD.shareProcessNamespace":                                       {NeverExits},
+		"POD.hostPID POD.shareProcessNamespace":                                       {NeverExits, InjectedSidecar},
 		"POD.securityContext MAIN.securityContext":                                    {RootUser},
 		"MAIN.envFrom[0].secretRef.optional MAIN.envFrom[0].secretRef.name":           {NeededTooEarly},
 		"POD.volumes[0].configMap.name POD.volumes[0].secret.secretName":              {NeededTooEarly},

@@ -40,7 +40,6 @@ func embeddedJobs(what groupVersionKind, n *document.Node) []embeddedJob {
 
 // replicatedJobs returns the Job specs of a JobSet. They are Indexed by default.
 func replicatedJobs(jobSet *document.Node) []embeddedJob {
-	successPolicy := valueAt(jobSet, "spec", "successPolicy")
 	var jobs []embeddedJob
 	for i, item := range valueAt(jobSet, "spec", "replicatedJobs").Items {
 		spec := valueAt(item, "template", "spec")
@@ -48,7 +47,7 @@ func replicatedJobs(jobSet *document.Node) []embeddedJob {
 		addClaimVolumes(valueAt(spec, "template", "spec"), jobSet)
 		template := inventory.Template{
 			Path:          fmt.Sprintf("spec.replicatedJobs[%d].template.spec", i),
-			MayRunForever: !mustComplete(item.GetText("name"), successPolicy),
+			MayRunForever: !mustComplete(item.GetText("name"), jobSet),
 		}
 		jobs = append(jobs, embeddedJob{Template: template, spec: spec})
 	}
@@ -74,17 +73,16 @@ func addClaimVolumes(podSpec, jobSet *document.Node) {
 	}
 }
 
-// mustComplete reports whether a JobSet with the given successPolicy can succeed only if the named
-// replicated Job completes.
-func mustComplete(name string, successPolicy *document.Node) bool {
-	if successPolicy.GetText("operator") == "Any" {
-		return false
-	}
+// mustComplete reports whether a JobSet can succeed only if the named replicated Job completes.
+func mustComplete(name string, jobSet *document.Node) bool {
+	successPolicy := valueAt(jobSet, "spec", "successPolicy")
 	targets := valueAt(successPolicy, "targetReplicatedJobs").Items
+	isTarget := slices.ContainsFunc(targets, func(target *document.Node) bool { return target.Value == name })
 	if len(targets) == 0 { // by default, all Jobs are targets
-		return true
+		targets, isTarget = valueAt(jobSet, "spec", "replicatedJobs").Items, true
 	}
-	return slices.ContainsFunc(targets, func(target *document.Node) bool { return target.Value == name })
+	hasAlternative := successPolicy.GetText("operator") == "Any" && len(targets) > 1
+	return isTarget && !hasAlternative
 }
 
 // readEmbedded reads the Job templates of a custom resource, and reports whether it has any.

@@ -15,8 +15,9 @@ import (
 // filled, the methods of its objects are safe for concurrent use.
 type Inventory struct {
 	objects []*Object
-	// fluxPaths holds the folders that Flux applies, as paths from the root of a repository.
-	fluxPaths []string
+	// fluxPaths and argoPaths hold the folders that Flux and Argo CD apply, as paths from the root of a
+	// repository.
+	fluxPaths, argoPaths []string
 	// kustomizations holds the kustomizations by their folders.
 	kustomizations map[string]*kustomization
 
@@ -38,6 +39,11 @@ func (inv *Inventory) Add(file string, v document.Value) *Object {
 	isSuspended := child(spec, "suspend").Value == "true"
 	if isFluxKustomization && !isSuspended {
 		inv.fluxPaths = append(inv.fluxPaths, path.Clean("/"+spec.GetText("path")))
+	}
+	if groupKind(v.Node) == "argoproj.io/Application" {
+		for _, source := range append([]*document.Node{child(spec, "source")}, child(spec, "sources").Items...) {
+			inv.argoPaths = append(inv.argoPaths, path.Clean("/"+source.GetText("path")))
+		}
 	}
 	return o
 }
@@ -98,7 +104,7 @@ func foldersWithDuplicates(objects []*Object) map[string]bool {
 // canAffectJob reports whether the object can matter to a Job's pods. Either pods can refer to it, as to a
 // Secret, or it can select pods, as a Service, a disruption budget or a pod anti-affinity does.
 func (o *Object) canAffectJob() bool {
-	isReferable := o.Provides != Reference{}
+	isReferable := o.Provides != Reference{} || o.AddsKeysTo != Reference{}
 	maySelectPods := o.Service != nil || o.Budget != nil || o.Pods != nil
 	return isReferable || maySelectPods
 }
@@ -131,22 +137,28 @@ func (o *Object) isInPlainFolder() bool {
 }
 
 // IsAppliedByFlux reports whether a Flux Kustomization in the input applies the object's file.
-func (o *Object) IsAppliedByFlux() bool {
+func (o *Object) IsAppliedByFlux() bool { return o.isAppliedFrom(o.inventory.fluxPaths) }
+
+// IsAppliedByArgoCD reports whether an Argo CD Application in the input applies the object's file.
+func (o *Object) IsAppliedByArgoCD() bool { return o.isAppliedFrom(o.inventory.argoPaths) }
+
+// isAppliedFrom reports whether a tool that applies the folders at paths also applies the object's file.
+func (o *Object) isAppliedFrom(paths []string) bool {
 	for _, k := range o.kustomizations() {
-		if o.inventory.fluxApplies(k.folder) {
+		if namesFolder(paths, k.folder) {
 			return true
 		}
 	}
-	// If a folder has no kustomization, Flux applies all its files.
-	return o.isInPlainFolder() && o.inventory.fluxApplies(filepath.Dir(o.File))
+	// If a folder has no kustomization, the tools apply all its files.
+	return o.isInPlainFolder() && namesFolder(paths, filepath.Dir(o.File))
 }
 
-// fluxApplies reports whether the path of a Flux Kustomization names the folder. The root of the
-// repository is unknown, so it is enough that the folder ends with that path.
-func (inv *Inventory) fluxApplies(folder string) bool {
+// namesFolder reports whether one of the paths, which start at the root of a repository, names the
+// folder. That root is unknown, so it is enough that the folder ends with the path.
+func namesFolder(paths []string, folder string) bool {
 	absolute, _ := filepath.Abs(folder) // without a working directory, nothing matches
-	for _, fluxPath := range inv.fluxPaths {
-		if strings.HasSuffix(filepath.ToSlash(absolute), fluxPath) {
+	for _, p := range paths {
+		if strings.HasSuffix(filepath.ToSlash(absolute), p) {
 			return true
 		}
 	}

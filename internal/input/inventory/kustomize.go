@@ -21,6 +21,8 @@ type kustomization struct {
 	// patchesLabels is true if one of its patches mentions labels or a selector.
 	patchesLabels bool
 	patches       []Patch
+	// changesData is true if it or one of its patches mentions a ConfigMap or Secret.
+	changesData bool
 }
 
 // orderAnnotation matches the name of an annotation that orders objects, also in a JSON pointer.
@@ -29,10 +31,13 @@ var orderAnnotation = regexp.MustCompile(`helm\.sh(/|~1)hook|argocd\.argoproj\.i
 // labelField matches the name of a field that holds labels or selects pods by them.
 var labelField = regexp.MustCompile(`\b(labels|selector|labelSelector)\b`)
 
+// dataKind matches a generator of ConfigMaps or Secrets, or the kind in a patch for one.
+var dataKind = regexp.MustCompile(`(configMap|secret)Generator|kind"?: *"?(ConfigMap|Secret)\b`)
+
 // AddKustomization records the named kustomization file. files holds the contents of that file and of
 // the other files in the input, by their clean paths.
 func (inv *Inventory) AddKustomization(name string, files map[string][]byte) {
-	k := &kustomization{folder: filepath.Dir(name), setsOrder: orderAnnotation.Match(files[name])}
+	k := &kustomization{folder: filepath.Dir(name), setsOrder: orderAnnotation.Match(files[name]), changesData: dataKind.Match(files[name])}
 	for v, err := range document.Read(files[name]) {
 		if err != nil {
 			continue
@@ -49,11 +54,14 @@ func (inv *Inventory) AddKustomization(name string, files map[string][]byte) {
 }
 
 // readPatchFiles scans the patch and transformer files that the kustomization n lists. It records whether
-// they mention labels, or an annotation that sets the order of creation.
+// they mention labels, a ConfigMap or Secret, or an annotation that sets the order of creation.
 func (k *kustomization) readPatchFiles(n *document.Node, files map[string][]byte) {
 	for _, name := range k.paths(n, "patches", "patchesStrategicMerge", "patchesJson6902", "transformers") {
 		if orderAnnotation.Match(files[name]) {
 			k.setsOrder = true
+		}
+		if dataKind.Match(files[name]) {
+			k.changesData = true
 		}
 		if labelField.Match(files[name]) {
 			k.patchesLabels = true
@@ -111,6 +119,11 @@ func (o *Object) MayBeReordered() bool {
 // If so, the manifests alone do not show which pods a selector matches.
 func (o *Object) MayBeRelabeled() bool {
 	return o.isChangedBy(func(k *kustomization) bool { return k.patchesLabels })
+}
+
+// MayGetKeys reports whether a kustomization that includes the object may add keys to a ConfigMap or Secret.
+func (o *Object) MayGetKeys() bool {
+	return o.isChangedBy(func(k *kustomization) bool { return k.changesData })
 }
 
 // isChangedBy reports whether any kustomization that affects the object satisfies the predicate. It tests

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim"
@@ -28,6 +29,12 @@ type Object struct {
 	// Provides is the object that pods can refer to once this object exists. It is the object
 	// itself, or the Secret that an operator makes from it. It is zero for other kinds.
 	Provides Reference
+	// Keys holds the keys of a Secret or ConfigMap, without their values.
+	Keys []string
+	// AddsKeysTo is the existing Secret into which an ExternalSecret merges its keys.
+	AddsKeysTo Reference
+	// Claim is set for a PersistentVolumeClaim.
+	Claim *Claim
 	// Service is set for a Service, Budget for a PodDisruptionBudget, and Pods for a Deployment,
 	// StatefulSet or DaemonSet that has replicas.
 	Service *Service
@@ -45,12 +52,20 @@ type Reference struct {
 	Kind, Name string
 }
 
+// Claim is the part of a PersistentVolumeClaim's spec that decides which pods can share its volume.
+type Claim struct {
+	// AccessModes and StorageClassName have the meanings of the Kubernetes API.
+	AccessModes      []string
+	StorageClassName string
+}
+
 // Service is the part of a Service's spec that decides which pods get its traffic.
 type Service struct {
-	// Type, ClusterIP, Selector and Ports have the meanings of the Kubernetes API.
-	Type, ClusterIP string
-	Selector        map[string]string
-	Ports           []ServicePort
+	// The fields have the meanings of the Kubernetes API.
+	Type, ClusterIP          string
+	Selector                 map[string]string
+	Ports                    []ServicePort
+	PublishNotReadyAddresses bool
 }
 
 // A ServicePort says where a Service forwards the traffic that arrives at one of its ports.
@@ -75,6 +90,12 @@ type Pods struct {
 	AntiAffinity []pod.PodAffinityTerm
 	// InitContainers holds the containers that must finish before a pod can be ready.
 	InitContainers []InitContainer
+	// Claims holds the names of the claims in the pods' volumes.
+	Claims []string
+	// ClaimTemplates holds a StatefulSet's volumeClaimTemplates by their names.
+	ClaimTemplates map[string]*Claim
+	// Placement holds the fields that restrict the pods' nodes, and nothing else.
+	Placement *pod.Spec
 }
 
 // InitContainer holds the fields that show what an init container waits for.
@@ -131,21 +152,30 @@ func summarize(file string, v document.Value) *Object {
 	return o
 }
 
-// readSpec reads the fields of the manifest n that depend on its kind. It sets at most one of o.Provides,
-// o.Service, o.Budget and o.Pods.
+// readSpec reads the fields of the manifest n that depend on its kind.
 func (o *Object) readSpec(n *document.Node) {
 	spec := child(n, "spec")
 	switch groupKind(n) {
-	case "ServiceAccount", "Secret", "ConfigMap", "PersistentVolumeClaim":
+	case "ServiceAccount":
 		o.Provides = Reference{Kind: o.Kind, Name: o.Name}
+	case "Secret", "ConfigMap":
+		o.Provides = Reference{Kind: o.Kind, Name: o.Name}
+		for _, f := range slices.Concat(child(n, "data").Fields, child(n, "stringData").Fields, child(n, "binaryData").Fields) {
+			o.Keys = append(o.Keys, f.Name)
+		}
+	case "PersistentVolumeClaim":
+		o.Provides = Reference{Kind: o.Kind, Name: o.Name}
+		o.Claim = decode[Claim](spec)
 	case "bitnami.com/SealedSecret":
 		o.Provides = Reference{Kind: "Secret", Name: o.Name}
 	case "external-secrets.io/ExternalSecret":
 		target := child(spec, "target")
-		policy := target.GetText("creationPolicy")
-		createsSecret := policy == "" || policy == "Owner"
-		if createsSecret {
-			o.Provides = Reference{Kind: "Secret", Name: cmp.Or(target.GetText("name"), o.Name)}
+		secret := Reference{Kind: "Secret", Name: cmp.Or(target.GetText("name"), o.Name)}
+		switch target.GetText("creationPolicy") {
+		case "", "Owner", "Orphan", "CreateOrMerge":
+			o.Provides = secret
+		case "Merge":
+			o.AddsKeysTo = secret
 		}
 	case "Service":
 		o.Service = decode[Service](spec)
@@ -170,11 +200,26 @@ func podsOf(spec *document.Node) *Pods {
 	if template == nil || child(spec, "replicas").Value == "0" {
 		return nil
 	}
-	return &Pods{
+	podSpec := child(child(spec, "template"), "spec")
+	pods := &Pods{
 		Labels:         template.Metadata.Labels,
 		AntiAffinity:   template.Spec.Affinity.PodAntiAffinity.RequiredDuringSchedulingIgnoredDuringExecution,
 		InitContainers: template.Spec.InitContainers,
+		Placement: &pod.Spec{
+			NodeName:     podSpec.GetText("nodeName"),
+			NodeSelector: field.ValueOr(decode[map[string]string](child(podSpec, "nodeSelector")), nil),
+			Affinity:     decode[pod.Affinity](child(podSpec, "affinity")),
+		},
 	}
+	for _, volume := range child(podSpec, "volumes").Items {
+		if claim := volume.Get("persistentVolumeClaim"); claim != nil {
+			pods.Claims = append(pods.Claims, claim.GetText("claimName"))
+		}
+	}
+	for _, claim := range child(spec, "volumeClaimTemplates").Items {
+		field.Put(&pods.ClaimTemplates, child(claim, "metadata").GetText("name"), decode[Claim](child(claim, "spec")))
+	}
+	return pods
 }
 
 // groupKind returns an object's API group and kind, as in "apps/Deployment" or "Secret".

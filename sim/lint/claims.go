@@ -1,0 +1,132 @@
+package lint
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/input/inventory"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/missing"
+)
+
+const hostnameLabel = "kubernetes.io/hostname"
+
+// unattachedStorage matches the name of a storage class whose volumes are not attached to one node at a
+// time. A local volume draws all its pods to its node, and NFS does not enforce ReadWriteOnce.
+var unattachedStorage = regexp.MustCompile(`local|host-?path|lvm|nfs|\befs\b`)
+
+// sharedClaim reports a claim that both the Job and a workload, such as a Deployment, mount, although
+// its access mode may keep the Job's pod from starting while the workload's pod runs.
+func (s *subject) sharedClaim() *Finding {
+	if s.inputObject == nil || s.inputObject.MayBeRelabeled() { // a patch with a selector may add the affinity
+		return nil
+	}
+	if s.runsOnlyAsHook("pre-install", "post-delete") { // the workload does not exist then
+		return nil
+	}
+	for _, v := range s.mountedVolumes() {
+		if v.PersistentVolumeClaim == nil {
+			continue
+		}
+		name := v.PersistentVolumeClaim.ClaimName
+		deployed := s.objectsDeployedWithJob()
+		for _, o := range deployed {
+			claim := claimOfWorkload(o, name, deployed)
+			if claim == nil {
+				continue
+			}
+			if message := s.describeSharing(claim, o); message != "" {
+				return &Finding{
+					Field:      v.path + ".persistentVolumeClaim.claimName",
+					Message:    message,
+					Arithmetic: fmt.Sprintf("claim %s is %s, and %s uses it too", name, claim.AccessModes[0], o),
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// claimOfWorkload returns the named claim if o is a workload whose pods use it. It returns nil otherwise,
+// or if the claim is not among the deployed objects.
+func claimOfWorkload(o *inventory.Object, name string, deployed []*inventory.Object) *inventory.Claim {
+	if o.Pods == nil {
+		return nil
+	}
+	if slices.Contains(o.Pods.Claims, name) {
+		if claims := providersOf(missing.Ref{Kind: missing.PersistentVolumeClaim, Name: name}, deployed); len(claims) > 0 {
+			return claims[0].Claim
+		}
+	}
+	// A StatefulSet names its claims TEMPLATE-NAME-ORDINAL.
+	i := strings.LastIndex(name, "-"+o.Name+"-")
+	if i < 0 {
+		return nil
+	}
+	if _, err := strconv.Atoi(name[i+len(o.Name)+2:]); err != nil {
+		return nil
+	}
+	return o.Pods.ClaimTemplates[name[:i]]
+}
+
+// describeSharing returns the message about a claim that the Job shares with a workload, or "" if
+// both can use the claim.
+func (s *subject) describeSharing(claim *inventory.Claim, workload *inventory.Object) string {
+	if slices.Equal(claim.AccessModes, []string{"ReadWriteOncePod"}) {
+		return "the Job's pod stays Pending while the workload's pod has the volume; use a ReadWriteMany volume, " +
+			"or a ReadWriteOnce volume and a required podAffinity to the workload's pod"
+	}
+	isAttachedOnce := slices.Equal(claim.AccessModes, []string{"ReadWriteOnce"}) && !unattachedStorage.MatchString(claim.StorageClassName)
+	if !isAttachedOnce || s.staysOnNodeOf(workload.Pods) {
+		return ""
+	}
+	return "if the Job's pod lands on another node than the workload's pod, it cannot attach the volume and waits with a Multi-Attach error; " +
+		"use a ReadWriteMany volume, or give the Job a required podAffinity to that pod with topologyKey " + hostnameLabel +
+		"; the Job then starts only while that pod exists"
+}
+
+// staysOnNodeOf reports whether the Job's pods can run only on a node that has one of the workload's pods.
+func (s *subject) staysOnNodeOf(workload *inventory.Pods) bool {
+	spec := &s.job.Spec.Template.Spec
+	if node := onlyNode(spec); node != "" && node == onlyNode(workload.Placement) {
+		return true
+	}
+	if spec.Affinity == nil || spec.Affinity.PodAffinity == nil {
+		return false
+	}
+	return slices.ContainsFunc(spec.Affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution, func(term pod.PodAffinityTerm) bool {
+		return term.TopologyKey == hostnameLabel && (term.LabelSelector.Matches(workload.Labels) || selectsStatefulPod(term.LabelSelector))
+	})
+}
+
+// selectsStatefulPod reports whether a selector has a label that a StatefulSet adds to each of its pods.
+func selectsStatefulPod(selector *jobsim.LabelSelector) bool {
+	if selector == nil {
+		return false
+	}
+	text := selector.String()
+	return strings.Contains(text, "statefulset.kubernetes.io/pod-name") || strings.Contains(text, "apps.kubernetes.io/pod-index")
+}
+
+// onlyNode returns the name of the one node on which a pod can run, or "" if the spec names no such node.
+func onlyNode(spec *pod.Spec) string {
+	name := cmp.Or(spec.NodeName, spec.NodeSelector[hostnameLabel])
+	if name != "" || spec.Affinity == nil || spec.Affinity.NodeAffinity == nil {
+		return name
+	}
+	required := spec.Affinity.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution
+	if required == nil || len(required.NodeSelectorTerms) != 1 {
+		return ""
+	}
+	for _, r := range required.NodeSelectorTerms[0].MatchExpressions {
+		if r.Key == hostnameLabel && r.Operator == pod.NodeSelectorIn && len(r.Values) == 1 {
+			return r.Values[0]
+		}
+	}
+	return ""
+}

@@ -1,0 +1,22 @@
+package lint_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/jobsim/jobsim/sim/lint"
+)
+
+func TestSuspendedTemplate(t *testing.T) {
+	suspended := func(cron string) string { return cronText("schedule: '@daily'"+cron, "suspend: true,", app) }
+	queued := strings.Replace(suspended(""), "jobTemplate: {", "jobTemplate: {metadata: {labels: {kueue.x-k8s.io/queue-name: q}}, ", 1)
+	for text, want := range map[string]string{
+		suspended(""):                            "created suspended",
+		suspended(", concurrencyPolicy: Forbid"): "blocks all later runs",
+		suspended(", suspend: true"):             "",
+		queued:                                   "",
+		jobText("suspend: true,", app):           "",
+	} {
+		expect(t, lint.SuspendedTemplate, want, text)
+	}
+}

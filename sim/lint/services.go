@@ -1,0 +1,100 @@
+package lint
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/input/inventory"
+)
+
+const hostPattern = `([a-z0-9][-a-z0-9.]*)`
+
+var (
+	// addressVariable matches the name of an environment variable that says where to connect.
+	addressVariable = regexp.MustCompile(`(?i)host|addr|server|endpoint|url|uri|dsn|broker`)
+	// hostInValue matches a host in the value of such a variable, and hostInCommand a host in a command
+	// line: in a URL, before a port, or as the argument of a flag or program that takes a host.
+	hostInValue   = regexp.MustCompile(`(?:^|://|@|\bhost=)` + hostPattern + `(?:$|[:/ ;])`)
+	hostInCommand = regexp.MustCompile(`(?:://|@|(?: -h|-host|\bnslookup|\bnc(?: -\w+| \d+)*)[ =]["']?)` + hostPattern + `(?:$|[:/\s;"'])|[ ="']` + hostPattern + `:\d{2,5}(?:$|[\s/;"',])`)
+)
+
+// A hostUse is a host that a container seems to connect to.
+type hostUse struct {
+	host string
+	path string // the field that names the host
+}
+
+// hostsUsed returns the hosts that the Job's environment variables and commands name.
+func (s *subject) hostsUsed() (uses []hostUse) {
+	for _, c := range s.containers() {
+		for i, variable := range c.Env {
+			if !addressVariable.MatchString(variable.Name) {
+				continue
+			}
+			for _, match := range hostInValue.FindAllStringSubmatch(variable.Value, -1) {
+				uses = append(uses, hostUse{host: match[1], path: fmt.Sprintf("%s.env[%d].value", c.path, i)})
+			}
+		}
+		for _, match := range hostInCommand.FindAllStringSubmatch(c.commandLine(), -1) {
+			host := cmp.Or(match[1], match[2])
+			word := slices.IndexFunc(slices.Concat(c.Command, c.Args), func(word string) bool { return strings.Contains(word, host) })
+			uses = append(uses, hostUse{host: host, path: c.fieldOfWord(word)})
+		}
+	}
+	return uses
+}
+
+// isHostOf reports whether host is a DNS name of the Service, or of one of its pods.
+func (s *subject) isHostOf(host string, service *inventory.Object) bool {
+	host = strings.TrimSuffix(strings.TrimSuffix(host, ".cluster.local"), ".svc")
+	host = strings.TrimSuffix(host, "."+cmp.Or(service.Namespace, namespaceOf(&s.meta)))
+	_, subdomain, _ := strings.Cut(host, ".")
+	return host == service.Name || service.Service.ClusterIP == "None" && subdomain == service.Name
+}
+
+// laterService reports a Job that connects to a Service, although a first install creates the Service
+// or its workload only after the Job has finished.
+func (s *subject) laterService() *Finding {
+	if !s.isJobFromInput() {
+		return nil
+	}
+	deployed := s.objectsDeployedWithJob()
+	for _, use := range s.hostsUsed() {
+		var services, workloads []*inventory.Object
+		for _, o := range deployed {
+			if o.Service != nil && s.isHostOf(use.host, o) {
+				services = append(services, o)
+				workloads = append(workloads, workloadsBehind(o.Service, deployed)...)
+			}
+		}
+		m := cmp.Or(s.whyMissing(services), s.whyMissing(workloads))
+		if m == nil {
+			continue
+		}
+		remedy := m.remedy()
+		if m.tool == helm && m.jobStep.phase < m.objectStep.phase { // a copy of a Service would have no pods
+			remedy = runLaterAdvice
+		}
+		return &Finding{
+			Field:      use.path,
+			Message:    fmt.Sprintf("on a first install, the Job cannot reach %s; if it needs to, %s", use.host, remedy),
+			Arithmetic: fmt.Sprintf("%s creates the Job %s, but %s", m.tool, m.tool.describe(m.jobStep), m.cause(m.object.String())),
+		}
+	}
+	return nil
+}
+
+// workloadsBehind returns the deployed workloads whose pods the Service selects.
+func workloadsBehind(service *inventory.Service, deployed []*inventory.Object) (workloads []*inventory.Object) {
+	selector := &jobsim.LabelSelector{MatchLabels: service.Selector}
+	for _, o := range deployed {
+		if o.Pods != nil && len(service.Selector) > 0 && selector.Matches(o.Pods.Labels) {
+			workloads = append(workloads, o)
+		}
+	}
+	return workloads
+}

@@ -1,0 +1,51 @@
+package lint_test
+
+import (
+	"testing"
+
+	"github.com/jobsim/jobsim/sim/lint"
+)
+
+func dbService(annotations, spec string) string {
+	return "{apiVersion: v1, kind: Service, metadata: {name: db, annotations: {" + annotations + "}}, spec: {" + spec + " selector: {app: shop}}}"
+}
+
+func TestHowAJobNamesAService(t *testing.T) {
+	const late = "cannot reach db"
+	for fields, want := range map[string]string{
+		"env: [{name: PGHOST, value: db}]":                                late,
+		"env: [{name: DB_ADDR, value: 'db.default.svc.cluster.local:1'}]": late,
+		"env: [{name: DATABASE_URL, value: 'postgres://u:p@db/shop'}]":    late,
+		"env: [{name: PGHOST, value: db-0.db}]":                           late,
+		"env: [{name: PGHOST, value: db.example.com}]":                    "",
+		"env: [{name: PGHOST, value: db.other.svc}]":                      "",
+		"env: [{name: DATABASE_URL, value: 'postgres://db:p@host/db'}]":   "",
+		"env: [{name: SERVICE_NAME, value: db}]":                          "",
+		"command: [psql, -h, db]":                                         late,
+		"command: [sh, -c, 'until nc -z -w 2 db 5432; do sleep 1; done']": late,
+		"args: [wait-for, 'db:5432']":                                     late,
+		"args: ['--url=http://db/ready']":                                 late,
+		"args: [create, '--host=db,db.default.svc']":                      "",
+		"args: [rake, 'db:migrate', db]":                                  "",
+	} {
+		expect(t, lint.LaterService, want, annotatedJob("migrate", pre, "", mainWith(fields)), dbService("", "clusterIP: None,"))
+	}
+}
+
+func TestOrderOfAService(t *testing.T) {
+	early := pre + weight("-1")
+	for _, c := range []struct{ job, service, workload, want string }{
+		{pre, "", "", "make the Job a post-install hook"},
+		{pre, early, "", "creates Deployment shop"},
+		{pre, early, early, ""},
+		{pre, pre + weight("1"), early, "a higher helm.sh/hook-weight"},
+		{post, "", "", ""},
+		{"", "", "", ""},
+		{"helm.sh/hook: pre-upgrade", "", "", ""},
+		{preSync, "", "", "Argo CD creates the Job in wave 0 of the PreSync phase"},
+		{wave("1"), "", "", ""},
+	} {
+		job := annotatedJob("migrate", c.job, "", mainWith("env: [{name: PGHOST, value: db}]"))
+		expect(t, lint.LaterService, c.want, job, dbService(c.service, ""), deployment(c.workload, "", ""))
+	}
+}

@@ -1,0 +1,78 @@
+package lint_test
+
+import (
+	"testing"
+
+	"github.com/jobsim/jobsim/sim/lint"
+	"github.com/jobsim/jobsim/sim/manifest"
+)
+
+func TestMissingKey(t *testing.T) {
+	const (
+		mounts = "volumeMounts: [{name: v, mountPath: /v}]"
+		items  = "items: [{key: dbname, path: f}]"
+		lacks  = `has no key "dbname"`
+		merge  = "\n---\n{apiVersion: external-secrets.io/v1, kind: ExternalSecret, metadata: {name: s}, spec: {target: {creationPolicy: Merge}}}"
+	)
+	with := func(kind, data string) string {
+		return "{apiVersion: v1, kind: " + kind + ", metadata: {name: s}, " + data + "}"
+	}
+	env := func(ref string) string { return mainWith("env: [{name: A, valueFrom: {" + ref + "}}]") }
+	configMap, secret := with("ConfigMap", "data: {db-name: x}"), with("Secret", "data: {user: eA==}")
+	fromSecret := env("secretKeyRef: {name: s, key: dbname}")
+	for _, c := range []struct{ pod, other, want string }{
+		{env("configMapKeyRef: {name: s, key: dbname}"), configMap, "write db-name"},
+		{env("configMapKeyRef: {name: s, key: dbname, optional: true}"), configMap, ""},
+		{env("configMapKeyRef: {name: s, key: $KEY}"), configMap, ""},
+		{env("configMapKeyRef: {name: s, key: dbname}"), with("ConfigMap", "data: {a: b}, binaryData: {dbname: eA==}"), ""},
+		{fromSecret, secret, lacks},
+		{fromSecret, configMap, ""},
+		{fromSecret, with("Secret", "data: {a: eA==}, stringData: {dbname: x}"), ""},
+		{fromSecret, with("Secret", "data: {$KEY: eA==}"), ""},
+		{fromSecret, with("Secret", "type: Opaque"), ""},
+		{fromSecret, secret + merge, ""},
+		{"volumes: [{name: v, configMap: {name: s, " + items + "}}], " + mainWith(mounts), configMap, lacks},
+		{"volumes: [{name: v, configMap: {name: s, " + items + "}}], " + app, configMap, ""},
+		{"volumes: [{name: v, secret: {secretName: s, " + items + "}}], " + mainWith(mounts), secret, lacks},
+		{"volumes: [{name: v, secret: {secretName: s, optional: true, " + items + "}}], " + mainWith(mounts), secret, ""},
+		{"volumes: [{name: v, projected: {sources: [{secret: {name: s, " + items + "}}]}}], " + mainWith(mounts), secret, lacks},
+	} {
+		expect(t, lint.MissingKey, c.want, jobText("", c.pod), c.other)
+	}
+	checkRule(t, lint.MissingKey, []ruleCase{{
+		name: "kustomize may add the key", input: documents(jobText("", fromSecret), secret),
+		others: []manifest.Source{file("kustomization.yaml", "resources: [in.yaml]\nsecretGenerator: [{name: s, behavior: merge}]")},
+	}})
+}
+
+func TestNotExecutable(t *testing.T) {
+	const (
+		scripts = "configMap: {name: s}"
+		inV     = ", volumeMounts: [{name: v, mountPath: /v/}]"
+		direct  = "command: [/v/run]" + inV
+		cannot  = "cannot run /v/run"
+	)
+	for _, c := range []struct{ volume, container, want string }{
+		{scripts, direct, "mode 0644"},
+		{"secret: {secretName: s, defaultMode: 0440}", direct, "mode 0440"},
+		{"projected: {sources: [{configMap: {name: s}}]}", direct, cannot},
+		{"configMap: {name: s, defaultMode: 0555}", direct, ""},
+		{"configMap: {name: s, items: [{key: k, path: run, mode: 0555}]}", direct, ""},
+		{"configMap: {name: s, defaultMode: 0555, items: [{key: k, path: run, mode: 0444}]}", direct, "the item's mode"},
+		{"configMap: {name: s, defaultMode: $MODE}", direct, ""},
+		{"emptyDir: {}", direct, ""},
+		{scripts, "command: [/run.sh], volumeMounts: [{name: v, mountPath: /run.sh, subPath: run}]", "cannot run /run.sh"},
+		{scripts, "command: [/v2/run]" + inV, ""},
+		{scripts, "command: [/v/bin/run], volumeMounts: [{name: v, mountPath: /v}, {name: other, mountPath: /v/bin}]", ""},
+		{scripts, "command: [./run], workingDir: /v" + inV, cannot},
+		{scripts, "command: [sh, /v/run]" + inV, ""},
+		{scripts, "args: [/v/run]" + inV, ""},
+		{scripts, "command: [sh, -c, 'for a in b; do c; done; exec /v/run x']" + inV, cannot},
+		{scripts, "command: [sh, -c, 'cd /v && ./run']" + inV, cannot},
+		{scripts, "command: [sh, -c, 'cd $DIR; ./run'], workingDir: /v" + inV, ""},
+		{scripts, "command: [sh, -c, 'test -x /v/run && /v/run']" + inV, ""},
+		{scripts, "command: [sh, -c, '. /v/run']" + inV, ""},
+	} {
+		expect(t, lint.NotExecutable, c.want, jobText("", "volumes: [{name: other, emptyDir: {}}, {name: v, "+c.volume+"}], "+mainWith(c.container)))
+	}
+}
