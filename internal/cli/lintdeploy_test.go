@@ -101,6 +101,8 @@ func TestLintRelatesOnlyWhatIsDeployedTogether(t *testing.T) {
 		selected = "{apiVersion: batch/v1, kind: Job, metadata: {name: a}, spec: {template: {metadata: {labels: {app: a}}, spec: {restartPolicy: Never, containers: [{name: a, image: a}]}}}}\n" +
 			"---\n{apiVersion: apps/v1, kind: Deployment, metadata: {name: a}, spec: {template: {metadata: {labels: {app: a}}}}}\n" +
 			"---\n{apiVersion: v1, kind: Service, metadata: {name: a}, spec: {selector: {app: a}, ports: [{port: 80}]}}\n"
+		lacksKey = "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {a: b}}\n---\n{apiVersion: batch/v1, kind: Job, metadata: {name: a}, " +
+			"spec: {template: {spec: {restartPolicy: Never, containers: [{name: a, image: a, env: [{name: C, valueFrom: {configMapKeyRef: {name: a, key: c}}}]}]}}}}\n"
 		patched = "resources: [all.yaml]\npatches: "
 		relabel = "[{op: replace, path: /spec/template/metadata/labels/app, value: b}]"
 	)
@@ -134,6 +136,9 @@ func TestLintRelatesOnlyWhatIsDeployedTogether(t *testing.T) {
 		"a patch that keeps the labels": {files{
 			"all.yaml": "---\n" + selected, "kustomization.yaml": patched + "[{target: {labelSelector: a=b}, patch: '[{op: remove, path: /spec/template/spec/nodeSelector}]'}]",
 		}, "service-selects-job"},
+
+		"a kustomization that keeps the keys": {files{"all.yaml": lacksKey, "kustomization.yaml": "resources: [all.yaml]"}, "missing-key"},
+		"a generator that may add keys":       {files{"all.yaml": lacksKey, "kustomization.yaml": "resources: [all.yaml]\nconfigMapGenerator: [{name: a, behavior: merge}]"}, ""},
 
 		"files that may be two releases": {files{"job.yaml": helm, "secret.yaml": secret}, ""},
 		"two charts in one file":         {files{"all.yaml": from("a", "job.yaml") + helm + from("b", "secret.yaml") + secret}, ""},

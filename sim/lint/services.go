@@ -62,8 +62,8 @@ func (s *subject) laterService() *Finding {
 	if !s.isJobFromInput() {
 		return nil
 	}
-	deployed := s.objectsDeployedWithJob()
 	for _, use := range s.hostsUsed() {
+		deployed := s.objectsDeployedWithJob()
 		var services, workloads []*inventory.Object
 		for _, o := range deployed {
 			if o.Service != nil && s.isHostOf(use.host, o) {

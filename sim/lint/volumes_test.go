@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/jobsim/jobsim/sim/lint"
-	"github.com/jobsim/jobsim/sim/manifest"
 )
 
 func TestMissingKey(t *testing.T) {
@@ -39,10 +38,6 @@ func TestMissingKey(t *testing.T) {
 	} {
 		expect(t, lint.MissingKey, c.want, jobText("", c.pod), c.other)
 	}
-	checkRule(t, lint.MissingKey, []ruleCase{{
-		name: "kustomize may add the key", input: documents(jobText("", fromSecret), secret),
-		others: []manifest.Source{file("kustomization.yaml", "resources: [in.yaml]\nsecretGenerator: [{name: s, behavior: merge}]")},
-	}})
 }
 
 func TestNotExecutable(t *testing.T) {
