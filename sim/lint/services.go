@@ -16,9 +16,11 @@ const hostPattern = `([a-z0-9][-a-z0-9.]*)`
 var (
 	// addressVariable matches the name of an environment variable that says where to connect.
 	addressVariable = regexp.MustCompile(`(?i)host|addr|server|endpoint|url|uri|dsn|broker`)
+	// dataStore matches a variable or host that seems to lead to a database or a queue.
+	dataStore = regexp.MustCompile(`(?i)db|database|sql|pg|postgres|mongo|redis|kafka|rabbit|amqp|elastic|clickhouse|cassandra|minio`)
 	// hostInValue matches a host in the value of such a variable, and hostInCommand a host in a command
 	// line: in a URL, before a port, or as the argument of a flag or program that takes a host.
-	hostInValue   = regexp.MustCompile(`(?:^|://|@|\bhost=)` + hostPattern + `(?:$|[:/ ;])`)
+	hostInValue   = regexp.MustCompile(`(?:^|://|@|\bhost=)` + hostPattern + `(?:$|:\d|[/ ;])`)
 	hostInCommand = regexp.MustCompile(`(?:://|@|(?: -h|-host|\bnslookup|\bnc(?: -\w+| \d+)*)[ =]["']?)` + hostPattern + `(?:$|[:/\s;"'])|[ ="']` + hostPattern + `:\d{2,5}(?:$|[\s/;"',])`)
 )
 
@@ -31,14 +33,7 @@ type hostUse struct {
 // hostsUsed returns the hosts that the Job's environment variables and commands name.
 func (s *subject) hostsUsed() (uses []hostUse) {
 	for _, c := range s.containers() {
-		for i, variable := range c.Env {
-			if !addressVariable.MatchString(variable.Name) {
-				continue
-			}
-			for _, match := range hostInValue.FindAllStringSubmatch(variable.Value, -1) {
-				uses = append(uses, hostUse{host: match[1], path: fmt.Sprintf("%s.env[%d].value", c.path, i)})
-			}
-		}
+		uses = append(uses, c.hostsInVariables()...)
 		for _, match := range hostInCommand.FindAllStringSubmatch(c.commandLine(), -1) {
 			host := cmp.Or(match[1], match[2])
 			word := slices.IndexFunc(slices.Concat(c.Command, c.Args), func(word string) bool { return strings.Contains(word, host) })
@@ -46,6 +41,31 @@ func (s *subject) hostsUsed() (uses []hostUse) {
 		}
 	}
 	return uses
+}
+
+// hostsInVariables returns the hosts that the container's environment variables name. If there are several,
+// it returns only the data stores, because charts often give a Job addresses that only the application uses.
+func (c container) hostsInVariables() []hostUse {
+	var all, stores []hostUse
+	for i, variable := range c.Env {
+		if !addressVariable.MatchString(variable.Name) {
+			continue
+		}
+		matches := hostInValue.FindAllStringSubmatch(variable.Value, -1)
+		if len(matches) == 0 {
+			continue
+		}
+		// In user:password@host, the host comes last.
+		use := hostUse{host: matches[len(matches)-1][1], path: fmt.Sprintf("%s.env[%d].value", c.path, i)}
+		all = append(all, use)
+		if dataStore.MatchString(variable.Name + " " + variable.Value) {
+			stores = append(stores, use)
+		}
+	}
+	if len(all) == 1 {
+		return all
+	}
+	return stores
 }
 
 // isHostOf reports whether host is a DNS name of the Service, or of one of its pods.

@@ -32,6 +32,17 @@ func TestHowAJobNamesAService(t *testing.T) {
 	}
 }
 
+func TestAJobWithSeveralAddresses(t *testing.T) {
+	const api = "{apiVersion: v1, kind: Service, metadata: {name: api}, spec: {}}"
+	for env, want := range map[string]string{
+		"{name: API_URL, value: 'http://api'}":                                     "cannot reach api",
+		"{name: API_URL, value: 'http://api'}, {name: PGHOST, value: example.com}": "",
+		"{name: API_URL, value: 'http://api'}, {name: PGHOST, value: db}":          "cannot reach db",
+	} {
+		expect(t, lint.LaterService, want, annotatedJob("migrate", pre, "", mainWith("env: ["+env+"]")), api, dbService("", ""))
+	}
+}
+
 func TestOrderOfAService(t *testing.T) {
 	early := pre + weight("-1")
 	for _, c := range []struct{ job, service, workload, want string }{
