@@ -36,14 +36,13 @@ type stuckError struct {
 type stuckCause string
 
 const (
-	leakedGoroutines stuckCause = "a goroutine is still there an hour of virtual time after the case. " +
-		"Make it return when its context is canceled, or stop it in OnExit or t.Cleanup"
-	deadlocked    stuckCause = "the setup function, Program.Check or a cleanup function is blocked for ever"
-	waitsForMutex stuckCause = "a goroutine waits for a mutex, which stops virtual time. That is a limit of jobsim, and the program may be correct. " +
+	leakedGoroutines stuckCause = "a goroutine is still there an hour of virtual time after the case"
+	deadlocked       stuckCause = "the setup function, Program.Check or a cleanup function is blocked for ever"
+	waitsForMutex    stuckCause = "a goroutine waits for a mutex, which stops virtual time. That is a limit of jobsim, and the program may be correct. " +
 		"If a kill left it locked, unlock it with defer, or mark the steps with Process.TryStep, as database/sql requires. " +
 		"If it is held during a sleep or a stall, use a channel as the lock"
 	stoppedClock stuckCause = "virtual time has stopped, because a goroutine does real I/O, waits for something outside the case, or computes without a step. " +
-		"Replace sockets and subprocesses with fakes or net.Pipe, and create all channels in the setup function"
+		"Connect to servers through package adapter, replace subprocesses with fakes, and create all channels in the setup function"
 	nestedBubble stuckCause = "ExploreProgram cannot start a bubble. Do not call it inside synctest.Test or t.Cleanup"
 )
 
@@ -89,7 +88,11 @@ func (cr *caseRun) runInBubble(t *testing.T, f func(context.Context)) *stuckErro
 			bubble.returned.Store(true)
 		})
 	}()
-	return cr.watch(bubble, done)
+	stuck := cr.watch(bubble, done)
+	if stuck != nil && stuck.cause == waitsForMutex && cr.startUnwinding(t) {
+		cr.watch(bubble, done) // the next case must not find what this case's processes hold
+	}
+	return stuck
 }
 
 // explainPanic returns the reason for a panic of synctest.Test, judging by how far the bubble got.
@@ -127,7 +130,10 @@ func (cr *caseRun) watch(bubble *bubbleState, done <-chan *stuckError) *stuckErr
 			continue
 		}
 		idlePolls++
-		if idlePolls%pollsPerDiagnosis != 0 { // diagnose dumps all stacks, which is too costly for every poll
+		// diagnose dumps all stacks, which is too costly for every poll. But many stalls of one search may get
+		// stuck, so the first diagnosis comes early after a stall.
+		isDue := idlePolls%pollsPerDiagnosis == 0 || (idlePolls == 1 && cr.hadStall.Load())
+		if !isDue {
 			continue
 		}
 		if stuck := diagnose(*id, idlePolls); stuck != nil {

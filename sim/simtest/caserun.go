@@ -35,6 +35,8 @@ type caseRun struct {
 	*loadedScenario
 	progress        atomic.Int64 // counts the steps and the driver's iterations, for the watchdog
 	activeMainCalls atomic.Int64 // the calls of Program.Main that have not ended
+	hadStall        atomic.Bool  // a process has stalled
+	forAdapters     *casetest.ProgramCase
 
 	// mu guards the other fields, the trial, the cluster and the processes. No goroutine sleeps or calls
 	// the program while it holds mu.
@@ -51,10 +53,20 @@ type caseRun struct {
 	steps            int
 	journal          journal
 	outcome          explore.Outcome
+	laterTimes       []time.Time  // the further scheduled times to cover, once they are known
+	laterResults     []sim.Result // the result for each of them
+
+	// atCall is true while the search may inject a fault into a call, which it stores in callFault.
+	atCall    bool
+	callFault callFault
+	// rescue is nil until a process stalls. unwinding is closed to cut all stalls short.
+	rescue    *rescue
+	unwinding chan struct{}
 
 	// queuedFuncs are functions that the driver calls on new goroutines. It waits until the bubble is idle
 	// before each, so that they start in a fixed order.
 	queuedFuncs     []func()
+	exitCalls       []func()      // all queued functions so far that serve OnExit; a second call does nothing
 	wake            chan struct{} // ends the driver's wait early
 	awaitedTaskTime time.Duration // the time of the cluster's task for which the driver is waiting
 
@@ -62,8 +74,9 @@ type caseRun struct {
 	over         bool  // nothing may use the cluster or take a step any more
 	abandoned    bool  // the search has gone on without the case, which must not use its trial
 	abortErr     error // why the case cannot be completed, or nil
-	// These fields are set once any process has been killed or got SIGTERM, has stalled, or has panicked.
-	hadKillOrSIGTERM, hadStall, loggedPanic bool
+	// These fields are set once any process has been killed or got SIGTERM, has made a call, has panicked,
+	// or has run on to its end after a kill.
+	hadKillOrSIGTERM, madeCall, loggedPanic, ranOnAfterKill bool
 }
 
 // A podState is what the runs of the program in one pod share.
@@ -83,9 +96,10 @@ func (cr *caseRun) podState(name string) *podState {
 // execute runs the case from start to end. It creates the cluster, calls setup, runs the cluster with the
 // program, calls Program.Check and cleans up. ctx must belong to the case's synctest bubble.
 func (cr *caseRun) execute(ctx context.Context, outerTest testing.TB, setup func(testing.TB) Program) {
-	// Program.Check may call simtest.Outcome, which reads this variable through t.Context().
+	// Program.Check may call Outcome and LaterRuns, which read these variables through t.Context().
 	outcome := new(explore.Outcome)
 	ctx = context.WithValue(ctx, outcomeKey{}, outcome)
+	ctx = context.WithValue(ctx, laterRunsKey{}, &cr.laterResults)
 	ctx, cancel := context.WithCancel(ctx)
 	t := casetest.NewRecorder(ctx, outerTest) // collects failures, and does not fail outerTest
 
@@ -100,6 +114,7 @@ func (cr *caseRun) execute(ctx context.Context, outerTest testing.TB, setup func
 		cr.drive()
 	}
 	hasOutcome := cr.finish()
+	cr.endAllProcesses()
 	if hasOutcome {
 		*outcome = cr.outcome
 		cr.callOutsideProcess("Program.Check", func() { program.Check(outcome.Result) })
@@ -107,6 +122,7 @@ func (cr *caseRun) execute(ctx context.Context, outerTest testing.TB, setup func
 
 	cancel()
 	t.Close() // calls the functions passed to t.Cleanup
+	cr.discardRescue()
 	cr.waitForGoroutines()
 }
 
@@ -131,6 +147,8 @@ func (cr *caseRun) initialize(t *casetest.Recorder) bool {
 	cr.t = t
 	cr.pods = map[string]*podState{}
 	cr.wake = make(chan struct{}, 1)
+	cr.unwinding = make(chan struct{})
+	cr.forAdapters = &casetest.ProgramCase{T: t, Abort: cr.lockAndAbort, Progress: func() { cr.progress.Add(1) }}
 	if err := cr.createCluster(); err != nil {
 		cr.abort(err)
 	}
@@ -214,6 +232,13 @@ func (cr *caseRun) abort(err error) {
 	cr.over = true
 }
 
+// lockAndAbort is like abort, for a caller that does not hold cr.mu.
+func (cr *caseRun) lockAndAbort(err error) {
+	cr.mu.Lock()
+	defer cr.unlockAndWakeDriver()
+	cr.abort(err)
+}
+
 // drive advances the cluster along with the fake clock of the synctest bubble, until the case is over.
 func (cr *caseRun) drive() {
 	timer := time.NewTimer(0)
@@ -254,7 +279,7 @@ func (cr *caseRun) driveOnce() (wait time.Duration, keepGoing bool) {
 	}
 	nextTaskTime, hasTasks := cr.cluster.Next()
 	if !cr.outcomeKnown {
-		cr.outcomeKnown = cr.trial.Over(cr.jobID) // for example, the Job has ended, or can never end
+		cr.outcomeKnown = cr.allRunsAreOver()
 	}
 	isFinished := cr.outcomeKnown && cr.runningProcesses == 0
 	if isFinished || !hasTasks {
@@ -283,20 +308,17 @@ func (cr *caseRun) advanceCluster() {
 }
 
 // reachMoment tells the search that p has reached a moment, which is a point at which a disruption can be
-// injected. If the current case has a disruption at that moment, the disruption happens now. name is a
-// short ID, such as "step2" in the case name "oom@step2". text describes the moment in reports.
-func (cr *caseRun) reachMoment(p *process, name, text string) {
-	moment := explore.Moment{
-		Name:      name,
-		Text:      text,
-		Namespace: p.attempt.Namespace,
-		Pod:       p.attempt.Pod,
-		Container: p.attempt.Container,
-	}
+// injected. If the current case has a disruption at that moment, the disruption happens now. If it is the
+// fault of a call, reachMoment returns that fault.
+func (cr *caseRun) reachMoment(p *process, moment explore.Moment) callFault {
+	moment.Namespace, moment.Pod, moment.Container = p.attempt.Namespace, p.attempt.Pod, p.attempt.Container
+	cr.atCall, cr.callFault = moment.CallText != "", noFault
 	if err := cr.trial.Reach(moment); err != nil {
 		cr.abort(err)
 	}
+	cr.atCall = false
 	cr.advanceCluster() // lets a disruption take effect
+	return cr.callFault
 }
 
 // unlockAndWakeDriver releases cr.mu. If the caller has created work for the loop in [caseRun.drive],
@@ -322,16 +344,12 @@ func (cr *caseRun) driverMustWake() bool {
 	return len(cr.queuedFuncs) > 0 || nextTaskTime != cr.awaitedTaskTime
 }
 
-// finish marks the case as over and cancels the context of every process. It then stores the Job's outcome
-// in cr.outcome and returns true. It returns false instead if the setup function failed, or if the case
-// was aborted or skipped.
+// finish marks the case as over, stores the Job's outcome in cr.outcome and returns true. It returns false
+// instead if the setup function failed, or if the case was aborted or skipped.
 func (cr *caseRun) finish() bool {
 	cr.mu.Lock()
 	defer cr.mu.Unlock()
 	cr.over = true
-	for _, p := range cr.processes {
-		p.cancel()
-	}
 	setupSucceeded := cr.main != nil
 	wasAborted := cr.abortErr != nil || cr.abandoned // the search abandons a case that is stuck
 	if !setupSucceeded || wasAborted {
@@ -346,5 +364,21 @@ func (cr *caseRun) finish() bool {
 		return false
 	}
 	cr.outcome = outcomes[0] // there is one outcome for each ID
+	cr.laterResults = cr.laterRunResults()
 	return true
+}
+
+// endAllProcesses is called when the case is over. If the case was cut short, some processes have not
+// ended yet. endAllProcesses cancels their contexts, and calls the functions that they passed to OnExit.
+func (cr *caseRun) endAllProcesses() {
+	cr.mu.Lock()
+	for _, p := range cr.processes {
+		p.cancel()
+		p.queueExitFuncs()
+	}
+	exitCalls := cr.exitCalls
+	cr.mu.Unlock()
+	for _, call := range exitCalls {
+		call()
+	}
 }

@@ -3,6 +3,7 @@ package simtest
 import (
 	"context"
 	"errors"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
@@ -121,7 +122,7 @@ func TestLimitsOfCase(t *testing.T) {
 		{"more than a week", "none", sleeps(week + time.Second), aborted + `the program in pod pay-00001 is still running after a week of virtual time. Program.Main must return`},
 		{"a week after a kill", "oom@1s", sleeps(week + time.Second), aborted + `the program in pod pay-00002 .* it needs a timeout`},
 		{"a goroutine that ends within an hour", "none", leaves(59 * time.Minute), passes},
-		{"a goroutine that stays longer", "none", leaves(61 * time.Minute), aborted + `a goroutine is still there`},
+		{"a goroutine that stays longer", "none", leaves(61 * time.Minute), `which passes.\nIn 1 case, such as none, a goroutine outlived its process`},
 		{"a goroutine that waits for the context", "none", waitsForCancel, passes},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -149,12 +150,46 @@ func TestGoroutinesOfStoppedProcess(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			want := "jobsim: Ran only case " + c.caseName + ", which passes."
 			if c.leaks {
-				want += "\nIn 1 case, such as " + c.caseName + ", a process that was stopped left a goroutine blocked. That affects no result."
+				want += "\nIn 1 case, such as " + c.caseName + ", a goroutine outlived its process and was left blocked. That affects no result."
 			}
 			r := record(t, oneCase(payJob().WithBackoffLimit(0), c.caseName), unchecked(c.main))
 			assert.Equal(t, want, r.Messages())
 		})
 	}
+}
+
+var ranOnNote = regexp.MustCompile(`\n.*a killed process ran on.*`)
+
+func TestKilledProcessThatRunsOnIsReported(t *testing.T) {
+	for _, c := range []struct {
+		name  string
+		main  func(context.Context) error
+		ranOn bool
+	}{
+		{"no step follows the kill", func(context.Context) error { time.Sleep(time.Minute); return nil }, true},
+		{"a step follows", func(ctx context.Context) error { time.Sleep(time.Minute); return oneStep(ctx) }, false},
+		{"it returns at once", func(ctx context.Context) error { return sleep(ctx, time.Minute) }, false},
+		{"it is in a call", func(ctx context.Context) error {
+			return Call(ctx, "slow", func() error { time.Sleep(time.Minute); return nil })
+		}, false},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := record(t, oneCase(payJob(), "oom@1s"), unchecked(c.main))
+			assert.False(t, r.Failed())
+			assert.Equal(t, c.ranOn, ranOnNote.MatchString(r.Messages()), r.Messages())
+		})
+	}
+}
+
+func TestOnExitRunsInAbortedCase(t *testing.T) {
+	exits := 0
+	r := record(t, oneCase(payJob(), "none"), unchecked(func(ctx context.Context) error {
+		ProcessOf(ctx).OnExit(func() { exits++ })
+		<-ctx.Done()
+		return nil
+	}))
+	assert.Contains(t, r.Messages(), "still running after a week")
+	assert.Equal(t, 1, exits)
 }
 
 func TestClusterStopsCase(t *testing.T) {

@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"context"
+	"errors"
 	"os"
 	"sync"
 	"testing"
@@ -79,13 +80,10 @@ func TestProgramMisuse(t *testing.T) {
 			ProcessOf(ctx).OnExit(func() { Step(ctx, "close") })
 			return nil
 		}), `a function passed to OnExit took a step`},
-		"endless goroutine": {unchecked(func(context.Context) error {
-			go func() {
-				for range time.Tick(time.Second) {
-				}
-			}()
+		"an adapter gives up": {unchecked(func(ctx context.Context) error {
+			casetest.ProgramCaseOf(ctx).Abort(errors.New("the server is silent"))
 			return nil
-		}), `case none cannot be completed: a goroutine is still there.*misuse_test.go`},
+		}), `case none cannot be completed: the server is silent`},
 		"real read": {unchecked(func(context.Context) error {
 			_, err := pipe.Read(make([]byte, 1))
 			return err

@@ -9,7 +9,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/casetest"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/internal/kubelets"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -23,7 +25,8 @@ type process struct {
 	exitContainer func(code int32)
 	cancel        context.CancelFunc
 
-	ended         bool
+	ended         atomic.Bool
+	endedAt       time.Time
 	exitFuncs     []func()
 	stepsAfterEnd atomic.Int64 // the steps that were tried after the end
 }
@@ -51,6 +54,7 @@ func (p *process) Started(spec *pod.Container, exitContainer func(code int32)) {
 		return
 	}
 	ctx := context.WithValue(context.Background(), processKey{}, p.publicProcess(spec))
+	ctx = casetest.WithProgramCase(ctx, cr.forAdapters)
 	ctx, p.cancel = context.WithCancel(ctx)
 	p.exitContainer = exitContainer
 	p.addToJournal("starts")
@@ -118,7 +122,7 @@ func (p *process) Interrupted(workload.Attempt) {
 // process counts as ended.
 func (p *process) isRunning() bool {
 	hasStarted := p.exitContainer != nil // set by Started
-	hasEnded := p.ended || p.caseRun.over
+	hasEnded := p.ended.Load() || p.caseRun.over
 	return hasStarted && !hasEnded
 }
 
@@ -132,7 +136,8 @@ func (p *process) addToJournal(text string) {
 // functions that were passed to OnExit.
 func (p *process) end(journalText string) {
 	p.addToJournal(journalText)
-	p.ended = true
+	p.ended.Store(true)
+	p.endedAt = time.Now()
 	p.caseRun.runningProcesses--
 	p.cancel()
 	p.queueExitFuncs()
@@ -143,7 +148,7 @@ func (p *process) onExit(f func()) {
 	p.caseRun.mu.Lock()
 	defer p.caseRun.unlockAndWakeDriver()
 	p.exitFuncs = append(p.exitFuncs, f)
-	if p.ended {
+	if p.ended.Load() {
 		p.queueExitFuncs()
 	}
 }
@@ -154,59 +159,55 @@ func (p *process) queueExitFuncs() {
 	cr := p.caseRun
 	funcs := p.exitFuncs
 	p.exitFuncs = nil
-	cr.queuedFuncs = append(cr.queuedFuncs, func() {
+	var wasCalled atomic.Bool
+	callOnce := func() {
+		if wasCalled.Swap(true) {
+			return
+		}
 		for _, f := range slices.Backward(funcs) {
 			cr.callOutsideProcess("a function passed to OnExit", f)
 		}
-	})
+	}
+	cr.queuedFuncs = append(cr.queuedFuncs, callOnce)
+	cr.exitCalls = append(cr.exitCalls, callOnce)
 }
 
-// step implements [Process.TryStep]. The program is about to have the named effect, such as a database
-// write. step first lets the search inject a disruption, such as a kill. It reports whether the process is
-// still running afterwards. Only then may the effect happen.
-func (p *process) step(name string) bool {
+// step implements [Process.TryStep] and [Process.Call]. The program is about to have the named effect, such
+// as a database write. step first lets the search inject a disruption, such as a kill or a fault of the
+// call. It reports whether the process is still running afterwards. Only then may the effect happen.
+func (p *process) step(name string, isCall bool) (fault callFault, mayGoOn bool) {
 	cr := p.caseRun
 	cr.mu.Lock()
 	defer cr.unlockAndWakeDriver()
 	cr.advanceCluster() // a kill that is due by now comes before the step
 	if !p.isRunning() {
-		return false
+		return noFault, false
 	}
 	cr.progress.Add(1) // tells the watchdog that the case is not stuck
 	cr.steps++
 	if cr.steps > maxSteps {
 		cr.abort(fmt.Errorf("the program has taken %d steps, and may never end. If its loop does end, give it less work in the test", maxSteps))
-		return false
+		return noFault, false
 	}
 	// Steps are numbered per pod, so that their names stay unique if the container restarts.
 	state := cr.podState(p.attempt.Pod)
 	state.steps++
 	number := strconv.Itoa(state.steps)
-	description := "before step " + number + `, "` + name + `"`
-	cr.reachMoment(p, "step"+number, description)
+	quoted := number + `, "` + name + `"`
+	moment := explore.Moment{Name: "step" + number, Text: "before step " + quoted}
+	if isCall {
+		cr.madeCall = true
+		moment.CallText = "in step " + quoted
+	}
+	fault = cr.reachMoment(p, moment)
 	p.waitOutStall(state.stalledUntil, name)
 	if !p.isRunning() { // a disruption has killed the process
-		return false
+		return noFault, false
 	}
-	cr.journal.add(entry{at: cr.cluster.Elapsed(), pod: p.attempt.Pod, text: name, isStep: true})
-	return true
-}
-
-// waitOutStall implements the stall disruption, which freezes a program at its next step. It sleeps until
-// the time stalledUntil. It returns at once if that time has passed or the process has ended. The caller
-// must hold caseRun.mu, which is released during the sleep.
-func (p *process) waitOutStall(stalledUntil time.Time, stepName string) {
-	wait := time.Until(stalledUntil)
-	if wait <= 0 || !p.isRunning() {
-		return
-	}
-	cr := p.caseRun
-	cr.hadStall = true
-	p.addToJournal("stalls before " + stepName)
-	cr.unlockAndWakeDriver()
-	time.Sleep(wait)
-	cr.mu.Lock()
-	cr.advanceCluster() // catches up with the time that has passed
+	e := fault.journalEntry(name)
+	e.at, e.pod = cr.cluster.Elapsed(), p.attempt.Pod
+	cr.journal.add(e)
+	return fault, true
 }
 
 // A mainResult says how a call of Program.Main ended.
@@ -244,6 +245,7 @@ func (p *process) mainEnded(result mainResult) {
 	defer cr.unlockAndWakeDriver()
 	cr.advanceCluster() // a kill that is due by now comes before the exit
 	if !p.isRunning() {
+		cr.ranOnAfterKill = cr.ranOnAfterKill || p.ranOnAfterKill()
 		return
 	}
 	p.reportAbnormalEnd(result)
@@ -252,11 +254,17 @@ func (p *process) mainEnded(result mainResult) {
 	if p.attempt.Run > 1 {
 		momentName += strconv.Itoa(p.attempt.Run)
 	}
-	cr.reachMoment(p, momentName, "just before the program exits")
+	cr.reachMoment(p, explore.Moment{Name: momentName, Text: "just before the program exits"})
 	if p.isRunning() { // no disruption has killed the process
 		p.end(journalText)
 		p.exitContainer(code)
 	}
+}
+
+// ranOnAfterKill is called when Program.Main has ended. It reports whether the process was killed some time
+// ago, and has reached no step since then. The kill then did not stop any of its code.
+func (p *process) ranOnAfterKill() bool {
+	return p.ended.Load() && time.Now().After(p.endedAt) && p.stepsAfterEnd.Load() == 0
 }
 
 // reportAbnormalEnd handles a Program.Main that did not return. If Main panicked, the panic is logged. If

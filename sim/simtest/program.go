@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/jobsim/jobsim/internal/casetest"
-	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
 )
@@ -23,7 +22,7 @@ type Program struct {
 	// one, 1 for any other error, and 2 for a panic on Main's own goroutine.
 	Main func(ctx context.Context) error
 	// Check makes assertions after the case is over and all processes have ended. It receives the
-	// result of the Job, or of the CronJob's first Job. It may call [Outcome].
+	// result of the Job, or of the CronJob's first Job. It may call [Outcome] and [LaterRuns].
 	Check func(r sim.Result)
 }
 
@@ -34,12 +33,14 @@ var errOuterTest = errors.New("an assertion failed on the enclosing test's t, or
 	"Assertions must use the t that the setup function receives")
 
 // ExploreProgram runs Go code as the container of a Job or CronJob: first undisturbed, and then with
-// each disruption at each moment, including each [Step]. If a case fails, the test fails with the
-// smallest failing case, the steps of its processes and the command that replays it.
+// each disruption at each moment, including each [Step] and [Call]. If a case fails, the test fails with
+// the smallest failing case, the steps of its processes and the command that replays it.
 //
 // The cases run one at a time, each in a testing/synctest bubble whose clock shows the cluster's
 // virtual time. For each case, setup must create fresh fakes and return the program that uses them.
 // Assertions must use the t that setup receives. Do not call ExploreProgram inside a bubble.
+// Package [github.com/jobsim/jobsim/sim/simtest/adapter] connects a program's own HTTP client or SQL driver
+// to the search, so that it needs no fakes.
 //
 // The search stops with an error if a case cannot end: if it takes a million steps, if a process runs
 // for a week of virtual time, or if real I/O or a mutex stops the clock. Go cannot intercept os.Exit
@@ -95,12 +96,10 @@ type programSearch struct {
 	skipReason string
 	// firstBehavior and latestBehavior describe the first and the most recent case.
 	firstBehavior, latestBehavior behavior
-	// anyProcessStarted and anyStepTaken cover all cases so far.
-	anyProcessStarted, anyStepTaken bool
-	// casesWithLeakedGoroutines names the cases that left goroutines of killed or terminated processes behind.
-	casesWithLeakedGoroutines []string
-	// stuckStallCase names the case in which a stall stopped the clock. No further stall is tried then.
-	stuckStallCase string
+	// These fields cover all cases so far.
+	anyProcessStarted, anyStepTaken, anyCallMade bool
+	// These sets hold the cases for which the report has a note.
+	stuckStalls, leakedGoroutines, ranOnAfterKill caseSet
 }
 
 // explore runs the search s on the program. It returns the text of the report, and whether a case has
@@ -110,17 +109,18 @@ func (x *programSearch) explore(s explore.Search) (text string, failed bool, err
 	ctx, stop := context.WithCancel(x.t.Context())
 	defer stop()
 	x.stop = stop
+	x.stuckStalls, x.leakedGoroutines, x.ranOnAfterKill = caseSet{}, caseSet{}, caseSet{}
 	s.Run = x.runCase
 	s.Workers = 1 // x keeps track of one case at a time
-	s.Disruptions = x.withStall(s.Disruptions)
+	s.Disruptions = x.disruptionsToTry(s.Disruptions)
 	skipReason := func() string { return x.skipReason }
 	report, err := casetest.Explore(contextT{TB: x.t, ctx: ctx}, s, skipReason)
 	switch {
 	case x.stopErr != nil:
 		return "", false, x.stopErr
 	case err != nil && slices.ContainsFunc(s.Disruptions, isUnknownDisruption):
-		// err lists the valid names of disruptions. Add "stall", which only this package defines.
-		return "", false, fmt.Errorf("%w; for programs, also %s", err, stallName)
+		// err lists the valid names of disruptions. Add the names that only this package defines.
+		return "", false, fmt.Errorf("%w; for programs, also %s, %s, %s", err, stallName, failsEarly, losesReply)
 	case err != nil || report == nil:
 		return "", false, err
 	}
@@ -130,7 +130,7 @@ func (x *programSearch) explore(s explore.Search) (text string, failed bool, err
 			return "", false, err
 		}
 	}
-	text = x.summary(report)
+	text = x.summary(*report)
 	ranSeveralCases := len(report.Results) > 1
 	if ranSeveralCases && x.sharesStateBetweenCases(s) {
 		return "", false, fmt.Errorf("the cases seem to share state, so their results cannot be trusted. "+
@@ -152,7 +152,8 @@ func (x *programSearch) checkPassIsMeaningful(s explore.Search, report *explore.
 	}
 	triedDisruptions := len(report.Results) > 1 // the first result is the undisturbed run
 	if triedDisruptions && !x.anyStepTaken {
-		return errors.New("the program took no step, so a kill could stop none of its effects; call simtest.Step in each method of its fakes")
+		return errors.New("the program took no step, so a kill could stop none of its effects; " +
+			"connect it through package adapter, or call simtest.Step in each method of its fakes")
 	}
 	// report.Missed lists the cases whose disruption did not happen. They should pass, as the undisturbed run did.
 	for _, missed := range report.Missed {
@@ -175,27 +176,6 @@ func (x *programSearch) describeFailure(s explore.Search, failure *explore.Resul
 // replayLine returns the line of a report that says how to replay the named case.
 func (x *programSearch) replayLine(name string) string {
 	return "Replay it with: " + casetest.ReplayCommand(x.t, name)
-}
-
-// summary returns the text of the report, followed by up to two notes. One note says that the stall
-// disruption, which freezes the program, left a case stuck at a mutex. summary then also corrects the report
-// in place. The other note says that stopped processes have leaked goroutines.
-func (x *programSearch) summary(report *explore.Report) string {
-	var notes []string
-	if x.stuckStallCase != "" {
-		// The remaining stalls were not tried, so the search was not exhaustive.
-		report.Exhaustive = false
-		// List only the cases that the user's test has skipped. runCase itself skipped the stuck case.
-		report.Skipped = slices.DeleteFunc(report.Skipped, func(r explore.Result) bool { return r.Case == x.stuckStallCase })
-		notes = append(notes, fmt.Sprintf("No further stall was tried after case %s, whose goroutines are left blocked. "+
-			"One of them waited for a mutex during the stall, which stops virtual time. To cover stalls, use a channel as the lock.", x.stuckStallCase))
-	}
-	if len(x.casesWithLeakedGoroutines) > 0 {
-		notes = append(notes, fmt.Sprintf("In %s, such as %s, a process that was stopped left a goroutine blocked. That affects no result.",
-			legible.Count(len(x.casesWithLeakedGoroutines), "case"), x.casesWithLeakedGoroutines[0]))
-	}
-	lines := append([]string{report.String()}, notes...)
-	return strings.Join(lines, "\n")
 }
 
 // describeFlakiness runs the failing case s.Case several more times. It returns "" if the case fails every
@@ -235,13 +215,15 @@ func (x *programSearch) runCase(trial *explore.Trial) error {
 	cr.abandoned = true
 	x.anyProcessStarted = x.anyProcessStarted || len(cr.processes) > 0
 	x.anyStepTaken = x.anyStepTaken || cr.steps > 0
+	x.anyCallMade = x.anyCallMade || cr.madeCall
+	x.ranOnAfterKill[trial.Case()] = cr.ranOnAfterKill
 	switch {
 	case stuck == nil: // all goroutines have ended
-	case stuck.cause == leakedGoroutines && cr.hadKillOrSIGTERM:
-		// This is not the program's fault: a real process takes its goroutines with it when it is stopped.
-		x.casesWithLeakedGoroutines = append(x.casesWithLeakedGoroutines, trial.Case())
+	case stuck.cause == leakedGoroutines:
+		// This is not the program's fault: a real process takes its goroutines with it.
+		x.leakedGoroutines[trial.Case()] = true
 	case x.shouldSkipStuckStall(cr, stuck):
-		x.stuckStallCase = trial.Case() // no further stall is tried
+		x.stuckStalls[trial.Case()] = true
 		trial.Skip()
 		return nil
 	default:
@@ -267,7 +249,7 @@ func (x *programSearch) shouldSkipStuckStall(cr *caseRun, stuck *stuckError) boo
 		// In both situations, the user needs to see the error.
 		return false
 	}
-	return cr.hadStall && stuck.cause == waitsForMutex
+	return cr.hadStall.Load() && stuck.cause == waitsForMutex
 }
 
 // stopSearch stops the search because the case cr was aborted, and returns the error to report.
@@ -292,7 +274,7 @@ func (x *programSearch) recordResult(cr *caseRun) error {
 		x.skipReason = cr.t.Messages()
 	}
 	if cr.t.Failed() {
-		return errors.New(paragraphs(cr.journal.String(), cr.t.Messages(), cr.outcome.Result.String()))
+		return errors.New(paragraphs(cr.journal.String(), cr.t.Messages(), cr.outcome.Result.String(), describeLaterRuns(cr.laterResults)))
 	}
 	return nil
 }

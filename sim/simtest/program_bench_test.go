@@ -33,6 +33,28 @@ func BenchmarkProgramRatio(b *testing.B) {
 	}
 }
 
+// BenchmarkCallRatio reports how many times as much processor time a case with 100 calls takes as a case
+// with 100 steps.
+func BenchmarkCallRatio(b *testing.B) {
+	timeOf100 := func(t *testing.T, step func(context.Context)) time.Duration {
+		setup := unchecked(func(ctx context.Context) error {
+			for range 100 {
+				step(ctx)
+			}
+			return nil
+		})
+		return timeOf(func() { exploreProgram(t, quiet{t}, oneCase(payJob(), "none"), setup) })
+	}
+	var steps, calls time.Duration
+	for b.Loop() {
+		withTest(b, func(t *testing.T) {
+			steps += timeOf100(t, func(ctx context.Context) { Step(ctx, "row") })
+			calls += timeOf100(t, func(ctx context.Context) { _ = Call(ctx, "row", func() error { return nil }) })
+		})
+	}
+	b.ReportMetric(float64(calls)/float64(steps), "times")
+}
+
 // timeOf returns the processor time of many calls of f.
 func timeOf(f func()) time.Duration {
 	began := cputime.Used()

@@ -239,7 +239,7 @@ func lockedWorkers(ctx context.Context) error {
 func TestKillWhileMutexIsHeld(t *testing.T) {
 	before := runtime.NumGoroutine()
 	r := record(t, Scenario{Job: payJob(), Search: explore.Search{Disruptions: explore.Transient()}}, unchecked(lockedWorkers))
-	assert.Regexp(t, `^jobsim: Ran all \d+ cases: none failed.$`, r.Messages())
+	assert.Regexp(t, `^jobsim: Ran all \d+ cases: none failed.\n`+onlySteps+`$`, r.Messages())
 	for range 1000 { // the last goroutines may still be returning
 		if runtime.NumGoroutine() > before {
 			time.Sleep(time.Millisecond)
@@ -308,9 +308,9 @@ func TestProgramReports(t *testing.T) {
 			done := make(chan error)
 			go func() { done <- loop(ctx) }()
 			return <-done
-		}), false, `none failed.*a process that was stopped left a goroutine blocked`},
+		}), false, `none failed.*a goroutine outlived its process`},
 		"a mutex in a stall": {Scenario{Job: payJob()}, unchecked(lockedWorkers), false,
-			`^jobsim: Ran a sample of \d+ cases: none failed.\n(No case tried stall.\n)?No further stall was tried after case stall@`},
+			`^jobsim: Ran a sample of \d+ cases: none failed. Skipped \d+ cases in which a stall got stuck.\n`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := record(t, c.scenario, c.setup)

@@ -37,10 +37,14 @@ type Scenario struct {
 	// Search selects the cases. If its Case is "none", the program runs once, and the search adds no
 	// disruption. Run and Workers are ignored.
 	//
-	// The default disruptions are the [explore.Transient] ones and "stall", which [explore.Named] also
-	// accepts here. A stall is like lose-node, but the pod's steps also wait for 9m, so that a
-	// replacement pod overtakes the program.
+	// The default disruptions are the [explore.Transient] ones, "stall", "error" and "lost-reply".
+	// [explore.Named] also accepts those three here. A stall is like lose-node, but the pod's steps also
+	// wait for 9m, so that a replacement pod overtakes the program. [Process.Call] describes the other two.
 	Search explore.Search
+	// LaterRuns is the number of a CronJob's scheduled times, after its first Job has ended, that each case
+	// covers before Program.Check. The search does not disrupt their Jobs. The function [LaterRuns] tells
+	// the check how they ended.
+	LaterRuns int
 	// WantFailure, if not empty, inverts the test, to show that it finds a known bug. A case must then
 	// fail, and the report must match this regular expression, in which a dot also matches a newline.
 	WantFailure string
@@ -52,6 +56,7 @@ type loadedScenario struct {
 	objects     []jobsim.Object
 	jobIndex    int                 // the index of the Job or CronJob in objects
 	programRule workload.ScriptRule // selects the program's container
+	laterRuns   int
 }
 
 // load reads and validates the scenario, and returns the configuration and objects that all its cases
@@ -64,6 +69,9 @@ func (s *Scenario) load(t testing.TB) loadedScenario {
 	jobIndex, err := s.findJob(objects)
 	if err != nil {
 		t.Fatal("jobsim:", err)
+	}
+	if s.LaterRuns < 0 || s.LaterRuns > 0 && kindOf(objects[jobIndex]) != cronjob.Kind {
+		t.Fatalf("jobsim: Scenario.LaterRuns is %d, but it must be 0 for a Job, and 0 or more for a CronJob", s.LaterRuns)
 	}
 	programRule, err := s.programRuleFor(objects[jobIndex])
 	if err != nil {
@@ -86,7 +94,7 @@ func (s *Scenario) load(t testing.TB) loadedScenario {
 	config.RecordRuns = true           // outcomes are computed from this record
 	config.NumberedPods = true         // Process.Pod promises names such as pay-00001
 	config.DetectEndlessRetries = true // so that a Job that retries forever has a known outcome
-	return loadedScenario{config: config, objects: objects, jobIndex: jobIndex, programRule: programRule}
+	return loadedScenario{config: config, objects: objects, jobIndex: jobIndex, programRule: programRule, laterRuns: s.LaterRuns}
 }
 
 // input returns the scenario's Job, or the contents of its manifest. It fails the test unless exactly

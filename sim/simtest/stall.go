@@ -1,7 +1,9 @@
 package simtest
 
 import (
-	"slices"
+	"iter"
+	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/jobsim/jobsim/sim"
@@ -16,45 +18,94 @@ const (
 	stallTime = 9 * time.Minute
 )
 
-// withStall returns the disruptions to try, given the user's choice. It adds support for "stall", a
-// disruption that package explore does not know. If the user chose nothing, the result is
-// [explore.Transient] plus the stall.
-func (x *programSearch) withStall(chosen []explore.Disruption) []explore.Disruption {
-	stall := explore.Disruption{
-		Name: stallName,
-		Text: "a node is lost for 10m, and the program stalls for 9m",
-		On:   explore.EachPod,
-		Do:   x.stall,
-	}
-	if len(chosen) == 0 {
-		return append(explore.Transient(), stall)
-	}
-	// explore.Named("stall") returns a placeholder that has only a name. Replace it with the real stall.
-	list := slices.Clone(chosen)
-	for i, d := range list {
-		if d.Name == stallName && isUnknownDisruption(d) {
-			list[i] = stall
-		}
-	}
-	return list
-}
-
-// isUnknownDisruption reports whether d has no action. [explore.Named] returns such a Disruption for a
-// name that it does not know.
-func isUnknownDisruption(d explore.Disruption) bool { return d.Do == nil }
-
 // stall is the action of the stall disruption. It cuts off the target pod's node, and blocks the pod's
 // program at its next step until stallTime has passed. A replacement pod can then overtake the program.
 func (x *programSearch) stall(c *sim.Cluster, target explore.Target) error {
-	if x.stuckStallCase != "" {
-		// An earlier case got stuck at a mutex during its stall, so try no more stalls. The search takes
-		// any APIError, even an empty one, to mean that the disruption could not happen.
-		return new(sim.APIError)
-	}
 	loseNode := explore.Named("lose-node")[0]
 	if err := loseNode.Do(c, target); err != nil {
 		return err
 	}
 	x.current.podState(target.Pod).stalledUntil = c.Now().Add(stallTime)
 	return nil
+}
+
+// waitOutStall implements the stall disruption, which freezes a program at its next step. It sleeps until
+// the time stalledUntil. It returns at once if that time has passed or the process has ended. The caller
+// must hold caseRun.mu, which is released during the sleep.
+func (p *process) waitOutStall(stalledUntil time.Time, stepName string) {
+	wait := time.Until(stalledUntil)
+	if wait <= 0 || !p.isRunning() {
+		return
+	}
+	cr := p.caseRun
+	if !cr.hadStall.Swap(true) {
+		cr.rescue = newRescue(cr.unwind)
+	}
+	p.addToJournal("stalls before " + stepName)
+	cr.unlockAndWakeDriver()
+	select {
+	case <-time.After(wait):
+	case <-cr.unwinding:
+	}
+	cr.mu.Lock()
+	cr.advanceCluster() // catches up with the time that has passed
+}
+
+// A rescue starts a function in a bubble whose clock has stopped, on request from outside that bubble.
+//
+// A goroutine that waited for the request on a channel would itself stop the clock. A suspended coroutine
+// does not, and it stays in the bubble in which it was created.
+type rescue struct {
+	resume func() (struct{}, bool)
+	// discard frees the coroutine. Call it in the bubble.
+	discard func()
+}
+
+// newRescue returns a rescue that calls f on a new goroutine of the caller's bubble.
+func newRescue(f func()) *rescue {
+	r := new(rescue)
+	r.resume, r.discard = iter.Pull(func(func(struct{}) bool) { go f() })
+	return r
+}
+
+// startUnwinding is called from outside the bubble of a stuck case. If the case has had a stall, it starts
+// [caseRun.unwind] in that bubble and returns true.
+func (cr *caseRun) startUnwinding(t *testing.T) bool {
+	cr.mu.Lock()
+	defer cr.mu.Unlock()
+	if cr.rescue == nil {
+		return false
+	}
+	// The runtime keeps count of a bubble's running goroutines only if the coroutine's caller is in a bubble
+	// too. Waiting for a channel from outside keeps that second bubble from looking deadlocked meanwhile.
+	resumed := make(chan struct{})
+	synctest.Test(t, func(*testing.T) {
+		go func() {
+			defer close(resumed)
+			cr.rescue.resume()
+		}()
+		<-resumed
+	})
+	return true
+}
+
+// unwind ends a case in which a stall has stopped the clock. The stalled steps fail, so that their
+// goroutines release their mutexes, and the functions that were passed to OnExit are called.
+func (cr *caseRun) unwind() {
+	cr.mu.Lock()
+	cr.over = true
+	cr.abandoned = true
+	close(cr.unwinding)
+	cr.unlockAndWakeDriver()
+	cr.endAllProcesses()
+}
+
+// discardRescue frees the rescue of a case that is ending, if it has one.
+func (cr *caseRun) discardRescue() {
+	cr.mu.Lock()
+	defer cr.mu.Unlock()
+	if cr.rescue != nil {
+		cr.rescue.discard()
+		cr.rescue = nil
+	}
 }

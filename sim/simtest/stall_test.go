@@ -1,8 +1,11 @@
 package simtest
 
 import (
-	"errors"
+	"context"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 
@@ -10,8 +13,9 @@ import (
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
-func TestStallIsAmongDisruptions(t *testing.T) {
+func TestDisruptionsOfPrograms(t *testing.T) {
 	const stall = "stall: a node is lost for 10m, and the program stalls for 9m"
+	const lostReply = "lost-reply: a call takes effect but loses its reply"
 	describe := func(list []explore.Disruption) []string {
 		var lines []string
 		for _, d := range list {
@@ -25,14 +29,14 @@ func TestStallIsAmongDisruptions(t *testing.T) {
 		chosen []explore.Disruption
 		want   []string
 	}{
-		{"by default", nil, append(describe(explore.Transient()), stall)},
-		{"by name", explore.Named("oom", "stall"), []string{"oom: a container is OOM-killed", stall}},
+		{"by default", nil, append(describe(explore.Transient()), stall, "error: a call fails without effect", lostReply)},
+		{"by name", explore.Named("lost-reply", "oom", "stall"), []string{lostReply, "oom: a container is OOM-killed", stall}},
 		{"not chosen", explore.Named("unknown"), []string{"unknown: "}},
 		{"another disruption of that name", []explore.Disruption{own}, []string{"stall: the test's own"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			before := describe(c.chosen)
-			assert.Equal(t, c.want, describe(new(programSearch).withStall(c.chosen)))
+			assert.Equal(t, c.want, describe(new(programSearch).disruptionsToTry(c.chosen)))
 			assert.Equal(t, before, describe(c.chosen), "the caller's list is unchanged")
 		})
 	}
@@ -53,24 +57,61 @@ func TestSearchGoesOnOnlyAfterMutexInStall(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			x := &programSearch{casesRun: c.cases}
-			assert.Equal(t, c.want, x.shouldSkipStuckStall(&caseRun{hadStall: c.stalled}, &stuckError{cause: c.cause}))
+			cr := new(caseRun)
+			cr.hadStall.Store(c.stalled)
+			assert.Equal(t, c.want, x.shouldSkipStuckStall(cr, &stuckError{cause: c.cause}))
 		})
 	}
 }
 
-func TestAfterBlockedStall(t *testing.T) {
-	x := &programSearch{stuckStallCase: "stall@step1", casesWithLeakedGoroutines: []string{"oom@1s", "oom@2s"}}
-	_, isRefused := errors.AsType[*sim.APIError](x.stall(nil, explore.Target{}))
-	assert.True(t, isRefused, "no further stall happens")
+// stepsUnderMutex takes a step with a mutex that a timer wants a minute later, so that a stall gets stuck there.
+func stepsUnderMutex(ctx context.Context) {
+	var mu sync.Mutex
+	defer time.AfterFunc(time.Minute, func() {
+		mu.Lock()
+		defer mu.Unlock()
+	}).Stop()
+	mu.Lock()
+	defer mu.Unlock()
+	Step(ctx, "log")
+}
 
-	report := &explore.Report{
-		Results:    []explore.Result{{Case: "none"}, {Case: "oom@1s"}, {Case: "oom@2s"}},
+func TestStuckStallSkipsOnlyItsCase(t *testing.T) {
+	var open, cleanups, setups atomic.Int32
+	r := record(t, Scenario{Job: payJob(), Search: explore.Search{Disruptions: explore.Named("stall")}}, func(t testing.TB) Program {
+		setups.Add(1)
+		t.Cleanup(func() { cleanups.Add(1) })
+		var paid atomic.Int32
+		connections := make(chan struct{}, 10) // only a goroutine of the bubble may use this channel
+		main := func(ctx context.Context) error {
+			open.Add(1)
+			connections <- struct{}{}
+			ProcessOf(ctx).OnExit(func() {
+				<-connections
+				open.Add(-1)
+			})
+			stepsUnderMutex(ctx)
+			if paid.Load() == 0 {
+				Step(ctx, "pay")
+				paid.Add(1)
+			}
+			return nil
+		}
+		return Program{main, func(sim.Result) { assert.EqualValues(t, 1, paid.Load()) }}
+	})
+	assert.Regexp(t, `^jobsim: Ran a sample of \d+ cases: 1 failed. The smallest is stall@step2\..* Skipped 1 case in which a stall got stuck.\n`+
+		`A stall gets stuck, as in stall@step1, if`, r.Messages())
+	assert.Zero(t, open.Load(), "calls of OnExit are missing")
+	assert.Equal(t, setups.Load(), cleanups.Load())
+}
+
+func TestStuckStallsAreNotBlamedOnTest(t *testing.T) {
+	x := &programSearch{stuckStalls: caseSet{"stall@step1": true}}
+	report := explore.Report{
+		Results:    []explore.Result{{Case: "none"}, {Case: "error@step1", Disruptions: []string{"error"}}},
 		Skipped:    []explore.Result{{Case: "stall@step1"}, {Case: "oom@exit"}},
 		Exhaustive: true,
 	}
-	assert.Equal(t, "Ran a sample of 3 cases: none failed.\n"+
-		"The test skipped 1 case, such as oom@exit.\n"+
-		"No further stall was tried after case stall@step1, whose goroutines are left blocked. "+
-		"One of them waited for a mutex during the stall, which stops virtual time. To cover stalls, use a channel as the lock.\n"+
-		"In 2 cases, such as oom@1s, a process that was stopped left a goroutine blocked. That affects no result.", x.summary(report))
+	assert.Regexp(t, `^Ran a sample of 2 cases: none failed. Skipped 1 case in which a stall got stuck.\n`+
+		`The test skipped 1 case, such as oom@exit.\nA stall gets stuck, as in stall@step1, .*$`, x.summary(report))
 }

@@ -56,9 +56,7 @@ func failOutsideProcess() {
 	if cr == nil {
 		panic("jobsim: simtest.Step and simtest.ProcessOf need the context that simtest.ExploreProgram passes to Program.Main")
 	}
-	cr.mu.Lock()
-	defer cr.unlockAndWakeDriver()
-	cr.abort(fmt.Errorf("%w.\n\n%s", errNoProcess, programStack()))
+	cr.lockAndAbort(fmt.Errorf("%w.\n\n%s", errNoProcess, programStack()))
 	runtime.Goexit()
 }
 
@@ -81,24 +79,36 @@ func (p *Process) Step(name string, details ...any) {
 
 // TryStep is like [Process.Step], but if the process has ended, it returns an error instead of calling
 // [runtime.Goexit]. The fake must then return that error, and have no effect. The program follows its
-// ordinary error paths, and so releases its locks. Use TryStep in a fake driver for database/sql,
-// because Goexit would leave that package's mutexes locked.
+// ordinary error paths, and so releases its locks. Use TryStep below a library such as
+// database/sql, because Goexit would leave that package's mutexes locked.
 //
 // To stop endless retries, TryStep does call Goexit once it has returned 10,000 errors to one process.
 func (p *Process) TryStep(name string, details ...any) error {
-	if p == nil || p.impl == nil {
-		failOutsideProcess()
-	}
 	if len(details) > 0 {
 		line := fmt.Sprintln(details...) // unlike Sprint, it puts a space between all operands
 		name += " " + strings.TrimSuffix(line, "\n")
 	}
-	mayGoOn := p.impl.step(name)
-	if mayGoOn {
-		return nil
+	_, err := p.takeStep(name, false)
+	return err
+}
+
+// takeStep takes a step, or returns an error if the process has ended. If the step is a call, takeStep
+// also returns the fault that the case injects into it.
+func (p *Process) takeStep(name string, isCall bool) (callFault, error) {
+	if p == nil || p.impl == nil {
+		failOutsideProcess()
 	}
-	stepsAfterEnd := p.impl.stepsAfterEnd.Add(1)
-	if stepsAfterEnd > maxStepsAfterEnd {
+	fault, mayGoOn := p.impl.step(name, isCall)
+	if !mayGoOn {
+		return noFault, p.impl.refuseStep()
+	}
+	return fault, nil
+}
+
+// refuseStep returns the error for a step of a process that has ended. If the process keeps trying,
+// refuseStep ends the calling goroutine.
+func (p *process) refuseStep() error {
+	if p.stepsAfterEnd.Add(1) > maxStepsAfterEnd {
 		runtime.Goexit()
 	}
 	return errEnded

@@ -71,7 +71,7 @@ func TestVerdicts(t *testing.T) {
 		fails    bool
 		want     string
 	}{
-		{"a pass", oomKills(), unchecked(oneStep), false, `^jobsim: Ran all 3 cases: none failed.$`},
+		{"a pass", oomKills(), unchecked(oneStep), false, `^jobsim: Ran all 3 cases: none failed.\n` + onlySteps + `$`},
 		{"a kill at the exit", oneCase(payJob(), "oom@exit"), fails, true, `^jobsim: Case oom@exit fails. At 0s, a container is OOM-killed just before the program exits \(`},
 		{"a wanted failure across lines", wanting("oom@exit", "is killed.*retried"), fails, false, `^jobsim: Case oom@exit fails.`},
 		{"another failure than the wanted one", wanting("oom@exit", "overdrawn"), fails, true, "^jobsim: Scenario.WantFailure asks for a failure that matches `overdrawn`, but this is the result:\nCase oom@exit fails."},
@@ -94,7 +94,7 @@ func TestVerdicts(t *testing.T) {
 
 func TestProgramNeedNotStartInEveryCase(t *testing.T) {
 	s := Scenario{Job: payJob().WithActiveDeadlineSeconds(60), Search: explore.Search{Disruptions: explore.Named("bad-image")}}
-	assert.Equal(t, "jobsim: Ran all 2 cases: none failed.", record(t, s, unchecked(oneStep)).Messages())
+	assert.Equal(t, "jobsim: Ran all 2 cases: none failed.\n"+onlySteps, record(t, s, unchecked(oneStep)).Messages())
 }
 
 func TestSkippedCaseIsReported(t *testing.T) {
@@ -104,7 +104,7 @@ func TestSkippedCaseIsReported(t *testing.T) {
 		}
 		return unchecked(oneStep)(t)
 	})
-	assert.Equal(t, "jobsim: Ran 2 of 3 cases: none failed.\nThe test skipped 1 case, such as oom@exit.", r.Messages())
+	assert.Equal(t, "jobsim: Ran 2 of 3 cases: none failed.\nThe test skipped 1 case, such as oom@exit.\n"+onlySteps, r.Messages())
 }
 
 func TestFailureWithoutItsDisruption(t *testing.T) {
@@ -112,7 +112,7 @@ func TestFailureWithoutItsDisruption(t *testing.T) {
 		fails bool
 		want  string
 	}{
-		"the case passes": {false, `^jobsim: Ran all 3 cases: none failed.\nNo case tried refused.$`},
+		"the case passes": {false, `^jobsim: Ran all 3 cases: none failed.\nNo case tried refused.\n` + onlySteps + `$`},
 		"the case fails": {true, `(?s)^jobsim: case refused@\S+ failed although its disruption did not happen, ` +
 			`so the program does not behave the same in every run.\n.*\nunlucky\n`},
 	} {

@@ -75,6 +75,8 @@ var mayImport = map[string][]string{
 	"examples":         {"sim/explore", ".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/forecast", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/sched", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/cli", "internal/playground", "internal/version"},
 	"examples/lessons": {},
 
+	"sim/simtest/adapter": {"internal/casetest", "sim/simtest"},
+
 	"internal/cli":                {"internal/input/policyscope", "internal/version", "sim/explore", "internal/cronstuck", "internal/whatif", ".", "sim/policy", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast", "internal/input/placeholders", "internal/k8s/podrules", "internal/hidden", "internal/input/document"},
 	"internal/casetest":           {"sim/explore"},
 	"internal/clone":              {},
@@ -173,7 +175,7 @@ type source struct {
 }
 
 // otherModules lists the nested modules that these tests do not check.
-var otherModules = []string{"internal/conformance", "internal/e2e", "internal/dev/tools", "internal/dev/browser", "sim/kube", "examples/operator", "examples/controller"}
+var otherModules = []string{"internal/conformance", "internal/e2e", "internal/dev/tools", "internal/dev/browser", "sim/kube", "examples/operator", "examples/controller", "examples/postgres"}
 
 // sources parses the Go files of the repository, except for otherModules.
 func sources(t *testing.T) []source {

@@ -1,0 +1,33 @@
+package casetest
+
+import (
+	"context"
+	"sync"
+	"testing"
+)
+
+// A ProgramCase gives package adapter access to the case of simtest.ExploreProgram in which it runs.
+type ProgramCase struct {
+	// T is the testing.TB that the setup function has received.
+	T testing.TB
+	// Abort stops the search with an error, because the case cannot be completed.
+	Abort func(error)
+	// Progress tells the watchdog that the case is not stuck.
+	Progress func()
+	// Shared holds values that all processes of the case share.
+	Shared sync.Map
+}
+
+// programCaseKey is the context key of a *ProgramCase.
+type programCaseKey struct{}
+
+// WithProgramCase returns a copy of ctx for which [ProgramCaseOf] returns c.
+func WithProgramCase(ctx context.Context, c *ProgramCase) context.Context {
+	return context.WithValue(ctx, programCaseKey{}, c)
+}
+
+// ProgramCaseOf returns the case to which a process's context belongs, or nil if there is none.
+func ProgramCaseOf(ctx context.Context) *ProgramCase {
+	c, _ := ctx.Value(programCaseKey{}).(*ProgramCase)
+	return c
+}

@@ -1,0 +1,43 @@
+// Package adapter connects a program's own clients to [simtest.ExploreProgram], so that the test needs no
+// fakes. Each request of a client becomes a [simtest.Call]. The search kills and stalls the program before
+// each request, makes the request fail, and loses its reply.
+//
+// There are three adapters:
+//
+//   - [Transport] serves an HTTP client with an [net/http.Handler].
+//   - [Connector] wraps a database/sql driver that needs no network, such as SQLite.
+//   - [Server.Dialer] connects a client to a real server, such as [Postgres].
+//
+// An adapter belongs to one process. Create it inside Program.Main, with the context that Main receives:
+//
+//	Main: func(ctx context.Context) error {
+//		client := &http.Client{Transport: adapter.Transport(ctx, bank)}
+//		return billing.Run(ctx, client)
+//	},
+//
+// A request that was stalled reaches the server when the stall ends, even if its timeout has expired
+// meanwhile. That also happens if a real machine is paused just before it sends a request.
+package adapter
+
+import (
+	"context"
+	"time"
+
+	"github.com/jobsim/jobsim/sim/simtest"
+)
+
+// call makes a call of the process p that has no effect if ctx is canceled. A cancellation during a stall
+// comes too late to stop the effect.
+func call(ctx context.Context, p *simtest.Process, name string, effect func(context.Context) error) error {
+	began, wasCanceled := time.Now(), ctx.Err() != nil
+	return p.Call(name, func() error {
+		hasStalled := time.Now().After(began)
+		switch {
+		case ctx.Err() == nil:
+			return effect(ctx)
+		case hasStalled && !wasCanceled:
+			return effect(context.WithoutCancel(ctx))
+		}
+		return ctx.Err()
+	})
+}

@@ -1,0 +1,253 @@
+package adapter
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"sync"
+	"syscall"
+	"time"
+)
+
+// A socket is a real TCP or Unix connection.
+type socket interface {
+	net.Conn
+	CloseWrite() error
+}
+
+// A conn is the connection that a program gets from [Server.Dialer]. It joins real time to virtual time.
+//
+// A goroutine that reads from a socket stops the clock of its bubble, and a goroutine that waits on a
+// channel does not. So a conn reads from its socket while a reply is due, and waits on channels otherwise.
+// The deadlines of a conn are in virtual time. The socket's own deadlines only limit each poll.
+type conn struct {
+	*dialer
+	socket socket
+	// changed is notified when a deadline is set, a write ends, or the connection is closed.
+	changed signal
+
+	// mu guards the other fields and the use of the socket. No goroutine holds it for longer than one poll.
+	mu sync.Mutex
+	// in holds the bytes that the client has yet to read, and out those that the socket has yet to take.
+	in, out                     []byte
+	readDeadline, writeDeadline time.Time
+	activeWrites                int
+	closedErr                   error // what the client gets after the connection was closed, or nil
+	socketErr                   error // what ended the socket's input, such as io.EOF, or nil
+	// wasWaiting is set if the server has made the client wait, and nothing has happened since.
+	wasWaiting bool
+
+	session     Session
+	requests    int
+	requestName string        // the name of the latest call
+	postgres    *postgresWire // nil if the protocol is unknown
+}
+
+// Write sends b to the server, in a call if b is a request. As with a real socket, the client learns of a
+// failed request only when it reads the reply.
+func (c *conn) Write(b []byte) (int, error) {
+	name, err := c.beginWrite(b)
+	if err != nil {
+		return 0, err
+	}
+	defer c.update(func() { c.activeWrites-- })
+	if name == "" {
+		err = c.send(b)
+	} else {
+		err = c.process.Call(name, func() error {
+			if c.server.BeforeRequest != nil {
+				c.server.BeforeRequest()
+			}
+			return c.send(b)
+		})
+	}
+	if err != nil {
+		// If the process was killed, OnExit would come too late: it waits for an idle bubble, and a client may
+		// go on reading.
+		c.closeWith(err)
+		if !errors.Is(err, syscall.ECONNRESET) {
+			return 0, c.opError("write", err)
+		}
+	}
+	return len(b), nil
+}
+
+// beginWrite returns the name of the call that sends b, or "" if b is no request.
+func (c *conn) beginWrite(b []byte) (name string, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch {
+	case c.closedErr != nil:
+		return "", c.opError("write", c.closedErr)
+	case hasPassed(c.writeDeadline):
+		return "", c.opError("write", os.ErrDeadlineExceeded)
+	}
+	if c.requests == 0 && startsPostgresSession(b) {
+		c.postgres = newPostgresWire()
+	}
+	c.requests++
+	name = fmt.Sprint("request ", c.requests)
+	if c.postgres != nil {
+		if name, err = c.postgres.sent(b); err != nil {
+			return "", c.abort(err)
+		}
+	}
+	if name != "" {
+		c.requestName = name
+	}
+	c.activeWrites++
+	return name, nil
+}
+
+// send passes b to the socket. If the server makes the client wait before it has taken all of b, the rest
+// stays in c.out for later polls.
+func (c *conn) send(b []byte) error {
+	c.mu.Lock()
+	err := c.closedErr
+	if err == nil {
+		c.out = append(c.out, b...)
+		c.session.Request = bytes.Clone(b)
+		c.wasWaiting = false
+	}
+	c.mu.Unlock()
+	if err == nil {
+		c.pollUntil(func() bool { return len(c.out) == 0 })
+	}
+	return err
+}
+
+// Read returns what the server has sent. Virtual time stands still while it waits for a reply, unless the
+// server makes the client wait.
+func (c *conn) Read(b []byte) (int, error) {
+	var pause backOff
+	for {
+		changed, activity := c.changed.next(), c.activity.next()
+		isWaiting := c.pollUntil(func() bool { return c.isReadable() || !c.isReplyDue() })
+
+		c.mu.Lock()
+		if c.isReadable() {
+			defer c.mu.Unlock()
+			return c.takeInput(b)
+		}
+		var deadline, nextPoll <-chan time.Time
+		if !c.readDeadline.IsZero() {
+			deadline = time.After(time.Until(c.readDeadline))
+		}
+		c.mu.Unlock()
+
+		if isWaiting {
+			nextPoll = pause.next()
+		} else {
+			activity = nil // the client has yet to send a request
+		}
+		select {
+		case <-changed:
+		case <-deadline:
+		case <-nextPoll:
+		case <-activity:
+			pause = 0
+		}
+	}
+}
+
+// isReadable reports whether Read can return. Some clients read in the background while a write stalls.
+// They get nothing until that write has ended, because its reply may have to be lost.
+func (c *conn) isReadable() bool {
+	hasInput := len(c.in) > 0 || c.socketErr != nil
+	return c.closedErr != nil || hasPassed(c.readDeadline) || hasInput && c.activeWrites == 0
+}
+
+// isReplyDue reports whether a client that reads is waiting for a reply. That is assumed for an unknown protocol.
+func (c *conn) isReplyDue() bool {
+	return c.activeWrites == 0 && (c.postgres == nil || c.postgres.isReplyDue())
+}
+
+// takeInput returns the result of a Read for which isReadable is true.
+func (c *conn) takeInput(b []byte) (int, error) {
+	switch {
+	case c.closedErr != nil:
+		return 0, c.opError("read", c.closedErr)
+	case hasPassed(c.readDeadline):
+		return 0, c.opError("read", os.ErrDeadlineExceeded)
+	case len(c.in) == 0:
+		return 0, c.socketErr
+	}
+	n := copy(b, c.in)
+	c.in = c.in[n:]
+	return n, nil
+}
+
+// Close closes the connection, and waits until the server has released what it held for the client.
+func (c *conn) Close() error {
+	c.closeWith(net.ErrClosed)
+	return nil
+}
+
+// closeWith closes the connection, so that reads and writes return err from now on. It then waits until the
+// server has closed its end. A server that waits for a lock notices nothing until it gets that lock, and
+// still executes the request. In that case a new goroutine keeps track of the server.
+func (c *conn) closeWith(err error) {
+	var wasClosed bool
+	c.update(func() {
+		if wasClosed = c.closedErr != nil; !wasClosed {
+			c.closedErr = err
+		}
+	})
+	if wasClosed {
+		return
+	}
+	serverHasClosed := func() bool { return c.socketErr != nil }
+	if isWaiting := c.pollUntil(serverHasClosed); !isWaiting {
+		_ = c.socket.Close()
+		return
+	}
+	go func() {
+		defer c.socket.Close()
+		var pause backOff
+		for activity := c.activity.next(); c.pollUntil(serverHasClosed); activity = c.activity.next() {
+			select {
+			case <-activity:
+			case <-pause.next():
+			case <-c.testCase.T.Context().Done():
+				return
+			}
+		}
+	}()
+}
+
+// update calls f with c.mu held, and then wakes the readers.
+func (c *conn) update(f func()) {
+	c.mu.Lock()
+	f()
+	c.mu.Unlock()
+	c.changed.notify()
+}
+
+func (c *conn) SetDeadline(t time.Time) error {
+	c.update(func() { c.readDeadline, c.writeDeadline = t, t })
+	return nil
+}
+
+func (c *conn) SetReadDeadline(t time.Time) error {
+	c.update(func() { c.readDeadline = t })
+	return nil
+}
+
+func (c *conn) SetWriteDeadline(t time.Time) error {
+	c.update(func() { c.writeDeadline = t })
+	return nil
+}
+
+func (c *conn) LocalAddr() net.Addr  { return c.socket.LocalAddr() }
+func (c *conn) RemoteAddr() net.Addr { return c.socket.RemoteAddr() }
+
+// opError wraps err as a real connection does, because clients recognize a broken connection by that type.
+// It leaves out the addresses, which differ from run to run.
+func (c *conn) opError(op string, err error) error {
+	return &net.OpError{Op: op, Net: c.RemoteAddr().Network(), Err: err}
+}
+
+// hasPassed reports whether the deadline is set and has been reached.
+func hasPassed(deadline time.Time) bool { return !deadline.IsZero() && !time.Now().Before(deadline) }

@@ -1,0 +1,119 @@
+package adapter
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/simtest"
+)
+
+func TestTransportFindsRepeatedPost(t *testing.T) {
+	for _, c := range []struct {
+		name        string
+		tries       int
+		wantFailure string
+	}{
+		{"with retries", 3, `POST /claim, POST /send \(REPLY LOST\), POST /send`},
+		{"without", 1, ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			simtest.ExploreProgram(t, search(c.wantFailure), func(t testing.TB) simtest.Program {
+				var claims, sent atomic.Int32
+				mux := http.NewServeMux()
+				mux.HandleFunc("POST /send", func(http.ResponseWriter, *http.Request) { sent.Add(1) })
+				mux.HandleFunc("POST /claim", func(w http.ResponseWriter, _ *http.Request) {
+					if claims.Add(1) > 1 {
+						w.WriteHeader(http.StatusConflict)
+					}
+				})
+				main := func(ctx context.Context) error {
+					client := &http.Client{Transport: Transport(ctx, mux)}
+					r, err := client.Post("https://mail.invalid/claim?token=secret", "", nil)
+					if err != nil || r.StatusCode == http.StatusConflict {
+						return err
+					}
+					for range c.tries {
+						if _, err = client.Post("https://mail.invalid/send", "", nil); err == nil {
+							break
+						}
+					}
+					return err
+				}
+				return simtest.Program{Main: main, Check: func(sim.Result) { assert.LessOrEqual(t, sent.Load(), int32(1)) }}
+			})
+		})
+	}
+}
+
+func TestHandlerSeesServerRequest(t *testing.T) {
+	runCase(t, "none", func(ctx context.Context, t testing.TB) {
+		client := &http.Client{Transport: Transport(ctx, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			assert.Equal(t, []string{"bank.invalid", "/pay?x=1", "text/plain"}, []string{r.Host, r.RequestURI, r.Header.Get("Content-Type")})
+			w.WriteHeader(http.StatusCreated)
+			_, _ = io.Copy(w, r.Body)
+		}))}
+		r, err := client.Post("http://bank.invalid/pay?x=1", "text/plain", strings.NewReader("900"))
+		require.NoError(t, err)
+		body, err := io.ReadAll(r.Body)
+		require.NoError(t, err)
+		assert.Equal(t, http.StatusCreated, r.StatusCode)
+		assert.Equal(t, "900", string(body))
+	})
+}
+
+func TestFateOfRequest(t *testing.T) {
+	for _, c := range []struct {
+		name, caseName string
+		handlerTime    time.Duration
+		served         bool
+		err            error
+	}{
+		{"a failure", "error@step1", 0, false, syscall.ECONNRESET},
+		{"a lost reply", "lost-reply@step1", 0, true, syscall.ECONNRESET},
+		{"SIGTERM before it", "delete@step1", 0, false, context.Canceled},
+		{"a stall beyond its timeout", "stall@step1", 0, true, nil},
+		{"a slow handler", "none", 2 * time.Minute, true, context.DeadlineExceeded},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			var served atomic.Bool
+			var err error
+			var first sync.Once
+			runCase(t, c.caseName, func(ctx context.Context, _ testing.TB) {
+				first.Do(func() {
+					transport := Transport(ctx, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+						time.Sleep(c.handlerTime)
+						served.Store(true)
+					}))
+					ctx, cancel := context.WithTimeout(ctx, time.Minute)
+					defer cancel()
+					r, _ := http.NewRequestWithContext(ctx, http.MethodGet, "http://bank.invalid", nil)
+					_, err = transport.RoundTrip(r)
+				})
+			})
+			assert.Equal(t, c.served, served.Load())
+			assert.ErrorIs(t, err, c.err)
+		})
+	}
+}
+
+func TestPanicOfHandlerFailsCase(t *testing.T) {
+	simtest.ExploreProgram(t, search("EOF.*the handler panicked: oops"), func(testing.TB) simtest.Program {
+		main := func(ctx context.Context) error {
+			client := &http.Client{Transport: Transport(ctx, http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic("oops") }))}
+			_, err := client.Get("http://bank.invalid")
+			return err
+		}
+		return simtest.Program{Main: main, Check: func(sim.Result) {}}
+	})
+}

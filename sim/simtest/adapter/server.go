@@ -1,0 +1,142 @@
+package adapter
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/netip"
+	"runtime"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/casetest"
+	"github.com/jobsim/jobsim/sim/simtest"
+)
+
+// A Server describes a real server that answers each request of a client with a reply. The zero value
+// describes a server that never makes a client wait. For PostgreSQL, use [Postgres].
+//
+// The server's clock is not virtual, and the server keeps its data from one case to the next. Reset the
+// data in the setup function. The functions of a Server may be called concurrently.
+type Server struct {
+	// Waiting, if not nil, reports whether the server holds back a reply until something else happens, such
+	// as the release of a lock. It is called if a reply takes more than a few milliseconds. Virtual time
+	// passes only if it returns true. An error stops the search.
+	Waiting func(Session) (bool, error)
+	// BeforeRequest, if not nil, is called just before each request is sent. It can set the clock of a
+	// server that allows that.
+	BeforeRequest func()
+	// AllowRemote allows addresses other than loopback addresses and Unix sockets. A search repeats the
+	// program's writes hundreds of times, so set it only for a server that holds no real data.
+	AllowRemote bool
+}
+
+// A Session describes a connection whose reply is due.
+type Session struct {
+	// LocalAddr is the client's address.
+	LocalAddr net.Addr
+	// Greeting is the first few kilobytes that the server has sent, and Request is the client's latest write.
+	Greeting, Request []byte
+
+	backendPID int32 // the ID of PostgreSQL's process for the connection, or 0 if it is not known
+}
+
+// Dialer returns a dial function for the process whose Program.Main received ctx. The connect is a call,
+// and so is each request. For PostgreSQL, a call is named after the verb and the table of its SQL. For other
+// protocols, each write is a request, and the requests of a connection are numbered.
+//
+// Virtual time stands still while the client waits for a reply, unless [Server.Waiting] says that the server
+// makes it wait. If the search makes a call fail, or if the process ends, the connection is closed. The server
+// must then close its end too, which shows that it has finished the last request.
+//
+// The search stops with an error if the server is silent for ten seconds of real time without making the
+// client wait, or if a client of PostgreSQL uses TLS or LISTEN.
+func (s Server) Dialer(ctx context.Context) func(ctx context.Context, network, address string) (net.Conn, error) {
+	d := &dialer{server: s, process: simtest.ProcessOf(ctx), testCase: casetest.ProgramCaseOf(ctx)}
+	activity, existed := d.testCase.Shared.LoadOrStore(activityKey{}, new(signal))
+	d.activity = activity.(*signal)
+	if !existed {
+		// Some clients keep timers in a sync.Pool, and the use of a timer from an earlier case is a fatal
+		// error. Two collections empty every pool.
+		runtime.GC()
+		runtime.GC()
+	}
+	return d.dial
+}
+
+// activityKey is the key under which the connections of a case share dialer.activity.
+type activityKey struct{}
+
+// A dialer holds what the connections of one process have in common.
+type dialer struct {
+	server   Server
+	process  *simtest.Process
+	testCase *casetest.ProgramCase
+	// activity is notified when a server has acted on any connection of the case, which may end a wait.
+	activity *signal
+}
+
+func (d *dialer) dial(ctx context.Context, network, address string) (net.Conn, error) {
+	if !d.server.AllowRemote && !isLocal(network, address) {
+		return nil, d.abort(fmt.Errorf("the program dials %s, which is neither a loopback address nor a Unix socket. "+
+			"A search repeats the program's writes hundreds of times. If that server holds no real data, set Server.AllowRemote", address))
+	}
+	var c *conn
+	err := call(ctx, d.process, "connect", func(context.Context) error {
+		raw, err := net.Dial(network, address)
+		if err != nil {
+			return err
+		}
+		stream, ok := raw.(socket)
+		if !ok {
+			_ = raw.Close()
+			return d.abort(fmt.Errorf("the program dials the network %s, but the dialer supports only TCP and Unix sockets", network))
+		}
+		c = &conn{dialer: d, socket: stream}
+		return nil
+	})
+	if err != nil {
+		if c != nil { // only the reply was lost
+			_ = c.Close()
+		}
+		return nil, err
+	}
+	d.process.OnExit(func() { _ = c.Close() })
+	return c, nil
+}
+
+// abort stops the search with err, unless the case has ended. It returns err.
+func (d *dialer) abort(err error) error {
+	if d.testCase.T.Context().Err() == nil {
+		d.testCase.Abort(err)
+	}
+	return err
+}
+
+// isLocal reports whether the address is a Unix socket or a loopback address. It resolves no names.
+func isLocal(network, address string) bool {
+	if strings.HasPrefix(network, "unix") {
+		return true
+	}
+	host, _, _ := net.SplitHostPort(address)
+	ip, err := netip.ParseAddr(host)
+	return host == "localhost" || err == nil && ip.IsLoopback()
+}
+
+// DialFunc turns the result of [Server.Dialer] into a value with dial methods, which clients such as lib/pq need.
+type DialFunc func(ctx context.Context, network, address string) (net.Conn, error)
+
+// DialContext calls f.
+func (f DialFunc) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
+	return f(ctx, network, address)
+}
+
+// Dial calls f with a context that is never canceled.
+func (f DialFunc) Dial(network, address string) (net.Conn, error) {
+	return f(context.Background(), network, address)
+}
+
+// DialTimeout is like Dial. It ignores the timeout, because a connect takes no virtual time.
+func (f DialFunc) DialTimeout(network, address string, _ time.Duration) (net.Conn, error) {
+	return f.Dial(network, address)
+}

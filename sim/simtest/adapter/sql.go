@@ -1,0 +1,291 @@
+package adapter
+
+import (
+	"context"
+	"database/sql/driver"
+	"errors"
+	"syscall"
+
+	"github.com/jobsim/jobsim/sim/simtest"
+)
+
+// Connector returns a connector for [database/sql.OpenDB] that opens the database dsn with the driver d.
+// ctx must be the context of Program.Main. The driver must not use the network; for a driver that does,
+// see [Server.Dialer].
+//
+// Each connect, begin, commit, rollback and ping is a call, and so is each execution of a statement,
+// prepared or not. A query reads its first result set in full during its call. If the search makes a call
+// fail, or if the process ends, the connection is closed and its transaction is rolled back.
+func Connector(ctx context.Context, d driver.Driver, dsn string) driver.Connector {
+	return &connector{process: simtest.ProcessOf(ctx), driver: d, dsn: dsn}
+}
+
+type connector struct {
+	process *simtest.Process
+	driver  driver.Driver
+	dsn     string
+}
+
+func (c *connector) Driver() driver.Driver { return c.driver }
+
+func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
+	conn := &sqlConn{process: c.process, lock: make(chan struct{}, 1), statements: map[*sqlStmt]bool{}}
+	err := conn.call(ctx, "connect", func(context.Context) error {
+		inner, err := c.driver.Open(c.dsn)
+		if err == nil {
+			conn.inner = inner
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	c.process.OnExit(func() { _ = conn.Close() })
+	return conn, nil
+}
+
+// A sqlConn wraps a connection of the user's driver.
+type sqlConn struct {
+	process *simtest.Process
+	// lock guards the other fields, because the end of the process closes the connection at any time. It is a
+	// channel, so that virtual time can pass while the driver sleeps.
+	lock       chan struct{}
+	inner      driver.Conn
+	tx         driver.Tx // the open transaction, or nil
+	statements map[*sqlStmt]bool
+	closed     bool
+}
+
+// use calls f with the lock held. If the connection is closed, it returns [driver.ErrBadConn] instead.
+func (c *sqlConn) use(f func() error) error {
+	c.lock <- struct{}{}
+	defer func() { <-c.lock }()
+	if c.closed {
+		return driver.ErrBadConn
+	}
+	return f()
+}
+
+// call makes a call whose effect uses the connection. It closes the connection if the call is made to fail.
+func (c *sqlConn) call(ctx context.Context, name string, effect func(context.Context) error) error {
+	err := call(ctx, c.process, name, func(ctx context.Context) error {
+		return c.use(func() error { return effect(ctx) })
+	})
+	if errors.Is(err, syscall.ECONNRESET) {
+		_ = c.Close()
+	}
+	return err
+}
+
+// Close also ends the transaction and the statements, because SQLite keeps its locks while they are open.
+func (c *sqlConn) Close() error {
+	var err error
+	_ = c.use(func() error {
+		c.closed = true
+		for s := range c.statements {
+			_ = s.inner.Close()
+		}
+		if c.tx != nil {
+			_ = c.tx.Rollback()
+		}
+		if c.inner != nil {
+			err = c.inner.Close()
+		}
+		return nil
+	})
+	return err
+}
+
+func (c *sqlConn) IsValid() bool {
+	return c.use(func() error {
+		if v, ok := c.inner.(driver.Validator); ok && !v.IsValid() {
+			return driver.ErrBadConn
+		}
+		return nil
+	}) == nil
+}
+
+func (c *sqlConn) ResetSession(ctx context.Context) error {
+	return c.use(func() error {
+		if r, ok := c.inner.(driver.SessionResetter); ok {
+			return r.ResetSession(ctx)
+		}
+		return nil
+	})
+}
+
+func (c *sqlConn) CheckNamedValue(v *driver.NamedValue) error {
+	if checker, ok := c.inner.(driver.NamedValueChecker); ok {
+		return checker.CheckNamedValue(v)
+	}
+	return driver.ErrSkip
+}
+
+func (c *sqlConn) Ping(ctx context.Context) error {
+	return c.call(ctx, "ping", func(ctx context.Context) error {
+		if p, ok := c.inner.(driver.Pinger); ok {
+			return p.Ping(ctx)
+		}
+		return nil
+	})
+}
+
+func (c *sqlConn) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
+	inner, ok := c.inner.(driver.ExecerContext)
+	if !ok {
+		return nil, driver.ErrSkip // database/sql then prepares a statement
+	}
+	return c.exec(ctx, query, func(ctx context.Context) (driver.Result, error) { return inner.ExecContext(ctx, query, args) })
+}
+
+func (c *sqlConn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
+	inner, ok := c.inner.(driver.QueryerContext)
+	if !ok {
+		return nil, driver.ErrSkip
+	}
+	return c.query(ctx, query, func(ctx context.Context) (driver.Rows, error) { return inner.QueryContext(ctx, query, args) })
+}
+
+// exec makes the call for a statement that returns no rows.
+func (c *sqlConn) exec(ctx context.Context, query string, run func(context.Context) (driver.Result, error)) (driver.Result, error) {
+	var result driver.Result
+	err := c.call(ctx, statementName(query), func(ctx context.Context) (err error) {
+		result, err = run(ctx)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return result, nil
+}
+
+// query makes the call for a statement that returns rows.
+func (c *sqlConn) query(ctx context.Context, query string, run func(context.Context) (driver.Rows, error)) (driver.Rows, error) {
+	var rows driver.Rows
+	err := c.call(ctx, statementName(query), func(ctx context.Context) error {
+		inner, err := run(ctx)
+		if err == nil {
+			rows = readRows(inner)
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return rows, nil
+}
+
+func (c *sqlConn) Begin() (driver.Tx, error) {
+	return c.BeginTx(context.Background(), driver.TxOptions{})
+}
+
+func (c *sqlConn) BeginTx(ctx context.Context, options driver.TxOptions) (driver.Tx, error) {
+	err := c.call(ctx, "begin", func(ctx context.Context) (err error) {
+		var tx driver.Tx
+		if inner, ok := c.inner.(driver.ConnBeginTx); ok {
+			tx, err = inner.BeginTx(ctx, options)
+		} else if options != (driver.TxOptions{}) {
+			err = errors.New("the driver does not support transaction options")
+		} else {
+			//lint:ignore SA1019 The driver has no other method.
+			tx, err = c.inner.Begin()
+		}
+		if err == nil {
+			c.tx = tx
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return sqlTx{c}, nil
+}
+
+// A sqlTx is the open transaction of a connection.
+type sqlTx struct{ conn *sqlConn }
+
+func (t sqlTx) Commit() error   { return t.end("commit", driver.Tx.Commit) }
+func (t sqlTx) Rollback() error { return t.end("rollback", driver.Tx.Rollback) }
+
+func (t sqlTx) end(name string, method func(driver.Tx) error) error {
+	return t.conn.call(context.Background(), name, func(context.Context) error {
+		tx := t.conn.tx
+		t.conn.tx = nil
+		return method(tx)
+	})
+}
+
+func (c *sqlConn) Prepare(query string) (driver.Stmt, error) {
+	return c.PrepareContext(context.Background(), query)
+}
+
+// PrepareContext makes no call, because preparing a statement has no effect.
+func (c *sqlConn) PrepareContext(ctx context.Context, query string) (driver.Stmt, error) {
+	s := &sqlStmt{conn: c, query: query}
+	err := c.use(func() (err error) {
+		if inner, ok := c.inner.(driver.ConnPrepareContext); ok {
+			s.inner, err = inner.PrepareContext(ctx, query)
+		} else {
+			s.inner, err = c.inner.Prepare(query)
+		}
+		if err == nil {
+			s.inputs = s.inner.NumInput()
+			c.statements[s] = true
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// A sqlStmt wraps a prepared statement of the user's driver.
+type sqlStmt struct {
+	conn   *sqlConn
+	inner  driver.Stmt
+	query  string
+	inputs int
+}
+
+func (s *sqlStmt) NumInput() int { return s.inputs }
+
+func (s *sqlStmt) Close() error {
+	return s.conn.use(func() error {
+		delete(s.conn.statements, s)
+		return s.inner.Close()
+	})
+}
+
+func (s *sqlStmt) ExecContext(ctx context.Context, args []driver.NamedValue) (driver.Result, error) {
+	return s.conn.exec(ctx, s.query, func(ctx context.Context) (driver.Result, error) {
+		if inner, ok := s.inner.(driver.StmtExecContext); ok {
+			return inner.ExecContext(ctx, args)
+		}
+		//lint:ignore SA1019 The driver has no other method.
+		return s.inner.Exec(valuesOf(args))
+	})
+}
+
+func (s *sqlStmt) QueryContext(ctx context.Context, args []driver.NamedValue) (driver.Rows, error) {
+	return s.conn.query(ctx, s.query, func(ctx context.Context) (driver.Rows, error) {
+		if inner, ok := s.inner.(driver.StmtQueryContext); ok {
+			return inner.QueryContext(ctx, args)
+		}
+		//lint:ignore SA1019 The driver has no other method.
+		return s.inner.Query(valuesOf(args))
+	})
+}
+
+// Exec and Query complete driver.Stmt. Package database/sql calls the methods with a context instead.
+func (s *sqlStmt) Exec([]driver.Value) (driver.Result, error) { return nil, errors.ErrUnsupported }
+func (s *sqlStmt) Query([]driver.Value) (driver.Rows, error)  { return nil, errors.ErrUnsupported }
+
+// valuesOf returns the arguments without their names.
+func valuesOf(args []driver.NamedValue) []driver.Value {
+	values := make([]driver.Value, len(args))
+	for i, arg := range args {
+		values[i] = arg.Value
+	}
+	return values
+}

@@ -1,0 +1,41 @@
+package adapter
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestStatementName(t *testing.T) {
+	for _, c := range []struct{ sql, want string }{
+		{"BEGIN ISOLATION LEVEL SERIALIZABLE", "begin"},
+		{"-- name: Pay :exec\nUPDATE ONLY accounts SET note = 'secret'", "update accounts"},
+		{`INSERT OR IGNORE INTO "shop"."Orders"(id) VALUES ($1)`, "insert shop.orders"},
+		{"delete from `t` where id = ?", "delete t"},
+		{"select extract(year from d), a is distinct from \"secret\" from t for update", "select t"},
+		{"select 'from secret', 'it''s from secret', $$ from secret $$, $x$ $$ from secret $x$ from t", "select t"},
+		{`select 'it\'s from secret' from t`, "select"},
+		{"select /* a /* b */ from secret */ 1", "select"},
+		{"select pg_advisory_lock(42)", "select pg_advisory_lock"},
+		{"select count(*) from t", "select t"},
+		{"select 42", "select"},
+		{"select * from (select 1) as x", "select"},
+		{"select * from 'secret'", "select"},
+		{"with due as (select id from a) update b set x = 1", "update b"},
+		{"create table if not exists t (x text default 'secret')", "create table t"},
+		{"create unique index concurrently i on t (x)", "create index i"},
+		{"drop table if exists t", "drop table t"},
+		{"create user type password 'secret'", "create"},
+		{"alter role bob with password 'secret'", "alter"},
+		{"set password = secret", "set"},
+		{"truncate table t", "truncate t"},
+		{"copy t from '/secret'", "copy t"},
+		{"begin; update t set x = ';secret'; commit;", "begin; update t; commit"},
+		{"insert into t values (1); insert into t values (2)", "insert t"},
+		{"begin; delete from a; delete from b; commit", "begin; delete a; delete b; ..."},
+		{"'secret", "statement"},
+		{" -- nothing", "empty statement"},
+	} {
+		assert.Equal(t, c.want, statementName(c.sql), c.sql)
+	}
+}

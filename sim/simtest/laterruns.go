@@ -1,0 +1,126 @@
+package simtest
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/explore"
+)
+
+// jobCreationTime is how long a case waits for the CronJob controller to create the Job of a scheduled time.
+const jobCreationTime = 10 * time.Second
+
+// LaterRuns returns how the later runs of a CronJob have ended; see [Scenario.LaterRuns]. t must be the
+// t of a [Program] during its Check.
+//
+// There is one result for each scheduled time after the first Job's, in order. That includes the times
+// that came while the first Job was unfinished. If a time got no Job, its result has an empty Status.
+func LaterRuns(t testing.TB) []sim.Result {
+	t.Helper()
+	results, ok := t.Context().Value(laterRunsKey{}).(*[]sim.Result)
+	if !ok || *results == nil {
+		t.Fatal("jobsim: simtest.LaterRuns works only in Program.Check, and only if Scenario.LaterRuns is set")
+	}
+	return slices.Clone(*results)
+}
+
+// laterRunsKey is the context key of a case's *[]sim.Result, which is set just before Program.Check.
+type laterRunsKey struct{}
+
+// allRunsAreOver reports whether the fate of the Job is known. For a CronJob, that is its first Job and
+// the Jobs of the later runs that the scenario asks for.
+func (cr *caseRun) allRunsAreOver() bool {
+	if cr.laterTimes == nil {
+		if !cr.trial.Over(cr.jobID) { // for example, the Job has ended, or can never end
+			return false
+		}
+		cr.laterTimes = cr.chooseLaterTimes()
+	}
+	if len(cr.laterTimes) == 0 {
+		return true
+	}
+	lastTime := cr.laterTimes[len(cr.laterTimes)-1]
+	nextTaskTime, _ := cr.cluster.Next()
+	if cr.cluster.Start().Add(nextTaskTime).Before(lastTime.Add(jobCreationTime)) {
+		return false
+	}
+	ids := []explore.ID{cr.jobID}
+	for _, at := range cr.laterTimes {
+		if j := cr.cluster.Job(cr.jobID.Namespace, cr.jobNameAt(at)); j != nil {
+			ids = append(ids, explore.ID{Kind: job.Kind, Namespace: j.Namespace, Name: j.Name})
+		}
+	}
+	return cr.trial.Over(ids...)
+}
+
+// chooseLaterTimes is called once the fate of the first Job is known. It returns the further scheduled
+// times that the case must cover: those during that Job, and Scenario.LaterRuns more. It returns nil if
+// there are none.
+func (cr *caseRun) chooseLaterTimes() []time.Time {
+	if cr.laterRuns == 0 {
+		return nil
+	}
+	outcomes, err := cr.trial.Outcomes(cr.jobID)
+	if err != nil {
+		cr.abort(err)
+		return nil
+	}
+	first := outcomes[0]
+	if first.Scheduled.IsZero() { // the CronJob never creates a Job
+		return nil
+	}
+	end := cr.cluster.Now()
+	if first.Ended > 0 {
+		end = cr.cluster.Start().Add(first.Ended)
+	}
+	rules := cr.config.CronJobController
+	cron := cr.objects[cr.jobIndex].(*cronjob.CronJob)
+	during := firstrun.Scheduled(rules, cron, first.Scheduled, end.Add(time.Nanosecond), math.MaxInt)
+	after := firstrun.Scheduled(rules, cron, end, end.Add(sim.DefaultMaxTime), cr.laterRuns)
+	return append(during, after...)
+}
+
+// jobNameAt returns the name of the Job that the CronJob creates for a scheduled time.
+func (cr *caseRun) jobNameAt(scheduled time.Time) string {
+	return fmt.Sprint(cr.jobID.Name, "-", scheduled.Unix()/60)
+}
+
+// laterRunResults returns the results for [LaterRuns], or nil if the scenario asks for no later runs.
+func (cr *caseRun) laterRunResults() []sim.Result {
+	if cr.laterRuns == 0 {
+		return nil
+	}
+	results := []sim.Result{}
+	for _, at := range cr.laterTimes {
+		r := cr.cluster.Result(cr.jobID.Namespace, cr.jobNameAt(at))
+		if r.Status == "" {
+			r.Explanation = []string{fmt.Sprintf("No Job was created for %s.", at.Format(time.RFC3339))}
+		}
+		results = append(results, r)
+	}
+	return results
+}
+
+// describeLaterRuns returns a line for each of the last few results, or "" if there are no results.
+func describeLaterRuns(results []sim.Result) string {
+	const maxShown = 5
+	if len(results) == 0 {
+		return ""
+	}
+	text := "Later runs:"
+	if len(results) > maxShown {
+		text = fmt.Sprintf("The last %d of %d later runs:", maxShown, len(results))
+		results = results[len(results)-maxShown:]
+	}
+	for _, r := range results {
+		text += "\n  " + r.Explanation[0]
+	}
+	return text
+}

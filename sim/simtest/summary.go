@@ -1,0 +1,70 @@
+package simtest
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/explore"
+)
+
+// A caseSet holds the names of cases.
+type caseSet map[string]bool
+
+// among returns the names of the results that are in the set, in order.
+func (s caseSet) among(results []explore.Result) []string {
+	var names []string
+	for _, r := range results {
+		if s[r.Case] {
+			names = append(names, r.Case)
+		}
+	}
+	return names
+}
+
+// summary returns the text of the report, followed by notes about what the search could not cover.
+func (x *programSearch) summary(report explore.Report) string {
+	stuck := x.stuckStalls.among(report.Skipped)
+	if len(stuck) > 0 {
+		report.Exhaustive = false
+		// The report attributes skipped cases to the user's test, but runCase has skipped these.
+		report.Skipped = slices.DeleteFunc(slices.Clone(report.Skipped), func(r explore.Result) bool { return x.stuckStalls[r.Case] })
+	}
+	if !x.anyCallMade { // describeUntriedCalls gives the reason
+		report.Untried = slices.DeleteFunc(slices.Clone(report.Untried), isCallFault)
+	}
+	lines := strings.Split(report.String(), "\n")
+
+	if len(stuck) > 0 {
+		lines[0] += fmt.Sprintf(" Skipped %s in which a stall got stuck.", legible.Count(len(stuck), "case"))
+		lines = append(lines, fmt.Sprintf("A stall gets stuck, as in %s, if a goroutine waits for a mutex meanwhile, which stops virtual time. "+
+			"If the mutex is your own, use a channel as the lock.", stuck[0]))
+	}
+	if note := x.describeUntriedCalls(report); note != "" {
+		lines = append(lines, note)
+	}
+	if cases := x.ranOnAfterKill.among(report.Results); len(cases) > 0 {
+		lines = append(lines, fmt.Sprintf("In %s, such as %s, a killed process ran on to its end without a step. "+
+			"If it had an effect in that time, such as a write to a file, the kill did not stop it. Mark each effect with simtest.Step.",
+			legible.Count(len(cases), "case"), cases[0]))
+	}
+	if cases := x.leakedGoroutines.among(report.Results); len(cases) > 0 {
+		lines = append(lines, fmt.Sprintf("In %s, such as %s, a goroutine outlived its process and was left blocked. That affects no result.",
+			legible.Count(len(cases), "case"), cases[0]))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// describeUntriedCalls returns a note if a search has passed without making any call fail, and otherwise "".
+func (x *programSearch) describeUntriedCalls(report explore.Report) string {
+	isPassingSearch := report.Smallest == nil && len(report.Results) > 1
+	hasFailedCall := func(r explore.Result) bool { return slices.ContainsFunc(r.Disruptions, isCallFault) }
+	switch {
+	case !isPassingSearch || slices.ContainsFunc(report.Results, hasFailedCall):
+		return ""
+	case x.anyCallMade:
+		return fmt.Sprintf("No call could fail, because no case had the disruption %s or %s.", failsEarly, losesReply)
+	}
+	return "No call could fail, because the program took only plain steps. To test its error handling, use simtest.Call or package adapter."
+}
