@@ -91,12 +91,12 @@ func (c *cluster) identityArguments() []string {
 	return c.arguments(func(name string) bool { return slices.Contains(identityFlags, name) })
 }
 
-// listForDiagnose returns the JSON that kubectl get prints for Jobs, CronJobs, pods and events. It fails if
+// listForDiagnose returns the JSON that kubectl get prints for CronJobs, Jobs, pods and events. It fails if
 // it cannot list Jobs or requiredResource, which is the resource that the user asked about, if any. If it
 // cannot list another resource, it only prints a warning.
 func (c *cluster) listForDiagnose(requiredResource string) ([]byte, error) {
 	var objectsJSON []byte
-	for _, resource := range []string{jobs, cronJobs, pods, events} {
+	for _, resource := range []string{cronJobs, jobs, pods, events} { // owners first, so that each object that an owner names is listed
 		data, err := c.list(resource)
 		switch {
 		case err == nil:

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/jobsim/jobsim/sim/forecast"
@@ -41,11 +42,11 @@ func diagnose(args []string, stdout, stderr io.Writer) error {
 			return fmt.Errorf("--do: %w", err)
 		}
 	}
-	objectsJSON, err := cluster.listForDiagnose(resource)
-	if err != nil {
-		return err
+	f, err := cluster.forecast(resource, o)
+	if err == nil && lacksNewJob(f) { // a Job was created between two of the lists
+		cluster.stderr = io.Discard // the warnings have been printed
+		f, err = cluster.forecast(resource, o)
 	}
-	f, err := forecastOf(objectsJSON, o)
 	if err != nil {
 		return err
 	}
@@ -54,6 +55,20 @@ func diagnose(args []string, stdout, stderr io.Writer) error {
 	}
 	_, err = fmt.Fprintln(stdout, f.Text(*all, nil)) // nil means that lines are not wrapped
 	return err
+}
+
+// forecast lists the objects, and returns their forecast. resource is the resource that the user asked about, if any.
+func (c *cluster) forecast(resource string, o forecast.Options) (*forecast.Forecast, error) {
+	objectsJSON, err := c.listForDiagnose(resource)
+	if err != nil {
+		return nil, err
+	}
+	return forecastOf(objectsJSON, o)
+}
+
+// lacksNewJob reports whether pods or events were listed of a Job that is too new to have been listed itself.
+func lacksNewJob(f *forecast.Forecast) bool {
+	return slices.ContainsFunc(slices.Concat(f.MissingJobs, f.DeletedJobs), func(j forecast.MissingJob) bool { return j.JustStarted })
 }
 
 // forecastOf returns the forecast for the objects that kubectl get has just printed. If they include no Jobs,

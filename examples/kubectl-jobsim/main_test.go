@@ -3,22 +3,26 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
 
 // fakeKubectl logs its arguments, and lists one failed Job whose pod is gone. It refuses to list
-// the resource in FORBIDDEN, and fails for the resource in BROKEN.
+// the resource in FORBIDDEN, and fails for the resource in BROKEN. It lists the pod in POD, if any.
 const fakeKubectl = `#!/bin/sh
 echo "$*" >>"$CALLS"
 case $2 in
 "$FORBIDDEN") echo "Error from server (Forbidden): $2 is forbidden" >&2; exit 1 ;;
 "$BROKEN") echo "Error from server (Timeout)" >&2; exit 1 ;;
+pods) echo '{"kind": "List", "items": ['"$POD"']}' ;;
 jobs.batch) echo '{"kind": "List", "items": [{"apiVersion": "batch/v1", "kind": "Job",
 	"metadata": {"name": "pi", "creationTimestamp": "2020-01-01T00:00:00Z"},
 	"spec": {"backoffLimit": 0, "template": {"spec": {"restartPolicy": "Never", "containers": [{"name": "main", "image": "pi"}]}}},
@@ -53,6 +57,18 @@ func TestGlobalFlagsReachKubectl(t *testing.T) {
 		"--namespace=shop --request-timeout=5s --token=secret --v=2", calls[3])
 	assert.Contains(t, output, "--context test '--as=a b' --as-group=x '--as-group=y,z' --insecure-skip-tls-verify=true\n")
 	assert.NotContains(t, output, "secret")
+}
+
+func TestListsFitTogether(t *testing.T) {
+	for age, lists := range map[time.Duration]int{0: 2, time.Hour: 1} {
+		t.Setenv("POD", fmt.Sprintf(`{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "new-1", "creationTimestamp": %q,
+			"ownerReferences": [{"apiVersion": "batch/v1", "kind": "Job", "name": "new", "uid": "1", "controller": true}]},
+			"spec": {"containers": [{"name": "main", "image": "pi"}]}, "status": {"phase": "Pending"}}`, time.Now().Add(-age).Format(time.RFC3339)))
+		status, output, calls := invoke(t, "diagnose")
+		require.Zero(t, status, output)
+		ownersFirst := []string{"get cronjobs.batch -o json", "get jobs.batch -o json", "get pods -o json", "get events -o json"}
+		assert.Equal(t, slices.Repeat(ownersFirst, lists), calls, "the Job of a pod of age %s was not listed", age)
+	}
 }
 
 func TestArguments(t *testing.T) {

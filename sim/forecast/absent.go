@@ -5,12 +5,14 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/explain"
+	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
 // This file describes Jobs of which only pods or events are in the input.
@@ -56,7 +58,7 @@ func (s *simulator) isCoveredByCronJob(j MissingJob, likelyCronJob string) bool 
 	cronJobIsInInput := s.cronSnapshots[namespacedName{namespace: j.Namespace, name: likelyCronJob}] != nil
 	hasNumberSuffix := j.Name != likelyCronJob // a CronJob appends a number to the names of its Jobs
 	isRunOfCronJob := cronJobIsInInput && hasNumberSuffix
-	return isRunOfCronJob && j.Cause == nil
+	return isRunOfCronJob && j.Cause == nil && !j.JustStarted
 }
 
 // describeAbsentJob describes a Job that is not in the input, from its pods and events. It also records the
@@ -78,7 +80,7 @@ func (s *simulator) describeAbsentJob(id namespacedName, likelyCronJob string) M
 		cause = trace.Gone.Finding
 		l = append(l, explain.Gone(trace.Gone))
 	}
-	j := MissingJob{Namespace: id.namespace, Name: id.name, Cause: causeOf(cause), Explanation: l, Status: trace.Outcome}
+	j := MissingJob{Namespace: id.namespace, Name: id.name, Cause: causeOf(cause), Explanation: l, Status: trace.Outcome, JustStarted: s.hasJustStarted(id)}
 
 	p := reportPosition{sortTime: trace.Ended, causeKey: causeKey(cause.Cause)}
 	if p.causeKey == "" { // without a cause, group the Jobs by their CronJob and by why they ended
@@ -102,15 +104,34 @@ func (s *simulator) describeAbsentJob(id namespacedName, likelyCronJob string) M
 // events show, and likelyCronJob is the CronJob name that the Job's name suggests.
 func (s *simulator) describeAbsence(id namespacedName, likelyCronJob string, trace diagnosis.Trace) (l lines) {
 	name := displayName(id.namespace, id.name)
-	switch trace.Outcome {
-	case job.Complete:
+	switch {
+	case s.hasJustStarted(id):
+		l.add("Job %s has just started. It is not in the input, so its limits and outcome are unknown.", name)
+	case trace.Outcome == job.Complete:
 		l.add("Job %s completed at %s, and %s.", name, s.formatTime(trace.Ended), s.describeRemoval(id, likelyCronJob))
-	case job.Failed:
+	case trace.Outcome == job.Failed:
 		l.add("Job %s failed (%s) at %s, and %s.", name, trace.Reason, s.formatTime(trace.Ended), s.describeRemoval(id, likelyCronJob))
 	default:
 		l.add("Job %s is not in the input, so its limits and outcome are unknown.", name)
 	}
 	return l
+}
+
+// maxListingTime is how long it may take to list all kinds of objects.
+const maxListingTime = 15 * time.Second
+
+// hasJustStarted reports whether a Job that is not in the input created its first pod only seconds ago, and
+// nothing shows that it has ended or was deleted.
+func (s *simulator) hasJustStarted(id namespacedName) bool {
+	trace := s.events.Trace(id.namespace, id.name)
+	started := trace.Started
+	for _, p := range s.podsOfAbsentJobs[id] {
+		if !p.IsActive() || p.ControllerOf() == nil {
+			return false
+		}
+		started = history.Earlier(started, p.CreationTimestamp)
+	}
+	return trace.Outcome == "" && s.now.Sub(started) <= maxListingTime
 }
 
 // describeRemoval returns a phrase such as "was deleted by its CronJob's ...", which says why a finished

@@ -3,6 +3,7 @@ package forecast
 import (
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
@@ -27,7 +28,7 @@ func (j *inputJob) adapt(pods []*pod.Pod, events diagnosis.Events) {
 	// The diagnosis must see the objects before they are changed.
 	j.snapshot = diagnosis.NewSnapshot(j.Job, pods, events)
 	j.obstacle = j.snapshot.Obstacle()
-	j.assumeObstacleFixed = j.shouldAssumeObstacleFixed()
+	j.assumeObstacleFixed = j.isBlocked() && j.hasUserWorkload // a workload has no effect unless the containers can start
 
 	// An empty selector matches any labels, so the Job keeps all the pods that it owns.
 	j.Spec.ManualSelector = new(true)
@@ -53,40 +54,39 @@ func (j *inputJob) inferStartTime() {
 	}
 }
 
-// shouldAssumeObstacleFixed reports whether the forecast should assume that the obstacle that blocks the
-// Job's pods, such as a failing image pull, goes away now. It returns false if the Job is not blocked.
-func (j *inputJob) shouldAssumeObstacleFixed() bool {
-	if !j.isBlocked() {
-		return false
+// findLimits records how many of the Job's pods fit at once, unless the user has scripted the containers.
+func (j *inputJob) findLimits(now time.Time) {
+	if !j.hasUserWorkload {
+		j.limits = j.snapshot.Limits(now)
 	}
-	if j.hasUserWorkload { // Options.Workload scripts the containers, which has no effect unless they can start
-		return true
-	}
-	// A wait for quota or for a node may end by itself if the Job's own pods use up that capacity.
-	waitsForCapacity := j.obstacle.Kind == diagnosis.FailedCreate || j.obstacle.Kind == diagnosis.Unschedulable
-	holdsCapacity := j.snapshot.Missing.Active > 0 || slices.ContainsFunc(j.snapshot.Pods, isUnfinishedAndUnblocked)
-	return waitsForCapacity && holdsCapacity
 }
-
-// isUnfinishedAndUnblocked reports whether a pod has not ended and is not blocked.
-func isUnfinishedAndUnblocked(p diagnosis.SavedPod) bool { return isUnfinished(p) && !p.State.Blocks() }
 
 // isUnfinished reports whether a pod has not ended.
 func isUnfinished(p diagnosis.SavedPod) bool {
 	return p.State.Kind != "" // a pod that has ended has no State
 }
 
-// adaptPods changes the Job's pods so that a simulated cluster accepts them. It indexes the pods by name,
-// and records which pods the simulation must keep from starting.
+// adaptPods changes the Job's pods so that a simulated cluster accepts them. It indexes the pods by name.
 func (j *inputJob) adaptPods() {
 	j.podByName = map[string]*pod.Pod{}
-	j.podStaysBlocked = map[string]bool{}
+	j.podStates = map[string]diagnosis.Cause{}
 	for i, p := range j.pods {
-		staysBlocked := j.snapshot.Pods[i].State.Blocks() && !j.assumeObstacleFixed
-		adaptPod(p, staysBlocked)
+		adaptPod(p)
 		j.podByName[p.Name] = p
-		j.podStaysBlocked[p.Name] = staysBlocked
+		j.podStates[p.Name] = j.snapshot.Pods[i].State.Cause
 	}
+}
+
+// podsToImport returns the Job's pods for one simulation. A pod that stays without a node is made unschedulable.
+func (j *inputJob) podsToImport() []*pod.Pod {
+	pods := slices.Clone(j.pods)
+	for i, p := range pods {
+		if p.Spec.NodeName == "" && j.lasts(j.podStates[p.Name]) {
+			pods[i] = new(*p)
+			pods[i].Spec.NodeSelector = map[string]string{"kubernetes.io/hostname": "none"} // matches no node
+		}
+	}
+	return pods
 }
 
 // findContainers collects the containers of the Job's template and pods by name, and records which
@@ -139,14 +139,12 @@ func podsByIndex(pods []*pod.Pod) map[int][]*pod.Pod {
 }
 
 // adaptPod changes a pod from the input so that a simulated cluster accepts it. A scheduled pod moves to the
-// default node. If blocked is true, a pod that has no node yet is made unschedulable.
-func adaptPod(p *pod.Pod, blocked bool) {
+// default node.
+func adaptPod(p *pod.Pod) {
 	bound := p.Spec.NodeName != ""
 	clearSchedulingConstraints(&p.Spec)
 	if bound {
 		p.Spec.NodeName = sim.DefaultNode
-	} else if blocked {
-		p.Spec.NodeSelector = map[string]string{"kubernetes.io/hostname": "none"} // matches no node
 	}
 	if p.Spec.Extra != nil {
 		p.Spec.Extra.EphemeralContainers = "" // added by kubectl debug, but not allowed when creating a pod

@@ -44,6 +44,25 @@ func (j *inputJob) describeAssumptions() (l lines) {
 	return l
 }
 
+// describeLastingTrouble returns lines about the trouble in the input that the forecast assumes to go on: the
+// limits on the number of pods, and the containers that ignore SIGTERM.
+func (j *inputJob) describeLastingTrouble() (l lines) {
+	for _, limit := range j.limits {
+		subject := "The quota has"
+		if limit.Kind == diagnosis.Unschedulable {
+			subject = "The nodes have"
+		}
+		l.add("%s had room for only %s of the Job at a time, and the forecast assumes that this goes on.", subject, legible.Count(limit.Pods, "pod"))
+	}
+	for _, c := range containersOf(&j.Spec.Template.Spec) {
+		_, failsProbe := j.probeOrHookStops[c.Name]
+		if podName := j.ignoredTermIn[c.Name]; podName != "" && !failsProbe {
+			l.add("Container %s is assumed to ignore SIGTERM, because it ran to the end of its grace period in pod %s.", c.Name, podName)
+		}
+	}
+	return l
+}
+
 // describeAssumption returns the lines that state how the forecast assumes that the container c ends. src
 // is the source of that assumption. If the end comes from the manifest or from a guess of success, the
 // lines also say what could stop the container sooner, such as a failing probe.
@@ -88,12 +107,15 @@ func (j *inputJob) openingClause(forecast *Job, assumptionLines lines) string {
 	switch {
 	case forecast.Odds != nil:
 		return "In one of the simulations,"
-	case j.staysBlocked():
+	case j.isHalted(), j.troubleGoesOn() && len(assumptionLines) > 0:
 		return "If nothing changes,"
 	case len(assumptionLines) > 0 || j.dependsOnlyOnStops():
 		return "On that basis," + j.ifFixedClause(forecast)
 	case j.hasUserWorkload:
 		return "With this workload," + j.ifFixedClause(forecast)
+	}
+	if len(j.limits) > 0 || j.staysBlocked() {
+		return j.openingFromPastRuns() + " and if nothing changes,"
 	}
 	return j.openingFromPastRuns() + j.ifFixedClause(forecast)
 }

@@ -103,11 +103,11 @@ func (w *forecastWorkload) countRestartAndCheckLimit(a workload.Attempt, j *inpu
 // blocks it in the input, such as a failing image pull, is assumed to last.
 func (j *inputJob) isKeptFromStarting(a workload.Attempt) bool {
 	p := j.podByName[a.Pod]
-	if p == nil { // a new pod is blocked by the same problem as the pods in the input
+	if p == nil || p.Spec.NodeName == "" { // a pod that gets a node meets the same problem as the pods in the input
 		return j.staysBlocked()
 	}
 	isRunning := statusOf(p, a.Container).State.Running != nil
-	return j.podStaysBlocked[a.Pod] && !isRunning
+	return j.lasts(j.podStates[a.Pod]) && !isRunning
 }
 
 // resumedRun reports whether the attempt a continues from the input, which means that it is the latest run
@@ -155,8 +155,13 @@ func (w *forecastWorkload) outcomeWithoutStop(a workload.Attempt, j *inputJob, e
 	}
 	o, src := j.inferOutcome(a.Container, a.Index)
 	o.FollowTerm = true // respond to SIGTERM as the container's command does
-	o.Health = j.commandFactsOf(a).health
-	// If the script sets a response to SIGTERM or to probes, that response overrides the two lines above.
+	if j.ignoredTermIn[a.Container] != "" {
+		o.Term = &workload.Termination{Ignore: true}
+	}
+	if !j.assumeProbesFixed {
+		o.Health = j.commandFactsOf(a).health
+	}
+	// If the script sets a response to SIGTERM or to probes, that response overrides the lines above.
 	return firstrun.WithResponses(o, fromUser), src
 }
 

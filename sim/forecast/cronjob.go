@@ -8,6 +8,7 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
@@ -176,12 +177,42 @@ func missedSeveralRuns(snapshot *diagnosis.CronSnapshot) bool {
 // describeMissingActiveJobs returns a phrase for each Job that a CronJob lists as active, but that is not in the input.
 func (s *simulator) describeMissingActiveJobs(cj *cronjob.CronJob) (l lines) {
 	for _, ref := range cj.Status.Active {
-		if !s.hasJob(cj.Namespace, ref.Name) {
+		switch id := (namespacedName{namespace: cj.Namespace, name: ref.Name}); {
+		case s.hasJob(cj.Namespace, ref.Name):
+		case s.hasJustCreated(cj, id):
+			l.add("has just started Job %s, which is not in the input", ref.Name)
+		case s.hasActivePod(id):
+			l.add("has an active Job, %s, of which the input has only pods", ref.Name)
+		default:
 			l.add("lists an active Job, %s, that is not in the input. The forecast assumes that it has ended; if not, concurrencyPolicy %s applies",
 				ref.Name, cj.Spec.ConcurrencyPolicy)
 		}
 	}
 	return l
+}
+
+// hasJustCreated reports whether a CronJob created a Job that is not in the input only seconds ago.
+func (s *simulator) hasJustCreated(cj *cronjob.CronJob, id namespacedName) bool {
+	snapshot := s.cronSnapshots[namespacedName{namespace: cj.Namespace, name: cj.Name}]
+	isLatestRun := id.name == snapshot.JobName(snapshot.Last)
+	hasEnded := s.events.Trace(id.namespace, id.name).Outcome != ""
+	return s.hasJustStarted(id) || isLatestRun && !hasEnded && s.now.Sub(snapshot.Last) <= maxListingTime
+}
+
+// hasActivePod reports whether the input has an active pod of a Job that is not in the input.
+func (in *input) hasActivePod(id namespacedName) bool {
+	return slices.ContainsFunc(in.podsOfAbsentJobs[id], (*pod.Pod).IsActive)
+}
+
+// hasUnlistedJob reports whether a CronJob has a Job that is still active, but is not in the input.
+func (s *simulator) hasUnlistedJob(cj *cronjob.CronJob) bool {
+	for _, ref := range cj.Status.Active {
+		id := namespacedName{namespace: cj.Namespace, name: ref.Name}
+		if !s.hasJob(id.namespace, id.name) && (s.hasJustCreated(cj, id) || s.hasActivePod(id)) {
+			return true
+		}
+	}
+	return false
 }
 
 // describeNextRun returns phrases, such as "skips its run at 03:00:00", that say when the CronJob creates
@@ -203,7 +234,7 @@ func (s *simulator) describeNextRun(forecast CronJob, snapshot *diagnosis.CronSn
 	}
 	skipIsUncertain := waitsForJob && endIsUnknown
 	switch {
-	case forecast.Skipped && skipIsUncertain:
+	case forecast.Skipped && skipIsUncertain, waitsForJob && s.hasUnlistedJob(snapshot.CronJob):
 		l.add("starts its next Job %s if its current Job has finished by then (concurrencyPolicy: Forbid)", s.formatFuture(forecast.Scheduled))
 	case forecast.Skipped:
 		l.add("skips its run %s%s", s.formatFuture(forecast.Scheduled), because)

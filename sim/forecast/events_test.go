@@ -66,7 +66,7 @@ func TestEvents(t *testing.T) {
 			"refusal passed": {active + running + refused, "", "running since", "refused"},
 			"earlier Job":    {jobDoc("", "") + event("kind: Job, name: j, uid: old", "FailedCreate", "no", 0, 9), "", "lacked a pod for 30m", "refused"},
 			"partly refused": {jobDoc("parallelism: 2,", "active: 1") + running + event(ofJob, "FailedCreate", "(combined from similar events): Error creating: no quota", 0, 29),
-				"FailedCreate", "For 20m, the API server has refused to create its pods: no quota.", "If nothing changes"},
+				"FailedCreate", "For 20m, the API server has refused to create its pods: no quota.", "never ends"},
 			"refused to the end": {failed(deadline, "DeadlineExceeded", 0) + refused, "FailedCreate", "For the last 10m, the API server refused", "Note"},
 			"mount": {active + creating + mount + event(ofPod, "Scheduled", "", 0, 0) + event(ofPod, "FailedMount", "Unable to attach or mount volumes: timed out", 2, 29),
 				"FailedMount", "Pending for 30m, and is waiting in ContainerCreating for a volume (FailedMount: no secret).\nIf nothing changes, the Job never ends.", "completes"},

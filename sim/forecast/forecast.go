@@ -92,8 +92,16 @@ type Job struct {
 	// Cause is what holds the Job up or, failing that, the main reason why its attempts have failed.
 	// It is nil if the export shows neither.
 	Cause *Cause `json:"cause,omitempty"`
-	// IfFixed reports whether the forecast assumes that whatever holds the Job up is fixed now.
+	// IfFixed reports whether the forecast assumes that whatever holds the Job up is fixed now. It does so
+	// only for a Job that [Options.Workload] covers, or that is Overdue. Otherwise the trouble goes on.
 	IfFixed bool `json:"ifFixed,omitempty"`
+	// AfterFix is what happens instead if that trouble ends now. It is nil if there is no such trouble, if
+	// a fix changes nothing, or if the input does not show how the Job would end.
+	AfterFix *Outcome `json:"afterFix,omitempty"`
+	// DependsOn is empty unless the input cannot decide the outcome. It then names the unknown: RunTime,
+	// StartupProbe, SIGTERM, SharedProcessNamespace or OtherPods. Status and End rest on an assumption
+	// about it, which Explanation states. Later releases may add values.
+	DependsOn string `json:"dependsOn,omitempty"`
 	// Explanation holds the forecast as lines of text. Their wording may change between releases.
 	Explanation []string `json:"explanation"`
 	// NextStep is a kubectl command, quoted for a shell, that shows more about a problem. It is empty if there is no problem.
@@ -102,6 +110,14 @@ type Job struct {
 	Overdue bool `json:"overdue,omitempty"`
 	// NotSimulated is the error that kept jobsim from simulating the Job, if any. There is then no prediction.
 	NotSimulated string `json:"notSimulated,omitempty"`
+}
+
+// Outcome says how and when a Job ends. Its fields are as in [Job].
+type Outcome struct {
+	// Status and Reason say how the Job ends, and End says when.
+	Status job.ConditionType `json:"status"`
+	Reason string            `json:"reason,omitempty"`
+	End    time.Time         `json:"end"`
 }
 
 // Cause says why a Job waits or why its attempts failed.
@@ -151,6 +167,8 @@ type MissingJob struct {
 	// Status is the outcome, or empty if no event reports it. NextStep is as in [Job].
 	Status   job.ConditionType `json:"status,omitempty"`
 	NextStep string            `json:"nextStep,omitempty"`
+	// JustStarted reports whether the Job is only seconds old, so that it may have been created after the Jobs were listed.
+	JustStarted bool `json:"justStarted,omitempty"`
 }
 
 // CronJob is the forecast for one CronJob.
@@ -207,6 +225,8 @@ func Read(o Options, exports ...io.Reader) (*Forecast, error) {
 		return nil, err
 	}
 	for _, j := range in.jobs {
+		j.findLimits(now)
+		j.learnFromStops(now)
 		j.findStops(now)
 		j.moveLostPods(now)
 	}

@@ -53,10 +53,11 @@ func TestFailedPodsThatAreGone(t *testing.T) {
 			Next: kubectl get events --field-selector involvedObject.name=j-1 -n default`},
 		"stopped": {input: failedOnce.yaml() + first + event("Pod/j-1/main", "Killing", "Stopping container main", 10), now: 30, want: `
 			Job j has had 1 failed pod. It gives up at 2 failed pods.
+			Pod j-1 was stopped from outside, so it was probably evicted or deleted, for example by a drain of its node.
 			Container main is assumed to succeed after 5s; use --do to say how it ends.
 			On that basis, the Job completes at 10:00:36 (in 6s), after 1 more attempt.
 			Note: The status counts 1 finished pod that the input does not have, so the current back-off may be wrong.
-			Next: kubectl describe job/j -n default`},
+			Next: kubectl get events --field-selector involvedObject.name=j-1 -n default`},
 		"over its storage limit": {input: failedOnce.yaml() + first + event("Pod/j-1", "Evicted", "Container main exceeded its local ephemeral storage limit", 10), now: 30, want: `
 			Job j has had 1 failed pod. It gives up at 2 failed pods.
 			Pod j-1 is not in the input, but its events end with Evicted: Container main exceeded its local ephemeral storage limit.

@@ -78,8 +78,12 @@ type inputJob struct {
 	// it has been fixed.
 	obstacle            diagnosis.Finding
 	assumeObstacleFixed bool
-	// podStaysBlocked says, by pod name, whether the simulations keep the pod from starting.
-	podStaysBlocked map[string]bool
+	// limits holds the limits on the number of the Job's pods that the simulations keep.
+	limits []diagnosis.Limit
+	// rival names another Job whose pods may use up the room that this Job lacks, or is "".
+	rival string
+	// podStates holds what each pod is doing, by pod name.
+	podStates map[string]diagnosis.Cause
 	// exceededEstimates lists the pods with a container that has run longer than expected. It maps the pod's
 	// name to a description of the expected run time.
 	exceededEstimates map[string]string
@@ -108,6 +112,8 @@ type inputJob struct {
 	simulationCutOffAt time.Time
 	// simulatedDecision is the condition that decides the outcome in the first simulation, or nil.
 	simulatedDecision *job.Condition
+	// simulatedSuccesses is the number of succeeded pods at the end of the first simulation.
+	simulatedSuccesses int32
 
 	// stopsByPod holds the containers that the kubelet stops, by pod name.
 	stopsByPod map[string][]diagnosis.Stop
@@ -115,6 +121,15 @@ type inputJob struct {
 	probeOrHookStops map[string]diagnosis.Stop
 	// probesAssumedToPass lists the failing probes that are assumed to pass before they stop their containers.
 	probesAssumedToPass []diagnosis.Stop
+	// pastProbeStops holds the latest past stop of each container whose probe has never passed, by container name.
+	pastProbeStops map[string]diagnosis.Stop
+	// ignoredTermIn names a pod in which a container has ignored SIGTERM, by container name.
+	ignoredTermIn map[string]string
+	// assumeProbesFixed makes all probes and hooks pass from now on. assumeStartupFails makes a failing
+	// startup probe keep failing.
+	assumeProbesFixed, assumeStartupFails bool
+	// failingStartupForecast is the result of the simulation with assumeStartupFails, or nil if the outcome is the same.
+	failingStartupForecast *Job
 	// commandFactsCache holds the results of commandFactsOf, by container name.
 	commandFactsCache map[string]commandFacts
 	// hasUnknownTermResponse is set if nothing says how some container responds to SIGTERM.
@@ -317,5 +332,23 @@ func (j *inputJob) waitsFor() diagnosis.Kind {
 // isBlocked reports whether the input shows that a pod of the Job cannot be created or cannot start.
 func (j *inputJob) isBlocked() bool { return j.obstacle.Kind != "" }
 
-// staysBlocked reports whether the Job is blocked, and the forecast assumes that it remains so.
-func (j *inputJob) staysBlocked() bool { return j.isBlocked() && !j.assumeObstacleFixed }
+// staysBlocked reports whether the forecast assumes that no new pod of the Job can start.
+func (j *inputJob) staysBlocked() bool {
+	podStaysBlocked := func(p diagnosis.SavedPod) bool { return j.lasts(p.State.Cause) }
+	return j.isBlocked() && (j.lasts(j.obstacle.Cause) || slices.ContainsFunc(j.snapshot.Pods, podStaysBlocked))
+}
+
+// isHalted reports whether a lasting obstacle keeps the Job from completing, whatever its other pods do.
+func (j *inputJob) isHalted() bool {
+	// A Job without completions can do without a pod that was refused, but waits for each pod that exists.
+	needsBlockedPod := j.Spec.SuccessPolicy == nil && (j.Spec.Completions != nil || j.obstacle.Pod != "")
+	runsContainers := len(j.outcomeSources) > 0
+	return j.staysBlocked() && (needsBlockedPod || !runsContainers)
+}
+
+// lasts reports whether c keeps a pod from being created or started, and the forecast assumes that it
+// always will. A wait for the room that the Job's own pods take up does not last.
+func (j *inputJob) lasts(c diagnosis.Cause) bool {
+	isLimit := c.IsShortage() && slices.ContainsFunc(j.limits, func(l diagnosis.Limit) bool { return l.Kind == c.Kind })
+	return c.Blocks() && !j.assumeObstacleFixed && !isLimit
+}

@@ -19,6 +19,9 @@ func (s *simulator) describeJob(forecast *Job, j *inputJob) {
 	if cause.Kind == "" {
 		cause = j.failingProbeOrHook()
 	}
+	if cause.Kind == "" && len(j.limits) > 0 {
+		cause = j.limits[0].Finding
+	}
 	// A slow init container counts as a cause only if the forecast cannot tell when it ends.
 	mayRunForever := forecast.End.IsZero() || j.endlessInitContainer() != ""
 	if cause.Kind == "" && mayRunForever {

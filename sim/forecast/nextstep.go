@@ -7,6 +7,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 )
 
@@ -23,6 +24,10 @@ func (s *simulator) nextStep(namespace, kind, name string, pods []*pod.Pod, c di
 	case diagnosis.FailedCreate:
 		if c.BlamesQuota() {
 			return s.kubectl(namespace, "describe", "resourcequota")
+		}
+	case diagnosis.Drained, diagnosis.Deleted:
+		if node := c.Detail; node != "" { // the node's events show whether it was drained
+			return s.kubectl(sim.DefaultNamespace, argsForEvents(node)...)
 		}
 	case diagnosis.Suspended:
 		if queue := c.Detail; queue != "" {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
@@ -32,21 +33,21 @@ func (s *simulator) describeFuture(forecast *Job, j *inputJob, overdue diagnosis
 	}
 
 	var assumptionLines lines
-	if !j.staysBlocked() { // the containers of a blocked Job do not run
+	if !j.isHalted() {
 		assumptionLines = j.describeAssumptions()
+		l = slices.Concat(l, j.describeLastingTrouble(), assumptionLines)
 	}
-	l = append(l, assumptionLines...)
 	if shouldHaveEnded {
 		return l
 	}
 	if unknownEnd := j.describeUnknownEnd(forecast, assumptionLines); len(unknownEnd) > 0 {
-		return append(l, unknownEnd...)
+		return slices.Concat(l, unknownEnd, s.describeVariants(forecast, j))
 	}
 	openingClause := j.openingClause(forecast, assumptionLines)
 	if j.hasLostPods() {
 		openingClause += " and if the node stays lost,"
 	}
-	return slices.Concat(l, j.describeOdds(forecast), s.describeOutcome(forecast, j, openingClause))
+	return slices.Concat(l, j.describeOdds(forecast), s.describeOutcome(forecast, j, openingClause), s.describeVariants(forecast, j))
 }
 
 // knowsNextAttempt reports whether the forecast has a next attempt, and its time is reliable enough to
@@ -120,8 +121,12 @@ func (j *inputJob) describeDelayAfterFailure(nextAttemptAt time.Time) string {
 // Job never ends because the input does not show when a container exits. assumptionLines holds the
 // preceding lines about the containers. They already say what is unknown about a regular container.
 func (j *inputJob) describeUnknownEnd(forecast *Job, assumptionLines lines) (l lines) {
-	if forecast.Odds != nil || j.staysBlocked() { // the report states the odds or the obstacle instead
+	if forecast.Odds != nil || j.isHalted() { // the report states the odds or the obstacle instead
 		return nil
+	}
+	if container := j.stoppableContainer(); container != "" {
+		l.add("The Job's end is unknown, because the containers share a process namespace. It depends on whether another container stops container %s.", container)
+		return l
 	}
 	// A simulation that was cut off still had changes ahead. One that stopped by itself without an end has none.
 	neverEnds := forecast.End.IsZero() && j.simulationCutOffAt.IsZero()
@@ -150,6 +155,9 @@ func (j *inputJob) describeOdds(forecast *Job) (l lines) {
 // sentence begins with openingClause, such as "If nothing changes,".
 func (s *simulator) describeOutcome(forecast *Job, j *inputJob, openingClause string) (l lines) {
 	l.add("%s the Job %s.", openingClause, s.describeEnding(forecast, j))
+	if wanted := field.ValueOr(j.Spec.Completions, 1); len(j.limits) > 0 && forecast.Reason == job.ReasonDeadlineExceeded && wanted > 1 {
+		l.add("It then has %d of %d completions.", j.simulatedSuccesses, wanted)
+	}
 	// If the time of the next attempt does not depend on active pods, describeFuture has already stated it.
 	if j.knowsNextAttempt(forecast) && j.dependsOnActivePods() {
 		l.add("In that case, the next attempt is due %s.", s.formatFuture(forecast.Next))
@@ -166,6 +174,8 @@ func (s *simulator) describeEnding(forecast *Job, j *inputJob) string {
 		return "fails " + s.whenFinished(forecast, j) + ": " + forecast.Reason + inParens(forecast.FailedIndexes)
 	case forecast.Status == sim.JobDeleted:
 		return "is replaced by the next Job of its CronJob " + s.formatFuture(forecast.End) + moreAttempts(forecast)
+	case !j.simulationCutOffAt.IsZero() && len(j.probeOrHookStops) > 0:
+		return "does not complete: the kubelet keeps restarting the container"
 	case !j.simulationCutOffAt.IsZero():
 		attempts := legible.Count(forecast.newAttempts(), "more attempt")
 		return fmt.Sprintf("is still running %s, after %s, where the simulation stops", s.formatFuture(j.simulationCutOffAt), attempts)

@@ -100,19 +100,29 @@ func importObjects(c *sim.Cluster, owner *cronjob.CronJob, jobs []*inputJob) err
 		if owner == nil {
 			imported.OwnerReferences = nil // the cluster does not have the owner
 		}
-		if err := c.Resume(&imported, j.pods); err != nil {
+		if err := c.Resume(&imported, j.podsToImport()); err != nil {
 			return err
 		}
-		// If the real API server refuses the Job's pods, imitate that with a quota of zero pods. The quota
-		// covers the whole namespace, so it is set only if the Job is simulated without its CronJob.
-		staysRefused := j.snapshot.Refusal.Kind != "" && !j.assumeObstacleFixed
-		if staysRefused && owner == nil {
-			if err := c.SetPodQuota(j.Namespace, "refusal", 0); err != nil {
-				return err
-			}
+	}
+	if len(jobs) != 1 { // a limit would cover the pods of all the Jobs
+		return nil
+	}
+	return jobs[0].limitPods(c)
+}
+
+// limitPods makes the simulated cluster c accept only as many pods of the Job as the real cluster does.
+func (j *inputJob) limitPods(c *sim.Cluster) (err error) {
+	for _, limit := range j.limits {
+		if limit.Kind == diagnosis.Unschedulable {
+			err = errors.Join(err, c.SetNodePods(sim.DefaultNode, limit.Pods))
+		} else {
+			err = errors.Join(err, c.SetPodQuota(j.Namespace, "limit", limit.Pods))
 		}
 	}
-	return nil
+	if j.lasts(j.snapshot.Refusal.Cause) { // a quota of zero pods imitates any refusal
+		err = errors.Join(err, c.SetPodQuota(j.Namespace, "refusal", 0))
+	}
+	return err
 }
 
 // An importError means that the simulated cluster refused an object from the input.
@@ -153,8 +163,8 @@ func (s *simulator) predictJob(j *inputJob, picture *timeline.Picture) (Job, err
 	if err != nil {
 		return current, err
 	}
-	if !j.dependsOnSeed { // one simulation is enough, unless a response to SIGTERM is unknown
-		j.oppositeTermForecast = s.forecastWithOppositeTermResponse(j, forecast)
+	if !j.dependsOnSeed {
+		s.simulateVariants(&forecast, j)
 		return forecast, nil
 	}
 	forecast.Odds, err = s.oddsOfCompletion(j, simulationCount(len(j.pods)+forecast.newAttempts()))
@@ -209,6 +219,7 @@ func (s *simulator) simulateJob(j *inputJob, seed uint64, picture *timeline.Pict
 	forecast.setOutcome(finalJob)
 	if isFirst {
 		j.simulatedDecision = decisionOf(finalJob)
+		j.simulatedSuccesses = finalJob.Status.Succeeded
 	}
 	switch {
 	case !w.cutOffAt.IsZero(): // too many attempts made no progress, so the simulation was cut off and has no outcome

@@ -227,7 +227,7 @@ func (j *inputJob) endIsUnknown() bool {
 			return true
 		}
 	}
-	return j.endlessInitContainer() != ""
+	return j.endlessInitContainer() != "" || j.stoppableContainer() != ""
 }
 
 // endlessInitContainer returns the name of the init container that the forecast assumes to keep running, or

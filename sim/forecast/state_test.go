@@ -237,26 +237,33 @@ func TestObstacles(t *testing.T) {
 			Pod j-1 failed: container main exited with code 1.
 			Pod j-2 has been Pending for 15s, and is waiting for a node (no room).
 			If nothing changes, the Job never ends.
+			If that were fixed now, the Job would fail at 10:11:21 (in 10m51s): BackoffLimitExceeded.
 			Next: kubectl describe pod/j-2 -n default`},
 		"own pod may use up the nodes": {input: testJob{spec: twoAtOnce, main: takes2m, pods: pods(runningPod(0), unschedulablePod(0))}.yaml(), now: 30, want: `
 			Job j has had 0 of 2 completions and 0 failed pods. It gives up at 7 failed pods.
 			Pod j-2 has been Pending for 30s, and is waiting for a node (no room).
 			Pod j-1 has been running since 10:00:00.
+			The nodes have had room for only 1 pod of the Job at a time, and the forecast assumes that this goes on.
 			Container main follows its command (exit 0 after 2m0s).
-			On that basis, and if that is fixed now, the Job completes at 10:02:31 (in 2m1s).
+			If nothing changes, the Job completes at 10:04:01 (in 3m31s).
+			If the lack of room were fixed now, the Job would complete at 10:02:31 (in 2m1s).
 			Next: kubectl describe pod/j-2 -n default`},
 		"own pod may use up the quota": {input: testJob{spec: twoAtOnce, main: takes2m, pods: pods(runningPod(0))}.yaml() + refusal("exceeded quota: q"), now: 30, want: `
 			Job j has had 0 of 2 completions and 0 failed pods. It gives up at 7 failed pods.
 			For 20s, the API server has refused to create its pods: exceeded quota: q.
 			Pod j-1 has been running since 10:00:00.
+			The quota has had room for only 1 pod of the Job at a time, and the forecast assumes that this goes on.
 			Container main follows its command (exit 0 after 2m0s).
-			On that basis, and if that is fixed now, the Job completes at 10:02:31 (in 2m1s), after 1 more attempt.
+			If nothing changes, the Job completes at 10:04:02 (in 3m32s), after 1 more attempt.
+			If the lack of room were fixed now, the Job would complete at 10:02:31 (in 2m1s).
 			Next: kubectl describe resourcequota -n default`},
 		"missing pod may use up the quota": {input: testJob{spec: twoAtOnce, main: takes2m, active: 1}.yaml() + refusal("exceeded quota: q"), now: 30, want: `
-			Job j is stuck.
+			Job j has had 0 of 2 completions and 0 failed pods. It gives up at 7 failed pods.
 			For 20s, the API server has refused to create its pods: exceeded quota: q.
+			The quota has had room for only 1 pod of the Job at a time, and the forecast assumes that this goes on.
 			Container main follows its command (exit 0 after 2m0s).
-			On that basis, and if that is fixed now, the Job completes at 10:02:31 (in 2m1s), after 2 more attempts.
+			If nothing changes, the Job completes at 10:04:32 (in 4m2s), after 2 more attempts.
+			If the lack of room were fixed now, the Job would complete at 10:02:31 (in 2m1s).
 			Note: The status counts 1 active pod that the input does not have, so the forecast starts new pods instead.
 			Note: To export the pods too, use kubectl get jobs,pods,events -o yaml.
 			Next: kubectl describe resourcequota -n default`},
@@ -265,6 +272,7 @@ func TestObstacles(t *testing.T) {
 			Pod j-2 has been Pending for 30s, and is waiting for image app, which could not be pulled (ImagePullBackOff).
 			Pod j-1 has been running since 10:00:00.
 			If nothing changes, the Job never ends.
+			If that were fixed now, the Job would complete at 10:02:31 (in 2m1s).
 			Next: kubectl describe pod/j-2 -n default`},
 		"refused until the deadline": {input: testJob{spec: "activeDeadlineSeconds: 60"}.yaml() + refusal("no account"), now: 30, want: `
 			Job j is stuck.

@@ -2,6 +2,7 @@ package forecast
 
 import (
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -28,6 +29,7 @@ const maxStatusDelay, maxKillDelay = 4 * time.Second, 30 * time.Second
 func (j *inputJob) findStops(now time.Time) {
 	j.stopsByPod = map[string][]diagnosis.Stop{}
 	j.probeOrHookStops = map[string]diagnosis.Stop{}
+	j.probesAssumedToPass = nil
 	for _, p := range j.snapshot.Pods {
 		for _, stop := range p.Stops(now) {
 			if j.assumesProbePasses(stop) {
@@ -38,6 +40,36 @@ func (j *inputJob) findStops(now time.Time) {
 			if isForProbeOrHook(stop) {
 				// The pods of a Job share their probes and hooks, so one example for each container is enough.
 				j.probeOrHookStops[stop.Container] = stop
+			}
+		}
+	}
+	maps.Copy(j.probeOrHookStops, j.pastProbeStops) // a past stop also shows how the container exited
+	if j.assumeProbesFixed {
+		clear(j.probeOrHookStops)
+	}
+}
+
+// learnFromStops records what the containers' past runs show about their probes and their response to
+// SIGTERM, unless the user has scripted the containers.
+func (j *inputJob) learnFromStops(now time.Time) {
+	if j.hasUserWorkload || j.Status.Finished() {
+		return
+	}
+	j.pastProbeStops = map[string]diagnosis.Stop{}
+	j.ignoredTermIn = map[string]string{}
+	for name := range j.containers {
+		j.ignoredTermIn[name] = j.snapshot.IgnoredSIGTERM(name)
+		kill, ok := j.snapshot.ProbeKill(name, now)
+		if !ok {
+			continue
+		}
+		if !kill.Recovered {
+			j.pastProbeStops[name] = kill.Stop
+		}
+		// A run that a probe has cut short does not show how the container ends by itself.
+		for _, usual := range j.usualOutcomes {
+			if o, ok := usual[name]; ok && (!kill.Recovered || o.ExitCode == kill.ExitCode && o.ExitCode != 0) {
+				delete(usual, name)
 			}
 		}
 	}
@@ -54,8 +86,11 @@ func (j *inputJob) assumesProbePasses(stop diagnosis.Stop) bool {
 	if isAlreadyStopping {
 		return false
 	}
-	if j.hasUserWorkload { // Options.Workload scripts the containers, so leave the probe's result to that script
+	if j.hasUserWorkload || j.assumeProbesFixed { // Options.Workload, if there is one, decides the probe's result
 		return true
+	}
+	if _, hasFailedBefore := j.pastProbeStops[stop.Container]; hasFailedBefore || j.assumeStartupFails {
+		return false
 	}
 	// A startup probe is expected to fail for a while, unless its command cannot succeed.
 	isStartupProbe := stop.Detail == "startup"
@@ -118,10 +153,10 @@ type containerRun struct {
 // or if a failing probe or hook is assumed to fail again.
 func (j *inputJob) applyStops(r containerRun) (workload.Outcome, source) {
 	if stop, ok := j.stopOf(r.Pod, r.Container); ok && r.isResumed {
-		return r.outcomeWithStop(stop, j.responseTo(stop, r), fromStop)
+		return j.outcomeOfStop(stop, r, fromStop)
 	}
 	if stop, ok := j.repeatedStop(r); ok {
-		return r.outcomeWithStop(stop, j.responseTo(stop, r), fromRepeatedStop)
+		return j.outcomeOfStop(stop, r, fromRepeatedStop)
 	}
 	// The run may still get SIGTERM later. If its response is unknown, it exits at once by default, so the
 	// simulation of the opposite response makes it ignore the signal. That applies only if no container is
@@ -134,13 +169,37 @@ func (j *inputJob) applyStops(r containerRun) (workload.Outcome, source) {
 	return r.outcome, r.src
 }
 
-// repeatedStop predicts how the kubelet stops the run r, assuming that a probe or hook that is failing now
-// fails again in each new run. ok is false if the container has no failing probe or hook, if r is not a new
-// run, or if there is better evidence of how r ends.
+// outcomeOfStop is like outcomeWithStop, but also makes the probe fail that causes the stop, if any. The
+// simulated kubelet then holds back the containers behind a sidecar, and restarts a container that exits 0.
+func (j *inputJob) outcomeOfStop(stop diagnosis.Stop, r containerRun, stopSource source) (workload.Outcome, source) {
+	o, src := r.outcomeWithStop(stop, j.responseTo(stop, r), stopSource)
+	if stop.Kind != diagnosis.ProbeFailed || src != stopSource || j.hasUserWorkload {
+		return o, src
+	}
+	// The simulated kubelet would be late for a resumed run, because it has not counted that run's failed probes.
+	isNew := r.startedAt.Equal(r.Start)
+	leavesStopToKubelet := isNew && o.ExitCode == 0
+	switch probe := j.containers[r.Container].LivenessProbe; {
+	case stop.Detail == "startup":
+		o.Health = &workload.Health{AnswersAfter: math.MaxInt64}
+		o.Hang = leavesStopToKubelet
+	case probe != nil && leavesStopToKubelet:
+		period := apitime.Seconds(int64(probe.PeriodSeconds))
+		firstFailure := stop.At.Sub(r.Start) - time.Duration(probe.FailureThreshold-1)*period
+		o.Health = &workload.Health{UnhealthyAfter: max(time.Nanosecond, firstFailure-period/2)}
+		o.Hang = true
+	}
+	return o, src
+}
+
+// repeatedStop predicts how the kubelet stops the run r, assuming that a failing probe or hook fails again in
+// each run. ok is false if the container has no failing probe or hook, or if there is better evidence of how
+// r ends. A run that is in progress is stopped only if the probe has never passed.
 func (j *inputJob) repeatedStop(r containerRun) (stop diagnosis.Stop, ok bool) {
 	stop, isFailing := j.probeOrHookStops[r.Container]
 	isNew := r.startedAt.Equal(r.Start) // r.Start is the simulated present; a resumed run started before it
-	if !isFailing || !isNew {
+	_, neverPassed := j.pastProbeStops[r.Container]
+	if !isFailing || !isNew && !neverPassed {
 		return diagnosis.Stop{}, false
 	}
 	if r.src == fromWorkload || j.hasOwnPastRuns(r.Container) { // Options.Workload or real exits are better evidence
@@ -171,6 +230,9 @@ func (j *inputJob) responseTo(stop diagnosis.Stop, r containerRun) workload.Term
 	signal := stop.Signal
 	if signal.IsZero() { // a sidecar gets SIGTERM only after the other containers have exited
 		signal = now
+	}
+	if past, ok := j.pastProbeStops[r.Container]; ok {
+		return workload.Termination{Ignore: past.ExitCode == exitKilled, ExitCode: past.ExitCode}
 	}
 	if known := j.checkTermResponseKnown(r); !known {
 		if j.assumeOppositeTermResponse {
@@ -259,19 +321,11 @@ func (s *simulator) forecastWithOppositeTermResponse(j *inputJob, forecast Job) 
 	if forecast.End.IsZero() || !j.mayDependOnSIGTERM() {
 		return nil
 	}
-	// The simulation runs on a copy, so that j keeps what the first simulation recorded.
-	other := *j
-	other.assumeOppositeTermResponse = true
-	other.outcomeSources = maps.Clone(j.outcomeSources)
-	other.exceededEstimates = maps.Clone(j.exceededEstimates)
-	result, err := s.simulateJob(&other, 0, nil)
-	if err != nil {
+	_, result := s.simulateVariant(j, func(j *inputJob) { j.assumeOppositeTermResponse = true })
+	if result == nil || result.End.IsZero() || result.Status == forecast.Status {
 		return nil
 	}
-	if result.End.IsZero() || result.Status == forecast.Status {
-		return nil
-	}
-	return &result
+	return result
 }
 
 // mayDependOnSIGTERM reports whether a container's unknown response to SIGTERM can change the Job's outcome.

@@ -127,7 +127,7 @@ func TestFailingProbesAndHooks(t *testing.T) {
 			Pod j-1 has been running since 10:00:00.
 			Container main of pod j-1 failed its liveness probe (refused), and the kubelet has been stopping it since 10:00:10. Unless it exits sooner, it is killed when its grace period of 30s ends, at 10:00:40 (in 25s).
 			Container main is assumed to fail its liveness probe in every attempt; use --do to say how it ends.
-			On that basis, the Job fails at 10:01:31 (in 1m16s), after 1 more attempt: BackoffLimitExceeded.
+			If nothing changes, the Job fails at 10:01:31 (in 1m16s), after 1 more attempt: BackoffLimitExceeded.
 			In that case, the next attempt is due at 10:00:50 (in 35s).
 			Next: kubectl describe pod/j-1 -n default`},
 		"killed and restarted": {input: testJob{onFailure: true, spec: "backoffLimit: 2", main: httpLiveness, pods: pods(runningPod(0))}.yaml() + livenessKill(""), now: 15, want: `
@@ -135,7 +135,7 @@ func TestFailingProbesAndHooks(t *testing.T) {
 			Pod j-1 has been running since 10:00:00.
 			Container main of pod j-1 failed its liveness probe, and the kubelet has been stopping it since 10:00:10. Unless it exits sooner, it is killed when its grace period of 30s ends, at 10:00:40 (in 25s).
 			Container main is assumed to fail its liveness probe in every attempt; use --do to say how it ends.
-			On that basis, the Job fails at 10:02:02 (in 1m47s), after 2 more attempts: BackoffLimitExceeded.
+			If nothing changes, the Job fails at 10:02:02 (in 1m47s), after 2 more attempts: BackoffLimitExceeded.
 			In that case, the next attempt is due at 10:00:40 (in 25s).
 			Next: kubectl describe pod/j-1 -n default`},
 		"workload decides the later attempts": {input: killedOnce, now: 15, do: "succeed after 1m", want: `
@@ -158,8 +158,9 @@ func TestFailingProbesAndHooks(t *testing.T) {
 			Pod j-2 has been running since 10:00:00.
 			Container main of pod j-1 failed its liveness probe, and the kubelet has been stopping it since 10:00:10. Unless it exits sooner, it is killed when its grace period of 30s ends, at 10:00:40 (in 25s).
 			Container main is assumed to fail its liveness probe in every attempt; use --do to say how it ends.
-			On that basis, the Job fails at 10:07:32 (in 7m17s), after 6 more attempts: BackoffLimitExceeded.
+			If nothing changes, the Job fails at 10:07:32 (in 7m17s), after 6 more attempts: BackoffLimitExceeded.
 			In that case, the next attempt is due at 10:00:50 (in 35s).
+			If the liveness probe were fixed now, the Job would complete at 10:02:31 (in 2m16s).
 			Next: kubectl describe pod/j-1 -n default`},
 		"probe matters more than a later deletion": {now: 20, input: testJob{spec: noRetry, main: httpLiveness, second: secondContainer, pods: pods(runningPod(0).withContainer(isRunning("second", 0)).deletedAt(15))}.yaml() + livenessKill(""), want: `
 			Job j has had 1 failed pod. It gives up at 1 failed pod.
@@ -172,7 +173,7 @@ func TestFailingProbesAndHooks(t *testing.T) {
 			Pod j-1 has been Pending for 15s, and is starting.
 			Container main of pod j-1 failed its postStart hook (no route), and the kubelet has been stopping it since 10:00:10. Unless it exits sooner, it is killed when its grace period of 30s ends, at 10:00:40 (in 25s).
 			Container main is assumed to fail its postStart hook in every attempt; use --do to say how it ends.
-			On that basis, the Job fails at 10:01:21 (in 1m6s), after 1 more attempt: BackoffLimitExceeded.
+			If nothing changes, the Job fails at 10:01:21 (in 1m6s), after 1 more attempt: BackoffLimitExceeded.
 			In that case, the next attempt is due at 10:00:50 (in 35s).
 			Next: kubectl describe pod/j-1 -n default`},
 		"liveness probe keeps failing": {input: running(noRetry, httpLiveness) + unhealthy("Liveness"), now: 15, want: `
@@ -186,7 +187,7 @@ func TestFailingProbesAndHooks(t *testing.T) {
 			Pod j-1 has been running since 10:00:00.
 			Container main of pod j-1 is failing its liveness probe (refused). If that goes on, the kubelet stops it at 10:00:30 (in 15s).
 			Container main is assumed to succeed after 25s, as the annotation jobsim.dev/run-time says.
-			On that basis, the Job completes at 10:00:26 (in 11s).
+			If nothing changes, the Job completes at 10:00:26 (in 11s).
 			Next: kubectl describe pod/j-1 -n default`},
 		"workload decides the probe": {input: running(noRetry, httpLiveness) + unhealthy("Liveness"), now: 15, do: "succeed after 2m", rank: "notable", want: `
 			Job j has had 0 failed pods. It gives up at 1 failed pod.
@@ -197,7 +198,8 @@ func TestFailingProbesAndHooks(t *testing.T) {
 			Job j has had 0 failed pods. It gives up at 1 failed pod.
 			Pod j-1 has been running since 10:00:00.
 			Container main is failing its startup probe (refused). If that goes on, the kubelet stops it at 10:00:30 (in 15s), which the forecast does not assume.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.`},
+			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.
+			The outcome is unknown, because it depends on whether the startup probe passes in time. If the probe keeps failing, the Job fails: BackoffLimitExceeded.`},
 		"startup probe cannot pass": {input: running(noRetry, execProbe("startup", "exit 1")) + unhealthy("Startup"), now: 15, want: `
 			Job j has had 0 failed pods. It gives up at 1 failed pod.
 			Pod j-1 has been running since 10:00:00.

@@ -66,7 +66,7 @@ func (j *inputJob) isStuck() bool {
 			return false
 		}
 	}
-	return j.isBlocked()
+	return j.isBlocked() && len(j.limits) == 0
 }
 
 // describeSuspension returns the line that says why the named Job is suspended. c is the diagnosis of the
@@ -153,7 +153,7 @@ func (s *simulator) describePods(snapshot *diagnosis.Snapshot, exceededEstimates
 			others = append(others, s.describeRunningPod(p, exceededEstimates[p.Name])...)
 		case p.State.Blocks():
 			blocked = append(blocked, explain.Waiting(p, s.now))
-		case isUnfinished(p):
+		case isUnfinished(p) && !p.IsBeingEvicted(): // explain.Snapshot describes an eviction
 			others = append(others, explain.Waiting(p, s.now))
 		}
 	}

@@ -41,7 +41,8 @@ type Trace struct {
 	Outcome job.ConditionType
 	Reason  string
 	Ended   time.Time
-	Gone    GonePod // the latest pod whose events show trouble
+	Started time.Time // when the Job created its first pod, or zero
+	Gone    GonePod   // the latest pod whose events show trouble
 }
 
 // Trace returns what the events show of the latest Job with the given name: how and when the Job
@@ -64,6 +65,7 @@ func (all Events) Trace(namespace, name string) (t Trace) {
 			if t.Outcome != "" && e.LastTimestamp.After(t.Ended) { // the Job was created again
 				t = Trace{}
 			}
+			t.Started = cmp.Or(t.Started, e.LastTimestamp)
 			if g := all.gonePod(namespace, e, events, nil); g.Kind != "" {
 				t.Gone = g
 			}

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -18,8 +19,30 @@ type GonePod struct {
 	Created, Deleted time.Time
 	// Starts is how often the container in Finding was started.
 	Starts int32
-	// Stopped is set if the kubelet stopped a container other than a sidecar, and no probe or hook had failed.
-	Stopped bool
+	// Stopped is when the kubelet stopped a container other than a sidecar, if no probe or hook had failed.
+	Stopped time.Time
+	// Holdup is why the pod had to wait for a node, if it had to. Waited is how long, or 0 if that is unknown.
+	Holdup Cause
+	Waited time.Duration
+}
+
+// A nodeWait is a pod's wait for a node. until is when the pod got a node, or zero.
+type nodeWait struct {
+	Cause
+	until time.Time
+}
+
+// waitForNode returns the wait that a pod's events show. Its Kind is empty if the pod did not have to wait.
+func waitForNode(events []*jobsim.Event) (w nodeWait) {
+	for _, e := range events {
+		switch e.Reason {
+		case "FailedScheduling":
+			w.Cause = Cause{Kind: Unschedulable, Message: schedulerVerdict(e.Message)}
+		case "Scheduled":
+			w.until = e.LastTimestamp
+		}
+	}
+	return w
 }
 
 // gonePod diagnoses a pod from events alone. creation is the Job's "Created pod" event, and jobEvents
@@ -29,6 +52,11 @@ func (all Events) gonePod(namespace string, creation *jobsim.Event, jobEvents []
 	events := all.on(pod.Kind, &jobsim.ObjectMeta{Namespace: namespace, Name: name})
 	g := GonePod{Finding: Finding{Cause: lastProblem(events), Pod: name}, Created: creation.LastTimestamp}
 	g.Deleted = deletionOf(name, jobEvents)
+	wait := waitForNode(events)
+	g.Holdup = wait.Cause
+	if until := cmp.Or(wait.until, g.Deleted); wait.Kind != "" && !until.IsZero() {
+		g.Waited = until.Sub(g.Created)
+	}
 	if c, ok := evictionOf(events); ok && !g.IsDisruption() {
 		g.Cause = c
 	}
@@ -39,7 +67,7 @@ func (all Events) gonePod(namespace string, creation *jobsim.Event, jobEvents []
 		found := troubleOf(&c.Container, events, g.Deleted)
 		if wasOnlyStopped := found.Kind == Running; wasOnlyStopped {
 			if c.role != Sidecar {
-				g.Stopped = true
+				g.Stopped = killsOf(&c.Container, events, g.Deleted)[0].first
 			}
 			if g.Deleted.IsZero() { // a stop counts as trouble only if the Job controller deleted the pod
 				continue
@@ -86,6 +114,8 @@ func evictionOf(events []*jobsim.Event) (c Cause, ok bool) {
 	for _, e := range events {
 		found := Cause{Reason: e.Reason, Message: e.Message}
 		switch {
+		case e.Reason == "Evicted" && strings.HasPrefix(e.Message, "Evicted pod"), e.Reason == "ScaleDown": // from Karpenter or Cluster Autoscaler
+			found.Kind = EvictedByAPI
 		case e.Reason == "Evicted":
 			found.Kind = StorageLimit
 		case e.Reason == "DeadlineExceeded":

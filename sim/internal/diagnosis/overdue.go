@@ -37,7 +37,9 @@ func (s *Snapshot) Overdue(now time.Time) Finding {
 	if endIsOverdue && !s.hasTerminatingPods() {
 		return Finding{Cause: Cause{Kind: Decided}, Since: s.endDue}
 	}
-	if !blocked && s.nextPodIsOverdue(now) {
+	quota := s.quotaLimit()
+	fillsQuota := quota.Pods > 0 && s.activePods() >= quota.Pods // the events of later refusals may have been dropped
+	if !blocked && !fillsQuota && s.nextPodIsOverdue(now) {
 		return Finding{Cause: Cause{Kind: AwaitsNextSync}, Since: s.LacksPodsSince}
 	}
 	return Finding{}

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -35,6 +36,8 @@ type Snapshot struct {
 	Suspension Cause // applies if the Job is suspended; has Kueue's queue, and any event that says why
 	// endDue is when the Job's outcome was decided, or will be without any further change, or zero.
 	endDue time.Time
+	wanted int             // how many active pods the Job wants
+	events []*jobsim.Event // the Job's own events
 }
 
 // A Finding is a cause in an export. Its Kind is empty if nothing was found.
@@ -52,6 +55,10 @@ type SavedPod struct {
 	History *history.Pod
 	// State says what the pod is doing. Its Kind is empty if the pod has ended.
 	State Finding
+	// Disruption is the cause outside the pod's containers that has ended the pod or is ending it, if any.
+	// Cordoned is set if that is an eviction or a deletion, and the pod's node was cordoned at the time.
+	Disruption Cause
+	Cordoned   bool
 	// RunningSince is when the first running container started, apart from sidecars, or zero.
 	RunningSince time.Time
 	// LastEvent has the reason and message of the pod's latest event, if it has any.
@@ -72,6 +79,9 @@ func NewSnapshot(j *job.Job, pods []*pod.Pod, events Events) *Snapshot {
 	for _, p := range pods {
 		own := events.on(pod.Kind, &p.ObjectMeta)
 		saved := s.diagnosePod(*p, own)
+		if kind := saved.Disruption.Kind; kind == EvictedByAPI || kind == Deleted {
+			saved.Cordoned = events.wasCordoned(p.Spec.NodeName, cmp.Or(saved.History.Stopping, saved.History.Ended))
+		}
 		s.Pods, histories, s.HasEvents = append(s.Pods, saved), append(histories, saved.History), s.HasEvents || len(own) > 0
 	}
 	if j != nil {
@@ -94,13 +104,18 @@ func (s *Snapshot) diagnosePod(p pod.Pod, events []*jobsim.Event) SavedPod {
 	if p.DeletionTimestamp != nil {
 		decision := Decision(&s.Job)
 		deletedAfterDecision := decision != nil && !h.Stopping.Before(decision.At)
-		h.Withdrawn = deletedAfterDecision || field.ValueOr(s.Job.Spec.Suspend, false)
+		target := p.Status.Condition(pod.DisruptionTarget) // the Job controller's deletion sets no such condition
+		wasEvicted := target != nil && target.Status == jobsim.ConditionTrue && !target.LastTransitionTime.After(h.Stopping)
+		h.Withdrawn = !wasEvicted && (deletedAfterDecision || field.ValueOr(s.Job.Spec.Suspend, false))
 	}
 	// An export does not show whether a node that shut down was a spot node.
 	saved := SavedPod{Pod: Pod{Pod: &p, Withdrawn: h.Withdrawn, NodeShutDown: true}, History: h, events: events}
 	saved.KillEvidence = addKills(h, events)
 	if n := len(events); n > 0 {
 		saved.LastEvent = Cause{Reason: events[n-1].Reason, Message: events[n-1].Message}
+	}
+	if !h.Withdrawn {
+		saved.Disruption, _ = Disruption(h, saved.Pod)
 	}
 	if p.IsTerminal() {
 		return saved
@@ -148,6 +163,7 @@ func (p SavedPod) presentState() Cause {
 // create the pods that it needs.
 func (s *Snapshot) diagnoseCreation(j *job.Job, pods []*pod.Pod, all Events) {
 	events := all.on(job.Kind, &j.ObjectMeta)
+	s.events = events
 	if len(events) > 0 {
 		s.HasEvents = true
 	}
@@ -163,7 +179,8 @@ func (s *Snapshot) diagnoseCreation(j *job.Job, pods []*pod.Pod, all Events) {
 		s.endDue = s.Deadline()
 	}
 
-	if s.activePods() >= wantedPods(j, found.Succeeded) {
+	s.wanted = wantedPods(j, found.Succeeded)
+	if s.activePods() >= s.wanted {
 		return
 	}
 	awaitsPods := Unfinished(Job{Job: &s.Job}).Kind == AwaitsNextSync && !isFinishing
@@ -211,6 +228,7 @@ func (s *Snapshot) findGonePods(j *job.Job, events []*jobsim.Event, all Events) 
 			continue
 		}
 		g := all.gonePod(j.Namespace, e, events, &j.Spec.Template.Spec)
+		s.inferOutsideStop(&g, all)
 		s.Gone = append(s.Gone, g)
 		if s.Missing.Active > 0 && g.Blocks() {
 			s.Unexported = Finding{Cause: g.Cause, Pod: name, Since: e.LastTimestamp}
@@ -370,6 +388,11 @@ func (s *Snapshot) LatestGone() (g GonePod, ok bool) {
 		}
 	}
 	return g, false
+}
+
+// IsBeingEvicted reports whether the pod is terminating on a working node, and its status says why.
+func (p SavedPod) IsBeingEvicted() bool {
+	return p.State.Kind == Terminating && p.Disruption.Kind != "" && (p.Disruption.Kind != Deleted || p.Cordoned)
 }
 
 // InitContainer returns the name of the init container that the pod is running, or "" if there is none.

@@ -53,10 +53,8 @@ func (p SavedPod) Stops(now time.Time) (stops []Stop) {
 		spec := p.Spec.Container(i)
 		s.Container = spec.Name
 		s.Role = about("", &p.History.Containers[i]).Role
-		if s.Kind == ProbeFailed && p.probeKillsOnlyContainer(i) {
-			if probeGrace := probeOf(spec, s.Detail).TerminationGracePeriodSeconds; probeGrace != nil {
-				s.Grace = apitime.Seconds(*probeGrace)
-			}
+		if s.Kind == ProbeFailed {
+			s.Grace = p.gracePeriod(i, s.Cause)
 		}
 		preStop := min(s.Grace, apitime.Seconds(spec.PreStopSeconds()))
 		s.Signal = s.At.Add(preStop)
@@ -66,6 +64,16 @@ func (p SavedPod) Stops(now time.Time) (stops []Stop) {
 		stops = append(stops, s)
 	}
 	return stops
+}
+
+// gracePeriod returns the grace period that the spec gives the i-th container if it is stopped for the given cause.
+func (p SavedPod) gracePeriod(i int, c Cause) time.Duration {
+	if c.Kind == ProbeFailed && p.probeKillsOnlyContainer(i) {
+		if probeGrace := probeOf(p.Spec.Container(i), c.Detail).TerminationGracePeriodSeconds; probeGrace != nil {
+			return apitime.Seconds(*probeGrace)
+		}
+	}
+	return apitime.Seconds(field.ValueOr(p.Spec.TerminationGracePeriodSeconds, 30))
 }
 
 // probeKillsOnlyContainer reports whether a failed probe of the i-th container stops only that
@@ -92,7 +100,7 @@ func (p SavedPod) stopOf(i int, now time.Time) (s Stop, ok bool) {
 	spec := p.Spec.Container(i)
 	c := &h.Containers[i]
 	kills := killsOf(spec, p.events, h.Stopping)
-	s.Grace = apitime.Seconds(field.ValueOr(p.Spec.TerminationGracePeriodSeconds, 30))
+	s.Grace = p.gracePeriod(i, Cause{})
 	if !isRunning(c) {
 		// The container may be running anyway: the status shows a run only after its postStart hook has succeeded.
 		for _, k := range kills {

@@ -221,7 +221,7 @@ func (w *writer) sayObstacles() {
 	})
 	w.each(w.counted.holdups, 1, func(e *entry) {
 		subject := e.subject()
-		if w.Cut && e.count > 1 { // the waits of later pods are not recorded
+		if w.Cut && !w.knowsAllWaits && e.count > 1 { // the waits of later pods are not recorded
 			subject = "at least " + subject
 		}
 		w.say("%s waited %s%s %s", subject, pick(e.count, "", "up to "), duration(e.longest), e.text)

@@ -36,6 +36,9 @@ type Record struct {
 	Held     diagnosis.Cause
 	HeldPods int
 
+	// knowsAllWaits is set for an export if events show the waits of all the pods that it lacks.
+	knowsAllWaits bool
+
 	followed map[jobsim.UID]*history.Pod // the elements of Pods that still get updates
 	runs     int
 	// deleted holds why each terminating pod was deleted. The cause is saved at deletion, because

@@ -2,9 +2,11 @@ package explain
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
@@ -25,9 +27,11 @@ func Snapshot(s *diagnosis.Snapshot, now time.Time) (lines []string, first diagn
 	w.sayRestarts()
 	w.sayFailures()
 	w.saySurvivors()
+	evicted := w.sayEvictions(s)
 	if finished {
 		w.sayWaits()
 		w.sayObstacles()
+		w.sayGoneWaits(s)
 	}
 	w.sayExportedRefusal(s.Refusal)
 	var gone diagnosis.Finding
@@ -36,7 +40,9 @@ func Snapshot(s *diagnosis.Snapshot, now time.Time) (lines []string, first diagn
 		w.say("Pod %s, created %s ago, is not in the input, but its events end with %s", c.Pod, age, quoted(c.Cause))
 	} else if g, ok := s.LatestGone(); ok {
 		gone = g.Finding
-		w.Lines = append(w.Lines, Gone(g))
+		if !g.IsDisruption() { // sayEvictions has described the pod
+			w.Lines = append(w.Lines, Gone(g))
+		}
 	}
 	w.sayExportedBackoffLimit(s)
 	w.sayExportedDecision(s)
@@ -44,8 +50,51 @@ func Snapshot(s *diagnosis.Snapshot, now time.Time) (lines []string, first diagn
 		w.say("A pod shows only the last runs of a container; earlier runs are assumed to have ended in the same way")
 	}
 	// The causes are in order of importance. Each but the last may be nil.
-	mainCause := cmp.Or(present(s.Obstacle()), r.failures.first(), r.restarts.first(), present(s.Refusal), r.withdrawn.first(), &gone)
+	mainCause := cmp.Or(present(s.Obstacle()), r.failures.first(), r.restarts.first(), present(s.Refusal), present(evicted), r.withdrawn.first(), &gone)
 	return w.Lines, *mainCause
+}
+
+// sayEvictions adds sentences about the pods that are being evicted, about a probable drain, and about the
+// disrupted pods that only events show. It returns the cause of one such pod, or the zero Finding.
+func (w *writer) sayEvictions(s *diagnosis.Snapshot) (cause diagnosis.Finding) {
+	var terminating tally
+	var cordoned, gone []string
+	for _, p := range s.Pods {
+		if p.IsBeingEvicted() {
+			terminating.add(worded(failure, p.Disruption), p.History, 1)
+		}
+		if p.Cordoned && !slices.Contains(cordoned, p.Spec.NodeName) {
+			cordoned = append(cordoned, p.Spec.NodeName)
+		}
+	}
+	w.each(terminating, 3, func(e *entry) {
+		w.say("%s %s terminating, because %s", e.subject(), pick(e.count, "is", "are"), e.failure())
+	})
+	if n := len(cordoned); n > 0 {
+		w.say("%s %s %s cordoned at that time, so this was probably a drain", pick(n, "Node", "Nodes"), legible.List(legible.Items(cordoned, 3)), pick(n, "was", "were"))
+	}
+	for _, g := range slices.Backward(s.Gone) {
+		if g.IsDisruption() {
+			gone = append(gone, Gone(g))
+			cause = *cmp.Or(present(cause), &g.Finding)
+		}
+	}
+	w.Lines = append(w.Lines, legible.Items(gone, 3)...)
+	return *cmp.Or(terminating.first(), &cause)
+}
+
+// sayGoneWaits adds a sentence if several pods waited for a node, and only events show some of them.
+func (w *writer) sayGoneWaits(s *diagnosis.Snapshot) {
+	top, _ := w.counted.holdups.top(1)
+	var waits []time.Duration
+	for _, g := range s.Gone {
+		if g.Waited >= time.Second && top[0].text == holdup(g.Holdup) {
+			waits = append(waits, g.Waited)
+		}
+	}
+	if n := len(waits); n > 0 && n < top[0].count {
+		w.say("Of those, %s no longer %s, and waited %s%s", legible.Count(n, "pod"), pick(n, "exists", "exist"), pick(n, "", "at least "), duration(slices.Min(waits)))
+	}
 }
 
 // sayExportedRefusal adds a sentence if the API server refused to create the pods of a Job from kubectl get output.
@@ -99,10 +148,16 @@ func (w *writer) sayExportedDecision(s *diagnosis.Snapshot) {
 
 // Gone returns one or two sentences about a pod that the input shows only through events.
 func Gone(g diagnosis.GonePod) string {
-	if g.Kind == diagnosis.Preempted {
+	switch {
+	case g.Kind == diagnosis.Preempted:
 		return sentence("The scheduler preempted pod %s to make room for a pod of higher priority (%s)", g.Pod, trimmed(g.Message))
-	}
-	if g.Deleted.IsZero() {
+	case g.Kind == diagnosis.Drained:
+		return sentence("Pod %s was stopped from outside, and its node %s was cordoned, so it was probably evicted by a drain", g.Pod, g.Detail)
+	case g.Kind == diagnosis.Deleted:
+		return sentence("Pod %s was stopped from outside, so it was probably evicted or deleted, for example by a drain of its node", g.Pod)
+	case g.Kind == diagnosis.EvictedByAPI:
+		return sentence("Pod %s was evicted, as its event says (%s)", g.Pod, quoted(g.Cause))
+	case g.Deleted.IsZero():
 		return sentence("Pod %s is not in the input, but its events %s", g.Pod, eventsOf(g))
 	}
 	return sentence("The Job controller deleted pod %s with its logs. Its events %s", g.Pod, eventsOf(g))
@@ -140,6 +195,7 @@ func recordOf(s *diagnosis.Snapshot, now time.Time) *Record {
 	unexplainedNoPods := len(s.Pods) == 0 && s.Refusal.Kind == ""
 	isCut := lacksPods || s.LacksRuns() || len(s.Pods) > MaxRuns || unexplainedNoPods
 	r := &Record{Job: s.Job, Cut: isCut}
+	r.knowsAllWaits = s.Missing.Failed+s.Missing.Succeeded <= len(s.Gone)
 	for _, p := range s.Pods {
 		h := p.History
 		r.Pods = append(r.Pods, h)
@@ -151,6 +207,14 @@ func recordOf(s *diagnosis.Snapshot, now time.Time) *Record {
 			r.withdrawn.add(worded(state, diagnosis.State(h, p.Pod)), h, 1)
 		case !p.Withdrawn && (p.Status.Phase == pod.Failed || endedByItself):
 			r.countEnd(h, p.Pod, false)
+		}
+	}
+	for _, g := range s.Gone {
+		if g.Waited >= time.Second {
+			h := &history.Pod{Common: history.Common{Meta: jobsim.ObjectMeta{Name: g.Pod}}}
+			e := r.holdups.add(worded(holdup, g.Holdup), h, 1)
+			e.longest = max(e.longest, g.Waited)
+			e.hasUnknownIndex = true
 		}
 	}
 	return r

@@ -40,6 +40,8 @@ type entry struct {
 	nodes   []string    // the pods' nodes, if the description mentions a node
 	indexes job.Indexes // the pods' completion indexes, up to maxListed+1
 	longest time.Duration
+	// hasUnknownIndex is set if a pod is known only from events, which do not show its index.
+	hasUnknownIndex bool
 }
 
 // weight returns a cause's importance: its count, or the maximum if the cause failed the Job.
@@ -93,7 +95,7 @@ func (t tally) top(n int) (tally, int) {
 // subject names the affected pods for the start of a sentence: "pod x" or "3 pods of index 7".
 func (e *entry) subject() string {
 	pods := legible.Count(e.count, "pod")
-	if n := e.indexes.Count(); n > 0 && n <= maxListed {
+	if n := e.indexes.Count(); n > 0 && n <= maxListed && !e.hasUnknownIndex {
 		pods += " of " + indexes(e.indexes.String())
 	}
 	return pick(e.count, "pod "+e.pod, pods)

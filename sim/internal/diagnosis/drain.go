@@ -1,0 +1,90 @@
+package diagnosis
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/internal/history"
+)
+
+// This file infers drains and deletions from events. Kubernetes records no event for either.
+
+// maxCordonLag is how long after a cordon the kubelet may report it. The kubelet checks its node every 10 seconds.
+const maxCordonLag = 30 * time.Second
+
+// nodeOf returns the node that a pod's events say it was assigned to, or "".
+func nodeOf(events []*jobsim.Event) string {
+	for _, e := range events {
+		if _, node, ok := strings.Cut(e.Message, " to "); ok && e.Reason == "Scheduled" {
+			return node
+		}
+	}
+	return ""
+}
+
+// wasCordoned reports whether the events show that the named node was cordoned at the given time.
+func (all Events) wasCordoned(node string, at time.Time) bool {
+	var cordoned, uncordoned time.Time
+	for _, e := range all.on("Node", &jobsim.ObjectMeta{Namespace: "default", Name: node}) { // the events of nodes are in this namespace
+		for _, t := range []time.Time{e.FirstTimestamp, e.LastTimestamp} {
+			switch {
+			case e.Reason == "NodeNotSchedulable" && t.After(cordoned) && t.Sub(at) <= maxCordonLag:
+				cordoned = t
+			case e.Reason == "NodeSchedulable" && t.After(uncordoned) && t.Before(at):
+				uncordoned = t
+			}
+		}
+	}
+	return cordoned.After(uncordoned)
+}
+
+// inferOutsideStop sets the cause of a pod that was stopped although neither a probe nor the Job controller
+// asked for that. The Kind is Drained if the pod's node was cordoned, and otherwise Deleted.
+// The Detail is the node, if it is known.
+func (s *Snapshot) inferOutsideStop(g *GonePod, all Events) {
+	if g.Kind != "" || g.Stopped.IsZero() || s.mayHaveWithdrawn(g.Stopped) {
+		return
+	}
+	node := nodeOf(all.on(pod.Kind, &jobsim.ObjectMeta{Namespace: s.Job.Meta.Namespace, Name: g.Pod}))
+	if all.wasCordoned(node, g.Stopped) {
+		g.Cause = Cause{Kind: Drained, Detail: node}
+	} else if countOf(s.events) < throttledCount { // otherwise the event of the controller's deletion may have been dropped
+		g.Cause = Cause{Kind: Deleted, Detail: node}
+	}
+}
+
+// mayHaveWithdrawn reports whether the Job controller had a reason to delete a pod at the given time.
+func (s *Snapshot) mayHaveWithdrawn(at time.Time) bool {
+	suspendedThen := slices.ContainsFunc(s.events, func(e *jobsim.Event) bool {
+		return e.Reason == "Suspended" && e.LastTimestamp.Sub(at).Abs() <= eventLag
+	})
+	if suspendedThen || s.Job.Meta.DeletionTimestamp != nil {
+		return true
+	}
+	decision := Decision(&s.Job)
+	if decision == nil || at.Before(decision.At) {
+		return false
+	}
+	// The deletion itself may have failed the Job, a moment before the kubelet reported the stop.
+	wasLastFailure := decision.Reason != job.ReasonDeadlineExceeded && s.Job.Status.Failed > 0 && !s.hasFailureAt(decision.At)
+	return !wasLastFailure || at.Sub(decision.At) > eventLag
+}
+
+// hasFailureAt reports whether an exported pod failed at about the given time.
+func (s *Snapshot) hasFailureAt(t time.Time) bool {
+	return slices.ContainsFunc(s.Pods, func(p SavedPod) bool {
+		return p.History.Outcome() == history.Failed && p.History.Ended.Sub(t).Abs() <= eventLag
+	})
+}
+
+// countOf returns how many occurrences the events stand for.
+func countOf(events []*jobsim.Event) (n int32) {
+	for _, e := range events {
+		n += e.Count
+	}
+	return n
+}
