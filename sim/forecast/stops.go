@@ -176,9 +176,9 @@ func (j *inputJob) outcomeOfStop(stop diagnosis.Stop, r containerRun, stopSource
 	if stop.Kind != diagnosis.ProbeFailed || src != stopSource || j.hasUserWorkload {
 		return o, src
 	}
-	// The simulated kubelet would be late for a resumed run, because it has not counted that run's failed probes.
-	isNew := r.startedAt.Equal(r.Start)
-	leavesStopToKubelet := isNew && o.ExitCode == 0
+	// The simulated kubelet may be late, because it has not counted the probes that have already failed.
+	// It therefore stops the run only if the exit would otherwise look like a success.
+	leavesStopToKubelet := o.ExitCode == 0 && !stop.At.Before(r.Start)
 	switch probe := j.containers[r.Container].LivenessProbe; {
 	case stop.Detail == "startup":
 		o.Health = &workload.Health{AnswersAfter: math.MaxInt64}

@@ -43,7 +43,7 @@ func (s *simulator) describeStops(j *inputJob) (l lines) {
 		l.add("Container %s is failing its %s%s. If that goes on, the kubelet stops it %s, which the forecast does not assume.",
 			stop.Container, probeOrHookName(stop.Cause), outputInParens(stop.Cause), s.formatFuture(stop.At))
 	}
-	return legible.Items(l, maxListed)
+	return legible.Items(slices.Compact(l), maxListed)
 }
 
 // describeStop says why and when the kubelet stops a container of the named pod.

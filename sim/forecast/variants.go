@@ -87,7 +87,7 @@ func (s *simulator) forecastWithFailingStartup(j *inputJob, forecast Job) *Job {
 		return nil
 	}
 	_, result := s.simulateVariant(j, func(j *inputJob) { j.assumeStartupFails = true })
-	if result == nil || result.Status == forecast.Status || result.Status == job.Complete {
+	if result == nil || result.Status == forecast.Status {
 		return nil
 	}
 	return result
@@ -163,8 +163,11 @@ func (in *input) rivalOf(j *inputJob) string {
 func (s *simulator) describeVariants(forecast *Job, j *inputJob) (l lines) {
 	if other := j.failingStartupForecast; other != nil {
 		ending := "does not complete"
-		if other.Status == job.Failed {
+		switch other.Status {
+		case job.Failed:
 			ending = "fails: " + other.Reason
+		case job.Complete:
+			ending = "completes, because the stopped container exits 0"
 		}
 		l.add("The outcome is unknown, because it depends on whether the startup probe passes in time. If the probe keeps failing, the Job %s.", ending)
 	}
