@@ -13,6 +13,10 @@ import (
 	"github.com/jobsim/jobsim/sim/simtest"
 )
 
+// Package net creates some channels at its first lookup. If that happened in a case, they would belong to the
+// case's bubble, and a lookup in the next case would be a fatal error.
+func init() { _, _ = net.LookupHost("localhost") }
+
 // A Server describes a real server that answers each request of a client with a reply. The zero value
 // describes a server that never makes a client wait. For PostgreSQL, use [Postgres].
 //

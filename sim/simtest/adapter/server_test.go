@@ -204,6 +204,15 @@ func TestReadDuringStalledWrite(t *testing.T) {
 	})
 }
 
+func TestLookupWorksInEveryCase(t *testing.T) {
+	for range 2 {
+		runCase(t, "none", func(_ context.Context, t testing.TB) {
+			_, err := net.LookupHost("localhost")
+			assert.NoError(t, err)
+		})
+	}
+}
+
 var timerPool = sync.Pool{New: func() any { return time.NewTimer(time.Hour) }}
 
 func TestDialerEmptiesPools(t *testing.T) {
