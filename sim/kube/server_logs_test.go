@@ -1,9 +1,11 @@
 package kube_test
 
 import (
+	"bufio"
 	"fmt"
 	"io"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -11,6 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
+	typedcore "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube"
@@ -56,6 +59,45 @@ func TestFollowedLogEndsWithItsPod(t *testing.T) {
 	require.NoError(t, c.CoreV1().Pods("default").Delete(ctx, "p", *metav1.NewDeleteOptions(0)))
 	require.NoError(t, k.RunFor(time.Minute))
 	assert.Empty(t, must(io.ReadAll(stream)))
+}
+
+// logging returns the pods of a cluster in which the pod p has run for a second. p writes "one" after an hour, and
+// "two" as it exits an hour later.
+func logging(t testing.TB) (*kube.Cluster, typedcore.PodInterface) {
+	second := workload.Outcome{After: time.Hour, Log: []string{"two"}}
+	k := must(kube.New(sim.Config{Workload: workload.Outcome{After: time.Hour, Log: []string{"one"}, Next: second}}))
+	pods := kubernetes.NewForConfigOrDie(k.RESTConfig()).CoreV1().Pods("default")
+	must(pods.Create(ctx, &corev1.Pod{ObjectMeta: metaNamed("p"), Spec: pi().Spec.Template.Spec}, metav1.CreateOptions{}))
+	require.NoError(t, k.RunFor(time.Second))
+	return k, pods
+}
+
+func TestFollowedLogSendsEachLineWhenItIsWritten(t *testing.T) {
+	k, pods := logging(t)
+	stream := must(pods.GetLogs("p", &corev1.PodLogOptions{Follow: true}).Stream(ctx))
+	defer stream.Close()
+	lines := make(chan string)
+	go func() {
+		defer close(lines)
+		for scanner := bufio.NewScanner(stream); scanner.Scan(); {
+			lines <- scanner.Text()
+		}
+	}()
+	for _, want := range []string{"one", "two", ""} {
+		require.NoError(t, k.RunFor(time.Hour))
+		assert.Equal(t, want, <-lines)
+	}
+}
+
+func TestFollowedLogAdvancesAClusterThatNobodyRuns(t *testing.T) {
+	for limit, want := range map[int64]string{100: "one\ntwo\n after 2h0m0s", 2: "on after 1h0m0s"} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			_, pods := logging(t)
+			text := must(pods.GetLogs("p", &corev1.PodLogOptions{Follow: true, LimitBytes: &limit}).DoRaw(ctx))
+			assert.Equal(t, want, fmt.Sprintf("%s after %s", text, time.Since(began).Truncate(time.Minute)))
+		})
+	}
 }
 
 func TestEachRunHasAContainerID(t *testing.T) {

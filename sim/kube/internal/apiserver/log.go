@@ -19,16 +19,13 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/table"
 )
 
-// logPoll is how often a followed log is checked for new lines.
-const logPoll = 250 * time.Millisecond
-
 // logReader reads the log of one container instance. A restart begins a new instance.
 type logReader struct {
-	pod   table.Key
-	opts  corev1.PodLogOptions
-	start time.Time // lines before this time are skipped
-	lines int       // the number of lines that have been read or skipped
-	bytes int64     // the number of bytes that have been returned
+	pod     table.Key
+	opts    corev1.PodLogOptions
+	start   time.Time // lines before this time are skipped
+	skipped int       // the number of lines that tailLines leaves out
+	bytes   int64     // the number of bytes that have been returned
 }
 
 // Log returns the log that a pod has written so far.
@@ -72,30 +69,39 @@ func newLogReader(c *sim.Cluster, key table.Key, opts corev1.PodLogOptions) (*lo
 	}
 	lines, err := c.Logs(key.Namespace, key.Name, opts.Container, opts.Previous)
 	if opts.TailLines != nil {
-		l.lines = int(max(0, int64(len(lines))-*opts.TailLines))
+		l.skipped = int(max(0, int64(len(lines))-*opts.TailLines))
 	}
 	return l, badRequest(err)
 }
 
-// read returns the lines that have been written since the last call.
+// read returns the lines that have been written so far.
 func (l *logReader) read(c *sim.Cluster) (text []byte, err error) {
 	lines, err := c.Logs(l.pod.Namespace, l.pod.Name, l.opts.Container, l.opts.Previous)
 	times, _ := c.LogTimes(l.pod.Namespace, l.pod.Name, l.opts.Container, l.opts.Previous) // fails only if Logs does
-	for ; l.lines < len(lines); l.lines++ {
-		if times[l.lines].Before(l.start) {
-			continue
-		}
-		if l.opts.Timestamps {
-			text = times[l.lines].UTC().AppendFormat(text, "2006-01-02T15:04:05.000000000Z07:00 ")
-		}
-		text = append(append(text, lines[l.lines]...), '\n')
+	for i := l.skipped; i < len(lines); i++ {
+		text = l.appendLine(text, times[i], lines[i])
 	}
-	if limit := l.opts.LimitBytes; limit != nil {
-		text = text[:min(int64(len(text)), *limit-l.bytes)]
-	}
-	l.bytes += int64(len(text))
 	return text, badRequest(err)
 }
+
+// appendLine appends a line that was written at the given time to text, as far as the options allow.
+func (l *logReader) appendLine(text []byte, at time.Time, line string) []byte {
+	if at.Before(l.start) {
+		return text
+	}
+	if l.opts.Timestamps {
+		line = at.UTC().Format("2006-01-02T15:04:05.000000000Z07:00 ") + line
+	}
+	line += "\n"
+	if limit := l.opts.LimitBytes; limit != nil {
+		line = line[:min(int64(len(line)), *limit-l.bytes)]
+	}
+	l.bytes += int64(len(line))
+	return append(text, line...)
+}
+
+// isFull reports whether the reader has returned as many bytes as it may.
+func (l *logReader) isFull() bool { return l.opts.LimitBytes != nil && l.bytes == *l.opts.LimitBytes }
 
 // log serves pods/log. The response is empty if the pod has no node yet.
 func (r *request) log() (*response, error) {
@@ -124,64 +130,82 @@ func (r *request) log() (*response, error) {
 }
 
 // follow serves a log request with follow=true. The response streams unsent, which is the log so far, and then each new
-// line until the container exits or restarts. Besides polling, it reads the log whenever the pod changes, because a
-// restart or deletion may discard the log before the next poll.
+// line until the container exits or restarts.
 func (r *request) follow(l *logReader, container string, unsent []byte) *response {
 	c := r.store.Sim()
+	followed := c.Pod(l.pod.Namespace, l.pod.Name)
 	// LogRun identifies one start of the container. It cannot fail here, because the log has just been read.
-	followedRun, _ := c.Pod(l.pod.Namespace, l.pod.Name).LogRun(container, false)
+	run, _ := followed.LogRun(container, false)
 	ended, end := context.WithCancel(context.Background())
-	// collect appends the followed run's new lines to unsent, and ends the stream if no more can follow.
-	collect := func(p *pod.Pod) {
-		latest, _ := p.LogRun(container, false)
-		previous, _ := p.LogRun(container, true)
-		// After one restart, the followed run's log is the "previous" log. After two restarts, it is gone.
-		l.opts.Previous = latest != followedRun
-		if latest == followedRun || previous == followedRun {
-			more, _ := l.read(c) // fails if the pod is deleted and not retained
-			unsent = append(unsent, more...)
-		}
-		running := slices.ContainsFunc(slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses),
-			func(s pod.ContainerStatus) bool { return s.Name == container && s.State.Running != nil })
-		runIsOver := !running || latest != followedRun
-		limitReached := l.opts.LimitBytes != nil && l.bytes == *l.opts.LimitBytes
-		if runIsOver || limitReached {
-			end()
-		}
+	if !isRunning(followed, container, run) || l.isFull() {
+		end()
 	}
-	var unwatch func()
-	unwatch = c.Watch(func(e sim.WatchEvent) {
-		if ended.Err() != nil {
-			unwatch()
+	written := make(chan struct{}, 1)
+	stopLines := c.WatchLogs(func(line sim.LogLine) {
+		isFollowed := line.Namespace == l.pod.Namespace && line.Pod == l.pod.Name && line.Container == container && line.Run == run
+		if !isFollowed || ended.Err() != nil {
 			return
 		}
-		if p, ok := e.Object.(*pod.Pod); ok && p.Namespace == l.pod.Namespace && p.Name == l.pod.Name {
-			collect(p)
-			if e.Type == sim.Deleted {
-				end()
-			}
+		unsent = l.appendLine(unsent, line.Time, line.Text)
+		if l.isFull() {
+			end()
+		}
+		select {
+		case written <- struct{}{}:
+		default:
 		}
 	})
-	var wait time.Duration // zero, so that the first chunk is sent at once
+	var stopChanges func()
+	stopChanges = c.Watch(func(e sim.WatchEvent) {
+		p, isPod := e.Object.(*pod.Pod)
+		if isPod && p.UID == followed.UID && (e.Type == sim.Deleted || !isRunning(p, container, run)) {
+			end()
+		}
+		if ended.Err() != nil {
+			stopLines()
+			stopChanges()
+		}
+	})
+
+	due := time.After(0) // the first chunk is sent at once
 	return &response{contentType: "text/plain", stop: end, next: func(context.Context) (more []byte, err error) {
 		select {
-		case <-time.After(wait):
-			wait = logPoll
+		case <-written:
+		case <-due:
 		case <-ended.Done():
 		}
 		err = r.server.do(func(Store) error {
-			if ended.Err() == nil {
-				collect(c.Pod(l.pod.Namespace, l.pod.Name))
-			}
-			more = unsent
-			unsent = nil
+			more, unsent = unsent, nil
 			if ended.Err() != nil {
 				return io.EOF
 			}
+			due = r.server.nextTask(c)
 			return nil
 		})
 		return more, err
 	}}
+}
+
+// isRunning reports whether that run of the pod's container is in progress.
+func isRunning(p *pod.Pod, container string, run int32) bool {
+	latest, _ := p.LogRun(container, false)
+	return latest == run && slices.ContainsFunc(slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses),
+		func(s pod.ContainerStatus) bool { return s.Name == container && s.State.Running != nil })
+}
+
+// nextTask returns a channel that receives when a followed log must let the cluster catch up with its synctest bubble,
+// because nothing else may be advancing the cluster. Outside a bubble it returns nil.
+func (s *Server) nextTask(c *sim.Cluster) <-chan time.Time {
+	// The shortest wait lets tasks in one instant pass. The longest finds a task that a client has scheduled meanwhile.
+	const shortest, longest = 250 * time.Millisecond, 5 * time.Minute
+	if !s.InBubble {
+		return nil
+	}
+	at, ok := c.Next()
+	if !ok {
+		return time.After(longest)
+	}
+	return time.After(min(max(at-c.Elapsed(), shortest), longest))
 }
 
 // logOptions decodes the query into opts by hand, because client-go's scheme has no conversion for PodLogOptions.
