@@ -67,6 +67,15 @@ func (b *baseline) differences(end endState) []string {
 	return lines
 }
 
+// lacksJob reports whether the run with that end state has not created some Job of the undisturbed run.
+func (b *baseline) lacksJob(end endState) bool {
+	counterparts, _ := b.match(end)
+	return slices.ContainsFunc(b.end, func(want *objectState) bool {
+		got := counterparts[want]
+		return want.Resource == "jobs" && want.creations > 0 && (got == nil || got.creations == 0)
+	})
+}
+
 // A difference is one way in which an end state differs from the undisturbed one.
 type difference struct {
 	location

@@ -1,6 +1,7 @@
 package simenv
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -25,12 +26,29 @@ import (
 type Case struct {
 	// Cluster is the case's own cluster.
 	Cluster *kube.Cluster
-	// Client is an uncached client for the test. Its writes never fail, except in [Scenario.Operator],
-	// where it uses Config.
+	// Client is an uncached client for the test. Its writes never fail, except in [Scenario.Operator]
+	// and [Scenario.Run], where it uses Config.
 	Client client.Client
 	// Config connects the operator. Only clients that use it are checked for write loops. Their writes
-	// count as the operator's if the Case was passed to [Scenario.Operator] or [Scenario.Start].
+	// count as the operator's if the Case was passed to [Scenario.Operator], [Scenario.Start] or [Scenario.Run].
 	Config *rest.Config
+	// Err is the error that [Scenario.Run] has returned. It is set for [Scenario.Check]. If Run is still
+	// waiting for a stuck Job, Err says so.
+	Err error
+
+	ending *ending // set together with Err
+}
+
+// Jobs returns the outcome of each Job that [Scenario.Run] has created, in the order of creation. Call it in
+// [Scenario.Check]; elsewhere it returns nil.
+//
+// A result describes its Job when Run returned, or when the Job was deleted if that came first. Its Status is
+// job.Complete or job.Failed as soon as that outcome is certain, as with SuccessCriteriaMet or FailureTarget.
+func (c *Case) Jobs() []sim.Result {
+	if c.ending == nil {
+		return nil
+	}
+	return c.ending.results()
 }
 
 // newCase returns a Case for the cluster k. operatorConfig becomes Case.Config, and Case.Client connects
@@ -66,10 +84,15 @@ func (x *exploration) runInBubble(t *testing.T, m *monitor, check func(testing.T
 	recorder := casetest.NewRecorder(ctx, t)
 	m.stop = cancel
 	m.journal = newJournal(x.baseline.hasStableName)
+	m.journal.client = x.client()
 	x.currentMonitor.Store(m)
 	go x.watchdog.beat(t.Context())
 
-	recorder.Call(func() { x.play(recorder, m, check) })
+	play := x.play
+	if x.Run != nil {
+		play = x.playFunction
+	}
+	recorder.Call(func() { play(recorder, m, check) })
 
 	m.journal.close() // writes and errors during the shutdown do not count
 	waitUntilIdle()   // canceling a busy operator can deadlock its work queue
@@ -109,7 +132,7 @@ func (x *exploration) catchErrors() (restore func()) {
 // handlePanic fails the current case with the value and the stack of a panic.
 func (x *exploration) handlePanic(_ context.Context, value any) {
 	if m := x.currentMonitor.Load(); m != nil {
-		m.fail(verdictPanic, "The operator panicked: %v\n%s", value, debug.Stack())
+		m.fail(verdictPanic, "The %s panicked: %v\n%s", x.client(), value, debug.Stack())
 	}
 }
 
@@ -153,9 +176,13 @@ func (x *exploration) play(t testing.TB, m *monitor, check func(testing.TB, *Cas
 // case's disruptions, and is observed by m.
 func (x *exploration) newCluster(t testing.TB, m *monitor) *kube.Cluster {
 	cfg := m.trial.Config(x.Config)
-	cfg.NumberedPods = true                         // pod names end in a number instead of a random suffix
-	cfg.RecordRuns = true                           // Trial.Outcomes requires it
-	cfg.DetectEndlessRetries = true                 // lets Trial.Outcomes recognize a Job that never ends
+	cfg.NumberedPods = true         // pod names end in a number instead of a random suffix
+	cfg.RecordRuns = true           // Trial.Outcomes requires it
+	cfg.DetectEndlessRetries = true // lets Trial.Outcomes recognize a Job that never ends
+	if x.Run != nil {
+		cfg.CountPodsDown = newestPodSortsFirst(m.trial.Case())
+		cfg.Latency = cmp.Or(cfg.Latency, podStartLatency)
+	}
 	k, err := Attach(new(envtest.Environment), cfg) // only the cluster is needed, not the environment
 	must(t, err)
 	must(t, k.Do(m.watch))
@@ -183,6 +210,7 @@ func (s *Scenario) callStart(t testing.TB, m *monitor, c *Case) {
 	// them.
 	operator := &operatorProcess{monitor: m, cluster: c.Cluster}
 	c.Config.Wrap(operator.wrap)
+	m.disruptReads(c.Cluster, c.Config)
 	timeout := time.AfterFunc(time.Hour, func() {
 		m.fail(verdictTestFails, "Start has not returned: start the operator in a goroutine.")
 	})

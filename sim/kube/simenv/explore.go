@@ -19,9 +19,10 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
 )
 
-// A Scenario describes a test of an operator for [Explore]. It needs either Operator or Start.
+// A Scenario describes a test for [Explore]. It needs Run for a function that runs a Job, and either
+// Operator or Start for an operator.
 type Scenario struct {
-	// Env supplies the CustomResourceDefinitions and the Scheme. It is neither started nor changed.
+	// Env supplies the CustomResourceDefinitions and the Scheme, and may be nil. It is neither started nor changed.
 	// Its webhooks are not installed, because a bubble cannot serve them.
 	Env *envtest.Environment
 	// Config configures each case's cluster, including what its containers do.
@@ -34,7 +35,7 @@ type Scenario struct {
 	// is called again 10 seconds later. It must then build all its state again, as a new process does.
 	Operator func(t testing.TB, c *Case)
 	// Create creates the operator's input, such as a custom resource, with c.Client. It is called once
-	// in each case, as soon as Operator has blocked or returned. It may be nil.
+	// in each case, as soon as Operator has blocked or returned, or before Run. It may be nil.
 	Create func(t testing.TB, c *Case)
 	// Start replaces Operator and Create for an operator that cannot be started twice. It starts the
 	// operator with t.Context, creates the custom resource and returns.
@@ -44,23 +45,54 @@ type Scenario struct {
 	// For is how much virtual time passes before Check. If it is zero, a case ends once no Job can
 	// make progress and no Job or pod has changed for 30 minutes, which must happen within a day.
 	// In either case the operator gets at least a minute to recover from a failed write or a crash.
+	//
+	// With Run, a case ends when Run returns, and For only replaces the limit of a day.
 	For time.Duration
-	// Search selects the cases. Its Run and Workers are ignored. Here [explore.Named] accepts four
+	// Search selects the cases. Its Run and Workers are ignored. Here [explore.Named] accepts
 	// more names:
 	//
 	//	ttl            a Job gets ttlSecondsAfterFinished: 0; unless it has a finalizer, watches report only its deletion
 	//	write-fails    a write of the operator is not applied, and gets the status 500
 	//	write-timeout  a write is applied, but gets the status 504
 	//	crash          a write is applied, and the operator crashes before it gets the answer
+	//	read-fails     a get, a list or the start of a watch gets the status 500
+	//	watch-ends     the API server ends all open watches
+	//	late-watch     a watch of Jobs or pods starts only after the Job has finished
 	//
 	// The default disruptions are the [explore.Transient] ones and ttl. A scenario with Operator also
-	// gets the other three. A scenario with Start can select write-fails and write-timeout.
+	// gets write-fails, write-timeout and crash. A scenario with Run gets fail-always and all of the
+	// above except crash. Only a scenario with Operator can select crash.
 	Search explore.Search
+
+	// Run calls a function that creates a Job with c.Config and waits for it, and returns the function's
+	// error. It replaces Operator. It is called once in each case, and never restarted.
+	//
+	// Undisturbed, Run must create a Job. A case fails if Run has not returned two hours after its Jobs
+	// have ended or are gone. Unless Run creates several Jobs even if undisturbed, a case also fails in
+	// these situations, which concern Run's last Job:
+	//
+	//   - Run returns nil, although the Job has failed or is unfinished.
+	//   - Run returns an error, although the Job has not failed. The error is accepted if a request was made
+	//     to fail, if the cluster has removed the Job or a pod whose log Run needs, or if the error wraps
+	//     [context.DeadlineExceeded].
+	//
+	// A case gets a warning if Run gives up after one failed read, leaves a Job running after a create
+	// that only seemed to fail, or keeps waiting for a Job that is stuck.
+	//
+	// A pod takes 3 seconds to start, unless Config sets a latency. The newest pod sorts first by name in
+	// some cases, and last in the others. A watch without a timeout ends after 31 minutes.
+	Run func(t testing.TB, c *Case) error
+	// AcceptError, if not nil, reports whether Run returns the error on purpose although its Job has not
+	// failed, for example because an image cannot be pulled.
+	AcceptError func(error) bool
 }
 
 // Explore runs an operator undisturbed, and then with each disruption at each moment of each Job that
 // it creates, and at each of its distinct writes. A write is distinct if no earlier one had the same
 // verb, object and content, apart from times and messages. The writes of events and leases never fail.
+//
+// Explore tests a function in the same way. [Scenario.Run] lists the verdicts on a function, which replace
+// the checks on Jobs and the warnings below.
 //
 // The cases run one at a time, each with a new cluster in a testing/synctest bubble of its own. Up to
 // two more undisturbed runs, without Check, show which names and values vary. Do not call Explore
@@ -117,8 +149,20 @@ type exploration struct {
 	undisturbed *monitor
 	// observed holds what the first run of each case has shown, by the name of the case.
 	observed map[string]observation
+	// casesLackingJob holds the names of the cases that have not created some Job of the undisturbed run.
+	casesLackingJob []string
 	// startErr is the first failure in starting the operator, which would otherwise count as the failure of one case.
 	startErr error
+	// createsSeveralJobs is set if Scenario.Run creates more than one Job in an undisturbed run.
+	createsSeveralJobs bool
+}
+
+// client returns the noun for the code under test.
+func (s *Scenario) client() string {
+	if s.Run != nil {
+		return "function"
+	}
+	return "operator"
 }
 
 // explore runs the cases of s. It returns the text of the report, and whether a case has failed. It returns
@@ -151,6 +195,9 @@ func (s *Scenario) explore(t *testing.T) (text string, failed bool, err error) {
 	if report == nil {
 		return "", false, nil
 	}
+	if len(s.Search.Disruptions) == 0 { // a function that never watches leaves no gap in the default search
+		report.Untried = slices.DeleteFunc(report.Untried, isReadDisruption)
+	}
 	return x.describe(report), report.Smallest != nil, nil
 }
 
@@ -180,11 +227,11 @@ func (x *exploration) diagnose(report *explore.Report, err error) error {
 	switch {
 	case err != nil && slices.ContainsFunc(x.Search.Disruptions, isNameOnly):
 		// A disruption has an unknown name, and err lists the built-in names. Add the names of this package.
-		return fmt.Errorf("%w; for operators, also ttl, write-fails, write-timeout and crash", err)
+		return fmt.Errorf("%w; here also ttl, write-fails, write-timeout, crash, read-fails, watch-ends and late-watch", err)
 	case x.startErr != nil:
 		return x.startErr
 	case disruptedNothing && !x.disruptsJobs(): // only write faults are selected, and no write was seen
-		return fmt.Errorf("%w: the operator must write through the Config of its Case", err)
+		return fmt.Errorf("%w: the %s must write through the Config of its Case", err, x.client())
 	case disruptedNothing:
 		return x.noJobError()
 	case err != nil:
@@ -225,8 +272,14 @@ func (s *Scenario) validate() error {
 	selectsCrash := slices.ContainsFunc(s.Search.Disruptions, func(d explore.Disruption) bool { return faultNamedBy(d) == crash })
 	hasOperatorOrCreate := s.Operator != nil || s.Create != nil
 	switch {
-	case s.Start == nil && s.Operator == nil:
-		return errors.New("the Scenario must have a Start function or an Operator function")
+	case s.Start == nil && s.Operator == nil && s.Run == nil:
+		return errors.New("the Scenario must have a Start function, an Operator function or a Run function")
+	case s.Run != nil && (s.Start != nil || s.Operator != nil):
+		return errors.New("the Scenario must not have Run together with Operator or Start")
+	case s.Run != nil && selectsCrash:
+		return errors.New("the failure crash restarts an operator, but Run is never restarted: leave crash out, or use Operator")
+	case s.Run == nil && s.AcceptError != nil:
+		return errors.New("Scenario.AcceptError applies only to the error of Run")
 	case s.Start != nil && hasOperatorOrCreate:
 		return errors.New("the Scenario must not have Start together with Operator or Create: start the operator in Operator, and create its resources in Create")
 	case s.Start != nil && selectsCrash:
@@ -237,8 +290,8 @@ func (s *Scenario) validate() error {
 	return nil
 }
 
-// injectsWriteFaults reports whether the search has disruptions that act on the operator's writes. These
-// disruptions have the target EachMoment, because each distinct write is an [explore.Moment].
+// injectsWriteFaults reports whether the search has disruptions that act on single writes or reads. These
+// disruptions have the target EachMoment, because each distinct request is an [explore.Moment].
 func (x *exploration) injectsWriteFaults() bool {
 	return slices.ContainsFunc(x.Search.Disruptions, func(d explore.Disruption) bool { return d.On == explore.EachMoment })
 }
@@ -289,7 +342,7 @@ func readCRDs(env *envtest.Environment) ([]*apiserver.SharedCRD, error) {
 
 // disruptions returns the disruptions that the scenario selects, or the default ones if it selects none.
 //
-// [explore.Named] does not know this package's disruptions (ttl and the write faults), and returns
+// [explore.Named] does not know this package's disruptions (ttl, watch-ends and the faults), and returns
 // placeholders that have only a name. disruptions replaces these placeholders with the real disruptions.
 func (x *exploration) disruptions() []explore.Disruption {
 	list := slices.Clone(x.Search.Disruptions)
@@ -298,32 +351,41 @@ func (x *exploration) disruptions() []explore.Disruption {
 		if x.Operator != nil {
 			list = append(list, explore.Named(writeFails.name, writeTimeout.name, crash.name)...)
 		}
+		if x.Run != nil {
+			list = append(list, explore.Named("fail-always", writeFails.name, writeTimeout.name, readFails.name, watchEnds, lateWatch.name)...)
+		}
 	}
 	for i, d := range list {
 		if f := faultNamedBy(d); f != nil {
 			list[i] = x.disruptionFor(f)
 		} else if d.Name == ttlDisruption.Name && isNameOnly(d) {
 			list[i] = ttlDisruption
+		} else if d.Name == watchEnds && isNameOnly(d) {
+			list[i] = x.watchEndsDisruption()
 		}
 	}
 	return list
 }
 
-// disruptionFor returns the disruption that injects f into a write of the operator. The disruption only
-// stores f in the monitor of the running case. The code that is sending the write picks f up from there.
+// disruptionFor returns the disruption that injects f into a request. The disruption only
+// stores f in the monitor of the running case. The code that is sending the request picks f up from there.
 func (x *exploration) disruptionFor(f *fault) explore.Disruption {
 	inject := func(*sim.Cluster, explore.Target) error {
-		x.currentMonitor.Load().pendingFault = f // read by monitor.faultAt
+		m := x.currentMonitor.Load()
+		if f == lateWatch && m.stage() != duringJobs {
+			return errNothingToDisrupt
+		}
+		m.pendingFault = f // read by monitor.faultAt
 		return nil
 	}
-	return explore.Disruption{Name: f.name, Text: f.text, On: explore.EachMoment, Do: inject}
+	return explore.Disruption{Name: f.name, Text: naming(x.client(), f.text), On: explore.EachMoment, Do: inject, AppliesAt: f.appliesAt}
 }
 
 // isNameOnly reports whether d is a placeholder with only a name. [explore.Named] returns such a placeholder
 // for a name that is not built in.
 func isNameOnly(d explore.Disruption) bool { return d.Do == nil }
 
-// faultNamedBy returns the write fault that d names, if d is a name-only placeholder such as
+// faultNamedBy returns the fault that d names, if d is a name-only placeholder such as
 // explore.Named("crash") returns. Otherwise it returns nil.
 func faultNamedBy(d explore.Disruption) *fault {
 	if !isNameOnly(d) {
@@ -369,6 +431,9 @@ func (x *exploration) runCase(trial *explore.Trial) error {
 	observed := x.observe(m, isUndisturbed)
 	if _, isRerun := x.observed[name]; !isRerun {
 		x.observed[name] = observed
+		if m.end != nil && x.baseline.lacksJob(*m.end) {
+			x.casesLackingJob = append(x.casesLackingJob, name)
+		}
 	}
 	found := m.firstFailure.Load()
 	if found == nil {
@@ -420,8 +485,15 @@ func (x *exploration) completeBaseline() {
 func (x *exploration) runWithWatchdog(trial *explore.Trial, check func(testing.TB, *Case)) *monitor {
 	m := newMonitor(trial)
 	m.yieldAfterWrites = x.injectsWriteFaults()
+	m.isFunction = x.Run != nil
+	if m.isFunction || slices.ContainsFunc(x.Search.Disruptions, func(d explore.Disruption) bool { return isReadDisruption(d.Name) }) {
+		m.reads = &readDisruptor{monitor: m}
+	}
 	name := trial.Case()
 	err := x.watchdog.run(name, func() { x.run(m, check) })
+	if err != nil && m.reads != nil && m.reads.hasEndedWatch.Load() {
+		err = fmt.Errorf("%w\nThe API server had ended a watch. Look for a loop that keeps receiving from its closed channel", err)
+	}
 	if err != nil {
 		x.t.Fatalf("simenv: Explore: case %s hangs: %v\nReplay it with: %s", name, err, casetest.ReplayCommand(x.t, name))
 	}

@@ -15,13 +15,15 @@ import (
 
 // A journal records the writes and errors of the operator in one case. It is safe for concurrent use.
 type journal struct {
-	began time.Time
+	began  time.Time
+	client string // the noun for the code under test; see naming
 	// hasStableName reports whether an object has the same name in every undisturbed run.
 	hasStableName func(ref) bool
 
 	mu         sync.Mutex
 	closed     bool
 	seenWrites map[write]bool
+	seenReads  map[read]bool
 	// incarnations counts, for each name, the deletions and the objects generated from it. After either, an
 	// unchanged request creates a new object.
 	incarnations     map[ref]int
@@ -37,6 +39,7 @@ type journal struct {
 type entry struct {
 	write
 	answer
+	client      string // as in journal
 	fault       *fault // nil unless a failure was injected
 	first, last time.Duration
 	times       int
@@ -49,6 +52,7 @@ func newJournal(hasStableName func(ref) bool) *journal {
 		began:            time.Now(),
 		hasStableName:    hasStableName,
 		seenWrites:       map[write]bool{},
+		seenReads:        map[read]bool{},
 		incarnations:     map[ref]int{},
 		momentNameCounts: map[string]int{},
 		aliases:          map[ref]string{},
@@ -83,6 +87,32 @@ func (j *journal) beginWrite(w *write) (_ explore.Moment, isDistinct bool) {
 	}
 	j.seenWrites[*w] = true
 	return explore.Moment{Name: j.newMomentName(w.action), Text: fmt.Sprintf("the write %q", w.action)}, true
+}
+
+// beginRead is like beginWrite, for a read. The name of its Moment leaves out the name of the object unless it is stable.
+func (j *journal) beginRead(r read) (_ explore.Moment, isDistinct bool) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if j.closed || j.seenReads[r] {
+		return explore.Moment{}, false
+	}
+	j.seenReads[r] = true
+	text := fmt.Sprintf("the request %q", r.action)
+	if !j.hasStableName(r.object) {
+		r.object.name = ""
+	}
+	return explore.Moment{Name: j.newMomentName(r.action), Text: text}, true
+}
+
+// createdDespiteTimeout returns the name of the object of that resource whose creation writeTimeout has hit, or "" if
+// there is none.
+func (j *journal) createdDespiteTimeout(resource string) string {
+	for _, e := range j.entries {
+		if e.fault == writeTimeout && e.object.Resource == resource && e.created != "" {
+			return e.created
+		}
+	}
+	return ""
 }
 
 // newMomentName returns the name that identifies a write in the name of a case, such as "create/jobs/pay".
@@ -132,7 +162,7 @@ func (j *journal) endWrite(w write, a answer, f *fault) {
 	now := time.Since(j.began)
 	e := j.findEntry(w, a, f)
 	if e == nil {
-		e = &entry{write: w, answer: a, fault: f, first: now}
+		e = &entry{write: w, answer: a, client: j.client, fault: f, first: now}
 		j.entries = append(j.entries, e)
 	}
 	e.last = now
@@ -284,7 +314,7 @@ func (j *journal) String() string {
 	if len(j.entries) == 0 {
 		return ""
 	}
-	lines := []string{"The operator's last writes:"}
+	lines := []string{naming(j.client, "The {client}'s last writes:")}
 	const ellipsis = "      ..." // stands for one or more writes that are left out
 	for i, e := range j.entries {
 		isRecent := i >= len(j.entries)-shownWrites
@@ -312,7 +342,7 @@ func (e *entry) String() string {
 		parts = append(parts, "named "+e.created)
 	}
 	if e.fault != nil {
-		parts = append(parts, e.fault.effect+" (injected)")
+		parts = append(parts, naming(e.client, e.fault.effect)+" (injected)")
 	}
 	if e.times > 1 {
 		parts = append(parts, fmt.Sprintf("%d times until %s", e.times, formatDuration(e.last)))

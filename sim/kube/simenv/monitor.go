@@ -62,17 +62,25 @@ type monitor struct {
 	yieldAfterWrites bool
 	// end is the end state, or nil if the case has failed before its end.
 	end *endState
+	// reads is nil unless the case's reads may be disrupted.
+	reads *readDisruptor
+	// isFunction is set if the scenario has Run. Its verdicts replace the checks on an operator's Jobs, and give warnings.
+	isFunction bool
+	warnings   []string
 
 	// These fields are used only while the cluster is locked.
-	lastActivity time.Duration             // when a Job or pod last changed, or a write failed
-	pendingFault *fault                    // the fault that hits the write which is being reported to the trial
-	lastFaultAt  time.Duration             // when a fault last hit a write, or noFault
-	hasJobs      bool                      // whether a Job or CronJob has been created
-	barePods     []string                  // the pods that no Job has created
-	fingerprints map[jobsim.UID]string     // each Job's fingerprint when the Job was created
-	jobDeletions map[string]sim.WatchEvent // by fingerprint, the deletions of completed or expired Jobs, which must not be created again
-	caseIsOver   bool                      // whether the case should end, because its Jobs can make no more progress
-	outcomes     string                    // the results of the first few Jobs, for the failure report, and why the case ended
+	lastActivity   time.Duration           // when a Job or pod last changed, or a write failed
+	pendingFault   *fault                  // the fault that hits the write which is being reported to the trial
+	lastFaultAt    time.Duration           // when a fault last hit a write, or noFault
+	faults         []*fault                // the faults that have hit a request
+	unfinished     map[jobsim.UID]*job.Job // the Jobs that exist and have not finished
+	jobAndPodNames []string
+	hasJobs        bool                      // whether a Job or CronJob has been created
+	barePods       []string                  // the pods that no Job has created
+	fingerprints   map[jobsim.UID]string     // each Job's fingerprint when the Job was created
+	jobDeletions   map[string]sim.WatchEvent // by fingerprint, the deletions of completed or expired Jobs, which must not be created again
+	caseIsOver     bool                      // whether the case should end, because its Jobs can make no more progress
+	outcomes       string                    // the results of the first few Jobs, for the failure report, and why the case ended
 
 	mu           sync.Mutex
 	writeStreaks map[string]streak // by request path
@@ -83,6 +91,7 @@ func newMonitor(trial *explore.Trial) *monitor {
 	return &monitor{
 		trial:        trial,
 		lastFaultAt:  noFault,
+		unfinished:   map[jobsim.UID]*job.Job{},
 		fingerprints: map[jobsim.UID]string{},
 		jobDeletions: map[string]sim.WatchEvent{},
 		writeStreaks: map[string]streak{},
@@ -119,8 +128,13 @@ func (m *monitor) fail(verdict, format string, args ...any) {
 	}()
 }
 
-// faultAt returns the fault that the current case injects into a write, or nil if there is none. moment identifies the
-// write that the operator is about to send. faultAt also reports the moment to the search, so that other cases can inject
+// warn records a warning about a function.
+func (m *monitor) warn(format string, args ...any) {
+	m.warnings = append(m.warnings, fmt.Sprintf(format, args...))
+}
+
+// faultAt returns the fault that the current case injects into a request, or nil if there is none. moment identifies the
+// request that the operator is about to send. faultAt also reports the moment to the search, so that other cases can inject
 // faults there.
 func (m *monitor) faultAt(k *kube.Cluster, moment explore.Moment) (f *fault, err error) {
 	err = k.Do(func(c *sim.Cluster) error {
@@ -129,6 +143,7 @@ func (m *monitor) faultAt(k *kube.Cluster, moment explore.Moment) (f *fault, err
 		err := m.trial.Reach(moment)
 		f = m.pendingFault
 		if f != nil {
+			m.faults = append(m.faults, f)
 			m.lastFaultAt = c.Elapsed()
 			m.lastActivity = c.Elapsed() // restarts the quiet period after which a case ends
 		}
@@ -145,16 +160,53 @@ func (m *monitor) monitoredConfig(k *kube.Cluster) *rest.Config {
 	return config
 }
 
+// disruptReads makes the case's faults hit the reads of config, which connects to k, if the search has such faults.
+func (m *monitor) disruptReads(k *kube.Cluster, config *rest.Config) {
+	if m.reads != nil {
+		config.Wrap(func(server http.RoundTripper) http.RoundTripper { return m.reads.wrap(k, server) })
+	}
+}
+
+// stage returns how far the Jobs have come. The cluster must be locked.
+func (m *monitor) stage() stage {
+	switch {
+	case len(m.unfinished) > 0:
+		return duringJobs
+	case m.hasJobs:
+		return afterJobs
+	}
+	return beforeJobs
+}
+
+// someJobGoesOn reports whether a Job can still make progress by itself.
+func (m *monitor) someJobGoesOn(c *sim.Cluster) bool {
+	for _, j := range m.unfinished {
+		if c.JobGoesOn(j.Namespace, j.Name) {
+			return true
+		}
+	}
+	return false
+}
+
 // watch makes m observe each change of a CronJob, Job or pod in c.
 func (m *monitor) watch(c *sim.Cluster) error {
 	c.Watch(func(e sim.WatchEvent) {
 		m.lastActivity = e.At
+		if m.isFunction && e.Type == sim.Added {
+			m.jobAndPodNames = append(m.jobAndPodNames, e.Object.GetObjectMeta().Name)
+		}
 		switch o := e.Object.(type) {
 		case *cronjob.CronJob:
 			m.hasJobs = true
 		case *job.Job:
 			m.hasJobs = true
-			m.observeJob(e, o)
+			m.unfinished[o.UID] = o
+			if e.Type == sim.Deleted || o.Status.Finished() {
+				delete(m.unfinished, o.UID)
+			}
+			if !m.isFunction {
+				m.observeJob(e, o)
+			}
 		case *pod.Pod:
 			m.observePod(e, o)
 		}

@@ -2,12 +2,14 @@ package simenv
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
 	goruntime "runtime"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -20,7 +22,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kube"
 )
 
-// A fault is a failure that hits one write of the operator.
+// A fault is a failure that hits one request of the operator or function. In its texts, {client} stands for that noun.
 type fault struct {
 	name   string
 	text   string // is followed by the text of the moment
@@ -31,12 +33,12 @@ var (
 	writeFails = &fault{
 		name:   "write-fails",
 		text:   "the API server fails",
-		effect: "not applied, and the operator gets 500",
+		effect: "not applied, and the {client} gets 500",
 	}
 	writeTimeout = &fault{
 		name:   "write-timeout",
-		text:   "the operator gets a timeout although the API server performs",
-		effect: "but the operator gets 504",
+		text:   "the {client} gets a timeout although the API server performs",
+		effect: "but the {client} gets 504",
 	}
 	crash = &fault{
 		name:   "crash",
@@ -44,8 +46,14 @@ var (
 		effect: "but the operator crashes before it gets the answer",
 	}
 
-	faults = []*fault{writeFails, writeTimeout, crash}
+	writeFaults = []*fault{writeFails, writeTimeout, crash}
+	faults      = []*fault{writeFails, writeTimeout, crash, readFails, lateWatch}
 )
+
+// naming returns a text of a fault with the noun client in place of {client}. If client is empty, it is "operator".
+func naming(client, text string) string {
+	return strings.ReplaceAll(text, "{client}", cmp.Or(client, "operator"))
+}
 
 // restartDelay is the kubelet's first back-off for a container that has crashed.
 const restartDelay = 10 * time.Second
@@ -113,6 +121,7 @@ func (s *Scenario) startOperatorLater(t testing.TB, m *monitor, k *kube.Cluster)
 // through p, which records the writes and injects faults.
 func (s *Scenario) callOperator(t testing.TB, p *operatorProcess) {
 	config := p.monitor.monitoredConfig(p.cluster)
+	p.monitor.disruptReads(p.cluster, config)
 	config.Wrap(p.wrap)
 	s.Operator(t, s.newCase(t, p.cluster, config, config))
 }

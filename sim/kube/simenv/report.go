@@ -40,7 +40,7 @@ func (f *failure) details() string {
 }
 
 // simenvFrames matches the end of an "Error Trace" of testify, from this package's call of the scenario's function.
-var simenvFrames = regexp.MustCompile(`\n\t +\t+.*/simenv/(case|operator)\.go:\d+(\n\t +\t+.*:\d+)*`)
+var simenvFrames = regexp.MustCompile(`\n\t +\t+.*/simenv/(case|function|operator)\.go:\d+(\n\t +\t+.*:\d+)*`)
 
 // trimTraces shortens the stack traces in the messages of failed testify assertions. It removes the frames
 // of this package and of its callers, so that only the frames of the user's test remain.
@@ -65,6 +65,12 @@ const (
 // operator's last writes, and the object names that vary between runs. isUndisturbed is true if the run had no disruption.
 func (x *exploration) observe(m *monitor, isUndisturbed bool) observation {
 	o := observation{writes: m.journal.String()}
+	if m.isFunction {
+		o.warnings = m.warnings
+		o.varyingNames = slices.Clone(m.jobAndPodNames)
+		slices.Reverse(o.varyingNames) // a pod's name starts with the name of its Job, so it must be removed first
+		return o
+	}
 	var refused []*entry
 	// A run that was cut short has no end state. Its refused writes do not count, because the operator
 	// might still have retried them.
@@ -154,8 +160,11 @@ func (x *exploration) coverageGaps(report *explore.Report) []string {
 		}
 	}
 	if len(missedWrites) > 0 {
-		const format = "Not tried: %s, such as %s, because the operator's writes vary from run to run."
-		lines = append(lines, fmt.Sprintf(format, pluralize(len(missedWrites), "more case"), missedWrites[0]))
+		const format = "Not tried: %s, such as %s, because the %s's writes vary from run to run."
+		lines = append(lines, fmt.Sprintf(format, pluralize(len(missedWrites), "more case"), missedWrites[0], x.client()))
+	}
+	if x.createsSeveralJobs {
+		lines = append(lines, "Run creates several Jobs, so its result was not judged. To judge it, compare c.Err with c.Jobs() in Check.")
 	}
 	if x.undisturbed != nil && len(x.undisturbed.barePods) > 0 {
 		pods := firstItems(x.undisturbed.barePods, shownBarePods)
@@ -180,7 +189,7 @@ func hasWebhooks(env *envtest.Environment) bool {
 
 // hasWriteFault reports whether the case r injects a fault into a write: an error, a timeout or a crash.
 func hasWriteFault(r explore.Result) bool {
-	return slices.ContainsFunc(faults, func(f *fault) bool { return slices.Contains(r.Disruptions, f.name) })
+	return slices.ContainsFunc(writeFaults, func(f *fault) bool { return slices.Contains(r.Disruptions, f.name) })
 }
 
 // A row identifies a line of the table, which counts the cases with the same disruptions and result.
@@ -291,21 +300,23 @@ func failures(report *explore.Report) []finding {
 // warnings returns the distinct warnings of the cases that pass.
 //
 // The warnings of the undisturbed case and of write faults come first, because they most likely show a bug.
-// Other disruptions, such as a failed pod, often change the end state for a good reason.
+// Among them, a Job that is not created is the most serious. Other disruptions, such as a failed pod, often
+// change the end state for a good reason.
 func (x *exploration) warnings(report *explore.Report) []finding {
-	var first, later []explore.Result
+	var missingJob, first, later []explore.Result
 	for _, r := range report.Results {
-		if r.Err != nil {
-			continue
-		}
-		if r.Case == undisturbedCase || hasWriteFault(r) {
+		switch {
+		case r.Err != nil:
+		case hasWriteFault(r) && slices.Contains(x.casesLackingJob, r.Case):
+			missingJob = append(missingJob, r)
+		case hasWriteFault(r) || r.Case == undisturbedCase:
 			first = append(first, r)
-		} else {
+		default:
 			later = append(later, r)
 		}
 	}
 	var list []finding
-	for _, r := range slices.Concat(first, later) {
+	for _, r := range slices.Concat(missingJob, first, later) {
 		o := x.observed[r.Case]
 		for _, message := range o.warnings {
 			normalized := normalizeMessage(message, o.varyingNames...)

@@ -12,7 +12,7 @@
 //
 // All controllers then act on all objects, including the objects that earlier tests have left.
 //
-// [Explore] runs an operator against every way in which its Jobs can fail.
+// [Explore] runs an operator, or a function that runs a Job, against every way in which its Jobs can fail.
 //
 // Unlike package kube, this package checks the CEL rules of custom resources. It imports
 // k8s.io/apiextensions-apiserver to do so.

@@ -67,3 +67,18 @@ func TestTracebackLabelsAreAddedToGODEBUG(t *testing.T) {
 func TestAllStacksIncludesOtherGoroutines(t *testing.T) {
 	assert.Contains(t, allStacks(), "testing.(*M).Run(")
 }
+
+func TestAStallNamesAChannelFromOutside(t *testing.T) {
+	neverStop, done := make(chan struct{}), make(chan struct{})
+	go func() {
+		defer close(done)
+		synctest.Test(t, func(*testing.T) { <-neverStop })
+	}()
+	assert.Eventually(t, func() bool {
+		message := stallError(0).Error()
+		return strings.Contains(message, "such as wait.NeverStop") && !strings.Contains(message, "open port")
+	}, time.Minute, 10*time.Millisecond)
+	close(neverStop)
+	<-done
+	assert.Contains(t, stallCause("goroutine 3 [IO wait, synctest bubble 1]:\ng()"), "open port")
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"regexp"
 	"runtime"
 	"runtime/pprof"
 	"strings"
@@ -73,11 +74,23 @@ func (w *watchdog) run(name string, f func()) error {
 // stallError returns the error for a synctest bubble whose virtual time has stopped advancing. elapsed is the virtual
 // time that the bubble has reached.
 func stallError(elapsed time.Duration) error {
-	const format = "virtual time has stood still at about %s for %s of real time. " +
-		"It advances only while all goroutines sleep or wait on channels, " +
-		"so look for an open port or other real I/O, a loop without a pause, or a mutex that is held during a sleep. " +
-		"These goroutines keep it from advancing:\n\n%s"
-	return fmt.Errorf(format, formatDuration(elapsed.Round(time.Second)), formatDuration(stallLimit), busyGoroutines(allStacks()))
+	const format = "virtual time has stood still at about %s for %s of real time. %s These goroutines keep it from advancing:\n\n%s"
+	busy := busyGoroutines(allStacks())
+	return fmt.Errorf(format, formatDuration(elapsed.Round(time.Second)), formatDuration(stallLimit), stallCause(busy), busy)
+}
+
+// channelWait matches the header of a goroutine that waits on a channel. The goroutine is busy if the channel was made
+// outside its bubble.
+var channelWait = regexp.MustCompile(`(?m)^goroutine \d+ [^\[]*\[(chan receive|chan send|select)\b`)
+
+// stallCause says why virtual time stands still. busy is the result of busyGoroutines.
+func stallCause(busy string) string {
+	if channelWait.MatchString(busy) {
+		return "A goroutine waits on a channel that was made outside the case's synctest bubble, such as wait.NeverStop or a channel in a package variable. " +
+			"Make the channel inside the case, or use t.Context().Done() with the t that your function receives."
+	}
+	return "It advances only while all goroutines sleep or wait on channels, " +
+		"so look for an open port or other real I/O, a loop without a pause, or a mutex that is held during a sleep."
 }
 
 // allStacks returns the stacks of all goroutines, separated by empty lines.

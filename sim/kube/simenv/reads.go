@@ -1,0 +1,202 @@
+package simenv
+
+import (
+	"io"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/kube"
+)
+
+// These faults hit a read.
+var (
+	readFails = &fault{name: "read-fails", text: "the API server fails"}
+	lateWatch = &fault{name: "late-watch", text: "the Job finishes before the API server gets"}
+)
+
+// watchEnds is the name of the disruption that ends all open watches.
+const watchEnds = "watch-ends"
+
+// errNothingToDisrupt makes the search leave a case out.
+var errNothingToDisrupt = &sim.APIError{Message: "there is nothing to disrupt"}
+
+// appliesAt reports whether f can hit the request of the named moment, such as "get/jobs/pay".
+func (f *fault) appliesAt(moment string) bool {
+	verb, target, _ := strings.Cut(moment, "/")
+	resource, _, _ := strings.Cut(target, "/")
+	isRead := verb == "get" || verb == "list" || verb == "watch"
+	switch f {
+	case readFails:
+		return isRead
+	case lateWatch:
+		return verb == "watch" && (resource == "jobs" || resource == "pods")
+	}
+	return !isRead
+}
+
+// A stage says how far the Jobs of a case have come.
+type stage int
+
+const (
+	beforeJobs stage = iota
+	duringJobs
+	afterJobs
+)
+
+// A read is a request that changes nothing. Two reads are equal if one only repeats the other, as a poll does.
+type read struct {
+	action
+	labelSelector, fieldSelector string
+	// stage tells apart the reads that check for an earlier Job, wait for the Job, and fetch its result.
+	stage stage
+}
+
+// parseRead returns the read that r asks for, without its stage. It reports false if r is a write or a request for
+// discovery, and for the reads of leases.
+func parseRead(r *http.Request) (read, bool) {
+	object, subresource, ok := parsePath(r.URL.Path)
+	if !ok || r.Method != http.MethodGet || object.Resource == "leases" {
+		return read{}, false
+	}
+	verb := "get"
+	if isWatch(r) {
+		verb = "watch"
+	} else if object.name == "" {
+		verb = "list"
+	}
+	query := r.URL.Query()
+	return read{
+		action:        action{verb: verb, object: object, subresource: subresource},
+		labelSelector: query.Get("labelSelector"),
+		fieldSelector: query.Get("fieldSelector"),
+	}, true
+}
+
+// A readDisruptor injects the faults of one case into reads and watches. It is safe for concurrent use.
+type readDisruptor struct {
+	monitor *monitor
+	// hasEndedWatch is set once the server has ended a watch.
+	hasEndedWatch atomic.Bool
+	// isDelaying is set while lateWatch holds a request back. It stays set if the client cancels the request.
+	isDelaying atomic.Bool
+	watches    sync.Map // the set of each *openWatch
+}
+
+// wrap returns a transport that passes requests on to server, the API server of k, unless a fault hits them.
+func (d *readDisruptor) wrap(k *kube.Cluster, server http.RoundTripper) http.RoundTripper {
+	return roundTripper(func(r *http.Request) (*http.Response, error) {
+		request, ok := parseRead(r)
+		if !ok || r.Context().Err() != nil {
+			return server.RoundTrip(r)
+		}
+		f, err := d.faultFor(k, request)
+		if f == lateWatch && err == nil {
+			err = d.awaitJobs(k, r)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if f == readFails {
+			return failedResponse(r, http.StatusInternalServerError, metav1.StatusReasonInternalError, "Internal error occurred"), nil
+		}
+		response, err := server.RoundTrip(r)
+		if err == nil && isWatch(r) {
+			w := &openWatch{ReadCloser: response.Body, disruptor: d}
+			d.watches.Store(w, nil)
+			response.Body = w
+		}
+		return response, err
+	})
+}
+
+// faultFor returns the fault that the case injects into the request, or nil if there is none. A request that
+// repeats an earlier one never gets a fault.
+func (d *readDisruptor) faultFor(k *kube.Cluster, request read) (*fault, error) {
+	err := k.Do(func(*sim.Cluster) error {
+		request.stage = d.monitor.stage()
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	moment, isDistinct := d.monitor.journal.beginRead(request)
+	if !isDistinct {
+		return nil, nil
+	}
+	return d.monitor.faultAt(k, moment)
+}
+
+// awaitJobs sleeps until no Job of k can make progress, or until the client cancels its request r.
+func (d *readDisruptor) awaitJobs(k *kube.Cluster, r *http.Request) error {
+	d.isDelaying.Store(true)
+	for pause, goesOn := time.Second, true; goesOn; {
+		select {
+		case <-time.After(pause):
+		case <-r.Context().Done():
+			return r.Context().Err()
+		}
+		err := k.Do(func(c *sim.Cluster) error {
+			goesOn = d.monitor.someJobGoesOn(c)
+			next, _ := c.Next()
+			pause = max(next-c.Elapsed(), time.Second)
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	d.isDelaying.Store(false)
+	return nil
+}
+
+// endWatches ends all open watches without an error, as an API server does when it shuts down.
+func (d *readDisruptor) endWatches() error {
+	var err error = errNothingToDisrupt
+	for w := range d.watches.Range {
+		d.hasEndedWatch.Store(true)
+		err = w.(*openWatch).Close()
+	}
+	return err
+}
+
+// An openWatch is the body of a watch that a readDisruptor can end.
+type openWatch struct {
+	io.ReadCloser
+	disruptor *readDisruptor
+}
+
+// Read implements io.Reader. It notes if the watch has timed out.
+func (w *openWatch) Read(p []byte) (int, error) {
+	n, err := w.ReadCloser.Read(p)
+	if err != nil {
+		_, wasOpen := w.disruptor.watches.LoadAndDelete(w)
+		if wasOpen && err == io.EOF {
+			w.disruptor.hasEndedWatch.Store(true)
+		}
+	}
+	return n, err
+}
+
+// Close implements io.Closer.
+func (w *openWatch) Close() error {
+	w.disruptor.watches.Delete(w)
+	return w.ReadCloser.Close()
+}
+
+// watchEndsDisruption returns the disruption that ends the watches of the running case.
+func (x *exploration) watchEndsDisruption() explore.Disruption {
+	end := func(*sim.Cluster, explore.Target) error { return x.currentMonitor.Load().reads.endWatches() }
+	return explore.Disruption{Name: watchEnds, Text: "the API server ends all watches", On: explore.EachJob, Do: end}
+}
+
+// isReadDisruption reports whether the disruption of that name acts on reads or watches.
+func isReadDisruption(name string) bool {
+	return name == readFails.name || name == lateWatch.name || name == watchEnds
+}
