@@ -68,9 +68,10 @@ func (r *jobRecord) conclude(c *sim.Cluster) {
 	r.outcome = cmp.Or(outcomeIn(&r.Status), r.outcomeOfNextSync(c.Now()))
 	r.progress = r.describeProgress()
 	r.result = c.Result(r.Namespace, r.Name)
-	if r.outcome != "" {
+	if r.outcome != "" && !r.Status.Finished() {
 		r.result.Status = r.outcome
-	} else if r.isDeleted {
+		r.result.Explanation = append(r.result.Explanation, "It is already certain to get the condition "+string(r.outcome)+".")
+	} else if r.outcome == "" && r.isDeleted {
 		r.result.Status = sim.JobDeleted
 	}
 }
