@@ -227,7 +227,7 @@ func (x *exploration) diagnose(report *explore.Report, err error) error {
 	switch {
 	case err != nil && slices.ContainsFunc(x.Search.Disruptions, isNameOnly):
 		// A disruption has an unknown name, and err lists the built-in names. Add the names of this package.
-		return fmt.Errorf("%w; here also ttl, write-fails, write-timeout, crash, read-fails, watch-ends and late-watch", err)
+		return fmt.Errorf("%w; for operators, also ttl, write-fails, write-timeout and crash; for reads, read-fails, watch-ends and late-watch", err)
 	case x.startErr != nil:
 		return x.startErr
 	case disruptedNothing && !x.disruptsJobs(): // only write faults are selected, and no write was seen
@@ -273,7 +273,7 @@ func (s *Scenario) validate() error {
 	hasOperatorOrCreate := s.Operator != nil || s.Create != nil
 	switch {
 	case s.Start == nil && s.Operator == nil && s.Run == nil:
-		return errors.New("the Scenario must have a Start function, an Operator function or a Run function")
+		return errors.New("the Scenario must have a Start function or an Operator function, or else a Run function")
 	case s.Run != nil && (s.Start != nil || s.Operator != nil):
 		return errors.New("the Scenario must not have Run together with Operator or Start")
 	case s.Run != nil && selectsCrash:
