@@ -5,7 +5,7 @@ metadata:
   name: resilient
 spec:
   activeDeadlineSeconds: 3600 # ends a hang, or a pull that never succeeds
-  backoffLimit: 2
+  backoffLimit: 6 # the retries outlast a short outage of a dependency
   podFailurePolicy: # evictions and preemptions do not count against the limit
     rules:
     - action: Ignore

@@ -3,6 +3,7 @@ package annotation
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim/pod"
@@ -15,10 +16,15 @@ const (
 	RunTime = Prefix + "run-time"
 	// LintIgnore lists the lint rules that do not apply to an object.
 	LintIgnore = Prefix + "lint-ignore"
+	// Accept lists the kinds of weakness that whatif takes as intended.
+	Accept = Prefix + "accept"
 )
 
 // Keys lists the annotations that users write.
-var Keys = []string{RunTime, LintIgnore}
+var Keys = []string{RunTime, LintIgnore, Accept}
+
+// SplitList returns the items of a value that is a list, separated by commas or white space.
+func SplitList(value string) []string { return strings.Fields(strings.ReplaceAll(value, ",", " ")) }
 
 // A Pod holds what the manifests of a pod and its owners say about the pod's containers. Each
 // workload.Attempt has a Pod in a hidden field. The zero Pod belongs to an Attempt that a user has built.

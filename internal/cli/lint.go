@@ -195,7 +195,7 @@ func (o *lintOptions) write(e *environment, findings []finding, checked int) (er
 	case "json":
 		return writeJSON(e.stdout, findings)
 	case "sarif":
-		return writeJSON(e.stdout, sarifOf(findings))
+		return writeJSON(e.stdout, sarifOf(findings, lintSarifRules(), lintDocsURL))
 	case "github":
 		_, err = io.WriteString(e.stdout, annotations(findings))
 	default:
@@ -209,6 +209,11 @@ func (o *lintOptions) unchecked(in *load.Input) []finding {
 	if o.ignores(notChecked) {
 		return nil
 	}
+	return skipFindings(in)
+}
+
+// skipFindings returns a finding of the rule not-checked for each file with a Job that was skipped.
+func skipFindings(in *load.Input) []finding {
 	var findings []finding
 	for _, skip := range in.Skipped {
 		if skip.JobLine == 0 { // the file has no Job
@@ -234,9 +239,13 @@ func (o *lintOptions) fails(f finding) bool {
 
 // invalidSummary returns an error that names the files of the given errors.
 func invalidSummary(invalid []*manifest.Error) error {
-	files := legible.Each(invalid, func(e *manifest.Error) string { return document.Position(e.File, 0) })
-	files = slices.Compact(files)
+	files := invalidFiles(invalid)
 	return fmt.Errorf("invalid input in %s: %s; to leave a file out, use --exclude", legible.Count(len(files), "file"), listFiles(files))
+}
+
+// invalidFiles returns the names of the files of the given errors.
+func invalidFiles(invalid []*manifest.Error) []string {
+	return slices.Compact(legible.Each(invalid, func(e *manifest.Error) string { return document.Position(e.File, 0) }))
 }
 
 // listFiles joins the first few file names with commas, and counts the rest.

@@ -234,7 +234,7 @@ func annotations(findings []finding) string {
 func (f finding) workflowCommand(command string) string {
 	properties := "title=" + workflowProperty.Replace(f.title())
 	if f.File != "-" {
-		properties = fmt.Sprintf("file=%s,line=%d,%s", workflowProperty.Replace(f.path()), max(1, f.FieldLine), properties)
+		properties = fmt.Sprintf("file=%s,line=%d,%s", legible.Escape(workflowProperty.Replace(f.path()), ""), max(1, f.FieldLine), properties)
 	}
 	// The log shows only the message, so the message repeats the place.
 	message := document.Position(f.File, f.FieldLine) + ": " + strings.Join(f.details(), "\n")

@@ -6,11 +6,12 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/version"
 	"github.com/jobsim/jobsim/sim/lint"
 )
 
-// These types are the parts of SARIF 2.1.0 that lint writes.
+// These types are the parts of SARIF 2.1.0 that lint and whatif write.
 type (
 	sarifLog struct {
 		Schema  string     `json:"$schema"`
@@ -67,14 +68,14 @@ var sarifLiteral = strings.NewReplacer("{", "{{", "}", "}}", "](", `\]\(`)
 // lintDocsURL is the address of the page that describes the rules.
 const lintDocsURL = "https://github.com/jobsim/jobsim/blob/main/docs/lint.md"
 
-// sarifOf returns the findings as a SARIF log with one run.
-func sarifOf(findings []finding) sarifLog {
-	driver := sarifDriver{Name: "jobsim", Version: version.Number(), InformationURI: lintDocsURL}
-	for _, rule := range ignorableRules {
-		driver.Rules = append(driver.Rules, sarifRuleOf(rule))
-	}
-	driver.Rules = append(driver.Rules, sarifRuleOf(invalidManifest))
+// lintSarifRules returns the descriptions of all rules of lint.
+func lintSarifRules() []sarifRule {
+	return append(legible.Each(ignorableRules, sarifRuleOf), sarifRuleOf(invalidManifest))
+}
 
+// sarifOf returns the findings as a SARIF log with one run. docsURL is the page that describes the rules.
+func sarifOf(findings []finding, rules []sarifRule, docsURL string) sarifLog {
+	driver := sarifDriver{Name: "jobsim", Version: version.Number(), InformationURI: docsURL, Rules: rules}
 	run := sarifRun{Results: []sarifResult{}} // encode as [], not null
 	run.Tool.Driver = driver
 	occurrences := map[string]int{}

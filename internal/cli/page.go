@@ -214,9 +214,6 @@ func (p *Page) Whatif(ctx context.Context, listener WhatifListener, flags ...str
 // pageReport returns the playground's version of the report about one Job or CronJob. That version has no
 // shell commands, and its lines are not wrapped.
 func (o *whatifOptions) pageReport(w *whatif.Report) string {
-	text := o.headline(w) + o.runTimeLine(w) + assumptionsOf(w)
-	for i := range w.Weaknesses {
-		text += "\n" + o.weakness(w, i)
-	}
-	return text + "\n" + closingParagraph(w) + "\n"
+	text := o.headline(w) + o.runTimeLine(w) + assumptionsOf(w) + o.lintLines(w) + o.weaknesses(w)
+	return text + "\n" + closingParagraph(w) + o.verdict(w) + "\n"
 }

@@ -20,6 +20,9 @@ func quoteFile(name string) string {
 	if strings.HasPrefix(name, "-") && name != "-" {
 		name = "./" + name
 	}
+	if legible.Escape(name, "") != name { // in $'...', a shell reads the escapes of unprintable characters
+		return "$'" + legible.Escape(strings.NewReplacer(`\`, `\\`, "'", `\'`).Replace(name), "") + "'"
+	}
 	return quote(name)
 }
 

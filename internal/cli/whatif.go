@@ -19,9 +19,13 @@ import (
 	"github.com/jobsim/jobsim/sim/timeline"
 )
 
-const whatifHelp = `Tries every failure at every moment that can matter, and lists the weaknesses of
-a Job or CronJob, each with a change that helps and its cost. For several Jobs
+const whatifHelp = `Tries every failure at every moment that can matter, and lists the serious
+weaknesses of a Job or CronJob, each with a change that helps and its cost. The
+other weaknesses are general advice, which --all shows in full. For several Jobs
 it prints a summary, grouped by weakness.
+
+To accept a weakness that is intended, annotate the object with its name:
+  jobsim.dev/accept: fewRetries
 
 The run time comes from --do or a Workload, the annotation jobsim.dev/run-time,
 the command, or a CronJob's completed Jobs in an export, in that order. If it
@@ -36,14 +40,16 @@ only if --only names them. With -o diff, whatif prints the fewest changes that
 meet the requirements, for git apply.
 
 Exit status: 1 if a requirement can be broken (with -o diff: even after the
-changes); 2 for bad flags or an invalid file (the other files are still
-checked), or if no case tests any requirement; 3 if interrupted; otherwise 0.`
+changes), or for what --fail-on names; 2 for bad flags or an invalid file (the
+other files are still checked), or if no case tests any requirement; 3 if
+interrupted; otherwise 0.`
 
 // whatifOptions holds the arguments and flags of jobsim whatif.
 type whatifOptions struct {
 	input
 	search              explore.Search
 	only, skip, require []string
+	failOn              []string
 	job, output         string
 	all                 bool
 	extra               []explore.Disruption // the selected failures that count for no requirement
@@ -68,7 +74,7 @@ func whatifCommand(e *environment) *cobra.Command {
 		Long:  whatifHelp,
 		Example: "  jobsim whatif job.yaml\n" +
 			"  jobsim whatif job.yaml --case drain\n" +
-			"  jobsim whatif -R . --exclude charts\n" +
+			"  jobsim whatif -R . --exclude charts --fail-on serious -o github\n" +
 			"  jobsim whatif -R . --require completes -o diff > fixes.diff",
 	})
 }
@@ -96,8 +102,10 @@ func (o *whatifOptions) define(cmd *cobra.Command) {
 	flags.IntVar(&o.search.Budget, "budget", 0, "greatest number of cases for a Job, and again for each proposal (default 1000, or fewer for a large Job)")
 	flags.Uint64Var(&o.search.Seed, "seed", 0, "random seed of the runs, and of the sample if the cases exceed the budget")
 	flags.StringVar(&o.job, "job", "", "the only Job or CronJob to examine, as NAME or NAMESPACE/NAME")
-	flags.VarP(choiceValue{&o.output, []string{"text", "json", "diff"}}, "output", "o", "output format; json has every case, and diff needs --require")
-	flags.BoolVar(&o.all, "all", false, "report on each Job in full, with the worst result of every failure")
+	flags.VarP(choiceValue{&o.output, []string{"text", "json", "diff", "sarif", "github"}}, "output", "o", "output format; json has every case, and diff needs --require")
+	flags.Var(choiceListValue{&o.failOn, []string{failOnSerious, string(notChecked)}}, "fail-on",
+		"exit with status 1 for a serious weakness (serious), for a Job that was not checked (not-checked), or for both")
+	flags.BoolVar(&o.all, "all", false, "report on each Job in full, with all advice and the worst result of every failure")
 }
 
 // take checks the parsed flags, and takes the files from args.
@@ -117,10 +125,17 @@ func (o *whatifOptions) take(cmd *cobra.Command, args []string) error {
 		return usageError(cmd, fmt.Sprintf("--budget must be at least %d to try each failure; raise it, or choose fewer with --only", leastBudget))
 	case o.search.Case != "" && len(o.require) > 0:
 		return usageError(cmd, "--case cannot be combined with --require, which needs all cases")
+	case o.search.Case != "" && (len(o.failOn) > 0 || o.output == "sarif"):
+		return usageError(cmd, "--case cannot be combined with --fail-on or -o sarif, which need all cases")
+	case o.output == "diff" && o.failsOn(failOnSerious):
+		return usageError(cmd, "-o diff cannot be combined with --fail-on serious, because it fixes only what --require names")
 	case o.output == "diff" && len(o.require) == 0:
 		return usageError(cmd, "-o diff needs --require, such as --require completes, to know which changes to make")
 	case o.output == "diff" && len(o.settings) > 0:
 		return usageError(cmd, "-o diff cannot be combined with --set, because the files do not have those changes")
+	}
+	if o.search.Case != "" && o.output == "github" { // one case has nothing to annotate
+		o.output = "text"
 	}
 	return o.input.take(cmd, args)
 }
@@ -150,6 +165,9 @@ func (o *whatifOptions) countsNodeGone() bool { return slices.Contains(o.only, "
 
 // run reads the files, and reports on the chosen Jobs and CronJobs. Its error carries the exit status.
 func (o *whatifOptions) run(ctx context.Context, e *environment) error {
+	if o.output == "github" {
+		e.stderr = withoutWorkflowCommands{to: e.stderr}
+	}
 	repo, err := o.readRepository(e, o.job)
 	if err != nil {
 		return err
@@ -194,11 +212,11 @@ func (o *whatifOptions) reportOn(ctx context.Context, e *environment, repo *repo
 	wantsFullReports := o.all || o.inPlayground()
 	o.isSummary = hasSeveral && o.output == "text" && !wantsFullReports
 	o.sharesReports = hasSeveral && o.mayShareReports(repo)
-	isDiffOfSeveral := hasSeveral && o.output == "diff"
+	isListOfSeveral := hasSeveral && (o.output == "diff" || o.writesFindings())
 
-	// The notes about each Job's assumptions go to notesEnv. They would clutter a summary or a long diff.
+	// The notes about each Job's assumptions go to notesEnv. They would clutter a summary, a long diff or the log of a pull request.
 	notesEnv := e
-	if o.isSummary || isDiffOfSeveral {
+	if o.isSummary || isListOfSeveral {
 		notesEnv = &environment{stderr: io.Discard}
 	}
 
@@ -224,7 +242,9 @@ func (o *whatifOptions) reportOn(ctx context.Context, e *environment, repo *repo
 		if err != nil {
 			return 0, err
 		}
-		repo.locate(r, chosen.index)
+		if err := repo.describe(ctx, r, chosen.index); err != nil {
+			return 0, err
+		}
 		o.addReplays(r)
 		reports = append(reports, r)
 		if err := o.writeReport(e, i, r, picture); err != nil {
@@ -262,14 +282,18 @@ func (o *whatifOptions) writeReport(e *environment, index int, r *whatif.Report,
 	return nil
 }
 
-// conclude prints the summary, the JSON or the diff, if the output has one of those forms. It returns the
-// exit status, which is exitFailed if a requirement is broken and no diff fixes it.
+// conclude prints the output that needs all reports. It returns the exit status, which is exitFailed if a
+// requirement is broken and no diff fixes it, or if --fail-on says so.
 func (o *whatifOptions) conclude(ctx context.Context, e *environment, repo *repository, reports []*whatif.Report) (int, error) {
 	status := exitComplete
 	if slices.ContainsFunc(reports, func(r *whatif.Report) bool { return len(r.Broken) > 0 }) {
 		status = exitFailed
 	}
 	switch {
+	case o.writesFindings():
+		if err := o.writeFindings(e, repo, reports); err != nil {
+			return status, err
+		}
 	case o.isSummary:
 		io.WriteString(e.stdout, o.summary(repo, reports)) // stdout records write errors
 	case o.output == "json":
@@ -284,6 +308,11 @@ func (o *whatifOptions) conclude(ctx context.Context, e *environment, repo *repo
 		if allFixed {
 			status = exitComplete
 		}
+	case o.search.Case == "" && !o.inPlayground():
+		io.WriteString(e.stdout, o.afterReports(repo, reports))
+	}
+	if o.failsGate(repo, reports) {
+		status = exitFailed
 	}
 	return status, o.checkTested(reports)
 }

@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/rogpeppe/go-internal/diff"
@@ -73,7 +75,9 @@ func (o *whatifOptions) writeDiff(ctx context.Context, e *environment, repo *rep
 	}
 	if len(files) == 0 {
 		fmt.Fprintln(e.stderr, "The diff is empty, because no case breaks a requirement.")
+		io.WriteString(e.stderr, o.paragraph(limitsOfPass(o.require, reports...)))
 	}
+	io.WriteString(e.stderr, o.paragraph([]string{acceptedSentence(reports), o.notCheckedSentence(repo, reports)})+o.notCheckedList(repo, reports))
 	for _, f := range files {
 		e.stdout.Write(f.unifiedDiff()) // stdout records write errors
 	}
@@ -83,13 +87,21 @@ func (o *whatifOptions) writeDiff(ctx context.Context, e *environment, repo *rep
 // describeFix returns the lines about the changes to one Job or CronJob, or about why it has none.
 func (o *whatifOptions) describeFix(r *whatif.Report, fix whatif.Fix, file *editedFile) string {
 	text := fmt.Sprintf("%s%s %s:", document.At(r.File, r.Line), r.Kind, qualifiedName(r))
+	accept := ""
+	if kinds := slices.DeleteFunc(slices.Clone(r.Breaking), func(k whatif.Kind) bool { return r.Weakness(k) == nil }); len(kinds) > 0 {
+		accept = o.labelled("  Accept:", howToAccept(kinds...))
+	}
 	if len(fix.Changes) == 0 {
-		return text + " not fixed.\n" + reportScreen.wrap("  "+fix.Obstacle, "  ")
+		return text + " not fixed.\n" + reportScreen.wrap("  "+fix.Obstacle, "  ") + accept
 	}
 	text += "\n"
+	position, _ := file.before.Position(r.Kind, r.Line) // the edit has found it
 	for _, p := range fix.Changes {
 		text += o.labelled("  Change:", p.Change)
 		text += o.labelled("  Cost:", p.Cost)
+		if comment := file.before.Comment(position, p); comment != "" {
+			text += o.labelled("  Note:", fmt.Sprintf("The old value has the comment %q. Check that the change is wanted.", comment))
+		}
 	}
 	if file.isOutside {
 		text += o.labelled("  Note:", "The file is outside the working directory, so git apply will not find it. Run jobsim in a folder that contains the file.")
@@ -97,14 +109,38 @@ func (o *whatifOptions) describeFix(r *whatif.Report, fix whatif.Fix, file *edit
 	if r.RunTime.Source == whatif.Unknown {
 		text += o.labelled("  Limit:", "The requirements are met for an assumed run time of "+whatif.Seconds(r.RunTime.ShortSeconds)+".")
 	}
-	return text
+	return text + accept
 }
 
 // unifiedDiff returns the changes to the file in the form that git apply reads.
 func (f *editedFile) unifiedDiff() []byte {
-	text := diff.Diff("a/"+f.path, f.before.Text, "b/"+f.path, f.after.Text)
+	text := diff.Diff(gitName("a/"+f.path), f.before.Text, gitName("b/"+f.path), f.after.Text)
 	_, rest, _ := bytes.Cut(text, []byte("\n")) // the first line only repeats the names
 	return rest
+}
+
+// gitName returns a path as git writes it in the header of a diff. A path with unusual bytes is quoted as in C.
+// A tab follows a path with a space, so that patch can tell where the path ends.
+func gitName(path string) string {
+	const special, letters = "\a\b\t\n\v\f\r\"\\", `abtnvfr"\`
+	name := ""
+	for _, b := range []byte(path) {
+		switch i := strings.IndexByte(special, b); {
+		case i >= 0:
+			name += `\` + letters[i:i+1]
+		case b < ' ' || b > '~':
+			name += fmt.Sprintf(`\%03o`, b)
+		default:
+			name += string(rune(b))
+		}
+	}
+	if name != path {
+		name = `"` + name + `"`
+	}
+	if strings.Contains(path, " ") {
+		name += "\t"
+	}
+	return name
 }
 
 // edit applies the changes to the report's Job or CronJob in f.after. If any change cannot be applied, it

@@ -103,10 +103,19 @@ func (o *whatifOptions) examineAllCases(ctx context.Context, in whatif.Input) (*
 	if err := r.Assess(ctx); err != nil {
 		return nil, err
 	}
-	if o.isSummary || o.output == "diff" { // neither shows proposals
+	r.AcceptLintIgnored(o.failsOn(failOnSerious))
+	if !o.showsProposals(r) {
 		return r, nil
 	}
 	return r, r.Propose(ctx)
+}
+
+// showsProposals reports whether the output has the changes that help against the report's weaknesses.
+func (o *whatifOptions) showsProposals(r *whatif.Report) bool {
+	if o.isSummary || o.output == "diff" {
+		return false
+	}
+	return o.output == "json" || len(o.shownInFull(r)) > 0
 }
 
 // examineCase runs the one case that --case selects, and returns its report and its timeline. If --case

@@ -3,7 +3,7 @@ package cli
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
+	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -14,15 +14,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/input/bounded"
-	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/internal/input/policyscope"
-	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/whatif"
-	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/load"
@@ -34,8 +30,11 @@ type repository struct {
 	*load.Input
 	namedPaths []string // the files and folders on the command line
 	stdin      []byte
-	// past holds how long the completed Jobs of each CronJob took, if the files are an export.
+	// past holds how long the completed Jobs of each CronJob took, if the files are an export. A completed Job
+	// has its own run time there.
 	past map[explore.ID][]time.Duration
+	// statuses has a sentence about each exported Job that has ended.
+	statuses map[exportedJob]string
 }
 
 // defineExclude adds the flag --exclude to cmd.
@@ -66,6 +65,7 @@ func (in input) readRepository(e *environment, name string) (*repository, error)
 		return nil, err
 	}
 	r.addInvalidPods()
+	r.dropUnknownAccepts()
 	r.extractPastJobs()
 	r.warn(e, name, warningMode)
 	return r, nil
@@ -102,6 +102,19 @@ func (r *repository) addInvalidPods() {
 			r.Invalid = append(r.Invalid, alone.Invalid...)
 		}
 	}
+}
+
+// dropUnknownAccepts moves each object whose annotation jobsim.dev/accept has an unknown name to r.Invalid.
+func (r *repository) dropUnknownAccepts() {
+	var invalid []*manifest.Error
+	r.Input = r.filterObjects(func(i int) bool {
+		_, err := whatif.AcceptedBy(r.Objects[i])
+		if err != nil {
+			invalid = append(invalid, &manifest.Error{Place: r.Origins[i].Place, Text: err.Error()})
+		}
+		return err == nil
+	})
+	r.Invalid = append(r.Invalid, invalid...)
 }
 
 // warn prints the warnings about the manifests. If name selects exactly one Job, it prints only the
@@ -171,95 +184,6 @@ func (r *repository) idAt(index int) explore.ID {
 	return idOf(r.Origins[index].Kind, r.Objects[index].GetObjectMeta())
 }
 
-// extractPastJobs handles the Jobs that a CronJob has already run, as in the output of kubectl get
-// cronjobs,jobs. It records in r.past how long they took. If their CronJob is in the input too, it removes
-// them, so that they get no report of their own.
-func (r *repository) extractPastJobs() {
-	hasCronJob := map[explore.ID]bool{}
-	var filesWithJobs []string
-	for i, o := range r.Objects {
-		if r.Origins[i].Kind == job.Kind {
-			filesWithJobs = append(filesWithJobs, r.Origins[i].File)
-		} else if _, isCronJob := o.(*cronjob.CronJob); isCronJob {
-			hasCronJob[idOf(cronjob.Kind, o.GetObjectMeta())] = true
-		}
-	}
-	// The loader drops the status of a Job, so the files are parsed again.
-	var jobs []*job.Job
-	for _, file := range slices.Compact(filesWithJobs) {
-		text, _ := r.text(file) // it was just read
-		jobs = append(jobs, ownedJobs(text)...)
-	}
-	r.past = runTimesByOwner(jobs)
-
-	isPastJob := map[explore.ID]bool{}
-	for _, j := range jobs {
-		isPastJob[idOf(job.Kind, &j.ObjectMeta)] = hasCronJob[controllerIDOf(j)]
-	}
-	r.Input = r.filterObjects(func(i int) bool { return !isPastJob[r.idAt(i)] })
-}
-
-// controllerIDOf returns the ID of the Job's controller. The Job must have one.
-func controllerIDOf(j *job.Job) explore.ID {
-	owner := j.ControllerOf()
-	return explore.ID{Kind: owner.Kind, Namespace: cmp.Or(j.Namespace, sim.DefaultNamespace), Name: owner.Name}
-}
-
-// runTimesByOwner returns the run times of the completed Jobs, grouped by their controllers. Retries
-// inflate a run time, so Jobs with failed pods count only if all the controller's completed Jobs had
-// failed pods.
-func runTimesByOwner(jobs []*job.Job) map[explore.ID][]time.Duration {
-	times := map[explore.ID][]time.Duration{}
-	timesWithRetries := map[explore.ID][]time.Duration{}
-	for _, j := range jobs {
-		hasTimes := j.Status.StartTime != nil && j.Status.CompletionTime != nil
-		if !j.Status.IsTrue(job.Complete) || !hasTimes {
-			continue
-		}
-		owner := controllerIDOf(j)
-		took := max(time.Second, j.Status.CompletionTime.Sub(*j.Status.StartTime))
-		if j.Status.Failed > 0 {
-			timesWithRetries[owner] = append(timesWithRetries[owner], took)
-		} else {
-			times[owner] = append(times[owner], took)
-		}
-	}
-	for owner, withRetries := range timesWithRetries {
-		if times[owner] == nil {
-			times[owner] = withRetries
-		}
-	}
-	return times
-}
-
-// ownedJobs parses a file, and returns the Jobs in it that have a controller. They have their metadata and
-// status, but no spec. It skips any document that it cannot parse.
-func ownedJobs(text []byte) []*job.Job {
-	var jobs []*job.Job
-	for value, err := range document.Read(text) {
-		if err != nil {
-			continue
-		}
-		isJobList := value.Node.GetText("kind") == "JobList" // its items need not state their kind
-		nodes := []*document.Node{value.Node}
-		if items := value.Node.Get("items"); items != nil {
-			nodes = items.Items
-		}
-		for _, n := range nodes {
-			isJob := isJobList || n.GetText("kind") == job.Kind
-			if !isJob {
-				continue
-			}
-			j := new(job.Job)
-			err := json.Unmarshal(n.Without("spec").JSON(), j)
-			if err == nil && j.ControllerOf() != nil {
-				jobs = append(jobs, j)
-			}
-		}
-	}
-	return jobs
-}
-
 // filterObjects returns a copy of the input that has the object at index i only if keep(i) is true.
 func (r *repository) filterObjects(keep func(i int) bool) *load.Input {
 	in := *r.Input
@@ -326,34 +250,23 @@ func newWhatifInput(in *load.Input, run *load.Run, index int, past []time.Durati
 	return subject
 }
 
-// locate sets the report's file and line from the object at index. If the manifest has a placeholder such
-// as ${APP} in its name or namespace, locate also puts that original text back into the report.
-func (r *repository) locate(report *whatif.Report, index int) {
+// describe adds to the report what only the files say about the object at index. If the manifest has a placeholder
+// such as ${APP} in its name or namespace, describe also puts that original text back into the report.
+func (r *repository) describe(ctx context.Context, report *whatif.Report, index int) (err error) {
+	origin := r.Origins[index]
 	written := placeholders.Of(r.Objects[index].GetObjectMeta())
-	report.File = r.Origins[index].File
-	report.Line = r.Origins[index].Line
+	report.File = origin.File
+	report.Line = origin.Line
+	report.LineOf = origin.LineOf
 	report.Namespace = cmp.Or(written["metadata.namespace"], report.Namespace)
 	report.Name = cmp.Or(written["metadata.name"], report.Name)
+	report.Status = r.statuses[exportedJob{origin.File, r.idAt(index)}]
+	report.NotChecked = report.Doubts()
+	report.Lint, err = r.blockingFindings(ctx, index)
+	return err
 }
 
-// pastRunTimesOf returns the run times of the completed Jobs of the CronJob at index.
+// pastRunTimesOf returns the run times of the completed Jobs of the CronJob at index, or of the Job at index.
 func (r *repository) pastRunTimesOf(index int) []time.Duration {
 	return r.past[r.idAt(index)]
-}
-
-// uncheckedNote returns a line that counts the files whose Jobs the loader has skipped, or "" if there are
-// none.
-func (r *repository) uncheckedNote() string {
-	var files []string
-	for _, s := range r.Skipped {
-		hasJob := s.JobLine > 0
-		if hasJob && !slices.Contains(files, s.File) {
-			files = append(files, s.File)
-		}
-	}
-	if len(files) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("The Jobs in %s were not checked, because they are in templates, patches or other objects; jobsim lint lists them.\n",
-		legible.Count(len(files), "other file"))
 }

@@ -26,7 +26,7 @@ type LiveWhatif struct {
 func NewLiveWhatif(flags *pflag.FlagSet) *LiveWhatif {
 	w := new(LiveWhatif)
 	w.options.define(&w.cmd)
-	for _, name := range []string{"all", "budget", "case", "depth", "do", "job", "only", "output", "require", "seed", "set", "skip", "warnings", "workload"} {
+	for _, name := range []string{"all", "budget", "case", "depth", "do", "fail-on", "job", "only", "output", "require", "seed", "set", "skip", "warnings", "workload"} {
 		flags.AddFlag(w.cmd.Flags().Lookup(name))
 	}
 	return w
@@ -67,8 +67,8 @@ func (w *LiveWhatif) runOnStdin(ctx context.Context, e *environment) error {
 	if err := w.options.take(&w.cmd, []string{"-"}); err != nil {
 		return err
 	}
-	if w.options.output == "diff" {
-		return errors.New("-o diff needs the manifests: run jobsim whatif on their files")
+	if w.options.output == "diff" || w.options.writesFindings() {
+		return fmt.Errorf("-o %s needs the manifests: run jobsim whatif on their files", w.options.output)
 	}
 	return w.options.run(ctx, e)
 }

@@ -5,10 +5,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/jobsim/jobsim/internal/annotation"
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/whatif"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
@@ -31,14 +33,11 @@ func (o *whatifOptions) caseReport(r *whatif.Report) string {
 
 // report returns the text about one Job or CronJob.
 func (o *whatifOptions) report(r *whatif.Report) string {
-	text := o.headline(r) + reportScreen.fit(o.runTimeLine(r)+assumptionsOf(r))
+	text := o.headline(r) + reportScreen.fit(o.runTimeLine(r)+assumptionsOf(r)) + o.lintLines(r)
 	if o.all && len(r.Failures) > 0 {
 		text += "\n" + failureTable(r)
 	}
-	for i := range r.Weaknesses {
-		text += "\n" + o.weakness(r, i)
-	}
-	text += "\n" + reportScreen.fit(closingParagraph(r))
+	text += o.weaknesses(r) + "\n" + reportScreen.fit(closingParagraph(r))
 	if len(r.Failures) > 0 {
 		text += o.caseCount(r)
 	}
@@ -56,7 +55,7 @@ func (o *whatifOptions) caseCount(r *whatif.Report) string {
 	default:
 		count = fmt.Sprintf("Ran all %d cases.", len(r.Cases))
 	}
-	if len(r.Weaknesses) == 0 { // no entry above has shown a command
+	if len(o.shownInFull(r)) == 0 { // no entry above has shown a command
 		return o.showCommand(count+" To see one:", o.command("whatif", r, exampleCase(r)))
 	}
 	if !o.all {
@@ -65,22 +64,31 @@ func (o *whatifOptions) caseCount(r *whatif.Report) string {
 	return count + "\n"
 }
 
-// headline returns the first lines of a report. They name the Job or CronJob, count its weaknesses, and
+// headline returns the first lines of a report. They name the Job or CronJob, count its serious weaknesses, and
 // say how it runs without any failure.
 func (o *whatifOptions) headline(r *whatif.Report) string {
 	name := r.Kind + " " + qualifiedName(r)
 	if r.File != "-" {
 		name += " (" + document.Position(r.File, r.Line) + ")"
 	}
-	count := fmt.Sprintf("%d weaknesses", len(r.Weaknesses))
-	switch len(r.Weaknesses) {
-	case 0:
-		count = "no weakness in these cases"
-	case 1:
-		count = "1 weakness"
+	var count string
+	switch n := len(seriousOf(r)); {
+	case n > 1:
+		count = fmt.Sprintf("%d serious weaknesses", n)
+	case n == 1:
+		count = "1 serious weakness"
+	case isNotChecked(r):
+		count = "no serious weakness, as far as it could be checked"
+	case slices.ContainsFunc(r.Weaknesses, func(w whatif.Weakness) bool { return w.Serious }):
+		count = "no serious weakness that is not accepted"
+	default:
+		count = "no serious weakness in these cases"
 	}
 	title := name + " has " + count + "."
 	undisturbed := o.wrap("Undisturbed: "+r.Cases[0].Summary+".", "")
+	if r.Status != "" {
+		undisturbed = o.wrap(legible.Line(r.Status), "") + o.wrap("Simulated again, undisturbed: "+r.Cases[0].Summary+".", "")
+	}
 	if len(r.File) >= reportWidth/2 { // wrapping would cut such a long path in two
 		return title + "\n" + undisturbed
 	}
@@ -95,6 +103,9 @@ func (o *whatifOptions) runTimeLine(r *whatif.Report) string {
 	case whatif.FromAnnotation:
 		return "The run time comes from the annotation " + firstrun.RunTimeAnnotation + ".\n"
 	case whatif.FromHistory:
+		if r.Kind == job.Kind {
+			return fmt.Sprintf("A run takes %s, going by its status.\n", whatif.Seconds(t.Seconds))
+		}
 		return fmt.Sprintf("A run takes up to %s, going by %s.\n", whatif.Seconds(t.Seconds), legible.Count(t.PastRuns, "completed Job"))
 	case whatif.Unknown:
 		tried := whatif.Seconds(t.ShortSeconds)
@@ -177,27 +188,87 @@ func (o *whatifOptions) labelled(label, text string) string {
 // entryIndent is the indentation of the lines below the number of a weakness.
 const entryIndent = "   "
 
-// weakness returns the entry for the weakness with that index: its cause, its remedies, and a command
-// that shows it.
-func (o *whatifOptions) weakness(r *whatif.Report, index int) string {
-	w := r.Weaknesses[index]
-	text := o.weaknessCause(r, index)
+// lintLines returns the lines about lint's findings that may keep the Job from running, or "" if there are none.
+func (o *whatifOptions) lintLines(r *whatif.Report) string {
+	if len(r.Lint) == 0 {
+		return ""
+	}
+	text := "\njobsim lint finds what may keep it from running as intended:\n"
+	for _, f := range r.Lint {
+		text += o.wrap(fmt.Sprintf("  %s%s: %s", document.At(r.File, r.LineOf(f.Field)), f.Rule, legible.Line(f.Message)), "    ")
+	}
+	return text
+}
+
+// isUrgent reports whether the weakness needs attention, because it is serious or breaks a requirement.
+func isUrgent(r *whatif.Report, w whatif.Weakness) bool {
+	return w.NeedsAttention() || (!w.Accepted && slices.Contains(r.Breaking, w.Kind))
+}
+
+// shownInFull returns the weaknesses that get a numbered entry in the report. The serious ones come first.
+func (o *whatifOptions) shownInFull(r *whatif.Report) []whatif.Weakness {
+	shown := seriousOf(r)
+	showsAll := o.all || o.inPlayground()
+	for _, w := range r.Weaknesses {
+		isWanted := isUrgent(r, w) || w.Kind == whatif.NeverCompletes || (showsAll && !w.NotChecked)
+		if isWanted && !w.Serious && !w.Accepted {
+			shown = append(shown, w)
+		}
+	}
+	return shown
+}
+
+// isGeneralAdvice reports whether the Job has the weakness, but the weakness is neither serious nor accepted.
+func isGeneralAdvice(w whatif.Weakness) bool { return !w.Serious && !w.Accepted && !w.NotChecked }
+
+// weaknesses returns the numbered entries of a report, and then a line or two for each other piece of advice.
+func (o *whatifOptions) weaknesses(r *whatif.Report) (text string) {
+	const nameWidth = 20
+	shown := o.shownInFull(r)
+	for i, w := range shown {
+		if i == len(seriousOf(r)) && !w.NotChecked {
+			text += "\nNot serious:\n"
+		}
+		text += "\n" + o.weakness(r, w, shown[:i])
+	}
+	advice := ""
+	for _, w := range r.Weaknesses {
+		isShown := slices.ContainsFunc(shown, func(other whatif.Weakness) bool { return other.Kind == w.Kind })
+		if isShown || !isGeneralAdvice(w) {
+			continue
+		}
+		line := fmt.Sprintf("%-*s%s%s", nameWidth, "  "+w.Kind, w.Title(), r.ProbeNote(w))
+		if w.Field != "" {
+			line += " See " + w.FieldName() + "."
+		}
+		advice += o.wrap(line, strings.Repeat(" ", nameWidth))
+	}
+	if advice != "" {
+		text += "\nGeneral advice (--all shows the changes that help):\n" + advice
+	}
+	return text
+}
+
+// weakness returns the entry for a weakness: its cause, its remedies, and a command that shows it. earlier holds the
+// weaknesses that the report has before it.
+func (o *whatifOptions) weakness(r *whatif.Report, w whatif.Weakness, earlier []whatif.Weakness) string {
+	text := o.weaknessCause(r, w, len(earlier)+1)
 	for _, change := range w.Changes {
-		text += o.remedy(r, index, change)
+		text += o.remedy(r, w, change, earlier)
 	}
 	if len(w.Changes) == 0 && w.Kind != whatif.NeverCompletes {
 		text += entryIndent + "No single change that jobsim knows removes it.\n"
 	}
+	text += o.labelled(entryIndent+"Accept:", "If it is intended, annotate with "+annotation.Accept+": "+string(w.Kind))
 	if o.inPlayground() { // the playground shows no commands
 		return text
 	}
 	return text + o.seeItLines(o.command("whatif", r, w.Case))
 }
 
-// weaknessCause returns the number, the title and the explanation of the weakness with that index.
-func (o *whatifOptions) weaknessCause(r *whatif.Report, index int) string {
-	w := r.Weaknesses[index]
-	cause := w.Text
+// weaknessCause returns the number, the title and the explanation of a weakness.
+func (o *whatifOptions) weaknessCause(r *whatif.Report, w whatif.Weakness, number int) string {
+	cause := legible.Escape(w.Text, "")
 	if w.Kind == whatif.NeverCompletes { // explain the first case, which is the run without any failure
 		cause = "\n" + strings.TrimSuffix(explanationOf(r.Cases[0]), "\n")
 	}
@@ -205,7 +276,7 @@ func (o *whatifOptions) weaknessCause(r *whatif.Report, index int) string {
 		cause += fmt.Sprintf(" This happens with a run time of %s, but not with %s.",
 			whatif.Seconds(r.RunTime.ShortSeconds), whatif.Seconds(r.RunTime.LongSeconds))
 	}
-	entry := fmt.Sprintf("%d. %s %s", index+1, w.Kind.Title(), cause)
+	entry := fmt.Sprintf("%d. %s %s", number, w.Title(), cause)
 	entry = strings.ReplaceAll(entry, " \n", "\n") // no line ends in a space
 	entry = strings.ReplaceAll(entry, "\n", "\n"+entryIndent)
 	return o.wrap(entry, entryIndent)
@@ -229,46 +300,18 @@ func (o *whatifOptions) seeItLines(command string) string {
 	return strings.ReplaceAll(lines, "\n", "\n"+entryIndent) + "\n"
 }
 
-// remedy returns the "Change:", "Limit:" and "Cost:" lines for one change that helps against the weakness
-// at index. change is the text that identifies an entry of r.Advice or r.Proposals. If an earlier weakness
-// lists the same change, the cost is only a reference such as "See 1."
-func (o *whatifOptions) remedy(r *whatif.Report, index int, change string) string {
+// remedy returns the "Change:", "Limit:" and "Cost:" lines for one change that helps against the weakness. If one
+// of the earlier weaknesses lists the same change, the cost is only a reference such as "See 1."
+func (o *whatifOptions) remedy(r *whatif.Report, w whatif.Weakness, change string, earlier []whatif.Weakness) string {
 	text := o.labelled(entryIndent+"Change:", change)
-	var cost string
-	for _, a := range r.Advice {
-		if a.Change == change {
-			cost = a.Cost
-		}
+	limit, cost := r.Terms(w, change)
+	if limit != "" {
+		text += o.labelled(entryIndent+"Limit:", limit)
 	}
-	for _, p := range r.Proposals {
-		if p.Change == change {
-			cost = p.Cost
-			text += o.remedyLimits(r, r.Weaknesses[index], p)
-		}
-	}
-	firstMention := slices.IndexFunc(r.Weaknesses, func(w whatif.Weakness) bool { return slices.Contains(w.Changes, change) })
-	if firstMention < index {
-		cost = fmt.Sprintf("See %d.", firstMention+1)
+	if i := slices.IndexFunc(earlier, func(w whatif.Weakness) bool { return slices.Contains(w.Changes, change) }); i >= 0 {
+		cost = fmt.Sprintf("See %d.", i+1)
 	}
 	return text + o.labelled(entryIndent+"Cost:", cost)
-}
-
-// remedyLimits returns a "Limit:" line if proposal p helps against only some of the failures that expose
-// weakness w, or only with the shorter of the two assumed run times. Otherwise it returns "".
-func (o *whatifOptions) remedyLimits(r *whatif.Report, w whatif.Weakness, p whatif.Proposal) string {
-	always, shortOnly := p.Helps(w)
-	var limits []string
-	if len(always) > 0 && len(always) < len(w.Failures) {
-		limits = append(limits, "against "+legible.List(always))
-	}
-	if len(shortOnly) > 0 {
-		limits = append(limits, fmt.Sprintf("against %s with a run time of %s but not %s", legible.List(shortOnly),
-			whatif.Seconds(r.RunTime.ShortSeconds), whatif.Seconds(r.RunTime.LongSeconds)))
-	}
-	if len(limits) == 0 {
-		return ""
-	}
-	return o.labelled(entryIndent+"Limit:", "It helps only "+strings.Join(limits, ", and ")+".")
 }
 
 // closingParagraph returns the last paragraph of a report. It lists the failures that the Job survives, the harm
@@ -285,6 +328,9 @@ func closingParagraph(r *whatif.Report) string {
 	if len(shortOnly) > 0 {
 		text += fmt.Sprintf("It completes despite %s with a run time of %s, but not with %s.\n", failuresPhrase(shortOnly),
 			whatif.Seconds(r.RunTime.ShortSeconds), whatif.Seconds(r.RunTime.LongSeconds))
+	}
+	for _, remark := range r.Remarks() {
+		text += remark + "\n"
 	}
 	return text + unavoidableHarm(r) + caveatsOf(r)
 }
@@ -380,30 +426,4 @@ func (o *whatifOptions) needsStdin() bool {
 		return false
 	}
 	return slices.Contains(o.files, "-") || slices.Contains(o.workloads, "-")
-}
-
-// aWorkQueue names the only Jobs to which a requirement does not apply.
-const aWorkQueue = "a work queue (parallelism without completions)"
-
-// verdict returns the lines that say, for each requirement of --require, whether it is met, broken or
-// untested.
-func (o *whatifOptions) verdict(r *whatif.Report) (text string) {
-	var met []string
-	for _, requirement := range o.require {
-		switch {
-		case r.Broken[requirement] != "":
-			label := fmt.Sprintf("Requirement %q is not met. To see why:", requirement)
-			text += o.showCommand(label, o.command("whatif", r, r.Broken[requirement]))
-		case !r.Applies(requirement):
-			text += reportScreen.fit(fmt.Sprintf("Requirement %q was not tested, because it does not apply to %s.\n", requirement, aWorkQueue))
-		case slices.Contains(r.Untested, requirement):
-			text += reportScreen.fit(fmt.Sprintf("Requirement %q was not tested, because no case could break it.\n", requirement))
-		default:
-			met = append(met, requirement)
-		}
-	}
-	if len(met) > 0 {
-		text += "These cases meet the requirements: " + strings.Join(met, ", ") + ".\n"
-	}
-	return text
 }

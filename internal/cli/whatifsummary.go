@@ -5,62 +5,84 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/jobsim/jobsim/internal/annotation"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/whatif"
+	"github.com/jobsim/jobsim/sim/lint"
 )
 
-// summary returns the text about several Jobs and CronJobs, grouped by weakness.
+// summary returns the text about several Jobs and CronJobs, grouped by weakness. It ends with the verdict.
 func (o *whatifOptions) summary(repo *repository, reports []*whatif.Report) string {
-	text := reportScreen.fit(o.summaryIntro(repo, reports))
-	text += o.weaknessGroups(reports)
-	sound := selectReports(reports, func(r *whatif.Report) bool { return len(r.Weaknesses) == 0 })
-	if len(sound) > 0 {
-		text += "\nThe cases show no weakness.\n" + o.listJobs(sound, nil)
-	}
+	text := reportScreen.fit(o.summaryIntro(repo, reports)) + o.seriousGroups(reports) + generalAdvice(reports)
+	text += "\n" + reportScreen.fit(o.summaryCaveats(reports))
+	text += o.showCommand("To see one Job in full, with changes that help:", o.command("whatif", weakestReport(reports), ""))
 	for _, requirement := range o.require {
 		text += o.summaryVerdict(reports, requirement)
 	}
-	text += "\n" + reportScreen.fit(o.summaryCaveats(reports))
-	example := o.command("whatif", weakestReport(reports), "")
-	return text + o.showCommand("To see one Job in full, with changes that help:", example)
+	weak := selectReports(reports, func(r *whatif.Report) bool { return len(seriousOf(r)) > 0 })
+	verdict := fmt.Sprintf("Jobs with a serious weakness: %d of %d.", len(weak), len(reports))
+	if len(weak) == 0 {
+		verdict = "The cases show no serious weakness."
+	}
+	if len(o.require) == 0 {
+		text += "\n"
+	}
+	return text + o.paragraph([]string{verdict, acceptedSentence(reports), o.notCheckedSentence(repo, reports)}) + o.notCheckedList(repo, reports)
 }
 
-// weaknessGroups returns a table that counts the Jobs with each kind of weakness, and then lists the Jobs
-// of each kind. It returns "" if no report has a weakness.
-func (o *whatifOptions) weaknessGroups(reports []*whatif.Report) string {
-	var table, lists string
+// reportsWith returns the reports that have a weakness of that kind for which keep returns true.
+func reportsWith(reports []*whatif.Report, kind whatif.Kind, keep func(whatif.Weakness) bool) []*whatif.Report {
+	return selectReports(reports, func(r *whatif.Report) bool { return r.Weakness(kind) != nil && keep(*r.Weakness(kind)) })
+}
+
+// seriousGroups lists the Jobs with each kind of serious weakness, worst first.
+func (o *whatifOptions) seriousGroups(reports []*whatif.Report) (text string) {
 	for _, kind := range whatif.Kinds {
-		affected := selectReports(reports, func(r *whatif.Report) bool { return weaknessOf(r, kind) != nil })
+		affected := reportsWith(reports, kind, whatif.Weakness.NeedsAttention)
 		if len(affected) == 0 {
 			continue
 		}
-		remark := func(r *whatif.Report) string { return remarkOn(r, weaknessOf(r, kind)) }
-		table += fmt.Sprintf("%5d  %s\n", len(affected), kind.Title())
-		lists += "\n" + kind.Title() + "\n" + o.listJobs(affected, remark)
+		heading := fmt.Sprintf("%s (%s, %s)", affected[0].Weakness(kind).Title(), kind, legible.Count(len(affected), "Job"))
+		remark := func(r *whatif.Report) string { return remarkOn(r, r.Weakness(kind)) }
+		text += "\n" + o.wrap(heading, "") + o.listJobs(affected, remark)
 	}
-	if table == "" {
-		return ""
+	if text != "" {
+		text += "\nIf a weakness is intended, name it in the annotation " + annotation.Accept + ".\n"
 	}
-	return "\n JOBS  WEAKNESS, WORST FIRST\n" + table + lists
+	return text
 }
 
-// weakestReport returns the first report with the worst weakness, or the first report if none has a weakness.
+// generalAdvice returns a line for each kind of weakness that is only advice, with the number of Jobs that have it.
+func generalAdvice(reports []*whatif.Report) (text string) {
+	for _, kind := range whatif.Kinds {
+		if n := len(reportsWith(reports, kind, isGeneralAdvice)); n > 0 {
+			text += reportScreen.wrap(fmt.Sprintf("%5d  %s (%s)", n, kind.Title(), kind), "       ")
+		}
+	}
+	if text == "" {
+		return ""
+	}
+	return "\nGeneral advice, with the number of Jobs (--all shows each Job):\n" + text
+}
+
+// weakestReport returns the first report with the worst serious weakness, or the first report if there is none.
 func weakestReport(reports []*whatif.Report) *whatif.Report {
 	for _, kind := range whatif.Kinds {
-		for _, r := range reports {
-			if weaknessOf(r, kind) != nil {
-				return r
-			}
+		if affected := reportsWith(reports, kind, whatif.Weakness.NeedsAttention); len(affected) > 0 {
+			return affected[0]
 		}
 	}
 	return reports[0]
 }
 
-// summaryIntro returns the first lines of a summary. They say how many Jobs were checked, what was left
-// out, and how many run times were guessed.
+// summaryIntro returns the first lines of a summary. They say how many Jobs were checked, and how many run
+// times were guessed.
 func (o *whatifOptions) summaryIntro(repo *repository, reports []*whatif.Report) string {
 	text := fmt.Sprintf("Checked %d Jobs and CronJobs", len(reports))
+	if len(reports) == 1 {
+		text = "Checked 1 " + reports[0].Kind
+	}
 	if o.live == nil { // objects from a live cluster have no files
 		files := legible.Each(reports, func(r *whatif.Report) string { return r.File })
 		slices.Sort(files)
@@ -70,8 +92,7 @@ func (o *whatifOptions) summaryIntro(repo *repository, reports []*whatif.Report)
 	if len(repo.Invalid) > 0 {
 		text += "Invalid documents were left out; their errors follow the report.\n"
 	}
-	text += repo.uncheckedNote()
-	guessed := selectReports(reports, func(r *whatif.Report) bool { return r.RunTime.Source == whatif.Unknown })
+	guessed := selectReports(reports, hasUnknownRunTime)
 	if len(guessed) > 0 {
 		text += fmt.Sprintf("The run time of %d of them is unknown, so it was assumed. %s\n", len(guessed), o.howToGiveRunTime())
 	}
@@ -83,20 +104,14 @@ func selectReports(reports []*whatif.Report, keep func(*whatif.Report) bool) []*
 	return slices.DeleteFunc(slices.Clone(reports), func(r *whatif.Report) bool { return !keep(r) })
 }
 
-// weaknessOf returns the report's weakness of that kind, or nil if there is none.
-func weaknessOf(r *whatif.Report, kind whatif.Kind) *whatif.Weakness {
-	if i := slices.IndexFunc(r.Weaknesses, func(w whatif.Weakness) bool { return w.Kind == kind }); i >= 0 {
-		return &r.Weaknesses[i]
-	}
-	return nil
-}
-
 // remarkOn returns the remark that follows a Job in the list of Jobs with weakness w, or "" if there is
 // none.
 func remarkOn(r *whatif.Report, w *whatif.Weakness) string {
 	switch {
 	case w.Kind == whatif.NeverCompletes:
 		return r.Cases[0].Summary // the run without any failure
+	case r.IsPatched:
+		return "before its patch"
 	case w.ShortRunsOnly:
 		return "if a run takes " + whatif.Seconds(r.RunTime.ShortSeconds)
 	}
@@ -144,7 +159,8 @@ func (o *whatifOptions) summaryVerdict(reports []*whatif.Report, requirement str
 	}
 	text := "\n"
 	if len(met) > 0 {
-		text += fmt.Sprintf("Requirement %q is met by %d of %d in these cases.\n", requirement, len(met), len(reports))
+		sentence := fmt.Sprintf("Requirement %q is met by %d of %d in these cases.", requirement, len(met), len(reports))
+		text += o.paragraph(append([]string{sentence}, limitsOfPass([]string{requirement}, met...)...))
 	}
 	if len(inapplicable) > 0 {
 		text += reportScreen.fit(fmt.Sprintf("Requirement %q was not tested for these, because it does not apply to %s:\n", requirement, aWorkQueue))
@@ -173,6 +189,12 @@ func (o *whatifOptions) summaryCaveats(reports []*whatif.Report) string {
 		caveats := caveatsOf(r)
 		if !r.Exhaustive && len(r.Failures) > 0 {
 			caveats += "Only a sample of the cases was run.\n"
+		}
+		for _, rule := range slices.Compact(legible.Each(r.Lint, func(f lint.Finding) lint.Rule { return f.Rule })) {
+			caveats += fmt.Sprintf("jobsim lint reports %s, which may keep the Job from running as intended.\n", rule)
+		}
+		if strings.HasPrefix(r.Status, hasFailed) {
+			caveats += hasFailed + ".\n"
 		}
 		for line := range strings.Lines(caveats) {
 			if affected[line] == nil {

@@ -81,6 +81,25 @@ func (m Manifest) Apply(position int, p Proposal) (Manifest, error) {
 	return edited, nil
 }
 
+// Comment returns the comments above and beside the field that the proposal changes in the object at that position,
+// or "" if there are none.
+func (m Manifest) Comment(position int, p Proposal) string {
+	objects, err := objectsIn(m.Text)
+	if err != nil {
+		return ""
+	}
+	parentPath, name := splitLast(strings.Split(p.path(), "."))
+	_, parent := mappingAt(objects[position], parentPath)
+	if parent == nil {
+		return ""
+	}
+	key, value := lookUp(parent, name)
+	if key == nil {
+		return ""
+	}
+	return strings.Join(strings.Fields(key.HeadComment+" "+key.LineComment+" "+value.LineComment), " ")
+}
+
 // splitLast splits the path of a field into the path of its parent and its own name.
 func splitLast(path []string) (parent []string, name string) {
 	last := len(path) - 1

@@ -10,6 +10,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/policy"
@@ -22,6 +23,10 @@ func (r *Report) explain(w Weakness) (path, text string) {
 	causes := r.describeFailures(w.Failures)
 	deadlinePath := s.specPath("activeDeadlineSeconds")
 	limitName, limit := s.retryLimit()
+	neverEnds, endsInNoWay := "never ends", "neither completes nor fails"
+	if r.ProbeNote(w) != "" {
+		neverEnds, endsInNoWay = "may run forever", "may run forever"
+	}
 	switch w.Kind {
 	case NeverCompletes:
 		if r.undisturbed().Reason == job.ReasonDeadlineExceeded {
@@ -32,13 +37,13 @@ func (r *Report) explain(w Weakness) (path, text string) {
 		text = fmt.Sprintf("A container exits with code 0 on SIGTERM, so its pod counts as a success if %s.", causes)
 	case BlocksLaterRuns:
 		path = deadlinePath
-		text = fmt.Sprintf("If %s, the Job never ends, %s. Until it ends, concurrencyPolicy Forbid starts no other.", causes, s.deadlineClause())
+		text = fmt.Sprintf("If %s, the Job %s, %s. Until it ends, concurrencyPolicy Forbid starts no other.", causes, neverEnds, s.deadlineClause())
 	case PilesUp:
 		path = deadlinePath
-		text = fmt.Sprintf("If %s, a Job never ends, %s. The CronJob keeps adding such Jobs: %s.", causes, s.deadlineClause(), s.creationRate())
+		text = fmt.Sprintf("If %s, a Job %s, %s. The CronJob keeps adding such Jobs: %s.", causes, neverEnds, s.deadlineClause(), s.creationRate())
 	case NoDeadline:
 		path = deadlinePath
-		text = fmt.Sprintf("If %s, the Job neither completes nor fails, %s.", causes, s.deadlineClause())
+		text = fmt.Sprintf("If %s, the Job %s, %s.", causes, endsInNoWay, s.deadlineClause())
 	case FewRetries:
 		path = s.specPath(limitName)
 		text = fmt.Sprintf("%s is %d, so the Job can fail if %s.", limitName, limit, causes) + s.podDeadlineNote()
@@ -65,12 +70,17 @@ func (r *Report) explain(w Weakness) (path, text string) {
 		path = "spec.concurrencyPolicy"
 		text = fmt.Sprintf("If %s, two Jobs can work at once, because concurrencyPolicy is Allow.", causes)
 	case SkipsRuns:
+		if w.Serious {
+			l := r.overrun()
+			return "spec.schedule", fmt.Sprintf("The next run can be due after %s, and concurrencyPolicy is Forbid. If each run takes %s, about %s runs are lost.",
+				Duration(l.shortestGap), Duration(r.undisturbed().took), l.share())
+		}
 		path = "spec.startingDeadlineSeconds"
 		text = fmt.Sprintf("startingDeadlineSeconds is %d, so a run is lost if %s.", *s.cron.Spec.StartingDeadlineSeconds, causes)
 	case LosesLogs:
 		path = s.fieldThatDeletesLogs()
-		_, fieldName := splitLast(strings.Split(path, "."))
-		text = fmt.Sprintf("If %s, the pods are deleted as the Job fails, because of the value of %s.", causes, fieldName)
+		w.Field = path
+		text = fmt.Sprintf("If %s, the pods are deleted as the Job fails, because of the value of %s.", causes, w.FieldName())
 	case EarlyReplacement:
 		path = s.specPath("podReplacementPolicy")
 		text = fmt.Sprintf("If %s, the replacement starts at once, because podReplacementPolicy is not Failed. "+
@@ -79,7 +89,37 @@ func (r *Report) explain(w Weakness) (path, text string) {
 		several := r.Failure(severalFailures)
 		text = fmt.Sprintf("After %s, the result is: %s.", several.Text, several.Summary)
 	}
-	return path, text
+	return path, text + r.ProbeNote(w)
+}
+
+// ProbeNote returns a sentence with a leading space if a liveness probe may end a hang that shows the weakness.
+// Otherwise it returns "".
+func (r *Report) ProbeNote(w Weakness) string {
+	hangs := slices.Contains(w.Failures, "hang") || slices.Contains(w.Failures, "hang-all")
+	hasLivenessProbe := func(c pod.Container) bool { return c.LivenessProbe != nil }
+	if hangs && slices.ContainsFunc(r.subject.spec.Template.Spec.Containers, hasLivenessProbe) {
+		return " The liveness probe may end a hang, if the hung container fails it."
+	}
+	return ""
+}
+
+// Remarks returns sentences about what it costs the Job to complete despite a failure.
+func (r *Report) Remarks() []string {
+	const longEnoughToMatter = 10 * time.Minute
+	var remarks []string
+	always, shortOnly := r.Survived()
+	survived := slices.Concat(always, shortOnly)
+	restartsPod := func(name string) bool {
+		return slices.Contains([]string{"fail", "oom", "drain", "evict", "preempt", "delete", "lose-node", "suspend"}, name)
+	}
+	podTime := time.Duration(r.RunTime.Seconds) * time.Second / time.Duration(r.subject.podBatches())
+	if podTime >= longEnoughToMatter && slices.ContainsFunc(survived, restartsPod) {
+		remarks = append(remarks, "An interrupted pod starts over, so up to "+Duration(podTime)+" of work are repeated, unless the program saves its progress.")
+	}
+	if r.intent().IsHelmHook {
+		remarks = append(remarks, helmTimeout)
+	}
+	return remarks
 }
 
 // deadlineClause returns the end of a sentence that says why a Job never ends.

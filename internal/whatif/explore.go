@@ -221,6 +221,7 @@ func (s *Subject) runUndisturbed(ctx context.Context) (*baseline, error) {
 	}
 	base := &baseline{Case: newCase(result, s.spec), ids: ids}
 	if waitsForNeighbor {
+		base.lacksNeighbor = true
 		base.Explanation = append(base.Explanation, "Nothing in the input satisfies its required pod affinity. "+
 			"Also pass the manifest of the application that it must run beside, such as a Deployment.")
 	}

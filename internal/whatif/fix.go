@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/text/legible"
-	"github.com/jobsim/jobsim/sim/explore"
 )
 
 const (
@@ -38,8 +37,9 @@ func (r *Report) Fix(ctx context.Context, requirements []string, countsNodeGone 
 
 // An attempt is a set of changes that does not meet the requirements yet, and the report with those changes.
 type attempt struct {
-	changes []candidate
-	report  *Report
+	changes      []candidate
+	report       *Report
+	hasLintError bool
 }
 
 // searchFix searches breadth first for a set of manifest changes that meets the requirements, and returns
@@ -56,6 +56,10 @@ func (r *Report) searchFix(ctx context.Context, requirements []string, countsNod
 			break
 		}
 		candidates, advice := current.report.remediesForBroken()
+		if current.hasLintError { // more retries may need a longer deadline
+			longer, _ := current.report.deadlineRemedy()
+			candidates = append(candidates, longer...)
+		}
 		if len(advice) > 0 {
 			obstacle = "It needs a change that jobsim cannot write. " + advice[0].Change
 		}
@@ -73,11 +77,15 @@ func (r *Report) searchFix(ctx context.Context, requirements []string, countsNod
 			if after == nil { // the changed manifest is invalid
 				continue
 			}
-			if len(after.Broken) == 0 {
+			hasLintError, err := r.causesLintError(ctx, legible.Each(changes, newProposal))
+			if err != nil {
+				return Fix{}, err
+			}
+			if len(after.Broken) == 0 && !hasLintError {
 				return r.fixOf(ctx, changes, after)
 			}
 			after.findWeaknesses()
-			queue = append(queue, attempt{changes: changes, report: after})
+			queue = append(queue, attempt{changes: changes, report: after, hasLintError: hasLintError})
 		}
 	}
 	return Fix{Obstacle: obstacle}, nil
@@ -120,36 +128,19 @@ func (r *Report) remediesForBroken() ([]candidate, []Advice) {
 	var allCandidates []candidate
 	var allAdvice []Advice
 	for _, w := range r.Weaknesses {
-		if !slices.ContainsFunc(r.casesOf(w.Kind), r.breaksRequirement) {
+		if !slices.Contains(r.Breaking, w.Kind) {
 			continue
 		}
 		candidates, advice := r.remedies(w)
 		// If the CronJob's next run replaces the Job, the remedy is concurrencyPolicy Forbid. That is a
 		// candidate only if the Job has a deadline, so propose the deadline first. searchFix adds Forbid later.
-		isReplaced := w.Kind == Replaced || r.undisturbed().Has(explore.Deleted)
-		if isReplaced && len(candidates) == 0 {
+		if slices.Contains(advice, forbidWithDeadline) {
 			candidates, _ = r.deadlineRemedy()
 		}
 		allCandidates = append(allCandidates, candidates...)
 		allAdvice = append(allAdvice, advice...)
 	}
 	return allCandidates, allAdvice
-}
-
-// breaksRequirement reports whether the case c breaks any of the requirements in r.Broken. c must come
-// from [Report.casesOf], so it is known to show a weakness.
-func (r *Report) breaksRequirement(c *Case) bool {
-	const countsNodeGone = false // no change to the manifest helps against a lost node
-	for requirement := range r.Broken {
-		// The undisturbed case shows a weakness only if the Job does not complete. That breaks every requirement.
-		if c == r.undisturbed() {
-			return true
-		}
-		if r.requirementCovers(c, requirement, countsNodeGone) && breaks(c, requirement) {
-			return true
-		}
-	}
-	return false
 }
 
 // fixOf returns the Fix for changes that meet the requirements. The argument after is the report with

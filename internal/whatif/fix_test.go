@@ -54,7 +54,7 @@ func TestFix(t *testing.T) {
 		{
 			name: "every run is replaced", in: taking(replacing, 6*time.Minute),
 			failures: []string{"no-room"}, requirements: []string{"ends"},
-			changes: []string{"spec.concurrencyPolicy: Forbid", "spec.jobTemplate.spec.activeDeadlineSeconds: 2400"},
+			obstacle: "It needs a change that jobsim cannot write. " + widenSchedule.Change,
 		},
 		{
 			name: "a deadline is raised twice", in: with(taking(pay.WithActiveDeadlineSeconds(30), time.Minute), noRoomForAnHour),

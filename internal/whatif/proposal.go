@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/explore"
 )
@@ -29,6 +31,13 @@ type Proposal struct {
 	Fixes          []Effect `json:"fixes"`
 	FixesShortRuns []Effect `json:"fixesShortRuns,omitempty"`
 	Worsens        []Effect `json:"worsens,omitempty"`
+	// Needs lists the changes without which this change is not enough. If this change alone would cause a
+	// lint error, Patch includes them.
+	Needs []string `json:"needs,omitempty"`
+
+	isPartner bool // see addPartners
+	// tooLate names the failures after which the changed Job misses its deadline, at some run time that was tried.
+	tooLate []string
 }
 
 // An Effect is a consequence that a proposal removes or adds.
@@ -73,9 +82,50 @@ func (p Proposal) Helps(w Weakness) (always, shortOnly []string) {
 	return always, shortOnly
 }
 
+// Terms returns the limit and the cost of one of the changes that help against the weakness. The limit says when the
+// change does not help, and is empty if it always does. Both are sentences.
+func (r *Report) Terms(w Weakness, change string) (limit, cost string) {
+	for _, p := range r.Proposals {
+		if p.Change == change {
+			return r.limitOf(p, w), p.Cost
+		}
+	}
+	return "", r.Advice[slices.IndexFunc(r.Advice, func(a Advice) bool { return a.Change == change })].Cost
+}
+
+// limitOf returns sentences that say when the proposal does not help against the weakness, or "" if it always does.
+func (r *Report) limitOf(p Proposal, w Weakness) string {
+	if len(p.Needs) > 0 {
+		return "It is enough only together with " + legible.List(p.Needs) + "."
+	}
+	because := func(failures []string) string {
+		isInTime := func(name string) bool { return !slices.Contains(p.tooLate, name) }
+		if w.Kind != FewRetries || slices.ContainsFunc(failures, isInTime) {
+			return "."
+		}
+		return ", because a retry would miss the deadline."
+	}
+	always, shortOnly := p.Helps(w)
+	var sentences []string
+	if never := filter(w.Failures, func(name string) bool { return !slices.Contains(slices.Concat(always, shortOnly), name) }); len(never) > 0 {
+		sentences = append(sentences, "By itself, it is not enough if "+r.describeFailures(never)+because(never))
+	}
+	if len(shortOnly) > 0 {
+		when := "It"
+		if len(always) > 0 {
+			when = "If " + r.describeFailures(shortOnly) + ", it"
+		}
+		sentences = append(sentences, fmt.Sprintf("%s helps with a run time of %s, but not with %s%s", when,
+			Seconds(r.RunTime.ShortSeconds), Seconds(r.RunTime.LongSeconds), because(shortOnly)))
+	}
+	return strings.Join(sentences, " ")
+}
+
 // Propose adds the remedies for r.Weaknesses. It runs the cases again with each edit alone, and then
 // with all of them, and keeps the edits that help and do not conflict.
 func (r *Report) Propose(ctx context.Context) error {
+	r.reruns = map[string]*Report{}
+	defer func() { r.reruns = nil }()
 	helpful, err := r.helpfulProposals(ctx)
 	if err != nil {
 		return err
@@ -84,15 +134,19 @@ func (r *Report) Propose(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if err := r.addPartners(ctx); err != nil {
+		return err
+	}
 	for i := range r.Weaknesses {
 		r.addChanges(&r.Weaknesses[i])
 	}
+	r.listPartners()
 	return nil
 }
 
 // helpfulProposals tries the candidate edits for the report's weaknesses, one at a time. It returns a
-// proposal for each edit that lets the Job complete and helps against some weakness. If several
-// candidates change the same field, it tries only the first.
+// proposal for each edit that lets the Job complete, helps against some weakness and causes no lint error.
+// If several candidates change the same field, it tries only the first.
 func (r *Report) helpfulProposals(ctx context.Context) ([]Proposal, error) {
 	triedPaths := map[string]bool{}
 	var helpful []Proposal
@@ -103,6 +157,13 @@ func (r *Report) helpfulProposals(ctx context.Context) ([]Proposal, error) {
 				continue
 			}
 			triedPaths[c.path] = true
+			hasLintError, err := r.causesLintError(ctx, []Proposal{newProposal(c)})
+			if err != nil {
+				return nil, err
+			}
+			if hasLintError {
+				continue
+			}
 			p, isSafe, err := r.try(ctx, c)
 			if err != nil {
 				return nil, err
@@ -160,6 +221,9 @@ func (r *Report) try(ctx context.Context, c candidate) (p Proposal, isSafe bool,
 		}
 	}
 	p.setEffects(r, after, afterLong)
+	for _, c := range cmp.Or(afterLong, after).casesOf(TightDeadline) {
+		p.tooLate = append(p.tooLate, c.lastFailure())
+	}
 	p.Cost += r.costOfAddedHarm(p.Worsens, c.failuresInCost)
 	return p, true, nil
 }
@@ -168,11 +232,18 @@ func (r *Report) try(ctx context.Context, c candidate) (p Proposal, isSafe bool,
 // The guessed run time stays the same, so that the two reports are comparable. The report is nil if the
 // changed manifest is invalid, or if its Job does not complete even without a failure.
 func (r *Report) rerunWith(ctx context.Context, proposals ...Proposal) (*Report, error) {
+	key := strings.Join(legible.Each(proposals, func(p Proposal) string { return p.Change }), "\n")
+	if after := r.reruns[key]; after != nil {
+		return after, nil
+	}
 	in := r.input
 	in.guessedRunTime = r.subject.guessedRunTime
 	after, err := in.exploreWith(ctx, r.search, proposals)
 	if after == nil || !after.undisturbed().completes() {
 		return nil, err
+	}
+	if r.reruns != nil {
+		r.reruns[key] = after
 	}
 	return after, nil
 }
@@ -238,10 +309,13 @@ func (r *Report) withoutConflicts(ctx context.Context, proposals []Proposal) ([]
 }
 
 // workTogether reports whether the proposals can be applied together. Each proposal must still help as it
-// does alone. The combination must also add no serious harm beyond the harm of the single proposals.
+// does alone. The combination must cause no lint error, and add no serious harm beyond the harm of the single proposals.
 func (r *Report) workTogether(ctx context.Context, proposals []Proposal) (bool, error) {
 	if len(proposals) < 2 {
 		return true, nil
+	}
+	if hasLintError, err := r.causesLintError(ctx, proposals); err != nil || hasLintError {
+		return false, err
 	}
 	after, err := r.rerunWith(ctx, proposals...)
 	if after == nil {

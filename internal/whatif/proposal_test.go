@@ -144,6 +144,7 @@ func TestTryingAChange(t *testing.T) {
 			if isSafe {
 				c.want.Change = got.Change
 				c.want.Patch = got.Patch
+				c.want.tooLate = got.tooLate
 				assert.Equal(t, c.want, got)
 			}
 		})

@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"time"
 
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/explore"
@@ -39,6 +42,7 @@ const (
 	costOfWaiting = "A replacement waits until the old pod has stopped. While a node is lost, no replacement starts, so the work may never be done."
 	costOfOverlap = "Two pods may then run at once, because a retry can start while the old pod is still stopping."
 	costOfForbid  = "A run that becomes due while another is active starts late or is skipped."
+	helmTimeout   = "Helm gives up on a hook after 5m by default, unless its --timeout is raised."
 	howToGetTime  = "To get a number, give the length of that run in the annotation " + firstrun.RunTimeAnnotation + "."
 )
 
@@ -59,6 +63,10 @@ var (
 	avoidBudget = Advice{
 		Change: "Unless that is intended, give the Job's pods labels that the budget does not select.",
 		Cost:   "A drain then interrupts the run, and Services and policies that select the old labels no longer apply.",
+	}
+	widenSchedule = Advice{
+		Change: "Schedule the runs further apart than a run takes, or make the runs shorter.",
+		Cost:   "With a wider schedule, fewer runs are due.",
 	}
 	forbidWithDeadline = Advice{
 		Change: "Set spec.concurrencyPolicy to Forbid, but only together with an activeDeadlineSeconds well above the longest run.",
@@ -90,11 +98,15 @@ func (k Kind) harms() []explore.Consequence {
 // No candidate may stop a run that would otherwise complete. So the concurrencyPolicy Replace is never
 // proposed, and a deadline is proposed only if the run time is known.
 func (r *Report) remedies(w Weakness) ([]candidate, []Advice) {
+	addsUnwantedRetries := w.Kind == FailurePolicy && r.accepts(FewRetries)
+	if w.Accepted || addsUnwantedRetries {
+		return nil, nil
+	}
 	s := r.subject
 	switch w.Kind {
 	case NeverCompletes:
 		if r.undisturbed().Has(explore.Deleted) && s.cron != nil { // the next run replaces the Job
-			return r.forbidRemedy()
+			return nil, []Advice{widenSchedule}
 		}
 		if r.undisturbed().Reason == job.ReasonDeadlineExceeded {
 			return r.deadlineRemedy()
@@ -112,6 +124,9 @@ func (r *Report) remedies(w Weakness) ([]candidate, []Advice) {
 	case Replaced, RunsOverlap:
 		return r.forbidRemedy()
 	case SkipsRuns:
+		if w.Case == noFailure {
+			return nil, []Advice{widenSchedule}
+		}
 		return []candidate{{path: w.Field, value: fmt.Sprint(proposedStartingDeadline), cost: "A run may start up to 15m late."}}, nil
 	case LosesLogs:
 		return []candidate{s.keepLogs()}, nil
@@ -130,29 +145,87 @@ func (r *Report) remedies(w Weakness) ([]candidate, []Advice) {
 	return nil, nil
 }
 
-// deadlineRemedy returns a candidate for activeDeadlineSeconds. If the run time is unknown, it returns advice instead.
+// deadlineRemedy returns a candidate for activeDeadlineSeconds. If no value is known to be right, it returns advice instead.
 func (r *Report) deadlineRemedy() ([]candidate, []Advice) {
+	if seconds, ok := r.proposedDeadline(); ok {
+		return []candidate{r.deadlineCandidate(seconds)}, nil
+	}
 	path := r.subject.specPath("activeDeadlineSeconds")
-	current := float64(field.ValueOr(r.subject.spec.ActiveDeadlineSeconds, 0))
-	if r.RunTime.Source == Unknown {
-		if current > 0 {
-			return nil, []Advice{{
-				Change: "Raise " + path + " to well above twice the longest run. " + howToGetTime,
-				Cost:   "A stuck run is stopped later than today.",
-			}}
+	advice := Advice{Cost: "A run that takes longer is stopped, and its logs are deleted."}
+	switch {
+	case r.RunTime.Source != Unknown:
+		limitName, _ := r.subject.retryLimit()
+		advice.Change = "Lower " + limitName + ", whose retries can take over a day, and then set " + path + " well above the longest run."
+	case r.subject.spec.ActiveDeadlineSeconds != nil:
+		advice.Change = "Raise " + path + ", so that it covers " + r.timeToCover() + ". " + howToGetTime
+		advice.Cost = "A stuck run is stopped later than today."
+	default:
+		advice.Change = "Set " + path + " well above the longest run. " + howToGetTime
+	}
+	return nil, []Advice{advice}
+}
+
+// timeToCover says what a deadline must leave time for, so that the cases that miss it would complete.
+func (r *Report) timeToCover() string {
+	runs, wait := "the longest run", time.Duration(0)
+	for _, c := range r.casesOf(TightDeadline) {
+		switch c.lastFailure() {
+		case "pull", "no-room", "dependency":
+			wait = max(wait, 5*time.Minute)
+			continue
+		case "lose-node":
+			wait = 10 * time.Minute
+		case "drain", "preempt":
+			if r.subject.Node != nil { // there is no spare node
+				wait = 10 * time.Minute
+			}
 		}
-		return nil, []Advice{{
-			Change: "Set " + path + " well above the longest run. " + howToGetTime,
-			Cost:   "A run that takes longer is stopped, and its logs are deleted.",
-		}}
+		runs = "the longest run twice"
+	}
+	if wait == 0 {
+		return runs + ", with time to spare"
+	}
+	return runs + ", plus a wait of over " + Duration(wait)
+}
+
+// proposedDeadline returns a value for activeDeadlineSeconds that leaves time for the longest run, and for the
+// back-off delays of all retries. It returns false if the run time is unknown, or if those delays are too long.
+func (r *Report) proposedDeadline() (seconds int64, ok bool) {
+	const tenMinutes, day = 10 * 60, 24 * 60 * 60
+	if r.RunTime.Source == Unknown {
+		return 0, false
 	}
 	longestRun := max(r.RunTime.Seconds, r.undisturbed().took.Seconds())
-	proposed := max(safeDeadline(longestRun), 2*current) // an existing deadline is at least doubled
-	cost := fmt.Sprintf("A run that takes over %s, counting waiting and retries, is stopped, and its logs are deleted.", Seconds(proposed))
-	if current > 0 {
-		cost = fmt.Sprintf("A stuck run is stopped after %s instead of %s.", Seconds(proposed), Seconds(current))
+	current := field.ValueOr(r.subject.spec.ActiveDeadlineSeconds, 0)
+	seconds = max(int64(safeDeadline(longestRun)), 2*current) // an existing deadline is at least doubled
+	path := r.subject.specPath("activeDeadlineSeconds")
+	for r.makesLimitUnreachable(candidate{path: path, value: fmt.Sprint(seconds)}) {
+		seconds += tenMinutes
+		if seconds > day {
+			return 0, false
+		}
 	}
-	return []candidate{{path: path, value: fmt.Sprintf("%.0f", proposed), cost: cost}}, nil
+	return seconds, true
+}
+
+// deadlineCandidate returns the candidate that sets activeDeadlineSeconds.
+func (r *Report) deadlineCandidate(seconds int64) candidate {
+	s := r.subject
+	deadline := apitime.Seconds(seconds)
+	cost := fmt.Sprintf("A run that takes over %s, counting waiting and retries, is stopped, and its logs are deleted.", Duration(deadline))
+	if current := s.spec.ActiveDeadlineSeconds; current != nil {
+		cost = fmt.Sprintf("A stuck run is stopped after %s instead of %s.", Duration(deadline), Seconds(float64(*current)))
+	}
+	// The Job ends just after its deadline.
+	if l := s.lossUnderForbid(deadline+time.Second, 0); l.lost >= l.due-1 && l.lost > 1 {
+		cost += fmt.Sprintf(" A hang then skips at least %d runs.", l.lost)
+	} else if l.lost > 0 {
+		cost += " A hang then skips " + legible.Count(l.lost, "run") + "."
+	}
+	if r.intent().IsHelmHook {
+		cost += " " + helmTimeout
+	}
+	return candidate{path: s.specPath("activeDeadlineSeconds"), value: fmt.Sprint(seconds), cost: cost}
 }
 
 // safeDeadline returns a deadline in seconds for a Job that normally takes runSeconds. The deadline
@@ -184,7 +257,8 @@ func (r *Report) forbidRemedy() ([]candidate, []Advice) {
 
 // moreRetries returns a candidate that raises backoffLimit or backoffLimitPerIndex. One failure can hit
 // all running pods, so the limit grows by the number of pods that share it. backoffLimit also gets one
-// retry to spare. If an outage of a dependency fails the Job, the new limit also outlasts that outage.
+// retry to spare. If an outage of a dependency fails the Job, the new limit also outlasts that outage, if the
+// deadline leaves time for those retries.
 func (r *Report) moreRetries() candidate {
 	s := r.subject
 	name, limit := s.retryLimit()
@@ -196,11 +270,17 @@ func (r *Report) moreRetries() candidate {
 	}
 	proposed := int64(limit) + podsSharingLimit + spareRetries
 	if r.hasWeakness(LateDependency) {
-		proposed = max(proposed, s.retriesToOutlastOutage()*podsSharingLimit)
+		enough := max(proposed, s.retriesToOutlastOutage()*podsSharingLimit)
+		if !r.makesLimitUnreachable(candidate{path: s.specPath(name), value: fmt.Sprint(enough)}) {
+			proposed = enough
+		}
 	}
 	cost := costOfRetry + " A run that cannot succeed fails later."
 	if limit == 0 && s.replacesTerminatingPods() { // a retry may overlap the old pod, and so far there were no retries
 		cost += " " + costOfOverlap
+	}
+	if r.intent().IsHelmHook {
+		cost += " " + helmTimeout
 	}
 	return candidate{path: s.specPath(name), value: fmt.Sprint(proposed), cost: cost}
 }

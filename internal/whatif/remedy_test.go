@@ -38,7 +38,7 @@ func TestRemedies(t *testing.T) {
 		candidates []candidate
 		advice     []Advice
 	}{
-		{"a CronJob is always replaced", NeverCompletes, reportOf(undescribed(hourly(limited)), caseOf("none", explore.Deleted)), forbid, nil},
+		{"a CronJob is always replaced", NeverCompletes, reportOf(undescribed(hourly(limited)), caseOf("none", explore.Deleted)), nil, []Advice{widenSchedule}},
 		{"a CronJob always fails", NeverCompletes, reportOf(undescribed(hourly(limited)), failing("none", "X")), nil, nil},
 		{"a Job is always deleted", NeverCompletes, reportWith(caseOf("none", explore.Deleted)), nil, nil},
 		{"a Job is always too slow", NeverCompletes, reportOf(taking(limited, time.Minute), failing("none", job.ReasonDeadlineExceeded)), longerDeadline, nil},
@@ -56,7 +56,7 @@ func TestRemedies(t *testing.T) {
 			Cost:   "A run that takes longer is stopped, and its logs are deleted.",
 		}}},
 		{"a tight deadline and an unknown run time", TightDeadline, unknown(pay.WithActiveDeadlineSeconds(1)), nil, []Advice{{
-			Change: "Raise spec.activeDeadlineSeconds to well above twice the longest run. " + howToGetTime,
+			Change: "Raise spec.activeDeadlineSeconds, so that it covers the longest run, with time to spare. " + howToGetTime,
 			Cost:   "A stuck run is stopped later than today.",
 		}}},
 		{"few retries", FewRetries, known(pay), []candidate{retries, ignore}, nil},

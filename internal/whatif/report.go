@@ -16,6 +16,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/lint"
 )
 
 // These are consequences of a proposal, which no case has: the Job completes later, or less of its
@@ -83,6 +84,8 @@ type Case struct {
 	took            time.Duration // how long the Job ran
 	workDone        int           // how many of the Job's completions were worked through, whatever its status says
 	isInformational bool          // the failure is one of Input.Extra, which no requirement covers
+	lacksNeighbor   bool          // nothing in the input satisfies the required pod affinity
+	startsContainer bool          // some container has run
 }
 
 // newCase converts a result of the search into a Case. The result's first outcome must be the outcome of
@@ -90,17 +93,18 @@ type Case struct {
 func newCase(r explore.Result, spec *job.Spec) *Case {
 	o := r.Outcomes[0]
 	c := &Case{
-		Case:          r.Case,
-		Failures:      r.Disruptions,
-		Description:   r.Description,
-		Consequences:  append([]explore.Consequence{}, o.Consequences...), // JSON shows an empty list, not null
-		Reason:        o.Result.Reason,
-		Explanation:   o.Result.Explanation,
-		SkippedRuns:   o.SkippedRuns,
-		Until:         o.Until,
-		scheduledTime: o.Scheduled,
-		ended:         o.Ended,
-		took:          o.Result.Duration,
+		Case:            r.Case,
+		Failures:        r.Disruptions,
+		Description:     r.Description,
+		Consequences:    append([]explore.Consequence{}, o.Consequences...), // JSON shows an empty list, not null
+		Reason:          o.Result.Reason,
+		Explanation:     o.Result.Explanation,
+		SkippedRuns:     o.SkippedRuns,
+		Until:           o.Until,
+		scheduledTime:   o.Scheduled,
+		ended:           o.Ended,
+		took:            o.Result.Duration,
+		startsContainer: len(o.Result.Runs) > 0,
 	}
 	needed := int(field.ValueOr(spec.Completions, 1))
 	switch {
@@ -233,6 +237,16 @@ type Report struct {
 	// File and Line say where the object is declared. The caller sets them.
 	File string `json:"file,omitempty"`
 	Line int    `json:"line,omitempty"`
+	// LineOf returns the line of a field in File. The caller sets it.
+	LineOf func(field string) int `json:"-"`
+	// Status is the status of an exported Job that has ended, in a sentence. The caller sets it.
+	Status string `json:"status,omitempty"`
+	// Lint holds lint's findings that may keep the Job from running. The caller sets it.
+	Lint []lint.Finding `json:"lint,omitempty"`
+	// NotChecked has a sentence for each reason why the cases may not describe the real Job, and IsPatched says
+	// that a patch is among the reasons. The caller sets them; see [Report.Doubts].
+	NotChecked []string `json:"notChecked,omitempty"`
+	IsPatched  bool     `json:"-"`
 	// Assumptions and RunTime are as in [Subject].
 	Assumptions []string `json:"assumptions,omitempty"`
 	RunTime     RunTime  `json:"runTime"`
@@ -247,6 +261,10 @@ type Report struct {
 	Advice    []Advice   `json:"advice,omitempty"`
 	// Broken maps each requirement that is not met to a case that shows it; see [Report.Require].
 	Broken map[string]string `json:"broken,omitempty"`
+	// Breaking lists the kinds of weakness that break a requirement.
+	Breaking []Kind `json:"-"`
+	// Accepted lists the kinds of weakness that the cases show, and that an annotation accepts.
+	Accepted []Kind `json:"accepted,omitempty"`
 	// Untested lists the requirements that no case could have broken.
 	Untested []string `json:"untested,omitempty"`
 	// Undisrupted names the Jobs and CronJobs that the steps of a Cluster document create. They get no report.
@@ -261,8 +279,9 @@ type Report struct {
 	input           Input
 	search          explore.Search
 	subject         *Subject
-	fix             *Fix    // the result of Fix, which twins share; it is zero before the first call
-	withLongRunTime *Report // the same search with a long guessed run time, or nil if there was none
+	fix             *Fix               // the result of Fix, which twins share; it is zero before the first call
+	withLongRunTime *Report            // the same search with a long guessed run time, or nil if there was none
+	reruns          map[string]*Report // the results of rerunWith by their changes, while Propose runs
 }
 
 // undisturbed returns the case without any failure.
@@ -300,4 +319,9 @@ func (r *Report) Failure(name string) Failure {
 		}
 	}
 	return Failure{}
+}
+
+// SkipsRuns reports whether the CronJob skips a scheduled run in any case without a lasting failure.
+func (r *Report) SkipsRuns() bool {
+	return slices.ContainsFunc(r.Cases, func(c *Case) bool { return c.isTransient() && c.Has(explore.RunsSkipped) }) || r.overrun().lost > 0
 }

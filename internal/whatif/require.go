@@ -3,6 +3,7 @@ package whatif
 import (
 	"slices"
 
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/sim/explore"
@@ -12,29 +13,64 @@ import (
 var Requirements = []string{"completes", "ends", "once"}
 
 // Require checks one of the [Requirements] against the cases. If a case breaks the requirement, Require
-// records the first such case in r.Broken. If the requirement covers none of the cases, Require adds it
-// to r.Untested. It skips cases in which a node is lost for good, unless countsNodeGone is set. A Job
-// that does not complete even without a failure breaks every requirement.
+// records the first such case in r.Broken, unless an accepted weakness causes the harm. If the requirement covers
+// none of the cases, Require adds it to r.Untested. It skips cases in which a node is lost for good, unless
+// countsNodeGone is set. A Job that does not complete even without a failure breaks every requirement.
 func (r *Report) Require(requirement string, countsNodeGone bool) {
 	base := r.undisturbed()
 	if !base.completes() || breaks(base, requirement) {
-		field.Put(&r.Broken, requirement, base.Case)
+		r.recordBreach(base, requirement)
 		return
 	}
-	isTested := false
-	for _, c := range r.Cases[1:] { // the cases with failures
-		if !r.requirementCovers(c, requirement, countsNodeGone) {
-			continue
-		}
-		if breaks(c, requirement) {
-			field.Put(&r.Broken, requirement, c.Case)
-			return
-		}
-		isTested = true
-	}
-	if !isTested {
+	covered := filter(r.Cases[1:], func(c *Case) bool { return r.requirementCovers(c, requirement, countsNodeGone) })
+	if len(covered) == 0 {
 		r.Untested = append(r.Untested, requirement)
 	}
+	for _, c := range covered {
+		if breaks(c, requirement) {
+			r.recordBreach(c, requirement)
+		}
+	}
+}
+
+// recordBreach records that the case does the harm that the requirement rules out.
+func (r *Report) recordBreach(c *Case, requirement string) {
+	causes := filter(Kinds, func(kind Kind) bool { return r.causesBreach(kind, c, requirement) })
+	if i := slices.IndexFunc(causes, r.accepts); i >= 0 {
+		r.recordAccepted(causes[i])
+		return
+	}
+	if r.Broken[requirement] == "" {
+		field.Put(&r.Broken, requirement, c.Case)
+	}
+	r.Breaking = append(r.Breaking, causes...)
+	slices.Sort(r.Breaking)
+	r.Breaking = slices.Compact(r.Breaking)
+}
+
+// causesBreach reports whether a kind of weakness is the reason why the case breaks the requirement.
+func (r *Report) causesBreach(kind Kind, c *Case, requirement string) bool {
+	switch {
+	case c == r.undisturbed():
+		return kind == NeverCompletes && !c.completes()
+	case kind == SeveralFailures:
+		return r.isWorseThanItsParts(c)
+	case slices.Contains(c.Failures, "node-gone"): // no manifest can cope with a lost node
+		return false
+	case requirement == "once":
+		return kind == EarlyReplacement && r.shows(c, kind)
+	}
+	policy := r.subject.concurrency()
+	isStuck := c.Has(explore.NeverEnds, explore.Unknown)
+	switch kind {
+	case NoDeadline:
+		return isStuck && policy != cronjob.ForbidConcurrent
+	case PilesUp: // the report has this kind in place of NoDeadline
+		return isStuck && policy == cronjob.AllowConcurrent
+	case BlocksDrain, RunsOverlap, SkipsRuns, LosesLogs, EarlyReplacement: // these do not affect how the Job ends
+		return false
+	}
+	return r.shows(c, kind)
 }
 
 // Applies reports whether the requirement can be checked for the Job. It returns false only for "once" if

@@ -36,7 +36,7 @@ func (in Input) Shape(ctx context.Context) (string, error) {
 		return "", err
 	}
 	spec := s.anonymousSpec()
-	parts := []any{spec, s.RunTime, s.Config.Policies, base.took, base.Consequences}
+	parts := []any{spec, s.RunTime, s.Config.Policies, base.took, base.Consequences, intentOf(s.object())}
 	if annotated := s.annotatedRunTime(); annotated > 0 {
 		parts = append(parts, annotated)
 	}

@@ -3,6 +3,7 @@ package whatif
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
@@ -67,6 +68,12 @@ var titles = map[Kind]string{
 type Weakness struct {
 	// Kind is one of [Kinds], and gives the title and the rank. A report has at most one weakness of each kind.
 	Kind Kind `json:"kind"`
+	// Serious is false for general advice.
+	Serious bool `json:"serious"`
+	// Accepted is set if an annotation says that the weakness is intended.
+	Accepted bool `json:"accepted,omitempty"`
+	// NotChecked is set if the real Job may not have the weakness. Text then says why, and Serious is false.
+	NotChecked bool `json:"notChecked,omitempty"`
 	// Field is the path of the field that causes it, or empty if no single field does.
 	Field string `json:"field,omitempty"`
 	// Text explains it in sentences that follow the title of the kind.
@@ -79,6 +86,20 @@ type Weakness struct {
 	// Changes holds the Change of each Proposal or Advice that helps.
 	Changes []string `json:"changes,omitempty"`
 }
+
+// Title is like [Kind.Title], but is more exact about a serious weakness.
+func (w Weakness) Title() string {
+	if w.Kind == SkipsRuns && w.Serious {
+		return "Runs are lost, because a run outlasts the schedule's interval."
+	}
+	return w.Kind.Title()
+}
+
+// NeedsAttention reports whether the weakness is serious and not accepted.
+func (w Weakness) NeedsAttention() bool { return w.Serious && !w.Accepted }
+
+// FieldName returns the last name in w.Field.
+func (w Weakness) FieldName() string { return w.Field[strings.LastIndex(w.Field, ".")+1:] }
 
 // Assess sets r.Weaknesses. If the run time is unknown, the cases have used a short guess. Assess then
 // first runs them again with a long guess, to learn which weaknesses depend on the run time.
@@ -103,12 +124,13 @@ func (r *Report) Assess(ctx context.Context) error {
 // findWeaknesses fills r.Weaknesses, worst first. It adds one Weakness for each kind that at least one
 // case shows, with the failures that cause it, an example case and an explanation.
 func (r *Report) findWeaknesses() {
+	r.Weaknesses = nil
 	for _, kind := range Kinds {
 		cases := r.casesOf(kind)
 		if len(cases) == 0 {
 			continue
 		}
-		w := Weakness{Kind: kind}
+		w := Weakness{Kind: kind, Serious: r.isSerious(kind, cases), Accepted: r.accepts(kind)}
 		for _, c := range cases {
 			w.Failures = append(w.Failures, c.Failures...)
 		}
@@ -118,6 +140,12 @@ func (r *Report) findWeaknesses() {
 			w.ShortRunsOnly = len(long.casesOf(kind)) == 0
 		}
 		w.Field, w.Text = r.explain(w)
+		if doubt := r.doubtAbout(kind); doubt != "" {
+			w.Serious, w.NotChecked, w.Text = false, true, doubt
+		}
+		if w.Accepted {
+			r.recordAccepted(kind)
+		}
 		r.Weaknesses = append(r.Weaknesses, w)
 	}
 }
@@ -141,6 +169,9 @@ func (r *Report) exampleAmong(cases []*Case, failures []string) string {
 
 // casesOf returns the cases that show a kind of weakness.
 func (r *Report) casesOf(kind Kind) []*Case {
+	if kind == SkipsRuns && r.overrun().lost > 0 { // runs are lost without any failure
+		return r.Cases[:1]
+	}
 	return filter(r.Cases, func(c *Case) bool {
 		switch {
 		case kind == NeverCompletes:
@@ -156,10 +187,11 @@ func (r *Report) casesOf(kind Kind) []*Case {
 	})
 }
 
-// shows reports whether the case c is evidence for that kind of weakness. The case must have one failure.
+// shows reports whether the case c is evidence for that kind of weakness. If the case has several failures,
+// the last one counts.
 func (r *Report) shows(c *Case, kind Kind) bool {
 	s := r.subject
-	failure := c.Failures[0]
+	failure := c.lastFailure()
 	isOutOfRetries := c.failsAfterTransient(job.ReasonBackoffLimitExceeded, job.ReasonFailedIndexes, job.ReasonMaxFailedIndexesExceeded)
 	isStuck := c.Has(explore.NeverEnds, explore.Unknown)
 	forbidsOverlap := s.concurrency() == cronjob.ForbidConcurrent
@@ -209,10 +241,10 @@ func (c *Case) failsAfterTransient(reasons ...string) bool {
 }
 
 // waitsForHelper reports whether the case shows that a helper container, such as a proxy, could keep the
-// Job from completing. The case must have one failure. The failure no-exit simulates such a helper. It
+// Job from completing. The failure no-exit simulates such a helper. It
 // counts only if the Job might really have one, or if the user asked for that failure.
 func (r *Report) waitsForHelper(c *Case) bool {
-	if c.Failures[0] != "no-exit" || c.completes() {
+	if c.lastFailure() != "no-exit" || c.completes() {
 		return false
 	}
 	mayNeverExit := r.RunTime.Source == Unknown // a known run time shows that every container exits
@@ -220,10 +252,9 @@ func (r *Report) waitsForHelper(c *Case) bool {
 	return mayNeverExit || userSelectedFailure
 }
 
-// overlapsAnotherJob reports whether the case shows that pods of two Jobs run at once. The case must have
-// one failure.
+// overlapsAnotherJob reports whether the case shows that pods of two Jobs run at once.
 func (c *Case) overlapsAnotherJob() bool {
-	switch c.Failures[0] {
+	switch c.lastFailure() {
 	case "fail", "oom", "pull", "no-room", "dependency":
 		// These failures never leave an old pod running beside its replacement. So if pods overlap,
 		// they belong to different Jobs.
@@ -233,15 +264,24 @@ func (c *Case) overlapsAnotherJob() bool {
 }
 
 // repeatsWorkOfDeletedPod reports whether work is done twice in the case because a pod was drained or
-// deleted. The case must have one failure.
+// deleted.
 func (r *Report) repeatsWorkOfDeletedPod(c *Case) bool {
-	failure := c.Failures[0]
+	failure := c.lastFailure()
 	deletesPod := failure == "drain" || failure == "delete"
 	failureRepeatsWork := c.Has(explore.WorkRepeated) && !r.undisturbed().Has(explore.WorkRepeated)
 	return deletesPod && failureRepeatsWork
 }
 
-// hasWeakness reports whether r.Weaknesses has a weakness of that kind.
-func (r *Report) hasWeakness(kind Kind) bool {
-	return slices.ContainsFunc(r.Weaknesses, func(w Weakness) bool { return w.Kind == kind })
+// lastFailure returns the name of the last failure of the case, which must have one.
+func (c *Case) lastFailure() string { return c.Failures[len(c.Failures)-1] }
+
+// Weakness returns the weakness of that kind, or nil if there is none.
+func (r *Report) Weakness(kind Kind) *Weakness {
+	if i := slices.IndexFunc(r.Weaknesses, func(w Weakness) bool { return w.Kind == kind }); i >= 0 {
+		return &r.Weaknesses[i]
+	}
+	return nil
 }
+
+// hasWeakness reports whether r.Weaknesses has a weakness of that kind.
+func (r *Report) hasWeakness(kind Kind) bool { return r.Weakness(kind) != nil }

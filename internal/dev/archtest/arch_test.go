@@ -77,7 +77,7 @@ var mayImport = map[string][]string{
 
 	"sim/simtest/adapter": {"internal/casetest", "sim/simtest"},
 
-	"internal/cli":                {"internal/input/policyscope", "internal/version", "sim/explore", "internal/cronstuck", "internal/whatif", ".", "sim/policy", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast", "internal/input/placeholders", "internal/k8s/podrules", "internal/hidden", "internal/input/document"},
+	"internal/cli":                {"internal/annotation", "internal/input/policyscope", "internal/version", "sim/explore", "internal/cronstuck", "internal/whatif", ".", "sim/policy", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast", "internal/input/placeholders", "internal/k8s/podrules", "internal/hidden", "internal/input/document"},
 	"internal/casetest":           {"sim/explore"},
 	"internal/clone":              {},
 	"internal/conditions":         {"pod"},
@@ -120,7 +120,7 @@ var mayImport = map[string][]string{
 	"internal/text/legible":       {},
 	"internal/text/near":          {},
 	"internal/version":            {".", "internal/k8s/zones"},
-	"internal/whatif":             {"internal/shell", ".", "pod", "job", "cronjob", "sim", "sim/explore", "sim/workload", "internal/clone", "internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", "internal/text/legible", "internal/k8s/podrules", "internal/input/placeholders", "sim/policy"},
+	"internal/whatif":             {"internal/annotation", "sim/lint", "internal/shell", ".", "pod", "job", "cronjob", "sim", "sim/explore", "sim/workload", "internal/clone", "internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", "internal/text/legible", "internal/k8s/podrules", "internal/input/placeholders", "sim/policy"},
 }
 
 // pure lists the groups whose results may depend only on their input.

@@ -94,7 +94,7 @@ func TestActionPassesItsInputsAsData(t *testing.T) {
 		status              int
 	}{
 		{"lint", "-R\r\n\nmy charts\n", "[lint][--output][github][-R][my charts]", 1},
-		{"whatif", "$(echo a); *\n--do\nfail after 1s", "[whatif][$(echo a); *][--do][fail after 1s]", 1},
+		{"whatif", "$(echo a); *\n--do\nfail after 1s", "[whatif][--output][github][$(echo a); *][--do][fail after 1s]", 1},
 		{"shell", "", "jobsim: the input command must be lint or whatif\n", 2},
 	} {
 		output, status := runScript("check", "PATH="+folder+":"+os.Getenv("PATH"), "JOBSIM_COMMAND="+c.command, "JOBSIM_ARGS="+c.args)

@@ -1,0 +1,50 @@
+package whatif
+
+import (
+	"context"
+	"slices"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/sim/lint"
+)
+
+// causesLintError reports whether lint finds an error in the manifest with the proposals that it does not find
+// without them. It applies the given rules, or all rules if there are none.
+func (r *Report) causesLintError(ctx context.Context, proposals []Proposal, rules ...lint.Rule) (bool, error) {
+	original := r.input.object()
+	changed, err := patched(original, proposals)
+	if err != nil || changed == nil {
+		return false, err
+	}
+	after, err := r.lintErrors(ctx, changed, rules)
+	if err != nil || len(after) == 0 {
+		return false, err
+	}
+	before, err := r.lintErrors(ctx, original, after)
+	return slices.ContainsFunc(after, func(rule lint.Rule) bool { return !slices.Contains(before, rule) }), err
+}
+
+// lintErrors returns the rules under which lint finds an error in the object.
+func (r *Report) lintErrors(ctx context.Context, o jobsim.Object, only []lint.Rule) ([]lint.Rule, error) {
+	cfg := r.input.Config
+	checker := lint.Checker{Controller: cfg.Controller, CrashLoop: cfg.Kubelet.CrashLoop}
+	if r.input.HasWorkload {
+		checker.Workload = cfg.Workload
+	}
+	findings, err := checker.CheckScope(ctx, []jobsim.Object{o}, lint.Scope{Only: only})
+	var rules []lint.Rule
+	for _, f := range findings {
+		if f.Severity == lint.Error {
+			rules = append(rules, f.Rule)
+		}
+	}
+	return rules, err
+}
+
+// makesLimitUnreachable reports whether the change lets the deadline expire during the back-off delays of the
+// retries that the manifest allows.
+func (r *Report) makesLimitUnreachable(c candidate) bool {
+	// This rule simulates nothing, so it needs no context and cannot fail.
+	isUnreachable, _ := r.causesLintError(context.Background(), []Proposal{newProposal(c)}, lint.LimitUnreachable)
+	return isUnreachable
+}

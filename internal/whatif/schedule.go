@@ -1,0 +1,81 @@
+package whatif
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+)
+
+// upcomingTimes returns enough scheduled times to judge the schedule by, or none for a plain Job.
+func (s *Subject) upcomingTimes() []time.Time {
+	const year, enough = 366 * 24 * time.Hour, 600
+	return s.scheduledTimes(year, enough)
+}
+
+// isDueInOneDay reports whether the CronJob is ever due n times within 24 hours.
+func (s *Subject) isDueInOneDay(n int) bool {
+	times := s.upcomingTimes()
+	for last := n - 1; last < len(times); last++ {
+		if times[last].Sub(times[last-n+1]) < 24*time.Hour {
+			return true
+		}
+	}
+	return false
+}
+
+// A loss says how many of a CronJob's scheduled times get no Job.
+type loss struct {
+	lost, due   int
+	shortestGap time.Duration // between two scheduled times
+}
+
+// lossUnderForbid returns the runs that concurrencyPolicy Forbid loses if the CronJob's first Job takes
+// the time first, and each other Job takes the time later. It returns zero for any other policy.
+func (s *Subject) lossUnderForbid(first, later time.Duration) loss {
+	if s.concurrency() != cronjob.ForbidConcurrent {
+		return loss{}
+	}
+	times := s.upcomingTimes()
+	if len(times) < 2 {
+		return loss{}
+	}
+	l := loss{due: len(times) - 1, shortestGap: math.MaxInt64}
+	startingDeadline := s.cron.Spec.StartingDeadlineSeconds
+	busyUntil := times[0].Add(first)
+	for i := 1; i < len(times); i++ {
+		l.shortestGap = min(l.shortestGap, times[i].Sub(times[i-1]))
+		wait := max(0, busyUntil.Sub(times[i]))
+		isSuperseded := i+1 < len(times) && !times[i+1].After(busyUntil) // only the latest missed time gets a Job
+		isTooLate := startingDeadline != nil && wait > apitime.Seconds(*startingDeadline)
+		if isSuperseded || isTooLate {
+			l.lost++
+		} else {
+			busyUntil = times[i].Add(wait + later)
+		}
+	}
+	return l
+}
+
+// overrun returns the runs that the CronJob loses without any failure, because a run outlasts its interval.
+func (r *Report) overrun() loss {
+	base := r.undisturbed()
+	if !base.completes() {
+		return loss{}
+	}
+	return r.subject.lossUnderForbid(base.took, base.took)
+}
+
+// share returns the lost runs as a simple fraction, such as "2 of 3", that is accurate to 5%.
+func (l loss) share() string {
+	exact := float64(l.lost) / float64(l.due)
+	for whole := 2.0; ; whole++ {
+		part := math.Round(exact * whole)
+		isClose := math.Abs(part/whole-exact) <= 0.05*min(exact, 1-exact)
+		if isClose {
+			return fmt.Sprintf("%.0f of %.0f", part, whole)
+		}
+	}
+}

@@ -1,0 +1,139 @@
+package whatif
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	jsonpatch "gopkg.in/evanphx/json-patch.v4"
+)
+
+// addPartners completes r.Proposals with changes that help only together with others. The retry limit and the
+// deadline can hide each other: a retry may be too late for the deadline, and a longer deadline may only let
+// the Job run out of retries. addPartners applies all proposals, and raises whichever of the two still ends the Job.
+// It leaves r.Proposals alone if that does not lead to a manifest without those weaknesses.
+func (r *Report) addPartners(ctx context.Context) error {
+	proposals := slices.Clone(r.Proposals)
+	for range maxChanges + 1 {
+		after := r
+		if len(proposals) > 0 {
+			var err error
+			if after, err = r.rerunWith(ctx, proposals...); after == nil {
+				return err
+			}
+			after.findWeaknesses()
+		}
+		hasLintError, err := r.causesLintError(ctx, proposals)
+		if err != nil {
+			return err
+		}
+		c, isNeeded := r.nextPartner(after, hasLintError)
+		if !isNeeded {
+			if hasLintError {
+				return nil
+			}
+			r.Proposals = proposals
+			return r.linkPartners(ctx)
+		}
+		p, _, err := r.try(ctx, c) // the effects of a proposal are always those that it has alone
+		if err != nil {
+			return err
+		}
+		p.isPartner = true
+		proposals = slices.DeleteFunc(proposals, func(other Proposal) bool { return other.path() == c.path })
+		proposals = append(proposals, p)
+	}
+	return nil
+}
+
+// nextPartner returns the change that the report after some proposals calls for, and false if there is none. The
+// cost of the change compares it to the original manifest.
+func (r *Report) nextPartner(after *Report, hasLintError bool) (candidate, bool) {
+	remains := func(kind Kind) bool {
+		w := after.Weakness(kind)
+		return w != nil && w.NeedsAttention() && !slices.Contains(r.Accepted, kind)
+	}
+	lacksDeadline := after.subject.spec.ActiveDeadlineSeconds == nil
+	needsDeadline := hasLintError || remains(TightDeadline) || (remains(BlocksLaterRuns) && lacksDeadline)
+	if needsDeadline {
+		if seconds, ok := after.proposedDeadline(); ok {
+			return r.deadlineCandidate(seconds), true
+		}
+	}
+	if remains(FewRetries) {
+		c := after.moreRetries()
+		c.cost = r.moreRetries().cost
+		return c, true
+	}
+	return candidate{}, false
+}
+
+// linkPartners sets Needs in each proposal that addPartners has added. If such a proposal alone would cause a
+// lint error, its patch also gets the changes that it needs.
+func (r *Report) linkPartners(ctx context.Context) error {
+	for i := range r.Proposals {
+		p := &r.Proposals[i]
+		if !p.isPartner {
+			continue
+		}
+		isErrorAlone, err := r.causesLintError(ctx, []Proposal{*p})
+		if err != nil {
+			return err
+		}
+		for _, other := range r.Proposals {
+			isLimit := other.raisesRetries() || other.path() == r.subject.specPath("activeDeadlineSeconds")
+			if other.Change == p.Change || !isLimit {
+				continue
+			}
+			p.Needs = append(p.Needs, other.Change)
+			if isErrorAlone {
+				if p.Patch, err = jsonpatch.MergeMergePatches(p.Patch, other.Patch); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// listPartners adds each partner to the changes of the weakness that it remedies. If other weaknesses hide that
+// weakness, the partner goes to the first weakness with a change that the partner needs.
+func (r *Report) listPartners() {
+	var hidden []Proposal
+	for _, p := range filter(r.Proposals, func(p Proposal) bool { return p.isPartner }) {
+		isListed := false
+		for i := range r.Weaknesses {
+			w := &r.Weaknesses[i]
+			candidates, _ := r.remedies(*w)
+			if slices.ContainsFunc(candidates, func(c candidate) bool { return c.path == p.path() }) {
+				isListed = true
+				w.addChange(p.Change)
+			}
+		}
+		if !isListed {
+			hidden = append(hidden, p)
+		}
+	}
+	for _, p := range hidden {
+		first := slices.IndexFunc(r.Weaknesses, func(w Weakness) bool {
+			return slices.ContainsFunc(w.Changes, func(change string) bool { return slices.Contains(p.Needs, change) })
+		})
+		r.Weaknesses[max(0, first)].addChange(p.Change)
+	}
+}
+
+// addChange adds the change to w.Changes, unless it is already there.
+func (w *Weakness) addChange(change string) {
+	if !slices.Contains(w.Changes, change) {
+		w.Changes = append(w.Changes, change)
+	}
+}
+
+// path returns the path of the field that the proposal changes.
+func (p Proposal) path() string {
+	path, _, _ := strings.Cut(p.Change, ": ")
+	return path
+}
+
+// raisesRetries reports whether the proposal changes backoffLimit or backoffLimitPerIndex.
+func (p Proposal) raisesRetries() bool { return strings.Contains(p.path(), "backoffLimit") }

@@ -1,0 +1,57 @@
+package whatif
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/text/legible"
+)
+
+func TestProposalsWorkTogetherAndPassLint(t *testing.T) {
+	fragile := pay.WithBackoffLimit(0)
+	forbid := func(limit int32) Input {
+		return taking(hourly(pay.WithBackoffLimit(limit)).WithConcurrencyPolicy(cronjob.ForbidConcurrent), time.Minute)
+	}
+	for _, c := range []struct {
+		name      string
+		in        Input
+		failures  []string
+		proposals []string
+	}{
+		{
+			"a retry needs a longer deadline", taking(fragile.WithActiveDeadlineSeconds(90), time.Minute), []string{"oom"},
+			[]string{"spec.backoffLimit: 2", "spec.activeDeadlineSeconds: 1200"},
+		},
+		{
+			"a retry alone is a lint error", taking(fragile.WithActiveDeadlineSeconds(20), 2*time.Second), []string{"oom"},
+			[]string{"spec.backoffLimit: 2", "spec.activeDeadlineSeconds: 1200"},
+		},
+		{
+			"a longer deadline reveals the limit", taking(fragile.WithActiveDeadlineSeconds(30), time.Minute), []string{"oom"},
+			[]string{"spec.activeDeadlineSeconds: 1200", "spec.backoffLimit: 2"},
+		},
+		{
+			"six retries do not fit", undescribed(fragile.WithActiveDeadlineSeconds(120)), []string{"oom", "dependency"},
+			[]string{"spec.backoffLimit: 2"},
+		},
+		{"the deadline covers the back-off", forbid(10), []string{"hang"}, []string{"spec.jobTemplate.spec.activeDeadlineSeconds: 3600"}},
+		{"no deadline covers the back-off", forbid(1000), []string{"hang"}, nil},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := assessed(t, c.in, c.failures...)
+			require.NoError(t, r.Propose(t.Context()))
+			assert.Equal(t, c.proposals, changesOf(r.Proposals))
+			listed := append(changesOf(r.Proposals), legible.Each(r.Advice, func(a Advice) string { return a.Change })...)
+			assert.ElementsMatch(t, listed, r.Weaknesses[0].Changes)
+			for _, p := range r.Proposals {
+				isError, err := r.causesLintError(t.Context(), []Proposal{p})
+				assert.NoError(t, err)
+				assert.False(t, isError, p.Change)
+			}
+		})
+	}
+}
