@@ -125,7 +125,7 @@ func TestWhatifRequire(t *testing.T) {
 		{payJob("parallelism: 2, "), "--require once --only lose-node", 2, `"once" was not tested, because it does not apply to a work queue`},
 		{payJob("parallelism: 2, "), "--require once --only oom", 2, "--require: once does not apply to a work queue"},
 		{payJob("parallelism: 2, ") + "---\n" + payCronJob("", ""), "--require once --only oom", 0, "for these, because it does not apply"},
-		{payJob(""), "--require ends,completes --only fail-always", 0, "break it.\nThese cases meet the requirements: ends.\n"},
+		{payJob(""), "--require ends,completes --only fail-always", 0, "break it.\nThese cases meet the requirements: ends. That holds"},
 		{payJob("") + "---\n" + payCronJob("", ""), "--require completes --only cron-down", 0, `"completes" was not tested`},
 		{whatifInputs[2], "--require ends --only hang", 1, "--job 'pay-*' --case hang@0s"},
 		{payJob(""), "--require completes --only oom,no-exit", 0, "No case tried no-exit"},

@@ -42,7 +42,7 @@ func TestWhatifAdvice(t *testing.T) {
 		{"-R same-name --only hang --all", 0, "production/job.yaml:1.*same-name/staging/job.yaml:1", ""},
 		{"-R same-name --only hang --exclude staging", 0, `Job default/seed \(same-name/production`, ""},
 		{"one-bad-file --only hang", 2, "Job default/seed .* has no serious weakness.*pod.yaml.*name", ""},
-		{"two-namespaces --only drain", 0, "fails the run. .fewRetries, 2 Jobs. two-namespaces/jobs.yaml:.. Job blue/seed.*Job red/seed", ""},
+		{"two-namespaces --only drain", 0, "fails the run. .fewRetries, 1 Job. two-namespaces/jobs.yaml:.. Job blue/seed", "red/seed"},
 		{"two-namespaces --only drain --job blue/seed", 0, "Job blue/seed", "red/seed"},
 		{"pile-up --only bad-image-all", 0, "If no run can pull its image, .* 288 a day", ""},
 		{"pdb-blocks-drain --only drain", 0, "PodDisruptionBudget shop selects the Job's pods", ""},

@@ -79,7 +79,7 @@ func (o *whatifOptions) examineOncePerShape(ctx context.Context, in whatif.Input
 	}
 	usesChance := r.Seed != nil // random outcomes depend on the Job's name
 	if shape != "" && !usesChance {
-		field.Put(&o.reportByShape, shape, r)
+		field.Put(&o.reportByShape, shape, new(*r)) // a copy, because the caller adds what is true only of this Job
 	}
 	return r, nil
 }

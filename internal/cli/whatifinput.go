@@ -15,9 +15,13 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/input/bounded"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/input/inventory"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/internal/input/policyscope"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/whatif"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
@@ -262,8 +266,34 @@ func (r *repository) describe(ctx context.Context, report *whatif.Report, index 
 	report.Name = cmp.Or(written["metadata.name"], report.Name)
 	report.Status = r.statuses[exportedJob{origin.File, r.idAt(index)}]
 	report.NotChecked = report.Doubts()
+	r.notePatches(report, index)
 	report.Lint, err = r.blockingFindings(ctx, index)
 	return err
+}
+
+// notePatches adds to the report that a kustomization patches the object at index, if one does. A weakness whose field
+// a patch names may be gone after that patch, so it is marked as not checked.
+func (r *repository) notePatches(report *whatif.Report, index int) {
+	origin := r.Origins[index]
+	meta := r.Objects[index].GetObjectMeta()
+	object := hidden.Of(&origin)
+	if object == nil { // the input has no inventory
+		return
+	}
+	patches := object.Inventory().PatchesOf(origin.File, origin.Kind, meta.Name, meta.Labels)
+	report.IsPatched = len(patches) > 0
+	if !report.IsPatched {
+		return
+	}
+	places := legible.Each(patches, func(p inventory.Patch) string { return document.Position(p.Kustomization, p.Line) })
+	doubt := "A patch changes the Job (" + listFiles(slices.Compact(places)) + "), and the cases ran without it."
+	report.NotChecked = append(report.NotChecked, doubt)
+	report.Weaknesses = slices.Clone(report.Weaknesses) // other reports may share them
+	for i, w := range report.Weaknesses {
+		if w.Field != "" && slices.ContainsFunc(patches, func(p inventory.Patch) bool { return p.Mentions(w.FieldName()) }) {
+			report.Weaknesses[i].Serious, report.Weaknesses[i].NotChecked = false, true
+		}
+	}
 }
 
 // pastRunTimesOf returns the run times of the completed Jobs of the CronJob at index, or of the Job at index.

@@ -125,7 +125,7 @@ func hasUnknownRunTime(r *whatif.Report) bool { return r.RunTime.Source == whati
 func (o *whatifOptions) notCheckedSentence(repo *repository, reports []*whatif.Report) string {
 	var parts []string
 	if n := len(o.skippedJobs(repo)); n > 0 {
-		parts = append(parts, "the Jobs in "+legible.Count(n, "skipped file"))
+		parts = append(parts, legible.Count(n, "skipped file")+" with a Job or a patch for one")
 	}
 	if len(repo.Invalid) > 0 {
 		parts = append(parts, "the invalid documents in "+legible.Count(len(invalidFiles(repo.Invalid)), "file"))

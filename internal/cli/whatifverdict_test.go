@@ -84,7 +84,7 @@ func TestWhatifVerdicts(t *testing.T) {
 		{"once.yaml accepted.yaml --only oom", 0, "serious weakness: 1 of 2. Accepted, and not counted: fewRetries in 1 Job", "accepted.yaml:1"},
 		{"misspelled.yaml plain.yaml --only oom", 2, `has no serious.*misspelled.yaml:1: .*"fewRetry": supported values: neverCompletes, .*fewRetries`, ""},
 
-		{"skipped --only oom --require completes", 0, "meet the requirements.*Not checked: the Jobs in 1 skipped file", ""},
+		{"skipped --only oom --require completes", 0, "meet the requirements.*Not checked: 1 skipped file", ""},
 		{"skipped --only oom --fail-on not-checked", 1, "skipped/migrate.yaml:.*not-checked", ""},
 		{"chart --only oom --require completes --fail-on not-checked", 1, "Not checked: 1 Job judged on a placeholder. spec.backoffLimit", ""},
 		{"chart --only dependency --all", 0, "as far as it could be checked", "backoffLimit of 1|A short outage"},

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
@@ -46,7 +47,7 @@ func (r *Report) explain(w Weakness) (path, text string) {
 		text = fmt.Sprintf("If %s, the Job %s, %s.", causes, endsInNoWay, s.deadlineClause())
 	case FewRetries:
 		path = s.specPath(limitName)
-		text = fmt.Sprintf("%s is %d, so the Job can fail if %s.", limitName, limit, causes) + s.podDeadlineNote()
+		text = fmt.Sprintf("%s is %d, so the Job can fail if %s.", limitName, limit, causes) + s.limitNote(limit) + s.podDeadlineNote()
 	case LateDependency:
 		path = s.specPath(limitName)
 		text = fmt.Sprintf("If each attempt fails at once for the first 3m, as while a database starts, the Job uses up its %s of %d.", limitName, limit)
@@ -128,6 +129,20 @@ func (s *Subject) deadlineClause() string {
 		return "because it has no activeDeadlineSeconds"
 	}
 	return "despite its activeDeadlineSeconds"
+}
+
+// limitNote returns a sentence with a leading space that says why a retry limit above 0 may not survive one
+// failure, or "" if the limit is 0.
+func (s *Subject) limitNote(limit int32) string {
+	switch {
+	case limit == 0:
+		return ""
+	case firstrun.Width(s.spec) > 1:
+		return " One failure of a node can hit several pods, and each of them counts."
+	case s.spec.Template.Spec.RestartPolicy == pod.RestartOnFailure:
+		return " With restartPolicy OnFailure, the Job fails as soon as the restarts reach the limit."
+	}
+	return ""
 }
 
 // podDeadlineNote returns a sentence about the pods' own deadline, with a leading space, or "" if they have none.

@@ -215,12 +215,12 @@ func (r *Report) deadlineCandidate(seconds int64) candidate {
 	cost := fmt.Sprintf("A run that takes over %s, counting waiting and retries, is stopped, and its logs are deleted.", Duration(deadline))
 	if current := s.spec.ActiveDeadlineSeconds; current != nil {
 		cost = fmt.Sprintf("A stuck run is stopped after %s instead of %s.", Duration(deadline), Seconds(float64(*current)))
-	}
-	// The Job ends just after its deadline.
-	if l := s.lossUnderForbid(deadline+time.Second, 0); l.lost >= l.due-1 && l.lost > 1 {
-		cost += fmt.Sprintf(" A hang then skips at least %d runs.", l.lost)
-	} else if l.lost > 0 {
-		cost += " A hang then skips " + legible.Count(l.lost, "run") + "."
+		switch l := s.lossUnderForbid(deadline+time.Second, 0); { // the Job ends just after its deadline
+		case l.lost > 0 && l.lost == l.due-1:
+			cost += " A hang then skips at least " + legible.Count(l.lost, "run") + "."
+		case l.lost > 0:
+			cost += " A hang then skips " + legible.Count(l.lost, "run") + "."
+		}
 	}
 	if r.intent().IsHelmHook {
 		cost += " " + helmTimeout

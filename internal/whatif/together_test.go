@@ -38,7 +38,7 @@ func TestProposalsWorkTogetherAndPassLint(t *testing.T) {
 			"six retries do not fit", undescribed(fragile.WithActiveDeadlineSeconds(120)), []string{"oom", "dependency"},
 			[]string{"spec.backoffLimit: 2"},
 		},
-		{"the deadline covers the back-off", forbid(10), []string{"hang"}, []string{"spec.jobTemplate.spec.activeDeadlineSeconds: 3600"}},
+		{"the deadline covers the back-off", forbid(10), []string{"hang"}, []string{"spec.jobTemplate.spec.activeDeadlineSeconds: 7200"}},
 		{"no deadline covers the back-off", forbid(1000), []string{"hang"}, nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {

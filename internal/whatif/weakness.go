@@ -72,7 +72,7 @@ type Weakness struct {
 	Serious bool `json:"serious"`
 	// Accepted is set if an annotation says that the weakness is intended.
 	Accepted bool `json:"accepted,omitempty"`
-	// NotChecked is set if the real Job may not have the weakness. Text then says why, and Serious is false.
+	// NotChecked is set if the real Job may not have the weakness. Serious is then false.
 	NotChecked bool `json:"notChecked,omitempty"`
 	// Field is the path of the field that causes it, or empty if no single field does.
 	Field string `json:"field,omitempty"`

@@ -77,7 +77,7 @@ var mayImport = map[string][]string{
 
 	"sim/simtest/adapter": {"internal/casetest", "sim/simtest"},
 
-	"internal/cli":                {"internal/annotation", "internal/input/policyscope", "internal/version", "sim/explore", "internal/cronstuck", "internal/whatif", ".", "sim/policy", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast", "internal/input/placeholders", "internal/k8s/podrules", "internal/hidden", "internal/input/document"},
+	"internal/cli":                {"internal/input/inventory", "internal/annotation", "internal/input/policyscope", "internal/version", "sim/explore", "internal/cronstuck", "internal/whatif", ".", "sim/policy", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast", "internal/input/placeholders", "internal/k8s/podrules", "internal/hidden", "internal/input/document"},
 	"internal/casetest":           {"sim/explore"},
 	"internal/clone":              {},
 	"internal/conditions":         {"pod"},
