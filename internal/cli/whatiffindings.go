@@ -56,6 +56,9 @@ func weaknessFinding(r *whatif.Report, w whatif.Weakness) finding {
 	if hasUnknownRunTime(r) && w.ShortRunsOnly {
 		message += " This assumes a run time of " + whatif.Seconds(r.RunTime.ShortSeconds) + "."
 	}
+	if isSuspended(r) {
+		message += " This assumes that it is resumed."
+	}
 	f := findingAt(r, cmp.Or(w.Field, "spec"), lint.Rule(w.Kind), lint.Error, message)
 	if len(w.Changes) > 0 {
 		limit, cost := r.Terms(w, w.Changes[0])
@@ -92,7 +95,8 @@ func sarifRuleOfKind(kind whatif.Kind) sarifRule {
 // blockingRules are the lint rules whose findings may keep a Job from running or from doing its work.
 var blockingRules = []lint.Rule{
 	lint.NeverFires, lint.NeverExits, lint.RootUser, lint.ProbeFails, lint.BrokenCommand, lint.NotASidecar,
-	lint.InjectedSidecar, lint.NeededTooEarly, lint.HookDeadlock,
+	lint.InjectedSidecar, lint.NeededTooEarly, lint.HookDeadlock, lint.NotExecutable, lint.SuspendedTemplate,
+	lint.UnknownHook, lint.LaterService, lint.SharedClaim, lint.MissingKey,
 }
 
 // blockingFindings returns lint's findings under [blockingRules] about the Job or CronJob at index.

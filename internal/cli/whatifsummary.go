@@ -110,6 +110,8 @@ func remarkOn(r *whatif.Report, w *whatif.Weakness) string {
 	switch {
 	case w.Kind == whatif.NeverCompletes:
 		return r.Cases[0].Summary // the run without any failure
+	case isSuspended(r):
+		return "once it is resumed"
 	case r.IsPatched:
 		return "before its patch"
 	case w.ShortRunsOnly:
@@ -117,6 +119,9 @@ func remarkOn(r *whatif.Report, w *whatif.Weakness) string {
 	}
 	return ""
 }
+
+// isSuspended reports whether the cases resumed a Job or CronJob that its manifest suspends.
+func isSuspended(r *whatif.Report) bool { return slices.Contains(r.Assumptions, whatif.NotSuspended) }
 
 // listJobs returns a line for each report, with its file, line, namespace and name. If remark is not nil,
 // its result follows in parentheses.

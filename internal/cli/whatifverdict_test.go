@@ -37,6 +37,7 @@ func verdictInputs() map[string]string {
 		"accepted.yaml":   withAnnotations(onceJob, "jobsim.dev/accept: fewRetries"),
 		"misspelled.yaml": withAnnotations(onceJob, "jobsim.dev/accept: fewRetry"),
 		"late.yaml":       payCronJob("startingDeadlineSeconds: 60, ", ""),
+		"paused.yaml":     payCronJob(forbid+"suspend: true, ", ""),
 		"range.yaml":      payJob("activeDeadlineSeconds: 5400, "),
 		"tight.yaml":      payJob("backoffLimit: 0, activeDeadlineSeconds: 120, "),
 		"hook.yaml":       withAnnotations(payJob("backoffLimit: 3, "), "helm.sh/hook: pre-install"),
@@ -75,6 +76,7 @@ func TestWhatifVerdicts(t *testing.T) {
 		{"blocked.yaml --only hang", 0, "Accepted, and not counted: blocksLaterRuns", "blocks all"},
 		{"blocked.yaml --only hang --require ends", 1, "1. One stuck run blocks all", "Accepted"},
 		{"blocked.yaml --only hang --fail-on serious", 1, "1. One stuck run blocks all", "Accepted"},
+		{"paused.yaml --only hang -o github", 0, "assumes that it is resumed.*once it is resumed", ""},
 
 		{"once.yaml --only oom --fail-on serious", 1, "has 1 serious weakness.*jobsim.dev/accept: fewRetries", ""},
 		{"once.yaml --only oom --fail-on not-checked", 0, "has 1 serious weakness", ""},

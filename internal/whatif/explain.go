@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
@@ -113,7 +114,7 @@ func (r *Report) Remarks() []string {
 	restartsPod := func(name string) bool {
 		return slices.Contains([]string{"fail", "oom", "drain", "evict", "preempt", "delete", "lose-node", "suspend"}, name)
 	}
-	podTime := time.Duration(r.RunTime.Seconds) * time.Second / time.Duration(r.subject.podBatches())
+	podTime := apitime.Seconds(int64(r.RunTime.Seconds)) / time.Duration(r.subject.podBatches())
 	if podTime >= longEnoughToMatter && slices.ContainsFunc(survived, restartsPod) {
 		remarks = append(remarks, "An interrupted pod starts over, so up to "+Duration(podTime)+" of work are repeated, unless the program saves its progress.")
 	}

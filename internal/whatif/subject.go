@@ -140,13 +140,16 @@ func (s *Subject) assume(clause string) {
 	}
 }
 
+// NotSuspended is the assumption about a Job or CronJob that its manifest suspends.
+const NotSuspended = "it is not suspended"
+
 // clearSuspend sets the suspend field of a Job or CronJob to false, so that there is a run to examine. If the
 // cluster has scripted steps, it leaves the field alone, because one of the steps may unsuspend the
 // object.
 func (s *Subject) clearSuspend(suspend *bool) {
 	if field.ValueOr(suspend, false) && len(s.Config.Steps) == 0 {
 		*suspend = false
-		s.assume("it is not suspended")
+		s.assume(NotSuspended)
 	}
 }
 
