@@ -29,8 +29,9 @@ func TestRunTimeAnnotationAndCommands(t *testing.T) {
 		annotated = "name: a, annotations: {jobsim.dev/run-time: 10m}"
 		typo      = "name: a, annotations: {jobsim.dev/runtime: 10m}"
 		deadline  = "activeDeadlineSeconds: 120, "
+		oneJob    = "---\n{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {hard: {count/jobs.batch: '1'}}}\n"
 		backup    = "apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: backup, annotations: {jobsim.dev/run-time: 1m}}\n" +
-			"spec: {schedule: '@daily', jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: c0, image: app}]}}}}}\n"
+			"spec: {schedule: '0 3 * * *', jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: c0, image: app}]}}}}}\n"
 	)
 	for name, c := range map[string]struct {
 		manifest, command string
@@ -43,23 +44,35 @@ func TestRunTimeAnnotationAndCommands(t *testing.T) {
 		"worker loop":     {annotatedJob(annotated, "", "while true; do ./work; done"), "run", 0, "completed after 10m1s", "Note"},
 		"certain failure": {annotatedJob(annotated, "backoffLimit: 0, ", "./work; exit 3"), "run", 1, "each attempt exits with 3 after 10m0s", ""},
 		"--do wins":       {annotatedJob(annotated, "", "./work; exit 3"), "run --do succeed", 0, "completed", "annotation"},
-		"longer sleep":    {annotatedJob(annotated, "", "sleep 1h; ./work"), "run", 0, "sleeps for 1h0m0s, but is simulated with the annotated 10m0s", ""},
+		"longer sleep":    {annotatedJob(annotated, "", "sleep 1h; ./work"), "run", 0, "sleeps for 1h0m0s, which is longer than the simulated 10m0s", ""},
 		"similar name":    {backup + annotatedJob("name: backup-postgres, annotations: {jobsim.dev/run-time: 5h}", deadline, ""), "run", 1, "DeadlineExceeded", ""},
 		"name of a slot":  {backup + annotatedJob("name: backup-20260101", "", ""), "run", 0, "Job backup-20260101 completed after 6s", ""},
 		"equal prefixes": {
 			annotatedJob("generateName: a-, annotations: {jobsim.dev/run-time: 1m}", "", "") + annotatedJob("generateName: a-, annotations: {jobsim.dev/run-time: 2m}", "", ""),
 			"run", 0, "completed after 2m1s", "",
 		},
-		"typo in lint":      {annotatedJob(typo, "", ""), "lint --fail-on-warning", 0, "did you mean jobsim.dev/run-time?", ""},
-		"typo in run":       {annotatedJob(typo, "", ""), "run", 0, "did you mean jobsim.dev/run-time?", ""},
-		"typo in whatif":    {annotatedJob(typo, "", ""), "whatif --only oom", 0, "did you mean jobsim.dev/run-time?", ""},
-		"no typo":           {annotatedJob("name: a, annotations: {jobsim.dev/run-time: 1m, example.com/run-time: x}", "", ""), "lint", 0, "1 Job checked", "ignores"},
-		"placeholder":       {annotatedJob(`name: a, annotations: {jobsim.dev/run-time: "${T}"}`, deadline, ""), "lint", 0, "1 with placeholders", ""},
-		"unknown run time":  {annotatedJob(`name: a, annotations: {jobsim.dev/run-time: "${T}"}`, "", ""), "whatif --only oom", 0, "The run time is unknown", ""},
-		"sleep in whatif":   {annotatedJob("name: a", deadline, "sleep 300; ./dump"), "whatif --require completes", 1, "jobsim assumed 5m.", ""},
-		"sleep in lint":     {annotatedJob("name: a", deadline, "sleep 300; ./dump"), "lint", 1, "sleeps for 5m0s, and the deadline is 2m0s", ""},
-		"short sleep":       {annotatedJob("name: a", deadline, "sleep 30; ./dump"), "lint", 0, "1 Job checked", "deadline"},
-		"conditional sleep": {annotatedJob("name: a", deadline, "./dump || sleep 300; ./end"), "lint", 0, "1 Job checked", "deadline-too-short"},
+		"typo in lint":       {annotatedJob(typo, "", ""), "lint --fail-on-warning", 0, "did you mean jobsim.dev/run-time?", ""},
+		"typo in run":        {annotatedJob(typo, "", ""), "run", 0, "did you mean jobsim.dev/run-time?", ""},
+		"typo in whatif":     {annotatedJob(typo, "", ""), "whatif --only oom", 0, "did you mean jobsim.dev/run-time?", ""},
+		"no typo":            {annotatedJob("name: a, annotations: {jobsim.dev/run-time: 1m, example.com/run-time: x}", "", ""), "lint", 0, "1 Job checked", "ignores"},
+		"placeholder":        {annotatedJob(`name: a, annotations: {jobsim.dev/run-time: "${T}"}`, deadline, ""), "lint", 0, "1 with placeholders", ""},
+		"unknown run time":   {annotatedJob(`name: a, annotations: {jobsim.dev/run-time: "${T}"}`, "", ""), "whatif --only oom", 0, "The run time is unknown", ""},
+		"sleep in whatif":    {annotatedJob("name: a", deadline, "sleep 300; ./dump"), "whatif --require completes", 1, "jobsim assumed 5m.", ""},
+		"sleep in lint":      {annotatedJob("name: a", deadline, "sleep 300; ./dump"), "lint", 1, "takes at least 5m0s, and the deadline is 2m0s", ""},
+		"sleeps in sequence": {annotatedJob("name: a", deadline+"completions: 3, ", "sleep 100; ./dump"), "lint", 1, "3 pods run one after the other", ""},
+		"sleeps in parallel": {annotatedJob("name: a", deadline+"completions: 3, parallelism: 3, ", "sleep 100; ./dump"), "lint", 0, "1 Job checked", "deadline"},
+		"sleep may be killed": {
+			strings.Replace(annotatedJob("name: a", deadline, "./work; pkill sleep", "./prep; sleep 1h"), "restartPolicy", "shareProcessNamespace: true, restartPolicy", 1),
+			"whatif --only pull", 0, "Undisturbed: completes", "",
+		},
+		"guess beside a sleep": {
+			strings.Replace(annotatedJob("name: a", "activeDeadlineSeconds: 330, ", "sleep 300; ./dump"), "restartPolicy", "initContainers: [{name: i, image: app}], restartPolicy", 1),
+			"whatif --only pull", 0, "Undisturbed: completes", "",
+		},
+		"quota that a TTL frees": {backup + oneJob + annotatedJob("name: a", "ttlSecondsAfterFinished: 0, ", "sleep 30h"), "run", 0, "", "error:"},
+		"quota that stays full":  {backup + oneJob + annotatedJob("name: a", "", "sleep 30h"), "run", 3, "CronJob backup cannot create Jobs", ""},
+		"short sleep":            {annotatedJob("name: a", deadline, "sleep 30; ./dump"), "lint", 0, "1 Job checked", "deadline"},
+		"conditional sleep":      {annotatedJob("name: a", deadline, "./dump || sleep 300; ./end"), "lint", 0, "1 Job checked", "deadline-too-short"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())

@@ -144,11 +144,18 @@ func (s *simulation) stuckAtHorizon() string {
 // the default 24-hour run, or "" otherwise.
 func (s *simulation) refusedAtHorizon() string {
 	for _, c := range s.cluster.CronJobs("") {
-		if s.cluster.WaitOf(cronjob.Kind, c.Namespace, c.Name).Reason != "" {
+		if s.cluster.WaitOf(cronjob.Kind, c.Namespace, c.Name).Reason != "" && !s.mayFreeQuota(c.Namespace) {
 			return s.stoppedAtHorizon() + "CronJob " + c.Name + " cannot create Jobs"
 		}
 	}
 	return ""
+}
+
+// mayFreeQuota reports whether a Job in the namespace will be deleted by its TTL. That frees its place in a quota on Jobs.
+func (s *simulation) mayFreeQuota(namespace string) bool {
+	return slices.ContainsFunc(s.cluster.Jobs(namespace), func(j *job.Job) bool {
+		return j.Spec.TTLSecondsAfterFinished != nil && !s.cluster.JobIsStuck(j.Namespace, j.Name)
+	})
 }
 
 // isIdle reports whether a run has ended because nothing new is left to happen.

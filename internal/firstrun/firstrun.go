@@ -125,6 +125,13 @@ func Width(spec *job.Spec) int32 {
 	return max(1, width)
 }
 
+// Batches returns how many batches of pods the Job runs one after the other. That is its completions
+// divided by the number of pods that run at once, rounded up.
+func Batches(spec *job.Spec) int32 {
+	completions := max(1, field.ValueOr(spec.Completions, 1))
+	return (completions-1)/Width(spec) + 1
+}
+
 // IsWorkQueue reports whether the Job is a work queue: it runs pods in parallel and sets no completions.
 // Such pods divide the work among themselves.
 func IsWorkQueue(spec *job.Spec) bool { return spec.Completions == nil && Width(spec) > 1 }

@@ -148,7 +148,11 @@ func (s *Subject) recordAssumedTime(a workload.Attempt, o workload.Outcome) {
 	if isUnknownContainer && len(s.Past) > 0 { // the CronJob's past Jobs give the run time, so it is no assumption
 		return
 	}
-	s.assume(fmt.Sprintf("container %s succeeds after %s", a.Container, Duration(d)))
+	clause := fmt.Sprintf("container %s succeeds after %s", a.Container, Duration(d))
+	if d == leastTime(a) {
+		clause += ", which its script spends on sleeps alone"
+	}
+	s.assume(clause)
 }
 
 // longestTime returns the longest time that the container run a may take. A random workload has a range
@@ -200,7 +204,7 @@ func (s *Subject) assumedTime(a workload.Attempt, o workload.Outcome) (time.Dura
 
 // leastTime returns the total of the sleeps that the attempt's command must pass in order to succeed.
 func leastTime(a workload.Attempt) time.Duration {
-	if a.Spec == nil {
+	if a.Spec == nil || a.SharedPID { // in a shared process namespace, another container may end a sleep
 		return 0
 	}
 	return shell.LeastTime(a.Spec)
@@ -257,12 +261,29 @@ func (s *Subject) scheduleInterval() time.Duration {
 func (s *Subject) runTimeThatFits(wanted time.Duration, quarters int, interval time.Duration) time.Duration {
 	// The init containers run one after the other, and then all regular containers at once.
 	stages := len(s.spec.Template.Spec.InitContainers) + 1
+	sleeps := s.sleepsOfUnknownContainers()
 	runTime := wanted
 	for _, podLimit := range s.podTimeLimits(interval) {
-		stageLimit := podLimit / time.Duration(stages)
+		stageLimit := (podLimit - sleeps) / time.Duration(stages)
 		runTime = min(runTime, stageLimit/4*time.Duration(quarters))
 	}
 	return max(time.Second, runTime.Truncate(time.Second))
+}
+
+// sleepsOfUnknownContainers returns how long a pod must sleep in the scripts that jobsim cannot follow to their end.
+func (s *Subject) sleepsOfUnknownContainers() time.Duration {
+	var inInit, inRegular time.Duration
+	for _, a := range s.firstAttempts() {
+		if _, isUnderstood := workload.CommandOutcome(a.Spec); isUnderstood {
+			continue
+		}
+		if firstrun.IsRegular(&s.spec.Template.Spec, a.Container) {
+			inRegular = max(inRegular, leastTime(a))
+		} else {
+			inInit += leastTime(a)
+		}
+	}
+	return inInit + inRegular
 }
 
 // podTimeLimits returns how long one pod may take under each limit that exists: the pod's deadline, the

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/sim/bounds"
 )
@@ -35,25 +36,48 @@ func (s *subject) deadlineTooShort() (*Finding, error) {
 	}, nil
 }
 
-// sleepsPastDeadline reports a deadline that expires while a container still sleeps. The rest of the
-// container's command may be unknown.
+// sleepsPastDeadline reports a deadline that expires before the Job's scripts have passed their sleeps. The
+// rest of the scripts may be unknown.
 func (s *subject) sleepsPastDeadline(deadline time.Duration) *Finding {
 	if s.isCompletionOptional() || s.sharesProcesses() { // another container may end the sleep
 		return nil
 	}
+	// Init containers run one after the other, and regular containers run side by side.
+	var initTime, regularTime time.Duration
+	sleeps := false
 	for _, c := range s.containers() {
-		least := shell.LeastTime(c.Container)
 		runs := s.possibleRuns(c)
-		hasOtherFault := runs.MayFail || runs.MayHang
-		if least > deadline && !c.isSidecar() && !s.usesAnnotatedRunTime(c) && !hasOtherFault {
-			return &Finding{
-				Field:      s.jobPathPrefix + "spec.activeDeadlineSeconds",
-				Message:    "the deadline ends every run before it can complete",
-				Arithmetic: fmt.Sprintf("the command of container %s sleeps for %s, and the deadline is %s", c.Name, least, deadline),
-			}
+		switch {
+		case c.isSidecar():
+		case runs.MayFail || runs.MayHang: // the deadline is not what keeps the Job from completing
+			return nil
+		case s.usesAnnotatedRunTime(c):
+			regularTime = s.annotatedRunTime
+		case c.isInit:
+			initTime += shell.LeastTime(c.Container)
+			sleeps = sleeps || initTime > 0
+		default:
+			regularTime = max(regularTime, shell.LeastTime(c.Container))
+			sleeps = sleeps || regularTime > 0
 		}
 	}
-	return nil
+	podTime := initTime + regularTime
+	batches := time.Duration(1)
+	if s.job.Spec.SuccessPolicy == nil { // a successPolicy may need fewer pods
+		batches = time.Duration(firstrun.Batches(&s.job.Spec))
+	}
+	if !sleeps || podTime <= deadline/batches {
+		return nil
+	}
+	arithmetic := fmt.Sprintf("because of the sleeps in its commands, a pod takes at least %s", podTime)
+	if batches > 1 {
+		arithmetic += fmt.Sprintf(", %d pods run one after the other", batches)
+	}
+	return &Finding{
+		Field:      s.jobPathPrefix + "spec.activeDeadlineSeconds",
+		Message:    "the deadline ends every run before it can complete",
+		Arithmetic: fmt.Sprintf("%s, and the deadline is %s", arithmetic, deadline),
+	}
 }
 
 // deadlineCutsRetries reports a deadline that leaves no time for all the retries that the

@@ -86,7 +86,7 @@ func (r annotatedRun) conflict() string {
 	case r.outcome.ExitCode != 0:
 		return fmt.Sprintf("ends with a failure, so each attempt exits with %d after %s", r.outcome.ExitCode, r.outcome.After)
 	case shell.LeastTime(r.attempt.Spec) > r.outcome.After:
-		return fmt.Sprintf("sleeps for %s, but is simulated with the annotated %s", shell.LeastTime(r.attempt.Spec), r.outcome.After)
+		return fmt.Sprintf("sleeps for %s, which is longer than the simulated %s", shell.LeastTime(r.attempt.Spec), r.outcome.After)
 	case r.outcome.Term != nil:
 		return "traps SIGTERM, so the trap decides how the container stops"
 	}

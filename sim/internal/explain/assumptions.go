@@ -11,8 +11,11 @@ import (
 // explanation's causes, by which a CronJob's summary groups its Jobs.
 func (w *writer) sayAssumptions() {
 	if n := len(w.assumed); n > 0 {
-		w.say("No workload describes %s, so jobsim assumed that %s after %s",
-			containerList(w.assumed), pick(n, "it succeeds", "they succeed"), duration(w.assumedTime))
+		after := duration(w.assumedTime)
+		if w.assumedTimesDiffer {
+			after = "at most " + after
+		}
+		w.say("No workload describes %s, so jobsim assumed that %s after %s", containerList(w.assumed), pick(n, "it succeeds", "they succeed"), after)
 		w.Explanation.causes = append(w.Explanation.causes, "assumed")
 	}
 	if n := len(w.running); n > 0 {

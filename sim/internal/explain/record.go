@@ -73,12 +73,13 @@ type Record struct {
 	stops     assumedStops
 	// lastEnded counts the latest pods that ended by themselves before the outcome was decided.
 	lastEnded batch
-	// assumed names the containers without a workload. They succeed after assumedTime.
-	assumed     []string
-	assumedTime time.Duration
-	platform    string   // the node platform that was assumed for a pod, or ""
-	neighbor    string   // see diagnosis.Pod.Neighbor
-	running     []string // the containers without a workload that run until their pod ends
+	// assumed names the containers without a workload. The slowest succeeds after assumedTime.
+	assumed            []string
+	assumedTime        time.Duration
+	assumedTimesDiffer bool
+	platform           string   // the node platform that was assumed for a pod, or ""
+	neighbor           string   // see diagnosis.Pod.Neighbor
+	running            []string // the containers without a workload that run until their pod ends
 }
 
 // AssumedRunning records that the user gave no behavior for a container, and that jobsim assumed that
@@ -93,7 +94,9 @@ func (r *Record) AssumedRunning(container string) {
 // succeeds after the given time.
 func (r *Record) Assumed(container string, after time.Duration) {
 	if !slices.Contains(r.assumed, container) {
-		r.assumed, r.assumedTime = append(r.assumed, container), after
+		r.assumedTimesDiffer = r.assumedTimesDiffer || len(r.assumed) > 0 && after != r.assumedTime
+		r.assumed = append(r.assumed, container)
+		r.assumedTime = max(r.assumedTime, after)
 	}
 }
 
