@@ -36,10 +36,13 @@ func (c *Cluster) log(namespace, name, container string, previous bool) ([]strin
 
 // A LogLine is one line that a container has written to its log.
 type LogLine struct {
+	// Namespace, Pod and Container are the names that identify the container.
 	Namespace, Pod, Container string
 	// Run is the number of the container's run. The first run is 1, and each restart begins a new run.
-	Run  int32
+	Run int32
+	// Time is when the line was written, in virtual time.
 	Time time.Time
+	// Text is the line without its newline.
 	Text string
 }
 
