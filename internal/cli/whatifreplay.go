@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/jobsim/jobsim/internal/whatif"
 	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/load"
 )
@@ -20,7 +21,7 @@ func (o *options) replay(ctx context.Context, e *environment) error {
 		runErr = o.run(ctx, e)
 		return nil // runErr may only say that the Job failed, which must not fail the search
 	}
-	search := explore.Search{Disruptions: explore.All(), Case: o.whatifCase, Run: runCase}
+	search := explore.Search{Disruptions: explore.All(), Case: whatif.SearchCase(o.whatifCase), Run: runCase}
 	report, searchErr := search.Explore(ctx)
 	if searchErr == nil {
 		e.note(report.Results[0].Description)
@@ -65,7 +66,7 @@ func (o *options) disrupt(e *environment, in *load.Input, run *load.Run) error {
 	if err != nil {
 		return fmt.Errorf("--case: %w", err)
 	}
-	subject := newWhatifInput(in, run, chosen.index, o.past).Subject()
+	subject := newWhatifInput(in, run, chosen.index, o.past).ForCase(o.whatifCase).Subject()
 	run.Config = subject.ConfigFor(o.trial)
 	if len(subject.Objects) < len(run.Objects) {
 		// Subject has dropped all objects but the chosen Job. Move that Job's origin to index 0 too.

@@ -9,6 +9,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
@@ -30,11 +31,29 @@ type baseline struct {
 // overwrites search.Run and search.Jobs. If watch is not nil, Explore calls it with the cluster of each
 // case before the objects are created.
 func (in Input) Explore(ctx context.Context, search explore.Search, watch func(*sim.Cluster)) (*Report, error) {
+	in = in.ForCase(search.Case)
+	search.Case = SearchCase(search.Case)
+	r, err := in.exploreVariant(ctx, search, watch)
+	if err != nil || search.Case != "" || !r.undisturbed().completes() {
+		return r, err
+	}
+	if err := r.addVariants(ctx); err != nil {
+		return nil, err
+	}
+	if r.undisturbed().completes() {
+		r.summarizeFailures()
+	}
+	return r, nil
+}
+
+// exploreVariant returns a report with the cases of in.variant alone. Its Failures are not set.
+func (in Input) exploreVariant(ctx context.Context, search explore.Search, watch func(*sim.Cluster)) (*Report, error) {
 	s := in.Subject()
 	base, err := s.runUndisturbed(ctx)
 	if err != nil {
 		return nil, err
 	}
+	s.tune(&search, base)
 	id := base.ids[s.Index]
 	search.Jobs = func(j *job.Job) bool { return isOrBelongsTo(j, id) }
 	search.Run = func(trial *explore.Trial) error { return s.runCase(trial, base, watch) }
@@ -54,14 +73,29 @@ func (in Input) Explore(ctx context.Context, search explore.Search, watch func(*
 		return nil, err
 	}
 	ranOnlyOneCase := search.Case != "" || !base.completes() // the search stops if the undisturbed run fails
-	if ranOnlyOneCase {
-		return r, nil
+	if !ranOnlyOneCase {
+		if err := r.addExtraCases(ctx, base); err != nil {
+			return nil, err
+		}
 	}
-	if err := r.addExtraCases(ctx, base); err != nil {
-		return nil, err
+	for _, c := range r.Cases {
+		c.Case += string(in.variant)
 	}
-	r.summarizeFailures()
 	return r, nil
+}
+
+// tune turns on the cases that only whatif tries, and the shortcuts that cannot change a finding.
+func (s *Subject) tune(search *explore.Search, base *baseline) {
+	tuning := hidden.Of(search)
+	tuning.Thorough = true
+	hasPolicies := len(s.Config.Policies) > 0 || len(s.Config.Quotas) > 0
+	// A workload and a success policy can select pods by index, and a disruption budget protects only some.
+	tuning.SkipsEqualPods = !s.HasWorkload && s.spec.SuccessPolicy == nil && !hasPolicies
+	runsMayCompete := hasPolicies || s.declaresCluster() || s.spec.Template.Spec.Affinity != nil
+	runsAlwaysOverlap := s.concurrency() == cronjob.AllowConcurrent && base.Has(explore.PodsOverlap)
+	showsTimeline := search.Case != ""
+	tuning.PausesOverlappingRuns = runsAlwaysOverlap && !runsMayCompete && !showsTimeline
+	hidden.Set(search, tuning)
 }
 
 // runCase runs one case until the outcome of the Job is known. It returns errHarm if the Job does not

@@ -127,7 +127,7 @@ func needsIgnoredSIGTERM(worst *Case, cases []*Case) bool {
 		hasWorstConsequence := len(worst.Consequences) > 0 && c.Has(worst.Consequences[0]) // the worst comes first
 		doesEqualHarm := compareHarm(c, worst) == 0                                        // this decides if the only harm is a delay
 		isAsBad := hasWorstConsequence || doesEqualHarm
-		ignoresSIGTERM := strings.HasSuffix(c.Case, "+ignore-sigterm")
+		ignoresSIGTERM := strings.Contains(c.Case, "+ignore-sigterm")
 		if isAsBad && !ignoresSIGTERM {
 			return false
 		}

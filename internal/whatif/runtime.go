@@ -1,7 +1,6 @@
 package whatif
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -67,6 +67,9 @@ func (s *Subject) chooseRunTime() {
 	if s.guessedRunTime == 0 {
 		s.guessedRunTime = s.runTimeThatFits(shortRunTime, shortQuartersOfLimit, s.scheduleInterval())
 	}
+	if s.variant == atShortestGap {
+		s.startAtShortestGap()
+	}
 	s.RunTime.Source = FromCommand // updateSource corrects this below, container by container
 	if s.annotatedRunTime() > 0 {
 		s.RunTime.Source = FromAnnotation
@@ -85,6 +88,9 @@ func (s *Subject) chooseRunTime() {
 		s.recordAssumedTime(a, o)
 		if o.Assumed {
 			longestSleep = max(longestSleep, leastTime(a))
+		}
+		if s.mayBeQuickInit(a, o) {
+			s.quickInits = append(s.quickInits, a.Container)
 		}
 		longest := s.longestTime(a, o)
 		if firstrun.IsRegular(&s.spec.Template.Spec, a.Container) {
@@ -192,6 +198,9 @@ func (s *Subject) assumedTime(a workload.Attempt, o workload.Outcome) (time.Dura
 	if !succeedsInOneStep {
 		return 0, false
 	}
+	if s.variant == withQuickInit && s.mayBeQuickInit(a, o) {
+		return max(time.Second, leastTime(a)), true
+	}
 	if o.Assumed { // o is only a default, because nothing says what the container does
 		return max(s.estimateRunTime(a, o), leastTime(a)), true
 	}
@@ -238,7 +247,7 @@ func (s *Subject) podBatches() int32 {
 // scheduledTimes returns the times at which the CronJob is due, in the period of the given length after
 // the simulation starts. It returns at most n times, and none for a plain Job.
 func (s *Subject) scheduledTimes(within time.Duration, n int) []time.Time {
-	start := cmp.Or(s.Config.Start, sim.DefaultStart)
+	start := s.startTime()
 	end := start.Add(within + time.Nanosecond) // so that a run at the very end counts
 	return firstrun.Scheduled(s.Config.CronJobController, s.cron, start, end, n)
 }
@@ -311,7 +320,7 @@ func (s *Subject) longRunTimeToTry() time.Duration {
 	if s.RunTime.Source != Unknown {
 		return 0
 	}
-	interval := s.scheduleInterval()
+	_, interval := s.shortestGap()
 	// Only the policy Replace stops a run when the next one is due.
 	mayOutlastSchedule := interval > 0 && s.concurrency() != cronjob.ReplaceConcurrent
 	if mayOutlastSchedule {
@@ -325,4 +334,14 @@ func (s *Subject) longRunTimeToTry() time.Duration {
 		return 0
 	}
 	return long
+}
+
+// hasSignOf reports whether the cases show the kind of weakness, even if other harm hides its effect. A
+// replacement that starts early runs beside the old pod, although a deadline may stop the replacement
+// before it has repeated the work.
+func (r *Report) hasSignOf(kind Kind) bool {
+	if kind == EarlyReplacement && (r.Failure("drain").has(explore.PodsOverlap) || r.Failure("delete").has(explore.PodsOverlap)) {
+		return true
+	}
+	return len(r.casesOf(kind)) > 0
 }

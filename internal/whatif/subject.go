@@ -40,6 +40,7 @@ type Input struct {
 	Node *sim.Node
 
 	guessedRunTime time.Duration // the run time of a container that nothing describes; if it is zero, Subject chooses it
+	variant        variant
 }
 
 // A Subject is an Input with the assumptions of whatif applied.
@@ -52,6 +53,8 @@ type Subject struct {
 
 	cron *cronjob.CronJob // nil for a Job
 	spec *job.Spec
+	// quickInits names the init containers whose run time the variant withQuickInit changes.
+	quickInits []string
 }
 
 // Subject returns a copy of the input that is ready to simulate. It fills in what the input leaves open,

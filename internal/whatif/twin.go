@@ -36,7 +36,7 @@ func (in Input) Shape(ctx context.Context) (string, error) {
 		return "", err
 	}
 	spec := s.anonymousSpec()
-	parts := []any{spec, s.RunTime, s.Config.Policies, base.took, base.Consequences, intentOf(s.object())}
+	parts := []any{spec, s.RunTime, s.Config.Policies, base.took, base.Consequences, intentOf(s.object()), s.quickInits}
 	if annotated := s.annotatedRunTime(); annotated > 0 {
 		parts = append(parts, annotated)
 	}
@@ -104,7 +104,8 @@ func (r *Report) For(in Input) *Report {
 	twin := *r
 	twin.Namespace = cmp.Or(s.object().GetObjectMeta().Namespace, sim.DefaultNamespace)
 	twin.Name = firstrun.Name(s.object())
-	twin.Assumptions = s.Assumptions
+	ofVariants := filter(r.Assumptions, func(clause string) bool { return !slices.Contains(r.subject.Assumptions, clause) })
+	twin.Assumptions = slices.Concat(s.Assumptions, ofVariants)
 	twin.Label = in.Label
 	return &twin
 }

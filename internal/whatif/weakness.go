@@ -137,7 +137,7 @@ func (r *Report) findWeaknesses() {
 		w.Failures = slices.Compact(w.Failures) // the cases are ordered by failure, so duplicates are adjacent
 		w.Case = r.exampleAmong(cases, w.Failures)
 		if long := r.withLongRunTime; long != nil { // the run time was guessed, and a long one was tried too
-			w.ShortRunsOnly = len(long.casesOf(kind)) == 0
+			w.ShortRunsOnly = !long.hasSignOf(kind)
 		}
 		w.Field, w.Text = r.explain(w)
 		if doubt := r.doubtAbout(kind); doubt != "" {

@@ -22,6 +22,10 @@ func (x *explorer) candidatesAfter(t *Trial) *candidates {
 			continue
 		}
 		jc := newJobCandidates(j, x.baseInjection(t, j), t.disruptedAt)
+		jc.thorough = t.tuning.Thorough
+		if t.tuning.SkipsEqualPods && len(j.pods) > maxPods {
+			jc.targetPods = withoutEqualPods(jc.targetPods)
+		}
 		byJob[j] = jc
 		c.perJob = append(c.perJob, jc)
 		if jc.sampled {
@@ -161,7 +165,11 @@ func (jc *jobCandidates) injectionsAtChanges(d *Disruption) []injection {
 		list = jc.jobInjections(d, jc.times)
 	case EachPod, EachContainer:
 		for _, pod := range jc.targetPods {
-			list = append(list, jc.podInjections(d, pod, jc.times)...)
+			times := jc.times
+			if jc.thorough && d.On == EachPod {
+				times = sortedSet(slices.Concat(times, jc.timesBeforeEnd(d, pod)))
+			}
+			list = append(list, jc.podInjections(d, pod, times)...)
 		}
 	case BeforeEachPod, beforeEachContainer:
 		for _, pod := range jc.targetPods {
@@ -173,7 +181,11 @@ func (jc *jobCandidates) injectionsAtChanges(d *Disruption) []injection {
 			list = jc.injectionsAtPodCreation(d, jc.pods[0])
 		}
 	}
-	return unique(list) // pods that are created in the same instant give equal injections
+	list = unique(list) // pods that are created in the same instant give equal injections
+	if jc.thorough && d.Name == failAlways {
+		return jc.withIgnoredExitCodes(list)
+	}
+	return list
 }
 
 // dueAt returns the time at which the CronJob was due to create this Job, counted from the start of the

@@ -35,6 +35,7 @@ type injection struct {
 	jobIndex  int
 	podIndex  int    // the pod's position in the order of creation, from 0
 	container string // empty for the first regular container
+	exitCode  int32  // for fail-always, or 0 for its default
 
 	// These fields are not part of the name. They are zero if the injection was parsed.
 	subjectID   ID   // the targeted Job or CronJob in the run from which the injection was derived
@@ -61,6 +62,9 @@ func (inj injection) String() string {
 	}
 	if inj.container != "" {
 		text += ":container=" + inj.container
+	}
+	if inj.exitCode != 0 {
+		text += ":exit=" + strconv.Itoa(int(inj.exitCode))
 	}
 	return text
 }
@@ -150,6 +154,11 @@ func (inj *injection) setQualifier(qualifier string) error {
 		inj.jobIndex = number - 1
 	case key == "pod" && number > 0:
 		inj.podIndex = number - 1
+	case key == "exit":
+		if inj.Name != failAlways || number < 1 || number > maxExitCode {
+			return fmt.Errorf("%q must follow %s, and have a code from 1 to %d", qualifier, failAlways, maxExitCode)
+		}
+		inj.exitCode = int32(number)
 	default:
 		return fmt.Errorf("%q must be job=NAME, nth=N, pod=N or container=NAME, with N from 1", qualifier)
 	}

@@ -85,6 +85,7 @@ type Target struct {
 	trial *Trial
 	// jobPattern is a pattern for the names of all Jobs of a CronJob, if the disruption hits them all.
 	jobPattern string
+	exitCode   int32 // as in injection
 }
 
 // jobNameOrPattern returns the name of the target's Job. If the disruption hits all Jobs of a CronJob,
@@ -100,6 +101,12 @@ const (
 
 // exitKilled is the exit code of a process that SIGKILL has ended.
 const exitKilled = 128 + 9
+
+// maxExitCode is the greatest exit code of a process.
+const maxExitCode = 255
+
+// failAlways is the name of the only disruption whose exit code a case may choose.
+const failAlways = "fail-always"
 
 // Transient returns the built-in failures that go away by themselves:
 //
@@ -141,9 +148,8 @@ func Transient() []Disruption {
 //	bad-image    no image of the Job can be pulled
 //	node-gone    a pod's node is cut off for good, and nobody removes it
 func Lasting() []Disruption {
-	failsAtOnce := workload.After(time.Second, workload.Fail())
 	return []Disruption{
-		{Name: "fail-always", Text: "a container always fails", On: beforeEachContainer, Do: override(failsAtOnce)},
+		{Name: failAlways, Text: "a container always fails", On: beforeEachContainer, Do: failEachRun},
 		{Name: "hang", Text: "a container hangs", On: beforeEachContainer, Do: override(workload.Hang())},
 		{Name: "bad-image", Text: "an image can't be pulled", On: BeforeEachPod, Do: failPulls(forever)},
 		{Name: "node-gone", Text: "a node is lost for good", On: EachPod, Do: failNode(loseNode, nil)},
@@ -207,6 +213,11 @@ func kill(exitCode int32, reason string) func(*sim.Cluster, Target) error {
 // override returns a disruption that makes all later runs of the target's container behave like w.
 func override(w workload.Workload) func(*sim.Cluster, Target) error {
 	return func(_ *sim.Cluster, t Target) error { return t.trial.work.override(t, w) }
+}
+
+// failEachRun makes all later runs of the target's container fail after a second.
+func failEachRun(_ *sim.Cluster, t Target) error {
+	return t.trial.work.override(t, workload.After(time.Second, workload.Exit(cmp.Or(t.exitCode, 1))))
 }
 
 // failPulls returns a disruption that makes the image pulls of the target's Job fail for the duration d.

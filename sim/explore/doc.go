@@ -21,8 +21,8 @@
 // takes no time. If a run saves checkpoints, it is tried just before and just after each is saved.
 // A scenario can add moments of its own with [Trial.Reach].
 //
-// In a Job with more than eight pods, the first, middle and last pod represent the others. Of a
-// CronJob, only the first Job is disrupted.
+// In a Job with more than eight pods, the first, middle, last and slowest pod represent the others.
+// Of a CronJob, only the first Job is disrupted.
 //
 // # Outcomes
 //
@@ -43,5 +43,6 @@
 // The qualifiers after the time select the target. If there are several Jobs, job=NAME selects by
 // name, generateName or CronJob, and nth=N by the order of creation among the selected Jobs. If
 // names are equal, NAME may have the form prod/backup or cronjob/prod/backup. Pods are numbered in
-// the order of their creation, and container=NAME names a container.
+// the order of their creation, and container=NAME names a container. After fail-always, exit=N sets
+// the exit code.
 package explore

@@ -44,7 +44,11 @@ func (t *Trial) Finish(ids ...ID) ([]Outcome, error) {
 		if err := t.ctx.Err(); err != nil {
 			return nil, err
 		}
+		jobsBefore := len(t.jobs)
 		err := t.cluster.Step()
+		if err == nil && len(t.jobs) > jobsBefore && t.tuning.PausesOverlappingRuns {
+			err = t.pauseOverlappingRuns(t.jobs[jobsBefore])
+		}
 		if sim.IsBound(err) { // the cluster has reached a limit, or has no task left
 			break
 		}

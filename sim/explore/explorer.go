@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -51,6 +52,7 @@ func newExplorer(ctx context.Context, s Search) *explorer {
 func (x *explorer) try(cs caseSpec) *Trial {
 	const notYet = -1
 	t := &Trial{ctx: x.ctx, caseSpec: cs, disruptedAt: notYet, revisionsWhenIdle: notYet}
+	t.tuning = hidden.Value(x.hiddenTuning)
 	t.err = x.Run(t)
 	t.detach()
 
@@ -222,6 +224,7 @@ func (x *explorer) compareInjections(a, b injection) int {
 		cmp.Compare(a.momentOrder, b.momentOrder), // within one instant, the order in which moments were reached
 		cmp.Compare(a.podIndex, b.podIndex),
 		cmp.Compare(a.container, b.container),
+		cmp.Compare(a.exitCode, b.exitCode),
 	)
 }
 

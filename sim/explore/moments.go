@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// In a Job with more than maxPods pods, three represent the others. Of more than maxChanges
+// In a Job with more than maxPods pods, a sample represents the others. Of more than maxChanges
 // changes, only the first and the last ones are used. Of more than maxSteps steps, an evenly
 // spread sample is used.
 const (
@@ -26,6 +26,7 @@ type jobCandidates struct {
 	// stepTimes holds further times for each target pod, at which steps of its containers end.
 	stepTimes map[*podTrace][]time.Duration
 	sampled   bool // some pods, changes or steps were left out
+	thorough  bool // as in [tuning]
 }
 
 // newJobCandidates chooses the pods of the Job to disrupt, and the times at which to try that. If the
@@ -34,10 +35,9 @@ type jobCandidates struct {
 func newJobCandidates(j *jobTrace, base injection, previousDisruption time.Duration) *jobCandidates {
 	jc := &jobCandidates{jobTrace: j, baseInjection: base, previousDisruption: previousDisruption, targetPods: j.pods}
 	jobChanges := j.changes
-	if n := len(j.pods); n > maxPods {
-		// The first, middle and last pod represent the others. The Job's status changes with each of
-		// the other pods too, so only the Job's first and last change are kept.
-		jc.targetPods = []*podTrace{j.pods[0], j.pods[n/2], j.pods[n-1]}
+	if len(j.pods) > maxPods {
+		jc.targetPods = samplePods(j.pods)
+		// The Job's status changes with each of the other pods too, so only its first and last change are kept.
 		jobChanges = []time.Duration{j.changes[0], j.changes[len(j.changes)-1]}
 		jc.sampled = true
 	}
@@ -50,6 +50,24 @@ func newJobCandidates(j *jobTrace, base injection, previousDisruption time.Durat
 	jc.setTimes(changes)
 	jc.setStepTimes()
 	return jc
+}
+
+// samplePods returns the first, the middle, the last and the slowest pod, in the order of their creation.
+// Of several equally slow pods it takes the last, whose retry has the least time left.
+func samplePods(pods []*podTrace) []*podTrace {
+	slowest := 0
+	for i, p := range pods {
+		if p.runTime() >= pods[slowest].runTime() {
+			slowest = i
+		}
+	}
+	var sample []*podTrace
+	for i, p := range pods {
+		if i == 0 || i == len(pods)/2 || i == len(pods)-1 || i == slowest {
+			sample = append(sample, p)
+		}
+	}
+	return sample
 }
 
 // changeTimes returns the sorted times at which something happened to the Job. They are the times in

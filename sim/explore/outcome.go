@@ -150,7 +150,7 @@ func (t *Trial) addConsequences(o *Outcome, s *subject) {
 		o.addIf(WorkUnfinished, o.Result.Status == job.Complete && j.earlyQuits() > surplus)
 		o.addIf(WorkRepeated, surplus > 0)
 	}
-	o.addIf(PodsOverlap, s.overlaps())
+	o.addIf(PodsOverlap, s.isPaused() || s.overlaps())
 	o.addIf(LogsLost, j.failed && j.losesLogs())
 
 	forbidsConcurrency := s.cron != nil && s.cron.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent
@@ -192,7 +192,11 @@ func (t *Trial) skippedRuns(s *subject) int {
 	for _, j := range s.jobs {
 		hasJob[j.scheduledTime().Unix()] = true
 	}
-	dueTimes := t.dueTimes(s, s.created, s.firstJob().ended, math.MaxInt)
+	until := s.firstJob().ended
+	if s.isPaused() {
+		until = min(until, s.pausedAt)
+	}
+	dueTimes := t.dueTimes(s, s.created, until, math.MaxInt)
 	skipped := 0
 	for _, at := range dueTimes {
 		if !hasJob[at.Unix()] {

@@ -35,6 +35,8 @@ type podTrace struct {
 	quitEarly bool
 	// commandDefinesTerm is true for each container whose command says how it responds to SIGTERM.
 	commandDefinesTerm map[string]bool
+	// hasOwnTermResponse is set if the command or the workload of any container says that.
+	hasOwnTermResponse bool
 }
 
 // A podState describes a pod from one of its changes until the next.
@@ -192,4 +194,15 @@ func (p *podTrace) stateAt(at time.Duration) podState {
 		return podState{}
 	}
 	return p.states[earlierStates-1]
+}
+
+// runTime returns for how long the pod had a running container. It leaves out a run that has not ended.
+func (p *podTrace) runTime() time.Duration {
+	var total time.Duration
+	for i := 1; i < len(p.states); i++ {
+		if len(p.states[i-1].running) > 0 {
+			total += p.states[i].since - p.states[i-1].since
+		}
+	}
+	return total
 }

@@ -133,6 +133,7 @@ func (t *Trial) observeRun(a workload.Attempt, o workload.Outcome) {
 	delete(p.workEnds, a.Container) // forget the container's previous run
 	commandDefinesTerm := commandDefinesTermResponse(a, o)
 	field.Put(&p.commandDefinesTerm, a.Container, commandDefinesTerm)
+	p.hasOwnTermResponse = p.hasOwnTermResponse || commandDefinesTerm || o.Term != nil
 
 	maySucceedOnTerm := exitsWithZero(o.Term)
 	if commandDefinesTerm && shell.MayTrap(a.Spec) {

@@ -37,6 +37,8 @@ type Search struct {
 	// Progress, if not nil, is called after each case with the number of cases so far. The calls do
 	// not overlap.
 	Progress func(done int)
+
+	hiddenTuning
 }
 
 // Explore runs the cases. A failing case is not an error. Explore returns an error if the Search is

@@ -55,6 +55,8 @@ type subject struct {
 	spec    *job.Spec
 	created time.Duration
 	jobs    []*jobTrace // the Job, or the Jobs that the CronJob has created so far
+	// pausedAt is when the trial suspended the CronJob because its Jobs had overlapped, or 0 if it did not.
+	pausedAt time.Duration
 }
 
 // firstJob returns the Job that decides the outcome of s. That is the Job itself, or a CronJob's first

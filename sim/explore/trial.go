@@ -20,6 +20,7 @@ type Trial struct {
 	caseSpec
 	trace
 	ctx        context.Context // of the search
+	tuning     tuning          // of the search
 	work       disruptedWorkload
 	configured bool // Config has been called
 
@@ -152,6 +153,9 @@ func (t *Trial) apply(c *sim.Cluster, inj injection, j *jobTrace, momentText str
 	t.laterJobRevisions = 0 // the limit on these changes applies again from each disruption
 	when := legible.TrimZeros(legible.Duration(c.Elapsed()))
 	what := strings.TrimSpace(inj.Text + " " + momentText)
+	if inj.exitCode != 0 {
+		what += fmt.Sprintf(" with exit code %d", inj.exitCode)
+	}
 	t.disruptionLog = append(t.disruptionLog, fmt.Sprintf("At %s, %s%s.", when, what, target.details()))
 	return err
 }
@@ -167,7 +171,7 @@ func (j *jobTrace) target(inj injection, now time.Duration) (target Target, ok b
 	if j.hasEnded() || !slices.Contains(j.containers(), container) {
 		return Target{}, false
 	}
-	target = Target{Namespace: j.Namespace, Job: j.Name}
+	target = Target{Namespace: j.Namespace, Job: j.Name, exitCode: inj.exitCode}
 	if inj.On.hasContainer() {
 		target.Container = container
 	}

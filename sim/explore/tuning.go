@@ -1,0 +1,115 @@
+package explore
+
+import (
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+)
+
+// A tuning holds the settings of a [Search] that only jobsim whatif uses. They add or leave out cases, and
+// a Go test must keep the cases that it has.
+type tuning struct {
+	// Thorough adds the failures that take effect just before a run ends, and lasting failures with an
+	// exit code that the pod failure policy ignores.
+	Thorough bool
+	// SkipsEqualPods leaves a pod out of a sample if the sample has a pod with the same node and history.
+	// The caller must know that nothing else tells the pods apart.
+	SkipsEqualPods bool
+	// PausesOverlappingRuns suspends a CronJob once its Jobs have overlapped. The caller must know that
+	// later Jobs cannot affect the first.
+	PausesOverlappingRuns bool
+}
+
+type hiddenTuning = hidden.Field[tuning]
+
+// timesBeforeEnd returns the times at which the disruption d must begin in order to stop a container of the
+// pod a second before the container is done, which wastes the most work. A lost node stops its evicted
+// pods only when it is back, and a container that does not exit on SIGTERM also gets its grace period.
+func (jc *jobCandidates) timesBeforeEnd(d *Disruption, p *podTrace) []time.Duration {
+	lead := time.Second
+	if d.Name == "lose-node" {
+		lead += nodeOutageLength
+	}
+	var times []time.Duration
+	for i := 1; i < len(p.states); i++ {
+		before, after := p.states[i-1], p.states[i]
+		hasStopped := func(container string) bool { return !slices.Contains(after.running, container) }
+		if !slices.ContainsFunc(before.running, hasStopped) {
+			continue
+		}
+		times = append(times, after.since-lead)
+		if p.hasOwnTermResponse {
+			times = append(times, after.since-lead-gracePeriod(jc.spec()))
+		}
+	}
+	return jc.wholeSecondsBetween(p.states[0].since, forever, times...)
+}
+
+// withIgnoredExitCodes takes injections of fail-always. After each injection it adds a copy with an exit
+// code that the Job's pod failure policy ignores, if there is such a code for that container.
+func (jc *jobCandidates) withIgnoredExitCodes(injections []injection) []injection {
+	var list []injection
+	for _, inj := range injections {
+		list = append(list, inj)
+		if code := jc.ignoredExitCode(inj.container); code > 1 { // inj itself has the code 1
+			inj.exitCode = code
+			list = append(list, inj)
+		}
+	}
+	return list
+}
+
+// ignoredExitCode returns the lowest exit code of the container that the Job's pod failure policy ignores,
+// or 0 if there is none. An empty name stands for the first regular container.
+func (j *jobTrace) ignoredExitCode(container string) int32 {
+	if j.Spec.PodFailurePolicy == nil {
+		return 0
+	}
+	if container == "" {
+		container = j.spec().Containers[0].Name
+	}
+	end := new(pod.ContainerStateTerminated)
+	failed := new(pod.Pod)
+	failed.Status.ContainerStatuses = []pod.ContainerStatus{{Name: container, State: pod.ContainerState{Terminated: end}}}
+	for end.ExitCode = 1; end.ExitCode <= maxExitCode; end.ExitCode++ {
+		rule, matches := j.PodFailurePolicyRuleFor(failed)
+		if matches && j.Spec.PodFailurePolicy.Rules[rule].Action == job.ActionIgnore {
+			return end.ExitCode
+		}
+	}
+	return 0
+}
+
+// withoutEqualPods returns the pods, except those that have the same node and the same changes as an
+// earlier pod in the list.
+func withoutEqualPods(pods []*podTrace) []*podTrace {
+	isSameState := func(a, b podState) bool { return a.since == b.since && slices.Equal(a.running, b.running) }
+	var kept []*podTrace
+	for _, p := range pods {
+		isEqual := func(other *podTrace) bool {
+			return p.node == other.node && slices.EqualFunc(p.states, other.states, isSameState)
+		}
+		if !slices.ContainsFunc(kept, isEqual) {
+			kept = append(kept, p)
+		}
+	}
+	return kept
+}
+
+// pauseOverlappingRuns suspends the CronJob of the new Job j if pods of that CronJob have overlapped. Further
+// Jobs would show nothing new, and a long run on a frequent schedule has many of them.
+func (t *Trial) pauseOverlappingRuns(j *jobTrace) error {
+	s := j.subject
+	if s.cron == nil || s.isPaused() || !s.overlaps() {
+		return nil
+	}
+	s.pausedAt = t.cluster.Elapsed()
+	return t.cluster.UpdateCronJob(s.Namespace, s.Name, func(c *cronjob.CronJob) { c.Spec.Suspend = new(true) })
+}
+
+// isPaused reports whether [Trial.pauseOverlappingRuns] has suspended the CronJob.
+func (s *subject) isPaused() bool { return s.pausedAt > 0 }
