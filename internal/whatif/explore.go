@@ -1,10 +1,13 @@
 package whatif
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
@@ -213,7 +216,11 @@ func isOrBelongsTo(j *job.Job, id explore.ID) bool {
 
 // start builds the cluster of a trial, and returns it with the objects as they were created.
 func (s *Subject) start(trial *explore.Trial, watch func(*sim.Cluster)) (*sim.Cluster, []jobsim.Object, error) {
-	c, err := sim.New(s.ConfigFor(trial))
+	cfg := s.ConfigFor(trial)
+	if watch == nil {
+		s.thinOutRepetition(&cfg, trial.Case())
+	}
+	c, err := sim.New(cfg)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -222,6 +229,25 @@ func (s *Subject) start(trial *explore.Trial, watch func(*sim.Cluster)) (*sim.Cl
 	}
 	created, err := c.CreateAll(s.Objects...)
 	return c, created, err
+}
+
+// thinOutRepetition makes a case cheaper if the CronJob waits for days between its runs. In that time the
+// controller resyncs the unchanged CronJob, and the kubelet may retry a pull that can never succeed.
+// Both happen less often in the changed cfg.
+func (s *Subject) thinOutRepetition(cfg *sim.Config, caseName string) {
+	const (
+		day               = 24 * time.Hour
+		pullsUntilNextRun = 7.5 // not whole, so that no pull coincides with the next run
+	)
+	if s.interval <= day || s.declaresCluster() {
+		return
+	}
+	cfg.ResyncPeriod = cmp.Or(cfg.ResyncPeriod, s.interval)
+	if strings.HasPrefix(caseName, "bad-image") {
+		// The delay must be constant, because the kubelet resets a back-off of more than ten minutes.
+		delay := time.Duration(float64(s.interval) / pullsUntilNextRun)
+		cfg.Kubelet.ImagePull.Initial, cfg.Kubelet.ImagePull.Max = delay, delay
+	}
 }
 
 // runUndisturbed runs the Job or CronJob without any failure, and returns the result as the baseline for

@@ -90,7 +90,7 @@ func TestAGoTestSeesTheSameConsequences(t *testing.T) {
 		simtest.Explore(t, in.Objects[0].(*job.Job), in.Config.Workload, func(t testing.TB, r sim.Result) {
 			got = append(got, fmt.Sprint(simtest.Outcome(t).Consequences, r.Explanation))
 		}, disruptions...)
-		assert.Subset(t, got, want, "seed %d", seed)
-		assert.Greater(t, len(want), 10)
+		assert.Subset(t, want, got, "seed %d", seed) // whatif has further cases
+		assert.Greater(t, len(got), 10)
 	}
 }

@@ -53,6 +53,8 @@ type Subject struct {
 
 	cron *cronjob.CronJob // nil for a Job
 	spec *job.Spec
+	// interval is the result of scheduleInterval.
+	interval time.Duration
 	// quickInits names the init containers whose run time the variant withQuickInit changes.
 	quickInits []string
 }
@@ -68,6 +70,7 @@ func (in Input) Subject() *Subject {
 	}
 	s.clearSuspend(s.spec.Suspend)
 	s.chooseRunTime()
+	s.interval = s.scheduleInterval()
 	s.assumeNodes()
 	s.assumeBehavior()
 	othersMatter := in.declaresCluster() || s.hasPodAffinity()

@@ -117,7 +117,7 @@ func (r *Report) addShortestGapCases(ctx context.Context) error {
 	endsAfterGap := func(start time.Time) func(*Case) bool {
 		return func(c *Case) bool { return c.ended > 0 && start.Add(c.ended).Sub(c.scheduledTime) >= gap }
 	}
-	if gap >= s.scheduleInterval() || !slices.ContainsFunc(r.Cases, endsAfterGap(s.startTime())) {
+	if gap >= s.interval || !slices.ContainsFunc(r.Cases, endsAfterGap(s.startTime())) {
 		return nil
 	}
 	in := r.input
