@@ -30,6 +30,7 @@ type input struct {
 	strict    bool
 	warnings  string
 	cluster   clusterFlags
+	helm      helmOptions
 	// settings holds the values of --set. It is empty if the command has no such flag.
 	settings []sweep.Setting
 	// axes holds the values of --vary.
@@ -138,7 +139,9 @@ func (in *input) read(e *environment) (*load.Input, error) {
 	}
 	in.cluster.apply(got)
 	if l.Lint {
-		got.Notes = slices.DeleteFunc(got.Notes, func(note manifest.Warning) bool { return note.Reason != manifest.ReasonUnknownField })
+		got.Notes = slices.DeleteFunc(got.Notes, func(note manifest.Warning) bool {
+			return note.Reason != manifest.ReasonUnknownField && note.Reason != manifest.ReasonNotRendered
+		})
 		got.Warnings = slices.DeleteFunc(got.Warnings, isIgnoredByLint)
 	}
 	in.printRemarks(e, got)
@@ -174,7 +177,7 @@ func (in *input) printRemarks(e *environment, got *load.Input) {
 		e.warn(line)
 	}
 	if !in.recursive {
-		e.noteUnreadFolders(in.files)
+		e.noteUnreadFolders(slices.DeleteFunc(slices.Clone(in.files), in.helm.isChart))
 	}
 	if !in.checksOrder {
 		e.noteOrderOfCreation(got)
@@ -245,7 +248,7 @@ func (in *input) quotedFlags() []string {
 	if in.recursive {
 		words = append(words, "-R")
 	}
-	return words
+	return append(words, in.helm.quotedFlags()...)
 }
 
 // quotedFiles returns the file names, quoted for a shell.

@@ -39,7 +39,8 @@ var ignorableRules = append(slices.Clip(lint.Rules), notChecked)
 
 // skipAdvice says why a Job was not checked, and how to check it.
 var skipAdvice = map[manifest.Reason]struct{ cause, remedy string }{
-	manifest.ReasonTemplate:    {"this file is a template", "render it first, for Helm with: helm template CHART | jobsim lint -"},
+	manifest.ReasonTemplate:    {"this file is a template", "for a Helm chart, add --helm; otherwise render it, and pipe the result into jobsim lint -"},
+	manifest.ReasonNotRendered: {}, // Skip.Detail says it all
 	manifest.ReasonPlaceholder: {"the Job cannot be read without the values of its placeholders", "fill them in, and pipe the result into jobsim lint -"},
 	manifest.ReasonPatch:       {"this file is a patch", "to check the patched Job: kubectl kustomize DIR | jobsim lint -"},
 	manifest.ReasonUnknownKind: {"a Job is inside this document", "render or extract the Job, and pipe it into jobsim lint -"},
@@ -72,6 +73,7 @@ func (o *lintOptions) define(cmd *cobra.Command) {
 		failOn: []string{string(lint.Error)},
 	}
 	o.input.define(cmd)
+	o.defineHelm(cmd)
 	failOn := choiceListValue{to: &o.failOn, allowed: []string{string(lint.Error), string(lint.Note), string(notChecked)}}
 	output := choiceValue{to: &o.output, allowed: []string{"text", "json", "sarif", "github"}}
 
@@ -119,7 +121,7 @@ func (o *lintOptions) setRelease(text string) (err error) {
 func lintCommand(e *environment) *cobra.Command {
 	return reading(e, &lintOptions{}, &cobra.Command{
 		Use: "lint [FILE...] [flags]", Short: "Finds Jobs and CronJobs that will misbehave", Long: lintHelp(),
-		Example: "  helm template ./chart | jobsim lint -\n  jobsim lint -R . --exclude charts --kubernetes 1.30 -o github",
+		Example: "  jobsim lint ./chart --helm --helm-values prod.yaml\n  jobsim lint -R . --helm --kubernetes 1.30 -o github",
 	})
 }
 
@@ -127,6 +129,9 @@ func lintCommand(e *environment) *cobra.Command {
 func (o *lintOptions) run(ctx context.Context, e *environment) error {
 	if o.output == "github" {
 		e.stderr = withoutWorkflowCommands{to: e.stderr}
+	}
+	if err := o.useHelm(ctx, e, o.release); err != nil {
+		return err
 	}
 	in, err := o.read(e)
 	if err != nil {
@@ -140,7 +145,8 @@ func (o *lintOptions) run(ctx context.Context, e *environment) error {
 		return err
 	}
 	ctx, stop := untilInterrupt(ctx)
-	findings, checked, err := o.check(ctx, in, work)
+	findings, checked, err := o.check(ctx, in, work, newCounter(e, "Checking Jobs", len(in.Objects)))
+	e.status.clear()
 	stop()
 	switch {
 	case errors.Is(err, context.Canceled):
@@ -223,7 +229,11 @@ func skipFindings(in *load.Input) []finding {
 		if !ok {
 			advice = skipAdvice[manifest.ReasonUnknownKind]
 		}
-		f := lint.Finding{Rule: notChecked, Severity: lint.Note, Message: cmp.Or(skip.Detail, advice.cause) + "; " + advice.remedy}
+		message := cmp.Or(skip.Detail, advice.cause)
+		if advice.remedy != "" {
+			message += "; " + advice.remedy
+		}
+		f := lint.Finding{Rule: notChecked, Severity: lint.Note, Message: message}
 		findings = append(findings, finding{Finding: f, File: skip.File, Line: skip.JobLine, FieldLine: skip.JobLine})
 	}
 	return findings
@@ -285,7 +295,7 @@ func (o *lintOptions) trialWorkload(e *environment, in *load.Input) (workload.Wo
 }
 
 // check returns the findings that are not ignored, and the number of valid Jobs and CronJobs.
-func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.Workload) (findings []finding, checked int, err error) {
+func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.Workload, progress *counter) (findings []finding, checked int, err error) {
 	findings = []finding{} // encode as [], not null
 	for _, e := range in.Invalid {
 		findings = append(findings, invalidFinding(e))
@@ -295,6 +305,7 @@ func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.W
 	cfg := in.Config(sim.Config{})
 	checker := lint.Checker{Workload: work, Kubernetes: o.release, Controller: cfg.Controller, CrashLoop: cfg.Kubelet.CrashLoop}
 	for i, object := range in.Objects {
+		progress.add()
 		origin := in.Origins[i]
 		if origin.Kind == pod.Kind {
 			continue

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/input/chart"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/internal/text/legible"
@@ -178,9 +179,11 @@ func coverage(in *load.Input, checked int) string {
 			withPlaceholders++
 		}
 	}
-	skippedWithJob := 0
+	skippedWithJob, failedCharts := 0, 0
 	for _, skip := range in.Skipped {
-		if skip.JobLine > 0 {
+		if skip.Reason == manifest.ReasonNotRendered && filepath.Base(skip.File) == chart.File {
+			failedCharts++
+		} else if skip.JobLine > 0 {
 			skippedWithJob++
 		}
 	}
@@ -188,9 +191,12 @@ func coverage(in *load.Input, checked int) string {
 	if withPlaceholders > 0 {
 		text += fmt.Sprintf(" (%d with placeholders)", withPlaceholders)
 	}
-	text += ", " + legible.Count(len(in.Skipped), "file") + " skipped"
+	text += ", " + legible.Count(len(in.Skipped)-failedCharts, "file") + " skipped"
 	if skippedWithJob > 0 {
 		text += fmt.Sprintf(" (%d with a Job)", skippedWithJob)
+	}
+	if failedCharts > 0 {
+		text += ", " + legible.Count(failedCharts, "chart") + " not rendered in full"
 	}
 	return text + ".\n"
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 	"unicode/utf8"
 
@@ -217,6 +218,30 @@ func (l *statusLine) clear() {
 	if l.shown {
 		l.shown = false
 		fmt.Fprint(l.to, "\r\x1b[K")
+	}
+}
+
+// A counter shows on a terminal how many items of a long task are done. It is safe for concurrent use.
+type counter struct {
+	mu          sync.Mutex
+	status      *statusLine
+	task        string
+	done, total int
+	due         time.Time
+}
+
+func newCounter(e *environment, task string, total int) *counter {
+	return &counter{status: &e.status, task: task, total: total, due: time.Now().Add(progressEvery)}
+}
+
+// add counts one item, and updates the status line if an update is due.
+func (c *counter) add() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.done++
+	if c.status.to != nil && time.Now().After(c.due) {
+		c.due = time.Now().Add(progressEvery / 4)
+		c.status.set(fmt.Sprintf("%s: %d of %d", c.task, c.done, c.total))
 	}
 }
 

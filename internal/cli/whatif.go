@@ -85,6 +85,7 @@ func (o *whatifOptions) define(cmd *cobra.Command) {
 	o.input.define(cmd)
 	o.defineSet(cmd)
 	o.defineExclude(cmd)
+	o.defineHelm(cmd)
 	names := namesOf(slices.Concat(explore.All(), explore.Extra()))
 	flags := cmd.Flags()
 	// addList adds a flag that takes a comma-separated list. If the flag is repeated, the lists add up.
@@ -167,6 +168,9 @@ func (o *whatifOptions) countsNodeGone() bool { return slices.Contains(o.only, "
 func (o *whatifOptions) run(ctx context.Context, e *environment) error {
 	if o.output == "github" {
 		e.stderr = withoutWorkflowCommands{to: e.stderr}
+	}
+	if err := o.useHelm(ctx, e, 0); err != nil {
+		return err
 	}
 	repo, err := o.readRepository(e, o.job)
 	if err != nil {
@@ -324,6 +328,10 @@ func (o *whatifOptions) addReplays(r *whatif.Report) {
 		return
 	}
 	for _, c := range r.Cases {
+		if o.helm.enabled { // jobsim run does not render charts
+			c.Replay = o.command("whatif", r, c.Case)
+			continue
+		}
 		c.Replay = o.command("run", r, c.Case)
 		if r.NeedsTimeLimit(c) && o.live == nil { // for a live cluster, the command is not jobsim run
 			nextFullSecond := c.Until.Truncate(time.Second) + time.Second

@@ -59,6 +59,16 @@ func (o *whatifOptions) writeDiff(ctx context.Context, e *environment, repo *rep
 		if err != nil {
 			return false, err
 		}
+		if o.helm.isTemplate(r.File) {
+			if len(fix.Changes) > 0 {
+				changes := legible.Each(fix.Changes, func(p whatif.Proposal) string { return p.Change })
+				fix = whatif.Fix{Obstacle: fmt.Sprintf("jobsim does not edit Helm templates. Change the template or its values to get %s.", legible.List(changes))}
+			}
+			allFixed = false
+			e.status.clear()
+			fmt.Fprint(e.stderr, o.describeFix(r, fix, nil))
+			continue
+		}
 		file, err := files.open(repo, r.File)
 		if err != nil {
 			return false, err
@@ -73,7 +83,7 @@ func (o *whatifOptions) writeDiff(ctx context.Context, e *environment, repo *rep
 		e.status.clear()
 		fmt.Fprint(e.stderr, o.describeFix(r, fix, file))
 	}
-	if len(files) == 0 {
+	if len(files) == 0 && allFixed {
 		fmt.Fprintln(e.stderr, "The diff is empty, because no case breaks a requirement.")
 		io.WriteString(e.stderr, o.paragraph(limitsOfPass(o.require, reports...)))
 	}

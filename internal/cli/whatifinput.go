@@ -78,13 +78,11 @@ func (in input) readRepository(e *environment, name string) (*repository, error)
 // hasIndependentObjects reports whether the files have objects that can be simulated separately. That is
 // not so if a Cluster document puts them all in one cluster. stdin is the content of the file "-".
 func (in input) hasIndependentObjects(stdin []byte) bool {
-	loader := load.Loader{
-		Lint:      true,
-		Exclude:   in.loader.Exclude,
-		Workloads: in.workloads,
-		Recursive: in.recursive,
-		Stdin:     bytes.NewReader(stdin),
-	}
+	loader := in.loader
+	loader.Lint = true
+	loader.Workloads = in.workloads
+	loader.Recursive = in.recursive
+	loader.Stdin = bytes.NewReader(stdin)
 	found, _ := loader.Files(in.files...) // the caller reads the files again, and reports any error
 	if found == nil {
 		return false

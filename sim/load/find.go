@@ -30,6 +30,7 @@ func endsIn(name string, endings []string) bool {
 type files struct {
 	manifests, workloads []string
 	templates            []string        // only lint reads them, to report the Jobs that it cannot check
+	directories          []string        // those that the user has named
 	seen                 []os.FileInfo   // workload files added so far, to detect duplicates
 	inDirectory          map[string]bool // manifests found by listing a directory, rather than named by the user
 	hasSubdirectory      bool            // a directory was left out because the search is not recursive
@@ -100,6 +101,7 @@ func (l Loader) find(names []string) (*files, error) {
 // addDirectory adds the manifests and workloads of a directory, in the order of
 // their names.
 func (f *files) addDirectory(dir string, l Loader) {
+	f.directories = append(f.directories, dir)
 	before := len(f.manifests) + len(f.failed)
 	root := f.path(dir)
 	filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error { // the callback records errors and does not return them

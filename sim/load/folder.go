@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/jobsim/jobsim/internal/input/chart"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/k8s/apikinds"
 	"github.com/jobsim/jobsim/internal/text/legible"
@@ -127,7 +128,9 @@ func describeSkipped(skipped []manifest.Skip) string {
 		return slices.ContainsFunc(skipped, func(s manifest.Skip) bool { return s.Reason == reason })
 	}
 	var ways []string
-	hasChart := slices.ContainsFunc(names, func(name string) bool { return filepath.Base(name) == "Chart.yaml" })
+	hasChart := slices.ContainsFunc(skipped, func(s manifest.Skip) bool {
+		return filepath.Base(s.File) == chart.File && s.Reason != manifest.ReasonNotRendered
+	})
 	if has(manifest.ReasonTemplate) || hasChart {
 		ways = append(ways, "helm template CHART")
 	}
@@ -139,6 +142,14 @@ func describeSkipped(skipped []manifest.Skip) string {
 	}
 	if len(ways) > 0 {
 		text += "; to include them, pipe the output of " + strings.Join(ways, " or ") + " into jobsim with -f -"
+	}
+	if hasChart {
+		text += "; lint and whatif render charts with --helm"
+	}
+	for _, s := range skipped {
+		if s.Reason == manifest.ReasonNotRendered {
+			text += "; " + document.At(s.File, 0) + s.Detail
+		}
 	}
 	return text
 }

@@ -132,6 +132,8 @@ type Loader struct {
 	// Schedulers names external schedulers that the Cluster document does not list, such as the keys
 	// of [sim.Config.Schedulers]. A pod that names an external scheduler causes no warning.
 	Schedulers []string
+
+	chartRenderer
 }
 
 // Files reads the named manifest files and directories. The name "-" means
@@ -181,6 +183,11 @@ func (l Loader) Files(names ...string) (*Input, error) {
 		text := strings.Join(names, ", ") + ": no Jobs, CronJobs or Pods to run" + found.recursionHint()
 		if len(skipped) > 0 {
 			text += "; " + describeSkipped(skipped)
+		}
+		for _, note := range in.Notes {
+			if note.Reason == manifest.ReasonNotRendered {
+				text += "; " + note.Text
+			}
 		}
 		if l.Lint {
 			return in, errors.New(text)

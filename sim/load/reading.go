@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/input/chart"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/manifest"
@@ -20,6 +22,7 @@ type reading struct {
 	in      *Input
 	sources []manifest.Source // the contents of found.manifests
 	skipped []manifest.Skip   // the files and documents that are not usable manifests
+	charts  []*chart.Chart
 	errs    []error
 	// hasIncompleteJob is true if a Job was skipped because it is valid only with a patch.
 	hasIncompleteJob bool
@@ -28,6 +31,9 @@ type reading struct {
 // read reads the manifests and then the Workload and Cluster files, and sets r.in.
 func (r *reading) read() error {
 	l := r.loader
+	if err := r.renderCharts(); err != nil {
+		return err
+	}
 	r.in = &Input{Files: legible.Each(slices.Concat(r.found.manifests, r.found.workloads), l.path)}
 	for _, dir := range r.found.failed {
 		r.fail(dir.name, dir.err)
@@ -40,7 +46,8 @@ func (r *reading) read() error {
 		return err
 	}
 	r.sources = l.readAll(r.found.manifests, r.fail)
-	r.addManifests(checker)
+	r.addManifests(checker, r.addRendered())
+	r.reportCharts()
 	scripts := l.readAll(r.found.workloads, r.fail)
 	r.in.Sum = sum(slices.Concat(r.sources, scripts))
 	r.addCompanionFiles(scripts)
@@ -63,8 +70,8 @@ func (r *reading) fail(name string, err error) {
 }
 
 // addManifests decodes r.sources and adds their objects to the input. checker is an empty cluster
-// that validates the objects.
-func (r *reading) addManifests(checker *sim.Cluster) {
+// that validates the objects. templates holds the sources that Helm has rendered, by their names.
+func (r *reading) addManifests(checker *sim.Cluster, templates map[string]*chart.Template) {
 	l, in := r.loader, r.in
 	manifests, skipped, resources := l.withoutKustomize(r.sources, r.found)
 	r.skipped = skipped
@@ -84,6 +91,7 @@ func (r *reading) addManifests(checker *sim.Cluster) {
 		Namespace:    l.Namespace,
 		Resources:    resources,
 	}
+	hidden.Set(&reader, templates)
 	result, err := reader.Read(manifests...)
 	if err != nil {
 		r.errs = append(r.errs, err)
@@ -136,6 +144,7 @@ func (r *reading) reportSkipped() []manifest.Skip {
 	l, in := r.loader, r.in
 	if l.Lint {
 		in.Skipped = slices.Clone(r.skipped)
+		r.skipped = slices.DeleteFunc(r.skipped, func(s manifest.Skip) bool { return s.Reason == manifest.ReasonNotRendered })
 		ignoreError := func(string, error) {}
 		for _, s := range l.readAll(r.found.templates, ignoreError) {
 			in.Skipped = append(in.Skipped, skipWhole(s, manifest.ReasonTemplate))

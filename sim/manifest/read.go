@@ -5,6 +5,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/input/chart"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/input/inventory"
 	"github.com/jobsim/jobsim/job"
@@ -168,7 +169,12 @@ type Reader struct {
 	// Namespace is the namespace that is assumed for objects that have none, for example to find
 	// duplicates. If it is empty, the default namespace is assumed. The objects are not changed.
 	Namespace string
+
+	chartTemplates
 }
+
+// chartTemplates holds the templates from which Helm has rendered some of the sources, by their names.
+type chartTemplates = hidden.Field[map[string]*chart.Template]
 
 // Read decodes all objects in the sources, in order. Unless r.Independent is
 // set, two objects with the same kind, namespace and name are an error, even if

@@ -81,6 +81,10 @@ const enoughErrors = legible.MaxItems
 // manifest.
 func (s *session) source(source Source) {
 	s.file = source.Name
+	template := hidden.Value(s.chartTemplates)[s.file]
+	if template != nil {
+		s.inventory.AddTemplate(s.file, template.Chart)
+	}
 	for value, err := range document.Read(source.Data) {
 		if !s.belowErrorLimit() {
 			return
@@ -89,6 +93,9 @@ func (s *session) source(source Source) {
 		if err != nil {
 			value = s.handleSyntaxError(err, source)
 		} else {
+			if template != nil {
+				template.Locate(&value)
+			}
 			s.document(value)
 		}
 		if len(s.errs) > before.errs {

@@ -281,7 +281,7 @@ func isPodDocument(doc document.Value) bool {
 // seemsToBePatch reports whether a document is an incomplete manifest in a file that is named like a
 // patch. A file that a kustomization lists as a resource is not a patch.
 func (s *session) seemsToBePatch(doc document.Value) bool {
-	if doc.Node == nil || s.Resources[s.file] {
+	if doc.Node == nil || s.Resources[s.file] || s.inventory.ChartOf(s.file) != "" {
 		return false
 	}
 	isComplete := bytes.Contains(doc.Data, []byte("restartPolicy")) && bytes.Contains(doc.Data, []byte("image"))

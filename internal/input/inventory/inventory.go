@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // An Inventory holds the objects and kustomizations of one input. The zero value is empty. Once it is
@@ -20,6 +21,8 @@ type Inventory struct {
 	fluxPaths, argoPaths []string
 	// kustomizations holds the kustomizations by their folders.
 	kustomizations map[string]*kustomization
+	// charts holds the folder of the chart of each template that jobsim has had Helm render.
+	charts map[string]string
 
 	// The fields below are computed once, by index.
 	once          sync.Once
@@ -47,6 +50,12 @@ func (inv *Inventory) Add(file string, v document.Value) *Object {
 	}
 	return o
 }
+
+// AddTemplate records that the objects of the file were rendered from the chart in the folder.
+func (inv *Inventory) AddTemplate(file, folder string) { field.Put(&inv.charts, file, folder) }
+
+// ChartOf returns the folder that AddTemplate has recorded for the file, or "" if there is none.
+func (inv *Inventory) ChartOf(file string) string { return inv.charts[file] }
 
 // Inventory returns the record of the whole input from which the object was read.
 func (o *Object) Inventory() *Inventory { return o.inventory }
@@ -112,6 +121,9 @@ func (o *Object) canAffectJob() bool {
 // group returns the key that o shares with the objects that are deployed together with it. The key stands
 // for o's Helm chart, its only kustomization, its folder or its file, in that order of preference.
 func (o *Object) group() group {
+	if folder := o.inventory.ChartOf(o.File); folder != "" {
+		return group{chart: folder, path: folder}
+	}
 	file := filepath.Clean(o.File)
 	if o.Source != "" { // Helm rendered o from the template at that path
 		// helm template --output-dir writes o to DIR/Source. Trimming Source gives all its files the same path.

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/manifest"
@@ -22,6 +23,7 @@ import (
 // A PriorityClass always applies. Any other policy must be in the Job's namespace. If either manifest
 // omits its namespace, the policy's file must also be named, or be in the Job's folder or a folder above it.
 // Of several policies with the same kind, namespace and name, the nearest applies. In a tie, the last applies.
+// A policy that was rendered from a chart counts as being in the folder of each Job of that chart.
 //
 // A Cluster document puts all objects in one cluster, so that folders do not matter.
 func For(in *load.Input, index int, named []string) (policies []policy.Object, places []manifest.Place) {
@@ -36,8 +38,10 @@ func For(in *load.Input, index int, named []string) (policies []policy.Object, p
 		}
 		return filepath.Join(workingDir, path)
 	}
+	chartOf := hidden.Of(&in.Origins[index]).Inventory().ChartOf
+	chart := chartOf(in.Origins[index].File)
 	distanceTo := func(place manifest.Place) distance {
-		if in.Setup != nil {
+		if isSameChart := chart != "" && chart == chartOf(place.File); isSameChart || in.Setup != nil {
 			return distance{}
 		}
 		return distanceBetween(absolute(in.Origins[index].File), absolute(place.File))
@@ -51,7 +55,9 @@ func For(in *load.Input, index int, named []string) (policies []policy.Object, p
 			if cmp.Or(meta.Namespace, sim.DefaultNamespace) != cmp.Or(namespace, sim.DefaultNamespace) {
 				continue
 			}
-			bothStateNamespace := namespace != "" && meta.Namespace != ""
+			// In a chart, the namespace default stands for a namespace that is chosen at the install.
+			isStandIn := namespace == sim.DefaultNamespace && (chart != "" || chartOf(place.File) != "")
+			bothStateNamespace := namespace != "" && meta.Namespace != "" && !isStandIn
 			isInFolderOrAbove := distanceTo(place).down == 0
 			if !bothStateNamespace && !isInFolderOrAbove && !slices.Contains(named, place.File) {
 				continue
