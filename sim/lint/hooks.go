@@ -176,16 +176,16 @@ func (s *subject) isJobFromInput() bool {
 
 // objectsDeployedWithJob returns the objects of the input that are deployed together with the Job or
 // CronJob, such as the rest of its Helm chart. It leaves out objects of other namespaces.
-func (s *subject) objectsDeployedWithJob() (deployed []*inventory.Object) {
-	if s.inputObject == nil {
-		return nil
+func (s *subject) objectsDeployedWithJob() []*inventory.Object {
+	if s.inputObject == nil || s.deployed != nil {
+		return s.deployed
 	}
-	for _, o := range s.inputObject.Peers() {
-		if o.MayBeIn(s.meta.Namespace) {
-			deployed = append(deployed, o)
-		}
+	s.deployed = slices.Clip(s.inputObject.Peers())
+	isElsewhere := func(o *inventory.Object) bool { return !o.MayBeIn(s.meta.Namespace) }
+	if slices.ContainsFunc(s.deployed, isElsewhere) { // a large folder is costly to copy
+		s.deployed = slices.DeleteFunc(slices.Clone(s.deployed), isElsewhere)
 	}
-	return deployed
+	return s.deployed
 }
 
 // isInSameInstall reports whether the tool is known to create the Job and o in one install. Only

@@ -54,6 +54,9 @@ func (s *subject) runsOnlyAsHook(types ...string) bool {
 
 // podLabels returns the labels of the Job's pods, including those that the API server adds.
 func (s *subject) podLabels() map[string]string {
+	if s.labels != nil {
+		return s.labels
+	}
 	labels := map[string]string{}
 	hasManualSelector := field.ValueOr(s.job.Spec.ManualSelector, false)
 	if !hasManualSelector {
@@ -68,6 +71,7 @@ func (s *subject) podLabels() map[string]string {
 		labels[job.LegacyControllerUIDLabel] = generated
 	}
 	maps.Copy(labels, s.job.Spec.Template.Labels)
+	s.labels = labels
 	return labels
 }
 

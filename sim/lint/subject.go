@@ -41,6 +41,8 @@ type subject struct {
 	trials              *sweep.Tally        // cached results of simulating the Job; nil until runTrials is called
 	annotatedRunTime    time.Duration       // the value of the annotation jobsim.dev/run-time, or 0
 	inputObject         *inventory.Object   // the subject's entry in the inventory of the input, or nil if it is unknown
+	deployed            []*inventory.Object // cached result of objectsDeployedWithJob
+	labels              map[string]string   // cached result of podLabels
 	customResource      *inventory.Template // nil unless the Job is a template in a custom resource
 }
 
