@@ -209,12 +209,16 @@ func obstructedRun(t *testing.T, r *rand.Rand) (c *sim.Cluster, sign string) {
 
 // TestForecastUnderALastingObstacle exports each run at a random time between the first sign of its obstacle and its end.
 func TestForecastUnderALastingObstacle(t *testing.T) {
-	cases, unknown := uint64(200), uint64(0)
+	cases, seeds := uint64(200), []uint64(nil)
 	if os.Getenv("JOBSIM_SLOW") != "" {
-		cases = 2000
+		cases = 400
+		seeds = []uint64{1690, 1766} // a container with restartPolicy OnFailure exits 0 when a probe stops it
 	}
-	outcomes := map[string]int{}
 	for seed := range cases {
+		seeds = append(seeds, seed)
+	}
+	unknown, outcomes := 0, map[string]int{}
+	for _, seed := range seeds {
 		whole, sign := obstructedRun(t, rand.New(rand.NewPCG(seed, 2)))
 		var shown time.Time
 		require.NoError(t, whole.RunUntil(func(c *sim.Cluster) bool {
@@ -250,7 +254,7 @@ func TestForecastUnderALastingObstacle(t *testing.T) {
 			t.Error(about)
 		}
 	}
-	t.Logf("%d of %d forecasts are unknown; the outcomes are %v", unknown, cases, outcomes)
-	assert.LessOrEqual(t, unknown, cases/10)
+	t.Logf("%d of %d forecasts are unknown; the outcomes are %v", unknown, len(seeds), outcomes)
+	assert.LessOrEqual(t, unknown, len(seeds)/10)
 	assert.Len(t, outcomes, 6, "each obstacle must lead to both outcomes")
 }

@@ -102,7 +102,7 @@ func (j *inputJob) dependsOn(forecast *Job) string {
 		return "SharedProcessNamespace"
 	case j.failingStartupForecast != nil:
 		return "StartupProbe"
-	case j.oppositeTermForecast != nil:
+	case j.oppositeTermForecast != nil, j.completesByProbeKills(forecast):
 		return "SIGTERM"
 	case j.endIsUnknown() && !j.isHalted():
 		return "RunTime"
@@ -110,6 +110,13 @@ func (j *inputJob) dependsOn(forecast *Job) string {
 		return "OtherPods"
 	}
 	return ""
+}
+
+// completesByProbeKills reports whether the Job completes only because a container exits 0 when a probe stops
+// it. With restartPolicy OnFailure, the kubelet's back-off decides whether such a container is restarted.
+func (j *inputJob) completesByProbeKills(forecast *Job) bool {
+	exitsZero := slices.ContainsFunc(slices.Collect(maps.Values(j.pastProbeStops)), func(s diagnosis.Stop) bool { return s.ExitCode == 0 })
+	return exitsZero && forecast.Status == job.Complete && j.Spec.Template.Spec.RestartPolicy == pod.RestartOnFailure
 }
 
 // stoppableContainer returns the name of a container whose command never ends, but which another running
@@ -170,6 +177,9 @@ func (s *simulator) describeVariants(forecast *Job, j *inputJob) (l lines) {
 			ending = "completes, because the stopped container exits 0"
 		}
 		l.add("The outcome is unknown, because it depends on whether the startup probe passes in time. If the probe keeps failing, the Job %s.", ending)
+	}
+	if j.completesByProbeKills(forecast) {
+		l.add("The outcome is unknown, because the stopped container exits 0. It depends on whether the kubelet restarts that container, which counts against the backoffLimit.")
 	}
 	if j.waitsForOtherJobs(forecast) {
 		l.add("The outcome also depends on other pods. If the pods of Job %s use the same room, this Job gets more when they end.", j.rival)
