@@ -94,7 +94,7 @@ type Attempt struct {
 	number int
 	// hasTerm is set while [ExtentOf] examines the workload inside an [OnTerm].
 	hasTerm bool
-	attemptPod
+	attemptPod //lint:ignore U1000 Other packages reach the field through package hidden.
 }
 
 // attemptPod lets the packages of this module tell a workload about the attempt's pod and its owners.
