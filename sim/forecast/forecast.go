@@ -99,7 +99,8 @@ type Job struct {
 	// a fix changes nothing, or if the input does not show how the Job would end.
 	AfterFix *Outcome `json:"afterFix,omitempty"`
 	// DependsOn is empty unless the input cannot decide the outcome. It then names the unknown: RunTime,
-	// StartupProbe, SIGTERM, SharedProcessNamespace or OtherPods. Status and End rest on an assumption
+	// StartupProbe, SIGTERM, SharedProcessNamespace, OtherPods, or RestartAfterProbe (whether the kubelet
+	// restarts a container that exits 0 when a probe stops it). Status and End rest on an assumption
 	// about it, which Explanation states. Later releases may add values.
 	DependsOn string `json:"dependsOn,omitempty"`
 	// Explanation holds the forecast as lines of text. Their wording may change between releases.

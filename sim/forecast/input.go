@@ -123,6 +123,8 @@ type inputJob struct {
 	probesAssumedToPass []diagnosis.Stop
 	// pastProbeStops holds the latest past stop of each container whose probe has never passed, by container name.
 	pastProbeStops map[string]diagnosis.Stop
+	// cleanProbeStop is a stop by a probe in which a simulated regular container has exited 0, or nil.
+	cleanProbeStop *diagnosis.Stop
 	// ignoredTermIn names a pod in which a container has ignored SIGTERM, by container name.
 	ignoredTermIn map[string]string
 	// assumeProbesFixed makes all probes and hooks pass from now on. assumeStartupFails makes a failing

@@ -19,6 +19,10 @@ func (s *simulator) describeJob(forecast *Job, j *inputJob) {
 	if cause.Kind == "" {
 		cause = j.failingProbeOrHook()
 	}
+	if cause.Kind == "" && j.cleanProbeStop != nil { // the pods that the probe stopped have succeeded
+		cause.Cause = j.cleanProbeStop.Cause
+		cause.Pod, _ = findFailedContainer(j.pods, cause.Cause)
+	}
 	if cause.Kind == "" && len(j.limits) > 0 {
 		cause = j.limits[0].Finding
 	}
@@ -75,7 +79,7 @@ func (s *simulator) reportUnfinished(forecast *Job, j *inputJob, pastLines lines
 		p.nameSuffix = inParens(s.shortStatus(forecast, j))
 	}
 	waitsInQueue := cause.Kind == diagnosis.Suspended && cause.Detail != "" // Detail is the Job's queue in Kueue
-	if p.rank == rankOngoingTrouble || waitsInQueue {
+	if p.rank == rankOngoingTrouble || waitsInQueue || j.isHeadedForTrouble(forecast) {
 		forecast.NextStep = s.nextStep(j.Namespace, "job", j.Name, j.pods, mostUrgent)
 	}
 	return p
@@ -131,6 +135,13 @@ func (j *inputJob) isInTrouble(forecast *Job) bool {
 	// A slow run is no problem as long as the earlier Jobs of the CronJob still predict its end.
 	isExpectedToEnd := len(j.earlierJobOutcomes) > 0 && !j.endIsUnknown()
 	return runsLongerThanExpected && !isExpectedToEnd
+}
+
+// isHeadedForTrouble reports whether the input alone shows that a running Job will not complete.
+func (j *inputJob) isHeadedForTrouble(forecast *Job) bool {
+	isKnown := forecast.NotSimulated == "" && forecast.DependsOn == "" && !j.hasUserWorkload
+	isRunning := j.waitsFor() == noSpecialWait && slices.ContainsFunc(j.pods, (*pod.Pod).IsActive)
+	return isKnown && isRunning && forecast.Status != job.Complete
 }
 
 // needsOwnParagraph reports whether an unfinished Job that has no problem still needs its own paragraph in

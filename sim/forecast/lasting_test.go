@@ -60,8 +60,8 @@ func TestTroubleOnRealNodes(t *testing.T) {
 				`status: {conditions: [{type: FailureTarget, status: "True", reason: BackoffLimitExceeded, lastTransitionTime: "2026-12-27T14:13:40Z"}], active: 1,`}},
 		"deleted": {file: "evicting", edit: []string{"DisruptionTarget", "Other"}, status: job.Complete, want: `is terminating\.`, not: "evicted"},
 
-		"crowded": {status: job.Failed, afterFix: job.Complete, cause: "Unschedulable", realEnd: "14:20:41", not: "is fixed",
-			want: "only 2 pods of the Job at a time(?s:.*)If nothing changes, the Job fails .*DeadlineExceeded.\nIt then has 4 of 6 completions.\n.*would complete at 14:17:59"},
+		"crowded": {status: job.Failed, afterFix: job.Complete, cause: "Unschedulable", realEnd: "14:20:41", not: "is fixed|and 2 more",
+			want: "In all, 6 pods are unfinished, 2 of them with a running container.\n.*only 2 pods of the Job at a time(?s:.*)If nothing changes, the Job fails .*DeadlineExceeded.\nIt then has 4 of 6 completions.\n.*would complete at 14:17:59"},
 		"crowded with time to spare": {file: "crowded", edit: []string{"activeDeadlineSeconds: 300", "activeDeadlineSeconds: 600"},
 			status: job.Complete, afterFix: job.Complete, cause: "Unschedulable", want: "If nothing changes, the Job completes at 14:21:1", not: "Deadline"},
 		"crowded with a workload": {file: "crowded", do: "succeed after 2m",
@@ -74,8 +74,8 @@ func TestTroubleOnRealNodes(t *testing.T) {
 			want: "\n4 pods waited up to 4m11s for a node .*\nOf those, 2 pods no longer exist, and waited at least 4m11s"},
 		"waits without events": {file: "crowded-ended", edit: noEvents, status: job.Failed, want: "DeadlineExceeded", not: "4 pods waited"},
 
-		"startup-probe": {status: running, afterFix: job.Complete, cause: "ProbeFailed", not: "passes its",
-			want: "If nothing changes, the Job never ends(?s:.*)If the startup probe were fixed now, the Job would complete"},
+		"startup-probe": {status: running, afterFix: job.Complete, cause: "ProbeFailed", not: "passes its|In that case",
+			want: "the Job never ends: the kubelet keeps restarting the container.\nThe next attempt is due at 04:32:51.*\nIf the startup probe were fixed now, the Job would complete"},
 		"startup probe without events": {file: "startup-probe", edit: noEvents,
 			status: running, afterFix: job.Complete, cause: "Exited", want: "If nothing changes, the Job never ends", not: "passes its"},
 		"startup probe has passed": {file: "startup-probe", status: job.Complete, cause: "ProbeFailed", want: "completes at 04:31:", not: "never|every attempt",
@@ -88,12 +88,12 @@ func TestTroubleOnRealNodes(t *testing.T) {
 		"pod is killed early": {file: "podlimit", edit: []string{"14:11:37", "14:11:10"},
 			status: job.Failed, cause: "PodDeadline", dependsOn: "RunTime", want: "fails at 14:14:", not: "SIGTERM"},
 
-		"stopper-running": {status: running, dependsOn: "SharedProcessNamespace", want: "unknown, because the containers share a process namespace", not: "never"},
+		"stopper-running": {status: running, dependsOn: "SharedProcessNamespace", want: "unknown, because the containers share a process namespace", not: "never|Next"},
 		"stopper with a deadline": {file: "stopper-running", edit: []string{"backoffLimit: 6", "activeDeadlineSeconds: 600"},
 			status: running, dependsOn: "SharedProcessNamespace", want: "unknown, because", not: "fails"},
 		"separate process namespaces": {file: "stopper-running", edit: []string{"shareProcessNamespace: true", "shareProcessNamespace: false"},
 			status: running, dependsOn: "RunTime", want: "never ends", not: "namespace"},
-		"no container sends a signal": {file: "stopper-running", edit: []string{"; kill $(cat /v/pid)", ""}, status: running, want: "never ends", not: "namespace"},
+		"no container sends a signal": {file: "stopper-running", edit: []string{"; kill $(cat /v/pid)", ""}, status: running, want: "never ends.\nNext: kubectl logs job/stopper -n more", not: "namespace"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var o forecast.Options
@@ -158,6 +158,62 @@ func TestRoomThatAnotherJobUses(t *testing.T) {
 	f := read(t, forecast.Options{Now: at(30)}, refused+testJob{name: "other", pods: pods(runningPod(0))}.yaml())
 	assert.Equal(t, "OtherPods", f.Jobs[0].DependsOn)
 	assert.Contains(t, f.String(), "If the pods of Job other use the same room")
+	assert.Contains(t, f.String(), "If the lack of room were fixed now")
+}
+
+// forecastOfUnhealthyJob simulates a Job whose probes fail after 20s, and returns the forecast at the given second.
+func forecastOfUnhealthyJob(t *testing.T, j *job.Job, seconds int) *forecast.Forecast {
+	t.Helper()
+	c, err := sim.New(sim.Config{Workload: workload.Func(func(a workload.Attempt) workload.Outcome {
+		o := workload.FromCommand().Run(a)
+		o.Health = &workload.Health{UnhealthyAfter: 20 * time.Second}
+		return o
+	})})
+	require.NoError(t, err)
+	require.NoError(t, c.Create(j))
+	require.NoError(t, c.RunFor(time.Duration(seconds)*time.Second))
+	return forecastOfCluster(t, c)
+}
+
+// forecastOfCluster exports the objects and events of a simulation, and returns their forecast.
+func forecastOfCluster(t *testing.T, c *sim.Cluster) *forecast.Forecast {
+	t.Helper()
+	objects := objectsOf(c)
+	for _, e := range c.Events("") {
+		objects = append(objects, &e)
+	}
+	f, err := forecast.Read(forecast.Options{Now: c.Now()}, export(t, objects))
+	require.NoError(t, err)
+	return f
+}
+
+func TestContainerThatExitsWhenAProbeStopsIt(t *testing.T) {
+	const unfinished = "main exits 0 when its liveness probe stops it, so the Job can complete with its work unfinished"
+	for name, test := range map[string]struct {
+		policy            pod.RestartPolicy
+		exitCode, seconds int
+		parallelism       int32
+		dependsOn         string
+		want, not         string // regular expressions
+	}{
+		"after a restart":       {pod.RestartOnFailure, 0, 33, 1, "RestartAfterProbe", unfinished + ".\n.*whether the kubelet restarts", "SIGTERM"},
+		"before the first stop": {pod.RestartOnFailure, 0, 26, 1, "RestartAfterProbe", unfinished, "SIGTERM"},
+		"never restarted":       {pod.RestartNever, 0, 45, 1, "", unfinished + `(?s:.*)Next: kubectl logs pod/\S+ -c main`, "unknown"},
+		"with an error":         {pod.RestartOnFailure, 1, 33, 1, "", "BackoffLimitExceeded", "exits 0|unknown"},
+		"in many pods":          {pod.RestartNever, 1, 26, 6, "", "In 2 more pods, a container is stopping or is failing a probe", "and 2 more"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			j := job.New("j", "busybox:1").WithRestartPolicy(test.policy).WithBackoffLimit(20).WithParallelism(test.parallelism).WithCompletions(2 * test.parallelism)
+			main := &j.Spec.Template.Spec.Containers[0]
+			main.Name = "main"
+			main.Command = []string{"sh", "-c", fmt.Sprintf("trap 'exit %d' TERM; sleep 600 & wait", test.exitCode)}
+			main.LivenessProbe = &pod.Probe{Exec: &pod.ExecAction{Command: []string{"check"}}, PeriodSeconds: 5}
+			f := forecastOfUnhealthyJob(t, j, test.seconds)
+			assert.Equal(t, []string{"ProbeFailed", test.dependsOn}, []string{causeIn(f).Kind, f.Jobs[0].DependsOn}, f)
+			assert.Regexp(t, test.want, f.String())
+			assert.NotRegexp(t, test.not, f.String())
+		})
+	}
 }
 
 // obstructedRun starts a random Job with a fixed run time under a quota, on a small node, or with a probe
@@ -237,12 +293,7 @@ func TestForecastUnderALastingObstacle(t *testing.T) {
 		c, _ := obstructedRun(t, r)
 		first := shown.Sub(c.Start())
 		require.NoError(t, c.RunFor(first+time.Duration(r.Int64N(int64(want.Duration-first)))))
-		objects := objectsOf(c)
-		for _, e := range c.Events("") {
-			objects = append(objects, &e)
-		}
-		f, err := forecast.Read(forecast.Options{Now: c.Now()}, export(t, objects))
-		require.NoError(t, err, "seed %d", seed)
+		f := forecastOfCluster(t, c)
 
 		got := f.Jobs[0]
 		about := fmt.Sprintf("seed %d at %s:\n%s\n\n%s", seed, c.Elapsed(), f, want)

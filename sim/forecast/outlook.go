@@ -160,7 +160,11 @@ func (s *simulator) describeOutcome(forecast *Job, j *inputJob, openingClause st
 	}
 	// If the time of the next attempt does not depend on active pods, describeFuture has already stated it.
 	if j.knowsNextAttempt(forecast) && j.dependsOnActivePods() {
-		l.add("In that case, the next attempt is due %s.", s.formatFuture(forecast.Next))
+		opening := "In that case, the"
+		if forecast.End.IsZero() && !j.hasLostPods() { // "that case" would be that the Job never ends
+			opening = "The"
+		}
+		l.add("%s next attempt is due %s.", opening, s.formatFuture(forecast.Next))
 	}
 	return slices.Concat(l, s.describeMargin(forecast, j), s.describeAlternativeOutcome(j))
 }
@@ -181,6 +185,8 @@ func (s *simulator) describeEnding(forecast *Job, j *inputJob) string {
 		return fmt.Sprintf("is still running %s, after %s, where the simulation stops", s.formatFuture(j.simulationCutOffAt), attempts)
 	case j.hasLostPods():
 		return s.describeEndingOnLostNode(forecast, j)
+	case len(j.probeOrHookStops) > 0 && forecast.NewRestarts > 0:
+		return "never ends: the kubelet keeps restarting the container"
 	}
 	return "never ends"
 }

@@ -111,7 +111,8 @@ func TestEndings(t *testing.T) {
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.
 			Container main follows its command (exit 0 after 1m40s).
-			On that basis, the Job fails at 10:01:21 (in 1m11s): DeadlineExceeded.`},
+			On that basis, the Job fails at 10:01:21 (in 1m11s): DeadlineExceeded.
+			Next: kubectl logs job/j -n default`},
 		"beyond 30 days": {input: running, now: 10, do: "succeed after 744h", rank: "notable", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.
@@ -173,7 +174,8 @@ func TestEndings(t *testing.T) {
 			Job c-29540760 has had 0 failed pods. It gives up at 7 failed pods.
 			Pod c-29540760-1 has been running since 10:00:00.
 			Container main is assumed to succeed after 1h0m0s, as the annotation jobsim.dev/run-time says.
-			On that basis, the Job is replaced by the next Job of its CronJob now.`},
+			On that basis, the Job is replaced by the next Job of its CronJob now.
+			Next: kubectl logs job/c-29540760 -n default`},
 		"ends before it is replaced": {input: replacing + testJob{meta: runTime("1m"), pods: pods(runningPod(0))}.runAt(0), now: 10, rank: "running", want: `
 			Job c-29540760 has had 0 failed pods. It gives up at 7 failed pods.
 			Pod c-29540760-1 has been running since 10:00:00.

@@ -161,7 +161,7 @@ func TestStateOfPods(t *testing.T) {
 			Pod j-1 has been running since 10:00:00.
 			Pod j-2 has been running since 10:00:00.
 			Pod j-3 has been Pending for 30s, and is starting.
-			and 1 more
+			In all, 5 pods are unfinished, 3 of them with a running container.
 			If nothing changes, the Job never ends.
 			Next: kubectl describe pod/j-5 -n default`},
 		"container outlasts the others": {input: testJob{second: secondContainer, pods: pods(lingering)}.yaml(), now: 60, want: `
@@ -237,7 +237,7 @@ func TestObstacles(t *testing.T) {
 			Pod j-1 failed: container main exited with code 1.
 			Pod j-2 has been Pending for 15s, and is waiting for a node (no room).
 			If nothing changes, the Job never ends.
-			If that were fixed now, the Job would fail at 10:11:21 (in 10m51s): BackoffLimitExceeded.
+			If the lack of room were fixed now, the Job would fail at 10:11:21 (in 10m51s): BackoffLimitExceeded.
 			Next: kubectl describe pod/j-2 -n default`},
 		"own pod may use up the nodes": {input: testJob{spec: twoAtOnce, main: takes2m, pods: pods(runningPod(0), unschedulablePod(0))}.yaml(), now: 30, want: `
 			Job j has had 0 of 2 completions and 0 failed pods. It gives up at 7 failed pods.

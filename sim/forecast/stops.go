@@ -176,6 +176,9 @@ func (j *inputJob) outcomeOfStop(stop diagnosis.Stop, r containerRun, stopSource
 	if stop.Kind != diagnosis.ProbeFailed || src != stopSource || j.hasUserWorkload {
 		return o, src
 	}
+	if o.ExitCode == 0 && j.isRegularContainer(r.Container) {
+		j.cleanProbeStop = &stop
+	}
 	// The simulated kubelet may be late, because it has not counted the probes that have already failed.
 	// It therefore stops the run only if the exit would otherwise look like a success.
 	leavesStopToKubelet := o.ExitCode == 0 && !stop.At.Before(r.Start)

@@ -370,7 +370,8 @@ func TestUnknownResponseToSIGTERM(t *testing.T) {
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 is not reported as ended yet, after container main exited with code 0.
 			Sidecar proxy of pod j-1 has been stopping since 10:00:10. Unless it exits sooner, it is killed when its grace period of 30s ends, at 10:00:40 (in 25s).
-			On that basis, the Job fails at 10:00:41 (in 26s): DeadlineExceeded.`},
+			On that basis, the Job fails at 10:00:41 (in 26s): DeadlineExceeded.
+			Next: kubectl logs job/j -n default`},
 		"running sidecar decides the outcome": {input: testJob{spec: deadline, main: script("sleep 10"), podSpec: withSidecar, pods: pods(working)}.yaml(), now: 5, rank: "running", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.

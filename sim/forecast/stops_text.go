@@ -39,11 +39,20 @@ func (s *simulator) describeStops(j *inputJob) (l lines) {
 			l.add("%s", s.describeStop(mainStop(stops), p.Name))
 		}
 	}
+	if more := len(l) - maxListed; more > 0 {
+		l = l[:maxListed]
+		l.add("In %s, a container is stopping or is failing a probe.", legible.Count(more, "more pod"))
+	}
+	described := map[string]bool{} // the pods share their probes, so one line for each container is enough
 	for _, stop := range j.probesAssumedToPass {
+		if described[stop.Container] {
+			continue
+		}
+		described[stop.Container] = true
 		l.add("Container %s is failing its %s%s. If that goes on, the kubelet stops it %s, which the forecast does not assume.",
 			stop.Container, probeOrHookName(stop.Cause), outputInParens(stop.Cause), s.formatFuture(stop.At))
 	}
-	return legible.Items(slices.Compact(l), maxListed)
+	return l
 }
 
 // describeStop says why and when the kubelet stops a container of the named pod.

@@ -143,21 +143,35 @@ func (s *simulator) describeLackOfPods(forecast *Job, j *inputJob) (l lines) {
 	return l
 }
 
-// describePods returns a line for each unfinished pod, with blocked pods first. exceededEstimates holds the
-// expected run time of each pod that has exceeded it, by pod name.
+// describePods returns a line for each unfinished pod, with blocked pods first. If there are many, it lists
+// a few and counts them all. exceededEstimates holds the expected run time of each pod that has exceeded it,
+// by pod name.
 func (s *simulator) describePods(snapshot *diagnosis.Snapshot, exceededEstimates map[string]string) lines {
 	var blocked, others lines
+	unfinished, running := 0, 0
 	for _, p := range snapshot.Pods {
+		if !isUnfinished(p) {
+			continue
+		}
+		unfinished++
+		if !p.RunningSince.IsZero() {
+			running++
+		}
 		switch {
 		case p.State.Kind == diagnosis.Running:
 			others = append(others, s.describeRunningPod(p, exceededEstimates[p.Name])...)
 		case p.State.Blocks():
 			blocked = append(blocked, explain.Waiting(p, s.now))
-		case isUnfinished(p) && !p.IsBeingEvicted(): // explain.Snapshot describes an eviction
+		case !p.IsBeingEvicted(): // explain.Snapshot describes an eviction
 			others = append(others, explain.Waiting(p, s.now))
 		}
 	}
-	return legible.Items(append(blocked, others...), maxListed)
+	l := append(blocked, others...)
+	if len(l) > maxListed {
+		l = l[:maxListed]
+		l.add("In all, %d pods are unfinished, %d of them with a running container.", unfinished, running)
+	}
+	return l
 }
 
 // describeRunningPod returns the line about a pod with a running container. If the container has run longer

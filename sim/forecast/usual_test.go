@@ -227,7 +227,8 @@ func TestEarlierJobsPredictTheRunTime(t *testing.T) {
 		"only Jobs that ended as the last did": {input: withPod(0, 50) + failedWithPod + current, now: 1210, rank: "notable", want: `
 			Job c-29540780 has had 0 failed pods. It gives up at 1 failed pod.
 			Pod c-29540780-1 has been running since 10:20:00.
-			If every attempt fails with exit code 1 after about 30s, as in the earlier Jobs of its CronJob, the Job fails at 10:20:31 (in 21s): BackoffLimitExceeded.`},
+			If every attempt fails with exit code 1 after about 30s, as in the earlier Jobs of its CronJob, the Job fails at 10:20:31 (in 21s): BackoffLimitExceeded.
+			Next: kubectl logs job/c-29540780 -n default`},
 		"earlier Job with a retry": {input: testJob{succeeded: 1, failed: 1, status: completeAt(620)}.runAt(600) + current, now: 1210, rank: "running", want: `
 			Job c-29540780 has had 0 failed pods. It gives up at 1 failed pod.
 			Pod c-29540780-1 has been running since 10:20:00.

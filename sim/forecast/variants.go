@@ -102,8 +102,10 @@ func (j *inputJob) dependsOn(forecast *Job) string {
 		return "SharedProcessNamespace"
 	case j.failingStartupForecast != nil:
 		return "StartupProbe"
-	case j.oppositeTermForecast != nil, j.completesByProbeKills(forecast):
+	case j.oppositeTermForecast != nil:
 		return "SIGTERM"
+	case j.dependsOnRestart(forecast):
+		return "RestartAfterProbe"
 	case j.endIsUnknown() && !j.isHalted():
 		return "RunTime"
 	case j.waitsForOtherJobs(forecast):
@@ -112,11 +114,10 @@ func (j *inputJob) dependsOn(forecast *Job) string {
 	return ""
 }
 
-// completesByProbeKills reports whether the Job completes only because a container exits 0 when a probe stops
-// it. With restartPolicy OnFailure, the kubelet's back-off decides whether such a container is restarted.
-func (j *inputJob) completesByProbeKills(forecast *Job) bool {
-	exitsZero := slices.ContainsFunc(slices.Collect(maps.Values(j.pastProbeStops)), func(s diagnosis.Stop) bool { return s.ExitCode == 0 })
-	return exitsZero && forecast.Status == job.Complete && j.Spec.Template.Spec.RestartPolicy == pod.RestartOnFailure
+// dependsOnRestart reports whether the outcome depends on whether the kubelet restarts a container that
+// exits 0 when a probe stops it. With restartPolicy OnFailure, the kubelet does so unless its back-off still lasts.
+func (j *inputJob) dependsOnRestart(forecast *Job) bool {
+	return j.cleanProbeStop != nil && forecast.Status == job.Complete && j.Spec.Template.Spec.RestartPolicy == pod.RestartOnFailure
 }
 
 // stoppableContainer returns the name of a container whose command never ends, but which another running
@@ -147,11 +148,18 @@ func (j *inputJob) maySignal(c pod.Container) bool {
 	return src != fromCommand || strings.Contains(strings.Join(slices.Concat(c.Command, c.Args), " "), "kill")
 }
 
+// lacksRoom reports whether a full quota or full nodes hold the Job back in the forecast.
+func (j *inputJob) lacksRoom() bool {
+	if j.staysBlocked() {
+		return j.obstacle.IsShortage()
+	}
+	return len(j.limits) > 0
+}
+
 // waitsForOtherJobs reports whether the Job lacks room to complete, while pods of other Jobs in the input may be using that room.
 func (j *inputJob) waitsForOtherJobs(forecast *Job) bool {
-	lacksRoom := len(j.limits) > 0 || j.staysBlocked() && j.obstacle.IsShortage()
 	runsOutOfTime := forecast.End.IsZero() || forecast.Reason == job.ReasonDeadlineExceeded
-	return lacksRoom && runsOutOfTime && j.rival != ""
+	return j.lacksRoom() && runsOutOfTime && j.rival != ""
 }
 
 // rivalOf returns the name of another Job in the same namespace that has a running pod, or "" if there is none.
@@ -178,8 +186,11 @@ func (s *simulator) describeVariants(forecast *Job, j *inputJob) (l lines) {
 		}
 		l.add("The outcome is unknown, because it depends on whether the startup probe passes in time. If the probe keeps failing, the Job %s.", ending)
 	}
-	if j.completesByProbeKills(forecast) {
-		l.add("The outcome is unknown, because the stopped container exits 0. It depends on whether the kubelet restarts that container, which counts against the backoffLimit.")
+	if stop := j.cleanProbeStop; stop != nil && forecast.Status == job.Complete {
+		l.add("Container %s exits 0 when its %s stops it, so the Job can complete with its work unfinished.", stop.Container, probeOrHookName(stop.Cause))
+	}
+	if j.dependsOnRestart(forecast) {
+		l.add("The outcome is unknown, because it depends on whether the kubelet restarts the container after such an exit. If it keeps doing so, the Job fails.")
 	}
 	if j.waitsForOtherJobs(forecast) {
 		l.add("The outcome also depends on other pods. If the pods of Job %s use the same room, this Job gets more when they end.", j.rival)
@@ -199,10 +210,10 @@ func (j *inputJob) describeFix() string {
 	switch {
 	case j.obstacle.Kind == diagnosis.Gated:
 		return "the gate were removed"
-	case j.staysBlocked() || len(j.limits) > 0 && len(j.probeOrHookStops) > 0:
-		return "that were fixed"
-	case len(j.limits) > 0:
+	case j.lacksRoom() && len(j.probeOrHookStops) == 0:
 		return "the lack of room were fixed"
+	case j.staysBlocked() || j.lacksRoom():
+		return "that were fixed"
 	}
 	first := slices.Min(slices.Collect(maps.Keys(j.probeOrHookStops)))
 	return "the " + probeOrHookName(j.probeOrHookStops[first].Cause) + " were fixed"
