@@ -7,9 +7,11 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/dev/cputime"
 )
 
-// BenchmarkLintOneFolder reports how much more 5,000 files cost in one folder than in 1,000 folders.
+// BenchmarkLintOneFolder reports how much more CPU time 5,000 files cost in one folder than in 1,000 folders.
 func BenchmarkLintOneFolder(b *testing.B) {
 	const service = "{apiVersion: v1, kind: Service, metadata: {name: NAME}, spec: {selector: {app: NAME}, ports: [{port: 80}]}}"
 	const deployment = "{apiVersion: apps/v1, kind: Deployment, metadata: {name: NAME}, spec: {template: {metadata: {labels: {app: NAME}}}}}"
@@ -24,9 +26,9 @@ func BenchmarkLintOneFolder(b *testing.B) {
 	took := map[string]time.Duration{}
 	for b.Loop() {
 		for _, folder := range []string{"flat", "tree"} {
-			start := time.Now()
+			start := cputime.Used()
 			status, _, stderr := invoke("lint", "-R", folder)
-			took[folder] += time.Since(start)
+			took[folder] += cputime.Used() - start
 			require.Equal(b, exitComplete, status, stderr)
 		}
 	}

@@ -17,9 +17,9 @@ import (
 // ownLabelsAdvice ends each message about a selector that also matches the Job's pods.
 const ownLabelsAdvice = "; give the Job's pods labels that the selector does not match"
 
-// perDeployedObject returns a lint rule that calls find for each object that is deployed with the
-// Job. find checks whether the object's selector matches the Job's pods, so each finding points at
-// the pod labels. The rule skips a Job whose labels are unknown. It also skips a Helm hook that
+// perDeployedObject returns a lint rule that calls find for the objects with a selector that are
+// deployed with the Job. find checks whether the selector matches the Job's pods, so each finding points
+// at the pod labels. The rule skips a Job whose labels are unknown. It also skips a Helm hook that
 // runs only before the install or on deletion, when the other objects are not in use.
 func perDeployedObject(find func(*subject, *inventory.Object) *Finding) finder {
 	return func(s *subject) ([]Finding, error) {
@@ -28,7 +28,10 @@ func perDeployedObject(find func(*subject, *inventory.Object) *Finding) finder {
 			return nil, nil
 		}
 		var findings []Finding
-		for _, o := range s.objectsDeployedWithJob() {
+		for _, o := range s.inputObject.PeersThatMaySelect(s.podLabels()) {
+			if !o.MayBeIn(s.meta.Namespace) {
+				continue
+			}
 			if f := find(s, o); f != nil {
 				f.Field = s.jobPathPrefix + "spec.template.metadata.labels"
 				findings = append(findings, *f)

@@ -5,6 +5,7 @@ package inventory
 import (
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 
@@ -29,6 +30,7 @@ type Inventory struct {
 	listedBy      map[string][]*kustomization // by the path of a file or folder
 	hasDuplicates map[string]bool             // the folders that define an object twice
 	groups        map[group][]*Object
+	selectors     map[podLabel][]int // positions in the label's group; see addSelector
 }
 
 // Add records a manifest of the named file, and returns its summary.
@@ -89,9 +91,48 @@ func (inv *Inventory) index() {
 	for _, o := range inv.objects {
 		if o.canAffectJob() {
 			g := o.group() // this reads listedBy and hasDuplicates
+			inv.addSelector(g, o)
 			inv.groups[g] = append(inv.groups[g], o)
 		}
 	}
+}
+
+// A podLabel is a label of pods in a group. If its key is empty, it stands for all pods of the group.
+type podLabel struct {
+	group      group
+	key, value string
+}
+
+// addSelector lists o, the next object of g, under a label that a pod needs in order to be selected by o.
+// For a Service, it chooses the label with the shortest list.
+func (inv *Inventory) addSelector(g group, o *Object) {
+	label := podLabel{group: g}
+	if o.Service != nil {
+		for key, value := range o.Service.Selector {
+			if l := (podLabel{g, key, value}); label.key == "" || len(inv.selectors[l]) < len(inv.selectors[label]) {
+				label = l
+			}
+		}
+	}
+	hasAntiAffinity := o.Pods != nil && len(o.Pods.AntiAffinity) > 0
+	if label.key != "" || o.Budget != nil || hasAntiAffinity {
+		field.Put(&inv.selectors, label, append(inv.selectors[label], len(inv.groups[g])))
+	}
+}
+
+// PeersThatMaySelect returns the peers that have a selector, in the order of the input. It leaves out
+// most of the Services that do not select a pod with the labels, so that a large folder stays cheap.
+func (o *Object) PeersThatMaySelect(labels map[string]string) (found []*Object) {
+	peers, g := o.Peers(), o.group()
+	positions := slices.Clone(o.inventory.selectors[podLabel{group: g}])
+	for key, value := range labels {
+		positions = append(positions, o.inventory.selectors[podLabel{g, key, value}]...)
+	}
+	slices.Sort(positions)
+	for _, i := range positions {
+		found = append(found, peers[i])
+	}
+	return found
 }
 
 // foldersWithDuplicates returns the set of folders in which two objects have the same kind, namespace
