@@ -62,6 +62,7 @@ func TestLintRendersCharts(t *testing.T) {
 		"spec: {template: {spec: {serviceAccountName: db, restartPolicy: Never, containers: [{name: main, image: app}]}}}\n"
 	const account = "{apiVersion: v1, kind: ServiceAccount, metadata: {name: db}}\n"
 	const quota = "{apiVersion: v1, kind: ResourceQuota, metadata: {name: q, namespace: {{ .Release.Namespace }}}, spec: {hard: {pods: '0'}}}\n"
+	const fromValues = "{apiVersion: example.com/v1, kind: Thing, metadata: {name: a, annotations: {helm.sh/hook: {{ .Values.hook }} }}}\n"
 	inNamespace := strings.Replace(hook, "name: a\n", "name: a\n  namespace: {{ .Release.Namespace }}\n", 1)
 	for _, c := range []struct {
 		name, args string
@@ -93,7 +94,11 @@ func TestLintRendersCharts(t *testing.T) {
 			"b/Chart.yaml": chartFile("b"), "b/templates/job.yaml": hook, "b/templates/limits/quota.yaml": quota,
 		}, "b/templates/job.yaml:7 pods-refused", ""},
 		{"unknown hook", "app --helm", files{"app/templates/hook.yaml": strings.Replace(hook, "pre-install", "pre-update", 1)},
-			"app/templates/hook.yaml:6 not-checked, " + never, ""},
+			"app/templates/hook.yaml:6 unknown-hook, " + never, ""},
+		{"ignored unknown hook", "app --helm --ignore unknown-hook", files{"app/templates/hook.yaml": strings.Replace(hook, "pre-install", "pre-update", 1)}, never, ""},
+		{"unknown hook in the values", "app --helm-values v.yaml", files{"app/templates/hook.yaml": fromValues, "v.yaml": "hook: pre-update"},
+			"app/Chart.yaml:1 not-checked, " + never, ""},
+		{"hook for CRDs", "app --helm-values v.yaml", files{"app/templates/hook.yaml": fromValues, "v.yaml": "hook: crd-install"}, never, ""},
 		{"release of Kubernetes", "app --helm --kubernetes 1.29", files{"app/Chart.yaml": chartFile("shop") + "kubeVersion: ~1.29.0\n"}, never, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {

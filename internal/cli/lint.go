@@ -16,6 +16,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/fast"
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/input/chart"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/input/policyscope"
 	"github.com/jobsim/jobsim/internal/text/legible"
@@ -212,10 +213,13 @@ func (o *lintOptions) write(e *environment, findings []finding, checked int) (er
 
 // unchecked returns a finding for each file with a Job that was skipped.
 func (o *lintOptions) unchecked(in *load.Input) []finding {
-	if o.ignores(notChecked) {
-		return nil
+	findings := skipFindings(in)
+	for i, f := range findings {
+		if strings.HasPrefix(f.Message, chart.HookCause) { // Helm does not print such a Job, so the rule cannot see it
+			findings[i].Rule = lint.UnknownHook
+		}
 	}
-	return skipFindings(in)
+	return slices.DeleteFunc(findings, func(f finding) bool { return o.ignores(f.Rule) })
 }
 
 // skipFindings returns a finding of the rule not-checked for each file with a Job that was skipped.

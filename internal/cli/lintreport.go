@@ -40,7 +40,7 @@ func (f finding) object() string {
 
 // isAboutUncheckedInput reports whether the finding is about input that lint could not check.
 func (f finding) isAboutUncheckedInput() bool {
-	return f.Rule == invalidManifest || f.Rule == notChecked
+	return f.Rule == invalidManifest || f.Rule == notChecked || f.Rule == lint.UnknownHook && f.Kind == ""
 }
 
 // details returns the lines that explain the finding.

@@ -20,6 +20,9 @@ var (
 	unknownHook = regexp.MustCompile(`(?m)skipping unknown hook(?:: |s" hookTypes=)"?([^"\n]*)`)
 )
 
+// HookCause starts the Cause of a Job that Helm drops because of an unknown hook.
+const HookCause = "Helm never creates this object"
+
 // maxCause is the most bytes of Helm's message that are kept.
 const maxCause = 600
 
@@ -67,10 +70,10 @@ func Rendered(folder string, stdout, stderr []byte) *Chart {
 }
 
 // addUnknownHook records that Helm has dropped an object because of its hook. Helm does not name the
-// object, so addUnknownHook searches the templates. It ignores an object that is not a Job or CronJob.
+// object, so addUnknownHook searches the templates. It ignores a template without a Job or CronJob.
 func (c *Chart) addUnknownHook(hook string, templates []string) {
-	add := func(file string, line int, object string) {
-		cause := fmt.Sprintf("Helm never creates %s, because helm.sh/hook has an unknown type in %q", object, legible.Line(hook))
+	add := func(file string, line int, effect string) {
+		cause := fmt.Sprintf("%s, because helm.sh/hook has an unknown type in %q", effect, legible.Line(hook))
 		if o := (Omission{File: file, Line: line, Cause: cause}); !slices.Contains(c.Omissions, o) {
 			c.Omissions = append(c.Omissions, o)
 		}
@@ -82,11 +85,12 @@ func (c *Chart) addUnknownHook(hook string, templates []string) {
 		if at := annotation.FindIndex(text.Data); at != nil {
 			isInTemplate = true
 			if apikinds.JobInTemplate.Match(text.Data) {
-				add(file, text.LineAt(at[0]), "this object")
+				add(file, text.LineAt(at[0]), HookCause)
 			}
 		}
 	}
-	if !isInTemplate { // the hook comes from the values or from a definition
-		add(filepath.Join(c.Folder, File), 1, "one of this chart's objects")
+	// The hook may come from the values or from a definition. Helm 2 had crd-install for CRDs, not for Jobs.
+	if !isInTemplate && hook != "crd-install" {
+		add(filepath.Join(c.Folder, File), 1, "Helm never creates one of this chart's objects")
 	}
 }
