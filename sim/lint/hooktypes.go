@@ -68,6 +68,9 @@ func (s *subject) hookTimeout() *Finding {
 	if toolFor(s.inputObject) != helm { // by default, Argo CD waits without a limit
 		return nil
 	}
+	if _, isSkipped := unknownHelmHook(s.inputObject); isSkipped || s.runsOnlyAsHook("test", "test-success") {
+		return nil // no release waits for the Job
+	}
 	runTime := s.shortestRunTime()
 	for _, c := range s.containers() {
 		if !c.isSidecar() {
@@ -77,11 +80,13 @@ func (s *subject) hookTimeout() *Finding {
 	if runTime < helmHookTimeout {
 		return nil
 	}
+	advice := "give helm a longer --timeout (spec.timeout in a Flux HelmRelease) and silence this note"
+	if s.runsOnlyAsHook("pre-install", "post-install", "pre-upgrade", "post-upgrade") { // a cleanup must not run on an install
+		advice += ", or make it an ordinary Job with the release's revision in its name"
+	}
 	return &Finding{
-		Field: annotationField("", helmHook),
-		Message: "by default, Helm gives up on this hook and fails the release while the Job still runs; " +
-			"give helm a longer --timeout (spec.timeout in a Flux HelmRelease) and silence this note, " +
-			"or make it an ordinary Job with the release's revision in its name",
+		Field:      annotationField("", helmHook),
+		Message:    "by default, Helm gives up on this hook and fails while the Job still runs; " + advice,
 		Arithmetic: fmt.Sprintf("a successful run takes at least %s, and Helm waits %s for a hook", formatDuration(runTime), formatDuration(helmHookTimeout)),
 	}
 }

@@ -3,6 +3,8 @@ package lint_test
 import (
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/jobsim/jobsim/sim/lint"
 )
 
@@ -31,8 +33,17 @@ func TestHookTimeout(t *testing.T) {
 		{pre, app, ""},
 		{post, mainWith("command: [sh, -c, 'sleep 300; ./migrate']"), "at least 5m"},
 		{slow[1:], app, ""},
+		{"helm.sh/hook: test" + slow, app, ""},
+		{"helm.sh/hook: pre-instal" + slow, app, ""},
+		{pre + slow, app, "or make it an ordinary Job"},
 		{pre + slow + ", " + preSync, app, ""},
 	} {
 		expect(t, lint.HookTimeout, c.want, annotatedJob("a", c.annotations, "", c.pod))
 	}
+}
+
+func TestASlowCleanupStaysAHook(t *testing.T) {
+	got := said(t, lint.HookTimeout, annotatedJob("a", "helm.sh/hook: pre-delete, jobsim.dev/run-time: 20m", "", app))
+	assert.Contains(t, got, "--timeout")
+	assert.NotContains(t, got, "ordinary Job")
 }

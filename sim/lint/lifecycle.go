@@ -123,16 +123,16 @@ func (tool deployTool) deletions(o *inventory.Object) hookDeletions {
 // waits for the Job.
 func (s *subject) hookDeadlock() *Finding {
 	for _, o := range s.objectsDeployedWithJob() {
-		if o.Pods == nil { // o is not a workload
+		if o.Pods == nil || len(o.Pods.InitContainers) == 0 { // o cannot wait for the Job
 			continue
 		}
 		tool := toolFor(s.inputObject, o)
 		jobStep, ok := s.jobCreationStep(tool)
-		if !ok || !s.isInSameInstall(tool, o) {
+		if !ok || !s.isInSameInstall(tool, o) || !tool.awaitsReadinessBefore(o, jobStep) {
 			continue
 		}
 		waiter, evidence := s.initContainerAwaitingJob(o.Pods)
-		if waiter == "" || !tool.awaitsReadinessBefore(o, jobStep) {
+		if waiter == "" {
 			continue
 		}
 		return &Finding{
@@ -166,7 +166,7 @@ func (tool deployTool) describeDeadlock(workload *inventory.Object) string {
 		return fmt.Sprintf("with Argo CD, the Job and %s wait for each other; make the Job a Sync hook in the workload's wave", workload)
 	}
 	return fmt.Sprintf("with helm --wait, Flux or Argo CD, the Job and %s wait for each other; "+
-		"make it an ordinary Job with the release's revision in its name", workload)
+		"make it an ordinary Job with the release's revision in its name, and use that name wherever the chart names the Job", workload)
 }
 
 var (
@@ -199,6 +199,9 @@ func namesJob(c inventory.InitContainer, jobName string) bool {
 		if strings.Contains(strings.ToLower(variable.Name), "job") {
 			text += " job " + variable.Value
 		}
+	}
+	if !strings.Contains(text, jobName) { // this is much faster than finding the words
+		return false
 	}
 	words := nameWord.FindAllString(text, -1)
 	// A name such as job-1 does not count as both the name and the word "job".

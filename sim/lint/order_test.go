@@ -108,7 +108,7 @@ func TestJobAndWorkloadWaitForEachOther(t *testing.T) {
 		waits      = "initContainers: [{name: w, command: [kubectl, wait, job/migrate]}]"
 		afterReady = ", after the workload is ready, but the workload's init container "
 		helmAdvice = "with helm --wait, Flux or Argo CD, the Job and Deployment shop (in.yaml:4) wait for each other; " +
-			"make it an ordinary Job with the release's revision in its name"
+			"make it an ordinary Job with the release's revision in its name, and use that name wherever the chart names the Job"
 		postHook = "the Job is created as a post-install hook of weight 0"
 	)
 	migration := func(annotations string) string { return annotatedJob("migrate", annotations, "", app) }

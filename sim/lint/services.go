@@ -33,6 +33,9 @@ type hostUse struct {
 // hostsUsed returns the hosts that the Job's environment variables and commands name.
 func (s *subject) hostsUsed() (uses []hostUse) {
 	for _, c := range s.containers() {
+		if strings.Contains(c.Image, "certgen") { // it writes the hosts into a certificate
+			continue
+		}
 		uses = append(uses, c.hostsInVariables()...)
 		for _, match := range hostInCommand.FindAllStringSubmatch(c.commandLine(), -1) {
 			host := cmp.Or(match[1], match[2])

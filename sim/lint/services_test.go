@@ -32,6 +32,13 @@ func TestHowAJobNamesAService(t *testing.T) {
 	}
 }
 
+func TestAHostInACertificate(t *testing.T) {
+	for image, want := range map[string]string{"client": "cannot reach db", "kube-webhook-certgen": ""} {
+		pod := "containers: [{name: main, image: " + image + ", args: [create, --host=db.default.svc]}]"
+		expect(t, lint.LaterService, want, annotatedJob("create", pre, "", pod), dbService("", ""))
+	}
+}
+
 func TestAJobWithSeveralAddresses(t *testing.T) {
 	const api = "{apiVersion: v1, kind: Service, metadata: {name: api}, spec: {}}"
 	for env, want := range map[string]string{

@@ -136,10 +136,13 @@ func (s *subject) notExecutable(c container) *Finding {
 	const defaultMode, executeBits = 0o644, 0o111
 	for _, program := range shell.Programs(c.Container) {
 		v, name := s.volumeWithFile(c, program)
-		for _, source := range v.fileSources() {
+		isFile := func(item pod.KeyToPath) bool { return item.Path == name }
+		sources := v.fileSources()
+		isListed := slices.ContainsFunc(sources, func(source fileSource) bool { return slices.ContainsFunc(source.Items, isFile) })
+		for _, source := range sources {
 			mode, modeField := field.ValueOr(source.defaultMode, defaultMode), "the volume's defaultMode"
-			i := slices.IndexFunc(source.Items, func(item pod.KeyToPath) bool { return item.Path == name })
-			if i < 0 && len(source.Items) > 0 { // the source does not supply the file
+			i := slices.IndexFunc(source.Items, isFile)
+			if i < 0 && (isListed || len(source.Items) > 0) { // the source does not supply the file
 				continue
 			}
 			if i >= 0 && source.Items[i].Mode != nil {

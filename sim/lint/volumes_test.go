@@ -1,6 +1,7 @@
 package lint_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/jobsim/jobsim/sim/lint"
@@ -18,6 +19,9 @@ func TestMissingKey(t *testing.T) {
 	}
 	env := func(ref string) string { return mainWith("env: [{name: A, valueFrom: {" + ref + "}}]") }
 	configMap, secret := with("ConfigMap", "data: {db-name: x}"), with("Secret", "data: {user: eA==}")
+	annotated := func(annotation string) string {
+		return strings.Replace(secret, "name: s", "name: s, annotations: {"+annotation+"}", 1)
+	}
 	fromSecret := env("secretKeyRef: {name: s, key: dbname}")
 	for _, c := range []struct{ pod, other, want string }{
 		{env("configMapKeyRef: {name: s, key: dbname}"), configMap, "write db-name"},
@@ -30,6 +34,9 @@ func TestMissingKey(t *testing.T) {
 		{fromSecret, with("Secret", "data: {$KEY: eA==}"), ""},
 		{fromSecret, with("Secret", "type: Opaque"), ""},
 		{fromSecret, secret + merge, ""},
+		{fromSecret, annotated("secret-generator.v1.mittwald.de/autogenerate: dbname"), ""},
+		{fromSecret, annotated("kubernetes.io/service-account.name: a"), ""},
+		{fromSecret, annotated("example.com/owner: a"), lacks},
 		{"volumes: [{name: v, configMap: {name: s, " + items + "}}], " + mainWith(mounts), configMap, lacks},
 		{"volumes: [{name: v, configMap: {name: s, " + items + "}}], " + app, configMap, ""},
 		{"volumes: [{name: v, secret: {secretName: s, " + items + "}}], " + mainWith(mounts), secret, lacks},
@@ -55,6 +62,7 @@ func TestNotExecutable(t *testing.T) {
 		{"configMap: {name: s, items: [{key: k, path: run, mode: 0555}]}", direct, ""},
 		{"configMap: {name: s, defaultMode: 0555, items: [{key: k, path: run, mode: 0444}]}", direct, "the item's mode"},
 		{"configMap: {name: s, defaultMode: $MODE}", direct, ""},
+		{"projected: {sources: [{secret: {name: t}}, {configMap: {name: s, items: [{key: k, path: run, mode: 0555}]}}]}", direct, ""},
 		{"emptyDir: {}", direct, ""},
 		{scripts, "command: [/run.sh], volumeMounts: [{name: v, mountPath: /run.sh, subPath: run}]", "cannot run /run.sh"},
 		{scripts, "command: [/v2/run]" + inV, ""},

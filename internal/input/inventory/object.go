@@ -29,7 +29,8 @@ type Object struct {
 	// Provides is the object that pods can refer to once this object exists. It is the object
 	// itself, or the Secret that an operator makes from it. It is zero for other kinds.
 	Provides Reference
-	// Keys holds the keys of a Secret or ConfigMap, without their values.
+	// Keys holds the keys of a Secret or ConfigMap, without their values. It is empty if a controller
+	// adds keys.
 	Keys []string
 	// AddsKeysTo is the existing Secret into which an ExternalSecret merges its keys.
 	AddsKeysTo Reference
@@ -160,6 +161,9 @@ func (o *Object) readSpec(n *document.Node) {
 		o.Provides = Reference{Kind: o.Kind, Name: o.Name}
 	case "Secret", "ConfigMap":
 		o.Provides = Reference{Kind: o.Kind, Name: o.Name}
+		if isFilledByController(n) {
+			return
+		}
 		for _, f := range slices.Concat(child(n, "data").Fields, child(n, "stringData").Fields, child(n, "binaryData").Fields) {
 			o.Keys = append(o.Keys, f.Name)
 		}
@@ -184,6 +188,19 @@ func (o *Object) readSpec(n *document.Node) {
 	case "apps/Deployment", "apps/StatefulSet", "apps/DaemonSet":
 		o.Pods = podsOf(spec)
 	}
+}
+
+// fillingAnnotation matches the annotations that ask a controller to add keys to a Secret or ConfigMap.
+var fillingAnnotation = regexp.MustCompile(`/(autogenerate|replicate-from|reflects|inject-cabundle|service-account\.name)$`)
+
+// isFilledByController reports whether a controller adds keys to the Secret or ConfigMap n.
+func isFilledByController(n *document.Node) bool {
+	for _, f := range child(child(n, "metadata"), "annotations").Fields {
+		if fillingAnnotation.MatchString(f.Name) {
+			return true
+		}
+	}
+	return false
 }
 
 // podsOf summarizes the pod template in the spec of a Deployment, StatefulSet or DaemonSet. It returns nil
