@@ -35,6 +35,9 @@ func TestServiceSelectsJob(t *testing.T) {
 	withPort := func(name string) string { return jobText("", mainWith("ports: [{name: "+name+", containerPort: 80}]")) }
 	checkRule(t, lint.ServiceSelectsJob, []ruleCase{
 		{name: "a port number", input: besideShop(jobText("", app), shopService), want: sends},
+		{name: "a Service in another namespace", input: besideShop(annotatedJob("a, namespace: shop", "", "", app),
+			strings.Replace(shopService, "name: s", "name: s, namespace: other", 1))},
+		{name: "a selector with a label that the pods lack", input: besideShop(jobText("", app), strings.Replace(shopService, "app: shop", "app: shop, tier: web", 1))},
 		{name: "a port name that the pods declare", input: besideShop(withPort("http"), named), want: sends},
 		{name: "a port name that the pods lack", input: besideShop(withPort("metrics"), named)},
 		{name: "headless", input: besideShop(jobText("", app), strings.Replace(shopService, "selector", "clusterIP: None, selector", 1)),
