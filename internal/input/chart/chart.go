@@ -20,6 +20,7 @@ const File = "Chart.yaml"
 
 // A Chart is the result of rendering one chart.
 type Chart struct {
+	// Folder holds the chart's Chart.yaml.
 	Folder string
 	// Templates holds the templates that have output, in Helm's order.
 	Templates []*Template
@@ -31,8 +32,10 @@ type Chart struct {
 
 // An Omission is a chart or an object that Helm did not render.
 type Omission struct {
-	File  string
-	Line  int
+	// File and Line point to the hook in a template, or else to the start of Chart.yaml.
+	File string
+	Line int
+	// Cause is a sentence for the user, with Helm's message if there is one.
 	Cause string
 }
 
@@ -41,7 +44,8 @@ type Template struct {
 	// File is the template's path. For a packed subchart, it is the path after unpacking.
 	File string
 	// Chart is the folder of the outermost chart.
-	Chart  string
+	Chart string
+	// Output holds the rendered manifests, each with its Source comment.
 	Output []byte
 
 	sections []block // the template's own text, split into documents
