@@ -90,7 +90,7 @@ func TestWhatifFinds(t *testing.T) {
 		{payJob(""), "--only drain,lose-node", "overlap *\nlose-node    a node is lost for 10m       does its work twice\n* Only if a container ignores SIGTERM.\n"},
 		{payJob(""), "--only cron-down", "not tried: it needs a CronJob\n"},
 		{payCronJob("", ""), "--only no-room", "completes 5m later; pods overlap\n"},
-		{podWith(payJob(""), "nodeName: a"), "--only oom", "It completes despite the failure oom."},
+		{podWith(payJob(""), "nodeName: a"), "--only oom", "It completes despite an OOM kill."},
 		{podWith(payJob("activeDeadlineSeconds: 30, "), "initContainers: [{name: proxy, image: x, restartPolicy: Always}]"), "--only slow-sidecar", "fails: DeadlineExceeded"},
 		{onFailure(strings.Replace(payJob(""), "image: x}", "image: x}, {name: other, image: x}", 1)), "--only dependency", "spec.backoffLimit: 16"},
 		{payJob(""), "--case drain@30s", "At 30s, a node is drained (pod pay-"},

@@ -321,26 +321,10 @@ func closingParagraph(r *whatif.Report) string {
 		return "No failure was tried, because it does not complete even without one.\n" + caveatsOf(r)
 	}
 	text := ""
-	always, shortOnly := r.Survived()
-	if len(always) > 0 {
-		text += "It completes despite " + failuresPhrase(always) + ".\n"
-	}
-	if len(shortOnly) > 0 {
-		text += fmt.Sprintf("It completes despite %s with a run time of %s, but not with %s.\n", failuresPhrase(shortOnly),
-			whatif.Seconds(r.RunTime.ShortSeconds), whatif.Seconds(r.RunTime.LongSeconds))
-	}
 	for _, remark := range r.Remarks() {
 		text += remark + "\n"
 	}
 	return text + unavoidableHarm(r) + caveatsOf(r)
-}
-
-// failuresPhrase names the failures in words that can follow "despite".
-func failuresPhrase(names []string) string {
-	if len(names) == 1 {
-		return "the failure " + names[0]
-	}
-	return "any one of the failures " + legible.List(names)
 }
 
 // unavoidableHarm returns a line for each kind of harm that occurs in the reports and that no manifest can
@@ -362,9 +346,12 @@ func unavoidableHarm(reports ...*whatif.Report) string {
 	return text
 }
 
-// exampleCase returns a value for --case to show as an example. The value selects the worst case of the
-// first failure that was tried. If no failure was tried, it selects the run without any failure.
+// exampleCase returns a value for --case to show as an example. The value selects the case that shows the
+// first piece of advice, or else the worst case of the first failure that was tried, or else the run without any failure.
 func exampleCase(r *whatif.Report) string {
+	if i := slices.IndexFunc(r.Weaknesses, isGeneralAdvice); i >= 0 {
+		return r.Weaknesses[i].Case
+	}
 	for _, f := range r.Failures {
 		if f.Worst == "" { // the failure was not tried
 			continue

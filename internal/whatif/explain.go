@@ -23,6 +23,11 @@ import (
 func (r *Report) explain(w Weakness) (path, text string) {
 	s := r.subject
 	causes := r.describeFailures(w.Failures)
+	ignoreNote := ""
+	if code := r.ignoredExitCode(w.Kind); code != "" {
+		causes = strings.Replace(causes, r.describeFailure("fail-always"), "a container always exits with code "+code, 1)
+		ignoreNote = " An Ignore rule of podFailurePolicy matches exit code " + code + ", so those failures use up no retries."
+	}
 	deadlinePath := s.specPath("activeDeadlineSeconds")
 	limitName, limit := s.retryLimit()
 	neverEnds, endsInNoWay := "never ends", "neither completes nor fails"
@@ -88,10 +93,28 @@ func (r *Report) explain(w Weakness) (path, text string) {
 		text = fmt.Sprintf("If %s, the replacement starts at once, because podReplacementPolicy is not Failed. "+
 			"A container that does not exit on SIGTERM may still finish, and the work is then done twice.", causes)
 	case SeveralFailures:
-		several := r.Failure(severalFailures)
-		text = fmt.Sprintf("After %s, the result is: %s.", several.Text, several.Summary)
+		c := r.casesOf(SeveralFailures)[0]
+		text = fmt.Sprintf("If %s, the result is: %s.", strings.Join(legible.Each(c.Failures, r.describeFailure), " and then "), c.Summary)
 	}
-	return path, text + r.ProbeNote(w)
+	return path, text + ignoreNote + r.ProbeNote(w)
+}
+
+// ignoredExitCode returns the exit code with which the failure fail-always shows a kind of weakness, if it does so
+// only with a code that an Ignore rule matches. Otherwise it returns "".
+func (r *Report) ignoredExitCode(kind Kind) string {
+	code := ""
+	for _, c := range r.casesOf(kind) {
+		if !slices.Equal(c.Failures, []string{"fail-always"}) {
+			continue
+		}
+		_, rest, hasCode := strings.Cut(c.Case, ":exit=")
+		if !hasCode {
+			return ""
+		}
+		ofCase, _, _ := strings.Cut(rest, "+")
+		code = cmp.Or(code, ofCase)
+	}
+	return code
 }
 
 // ProbeNote returns a sentence with a leading space if a liveness probe may end a hang that shows the weakness.
@@ -105,11 +128,39 @@ func (r *Report) ProbeNote(w Weakness) string {
 	return ""
 }
 
-// Remarks returns sentences about what it costs the Job to complete despite a failure.
+// transientNouns names each transient failure in words that can follow "despite".
+var transientNouns = map[string]string{
+	"fail":         "a failed container",
+	"oom":          "an OOM kill",
+	"pull":         "slow image pulls",
+	"no-room":      "a briefly full cluster",
+	"drain":        "a drain",
+	"evict":        "an eviction",
+	"preempt":      "a reclaimed spot node",
+	"delete":       "a deleted pod",
+	"lose-node":    "a briefly lost node",
+	"suspend":      "a suspension",
+	"restart":      "a controller restart",
+	"cron-down":    "a CronJob controller outage",
+	"dependency":   "a late dependency",
+	"slow-sidecar": "a sidecar that is slow to stop",
+}
+
+// Remarks returns sentences about the failures despite which the Job completes, and about what that costs.
 func (r *Report) Remarks() []string {
 	const longEnoughToMatter = 10 * time.Minute
+	inWords := func(names []string) string {
+		return joinWithOr(legible.Each(names, func(name string) string { return transientNouns[name] }))
+	}
 	var remarks []string
-	always, shortOnly := r.Survived()
+	always, shortOnly := r.survived()
+	if len(always) > 0 {
+		remarks = append(remarks, "It completes despite "+inWords(always)+".")
+	}
+	if len(shortOnly) > 0 {
+		remarks = append(remarks, fmt.Sprintf("With a run time of %s, but not with %s, it completes despite %s.",
+			Seconds(r.RunTime.ShortSeconds), Seconds(r.RunTime.LongSeconds), inWords(shortOnly)))
+	}
 	survived := slices.Concat(always, shortOnly)
 	restartsPod := func(name string) bool {
 		return slices.Contains([]string{"fail", "oom", "drain", "evict", "preempt", "delete", "lose-node", "suspend"}, name)
@@ -126,10 +177,13 @@ func (r *Report) Remarks() []string {
 
 // deadlineClause returns the end of a sentence that says why a Job never ends.
 func (s *Subject) deadlineClause() string {
-	if s.spec.ActiveDeadlineSeconds == nil {
-		return "because it has no activeDeadlineSeconds"
+	switch {
+	case s.spec.ActiveDeadlineSeconds != nil:
+		return "despite its activeDeadlineSeconds"
+	case s.spec.Template.Spec.ActiveDeadlineSeconds != nil:
+		return "because activeDeadlineSeconds is set only in the pod template, where it limits each pod's time on a node"
 	}
-	return "despite its activeDeadlineSeconds"
+	return "because it has no activeDeadlineSeconds"
 }
 
 // limitNote returns a sentence with a leading space that says why a retry limit above 0 may not survive one

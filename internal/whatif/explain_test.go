@@ -45,6 +45,11 @@ func TestTextOfAWeakness(t *testing.T) {
 			"If a container hangs, the Job neither completes nor fails, despite its activeDeadlineSeconds.",
 		},
 		{
+			"stuck despite a pod deadline", undescribed(withPodDeadline(pay, 90)), caseOf("no-room-ever@0s", explore.NeverEnds), "spec.activeDeadlineSeconds",
+			"If no node ever has room, the Job neither completes nor fails, because activeDeadlineSeconds is set only in the pod template, " +
+				"where it limits each pod's time on a node.",
+		},
+		{
 			"few retries", undescribed(pay.WithBackoffLimit(0)), failing("oom@1s", outOfRetries), "spec.backoffLimit",
 			"backoffLimit is 0, so the Job can fail if a container is OOM-killed.",
 		},
@@ -102,7 +107,7 @@ func TestTextOfAWeakness(t *testing.T) {
 			"If a pod is deleted, the replacement starts at once, because podReplacementPolicy is not Failed. " +
 				"A container that does not exit on SIGTERM may still finish, and the work is then done twice.",
 		},
-		{"several failures", plain, failing("oom@1s+drain@2s", outOfRetries), "", "After oom, then drain, the result is: fails: BackoffLimitExceeded."},
+		{"several failures", plain, failing("oom@1s+drain@2s", outOfRetries), "", "If a container is OOM-killed and then a node is drained, the result is: fails: BackoffLimitExceeded."},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := reportOf(c.in, c.shownBy)
@@ -172,5 +177,25 @@ func TestTheBudgetThatBlocksADrain(t *testing.T) {
 			in.Config.Policies = []policy.Object{new(policy.PriorityClass), elsewhere, budgetFor("wiki", nil), budgetFor("shop", c.minAvailable)}
 			assert.Equal(t, c.want, in.Subject().explainBudget())
 		})
+	}
+}
+
+func TestTheTextNamesAnIgnoredExitCode(t *testing.T) {
+	stuck := func(name string) *Case { return caseOf(name, explore.Unknown) }
+	textOf := func(cases ...*Case) string {
+		r := reportWith(cases...)
+		r.findWeaknesses()
+		return r.Weakness(NoDeadline).Text
+	}
+	assert.Equal(t, "If a container always exits with code 75, the Job neither completes nor fails, because it has no activeDeadlineSeconds. "+
+		"An Ignore rule of podFailurePolicy matches exit code 75, so those failures use up no retries.",
+		textOf(failing("fail-always@0s", job.ReasonBackoffLimitExceeded), stuck("fail-always@0s:exit=75+shortest-gap")))
+	assert.NotContains(t, textOf(stuck("fail-always@0s:exit=75"), stuck("fail-always@0s")), "75", "any exit code makes it stuck")
+}
+
+func TestRemarksNameFailuresInWords(t *testing.T) {
+	assert.Equal(t, []string{"It completes despite a failed container or a drain."}, reportWith(caseOf("fail@1s"), caseOf("drain@1s")).Remarks())
+	for _, name := range transient {
+		assert.NotEmpty(t, transientNouns[name], name)
 	}
 }

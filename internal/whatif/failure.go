@@ -165,11 +165,11 @@ func (r *Report) isWorseThanItsParts(c *Case) bool {
 	return true
 }
 
-// Survived returns the names of the transient failures despite which the Job completes. If the Job's run
+// survived returns the names of the transient failures despite which the Job completes. If the Job's run
 // time is unknown, whatif tries a short and a long guess. The first result lists the failures that the
 // Job survives at every run time that was tried. The second result lists the failures that it survives
 // only with the short guess.
-func (r *Report) Survived() (always, shortOnly []string) {
+func (r *Report) survived() (always, shortOnly []string) {
 	for _, f := range r.Failures {
 		if !f.isSurvived() {
 			continue

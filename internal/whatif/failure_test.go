@@ -177,7 +177,7 @@ func TestSurvived(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			c.short.withLongRunTime = c.long
-			always, shortOnly := c.short.Survived()
+			always, shortOnly := c.short.survived()
 			assert.Equal(t, c.always, always)
 			assert.Equal(t, c.shortOnly, shortOnly)
 		})

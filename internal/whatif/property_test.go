@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -86,4 +87,38 @@ func TestAJobThatMeetsCompletesSurvivesAFailureAtAnyTime(t *testing.T) {
 	t.Logf("%d of %d Jobs passed, and survived %d failures", passed, propertySample(), tried)
 	assert.GreaterOrEqual(t, 3*passed, int(propertySample()))
 	assert.Greater(t, tried, passed*triesPerJob/2)
+}
+
+func TestAllProposalsTogetherRemoveTheWeaknessesAndPassLint(t *testing.T) {
+	removable := []Kind{FewRetries, TightDeadline, BlocksLaterRuns}
+	search := explore.Search{Disruptions: explore.All()}
+	found := map[Kind]int{}
+	for seed := range propertySample() {
+		in := randomFixedJob(seed).Input
+		in.Extra = explore.Extra()
+		r, err := in.Explore(t.Context(), search, nil)
+		require.NoError(t, err)
+		require.NoError(t, r.Assess(t.Context()))
+		require.NoError(t, r.Propose(t.Context()))
+		if len(r.Proposals) == 0 && !slices.ContainsFunc(removable, r.hasWeakness) {
+			continue
+		}
+		changes := changesOf(r.Proposals)
+		hasLintError, err := r.causesLintError(t.Context(), r.Proposals)
+		require.NoError(t, err)
+		assert.False(t, hasLintError, "seed %d, after %q", seed, changes)
+
+		after, err := in.exploreWith(t.Context(), search, r.Proposals)
+		require.NoError(t, err)
+		require.NotNil(t, after, "seed %d: %q make the manifest invalid", seed, changes)
+		require.NoError(t, after.Assess(t.Context()))
+		for _, kind := range removable {
+			assert.Nil(t, after.Weakness(kind), "seed %d, after %q", seed, changes)
+			if r.hasWeakness(kind) {
+				found[kind]++
+			}
+		}
+	}
+	t.Logf("%d Jobs had these weaknesses before the proposals: %v", propertySample(), found)
+	assert.NotEmpty(t, found)
 }

@@ -124,7 +124,7 @@ func (r *Report) remedies(w Weakness) ([]candidate, []Advice) {
 	case Replaced, RunsOverlap:
 		return r.forbidRemedy()
 	case SkipsRuns:
-		if w.Case == noFailure {
+		if SearchCase(w.Case) == noFailure {
 			return nil, []Advice{widenSchedule}
 		}
 		return []candidate{{path: w.Field, value: fmt.Sprint(proposedStartingDeadline), cost: "A run may start up to 15m late."}}, nil

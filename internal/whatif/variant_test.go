@@ -99,3 +99,15 @@ func TestAnAssumedInitContainerDoesNotHideAnOutage(t *testing.T) {
 		})
 	}
 }
+
+func TestRunsLostAtTheShortestGapGetAdvice(t *testing.T) {
+	uneven := cronjob.New("pay", "0 0,1,2 * * *", pay).WithConcurrencyPolicy(cronjob.ForbidConcurrent)
+	in := taking(uneven, 150*time.Minute)
+	in.Config.Start = sim.DefaultStart.Add(90 * time.Minute) // the first run has 22h until the next
+	r := assessed(t, in, "restart")
+	require.NoError(t, r.Propose(t.Context()))
+	w := r.Weakness(SkipsRuns)
+	require.NotNil(t, w)
+	assert.Equal(t, "none+shortest-gap", w.Case)
+	assert.Equal(t, []string{widenSchedule.Change}, w.Changes)
+}
