@@ -103,3 +103,82 @@ func TestASyncOrphansBeforeItAdopts(t *testing.T) {
 	require.NoError(t, c.RunFor(time.Second))
 	assert.Equal(t, []string{own.Name, "stray"}, patched)
 }
+
+// A Job with a generated selector takes a pod back that it has let go of.
+func TestAPodIsAdoptedWhenItsLabelsMatchAgain(t *testing.T) {
+	c := newCluster(t, sim.Config{Workload: workload.Outcome{After: time.Minute}}, task("x"))
+	relabel := func(uid string) func(*sim.Cluster) error {
+		return func(c *sim.Cluster) error {
+			return c.Update("Pod", "default", c.Pods("")[0].Name, func(o jobsim.Object) {
+				o.GetObjectMeta().Labels[job.ControllerUIDLabel] = uid
+			})
+		}
+	}
+	c.At(10*time.Second, relabel("elsewhere"))
+	require.NoError(t, c.RunFor(20*time.Second))
+	require.Len(t, c.Pods(""), 2, "the Job has replaced the pod")
+	assert.Nil(t, c.Pods("")[0].ControllerOf())
+	assert.Empty(t, c.Pods("")[0].Finalizers)
+	c.At(c.Elapsed(), relabel(string(c.Job("default", "x").UID)))
+	require.NoError(t, c.RunFor(2*time.Second))
+	adopted := c.Pods("")[0]
+	require.NotNil(t, adopted.ControllerOf())
+	assert.Equal(t, "x", adopted.ControllerOf().Name)
+	assert.Contains(t, adopted.Finalizers, job.TrackingFinalizer)
+	assert.Len(t, c.Pods(""), 1, "the younger of the two was surplus")
+}
+
+// A user may create a pod that says it is a Job's: the Job counts it.
+func TestAPodThatNamesItsControllerIsCounted(t *testing.T) {
+	c := newCluster(t, sim.Config{}, task("x", parallel(2, 1)))
+	j := c.Job("default", "x")
+	require.NoError(t, c.Create(barePod("mine", func(p *pod.Pod) {
+		p.Labels = j.Spec.Template.Labels
+		p.OwnerReferences = []jobsim.OwnerReference{j.ControllerReference()}
+		p.Finalizers = []string{job.TrackingFinalizer}
+	})))
+	require.NoError(t, c.Run())
+	assert.Empty(t, c.Pod("default", "mine").Finalizers)
+	assert.Equal(t, int32(2), c.Job("default", "x").Status.Succeeded)
+	assert.Len(t, c.Pods(""), 2)
+}
+
+// A Job adopts a pod that names it as an owner, but not as its controller: the
+// reference becomes that of a controller, and there is one (upstream: the patch
+// merge key of ownerReferences is uid).
+func TestAnAdoptionReplacesTheReference(t *testing.T) {
+	c := newCluster(t, sim.Config{}, task("x", manualSelector))
+	ref := c.Job("default", "x").ControllerReference()
+	mere := ref
+	mere.Controller, mere.BlockOwnerDeletion = nil, nil
+	require.NoError(t, c.Create(barePod("bare", labelled, func(p *pod.Pod) { p.OwnerReferences = []jobsim.OwnerReference{mere} })))
+	require.NoError(t, c.Run())
+	assert.Equal(t, []jobsim.OwnerReference{ref}, c.Pod("default", "bare").OwnerReferences)
+}
+
+// What an adoption adds to a pod comes before what the pod has already (upstream:
+// mergeSortedSlice of strategicpatch).
+func TestAnAdoptionAddsInFront(t *testing.T) {
+	const hold = "example.com/hold"
+	gadget := jobsim.OwnerReference{APIVersion: "example.com/v1", Kind: "Gadget", Name: "g", UID: "1"}
+	c := newCluster(t, sim.Config{}, task("x", manualSelector), barePod("bare", labelled, func(p *pod.Pod) {
+		p.Finalizers, p.OwnerReferences = []string{hold}, []jobsim.OwnerReference{gadget}
+	}))
+	require.NoError(t, c.RunFor(2*time.Second))
+	p := c.Pod("default", "bare")
+	assert.Equal(t, []string{job.TrackingFinalizer, hold}, p.Finalizers)
+	assert.Equal(t, []jobsim.OwnerReference{c.Job("default", "x").ControllerReference(), gadget}, p.OwnerReferences)
+}
+
+// The Job controller takes the tracking finalizer off an orphan, but not off the
+// pod of another controller, of whatever kind (upstream: handleSingleOrphanPod).
+func TestThePodOfAnotherControllerKeepsItsFinalizer(t *testing.T) {
+	gadget := jobsim.OwnerReference{APIVersion: "example.com/v1", Kind: "Gadget", Name: "g", UID: "1", Controller: new(true)}
+	for _, owners := range [][]jobsim.OwnerReference{nil, {gadget}} {
+		c := newCluster(t, sim.Config{}, barePod("x", func(p *pod.Pod) {
+			p.Finalizers, p.OwnerReferences = []string{job.TrackingFinalizer}, owners
+		}))
+		require.NoError(t, c.Run())
+		assert.Equal(t, owners != nil, c.Pod("default", "x").HasFinalizer(job.TrackingFinalizer))
+	}
+}

@@ -114,3 +114,16 @@ func TestAPodOnANodeUnderPressure(t *testing.T) {
 		})
 	}
 }
+
+// A pod of which nothing runs yet can be evicted: its Job counts it as failed,
+// and the watchers receive each change.
+func TestEvictionOfAPendingPod(t *testing.T) {
+	c := newCluster(t, sim.Config{Workload: workload.Outcome{ConfigError: "no"}})
+	a := newAudit(c)
+	require.NoError(t, c.Create(task("x", func(j *job.Job) { j.Spec.BackoffLimit = new(int32(0)) })))
+	c.At(5*time.Second, func(c *sim.Cluster) error { return c.EvictPod("default", c.Pods("")[0].Name, "memory") })
+	require.NoError(t, c.RunFor(time.Minute))
+	assert.True(t, c.Job("default", "x").Status.IsTrue(job.Failed))
+	a.finish(c)
+	assert.Empty(t, a.broken)
+}

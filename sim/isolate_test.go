@@ -177,3 +177,18 @@ func TestAPodThatIsAdoptedAndDeletedAtOnce(t *testing.T) {
 		})
 	}
 }
+
+// What a caller has put into a Job, and what it keeps of one, is not the store's.
+func TestTheStoreSharesNothing(t *testing.T) {
+	c := newCluster(t, sim.Config{}, task("x", parallel(4, 1)))
+	n := int32(2)
+	require.NoError(t, c.UpdateJob("default", "x", func(j *job.Job) { j.Spec.Parallelism = &n }))
+	n = 7
+	require.NoError(t, c.RunFor(time.Second))
+	assert.Equal(t, int32(2), *c.Job("default", "x").Spec.Parallelism)
+	assert.Len(t, c.Pods(""), 2)
+
+	why := c.WhyJob("default", "x")
+	why[0].Reasons[0].Text = "changed"
+	assert.NotEqual(t, "changed", c.WhyJob("default", "x")[0].Reasons[0].Text)
+}

@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"context"
 	"errors"
 	"runtime"
 	"strings"
@@ -8,12 +9,16 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/benbjohnson/clock"
+	"github.com/google/go-cmp/cmp"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kubectl"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // TestFollowInABubble: code under test sleeps, and the cluster keeps step with it.
@@ -219,4 +224,204 @@ func TestSleepBetweenCallsOfDo(t *testing.T) {
 			return nil
 		}))
 	})
+}
+
+// What Follow cannot follow, and the zero Live, return errors.
+func TestLiveOfNothing(t *testing.T) {
+	var noClock *clock.Mock
+	c := newCluster(t, sim.Config{})
+	for want, live := range map[string]*sim.Live{
+		"sim: Follow: the clock is nil":                         sim.Follow(c, nil),
+		"sim: Follow: the clock is nil ":                        sim.Follow(c, noClock),
+		"sim: Follow: the cluster is nil":                       sim.Follow(nil, clock.NewMock()),
+		"sim: the zero Cluster is of no use: make one with New": sim.Follow(&sim.Cluster{}, clock.NewMock()),
+		"sim: the zero Live is of no use: make one with Follow": {},
+	} {
+		want = strings.TrimSpace(want)
+		assert.EqualError(t, live.Do(func(*sim.Cluster) error { return nil }), want)
+		assert.EqualError(t, live.Wait(t.Context(), func(*sim.Cluster) bool { return false }), want)
+		live.Stop()
+	}
+	live := sim.Follow(c, clock.NewMock())
+	defer live.Stop()
+	require.EqualError(t, live.Do(nil), "sim: Live.Do: the function is nil")
+	require.EqualError(t, live.Do((*sim.Cluster).Run), "sim: a run is under way: neither a function that it calls nor another goroutine may run the cluster")
+	require.EqualError(t, live.Wait(t.Context(), nil), "sim: Live.Wait: the condition is nil")
+}
+
+// What a function of Do has changed is seen by those that wait, also where no
+// task follows from it.
+func TestLiveWaitSeesWhatDoChanged(t *testing.T) {
+	c := newCluster(t, sim.Config{}, barePod("p", func(p *pod.Pod) { p.Spec.NodeName = "elsewhere" }))
+	c.At(time.Hour, func(*sim.Cluster) error { return nil })
+	live := sim.Follow(c, clock.NewMock())
+	defer live.Stop()
+	gone, looked := make(chan error), make(chan bool, 100)
+	go func() {
+		gone <- live.Wait(t.Context(), func(c *sim.Cluster) bool {
+			looked <- true
+			return c.Pod("default", "p") == nil
+		})
+	}()
+	<-looked
+	require.NoError(t, live.Do(func(c *sim.Cluster) error { return c.DeletePod("default", "p", new(int64)) }))
+	require.NoError(t, <-gone)
+}
+
+func TestLiveWaits(t *testing.T) {
+	never := func(*sim.Cluster) bool { return false }
+	mock := clock.NewMock()
+
+	c := newCluster(t, sim.Config{}, task("x"))
+	live := sim.Follow(c, mock)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	require.ErrorIs(t, live.Wait(ctx, never), context.Canceled)
+	require.NoError(t, live.Wait(ctx, func(*sim.Cluster) bool { return true }), "it looks first")
+	go live.Stop()
+	require.ErrorIs(t, live.Wait(t.Context(), never), sim.ErrStopped)
+	require.ErrorIs(t, live.Do(func(*sim.Cluster) error { return nil }), sim.ErrStopped)
+	live.Stop()
+
+	live = sim.Follow(newCluster(t, sim.Config{}), mock)
+	defer live.Stop()
+	var idle *sim.IdleError
+	require.ErrorAs(t, live.Wait(t.Context(), never), &idle, "nothing is left to happen")
+}
+
+// The second catch-up of Do is what f has caused.
+func TestLiveDoReturnsWhatItCauses(t *testing.T) {
+	live := sim.Follow(newCluster(t, sim.Config{}), clock.NewMock())
+	broken := errors.New("broken")
+	require.ErrorIs(t, live.Do(func(c *sim.Cluster) error {
+		c.At(0, func(*sim.Cluster) error { return broken })
+		return nil
+	}), broken)
+	require.ErrorIs(t, live.Do(func(*sim.Cluster) error { return nil }), broken)
+	live.Stop()
+}
+
+// What is due already is not asked of the clock: a clock.Mock that is moved at
+// the same time may block for ever in After(0).
+func TestLiveDoesNotWaitForWhatIsDue(t *testing.T) {
+	c := newCluster(t, sim.Config{Workload: workload.Sequence(workload.Fail(), workload.Fail(), workload.Succeed())}, task("x"))
+	h := &hasty{now: sim.DefaultStart}
+	live := sim.Follow(c, h)
+	require.NoError(t, live.Wait(t.Context(), sim.JobFinished("default", "x")))
+	live.Stop()
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	require.NotEmpty(t, h.asked)
+	for _, d := range h.asked {
+		assert.Positive(t, d)
+	}
+}
+
+// Under a clock that is the goroutine of the Live: the drive ends, and nothing waits for it.
+func TestAFunctionThatEndsTheGoroutineOfALive(t *testing.T) {
+	for want, cfg := range map[string]sim.Config{
+		"a Workload: pod default/pi-": {Workload: workload.Func(func(workload.Attempt) (o workload.Outcome) { runtime.Goexit(); return o })},
+		"a function of At has not":    {},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			cfg.Latency.Schedule = time.Second
+			c := newCluster(t, cfg, task("pi"))
+			c.At(time.Minute, func(*sim.Cluster) error { runtime.Goexit(); return nil })
+			live := sim.Follow(c, sim.RealClock{})
+			<-live.Done()
+			assert.ErrorContains(t, live.Do(func(*sim.Cluster) error { return nil }), want)
+		})
+	}
+}
+
+// A cluster is driven by one clock, and by nothing else meanwhile.
+func TestAClusterIsFollowedOnce(t *testing.T) {
+	c, err := sim.New(sim.Config{})
+	require.NoError(t, err)
+	mock := clock.NewMock()
+	first := sim.Follow(c, mock)
+	nothing := func(*sim.Cluster) error { return nil }
+	const refused = "sim: a clock drives the cluster: use Live.Do and Live.Wait, or Live.Stop first"
+	assert.EqualError(t, sim.Follow(c, mock).Do(nothing), refused)
+	assert.EqualError(t, c.RunFor(time.Second), refused)
+	assert.NoError(t, first.Do(nothing))
+	first.Stop()
+	assert.NoError(t, c.RunFor(time.Second))
+	again := sim.Follow(c, mock)
+	defer again.Stop()
+	assert.NoError(t, again.Do(nothing))
+}
+
+// A function of Do that calls Do would wait for itself for ever.
+func TestDoInDo(t *testing.T) {
+	c, err := sim.New(sim.Config{})
+	require.NoError(t, err)
+	l := sim.Follow(c, clock.NewMock())
+	defer l.Stop()
+	const refused = "sim: Live: a function that Do, Wait or the cluster calls must use the cluster that it is given"
+	called := false
+	require.NoError(t, l.Do(func(c *sim.Cluster) error {
+		assert.EqualError(t, l.Do(func(*sim.Cluster) error { return nil }), refused)
+		c.At(0, func(*sim.Cluster) error {
+			assert.EqualError(t, l.Do(func(*sim.Cluster) error { return nil }), refused)
+			called = true
+			return nil
+		})
+		return nil
+	}))
+	assert.True(t, called)
+	require.NoError(t, l.Wait(context.Background(), func(*sim.Cluster) bool {
+		assert.EqualError(t, l.Wait(context.Background(), func(*sim.Cluster) bool { return true }), refused)
+		return true
+	}))
+}
+
+// A cluster that a clock drives has the same revisions as one that runs by
+// itself, however the clock moves.
+func TestClockDrivesTheSameStory(t *testing.T) {
+	alone, want := eventful(t, 3)
+	require.NoError(t, alone.Run())
+
+	for name, steps := range map[string]time.Duration{"small steps": 700 * time.Millisecond, "long strides": 95 * time.Second} {
+		t.Run(name, func(t *testing.T) {
+			c, got := eventful(t, 3)
+			mock := clock.NewMock()
+			live := sim.Follow(c, mock)
+			defer live.Stop()
+			settled := false
+			for !settled {
+				mock.Add(steps)
+				require.NoError(t, live.Do(func(c *sim.Cluster) error {
+					settled = c.Settled()
+					return nil
+				}))
+			}
+			require.NoError(t, live.Do(func(*sim.Cluster) error {
+				assert.Empty(t, cmp.Diff(*want, (*got)[:len(*want)]))
+				return nil
+			}))
+		})
+	}
+}
+
+func TestRealTime(t *testing.T) {
+	c := newCluster(t, sim.Config{Workload: workload.After(10*time.Millisecond, workload.Succeed())}, task("quick"))
+	live := sim.Follow(c, clock.New())
+	defer live.Stop()
+	require.NoError(t, live.Wait(t.Context(), sim.JobFinished("default", "quick")))
+	require.NoError(t, live.Do(func(c *sim.Cluster) error {
+		assert.True(t, c.Job("default", "quick").Status.IsTrue(job.Complete))
+		return nil
+	}))
+}
+
+func TestLiveReportsAFailure(t *testing.T) {
+	c := newCluster(t, sim.Config{}, task("x"))
+	broken := errors.New("broken")
+	c.At(time.Second, func(*sim.Cluster) error { return broken })
+	mock := clock.NewMock()
+	live := sim.Follow(c, mock)
+	mock.Add(2 * time.Second)
+	require.ErrorIs(t, live.Wait(t.Context(), func(*sim.Cluster) bool { return false }), broken)
+	live.Stop()
 }

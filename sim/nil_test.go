@@ -3,6 +3,10 @@ package sim_test
 import (
 	"context"
 	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
@@ -64,4 +68,46 @@ func TestNothingPanicsOnNil(t *testing.T) {
 		Handles: []string{"Cluster", "Live"},
 		Given:   []any{context.Background(), sim.RealClock{}, (*job.Job)(nil), new(job.Job), (*pod.Pod)(nil), new(pod.Pod), (*cronjob.CronJob)(nil), new(cronjob.CronJob), (*jobsim.Event)(nil), new(jobsim.Event)},
 	}.Check(t)
+}
+
+func TestTheZeroClusterReturnsErrors(t *testing.T) {
+	for verb, ask := range busy {
+		if verb == "DeletePod" || verb == "EvictPod" {
+			continue // there is no pod to name
+		}
+		var zero sim.Cluster
+		assert.ErrorContains(t, ask(&zero), "make one with New", verb)
+	}
+	var zero sim.Cluster
+	assert.ErrorContains(t, zero.DeletePod("default", "p", nil), "make one with New")
+	assert.ErrorContains(t, zero.EvictPod("default", "p", sim.Memory), "make one with New")
+	assert.Nil(t, zero.Job("default", "x"))
+	assert.Empty(t, zero.Pods(""))
+	assert.Empty(t, zero.Events(""))
+	assert.Empty(t, zero.Unused())
+	assert.Nil(t, zero.PodOf("default", "x", 1))
+	for _, err := range zero.Revisions() {
+		assert.ErrorContains(t, err, "make one with New")
+	}
+}
+
+func TestNilFunctions(t *testing.T) {
+	c := newCluster(t, sim.Config{}, task("x"))
+	require.EqualError(t, c.UpdateNode(sim.DefaultNode, nil), "sim: Update: the function is nil")
+	require.EqualError(t, c.UpdateJob("default", "x", nil), "sim: Update: the function is nil")
+	require.EqualError(t, c.Update("Job", "default", "x", nil), "sim: Update: the function is nil")
+	require.EqualError(t, c.RunUntil(nil), "sim: RunUntil: the condition is nil")
+	c.At(time.Second, nil)
+	require.EqualError(t, c.Run(), "at 1s: the function is nil")
+	var none *haunted
+	_, err := sim.New(sim.Config{Reconciler: none})
+	require.EqualError(t, err, "sim.Config.Reconciler: Invalid value: a nil *sim_test.haunted")
+}
+
+func TestNothingIsNoObject(t *testing.T) {
+	c := newCluster(t, sim.Config{})
+	require.EqualError(t, c.Create((*job.Job)(nil)), "sim: the *job.Job is nil")
+	require.EqualError(t, c.Check((*pod.Pod)(nil)), "sim: the *pod.Pod is nil")
+	require.EqualError(t, c.UpdateStatus((*pod.Pod)(nil)), "sim: the *pod.Pod is nil")
+	require.ErrorContains(t, c.Create(nil), "sim: <nil> is not simulated: want Job or Pod")
 }

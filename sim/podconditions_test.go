@@ -102,3 +102,32 @@ func TestAPolicySeesAConditionThatWasSet(t *testing.T) {
 		assert.Equal(t, failed, c.Job("default", "pi").Status.IsTrue(job.Failed), "status %s", status)
 	}
 }
+
+// What others have set on a pod while its kubelet could not be reached stays
+// when the kubelet reports again.
+func TestAKubeletKeepsConditionsOfOthers(t *testing.T) {
+	p := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: "p"}, Spec: task("x").Spec.Template.Spec}
+	c := newCluster(t, sim.Config{Nodes: sim.Two, Workload: workload.After(100*time.Second, workload.Succeed())}, p)
+	c.At(time.Second, func(c *sim.Cluster) error { return c.LoseNode(sim.DefaultNode) })
+	c.At(400*time.Second, func(c *sim.Cluster) error {
+		require.NotNil(t, c.Pod("default", "p").Status.Condition(pod.DisruptionTarget))
+		return c.RecoverNode(sim.DefaultNode)
+	})
+	var last *pod.Pod
+	c.Watch(func(e sim.WatchEvent) { last = e.Object.(*pod.Pod) })
+	require.NoError(t, c.Run())
+	assert.Equal(t, pod.Succeeded, last.Status.Phase)
+	require.NotNil(t, last.Status.Condition(pod.DisruptionTarget))
+	assert.Equal(t, "DeletionByTaintManager", last.Status.Condition(pod.DisruptionTarget).Reason)
+}
+
+// A condition that the API server refuses is refused in its words (upstream:
+// validatePodConditions).
+func TestAConditionIsChecked(t *testing.T) {
+	c := newCluster(t, sim.Config{}, barePod("x"))
+	before := c.Pod("default", "x")
+	err := c.SetPodCondition("default", "x", pod.Condition{Type: "a b", Status: "Odd", ObservedGeneration: -1})
+	require.ErrorContains(t, err, "* status.conditions[0].observedGeneration: Invalid value: -1: must be a non-negative integer\n* status.conditions[0].Type: Invalid value: \"a b\": name part must consist of")
+	assert.Equal(t, before, c.Pod("default", "x"))
+	require.NoError(t, c.SetPodCondition("default", "x", pod.Condition{Type: "example.com/Odd", Status: "Odd"}))
+}

@@ -1,6 +1,8 @@
 package sim_test
 
 import (
+	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -11,6 +13,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // The pod garbage collector fails a pod once, however often that has changed since the
@@ -39,4 +42,86 @@ func TestThePodGarbageCollectorFailsAPodOnce(t *testing.T) {
 	}
 	require.NoError(t, c.RunFor(30*time.Second))
 	assert.Equal(t, 1, failed)
+}
+
+// Of many pods that have ended the latest stay, and the Job has counted all.
+func TestTerminatedPodGCThreshold(t *testing.T) {
+	for threshold, want := range map[int][]string{3: {"many-00005", "many-00006", "many-00007"}, 0: nil, -1: nil} {
+		c := newCluster(t, sim.Config{TerminatedPodGCThreshold: threshold, NumberedPods: true, Workload: workload.After(15*time.Second, workload.Succeed())},
+			task("many", func(j *job.Job) { j.Spec.Completions, j.Spec.Parallelism = new(int32(7)), new(int32(7)) }))
+		require.NoError(t, c.RunFor(19*time.Second))
+		assert.Len(t, c.Pods(""), 7, "the collector looks every 20 s")
+		require.NoError(t, c.RunFor(time.Second))
+		var left []string
+		for _, p := range c.Pods("") {
+			left = append(left, p.Name)
+		}
+		if want == nil {
+			assert.Len(t, left, 7)
+			continue
+		}
+		assert.Equal(t, want, left)
+		assert.Equal(t, int32(7), c.Job("default", "many").Status.Succeeded)
+	}
+}
+
+// A pod that a finalizer holds is marked, and counts as one of those that are to go. Evicted ones are the first.
+func TestTerminatedPodsThatAreHeldOrEvicted(t *testing.T) {
+	c, err := sim.New(sim.Config{TerminatedPodGCThreshold: 1, Workload: workload.After(15*time.Second, workload.Succeed())})
+	require.NoError(t, err)
+	for _, name := range []string{"held", "old", "evicted", "young"} {
+		require.NoError(t, c.Create(barePod(name, func(p *pod.Pod) {
+			p.Spec.RestartPolicy = pod.RestartNever
+			if name == "held" {
+				p.Finalizers = []string{holdFinalizer}
+			}
+		})))
+	}
+	require.NoError(t, c.RunFor(time.Second))
+	require.NoError(t, c.EvictPod("default", "evicted", sim.Memory))
+	require.NoError(t, c.RunFor(19*time.Second))
+	assert.Nil(t, c.Pod("default", "evicted"))
+	assert.Nil(t, c.Pod("default", "old"))
+	assert.NotNil(t, c.Pod("default", "young"))
+	assert.NotNil(t, c.Pod("default", "held").DeletionTimestamp)
+}
+
+// Pods that were created in the same second go by their names, also when there are so many that they are put away as records.
+func TestTerminatedPodsOfOneSecondGoByName(t *testing.T) {
+	const all, kept = 200, 10
+	c, err := sim.New(sim.Config{TerminatedPodGCThreshold: kept, Workload: workload.After(time.Second, workload.Succeed())})
+	require.NoError(t, err)
+	for i := range all {
+		require.NoError(t, c.Create(barePod(fmt.Sprintf("pod-%03d", all-1-i))))
+		if i == all/2-1 {
+			require.NoError(t, c.RunFor(time.Second))
+		}
+	}
+	require.NoError(t, c.RunFor(20*time.Second))
+	var left []string
+	for _, p := range c.Pods("") {
+		left = append(left, p.Name)
+	}
+	slices.Sort(left)
+	assert.Equal(t, []string{"pod-090", "pod-091", "pod-092", "pod-093", "pod-094", "pod-095", "pod-096", "pod-097", "pod-098", "pod-099"}, left)
+}
+
+// A check applies the threshold before it deletes the pods of a missing node, so those pods still
+// count toward the threshold (upstream: PodGCController.gc).
+func TestThresholdIsAppliedBeforePodsOfMissingNodesGo(t *testing.T) {
+	c, err := sim.New(sim.Config{TerminatedPodGCThreshold: 1, Nodes: []sim.Node{{Name: "stays"}, {Name: "goes"}}, Workload: workload.Hang()})
+	require.NoError(t, err)
+	for _, node := range []string{"stays", "goes"} {
+		require.NoError(t, c.Create(barePod(node, func(p *pod.Pod) { p.Spec.RestartPolicy, p.Spec.NodeName = pod.RestartNever, node })))
+		require.NoError(t, c.RunFor(time.Second))
+	}
+	require.NoError(t, c.EvictPod("", "goes", sim.Memory))
+	require.NoError(t, c.RunFor(time.Second))
+	require.NoError(t, c.RemoveNode("goes")) // its pod is deleted at 1m
+	require.NoError(t, c.RunFor(47*time.Second))
+	require.NoError(t, c.EvictPod("", "stays", sim.Memory))
+	require.NoError(t, c.RunFor(9*time.Second))
+	require.Len(t, c.Pods(""), 2)
+	require.NoError(t, c.RunFor(time.Second))
+	assert.Empty(t, c.Pods(""), "the older pod exceeded the threshold")
 }

@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -34,4 +35,55 @@ func TestEachObjectWhileTheyAreDeleted(t *testing.T) {
 		}
 	}
 	assert.Equal(t, append(pods[:1:1], pods[190:]...), seen)
+}
+
+func TestPodsByTheirPlaceInTheJob(t *testing.T) {
+	fail := workload.After(time.Second, workload.Fail())
+	for _, test := range []struct {
+		keep    int
+		removed int
+		why     string
+	}{
+		{0, 3, "by default the latest thousand removed pods are kept"},
+		{2, 2, "only the configured number of removed pods is kept"},
+		{-1, 0, "a negative number keeps no removed pods"},
+	} {
+		c := newCluster(t, sim.Config{Workload: workload.Sequence(fail, fail, workload.After(time.Second, workload.Succeed())), KeepRemoved: test.keep}, task("x"))
+		require.NoError(t, c.Run())
+		assert.Equal(t, pod.Failed, c.PodOf("default", "x", 2).Status.Phase)
+		assert.Equal(t, pod.Succeeded, c.PodOf("default", "x", 3).Status.Phase)
+		assert.Nil(t, c.PodOf("default", "x", 4))
+		assert.Nil(t, c.PodOf("default", "y", 1))
+		require.NoError(t, c.DeleteJob("default", "x", jobsim.PropagateBackground))
+		require.NoError(t, c.Run())
+		assert.Empty(t, c.Pods(""))
+		assert.Len(t, c.RemovedPods(""), test.removed, test.why)
+		assert.Equal(t, test.removed > 0, c.PodOf("default", "x", 3) != nil, test.why)
+		assert.Equal(t, test.removed > 2, c.PodOf("default", "x", 1) != nil, test.why)
+	}
+}
+
+func TestUnknownResourcesAndNamespaces(t *testing.T) {
+	c := newCluster(t, sim.Config{}, task("x"))
+	require.EqualError(t, c.EvictPod("default", "x", "memroy"),
+		`sim: EvictPod: Unsupported value: "memroy": supported values: "memory", "ephemeral-storage", "pids"`)
+	require.NoError(t, c.SetPodQuota("", "q", 0), "the empty namespace is the default one")
+	require.NoError(t, c.RunFor(time.Minute))
+	assert.Empty(t, c.Pods(""))
+}
+
+// What a reader does with an object changes nothing in the cluster.
+func TestReadersGetCopies(t *testing.T) {
+	given := task("x")
+	c := newCluster(t, sim.Config{}, given)
+	given.Spec.Template.Spec.Containers[0].Image = "changed"
+	require.NoError(t, c.RunFor(time.Second))
+	p, j := c.Pods("")[0], c.Job("default", "x")
+	p.Labels["job-name"], p.Status.Conditions[0].Reason, j.Spec.Template.Labels["job-name"] = "y", "changed", "y"
+	*j.Status.Ready = 7
+	assert.Equal(t, "x", c.Pods("")[0].Labels["job-name"])
+	assert.Empty(t, c.Pods("")[0].Status.Conditions[0].Reason)
+	assert.Equal(t, "busybox:1", c.Pods("")[0].Spec.Containers[0].Image)
+	assert.Equal(t, "x", c.Job("default", "x").Spec.Template.Labels["job-name"])
+	assert.Equal(t, int32(1), *c.Job("default", "x").Status.Ready)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -40,4 +41,40 @@ func TestJobIsStuck(t *testing.T) {
 		})
 	}
 	assert.False(t, new(sim.Cluster).JobIsStuck("default", "x"))
+}
+
+// JobGoesOn distinguishes a Job that only takes long from one that waits for ever.
+func TestJobGoesOn(t *testing.T) {
+	hang := workload.Hang()
+	for what, test := range map[string]struct {
+		work workload.Workload
+		edit func(*job.Job)
+		want bool
+	}{
+		"runs long":           {work: workload.After(30*time.Hour, workload.Succeed()), want: true},
+		"hangs":               {work: hang},
+		"hangs to a deadline": {work: hang, edit: func(j *job.Job) { j.Spec.ActiveDeadlineSeconds = new(int64(100_000)) }, want: true},
+		"hangs to the deadline of its pod": {work: hang, edit: func(j *job.Job) {
+			j.Spec.Template.Spec.ActiveDeadlineSeconds = new(int64(100_000))
+		}, want: true},
+		"is suspended":    {work: hang, edit: func(j *job.Job) { j.Spec.Suspend = new(true) }},
+		"has no image":    {work: workload.ImageCannotBePulled()},
+		"fits on no node": {work: hang, edit: func(j *job.Job) { j.Spec.Template.Spec.NodeSelector = map[string]string{"a": "b"} }},
+		"fails again and again, which is counted": {work: workload.After(time.Hour, workload.Fail()), edit: func(j *job.Job) {
+			j.Spec.BackoffLimit, j.Spec.Template.Spec.RestartPolicy = new(int32(1000)), pod.RestartOnFailure
+		}, want: true},
+		"is finished": {work: workload.Succeed()},
+	} {
+		t.Run(what, func(t *testing.T) {
+			j := task("x")
+			if test.edit != nil {
+				test.edit(j)
+			}
+			c := newCluster(t, sim.Config{Workload: test.work}, j)
+			require.NoError(t, c.RunFor(24*time.Hour))
+			assert.Equal(t, test.want, c.JobGoesOn("default", "x"))
+			assert.False(t, c.JobGoesOn("default", "none"))
+		})
+	}
+	assert.False(t, new(sim.Cluster).JobGoesOn("default", "x"))
 }

@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -112,4 +113,24 @@ func TestTheKubeletSeesNothingOfAHang(t *testing.T) {
 			assert.Equal(t, before, c.Pods("")[0])
 		})
 	}
+}
+
+func TestOneMorePodChangesNoOtherExitCode(t *testing.T) {
+	exitCodes := func(parallelism int32) []int32 {
+		work := workload.After(time.Second, workload.Chance(0.5, workload.Succeed(), workload.Fail()))
+		c := newCluster(t, sim.Config{Seed: 9, Workload: work}, task("x", parallel(100, parallelism)))
+		require.NoError(t, c.RunFor(2*time.Second))
+		var codes []int32
+		for _, p := range c.Pods("") {
+			codes = append(codes, p.Status.ContainerStatuses[0].State.Terminated.ExitCode)
+		}
+		return codes
+	}
+	assert.Equal(t, exitCodes(20), exitCodes(21)[:20])
+}
+
+func TestUnusedScriptEntries(t *testing.T) {
+	c := newCluster(t, sim.Config{Workload: workload.Sequence(workload.Fail(), workload.Succeed(), workload.Exit(3))}, task("x"))
+	require.NoError(t, c.Run())
+	assert.Equal(t, "sequence entry 3 (exit 3)", strings.Join(c.Unused(), "; "))
 }

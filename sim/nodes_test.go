@@ -146,3 +146,36 @@ func TestLabelsThatEachNodeHas(t *testing.T) {
 		})
 	}
 }
+
+func TestNodeVerbs(t *testing.T) {
+	c := newCluster(t, sim.Config{Nodes: []sim.Node{{Name: "a", Pods: 1}}, Workload: workload.Hang()}, task("x", parallel(3, 3)))
+	on := func() (nodes []string) {
+		require.NoError(t, c.RunFor(time.Second))
+		for _, p := range c.Pods("") {
+			if p.Spec.NodeName != "" {
+				nodes = append(nodes, p.Spec.NodeName)
+			}
+		}
+		return nodes
+	}
+	assert.Equal(t, []string{"a"}, on())
+	require.NoError(t, c.AddNode(sim.Node{Name: "b", Pods: 1, Unschedulable: true}))
+	assert.Equal(t, []string{"a"}, on(), "a node that takes no pods")
+	require.NoError(t, c.Uncordon("b"))
+	assert.Equal(t, []string{"a", "b"}, on())
+	require.NoError(t, c.Cordon("a"))
+	require.NoError(t, c.SetNodePods("a", 0))
+	assert.Equal(t, []string{"a", "b"}, on(), "room on a node that is cordoned")
+	require.NoError(t, c.Uncordon("a"))
+	assert.Equal(t, []string{"a", "b", "a"}, on())
+
+	for name, err := range map[string]error{
+		"SetNodePods": c.SetNodePods("typo", 1), "Cordon": c.Cordon("typo"), "Uncordon": c.Uncordon("typo"),
+		"LoseNode": c.LoseNode("typo"), "RecoverNode": c.RecoverNode("typo"),
+	} {
+		assert.EqualError(t, err, `nodes "typo" not found`, name)
+	}
+	require.EqualError(t, c.AddNode(sim.Node{Name: "a"}), `sim: AddNode[0].Name: Duplicate value: "a"`)
+	require.EqualError(t, c.AddNode(sim.Node{Pods: -1}), "sim: AddNode[0].Name: Required value\nsim: AddNode[0].Pods: Invalid value: -1: must be greater than or equal to 0")
+	require.ErrorContains(t, c.SetNodePods("a", -1), "sim: SetNodePods: Invalid value: -1")
+}

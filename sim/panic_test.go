@@ -1,14 +1,11 @@
 package sim_test
 
 import (
-	"context"
 	"errors"
 	"runtime"
 	"testing"
-	"testing/synctest"
 	"time"
 
-	"github.com/benbjohnson/clock"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -57,90 +54,6 @@ func TestAWorkloadThatEndsItsGoroutine(t *testing.T) {
 	go func() { defer close(ended); _ = c.Run() }()
 	<-ended
 	assert.ErrorContains(t, c.Run(), "it has ended its goroutine")
-}
-
-// Under a clock that is the goroutine of the Live: the drive ends, and nothing waits for it.
-func TestAFunctionThatEndsTheGoroutineOfALive(t *testing.T) {
-	for want, cfg := range map[string]sim.Config{
-		"a Workload: pod default/pi-": {Workload: workload.Func(func(workload.Attempt) (o workload.Outcome) { runtime.Goexit(); return o })},
-		"a function of At has not":    {},
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			cfg.Latency.Schedule = time.Second
-			c := newCluster(t, cfg, task("pi"))
-			c.At(time.Minute, func(*sim.Cluster) error { runtime.Goexit(); return nil })
-			live := sim.Follow(c, sim.RealClock{})
-			<-live.Done()
-			assert.ErrorContains(t, live.Do(func(*sim.Cluster) error { return nil }), want)
-		})
-	}
-}
-
-func TestSettingsThatAreChangedAfterNew(t *testing.T) {
-	period := time.Second
-	c := newCluster(t, sim.Config{Controller: job.Controller{SyncJobBatchPeriod: &period}}, task("pi"))
-	period = time.Hour
-	require.NoError(t, c.Run())
-	assert.Less(t, c.Elapsed(), time.Minute)
-}
-
-// A cluster is driven by one clock, and by nothing else meanwhile.
-func TestAClusterIsFollowedOnce(t *testing.T) {
-	c, err := sim.New(sim.Config{})
-	require.NoError(t, err)
-	mock := clock.NewMock()
-	first := sim.Follow(c, mock)
-	nothing := func(*sim.Cluster) error { return nil }
-	const refused = "sim: a clock drives the cluster: use Live.Do and Live.Wait, or Live.Stop first"
-	assert.EqualError(t, sim.Follow(c, mock).Do(nothing), refused)
-	assert.EqualError(t, c.RunFor(time.Second), refused)
-	assert.NoError(t, first.Do(nothing))
-	first.Stop()
-	assert.NoError(t, c.RunFor(time.Second))
-	again := sim.Follow(c, mock)
-	defer again.Stop()
-	assert.NoError(t, again.Do(nothing))
-}
-
-// A run that begins in another goroutine while one is under way is refused, as one within it is.
-func TestTwoRunsAtATime(t *testing.T) {
-	var c *sim.Cluster
-	const refused = "sim: a run is under way: neither a function that it calls nor another goroutine may run the cluster"
-	work := workload.Func(func(workload.Attempt) workload.Outcome {
-		second := make(chan error)
-		go func() { second <- c.Run() }()
-		assert.EqualError(t, <-second, refused)
-		assert.EqualError(t, c.RunFor(time.Second), refused)
-		return workload.Outcome{}
-	})
-	c, err := sim.New(sim.Config{Workload: work})
-	require.NoError(t, err)
-	require.NoError(t, c.Create(job.New("pi", "perl")))
-	assert.NoError(t, c.Run())
-}
-
-// A function of Do that calls Do would wait for itself for ever.
-func TestDoInDo(t *testing.T) {
-	c, err := sim.New(sim.Config{})
-	require.NoError(t, err)
-	l := sim.Follow(c, clock.NewMock())
-	defer l.Stop()
-	const refused = "sim: Live: a function that Do, Wait or the cluster calls must use the cluster that it is given"
-	called := false
-	require.NoError(t, l.Do(func(c *sim.Cluster) error {
-		assert.EqualError(t, l.Do(func(*sim.Cluster) error { return nil }), refused)
-		c.At(0, func(*sim.Cluster) error {
-			assert.EqualError(t, l.Do(func(*sim.Cluster) error { return nil }), refused)
-			called = true
-			return nil
-		})
-		return nil
-	}))
-	assert.True(t, called)
-	require.NoError(t, l.Wait(context.Background(), func(*sim.Cluster) bool {
-		assert.EqualError(t, l.Wait(context.Background(), func(*sim.Cluster) bool { return true }), refused)
-		return true
-	}))
 }
 
 // planless is a Reconciler that panics: when it plans, or when it settles.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -221,4 +222,33 @@ func TestOwnerIsMatchedByGroupAndKind(t *testing.T) {
 			}
 		})
 	}
+}
+
+// A Job that a controller other than its own also owns keeps its pod when that
+// owner goes (shrunk from TestWhateverHappens, seed 11263960298282815787: the
+// pod was taken for two, and a wanted one deleted).
+func TestASecondOwnerGoes(t *testing.T) {
+	c := newCluster(t, sim.Config{Workload: workload.Hang()}, task("a", parallel(2, 2)), task("c", func(j *job.Job) { j.Spec.Suspend = new(true) }))
+	a, owner := c.Job("default", "a"), c.Job("default", "c").ControllerReference()
+	owner.Controller = nil
+	require.NoError(t, c.Create(barePod("mine", func(p *pod.Pod) {
+		p.Labels, p.OwnerReferences = a.Spec.Template.Labels, []jobsim.OwnerReference{a.ControllerReference(), owner}
+	})))
+	require.NoError(t, c.RunFor(3*time.Second))
+	require.NoError(t, c.DeleteJob("default", "c", jobsim.PropagateBackground))
+	require.NoError(t, c.RunFor(time.Minute))
+	assert.Len(t, c.PodsOf("default", "a"), 2)
+	assert.Equal(t, int32(2), c.Job("default", "a").Status.Active)
+	assert.Empty(t, c.RemovedPods(""))
+	assert.Len(t, c.Pod("default", "mine").OwnerReferences, 1)
+}
+
+// Garbage collection that is still to come keeps a run going.
+func TestRunWaitsForGarbageCollection(t *testing.T) {
+	c := newCluster(t, sim.Config{}, task("x"))
+	require.NoError(t, c.Run())
+	require.NoError(t, c.DeleteJob("default", "x", jobsim.PropagateBackground))
+	assert.False(t, c.Settled())
+	require.NoError(t, c.Run())
+	assert.Empty(t, c.Pods(""))
 }
