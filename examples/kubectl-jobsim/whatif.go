@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"github.com/jobsim/jobsim/internal/cli"
+	"github.com/jobsim/jobsim/internal/cli/whatifcmd"
 )
 
 // policies are the resources that can change what happens to a Job's pods.
@@ -20,7 +20,7 @@ func isWhatif(args []string) bool {
 	// Flags may come before the command, as in "-n db whatif". Parse them, so that "db" is not taken for the command.
 	flags, _ := newFlags(io.Discard)
 	flags.BoolP("help", "h", false, "") // otherwise parsing stops at --help
-	cli.NewLiveWhatif(flags)            // adds the flags of whatif
+	whatifcmd.NewLiveWhatif(flags)      // adds the flags of whatif
 	_ = flags.Parse(args)               // the command reports any error
 	return flags.Arg(0) == "whatif"
 }
@@ -28,7 +28,7 @@ func isWhatif(args []string) bool {
 // whatif runs kubectl jobsim whatif, and returns its exit status.
 func whatif(args []string, stdout, stderr io.Writer) int {
 	flags, cluster := newFlags(stderr)
-	command := cli.NewLiveWhatif(flags)
+	command := whatifcmd.NewLiveWhatif(flags)
 	resource, name, err := parse(flags, "whatif", args)
 	if errors.Is(err, pflag.ErrHelp) {
 		return 0

@@ -1,8 +1,9 @@
-package cli
+package cli_test
 
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"math"
@@ -16,6 +17,10 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/jobsim/jobsim/internal/cli"
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	_ "github.com/jobsim/jobsim/internal/dev/seed"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
@@ -115,7 +120,7 @@ func answerOf(r sim.Result) answer {
 }
 
 func answerOfRun(t require.TestingT, seed uint64) answer {
-	_, stdout, stderr := invoke("run", "in.yaml", "-o", "json", "--seed", fmt.Sprint(seed))
+	_, stdout, stderr := clitest.Invoke("run", "in.yaml", "-o", "json", "--seed", fmt.Sprint(seed))
 	var out struct {
 		Results []struct {
 			Status   job.ConditionType
@@ -130,7 +135,8 @@ func answerOfRun(t require.TestingT, seed uint64) answer {
 }
 
 func answerOfCluster(t require.TestingT, c *sim.Cluster) answer {
-	if err := c.Run(); !isIdle(err) {
+	err := c.Run()
+	if _, isIdle := errors.AsType[*sim.IdleError](err); !isIdle {
 		require.NoError(t, err)
 	}
 	return answerOf(c.Result("default", "pi"))
@@ -138,8 +144,10 @@ func answerOfCluster(t require.TestingT, c *sim.Cluster) answer {
 
 func answerOfSavedStory(t require.TestingT, seed uint64) answer {
 	commands := fmt.Sprintf("seed %d\napply -f in.yaml\nrun\nsave --force pi.story\n", seed)
-	Run(context.Background(), []string{"shell"}, strings.NewReader(commands), io.Discard, io.Discard)
-	s, err := readStory("pi.story", nil)
+	cli.Run(context.Background(), []string{"shell"}, strings.NewReader(commands), io.Discard, io.Discard)
+	text, err := os.ReadFile("pi.story")
+	require.NoError(t, err)
+	s, err := story.Parse("pi.story", text)
 	require.NoError(t, err)
 	var session story.Session
 	played, err := s.Play(context.Background(), &session)
@@ -149,7 +157,7 @@ func answerOfSavedStory(t require.TestingT, seed uint64) answer {
 }
 
 func answerOfSweep(t require.TestingT, seed uint64) answer {
-	_, stdout, stderr := invoke("sweep", "in.yaml", "--runs", "1", "-o", "json", "--seed", fmt.Sprint(seed))
+	_, stdout, stderr := clitest.Invoke("sweep", "in.yaml", "--runs", "1", "-o", "json", "--seed", fmt.Sprint(seed))
 	var out struct {
 		Points []struct {
 			Pods  struct{ Max int }
@@ -198,7 +206,7 @@ func TestCheckersAgreeWithRun(t *testing.T) {
 		text := annotatedJob("name: "+name+annotation, "backoffLimit: 1, activeDeadlineSeconds: 300, ", scripts...) + neighbor
 		require.NoError(rt, os.WriteFile("in.yaml", []byte(text), 0o600))
 
-		_, stdout, stderr := invoke("run", "in.yaml", "--until", "1h", "-o", "json")
+		_, stdout, stderr := clitest.Invoke("run", "in.yaml", "--until", "1h", "-o", "json")
 		var out struct {
 			Results []struct{ Status job.ConditionType }
 		}
@@ -216,10 +224,10 @@ func TestCheckersAgreeWithRun(t *testing.T) {
 		require.NoError(rt, c.RunFor(time.Hour))
 		require.Equal(rt, out.Results[0].Status, c.Result("default", name).Status, "LoadObjects")
 
-		_, report, _ := invoke("whatif", "in.yaml", "--job", name, "--only", "pull")
+		_, report, _ := clitest.Invoke("whatif", "in.yaml", "--job", name, "--only", "pull")
 		require.Equal(rt, completes, strings.Contains(report, "Undisturbed: completes"), report)
 
-		status, findings, _ := invoke("lint", "in.yaml")
+		status, findings, _ := clitest.Invoke("lint", "in.yaml")
 		if completes {
 			require.Zero(rt, status, findings)
 		} else if slices.Contains(scripts, endless) {
@@ -254,7 +262,7 @@ func TestCronAndRunAgreeOnTheJobs(t *testing.T) {
 		in := cronJobInputs.Draw(t, "input")
 		require.NoError(t, os.WriteFile("in.yaml", []byte(in.Text), 0o600))
 		const length = "24m30s"
-		_, stdout, _ := invoke("run", "in.yaml", "--until", length, "-o", "watch", "--seed", fmt.Sprint(in.Seed))
+		_, stdout, _ := clitest.Invoke("run", "in.yaml", "--until", length, "-o", "watch", "--seed", fmt.Sprint(in.Seed))
 		created := 0
 		ended := map[string]job.ConditionType{}
 		for line := range strings.Lines(stdout) {
@@ -278,7 +286,7 @@ func TestCronAndRunAgreeOnTheJobs(t *testing.T) {
 			}
 		}
 
-		_, stdout, stderr := invoke("cron", "in.yaml", "--for", length, "-o", "json", "--seed", fmt.Sprint(in.Seed))
+		_, stdout, stderr := clitest.Invoke("cron", "in.yaml", "--for", length, "-o", "json", "--seed", fmt.Sprint(in.Seed))
 		var reports []struct {
 			Simulated         bool
 			Outcomes, Results map[string]int
@@ -312,35 +320,35 @@ type logRecorder struct {
 func (r *logRecorder) Log(args ...any) { r.lines = append(r.lines, fmt.Sprint(args...)) }
 
 func TestSimtestReportsWhatItAssumes(t *testing.T) {
-	inDirectory(t, good)
+	clitest.InDirectory(t, clitest.GoodJob)
 	log := &logRecorder{TB: t}
 	c := simtest.Run(t, simtest.Load(log, "in.yaml"))
 	assert.Contains(t, strings.Join(log.lines, "\n"), "assumed to succeed after 5s: container main of job pi")
 	assert.Contains(t, c.Result("default", "pi").Explanation, "No workload describes container main, so jobsim assumed that it succeeds after 5s.")
 
-	inDirectory(t, strings.Replace(strings.Replace(good, "image: perl", `image: perl, command: [sh, -c, "sleep 30; exit 1"]`, 1), "backoffLimit: 0", "", 1))
+	clitest.InDirectory(t, strings.Replace(strings.Replace(clitest.GoodJob, "image: perl", `image: perl, command: [sh, -c, "sleep 30; exit 1"]`, 1), "backoffLimit: 0", "", 1))
 	want := answer{job.ReasonBackoffLimitExceeded, 14*time.Minute + time.Second, 7}
 	assert.Equal(t, want, answerOfCluster(t, simtest.Load(log, "in.yaml")))
 	assert.Equal(t, want, answerOfSavedStory(t, 0))
 }
 
 func TestAStoryWithoutTheDefaultsLineIgnoresCommands(t *testing.T) {
-	inDirectory(t, strings.Replace(good, "image: perl", `image: perl, command: ["false"]`, 1))
+	clitest.InDirectory(t, strings.Replace(clitest.GoodJob, "image: perl", `image: perl, command: ["false"]`, 1))
 	for text, want := range map[string]string{"": "Complete", "defaults v2\ncluster\n": "Failed"} {
 		require.NoError(t, os.WriteFile("pi.story", []byte(text+"apply -f in.yaml\nrun\nexpect status="+want+"\n"), 0o600))
-		status, stdout, _ := invoke("play", "pi.story")
+		status, stdout, _ := clitest.Invoke("play", "pi.story")
 		assert.Zero(t, status, stdout)
 	}
 }
 
 func TestAGapWithinARuleIsAssumedEverywhere(t *testing.T) {
-	inDirectory(t, strings.Replace(good, "backoffLimit: 0", "", 1)+
+	clitest.InDirectory(t, strings.Replace(clitest.GoodJob, "backoffLimit: 0", "", 1)+
 		"---\n{apiVersion: jobsim.dev/v1alpha1, kind: Workload, rules: [{run: {attempts: [{attempts: 1-2, run: fail}]}}]}")
 	want := answerOfRun(t, sweep.SeedOf(0, 0))
 	assert.Equal(t, sweep.EndComplete, want.End)
 	assert.Equal(t, want, answerOfSweep(t, 0))
-	_, _, stderr := invoke("run", "in.yaml")
+	_, _, stderr := clitest.Invoke("run", "in.yaml")
 	assert.Contains(t, stderr, "no rule matches its attempt 3")
-	status, _, _ := invoke("run", "in.yaml", "--strict")
-	assert.Equal(t, exitUsage, status)
+	status, _, _ := clitest.Invoke("run", "in.yaml", "--strict")
+	assert.Equal(t, cmdutil.ExitUsage, status)
 }

@@ -1,4 +1,4 @@
-package cli
+package cli_test
 
 import (
 	"fmt"
@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/cli/clitest"
 )
 
 // annotatedJob returns a Job with one container for each script. An empty script means no command.
@@ -77,7 +79,7 @@ func TestRunTimeAnnotationAndCommands(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
 			require.NoError(t, os.WriteFile("in.yaml", []byte(c.manifest), 0o600))
-			status, stdout, stderr := invoke(append(strings.Fields(c.command), "in.yaml")...)
+			status, stdout, stderr := clitest.Invoke(append(strings.Fields(c.command), "in.yaml")...)
 			output := strings.Join(strings.Fields(stderr+stdout), " ")
 			assert.Equal(t, c.status, status, output)
 			assert.Contains(t, output, c.want)

@@ -1,4 +1,4 @@
-package cli
+package cli_test
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/cli/clitest"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/simtest"
@@ -33,7 +34,7 @@ func jobWithPod(name, spec string) string {
 func playsWell(t *testing.T, lines ...string) string {
 	t.Helper()
 	require.NoError(t, os.WriteFile("pi.story", []byte(strings.Join(lines, "\n")+"\n"), 0o600))
-	status, stdout, stderr := invoke("play", "pi.story")
+	status, stdout, stderr := clitest.Invoke("play", "pi.story")
 	assert.Zero(t, status, stdout+stderr)
 	return stderr
 }
@@ -45,14 +46,14 @@ func TestAHealthyJobCompletesEverywhere(t *testing.T) {
 		"assuming that Deployment wiki runs a pod wherever the podAffinity of job pi": jobWithPod("pi", "restartPolicy: Never, "+nearWiki+sleepsTenMinutes) +
 			wikiDeployment,
 	} {
-		inDirectory(t, input)
+		clitest.InDirectory(t, input)
 		want, log := answer{sweep.EndComplete, 10*time.Minute + time.Second, 1}, &logRecorder{TB: t}
 		assert.Equal(t, want, answerOfRun(t, 0))
 		assert.Equal(t, want, answerOfSweep(t, 0))
 		assert.Equal(t, want, answerOfSavedStory(t, 0))
 		assert.Equal(t, want, answerOfCluster(t, simtest.Load(log, "in.yaml")))
 
-		_, stdout, stderr := invoke("run", "in.yaml")
+		_, stdout, stderr := clitest.Invoke("run", "in.yaml")
 		assert.Contains(t, stderr, "Note: "+note)
 		assert.Regexp(t, "jobsim assumed that (it runs until the pod ends|its pods satisfy the podAffinity)", stdout)
 		assert.Contains(t, strings.Join(log.lines, "\n"), note)
@@ -64,8 +65,8 @@ func TestAHealthyJobCompletesEverywhere(t *testing.T) {
 
 func TestBoundsLetASidecarRun(t *testing.T) {
 	probed := strings.Replace(proxySidecar, "image: proxy", "image: proxy, startupProbe: {tcpSocket: {port: 80}}", 1)
-	inDirectory(t, jobWithPod("pi", "restartPolicy: Never, "+probed+sleepsTenMinutes))
-	status, _, stderr := invoke("bounds", "in.yaml")
+	clitest.InDirectory(t, jobWithPod("pi", "restartPolicy: Never, "+probed+sleepsTenMinutes))
+	status, _, stderr := clitest.Invoke("bounds", "in.yaml")
 	assert.Zero(t, status, stderr)
 }
 
@@ -77,7 +78,7 @@ func TestOnlyAnUndescribedSidecarKeepsRunning(t *testing.T) {
 			"---\n{apiVersion: jobsim.dev/v1alpha1, kind: Workload, rules: [{container: proxy, run: fail}]}",
 		"regular container": jobWithPod("pi", "restartPolicy: OnFailure, containers: [{name: main, image: app, restartPolicy: Always}]"),
 	} {
-		inDirectory(t, input)
+		clitest.InDirectory(t, input)
 		assert.Equal(t, job.ReasonBackoffLimitExceeded, answerOfRun(t, 0).End, name)
 	}
 }
@@ -95,21 +96,21 @@ func TestWhichNeighborsSatisfyAnAffinity(t *testing.T) {
 		{[]string{"spec: {template", "spec: {replicas: 0, template"}, sweep.EndUnfinished},
 		{[]string{"{labels: {app: wiki}}", "{labels: {app: blog}}"}, sweep.EndUnfinished},
 	} {
-		inDirectory(t, strings.NewReplacer(test.edits...).Replace(jobWithPod("pi", "restartPolicy: Never, "+nearWiki+sleepsTenMinutes)+wikiDeployment))
+		clitest.InDirectory(t, strings.NewReplacer(test.edits...).Replace(jobWithPod("pi", "restartPolicy: Never, "+nearWiki+sleepsTenMinutes)+wikiDeployment))
 		assert.Equal(t, test.want, answerOfRun(t, 0).End, test.edits)
 	}
 }
 
 func TestACronJobRunsNearADeployment(t *testing.T) {
-	inDirectory(t, "{apiVersion: batch/v1, kind: CronJob, metadata: {name: backup}, spec: {schedule: '0 3 * * *', concurrencyPolicy: Forbid, "+
+	clitest.InDirectory(t, "{apiVersion: batch/v1, kind: CronJob, metadata: {name: backup}, spec: {schedule: '0 3 * * *', concurrencyPolicy: Forbid, "+
 		"jobTemplate: {spec: {template: {spec: {restartPolicy: Never, "+nearWiki+sleepsTenMinutes+"}}}}}}\n"+wikiDeployment)
-	_, stdout, stderr := invoke("cron", "in.yaml", "--for", "96h")
+	_, stdout, stderr := clitest.Invoke("cron", "in.yaml", "--for", "96h")
 	assert.Contains(t, stdout, "4 Jobs complete")
 	assert.Contains(t, stderr, "assuming that Deployment wiki runs")
 }
 
 func TestAStoryAppliesAndDeletesADeployment(t *testing.T) {
-	inDirectory(t, jobWithPod("pi", "restartPolicy: Never, "+nearWiki+sleepsTenMinutes))
+	clitest.InDirectory(t, jobWithPod("pi", "restartPolicy: Never, "+nearWiki+sleepsTenMinutes))
 	require.NoError(t, os.WriteFile("wiki.yaml", []byte(wikiDeployment), 0o600))
 	playsWell(t, "defaults v3",
 		"apply -f wiki.yaml", "delete -f wiki.yaml", "apply -n web -f wiki.yaml", "apply -f in.yaml", "run 1h", "expect job/pi status=Running",
@@ -121,17 +122,17 @@ func TestOlderStoriesKeepTheirRules(t *testing.T) {
 		"Failed":  jobWithPod("pi", "restartPolicy: OnFailure, "+proxySidecar+sleepsTenMinutes),
 		"Running": jobWithPod("pi", "restartPolicy: Never, "+nearWiki+sleepsTenMinutes) + wikiDeployment,
 	} {
-		inDirectory(t, input)
+		clitest.InDirectory(t, input)
 		assert.NotContains(t, playsWell(t, "defaults v2", "apply -f in.yaml", "run 1h", "expect job/pi status="+want), "assuming that")
 	}
 }
 
 func TestALateAssumptionNamesEachJob(t *testing.T) {
 	const spec = "restartPolicy: Never, containers: [{name: main, image: app}]"
-	inDirectory(t, jobWithPod("shard-1", spec)+jobWithPod("shard-2", spec)+jobWithPod("shard-2, namespace: b", spec)+
+	clitest.InDirectory(t, jobWithPod("shard-1", spec)+jobWithPod("shard-2", spec)+jobWithPod("shard-2, namespace: b", spec)+
 		jobWithPod("day-20260101", spec)+jobWithPod("day-20260102", spec)+
 		"---\n{apiVersion: jobsim.dev/v1alpha1, kind: Workload, rules: [{run: {attempts: [{attempts: 1-2, run: fail}]}}]}")
-	_, _, stderr := invoke("run", "in.yaml")
+	_, _, stderr := clitest.Invoke("run", "in.yaml")
 	for _, name := range []string{"default/shard-1-", "default/shard-2-", "b/shard-2-", "default/day-20260101-", "default/day-20260102-"} {
 		assert.Equal(t, 1, strings.Count(stderr, "container main of pod "+name), name)
 	}
@@ -139,15 +140,15 @@ func TestALateAssumptionNamesEachJob(t *testing.T) {
 
 func TestRunCountsAsApply(t *testing.T) {
 	input := jobWithPod("pi, labels: {old: x}", "restartPolicy: Never, "+sleepsTenMinutes)
-	inDirectory(t, input)
+	clitest.InDirectory(t, input)
 	require.NoError(t, os.WriteFile("changed.yaml", []byte(strings.Replace(input, "old: x", "new: x", 1)), 0o600))
-	_, stdout, stderr := invoke("run", "in.yaml", "--do", "succeed", "--", "kubectl", "apply", "-f", "in.yaml")
+	_, stdout, stderr := clitest.Invoke("run", "in.yaml", "--do", "succeed", "--", "kubectl", "apply", "-f", "in.yaml")
 	assert.Equal(t, "job.batch/pi unchanged\n", stdout+stderr)
 
-	_, stdout, stderr = invoke("run", "in.yaml", "--do", "succeed", "--", "kubectl", "apply", "-f", "changed.yaml", "-o", "jsonpath={.metadata.labels}")
+	_, stdout, stderr = clitest.Invoke("run", "in.yaml", "--do", "succeed", "--", "kubectl", "apply", "-f", "changed.yaml", "-o", "jsonpath={.metadata.labels}")
 	assert.JSONEq(t, `{"new": "x"}`, stdout+stderr)
 
-	_, stdout, _ = invoke("run", "in.yaml", "--", "kubectl", "get", "job", "pi", "-o", "yaml")
+	_, stdout, _ = clitest.Invoke("run", "in.yaml", "--", "kubectl", "get", "job", "pi", "-o", "yaml")
 	assert.NotContains(t, stdout, "last-applied")
 }
 

@@ -1,49 +1,23 @@
-package cli
+package cli_test
 
 import (
-	"encoding/json"
-	"fmt"
+	"bytes"
+	"context"
+	"errors"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/cli"
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 )
-
-const good = `
-apiVersion: batch/v1
-kind: Job
-metadata: {name: pi}
-spec:
-  backoffLimit: 0
-  template:
-    spec:
-      restartPolicy: Never
-      containers: [{name: main, image: perl}]
-`
-
-// program runs jobsim on files with these contents, named in.yaml,
-// in2.yaml, and so on, and flags.
-func program(t *testing.T, flags []string, contents ...string) (status int, stdout, stderr string) {
-	t.Helper()
-	t.Chdir(t.TempDir())
-	args := []string{"run"}
-	for i, content := range contents {
-		name := "in.yaml"
-		if i > 0 {
-			name = "in2.yaml"
-		}
-		require.NoError(t, os.WriteFile(name, []byte(content), 0o600))
-		args = append(args, name)
-	}
-	return invoke(append(args, flags...)...)
-}
 
 func TestExitStatus(t *testing.T) {
 	script := func(line string) string {
-		return good + "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [{run: " + line + "}]\n"
+		return clitest.GoodJob + "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [{run: " + line + "}]\n"
 	}
 	for _, test := range []struct {
 		why    string
@@ -52,99 +26,20 @@ func TestExitStatus(t *testing.T) {
 		status int
 		stderr string
 	}{
-		{"the Job completes", nil, good, 0, ""},
+		{"the Job completes", nil, clitest.GoodJob, 0, ""},
 		{"the Job fails", nil, script("fail"), 1, ""},
 		{"a container hangs", nil, script("hang"), 3, "nothing more will happen"},
-		{"the time is up", []string{"--until", "3s"}, good, 3, ""},
-		{"the Job ends before --until", []string{"--until=1h"}, good, 0, ""},
-		{"the Job is deleted as soon as it completes", nil, withTTL(good, 0), 0, ""},
-		{"the Job is deleted as soon as it fails", nil, withTTL(script("fail"), 0), 1, ""},
-		{"the failed Job is deleted after a minute", nil, withTTL(script("fail"), 60), 1, ""},
+		{"the time is up", []string{"--until", "3s"}, clitest.GoodJob, 3, ""},
+		{"the Job ends before --until", []string{"--until=1h"}, clitest.GoodJob, 0, ""},
+		{"the Job is deleted as soon as it completes", nil, clitest.WithTTL(clitest.GoodJob, 0), 0, ""},
+		{"the Job is deleted as soon as it fails", nil, clitest.WithTTL(script("fail"), 0), 1, ""},
+		{"the failed Job is deleted after a minute", nil, clitest.WithTTL(script("fail"), 60), 1, ""},
 		{"a bad script", nil, script("explode"), 2, `in.yaml:14: Workload: rules[0].run: Invalid value: "explode"`},
 	} {
 		t.Run(test.why, func(t *testing.T) {
-			status, _, stderr := program(t, test.flags, test.input)
+			status, _, stderr := clitest.RunProgram(t, test.flags, test.input)
 			assert.Equal(t, test.status, status, stderr)
 			assert.Contains(t, stderr, test.stderr)
-		})
-	}
-}
-
-// withTTL is a manifest whose Job is deleted so many seconds after its end.
-func withTTL(manifest string, seconds int) string {
-	return strings.Replace(manifest, "backoffLimit: 0", fmt.Sprintf("backoffLimit: 0\n  ttlSecondsAfterFinished: %d", seconds), 1)
-}
-
-// A run ends with the Job, and with --until it goes on to the end of the Job's
-// time to live.
-func TestTTL(t *testing.T) {
-	for _, test := range []struct {
-		flags []string
-		want  string
-	}{
-		{nil, "pi     Complete   1/1           6s         6s"},
-		{[]string{"--until=65s"}, "pi     Complete   1/1           6s         65s"},
-		{[]string{"--until=2m"}, "# 1m6s later (seed 0)\n# job pi: Complete; deleted because its ttlSecondsAfterFinished expired\n\n$ kubectl get jobs\n"},
-	} {
-		status, stdout, _ := program(t, append(test.flags, "--show=jobs"), withTTL(good, 60))
-		assert.Zero(t, status)
-		assert.Contains(t, stdout, test.want, test.flags)
-	}
-}
-
-// A container without a rule succeeds, with a warning that this is assumed: once
-// for each name, however many pods there are.
-func TestAssumedToSucceed(t *testing.T) {
-	three := strings.Replace(good, "backoffLimit: 0", "backoffLimit: 0\n  completions: 3", 1)
-	document := func(rule string) string {
-		return "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [" + rule + "]\n"
-	}
-	for _, test := range []struct{ why, input, want string }{
-		{"no workload", three, "assumed to succeed after 5s: container main of job pi; to change that, give a Workload with --workload FILE, or --do"},
-		{"no rule", three + document("{job: phi, run: fail}"), "container main of job pi (no rule matches: there is only rule 1 (job phi))"},
-		{"no entry", three + document(`{run: {containers: {mian: fail}}}`), `container main of job pi (no entry for container "main": there is only "mian")`},
-		{"a rule for all", three + document("{run: succeed}"), ""},
-	} {
-		status, _, stderr := program(t, []string{"--show", "jobs"}, test.input)
-		assert.Zero(t, status, test.why)
-		if test.want == "" {
-			assert.Empty(t, stderr, test.why)
-			continue
-		}
-		assert.Equal(t, 1, strings.Count(stderr, "assumed"), "%s: %s", test.why, stderr)
-		assert.Contains(t, stderr, "Warning: assumed to succeed after 5s: ", test.why)
-		assert.Contains(t, stderr, test.want, test.why)
-	}
-}
-
-// Bad input: a clear error, exit status 2, and nothing done.
-func TestBadInput(t *testing.T) {
-	for _, test := range []struct {
-		why    string
-		inputs []string
-		want   []string
-	}{
-		{"broken YAML", []string{"a: [1"}, []string{"in.yaml"}},
-		{"a wrong kind", []string{"apiVersion: example.com/v1\nkind: Web\nmetadata: {name: x}\n"}, []string{`no matches for kind "Web" in version "example.com/v1"`}},
-		{"nothing but another kind", []string{"apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: x}\n"}, []string{"no Jobs, CronJobs or Pods to run"}},
-		{"an unknown field", []string{strings.Replace(good, "backoffLimit", "backOffLimit", 1)}, []string{`unknown field "spec.backOffLimit"`}},
-		{"a negative number", []string{strings.Replace(good, "backoffLimit: 0", "backoffLimit: -1", 1)}, []string{"spec.backoffLimit: Invalid value: -1: must be greater than or equal to 0"}},
-		{"a huge number", []string{strings.Replace(good, "backoffLimit: 0", "backoffLimit: 99999999999", 1)}, []string{"99999999999", "int32"}},
-		{"restartPolicy: never", []string{strings.Replace(good, "Never", "never", 1)}, []string{`spec.template.spec.restartPolicy: Unsupported value: "never": supported values: "OnFailure", "Never"; did you mean Never?`}},
-		{"an empty file", []string{""}, []string{"in.yaml", "no objects"}},
-		{"two objects of one name", []string{good + "---" + good}, []string{"pi"}},
-		{"two objects of one name in two files", []string{good, good}, []string{"in2.yaml", "pi"}},
-		{"a selector that matches nothing", []string{strings.Replace(good, "spec:\n", "spec:\n  manualSelector: true\n  selector: {matchLabels: {app: x}}\n", 1)}, []string{"`selector` does not match template `labels`"}},
-		{"several errors in one Job", []string{strings.Replace(good, "backoffLimit: 0", "backoffLimit: -1\n  parallelism: -2", 1)}, []string{"spec.backoffLimit", "spec.parallelism"}},
-		{"a good file beside a bad one", []string{good, "x"}, []string{"in2.yaml"}},
-	} {
-		t.Run(test.why, func(t *testing.T) {
-			status, stdout, stderr := program(t, nil, test.inputs...)
-			assert.Equal(t, exitUsage, status)
-			assert.Empty(t, stdout)
-			for _, want := range test.want {
-				assert.Contains(t, stderr, want)
-			}
 		})
 	}
 }
@@ -170,8 +65,8 @@ func TestBadFlags(t *testing.T) {
 		{[]string{"-o", "xml"}, `error: -o, --output: Unsupported value: "xml": supported values: text, json, yaml, watch` + "\nSee 'jobsim run --help' for usage\n"},
 		{[]string{"--workload", "no-such-file"}, "no-such-file"},
 	} {
-		status, stdout, stderr := program(t, test.flags, good)
-		assert.Equal(t, exitUsage, status, test.flags)
+		status, stdout, stderr := clitest.RunProgram(t, test.flags, clitest.GoodJob)
+		assert.Equal(t, cmdutil.ExitUsage, status, test.flags)
 		assert.Empty(t, stdout)
 		assert.Contains(t, stderr, test.want)
 	}
@@ -184,71 +79,74 @@ func TestBadFlags(t *testing.T) {
 		"in.yaml":          "to run that file: jobsim run in.yaml",
 		"get pods":         "no -f FILE given",
 	} {
-		status, stdout, stderr := invoke(strings.Fields(args)...)
-		assert.Equal(t, exitUsage, status, args)
+		status, stdout, stderr := clitest.Invoke(strings.Fields(args)...)
+		assert.Equal(t, cmdutil.ExitUsage, status, args)
 		assert.Empty(t, stdout, args)
 		assert.Contains(t, stderr, want, args)
 	}
 }
 
-func TestJSON(t *testing.T) {
-	status, stdout, _ := program(t, []string{"-o", "json", "--seed", "7", "--start", "2020-02-02T00:00:00Z"}, good)
-	assert.Zero(t, status)
-	var end struct {
-		Seed       uint64
-		Start, End string
-		Objects    []struct{ Kind string }
-		Events     []struct{ Reason string }
-	}
-	require.NoError(t, json.Unmarshal([]byte(stdout), &end))
-	assert.Equal(t, uint64(7), end.Seed)
-	assert.Equal(t, [2]string{"2020-02-02T00:00:00Z", "2020-02-02T00:00:06Z"}, [2]string{end.Start, end.End})
-	assert.Equal(t, "Job", end.Objects[0].Kind)
-	assert.Equal(t, "Pod", end.Objects[1].Kind)
-	assert.Equal(t, "Completed", end.Events[len(end.Events)-1].Reason)
-}
-
-func TestWatchHasEveryRevision(t *testing.T) {
-	_, stdout, _ := program(t, []string{"-o", "watch"}, good)
-	lines := strings.Split(strings.TrimSpace(stdout), "\n")
-	var kinds []string
-	for _, line := range lines {
-		var revision struct {
-			At     float64
-			Type   string
-			Object struct {
-				Kind     string
-				Metadata struct{ ResourceVersion string }
-			}
-		}
-		require.NoError(t, json.Unmarshal([]byte(line), &revision))
-		kinds = append(kinds, revision.Type+" "+revision.Object.Kind)
-	}
-	assert.Equal(t, []string{
-		"ADDED Job", "ADDED Pod", "MODIFIED Job", "MODIFIED Pod", "MODIFIED Pod",
-		"MODIFIED Job", "MODIFIED Pod", "MODIFIED Job", "MODIFIED Pod", "MODIFIED Job",
-	}, kinds)
-	_, again, _ := program(t, []string{"-o", "watch"}, good)
-	assert.Equal(t, stdout, again)
-}
-
 func TestFlagsMayFollowFiles(t *testing.T) {
-	inDirectory(t, good)
-	status, stdout, stderr := invoke("run", "in.yaml", "--seed", "3", "-w")
+	clitest.InDirectory(t, clitest.GoodJob)
+	status, stdout, stderr := clitest.Invoke("run", "in.yaml", "--seed", "3", "-w")
 	assert.Zero(t, status, stderr)
 	assert.Contains(t, stdout, "$ kubectl get pods -w\n")
 	assert.Contains(t, stdout, "(seed 3)")
 }
 
-// Every example manifest runs to the end that its comment names.
-func TestManifests(t *testing.T) {
-	manifests := filepath.Join("..", "..", "examples", "manifests")
-	for name, want := range map[string]int{
-		"job-oneshot.yaml": 0, "job-parallel.yaml": 0, "job-consumers.yaml": 0, "flaky.yaml": 0, "healthchecker.json": 0,
-		"pi-never.yaml": 1, "pi-onfailure.yaml": 1, "pi-deadline.yaml": 1, "multi-container.yaml": 3,
+// What kubectl does and jobsim does not is refused in a sentence that names a way.
+func TestWhatThereIsInstead(t *testing.T) {
+	clitest.InDirectory(t, clitest.GoodJob)
+	for args, want := range map[string]string{
+		"run -f https://example.com/job.yaml": "error: https://example.com/job.yaml: jobsim reads no URLs: save it",
+		"timeline http://example.com/a.json":  "error: http://example.com/a.json: jobsim reads no URLs: save it",
+		"shell https://example.com/a.story":   "error: https://example.com/a.story: jobsim reads no URLs: save it",
+		"play https://example.com/a.story":    "error: https://example.com/a.story: jobsim reads no URLs: save it",
+		"run -k .":                            "kubectl kustomize DIR | jobsim run -f -\n",
+		"play -rewrite a.story":               "error: unknown shorthand flag: 'r' in -rewrite; did you mean --rewrite?\n",
+		"run in.yaml -timeline=a.svg":         "; did you mean --timeline?\n",
+		"run in.yaml -output json":            `Unsupported value: "utput": supported values: text, json, yaml, watch; did you mean --output?` + "\n",
+		"run in.yaml --show=pods -- get jobs": "error: --show cannot be combined with a kubectl command after --; use one or the other\n",
+		"run in.yaml -w -- get jobs":          "error: -w, --watch cannot be combined with a kubectl command after --; pass it to kubectl instead: -- kubectl get pods -w\n",
+		"run in.yaml -n a -n":                 "error: flag needs an argument: 'n' in -n\n",
 	} {
-		status, _, stderr := invoke("run", filepath.Join(manifests, name))
-		assert.Equal(t, want, status, "%s: %s", name, stderr)
-		assert.NotContains(t, stderr, "was not used", "%s: each entry of the script is used", name)
+		status, stdout, stderr := clitest.Invoke(strings.Fields(args)...)
+		assert.Equal(t, cmdutil.ExitUsage, status, args)
+		assert.Empty(t, stdout, args)
+		assert.Contains(t, stderr, want, args)
+	}
+	_, stdout, _ := clitest.Invoke("run", "-h")
+	assert.NotContains(t, stdout, "(default 0")
+	assert.NotContains(t, stdout, "kustomize", "a flag that is only refused")
+	_, stdout, _ = clitest.Invoke("get", "-h")
+	assert.NotContains(t, stdout, "left out before FILE", "arguments are those of kubectl")
+}
+
+// Where a flag has a few words, the tab key offers them.
+func TestCompletionOfChoices(t *testing.T) {
+	for args, want := range map[string]string{
+		"run -o ": "text\njson\nyaml\nwatch\n:4\n", "run --color a": "auto\nalways\nnever\n:4\n", "run --show pods,j": "pods,jobs\n",
+		"get ": "pods\ncronjobs\njobs\n", "get pods ": ":4\n",
+	} {
+		_, stdout, _ := clitest.Invoke(append([]string{"__complete"}, strings.Split(args, " ")...)...)
+		assert.Contains(t, stdout, want, args)
+	}
+}
+
+// brokenWriter cannot be written to.
+type brokenWriter struct{}
+
+func (brokenWriter) Write([]byte) (int, error) { return 0, errors.New("no space left on device") }
+
+// Output that cannot be written is said once, and is no success.
+func TestOutputThatCannotBeWritten(t *testing.T) {
+	clitest.InDirectory(t, clitest.GoodJob)
+	for _, args := range []string{
+		"run in.yaml --do succeed", "run in.yaml --do succeed -o json", "run in.yaml --do succeed -o yaml", "run in.yaml --do succeed -o watch", "run in.yaml --do succeed -w",
+		"run in.yaml --do succeed -- get pods", "version", "sweep in.yaml --do succeed --runs 1", "lint in.yaml -o json",
+	} {
+		var stderr bytes.Buffer
+		assert.Equal(t, cmdutil.ExitUsage, cli.Run(context.Background(), strings.Fields(args), os.Stdin, brokenWriter{}, &stderr), args)
+		assert.Equal(t, "error: writing the output: no space left on device\n", stderr.String(), args)
 	}
 }

@@ -1,4 +1,4 @@
-package cli
+package cli_test
 
 import (
 	"os"
@@ -9,14 +9,10 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-)
 
-func readText(t *testing.T, name string) string {
-	t.Helper()
-	text, err := os.ReadFile(name)
-	require.NoError(t, err)
-	return string(text)
-}
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+)
 
 var (
 	// pageFile matches a YAML block whose first line is a comment with its file name.
@@ -37,7 +33,7 @@ func TestPagesShowWhatTheProgramPrints(t *testing.T) {
 	shown := 0
 	for _, page := range append(pages, filepath.Join(root, "README.md")) {
 		t.Run(filepath.Base(page), func(t *testing.T) {
-			text := readText(t, page)
+			text := clitest.ReadText(t, page)
 			t.Chdir(t.TempDir())
 			require.NoError(t, os.CopyFS("examples/manifests", os.DirFS(filepath.Join(root, "examples", "manifests"))))
 			require.NoError(t, os.CopyFS("examples/exports", os.DirFS(filepath.Join(root, "examples", "exports"))))
@@ -51,8 +47,8 @@ func TestPagesShowWhatTheProgramPrints(t *testing.T) {
 				for i := range args {
 					args[i] = strings.Trim(args[i], "'")
 				}
-				status, output, stderr := invoke(args...)
-				require.Contains(t, []int{exitComplete, exitFailed}, status, "%s: %s", command, stderr)
+				status, output, stderr := clitest.Invoke(args...)
+				require.Contains(t, []int{cmdutil.ExitComplete, cmdutil.ExitFailed}, status, "%s: %s", command, stderr)
 				return "```console\n$ jobsim " + command + "\n" + output + "```"
 			})
 			if *update {
@@ -68,13 +64,13 @@ func TestPagesShowWhatTheProgramPrints(t *testing.T) {
 // The picture in README.md is what the command in docs/command-line.md makes.
 func TestReadmeShowsTheRealPicture(t *testing.T) {
 	t.Chdir("../..")
-	_, command, found := strings.Cut(readText(t, "docs/command-line.md"), "$ go run ./examples/jobsim run --timeline ")
+	_, command, found := strings.Cut(clitest.ReadText(t, "docs/command-line.md"), "$ go run ./examples/jobsim run --timeline ")
 	require.True(t, found)
 	line, _, _ := strings.Cut(command, "\n")
 	picture, manifest, _ := strings.Cut(line, " ")
-	assert.Contains(t, readText(t, "README.md"), "]("+picture+")", "README.md shows another picture")
+	assert.Contains(t, clitest.ReadText(t, "README.md"), "]("+picture+")", "README.md shows another picture")
 	made := filepath.Join(t.TempDir(), filepath.Base(picture))
-	status, _, stderr := invoke("run", "--timeline", made, manifest)
+	status, _, stderr := clitest.Invoke("run", "--timeline", made, manifest)
 	require.Zero(t, status, stderr)
-	assert.Equal(t, readText(t, picture), readText(t, made), "run the command in docs/command-line.md again")
+	assert.Equal(t, clitest.ReadText(t, picture), clitest.ReadText(t, made), "run the command in docs/command-line.md again")
 }

@@ -1,4 +1,4 @@
-package cli
+package cli_test
 
 import (
 	"bytes"
@@ -10,6 +10,10 @@ import (
 	"unicode"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/jobsim/jobsim/internal/cli"
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 )
 
 const everyFiveMinutes = "apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: c}\nspec:\n  schedule: '*/5 * * * *'\n  timeZone: Europe/Berlin\n  jobTemplate:\n    spec:\n      template:\n        spec: {restartPolicy: Never, containers: [{name: a, image: b}]}\n"
@@ -18,31 +22,31 @@ const everyFiveMinutes = "apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: 
 // statuses, says why if that is not 0 or 1, and writes nothing but text to standard error.
 func FuzzProgram(f *testing.F) {
 	const hang = "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [{run: hang}]\n"
-	f.Add("--do fail --show pods,logs", good)
-	f.Add("-o watch --until 2h --seed 7", good+hang)
-	f.Add("-- kubectl describe jobs", strings.Replace(good, "backoffLimit: 0", "completions: 3\n  parallelism: 2", 1))
-	f.Add("--set backoffLimit=3 --set failure=0.5 -w", good)
+	f.Add("--do fail --show pods,logs", clitest.GoodJob)
+	f.Add("-o watch --until 2h --seed 7", clitest.GoodJob+hang)
+	f.Add("-- kubectl describe jobs", strings.Replace(clitest.GoodJob, "backoffLimit: 0", "completions: 3\n  parallelism: 2", 1))
+	f.Add("--set backoffLimit=3 --set failure=0.5 -w", clitest.GoodJob)
 	f.Add("--start 2026-03-29T00:59:00Z -o yaml", everyFiveMinutes)
-	f.Add("-- annotate job/pi a=b", strings.Replace(good, "name: pi", "name: pi, annotations: {a: "+forged+"}", 1))
+	f.Add("-- annotate job/pi a=b", strings.Replace(clitest.GoodJob, "name: pi", "name: pi, annotations: {a: "+forged+"}", 1))
 	f.Add("sweep --runs 20 --vary backoffLimit=0..4/2 --shard 1/3 -o csv --do fail", "")
 	f.Add("choose --want 0.5 --runs 20 --max-limit 3 -o json", "")
 	f.Add("bounds --run 1s..2s -o json", "")
 	f.Add("lint --job pi", "")
 	f.Add("cron --start 2026-03-29T00:59:00Z -o wide", "")
-	_, shard, _ := invoke("sweep", "../../examples/manifests/flaky.yaml", "--runs=4", "--vary=backoffLimit=0,1", "-o", "json")
+	_, shard, _ := clitest.Invoke("sweep", "../../examples/manifests/flaky.yaml", "--runs=4", "--vary=backoffLimit=0,1", "-o", "json")
 	f.Add("merge -o svg", shard)
 	f.Fuzz(func(t *testing.T, flags, file string) {
 		if strings.ContainsAny(noPaths.ReplaceAllString(flags, ""), `/\`) || parent.MatchString(flags) {
 			t.Skip() // a file elsewhere
 		}
 		args, file := commandLine(strings.Fields(flags), file)
-		inDirectory(t, file)
+		clitest.InDirectory(t, file)
 		ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 		defer cancel()
 		var stdout, stderr bytes.Buffer
-		status := Run(ctx, args, strings.NewReader(""), &stdout, &stderr)
-		assert.LessOrEqual(t, status, exitBound)
-		assert.True(t, status < exitUsage || stderr.Len() > 0, "status %d without a reason", status)
+		status := cli.Run(ctx, args, strings.NewReader(""), &stdout, &stderr)
+		assert.LessOrEqual(t, status, cmdutil.ExitBound)
+		assert.True(t, status < cmdutil.ExitUsage || stderr.Len() > 0, "status %d without a reason", status)
 		assert.Negative(t, strings.IndexFunc(stderr.String(), func(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\t' }))
 		assert.NotContains(t, stderr.String(), "\nerror: forged")
 	})
@@ -62,7 +66,7 @@ func commandLine(words []string, file string) (args []string, in string) {
 		case "merge":
 			return args, file
 		case "sweep", "choose", "bounds", "lint":
-			return args, good
+			return args, clitest.GoodJob
 		case "cron":
 			return append(args, "--for=2h"), everyFiveMinutes
 		}

@@ -1,6 +1,6 @@
 //go:build unix
 
-package cli
+package cli_test
 
 import (
 	"context"
@@ -15,7 +15,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	_ "github.com/jobsim/jobsim/internal/dev/seed"
+	"github.com/jobsim/jobsim/internal/cli"
+	"github.com/jobsim/jobsim/internal/cli/clitest"
 	"github.com/jobsim/jobsim/internal/dev/slow"
 )
 
@@ -24,14 +25,14 @@ const asProgram = "JOBSIM_TEST_AS_PROGRAM"
 
 func TestMain(m *testing.M) {
 	if os.Getenv(asProgram) != "" {
-		os.Exit(Run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
+		os.Exit(cli.Run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 	}
 	os.Exit(m.Run())
 }
 
 // begin starts jobsim in a pseudo-terminal. What is typed there and what it shows go through the
 // typist.
-func begin(t *testing.T, args ...string) (*exec.Cmd, *typist) {
+func begin(t *testing.T, args ...string) (*exec.Cmd, *clitest.Typist) {
 	t.Helper()
 	cmd := exec.Command(os.Args[0], args...)
 	cmd.Env = append(os.Environ(), asProgram+"=1")
@@ -39,7 +40,7 @@ func begin(t *testing.T, args ...string) (*exec.Cmd, *typist) {
 	if err != nil {
 		t.Skip("there is no pseudo-terminal here:", err)
 	}
-	y := newTypist(t, master)
+	y := clitest.NewTypist(t, master)
 	t.Cleanup(func() { _ = cmd.Process.Kill(); _ = master.Close() })
 	return cmd, y
 }
@@ -62,11 +63,11 @@ func endedBy(t *testing.T, cmd *exec.Cmd) syscall.Signal {
 
 // An interrupt ends a command that waits for its input.
 func TestInterruptWhileReading(t *testing.T) {
-	inDirectory(t, good)
+	clitest.InDirectory(t, clitest.GoodJob)
 	for _, args := range []string{"run -f -", "run in.yaml --workload -", "play -", "timeline -", "learn -", "lint -"} {
 		for _, s := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM} {
 			cmd, y := begin(t, strings.Fields(args)...)
-			y.types("{\n", "{") // the terminal shows it, and nothing is wrong with it yet
+			y.Types("{\n", "{") // the terminal shows it, and nothing is wrong with it yet
 			time.Sleep(50 * time.Millisecond)
 			require.NoError(t, cmd.Process.Signal(s))
 			assert.Equal(t, s, endedBy(t, cmd), args)
@@ -77,27 +78,27 @@ func TestInterruptWhileReading(t *testing.T) {
 // The first interrupt of a run has it print what there is, and the second one ends that.
 func TestSecondInterrupt(t *testing.T) {
 	slow.Test(t)
-	inDirectory(t, strings.Replace(good, "backoffLimit: 0", "backoffLimit: 2147483647", 1))
+	clitest.InDirectory(t, strings.Replace(clitest.GoodJob, "backoffLimit: 0", "backoffLimit: 2147483647", 1))
 	cmd, y := begin(t, "run", "in.yaml", "--do", "fail after 1s", "-o", "json")
-	y.waitFor(" steps, ")
-	y.types("\x03", `"seed": 0`)
-	y.types("\x03", "")
+	y.WaitFor(" steps, ")
+	y.Types("\x03", `"seed": 0`)
+	y.Types("\x03", "")
 	assert.Equal(t, syscall.SIGINT, endedBy(t, cmd))
 }
 
 // A simulated year shows how far it is, and an interrupt ends it.
 func TestCronIsInterrupted(t *testing.T) {
 	slow.Test(t)
-	inDirectory(t, strings.Replace(nightly, "30 2 * * *", "* * * * *", 1))
+	clitest.InDirectory(t, strings.Replace(clitest.NightlyCronJob, "30 2 * * *", "* * * * *", 1))
 	cmd, y := begin(t, "cron", "in.yaml", "--do", "succeed after 1s", "--for", "87600h", "--engine", "full")
-	y.waitFor(" of virtual time, ")
-	y.types("\x03", "")
+	y.WaitFor(" of virtual time, ")
+	y.Types("\x03", "")
 	assert.Equal(t, syscall.SIGINT, endedBy(t, cmd))
 }
 
 // What is written to a file is there although the reader of standard output has gone, as with | head.
 func TestWithoutReader(t *testing.T) {
-	inDirectory(t, good)
+	clitest.InDirectory(t, clitest.GoodJob)
 	require.NoError(t, os.WriteFile("a.story", []byte("job a\n"), 0o600))
 	for _, args := range []string{"run in.yaml --do succeed --timeline run.html", "play a.story --junit report.xml", "run in.yaml"} {
 		words := strings.Fields(args)
@@ -123,7 +124,7 @@ func TestWithoutReader(t *testing.T) {
 // A SIGTERM ends a shell that waits for a line.
 func TestShellIsTerminated(t *testing.T) {
 	cmd, y := begin(t, "shell")
-	y.waitFor("0s> ")
+	y.WaitFor("0s> ")
 	time.Sleep(50 * time.Millisecond)
 	require.NoError(t, cmd.Process.Signal(syscall.SIGTERM))
 	assert.Zero(t, endedBy(t, cmd))

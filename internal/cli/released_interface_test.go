@@ -1,4 +1,4 @@
-package cli
+package cli_test
 
 import (
 	"os"
@@ -12,6 +12,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/cli"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 	"github.com/jobsim/jobsim/sim/kubectl"
 	"github.com/jobsim/jobsim/sim/story"
 )
@@ -30,10 +32,10 @@ func commandLineInterface(root *cobra.Command) []string {
 			}
 			var values []string
 			switch v := f.Value.(type) {
-			case choiceValue:
-				values = v.allowed
-			case choiceListValue:
-				values = v.allowed
+			case cmdutil.ChoiceValue:
+				values = v.Allowed
+			case cmdutil.ChoiceListValue:
+				values = v.Allowed
 			}
 			for _, value := range values {
 				lines = append(lines, name+"="+value)
@@ -79,7 +81,7 @@ func releasedFiles(t *testing.T, name string) []string {
 }
 
 func idleRoot() *cobra.Command {
-	return newRoot(&environment{stdout: &stickyWriter{to: &strings.Builder{}}}, nil)
+	return cli.NewRoot(&cmdutil.Environment{Stdout: &cmdutil.StickyWriter{To: &strings.Builder{}}}, nil)
 }
 
 func TestReleasedInterfaceRemains(t *testing.T) {
@@ -95,6 +97,6 @@ func TestRemovalFromInterfaceIsNoticed(t *testing.T) {
 	}
 	root.RemoveCommand(find("version"))
 	find("run").Flags().Lookup("seed").Name = "dice"
-	find("timeline").Flags().Lookup("output").Value = choiceValue{allowed: []string{"text", "html"}}
+	find("timeline").Flags().Lookup("output").Value = cmdutil.ChoiceValue{Allowed: []string{"text", "html"}}
 	assert.Subset(t, removedFrom(t, root), []string{"jobsim version", "jobsim run --seed", "jobsim timeline --output=svg"})
 }

@@ -1,4 +1,4 @@
-package cli
+package cli_test
 
 import (
 	"encoding/csv"
@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/cli/clitest"
 	"github.com/jobsim/jobsim/sim/timeline"
 )
 
@@ -32,7 +33,7 @@ func TestReleasedCommands(t *testing.T) {
 				t.Chdir(filepath.Dir(name))
 				want, err := os.ReadFile(words[1])
 				require.NoError(t, err)
-				status, got, stderr := invoke(words[2:]...)
+				status, got, stderr := clitest.Invoke(words[2:]...)
 				require.Equal(t, words[0], strconv.Itoa(status), stderr)
 				if filepath.Ext(words[1]) == ".csv" {
 					assertSameColumns(t, string(want), got)
@@ -117,7 +118,7 @@ func TestLostJSON(t *testing.T) {
 
 func TestReleasedStoriesPass(t *testing.T) {
 	for _, dir := range releasedFiles(t, "stories") {
-		status, stdout, stderr := invoke("play", dir)
+		status, stdout, stderr := clitest.Invoke("play", dir)
 		assert.Zero(t, status, "%s\n%s", stdout, stderr)
 	}
 }
@@ -128,9 +129,9 @@ func TestReleasedShardMergesWithNewShard(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			shard := filepath.Join(t.TempDir(), "shard0.json")
 			t.Chdir(filepath.Dir(name))
-			status, _, stderr := invoke(append(strings.Fields("sweep -q --runs 30 --seed 7 --vary backoffLimit=1,3 flaky.yaml -o json --shard 0/2 --to"), shard)...)
+			status, _, stderr := clitest.Invoke(append(strings.Fields("sweep -q --runs 30 --seed 7 --vary backoffLimit=1,3 flaky.yaml -o json --shard 0/2 --to"), shard)...)
 			require.Zero(t, status, stderr)
-			status, got, stderr := invoke("merge", "-o", "csv", shard, "shard1.json")
+			status, got, stderr := clitest.Invoke("merge", "-o", "csv", shard, "shard1.json")
 			require.Zero(t, status, stderr)
 			want, err := os.ReadFile("sweep.csv")
 			require.NoError(t, err)
@@ -142,7 +143,7 @@ func TestReleasedShardMergesWithNewShard(t *testing.T) {
 // Each release saved the same run with -o json, and some also with -o watch.
 func TestReleasedRunsOpen(t *testing.T) {
 	for _, name := range releasedFiles(t, "flaky.json*") {
-		picture, err := readPicture([]string{name}, nil)
+		picture, err := timeline.Read(strings.NewReader(clitest.ReadText(t, name)))
 		require.NoError(t, err, name)
 		require.Len(t, picture.Groups, 1, name)
 		var runs []string

@@ -1,6 +1,6 @@
 //go:build unix
 
-package cli
+package cli_test
 
 import (
 	"io"
@@ -15,6 +15,10 @@ import (
 	"github.com/creack/pty"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/cli"
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 )
 
 // onTerminal runs the program in a pseudo-terminal of that width, and returns all that
@@ -32,7 +36,7 @@ func onTerminal(t *testing.T, columns uint16, args ...string) string {
 		text, _ := io.ReadAll(master) // it ends with an error when the terminal is closed
 		shown <- string(text)
 	}()
-	Run(t.Context(), args, os.Stdin, terminal, terminal)
+	cli.Run(t.Context(), args, os.Stdin, terminal, terminal)
 	require.NoError(t, terminal.Close())
 	select {
 	case text := <-shown:
@@ -46,7 +50,7 @@ func onTerminal(t *testing.T, columns uint16, args ...string) string {
 
 // On a terminal there are colours; --color=never and NO_COLOR take them away.
 func TestColor(t *testing.T) {
-	inDirectory(t, good)
+	clitest.InDirectory(t, clitest.GoodJob)
 	t.Setenv("NO_COLOR", "")
 	require.NoError(t, os.Unsetenv("NO_COLOR"))
 	args := []string{"run", "in.yaml", "--do", "fail", "--show", "jobs"}
@@ -59,7 +63,7 @@ func TestColor(t *testing.T) {
 
 // Tables, sentences and pictures are as wide as the terminal.
 func TestWidth(t *testing.T) {
-	inDirectory(t, good)
+	clitest.InDirectory(t, clitest.GoodJob)
 	for _, columns := range []uint16{40, 60, 100} {
 		for _, args := range [][]string{
 			{"run", "in.yaml", "--do", "fail", "--show", "jobs,pods,events,why", "--color=never", "--timeline", "-"},
@@ -96,7 +100,7 @@ var terminalRuns = map[string][]string{
 	"play":     {"../lessons/02-never.story"},
 	"lint":     {"pi-deadline.yaml", "pi-onfailure.yaml"},
 	"learn":    {}, // writes a YAML document, not a report
-	"shell":    {}, // see shell_terminal_test.go
+	"shell":    {}, // see storycmd/lines_test.go
 	"version":  {""},
 	"lessons":  {""},
 	"sweep": {
@@ -116,8 +120,8 @@ func TestReportsFitTheTerminal(t *testing.T) {
 	t.Setenv("NO_COLOR", "1")
 	saved := t.TempDir()
 	for name, command := range map[string]string{"run.json": "run flaky.yaml -o json", "shard.json": "sweep flaky.yaml --runs 8 --shard 0/2 -o json"} {
-		_, stdout, _ := invoke(strings.Fields(command)...)
-		require.NoError(t, save(filepath.Join(saved, name), stdout))
+		_, stdout, _ := clitest.Invoke(strings.Fields(command)...)
+		require.NoError(t, clitest.Save(filepath.Join(saved, name), stdout))
 	}
 	lines := []string{"help"}
 	for _, cmd := range idleRoot().Commands() {
@@ -147,10 +151,10 @@ func withoutProgress(text string) string {
 }
 
 func TestSweepProgressIsErased(t *testing.T) {
-	inDirectory(t, flakyGood)
-	silent := progressEvery
-	progressEvery = 0
-	t.Cleanup(func() { progressEvery = silent })
+	clitest.InDirectory(t, clitest.FlakyJob)
+	silent := cmdutil.ProgressEvery
+	cmdutil.ProgressEvery = 0
+	t.Cleanup(func() { cmdutil.ProgressEvery = silent })
 	for _, command := range []string{"sweep in.yaml --runs 200", "choose in.yaml --want 0.5 --runs 200"} {
 		text := onTerminal(t, 80, strings.Fields(command)...)
 		assert.Contains(t, text, " of 200 runs (")
@@ -158,45 +162,12 @@ func TestSweepProgressIsErased(t *testing.T) {
 	}
 }
 
-// A command that is too wide breaks only where a shell allows it.
-func TestCommandCanBePasted(t *testing.T) {
-	s := screen{terminal: true, width: 40}
-	assert.Equal(t, "Failed: jobsim run a.yaml\n", s.command("Failed:", "jobsim run a.yaml"))
-	assert.Equal(t, `Failed:
-  jobsim run --seed 1234567890 --do \
-    'fail saying "it'\''s up"' a.yaml
-`, s.command("Failed:", "jobsim run --seed 1234567890 --do "+quote(`fail saying "it's up"`)+" a.yaml"))
-}
-
-// Help in a narrow terminal breaks paragraphs and the texts of flags, and leaves lists as they are.
-func TestWrapHelp(t *testing.T) {
-	s := screen{terminal: true, width: 40}
-	assert.Equal(t, `A paragraph that has a line wider than
-the terminal is broken anew.
-
-This one
-is not.
-
-  a list keeps its lines
-  but for one which is so long that it
-    has to be broken
-`, s.wrapHelp(`A paragraph that has a line wider than the terminal
-is broken anew.
-
-This one
-is not.
-
-  a list keeps its lines
-  but for one which is so long that it has to be broken
-`))
-}
-
 // A long run shows on a terminal how far it is, and removes that in the end.
 func TestProgress(t *testing.T) {
-	inDirectory(t, strings.Replace(good, "backoffLimit: 0", "backoffLimit: 2147483647", 1))
-	silent := progressEvery
-	progressEvery = 0
-	t.Cleanup(func() { progressEvery = silent })
+	clitest.InDirectory(t, strings.Replace(clitest.GoodJob, "backoffLimit: 0", "backoffLimit: 2147483647", 1))
+	silent := cmdutil.ProgressEvery
+	cmdutil.ProgressEvery = 0
+	t.Cleanup(func() { cmdutil.ProgressEvery = silent })
 	text := onTerminal(t, 100, "run", "in.yaml", "--do", "fail", "--show", "jobs", "--color=never", "--max-steps", "20000")
 	assert.Regexp(t, `\r\x1b\[K[0-9hms]+ of virtual time, [0-9]+ steps, [0-9]+ pods`, text)
 	assert.Contains(t, text, " pods\r\x1b[K\n# ")
@@ -205,12 +176,4 @@ func TestProgress(t *testing.T) {
 	t.Setenv("TERM", "dumb")
 	text = onTerminal(t, 100, "run", "in.yaml", "--do", "fail", "--show", "jobs", "--max-steps", "20000")
 	assert.NotContains(t, text, "\x1b", "the terminal would show it")
-}
-
-func TestWrap(t *testing.T) {
-	s := screen{terminal: true, width: 40}
-	assert.Equal(t, "     12s  one two three four five six\n          seven eight nine\n", s.wrap("     12s  one two three four five six seven eight nine\n", "          "))
-	assert.Equal(t, "short\n", s.wrap("short\n", "  "))
-	assert.Equal(t, strings.Repeat("x", 40)+"\n  xx\n", s.wrap(strings.Repeat("x", 42)+"\n", "  "))
-	assert.Equal(t, strings.Repeat("x", 42)+"\n", screen{}.wrap(strings.Repeat("x", 42)+"\n", "  "))
 }

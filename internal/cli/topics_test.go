@@ -1,4 +1,4 @@
-package cli
+package cli_test
 
 import (
 	"regexp"
@@ -8,21 +8,23 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/cli"
+	"github.com/jobsim/jobsim/internal/cli/clitest"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // The examples of the help topics work as they are printed.
 func TestHelpTopicExamples(t *testing.T) {
 	for _, topic := range []string{"workload", "cluster"} {
-		status, help, stderr := invoke("help", topic)
+		status, help, stderr := clitest.Invoke("help", topic)
 		require.Zero(t, status, stderr)
 		document := regexp.MustCompile(`(?m)^  apiVersion:.*\n(  .*\n)+`).FindString(help)
 		require.NotEmpty(t, document, topic)
-		inDirectory(t, good+"---\n"+strings.ReplaceAll("\n"+document, "\n  ", "\n"))
-		status, _, stderr = invoke("run", "in.yaml", "--until", "30m")
+		clitest.InDirectory(t, clitest.GoodJob+"---\n"+strings.ReplaceAll("\n"+document, "\n  ", "\n"))
+		status, _, stderr = clitest.Invoke("run", "in.yaml", "--until", "30m")
 		assert.Zero(t, status, stderr)
 	}
-	lines := regexp.MustCompile(`--do '(.*)'(?: +the same as: (.*))?`).FindAllStringSubmatch(workloadHelp, -1)
+	lines := regexp.MustCompile(`--do '(.*)'(?: +the same as: (.*))?`).FindAllStringSubmatch(cli.WorkloadHelp, -1)
 	require.NotEmpty(t, lines)
 	for _, line := range lines {
 		short, err := workload.ParseRun(line[1])

@@ -6,10 +6,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/cli/cmdoutput"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 	"github.com/jobsim/jobsim/internal/version"
 )
 
-func versionCommand(e *environment) *cobra.Command {
+func versionCommand(e *cmdutil.Environment) *cobra.Command {
 	var output string
 	cmd := &cobra.Command{
 		Use:   "version [flags]",
@@ -17,18 +19,18 @@ func versionCommand(e *environment) *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			if output == "json" {
-				return writeJSON(e.stdout, map[string]string{
+				return cmdoutput.WriteJSON(e.Stdout, map[string]string{
 					"jobsim":     version.Number(),
 					"kubernetes": jobsim.KubernetesVersion,
 					"timeZones":  version.TimeZones,
 				})
 			}
-			_, err := fmt.Fprint(e.stdout, version.Text("jobsim"))
+			_, err := fmt.Fprint(e.Stdout, version.Text("jobsim"))
 			return err
 		},
 	}
 	output = "text"
-	cmd.Flags().VarP(choiceValue{&output, []string{"text", "json"}}, "output", "o", "output format")
+	cmd.Flags().VarP(cmdutil.ChoiceValue{To: &output, Allowed: []string{"text", "json"}}, "output", "o", "output format")
 	cmd.Flags().Bool("client", false, "ignored; accepted for compatibility with kubectl")
 	return cmd
 }

@@ -7,7 +7,9 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/jobsim/jobsim/internal/cli"
+	"github.com/jobsim/jobsim/internal/cli/cmdinput"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/cli/runcmd"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/timeline"
 )
@@ -71,7 +73,7 @@ const (
 
 // Simulate answers a request by running jobsim run, sweep or whatif in memory, as r.Study selects.
 func Simulate(ctx context.Context, r Request) Report {
-	page := cli.NewPage(r.form())
+	page := cmdinput.NewPage(r.form())
 	var report Report
 	var err error
 	switch {
@@ -86,7 +88,7 @@ func Simulate(ctx context.Context, r Request) Report {
 	}
 	report.Notes = withoutStdin(page.Notes())
 	if err != nil && err.Error() != "" { // an error without a message only carries the exit status of a failed Job
-		message := cli.ErrorText(withLines(err, r.Manifest))
+		message := cmdutil.ErrorText(withLines(err, r.Manifest))
 		report.Line = firstLine(message)
 		report.Error = withoutStdin(message)
 	}
@@ -98,8 +100,8 @@ func Simulate(ctx context.Context, r Request) Report {
 func (r Request) isOneSeedOfOdds() bool { return r.Study == "odds" && r.Case != "" }
 
 // form returns the input for the command that answers r.
-func (r Request) form() cli.Form {
-	form := cli.Form{Manifest: r.Manifest, Do: r.Do, Seed: r.Seed, Until: r.Until}
+func (r Request) form() cmdinput.Form {
+	form := cmdinput.Form{Manifest: r.Manifest, Do: r.Do, Seed: r.Seed, Until: r.Until}
 	if r.isOneSeedOfOdds() {
 		form.Seed = r.Case
 	}
@@ -111,9 +113,9 @@ func (r Request) form() cli.Form {
 
 // addRun simulates one seed, and adds the run's timeline, explanation, tables and logs to the report. If
 // the run stops early, addRun still adds them, and returns the error.
-func (report *Report) addRun(ctx context.Context, page *cli.Page, width int, flags ...string) error {
+func (report *Report) addRun(ctx context.Context, page *cmdinput.Page, width int, flags ...string) error {
 	flags = append(flags, fmt.Sprintf("--max-steps=%d", maxSteps), fmt.Sprintf("--max-bytes=%d", maxBytes))
-	run, err := page.Run(ctx, flags...)
+	run, err := runcmd.RunOnPage(ctx, page, flags...)
 	if run == nil {
 		return err
 	}

@@ -9,7 +9,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/jobsim/jobsim/internal/cli"
+	"github.com/jobsim/jobsim/internal/cli/cmdinput"
+	"github.com/jobsim/jobsim/internal/cli/oddscmd"
+	"github.com/jobsim/jobsim/internal/cli/whatifcmd"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/whatif"
 	"github.com/jobsim/jobsim/sim/explore"
@@ -27,8 +29,8 @@ type row struct {
 
 // addOdds simulates the manifest with many seeds. It adds to the report the odds of completing, and a row
 // for each of the worst runs.
-func (report *Report) addOdds(ctx context.Context, page *cli.Page) error {
-	result, err := page.Sweep(ctx)
+func (report *Report) addOdds(ctx context.Context, page *cmdinput.Page) error {
+	result, err := oddscmd.SweepOnPage(ctx, page)
 	if err != nil {
 		return err
 	}
@@ -76,13 +78,13 @@ func outcomeOfEnd(end string) outcome {
 
 // addWhatif runs jobsim whatif and adds its results to the report. If r.Case is empty, it tries every
 // failure. Otherwise r.Case holds a case and a Job, as in "drain@30s pi", and only that case is replayed.
-func (report *Report) addWhatif(ctx context.Context, page *cli.Page, r Request) error {
+func (report *Report) addWhatif(ctx context.Context, page *cmdinput.Page, r Request) error {
 	caseName, job, _ := strings.Cut(r.Case, " ")
 	study := whatifStudy{request: r, report: report}
-	return page.Whatif(ctx, study, "--budget", strconv.Itoa(maxCases), "--case", caseName, "--job", job)
+	return whatifcmd.RunOnPage(ctx, page, study, "--budget", strconv.Itoa(maxCases), "--case", caseName, "--job", job)
 }
 
-// A whatifStudy adds the results of whatif to a report as they arrive. It is a [cli.WhatifListener].
+// A whatifStudy adds the results of whatif to a report as they arrive. It is a [whatifcmd.WhatifListener].
 type whatifStudy struct {
 	request Request
 	report  *Report

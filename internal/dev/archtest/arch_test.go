@@ -27,21 +27,33 @@ const (
 // import them.
 const components = "sim/internal"
 
-// layers lists the packages in components, lowest layer first. A package may import only packages
-// of lower layers, so no controller can import another.
-var layers = []string{
-	"history memsize podrecord policyrules",
-	"diagnosis loop reasonlog",
-	"explain store",
-	"apiserver nodes",
-	"events missing",
-	"admission cronjobcontroller external gc jobcontroller kubelets nodelifecycle podgc results scheduler slots ttl",
+// program is the directory of the command-line program.
+const program = "internal/cli"
+
+// layers lists the packages in components and in program, lowest layer first. A package may import
+// only packages of lower layers, so no controller can import another, and neither can a command.
+var layers = map[string][]string{
+	components: {
+		"history memsize podrecord policyrules",
+		"diagnosis loop reasonlog",
+		"explain store",
+		"apiserver nodes",
+		"events missing",
+		"admission cronjobcontroller external gc jobcontroller kubelets nodelifecycle podgc results scheduler slots ttl",
+	},
+	program: {
+		"cmdutil",
+		"cmdfindings cmdoutput",
+		"cmdinput",
+		"croncmd exportcmd lintcmd oddscmd runcmd storycmd whatifcmd",
+		"cli",
+		"clitest",
+	},
 }
 
-// layerOf returns the index in layers of the package in dir, or -1 if it is not listed.
+// layerOf returns the index of the package in dir among the layers of its group, or -1 if it is not listed.
 func layerOf(dir string) int {
-	name, _ := strings.CutPrefix(dir, components+"/")
-	return slices.IndexFunc(layers, func(layer string) bool { return slices.Contains(strings.Fields(layer), name) })
+	return slices.IndexFunc(layers[groupOf(dir)], func(layer string) bool { return slices.Contains(strings.Fields(layer), filepath.Base(dir)) })
 }
 
 // mayImport lists the groups that each group may import. A group is a directory of this table
@@ -77,7 +89,8 @@ var mayImport = map[string][]string{
 
 	"sim/simtest/adapter": {"internal/casetest", "sim/simtest"},
 
-	"internal/cli":                {"internal/input/chart", "internal/input/inventory", "internal/annotation", "internal/input/policyscope", "internal/version", "sim/explore", "internal/cronstuck", "internal/whatif", ".", "sim/policy", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast", "internal/input/placeholders", "internal/k8s/podrules", "internal/hidden", "internal/input/document"},
+	"internal/precheck":           {".", "pod", "job", "cronjob", "sim", "sim/load", "sim/sweep", "sim/workload", "internal/fast", "internal/firstrun", "internal/k8s/podrules", "internal/text/legible"},
+	program:                       {"internal/precheck", "internal/input/chart", "internal/input/inventory", "internal/annotation", "internal/input/policyscope", "internal/version", "sim/explore", "internal/cronstuck", "internal/whatif", ".", "sim/policy", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast", "internal/input/placeholders", "internal/k8s/podrules", "internal/hidden", "internal/input/document"},
 	"internal/casetest":           {"sim/explore"},
 	"internal/clone":              {},
 	"internal/conditions":         {"pod"},
@@ -121,7 +134,7 @@ var mayImport = map[string][]string{
 	"internal/text/legible":       {},
 	"internal/text/near":          {},
 	"internal/version":            {".", "internal/k8s/zones"},
-	"internal/whatif":             {"internal/hidden", "internal/annotation", "sim/lint", "internal/shell", ".", "pod", "job", "cronjob", "sim", "sim/explore", "sim/workload", "internal/clone", "internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", "internal/text/legible", "internal/k8s/podrules", "internal/input/placeholders", "sim/policy"},
+	"internal/whatif":             {"internal/input/document", "internal/hidden", "internal/annotation", "sim/lint", "internal/shell", ".", "pod", "job", "cronjob", "sim", "sim/explore", "sim/workload", "internal/clone", "internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", "internal/text/legible", "internal/k8s/podrules", "internal/input/placeholders", "sim/policy"},
 }
 
 // pure lists the groups whose results may depend only on their input.
@@ -250,7 +263,7 @@ func wrongImports(all []source) []string {
 		}
 		for _, dir := range s.ours() {
 			to := groupOf(dir)
-			if from == components && to == components && (layerOf(dir) < 0 || layerOf(dir) >= layerOf(filepath.ToSlash(filepath.Dir(s.path)))) {
+			if from == to && layers[from] != nil && (layerOf(dir) < 0 || layerOf(dir) >= layerOf(filepath.ToSlash(filepath.Dir(s.path)))) {
 				found = append(found, fmt.Sprintf("%s imports %s: it is not in a lower layer", s.path, dir))
 			}
 			if to != from && to != components && !slices.Contains(mayImport[from], to) {
@@ -274,6 +287,9 @@ func TestWrongImportsFindsThem(t *testing.T) {
 		{"sim/internal/store/table.go", "job sim/internal/loop", "", "a component imports a lower layer"},
 		{"sim/internal/scheduler/bind.go", "sim/internal/nodes sim/internal/kubelets", "sim/internal/kubelets", "a controller imports another"},
 		{"sim/internal/scheduler/bind.go", "sim", "sim", "a component imports sim"},
+		{"internal/cli/cli.go", "internal/cli/runcmd internal/cli/cmdutil", "", "the root assembles the commands"},
+		{"internal/cli/runcmd/run.go", "internal/cli/cmdinput internal/cli/lintcmd", "internal/cli/lintcmd", "a command imports another"},
+		{"internal/cli/cmdinput/input.go", "internal/cli/runcmd", "internal/cli/runcmd", "shared code imports a command"},
 	} {
 		var found []string
 		for _, wrong := range wrongImports([]source{parsed(t, c.path, c.imports)}) {
@@ -331,7 +347,7 @@ const secondsHere = "internal/k8s/apitime/apitime.go"
 
 func TestSecondsAreConvertedInOnePlace(t *testing.T) {
 	for _, s := range sources(t) {
-		if isTest(s.path) || s.path == secondsHere || s.group() == "examples" || s.group() == "internal/cli" {
+		if isTest(s.path) || s.path == secondsHere || s.group() == "examples" || s.group() == program {
 			continue
 		}
 		for _, at := range conversionsOfSeconds(s.file) {

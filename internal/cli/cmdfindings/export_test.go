@@ -1,0 +1,5 @@
+package cmdfindings
+
+// The external tests use these private names.
+
+type SarifRun = sarifRun

@@ -1,0 +1,106 @@
+// Package cmdfindings formats the findings of lint and whatif as text, as SARIF and as GitHub
+// annotations.
+package cmdfindings
+
+import (
+	"cmp"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/lint"
+	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/manifest"
+)
+
+// Finding is a lint.Finding with its file and the line numbers of its object and its field.
+type Finding struct {
+	lint.Finding
+	// File is "-" for standard input. Line and FieldLine start at 1.
+	File        string `json:"file"`
+	Line        int    `json:"line"`
+	FieldLine   int    `json:"fieldLine"`
+	DisplayName string `json:"-"` // like Name, but falls back to generateName
+}
+
+// SkipFindings returns a finding of the rule not-checked for each file with a Job that was skipped.
+func SkipFindings(in *load.Input) []Finding {
+	var findings []Finding
+	for _, skip := range in.Skipped {
+		if skip.JobLine == 0 { // the file has no Job
+			continue
+		}
+		advice, ok := skipAdvice[skip.Reason]
+		if !ok {
+			advice = skipAdvice[manifest.ReasonUnknownKind]
+		}
+		message := cmp.Or(skip.Detail, advice.cause)
+		if advice.remedy != "" {
+			message += "; " + advice.remedy
+		}
+		f := lint.Finding{Rule: NotChecked, Severity: lint.Note, Message: message}
+		findings = append(findings, Finding{Finding: f, File: skip.File, Line: skip.JobLine, FieldLine: skip.JobLine})
+	}
+	return findings
+}
+
+// InvalidFiles returns the names of the files of the given errors.
+func InvalidFiles(invalid []*manifest.Error) []string {
+	return slices.Compact(legible.Each(invalid, func(e *manifest.Error) string { return document.Position(e.File, 0) }))
+}
+
+// InvalidFinding converts an error in a manifest to a finding of the rule invalid-manifest.
+func InvalidFinding(e *manifest.Error) Finding {
+	kind, name := cmdutil.ObjectAt(e.Place)
+	withoutPlace := &manifest.Error{Text: e.Text, Hint: e.Hint}
+	f := lint.Finding{Rule: InvalidManifest, Severity: lint.Error, Kind: kind, Name: name, Field: e.Field, Message: withoutPlace.Error()}
+	return Finding{Finding: f, File: e.File, Line: e.Line, FieldLine: e.Line, DisplayName: name}
+}
+
+// title returns a finding's heading: the name of its object, if known, and its rule.
+func (f Finding) title() string {
+	if f.Kind == "" {
+		return string(f.Rule)
+	}
+	return f.object() + ": " + string(f.Rule)
+}
+
+// object returns the kind and name of the finding's object, or "" if they are not known.
+func (f Finding) object() string {
+	name := f.DisplayName
+	if f.Namespace != "" {
+		name = f.Namespace + "/" + name
+	}
+	kindAndName := strings.TrimSpace(strings.ToLower(f.Kind) + " " + name)
+	return legible.Line(kindAndName)
+}
+
+// IsAboutUncheckedInput reports whether the finding is about input that lint could not check.
+func (f Finding) IsAboutUncheckedInput() bool {
+	return f.Rule == InvalidManifest || f.Rule == NotChecked || f.Rule == lint.UnknownHook && f.Kind == ""
+}
+
+// details returns the lines that explain the finding.
+func (f Finding) details() []string {
+	if f.IsAboutUncheckedInput() { // the message says it all
+		return []string{f.Message}
+	}
+	return legible.Each([]string{f.Field + ": " + f.Message, f.Arithmetic}, legible.Line)
+}
+
+// path returns the finding's file with slashes, relative to the working directory if the file is in it.
+func (f Finding) path() string {
+	if f.File == "-" {
+		return "STDIN"
+	}
+	if dir, err := os.Getwd(); err == nil {
+		if below, err := filepath.Rel(dir, f.File); err == nil && filepath.IsLocal(below) {
+			return filepath.ToSlash(below)
+		}
+	}
+	return filepath.ToSlash(filepath.Clean(f.File))
+}

@@ -1,0 +1,131 @@
+package cmdfindings
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"net/url"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/version"
+	"github.com/jobsim/jobsim/sim/lint"
+)
+
+// These types are the parts of SARIF 2.1.0 that lint and whatif write.
+type (
+	SARIFLog struct {
+		// The standard defines the meaning of the fields.
+		Schema  string     `json:"$schema"`
+		Version string     `json:"version"`
+		Runs    []sarifRun `json:"runs"`
+	}
+	sarifRun struct {
+		Tool struct {
+			Driver sarifDriver `json:"driver"`
+		} `json:"tool"`
+		Results []SARIFResult `json:"results"`
+	}
+	sarifDriver struct {
+		Name           string      `json:"name"`
+		Version        string      `json:"version"`
+		InformationURI string      `json:"informationUri"`
+		Rules          []SARIFRule `json:"rules"`
+	}
+	SARIFRule struct {
+		// The standard defines the meaning of the fields.
+		ID               lint.Rule `json:"id"`
+		ShortDescription SARIFText `json:"shortDescription"`
+		FullDescription  SARIFText `json:"fullDescription"`
+		Help             SARIFText `json:"help"`
+	}
+	SARIFResult struct {
+		// The standard defines the meaning of the fields.
+		RuleID              lint.Rule         `json:"ruleId"`
+		Level               lint.Severity     `json:"level"` // SARIF also calls its levels "error" and "note"
+		Message             SARIFText         `json:"message"`
+		Locations           [1]sarifLocation  `json:"locations"`
+		PartialFingerprints map[string]string `json:"partialFingerprints"`
+	}
+	sarifLocation struct {
+		PhysicalLocation struct {
+			ArtifactLocation struct {
+				URI string `json:"uri"`
+			} `json:"artifactLocation"`
+			Region struct {
+				StartLine   int `json:"startLine"`
+				StartColumn int `json:"startColumn"`
+				EndLine     int `json:"endLine"`
+				EndColumn   int `json:"endColumn"`
+			} `json:"region"`
+		} `json:"physicalLocation"`
+	}
+	SARIFText struct {
+		// The standard defines the meaning of the fields.
+		Text string `json:"text"`
+	}
+)
+
+// sarifLiteral escapes the placeholders and links of a SARIF message (sections 3.11.5 and 3.11.6).
+// Brackets make a link only before a parenthesis, so the brackets of a field path stay as they are.
+var sarifLiteral = strings.NewReplacer("{", "{{", "}", "}}", "](", `\]\(`)
+
+// SARIF returns the findings as a SARIF log with one run. docsURL is the page that describes the rules.
+func SARIF(findings []Finding, rules []SARIFRule, docsURL string) SARIFLog {
+	driver := sarifDriver{Name: "jobsim", Version: version.Number(), InformationURI: docsURL, Rules: rules}
+	run := sarifRun{Results: []SARIFResult{}} // encode as [], not null
+	run.Tool.Driver = driver
+	occurrences := map[string]int{}
+	for _, f := range findings {
+		hash := f.hash()
+		occurrences[hash]++ // findings with the same hash are numbered
+		message := f.title() + ": " + strings.Join(f.details(), "\n")
+		run.Results = append(run.Results, SARIFResult{
+			RuleID:              f.Rule,
+			Level:               f.Severity,
+			Message:             SARIFText{Text: sarifLiteral.Replace(message)},
+			Locations:           [1]sarifLocation{sarifLocationOf(f)},
+			PartialFingerprints: map[string]string{"primaryLocationLineHash": fmt.Sprintf("%s:%d", hash, occurrences[hash])},
+		})
+	}
+	return SARIFLog{Schema: "https://json.schemastore.org/sarif-2.1.0.json", Version: "2.1.0", Runs: []sarifRun{run}}
+}
+
+// SARIFRuleOf returns the description of a rule.
+func SARIFRuleOf(rule lint.Rule) SARIFRule {
+	summary := RuleSummaries[rule]
+	full := "This finding means that " + summary + "."
+	help := fmt.Sprintf("%s The rule %s, and how to silence it, is described at %s.", full, rule, LintDocsURL)
+	if pages := RulePages[rule]; pages != nil {
+		help += " See also " + strings.Join(pages, " and ")
+	}
+	return SARIFRule{
+		ID:               rule,
+		ShortDescription: SARIFText{Text: summary},
+		FullDescription:  SARIFText{Text: full},
+		Help:             SARIFText{Text: help},
+	}
+}
+
+// sarifLocationOf returns the file and line of a finding. jobsim does not know the column, so the
+// region is the first character of the line.
+func sarifLocationOf(f Finding) sarifLocation {
+	uri := url.URL{Path: f.path()}
+	if strings.HasPrefix(uri.Path, "/") {
+		uri.Scheme = "file"
+	}
+	line := max(1, f.FieldLine) // 0 stands for the whole file, but SARIF counts from 1
+
+	var location sarifLocation
+	location.PhysicalLocation.ArtifactLocation.URI = uri.String()
+	region := &location.PhysicalLocation.Region
+	region.StartLine = line
+	region.EndLine = line
+	region.StartColumn = 1
+	region.EndColumn = 2
+	return location
+}
+
+// hash returns 16 hexadecimal digits that identify the finding. They stay the same if lines move.
+func (f Finding) hash() string {
+	sum := sha256.Sum256([]byte(f.path() + f.title() + f.Field))
+	return fmt.Sprintf("%.8x", sum)
+}

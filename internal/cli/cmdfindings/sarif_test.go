@@ -1,0 +1,88 @@
+package cmdfindings_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/owenrumney/go-sarif/v3/pkg/report/v210/sarif"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/cli/cmdfindings"
+)
+
+func TestSARIFHasWhatGitHubRequires(t *testing.T) {
+	sarifFor := func(text string) cmdfindings.SarifRun {
+		_, stdout, _ := clitest.OnFile(t, text, "lint", "-o", "sarif")
+		var log cmdfindings.SARIFLog
+		require.NoError(t, json.Unmarshal([]byte(stdout), &log))
+		assert.NotRegexp(t, `: (""|0|null),?\n`, stdout)
+		for _, name := range []string{"fullDescription", "help", "primaryLocationLineHash", "startColumn", "endLine", "endColumn"} {
+			assert.Contains(t, stdout, `"`+name+`":`)
+		}
+		return log.Runs[0]
+	}
+	twice := sarifFor(clitest.HurriedJob + "---\n" + clitest.HurriedJob).Results
+	assert.NotEqual(t, twice[0].PartialFingerprints, twice[1].PartialFingerprints)
+	assert.Equal(t, twice[0].PartialFingerprints, sarifFor("# moved\n" + clitest.HurriedJob).Results[0].PartialFingerprints)
+}
+
+// oddFiles have names and contents that mean something in SARIF or in a workflow command.
+var oddFiles = map[string]string{
+	"a, b: 100%.yaml": clitest.HurriedJob,
+	"field.yaml":      strings.Replace(clitest.HurriedJob, "backoffLimit", `"%0A{0} [a](b)\n::stop-commands::x"`, 1),
+	"note.yaml":       strings.Replace(clitest.GoodJob, "Never", "OnFailure", 1),
+	"##[error].yaml":  "values: 1",
+}
+
+// fillSARIFDefaults sets the optional properties that the library would otherwise encode as null or ""
+// when it validates a report that it has decoded.
+func fillSARIFDefaults(v reflect.Value) {
+	switch v.Kind() {
+	case reflect.Pointer:
+		fillSARIFDefaults(v.Elem())
+	case reflect.Slice:
+		v.Set(reflect.AppendSlice(reflect.MakeSlice(v.Type(), 0, 0), v))
+		for _, item := range v.Seq2() {
+			fillSARIFDefaults(item)
+		}
+	case reflect.Struct:
+		for f, value := range v.Fields() {
+			if f.Name == "Language" && value.Kind() == reflect.String && value.IsZero() {
+				value.SetString("en-US")
+			}
+			fillSARIFDefaults(value)
+		}
+	}
+}
+
+func TestLintSARIF(t *testing.T) {
+	clitest.InRepository(t, oddFiles)
+	dir, err := os.Getwd()
+	require.NoError(t, err)
+	sarifResults := func(args ...string) []*sarif.Result {
+		_, stdout, _ := clitest.Invoke(append([]string{"lint", "-o", "sarif"}, args...)...)
+		var report sarif.Report
+		decoder := json.NewDecoder(strings.NewReader(stdout))
+		decoder.DisallowUnknownFields()
+		require.NoError(t, decoder.Decode(&report))
+		fillSARIFDefaults(reflect.ValueOf(&report))
+		report.Runs[0].NewlineSequences = []string{"\n"}
+		require.NoError(t, report.Validate())
+		return report.Runs[0].Results
+	}
+	results := sarifResults(dir)
+	var got []string
+	for _, r := range results {
+		at := r.Locations[0].PhysicalLocation
+		got = append(got, fmt.Sprintf("%s %s %s:%d", r.Level, *r.RuleID, *at.ArtifactLocation.URI, *at.Region.StartLine))
+	}
+	require.Equal(t, []string{"error invalid-manifest field.yaml:5", "error limit-unreachable ./a,%20b:%20100%25.yaml:5", "note logs-vanish note.yaml:9"}, got)
+	assert.Contains(t, *results[0].Message.Text, `%0A{{0}} [a\]\(b)`)
+	assert.Empty(t, sarifResults("note.yaml", "--ignore", "logs-vanish"))
+}

@@ -1,0 +1,6 @@
+package cmdinput
+
+// The external tests use these private names.
+
+var HelmTimeout = &helmTimeout
+var MaxHelmOutput = &maxHelmOutput

@@ -1,0 +1,65 @@
+package cmdinput
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/fast"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// WarnOfIgnored warns that a command, such as bounds or lint, ignores the named settings. It does
+// nothing if names is empty. format must have one %s, for the names.
+func WarnOfIgnored(e *cmdutil.Environment, format string, names []string) {
+	if len(names) > 0 {
+		e.Warn(fmt.Sprintf(format, strings.Join(legible.Items(names, legible.MaxNames), ", ")) + "; jobsim run shows the effect")
+	}
+}
+
+// WarnOfPod warns that the command named by shortcut, such as bounds, ignores the given pod spec
+// fields. It also warns if the pod of o cannot start in the default cluster.
+func WarnOfPod(e *cmdutil.Environment, shortcut string, o jobsim.Object, fields []string, cfg sim.Config) {
+	kind, spec, attempt := firstrun.Attempt(o)
+	WarnOfIgnored(e, fmt.Sprintf("%s %s: %s does not account for %%s", kind, firstrun.Name(o), shortcut), fields)
+	if podrules.AnyBreaksNonRoot(spec) { // bounds refuses such a pod, and lint has a rule for it
+		return
+	}
+	cfg.Policies = nil
+	if settings, _ := fast.BeyondDefault(cfg, []jobsim.Object{o}); len(settings) > 0 { // these settings get their own warning
+		return
+	}
+	j := job.New("trial", "").WithBackoffLimit(0)
+	j.Namespace, j.Spec.Template.Spec = attempt.Namespace, *spec
+	j.Spec.Template.Spec.RestartPolicy, j.Spec.Template.Spec.ActiveDeadlineSeconds = pod.RestartNever, nil
+	script := &workload.Script{Else: workload.Outcome{After: time.Second}}
+	for _, c := range spec.InitContainers {
+		if c.IsSidecar() { // if it exits before its startup probe runs, it restarts forever
+			script.Rules = append(script.Rules, workload.ScriptRule{Container: c.Name, Run: workload.Hang()})
+		}
+	}
+	cfg.Workload = script
+	c, err := sweep.Scenario{Objects: []jobsim.Object{j}, Config: cfg}.Start(0)
+	if err != nil {
+		return
+	}
+	why := ""
+	if idle, ok := errors.AsType[*sim.IdleError](c.Run()); ok && len(idle.Waits) > 0 && idle.Waits[0].Reason != "" {
+		why = idle.Waits[0].Reason + ": " + idle.Waits[0].Message
+	} else if c.Totals().Failed > 0 && spec.NodeName != "" {
+		why = "nodeName is " + spec.NodeName + ", and there is no such node"
+	}
+	if why != "" {
+		e.Warn(fmt.Sprintf("%s %s: %s assumes that its pods start, but they cannot: %s", kind, firstrun.Name(o), shortcut, legible.Line(why)))
+	}
+}

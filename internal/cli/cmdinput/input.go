@@ -1,0 +1,254 @@
+// Package cmdinput reads the manifests that a command is given, and prints the warnings and
+// assumptions about them.
+package cmdinput
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/manifest"
+	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// Input holds the flags of every command that reads manifests.
+type Input struct {
+	// These fields hold the values of the flags with the same names.
+	Files     []string // from -f and the positional arguments
+	Workloads []string
+	Do        string
+	Namespace string
+	Recursive bool
+	Strict    bool
+	Warnings  string
+	cluster   ClusterFlags
+	Helm      helmOptions
+	// Settings holds the values of --set. It is empty if the command has no such flag.
+	Settings []sweep.Setting
+	// Axes holds the values of --vary.
+	Axes []sweep.Axis
+	// ChoosesRunTime is set if the command assumes a run time of its own, and says so itself.
+	ChoosesRunTime bool
+	// ChecksOrder is set if the command itself reports objects that are created too late for a Job.
+	ChecksOrder bool
+	// Loader holds the manifest loading options, which only jobsim lint sets. Lint drops the
+	// warnings about Pods, which it does not check, and about removed API versions, for which it
+	// has a rule.
+	Loader load.Loader
+}
+
+// These are the values of --warnings.
+const (
+	warnByDocument = "document"
+	warnOfAll      = "all"
+	warnOfNone     = "none"
+)
+
+// Define adds the flags to cmd.
+func (in *Input) Define(cmd *cobra.Command) {
+	in.Warnings = warnByDocument
+	flags := cmd.Flags()
+	flags.StringSliceVarP(&in.Files, "filename", "f", nil, "a manifest, a directory, or - for standard input; may be repeated; the same as FILE")
+	flags.BoolVarP(&in.Recursive, "recursive", "R", false, "also read subdirectories")
+	flags.StringVarP(&in.Namespace, "namespace", "n", "", "the namespace for objects that have none")
+	flags.StringArrayVar(&in.Workloads, "workload", nil, "a file that says what the containers do, or - for standard input; may be repeated")
+	flags.StringVar(&in.Do, "do", "", "what every container does, such as 'fail x3, succeed after 2s'; overrides all Workloads")
+	flags.VarP(cmdutil.FuncValue{Kind: "DIR", Parse: func(string) error {
+		return errors.New("jobsim does not render kustomizations: use kubectl kustomize DIR | jobsim run -f -")
+	}}, "kustomize", "k", "")
+	flags.Lookup("kustomize").Hidden = true
+	flags.BoolVar(&in.Strict, "strict", false, "fail if no Workload rule matches a container")
+	warningModes := []string{warnByDocument, warnOfAll, warnOfNone}
+	flags.Var(cmdutil.ChoiceValue{To: &in.Warnings, Allowed: warningModes}, "warnings", "how to print manifest warnings: grouped by document, all separately, or not at all")
+	if name := cmd.Name(); name != "lint" && name != "bounds" { // these ignore cluster settings
+		in.cluster.Define(cmd)
+	}
+}
+
+// manifestCommand is implemented by the options of each command that reads manifests.
+type manifestCommand interface {
+	// Define registers the flags on the command.
+	Define(*cobra.Command)
+	// Take stores the positional arguments and validates combinations of flags and arguments.
+	Take(*cobra.Command, []string) error
+	Run(context.Context, *cmdutil.Environment) error
+}
+
+// ReadingCommand connects cmd to o: it registers o's flags and sets RunE. It returns cmd.
+func ReadingCommand(e *cmdutil.Environment, o manifestCommand, cmd *cobra.Command) *cobra.Command {
+	o.Define(cmd)
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		if err := o.Take(cmd, args); err != nil {
+			return err
+		}
+		return o.Run(cmd.Context(), e)
+	}
+	return cmd
+}
+
+// Take adds the positional arguments to the list of files. It returns an error if there is no file
+// or --do is empty.
+func (in *Input) Take(cmd *cobra.Command, args []string) error {
+	in.Files = append(in.Files, args...)
+	switch {
+	case len(in.Files) == 0:
+		return cmdutil.UsageError(cmd, "no FILE given")
+	case in.Do == "" && cmd.Flags().Changed("do"):
+		return cmdutil.UsageError(cmd, `--do: Invalid value: "": must say what containers do, such as 'succeed after 2s'`)
+	}
+	return nil
+}
+
+// Read reads the files, applies the flags that change the input, and prints the warnings.
+func (in *Input) Read(e *cmdutil.Environment) (*load.Input, error) {
+	l := in.Loader
+	l.Workloads = in.Workloads
+	l.Namespace = in.Namespace
+	l.Recursive = in.Recursive
+	l.Stdin = e.Stdin
+	got, err := l.Files(in.Files...)
+	if err != nil {
+		return got, err
+	}
+	workloadNotes := got.Workload.Notes()
+	if in.Do != "" {
+		run, err := parseDo(in.Do)
+		if err != nil {
+			return nil, fmt.Errorf("--do: %w", err)
+		}
+		got.Workload = &workload.Script{Rules: []workload.ScriptRule{{Run: run}}}
+		extendSum(got, in.Do)
+		workloadNotes = notesOfDo(in.Do)
+	}
+	for _, note := range legible.Items(workloadNotes, legible.MaxNames) {
+		e.Note(note)
+	}
+	for _, s := range in.Settings {
+		NoteReplacedOutage(e, s.Field, got.Workload)
+	}
+	in.cluster.apply(got)
+	if l.Lint {
+		got.Notes = slices.DeleteFunc(got.Notes, func(note manifest.Warning) bool {
+			return note.Reason != manifest.ReasonUnknownField && note.Reason != manifest.ReasonNotRendered
+		})
+		got.Warnings = slices.DeleteFunc(got.Warnings, isIgnoredByLint)
+	}
+	in.printRemarks(e, got)
+	return got, nil
+}
+
+// notesOfDo returns the notes about parts of a valid --do value that are easy to misread. Package workload
+// gives such notes only for a Workload document, so notesOfDo wraps the value in a document.
+func notesOfDo(do string) []string {
+	quoted, _ := json.Marshal(do) // a string always encodes
+	document := fmt.Appendf(nil, "{apiVersion: %s, kind: %s, rules: [{run: %s}]}", workload.APIVersion, workload.Kind, quoted)
+	script, _ := workload.Parse("--do", document)
+	return script.Notes()
+}
+
+// isIgnoredByLint reports whether w is about a Pod, which lint does not check, or about a removed API
+// version, for which lint has a rule.
+func isIgnoredByLint(w manifest.Warning) bool {
+	kind, name := cmdutil.ObjectAt(w.Place)
+	isAboutPod := kind == pod.Kind && name != ""
+	return isAboutPod || w.Reason == manifest.ReasonRemovedAPI
+}
+
+// printRemarks prints the warnings and notes about the files that were read.
+func (in *Input) printRemarks(e *cmdutil.Environment, got *load.Input) {
+	for _, text := range got.Setup.Warnings(in.objectsWithVariants(got)) {
+		e.Warn(text)
+	}
+	for _, note := range got.Notes {
+		e.Note(note.String())
+	}
+	for _, line := range WarningLines(got, in.Warnings) {
+		e.Warn(line)
+	}
+	if !in.Recursive {
+		noteUnreadFolders(e, slices.DeleteFunc(slices.Clone(in.Files), in.Helm.isChart))
+	}
+	if !in.ChecksOrder {
+		noteOrderOfCreation(e, got)
+	}
+}
+
+// noteUnreadFolders prints a note for each of the paths that is a folder with subfolders, because those
+// are read only with -R.
+func noteUnreadFolders(e *cmdutil.Environment, paths []string) {
+	isSubfolder := func(entry os.DirEntry) bool { return entry.IsDir() && !strings.HasPrefix(entry.Name(), ".") }
+	for _, name := range paths {
+		if info, err := os.Stat(name); err != nil || !info.IsDir() { // check before ReadDir, because opening a named pipe could block
+			continue
+		}
+		if entries, _ := os.ReadDir(name); slices.ContainsFunc(entries, isSubfolder) {
+			e.Note("the subfolders of " + legible.Line(name) + " were not read; add -R to include them")
+		}
+	}
+}
+
+// parseDo parses the value of --do. Its error does not repeat the value.
+func parseDo(text string) (workload.Task, error) {
+	run, err := workload.ParseRun(text)
+	return run, legible.Cause(err, text)
+}
+
+// extendSum adds text to the checksum of the input, so that the shards of a sweep merge only if
+// they also agree on that text.
+func extendSum(in *load.Input, text string) {
+	in.Sum = fmt.Sprintf("%x", sha256.Sum256([]byte(in.Sum+text)))
+}
+
+// WarningLines formats the warnings from loading the manifests. how is the value of --warnings.
+func WarningLines(in *load.Input, how string) []string {
+	switch how {
+	case warnOfNone:
+		return nil
+	case warnByDocument:
+		return in.Summary()
+	}
+	return legible.Each(in.Warnings, func(w manifest.Warning) string { return w.String() })
+}
+
+// QuotedFlags returns the input flags, quoted for a shell, so that a printed command can repeat
+// them.
+func (in *Input) QuotedFlags() []string {
+	var words []string
+	add := func(flag string, values ...string) {
+		for _, value := range values {
+			if value != "" {
+				words = append(words, flag, cmdutil.Quote(value))
+			}
+		}
+	}
+	add("--workload", in.Workloads...)
+	add("--do", in.Do)
+	add("-n", in.Namespace)
+	add("--set", legible.Each(in.Settings, sweep.Setting.String)...)
+	add("--missing", in.cluster.missingNames()...)
+	add("--preempt-every", in.cluster.preemptEvery.String())
+	if in.Recursive {
+		words = append(words, "-R")
+	}
+	return append(words, in.Helm.quotedFlags()...)
+}
+
+// QuotedFiles returns the file names, quoted for a shell.
+func (in *Input) QuotedFiles() []string {
+	return legible.Each(in.Files, cmdutil.QuoteFile)
+}
+
+// DefaultMaxSteps is the default of --max-steps. That many steps take a few minutes.
+const DefaultMaxSteps = 10_000_000

@@ -1,0 +1,58 @@
+package cmdinput
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/precheck"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/load"
+)
+
+// WarnOfNodes warns if no nodes are declared and a pod rules out the default node. It prints a
+// Cluster document with a suitable node for each such pod.
+func WarnOfNodes(in *load.Input, e *cmdutil.Environment) {
+	cfg := in.Config(sim.Config{})
+	c, err := sim.New(sim.Config{})
+	if err != nil || len(cfg.Nodes)+len(cfg.Steps) > 0 { // a step may add or label a node
+		return
+	}
+	who := ""
+	var nodes []precheck.DeclaredNode
+	for node := range c.EachObject("Node", "") { // the default cluster has exactly one node
+		meta := node.GetObjectMeta()
+		nodes = append(nodes, precheck.DeclaredNode{Name: meta.Name})
+		for _, o := range in.Objects {
+			kind, spec, _ := firstrun.Attempt(o)
+			fits := func(n precheck.DeclaredNode) bool {
+				labels := maps.Clone(meta.Labels)
+				maps.Copy(labels, n.Labels)
+				labels[precheck.HostnameLabel] = n.Name
+				return cmp.Or(spec.NodeName, n.Name) == n.Name && spec.SelectsNode(n.Name, labels)
+			}
+			if spec != nil && !precheck.FitsDefaultNode(spec) {
+				who = cmp.Or(who, kind+" "+firstrun.Name(o))
+			}
+			// Once a declared node has labels, jobsim no longer assumes any, so the suggested nodes
+			// must suit the other pods too.
+			if spec != nil && len(nodes) <= mostNodesSuggested && !slices.ContainsFunc(nodes, fits) {
+				nodes = append(nodes, precheck.NodeFor(spec, fmt.Sprintf("node-%d", len(nodes)+1)))
+			}
+		}
+	}
+	list, err := yaml.Marshal(nodes)
+	if who == "" || err != nil {
+		return
+	}
+	e.Warn(fmt.Sprintf("%s asks for a particular node, but no nodes are declared and the default node does not match. Add this document to the input:", who))
+	fmt.Fprintf(e.Stderr, "---\napiVersion: jobsim.dev/v1alpha1\nkind: Cluster\nnodes:\n%s", list)
+}
+
+// mostNodesSuggested limits the number of nodes in the document that WarnOfNodes prints.
+const mostNodesSuggested = 10

@@ -1,0 +1,94 @@
+package cmdinput
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// workloadFlags is the end of a message that tells the user how to supply a Workload.
+const workloadFlags = "with --workload FILE, or --do 'fail x3, succeed after 2s'"
+
+// Prepare builds a runnable simulation from the input, and prints the assumptions made about
+// unspecified behavior. settings holds the --set values that change the workload.
+func (in *Input) Prepare(e *cmdutil.Environment, got *load.Input, cfg sim.Config, settings ...sweep.Setting) (*load.Run, error) {
+	run, err := got.Prepare(load.Options{Config: cfg, Strict: in.Strict})
+	if err != nil {
+		return nil, fmt.Errorf("--strict: %w; describe it %s", err, workloadFlags)
+	}
+	changed, err := sweep.Scenario{Config: run.Config}.With(settings...)
+	if err != nil {
+		return nil, fmt.Errorf("--set: %w", err)
+	}
+	run.Config = changed.Config
+	if !in.cluster.defined { // lint and bounds print their own warning about affinities
+		run.Assumptions = slices.DeleteFunc(run.Assumptions, func(a load.Assumption) bool { return a.Kind == load.AssumedTopology })
+	}
+	isReplaced := func(a load.Assumption) bool { return in.ChoosesRunTime && a.Kind == load.AssumedSuccess }
+	assume(e, slices.DeleteFunc(slices.Clone(run.Assumptions), isReplaced)...)
+	return run, nil
+}
+
+// assume prints the assumptions that jobsim made about the input. Containers that share an
+// assumption are listed on one line.
+func assume(e *cmdutil.Environment, list ...load.Assumption) {
+	var followed, succeed []string
+	for _, a := range list {
+		switch a.Kind {
+		case load.AssumedCommand:
+			followed = append(followed, a.Subject+": "+a.Detail)
+		case load.AssumedSuccess:
+			succeed = append(succeed, a.Subject)
+		case load.AssumedPlatform, load.AssumedSidecar, load.AssumedNeighbor, load.AssumedDespiteAnnotation:
+			e.Note(a.String())
+		default:
+			e.Warn(a.String())
+		}
+	}
+	if len(followed) > 0 {
+		e.Note("following the command of " + strings.Join(legible.Items(followed, legible.MaxNames), "; "))
+	}
+	if len(succeed) > 0 {
+		all := load.Assumption{Kind: load.AssumedSuccess, Subject: strings.Join(legible.Items(succeed, legible.MaxNames), ", ")}
+		e.Warn(all.String() + e.Either(" "+workloadFlags, " or fill in "+DoField))
+	}
+}
+
+// Reporting returns the run's cluster configuration, set up to print any further assumption that is
+// made during the simulation.
+func Reporting(e *cmdutil.Environment, run *load.Run) sim.Config {
+	return run.Reporting(func(a load.Assumption) { assume(e, a) })
+}
+
+// ResetBackOffs resets the back-off settings in cfg to their defaults. A later warning lists the changed
+// settings that the command ignores. The commands bounds and lint do use the back-offs, so that warning
+// must not list them.
+func ResetBackOffs(cfg *sim.Config) {
+	var defaults sim.Config
+	cfg.Controller.PodFailureBackOff = defaults.Controller.PodFailureBackOff
+	cfg.Kubelet.CrashLoop = defaults.Kubelet.CrashLoop
+}
+
+// NoteReplacedOutage prints a note if the field of --set or --vary is the failure probability, and the
+// script has an outage such as "fail until 3m". That probability replaces the outage. script may be nil.
+func NoteReplacedOutage(e *cmdutil.Environment, field string, script *workload.Script) {
+	if field != sweep.FailureField || script == nil {
+		return
+	}
+	var w workload.Workload = script
+	// NeedsHistory is true for checkpoints and for outages. Without checkpoints, it detects an outage.
+	if withoutCheckpoints, err := workload.WithCheckpointInterval(0, w); err == nil {
+		w = withoutCheckpoints
+	}
+	started, _ := workload.Start(w)
+	if hasOutage := started.NeedsHistory(); hasOutage {
+		e.Note("failure replaces the Workload's outage (until): a container that exits fails with the same probability during and after it")
+	}
+}

@@ -1,0 +1,310 @@
+package cmdinput
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/input/bounded"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/input/inventory"
+	"github.com/jobsim/jobsim/internal/input/placeholders"
+	"github.com/jobsim/jobsim/internal/input/policyscope"
+	"github.com/jobsim/jobsim/internal/precheck"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/whatif"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/lint"
+	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/manifest"
+)
+
+// A Repository is the input of whatif: files whose Jobs need not be meant for one cluster.
+type Repository struct {
+	*load.Input
+	namedPaths []string // the files and folders on the command line
+	stdin      []byte
+	// past holds how long the completed Jobs of each CronJob took, if the files are an export. A completed Job
+	// has its own run time there.
+	past map[explore.ID][]time.Duration
+	// statuses has a sentence about each exported Job that has ended.
+	statuses map[exportedJob]string
+}
+
+// DefineExclude adds the flag --exclude to cmd.
+func (in *Input) DefineExclude(cmd *cobra.Command) {
+	cmd.Flags().Var(cmdutil.FuncValue{Kind: "GLOB", Parse: func(s string) error {
+		in.Loader.Exclude = append(in.Loader.Exclude, s)
+		return nil
+	}}, "exclude", "files or folders to leave out, such as 'charts/**' or '*.tmpl.yaml'; may be repeated")
+}
+
+// ReadRepository reads the files as jobsim lint does, unless they have a Cluster document or no objects.
+// It prints the warnings that concern the named Job, or all warnings if name is empty.
+func (in Input) ReadRepository(e *cmdutil.Environment, name string) (*Repository, error) {
+	r := &Repository{namedPaths: in.Files}
+	var err error
+	if slices.Contains(in.Files, "-") || slices.Contains(in.Workloads, "-") {
+		r.stdin, err = bounded.ReadFile("-", e.Stdin, bounded.MaxBytes) // standard input is parsed more than once
+		if err != nil {
+			return nil, err
+		}
+	}
+	in.Loader.Lint = in.hasIndependentObjects(r.stdin) // Lint allows duplicate names, and goes on after an invalid file
+	warningMode := in.Warnings
+	in.Warnings = warnOfNone // keep in.read quiet, because r.warn prints the warnings below
+	e.Stdin = bytes.NewReader(r.stdin)
+	r.Input, err = in.Read(e)
+	if err != nil {
+		return nil, err
+	}
+	r.addInvalidPods()
+	r.dropUnknownAccepts()
+	r.extractPastJobs()
+	r.warn(e, name, warningMode)
+	return r, nil
+}
+
+// hasIndependentObjects reports whether the files have objects that can be simulated separately. That is
+// not so if a Cluster document puts them all in one cluster. stdin is the content of the file "-".
+func (in Input) hasIndependentObjects(stdin []byte) bool {
+	loader := in.Loader
+	loader.Lint = true
+	loader.Workloads = in.Workloads
+	loader.Recursive = in.Recursive
+	loader.Stdin = bytes.NewReader(stdin)
+	found, _ := loader.Files(in.Files...) // the caller reads the files again, and reports any error
+	if found == nil {
+		return false
+	}
+	return found.Setup == nil && len(found.Objects) > 0
+}
+
+// addInvalidPods adds to r.Invalid the errors of the invalid Pods that the loader has skipped. The loader
+// reports such an error only if it is given the Pod's file by name, so each such file is loaded again
+// alone.
+func (r *Repository) addInvalidPods() {
+	loader := load.Loader{Lint: true}
+	for _, s := range r.Skipped {
+		if s.Reason != manifest.ReasonRefused {
+			continue
+		}
+		alone, _ := loader.Files(s.File)
+		if alone != nil {
+			r.Invalid = append(r.Invalid, alone.Invalid...)
+		}
+	}
+}
+
+// dropUnknownAccepts moves each object whose annotation jobsim.dev/accept has an unknown name to r.Invalid.
+func (r *Repository) dropUnknownAccepts() {
+	var invalid []*manifest.Error
+	r.Input = r.filterObjects(func(i int) bool {
+		_, err := whatif.AcceptedBy(r.Objects[i])
+		if err != nil {
+			invalid = append(invalid, &manifest.Error{Place: r.Origins[i].Place, Text: err.Error()})
+		}
+		return err == nil
+	})
+	r.Invalid = append(r.Invalid, invalid...)
+}
+
+// warn prints the warnings about the manifests. If name selects exactly one Job, it prints only the
+// warnings about that Job's file. mode is the value of --warnings. In the default mode, a long list about
+// several Jobs is replaced by a count.
+func (r *Repository) warn(e *cmdutil.Environment, name, mode string) {
+	const maxLines = 3
+	shown := *r.Input
+	chosen := JobChoices(r.Objects, name)
+	if name != "" && len(chosen) == 1 {
+		file := r.Origins[chosen[0].Index].File
+		isElsewhere := func(w manifest.Warning) bool { return w.File != file }
+		shown.Warnings = slices.DeleteFunc(slices.Clone(r.Warnings), isElsewhere)
+	}
+	lines := WarningLines(&shown, mode)
+	mayAbridge := len(chosen) > 1 && mode == warnByDocument
+	if mayAbridge && len(lines) > maxLines {
+		lines = []string{fmt.Sprintf("there are %d warnings about the manifests; to see them, use --warnings all, or --job for one Job", len(r.Warnings))}
+	}
+	for _, line := range lines {
+		e.Warn(line)
+	}
+}
+
+// Text returns the content of one of the files.
+func (r *Repository) Text(file string) ([]byte, error) {
+	return bounded.ReadFile(file, bytes.NewReader(r.stdin), bounded.MaxBytes)
+}
+
+// InvalidError returns the problems of the files that were left out, or nil if there are none.
+func (r *Repository) InvalidError() error {
+	var errs []error
+	for _, e := range r.Invalid {
+		errs = append(errs, e)
+	}
+	return errors.Join(errs...)
+}
+
+// InvalidForOneCase returns the errors of the invalid files that matter when --case shows a single Job.
+// Those are the files that the command line names, and all Workload and Cluster files. Other files, which
+// were only found in a named folder, are ignored.
+func (r *Repository) InvalidForOneCase() error {
+	var errs []error
+	for _, e := range r.Invalid {
+		isInFolder := slices.ContainsFunc(r.namedPaths, func(name string) bool { return name != e.File && isBelow(e.File, name) })
+		affectsAllJobs := strings.Contains(e.File, ".workload.") || strings.Contains(e.File, ".cluster.")
+		if !isInFolder || affectsAllJobs {
+			errs = append(errs, e)
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// isBelow reports whether the path is in the folder, at any depth.
+func isBelow(path, folder string) bool {
+	below, err := filepath.Rel(folder, path)
+	return err == nil && filepath.IsLocal(below)
+}
+
+// idAt returns the ID of the object with that index.
+func (r *Repository) idAt(index int) explore.ID {
+	return whatif.IDOf(r.Origins[index].Kind, r.Objects[index].GetObjectMeta())
+}
+
+// filterObjects returns a copy of the input that has the object at index i only if keep(i) is true.
+func (r *Repository) filterObjects(keep func(i int) bool) *load.Input {
+	in := *r.Input
+	in.Objects = nil
+	in.Origins = nil
+	for i, o := range r.Objects {
+		if keep(i) {
+			in.Objects = append(in.Objects, o)
+			in.Origins = append(in.Origins, r.Origins[i])
+		}
+	}
+	return &in
+}
+
+// ClusterInputFor returns the input for simulating the Job or CronJob at index. That input has the Job,
+// and the objects and policies that may affect it. The second result is the Job's index in the returned
+// input.
+func (r *Repository) ClusterInputFor(index int) (*load.Input, int) {
+	if r.Setup != nil { // a Cluster document puts all objects in one cluster
+		return r.Input, index
+	}
+	subject := r.Objects[index]
+	isCompanion := r.companionsOf(index)
+	in := r.filterObjects(func(i int) bool { return i == index || isCompanion[i] })
+	in.Policies, in.PolicyPlaces = policyscope.For(r.Input, index, r.namedPaths)
+	return in, slices.Index(in.Objects, subject)
+}
+
+// companionsOf returns the indexes of the objects that may satisfy the pod affinity of the Job or CronJob
+// at index, or nil if it has no pod affinity. The candidates are the objects in the Job's folder and in
+// the files that the command line names. Of several objects with the same ID, only the first counts.
+func (r *Repository) companionsOf(index int) map[int]bool {
+	affinity := firstrun.PodSpec(r.Objects[index]).Affinity
+	if affinity == nil || affinity.PodAffinity == nil {
+		return nil
+	}
+	folder := filepath.Dir(r.Origins[index].File)
+	taken := map[explore.ID]bool{r.idAt(index): true}
+	companions := map[int]bool{}
+	for i := range r.Objects {
+		id := r.idAt(i)
+		file := r.Origins[i].File
+		isNear := filepath.Dir(file) == folder || slices.Contains(r.namedPaths, file)
+		isDuplicate := id.Name != "" && taken[id] // generated names never collide
+		if isNear && !isDuplicate {
+			companions[i] = true
+			taken[id] = true
+		}
+	}
+	return companions
+}
+
+// NewWhatifInput returns the input with which package whatif examines run.Objects[index], a Job or
+// CronJob. past holds the run times of the CronJob's completed Jobs. If no Cluster document declares nodes
+// or steps, and the pods do not fit the default node, the result gets a node that fits them.
+func NewWhatifInput(in *load.Input, run *load.Run, index int, past []time.Duration) whatif.Input {
+	subject := whatif.Input{Config: run.Config, Objects: run.Objects, Index: index, HasWorkload: in.Workload != nil, Past: past}
+	spec := firstrun.PodSpec(run.Objects[index])
+	usesDefaultCluster := len(run.Config.Nodes) == 0 && len(run.Config.Steps) == 0
+	if usesDefaultCluster && !precheck.FitsDefaultNode(spec) {
+		n := precheck.NodeFor(spec, sim.DefaultNode)
+		subject.Node = &sim.Node{Name: n.Name, Labels: n.Labels}
+	}
+	return subject
+}
+
+// Describe adds to the report what only the files say about the object at index. If the manifest has a placeholder
+// such as ${APP} in its name or namespace, describe also puts that original text back into the report.
+func (r *Repository) Describe(ctx context.Context, report *whatif.Report, index int) (err error) {
+	origin := r.Origins[index]
+	written := placeholders.Of(r.Objects[index].GetObjectMeta())
+	report.File = origin.File
+	report.Line = origin.Line
+	report.LineOf = origin.LineOf
+	report.Namespace = cmp.Or(written["metadata.namespace"], report.Namespace)
+	report.Name = cmp.Or(written["metadata.name"], report.Name)
+	report.Status = r.statuses[exportedJob{origin.File, r.idAt(index)}]
+	report.NotChecked = report.Doubts()
+	r.notePatches(report, index)
+	report.Lint, err = r.blockingFindings(ctx, index)
+	return err
+}
+
+// notePatches adds to the report that a kustomization patches the object at index, if one does. A weakness whose field
+// a patch names may be gone after that patch, so it is marked as not checked.
+func (r *Repository) notePatches(report *whatif.Report, index int) {
+	origin := r.Origins[index]
+	meta := r.Objects[index].GetObjectMeta()
+	object := hidden.Of(&origin)
+	if object == nil { // the input has no inventory
+		return
+	}
+	patches := object.Inventory().PatchesOf(origin.File, origin.Kind, meta.Name, meta.Labels)
+	report.IsPatched = len(patches) > 0
+	if !report.IsPatched {
+		return
+	}
+	places := legible.Each(patches, func(p inventory.Patch) string { return document.Position(p.Kustomization, p.Line) })
+	doubt := "A patch changes the Job (" + cmdutil.ListFiles(slices.Compact(places)) + "), and the cases ran without it."
+	report.NotChecked = append(report.NotChecked, doubt)
+	report.Weaknesses = slices.Clone(report.Weaknesses) // other reports may share them
+	for i, w := range report.Weaknesses {
+		if w.Field != "" && slices.ContainsFunc(patches, func(p inventory.Patch) bool { return p.Mentions(w.FieldName()) }) {
+			report.Weaknesses[i].Serious, report.Weaknesses[i].NotChecked = false, true
+		}
+	}
+}
+
+// PastRunTimesOf returns the run times of the completed Jobs of the CronJob at index, or of the Job at index.
+func (r *Repository) PastRunTimesOf(index int) []time.Duration {
+	return r.past[r.idAt(index)]
+}
+
+// blockingRules are the lint rules whose findings may keep a Job from running or from doing its work.
+var blockingRules = []lint.Rule{
+	lint.NeverFires, lint.NeverExits, lint.RootUser, lint.ProbeFails, lint.BrokenCommand, lint.NotASidecar,
+	lint.InjectedSidecar, lint.NeededTooEarly, lint.HookDeadlock, lint.NotExecutable, lint.SuspendedTemplate,
+	lint.UnknownHook, lint.LaterService, lint.SharedClaim, lint.MissingKey,
+}
+
+// blockingFindings returns lint's findings under [blockingRules] about the Job or CronJob at index.
+func (r *Repository) blockingFindings(ctx context.Context, index int) ([]lint.Finding, error) {
+	scope := lint.Scope{Origins: slices.Clip(r.Origins[index : index+1]), Only: blockingRules}
+	return lint.Checker{}.CheckScope(ctx, r.Objects[index:index+1], scope)
+}

@@ -1,0 +1,5 @@
+package croncmd
+
+// The external tests use these private names.
+
+type CronReport = cronReport

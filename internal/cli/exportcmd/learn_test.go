@@ -1,0 +1,105 @@
+package exportcmd_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/cli"
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/dev/slow"
+	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// What jobsim run saved of its pods is learned from, and the workload serves the next run.
+func TestLearn(t *testing.T) {
+	clitest.InDirectory(t, clitest.FlakyJob)
+	_, stdout, stderr := clitest.Invoke("run", "in.yaml", "-o", "json")
+	var run struct{ Objects []json.RawMessage }
+	require.NoError(t, json.Unmarshal([]byte(stdout), &run), stderr)
+	require.NotEmpty(t, run.Objects)
+	list, err := json.Marshal(map[string]any{"kind": "List", "items": run.Objects})
+	require.NoError(t, err)
+	require.NoError(t, os.WriteFile("pods.json", list, 0o600))
+
+	status, stdout, stderr := clitest.Invoke("learn", "pods.json", "--to", "learned.yaml")
+	require.Zero(t, status, stderr)
+	assert.Empty(t, stdout)
+	learned, err := os.ReadFile("learned.yaml")
+	require.NoError(t, err)
+	_, err = workload.Parse("learned.yaml", learned)
+	require.NoError(t, err)
+	status, stdout, stderr = clitest.Invoke("learn", "pods.json", "pods.json")
+	require.Zero(t, status, stderr)
+	assert.Equal(t, string(learned), stdout, "a pod that is given twice counts once")
+
+	require.NoError(t, os.WriteFile("job.yaml", []byte(clitest.GoodJob), 0o600))
+	status, _, stderr = clitest.Invoke("run", "job.yaml", "--workload", "learned.yaml")
+	assert.NotEqual(t, cmdutil.ExitUsage, status, stderr)
+
+	var out, complaints strings.Builder
+	require.Zero(t, cli.Run(t.Context(), []string{"learn", "-"}, strings.NewReader(string(list)), &out, &complaints), complaints.String())
+	assert.Equal(t, string(learned), out.String())
+}
+
+func TestLearnRefusals(t *testing.T) {
+	clitest.InDirectory(t, clitest.GoodJob)
+	require.NoError(t, os.WriteFile("pending.json", []byte(`{"kind":"Pod"}`), 0o600))
+	for args, want := range map[string]string{
+		"learn":                              "no FILE given",
+		"learn none.json":                    "none.json",
+		"learn in.yaml":                      "in.yaml: there is no pod",
+		"learn pending.json --to none/x":     "--to: ",
+		"learn pending.json --nosuch":        "nosuch",
+		"learn pending.json in.yaml --to xx": "in.yaml: there is no pod",
+	} {
+		status, stdout, stderr := clitest.Invoke(strings.Fields(args)...)
+		assert.Equal(t, cmdutil.ExitUsage, status, args)
+		assert.Empty(t, stdout, args)
+		assert.Contains(t, stderr, want, args)
+	}
+	status, stdout, stderr := clitest.Invoke("learn", "pending.json", "--to", "xx")
+	assert.Equal(t, cmdutil.ExitFailed, status)
+	assert.Empty(t, stdout)
+	assert.Contains(t, stderr, "nothing to learn from")
+	assert.NoFileExists(t, "xx")
+}
+
+// Advice that is learned from 30 runs must hold for the true workload in 90% of the samples.
+func TestLearnedAdviceHolds(t *testing.T) {
+	slow.Test(t)
+	const truth, samples = "97% succeed after exponential 10m else fail after 1m", 200
+	t.Chdir(t.TempDir())
+	keepAll := "Forbid\n  successfulJobsHistoryLimit: 30\n  failedJobsHistoryLimit: 30"
+	manifest := strings.NewReplacer("Forbid", keepAll, "      template:", "      backoffLimit: 0\n      template:").Replace(clitest.NightlyCronJob)
+	require.NoError(t, os.WriteFile("in.yaml", []byte(manifest), 0o600))
+	output := func(args ...string) []byte {
+		status, out, stderr := clitest.Invoke(args...)
+		require.LessOrEqual(t, status, 1, stderr)
+		return []byte(out)
+	}
+	held := 0
+	for seed := range samples {
+		_, pods, _ := clitest.Invoke("run", "in.yaml", "--do", truth, "--until", "720h", "--seed", fmt.Sprint(seed), "--", "kubectl", "get", "pods", "-o", "json")
+		require.NoError(t, os.WriteFile("pods.json", []byte(pods), 0o600))
+		require.NoError(t, os.WriteFile("learned.yaml", output("learn", "pods.json"), 0o600))
+		var c sweep.Choice
+		require.NoError(t, json.Unmarshal(output("choose", "in.yaml", "--want", "0.99", "--workload", "learned.yaml", "-o", "json"), &c))
+		require.True(t, c.Reached && c.ObservedRuns == 30, "seed %d", seed)
+		r, err := sweep.ReadResult("sweep", output("sweep", "in.yaml", "--do", truth, "--runs", "10000", "-o", "json",
+			"--set", fmt.Sprint("backoffLimit=", c.Limit), "--set", fmt.Sprint("activeDeadlineSeconds=", c.Deadline)))
+		require.NoError(t, err)
+		if r.Points[0].Odds.Low >= 0.99 {
+			held++
+		}
+	}
+	t.Logf("the advice held in %d of %d samples", held, samples)
+	assert.GreaterOrEqual(t, held, samples*9/10)
+}

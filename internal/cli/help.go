@@ -1,0 +1,67 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+)
+
+// fitHelp makes help as wide as the terminal.
+func fitHelp(root *cobra.Command, s cmdutil.Screen) {
+	if !s.Terminal || s.Width < cmdutil.MinWrapWidth {
+		return
+	}
+	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages", fmt.Sprintf(".FlagUsagesWrapped %d", s.Width)))
+	write := root.HelpFunc()
+	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
+		var text strings.Builder
+		out := cmd.OutOrStdout()
+		cmd.SetOut(&text)
+		write(cmd, args)
+		cmd.SetOut(out)
+		io.WriteString(out, s.WrapHelp(text.String())) // stdout records write errors
+	})
+}
+
+// refuseUnknownTopics makes the help and completion commands fail on unknown arguments. By default,
+// cobra prints unrelated help and exits with status 0.
+func refuseUnknownTopics(root *cobra.Command) {
+	root.InitDefaultHelpCmd()
+	root.InitDefaultCompletionCmd()
+	for _, cmd := range root.Commands() {
+		switch cmd.Name() {
+		case "completion":
+			cmd.RunE = func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
+		case "help":
+			cmd.Run, cmd.RunE = nil, func(_ *cobra.Command, args []string) error {
+				about, left, err := root.Find(args)
+				if err != nil || len(left) > 0 {
+					return cmdutil.UsageError(root, unknownCommand(root, strings.Join(args, " ")))
+				}
+				return about.Help()
+			}
+		}
+	}
+}
+
+// unknownCommand returns the message for an unknown command, with a hint if the word is a
+// kubectl verb, a file or a typo.
+func unknownCommand(root *cobra.Command, word string) string {
+	for _, verb := range []string{"kubectl", "logs", "delete", "create", "scale", "wait", "patch", "edit", "exec", "top"} {
+		if word == verb {
+			return fmt.Sprintf("unknown command %q: a simulated cluster exists for one command only; use jobsim run FILE -- kubectl %s, or jobsim shell", word, strings.TrimPrefix(word+" …", "kubectl "))
+		}
+	}
+	if _, err := os.Stat(word); err == nil {
+		return fmt.Sprintf("unknown command %q: to run that file: jobsim run %s", word, cmdutil.Quote(word))
+	}
+	if meant := root.SuggestionsFor(word); len(meant) > 0 {
+		return fmt.Sprintf("unknown command %q; did you mean %s?", word, strings.Join(meant, " or "))
+	}
+	return fmt.Sprintf("unknown command %q", word)
+}

@@ -1,0 +1,38 @@
+package lintcmd
+
+import (
+	"fmt"
+
+	"github.com/jobsim/jobsim/internal/cli/cmdfindings"
+	"github.com/jobsim/jobsim/internal/text/legible"
+)
+
+// lintHelp returns the long help of jobsim lint, with a line for each rule.
+func lintHelp() string {
+	text := `Finds Job and CronJob settings that are valid but unlikely to work as intended. An error
+means that the Job will misbehave; a note may be intended. A Job is checked with
+the objects that are deployed with it, such as the rest of its Helm chart.
+
+Rules:
+`
+	for _, rule := range cmdfindings.IgnorableRules {
+		text += fmt.Sprintf("  %-25s %s\n", rule, cmdfindings.RuleSummaries[rule])
+		for _, page := range cmdfindings.RulePages[rule] {
+			text += "      " + page + "\n"
+		}
+	}
+	return text + `
+Container run times come from a Workload, --do, the annotation jobsim.dev/run-time, or
+commands such as sleep 600.
+
+To silence rules, use --ignore, or annotate the object:
+  jobsim.dev/lint-ignore: logs-vanish,ttl-too-short
+
+Exit status: 0 on success, 1 if an error is found (or what --fail-on names), 2 for bad
+flags or an invalid file (the other files are still checked), 3 if interrupted.`
+}
+
+// lintSarifRules returns the descriptions of all rules of lint.
+func lintSarifRules() []cmdfindings.SARIFRule {
+	return append(legible.Each(cmdfindings.IgnorableRules, cmdfindings.SARIFRuleOf), cmdfindings.SARIFRuleOf(cmdfindings.InvalidManifest))
+}

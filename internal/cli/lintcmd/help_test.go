@@ -1,0 +1,18 @@
+package lintcmd_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/cli/cmdfindings"
+)
+
+func TestEveryRuleIsDescribed(t *testing.T) {
+	page := clitest.ReadText(t, "../../../docs/lint.md")
+	for _, rule := range cmdfindings.IgnorableRules {
+		assert.NotEmpty(t, cmdfindings.RuleSummaries[rule], rule)
+		assert.Contains(t, page, "| `"+string(rule)+"` |")
+	}
+}

@@ -1,0 +1,319 @@
+// Package lintcmd implements jobsim lint. The rules are in package sim/lint.
+package lintcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/cli/cmdfindings"
+	"github.com/jobsim/jobsim/internal/cli/cmdinput"
+	"github.com/jobsim/jobsim/internal/cli/cmdoutput"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/fast"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/input/chart"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/input/policyscope"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/lint"
+	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/manifest"
+	"github.com/jobsim/jobsim/sim/policy"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// lintOptions holds the arguments and flags of jobsim lint.
+type lintOptions struct {
+	cmdinput.Input
+	ignore  []string
+	output  string
+	failOn  []string
+	release int // the minor version in --kubernetes, or 0
+}
+
+// Define sets the defaults of the options, and adds their flags to cmd.
+func (o *lintOptions) Define(cmd *cobra.Command) {
+	*o = lintOptions{
+		Input:  cmdinput.Input{Loader: load.Loader{Lint: true, JobTemplates: true}, ChecksOrder: true},
+		output: "text",
+		failOn: []string{string(lint.Error)},
+	}
+	o.Input.Define(cmd)
+	o.DefineHelm(cmd)
+	failOn := cmdutil.ChoiceListValue{To: &o.failOn, Allowed: []string{string(lint.Error), string(lint.Note), string(cmdfindings.NotChecked)}}
+	output := cmdutil.ChoiceValue{To: &o.output, Allowed: []string{"text", "json", "sarif", "github"}}
+
+	flags := cmd.Flags()
+	flags.Var(cmdutil.FuncValue{Kind: "LIST", Parse: o.addIgnored}, "ignore", "comma-separated rules to skip; may be repeated")
+	flags.Var(cmdutil.FuncValue{Kind: "GLOB", Parse: o.addExcluded}, "exclude",
+		"files or folders to leave out, such as 'charts/**' or '*.tmpl.yaml'; may be repeated")
+	flags.BoolVar(&o.Loader.SkipOtherFiles, "skip-other-files", false, "skip named files that are not manifests, and succeed if there is no Job")
+	flags.Var(cmdutil.FuncValue{Kind: "RELEASE", Parse: o.setRelease}, "kubernetes", "report the fields that this release, such as 1.30, drops or refuses")
+	flags.Var(failOn, "fail-on", "what gives exit status 1 besides an error: note, not-checked, or both")
+	flags.VarP(output, "output", "o", "the output format")
+}
+
+// addIgnored handles one --ignore flag. It returns an error if the list names an unknown rule.
+func (o *lintOptions) addIgnored(list string) error {
+	names := strings.Split(list, ",")
+	o.ignore = append(o.ignore, names...)
+	allowed := legible.Each(cmdfindings.IgnorableRules, func(r lint.Rule) string { return string(r) })
+	return cmdutil.Among(allowed, names...)
+}
+
+// addExcluded handles one --exclude flag.
+func (o *lintOptions) addExcluded(glob string) error {
+	o.Loader.Exclude = append(o.Loader.Exclude, glob)
+	return nil
+}
+
+// ignores reports whether --ignore names the rule.
+func (o *lintOptions) ignores(rule lint.Rule) bool { return slices.Contains(o.ignore, string(rule)) }
+
+// releasePattern matches a version as clusters report it, such as v1.30.2-gke.1.
+var releasePattern = regexp.MustCompile(`^v?1\.([2-9]\d)(\+|\.x|\.\d+([-+].+)?)?$`)
+
+// setRelease handles the --kubernetes flag, and keeps the minor version.
+func (o *lintOptions) setRelease(text string) (err error) {
+	m := releasePattern.FindStringSubmatch(text)
+	if m == nil {
+		return errors.New(`must be a release from 1.20 on, such as 1.30 or v1.30.2; in YAML, write "1.30" in quotes`)
+	}
+	o.release, err = strconv.Atoi(m[1])
+	return err
+}
+
+// Command returns the command jobsim lint.
+func Command(e *cmdutil.Environment) *cobra.Command {
+	return cmdinput.ReadingCommand(e, &lintOptions{}, &cobra.Command{
+		Use: "lint [FILE...] [flags]", Short: "Finds Jobs and CronJobs that will misbehave", Long: lintHelp(),
+		Example: "  jobsim lint ./chart --helm --helm-values prod.yaml\n  jobsim lint -R . --helm --kubernetes 1.30 -o github",
+	})
+}
+
+// Run lints the input and prints the findings. Its error determines the exit status.
+func (o *lintOptions) Run(ctx context.Context, e *cmdutil.Environment) error {
+	if o.output == "github" {
+		e.Stderr = cmdfindings.WithoutWorkflowCommands{To: e.Stderr}
+	}
+	if err := o.UseHelm(ctx, e, o.release); err != nil {
+		return err
+	}
+	in, err := o.Read(e)
+	if err != nil {
+		if in == nil {
+			return err
+		}
+		return o.reportNothingToLint(e, in, err)
+	}
+	work, err := o.trialWorkload(e, in)
+	if err != nil {
+		return err
+	}
+	ctx, stop := cmdutil.UntilInterrupt(ctx)
+	findings, checked, err := o.check(ctx, in, work, cmdutil.NewCounter(e, "Checking Jobs", len(in.Objects)))
+	e.Status.Clear()
+	stop()
+	switch {
+	case errors.Is(err, context.Canceled):
+		return &cmdutil.StatusError{Status: cmdutil.ExitBound, Err: cmdutil.ErrInterrupted}
+	case err != nil:
+		return err
+	}
+	return o.report(e, in, findings, checked)
+}
+
+// reportNothingToLint handles an input in which no Job can be checked. It prints the Jobs that were
+// skipped, and the line with the totals. It returns readErr, joined with any error from printing.
+func (o *lintOptions) reportNothingToLint(e *cmdutil.Environment, in *load.Input, readErr error) error {
+	const checked = 0
+	err := readErr
+	if findings := o.unchecked(in); len(findings) > 0 {
+		err = errors.Join(readErr, o.write(e, findings, checked))
+	}
+	io.WriteString(e.Stderr, coverage(in, checked)) // there is nowhere to report an error
+	return err
+}
+
+// report prints the findings and the line about what was checked. It returns an error if the input is
+// invalid, or if a finding gives exit status 1.
+func (o *lintOptions) report(e *cmdutil.Environment, in *load.Input, findings []cmdfindings.Finding, checked int) error {
+	// If the whole input is invalid, a text report would only repeat the error.
+	isAllInvalid := checked == 0 && len(findings) <= len(in.Invalid)
+	hasReport := o.output != "text" || !isAllInvalid
+	if hasReport {
+		if err := o.write(e, findings, checked); err != nil {
+			return err
+		}
+	}
+	io.WriteString(e.Stderr, coverage(in, checked)) // there is nowhere to report an error
+
+	if len(in.Invalid) > 0 {
+		isForPeople := o.output == "github" || o.output == "text"
+		if hasReport && isForPeople { // the report has the details
+			return invalidSummary(in.Invalid)
+		}
+		return errors.Join(legible.Each(in.Invalid, func(e *manifest.Error) error { return e })...)
+	}
+	if slices.ContainsFunc(findings, o.fails) {
+		return cmdutil.Exit(cmdutil.ExitFailed)
+	}
+	return nil
+}
+
+// write prints the findings in the chosen format.
+func (o *lintOptions) write(e *cmdutil.Environment, findings []cmdfindings.Finding, checked int) (err error) {
+	switch o.output {
+	case "json":
+		return cmdoutput.WriteJSON(e.Stdout, findings)
+	case "sarif":
+		return cmdoutput.WriteJSON(e.Stdout, cmdfindings.SARIF(findings, lintSarifRules(), cmdfindings.LintDocsURL))
+	case "github":
+		_, err = io.WriteString(e.Stdout, cmdfindings.Annotations(findings))
+	default:
+		_, err = io.WriteString(e.Stdout, lintReport(findings, checked, cmdutil.ScreenOf(e.Stdout.To)))
+	}
+	return err
+}
+
+// unchecked returns a finding for each file with a Job that was skipped.
+func (o *lintOptions) unchecked(in *load.Input) []cmdfindings.Finding {
+	findings := cmdfindings.SkipFindings(in)
+	for i, f := range findings {
+		if strings.HasPrefix(f.Message, chart.HookCause) { // Helm does not print such a Job, so the rule cannot see it
+			findings[i].Rule = lint.UnknownHook
+		}
+	}
+	return slices.DeleteFunc(findings, func(f cmdfindings.Finding) bool { return o.ignores(f.Rule) })
+}
+
+// fails reports whether the finding gives exit status 1.
+func (o *lintOptions) fails(f cmdfindings.Finding) bool {
+	if f.Rule == cmdfindings.NotChecked {
+		return slices.Contains(o.failOn, string(cmdfindings.NotChecked))
+	}
+	return f.Severity == lint.Error || slices.Contains(o.failOn, string(f.Severity))
+}
+
+// invalidSummary returns an error that names the files of the given errors.
+func invalidSummary(invalid []*manifest.Error) error {
+	files := cmdfindings.InvalidFiles(invalid)
+	return fmt.Errorf("invalid input in %s: %s; to leave a file out, use --exclude", legible.Count(len(files), "file"), cmdutil.ListFiles(files))
+}
+
+// trialWorkload returns the workload for lint's trial runs, or nil if the input has no Workload. It
+// warns about the settings that lint ignores.
+func (o *lintOptions) trialWorkload(e *cmdutil.Environment, in *load.Input) (workload.Workload, error) {
+	var cfg sim.Config
+	if in.Workload == nil && !o.Strict {
+		cfg.Workload = workload.Default() // so that no assumption is reported
+	}
+	run, err := o.Prepare(e, in, cfg)
+	if err != nil {
+		return nil, err
+	}
+	cmdinput.ResetBackOffs(&run.Config) // lint does use these settings, so they need no warning
+	settings, _ := fast.BeyondDefault(run.Config, run.Objects)
+	cmdinput.WarnOfIgnored(e, "jobsim lint ignores the Cluster document's %s", settings)
+	if in.Workload == nil {
+		return nil, nil
+	}
+	var tried []jobsim.Object
+	for _, object := range run.Objects {
+		if lint.HasTrials(object) {
+			tried = append(tried, object)
+		}
+	}
+	_, policies := fast.BeyondDefault(run.Config, tried)
+	cmdinput.WarnOfIgnored(e, "the trial runs of jobsim lint ignore %s", policies)
+	for _, object := range tried {
+		cmdinput.WarnOfPod(e, "jobsim lint", object, fast.BeyondTrial(object), run.Config)
+	}
+	return run.Config.Workload, nil
+}
+
+// check returns the findings that are not ignored, and the number of valid Jobs and CronJobs.
+func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.Workload, progress *cmdutil.Counter) (findings []cmdfindings.Finding, checked int, err error) {
+	findings = []cmdfindings.Finding{} // encode as [], not null
+	for _, e := range in.Invalid {
+		findings = append(findings, cmdfindings.InvalidFinding(e))
+	}
+	findings = append(findings, o.unchecked(in)...)
+
+	cfg := in.Config(sim.Config{})
+	checker := lint.Checker{Workload: work, Kubernetes: o.release, Controller: cfg.Controller, CrashLoop: cfg.Kubelet.CrashLoop}
+	for i, object := range in.Objects {
+		progress.Add()
+		origin := in.Origins[i]
+		if origin.Kind == pod.Kind {
+			continue
+		}
+		checked++
+		found, err := lintObject(ctx, checker, object, origin, o.resourcePoliciesOf(in, i))
+		if err != nil {
+			return nil, 0, fmt.Errorf("%s%w", origin.Place, err)
+		}
+		for _, f := range found {
+			if !o.ignores(f.Rule) {
+				findings = append(findings, f)
+			}
+		}
+	}
+	return findings, checked, nil
+}
+
+// lintObject checks one Job or CronJob together with the policies that apply to it, and returns the
+// findings with their positions.
+func lintObject(ctx context.Context, checker lint.Checker, object jobsim.Object, origin manifest.Origin, policies resourcePolicies) ([]cmdfindings.Finding, error) {
+	// Reading converted the object to batch/v1, but the rule removed-api needs the version as written.
+	*object.GetTypeMeta() = jobsim.TypeMeta{APIVersion: origin.APIVersion, Kind: origin.Kind}
+	objects := append([]jobsim.Object{object}, policies.objects...)
+	found, err := checker.CheckScope(ctx, objects, lint.Scope{Origins: []manifest.Origin{origin}})
+	if err != nil {
+		return nil, err
+	}
+	var findings []cmdfindings.Finding
+	for _, f := range found {
+		if f.Rule == lint.PodsRefused {
+			f.Message += "; see " + cmdutil.ListFiles(policies.files)
+		}
+		name := cmp.Or(f.Name, firstrun.Name(object))
+		findings = append(findings, cmdfindings.Finding{Finding: f, File: origin.File, Line: origin.Line, FieldLine: origin.LineOf(f.Field), DisplayName: name})
+	}
+	return findings, nil
+}
+
+// resourcePolicies holds the ResourceQuotas and LimitRanges that apply to a Job, and the files that
+// declare them.
+type resourcePolicies struct {
+	objects []jobsim.Object
+	files   []string
+}
+
+// resourcePoliciesOf returns the ResourceQuotas and LimitRanges that apply to in.Objects[index].
+func (o *lintOptions) resourcePoliciesOf(in *load.Input, index int) resourcePolicies {
+	var found resourcePolicies
+	policies, places := policyscope.For(in, index, o.Files)
+	for i, p := range policies {
+		switch p.(type) {
+		case *policy.ResourceQuota, *policy.LimitRange:
+			found.objects = append(found.objects, p)
+			if file := document.Position(places[i].File, 0); !slices.Contains(found.files, file) {
+				found.files = append(found.files, file)
+			}
+		}
+	}
+	return found
+}

@@ -1,0 +1,330 @@
+package oddscmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/cli/cmdinput"
+	"github.com/jobsim/jobsim/internal/cli/cmdoutput"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/fast"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/bounds"
+	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+const boundsHelp = `Computes the earliest and the latest time at which a Job can end, and the most
+pods that it can create. For a CronJob, it uses the jobTemplate.
+
+Nothing is sampled. The bounds cover all run times and outcomes that the
+Workload allows, or those given with --run and --ends.
+
+A bound is "exact" if some run reaches it. Otherwise it is "safe": no run goes
+beyond it, but perhaps none reaches it. All bounds are only safe if the Workload
+ties run times to outcomes, or ties either to attempts or indexes.
+
+Exit status: 0 on success, 2 for invalid input or flags, or if the Job cannot be
+bounded.`
+
+// boundsOptions holds the arguments and flags of jobsim bounds.
+type boundsOptions struct {
+	cmdinput.Input
+	runTimes *[2]time.Duration
+	ends     []string
+	job      string
+	format   string
+	out      cmdoutput.Output
+}
+
+func (o *boundsOptions) Define(cmd *cobra.Command) {
+	o.format = "text"
+	o.Input.Define(cmd)
+	o.DefineSet(cmd)
+	flags := cmd.Flags()
+	flags.Var(cmdutil.FuncValue{Kind: "FROM..TO", Parse: func(s string) (err error) {
+		o.runTimes, err = parseRunTimes(s)
+		return err
+	}}, "run", "range of container run times, such as 10s..5m; overrides the Workload")
+	flags.Var(cmdutil.FuncValue{Kind: "LIST", Parse: func(s string) error {
+		o.ends = strings.Split(s, ",")
+		return cmdutil.Among([]string{"succeed", "fail", "hang"}, o.ends...)
+	}}, "ends", "possible container outcomes, any of succeed,fail,hang; overrides the Workload")
+	flags.StringVar(&o.job, "job", "", "name of the Job, if there are several; the others are ignored")
+	flags.VarP(cmdutil.ChoiceValue{To: &o.format, Allowed: []string{"text", "wide", "json"}}, "output", "o", "output format; wide shows the path to every bound")
+	flags.StringVar(&o.out.Path, "to", "", "write to this file instead of standard output")
+}
+
+// BoundsCommand returns the command jobsim bounds.
+func BoundsCommand(e *cmdutil.Environment) *cobra.Command {
+	return cmdinput.ReadingCommand(e, &boundsOptions{out: cmdoutput.Output{Stdout: e.Stdout}}, &cobra.Command{
+		Use: "bounds [FILE...] [flags]", Short: "Computes the best and worst case of a Job", Long: boundsHelp,
+		Example: "  jobsim bounds --run 1m..3m --ends succeed,fail job.yaml",
+	})
+}
+
+// Run computes the bounds of the Job in the files.
+func (o *boundsOptions) Run(_ context.Context, e *cmdutil.Environment) error {
+	if err := o.out.Check(); err != nil {
+		return fmt.Errorf("--to: %w", err)
+	}
+	in, err := o.Read(e)
+	if err != nil {
+		return err
+	}
+	if err := o.out.SpareResults(in.Files, nil); err != nil {
+		return err
+	}
+	warnOfCronJobs(in.Objects, e)
+	j, err := jobToBound(&o.Input, e, in, o.job)
+	if err != nil {
+		return err
+	}
+	var cfg sim.Config
+	if !o.needsWorkload() {
+		cfg.Workload = workload.Default() // so that no assumption is reported
+	}
+	in.Objects = []jobsim.Object{j}
+	run, err := o.Prepare(e, in, cfg)
+	if err != nil {
+		return err
+	}
+	placed := *j
+	spec := &placed.Spec.Template.Spec // bounds assume that a suitable node exists
+	spec.NodeName, spec.NodeSelector, spec.Affinity = "", nil, nil
+	runs, err := o.extents(j, run.Config.Workload)
+	if err != nil {
+		return err
+	}
+	b, err := bounds.OfIn(run.Config, &placed, runs...)
+	if err != nil {
+		return err
+	}
+	for _, c := range j.Spec.Template.Spec.InitContainers {
+		if c.IsSidecar() && c.StartupProbe != nil {
+			e.Note("the bounds assume that probes succeed, so the sidecar " + c.Name + " passes its first startup probe")
+		}
+	}
+	cmdinput.ResetBackOffs(&run.Config)
+	settings, policies := fast.BeyondDefault(run.Config, run.Objects)
+	cmdinput.WarnOfIgnored(e, "jobsim bounds ignores the Cluster document's %s", settings)
+	cmdinput.WarnOfIgnored(e, "jobsim bounds ignores %s", policies)
+	cmdinput.WarnOfPod(e, "jobsim bounds", j, fast.BeyondBounds(j), run.Config)
+	return o.out.Write(func(w io.Writer) error {
+		if o.format == "json" {
+			return cmdoutput.WriteJSON(w, b)
+		}
+		report := boundsReport(b, ranges(containersOf(j), runs), o.format == "wide")
+		_, err := io.WriteString(w, o.out.Screen(e, "text").Fit(report))
+		return err
+	})
+}
+
+// parseRunTimes parses a duration or a range of durations, such as "5s" or "1s..5m".
+func parseRunTimes(text string) (*[2]time.Duration, error) {
+	from, to, isRange := strings.Cut(text, "..")
+	if !isRange {
+		to = from
+	}
+	shortest, err := time.ParseDuration(from)
+	longest, err2 := time.ParseDuration(to)
+	if err != nil || err2 != nil || shortest < 0 || longest < shortest {
+		return nil, errors.New("must be a duration of 0 or more (5s), or an ascending range (1s..5m)")
+	}
+	return &[2]time.Duration{shortest, longest}, nil
+}
+
+// needsWorkload reports whether --run or --ends is unset, so the workload must supply its value.
+func (o *boundsOptions) needsWorkload() bool { return o.runTimes == nil || o.ends == nil }
+
+// extents returns the possible run times and outcomes of each container. --run and --ends override
+// the workload.
+func (o *boundsOptions) extents(j *job.Job, work workload.Workload) (runs []workload.Extent, err error) {
+	_, _, a := firstrun.Attempt(j)
+	for _, c := range slices.Concat(j.Spec.Template.Spec.InitContainers, j.Spec.Template.Spec.Containers) {
+		var r workload.Extent
+		if o.needsWorkload() {
+			a.Container = c.Name
+			a.Spec = &c
+			a.Sidecar = j.Spec.Template.Spec.HasSidecar(c.Name)
+			if r, err = workload.ExtentOf(work, a); err != nil {
+				return nil, fmt.Errorf("cannot bound container %s: %w; set --run and --ends", c.Name, err)
+			}
+		}
+		runs = append(runs, o.instead(r))
+	}
+	return runs, nil
+}
+
+// containersOf returns the names of a Job's containers, with the init containers first.
+func containersOf(j *job.Job) (names []string) {
+	spec := &j.Spec.Template.Spec
+	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+		names = append(names, c.Name)
+	}
+	return names
+}
+
+// instead returns r with its run times and outcomes replaced by --run and --ends, if those are set.
+func (o *boundsOptions) instead(r workload.Extent) workload.Extent {
+	if o.ends != nil {
+		r.MaySucceed = slices.Contains(o.ends, "succeed")
+		r.MayFail = slices.Contains(o.ends, "fail")
+		r.MayHang = slices.Contains(o.ends, "hang")
+		r.ExitCodes = nil
+	}
+	if o.runTimes != nil {
+		r.Shortest, r.Longest = o.runTimes[0], o.runTimes[1]
+	}
+	return r
+}
+
+// boundsReport formats the output of jobsim bounds: a summary, each bound with its reason, and the
+// events that lead to the latest end. allPaths adds the events for the other two bounds.
+func boundsReport(b *bounds.Bounds, ranges string, allPaths bool) string {
+	text := boundsSummary(b) + "\n" + ranges
+	if b.IsWidened {
+		text += "These ranges may allow more than the workload does, so no bound is exact.\n"
+	}
+	most := fmt.Sprint(b.Pods.Most)
+	if b.Pods.IsEndless {
+		most = "any number"
+	}
+	text += "\n" + boundText("Earliest end", endOf(&b.Earliest), b.Earliest.IsExact, b.Earliest.Why) +
+		boundText("Latest end", endOf(&b.Latest), b.Latest.IsExact, b.Latest.Why) +
+		boundText("Most pods", most, b.Pods.IsExact, b.Pods.Why)
+	if allPaths {
+		text += pathText("the earliest end", b.Earliest.IsExact, &b.Earliest.Path)
+	}
+	text += pathText("the latest end", b.Latest.IsExact, &b.Latest.Path)
+	if allPaths {
+		text += pathText("the most pods", b.Pods.IsExact, &b.Pods.Path)
+	}
+	return text
+}
+
+// boundsSummary returns the one-sentence summary that starts the output of jobsim bounds.
+func boundsSummary(b *bounds.Bounds) string {
+	earliest, latest := endOf(&b.Earliest), endOf(&b.Latest)
+	ends := fmt.Sprintf("takes between %s and %s", earliest, latest)
+	switch {
+	case b.Earliest.IsEndless:
+		ends = "never ends"
+	case b.Latest.IsEndless:
+		ends = fmt.Sprintf("takes at least %s, may never end,", earliest)
+	case earliest == latest:
+		ends = "takes " + latest
+	}
+	if b.Pods.IsEndless {
+		return fmt.Sprintf("The Job %s and may create any number of pods.", ends)
+	}
+	return fmt.Sprintf("The Job %s and creates at most %s.", ends, legible.Count(b.Pods.Most, "pod"))
+}
+
+// ranges describes the possible run times and outcomes of each container. It returns a single line
+// if they are the same for all containers.
+func ranges(names []string, runs []workload.Extent) string {
+	text, isSame := "", true
+	for i, name := range names {
+		text += fmt.Sprintf("Each run of %s %s.\n", name, rangeOf(runs[i]))
+		isSame = isSame && rangeOf(runs[i]) == rangeOf(runs[0])
+	}
+	if isSame {
+		return fmt.Sprintf("Each run %s.\n", rangeOf(runs[0]))
+	}
+	return text
+}
+
+// rangeOf describes the possible run times and outcomes of one container.
+func rangeOf(runs workload.Extent) string {
+	var ends []string
+	for _, end := range []struct {
+		may  bool
+		word string
+	}{{runs.MaySucceed, "succeeds"}, {runs.MayFail, "fails"}, {runs.MayHang, "hangs"}} {
+		if end.may {
+			ends = append(ends, end.word)
+		}
+	}
+	text := strings.Join(ends, " or ")
+	if !runs.MaySucceed && !runs.MayFail {
+		return text
+	}
+	if runs.Shortest == runs.Longest {
+		return fmt.Sprintf("lasts %s and %s", runs.Longest, text)
+	}
+	return fmt.Sprintf("lasts %s to %s and %s", runs.Shortest, runs.Longest, text)
+}
+
+func endOf(e *bounds.End) string {
+	switch {
+	case e.IsEndless:
+		return "never"
+	case e.At == math.MaxInt64:
+		return "more than 290 years"
+	}
+	return e.At.String()
+}
+
+// boundText formats a bound and the reason for it.
+func boundText(name, value string, isExact bool, why string) string {
+	kind := "exact"
+	if !isExact {
+		kind = "safe: no run goes beyond it, but perhaps none reaches it"
+	}
+	return fmt.Sprintf("%s: %s (%s)\n  %s\n", name, value, kind, why)
+}
+
+// pathText formats the events of an example run that reaches a bound, or comes closest to it.
+func pathText(to string, isExact bool, path *bounds.Path) string {
+	if len(path.Steps) == 0 {
+		return fmt.Sprintf("\nNo path to %s is shown: it has too many runs.\n", to)
+	}
+	title := "Path"
+	if !isExact {
+		title = "Closest path found"
+	}
+	return fmt.Sprintf("\n%s to %s (%s):\n  %s\n", title, to, legible.Count(path.Pods, "pod"), strings.Join(path.Steps, "\n  "))
+}
+
+// jobToBound applies --set to the input and returns the Job that jobsim bounds analyzes.
+func jobToBound(in *cmdinput.Input, e *cmdutil.Environment, got *load.Input, name string) (*job.Job, error) {
+	settings, err := in.ApplySettings(e, got, name)
+	if len(settings) > 0 && settings[0].Field == sweep.CheckpointField {
+		err = errors.New("--set: bounds cannot allow for checkpoints; use sweep")
+	} else if len(settings) > 0 {
+		err = errors.New("--set: bounds do not depend on the probability of failure; use --ends to say how a run may end")
+	}
+	if err != nil {
+		return nil, err
+	}
+	j, err := cmdinput.JobNamed(got, name)
+	if err != nil {
+		return nil, err
+	}
+	return j, cmdinput.Suspended(&load.Input{Objects: got.Objects}, name, cmdinput.SetSuspend)
+}
+
+// warnOfCronJobs warns that each CronJob is replaced by a single Job and that its schedule is
+// ignored.
+func warnOfCronJobs(objects []jobsim.Object, e *cmdutil.Environment) {
+	for _, o := range objects {
+		if c, ok := o.(*cronjob.CronJob); ok {
+			e.Warn(fmt.Sprintf("cronjob %s: simulating one Job from its spec.jobTemplate; the schedule is ignored", firstrun.Name(c)))
+		}
+	}
+}

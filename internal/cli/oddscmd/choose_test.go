@@ -1,0 +1,228 @@
+package oddscmd_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/dev/slow"
+	"github.com/jobsim/jobsim/sim/sweep"
+)
+
+func TestChoose(t *testing.T) {
+	clitest.InDirectory(t, clitest.FlakyJob)
+	args := []string{"choose", "--want", "90%", "--runs", "1000", "in.yaml"}
+	status, stdout, stderr := clitest.Invoke(args...)
+	require.Zero(t, status, stderr)
+	assert.Contains(t, stdout, "\n  backoffLimit: 3\n  activeDeadlineSeconds: ")
+	status, again, _ := clitest.Invoke(append(args, "--workers", "1")...)
+	require.Zero(t, status)
+	assert.Equal(t, stdout, again)
+
+	status, stdout, _ = clitest.Invoke(append(args, "-o", "json")...)
+	require.Zero(t, status)
+	var choice sweep.Choice
+	require.NoError(t, json.Unmarshal([]byte(stdout), &choice))
+	assert.Equal(t, int32(3), choice.Limit)
+
+	status, stdout, _ = clitest.Invoke(append(args, "--max-limit", "1")...)
+	assert.Equal(t, cmdutil.ExitFailed, status)
+	assert.Contains(t, stdout, "No backoffLimit up to 1 reaches 90%")
+}
+
+const indexed = `apiVersion: batch/v1
+kind: Job
+metadata: {name: pi}
+spec:
+  completions: 4
+  completionMode: Indexed
+  backoffLimitPerIndex: 1
+  template:
+    spec:
+      restartPolicy: OnFailure
+      containers: [{name: main, image: "perl:5"}]
+`
+
+// The limit is the one that counts: under OnFailure that is backoffLimit, and above the limit of all
+// indexes there is nothing to choose for each.
+func TestChooseForIndexes(t *testing.T) {
+	clitest.InDirectory(t, indexed)
+	args := []string{"choose", "--want", "0.9", "--runs", "300", "--do", "30% fail after 3s else succeed after 3s", "in.yaml"}
+	status, stdout, stderr := clitest.Invoke(args...)
+	require.Zero(t, status, stderr)
+	assert.Regexp(t, `\n  backoffLimit: \d+\n`, stdout)
+
+	clitest.InDirectory(t, strings.NewReplacer("OnFailure", "Never", "PerIndex: 1", "PerIndex: 1\n  backoffLimit: 2").Replace(indexed))
+	status, stdout, _ = clitest.Invoke(args...)
+	assert.Equal(t, cmdutil.ExitFailed, status)
+	assert.Contains(t, stdout, "No backoffLimitPerIndex up to 2 reaches 90%")
+	assert.Contains(t, stdout, "The Job also has a backoffLimit of 2,")
+
+	clitest.InDirectory(t, strings.NewReplacer("OnFailure", "Never", "PerIndex: 1", "PerIndex: 1\n  backoffLimit: 0").Replace(indexed))
+	_, stdout, _ = clitest.Invoke(args...)
+	assert.Contains(t, stdout, "The Job also has a backoffLimit of 0,")
+}
+
+// The lines that are proposed do not contradict each other, and take nothing away.
+func TestChosenLinesAreClean(t *testing.T) {
+	for _, work := range []string{"50% succeed after 2s else fail after 3s", "50% succeed after 10s..10m else fail after 1s..5m"} {
+		manifest := strings.Replace(clitest.FlakyJob, "50% succeed after 2s else fail after 3s", work, 1)
+		clitest.InDirectory(t, manifest)
+		status, stdout, stderr := clitest.Invoke("choose", "--want", "0.9", "in.yaml")
+		require.Zero(t, status, stderr)
+		assert.Regexp(t, `It would stop at most 0\.\d% of such runs`, stdout)
+		_, lines, _ := strings.Cut(stdout, "\n\n  backoffLimit: ")
+		lines, _, _ = strings.Cut(lines, "\n\n")
+		clitest.InDirectory(t, strings.Replace(manifest, "backoffLimit: 0", "backoffLimit: "+lines, 1))
+		status, stdout, stderr = clitest.Invoke("lint", "in.yaml")
+		assert.Zero(t, status, stdout+stderr)
+	}
+}
+
+// One run in five hundred that takes ten hours decides the deadline, but not the shorter one.
+func TestChooseWithARareLongRun(t *testing.T) {
+	clitest.InDirectory(t, strings.Replace(clitest.FlakyJob, "50% succeed after 2s else fail after 3s", "0.5% succeed after 10h else succeed after 2s", 1))
+	status, stdout, stderr := clitest.Invoke("choose", "--want", "0.9", "--runs", "1000", "in.yaml")
+	require.Zero(t, status, stderr)
+	assert.Contains(t, stdout, "With backoffLimit: 0, the Job completes at least 90% of the time.\nSet these fields in spec:")
+	assert.Contains(t, stdout, "\n  activeDeadlineSeconds: 36006\n")
+	assert.Contains(t, stdout, "\nA shorter activeDeadlineSeconds: 7 would stop at most 1% of the runs that completed.\n")
+	assert.Contains(t, stdout, "It allows no time for scheduling")
+}
+
+func TestChooseAgainstAHang(t *testing.T) {
+	clitest.InDirectory(t, strings.Replace(clitest.FlakyJob, "50% succeed after 2s else fail after 3s", "hang", 1))
+	status, stdout, _ := clitest.Invoke("choose", "--want", "0.5", "--max-limit", "1", "--runs", "10", "in.yaml")
+	assert.Equal(t, cmdutil.ExitFailed, status)
+	assert.Contains(t, stdout, "10 of 10 runs did not end at all")
+}
+
+func TestChooseRefusals(t *testing.T) {
+	clitest.InDirectory(t, clitest.FlakyJob)
+	for args, want := range map[string]string{
+		"choose in.yaml":                          "--want: Required value",
+		"choose in.yaml --want 1":                 "must be above 0 and below 1",
+		"choose in.yaml --want 1.5":               `Invalid value: "1.5": must be from 0 to 1`,
+		"choose in.yaml --want 0.9 --runs 0":      "must be 1 or more",
+		"choose in.yaml --want 0.9 --max-limit 0": "must be 1 or more",
+		"choose in.yaml --want 0.999 --runs 100 --set template.spec.activeDeadlineSeconds=60": "it takes at least 3836",
+		"choose --want 0.9":                     "no FILE given",
+		"choose --want 0.9 in.yaml -o csv":      `-o, --output: Unsupported value: "csv"`,
+		"choose --want 0.9 in.yaml --job other": "there is no Job other",
+	} {
+		status, stdout, stderr := clitest.Invoke(strings.Fields(args)...)
+		assert.Equal(t, cmdutil.ExitUsage, status, args)
+		assert.Empty(t, stdout, args)
+		assert.Contains(t, stderr, want, args)
+	}
+}
+
+// With or without the workload, lint accepts the limit and the deadline that choose advises.
+func TestLintAcceptsWhatChooseAdvises(t *testing.T) {
+	slow.Test(t)
+	const manifest = `apiVersion: batch/v1
+kind: Job
+metadata: {name: pi}
+spec:
+  %s
+  template:
+    spec:
+      restartPolicy: %s
+      containers: [{name: main, image: "perl:5"}]
+`
+	for _, c := range []struct{ spec, policy, work, want string }{
+		{"completions: 1", "OnFailure", "50% succeed after 4s else fail after 4s", "for a real kubelet"},
+		{"completions: 1", "OnFailure", "fail x4 after 20s, succeed after 20s", "backoffLimit: "},
+		{"completions: 10", "Never", "85% succeed after 4s else fail after 4s", "backoffLimit: "},
+		{"completions: 10\n  parallelism: 2\n  completionMode: Indexed", "Never", "90% succeed after 4s else fail after 4s", "backoffLimitPerIndex: "},
+	} {
+		written := c.spec
+		if strings.Contains(c.spec, "Indexed") {
+			written += "\n  backoffLimitPerIndex: 0"
+		}
+		clitest.InDirectory(t, fmt.Sprintf(manifest, written, c.policy))
+		status, stdout, stderr := clitest.Invoke("choose", "--want", "0.95", "--do", c.work, "in.yaml")
+		require.Zero(t, status, stderr)
+		assert.Contains(t, stdout, c.want)
+		advice := strings.Split(stdout, "\n\n")[1]
+		clitest.InDirectory(t, fmt.Sprintf(manifest, c.spec+"\n"+advice, c.policy))
+		for _, args := range [][]string{{"lint", "in.yaml"}, {"lint", "in.yaml", "--do", c.work}} {
+			status, stdout, stderr = clitest.Invoke(args...)
+			assert.Zero(t, status, "%s\n%s%s", advice, stdout, stderr)
+		}
+	}
+}
+
+func TestChooseRefusesAnAssumedWorkload(t *testing.T) {
+	status, out, stderr := clitest.OnFile(t, clitest.OddsJob, "choose", "--want", "0.99")
+	assert.Equal(t, 2, status)
+	assert.Empty(t, out)
+	assert.Contains(t, stderr, "no advice without knowing how long container main of job odds runs")
+
+	status, _, _ = clitest.OnFile(t, strings.Replace(clitest.OddsJob, "name: main,", `name: main, command: [sleep, "60"],`, 1), "choose", "--want", "0.99")
+	assert.Equal(t, 0, status)
+}
+
+func TestChooseOffersAPolicyForSpotNodes(t *testing.T) {
+	status, out, _ := clitest.OnFile(t, clitest.OddsJob, "choose", "--want", "0.9", "--runs", "200", "--do", "succeed after 6h", "--preempt-every", "4h")
+	assert.Equal(t, 0, status)
+	assert.Regexp(t, `(?s)^With backoffLimit: (9|1\d),.*backoffLimit: 0\n.*action: Ignore`, out)
+}
+
+// The first lines must hold for the limit and the deadline together.
+func TestChooseAllowsForItsOwnDeadline(t *testing.T) {
+	// The longest run has nine pods of 2m each, and 1350s of back-off.
+	_, out, _ := clitest.OnFile(t, clitest.OddsJob, "choose", "--want", "0.999999", "--do", "80% succeed after 1m..2m else fail after 1m..2m")
+	assert.Contains(t, out, "With backoffLimit: 8, the Job completes at least 99.9999% of the time.\nSet these")
+	assert.Contains(t, out, "The deadline covers the longest possible run, plus 27s")
+	var deadline int
+	_, after, _ := strings.Cut(out, "activeDeadlineSeconds:")
+	_, err := fmt.Sscan(after, &deadline)
+	require.NoError(t, err)
+	assert.Greater(t, deadline, 9*120+1350+27)
+	assert.NotContains(t, out, "shorter")
+
+	_, out, _ = clitest.OnFile(t, clitest.OddsJob, "choose", "--want", "0.999999", "--do", "80% succeed after exponential 1h else fail")
+	assert.Contains(t, out, "With backoffLimit: 8, the Job completes at least 99.9999% of the time.\nSet these")
+	assert.Contains(t, out, "The deadline covers the longest possible run")
+}
+
+func TestChooseSaysWhyNoLimitIsEnough(t *testing.T) {
+	policy := strings.Replace(clitest.OddsJob, "backoffLimit: 3", "podFailurePolicy: {rules: [{action: FailJob, onExitCodes: {operator: In, values: [42]}}]}", 1)
+	status, out, _ := clitest.OnFile(t, policy, "choose", "--want", "0.99", "--do", "80% succeed after 1m else exit 42")
+	assert.Equal(t, cmdutil.ExitFailed, status)
+	assert.Contains(t, out, "with 100, the Job completes 80% of the time.")
+	assert.Contains(t, out, "The podFailurePolicy failed the Job in ")
+}
+
+func TestChooseOutlastsAnOutage(t *testing.T) {
+	status, out, _ := clitest.OnFile(t, clitest.OddsJob, "choose", "--want", "0.99", "--runs", "10", "--do", "fail after 5s until 3m, succeed after 40s")
+	assert.Equal(t, 0, status)
+	assert.Contains(t, out, "\n  backoffLimit: 5\n")
+}
+
+func TestChosenFieldsReachTheTarget(t *testing.T) {
+	slow.Test(t)
+	const line = "10% fail after 5s else succeed after exponential 40s"
+	_, out, _ := clitest.OnFile(t, clitest.OddsJob, "choose", "--want", "0.99999", "--do", line, "-o", "json")
+	var c sweep.Choice
+	require.NoError(t, json.Unmarshal([]byte(out), &c))
+	require.True(t, c.DeadlineReaches)
+	assert.Zero(t, c.Cost.High)
+	assert.Greater(t, c.Deadline, int64(45*40), "the longest run that the workload can give")
+}
+
+func TestChooseOmitsADeadlineThatMayMissTheTarget(t *testing.T) {
+	manifest := clitest.JobWith("podFailurePolicy: {rules: [{action: FailJob, onExitCodes: {operator: In, values: [42]}}]},", "", "")
+	status, out, _ := clitest.OnFile(t, manifest, "choose", "--want", "0.99", "--runs", "100", "--do", "succeed after 6h", "--preempt-every", "12h")
+	assert.Equal(t, 0, status)
+	assert.Contains(t, out, "\n  backoffLimit: 4\n")
+	assert.Contains(t, out, "No deadline is known to reach 99%")
+	assert.NotContains(t, out, "activeDeadlineSeconds")
+}

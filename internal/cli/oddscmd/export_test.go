@@ -1,0 +1,5 @@
+package oddscmd
+
+// The external tests use these private names.
+
+var SweepOutputs = sweepOutputs

@@ -1,0 +1,138 @@
+package runcmd_test
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/cli"
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+)
+
+// A container without a rule succeeds, with a warning that this is assumed: once
+// for each name, however many pods there are.
+func TestAssumedToSucceed(t *testing.T) {
+	three := strings.Replace(clitest.GoodJob, "backoffLimit: 0", "backoffLimit: 0\n  completions: 3", 1)
+	document := func(rule string) string {
+		return "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [" + rule + "]\n"
+	}
+	for _, test := range []struct{ why, input, want string }{
+		{"no workload", three, "assumed to succeed after 5s: container main of job pi; to change that, give a Workload with --workload FILE, or --do"},
+		{"no rule", three + document("{job: phi, run: fail}"), "container main of job pi (no rule matches: there is only rule 1 (job phi))"},
+		{"no entry", three + document(`{run: {containers: {mian: fail}}}`), `container main of job pi (no entry for container "main": there is only "mian")`},
+		{"a rule for all", three + document("{run: succeed}"), ""},
+	} {
+		status, _, stderr := clitest.RunProgram(t, []string{"--show", "jobs"}, test.input)
+		assert.Zero(t, status, test.why)
+		if test.want == "" {
+			assert.Empty(t, stderr, test.why)
+			continue
+		}
+		assert.Equal(t, 1, strings.Count(stderr, "assumed"), "%s: %s", test.why, stderr)
+		assert.Contains(t, stderr, "Warning: assumed to succeed after 5s: ", test.why)
+		assert.Contains(t, stderr, test.want, test.why)
+	}
+}
+
+func TestRunWithACronJob(t *testing.T) {
+	status, out, stderr := clitest.RunProgram(t, []string{"--do", "succeed"}, clitest.NightlyCronJob)
+	assert.Equal(t, 0, status)
+	assert.Equal(t, "Warning: a CronJob never ends, so the run stops after 24h; set another time with --until\n", stderr)
+	assert.Contains(t, out, "# 24h0m0s later")
+	status, out, _ = clitest.RunProgram(t, []string{"--until", "48h", "--show", "cronjobs,jobs"}, clitest.NightlyCronJob)
+	assert.Equal(t, 0, status)
+	assert.Contains(t, out, "cronjob.batch/nightly created")
+	assert.Contains(t, out, "nightly   30 2 * * *   America/New_York   False     0        16h             2d")
+}
+
+func TestRunPointsToOnceForASuspendedCronJob(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("in.yaml", []byte(clitest.NightlyCronJob+"  suspend: true\n"), 0o600))
+	_, _, stderr := clitest.Invoke("run", "in.yaml", "--do", "succeed")
+	assert.Contains(t, stderr, "Note: cronjob nightly has spec.suspend: true, so it creates no Jobs; add --once")
+	_, out, stderr := clitest.Invoke("run", "in.yaml", "--do", "succeed", "--once")
+	assert.Contains(t, out, "1 pod succeeded")
+	assert.NotContains(t, stderr, "suspend")
+}
+
+func TestWorkloadNotes(t *testing.T) {
+	const outage, replaced = "fail after 5s until 3m, succeed after 40s", "Note: failure replaces the Workload's outage"
+	for _, c := range []struct {
+		want string
+		args []string
+	}{
+		{"write 'fail, succeed'", []string{"run", "--do", "fail x1"}},
+		{replaced, []string{"sweep", "--runs", "1", "--do", outage, "--vary", "failure=0.1"}},
+		{replaced, []string{"sweep", "--runs", "1", "--do", outage, "--set", "failure=0.1"}},
+		{"Note: a checkpoint covers only", []string{"sweep", "--runs", "1", "--do", "50% oomKilled after 10h else succeed after 72h checkpoint 1h"}},
+	} {
+		_, _, stderr := clitest.OnFile(t, clitest.OddsJob, c.args...)
+		assert.Contains(t, stderr, c.want, c.args)
+		assert.NotContains(t, stderr, "Warning", c.args)
+	}
+	_, _, stderr := clitest.OnFile(t, clitest.OddsJob, "run", "--do", "succeed after 2h checkpoint 1h", "--set", "failure=0.1")
+	assert.Empty(t, stderr)
+}
+
+// A flag goes before a document, also where it says what the default is.
+func TestStartOfFlagAndDocument(t *testing.T) {
+	in := clitest.GoodJob + "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, start: 2016-01-01T00:00:00Z}\n" +
+		"---\n{apiVersion: batch/v1, kind: CronJob, metadata: {name: c}, spec: {schedule: '@daily', jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: a, image: b}]}}}}}}\n"
+	clitest.InDirectory(t, in)
+	for _, command := range []string{"run", "cron"} {
+		_, stdout, _ := clitest.Invoke(command, "in.yaml", "-o", "json")
+		assert.Contains(t, stdout, `"2016-01-01T00:00:00Z"`, command)
+		_, stdout, _ = clitest.Invoke(command, "in.yaml", "-o", "json", "--start=2026-01-01T00:00:00Z")
+		assert.Contains(t, stdout, `"2026-01-01T00:00:00Z"`, command)
+		assert.NotContains(t, stdout, "2016-", command)
+	}
+}
+
+// The API server completes a name, and what is printed has it. kubectl apply would refuse the
+// manifest.
+func TestGenerateName(t *testing.T) {
+	status, stdout, stderr := clitest.RunProgram(t, []string{"--show=jobs"}, strings.Replace(clitest.GoodJob, "{name: pi}", "{generateName: pi-}", 1))
+	assert.Zero(t, status, stderr)
+	assert.Regexp(t, `^\$ kubectl create -f in.yaml\njob.batch/(pi-.....) created\n`, stdout)
+	assert.Equal(t, "Warning: assumed to succeed after 5s: container main of job pi-*; to change that, give a Workload with --workload FILE, or --do 'fail x3, succeed after 2s'\n"+
+		"Note: to see what happens if something fails: jobsim whatif in.yaml\n", stderr)
+}
+
+// What is assumed of the Jobs of a CronJob is said once.
+func TestAssumedOfACronJob(t *testing.T) {
+	status, _, stderr := clitest.RunProgram(t, []string{"--until", "96h"}, clitest.NightlyCronJob)
+	assert.Zero(t, status)
+	assert.Equal(t, 1, strings.Count(stderr, "assumed"), stderr)
+	assert.Contains(t, stderr, "container main of cronjob nightly")
+}
+
+// What a container does is said, or the flag is left out.
+func TestEmptyDo(t *testing.T) {
+	status, _, stderr := clitest.RunProgram(t, []string{"--do", ""}, clitest.GoodJob)
+	assert.Equal(t, cmdutil.ExitUsage, status)
+	assert.Contains(t, stderr, `error: --do: Invalid value: "": must say what containers do`)
+}
+
+// An interrupt prints what there is by then.
+func TestRunIsInterrupted(t *testing.T) {
+	clitest.InDirectory(t, strings.Replace(clitest.GoodJob, "backoffLimit: 0", "backoffLimit: 2147483647", 1))
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	for question, want := range map[string]string{
+		"": "$ kubectl get jobs\n",
+		"-- wait --for=condition=complete job/pi --timeout=1000000h": "",
+		"-- get pods -w": "",
+	} {
+		var stdout, stderr bytes.Buffer
+		assert.Equal(t, cmdutil.ExitBound, cli.Run(ctx, append([]string{"run", "in.yaml", "--do", "fail"}, strings.Fields(question)...), os.Stdin, &stdout, &stderr))
+		assert.Contains(t, stderr.String(), "error: interrupted at ", question)
+		assert.Equal(t, 1, strings.Count(stderr.String(), "error:"), question)
+		assert.Contains(t, stdout.String(), want, question)
+	}
+}

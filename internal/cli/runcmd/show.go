@@ -1,0 +1,292 @@
+package runcmd
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/cli/cmdinput"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kubectl"
+	"github.com/jobsim/jobsim/sim/load"
+)
+
+// watchRevisions prints object changes as they happen, if -w or -o watch is set.
+func (s *simulation) watchRevisions() {
+	switch {
+	case s.kubectl != nil:
+	case s.output == "watch":
+		encoder := json.NewEncoder(s.stdout)
+		encoder.SetEscapeHTML(false)
+		s.cluster.Watch(func(e sim.WatchEvent) {
+			err := encoder.Encode(revision{At: seconds(e.At), Type: string(e.Type), Object: e.Object})
+			if _, is := errors.AsType[*json.MarshalerError](err); is { // stdout records write errors
+				s.cluster.At(e.At, func(*sim.Cluster) error { return err })
+			}
+		})
+	case s.output == "text" && s.watch:
+		table := kubectl.NewWatch(s.stdout, kubectl.TableOptions{})
+		s.cluster.Watch(func(e sim.WatchEvent) {
+			if p, ok := e.Object.(*pod.Pod); ok {
+				_ = table.Rows(s.cluster.Now(), p)
+			}
+		})
+	}
+}
+
+// revision is one line of the output of -o watch.
+type revision struct {
+	At     seconds `json:"at"`
+	Type   string  `json:"type"`
+	Object any     `json:"object"`
+}
+
+// seconds is a duration that is encoded as an exact number of seconds.
+type seconds time.Duration
+
+func (t seconds) MarshalJSON() ([]byte, error) {
+	whole, rest := t/seconds(time.Second), t%seconds(time.Second)
+	text := fmt.Sprintf("%d.%09d", whole, rest)
+	return []byte(strings.TrimSuffix(strings.TrimRight(text, "0"), ".")), nil
+}
+
+// get maps the sections of --show to kubectl arguments.
+var get = map[string][]string{
+	"cronjobs":      {"get", "cronjobs"},
+	"jobs":          {"get", "jobs"},
+	"pods":          {"get", "pods"},
+	"events":        {"get", "events", "--sort-by=.lastTimestamp"},
+	"describe":      {"describe", "jobs"},
+	"describe-pods": {"describe", "pods"},
+}
+
+// printEnd prints the sections of --show for the final state of the cluster.
+func (s *simulation) printEnd() error {
+	fmt.Fprintf(s.stdout, "\n# %s later (seed %d)\n", legible.Duration(s.cluster.Elapsed()), s.seed)
+	for _, line := range s.expiredLines() {
+		io.WriteString(s.stdout, s.screen.Wrap("# "+line+"\n", "# "))
+	}
+	for _, what := range s.show {
+		var err error
+		switch what {
+		case "result":
+			s.printResult()
+		case "why":
+			s.printWhy()
+		case "logs":
+			err = s.printLogs()
+		default:
+			err = s.echoAndRunKubectl(get[what]...)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	s.warnOfUnused()
+	return nil
+}
+
+// warnOfUnused warns about the parts of the workload that no container reached. It does nothing if
+// the run was stopped early.
+func (s *simulation) warnOfUnused() {
+	if s.cutShort {
+		return
+	}
+	for _, part := range hidden.Of(s.cluster).Unused() {
+		switch {
+		case s.Do == "":
+			s.env.Warn("part of the workload was not used: " + part.String())
+		case len(part) == 1: // the single rule that --do makes
+			s.env.Warn(s.env.Either("--do", cmdinput.DoField) + " was not used: no container started")
+		default:
+			s.env.Warn(s.env.Either("--do", cmdinput.DoField) + ": no container reached " + part[1:].String())
+		}
+	}
+}
+
+// expired returns the Jobs that were deleted because their TTL expired. It omits Jobs that have a
+// controller, such as a CronJob.
+func (s *simulation) expired() []*job.Job {
+	return slices.DeleteFunc(s.cluster.ExpiredJobs(""), func(j *job.Job) bool { return j.ControllerOf() != nil })
+}
+
+// expiredLines returns a line for each expired Job that says how it ended.
+func (s *simulation) expiredLines() (lines []string) {
+	for _, j := range s.expired() {
+		lines = append(lines, fmt.Sprintf("job %s: %s; deleted because its ttlSecondsAfterFinished expired", j.Name, kubectl.JobStatus(j)))
+	}
+	return lines
+}
+
+// expiredPods returns the pods that were deleted together with the expired Jobs. It omits pods that
+// were deleted earlier.
+func (s *simulation) expiredPods() (pods []*pod.Pod) {
+	for _, j := range s.expired() {
+		for _, p := range s.cluster.RemovedPods(j.Namespace) {
+			if owner := p.ControllerOf(); owner != nil && owner.UID == j.UID && !p.DeletionTimestamp.Before(*j.DeletionTimestamp) {
+				pods = append(pods, p)
+			}
+		}
+	}
+	return pods
+}
+
+// printLogs prints the logs of all containers that have any.
+func (s *simulation) printLogs() error {
+	var all strings.Builder
+	for _, p := range slices.Concat(s.cluster.Pods(""), s.expiredPods()) {
+		for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
+			lines, err := s.cluster.Logs(p.Namespace, p.Name, c.Name, false)
+			if err != nil || len(lines) == 0 {
+				continue
+			}
+			args := []string{"logs", p.Name}
+			if len(p.Spec.Containers)+len(p.Spec.InitContainers) > 1 {
+				args = append(args, "-c", c.Name)
+			}
+			if p.Namespace != sim.DefaultNamespace {
+				args = append(args, "-n", p.Namespace)
+			}
+			if s.cluster.Pod(p.Namespace, p.Name) == nil {
+				fmt.Fprintf(&all, "\n# %s, before the pod was removed\n%s\n", cmdutil.KubectlLine(args), strings.Join(lines, "\n"))
+				continue
+			}
+			fmt.Fprintf(&all, "\n$ %s\n", cmdutil.KubectlLine(args))
+			if err := s.ask(&all, args...); err != nil {
+				return err
+			}
+		}
+	}
+	if all.Len() == 0 && !s.env.InPlayground {
+		all.WriteString("\n# No container has written a log\n")
+	}
+	s.print(s.shorten(all.String()))
+	return nil
+}
+
+// manifests loads the files for the -f flag of a kubectl command. It prints their warnings only if
+// the command creates objects.
+func (s *simulation) manifests(name string, recursive bool) ([]jobsim.Object, error) {
+	in, err := load.Loader{Recursive: recursive, AllowOnlyPolicies: true}.Files(name)
+	if err != nil {
+		return nil, err
+	}
+	if kubectl.Creates(s.kubectl...) {
+		for _, line := range cmdinput.WarningLines(in, s.Warnings) {
+			s.env.Warn(line)
+		}
+	}
+	return in.All(), nil
+}
+
+// echoAndRunKubectl prints a kubectl command line, runs the command and prints its output.
+func (s *simulation) echoAndRunKubectl(args ...string) error {
+	args = append(slices.Clone(args), s.inNamespace()...)
+	if s.manyNamespaces() {
+		args = append(args, "-A")
+	}
+	fmt.Fprintf(s.stdout, "\n$ %s\n", cmdutil.KubectlLine(args))
+	var text strings.Builder
+	err := s.ask(&text, args...)
+	list := s.shorten(text.String())
+	if args[0] == "get" && !s.all {
+		list = s.screen.WrapTable(list)
+	}
+	s.print(list)
+	return err
+}
+
+// ask runs a kubectl command against the current state of the cluster.
+func (s *simulation) ask(w io.Writer, args ...string) error {
+	command := kubectl.Command{
+		Cluster: s.cluster, Out: w, ErrOut: s.env.Stderr, Namespace: s.Namespace, Legacy: s.old, Follow: s.follow, Files: s.manifests,
+		Applied: s.input.All(),
+	}
+	if !s.old && kubectl.NeedsLegacy(args...) {
+		s.env.Warn("get -a requires --old-kubectl; you can omit -a, because get lists finished pods by default")
+	}
+	if kubectl.Attaches(args...) {
+		s.env.Warn("kubectl run does not attach to a simulated container")
+	}
+	return command.Run(args...)
+}
+
+// manyNamespaces reports whether the input has an object outside both the selected namespace and
+// the default namespace.
+func (s *simulation) manyNamespaces() bool {
+	for _, o := range s.input.Objects {
+		if ns := o.GetObjectMeta().Namespace; ns != s.Namespace && ns != sim.DefaultNamespace {
+			return true
+		}
+	}
+	return false
+}
+
+// printResult prints an explanation of the outcome of each Job and CronJob.
+func (s *simulation) printResult() {
+	if text := s.cluster.Explain(); text != "" {
+		s.print("\n" + s.shorten(text+"\n"))
+	}
+}
+
+// printWhy prints the rules behind the controllers' decisions for each CronJob and Job, with the
+// calculations.
+func (s *simulation) printWhy() {
+	for _, c := range s.cluster.CronJobs("") {
+		s.printReasons("cronjob "+c.Name, s.cluster.WhyCronJob(c.Namespace, c.Name))
+	}
+	for _, j := range slices.Concat(s.cluster.Jobs(""), s.expired()) {
+		s.printReasons("job "+j.Name, s.cluster.WhyJob(j.Namespace, j.Name))
+	}
+}
+
+func (s *simulation) printReasons(of string, why []sim.Explanation) {
+	fmt.Fprintf(s.stdout, "\n# Why %s went as it did\n", of)
+	var b strings.Builder
+	for _, e := range why {
+		for _, r := range e.Reasons {
+			fmt.Fprintf(&b, "%8s  %s\n", legible.Duration(e.At), r)
+		}
+		if e.Omitted > 0 {
+			fmt.Fprintf(&b, "%8s  … and %d more decisions, which are not kept\n", "", e.Omitted)
+		}
+	}
+	io.WriteString(s.stdout, s.screen.Wrap(s.shorten(b.String()), "          ")) // stdout records write errors
+}
+
+// print writes whole lines, wrapped to the terminal unless --all is set.
+func (s *simulation) print(text string) {
+	if !s.all {
+		text = s.screen.Wrap(text, "    ")
+	}
+	io.WriteString(s.stdout, text) // stdout records write errors
+}
+
+// If a list has more than listMost lines, only its first listFirst and last listLast lines are
+// printed.
+const (
+	listMost  = 40
+	listFirst = 25
+	listLast  = 10
+)
+
+// shorten omits the middle lines of a long text, unless --all is set.
+func (s *simulation) shorten(text string) string {
+	lines := strings.SplitAfter(strings.TrimSuffix(text, "\n"), "\n")
+	if s.all || len(lines) <= listMost {
+		return text
+	}
+	return strings.Join(lines[:listFirst], "") +
+		fmt.Sprintf("… %d more lines%s\n", len(lines)-listFirst-listLast, s.env.Either("; --all prints them", "")) +
+		strings.Join(lines[len(lines)-listLast:], "") + "\n"
+}

@@ -1,0 +1,44 @@
+package runcmd_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+)
+
+func TestShowAllNamesTheOldRelease(t *testing.T) {
+	clitest.InDirectory(t, clitest.GoodJob)
+	_, stdout, _ := clitest.ShellWith("get jobs -a\n")
+	assert.Contains(t, stdout, "cluster release=1.2")
+	require.NoError(t, os.WriteFile("a.story", []byte("get jobs -a\n"), 0o600))
+	_, _, stderr := clitest.Invoke("play", "a.story")
+	assert.Contains(t, stderr, "cluster release=1.2")
+	_, _, stderr = clitest.Invoke("run", "in.yaml", "--do=succeed", "--", "get", "jobs", "-a")
+	assert.Contains(t, stderr, "--old-kubectl")
+}
+
+// What the end of a run has left unused is named, but not where --until has cut the run short.
+func TestUnused(t *testing.T) {
+	limit := strings.Replace(clitest.GoodJob, "backoffLimit: 0", "backoffLimit: 9", 1)
+	flags := []string{"--do", "fail after 1s x2, succeed", "--until"}
+	_, _, stderr := clitest.RunProgram(t, append(flags, "5s"), limit)
+	assert.NotContains(t, stderr, "Warning")
+	_, _, stderr = clitest.RunProgram(t, append(flags, "1h"), clitest.GoodJob)
+	assert.Regexp(t, `^Warning: --do: no container reached attempts 3- .*\n`, stderr)
+	assert.NotContains(t, stderr, "rule")
+}
+
+// Long lists are cut, with a count; --all prints them whole.
+func TestListsAreCut(t *testing.T) {
+	many := strings.Replace(clitest.GoodJob, "backoffLimit: 0", "completions: 100\n  parallelism: 100", 1)
+	_, stdout, _ := clitest.RunProgram(t, []string{"--do", "succeed", "--show", "pods"}, many)
+	assert.Contains(t, stdout, "\n… 66 more lines; --all prints them\n")
+	assert.Equal(t, 35, strings.Count(stdout, "\npi-")+1)
+	_, stdout, _ = clitest.RunProgram(t, []string{"--do", "succeed", "--show", "pods", "--all"}, many)
+	assert.Equal(t, 100, strings.Count(stdout, "\npi-"))
+}

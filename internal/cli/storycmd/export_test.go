@@ -1,0 +1,5 @@
+package storycmd
+
+// The external tests use these private names.
+
+type JunitReport = junitReport

@@ -1,0 +1,54 @@
+package storycmd_test
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/cli"
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+)
+
+func TestLessonsWorkOutsideTheCheckout(t *testing.T) {
+	second, err := os.ReadFile("../../../examples/lessons/02-never.story")
+	require.NoError(t, err)
+	t.Chdir(t.TempDir())
+
+	_, stdout, _ := clitest.Invoke("lessons")
+	assert.Regexp(t, `^1\. A Job .*\n(\d+\. .*\n){11}\n`, stdout)
+	_, stdout, _ = clitest.Invoke("lessons", "2")
+	assert.Equal(t, string(second), stdout)
+
+	var out, errOut strings.Builder
+	status := cli.Run(t.Context(), []string{"lessons", "2", "--play"}, strings.NewReader("get jobs -o name\n"), &out, &errOut)
+	assert.Zero(t, status, errOut.String())
+	assert.Equal(t, string(second)+"\njob.batch/report\n", out.String())
+
+	for _, arg := range []string{"0", "13", "two", "--play"} {
+		status, _, stderr := clitest.Invoke("lessons", arg)
+		assert.Equal(t, cmdutil.ExitUsage, status, arg)
+		assert.Contains(t, stderr, "must be between 1 and 12", arg)
+	}
+}
+
+// The lessons go as they say, and so do all transcripts.
+func TestLessons(t *testing.T) {
+	lessons, err := filepath.Glob("../../../examples/lessons/*.story")
+	require.NoError(t, err)
+	assert.Len(t, lessons, 12)
+	status, stdout, stderr := clitest.Invoke("play", "../../../examples/lessons", "../../../sim/testdata", "../../../sim/story/testdata")
+	assert.Zero(t, status, stdout)
+	for line := range strings.Lines(stderr) {
+		assert.Regexp(t, "was removed in Kubernetes|flags.story:43: kubectl run does not attach", line) // some transcripts show old API versions
+	}
+	for _, name := range lessons { // play does not compare explanations, which a lesson must show correctly
+		_, stdout, _ = clitest.Invoke("play", "--print", name)
+		printed, _, _ := strings.Cut(stdout, "\nok    "+name)
+		assert.Equal(t, clitest.ReadText(t, name), printed, name)
+	}
+}

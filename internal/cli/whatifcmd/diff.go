@@ -1,0 +1,195 @@
+package whatifcmd
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/rogpeppe/go-internal/diff"
+
+	"github.com/jobsim/jobsim/internal/cli/cmdinput"
+	"github.com/jobsim/jobsim/internal/cli/cmdoutput"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/whatif"
+)
+
+// An editedFile is a file of the input with the changes so far.
+type editedFile struct {
+	path          string // see diffPath; it is "-" for standard input
+	isOutside     bool   // the file is not below the working directory
+	before, after whatif.Manifest
+}
+
+// editedFiles lists the files that a diff changes, in the order of their first Jobs.
+type editedFiles []*editedFile
+
+// open returns the entry for a file of the repository. It reads the file and adds the entry if there is none yet.
+func (files *editedFiles) open(repo *cmdinput.Repository, name string) (*editedFile, error) {
+	path, isOutside := diffPath(name)
+	for _, f := range *files {
+		if f.path == path {
+			return f, nil
+		}
+	}
+	text, err := repo.Text(name)
+	if err != nil {
+		return nil, err
+	}
+	original := whatif.Manifest{Text: text}
+	f := &editedFile{path: path, isOutside: isOutside, before: original, after: original}
+	*files = append(*files, f)
+	return f, nil
+}
+
+// writeDiff prints a diff that makes the Jobs meet the requirements. On standard error, it describes each
+// change and its cost. It reports whether it could fix every Job that breaks a requirement.
+func (o *whatifOptions) writeDiff(ctx context.Context, e *cmdutil.Environment, repo *cmdinput.Repository, reports []*whatif.Report) (allFixed bool, err error) {
+	var files editedFiles
+	allFixed = true
+	for _, r := range reports {
+		if len(r.Broken) == 0 {
+			continue
+		}
+		fix, err := r.Fix(ctx, o.require, o.countsNodeGone())
+		if err != nil {
+			return false, err
+		}
+		if o.Helm.IsTemplate(r.File) {
+			if len(fix.Changes) > 0 {
+				changes := legible.Each(fix.Changes, func(p whatif.Proposal) string { return p.Change })
+				fix = whatif.Fix{Obstacle: fmt.Sprintf("jobsim does not edit Helm templates. Change the template or its values to get %s.", legible.List(changes))}
+			}
+			allFixed = false
+			e.Status.Clear()
+			fmt.Fprint(e.Stderr, o.describeFix(r, fix, nil))
+			continue
+		}
+		file, err := files.open(repo, r.File)
+		if err != nil {
+			return false, err
+		}
+		if err := file.edit(r, fix.Changes); err != nil {
+			changes := legible.Each(fix.Changes, func(p whatif.Proposal) string { return p.Change })
+			fix = whatif.Fix{Obstacle: fmt.Sprintf("Its text cannot be edited: %v. It needs %s.", err, legible.List(changes))}
+		}
+		if len(fix.Changes) == 0 {
+			allFixed = false
+		}
+		e.Status.Clear()
+		fmt.Fprint(e.Stderr, o.describeFix(r, fix, file))
+	}
+	if len(files) == 0 && allFixed {
+		fmt.Fprintln(e.Stderr, "The diff is empty, because no case breaks a requirement.")
+		io.WriteString(e.Stderr, o.paragraph(limitsOfPass(o.require, reports...)))
+	}
+	io.WriteString(e.Stderr, o.paragraph([]string{acceptedSentence(reports), o.notCheckedSentence(repo, reports)})+o.notCheckedList(repo, reports))
+	for _, f := range files {
+		e.Stdout.Write(f.unifiedDiff()) // stdout records write errors
+	}
+	return allFixed, nil
+}
+
+// describeFix returns the lines about the changes to one Job or CronJob, or about why it has none.
+func (o *whatifOptions) describeFix(r *whatif.Report, fix whatif.Fix, file *editedFile) string {
+	text := fmt.Sprintf("%s%s %s:", document.At(r.File, r.Line), r.Kind, qualifiedName(r))
+	accept := ""
+	if kinds := slices.DeleteFunc(slices.Clone(r.Breaking), func(k whatif.Kind) bool { return r.Weakness(k) == nil }); len(kinds) > 0 {
+		accept = o.labelled("  Accept:", howToAccept(kinds...))
+	}
+	if len(fix.Changes) == 0 {
+		return text + " not fixed.\n" + reportScreen.Wrap("  "+fix.Obstacle, "  ") + accept
+	}
+	text += "\n"
+	position, _ := file.before.Position(r.Kind, r.Line) // the edit has found it
+	for _, p := range fix.Changes {
+		text += o.labelled("  Change:", p.Change)
+		text += o.labelled("  Cost:", p.Cost)
+		if comment := file.before.Comment(position, p); comment != "" {
+			text += o.labelled("  Note:", fmt.Sprintf("The old value has the comment %q. Check that the change is wanted.", comment))
+		}
+	}
+	if file.isOutside {
+		text += o.labelled("  Note:", "The file is outside the working directory, so git apply will not find it. Run jobsim in a folder that contains the file.")
+	}
+	if r.RunTime.Source == whatif.Unknown {
+		text += o.labelled("  Limit:", "The requirements are met for an assumed run time of "+whatif.Seconds(r.RunTime.ShortSeconds)+".")
+	}
+	return text + accept
+}
+
+// unifiedDiff returns the changes to the file in the form that git apply reads.
+func (f *editedFile) unifiedDiff() []byte {
+	text := diff.Diff(gitName("a/"+f.path), f.before.Text, gitName("b/"+f.path), f.after.Text)
+	_, rest, _ := bytes.Cut(text, []byte("\n")) // the first line only repeats the names
+	return rest
+}
+
+// gitName returns a path as git writes it in the header of a diff. A path with unusual bytes is quoted as in C.
+// A tab follows a path with a space, so that patch can tell where the path ends.
+func gitName(path string) string {
+	const special, letters = "\a\b\t\n\v\f\r\"\\", `abtnvfr"\`
+	name := ""
+	for _, b := range []byte(path) {
+		switch i := strings.IndexByte(special, b); {
+		case i >= 0:
+			name += `\` + letters[i:i+1]
+		case b < ' ' || b > '~':
+			name += fmt.Sprintf(`\%03o`, b)
+		default:
+			name += string(rune(b))
+		}
+	}
+	if name != path {
+		name = `"` + name + `"`
+	}
+	if strings.Contains(path, " ") {
+		name += "\t"
+	}
+	return name
+}
+
+// edit applies the changes to the report's Job or CronJob in f.after. If any change cannot be applied, it
+// returns an error and leaves f as it was.
+func (f *editedFile) edit(r *whatif.Report, changes []whatif.Proposal) error {
+	if len(changes) == 0 {
+		return nil
+	}
+	if f.path == "-" {
+		return errors.New("standard input is not a file")
+	}
+	position, err := f.before.Position(r.Kind, r.Line) // r.Line refers to the unedited text
+	if err != nil {
+		return err
+	}
+	edited := f.after
+	for _, p := range changes {
+		edited, err = edited.Apply(position, p)
+		if err != nil {
+			return err
+		}
+	}
+	f.after = edited
+	return nil
+}
+
+// diffPath returns the path that names the file in a diff. The path is relative to the working directory.
+// If the file is outside that directory, the path is relative to the root instead, and isOutside is true.
+// Symbolic links are resolved, because git apply does not follow them.
+func diffPath(file string) (path string, isOutside bool) {
+	if file == "-" {
+		return file, false
+	}
+	path = cmdoutput.RealPath(file)
+	relative, err := filepath.Rel(cmdoutput.RealPath("."), path)
+	if err == nil && filepath.IsLocal(relative) {
+		return filepath.ToSlash(relative), false
+	}
+	return strings.TrimPrefix(filepath.ToSlash(path), "/"), true
+}

@@ -1,0 +1,163 @@
+package whatifcmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/cli/cmdinput"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/whatif"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/timeline"
+)
+
+// inputOf returns the input with which package whatif examines the chosen Job or CronJob. It prints notes
+// about its assumptions to e.
+func (o *whatifOptions) inputOf(e *cmdutil.Environment, repo *cmdinput.Repository, chosen cmdinput.JobChoice, settings []sweep.Setting) (whatif.Input, error) {
+	loaded, index := repo.ClusterInputFor(chosen.Index)
+	// With a Cluster document, all Jobs have the same notes, so print them only for the first Job.
+	if repo.Setup != nil && o.hasPreparedAJob {
+		e = &cmdutil.Environment{Stderr: io.Discard}
+	}
+	o.hasPreparedAJob = true
+	run, err := o.Prepare(e, loaded, sim.Config{Seed: o.search.Seed, MaxSteps: cmdinput.DefaultMaxSteps}, settings...)
+	if err != nil {
+		return whatif.Input{}, err
+	}
+	in := cmdinput.NewWhatifInput(loaded, run, index, repo.PastRunTimesOf(chosen.Index))
+	if o.output != "diff" { // a diff only serves the requirements
+		in.Extra = o.extra
+	}
+	if len(repo.Objects) > 1 { // printed commands then need --job LABEL
+		in.Label = chosen.Label
+	}
+	return in, nil
+}
+
+// mayShareReports reports whether one report can be reused for Jobs that differ only in details such as
+// their names. It cannot be reused if the output names the pods of each case, or if a Workload document is
+// used, because its rules may match Jobs by name.
+func (o *whatifOptions) mayShareReports(repo *cmdinput.Repository) bool {
+	namesPods := o.output == "json" || o.inPlayground()
+	usesWorkloadDocument := repo.Workload != nil && o.Do == "" // with --do, repo.Workload does not come from a document
+	return !namesPods && !usesWorkloadDocument
+}
+
+// examine returns the report about one Job or CronJob. With --case, it also returns that case's timeline.
+func (o *whatifOptions) examine(ctx context.Context, in whatif.Input) (*whatif.Report, *timeline.Picture, error) {
+	if o.search.Case != "" {
+		return o.examineCase(ctx, in)
+	}
+	var r *whatif.Report
+	var err error
+	if o.sharesReports {
+		r, err = o.examineOncePerShape(ctx, in)
+	} else {
+		r, err = o.examineAllCases(ctx, in)
+	}
+	return r, nil, err
+}
+
+// examineOncePerShape is like examineAllCases, but reuses the report about an earlier Job of the same
+// shape. Jobs have the same shape if they differ only in details such as names and images. An empty shape
+// means that the Job cannot share a report.
+func (o *whatifOptions) examineOncePerShape(ctx context.Context, in whatif.Input) (*whatif.Report, error) {
+	shape, err := in.Shape(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if twin := o.reportByShape[shape]; twin != nil {
+		return twin.For(in), nil
+	}
+	r, err := o.examineAllCases(ctx, in)
+	if err != nil {
+		return nil, err
+	}
+	usesChance := r.Seed != nil // random outcomes depend on the Job's name
+	if shape != "" && !usesChance {
+		field.Put(&o.reportByShape, shape, new(*r)) // a copy, because the caller adds what is true only of this Job
+	}
+	return r, nil
+}
+
+// examineAllCases simulates one Job or CronJob under the selected failures, and checks the requirements of
+// --require. If the output needs them, it also finds the weaknesses and proposes changes.
+func (o *whatifOptions) examineAllCases(ctx context.Context, in whatif.Input) (*whatif.Report, error) {
+	r, err := in.Explore(ctx, o.search, nil)
+	if err != nil {
+		return nil, err
+	}
+	if o.inPlayground() {
+		o.listener.Explored(nameOf(r), r)
+	}
+	for _, requirement := range o.require {
+		r.Require(requirement, o.countsNodeGone())
+	}
+	if o.output == "diff" && len(r.Broken) == 0 { // there is nothing to fix
+		return r, nil
+	}
+	if err := r.Assess(ctx); err != nil {
+		return nil, err
+	}
+	r.AcceptLintIgnored(o.failsOn(failOnSerious))
+	if !o.showsProposals(r) {
+		return r, nil
+	}
+	return r, r.Propose(ctx)
+}
+
+// showsProposals reports whether the output has the changes that help against the report's weaknesses.
+func (o *whatifOptions) showsProposals(r *whatif.Report) bool {
+	if o.isSummary || o.output == "diff" {
+		return false
+	}
+	return o.output == "json" || len(o.shownInFull(r)) > 0
+}
+
+// examineCase runs the one case that --case selects, and returns its report and its timeline. If --case
+// names only a failure, it selects the worst case of that failure.
+func (o *whatifOptions) examineCase(ctx context.Context, in whatif.Input) (*whatif.Report, *timeline.Picture, error) {
+	in.Extra = nil // otherwise Explore would add cases for those failures
+	search := o.search
+	namesFailure := search.Case != "none" && !strings.ContainsAny(search.Case, "@+") // "drain" is a failure, "drain@30s" a case
+	if namesFailure {
+		var err error
+		search, err = o.searchForWorstCase(ctx, in, search.Case)
+		if err != nil {
+			return nil, nil, err
+		}
+	}
+	var recorder *timeline.Recorder
+	r, err := in.Explore(ctx, search, func(c *sim.Cluster) { recorder = timeline.Record(c) })
+	if err != nil {
+		return nil, nil, err
+	}
+	return r, recorder.Picture(), nil
+}
+
+// searchForWorstCase runs the cases of the named failure, and returns a search that runs only the worst one.
+func (o *whatifOptions) searchForWorstCase(ctx context.Context, in whatif.Input, failure string) (explore.Search, error) {
+	search := o.search
+	search.Case = ""
+	selected := namesOf(slices.Concat(search.Disruptions, o.extra))
+	// Narrow the search to the named failure. The name "several" is not in selected. It stands for
+	// combinations of failures, so its search keeps them all.
+	if slices.Contains(selected, failure) {
+		search.Disruptions = explore.Named(failure)
+	}
+	r, err := in.Explore(ctx, search, nil)
+	if err != nil {
+		return search, err
+	}
+	search.Case = r.Failure(failure).Worst
+	if search.Case == "" {
+		return search, fmt.Errorf("--case: no case of %q was run; name a failure of the report, a case such as drain@30s, or none", failure)
+	}
+	return search, nil
+}

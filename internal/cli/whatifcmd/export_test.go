@@ -1,0 +1,5 @@
+package whatifcmd
+
+// The external tests use these private names.
+
+var SarifRuleOfKind = sarifRuleOfKind

@@ -1,0 +1,95 @@
+package whatifcmd
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/annotation"
+	"github.com/jobsim/jobsim/internal/cli/cmdfindings"
+	"github.com/jobsim/jobsim/internal/cli/cmdinput"
+	"github.com/jobsim/jobsim/internal/cli/cmdoutput"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/whatif"
+	"github.com/jobsim/jobsim/sim/lint"
+)
+
+// whatifDocsURL is the address of the page that describes the kinds of weakness.
+const whatifDocsURL = "https://github.com/jobsim/jobsim/blob/main/docs/whatif.md"
+
+// writesFindings reports whether the output is in one of the formats that whatif shares with lint.
+func (o *whatifOptions) writesFindings() bool { return o.output == "sarif" || o.output == "github" }
+
+// writeFindings prints the weaknesses that are serious or break a requirement, and the input that was not checked,
+// as SARIF or as annotations for GitHub. The summary goes to standard error, for the log.
+func (o *whatifOptions) writeFindings(e *cmdutil.Environment, repo *cmdinput.Repository, reports []*whatif.Report) error {
+	findings := legible.Each(repo.Invalid, cmdfindings.InvalidFinding)
+	for _, r := range reports {
+		for _, w := range r.Weaknesses {
+			if isUrgent(r, w) {
+				findings = append(findings, weaknessFinding(r, w))
+			}
+		}
+	}
+	findings = append(findings, o.notCheckedFindings(repo, reports)...)
+	io.WriteString(e.Stderr, o.summary(repo, reports)) // there is nowhere to report an error
+	if o.output == "github" {
+		_, err := io.WriteString(e.Stdout, cmdfindings.Annotations(findings))
+		return err
+	}
+	rules := append(legible.Each(whatif.Kinds, sarifRuleOfKind), cmdfindings.SARIFRuleOf(cmdfindings.NotChecked), cmdfindings.SARIFRuleOf(cmdfindings.InvalidManifest))
+	return cmdoutput.WriteJSON(e.Stdout, cmdfindings.SARIF(findings, rules, whatifDocsURL))
+}
+
+// findingAt returns a finding about a field of the report's Job or CronJob.
+func findingAt(r *whatif.Report, field string, rule lint.Rule, severity lint.Severity, message string) cmdfindings.Finding {
+	f := lint.Finding{Rule: rule, Severity: severity, Kind: r.Kind, Namespace: r.Namespace, Name: r.Name, Field: field, Message: message}
+	return cmdfindings.Finding{Finding: f, File: r.File, Line: r.Line, FieldLine: r.LineOf(field), DisplayName: r.Name}
+}
+
+// weaknessFinding returns the finding for a weakness, with the first change that helps.
+func weaknessFinding(r *whatif.Report, w whatif.Weakness) cmdfindings.Finding {
+	message := w.Title() + " " + w.Text
+	if w.Kind == whatif.NeverCompletes {
+		message = w.Title() + " " + strings.Join(r.Cases[0].Explanation, " ")
+	}
+	if hasUnknownRunTime(r) && w.ShortRunsOnly {
+		message += " This assumes a run time of " + whatif.Seconds(r.RunTime.ShortSeconds) + "."
+	}
+	if isSuspended(r) {
+		message += " This assumes that it is resumed."
+	}
+	f := findingAt(r, cmp.Or(w.Field, "spec"), lint.Rule(w.Kind), lint.Error, message)
+	if len(w.Changes) > 0 {
+		limit, cost := r.Terms(w, w.Changes[0])
+		f.Arithmetic = fmt.Sprintf("Change: %s. %s Cost: %s ", strings.TrimSuffix(w.Changes[0], "."), limit, cost)
+	}
+	f.Arithmetic = strings.Join(strings.Fields(f.Arithmetic+howToAccept(w.Kind)), " ")
+	return f
+}
+
+// howToAccept returns a sentence that says how to accept the kinds of weakness.
+func howToAccept(kinds ...whatif.Kind) string {
+	return fmt.Sprintf("If the weakness is intended, add the annotation %s: %s.", annotation.Accept, whatif.Names(kinds))
+}
+
+// notCheckedFindings returns a finding for each skipped file, and for each report that may not describe the real Job.
+func (o *whatifOptions) notCheckedFindings(repo *cmdinput.Repository, reports []*whatif.Report) []cmdfindings.Finding {
+	findings := o.skippedJobs(repo)
+	for i := range findings {
+		findings[i].Message = strings.ReplaceAll(findings[i].Message, "jobsim lint", "jobsim whatif")
+	}
+	for _, r := range selectReports(reports, isNotChecked) {
+		findings = append(findings, findingAt(r, "", cmdfindings.NotChecked, lint.Note, strings.Join(r.NotChecked, " ")))
+	}
+	return findings
+}
+
+// sarifRuleOfKind returns the description of a kind of weakness.
+func sarifRuleOfKind(kind whatif.Kind) cmdfindings.SARIFRule {
+	title := cmdfindings.SARIFText{Text: kind.Title()}
+	help := cmdfindings.SARIFText{Text: fmt.Sprintf("%s %s See %s.", kind.Title(), howToAccept(kind), whatifDocsURL)}
+	return cmdfindings.SARIFRule{ID: lint.Rule(kind), ShortDescription: title, FullDescription: title, Help: help}
+}

@@ -1,0 +1,191 @@
+package whatifcmd
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/cli/cmdfindings"
+	"github.com/jobsim/jobsim/internal/cli/cmdinput"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/whatif"
+)
+
+// failOnSerious is the value of --fail-on for serious weaknesses.
+const failOnSerious = "serious"
+
+// failsOn reports whether --fail-on has the value.
+func (o *whatifOptions) failsOn(value string) bool { return slices.Contains(o.failOn, value) }
+
+// failsGate reports whether --fail-on gives exit status 1.
+func (o *whatifOptions) failsGate(repo *cmdinput.Repository, reports []*whatif.Report) bool {
+	hasSerious := slices.ContainsFunc(reports, func(r *whatif.Report) bool { return len(seriousOf(r)) > 0 })
+	hasUnchecked := len(o.skippedJobs(repo)) > 0 || slices.ContainsFunc(reports, isNotChecked)
+	return (hasSerious && o.failsOn(failOnSerious)) || (hasUnchecked && o.failsOn(string(cmdfindings.NotChecked)))
+}
+
+// seriousOf returns the report's serious weaknesses that are not accepted.
+func seriousOf(r *whatif.Report) []whatif.Weakness {
+	return slices.DeleteFunc(slices.Clone(r.Weaknesses), func(w whatif.Weakness) bool { return !w.NeedsAttention() })
+}
+
+// isNotChecked reports whether the cases may not describe the real Job.
+func isNotChecked(r *whatif.Report) bool { return len(r.NotChecked) > 0 }
+
+// skippedJobs returns a finding for each file whose Jobs the loader has skipped. It returns none if --job
+// selects one Job.
+func (o *whatifOptions) skippedJobs(repo *cmdinput.Repository) []cmdfindings.Finding {
+	if o.job != "" {
+		return nil
+	}
+	return cmdfindings.SkipFindings(repo.Input)
+}
+
+// aWorkQueue names the only Jobs to which a requirement does not apply.
+const aWorkQueue = "a work queue (parallelism without completions)"
+
+// verdict returns the last lines of the report about one Job. They say, for each requirement of --require, whether
+// it is met, broken or untested.
+func (o *whatifOptions) verdict(r *whatif.Report) (text string) {
+	var met []string
+	for _, requirement := range o.require {
+		switch {
+		case r.Broken[requirement] != "":
+			label := fmt.Sprintf("Requirement %q is not met. To see why:", requirement)
+			text += o.showCommand(label, o.command("whatif", r, r.Broken[requirement]))
+		case !r.Applies(requirement):
+			text += o.wrap(fmt.Sprintf("Requirement %q was not tested, because it does not apply to %s.", requirement, aWorkQueue), "")
+		case slices.Contains(r.Untested, requirement):
+			text += o.wrap(fmt.Sprintf("Requirement %q was not tested, because no case could break it.", requirement), "")
+		default:
+			met = append(met, requirement)
+		}
+	}
+	var sentences []string
+	if len(met) > 0 {
+		sentences = append(sentences, "These cases meet the requirements: "+strings.Join(met, ", ")+".")
+		sentences = append(sentences, limitsOfPass(met, r)...)
+	}
+	if len(r.Accepted) > 0 {
+		sentences = append(sentences, "Accepted, and not counted: "+whatif.Names(r.Accepted)+".")
+	}
+	if isNotChecked(r) {
+		sentences = append(sentences, "Not checked: "+legible.List(countNotChecked(r))+".", legible.Escape(strings.Join(r.NotChecked, " "), ""))
+	}
+	return text + o.paragraph(sentences)
+}
+
+// afterReports returns the lines that follow the full reports. They count what was not checked, unless the
+// verdict of the only report says it all.
+func (o *whatifOptions) afterReports(repo *cmdinput.Repository, reports []*whatif.Report) string {
+	if len(reports) == 1 {
+		reports = nil
+	}
+	text := o.paragraph([]string{o.notCheckedSentence(repo, reports)}) + o.notCheckedList(repo, reports)
+	if text != "" && reports != nil {
+		return "\n" + text
+	}
+	return text
+}
+
+// paragraph returns the sentences that are not empty as one wrapped paragraph, or "" if there are none.
+func (o *whatifOptions) paragraph(sentences []string) string {
+	sentences = slices.DeleteFunc(sentences, func(s string) bool { return s == "" })
+	if len(sentences) == 0 {
+		return ""
+	}
+	return o.wrap(strings.Join(sentences, " "), "")
+}
+
+// limitsOfPass returns sentences about what it does not prove that the reports meet the requirements.
+func limitsOfPass(requirements []string, reports ...*whatif.Report) []string {
+	var sentences []string
+	guessed := selectReports(reports, hasUnknownRunTime)
+	if len(guessed) > 0 {
+		seconds := legible.Each(guessed, func(r *whatif.Report) float64 { return r.RunTime.ShortSeconds })
+		assumed := whatif.Seconds(slices.Min(seconds))
+		if longest := slices.Max(seconds); longest > slices.Min(seconds) {
+			assumed += " to " + whatif.Seconds(longest)
+		}
+		subject := "That holds"
+		if len(reports) > 1 {
+			subject = fmt.Sprintf("For %d of them, that holds", len(guessed))
+		}
+		sentences = append(sentences, subject+" for an assumed run time of "+assumed+".")
+	}
+	if slices.Contains(requirements, "completes") && slices.ContainsFunc(reports, (*whatif.Report).SkipsRuns) {
+		sentences = append(sentences, "A skipped run does not count, because it has no Job.")
+	}
+	return sentences
+}
+
+// hasUnknownRunTime reports whether the cases used an assumed run time.
+func hasUnknownRunTime(r *whatif.Report) bool { return r.RunTime.Source == whatif.Unknown }
+
+// notCheckedSentence counts the files that were left out, and the reports that may not describe the real Jobs. It
+// returns "" if there are none.
+func (o *whatifOptions) notCheckedSentence(repo *cmdinput.Repository, reports []*whatif.Report) string {
+	var parts []string
+	if n := len(o.skippedJobs(repo)); n > 0 {
+		parts = append(parts, legible.Count(n, "skipped file")+" with a Job or a patch for one")
+	}
+	if len(repo.Invalid) > 0 {
+		parts = append(parts, "the invalid documents in "+legible.Count(len(cmdfindings.InvalidFiles(repo.Invalid)), "file"))
+	}
+	parts = append(parts, countNotChecked(reports...)...)
+	if len(parts) == 0 {
+		return ""
+	}
+	return "Not checked: " + legible.List(parts) + "."
+}
+
+// countNotChecked returns a phrase for each reason why some of the reports may not describe the real Jobs.
+func countNotChecked(reports ...*whatif.Report) (parts []string) {
+	var patched, withPlaceholder, others int
+	for _, r := range reports {
+		switch {
+		case r.IsPatched:
+			patched++
+		case r.HasDecidingPlaceholder():
+			withPlaceholder++
+		case isNotChecked(r):
+			others++
+		}
+	}
+	add := func(n int, which string) {
+		if n > 0 {
+			parts = append(parts, legible.Count(n, "Job")+" "+which)
+		}
+	}
+	add(patched, "that a patch changes")
+	add(withPlaceholder, "judged on a placeholder")
+	add(others, "whose cluster could not be simulated")
+	return parts
+}
+
+// notCheckedList returns the place of each Job that was not checked, with the reason. It lists them only if they
+// set the exit status or if --all is given, and otherwise says how to get the list.
+func (o *whatifOptions) notCheckedList(repo *cmdinput.Repository, reports []*whatif.Report) string {
+	findings := o.notCheckedFindings(repo, reports)
+	if len(findings) == 0 {
+		return ""
+	}
+	if !o.all && !o.failsOn(string(cmdfindings.NotChecked)) {
+		return "To list the Jobs that were not checked, add --fail-on not-checked.\n"
+	}
+	return cmdfindings.FormatNotes(findings, reportScreen)
+}
+
+// acceptedSentence counts the Jobs that accept each kind of weakness, or returns "" if there are none.
+func acceptedSentence(reports []*whatif.Report) string {
+	var parts []string
+	for _, kind := range whatif.Kinds {
+		if n := len(selectReports(reports, func(r *whatif.Report) bool { return slices.Contains(r.Accepted, kind) })); n > 0 {
+			parts = append(parts, fmt.Sprintf("%s in %s", kind, legible.Count(n, "Job")))
+		}
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return "Accepted, and not counted: " + legible.List(parts) + "."
+}

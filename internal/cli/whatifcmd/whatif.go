@@ -1,0 +1,441 @@
+// Package whatifcmd implements jobsim whatif and kubectl jobsim whatif. Package internal/whatif finds
+// the weaknesses.
+package whatifcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/jobsim/jobsim/internal/cli/cmdfindings"
+	"github.com/jobsim/jobsim/internal/cli/cmdinput"
+	"github.com/jobsim/jobsim/internal/cli/cmdoutput"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/whatif"
+	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/timeline"
+)
+
+const whatifHelp = `Tries every failure at every moment that can matter, and lists the serious
+weaknesses of a Job or CronJob, each with a change that helps and its cost. The
+other weaknesses are general advice, which --all shows in full. For several Jobs
+it prints a summary, grouped by weakness.
+
+To accept a weakness that is intended, annotate the object with its name:
+  jobsim.dev/accept: fewRetries
+
+The run time comes from --do or a Workload, the annotation jobsim.dev/run-time,
+the command, or a CronJob's completed Jobs in an export, in that order. If it
+is unknown, no deadline is proposed with a number.
+
+--require takes any of these:
+  completes  the Job completes despite any one transient failure
+  ends       the Job finishes despite lasting failures too
+  once       no work succeeds twice
+The failure node-gone, and those from dependency on in the list of --only, count
+only if --only names them. With -o diff, whatif prints the fewest changes that
+meet the requirements, for git apply.
+
+Exit status: 1 if a requirement can be broken (with -o diff: even after the
+changes), or for what --fail-on names; 2 for bad flags or an invalid file (the
+other files are still checked), or if no case tests any requirement; 3 if
+interrupted; otherwise 0.`
+
+// whatifOptions holds the arguments and flags of jobsim whatif.
+type whatifOptions struct {
+	cmdinput.Input
+	search              explore.Search
+	only, skip, require []string
+	failOn              []string
+	job, output         string
+	all                 bool
+	extra               []explore.Disruption // the selected failures that count for no requirement
+
+	// live is set if the input is an export that kubectl jobsim whatif has just made.
+	live *liveCluster
+	// listener is set if the command runs for the playground. It then receives the reports.
+	listener WhatifListener
+
+	// These fields hold the state of a run.
+	isSummary       bool // the output is a summary of several reports
+	hasPreparedAJob bool // the cluster of some Job has been prepared
+	sharesReports   bool // Jobs of one shape share the report in reportByShape
+	reportByShape   map[string]*whatif.Report
+}
+
+// Command returns the command jobsim whatif.
+func Command(e *cmdutil.Environment) *cobra.Command {
+	return cmdinput.ReadingCommand(e, &whatifOptions{}, &cobra.Command{
+		Use:   "whatif [FILE...] [flags]",
+		Short: "Tries every failure at every moment, and proposes changes",
+		Long:  whatifHelp,
+		Example: "  jobsim whatif job.yaml\n" +
+			"  jobsim whatif job.yaml --case drain\n" +
+			"  jobsim whatif -R . --exclude charts --fail-on serious -o github\n" +
+			"  jobsim whatif -R . --require completes -o diff > fixes.diff",
+	})
+}
+
+// Define resets the options, and adds their flags to cmd.
+func (o *whatifOptions) Define(cmd *cobra.Command) {
+	*o = whatifOptions{Input: cmdinput.Input{ChoosesRunTime: true}, output: "text"}
+	o.Input.Define(cmd)
+	o.DefineSet(cmd)
+	o.DefineExclude(cmd)
+	o.DefineHelm(cmd)
+	names := namesOf(slices.Concat(explore.All(), explore.Extra()))
+	flags := cmd.Flags()
+	// addList adds a flag that takes a comma-separated list. If the flag is repeated, the lists add up.
+	addList := func(to *[]string, name, usage string, allowed []string) {
+		flags.Var(cmdutil.FuncValue{Kind: "LIST", Parse: func(s string) error {
+			*to = append(*to, strings.Split(s, ",")...)
+			return cmdutil.Among(allowed, *to...)
+		}}, name, usage)
+	}
+	addList(&o.only, "only", "try only these failures: "+strings.Join(names, ", "), names)
+	addList(&o.skip, "skip", "do not try these failures", names)
+	addList(&o.require, "require", "exit with status 1 if a case breaks one of these: "+strings.Join(whatif.Requirements, ", "), whatif.Requirements)
+	flags.StringVar(&o.search.Case, "case", "", "show one case with its timeline, such as drain@30s, or the worst case of a failure, such as drain")
+	flags.IntVar(&o.search.Depth, "depth", 1, "greatest number of failures in one case")
+	flags.IntVar(&o.search.Budget, "budget", 0, "greatest number of cases for a Job, and again for each proposal (default 1000, or fewer for a large Job)")
+	flags.Uint64Var(&o.search.Seed, "seed", 0, "random seed of the runs, and of the sample if the cases exceed the budget")
+	flags.StringVar(&o.job, "job", "", "the only Job or CronJob to examine, as NAME or NAMESPACE/NAME")
+	flags.VarP(cmdutil.ChoiceValue{To: &o.output, Allowed: []string{"text", "json", "diff", "sarif", "github"}}, "output", "o", "output format; json has every case, and diff needs --require")
+	flags.Var(cmdutil.ChoiceListValue{To: &o.failOn, Allowed: []string{failOnSerious, string(cmdfindings.NotChecked)}}, "fail-on",
+		"exit with status 1 for a serious weakness (serious), for a Job that was not checked (not-checked), or for both")
+	flags.BoolVar(&o.all, "all", false, "report on each Job in full, with all advice and the worst result of every failure")
+}
+
+// Take checks the parsed flags, and takes the files from args.
+func (o *whatifOptions) Take(cmd *cobra.Command, args []string) error {
+	o.selectFailures()
+	// This puts the requirements in their usual order, and drops repetitions.
+	isUnwanted := func(name string) bool { return !slices.Contains(o.require, name) }
+	o.require = slices.DeleteFunc(slices.Clone(whatif.Requirements), isUnwanted)
+
+	leastBudget := len(o.search.Disruptions) + 1 // the undisturbed case counts too
+	switch {
+	case len(o.search.Disruptions) == 0:
+		return cmdutil.UsageError(cmd, "--only and --skip leave no failure to try")
+	case o.search.Depth < 1 || o.search.Budget < 0:
+		return cmdutil.UsageError(cmd, "--depth and --budget must be 1 or more")
+	case o.search.Budget > 0 && o.search.Budget < leastBudget:
+		return cmdutil.UsageError(cmd, fmt.Sprintf("--budget must be at least %d to try each failure; raise it, or choose fewer with --only", leastBudget))
+	case o.search.Case != "" && len(o.require) > 0:
+		return cmdutil.UsageError(cmd, "--case cannot be combined with --require, which needs all cases")
+	case o.search.Case != "" && (len(o.failOn) > 0 || o.output == "sarif"):
+		return cmdutil.UsageError(cmd, "--case cannot be combined with --fail-on or -o sarif, which need all cases")
+	case o.output == "diff" && o.failsOn(failOnSerious):
+		return cmdutil.UsageError(cmd, "-o diff cannot be combined with --fail-on serious, because it fixes only what --require names")
+	case o.output == "diff" && len(o.require) == 0:
+		return cmdutil.UsageError(cmd, "-o diff needs --require, such as --require completes, to know which changes to make")
+	case o.output == "diff" && len(o.Settings) > 0:
+		return cmdutil.UsageError(cmd, "-o diff cannot be combined with --set, because the files do not have those changes")
+	}
+	if o.search.Case != "" && o.output == "github" { // one case has nothing to annotate
+		o.output = "text"
+	}
+	return o.Input.Take(cmd, args)
+}
+
+// selectFailures applies --only and --skip to the two lists of failures. o.search.Disruptions is the main
+// list. o.extra lists further failures, which are tried only one at a time and cannot break a
+// requirement. With --only, all selected failures go into the main list.
+func (o *whatifOptions) selectFailures() {
+	hasOnly := len(o.only) > 0
+	isLeftOut := func(d explore.Disruption) bool {
+		if slices.Contains(o.skip, d.Name) {
+			return true
+		}
+		return hasOnly && !slices.Contains(o.only, d.Name)
+	}
+	o.search.Disruptions = slices.DeleteFunc(explore.All(), isLeftOut)
+	o.extra = slices.DeleteFunc(explore.Extra(), isLeftOut)
+	if hasOnly {
+		o.search.Disruptions = append(o.search.Disruptions, o.extra...)
+		o.extra = nil
+	}
+}
+
+// countsNodeGone reports whether Jobs must meet the requirements of --require even if a node is lost. That
+// is so only if --only names the failure node-gone.
+func (o *whatifOptions) countsNodeGone() bool { return slices.Contains(o.only, "node-gone") }
+
+// Run reads the files, and reports on the chosen Jobs and CronJobs. Its error carries the exit status.
+func (o *whatifOptions) Run(ctx context.Context, e *cmdutil.Environment) error {
+	if o.output == "github" {
+		e.Stderr = cmdfindings.WithoutWorkflowCommands{To: e.Stderr}
+	}
+	if err := o.UseHelm(ctx, e, 0); err != nil {
+		return err
+	}
+	repo, err := o.ReadRepository(e, o.job)
+	if err != nil {
+		return err
+	}
+	settings, err := o.ApplySettings(e, repo.Input, o.job)
+	if err != nil {
+		return err
+	}
+	choices := cmdinput.JobChoices(repo.Objects, o.job)
+	showsOneCase := o.search.Case != ""
+	isAmbiguous := showsOneCase && len(choices) > 1
+	if len(choices) == 0 || isAmbiguous {
+		if err := repo.InvalidError(); err != nil { // the wanted Job may be in an invalid file
+			return err
+		}
+		_, err := cmdinput.ChooseJob(repo.Objects, o.job) // its error explains the problem
+		return err
+	}
+
+	cmdutil.CollectGarbageRarely()
+	ctx, stop := cmdutil.UntilInterrupt(ctx)
+	defer stop()
+	status, err := o.reportOn(ctx, e, repo, choices, settings)
+	e.Status.Clear()
+	if errors.Is(err, context.Canceled) {
+		return &cmdutil.StatusError{Status: cmdutil.ExitBound, Err: cmdutil.ErrInterrupted}
+	}
+	if showsOneCase {
+		err = errors.Join(err, repo.InvalidForOneCase())
+	} else {
+		err = errors.Join(err, repo.InvalidError())
+	}
+	if err != nil {
+		return err
+	}
+	return cmdutil.Exit(status)
+}
+
+// reportOn examines the chosen Jobs and CronJobs, prints the output, and returns the exit status.
+func (o *whatifOptions) reportOn(ctx context.Context, e *cmdutil.Environment, repo *cmdinput.Repository, choices []cmdinput.JobChoice, settings []sweep.Setting) (int, error) {
+	hasSeveral := len(choices) > 1
+	wantsFullReports := o.all || o.inPlayground()
+	o.isSummary = hasSeveral && o.output == "text" && !wantsFullReports
+	o.sharesReports = hasSeveral && o.mayShareReports(repo)
+	isListOfSeveral := hasSeveral && (o.output == "diff" || o.writesFindings())
+
+	// The notes about each Job's assumptions go to notesEnv. They would clutter a summary, a long diff or the log of a pull request.
+	notesEnv := e
+	if o.isSummary || isListOfSeveral {
+		notesEnv = &cmdutil.Environment{Stderr: io.Discard}
+	}
+
+	var reports []*whatif.Report
+	progress := newCaseProgress(e, len(choices))
+	for i, chosen := range choices {
+		in, err := o.inputOf(notesEnv, repo, chosen, settings)
+		if err != nil {
+			return 0, err
+		}
+		o.search.Progress = func(int) {
+			progress.count(i)
+			if o.inPlayground() {
+				o.listener.CaseDone()
+			}
+		}
+		r, picture, err := o.examine(ctx, in)
+		e.Status.Clear()
+		if errors.Is(err, context.Canceled) && o.isSummary && len(reports) > 0 {
+			fmt.Fprintf(e.Stdout, "Interrupted: this summary covers only %d of %d Jobs and CronJobs.\n", len(reports), len(choices))
+			io.WriteString(e.Stdout, o.summary(repo, reports))
+		}
+		if err != nil {
+			return 0, err
+		}
+		if err := repo.Describe(ctx, r, chosen.Index); err != nil {
+			return 0, err
+		}
+		o.addReplays(r)
+		reports = append(reports, r)
+		if err := o.writeReport(e, i, r, picture); err != nil {
+			return 0, err
+		}
+	}
+	return o.conclude(ctx, e, repo, reports)
+}
+
+// writeReport prints the report about one Job, or passes it to the playground. It prints nothing for JSON,
+// a diff or a summary, which are written when all reports are done. index is the report's position in the
+// output. picture is the timeline of --case, or nil without that flag.
+func (o *whatifOptions) writeReport(e *cmdutil.Environment, index int, r *whatif.Report, picture *timeline.Picture) error {
+	if o.inPlayground() {
+		if picture != nil {
+			o.listener.Replayed(r, picture)
+		} else {
+			o.listener.Advised(o.pageReport(r))
+		}
+		return nil
+	}
+	if o.output != "text" || o.isSummary {
+		return nil
+	}
+	if picture != nil {
+		io.WriteString(e.Stdout, o.caseReport(r)) // stdout records write errors
+		width := cmp.Or(cmdutil.ScreenOf(e.Stdout.To).Width, reportWidth)
+		return picture.WriteText(e.Stdout, timeline.TextOptions{Width: width})
+	}
+	text := o.report(r)
+	if index > 0 {
+		text = "\n" + text
+	}
+	io.WriteString(e.Stdout, text)
+	return nil
+}
+
+// conclude prints the output that needs all reports. It returns the exit status, which is ExitFailed if a
+// requirement is broken and no diff fixes it, or if --fail-on says so.
+func (o *whatifOptions) conclude(ctx context.Context, e *cmdutil.Environment, repo *cmdinput.Repository, reports []*whatif.Report) (int, error) {
+	status := cmdutil.ExitComplete
+	if slices.ContainsFunc(reports, func(r *whatif.Report) bool { return len(r.Broken) > 0 }) {
+		status = cmdutil.ExitFailed
+	}
+	switch {
+	case o.writesFindings():
+		if err := o.writeFindings(e, repo, reports); err != nil {
+			return status, err
+		}
+	case o.isSummary:
+		io.WriteString(e.Stdout, o.summary(repo, reports)) // stdout records write errors
+	case o.output == "json":
+		if err := cmdoutput.WriteJSON(e.Stdout, map[string][]*whatif.Report{"jobs": reports}); err != nil {
+			return status, err
+		}
+	case o.output == "diff":
+		allFixed, err := o.writeDiff(ctx, e, repo, reports)
+		if err != nil {
+			return status, err
+		}
+		if allFixed {
+			status = cmdutil.ExitComplete
+		}
+	case o.search.Case == "" && !o.inPlayground():
+		io.WriteString(e.Stdout, o.afterReports(repo, reports))
+	}
+	if o.failsGate(repo, reports) {
+		status = cmdutil.ExitFailed
+	}
+	return status, o.checkTested(reports)
+}
+
+// addReplays gives each of the report's cases the jobsim run command that replays it. It does so only for
+// -o json and --case, because no other output shows those commands.
+func (o *whatifOptions) addReplays(r *whatif.Report) {
+	if o.output != "json" && o.search.Case == "" {
+		return
+	}
+	for _, c := range r.Cases {
+		if o.Helm.Enabled { // jobsim run does not render charts
+			c.Replay = o.command("whatif", r, c.Case)
+			continue
+		}
+		c.Replay = o.command("run", r, c.Case)
+		if r.NeedsTimeLimit(c) && o.live == nil { // for a live cluster, the command is not jobsim run
+			nextFullSecond := c.Until.Truncate(time.Second) + time.Second
+			c.Replay += " --until " + whatif.Duration(nextFullSecond)
+		}
+	}
+}
+
+// InPlayground reports whether the command runs for the playground.
+func (o *whatifOptions) inPlayground() bool {
+	return o.listener != nil
+}
+
+// caseProgress shows how many cases have run.
+type caseProgress struct {
+	e           *cmdutil.Environment
+	jobs, cases int
+	interval    time.Duration
+	due         time.Time
+}
+
+// newCaseProgress returns the progress display for that many Jobs.
+func newCaseProgress(e *cmdutil.Environment, jobs int) *caseProgress {
+	return &caseProgress{e: e, jobs: jobs, interval: cmdutil.ProgressEvery, due: time.Now().Add(cmdutil.ProgressEvery)}
+}
+
+// count records that one more case has run, and shows the progress if an update is due. job is the index
+// of the current Job.
+func (p *caseProgress) count(job int) {
+	p.cases++
+	if !time.Now().After(p.due) {
+		return
+	}
+	if p.e.Status.To == nil { // without a terminal, each line stays in the log, so lines become rarer
+		p.interval = min(10*p.interval, time.Minute)
+	}
+	p.due = time.Now().Add(p.interval)
+	progress(p.e, fmt.Sprintf("Job %d of %d: %d cases so far", job+1, p.jobs, p.cases))
+}
+
+// checkTested returns an error if --require was given, but no case of any Job tested any of the
+// requirements.
+func (o *whatifOptions) checkTested(reports []*whatif.Report) error {
+	testsSome := func(r *whatif.Report) bool { return len(r.Untested) < len(o.require) }
+	if len(o.require) == 0 || slices.ContainsFunc(reports, testsSome) {
+		return nil
+	}
+	applies := func(r *whatif.Report) bool { return slices.ContainsFunc(o.require, r.Applies) }
+	if !slices.ContainsFunc(reports, applies) { // "once" is the only requirement that can be inapplicable
+		return fmt.Errorf("--require: once does not apply to %s; choose another requirement", aWorkQueue)
+	}
+	return fmt.Errorf("--require: no case tests %s; choose other failures with --only, or another requirement", legible.List(o.require))
+}
+
+// progress shows a line about the progress of long work. On a terminal, the line overwrites the previous
+// one. The playground shows nothing.
+func progress(e *cmdutil.Environment, line string) {
+	if e.Status.To != nil {
+		e.Status.Set(line)
+	} else if !e.InPlayground {
+		fmt.Fprintln(e.Stderr, line)
+	}
+}
+
+// namesOf returns the names of the disruptions.
+func namesOf(list []explore.Disruption) []string {
+	return legible.Each(list, func(d explore.Disruption) string { return d.Name })
+}
+
+// command returns a command line that runs "jobsim VERB" on the report's Job, with the user's files and
+// flags. verb is "run" or "whatif". If caseName is not empty, the command shows only that case. For a live
+// cluster, the command is always kubectl jobsim whatif.
+func (o *whatifOptions) command(verb string, r *whatif.Report, caseName string) string {
+	words := slices.Concat([]string{"jobsim", verb}, o.QuotedFiles())
+	if o.live != nil {
+		resource := strings.ToLower(r.Kind) + "/" + cmdutil.Quote(r.Name)
+		words = []string{"kubectl jobsim whatif", resource, "-n", cmdutil.Quote(r.Namespace)}
+		words = append(words, legible.Each(o.live.flags, cmdutil.Quote)...)
+	}
+	words = append(words, o.QuotedFlags()...)
+	for _, glob := range o.Loader.Exclude {
+		words = append(words, "--exclude", cmdutil.Quote(glob))
+	}
+	if o.search.Seed != 0 {
+		words = append(words, "--seed", fmt.Sprint(o.search.Seed))
+	}
+	if r.Label != "" && o.live == nil {
+		words = append(words, "--job", cmdutil.Quote(r.Label))
+	}
+	if caseName != "" {
+		words = append(words, "--case", cmdutil.Quote(caseName))
+		return strings.Join(words, " ") // one case needs neither --only nor --skip
+	}
+	if len(o.only) > 0 {
+		words = append(words, "--only", strings.Join(o.only, ","))
+	}
+	if len(o.skip) > 0 {
+		words = append(words, "--skip", strings.Join(o.skip, ","))
+	}
+	return strings.Join(words, " ")
+}

@@ -1,0 +1,45 @@
+package precheck
+
+import (
+	"math"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// LastAttemptRaces reports whether a Job is subject to a race between the kubelet and the Job controller:
+// in samples of w, a container often succeeds within a second of its last allowed restart. It also
+// returns the Job's backoffLimit.
+func LastAttemptRaces(o jobsim.Object, w workload.Workload) (limit int, races bool) {
+	j, isJob := sweep.Single(o).(*job.Job)
+	work, err := workload.Start(w)
+	if !isJob || err != nil || j.Spec.Template.Spec.RestartPolicy != pod.RestartOnFailure {
+		return 0, false
+	}
+	defaulted := job.Job{Spec: job.Spec{BackoffLimit: j.Spec.BackoffLimit, BackoffLimitPerIndex: j.Spec.BackoffLimitPerIndex}}
+	defaulted.SetDefaults()
+	limit = int(*defaulted.Spec.BackoffLimit)
+	const samples, often = 1000, 50
+	_, spec, a := firstrun.Attempt(o)
+	for _, c := range spec.Containers {
+		a.Container, a.Image, a.Spec = c.Name, c.Image, &c
+		failures, quick := 0, 0
+		for range samples {
+			a.Run = max(1, min(limit, math.MaxInt16))
+			if work.Run(a).ExitCode != 0 {
+				failures++
+			}
+			a.Run++
+			if last := work.Run(a); last.Err == nil && last.Next == nil && !last.Hang && last.ExitCode == 0 && last.After <= time.Second {
+				quick++
+			}
+		}
+		races = races || failures > 0 && quick >= often
+	}
+	return limit, races
+}

@@ -1,0 +1,40 @@
+// Package precheck answers questions that a command asks about its input beside its main work, such as
+// whether a Job's runs get stuck, or whether a shortcut gives the right result.
+package precheck
+
+import (
+	"errors"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/sweep"
+)
+
+// stuck simulates the scenario once. It returns the IdleError if the run would wait forever, and
+// nil otherwise.
+func stuck(s sweep.Scenario, seed uint64) *sim.IdleError {
+	s.Config.MaxSteps = TrialSteps
+	c, err := s.Start(seed)
+	if err != nil {
+		return nil
+	}
+	idle, _ := errors.AsType[*sim.IdleError](c.Run())
+	return idle
+}
+
+// WhyStuck repeats the run with the given seed, and returns the reason why a pod cannot be created
+// or cannot start. It returns "" if the run does not get stuck in that way.
+func WhyStuck(s sweep.Scenario, seed uint64, settings ...sweep.Setting) string {
+	s, _ = s.With(settings...) // the sweep has already validated the settings
+	if idle := stuck(s, seed); idle != nil {
+		for _, w := range idle.Waits {
+			if w.Reason != "" && w.Message != "" {
+				return legible.Line(w.Reason + ": " + w.Message)
+			}
+		}
+	}
+	return ""
+}
+
+// TrialSteps is the step limit of the trial run. It is enough for a Job with 10,000 pods.
+const TrialSteps = 200_000
