@@ -32,9 +32,11 @@
 // or - for standard input, and may be given with -f.
 //
 // A Workload says what the containers do; see "jobsim help workload". If no Workload describes a
-// container and its command only sleeps, prints and exits, jobsim simulates that command. Any other
-// container is assumed to succeed after five seconds, with a warning. A Cluster document describes
-// nodes and failures; see "jobsim help cluster".
+// container, jobsim uses the annotation jobsim.dev/run-time and the container's command. It follows
+// a command that only sleeps, prints and exits, and recognizes some commands that never succeed.
+// If neither applies, a native sidecar runs until its pod ends, and any other container is assumed
+// to succeed after five seconds, with a warning. A Cluster document describes nodes and failures;
+// see "jobsim help cluster".
 //
 // The help of each command gives its exit statuses. For run they are:
 //
