@@ -5,6 +5,9 @@ project_name: jobsim
 git:
   ignore_tags: ["sim/kube/*"] # the nested module has a tag on the same commit
 
+before:
+  hooks: [.ci/licenses]
+
 builds:
   - &program
     id: jobsim
@@ -30,7 +33,7 @@ archives:
   # .github/actions/jobsim/install depends on this name, and on the name of the checksum file.
   - id: programs
     name_template: "jobsim_{{ .Os }}_{{ .Arch }}"
-    files: [LICENSE]
+    files: [LICENSE, licenses]
     format_overrides: &zip
       - goos: windows
         formats: [zip]
@@ -38,7 +41,7 @@ archives:
   - id: plugin
     ids: [kubectl-jobsim]
     name_template: "kubectl-jobsim_{{ .Os }}_{{ .Arch }}"
-    files: [LICENSE]
+    files: [LICENSE, licenses]
     format_overrides: *zip
 
 checksum:

@@ -22,9 +22,11 @@ jobs:
       - run: go -C internal/e2e test -v -timeout 30m
   slow:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
+        with:
+          fetch-depth: 2 # .ci/round reads the parent commit
       - uses: actions/setup-go@v7
         with:
           go-version: "1.26"
