@@ -93,7 +93,7 @@ type Attempt struct {
 	// number overrides the attempt number that Number returns, unless it is 0.
 	number int
 	// hasTerm is set while [ExtentOf] examines the workload inside an [OnTerm].
-	hasTerm bool
+	hasTerm    bool
 	attemptPod //lint:ignore U1000 Other packages reach the field through package hidden.
 }
 
