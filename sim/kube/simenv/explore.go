@@ -68,8 +68,8 @@ type Scenario struct {
 	// error. It replaces Operator. It is called once in each case, and never restarted.
 	//
 	// Undisturbed, Run must create a Job. A case fails if Run has not returned two hours after its Jobs
-	// have ended or are gone. Unless Run creates several Jobs even if undisturbed, a case also fails in
-	// these situations, which concern Run's last Job:
+	// have ended or are gone. Unless Run creates several Jobs even if undisturbed, or the case has Jobs
+	// with different pod specs, a case also fails in these situations, which concern Run's last Job:
 	//
 	//   - Run returns nil, although the Job has failed or is unfinished.
 	//   - Run returns an error, although the Job has not failed. The error is accepted if a request was made
@@ -155,6 +155,8 @@ type exploration struct {
 	startErr error
 	// createsSeveralJobs is set if Scenario.Run creates more than one Job in an undisturbed run.
 	createsSeveralJobs bool
+	// caseWithDifferentJobs names the first case that was not judged because its Jobs have different pod specs.
+	caseWithDifferentJobs string
 }
 
 // client returns the noun for the code under test.
@@ -491,7 +493,7 @@ func (x *exploration) runWithWatchdog(trial *explore.Trial, check func(testing.T
 	}
 	name := trial.Case()
 	err := x.watchdog.run(name, func() { x.run(m, check) })
-	if err != nil && m.reads != nil && m.reads.hasEndedWatch.Load() {
+	if err != nil && m.reads != nil && m.reads.hasEndedWatch() {
 		err = fmt.Errorf("%w\nThe API server had ended a watch. Look for a loop that keeps receiving from its closed channel", err)
 	}
 	if err != nil {

@@ -206,7 +206,7 @@ func (f *call) end(c *sim.Cluster, err error) {
 		jobs:          f.jobs,
 		faults:        slices.Clone(m.faults),
 		isDelayed:     m.reads.isDelaying.Load(),
-		hasEndedWatch: m.reads.hasEndedWatch.Load(),
+		hasEndedWatch: m.reads.hasEndedWatch(),
 	}
 	for _, r := range f.jobs {
 		if !r.isDeleted {

@@ -12,6 +12,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	typedbatch "k8s.io/client-go/kubernetes/typed/batch/v1"
@@ -31,11 +32,12 @@ type runner struct {
 	testing.TB
 	jobs typedbatch.JobInterface
 	pods typedcore.PodInterface
+	args []string // for the container of each new Job
 }
 
 func runnerFor(t testing.TB, c *Case) runner {
 	clientset := kubernetes.NewForConfigOrDie(c.Config)
-	return runner{t, clientset.BatchV1().Jobs("default"), clientset.CoreV1().Pods("default")}
+	return runner{t, clientset.BatchV1().Jobs("default"), clientset.CoreV1().Pods("default"), nil}
 }
 
 // function returns a test of f. do is the workload.
@@ -50,6 +52,7 @@ func function(do string, f func(runner) error, disruptions ...string) *Scenario 
 func (r runner) create(name string, retries int32) error {
 	j := payJob()
 	j.Name, j.Spec.BackoffLimit = name, &retries
+	j.Spec.Template.Spec.Containers[0].Args = r.args
 	_, err := r.jobs.Create(r.Context(), j, metav1.CreateOptions{})
 	return err
 }
@@ -171,6 +174,41 @@ func returnsEarly(err error) func(runner) error {
 	}
 }
 
+// rollsBack runs a different Job if its first Job fails, and returns the result of the first Job.
+func rollsBack(r runner) error {
+	err := r.poll("up", 0, finished)
+	if err != nil {
+		r.args = []string{"down"}
+		_ = r.poll("down", 0, finished)
+	}
+	return err
+}
+
+// restartsWatches keeps watching the Jobs, but never looks at an event.
+func restartsWatches(r runner) error {
+	require.NoError(r, r.create("pay", 2))
+	for {
+		w, err := r.jobs.Watch(r.Context(), metav1.ListOptions{})
+		require.NoError(r, err)
+		for range w.ResultChan() {
+		}
+	}
+}
+
+// needsSucceededPod waits for a Job, and then looks for the pod whose log holds the result.
+func needsSucceededPod(r runner) error {
+	return r.poll("pay", 2, func(j *batchv1.Job) (bool, error) {
+		if done, err := finished(j); !done || err != nil {
+			return done, err
+		}
+		list, err := r.pods.List(r.Context(), metav1.ListOptions{})
+		if err == nil && len(list.Items) == 0 {
+			err = errBroken
+		}
+		return true, err
+	})
+}
+
 func TestVerdictsOnFunctions(t *testing.T) {
 	const (
 		minute = `succeed after 1m saying "42"`
@@ -213,16 +251,18 @@ func TestVerdictsOnFunctions(t *testing.T) {
 			}
 			return err
 		}, "watch-ends"), fails, `watch-ends +\d+ +false failure`},
-		"a slow return":   {function(minute, func(r runner) error { defer time.Sleep(119 * time.Minute); return polls(r) }, "pull"), passes, ""},
-		"a slower return": {function(minute, func(r runner) error { defer time.Sleep(122 * time.Minute); return polls(r) }, "pull"), fails, "never returns"},
-		"a stuck Job":     {function(minute, waitsForeverUnlessItSees(""), "hang"), passes, "still waiting two hours after Job pay got stuck"},
+		"a slow return":             {function(minute, func(r runner) error { defer time.Sleep(119 * time.Minute); return polls(r) }, "pull"), passes, ""},
+		"a slower return":           {function(minute, func(r runner) error { defer time.Sleep(122 * time.Minute); return polls(r) }, "pull"), fails, "never returns"},
+		"a stuck Job":               {function(minute, waitsForeverUnlessItSees(""), "hang"), passes, "still waiting two hours after Job pay got stuck"},
+		"a watch that is restarted": {function(minute, restartsWatches, "pull"), fails, "after Job pay finished.\nThe function's last writes"},
 
-		"one failed read":    {function(minute, polls, "read-fails"), passes, `read-fails +\d +passes with a warning(?s:.*)one failed read, when Job pay was still running.\nRun deleted the unfinished Job`},
-		"an abandoned Job":   {function(minute, polls, "write-timeout"), passes, "Run left Job pay running"},
-		"a deleted leftover": {function(minute, func(r runner) error { defer r.remove("pay"); return polls(r) }, "write-timeout"), passes, ""},
-		"a timeout":          {function(minute, returnsEarly(fmt.Errorf("waiting: %w", context.DeadlineExceeded)), "pull"), passes, ""},
-		"an accepted error":  {accepting, passes, ""},
-		"another error":      {function(minute, returnsEarly(errBroken), "pull"), fails, "false failure"},
+		"one failed read":           {function(minute, polls, "read-fails"), passes, `read-fails +\d +passes with a warning(?s:.*)one failed read, when Job pay was still running.\nRun deleted the unfinished Job`},
+		"an abandoned Job":          {function(minute, polls, "write-timeout"), passes, "Run left Job pay running"},
+		"a deleted leftover":        {function(minute, func(r runner) error { defer r.remove("pay"); return polls(r) }, "write-timeout"), passes, ""},
+		"a timeout":                 {function(minute, returnsEarly(fmt.Errorf("waiting: %w", context.DeadlineExceeded)), "pull"), passes, ""},
+		"a timeout of package wait": {function(minute, returnsEarly(wait.ErrorInterrupted(nil)), "pull"), fails, "AcceptError: wait.Interrupted,"},
+		"an accepted error":         {accepting, passes, ""},
+		"another error":             {function(minute, returnsEarly(errBroken), "pull"), fails, "false failure"},
 
 		"a pod that decides the Job":  {function(minute, func(r runner) error { return r.watchPods(0) }, "fail", "evict"), passes, ""},
 		"a pod that will be replaced": {function(minute, func(r runner) error { return r.watchPods(1) }, "fail"), fails, "false failure"},
@@ -239,6 +279,7 @@ func TestVerdictsOnFunctions(t *testing.T) {
 			}
 			return err
 		}, "fail"), fails, "but Job b had succeeded"},
+		"a rollback":   {function(minute, rollsBack, "fail-always"), passes, `Jobs with different pod specs, as in fail-always@0s`},
 		"several Jobs": {function(minute, func(r runner) error { return errors.Join(r.create("a", 0), r.create("b", 0)) }, "pull"), passes, "its result was not judged"},
 
 		"the last pod is the newest":  {function(minute, expectsLogIn(lastPod), "fail"), fails, `fail +\d +passes`},
@@ -255,6 +296,7 @@ func TestVerdictsOnFunctions(t *testing.T) {
 			time.Sleep(10 * time.Minute)
 			return nil
 		}, "delete"), passes, ""},
+		"a removed pod that succeeds": {function(minute, needsSucceededPod, "delete"), passes, ""},
 		"a goroutine that is left": {function(minute, func(r runner) error {
 			go func() { select {} }()
 			return polls(r)

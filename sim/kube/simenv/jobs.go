@@ -18,7 +18,7 @@ type jobRecord struct {
 	// isDeleted is set once the deletion has begun, and isGone once it is complete.
 	isDeleted, isGone bool
 	deletedByRun      bool
-	removedPods       []*pod.Pod // the pods that were deleted, but not by Run
+	removedPods       []*pod.Pod // the latest versions of the pods that were deleted, but not by Run
 
 	// These fields are set when the Job is deleted or when Run returns, whichever comes first.
 	outcome  job.ConditionType // job.Complete, job.Failed, or empty if the Job has no outcome
@@ -48,13 +48,16 @@ func (r *jobRecord) observePod(e sim.WatchEvent, p *pod.Pod, byRun bool) {
 	if r.isDeleted {
 		return
 	}
-	i := slices.IndexFunc(r.pods, func(other *pod.Pod) bool { return other.UID == p.UID })
+	isSamePod := func(other *pod.Pod) bool { return other.UID == p.UID }
+	i := slices.IndexFunc(r.pods, isSamePod)
 	if i < 0 {
 		r.pods = append(r.pods, p)
 		return
 	}
 	isDeleted := e.Type == sim.Deleted || p.DeletionTimestamp != nil
-	if isDeleted && r.pods[i].DeletionTimestamp == nil && !byRun {
+	if removed := slices.IndexFunc(r.removedPods, isSamePod); removed >= 0 {
+		r.removedPods[removed] = p // a pod can still succeed while it is being deleted
+	} else if isDeleted && r.pods[i].DeletionTimestamp == nil && !byRun {
 		r.removedPods = append(r.removedPods, p)
 	}
 	r.pods[i] = p

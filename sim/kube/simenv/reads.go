@@ -82,11 +82,19 @@ func parseRead(r *http.Request) (read, bool) {
 // A readDisruptor injects the faults of one case into reads and watches. It is safe for concurrent use.
 type readDisruptor struct {
 	monitor *monitor
-	// hasEndedWatch is set once the server has ended a watch.
-	hasEndedWatch atomic.Bool
+	// unwatched is the set of the resources whose watch the server has ended, and the client has not started again.
+	unwatched sync.Map
 	// isDelaying is set while lateWatch holds a request back. It stays set if the client cancels the request.
 	isDelaying atomic.Bool
 	watches    sync.Map // the set of each *openWatch
+}
+
+// hasEndedWatch reports whether the server has ended a watch that the client has not started again.
+func (d *readDisruptor) hasEndedWatch() bool {
+	for range d.unwatched.Range {
+		return true
+	}
+	return false
 }
 
 // wrap returns a transport that passes requests on to server, the API server of k, unless a fault hits them.
@@ -95,6 +103,9 @@ func (d *readDisruptor) wrap(k *kube.Cluster, server http.RoundTripper) http.Rou
 		request, ok := parseRead(r)
 		if !ok || r.Context().Err() != nil {
 			return server.RoundTrip(r)
+		}
+		if isWatch(r) {
+			d.unwatched.Delete(request.object.Resource)
 		}
 		f, err := d.faultFor(k, request)
 		if f == lateWatch && err == nil {
@@ -108,7 +119,7 @@ func (d *readDisruptor) wrap(k *kube.Cluster, server http.RoundTripper) http.Rou
 		}
 		response, err := server.RoundTrip(r)
 		if err == nil && isWatch(r) {
-			w := &openWatch{ReadCloser: response.Body, disruptor: d}
+			w := &openWatch{ReadCloser: response.Body, disruptor: d, resource: request.object.Resource}
 			d.watches.Store(w, nil)
 			response.Body = w
 		}
@@ -159,9 +170,15 @@ func (d *readDisruptor) awaitJobs(k *kube.Cluster, r *http.Request) error {
 // endWatches ends all open watches without an error, as an API server does when it shuts down.
 func (d *readDisruptor) endWatches() error {
 	var err error = errNothingToDisrupt
-	for w := range d.watches.Range {
-		d.hasEndedWatch.Store(true)
-		err = w.(*openWatch).Close()
+	// The watches are collected first, because a client may start a new watch as soon as one is closed.
+	var open []*openWatch
+	for key := range d.watches.Range {
+		w := key.(*openWatch)
+		d.unwatched.Store(w.resource, nil)
+		open = append(open, w)
+	}
+	for _, w := range open {
+		err = w.Close()
 	}
 	return err
 }
@@ -170,6 +187,7 @@ func (d *readDisruptor) endWatches() error {
 type openWatch struct {
 	io.ReadCloser
 	disruptor *readDisruptor
+	resource  string
 }
 
 // Read implements io.Reader. It notes if the watch has timed out.
@@ -178,7 +196,7 @@ func (w *openWatch) Read(p []byte) (int, error) {
 	if err != nil {
 		_, wasOpen := w.disruptor.watches.LoadAndDelete(w)
 		if wasOpen && err == io.EOF {
-			w.disruptor.hasEndedWatch.Store(true)
+			w.disruptor.unwatched.Store(w.resource, nil)
 		}
 	}
 	return n, err

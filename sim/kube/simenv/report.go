@@ -166,6 +166,10 @@ func (x *exploration) coverageGaps(report *explore.Report) []string {
 	if x.createsSeveralJobs {
 		lines = append(lines, "Run creates several Jobs, so its result was not judged. To judge it, compare c.Err with c.Jobs() in Check.")
 	}
+	if x.caseWithDifferentJobs != "" {
+		const format = "Run's result was not judged if it created Jobs with different pod specs, as in %s. To judge it, compare c.Err with c.Jobs() in Check."
+		lines = append(lines, fmt.Sprintf(format, x.caseWithDifferentJobs))
+	}
 	if x.undisturbed != nil && len(x.undisturbed.barePods) > 0 {
 		pods := firstItems(x.undisturbed.barePods, shownBarePods)
 		lines = append(lines, "Pods without a Job were not disrupted: "+strings.Join(pods, ", ")+".")

@@ -1,11 +1,15 @@
 package simenv
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
@@ -19,7 +23,7 @@ type ending struct {
 	faults []*fault     // the faults that had hit Run's requests
 
 	isDelayed     bool // whether lateWatch still held a watch back, or the client had given that watch up
-	hasEndedWatch bool // whether the server had ended a watch
+	hasEndedWatch bool // whether the server had ended a watch that Run had not started again
 	hasLostPod    bool // whether the cluster had removed a pod whose log Run needed
 }
 
@@ -45,6 +49,8 @@ func (x *exploration) judge(m *monitor, e *ending) {
 	case len(e.jobs) == 0 && m.trial.Case() == undisturbedCase:
 		m.fail("no Job", "Run returned %s without having created a Job. It must create one through the Config of its Case.", e.describeResult())
 	case x.createsSeveralJobs: // the test alone knows what each Job means for the result
+	case e.hasDifferentJobs(): // the last Job is not a retry, but a rollback, for example
+		x.caseWithDifferentJobs = cmp.Or(x.caseWithDifferentJobs, m.trial.Case())
 	case e.err == nil:
 		e.judgeSuccess(m)
 		e.warnOfAbandonedJob(m)
@@ -54,6 +60,13 @@ func (x *exploration) judge(m *monitor, e *ending) {
 		}
 		e.warnOfAbandonedJob(m)
 	}
+}
+
+// hasDifferentJobs reports whether the function has created Jobs with different pod specs.
+func (e *ending) hasDifferentJobs() bool {
+	return slices.ContainsFunc(e.jobs, func(r *jobRecord) bool {
+		return !reflect.DeepEqual(r.Spec.Template.Spec, e.jobs[0].Spec.Template.Spec)
+	})
 }
 
 // judgeWait judges a function that has not returned.
@@ -90,8 +103,12 @@ func (e *ending) judgeError(m *monitor) {
 	failedRequests := slices.DeleteFunc(slices.Clone(e.faults), func(f *fault) bool { return f == lateWatch })
 	switch {
 	case len(failedRequests) == 0:
-		const advice = "If Run returns this error on purpose, accept it in the Scenario:\n" +
-			"  AcceptError: func(err error) bool { return errors.Is(err, yourError) },\n" +
+		accept := "func(err error) bool { return errors.Is(err, yourError) }"
+		if wait.Interrupted(e.err) {
+			accept = "wait.Interrupted"
+		}
+		advice := "If Run returns this error on purpose, accept it in the Scenario:\n" +
+			"  AcceptError: " + accept + ",\n" +
 			"The error for a timeout is accepted if it wraps context.DeadlineExceeded."
 		text := fmt.Sprintf("Run returned %s, but %s.", e.describeResult(), e.describeJob())
 		m.fail("false failure", "%s", joinLines(text, e.deletionNote(), e.watchAdvice(), advice))
@@ -168,7 +185,7 @@ func (e *ending) deletionNote() string {
 	return ""
 }
 
-// watchAdvice returns advice if the server has ended a watch, and otherwise "".
+// watchAdvice returns advice if the function has not restarted a watch that the server ended, and otherwise "".
 func (e *ending) watchAdvice() string {
 	if !e.hasEndedWatch {
 		return ""
