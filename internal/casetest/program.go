@@ -31,3 +31,18 @@ func ProgramCaseOf(ctx context.Context) *ProgramCase {
 	c, _ := ctx.Value(programCaseKey{}).(*ProgramCase)
 	return c
 }
+
+// processDoneKey is the context key of the channel that [ProcessDone] returns.
+type processDoneKey struct{}
+
+// WithProcessDone returns a copy of ctx for which [ProcessDone] returns done.
+func WithProcessDone(ctx context.Context, done <-chan struct{}) context.Context {
+	return context.WithValue(ctx, processDoneKey{}, done)
+}
+
+// ProcessDone returns a channel that is closed when the process to which ctx belongs exits or is killed.
+// Unlike ctx.Done, it stays open after SIGTERM.
+func ProcessDone(ctx context.Context) <-chan struct{} {
+	done, _ := ctx.Value(processDoneKey{}).(<-chan struct{})
+	return done
+}

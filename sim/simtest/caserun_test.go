@@ -168,6 +168,7 @@ func TestKilledProcessThatRunsOnIsReported(t *testing.T) {
 	}{
 		{"no step follows the kill", func(context.Context) error { time.Sleep(time.Minute); return nil }, true},
 		{"a step follows", func(ctx context.Context) error { time.Sleep(time.Minute); return oneStep(ctx) }, false},
+		{"it notices the kill later", func(ctx context.Context) error { time.Sleep(time.Minute); return ctx.Err() }, false},
 		{"it returns at once", func(ctx context.Context) error { return sleep(ctx, time.Minute) }, false},
 		{"it is in a call", func(ctx context.Context) error {
 			return Call(ctx, "slow", func() error { time.Sleep(time.Minute); return nil })

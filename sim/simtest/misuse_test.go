@@ -57,11 +57,15 @@ func TestProgramMisuse(t *testing.T) {
 			workers.Go(func() { Step(context.Background(), "clean up") })
 			workers.Wait()
 			return nil
-		}), `case none cannot be completed: a fake was called outside the program.*misuse_test.go`},
+		}), `case none cannot be completed: a fake was called or an adapter was created outside the program.*misuse_test.go`},
 		"step in the setup": {func(t testing.TB) Program {
 			Step(t.Context(), "seed")
 			return Program{}
-		}, `case none cannot be completed: a fake was called outside the program`},
+		}, `case none cannot be completed: a fake was called or an adapter was created outside the program`},
+		"adapter in the setup": {func(t testing.TB) Program {
+			ProcessOf(t.Context()) // each adapter begins with this call
+			return Program{}
+		}, `Create an adapter and its client inside Program.Main`},
 		"bound step in the check": {func(testing.TB) Program {
 			var p *Process
 			return Program{func(ctx context.Context) error { p = ProcessOf(ctx); return nil }, func(sim.Result) { p.Step("read") }}

@@ -24,6 +24,7 @@ type process struct {
 	// These fields are nil until the process has started.
 	exitContainer func(code int32)
 	cancel        context.CancelFunc
+	done          chan struct{} // closed when the process ends
 
 	ended         atomic.Bool
 	endedAt       time.Time
@@ -55,6 +56,8 @@ func (p *process) Started(spec *pod.Container, exitContainer func(code int32)) {
 	}
 	ctx := context.WithValue(context.Background(), processKey{}, p.publicProcess(spec))
 	ctx = casetest.WithProgramCase(ctx, cr.forAdapters)
+	p.done = make(chan struct{})
+	ctx = casetest.WithProcessDone(ctx, p.done)
 	ctx, p.cancel = context.WithCancel(ctx)
 	p.exitContainer = exitContainer
 	p.addToJournal("starts")
@@ -139,6 +142,7 @@ func (p *process) end(journalText string) {
 	p.ended.Store(true)
 	p.endedAt = time.Now()
 	p.caseRun.runningProcesses--
+	close(p.done)
 	p.cancel()
 	p.queueExitFuncs()
 }
@@ -245,7 +249,7 @@ func (p *process) mainEnded(result mainResult) {
 	defer cr.unlockAndWakeDriver()
 	cr.advanceCluster() // a kill that is due by now comes before the exit
 	if !p.isRunning() {
-		cr.ranOnAfterKill = cr.ranOnAfterKill || p.ranOnAfterKill()
+		cr.ranOnAfterKill = cr.ranOnAfterKill || p.ranOnAfterKill(result)
 		return
 	}
 	p.reportAbnormalEnd(result)
@@ -262,9 +266,11 @@ func (p *process) mainEnded(result mainResult) {
 }
 
 // ranOnAfterKill is called when Program.Main has ended. It reports whether the process was killed some time
-// ago, and has reached no step since then. The kill then did not stop any of its code.
-func (p *process) ranOnAfterKill() bool {
-	return p.ended.Load() && time.Now().After(p.endedAt) && p.stepsAfterEnd.Load() == 0
+// ago, has reached no step since then, and has returned nil. The kill then did not stop any of its code.
+// An error suggests that it did: database/sql, for example, refuses a canceled context before any step.
+func (p *process) ranOnAfterKill(result mainResult) bool {
+	succeeded := result.returned && result.err == nil
+	return succeeded && p.ended.Load() && time.Now().After(p.endedAt) && p.stepsAfterEnd.Load() == 0
 }
 
 // reportAbnormalEnd handles a Program.Main that did not return. If Main panicked, the panic is logged. If

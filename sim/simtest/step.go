@@ -31,9 +31,10 @@ const maxStepsAfterEnd = 10_000
 
 var errEnded = errors.New("jobsim: the process has ended, so it can take no step")
 
-var errNoProcess = errors.New("a fake was called outside the program, or with a context that does not derive from the program's. " +
-	"For calls with context.Background() or without a context, keep simtest.ProcessOf(ctx) in the fake and call its Step method. " +
-	"In the setup function and in Program.Check, use the fake's state directly")
+var errNoProcess = errors.New("a fake was called or an adapter was created outside the program, or with a context that does not derive from the program's. " +
+	"Create an adapter and its client inside Program.Main, with the context that Main receives. " +
+	"For calls of a fake with context.Background() or without a context, keep simtest.ProcessOf(ctx) in the fake and call its Step method. " +
+	"In the setup function and in Program.Check, use the fake's state directly, or a client without an adapter")
 
 // ProcessOf returns the process whose [Program.Main] received ctx or a parent of ctx. A fake can keep
 // the process for calls that have no such context. If ctx belongs to no process, ProcessOf stops the
@@ -117,6 +118,7 @@ func (p *process) refuseStep() error {
 // OnExit registers f to be called when the process exits or is killed. Use it to imitate the operating
 // system's cleanup, such as closing a connection, which rolls back its transaction. The functions are
 // called in reverse order, on a goroutine of their own. They run outside the process, and must not call Step.
+// If a case gets stuck and stops the search, as when virtual time has stopped, they may never be called.
 func (p *Process) OnExit(f func()) {
 	if p == nil || p.impl == nil {
 		failOutsideProcess()

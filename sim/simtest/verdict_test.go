@@ -143,7 +143,7 @@ func TestMisuseStopsSearch(t *testing.T) {
 	tried := 0
 	s.Search.Progress = func(done int) { tried = done }
 	r := record(t, s, ifRetried(func(t testing.TB) { Step(t.Context(), "read") }))
-	assert.Regexp(t, `^jobsim: case oom@step1 cannot be completed: a fake was called outside the program`, r.Messages())
+	assert.Regexp(t, `^jobsim: case oom@step1 cannot be completed: a fake was called or an adapter was created outside the program`, r.Messages())
 	assert.Equal(t, 2, tried)
 }
 

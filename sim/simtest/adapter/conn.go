@@ -137,8 +137,9 @@ func (c *conn) Read(b []byte) (int, error) {
 		}
 		c.mu.Unlock()
 
+		var processDone <-chan struct{}
 		if isWaiting {
-			nextPoll = pause.next()
+			nextPoll, processDone = pause.next(), c.processDone
 		} else {
 			activity = nil // the client has yet to send a request
 		}
@@ -148,6 +149,10 @@ func (c *conn) Read(b []byte) (int, error) {
 		case <-nextPoll:
 		case <-activity:
 			pause = 0
+		case <-processDone:
+			// OnExit waits for an idle bubble. That never comes if the reader holds a mutex for which another
+			// goroutine waits, as when database/sql rolls back a canceled transaction.
+			_ = c.Close()
 		}
 	}
 }

@@ -56,7 +56,7 @@ type Session struct {
 // The search stops with an error if the server is silent for ten seconds of real time without making the
 // client wait, or if a client of PostgreSQL uses TLS or LISTEN.
 func (s Server) Dialer(ctx context.Context) func(ctx context.Context, network, address string) (net.Conn, error) {
-	d := &dialer{server: s, process: simtest.ProcessOf(ctx), testCase: casetest.ProgramCaseOf(ctx)}
+	d := &dialer{server: s, process: simtest.ProcessOf(ctx), processDone: casetest.ProcessDone(ctx), testCase: casetest.ProgramCaseOf(ctx)}
 	activity, existed := d.testCase.Shared.LoadOrStore(activityKey{}, new(signal))
 	d.activity = activity.(*signal)
 	if !existed {
@@ -73,9 +73,10 @@ type activityKey struct{}
 
 // A dialer holds what the connections of one process have in common.
 type dialer struct {
-	server   Server
-	process  *simtest.Process
-	testCase *casetest.ProgramCase
+	server      Server
+	process     *simtest.Process
+	processDone <-chan struct{}
+	testCase    *casetest.ProgramCase
 	// activity is notified when a server has acted on any connection of the case, which may end a wait.
 	activity *signal
 }

@@ -192,6 +192,31 @@ func TestVirtualTimeOfRequest(t *testing.T) {
 	}
 }
 
+func TestKillEndsWaitThatHoldsMutex(t *testing.T) {
+	s := newCounterServer(t)
+	var waitErr error
+	runCase(t, "oom@step5", func(ctx context.Context, t testing.TB) {
+		holder, err := s.dial(ctx)
+		require.NoError(t, err)
+		_, err = ask(holder, "lock")
+		require.NoError(t, err)
+		waiter, err := s.dial(ctx)
+		require.NoError(t, err)
+
+		var mu sync.Mutex
+		go func() {
+			mu.Lock()
+			defer mu.Unlock()
+			_, waitErr = ask(waiter, "lock")
+		}()
+		time.Sleep(10 * time.Second)
+		assert.Error(t, simtest.ProcessOf(ctx).TryStep("work"))
+		mu.Lock() // as the rollback of database/sql does
+		defer mu.Unlock()
+	})
+	assert.ErrorIs(t, waitErr, net.ErrClosed)
+}
+
 func TestReadDuringStalledWrite(t *testing.T) {
 	s := newCounterServer(t)
 	runCase(t, "stall@step2", func(ctx context.Context, t testing.TB) {
