@@ -1,9 +1,9 @@
 package whatif
 
 import (
+	"flag"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"testing"
 	"time"
@@ -19,13 +19,7 @@ import (
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
-// propertySample returns how many random Jobs a property test checks.
-func propertySample() uint64 {
-	if os.Getenv("JOBSIM_SLOW") != "" {
-		return 200
-	}
-	return 6
-}
+var propertySample = flag.Uint64("fixed-jobs", 6, "the number of random Jobs that a property test checks; .ci/scheduled checks 200")
 
 // A fixedJob is a random Job or CronJob whose containers have a fixed run time.
 type fixedJob struct {
@@ -60,7 +54,7 @@ func TestAJobThatMeetsCompletesSurvivesAFailureAtAnyTime(t *testing.T) {
 	const triesPerJob = 36
 	failures := explore.Transient()
 	passed, tried := 0, 0
-	for seed := range propertySample() {
+	for seed := range *propertySample {
 		j := randomFixedJob(seed)
 		r, err := j.Explore(t.Context(), explore.Search{Disruptions: failures, Budget: 10_000}, nil)
 		require.NoError(t, err)
@@ -84,8 +78,8 @@ func TestAJobThatMeetsCompletesSurvivesAFailureAtAnyTime(t *testing.T) {
 			assert.True(t, one.Cases[0].completes(), "seed %d, start %s, case %s: %s", seed, in.Config.Start, name, one.Cases[0].Summary)
 		}
 	}
-	t.Logf("%d of %d Jobs passed, and survived %d failures", passed, propertySample(), tried)
-	assert.GreaterOrEqual(t, 3*passed, int(propertySample()))
+	t.Logf("%d of %d Jobs passed, and survived %d failures", passed, *propertySample, tried)
+	assert.GreaterOrEqual(t, 3*passed, int(*propertySample))
 	assert.Greater(t, tried, passed*triesPerJob/2)
 }
 
@@ -94,7 +88,7 @@ func TestAllProposalsTogetherRemoveTheWeaknessesAndPassLint(t *testing.T) {
 	search := explore.Search{Disruptions: explore.All()}
 	found := map[Kind]int{}
 	var leftAsAdvice []uint64
-	for seed := range propertySample() {
+	for seed := range *propertySample {
 		in := randomFixedJob(seed).Input
 		in.Extra = explore.Extra()
 		r, err := in.Explore(t.Context(), search, nil)
@@ -123,7 +117,7 @@ func TestAllProposalsTogetherRemoveTheWeaknessesAndPassLint(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("%d Jobs had these weaknesses before the proposals: %v", propertySample(), found)
+	t.Logf("%d Jobs had these weaknesses before the proposals: %v", *propertySample, found)
 	assert.NotEmpty(t, found)
 	// More retries bring a longer deadline only if the old one becomes a serious weakness. For this seed it becomes advice.
 	assert.Subset(t, []uint64{168}, leftAsAdvice)
