@@ -191,9 +191,10 @@ func TestCauseMatchesTheSimulation(t *testing.T) {
 			assert.Contains(t, result.String(), "refuses to create", about)
 		}
 		assert.NotRegexp(t, "no back-off|older release", f.String(), about)
+		isThrottled := got.AfterFix != nil // such a Job may complete, and TestForecastUnderALastingObstacle checks it
 		if got.Finished {
 			assert.Equal(t, result.Explanation[0], got.Explanation[0], about)
-		} else if slices.Contains([]string{"FailedCreate", "FailedMount", "CannotStart", "ImagePull", "Unschedulable"}, cause.Kind) && !got.IfFixed {
+		} else if slices.Contains([]string{"FailedCreate", "FailedMount", "CannotStart", "ImagePull", "Unschedulable"}, cause.Kind) && !got.IfFixed && !isThrottled {
 			assert.NotEqual(t, job.Complete, got.Status, about)
 		}
 	}
