@@ -58,6 +58,7 @@ type Scenario struct {
 	//	read-fails     a get, a list or the start of a watch gets the status 500
 	//	watch-ends     the API server ends all open watches
 	//	late-watch     a watch of Jobs or pods starts only after the Job has finished
+	//	retries-fail   a container always fails, also in the next 10 Jobs with the same pod spec
 	//
 	// The default disruptions are the [explore.Transient] ones and ttl. A scenario with Operator also
 	// gets write-fails, write-timeout and crash. A scenario with Run gets fail-always and all of the
@@ -229,7 +230,7 @@ func (x *exploration) diagnose(report *explore.Report, err error) error {
 	switch {
 	case err != nil && slices.ContainsFunc(x.Search.Disruptions, isNameOnly):
 		// A disruption has an unknown name, and err lists the built-in names. Add the names of this package.
-		return fmt.Errorf("%w; for operators, also ttl, write-fails, write-timeout and crash; for reads, read-fails, watch-ends and late-watch", err)
+		return fmt.Errorf("%w; for operators, also ttl, write-fails, write-timeout and crash; for reads, read-fails, watch-ends and late-watch; for retries with a new Job, retries-fail", err)
 	case x.startErr != nil:
 		return x.startErr
 	case disruptedNothing && !x.disruptsJobs(): // only write faults are selected, and no write was seen
@@ -344,8 +345,8 @@ func readCRDs(env *envtest.Environment) ([]*apiserver.SharedCRD, error) {
 
 // disruptions returns the disruptions that the scenario selects, or the default ones if it selects none.
 //
-// [explore.Named] does not know this package's disruptions (ttl, watch-ends and the faults), and returns
-// placeholders that have only a name. disruptions replaces these placeholders with the real disruptions.
+// [explore.Named] does not know this package's disruptions (ttl, watch-ends, retries-fail and the faults), and
+// returns placeholders that have only a name. disruptions replaces these placeholders with the real disruptions.
 func (x *exploration) disruptions() []explore.Disruption {
 	list := slices.Clone(x.Search.Disruptions)
 	if len(list) == 0 {
@@ -354,7 +355,7 @@ func (x *exploration) disruptions() []explore.Disruption {
 			list = append(list, explore.Named(writeFails.name, writeTimeout.name, crash.name)...)
 		}
 		if x.Run != nil {
-			list = append(list, explore.Named("fail-always", writeFails.name, writeTimeout.name, readFails.name, watchEnds, lateWatch.name)...)
+			list = append(list, explore.Named("fail-always", retriesFail, writeFails.name, writeTimeout.name, readFails.name, watchEnds, lateWatch.name)...)
 		}
 	}
 	for i, d := range list {
@@ -364,6 +365,8 @@ func (x *exploration) disruptions() []explore.Disruption {
 			list[i] = ttlDisruption
 		} else if d.Name == watchEnds && isNameOnly(d) {
 			list[i] = x.watchEndsDisruption()
+		} else if d.Name == retriesFail && isNameOnly(d) {
+			list[i] = retriesFailDisruption()
 		}
 	}
 	return list

@@ -174,6 +174,18 @@ func returnsEarly(err error) func(runner) error {
 	}
 }
 
+// retries returns a function that runs up to n Jobs until one succeeds, and otherwise returns err.
+func retries(n int, err error) func(runner) error {
+	return func(r runner) error {
+		for i := range n {
+			if r.poll(fmt.Sprint("try-", i), 0, finished) == nil {
+				return nil
+			}
+		}
+		return err
+	}
+}
+
 // rollsBack runs a different Job if its first Job fails, and returns the result of the first Job.
 func rollsBack(r runner) error {
 	err := r.poll("up", 0, finished)
@@ -279,8 +291,11 @@ func TestVerdictsOnFunctions(t *testing.T) {
 			}
 			return err
 		}, "fail"), fails, "but Job b had succeeded"},
-		"a rollback":   {function(minute, rollsBack, "fail-always"), passes, `Jobs with different pod specs, as in fail-always@0s`},
-		"several Jobs": {function(minute, func(r runner) error { return errors.Join(r.create("a", 0), r.create("b", 0)) }, "pull"), passes, "its result was not judged"},
+		"retries that all fail":            {function(minute, retries(3, errJobFailed), "retries-fail"), passes, ""},
+		"retries whose last error is lost": {function(minute, retries(3, nil), "retries-fail"), fails, "Run returned nil .*but Job try-2 had failed"},
+		"retries without a limit":          {function(minute, retries(1000, nil), "retries-fail"), passes, ""},
+		"a rollback":                       {function(minute, rollsBack, "fail-always"), passes, `Jobs with different pod specs, as in fail-always@0s`},
+		"several Jobs":                     {function(minute, func(r runner) error { return errors.Join(r.create("a", 0), r.create("b", 0)) }, "pull"), passes, "its result was not judged"},
 
 		"the last pod is the newest":  {function(minute, expectsLogIn(lastPod), "fail"), fails, `fail +\d +passes`},
 		"the first pod is the newest": {function(minute, expectsLogIn(firstPod), "fail"), fails, `fail +\d +passes`},

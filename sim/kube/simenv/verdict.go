@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 	"time"
 
@@ -64,9 +63,7 @@ func (x *exploration) judge(m *monitor, e *ending) {
 
 // hasDifferentJobs reports whether the function has created Jobs with different pod specs.
 func (e *ending) hasDifferentJobs() bool {
-	return slices.ContainsFunc(e.jobs, func(r *jobRecord) bool {
-		return !reflect.DeepEqual(r.Spec.Template.Spec, e.jobs[0].Spec.Template.Spec)
-	})
+	return slices.ContainsFunc(e.jobs, func(r *jobRecord) bool { return !isRetry(r.Job, e.jobs[0].Job) })
 }
 
 // judgeWait judges a function that has not returned.
