@@ -107,6 +107,8 @@ func (j *inputJob) openingClause(forecast *Job, assumptionLines lines) string {
 	switch {
 	case forecast.Odds != nil:
 		return "In one of the simulations,"
+	case j.isHalted() && j.waitsForOtherJobs(forecast):
+		return "Unless other pods make room,"
 	case j.isHalted(), j.troubleGoesOn() && len(assumptionLines) > 0:
 		return "If nothing changes,"
 	case len(assumptionLines) > 0 || j.dependsOnlyOnStops():

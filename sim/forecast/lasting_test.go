@@ -153,10 +153,13 @@ func TestJobThatIsNewerThanItsCronJobsStatus(t *testing.T) {
 func TestRoomThatAnotherJobUses(t *testing.T) {
 	const full = `Error creating: pods "j-" is forbidden: exceeded quota: q, requested: pods=1, used: pods=1, limited: pods=1`
 	refused := testJob{main: script("sleep 60")}.yaml() + event("Job/j", "FailedCreate", full, 10)
-	assert.Empty(t, read(t, forecast.Options{Now: at(30)}, refused).Jobs[0].DependsOn)
+	alone := read(t, forecast.Options{Now: at(30)}, refused)
+	assert.Empty(t, alone.Jobs[0].DependsOn)
+	assert.Regexp(t, "is stuck(?s:.*)If nothing changes, the Job never ends", alone.String())
 
 	f := read(t, forecast.Options{Now: at(30)}, refused+testJob{name: "other", pods: pods(runningPod(0))}.yaml())
 	assert.Equal(t, "OtherPods", f.Jobs[0].DependsOn)
+	assert.Regexp(t, "Job j is waiting for room(?s:.*)Unless other pods make room, the Job never ends", f.String())
 	assert.Contains(t, f.String(), "If the pods of Job other use the same room")
 	assert.Contains(t, f.String(), "If the lack of room were fixed now")
 }

@@ -50,6 +50,8 @@ func (s *simulator) describeState(forecast *Job, j *inputJob) (l lines) {
 	case waitsFor == diagnosis.Decided: // the Job has FailureTarget or SuccessCriteriaMet
 		c := diagnosis.Decision(&j.snapshot.Job)
 		l.add("Job %s has had the condition %s%s since %s, and finishes when its pods have ended.", name, c.Type, inParens(c.Reason), s.formatTime(c.At))
+	case j.isStuck() && j.waitsForOtherJobs(forecast):
+		l.add("Job %s is waiting for room.", name)
 	case j.isStuck():
 		l.add("Job %s is stuck.", name)
 	default:
