@@ -87,8 +87,11 @@ func TestAllProposalsTogetherRemoveTheWeaknessesAndPassLint(t *testing.T) {
 	removable := []Kind{FewRetries, TightDeadline, BlocksLaterRuns}
 	search := explore.Search{Disruptions: explore.All()}
 	found := map[Kind]int{}
-	var leftAsAdvice []uint64
+	seeds := []uint64{168} // more retries make the deadline tight, but only for a rare failure
 	for seed := range *propertySample {
+		seeds = append(seeds, seed)
+	}
+	for _, seed := range seeds {
 		in := randomFixedJob(seed).Input
 		in.Extra = explore.Extra()
 		r, err := in.Explore(t.Context(), search, nil)
@@ -108,17 +111,12 @@ func TestAllProposalsTogetherRemoveTheWeaknessesAndPassLint(t *testing.T) {
 		require.NotNil(t, after, "seed %d: %q make the manifest invalid", seed, changes)
 		require.NoError(t, after.Assess(t.Context()))
 		for _, kind := range removable {
-			if w := after.Weakness(kind); w != nil {
-				assert.False(t, w.NeedsAttention(), "seed %d, after %q: %s", seed, changes, kind)
-				leftAsAdvice = append(leftAsAdvice, seed)
-			}
+			assert.False(t, after.hasWeakness(kind), "seed %d, after %q: %s", seed, changes, kind)
 			if r.hasWeakness(kind) {
 				found[kind]++
 			}
 		}
 	}
-	t.Logf("%d Jobs had these weaknesses before the proposals: %v", *propertySample, found)
+	t.Logf("%d Jobs had these weaknesses before the proposals: %v", len(seeds), found)
 	assert.NotEmpty(t, found)
-	// More retries bring a longer deadline only if the old one becomes a serious weakness. For this seed it becomes advice.
-	assert.Subset(t, []uint64{168}, leftAsAdvice)
 }

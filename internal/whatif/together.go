@@ -51,7 +51,11 @@ func (r *Report) addPartners(ctx context.Context) error {
 func (r *Report) nextPartner(after *Report, hasLintError bool) (candidate, bool) {
 	remains := func(kind Kind) bool {
 		w := after.Weakness(kind)
-		return w != nil && w.NeedsAttention() && !slices.Contains(r.Accepted, kind)
+		if w == nil || slices.Contains(r.Accepted, kind) {
+			return false
+		}
+		isNew := !r.hasWeakness(kind) // the proposals have brought it
+		return w.NeedsAttention() || isNew
 	}
 	lacksDeadline := after.subject.spec.ActiveDeadlineSeconds == nil
 	needsDeadline := hasLintError || remains(TightDeadline) || (remains(BlocksLaterRuns) && lacksDeadline)
