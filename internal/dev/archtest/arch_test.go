@@ -97,6 +97,7 @@ var mayImport = map[string][]string{
 	"internal/cronstuck":          {".", "pod", "cronjob", "sim", "sim/sweep"},
 	"internal/dev/archtest":       {},
 	"internal/dev/cputime":        {},
+	"internal/dev/eachfield":      {"pod"},
 	"internal/dev/fuzz":           {},
 	"internal/dev/nilcall":        {},
 	"internal/dev/seed":           {},
