@@ -17,8 +17,9 @@ import (
 const hostnameLabel = "kubernetes.io/hostname"
 
 // unattachedStorage matches the name of a storage class whose volumes are not attached to one node at a
-// time. A local volume draws all its pods to its node, and NFS does not enforce ReadWriteOnce.
-var unattachedStorage = regexp.MustCompile(`local|host-?path|lvm|nfs|\befs\b`)
+// time. A local volume draws all its pods to its node, and NFS does not enforce ReadWriteOnce. The class
+// "manual" is the one that the Kubernetes tutorial gives to a hostPath volume.
+var unattachedStorage = regexp.MustCompile(`local|host-?path|manual|lvm|nfs|\befs\b`)
 
 // sharedClaim reports a claim that both the Job and a workload, such as a Deployment, mount, although
 // its access mode may keep the Job's pod from starting while the workload's pod runs.

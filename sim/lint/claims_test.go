@@ -36,6 +36,7 @@ func TestSharedClaim(t *testing.T) {
 		{readWriteOnce, "", "", multiAttach},
 		{"accessModes: [ReadWriteOnce, ReadWriteMany]", "", "", ""},
 		{readWriteOnce + ", storageClassName: local-path", "", "", ""},
+		{readWriteOnce + ", storageClassName: manual", "", "", ""},
 		{readWriteOnce + ", storageClassName: gp3", "", "", multiAttach},
 		{readWriteOnce, besidePods(hostname, "app: shop"), "", ""},
 		{readWriteOnce, besidePods(hostname, "app: other"), "", multiAttach},
