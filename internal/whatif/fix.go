@@ -64,7 +64,7 @@ func (r *Report) searchFix(ctx context.Context, requirements []string, countsNod
 			obstacle = "It needs a change that jobsim cannot write. " + advice[0].Change
 		}
 		for _, c := range candidates {
-			changes := withCandidate(current.changes, c)
+			changes := withCandidate(current.changes, r.withOwnCost(c))
 			key := keyOf(changes)
 			if tried[key] || len(tried) >= maxAttempts {
 				continue

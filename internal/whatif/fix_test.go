@@ -16,14 +16,15 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
+func noRoomForAnHour(in *Input) {
+	in.Config.Nodes = []sim.Node{{Name: "a", Unschedulable: true}}
+	in.Config.Steps = []sim.Step{{At: time.Hour, Do: func(c *sim.Cluster) error { return c.Uncordon("a") }}}
+}
+
 func TestFix(t *testing.T) {
 	const noChange = "No change that jobsim knows is enough."
 	fragile := pay.WithBackoffLimit(0)
 	replacing := cronjob.New("pay", "*/5 * * * *", pay).WithConcurrencyPolicy(cronjob.ReplaceConcurrent)
-	noRoomForAnHour := func(in *Input) {
-		in.Config.Nodes = []sim.Node{{Name: "a", Unschedulable: true}}
-		in.Config.Steps = []sim.Step{{At: time.Hour, Do: func(c *sim.Cluster) error { return c.Uncordon("a") }}}
-	}
 	for _, c := range []struct {
 		name                   string
 		in                     Input
@@ -93,6 +94,16 @@ func TestFix(t *testing.T) {
 			assert.Equal(t, fix, again)
 		})
 	}
+}
+
+func TestFixComparesItsCostToTheOriginalManifest(t *testing.T) {
+	in := with(taking(pay.WithActiveDeadlineSeconds(30), time.Minute), noRoomForAnHour) // the deadline is raised twice
+	r := assessed(t, in, "hang")
+	r.Require("ends", false)
+	fix, err := r.Fix(t.Context(), []string{"ends"}, false)
+	require.NoError(t, err)
+	require.Len(t, fix.Changes, 1)
+	assert.Contains(t, fix.Changes[0].Cost, "after 1h40m instead of 30s")
 }
 
 func TestFixGivesUpAfter24SetsOfChanges(t *testing.T) {

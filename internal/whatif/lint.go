@@ -41,6 +41,17 @@ func (r *Report) lintErrors(ctx context.Context, o jobsim.Object, only []lint.Ru
 	return rules, err
 }
 
+// isTooShortForAttempts reports whether the change lets the deadline expire before the last attempt that the
+// manifest allows has ended. Only a workload tells lint how long a failed attempt takes.
+func (r *Report) isTooShortForAttempts(c candidate) bool {
+	if !r.input.HasWorkload {
+		return false
+	}
+	// The callers of remedies apply all rules to a candidate, and report any error.
+	isTooShort, _ := r.causesLintError(context.Background(), []Proposal{newProposal(c)}, lint.DeadlineTooShort)
+	return isTooShort
+}
+
 // makesLimitUnreachable reports whether the change lets the deadline expire during the back-off delays of the
 // retries that the manifest allows.
 func (r *Report) makesLimitUnreachable(c candidate) bool {

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sort"
+	"strconv"
 	"time"
 
 	"github.com/jobsim/jobsim/internal/firstrun"
@@ -188,8 +190,8 @@ func (r *Report) timeToCover() string {
 	return runs + ", plus a wait of over " + Duration(wait)
 }
 
-// proposedDeadline returns a value for activeDeadlineSeconds that leaves time for the longest run, and for the
-// back-off delays of all retries. It returns false if the run time is unknown, or if those delays are too long.
+// proposedDeadline returns a value for activeDeadlineSeconds that leaves time for the longest run, and for all
+// retries as lint counts them. It returns false if the run time is unknown, or if the retries take too long.
 func (r *Report) proposedDeadline() (seconds int64, ok bool) {
 	const tenMinutes, day = 10 * 60, 24 * 60 * 60
 	if r.RunTime.Source == Unknown {
@@ -199,13 +201,16 @@ func (r *Report) proposedDeadline() (seconds int64, ok bool) {
 	current := field.ValueOr(r.subject.spec.ActiveDeadlineSeconds, 0)
 	seconds = max(int64(safeDeadline(longestRun)), 2*current) // an existing deadline is at least doubled
 	path := r.subject.specPath("activeDeadlineSeconds")
-	for r.makesLimitUnreachable(candidate{path: path, value: fmt.Sprint(seconds)}) {
-		seconds += tenMinutes
-		if seconds > day {
-			return 0, false
-		}
+	fitsRetries := func(seconds int64) bool {
+		c := candidate{path: path, value: fmt.Sprint(seconds)}
+		return !r.makesLimitUnreachable(c) && !r.isTooShortForAttempts(c)
 	}
-	return seconds, true
+	if fitsRetries(seconds) {
+		return seconds, true
+	}
+	steps := sort.Search(day/tenMinutes, func(n int) bool { return fitsRetries(seconds + int64(n)*tenMinutes) })
+	seconds += int64(steps) * tenMinutes
+	return seconds, seconds <= day
 }
 
 // deadlineCandidate returns the candidate that sets activeDeadlineSeconds.
@@ -226,6 +231,18 @@ func (r *Report) deadlineCandidate(seconds int64) candidate {
 		cost += " " + helmTimeout
 	}
 	return candidate{path: s.specPath("activeDeadlineSeconds"), value: fmt.Sprint(seconds), cost: cost}
+}
+
+// withOwnCost takes a candidate from the report on a changed manifest, and compares its cost to r's manifest instead.
+func (r *Report) withOwnCost(c candidate) candidate {
+	if c.path == r.subject.specPath("activeDeadlineSeconds") {
+		seconds, _ := strconv.ParseInt(c.value, 10, 64) // deadlineCandidate has formatted it
+		return r.deadlineCandidate(seconds)
+	}
+	if retries := r.moreRetries(); c.path == retries.path {
+		c.cost = retries.cost
+	}
+	return c
 }
 
 // safeDeadline returns a deadline in seconds for a Job that normally takes runSeconds. The deadline

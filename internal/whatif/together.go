@@ -65,9 +65,7 @@ func (r *Report) nextPartner(after *Report, hasLintError bool) (candidate, bool)
 		}
 	}
 	if remains(FewRetries) {
-		c := after.moreRetries()
-		c.cost = r.moreRetries().cost
-		return c, true
+		return r.withOwnCost(after.moreRetries()), true
 	}
 	return candidate{}, false
 }

@@ -38,7 +38,8 @@ func TestProposalsWorkTogetherAndPassLint(t *testing.T) {
 			"six retries do not fit", undescribed(fragile.WithActiveDeadlineSeconds(120)), []string{"oom", "dependency"},
 			[]string{"spec.backoffLimit: 2"},
 		},
-		{"the deadline covers the back-off", forbid(10), []string{"hang"}, []string{"spec.jobTemplate.spec.activeDeadlineSeconds: 7200"}},
+		{"the deadline covers the back-off", forbid(10), []string{"hang"}, []string{"spec.jobTemplate.spec.activeDeadlineSeconds: 4200"}},
+		{"the deadline covers all attempts", taking(pay.WithBackoffLimit(4), 40*time.Minute), []string{"hang"}, []string{"spec.activeDeadlineSeconds: 12600"}},
 		{"no deadline covers the back-off", forbid(1000), []string{"hang"}, nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {

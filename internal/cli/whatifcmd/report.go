@@ -259,7 +259,7 @@ func (o *whatifOptions) weakness(r *whatif.Report, w whatif.Weakness, earlier []
 		text += o.remedy(r, w, change, earlier)
 	}
 	if len(w.Changes) == 0 && w.Kind != whatif.NeverCompletes {
-		text += entryIndent + "No single change that jobsim knows removes it.\n"
+		text += entryIndent + "jobsim knows no single change that removes it without a conflict.\n"
 	}
 	text += o.labelled(entryIndent+"Accept:", "If it is intended, annotate with "+annotation.Accept+": "+string(w.Kind))
 	if o.inPlayground() { // the playground shows no commands
