@@ -84,9 +84,11 @@ with --workload:
 
 If no rule matches a container, jobsim follows its command, provided that it
 only sleeps, prints and exits. Otherwise the container is assumed to succeed
-after 5s. With --strict, every container needs a rule. On SIGTERM, a container
-does what onTerm says, or else what its command would do as PID 1: without a
-trap, it runs on until the grace period ends. Any other container exits at once.
+after 5s. The annotation jobsim.dev/run-time changes how long the work takes.
+With --strict, every container needs a rule or that annotation. On SIGTERM, a
+container does what onTerm says, or else what its command would do as PID 1:
+without a trap, it runs on until the grace period ends. Any other container
+exits at once.
 
 To derive a Workload from real pods, use jobsim learn. For all fields, see
 go doc github.com/jobsim/jobsim/sim/workload.Script`
@@ -94,7 +96,7 @@ go doc github.com/jobsim/jobsim/sim/workload.Script`
 const clusterHelp = `By default, the simulated cluster has one node with unlimited capacity, no
 delays and no failures. A Cluster document changes that. Put it in the manifest,
 or in NAME.cluster.yaml beside NAME.yaml, or pass it as another FILE. Every
-setting is optional. lint and bounds ignore the document.
+setting is optional. lint and bounds use only the back-off settings.
 
   apiVersion: jobsim.dev/v1alpha1
   kind: Cluster

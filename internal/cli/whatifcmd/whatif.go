@@ -34,8 +34,8 @@ To accept a weakness that is intended, annotate the object with its name:
   jobsim.dev/accept: fewRetries
 
 The run time comes from --do or a Workload, the annotation jobsim.dev/run-time,
-the command, or a CronJob's completed Jobs in an export, in that order. If it
-is unknown, no deadline is proposed with a number.
+the command, or the completed Jobs in an export, in that order. If it is
+unknown, no deadline is proposed with a number.
 
 --require takes any of these:
   completes  the Job completes despite any one transient failure
