@@ -208,9 +208,10 @@ func (r *Report) proposedDeadline() (seconds int64, ok bool) {
 	if fitsRetries(seconds) {
 		return seconds, true
 	}
-	steps := sort.Search(day/tenMinutes, func(n int) bool { return fitsRetries(seconds + int64(n)*tenMinutes) })
+	longest := max(day, 4*seconds) // a longer deadline would hardly limit a stuck run
+	steps := sort.Search(int(longest/tenMinutes), func(n int) bool { return fitsRetries(seconds + int64(n)*tenMinutes) })
 	seconds += int64(steps) * tenMinutes
-	return seconds, seconds <= day
+	return seconds, seconds <= longest
 }
 
 // deadlineCandidate returns the candidate that sets activeDeadlineSeconds.

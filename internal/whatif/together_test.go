@@ -40,6 +40,7 @@ func TestProposalsWorkTogetherAndPassLint(t *testing.T) {
 		},
 		{"the deadline covers the back-off", forbid(10), []string{"hang"}, []string{"spec.jobTemplate.spec.activeDeadlineSeconds: 4200"}},
 		{"the deadline covers all attempts", taking(pay.WithBackoffLimit(4), 40*time.Minute), []string{"hang"}, []string{"spec.activeDeadlineSeconds: 12600"}},
+		{"the attempts take over a day", taking(pay.WithBackoffLimit(4), 6*time.Hour), []string{"hang"}, []string{"spec.activeDeadlineSeconds: 108600"}},
 		{"no deadline covers the back-off", forbid(1000), []string{"hang"}, nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
