@@ -143,9 +143,8 @@ func TestAPodThatNamesItsControllerIsCounted(t *testing.T) {
 	assert.Len(t, c.Pods(""), 2)
 }
 
-// A Job adopts a pod that names it as an owner, but not as its controller: the
-// reference becomes that of a controller, and there is one (upstream: the patch
-// merge key of ownerReferences is uid).
+// A Job adopts a pod that names it as an owner, but not as its controller. The controller
+// reference replaces the old reference, because the patch merge key of ownerReferences is uid.
 func TestAnAdoptionReplacesTheReference(t *testing.T) {
 	c := newCluster(t, sim.Config{}, task("x", manualSelector))
 	ref := c.Job("default", "x").ControllerReference()

@@ -47,7 +47,7 @@ func (r *Report) isTooShortForAttempts(c candidate) bool {
 	if !r.input.HasWorkload {
 		return false
 	}
-	// The callers of remedies apply all rules to a candidate, and report any error.
+	// The error can be dropped here, because lint runs again before the change is proposed.
 	isTooShort, _ := r.causesLintError(context.Background(), []Proposal{newProposal(c)}, lint.DeadlineTooShort)
 	return isTooShort
 }

@@ -27,8 +27,8 @@ func TestSweepReplaysUnfinishedRuns(t *testing.T) {
 	}
 }
 
-// The manifest that runs the shards on a cluster has as many indexes as it asks for
-// parts, runs here, and its arguments are those of the program.
+// The manifest that runs a sweep on a cluster has one index for each shard, and the sweep
+// command accepts its arguments.
 func TestSweepManifest(t *testing.T) {
 	in, err := load.Files("../../../examples/manifests/sweep.yaml")
 	require.NoError(t, err)

@@ -61,7 +61,7 @@ func TestShellOnATerminal(t *testing.T) {
 	y.Types("get pods\r", "\x1b[31mError\x1b[0m") // in colour
 	y.WaitFor("24s> ")
 	y.Types("run\r", " steps, ")                                  // a long run shows how far it is
-	require.NoError(t, syscall.Kill(os.Getpid(), syscall.SIGINT)) // the terminal is not that of the test
+	require.NoError(t, syscall.Kill(os.Getpid(), syscall.SIGINT)) // the terminal is not the test's controlling terminal
 	y.WaitFor("s: now")
 	y.WaitFor("s> ")
 	y.Types("\x04", "")
