@@ -14,7 +14,7 @@ import (
 )
 
 // lastRelease is the commit whose API must keep working.
-const lastRelease = "bd924f66a975676fa53a4c82b228292c68e86d6a"
+const lastRelease = "6703ef2b9456b7df11a02ec09f5b0d836ad9f8d1"
 
 // usedByKube are the internal packages that released versions of sim/kube import. A user may
 // upgrade the root module alone, so they must stay compatible too.
