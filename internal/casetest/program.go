@@ -12,6 +12,8 @@ type ProgramCase struct {
 	T testing.TB
 	// Abort stops the search with an error, because the case cannot be completed.
 	Abort func(error)
+	// Remark adds a line to the report, whether the search passes or fails. Equal lines appear once.
+	Remark func(text string)
 	// Progress tells the watchdog that the case is not stuck.
 	Progress func()
 	// Shared holds values that all processes of the case share.

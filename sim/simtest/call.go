@@ -2,24 +2,15 @@ package simtest
 
 import (
 	"context"
-	"fmt"
-	"syscall"
 
-	"github.com/jobsim/jobsim/sim"
-	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/internal/casetest"
 )
 
-// A callFault is a way in which the search makes a call fail. Its value is the name of the disruption.
-type callFault string
-
-const (
-	noFault    callFault = ""
-	failsEarly callFault = "error"
-	losesReply callFault = "lost-reply"
-)
-
-// errCallFailed is the result of both faults, because a real client cannot tell them apart either.
-var errCallFailed = fmt.Errorf("%w (injected by jobsim)", syscall.ECONNRESET)
+// A call is a step that can fail.
+type call struct {
+	offered []casetest.Fault // the faults that the call's adapter can carry out
+	fault   casetest.Fault   // the fault that the case injects
+}
 
 // Call is short for ProcessOf(ctx).Call(name, effect); see [Process.Call].
 func Call(ctx context.Context, name string, effect func() error) error {
@@ -31,50 +22,39 @@ func Call(ctx context.Context, name string, effect func() error) error {
 //
 // The search also tries two failures at each call. With "error", effect is not called. With
 // "lost-reply", effect is called, and its result is dropped. In both cases, Call returns the same error,
-// which wraps [syscall.ECONNRESET]. If the process has ended, Call returns an error without calling effect.
+// a *[net.OpError] that wraps [syscall.ECONNRESET]. If the process has ended, Call returns an error without
+// calling effect.
 func (p *Process) Call(name string, effect func() error) error {
-	fault, err := p.takeStep(name, true)
+	return p.callWith(name, nil, func(casetest.Fault) error { return effect() })
+}
+
+// callWith is the [casetest.Caller] of the process.
+func (p *Process) callWith(name string, offered []casetest.Fault, effect func(casetest.Fault) error) error {
+	c := &call{offered: offered}
+	err := p.takeStep(name, c)
 	if err != nil {
 		return err
 	}
-	if fault == failsEarly {
-		return errCallFailed
+	switch c.fault {
+	case failsEarly:
+		return casetest.ErrReset
+	case losesReply:
+		_ = effect(casetest.NoFault)
+		err = casetest.ErrReset // a real client cannot tell the two faults apart either
+	default:
+		err = effect(c.fault)
 	}
-	err = effect()
-	switch {
-	case p.impl.ended.Load(): // the process was killed while it waited for the reply
+	if p.impl.ended.Load() { // the process was killed while it waited for the reply
 		return p.impl.refuseStep()
-	case fault == losesReply:
-		return errCallFailed
 	}
 	return err
 }
 
-// callDisruption returns the disruption that makes one call fail with the given fault.
-func (x *programSearch) callDisruption(fault callFault, text string) explore.Disruption {
-	do := func(*sim.Cluster, explore.Target) error {
-		if !x.current.atCall { // a replayed case names a time, or a step that is no call
-			return new(sim.APIError) // which the search takes to mean that the disruption cannot happen
-		}
-		x.current.callFault = fault
-		return nil
+// journalEntry returns the entry for the named step. c is nil unless the step is a call. A failed call does
+// not count as an ordinary step, so that a shortened journal keeps it.
+func journalEntry(name string, c *call) entry {
+	if c == nil || c.fault == casetest.NoFault {
+		return entry{text: name, isStep: true}
 	}
-	return explore.Disruption{Name: string(fault), Text: text, On: explore.EachCall, Do: do}
-}
-
-// isCallFault reports whether the named disruption makes a call fail.
-func isCallFault(name string) bool {
-	return name == string(failsEarly) || name == string(losesReply)
-}
-
-// journalEntry returns the entry for a step that has this fault. A failed call does not count as an
-// ordinary step, so that a shortened journal keeps it.
-func (f callFault) journalEntry(name string) entry {
-	switch f {
-	case failsEarly:
-		return entry{text: name + " (FAILS)"}
-	case losesReply:
-		return entry{text: name + " (REPLY LOST)"}
-	}
-	return entry{text: name, isStep: true}
+	return entry{text: name + " (" + faultKindNamed(string(c.fault)).mark + ")"}
 }

@@ -56,9 +56,9 @@ type caseRun struct {
 	laterTimes       []time.Time  // the further scheduled times to cover, once they are known
 	laterResults     []sim.Result // the result for each of them
 
-	// atCall is true while the search may inject a fault into a call, which it stores in callFault.
-	atCall    bool
-	callFault callFault
+	currentCall *call           // the call into which the search may inject a fault now, or nil
+	offers      offerSet        // of the search
+	remarks     map[string]bool // of the search
 	// rescue is nil until a process stalls. unwinding is closed to cut all stalls short.
 	rescue    *rescue
 	unwinding chan struct{}
@@ -148,7 +148,7 @@ func (cr *caseRun) initialize(t *casetest.Recorder) bool {
 	cr.pods = map[string]*podState{}
 	cr.wake = make(chan struct{}, 1)
 	cr.unwinding = make(chan struct{})
-	cr.forAdapters = &casetest.ProgramCase{T: t, Abort: cr.lockAndAbort, Progress: func() { cr.progress.Add(1) }}
+	cr.forAdapters = &casetest.ProgramCase{T: t, Abort: cr.lockAndAbort, Remark: cr.remark, Progress: func() { cr.progress.Add(1) }}
 	if err := cr.createCluster(); err != nil {
 		cr.abort(err)
 	}
@@ -239,6 +239,15 @@ func (cr *caseRun) lockAndAbort(err error) {
 	cr.abort(err)
 }
 
+// remark implements [casetest.ProgramCase.Remark].
+func (cr *caseRun) remark(text string) {
+	cr.mu.Lock()
+	defer cr.mu.Unlock()
+	if !cr.abandoned {
+		cr.remarks[text] = true
+	}
+}
+
 // drive advances the cluster along with the fake clock of the synctest bubble, until the case is over.
 func (cr *caseRun) drive() {
 	timer := time.NewTimer(0)
@@ -308,17 +317,16 @@ func (cr *caseRun) advanceCluster() {
 }
 
 // reachMoment tells the search that p has reached a moment, which is a point at which a disruption can be
-// injected. If the current case has a disruption at that moment, the disruption happens now. If it is the
-// fault of a call, reachMoment returns that fault.
-func (cr *caseRun) reachMoment(p *process, moment explore.Moment) callFault {
+// injected. If the current case has a disruption at that moment, the disruption happens now. c is the
+// call that p makes at the moment, or nil.
+func (cr *caseRun) reachMoment(p *process, moment explore.Moment, c *call) {
 	moment.Namespace, moment.Pod, moment.Container = p.attempt.Namespace, p.attempt.Pod, p.attempt.Container
-	cr.atCall, cr.callFault = moment.CallText != "", noFault
+	cr.currentCall = c
 	if err := cr.trial.Reach(moment); err != nil {
 		cr.abort(err)
 	}
-	cr.atCall = false
+	cr.currentCall = nil
 	cr.advanceCluster() // lets a disruption take effect
-	return cr.callFault
 }
 
 // unlockAndWakeDriver releases cr.mu. If the caller has created work for the loop in [caseRun.drive],

@@ -8,11 +8,13 @@ import (
 
 // programDisruptions returns the disruptions that apply only to programs. Package explore does not know them.
 func (x *programSearch) programDisruptions() []explore.Disruption {
-	return []explore.Disruption{
+	list := []explore.Disruption{
 		{Name: stallName, Text: "a node is lost for 10m, and the program stalls for 9m", On: explore.EachPod, Do: x.stall},
-		x.callDisruption(failsEarly, "a call fails without effect"),
-		x.callDisruption(losesReply, "a call takes effect but loses its reply"),
 	}
+	for _, kind := range faultKinds {
+		list = append(list, x.callDisruption(kind))
+	}
+	return list
 }
 
 // disruptionsToTry returns the disruptions of the search, given the user's choice. If the user chose

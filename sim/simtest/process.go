@@ -54,7 +54,9 @@ func (p *process) Started(spec *pod.Container, exitContainer func(code int32)) {
 		// Do not start the program: the case is about to end, and Program.Check would see half-done work.
 		return
 	}
-	ctx := context.WithValue(context.Background(), processKey{}, p.publicProcess(spec))
+	public := p.publicProcess(spec)
+	ctx := context.WithValue(context.Background(), processKey{}, public)
+	ctx = casetest.WithCaller(ctx, public.callWith)
 	ctx = casetest.WithProgramCase(ctx, cr.forAdapters)
 	p.done = make(chan struct{})
 	ctx = casetest.WithProcessDone(ctx, p.done)
@@ -179,19 +181,20 @@ func (p *process) queueExitFuncs() {
 // step implements [Process.TryStep] and [Process.Call]. The program is about to have the named effect, such
 // as a database write. step first lets the search inject a disruption, such as a kill or a fault of the
 // call. It reports whether the process is still running afterwards. Only then may the effect happen.
-func (p *process) step(name string, isCall bool) (fault callFault, mayGoOn bool) {
+// c is nil unless the step is a call, and receives the fault.
+func (p *process) step(name string, c *call) (mayGoOn bool) {
 	cr := p.caseRun
 	cr.mu.Lock()
 	defer cr.unlockAndWakeDriver()
 	cr.advanceCluster() // a kill that is due by now comes before the step
 	if !p.isRunning() {
-		return noFault, false
+		return false
 	}
 	cr.progress.Add(1) // tells the watchdog that the case is not stuck
 	cr.steps++
 	if cr.steps > maxSteps {
 		cr.abort(fmt.Errorf("the program has taken %d steps, and may never end. If its loop does end, give it less work in the test", maxSteps))
-		return noFault, false
+		return false
 	}
 	// Steps are numbered per pod, so that their names stay unique if the container restarts.
 	state := cr.podState(p.attempt.Pod)
@@ -199,19 +202,20 @@ func (p *process) step(name string, isCall bool) (fault callFault, mayGoOn bool)
 	number := strconv.Itoa(state.steps)
 	quoted := number + `, "` + name + `"`
 	moment := explore.Moment{Name: "step" + number, Text: "before step " + quoted}
-	if isCall {
+	if c != nil {
+		cr.offers.add(moment.Name, c.offered)
 		cr.madeCall = true
 		moment.CallText = "in step " + quoted
 	}
-	fault = cr.reachMoment(p, moment)
+	cr.reachMoment(p, moment, c)
 	p.waitOutStall(state.stalledUntil, name)
 	if !p.isRunning() { // a disruption has killed the process
-		return noFault, false
+		return false
 	}
-	e := fault.journalEntry(name)
+	e := journalEntry(name, c)
 	e.at, e.pod = cr.cluster.Elapsed(), p.attempt.Pod
 	cr.journal.add(e)
-	return fault, true
+	return true
 }
 
 // A mainResult says how a call of Program.Main ended.
@@ -258,7 +262,7 @@ func (p *process) mainEnded(result mainResult) {
 	if p.attempt.Run > 1 {
 		momentName += strconv.Itoa(p.attempt.Run)
 	}
-	cr.reachMoment(p, explore.Moment{Name: momentName, Text: "just before the program exits"})
+	cr.reachMoment(p, explore.Moment{Name: momentName, Text: "just before the program exits"}, nil)
 	if p.isRunning() { // no disruption has killed the process
 		p.end(journalText)
 		p.exitContainer(code)

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/jobsim/jobsim/internal/casetest"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
 )
@@ -89,11 +90,14 @@ type programSearch struct {
 	setup func(testing.TB) Program
 	loadedScenario
 
-	casesRun   int                // how many have been run
-	current    *caseRun           // the most recent case
-	stop       context.CancelFunc // ends the search
-	stopErr    error              // why the search was stopped, or nil
-	skipReason string
+	casesRun     int                // how many have been run
+	current      *caseRun           // the most recent case
+	stop         context.CancelFunc // ends the search
+	stopErr      error              // why the search was stopped, or nil
+	skipReason   string
+	offers       offerSet
+	remarks      map[string]bool // the lines that adapters have added to the report
+	usesDefaults bool            // the user has chosen no disruptions
 	// firstBehavior and latestBehavior describe the first and the most recent case.
 	firstBehavior, latestBehavior behavior
 	// These fields cover all cases so far.
@@ -110,6 +114,8 @@ func (x *programSearch) explore(s explore.Search) (text string, failed bool, err
 	defer stop()
 	x.stop = stop
 	x.stuckStalls, x.leakedGoroutines, x.ranOnAfterKill = caseSet{}, caseSet{}, caseSet{}
+	x.offers, x.remarks = offerSet{}, map[string]bool{}
+	x.usesDefaults = len(s.Disruptions) == 0
 	s.Run = x.runCase
 	s.Workers = 1 // x keeps track of one case at a time
 	s.Disruptions = x.disruptionsToTry(s.Disruptions)
@@ -120,7 +126,8 @@ func (x *programSearch) explore(s explore.Search) (text string, failed bool, err
 		return "", false, x.stopErr
 	case err != nil && slices.ContainsFunc(s.Disruptions, isUnknownDisruption):
 		// err lists the valid names of disruptions. Add the names that only this package defines.
-		return "", false, fmt.Errorf("%w; for programs, also %s, %s, %s", err, stallName, failsEarly, losesReply)
+		names := legible.Each(x.programDisruptions(), func(d explore.Disruption) string { return d.Name })
+		return "", false, fmt.Errorf("%w; for programs, also %s", err, strings.Join(names, ", "))
 	case err != nil || report == nil:
 		return "", false, err
 	}
@@ -202,7 +209,7 @@ func (x *programSearch) runCase(trial *explore.Trial) error {
 	if x.stopErr != nil { // the search has not noticed yet that it was stopped
 		return x.stopErr
 	}
-	cr := &caseRun{loadedScenario: &x.loadedScenario, trial: trial}
+	cr := &caseRun{loadedScenario: &x.loadedScenario, trial: trial, offers: x.offers, remarks: x.remarks}
 	x.current = cr
 	x.casesRun++
 	outerTestHadFailed := x.t.Failed()

@@ -89,21 +89,18 @@ func (p *Process) TryStep(name string, details ...any) error {
 		line := fmt.Sprintln(details...) // unlike Sprint, it puts a space between all operands
 		name += " " + strings.TrimSuffix(line, "\n")
 	}
-	_, err := p.takeStep(name, false)
-	return err
+	return p.takeStep(name, nil)
 }
 
-// takeStep takes a step, or returns an error if the process has ended. If the step is a call, takeStep
-// also returns the fault that the case injects into it.
-func (p *Process) takeStep(name string, isCall bool) (callFault, error) {
+// takeStep takes a step, or returns an error if the process has ended. c is as in [process.step].
+func (p *Process) takeStep(name string, c *call) error {
 	if p == nil || p.impl == nil {
 		failOutsideProcess()
 	}
-	fault, mayGoOn := p.impl.step(name, isCall)
-	if !mayGoOn {
-		return noFault, p.impl.refuseStep()
+	if !p.impl.step(name, c) {
+		return p.impl.refuseStep()
 	}
-	return fault, nil
+	return nil
 }
 
 // refuseStep returns the error for a step of a process that has ended. If the process keeps trying,

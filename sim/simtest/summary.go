@@ -2,6 +2,7 @@ package simtest
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -31,9 +32,7 @@ func (x *programSearch) summary(report explore.Report) string {
 		// The report attributes skipped cases to the user's test, but runCase has skipped these.
 		report.Skipped = slices.DeleteFunc(slices.Clone(report.Skipped), func(r explore.Result) bool { return x.stuckStalls[r.Case] })
 	}
-	if !x.anyCallMade { // describeUntriedCalls gives the reason
-		report.Untried = slices.DeleteFunc(slices.Clone(report.Untried), isCallFault)
-	}
+	report.Untried = slices.DeleteFunc(slices.Clone(report.Untried), x.isIrrelevant)
 	lines := strings.Split(report.String(), "\n")
 
 	if len(stuck) > 0 {
@@ -53,7 +52,17 @@ func (x *programSearch) summary(report explore.Report) string {
 		lines = append(lines, fmt.Sprintf("In %s, such as %s, a goroutine outlived its process and was left blocked. That affects no result.",
 			legible.Count(len(cases), "case"), cases[0]))
 	}
+	lines = append(lines, slices.Sorted(maps.Keys(x.remarks))...)
 	return strings.Join(lines, "\n")
+}
+
+// isIrrelevant reports whether the report need not say that no case tried the named disruption.
+func (x *programSearch) isIrrelevant(name string) bool {
+	if !x.anyCallMade { // describeUntriedCalls gives the reason
+		return isCallFault(name)
+	}
+	kind := faultKindNamed(name)
+	return x.usesDefaults && kind.needsOffer && len(x.offers[kind.fault]) == 0
 }
 
 // describeUntriedCalls returns a note if a search has passed without making any call fail, and otherwise "".

@@ -23,20 +23,29 @@ import (
 	"context"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/casetest"
 	"github.com/jobsim/jobsim/sim/simtest"
 )
 
-// call makes a call of the process p that has no effect if ctx is canceled. A cancellation during a stall
-// comes too late to stop the effect.
+// call is like callWith for a call that offers no faults.
 func call(ctx context.Context, p *simtest.Process, name string, effect func(context.Context) error) error {
+	caller := func(name string, _ []casetest.Fault, effect func(casetest.Fault) error) error {
+		return p.Call(name, func() error { return effect(casetest.NoFault) })
+	}
+	return callWith(ctx, caller, name, nil, func(ctx context.Context, _ casetest.Fault) error { return effect(ctx) })
+}
+
+// callWith makes a call that has no effect if ctx is canceled. A cancellation during a stall comes too late
+// to stop the effect.
+func callWith(ctx context.Context, caller casetest.Caller, name string, offered []casetest.Fault, effect func(context.Context, casetest.Fault) error) error {
 	began, wasCanceled := time.Now(), ctx.Err() != nil
-	return p.Call(name, func() error {
+	return caller(name, offered, func(fault casetest.Fault) error {
 		hasStalled := time.Now().After(began)
 		switch {
 		case ctx.Err() == nil:
-			return effect(ctx)
+			return effect(ctx, fault)
 		case hasStalled && !wasCanceled:
-			return effect(context.WithoutCancel(ctx))
+			return effect(context.WithoutCancel(ctx), fault)
 		}
 		return ctx.Err()
 	})

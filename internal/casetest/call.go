@@ -1,0 +1,50 @@
+package casetest
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"syscall"
+)
+
+// A Fault is a way in which the search makes a call fail. Its value is the name of the disruption.
+type Fault string
+
+// NoFault means that a call works as usual.
+const NoFault Fault = ""
+
+// The search tries these faults only at the calls that offer them, and the adapter carries them out.
+const (
+	// CutReply means that the call takes effect, but its body or result set breaks off halfway.
+	CutReply Fault = "cut-reply"
+	// SQLError means that a statement fails without effect, and its connection stays open.
+	SQLError Fault = "sql-error"
+	// Unavailable means that a request has no effect, and gets the HTTP status 503.
+	Unavailable Fault = "http-503"
+)
+
+// ErrReset is the error of a connection that the search has reset. It wraps [syscall.ECONNRESET].
+var ErrReset error = &net.OpError{
+	Op:  "read",
+	Net: "tcp",
+	Err: os.NewSyscallError("read", fmt.Errorf("%w (injected by jobsim)", syscall.ECONNRESET)),
+}
+
+// A Caller makes a call of one process, like simtest.Process.Call. The search also tries the offered
+// faults at that call. effect receives the offered fault that it must carry out, or [NoFault].
+type Caller func(name string, offered []Fault, effect func(Fault) error) error
+
+// callerKey is the context key of a Caller.
+type callerKey struct{}
+
+// WithCaller returns a copy of ctx for which [CallerOf] returns c.
+func WithCaller(ctx context.Context, c Caller) context.Context {
+	return context.WithValue(ctx, callerKey{}, c)
+}
+
+// CallerOf returns the Caller of the process to which ctx belongs, or nil if there is none.
+func CallerOf(ctx context.Context) Caller {
+	c, _ := ctx.Value(callerKey{}).(Caller)
+	return c
+}
