@@ -48,10 +48,11 @@ func (r *Report) accepts(kind Kind) bool { return slices.Contains(r.intent().Acc
 // AcceptedBy returns the kinds that the annotation jobsim.dev/accept names, on the object or on its templates.
 func AcceptedBy(o jobsim.Object) ([]Kind, error) {
 	var accepted []Kind
+	supported := slices.Concat(Kinds, []Kind{NotChecked})
 	for _, annotations := range firstrun.Annotations(o) {
 		for _, name := range annotation.SplitList(annotations[annotation.Accept]) {
-			if !slices.Contains(Kinds, Kind(name)) {
-				return nil, fmt.Errorf("annotation %s: Unsupported value: %q: supported values: %s", annotation.Accept, name, Names(Kinds))
+			if !slices.Contains(supported, Kind(name)) {
+				return nil, fmt.Errorf("annotation %s: Unsupported value: %q: supported values: %s", annotation.Accept, name, Names(supported))
 			}
 			accepted = append(accepted, Kind(name))
 		}
@@ -72,13 +73,13 @@ func (r *Report) recordAccepted(kind Kind) {
 }
 
 // AcceptLintIgnored accepts each weakness whose lint rule is in the annotation jobsim.dev/lint-ignore. That
-// annotation never changes the exit status, so it does not accept a weakness that breaks a requirement. If
-// seriousFails is set, it does not accept a serious weakness either.
-func (r *Report) AcceptLintIgnored(seriousFails bool) {
+// annotation never changes the exit status, so it does not accept a weakness that breaks a requirement, or
+// that reaches the level of the gate.
+func (r *Report) AcceptLintIgnored(gate Level) {
 	ignored := r.intent().LintIgnored
 	for i := range r.Weaknesses {
 		w := &r.Weaknesses[i]
-		setsStatus := slices.Contains(r.Breaking, w.Kind) || (w.Serious && seriousFails)
+		setsStatus := slices.Contains(r.Breaking, w.Kind) || w.reaches(gate)
 		if !setsStatus && slices.Contains(ignored, string(r.lintRuleOf(*w))) {
 			w.Accepted = true
 			r.recordAccepted(w.Kind)

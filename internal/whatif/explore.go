@@ -66,6 +66,8 @@ func (in Input) exploreVariant(ctx context.Context, search explore.Search, watch
 		Name:        firstrun.Name(s.object()),
 		Assumptions: s.Assumptions,
 		RunTime:     s.RunTime,
+		Lint:        in.findings,
+		IsPatched:   len(in.patches) > 0,
 		Label:       in.Label,
 		input:       in,
 		search:      search,
@@ -84,6 +86,7 @@ func (in Input) exploreVariant(ctx context.Context, search explore.Search, watch
 	for _, c := range r.Cases {
 		c.Case += string(in.variant)
 	}
+	r.NotChecked = r.Doubts()
 	return r, nil
 }
 

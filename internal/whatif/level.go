@@ -6,10 +6,37 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/input/inventory"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
 )
+
+// A Level says how much harm a weakness must do to fail a gate. No weakness reaches the empty level.
+type Level string
+
+// These are the levels. Whatever is critical is also serious.
+const (
+	Critical Level = "critical"
+	Serious  Level = "serious"
+)
+
+// reaches reports whether the weakness is of that level, accepted or not.
+func (w Weakness) reaches(level Level) bool {
+	return (level == Critical && w.Critical) || (level == Serious && w.Serious)
+}
+
+// Failing returns the weaknesses of that level that are not accepted.
+func (r *Report) Failing(level Level) []Weakness {
+	return filter(r.Weaknesses, func(w Weakness) bool { return w.reaches(level) && !w.Accepted })
+}
+
+// isCritical reports whether a kind of weakness, which the cases show, can cause an outage.
+func (r *Report) isCritical(kind Kind, cases []*Case) bool {
+	return slices.Contains([]Kind{NeverCompletes, FalseSuccess, BlocksLaterRuns, PilesUp, BlocksDrain}, kind) && r.isSerious(kind, cases)
+}
 
 // isSerious reports whether a kind of weakness, which the cases show, is more than general advice. It is serious if
 // runs are lost without any failure, if one ordinary failure undoes a run, or if the harm reaches beyond one run.
@@ -113,6 +140,14 @@ func (r *Report) Doubts() []string {
 	}
 	if doubt := r.doubtAboutUndisturbedRun(); doubt != "" {
 		doubts = append(doubts, doubt)
+	}
+	if r.IsPatched {
+		places := legible.Each(r.input.patches, func(p inventory.Patch) string { return document.Position(p.Kustomization, p.Line) })
+		doubts = append(doubts, "A patch changes the Job ("+legible.List(legible.Items(slices.Compact(places), 3))+"), and the cases ran without it.")
+	}
+	if len(doubts) > 0 && r.accepts(NotChecked) {
+		r.recordAccepted(NotChecked)
+		return nil
 	}
 	return doubts
 }

@@ -41,6 +41,7 @@ type Input struct {
 
 	guessedRunTime time.Duration // the run time of a container that nothing describes; if it is zero, Subject chooses it
 	variant        variant
+	gateInput
 }
 
 // A Subject is an Input with the assumptions of whatif applied.

@@ -27,7 +27,7 @@ import (
 // equal keys could then behave differently.
 func (in Input) Shape(ctx context.Context) (string, error) {
 	s := in.Subject()
-	hasSurroundings := len(s.Objects) > 1 || s.declaresCluster() || len(s.Config.Missing) > 0
+	hasSurroundings := len(s.Objects) > 1 || s.declaresCluster() || len(s.Config.Missing) > 0 || len(in.patches) > 0 || len(in.findings) > 0
 	if hasSurroundings {
 		return "", nil
 	}

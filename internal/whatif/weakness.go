@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/input/inventory"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/explore"
 )
@@ -33,6 +34,9 @@ const (
 	EarlyReplacement Kind = "earlyReplacement"
 	SeveralFailures  Kind = "severalFailures"
 )
+
+// NotChecked is no weakness. In the annotation jobsim.dev/accept, it accepts the doubts about a Job.
+const NotChecked Kind = "notChecked"
 
 // Kinds lists the kinds in order of harm.
 var Kinds = []Kind{
@@ -70,6 +74,8 @@ type Weakness struct {
 	Kind Kind `json:"kind"`
 	// Serious is false for general advice.
 	Serious bool `json:"serious"`
+	// Critical is set if the weakness can cause an outage. Serious is then set too.
+	Critical bool `json:"critical"`
 	// Accepted is set if an annotation says that the weakness is intended.
 	Accepted bool `json:"accepted,omitempty"`
 	// NotChecked is set if the real Job may not have the weakness. Serious is then false.
@@ -130,7 +136,7 @@ func (r *Report) findWeaknesses() {
 		if len(cases) == 0 {
 			continue
 		}
-		w := Weakness{Kind: kind, Serious: r.isSerious(kind, cases), Accepted: r.accepts(kind)}
+		w := Weakness{Kind: kind, Serious: r.isSerious(kind, cases), Critical: r.isCritical(kind, cases), Accepted: r.accepts(kind)}
 		for _, c := range cases {
 			w.Failures = append(w.Failures, c.Failures...)
 		}
@@ -141,7 +147,10 @@ func (r *Report) findWeaknesses() {
 		}
 		w.Field, w.Text = r.explain(w)
 		if doubt := r.doubtAbout(kind); doubt != "" {
-			w.Serious, w.NotChecked, w.Text = false, true, doubt
+			w.Serious, w.Critical, w.NotChecked, w.Text = false, false, true, doubt
+		}
+		if w.Field != "" && slices.ContainsFunc(r.input.patches, func(p inventory.Patch) bool { return p.Mentions(w.FieldName()) }) {
+			w.Serious, w.Critical, w.NotChecked = false, false, true
 		}
 		if w.Accepted {
 			r.recordAccepted(kind)

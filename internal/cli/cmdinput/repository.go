@@ -3,7 +3,6 @@ package cmdinput
 import (
 	"bytes"
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -15,18 +14,13 @@ import (
 
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 	"github.com/jobsim/jobsim/internal/firstrun"
-	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/input/bounded"
-	"github.com/jobsim/jobsim/internal/input/document"
-	"github.com/jobsim/jobsim/internal/input/inventory"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/internal/input/policyscope"
 	"github.com/jobsim/jobsim/internal/precheck"
-	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/whatif"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
-	"github.com/jobsim/jobsim/sim/lint"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/manifest"
 )
@@ -251,7 +245,7 @@ func NewWhatifInput(in *load.Input, run *load.Run, index int, past []time.Durati
 
 // Describe adds to the report what only the files say about the object at index. If the manifest has a placeholder
 // such as ${APP} in its name or namespace, describe also puts that original text back into the report.
-func (r *Repository) Describe(ctx context.Context, report *whatif.Report, index int) (err error) {
+func (r *Repository) Describe(report *whatif.Report, index int) {
 	origin := r.Origins[index]
 	written := placeholders.Of(r.Objects[index].GetObjectMeta())
 	report.File = origin.File
@@ -260,51 +254,9 @@ func (r *Repository) Describe(ctx context.Context, report *whatif.Report, index 
 	report.Namespace = cmp.Or(written["metadata.namespace"], report.Namespace)
 	report.Name = cmp.Or(written["metadata.name"], report.Name)
 	report.Status = r.statuses[exportedJob{origin.File, r.idAt(index)}]
-	report.NotChecked = report.Doubts()
-	r.notePatches(report, index)
-	report.Lint, err = r.blockingFindings(ctx, index)
-	return err
-}
-
-// notePatches adds to the report that a kustomization patches the object at index, if one does. A weakness whose field
-// a patch names may be gone after that patch, so it is marked as not checked.
-func (r *Repository) notePatches(report *whatif.Report, index int) {
-	origin := r.Origins[index]
-	meta := r.Objects[index].GetObjectMeta()
-	object := hidden.Of(&origin)
-	if object == nil { // the input has no inventory
-		return
-	}
-	patches := object.Inventory().PatchesOf(origin.File, origin.Kind, meta.Name, meta.Labels)
-	report.IsPatched = len(patches) > 0
-	if !report.IsPatched {
-		return
-	}
-	places := legible.Each(patches, func(p inventory.Patch) string { return document.Position(p.Kustomization, p.Line) })
-	doubt := "A patch changes the Job (" + cmdutil.ListFiles(slices.Compact(places)) + "), and the cases ran without it."
-	report.NotChecked = append(report.NotChecked, doubt)
-	report.Weaknesses = slices.Clone(report.Weaknesses) // other reports may share them
-	for i, w := range report.Weaknesses {
-		if w.Field != "" && slices.ContainsFunc(patches, func(p inventory.Patch) bool { return p.Mentions(w.FieldName()) }) {
-			report.Weaknesses[i].Serious, report.Weaknesses[i].NotChecked = false, true
-		}
-	}
 }
 
 // PastRunTimesOf returns the run times of the completed Jobs of the CronJob at index, or of the Job at index.
 func (r *Repository) PastRunTimesOf(index int) []time.Duration {
 	return r.past[r.idAt(index)]
-}
-
-// blockingRules are the lint rules whose findings may keep a Job from running or from doing its work.
-var blockingRules = []lint.Rule{
-	lint.NeverFires, lint.NeverExits, lint.RootUser, lint.ProbeFails, lint.BrokenCommand, lint.NotASidecar,
-	lint.InjectedSidecar, lint.NeededTooEarly, lint.HookDeadlock, lint.NotExecutable, lint.SuspendedTemplate,
-	lint.UnknownHook, lint.LaterService, lint.SharedClaim, lint.MissingKey,
-}
-
-// blockingFindings returns lint's findings under [blockingRules] about the Job or CronJob at index.
-func (r *Repository) blockingFindings(ctx context.Context, index int) ([]lint.Finding, error) {
-	scope := lint.Scope{Origins: slices.Clip(r.Origins[index : index+1]), Only: blockingRules}
-	return lint.Checker{}.CheckScope(ctx, r.Objects[index:index+1], scope)
 }

@@ -19,7 +19,7 @@ import (
 
 // inputOf returns the input with which package whatif examines the chosen Job or CronJob. It prints notes
 // about its assumptions to e.
-func (o *whatifOptions) inputOf(e *cmdutil.Environment, repo *cmdinput.Repository, chosen cmdinput.JobChoice, settings []sweep.Setting) (whatif.Input, error) {
+func (o *whatifOptions) inputOf(ctx context.Context, e *cmdutil.Environment, repo *cmdinput.Repository, chosen cmdinput.JobChoice, settings []sweep.Setting) (whatif.Input, error) {
 	loaded, index := repo.ClusterInputFor(chosen.Index)
 	// With a Cluster document, all Jobs have the same notes, so print them only for the first Job.
 	if repo.Setup != nil && o.hasPreparedAJob {
@@ -31,7 +31,10 @@ func (o *whatifOptions) inputOf(e *cmdutil.Environment, repo *cmdinput.Repositor
 		return whatif.Input{}, err
 	}
 	in := cmdinput.NewWhatifInput(loaded, run, index, repo.PastRunTimesOf(chosen.Index))
-	if o.output != "diff" { // a diff only serves the requirements
+	if err := in.SetOrigin(ctx, repo.Origins[chosen.Index]); err != nil {
+		return whatif.Input{}, err
+	}
+	if o.output != "diff" || o.level() != "" { // these failures count for no requirement
 		in.Extra = o.extra
 	}
 	if len(repo.Objects) > 1 { // printed commands then need --job LABEL
@@ -99,13 +102,13 @@ func (o *whatifOptions) examineAllCases(ctx context.Context, in whatif.Input) (*
 	for _, requirement := range o.require {
 		r.Require(requirement, o.countsNodeGone())
 	}
-	if o.output == "diff" && len(r.Broken) == 0 { // there is nothing to fix
+	if o.output == "diff" && len(r.Broken) == 0 && o.level() == "" { // there is nothing to fix
 		return r, nil
 	}
 	if err := r.Assess(ctx); err != nil {
 		return nil, err
 	}
-	r.AcceptLintIgnored(o.failsOn(failOnSerious))
+	r.AcceptLintIgnored(o.level())
 	if !o.showsProposals(r) {
 		return r, nil
 	}

@@ -75,18 +75,6 @@ func howToAccept(kinds ...whatif.Kind) string {
 	return fmt.Sprintf("If the weakness is intended, add the annotation %s: %s.", annotation.Accept, whatif.Names(kinds))
 }
 
-// notCheckedFindings returns a finding for each skipped file, and for each report that may not describe the real Job.
-func (o *whatifOptions) notCheckedFindings(repo *cmdinput.Repository, reports []*whatif.Report) []cmdfindings.Finding {
-	findings := o.skippedJobs(repo)
-	for i := range findings {
-		findings[i].Message = strings.ReplaceAll(findings[i].Message, "jobsim lint", "jobsim whatif")
-	}
-	for _, r := range selectReports(reports, isNotChecked) {
-		findings = append(findings, findingAt(r, "", cmdfindings.NotChecked, lint.Note, strings.Join(r.NotChecked, " ")))
-	}
-	return findings
-}
-
 // sarifRuleOfKind returns the description of a kind of weakness.
 func sarifRuleOfKind(kind whatif.Kind) cmdfindings.SARIFRule {
 	title := cmdfindings.SARIFText{Text: kind.Title()}

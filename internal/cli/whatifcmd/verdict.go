@@ -5,41 +5,29 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/jobsim/jobsim/internal/cli/cmdfindings"
 	"github.com/jobsim/jobsim/internal/cli/cmdinput"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/whatif"
 )
 
-// failOnSerious is the value of --fail-on for serious weaknesses.
-const failOnSerious = "serious"
-
 // failsOn reports whether --fail-on has the value.
 func (o *whatifOptions) failsOn(value string) bool { return slices.Contains(o.failOn, value) }
 
-// failsGate reports whether --fail-on gives exit status 1.
-func (o *whatifOptions) failsGate(repo *cmdinput.Repository, reports []*whatif.Report) bool {
-	hasSerious := slices.ContainsFunc(reports, func(r *whatif.Report) bool { return len(seriousOf(r)) > 0 })
-	hasUnchecked := len(o.skippedJobs(repo)) > 0 || slices.ContainsFunc(reports, isNotChecked)
-	return (hasSerious && o.failsOn(failOnSerious)) || (hasUnchecked && o.failsOn(string(cmdfindings.NotChecked)))
+// level returns the lowest level that --fail-on names, or "" if it names none.
+func (o *whatifOptions) level() whatif.Level {
+	for _, level := range []whatif.Level{whatif.Serious, whatif.Critical} {
+		if o.failsOn(string(level)) {
+			return level
+		}
+	}
+	return ""
 }
 
 // seriousOf returns the report's serious weaknesses that are not accepted.
-func seriousOf(r *whatif.Report) []whatif.Weakness {
-	return slices.DeleteFunc(slices.Clone(r.Weaknesses), func(w whatif.Weakness) bool { return !w.NeedsAttention() })
-}
+func seriousOf(r *whatif.Report) []whatif.Weakness { return r.Failing(whatif.Serious) }
 
 // isNotChecked reports whether the cases may not describe the real Job.
 func isNotChecked(r *whatif.Report) bool { return len(r.NotChecked) > 0 }
-
-// skippedJobs returns a finding for each file whose Jobs the loader has skipped. It returns none if --job
-// selects one Job.
-func (o *whatifOptions) skippedJobs(repo *cmdinput.Repository) []cmdfindings.Finding {
-	if o.job != "" {
-		return nil
-	}
-	return cmdfindings.SkipFindings(repo.Input)
-}
 
 // aWorkQueue names the only Jobs to which a requirement does not apply.
 const aWorkQueue = "a work queue (parallelism without completions)"
@@ -122,23 +110,6 @@ func limitsOfPass(requirements []string, reports ...*whatif.Report) []string {
 // hasUnknownRunTime reports whether the cases used an assumed run time.
 func hasUnknownRunTime(r *whatif.Report) bool { return r.RunTime.Source == whatif.Unknown }
 
-// notCheckedSentence counts the files that were left out, and the reports that may not describe the real Jobs. It
-// returns "" if there are none.
-func (o *whatifOptions) notCheckedSentence(repo *cmdinput.Repository, reports []*whatif.Report) string {
-	var parts []string
-	if n := len(o.skippedJobs(repo)); n > 0 {
-		parts = append(parts, legible.Count(n, "skipped file")+" with a Job or a patch for one")
-	}
-	if len(repo.Invalid) > 0 {
-		parts = append(parts, "the invalid documents in "+legible.Count(len(cmdfindings.InvalidFiles(repo.Invalid)), "file"))
-	}
-	parts = append(parts, countNotChecked(reports...)...)
-	if len(parts) == 0 {
-		return ""
-	}
-	return "Not checked: " + legible.List(parts) + "."
-}
-
 // countNotChecked returns a phrase for each reason why some of the reports may not describe the real Jobs.
 func countNotChecked(reports ...*whatif.Report) (parts []string) {
 	var patched, withPlaceholder, others int
@@ -161,19 +132,6 @@ func countNotChecked(reports ...*whatif.Report) (parts []string) {
 	add(withPlaceholder, "judged on a placeholder")
 	add(others, "whose cluster could not be simulated")
 	return parts
-}
-
-// notCheckedList returns the place of each Job that was not checked, with the reason. It lists them only if they
-// set the exit status or if --all is given, and otherwise says how to get the list.
-func (o *whatifOptions) notCheckedList(repo *cmdinput.Repository, reports []*whatif.Report) string {
-	findings := o.notCheckedFindings(repo, reports)
-	if len(findings) == 0 {
-		return ""
-	}
-	if !o.all && !o.failsOn(string(cmdfindings.NotChecked)) {
-		return "To list the Jobs that were not checked, add --fail-on not-checked.\n"
-	}
-	return cmdfindings.FormatNotes(findings, reportScreen)
 }
 
 // acceptedSentence counts the Jobs that accept each kind of weakness, or returns "" if there are none.

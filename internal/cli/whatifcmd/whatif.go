@@ -14,7 +14,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/jobsim/jobsim/internal/cli/cmdfindings"
 	"github.com/jobsim/jobsim/internal/cli/cmdinput"
 	"github.com/jobsim/jobsim/internal/cli/cmdoutput"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
@@ -50,28 +49,6 @@ changes), or for what --fail-on names; 2 for bad flags or an invalid file (the
 other files are still checked), or if no case tests any requirement; 3 if
 interrupted; otherwise 0.`
 
-// whatifOptions holds the arguments and flags of jobsim whatif.
-type whatifOptions struct {
-	cmdinput.Input
-	search              explore.Search
-	only, skip, require []string
-	failOn              []string
-	job, output         string
-	all                 bool
-	extra               []explore.Disruption // the selected failures that count for no requirement
-
-	// live is set if the input is an export that kubectl jobsim whatif has just made.
-	live *liveCluster
-	// listener is set if the command runs for the playground. It then receives the reports.
-	listener WhatifListener
-
-	// These fields hold the state of a run.
-	isSummary       bool // the output is a summary of several reports
-	hasPreparedAJob bool // the cluster of some Job has been prepared
-	sharesReports   bool // Jobs of one shape share the report in reportByShape
-	reportByShape   map[string]*whatif.Report
-}
-
 // Command returns the command jobsim whatif.
 func Command(e *cmdutil.Environment) *cobra.Command {
 	return cmdinput.ReadingCommand(e, &whatifOptions{}, &cobra.Command{
@@ -83,137 +60,6 @@ func Command(e *cmdutil.Environment) *cobra.Command {
 			"  jobsim whatif -R . --exclude charts --fail-on serious -o github\n" +
 			"  jobsim whatif -R . --require completes -o diff > fixes.diff",
 	})
-}
-
-// Define resets the options, and adds their flags to cmd.
-func (o *whatifOptions) Define(cmd *cobra.Command) {
-	*o = whatifOptions{Input: cmdinput.Input{ChoosesRunTime: true}, output: "text"}
-	o.Input.Define(cmd)
-	o.DefineSet(cmd)
-	o.DefineExclude(cmd)
-	o.DefineHelm(cmd)
-	names := namesOf(slices.Concat(explore.All(), explore.Extra()))
-	flags := cmd.Flags()
-	// addList adds a flag that takes a comma-separated list. If the flag is repeated, the lists add up.
-	addList := func(to *[]string, name, usage string, allowed []string) {
-		flags.Var(cmdutil.FuncValue{Kind: "LIST", Parse: func(s string) error {
-			*to = append(*to, strings.Split(s, ",")...)
-			return cmdutil.Among(allowed, *to...)
-		}}, name, usage)
-	}
-	addList(&o.only, "only", "try only these failures: "+strings.Join(names, ", "), names)
-	addList(&o.skip, "skip", "do not try these failures", names)
-	addList(&o.require, "require", "exit with status 1 if a case breaks one of these: "+strings.Join(whatif.Requirements, ", "), whatif.Requirements)
-	flags.StringVar(&o.search.Case, "case", "", "show one case with its timeline, such as drain@30s, or the worst case of a failure, such as drain")
-	flags.IntVar(&o.search.Depth, "depth", 1, "greatest number of failures in one case")
-	flags.IntVar(&o.search.Budget, "budget", 0, "greatest number of cases for a Job, and again for each proposal (default 1000, or fewer for a large Job)")
-	flags.Uint64Var(&o.search.Seed, "seed", 0, "random seed of the runs, and of the sample if the cases exceed the budget")
-	flags.StringVar(&o.job, "job", "", "the only Job or CronJob to examine, as NAME or NAMESPACE/NAME")
-	flags.VarP(cmdutil.ChoiceValue{To: &o.output, Allowed: []string{"text", "json", "diff", "sarif", "github"}}, "output", "o", "output format; json has every case, and diff needs --require")
-	flags.Var(cmdutil.ChoiceListValue{To: &o.failOn, Allowed: []string{failOnSerious, string(cmdfindings.NotChecked)}}, "fail-on",
-		"exit with status 1 for a serious weakness (serious), for a Job that was not checked (not-checked), or for both")
-	flags.BoolVar(&o.all, "all", false, "report on each Job in full, with all advice and the worst result of every failure")
-}
-
-// Take checks the parsed flags, and takes the files from args.
-func (o *whatifOptions) Take(cmd *cobra.Command, args []string) error {
-	o.selectFailures()
-	// This puts the requirements in their usual order, and drops repetitions.
-	isUnwanted := func(name string) bool { return !slices.Contains(o.require, name) }
-	o.require = slices.DeleteFunc(slices.Clone(whatif.Requirements), isUnwanted)
-
-	leastBudget := len(o.search.Disruptions) + 1 // the undisturbed case counts too
-	switch {
-	case len(o.search.Disruptions) == 0:
-		return cmdutil.UsageError(cmd, "--only and --skip leave no failure to try")
-	case o.search.Depth < 1 || o.search.Budget < 0:
-		return cmdutil.UsageError(cmd, "--depth and --budget must be 1 or more")
-	case o.search.Budget > 0 && o.search.Budget < leastBudget:
-		return cmdutil.UsageError(cmd, fmt.Sprintf("--budget must be at least %d to try each failure; raise it, or choose fewer with --only", leastBudget))
-	case o.search.Case != "" && len(o.require) > 0:
-		return cmdutil.UsageError(cmd, "--case cannot be combined with --require, which needs all cases")
-	case o.search.Case != "" && (len(o.failOn) > 0 || o.output == "sarif"):
-		return cmdutil.UsageError(cmd, "--case cannot be combined with --fail-on or -o sarif, which need all cases")
-	case o.output == "diff" && o.failsOn(failOnSerious):
-		return cmdutil.UsageError(cmd, "-o diff cannot be combined with --fail-on serious, because it fixes only what --require names")
-	case o.output == "diff" && len(o.require) == 0:
-		return cmdutil.UsageError(cmd, "-o diff needs --require, such as --require completes, to know which changes to make")
-	case o.output == "diff" && len(o.Settings) > 0:
-		return cmdutil.UsageError(cmd, "-o diff cannot be combined with --set, because the files do not have those changes")
-	}
-	if o.search.Case != "" && o.output == "github" { // one case has nothing to annotate
-		o.output = "text"
-	}
-	return o.Input.Take(cmd, args)
-}
-
-// selectFailures applies --only and --skip to the two lists of failures. o.search.Disruptions is the main
-// list. o.extra lists further failures, which are tried only one at a time and cannot break a
-// requirement. With --only, all selected failures go into the main list.
-func (o *whatifOptions) selectFailures() {
-	hasOnly := len(o.only) > 0
-	isLeftOut := func(d explore.Disruption) bool {
-		if slices.Contains(o.skip, d.Name) {
-			return true
-		}
-		return hasOnly && !slices.Contains(o.only, d.Name)
-	}
-	o.search.Disruptions = slices.DeleteFunc(explore.All(), isLeftOut)
-	o.extra = slices.DeleteFunc(explore.Extra(), isLeftOut)
-	if hasOnly {
-		o.search.Disruptions = append(o.search.Disruptions, o.extra...)
-		o.extra = nil
-	}
-}
-
-// countsNodeGone reports whether Jobs must meet the requirements of --require even if a node is lost. That
-// is so only if --only names the failure node-gone.
-func (o *whatifOptions) countsNodeGone() bool { return slices.Contains(o.only, "node-gone") }
-
-// Run reads the files, and reports on the chosen Jobs and CronJobs. Its error carries the exit status.
-func (o *whatifOptions) Run(ctx context.Context, e *cmdutil.Environment) error {
-	if o.output == "github" {
-		e.Stderr = cmdfindings.WithoutWorkflowCommands{To: e.Stderr}
-	}
-	if err := o.UseHelm(ctx, e, 0); err != nil {
-		return err
-	}
-	repo, err := o.ReadRepository(e, o.job)
-	if err != nil {
-		return err
-	}
-	settings, err := o.ApplySettings(e, repo.Input, o.job)
-	if err != nil {
-		return err
-	}
-	choices := cmdinput.JobChoices(repo.Objects, o.job)
-	showsOneCase := o.search.Case != ""
-	isAmbiguous := showsOneCase && len(choices) > 1
-	if len(choices) == 0 || isAmbiguous {
-		if err := repo.InvalidError(); err != nil { // the wanted Job may be in an invalid file
-			return err
-		}
-		_, err := cmdinput.ChooseJob(repo.Objects, o.job) // its error explains the problem
-		return err
-	}
-
-	cmdutil.CollectGarbageRarely()
-	ctx, stop := cmdutil.UntilInterrupt(ctx)
-	defer stop()
-	status, err := o.reportOn(ctx, e, repo, choices, settings)
-	e.Status.Clear()
-	if errors.Is(err, context.Canceled) {
-		return &cmdutil.StatusError{Status: cmdutil.ExitBound, Err: cmdutil.ErrInterrupted}
-	}
-	if showsOneCase {
-		err = errors.Join(err, repo.InvalidForOneCase())
-	} else {
-		err = errors.Join(err, repo.InvalidError())
-	}
-	if err != nil {
-		return err
-	}
-	return cmdutil.Exit(status)
 }
 
 // reportOn examines the chosen Jobs and CronJobs, prints the output, and returns the exit status.
@@ -233,7 +79,7 @@ func (o *whatifOptions) reportOn(ctx context.Context, e *cmdutil.Environment, re
 	var reports []*whatif.Report
 	progress := newCaseProgress(e, len(choices))
 	for i, chosen := range choices {
-		in, err := o.inputOf(notesEnv, repo, chosen, settings)
+		in, err := o.inputOf(ctx, notesEnv, repo, chosen, settings)
 		if err != nil {
 			return 0, err
 		}
@@ -252,9 +98,7 @@ func (o *whatifOptions) reportOn(ctx context.Context, e *cmdutil.Environment, re
 		if err != nil {
 			return 0, err
 		}
-		if err := repo.Describe(ctx, r, chosen.Index); err != nil {
-			return 0, err
-		}
+		repo.Describe(r, chosen.Index)
 		o.addReplays(r)
 		reports = append(reports, r)
 		if err := o.writeReport(e, i, r, picture); err != nil {
@@ -293,10 +137,10 @@ func (o *whatifOptions) writeReport(e *cmdutil.Environment, index int, r *whatif
 }
 
 // conclude prints the output that needs all reports. It returns the exit status, which is ExitFailed if a
-// requirement is broken and no diff fixes it, or if --fail-on says so.
+// requirement is broken or --fail-on finds what it names, unless a diff fixes that.
 func (o *whatifOptions) conclude(ctx context.Context, e *cmdutil.Environment, repo *cmdinput.Repository, reports []*whatif.Report) (int, error) {
 	status := cmdutil.ExitComplete
-	if slices.ContainsFunc(reports, func(r *whatif.Report) bool { return len(r.Broken) > 0 }) {
+	if slices.ContainsFunc(reports, func(r *whatif.Report) bool { return len(r.Broken) > 0 || len(r.Failing(o.level())) > 0 }) {
 		status = cmdutil.ExitFailed
 	}
 	switch {
@@ -321,7 +165,7 @@ func (o *whatifOptions) conclude(ctx context.Context, e *cmdutil.Environment, re
 	case o.search.Case == "" && !o.inPlayground():
 		io.WriteString(e.Stdout, o.afterReports(repo, reports))
 	}
-	if o.failsGate(repo, reports) {
+	if o.failsOnNotChecked(repo, reports) {
 		status = cmdutil.ExitFailed
 	}
 	return status, o.checkTested(reports)

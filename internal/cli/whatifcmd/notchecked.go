@@ -1,0 +1,69 @@
+package whatifcmd
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/cli/cmdfindings"
+	"github.com/jobsim/jobsim/internal/cli/cmdinput"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/whatif"
+	"github.com/jobsim/jobsim/sim/lint"
+)
+
+// failsOnNotChecked reports whether --fail-on not-checked gives exit status 1.
+func (o *whatifOptions) failsOnNotChecked(repo *cmdinput.Repository, reports []*whatif.Report) bool {
+	hasUnchecked := len(o.skippedJobs(repo)) > 0 || slices.ContainsFunc(reports, isNotChecked)
+	return hasUnchecked && o.failsOn(string(cmdfindings.NotChecked))
+}
+
+// skippedJobs returns a finding for each file whose Jobs the loader has skipped. It returns none if --job
+// selects one Job.
+func (o *whatifOptions) skippedJobs(repo *cmdinput.Repository) []cmdfindings.Finding {
+	if o.job != "" {
+		return nil
+	}
+	return cmdfindings.SkipFindings(repo.Input)
+}
+
+// notCheckedSentence counts the files that were left out, and the reports that may not describe the real Jobs. It
+// returns "" if there are none.
+func (o *whatifOptions) notCheckedSentence(repo *cmdinput.Repository, reports []*whatif.Report) string {
+	var parts []string
+	if n := len(o.skippedJobs(repo)); n > 0 {
+		parts = append(parts, legible.Count(n, "skipped file")+" with a Job or a patch for one")
+	}
+	if len(repo.Invalid) > 0 {
+		parts = append(parts, "the invalid documents in "+legible.Count(len(cmdfindings.InvalidFiles(repo.Invalid)), "file"))
+	}
+	parts = append(parts, countNotChecked(reports...)...)
+	if len(parts) == 0 {
+		return ""
+	}
+	return "Not checked: " + legible.List(parts) + "."
+}
+
+// notCheckedList returns the place of each Job that was not checked, with the reason. It lists them only if they
+// set the exit status or if --all is given, and otherwise says how to get the list.
+func (o *whatifOptions) notCheckedList(repo *cmdinput.Repository, reports []*whatif.Report) string {
+	findings := o.notCheckedFindings(repo, reports)
+	if len(findings) == 0 {
+		return ""
+	}
+	if !o.all && !o.failsOn(string(cmdfindings.NotChecked)) {
+		return "To list the Jobs that were not checked, add --fail-on not-checked.\n"
+	}
+	return cmdfindings.FormatNotes(findings, reportScreen)
+}
+
+// notCheckedFindings returns a finding for each skipped file, and for each report that may not describe the real Job.
+func (o *whatifOptions) notCheckedFindings(repo *cmdinput.Repository, reports []*whatif.Report) []cmdfindings.Finding {
+	findings := o.skippedJobs(repo)
+	for i := range findings {
+		findings[i].Message = strings.ReplaceAll(findings[i].Message, "jobsim lint", "jobsim whatif")
+	}
+	for _, r := range selectReports(reports, isNotChecked) {
+		findings = append(findings, findingAt(r, "", cmdfindings.NotChecked, lint.Note, strings.Join(r.NotChecked, " ")))
+	}
+	return findings
+}
