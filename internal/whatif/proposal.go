@@ -146,7 +146,7 @@ func (r *Report) Propose(ctx context.Context) error {
 
 // helpfulProposals tries the candidate edits for the report's weaknesses, one at a time. It returns a
 // proposal for each edit that lets the Job complete, helps against some weakness and causes no lint error.
-// If several candidates change the same field, it tries only the first.
+// General advice must not make runs overlap. If several candidates change the same field, it tries only the first.
 func (r *Report) helpfulProposals(ctx context.Context) ([]Proposal, error) {
 	triedPaths := map[string]bool{}
 	var helpful []Proposal
@@ -169,12 +169,21 @@ func (r *Report) helpfulProposals(ctx context.Context) ([]Proposal, error) {
 				return nil, err
 			}
 			isHelped := func(w Weakness) bool { return r.isHelpfulRemedy(p, w) }
+			isGeneralAdvice := !w.Serious && !slices.Contains(r.Breaking, w.Kind)
+			if isGeneralAdvice && p.addsOverlap() {
+				continue
+			}
 			if isSafe && slices.ContainsFunc(r.Weaknesses, isHelped) {
 				helpful = append(helpful, p)
 			}
 		}
 	}
 	return helpful, nil
+}
+
+// addsOverlap reports whether the proposal makes pods overlap after a failure that does not do so today.
+func (p Proposal) addsOverlap() bool {
+	return slices.ContainsFunc(p.Worsens, func(e Effect) bool { return e.Consequence == explore.PodsOverlap })
 }
 
 // addChanges fills w.Changes with the proposals that help against the weakness w, and with the advice for

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
@@ -57,6 +58,10 @@ var (
 	failOnSIGTERM = Advice{
 		Change: "Make the container exit with a code other than 0, such as 143, if SIGTERM leaves work undone.",
 		Cost:   "An interruption then counts as a failed attempt. " + costOfRetry,
+	}
+	waitForDependency = Advice{
+		Change: "Make the program, or an init container, wait for the dependency. In a CronJob, give up before the next run is due.",
+		Cost:   "A run whose dependency stays down fails later.",
 	}
 	useNativeSidecar = Advice{
 		Change: "If one is a helper, make it a native sidecar: move it to initContainers, with restartPolicy: Always.",
@@ -120,9 +125,13 @@ func (r *Report) remedies(w Weakness) ([]candidate, []Advice) {
 	case TightDeadline:
 		return r.deadlineRemedy()
 	case FewRetries:
-		return append([]candidate{r.moreRetries()}, s.ignoreDisruptions()...), nil
+		retries := []candidate{r.moreRetries()}
+		if slices.Contains(r.Breaking, LateDependency) { // a requirement needs more
+			retries, _ = r.outageRemedy()
+		}
+		return append(retries, s.ignoreDisruptions()...), nil
 	case LateDependency:
-		return []candidate{r.moreRetries()}, nil
+		return r.outageRemedy()
 	case Replaced, RunsOverlap:
 		return r.forbidRemedy()
 	case SkipsRuns:
@@ -273,26 +282,69 @@ func (r *Report) forbidRemedy() ([]candidate, []Advice) {
 	}}, nil
 }
 
-// moreRetries returns a candidate that raises backoffLimit or backoffLimitPerIndex. One failure can hit
-// all running pods, so the limit grows by the number of pods that share it. backoffLimit also gets one
-// retry to spare. If an outage of a dependency fails the Job, the new limit also outlasts that outage, if the
-// deadline leaves time for those retries.
-func (r *Report) moreRetries() candidate {
+// moreRetries returns a candidate that raises backoffLimit or backoffLimitPerIndex enough for one failure.
+func (r *Report) moreRetries() candidate { return r.retriesCandidate(r.subject.limitForOneFailure()) }
+
+// limitForOneFailure returns the proposed retry limit. One failure can hit all running pods, so the limit
+// grows by the number of pods that share it. backoffLimit also gets one retry to spare.
+func (s *Subject) limitForOneFailure() int64 {
+	name, limit := s.retryLimit()
+	if name == "backoffLimitPerIndex" {
+		return int64(limit) + 1
+	}
+	return int64(limit) + s.podsSharingLimit() + 1
+}
+
+// podsSharingLimit returns how many running pods count toward one retry limit.
+func (s *Subject) podsSharingLimit() int64 {
+	if name, _ := s.retryLimit(); name == "backoffLimitPerIndex" {
+		return 1
+	}
+	return int64(firstrun.Width(s.spec))
+}
+
+// outageRemedy returns a candidate with enough retries to outlast an outage of a dependency. Unless a
+// requirement needs them, it returns advice instead if a serious weakness needs fewer retries, or if the
+// retries do not fit the deadline or the schedule.
+func (r *Report) outageRemedy() ([]candidate, []Advice) {
+	s := r.subject
+	limit := max(s.limitForOneFailure(), s.retriesToOutlastOutage()*s.podsSharingLimit())
+	c := r.retriesCandidate(limit)
+	isRequired := slices.Contains(r.Breaking, LateDependency)
+	fitsDeadline := !r.makesLimitUnreachable(c)
+	switch {
+	case isRequired && !fitsDeadline:
+		return []candidate{r.moreRetries()}, nil
+	case isRequired, fitsDeadline && !r.hasWeakness(FewRetries) && r.retriesFitSchedule(limit):
+		return []candidate{c}, nil
+	}
+	return nil, []Advice{waitForDependency}
+}
+
+// retriesFitSchedule reports whether a run that uses up that retry limit ends before the next run is due.
+// It assumes the default back-off, and that each attempt fails just before its end.
+func (r *Report) retriesFitSchedule(limit int64) bool {
+	s := r.subject
+	_, gap := s.shortestGap()
+	if gap == 0 {
+		return true
+	}
+	attempt, pods := r.undisturbed().took, s.podsSharingLimit()
+	total := attempt
+	for retry := int64(1); retry*pods <= limit && total < gap; retry++ {
+		delay := backoff.PodFailure().After(int(retry * pods))
+		if s.spec.Template.Spec.RestartPolicy == pod.RestartOnFailure {
+			delay = backoff.CrashLoop{}.Delays().After(int(retry - 1)) // the first restart has no back-off
+		}
+		total += delay + attempt
+	}
+	return total < gap
+}
+
+// retriesCandidate returns the candidate that sets backoffLimit or backoffLimitPerIndex.
+func (r *Report) retriesCandidate(proposed int64) candidate {
 	s := r.subject
 	name, limit := s.retryLimit()
-	podsSharingLimit := int64(firstrun.Width(s.spec))
-	spareRetries := int64(1)
-	if name == "backoffLimitPerIndex" { // each index counts only the failures of its own pod
-		podsSharingLimit = 1
-		spareRetries = 0
-	}
-	proposed := int64(limit) + podsSharingLimit + spareRetries
-	if r.hasWeakness(LateDependency) {
-		enough := max(proposed, s.retriesToOutlastOutage()*podsSharingLimit)
-		if !r.makesLimitUnreachable(candidate{path: s.specPath(name), value: fmt.Sprint(enough)}) {
-			proposed = enough
-		}
-	}
 	cost := costOfRetry + " A run that cannot succeed fails later."
 	if limit == 0 && s.replacesTerminatingPods() { // a retry may overlap the old pod, and so far there were no retries
 		cost += " " + costOfOverlap

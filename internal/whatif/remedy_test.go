@@ -7,6 +7,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/explore"
@@ -136,14 +138,15 @@ func TestProposedRetries(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := reportOf(undescribed(c.job))
+			got := r.moreRetries()
 			if c.lateDependency {
-				r.Weaknesses = []Weakness{{Kind: LateDependency}}
+				candidates, _ := r.outageRemedy()
+				got = candidates[0]
 			}
 			cost := costOfRetry + " A run that cannot succeed fails later."
 			if c.mentionsOverlaps {
 				cost += " " + costOfOverlap
 			}
-			got := r.moreRetries()
 			assert.Equal(t, c.want, got.change())
 			assert.Equal(t, cost, got.cost)
 		})
@@ -166,6 +169,42 @@ func TestAdviceNamesTheChangeAndItsCost(t *testing.T) {
 			require.Len(t, advice, 1)
 			assert.Contains(t, advice[0].Change, c.change)
 			assert.Contains(t, advice[0].Cost, c.cost)
+		})
+	}
+}
+
+func TestGeneralAdviceDoesNoHarm(t *testing.T) {
+	every := func(minutes string, j *job.Job) *cronjob.CronJob {
+		return cronjob.New("pay", "*/"+minutes+" * * * *", j)
+	}
+	two, restarts := pay.WithBackoffLimit(2), pay.WithRestartPolicy(pod.RestartOnFailure)
+	lateStart := every("6", pay).WithStartingDeadlineSeconds(30)
+	const limit = "spec.jobTemplate.spec.backoffLimit: "
+	for _, c := range []struct {
+		name       string
+		object     jobsim.Object
+		runTime    time.Duration
+		isRequired bool
+		want       []string
+	}{
+		{"a serious weakness needs fewer retries", hourly(pay.WithBackoffLimit(0)), time.Second, false, []string{limit + "2"}},
+		{"a requirement needs more", hourly(pay.WithBackoffLimit(0)), time.Second, true, []string{limit + "6"}},
+		{"the back-off fits", every("12", two), time.Second, false, []string{limit + "6"}},
+		{"the back-off does not fit", every("10", two), time.Second, false, nil},
+		{"a requirement overrides the schedule", every("10", two), time.Second, true, []string{limit + "6"}},
+		{"the attempts do not fit", every("12", two), 20 * time.Second, false, nil},
+		{"restarts fit", every("20", restarts), 5 * time.Second, false, []string{limit + "8"}},
+		{"restarts do not fit", every("15", restarts), 5 * time.Second, false, nil},
+		{"a late run ends in time", lateStart, time.Second, false, []string{"spec.startingDeadlineSeconds: 900"}},
+		{"a late run would overlap the next", lateStart, 2 * time.Minute, false, nil},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := assessed(t, taking(c.object, c.runTime), "oom", "dependency", "cron-down")
+			if c.isRequired {
+				r.Require("completes", false)
+			}
+			require.NoError(t, r.Propose(t.Context()))
+			assert.Equal(t, c.want, changesOf(r.Proposals))
 		})
 	}
 }

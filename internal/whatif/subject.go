@@ -12,6 +12,7 @@ import (
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -74,7 +75,7 @@ func (in Input) Subject() *Subject {
 	s.interval = s.scheduleInterval()
 	s.assumeNodes()
 	s.assumeBehavior()
-	othersMatter := in.declaresCluster() || s.hasPodAffinity()
+	othersMatter := in.declaresCluster() || NeedsNeighbor(s.object())
 	if len(s.Objects) > 1 && !othersMatter {
 		s.Objects = []jobsim.Object{s.object()}
 		s.Index = 0
@@ -92,10 +93,9 @@ func (in Input) declaresCluster() bool {
 	return len(in.Config.Nodes) > 0 || len(in.Config.Steps) > 0
 }
 
-// hasPodAffinity reports whether the Job's pods ask to run beside other pods.
-func (s *Subject) hasPodAffinity() bool {
-	affinity := s.spec.Template.Spec.Affinity
-	return affinity != nil && affinity.PodAffinity != nil
+// NeedsNeighbor reports whether the pods of a Job or CronJob must run beside other pods.
+func NeedsNeighbor(o jobsim.Object) bool {
+	return len(podrules.AffinityTerms(&pod.Pod{Spec: *firstrun.PodSpec(o)})) > 0
 }
 
 // copyObject replaces the Job or CronJob with a copy that s may modify, and points s.cron and s.spec to the copy.

@@ -62,6 +62,10 @@ func TestSubjectResumesACopy(t *testing.T) {
 
 func TestSubjectKeepsOtherObjectsOnlyIfTheyMatter(t *testing.T) {
 	other := job.New("other", "x")
+	prefers := edited(pay, func(j *job.Job) {
+		terms := []pod.WeightedPodAffinityTerm{{Weight: 1}}
+		j.Spec.Template.Spec.Affinity = &pod.Affinity{PodAffinity: &pod.PodAffinity{PreferredDuringSchedulingIgnoredDuringExecution: terms}}
+	})
 	withoutPodAffinity := edited(pay, func(j *job.Job) { j.Spec.Template.Spec.Affinity = new(pod.Affinity) })
 	for _, c := range []struct {
 		name       string
@@ -71,6 +75,7 @@ func TestSubjectKeepsOtherObjectsOnlyIfTheyMatter(t *testing.T) {
 	}{
 		{name: "nothing shared", job: pay},
 		{name: "another affinity", job: withoutPodAffinity},
+		{name: "a preferred pod affinity", job: prefers},
 		{name: "pod affinity", job: beside(pay, selectorOf("wiki")), keepsOther: true},
 		{name: "nodes", job: pay, config: sim.Config{Nodes: []sim.Node{{Name: "a"}}}, keepsOther: true},
 		{name: "steps", job: pay, config: sim.Config{Steps: []sim.Step{idleStep}}, keepsOther: true},

@@ -48,6 +48,7 @@ func TestProposalsWorkTogetherAndPassLint(t *testing.T) {
 			require.NoError(t, r.Propose(t.Context()))
 			assert.Equal(t, c.proposals, changesOf(r.Proposals))
 			listed := append(changesOf(r.Proposals), legible.Each(r.Advice, func(a Advice) string { return a.Change })...)
+			listed = filter(listed, func(change string) bool { return change != waitForDependency.Change })
 			assert.ElementsMatch(t, listed, r.Weaknesses[0].Changes)
 			for _, p := range r.Proposals {
 				isError, err := r.causesLintError(t.Context(), []Proposal{p})

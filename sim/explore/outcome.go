@@ -29,7 +29,7 @@ const (
 	// Deleted means that the Job was deleted before it finished.
 	Deleted Consequence = "deleted"
 	// WorkUnfinished means that the Job is Complete only because a container exited with code 0 on
-	// SIGTERM, before its work was done.
+	// SIGTERM, before its work was done, and that no other pod did that work.
 	WorkUnfinished Consequence = "workUnfinished"
 	// WorkRepeated means that more pods ran to exit code 0 than the Job needed; see
 	// [sim.Cluster.SurplusSuccesses]. A Job with a parallelism above 1 and no completions never has it,
@@ -145,9 +145,7 @@ func (t *Trial) addConsequences(o *Outcome, s *subject) {
 
 	if !firstrun.IsWorkQueue(s.spec) { // the pods of a work queue share the work, so none repeats or omits any
 		surplus, _ := t.cluster.SurplusSuccesses(j.Namespace, j.Name)
-		// surplus counts the successful pods beyond the number that the Job needed. earlyQuits counts the
-		// pods that exited with code 0 before their work was done. Each surplus pod makes up for one of those.
-		o.addIf(WorkUnfinished, o.Result.Status == job.Complete && j.earlyQuits() > surplus)
+		o.addIf(WorkUnfinished, o.Result.Status == job.Complete && j.leavesWorkUnfinished())
 		o.addIf(WorkRepeated, surplus > 0)
 	}
 	o.addIf(PodsOverlap, s.isPaused() || s.overlaps())
@@ -166,17 +164,6 @@ func (o *Outcome) addIf(c Consequence, holds bool) {
 	if holds {
 		o.Consequences = append(o.Consequences, c)
 	}
-}
-
-// earlyQuits counts the Job's pods that succeeded although a container exited before its work was done.
-func (j *jobTrace) earlyQuits() int {
-	n := 0
-	for _, p := range j.pods {
-		if p.quitEarly {
-			n++
-		}
-	}
-	return n
 }
 
 // scheduledTime returns the time for which a CronJob created the Job, or the zero time.

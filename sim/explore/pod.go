@@ -31,8 +31,9 @@ type podTrace struct {
 	hasUnsuccessfulRun, keepsLogs bool
 	// workEnds holds a time before which the latest run of each container still has work to do.
 	// quitEarly is set if the pod has succeeded although a regular container exited before that time.
-	workEnds  map[string]time.Duration
-	quitEarly bool
+	// finishedWork is set if every regular container has worked until then, and has exited with code 0.
+	workEnds                map[string]time.Duration
+	quitEarly, finishedWork bool
 	// commandDefinesTerm is true for each container whose command says how it responds to SIGTERM.
 	commandDefinesTerm map[string]bool
 	// hasOwnTermResponse is set if the command or the workload of any container says that.
@@ -65,7 +66,19 @@ func (p *podTrace) observe(o *pod.Pod, e sim.WatchEvent, clusterStart time.Time)
 	p.recordState(o, e)
 	p.recordRuns(o, clusterStart)
 	p.recordLogLoss(o, e, clusterStart)
-	p.quitEarly = o.Status.Phase == pod.Succeeded && p.exitedWithWorkLeft(o, clusterStart)
+	hasWorkLeft := p.exitedWithWorkLeft(o, clusterStart)
+	p.quitEarly = o.Status.Phase == pod.Succeeded && hasWorkLeft
+	p.finishedWork = allExitedWithZero(o) && !hasWorkLeft
+}
+
+// allExitedWithZero reports whether every regular container of the pod has exited with code 0.
+func allExitedWithZero(o *pod.Pod) bool {
+	for _, s := range o.Status.ContainerStatuses {
+		if end := s.State.Terminated; end == nil || end.ExitCode != 0 {
+			return false
+		}
+	}
+	return len(o.Status.ContainerStatuses) > 0
 }
 
 // recordState adds the pod's new state. Of several states in one instant, only the last is kept.

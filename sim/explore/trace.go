@@ -9,6 +9,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -78,6 +79,7 @@ type jobTrace struct {
 	created, ended  time.Duration // ended is forever while the Job is unfinished
 	changes         []time.Duration
 	peakParallelism int32       // the most pods that it has asked for at once
+	completions     int         // the successes that its latest spec asks for
 	revisions       int         // of the Job and its pods
 	steps           int         // inside its container runs
 	pods            []*podTrace // in the order of their creation
@@ -216,6 +218,7 @@ func (t *trace) observeJob(o *job.Job, e sim.WatchEvent) {
 	if j.hasEnded() {
 		return
 	}
+	j.completions = int(field.ValueOr(o.Spec.Completions, 1))
 	j.changes = append(j.changes, e.At)
 	if o.Status.Finished() || e.Type == sim.Deleted {
 		j.ended = e.At

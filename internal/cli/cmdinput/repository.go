@@ -206,11 +206,10 @@ func (r *Repository) ClusterInputFor(index int) (*load.Input, int) {
 }
 
 // companionsOf returns the indexes of the objects that may satisfy the pod affinity of the Job or CronJob
-// at index, or nil if it has no pod affinity. The candidates are the objects in the Job's folder and in
+// at index, or nil if it requires none. The candidates are the objects in the Job's folder and in
 // the files that the command line names. Of several objects with the same ID, only the first counts.
 func (r *Repository) companionsOf(index int) map[int]bool {
-	affinity := firstrun.PodSpec(r.Objects[index]).Affinity
-	if affinity == nil || affinity.PodAffinity == nil {
+	if !whatif.NeedsNeighbor(r.Objects[index]) {
 		return nil
 	}
 	folder := filepath.Dir(r.Origins[index].File)

@@ -1,0 +1,68 @@
+package explore
+
+import (
+	"slices"
+
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/job"
+)
+
+// leavesWorkUnfinished reports whether a complete Job has finished less work than it needs, because a pod
+// quit early. The Job's status does not decide which pods did the work: a replacement can make up for a pod
+// that quit, and a terminating pod can finish its work although the Job counts it as failed.
+func (j *jobTrace) leavesWorkUnfinished() bool {
+	if !slices.ContainsFunc(j.pods, func(p *podTrace) bool { return p.quitEarly }) {
+		return false
+	}
+	if field.ValueOr(j.Spec.CompletionMode, "") != job.Indexed {
+		return j.finishedPods() < j.completions
+	}
+	finished := j.finishedIndexes()
+	meetsRule := func(rule job.SuccessPolicyRule) bool { return satisfies(finished, rule) }
+	meetsPolicy := j.Spec.SuccessPolicy != nil && slices.ContainsFunc(j.Spec.SuccessPolicy.Rules, meetsRule)
+	return len(finished) < j.completions && !meetsPolicy
+}
+
+// finishedPods counts the pods that have done all their work, including the successes from before the trace.
+func (j *jobTrace) finishedPods() int {
+	n := int(j.Status.Succeeded)
+	for _, p := range j.pods {
+		if p.finishedWork {
+			n++
+		}
+	}
+	return n
+}
+
+// finishedIndexes returns the completion indexes whose work is done, including the successes from before the trace.
+func (j *jobTrace) finishedIndexes() []int {
+	earlier, _ := job.ParseIndexes(j.Status.CompletedIndexes) // the API server has validated it
+	hasFinishedPod := map[int]bool{}
+	for _, p := range j.pods {
+		if p.finishedWork {
+			hasFinishedPod[p.index] = true
+		}
+	}
+	var finished []int
+	for index := range j.completions {
+		if hasFinishedPod[index] || earlier.Contains(index) {
+			finished = append(finished, index)
+		}
+	}
+	return finished
+}
+
+// satisfies reports whether the finished indexes are enough for a rule of a success policy.
+func satisfies(finished []int, rule job.SuccessPolicyRule) bool {
+	if rule.SucceededIndexes == nil {
+		return len(finished) >= int(*rule.SucceededCount)
+	}
+	listed, _ := job.ParseIndexes(*rule.SucceededIndexes) // the API server has validated it
+	needed := field.ValueOr(rule.SucceededCount, int32(listed.Count()))
+	for _, index := range finished {
+		if listed.Contains(index) {
+			needed--
+		}
+	}
+	return needed <= 0
+}
