@@ -263,7 +263,7 @@ func TestCancellation(t *testing.T) {
 	t.Run("Fix", func(t *testing.T) {
 		r := assessed(t, fragile, "oom")
 		r.Require("completes", false)
-		_, err := r.Fix(canceled(t), []string{"completes"}, false)
+		_, err := r.Fix(canceled(t), Goal{Requirements: []string{"completes"}})
 		assert.ErrorIs(t, err, context.Canceled)
 	})
 }

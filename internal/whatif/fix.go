@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -15,47 +16,62 @@ const (
 	maxAttempts = 24
 )
 
-// A Fix is the smallest set of changes with which a Job meets its requirements.
-type Fix struct {
-	// Changes is empty if no such set was found. Obstacle then says why, in sentences.
-	Changes  []Proposal
-	Obstacle string
+// A Goal says what a [Fix] must achieve.
+type Goal struct {
+	// Requirements and CountsNodeGone are as in [Report.Require].
+	Requirements   []string
+	CountsNodeGone bool
+	// Level is the gate that the Job must pass, or empty if there is none.
+	Level Level
 }
 
-// Fix searches for the fewest changes with which the Job meets the requirements. The arguments are as in
-// [Report.Require], and [Report.Assess] must have been called. If the Job's run time is unknown, Fix
-// guesses it again for each changed manifest, as whatif would if the user ran it on that manifest. The
-// result is cached, so later calls ignore their arguments.
-func (r *Report) Fix(ctx context.Context, requirements []string, countsNodeGone bool) (Fix, error) {
+// A Fix is the smallest set of changes with which a Job reaches a goal.
+type Fix struct {
+	Changes []Proposal
+	// Obstacle says in sentences why the goal is out of reach, and is empty if the changes reach it.
+	Obstacle string
+	// Remains lists the weaknesses that fail the gate despite the changes.
+	Remains []Weakness
+}
+
+// Passes reports whether the Job breaks no requirement that was checked, and passes the gate of that level.
+func (r *Report) Passes(level Level) bool { return len(r.Broken) == 0 && len(r.Failing(level)) == 0 }
+
+// Fix searches for the fewest changes with which the Job reaches the goal. [Report.Assess] must have been
+// called. If the Job's run time is unknown, Fix guesses it again for each changed manifest, as whatif would
+// if the user ran it on that manifest. The result is cached, so later calls ignore their arguments.
+func (r *Report) Fix(ctx context.Context, goal Goal) (Fix, error) {
 	var err error
 	isCached := len(r.fix.Changes) > 0 || r.fix.Obstacle != ""
 	if !isCached {
-		*r.fix, err = r.searchFix(ctx, requirements, countsNodeGone)
+		*r.fix, err = r.searchFix(ctx, goal)
 	}
 	return *r.fix, err
 }
 
-// An attempt is a set of changes that does not meet the requirements yet, and the report with those changes.
+// An attempt is a set of changes that does not reach the goal yet, and the report with those changes.
 type attempt struct {
 	changes      []candidate
 	report       *Report
 	hasLintError bool
 }
 
-// searchFix searches breadth first for a set of manifest changes that meets the requirements, and returns
-// the first such set. If a set is not enough, searchFix extends it with each remedy for the remaining
-// weaknesses. If it finds no set within maxChanges and maxAttempts, the Fix has only an Obstacle.
-func (r *Report) searchFix(ctx context.Context, requirements []string, countsNodeGone bool) (Fix, error) {
+// searchFix searches breadth first for a set of manifest changes that reaches the goal, and returns the
+// first such set. If a set is not enough, searchFix extends it with each remedy for the remaining
+// weaknesses. If it finds no set within maxChanges and maxAttempts, the Fix has an Obstacle, and the
+// changes that came closest to passing the gate.
+func (r *Report) searchFix(ctx context.Context, goal Goal) (Fix, error) {
 	obstacle := "No change that jobsim knows is enough."
 	tried := map[string]bool{}
-	queue := []attempt{{report: r}}
+	closest := attempt{report: r}
+	queue := []attempt{closest}
 	for len(queue) > 0 {
 		current := queue[0]
 		queue = queue[1:]
 		if len(current.changes) >= maxChanges {
 			break
 		}
-		candidates, advice := current.report.remediesForBroken()
+		candidates, advice := current.report.remediesToPass(goal.Level)
 		if current.hasLintError { // more retries may need a longer deadline
 			longer, _ := current.report.deadlineRemedy()
 			candidates = append(candidates, longer...)
@@ -70,25 +86,56 @@ func (r *Report) searchFix(ctx context.Context, requirements []string, countsNod
 				continue
 			}
 			tried[key] = true
-			after, err := r.checkChanges(ctx, changes, requirements, countsNodeGone)
+			after, err := r.checkChanges(ctx, changes, goal)
 			if err != nil {
 				return Fix{}, err
 			}
 			if after == nil { // the changed manifest is invalid
 				continue
 			}
+			if goal.Level != "" && len(after.Doubts()) > len(r.Doubts()) { // a doubt may hide the weakness
+				continue
+			}
 			hasLintError, err := r.causesLintError(ctx, legible.Each(changes, newProposal))
 			if err != nil {
 				return Fix{}, err
 			}
-			if len(after.Broken) == 0 && !hasLintError {
-				return r.fixOf(ctx, changes, after)
+			next := attempt{changes: changes, report: after, hasLintError: hasLintError}
+			if after.Passes(goal.Level) && !hasLintError {
+				return r.fixOf(ctx, next, goal.Level)
 			}
-			after.findWeaknesses()
-			queue = append(queue, attempt{changes: changes, report: after, hasLintError: hasLintError})
+			if next.improvesOn(closest, goal.Level) {
+				closest = next
+			}
+			queue = append(queue, next)
 		}
 	}
-	return Fix{Obstacle: obstacle}, nil
+	fix, err := r.fixOf(ctx, closest, goal.Level)
+	fix.Obstacle = cmp.Or(fix.Obstacle, obstacle)
+	return fix, err
+}
+
+// improvesOn reports whether a is worth writing in place of other, although it fails the gate. It must
+// meet the requirements, remove a weakness of that level, and add none.
+func (a attempt) improvesOn(other attempt, level Level) bool {
+	if a.hasLintError || len(a.report.Broken) > 0 {
+		return false
+	}
+	before, after := other.report.KindsToFix(level), a.report.KindsToFix(level)
+	isNew := func(kind Kind) bool { return !slices.Contains(before, kind) }
+	return len(after) < len(before) && !slices.ContainsFunc(after, isNew)
+}
+
+// KindsToFix returns the kinds of the weaknesses that break a requirement or fail the gate of that level.
+func (r *Report) KindsToFix(level Level) []Kind {
+	var kinds []Kind
+	for _, w := range r.Weaknesses {
+		failsGate := w.reaches(level) && !w.Accepted
+		if failsGate || slices.Contains(r.Breaking, w.Kind) {
+			kinds = append(kinds, w.Kind)
+		}
+	}
+	return kinds
 }
 
 // withCandidate returns a copy of the changes in which c replaces any change of the same field. The
@@ -109,29 +156,27 @@ func keyOf(changes []candidate) string {
 	return key.String()
 }
 
-// checkChanges runs the cases with the changes, and checks the requirements. It returns the new report,
-// or nil if the changed manifest is invalid.
-func (r *Report) checkChanges(ctx context.Context, changes []candidate, requirements []string, countsNodeGone bool) (*Report, error) {
+// checkChanges runs the cases with the changes, checks the requirements and finds the weaknesses. It returns
+// the new report, or nil if the changed manifest is invalid.
+func (r *Report) checkChanges(ctx context.Context, changes []candidate, goal Goal) (*Report, error) {
 	proposals := legible.Each(changes, newProposal)
 	after, err := r.input.exploreWith(ctx, r.search, proposals)
 	if err != nil || after == nil {
 		return nil, err
 	}
-	for _, requirement := range requirements {
-		after.Require(requirement, countsNodeGone)
+	for _, requirement := range goal.Requirements {
+		after.Require(requirement, goal.CountsNodeGone)
 	}
+	after.findWeaknesses()
 	return after, nil
 }
 
-// remediesForBroken returns the remedies for each weakness whose cases break a requirement in r.Broken.
-func (r *Report) remediesForBroken() ([]candidate, []Advice) {
+// remediesToPass returns the remedies for each weakness that breaks a requirement or fails the gate.
+func (r *Report) remediesToPass(level Level) ([]candidate, []Advice) {
 	var allCandidates []candidate
 	var allAdvice []Advice
-	for _, w := range r.Weaknesses {
-		if !slices.Contains(r.Breaking, w.Kind) {
-			continue
-		}
-		candidates, advice := r.remedies(w)
+	for _, kind := range r.KindsToFix(level) {
+		candidates, advice := r.remedies(*r.Weakness(kind))
 		// If the CronJob's next run replaces the Job, the remedy is concurrencyPolicy Forbid. That is a
 		// candidate only if the Job has a deadline, so propose the deadline first. searchFix adds Forbid later.
 		if slices.Contains(advice, forbidWithDeadline) {
@@ -143,28 +188,30 @@ func (r *Report) remediesForBroken() ([]candidate, []Advice) {
 	return allCandidates, allAdvice
 }
 
-// fixOf returns the Fix for changes that meet the requirements. The argument after is the report with
-// those changes applied. If the Job's run time is unknown, fixOf also tries the changes with the long
-// guess for it. If the Job then does not complete, the Fix has an Obstacle and no changes.
-func (r *Report) fixOf(ctx context.Context, changes []candidate, after *Report) (Fix, error) {
-	proposals := legible.Each(changes, newProposal)
+// fixOf returns the Fix with the changes of an attempt. If the Job's run time is unknown, fixOf also tries the
+// changes with the long guess for it. If the Job then does not complete, the Fix has an Obstacle and no changes.
+func (r *Report) fixOf(ctx context.Context, a attempt, level Level) (Fix, error) {
+	if len(a.changes) == 0 {
+		return Fix{Remains: r.Failing(level)}, nil
+	}
+	proposals := legible.Each(a.changes, newProposal)
 	var afterLong *Report
 	if r.withLongRunTime != nil {
 		var err error
 		afterLong, err = r.withLongRunTime.rerunWith(ctx, proposals...)
 		if afterLong == nil {
-			return Fix{Obstacle: "The changes that would help keep a long run from completing."}, err
+			return Fix{Obstacle: "The changes that would help keep a long run from completing.", Remains: r.Failing(level)}, err
 		}
 	}
 
 	// The harm that the changes add together is stated once, in the cost of the last change.
 	var combined Proposal
-	combined.setEffects(r, after, afterLong)
+	combined.setEffects(r, a.report, afterLong)
 	var alreadyStated []string
-	for _, c := range changes {
+	for _, c := range a.changes {
 		alreadyStated = append(alreadyStated, c.failuresInCost...)
 	}
 	last := &proposals[len(proposals)-1]
 	last.Cost += r.costOfAddedHarm(combined.Worsens, alreadyStated)
-	return Fix{Changes: proposals}, nil
+	return Fix{Changes: proposals, Remains: a.report.Failing(level)}, nil
 }

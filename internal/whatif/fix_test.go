@@ -83,13 +83,13 @@ func TestFix(t *testing.T) {
 			for _, requirement := range c.requirements {
 				r.Require(requirement, false)
 			}
-			fix, err := r.Fix(t.Context(), c.requirements, false)
+			fix, err := r.Fix(t.Context(), Goal{Requirements: c.requirements})
 			require.NoError(t, err)
 			assert.Equal(t, c.changes, changesOf(fix.Changes))
 			assert.Equal(t, c.obstacle, fix.Obstacle)
 
 			// A twin gets the same result without a search, so even a canceled context will do.
-			again, err := r.For(c.in).Fix(canceled(t), c.requirements, false)
+			again, err := r.For(c.in).Fix(canceled(t), Goal{Requirements: c.requirements})
 			require.NoError(t, err)
 			assert.Equal(t, fix, again)
 		})
@@ -100,7 +100,7 @@ func TestFixComparesItsCostToTheOriginalManifest(t *testing.T) {
 	in := with(taking(pay.WithActiveDeadlineSeconds(30), time.Minute), noRoomForAnHour) // the deadline is raised twice
 	r := assessed(t, in, "hang")
 	r.Require("ends", false)
-	fix, err := r.Fix(t.Context(), []string{"ends"}, false)
+	fix, err := r.Fix(t.Context(), Goal{Requirements: []string{"ends"}})
 	require.NoError(t, err)
 	require.Len(t, fix.Changes, 1)
 	assert.Contains(t, fix.Changes[0].Cost, "after 1h40m instead of 30s")
@@ -122,7 +122,7 @@ func TestFixGivesUpAfter24SetsOfChanges(t *testing.T) {
 	r.Require("completes", false)
 
 	searches = 0
-	fix, err := r.Fix(t.Context(), []string{"completes"}, false)
+	fix, err := r.Fix(t.Context(), Goal{Requirements: []string{"completes"}})
 	require.NoError(t, err)
 	assert.Equal(t, Fix{Obstacle: "No change that jobsim knows is enough."}, fix)
 	assert.Equal(t, 24, searches)
@@ -133,7 +133,7 @@ func TestFixSkipsAnInvalidChange(t *testing.T) {
 	r := reportOf(taking(pay.WithBackoffLimit(math.MaxInt32), time.Minute), failing("evict@1s", job.ReasonBackoffLimitExceeded))
 	r.findWeaknesses()
 	r.Require("completes", false)
-	fix, err := r.Fix(t.Context(), []string{"completes"}, false)
+	fix, err := r.Fix(t.Context(), Goal{Requirements: []string{"completes"}})
 	require.NoError(t, err)
 	assert.Equal(t, []string{"spec.podFailurePolicy: " + ignoreDisruptionsRule}, changesOf(fix.Changes))
 }
@@ -166,7 +166,7 @@ func TestWhichRemediesAFixTries(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			c.report.findWeaknesses()
 			c.report.Require(c.requirement, false)
-			candidates, advice := c.report.remediesForBroken()
+			candidates, advice := c.report.remediesToPass("")
 			assert.Equal(t, c.changes, legible.Each(candidates, candidate.change))
 			assert.Equal(t, c.advice, advice)
 		})
@@ -199,9 +199,9 @@ func TestCostOfAFix(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := assessed(t, undescribed(pay), "oom")
-			after, err := r.checkChanges(t.Context(), c.changes, nil, false)
+			after, err := r.checkChanges(t.Context(), c.changes, Goal{})
 			require.NoError(t, err)
-			fix, err := r.fixOf(t.Context(), c.changes, after)
+			fix, err := r.fixOf(t.Context(), attempt{changes: c.changes, report: after}, "")
 			require.NoError(t, err)
 			assert.Equal(t, c.costs, legible.Each(fix.Changes, func(p Proposal) string { return p.Cost }))
 			assert.Equal(t, c.obstacle, fix.Obstacle)

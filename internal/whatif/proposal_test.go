@@ -59,8 +59,8 @@ func TestPropose(t *testing.T) {
 			[]string{twoRetries, deadline}, 0, byKind{FewRetries: {twoRetries}, NoDeadline: {deadline}},
 		},
 		{
-			"one change for two weaknesses", taking(fragile, time.Minute), []string{"oom", "dependency"},
-			[]string{"spec.backoffLimit: 6"}, 0, byKind{FewRetries: {"spec.backoffLimit: 6"}, LateDependency: {"spec.backoffLimit: 6"}},
+			"general advice adds no retries", taking(fragile, time.Minute), []string{"oom", "dependency"},
+			[]string{twoRetries}, 1, byKind{FewRetries: {twoRetries}, LateDependency: {waitForDependency.Change}},
 		},
 		{
 			"the undisturbed run is too slow", taking(pay.WithActiveDeadlineSeconds(30), time.Minute), []string{"oom"},

@@ -89,3 +89,24 @@ func TestTheFirstRetryStatesItsOverlap(t *testing.T) {
 		assert.Equal(t, overlaps, strings.Contains(strings.Join(strings.Fields(stderr), " "), "Two pods may then run at once"), stderr)
 	}
 }
+
+func TestWhatifDoesNotOverstate(t *testing.T) {
+	graceful := sketch{script: "trap 'sleep 10; exit 0' TERM; sleep 60 & wait; echo finished"}
+	instant := sketch{script: "trap 'exit 0' TERM; sleep 60 & wait; echo finished"}
+	for _, c := range []struct {
+		input            sketch
+		flags, want, not string
+	}{
+		{graceful, "--case drain@30s", "completes", "unfinished"},
+		{graceful, "--case suspend@30s", "completes", "unfinished"},
+		{instant, "--only drain", "count.? as a success", "no serious"},
+		{sketch{schedule: "0 6 * * *", job: "backoffLimit: 0, "}, "--only oom,dependency --all", "backoffLimit: 2", "backoffLimit: 6"},
+		{sketch{schedule: "* * * * *", runTime: "2s", restarts: true}, "--only dependency --all", "wait for the dependency", "backoffLimit:"},
+	} {
+		clitest.InDirectory(t, c.input.String())
+		status, stdout, stderr := clitest.Invoke(strings.Fields("whatif in.yaml " + c.flags)...)
+		require.Zero(t, status, stderr)
+		assert.Regexp(t, c.want, unwrapped(stdout))
+		assert.NotContains(t, unwrapped(stdout), c.not)
+	}
+}

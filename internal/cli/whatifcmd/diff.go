@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/rogpeppe/go-internal/diff"
@@ -48,45 +47,43 @@ func (files *editedFiles) open(repo *cmdinput.Repository, name string) (*editedF
 	return f, nil
 }
 
-// writeDiff prints a diff that makes the Jobs meet the requirements. On standard error, it describes each
-// change and its cost. It reports whether it could fix every Job that breaks a requirement.
+// writeDiff prints a diff that makes the Jobs meet the requirements and pass the gate. On standard error, it
+// describes each change and its cost, and what remains. It reports whether it could fix every Job.
 func (o *whatifOptions) writeDiff(ctx context.Context, e *cmdutil.Environment, repo *cmdinput.Repository, reports []*whatif.Report) (allFixed bool, err error) {
+	goal := whatif.Goal{Requirements: o.require, CountsNodeGone: o.countsNodeGone(), Level: o.level()}
 	var files editedFiles
 	allFixed = true
 	for _, r := range reports {
-		if len(r.Broken) == 0 {
+		if r.Passes(goal.Level) {
 			continue
 		}
-		fix, err := r.Fix(ctx, o.require, o.countsNodeGone())
+		fix, err := r.Fix(ctx, goal)
 		if err != nil {
 			return false, err
 		}
-		if o.Helm.IsTemplate(r.File) {
-			if len(fix.Changes) > 0 {
-				changes := legible.Each(fix.Changes, func(p whatif.Proposal) string { return p.Change })
-				fix = whatif.Fix{Obstacle: fmt.Sprintf("jobsim does not edit Helm templates. Change the template or its values to get %s.", legible.List(changes))}
+		changes := legible.List(legible.Each(fix.Changes, func(p whatif.Proposal) string { return p.Change }))
+		unwritten := func(reason string) whatif.Fix {
+			return whatif.Fix{Obstacle: strings.TrimSpace(reason + " " + fix.Obstacle), Remains: r.Failing(goal.Level)}
+		}
+		var file *editedFile
+		switch {
+		case len(fix.Changes) == 0:
+		case o.Helm.IsTemplate(r.File):
+			fix = unwritten("jobsim does not edit Helm templates. Change the template or its values to get " + changes + ".")
+		default:
+			if file, err = files.open(repo, r.File); err != nil {
+				return false, err
 			}
-			allFixed = false
-			e.Status.Clear()
-			fmt.Fprint(e.Stderr, o.describeFix(r, fix, nil))
-			continue
+			if err := file.edit(r, fix.Changes); err != nil {
+				fix = unwritten(fmt.Sprintf("Its text cannot be edited: %v. It needs %s.", err, changes))
+			}
 		}
-		file, err := files.open(repo, r.File)
-		if err != nil {
-			return false, err
-		}
-		if err := file.edit(r, fix.Changes); err != nil {
-			changes := legible.Each(fix.Changes, func(p whatif.Proposal) string { return p.Change })
-			fix = whatif.Fix{Obstacle: fmt.Sprintf("Its text cannot be edited: %v. It needs %s.", err, legible.List(changes))}
-		}
-		if len(fix.Changes) == 0 {
-			allFixed = false
-		}
+		allFixed = allFixed && fix.Obstacle == ""
 		e.Status.Clear()
 		fmt.Fprint(e.Stderr, o.describeFix(r, fix, file))
 	}
 	if len(files) == 0 && allFixed {
-		fmt.Fprintln(e.Stderr, "The diff is empty, because no case breaks a requirement.")
+		io.WriteString(e.Stderr, o.wrap("The diff is empty, because "+whyNothingToFix(goal)+".", ""))
 		io.WriteString(e.Stderr, o.paragraph(limitsOfPass(o.require, reports...)))
 	}
 	io.WriteString(e.Stderr, o.paragraph([]string{acceptedSentence(reports), o.notCheckedSentence(repo, reports)})+o.notCheckedList(repo, reports))
@@ -96,17 +93,45 @@ func (o *whatifOptions) writeDiff(ctx context.Context, e *cmdutil.Environment, r
 	return allFixed, nil
 }
 
-// describeFix returns the lines about the changes to one Job or CronJob, or about why it has none.
+// whyNothingToFix returns a clause that says that the Jobs reach the goal already.
+func whyNothingToFix(goal whatif.Goal) string {
+	var clauses []string
+	if len(goal.Requirements) > 0 {
+		clauses = append(clauses, "no case breaks a requirement")
+	}
+	if goal.Level != "" {
+		clauses = append(clauses, fmt.Sprintf("no %s weakness fails the gate", goal.Level))
+	}
+	return legible.List(clauses)
+}
+
+// describeFix returns the lines about the changes to one Job or CronJob, and about what they leave unfixed.
 func (o *whatifOptions) describeFix(r *whatif.Report, fix whatif.Fix, file *editedFile) string {
 	text := fmt.Sprintf("%s%s %s:", document.At(r.File, r.Line), r.Kind, qualifiedName(r))
-	accept := ""
-	if kinds := slices.DeleteFunc(slices.Clone(r.Breaking), func(k whatif.Kind) bool { return r.Weakness(k) == nil }); len(kinds) > 0 {
-		accept = o.labelled("  Accept:", howToAccept(kinds...))
+	toAccept := r.KindsToFix(o.level())
+	switch {
+	case len(fix.Changes) == 0:
+		text += " not fixed.\n"
+	case fix.Obstacle != "":
+		text += " partly fixed.\n" + o.describeChanges(r, fix, file)
+		toAccept = legible.Each(fix.Remains, func(w whatif.Weakness) whatif.Kind { return w.Kind })
+	default:
+		text += "\n" + o.describeChanges(r, fix, file)
 	}
-	if len(fix.Changes) == 0 {
-		return text + " not fixed.\n" + reportScreen.Wrap("  "+fix.Obstacle, "  ") + accept
+	for _, w := range fix.Remains {
+		text += o.labelled("  Remains:", w.Title()+" "+w.Text)
 	}
-	text += "\n"
+	if fix.Obstacle != "" {
+		text += reportScreen.Wrap("  "+fix.Obstacle, "  ")
+	}
+	if len(toAccept) > 0 {
+		text += o.labelled("  Accept:", howToAccept(toAccept...))
+	}
+	return text
+}
+
+// describeChanges returns the lines about each change that the file has got, and about its cost.
+func (o *whatifOptions) describeChanges(r *whatif.Report, fix whatif.Fix, file *editedFile) (text string) {
 	position, _ := file.before.Position(r.Kind, r.Line) // the edit has found it
 	for _, p := range fix.Changes {
 		text += o.labelled("  Change:", p.Change)
@@ -119,9 +144,9 @@ func (o *whatifOptions) describeFix(r *whatif.Report, fix whatif.Fix, file *edit
 		text += o.labelled("  Note:", "The file is outside the working directory, so git apply will not find it. Run jobsim in a folder that contains the file.")
 	}
 	if r.RunTime.Source == whatif.Unknown {
-		text += o.labelled("  Limit:", "The requirements are met for an assumed run time of "+whatif.Seconds(r.RunTime.ShortSeconds)+".")
+		text += o.labelled("  Limit:", "The changes were tested with an assumed run time of "+whatif.Seconds(r.RunTime.ShortSeconds)+".")
 	}
-	return text + accept
+	return text
 }
 
 // unifiedDiff returns the changes to the file in the form that git apply reads.
@@ -158,9 +183,6 @@ func gitName(path string) string {
 // edit applies the changes to the report's Job or CronJob in f.after. If any change cannot be applied, it
 // returns an error and leaves f as it was.
 func (f *editedFile) edit(r *whatif.Report, changes []whatif.Proposal) error {
-	if len(changes) == 0 {
-		return nil
-	}
 	if f.path == "-" {
 		return errors.New("standard input is not a file")
 	}

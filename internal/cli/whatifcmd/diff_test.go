@@ -13,19 +13,13 @@ import (
 )
 
 func TestWhatifDiffMeetsTheRequirements(t *testing.T) {
-	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip("git is not installed")
-	}
 	known := strings.Replace(clitest.PayJob("backoffLimit: 0, "), "name: pay", "name: known, annotations: {jobsim.dev/run-time: 5m}", 1)
 	clitest.InDirectory(t, known+"---\n"+clitest.PayJob("backoffLimit: 0, "))
 	flags := []string{"whatif", "in.yaml", "--only", "oom,hang", "--require", "completes,ends"}
 	status, diff, costs := clitest.Invoke(append(flags, "-o", "diff")...)
 	assert.Equal(t, 1, status)
 	assert.Regexp(t, "activeDeadlineSeconds: 2400 .*backoffLimit: 2 .*safe to repeat.*default/pay: not fixed", unwrapped(costs))
-	apply := exec.Command("git", "apply")
-	apply.Stdin = strings.NewReader(diff)
-	output, err := apply.CombinedOutput()
-	require.NoError(t, err, "%s\n%s", output, diff)
+	applyDiff(t, diff)
 	status, stdout, _ := clitest.Invoke(append(flags, "--job", "known")...)
 	assert.Zero(t, status, stdout)
 }
@@ -57,4 +51,56 @@ func TestAnEmptyDiffIsExplained(t *testing.T) {
 	assert.Zero(t, status)
 	assert.Empty(t, stdout)
 	assert.Contains(t, stderr, "The diff is empty")
+}
+
+// applyDiff applies a diff to the working directory. It skips the test if git is not installed.
+func applyDiff(t *testing.T, diff string) {
+	t.Helper()
+	if diff == "" {
+		return
+	}
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("git is not installed")
+	}
+	apply := exec.Command("git", "apply")
+	apply.Stdin = strings.NewReader(diff)
+	output, err := apply.CombinedOutput()
+	require.NoError(t, err, "%s\n%s", output, diff)
+}
+
+func TestTheDiffServesTheGate(t *testing.T) {
+	const often, forbid, fragile = "*/5 * * * *", "concurrencyPolicy: Forbid, ", "backoffLimit: 0, "
+	stuckAndFragile := sketch{schedule: often, runTime: "5s", cron: forbid, job: fragile}
+	for _, c := range []struct {
+		name, gate      string
+		input           sketch
+		status, changes int
+		want            string
+	}{
+		{"no deadline", "critical,not-checked", sketch{schedule: often, runTime: "5s", cron: forbid}, 0, 1, "activeDeadlineSeconds: 1200"},
+		{"only what is critical", "critical", stuckAndFragile, 0, 1, "activeDeadlineSeconds: 1200"},
+		{"all that is serious", "serious", stuckAndFragile, 0, 2, "backoffLimit: 2"},
+		{"a gate and a requirement", "critical --require completes", stuckAndFragile, 0, 2, "backoffLimit: 2"},
+		{"a pile", "critical", sketch{schedule: often, runTime: "5s"}, 0, 1, "activeDeadlineSeconds: 1200"},
+		{"nothing critical", "critical", sketch{job: fragile}, 0, 0, "empty, because no critical weakness"},
+		{"an unknown run time", "critical", sketch{schedule: often, cron: forbid}, 1, 0, "not fixed. Remains: .*jobsim.dev/run-time"},
+		{"a budget", "critical", sketch{runTime: "10m", budgeted: true}, 1, 0, "not fixed. Remains: .*PodDisruptionBudget guard"},
+		{
+			"a budget and no deadline", "critical", sketch{schedule: often, runTime: "5s", cron: forbid, budgeted: true},
+			1, 1, "partly fixed.*activeDeadlineSeconds: 1200.*Remains: .*PodDisruptionBudget guard.*accept: blocksDrain.$",
+		},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			clitest.InDirectory(t, c.input.String())
+			gate := strings.Fields("whatif in.yaml --only oom,drain,hang,hang-all,fail-always --fail-on " + c.gate)
+			status, diff, stderr := clitest.Invoke(append(gate, "-o", "diff")...)
+			assert.Equal(t, c.status, status)
+			assert.Equal(t, c.changes, strings.Count(stderr, "Change:"), stderr)
+			assert.Regexp(t, c.want, unwrapped(stderr))
+
+			applyDiff(t, diff)
+			status, stdout, _ := clitest.Invoke(gate...)
+			assert.Equal(t, c.status, status, stdout)
+		})
+	}
 }

@@ -1,0 +1,36 @@
+package whatifcmd_test
+
+// A sketch describes a Job or CronJob briefly. The fields cron and job hold YAML such as "backoffLimit: 0, ".
+type sketch struct {
+	schedule           string // empty for a Job
+	runTime, script    string
+	cron, job          string
+	restarts, budgeted bool
+	quota              string // the limits of a ResourceQuota
+}
+
+func (s sketch) String() string {
+	metadata, command, restartPolicy := "name: w", "", "Never"
+	if s.runTime != "" {
+		metadata += ", annotations: {jobsim.dev/run-time: " + s.runTime + "}"
+	}
+	if s.script != "" {
+		command = `, command: [sh, -c, "` + s.script + `"]`
+	}
+	if s.restarts {
+		restartPolicy = "OnFailure"
+	}
+	podSpec := "{restartPolicy: " + restartPolicy + ", containers: [{name: main, image: 'busybox:1'" + command + "}]}"
+	kind, spec := "Job", "{"+s.job+"template: {metadata: {labels: {app: w}}, spec: "+podSpec+"}}"
+	if s.schedule != "" {
+		kind, spec = "CronJob", "{schedule: '"+s.schedule+"', "+s.cron+"jobTemplate: {spec: "+spec+"}}"
+	}
+	text := "apiVersion: batch/v1\nkind: " + kind + "\nmetadata: {" + metadata + "}\nspec: " + spec + "\n"
+	if s.quota != "" {
+		text += "---\n{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {hard: {" + s.quota + "}}}\n"
+	}
+	if s.budgeted {
+		text += "---\n{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: guard}, spec: {maxUnavailable: 1, selector: {matchLabels: {app: w}}}}\n"
+	}
+	return text
+}
