@@ -1,4 +1,4 @@
-// Package rent has three versions of a batch program that pays an invoice with pgx. The package does not
+// Package rent has five versions of a batch program that pays an invoice with pgx. The package does not
 // import jobsim; its test runs each version as the container of a Job, against a real PostgreSQL.
 package rent
 

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/jobsim/jobsim/internal/casetest"
 )
 
 // A socket is a real TCP or Unix connection.
@@ -43,12 +45,13 @@ type conn struct {
 	requests    int
 	requestName string        // the name of the latest call
 	postgres    *postgresWire // nil if the protocol is unknown
+	cut         *postgresCut  // nil unless the search makes a reply break off
 }
 
 // Write sends b to the server, in a call if b is a request. As with a real socket, the client learns of a
 // failed request only when it reads the reply.
 func (c *conn) Write(b []byte) (int, error) {
-	name, err := c.beginWrite(b)
+	name, offered, err := c.beginWrite(b)
 	if err != nil {
 		return 0, err
 	}
@@ -56,7 +59,12 @@ func (c *conn) Write(b []byte) (int, error) {
 	if name == "" {
 		err = c.send(b)
 	} else {
-		err = c.process.Call(name, func() error {
+		err = c.caller(name, offered, func(fault casetest.Fault) error {
+			if fault == casetest.CutReply {
+				// If a pipeline is in the middle of a message, it breaks off there.
+				c.update(func() { c.cut = &postgresCut{isDone: len(c.postgres.fromServer) > 0} })
+			}
+			c.followClock()
 			if c.server.BeforeRequest != nil {
 				c.server.BeforeRequest()
 			}
@@ -74,15 +82,17 @@ func (c *conn) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// beginWrite returns the name of the call that sends b, or "" if b is no request.
-func (c *conn) beginWrite(b []byte) (name string, err error) {
+// beginWrite returns the name of the call that sends b, or "" if b is no request, and the call's faults.
+func (c *conn) beginWrite(b []byte) (name string, offered []casetest.Fault, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch {
 	case c.closedErr != nil:
-		return "", c.opError("write", c.closedErr)
+		return "", nil, c.opError("write", c.closedErr)
 	case hasPassed(c.writeDeadline):
-		return "", c.opError("write", os.ErrDeadlineExceeded)
+		return "", nil, c.opError("write", os.ErrDeadlineExceeded)
+	case c.requests == 0 && c.server.startsDirectTLS(b):
+		return "", nil, c.abort(errEncrypted)
 	}
 	if c.requests == 0 && startsPostgresSession(b) {
 		c.postgres = newPostgresWire()
@@ -91,15 +101,21 @@ func (c *conn) beginWrite(b []byte) (name string, err error) {
 	name = fmt.Sprint("request ", c.requests)
 	if c.postgres != nil {
 		if name, err = c.postgres.sent(b); err != nil {
-			return "", c.abort(err)
+			return "", nil, c.abort(err)
+		}
+		if c.postgres.mayReturnRows && c.cut == nil {
+			offered = []casetest.Fault{casetest.CutReply}
 		}
 	}
 	if name != "" {
 		c.requestName = name
 	}
 	c.activeWrites++
-	return name, nil
+	return name, offered, nil
 }
+
+// isCut reports whether the reply breaks off after c.in.
+func (c *conn) isCut() bool { return c.cut != nil && c.cut.isDone }
 
 // send passes b to the socket. If the server makes the client wait before it has taken all of b, the rest
 // stays in c.out for later polls.
@@ -128,8 +144,12 @@ func (c *conn) Read(b []byte) (int, error) {
 
 		c.mu.Lock()
 		if c.isReadable() {
-			defer c.mu.Unlock()
-			return c.takeInput(b)
+			n, err := c.takeInput(b)
+			c.mu.Unlock()
+			if errors.Is(err, casetest.ErrReset) {
+				c.closeWith(err)
+			}
+			return n, err
 		}
 		var deadline, nextPoll <-chan time.Time
 		if !c.readDeadline.IsZero() {
@@ -160,7 +180,7 @@ func (c *conn) Read(b []byte) (int, error) {
 // isReadable reports whether Read can return. Some clients read in the background while a write stalls.
 // They get nothing until that write has ended, because its reply may have to be lost.
 func (c *conn) isReadable() bool {
-	hasInput := len(c.in) > 0 || c.socketErr != nil
+	hasInput := len(c.in) > 0 || c.socketErr != nil || c.isCut()
 	return c.closedErr != nil || hasPassed(c.readDeadline) || hasInput && c.activeWrites == 0
 }
 
@@ -176,6 +196,8 @@ func (c *conn) takeInput(b []byte) (int, error) {
 		return 0, c.opError("read", c.closedErr)
 	case hasPassed(c.readDeadline):
 		return 0, c.opError("read", os.ErrDeadlineExceeded)
+	case len(c.in) == 0 && c.isCut():
+		return 0, casetest.ErrReset
 	case len(c.in) == 0:
 		return 0, c.socketErr
 	}
@@ -194,6 +216,7 @@ func (c *conn) Close() error {
 // server has closed its end. A server that waits for a lock notices nothing until it gets that lock, and
 // still executes the request. In that case a new goroutine keeps track of the server.
 func (c *conn) closeWith(err error) {
+	c.followClock() // for a request that waits for this client's locks, and for Program.Check
 	var wasClosed bool
 	c.update(func() {
 		if wasClosed = c.closedErr != nil; !wasClosed {
@@ -251,6 +274,9 @@ func (c *conn) RemoteAddr() net.Addr { return c.socket.RemoteAddr() }
 // opError wraps err as a real connection does, because clients recognize a broken connection by that type.
 // It leaves out the addresses, which differ from run to run.
 func (c *conn) opError(op string, err error) error {
+	if errors.Is(err, casetest.ErrReset) { // it has that type already
+		return err
+	}
 	return &net.OpError{Op: op, Net: c.RemoteAddr().Network(), Err: err}
 }
 

@@ -95,6 +95,9 @@ func (c *conn) receive(b []byte) error {
 		}
 		c.session.backendPID = c.postgres.backendPID
 	}
+	if c.cut != nil {
+		b = c.cut.filter(b)
+	}
 	c.in = append(c.in, b...)
 	return nil
 }
@@ -105,6 +108,7 @@ func (c *conn) askServer(session Session) (bool, error) {
 		return false, nil
 	}
 	session.LocalAddr = c.LocalAddr()
+	session.admin = c.admin
 	isWaiting, err := c.server.Waiting(session)
 	if err != nil {
 		return false, fmt.Errorf("Server.Waiting cannot tell whether the server makes the program wait: %w", err)

@@ -2,10 +2,11 @@ package adapter
 
 import (
 	"bytes"
+	"cmp"
 	"database/sql"
 	"encoding/binary"
 	"errors"
-	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -17,25 +18,14 @@ import (
 // connections. The setup function and Program.Check can then use db too, even if it was opened before the search.
 func Postgres(db *sql.DB) Server {
 	db.SetMaxIdleConns(0)
-	return Server{Waiting: func(s Session) (isWaiting bool, err error) {
+	return Server{db: db, Waiting: func(s Session) (bool, error) {
 		if s.backendPID == 0 { // the session has not started
 			return false, nil
 		}
-		err = db.QueryRow(fmt.Sprintf(waitsForLock, s.backendPID)).Scan(&isWaiting)
-		return isWaiting, err
+		// The session has no admin if this function was copied to another Server.
+		return cmp.Or(s.admin, &postgresAdmin{db: db}).isWaiting(s.backendPID)
 	}}
 }
-
-// waitsForLock is a query that reports whether a backend waits for a lock. It leaves out the two waits that
-// the server itself ends after deadlock_timeout: a deadlock, and a wait for autovacuum, which has no user.
-const waitsForLock = `
-	with recursive waits(waiter, holder) as (
-		select %[1]d, unnest(pg_blocking_pids(%[1]d))
-		union select holder, unnest(pg_blocking_pids(holder)) from waits)
-	select exists (
-		select from waits where holder not in (select waiter from waits)
-		and holder not in (select pid from pg_stat_activity where usesysid is null))
-	and not exists (select from waits where holder = %[1]d)`
 
 // A PostgreSQL client begins with one of these codes, or with a protocol version whose upper half is 3.
 // https://www.postgresql.org/docs/current/protocol-message-formats.html describes all messages.
@@ -54,6 +44,29 @@ func startsPostgresSession(b []byte) bool {
 	return code>>16 == 3 || code == cancelRequest || code == tlsRequest || code == gssRequest
 }
 
+var errEncrypted = errors.New("the program connects to PostgreSQL with encryption, which hides its requests from the dialer. Connect with sslmode=disable")
+
+// startsDirectTLS reports whether b, the first write of a client, begins a TLS handshake with PostgreSQL.
+// A client with sslnegotiation=direct names that protocol in the handshake.
+func (s Server) startsDirectTLS(b []byte) bool {
+	isHandshake := bytes.HasPrefix(b, []byte{22, 3})
+	return isHandshake && (s.db != nil || bytes.Contains(b, []byte("\x0b\x0apostgresql")))
+}
+
+// A postgresQuery describes the SQL in one message.
+type postgresQuery struct {
+	names         []string
+	mayReturnRows bool
+	clockUse      clockUse
+}
+
+// rowsKeyword matches the SQL that can have a result set, and some SQL that cannot.
+var rowsKeyword = regexp.MustCompile(`(?i)\b(select|returning|fetch|execute|stdout)\b|^\s*(table|values)\b`)
+
+func describeQuery(sql string) postgresQuery {
+	return postgresQuery{names: statementNames(sql), mayReturnRows: rowsKeyword.MatchString(sql), clockUse: clockUseOf(sql)}
+}
+
 // A postgresWire follows the messages of one PostgreSQL connection. It names the requests, and knows whether
 // a reply is due.
 type postgresWire struct {
@@ -61,9 +74,12 @@ type postgresWire struct {
 	hasStarted             bool   // the client has sent its startup message
 	wantsEncryption        bool   // the client has asked for encryption, and the server has not answered
 	backendPID             int32
+	database               string   // as in the startup message, or "" for the default
+	clockUse               clockUse // covers the startup message and all SQL that was executed
+	mayReturnRows          bool     // describes the latest write
 
-	// statements and portals hold the names of the SQL in each prepared statement and bound portal.
-	statements, portals map[string][]string
+	// statements and portals describe the SQL in each prepared statement and bound portal.
+	statements, portals map[string]postgresQuery
 	// unanswered counts the requests for which the server has yet to send ReadyForQuery. needsSync is set
 	// between a message of the extended protocol and the next Sync.
 	unanswered int
@@ -73,7 +89,7 @@ type postgresWire struct {
 }
 
 func newPostgresWire() *postgresWire {
-	return &postgresWire{statements: map[string][]string{}, portals: map[string][]string{}}
+	return &postgresWire{statements: map[string]postgresQuery{}, portals: map[string]postgresQuery{}}
 }
 
 // isReplyDue reports whether the server has something to send before it needs more from the client.
@@ -94,10 +110,14 @@ func (w *postgresWire) sent(b []byte) (string, error) {
 		default:
 			w.hasStarted = true
 			w.unanswered = 1
+			w.clockUse.bypasses = clockUseOf(string(b)).bypasses
+			_, rest, _ := strings.Cut(string(b), "\x00database\x00")
+			w.database, _, _ = strings.Cut(rest, "\x00")
 		}
 		return "", nil
 	}
 	var names []string
+	w.mayReturnRows = false
 	eachMessage(&w.fromClient, b, func(kind byte, body []byte) {
 		names = append(names, w.clientMessage(kind, body)...)
 	})
@@ -121,15 +141,13 @@ func (w *postgresWire) clientMessage(kind byte, body []byte) []string {
 	switch kind {
 	case 'Q': // Query
 		w.unanswered++
-		w.copyBegan, w.copyEnded = false, false
-		return statementNames(string(first)) // none for a ping
+		return w.execute(describeQuery(string(first))) // none for a ping
 	case 'P': // Parse
-		w.statements[string(first)] = statementNames(string(second))
+		w.statements[string(first)] = describeQuery(string(second))
 	case 'B': // Bind
 		w.portals[string(first)] = w.statements[string(second)]
 	case 'E': // Execute
-		w.copyBegan, w.copyEnded = false, false
-		if names := w.portals[string(first)]; len(names) > 0 {
+		if names := w.execute(w.portals[string(first)]); len(names) > 0 {
 			return names
 		}
 		return []string{"execute"} // the statement was prepared with SQL
@@ -146,11 +164,19 @@ func (w *postgresWire) clientMessage(kind byte, body []byte) []string {
 	return nil
 }
 
+// execute follows the execution of a query, and returns the names of its statements.
+func (w *postgresWire) execute(q postgresQuery) []string {
+	w.copyBegan, w.copyEnded = false, false
+	w.mayReturnRows = w.mayReturnRows || q.mayReturnRows
+	w.clockUse.add(q.clockUse)
+	return q.names
+}
+
 // received follows bytes from the server.
 func (w *postgresWire) received(b []byte) error {
 	if w.wantsEncryption && len(b) > 0 {
 		if b[0] != 'N' {
-			return errors.New("the program connects to PostgreSQL with encryption, which hides its requests from the dialer. Connect with sslmode=disable")
+			return errEncrypted
 		}
 		w.wantsEncryption = false
 		b = b[1:]
@@ -166,6 +192,31 @@ func (w *postgresWire) received(b []byte) error {
 		}
 	})
 	return nil
+}
+
+// A postgresCut makes a reply break off halfway through its first rows, or just before its end if it has none.
+type postgresCut struct {
+	incomplete []byte   // the start of a message
+	rows       [][]byte // held back until their number is known
+	isDone     bool     // the client gets nothing more
+}
+
+// filter takes bytes from the server, and returns the bytes for the client.
+func (c *postgresCut) filter(b []byte) (out []byte) {
+	eachMessage(&c.incomplete, b, func(kind byte, body []byte) {
+		message := append(binary.BigEndian.AppendUint32([]byte{kind}, uint32(4+len(body))), body...)
+		switch {
+		case c.isDone:
+		case kind == 'D' || kind == 'd': // DataRow, CopyData
+			c.rows = append(c.rows, message)
+		case len(c.rows) > 0 || kind == 'Z': // ReadyForQuery
+			out = append(out, slices.Concat(c.rows[:len(c.rows)/2]...)...)
+			c.isDone = true
+		default:
+			out = append(out, message...)
+		}
+	})
+	return out
 }
 
 // eachMessage appends b to the stream, and removes each complete message from the stream to pass it to f.

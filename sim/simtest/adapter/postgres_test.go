@@ -1,7 +1,13 @@
 package adapter
 
 import (
+	"bufio"
+	"context"
 	"encoding/binary"
+	"io"
+	"net"
+	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -43,6 +49,9 @@ func TestPostgresWire(t *testing.T) {
 		{message("d", "secret"), "", "", false},
 		{message("c", ""), "end of copy", "", true},
 		{"", "", ready, false},
+		{message("f", "why\x00"), "end of copy", "", false},
+		{message("F", ""), "function call", ready, false},
+		{message("B", "\x00unknown\x00") + message("E", "\x00") + syncing, "execute", ready, false},
 		{message("X", ""), "", "", false},
 	} {
 		name, err := w.sent([]byte(c.sent))
@@ -60,5 +69,60 @@ func TestStartsPostgresSession(t *testing.T) {
 		"": false, "*1\r\n$4\r\nPING\r\n": false, message("", "ping"): false,
 	} {
 		assert.Equal(t, want, startsPostgresSession([]byte(first)), "%q", first)
+	}
+}
+
+func TestExtendedMessagesAwaitReply(t *testing.T) {
+	for _, kind := range "PBDEC" {
+		w := newPostgresWire()
+		w.hasStarted = true
+		w.clientMessage(byte(kind), nil)
+		assert.True(t, w.isReplyDue(), "%c", kind)
+	}
+}
+
+func TestMayReturnRows(t *testing.T) {
+	for sql, want := range map[string]bool{
+		"SELECT 1": true, "delete from t returning id": true, "fetch all from c": true, "execute s": true,
+		"copy t to stdout": true, " table t": true, "values (1)": true,
+		"insert into selected values (1)": false, "create table t ()": false, "commit": false,
+	} {
+		assert.Equal(t, want, describeQuery(sql).mayReturnRows, sql)
+	}
+}
+
+func TestPostgresReplyBreaksOff(t *testing.T) {
+	messages := func(kinds string) (all string) {
+		for kind := range strings.SplitSeq(kinds, "") {
+			all += message(kind, "body")
+		}
+		return all
+	}
+	for reply, want := range map[string]string{"TDDDDCZ": "TDD", "TDCZ": "T", "TCZ": "TC", "CTDDCTDCZ": "CTD", "HddcCZ": "Hd"} {
+		address := listen(t, func(c net.Conn) {
+			_, _ = bufio.NewReader(c).ReadString(';')
+			for _, b := range []byte(messages(reply)) {
+				_, _ = c.Write([]byte{b})
+			}
+			_, _ = io.Copy(io.Discard, c)
+		})
+		runCase(t, "cut-reply@step2", func(ctx context.Context, t testing.TB) {
+			c, err := Server{}.Dialer(ctx)(ctx, "tcp", address)
+			require.NoError(t, err)
+			write(t, c, startup, message("Q", "select x from t;\x00"))
+			got, err := io.ReadAll(c)
+			assert.ErrorIs(t, err, syscall.ECONNRESET)
+			assert.Equal(t, messages(want), string(got))
+			_, err = io.WriteString(c, syncing)
+			assert.ErrorIs(t, err, syscall.ECONNRESET)
+		})
+	}
+}
+
+// write sends each message in a write of its own.
+func write(t testing.TB, c net.Conn, messages ...string) {
+	for _, m := range messages {
+		_, err := io.WriteString(c, m)
+		require.NoError(t, err)
 	}
 }

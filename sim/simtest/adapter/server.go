@@ -2,6 +2,7 @@ package adapter
 
 import (
 	"context"
+	"database/sql"
 	"fmt"
 	"net"
 	"net/netip"
@@ -20,19 +21,22 @@ func init() { _, _ = net.LookupHost("localhost") }
 // A Server describes a real server that answers each request of a client with a reply. The zero value
 // describes a server that never makes a client wait. For PostgreSQL, use [Postgres].
 //
-// The server's clock is not virtual, and the server keeps its data from one case to the next. Reset the
-// data in the setup function. The functions of a Server may be called concurrently.
+// The server's clock is not virtual, except with [PostgresWithClock]. The server keeps its data from one case
+// to the next, so reset the data in the setup function. The functions of a Server may be called concurrently.
 type Server struct {
 	// Waiting, if not nil, reports whether the server holds back a reply until something else happens, such
 	// as the release of a lock. It is called if a reply takes more than a few milliseconds. Virtual time
 	// passes only if it returns true. An error stops the search.
 	Waiting func(Session) (bool, error)
 	// BeforeRequest, if not nil, is called just before each request is sent. It can set the clock of a
-	// server that allows that.
+	// server that allows that. If it is set, the report does not say that the server's clock stood still.
 	BeforeRequest func()
 	// AllowRemote allows addresses other than loopback addresses and Unix sockets. A search repeats the
 	// program's writes hundreds of times, so set it only for a server that holds no real data.
 	AllowRemote bool
+
+	db        *sql.DB         // the argument of Postgres, or nil
+	clockCase context.Context // identifies the case that has called PostgresWithClock, or is nil
 }
 
 // A Session describes a connection whose reply is due.
@@ -43,11 +47,13 @@ type Session struct {
 	Greeting, Request []byte
 
 	backendPID int32 // the ID of PostgreSQL's process for the connection, or 0 if it is not known
+	admin      *postgresAdmin
 }
 
 // Dialer returns a dial function for the process whose Program.Main received ctx. The connect is a call,
 // and so is each request. For PostgreSQL, a call is named after the verb and the table of its SQL. For other
-// protocols, each write is a request, and the requests of a connection are numbered.
+// protocols, each write is a request, and the requests of a connection are numbered. The search also makes
+// PostgreSQL's result sets break off halfway.
 //
 // Virtual time stands still while the client waits for a reply, unless [Server.Waiting] says that the server
 // makes it wait. If the search makes a call fail, or if the process ends, the connection is closed. The server
@@ -56,29 +62,55 @@ type Session struct {
 // The search stops with an error if the server is silent for ten seconds of real time without making the
 // client wait, or if a client of PostgreSQL uses TLS or LISTEN.
 func (s Server) Dialer(ctx context.Context) func(ctx context.Context, network, address string) (net.Conn, error) {
-	d := &dialer{server: s, process: simtest.ProcessOf(ctx), processDone: casetest.ProcessDone(ctx), testCase: casetest.ProgramCaseOf(ctx)}
-	activity, existed := d.testCase.Shared.LoadOrStore(activityKey{}, new(signal))
-	d.activity = activity.(*signal)
+	d := &dialer{
+		server:      s,
+		process:     simtest.ProcessOf(ctx),
+		caller:      casetest.CallerOf(ctx),
+		processDone: casetest.ProcessDone(ctx),
+		testCase:    casetest.ProgramCaseOf(ctx),
+	}
+	shared, existed := d.testCase.Shared.LoadOrStore(caseStateKey{}, &caseState{began: time.Now()})
+	d.caseState = shared.(*caseState)
 	if !existed {
 		// Some clients keep timers in a sync.Pool, and the use of a timer from an earlier case is a fatal
 		// error. Two collections empty every pool.
 		runtime.GC()
 		runtime.GC()
 	}
+	if s.db != nil {
+		admin, _ := d.testCase.Shared.LoadOrStore(s.db, &postgresAdmin{db: s.db, keepsConn: s.db.Stats().MaxOpenConnections != 1})
+		d.admin = admin.(*postgresAdmin)
+		d.process.OnExit(d.admin.disconnect) // Program.Check may count the server's connections
+		d.testCase.T.Cleanup(d.admin.disconnect)
+	}
+	if s.clockCase != nil {
+		if err := d.inspectClock(); err != nil {
+			_ = d.abort(err)
+		}
+	}
 	return d.dial
 }
 
-// activityKey is the key under which the connections of a case share dialer.activity.
-type activityKey struct{}
+// A caseState holds what the connections of one case have in common.
+type caseState struct {
+	began time.Time // when the first dialer was created
+	// activity is notified when a server has acted on any connection of the case, which may end a wait.
+	activity signal
+}
+
+type caseStateKey struct{}
 
 // A dialer holds what the connections of one process have in common.
 type dialer struct {
+	*caseState
 	server      Server
 	process     *simtest.Process
+	caller      casetest.Caller
 	processDone <-chan struct{}
 	testCase    *casetest.ProgramCase
-	// activity is notified when a server has acted on any connection of the case, which may end a wait.
-	activity *signal
+
+	admin         *postgresAdmin // nil unless the server comes from Postgres
+	clockDatabase string         // the database that has the virtual clock, if there is one
 }
 
 func (d *dialer) dial(ctx context.Context, network, address string) (net.Conn, error) {
@@ -87,7 +119,7 @@ func (d *dialer) dial(ctx context.Context, network, address string) (net.Conn, e
 			"A search repeats the program's writes hundreds of times. If that server holds no real data, set Server.AllowRemote", address))
 	}
 	var c *conn
-	err := call(ctx, d.process, "connect", func(context.Context) error {
+	err := callWith(ctx, d.caller, "connect", nil, func(context.Context, casetest.Fault) error {
 		raw, err := net.Dial(network, address)
 		if err != nil {
 			return err

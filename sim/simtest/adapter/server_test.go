@@ -3,6 +3,7 @@ package adapter
 import (
 	"bufio"
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"io"
@@ -156,6 +157,7 @@ func TestFailedRequest(t *testing.T) {
 			assert.Equal(t, want, s.count.Load())
 			_, err = c.Read(make([]byte, 1))
 			assert.ErrorIs(t, err, syscall.ECONNRESET)
+			assert.IsType(t, new(net.OpError), err)
 		})
 	}
 }
@@ -271,6 +273,10 @@ func TestDialerStopsSearch(t *testing.T) {
 		{"silence", silent, Server{}, []string{"ping"}, `silent for 20ms of real time after "request 1"`},
 		{"a hook's error", silent, Server{Waiting: failingHook}, []string{"ping"}, "no answer to ping"},
 		{"TLS", acceptsTLS, Server{}, []string{askForTLS}, "sslmode=disable"},
+		{"direct TLS", silent, Server{}, []string{"\x16\x03\x01...\x00\x0b\x0apostgresql"}, "sslmode=disable"},
+		{"TLS through a proxy", silent, Postgres(new(sql.DB)), []string{"\x16\x03\x01..."}, "sslmode=disable"},
+		{"TLS to another server", silent, Server{Waiting: failingHook}, []string{"\x16\x03\x01..."}, "no answer to"},
+		{"GSS", acceptsTLS, Server{}, []string{message("", "\x04\xd2\x16\x30")}, "sslmode=disable"},
 		{"LISTEN", silent, Server{}, []string{startup, message("Q", "LISTEN jobs\x00")}, "uses LISTEN"},
 		{"another address", unspecified, Server{}, nil, "set Server.AllowRemote"},
 		{"an allowed address", unspecified, Server{AllowRemote: true, Waiting: failingHook}, []string{"ping"}, "no answer to ping"},
@@ -283,7 +289,7 @@ func TestDialerStopsSearch(t *testing.T) {
 			var aborted error
 			runCase(t, "none", func(ctx context.Context, t testing.TB) {
 				abort := func(err error) { aborted = errors.Join(aborted, err) }
-				ctx = casetest.WithProgramCase(ctx, &casetest.ProgramCase{T: t, Abort: abort, Progress: func() {}})
+				ctx = casetest.WithProgramCase(ctx, &casetest.ProgramCase{T: t, Abort: abort, Remark: func(string) {}, Progress: func() {}})
 				conn, err := c.server.Dialer(ctx)(ctx, "tcp", c.address)
 				for _, b := range c.writes {
 					_, err = io.WriteString(conn, b)

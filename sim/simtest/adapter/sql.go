@@ -4,8 +4,10 @@ import (
 	"context"
 	"database/sql/driver"
 	"errors"
+	"strings"
 	"syscall"
 
+	"github.com/jobsim/jobsim/internal/casetest"
 	"github.com/jobsim/jobsim/sim/simtest"
 )
 
@@ -14,14 +16,18 @@ import (
 // see [Server.Dialer].
 //
 // Each connect, begin, commit, rollback and ping is a call, and so is each execution of a statement,
-// prepared or not. A query reads its first result set in full during its call. If the search makes a call
-// fail, or if the process ends, the connection is closed and its transaction is rolled back.
+// prepared or not. Reading rows is no call. If the search resets the connection, or if the process ends, the
+// connection is closed and its transaction is rolled back. The search also makes statements fail on a
+// connection that stays open, and makes result sets break off halfway.
+//
+// [database/sql.Conn.Raw] does not reach the connection of d.
 func Connector(ctx context.Context, d driver.Driver, dsn string) driver.Connector {
-	return &connector{process: simtest.ProcessOf(ctx), driver: d, dsn: dsn}
+	return &connector{process: simtest.ProcessOf(ctx), caller: casetest.CallerOf(ctx), driver: d, dsn: dsn}
 }
 
 type connector struct {
 	process *simtest.Process
+	caller  casetest.Caller
 	driver  driver.Driver
 	dsn     string
 }
@@ -29,7 +35,7 @@ type connector struct {
 func (c *connector) Driver() driver.Driver { return c.driver }
 
 func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
-	conn := &sqlConn{process: c.process, lock: make(chan struct{}, 1), statements: map[*sqlStmt]bool{}}
+	conn := &sqlConn{caller: c.caller, lock: make(chan struct{}, 1), statements: map[*sqlStmt]bool{}, rows: map[*sqlRows]bool{}}
 	err := conn.call(ctx, "connect", func(context.Context) error {
 		inner, err := c.driver.Open(c.dsn)
 		if err == nil {
@@ -41,18 +47,30 @@ func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
 		return nil, err
 	}
 	c.process.OnExit(func() { _ = conn.Close() })
-	return conn, nil
+	switch conn.inner.(type) {
+	case driver.ExecerContext, driver.QueryerContext:
+		return directConnWithoutRawAccess{conn}, nil
+	}
+	return connWithoutRawAccess{conn}, nil
 }
+
+// [database/sql.Conn.Raw] passes these types to the program, so their names explain a failed type assertion.
+// The direct connection can execute a statement without preparing it.
+type (
+	connWithoutRawAccess       struct{ *sqlConn }
+	directConnWithoutRawAccess struct{ *sqlConn }
+)
 
 // A sqlConn wraps a connection of the user's driver.
 type sqlConn struct {
-	process *simtest.Process
+	caller casetest.Caller
 	// lock guards the other fields, because the end of the process closes the connection at any time. It is a
 	// channel, so that virtual time can pass while the driver sleeps.
 	lock       chan struct{}
 	inner      driver.Conn
 	tx         driver.Tx // the open transaction, or nil
 	statements map[*sqlStmt]bool
+	rows       map[*sqlRows]bool
 	closed     bool
 }
 
@@ -66,22 +84,47 @@ func (c *sqlConn) use(f func() error) error {
 	return f()
 }
 
-// call makes a call whose effect uses the connection. It closes the connection if the call is made to fail.
+// errStatementFailed has SQLite's text for a failure that is worth a retry.
+var errStatementFailed = errors.New("database is locked (injected by jobsim)")
+
+// call makes a call that offers no faults.
 func (c *sqlConn) call(ctx context.Context, name string, effect func(context.Context) error) error {
-	err := call(ctx, c.process, name, func(ctx context.Context) error {
+	return c.closeIfReset(callWith(ctx, c.caller, name, nil, func(ctx context.Context, _ casetest.Fault) error {
 		return c.use(func() error { return effect(ctx) })
+	}))
+}
+
+// callStatement makes the call for a statement. It adds [casetest.SQLError] to the offered faults, except for
+// a rollback, whose error a correct program may ignore.
+func (c *sqlConn) callStatement(ctx context.Context, query string, offered []casetest.Fault, effect func(context.Context, casetest.Fault) error) error {
+	name := statementName(query)
+	if !strings.HasPrefix(name, "rollback") {
+		offered = append(offered, casetest.SQLError)
+	}
+	return callWith(ctx, c.caller, name, offered, func(ctx context.Context, fault casetest.Fault) error {
+		if fault == casetest.SQLError {
+			return errStatementFailed
+		}
+		return c.use(func() error { return effect(ctx, fault) })
 	})
+}
+
+// closeIfReset closes the connection if err is a reset. It returns err.
+func (c *sqlConn) closeIfReset(err error) error {
 	if errors.Is(err, syscall.ECONNRESET) {
 		_ = c.Close()
 	}
 	return err
 }
 
-// Close also ends the transaction and the statements, because SQLite keeps its locks while they are open.
+// Close also ends the rows, the statements and the transaction, because SQLite keeps its locks while they are open.
 func (c *sqlConn) Close() error {
 	var err error
 	_ = c.use(func() error {
 		c.closed = true
+		for r := range c.rows {
+			_ = r.inner.Close()
+		}
 		for s := range c.statements {
 			_ = s.inner.Close()
 		}
@@ -130,7 +173,7 @@ func (c *sqlConn) Ping(ctx context.Context) error {
 	})
 }
 
-func (c *sqlConn) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
+func (c directConnWithoutRawAccess) ExecContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Result, error) {
 	inner, ok := c.inner.(driver.ExecerContext)
 	if !ok {
 		return nil, driver.ErrSkip // database/sql then prepares a statement
@@ -138,7 +181,7 @@ func (c *sqlConn) ExecContext(ctx context.Context, query string, args []driver.N
 	return c.exec(ctx, query, func(ctx context.Context) (driver.Result, error) { return inner.ExecContext(ctx, query, args) })
 }
 
-func (c *sqlConn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
+func (c directConnWithoutRawAccess) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
 	inner, ok := c.inner.(driver.QueryerContext)
 	if !ok {
 		return nil, driver.ErrSkip
@@ -149,12 +192,12 @@ func (c *sqlConn) QueryContext(ctx context.Context, query string, args []driver.
 // exec makes the call for a statement that returns no rows.
 func (c *sqlConn) exec(ctx context.Context, query string, run func(context.Context) (driver.Result, error)) (driver.Result, error) {
 	var result driver.Result
-	err := c.call(ctx, statementName(query), func(ctx context.Context) (err error) {
+	err := c.callStatement(ctx, query, nil, func(ctx context.Context, _ casetest.Fault) (err error) {
 		result, err = run(ctx)
 		return err
 	})
 	if err != nil {
-		return nil, err
+		return nil, c.closeIfReset(err)
 	}
 	return result, nil
 }
@@ -162,15 +205,29 @@ func (c *sqlConn) exec(ctx context.Context, query string, run func(context.Conte
 // query makes the call for a statement that returns rows.
 func (c *sqlConn) query(ctx context.Context, query string, run func(context.Context) (driver.Rows, error)) (driver.Rows, error) {
 	var rows driver.Rows
-	err := c.call(ctx, statementName(query), func(ctx context.Context) error {
+	err := c.callStatement(ctx, query, []casetest.Fault{casetest.CutReply}, func(ctx context.Context, fault casetest.Fault) error {
 		inner, err := run(ctx)
-		if err == nil {
-			rows = readRows(inner)
+		if err != nil {
+			return err
 		}
-		return err
+		whole := &sqlRows{conn: c, inner: inner, columns: inner.Columns()}
+		c.rows[whole] = true
+		rows = whole
+		if fault == casetest.CutReply {
+			rows = &cutRows{sqlRows: whole}
+		}
+		return nil
 	})
+	if err == nil {
+		err = ctx.Err() // a timeout may have expired during a stall
+	}
 	if err != nil {
-		return nil, err
+		if rows != nil {
+			// Only the reply is lost. A driver such as SQLite's executes a statement when its rows are read.
+			readRows(rows)
+			_ = rows.Close()
+		}
+		return nil, c.closeIfReset(err)
 	}
 	return rows, nil
 }
@@ -250,6 +307,13 @@ type sqlStmt struct {
 
 func (s *sqlStmt) NumInput() int { return s.inputs }
 
+func (s *sqlStmt) CheckNamedValue(v *driver.NamedValue) error {
+	if checker, ok := s.inner.(driver.NamedValueChecker); ok {
+		return checker.CheckNamedValue(v)
+	}
+	return s.conn.CheckNamedValue(v)
+}
+
 func (s *sqlStmt) Close() error {
 	return s.conn.use(func() error {
 		delete(s.conn.statements, s)
@@ -263,7 +327,7 @@ func (s *sqlStmt) ExecContext(ctx context.Context, args []driver.NamedValue) (dr
 			return inner.ExecContext(ctx, args)
 		}
 		//lint:ignore SA1019 The driver has no other method.
-		return s.inner.Exec(valuesOf(args))
+		return withoutNames(s.inner.Exec, args)
 	})
 }
 
@@ -273,7 +337,7 @@ func (s *sqlStmt) QueryContext(ctx context.Context, args []driver.NamedValue) (d
 			return inner.QueryContext(ctx, args)
 		}
 		//lint:ignore SA1019 The driver has no other method.
-		return s.inner.Query(valuesOf(args))
+		return withoutNames(s.inner.Query, args)
 	})
 }
 
@@ -281,11 +345,14 @@ func (s *sqlStmt) QueryContext(ctx context.Context, args []driver.NamedValue) (d
 func (s *sqlStmt) Exec([]driver.Value) (driver.Result, error) { return nil, errors.ErrUnsupported }
 func (s *sqlStmt) Query([]driver.Value) (driver.Rows, error)  { return nil, errors.ErrUnsupported }
 
-// valuesOf returns the arguments without their names.
-func valuesOf(args []driver.NamedValue) []driver.Value {
+// withoutNames passes the arguments to a method that does not support named parameters.
+func withoutNames[T any](method func([]driver.Value) (T, error), args []driver.NamedValue) (result T, err error) {
 	values := make([]driver.Value, len(args))
 	for i, arg := range args {
+		if arg.Name != "" {
+			return result, errors.New("the driver does not support named parameters")
+		}
 		values[i] = arg.Value
 	}
-	return values
+	return method(values)
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -140,7 +141,7 @@ func TestConnectorFindsPartialSeed(t *testing.T) {
 		{"prepared in a transaction", false, true, true, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			simtest.ExploreProgram(t, search(c.wantFailure, "oom", "error", "lost-reply"), func(t testing.TB) simtest.Program {
+			simtest.ExploreProgram(t, search(c.wantFailure, "oom", "error", "lost-reply", "cut-reply", "sql-error"), func(t testing.TB) simtest.Program {
 				d := &counterDriver{direct: c.direct}
 				main := func(ctx context.Context) error {
 					db := sql.OpenDB(Connector(ctx, d, ""))
@@ -191,4 +192,55 @@ func TestQueryTakesEffectInItsCall(t *testing.T) {
 		require.NoError(t, rows.Scan(&n))
 		assert.Equal(t, 1, n)
 	})
+}
+
+func TestStalledQueryTakesEffectAfterItsTimeout(t *testing.T) {
+	runCase(t, "stall@step2", func(ctx context.Context, t testing.TB) {
+		d := &counterDriver{direct: true}
+		db := sql.OpenDB(Connector(ctx, d, ""))
+		defer db.Close()
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		defer cancel()
+		assert.ErrorIs(t, db.QueryRowContext(ctx, "insert into t returning n").Scan(new(int)), context.DeadlineExceeded)
+		assert.EqualValues(t, 1, d.rows.Load())
+	})
+}
+
+// After a reset, the commit fails too. Only a connection that stays open shows the ignored error.
+func TestConnectorFindsIgnoredStatementError(t *testing.T) {
+	exec := func(tx *sql.Tx, query string) error { _, err := tx.Exec(query); return err }
+	query := func(tx *sql.Tx, query string) error { return tx.QueryRow(query).Scan(new(int)) }
+	for _, c := range []struct {
+		run         func(*sql.Tx, string) error
+		statement   string
+		checksError bool
+		wantFailure string
+	}{
+		{exec, "insert into t", false, `insert t \(SQL ERROR\), commit`},
+		{query, "insert into t", false, `insert t \(SQL ERROR\), commit`},
+		{exec, "insert into t", true, ""},
+		{exec, "rollback to s", false, ""},
+	} {
+		simtest.ExploreProgram(t, search(c.wantFailure), func(t testing.TB) simtest.Program {
+			main := func(ctx context.Context) error {
+				d := new(counterDriver)
+				db := sql.OpenDB(Connector(ctx, d, ""))
+				defer db.Close()
+				tx, err := db.Begin()
+				if err != nil {
+					return err
+				}
+				defer tx.Rollback()
+				failure := c.run(tx, c.statement)
+				if failure != nil && c.checksError {
+					return failure
+				}
+				if err = tx.Commit(); err == nil && d.rows.Load() == 0 {
+					assert.NoError(t, failure)
+				}
+				return err
+			}
+			return simtest.Program{Main: main, Check: func(r sim.Result) { assert.Equal(t, job.Complete, r.Status) }}
+		})
+	}
 }

@@ -5,66 +5,121 @@ import (
 	"database/sql/driver"
 	"io"
 	"reflect"
+
+	"github.com/jobsim/jobsim/internal/casetest"
 )
 
-// bufferedRows holds the result of a query. A driver such as SQLite's executes a statement only while its
-// rows are read, so reading them all at once puts the whole effect inside the call.
-type bufferedRows struct {
-	names     []string
-	typeNames []string
-	scanTypes []reflect.Type
-	rows      [][]driver.Value
-	err       error // follows the last row
+// sqlRows wraps the rows of the user's driver, so that nothing uses them after their connection was closed.
+type sqlRows struct {
+	conn    *sqlConn
+	inner   driver.Rows
+	columns []string // the latest result of Columns
 }
 
-// readRows reads and closes the rows.
-func readRows(inner driver.Rows) *bufferedRows {
-	r := &bufferedRows{names: inner.Columns()}
-	for i := range r.names {
-		typeName, scanType := "", reflect.TypeFor[any]()
-		if typed, ok := inner.(driver.RowsColumnTypeDatabaseTypeName); ok {
-			typeName = typed.ColumnTypeDatabaseTypeName(i)
+// withRows calls f if the connection is open and the driver's rows implement T.
+func withRows[T driver.Rows](r *sqlRows, f func(T)) {
+	_ = r.conn.use(func() error {
+		if inner, ok := r.inner.(T); ok {
+			f(inner)
 		}
-		if typed, ok := inner.(driver.RowsColumnTypeScanType); ok {
-			scanType = typed.ColumnTypeScanType(i)
-		}
-		r.typeNames, r.scanTypes = append(r.typeNames, typeName), append(r.scanTypes, scanType)
+		return nil
+	})
+}
+
+func (r *sqlRows) Next(dest []driver.Value) error {
+	return r.conn.use(func() error { return r.inner.Next(dest) })
+}
+
+func (r *sqlRows) Close() error {
+	return r.conn.use(func() error {
+		delete(r.conn.rows, r)
+		return r.inner.Close()
+	})
+}
+
+func (r *sqlRows) HasNextResultSet() (has bool) {
+	withRows(r, func(inner driver.RowsNextResultSet) { has = inner.HasNextResultSet() })
+	return has
+}
+
+func (r *sqlRows) NextResultSet() error {
+	if inner, ok := r.inner.(driver.RowsNextResultSet); ok {
+		return r.conn.use(inner.NextResultSet)
 	}
+	return io.EOF
+}
+
+func (r *sqlRows) Columns() []string {
+	withRows(r, func(inner driver.Rows) { r.columns = inner.Columns() })
+	return r.columns
+}
+
+func (r *sqlRows) ColumnTypeScanType(i int) reflect.Type {
+	scanType := reflect.TypeFor[any]()
+	withRows(r, func(inner driver.RowsColumnTypeScanType) { scanType = inner.ColumnTypeScanType(i) })
+	return scanType
+}
+
+func (r *sqlRows) ColumnTypeDatabaseTypeName(i int) (name string) {
+	withRows(r, func(inner driver.RowsColumnTypeDatabaseTypeName) { name = inner.ColumnTypeDatabaseTypeName(i) })
+	return name
+}
+
+func (r *sqlRows) ColumnTypeLength(i int) (length int64, ok bool) {
+	withRows(r, func(inner driver.RowsColumnTypeLength) { length, ok = inner.ColumnTypeLength(i) })
+	return length, ok
+}
+
+func (r *sqlRows) ColumnTypeNullable(i int) (nullable, ok bool) {
+	withRows(r, func(inner driver.RowsColumnTypeNullable) { nullable, ok = inner.ColumnTypeNullable(i) })
+	return nullable, ok
+}
+
+func (r *sqlRows) ColumnTypePrecisionScale(i int) (precision, scale int64, ok bool) {
+	withRows(r, func(inner driver.RowsColumnTypePrecisionScale) {
+		precision, scale, ok = inner.ColumnTypePrecisionScale(i)
+	})
+	return precision, scale, ok
+}
+
+// cutRows returns the first half of a result set, rounded down, and then resets the connection.
+type cutRows struct {
+	*sqlRows
+	hasRead bool
+	left    [][]driver.Value
+}
+
+func (r *cutRows) Next(dest []driver.Value) error {
+	if !r.hasRead {
+		all := readRows(r.sqlRows)
+		r.left, r.hasRead = all[:len(all)/2], true
+	}
+	if len(r.left) == 0 {
+		return r.Close()
+	}
+	copy(dest, r.left[0])
+	r.left = r.left[1:]
+	return nil
+}
+
+// Close fails too, as it does in a driver that has to skip the remaining rows.
+func (r *cutRows) Close() error {
+	_ = r.conn.Close()
+	return casetest.ErrReset
+}
+
+// readRows returns the rows up to the end of the result set, or up to an error.
+func readRows(rows driver.Rows) (all [][]driver.Value) {
 	for {
-		row := make([]driver.Value, len(r.names))
-		if r.err = inner.Next(row); r.err != nil {
-			break
+		row := make([]driver.Value, len(rows.Columns()))
+		if rows.Next(row) != nil {
+			return all
 		}
 		for i, value := range row {
 			if b, ok := value.([]byte); ok { // the driver may reuse its buffer
 				row[i] = bytes.Clone(b)
 			}
 		}
-		r.rows = append(r.rows, row)
+		all = append(all, row)
 	}
-	if err := inner.Close(); err != nil && r.err == io.EOF {
-		r.err = err
-	}
-	return r
-}
-
-func (r *bufferedRows) Columns() []string                       { return r.names }
-func (r *bufferedRows) ColumnTypeDatabaseTypeName(i int) string { return r.typeNames[i] }
-func (r *bufferedRows) ColumnTypeScanType(i int) reflect.Type   { return r.scanTypes[i] }
-
-// Close returns the error that follows the last row, as a driver for a real server does.
-func (r *bufferedRows) Close() error {
-	if r.err == io.EOF {
-		return nil
-	}
-	return r.err
-}
-
-func (r *bufferedRows) Next(dest []driver.Value) error {
-	if len(r.rows) == 0 {
-		return r.err
-	}
-	copy(dest, r.rows[0])
-	r.rows = r.rows[1:]
-	return nil
 }

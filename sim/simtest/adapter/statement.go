@@ -101,10 +101,18 @@ const (
 
 func isName(word string) bool { return word != parentheses && word != other }
 
-const identifier = "(?:[\\pL_][\\pL\\d_$]*|\"[^\"]*\"|`[^`]*`)"
+// letter is the inside of a character class. Databases treat every character outside ASCII as a letter.
+const (
+	letter     = `A-Za-z_[:^ascii:]`
+	identifier = `(?:[` + letter + `][` + letter + `\d$]*|"[^"]*"|` + "`[^`]*`)"
+)
+
+// dialectText matches text that only some dialects take as a comment or as quoted: a # other than the JSON
+// operator #>, an escaped double quote, and a name in brackets that has an apostrophe.
+var dialectText = regexp.MustCompile(`^(#[^>]|"[^"]*\\"|\[[^\]']*'[^\]']*\])`)
 
 // sqlToken matches one token. Its groups are spaces or a comment, a name, and the start of a literal.
-var sqlToken = regexp.MustCompile(`^(?s:(\s+|--[^\n]*|/\*.*?\*/)|(` + identifier + `(?:\.` + identifier + `)*)|('|\$[\pL\d_]*\$)|[$:@]?\w+|.)`)
+var sqlToken = regexp.MustCompile(`^(?s:(\s+|--[^\n]*|/\*.*?\*/)|(` + identifier + `(?:\.` + identifier + `)*)|('|\$[` + letter + `\d]*\$)|[$:@]?\w+|.)`)
 
 // outerWords splits sql into statements, and each statement into its words outside parentheses, in lower
 // case. It stops where it cannot be sure what belongs to a literal or a comment.
@@ -113,6 +121,10 @@ func outerWords(sql string) [][]string {
 	var words []string
 	depth := 0
 	for sql != "" {
+		if dialectText.MatchString(sql) {
+			words = append(words, other)
+			break
+		}
 		match := sqlToken.FindStringSubmatch(sql)
 		token, space, name, quote := match[0], match[1], match[2], match[3]
 		sql = sql[len(token):]

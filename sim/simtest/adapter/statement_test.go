@@ -1,6 +1,7 @@
 package adapter
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -16,6 +17,15 @@ func TestStatementName(t *testing.T) {
 		{"select 'from secret', 'it''s from secret', $$ from secret $$, $x$ $$ from secret $x$ from t", "select t"},
 		{`select 'it\'s from secret' from t`, "select"},
 		{"select /* a /* b */ from secret */ 1", "select"},
+		{"select 1 # it's\n, 'a; secret'", "select"},
+		{"# secret\nselect 1", "statement"},
+		{"select x #>> '{a}', array['a', 'b'] from t", "select t"},
+		{"select $€$a; secret $€$ from t", "select t"},
+		{`select "a\"; secret"`, "select"},
+		{"select [it's], 'a; secret'", "select"},
+		{"select 1 -- it's\n, 'a; secret'", "select"},
+		{`select E'a\'; secret'`, "select"},
+		{"select * from bücher", "select bücher"},
 		{"select pg_advisory_lock(42)", "select pg_advisory_lock"},
 		{"select count(*) from t", "select t"},
 		{"select 42", "select"},
@@ -37,5 +47,23 @@ func TestStatementName(t *testing.T) {
 		{" -- nothing", "empty statement"},
 	} {
 		assert.Equal(t, c.want, statementName(c.sql), c.sql)
+	}
+}
+
+func TestStatementNameKnowsKeywords(t *testing.T) {
+	for _, c := range []struct{ sql, want, keywords string }{
+		{"with a as (select 1) KEYWORD", "KEYWORD", "select insert update delete merge"},
+		{"KEYWORD t", "KEYWORD t", "update truncate lock copy call"},
+		{"KEYWORD into t", "KEYWORD t", "insert replace merge"},
+		{"KEYWORD table t", "KEYWORD table t", "create alter drop"},
+		{"create or replace temp KEYWORD t", "create KEYWORD t", "table index view schema sequence type function trigger extension"},
+		{"create KEYWORD type password 'secret'", "create", "user role"},
+		{"update or KEYWORD t", "update t", "ignore replace abort fail rollback"},
+		{"create index KEYWORD t", "create index t", "on concurrently"},
+	} {
+		for keyword := range strings.FieldsSeq(c.keywords) {
+			fill := strings.NewReplacer("KEYWORD", keyword).Replace
+			assert.Equal(t, fill(c.want), statementName(fill(c.sql)))
+		}
 	}
 }

@@ -1,0 +1,91 @@
+package adapter
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// A clockUse says how some SQL uses PostgreSQL's clock.
+type clockUse struct {
+	reads    bool
+	bypasses bool // it would not get the virtual clock, or sets a search_path without it
+}
+
+func (u *clockUse) add(other clockUse) {
+	u.reads = u.reads || other.reads
+	u.bypasses = u.bypasses || other.bypasses
+}
+
+const replacedFunctions = `(?:now|transaction_timestamp|clock_timestamp)`
+
+// clockToken has a group for the functions that PostgresWithClock replaces, and a group for other ways to read
+// the clock. It matches comments and quoted text to skip them, except for dollar quotes, which usually hold code.
+var clockToken = regexp.MustCompile(`(\b` + replacedFunctions + `\s*\()|` +
+	`(\b(?:pg_catalog\.` + replacedFunctions + `|statement_timestamp|timeofday)\s*\(|` +
+	`\b(?:current_timestamp|current_time|current_date|localtimestamp|localtime)\b|'now'::)|` +
+	`--.*|(?s:/\*.*?\*/)|'[^']*'|"[^"]*"`)
+
+// searchPathChange matches SET, set_config and the parameters of a startup message.
+var searchPathChange = regexp.MustCompile(`search_path(\s*=|\s+to\b|'\s*,|\x00)[^;\x00]*`)
+
+func clockUseOf(sql string) (use clockUse) {
+	sql = strings.ToLower(sql)
+	for _, match := range clockToken.FindAllStringSubmatch(sql, -1) {
+		use.add(clockUse{reads: match[1] != "" || match[2] != "", bypasses: match[2] != ""})
+	}
+	for _, change := range searchPathChange.FindAllString(sql, -1) {
+		use.add(clockUse{bypasses: !strings.Contains(change, "jobsim")})
+	}
+	return use
+}
+
+// These remarks say that a verdict may rest on a server's real clock.
+const (
+	clockStoodStill = "The server's clock stood still while virtual time passed. If the program relies on that clock, " +
+		"as for keys that expire, this result may be wrong. Set the clock or age the keys in Server.BeforeRequest."
+	postgresStoodStill = "The program's SQL reads the server's clock, which stood still while virtual time passed. " +
+		"If the program relies on that clock, as for a lease, this result may be wrong. adapter.PostgresWithClock makes now() show virtual time."
+	clockBypassed = "Some SQL may read the server's real clock, which stood still, so this result may be wrong. adapter.PostgresWithClock " +
+		"does not reach keywords such as current_timestamp, column defaults from before its first call, another database, " +
+		`or a search_path that does not end with "jobsim, pg_catalog".`
+)
+
+// followClock sets the server's clock if it is virtual, and tells the report if the program may rely on a real clock.
+func (c *conn) followClock() {
+	if c.testCase.T.Context().Err() != nil { // the case has ended
+		return
+	}
+	if c.server.clockCase != nil {
+		if err := c.admin.showVirtualTime(); err != nil {
+			_ = c.abort(fmt.Errorf("adapter.PostgresWithClock cannot set the clock in its schema jobsim: %w", err))
+		}
+	}
+	if remark := c.clockRemark(); remark != "" {
+		c.testCase.Remark(remark)
+	}
+}
+
+// clockRemark returns the remark that the requests so far call for, or "" if there is none.
+func (c *conn) clockRemark() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	// BeforeRequest is assumed to set the clock.
+	stoodStill := time.Now().After(c.began) && c.server.BeforeRequest == nil
+	switch {
+	case c.postgres == nil:
+		if stoodStill && c.requests > 0 {
+			return clockStoodStill
+		}
+	case !c.postgres.clockUse.reads:
+	case c.server.clockCase != nil:
+		isOtherDatabase := c.postgres.database != "" && c.postgres.database != c.clockDatabase
+		if c.postgres.clockUse.bypasses || isOtherDatabase {
+			return clockBypassed
+		}
+	case stoodStill:
+		return postgresStoodStill
+	}
+	return ""
+}
