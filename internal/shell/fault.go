@@ -33,6 +33,8 @@ var (
 	// takesSymbolArgument matches a word after which such a symbol may be data.
 	shellOperator       = regexp.MustCompile(`^((&&|\|\|) |[12&]?>>?(/|&[12] )|([12&]?>>?|<|\|) [A-Za-z/.$]\S)`)
 	takesSymbolArgument = regexp.MustCompile(`^(-[dFste]|--\S*(sep|delim)\S*|(\S*/)?(tr|e?grep))$`)
+	// nestedSubshell matches a "((" that does not end with "))". Bash reads it as "( (", and not as arithmetic.
+	nestedSubshell = regexp.MustCompile(`\(\((([^()]|\([^()]*\))*\)[^)])`)
 	// exitBeforeLastLine matches a line after which a shell reads no more.
 	exitBeforeLastLine = regexp.MustCompile(`(?m)^(exit\b|exec [^\d<>&]).*\n.*\S`)
 )
@@ -148,6 +150,9 @@ func shellFault(c *pod.Container, words []string, programIndex int) Fault {
 // reads.
 func scriptFault(c *pod.Container, words []string, scriptIndex int) Fault {
 	script := words[scriptIndex]
+	if strings.HasSuffix(words[indexProgram(words)], "bash") {
+		script = nestedSubshell.ReplaceAllString(script, "( ($1")
+	}
 	hasUnknownText := hasUnresolvedReference(script, c)
 	if where, isCertain := syntaxError(script); where != "" {
 		return Fault{

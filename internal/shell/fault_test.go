@@ -106,6 +106,8 @@ func TestScriptsWithSyntaxErrors(t *testing.T) {
 		{"a template", sh("echo {{ .A }} 'a"), noFault},
 		{"valid only in bash", sh("a=(1 2)"), noFault},
 		{"valid only in a POSIX shell", sh("let"), noFault},
+		{"a subshell in a substitution", command("bash", "-c", "n=$((echo a b) | wc -w); echo $((n*(n+1)))"), noFault},
+		{"a subshell in a subshell", command("/bin/bash", "-c", "a=(1); ((cd $(pwd); ls -l) || echo none)"), noFault},
 		{"in an expansion that a shell reads only when it runs", sh("a=(1); echo $((1 +))"), noFault},
 		{"a known value closes the quote", withEnv(sh("echo 'a$(Q)"), pod.EnvVar{Name: "Q", Value: "'"}), noFault},
 		{"an unknown value may close it", withEnv(sh("echo 'a$(S)"), secret), unclosed(1)},

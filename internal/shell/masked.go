@@ -15,10 +15,9 @@ import (
 var dumpPrograms = []string{"pg_dump", "pg_dumpall", "mysqldump", "mariadb-dump", "mongodump"}
 
 // MaskOf returns the first place where a container's script hides the failure of its work, or the
-// zero Fault if there is none. It finds two patterns. The first is a database dump that is piped
-// into another command without pipefail. The second is a final "|| true" in a script that cannot
-// fail earlier. The second counts only if isMain is true, because the work of an init container is
-// often optional.
+// zero Fault if there is none. It finds a database dump that is piped into another command without
+// pipefail. If isMain is true, it also finds a final "|| true" or "echo done" in a script that cannot
+// fail earlier. The work of an init container is often optional.
 func MaskOf(c *pod.Container, isMain bool) Fault {
 	words := slices.Concat(c.Command, c.Args)
 	programIndex := indexProgram(words)
@@ -45,6 +44,16 @@ func MaskOf(c *pod.Container, isMain bool) Fault {
 	}
 	if !isMain {
 		return Fault{}
+	}
+	inheritsOptions := slices.ContainsFunc(c.Env, func(v pod.EnvVar) bool { return v.Name == "SHELLOPTS" })
+	if work := sh.uncheckedWork(file); work != nil && !inheritsOptions {
+		return Fault{
+			Word: scriptIndex,
+			Problem: "the container succeeds even if its work fails, so the Job never retries or reports it; " +
+				`add "|| exit" to each command that must succeed or, if the later commands must still run, save its exit code and exit with it`,
+			Evidence: fmt.Sprintf("without set -e, the script goes on if %.60q fails, and has the exit code of %.60q",
+				sh.source(work.Cmd), sh.source(file.Stmts[len(file.Stmts)-1].Cmd)),
+		}
 	}
 	work := ignoredAtEnd(file)
 	if work == nil || mayFailBeforeLastStatement(file, sh.hasOption(errexit)) {
@@ -137,9 +146,14 @@ func isErrexit(option string) bool {
 }
 
 // usesCommand reports whether the script contains a command with one of the names, at any depth.
-func usesCommand(file *syntax.File, names ...string) bool {
-	for n := range syntax.Preorder(file) {
-		if s, ok := n.(*syntax.Stmt); ok && slices.Contains(names, programOf(s)) {
+func usesCommand(script syntax.Node, names ...string) bool {
+	return hasStatement(script, func(s *syntax.Stmt) bool { return slices.Contains(names, programOf(s)) })
+}
+
+// hasStatement reports whether a statement of the script, at any depth, satisfies the predicate.
+func hasStatement(script syntax.Node, predicate func(*syntax.Stmt) bool) bool {
+	for n := range syntax.Preorder(script) {
+		if s, ok := n.(*syntax.Stmt); ok && predicate(s) {
 			return true
 		}
 	}

@@ -22,6 +22,8 @@ func TestPipedDumps(t *testing.T) {
 	for _, c := range []faultCase{
 		{"pg_dump", sh("pg_dump db | gzip"), piped(2, "pg_dump")},
 		{"a path and a longer pipeline", sh("ls | wc; /usr/bin/mysqldump db | gzip | upload"), piped(2, "mysqldump")},
+		{"pg_dumpall", sh("pg_dumpall | gzip"), piped(2, "pg_dumpall")},
+		{"mariadb-dump", sh("mariadb-dump | gzip"), piped(2, "mariadb-dump")},
 		{"after a launcher", command("tini", "--", "bash", "-ec", "mongodump | gzip", "name"), piped(4, "mongodump")},
 		{"a dump to a file", sh("pg_dump db >f && gzip f"), noFault},
 		{"a dump at the end of a pipeline", sh("echo secret | pg_dump db"), noFault},

@@ -9,6 +9,7 @@ import (
 	"github.com/jobsim/jobsim/internal/annotation"
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/text/near"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/lint"
@@ -52,7 +53,11 @@ func AcceptedBy(o jobsim.Object) ([]Kind, error) {
 	for _, annotations := range firstrun.Annotations(o) {
 		for _, name := range annotation.SplitList(annotations[annotation.Accept]) {
 			if !slices.Contains(supported, Kind(name)) {
-				return nil, fmt.Errorf("annotation %s: Unsupported value: %q: supported values: %s", annotation.Accept, name, Names(supported))
+				hint := "supported values: " + Names(supported)
+				if meant := near.Word(name, annotation.SplitList(Names(supported))); meant != "" {
+					hint = "did you mean " + meant + "?"
+				}
+				return nil, fmt.Errorf("annotation %s: Unsupported value: %q: %s", annotation.Accept, name, hint)
 			}
 			accepted = append(accepted, Kind(name))
 		}

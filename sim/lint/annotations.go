@@ -186,26 +186,31 @@ func (s *subject) misplacedAnnotations() ([]Finding, error) {
 	for _, key := range podAnnotations {
 		isIstioLabel := key == mesh.IstioInject && template.Labels[key] != "" // the other tools read no label
 		isOnPods := template.Annotations[key] != "" || isIstioLabel
-		path, value := s.findAnnotation(key)
+		noun, path, value := s.findOutsidePods(key)
 		if isOnPods || value == "" {
 			continue
 		}
 		findings = append(findings, Finding{
 			Field:      path,
-			Message:    "this annotation has no effect here; " + s.moveAdvice(key, value),
-			Arithmetic: fmt.Sprintf("%s is read from pods, and pods do not inherit the annotations of a %s", key, s.kind),
+			Message:    "this " + noun + " has no effect here; " + s.moveAdvice(key, value),
+			Arithmetic: fmt.Sprintf("%s is read from pods, and pods do not inherit the %ss of a %s", key, noun, s.kind),
 		})
 	}
 	return findings, nil
 }
 
-// findAnnotation returns the path and value of an annotation of the subject or, for a CronJob, of its
-// Job template. The value is "" if neither has the annotation.
-func (s *subject) findAnnotation(key string) (path, value string) {
-	if value := s.meta.Annotations[key]; value != "" {
-		return annotationField("", key), value
+// findOutsidePods returns the path and value of an annotation of the subject or, for a CronJob, of its
+// Job template. For Istio it also finds a label, and noun says which it has found. The value is "" if there is none.
+func (s *subject) findOutsidePods(key string) (noun, path, value string) {
+	switch {
+	case s.meta.Annotations[key] != "":
+		return "annotation", annotationField("", key), s.meta.Annotations[key]
+	case s.job.Annotations[key] != "" || key != mesh.IstioInject:
+		return "annotation", annotationField(s.jobPathPrefix, key), s.job.Annotations[key]
+	case s.meta.Labels[key] != "":
+		return "label", "metadata.labels[" + key + "]", s.meta.Labels[key]
 	}
-	return annotationField(s.jobPathPrefix, key), s.job.Annotations[key]
+	return "label", s.jobPathPrefix + "metadata.labels[" + key + "]", s.job.Labels[key]
 }
 
 // moveAdvice says where a misplaced annotation belongs. If the move turns an injector on, it also says

@@ -59,6 +59,18 @@ var checks = []check{
 	{rule: MissingKey, severity: Note, find: (*subject).missingKeys, needsBuiltInController: true},
 	{rule: NotExecutable, severity: Note, find: perContainer((*subject).notExecutable)},
 	{rule: SuspendedTemplate, severity: Note, find: oneFinding((*subject).suspendedTemplate), needsBuiltInController: true},
+	{rule: InvalidImage, severity: Note, find: perContainer((*subject).invalidImage)},
+	{rule: MissingPullSecret, severity: Note, find: oneFinding((*subject).missingPullSecret)},
+}
+
+// rulesByWeakness maps a name in the annotation jobsim.dev/accept to the rules that report the same harm.
+// A name such as tightDeadline accepts only the loss of a delayed run, so it silences no rule about every run.
+var rulesByWeakness = map[string][]Rule{
+	"neverCompletes":  {NeverExits, NeverFires, ReplaceStarves, DeadlineTooShort},
+	"blocksLaterRuns": {ForbidNoDeadline},
+	"blocksDrain":     {BudgetSelectsJob},
+	"skipsRuns":       {ForbidStarves},
+	"losesLogs":       {LogsVanish, TTLTooShort, NoFailedHistory},
 }
 
 // check applies the lint rules to the subject, and returns their findings. If selected is not
@@ -67,7 +79,7 @@ var checks = []check{
 func (s *subject) check(selected []Rule) ([]Finding, error) {
 	var findings []Finding
 	for _, c := range checks {
-		isSelected := len(selected) == 0 || slices.Contains(selected, c.rule)
+		isSelected := len(selected) == 0 && !slices.Contains(s.accepted, c.rule) || slices.Contains(selected, c.rule)
 		if !isSelected || s.skips(c, findings) {
 			continue
 		}

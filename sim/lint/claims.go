@@ -3,12 +3,12 @@ package lint
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/input/inventory"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/missing"
@@ -41,7 +41,7 @@ func (s *subject) sharedClaim() *Finding {
 			if claim == nil {
 				continue
 			}
-			if message := s.describeSharing(claim, o); message != "" {
+			if message := s.describeSharing(name, claim, o); message != "" {
 				return &Finding{
 					Field:      v.path + ".persistentVolumeClaim.claimName",
 					Message:    message,
@@ -77,13 +77,13 @@ func claimOfWorkload(o *inventory.Object, name string, deployed []*inventory.Obj
 
 // describeSharing returns the message about a claim that the Job shares with a workload, or "" if
 // both can use the claim.
-func (s *subject) describeSharing(claim *inventory.Claim, workload *inventory.Object) string {
+func (s *subject) describeSharing(name string, claim *inventory.Claim, workload *inventory.Object) string {
 	if slices.Equal(claim.AccessModes, []string{"ReadWriteOncePod"}) {
 		return "the Job's pod stays Pending while the workload's pod has the volume; use a ReadWriteMany volume, " +
 			"or a ReadWriteOnce volume and a required podAffinity to the workload's pod"
 	}
 	isAttachedOnce := slices.Equal(claim.AccessModes, []string{"ReadWriteOnce"}) && !unattachedStorage.MatchString(claim.StorageClassName)
-	if !isAttachedOnce || s.staysOnNodeOf(workload.Pods) {
+	if !isAttachedOnce || s.staysOnNodeOf(workload, name) {
 		return ""
 	}
 	return "if the Job's pod lands on another node than the workload's pod, it cannot attach the volume and waits with a Multi-Attach error; " +
@@ -91,27 +91,32 @@ func (s *subject) describeSharing(claim *inventory.Claim, workload *inventory.Ob
 		"; the Job then starts only while that pod exists"
 }
 
-// staysOnNodeOf reports whether the Job's pods can run only on a node that has one of the workload's pods.
-func (s *subject) staysOnNodeOf(workload *inventory.Pods) bool {
+// staysOnNodeOf reports whether the Job's pods can run only on a node that has the workload's pod with the claim.
+func (s *subject) staysOnNodeOf(workload *inventory.Object, claimName string) bool {
 	spec := &s.job.Spec.Template.Spec
-	if node := onlyNode(spec); node != "" && node == onlyNode(workload.Placement) {
+	if node := onlyNode(spec); node != "" && node == onlyNode(workload.Pods.Placement) {
 		return true
 	}
 	if spec.Affinity == nil || spec.Affinity.PodAffinity == nil {
 		return false
 	}
 	return slices.ContainsFunc(spec.Affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution, func(term pod.PodAffinityTerm) bool {
-		return term.TopologyKey == hostnameLabel && (term.LabelSelector.Matches(workload.Labels) || selectsStatefulPod(term.LabelSelector))
+		return term.TopologyKey == hostnameLabel && term.LabelSelector.Matches(labelsOfClaimUser(workload, claimName))
 	})
 }
 
-// selectsStatefulPod reports whether a selector has a label that a StatefulSet adds to each of its pods.
-func selectsStatefulPod(selector *jobsim.LabelSelector) bool {
-	if selector == nil {
-		return false
+// labelsOfClaimUser returns the labels of the workload's pod that uses the claim, with those that a StatefulSet adds.
+func labelsOfClaimUser(workload *inventory.Object, claimName string) map[string]string {
+	if workload.Kind != "StatefulSet" {
+		return workload.Pods.Labels
 	}
-	text := selector.String()
-	return strings.Contains(text, "statefulset.kubernetes.io/pod-name") || strings.Contains(text, "apps.kubernetes.io/pod-index")
+	ordinal := "0"
+	if !slices.Contains(workload.Pods.Claims, claimName) { // the claim comes from a template
+		ordinal = claimName[strings.LastIndex(claimName, "-")+1:]
+	}
+	labels := map[string]string{"statefulset.kubernetes.io/pod-name": workload.Name + "-" + ordinal, "apps.kubernetes.io/pod-index": ordinal}
+	maps.Copy(labels, workload.Pods.Labels)
+	return labels
 }
 
 // onlyNode returns the name of the one node on which a pod can run, or "" if the spec names no such node.

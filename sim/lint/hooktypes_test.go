@@ -3,8 +3,6 @@ package lint_test
 import (
 	"testing"
 
-	"github.com/stretchr/testify/assert"
-
 	"github.com/jobsim/jobsim/sim/lint"
 )
 
@@ -42,8 +40,29 @@ func TestHookTimeout(t *testing.T) {
 	}
 }
 
-func TestASlowCleanupStaysAHook(t *testing.T) {
-	got := said(t, lint.HookTimeout, annotatedJob("a", "helm.sh/hook: pre-delete, jobsim.dev/run-time: 20m", "", app))
-	assert.Contains(t, got, "--timeout")
-	assert.NotContains(t, got, "ordinary Job")
+func TestEachTypeOfHook(t *testing.T) {
+	const ordinary, timeout = "or make it an ordinary Job", "silence this note\n"
+	for hook, adviceIfSlow := range map[string]string{
+		"pre-install": ordinary, "post-install": ordinary, "pre-upgrade": ordinary, "post-upgrade": ordinary,
+		"pre-rollback": timeout, "post-rollback": timeout, "pre-delete": timeout, "post-delete": timeout,
+		"test": "", "test-success": "",
+	} {
+		job := annotatedJob("a", "jobsim.dev/run-time: 20m, helm.sh/hook: "+hook, "", app)
+		expect(t, lint.UnknownHook, "", job)
+		expect(t, lint.HookTimeout, adviceIfSlow, job)
+	}
+	for _, hook := range []string{"PreSync", "Sync", "PostSync", "SyncFail", "PreDelete", "PostDelete", "Skip"} {
+		expect(t, lint.UnknownHook, "", annotatedJob("a", "argocd.argoproj.io/hook: "+hook, "", app))
+	}
+}
+
+func TestPhasesOfArgoCD(t *testing.T) {
+	last := object("Secret", "db", "argocd.argoproj.io/hook: PostSync, "+wave("9"))
+	for hook, phase := range map[string]string{
+		preSync: "PreSync", pre: "PreSync", "helm.sh/hook: pre-upgrade": "PreSync",
+		"argocd.argoproj.io/hook: Sync":     "Sync",
+		"argocd.argoproj.io/hook: PostSync": "PostSync", post: "PostSync", "helm.sh/hook: post-upgrade": "PostSync",
+	} {
+		expect(t, lint.NeededTooEarly, "in wave 0 of the "+phase, annotatedJob("a", hook, "", needsDB), last)
+	}
 }

@@ -21,8 +21,8 @@ var (
 	// versionPart matches a part of a name that seems to be a revision, version, time or hash. A word that
 	// ends in a number, such as oauth2, is none of these.
 	versionPart = regexp.MustCompile(`^(v|r|rev)?\d+$|\d{4}|^[\da-f]{5,}$|\d[a-z]\w{3}|\w\d[a-z]\w\w|\w\w\d[a-z]\w|\w{3}\d[a-z]`)
-	// wordWithDigit matches common words that have a digit inside.
-	wordWithDigit = regexp.MustCompile(`k[38]s|s3|ec2|e2e|2fa|oauth2|i18n|l10n|(neo|log)4j`)
+	// wordWithDigit matches common words that have a digit inside, and words that 2 or 4 joins, as in fail2ban.
+	wordWithDigit = regexp.MustCompile(`k[38]s|s3|ec2|e2e|2fa|oauth2|i18n|l10n|(neo|log)4j|[a-z]{3}[24][a-z]{2}|[a-z]{2}[24][a-z]{3}`)
 )
 
 // keepsItsName reports whether the next Helm release or Argo CD sync is likely to give the Job the

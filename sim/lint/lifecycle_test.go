@@ -18,7 +18,8 @@ func TestFailedHookStays(t *testing.T) {
 	for _, name := range []string{"a-1", "a.1", "a-v2", "a-1-b", "a-1.b", "a-f3abc", "a-abc3f", "a2026", "a-r3", "a-dfa12", "a-x7kqp"} {
 		checkRule(t, lint.FailedHookStays, []ruleCase{{name: "the version in " + name, input: annotatedJob(name, pre+succeeded, "", app)}})
 	}
-	for _, name := range []string{"a-s3", "a-3ab", "a-ab3", "a202", "a-oauth2", "a-base64", "a-postgres15", "a-neo4j", "a-k8sgpt"} {
+	for _, name := range []string{"a-s3", "a-3ab", "a-ab3", "a202", "a-oauth2", "a-base64", "a-postgres15", "a-neo4j", "a-k8sgpt",
+		"fail2ban-setup", "csv2db", "db4free", "k3sup", "s3sync", "ec2tag", "e2etest", "my2fa", "oauth2x", "i18nsync", "l10nsync", "log4j"} {
 		checkRule(t, lint.FailedHookStays, []ruleCase{
 			{name: "no version in " + name, input: annotatedJob(name, pre+succeeded, "", app), want: aNote(field, message, evidence)},
 		})

@@ -121,18 +121,20 @@ const (
 	// ReplaceStarves reports a CronJob with concurrencyPolicy Replace whose known run time is longer
 	// than every interval of its schedule, so that no Job completes.
 	ReplaceStarves Rule = "replace-starves"
-	// HiddenExitCode reports a script that ends with "|| true", or that pipes a database dump on
-	// without pipefail.
+	// HiddenExitCode reports a script that ends with "|| true", that ends with a command such as
+	// "echo done" without set -e, or that pipes a database dump on without pipefail.
 	HiddenExitCode Rule = "hidden-exit-code"
 	// InjectedSidecar reports annotations that make Vault, Istio or Linkerd add a container that
 	// never exits.
 	InjectedSidecar Rule = "injected-sidecar"
-	// MisplacedAnnotation reports an annotation for pods that is on the Job or CronJob instead.
+	// MisplacedAnnotation reports an annotation or label for pods that is on the Job or CronJob instead.
 	MisplacedAnnotation Rule = "misplaced-annotation"
 	// NotExecutable reports a command that runs a file of a ConfigMap or Secret without an execute bit.
 	NotExecutable Rule = "not-executable"
 	// SuspendedTemplate reports a CronJob whose Jobs are created suspended, and name no queue that resumes them.
 	SuspendedTemplate Rule = "suspended-template"
+	// InvalidImage reports an image reference that no kubelet accepts, such as one with an empty tag.
+	InvalidImage Rule = "invalid-image"
 )
 
 // The lint rules that need [Scope.Origins].
@@ -173,6 +175,8 @@ const (
 	SharedClaim Rule = "shared-claim"
 	// MissingKey reports a required key that the ConfigMap or Secret in the input does not have.
 	MissingKey Rule = "missing-key"
+	// MissingPullSecret reports a Job without the imagePullSecrets with which a workload pulls the same image.
+	MissingPullSecret Rule = "missing-pull-secret"
 )
 
 // Severity says how serious a finding is.
@@ -193,6 +197,7 @@ var Rules = []Rule{
 	ReplaceStarves, HiddenExitCode, InjectedSidecar, MisplacedAnnotation,
 	NeededTooEarly, FailedHookStays, HookDeadlock, ImmutableJob, TTLReruns, ServiceSelectsJob, BudgetSelectsJob, AntiAffinitySelectsJob,
 	UnknownHook, HookTimeout, LaterService, AwaitedJobDeleted, SharedClaim, MissingKey, NotExecutable, SuspendedTemplate,
+	InvalidImage, MissingPullSecret,
 }
 
 // Finding describes one problem that a rule found in a Job or CronJob.
@@ -243,7 +248,8 @@ type Scope struct {
 	// origin leads to the other objects of the input, whatever their kind. The rules that need them
 	// skip an object that has no origin.
 	Origins []manifest.Origin
-	// Only lists the rules to apply. If it is empty, all rules apply.
+	// Only lists the rules to apply. If it is empty, all rules apply, except those about a
+	// weakness that the object's annotation jobsim.dev/accept names.
 	Only []Rule
 }
 

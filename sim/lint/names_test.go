@@ -54,6 +54,8 @@ func TestRuleNames(t *testing.T) {
 		"missing-key":               lint.MissingKey,
 		"not-executable":            lint.NotExecutable,
 		"suspended-template":        lint.SuspendedTemplate,
+		"invalid-image":             lint.InvalidImage,
+		"missing-pull-secret":       lint.MissingPullSecret,
 	}
 	for name, rule := range rules {
 		assert.Equal(t, name, string(rule))

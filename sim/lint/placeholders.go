@@ -35,7 +35,7 @@ var (
 		NeededTooEarly:      compileAlternatives(`|^metadata\.(namespace|annotations)$|^spec\.suspend$|\.optional$|(Ref|secret|configMap)\.name$|(secret|claim|serviceAccount)Name$`),
 		ReplaceStarves:      compileAlternatives(trialInputs + `|^spec\.(schedule|suspend|timeZone)$`),
 		InjectedSidecar:     compileAlternatives(`|template\.metadata\.annotations($|\.vault\.hashicorp\.com/agent-(pre|enable|cache-enable|inject-status|share))|/inject$|\.(hostNetwork|hostPID|shareProcessNamespace)$`),
-		MisplacedAnnotation: compileAlternatives(`|template\.metadata(\.annotations)?$`),
+		MisplacedAnnotation: compileAlternatives(`|template\.metadata(\.annotations|\.labels)?$`),
 		FailedHookStays:     compileAlternatives(`|ttlSecondsAfterFinished$`),
 		ImmutableJob:        compileAlternatives(`|^metadata\.annotations$|ttlSecondsAfterFinished$`),
 		SuspendedTemplate:   compileAlternatives(`|^spec\.suspend$|^metadata(\.labels)?$`),
@@ -43,6 +43,7 @@ var (
 		MissingKey:          compileAlternatives(`|^metadata\.namespace$|\.optional$|\.key$`),
 		SharedClaim:         compileAlternatives(`|^metadata\.namespace$|\.(affinity|nodeSelector|nodeName)\b`),
 		LaterService:        compileAlternatives(`|^metadata\.(namespace|annotations)$`),
+		MissingPullSecret:   compileAlternatives(`|^metadata\.namespace$|\.(imagePullSecrets|serviceAccount)`),
 		HookTimeout:         compileAlternatives(commands + `|/run-time$`),
 		HiddenExitCode:      compileAlternatives(`|\.(command|args)$`),
 	}

@@ -20,8 +20,10 @@ var (
 	dataStore = regexp.MustCompile(`(?i)db|database|sql|pg|postgres|mongo|redis|kafka|rabbit|amqp|elastic|clickhouse|cassandra|minio`)
 	// hostInValue matches a host in the value of such a variable, and hostInCommand a host in a command
 	// line: in a URL, before a port, or as the argument of a flag or program that takes a host.
-	hostInValue   = regexp.MustCompile(`(?:^|://|@|\bhost=)` + hostPattern + `(?:$|:\d|[/ ;])`)
-	hostInCommand = regexp.MustCompile(`(?:://|@|(?: -h|-host|\bnslookup|\bnc(?: -\w+| \d+)*)[ =]["']?)` + hostPattern + `(?:$|[:/\s;"'])|[ ="']` + hostPattern + `:\d{2,5}(?:$|[\s/;"',])`)
+	hostInValue   = regexp.MustCompile(`(?:^|://|@|\btcp\(|\b(?i:host|server)=)` + hostPattern + `(?:$|[:,]\d|[/ ;)?])`)
+	hostInCommand = regexp.MustCompile(`(?:://|@tcp\(|@|(?: -h|-host|\bnslookup|\bnc(?: -\w+| \d+)*)[ =]["']?)` + hostPattern + `(?:$|[:/\s;"')])|[ ="']` + hostPattern + `:\d{2,5}(?:$|[\s/;"',])`)
+	// namespaceInHost matches the namespace in the full name of a Service.
+	namespaceInHost = regexp.MustCompile(`\.([-a-z0-9]+)\.svc(\.|$)`)
 )
 
 // A hostUse is a host that a container seems to connect to.
@@ -73,10 +75,23 @@ func (c container) hostsInVariables() []hostUse {
 
 // isHostOf reports whether host is a DNS name of the Service, or of one of its pods.
 func (s *subject) isHostOf(host string, service *inventory.Object) bool {
-	host = strings.TrimSuffix(strings.TrimSuffix(host, ".cluster.local"), ".svc")
-	host = strings.TrimSuffix(host, "."+cmp.Or(service.Namespace, namespaceOf(&s.meta)))
+	namespace := cmp.Or(service.Namespace, s.assumedNamespace(host, service), namespaceOf(&s.meta))
+	host, _, _ = strings.Cut(strings.TrimSuffix(host, ".svc"), ".svc.") // the cluster's domain follows
+	host = strings.TrimSuffix(host, "."+namespace)
 	_, subdomain, _ := strings.Cut(host, ".")
 	return host == service.Name || service.Service.ClusterIP == "None" && subdomain == service.Name
+}
+
+// assumedNamespace returns the namespace in a host such as db.prod.svc, if the input leaves the namespace
+// of the Job and the Service open. Otherwise it returns "".
+func (s *subject) assumedNamespace(host string, service *inventory.Object) string {
+	if s.meta.Namespace != "" || service.Namespace != "" || !strings.Contains(host, service.Name+".") {
+		return ""
+	}
+	if match := namespaceInHost.FindStringSubmatch(host); match != nil {
+		return match[1]
+	}
+	return ""
 }
 
 // laterService reports a Job that connects to a Service, although a first install creates the Service
@@ -102,9 +117,13 @@ func (s *subject) laterService() *Finding {
 		if m.tool == helm && m.jobStep.phase < m.objectStep.phase { // a copy of a Service would have no pods
 			remedy = runLaterAdvice
 		}
+		install := "a first install"
+		if namespace := s.assumedNamespace(use.host, services[0]); namespace != "" {
+			install += " in namespace " + namespace
+		}
 		return &Finding{
 			Field:      use.path,
-			Message:    fmt.Sprintf("on a first install, the Job cannot reach %s; if it needs to, %s", use.host, remedy),
+			Message:    fmt.Sprintf("on %s, the Job cannot reach %s; if it needs to, %s", install, use.host, remedy),
 			Arithmetic: fmt.Sprintf("%s creates the Job %s, but %s", m.tool, m.tool.describe(m.jobStep), m.cause(m.object.String())),
 		}
 	}

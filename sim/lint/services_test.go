@@ -1,6 +1,7 @@
 package lint_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/jobsim/jobsim/sim/lint"
@@ -18,7 +19,14 @@ func TestHowAJobNamesAService(t *testing.T) {
 		"env: [{name: DATABASE_URL, value: 'postgres://u:p@db/shop'}]":    late,
 		"env: [{name: PGHOST, value: db-0.db}]":                           late,
 		"env: [{name: PGHOST, value: db.example.com}]":                    "",
-		"env: [{name: PGHOST, value: db.other.svc}]":                      "",
+		"env: [{name: PGHOST, value: db.prod.svc.cluster.local}]":         "in namespace prod, the Job " + late,
+		"env: [{name: PGHOST, value: db.default.svc.example.}]":           late,
+		"env: [{name: PGHOST, value: mydb.prod.svc}]":                     "",
+		"env: [{name: DB_HOST, value: 'u:p@tcp(db:3306)/x'}]":             late,
+		"env: [{name: DB_HOST, value: 'u:p@tcp(db)/x'}]":                  late,
+		"env: [{name: DB_HOST, value: 'db:1@tcp(other:3306)/db'}]":        "",
+		"env: [{name: DSN, value: 'Server=db,1433;Database=x'}]":          late,
+		"args: [-database, 'mysql://u:p@tcp(db:3306)/x']":                 late,
 		"env: [{name: DATABASE_URL, value: 'postgres://db:p@host/db'}]":   "",
 		"env: [{name: SERVICE_NAME, value: db}]":                          "",
 		"command: [psql, -h, db]":                                         late,
@@ -65,5 +73,27 @@ func TestOrderOfAService(t *testing.T) {
 	} {
 		job := annotatedJob("migrate", c.job, "", mainWith("env: [{name: PGHOST, value: db}]"))
 		expect(t, lint.LaterService, c.want, job, dbService(c.service, ""), deployment(c.workload, "", ""))
+	}
+}
+
+func TestAServiceInAnotherNamespace(t *testing.T) {
+	pod := mainWith("env: [{name: PGHOST, value: db.prod.svc}]")
+	for namespace, want := range map[string]string{"prod": "on a first install, the Job", "dev": ""} {
+		expect(t, lint.LaterService, want, annotatedJob("a, namespace: "+namespace, pre, "", pod), dbService("", ""))
+		service := strings.Replace(dbService("", ""), "name: db", "name: db, namespace: "+namespace, 1)
+		expect(t, lint.LaterService, want, annotatedJob("a", pre, "", pod), service)
+	}
+}
+
+func TestVariablesThatHoldAnAddress(t *testing.T) {
+	const service = "{apiVersion: v1, kind: Service, metadata: {name: a}, spec: {}}"
+	check := func(env string) {
+		expect(t, lint.LaterService, "cannot reach a", annotatedJob("migrate", pre, "", mainWith("env: ["+env+"]")), service)
+	}
+	for name := range strings.FieldsSeq("HOST ADDR SERVER ENDPOINT URL URI DSN BROKER") {
+		check("{name: " + name + ", value: a}")
+	}
+	for store := range strings.FieldsSeq("DB DATABASE SQL PG POSTGRES MONGO REDIS KAFKA RABBIT AMQP ELASTIC CLICKHOUSE CASSANDRA MINIO") {
+		check("{name: WEB_HOST, value: web}, {name: " + store + "_HOST, value: a}")
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/annotation"
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/input/inventory"
@@ -35,6 +36,7 @@ type subject struct {
 	specWithoutDefaults *job.Spec       // the Job spec as written in the manifest, without defaults
 	meta                jobsim.ObjectMeta
 	placeholders        map[string]string   // the placeholders of the manifest, by the paths of their fields
+	accepted            []Rule              // the rules about the weaknesses that the annotation jobsim.dev/accept names
 	jobPathPrefix       string              // "spec.jobTemplate." for a CronJob, and "" for a Job
 	cronJob             *cronjob.CronJob    // nil for a Job
 	job                 *job.Job            // for a CronJob, the Job from its template
@@ -84,6 +86,11 @@ func (c Checker) newSubject(ctx context.Context, o jobsim.Object) *subject {
 	s.writtenType = *o.GetTypeMeta()            // the manifest's apiVersion and kind
 	s.placeholders = placeholders.Of(&s.meta)   // the fields that held a value such as ${NAME}
 	s.annotatedRunTime, _ = firstrun.RunTime(o) // 0 if the annotation is invalid, which package load reports
+	for _, annotations := range firstrun.Annotations(o) {
+		for _, name := range annotation.SplitList(annotations[annotation.Accept]) {
+			s.accepted = append(s.accepted, rulesByWeakness[name]...)
+		}
+	}
 	return s
 }
 

@@ -132,6 +132,9 @@ func describeUnknownAnnotation(key string) string {
 		return ""
 	}
 	text := "jobsim ignores the annotation " + legible.Line(key)
+	if strings.HasPrefix(strings.ToLower(key), "jobsim") { // the domain may be wrong, as in jobsim.io/run-time
+		key = annotation.Prefix + key[strings.LastIndexAny(key, "./")+1:]
+	}
 	if meant := near.Word(key, annotation.Keys); meant != "" {
 		return text + "; did you mean " + meant + "?"
 	}

@@ -50,7 +50,7 @@ var RuleSummaries = map[lint.Rule]string{
 	lint.NoFailedHistory:        "failedJobsHistoryLimit: 0 deletes a failed Job and its logs",
 	lint.NotASidecar:            "restartPolicy: Always on a regular container makes no sidecar",
 	lint.ReplaceStarves:         "with Replace, each Job is deleted before it can complete",
-	lint.HiddenExitCode:         "a final || true or a piped database dump hides a failure",
+	lint.HiddenExitCode:         "a final echo or || true, or a piped dump, hides a failure",
 	lint.InjectedSidecar:        "Vault, Istio or Linkerd adds a container that never exits",
 	lint.MisplacedAnnotation:    "an annotation for pods is on the Job or CronJob",
 	lint.NeededTooEarly:         "a Job needs an object that Helm or Argo CD creates later",
@@ -69,6 +69,8 @@ var RuleSummaries = map[lint.Rule]string{
 	lint.MissingKey:             "a ConfigMap or Secret lacks a key that the Job needs",
 	lint.NotExecutable:          "a script from a ConfigMap or Secret has no execute bit",
 	lint.SuspendedTemplate:      "a CronJob creates its Jobs suspended",
+	lint.InvalidImage:           "no kubelet accepts the image reference",
+	lint.MissingPullSecret:      "the Job lacks the imagePullSecrets of a workload's image",
 	NotChecked:                  "a Job is in a template, patch, encrypted file or other object",
 	InvalidManifest:             "a file cannot be read, or the API server would refuse an object",
 }

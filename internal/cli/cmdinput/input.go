@@ -41,7 +41,7 @@ type Input struct {
 	Axes []sweep.Axis
 	// ChoosesRunTime is set if the command assumes a run time of its own, and says so itself.
 	ChoosesRunTime bool
-	// ChecksOrder is set if the command itself reports objects that are created too late for a Job.
+	// ChecksOrder is set if the command itself applies the lint rules, such as those on the order of creation.
 	ChecksOrder bool
 	// Loader holds the manifest loading options, which only jobsim lint sets. Lint drops the
 	// warnings about Pods, which it does not check, and about removed API versions, for which it
@@ -180,8 +180,10 @@ func (in *Input) printRemarks(e *cmdutil.Environment, got *load.Input) {
 	if !in.Recursive {
 		noteUnreadFolders(e, slices.DeleteFunc(slices.Clone(in.Files), in.Helm.isChart))
 	}
-	if !in.ChecksOrder {
-		noteOrderOfCreation(e, got)
+	if in.ChecksOrder {
+		noteUnknownAccepts(e, got)
+	} else {
+		noteUnsimulatedFaults(e, got)
 	}
 }
 

@@ -73,7 +73,7 @@ var get = map[string][]string{
 // printEnd prints the sections of --show for the final state of the cluster.
 func (s *simulation) printEnd() error {
 	fmt.Fprintf(s.stdout, "\n# %s later (seed %d)\n", legible.Duration(s.cluster.Elapsed()), s.seed)
-	for _, line := range s.expiredLines() {
+	for _, line := range slices.Concat(s.expiredLines(), s.historyLines()) {
 		io.WriteString(s.stdout, s.screen.Wrap("# "+line+"\n", "# "))
 	}
 	for _, what := range s.show {
@@ -124,6 +124,31 @@ func (s *simulation) expired() []*job.Job {
 func (s *simulation) expiredLines() (lines []string) {
 	for _, j := range s.expired() {
 		lines = append(lines, fmt.Sprintf("job %s: %s; deleted because its ttlSecondsAfterFinished expired", j.Name, kubectl.JobStatus(j)))
+	}
+	return lines
+}
+
+// historyLines returns a line for each history limit that a CronJob has reached, if Jobs with that outcome are gone.
+func (s *simulation) historyLines() (lines []string) {
+	type history struct{ namespace, cronJob, status string }
+	kept := map[history]int32{}
+	totals := s.cluster.Totals()
+	gone := map[string]int{"Complete": int(totals.Complete), "Failed": int(totals.Failed)}
+	for _, j := range slices.Concat(s.cluster.Jobs(""), s.expired()) {
+		status := kubectl.JobStatus(j)
+		gone[status]--
+		if owner := j.ControllerOf(); owner != nil {
+			kept[history{j.Namespace, owner.Name, status}]++
+		}
+	}
+	for _, c := range s.cluster.CronJobs("") {
+		check := func(status, field string, limit *int32) {
+			if gone[status] > 0 && limit != nil && kept[history{c.Namespace, c.Name, status}] >= *limit {
+				lines = append(lines, fmt.Sprintf("cronjob %s deletes older Jobs, because its %s is %d", c.Name, field, *limit))
+			}
+		}
+		check("Complete", "successfulJobsHistoryLimit", c.Spec.SuccessfulJobsHistoryLimit)
+		check("Failed", "failedJobsHistoryLimit", c.Spec.FailedJobsHistoryLimit)
 	}
 	return lines
 }

@@ -81,7 +81,7 @@ var mayImport = map[string][]string{
 	"sim/simtest":      {"internal/casetest", "sim/explore", ".", "internal/firstrun", "internal/text/legible", "job", "sim", "sim/load", "sim/workload", "pod", "cronjob", "internal/clone", "internal/k8s/field"},
 	"sim/bounds":       {"internal/firstrun", ".", "backoff", "pod", "job", "sim", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/text/legible", "internal/k8s/podrules"},
 	"sim/learn":        {".", "pod", "job", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible", "internal/k8s/field"},
-	"sim/lint":         {".", "internal/text/legible", "internal/firstrun", "backoff", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "sim/policy", "internal/input/placeholders", "internal/k8s/podrules", "internal/shell", "internal/hidden", "sim/manifest", "internal/input/inventory", "internal/input/mesh", "internal/text/near"},
+	"sim/lint":         {"internal/annotation", "internal/k8s/image", ".", "internal/text/legible", "internal/firstrun", "backoff", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/clone", "internal/k8s/field", "sim/policy", "internal/input/placeholders", "internal/k8s/podrules", "internal/shell", "internal/hidden", "sim/manifest", "internal/input/inventory", "internal/input/mesh", "internal/text/near"},
 	"sim/story":        {".", "internal/firstrun", "backoff", "pod", "job", "cronjob", "sim", "sim/kubectl", "sim/load", "sim/workload", "internal/input/bounded", "internal/text/near", "internal/text/legible", "sim/policy", "sim/setup", "internal/hidden", "internal/shell"},
 	"sim/sweep":        {"internal/firstrun", ".", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/workload", "internal/clone", "internal/text/legible", "internal/random", "backoff", "internal/k8s/field", "internal/fast", "internal/inspect", "internal/k8s/podrules"},
 	"examples":         {"sim/explore", ".", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/bounds", "sim/forecast", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/sched", "sim/simtest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "internal/cli", "internal/playground", "internal/version"},
@@ -107,7 +107,7 @@ var mayImport = map[string][]string{
 	"internal/hidden":             {},
 	"internal/input/bounded":      {"internal/input/document", "internal/text/legible"},
 	"internal/input/document":     {"internal/text/legible"},
-	"internal/input/inventory":    {".", "pod", "internal/input/document", "internal/k8s/field"},
+	"internal/input/inventory":    {"internal/k8s/image", ".", "pod", "internal/input/document", "internal/k8s/field"},
 	"internal/input/policyscope":  {"internal/hidden", "sim", "sim/load", "sim/manifest", "sim/policy"},
 	"internal/input/chart":        {"internal/input/bounded", "internal/input/document", "internal/k8s/apikinds", "internal/text/legible"},
 	"internal/input/mesh":         {"."},
@@ -135,7 +135,7 @@ var mayImport = map[string][]string{
 	"internal/text/legible":       {},
 	"internal/text/near":          {},
 	"internal/version":            {".", "internal/k8s/zones"},
-	"internal/whatif":             {"internal/input/document", "internal/hidden", "internal/annotation", "sim/lint", "internal/shell", ".", "pod", "job", "cronjob", "sim", "sim/explore", "sim/workload", "internal/clone", "internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", "internal/text/legible", "internal/k8s/podrules", "internal/input/placeholders", "sim/policy"},
+	"internal/whatif":             {"internal/text/near", "internal/input/document", "internal/hidden", "internal/annotation", "sim/lint", "internal/shell", ".", "pod", "job", "cronjob", "sim", "sim/explore", "sim/workload", "internal/clone", "internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", "internal/text/legible", "internal/k8s/podrules", "internal/input/placeholders", "sim/policy"},
 }
 
 // pure lists the groups whose results may depend only on their input.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/k8s/image"
 )
 
 // A kustomization summarizes a kustomization.yaml.
@@ -23,6 +24,10 @@ type kustomization struct {
 	patches       []Patch
 	// changesData is true if it or one of its patches mentions a ConfigMap or Secret.
 	changesData bool
+	// images holds the names of the images that it replaces.
+	images []string
+	// mayChangeAnyField is true if it has replacements or transformers, which jobsim does not interpret.
+	mayChangeAnyField bool
 }
 
 // orderAnnotation matches the name of an annotation that orders objects, also in a JSON pointer.
@@ -45,6 +50,8 @@ func (inv *Inventory) AddKustomization(name string, files map[string][]byte) {
 		k.resources = k.paths(v.Node, "resources", "bases", "components")
 		k.components = k.paths(v.Node, "components")
 		k.patches = readPatches(name, v.Node, files)
+		k.images = names(child(v.Node, "images"))
+		k.mayChangeAnyField = len(k.paths(v.Node, "replacements", "transformers")) > 0
 		k.readPatchFiles(v.Node, files)
 		if hasInlineLabelPatch(v.Node) {
 			k.patchesLabels = true
@@ -124,6 +131,17 @@ func (o *Object) MayBeRelabeled() bool {
 // MayGetKeys reports whether a kustomization that includes the object may add keys to a ConfigMap or Secret.
 func (o *Object) MayGetKeys() bool {
 	return o.isChangedBy(func(k *kustomization) bool { return k.changesData })
+}
+
+// MayReplaceImage reports whether a kustomization that includes the object may replace the image without a patch.
+func (o *Object) MayReplaceImage(ref string) bool {
+	isSame := func(name string) bool { return image.Name(name) == image.Name(ref) }
+	return o.isChangedBy(func(k *kustomization) bool { return k.mayChangeAnyField || slices.ContainsFunc(k.images, isSame) })
+}
+
+// MayBePatchedAt reports whether a patch may set a field of that name in the object, which has the given labels.
+func (o *Object) MayBePatchedAt(name string, labels map[string]string) bool {
+	return slices.ContainsFunc(o.inventory.PatchesOf(o.File, o.Kind, o.Name, labels), func(p Patch) bool { return p.Mentions(name) })
 }
 
 // isChangedBy reports whether any kustomization that affects the object satisfies the predicate. It tests

@@ -10,6 +10,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/k8s/image"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -34,6 +35,8 @@ type Object struct {
 	Keys []string
 	// AddsKeysTo is the existing Secret into which an ExternalSecret merges its keys.
 	AddsKeysTo Reference
+	// PullSecrets holds the imagePullSecrets of a ServiceAccount, or of a workload's pods.
+	PullSecrets []string
 	// Claim is set for a PersistentVolumeClaim.
 	Claim *Claim
 	// Service is set for a Service, Budget for a PodDisruptionBudget, and Pods for a Deployment,
@@ -87,6 +90,8 @@ type Budget struct {
 type Pods struct {
 	// Labels are the labels of each pod.
 	Labels map[string]string
+	// MainImage is the full name of the first container's image, without its tag and digest.
+	MainImage string
 	// AntiAffinity holds the required terms.
 	AntiAffinity []pod.PodAffinityTerm
 	// InitContainers holds the containers that must finish before a pod can be ready.
@@ -159,6 +164,7 @@ func (o *Object) readSpec(n *document.Node) {
 	switch groupKind(n) {
 	case "ServiceAccount":
 		o.Provides = Reference{Kind: o.Kind, Name: o.Name}
+		o.PullSecrets = names(child(n, "imagePullSecrets"))
 	case "Secret", "ConfigMap":
 		o.Provides = Reference{Kind: o.Kind, Name: o.Name}
 		if isFilledByController(n) {
@@ -187,7 +193,18 @@ func (o *Object) readSpec(n *document.Node) {
 		o.Budget = decode[Budget](spec)
 	case "apps/Deployment", "apps/StatefulSet", "apps/DaemonSet":
 		o.Pods = podsOf(spec)
+		o.PullSecrets = names(child(child(child(spec, "template"), "spec"), "imagePullSecrets"))
 	}
+}
+
+// names returns the names of the items of a list. It leaves out an item without a name.
+func names(list *document.Node) (found []string) {
+	for _, item := range list.Items {
+		if name := item.GetText("name"); name != "" {
+			found = append(found, name)
+		}
+	}
+	return found
 }
 
 // fillingAnnotation matches the annotations that ask a controller to add keys to a Secret or ConfigMap.
@@ -227,6 +244,9 @@ func podsOf(spec *document.Node) *Pods {
 			NodeSelector: field.ValueOr(decode[map[string]string](child(podSpec, "nodeSelector")), nil),
 			Affinity:     decode[pod.Affinity](child(podSpec, "affinity")),
 		},
+	}
+	if containers := child(podSpec, "containers").Items; len(containers) > 0 {
+		pods.MainImage = image.Name(containers[0].GetText("image"))
 	}
 	for _, volume := range child(podSpec, "volumes").Items {
 		if claim := volume.Get("persistentVolumeClaim"); claim != nil {

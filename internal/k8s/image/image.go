@@ -90,6 +90,12 @@ func Canonical(name string) string {
 	return r.String()
 }
 
+// Name returns the full name of an image without its tag and digest, such as "docker.io/library/perl".
+func Name(name string) string {
+	r, _ := Parse(name)
+	return Reference{Host: r.Host, Repository: r.Repository}.String()
+}
+
 // IsLatest reports whether the image name has the tag "latest", or has neither a tag nor a digest.
 // It returns false for an invalid name, because the API server's defaulting ignores the error from
 // ParseImageName and sees no tag.

@@ -1,0 +1,92 @@
+package lint
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/input/inventory"
+	"github.com/jobsim/jobsim/internal/k8s/image"
+	"github.com/jobsim/jobsim/sim/internal/missing"
+)
+
+var (
+	// unsetValue matches the text that a Go template prints for a value that is missing or has the wrong type.
+	unsetValue = regexp.MustCompile(`<nil>|<no value>|%!\w\(`)
+	// imagePlaceholder matches an image that a tool or a person is meant to replace, such as <image>,
+	// __image__, @image@, a target of ko or Bazel, or a digest that is a word.
+	imagePlaceholder = regexp.MustCompile(`[$<{[(%#*]|\b__|@.*@|\.\.\.|^(ko:)?//|^[\s_]*$|@sha256:.*[^\da-f\s]`)
+	// upperCaseWord matches a placeholder such as PROJECT_ID.
+	upperCaseWord = regexp.MustCompile(`(\b|_)[A-Z]{3,}\d*(\b|_)`)
+	// publicImage matches the full names of images that need no credentials.
+	publicImage = regexp.MustCompile(`^(docker\.io/library|registry\.k8s\.io|public\.ecr\.aws|mcr\.microsoft\.com)/`)
+)
+
+// invalidImage reports an image reference that no kubelet can parse.
+func (s *subject) invalidImage(c container) *Finding {
+	ref, err := image.Parse(c.Image)
+	if err == nil || s.mayReplaceImage(c) {
+		return nil
+	}
+	advice := "write it as [host[:port]/]name[:tag][@digest], with the name in lower case and only letters, digits and _.- in the tag"
+	switch {
+	case unsetValue.MatchString(c.Image):
+		advice = "give the template a string for each part of it"
+	case imagePlaceholder.MatchString(c.Image), upperCaseWord.MatchString(ref.Repository + " " + ref.Digest):
+		return nil
+	case strings.HasSuffix(c.Image, ":"):
+		advice = "add the tag after the colon"
+	}
+	return &Finding{
+		Field:      c.path + ".image",
+		Message:    fmt.Sprintf("container %s never starts, because %.200q is not a valid image reference; %s", c.Name, c.Image, advice),
+		Arithmetic: "the API server accepts the Job, but no kubelet can parse the reference (InvalidImageName)",
+	}
+}
+
+// mayReplaceImage reports whether a kustomization may give the container another image.
+func (s *subject) mayReplaceImage(c container) bool {
+	return s.inputObject != nil && (s.inputObject.MayReplaceImage(c.Image) || s.inputObject.MayBePatchedAt("image", s.meta.Labels))
+}
+
+// missingPullSecret reports a Job without imagePullSecrets, although a workload pulls the same image with them.
+func (s *subject) missingPullSecret() *Finding {
+	if len(s.extraPodSpec().ImagePullSecrets) > 0 {
+		return nil
+	}
+	for _, o := range s.objectsDeployedWithJob() {
+		if o.Pods == nil || len(o.PullSecrets) == 0 {
+			continue
+		}
+		for _, c := range s.containers() {
+			name := image.Name(c.Image)
+			if name != o.Pods.MainImage || publicImage.MatchString(name) || c.ImagePullPolicy == "Never" {
+				continue
+			}
+			if s.mayGetPullSecrets() {
+				return nil
+			}
+			return &Finding{
+				Field: c.path + ".image",
+				Message: fmt.Sprintf("if this image is private, container %s cannot pull it; add %s to the imagePullSecrets of the Job's pod template",
+					c.Name, strings.Join(o.PullSecrets, ", ")),
+				Arithmetic: fmt.Sprintf("%s pulls %s with imagePullSecrets, but the input gives none to the Job or its ServiceAccount", o, name),
+			}
+		}
+	}
+	return nil
+}
+
+// mayGetPullSecrets reports whether a patch or a ServiceAccount may add imagePullSecrets to the Job's pods.
+// If the default ServiceAccount is not in the input, it is assumed to have none.
+func (s *subject) mayGetPullSecrets() bool {
+	const secretsField, defaultAccount = "imagePullSecrets", "default"
+	spec := s.extraPodSpec()
+	name := cmp.Or(spec.ServiceAccountName, spec.DeprecatedServiceAccount, defaultAccount)
+	accounts := providersOf(missing.Ref{Kind: missing.ServiceAccount, Name: name}, s.objectsDeployedWithJob())
+	isUnknown := len(accounts) == 0 && name != defaultAccount
+	maySupply := func(o *inventory.Object) bool { return len(o.PullSecrets) > 0 || o.MayBePatchedAt(secretsField, nil) }
+	return isUnknown || slices.ContainsFunc(accounts, maySupply) || s.inputObject.MayBePatchedAt(secretsField, s.meta.Labels)
+}
