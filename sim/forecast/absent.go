@@ -92,7 +92,7 @@ func (s *simulator) describeAbsentJob(id namespacedName, likelyCronJob string) M
 	case trace.Outcome == job.Failed || cause.Kind != "":
 		p.rank = s.rankOfFailure(id.namespace, likelyCronJob, trace.Ended)
 		const noKind = "" // kubectl cannot show a Job that is gone
-		j.NextStep = s.nextStep(id.namespace, noKind, id.name, pods, cause)
+		j.NextStep = s.nextStep(&j.Explanation, id.namespace, noKind, id.name, pods, cause)
 	default:
 		p.rank = rankNotable
 	}
@@ -156,7 +156,7 @@ func (s *simulator) describePodCount(pods []*pod.Pod) (l lines) {
 	}
 	succeeded := 0
 	for _, p := range pods {
-		if hasSucceeded(p) {
+		if p.Status.Phase == pod.Succeeded {
 			succeeded++
 		}
 	}

@@ -11,16 +11,20 @@ import (
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // This file prepares the Jobs and pods of the input for a simulated cluster.
 
-// adapt prepares a Job from the input for simulation. It diagnoses the Job, changes the Job and its pods so that
-// a simulated cluster accepts them, and learns from the pods how the containers behave.
+// adapt prepares a Job from the input for simulation. It diagnoses the Job, and changes the Job and its pods so that
+// a simulated cluster accepts them.
 func (j *inputJob) adapt(pods []*pod.Pod, events diagnosis.Events) {
 	j.pods = pods
 	j.exceededEstimates = map[string]string{}
 	j.outcomeSources = map[string]source{}
+	j.simulatedOutcomes = map[string]workload.Outcome{}
+	j.habits = map[string][]*habit{}
+	j.predictions = map[runKey]prediction{}
 	j.commandFactsCache = map[string]commandFacts{}
 	j.SetDefaults()
 	j.inferStartTime()
@@ -39,7 +43,6 @@ func (j *inputJob) adapt(pods []*pod.Pod, events diagnosis.Events) {
 
 	j.findContainers()
 	j.countMissingPods()
-	j.learnFromOwnPods()
 }
 
 // inferStartTime fills in a missing status.startTime with the creation time of the Job's first pod. The

@@ -1,7 +1,6 @@
 package forecast
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/jobsim/jobsim/internal/firstrun"
@@ -18,7 +17,7 @@ import (
 // it instead, and describeAssumptions returns nothing. That shortcut does not apply if the user has
 // scripted the containers.
 func (j *inputJob) describeAssumptions() (l lines) {
-	used := map[source]bool{}
+	allRepeatPastRuns, allKeepRunning := true, true
 	workloadDescribesOthers := false
 	for _, c := range containersOf(&j.Spec.Template.Spec) {
 		src, hasRun := j.outcomeSources[c.Name]
@@ -28,12 +27,12 @@ func (j *inputJob) describeAssumptions() (l lines) {
 		case src == fromWorkload:
 			workloadDescribesOthers = true
 		default:
-			used[src] = true
+			allRepeatPastRuns = allRepeatPastRuns && j.hasOneHabit(c.Name) && !c.IsSidecar()
+			allKeepRunning = allKeepRunning && src == assumedToKeepRunning && len(j.habits[c.Name]) == 0
+			l = append(l, j.describeHabits(c.Name)...)
 			l = append(l, j.describeAssumption(c, src)...)
 		}
 	}
-	allRepeatPastRuns := len(used) == 1 && used[fromPastRuns]
-	allKeepRunning := len(used) == 1 && used[assumedToKeepRunning]
 	openingCoversAll := allRepeatPastRuns || allKeepRunning
 	if openingCoversAll && !j.hasUserWorkload {
 		return nil
@@ -67,31 +66,33 @@ func (j *inputJob) describeLastingTrouble() (l lines) {
 // is the source of that assumption. If the end comes from the manifest or from a guess of success, the
 // lines also say what could stop the container sooner, such as a failing probe.
 func (j *inputJob) describeAssumption(c pod.Container, src source) (l lines) {
-	o, _ := j.inferOutcome(c.Name, allIndexes)
+	o := j.simulatedOutcomes[c.Name]
+	subject := "Container " + c.Name
+	if len(j.habits[c.Name]) > 0 {
+		subject = "In the other pods, it"
+	}
 	switch src {
 	case fromRepeatedStop:
 		l.add("Container %s is assumed to fail its %s in every attempt; use --do to say how it ends.", c.Name, probeOrHookName(j.probeOrHookStops[c.Name].Cause))
 	case assumedToFail:
 		l.add("No attempt has succeeded, and the failed pods are not in the input. Container %s is assumed to fail again, after %s; use --do to say how it ends.",
 			c.Name, formatDuration(o.After))
-	case fromPastRuns:
-		l.add("Container %s goes on as in the export (usually %s).", c.Name, o)
 	case assumedToKeepRunning:
-		l.add("Container %s is assumed to keep running, because the input does not show how long it takes; use --do to say how it ends.", c.Name)
+		l.add("%s is assumed to keep running, because the input does not show how long it takes; use --do to say how it ends.", subject)
 	case fromAnnotation:
 		if o.ExitCode == 0 {
-			l.add("Container %s is assumed to succeed after %s, as the annotation %s says.", c.Name, formatDuration(o.After), firstrun.RunTimeAnnotation)
+			l.add("%s is assumed to succeed after %s, as the annotation %s says.", subject, formatDuration(o.After), firstrun.RunTimeAnnotation)
 		} else {
-			l.add("Container %s is assumed to run for %s, as the annotation %s says. Its command then exits with %d; use --do if it does not.",
-				c.Name, formatDuration(o.After), firstrun.RunTimeAnnotation, o.ExitCode)
+			l.add("%s is assumed to run for %s, as the annotation %s says. Its command then exits with %d; use --do if it does not.",
+				subject, formatDuration(o.After), firstrun.RunTimeAnnotation, o.ExitCode)
 		}
 		l = append(l, j.describeEarlyEnds(c, o)...)
 	case fromCommand:
-		behavior := o.String()
+		behavior := workload.Outcome{ExitCode: o.ExitCode, After: o.After, Hang: o.Hang}.String()
 		if assumption := workload.CommandAssumption(&c); assumption != "" {
 			behavior += ", " + assumption
 		}
-		l.add("Container %s follows its command (%s).", c.Name, behavior)
+		l.add("%s follows its command (%s).", subject, behavior)
 		l = append(l, j.describeEarlyEnds(c, o)...)
 	case assumedToSucceed:
 		l.add("Container %s is assumed to succeed after %s; use --do to say how it ends.", c.Name, o.After)
@@ -154,47 +155,14 @@ func (j *inputJob) ifFixedClause(forecast *Job) string {
 // openingFromPastRuns returns the clause that opens the prediction if the prediction rests on past runs. An
 // example is "If every attempt succeeds after about 20s, as they have so far,".
 func (j *inputJob) openingFromPastRuns() string {
-	usual, known := j.usualAttempt()
-	if !known {
-		return "The input does not show how long its containers take; use --do to say how they end. If the containers keep running,"
+	container, h := j.mainHabit()
+	if h == nil && j.endIsUnknown() {
+		return "If the containers keep running,"
 	}
-	if j.hasMixedOutcomes && j.snapshot.Job.Indexed() {
-		return "If each index goes on as it has, and new indexes do as most have,"
+	if h == nil { // no container runs in the forecast
+		return "As things stand,"
 	}
-	verb := "succeeds"
-	if j.repeatsEvictions {
-		verb = "is evicted"
-	} else if usual.ExitCode != 0 {
-		verb = fmt.Sprintf("fails with exit code %d%s", usual.ExitCode, inParens(usual.Reason))
-	}
-	evidence := "they have so far"
-	if j.hasMixedOutcomes {
-		evidence = "only some have so far"
-	} else if len(j.usualOutcomes[allIndexes]) == 0 { // the Job has no past runs of its own
-		evidence = "in the earlier Jobs of its CronJob"
-	}
-	return fmt.Sprintf("If every attempt %s after about %s, as %s,", verb, formatDuration(usual.After), evidence)
-}
-
-// usualAttempt returns how a pod of the Job usually ends, according to past runs. If any container usually
-// fails, it returns the outcome of the first such container. Otherwise it returns the outcome of the
-// slowest regular container. known is false if no past run applies.
-func (j *inputJob) usualAttempt() (usual workload.Outcome, known bool) {
-	for _, c := range containersOf(&j.Spec.Template.Spec) {
-		o, src := j.inferOutcome(c.Name, allIndexes)
-		hasOutlastedPastRuns := j.outcomeSources[c.Name] == assumedToKeepRunning // it has run far longer than they did
-		if src != fromPastRuns || hasOutlastedPastRuns {
-			continue
-		}
-		if o.ExitCode != 0 {
-			return o, true
-		}
-		if j.isRegularContainer(c.Name) && o.After >= usual.After {
-			usual = o
-			known = true
-		}
-	}
-	return usual, known
+	return "If every attempt " + j.describeHabit(container, h) + ", " + j.describeEvidence(container, h) + ","
 }
 
 // describeCaveats returns notes on the limits of the Job's forecast, such as pods that are missing from the

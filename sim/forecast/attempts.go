@@ -82,8 +82,12 @@ func (w *forecastWorkload) Run(a workload.Attempt) workload.Outcome {
 	run := containerRun{Attempt: a, startedAt: a.Start.Add(-elapsed), isResumed: isResumed}
 	run.outcome, run.src = w.outcomeWithoutStop(a, j, elapsed)
 	o, src := j.applyStops(run)
-	j.recordSource(a.Container, src)
-	return j.adjustForElapsedTime(a, o, src, elapsed)
+	j.recordPrediction(a, o, src)
+	isFirstOrWorse := j.exceededEstimates[a.Pod] == "" || o.Hang
+	if estimate := j.exceededEstimate(a, o, src, elapsed); estimate != "" && isFirstOrWorse {
+		j.exceededEstimates[a.Pod] = estimate
+	}
+	return o
 }
 
 // countRestartAndCheckLimit counts the attempt a if it is a container restart. New pods are counted by
@@ -143,22 +147,25 @@ func statusOf(p *pod.Pod, container string) pod.ContainerStatus {
 // source of that prediction. It first asks Options.Workload, the user's script for the containers, and
 // otherwise infers the outcome from the input. elapsed is how long the container has already run.
 func (w *forecastWorkload) outcomeWithoutStop(a workload.Attempt, j *inputJob, elapsed time.Duration) (workload.Outcome, source) {
+	o, src := j.predict(a.Container, a.Index, elapsed)
 	var fromUser workload.Outcome
 	if j.hasUserWorkload {
 		fromUser = w.sample(a, j, elapsed)
 		// The script leaves the end open if no rule matches, or if the rule only responds to SIGTERM or probes.
 		leavesEndOpen := isUnmatched(fromUser.Err) || firstrun.HasOnlyResponses(fromUser)
 		mustInferEnd := leavesEndOpen && w.allowUnmatched
-		if !mustInferEnd {
+		// A success describes the Job's work. It does not say that a crashing sidecar has been fixed.
+		succeeds := fromUser.Err == nil && !fromUser.Hang && fromUser.ExitCode == 0
+		keepsCrashing := a.Sidecar && src == fromPastRuns && succeeds
+		if !mustInferEnd && !keepsCrashing {
 			return fromUser, fromWorkload
 		}
 	}
-	o, src := j.inferOutcome(a.Container, a.Index)
 	o.FollowTerm = true // respond to SIGTERM as the container's command does
 	if j.ignoredTermIn[a.Container] != "" {
 		o.Term = &workload.Termination{Ignore: true}
 	}
-	if !j.assumeProbesFixed {
+	if !j.assumeProbesFixed && o.Health == nil {
 		o.Health = j.commandFactsOf(a).health
 	}
 	// If the script sets a response to SIGTERM or to probes, that response overrides the lines above.

@@ -80,7 +80,7 @@ func (s *simulator) describeCronJob(forecast *CronJob, snapshot *diagnosis.CronS
 
 	isInTrouble := p.rank == rankOngoingTrouble || p.rank == rankFailed
 	if isInTrouble || len(pastTrouble) > 0 {
-		forecast.NextStep = s.nextStep(forecast.Namespace, "cronjob", forecast.Name, nil, diagnosis.Finding{Cause: snapshot.Obstacle})
+		forecast.NextStep = s.nextStepOfCronJob(forecast, snapshot.Obstacle, unfinished)
 	}
 }
 

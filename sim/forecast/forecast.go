@@ -23,11 +23,13 @@ type Options struct {
 	// forecast shows times in Now's location.
 	Now time.Time
 	// Workload says what the containers do. Attempts are numbered from the start of the Job. If
-	// Workload is nil, each container ends as most of its earlier runs did. A container without such
-	// a run follows its command, if [workload.FromCommand] understands it. Otherwise it keeps running
+	// Workload is nil, each container ends as most of its earlier runs did, apart from those that it has
+	// outlived. A container without such a run follows its command,
+	// if [workload.FromCommand] understands it. Otherwise it keeps running
 	// if the export shows that it has started, and else succeeds after [workload.DefaultRunTime].
 	// docs/forecast.md has the exceptions. Whatever Workload says, a container that the kubelet is
-	// stopping ends no later than its grace period.
+	// stopping ends no later than its grace period. A sidecar that keeps crashing goes on crashing
+	// where Workload would make it succeed.
 	Workload workload.Workload
 	// AllowUnmatched treats a container for which Workload has no entry as if Workload were nil.
 	// Otherwise such a container is a [workload.UnmatchedError]. If AllowUnmatched is set, a rule
@@ -227,6 +229,7 @@ func Read(o Options, exports ...io.Reader) (*Forecast, error) {
 	}
 	for _, j := range in.jobs {
 		j.findLimits(now)
+		j.learnFromOwnPods(now)
 		j.learnFromStops(now)
 		j.findStops(now)
 		j.moveLostPods(now)

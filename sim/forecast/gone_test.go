@@ -98,7 +98,7 @@ func TestFailedPodsThatAreGone(t *testing.T) {
 		"container has started again": {input: testJob{failed: 1, pods: pods(runningPod(20))}.yaml(), now: 30, want: `
 			Job j has had 1 failed pod. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:20.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
 			Note: The status counts 1 finished pod that the input does not have, so the current back-off may be wrong.
 			Next: kubectl logs job/j -n default`},
 	})
@@ -170,7 +170,7 @@ func TestFinishedJobs(t *testing.T) {
 			Job j failed after 1m: DeadlineExceeded.
 			The Job reached its activeDeadlineSeconds of 60.
 			It finished at 2026-03-02T10:01:00Z.
-			The input has no pods or events to tell why.
+			The input has no pods, and its events do not tell why.
 			Next: kubectl describe job/j -n default`},
 		"deadline deleted the active pod": {input: testJob{spec: deadline, failed: 1, status: tooLate}.yaml(), now: 90, rank: "failed", want: `
 			Job j failed after 1m: DeadlineExceeded.

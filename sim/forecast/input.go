@@ -87,13 +87,16 @@ type inputJob struct {
 	// exceededEstimates lists the pods with a container that has run longer than expected. It maps the pod's
 	// name to a description of the expected run time.
 	exceededEstimates map[string]string
-	// usualOutcomes holds the typical past outcome of each container, by completion index and container
-	// name. Key allIndexes covers all pods.
-	usualOutcomes    map[int]map[string]workload.Outcome
-	hasMixedOutcomes bool // whether a container has both succeeded and failed
-	repeatsEvictions bool // whether the entries of usualOutcomes stand for evictions
-	// earlierJobOutcomes holds the typical outcome of each container in the earlier Jobs of the same CronJob.
-	earlierJobOutcomes map[string]workload.Outcome
+	// pastRuns holds the runs that have ended in the Job's pods, and ages the runs in progress, by container name.
+	pastRuns         runsByContainer
+	ages             map[string]agesByIndex
+	repeatsEvictions bool // whether the runs in pastRuns stand for evictions
+	// habits records what the simulation has taken from past runs, by container name.
+	habits map[string][]*habit
+	// predictions holds the results of inferOutcome, which would otherwise be slow for a large Job.
+	predictions map[runKey]prediction
+	// earlierJobRuns holds the runs in the earlier Jobs of the same CronJob.
+	earlierJobRuns     runsByContainer
 	earlierJobDuration time.Duration // the duration of the last of those Jobs
 	outlastsEarlierJob bool          // whether this Job has lasted much longer, and its active pods are not in the input
 	// annotatedRunTime is from the run-time annotation of the Job or its CronJob, or 0 if there is no valid one.
@@ -106,6 +109,8 @@ type inputJob struct {
 	containerHasStarted map[string]bool
 	// outcomeSources records how each container's behavior was predicted, by container name.
 	outcomeSources map[string]source
+	// simulatedOutcomes holds the outcome that each of those sources gave.
+	simulatedOutcomes map[string]workload.Outcome
 	// dependsOnSeed is true if the workload drew a random number for this Job.
 	dependsOnSeed bool
 	// simulationCutOffAt is when the first simulation was stopped by a limit, or zero.

@@ -48,7 +48,11 @@ func (s *simulator) reportFinished(forecast *Job, j *inputJob, pastLines lines, 
 	p := reportPosition{rank: rankCompleted, sortTime: forecast.End, causeKey: j.causeKeyWithImage(cause, forecast.Reason)}
 	if forecast.Status != job.Complete {
 		p.rank = s.rankOfFailure(j.Namespace, j.cronJobName(), j.CreationTimestamp)
-		forecast.NextStep = s.nextStep(j.Namespace, "job", j.Name, j.pods, cause)
+		forecast.NextStep = s.nextStep(&forecast.Explanation, j.Namespace, "job", j.Name, j.pods, cause)
+	} else if stop := j.snapshot.CleanProbeStop(); stop.Kind != "" {
+		p.rank = rankNotable
+		p.causeKey = causeKey(stop.Cause)
+		forecast.NextStep = s.nextStep(&forecast.Explanation, j.Namespace, "job", j.Name, j.pods, stop)
 	}
 	return p
 }
@@ -69,20 +73,28 @@ func (s *simulator) reportUnfinished(forecast *Job, j *inputJob, pastLines lines
 	}
 	forecast.Cause = causeOf(cause)
 
-	// An overdue wait is more urgent than the cause of earlier failures.
-	mostUrgent := cause
-	if forecast.Overdue {
-		mostUrgent = overdue
-	}
+	mostUrgent := s.mostUrgent(j, cause)
 	p := reportPosition{rank: j.rankOfUnfinished(forecast), sortTime: j.CreationTimestamp, causeKey: j.causeKeyWithImage(mostUrgent, forecast.Reason)}
 	if p.rank.isListedInOneLine() {
 		p.nameSuffix = inParens(s.shortStatus(forecast, j))
 	}
 	waitsInQueue := cause.Kind == diagnosis.Suspended && cause.Detail != "" // Detail is the Job's queue in Kueue
 	if p.rank == rankOngoingTrouble || waitsInQueue || j.isHeadedForTrouble(forecast) {
-		forecast.NextStep = s.nextStep(j.Namespace, "job", j.Name, j.pods, mostUrgent)
+		forecast.NextStep = s.nextStep(&forecast.Explanation, j.Namespace, "job", j.Name, j.pods, mostUrgent)
 	}
 	return p
+}
+
+// mostUrgent returns the problem of an unfinished Job to check first. An overdue wait or a suspension is more
+// urgent than cause, the main problem of the Job's pods.
+func (s *simulator) mostUrgent(j *inputJob, cause diagnosis.Finding) diagnosis.Finding {
+	if overdue := j.snapshot.Overdue(s.now); overdue.Kind != "" {
+		return overdue
+	}
+	if j.waitsFor() == diagnosis.Suspended {
+		return diagnosis.Finding{Cause: j.snapshot.Suspension}
+	}
+	return cause
 }
 
 // causeKeyWithImage returns a key that is equal for Jobs with the same problem, or "" if cause is empty.
@@ -95,6 +107,8 @@ func (j *inputJob) causeKeyWithImage(cause diagnosis.Finding, reason string) str
 		return key + image
 	case diagnosis.Running: // the container was still running when the Job failed
 		return key + reason + image
+	case diagnosis.PodDeadline:
+		return key + causeKey(j.snapshot.NeverStarted().Cause)
 	}
 	return key
 }
@@ -133,7 +147,7 @@ func (j *inputJob) isInTrouble(forecast *Job) bool {
 	}
 	runsLongerThanExpected := len(j.exceededEstimates) > 0
 	// A slow run is no problem as long as the earlier Jobs of the CronJob still predict its end.
-	isExpectedToEnd := len(j.earlierJobOutcomes) > 0 && !j.endIsUnknown()
+	isExpectedToEnd := len(j.earlierJobRuns) > 0 && !j.endIsUnknown()
 	return runsLongerThanExpected && !isExpectedToEnd
 }
 
@@ -165,7 +179,7 @@ func (j *inputJob) needsOwnParagraph(forecast *Job) bool {
 // has pods of the Job, and the Job is expected to complete as earlier Jobs did, the words give that
 // duration. Otherwise they give the Job's age, as in "for 5m".
 func (s *simulator) shortStatus(forecast *Job, j *inputJob) string {
-	endsAsEarlierJobs := len(j.earlierJobOutcomes) > 0 && forecast.Status == job.Complete
+	endsAsEarlierJobs := len(j.earlierJobRuns) > 0 && forecast.Status == job.Complete
 	if endsAsEarlierJobs && len(j.pods) > 0 {
 		return "ends after about " + formatDuration(j.earlierJobDuration) + ", as earlier Jobs did"
 	}
@@ -224,8 +238,12 @@ func (s *simulator) describeFinished(forecast *Job, j *inputJob, pastLines lines
 	if gone := s.describeMissingFailedPods(j); len(gone) > 0 {
 		return append(l, gone...)
 	}
-	hasNoEvidence := len(j.pods) == 0 && cause.Kind == ""
-	if forecast.Status == job.Failed && hasNoEvidence {
+	hasNoEvidence := len(j.pods) == 0 && cause.Kind == "" && !j.snapshot.SuspendedPastDeadline(forecast.End)
+	switch {
+	case forecast.Status != job.Failed || !hasNoEvidence:
+	case j.snapshot.HasEvents:
+		l.add("The input has no pods, and its events do not tell why.")
+	default:
 		l.add("The input has no pods or events to tell why.")
 	}
 	return l

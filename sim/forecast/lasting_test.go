@@ -67,7 +67,7 @@ func TestTroubleOnRealNodes(t *testing.T) {
 		"crowded with a workload": {file: "crowded", do: "succeed after 2m",
 			status: job.Complete, cause: "Unschedulable", want: "if that is fixed now, the Job completes at 14:17:59", not: "at a time"},
 		"crowded with an unknown command": {file: "crowded", edit: []string{"sleep", "work"},
-			status: job.Failed, cause: "Unschedulable", dependsOn: "RunTime", want: "does not show how long", not: "would complete"},
+			status: job.Failed, cause: "Unschedulable", dependsOn: "RunTime", want: "end is unknown", not: "would complete"},
 		"all nodes are cordoned": {file: "crowded", edit: []string{"Insufficient cpu", "node(s) were unschedulable", "activeDeadlineSeconds: 300", "activeDeadlineSeconds: 600"},
 			status: job.Failed, afterFix: job.Complete, cause: "Unschedulable", want: "If nothing changes, the Job fails", not: "at a time"},
 		"crowded-ended": {status: job.Failed, cause: "Running", not: "At least|outside|without a pod",

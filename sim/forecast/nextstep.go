@@ -15,34 +15,50 @@ import (
 
 // nextStep returns a kubectl command that shows more about c, the cause of a Job's or CronJob's problem.
 // kind is "job" or "cronjob", or "" if the object no longer exists. pods holds the object's pods in the input.
-func (s *simulator) nextStep(namespace, kind, name string, pods []*pod.Pod, c diagnosis.Finding) string {
+// If the command reads another namespace, nextStep adds a line about that to explanation.
+func (s *simulator) nextStep(explanation *[]string, namespace, kind, name string, pods []*pod.Pod, c diagnosis.Finding) string {
+	target, args := namespace, argsForObject(kind, name, pods, c)
 	switch c.Kind {
 	case diagnosis.Finalizer, diagnosis.Decided, diagnosis.AwaitsNextSync: // a controller should have acted by now
-		return s.kubectl("kube-system", "logs", "-l", "component=kube-controller-manager", "--tail=100")
-	case diagnosis.HeldBack: // Detail is the unfinished Job
-		return s.kubectl(namespace, "logs", "job/"+c.Detail)
-	case diagnosis.FailedCreate:
-		if c.BlamesQuota() {
-			return s.kubectl(namespace, "describe", "resourcequota")
-		}
+		target, args = "kube-system", []string{"logs", "-l", "component=kube-controller-manager", "--tail=100"}
 	case diagnosis.Drained, diagnosis.Deleted:
 		if node := c.Detail; node != "" { // the node's events show whether it was drained
-			return s.kubectl(sim.DefaultNamespace, argsForEvents(node)...)
-		}
-	case diagnosis.Suspended:
-		if queue := c.Detail; queue != "" {
-			return s.kubectl(namespace, "describe", "localqueue/"+queue)
+			target, args = sim.DefaultNamespace, argsForEvents(node)
 		}
 	}
+	if target != namespace {
+		*explanation = append(*explanation, "The next command needs rights in the namespace "+target+".")
+	}
+	return s.kubectl(target, args...)
+}
+
+// nextStepOfCronJob is like nextStep. If one of the CronJob's unfinished Jobs holds it back, the command is about that Job.
+func (s *simulator) nextStepOfCronJob(forecast *CronJob, obstacle diagnosis.Cause, unfinished []*inputJob) string {
+	for _, j := range unfinished {
+		if obstacle.Kind == diagnosis.HeldBack && j.Name == obstacle.Detail {
+			_, cause := s.describePast(j.snapshot, j.pods)
+			return s.nextStep(&forecast.Explanation, j.Namespace, "job", j.Name, j.pods, s.mostUrgent(j, cause))
+		}
+	}
+	return s.nextStep(&forecast.Explanation, forecast.Namespace, "cronjob", forecast.Name, nil, diagnosis.Finding{Cause: obstacle})
+}
+
+// argsForObject returns the kubectl arguments that show more about the cause c in the object's own namespace.
+func argsForObject(kind, name string, pods []*pod.Pod, c diagnosis.Finding) []string {
+	hasLog := func(p *pod.Pod) bool { return p.IsActive() && p.Status.Phase == pod.Running }
 	switch {
+	case c.Kind == diagnosis.FailedCreate && c.BlamesQuota():
+		return []string{"describe", "resourcequota"}
+	case c.Kind == diagnosis.Suspended && c.Detail != "": // Detail is the Job's queue in Kueue
+		return []string{"describe", "localqueue/" + c.Detail}
 	case c.Pod != "":
-		return s.kubectl(namespace, argsForPod(pods, c)...)
+		return argsForPod(pods, c)
 	case kind == "": // the object is gone, so only its events are left
-		return s.kubectl(namespace, argsForEvents(name)...)
-	case c.Kind == "" && slices.ContainsFunc(pods, (*pod.Pod).IsActive): // the cause is unknown, so show what a pod is doing
-		return s.kubectl(namespace, "logs", kind+"/"+name)
+		return argsForEvents(name)
+	case c.Kind == "" && slices.ContainsFunc(pods, hasLog): // the cause is unknown, so show what a pod is doing
+		return []string{"logs", kind + "/" + name}
 	}
-	return s.kubectl(namespace, "describe", kind+"/"+name)
+	return []string{"describe", kind + "/" + name}
 }
 
 // argsForPod returns the kubectl arguments that show more about the cause c in the pod c.Pod. They show a
@@ -57,7 +73,8 @@ func argsForPod(pods []*pod.Pod, c diagnosis.Finding) []string {
 		return []string{"logs", "pod/" + c.Pod, "-c", c.Container}
 	}
 	failedPod, status := findFailedContainer(pods, c.Cause)
-	if status == nil {
+	isOnLostNode := func(p *pod.Pod) bool { return p.Name == failedPod && diagnosis.ShowsLostNode(p) }
+	if status == nil || slices.ContainsFunc(pods, isOnLostNode) { // only a kubelet can serve a log
 		return []string{"describe", "pod/" + c.Pod}
 	}
 	args := []string{"logs", "pod/" + failedPod, "-c", c.Container}

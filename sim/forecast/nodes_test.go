@@ -146,7 +146,7 @@ func TestRuleWithOnlyOnTerm(t *testing.T) {
 	o := forecast.Options{Workload: script, AllowUnmatched: true}
 
 	f := readExport(t, o, "nodes/init-stuck", nodesDay+"04:40:56Z")
-	assert.Contains(t, f.String(), "depends on when init container wait-for-db exits")
+	assert.Contains(t, f.String(), "depends on when and how init container wait-for-db will exit")
 	assert.NotRegexp(t, "completes|workload describes", f.String())
 
 	f = readExport(t, o, "nodes/success-sidecar-grace", nodesDay+"04:29:04Z")

@@ -3,6 +3,7 @@ package forecast
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim/internal/k8s/field"
@@ -32,16 +33,19 @@ func (s *simulator) describeFuture(forecast *Job, j *inputJob, overdue diagnosis
 		return append(l, s.describeOutcome(forecast, j, "The outcome is already decided:")...)
 	}
 
-	var assumptionLines lines
+	var assumptionLines, unknownEnd lines
 	if !j.isHalted() {
 		assumptionLines = j.describeAssumptions()
-		l = slices.Concat(l, j.describeLastingTrouble(), assumptionLines)
+		if !shouldHaveEnded {
+			unknownEnd = j.describeUnknownEnd(forecast, assumptionLines)
+		}
+		l = slices.Concat(l, unknownEnd, j.describeLastingTrouble(), assumptionLines)
 	}
 	if shouldHaveEnded {
 		return l
 	}
-	if unknownEnd := j.describeUnknownEnd(forecast, assumptionLines); len(unknownEnd) > 0 {
-		return slices.Concat(l, unknownEnd, s.describeVariants(forecast, j))
+	if len(unknownEnd) > 0 && j.hasNoOutcome(forecast) {
+		return slices.Concat(l, j.describeFailingIndexes(forecast), s.describeVariants(forecast, j))
 	}
 	openingClause := j.openingClause(forecast, assumptionLines)
 	if j.hasLostPods() {
@@ -117,27 +121,59 @@ func (j *inputJob) describeDelayAfterFailure(nextAttemptAt time.Time) string {
 	return ""
 }
 
-// describeUnknownEnd returns a line that says that the Job's end is unknown. It does so if the simulated
-// Job never ends because the input does not show when a container exits. assumptionLines holds the
-// preceding lines about the containers. They already say what is unknown about a regular container.
+// describeUnknownEnd returns a line that says that the Job's end is unknown, if it depends on a container
+// that the forecast has to keep running. assumptionLines holds the lines about the containers that follow.
 func (j *inputJob) describeUnknownEnd(forecast *Job, assumptionLines lines) (l lines) {
-	if forecast.Odds != nil || j.isHalted() { // the report states the odds or the obstacle instead
+	if forecast.Odds != nil || j.failsByHabit(forecast) {
 		return nil
 	}
 	if container := j.stoppableContainer(); container != "" {
 		l.add("The Job's end is unknown, because the containers share a process namespace. It depends on whether another container stops container %s.", container)
 		return l
 	}
-	// A simulation that was cut off still had changes ahead. One that stopped by itself without an end has none.
-	neverEnds := forecast.End.IsZero() && j.simulationCutOffAt.IsZero()
-	if !neverEnds {
+	if slices.ContainsFunc(j.Spec.Template.Spec.Containers, j.isEndless) { // the other containers make no difference
 		return nil
 	}
-	if initContainer := j.endlessInitContainer(); initContainer != "" {
-		l.add("The Job's end depends on when init container %s exits, which the input does not show; use --do to say how it ends.", initContainer)
-	} else if len(assumptionLines) == 0 && j.endIsUnknown() {
-		l.add("No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.")
+	var unknown []string
+	for _, c := range containersOf(&j.Spec.Template.Spec) {
+		switch {
+		case j.outcomeSources[c.Name] != assumedToKeepRunning || c.IsSidecar():
+		case j.isRegularContainer(c.Name):
+			unknown = append(unknown, "container "+c.Name)
+		default:
+			unknown = append(unknown, "init container "+c.Name)
+		}
 	}
+	advice := "; use --do to say so"
+	if len(assumptionLines) > 0 { // they give that advice
+		advice = ""
+	}
+	if len(unknown) > 0 {
+		l.add("The Job's end is unknown. It depends on when and how %s will exit%s.", legible.List(unknown), advice)
+	}
+	return l
+}
+
+// hasNoOutcome reports whether the simulation came to rest without an end. A simulation that was cut off
+// still had changes ahead.
+func (j *inputJob) hasNoOutcome(forecast *Job) bool {
+	return j.stoppableContainer() != "" || forecast.End.IsZero() && j.simulationCutOffAt.IsZero()
+}
+
+// describeFailingIndexes returns a line if further indexes fail for good in the forecast of a Job that has no end.
+func (j *inputJob) describeFailingIndexes(forecast *Job) (l lines) {
+	if forecast.FailedIndexes == field.ValueOr(j.Status.FailedIndexes, "") {
+		return nil
+	}
+	subject := "index " + forecast.FailedIndexes + " fails"
+	if strings.ContainsAny(forecast.FailedIndexes, ",-") {
+		subject = "indexes " + forecast.FailedIndexes + " fail"
+	}
+	result := "the Job cannot complete"
+	if j.Spec.SuccessPolicy != nil {
+		result = "only its successPolicy can complete the Job"
+	}
+	l.add("On that basis, %s for good, so %s.", subject, result)
 	return l
 }
 

@@ -2,6 +2,7 @@ package forecast
 
 import (
 	"errors"
+	"math"
 	"time"
 
 	"github.com/jobsim/jobsim/internal/firstrun"
@@ -22,6 +23,7 @@ const (
 	fromRepeatedStop        // a probe or hook that is failing now also stops the later runs
 	fromPastRuns
 	fromAnnotation
+	fromEarlierJobs
 	fromCommand
 	assumedToKeepRunning
 	assumedToSucceed
@@ -34,16 +36,43 @@ func (src source) isAssumption() bool {
 	return src == assumedToKeepRunning || src == assumedToSucceed || src == assumedToFail
 }
 
-// inferOutcome predicts the outcome of a container from the input alone, and returns the source of the
-// prediction. index is the pod's completion index. It tries these sources in order: the Job's own past
-// runs, failed pods that only its status counts, the run-time annotation, earlier Jobs of its CronJob, the
-// container's command, and a default.
-func (j *inputJob) inferOutcome(container string, index int) (workload.Outcome, source) {
-	if o, ok := j.usualOutcomes[index][container]; ok {
-		return o, fromPastRuns
+// isPast reports whether the prediction repeats past runs.
+func (src source) isPast() bool { return src == fromPastRuns || src == fromEarlierJobs }
+
+// A runKey has all that a prediction depends on: the container, its completion index, and how long it has run.
+type runKey struct {
+	container string
+	index     int
+	elapsed   time.Duration
+}
+
+// A prediction is the outcome of a run, with its source.
+type prediction struct {
+	outcome workload.Outcome
+	src     source
+}
+
+// predict is like inferOutcome, but computes each prediction once.
+func (j *inputJob) predict(container string, index int, elapsed time.Duration) (workload.Outcome, source) {
+	if len(j.pastRuns[container][index])+len(j.earlierJobRuns[container][index]) == 0 && index != allIndexes {
+		index = math.MaxInt // all indexes without a past run are alike
 	}
-	if o, ok := j.usualOutcomes[allIndexes][container]; ok {
-		return o, fromPastRuns
+	key := runKey{container: container, index: index, elapsed: elapsed}
+	p, ok := j.predictions[key]
+	if !ok {
+		p.outcome, p.src = j.inferOutcome(container, index, elapsed)
+		j.predictions[key] = p
+	}
+	return p.outcome, p.src
+}
+
+// inferOutcome predicts the outcome of a container from the input alone, and returns the source of the
+// prediction. index is the pod's completion index, and elapsed is how long the container has run. It tries
+// these sources in order: the Job's own past runs, failed pods that only its status counts, the run-time
+// annotation, earlier Jobs of its CronJob, the container's command, and a default.
+func (j *inputJob) inferOutcome(container string, index int, elapsed time.Duration) (workload.Outcome, source) {
+	if runs := j.pastRuns[container].predictors(index, elapsed, j.ages[container]); len(runs) > 0 {
+		return typicalOutcome(runs), fromPastRuns
 	}
 	if j.failsLikeMissingPods(container) {
 		return workload.Outcome{ExitCode: 1, After: j.estimateFailedRunTime()}, assumedToFail
@@ -54,12 +83,17 @@ func (j *inputJob) inferOutcome(container string, index int) (workload.Outcome, 
 		if o.Hang {
 			return o, fromCommand
 		}
+		if isMuchLonger(elapsed, o.After) {
+			return workload.Outcome{Hang: true}, assumedToKeepRunning
+		}
 		return o, fromAnnotation
 	}
-	if o, ok := j.earlierJobOutcomes[container]; ok {
-		return o, fromPastRuns
+	if runs := j.earlierJobRuns[container].predictors(index, elapsed, j.ages[container]); len(runs) > 0 {
+		return typicalOutcome(runs), fromEarlierJobs
 	}
-	if o, ok := j.commandOutcome(container); ok {
+	// A command that ends is no better than the past runs that the container has outlived.
+	hasOutlivedPast := j.hasOwnPastRuns(container) || len(j.earlierJobRuns[container]) > 0
+	if o, ok := j.commandOutcome(container); ok && (o.Hang || !hasOutlivedPast || !isLate(elapsed, o.After)) {
 		return o, fromCommand
 	}
 	spec := j.containers[container]
@@ -160,59 +194,48 @@ func (j *inputJob) commandFactsOf(a workload.Attempt) commandFacts {
 	return facts
 }
 
-// recordSource records the source from which a run of the named container was predicted, so that the report
-// can state its assumptions. The latest run normally overwrites the source of earlier runs.
-func (j *inputJob) recordSource(container string, src source) {
-	if src == fromWorkload || src == fromStop {
-		// These two sources need no caveat, so they must not hide an earlier run's source that needs one.
-		// The constants are ordered from most to least certain, so max picks the less certain source.
-		src = max(src, j.outcomeSources[container])
+// recordPrediction records how the attempt a is simulated, so that the report can state its assumptions.
+// Of a container's sources, the least certain is kept. A stop that repeats in each run overrides them all.
+func (j *inputJob) recordPrediction(a workload.Attempt, o workload.Outcome, src source) {
+	if src.isPast() {
+		j.recordHabit(a, o, src)
 	}
-	j.outcomeSources[container] = src
+	if src >= j.outcomeSources[a.Container] || src == fromRepeatedStop {
+		j.outcomeSources[a.Container] = src
+		j.simulatedOutcomes[a.Container] = o
+	}
 }
 
-// adjustForElapsedTime checks the predicted outcome o against elapsed, the time that the container has
-// already run, and returns the outcome to simulate. src is the source of o. If the container has run longer
-// than predicted, it records the exceeded estimate for the report.
-func (j *inputJob) adjustForElapsedTime(a workload.Attempt, o workload.Outcome, src source, elapsed time.Duration) workload.Outcome {
-	// If the run has far exceeded a rough estimate, drop the estimate and assume that the run goes on.
-	if estimate := j.roughEstimate(a.Container, o.After, src); estimate != "" && isMuchLonger(elapsed, o.After) {
-		j.exceededEstimates[a.Pod] = estimate
-		j.outcomeSources[a.Container] = assumedToKeepRunning
-		o.After = 0
-		o.Hang = true
-		return o
+// exceededEstimate returns a phrase such as "the annotated 10m" if a run has already lasted longer than
+// expected, and "" otherwise. o is the outcome to simulate, and src is its source.
+func (j *inputJob) exceededEstimate(a workload.Attempt, o workload.Outcome, src source, elapsed time.Duration) string {
+	if hasFixedRunTime(o) && isLate(elapsed, o.After) {
+		return runTimePrefix[src] + formatDuration(o.After) + ". The forecast assumes that this attempt ends now"
 	}
-	// Otherwise keep the outcome. The simulation ends an overdue run at once, and the report says so unless the
-	// delay is small.
-	tolerance := o.After/10 + 2*time.Second // o.After is the predicted run time
-	isLate := hasFixedRunTime(o) && elapsed > o.After+tolerance
-	if isLate && j.exceededEstimates[a.Pod] == "" {
-		j.exceededEstimates[a.Pod] = runTimePrefix[src] + formatDuration(o.After) + ". The forecast assumes that this attempt ends now"
+	if src != assumedToKeepRunning || a.Sidecar || elapsed <= 0 {
+		return ""
 	}
-	return o
+	if usual, usualSource := j.predict(a.Container, a.Index, 0); usualSource == fromAnnotation {
+		return "the annotated " + formatDuration(usual.After)
+	} else if usualSource.isPast() {
+		return "the " + formatDuration(usual.After) + " of earlier runs"
+	}
+	if failures := j.pastRuns[a.Container][a.Index]; len(failures) > 0 && elapsed == j.ages[a.Container][a.Index] {
+		return "the runs that failed"
+	}
+	return ""
 }
+
+// isLate reports whether d exceeds the expected duration by enough to mention.
+func isLate(d, expected time.Duration) bool { return d > expected+expected/10+2*time.Second }
 
 // runTimePrefix holds the words that introduce the run time from each source.
 var runTimePrefix = map[source]string{
-	fromWorkload:   "the workload's ",
-	fromPastRuns:   "the usual ",
-	fromAnnotation: "the annotated ",
-	fromCommand:    "its command's ",
-}
-
-// roughEstimate returns a phrase such as "the annotated 10m" if runTime is only a rough estimate, and ""
-// otherwise. An estimate is rough if it comes from an annotation, from earlier Jobs or from evicted pods,
-// rather than from the container's own exits in this Job.
-func (j *inputJob) roughEstimate(container string, runTime time.Duration, src source) string {
-	hasExitedBefore := j.hasOwnPastRuns(container) && !j.repeatsEvictions
-	switch {
-	case src == fromAnnotation:
-		return "the annotated " + formatDuration(runTime)
-	case src == fromPastRuns && !hasExitedBefore:
-		return "the " + formatDuration(runTime) + " of earlier runs"
-	}
-	return ""
+	fromWorkload:    "the workload's ",
+	fromPastRuns:    "the usual ",
+	fromEarlierJobs: "the usual ",
+	fromAnnotation:  "the annotated ",
+	fromCommand:     "its command's ",
 }
 
 // hasFixedRunTime reports whether o.After is the whole run time. It is not if the container hangs, or if

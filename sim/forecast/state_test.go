@@ -10,7 +10,7 @@ func TestStateOfAnUnfinishedJob(t *testing.T) {
 		"running": {input: testJob{pods: pods(runningPod(0))}.yaml(), now: 60, rank: "running", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.`},
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.`},
 		"completions": {input: testJob{spec: "completions: 2", pods: pods(succeededPod(0, 20), runningPod(20))}.yaml(), now: 30, rank: "running", want: `
 			Job j has had 1 of 2 completions and 0 failed pods. It gives up at 7 failed pods.
 			Pod j-2 has been running since 10:00:20.
@@ -32,13 +32,12 @@ func TestStateOfAnUnfinishedJob(t *testing.T) {
 		"first restart is the last": {input: testJob{onFailure: true, spec: "backoffLimit: 0", pods: pods(runningPod(0))}.yaml(), now: 25, rank: "running", want: `
 			Job j has had 0 restarts. It gives up at 1 restart.
 			Pod j-1 has been running since 10:00:00.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.`},
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.`},
 		"restarts of a finished pod do not count": {now: 20, input: testJob{onFailure: true, spec: "completions: 2", pods: pods(restartedAndSucceeded, runningPod(15))}.yaml(), want: `
 			Job j has had 1 of 2 completions and 0 restarts. It gives up at 6 restarts.
 			Container main exited with code 1 and was restarted once.
 			Pod j-2 has been running since 10:00:15.
-			If every attempt fails with exit code 1 after about 5s, as only some have so far, the Job fails at 10:05:57 (in 5m37s), after 6 more attempts: BackoffLimitExceeded.
-			In that case, the next attempt is due now.
+			If every attempt succeeds after about 10s, as only some have so far, the Job completes at 10:00:26 (in 6s).
 			Next: kubectl describe pod/j-1 -n default`},
 		"restarts are unknown without the pod": {input: testJob{onFailure: true, active: 1}.yaml(), now: 25, rank: "unseen", want: `
 			Job j gives up at 6 restarts. Only its pods show how many it has had.
@@ -61,7 +60,7 @@ func TestStateOfAnUnfinishedJob(t *testing.T) {
 		"no parallelism": {input: testJob{spec: "parallelism: 0"}.yaml(), now: 60, rank: "notable", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Its parallelism is 0, so it creates no pods.
-			The input does not show how long its containers take; use --do to say how they end. If the containers keep running, the Job never ends.`},
+			As things stand, the Job never ends.`},
 		"decided": {now: 25, input: testJob{spec: "backoffLimit: 0", status: condition("FailureTarget", "BackoffLimitExceeded", 20), pods: pods(failedPod(0, 20, 1))}.yaml(), want: `
 			Job j has had the condition FailureTarget (BackoffLimitExceeded) since 10:00:20, and finishes when its pods have ended.
 			Pod j-1 failed: container main exited with code 1.
@@ -77,16 +76,16 @@ func TestStateOfAnUnfinishedJob(t *testing.T) {
 		"managed by another controller": {input: testJob{spec: "managedBy: example.com/other", pods: pods(runningPod(0))}.yaml(), now: 60, rank: "notable", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
 			Note: The Job is managed by example.com/other, which jobsim does not simulate.`},
 		"managed by another controller, without pods": {input: testJob{spec: "managedBy: example.com/other"}.yaml(), now: 60, rank: "notable", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
-			The input does not show how long its containers take; use --do to say how they end. If the containers keep running, the Job never ends.
+			As things stand, the Job never ends.
 			Note: The Job is managed by example.com/other, which jobsim does not simulate.`},
 		"being deleted": {now: 60, rank: "notable", input: testJob{meta: "finalizers: [example.com/keep], deletionTimestamp: " + stamp(50), pods: pods(runningPod(0))}.yaml(), want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
 			Note: The Job is being deleted. The forecast shows what would happen otherwise.`},
 		"invalid": {input: testJob{spec: "backoffLimit: -1", pods: pods(runningPod(0))}.yaml(), now: 60, rank: "notable", want: `
 			Job j has had 0 failed pods. It gives up at 0 failed pods.
@@ -105,7 +104,7 @@ func TestStateOfAnUnfinishedJob(t *testing.T) {
 		"some active pods are missing": {input: testJob{spec: "parallelism: 2, completions: 2", active: 1, pods: pods(runningPod(0))}.yaml(), now: 60, rank: "notable", want: `
 			Job j has had 0 of 2 completions and 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
 			Note: The status counts 1 active pod that the input does not have, so the forecast starts new pods instead.`},
 		"all active pods are missing": {input: testJob{active: 1}.yaml(), now: 60, rank: "unseen", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
@@ -146,7 +145,7 @@ func TestStateOfAnUnfinishedJob(t *testing.T) {
 		"terminating pod has been removed": {input: testJob{status: "terminating: 1", pods: pods(runningPod(0))}.yaml(), now: 25, rank: "running", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.`},
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.`},
 	})
 }
 
@@ -167,14 +166,14 @@ func TestStateOfPods(t *testing.T) {
 		"container outlasts the others": {input: testJob{second: secondContainer, pods: pods(lingering)}.yaml(), now: 60, want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 is still running container main, although container second exited with code 0. A pod ends only when all its containers have ended. If one is only a helper, make it a native sidecar (an init container with restartPolicy: Always).
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
 			Next: kubectl describe pod/j-1 -n default`},
 		"container crashes while another runs": {now: 25, input: testJob{onFailure: true, spec: "backoffLimit: 2", second: secondContainer, pods: pods(crashing.withContainer(isRunning("second", 0)))}.yaml(), want: `
 			Job j has had 1 restart. It gives up at 2 restarts.
 			Container main exited with code 1 and was restarted once.
 			A pod shows only the last runs of a container; earlier runs are assumed to have ended in the same way.
 			Pod j-1 is in CrashLoopBackOff: container main exited with code 1.
-			Container main goes on as in the export (usually exit 1 after 10s).
+			The forecast assumes that container main fails with exit code 1 after about 10s, going by its past runs.
 			Container second is assumed to keep running, because the input does not show how long it takes; use --do to say how it ends.
 			On that basis, the Job fails at 10:00:32 (in 7s), after 1 more attempt: BackoffLimitExceeded.
 			In that case, the next attempt is due at 10:00:30 (in 5s).
@@ -188,16 +187,17 @@ func TestStateOfPods(t *testing.T) {
 		"init container has run for 5m": {input: testJob{podSpec: withInit, pods: pods(initializingPod(0))}.yaml(), now: 300, rank: "running", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been Pending for 5m0s, and is waiting for init container init, which has been running since 10:00:00.
-			The Job's end depends on when init container init exits, which the input does not show; use --do to say how it ends.`},
+			The Job's end is unknown. It depends on when and how init container init will exit; use --do to say so.`},
 		"init container has run for longer": {input: testJob{podSpec: withInit, pods: pods(initializingPod(0))}.yaml(), now: 301, want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been Pending for 5m1s, and is waiting for init container init, which has been running since 10:00:00.
-			The Job's end depends on when init container init exits, which the input does not show; use --do to say how it ends.
+			The Job's end is unknown. It depends on when and how init container init will exit; use --do to say so.
 			Next: kubectl logs pod/j-1 -c init -n default`},
 		"init container runs into the deadline": {input: testJob{spec: "activeDeadlineSeconds: 600", podSpec: withInit, pods: pods(initializingPod(0))}.yaml(), now: 301, want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been Pending for 5m1s, and is waiting for init container init, which has been running since 10:00:00.
-			The input does not show how long its containers take; use --do to say how they end. If the containers keep running, the Job fails at 10:10:01 (in 5m0s): DeadlineExceeded.
+			The Job's end is unknown. It depends on when and how init container init will exit; use --do to say so.
+			If the containers keep running, the Job fails at 10:10:01 (in 5m0s): DeadlineExceeded.
 			Next: kubectl logs pod/j-1 -c init -n default`},
 		"init container is known to end": {input: testJob{podSpec: withInit, pods: pods(initializingPod(0))}.yaml(), now: 301, do: "succeed after 10m", rank: "notable", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
@@ -212,7 +212,7 @@ func TestStateOfPods(t *testing.T) {
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been Pending for 1m0s, and is waiting for init container init, which has been running since 10:00:00, longer than the workload's 10s. The forecast assumes that this attempt ends now.
 			With this workload, the Job completes at 10:01:11 (in 11s).
-			Next: kubectl logs job/j -n default`},
+			Next: kubectl describe job/j -n default`},
 	})
 }
 
@@ -339,39 +339,46 @@ func TestOverdueWaits(t *testing.T) {
 			The Job has lacked a pod for 2m0s. That is overdue, unless the export is old. The input has no events to say why. You can export them with kubectl get jobs,pods,events -o yaml.
 			Container main is assumed to succeed after 5s; use --do to say how it ends.
 			On that basis, and if the wait ends now, the Job completes at 10:02:06 (in 6s), after 1 more attempt.
+			The next command needs rights in the namespace kube-system.
 			Next: kubectl logs -l component=kube-controller-manager --tail=100 -n kube-system`},
 		"retry": {input: notRetried + created, now: 120, want: `
 			Job j is overdue.
 			Pod j-1 failed: container main exited with code 1.
 			The Job has lacked a pod for 1m40s. That is overdue, unless the export is old. Its events give no reason. The controller may be down, or its pods refused.
 			If every attempt fails with exit code 1 after about 20s, as they have so far, and if the wait ends now, the Job fails at 10:02:21 (in 21s), after 1 more attempt: BackoffLimitExceeded.
+			The next command needs rights in the namespace kube-system.
 			Next: kubectl logs -l component=kube-controller-manager --tail=100 -n kube-system`},
 		"finalizer of the last pod": {input: testJob{pods: pods(uncounted)}.yaml(), now: 120, want: `
 			Job j is overdue.
 			Pod j-1 succeeded 1m40s ago, but keeps its finalizer batch.kubernetes.io/job-tracking, so the Job cannot count it.
 			The Job controller may be down, or an admission policy or webhook may block its writes, unless the export is old.
+			The next command needs rights in the namespace kube-system.
 			Next: kubectl logs -l component=kube-controller-manager --tail=100 -n kube-system`},
 		"finalizer of an earlier pod": {input: testJob{spec: "completions: 2", pods: pods(uncounted)}.yaml(), now: 120, want: `
 			Job j is overdue.
 			Pod j-1 succeeded 1m40s ago, but keeps its finalizer batch.kubernetes.io/job-tracking, so the Job cannot count it.
 			The Job controller may be down, or an admission policy or webhook may block its writes, unless the export is old.
 			If every attempt succeeds after about 20s, as they have so far, and if the wait ends now, the Job completes at 10:02:21 (in 21s), after 1 more attempt.
+			The next command needs rights in the namespace kube-system.
 			Next: kubectl logs -l component=kube-controller-manager --tail=100 -n kube-system`},
 		"finalizer in a suspended Job": {input: testJob{spec: "suspend: true", pods: pods(uncounted)}.yaml(), now: 120, want: `
 			Job j is suspended. It creates no pods until spec.suspend is set to false.
 			Pod j-1 succeeded 1m40s ago, but keeps its finalizer batch.kubernetes.io/job-tracking, so the Job cannot count it.
 			The Job controller may be down, or an admission policy or webhook may block its writes, unless the export is old.
+			The next command needs rights in the namespace kube-system.
 			Next: kubectl logs -l component=kube-controller-manager --tail=100 -n kube-system`},
 		"end": {input: testJob{spec: "backoffLimit: 0", pods: pods(failedPod(0, 20, 1))}.yaml(), now: 120, want: `
 			Job j is overdue.
 			Pod j-1 failed: container main exited with code 1.
 			It should have ended 1m40s ago. The Job controller may be down, or an admission policy or webhook may block its writes, unless the export is old.
+			The next command needs rights in the namespace kube-system.
 			Next: kubectl logs -l component=kube-controller-manager --tail=100 -n kube-system`},
 		"deadline": {input: testJob{spec: "activeDeadlineSeconds: 30", main: script("sleep 600"), pods: pods(runningPod(0))}.yaml(), now: 120, want: `
 			Job j is overdue.
 			Pod j-1 has been running since 10:00:00.
 			It should have ended 1m30s ago. The Job controller may be down, or an admission policy or webhook may block its writes, unless the export is old.
 			Container main follows its command (exit 0 after 10m0s).
+			The next command needs rights in the namespace kube-system.
 			Next: kubectl logs -l component=kube-controller-manager --tail=100 -n kube-system`},
 	})
 }

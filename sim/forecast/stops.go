@@ -67,10 +67,9 @@ func (j *inputJob) learnFromStops(now time.Time) {
 			j.pastProbeStops[name] = kill.Stop
 		}
 		// A run that a probe has cut short does not show how the container ends by itself.
-		for _, usual := range j.usualOutcomes {
-			if o, ok := usual[name]; ok && (!kill.Recovered || o.ExitCode == kill.ExitCode && o.ExitCode != 0) {
-				delete(usual, name)
-			}
+		wasCutShort := func(r pastRun) bool { return !kill.Recovered || r.failed && r.exitCode == kill.ExitCode }
+		for index, runs := range j.pastRuns[name] {
+			j.pastRuns[name][index] = slices.DeleteFunc(runs, wasCutShort)
 		}
 	}
 }

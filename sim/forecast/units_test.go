@@ -229,12 +229,12 @@ func TestSourceOfSeveralRuns(t *testing.T) {
 	for name, test := range map[string]struct{ first, later, want source }{
 		"workload after an assumption":  {assumedToSucceed, fromWorkload, assumedToSucceed},
 		"stop after a command":          {fromCommand, fromStop, fromCommand},
-		"past runs after an assumption": {assumedToKeepRunning, fromPastRuns, fromPastRuns},
+		"past runs after an assumption": {assumedToKeepRunning, fromPastRuns, assumedToKeepRunning},
 	} {
 		t.Run(name, func(t *testing.T) {
 			j := newInputJob()
-			j.recordSource("j", test.first)
-			j.recordSource("j", test.later)
+			j.recordPrediction(workload.Attempt{Container: "j"}, workload.Outcome{}, test.first)
+			j.recordPrediction(workload.Attempt{Container: "j"}, workload.Outcome{}, test.later)
 			assert.Equal(t, test.want, j.outcomeSources["j"])
 		})
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // This file finds what a Job's outcome depends on, and what would happen after a fix.
@@ -39,6 +40,8 @@ func (s *simulator) simulateVariants(forecast *Job, j *inputJob) {
 func (s *simulator) simulateVariant(j *inputJob, change func(*inputJob)) (*inputJob, *Job) {
 	other := *j
 	other.outcomeSources = map[string]source{}
+	other.simulatedOutcomes = map[string]workload.Outcome{}
+	other.habits = map[string][]*habit{}
 	other.exceededEstimates = maps.Clone(j.exceededEstimates)
 	other.simulationCutOffAt = time.Time{}
 	change(&other)
@@ -106,7 +109,7 @@ func (j *inputJob) dependsOn(forecast *Job) string {
 		return "SIGTERM"
 	case j.dependsOnRestart(forecast):
 		return "RestartAfterProbe"
-	case j.endIsUnknown() && !j.isHalted():
+	case j.endIsUnknown() && !j.isHalted() && !j.failsByHabit(forecast):
 		return "RunTime"
 	case j.waitsForOtherJobs(forecast):
 		return "OtherPods"
@@ -128,14 +131,17 @@ func (j *inputJob) stoppableContainer() string {
 		return ""
 	}
 	for _, c := range spec.Containers {
-		o, _ := j.inferOutcome(c.Name, allIndexes)
-		isEndless := j.outcomeSources[c.Name] == fromCommand && o.Hang
 		mayStopIt := func(other pod.Container) bool { return other.Name != c.Name && j.maySignal(other) }
-		if isEndless && slices.ContainsFunc(containersOf(spec), mayStopIt) {
+		if j.isEndless(c) && slices.ContainsFunc(containersOf(spec), mayStopIt) {
 			return c.Name
 		}
 	}
 	return ""
+}
+
+// isEndless reports whether the forecast follows a container's command, and that command never ends.
+func (j *inputJob) isEndless(c pod.Container) bool {
+	return j.outcomeSources[c.Name] == fromCommand && j.simulatedOutcomes[c.Name].Hang
 }
 
 // maySignal reports whether a container runs in the forecast, and may send a signal to another process.

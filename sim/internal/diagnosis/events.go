@@ -163,7 +163,8 @@ func summarizes(e *jobsim.Event, kind Kind, earlier Cause) bool {
 	case ImagePull:
 		return isPullSummary(e)
 	case FailedMount:
-		return kind == FailedMount && strings.HasPrefix(e.Message, "Unable to attach or mount")
+		// Once a pod has ended, the kubelet no longer reads its Secrets and ConfigMaps, and calls them not registered.
+		return kind == FailedMount && (strings.HasPrefix(e.Message, "Unable to attach or mount") || strings.HasSuffix(e.Message, " not registered"))
 	}
 	return false
 }

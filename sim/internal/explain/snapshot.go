@@ -9,6 +9,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 	"github.com/jobsim/jobsim/sim/internal/history"
@@ -26,7 +27,15 @@ func Snapshot(s *diagnosis.Snapshot, now time.Time) (lines []string, first diagn
 	}
 	w.sayRestarts()
 	w.sayFailures()
+	if c := s.NeverStarted(); c.Kind != "" {
+		w.say("Pod %s could not start (%s)", c.Pod, quoted(c.Cause))
+	}
 	w.saySurvivors()
+	probeStop := s.CleanProbeStop()
+	if c := probeStop; c.Kind != "" {
+		w.say("Pod %s counted as succeeded, although its %s probe stopped %s. It exited 0 after SIGTERM, so the work may be unfinished",
+			c.Pod, c.Detail, containerName(c.Cause))
+	}
 	evicted := w.sayEvictions(s)
 	if finished {
 		w.sayWaits()
@@ -46,11 +55,12 @@ func Snapshot(s *diagnosis.Snapshot, now time.Time) (lines []string, first diagn
 	}
 	w.sayExportedBackoffLimit(s)
 	w.sayExportedDecision(s)
+	w.sayExportedSuspension(s)
 	if s.LacksRuns() && len(r.restarts) > 0 {
 		w.say("A pod shows only the last runs of a container; earlier runs are assumed to have ended in the same way")
 	}
 	// The causes are in order of importance. Each but the last may be nil.
-	mainCause := cmp.Or(present(s.Obstacle()), r.failures.first(), r.restarts.first(), present(s.Refusal), present(evicted), r.withdrawn.first(), &gone)
+	mainCause := cmp.Or(present(s.Obstacle()), r.failures.first(), r.restarts.first(), present(s.Refusal), present(evicted), r.withdrawn.first(), present(probeStop), &gone)
 	return w.Lines, *mainCause
 }
 
@@ -143,6 +153,26 @@ func (w *writer) sayExportedDecision(s *diagnosis.Snapshot) {
 		w.say("%s failed for good, so the Job cannot complete", indexes(failed))
 	case failed != "":
 		w.say("%s failed for good, so only its successPolicy can complete the Job", indexes(failed))
+	}
+}
+
+// sayExportedSuspension adds sentences if a finished Job was once suspended, or if a suspension has outlasted a Job's deadline.
+func (w *writer) sayExportedSuspension(s *diagnosis.Snapshot) {
+	const oldRule = "Before 1.36, Kubernetes fails such a Job as soon as it is resumed"
+	c, decision := w.Job.Status.Condition(job.Suspended), w.decision()
+	if c == nil {
+		return
+	}
+	age := duration(c.LastTransitionTime.Sub(w.Job.Created))
+	switch {
+	case decision == nil:
+		if s.SuspendedPastDeadline(w.now) {
+			w.say("It has been suspended past its activeDeadlineSeconds. %s", oldRule)
+		}
+	case decision.Reason == job.ReasonDeadlineExceeded && s.SuspendedPastDeadline(decision.At):
+		w.say("It was suspended %s after its creation, and stayed suspended past that deadline. %s", age, oldRule)
+	case c.Status == jobsim.ConditionFalse:
+		w.say("It was suspended, and was resumed %s after its creation", age)
 	}
 }
 

@@ -17,7 +17,7 @@ func TestPastRunsPredictLaterRuns(t *testing.T) {
 			3 pods failed: container main exited with code 3.
 			Pod j-4 failed: container main exited with code 4.
 			The next attempt is due at 10:04:30 (in 1m10s), 1m20s after the last failure.
-			If every attempt fails with exit code 3 after about 20s, as they have so far, the Job fails at 10:04:51 (in 1m31s), after 1 more attempt: BackoffLimitExceeded.
+			If every attempt fails with exit code 3 after about 20s, as only some have so far, the Job fails at 10:04:51 (in 1m31s), after 1 more attempt: BackoffLimitExceeded.
 			Next: kubectl logs pod/j-3 -c main -n default`},
 		"reason": {input: testJob{spec: "backoffLimit: 1", pods: pods(outOfMemory)}.yaml(), now: 25, want: `
 			Job j has had 1 failed pod. It gives up at 2 failed pods.
@@ -112,21 +112,23 @@ func TestIndexesPredictOtherIndexes(t *testing.T) {
 			2 pods of indexes 1 and 2 failed: container main exited with code 1.
 			Indexes 1 and 2 failed for good, so the Job cannot complete.
 			The next attempt is due now.
-			If each index goes on as it has, and new indexes do as most have, the Job fails at 10:00:31 (in 11s), after 1 more attempt: FailedIndexes (1-3).
+			If every attempt fails with exit code 1 after about 10s, as only some have so far, the Job fails at 10:00:31 (in 11s), after 1 more attempt: FailedIndexes (1-3).
 			Next: kubectl logs pod/j-3 -c main -n default`},
 		"as many have succeeded": {now: 20, input: testJob{spec: spec, status: `completedIndexes: "0", failedIndexes: "1"`, pods: pods(succeeded(0), failed(1), runningPod(5).withIndex(2))}.yaml(), want: `
 			Job j has had 1 of 4 completions and 1 failed pod. It gives up on an index at 1 failed pod.
 			Pod j-2 failed: container main exited with code 1.
 			Index 1 failed for good, so the Job cannot complete.
 			Pod j-3 has been running since 10:00:05.
-			If each index goes on as it has, and new indexes do as most have, the Job fails at 10:00:41 (in 21s), after 1 more attempt: FailedIndexes (1).
+			If every attempt succeeds after about 20s, as only some have so far, the Job fails at 10:00:41 (in 21s), after 1 more attempt: FailedIndexes (1).
 			In that case, the next attempt is due now.
 			Next: kubectl logs pod/j-2 -c main -n default`},
 		"retries of one index count once": {now: 55, input: testJob{spec: "completionMode: Indexed, completions: 3, parallelism: 2, backoffLimitPerIndex: 2", status: `completedIndexes: "0"`, pods: pods(succeededPod(0, 55).withIndex(0), failed(1), failedPod(20, 30, 1).withIndex(1))}.yaml(), want: `
 			Job j has had 1 of 3 completions and 2 failed pods. It gives up on an index at 3 failed pods.
 			2 pods of index 1 failed: container main exited with code 1.
 			The next attempt is due now.
-			If each index goes on as it has, and new indexes do as most have, the Job fails at 10:01:56 (in 1m1s), after 4 more attempts: FailedIndexes (1).
+			The forecast assumes that container main fails with exit code 1 after about 10s in index 1, going by its past runs.
+			The forecast assumes that container main succeeds after about 55s in index 2, going by its past runs.
+			On that basis, the Job fails at 10:01:56 (in 1m1s), after 4 more attempts: FailedIndexes (1).
 			Next: kubectl logs pod/j-3 -c main -n default`},
 		"attempts of an index include its missing pods": {input: testJob{spec: oneIndex, failed: 2, pods: pods(thirdTry)}.yaml(), now: 5, do: "fail x2, succeed after 20s, hang", want: `
 			Job j has had 2 failed pods. It gives up on an index at 4 failed pods.
@@ -161,19 +163,19 @@ func TestRepeatedEvictions(t *testing.T) {
 			Job j has had 2 failed pods. It gives up at 3 failed pods.
 			2 pods failed: the kubelet evicted them from node a (The node was low on resource: memory).
 			The next attempt is due at 10:01:20 (in 15s), 20s after the last failure.
-			If every attempt is evicted after about 20s, as they have so far, the Job fails at 10:01:41 (in 36s), after 1 more attempt: BackoffLimitExceeded.
+			If every attempt is evicted after about 25s, although their times have varied, the Job fails at 10:01:46 (in 41s), after 1 more attempt: BackoffLimitExceeded.
 			Next: kubectl describe pod/j-1 -n default`},
 		"once": {input: testJob{spec: limit, pods: pods(evictedPod(0, 30))}.yaml(), now: 35, want: `
 			Job j has had 1 failed pod. It gives up at 3 failed pods.
 			Pod j-1 failed: the kubelet evicted the pod from node a (The node was low on resource: memory).
 			The next attempt is due at 10:00:40 (in 5s), 10s after the last failure.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
 			Next: kubectl describe pod/j-1 -n default`},
 		"at the same time": {input: testJob{spec: limit + ", parallelism: 2", pods: pods(evictedPod(0, 30), evictedPod(0, 30))}.yaml(), now: 35, want: `
 			Job j has had 2 failed pods. It gives up at 3 failed pods.
 			2 pods failed: the kubelet evicted them from node a (The node was low on resource: memory).
 			The next attempt is due at 10:00:50 (in 15s).
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
 			Next: kubectl describe pod/j-1 -n default`},
 		"before the start": {input: testJob{spec: limit, pods: pods(notStarted(0), notStarted(10))}.yaml(), now: 15, want: `
 			Job j has had 2 failed pods. It gives up at 3 failed pods.
@@ -186,19 +188,19 @@ func TestRepeatedEvictions(t *testing.T) {
 			Job j has had 0 restarts. It gives up at 3 restarts.
 			2 pods failed: the kubelet evicted them from node a (The node was low on resource: memory).
 			The next attempt is due at 10:01:20 (in 15s), 20s after the last failure.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
 			Next: kubectl describe pod/j-1 -n default`},
 		"with a podFailurePolicy": {input: testJob{spec: fields(limit, policy), pods: twice}.yaml(), now: 65, want: `
 			Job j has had 2 failed pods. It gives up at 3 failed pods.
 			2 pods failed: the kubelet evicted them from node a (The node was low on resource: memory). No podFailurePolicy rule matches, so this counts as a failure.
 			The next attempt is due at 10:01:20 (in 15s), 20s after the last failure.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
 			Next: kubectl describe pod/j-1 -n default`},
 		"pod outlasts the evicted pods": {input: testJob{spec: limit, pods: append(twice, runningPod(80))}.yaml(), now: 200, want: `
 			Job j has had 2 failed pods. It gives up at 3 failed pods.
 			2 pods failed: the kubelet evicted them from node a (The node was low on resource: memory).
-			Pod j-3 has been running since 10:01:20 (2m0s), longer than the 20s of earlier runs.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.
+			Pod j-3 has been running since 10:01:20 (2m0s), longer than the runs that failed.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
 			Next: kubectl describe pod/j-1 -n default`},
 	})
 }
@@ -227,20 +229,20 @@ func TestEarlierJobsPredictTheRunTime(t *testing.T) {
 		"only Jobs that ended as the last did": {input: withPod(0, 50) + failedWithPod + current, now: 1210, rank: "notable", want: `
 			Job c-29540780 has had 0 failed pods. It gives up at 1 failed pod.
 			Pod c-29540780-1 has been running since 10:20:00.
-			If every attempt fails with exit code 1 after about 30s, as in the earlier Jobs of its CronJob, the Job fails at 10:20:31 (in 21s): BackoffLimitExceeded.
+			If every attempt fails with exit code 1 after about 30s, as in the last finished Job of its CronJob, the Job fails at 10:20:31 (in 21s): BackoffLimitExceeded.
 			Next: kubectl logs job/c-29540780 -n default`},
 		"earlier Job with a retry": {input: testJob{succeeded: 1, failed: 1, status: completeAt(620)}.runAt(600) + current, now: 1210, rank: "running", want: `
 			Job c-29540780 has had 0 failed pods. It gives up at 1 failed pod.
 			Pod c-29540780-1 has been running since 10:20:00.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.`},
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.`},
 		"earlier Job with two pods": {input: testJob{succeeded: 2, status: completeAt(620)}.runAt(600) + current, now: 1210, rank: "running", want: `
 			Job c-29540780 has had 0 failed pods. It gives up at 1 failed pod.
 			Pod c-29540780-1 has been running since 10:20:00.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.`},
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.`},
 		"Job without a CronJob": {input: testJob{name: "old", succeeded: 1, status: completeAt(20)}.yaml() + testJob{created: 60, pods: pods(runningPod(60))}.yaml(), now: 70, rank: "running", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:01:00.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.`},
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.`},
 		"within the tolerance": {input: completeRun(600) + current, now: 1224, rank: "running", want: `
 			Job c-29540780 has had 0 failed pods. It gives up at 1 failed pod.
 			Pod c-29540780-1 has been running since 10:20:00.
@@ -256,12 +258,13 @@ func TestEarlierJobsPredictTheRunTime(t *testing.T) {
 		"much longer": {input: completeRun(600) + current, now: 1301, want: `
 			Job c-29540780 has had 0 failed pods. It gives up at 1 failed pod.
 			Pod c-29540780-1 has been running since 10:20:00 (1m41s), longer than the 20s of earlier runs.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
 			Next: kubectl logs job/c-29540780 -n default`},
 		"much longer, with a deadline": {input: completeRun(600) + cron + testJob{spec: "activeDeadlineSeconds: 300", pods: pods(runningPod(1200))}.runAt(1200), now: 1301, want: `
 			Job c-29540780 has had 0 failed pods. It gives up at 7 failed pods.
 			Pod c-29540780-1 has been running since 10:20:00 (1m41s), longer than the 20s of earlier runs.
-			The input does not show how long its containers take; use --do to say how they end. If the containers keep running, the Job fails at 10:25:01 (in 3m20s): DeadlineExceeded.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			If the containers keep running, the Job fails at 10:25:01 (in 3m20s): DeadlineExceeded.
 			Next: kubectl logs job/c-29540780 -n default`},
 		"missing pod is on time": {input: completeRun(600) + withoutPod, now: 1300, rank: "unseen", want: `
 			Job c-29540780 has had 0 failed pods. It gives up at 7 failed pods.
@@ -273,7 +276,7 @@ func TestEarlierJobsPredictTheRunTime(t *testing.T) {
 			Job c-29540780 has had 0 failed pods. It gives up at 7 failed pods.
 			It started 1m41s ago, but the last finished Job of its CronJob took 20s.
 			The Job may be running or stuck, and the input has no pods to tell which.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
 			Note: The status counts 1 active pod that the input does not have, so the forecast starts new pods instead.
 			Note: To export the pods too, use kubectl get jobs,pods,events -o yaml.
 			Next: kubectl describe job/c-29540780 -n default`},
@@ -309,7 +312,7 @@ func TestAnnotatedRunTime(t *testing.T) {
 		"invalid": {input: testJob{meta: runTime("long"), pods: pods(runningPod(0))}.yaml(), now: 10, rank: "running", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.`},
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.`},
 		"not for an init container": {input: testJob{meta: runTime("100s"), podSpec: withInit}.yaml(), now: 0, rank: "unseen", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			The Job may be running or stuck, and the input has no pods to tell which.
@@ -331,7 +334,7 @@ func TestAnnotatedRunTime(t *testing.T) {
 		"exceeded by far": {input: annotated, now: 261, want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00 (4m21s), longer than the annotated 1m40s.
-			No attempt in the input has ended by itself, so the Job's end is unknown while the containers keep running; use --do to say how they end.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
 			Next: kubectl logs job/j -n default`},
 		"longer than the pod's deadline": {input: testJob{meta: runTime("100s"), spec: "backoffLimit: 0", podSpec: "activeDeadlineSeconds: 99"}.yaml(), now: 0, rank: "notable", want: `
 			Job j has had 0 failed pods. It gives up at 1 failed pod.
