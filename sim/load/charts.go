@@ -1,24 +1,24 @@
 package load
 
 import (
-	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/input/chart"
-	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/input/sources"
 	"github.com/jobsim/jobsim/sim/manifest"
 )
 
-// chartRenderer holds the function with which the jobsim program renders the Helm charts among the
-// files. The function is nil unless the program has the flag --helm.
-type chartRenderer = hidden.Field[func(files []string) ([]*chart.Chart, error)]
+// supplier holds the functions with which the jobsim program reads files and renders charts.
+type supplier = hidden.Field[sources.Supplier]
+
+func (l Loader) supplied() sources.Supplier { return hidden.Value(l.supplier) }
 
 // renderCharts sets r.charts, and removes the charts' templates from the files to read.
 func (r *reading) renderCharts() (err error) {
-	render := hidden.Value(r.loader.chartRenderer)
+	render := r.loader.supplied().Render
 	if render == nil {
 		return nil
 	}
@@ -37,42 +37,47 @@ func (r *reading) renderCharts() (err error) {
 }
 
 // addRendered adds the output of the charts' templates to r.sources, and returns the templates by their
-// files.
+// files. If a chart was not rendered, it adds the templates as they are.
 func (r *reading) addRendered() map[string]*chart.Template {
 	templates := map[string]*chart.Template{}
 	for _, c := range r.charts {
-		for _, t := range c.Templates {
-			if !r.found.excludes(c.Folder, t.File) {
-				templates[t.File] = t
-				r.found.inDirectory[t.File] = true
-				r.sources = append(r.sources, manifest.Source{Name: t.File, Data: t.Output})
+		add := func(file string, data []byte) {
+			if !r.found.excludes(c.Folder, file) {
+				r.found.inDirectory[file] = true
+				r.sources = append(r.sources, manifest.Source{Name: file, Data: data})
 			}
+		}
+		for _, t := range c.Templates {
+			templates[t.File] = t
+			add(t.File, t.Output)
+		}
+		for _, file := range slices.Sorted(maps.Keys(c.Unrendered)) {
+			add(file, c.Unrendered[file])
 		}
 	}
 	return templates
 }
 
-// reportCharts lists what Helm did not render as skipped, and adds a note about the Jobs that the
-// values turn off. It takes the charts' other files, such as values.yaml, off the list of skipped files.
+// reportCharts lists what Helm did not render as skipped. It takes the charts' other files, such as
+// values.yaml, off the list of skipped files.
 func (r *reading) reportCharts() {
-	var unused []string
 	for _, c := range r.charts {
 		r.skipped = slices.DeleteFunc(r.skipped, func(s manifest.Skip) bool { return s.JobLine == 0 && isBelow(s.File, c.Folder) })
+		for i, s := range r.skipped {
+			if c.Unrendered[s.File] != nil {
+				r.skipped[i].Reason = manifest.ReasonNotRendered
+				r.skipped[i].Detail = "this template needs Helm, which cannot render the chart; see the note about its " + chart.File
+			}
+		}
 		for _, o := range c.Omissions {
 			if !r.found.excludes(c.Folder, o.File) {
 				r.skipJob(manifest.Skip{File: o.File, Reason: manifest.ReasonNotRendered, JobLine: o.Line, Detail: o.Cause})
 			}
 		}
-		for _, file := range c.Unused {
-			if !r.found.excludes(c.Folder, file) {
-				unused = append(unused, legible.Line(file))
-			}
+		if c.Assumption != "" {
+			place := manifest.Place{File: filepath.Join(c.Folder, chart.File)}
+			r.in.Notes = append(r.in.Notes, manifest.Warning{Place: place, Text: c.Assumption, Reason: manifest.ReasonNotRendered})
 		}
-	}
-	if len(unused) > 0 {
-		text := fmt.Sprintf("the values turn off the Jobs in %s: %s; to check them, turn them on with --helm-values FILE",
-			legible.Count(len(unused), "template"), strings.Join(legible.Items(unused, filesNamed), ", "))
-		r.in.Notes = append(r.in.Notes, manifest.Warning{Text: text, Reason: manifest.ReasonNotRendered})
 	}
 }
 

@@ -103,7 +103,7 @@ func (l Loader) find(names []string) (*files, error) {
 func (f *files) addDirectory(dir string, l Loader) {
 	f.directories = append(f.directories, dir)
 	before := len(f.manifests) + len(f.failed)
-	root := f.path(dir)
+	root := f.path(dir) + string(filepath.Separator)                           // the separator makes WalkDir follow a symbolic link
 	filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error { // the callback records errors and does not return them
 		below, _ := filepath.Rel(root, path) // path is below root
 		name := filepath.Join(dir, below)

@@ -36,7 +36,6 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/firstrun"
-	"github.com/jobsim/jobsim/internal/input/bounded"
 	"github.com/jobsim/jobsim/internal/k8s/apikinds"
 	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/internal/text/legible"
@@ -133,7 +132,7 @@ type Loader struct {
 	// of [sim.Config.Schedulers]. A pod that names an external scheduler causes no warning.
 	Schedulers []string
 
-	chartRenderer
+	supplier
 }
 
 // Files reads the named manifest files and directories. The name "-" means
@@ -183,11 +182,6 @@ func (l Loader) Files(names ...string) (*Input, error) {
 		text := strings.Join(names, ", ") + ": no Jobs, CronJobs or Pods to run" + found.recursionHint()
 		if len(skipped) > 0 {
 			text += "; " + describeSkipped(skipped)
-		}
-		for _, note := range in.Notes {
-			if note.Reason == manifest.ReasonNotRendered {
-				text += "; " + note.Text
-			}
 		}
 		if l.Lint {
 			return in, errors.New(text)
@@ -302,7 +296,7 @@ func (l Loader) readFile(name string) ([]byte, error) {
 	if stdin == nil {
 		stdin = os.Stdin
 	}
-	data, err := bounded.ReadFile(l.path(name), stdin, bounded.MaxBytes)
+	data, err := l.supplied().ReadFile(l.path(name), stdin)
 	if wrong, ok := errors.AsType[*os.PathError](err); ok {
 		wrong.Path = legible.Line(name)
 	}

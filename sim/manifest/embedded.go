@@ -94,6 +94,28 @@ func (s *session) readEmbedded(what groupVersionKind, v document.Value) bool {
 	return len(jobs) > 0
 }
 
+// invalidEmbedded returns the path and the problem of the first invalid Job template of a custom resource.
+// The path is "" if there is none.
+func (s *session) invalidEmbedded(what groupVersionKind, v document.Value) (path, problem string) {
+	for _, j := range embeddedJobs(what, v.Node) {
+		trial := session{Reader: s.Reader, file: s.file, seen: map[identity]Place{}, inventory: s.inventory, current: s.current}
+		trial.Lint = true
+		trial.readEmbeddedJob(what, v, j)
+		if len(trial.entries) == 0 && len(trial.result.Warnings) > 0 {
+			return j.Path, trial.result.Warnings[0].Text
+		}
+	}
+	return "", ""
+}
+
+// endingPods matches the restart policy of pods that are meant to end, in JSON.
+var endingPods = regexp.MustCompile(`"restartPolicy":"(Never|OnFailure)"`)
+
+// hasJobTemplate reports whether n is a custom resource with the spec of a Job.
+func hasJobTemplate(what groupVersionKind, n *document.Node) bool {
+	return templateHint(n) != "" && (what.kind == "JobSet" || what.kind == "ScaledJob" || endingPods.Match(n.JSON()))
+}
+
 // readEmbeddedJob reads j, a Job template in the custom resource v, as if it were a Job. If that Job is invalid,
 // the template is skipped with a warning instead of an error, because the resource's controller may fill
 // in what is missing.

@@ -32,7 +32,7 @@ func (s *session) otherKind(what groupVersionKind, v document.Value) {
 			s.listSkippedFile(ReasonUnknownKind, v.Line)
 			return
 		}
-		if wrapsJob(v.Node) {
+		if wrapsJob(v.Node) || hasJobTemplate(what, v.Node) {
 			s.listSkippedFile(ReasonUnknownKind, v.Line)
 		}
 	}
@@ -49,6 +49,9 @@ func (s *session) otherKind(what groupVersionKind, v document.Value) {
 
 	// The object is probably a custom resource.
 	howToRun := templateHint(v.Node)
+	if path, problem := s.invalidEmbedded(what, v); path != "" {
+		howToRun = hintToCopy(path) + "; as written, " + problem
+	}
 	if howToRun != "" {
 		s.result.Warnings = append(s.result.Warnings, Warning{Place: place, Text: howToRun})
 	}

@@ -16,6 +16,11 @@ func templateHint(n *document.Node) string {
 	if path == "" {
 		return ""
 	}
+	return hintToCopy(path)
+}
+
+// hintToCopy says how to run the Job template at the path.
+func hintToCopy(path string) string {
 	return "it contains a Job template, but its controller is not simulated; to run one such Job, copy " + legible.Line(path) + " into the spec of a Job"
 }
 

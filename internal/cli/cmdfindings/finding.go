@@ -4,11 +4,13 @@ package cmdfindings
 
 import (
 	"cmp"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/jobsim/jobsim/internal/cli/cmdoutput"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/text/legible"
@@ -61,6 +63,15 @@ func InvalidFinding(e *manifest.Error) Finding {
 	return Finding{Finding: f, File: e.File, Line: e.Line, FieldLine: e.Line, DisplayName: name}
 }
 
+// ErrorFindings returns the findings for an error that has kept a command from checking its input. A problem
+// without a position is attributed to the file. It returns nil if err is nil or only carries an exit status.
+func ErrorFindings(err error, file string) []Finding {
+	if _, isStatus := errors.AsType[*cmdutil.StatusError](err); err == nil || isStatus {
+		return nil
+	}
+	return legible.Each(manifest.Locate(err, manifest.Place{File: file}), InvalidFinding)
+}
+
 // title returns a finding's heading: the name of its object, if known, and its rule.
 func (f Finding) title() string {
 	if f.Kind == "" {
@@ -92,13 +103,15 @@ func (f Finding) details() []string {
 	return legible.Each([]string{f.Field + ": " + f.Message, f.Arithmetic}, legible.Line)
 }
 
-// path returns the finding's file with slashes, relative to the working directory if the file is in it.
+// path returns the finding's file with slashes. It is relative to GITHUB_WORKSPACE or else to the working
+// directory, if the file is in one of them.
 func (f Finding) path() string {
 	if f.File == "-" {
 		return "STDIN"
 	}
-	if dir, err := os.Getwd(); err == nil {
-		if below, err := filepath.Rel(dir, f.File); err == nil && filepath.IsLocal(below) {
+	file := filepath.Join(cmdoutput.RealPath(filepath.Dir(f.File)), filepath.Base(f.File))
+	for _, root := range []string{cmp.Or(os.Getenv("GITHUB_WORKSPACE"), "."), "."} {
+		if below, err := filepath.Rel(cmdoutput.RealPath(root), file); err == nil && filepath.IsLocal(below) {
 			return filepath.ToSlash(below)
 		}
 	}

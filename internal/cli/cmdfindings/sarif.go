@@ -68,9 +68,16 @@ type (
 // Brackets make a link only before a parenthesis, so the brackets of a field path stay as they are.
 var sarifLiteral = strings.NewReplacer("{", "{{", "}", "}}", "](", `\]\(`)
 
+// fingerprintName is not primaryLocationLineHash, because GitHub's upload-sarif computes that fingerprint
+// itself, and warns about any other value.
+const fingerprintName = "jobsimFinding/v1"
+
 // SARIF returns the findings as a SARIF log with one run. docsURL is the page that describes the rules.
-func SARIF(findings []Finding, rules []SARIFRule, docsURL string) SARIFLog {
-	driver := sarifDriver{Name: "jobsim", Version: version.Number(), InformationURI: docsURL, Rules: rules}
+//
+// GitHub accepts one log for each tool and category in a job, so each command needs its own tool name. A
+// category in the log would override the one that a workflow sets.
+func SARIF(tool string, findings []Finding, rules []SARIFRule, docsURL string) SARIFLog {
+	driver := sarifDriver{Name: tool, Version: version.Number(), InformationURI: docsURL, Rules: rules}
 	run := sarifRun{Results: []SARIFResult{}} // encode as [], not null
 	run.Tool.Driver = driver
 	occurrences := map[string]int{}
@@ -83,7 +90,7 @@ func SARIF(findings []Finding, rules []SARIFRule, docsURL string) SARIFLog {
 			Level:               f.Severity,
 			Message:             SARIFText{Text: sarifLiteral.Replace(message)},
 			Locations:           [1]sarifLocation{sarifLocationOf(f)},
-			PartialFingerprints: map[string]string{"primaryLocationLineHash": fmt.Sprintf("%s:%d", hash, occurrences[hash])},
+			PartialFingerprints: map[string]string{fingerprintName: fmt.Sprintf("%s:%d", hash, occurrences[hash])},
 		})
 	}
 	return SARIFLog{Schema: "https://json.schemastore.org/sarif-2.1.0.json", Version: "2.1.0", Runs: []sarifRun{run}}

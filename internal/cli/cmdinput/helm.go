@@ -1,7 +1,6 @@
 package cmdinput
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -9,34 +8,23 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/jobsim/jobsim/internal/cli/cmdoutput"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
-	"github.com/jobsim/jobsim/internal/hidden"
-	"github.com/jobsim/jobsim/internal/input/bounded"
 	"github.com/jobsim/jobsim/internal/input/chart"
-	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 )
 
-// These limit the time and the output of helm template, for each chart. Tests lower them.
-var (
-	helmTimeout   = 30 * time.Second
-	maxHelmOutput = bounded.MaxBytes
-)
-
-// helmOptions holds the flags --helm and --helm-values, and the charts that were rendered.
+// helmOptions holds the flags --helm, --helm-values and --helm-arg, and the charts that were rendered.
 type helmOptions struct {
 	Enabled bool
 	values  []string
+	args    []string
 	charts  []*chart.Chart
 }
 
@@ -45,6 +33,14 @@ func (in *Input) DefineHelm(cmd *cobra.Command) {
 	h := &in.Helm
 	cmd.Flags().BoolVar(&h.Enabled, "helm", false, "render each Helm chart with helm template")
 	cmd.Flags().Var(cmdutil.FuncValue{Kind: "FILE", Parse: h.addValues}, "helm-values", "a values file for every chart; implies --helm; may be repeated")
+	cmd.Flags().Var(cmdutil.FuncValue{Kind: "ARG", Parse: h.addArg}, "helm-arg", "one argument for helm template, such as --set=a=b; implies --helm; may be repeated")
+}
+
+// addArg handles one --helm-arg flag.
+func (h *helmOptions) addArg(arg string) error {
+	h.Enabled = true
+	h.args = append(h.args, arg)
+	return nil
 }
 
 // addValues handles one --helm-values flag.
@@ -66,10 +62,13 @@ func (h *helmOptions) quotedFlags() []string {
 	for _, file := range h.values {
 		words = append(words, "--helm-values", cmdutil.Quote(file))
 	}
+	for _, arg := range h.args {
+		words = append(words, "--helm-arg="+cmdutil.Quote(arg))
+	}
 	return words
 }
 
-// UseHelm makes in.loader render charts if --helm is set. Each chart is rendered once, however often the
+// UseHelm makes Read render charts if --helm is set. Each chart is rendered once, however often the
 // files are loaded. minor is the minor version of Kubernetes, or 0 for Helm's default.
 func (in *Input) UseHelm(ctx context.Context, e *cmdutil.Environment, minor int) error {
 	h := &in.Helm
@@ -83,16 +82,31 @@ func (in *Input) UseHelm(ctx context.Context, e *cmdutil.Environment, minor int)
 	// Without --namespace, Helm would take the namespace from the user's kubeconfig.
 	flags := []string{"--namespace=" + cmp.Or(in.Namespace, sim.DefaultNamespace)}
 	if minor > 0 {
-		flags = append(flags, fmt.Sprintf("--kube-version=1.%d.0", minor))
+		flags = append(flags, fmt.Sprintf("--kube-version=1.%d.99", minor)) // a chart may require a patch release
+	}
+	// A server also lists its kinds, but Helm's defaults have only versions.
+	flags = append(flags, "--api-versions=batch/v1/Job")
+	if minor == 0 || minor >= 21 {
+		flags = append(flags, "--api-versions=batch/v1/CronJob,policy/v1/PodDisruptionBudget")
+	}
+	servesBeta := minor > 0 && minor < 25
+	if servesBeta {
+		flags = append(flags, "--api-versions=batch/v1beta1/CronJob")
 	}
 	for _, file := range h.values {
 		flags = append(flags, "--values="+asCSVField(cmdoutput.RealPath(file)))
 	}
+	r := renderer{program: program, flags: append(flags, h.args...), servesBeta: servesBeta}
+	if len(h.values) > 0 || len(h.args) > 0 {
+		if err := r.checkFlags(ctx); err != nil {
+			return err
+		}
+	}
 	var once sync.Once
-	hidden.Set(&in.Loader, func(files []string) ([]*chart.Chart, error) {
-		once.Do(func() { h.charts, err = renderCharts(ctx, e, program, flags, chart.Find(files)) })
+	in.supplier.Render = func(files []string) ([]*chart.Chart, error) {
+		once.Do(func() { h.charts, err = r.renderAll(ctx, e, chart.Find(files)) })
 		return h.charts, err
-	})
+	}
 	return nil
 }
 
@@ -109,83 +123,7 @@ func (h *helmOptions) isChart(folder string) bool {
 	return slices.ContainsFunc(h.charts, func(c *chart.Chart) bool { return c.Folder == filepath.Clean(folder) })
 }
 
-// IsTemplate reports whether the file is a template that Helm has rendered.
+// IsTemplate reports whether the file is a template of a chart that was given to Helm.
 func (h *helmOptions) IsTemplate(file string) bool {
 	return slices.ContainsFunc(h.charts, func(c *chart.Chart) bool { return c.Owns(file) })
-}
-
-// renderCharts renders the charts in the folders, several at a time. It fails only if it is interrupted.
-func renderCharts(ctx context.Context, e *cmdutil.Environment, program string, flags, folders []string) ([]*chart.Chart, error) {
-	ctx, stop := cmdutil.UntilInterrupt(ctx)
-	defer stop()
-	defer e.Status.Clear()
-	progress := cmdutil.NewCounter(e, "Rendering charts", len(folders))
-	charts := make([]*chart.Chart, len(folders))
-	var group errgroup.Group
-	group.SetLimit(runtime.GOMAXPROCS(0))
-	for i, folder := range folders {
-		group.Go(func() error {
-			charts[i] = renderChart(ctx, program, flags, folder)
-			progress.Add()
-			return ctx.Err()
-		})
-	}
-	if group.Wait() != nil {
-		return nil, &cmdutil.StatusError{Status: cmdutil.ExitBound, Err: cmdutil.ErrInterrupted}
-	}
-	return charts, nil
-}
-
-// renderChart runs helm template on the chart in the folder.
-func renderChart(ctx context.Context, program string, flags []string, folder string) *chart.Chart {
-	if chart.IsLibrary(folder) {
-		return &chart.Chart{Folder: folder}
-	}
-	// Helm cannot take an absolute path for a flag, or for a chart in a repository.
-	args := append([]string{"template", cmdoutput.RealPath(folder)}, flags...)
-	if chart.MayHaveRemoteSchema(folder) {
-		args = append(args, "--skip-schema-validation")
-	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	ctx, stop := context.WithTimeoutCause(ctx, helmTimeout, fmt.Errorf("it did not finish within %s", legible.Duration(helmTimeout)))
-	defer stop()
-	stdout, stderr := &helmOutput{cancel: cancel}, &helmOutput{cancel: cancel}
-	cmd := exec.CommandContext(ctx, program, args...)
-	cmd.Stdout, cmd.Stderr = stdout, stderr
-	cmd.WaitDelay = time.Second // a wrapper's child may keep the pipes open
-
-	err := cmd.Run()
-	if ctx.Err() != nil {
-		return chart.Failed(folder, context.Cause(ctx).Error())
-	}
-	if err != nil {
-		return chart.Failed(folder, cmp.Or(helmMessage(stderr.data), err.Error()))
-	}
-	return chart.Rendered(folder, stdout.data, stderr.data)
-}
-
-// helmMessage returns the error in Helm's standard error, without the warnings before it.
-func helmMessage(stderr []byte) string {
-	if _, message, ok := bytes.Cut(stderr, []byte("Error: ")); ok {
-		stderr = message
-	}
-	message, _, _ := strings.Cut(string(stderr), "Use --debug flag")
-	return strings.TrimSpace(message)
-}
-
-// helmOutput collects what Helm prints. It cancels the run if that exceeds maxHelmOutput.
-type helmOutput struct {
-	data   []byte
-	cancel context.CancelCauseFunc
-}
-
-func (o *helmOutput) Write(p []byte) (int, error) {
-	if len(o.data)+len(p) > maxHelmOutput {
-		err := fmt.Errorf("its output exceeds %d MiB", maxHelmOutput>>20)
-		o.cancel(err)
-		return 0, err
-	}
-	o.data = append(o.data, p...)
-	return len(p), nil
 }

@@ -76,10 +76,10 @@ func TestLintRendersCharts(t *testing.T) {
 		{"without the flag", "-R .", nil, "app/templates/seed.yaml:1 not-checked", ""},
 		{"values", "app --helm-values a,b.yaml", files{"a,b.yaml": "schedule: 0 0 * * *"}, "", "1 Job checked, 0 files skipped.\n"},
 		{"invalid value", "app --helm-values v.yaml", files{"v.yaml": "retries: -1"}, "app/templates/seed.yaml:11 invalid-manifest", ""},
-		{"turned off", "-R . --helm-values v.yaml", files{"v.yaml": "enabled: false", "job.yaml": clitest.CopyJob}, "", "turn off the Jobs in 1 template: app/templates/seed.yaml"},
+		{"turned off", "-R . --helm-values v.yaml", files{"v.yaml": "enabled: false", "job.yaml": clitest.CopyJob}, "app/templates/seed.yaml:2 not-checked", "(1 with a Job)"},
 		{"excluded template", "-R . --helm --exclude app/templates", files{"job.yaml": clitest.CopyJob}, "", "1 Job checked"},
 		{"library", "-R . --helm", files{"lib/Chart.yaml": chartFile("lib") + "type: library\n"}, never, ""},
-		{"broken chart", "-R . --helm", files{"bad/Chart.yaml": chartFile("bad"), "bad/templates/a.yaml": "{{ fail 1 }}"},
+		{"broken chart", "-R . --helm", files{"bad/Chart.yaml": chartFile("bad"), "bad/templates/a.yaml": "kind: {{ fail 1 }}"},
 			"bad/Chart.yaml:1 not-checked, " + never, "1 chart not rendered"},
 		{"subchart with an alias", "-R . --helm --exclude app", shopChart("top/charts/folder", files{
 			"top/Chart.yaml": chartFile("top") + "dependencies: [{name: shop, version: 0.1.0, alias: store}]\n",
@@ -142,7 +142,7 @@ func TestHelmDownloadsNoSchema(t *testing.T) {
 	defer server.Close()
 	for schema, want := range map[string]string{
 		`{"$ref": "` + server.URL + `/schema.json"}`:                                  "app/templates/seed.yaml:8 never-fires",
-		`{"$schema": "http://json-schema.org/draft-07/schema#", "required": ["key"]}`: "app/Chart.yaml:1 not-checked",
+		`{"$schema": "http://json-schema.org/draft-07/schema#", "required": ["key"]}`: "app/templates/seed.yaml:1 not-checked, app/Chart.yaml:1 not-checked",
 	} {
 		clitest.InRepository(t, shopChart("app", map[string]string{"app/values.schema.json": schema}))
 		_, got, _ := clitest.LintJSON(t, "app --helm")

@@ -15,6 +15,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/input/sources"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/load"
@@ -46,7 +48,8 @@ type Input struct {
 	// Loader holds the manifest loading options, which only jobsim lint sets. Lint drops the
 	// warnings about Pods, which it does not check, and about removed API versions, for which it
 	// has a rule.
-	Loader load.Loader
+	Loader   load.Loader
+	supplier sources.Supplier
 }
 
 // These are the values of --warnings.
@@ -113,15 +116,26 @@ func (in *Input) Take(cmd *cobra.Command, args []string) error {
 
 // Read reads the files, applies the flags that change the input, and prints the warnings.
 func (in *Input) Read(e *cmdutil.Environment) (*load.Input, error) {
+	got, err := in.load(e)
+	if err != nil {
+		return got, err
+	}
+	return in.applyFlags(e, got)
+}
+
+// load reads the files.
+func (in *Input) load(e *cmdutil.Environment) (*load.Input, error) {
 	l := in.Loader
 	l.Workloads = in.Workloads
 	l.Namespace = in.Namespace
 	l.Recursive = in.Recursive
 	l.Stdin = e.Stdin
-	got, err := l.Files(in.Files...)
-	if err != nil {
-		return got, err
-	}
+	hidden.Set(&l, in.supplier)
+	return l.Files(in.Files...)
+}
+
+// applyFlags applies the flags that change the loaded input, and prints the warnings.
+func (in *Input) applyFlags(e *cmdutil.Environment, got *load.Input) (*load.Input, error) {
 	workloadNotes := got.Workload.Notes()
 	if in.Do != "" {
 		run, err := parseDo(in.Do)
@@ -139,7 +153,7 @@ func (in *Input) Read(e *cmdutil.Environment) (*load.Input, error) {
 		NoteReplacedOutage(e, s.Field, got.Workload)
 	}
 	in.cluster.apply(got)
-	if l.Lint {
+	if in.Loader.Lint {
 		got.Notes = slices.DeleteFunc(got.Notes, func(note manifest.Warning) bool {
 			return note.Reason != manifest.ReasonUnknownField && note.Reason != manifest.ReasonNotRendered
 		})

@@ -1,7 +1,6 @@
 package cmdinput
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -14,9 +13,9 @@ import (
 
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 	"github.com/jobsim/jobsim/internal/firstrun"
-	"github.com/jobsim/jobsim/internal/input/bounded"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/internal/input/policyscope"
+	"github.com/jobsim/jobsim/internal/input/sources"
 	"github.com/jobsim/jobsim/internal/precheck"
 	"github.com/jobsim/jobsim/internal/whatif"
 	"github.com/jobsim/jobsim/sim"
@@ -29,7 +28,7 @@ import (
 type Repository struct {
 	*load.Input
 	namedPaths []string // the files and folders on the command line
-	stdin      []byte
+	supplier   sources.Supplier
 	// past holds how long the completed Jobs of each CronJob took, if the files are an export. A completed Job
 	// has its own run time there.
 	past map[explore.ID][]time.Duration
@@ -45,57 +44,68 @@ func (in *Input) DefineExclude(cmd *cobra.Command) {
 	}}, "exclude", "files or folders to leave out, such as 'charts/**' or '*.tmpl.yaml'; may be repeated")
 }
 
+// DefineSkipOtherFiles adds the flag --skip-other-files to cmd.
+func (in *Input) DefineSkipOtherFiles(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&in.Loader.SkipOtherFiles, "skip-other-files", false, "skip named files that are not manifests, and succeed if there is no Job")
+}
+
 // ReadRepository reads the files as jobsim lint does, unless they have a Cluster document or no objects.
-// It prints the warnings that concern the named Job, or all warnings if name is empty.
+// It prints the warnings that concern the named Job, or all warnings if name is empty. Along with an error,
+// it returns a Repository that lists the invalid and skipped files, as far as they are known.
 func (in Input) ReadRepository(e *cmdutil.Environment, name string) (*Repository, error) {
-	r := &Repository{namedPaths: in.Files}
-	var err error
-	if slices.Contains(in.Files, "-") || slices.Contains(in.Workloads, "-") {
-		r.stdin, err = bounded.ReadFile("-", e.Stdin, bounded.MaxBytes) // standard input is parsed more than once
+	in.supplier.Kept = map[string]sources.File{}
+	in.Loader.Lint = true // Lint allows duplicate names, and goes on after an invalid file
+	linted, err := in.load(e)
+	r := &Repository{Input: cmp.Or(linted, &load.Input{}), namedPaths: in.Files, supplier: in.supplier}
+	if linted == nil {
+		return r, err
+	}
+	lacksObjects := len(linted.Objects) == 0 && !in.Loader.SkipOtherFiles
+	if linted.Setup != nil || lacksObjects { // the rules and the errors of jobsim run apply
+		in.Loader.Lint = false
+		together, err := in.load(e)
 		if err != nil {
-			return nil, err
+			return r, err
 		}
+		together.Skipped = skippedIn(together, linted)
+		r.Input = together
+	} else {
+		r.addInvalidPods(e, &in.Helm)
 	}
-	in.Loader.Lint = in.hasIndependentObjects(r.stdin) // Lint allows duplicate names, and goes on after an invalid file
 	warningMode := in.Warnings
-	in.Warnings = warnOfNone // keep in.read quiet, because r.warn prints the warnings below
-	e.Stdin = bytes.NewReader(r.stdin)
-	r.Input, err = in.Read(e)
-	if err != nil {
-		return nil, err
+	in.Warnings = warnOfNone // r.warn prints the warnings below
+	if _, err := in.applyFlags(e, r.Input); err != nil {
+		return r, err
 	}
-	r.addInvalidPods()
 	r.dropUnknownAccepts()
 	r.extractPastJobs()
 	r.warn(e, name, warningMode)
 	return r, nil
 }
 
-// hasIndependentObjects reports whether the files have objects that can be simulated separately. That is
-// not so if a Cluster document puts them all in one cluster. stdin is the content of the file "-".
-func (in Input) hasIndependentObjects(stdin []byte) bool {
-	loader := in.Loader
-	loader.Lint = true
-	loader.Workloads = in.Workloads
-	loader.Recursive = in.Recursive
-	loader.Stdin = bytes.NewReader(stdin)
-	found, _ := loader.Files(in.Files...) // the caller reads the files again, and reports any error
-	if found == nil {
-		return false
+// skippedIn returns the files that are skipped if the input is loaded for one cluster. Those are the files
+// that lint skips, and the files with a Job whose placeholders only lint fills in.
+func skippedIn(together, linted *load.Input) []manifest.Skip {
+	skipped := linted.Skipped
+	for _, o := range linted.Origins {
+		isLoaded := slices.ContainsFunc(together.Origins, func(t manifest.Origin) bool { return t.File == o.File && t.Line == o.Line })
+		if !isLoaded {
+			skipped = append(skipped, manifest.Skip{File: o.File, Reason: manifest.ReasonPlaceholder, JobLine: o.Line})
+		}
 	}
-	return found.Setup == nil && len(found.Objects) > 0
+	return skipped
 }
 
 // addInvalidPods adds to r.Invalid the errors of the invalid Pods that the loader has skipped. The loader
 // reports such an error only if it is given the Pod's file by name, so each such file is loaded again
 // alone.
-func (r *Repository) addInvalidPods() {
-	loader := load.Loader{Lint: true}
+func (r *Repository) addInvalidPods(e *cmdutil.Environment, helm *helmOptions) {
 	for _, s := range r.Skipped {
-		if s.Reason != manifest.ReasonRefused {
+		if s.Reason != manifest.ReasonRefused || helm.IsTemplate(s.File) {
 			continue
 		}
-		alone, _ := loader.Files(s.File)
+		in := Input{Files: []string{s.File}, Loader: load.Loader{Lint: true}, supplier: sources.Supplier{Kept: r.supplier.Kept}}
+		alone, _ := in.load(e)
 		if alone != nil {
 			r.Invalid = append(r.Invalid, alone.Invalid...)
 		}
@@ -139,7 +149,7 @@ func (r *Repository) warn(e *cmdutil.Environment, name, mode string) {
 
 // Text returns the content of one of the files.
 func (r *Repository) Text(file string) ([]byte, error) {
-	return bounded.ReadFile(file, bytes.NewReader(r.stdin), bounded.MaxBytes)
+	return r.supplier.ReadFile(file, nil)
 }
 
 // InvalidError returns the problems of the files that were left out, or nil if there are none.

@@ -89,10 +89,11 @@ func (c ChoiceValue) Set(text string) error {
 }
 
 // ChoiceListValue is a flag whose value is a comma-separated list of allowed words. If the flag is
-// repeated, the last list wins.
+// repeated, the last list wins, unless AddsUp is set.
 type ChoiceListValue struct {
 	To      *[]string // receives the words
 	Allowed []string  // in the order of the help
+	AddsUp  bool      // each list is added to the default and the earlier lists
 }
 
 func (c ChoiceListValue) String() string { return strings.Join(*c.To, ",") }
@@ -105,6 +106,9 @@ func (c ChoiceListValue) Set(text string) error {
 	words := strings.Split(text, ",")
 	if err := Among(c.Allowed, words...); err != nil {
 		return err
+	}
+	if c.AddsUp {
+		words = append(*c.To, words...)
 	}
 	*c.To = words
 	return nil

@@ -52,14 +52,13 @@ func (o *lintOptions) Define(cmd *cobra.Command) {
 	}
 	o.Input.Define(cmd)
 	o.DefineHelm(cmd)
-	failOn := cmdutil.ChoiceListValue{To: &o.failOn, Allowed: []string{string(lint.Error), string(lint.Note), string(cmdfindings.NotChecked)}}
+	failOn := cmdutil.ChoiceListValue{To: &o.failOn, AddsUp: true, Allowed: []string{string(lint.Error), string(lint.Note), string(cmdfindings.NotChecked)}}
 	output := cmdutil.ChoiceValue{To: &o.output, Allowed: []string{"text", "json", "sarif", "github"}}
 
 	flags := cmd.Flags()
 	flags.Var(cmdutil.FuncValue{Kind: "LIST", Parse: o.addIgnored}, "ignore", "comma-separated rules to skip; may be repeated")
-	flags.Var(cmdutil.FuncValue{Kind: "GLOB", Parse: o.addExcluded}, "exclude",
-		"files or folders to leave out, such as 'charts/**' or '*.tmpl.yaml'; may be repeated")
-	flags.BoolVar(&o.Loader.SkipOtherFiles, "skip-other-files", false, "skip named files that are not manifests, and succeed if there is no Job")
+	o.DefineExclude(cmd)
+	o.DefineSkipOtherFiles(cmd)
 	flags.Var(cmdutil.FuncValue{Kind: "RELEASE", Parse: o.setRelease}, "kubernetes", "report the fields that this release, such as 1.30, drops or refuses")
 	flags.Var(failOn, "fail-on", "what gives exit status 1 besides an error: note, not-checked, or both")
 	flags.VarP(output, "output", "o", "the output format")
@@ -71,12 +70,6 @@ func (o *lintOptions) addIgnored(list string) error {
 	o.ignore = append(o.ignore, names...)
 	allowed := legible.Each(cmdfindings.IgnorableRules, func(r lint.Rule) string { return string(r) })
 	return cmdutil.Among(allowed, names...)
-}
-
-// addExcluded handles one --exclude flag.
-func (o *lintOptions) addExcluded(glob string) error {
-	o.Loader.Exclude = append(o.Loader.Exclude, glob)
-	return nil
 }
 
 // ignores reports whether --ignore names the rule.
@@ -109,18 +102,18 @@ func (o *lintOptions) Run(ctx context.Context, e *cmdutil.Environment) error {
 		e.Stderr = cmdfindings.WithoutWorkflowCommands{To: e.Stderr}
 	}
 	if err := o.UseHelm(ctx, e, o.release); err != nil {
-		return err
+		return o.logError(e, err)
 	}
 	in, err := o.Read(e)
 	if err != nil {
 		if in == nil {
-			return err
+			return o.logError(e, err)
 		}
 		return o.reportNothingToLint(e, in, err)
 	}
 	work, err := o.trialWorkload(e, in)
 	if err != nil {
-		return err
+		return o.logError(e, err)
 	}
 	ctx, stop := cmdutil.UntilInterrupt(ctx)
 	findings, checked, err := o.check(ctx, in, work, cmdutil.NewCounter(e, "Checking Jobs", len(in.Objects)))
@@ -130,9 +123,17 @@ func (o *lintOptions) Run(ctx context.Context, e *cmdutil.Environment) error {
 	case errors.Is(err, context.Canceled):
 		return &cmdutil.StatusError{Status: cmdutil.ExitBound, Err: cmdutil.ErrInterrupted}
 	case err != nil:
-		return err
+		return o.logError(e, err)
 	}
 	return o.report(e, in, findings, checked)
+}
+
+// logError returns err, after it has written the SARIF log that a workflow's next step expects.
+func (o *lintOptions) logError(e *cmdutil.Environment, err error) error {
+	if findings := cmdfindings.ErrorFindings(err, o.Files[0]); findings != nil && o.output == "sarif" {
+		return cmp.Or(o.write(e, findings, 0), err)
+	}
+	return err
 }
 
 // reportNothingToLint handles an input in which no Job can be checked. It prints the Jobs that were
@@ -140,7 +141,7 @@ func (o *lintOptions) Run(ctx context.Context, e *cmdutil.Environment) error {
 func (o *lintOptions) reportNothingToLint(e *cmdutil.Environment, in *load.Input, readErr error) error {
 	const checked = 0
 	err := readErr
-	if findings := o.unchecked(in); len(findings) > 0 {
+	if findings := o.unchecked(in); len(findings) > 0 || o.output == "sarif" {
 		err = errors.Join(readErr, o.write(e, findings, checked))
 	}
 	io.WriteString(e.Stderr, coverage(in, checked)) // there is nowhere to report an error
@@ -179,7 +180,7 @@ func (o *lintOptions) write(e *cmdutil.Environment, findings []cmdfindings.Findi
 	case "json":
 		return cmdoutput.WriteJSON(e.Stdout, findings)
 	case "sarif":
-		return cmdoutput.WriteJSON(e.Stdout, cmdfindings.SARIF(findings, lintSarifRules(), cmdfindings.LintDocsURL))
+		return cmdoutput.WriteJSON(e.Stdout, cmdfindings.SARIF("jobsim", findings, lintSarifRules(), cmdfindings.LintDocsURL))
 	case "github":
 		_, err = io.WriteString(e.Stdout, cmdfindings.Annotations(findings))
 	default:

@@ -34,13 +34,33 @@ func (o *whatifOptions) writeFindings(e *cmdutil.Environment, repo *cmdinput.Rep
 		}
 	}
 	findings = append(findings, o.notCheckedFindings(repo, reports)...)
-	io.WriteString(e.Stderr, o.summary(repo, reports)) // there is nowhere to report an error
+	if len(reports) > 0 {
+		io.WriteString(e.Stderr, o.summary(repo, reports)) // there is nowhere to report an error
+	}
+	return o.printFindings(e, findings)
+}
+
+// logError returns err, which has ended the command early, after it has printed the findings that a workflow expects.
+func (o *whatifOptions) logError(e *cmdutil.Environment, repo *cmdinput.Repository, err error) error {
+	findings := cmdfindings.ErrorFindings(err, o.Files[0])
+	if findings == nil {
+		return err
+	}
+	if precise := o.inputFindings(repo); len(precise) > 0 && len(repo.Objects) == 0 {
+		findings = precise
+	}
+	return cmp.Or(o.printFindings(e, findings), err)
+}
+
+// printFindings prints the findings as SARIF or as annotations for GitHub.
+func (o *whatifOptions) printFindings(e *cmdutil.Environment, findings []cmdfindings.Finding) error {
+	o.hasWrittenFindings = true
 	if o.output == "github" {
 		_, err := io.WriteString(e.Stdout, cmdfindings.Annotations(findings))
 		return err
 	}
 	rules := append(legible.Each(whatif.Kinds, sarifRuleOfKind), cmdfindings.SARIFRuleOf(cmdfindings.NotChecked), cmdfindings.SARIFRuleOf(cmdfindings.InvalidManifest))
-	return cmdoutput.WriteJSON(e.Stdout, cmdfindings.SARIF(findings, rules, whatifDocsURL))
+	return cmdoutput.WriteJSON(e.Stdout, cmdfindings.SARIF("jobsim whatif", findings, rules, whatifDocsURL))
 }
 
 // findingAt returns a finding about a field of the report's Job or CronJob.

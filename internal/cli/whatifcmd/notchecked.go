@@ -23,7 +23,16 @@ func (o *whatifOptions) skippedJobs(repo *cmdinput.Repository) []cmdfindings.Fin
 	if o.job != "" {
 		return nil
 	}
-	return cmdfindings.SkipFindings(repo.Input)
+	findings := cmdfindings.SkipFindings(repo.Input)
+	for i := range findings {
+		findings[i].Message = strings.ReplaceAll(findings[i].Message, "jobsim lint", "jobsim whatif")
+	}
+	return findings
+}
+
+// inputFindings returns the findings about the invalid documents and the skipped Jobs, which have no report.
+func (o *whatifOptions) inputFindings(repo *cmdinput.Repository) []cmdfindings.Finding {
+	return append(legible.Each(repo.Invalid, cmdfindings.InvalidFinding), o.skippedJobs(repo)...)
 }
 
 // notCheckedSentence counts the files that were left out, and the reports that may not describe the real Jobs. It
@@ -59,9 +68,6 @@ func (o *whatifOptions) notCheckedList(repo *cmdinput.Repository, reports []*wha
 // notCheckedFindings returns a finding for each skipped file, and for each report that may not describe the real Job.
 func (o *whatifOptions) notCheckedFindings(repo *cmdinput.Repository, reports []*whatif.Report) []cmdfindings.Finding {
 	findings := o.skippedJobs(repo)
-	for i := range findings {
-		findings[i].Message = strings.ReplaceAll(findings[i].Message, "jobsim lint", "jobsim whatif")
-	}
 	for _, r := range selectReports(reports, isNotChecked) {
 		findings = append(findings, findingAt(r, "", cmdfindings.NotChecked, lint.Note, strings.Join(r.NotChecked, " ")))
 	}

@@ -1,6 +1,7 @@
 package whatifcmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 	"github.com/jobsim/jobsim/internal/whatif"
 	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/load"
 )
 
 // whatifOptions holds the arguments and flags of jobsim whatif.
@@ -32,10 +34,11 @@ type whatifOptions struct {
 	listener WhatifListener
 
 	// These fields hold the state of a run.
-	isSummary       bool // the output is a summary of several reports
-	hasPreparedAJob bool // the cluster of some Job has been prepared
-	sharesReports   bool // Jobs of one shape share the report in reportByShape
-	reportByShape   map[string]*whatif.Report
+	isSummary          bool // the output is a summary of several reports
+	hasPreparedAJob    bool // the cluster of some Job has been prepared
+	hasWrittenFindings bool // the SARIF log or the annotations are printed
+	sharesReports      bool // Jobs of one shape share the report in reportByShape
+	reportByShape      map[string]*whatif.Report
 }
 
 // Define resets the options, and adds their flags to cmd.
@@ -44,6 +47,7 @@ func (o *whatifOptions) Define(cmd *cobra.Command) {
 	o.Input.Define(cmd)
 	o.DefineSet(cmd)
 	o.DefineExclude(cmd)
+	o.DefineSkipOtherFiles(cmd)
 	o.DefineHelm(cmd)
 	names := namesOf(slices.Concat(explore.All(), explore.Extra()))
 	flags := cmd.Flags()
@@ -63,7 +67,7 @@ func (o *whatifOptions) Define(cmd *cobra.Command) {
 	flags.Uint64Var(&o.search.Seed, "seed", 0, "random seed of the runs, and of the sample if the cases exceed the budget")
 	flags.StringVar(&o.job, "job", "", "the only Job or CronJob to examine, as NAME or NAMESPACE/NAME")
 	flags.VarP(cmdutil.ChoiceValue{To: &o.output, Allowed: []string{"text", "json", "diff", "sarif", "github"}}, "output", "o", "output format; json has every case, and diff needs --fail-on or --require")
-	flags.Var(cmdutil.ChoiceListValue{To: &o.failOn, Allowed: []string{string(whatif.Critical), string(whatif.Serious), string(cmdfindings.NotChecked)}}, "fail-on",
+	flags.Var(cmdutil.ChoiceListValue{To: &o.failOn, AddsUp: true, Allowed: []string{string(whatif.Critical), string(whatif.Serious), string(cmdfindings.NotChecked)}}, "fail-on",
 		"exit with status 1 for a weakness of that level (critical or serious), or for a Job that was not checked (not-checked)")
 	flags.BoolVar(&o.all, "all", false, "report on each Job in full, with all advice and the worst result of every failure")
 }
@@ -126,12 +130,27 @@ func (o *whatifOptions) Run(ctx context.Context, e *cmdutil.Environment) error {
 	if o.output == "github" {
 		e.Stderr = cmdfindings.WithoutWorkflowCommands{To: e.Stderr}
 	}
-	if err := o.UseHelm(ctx, e, 0); err != nil {
-		return err
+	repo := &cmdinput.Repository{Input: &load.Input{}}
+	err := o.UseHelm(ctx, e, 0)
+	if err == nil {
+		repo, err = o.ReadRepository(e, o.job)
 	}
-	repo, err := o.ReadRepository(e, o.job)
-	if err != nil {
-		return err
+	if err == nil {
+		err = o.runOn(ctx, e, repo)
+	}
+	if o.writesFindings() && !o.hasWrittenFindings {
+		return o.logError(e, repo, err)
+	}
+	return err
+}
+
+// runOn reports on the chosen Jobs and CronJobs of the files. Its error carries the exit status.
+func (o *whatifOptions) runOn(ctx context.Context, e *cmdutil.Environment, repo *cmdinput.Repository) error {
+	mayLackJobs := o.Loader.SkipOtherFiles && o.job == "" && o.search.Case == ""
+	if mayLackJobs && len(cmdinput.AllJobChoices(repo.Objects)) == 0 {
+		e.Note("there is no Job or CronJob to simulate")
+		status, err := o.conclude(ctx, e, repo, []*whatif.Report{})
+		return cmp.Or(err, repo.InvalidError(), cmdutil.Exit(status))
 	}
 	settings, err := o.ApplySettings(e, repo.Input, o.job)
 	if err != nil {

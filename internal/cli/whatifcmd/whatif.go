@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/jobsim/jobsim/internal/cli/cmdfindings"
 	"github.com/jobsim/jobsim/internal/cli/cmdinput"
 	"github.com/jobsim/jobsim/internal/cli/cmdoutput"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
@@ -136,6 +137,12 @@ func (o *whatifOptions) writeReport(e *cmdutil.Environment, index int, r *whatif
 	return nil
 }
 
+// jsonOutput is the output of -o json.
+type jsonOutput struct {
+	Jobs    []*whatif.Report      `json:"jobs"`
+	Skipped []cmdfindings.Finding `json:"skipped,omitempty"`
+}
+
 // conclude prints the output that needs all reports. It returns the exit status, which is ExitFailed if a
 // requirement is broken or --fail-on finds what it names, unless a diff fixes that.
 func (o *whatifOptions) conclude(ctx context.Context, e *cmdutil.Environment, repo *cmdinput.Repository, reports []*whatif.Report) (int, error) {
@@ -151,7 +158,7 @@ func (o *whatifOptions) conclude(ctx context.Context, e *cmdutil.Environment, re
 	case o.isSummary:
 		io.WriteString(e.Stdout, o.summary(repo, reports)) // stdout records write errors
 	case o.output == "json":
-		if err := cmdoutput.WriteJSON(e.Stdout, map[string][]*whatif.Report{"jobs": reports}); err != nil {
+		if err := cmdoutput.WriteJSON(e.Stdout, jsonOutput{Jobs: reports, Skipped: o.inputFindings(repo)}); err != nil {
 			return status, err
 		}
 	case o.output == "diff":
@@ -226,7 +233,7 @@ func (p *caseProgress) count(job int) {
 // requirements.
 func (o *whatifOptions) checkTested(reports []*whatif.Report) error {
 	testsSome := func(r *whatif.Report) bool { return len(r.Untested) < len(o.require) }
-	if len(o.require) == 0 || slices.ContainsFunc(reports, testsSome) {
+	if len(o.require) == 0 || len(reports) == 0 || slices.ContainsFunc(reports, testsSome) {
 		return nil
 	}
 	applies := func(r *whatif.Report) bool { return slices.ContainsFunc(o.require, r.Applies) }

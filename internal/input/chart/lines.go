@@ -24,13 +24,14 @@ var keyLine = regexp.MustCompile(`^( *)(- +)?(?:["']?([\w./-]+)["']?:(?:\s+|$))?
 // sectionsOf splits the text of a template into documents. It drops the lines without a key or a dash.
 func sectionsOf(text []byte) []block {
 	sections := []block{nil}
-	for i, row := range strings.Split(string(text), "\n") {
+	for i, row := range strings.Split(strings.TrimPrefix(string(text), "\ufeff"), "\n") {
 		if strings.HasPrefix(row, "---") {
 			sections = append(sections, nil)
 		}
 		section := &sections[len(sections)-1]
 		m := keyLine.FindStringSubmatch(row)
-		indent, dash, key, value := m[1], m[2], m[3], strings.Trim(m[4], "\"' \r")
+		uncommented, _, _ := strings.Cut(m[4], " #")
+		indent, dash, key, value := m[1], m[2], m[3], strings.Trim(uncommented, "\"' \r")
 		if dash != "" {
 			*section = append(*section, line{number: i + 1, indent: len(indent), key: "-"})
 		}

@@ -1,6 +1,8 @@
 package chart
 
 import (
+	"bytes"
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -26,16 +28,32 @@ const HookCause = "Helm never creates this object"
 // maxCause is the most bytes of Helm's message that are kept.
 const maxCause = 600
 
-// Failed returns the result for a chart that Helm could not render.
-func Failed(folder, message string) *Chart {
+// Failed returns the result for a chart that Helm could not render. It is empty if the chart cannot have a Job.
+func (s *Source) Failed(message string) *Chart {
+	c := &Chart{Folder: s.folder, templateFiles: s.templates, Unrendered: map[string][]byte{}}
+	if !s.mayYieldJob() {
+		return c
+	}
+	remedy := "if it needs values, pass them with --helm-values or --helm-arg"
+	if s.IsLibrary() {
+		remedy = "check a chart that uses it, and leave the library out with --exclude"
+	} else if s.lacksDependency(s.folder) {
+		remedy = "run helm dependency build first"
+	}
 	message = legible.Escape(legible.Short(strings.Join(strings.Fields(message), " "), maxCause), "")
-	omission := Omission{File: filepath.Join(folder, File), Line: 1, Cause: "Helm cannot render this chart: " + message}
-	return &Chart{Folder: folder, Omissions: []Omission{omission}}
+	cause := "Helm cannot render this chart: " + strings.TrimSuffix(message, ".") + "; " + remedy
+	c.Omissions = []Omission{{File: filepath.Join(s.folder, File), Line: 1, Cause: cause}}
+	for _, file := range s.templates {
+		if hasManifests(file) {
+			c.Unrendered[file] = s.read(file)
+		}
+	}
+	return c
 }
 
 // Rendered returns the result for a chart, given what helm template has printed.
-func Rendered(folder string, stdout, stderr []byte) *Chart {
-	c := &Chart{Folder: folder}
+func (s *Source) Rendered(stdout, stderr []byte) *Chart {
+	c := &Chart{Folder: s.folder, templateFiles: s.templates}
 	byFile := map[string]*Template{}
 	headers := header.FindAllSubmatchIndex(stdout, -1)
 	for i, h := range headers {
@@ -43,35 +61,56 @@ func Rendered(folder string, stdout, stderr []byte) *Chart {
 		if i+1 < len(headers) {
 			end = headers[i+1][0]
 		}
-		file := templateFile(folder, string(stdout[h[2]:h[3]]))
+		file := s.templateFile(s.folder, string(stdout[h[2]:h[3]]))
 		t := byFile[file]
 		if t == nil {
-			t = &Template{File: file, Chart: folder, sections: sectionsOf(read(file))}
+			t = &Template{File: file, Chart: s.folder, sections: sectionsOf(s.read(file))}
 			byFile[file] = t
 			c.Templates = append(c.Templates, t)
 		}
 		t.Output = append(t.Output, stdout[h[0]:end]...)
 	}
 
-	templates := slices.DeleteFunc(filesIn(folder), func(file string) bool {
-		_, isTemplate := above(file, "templates", hasChartFile)
-		return !isTemplate || !c.Owns(file) || strings.HasPrefix(filepath.Base(file), "_")
-	})
 	for _, match := range unknownHook.FindAllSubmatch(stderr, -1) {
-		c.addUnknownHook(string(match[1]), templates)
+		c.addUnknownHook(string(match[1]), s)
 	}
-	for _, file := range templates {
+	definitions := s.definitions()
+	for _, file := range s.templates {
 		isOmitted := slices.ContainsFunc(c.Omissions, func(o Omission) bool { return o.File == file })
-		if byFile[file] == nil && !isOmitted && apikinds.JobInTemplate.Match(read(file)) {
-			c.Unused = append(c.Unused, file)
+		if isOmitted || !hasManifests(file) {
+			continue
+		}
+		if line := definitions.missingJob(s.read(file), cmp.Or(byFile[file], &Template{}).Output); line > 0 {
+			c.Omissions = append(c.Omissions, Omission{File: file, Line: line, Cause: whyTurnedOff(s.read(file))})
 		}
 	}
 	return c
 }
 
+// upgradeCondition and clusterCondition match conditions of a template that no values can meet.
+var (
+	upgradeCondition = regexp.MustCompile(`\bif\b[^}]*(\.Release\.IsUpgrade|not \(?\$?\.Release\.IsInstall)`)
+	clusterCondition = regexp.MustCompile(`\bif\b[^}]*\.APIVersions\.Has "\w+\.`)
+)
+
+// whyTurnedOff returns the Cause for a Job that is missing from the output of the template with this text.
+func whyTurnedOff(text []byte) string {
+	var ways []string
+	if upgradeCondition.Match(text) {
+		ways = append(ways, "with --helm-arg=--is-upgrade")
+	}
+	if clusterCondition.Match(text) {
+		ways = append(ways, "with --helm-arg=--api-versions=GROUP/VERSION")
+	}
+	if len(ways) == 0 || bytes.Contains(text, []byte(".Values")) {
+		ways = append(ways, "with --helm-values FILE")
+	}
+	return "a Job of this template is turned off; turn it on " + strings.Join(ways, " or ") + ", or leave the file out with --exclude"
+}
+
 // addUnknownHook records that Helm has dropped an object because of its hook. Helm does not name the
 // object, so addUnknownHook searches the templates. It ignores a template without a Job or CronJob.
-func (c *Chart) addUnknownHook(hook string, templates []string) {
+func (c *Chart) addUnknownHook(hook string, s *Source) {
 	add := func(file string, line int, effect string) {
 		cause := fmt.Sprintf("%s, because helm.sh/hook has an unknown type in %q", effect, legible.Line(hook))
 		if o := (Omission{File: file, Line: line, Cause: cause}); !slices.Contains(c.Omissions, o) {
@@ -80,9 +119,9 @@ func (c *Chart) addUnknownHook(hook string, templates []string) {
 	}
 	annotation := regexp.MustCompile(`(?m)helm\.sh/hook["']?: *["']?` + regexp.QuoteMeta(strings.ToValidUTF8(hook, "")) + `["']? *(#.*)?[,}]?\r?$`)
 	isInTemplate := false
-	for _, file := range templates {
-		text := document.Value{Line: 1, Data: read(file)}
-		if at := annotation.FindIndex(text.Data); at != nil {
+	for _, file := range s.templates {
+		text := document.Value{Line: 1, Data: s.read(file)}
+		if at := annotation.FindIndex(text.Data); at != nil && hasManifests(file) {
 			isInTemplate = true
 			if apikinds.JobInTemplate.Match(text.Data) {
 				add(file, text.LineAt(at[0]), HookCause)

@@ -1,0 +1,173 @@
+package cmdinput
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/jobsim/jobsim/internal/cli/cmdoutput"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/input/bounded"
+	"github.com/jobsim/jobsim/internal/input/chart"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/load"
+)
+
+// These limit the time and the output of helm template, for each chart. Tests lower them.
+var (
+	helmTimeout   = 30 * time.Second
+	maxHelmOutput = bounded.MaxBytes
+)
+
+// A renderer runs helm template.
+type renderer struct {
+	program    string
+	flags      []string
+	servesBeta bool // the cluster serves batch/v1beta1
+}
+
+// checkFlags renders an empty chart, so that a bad values file or argument is not blamed on the user's charts.
+func (r renderer) checkFlags(ctx context.Context) error {
+	folder, err := os.MkdirTemp("", "jobsim-chart")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(folder)
+	if err := os.WriteFile(filepath.Join(folder, chart.File), []byte("{apiVersion: v2, name: empty, version: 1.0.0}"), 0o600); err != nil {
+		return err
+	}
+	_, _, err = r.run(ctx, folder)
+	if err == nil || strings.Contains(err.Error(), "could not find template") { // --show-only needs the real chart
+		return nil
+	}
+	return fmt.Errorf("helm refuses --helm-values or --helm-arg: %s", legible.Escape(err.Error(), ""))
+}
+
+// renderAll renders the charts in the folders, several at a time. It fails only if it is interrupted.
+func (r renderer) renderAll(ctx context.Context, e *cmdutil.Environment, folders []string) ([]*chart.Chart, error) {
+	ctx, stop := cmdutil.UntilInterrupt(ctx)
+	defer stop()
+	defer e.Status.Clear()
+	progress := cmdutil.NewCounter(e, "Rendering charts", len(folders))
+	charts := make([]*chart.Chart, len(folders))
+	var group errgroup.Group
+	group.SetLimit(runtime.GOMAXPROCS(0))
+	for i, folder := range folders {
+		group.Go(func() error {
+			charts[i] = r.render(ctx, folder)
+			progress.Add()
+			return ctx.Err()
+		})
+	}
+	if group.Wait() != nil {
+		return nil, &cmdutil.StatusError{Status: cmdutil.ExitBound, Err: cmdutil.ErrInterrupted}
+	}
+	return charts, nil
+}
+
+// render renders the chart in the folder as an install in the cluster would.
+func (r renderer) render(ctx context.Context, folder string) *chart.Chart {
+	source := chart.Open(folder)
+	if source.IsLibrary() {
+		return source.Failed("it is a library")
+	}
+	if source.MayHaveRemoteSchema() {
+		r = r.withDefault("--skip-schema-validation")
+	}
+	if !r.servesBeta && source.AsksForBeta() {
+		copied, err := os.MkdirTemp("", "jobsim-chart")
+		if err != nil {
+			return source.Failed(err.Error())
+		}
+		defer os.RemoveAll(copied)
+		if err := source.CopyWithoutBeta(copied); err != nil {
+			return source.Failed(err.Error())
+		}
+		folder = copied
+	}
+	stdout, stderr, err := r.run(ctx, folder)
+	if err != nil {
+		return source.Failed(err.Error())
+	}
+	if invalid := countErrors(stdout); invalid > 0 {
+		stdout, stderr, err := r.withDefault("--name-template=r").run(ctx, folder)
+		if err == nil && countErrors(stdout) < invalid {
+			c := source.Rendered(stdout, stderr)
+			c.Assumption = `the release is assumed to be named "r", because "release-name" makes a name invalid; ` +
+				"to check your own release, add --helm-arg=--name-template=NAME"
+			return c
+		}
+	}
+	return source.Rendered(stdout, stderr)
+}
+
+// countErrors returns the number of errors in the manifests.
+func countErrors(manifests []byte) int {
+	in, _ := load.Loader{Lint: true, SkipOtherFiles: true, Stdin: bytes.NewReader(manifests)}.Files(bounded.Stdin)
+	return len(cmp.Or(in, &load.Input{}).Invalid)
+}
+
+// withDefault returns r with one more flag, which the user's arguments can override.
+func (r renderer) withDefault(flag string) renderer {
+	r.flags = slices.Concat([]string{flag}, r.flags)
+	return r
+}
+
+// run runs helm template on the chart in the folder, and returns what it prints.
+func (r renderer) run(ctx context.Context, folder string) (output, log []byte, err error) {
+	// Helm cannot take an absolute path for a flag, or for a chart in a repository.
+	args := append([]string{"template", cmdoutput.RealPath(folder)}, r.flags...)
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	ctx, stop := context.WithTimeoutCause(ctx, helmTimeout, fmt.Errorf("it did not finish within %s", legible.Duration(helmTimeout)))
+	defer stop()
+	stdout, stderr := &helmOutput{cancel: cancel}, &helmOutput{cancel: cancel}
+	cmd := exec.CommandContext(ctx, r.program, args...)
+	cmd.Stdout, cmd.Stderr = stdout, stderr
+	cmd.WaitDelay = time.Second // a wrapper's child may keep the pipes open
+
+	err = cmd.Run()
+	if ctx.Err() != nil {
+		return nil, nil, context.Cause(ctx)
+	}
+	if err != nil {
+		return nil, nil, errors.New(cmp.Or(helmMessage(stderr.data), err.Error()))
+	}
+	return stdout.data, stderr.data, nil
+}
+
+// helmMessage returns the error in Helm's standard error, without the warnings before it.
+func helmMessage(stderr []byte) string {
+	if _, message, ok := bytes.Cut(stderr, []byte("Error: ")); ok {
+		stderr = message
+	}
+	message, _, _ := strings.Cut(string(stderr), "Use --debug flag")
+	return strings.TrimSpace(message)
+}
+
+// helmOutput collects what Helm prints. It cancels the run if that exceeds maxHelmOutput.
+type helmOutput struct {
+	data   []byte
+	cancel context.CancelCauseFunc
+}
+
+func (o *helmOutput) Write(p []byte) (int, error) {
+	if len(o.data)+len(p) > maxHelmOutput {
+		err := fmt.Errorf("its output exceeds %d MiB", maxHelmOutput>>20)
+		o.cancel(err)
+		return 0, err
+	}
+	o.data = append(o.data, p...)
+	return len(p), nil
+}

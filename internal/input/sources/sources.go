@@ -1,0 +1,37 @@
+// Package sources lets the jobsim program supply package load with files and rendered charts.
+package sources
+
+import (
+	"io"
+	"path/filepath"
+
+	"github.com/jobsim/jobsim/internal/input/bounded"
+	"github.com/jobsim/jobsim/internal/input/chart"
+)
+
+// A Supplier provides the content of an input. The zero value keeps no files and renders no charts.
+type Supplier struct {
+	// Kept, if not nil, holds the files that were read, because a pipe can be read only once.
+	Kept map[string]File
+	// Render, if not nil, renders the Helm charts among the files.
+	Render func(files []string) ([]*chart.Chart, error)
+}
+
+// A File is the result of reading a file.
+type File struct {
+	data []byte
+	err  error
+}
+
+// ReadFile returns the content of the named file, or of stdin if the name is "-".
+func (s Supplier) ReadFile(name string, stdin io.Reader) ([]byte, error) {
+	key := filepath.Clean(name)
+	f, isKept := s.Kept[key]
+	if !isKept {
+		f.data, f.err = bounded.ReadFile(name, stdin, bounded.MaxBytes)
+	}
+	if s.Kept != nil {
+		s.Kept[key] = f
+	}
+	return f.data, f.err
+}
