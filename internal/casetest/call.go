@@ -2,6 +2,7 @@ package casetest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -22,7 +23,15 @@ const (
 	SQLError Fault = "sql-error"
 	// Unavailable means that a request has no effect, and gets the HTTP status 503.
 	Unavailable Fault = "http-503"
+	// Throttled means that a request has no effect, and gets the HTTP status 429 with Retry-After.
+	Throttled Fault = "http-429"
+	// SlowReply means that the call takes effect, but its reply takes [ProgramCase.Outage].
+	SlowReply Fault = "slow-reply"
 )
+
+// ErrNothingToCut is what an effect may return instead of nil if its reply is empty. The call succeeds, and
+// its offer of [CutReply] is withdrawn.
+var ErrNothingToCut = errors.New("the reply is empty")
 
 // ErrReset is the error of a connection that the search has reset. It wraps [syscall.ECONNRESET].
 var ErrReset error = &net.OpError{

@@ -4,12 +4,15 @@ import (
 	"context"
 	"sync"
 	"testing"
+	"time"
 )
 
 // A ProgramCase gives package adapter access to the case of simtest.ExploreProgram in which it runs.
 type ProgramCase struct {
 	// T is the testing.TB that the setup function has received.
 	T testing.TB
+	// Outage is the value of Scenario.Outage.
+	Outage time.Duration
 	// Abort stops the search with an error, because the case cannot be completed.
 	Abort func(error)
 	// Remark adds a line to the report, whether the search passes or fails. Equal lines appear once.

@@ -9,6 +9,7 @@ import (
 type candidates struct {
 	perJob    []*jobCandidates // for each Job that may be disrupted
 	atMoments []injection      // for each named Moment; the Disruption is not set
+	atCalls   []injection      // likewise, for each Moment that is a call
 	sampled   bool             // some pods, changes or steps were left out
 }
 
@@ -39,6 +40,8 @@ func (x *explorer) candidatesAfter(t *Trial) *candidates {
 		c.sampled = true
 	}
 	c.atMoments = evenSample(atMoments, maxSteps)
+	atCalls := slices.DeleteFunc(slices.Clone(atMoments), func(inj injection) bool { return !inj.atCall })
+	c.atCalls = evenSample(atCalls, max(maxSteps, x.Budget))
 	return c
 }
 
@@ -95,7 +98,7 @@ func (t *Trial) injectionsAtMoments(byJob map[*jobTrace]*jobCandidates) []inject
 // disruption with the scope [EachMoment] has no Job, so it is injected at named moments instead.
 func (c *candidates) injectionsAtChanges(d *Disruption) []injection {
 	if d.On == EachMoment {
-		return c.momentInjections(d)
+		return momentInjections(d, c.atMoments)
 	}
 	var list []injection
 	for _, jc := range c.perJob {
@@ -109,7 +112,7 @@ func (c *candidates) injectionsAtChanges(d *Disruption) []injection {
 // d is [EachJob], [EachPod], [EachContainer] or [EachCall].
 func (c *candidates) injectionsAtSteps(d *Disruption) []injection {
 	if d.On == EachCall {
-		return slices.DeleteFunc(c.momentInjections(d), func(inj injection) bool { return !inj.atCall })
+		return momentInjections(d, c.atCalls)
 	}
 	canInterruptWork := d.On == EachJob || d.On == EachPod || d.On == EachContainer
 	if !canInterruptWork {
@@ -119,16 +122,16 @@ func (c *candidates) injectionsAtSteps(d *Disruption) []injection {
 	for _, jc := range c.perJob {
 		list = append(list, jc.injectionsAtSteps(d)...)
 	}
-	return append(list, c.momentInjections(d)...)
+	return append(list, momentInjections(d, c.atMoments)...)
 }
 
-// momentInjections returns an injection of d for each named [Moment] at which d can happen. If d has the
+// momentInjections returns an injection of d for each of the moments at which d can happen. If d has the
 // scope [EachMoment], those are the moments that belong to no pod. For any other scope, they are the
 // moments that a pod has reached.
-func (c *candidates) momentInjections(d *Disruption) []injection {
+func momentInjections(d *Disruption, moments []injection) []injection {
 	needsPod := d.On != EachMoment
 	var list []injection
-	for _, inj := range c.atMoments {
+	for _, inj := range moments {
 		hasPod := inj.subjectID != ID{} // subjectID names the pod's Job or CronJob, and is zero without a pod
 		if hasPod == needsPod && d.appliesAt(inj.momentName) {
 			inj.Disruption = d

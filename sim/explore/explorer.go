@@ -77,6 +77,9 @@ func (x *explorer) search(baseline *Trial) ([]*Trial, error) {
 	for depth := 1; depth <= maxDepth && len(parents) > 0; depth++ {
 		queue := x.extend(parents)
 		budget := budgetForDepth(budgetLeft, depth, maxDepth)
+		if depth == 1 && len(queue) > budget {
+			queue = callErrorsFirst(queue, budget)
+		}
 		trials, used, err := x.runQueue(queue, budget, depth)
 		if err != nil {
 			return nil, err

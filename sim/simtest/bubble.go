@@ -30,6 +30,8 @@ type stuckError struct {
 	cause  stuckCause
 	bubble string   // the ID of the bubble, or "" if it did not start
 	stacks []string // of the goroutines at fault, or nil for all of the bubble's
+	// duringRetry is set if the mutex may be held by a goroutine that waits for a slow reply or a retry.
+	duringRetry bool
 }
 
 // A stuckCause is a sentence about a bubble, with the way out.
@@ -39,7 +41,7 @@ const (
 	leakedGoroutines stuckCause = "a goroutine is still there an hour of virtual time after the case"
 	deadlocked       stuckCause = "the setup function, Program.Check or a cleanup function is blocked for ever"
 	waitsForMutex    stuckCause = "a goroutine waits for a mutex, which stops virtual time. That is a limit of jobsim, and the program may be correct. " +
-		"If a kill left it locked, unlock it with defer, or mark the steps with Process.TryStep, as database/sql requires. " +
+		"If a kill or an error left it locked, unlock it with defer, or mark the steps with Process.TryStep, as database/sql requires. " +
 		"If it is held during a sleep or a stall, use a channel as the lock"
 	stoppedClock stuckCause = "virtual time has stopped, because a goroutine does real I/O, waits for something outside the case, or computes without a step. " +
 		"Connect to servers through package adapter, replace subprocesses with fakes, and create all channels in the setup function"
@@ -89,8 +91,15 @@ func (cr *caseRun) runInBubble(t *testing.T, f func(context.Context)) *stuckErro
 		})
 	}()
 	stuck := cr.watch(bubble, done)
-	if stuck != nil && stuck.cause == waitsForMutex && cr.startUnwinding(t) {
-		cr.watch(bubble, done) // the next case must not find what this case's processes hold
+	if stuck == nil || stuck.cause != waitsForMutex {
+		return stuck
+	}
+	stuck.duringRetry = cr.waitsAfterFault(stuck.bubble)
+	if cr.startUnwinding(t) {
+		again := cr.watch(bubble, done) // the next case must not find what this case's processes hold
+		if again != nil && again.cause == waitsForMutex && !cr.waitsAfterFault(stuck.bubble) {
+			stuck.duringRetry = false // the wait has ended, but the mutex is still locked
+		}
 	}
 	return stuck
 }
@@ -130,9 +139,9 @@ func (cr *caseRun) watch(bubble *bubbleState, done <-chan *stuckError) *stuckErr
 			continue
 		}
 		idlePolls++
-		// diagnose dumps all stacks, which is too costly for every poll. But many stalls of one search may get
-		// stuck, so the first diagnosis comes early after a stall.
-		isDue := idlePolls%pollsPerDiagnosis == 0 || (idlePolls == 1 && cr.hadStall.Load())
+		// diagnose dumps all stacks, which is too costly for every poll. But many cases of one search may get
+		// stuck, so the first diagnosis comes early after a stall or a failed call.
+		isDue := idlePolls%pollsPerDiagnosis == 0 || (idlePolls == 1 && cr.hasRescue.Load())
 		if !isDue {
 			continue
 		}

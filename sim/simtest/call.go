@@ -2,14 +2,43 @@ package simtest
 
 import (
 	"context"
+	"errors"
+	"slices"
 
 	"github.com/jobsim/jobsim/internal/casetest"
 )
 
 // A call is a step that can fail.
 type call struct {
-	offered []casetest.Fault // the faults that the call's adapter can carry out
-	fault   casetest.Fault   // the fault that the case injects
+	offered    []casetest.Fault // the faults that the call's adapter can carry out
+	fault      casetest.Fault   // the fault that the case injects
+	moment     string           // the name of the step, such as step3
+	failsAgain bool             // the fault continues an outage
+}
+
+// canHave reports whether that kind of fault applies to the call.
+func (c *call) canHave(kind faultKind) bool {
+	return kind.offer == casetest.NoFault || slices.Contains(c.offered, kind.offer)
+}
+
+// recordCall tells the search about the named call, before the search can inject a fault into it.
+func (cr *caseRun) recordCall(name string, c *call) {
+	cr.madeCall = true
+	if cr.learnsUsualCalls {
+		cr.usualCalls[name] = true
+	}
+	for _, fault := range c.offered {
+		cr.offers[offer{c.moment, fault}]++
+	}
+}
+
+// withdrawOffer takes back an offer that recordCall has counted.
+func (cr *caseRun) withdrawOffer(o offer) {
+	cr.mu.Lock()
+	defer cr.mu.Unlock()
+	if !cr.abandoned {
+		cr.offers[o]--
+	}
 }
 
 // Call is short for ProcessOf(ctx).Call(name, effect); see [Process.Call].
@@ -23,7 +52,7 @@ func Call(ctx context.Context, name string, effect func() error) error {
 // The search also tries two failures at each call. With "error", effect is not called. With
 // "lost-reply", effect is called, and its result is dropped. In both cases, Call returns the same error,
 // a *[net.OpError] that wraps [syscall.ECONNRESET]. If the process has ended, Call returns an error without
-// calling effect.
+// calling effect. [Scenario.Outage] adds failures that last.
 func (p *Process) Call(name string, effect func() error) error {
 	return p.callWith(name, nil, func(casetest.Fault) error { return effect() })
 }
@@ -44,6 +73,10 @@ func (p *Process) callWith(name string, offered []casetest.Fault, effect func(ca
 	default:
 		err = effect(c.fault)
 	}
+	if errors.Is(err, casetest.ErrNothingToCut) {
+		p.impl.caseRun.withdrawOffer(offer{c.moment, casetest.CutReply})
+		err = nil
+	}
 	if p.impl.ended.Load() { // the process was killed while it waited for the reply
 		return p.impl.refuseStep()
 	}
@@ -51,10 +84,10 @@ func (p *Process) callWith(name string, offered []casetest.Fault, effect func(ca
 }
 
 // journalEntry returns the entry for the named step. c is nil unless the step is a call. A failed call does
-// not count as an ordinary step, so that a shortened journal keeps it.
+// not count as an ordinary step, so that a shortened journal keeps it, unless it only continues an outage.
 func journalEntry(name string, c *call) entry {
 	if c == nil || c.fault == casetest.NoFault {
 		return entry{text: name, isStep: true}
 	}
-	return entry{text: name + " (" + faultKindNamed(string(c.fault)).mark + ")"}
+	return entry{text: name + " (" + faultKindNamed(string(c.fault)).mark + ")", isStep: c.failsAgain}
 }

@@ -33,14 +33,19 @@ var maxSteps = 1_000_000
 // may hold a mutex that another goroutine is waiting for, and the bubble is then never idle.
 type caseRun struct {
 	*loadedScenario
-	progress        atomic.Int64 // counts the steps and the driver's iterations, for the watchdog
-	activeMainCalls atomic.Int64 // the calls of Program.Main that have not ended
-	hadStall        atomic.Bool  // a process has stalled
-	forAdapters     *casetest.ProgramCase
+	progress          atomic.Int64  // counts the steps and the driver's iterations, for the watchdog
+	activeMainCalls   atomic.Int64  // the calls of Program.Main that have not ended
+	hadStall          atomic.Bool   // a process has stalled
+	hasRescue         atomic.Bool   // a process has stalled, or a call has failed
+	faultsByGoroutine sync.Map      // the latest casetest.Fault of each goroutine, by its ID
+	cleanUp           func()        // calls the functions passed to t.Cleanup, once
+	programWorkload   workload.Func // calls newProcess
+	forAdapters       *casetest.ProgramCase
 
 	// mu guards the other fields, the trial, the cluster and the processes. No goroutine sleeps or calls
 	// the program while it holds mu.
-	mu      sync.Mutex
+	mu sync.Mutex
+	*findings
 	t       *casetest.Recorder
 	trial   *explore.Trial
 	cluster *sim.Cluster
@@ -56,10 +61,10 @@ type caseRun struct {
 	laterTimes       []time.Time  // the further scheduled times to cover, once they are known
 	laterResults     []sim.Result // the result for each of them
 
-	currentCall *call           // the call into which the search may inject a fault now, or nil
-	offers      offerSet        // of the search
-	remarks     map[string]bool // of the search
-	// rescue is nil until a process stalls. unwinding is closed to cut all stalls short.
+	currentCall      *call // the call into which the search may inject a fault now, or nil
+	learnsUsualCalls bool  // this is the first run of the undisturbed case
+	retried          bool  // a process has repeated a call that had failed
+	// rescue is nil until a process stalls or a call fails. unwinding is closed to cut all stalls short.
 	rescue    *rescue
 	unwinding chan struct{}
 
@@ -103,6 +108,14 @@ func (cr *caseRun) execute(ctx context.Context, outerTest testing.TB, setup func
 	ctx, cancel := context.WithCancel(ctx)
 	t := casetest.NewRecorder(ctx, outerTest) // collects failures, and does not fail outerTest
 
+	var cleanedUp atomic.Bool
+	cr.cleanUp = func() {
+		if !cleanedUp.Swap(true) {
+			cancel()
+			t.Close()
+		}
+	}
+
 	var program Program
 	hasCluster := cr.initialize(t)
 	if hasCluster {
@@ -120,8 +133,7 @@ func (cr *caseRun) execute(ctx context.Context, outerTest testing.TB, setup func
 		cr.callOutsideProcess("Program.Check", func() { program.Check(outcome.Result) })
 	}
 
-	cancel()
-	t.Close() // calls the functions passed to t.Cleanup
+	cr.cleanUp()
 	cr.discardRescue()
 	cr.waitForGoroutines()
 }
@@ -148,7 +160,7 @@ func (cr *caseRun) initialize(t *casetest.Recorder) bool {
 	cr.pods = map[string]*podState{}
 	cr.wake = make(chan struct{}, 1)
 	cr.unwinding = make(chan struct{})
-	cr.forAdapters = &casetest.ProgramCase{T: t, Abort: cr.lockAndAbort, Remark: cr.remark, Progress: func() { cr.progress.Add(1) }}
+	cr.forAdapters = &casetest.ProgramCase{T: t, Outage: cr.outageLength, Abort: cr.lockAndAbort, Remark: cr.remark, Progress: func() { cr.progress.Add(1) }}
 	if err := cr.createCluster(); err != nil {
 		cr.abort(err)
 	}
@@ -159,7 +171,7 @@ func (cr *caseRun) initialize(t *casetest.Recorder) bool {
 func (cr *caseRun) createCluster() error {
 	// The program's container calls Program.Main. The other containers keep their configured workload.
 	programRule := cr.programRule
-	programRule.Run = workload.Func(cr.newProcess)
+	programRule.Run = cr.programWorkload
 	config := cr.trial.Config(cr.config)
 	config.Workload = &workload.Script{Rules: []workload.ScriptRule{programRule}, Else: config.Workload}
 	c, err := sim.New(config)

@@ -21,7 +21,11 @@ func (x *programSearch) programDisruptions() []explore.Disruption {
 // nothing, they are [explore.Transient] and the disruptions for programs.
 func (x *programSearch) disruptionsToTry(chosen []explore.Disruption) []explore.Disruption {
 	if len(chosen) == 0 {
-		return append(explore.Transient(), x.programDisruptions()...)
+		list := append(explore.Transient(), x.programDisruptions()...)
+		if x.outageLength == 0 {
+			return slices.DeleteFunc(list, needsOutage)
+		}
+		return list
 	}
 	// explore.Named("stall") returns a placeholder that has only a name. Replace it with the real stall.
 	list := slices.Clone(chosen)

@@ -1,33 +1,44 @@
 package simtest
 
 import (
-	"slices"
-
 	"github.com/jobsim/jobsim/internal/casetest"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
 // These faults apply to every call. Package casetest has the faults that an adapter must offer.
 const (
-	failsEarly casetest.Fault = "error"
-	losesReply casetest.Fault = "lost-reply"
+	failsEarly     casetest.Fault = "error"
+	losesReply     casetest.Fault = "lost-reply"
+	keepsFailing   casetest.Fault = "outage"
+	allKeepFailing casetest.Fault = "outage-all"
 )
 
 // A faultKind describes one way in which the search makes a call fail.
 type faultKind struct {
-	fault      casetest.Fault
-	text       string // as in explore.Disruption
-	mark       string // follows the call's name in the journal
-	needsOffer bool   // only the calls that offer the fault can have it
+	fault casetest.Fault
+	text  string         // as in explore.Disruption
+	mark  string         // follows the call's name in the journal
+	offer casetest.Fault // if set, only the calls that offer it can have the fault
+	// needsOutage is set if the fault is tried only with Scenario.Outage, whose value completes the text.
+	needsOutage bool
+	repeats     casetest.Fault // if set, the fault starts an outage in which calls fail in this way
 }
 
 var faultKinds = []faultKind{
 	{fault: failsEarly, text: "a call fails without effect", mark: "FAILS"},
 	{fault: losesReply, text: "a call takes effect but loses its reply", mark: "REPLY LOST"},
-	{fault: casetest.Unavailable, text: "a server answers 503 Service Unavailable", mark: "503", needsOffer: true},
-	{fault: casetest.CutReply, text: "a reply breaks off halfway", mark: "REPLY CUT", needsOffer: true},
-	{fault: casetest.SQLError, text: "a statement fails while its connection stays open", mark: "SQL ERROR", needsOffer: true},
+	{fault: casetest.Unavailable, text: "a server answers 503", mark: "503", offer: casetest.Unavailable},
+	{fault: casetest.CutReply, text: "a reply breaks off halfway", mark: "REPLY CUT", offer: casetest.CutReply},
+	{fault: casetest.SQLError, text: "a statement fails while its connection stays open", mark: "SQL ERROR", offer: casetest.SQLError},
+
+	{fault: keepsFailing, text: "a call starts to fail for", needsOutage: true, repeats: failsEarly},
+	{fault: allKeepFailing, text: "all calls of a process start to fail for", needsOutage: true, repeats: failsEarly},
+	{fault: casetest.SlowReply, text: "a call takes effect but its reply takes", mark: "REPLY SLOW", offer: casetest.SlowReply, needsOutage: true},
+	{fault: casetest.Throttled, text: "a server answers 429 with a Retry-After of", mark: "429", offer: casetest.Throttled, needsOutage: true},
+	{fault: "outage-503", text: "a server starts to answer 503 for", offer: casetest.Unavailable, needsOutage: true, repeats: casetest.Unavailable},
+	{fault: "outage-429", text: "a server starts to answer 429 for", offer: casetest.Throttled, needsOutage: true, repeats: casetest.Throttled},
 }
 
 // faultKindNamed returns the fault that the named disruption injects, or the zero value if there is none.
@@ -43,17 +54,13 @@ func faultKindNamed(name string) faultKind {
 // isCallFault reports whether the named disruption makes a call fail.
 func isCallFault(name string) bool { return faultKindNamed(name).fault != casetest.NoFault }
 
-// An offerSet holds, for each fault, the names of the moments at which a call has offered it in any case.
-type offerSet map[casetest.Fault]map[string]bool
+// needsOutage reports whether d has the name of a fault that needs Scenario.Outage.
+func needsOutage(d explore.Disruption) bool { return faultKindNamed(d.Name).needsOutage }
 
-// add records that the call at the named moment offers the faults.
-func (s offerSet) add(moment string, faults []casetest.Fault) {
-	for _, fault := range faults {
-		if s[fault] == nil {
-			s[fault] = map[string]bool{}
-		}
-		s[fault][moment] = true
-	}
+// An offer says that the call at a named moment can have a fault.
+type offer struct {
+	moment string
+	fault  casetest.Fault
 }
 
 // callDisruption returns the disruption that injects one kind of fault into a call.
@@ -61,14 +68,17 @@ func (x *programSearch) callDisruption(kind faultKind) explore.Disruption {
 	d := explore.Disruption{Name: string(kind.fault), Text: kind.text, On: explore.EachCall}
 	d.Do = func(*sim.Cluster, explore.Target) error {
 		c := x.current.currentCall // nil if a replayed case names a time, or a step that is no call
-		if c == nil || kind.needsOffer && !slices.Contains(c.offered, kind.fault) {
+		if c == nil || !c.canHave(kind) {
 			return new(sim.APIError) // which the search takes to mean that the disruption cannot happen
 		}
 		c.fault = kind.fault
 		return nil
 	}
-	if kind.needsOffer {
-		d.AppliesAt = func(moment string) bool { return x.offers[kind.fault][moment] }
+	if kind.needsOutage {
+		d.Text += " " + legible.TrimZeros(x.outageLength.String())
+	}
+	if kind.offer != casetest.NoFault {
+		d.AppliesAt = func(moment string) bool { return x.offers[offer{moment, kind.offer}] > 0 }
 	}
 	return d
 }

@@ -30,6 +30,9 @@ type process struct {
 	endedAt       time.Time
 	exitFuncs     []func()
 	stepsAfterEnd atomic.Int64 // the steps that were tried after the end
+
+	outage      outage
+	failedCalls map[string]bool // the names of the calls that have had a fault
 }
 
 var _ kubelets.Process = (*process)(nil)
@@ -203,14 +206,18 @@ func (p *process) step(name string, c *call) (mayGoOn bool) {
 	quoted := number + `, "` + name + `"`
 	moment := explore.Moment{Name: "step" + number, Text: "before step " + quoted}
 	if c != nil {
-		cr.offers.add(moment.Name, c.offered)
-		cr.madeCall = true
+		c.moment = moment.Name
+		cr.recordCall(name, c)
 		moment.CallText = "in step " + quoted
 	}
 	cr.reachMoment(p, moment, c)
 	p.waitOutStall(state.stalledUntil, name)
 	if !p.isRunning() { // a disruption has killed the process
 		return false
+	}
+	if c != nil {
+		p.applyOutage(name, c)
+		p.watchForRetry(name, c)
 	}
 	e := journalEntry(name, c)
 	e.at, e.pod = cr.cluster.Elapsed(), p.attempt.Pod

@@ -13,6 +13,7 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // A Program is the code that [ExploreProgram] runs as a container, and the check of one case. Both
@@ -27,7 +28,10 @@ type Program struct {
 	Check func(r sim.Result)
 }
 
-// reruns is how often the smallest failing case is repeated, to see whether it always fails.
+// undisturbed is the name of the case without disruptions.
+const undisturbed = "none"
+
+// reruns is how often a failing case is repeated, to see whether it always fails.
 const reruns = 10
 
 var errOuterTest = errors.New("an assertion failed on the enclosing test's t, or the race detector found a race. " +
@@ -90,20 +94,27 @@ type programSearch struct {
 	setup func(testing.TB) Program
 	loadedScenario
 
-	casesRun     int                // how many have been run
-	current      *caseRun           // the most recent case
-	stop         context.CancelFunc // ends the search
-	stopErr      error              // why the search was stopped, or nil
-	skipReason   string
-	offers       offerSet
-	remarks      map[string]bool // the lines that adapters have added to the report
-	usesDefaults bool            // the user has chosen no disruptions
+	casesRun    int                // how many have been run
+	current     *caseRun           // the most recent case
+	stop        context.CancelFunc // ends the search
+	stopErr     error              // why the search was stopped, or nil
+	skipReason  string
+	chosen      []explore.Disruption    // by the user, or empty for the default ones
+	usualOffers map[casetest.Fault]bool // the faults that the undisturbed case has offered
+	findings
 	// firstBehavior and latestBehavior describe the first and the most recent case.
 	firstBehavior, latestBehavior behavior
 	// These fields cover all cases so far.
 	anyProcessStarted, anyStepTaken, anyCallMade bool
 	// These sets hold the cases for which the report has a note.
-	stuckStalls, leakedGoroutines, ranOnAfterKill caseSet
+	stuckStalls, stuckRetries, leakedGoroutines, ranOnAfterKill, retried caseSet
+}
+
+// findings holds what the cases of a search learn together. A case that was abandoned must not use it.
+type findings struct {
+	offers     map[offer]int   // how often each offer was made
+	usualCalls map[string]bool // the names of the undisturbed case's calls, or nil until it has run
+	remarks    map[string]bool // the lines that adapters have added to the report
 }
 
 // explore runs the search s on the program. It returns the text of the report, and whether a case has
@@ -114,8 +125,9 @@ func (x *programSearch) explore(s explore.Search) (text string, failed bool, err
 	defer stop()
 	x.stop = stop
 	x.stuckStalls, x.leakedGoroutines, x.ranOnAfterKill = caseSet{}, caseSet{}, caseSet{}
-	x.offers, x.remarks = offerSet{}, map[string]bool{}
-	x.usesDefaults = len(s.Disruptions) == 0
+	x.stuckRetries, x.retried = caseSet{}, caseSet{}
+	x.findings = findings{offers: map[offer]int{}, remarks: map[string]bool{}}
+	x.chosen = s.Disruptions
 	s.Run = x.runCase
 	s.Workers = 1 // x keeps track of one case at a time
 	s.Disruptions = x.disruptionsToTry(s.Disruptions)
@@ -137,7 +149,6 @@ func (x *programSearch) explore(s explore.Search) (text string, failed bool, err
 			return "", false, err
 		}
 	}
-	text = x.summary(*report)
 	ranSeveralCases := len(report.Results) > 1
 	if ranSeveralCases && x.sharesStateBetweenCases(s) {
 		return "", false, fmt.Errorf("the cases seem to share state, so their results cannot be trusted. "+
@@ -145,9 +156,9 @@ func (x *programSearch) explore(s explore.Search) (text string, failed bool, err
 			"Create all fakes inside the setup function, and keep no state in package variables", x.firstBehavior, x.latestBehavior)
 	}
 	if passed {
-		return text, false, nil
+		return x.summary(*report), false, nil
 	}
-	return text + "\n\n" + x.describeFailure(s, report.Smallest), true, nil
+	return x.describeFailure(s, *report), true, nil
 }
 
 // checkPassIsMeaningful is called after a search in which no case failed. It returns an error if that
@@ -172,12 +183,24 @@ func (x *programSearch) checkPassIsMeaningful(s explore.Search, report *explore.
 	return nil
 }
 
-// describeFailure returns the text for a failing case: its error, a note if it fails only sometimes, and
-// the command that replays it.
-func (x *programSearch) describeFailure(s explore.Search, failure *explore.Result) string {
-	s.Case = failure.Case // restricts the reruns to this case
-	flakiness := x.describeFlakiness(s)
-	return fmt.Sprintf("%v\n\n%s%s", failure.Err, flakiness, x.replayLine(failure.Case))
+// describeFailure returns the text for a search that has failed: the summary, the error of one case, and the
+// command that replays it. It prefers a case that fails in every run.
+func (x *programSearch) describeFailure(s explore.Search, report explore.Report) string {
+	failures := 0
+	for range reruns {
+		if x.failsAgain(s, report.Smallest.Case) {
+			failures++
+		}
+	}
+	note := ""
+	if failures < reruns {
+		note = fmt.Sprintf("The case fails only sometimes: in %d of %d further runs. Goroutines that run in the same instant have no fixed order.\n", failures, reruns)
+		if other := x.findRepeatableFailure(s, report); other != nil {
+			note = fmt.Sprintf("This is the smallest case that failed in every repetition. Case %s fails only sometimes.\n", report.Smallest.Case)
+			report.Smallest = other
+		}
+	}
+	return paragraphs(x.summary(report), report.Smallest.Err.Error(), note+x.replayLine(report.Smallest.Case))
 }
 
 // replayLine returns the line of a report that says how to replay the named case.
@@ -185,31 +208,42 @@ func (x *programSearch) replayLine(name string) string {
 	return "Replay it with: " + casetest.ReplayCommand(x.t, name)
 }
 
-// describeFlakiness runs the failing case s.Case several more times. It returns "" if the case fails every
-// time, and otherwise a line that says how often it fails.
-func (x *programSearch) describeFlakiness(s explore.Search) string {
-	s.Progress = nil // reruns are not reported as progress
-	failures := 0
-	for range reruns {
-		report, err := s.Explore(x.t.Context())
-		caseFailed := err == nil && report.Smallest != nil
-		if caseFailed {
-			failures++
+// findRepeatableFailure returns the first case other than report.Smallest that fails in every rerun, or nil.
+func (x *programSearch) findRepeatableFailure(s explore.Search, report explore.Report) *explore.Result {
+	for _, r := range report.Results {
+		alwaysFails := r.Err != nil && r.Case != report.Smallest.Case
+		for i := 0; alwaysFails && i < reruns; i++ {
+			alwaysFails = x.failsAgain(s, r.Case)
+		}
+		if alwaysFails {
+			return &r
 		}
 	}
-	if failures == reruns {
-		return ""
-	}
-	return fmt.Sprintf("The case fails only sometimes: in %d of %d further runs. Goroutines that run in the same instant have no fixed order.\n", failures, reruns)
+	return nil
+}
+
+// failsAgain runs the named case once more, and reports whether it fails.
+func (x *programSearch) failsAgain(s explore.Search, name string) bool {
+	s.Case = name
+	s.Progress = nil // reruns are not reported as progress
+	report, err := s.Explore(x.t.Context())
+	return err == nil && report.Smallest != nil
 }
 
 // runCase runs one case of the search in a new synctest bubble. If the case fails, runCase returns its
 // description as an error. If the case cannot be completed, runCase also stops the whole search.
 func (x *programSearch) runCase(trial *explore.Trial) error {
+	if x.outageLength > 0 && x.usualCalls == nil && trial.Case() != undisturbed {
+		x.learnUsualCalls()
+	}
 	if x.stopErr != nil { // the search has not noticed yet that it was stopped
 		return x.stopErr
 	}
-	cr := &caseRun{loadedScenario: &x.loadedScenario, trial: trial, offers: x.offers, remarks: x.remarks}
+	cr := &caseRun{loadedScenario: &x.loadedScenario, trial: trial, findings: &x.findings, programWorkload: x.newProcess}
+	if x.usualCalls == nil {
+		x.usualCalls = map[string]bool{}
+		cr.learnsUsualCalls = true
+	}
 	x.current = cr
 	x.casesRun++
 	outerTestHadFailed := x.t.Failed()
@@ -224,13 +258,15 @@ func (x *programSearch) runCase(trial *explore.Trial) error {
 	x.anyStepTaken = x.anyStepTaken || cr.steps > 0
 	x.anyCallMade = x.anyCallMade || cr.madeCall
 	x.ranOnAfterKill[trial.Case()] = cr.ranOnAfterKill
+	x.retried[trial.Case()] = cr.retried
 	switch {
 	case stuck == nil: // all goroutines have ended
 	case stuck.cause == leakedGoroutines:
 		// This is not the program's fault: a real process takes its goroutines with it.
 		x.leakedGoroutines[trial.Case()] = true
-	case x.shouldSkipStuckStall(cr, stuck):
-		x.stuckStalls[trial.Case()] = true
+	case x.shouldSkipStuckCase(cr, stuck):
+		x.stuckStalls[trial.Case()] = cr.hadStall.Load()
+		x.stuckRetries[trial.Case()] = !cr.hadStall.Load()
 		trial.Skip()
 		return nil
 	default:
@@ -247,16 +283,22 @@ func (x *programSearch) runCase(trial *explore.Trial) error {
 	return x.recordResult(cr)
 }
 
-// shouldSkipStuckStall reports whether the search should skip the stuck case cr and go on. It should if a
-// goroutine waits for a mutex after the stall disruption froze the program. Such a wait stops the clock of
+// newProcess is the workload of the program's container. The search keeps the workload of each case until
+// it ends, so the workload must not refer to its case, whose journal and cluster can be large.
+func (x *programSearch) newProcess(a workload.Attempt) workload.Outcome {
+	return x.current.newProcess(a)
+}
+
+// shouldSkipStuckCase reports whether the search should skip the stuck case cr and go on. It should if a
+// goroutine waits for a mutex during a stall, a slow reply or a retry. Such a wait stops the clock of
 // synctest, which is not the program's fault. The first case of a search is never skipped.
-func (x *programSearch) shouldSkipStuckStall(cr *caseRun, stuck *stuckError) bool {
+func (x *programSearch) shouldSkipStuckCase(cr *caseRun, stuck *stuckError) bool {
 	if x.casesRun == 1 {
 		// The first case is either the undisturbed case or the only case that the user asked for.
 		// In both situations, the user needs to see the error.
 		return false
 	}
-	return cr.hadStall.Load() && stuck.cause == waitsForMutex
+	return stuck.cause == waitsForMutex && (cr.hadStall.Load() || stuck.duringRetry)
 }
 
 // stopSearch stops the search because the case cr was aborted, and returns the error to report.
@@ -275,6 +317,10 @@ func (x *programSearch) recordResult(cr *caseRun) error {
 	x.latestBehavior = behavior{steps: cr.steps, failed: cr.t.Failed()}
 	if x.casesRun == 1 {
 		x.firstBehavior = x.latestBehavior
+		x.usualOffers = map[casetest.Fault]bool{}
+		for o, count := range x.offers {
+			x.usualOffers[o.fault] = x.usualOffers[o.fault] || count > 0
+		}
 	}
 	if cr.t.Skipped() {
 		cr.trial.Skip()

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
@@ -37,10 +38,23 @@ type Scenario struct {
 	// Search selects the cases. If its Case is "none", the program runs once, and the search adds no
 	// disruption. Run and Workers are ignored.
 	//
-	// The default disruptions are the [explore.Transient] ones, "stall", "error" and "lost-reply".
-	// [explore.Named] also accepts those three here. A stall is like lose-node, but the pod's steps also
-	// wait for 9m, so that a replacement pod overtakes the program. [Process.Call] describes the other two.
+	// The default disruptions are the [explore.Transient] ones, "stall", and the failures of calls:
+	// "error" and "lost-reply" (see [Process.Call]), and "http-503", "cut-reply" and "sql-error" where an
+	// adapter offers them. [explore.Named] also accepts those names here. A stall is like lose-node, but the
+	// pod's steps also wait for 9m, so that a replacement pod overtakes the program.
 	Search explore.Search
+	// Outage is the longest trouble of a dependency that the program should survive. Choose more than its
+	// timeouts and retries take. If Outage is set, the default disruptions include these at each call:
+	//
+	//	outage      the call keeps failing, and so do calls that the undisturbed run never made
+	//	outage-all  all calls of the process keep failing
+	//	slow-reply  an HTTP request takes effect, but its reply takes that long
+	//	http-429    an HTTP request gets status 429 once, with that time as Retry-After
+	//	outage-503  like outage, but HTTP requests get status 503
+	//	outage-429  like outage, but HTTP requests get status 429
+	//
+	// An outage affects one process. It ends early after 100 failed calls in one instant, or 10,000 in all.
+	Outage time.Duration
 	// LaterRuns is the number of a CronJob's scheduled times, after its first Job has ended, that each case
 	// covers before Program.Check. The search does not disrupt their Jobs. The function [LaterRuns] tells
 	// the check how they ended.
@@ -52,11 +66,12 @@ type Scenario struct {
 
 // A loadedScenario holds what all cases of a Scenario share.
 type loadedScenario struct {
-	config      sim.Config
-	objects     []jobsim.Object
-	jobIndex    int                 // the index of the Job or CronJob in objects
-	programRule workload.ScriptRule // selects the program's container
-	laterRuns   int
+	config       sim.Config
+	objects      []jobsim.Object
+	jobIndex     int                 // the index of the Job or CronJob in objects
+	programRule  workload.ScriptRule // selects the program's container
+	laterRuns    int
+	outageLength time.Duration
 }
 
 // load reads and validates the scenario, and returns the configuration and objects that all its cases
@@ -72,6 +87,9 @@ func (s *Scenario) load(t testing.TB) loadedScenario {
 	}
 	if s.LaterRuns < 0 || s.LaterRuns > 0 && kindOf(objects[jobIndex]) != cronjob.Kind {
 		t.Fatalf("jobsim: Scenario.LaterRuns is %d, but it must be 0 for a Job, and 0 or more for a CronJob", s.LaterRuns)
+	}
+	if err := s.checkOutage(); err != nil {
+		t.Fatal("jobsim:", err)
 	}
 	programRule, err := s.programRuleFor(objects[jobIndex])
 	if err != nil {
@@ -94,7 +112,20 @@ func (s *Scenario) load(t testing.TB) loadedScenario {
 	config.RecordRuns = true           // outcomes are computed from this record
 	config.NumberedPods = true         // Process.Pod promises names such as pay-00001
 	config.DetectEndlessRetries = true // so that a Job that retries forever has a known outcome
-	return loadedScenario{config: config, objects: objects, jobIndex: jobIndex, programRule: programRule, laterRuns: s.LaterRuns}
+	return loadedScenario{config: config, objects: objects, jobIndex: jobIndex, programRule: programRule, laterRuns: s.LaterRuns, outageLength: s.Outage}
+}
+
+// checkOutage returns an error if s.Outage is out of range, or is missing for a chosen disruption.
+func (s *Scenario) checkOutage() error {
+	if s.Outage < 0 || s.Outage >= maxRunTime {
+		return fmt.Errorf("Scenario.Outage is %v, but it must be 0 or more, and less than a week", s.Outage)
+	}
+	for _, d := range s.Search.Disruptions {
+		if s.Outage == 0 && isUnknownDisruption(d) && needsOutage(d) {
+			return fmt.Errorf("the disruption %s needs a length: set Scenario.Outage", d.Name)
+		}
+	}
+	return nil
 }
 
 // input returns the scenario's Job, or the contents of its manifest. It fails the test unless exactly

@@ -64,9 +64,18 @@ func bubbleIDOf(stack string) string {
 }
 
 // currentBubbleID returns the ID of the calling goroutine's synctest bubble, or "" if it is in no bubble.
-func currentBubbleID() string {
+func currentBubbleID() string { return bubbleIDOf(currentHeader()) }
+
+// goroutineIDOf returns the start of a stack trace, such as "goroutine 7".
+func goroutineIDOf(stack string) string {
+	id, _, _ := strings.Cut(stack, " [")
+	return id
+}
+
+// currentHeader returns the first line of the calling goroutine's stack trace.
+func currentHeader() string {
 	const headerSize = 128 // enough for the first line of a stack trace
 	buf := make([]byte, headerSize)
 	n := runtime.Stack(buf, false)
-	return bubbleIDOf(string(buf[:n]))
+	return header(string(buf[:n]))
 }

@@ -38,9 +38,8 @@ func (p *process) waitOutStall(stalledUntil time.Time, stepName string) {
 		return
 	}
 	cr := p.caseRun
-	if !cr.hadStall.Swap(true) {
-		cr.rescue = newRescue(cr.unwind)
-	}
+	cr.hadStall.Store(true)
+	cr.prepareRescue()
 	p.addToJournal("stalls before " + stepName)
 	cr.unlockAndWakeDriver()
 	select {
@@ -68,7 +67,14 @@ func newRescue(f func()) *rescue {
 	return r
 }
 
-// startUnwinding is called from outside the bubble of a stuck case. If the case has had a stall, it starts
+// prepareRescue creates the case's rescue, unless it has one.
+func (cr *caseRun) prepareRescue() {
+	if !cr.hasRescue.Swap(true) {
+		cr.rescue = newRescue(cr.unwind)
+	}
+}
+
+// startUnwinding is called from outside the bubble of a stuck case. If the case has a rescue, it starts
 // [caseRun.unwind] in that bubble and returns true.
 func (cr *caseRun) startUnwinding(t *testing.T) bool {
 	cr.mu.Lock()
@@ -89,8 +95,8 @@ func (cr *caseRun) startUnwinding(t *testing.T) bool {
 	return true
 }
 
-// unwind ends a case in which a stall has stopped the clock. The stalled steps fail, so that their
-// goroutines release their mutexes, and the functions that were passed to OnExit are called.
+// unwind ends a case in which a mutex has stopped the clock. The stalled steps fail, so that their
+// goroutines release their mutexes, and the functions that were passed to OnExit and Cleanup are called.
 func (cr *caseRun) unwind() {
 	cr.mu.Lock()
 	cr.over = true
@@ -98,6 +104,9 @@ func (cr *caseRun) unwind() {
 	close(cr.unwinding)
 	cr.unlockAndWakeDriver()
 	cr.endAllProcesses()
+	if !cr.hadStall.Load() {
+		cr.cleanUp() // nothing can cut a retry's sleep short, so the case may never get that far
+	}
 }
 
 // discardRescue frees the rescue of a case that is ending, if it has one.

@@ -29,7 +29,8 @@ func TestDisruptionsOfPrograms(t *testing.T) {
 		chosen []explore.Disruption
 		want   []string
 	}{
-		{"by default", nil, append(describe(explore.Transient()), stall, "error: a call fails without effect", lostReply)},
+		{"by default", nil, append(describe(explore.Transient()), stall, "error: a call fails without effect", lostReply,
+			"http-503: a server answers 503", "cut-reply: a reply breaks off halfway", "sql-error: a statement fails while its connection stays open")},
 		{"by name", explore.Named("lost-reply", "oom", "stall"), []string{lostReply, "oom: a container is OOM-killed", stall}},
 		{"not chosen", explore.Named("unknown"), []string{"unknown: "}},
 		{"another disruption of that name", []explore.Disruption{own}, []string{"stall: the test's own"}},
@@ -59,7 +60,7 @@ func TestSearchGoesOnOnlyAfterMutexInStall(t *testing.T) {
 			x := &programSearch{casesRun: c.cases}
 			cr := new(caseRun)
 			cr.hadStall.Store(c.stalled)
-			assert.Equal(t, c.want, x.shouldSkipStuckStall(cr, &stuckError{cause: c.cause}))
+			assert.Equal(t, c.want, x.shouldSkipStuckCase(cr, &stuckError{cause: c.cause}))
 		})
 	}
 }

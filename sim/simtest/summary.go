@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/jobsim/jobsim/internal/casetest"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/explore"
 )
@@ -27,10 +28,13 @@ func (s caseSet) among(results []explore.Result) []string {
 // summary returns the text of the report, followed by notes about what the search could not cover.
 func (x *programSearch) summary(report explore.Report) string {
 	stuck := x.stuckStalls.among(report.Skipped)
-	if len(stuck) > 0 {
+	stuckRetries := x.stuckRetries.among(report.Skipped)
+	if len(stuck)+len(stuckRetries) > 0 {
 		report.Exhaustive = false
 		// The report attributes skipped cases to the user's test, but runCase has skipped these.
-		report.Skipped = slices.DeleteFunc(slices.Clone(report.Skipped), func(r explore.Result) bool { return x.stuckStalls[r.Case] })
+		report.Skipped = slices.DeleteFunc(slices.Clone(report.Skipped), func(r explore.Result) bool {
+			return x.stuckStalls[r.Case] || x.stuckRetries[r.Case]
+		})
 	}
 	report.Untried = slices.DeleteFunc(slices.Clone(report.Untried), x.isIrrelevant)
 	lines := strings.Split(report.String(), "\n")
@@ -39,6 +43,14 @@ func (x *programSearch) summary(report explore.Report) string {
 		lines[0] += fmt.Sprintf(" Skipped %s in which a stall got stuck.", legible.Count(len(stuck), "case"))
 		lines = append(lines, fmt.Sprintf("A stall gets stuck, as in %s, if a goroutine waits for a mutex meanwhile, which stops virtual time. "+
 			"If the mutex is your own, use a channel as the lock.", stuck[0]))
+	}
+	if len(stuckRetries) > 0 {
+		lines[0] += fmt.Sprintf(" Skipped %s in which a failed call got stuck.", legible.Count(len(stuckRetries), "case"))
+		lines = append(lines, fmt.Sprintf("A failed call gets stuck, as in %s, if a goroutine waits for a mutex during a slow reply or a retry's sleep, "+
+			"which stops virtual time. A mutex that an error has left locked can look the same. If the mutex is your own, use a channel as the lock.", stuckRetries[0]))
+	}
+	if note := x.describeUntriedOutages(report); note != "" {
+		lines = append(lines, note)
 	}
 	if note := x.describeUntriedCalls(report); note != "" {
 		lines = append(lines, note)
@@ -62,15 +74,38 @@ func (x *programSearch) isIrrelevant(name string) bool {
 		return isCallFault(name)
 	}
 	kind := faultKindNamed(name)
-	return x.usesDefaults && kind.needsOffer && len(x.offers[kind.fault]) == 0
+	if len(x.chosen) > 0 || kind.offer == casetest.NoFault {
+		return false
+	}
+	return !x.usualOffers[kind.offer]
+}
+
+// describeUntriedOutages returns a note if a search has passed without an outage that might have mattered,
+// and otherwise "".
+func (x *programSearch) describeUntriedOutages(report explore.Report) string {
+	retried := x.retried.among(report.Results)
+	switch {
+	case !isPassingSearch(report):
+		return ""
+	case x.outageLength == 0 && len(retried) > 0:
+		return fmt.Sprintf("In %s, such as %s, the program repeated a call that had failed. To test what it does when its retries run out, set Scenario.Outage.",
+			legible.Count(len(retried), "case"), retried[0])
+	case x.outageLength > 0 && len(x.chosen) > 0 && !slices.ContainsFunc(x.chosen, needsOutage):
+		return fmt.Sprintf("Scenario.Outage had no effect, because Search.Disruptions lists none of its failures, such as %s and %s.", keepsFailing, allKeepFailing)
+	}
+	return ""
+}
+
+// isPassingSearch reports whether several cases have run, and none has failed.
+func isPassingSearch(report explore.Report) bool {
+	return report.Smallest == nil && len(report.Results) > 1
 }
 
 // describeUntriedCalls returns a note if a search has passed without making any call fail, and otherwise "".
 func (x *programSearch) describeUntriedCalls(report explore.Report) string {
-	isPassingSearch := report.Smallest == nil && len(report.Results) > 1
 	hasFailedCall := func(r explore.Result) bool { return slices.ContainsFunc(r.Disruptions, isCallFault) }
 	switch {
-	case !isPassingSearch || slices.ContainsFunc(report.Results, hasFailedCall):
+	case !isPassingSearch(report) || slices.ContainsFunc(report.Results, hasFailedCall):
 		return ""
 	case x.anyCallMade:
 		return fmt.Sprintf("No call could fail, because no case had the disruption %s or %s.", failsEarly, losesReply)

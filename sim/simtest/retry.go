@@ -1,0 +1,43 @@
+package simtest
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/casetest"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+)
+
+// watchForRetry is called on the goroutine that makes the named call. It records whether the call fails,
+// or repeats a call that has failed.
+func (p *process) watchForRetry(name string, c *call) {
+	cr := p.caseRun
+	if c.fault == casetest.NoFault {
+		cr.retried = cr.retried || p.failedCalls[name]
+		return
+	}
+	field.Put(&p.failedCalls, name, true)
+	cr.faultsByGoroutine.Store(goroutineIDOf(currentHeader()), c.fault)
+	cr.prepareRescue()
+}
+
+// waitsAfterFault reports whether a goroutine whose call has failed seems to wait for time to pass, as it
+// does for a slow reply or before a retry. Such a goroutine may hold the mutex that has stopped the clock.
+func (cr *caseRun) waitsAfterFault(bubbleID string) bool {
+	return slices.ContainsFunc(stacksInBubble(bubbleID), func(stack string) bool {
+		fault, hasFailed := cr.faultsByGoroutine.Load(goroutineIDOf(stack))
+		return hasFailed && mayWaitForTimer(stack, fault.(casetest.Fault))
+	})
+}
+
+// mayWaitForTimer reports whether a stack trace may show a wait for a timer, after a call with that fault.
+func mayWaitForTimer(stack string, fault casetest.Fault) bool {
+	state := header(stack)
+	if strings.Contains(state, "[chan receive") {
+		// This is a timer, or a worker that has left a mutex locked and waits for its next task. A reset is
+		// enough to expose such a worker, so other faults get the benefit of the doubt. A Once always unlocks.
+		isReset := fault == failsEarly || fault == losesReply
+		return !isReset || strings.Contains(stack, "sync.(*Once).")
+	}
+	return strings.Contains(state, "[sleep") || strings.Contains(state, "[select")
+}
