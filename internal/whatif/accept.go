@@ -41,7 +41,7 @@ func intentOf(o jobsim.Object) intent {
 }
 
 // intent returns the intent of the report's Job or CronJob.
-func (r *Report) intent() intent { return intentOf(r.subject.object()) }
+func (r *Report) intent() intent { return intentOf(r.input.object()) }
 
 // accepts reports whether the annotation jobsim.dev/accept names the kind.
 func (r *Report) accepts(kind Kind) bool { return slices.Contains(r.intent().Accepted, kind) }

@@ -34,20 +34,35 @@ func (r *Report) explain(w Weakness) (path, text string) {
 	if r.ProbeNote(w) != "" {
 		neverEnds, endsInNoWay = "may run forever", "may run forever"
 	}
+	lasts := neverEnds + ", " + s.deadlineClause()
+	cases := r.casesOf(w.Kind)
+	if seconds := s.spec.ActiveDeadlineSeconds; seconds != nil && !slices.ContainsFunc(cases, func(c *Case) bool { return c.Has(explore.NeverEnds) }) {
+		lasts = "can last until its activeDeadlineSeconds of " + Duration(apitime.Seconds(*seconds))
+	}
 	switch w.Kind {
 	case NeverCompletes:
 		if r.undisturbed().Reason == job.ReasonDeadlineExceeded {
 			path = deadlinePath
 		}
+		if o := r.undisturbed().obstacle; o != nil {
+			return o.field, o.text
+		}
 		text = "It " + r.undisturbed().Summary + "."
 	case FalseSuccess:
-		text = fmt.Sprintf("A container exits with code 0 on SIGTERM, so its pod counts as a success if %s.", causes)
+		text = fmt.Sprintf("A container exits with code 0 on SIGTERM, so its pod may count as a success if %s.", causes)
 	case BlocksLaterRuns:
+		if w.Critical && !slices.ContainsFunc(cases, r.blocksWhileActive) {
+			return r.explainKeptJob(filter(cases, r.stopsLaterRuns)[0], causes)
+		}
 		path = deadlinePath
-		text = fmt.Sprintf("If %s, the Job %s, %s. Until it ends, concurrencyPolicy Forbid starts no other.", causes, neverEnds, s.deadlineClause())
+		blocker := "concurrencyPolicy Forbid starts no other"
+		if s.fillsQuota {
+			blocker = "a quota has no room for another run"
+		}
+		text = fmt.Sprintf("If %s, the Job %s. Until it ends, %s.", causes, lasts, blocker)
 	case PilesUp:
 		path = deadlinePath
-		text = fmt.Sprintf("If %s, a Job %s, %s. The CronJob keeps adding such Jobs: %s.", causes, neverEnds, s.deadlineClause(), s.creationRate())
+		text = fmt.Sprintf("If %s, a Job %s. The CronJob keeps adding such Jobs: %s.", causes, lasts, s.creationRate())
 	case NoDeadline:
 		path = deadlinePath
 		text = fmt.Sprintf("If %s, the Job %s, %s.", causes, endsInNoWay, s.deadlineClause())
@@ -93,10 +108,20 @@ func (r *Report) explain(w Weakness) (path, text string) {
 		text = fmt.Sprintf("If %s, the replacement starts at once, because podReplacementPolicy is not Failed. "+
 			"A container that does not exit on SIGTERM may still finish, and the work is then done twice.", causes)
 	case SeveralFailures:
-		c := r.casesOf(SeveralFailures)[0]
+		c := cases[0]
 		text = fmt.Sprintf("If %s, the result is: %s.", strings.Join(legible.Each(c.Failures, r.describeFailure), " and then "), c.Summary)
 	}
 	return path, text + ignoreNote + r.ProbeNote(w)
+}
+
+// explainKeptJob is like explain, for a case whose finished Job fills a quota.
+func (r *Report) explainKeptJob(c *Case, causes string) (path, text string) {
+	path = "spec.failedJobsHistoryLimit"
+	if c.completes() {
+		path = "spec.successfulJobsHistoryLimit"
+	}
+	return path, fmt.Sprintf("If %s, the CronJob keeps that Job and its pods beside the other finished Jobs. "+
+		"Together they fill the quota %s. Lower the history limits, or raise the quota.", causes, r.countFilledAfter(c))
 }
 
 // ignoredExitCode returns the exit code with which the failure fail-always shows a kind of weakness, if it does so
@@ -309,7 +334,6 @@ func (s *Subject) explainBudget() string {
 
 // isSelectedBy reports whether the budget is in the Job's namespace and selects the labels of its pods.
 func (s *Subject) isSelectedBy(budget *policy.PodDisruptionBudget) bool {
-	jobNamespace := cmp.Or(s.object().GetObjectMeta().Namespace, sim.DefaultNamespace)
 	budgetNamespace := cmp.Or(budget.Namespace, sim.DefaultNamespace)
-	return budgetNamespace == jobNamespace && budget.Spec.Selector.Matches(s.spec.Template.Labels)
+	return budgetNamespace == s.namespace() && budget.Spec.Selector.Matches(s.spec.Template.Labels)
 }

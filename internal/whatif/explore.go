@@ -37,21 +37,28 @@ func (in Input) Explore(ctx context.Context, search explore.Search, watch func(*
 	in = in.ForCase(search.Case)
 	search.Case = SearchCase(search.Case)
 	r, err := in.exploreVariant(ctx, search, watch)
-	if err != nil || search.Case != "" || !r.undisturbed().completes() {
+	if err != nil || search.Case != "" {
 		return r, err
 	}
-	if err := r.addVariants(ctx); err != nil {
-		return nil, err
-	}
 	if r.undisturbed().completes() {
+		if err := r.addVariants(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if r.undisturbed().completes() { // a variant may have replaced that case
 		r.summarizeFailures()
 	}
+	r.recordDoubts()
 	return r, nil
 }
 
 // exploreVariant returns a report with the cases of in.variant alone. Its Failures are not set.
 func (in Input) exploreVariant(ctx context.Context, search explore.Search, watch func(*sim.Cluster)) (*Report, error) {
 	s := in.Subject()
+	if showsFailure := search.Case != "" && search.Case != noFailure; showsFailure && s.lintObstacle() != nil {
+		s.assume("it can start, although jobsim lint finds that it cannot")
+		s.findings = nil
+	}
 	base, err := s.runUndisturbed(ctx)
 	if err != nil {
 		return nil, err
@@ -63,7 +70,7 @@ func (in Input) exploreVariant(ctx context.Context, search explore.Search, watch
 	r := &Report{
 		Kind:        id.Kind,
 		Namespace:   id.Namespace,
-		Name:        firstrun.Name(s.object()),
+		Name:        firstrun.Name(in.object()),
 		Assumptions: s.Assumptions,
 		RunTime:     s.RunTime,
 		Lint:        in.findings,
@@ -73,6 +80,9 @@ func (in Input) exploreVariant(ctx context.Context, search explore.Search, watch
 		search:      search,
 		subject:     s,
 		fix:         new(Fix),
+	}
+	if s.isStartedByHand {
+		r.Kind = cronjob.Kind
 	}
 	if err := r.addMainCases(ctx, base); err != nil {
 		return nil, err
@@ -86,7 +96,6 @@ func (in Input) exploreVariant(ctx context.Context, search explore.Search, watch
 	for _, c := range r.Cases {
 		c.Case += string(in.variant)
 	}
-	r.NotChecked = r.Doubts()
 	return r, nil
 }
 
@@ -108,19 +117,29 @@ func (s *Subject) tune(search *explore.Search, base *baseline) {
 // complete, or if the case's failures make it repeat work. That error tells the search not to add further
 // failures to the case.
 func (s *Subject) runCase(trial *explore.Trial, base *baseline, watch func(*sim.Cluster)) error {
-	if _, _, err := s.start(trial, watch); err != nil {
+	cluster, _, err := s.start(trial, watch)
+	if err != nil {
 		return err
 	}
 	outcomes, err := trial.Finish(base.ids[s.Index])
 	if err != nil {
 		return err
 	}
-	c := Case{Consequences: outcomes[0].Consequences}
+	s.keptPods.Store(trial.Case(), len(cluster.PodsOf(s.namespace(), outcomes[0].Result.Name)))
+	c := Case{Consequences: outcomes[0].Consequences, obstacle: base.obstacle}
 	failureRepeatsWork := c.Has(explore.WorkRepeated) && !base.Has(explore.WorkRepeated)
 	if !c.completes() || failureRepeatsWork {
 		return errHarm
 	}
 	return nil
+}
+
+// caseOf returns the Case for a result of runCase.
+func (s *Subject) caseOf(result explore.Result) *Case {
+	c := newCase(result, s.spec)
+	kept, _ := s.keptPods.Load(result.Case)
+	c.keptPods, _ = kept.(int)
+	return c
 }
 
 // addMainCases runs r.search, and adds its cases to the report. base is the undisturbed run, to which each
@@ -142,7 +161,7 @@ func (r *Report) addMainCases(ctx context.Context, base *baseline) error {
 	for _, result := range found.Results {
 		c := base.Case // the undisturbed case is reused, because runUndisturbed may have added a hint to it
 		if result.Case != noFailure {
-			c = newCase(result, r.subject.spec)
+			c = r.subject.caseOf(result)
 		}
 		c.summarizeAgainst(base.Case)
 		r.Cases = append(r.Cases, c)
@@ -168,7 +187,7 @@ func (r *Report) addExtraCases(ctx context.Context, base *baseline) error {
 		r.Seed = found.Seed
 	}
 	for _, result := range found.Results[1:] { // the report already has the first, undisturbed case
-		c := newCase(result, r.subject.spec)
+		c := r.subject.caseOf(result)
 		c.isInformational = true
 		c.summarizeAgainst(base.Case)
 		r.Cases = append(r.Cases, c)
@@ -258,7 +277,7 @@ func (s *Subject) thinOutRepetition(cfg *sim.Config, caseName string) {
 // gets a hint.
 func (s *Subject) runUndisturbed(ctx context.Context) (*baseline, error) {
 	var ids []explore.ID
-	var waitsForNeighbor bool
+	var waitsForNeighbor, lacksNodes bool
 	run := func(trial *explore.Trial) error {
 		c, created, err := s.start(trial, nil)
 		if err != nil {
@@ -272,6 +291,7 @@ func (s *Subject) runUndisturbed(ctx context.Context) (*baseline, error) {
 		result := outcomes[0].Result
 		podsNeverStarted := result.Pods > 0 && len(result.Runs) == 0
 		waitsForNeighbor = podsNeverStarted && s.lacksNeighbor(c, created[s.Index])
+		lacksNodes = len(result.Runs) > 0 && s.lacksNodes(c)
 		return nil
 	}
 	found, err := explore.Search{Case: noFailure, Run: run}.Explore(ctx)
@@ -288,7 +308,21 @@ func (s *Subject) runUndisturbed(ctx context.Context) (*baseline, error) {
 		base.Explanation = append(base.Explanation, "Nothing in the input satisfies its required pod affinity. "+
 			"Also pass the manifest of the application that it must run beside, such as a Deployment.")
 	}
-	return base, nil
+	base.lacksNodes, base.keptPods = lacksNodes, result.Outcomes[0].Result.Pods
+	if o := s.lintObstacle(); o != nil && base.startsContainer {
+		base.Case = &Case{Case: noFailure, Description: base.Description, Consequences: []explore.Consequence{explore.NeverStarts}, obstacle: o}
+	}
+	if base.completes() {
+		err = s.checkQuotas(base.Case, result.Outcomes[0].Result)
+	}
+	return base, err
+}
+
+// lacksNodes reports whether the Job runs several pods at once, and one did not fit on the node that whatif assumes.
+func (s *Subject) lacksNodes(c *sim.Cluster) bool {
+	assumesNode := s.Node != nil || !s.declaresCluster()
+	isUnschedulable := func(e jobsim.Event) bool { return e.Reason == "FailedScheduling" }
+	return assumesNode && firstrun.Width(s.spec) > 1 && slices.ContainsFunc(c.Events(s.namespace()), isUnschedulable)
 }
 
 // idOf returns the ID of an object that has been created.

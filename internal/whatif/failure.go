@@ -171,7 +171,8 @@ func (r *Report) isWorseThanItsParts(c *Case) bool {
 // only with the short guess.
 func (r *Report) survived() (always, shortOnly []string) {
 	for _, f := range r.Failures {
-		if !f.isSurvived() {
+		sendsSIGTERM := slices.Contains([]string{"drain", "evict", "preempt", "delete", "lose-node", "suspend"}, f.Name)
+		if !f.isSurvived() || (sendsSIGTERM && r.subject.unfollowedTrap != "") {
 			continue
 		}
 		if r.withLongRunTime == nil || r.withLongRunTime.Failure(f.Name).worstEnding() == completed {

@@ -9,7 +9,7 @@ import (
 
 // specPath returns the full path of a field of the Job's spec.
 func (s *Subject) specPath(name string) string {
-	if s.cron != nil {
+	if s.cron != nil || s.isStartedByHand {
 		return "spec.jobTemplate.spec." + name
 	}
 	return "spec." + name

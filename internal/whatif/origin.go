@@ -2,10 +2,11 @@ package whatif
 
 import (
 	"context"
+	"fmt"
+	"slices"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/hidden"
-	"github.com/jobsim/jobsim/internal/input/inventory"
 	"github.com/jobsim/jobsim/sim/lint"
 	"github.com/jobsim/jobsim/sim/manifest"
 )
@@ -20,17 +21,59 @@ var blockingRules = []lint.Rule{
 // SetOrigin adds what the other files of the input say about the Job or CronJob: the patches that change
 // it, and lint's findings that may keep it from running.
 func (in *Input) SetOrigin(ctx context.Context, origin manifest.Origin) (err error) {
-	if listed := hidden.Of(&origin); listed != nil {
+	if in.listed = hidden.Of(&origin); in.listed != nil {
 		meta := in.object().GetObjectMeta()
-		in.patches = listed.Inventory().PatchesOf(origin.File, origin.Kind, meta.Name, meta.Labels)
+		in.patches = in.listed.Inventory().PatchesOf(origin.File, origin.Kind, meta.Name, meta.Labels)
 	}
 	scope := lint.Scope{Origins: []manifest.Origin{origin}, Only: blockingRules}
 	in.findings, err = lint.Checker{}.CheckScope(ctx, []jobsim.Object{in.object()}, scope)
 	return err
 }
 
-// A gateInput holds the fields of an [Input] that serve the verdict.
-type gateInput struct {
-	patches  []inventory.Patch
-	findings []lint.Finding
+// An obstacle is a reason why a Job cannot do its work, although the simulation of its first run does not show that.
+type obstacle struct {
+	field     string   // the path of the field that causes it
+	decidedBy []string // the names of other fields that could remove it
+	summary   string   // as in Case
+	text      string   // sentences with the cause and the way out
+}
+
+// preventsStart reports whether the finding makes it certain that the Job cannot start its work.
+func preventsStart(f lint.Finding) bool {
+	switch f.Rule {
+	case lint.MissingKey, lint.NotExecutable:
+		return true
+	case lint.NeededTooEarly, lint.BrokenCommand, lint.RootUser:
+		return f.Severity == lint.Error
+	}
+	return false
+}
+
+// lintObstacle returns the first finding that prevents the Job's start as an obstacle, or nil if there is none.
+func (in Input) lintObstacle() *obstacle {
+	i := slices.IndexFunc(in.findings, preventsStart)
+	if i < 0 {
+		return nil
+	}
+	f := in.findings[i]
+	return &obstacle{
+		field:     f.Field,
+		decidedBy: []string{"command", "args", "env", "envFrom", "volumes", "securityContext", "serviceAccountName"},
+		summary:   "never starts its work",
+		text:      fmt.Sprintf("jobsim lint reports %s: %s.", f.Rule, f.Message),
+	}
+}
+
+// contradictsCases reports whether the finding casts doubt on cases in which the Job completes.
+func (in Input) contradictsCases(f lint.Finding) bool {
+	if len(in.Past) > 0 && f.Rule != lint.SuspendedTemplate { // it has completed in its cluster
+		return false
+	}
+	switch f.Rule {
+	case lint.NeverExits, lint.BrokenCommand:
+		return !in.HasWorkload
+	case lint.InjectedSidecar, lint.NeededTooEarly, lint.HookDeadlock, lint.SuspendedTemplate, lint.UnknownHook, lint.LaterService, lint.SharedClaim:
+		return true
+	}
+	return false
 }

@@ -85,6 +85,9 @@ type Case struct {
 	workDone        int           // how many of the Job's completions were worked through, whatever its status says
 	isInformational bool          // the failure is one of Input.Extra, which no requirement covers
 	lacksNeighbor   bool          // nothing in the input satisfies the required pod affinity
+	lacksNodes      bool          // pods have waited for each other, because they cannot share the one assumed node
+	keptPods        int           // how many of the Job's pods exist at the end
+	obstacle        *obstacle     // only an undisturbed case can have one
 	startsContainer bool          // some container has run
 }
 
@@ -154,8 +157,11 @@ func (c *Case) Has(consequences ...explore.Consequence) bool {
 
 // completes reports whether the Job completes with all of its work done.
 func (c *Case) completes() bool {
-	return !c.Has(explore.NeverStarts, explore.NeverEnds, explore.Unknown, explore.Fails, explore.Deleted, explore.WorkUnfinished)
+	return c.obstacle == nil && !c.Has(explore.NeverStarts, explore.NeverEnds, explore.Unknown, explore.Fails, explore.Deleted, explore.WorkUnfinished)
 }
+
+// CanReplay reports whether a simulation of the case shows its result.
+func (c *Case) CanReplay() bool { return c.obstacle == nil }
 
 // transient names the failures that go away by themselves.
 var transient = append(legible.Each(explore.Transient(), func(d explore.Disruption) string { return d.Name }), "dependency", "slow-sidecar")
@@ -173,6 +179,10 @@ func (c *Case) isTransient() bool {
 // summarizeAgainst sets c.Summary, such as "completes 1m later", and c.DelaySeconds. It measures the
 // delay against the undisturbed case.
 func (c *Case) summarizeAgainst(undisturbed *Case) {
+	if c.obstacle != nil {
+		c.Summary, c.Explanation = c.obstacle.summary, []string{c.obstacle.text}
+		return
+	}
 	var phrases []string
 	// If the CronJob skipped a run, c describes a later run than the undisturbed case, so it has no delay.
 	isSameRun := c.scheduledTime.Equal(undisturbed.scheduledTime)
@@ -241,10 +251,10 @@ type Report struct {
 	LineOf func(field string) int `json:"-"`
 	// Status is the status of an exported Job that has ended, in a sentence. The caller sets it.
 	Status string `json:"status,omitempty"`
-	// Lint holds lint's findings that may keep the Job from running. The caller sets it.
+	// Lint holds lint's findings that may keep the Job from running.
 	Lint []lint.Finding `json:"lint,omitempty"`
 	// NotChecked has a sentence for each reason why the cases may not describe the real Job, and IsPatched says
-	// that a patch is among the reasons. The caller sets them; see [Report.Doubts].
+	// that a patch is among the reasons.
 	NotChecked []string `json:"notChecked,omitempty"`
 	IsPatched  bool     `json:"-"`
 	// Assumptions and RunTime are as in [Subject].

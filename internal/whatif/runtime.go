@@ -85,6 +85,7 @@ func (s *Subject) chooseRunTime() {
 	for _, a := range s.firstAttempts() {
 		o := work.Run(a)
 		s.updateSource(o)
+		s.noteTrap(a, o)
 		s.recordAssumedTime(a, o)
 		if o.Assumed {
 			longestSleep = max(longestSleep, leastTime(a))

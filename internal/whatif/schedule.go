@@ -15,6 +15,15 @@ func (s *Subject) upcomingTimes() []time.Time {
 	return s.scheduledTimes(year, enough)
 }
 
+// meanInterval returns the mean time between the CronJob's runs, over whole weeks.
+func (s *Subject) meanInterval() time.Duration {
+	const week, enough = 7 * 24 * time.Hour, 100
+	if n := len(s.scheduledTimes(week, math.MaxInt)); n >= enough {
+		return week / time.Duration(n)
+	}
+	return 52 * week / time.Duration(max(1, len(s.scheduledTimes(52*week, math.MaxInt))))
+}
+
 // isDueInOneDay reports whether the CronJob is ever due n times within 24 hours.
 func (s *Subject) isDueInOneDay(n int) bool {
 	times := s.upcomingTimes()

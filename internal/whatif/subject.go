@@ -3,13 +3,17 @@
 package whatif
 
 import (
+	"cmp"
 	"slices"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/input/inventory"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/k8s/podrules"
@@ -18,6 +22,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/lint"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -36,13 +41,19 @@ type Input struct {
 	Past []time.Duration
 	// Extra lists further failures, which are tried one at a time and count for no requirement.
 	Extra []explore.Disruption
+	// CriticalOnly makes the report leave out the weaknesses that are not critical; see also [Input.ForCritical].
+	CriticalOnly bool
 
 	// Node, if not nil, is the node that the pods ask for, although the input declares none.
 	Node *sim.Node
 
 	guessedRunTime time.Duration // the run time of a container that nothing describes; if it is zero, Subject chooses it
 	variant        variant
-	gateInput
+
+	// SetOrigin sets these fields.
+	listed   *inventory.Object
+	patches  []inventory.Patch
+	findings []lint.Finding
 }
 
 // A Subject is an Input with the assumptions of whatif applied.
@@ -59,17 +70,26 @@ type Subject struct {
 	interval time.Duration
 	// quickInits names the init containers whose run time the variant withQuickInit changes.
 	quickInits []string
+	// isStartedByHand is set if the object is the Job of a CronJob that is suspended or never due.
+	isStartedByHand bool
+	// unfollowedTrap is a trap that may turn an interruption into a success, but that the cases do not simulate.
+	unfollowedTrap string
+	// fillsQuota is set if a quota has no room for a second run of the CronJob. runUndisturbed sets it.
+	fillsQuota bool
+	// keptPods maps the name of each case that has run to the number of pods that its Job has left.
+	keptPods sync.Map
 }
 
 // Subject returns a copy of the input that is ready to simulate. It fills in what the input leaves open,
-// such as the run time and the nodes, and records each such assumption. It resumes a suspended Job or
-// CronJob, and drops the other objects unless they can affect the chosen one.
+// such as the run time and the nodes, and records each such assumption. It resumes a suspended Job,
+// and drops the other objects unless they can affect the chosen one.
 func (in Input) Subject() *Subject {
 	s := &Subject{Input: in}
 	s.copyObject()
-	if s.cron != nil {
-		s.clearSuspend(s.cron.Spec.Suspend)
+	if s.hasNoScheduledRuns() {
+		s.startByHand()
 	}
+	s.widenPlaceholderDeadlines()
 	s.clearSuspend(s.spec.Suspend)
 	s.chooseRunTime()
 	s.interval = s.scheduleInterval()
@@ -113,6 +133,45 @@ func (s *Subject) copyObject() {
 	}
 }
 
+// namespace returns the namespace of the Job or CronJob.
+func (in Input) namespace() string { return IDOf("", in.object().GetObjectMeta()).Namespace }
+
+// hasNoScheduledRuns reports whether the subject is a CronJob that is never due, or that is suspended
+// with no scripted step that could resume it.
+func (s *Subject) hasNoScheduledRuns() bool {
+	if s.cron == nil {
+		return false
+	}
+	staysSuspended := field.ValueOr(s.cron.Spec.Suspend, false) && len(s.Config.Steps) == 0
+	return staysSuspended || len(s.scheduledTimes(sim.DefaultMaxTime, 1)) == 0
+}
+
+// startByHand replaces the CronJob with one of its Jobs.
+func (s *Subject) startByHand() {
+	s.cron.Name = cmp.Or(s.cron.Name, s.cron.GenerateName+strings.Repeat("0", firstrun.GeneratedLength))
+	j := firstrun.NewJob(s.cron, s.startTime())
+	j.OwnerReferences = nil
+	if written, ok := s.cron.Annotations[placeholders.Annotation]; ok {
+		j.Annotations[placeholders.Annotation] = written
+	}
+	s.Objects[s.Index], s.spec, s.cron, s.isStartedByHand = j, &j.Spec, nil, true
+	s.assume("its Job is started by hand, because the CronJob is suspended or never due")
+}
+
+// widenPlaceholderDeadlines replaces the stand-in for a deadline that is a placeholder. That stand-in is one
+// second, which would end every case before any failure.
+func (s *Subject) widenPlaceholderDeadlines() {
+	written := placeholders.Of(s.object().GetObjectMeta())
+	widen := func(name string, seconds *int64) {
+		if written[s.specPath(name)] != "" && field.ValueOr(seconds, 0) == 1 {
+			podTime := max(longRunTime, s.annotatedRunTime())
+			*seconds = 4 * int64(podTime.Seconds()) * int64(s.podBatches())
+		}
+	}
+	widen("activeDeadlineSeconds", s.spec.ActiveDeadlineSeconds)
+	widen("template.spec.activeDeadlineSeconds", s.spec.Template.Spec.ActiveDeadlineSeconds)
+}
+
 // assumeNodes records which nodes the simulation assumes. If the Job's pods ask for a particular node,
 // s.Node is set, and it becomes the only node of the cluster.
 func (s *Subject) assumeNodes() {
@@ -147,10 +206,10 @@ func (s *Subject) assume(clause string) {
 	}
 }
 
-// NotSuspended is the assumption about a Job or CronJob that its manifest suspends.
+// NotSuspended is the assumption about a Job that its manifest suspends.
 const NotSuspended = "it is not suspended"
 
-// clearSuspend sets the suspend field of a Job or CronJob to false, so that there is a run to examine. If the
+// clearSuspend sets the suspend field of a Job to false, so that there is a run to examine. If the
 // cluster has scripted steps, it leaves the field alone, because one of the steps may unsuspend the
 // object.
 func (s *Subject) clearSuspend(suspend *bool) {

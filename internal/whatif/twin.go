@@ -1,7 +1,6 @@
 package whatif
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -14,7 +13,6 @@ import (
 	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
-	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -36,7 +34,8 @@ func (in Input) Shape(ctx context.Context) (string, error) {
 		return "", err
 	}
 	spec := s.anonymousSpec()
-	parts := []any{spec, s.RunTime, s.Config.Policies, base.took, base.Consequences, intentOf(s.object()), s.quickInits}
+	parts := []any{spec, s.RunTime, s.Config.Policies, base.took, base.Consequences, intentOf(in.object()), s.quickInits,
+		s.isStartedByHand, s.unfollowedTrap, s.fillsQuota, len(s.quotas())}
 	if annotated := s.annotatedRunTime(); annotated > 0 {
 		parts = append(parts, annotated)
 	}
@@ -102,8 +101,8 @@ func isLatest(image string) bool {
 func (r *Report) For(in Input) *Report {
 	s := in.Subject()
 	twin := *r
-	twin.Namespace = cmp.Or(s.object().GetObjectMeta().Namespace, sim.DefaultNamespace)
-	twin.Name = firstrun.Name(s.object())
+	twin.Namespace = in.namespace()
+	twin.Name = firstrun.Name(in.object())
 	ofVariants := filter(r.Assumptions, func(clause string) bool { return !slices.Contains(r.subject.Assumptions, clause) })
 	twin.Assumptions = slices.Concat(s.Assumptions, ofVariants)
 	twin.Label = in.Label

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/input/inventory"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/explore"
 )
@@ -98,6 +97,9 @@ func (w Weakness) Title() string {
 	if w.Kind == SkipsRuns && w.Serious {
 		return "Runs are lost, because a run outlasts the schedule's interval."
 	}
+	if w.Kind == BlocksLaterRuns && strings.HasSuffix(w.Field, "HistoryLimit") {
+		return "One failure blocks all later runs."
+	}
 	return w.Kind.Title()
 }
 
@@ -110,6 +112,10 @@ func (w Weakness) FieldName() string { return w.Field[strings.LastIndex(w.Field,
 // Assess sets r.Weaknesses. If the run time is unknown, the cases have used a short guess. Assess then
 // first runs them again with a long guess, to learn which weaknesses depend on the run time.
 func (r *Report) Assess(ctx context.Context) error {
+	if r.input.CriticalOnly { // the long guess changes no verdict
+		r.findWeaknesses()
+		return nil
+	}
 	longGuess := r.subject.longRunTimeToTry()
 	if longGuess > 0 && r.undisturbed().completes() {
 		in := r.input
@@ -133,7 +139,7 @@ func (r *Report) findWeaknesses() {
 	r.Weaknesses = nil
 	for _, kind := range Kinds {
 		cases := r.casesOf(kind)
-		if len(cases) == 0 {
+		if len(cases) == 0 || r.mayBeDueToOneNode(kind) || (r.input.CriticalOnly && !r.isCritical(kind, cases)) {
 			continue
 		}
 		w := Weakness{Kind: kind, Serious: r.isSerious(kind, cases), Critical: r.isCritical(kind, cases), Accepted: r.accepts(kind)}
@@ -146,11 +152,8 @@ func (r *Report) findWeaknesses() {
 			w.ShortRunsOnly = !long.hasSignOf(kind)
 		}
 		w.Field, w.Text = r.explain(w)
-		if doubt := r.doubtAbout(kind); doubt != "" {
+		if doubt := r.doubtAbout(w); doubt != "" {
 			w.Serious, w.Critical, w.NotChecked, w.Text = false, false, true, doubt
-		}
-		if w.Field != "" && slices.ContainsFunc(r.input.patches, func(p inventory.Patch) bool { return p.Mentions(w.FieldName()) }) {
-			w.Serious, w.Critical, w.NotChecked = false, false, true
 		}
 		if w.Accepted {
 			r.recordAccepted(kind)
@@ -181,6 +184,10 @@ func (r *Report) casesOf(kind Kind) []*Case {
 	if kind == SkipsRuns && r.overrun().lost > 0 { // runs are lost without any failure
 		return r.Cases[:1]
 	}
+	// If the Job blocks later runs while it is active, the report explains only that cause.
+	isBlockedWhileActive := kind == BlocksLaterRuns && slices.ContainsFunc(r.Cases, func(c *Case) bool {
+		return len(c.Failures) == 1 && c.Failures[0] != "node-gone" && r.blocksWhileActive(c)
+	})
 	return filter(r.Cases, func(c *Case) bool {
 		switch {
 		case kind == NeverCompletes:
@@ -191,6 +198,8 @@ func (r *Report) casesOf(kind Kind) []*Case {
 			return false
 		case c.Failures[0] == "node-gone": // no manifest can cope with a lost node, so that is no weakness
 			return false
+		case isBlockedWhileActive:
+			return r.blocksWhileActive(c)
 		}
 		return r.shows(c, kind)
 	})
@@ -208,11 +217,11 @@ func (r *Report) shows(c *Case, kind Kind) bool {
 	case FalseSuccess:
 		return c.Has(explore.WorkUnfinished)
 	case BlocksLaterRuns:
-		return isStuck && forbidsOverlap
+		return (isStuck && forbidsOverlap) || r.stopsLaterRuns(c)
 	case PilesUp:
-		return c.Has(explore.JobsPileUp)
+		return c.Has(explore.JobsPileUp) || r.pilesUpUntilDeadline(c)
 	case NoDeadline:
-		isReportedAsWorseKind := forbidsOverlap || r.hasWeakness(PilesUp) // as BlocksLaterRuns or PilesUp
+		isReportedAsWorseKind := forbidsOverlap || s.fillsQuota || r.hasWeakness(PilesUp) // as BlocksLaterRuns or PilesUp
 		return isStuck && !isReportedAsWorseKind
 	case FewRetries:
 		return isOutOfRetries && failure != "dependency"

@@ -92,7 +92,12 @@ func (o *whatifOptions) examineOncePerShape(ctx context.Context, in whatif.Input
 // examineAllCases simulates one Job or CronJob under the selected failures, and checks the requirements of
 // --require. If the output needs them, it also finds the weaknesses and proposes changes.
 func (o *whatifOptions) examineAllCases(ctx context.Context, in whatif.Input) (*whatif.Report, error) {
-	r, err := in.Explore(ctx, o.search, nil)
+	search := o.search
+	in.CriticalOnly = o.reportsOnlyCritical()
+	if hasAllFailures := len(o.only)+len(o.skip) == 0; in.CriticalOnly && hasAllFailures {
+		in, search = in.ForCritical(search)
+	}
+	r, err := in.Explore(ctx, search, nil)
 	if err != nil {
 		return nil, err
 	}

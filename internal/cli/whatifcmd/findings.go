@@ -71,9 +71,9 @@ func findingAt(r *whatif.Report, field string, rule lint.Rule, severity lint.Sev
 
 // weaknessFinding returns the finding for a weakness, with the first change that helps.
 func weaknessFinding(r *whatif.Report, w whatif.Weakness) cmdfindings.Finding {
-	message := w.Title() + " " + w.Text
+	message := titleOf(w) + " " + w.Text
 	if w.Kind == whatif.NeverCompletes {
-		message = w.Title() + " " + strings.Join(r.Cases[0].Explanation, " ")
+		message = titleOf(w) + " " + strings.Join(r.Cases[0].Explanation, " ")
 	}
 	if hasUnknownRunTime(r) && w.ShortRunsOnly {
 		message += " This assumes a run time of " + whatif.Seconds(r.RunTime.ShortSeconds) + "."

@@ -69,7 +69,7 @@ func (o *whatifOptions) notCheckedList(repo *cmdinput.Repository, reports []*wha
 func (o *whatifOptions) notCheckedFindings(repo *cmdinput.Repository, reports []*whatif.Report) []cmdfindings.Finding {
 	findings := o.skippedJobs(repo)
 	for _, r := range selectReports(reports, isNotChecked) {
-		findings = append(findings, findingAt(r, "", cmdfindings.NotChecked, lint.Note, strings.Join(r.NotChecked, " ")))
+		findings = append(findings, findingAt(r, "", cmdfindings.NotChecked, lint.Note, strings.Join(r.NotChecked, " ")+" "+howToAcceptDoubts))
 	}
 	return findings
 }

@@ -27,7 +27,7 @@ func (o *whatifOptions) caseReport(r *whatif.Report) string {
 	c := r.Cases[0]
 	text := fmt.Sprintf("%s %s, case %s: %s.\n%s\n", r.Kind, legible.Line(nameOf(r)), c.Case, c.Summary, c.Description)
 	text += assumptionsOf(r) + caveatsOf(r) + "\n" + explanationOf(c) + "\n"
-	if o.live != nil { // jobsim run cannot read the cluster
+	if o.live != nil || !c.CanReplay() { // jobsim run cannot read the cluster
 		return reportScreen.Fit(text)
 	}
 	return reportScreen.Fit(text) + o.showCommand("Replay it:", c.Replay) + "\n"
@@ -74,11 +74,15 @@ func (o *whatifOptions) headline(r *whatif.Report) string {
 		name += " (" + document.Position(r.File, r.Line) + ")"
 	}
 	var count string
-	switch n := len(seriousOf(r)); {
-	case n > 1:
-		count = fmt.Sprintf("%d serious weaknesses", n)
-	case n == 1:
-		count = "1 serious weakness"
+	switch n, critical := len(seriousOf(r)), len(r.Failing(whatif.Critical)); {
+	case critical > 0 && n > critical:
+		count = countWeaknesses(critical, "critical") + " and " + countWeaknesses(n-critical, "other serious")
+	case critical > 0:
+		count = countWeaknesses(critical, "critical")
+	case n > 0 && o.level() == whatif.Critical && !isNotChecked(r):
+		count = countWeaknesses(n, "serious") + ", but none that fails --fail-on critical"
+	case n > 0:
+		count = countWeaknesses(n, "serious")
 	case isNotChecked(r):
 		count = "no serious weakness, as far as it could be checked"
 	case slices.ContainsFunc(r.Weaknesses, func(w whatif.Weakness) bool { return w.Serious }):
@@ -95,6 +99,22 @@ func (o *whatifOptions) headline(r *whatif.Report) string {
 		return title + "\n" + undisturbed
 	}
 	return o.wrap(title, "") + undisturbed
+}
+
+// countWeaknesses returns a phrase such as "2 serious weaknesses".
+func countWeaknesses(n int, adjective string) string {
+	if n == 1 {
+		return "1 " + adjective + " weakness"
+	}
+	return fmt.Sprintf("%d %s weaknesses", n, adjective)
+}
+
+// titleOf returns the title of the weakness, which says so if it is critical.
+func titleOf(w whatif.Weakness) string {
+	if w.Critical {
+		return "Critical: " + w.Title()
+	}
+	return w.Title()
 }
 
 // runTimeLine returns a line that says where the run time comes from. It returns "" if --do, a Workload
@@ -262,7 +282,7 @@ func (o *whatifOptions) weakness(r *whatif.Report, w whatif.Weakness, earlier []
 		text += entryIndent + "jobsim knows no single change that removes it without a conflict.\n"
 	}
 	text += o.labelled(entryIndent+"Accept:", "If it is intended, annotate with "+annotation.Accept+": "+string(w.Kind))
-	if o.inPlayground() { // the playground shows no commands
+	if o.inPlayground() || !r.Cases[0].CanReplay() { // the playground shows no commands
 		return text
 	}
 	return text + o.seeItLines(o.command("whatif", r, w.Case))
@@ -278,7 +298,7 @@ func (o *whatifOptions) weaknessCause(r *whatif.Report, w whatif.Weakness, numbe
 		cause += fmt.Sprintf(" This happens with a run time of %s, but not with %s.",
 			whatif.Seconds(r.RunTime.ShortSeconds), whatif.Seconds(r.RunTime.LongSeconds))
 	}
-	entry := fmt.Sprintf("%d. %s %s", number, w.Title(), cause)
+	entry := fmt.Sprintf("%d. %s %s", number, titleOf(w), cause)
 	entry = strings.ReplaceAll(entry, " \n", "\n") // no line ends in a space
 	entry = strings.ReplaceAll(entry, "\n", "\n"+entryIndent)
 	return o.wrap(entry, entryIndent)

@@ -21,15 +21,47 @@ func (o *whatifOptions) summary(repo *cmdinput.Repository, reports []*whatif.Rep
 	for _, requirement := range o.require {
 		text += o.summaryVerdict(reports, requirement)
 	}
-	weak := selectReports(reports, func(r *whatif.Report) bool { return len(seriousOf(r)) > 0 })
-	verdict := fmt.Sprintf("Jobs with a serious weakness: %d of %d.", len(weak), len(reports))
-	if len(weak) == 0 {
-		verdict = "The cases show no serious weakness."
-	}
 	if len(o.require) == 0 {
 		text += "\n"
 	}
-	return text + o.paragraph([]string{verdict, acceptedSentence(reports), o.notCheckedSentence(repo, reports)}) + o.notCheckedList(repo, reports)
+	return text + o.paragraph([]string{o.countWeakJobs(reports), acceptedSentence(reports), o.notCheckedSentence(repo, reports)}) + o.notCheckedList(repo, reports)
+}
+
+// countWeakJobs returns sentences that count the Jobs with a weakness of each level that was looked for.
+func (o *whatifOptions) countWeakJobs(reports []*whatif.Report) string {
+	count := func(level whatif.Level) string {
+		weak := selectReports(reports, func(r *whatif.Report) bool { return len(r.Failing(level)) > 0 })
+		if len(weak) == 0 {
+			return fmt.Sprintf("The cases show no %s weakness.", level)
+		}
+		return fmt.Sprintf("Jobs with a %s weakness: %d of %d.", level, len(weak), len(reports))
+	}
+	switch {
+	case o.reportsOnlyCritical():
+		return count(whatif.Critical) + " Only critical weaknesses were looked for; to see the others, leave out --fail-on critical."
+	case len(seriousOf(weakestReport(reports))) == 0:
+		return count(whatif.Serious)
+	}
+	return count(whatif.Critical) + " " + count(whatif.Serious)
+}
+
+// A group holds the reports that have one kind of serious weakness, at the same level.
+type group struct {
+	kind    whatif.Kind
+	reports []*whatif.Report
+}
+
+// groupByWeakness returns the groups of the weaknesses that need attention, worst first.
+func groupByWeakness(reports []*whatif.Report) (groups []group) {
+	for _, isCritical := range []bool{true, false} {
+		for _, kind := range whatif.Kinds {
+			affected := reportsWith(reports, kind, func(w whatif.Weakness) bool { return w.NeedsAttention() && w.Critical == isCritical })
+			if len(affected) > 0 {
+				groups = append(groups, group{kind, affected})
+			}
+		}
+	}
+	return groups
 }
 
 // reportsWith returns the reports that have a weakness of that kind for which keep returns true.
@@ -39,14 +71,10 @@ func reportsWith(reports []*whatif.Report, kind whatif.Kind, keep func(whatif.We
 
 // seriousGroups lists the Jobs with each kind of serious weakness, worst first.
 func (o *whatifOptions) seriousGroups(reports []*whatif.Report) (text string) {
-	for _, kind := range whatif.Kinds {
-		affected := reportsWith(reports, kind, whatif.Weakness.NeedsAttention)
-		if len(affected) == 0 {
-			continue
-		}
-		heading := fmt.Sprintf("%s (%s, %s)", affected[0].Weakness(kind).Title(), kind, legible.Count(len(affected), "Job"))
-		remark := func(r *whatif.Report) string { return remarkOn(r, r.Weakness(kind)) }
-		text += "\n" + o.wrap(heading, "") + o.listJobs(affected, remark)
+	for _, g := range groupByWeakness(reports) {
+		heading := fmt.Sprintf("%s (%s, %s)", titleOf(*g.reports[0].Weakness(g.kind)), g.kind, legible.Count(len(g.reports), "Job"))
+		remark := func(r *whatif.Report) string { return remarkOn(r, r.Weakness(g.kind)) }
+		text += "\n" + o.wrap(heading, "") + o.listJobs(g.reports, remark)
 	}
 	if text != "" {
 		text += "\nIf a weakness is intended, name it in the annotation " + annotation.Accept + ".\n"
@@ -69,10 +97,8 @@ func generalAdvice(reports []*whatif.Report) (text string) {
 
 // weakestReport returns the first report with the worst serious weakness, or the first report if there is none.
 func weakestReport(reports []*whatif.Report) *whatif.Report {
-	for _, kind := range whatif.Kinds {
-		if affected := reportsWith(reports, kind, whatif.Weakness.NeedsAttention); len(affected) > 0 {
-			return affected[0]
-		}
+	if groups := groupByWeakness(reports); len(groups) > 0 {
+		return groups[0].reports[0]
 	}
 	return reports[0]
 }
@@ -114,7 +140,7 @@ func remarkOn(r *whatif.Report, w *whatif.Weakness) string {
 	case isSuspended(r):
 		return "once it is resumed"
 	case r.IsPatched:
-		return "before its patch"
+		return "without its patches"
 	case w.ShortRunsOnly:
 		return "if a run takes " + whatif.Seconds(r.RunTime.ShortSeconds)
 	}

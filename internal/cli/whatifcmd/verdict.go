@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/jobsim/jobsim/internal/annotation"
 	"github.com/jobsim/jobsim/internal/cli/cmdinput"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/whatif"
@@ -23,11 +24,20 @@ func (o *whatifOptions) level() whatif.Level {
 	return ""
 }
 
+// reportsOnlyCritical reports whether the output leaves out the weaknesses that are not critical.
+func (o *whatifOptions) reportsOnlyCritical() bool {
+	asksForMore := o.all || len(o.require) > 0
+	return o.level() == whatif.Critical && !asksForMore && (o.isSummary || o.writesFindings())
+}
+
 // seriousOf returns the report's serious weaknesses that are not accepted.
 func seriousOf(r *whatif.Report) []whatif.Weakness { return r.Failing(whatif.Serious) }
 
 // isNotChecked reports whether the cases may not describe the real Job.
 func isNotChecked(r *whatif.Report) bool { return len(r.NotChecked) > 0 }
+
+// howToAcceptDoubts follows the reasons why a Job was not checked.
+const howToAcceptDoubts = "To accept that, add the annotation " + annotation.Accept + ": " + string(whatif.NotChecked) + "."
 
 // aWorkQueue names the only Jobs to which a requirement does not apply.
 const aWorkQueue = "a work queue (parallelism without completions)"
@@ -58,7 +68,7 @@ func (o *whatifOptions) verdict(r *whatif.Report) (text string) {
 		sentences = append(sentences, "Accepted, and not counted: "+whatif.Names(r.Accepted)+".")
 	}
 	if isNotChecked(r) {
-		sentences = append(sentences, "Not checked: "+legible.List(countNotChecked(r))+".", legible.Escape(strings.Join(r.NotChecked, " "), ""))
+		sentences = append(sentences, "Not checked: "+legible.List(countNotChecked(r))+".", legible.Escape(strings.Join(r.NotChecked, " "), ""), howToAcceptDoubts)
 	}
 	return text + o.paragraph(sentences)
 }
@@ -113,13 +123,13 @@ func hasUnknownRunTime(r *whatif.Report) bool { return r.RunTime.Source == whati
 // countNotChecked returns a phrase for each reason why some of the reports may not describe the real Jobs.
 func countNotChecked(reports ...*whatif.Report) (parts []string) {
 	var patched, withPlaceholder, others int
-	for _, r := range reports {
+	for _, r := range selectReports(reports, isNotChecked) {
 		switch {
 		case r.IsPatched:
 			patched++
 		case r.HasDecidingPlaceholder():
 			withPlaceholder++
-		case isNotChecked(r):
+		default:
 			others++
 		}
 	}
@@ -130,14 +140,14 @@ func countNotChecked(reports ...*whatif.Report) (parts []string) {
 	}
 	add(patched, "that a patch changes")
 	add(withPlaceholder, "judged on a placeholder")
-	add(others, "whose cluster could not be simulated")
+	add(others, "that could not be simulated in full")
 	return parts
 }
 
 // acceptedSentence counts the Jobs that accept each kind of weakness, or returns "" if there are none.
 func acceptedSentence(reports []*whatif.Report) string {
 	var parts []string
-	for _, kind := range whatif.Kinds {
+	for _, kind := range slices.Concat(whatif.Kinds, []whatif.Kind{whatif.NotChecked}) {
 		if n := len(selectReports(reports, func(r *whatif.Report) bool { return slices.Contains(r.Accepted, kind) })); n > 0 {
 			parts = append(parts, fmt.Sprintf("%s in %s", kind, legible.Count(n, "Job")))
 		}

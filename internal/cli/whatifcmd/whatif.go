@@ -30,6 +30,11 @@ weaknesses of a Job or CronJob, each with a change that helps and its cost. The
 other weaknesses are general advice, which --all shows in full. For several Jobs
 it prints a summary, grouped by weakness.
 
+A weakness is critical if it can cause an outage: the Job cannot do its work or
+falsely reports success, one failure stops its schedule for over 25 hours, stuck
+Jobs pile up, or a drain is blocked. In CI, use --fail-on critical,not-checked.
+A summary, -o github and -o sarif then look only for those, which is faster.
+
 To accept a weakness that is intended, annotate the object with its name:
   jobsim.dev/accept: fewRetries
 
@@ -58,7 +63,7 @@ func Command(e *cmdutil.Environment) *cobra.Command {
 		Long:  whatifHelp,
 		Example: "  jobsim whatif job.yaml\n" +
 			"  jobsim whatif job.yaml --case drain\n" +
-			"  jobsim whatif -R . --exclude charts --fail-on serious -o github\n" +
+			"  jobsim whatif -R . --exclude charts --fail-on critical -o github\n" +
 			"  jobsim whatif -R . --require completes -o diff > fixes.diff",
 	})
 }
@@ -126,6 +131,9 @@ func (o *whatifOptions) writeReport(e *cmdutil.Environment, index int, r *whatif
 	}
 	if picture != nil {
 		io.WriteString(e.Stdout, o.caseReport(r)) // stdout records write errors
+		if !r.Cases[0].CanReplay() {
+			return nil
+		}
 		width := cmp.Or(cmdutil.ScreenOf(e.Stdout.To).Width, reportWidth)
 		return picture.WriteText(e.Stdout, timeline.TextOptions{Width: width})
 	}
@@ -185,7 +193,7 @@ func (o *whatifOptions) addReplays(r *whatif.Report) {
 		return
 	}
 	for _, c := range r.Cases {
-		if o.Helm.Enabled { // jobsim run does not render charts
+		if o.Helm.Enabled || !c.CanReplay() { // jobsim run does not render charts
 			c.Replay = o.command("whatif", r, c.Case)
 			continue
 		}

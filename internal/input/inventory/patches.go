@@ -1,6 +1,7 @@
 package inventory
 
 import (
+	"slices"
 	"cmp"
 	"path/filepath"
 	"regexp"
@@ -95,6 +96,33 @@ func (inv *Inventory) PatchesOf(file, kind, name string, labels map[string]strin
 		return false // visit the other kustomizations too
 	})
 	return patches
+}
+
+// AlwaysGetsOneOf reports whether every overlay applies one of the patches to the object. An overlay is a chain of
+// kustomizations, from one that lists the object's file to one that no other includes.
+func (o *Object) AlwaysGetsOneOf(patches []Patch) bool {
+	inv := o.inventory
+	inv.once.Do(inv.index)
+	reached := slices.Clone(inv.listedBy[filepath.Clean(o.File)]) // without passing one of the patches
+	for i := 0; i < len(reached); i++ {
+		k := reached[i]
+		isApplied := func(p Patch) bool {
+			folder := filepath.Dir(p.Kustomization)
+			return folder == k.folder || slices.Contains(k.components, folder)
+		}
+		if slices.ContainsFunc(patches, isApplied) {
+			continue
+		}
+		if len(inv.listedBy[k.folder]) == 0 {
+			return false
+		}
+		for _, parent := range inv.listedBy[k.folder] {
+			if !slices.Contains(reached, parent) {
+				reached = append(reached, parent)
+			}
+		}
+	}
+	return len(reached) > 0
 }
 
 // PatchesForJobs returns the patches of the named kustomization file whose target has the kind Job or

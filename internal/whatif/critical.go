@@ -1,0 +1,145 @@
+package whatif
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/shell"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/policy"
+)
+
+const (
+	// longestStop is the longest time for which one failure may stop a CronJob. It allows a deadline of a day.
+	longestStop = 25 * time.Hour
+	// criticalPile is the number of stuck Jobs a day from which their pile is critical.
+	criticalPile = 24
+)
+
+// isCritical reports whether a kind of weakness, which the cases show, can cause an outage.
+func (r *Report) isCritical(kind Kind, cases []*Case) bool {
+	switch kind {
+	case NeverCompletes, FalseSuccess, BlocksDrain:
+		return true
+	case BlocksLaterRuns:
+		return slices.ContainsFunc(cases, r.stopsLaterRuns)
+	case PilesUp:
+		return r.subject.isDueInOneDay(criticalPile)
+	}
+	return false
+}
+
+// stopsLaterRuns reports whether the failure of the case stops the CronJob for longer than longestStop, and
+// for at least two scheduled times.
+func (r *Report) stopsLaterRuns(c *Case) bool {
+	return r.blocksWhileActive(c) || r.countFilledAfter(c) != ""
+}
+
+// blocksWhileActive is like stopsLaterRuns, but considers only the time until the Job of the case ends.
+func (r *Report) blocksWhileActive(c *Case) bool {
+	s := r.subject
+	holdsQuota := s.fillsQuota && c.lastFailure() != "fail-always" // a failed pod frees its share
+	switch {
+	case s.concurrency() != cronjob.ForbidConcurrent && !holdsQuota:
+		return false
+	case c.Has(explore.Unknown) && s.spec.ActiveDeadlineSeconds != nil: // the case was cut off before the deadline
+		return s.isStoppedByRunOf(apitime.Seconds(*s.spec.ActiveDeadlineSeconds))
+	}
+	return c.Has(explore.NeverEnds, explore.Unknown) || (c.took > r.undisturbed().took && s.isStoppedByRunOf(c.took))
+}
+
+// isStoppedByRunOf reports whether a run of that length, beside which no other can start, can stop the
+// CronJob for longer than longestStop, and for at least two scheduled times.
+func (s *Subject) isStoppedByRunOf(length time.Duration) bool {
+	if length <= longestStop/2 { // the wait for the next run cannot double the stop
+		return false
+	}
+	times := s.upcomingTimes()
+	for i, start := range times {
+		end := start.Add(length)
+		next, _ := slices.BinarySearchFunc(times, end, time.Time.Compare)
+		if missed := next - i - 1; missed < 2 {
+			continue
+		}
+		last, limit := times[next-1], s.cron.Spec.StartingDeadlineSeconds
+		waitsForNextRun := limit != nil && end.Sub(last) > apitime.Seconds(*limit) && next < len(times)
+		stop := length
+		if waitsForNextRun { // a pause of the schedule, such as a weekend, is not the failure's fault
+			interval := min(times[next].Sub(last), last.Sub(times[next-2]))
+			stop = max(length, last.Sub(start)+interval)
+		}
+		if stop > longestStop {
+			return true
+		}
+	}
+	return false
+}
+
+// pilesUpUntilDeadline reports whether every Job of the CronJob is stuck in the case, under a deadline that is too
+// long to prevent a critical pile.
+func (r *Report) pilesUpUntilDeadline(c *Case) bool {
+	s := r.subject
+	hitsEveryJob := slices.Contains([]string{"hang-all", "bad-image-all", "no-room-ever"}, c.lastFailure())
+	lastsTooLong := c.took > longestStop || (c.Has(explore.Unknown) && !s.endsWithin(longestStop))
+	return hitsEveryJob && lastsTooLong && s.concurrency() == cronjob.AllowConcurrent && s.isDueInOneDay(criticalPile)
+}
+
+// endsWithin reports whether the Job has a deadline of at most d.
+func (s *Subject) endsWithin(d time.Duration) bool {
+	return apitime.Seconds(field.ValueOr(s.spec.ActiveDeadlineSeconds, math.MaxInt64)) <= d
+}
+
+// ForCritical leaves out the failures that are not needed to find the Job's critical weaknesses. The input and the
+// search must have all the built-in failures between them.
+func (in Input) ForCritical(search explore.Search) (Input, explore.Search) {
+	s := in.Subject()
+	search.Depth = 1
+	if s.needsEveryFailure() {
+		return in, search
+	}
+	names := []string{"hang"}
+	if slices.ContainsFunc(s.Config.Policies, isBudget) {
+		names = []string{"drain", "hang"}
+	}
+	search.Disruptions, in.Extra = explore.Named(names...), nil
+	if s.cron == nil || s.endsWithin(longestStop/4) {
+		return in, search
+	}
+	// The deadline of a pod ends a hang, but not the wait for a node. A success policy may not need the hung pod.
+	if s.spec.Template.Spec.ActiveDeadlineSeconds != nil || s.spec.SuccessPolicy != nil {
+		in.Extra = explore.Named("no-room-ever")
+	} else if s.concurrency() == cronjob.AllowConcurrent && !s.endsWithin(longestStop-s.gracePeriod()) {
+		in.Extra = explore.Named("hang-all")
+	}
+	return in, search
+}
+
+// needsEveryFailure reports whether a failure that goes away by itself, other than a drain, may do critical harm.
+func (s *Subject) needsEveryFailure() bool {
+	spec := &s.spec.Template.Spec
+	mayTrap := slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), func(c pod.Container) bool {
+		return shell.MayTrap(&c) && shell.Parse(&c, shell.Current) != nil
+	})
+	// A suspension restarts both the run and its deadline.
+	runTime := apitime.Seconds(int64(max(s.RunTime.Seconds, s.RunTime.ShortSeconds*float64(s.podBatches()))))
+	isLong := s.cron != nil && max(runTime, s.gracePeriod()) > longestStop/8
+	countsKeptJobs := s.exceededCount(math.MaxInt, math.MaxInt) != ""
+	return s.HasWorkload || s.declaresCluster() || s.hasPodAffinity() || mayTrap || isLong || countsKeptJobs
+}
+
+// gracePeriod returns the time that the Job's pods get to stop.
+func (s *Subject) gracePeriod() time.Duration {
+	return apitime.Seconds(field.ValueOr(s.spec.Template.Spec.TerminationGracePeriodSeconds, pod.DefaultTerminationGracePeriodSeconds))
+}
+
+// isBudget reports whether the object is a PodDisruptionBudget.
+func isBudget(o jobsim.Object) bool {
+	_, ok := o.(*policy.PodDisruptionBudget)
+	return ok
+}

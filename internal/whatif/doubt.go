@@ -1,0 +1,195 @@
+package whatif
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/input/inventory"
+	"github.com/jobsim/jobsim/internal/input/placeholders"
+	"github.com/jobsim/jobsim/internal/shell"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// These lists hold names of fields. "dev/run-time" is the end of the path of the annotation jobsim.dev/run-time.
+var (
+	retryFields    = []string{"backoffLimit", "backoffLimitPerIndex", "maxFailedIndexes", "restartPolicy", "parallelism", "completions", "podFailurePolicy"}
+	durationFields = []string{"activeDeadlineSeconds", "parallelism", "completions", "dev/run-time"}
+	scheduleFields = []string{"schedule", "concurrencyPolicy"}
+)
+
+// decidingFields lists the fields whose values decide whether a Job has a kind of weakness.
+var decidingFields = map[Kind][]string{
+	NeverCompletes:   slices.Concat(durationFields, scheduleFields),
+	BlocksLaterRuns:  {"concurrencyPolicy"},
+	PilesUp:          scheduleFields,
+	FewRetries:       retryFields,
+	FailurePolicy:    {"podFailurePolicy"},
+	TightDeadline:    durationFields,
+	Replaced:         slices.Concat(durationFields, scheduleFields),
+	LateDependency:   retryFields,
+	RunsOverlap:      scheduleFields,
+	SkipsRuns:        append([]string{"startingDeadlineSeconds"}, scheduleFields...),
+	LosesLogs:        slices.Collect(maps.Keys(logRules)),
+	EarlyReplacement: {"podReplacementPolicy"},
+	SeveralFailures:  slices.Concat(retryFields, durationFields),
+}
+
+// isInField reports whether the path leads to or through a field with one of the names.
+func isInField(path string, names []string) bool {
+	return slices.ContainsFunc(strings.Split(path, "."), func(name string) bool { return slices.Contains(names, name) })
+}
+
+// decidingPlaceholders returns the sorted paths of the fields that hold a placeholder and can decide a weakness.
+func decidingPlaceholders(o jobsim.Object) []string {
+	paths := slices.Sorted(maps.Keys(placeholders.Of(o.GetObjectMeta())))
+	return filter(paths, func(path string) bool {
+		return slices.ContainsFunc(Kinds, func(k Kind) bool { return isInField(path, decidingFields[k]) })
+	})
+}
+
+// doubtAbout returns a sentence that says why the cases cannot tell whether the real Job has the weakness, or
+// "" if they can. The value of a field is unknown if it is a placeholder, or if every overlay patches it.
+func (r *Report) doubtAbout(w Weakness) string {
+	fields := decidingFields[w.Kind]
+	if o := r.undisturbed().obstacle; o != nil {
+		fields = o.decidedBy
+	}
+	for _, path := range r.intent().Placeholders {
+		if path == w.Field || isInField(path, fields) {
+			return placeholderDoubt(path)
+		}
+	}
+	changesWeakness := func(p inventory.Patch) bool {
+		changesCommand := w.Field == "" && (p.Mentions("command") || p.Mentions("args"))
+		return changesCommand || (w.Field != "" && p.Mentions(w.FieldName())) || slices.ContainsFunc(fields, p.Mentions)
+	}
+	if changing := filter(r.input.patches, changesWeakness); len(changing) > 0 && r.input.listed.AlwaysGetsOneOf(changing) {
+		return patchDoubt(changing)
+	}
+	if w.Kind == NeverCompletes {
+		return r.doubtAboutUndisturbedRun()
+	}
+	return ""
+}
+
+// patchDoubt returns a sentence about patches of the Job.
+func patchDoubt(patches []inventory.Patch) string {
+	const maxPlaces = 3
+	places := legible.Each(patches, func(p inventory.Patch) string { return document.Position(p.Kustomization, p.Line) })
+	return "A patch changes the Job (" + strings.Join(legible.Items(slices.Compact(places), maxPlaces), ", ") +
+		"), and the cases ran without it. To include it, check the output of kustomize build."
+}
+
+// placeholderDoubt returns a sentence about the placeholder in the field at path.
+func placeholderDoubt(path string) string {
+	return path + " is a placeholder, so the cases used a stand-in for its value."
+}
+
+// doubtAboutUndisturbedRun returns a sentence if the undisturbed run does not complete, although the real Job may.
+func (r *Report) doubtAboutUndisturbedRun() string {
+	base := r.undisturbed()
+	hasCompleted := r.Kind != cronjob.Kind && len(r.input.Past) > 0 && !r.input.HasWorkload
+	switch {
+	case base.lacksNeighbor:
+		return "The pods that it must run beside are not in the input."
+	case hasCompleted && !base.completes():
+		return "It has completed in its cluster, but it does not complete in the simulated one."
+	}
+	return ""
+}
+
+// mayBeDueToOneNode reports whether the kind of weakness may arise only because pods that need separate nodes have
+// taken turns on the one assumed node.
+func (r *Report) mayBeDueToOneNode(kind Kind) bool {
+	base := r.undisturbed()
+	isAboutTime := slices.Contains([]Kind{TightDeadline, Replaced, SkipsRuns, RunsOverlap}, kind)
+	isTooSlow := kind == NeverCompletes && (base.Reason == job.ReasonDeadlineExceeded || base.Has(explore.Deleted))
+	return base.lacksNodes && (isAboutTime || isTooSlow) && r.subject.longestRunFits()
+}
+
+// longestRunFits reports whether the Job's longest run ends before its deadlines, and before the next run is due.
+func (s *Subject) longestRunFits() bool {
+	_, gap := s.shortestGap()
+	podSeconds := s.RunTime.Seconds / float64(s.podBatches())
+	return !slices.ContainsFunc(s.podTimeLimits(gap), func(limit time.Duration) bool { return limit.Seconds() <= podSeconds })
+}
+
+// completesWithAnySeed reports whether the range of a random workload shows that every undisturbed run completes.
+func (s *Subject) completesWithAnySeed() bool {
+	for _, a := range s.firstAttempts() {
+		extent, err := workload.ExtentOf(s.Config.Workload, a)
+		podsMayDiffer := a.Index >= 0 // a workload can select completion indexes
+		if err != nil || extent.MayFail || extent.MayHang || podsMayDiffer {
+			return false
+		}
+	}
+	return s.longestRunFits()
+}
+
+// noteTrap sets s.unfollowedTrap if the attempt's script may succeed on SIGTERM, but the outcome o ignores that.
+func (s *Subject) noteTrap(a workload.Attempt, o workload.Outcome) {
+	trap := shell.TrapThatMaySucceed(a.Spec)
+	if trap == "" || o.Term != nil || firstrun.IsWorkQueue(s.spec) {
+		return
+	}
+	if _, isUnderstood := shell.Respond(a.Spec, !a.SharedPID, a.Start, o.After/2); !isUnderstood || !o.FollowTerm {
+		s.unfollowedTrap = trap
+	}
+}
+
+// doubts returns a sentence for each reason why the cases may not describe the real Job.
+func (r *Report) doubts() []string {
+	s, base := r.subject, r.undisturbed()
+	doubts := legible.Each(r.intent().Placeholders, placeholderDoubt)
+	if r.IsPatched {
+		doubts = append(doubts, patchDoubt(r.input.patches))
+	}
+	if doubt := r.doubtAboutUndisturbedRun(); doubt != "" {
+		doubts = append(doubts, doubt)
+	}
+	if base.lacksNodes {
+		doubts = append(doubts, "Its pods need separate nodes, but the cases had only one. List the nodes in a Cluster document.")
+	}
+	if !base.completes() {
+		if r.accepts(NeverCompletes) {
+			doubts = append(doubts, "No failure was tried, because it does not complete even without one.")
+		}
+		return doubts
+	}
+	if len(r.Cases) == 1 {
+		doubts = append(doubts, "No failure was tried, because none of the selected failures can happen to it.")
+	}
+	if r.Seed != nil && !s.completesWithAnySeed() {
+		doubts = append(doubts, "With another seed, it may not complete even if nothing goes wrong. To get the odds, use jobsim sweep.")
+	}
+	if s.unfollowedTrap != "" && !r.accepts(FalseSuccess) {
+		doubts = append(doubts, fmt.Sprintf("The cases do not follow %.80q, with which an interrupted run may count as a success. "+
+			"Make the trap exit with a code such as 143.", s.unfollowedTrap))
+	}
+	for _, f := range filter(r.Lint, r.input.contradictsCases) {
+		doubts = append(doubts, fmt.Sprintf("The cases leave out what lint reports as %s: %s.", f.Rule, f.Message))
+	}
+	return doubts
+}
+
+// recordDoubts sets r.NotChecked, unless an annotation accepts the doubts.
+func (r *Report) recordDoubts() {
+	if doubts := r.doubts(); len(doubts) > 0 && r.accepts(NotChecked) {
+		r.recordAccepted(NotChecked)
+	} else {
+		r.NotChecked = doubts
+	}
+}
+
+// HasDecidingPlaceholder reports whether a field that can decide a weakness holds a placeholder.
+func (r *Report) HasDecidingPlaceholder() bool { return len(r.intent().Placeholders) > 0 }

@@ -1,0 +1,150 @@
+package whatif
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/policy"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// The cases follow only the first Job of a CronJob. This file works out what quotas leave for its later Jobs.
+
+// A Job and its pods count toward these resources until they are deleted, even if they have finished.
+const (
+	jobCount = "count/jobs.batch"
+	podCount = "count/pods"
+)
+
+// quotas returns the ResourceQuotas that the cluster enforces on a CronJob, or nil for a Job.
+func (s *Subject) quotas() (quotas []*policy.ResourceQuota) {
+	for _, o := range s.Config.Policies {
+		q, isQuota := o.(*policy.ResourceQuota)
+		if !isQuota || s.cron == nil {
+			continue
+		}
+		isScoped := len(q.Spec.Scopes) > 0 || len(q.Spec.ScopeSelector) > 0
+		if !isScoped && IDOf("", &q.ObjectMeta).Namespace == s.namespace() {
+			quotas = append(quotas, q)
+		}
+	}
+	return quotas
+}
+
+// exceededCount returns a limit, such as "count/pods: 3", that so many Jobs and pods exceed, or "" if there is none.
+func (s *Subject) exceededCount(jobs, pods int) string {
+	for _, q := range s.quotas() {
+		if hard, ok := q.Spec.Hard[jobCount]; ok && int64(jobs) > hard.Value() {
+			return jobCount + ": " + hard.String()
+		}
+		if hard, ok := q.Spec.Hard[podCount]; ok && int64(pods) > hard.Value() {
+			return podCount + ": " + hard.String()
+		}
+	}
+	return ""
+}
+
+// keptJobs returns how many successful and failed Jobs the CronJob keeps. It leaves out the Jobs that
+// ttlSecondsAfterFinished deletes before a new run has had to wait for the given time.
+func (s *Subject) keptJobs(wait time.Duration) (successful, failed int) {
+	const defaultSuccessful, defaultFailed = 3, 1
+	successful = int(field.ValueOr(s.cron.Spec.SuccessfulJobsHistoryLimit, defaultSuccessful))
+	failed = int(field.ValueOr(s.cron.Spec.FailedJobsHistoryLimit, defaultFailed))
+	if ttl := s.spec.TTLSecondsAfterFinished; ttl != nil {
+		unexpired := int(max(0, apitime.Seconds(int64(*ttl))-wait) / s.meanInterval())
+		return min(successful, unexpired), min(failed, unexpired)
+	}
+	return successful, failed
+}
+
+// checkQuotas sets base.obstacle if quotas stop the CronJob's later runs without any failure. It also sets
+// s.fillsQuota. result is the result of the undisturbed run, which must have completed.
+func (s *Subject) checkQuotas(base *Case, result sim.Result) error {
+	hasQuota := len(s.quotas()) > 0 || len(s.Config.Quotas) > 0
+	if s.cron == nil || !hasQuota {
+		return nil
+	}
+	interval := s.meanInterval()
+	kept, _ := s.keptJobs(interval)
+	if limit := s.exceededCount(kept+1, (kept+1)*base.keptPods); limit != "" {
+		base.obstacle = &obstacle{
+			field:     "spec.successfulJobsHistoryLimit",
+			decidedBy: []string{"ttlSecondsAfterFinished", "completions"},
+			summary:   "stops running once its finished Jobs fill a quota",
+			text: "The finished Jobs that the CronJob keeps count toward the quota " + limit + ", and leave no room for a new run. " +
+				"Lower successfulJobsHistoryLimit, or raise the quota.",
+		}
+		return nil
+	}
+	if s.concurrency() != cronjob.AllowConcurrent {
+		return nil
+	}
+	width := int(firstrun.Width(s.spec))
+	needed := int(math.Ceil(float64(totalPodTime(result.Runs)) / float64(interval)))
+	admitted, err := s.admittedPods(max(needed, width+1))
+	kept, _ = s.keptJobs(longestStop)
+	s.fillsQuota = admitted <= width || s.exceededCount(kept+2, (kept+1)*base.keptPods+width) != ""
+	if admitted < needed {
+		base.obstacle = &obstacle{
+			field:     "spec.concurrencyPolicy",
+			decidedBy: append([]string{"schedule", "resources"}, durationFields...),
+			summary:   "falls ever further behind its schedule",
+			text: fmt.Sprintf("A run takes %s, so the schedule needs %d pods at once, but a quota admits only %d. The other Jobs queue up. "+
+				"Raise the quota, schedule the runs further apart, or set concurrencyPolicy to Forbid to skip runs.", Duration(base.took), needed, admitted),
+		}
+	}
+	return err
+}
+
+// totalPodTime returns the sum of the times for which each pod had a running container. runs is in start order.
+func totalPodTime(runs []sim.ContainerRun) (total time.Duration) {
+	countedUntil := map[string]time.Duration{}
+	for _, run := range runs {
+		if from := max(run.Start, countedUntil[run.Pod]); run.End > from {
+			total += run.End - from
+			countedUntil[run.Pod] = run.End
+		}
+	}
+	return total
+}
+
+// admittedPods returns how many of the Job's pods the quotas admit at once, up to the wanted number.
+func (s *Subject) admittedPods(wanted int) (int, error) {
+	c, err := sim.New(sim.Config{Workload: workload.Hang(), Policies: s.Config.Policies, Quotas: s.Config.Quotas, PriorityClasses: s.Config.PriorityClasses})
+	if err != nil {
+		return 0, err
+	}
+	j := &job.Job{Spec: job.Spec{Parallelism: new(int32(wanted)), Template: s.spec.Template}}
+	j.Namespace, j.Name = s.namespace(), "probe"
+	if err := c.Create(j); err != nil {
+		return 0, err
+	}
+	err = c.RunFor(time.Minute)
+	return len(c.Pods(j.Namespace)), err
+}
+
+// countFilledAfter returns the limit of a quota that leaves no room for a new run while the CronJob keeps the
+// Job of the case beside its successful Jobs. It returns "" if there is none.
+func (r *Report) countFilledAfter(c *Case) string {
+	s := r.subject
+	if s.exceededCount(math.MaxInt, math.MaxInt) == "" {
+		return ""
+	}
+	successful, failed := s.keptJobs(longestStop)
+	podsPerRun := r.undisturbed().keptPods
+	switch {
+	case c.Has(explore.Fails) && failed > 0:
+		return s.exceededCount(successful+2, (successful+1)*podsPerRun+c.keptPods)
+	case c.completes() && successful > 0:
+		return s.exceededCount(successful+1, successful*podsPerRun+c.keptPods)
+	}
+	return ""
+}
