@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
@@ -92,7 +91,7 @@ func (r *Report) pilesUpUntilDeadline(c *Case) bool {
 
 // endsWithin reports whether the Job has a deadline of at most d.
 func (s *Subject) endsWithin(d time.Duration) bool {
-	return apitime.Seconds(field.ValueOr(s.spec.ActiveDeadlineSeconds, math.MaxInt64)) <= d
+	return s.spec.ActiveDeadlineSeconds != nil && apitime.Seconds(*s.spec.ActiveDeadlineSeconds) <= d
 }
 
 // ForCritical leaves out the failures that are not needed to find the Job's critical weaknesses. The input and the
@@ -130,7 +129,7 @@ func (s *Subject) needsEveryFailure() bool {
 	runTime := apitime.Seconds(int64(max(s.RunTime.Seconds, s.RunTime.ShortSeconds*float64(s.podBatches()))))
 	isLong := s.cron != nil && max(runTime, s.gracePeriod()) > longestStop/8
 	countsKeptJobs := s.exceededCount(math.MaxInt, math.MaxInt) != ""
-	return s.HasWorkload || s.declaresCluster() || s.hasPodAffinity() || mayTrap || isLong || countsKeptJobs
+	return s.HasWorkload || s.declaresCluster() || len(s.Objects) > 1 || mayTrap || isLong || countsKeptJobs
 }
 
 // gracePeriod returns the time that the Job's pods get to stop.
@@ -139,7 +138,7 @@ func (s *Subject) gracePeriod() time.Duration {
 }
 
 // isBudget reports whether the object is a PodDisruptionBudget.
-func isBudget(o jobsim.Object) bool {
+func isBudget(o policy.Object) bool {
 	_, ok := o.(*policy.PodDisruptionBudget)
 	return ok
 }

@@ -93,7 +93,7 @@ func (r *Report) searchFix(ctx context.Context, goal Goal) (Fix, error) {
 			if after == nil { // the changed manifest is invalid
 				continue
 			}
-			if goal.Level != "" && len(after.Doubts()) > len(r.Doubts()) { // a doubt may hide the weakness
+			if goal.Level != "" && len(after.doubts()) > len(r.doubts()) { // a doubt may hide the weakness
 				continue
 			}
 			hasLintError, err := r.causesLintError(ctx, legible.Each(changes, newProposal))

@@ -15,7 +15,7 @@ import (
 var blockingRules = []lint.Rule{
 	lint.NeverFires, lint.NeverExits, lint.RootUser, lint.ProbeFails, lint.BrokenCommand, lint.NotASidecar,
 	lint.InjectedSidecar, lint.NeededTooEarly, lint.HookDeadlock, lint.NotExecutable, lint.SuspendedTemplate,
-	lint.UnknownHook, lint.LaterService, lint.SharedClaim, lint.MissingKey,
+	lint.UnknownHook, lint.LaterService, lint.SharedClaim, lint.MissingKey, lint.InvalidImage,
 }
 
 // SetOrigin adds what the other files of the input say about the Job or CronJob: the patches that change
@@ -41,7 +41,7 @@ type obstacle struct {
 // preventsStart reports whether the finding makes it certain that the Job cannot start its work.
 func preventsStart(f lint.Finding) bool {
 	switch f.Rule {
-	case lint.MissingKey, lint.NotExecutable:
+	case lint.MissingKey, lint.NotExecutable, lint.InvalidImage:
 		return true
 	case lint.NeededTooEarly, lint.BrokenCommand, lint.RootUser:
 		return f.Severity == lint.Error
