@@ -72,6 +72,12 @@ func TestStoppingASidecar(t *testing.T) {
 		{istio, "", "curl -fsI :15021/ready; curl -d x :15020/quitquitquit", ""},
 		{istio, "", "curl -X POST app; curl :15020/quitquitquit", "Istio"},
 		{istio, "", "wget --post-data x :15020/quitquitquit", ""},
+		{istio, "", "curl --data x :15020/quitquitquit", ""},
+		{istio, "", "curl --json 1 :15020/quitquitquit", ""},
+		{istio, "", "wget :15020/quitquitquit", "Istio"},
+		{istio, "", "envoy-preflight work", ""},
+		{istio, shares, "kill $PID", ""},
+		{injectVault + ", " + vaultAgent + "configmap: own", "", "work", ""},
 		{istio, "", "scuttle work", ""},
 		{istio, "", "linkerd-await --shutdown work", "Istio"},
 		{istio, "", "pkill envoy", "Istio"},
@@ -159,4 +165,14 @@ func TestMisplacedAnnotation(t *testing.T) {
 		{name: "Linkerd on", input: onJob("linkerd.io/inject", "enabled"),
 			want: misplaced("linkerd.io/inject", move+", and use a native sidecar so that the Job can complete")},
 	})
+}
+
+func TestMisplacedLabel(t *testing.T) {
+	const label = "labels: {sidecar.istio.io/inject: 'false'}"
+	job := strings.Replace(jobText("", app), "name: a", "name: a, "+label, 1)
+	cronJob := strings.Replace(cron("@daily"), "jobTemplate: {", "jobTemplate: {metadata: {"+label+"}, ", 1)
+	expect(t, lint.MisplacedAnnotation, "this label has no effect here; make it a label in spec.template.metadata.labels", job)
+	expect(t, lint.MisplacedAnnotation, "spec.jobTemplate.spec.template.metadata.labels", cronJob)
+	expect(t, lint.MisplacedAnnotation, "", withPodMetadata(job, label))
+	expect(t, lint.MisplacedAnnotation, "", strings.Replace(job, "sidecar.istio.io", "linkerd.io", 1))
 }

@@ -65,6 +65,7 @@ func TestWhoSharesAClaim(t *testing.T) {
 		{job, deployment("", "", mounting("other")), ""},
 		{job, deployment("", "replicas: 0,", mounting("data")), ""},
 		{strings.Replace(job, "volumeMounts: [{name: v, mountPath: /v}]", "", 1), web, ""},
+		{strings.Replace(job, "volumeMounts: [{name: v, mountPath", "volumeDevices: [{name: v, devicePath", 1), web, multiAttach},
 		{annotatedJob("a", pre, "", mounting("data")), web, ""},
 		{annotatedJob("a", "helm.sh/hook: pre-delete", "", mounting("data")), web, multiAttach},
 		{jobText("", mounting("data-db-0")), statefulSet, multiAttach},

@@ -245,6 +245,7 @@ func TestSelectors(t *testing.T) {
 		{labeled("", mainWith("readinessProbe: {tcpSocket: {port: 80}}")), "publishNotReadyAddresses: true, " + numbered, "sends"},
 		{plain, "clusterIP: None, " + numbered, "also resolves to"},
 		{plain, "clusterIP: None, selector: {app: shop}", ""},
+		{labeled("helm.sh/hook: post-delete", app), numbered, ""},
 		{labeled("helm.sh/hook: pre-delete", app), numbered, ""},
 		{labeled("", "subdomain: s, "+app), "clusterIP: None, " + numbered, ""},
 		{plain, "type: ExternalName, " + numbered, ""},
@@ -392,4 +393,12 @@ func TestEvidenceNamesTheFieldOfACustomResource(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, found, 1)
 	assert.Contains(t, found[0].Arithmetic, "spec.jobTargetRef.backoffLimit: ")
+}
+
+func TestExternalSecretsThatCreateASecret(t *testing.T) {
+	const late = "never starts its work"
+	for policy, want := range map[string]string{"Owner": late, "Orphan": late, "CreateOrMerge": late, "None": ""} {
+		secret := "{apiVersion: external-secrets.io/v1, kind: ExternalSecret, metadata: {name: db}, spec: {target: {creationPolicy: " + policy + "}}}"
+		expect(t, lint.NeededTooEarly, want, annotatedJob("a", pre, "", needsDB), secret)
+	}
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/input/inventory"
 	"github.com/jobsim/jobsim/internal/k8s/image"
-	"github.com/jobsim/jobsim/sim/internal/missing"
+	"github.com/jobsim/jobsim/pod"
 )
 
 var (
@@ -36,7 +36,7 @@ func (s *subject) invalidImage(c container) *Finding {
 		advice = "give the template a string for each part of it"
 	case imagePlaceholder.MatchString(c.Image), upperCaseWord.MatchString(ref.Repository + " " + ref.Digest):
 		return nil
-	case strings.HasSuffix(c.Image, ":"):
+	case strings.HasSuffix(c.Image, ":") && ref.Digest == "":
 		advice = "add the tag after the colon"
 	}
 	return &Finding{
@@ -62,7 +62,7 @@ func (s *subject) missingPullSecret() *Finding {
 		}
 		for _, c := range s.containers() {
 			name := image.Name(c.Image)
-			if name != o.Pods.MainImage || publicImage.MatchString(name) || c.ImagePullPolicy == "Never" {
+			if name != o.Pods.MainImage || publicImage.MatchString(name) || c.ImagePullPolicy == pod.PullNever {
 				continue
 			}
 			if s.mayGetPullSecrets() {
@@ -85,7 +85,7 @@ func (s *subject) mayGetPullSecrets() bool {
 	const secretsField, defaultAccount = "imagePullSecrets", "default"
 	spec := s.extraPodSpec()
 	name := cmp.Or(spec.ServiceAccountName, spec.DeprecatedServiceAccount, defaultAccount)
-	accounts := providersOf(missing.Ref{Kind: missing.ServiceAccount, Name: name}, s.objectsDeployedWithJob())
+	accounts := s.inputObject.Inventory().ServiceAccounts(s.meta.Namespace, name)
 	isUnknown := len(accounts) == 0 && name != defaultAccount
 	maySupply := func(o *inventory.Object) bool { return len(o.PullSecrets) > 0 || o.MayBePatchedAt(secretsField, nil) }
 	return isUnknown || slices.ContainsFunc(accounts, maySupply) || s.inputObject.MayBePatchedAt(secretsField, s.meta.Labels)

@@ -15,7 +15,7 @@ func TestFailedHookStays(t *testing.T) {
 		evidence = "with hook-succeeded alone, Helm deletes the Job only after a success, and the next Job has the same name"
 	)
 	hook := func(spec string) string { return annotatedJob("check", pre+succeeded, spec, app) }
-	for _, name := range []string{"a-1", "a.1", "a-v2", "a-1-b", "a-1.b", "a-f3abc", "a-abc3f", "a2026", "a-r3", "a-dfa12", "a-x7kqp"} {
+	for _, name := range []string{"a-1", "a.1", "a-v2", "a-1-b", "a-1.b", "a-f3abc", "a-abc3f", "a2026", "a-r3", "a-rev3", "a-dfa12", "a-x7kqp"} {
 		checkRule(t, lint.FailedHookStays, []ruleCase{{name: "the version in " + name, input: annotatedJob(name, pre+succeeded, "", app)}})
 	}
 	for _, name := range []string{"a-s3", "a-3ab", "a-ab3", "a202", "a-oauth2", "a-base64", "a-postgres15", "a-neo4j", "a-k8sgpt",

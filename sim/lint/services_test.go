@@ -29,6 +29,7 @@ func TestHowAJobNamesAService(t *testing.T) {
 		"args: [-database, 'mysql://u:p@tcp(db:3306)/x']":                 late,
 		"env: [{name: DATABASE_URL, value: 'postgres://db:p@host/db'}]":   "",
 		"env: [{name: SERVICE_NAME, value: db}]":                          "",
+		"command: [nslookup, db]":                                         late,
 		"command: [psql, -h, db]":                                         late,
 		"command: [sh, -c, 'until nc -z -w 2 db 5432; do sleep 1; done']": late,
 		"args: [wait-for, 'db:5432']":                                     late,

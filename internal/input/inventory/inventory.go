@@ -62,6 +62,16 @@ func (inv *Inventory) ChartOf(file string) string { return inv.charts[file] }
 // Inventory returns the record of the whole input from which the object was read.
 func (o *Object) Inventory() *Inventory { return o.inventory }
 
+// ServiceAccounts returns the ServiceAccounts of that name, anywhere in the input, that may be in the namespace.
+func (inv *Inventory) ServiceAccounts(namespace, name string) (found []*Object) {
+	for _, o := range inv.objects {
+		if o.Kind == "ServiceAccount" && o.Name == name && o.MayBeIn(namespace) {
+			found = append(found, o)
+		}
+	}
+	return found
+}
+
 // A group identifies objects that are deployed together.
 type group struct{ path, chart string }
 
