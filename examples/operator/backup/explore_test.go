@@ -1,7 +1,8 @@
 package backup
 
 import (
-	"strings"
+	"context"
+	"errors"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -19,8 +20,10 @@ import (
 )
 
 // docs/operators.md shows this test.
-func TestEveryFailure(t *testing.T) {
-	simenv.Explore(t, simenv.Scenario{
+func TestEveryFailure(t *testing.T) { simenv.Explore(t, scenario(t)) }
+
+func scenario(t *testing.T) simenv.Scenario {
+	return simenv.Scenario{
 		Env:    &envtest.Environment{CRDDirectoryPaths: []string{"testdata"}, Scheme: newScheme(t)},
 		Config: sim.Config{Workload: workload.MustParseRun("succeed after 10m")},
 		Operator: func(t testing.TB, c *simenv.Case) {
@@ -34,12 +37,15 @@ func TestEveryFailure(t *testing.T) {
 		Create: func(t testing.TB, c *simenv.Case) {
 			require.NoError(t, c.Client.Create(t.Context(), nightly()))
 		},
-		Check: func(t testing.TB, c *simenv.Case) {
+		Result: func(ctx context.Context, c client.Client) (done bool, err error) {
 			b := nightly()
-			require.NoError(t, c.Client.Get(t.Context(), client.ObjectKeyFromObject(b), b))
-			if !strings.Contains(b.Status.Message, "(exit code 1)") { // an error in the dump container is expected to fail the Backup
-				assert.Equal(t, Done, b.Status.Phase, b.Status.Message)
+			if err := c.Get(ctx, client.ObjectKeyFromObject(b), b); err != nil {
+				return false, err
 			}
+			if b.Status.Phase == Failed {
+				return true, errors.New(b.Status.Message)
+			}
+			return b.Status.Phase == Done, nil
 		},
-	})
+	}
 }

@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/kubernetes"
 	typed "k8s.io/client-go/kubernetes/typed/batch/v1"
 
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube/simenv"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -81,7 +82,11 @@ var twins = map[string]struct {
 					return err
 				}
 				for event := range w.ResultChan() {
-					if done, err := outcome(event.Object.(*batchv1.Job)); done && event.Type != apiwatch.Added {
+					j, isJob := event.Object.(*batchv1.Job)
+					if !isJob {
+						break
+					}
+					if done, err := outcome(j); done && event.Type != apiwatch.Added {
 						w.Stop()
 						return err
 					}
@@ -97,6 +102,9 @@ func pollWith(judge func(*batchv1.Job, error) (done bool, err error)) waiter {
 	return func(ctx context.Context, jobs typed.JobInterface, name string) error {
 		for {
 			time.Sleep(5 * time.Second)
+			if err := ctx.Err(); err != nil {
+				return err
+			}
 			if done, err := judge(jobs.Get(ctx, name, metav1.GetOptions{})); done || err != nil {
 				return err
 			}
@@ -133,8 +141,27 @@ func TestBrokenTwinsFail(t *testing.T) {
 	}
 }
 
+func TestATimeoutHidesNoBug(t *testing.T) {
+	slow.Test(t)
+	for name, twin := range twins {
+		t.Run(name, func(t *testing.T) {
+			output, err := report(t, withTimeout(twin.await))
+			assert.Error(t, err)
+			assert.Regexp(t, "false success|false failure|misses the end", output)
+		})
+	}
+}
+
+func withTimeout(await waiter) waiter {
+	return func(ctx context.Context, jobs typed.JobInterface, name string) error {
+		ctx, cancel := context.WithTimeout(ctx, 30*time.Minute)
+		defer cancel()
+		return await(ctx, jobs, name)
+	}
+}
+
 func TestCorrectFunctionsGetNoWarning(t *testing.T) {
-	for name, await := range map[string]waiter{"poll": poll, "watch": watch} {
+	for name, await := range map[string]waiter{"poll": poll, "watch": withTimeout(watch)} {
 		t.Run(name, func(t *testing.T) {
 			output, err := report(t, await)
 			require.NoError(t, err, output)

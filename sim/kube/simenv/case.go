@@ -36,14 +36,14 @@ type Case struct {
 	// waiting for a stuck Job, Err says so.
 	Err error
 
-	ending *ending // set together with Err
+	ending *ending // set for Check
 }
 
-// Jobs returns the outcome of each Job that [Scenario.Run] has created, in the order of creation. Call it in
-// [Scenario.Check]; elsewhere it returns nil.
+// Jobs returns the outcome of each Job in the order of creation. Call it in the [Scenario.Check] of a scenario
+// that has Run or Result; elsewhere it returns nil. With Run, it covers only the Jobs that Run has created.
 //
-// A result describes its Job when Run returned, or when the Job was deleted if that came first. Its Status is
-// job.Complete or job.Failed as soon as that outcome is certain, as with SuccessCriteriaMet or FailureTarget.
+// A result describes its Job when Run returned or the case ended, or when the Job was deleted if that came first.
+// Its Status is job.Complete or job.Failed as soon as that outcome is certain, as with SuccessCriteriaMet or FailureTarget.
 func (c *Case) Jobs() []sim.Result {
 	if c.ending == nil {
 		return nil
@@ -153,16 +153,31 @@ func (x *exploration) handleError(ctx context.Context, err error, message string
 // until the run ends, and checks the end state.
 func (x *exploration) play(t testing.TB, m *monitor, check func(testing.TB, *Case)) {
 	k := x.newCluster(t, m)
+	if x.Result != nil {
+		m.trackJobs(t, k)
+	}
 	operatorConfig := m.monitoredConfig(k)
 	c := x.newCase(t, k, operatorConfig, k.RESTConfig())
+	if x.Result != nil {
+		m.result = x.newResultReader(t, m.tracker, c)
+	}
 	x.start(t, m, c)
-	x.runToEnd(t, m, k)
+	var reports []*ending
+	if x.Result != nil {
+		reports, c.ending = x.awaitResult(t, m)
+	} else {
+		x.runToEnd(t, m, k)
+	}
 	m.journal.close() // stops recording the operator's writes
 	if m.hasFailed() {
 		return
 	}
 
+	if x.Result != nil {
+		x.judgeOperator(m, reports, c.ending)
+	}
 	must(t, k.Do(m.recordOutcomes)) // fails the case if a Job is left running
+	must(t, k.Do(m.checkOrphans))
 	reader := dynamic.NewForConfigOrDie(k.RESTConfig())
 	end, err := readEndState(reader, m.journal.objects, x.baseline.end)
 	must(t, err)
@@ -180,7 +195,7 @@ func (x *exploration) newCluster(t testing.TB, m *monitor) *kube.Cluster {
 	cfg.RecordRuns = true           // Trial.Outcomes requires it
 	cfg.DetectEndlessRetries = true // lets Trial.Outcomes recognize a Job that never ends
 	if x.Run != nil {
-		cfg.CountPodsDown = newestPodSortsFirst(m.trial.Case())
+		cfg.CountPodsDown = m.spec.newestPodSortsFirst()
 		cfg.Latency = cmp.Or(cfg.Latency, podStartLatency)
 	}
 	k, err := Attach(new(envtest.Environment), cfg) // only the cluster is needed, not the environment
@@ -239,7 +254,6 @@ func (s *Scenario) callOperatorAndCreate(t testing.TB, m *monitor, c *Case) {
 func (s *Scenario) runToEnd(t testing.TB, m *monitor, k *kube.Cluster) {
 	must(t, k.RunFor(s.For))
 	if s.For == 0 {
-		const checkInterval = quietPeriod / 3 // 10 minutes
 		for !m.caseIsOver && t.Context().Err() == nil {
 			must(t, k.RunFor(checkInterval))
 			must(t, k.Do(m.updateCaseIsOver)) // updates m.caseIsOver

@@ -1,6 +1,7 @@
 package simenv
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -10,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/wait"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/jobsim/jobsim/internal/casetest"
@@ -46,7 +49,8 @@ type Scenario struct {
 	// make progress and no Job or pod has changed for 30 minutes, which must happen within a day.
 	// In either case the operator gets at least a minute to recover from a failed write or a crash.
 	//
-	// With Run, a case ends when Run returns, and For only replaces the limit of a day.
+	// With Run, a case ends when Run returns, and For only replaces the limit of a day. With Result,
+	// a case goes on after For until the operator has reported a result, or is overdue.
 	For time.Duration
 	// Search selects the cases. Its Run and Workers are ignored. Here [explore.Named] accepts
 	// more names:
@@ -55,49 +59,72 @@ type Scenario struct {
 	//	write-fails    a write of the operator is not applied, and gets the status 500
 	//	write-timeout  a write is applied, but gets the status 504
 	//	crash          a write is applied, and the operator crashes before it gets the answer
+	//	stale-cache    watches report a write, and later changes of the same resource, 2 seconds after the write
 	//	read-fails     a get, a list or the start of a watch gets the status 500
 	//	watch-ends     the API server ends all open watches
+	//	watch-expires  a watch of Jobs or pods ends, and gets the status 410 if it is resumed
 	//	late-watch     a watch of Jobs or pods starts only after the Job has finished
 	//	retries-fail   a container always fails, also in the next 10 Jobs with the same pod spec
+	//	jobs-fail      a container always fails in each of the first 11 Jobs; needs Run or Result
 	//
 	// The default disruptions are the [explore.Transient] ones and ttl. A scenario with Operator also
-	// gets write-fails, write-timeout and crash. A scenario with Run gets fail-always and all of the
-	// above except crash. Only a scenario with Operator can select crash.
+	// gets write-fails, write-timeout and crash. Result adds fail-always, jobs-fail, bad-image and stale-cache.
+	// A scenario with Run gets fail-always and all of the above except crash and stale-cache. Only a scenario
+	// with Operator can select crash.
 	Search explore.Search
 
 	// Run calls a function that creates a Job with c.Config and waits for it, and returns the function's
 	// error. It replaces Operator. It is called once in each case, and never restarted.
 	//
-	// Undisturbed, Run must create a Job. A case fails if Run has not returned two hours after its Jobs
-	// have ended or are gone. Unless Run creates several Jobs even if undisturbed, or the case has Jobs
-	// with different pod specs, a case also fails in these situations, which concern Run's last Job:
+	// Undisturbed, Run must create a Job. Its error is judged like a report that Result reads, with these
+	// differences:
 	//
-	//   - Run returns nil, although the Job has failed or is unfinished.
-	//   - Run returns an error, although the Job has not failed. The error is accepted if a request was made
-	//     to fail, if the cluster has removed the Job or a pod whose log Run needs, or if the error wraps
-	//     [context.DeadlineExceeded].
+	//   - If Run retries a single Job with the same pod spec, only the last Job counts.
+	//   - If Run returns nil after only a Job with other images has succeeded, the case gets a warning.
+	//   - An error is also excused if a request was made to fail, if the cluster has removed a pod whose log
+	//     Run needs, or if the error wraps [context.DeadlineExceeded].
+	//   - A timeout or an accepted error fails the case if the last Job ended over ten minutes earlier, unless
+	//     Run was pausing before a retry.
+	//   - DeadlineExceeded fails the undisturbed case if the Job has succeeded, or if neither Check nor
+	//     AcceptError is set.
 	//
-	// A case gets a warning if Run gives up after one failed read, leaves a Job running after a create
-	// that only seemed to fail, or keeps waiting for a Job that is stuck.
+	// A case gets a warning if Run gives up after one failed read or an expired watch, leaves a Job running
+	// after a create that only seemed to fail, or leaves the pods of a deleted Job behind.
 	//
 	// A pod takes 3 seconds to start, unless Config sets a latency. The newest pod sorts first by name in
 	// some cases, and last in the others. A watch without a timeout ends after 31 minutes.
 	Run func(t testing.TB, c *Case) error
-	// AcceptError, if not nil, reports whether Run returns the error on purpose although its Job has not
-	// failed, for example because an image cannot be pulled.
+	// AcceptError, if not nil, reports whether Run or the operator reports the error on purpose although no
+	// Job has failed, for example because a Job is too slow.
 	AcceptError func(error) bool
+
+	// Result, if not nil, reads what the operator reports, such as the status of its custom resource. If done
+	// is true, err is the reported failure, or nil for success. Otherwise err is nil or the error of a failed
+	// read. Result is called after each of the operator's writes, and at the end. A case then also fails in
+	// these situations:
+	//
+	//   - Success is reported before a Job has succeeded that has the images of a Job of the undisturbed run.
+	//   - A failure is reported that AcceptError does not accept, although no Job has failed, is stuck or was
+	//     removed by the cluster.
+	//   - Nothing is reported two hours after the last Job has ended or gone. If a Job is stuck instead, the
+	//     case ends with a warning.
+	//   - A Job is created beside an equal, unfinished Job, unless that also happens in the undisturbed run.
+	//   - A Job is deleted without a propagation policy, and its pods remain.
+	Result func(context.Context, client.Client) (done bool, err error)
 }
 
 // Explore runs an operator undisturbed, and then with each disruption at each moment of each Job that
 // it creates, and at each of its distinct writes. A write is distinct if no earlier one had the same
 // verb, object and content, apart from times and messages. The writes of events and leases never fail.
 //
+// Set [Scenario.Result] to have Explore compare what the operator reports with the outcomes of its Jobs.
+//
 // Explore tests a function in the same way. [Scenario.Run] lists the verdicts on a function, which replace
 // the checks on Jobs and the warnings below.
 //
 // The cases run one at a time, each with a new cluster in a testing/synctest bubble of its own. Up to
 // two more undisturbed runs, without Check, show which names and values vary. Do not call Explore
-// inside a bubble or in a parallel test.
+// inside a bubble or in a parallel test. Until it returns, [wait.NeverStop] is nil.
 //
 // If the search includes failed writes or crashes, the operator's caches take in each write before the
 // writer continues, so that the cases repeat. For this, Explore sets GOMAXPROCS to 1 until it returns.
@@ -112,6 +139,7 @@ type Scenario struct {
 // A case gets a warning, which does not fail the test, in these situations:
 //
 //   - The objects that the operator has written end differently than in the undisturbed run.
+//   - A Job is deleted without a propagation policy, and its pods remain.
 //   - The API server has refused the last attempt of a write.
 //   - The operator has passed an error to apimachinery's HandleError.
 //
@@ -154,10 +182,8 @@ type exploration struct {
 	casesLackingJob []string
 	// startErr is the first failure in starting the operator, which would otherwise count as the failure of one case.
 	startErr error
-	// createsSeveralJobs is set if Scenario.Run creates more than one Job in an undisturbed run.
-	createsSeveralJobs bool
-	// caseWithDifferentJobs names the first case that was not judged because its Jobs have different pod specs.
-	caseWithDifferentJobs string
+	// undisturbedJobs holds the Jobs of the latest undisturbed run, if the scenario has Run or Result.
+	undisturbedJobs []*jobRecord
 }
 
 // client returns the noun for the code under test.
@@ -182,6 +208,10 @@ func (s *Scenario) explore(t *testing.T) (text string, failed bool, err error) {
 	defer restoreHandlers()
 	restoreTracebacks := showLabelsInTracebacks()
 	defer restoreTracebacks()
+	// A channel from outside the bubble would stop virtual time. A nil channel also blocks forever, but does not.
+	neverStop := wait.NeverStop
+	wait.NeverStop = nil
+	defer func() { wait.NeverStop = neverStop }()
 	if x.injectsWriteFaults() {
 		// yieldToInformers makes the operator's writes repeat from run to run, but it needs a single processor.
 		previous := runtime.GOMAXPROCS(1)
@@ -230,7 +260,7 @@ func (x *exploration) diagnose(report *explore.Report, err error) error {
 	switch {
 	case err != nil && slices.ContainsFunc(x.Search.Disruptions, isNameOnly):
 		// A disruption has an unknown name, and err lists the built-in names. Add the names of this package.
-		return fmt.Errorf("%w; for operators, also ttl, write-fails, write-timeout and crash; for reads, read-fails, watch-ends and late-watch; for retries with a new Job, retries-fail", err)
+		return fmt.Errorf("%w; for operators, also ttl, write-fails, write-timeout, crash and stale-cache; for reads, read-fails, watch-ends, watch-expires and late-watch; for several Jobs, retries-fail and jobs-fail", err)
 	case x.startErr != nil:
 		return x.startErr
 	case disruptedNothing && !x.disruptsJobs(): // only write faults are selected, and no write was seen
@@ -273,6 +303,8 @@ func flakyFailureError(report *explore.Report) error {
 // validate returns an error if s lacks a function, or has fields that contradict each other or are out of range.
 func (s *Scenario) validate() error {
 	selectsCrash := slices.ContainsFunc(s.Search.Disruptions, func(d explore.Disruption) bool { return faultNamedBy(d) == crash })
+	selectsJobsFail := slices.ContainsFunc(s.Search.Disruptions, func(d explore.Disruption) bool { return d.Name == jobsFail && isNameOnly(d) })
+	isJudged := s.Run != nil || s.Result != nil
 	hasOperatorOrCreate := s.Operator != nil || s.Create != nil
 	switch {
 	case s.Start == nil && s.Operator == nil && s.Run == nil:
@@ -281,8 +313,12 @@ func (s *Scenario) validate() error {
 		return errors.New("the Scenario must not have Run together with Operator or Start")
 	case s.Run != nil && selectsCrash:
 		return errors.New("the failure crash restarts an operator, but Run is never restarted: leave crash out, or use Operator")
-	case s.Run == nil && s.AcceptError != nil:
-		return errors.New("Scenario.AcceptError applies only to the error of Run")
+	case s.Run != nil && s.Result != nil:
+		return errors.New("the Scenario must not have Run together with Result: the result of a function is the error that Run returns")
+	case !isJudged && selectsJobsFail:
+		return errors.New("the failure jobs-fail tests what is reported, so the Scenario must have Result or Run")
+	case !isJudged && s.AcceptError != nil:
+		return errors.New("Scenario.AcceptError applies only to the error of Run or Result")
 	case s.Start != nil && hasOperatorOrCreate:
 		return errors.New("the Scenario must not have Start together with Operator or Create: start the operator in Operator, and create its resources in Create")
 	case s.Start != nil && selectsCrash:
@@ -345,7 +381,7 @@ func readCRDs(env *envtest.Environment) ([]*apiserver.SharedCRD, error) {
 
 // disruptions returns the disruptions that the scenario selects, or the default ones if it selects none.
 //
-// [explore.Named] does not know this package's disruptions (ttl, watch-ends, retries-fail and the faults), and
+// [explore.Named] does not know this package's disruptions (ttl, watch-ends, retries-fail, jobs-fail and the faults), and
 // returns placeholders that have only a name. disruptions replaces these placeholders with the real disruptions.
 func (x *exploration) disruptions() []explore.Disruption {
 	list := slices.Clone(x.Search.Disruptions)
@@ -355,7 +391,10 @@ func (x *exploration) disruptions() []explore.Disruption {
 			list = append(list, explore.Named(writeFails.name, writeTimeout.name, crash.name)...)
 		}
 		if x.Run != nil {
-			list = append(list, explore.Named("fail-always", retriesFail, writeFails.name, writeTimeout.name, readFails.name, watchEnds, lateWatch.name)...)
+			list = append(list, explore.Named("fail-always", retriesFail, writeFails.name, writeTimeout.name, readFails.name, watchEnds, lateWatch.name, watchExpires.name, jobsFail)...)
+		}
+		if x.Result != nil {
+			list = append(list, explore.Named("fail-always", jobsFail, "bad-image", staleCache.name)...)
 		}
 	}
 	for i, d := range list {
@@ -367,6 +406,8 @@ func (x *exploration) disruptions() []explore.Disruption {
 			list[i] = x.watchEndsDisruption()
 		} else if d.Name == retriesFail && isNameOnly(d) {
 			list[i] = retriesFailDisruption()
+		} else if d.Name == jobsFail && isNameOnly(d) {
+			list[i] = x.jobsFailDisruption()
 		}
 	}
 	return list
@@ -377,7 +418,7 @@ func (x *exploration) disruptions() []explore.Disruption {
 func (x *exploration) disruptionFor(f *fault) explore.Disruption {
 	inject := func(*sim.Cluster, explore.Target) error {
 		m := x.currentMonitor.Load()
-		if f == lateWatch && m.stage() != duringJobs {
+		if f == lateWatch && m.stage() != duringJobs || f == watchExpires && m.stage() == afterJobs {
 			return errNothingToDisrupt
 		}
 		m.pendingFault = f // read by monitor.faultAt
@@ -465,8 +506,6 @@ func (x *exploration) setStartErr(err error) {
 	x.startErr = fmt.Errorf("%s, which is called once for each case, failed:\n%w", function, err)
 }
 
-const undisturbedCase = "none"
-
 // baselineRuns is the number of undisturbed runs that it takes to see which names and values vary.
 const baselineRuns = 2
 
@@ -489,6 +528,7 @@ func (x *exploration) completeBaseline() {
 // virtual time stands still.
 func (x *exploration) runWithWatchdog(trial *explore.Trial, check func(testing.TB, *Case)) *monitor {
 	m := newMonitor(trial)
+	m.spec = parseCase(trial.Case())
 	m.yieldAfterWrites = x.injectsWriteFaults()
 	m.isFunction = x.Run != nil
 	if m.isFunction || slices.ContainsFunc(x.Search.Disruptions, func(d explore.Disruption) bool { return isReadDisruption(d.Name) }) {

@@ -396,15 +396,15 @@ func TestMistakesWithOperator(t *testing.T) {
 		return errors.Join(ensure(ctx, c, configMap("a", "")), ensure(ctx, c, namedJob("Invalid")))
 	}
 	for want, s := range map[string]*Scenario{
-		"must not have Start together":         {Start: idle, Operator: idle},
-		"start the operator in Operator":       {Start: idle, Create: idle},
-		"or an Operator function":              {Create: idle},
-		"crash restarts the operator":          scenario(ignore, "crash"),
-		"write-fails, write-timeout and crash": retrying(correct, "write-fail"),
-		"must write through the Config":        retrying(func(context.Context, client.Client) error { return nil }, "crash"),
-		"create jobs/Invalid: 422":             retrying(noJob, "oom", "write-fails"),
-		"for each case, failed:\nno manager":   {Operator: func(t testing.TB, _ *Case) { t.Fatal("no manager") }},
-		"for each case, failed:\nno resource":  {Operator: idle, Create: func(t testing.TB, _ *Case) { t.Fatal("no resource") }},
+		"must not have Start together":                      {Start: idle, Operator: idle},
+		"start the operator in Operator":                    {Start: idle, Create: idle},
+		"or an Operator function":                           {Create: idle},
+		"crash restarts the operator":                       scenario(ignore, "crash"),
+		"write-fails, write-timeout, crash and stale-cache": retrying(correct, "write-fail"),
+		"must write through the Config":                     retrying(func(context.Context, client.Client) error { return nil }, "crash"),
+		"create jobs/Invalid: 422":                          retrying(noJob, "oom", "write-fails"),
+		"for each case, failed:\nno manager":                {Operator: func(t testing.TB, _ *Case) { t.Fatal("no manager") }},
+		"for each case, failed:\nno resource":               {Operator: idle, Create: func(t testing.TB, _ *Case) { t.Fatal("no resource") }},
 	} {
 		_, _, err := s.explore(t)
 		assert.ErrorContains(t, err, want)

@@ -11,12 +11,15 @@ import (
 	"github.com/stretchr/testify/require"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/kubernetes"
 	typedbatch "k8s.io/client-go/kubernetes/typed/batch/v1"
 	typedcore "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/tools/cache"
+	watchtools "k8s.io/client-go/tools/watch"
 
 	"github.com/jobsim/jobsim/internal/dev/cputime"
 	"github.com/jobsim/jobsim/job"
@@ -207,6 +210,27 @@ func restartsWatches(r runner) error {
 	}
 }
 
+// resumesWatches returns a function that resumes each watch that ends. After an error, it lists again or gives up.
+func resumesWatches(listsAgain bool) func(runner) error {
+	return func(r runner) error {
+		require.NoError(r, r.create("pay", 2))
+		for {
+			list, err := r.jobs.List(r.Context(), metav1.ListOptions{})
+			require.NoError(r, err)
+			watcher := &cache.ListWatch{WatchFuncWithContext: r.jobs.Watch}
+			_, err = watchtools.Until(r.Context(), list.ResourceVersion, watcher, func(e watch.Event) (bool, error) {
+				if e.Type == watch.Error {
+					return true, apierrors.FromObject(e.Object)
+				}
+				return finished(e.Object.(*batchv1.Job))
+			})
+			if !listsAgain || !apierrors.IsResourceExpired(err) {
+				return err
+			}
+		}
+	}
+}
+
 // needsSucceededPod waits for a Job, and then looks for the pod whose log holds the result.
 func needsSucceededPod(r runner) error {
 	return r.poll("pay", 2, func(j *batchv1.Job) (bool, error) {
@@ -229,11 +253,7 @@ func TestVerdictsOnFunctions(t *testing.T) {
 	)
 	accepting := function(minute, returnsEarly(errBroken), "pull")
 	accepting.AcceptError = func(err error) bool { return errors.Is(err, errBroken) }
-	for name, test := range map[string]struct {
-		scenario *Scenario
-		fails    bool
-		want     string // a pattern; if it is empty, the report must have no warning
-	}{
+	for name, test := range map[string]verdictTest{
 		"a correct poll": {function(minute, polls, "fail", "ttl", "fail-always", "write-fails"), passes, ""},
 		"success during the back-off": {function(minute, func(r runner) error {
 			return r.poll("pay", 2, func(j *batchv1.Job) (bool, error) { return j.Status.Active == 0, nil })
@@ -271,7 +291,7 @@ func TestVerdictsOnFunctions(t *testing.T) {
 		"one failed read":           {function(minute, polls, "read-fails"), passes, `read-fails +\d +passes with a warning(?s:.*)one failed read, when Job pay was still running.\nRun deleted the unfinished Job`},
 		"an abandoned Job":          {function(minute, polls, "write-timeout"), passes, "Run left Job pay running"},
 		"a deleted leftover":        {function(minute, func(r runner) error { defer r.remove("pay"); return polls(r) }, "write-timeout"), passes, ""},
-		"a timeout":                 {function(minute, returnsEarly(fmt.Errorf("waiting: %w", context.DeadlineExceeded)), "pull"), passes, ""},
+		"a timeout":                 {function(minute, returnsEarly(fmt.Errorf("waiting: %w", context.DeadlineExceeded)), "pull"), fails, "always times out"},
 		"a timeout of package wait": {function(minute, returnsEarly(wait.ErrorInterrupted(nil)), "pull"), fails, "AcceptError: wait.Interrupted,"},
 		"an accepted error":         {accepting, passes, ""},
 		"another error":             {function(minute, returnsEarly(errBroken), "pull"), fails, "false failure"},
@@ -294,8 +314,36 @@ func TestVerdictsOnFunctions(t *testing.T) {
 		"retries that all fail":            {function(minute, retries(3, errJobFailed), "retries-fail"), passes, ""},
 		"retries whose last error is lost": {function(minute, retries(3, nil), "retries-fail"), fails, "Run returned nil .*but Job try-2 had failed"},
 		"retries without a limit":          {function(minute, retries(1000, nil), "retries-fail"), passes, ""},
-		"a rollback":                       {function(minute, rollsBack, "fail-always"), passes, `Jobs with different pod specs, as in fail-always@0s`},
-		"several Jobs":                     {function(minute, func(r runner) error { return errors.Join(r.create("a", 0), r.create("b", 0)) }, "pull"), passes, "its result was not judged"},
+		"a rollback":                       {function(minute, rollsBack, "fail-always", "jobs-fail"), passes, ""},
+		"several Jobs":                     {function(minute, func(r runner) error { return errors.Join(r.create("a", 0), r.create("b", 0)) }, "pull"), fails, "false success"},
+		"a fallback with another image": {function(minute, func(r runner) error {
+			if polls(r) != nil {
+				_, _ = r.jobs.Create(r.Context(), taskJob("undo"), metav1.CreateOptions{})
+				time.Sleep(2 * time.Minute)
+			}
+			return nil
+		}, "fail-always"), passes, "The success of Job undo does not count"},
+
+		"a resumed watch":               {function(minute, resumesWatches(false), "watch-ends"), passes, ""},
+		"an expired watch":              {function(minute, resumesWatches(false), "watch-expires"), passes, `watch-expires +1 +passes with a warning(?s:.*)with 410`},
+		"a list after an expired watch": {function(minute, resumesWatches(true), "watch-expires"), passes, ""},
+		"wait.NeverStop": {function(minute, func(r runner) error {
+			go func() { <-wait.NeverStop }()
+			return polls(r)
+		}, "pull"), passes, ""},
+		"orphans": {function(minute, func(r runner) error {
+			return errors.Join(watchesOnce(r), r.jobs.Delete(r.Context(), "pay", metav1.DeleteOptions{}))
+		}, "pull"), passes, "its pods remain"},
+		"the deletion of a pod": {function(minute, func(r runner) error {
+			return r.poll("pay", 0, func(j *batchv1.Job) (bool, error) {
+				done, err := finished(j)
+				if done {
+					list, _ := r.pods.List(r.Context(), metav1.ListOptions{})
+					_ = r.pods.Delete(r.Context(), list.Items[0].Name, metav1.DeleteOptions{})
+				}
+				return done, err
+			})
+		}, "write-fails"), passes, `write-fails +3 +passes`},
 
 		"the last pod is the newest":  {function(minute, expectsLogIn(lastPod), "fail"), fails, `fail +\d +passes`},
 		"the first pod is the newest": {function(minute, expectsLogIn(firstPod), "fail"), fails, `fail +\d +passes`},
@@ -318,16 +366,7 @@ func TestVerdictsOnFunctions(t *testing.T) {
 		}, "pull"), passes, ""},
 		"an assertion": {function(minute, func(r runner) error { r.Fatal("oops"); return nil }), fails, "oops"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			report, failed, err := test.scenario.explore(t)
-			require.NoError(t, err)
-			assert.Equal(t, test.fails, failed, report)
-			if test.want == "" {
-				assert.NotContains(t, report, "warning")
-			} else {
-				assert.Regexp(t, test.want, report)
-			}
-		})
+		t.Run(name, test.run)
 	}
 }
 

@@ -5,46 +5,83 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 )
 
-// A jobRecord follows one Job that Scenario.Run has created. Use it only while the cluster is locked.
+// A jobRecord follows one Job of the client, which is a function or an operator. Use it only while the cluster is locked.
 type jobRecord struct {
 	*job.Job            // the latest version before its deletion
 	pods     []*pod.Pod // the pods that exist, until the Job's deletion
 
+	work       string        // the same for Jobs that were equal when they were created, apart from their names
+	duplicates []string      // the names of the equal Jobs that were unfinished when this Job was created
+	changedAt  time.Duration // when the Job last changed, up to its end
+	isStuck    bool          // whether only a deadline can end the Job, or could before its deletion
+
 	// isDeleted is set once the deletion has begun, and isGone once it is complete.
 	isDeleted, isGone bool
-	deletedByRun      bool
-	removedPods       []*pod.Pod // the latest versions of the pods that were deleted, but not by Run
+	deletedByClient   bool
+	deletedAt         time.Duration
+	removedPods       []*pod.Pod // the latest versions of the pods that were deleted, but not by the client
 
-	// These fields are set when the Job is deleted or when Run returns, whichever comes first.
+	// These fields are set when the Job is deleted or when the client reports, whichever comes first.
 	outcome  job.ConditionType // job.Complete, job.Failed, or empty if the Job has no outcome
 	progress string            // what a Job without an outcome was doing, such as "was suspended"
 	result   sim.Result
 }
 
+// newJobRecord returns the record of the Job j, which is created now, after the earlier Jobs.
+func newJobRecord(j *job.Job, earlier []*jobRecord, now time.Time) *jobRecord {
+	unnamed := *j
+	unnamed.GenerateName += "*" // makes fingerprint ignore the name
+	r := &jobRecord{Job: j, work: fingerprint(&unnamed)}
+	for _, owner := range j.OwnerReferences {
+		r.work += string(owner.UID)
+	}
+	for _, other := range earlier {
+		if other.work == r.work && !isScheduled(j) && !other.isDeleted && other.certainOutcome(now) == "" {
+			r.duplicates = append(r.duplicates, other.Name)
+		}
+	}
+	return r
+}
+
+// isScheduled reports whether a CronJob has created j.
+func isScheduled(j *job.Job) bool { return j.Annotations[cronjob.ScheduledTimestampAnnotation] != "" }
+
+func (r *jobRecord) hasSucceeded() bool       { return r.outcome == job.Complete }
+func (r *jobRecord) isSuspended() bool        { return r.Spec.Suspend != nil && *r.Spec.Suspend }
+func (r *jobRecord) isRemovedByCluster() bool { return r.isDeleted && !r.deletedByClient }
+
+// hasImagesOf reports whether the regular containers of both Jobs have the same images.
+func (r *jobRecord) hasImagesOf(other *jobRecord) bool {
+	sameImage := func(a, b pod.Container) bool { return a.Image == b.Image }
+	return slices.EqualFunc(r.Spec.Template.Spec.Containers, other.Spec.Template.Spec.Containers, sameImage)
+}
+
 // hasEnded reports whether the Job has finished or is gone.
 func (r *jobRecord) hasEnded() bool { return r.isGone || r.Status.Finished() }
 
-// observeJob records the watch event e, which shows the Job as j. byRun says whether Run is deleting something.
-func (r *jobRecord) observeJob(c *sim.Cluster, e sim.WatchEvent, j *job.Job, byRun bool) {
+// observeJob records the watch event e, which shows the Job as j. byClient says whether the client is deleting something.
+func (r *jobRecord) observeJob(c *sim.Cluster, e sim.WatchEvent, j *job.Job, byClient bool) {
 	r.isGone = e.Type == sim.Deleted
 	switch {
 	case r.isDeleted:
 	case r.isGone || j.DeletionTimestamp != nil:
 		r.isDeleted = true
-		r.deletedByRun = byRun
+		r.deletedByClient = byClient
+		r.deletedAt = e.At
 		r.conclude(c)
 	default:
 		r.Job = j
 	}
 }
 
-// observePod records the watch event e, which shows a pod of the Job as p. byRun says whether Run is deleting something.
-func (r *jobRecord) observePod(e sim.WatchEvent, p *pod.Pod, byRun bool) {
+// observePod records the watch event e, which shows a pod of the Job as p. byClient says whether the client is deleting something.
+func (r *jobRecord) observePod(e sim.WatchEvent, p *pod.Pod, byClient bool) {
 	if r.isDeleted {
 		return
 	}
@@ -57,7 +94,7 @@ func (r *jobRecord) observePod(e sim.WatchEvent, p *pod.Pod, byRun bool) {
 	isDeleted := e.Type == sim.Deleted || p.DeletionTimestamp != nil
 	if removed := slices.IndexFunc(r.removedPods, isSamePod); removed >= 0 {
 		r.removedPods[removed] = p // a pod can still succeed while it is being deleted
-	} else if isDeleted && r.pods[i].DeletionTimestamp == nil && !byRun {
+	} else if isDeleted && r.pods[i].DeletionTimestamp == nil && !byClient {
 		r.removedPods = append(r.removedPods, p)
 	}
 	r.pods[i] = p
@@ -68,7 +105,7 @@ func (r *jobRecord) observePod(e sim.WatchEvent, p *pod.Pod, byRun bool) {
 
 // conclude records the outcome that the Job has now.
 func (r *jobRecord) conclude(c *sim.Cluster) {
-	r.outcome = cmp.Or(outcomeIn(&r.Status), r.outcomeOfNextSync(c.Now()))
+	r.outcome = r.certainOutcome(c.Now())
 	r.progress = r.describeProgress()
 	r.result = c.Result(r.Namespace, r.Name)
 	if r.outcome != "" && !r.Status.Finished() {
@@ -77,6 +114,11 @@ func (r *jobRecord) conclude(c *sim.Cluster) {
 	} else if r.outcome == "" && r.isDeleted {
 		r.result.Status = sim.JobDeleted
 	}
+}
+
+// certainOutcome returns job.Complete or job.Failed if the Job can only end that way, and otherwise "".
+func (r *jobRecord) certainOutcome(now time.Time) job.ConditionType {
+	return cmp.Or(outcomeIn(&r.Status), r.outcomeOfNextSync(now))
 }
 
 // outcomeIn returns job.Complete or job.Failed if a Job with that status can only end that way, and otherwise "".
@@ -126,13 +168,39 @@ func decidedPhase(p *pod.Pod) pod.Phase {
 	return phase
 }
 
+// describe returns a clause such as "Job pay had failed". r is nil if there is no Job.
+func (r *jobRecord) describe() string {
+	switch {
+	case r == nil:
+		return "it had not created a Job"
+	case r.hasSucceeded():
+		return "Job " + r.Name + " had succeeded"
+	case r.outcome == job.Failed:
+		return "Job " + r.Name + " had failed"
+	case r.isRemovedByCluster():
+		return "Job " + r.Name + " had been deleted before it finished"
+	}
+	return "Job " + r.Name + " " + r.progress
+}
+
+// describeEnd returns a clause that says how the Job has stopped making progress, such as "Job pay was deleted".
+func (r *jobRecord) describeEnd() string {
+	switch {
+	case r.isGone && !r.deletedByClient, r.isDeleted && !r.Status.Finished():
+		return "Job " + r.Name + " was deleted"
+	case r.Status.Finished():
+		return "Job " + r.Name + " finished"
+	}
+	return r.describe()
+}
+
 // describeProgress returns a phrase that says what the unfinished Job is doing.
 func (r *jobRecord) describeProgress() string {
 	hasPod := func(phase pod.Phase) bool {
 		return slices.ContainsFunc(r.pods, func(p *pod.Pod) bool { return p.Status.Phase == phase })
 	}
 	switch {
-	case r.Spec.Suspend != nil && *r.Spec.Suspend:
+	case r.isSuspended():
 		return "was suspended"
 	case hasPod(pod.Running):
 		return "was still running"

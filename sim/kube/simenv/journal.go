@@ -270,7 +270,7 @@ func (j *journal) refusals(undisturbed *journal) []*entry {
 		// Some operators create or delete an object in each sync, and ignore AlreadyExists or NotFound.
 		// The undisturbed run then has such a refusal too.
 		isRoutine := e.isAlreadyDone() && undisturbed.hasSimilarEntry(e)
-		if !isRoutine && !e.mayComeFromStaleCache() {
+		if !isRoutine && !j.mayComeFromStaleCache(e) {
 			list = append(list, e)
 		}
 	}
@@ -300,9 +300,9 @@ func (e *entry) isAlreadyDone() bool {
 
 // mayComeFromStaleCache reports whether e may have been refused only because the operator's cache lagged
 // behind the server. A cache catches up, so it does not explain a refusal that keeps repeating.
-func (e *entry) mayComeFromStaleCache() bool {
+func (j *journal) mayComeFromStaleCache(e *entry) bool {
 	isOutOfDate := e.code == http.StatusNotFound || e.code == http.StatusConflict
-	return isOutOfDate && e.times < persistentAttempts
+	return isOutOfDate && (e.times < persistentAttempts || j.endsDuringLag(e))
 }
 
 // shownWrites is how many of the last writes a report shows for a case.

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"testing"
 	"time"
 
 	"k8s.io/client-go/rest"
@@ -43,6 +44,8 @@ const (
 	writeDelay      = 50 * time.Millisecond
 	// shownOutcomes is the number of Jobs whose results the report of a failure shows.
 	shownOutcomes = 5
+	// checkInterval is the time between two checks of whether the case of an operator is over.
+	checkInterval = quietPeriod / 3
 )
 
 // noFault is the value of monitor.lastFaultAt until the first fault is injected.
@@ -52,6 +55,7 @@ const noFault time.Duration = -1
 // failures, such as write loops, so that the test needs no assertions for them.
 type monitor struct {
 	trial           *explore.Trial
+	spec            caseSpec
 	journal         *journal
 	stop            func() // stops the operator
 	firstFailure    atomic.Pointer[failure]
@@ -67,6 +71,10 @@ type monitor struct {
 	// isFunction is set if the scenario has Run. Its verdicts replace the checks on an operator's Jobs, and give warnings.
 	isFunction bool
 	warnings   []string
+	tracker    *jobTracker   // nil unless the scenario has Run or Result
+	result     *resultReader // nil unless the scenario has Result
+	// resultErr is the failure that the operator reports at the end, errNotReturned, or else nil.
+	resultErr error
 
 	// These fields are used only while the cluster is locked.
 	lastActivity   time.Duration           // when a Job or pod last changed, or a write failed
@@ -128,7 +136,7 @@ func (m *monitor) fail(verdict, format string, args ...any) {
 	}()
 }
 
-// warn records a warning about a function.
+// warn records a warning.
 func (m *monitor) warn(format string, args ...any) {
 	m.warnings = append(m.warnings, fmt.Sprintf(format, args...))
 }
@@ -156,8 +164,17 @@ func (m *monitor) faultAt(k *kube.Cluster, moment explore.Moment) (f *fault, err
 // loops.
 func (m *monitor) monitoredConfig(k *kube.Cluster) *rest.Config {
 	config := k.RESTConfig()
+	if m.tracker != nil {
+		config.Wrap(m.tracker.wrap)
+	}
 	config.Wrap(m.wrap)
 	return config
+}
+
+// trackJobs makes m follow the Jobs that are created in k from now on. Call it before monitoredConfig.
+func (m *monitor) trackJobs(t testing.TB, k *kube.Cluster) {
+	m.tracker = &jobTracker{monitor: m, cluster: k}
+	must(t, k.Do(m.tracker.watch))
 }
 
 // disruptReads makes the case's faults hit the reads of config, which connects to k, if the search has such faults.
@@ -334,7 +351,12 @@ func (m *monitor) recordOutcomes(c *sim.Cluster) error {
 		return err
 	}
 	for i, o := range outcomes {
-		if isLeftRunning(o) {
+		switch {
+		case !isLeftRunning(o), m.hasFailed():
+		case m.resultErr == errNotReturned: // the judge has warned of the stuck Job
+		case m.resultErr != nil, m.result != nil && m.spec.isLasting():
+			m.warn("The operator has reported its result, but leaves the stuck Job %s running.", o.Result.Name)
+		default:
 			m.fail("Job left running", "Job %s is left running at %s.", o.Result.Name, c.Elapsed())
 		}
 		if i < shownOutcomes {

@@ -46,8 +46,8 @@ var (
 		effect: "but the operator crashes before it gets the answer",
 	}
 
-	writeFaults = []*fault{writeFails, writeTimeout, crash}
-	faults      = []*fault{writeFails, writeTimeout, crash, readFails, lateWatch}
+	writeFaults = []*fault{writeFails, writeTimeout, crash, staleCache}
+	faults      = []*fault{writeFails, writeTimeout, crash, staleCache, readFails, lateWatch, watchExpires}
 )
 
 // naming returns a text of a fault with the noun client in place of {client}. If client is empty, it is "operator".
@@ -73,6 +73,8 @@ type operatorProcess struct {
 
 	crashed atomic.Bool
 	refused atomic.Int64 // the number of requests since the crash
+
+	staleUntil sync.Map // by resource, the time until which staleCache holds its watch events back
 }
 
 // startOperator calls Scenario.Operator in a new goroutine, and arranges to call it again after each
@@ -171,6 +173,9 @@ func (p *operatorProcess) wrap(server http.RoundTripper) http.RoundTripper {
 		if err != nil {
 			return response, err
 		}
+		if request, _ := parseRead(r); request.verb == "watch" {
+			response.Body = laggingWatch{ReadCloser: response.Body, process: p, resource: request.object.Resource}
+		}
 		canCrash := p.restart != nil
 		if canCrash && isWatch(r) {
 			// The watch must end with the process, even if the operator has given it another context.
@@ -214,6 +219,9 @@ func (p *operatorProcess) write(server http.RoundTripper, r *http.Request, targe
 			return nil, err
 		}
 	}
+	if f == staleCache {
+		p.staleUntil.Store(w.object.Resource, time.Now().Add(cacheLag))
+	}
 	if f == writeFails { // the request never reaches the server
 		p.monitor.journal.endWrite(w, answer{}, f)
 		return failedResponse(r, http.StatusInternalServerError, metav1.StatusReasonInternalError, "Internal error occurred"), nil
@@ -223,7 +231,7 @@ func (p *operatorProcess) write(server http.RoundTripper, r *http.Request, targe
 	if err != nil {
 		return nil, err
 	}
-	// With the other faults, the server has handled the write, but its response is lost.
+	// With these faults, the server has handled the write, but its response is lost.
 	switch f {
 	case writeTimeout:
 		response.Body.Close()
@@ -249,6 +257,11 @@ func (p *operatorProcess) send(server http.RoundTripper, r *http.Request, w writ
 		return nil, err
 	}
 	p.monitor.journal.endWrite(w, answer, f)
+	if result := p.monitor.result; result != nil {
+		if err := result.update(); err != nil {
+			return nil, err
+		}
+	}
 	if p.monitor.yieldAfterWrites {
 		yieldToInformers()
 	}

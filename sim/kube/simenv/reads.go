@@ -17,9 +17,13 @@ import (
 
 // These faults hit a read.
 var (
-	readFails = &fault{name: "read-fails", text: "the API server fails"}
-	lateWatch = &fault{name: "late-watch", text: "the Job finishes before the API server gets"}
+	readFails    = &fault{name: "read-fails", text: "the API server fails"}
+	lateWatch    = &fault{name: "late-watch", text: "the Job finishes before the API server gets"}
+	watchExpires = &fault{name: "watch-expires", text: "the API server restarts, and forgets old resource versions, 2s after"}
 )
+
+// expiryDelay is how long a watch lasts if watchExpires hits it.
+const expiryDelay = 2 * time.Second
 
 // watchEnds is the name of the disruption that ends all open watches.
 const watchEnds = "watch-ends"
@@ -29,17 +33,18 @@ var errNothingToDisrupt = &sim.APIError{Message: "there is nothing to disrupt"}
 
 // appliesAt reports whether f can hit the request of the named moment, such as "get/jobs/pay".
 func (f *fault) appliesAt(moment string) bool {
-	verb, target, _ := strings.Cut(moment, "/")
-	resource, _, _ := strings.Cut(target, "/")
-	isRead := verb == "get" || verb == "list" || verb == "watch"
+	r := parseMoment(moment)
+	isRead := r.verb == "get" || r.verb == "list" || r.verb == "watch"
 	switch f {
 	case readFails:
 		return isRead
-	case lateWatch:
-		return verb == "watch" && (resource == "jobs" || resource == "pods")
+	case lateWatch, watchExpires:
+		return r.verb == "watch" && isJobOrPod(r.resource)
 	}
 	return !isRead
 }
+
+func isJobOrPod(resource string) bool { return resource == "jobs" || resource == "pods" }
 
 // A stage says how far the Jobs of a case have come.
 type stage int
@@ -87,6 +92,17 @@ type readDisruptor struct {
 	// isDelaying is set while lateWatch holds a request back. It stays set if the client cancels the request.
 	isDelaying atomic.Bool
 	watches    sync.Map // the set of each *openWatch
+	// expired is the set of the resources whose watch watchExpires has ended, and that the client has not read since.
+	expired       sync.Map
+	hasSentExpiry atomic.Bool
+}
+
+// hasOpenWatch reports whether the client is watching something.
+func (d *readDisruptor) hasOpenWatch() bool {
+	for range d.watches.Range {
+		return true
+	}
+	return false
 }
 
 // hasEndedWatch reports whether the server has ended a watch that the client has not started again.
@@ -117,14 +133,40 @@ func (d *readDisruptor) wrap(k *kube.Cluster, server http.RoundTripper) http.Rou
 		if f == readFails {
 			return failedResponse(r, http.StatusInternalServerError, metav1.StatusReasonInternalError, "Internal error occurred"), nil
 		}
+		if _, isExpired := d.expired.Load(request.object.Resource); isExpired && resumesWatch(r) {
+			return d.expire(r), nil
+		}
+		d.expired.Delete(request.object.Resource)
+		if f == watchExpires {
+			r = withWatchTimeout(r, expiryDelay)
+		}
 		response, err := server.RoundTrip(r)
 		if err == nil && isWatch(r) {
-			w := &openWatch{ReadCloser: response.Body, disruptor: d, resource: request.object.Resource}
+			w := &openWatch{ReadCloser: response.Body, disruptor: d, resource: request.object.Resource, expires: f == watchExpires}
 			d.watches.Store(w, nil)
 			response.Body = w
 		}
 		return response, err
 	})
+}
+
+// resumesWatch reports whether r asks only for the changes since some resource version.
+func resumesWatch(r *http.Request) bool {
+	query := r.URL.Query()
+	version := query.Get("resourceVersion")
+	return isWatch(r) && version != "" && version != "0" && query.Get("sendInitialEvents") != "true"
+}
+
+// expire answers the watch r as kube-apiserver does if the resource version is too old: with a single error event.
+func (d *readDisruptor) expire(r *http.Request) *http.Response {
+	if isRepeat := d.hasSentExpiry.Swap(true); isRepeat {
+		time.Sleep(time.Second) // a client that repeats the request without a pause would stop virtual time
+	}
+	response := failedResponse(r, http.StatusGone, metav1.StatusReasonExpired, "too old resource version")
+	event := io.MultiReader(strings.NewReader(`{"type":"ERROR","object":`), response.Body, strings.NewReader("}\n"))
+	response.StatusCode = http.StatusOK
+	response.Body = io.NopCloser(event)
+	return response
 }
 
 // faultFor returns the fault that the case injects into the request, or nil if there is none. A request that
@@ -188,6 +230,7 @@ type openWatch struct {
 	io.ReadCloser
 	disruptor *readDisruptor
 	resource  string
+	expires   bool // whether watchExpires has hit the watch
 }
 
 // Read implements io.Reader. It notes if the watch has timed out.
@@ -197,6 +240,9 @@ func (w *openWatch) Read(p []byte) (int, error) {
 		_, wasOpen := w.disruptor.watches.LoadAndDelete(w)
 		if wasOpen && err == io.EOF {
 			w.disruptor.unwatched.Store(w.resource, nil)
+			if w.expires {
+				w.disruptor.expired.Store(w.resource, nil)
+			}
 		}
 	}
 	return n, err
@@ -216,5 +262,5 @@ func (x *exploration) watchEndsDisruption() explore.Disruption {
 
 // isReadDisruption reports whether the disruption of that name acts on reads or watches.
 func isReadDisruption(name string) bool {
-	return name == readFails.name || name == lateWatch.name || name == watchEnds
+	return name == readFails.name || name == lateWatch.name || name == watchExpires.name || name == watchEnds
 }

@@ -64,9 +64,8 @@ const (
 // observe collects the data for the report from m, the monitor of a finished run. The data are the warnings, the
 // operator's last writes, and the object names that vary between runs. isUndisturbed is true if the run had no disruption.
 func (x *exploration) observe(m *monitor, isUndisturbed bool) observation {
-	o := observation{writes: m.journal.String()}
+	o := observation{writes: m.journal.String(), warnings: m.warnings}
 	if m.isFunction {
-		o.warnings = m.warnings
 		o.varyingNames = slices.Clone(m.jobAndPodNames)
 		slices.Reverse(o.varyingNames) // a pod's name starts with the name of its Job, so it must be removed first
 		return o
@@ -75,8 +74,9 @@ func (x *exploration) observe(m *monitor, isUndisturbed bool) observation {
 	// A run that was cut short has no end state. Its refused writes do not count, because the operator
 	// might still have retried them.
 	if m.end != nil {
-		if !isUndisturbed {
-			o.warnings = x.endStateWarnings(*m.end)
+		// A reported failure or a missing result explains a different end state, and has been judged.
+		if !isUndisturbed && m.resultErr == nil {
+			o.warnings = append(o.warnings, x.endStateWarnings(*m.end)...)
 		}
 		// Some refusals are harmless if the undisturbed run has them too.
 		undisturbed := x.baseline.journal
@@ -163,12 +163,11 @@ func (x *exploration) coverageGaps(report *explore.Report) []string {
 		const format = "Not tried: %s, such as %s, because the %s's writes vary from run to run."
 		lines = append(lines, fmt.Sprintf(format, pluralize(len(missedWrites), "more case"), missedWrites[0], x.client()))
 	}
-	if x.createsSeveralJobs {
-		lines = append(lines, "Run creates several Jobs, so its result was not judged. To judge it, compare c.Err with c.Jobs() in Check.")
+	if isOperator := x.Operator != nil || x.Start != nil; isOperator && x.Result == nil {
+		lines = append(lines, "What the operator reports was not compared with the outcomes of its Jobs. To compare them, set Scenario.Result.")
 	}
-	if x.caseWithDifferentJobs != "" {
-		const format = "Run's result was not judged if it created Jobs with different pod specs, as in %s. To judge it, compare c.Err with c.Jobs() in Check."
-		lines = append(lines, fmt.Sprintf(format, x.caseWithDifferentJobs))
+	if len(x.undisturbedJobs) > 1 && x.Check == nil {
+		lines = append(lines, "There are several Jobs, and any one of them was taken to justify the result. To require more, use c.Jobs() in Check.")
 	}
 	if x.undisturbed != nil && len(x.undisturbed.barePods) > 0 {
 		pods := firstItems(x.undisturbed.barePods, shownBarePods)
@@ -191,7 +190,7 @@ func hasWebhooks(env *envtest.Environment) bool {
 	return len(hooks.Paths) > 0 || len(hooks.MutatingWebhooks) > 0 || len(hooks.ValidatingWebhooks) > 0
 }
 
-// hasWriteFault reports whether the case r injects a fault into a write: an error, a timeout or a crash.
+// hasWriteFault reports whether the case r injects a fault into a write: an error, a timeout, a crash or a lag.
 func hasWriteFault(r explore.Result) bool {
 	return slices.ContainsFunc(writeFaults, func(f *fault) bool { return slices.Contains(r.Disruptions, f.name) })
 }

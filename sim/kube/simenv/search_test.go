@@ -33,7 +33,7 @@ func TestWhyASearchHasNoVerdict(t *testing.T) {
 		want       string
 	}{
 		"a failed search":         {disruption: "oom", err: errBroken, want: "broken"},
-		"an unknown name":         {disruption: "tll", err: errBroken, want: "broken; for operators, also ttl, write-fails, write-timeout and crash; for reads, read-fails, watch-ends and late-watch; for retries with a new Job, retries-fail"},
+		"an unknown name":         {disruption: "tll", err: errBroken, want: "broken; for operators, also ttl, write-fails, write-timeout, crash and stale-cache; for reads, read-fails, watch-ends, watch-expires and late-watch; for several Jobs, retries-fail and jobs-fail"},
 		"another search's case":   {disruption: "tll"},
 		"no write":                {disruption: "crash", err: casetest.ErrNoJob, want: "nothing could be disrupted: the operator must write through the Config of its Case"},
 		"nothing at all":          {disruption: "oom", err: casetest.ErrNoJob, want: noJob},

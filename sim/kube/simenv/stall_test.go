@@ -76,7 +76,7 @@ func TestAStallNamesAChannelFromOutside(t *testing.T) {
 	}()
 	assert.Eventually(t, func() bool {
 		message := stallError(0).Error()
-		return strings.Contains(message, "such as wait.NeverStop") && !strings.Contains(message, "open port")
+		return strings.Contains(message, "in a package variable") && !strings.Contains(message, "open port")
 	}, time.Minute, 10*time.Millisecond)
 	close(neverStop)
 	<-done

@@ -86,7 +86,7 @@ var channelWait = regexp.MustCompile(`(?m)^goroutine \d+ [^\[]*\[(chan receive|c
 // stallCause says why virtual time stands still. busy is the result of busyGoroutines.
 func stallCause(busy string) string {
 	if channelWait.MatchString(busy) {
-		return "A goroutine waits on a channel that was made outside the case's synctest bubble, such as wait.NeverStop or a channel in a package variable. " +
+		return "A goroutine waits on a channel that was made outside the case's synctest bubble, such as a channel in a package variable. " +
 			"Make the channel inside the case, or use t.Context().Done() with the t that your function receives."
 	}
 	return "It advances only while all goroutines sleep or wait on channels, " +

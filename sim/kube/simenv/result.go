@@ -1,0 +1,128 @@
+package simenv
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/jobsim/jobsim/sim"
+)
+
+// maxExtraJobs is how many Jobs an operator may create in answer to a lasting failure before the case ends.
+// Such a failure hits each Job of the same name, so an operator that retries without a limit never gets a result.
+const maxExtraJobs = 30
+
+// A resultReader records what Scenario.Result returns in one case.
+type resultReader struct {
+	*jobTracker
+	read func() (done bool, err error)
+	turn chan struct{} // serializes the reads; waiting for a mutex would stop virtual time
+
+	// These fields are used only while the cluster is locked.
+	reports []*ending // each new result
+	current *ending   // the result that the operator reports now, or nil if there is none
+	readErr error     // the error of the latest read
+}
+
+// newResultReader returns a reader of s.Result in the case c, whose Jobs tr follows.
+func (s *Scenario) newResultReader(t testing.TB, tr *jobTracker, c *Case) *resultReader {
+	ctx := context.WithoutCancel(t.Context())
+	read := func() (bool, error) { return s.Result(ctx, c.Client) }
+	return &resultReader{jobTracker: tr, read: read, turn: make(chan struct{}, 1)}
+}
+
+// update reads the result, and records it if it has changed.
+func (r *resultReader) update() error {
+	r.turn <- struct{}{}
+	defer func() { <-r.turn }()
+	done, err := r.read()
+	return r.cluster.Do(func(c *sim.Cluster) error {
+		r.readErr = nil
+		switch {
+		case !done && err != nil: // an earlier result stands, because an operator may delete a finished resource
+			r.readErr = err
+		case !done:
+			r.current = nil
+		case r.current == nil || fmt.Sprint(r.current.err) != fmt.Sprint(err):
+			r.current = r.snapshot(c, err)
+			r.current.followsSuccess = slices.ContainsFunc(r.reports, func(e *ending) bool { return e.err == nil })
+			r.reports = append(r.reports, r.current)
+		}
+		return nil
+	})
+}
+
+// awaitResult advances virtual time to the end of a case that has Scenario.Result. It returns the operator's reports
+// and the state at the end, or nothing if the case has failed earlier.
+func (x *exploration) awaitResult(t testing.TB, m *monitor) (reports []*ending, end *ending) {
+	r := m.result
+	for step := cmp.Or(x.For, checkInterval); end == nil; step = checkInterval {
+		must(t, r.runFor(step))
+		if m.hasFailed() {
+			return nil, nil
+		}
+		must(t, r.update())
+		must(t, r.cluster.Do(func(c *sim.Cluster) error {
+			if isOver, err := x.resultIsDue(c, m); !isOver {
+				return err
+			}
+			reports = slices.Clone(r.reports)
+			if r.current != nil {
+				end = r.snapshot(c, r.current.err)
+				return nil
+			}
+			end = r.snapshot(c, errNotReturned)
+			end.readErr = r.readErr
+			end.isRetrying = !r.isOverdue(c)
+			reports = append(reports, end)
+			return nil
+		}))
+	}
+	return reports, end
+}
+
+// judgeOperator judges the results of awaitResult.
+func (x *exploration) judgeOperator(m *monitor, reports []*ending, end *ending) {
+	m.resultErr = end.err
+	if m.spec.isUndisturbed() {
+		x.undisturbedJobs = end.jobs
+	}
+	for _, e := range reports {
+		x.judge(m, e)
+	}
+	x.checkDuplicates(m, end.jobs)
+}
+
+// resultIsDue reports whether a case that has Scenario.Result is over. It returns an error if the case takes too long.
+func (x *exploration) resultIsDue(c *sim.Cluster, m *monitor) (bool, error) {
+	r := m.result
+	limit := max(x.For, maxCaseDuration)
+	isAtRest := x.For > 0 || m.isQuiet(c) && m.trial.Over(presentJobs(c)...)
+	switch {
+	case m.hasHadFault() && c.Elapsed()-m.lastFaultAt < recoveryTime:
+		return false, nil
+	case r.isOverdue(c), r.current != nil && isAtRest:
+		return true, nil
+	case m.spec.isLasting():
+		isTimeUp := r.lastProgress > limit+r.deadlines()
+		return isTimeUp || len(r.jobs) > len(x.undisturbedJobs)+maxExtraJobs, nil
+	case r.lastProgress > limit:
+		return false, fmt.Errorf("the operator's Jobs have not come to rest after %s: set Scenario.For to a time by which it has reported its result", formatDuration(limit))
+	}
+	return false, nil
+}
+
+// deadlines returns how much longer a case may last so that the deadlines of its Jobs can pass. That is at most a week.
+func (r *resultReader) deadlines() time.Duration {
+	const week = 7 * 24 * 60 * 60
+	var seconds int64
+	for _, j := range r.jobs {
+		if deadline := j.Spec.ActiveDeadlineSeconds; deadline != nil {
+			seconds += min(*deadline, week-seconds)
+		}
+	}
+	return time.Duration(seconds) * time.Second
+}

@@ -1,0 +1,315 @@
+package simenv
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	utilrand "k8s.io/apimachinery/pkg/util/rand"
+	"k8s.io/client-go/informers"
+	"k8s.io/client-go/kubernetes"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// A verdictTest says what a search must report.
+type verdictTest struct {
+	scenario *Scenario
+	fails    bool
+	want     string // a pattern; if it is empty, the report must have no warning
+}
+
+func (test verdictTest) run(t *testing.T) {
+	report, failed, err := test.scenario.explore(t)
+	require.NoError(t, err)
+	assert.Equal(t, test.fails, failed, report)
+	if test.want == "" {
+		assert.NotContains(t, report, "warning")
+	} else {
+		assert.Regexp(t, test.want, report)
+	}
+}
+
+func acceptingAll(s *Scenario) *Scenario {
+	s.AcceptError = func(error) bool { return true }
+	return s
+}
+
+// A task holds the parts from which the operators under test are built. They report in a ConfigMap.
+type task struct {
+	*Case
+	ctx context.Context
+}
+
+// reporting returns a test of an operator that calls work once.
+func reporting(work func(task), disruptions ...string) *Scenario {
+	return &Scenario{
+		Config:   sim.Config{Workload: workload.MustParseRun("succeed after 1m")},
+		Search:   explore.Search{Disruptions: explore.Named(disruptions...)},
+		Operator: func(t testing.TB, c *Case) { work(task{c, t.Context()}) },
+		Result: func(ctx context.Context, c client.Client) (bool, error) {
+			var status corev1.ConfigMap
+			if err := c.Get(ctx, client.ObjectKey{Namespace: "default", Name: "status"}, &status); err != nil {
+				return false, err
+			}
+			if status.Data["phase"] == "Failed" {
+				return true, errJobFailed
+			}
+			return status.Data["phase"] == "Done", nil
+		},
+	}
+}
+
+func (k task) report(phase string) {
+	status := configMap("status", "")
+	status.Data = map[string]string{"phase": phase}
+	for k.Client.Create(k.ctx, status) != nil && k.Client.Update(k.ctx, status) != nil && k.ctx.Err() == nil {
+	}
+}
+
+// taskJob returns a Job whose image is its name up to the first hyphen.
+func taskJob(name string) *batchv1.Job {
+	j := namedJob(name)
+	j.Spec.BackoffLimit = new(int32(1))
+	j.Spec.Template.Spec.Containers[0].Image, _, _ = strings.Cut(name, "-")
+	return j
+}
+
+func (k task) create(j *batchv1.Job) *batchv1.Job {
+	for client.IgnoreAlreadyExists(k.Client.Create(k.ctx, j)) != nil && k.ctx.Err() == nil {
+	}
+	return j
+}
+
+// await returns the phase that follows from the end of j, or "Failed" as soon as givesUp, which may be nil, is true.
+func (k task) await(j *batchv1.Job, givesUp func(*batchv1.Job) bool) string {
+	for pause := 30 * time.Second; k.ctx.Err() == nil; pause += pause / 20 {
+		time.Sleep(pause)
+		isGone := apierrors.IsNotFound(k.Client.Get(k.ctx, client.ObjectKeyFromObject(j), j))
+		done, err := finished(j)
+		if isGone || err != nil || givesUp != nil && givesUp(j) {
+			return "Failed"
+		}
+		if done {
+			return "Done"
+		}
+	}
+	return ""
+}
+
+func (k task) run(name string) string { return k.await(k.create(taskJob(name)), nil) }
+
+func (k task) remove(name string, options ...client.DeleteOption) {
+	_ = k.Client.Delete(k.ctx, taskJob(name), options...)
+}
+
+// missesNewJob creates j, and reports whether a cache lacks j a second later.
+func (k task) missesNewJob(j *batchv1.Job) bool {
+	jobs := informers.NewSharedInformerFactory(kubernetes.NewForConfigOrDie(k.Config), 0).Batch().V1().Jobs().Informer()
+	go jobs.RunWithContext(k.ctx)
+	time.Sleep(time.Second)
+	k.create(j)
+	time.Sleep(time.Second)
+	return len(jobs.GetStore().List()) == 0
+}
+
+const background = client.PropagationPolicy("Background")
+
+func reportsOutcome(k task) { k.report(k.run("pay")) }
+
+func reportsOnlySuccess(k task) {
+	if k.run("pay") == "Done" {
+		k.report("Done")
+	}
+}
+
+func cleansUp(options ...client.DeleteOption) func(task) {
+	return func(k task) {
+		reportsOutcome(k)
+		k.remove("pay", options...)
+	}
+}
+
+func olderThan(age time.Duration) func(*batchv1.Job) bool {
+	return func(j *batchv1.Job) bool { return time.Since(j.CreationTimestamp.Time) > age }
+}
+
+func givesUpAfter(limit time.Duration, deadline *int64) func(task) {
+	return func(k task) {
+		j := taskJob("pay")
+		j.Spec.ActiveDeadlineSeconds = deadline
+		phase := k.await(k.create(j), olderThan(limit))
+		k.remove("pay", background)
+		k.report(phase)
+	}
+}
+
+// followsFailure returns an operator that runs the named Job if its first Job fails, and reports the last outcome.
+func followsFailure(pause time.Duration, name string) func(task) {
+	return func(k task) {
+		phase := k.run("pay")
+		if phase == "Failed" {
+			time.Sleep(pause)
+			phase = k.run(name)
+		}
+		k.report(phase)
+	}
+}
+
+// createsAgain returns an operator that repeats its create if its cache lags.
+func createsAgain(newJob func() *batchv1.Job) func(task) {
+	return func(k task) {
+		j := newJob()
+		if k.missesNewJob(j) {
+			for range persistentAttempts {
+				k.create(newJob())
+			}
+		}
+		k.report(k.await(j, nil))
+	}
+}
+
+func randomJob() *batchv1.Job { return taskJob("pay-" + utilrand.String(8)) }
+
+func TestVerdictsOnOperators(t *testing.T) {
+	const fails, passes = true, false
+	lasting := func(d time.Duration, s *Scenario) *Scenario { s.For = d; return s }
+	withoutResult := func(s *Scenario) *Scenario { s.Result = nil; return s }
+	hanging := func(s *Scenario) *Scenario { s.Config.Workload = workload.Hang(); return s }
+	for name, test := range map[string]verdictTest{
+		"a correct operator": {reporting(cleansUp(background), "ttl", "fail-always", "jobs-fail", "stale-cache"), passes, ""},
+
+		"success at the launch": {reporting(func(k task) { k.create(taskJob("pay")); k.report("Done") }), fails, "reported success after 0s, but Job pay was waiting"},
+		"a rollback as success": {reporting(followsFailure(0, "undo"), "fail-always"), fails, "but Job pay had failed.\nThe success of Job undo does not count"},
+		"a rollback as failure": {reporting(func(k task) {
+			phase := k.run("pay")
+			if phase == "Failed" {
+				k.run("undo")
+			}
+			k.report(phase)
+		}, "fail-always", "jobs-fail"), passes, ""},
+		"an ignored second Job": {reporting(func(k task) { defer k.report(k.run("a")); k.run("b") }, "fail-always", "jobs-fail"), passes, "any one of them was taken"},
+		"two ignored Jobs":      {reporting(func(k task) { k.run("a"); k.run("b"); k.report("Done") }, "jobs-fail"), fails, `jobs-fail +1 +false success`},
+
+		"a failed pod is final": {reporting(func(k task) {
+			k.report(k.await(k.create(taskJob("pay")), func(j *batchv1.Job) bool { return j.Status.Failed > 0 }))
+		}, "fail"), fails, `reported the failure "the Job failed" after 30s, but Job pay was still running`},
+		"a failed create is final": {reporting(func(k task) {
+			if k.Client.Create(k.ctx, taskJob("pay")) != nil {
+				k.report("Failed")
+			}
+			reportsOutcome(k)
+		}, "write-fails"), fails, "but it had not created a Job"},
+		"a trusted cache": {reporting(func(k task) {
+			if k.missesNewJob(taskJob("pay")) {
+				k.report("Failed")
+			}
+			reportsOutcome(k)
+		}, "stale-cache"), fails, "false failure, as in stale-cache@create/jobs/pay"},
+		"a success that is revoked": {reporting(func(k task) {
+			j := taskJob("pay")
+			j.Spec.TTLSecondsAfterFinished = new(int32(120))
+			k.report(k.await(k.create(j), nil))
+			time.Sleep(5 * time.Minute)
+			k.report(k.await(j, nil))
+		}), fails, "false failure"},
+		"a timeout in an outage":       {reporting(givesUpAfter(3*time.Minute, nil), "no-room"), fails, "(?s)The operator deleted the unfinished Job.*AcceptError: func"},
+		"an accepted timeout":          {acceptingAll(reporting(givesUpAfter(3*time.Minute, nil), "no-room")), passes, ""},
+		"a timeout before a deadline":  {reporting(givesUpAfter(10*time.Minute, new(int64(3600))), "bad-image", "hang", "no-room-ever"), passes, ""},
+		"a Job that is always stuck":   {hanging(reporting(givesUpAfter(time.Minute, nil), "ttl")), passes, "may never see a success"},
+		"an accepted constant failure": {acceptingAll(reporting(func(k task) { k.run("pay"); k.report("Failed") }, "ttl")), passes, "may never see a success"},
+		"a stuck Job that is left": {reporting(func(k task) {
+			k.report(k.await(k.create(taskJob("pay")), olderThan(3*time.Minute)))
+		}, "hang"), passes, "leaves the stuck Job pay running"},
+
+		"a lost create": {reporting(func(k task) {
+			if k.Client.Create(k.ctx, taskJob("pay")) == nil {
+				reportsOutcome(k)
+			}
+		}, "write-fails"), fails, `and has no Job.\nResult could not read it: "configmaps .*not found`},
+		"no wake-up":          {reporting(func(k task) { k.create(taskJob("pay")) }), fails, `none +1 +never reports`},
+		"a missed failure":    {reporting(reportsOnlySuccess, "fail-always"), fails, "two hours after Job pay finished"},
+		"a missed deletion":   {reporting(reportsOnlySuccess, "ttl"), fails, "two hours after Job pay was deleted"},
+		"a short For":         {lasting(time.Second, reporting(reportsOnlySuccess, "fail-always")), fails, `fail-always +1 +never reports`},
+		"a withdrawn result":  {reporting(func(k task) { reportsOutcome(k); k.report("Running") }), fails, "never reports"},
+		"a deleted result":    {reporting(func(k task) { reportsOutcome(k); _ = k.Client.Delete(k.ctx, configMap("status", "")) }, "pull"), passes, ""},
+		"a late retry":        {reporting(followsFailure(time.Hour, "pay-2"), "fail-always"), passes, "jobs/pay-2 is created only"},
+		"a later retry":       {reporting(followsFailure(3*time.Hour, "pay-2"), "fail-always"), fails, "set Scenario.For"},
+		"a retry within For":  {lasting(4*time.Hour, reporting(followsFailure(3*time.Hour, "pay-2"), "jobs-fail")), passes, ""},
+		"no deadline":         {reporting(reportsOutcome, "bad-image"), passes, "two hours after Job pay got stuck"},
+		"a deadline of a day": {reporting(givesUpAfter(100*time.Hour, new(int64(25*3600))), "hang"), passes, ""},
+		"a Job that is never resumed": {reporting(func(k task) {
+			j := taskJob("pay")
+			j.Spec.Suspend = new(true)
+			k.create(j)
+		}), fails, "two hours after Job pay was suspended"},
+		"endless retries under one name": {reporting(func(k task) {
+			for k.run("pay") == "Failed" {
+				k.remove("pay", background)
+			}
+			k.report("Done")
+		}, "fail-always"), passes, "the case was not judged"},
+
+		"a fixed name":  {reporting(createsAgain(func() *batchv1.Job { return taskJob("pay") }), "stale-cache"), passes, ""},
+		"a random name": {reporting(createsAgain(randomJob), "stale-cache"), fails, "Job created twice"},
+		"a generated name": {reporting(createsAgain(func() *batchv1.Job {
+			j := taskJob("pay")
+			j.Name, j.GenerateName = "", "pay-"
+			return j
+		}), "stale-cache"), fails, "Job created twice"},
+		"equal Jobs on purpose": {reporting(func(k task) { k.create(randomJob()); k.report(k.run(randomJob().Name)) }, "stale-cache"), passes, ""},
+
+		"orphans":                {reporting(cleansUp()), fails, "pods left behind"},
+		"orphans on purpose":     {reporting(cleansUp(client.PropagationPolicy("Orphan")), "pull"), passes, ""},
+		"orphans without Result": {withoutResult(reporting(cleansUp(), "pull")), passes, "(?s)set Scenario.Result.*its pods remain"},
+	} {
+		t.Run(name, test.run)
+	}
+}
+
+func TestResultAddsDefaultFailures(t *testing.T) {
+	x := &exploration{Scenario: *reporting(reportsOutcome)}
+	all := x.disruptions()
+	x.Result = nil
+	var added []string
+	for _, d := range all[len(x.disruptions()):] {
+		added = append(added, d.Name)
+	}
+	assert.Equal(t, []string{"fail-always", "jobs-fail", "bad-image", "stale-cache"}, added)
+}
+
+func TestTheTwelfthJobSucceeds(t *testing.T) {
+	s := reporting(func(k task) {
+		for k.run(randomJob().Name) == "Failed" {
+		}
+		k.report("Done")
+	})
+	s.Search.Case = "jobs-fail@0s"
+	var jobs []sim.Result
+	s.Check = func(_ testing.TB, c *Case) { jobs = c.Jobs() }
+	passes(t, s)
+	require.Len(t, jobs, 12)
+	assert.Equal(t, job.Complete, jobs[11].Status)
+}
+
+func TestMistakesWithResult(t *testing.T) {
+	withRun := function("succeed", polls)
+	withRun.Result = func(context.Context, client.Client) (bool, error) { return false, errors.ErrUnsupported }
+	assert.ErrorContains(t, withRun.validate(), "Run together with Result")
+	assert.ErrorContains(t, retrying(correct, "jobs-fail").validate(), "must have Result or Run")
+
+	slow := reporting(reportsOutcome)
+	slow.Config.Workload = workload.MustParseRun("succeed after 48h")
+	assert.Contains(t, findings(t, slow), "have not come to rest")
+}
