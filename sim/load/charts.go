@@ -1,10 +1,12 @@
 package load
 
 import (
+	"bytes"
 	"maps"
 	"path/filepath"
 	"slices"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/input/chart"
 	"github.com/jobsim/jobsim/internal/input/sources"
@@ -56,6 +58,16 @@ func (r *reading) addRendered() map[string]*chart.Template {
 		}
 	}
 	return templates
+}
+
+// isRendered reports whether the output of one of the templates has the object's name and namespace.
+func isRendered(meta *jobsim.ObjectMeta, templates map[string]*chart.Template) bool {
+	for _, t := range templates {
+		if bytes.Contains(t.Output, []byte(meta.Name)) && bytes.Contains(t.Output, []byte(meta.Namespace)) {
+			return true
+		}
+	}
+	return false
 }
 
 // reportCharts lists what Helm did not render as skipped. It takes the charts' other files, such as

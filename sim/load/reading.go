@@ -80,7 +80,11 @@ func (r *reading) addManifests(checker *sim.Cluster, templates map[string]*chart
 	}
 	reader := manifest.Reader{
 		Check: func(o jobsim.Object) error {
-			return errors.Join(l.checkNamespace(o), checkRunTime(o), checker.Check(o))
+			conflict := l.checkNamespace(o)
+			if conflict != nil && isRendered(o.GetObjectMeta(), templates) {
+				conflict = nil // unlike kubectl, Helm lets an object name another namespace
+			}
+			return errors.Join(conflict, checkRunTime(o), checker.Check(o))
 		},
 		Workload:     func(raw manifest.Raw) error { return in.addDocument(raw, l.Independent) },
 		Optional:     r.found.inDirectory,

@@ -258,7 +258,8 @@ func (s *session) list(what groupVersionKind, t *knownType, n *document.Node) {
 	if items != nil && items.Kind == document.List {
 		around = n.Without("items")
 	}
-	if findings := check(t, around); len(findings) > 0 {
+	isUnwrapped := around != n && s.inventory.ChartOf(s.file) != "" // Helm sends only the items to the server
+	if findings := check(t, around); len(findings) > 0 && !isUnwrapped {
 		s.failObject(n, findings...)
 	}
 	if around == n || encryptedOrPatch(n) == ReasonEncrypted {

@@ -86,3 +86,21 @@ func TestLintSARIF(t *testing.T) {
 	assert.Contains(t, *results[0].Message.Text, `%0A{{0}} [a\]\(b)`)
 	assert.Empty(t, sarifResults("note.yaml", "--ignore", "logs-vanish"))
 }
+
+func TestOneWorkflowJobCanUploadBothLogs(t *testing.T) {
+	clitest.InRepository(t, map[string]string{"deploy/a.yaml": clitest.PayJob("backoffLimit: -1,")})
+	workspace, err := os.Getwd()
+	require.NoError(t, err)
+	t.Chdir("deploy")
+	for command, tool := range map[string]string{"lint": "jobsim", "whatif": "jobsim whatif"} {
+		for root, path := range map[string]string{workspace: "deploy/a.yaml", t.TempDir(): "a.yaml", "": "a.yaml"} {
+			t.Setenv("GITHUB_WORKSPACE", root)
+			_, log, _ := clitest.Invoke(command, "a.yaml", "-o", "sarif")
+			assert.Contains(t, log, `"uri": "`+path+`"`)
+			assert.Contains(t, log, `"name": "`+tool+`"`)
+			assert.NotContains(t, log, "primaryLocationLineHash")
+			_, annotations, _ := clitest.Invoke(command, "a.yaml", "-o", "github")
+			assert.Contains(t, annotations, "file="+path+",")
+		}
+	}
+}

@@ -37,12 +37,12 @@ func mentionsJob(text []byte) bool {
 
 // mayYieldJob reports whether a chart that was not rendered may have a Job.
 func (s *Source) mayYieldJob() bool {
-	isTemplated := func(kind block) bool { return kind[0].value == "" || strings.Contains(kind[0].value, "{{") }
+	isOpen := func(kind block) bool { return kind[0].value == "List" || strings.Contains(kind[0].value, "{{") }
 	return s.isIncomplete || s.lacksDependency(s.folder) || slices.ContainsFunc(s.templates, func(file string) bool {
 		text := s.read(file)
 		kinds := slices.Concat(sectionsOf(text)...).find("kind")
 		pastesObjects := hasManifests(file) && len(kinds) == 0 && pasting.Match(text)
-		return mentionsJob(text) || slices.ContainsFunc(kinds, isTemplated) || pastesObjects
+		return mentionsJob(text) || slices.ContainsFunc(kinds, isOpen) || pastesObjects
 	})
 }
 

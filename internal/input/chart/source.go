@@ -65,14 +65,14 @@ func (s *Source) add(path string, parents []os.FileInfo) {
 func (s *Source) addFile(path string, data []byte) {
 	s.files[path] = data
 	if folder := filepath.Dir(path); filepath.Base(folder) == "charts" && filepath.Ext(path) == ".tgz" {
-		if s.unpack(s.read(path), folder) != io.EOF {
+		if s.unpack(s.read(path), folder) != nil {
 			s.isIncomplete = true
 		}
 		delete(s.files, path)
 	}
 }
 
-// unpack adds the files of an archive below the folder, in memory. It returns io.EOF if it has read them all.
+// unpack adds the files of an archive below the folder, in memory.
 func (s *Source) unpack(archive []byte, folder string) error {
 	unzipped, err := gzip.NewReader(bytes.NewReader(archive))
 	if err != nil {
@@ -81,6 +81,9 @@ func (s *Source) unpack(archive []byte, folder string) error {
 	entries := tar.NewReader(io.LimitReader(unzipped, int64(bounded.MaxBytes-s.unpacked)))
 	for {
 		header, err := entries.Next()
+		if err == io.EOF {
+			return nil
+		}
 		if err != nil {
 			return err
 		}
