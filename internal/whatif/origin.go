@@ -15,7 +15,7 @@ import (
 var blockingRules = []lint.Rule{
 	lint.NeverFires, lint.NeverExits, lint.RootUser, lint.ProbeFails, lint.BrokenCommand, lint.NotASidecar,
 	lint.InjectedSidecar, lint.NeededTooEarly, lint.HookDeadlock, lint.NotExecutable, lint.SuspendedTemplate,
-	lint.UnknownHook, lint.LaterService, lint.SharedClaim, lint.MissingKey, lint.InvalidImage,
+	lint.UnknownHook, lint.LaterService, lint.SharedClaim, lint.MissingKey, lint.InvalidImage, lint.RemovedAPI,
 }
 
 // SetOrigin adds what the other files of the input say about the Job or CronJob: the patches that change
@@ -25,6 +25,10 @@ func (in *Input) SetOrigin(ctx context.Context, origin manifest.Origin) (err err
 		meta := in.object().GetObjectMeta()
 		in.patches = in.listed.Inventory().PatchesOf(origin.File, origin.Kind, meta.Name, meta.Labels)
 	}
+	// Reading converted the object to batch/v1, but the rule removed-api needs the version as written.
+	typeMeta := in.object().GetTypeMeta()
+	defer func(converted jobsim.TypeMeta) { *typeMeta = converted }(*typeMeta)
+	*typeMeta = jobsim.TypeMeta{APIVersion: origin.APIVersion, Kind: origin.Kind}
 	scope := lint.Scope{Origins: []manifest.Origin{origin}, Only: blockingRules}
 	in.findings, err = lint.Checker{}.CheckScope(ctx, []jobsim.Object{in.object()}, scope)
 	return err
