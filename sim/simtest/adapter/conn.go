@@ -72,6 +72,7 @@ func (c *conn) Write(b []byte) (int, error) {
 		})
 	}
 	if err != nil {
+		c.failedRequests.Store(c.process, failedRequest{name, string(b)})
 		// If the process was killed, OnExit would come too late: it waits for an idle bubble, and a client may
 		// go on reading.
 		c.closeWith(err)
@@ -97,8 +98,7 @@ func (c *conn) beginWrite(b []byte) (name string, offered []casetest.Fault, err 
 	if c.requests == 0 && startsPostgresSession(b) {
 		c.postgres = newPostgresWire()
 	}
-	c.requests++
-	name = fmt.Sprint("request ", c.requests)
+	name = c.numberRequest(b)
 	if c.postgres != nil {
 		if name, err = c.postgres.sent(b); err != nil {
 			return "", nil, c.abort(err)
@@ -112,6 +112,24 @@ func (c *conn) beginWrite(b []byte) (name string, offered []casetest.Fault, err 
 	}
 	c.activeWrites++
 	return name, offered, nil
+}
+
+// A failedRequest is the latest request of a process that has failed.
+type failedRequest struct{ name, content string }
+
+// numberRequest counts a request, and returns its name in an unknown protocol. An outage recognizes a call by
+// its name, so the retry of a failed request keeps that name on a new connection, and no other request gets it.
+func (c *conn) numberRequest(b []byte) string {
+	c.requests++
+	name := fmt.Sprint("request ", c.requests)
+	latest, _ := c.failedRequests.Load(c.process)
+	switch failed, ok := latest.(failedRequest); {
+	case ok && failed.content == string(b):
+		return failed.name
+	case failed.name == name:
+		return c.numberRequest(b)
+	}
+	return name
 }
 
 // isCut reports whether the reply breaks off after c.in.

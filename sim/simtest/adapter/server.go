@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"runtime"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/jobsim/jobsim/internal/casetest"
@@ -95,7 +96,8 @@ func (s Server) Dialer(ctx context.Context) func(ctx context.Context, network, a
 type caseState struct {
 	began time.Time // when the first dialer was created
 	// activity is notified when a server has acted on any connection of the case, which may end a wait.
-	activity signal
+	activity       signal
+	failedRequests sync.Map // holds a failedRequest by its *simtest.Process
 }
 
 type caseStateKey struct{}
