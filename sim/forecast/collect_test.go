@@ -126,8 +126,8 @@ func TestIndexesPredictOtherIndexes(t *testing.T) {
 			Job j has had 1 of 3 completions and 2 failed pods. It gives up on an index at 3 failed pods.
 			2 pods of index 1 failed: container main exited with code 1.
 			The next attempt is due now.
-			The forecast assumes that container main fails with exit code 1 after about 10s in index 1, going by its past runs.
-			The forecast assumes that container main succeeds after about 55s in index 2, going by its past runs.
+			The forecast assumes that container main fails with exit code 1 after about 10s in index 1, going by the Job's past runs.
+			The forecast assumes that container main succeeds after about 55s in index 2, going by the Job's past runs.
 			On that basis, the Job fails at 10:01:56 (in 1m1s), after 4 more attempts: FailedIndexes (1).
 			Next: kubectl logs pod/j-3 -c main -n default`},
 		"attempts of an index include its missing pods": {input: testJob{spec: oneIndex, failed: 2, pods: pods(thirdTry)}.yaml(), now: 5, do: "fail x2, succeed after 20s, hang", want: `

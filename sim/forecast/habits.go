@@ -27,7 +27,7 @@ type habit struct {
 func (h *habit) basis() string {
 	switch {
 	case h.src == fromPastRuns:
-		return "its past runs"
+		return "the Job's past runs"
 	case h.exitCode != 0: // the Jobs before it may have completed
 		return "the last finished Job of its CronJob"
 	}

@@ -20,6 +20,8 @@ type runEnd struct {
 type pastRun struct {
 	runEnd
 	took time.Duration
+	// restarts is the container's restart count in the pod, which shows only its last runs.
+	restarts int32
 	// failed is set for an exit code other than 0, and for any exit of a sidecar.
 	failed bool
 	// heldBackPod is set for a sidecar that exited before it passed its startup probe.
@@ -49,7 +51,8 @@ func isMuchLonger(d, usual time.Duration) bool { return d > 2*usual+time.Minute 
 // The index's own runs come first. Otherwise the other indexes predict it.
 func (past runsByIndex) predictors(index int, elapsed time.Duration, ages agesByIndex) []pastRun {
 	own := past[index]
-	runs := fitting(own, elapsed, ages[index], endsInFailure(own))
+	keepsFailing := endsInFailure(own) && !past.otherHasRecovered(index, ages)
+	runs := fitting(own, elapsed, ages[index], keepsFailing)
 	if len(runs) > 0 || index == allIndexes {
 		return runs
 	}
@@ -70,8 +73,23 @@ func fitting(runs []pastRun, elapsed, oldest time.Duration, withFailures bool) [
 // endsInFailure reports whether the latest of the runs failed. After a success, the container has recovered.
 func endsInFailure(runs []pastRun) bool { return len(runs) > 0 && runs[len(runs)-1].failed }
 
+// otherHasRecovered reports whether another index failed as often as the given failing index, last in the same way,
+// and has since succeeded or outlived that failure. The indexes then probably shared an outage that is over.
+func (past runsByIndex) otherHasRecovered(index int, ages agesByIndex) bool {
+	last := len(past[index]) - 1
+	failure := past[index][last]
+	for other, runs := range past {
+		failedAlike := other != index && other != allIndexes && len(runs) > last && runs[last].runEnd == failure.runEnd
+		recovered := !endsInFailure(runs) || failure.isOutlived(ages[other])
+		if failedAlike && recovered && runs[last].restarts >= failure.restarts {
+			return true
+		}
+	}
+	return false
+}
+
 // failsInGeneral reports whether the failures of some indexes say anything about the others. Most indexes
-// with a result must be failing. A single failing index counts only while no other index is running.
+// with a result must be failing, and none has recovered. A single one counts only while no other index is running.
 func (past runsByIndex) failsInGeneral(ages agesByIndex) bool {
 	failing, succeeded := 0, 0
 	for index, runs := range past {
@@ -79,6 +97,8 @@ func (past runsByIndex) failsInGeneral(ages agesByIndex) bool {
 		case index == allIndexes || len(runs) == 0:
 		case endsInFailure(runs):
 			failing++
+		case runs[0].failed: // this index has recovered, so the others may too
+			return false
 		default:
 			succeeded++
 		}

@@ -69,6 +69,16 @@ func TestWhichPastRunsCount(t *testing.T) {
 	bad := func(index int) testPod { return failedPod(0, 20, 1).withIndex(index) }
 	twoBad := testJob{spec: indexed, status: `failedIndexes: "0,1"`, pods: pods(bad(0), bad(1), runningPod(10).withIndex(2))}.yaml()
 	afterFailedJob := testJob{spec: "backoffLimit: 0", status: failedAt(30), pods: pods(failedPod(0, 30, 1))}.runAt(0) + testJob{pods: pods(runningPod(600))}.runAt(600)
+	outage := func(status string, later ...testPod) string {
+		return testJob{spec: "completionMode: Indexed, completions: 4, parallelism: 3", status: status, pods: append(pods(bad(0), bad(1)), later...)}.yaml()
+	}
+	recovered := runningPod(40).withIndex(0)
+	afterThreeRestarts := func(restarts int) string {
+		working := testPod{phase: "Running", containers: "{name: main, restartCount: 3, state: {running: {startedAt: " + stamp(40) + "}}, lastState: {" + terminated(18, 20, 1) + "}}"}
+		waiting := testPod{phase: "Running", containers: isCrashLooping("main", restarts, 88, 90)}
+		const spec = "completionMode: Indexed, completions: 2, parallelism: 2, backoffLimit: 9"
+		return testJob{onFailure: true, spec: spec, pods: pods(working.withIndex(0), waiting.withIndex(1))}.yaml()
+	}
 	const probedSidecar = "initContainers: [{name: proxy, image: app, restartPolicy: Always, startupProbe: {tcpSocket: {port: 1}}}]"
 	for name, test := range map[string]scenario{
 		"failure within the margin": {input: retry, now: 224, want: fails},
@@ -84,6 +94,15 @@ func TestWhichPastRunsCount(t *testing.T) {
 		"two bad indexes":                      {input: twoBad, now: 21, want: "FailedIndexes (0-2)"},
 		"two bad indexes outlived":             {input: twoBad, now: 40, want: unknown},
 		"one bad index":                        {input: testJob{spec: indexed, status: `failedIndexes: "0"`, pods: pods(bad(0), runningPod(10).withIndex(1))}.yaml(), now: 21, want: unknown},
+		"outage may go on":                     {input: outage("", recovered, runningPod(45).withIndex(1)), now: 50, want: fails},
+		"outage is over":                       {input: outage("", recovered, runningPod(99).withIndex(1)), now: 100, want: "running since 10:01:39.\nThe Job's " + unknown},
+		"success after an outage":              {input: outage(`completedIndexes: "0"`, bad(2), succeededPod(60, 99).withIndex(0)), now: 100, want: "the Job completes"},
+		"index fails after an outage":          {input: outage("", recovered, failedPod(40, 60, 1).withIndex(1)), now: 90, want: fails},
+		"index fails in another way":           {input: outage("", failedPod(0, 20, 3).withIndex(2), recovered), now: 90, want: "exit code 3 after about 20s in index 2"},
+		"unexported retry is ready":            {input: testJob{failed: 2, active: 1, status: "ready: 1"}.yaml(), now: 300, want: unknown},
+		"unexported retry is not ready":        {input: testJob{failed: 2, active: 1}.yaml(), now: 300, want: fails},
+		"restarts in an outage":                {input: afterThreeRestarts(3), now: 95, want: unknown},
+		"restarts after an outage":             {input: afterThreeRestarts(4), now: 95, want: fails},
 		"earlier Job":                          {input: afterFailedJob, now: 610, want: fails},
 		"earlier Job outlived":                 {input: afterFailedJob, now: 640, want: unknown},
 		"sidecar crashes before its probe passes": {now: 25, want: "never ends", input: testJob{main: script("sleep 5"), podSpec: probedSidecar,
@@ -93,6 +112,15 @@ func TestWhichPastRunsCount(t *testing.T) {
 			assert.Contains(t, read(t, test.options(t), test.input).String(), test.want)
 		})
 	}
+}
+
+func TestGonePodThatExceededItsDeadline(t *testing.T) {
+	events := podCreated("j", "j-1", 0) + event("Pod/j-1", "FailedMount", "no secret", 5) + event("Pod/j-1", "DeadlineExceeded", "too long", 60)
+	export := testJob{spec: "backoffLimit: 0", failed: 1, status: failedAt(61)}.yaml() + events
+	assert.Contains(t, read(t, forecast.Options{}, export).String(), "could not start (FailedMount: no secret), and end with DeadlineExceeded")
+
+	started := event("Pod/j-1/main", "Started", "Started container main", 10)
+	assert.NotContains(t, read(t, forecast.Options{}, export+started).String(), "could not start")
 }
 
 func TestCompleteJobThatAProbeStopped(t *testing.T) {

@@ -3,9 +3,11 @@ package forecast
 import (
 	"errors"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -75,6 +77,9 @@ func (j *inputJob) inferOutcome(container string, index int, elapsed time.Durati
 		return typicalOutcome(runs), fromPastRuns
 	}
 	if j.failsLikeMissingPods(container) {
+		if field.ValueOr(j.Status.Ready, 0) > 0 { // a retry is running, and may have outlived the failures
+			return workload.Outcome{Hang: true}, assumedToKeepRunning
+		}
 		return workload.Outcome{ExitCode: 1, After: j.estimateFailedRunTime()}, assumedToFail
 	}
 	if j.annotatedRunTime > 0 && j.isRegularContainer(container) {
@@ -220,7 +225,8 @@ func (j *inputJob) exceededEstimate(a workload.Attempt, o workload.Outcome, src 
 	} else if usualSource.isPast() {
 		return "the " + formatDuration(usual.After) + " of earlier runs"
 	}
-	if failures := j.pastRuns[a.Container][a.Index]; len(failures) > 0 && elapsed == j.ages[a.Container][a.Index] {
+	isAhead := func(r pastRun) bool { return !r.isOutlived(elapsed) }
+	if failures := j.pastRuns[a.Container][a.Index]; len(failures) > 0 && !slices.ContainsFunc(failures, isAhead) {
 		return "the runs that failed"
 	}
 	return ""

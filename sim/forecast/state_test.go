@@ -173,7 +173,7 @@ func TestStateOfPods(t *testing.T) {
 			Container main exited with code 1 and was restarted once.
 			A pod shows only the last runs of a container; earlier runs are assumed to have ended in the same way.
 			Pod j-1 is in CrashLoopBackOff: container main exited with code 1.
-			The forecast assumes that container main fails with exit code 1 after about 10s, going by its past runs.
+			The forecast assumes that container main fails with exit code 1 after about 10s, going by the Job's past runs.
 			Container second is assumed to keep running, because the input does not show how long it takes; use --do to say how it ends.
 			On that basis, the Job fails at 10:00:32 (in 7s), after 1 more attempt: BackoffLimitExceeded.
 			In that case, the next attempt is due at 10:00:30 (in 5s).

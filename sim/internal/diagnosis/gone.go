@@ -24,6 +24,8 @@ type GonePod struct {
 	// Holdup is why the pod had to wait for a node, if it had to. Waited is how long, or 0 if that is unknown.
 	Holdup Cause
 	Waited time.Duration
+	// Preceding is the trouble that the pod had before it was evicted or exceeded its own deadline, if any.
+	Preceding Cause
 }
 
 // A nodeWait is a pod's wait for a node. until is when the pod got a node, or zero.
@@ -58,6 +60,7 @@ func (all Events) gonePod(namespace string, creation *jobsim.Event, jobEvents []
 		g.Waited = until.Sub(g.Created)
 	}
 	if c, ok := evictionOf(events); ok && !g.IsDisruption() {
+		g.Preceding = g.Cause
 		g.Cause = c
 	}
 	if g.Kind != "" && g.Kind != CrashLoop { // the containers' events cannot add anything

@@ -195,6 +195,9 @@ func Gone(g diagnosis.GonePod) string {
 
 // eventsOf returns a phrase that completes "The pod's events ...".
 func eventsOf(g diagnosis.GonePod) string {
+	if g.Preceding.Blocks() {
+		return "show that it could not start (" + quoted(g.Preceding) + "), and end with " + quoted(g.Cause)
+	}
 	if g.Container == "" {
 		return "end with " + quoted(g.Cause)
 	}
