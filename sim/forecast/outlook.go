@@ -44,7 +44,8 @@ func (s *simulator) describeFuture(forecast *Job, j *inputJob, overdue diagnosis
 	if shouldHaveEnded {
 		return l
 	}
-	if len(unknownEnd) > 0 && j.hasNoOutcome(forecast) {
+	restsWithoutEnd := forecast.End.IsZero() && j.simulationCutOffAt.IsZero() // a simulation that was cut off still had changes ahead
+	if len(unknownEnd) > 0 && (restsWithoutEnd || j.stoppableContainer() != "") {
 		return slices.Concat(l, j.describeFailingIndexes(forecast), s.describeVariants(forecast, j))
 	}
 	openingClause := j.openingClause(forecast, assumptionLines)
@@ -152,12 +153,6 @@ func (j *inputJob) describeUnknownEnd(forecast *Job, assumptionLines lines) (l l
 		l.add("The Job's end is unknown. It depends on when and how %s will exit%s.", legible.List(unknown), advice)
 	}
 	return l
-}
-
-// hasNoOutcome reports whether the simulation came to rest without an end. A simulation that was cut off
-// still had changes ahead.
-func (j *inputJob) hasNoOutcome(forecast *Job) bool {
-	return j.stoppableContainer() != "" || forecast.End.IsZero() && j.simulationCutOffAt.IsZero()
 }
 
 // describeFailingIndexes returns a line if further indexes fail for good in the forecast of a Job that has no end.
