@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
@@ -28,7 +29,7 @@ func Charge(ctx context.Context, client *http.Client) error {
 }
 
 func TestCharge(t *testing.T) {
-	scenario := simtest.Scenario{Job: job.New("bill", "bill:1")}
+	scenario := simtest.Scenario{Job: job.New("bill", "bill:1"), Outage: 5 * time.Minute}
 	scenario.WantFailure = "charged 2 times" // leave this out to test a program that should pass
 	simtest.ExploreProgram(t, scenario, func(t testing.TB) simtest.Program {
 		var charges atomic.Int32

@@ -146,3 +146,22 @@ func TestLongJournalKeepsFailedCall(t *testing.T) {
 	})
 	assert.Regexp(t, `more steps.*work \(REPLY LOST\).*more steps`, journal)
 }
+
+func TestSampleMakesEachCallFail(t *testing.T) {
+	const calls = 30
+	for budget, want := range map[int]int{45: calls, 25: 6} {
+		failed := map[string]bool{}
+		r := record(t, Scenario{Job: payJob(), Search: explore.Search{Budget: budget}}, unchecked(func(ctx context.Context) error {
+			for i := range calls {
+				name, hadEffect := fmt.Sprint("write ", i), false
+				err := Call(ctx, name, func() error { hadEffect = true; return nil })
+				if errors.Is(err, syscall.ECONNRESET) && !hadEffect {
+					failed[name] = true
+				}
+			}
+			return nil
+		}))
+		assert.Len(t, failed, want)
+		assert.Equal(t, fmt.Sprintf("jobsim: Ran a sample of %d cases: none failed.", budget), r.Messages())
+	}
+}

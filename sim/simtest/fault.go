@@ -24,6 +24,7 @@ type faultKind struct {
 	// needsOutage is set if the fault is tried only with Scenario.Outage, whose value completes the text.
 	needsOutage bool
 	repeats     casetest.Fault // if set, the fault starts an outage in which calls fail in this way
+	reach       reach          // of that outage
 }
 
 var faultKinds = []faultKind{
@@ -33,12 +34,13 @@ var faultKinds = []faultKind{
 	{fault: casetest.CutReply, text: "a reply breaks off halfway", mark: "REPLY CUT", offer: casetest.CutReply},
 	{fault: casetest.SQLError, text: "a statement fails while its connection stays open", mark: "SQL ERROR", offer: casetest.SQLError},
 
-	{fault: keepsFailing, text: "a call starts to fail for", needsOutage: true, repeats: failsEarly},
-	{fault: allKeepFailing, text: "all calls of a process start to fail for", needsOutage: true, repeats: failsEarly},
+	{fault: keepsFailing, text: "a call and its fallbacks start to fail for", needsOutage: true, repeats: failsEarly, reach: callAndFallbacks},
+	{fault: "outage-one", text: "a call starts to fail for", needsOutage: true, repeats: failsEarly, reach: onlyCall},
+	{fault: allKeepFailing, text: "all calls of a process start to fail for", needsOutage: true, repeats: failsEarly, reach: allCalls},
 	{fault: casetest.SlowReply, text: "a call takes effect but its reply takes", mark: "REPLY SLOW", offer: casetest.SlowReply, needsOutage: true},
 	{fault: casetest.Throttled, text: "a server answers 429 with a Retry-After of", mark: "429", offer: casetest.Throttled, needsOutage: true},
-	{fault: "outage-503", text: "a server starts to answer 503 for", offer: casetest.Unavailable, needsOutage: true, repeats: casetest.Unavailable},
-	{fault: "outage-429", text: "a server starts to answer 429 for", offer: casetest.Throttled, needsOutage: true, repeats: casetest.Throttled},
+	{fault: "outage-503", text: "a server starts to answer 503 for", offer: casetest.Unavailable, needsOutage: true, repeats: casetest.Unavailable, reach: callAndFallbacks},
+	{fault: "outage-429", text: "a server starts to answer 429 for", offer: casetest.Throttled, needsOutage: true, repeats: casetest.Throttled, reach: onlyCall},
 }
 
 // faultKindNamed returns the fault that the named disruption injects, or the zero value if there is none.

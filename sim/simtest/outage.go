@@ -13,6 +13,16 @@ const (
 	maxFailuresPerOutage  = 10_000
 )
 
+// A reach says which calls an outage affects. A wider one does not find all bugs of a narrower one, because
+// the call that does the damage may fail too.
+type reach int
+
+const (
+	onlyCall         reach = iota // the calls with the same name as the first
+	callAndFallbacks              // also the calls that the undisturbed case does not make
+	allCalls
+)
+
 // An outage is a period in which calls of one process keep failing. The zero value is over.
 type outage struct {
 	kind     faultKind
@@ -38,8 +48,8 @@ func (p *process) applyOutage(name string, c *call) {
 	if !now.Before(o.end) || !c.canHave(o.kind) {
 		return
 	}
-	mayBeFallback := !p.caseRun.usualCalls[name]
-	if name == o.callName || mayBeFallback || o.kind.fault == allKeepFailing {
+	failsAsFallback := o.kind.reach == callAndFallbacks && !p.caseRun.usualCalls[name]
+	if name == o.callName || failsAsFallback || o.kind.reach == allCalls {
 		c.fault = o.kind.repeats
 		c.failsAgain = o.failures > 0
 		o.countFailure(now)

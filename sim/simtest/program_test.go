@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+	"weak"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -318,4 +319,29 @@ func TestProgramReports(t *testing.T) {
 			assert.Regexp(t, "(?s)"+c.want, r.Messages())
 		})
 	}
+}
+
+func TestReportPrefersRepeatableCase(t *testing.T) {
+	runs := map[string]int{}
+	r := record(t, trying(0, "error", "lost-reply"), func(t testing.TB) Program {
+		name := currentCaseRun().trial.Case()
+		runs[name]++
+		fails := name == "lost-reply@step1" || name == "error@step1" && runs[name]%2 == 1
+		return Program{oneCall, func(sim.Result) { assert.False(t, fails) }}
+	})
+	assert.Regexp(t, `(?s)The smallest is lost-reply@step1.*REPLY LOST.*error@step1 fails only sometimes.*case=lost-reply@step1$`, r.Messages())
+}
+
+func TestSearchFreesFinishedCases(t *testing.T) {
+	var runs []weak.Pointer[caseRun]
+	isFreed := false
+	ExploreProgram(t, trying(0, "oom"), func(t testing.TB) Program {
+		runs = append(runs, weak.Make(currentCaseRun()))
+		if len(runs) == 8 {
+			runtime.GC()
+			isFreed = runs[1].Value() == nil
+		}
+		return unchecked(takesSteps(10))(t)
+	})
+	assert.True(t, isFreed)
 }

@@ -47,11 +47,12 @@ type Scenario struct {
 	// timeouts and retries take. If Outage is set, the default disruptions include these at each call:
 	//
 	//	outage      the call keeps failing, and so do calls that the undisturbed run never made
+	//	outage-one  only the call keeps failing
 	//	outage-all  all calls of the process keep failing
 	//	slow-reply  an HTTP request takes effect, but its reply takes that long
 	//	http-429    an HTTP request gets status 429 once, with that time as Retry-After
 	//	outage-503  like outage, but HTTP requests get status 503
-	//	outage-429  like outage, but HTTP requests get status 429
+	//	outage-429  like outage-one, but HTTP requests get status 429
 	//
 	// An outage affects one process. It ends early after 100 failed calls in one instant, or 10,000 in all.
 	Outage time.Duration

@@ -1,6 +1,6 @@
 // Package adapter connects a program's own clients to [simtest.ExploreProgram], so that the test needs no
 // fakes. Each request of a client becomes a [simtest.Call]. The search kills and stalls the program before
-// each request, makes the request fail, and loses its reply.
+// each request, makes the request fail, and loses or cuts its reply.
 //
 // There are three adapters:
 //
@@ -24,16 +24,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/casetest"
-	"github.com/jobsim/jobsim/sim/simtest"
 )
-
-// call is like callWith for a call that offers no faults.
-func call(ctx context.Context, p *simtest.Process, name string, effect func(context.Context) error) error {
-	caller := func(name string, _ []casetest.Fault, effect func(casetest.Fault) error) error {
-		return p.Call(name, func() error { return effect(casetest.NoFault) })
-	}
-	return callWith(ctx, caller, name, nil, func(ctx context.Context, _ casetest.Fault) error { return effect(ctx) })
-}
 
 // callWith makes a call that has no effect if ctx is canceled. A cancellation during a stall comes too late
 // to stop the effect.
