@@ -87,7 +87,7 @@ func patchDoubt(patches []inventory.Patch) string {
 	const maxPlaces = 3
 	places := legible.Each(patches, func(p inventory.Patch) string { return document.Position(p.Kustomization, p.Line) })
 	return "A patch changes the Job (" + strings.Join(legible.Items(slices.Compact(places), maxPlaces), ", ") +
-		"), and the cases ran without it. To include it, check the output of kustomize build."
+		"), and the cases ran without it. To include it, check the output of kubectl kustomize."
 }
 
 // placeholderDoubt returns a sentence about the placeholder in the field at path.
@@ -193,3 +193,14 @@ func (r *Report) recordDoubts() {
 
 // HasDecidingPlaceholder reports whether a field that can decide a weakness holds a placeholder.
 func (r *Report) HasDecidingPlaceholder() bool { return len(r.intent().Placeholders) > 0 }
+
+// AcceptedPatchFiles returns the clean paths of the files that hold or list the Job's patches, if an annotation
+// accepts that the cases ran without them.
+func (r *Report) AcceptedPatchFiles() (files []string) {
+	if r.accepts(NotChecked) {
+		for _, p := range r.input.patches {
+			files = append(files, p.Kustomization, p.File)
+		}
+	}
+	return files
+}

@@ -29,7 +29,7 @@ func TestTextOfAWeakness(t *testing.T) {
 		{"never meets its deadline", plain, failing("none", job.ReasonDeadlineExceeded), "spec.activeDeadlineSeconds", "It fails: DeadlineExceeded."},
 		{
 			"false success", plain, caseOf("drain@1s", explore.WorkUnfinished), "",
-			"A container exits with code 0 on SIGTERM, so its pod counts as a success if a node is drained.",
+			"A container exits with code 0 on SIGTERM, so its pod may count as a success if a node is drained.",
 		},
 		{
 			"blocks later runs", undescribed(hourly(pay).WithConcurrencyPolicy(cronjob.ForbidConcurrent)), caseOf("hang@0s", explore.NeverEnds),

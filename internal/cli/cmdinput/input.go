@@ -43,6 +43,8 @@ type Input struct {
 	Axes []sweep.Axis
 	// ChoosesRunTime is set if the command assumes a run time of its own, and says so itself.
 	ChoosesRunTime bool
+	// ReportsFaults is set if the command's own report has the faults that keep a Job from starting.
+	ReportsFaults bool
 	// ChecksOrder is set if the command itself applies the lint rules, such as those on the order of creation.
 	ChecksOrder bool
 	// Loader holds the manifest loading options, which only jobsim lint sets. Lint drops the
@@ -196,7 +198,7 @@ func (in *Input) printRemarks(e *cmdutil.Environment, got *load.Input) {
 	}
 	if in.ChecksOrder {
 		noteUnknownAccepts(e, got)
-	} else {
+	} else if !in.ReportsFaults {
 		noteUnsimulatedFaults(e, got)
 	}
 }

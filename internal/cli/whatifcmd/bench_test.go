@@ -93,3 +93,34 @@ func BenchmarkWhatifOfTwins(b *testing.B) {
 	}
 	b.ReportMetric(float64(used["many.yaml"])/float64(used["one.yaml"]), "times-one-Job")
 }
+
+// BenchmarkCriticalGate reports the processor time of --fail-on serious for 100 different Jobs and CronJobs, as
+// a multiple of the time of --fail-on critical.
+func BenchmarkCriticalGate(b *testing.B) {
+	b.Chdir(b.TempDir())
+	schedules := []string{"*/5 * * * *", "@hourly", "@daily", "@weekly", ""}
+	policies := []string{"Allow", "Forbid", "Replace"}
+	var manifests []string
+	for i := range 100 {
+		fields := fmt.Sprintf("backoffLimit: %d, ttlSecondsAfterFinished: %d, ", i%7, 3600+i)
+		if i%2 == 0 {
+			fields += "activeDeadlineSeconds: 1800, "
+		}
+		manifest := clitest.PayJob(fields)
+		if schedule := schedules[i%len(schedules)]; schedule != "" {
+			manifest = scheduledAt(schedule, "concurrencyPolicy: "+policies[i%len(policies)]+", ", fields)
+		}
+		manifests = append(manifests, strings.Replace(manifest, "pay", fmt.Sprint("pay-", i), 1))
+	}
+	require.NoError(b, os.WriteFile("in.yaml", []byte(strings.Join(manifests, "---\n")), 0o600))
+	used := map[string]time.Duration{}
+	for b.Loop() {
+		for _, level := range []string{"serious", "critical"} {
+			before := cputime.Used()
+			status, _, stderr := clitest.Invoke("whatif", "in.yaml", "--fail-on", level)
+			require.Equal(b, 1, status, stderr)
+			used[level] += cputime.Used() - before
+		}
+	}
+	b.ReportMetric(float64(used["serious"])/float64(used["critical"]), "times-faster")
+}

@@ -1,6 +1,7 @@
 package whatifcmd
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -23,7 +24,8 @@ func (o *whatifOptions) skippedJobs(repo *cmdinput.Repository) []cmdfindings.Fin
 	if o.job != "" {
 		return nil
 	}
-	findings := cmdfindings.SkipFindings(repo.Input)
+	isAccepted := func(f cmdfindings.Finding) bool { return slices.Contains(o.acceptedPatches, filepath.Clean(f.File)) }
+	findings := slices.DeleteFunc(cmdfindings.SkipFindings(repo.Input), isAccepted)
 	for i := range findings {
 		findings[i].Message = strings.ReplaceAll(findings[i].Message, "jobsim lint", "jobsim whatif")
 	}

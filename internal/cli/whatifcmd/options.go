@@ -34,16 +34,17 @@ type whatifOptions struct {
 	listener WhatifListener
 
 	// These fields hold the state of a run.
-	isSummary          bool // the output is a summary of several reports
-	hasPreparedAJob    bool // the cluster of some Job has been prepared
-	hasWrittenFindings bool // the SARIF log or the annotations are printed
-	sharesReports      bool // Jobs of one shape share the report in reportByShape
+	isSummary          bool     // the output is a summary of several reports
+	hasPreparedAJob    bool     // the cluster of some Job has been prepared
+	hasWrittenFindings bool     // the SARIF log or the annotations are printed
+	sharesReports      bool     // Jobs of one shape share the report in reportByShape
+	acceptedPatches    []string // the skipped files that do not count as not checked
 	reportByShape      map[string]*whatif.Report
 }
 
 // Define resets the options, and adds their flags to cmd.
 func (o *whatifOptions) Define(cmd *cobra.Command) {
-	*o = whatifOptions{Input: cmdinput.Input{ChoosesRunTime: true}, output: "text"}
+	*o = whatifOptions{Input: cmdinput.Input{ChoosesRunTime: true, ReportsFaults: true}, output: "text"}
 	o.Input.Define(cmd)
 	o.DefineSet(cmd)
 	o.DefineExclude(cmd)

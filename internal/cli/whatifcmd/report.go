@@ -14,6 +14,7 @@ import (
 	"github.com/jobsim/jobsim/internal/whatif"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/lint"
 )
 
 // A report is wrapped to this width, also if it is piped.
@@ -212,11 +213,15 @@ const entryIndent = "   "
 
 // lintLines returns the lines about lint's findings that may keep the Job from running, or "" if there are none.
 func (o *whatifOptions) lintLines(r *whatif.Report) string {
-	if len(r.Lint) == 0 {
+	isExplained := func(f lint.Finding) bool {
+		return slices.ContainsFunc(seriousOf(r), func(w whatif.Weakness) bool { return strings.Contains(w.Text, f.Message) })
+	}
+	findings := slices.DeleteFunc(slices.Clone(r.Lint), isExplained)
+	if len(findings) == 0 {
 		return ""
 	}
 	text := "\njobsim lint finds what may keep it from running as intended:\n"
-	for _, f := range r.Lint {
+	for _, f := range findings {
 		text += o.wrap(fmt.Sprintf("  %s%s: %s", document.At(r.File, r.LineOf(f.Field)), f.Rule, legible.Line(f.Message)), "    ")
 	}
 	return text

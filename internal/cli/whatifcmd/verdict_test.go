@@ -33,6 +33,10 @@ func verdictInputs() map[string]string {
 		"plain.yaml":      clitest.PayJob(""),
 		"ignored.yaml":    withAnnotations(onFailure(clitest.PayJob("")), "jobsim.dev/lint-ignore: logs-vanish"),
 		"blocked.yaml":    withAnnotations(clitest.PayCronJob(forbid, ""), "jobsim.dev/lint-ignore: forbid-no-deadline"),
+		"budget.yaml":     "apiVersion: policy/v1\nkind: PodDisruptionBudget\nmetadata: {name: b}\nspec: {maxUnavailable: 1, selector: {}}\n",
+		"unknown.yaml":    withAnnotations(clitest.PayJob("backoffLimit: 0, activeDeadlineSeconds: $D, "), "jobsim.dev/run-time: 10m"),
+		"untagged.yaml":   strings.Replace(clitest.PayJob(""), "image: x", "image: 'x:'", 1),
+		"trap.yaml":       withCommand(clitest.PayJob(""), `[sh, -c, "trap 'exit 0' TERM; work & wait"]`),
 		"once.yaml":       onceJob,
 		"no retry.yaml":   onceJob,
 		"accepted.yaml":   withAnnotations(onceJob, "jobsim.dev/accept: fewRetries"),
@@ -75,9 +79,26 @@ func TestWhatifVerdicts(t *testing.T) {
 
 		{"ignored.yaml --only fail-always", 0, "Accepted, and not counted: losesLogs", "leaves no logs"},
 		{"blocked.yaml --only hang", 0, "Accepted, and not counted: blocksLaterRuns", "blocks all"},
-		{"blocked.yaml --only hang --require ends", 1, "1. One stuck run blocks all", "Accepted"},
-		{"blocked.yaml --only hang --fail-on serious", 1, "1. One stuck run blocks all", "Accepted"},
-		{"paused.yaml --only hang -o github", 0, "assumes that it is resumed.*once it is resumed", ""},
+		{"blocked.yaml --only hang --require ends", 1, "1. Critical: One stuck run blocks all", "Accepted"},
+		{"blocked.yaml --only hang --fail-on serious", 1, "1. Critical: One stuck run blocks all", "Accepted"},
+		{"blocked.yaml --only hang --fail-on critical", 1, "has 1 critical weakness", "Accepted"},
+		{"paused.yaml --only hang --fail-on serious", 0, "CronJob default/pay .* started by hand", "blocks all"},
+		{"once.yaml --set suspend=true --only oom -o github", 0, "assumes that it is resumed.*once it is resumed", ""},
+
+		{"once.yaml budget.yaml --only oom,drain", 0, "1 critical weakness and 1 other serious.*1. Critical: A running Job blocks.*2. One interruption", ""},
+		{"once.yaml budget.yaml --only oom,drain -o json", 0, `"blocksDrain", "serious": true, "critical": true`, ""},
+		{"once.yaml plain.yaml budget.yaml --only oom,drain", 0, "blocksDrain.*fewRetries.*critical weakness: 2 of 2", ""},
+		{"once.yaml plain.yaml --fail-on critical", 0, "no critical weakness. Only critical weaknesses were looked for", "fewRetries|General advice"},
+		{"once.yaml plain.yaml --only oom --fail-on critical,serious", 1, "fewRetries", "Only critical"},
+		{"once.yaml plain.yaml --only oom --fail-on critical --require ends", 0, "fewRetries", "Only critical"},
+		{"once.yaml --only oom --fail-on critical -o github --all", 0, "fewRetries", "Only critical"},
+		{"once.yaml --only oom --fail-on critical", 0, "1 serious weakness, but none that fails", ""},
+		{"once.yaml --only cron-down --fail-on critical,not-checked", 1, "No failure was tried", ""},
+		{"unknown.yaml --only oom --fail-on serious", 1, "One interruption.*activeDeadlineSeconds is a placeholder", ""},
+		{"untagged.yaml --require completes", 1, "never starts its work", "completes (after|despite)|assumes a valid"},
+		{"untagged.yaml --case none", 0, "never starts its work", "[Cc]omplete"},
+		{"untagged.yaml --case oom@9s", 0, "it can start, although", ""},
+		{"trap.yaml --only oom,drain", 0, "completes despite an OOM kill", "a drain"},
 
 		{"once.yaml --only oom --fail-on serious", 1, "has 1 serious weakness.*jobsim.dev/accept: fewRetries", ""},
 		{"once.yaml --only oom --fail-on not-checked", 0, "has 1 serious weakness", ""},
@@ -120,7 +141,6 @@ func TestWhatifVerdicts(t *testing.T) {
 		{"skipped --only oom -o github", 0, "::notice file=skipped/migrate.yaml", "::error"},
 		{"plain.yaml --case none -o github", 0, "case none", ""},
 		{"plain.yaml --case none --fail-on serious", 2, "cannot be combined", ""},
-		{"plain.yaml --require ends -o diff --fail-on serious", 2, "cannot be combined", ""},
 	} {
 		args, err := sh.Fields("whatif "+c.args, nil)
 		require.NoError(t, err)

@@ -48,7 +48,7 @@ unknown, no deadline is proposed with a number.
   once       no work succeeds twice
 The failure node-gone, and those from dependency on in the list of --only, count
 only if --only names them. With -o diff, whatif prints the fewest changes that
-meet the requirements, for git apply.
+pass --fail-on and --require, for git apply.
 
 Exit status: 1 if a requirement can be broken (with -o diff: even after the
 changes), or for what --fail-on names; 2 for bad flags or an invalid file (the
@@ -106,6 +106,7 @@ func (o *whatifOptions) reportOn(ctx context.Context, e *cmdutil.Environment, re
 		}
 		repo.Describe(r, chosen.Index)
 		o.addReplays(r)
+		o.acceptedPatches = append(o.acceptedPatches, r.AcceptedPatchFiles()...)
 		reports = append(reports, r)
 		if err := o.writeReport(e, i, r, picture); err != nil {
 			return 0, err

@@ -1,0 +1,29 @@
+package shell
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/jobsim/jobsim/pod"
+)
+
+func TestTrapThatMaySucceed(t *testing.T) {
+	for script, want := range map[string]string{
+		`trap 'exit 0' TERM; work & wait $!`:                       `trap 'exit 0' TERM`,
+		`trap "echo bye; exit" INT SIGTERM; dump; upload`:          `trap "echo bye; exit" INT SIGTERM`,
+		`stop() { kill $!; exit 0; }; trap stop 15; work & wait`:   `trap stop 15`,
+		`trap 'kill $!' TERM; work & wait $!; echo done`:           `trap 'kill $!' TERM`,
+		`trap 'exit 143' TERM; work & wait $!`:                     "",
+		`stop() { exit 1; }; ok() { exit 0; }; trap stop TERM; ok`: "",
+		`trap 'kill $!' TERM; work & wait $!`:                      "",
+		`trap 'kill $!' TERM; work & wait $!; exit $?`:             "",
+		`trap 'rm -f lock' EXIT TERM; work`:                        "",
+		`trap 'exit 0' INT; work`:                                  "",
+		`trap '' TERM; work & wait; echo done`:                     "",
+		`trap - TERM; work & wait; echo done`:                      "",
+		`trap`:                                                     "",
+	} {
+		assert.Equal(t, want, TrapThatMaySucceed(&pod.Container{Command: []string{"sh", "-c", script}}), script)
+	}
+}
