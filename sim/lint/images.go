@@ -36,6 +36,8 @@ func (s *subject) invalidImage(c container) *Finding {
 		advice = "give the template a string for each part of it"
 	case imagePlaceholder.MatchString(c.Image), upperCaseWord.MatchString(ref.Repository + " " + ref.Digest):
 		return nil
+	case strings.HasPrefix(c.Image, ":"):
+		advice = "add the image's name, or render the chart with the values that you deploy"
 	case strings.HasSuffix(c.Image, ":") && ref.Digest == "":
 		advice = "add the tag after the colon"
 	}

@@ -14,10 +14,11 @@ func TestInvalidImage(t *testing.T) {
 	for want, images := range map[string][]string{
 		tag: {"example.com/app:", "example.com:5000/app:"},
 		form: {
-			":latest", "/app:1", "example.com//app", "ghcr.io/MyTeam/app", "https://example.com/app", "app:1:2", "app:1.2e+06",
+			"/app:1", "example.com//app", "ghcr.io/MyTeam/app", "https://example.com/app", "app:1:2", "app:1.2e+06",
 			"app:1-SNAPSHOT+3", "app:feature/a", "app@sha256:", "app@",
 		},
-		unset: {"app:<nil>", "app:<no value>", "app:%!s(float64=1.2)"},
+		"add the image's name": {":latest", ":"},
+		unset:                  {"app:<nil>", "app:<no value>", "app:%!s(float64=1.2)"},
 		"": {
 			"app", "example.com:5000/a/b:V1", "app@sha256:" + strings.Repeat("a", 64),
 			"${REGISTRY}/app:", "app:{{ .tag }}", "app:$1", "<image>", "{image}", "[image]", "((image))", "%image%", "#image#", "***/app",
