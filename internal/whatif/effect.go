@@ -12,10 +12,18 @@ import (
 // If the Job's run time is unknown, whatif tries a short and a long guess. afterLong is the report after
 // the change with the long guess, or nil if there is none.
 func (p *Proposal) setEffects(before, after, afterLong *Report) {
+	for _, w := range before.Failing(Critical) {
+		if !after.hasWeakness(w.Kind) {
+			p.averts = append(p.averts, w.Kind)
+		}
+	}
 	if base := before.undisturbed(); !base.completes() {
 		// The original Job did not complete even without a failure, so no failure was tried. The caller
 		// has checked that the changed Job completes, so the change removes that harm.
-		worstHarm := base.Consequences[0]
+		worstHarm := explore.RunsBlocked // if the first run does no harm, a quota stops the later ones
+		if len(base.Consequences) > 0 {
+			worstHarm = base.Consequences[0]
+		}
 		p.Fixes = []Effect{{Consequence: worstHarm, Failures: []string{noFailure}}}
 		return
 	}

@@ -62,6 +62,9 @@ type attempt struct {
 // changes that came closest to passing the gate.
 func (r *Report) searchFix(ctx context.Context, goal Goal) (Fix, error) {
 	obstacle := "No change that jobsim knows is enough."
+	if r.undisturbed().obstacle != nil && goal.Level != "" { // the remaining weakness names the ways out
+		obstacle = "It needs a change that jobsim cannot choose for you."
+	}
 	tried := map[string]bool{}
 	closest := attempt{report: r}
 	queue := []attempt{closest}

@@ -35,6 +35,8 @@ type Proposal struct {
 	// lint error, Patch includes them.
 	Needs []string `json:"needs,omitempty"`
 
+	// averts lists the kinds of weakness that are critical without the change, and that it removes.
+	averts    []Kind
 	isPartner bool // see addPartners
 	// tooLate names the failures after which the changed Job misses its deadline, at some run time that was tried.
 	tooLate []string
@@ -73,7 +75,7 @@ func (p Proposal) Helps(w Weakness) (always, shortOnly []string) {
 		failures = []string{noFailure}
 	}
 	for _, name := range failures {
-		if hasEffect(p.Fixes, name, w.Kind.harms()...) {
+		if slices.Contains(p.averts, w.Kind) || hasEffect(p.Fixes, name, w.Kind.harms()...) {
 			always = append(always, name)
 		} else if hasEffect(p.FixesShortRuns, name, w.Kind.harms()...) {
 			shortOnly = append(shortOnly, name)
@@ -214,8 +216,8 @@ func (r *Report) isHelpfulRemedy(p Proposal, w Weakness) bool {
 }
 
 // try runs the cases again with the candidate edit applied, and returns the edit as a proposal with its
-// effects and its cost. isSafe is false if the changed manifest is invalid, or if its Job does not
-// complete even without a failure.
+// effects and its cost. isSafe is false if the changed manifest is invalid, if its Job does not
+// complete even without a failure, or if it has a new critical weakness.
 func (r *Report) try(ctx context.Context, c candidate) (p Proposal, isSafe bool, err error) {
 	p = newProposal(c)
 	after, err := r.rerunWith(ctx, p)
@@ -234,7 +236,14 @@ func (r *Report) try(ctx context.Context, c candidate) (p Proposal, isSafe bool,
 		p.tooLate = append(p.tooLate, c.lastFailure())
 	}
 	p.Cost += r.costOfAddedHarm(p.Worsens, c.failuresInCost)
-	return p, true, nil
+	return p, !r.gainsCriticalWeakness(after), nil
+}
+
+// gainsCriticalWeakness reports whether the report after a change has a critical weakness that r would have
+// shown, but does not.
+func (r *Report) gainsCriticalWeakness(after *Report) bool {
+	isNew := func(w Weakness) bool { return !r.hasWeakness(w.Kind) }
+	return r.undisturbed().completes() && slices.ContainsFunc(after.Failing(Critical), isNew)
 }
 
 // rerunWith runs the cases again with the proposals applied to the manifest, and returns the new report.
@@ -251,6 +260,7 @@ func (r *Report) rerunWith(ctx context.Context, proposals ...Proposal) (*Report,
 	if after == nil || !after.undisturbed().completes() {
 		return nil, err
 	}
+	after.findWeaknesses()
 	if r.reruns != nil {
 		r.reruns[key] = after
 	}

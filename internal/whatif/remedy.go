@@ -41,12 +41,13 @@ func (c candidate) change() string { return c.path + ": " + c.value }
 const proposedStartingDeadline = 900
 
 const (
-	costOfRetry   = "The work may run again after it was partly or fully done, so it must be safe to repeat."
-	costOfWaiting = "A replacement waits until the old pod has stopped. While a node is lost, no replacement starts, so the work may never be done."
-	costOfOverlap = "Two pods may then run at once, because a retry can start while the old pod is still stopping."
-	costOfForbid  = "A run that becomes due while another is active starts late or is skipped."
-	helmTimeout   = "Helm gives up on a hook after 5m by default, unless its --timeout is raised."
-	howToGetTime  = "To get a number, give the length of that run in the annotation " + firstrun.RunTimeAnnotation + "."
+	costOfRetry    = "The work may run again after it was partly or fully done, so it must be safe to repeat."
+	costOfWaiting  = "A replacement waits until the old pod has stopped. While a node is lost, no replacement starts, so the work may never be done."
+	costOfOverlap  = "Two pods may then run at once, because a retry can start while the old pod is still stopping."
+	costOfDeadline = "A run that takes longer is stopped, and its logs are deleted."
+	costOfForbid   = "A run that becomes due while another is active starts late or is skipped."
+	helmTimeout    = "Helm gives up on a hook after 5m by default, unless its --timeout is raised."
+	howToGetTime   = "To get a number, give the length of that run in the annotation " + firstrun.RunTimeAnnotation + "."
 )
 
 // This advice is the same for every Job.
@@ -109,6 +110,9 @@ func (r *Report) remedies(w Weakness) ([]candidate, []Advice) {
 	if w.Accepted || addsUnwantedRetries {
 		return nil, nil
 	}
+	if w.isDueToKeptJobs() {
+		return r.historyRemedy()
+	}
 	s := r.subject
 	switch w.Kind {
 	case NeverCompletes:
@@ -121,6 +125,9 @@ func (r *Report) remedies(w Weakness) ([]candidate, []Advice) {
 	case BlocksLaterRuns, PilesUp, NoDeadline:
 		if s.spec.ActiveDeadlineSeconds == nil {
 			return r.deadlineRemedy()
+		}
+		if s.isTooLong(*s.spec.ActiveDeadlineSeconds) {
+			return r.shorterDeadline()
 		}
 	case TightDeadline:
 		return r.deadlineRemedy()
@@ -162,7 +169,7 @@ func (r *Report) deadlineRemedy() ([]candidate, []Advice) {
 		return []candidate{r.deadlineCandidate(seconds)}, nil
 	}
 	path := r.subject.specPath("activeDeadlineSeconds")
-	advice := Advice{Cost: "A run that takes longer is stopped, and its logs are deleted."}
+	advice := Advice{Cost: costOfDeadline}
 	switch {
 	case r.RunTime.Source != Unknown:
 		limitName, _ := r.subject.retryLimit()
@@ -202,17 +209,27 @@ func (r *Report) timeToCover() string {
 // proposedDeadline returns a value for activeDeadlineSeconds that leaves time for the longest run, and for all
 // retries as lint counts them. It returns false if the run time is unknown, or if the retries take too long.
 func (r *Report) proposedDeadline() (seconds int64, ok bool) {
+	return r.deadlineAbove(field.ValueOr(r.subject.spec.ActiveDeadlineSeconds, 0))
+}
+
+// deadlineAbove is like proposedDeadline, for a Job whose current deadline is given, or 0. If the usual margin
+// would let a stuck run do critical harm, it accepts a margin that is enough for two runs.
+func (r *Report) deadlineAbove(current int64) (seconds int64, ok bool) {
 	const tenMinutes, day = 10 * 60, 24 * 60 * 60
 	if r.RunTime.Source == Unknown {
 		return 0, false
 	}
 	longestRun := max(r.RunTime.Seconds, r.undisturbed().took.Seconds())
-	current := field.ValueOr(r.subject.spec.ActiveDeadlineSeconds, 0)
 	seconds = max(int64(safeDeadline(longestRun)), 2*current) // an existing deadline is at least doubled
 	path := r.subject.specPath("activeDeadlineSeconds")
 	fitsRetries := func(seconds int64) bool {
 		c := candidate{path: path, value: fmt.Sprint(seconds)}
 		return !r.makesLimitUnreachable(c) && !r.isTooShortForAttempts(c)
+	}
+	if r.subject.isTooLong(seconds) {
+		if shorter := r.subject.longestHarmlessDeadline(seconds); shorter > max(current, int64(2*longestRun)) && fitsRetries(shorter) {
+			return shorter, true
+		}
 	}
 	if fitsRetries(seconds) {
 		return seconds, true
@@ -228,7 +245,7 @@ func (r *Report) deadlineCandidate(seconds int64) candidate {
 	s := r.subject
 	deadline := apitime.Seconds(seconds)
 	cost := fmt.Sprintf("A run that takes over %s, counting waiting and retries, is stopped, and its logs are deleted.", Duration(deadline))
-	if current := s.spec.ActiveDeadlineSeconds; current != nil {
+	if current := s.spec.ActiveDeadlineSeconds; current != nil && *current < seconds {
 		cost = fmt.Sprintf("A stuck run is stopped after %s instead of %s.", Duration(deadline), Seconds(float64(*current)))
 		switch l := s.lossUnderForbid(deadline+time.Second, 0); { // the Job ends just after its deadline
 		case l.lost > 0 && l.lost == l.due-1:

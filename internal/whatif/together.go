@@ -21,7 +21,6 @@ func (r *Report) addPartners(ctx context.Context) error {
 			if after, err = r.rerunWith(ctx, proposals...); after == nil {
 				return err
 			}
-			after.findWeaknesses()
 		}
 		hasLintError, err := r.causesLintError(ctx, proposals)
 		if err != nil {
@@ -29,7 +28,7 @@ func (r *Report) addPartners(ctx context.Context) error {
 		}
 		c, isNeeded := r.nextPartner(after, hasLintError)
 		if !isNeeded {
-			if hasLintError {
+			if hasLintError || r.gainsCriticalWeakness(after) {
 				return nil
 			}
 			r.Proposals = proposals

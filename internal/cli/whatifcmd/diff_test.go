@@ -70,6 +70,7 @@ func applyDiff(t *testing.T, diff string) {
 
 func TestTheDiffServesTheGate(t *testing.T) {
 	const often, forbid, fragile = "*/5 * * * *", "concurrencyPolicy: Forbid, ", "backoffLimit: 0, "
+	const hourly, week = "0 * * * *", "activeDeadlineSeconds: 604800, "
 	stuckAndFragile := sketch{schedule: often, runTime: "5s", cron: forbid, job: fragile}
 	for _, c := range []struct {
 		name, gate      string
@@ -82,6 +83,12 @@ func TestTheDiffServesTheGate(t *testing.T) {
 		{"all that is serious", "serious", stuckAndFragile, 0, 2, "backoffLimit: 2"},
 		{"a gate and a requirement", "critical --require completes", stuckAndFragile, 0, 2, "backoffLimit: 2"},
 		{"a pile", "critical", sketch{schedule: often, runTime: "5s"}, 0, 1, "activeDeadlineSeconds: 1200"},
+		{"a deadline of a week", "critical", sketch{schedule: hourly, runTime: "5s", cron: forbid, job: week}, 0, 1, "Seconds: 1200 Cost: A run that takes over 20m"},
+		{"a week and an unknown run time", "critical", sketch{schedule: hourly, cron: forbid, job: week}, 1, 0, "Lower .* to a day or less"},
+		{"a long run", "critical", sketch{schedule: "0 */8 * * *", runTime: "7h", cron: forbid}, 0, 1, "activeDeadlineSeconds: 86400"},
+		{"no time for two runs", "critical", sketch{schedule: "0 */8 * * *", runTime: "13h", cron: forbid}, 1, 0, "not fixed"},
+		{"kept Jobs", "critical", sketch{schedule: hourly, runTime: "5s", cron: forbid, quota: "count/jobs.batch: 3"}, 0, 2, "successfulJobsHistoryLimit: 1"},
+		{"no room for a failed Job", "critical", sketch{schedule: hourly, runTime: "5s", quota: "count/jobs.batch: 1"}, 1, 0, "Raise the quota"},
 		{"nothing critical", "critical", sketch{job: fragile}, 0, 0, "empty, because no critical weakness"},
 		{"an unknown run time", "critical", sketch{schedule: often, cron: forbid}, 1, 0, "not fixed. Remains: .*jobsim.dev/run-time"},
 		{"a budget", "critical", sketch{runTime: "10m", budgeted: true}, 1, 0, "not fixed. Remains: .*PodDisruptionBudget guard"},

@@ -1,0 +1,77 @@
+package whatif
+
+import (
+	"fmt"
+	"sort"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/text/legible"
+)
+
+// This file has the remedies for limits that are so high that they let one Job stop a CronJob.
+
+var raiseQuota = Advice{
+	Change: "Raise the quota.",
+	Cost:   "Everything else in the namespace may then use more too.",
+}
+
+// isDueToKeptJobs reports whether the finished Jobs that a CronJob keeps cause the weakness, by filling a quota.
+func (w Weakness) isDueToKeptJobs() bool {
+	return w.Kind != LosesLogs && strings.HasSuffix(w.Field, "HistoryLimit")
+}
+
+// historyRemedy returns a candidate with the highest successfulJobsHistoryLimit that leaves room in the quotas
+// for the failed Jobs and for a new run. If there is none, it returns advice, because failed Jobs are worth keeping.
+func (r *Report) historyRemedy() ([]candidate, []Advice) {
+	s := r.subject
+	successful, failed := s.keptJobs(0)
+	usualPods, mostPods := r.undisturbed().keptPods, 0
+	for _, c := range r.Cases {
+		mostPods = max(mostPods, c.keptPods)
+	}
+	fits := func(kept int) bool {
+		jobs := kept + failed + 1
+		return s.exceededCount(jobs, (jobs-1)*usualPods+mostPods) == ""
+	}
+	if successful == 0 || !fits(0) {
+		return nil, []Advice{raiseQuota}
+	}
+	kept := 0
+	for kept+1 < successful && fits(kept+1) {
+		kept++
+	}
+	cost := "The CronJob keeps the status and the logs of " + legible.Count(kept, "successful Job") + ". Other Jobs in the namespace can still fill the quota."
+	return []candidate{{path: "spec.successfulJobsHistoryLimit", value: fmt.Sprint(kept), cost: cost}}, nil
+}
+
+// shorterDeadline returns a candidate that lowers activeDeadlineSeconds. If no value is known to be right, it
+// returns advice instead.
+func (r *Report) shorterDeadline() ([]candidate, []Advice) {
+	if seconds, ok := r.deadlineAbove(0); ok && !r.subject.isTooLong(seconds) {
+		return []candidate{r.deadlineCandidate(seconds)}, nil
+	}
+	change := "Lower " + r.subject.specPath("activeDeadlineSeconds") + " to a day or less, if that is well above the longest run and its retries."
+	if r.RunTime.Source == Unknown {
+		change += " " + howToGetTime
+	}
+	return nil, []Advice{{Change: change, Cost: costOfDeadline}}
+}
+
+// isTooLong reports whether a Job that is stuck until that deadline does critical harm to its CronJob.
+func (s *Subject) isTooLong(deadlineSeconds int64) bool {
+	stuck := apitime.Seconds(deadlineSeconds)
+	stuck = max(stuck, stuck+s.gracePeriod()+time.Minute) // the Job ends when its pods have stopped; the sum may overflow
+	blocks := s.concurrency() == cronjob.ForbidConcurrent || s.fillsQuota
+	pilesUp := s.concurrency() == cronjob.AllowConcurrent && stuck > longestStop && s.isDueInOneDay(criticalPile)
+	return pilesUp || (blocks && s.isStoppedByRunOf(stuck))
+}
+
+// longestHarmlessDeadline returns the longest deadline of whole hours, up to the given one, that is not too long.
+func (s *Subject) longestHarmlessDeadline(seconds int64) int64 {
+	const hour = 60 * 60
+	hours := sort.Search(int(seconds/hour), func(n int) bool { return s.isTooLong(int64(n+1) * hour) })
+	return int64(hours) * hour
+}
