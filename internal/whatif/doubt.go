@@ -98,10 +98,14 @@ func placeholderDoubt(path string) string {
 // doubtAboutUndisturbedRun returns a sentence if the undisturbed run does not complete, although the real Job may.
 func (r *Report) doubtAboutUndisturbedRun() string {
 	base := r.undisturbed()
+	j := &job.Job{Spec: *r.subject.spec}
+	waitsForController := j.ManagedByExternalController() || len(j.Spec.Template.Spec.SchedulingGates) > 0
 	hasCompleted := r.Kind != cronjob.Kind && len(r.input.Past) > 0 && !r.input.HasWorkload
 	switch {
 	case base.lacksNeighbor:
 		return "The pods that it must run beside are not in the input."
+	case waitsForController && !base.startsContainer && base.obstacle == nil:
+		return "Another controller must start it, because of its managedBy or schedulingGates."
 	case hasCompleted && !base.completes():
 		return "It has completed in its cluster, but it does not complete in the simulated one."
 	}

@@ -110,6 +110,10 @@ func (s *Subject) tune(search *explore.Search, base *baseline) {
 	runsAlwaysOverlap := s.concurrency() == cronjob.AllowConcurrent && base.Has(explore.PodsOverlap)
 	showsTimeline := search.Case != ""
 	tuning.PausesOverlappingRuns = runsAlwaysOverlap && !runsMayCompete && !showsTimeline
+	tuning.MostRuns = 0
+	if base.took < s.interval && len(s.Objects) == 1 && len(s.Config.Steps) == 0 && !showsTimeline {
+		tuning.MostRuns = 30 // only a stuck Job sees so many, and under a long deadline it would see thousands
+	}
 	hidden.Set(search, tuning)
 }
 

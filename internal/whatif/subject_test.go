@@ -17,6 +17,7 @@ import (
 
 func TestAssumptions(t *testing.T) {
 	const oneNode, sigterm = "there is one node and a spare", "SIGTERM may be ignored"
+	const byHand = "its Job is started by hand, because the CronJob is suspended or never due"
 	known := func(o jobsim.Object) Input { return taking(o, time.Minute) }
 	probed := edited(pay, func(j *job.Job) { j.Spec.Template.Spec.Containers[0].LivenessProbe = new(pod.Probe) })
 	templated := edited(pay, func(j *job.Job) {
@@ -34,8 +35,8 @@ func TestAssumptions(t *testing.T) {
 		{"a liveness probe", known(probed), []string{oneNode, sigterm, "a hung container passes its probes"}},
 		{"a placeholder", known(templated), []string{oneNode, sigterm, "its placeholders have ordinary values"}},
 		{"a suspended Job", known(pay.WithSuspend(true)), []string{"it is not suspended", oneNode, sigterm}},
-		{"a suspended CronJob", known(hourly(pay).WithSuspend(true)), []string{"it is not suspended", oneNode, sigterm}},
-		{"both suspended", known(hourly(pay.WithSuspend(true)).WithSuspend(true)), []string{"it is not suspended", oneNode, sigterm}},
+		{"a suspended CronJob", known(hourly(pay).WithSuspend(true)), []string{byHand, oneNode, sigterm}},
+		{"both suspended", known(hourly(pay.WithSuspend(true)).WithSuspend(true)), []string{byHand, "it is not suspended", oneNode, sigterm}},
 		{"not suspended", known(pay.WithSuspend(false)), []string{oneNode, sigterm}},
 		{"a step may resume it", with(known(pay.WithSuspend(true)), func(in *Input) { in.Config.Steps = []sim.Step{idleStep} }), []string{oneNode, sigterm}},
 		{"another Job", undescribed(pay, job.New("other", "x")), []string{"container pay succeeds after 2m", oneNode, sigterm, "it runs alone"}},
@@ -50,7 +51,7 @@ func TestSubjectResumesACopy(t *testing.T) {
 		build func(suspend bool) jobsim.Object
 	}{
 		{"Job", func(suspend bool) jobsim.Object { return pay.WithSuspend(suspend) }},
-		{"CronJob", func(suspend bool) jobsim.Object { return hourly(pay.WithSuspend(suspend)).WithSuspend(suspend) }},
+		{"CronJob", func(suspend bool) jobsim.Object { return hourly(pay.WithSuspend(suspend)) }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			in := undescribed(c.build(true))

@@ -73,6 +73,7 @@ func TestADeadlineDoesNotHideAnEarlyReplacement(t *testing.T) {
 func TestShortcutsGiveTheResultOfAReplay(t *testing.T) {
 	inputs := map[string]Input{
 		"runs always overlap":       taking(cronjob.New("pay", "* * * * *", pay), 3*time.Minute),
+		"a long deadline":           taking(cronjob.New("pay", "* * * * *", pay.WithActiveDeadlineSeconds(2000)), 15*time.Second),
 		"only delayed runs overlap": taking(cronjob.New("pay", "* * * * *", pay), 15*time.Second),
 	}
 	for _, policy := range []cronjob.ConcurrencyPolicy{cronjob.AllowConcurrent, cronjob.ForbidConcurrent, cronjob.ReplaceConcurrent} {

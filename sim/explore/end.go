@@ -46,7 +46,7 @@ func (t *Trial) Finish(ids ...ID) ([]Outcome, error) {
 		}
 		jobsBefore := len(t.jobs)
 		err := t.cluster.Step()
-		if err == nil && len(t.jobs) > jobsBefore && t.tuning.PausesOverlappingRuns {
+		if err == nil && len(t.jobs) > jobsBefore {
 			err = t.pauseOverlappingRuns(t.jobs[jobsBefore])
 		}
 		if sim.IsBound(err) { // the cluster has reached a limit, or has no task left

@@ -148,7 +148,7 @@ func (t *Trial) addConsequences(o *Outcome, s *subject) {
 		o.addIf(WorkUnfinished, o.Result.Status == job.Complete && j.leavesWorkUnfinished())
 		o.addIf(WorkRepeated, surplus > 0)
 	}
-	o.addIf(PodsOverlap, s.isPaused() || s.overlaps())
+	o.addIf(PodsOverlap, s.overlaps())
 	o.addIf(LogsLost, j.failed && j.losesLogs())
 
 	forbidsConcurrency := s.cron != nil && s.cron.Spec.ConcurrencyPolicy == cronjob.ForbidConcurrent

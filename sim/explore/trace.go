@@ -56,7 +56,7 @@ type subject struct {
 	spec    *job.Spec
 	created time.Duration
 	jobs    []*jobTrace // the Job, or the Jobs that the CronJob has created so far
-	// pausedAt is when the trial suspended the CronJob because its Jobs had overlapped, or 0 if it did not.
+	// pausedAt is when the trial suspended the CronJob, or 0 if it did not.
 	pausedAt time.Duration
 }
 

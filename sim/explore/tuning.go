@@ -22,6 +22,8 @@ type tuning struct {
 	// PausesOverlappingRuns suspends a CronJob once its Jobs have overlapped. The caller must know that
 	// later Jobs cannot affect the first.
 	PausesOverlappingRuns bool
+	// MostRuns, if not 0, suspends a CronJob once it has created that many Jobs.
+	MostRuns int
 }
 
 type hiddenTuning = hidden.Field[tuning]
@@ -100,11 +102,15 @@ func withoutEqualPods(pods []*podTrace) []*podTrace {
 	return kept
 }
 
-// pauseOverlappingRuns suspends the CronJob of the new Job j if pods of that CronJob have overlapped. Further
+// pauseOverlappingRuns suspends the CronJob of the new Job j if the tuning asks for that. Further
 // Jobs would show nothing new, and a long run on a frequent schedule has many of them.
 func (t *Trial) pauseOverlappingRuns(j *jobTrace) error {
 	s := j.subject
-	if s.cron == nil || s.isPaused() || !s.overlaps() {
+	if s.cron == nil || s.isPaused() {
+		return nil
+	}
+	hasShownEnough := len(s.jobs) == t.tuning.MostRuns || (t.tuning.PausesOverlappingRuns && s.overlaps())
+	if !hasShownEnough {
 		return nil
 	}
 	s.pausedAt = t.cluster.Elapsed()

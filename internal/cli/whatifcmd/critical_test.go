@@ -86,7 +86,7 @@ func TestCriticalGate(t *testing.T) {
 
 		{"a pile", scheduledAt("@hourly", "", ""), "pilesUp", "24 a day"},
 		{"a slow pile", scheduledAt("0 1-23 * * *", "", ""), "", ""},
-		{"a pile until the deadline", scheduledAt("@hourly", "", deadline(100000)), "pilesUp", ""},
+		{"a pile until the deadline", clitest.PayCronJob("", deadline(604800)), "pilesUp", ""},
 		{"a pile of a day", scheduledAt("@hourly", "", deadline(86400)), "", ""},
 		{"a budget", plain + budget, "blocksDrain", ""},
 
@@ -105,6 +105,8 @@ func TestCriticalGate(t *testing.T) {
 		{"never due", scheduledAt("0 3 31 2 *", forbid, ""), "", ""},
 		{"suspended and too slow", taking("10m", scheduledAt("@daily", "suspend: true, ", deadline(60))), never, "spec.jobTemplate.spec.activeDeadlineSeconds"},
 		{"never due and too slow", taking("10m", scheduledAt("0 3 31 2 *", "", deadline(60))), never, "DeadlineExceeded"},
+		{"another controller", clitest.PayJob("managedBy: example.com/queue, "), unchecked, "managedBy"},
+		{"a scheduling gate", inPod(plain, "schedulingGates: [{name: queue}]"), unchecked, "schedulingGates"},
 		{"a suspended template", scheduledAt("@daily", "", "suspend: true, "), unchecked, "resumes"},
 
 		{"a missing key", withKey("b"), never, "missing-key"},
