@@ -58,13 +58,13 @@ func (s *subject) missingPullSecret() *Finding {
 	if len(s.extraPodSpec().ImagePullSecrets) > 0 {
 		return nil
 	}
-	for _, o := range s.objectsDeployedWithJob() {
-		if o.Pods == nil || len(o.PullSecrets) == 0 {
+	for _, c := range s.containers() {
+		name := image.Name(c.Image)
+		if publicImage.MatchString(name) || c.ImagePullPolicy == pod.PullNever {
 			continue
 		}
-		for _, c := range s.containers() {
-			name := image.Name(c.Image)
-			if name != o.Pods.MainImage || publicImage.MatchString(name) || c.ImagePullPolicy == pod.PullNever {
+		for _, o := range s.objectsDeployedWithJob() {
+			if o.Pods == nil || len(o.PullSecrets) == 0 || o.Pods.MainImage != name {
 				continue
 			}
 			if s.mayGetPullSecrets() {
