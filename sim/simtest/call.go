@@ -58,9 +58,14 @@ func (p *Process) Call(name string, effect func() error) error {
 }
 
 // callWith is the [casetest.Caller] of the process.
-func (p *Process) callWith(name string, offered []casetest.Fault, effect func(casetest.Fault) error) error {
+func (p *Process) callWith(name string, offered []casetest.Fault, effect func(casetest.Fault) error) (err error) {
 	c := &call{offered: offered}
-	err := p.takeStep(name, c)
+	err = p.takeStep(name, c)
+	defer func() {
+		if err != nil && c.fault == casetest.NoFault {
+			p.impl.caseRun.watchAfterError()
+		}
+	}()
 	if err != nil {
 		return err
 	}

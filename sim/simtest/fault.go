@@ -41,6 +41,7 @@ var faultKinds = []faultKind{
 	{fault: casetest.Throttled, text: "a server answers 429 with a Retry-After of", mark: "429", offer: casetest.Throttled, needsOutage: true},
 	{fault: "outage-503", text: "a server starts to answer 503 for", offer: casetest.Unavailable, needsOutage: true, repeats: casetest.Unavailable, reach: callAndFallbacks},
 	{fault: "outage-429", text: "a server starts to answer 429 for", offer: casetest.Throttled, needsOutage: true, repeats: casetest.Throttled, reach: onlyCall},
+	{fault: "outage-sql", text: "a statement starts to fail on an open connection for", offer: casetest.SQLError, needsOutage: true, repeats: casetest.SQLError, reach: onlyCall},
 }
 
 // faultKindNamed returns the fault that the named disruption injects, or the zero value if there is none.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/jobsim/jobsim/internal/casetest"
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
@@ -38,6 +39,18 @@ func TestOutageSelectsCalls(t *testing.T) {
 		})
 		assert.Equal(t, "0s #1 starts, "+want+" 1m #1 put, exits with 0", journal, name)
 	}
+}
+
+func TestOutageRepeatsOnlyOfferedFault(t *testing.T) {
+	s := oneCase(payJob(), "outage-sql@step1")
+	s.Outage = time.Minute
+	_, journal := runCase(t, s, func(ctx context.Context) error {
+		for range 2 {
+			_ = casetest.CallerOf(ctx)("add", []casetest.Fault{casetest.SQLError}, func(casetest.Fault) error { return nil })
+		}
+		return callNamed(ctx, "add")
+	})
+	assert.Equal(t, "0s #1 starts, add (SQL ERROR), add (SQL ERROR), add, exits with 0", journal)
 }
 
 func TestOutageEnds(t *testing.T) {

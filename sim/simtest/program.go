@@ -304,7 +304,7 @@ func (x *programSearch) shouldSkipStuckCase(cr *caseRun, stuck *stuckError) bool
 // stopSearch stops the search because the case cr was aborted, and returns the error to report.
 func (x *programSearch) stopSearch(cr *caseRun) error {
 	name := cr.trial.Case()
-	details := paragraphs(cr.journal.String(), x.replayLine(name))
+	details := paragraphs(cr.journal.String(), strings.Join(x.sortedRemarks(), "\n"), x.replayLine(name))
 	x.stopErr = fmt.Errorf("case %s cannot be completed: %w\n\n%s", name, cr.abortErr, details)
 	x.stop()
 	return x.stopErr

@@ -332,6 +332,14 @@ func TestReportPrefersRepeatableCase(t *testing.T) {
 	assert.Regexp(t, `(?s)The smallest is lost-reply@step1.*REPLY LOST.*error@step1 fails only sometimes.*case=lost-reply@step1$`, r.Messages())
 }
 
+func TestStoppedSearchShowsRemarks(t *testing.T) {
+	r := record(t, oneCase(payJob(), "none"), unchecked(func(ctx context.Context) error {
+		casetest.ProgramCaseOf(ctx).Remark("The clock stood still.")
+		return sleep(ctx, 2*maxRunTime)
+	}))
+	assert.Regexp(t, `(?s)cannot be completed.*The clock stood still`, r.Messages())
+}
+
 func TestSearchFreesFinishedCases(t *testing.T) {
 	var runs []weak.Pointer[caseRun]
 	isFreed := false

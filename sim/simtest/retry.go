@@ -17,8 +17,23 @@ func (p *process) watchForRetry(name string, c *call) {
 		return
 	}
 	field.Put(&p.failedCalls, name, true)
-	cr.faultsByGoroutine.Store(goroutineIDOf(currentHeader()), c.fault)
-	cr.prepareRescue()
+	cr.watchGoroutine(c.fault)
+}
+
+// watchAfterError is called on a goroutine whose call has failed without a fault, as it does after a kill or
+// SIGTERM. The program may retry that call too.
+func (cr *caseRun) watchAfterError() {
+	cr.mu.Lock()
+	defer cr.mu.Unlock()
+	cr.watchGoroutine(failsEarly)
+}
+
+// watchGoroutine records that a call of the current goroutine has had the fault.
+func (cr *caseRun) watchGoroutine(fault casetest.Fault) {
+	cr.faultsByGoroutine.Store(goroutineIDOf(currentHeader()), fault)
+	if !cr.over { // or nothing would discard the rescue
+		cr.prepareRescue()
+	}
 }
 
 // waitsAfterFault reports whether a goroutine whose call has failed seems to wait for time to pass, as it

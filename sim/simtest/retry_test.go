@@ -53,6 +53,21 @@ func TestMutexAfterFailedCall(t *testing.T) {
 	}
 }
 
+func TestKillDuringOnceWithRetries(t *testing.T) {
+	t.Parallel()
+	r := record(t, trying(0, "oom"), unchecked(func(ctx context.Context) error {
+		logIn := sync.OnceFunc(func() {
+			for try := 0; try < 3 && oneCall(ctx) != nil; try++ {
+				time.Sleep(time.Second)
+			}
+		})
+		go logIn()
+		logIn()
+		return nil
+	}))
+	assert.Contains(t, r.Messages(), "none failed. Skipped 1 case in which a failed call got stuck.")
+}
+
 func TestMayWaitForTimer(t *testing.T) {
 	const receives = "goroutine 7 [chan receive (durable), synctest bubble 2]:\n"
 	assert.False(t, mayWaitForTimer(receives, failsEarly))

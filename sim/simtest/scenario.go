@@ -53,6 +53,7 @@ type Scenario struct {
 	//	http-429    an HTTP request gets status 429 once, with that time as Retry-After
 	//	outage-503  like outage, but HTTP requests get status 503
 	//	outage-429  like outage-one, but HTTP requests get status 429
+	//	outage-sql  like outage-one, but statements fail as with sql-error
 	//
 	// An outage affects one process. It ends early after 100 failed calls in one instant, or 10,000 in all.
 	Outage time.Duration

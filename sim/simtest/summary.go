@@ -64,9 +64,12 @@ func (x *programSearch) summary(report explore.Report) string {
 		lines = append(lines, fmt.Sprintf("In %s, such as %s, a goroutine outlived its process and was left blocked. That affects no result.",
 			legible.Count(len(cases), "case"), cases[0]))
 	}
-	lines = append(lines, slices.Sorted(maps.Keys(x.remarks))...)
+	lines = append(lines, x.sortedRemarks()...)
 	return strings.Join(lines, "\n")
 }
+
+// sortedRemarks returns the lines that adapters have added to the report.
+func (f *findings) sortedRemarks() []string { return slices.Sorted(maps.Keys(f.remarks)) }
 
 // isIrrelevant reports whether the report need not say that no case tried the named disruption.
 func (x *programSearch) isIrrelevant(name string) bool {
