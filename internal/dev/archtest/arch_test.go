@@ -137,7 +137,7 @@ var mayImport = map[string][]string{
 	"internal/text/legible":       {},
 	"internal/text/near":          {},
 	"internal/version":            {".", "internal/k8s/zones"},
-	"internal/whatif":             {"internal/text/near", "internal/input/document", "internal/hidden", "internal/annotation", "sim/lint", "internal/shell", ".", "pod", "job", "cronjob", "sim", "sim/explore", "sim/workload", "internal/clone", "internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", "internal/text/legible", "internal/k8s/podrules", "internal/input/placeholders", "sim/policy"},
+	"internal/whatif":             {"internal/text/near", "internal/input/document", "internal/hidden", "internal/annotation", "sim/lint", "internal/input/inventory", "sim/manifest", "backoff", "internal/shell", ".", "pod", "job", "cronjob", "sim", "sim/explore", "sim/workload", "internal/clone", "internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", "internal/text/legible", "internal/k8s/podrules", "internal/input/placeholders", "sim/policy"},
 }
 
 // pure lists the groups whose results may depend only on their input.
