@@ -51,8 +51,13 @@ func isMuchLonger(d, usual time.Duration) bool { return d > 2*usual+time.Minute 
 // The index's own runs come first. Otherwise the other indexes predict it.
 func (past runsByIndex) predictors(index int, elapsed time.Duration, ages agesByIndex) []pastRun {
 	own := past[index]
+	failedOnce := len(own) == 1 && own[0].failed && own[0].restarts <= 1
 	keepsFailing := endsInFailure(own) && !past.otherHasRecovered(index, ages)
 	runs := fitting(own, elapsed, ages[index], keepsFailing)
+	hasSucceeded := func(r pastRun) bool { return !r.failed }
+	if len(runs) > 0 && failedOnce && slices.ContainsFunc(past[allIndexes], hasSucceeded) {
+		return nil // among successes, one failure does not tell a bad index from bad luck
+	}
 	if len(runs) > 0 || index == allIndexes {
 		return runs
 	}

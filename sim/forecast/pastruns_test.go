@@ -103,8 +103,10 @@ func TestWhichPastRunsCount(t *testing.T) {
 		"unexported retry is not ready":        {input: testJob{failed: 2, active: 1}.yaml(), now: 300, want: fails},
 		"restarts in an outage":                {input: afterThreeRestarts(3), now: 95, want: unknown},
 		"restarts after an outage":             {input: afterThreeRestarts(4), now: 95, want: fails},
-		"earlier Job":                          {input: afterFailedJob, now: 610, want: fails},
-		"earlier Job outlived":                 {input: afterFailedJob, now: 640, want: unknown},
+		"one failure among successes": {now: 21, want: unknown, input: testJob{spec: "completionMode: Indexed, completions: 2, parallelism: 2",
+			status: `completedIndexes: "1"`, pods: pods(bad(0), succeededPod(0, 20).withIndex(1))}.yaml()},
+		"earlier Job":          {input: afterFailedJob, now: 610, want: fails},
+		"earlier Job outlived": {input: afterFailedJob, now: 640, want: unknown},
 		"sidecar crashes before its probe passes": {now: 25, want: "never ends", input: testJob{main: script("sleep 5"), podSpec: probedSidecar,
 			pods: pods(waitingPod(0, "PodInitializing").withInit(isCrashLooping("proxy", 2, 18, 20)))}.yaml()},
 	} {
