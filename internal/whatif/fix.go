@@ -27,6 +27,7 @@ type Goal struct {
 
 // A Fix is the smallest set of changes with which a Job reaches a goal.
 type Fix struct {
+	// Changes may be empty or incomplete if there is an Obstacle.
 	Changes []Proposal
 	// Obstacle says in sentences why the goal is out of reach, and is empty if the changes reach it.
 	Obstacle string

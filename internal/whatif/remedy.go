@@ -119,7 +119,7 @@ func (r *Report) remedies(w Weakness) ([]candidate, []Advice) {
 		if r.undisturbed().Has(explore.Deleted) && s.cron != nil { // the next run replaces the Job
 			return nil, []Advice{widenSchedule}
 		}
-		if r.undisturbed().Reason == job.ReasonDeadlineExceeded {
+		if r.undisturbed().Reason == job.ReasonDeadlineExceeded && !r.hasAmpleDeadline() {
 			return r.deadlineRemedy()
 		}
 	case BlocksLaterRuns, PilesUp, NoDeadline:
@@ -130,7 +130,9 @@ func (r *Report) remedies(w Weakness) ([]candidate, []Advice) {
 			return r.shorterDeadline()
 		}
 	case TightDeadline:
-		return r.deadlineRemedy()
+		if !r.hasAmpleDeadline() {
+			return r.deadlineRemedy()
+		}
 	case FewRetries:
 		retries := []candidate{r.moreRetries()}
 		if slices.Contains(r.Breaking, LateDependency) { // a requirement needs more
@@ -181,6 +183,15 @@ func (r *Report) deadlineRemedy() ([]candidate, []Advice) {
 		advice.Change = "Set " + path + " well above the longest run. " + howToGetTime
 	}
 	return nil, []Advice{advice}
+}
+
+// hasAmpleDeadline reports whether a run that misses the deadline must be stuck, so that a longer deadline would
+// not help. Such a deadline is over a day, and is safe even if the pods have to take turns.
+func (r *Report) hasAmpleDeadline() bool {
+	s := r.subject
+	inTurns := r.RunTime.Seconds * float64(firstrun.Width(s.spec))
+	deadline := field.ValueOr(s.spec.ActiveDeadlineSeconds, 0)
+	return r.RunTime.Source != Unknown && float64(deadline) > max(safeDeadline(inTurns), longestStop.Seconds())
 }
 
 // timeToCover says what a deadline must leave time for, so that the cases that miss it would complete.

@@ -19,6 +19,7 @@ const ignoreDisruptionsRule = "{rules: [{action: Ignore, onPodConditions: [{type
 func TestRemedies(t *testing.T) {
 	known := func(j *job.Job) *Report { return reportOf(taking(j, time.Minute)) }
 	unknown := func(j *job.Job) *Report { return reportOf(undescribed(j)) }
+	ample := pay.WithActiveDeadlineSeconds(100_000)
 	limited := pay.WithActiveDeadlineSeconds(100)
 	onFailure := pay.WithRestartPolicy(pod.RestartOnFailure)
 
@@ -44,6 +45,8 @@ func TestRemedies(t *testing.T) {
 		{"a CronJob always fails", NeverCompletes, reportOf(undescribed(hourly(limited)), failing("none", "X")), nil, nil},
 		{"a Job is always deleted", NeverCompletes, reportWith(caseOf("none", explore.Deleted)), nil, nil},
 		{"a Job is always too slow", NeverCompletes, reportOf(taking(limited, time.Minute), failing("none", job.ReasonDeadlineExceeded)), longerDeadline, nil},
+		{"a Job is always stuck", NeverCompletes, reportOf(taking(ample, time.Minute), failing("none", job.ReasonDeadlineExceeded)), nil, nil},
+		{"a failure leaves a Job stuck", TightDeadline, known(ample), nil, nil},
 		{"no deadline", NoDeadline, known(pay), newDeadline, nil},
 		{"blocked runs", BlocksLaterRuns, known(pay), newDeadline, nil},
 		{"a pile", PilesUp, known(pay), newDeadline, nil},
