@@ -4,6 +4,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
 )
@@ -15,6 +16,7 @@ var (
 	minorPrograms = []string{
 		"echo", "printf", "date", "true", ":", "sleep", "exit", "set", "unset", "cd", "mkdir", "touch", "rm", "test", "[",
 		"cat", "ls", "pwd", "env", "printenv", "hostname", "id", "whoami", "df", "du", "head", "tail", "tee", "grep", "wc", "wait",
+		"umask", "ulimit", "uname", "nproc", "free",
 	}
 )
 
@@ -37,11 +39,12 @@ func (sh *shell) uncheckedWork(file *syntax.File) *syntax.Stmt {
 	return lastWork(file.Stmts)
 }
 
-// mayHandleFailures reports whether a statement may make the script exit if a later command fails.
+// mayHandleFailures reports whether a statement may make the script exit if a later command fails, or
+// says with "set +e" that the script goes on.
 func mayHandleFailures(s *syntax.Stmt) bool {
 	switch programOf(s) {
-	case "set":
-		return slices.ContainsFunc(argumentsOf(s), isErrexit)
+	case "set", "shopt":
+		return slices.ContainsFunc(argumentsOf(s), func(option string) bool { return isErrexit(strings.Replace(option, "+", "-", 1)) })
 	case "trap", "source", ".", "eval":
 		return true
 	}

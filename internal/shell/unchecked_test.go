@@ -14,7 +14,7 @@ import (
 func TestUncheckedWork(t *testing.T) {
 	cases := map[string]string{ // the work whose failure each script hides
 		"prepare; work -v\necho done":               "work -v",
-		"set -ux; $TOOL; echo done":                 "$TOOL",
+		"set +ux; $TOOL; echo done":                 "$TOOL",
 		"#!/bin/sh -e\nwork; echo done":             "work",
 		"a && b; echo done":                         "a && b",
 		"cat file | work; echo done":                "cat file | work",
@@ -44,10 +44,10 @@ func TestUncheckedWork(t *testing.T) {
 	for _, ending := range []string{"/bin/echo", "printf done", "date", "true", ":", "sleep 5", "exit 0"} {
 		cases["work; "+ending] = "work"
 	}
-	for _, handler := range []string{"set -eu", "set -o errexit", "trap 'exit 1' ERR", "source lib", ". lib", "eval $SETUP"} {
+	for _, handler := range []string{"set -eu", "set +e", "set +xe", "shopt -so errexit", "set -o errexit", "trap 'exit 1' ERR", "source lib", ". lib", "eval $SETUP"} {
 		cases[handler+"; work; echo done"] = ""
 	}
-	const minor = "echo printf date true : sleep set unset cd mkdir touch rm test [ cat ls pwd env printenv hostname id whoami df du head tail tee grep wc wait"
+	const minor = "echo printf date true : sleep set unset cd mkdir touch rm test [ cat ls pwd env printenv hostname id whoami df du head tail tee grep wc wait umask ulimit uname nproc free"
 	for program := range strings.FieldsSeq(minor) {
 		cases[program+" x; echo done"] = ""
 	}
