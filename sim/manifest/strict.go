@@ -144,8 +144,13 @@ func (c *checker) unknown(t *knownType, f document.Field, at *spot) {
 	c.add(finding{f.Line, path, ReasonUnknownField, "strict decoding error: unknown field " + strconv.Quote(path), suggest(&here, f.Name)})
 }
 
-// mismatch reports a value of the wrong type, with the message that encoding/json uses.
+// mismatch reports a value of the wrong type, with the message that encoding/json uses. A list in one of
+// jobsim's own annotations gets a plain message.
 func (c *checker) mismatch(typeName string, n *document.Node, at *spot) {
+	if n.Kind == document.List && strings.Contains(at.path, "annotations.jobsim.dev/") {
+		c.add(finding{n.Line, at.path, ReasonWrongType, at.path + " must be a string, not a list", "separate its items with commas, without brackets"})
+		return
+	}
 	c.wrong(n.Kind.String(), typeName, n, at)
 }
 

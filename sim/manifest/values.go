@@ -79,8 +79,6 @@ func hintForMismatch(typeName string, n *document.Node, path string) string {
 	case ok && t.shape == isString && (n.Kind == document.Number || n.Kind == document.Boolean):
 		quoted, _ := json.Marshal(n.Written)
 		return path + " is a string: write it in quotes, " + string(quoted)
-	case ok && t.shape == isString && n.Kind == document.List && strings.Contains(path, "metadata.annotations"):
-		return path + " is a string, not a list: separate its items with commas, without brackets"
 	case n.Kind == document.Text && strings.HasPrefix(typeName, "int") && isInteger(n.Value):
 		return path + " is a number: write it without quotes, " + n.Value
 	case n.Kind == document.Text && typeName == "bool" && (n.Value == "true" || n.Value == "false"):

@@ -25,7 +25,7 @@ func TestMistakesInAnnotations(t *testing.T) {
 		{"lint", "jobsim.io/run-time: 40m", "did you mean jobsim.dev/run-time?", 0},
 		{"lint", "jobsim/accept: fewRetries", "did you mean jobsim.dev/accept?", 0},
 		{"lint", "example.com/run-time: 40m, jobsim.dev/accept: fewRetries", "", 0},
-		{"whatif", "jobsim.dev/accept: [fewRetries]", "jobsim.dev/accept is a string, not a list: separate its items with commas", cmdutil.ExitUsage},
+		{"whatif", "jobsim.dev/accept: [fewRetries]", "Job a: metadata.annotations.jobsim.dev/accept must be a string, not a list; separate its items with commas", cmdutil.ExitUsage},
 	} {
 		clitest.InDirectory(t, strings.Replace(jobWithImage("app"), "name: a", "name: a, annotations: {"+c.annotation+"}", 1))
 		status, _, stderr := clitest.Invoke(c.command, "in.yaml")
