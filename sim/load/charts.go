@@ -39,7 +39,7 @@ func (r *reading) renderCharts() (err error) {
 }
 
 // addRendered adds the output of the charts' templates to r.sources, and returns the templates by their
-// files. If a chart was not rendered, it adds the templates as they are.
+// files. It adds the templates that Helm has not rendered as they are.
 func (r *reading) addRendered() map[string]*chart.Template {
 	templates := map[string]*chart.Template{}
 	for _, c := range r.charts {
@@ -75,6 +75,10 @@ func isRendered(meta *jobsim.ObjectMeta, templates map[string]*chart.Template) b
 func (r *reading) reportCharts() {
 	for _, c := range r.charts {
 		r.skipped = slices.DeleteFunc(r.skipped, func(s manifest.Skip) bool { return s.JobLine == 0 && isBelow(s.File, c.Folder) })
+		// A template that is turned off cannot break an install, so only its omission is reported.
+		r.skipped = slices.DeleteFunc(r.skipped, func(s manifest.Skip) bool { return c.IsTurnedOff(s.File) })
+		r.in.Invalid = slices.DeleteFunc(r.in.Invalid, func(e *manifest.Error) bool { return c.IsTurnedOff(e.File) })
+		r.in.Warnings = slices.DeleteFunc(r.in.Warnings, func(w manifest.Warning) bool { return c.IsTurnedOff(w.File) })
 		for i, s := range r.skipped {
 			if c.Unrendered[s.File] != nil {
 				r.skipped[i].Reason = manifest.ReasonNotRendered

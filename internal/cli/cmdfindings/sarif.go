@@ -22,6 +22,9 @@ type (
 		Tool struct {
 			Driver sarifDriver `json:"driver"`
 		} `json:"tool"`
+		AutomationDetails struct {
+			ID string `json:"id"`
+		} `json:"automationDetails,omitzero"`
 		Results []SARIFResult `json:"results"`
 	}
 	sarifDriver struct {
@@ -74,12 +77,13 @@ const fingerprintName = "jobsimFinding/v1"
 
 // SARIF returns the findings as a SARIF log with one run. docsURL is the page that describes the rules.
 //
-// GitHub accepts one log for each tool and category in a job, so each command needs its own tool name. A
-// category in the log would override the one that a workflow sets.
-func SARIF(tool string, findings []Finding, rules []SARIFRule, docsURL string) SARIFLog {
-	driver := sarifDriver{Name: tool, Version: version.Number(), InformationURI: docsURL, Rules: rules}
+// GitHub accepts one log for each tool and category in a job, so the commands need different categories.
+// A category ends with a slash. If it is empty, the workflow sets the category.
+func SARIF(category string, findings []Finding, rules []SARIFRule, docsURL string) SARIFLog {
+	driver := sarifDriver{Name: "jobsim", Version: version.Number(), InformationURI: docsURL, Rules: rules}
 	run := sarifRun{Results: []SARIFResult{}} // encode as [], not null
 	run.Tool.Driver = driver
+	run.AutomationDetails.ID = category
 	occurrences := map[string]int{}
 	for _, f := range findings {
 		hash := f.hash()

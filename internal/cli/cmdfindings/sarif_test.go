@@ -92,12 +92,13 @@ func TestOneWorkflowJobCanUploadBothLogs(t *testing.T) {
 	workspace, err := os.Getwd()
 	require.NoError(t, err)
 	t.Chdir("deploy")
-	for command, tool := range map[string]string{"lint": "jobsim", "whatif": "jobsim whatif"} {
+	for command, category := range map[string]string{"lint": `\]\s*}\s*},\s*"results"`, "whatif": `"automationDetails": {\s*"id": "jobsim-whatif/"`} {
 		for root, path := range map[string]string{workspace: "deploy/a.yaml", t.TempDir(): "a.yaml", "": "a.yaml"} {
 			t.Setenv("GITHUB_WORKSPACE", root)
 			_, log, _ := clitest.Invoke(command, "a.yaml", "-o", "sarif")
 			assert.Contains(t, log, `"uri": "`+path+`"`)
-			assert.Contains(t, log, `"name": "`+tool+`"`)
+			assert.Contains(t, log, `"name": "jobsim"`)
+			assert.Regexp(t, category, log)
 			assert.NotContains(t, log, "primaryLocationLineHash")
 			_, annotations, _ := clitest.Invoke(command, "a.yaml", "-o", "github")
 			assert.Contains(t, annotations, "file="+path+",")

@@ -127,3 +127,8 @@ func (h *helmOptions) isChart(folder string) bool {
 func (h *helmOptions) IsTemplate(file string) bool {
 	return slices.ContainsFunc(h.charts, func(c *chart.Chart) bool { return c.Owns(file) })
 }
+
+// IsTurnedOff reports whether the file is a template with a Job from which Helm has rendered nothing.
+func (h *helmOptions) IsTurnedOff(file string) bool {
+	return slices.ContainsFunc(h.charts, func(c *chart.Chart) bool { return c.IsTurnedOff(file) })
+}

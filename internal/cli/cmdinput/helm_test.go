@@ -160,12 +160,38 @@ func TestWhatifRendersCharts(t *testing.T) {
 	assert.Contains(t, stderr, "app/templates/seed.yaml:2: CronJob")
 	assert.Contains(t, stderr, "does not edit Helm templates")
 	assert.NotContains(t, stderr, "no case breaks")
+	assert.NotContains(t, stderr, "add -R")
 
 	_, stdout, _ = clitest.Invoke(append(args, "-o", "json")...)
 	assert.Contains(t, stdout, "jobsim whatif app --helm --helm-values few.yaml --case ")
 
 	status, _, stderr = clitest.Invoke(append(args, "--helm-values", "many.yaml")...)
 	assert.Equal(t, cmdutil.ExitComplete, status, stderr)
+}
+
+func TestDisabledSubchart(t *testing.T) {
+	needHelm(t)
+	for _, c := range []struct {
+		command, template string
+		status            int
+	}{
+		{"whatif --fail-on serious", jobWithRetries("a", "0"), 1},
+		{"whatif --fail-on serious", jobWithRetries("a", "6"), 0},
+		{"whatif --fail-on not-checked", jobWithRetries("a", "6"), 1},
+		{"lint", jobWithRetries("a", "-1"), 0},
+		{"lint --kubernetes 1.30", cronJobOf("batch/v1beta1", "a"), 0},
+	} {
+		clitest.InRepository(t, map[string]string{
+			"Chart.yaml":                 chartFile("app") + "dependencies: [{name: db, version: 0.1.0, condition: db.enabled}]\n",
+			"values.yaml":                "db: {enabled: false}",
+			"templates/a.yaml":           jobWithRetries("ok", "6"),
+			"charts/db/Chart.yaml":       chartFile("db"),
+			"charts/db/templates/a.yaml": c.template,
+		})
+		status, stdout, stderr := invokeWith(t, c.command+" . --helm", "")
+		assert.Equal(t, c.status, status, "%s: %s", c.command, stderr)
+		assert.Regexp(t, `is turned off|1 skipped file`, stdout+stderr, c.command)
+	}
 }
 
 func TestHelmIsMissing(t *testing.T) {

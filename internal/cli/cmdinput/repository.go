@@ -52,7 +52,8 @@ func (in *Input) DefineSkipOtherFiles(cmd *cobra.Command) {
 // ReadRepository reads the files as jobsim lint does, unless they have a Cluster document or no objects.
 // It prints the warnings that concern the named Job, or all warnings if name is empty. Along with an error,
 // it returns a Repository that lists the invalid and skipped files, as far as they are known.
-func (in Input) ReadRepository(e *cmdutil.Environment, name string) (*Repository, error) {
+func (in *Input) ReadRepository(e *cmdutil.Environment, name string) (*Repository, error) {
+	defer func(was load.Loader) { in.Loader = was }(in.Loader)
 	in.supplier.Kept = map[string]sources.File{}
 	in.Loader.Lint = true // Lint allows duplicate names, and goes on after an invalid file
 	linted, err := in.load(e)
@@ -72,14 +73,14 @@ func (in Input) ReadRepository(e *cmdutil.Environment, name string) (*Repository
 	} else {
 		r.addInvalidPods(e, &in.Helm)
 	}
-	warningMode := in.Warnings
-	in.Warnings = warnOfNone // r.warn prints the warnings below
-	if _, err := in.applyFlags(e, r.Input); err != nil {
+	quiet := *in
+	quiet.Warnings = warnOfNone // r.warn prints the warnings below
+	if _, err := quiet.applyFlags(e, r.Input); err != nil {
 		return r, err
 	}
 	r.dropUnknownAccepts()
 	r.extractPastJobs()
-	r.warn(e, name, warningMode)
+	r.warn(e, name, in.Warnings)
 	return r, nil
 }
 

@@ -180,7 +180,7 @@ func (o *lintOptions) write(e *cmdutil.Environment, findings []cmdfindings.Findi
 	case "json":
 		return cmdoutput.WriteJSON(e.Stdout, findings)
 	case "sarif":
-		return cmdoutput.WriteJSON(e.Stdout, cmdfindings.SARIF("jobsim", findings, lintSarifRules(), cmdfindings.LintDocsURL))
+		return cmdoutput.WriteJSON(e.Stdout, cmdfindings.SARIF("", findings, lintSarifRules(), cmdfindings.LintDocsURL))
 	case "github":
 		_, err = io.WriteString(e.Stdout, cmdfindings.Annotations(findings))
 	default:
@@ -267,6 +267,9 @@ func (o *lintOptions) check(ctx context.Context, in *load.Input, work workload.W
 			return nil, 0, fmt.Errorf("%s%w", origin.Place, err)
 		}
 		for _, f := range found {
+			if o.Helm.IsTurnedOff(f.File) { // the chart installs without this Job
+				f.Severity = lint.Note
+			}
 			if !o.ignores(f.Rule) {
 				findings = append(findings, f)
 			}

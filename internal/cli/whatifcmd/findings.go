@@ -60,7 +60,7 @@ func (o *whatifOptions) printFindings(e *cmdutil.Environment, findings []cmdfind
 		return err
 	}
 	rules := append(legible.Each(whatif.Kinds, sarifRuleOfKind), cmdfindings.SARIFRuleOf(cmdfindings.NotChecked), cmdfindings.SARIFRuleOf(cmdfindings.InvalidManifest))
-	return cmdoutput.WriteJSON(e.Stdout, cmdfindings.SARIF("jobsim whatif", findings, rules, whatifDocsURL))
+	return cmdoutput.WriteJSON(e.Stdout, cmdfindings.SARIF("jobsim-whatif/", findings, rules, whatifDocsURL))
 }
 
 // findingAt returns a finding about a field of the report's Job or CronJob.

@@ -20,6 +20,7 @@ type Chart struct {
 	// Templates holds the templates that have output, in Helm's order.
 	Templates []*Template
 	// Unrendered holds the text of each template with manifests, if Helm has failed and the chart may have a Job.
+	// Otherwise it holds the templates with a Job from which Helm has rendered nothing.
 	Unrendered map[string][]byte
 	// Omissions lists the places where a Job may be missing from the output.
 	Omissions []Omission
@@ -27,6 +28,7 @@ type Chart struct {
 	Assumption string
 
 	templateFiles []string // sorted
+	hasFailed     bool
 }
 
 // An Omission is a chart or an object that Helm did not render.
@@ -88,6 +90,9 @@ func (c *Chart) Owns(file string) bool {
 	_, found := slices.BinarySearch(c.templateFiles, filepath.Clean(file))
 	return found
 }
+
+// IsTurnedOff reports whether the file is in c.Unrendered although Helm has rendered the chart.
+func (c *Chart) IsTurnedOff(file string) bool { return !c.hasFailed && c.Unrendered[file] != nil }
 
 // read returns the content of a regular file, or nil if there is none.
 func read(file string) []byte {

@@ -12,6 +12,8 @@ import (
 
 var (
 	jobKind = regexp.MustCompile(`\b(Job|CronJob|ScaledJob|JobSet)\b`)
+	// inlineJob matches the kind of a Job in JSON or in a flow mapping. A reference has no metadata.
+	inlineJob = regexp.MustCompile(`\bkind"?:\s*"?(Cron)?Job"?,[^{}]*\bmetadata\b`)
 	// definition and inclusion match the actions that define and use a named template. Their group is the name.
 	definition = regexp.MustCompile(`\{\{-?\s*define\s+"([^"]+)"`)
 	inclusion  = regexp.MustCompile(`\b(?:include|template)\s[^"}]*"([^"]+)"`)
@@ -32,7 +34,7 @@ func jobSections(text []byte) []block {
 
 // mentionsJob reports whether the text of a template seems to have a Job, at any depth.
 func mentionsJob(text []byte) bool {
-	return apikinds.JobInTemplate.Match(text) || len(jobSections(text)) > 0
+	return apikinds.JobInTemplate.Match(text) || inlineJob.Match(text) || len(jobSections(text)) > 0
 }
 
 // mayYieldJob reports whether a chart that was not rendered may have a Job.
@@ -47,33 +49,42 @@ func (s *Source) mayYieldJob() bool {
 }
 
 // definitions holds the text of a chart's named templates. A file without manifests is listed by its base name.
-type definitions map[string][]byte
+type definitions map[string]struct {
+	text         []byte
+	isInSubchart bool
+}
 
 func (s *Source) definitions() definitions {
 	all := definitions{}
 	for _, file := range s.templates {
+		add := func(name string, text []byte) {
+			d := all[name]
+			d.text = append(d.text, text...)
+			_, d.isInSubchart = above(file, "charts", s.isChart)
+			all[name] = d
+		}
 		text := s.read(file)
 		for _, m := range slices.Backward(definition.FindAllSubmatchIndex(text, -1)) {
-			name := path.Base(string(text[m[2]:m[3]]))
-			all[name] = append(all[name], text[m[1]:]...)
+			add(path.Base(string(text[m[2]:m[3]])), text[m[1]:])
 			text = text[:m[0]]
 		}
 		if !hasManifests(file) {
-			all[filepath.Base(file)] = text
+			add(filepath.Base(file), text)
 		}
 	}
 	return all
 }
 
-// includedBy returns the definitions that the text names, and with isDeep also those that they name in turn.
+// includedBy returns the definitions that the text names, and the definitions that those name in turn.
+// A library's entry point can reach every kind, so a subchart's definitions are followed only with isDeep.
 func (d definitions) includedBy(text []byte, isDeep bool) (included [][]byte) {
 	isSeen := map[string]bool{}
 	for pending := inclusion.FindAllSubmatch(text, -1); len(pending) > 0; pending = pending[1:] {
 		if name := path.Base(string(pending[0][1])); !isSeen[name] {
 			isSeen[name] = true
-			included = append(included, d[name])
-			if isDeep {
-				pending = append(pending, inclusion.FindAllSubmatch(d[name], -1)...)
+			included = append(included, d[name].text)
+			if isDeep || !d[name].isInSubchart {
+				pending = append(pending, inclusion.FindAllSubmatch(d[name].text, -1)...)
 			}
 		}
 	}
@@ -91,8 +102,6 @@ func (d definitions) missingJob(text, output []byte) int {
 	if len(rendered) < len(written) {
 		return written[len(rendered)][0].number
 	}
-	// A library's entry point can reach every kind, so a template with other output counts only if it names
-	// the definition of a Job itself.
 	hasOutput := objectLine.Match(output)
 	definesJob := func(text []byte) bool { return len(jobSections(text)) > 0 }
 	mayHaveJob := slices.ContainsFunc(d.includedBy(text, !hasOutput), definesJob) || !hasOutput && mentionsJob(text)

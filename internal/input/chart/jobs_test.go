@@ -92,10 +92,17 @@ func TestJobsThatAreTurnedOff(t *testing.T) {
 		"included":              {`{{ include "job" . }}`, secret, 1},
 		"included and rendered": {`{{ include "job" . }}`, job("a"), 0},
 		"included at depth":     {`{{ template "all" . }}`, "", 1},
-		"entry point":           {`{{ include "all" . }}`, secret, 0},
+		"library":               {`{{ include "lib" . }}`, secret, 0},
+		"library, no output":    {`{{ include "lib" . }}`, "", 1},
+		"entry point":           {`{{ include "all" . }}`, secret, 1},
+		"JSON":                  {`{"kind": "Job", "metadata": {}}`, "", 1},
+		"reference":             {`targetRef: {kind: Job, name: a}`, "", 0},
 		"other definition":      {`{{ include "name" . }}`, "", 0},
 	} {
-		source := files{"templates/a.yaml": c.template, "templates/_helpers.tpl": helpers}.open(t)
+		source := files{
+			"templates/a.yaml": c.template, "templates/_helpers.tpl": helpers,
+			"charts/lib/Chart.yaml": "name: lib", "charts/lib/templates/_a.tpl": `{{ define "lib" }}{{ include "job" . }}{{ end }}`,
+		}.open(t)
 		line := 0
 		for _, o := range source.Rendered([]byte("---\n# Source: app/templates/a.yaml\n"+c.output), nil).Omissions {
 			line += o.Line

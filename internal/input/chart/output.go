@@ -30,7 +30,7 @@ const maxCause = 600
 
 // Failed returns the result for a chart that Helm could not render. It is empty if the chart cannot have a Job.
 func (s *Source) Failed(message string) *Chart {
-	c := &Chart{Folder: s.folder, templateFiles: s.templates, Unrendered: map[string][]byte{}}
+	c := &Chart{Folder: s.folder, templateFiles: s.templates, Unrendered: map[string][]byte{}, hasFailed: true}
 	if !s.mayYieldJob() {
 		return c
 	}
@@ -53,7 +53,7 @@ func (s *Source) Failed(message string) *Chart {
 
 // Rendered returns the result for a chart, given what helm template has printed.
 func (s *Source) Rendered(stdout, stderr []byte) *Chart {
-	c := &Chart{Folder: s.folder, templateFiles: s.templates}
+	c := &Chart{Folder: s.folder, templateFiles: s.templates, Unrendered: map[string][]byte{}}
 	byFile := map[string]*Template{}
 	headers := header.FindAllSubmatchIndex(stdout, -1)
 	for i, h := range headers {
@@ -82,6 +82,9 @@ func (s *Source) Rendered(stdout, stderr []byte) *Chart {
 		}
 		if line := definitions.missingJob(s.read(file), cmp.Or(byFile[file], &Template{}).Output); line > 0 {
 			c.Omissions = append(c.Omissions, Omission{File: file, Line: line, Cause: whyTurnedOff(s.read(file))})
+			if byFile[file] == nil {
+				c.Unrendered[file] = s.read(file)
+			}
 		}
 	}
 	return c
