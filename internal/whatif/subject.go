@@ -43,6 +43,8 @@ type Input struct {
 	Extra []explore.Disruption
 	// CriticalOnly makes the report leave out the weaknesses that are not critical; see also [Input.ForCritical].
 	CriticalOnly bool
+	// ResumesCronJob makes a suspended CronJob follow its schedule. Otherwise its Job is started by hand.
+	ResumesCronJob bool
 
 	// Node, if not nil, is the node that the pods ask for, although the input declares none.
 	Node *sim.Node
@@ -86,6 +88,9 @@ type Subject struct {
 func (in Input) Subject() *Subject {
 	s := &Subject{Input: in}
 	s.copyObject()
+	if s.cron != nil && in.ResumesCronJob {
+		s.clearSuspend(s.cron.Spec.Suspend)
+	}
 	if s.hasNoScheduledRuns() {
 		s.startByHand()
 	}
@@ -209,7 +214,7 @@ func (s *Subject) assume(clause string) {
 // NotSuspended is the assumption about a Job that its manifest suspends.
 const NotSuspended = "it is not suspended"
 
-// clearSuspend sets the suspend field of a Job to false, so that there is a run to examine. If the
+// clearSuspend sets a suspend field to false, so that there is a run to examine. If the
 // cluster has scripted steps, it leaves the field alone, because one of the steps may unsuspend the
 // object.
 func (s *Subject) clearSuspend(suspend *bool) {

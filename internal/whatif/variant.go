@@ -29,7 +29,16 @@ const (
 // ForCase returns the input with the assumptions that the name of the case asks for.
 func (in Input) ForCase(name string) Input {
 	_, in.variant = cutVariant(name)
+	if in.variant == atShortestGap || NeedsSchedule(name) {
+		in.ResumesCronJob = true
+	}
 	return in
+}
+
+// NeedsSchedule reports whether the named failure or case cannot happen to a Job that is started by hand.
+func NeedsSchedule(name string) bool {
+	isInName := func(failure string) bool { return strings.Contains(name, failure) }
+	return slices.ContainsFunc([]string{"cron-down", "hang-all", "bad-image-all"}, isInName)
 }
 
 // SearchCase returns the part of a case's name that package explore runs. [Input.ForCase] applies the rest.

@@ -40,7 +40,10 @@ func (o *whatifOptions) inputOf(ctx context.Context, e *cmdutil.Environment, rep
 	if len(repo.Objects) > 1 { // printed commands then need --job LABEL
 		in.Label = chosen.Label
 	}
-	return in, nil
+	// A requirement would go untested if none of the selected failures could happen.
+	worksByHand := func(d explore.Disruption) bool { return !whatif.NeedsSchedule(d.Name) }
+	in.ResumesCronJob = len(o.require) > 0 && !slices.ContainsFunc(o.search.Disruptions, worksByHand)
+	return in.ForCase(o.search.Case), nil
 }
 
 // mayShareReports reports whether one report can be reused for Jobs that differ only in details such as

@@ -83,6 +83,12 @@ func TestWhatifVerdicts(t *testing.T) {
 		{"blocked.yaml --only hang --fail-on serious", 1, "1. Critical: One stuck run blocks all", "Accepted"},
 		{"blocked.yaml --only hang --fail-on critical", 1, "has 1 critical weakness", "Accepted"},
 		{"paused.yaml --only hang --fail-on serious", 0, "CronJob default/pay .* started by hand", "blocks all"},
+		{"paused.yaml --only hang,hang-all --fail-on critical", 0, "started by hand", "blocks all"},
+		{"paused.yaml --only cron-down --require completes", 0, "it is not suspended", "by hand"},
+		{"paused.yaml --case cron-down", 0, "it is not suspended", "by hand"},
+		{"paused.yaml --case hang-all", 0, "blocks all later runs.*it is not suspended", "by hand"},
+		{"paused.yaml --case bad-image-all@0s", 0, "blocks all later runs.*it is not suspended", "by hand"},
+		{"paused.yaml --case none+shortest-gap", 0, "it is not suspended", "by hand"},
 		{"once.yaml --set suspend=true --only oom -o github", 0, "assumes that it is resumed.*once it is resumed", ""},
 
 		{"once.yaml budget.yaml --only oom,drain", 0, "1 critical weakness and 1 other serious.*1. Critical: A running Job blocks.*2. One interruption", ""},
