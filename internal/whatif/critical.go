@@ -1,7 +1,6 @@
 package whatif
 
 import (
-	"math"
 	"slices"
 	"time"
 
@@ -128,8 +127,7 @@ func (s *Subject) needsEveryFailure() bool {
 	// A suspension restarts both the run and its deadline.
 	runTime := apitime.Seconds(int64(max(s.RunTime.Seconds, s.RunTime.ShortSeconds*float64(s.podBatches()))))
 	isLong := s.cron != nil && max(runTime, s.gracePeriod()) > longestStop/8
-	countsKeptJobs := s.exceededCount(math.MaxInt, math.MaxInt) != ""
-	return s.HasWorkload || s.declaresCluster() || len(s.Objects) > 1 || mayTrap || isLong || countsKeptJobs
+	return s.HasWorkload || s.declaresCluster() || len(s.Objects) > 1 || mayTrap || isLong || s.countsKeptJobs()
 }
 
 // gracePeriod returns the time that the Job's pods get to stop.

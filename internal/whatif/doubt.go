@@ -155,6 +155,9 @@ func (s *Subject) noteTrap(a workload.Attempt, o workload.Outcome) {
 func (r *Report) doubts() []string {
 	s, base := r.subject, r.undisturbed()
 	doubts := legible.Each(r.intent().Placeholders, placeholderDoubt)
+	if s.hasUnknownHistory() {
+		doubts = append(doubts, placeholderDoubt(historyLimitPath))
+	}
 	if r.IsPatched {
 		doubts = append(doubts, patchDoubt(r.input.patches))
 	}

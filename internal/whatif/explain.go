@@ -118,7 +118,7 @@ func (r *Report) explain(w Weakness) (path, text string) {
 func (r *Report) explainKeptJob(c *Case, causes string) (path, text string) {
 	path = "spec.failedJobsHistoryLimit"
 	if c.completes() {
-		path = "spec.successfulJobsHistoryLimit"
+		path = historyLimitPath
 	}
 	return path, fmt.Sprintf("If %s, the CronJob keeps that Job and its pods beside the other finished Jobs. "+
 		"Together they fill the quota %s. Lower the history limits, or raise the quota.", causes, r.countFilledAfter(c))

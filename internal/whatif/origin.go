@@ -53,6 +53,15 @@ func preventsStart(f lint.Finding) bool {
 	return false
 }
 
+// fieldsOfRule lists the fields, besides the finding's own, with which a patch could let the Job start.
+var fieldsOfRule = map[lint.Rule][]string{
+	lint.MissingKey:     {"env", "volumes"},
+	lint.NotExecutable:  {"command", "args", "volumes"},
+	lint.NeededTooEarly: {"env", "envFrom", "volumes", "serviceAccountName"},
+	lint.BrokenCommand:  {"command", "args"},
+	lint.RootUser:       {"securityContext"},
+}
+
 // lintObstacle returns the first finding that prevents the Job's start as an obstacle, or nil if there is none.
 func (in Input) lintObstacle() *obstacle {
 	i := slices.IndexFunc(in.findings, preventsStart)
@@ -62,7 +71,7 @@ func (in Input) lintObstacle() *obstacle {
 	f := in.findings[i]
 	return &obstacle{
 		field:     f.Field,
-		decidedBy: []string{"command", "args", "env", "envFrom", "volumes", "securityContext", "serviceAccountName"},
+		decidedBy: fieldsOfRule[f.Rule],
 		summary:   "never starts its work",
 		text:      fmt.Sprintf("jobsim lint reports %s: %s.", f.Rule, f.Message),
 	}

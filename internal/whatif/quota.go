@@ -7,6 +7,7 @@ import (
 
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
@@ -23,6 +24,8 @@ const (
 	jobCount = "count/jobs.batch"
 	podCount = "count/pods"
 )
+
+const historyLimitPath = "spec.successfulJobsHistoryLimit"
 
 // quotas returns the ResourceQuotas that the cluster enforces on a CronJob, or nil for a Job.
 func (s *Subject) quotas() (quotas []*policy.ResourceQuota) {
@@ -52,6 +55,14 @@ func (s *Subject) exceededCount(jobs, pods int) string {
 	return ""
 }
 
+// hasUnknownHistory reports whether a quota counts the kept Jobs, and historyLimitPath holds a placeholder.
+func (s *Subject) hasUnknownHistory() bool {
+	return s.countsKeptJobs() && placeholders.Of(&s.cron.ObjectMeta)[historyLimitPath] != ""
+}
+
+// countsKeptJobs reports whether a quota counts the finished Jobs of a CronJob, or their pods.
+func (s *Subject) countsKeptJobs() bool { return s.exceededCount(math.MaxInt, math.MaxInt) != "" }
+
 // keptJobs returns how many successful and failed Jobs the CronJob keeps. It leaves out the Jobs that
 // ttlSecondsAfterFinished deletes before a new run has had to wait for the given time.
 func (s *Subject) keptJobs(wait time.Duration) (successful, failed int) {
@@ -76,7 +87,7 @@ func (s *Subject) checkQuotas(base *Case, result sim.Result) error {
 	kept, _ := s.keptJobs(interval)
 	if limit := s.exceededCount(kept+1, (kept+1)*base.keptPods); limit != "" {
 		base.obstacle = &obstacle{
-			field:     "spec.successfulJobsHistoryLimit",
+			field:     historyLimitPath,
 			decidedBy: []string{"ttlSecondsAfterFinished", "completions"},
 			summary:   "stops running once its finished Jobs fill a quota",
 			text: "The finished Jobs that the CronJob keeps count toward the quota " + limit + ", and leave no room for a new run. " +
@@ -135,7 +146,7 @@ func (s *Subject) admittedPods(wanted int) (int, error) {
 // Job of the case beside its successful Jobs. It returns "" if there is none.
 func (r *Report) countFilledAfter(c *Case) string {
 	s := r.subject
-	if s.exceededCount(math.MaxInt, math.MaxInt) == "" {
+	if !s.countsKeptJobs() {
 		return ""
 	}
 	successful, failed := s.keptJobs(longestStop)

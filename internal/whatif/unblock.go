@@ -44,7 +44,7 @@ func (r *Report) historyRemedy() ([]candidate, []Advice) {
 		kept++
 	}
 	cost := "The CronJob keeps the status and the logs of " + legible.Count(kept, "successful Job") + ". Other Jobs in the namespace can still fill the quota."
-	return []candidate{{path: "spec.successfulJobsHistoryLimit", value: fmt.Sprint(kept), cost: cost}}, nil
+	return []candidate{{path: historyLimitPath, value: fmt.Sprint(kept), cost: cost}}, nil
 }
 
 // shorterDeadline returns a candidate that lowers activeDeadlineSeconds. If no value is known to be right, it

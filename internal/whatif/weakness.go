@@ -100,7 +100,15 @@ func (w Weakness) Title() string {
 	if w.Kind == BlocksLaterRuns && strings.HasSuffix(w.Field, "HistoryLimit") {
 		return "One failure blocks all later runs."
 	}
+	if w.OutgrowsQuota() {
+		return "A quota holds up later runs even if nothing goes wrong."
+	}
 	return w.Kind.Title()
+}
+
+// OutgrowsQuota reports whether the first run completes, but kept Jobs or a backlog then fill a quota.
+func (w Weakness) OutgrowsQuota() bool {
+	return w.Kind == NeverCompletes && (w.Field == historyLimitPath || w.Field == "spec.concurrencyPolicy")
 }
 
 // NeedsAttention reports whether the weakness is serious and not accepted.

@@ -93,15 +93,18 @@ func TestCriticalGate(t *testing.T) {
 		{"kept Jobs", keeping(3, "") + quota("count/jobs.batch: 3"), never, "successfulJobsHistoryLimit"},
 		{"a kept failed Job", keeping(2, "") + quota("count/jobs.batch: 3"), blocks, "count/jobs.batch: 3"},
 		{"few kept Jobs", keeping(1, "") + quota("count/jobs.batch: 3"), "", ""},
+		{"an unknown number of kept Jobs", scheduledAt("@daily", "successfulJobsHistoryLimit: $N, ", "") + quota("count/jobs.batch: 3"), unchecked, "placeholder"},
+		{"the same without a quota", scheduledAt("@daily", "successfulJobsHistoryLimit: $N, ", ""), "", ""},
 		{"expiring Jobs", keeping(3, "ttlSecondsAfterFinished: 600, ") + quota("count/jobs.batch: 3"), "", ""},
 		{"kept failed pods", keeping(1, "") + quota("count/pods: 8"), blocks, "count/pods: 8"},
 		{"room for failed pods", keeping(1, "") + quota("count/pods: 9"), "", ""},
-		{"a backlog", taking("3h", scheduledAt("0 */2 * * *", "", "")) + quota("pods: 1"), never, "needs 2 pods"},
+		{"a backlog", taking("3h", scheduledAt("0 */2 * * *", "", "")) + quota("pods: 1"), never, "holds up later runs even if nothing goes wrong. A run takes 3h0m1s, so the schedule needs 2 pods"},
 		{"a hang holds the quota", taking("1h", scheduledAt("0 */2 * * *", "", "")) + quota("pods: 1"), blocks, "quota"},
 		{"a deadline frees the quota", taking("1h", scheduledAt("0 */2 * * *", "", deadline(7000))) + quota("pods: 1"), "", ""},
 		{"room beside a hang", taking("1h", scheduledAt("0 */2 * * *", "", "")) + quota("pods: 2"), "", ""},
 
 		{"suspended", scheduledAt("@daily", forbid+"suspend: true, ", ""), "", ""},
+		{"never on time", scheduledAt("@daily", "startingDeadlineSeconds: 0, ", ""), never, "0 Jobs. Runs that"},
 		{"never due", scheduledAt("0 3 31 2 *", forbid, ""), "", ""},
 		{"suspended and too slow", taking("10m", scheduledAt("@daily", "suspend: true, ", deadline(60))), never, "spec.jobTemplate.spec.activeDeadlineSeconds"},
 		{"never due and too slow", taking("10m", scheduledAt("0 3 31 2 *", "", deadline(60))), never, "DeadlineExceeded"},
@@ -158,5 +161,29 @@ func TestCriticalGateWithPatches(t *testing.T) {
 			})
 			assertGate(t, c.want, "")
 		})
+	}
+}
+
+func TestPatchesThatMayRemoveAnObstacle(t *testing.T) {
+	const quota = "---\napiVersion: v1\nkind: ResourceQuota\nmetadata: {name: q}\nspec: {hard: {%s}}\n"
+	hourly := scheduledAt("@hourly", "", "")
+	for manifest, fields := range map[string][]string{
+		strings.Replace(scheduledAt("@daily", "", ""), "image: x", "image: 'x:'", 1):        {"image"},
+		hourly + fmt.Sprintf(quota, "count/jobs.batch: 3"):                                  {"successfulJobsHistoryLimit", "ttlSecondsAfterFinished", "completions"},
+		withAnnotations(hourly, "jobsim.dev/run-time: 90m") + fmt.Sprintf(quota, "pods: 1"): {"concurrencyPolicy", "schedule", "resources", "parallelism"},
+	} {
+		check := func(field, want string) {
+			t.Run(field, func(t *testing.T) {
+				clitest.InRepository(t, map[string]string{
+					"pay.yaml":           manifest,
+					"kustomization.yaml": "resources: [pay.yaml]\npatches:\n- {target: {kind: CronJob}, patch: '[{op: add, path: /spec/" + field + ", value: 1}]'}\n",
+				})
+				assertGate(t, want, "")
+			})
+		}
+		check("env", "neverCompletes not-checked")
+		for _, field := range fields {
+			check(field, "not-checked")
+		}
 	}
 }

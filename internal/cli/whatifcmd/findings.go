@@ -73,7 +73,7 @@ func findingAt(r *whatif.Report, field string, rule lint.Rule, severity lint.Sev
 func weaknessFinding(r *whatif.Report, w whatif.Weakness) cmdfindings.Finding {
 	message := titleOf(w) + " " + w.Text
 	if w.Kind == whatif.NeverCompletes {
-		message = titleOf(w) + " " + strings.Join(r.Cases[0].Explanation, " ")
+		message = titleOf(w) + " " + strings.ReplaceAll(strings.Join(r.Cases[0].Explanation, " "), "\n", " ")
 	}
 	if hasUnknownRunTime(r) && w.ShortRunsOnly {
 		message += " This assumes a run time of " + whatif.Seconds(r.RunTime.ShortSeconds) + "."

@@ -344,6 +344,9 @@ func (o *whatifOptions) remedy(r *whatif.Report, w whatif.Weakness, change strin
 // closingParagraph returns the last paragraph of a report. It lists the failures that the Job survives, the harm
 // that no Job can avoid, and the caveats of the result.
 func closingParagraph(r *whatif.Report) string {
+	if slices.ContainsFunc(r.Weaknesses, whatif.Weakness.OutgrowsQuota) {
+		return "No failure was tried, because it fills the quota even without one.\n" + caveatsOf(r)
+	}
 	if len(r.Failures) == 0 {
 		return "No failure was tried, because it does not complete even without one.\n" + caveatsOf(r)
 	}

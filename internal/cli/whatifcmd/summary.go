@@ -56,8 +56,11 @@ func groupByWeakness(reports []*whatif.Report) (groups []group) {
 	for _, isCritical := range []bool{true, false} {
 		for _, kind := range whatif.Kinds {
 			affected := reportsWith(reports, kind, func(w whatif.Weakness) bool { return w.NeedsAttention() && w.Critical == isCritical })
-			if len(affected) > 0 {
-				groups = append(groups, group{kind, affected})
+			for len(affected) > 0 { // one kind can have several titles
+				title := affected[0].Weakness(kind).Title()
+				hasTitle := func(r *whatif.Report) bool { return r.Weakness(kind).Title() == title }
+				groups = append(groups, group{kind, selectReports(affected, hasTitle)})
+				affected = slices.DeleteFunc(affected, hasTitle)
 			}
 		}
 	}
