@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
@@ -102,6 +103,7 @@ func TestACheckCanAskForConsequences(t *testing.T) {
 }
 
 func TestEndlessRetriesEndAtALimit(t *testing.T) {
+	slow.Test(t)
 	p := explored(t, job.New("a", "a").WithBackoffLimit(1<<31-1), func(testing.TB, sim.Result) {}, explore.Named("fail-always")...)
 	assert.False(t, p.failed)
 	assert.Contains(t, p.out, "1 case, such as fail-always@0s, stopped while a Job could still end.")

@@ -9,10 +9,8 @@ import (
 
 // These faults apply to every call. Package casetest has the faults that an adapter must offer.
 const (
-	failsEarly     casetest.Fault = "error"
-	losesReply     casetest.Fault = "lost-reply"
-	keepsFailing   casetest.Fault = "outage"
-	allKeepFailing casetest.Fault = "outage-all"
+	failsEarly casetest.Fault = "error"
+	losesReply casetest.Fault = "lost-reply"
 )
 
 // A faultKind describes one way in which the search makes a call fail.
@@ -34,9 +32,9 @@ var faultKinds = []faultKind{
 	{fault: casetest.CutReply, text: "a reply breaks off halfway", mark: "REPLY CUT", offer: casetest.CutReply},
 	{fault: casetest.SQLError, text: "a statement fails while its connection stays open", mark: "SQL ERROR", offer: casetest.SQLError},
 
-	{fault: keepsFailing, text: "a call and its fallbacks start to fail for", needsOutage: true, repeats: failsEarly, reach: callAndFallbacks},
+	{fault: "outage", text: "a call and its fallbacks start to fail for", needsOutage: true, repeats: failsEarly, reach: callAndFallbacks},
 	{fault: "outage-one", text: "a call starts to fail for", needsOutage: true, repeats: failsEarly, reach: onlyCall},
-	{fault: allKeepFailing, text: "all calls of a process start to fail for", needsOutage: true, repeats: failsEarly, reach: allCalls},
+	{fault: "outage-all", text: "all calls of a process start to fail for", needsOutage: true, repeats: failsEarly, reach: allCalls},
 	{fault: casetest.SlowReply, text: "a call takes effect but its reply takes", mark: "REPLY SLOW", offer: casetest.SlowReply, needsOutage: true},
 	{fault: casetest.Throttled, text: "a server answers 429 with a Retry-After of", mark: "429", offer: casetest.Throttled, needsOutage: true},
 	{fault: "outage-503", text: "a server starts to answer 503 for", offer: casetest.Unavailable, needsOutage: true, repeats: casetest.Unavailable, reach: callAndFallbacks},

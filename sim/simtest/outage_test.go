@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/jobsim/jobsim/internal/casetest"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
@@ -55,17 +56,22 @@ func TestOutageRepeatsOnlyOfferedFault(t *testing.T) {
 
 func TestOutageEnds(t *testing.T) {
 	for pause, want := range map[time.Duration]int{0: 100, time.Microsecond: 10_000, time.Second: 300} {
-		s := oneCase(payJob(), "outage@step1")
-		s.Outage = 5 * time.Minute
-		failures := 0
-		runCase(t, s, func(ctx context.Context) error {
-			for oneCall(ctx) != nil {
-				failures++
-				time.Sleep(pause)
+		t.Run(pause.String(), func(t *testing.T) {
+			if want == maxFailuresPerOutage {
+				slow.Test(t)
 			}
-			return nil
+			s := oneCase(payJob(), "outage@step1")
+			s.Outage = 5 * time.Minute
+			failures := 0
+			runCase(t, s, func(ctx context.Context) error {
+				for oneCall(ctx) != nil {
+					failures++
+					time.Sleep(pause)
+				}
+				return nil
+			})
+			assert.Equal(t, want, failures)
 		})
-		assert.Equal(t, want, failures, pause)
 	}
 }
 

@@ -94,13 +94,12 @@ type programSearch struct {
 	setup func(testing.TB) Program
 	loadedScenario
 
-	casesRun    int                // how many have been run
-	current     *caseRun           // the most recent case
-	stop        context.CancelFunc // ends the search
-	stopErr     error              // why the search was stopped, or nil
-	skipReason  string
-	chosen      []explore.Disruption    // by the user, or empty for the default ones
-	usualOffers map[casetest.Fault]bool // the faults that the undisturbed case has offered
+	casesRun   int                // how many have been run
+	current    *caseRun           // the most recent case
+	stop       context.CancelFunc // ends the search
+	stopErr    error              // why the search was stopped, or nil
+	skipReason string
+	chosen     []explore.Disruption // by the user, or empty for the default ones
 	findings
 	// firstBehavior and latestBehavior describe the first and the most recent case.
 	firstBehavior, latestBehavior behavior
@@ -267,6 +266,7 @@ func (x *programSearch) runCase(trial *explore.Trial) error {
 	case x.shouldSkipStuckCase(cr, stuck):
 		x.stuckStalls[trial.Case()] = cr.hadStall.Load()
 		x.stuckRetries[trial.Case()] = !cr.hadStall.Load()
+		x.skipReason = string(waitsForMutex)
 		trial.Skip()
 		return nil
 	default:
@@ -317,10 +317,6 @@ func (x *programSearch) recordResult(cr *caseRun) error {
 	x.latestBehavior = behavior{steps: cr.steps, failed: cr.t.Failed()}
 	if x.casesRun == 1 {
 		x.firstBehavior = x.latestBehavior
-		x.usualOffers = map[casetest.Fault]bool{}
-		for o, count := range x.offers {
-			x.usualOffers[o.fault] = x.usualOffers[o.fault] || count > 0
-		}
 	}
 	if cr.t.Skipped() {
 		cr.trial.Skip()

@@ -30,7 +30,9 @@ func (cr *caseRun) watchAfterError() {
 
 // watchGoroutine records that a call of the current goroutine has had the fault.
 func (cr *caseRun) watchGoroutine(fault casetest.Fault) {
-	cr.faultsByGoroutine.Store(goroutineIDOf(currentHeader()), fault)
+	if _, isKnown := cr.faultsByGoroutine.Swap(goroutineIDOf(currentHeader()), fault); !isKnown {
+		cr.faultsByGoroutine.LoadOrStore(currentParentID(), failsEarly) // it may retry a whole group of calls
+	}
 	if !cr.over { // or nothing would discard the rescue
 		cr.prepareRescue()
 	}

@@ -53,6 +53,38 @@ func TestMutexAfterFailedCall(t *testing.T) {
 	}
 }
 
+func TestMutexHeldByParentOfFailedCall(t *testing.T) {
+	t.Parallel()
+	r := record(t, trying(0, "error", "restart"), unchecked(func(ctx context.Context) error {
+		var mu sync.Mutex
+		mu.Lock()
+		defer mu.Unlock()
+		result := make(chan error)
+		go func() { result <- oneCall(ctx) }()
+		if <-result != nil {
+			go mu.Lock()
+			time.Sleep(time.Second)
+		}
+		return nil
+	}))
+	assert.Contains(t, r.Messages(), "Skipped 1 case in which a failed call got stuck.")
+}
+
+func TestMutexLeftLockedByMain(t *testing.T) {
+	t.Parallel()
+	r := record(t, trying(0, "error"), unchecked(func(ctx context.Context) error {
+		var mu sync.Mutex
+		for range 2 {
+			mu.Lock()
+			if oneCall(ctx) == nil {
+				mu.Unlock()
+			}
+		}
+		return nil
+	}))
+	assert.Contains(t, r.Messages(), "error@step1 cannot be completed")
+}
+
 func TestKillDuringOnceWithRetries(t *testing.T) {
 	t.Parallel()
 	r := record(t, trying(0, "oom"), unchecked(func(ctx context.Context) error {

@@ -44,18 +44,8 @@ type Scenario struct {
 	// pod's steps also wait for 9m, so that a replacement pod overtakes the program.
 	Search explore.Search
 	// Outage is the longest trouble of a dependency that the program should survive. Choose more than its
-	// timeouts and retries take. If Outage is set, the default disruptions include these at each call:
-	//
-	//	outage      the call keeps failing, and so do calls that the undisturbed run never made
-	//	outage-one  only the call keeps failing
-	//	outage-all  all calls of the process keep failing
-	//	slow-reply  an HTTP request takes effect, but its reply takes that long
-	//	http-429    an HTTP request gets status 429 once, with that time as Retry-After
-	//	outage-503  like outage, but HTTP requests get status 503
-	//	outage-429  like outage-one, but HTTP requests get status 429
-	//	outage-sql  like outage-one, but statements fail as with sql-error
-	//
-	// An outage affects one process. It ends early after 100 failed calls in one instant, or 10,000 in all.
+	// timeouts and retries take. If Outage is set, the default disruptions also make calls keep failing for
+	// that long, delay HTTP replies, and answer with status 429. docs/programs.md lists their names.
 	Outage time.Duration
 	// LaterRuns is the number of a CronJob's scheduled times, after its first Job has ended, that each case
 	// covers before Program.Check. The search does not disrupt their Jobs. The function [LaterRuns] tells

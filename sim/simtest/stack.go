@@ -72,6 +72,17 @@ func goroutineIDOf(stack string) string {
 	return id
 }
 
+// currentParentID returns the ID of the goroutine that started the calling goroutine, or "" if the calling
+// goroutine runs Program.Main.
+func currentParentID() string {
+	_, origin, _ := strings.Cut(string(debug.Stack()), "\ncreated by ")
+	function, id, _ := strings.Cut(header(origin), " in ")
+	if strings.Contains(function, "/sim/simtest.(*") {
+		return ""
+	}
+	return id
+}
+
 // currentHeader returns the first line of the calling goroutine's stack trace.
 func currentHeader() string {
 	const headerSize = 128 // enough for the first line of a stack trace

@@ -76,11 +76,8 @@ func (x *programSearch) isIrrelevant(name string) bool {
 	if !x.anyCallMade { // describeUntriedCalls gives the reason
 		return isCallFault(name)
 	}
-	kind := faultKindNamed(name)
-	if len(x.chosen) > 0 || kind.offer == casetest.NoFault {
-		return false
-	}
-	return !x.usualOffers[kind.offer]
+	needsAdapter := faultKindNamed(name).offer != casetest.NoFault
+	return needsAdapter && len(x.chosen) == 0
 }
 
 // describeUntriedOutages returns a note if a search has passed without an outage that might have mattered,
@@ -94,7 +91,7 @@ func (x *programSearch) describeUntriedOutages(report explore.Report) string {
 		return fmt.Sprintf("In %s, such as %s, the program repeated a call that had failed. To test what it does when its retries run out, set Scenario.Outage.",
 			legible.Count(len(retried), "case"), retried[0])
 	case x.outageLength > 0 && len(x.chosen) > 0 && !slices.ContainsFunc(x.chosen, needsOutage):
-		return fmt.Sprintf("Scenario.Outage had no effect, because Search.Disruptions lists none of its failures, such as %s and %s.", keepsFailing, allKeepFailing)
+		return "Scenario.Outage had no effect, because Search.Disruptions lists none of its failures, such as outage and outage-all."
 	}
 	return ""
 }

@@ -29,7 +29,7 @@ import (
 // net/http would send the request again.
 //
 // The handler runs outside the process, so a kill only cancels its request's context, and it must not take
-// steps. It may sleep to make a request slow. If it panics, the case fails.
+// steps. It may sleep, and its writes succeed even if the client has gone. If it panics, the case fails.
 func Transport(ctx context.Context, h http.Handler) http.RoundTripper {
 	process := simtest.ProcessOf(ctx)
 	alive, exit := context.WithCancel(context.Background())

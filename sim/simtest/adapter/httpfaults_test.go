@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/simtest"
@@ -158,18 +159,24 @@ func TestTransportFindsBugsInErrorHandling(t *testing.T) {
 		{"an unchecked fallback", "outage-503", time.Minute, trustsFallback},
 		{"429 behind retries", "outage-429", time.Minute, givesUpSilently(hasStatus(429))},
 	} {
+		run := func(t *testing.T, hasBug bool, s simtest.Scenario) {
+			s.Outage = c.outage
+			simtest.ExploreProgram(t, s, func(t testing.TB) simtest.Program {
+				server := &fileServer{files: map[string]string{"/source": "data"}}
+				main := func(ctx context.Context) error { return c.run(newFileClient(ctx, server), hasBug) }
+				return simtest.Program{Main: main, Check: func(r sim.Result) {
+					assert.Equal(t, job.Complete, r.Status)
+					assert.Equal(t, "data", server.files["/copy"])
+				}}
+			})
+		}
 		t.Run(c.name, func(t *testing.T) {
-			for hasBug, s := range map[bool]simtest.Scenario{true: search("The smallest is "+c.foundBy+"@", c.foundBy), false: search("")} {
-				s.Outage = c.outage
-				simtest.ExploreProgram(t, s, func(t testing.TB) simtest.Program {
-					server := &fileServer{files: map[string]string{"/source": "data"}}
-					main := func(ctx context.Context) error { return c.run(newFileClient(ctx, server), hasBug) }
-					return simtest.Program{Main: main, Check: func(r sim.Result) {
-						assert.Equal(t, job.Complete, r.Status)
-						assert.Equal(t, "data", server.files["/copy"])
-					}}
-				})
-			}
+			run(t, true, search("The smallest is "+c.foundBy+"@", c.foundBy))
+			run(t, false, search("", c.foundBy))
+		})
+		t.Run(c.name+", corrected, with all failures", func(t *testing.T) {
+			slow.Test(t)
+			run(t, false, search(""))
 		})
 	}
 }
@@ -184,7 +191,11 @@ func TestMissingTimeoutBlocksLaterRuns(t *testing.T) {
 		{3 * time.Hour, 0, `slow-reply@step1.*its reply takes 3h.*PUT /rates \(REPLY SLOW\)`},
 		{3 * time.Hour, time.Minute, ""},
 	} {
-		s := simtest.Scenario{Job: hourly, LaterRuns: 1, Outage: c.outage, WantFailure: c.wantFailure}
+		s := search(c.wantFailure, "slow-reply")
+		if c.outage == 0 {
+			s = search("")
+		}
+		s.Job, s.LaterRuns, s.Outage = hourly, 1, c.outage
 		simtest.ExploreProgram(t, s, func(t testing.TB) simtest.Program {
 			main := func(ctx context.Context) error {
 				client := newFileClient(ctx, &fileServer{files: map[string]string{}})

@@ -112,6 +112,19 @@ func TestTransportMatchesRealServer(t *testing.T) {
 	}
 }
 
+func TestHandlerWritesAfterClientHasGone(t *testing.T) {
+	runCase(t, "none", func(ctx context.Context, t testing.TB) {
+		written := make(chan error)
+		client := newFileClient(ctx, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			time.Sleep(time.Minute)
+			_, err := w.Write(make([]byte, 1<<16))
+			written <- err
+		}))
+		assert.ErrorIs(t, client.get("/").err(), context.DeadlineExceeded)
+		assert.NoError(t, <-written)
+	})
+}
+
 func TestLargeBodiesNeedNoReader(t *testing.T) {
 	large := make([]byte, 1<<19)
 	runCase(t, "none", func(ctx context.Context, t testing.TB) {

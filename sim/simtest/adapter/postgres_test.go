@@ -3,6 +3,7 @@ package adapter
 import (
 	"bufio"
 	"context"
+	"database/sql"
 	"encoding/binary"
 	"io"
 	"net"
@@ -65,11 +66,21 @@ func TestPostgresWire(t *testing.T) {
 
 func TestStartsPostgresSession(t *testing.T) {
 	for first, want := range map[string]bool{
-		startup: true, askForTLS: true, message("", "\x04\xd2\x16\x2e12345678"): true,
+		startup: true, askForTLS: true, message("", "\x04\xd2\x16\x2e12345678"): true, message("", "\x04\xd2\x16\x30"): true,
 		"": false, "*1\r\n$4\r\nPING\r\n": false, message("", "ping"): false,
 	} {
 		assert.Equal(t, want, startsPostgresSession([]byte(first)), "%q", first)
 	}
+}
+
+func TestStartsDirectTLS(t *testing.T) {
+	const handshake, protocol = "\x16\x03", "\x0b\x0apostgresql"
+	postgres := Server{db: new(sql.DB)}
+	assert.True(t, postgres.startsDirectTLS([]byte(handshake)))
+	assert.False(t, postgres.startsDirectTLS([]byte(startup)))
+	assert.True(t, Server{}.startsDirectTLS([]byte(handshake+protocol)))
+	assert.False(t, Server{}.startsDirectTLS([]byte(handshake)))
+	assert.False(t, Server{}.startsDirectTLS([]byte(protocol)))
 }
 
 func TestExtendedMessagesAwaitReply(t *testing.T) {

@@ -21,6 +21,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/casetest"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/simtest"
@@ -120,6 +121,7 @@ func ask(c net.Conn, line string) (int, error) {
 }
 
 func TestDialerFindsDoublePayment(t *testing.T) {
+	slow.Test(t)
 	s := newCounterServer(t)
 	for first, wantFailure := range map[string]string{"get": `connect, request 1, stalls before request 2`, "lock": ""} {
 		t.Run(first, func(t *testing.T) {

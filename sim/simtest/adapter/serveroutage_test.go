@@ -10,12 +10,20 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/simtest"
 )
 
 // The program retries a write three times, and then deletes the source. Its bug is to ignore the last error.
+func TestRetryKeepsItsName(t *testing.T) {
+	c := &conn{dialer: &dialer{caseState: new(caseState)}}
+	c.failedRequests.Store(c.process, failedRequest{"request 2", "insert"})
+	assert.Equal(t, "request 2", c.numberRequest([]byte("insert")))
+	assert.Equal(t, "request 3", c.numberRequest([]byte("delete")))
+}
+
 func TestOutageOutlastsRetriesOnNewConnections(t *testing.T) {
 	type sendFunc func(request string) error
 	viaConnector := func(ctx context.Context, t testing.TB) sendFunc {
@@ -39,17 +47,22 @@ func TestOutageOutlastsRetriesOnNewConnections(t *testing.T) {
 		}
 	}
 	for _, c := range []struct {
-		name       string
-		connect    func(context.Context, testing.TB) sendFunc
-		readsFirst bool
+		name               string
+		connect            func(context.Context, testing.TB) sendFunc
+		outage             string
+		readsFirst, isSlow bool
 	}{
-		{"Connector", viaConnector, true},
-		{"the first request of a connection", viaDialer, false},
-		{"a later request", viaDialer, true},
+		{"Connector", viaConnector, "outage", true, false},
+		{"Connector, on an open connection", viaConnector, "outage-sql", true, false},
+		{"the first request of a connection", viaDialer, "outage", false, true},
+		{"a later request", viaDialer, "outage", true, true},
 	} {
 		for isFixed, wantFailure := range map[bool]string{false: "data is lost", true: ""} {
 			t.Run(fmt.Sprint(c.name, " ", isFixed), func(t *testing.T) {
-				scenario := search(wantFailure, "outage")
+				if c.isSlow {
+					slow.Test(t)
+				}
+				scenario := search(wantFailure, c.outage)
 				scenario.Outage = time.Minute
 				simtest.ExploreProgram(t, scenario, func(t testing.TB) simtest.Program {
 					main := func(ctx context.Context) error {

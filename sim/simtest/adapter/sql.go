@@ -5,6 +5,7 @@ import (
 	"database/sql/driver"
 	"errors"
 	"strings"
+	"sync"
 	"syscall"
 
 	"github.com/jobsim/jobsim/internal/casetest"
@@ -22,20 +23,22 @@ import (
 //
 // [database/sql.Conn.Raw] does not reach the connection of d.
 func Connector(ctx context.Context, d driver.Driver, dsn string) driver.Connector {
-	return &connector{process: simtest.ProcessOf(ctx), caller: casetest.CallerOf(ctx), driver: d, dsn: dsn}
+	locked := sync.OnceValue(func() error { return lockedError(casetest.ProgramCaseOf(ctx).T, d) })
+	return &connector{process: simtest.ProcessOf(ctx), caller: casetest.CallerOf(ctx), lockedError: locked, driver: d, dsn: dsn}
 }
 
 type connector struct {
-	process *simtest.Process
-	caller  casetest.Caller
-	driver  driver.Driver
-	dsn     string
+	process     *simtest.Process
+	caller      casetest.Caller
+	lockedError func() error
+	driver      driver.Driver
+	dsn         string
 }
 
 func (c *connector) Driver() driver.Driver { return c.driver }
 
 func (c *connector) Connect(ctx context.Context) (driver.Conn, error) {
-	conn := &sqlConn{caller: c.caller, lock: make(chan struct{}, 1), statements: map[*sqlStmt]bool{}, rows: map[*sqlRows]bool{}}
+	conn := &sqlConn{connector: c, lock: make(chan struct{}, 1), statements: map[*sqlStmt]bool{}, rows: map[*sqlRows]bool{}}
 	err := conn.call(ctx, "connect", func(context.Context) error {
 		inner, err := c.driver.Open(c.dsn)
 		if err == nil {
@@ -63,7 +66,7 @@ type (
 
 // A sqlConn wraps a connection of the user's driver.
 type sqlConn struct {
-	caller casetest.Caller
+	connector *connector
 	// lock guards the other fields, because the end of the process closes the connection at any time. It is a
 	// channel, so that virtual time can pass while the driver sleeps.
 	lock       chan struct{}
@@ -84,12 +87,9 @@ func (c *sqlConn) use(f func() error) error {
 	return f()
 }
 
-// errStatementFailed has SQLite's text for a failure that is worth a retry.
-var errStatementFailed = errors.New("database is locked (injected by jobsim)")
-
 // call makes a call that offers no faults.
 func (c *sqlConn) call(ctx context.Context, name string, effect func(context.Context) error) error {
-	return c.closeIfReset(callWith(ctx, c.caller, name, nil, func(ctx context.Context, _ casetest.Fault) error {
+	return c.closeIfReset(callWith(ctx, c.connector.caller, name, nil, func(ctx context.Context, _ casetest.Fault) error {
 		return c.use(func() error { return effect(ctx) })
 	}))
 }
@@ -101,9 +101,9 @@ func (c *sqlConn) callStatement(ctx context.Context, query string, offered []cas
 	if !strings.HasPrefix(name, "rollback") {
 		offered = append(offered, casetest.SQLError)
 	}
-	return callWith(ctx, c.caller, name, offered, func(ctx context.Context, fault casetest.Fault) error {
+	return callWith(ctx, c.connector.caller, name, offered, func(ctx context.Context, fault casetest.Fault) error {
 		if fault == casetest.SQLError {
-			return errStatementFailed
+			return c.connector.lockedError()
 		}
 		return c.use(func() error { return effect(ctx, fault) })
 	})

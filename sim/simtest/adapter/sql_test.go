@@ -221,7 +221,7 @@ func TestConnectorFindsIgnoredStatementError(t *testing.T) {
 		{exec, "insert into t", true, ""},
 		{exec, "rollback to s", false, ""},
 	} {
-		simtest.ExploreProgram(t, search(c.wantFailure), func(t testing.TB) simtest.Program {
+		simtest.ExploreProgram(t, search(c.wantFailure, "error", "sql-error"), func(t testing.TB) simtest.Program {
 			main := func(ctx context.Context) error {
 				d := new(counterDriver)
 				db := sql.OpenDB(Connector(ctx, d, ""))
