@@ -65,14 +65,6 @@ func (s caseSpec) isLasting() bool {
 	return s.blocksJob() || s.has("node-gone", "fail-always", retriesFail, jobsFail)
 }
 
-// oldestPodFirst lists the disruptions whose cases number the pods upward at 0s. The choice is arbitrary, but a change
-// would alter the run that the name of a case replays.
-var oldestPodFirst = []string{
-	"oom", "no-room", "drain", "evict", "preempt", "lose-node", "suspend", "restart", "cron-down",
-	"fail-always", "bad-image", "node-gone", "ttl", "write-fails", "write-timeout",
-	"no-exit", "bad-image-all",
-}
-
 // countedDown matches the name of a pod that sim.Config.CountPodsDown has numbered.
 var countedDown = regexp.MustCompile(`9\d{4}$`)
 
@@ -87,6 +79,6 @@ func (s caseSpec) newestPodSortsFirst() bool {
 	if first.request.resource == "pods" && countedDown.MatchString(first.request.object) {
 		return true // otherwise the pod would have another name, and the request would never come
 	}
-	isOddSecond := first.at/time.Second%2 == 1
-	return isOddSecond == slices.Contains(oldestPodFirst, first.disruption)
+	// The length of the name only spreads the disruptions over both orders. Another rule would change what a case replays.
+	return (len(first.disruption)+int(first.at/time.Second))%2 == 0
 }

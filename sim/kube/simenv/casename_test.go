@@ -9,9 +9,9 @@ import (
 
 func TestReleasedCasesKeepTheirOrderOfPods(t *testing.T) {
 	for want, names := range map[bool]string{
-		true: "fail pull delete hang dependency slow-sidecar no-room-ever hang-all read-fails watch-ends late-watch retries-fail",
+		true: "fail pull delete hang dependency slow-sidecar no-room-ever hang-all read-fails watch-ends late-watch retries-fail my-fault",
 		false: "oom no-room drain evict preempt lose-node suspend restart cron-down fail-always bad-image node-gone " +
-			"no-exit bad-image-all ttl write-fails write-timeout",
+			"no-exit bad-image-all ttl write-fails write-timeout my-outage",
 	} {
 		for name := range strings.FieldsSeq(names) {
 			assert.Equal(t, want, parseCase(name+"@2.5s+oom@3s").newestPodSortsFirst(), name)

@@ -310,7 +310,7 @@ func TestVerdictsOnFunctions(t *testing.T) {
 				_ = r.poll("b", 0, finished)
 			}
 			return err
-		}, "fail"), fails, "but Job b had succeeded"},
+		}, "fail"), fails, "but Job b had succeeded.\nJob b has the same pod spec as Job a"},
 		"retries that all fail":            {function(minute, retries(3, errJobFailed), "retries-fail"), passes, ""},
 		"retries whose last error is lost": {function(minute, retries(3, nil), "retries-fail"), fails, "Run returned nil .*but Job try-2 had failed"},
 		"retries without a limit":          {function(minute, retries(1000, nil), "retries-fail"), passes, ""},
@@ -368,6 +368,18 @@ func TestVerdictsOnFunctions(t *testing.T) {
 	} {
 		t.Run(name, test.run)
 	}
+}
+
+func TestTheDefaultFailuresOfAFunction(t *testing.T) {
+	x := &exploration{Scenario: *function("succeed", polls)}
+	var names []string
+	for _, d := range x.disruptions() {
+		names = append(names, d.Name)
+	}
+	assert.Subset(t, names, []string{
+		"fail-always", "retries-fail", "jobs-fail", "ttl", "write-fails", "write-timeout",
+		"read-fails", "watch-ends", "watch-expires", "late-watch",
+	})
 }
 
 func TestCheckSeesTheErrorAndTheDeletedJob(t *testing.T) {

@@ -11,7 +11,9 @@ import (
 	"github.com/stretchr/testify/require"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	utilrand "k8s.io/apimachinery/pkg/util/rand"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
@@ -270,12 +272,41 @@ func TestVerdictsOnOperators(t *testing.T) {
 		}), "stale-cache"), fails, "Job created twice"},
 		"equal Jobs on purpose": {reporting(func(k task) { k.create(randomJob()); k.report(k.run(randomJob().Name)) }, "stale-cache"), passes, ""},
 
-		"orphans":                {reporting(cleansUp()), fails, "pods left behind"},
+		"orphans": {reporting(cleansUp()), fails, "pods left behind"},
+		"orphans of a collection": {reporting(func(k task) {
+			reportsOutcome(k)
+			_ = k.Client.DeleteAllOf(k.ctx, &batchv1.Job{}, client.InNamespace("default"))
+		}), fails, "pods left behind"},
+		"orphanDependents": {reporting(func(k task) {
+			reportsOutcome(k)
+			api := kubernetes.NewForConfigOrDie(k.Config).BatchV1().RESTClient()
+			request := api.Delete().Namespace("default").Resource("jobs").Name("pay")
+			assert.NoError(t, request.Body([]byte(`{"orphanDependents":true}`)).Do(k.ctx).Error())
+		}, "pull"), passes, ""},
 		"orphans on purpose":     {reporting(cleansUp(client.PropagationPolicy("Orphan")), "pull"), passes, ""},
 		"orphans without Result": {withoutResult(reporting(cleansUp(), "pull")), passes, "(?s)set Scenario.Result.*its pods remain"},
 	} {
 		t.Run(name, test.run)
 	}
+}
+
+func TestPermissionsAreNotChecked(t *testing.T) {
+	name := metav1.ObjectMeta{Namespace: "default", Name: "operator"}
+	noDelete := rbacv1.PolicyRule{APIGroups: []string{"", "batch"}, Resources: []string{"*"}, Verbs: []string{"get", "create"}}
+	s := reporting(cleansUp(background), "pull")
+	s.Create = func(t testing.TB, c *Case) {
+		require.NoError(t, c.Client.Create(t.Context(), &rbacv1.Role{ObjectMeta: name, Rules: []rbacv1.PolicyRule{noDelete}}))
+		require.NoError(t, c.Client.Create(t.Context(), &rbacv1.RoleBinding{
+			ObjectMeta: name,
+			RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: name.Name},
+			Subjects:   []rbacv1.Subject{{Kind: rbacv1.GroupKind, Name: "system:authenticated"}},
+		}))
+	}
+	s.Check = func(t testing.TB, c *Case) {
+		j := taskJob("pay")
+		assert.True(t, apierrors.IsNotFound(c.Client.Get(t.Context(), client.ObjectKeyFromObject(j), j)))
+	}
+	verdictTest{scenario: s}.run(t)
 }
 
 func TestResultAddsDefaultFailures(t *testing.T) {

@@ -62,6 +62,16 @@ func TestVerdictsOnTimeouts(t *testing.T) {
 		_, _ = r.jobs.Watch(r.Context(), metav1.ListOptions{})
 		return keepsJob(r, name)
 	}
+	pollsPods := func(r runner) error {
+		require.NoError(r, r.create("pay", 0))
+		for range 20 {
+			time.Sleep(minute)
+			if list, _ := r.pods.List(r.Context(), metav1.ListOptions{FieldSelector: "status.phase=Succeeded"}); len(list.Items) > 0 {
+				return nil
+			}
+		}
+		return deadline
+	}
 	deaf := func(r runner) error {
 		if done, err := r.watch(""); done {
 			return err
@@ -78,6 +88,7 @@ func TestVerdictsOnTimeouts(t *testing.T) {
 		"a slow poll":         {function(quick, timesOut(5*minute, 10*minute, deadline, finished), "pull", "fail-always"), passes, ""},
 
 		"a missed failure":      {function(quick, timesOut(minute, 11*minute, deadline, onlySuccess), "fail-always"), fails, `after 11m, but Job pay finished 10m\d+s earlier`},
+		"a missed failed pod":   {function(quick, pollsPods, "fail-always"), fails, `fail-always +1 +misses the end`},
 		"a recent failure":      {function(quick, timesOut(minute, 10*minute, deadline, onlySuccess), "fail-always"), passes, ""},
 		"a missed deletion":     {function(quick, timesOut(minute, 20*minute, deadline, finished), "ttl"), fails, "but Job pay was deleted"},
 		"an ended watch":        {function(quick, deaf, "watch-ends"), fails, "(?s)misses the end.*had ended a watch"},

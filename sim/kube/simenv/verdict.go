@@ -165,7 +165,7 @@ func (j judgment) failure() {
 	case j.hasExpiredWatch:
 		j.m.warn("%s", joinLines("Run gave up after a watch had expired, when "+last.describe()+".", j.deletionNote(), j.watchAdvice()))
 	default:
-		j.fail("false failure", j.contradiction(last), j.deletionNote(), j.watchAdvice(), j.acceptAdvice())
+		j.fail("false failure", j.contradiction(last), j.retryNote(), j.deletionNote(), j.watchAdvice(), j.acceptAdvice())
 	}
 }
 
@@ -240,6 +240,14 @@ func (e *ending) describeLastEvent() string {
 		return "it began, and has no Job"
 	}
 	return e.lastJob().describeEnd()
+}
+
+// retryNote returns a sentence if only the last of several Jobs counts, and otherwise "".
+func (j judgment) retryNote() string {
+	if len(j.decidingJobs()) == len(j.jobs) {
+		return ""
+	}
+	return fmt.Sprintf("Job %s has the same pod spec as Job %s, so it was taken for a retry. Only the last attempt counts.", j.lastJob().Name, j.jobs[0].Name)
 }
 
 // deletionNote returns a sentence if the client has deleted its Job too early, and otherwise "".
