@@ -213,6 +213,7 @@ func TestVerdictsOnOperators(t *testing.T) {
 			}
 			reportsOutcome(k)
 		}, "write-fails"), fails, "but it had not created a Job"},
+		"a failure despite two successes": {reporting(func(k task) { k.run("a"); k.run("b"); k.report("Failed") }), fails, "but none of its Jobs had failed"},
 		"a trusted cache": {reporting(func(k task) {
 			if k.missesNewJob(taskJob("pay")) {
 				k.report("Failed")

@@ -165,7 +165,7 @@ func (j judgment) failure() {
 	case j.hasExpiredWatch:
 		j.m.warn("%s", joinLines("Run gave up after a watch had expired, when "+last.describe()+".", j.deletionNote(), j.watchAdvice()))
 	default:
-		j.fail("false failure", j.contradiction(last), j.retryNote(), j.deletionNote(), j.watchAdvice(), j.acceptAdvice())
+		j.fail("false failure", j.describeFalseFailure(), j.deletionNote(), j.watchAdvice(), j.acceptAdvice())
 	}
 }
 
@@ -242,12 +242,17 @@ func (e *ending) describeLastEvent() string {
 	return e.lastJob().describeEnd()
 }
 
-// retryNote returns a sentence if only the last of several Jobs counts, and otherwise "".
-func (j judgment) retryNote() string {
-	if len(j.decidingJobs()) == len(j.jobs) {
-		return ""
+// describeFalseFailure contrasts a reported failure with the Jobs that could have justified it.
+func (j judgment) describeFalseFailure() string {
+	last := j.lastJob()
+	switch {
+	case len(j.jobs) <= 1:
+		return j.contradiction(last)
+	case j.runsOneJob():
+		const format = "%s\nJob %s has the same pod spec as Job %s, so it was taken for a retry. Only the last attempt counts."
+		return fmt.Sprintf(format, j.contradiction(last), last.Name, j.jobs[0].Name)
 	}
-	return fmt.Sprintf("Job %s has the same pod spec as Job %s, so it was taken for a retry. Only the last attempt counts.", j.lastJob().Name, j.jobs[0].Name)
+	return j.describeReport() + ", but none of its Jobs had failed."
 }
 
 // deletionNote returns a sentence if the client has deleted its Job too early, and otherwise "".
