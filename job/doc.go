@@ -1,7 +1,7 @@
 // Package job implements the Kubernetes Job: its API types, defaults,
 // validation and controller logic.
 //
-// [New] and the With methods build a Job:
+// [New] builds a Job. Each With method returns a changed copy, so use its result:
 //
 //	j := job.New("pi", "perl:5.34").WithBackoffLimit(4)
 //

@@ -128,8 +128,8 @@ const (
 // String returns a few lines that describe the Job's outcome and its root cause.
 func (r Result) String() string { return strings.Join(r.Explanation, "\n") }
 
-// Waits returns the delay before each container restart and each replacement pod, in order. It
-// collects [ContainerRun.Wait] from the entries of r.Runs that are retries.
+// Waits returns the delay before each container restart and each replacement pod, in order. The list
+// is empty unless [Config.RecordRuns] is set, because the delays come from r.Runs.
 func (r Result) Waits() []time.Duration {
 	var waits []time.Duration
 	for _, run := range r.Runs {

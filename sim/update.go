@@ -14,9 +14,9 @@ import (
 
 var errNilEdit = errors.New("sim: Update: the function is nil")
 
-// UpdateJob changes a Job's spec, labels or annotations. It calls the edit function with a copy of
-// the stored Job, then validates and stores the result as the API server does. Changes to the
-// status are ignored. See [Cluster.Update] for the errors.
+// UpdateJob changes a Job's spec, labels or annotations. It works like [Cluster.Update], and ignores
+// changes to the status. The edit function must change its argument. The With methods return a copy,
+// so j.WithSuspend(true) alone changes nothing; write *j = *j.WithSuspend(true).
 func (c *Cluster) UpdateJob(namespace, name string, edit func(*job.Job)) error {
 	if edit == nil {
 		return errNilEdit
@@ -24,7 +24,7 @@ func (c *Cluster) UpdateJob(namespace, name string, edit func(*job.Job)) error {
 	return c.Update(job.Kind, namespace, name, func(o jobsim.Object) { edit(o.(*job.Job)) })
 }
 
-// UpdateCronJob is like [Cluster.Update] for a CronJob. Changing the schedule or the time zone does
+// UpdateCronJob is like [Cluster.UpdateJob] for a CronJob. Changing the schedule or the time zone does
 // not cancel a sync that the controller has already queued.
 func (c *Cluster) UpdateCronJob(namespace, name string, edit func(*cronjob.CronJob)) error {
 	if edit == nil {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/casename"
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
@@ -132,12 +133,12 @@ func (r *Report) ignoredExitCode(kind Kind) string {
 		if !slices.Equal(c.Failures, []string{"fail-always"}) {
 			continue
 		}
-		_, rest, hasCode := strings.Cut(c.Case, ":exit=")
-		if !hasCode {
+		qualifiers := casename.Parse(c.Case)[0].Qualifiers
+		i := slices.IndexFunc(qualifiers, func(q casename.Qualifier) bool { return q.Key == "exit" })
+		if i < 0 {
 			return ""
 		}
-		ofCase, _, _ := strings.Cut(rest, "+")
-		code = cmp.Or(code, ofCase)
+		code = cmp.Or(code, qualifiers[i].Value)
 	}
 	return code
 }
@@ -275,11 +276,8 @@ func (r *Report) describeFailure(name string) string {
 // isVariantOfAny reports whether the named failure is only a variant of one of the others: hang-all and
 // no-exit are variants of hang, for example.
 func isVariantOfAny(name string, others []string) bool {
-	if name == "no-exit" {
-		return slices.Contains(others, "hang")
-	}
-	original, hitsAllRuns := strings.CutSuffix(name, "-all")
-	return hitsAllRuns && slices.Contains(others, original)
+	originals := map[string]string{"no-exit": "hang", "hang-all": "hang", "bad-image-all": "bad-image"}
+	return slices.Contains(others, originals[name])
 }
 
 // joinWithOr joins the items as in "a, b or c".

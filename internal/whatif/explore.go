@@ -6,11 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/casename"
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/k8s/podrules"
@@ -269,7 +269,7 @@ func (s *Subject) thinOutRepetition(cfg *sim.Config, caseName string) {
 		return
 	}
 	cfg.ResyncPeriod = cmp.Or(cfg.ResyncPeriod, s.interval)
-	if strings.HasPrefix(caseName, "bad-image") {
+	if first := casename.Parse(caseName)[0].Name; first == "bad-image" || first == "bad-image-all" {
 		// The delay must be constant, because the kubelet resets a back-off of more than ten minutes.
 		delay := time.Duration(float64(s.interval) / pullsUntilNextRun)
 		cfg.Kubelet.ImagePull.Initial, cfg.Kubelet.ImagePull.Max = delay, delay

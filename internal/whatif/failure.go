@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/jobsim/jobsim/internal/casename"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/explore"
 )
@@ -127,8 +128,7 @@ func needsIgnoredSIGTERM(worst *Case, cases []*Case) bool {
 		hasWorstConsequence := len(worst.Consequences) > 0 && c.Has(worst.Consequences[0]) // the worst comes first
 		doesEqualHarm := compareHarm(c, worst) == 0                                        // this decides if the only harm is a delay
 		isAsBad := hasWorstConsequence || doesEqualHarm
-		ignoresSIGTERM := strings.Contains(c.Case, "+ignore-sigterm")
-		if isAsBad && !ignoresSIGTERM {
+		if isAsBad && !casename.Has(c.Case, "ignore-sigterm") {
 			return false
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/casename"
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
@@ -37,8 +38,7 @@ func (in Input) ForCase(name string) Input {
 
 // NeedsSchedule reports whether the named failure or case cannot happen to a Job that is started by hand.
 func NeedsSchedule(name string) bool {
-	isInName := func(failure string) bool { return strings.Contains(name, failure) }
-	return slices.ContainsFunc([]string{"cron-down", "hang-all", "bad-image-all"}, isInName)
+	return casename.Has(name, "cron-down", "hang-all", "bad-image-all")
 }
 
 // SearchCase returns the part of a case's name that package explore runs. [Input.ForCase] applies the rest.
@@ -49,10 +49,9 @@ func SearchCase(name string) string {
 
 // cutVariant splits the name of a case into its failures and its variant.
 func cutVariant(name string) (string, variant) {
-	for _, v := range []variant{atShortestGap, withQuickInit} {
-		if failures, found := strings.CutSuffix(name, string(v)); found {
-			return failures, v
-		}
+	parts := casename.Parse(name)
+	if v := variant("+" + parts[len(parts)-1].Text); len(parts) > 1 && (v == atShortestGap || v == withQuickInit) {
+		return name[:len(name)-len(v)], v
 	}
 	return name, ""
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/casename"
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
@@ -97,8 +98,8 @@ func (cs caseSpec) followedBy(inj injection) caseSpec {
 // parseCase parses the name of a case. It is the inverse of caseSpec.String.
 func parseCase(name string, known []Disruption) (caseSpec, error) {
 	var cs caseSpec
-	for part := range strings.SplitSeq(name, "+") {
-		switch part {
+	for _, part := range casename.Parse(name) {
+		switch part.Text {
 		case undisturbed: // adds nothing
 		case ignoreSIGTERM:
 			cs.ignoreTerm = true
@@ -115,9 +116,8 @@ func parseCase(name string, known []Disruption) (caseSpec, error) {
 
 // parseInjection parses one disruption in the name of a case, such as "oom@2m:pod=2" or "oom@step3". It
 // looks the disruption up in the given list, and then among the built-in failures that [Extra] returns.
-func parseInjection(text string, known []Disruption) (injection, error) {
-	fields := strings.Split(text, ":")
-	name, when, _ := strings.Cut(fields[0], "@")
+func parseInjection(part casename.Part, known []Disruption) (injection, error) {
+	name, when := part.Name, part.When
 	d := find(slices.Concat(known, Extra()), name)
 	if d.Do == nil {
 		return injection{}, unknownDisruption(name, known)
@@ -132,7 +132,7 @@ func parseInjection(text string, known []Disruption) (injection, error) {
 		}
 		inj.at = at
 	}
-	for _, qualifier := range fields[1:] {
+	for _, qualifier := range part.Qualifiers {
 		if err := inj.setQualifier(qualifier); err != nil {
 			return injection{}, err
 		}
@@ -142,8 +142,8 @@ func parseInjection(text string, known []Disruption) (injection, error) {
 
 // setQualifier parses a qualifier, such as "pod=2", and sets the field that it names. Numbers count
 // from 1 in a qualifier, and from 0 in the fields.
-func (inj *injection) setQualifier(qualifier string) error {
-	key, value, _ := strings.Cut(qualifier, "=")
+func (inj *injection) setQualifier(q casename.Qualifier) error {
+	key, value := q.Key, q.Value
 	number, _ := strconv.Atoi(value) // 0 if the value is not a number
 	switch {
 	case key == "job":
@@ -156,11 +156,11 @@ func (inj *injection) setQualifier(qualifier string) error {
 		inj.podIndex = number - 1
 	case key == "exit":
 		if inj.Name != failAlways || number < 1 || number > maxExitCode {
-			return fmt.Errorf("%q must follow %s, and have a code from 1 to %d", qualifier, failAlways, maxExitCode)
+			return fmt.Errorf("%q must follow %s, and have a code from 1 to %d", q.Text, failAlways, maxExitCode)
 		}
 		inj.exitCode = int32(number)
 	default:
-		return fmt.Errorf("%q must be job=NAME, nth=N, pod=N or container=NAME, with N from 1", qualifier)
+		return fmt.Errorf("%q must be job=NAME, nth=N, pod=N or container=NAME, with N from 1", q.Text)
 	}
 	return nil
 }

@@ -3,7 +3,7 @@
 //
 // In a test, call simtest.Explore or simtest.Search. In a program, fill in a [Search]. Its Run
 // function builds and runs one case, so the Jobs may come from anywhere, even from an operator
-// that creates them later.
+// that creates them later. "jobsim whatif" tries more failures and moments than a default Search.
 //
 // # Moments
 //

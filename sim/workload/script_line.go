@@ -46,7 +46,7 @@ import (
 // "2% oomKilled else 1% exit 42 else succeed", each probability is a share of all runs.
 //
 // A final "succeed" may be omitted: "fail x3" means "fail x3, succeed", and "10% fail"
-// means "10% fail else succeed". The count x1 has no effect, so "fail x1" always fails.
+// means "10% fail else succeed". But "fail x1" fails every attempt; to fail once, write "fail, succeed".
 func ParseRun(line string) (Task, error) {
 	t, err := parseRun(line, new(int), nil)
 	if err != nil {
@@ -55,8 +55,8 @@ func ParseRun(line string) (Task, error) {
 	return t, nil
 }
 
-// MustParseRun is like [ParseRun] but panics if the line is invalid. It is meant for tests and
-// other constant lines.
+// MustParseRun is like [ParseRun] but panics if the line is invalid. It is meant for constant lines.
+// Note that "fail x1" fails every attempt. To fail only once, write "fail, succeed".
 func MustParseRun(line string) Task {
 	t, err := ParseRun(line)
 	if err != nil {

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
+	"github.com/jobsim/jobsim/internal/casename"
 	"github.com/jobsim/jobsim/internal/cli/cmdinput"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 	"github.com/jobsim/jobsim/internal/k8s/field"
@@ -136,7 +136,7 @@ func (o *whatifOptions) showsProposals(r *whatif.Report) bool {
 func (o *whatifOptions) examineCase(ctx context.Context, in whatif.Input) (*whatif.Report, *timeline.Picture, error) {
 	in.Extra = nil // otherwise Explore would add cases for those failures
 	search := o.search
-	namesFailure := search.Case != "none" && !strings.ContainsAny(search.Case, "@+") // "drain" is a failure, "drain@30s" a case
+	namesFailure := search.Case != "none" && casename.Parse(search.Case)[0].Name == search.Case // "drain" is a failure, "drain@30s" a case
 	if namesFailure {
 		var err error
 		search, err = o.searchForWorstCase(ctx, in, search.Case)
