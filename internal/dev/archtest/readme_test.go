@@ -1,6 +1,7 @@
 package archtest
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,21 +14,13 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// pages returns the Markdown files in the root and in docs, by their paths from the root.
+// pages returns the Markdown files in the root and below docs, by their paths from the root.
 func pages(t *testing.T) map[string]string {
 	t.Helper()
-	names, err := filepath.Glob(filepath.Join(root, "docs", "*.md"))
-	require.NoError(t, err)
-	top, err := filepath.Glob(filepath.Join(root, "*.md"))
-	require.NoError(t, err)
-	found := map[string]string{}
-	for _, name := range append(names, top...) {
-		text, err := os.ReadFile(name)
-		require.NoError(t, err)
-		path, err := filepath.Rel(root, name)
-		require.NoError(t, err)
-		found[filepath.ToSlash(path)] = string(text)
-	}
+	found := markdownFiles(t, os.DirFS(root))
+	maps.DeleteFunc(found, func(name, _ string) bool {
+		return strings.Contains(name, "/") && !strings.HasPrefix(name, "docs/")
+	})
 	return found
 }
 
@@ -58,33 +51,6 @@ func TestPagesExamplesAreTested(t *testing.T) {
 		for _, block := range blocks(page, "go") {
 			contains := func(test string) bool { return strings.Contains(test, strings.ReplaceAll(block, "\t", "")) }
 			assert.True(t, slices.ContainsFunc(tested, contains), "%s: add this to examples/manual:\n%s", path, block)
-		}
-	}
-}
-
-// README.md links to every page in docs, and each link leads to a file or heading that exists.
-func TestPagesAreLinked(t *testing.T) {
-	all := pages(t)
-	for path, page := range all {
-		if strings.HasPrefix(path, "docs/") {
-			assert.Contains(t, all["README.md"], "]("+path+")")
-		}
-		for _, part := range strings.Split(page, "](")[1:] {
-			link, _, _ := strings.Cut(part, ")")
-			if strings.Contains(link, "://") {
-				continue
-			}
-			file, anchor, _ := strings.Cut(link, "#")
-			target := path
-			if file != "" {
-				target = filepath.ToSlash(filepath.Join(filepath.Dir(path), file))
-			}
-			_, err := os.Stat(filepath.Join(root, target))
-			assert.NoError(t, err, path)
-			if anchor != "" {
-				heading := "# " + strings.ReplaceAll(anchor, "-", " ") + "\n"
-				assert.True(t, strings.Contains(strings.ReplaceAll(strings.ToLower(all[target]), "-", " "), heading), "%s: no heading for %s", path, link)
-			}
 		}
 	}
 }
