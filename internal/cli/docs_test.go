@@ -2,6 +2,7 @@ package cli_test
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -23,6 +24,15 @@ var (
 	pageWord = regexp.MustCompile(`'[^']*'|\S+`)
 )
 
+// writePageFiles saves a page's files in the working directory, as a reader would paste them.
+func writePageFiles(t *testing.T, page string) {
+	t.Helper()
+	for _, file := range pageFile.FindAllStringSubmatch(page, -1) {
+		name, content := file[1], file[2]
+		require.NoError(t, os.WriteFile(name, []byte("# "+name+"\n"+content), 0o644))
+	}
+}
+
 // The output that a page shows below a command is what the command prints. Commands run in a
 // folder that has the page's own files and the examples. With -update, the pages are rewritten.
 func TestPagesShowWhatTheProgramPrints(t *testing.T) {
@@ -30,16 +40,18 @@ func TestPagesShowWhatTheProgramPrints(t *testing.T) {
 	require.NoError(t, err)
 	pages, err := filepath.Glob(filepath.Join(root, "docs", "*.md"))
 	require.NoError(t, err)
+	reference, err := filepath.Glob(filepath.Join(root, "docs", "reference", "*.md"))
+	require.NoError(t, err)
+	require.NotEmpty(t, reference)
+	pages = append(pages, reference...)
 	shown := 0
 	for _, page := range append(pages, filepath.Join(root, "README.md")) {
-		t.Run(filepath.Base(page), func(t *testing.T) {
+		t.Run(strings.TrimPrefix(page, root+string(filepath.Separator)), func(t *testing.T) {
 			text := clitest.ReadText(t, page)
 			t.Chdir(t.TempDir())
 			require.NoError(t, os.CopyFS("examples/manifests", os.DirFS(filepath.Join(root, "examples", "manifests"))))
 			require.NoError(t, os.CopyFS("examples/exports", os.DirFS(filepath.Join(root, "examples", "exports"))))
-			for _, file := range pageFile.FindAllStringSubmatch(text, -1) {
-				require.NoError(t, os.WriteFile(file[1], []byte(file[2]), 0o644))
-			}
+			writePageFiles(t, text)
 			current := pageCommand.ReplaceAllStringFunc(text, func(block string) string {
 				shown++
 				command := pageCommand.FindStringSubmatch(block)[1]
@@ -73,4 +85,67 @@ func TestReadmeShowsTheRealPicture(t *testing.T) {
 	status, _, stderr := clitest.Invoke("run", "--timeline", made, manifest)
 	require.Zero(t, status, stderr)
 	assert.Equal(t, clitest.ReadText(t, picture), clitest.ReadText(t, made), "run the command in docs/command-line.md again")
+}
+
+func TestWhatifGuideGoesFromRedToGreen(t *testing.T) {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("needs git")
+	}
+	const gate = "whatif backup.yaml --fail-on critical"
+	page := clitest.ReadText(t, "../../docs/whatif.md")
+	require.Contains(t, page, "jobsim "+gate+" -o diff")
+	t.Chdir(t.TempDir())
+	writePageFiles(t, page)
+	status, _, stderr := clitest.Invoke(strings.Fields(gate)...)
+	require.Equal(t, cmdutil.ExitFailed, status, stderr)
+
+	status, diff, stderr := clitest.Invoke(strings.Fields(gate + " -o diff")...)
+	require.Zero(t, status, stderr)
+	apply := exec.Command("git", "apply")
+	apply.Stdin = strings.NewReader(diff)
+	output, err := apply.CombinedOutput()
+	require.NoError(t, err, "%s", output)
+
+	status, report, _ := clitest.Invoke(strings.Fields(gate)...)
+	assert.Zero(t, status, report)
+}
+
+// printedLinks maps each link into docs that any version of a program has printed to text that its
+// reader needs there. Installed programs and stored SARIF logs keep these links, so never remove one.
+var printedLinks = map[string][]string{
+	"lint.md":              {"](reference/lint.md#rules)", "](reference/lint.md#silencing-a-rule)"},
+	"whatif.md":            {"](reference/whatif.md#weaknesses)", "jobsim.dev/accept"},
+	"reference/lint.md":    {"# Rules\n", "# Silencing a rule\n"},
+	"reference/whatif.md":  {"# Weaknesses\n"},
+	"cluster.md":           {"kind: Cluster", "# Steps\n"},
+	"tutorial.md":          {"jobsim run"},
+	"workload.md#one-line": {"# One line\n"},
+}
+
+func TestPrintedLinksKeepWorking(t *testing.T) {
+	t.Chdir("../..")
+	for link, needed := range printedLinks {
+		file, _, _ := strings.Cut(link, "#")
+		page := clitest.ReadText(t, filepath.Join("docs", file))
+		for _, text := range needed {
+			assert.True(t, strings.Contains(page, text), "%s lacks %q", link, text)
+		}
+	}
+
+	outputs := map[string]string{"the playground": clitest.ReadText(t, "examples/playground/web/index.html")}
+	for _, command := range []string{
+		"help cluster",
+		"lint examples/manifests/flaky.yaml -o sarif",
+		"whatif examples/manifests/flaky.yaml --fail-on critical -o sarif",
+	} {
+		_, outputs[command], _ = clitest.Invoke(strings.Fields(command)...)
+	}
+	docsLink := regexp.MustCompile(`jobsim/blob/main/docs/([\w/-]+\.md[#\w-]*)`)
+	for source, output := range outputs {
+		links := docsLink.FindAllStringSubmatch(output, -1)
+		assert.NotEmpty(t, links, source)
+		for _, link := range links {
+			assert.Contains(t, printedLinks, link[1], source)
+		}
+	}
 }

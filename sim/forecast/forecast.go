@@ -1,7 +1,7 @@
 // Package forecast explains why a Job in a real cluster failed or is stuck, and predicts what it will
 // do next. [Read] imports the objects that kubectl get prints into a simulated cluster, and runs that
 // cluster from the present. It never connects to a real cluster. An export does not show everything
-// that the controllers know; docs/forecast.md lists what is missing.
+// that the controllers know; docs/reference/diagnose.md lists what is missing.
 package forecast
 
 import (
@@ -27,7 +27,7 @@ type Options struct {
 	// outlived. A container without such a run follows its command,
 	// if [workload.FromCommand] understands it. Otherwise it keeps running
 	// if the export shows that it has started, and else succeeds after [workload.DefaultRunTime].
-	// docs/forecast.md has the exceptions. Whatever Workload says, a container that the kubelet is
+	// docs/reference/diagnose.md has the exceptions. Whatever Workload says, a container that the kubelet is
 	// stopping ends no later than its grace period. A sidecar that keeps crashing goes on crashing
 	// where Workload would make it succeed.
 	Workload workload.Workload

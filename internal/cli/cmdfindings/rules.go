@@ -99,4 +99,4 @@ var RulePages = map[lint.Rule][]string{
 }
 
 // LintDocsURL is the address of the page that describes the rules.
-const LintDocsURL = "https://github.com/jobsim/jobsim/blob/main/docs/lint.md"
+const LintDocsURL = "https://github.com/jobsim/jobsim/blob/main/docs/reference/lint.md"

@@ -17,7 +17,7 @@ import (
 )
 
 // whatifDocsURL is the address of the page that describes the kinds of weakness.
-const whatifDocsURL = "https://github.com/jobsim/jobsim/blob/main/docs/whatif.md"
+const whatifDocsURL = "https://github.com/jobsim/jobsim/blob/main/docs/reference/whatif.md"
 
 // writesFindings reports whether the output is in one of the formats that whatif shares with lint.
 func (o *whatifOptions) writesFindings() bool { return o.output == "sarif" || o.output == "github" }
