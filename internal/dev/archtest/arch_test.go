@@ -78,7 +78,7 @@ var mayImport = map[string][]string{
 	"sim/timeline":     {".", "internal/k8s/field", "pod", "job", "cronjob", "sim", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible"},
 	"sim/load":         {"internal/input/sources", "internal/input/chart", "internal/input/inventory", "internal/annotation", "internal/input/placeholders", ".", "pod", "job", "internal/k8s/field", "internal/text/near", "internal/firstrun", "sim", "sim/manifest", "sim/setup", "sim/workload", "internal/k8s/apikinds", "internal/input/bounded", "internal/input/document", "internal/text/legible", "sim/policy", "internal/k8s/podrules", "internal/shell", "internal/hidden", "cronjob"},
 	"sim/setup":        {".", "internal/firstrun", "backoff", "pod", "pod/kubelet", "job", "cronjob", "sim", "sim/kubectl", "sim/manifest", "sim/workload", "internal/input/document", "internal/text/legible", "internal/input/strict"},
-	"sim/explore":      {"internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", ".", "pod", "job", "cronjob", "sim", "sim/workload", "internal/text/legible", "internal/hidden", "internal/shell"},
+	"sim/explore":      {"internal/casename", "internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", ".", "pod", "job", "cronjob", "sim", "sim/workload", "internal/text/legible", "internal/hidden", "internal/shell"},
 	"sim/simtest":      {"internal/casetest", "sim/explore", ".", "internal/firstrun", "internal/text/legible", "job", "sim", "sim/load", "sim/workload", "pod", "cronjob", "internal/clone", "internal/k8s/field"},
 	"sim/bounds":       {"internal/firstrun", ".", "backoff", "pod", "job", "sim", "sim/workload", "internal/k8s/apitime", "internal/clone", "internal/text/legible", "internal/k8s/podrules"},
 	"sim/learn":        {".", "pod", "job", "sim/sweep", "sim/workload", "internal/k8s/apikinds", "internal/k8s/apitime", "internal/input/document", "internal/text/legible", "internal/k8s/field"},
@@ -91,7 +91,8 @@ var mayImport = map[string][]string{
 	"sim/simtest/adapter": {"internal/casetest", "sim/simtest"},
 
 	"internal/precheck":           {".", "pod", "job", "cronjob", "sim", "sim/load", "sim/sweep", "sim/workload", "internal/fast", "internal/firstrun", "internal/k8s/podrules", "internal/text/legible"},
-	program:                       {"internal/precheck", "internal/input/sources", "internal/input/chart", "internal/input/inventory", "internal/annotation", "internal/input/policyscope", "internal/version", "sim/explore", "internal/cronstuck", "internal/whatif", ".", "sim/policy", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast", "internal/input/placeholders", "internal/k8s/podrules", "internal/hidden", "internal/input/document"},
+	program:                       {"internal/casename", "internal/precheck", "internal/input/sources", "internal/input/chart", "internal/input/inventory", "internal/annotation", "internal/input/policyscope", "internal/version", "sim/explore", "internal/cronstuck", "internal/whatif", ".", "sim/policy", "internal/firstrun", "pod", "job", "cronjob", "sim", "sim/bounds", "sim/kubectl", "sim/learn", "sim/lint", "sim/load", "sim/manifest", "sim/story", "sim/sweep", "sim/timeline", "sim/workload", "examples/lessons", "internal/input/bounded", "internal/text/legible", "sim/forecast", "sim/setup", "internal/k8s/field", "internal/fast", "internal/input/placeholders", "internal/k8s/podrules", "internal/hidden", "internal/input/document"},
+	"internal/casename":           {},
 	"internal/casetest":           {"sim/explore"},
 	"internal/clone":              {},
 	"internal/conditions":         {"pod"},
@@ -137,7 +138,7 @@ var mayImport = map[string][]string{
 	"internal/text/legible":       {},
 	"internal/text/near":          {},
 	"internal/version":            {".", "internal/k8s/zones"},
-	"internal/whatif":             {"internal/text/near", "internal/input/document", "internal/hidden", "internal/annotation", "sim/lint", "internal/input/inventory", "sim/manifest", "backoff", "internal/shell", ".", "pod", "job", "cronjob", "sim", "sim/explore", "sim/workload", "internal/clone", "internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", "internal/text/legible", "internal/k8s/podrules", "internal/input/placeholders", "sim/policy"},
+	"internal/whatif":             {"internal/casename", "internal/text/near", "internal/input/document", "internal/hidden", "internal/annotation", "sim/lint", "internal/input/inventory", "sim/manifest", "backoff", "internal/shell", ".", "pod", "job", "cronjob", "sim", "sim/explore", "sim/workload", "internal/clone", "internal/firstrun", "internal/k8s/apitime", "internal/k8s/field", "internal/text/legible", "internal/k8s/podrules", "internal/input/placeholders", "sim/policy"},
 }
 
 // pure lists the groups whose results may depend only on their input.
