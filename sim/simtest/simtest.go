@@ -17,8 +17,10 @@
 // [LoadObjects] is like Load for objects that are built in Go. Unlike RunJob and New, it makes the
 // assumptions of "jobsim run": containers follow their commands and the annotation jobsim.dev/run-time.
 //
-// [Explore] checks an assertion against every failure at every moment, and reports the smallest
-// history that breaks it. [ExploreProgram] does the same with your own Go code as the container.
+// [Explore] checks an assertion against each transient failure at every moment, and reports the smallest
+// case that breaks it. It tries fewer cases than "jobsim whatif". [ExploreProgram] runs your own Go code as
+// the container. That code must use fakes that call [Step] or [Call], or the clients of package
+// [github.com/jobsim/jobsim/sim/simtest/adapter], whose documentation shows a whole test.
 //
 // Every function calls t.Fatal if it gets an error. The clusters always have
 // [sim.Config.RecordRuns] set. If the test fails for any reason, simtest logs the seed and an

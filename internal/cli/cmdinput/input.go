@@ -138,7 +138,6 @@ func (in *Input) load(e *cmdutil.Environment) (*load.Input, error) {
 
 // applyFlags applies the flags that change the loaded input, and prints the warnings.
 func (in *Input) applyFlags(e *cmdutil.Environment, got *load.Input) (*load.Input, error) {
-	workloadNotes := got.Workload.Notes()
 	if in.Do != "" {
 		run, err := parseDo(in.Do)
 		if err != nil {
@@ -146,10 +145,9 @@ func (in *Input) applyFlags(e *cmdutil.Environment, got *load.Input) (*load.Inpu
 		}
 		got.Workload = &workload.Script{Rules: []workload.ScriptRule{{Run: run}}}
 		extendSum(got, in.Do)
-		workloadNotes = notesOfDo(in.Do)
-	}
-	for _, note := range legible.Items(workloadNotes, legible.MaxNames) {
-		e.Note(note)
+		NoteDo(e, in.Do)
+	} else {
+		NoteWorkload(e, got.Workload)
 	}
 	for _, s := range in.Settings {
 		NoteReplacedOutage(e, s.Field, got.Workload)
@@ -165,13 +163,19 @@ func (in *Input) applyFlags(e *cmdutil.Environment, got *load.Input) (*load.Inpu
 	return got, nil
 }
 
-// notesOfDo returns the notes about parts of a valid --do value that are easy to misread. Package workload
-// gives such notes only for a Workload document, so notesOfDo wraps the value in a document.
-func notesOfDo(do string) []string {
+// NoteWorkload prints notes about the parts of a script that are easy to misread. The script may be nil.
+func NoteWorkload(e *cmdutil.Environment, script *workload.Script) {
+	for _, note := range legible.Items(script.Notes(), legible.MaxNames) {
+		e.Note(note)
+	}
+}
+
+// NoteDo is like NoteWorkload for a one-line workload. Only a document has notes, so it wraps the line in one.
+func NoteDo(e *cmdutil.Environment, do string) {
 	quoted, _ := json.Marshal(do) // a string always encodes
 	document := fmt.Appendf(nil, "{apiVersion: %s, kind: %s, rules: [{run: %s}]}", workload.APIVersion, workload.Kind, quoted)
 	script, _ := workload.Parse("--do", document)
-	return script.Notes()
+	NoteWorkload(e, script)
 }
 
 // isIgnoredByLint reports whether w is about a Pod, which lint does not check, or about a removed API

@@ -95,6 +95,7 @@ func (o *forecastOptions) readWorkload(e *cmdutil.Environment) (err error) {
 		if o.Workload, err = workload.ParseRun(o.Do); err != nil {
 			return fmt.Errorf("--do: %w", err)
 		}
+		cmdinput.NoteDo(e, o.Do)
 	}
 	if o.workload == "" {
 		return nil
@@ -104,6 +105,7 @@ func (o *forecastOptions) readWorkload(e *cmdutil.Environment) (err error) {
 		return err
 	}
 	script, err := workload.Parse(o.workload, data)
+	cmdinput.NoteWorkload(e, script)
 	o.Workload = script
 	o.AllowUnmatched = true // the file need not describe every container in the export
 	return err

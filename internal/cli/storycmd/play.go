@@ -8,11 +8,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/jobsim/jobsim/internal/cli/cmdinput"
 	"github.com/jobsim/jobsim/internal/cli/cmdoutput"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 	"github.com/jobsim/jobsim/internal/input/bounded"
@@ -153,6 +155,9 @@ func (o *playOptions) play(ctx context.Context, e *cmdutil.Environment, name str
 	for _, text := range result.Warnings {
 		e.Warn(text)
 	}
+	for _, step := range s.Steps {
+		noteWorkload(e, step.Command)
+	}
 	if len(s.Steps) == 0 {
 		e.Warn(s.Name + ": the story has no commands, so it checks nothing")
 	}
@@ -160,6 +165,15 @@ func (o *playOptions) play(ctx context.Context, e *cmdutil.Environment, name str
 		e.Warn(name + ": " + successAssumed(assumed))
 	}
 	return result, err
+}
+
+var doCommand = regexp.MustCompile(`^do +(?:\S+/\S+ +)?(.+)`)
+
+// noteWorkload prints the notes about a one-line "do" command. They are not part of a story's output.
+func noteWorkload(e *cmdutil.Environment, command string) {
+	if match := doCommand.FindStringSubmatch(command); match != nil {
+		cmdinput.NoteDo(e, match[1])
+	}
 }
 
 // mistakes returns an error for each command of a story that is invalid or has an invalid manifest.

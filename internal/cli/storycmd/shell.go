@@ -288,6 +288,7 @@ func (sh *shell) do(ctx context.Context, command string, out io.Writer) error {
 	if len(words) > 0 && words[0] == "cluster" && slices.Contains(words, "release=1.2") {
 		sh.env.Note("release 1.2 ignores backoffLimit and replaces failed pods without back-off")
 	}
+	noteWorkload(sh.env, command)
 	sh.failed = answer.Refused != nil
 	sh.refused = sh.refused || sh.failed
 	if assumed := sh.session.Assumed(); len(assumed) > sh.warned {

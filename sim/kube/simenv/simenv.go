@@ -1,5 +1,13 @@
-// Package simenv runs a controller-runtime envtest suite on a simulated cluster instead of
-// kube-apiserver and etcd. Add one call before the environment starts:
+// Package simenv tests code that creates Jobs. [Explore] runs the code once for each failure and moment,
+// and fails the test if the code hangs or misreports a Job's outcome:
+//
+//	simenv.Explore(t, simenv.Scenario{Run: func(t testing.TB, c *simenv.Case) error {
+//		return runJob(t.Context(), kubernetes.NewForConfigOrDie(c.Config))
+//	}})
+//
+// For an operator, set the [Scenario]'s Env, Operator, Create and Result instead of Run.
+//
+// [Attach] runs a controller-runtime envtest suite on a simulated cluster. Call it before the environment starts:
 //
 //	k, err := simenv.Attach(testEnv, sim.Config{Workload: workload.MustParseRun("fail x2, succeed after 1m")})
 //	cfg, err := testEnv.Start()
@@ -11,8 +19,6 @@
 //	err = k.RunFor(10 * time.Minute)
 //
 // All controllers then act on all objects, including the objects that earlier tests have left.
-//
-// [Explore] runs an operator, or a function that runs a Job, against every way in which its Jobs can fail.
 //
 // Unlike package kube, this package checks the CEL rules of custom resources. It imports
 // k8s.io/apiextensions-apiserver to do so.

@@ -10,10 +10,15 @@
 //
 // An adapter belongs to one process. Create it inside Program.Main, with the context that Main receives:
 //
-//	Main: func(ctx context.Context) error {
-//		client := &http.Client{Transport: adapter.Transport(ctx, bank)}
-//		return billing.Run(ctx, client)
-//	},
+//	simtest.ExploreProgram(t, simtest.Scenario{Job: job.New("bill", "bill:1")}, func(t testing.TB) simtest.Program {
+//		bank := newBank() // an http.Handler with fresh state for each case
+//		return simtest.Program{
+//			Main: func(ctx context.Context) error {
+//				return charge(ctx, &http.Client{Transport: adapter.Transport(ctx, bank)})
+//			},
+//			Check: func(sim.Result) { assert.Len(t, bank.charges, 1) },
+//		}
+//	})
 //
 // A request that was stalled reaches the server when the stall ends, even if its timeout has expired
 // meanwhile. That also happens if a real machine is paused just before it sends a request.

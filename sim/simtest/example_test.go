@@ -1,0 +1,70 @@
+package simtest_test
+
+import (
+	"context"
+	"sync"
+	"testing"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/simtest"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// t stands for the parameter of a test function.
+var t *testing.T
+
+// An example gets no *testing.T, so this test runs the examples.
+func TestExamples(test *testing.T) {
+	t = test
+	ExampleRunJob()
+	ExampleExplore()
+	ExampleExploreProgram()
+}
+
+func ExampleRunJob() {
+	// In func TestRetries(t *testing.T):
+	j := job.New("pi", "perl:5.34").WithBackoffLimit(2)
+	r := simtest.RunJob(t, j, workload.MustParseRun("fail x2, succeed after 1m"))
+	if r.Status != job.Complete || r.Pods != 3 {
+		t.Errorf("The Job is %s after %d pods.", r.Status, r.Pods)
+	}
+}
+
+func ExampleExplore() {
+	// In func TestSurvivesOneFailure(t *testing.T):
+	j := job.New("pi", "perl:5.34").WithBackoffLimit(2)
+	simtest.Explore(t, j, workload.MustParseRun("succeed after 1m"), func(t testing.TB, r sim.Result) {
+		if r.Status != job.Complete {
+			t.Errorf("The Job is %s.", r.Status)
+		}
+	})
+}
+
+// The program marks its work as done too early. If it is killed between its two steps, no retry pays the rent.
+func ExampleExploreProgram() {
+	// In func TestPayRent(t *testing.T):
+	scenario := simtest.Scenario{Job: job.New("rent", "rent:1")}
+	scenario.WantFailure = "not paid" // leave this out to test a program that should pass
+	simtest.ExploreProgram(t, scenario, func(t testing.TB) simtest.Program {
+		var store sync.Map // a fake database, which all pods of one case share
+		insert := func(ctx context.Context, key string) (isNew bool) {
+			simtest.Step(ctx, "insert", key) // the search kills and stalls the program here
+			_, exists := store.LoadOrStore(key, true)
+			return !exists
+		}
+		return simtest.Program{
+			Main: func(ctx context.Context) error {
+				if insert(ctx, "done") {
+					insert(ctx, "payment")
+				}
+				return nil
+			},
+			Check: func(sim.Result) {
+				if _, isPaid := store.Load("payment"); !isPaid {
+					t.Error("The rent was not paid.")
+				}
+			},
+		}
+	})
+}
