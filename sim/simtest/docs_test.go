@@ -17,11 +17,13 @@ import (
 func TestTableOfFailures(t *testing.T) {
 	page, err := os.ReadFile("../../docs/reference/failures.md")
 	require.NoError(t, err)
+	var withOutage programSearch
+	withOutage.outageLength = time.Minute
 	for searches, disruptions := range map[string][]explore.Disruption{
 		"All":                explore.Transient(),
 		"All|whatif":         slices.Concat(explore.All(), explore.Extra()),
 		"All|Program":        new(programSearch).disruptionsToTry(nil),
-		"All|Program|Outage": (&programSearch{outageLength: time.Minute}).disruptionsToTry(nil),
+		"All|Program|Outage": withOutage.disruptionsToTry(nil),
 	} {
 		var tried, listed []string
 		for _, d := range disruptions {
