@@ -1,6 +1,7 @@
 package whatif
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -181,5 +182,24 @@ func TestSurvived(t *testing.T) {
 			assert.Equal(t, c.always, always)
 			assert.Equal(t, c.shortOnly, shortOnly)
 		})
+	}
+}
+
+func TestWhatEachSurvivedFailureMeans(t *testing.T) {
+	for _, c := range []struct {
+		failures                 []string
+		startsOver, sendsSIGTERM bool
+	}{
+		{[]string{"drain", "evict", "preempt", "delete", "lose-node", "suspend"}, true, true},
+		{[]string{"fail", "oom"}, true, false},
+		{[]string{"pull", "no-room", "restart", "dependency", "slow-sidecar"}, false, false},
+	} {
+		for _, name := range c.failures {
+			r := reportOf(taking(pay, time.Hour), caseOf(name+"@1s"))
+			assert.Equal(t, c.startsOver, strings.Contains(strings.Join(r.Remarks(), " "), "starts over"), name)
+			r.subject.unfollowedTrap = "trap 'exit 0' TERM"
+			survived, _ := r.survived()
+			assert.Equal(t, c.sendsSIGTERM, len(survived) == 0, name)
+		}
 	}
 }

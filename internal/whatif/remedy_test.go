@@ -11,6 +11,7 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
@@ -209,5 +210,20 @@ func TestGeneralAdviceDoesNoHarm(t *testing.T) {
 			require.NoError(t, r.Propose(t.Context()))
 			assert.Equal(t, c.want, changesOf(r.Proposals))
 		})
+	}
+}
+
+func TestTimeThatADeadlineMustCoverOnOneNode(t *testing.T) {
+	in := with(undescribed(pay), func(in *Input) { in.Node = &sim.Node{Name: "a"} })
+	for want, failures := range map[string][]string{
+		"the longest run, plus a wait of over 5m":        {"pull", "no-room", "dependency"},
+		"the longest run twice, plus a wait of over 10m": {"lose-node", "drain", "preempt"},
+		"the longest run twice, with time to spare":      {"oom"},
+	} {
+		for _, name := range failures {
+			late := caseOf(name+"@1s", explore.Fails)
+			late.Reason = job.ReasonDeadlineExceeded
+			assert.Equal(t, want, reportOf(in, late).timeToCover(), name)
+		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -34,6 +35,14 @@ func TestWhichJobsHaveTheSameShape(t *testing.T) {
 		return with(of(j), func(in *Input) { in.Config.Policies = []policy.Object{budgetFor(app, nil)} })
 	}
 	withAffinity := edited(pay, func(j *job.Job) { j.Spec.Template.Spec.Affinity = new(pod.Affinity) })
+	limited := func(namespace string, hard pod.ResourceList, annotations map[string]string) Input {
+		c := hourly(pay)
+		c.Namespace, c.Annotations = namespace, annotations
+		return underQuota(undescribed(c), hard)
+	}
+	manyJobs := pod.ResourceList{jobCount: "100"}
+	unknownHistory := map[string]string{placeholders.Annotation: `{"spec.successfulJobsHistoryLimit": "$N"}`}
+	onePod := with(undescribed(hourly(pay)), func(in *Input) { in.Config.Quotas = []sim.PodQuota{{Namespace: "default", Pods: 1}} })
 	script := func(text string) Input { return of(job.New("pay", "x", "sh", "-c", text)) }
 	for _, c := range []struct {
 		name   string
@@ -47,6 +56,13 @@ func TestWhichJobsHaveTheSameShape(t *testing.T) {
 		{"labels and a policy", budgeted(labelled(pay, "a"), "a"), budgeted(labelled(pay, "b"), "a"), false},
 		{"labels and an affinity", of(labelled(withAffinity, "a")), of(labelled(withAffinity, "b")), false},
 		{"policies", budgeted(pay, "a"), budgeted(pay, "b"), false},
+		{"the namespace of a quota", limited("default", manyJobs, nil), limited("shop", manyJobs, nil), false},
+		{"an unknown history limit", limited("default", manyJobs, nil), limited("default", manyJobs, unknownHistory), false},
+		{"a full quota", undescribed(hourly(pay)), onePod, false},
+		{"an init container that waits", of(pay.WithInitContainer("init", "a:1", "/wait")), of(pay.WithInitContainer("init", "a:1", "/copy")), false},
+		{"a suspended CronJob", of(pay), undescribed(hourly(pay).WithSuspend(true)), false},
+		{"a trap", script("./pay & wait"), script("trap 'exit 0' TERM; ./pay & wait"), false},
+		{"a hook", of(pay), undescribed(withAnnotation(pay, "helm.sh/hook", "pre-install")), false},
 		{"a field", of(pay), of(pay.WithBackoffLimit(1)), false},
 		{"a Job and a CronJob", of(pay), undescribed(hourly(pay)), false},
 		{"schedules", undescribed(hourly(pay)), undescribed(cronjob.New("pay", "5 * * * *", pay)), false},

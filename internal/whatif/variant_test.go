@@ -111,3 +111,13 @@ func TestRunsLostAtTheShortestGapGetAdvice(t *testing.T) {
 	assert.Equal(t, "none+shortest-gap", w.Case)
 	assert.Equal(t, []string{widenSchedule.Change}, w.Changes)
 }
+
+func TestWhichCasesResumeACronJob(t *testing.T) {
+	for name, want := range map[string]bool{
+		"cron-down": true, "hang-all@0s": true, "oom@1s+bad-image-all@0s": true, "none+shortest-gap": true,
+		"": false, "hang@0s": false, "shortest-gap": false, "dependency@0s+quick-init": false,
+		"oom@1s:container=cron-download": false,
+	} {
+		assert.Equal(t, want, Input{}.ForCase(name).ResumesCronJob, name)
+	}
+}
