@@ -8,12 +8,14 @@ import (
 
 // A Part is a disruption, such as "oom@2m:pod=2", or a single word, such as "ignore-sigterm".
 type Part struct {
-	Text, Name, When string // as in "oom@2m:pod=2", "oom" and "2m"
-	Qualifiers       []Qualifier
+	Text, Name, When string      // as in "oom@2m:pod=2", "oom" and "2m"
+	Qualifiers       []Qualifier // the settings after the time, in order
 }
 
 // A Qualifier is a setting of a disruption, such as "pod=2".
-type Qualifier struct{ Text, Key, Value string }
+type Qualifier struct {
+	Text, Key, Value string // as in "pod=2", "pod" and "2"
+}
 
 // Parse splits a name into one or more parts. Package explore checks whether they are valid.
 func Parse(name string) (parts []Part) {

@@ -15,7 +15,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// TestDocs runs the code that docs/operators.md shows.
+// TestDocs runs the code that docs/reference/operators.md shows.
 func TestDocs(t *testing.T) {
 	ctx, job := context.Background(), exampleJob()
 
@@ -33,7 +33,6 @@ func TestDocs(t *testing.T) {
 	assert.EqualValues(t, 1, j.Status.Succeeded)
 }
 
-// TestTypedJob runs the code that docs/testing.md shows.
 func TestTypedJob(t *testing.T) {
 	typed := exampleJob()
 

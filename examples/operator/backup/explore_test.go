@@ -19,7 +19,6 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// docs/operators.md shows this test.
 func TestEveryFailure(t *testing.T) { simenv.Explore(t, scenario(t)) }
 
 func scenario(t *testing.T) simenv.Scenario {

@@ -14,7 +14,6 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// docs/operators.md shows this test.
 func TestInterruptedQueue(t *testing.T) {
 	simenv.Explore(t, simenv.Scenario{
 		Config: sim.Config{Workload: workload.MustParseRun("succeed after 10m")},

@@ -22,7 +22,6 @@ func migration() *batchv1.Job {
 	return j
 }
 
-// docs/functions.md shows this test.
 func TestWatch(t *testing.T) {
 	simenv.Explore(t, simenv.Scenario{
 		Config: sim.Config{Workload: workload.MustParseRun("succeed after 2h")},
@@ -32,7 +31,6 @@ func TestWatch(t *testing.T) {
 	})
 }
 
-// docs/functions.md shows the Check of this test.
 func TestPoll(t *testing.T) {
 	simenv.Explore(t, simenv.Scenario{
 		Config: sim.Config{Workload: workload.MustParseRun("succeed after 1m")},
