@@ -18,9 +18,20 @@ import (
 func logDefaults(t testing.TB, cfg sim.Config, objects ...jobsim.Object) {
 	t.Helper()
 	logAssumedSuccess(t, cfg.Workload, objects...)
+	if task, ok := cfg.Workload.(workload.Task); ok {
+		logNotes(t, &workload.Script{Else: task})
+	}
 	if ignored := describeIgnored(cfg, objects); len(ignored) > 0 {
 		list := strings.Join(legible.Items(ignored, legible.MaxNames), ", ")
 		t.Log("jobsim: ignoring " + list + `; for the assumptions of "jobsim run", use simtest.LoadObjects`)
+	}
+}
+
+// logNotes logs the parts of a script that are easy to misread. The script may be nil.
+func logNotes(t testing.TB, script *workload.Script) {
+	t.Helper()
+	for _, note := range script.Notes() {
+		t.Log("jobsim:", note)
 	}
 }
 

@@ -98,3 +98,11 @@ func TestUnusedRule(t *testing.T) {
 		})
 	}
 }
+
+func TestCountWithoutEffectGetsANote(t *testing.T) {
+	logOf := func(line string) string {
+		return printed(t, func(t testing.TB) { simtest.RunJob(t, job.New("j", "app:1"), workload.MustParseRun(line)) }).out
+	}
+	assert.Contains(t, logOf("fail x1"), "write 'fail, succeed'")
+	assert.Empty(t, logOf("fail x1, succeed"))
+}

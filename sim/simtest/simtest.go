@@ -150,6 +150,7 @@ func loadFiles(t testing.TB, cfg sim.Config, files ...string) *load.Input {
 	if err != nil {
 		t.Fatal(err)
 	}
+	logNotes(t, in.Workload)
 	for _, w := range in.Warnings {
 		t.Log("Warning:", w)
 	}

@@ -28,7 +28,7 @@ func CheckpointSaving(every, saving time.Duration, w Workload) Task {
 	if every <= 0 {
 		return invalidf("Checkpoint: %v must be more than 0", every)
 	}
-	return Task{rewrite(w, func(leaf Workload) Workload {
+	return Task{work: rewrite(w, func(leaf Workload) Workload {
 		switch leaf := leaf.(type) {
 		case Outcome:
 			leaf.Checkpoint = every
@@ -64,7 +64,7 @@ func WithCheckpointInterval(every time.Duration, w Workload) (Task, error) {
 	if !found {
 		return Task{}, errors.New(`the workload has no checkpoint to change; add one, as in "succeed after 72h checkpoint 1h"`)
 	}
-	return Task{w}, nil
+	return Task{work: w}, nil
 }
 
 // rewrite returns a copy of the workload tree w in which each leaf workload x is replaced by f(x).

@@ -26,7 +26,7 @@ func Sequence(entries ...Workload) Task {
 	for i, w := range entries {
 		parts[i] = part{label: fmt.Sprintf("sequence entry %d", i+1), work: plain(w)}
 	}
-	return Task{&choice{picker: bySequence(len(entries)), list: parts}}
+	return Task{work: &choice{picker: bySequence(len(entries)), list: parts}}
 }
 
 // Range assigns a workload to the attempts numbered First to Last, inclusive. It is an argument
@@ -71,7 +71,7 @@ func inRanges(name string, u unit, ranges []Range) Task {
 		}
 		ranges[i].Do = nil // the workload is stored in parts instead
 	}
-	return Task{&choice{picker: byRange{u, ranges}, unit: u, list: parts}}
+	return Task{work: &choice{picker: byRange{u, ranges}, unit: u, list: parts}}
 }
 
 // String formats the range as in a Workload YAML document: "1-3", "4-" (4 and later) or "7".
@@ -104,7 +104,7 @@ func named(u unit, works map[string]Workload) Task {
 		quoted := strconv.Quote(name)
 		parts = append(parts, part{key: quoted, label: string(u) + " " + quoted, work: plain(works[name])})
 	}
-	return Task{&choice{picker: p, unit: u, list: parts}}
+	return Task{work: &choice{picker: p, unit: u, list: parts}}
 }
 
 // PerIndex returns a workload that looks up each pod's completion index in the map and uses the
@@ -122,7 +122,7 @@ func PerIndex(indexes map[int]Workload) Task {
 		}
 		parts = append(parts, part{key: key, label: string(byIndex) + " " + key, work: work})
 	}
-	return Task{&choice{picker: p, unit: byIndex, list: parts}}
+	return Task{work: &choice{picker: p, unit: byIndex, list: parts}}
 }
 
 // Chance returns a workload that picks one of two workloads at random for each container run: the
@@ -137,7 +137,7 @@ func Chance(p Probability, then, otherwise Workload) Task {
 	if err := p.check(); err != nil {
 		return invalidf("Chance: %w", err)
 	}
-	return Task{&choice{picker: byChance(p.threshold()), list: []part{
+	return Task{work: &choice{picker: byChance(p.threshold()), list: []part{
 		{label: fmt.Sprintf("chance %v", p), optional: true, work: plain(then)},
 		{label: "else", optional: true, work: plain(otherwise)},
 	}}}

@@ -26,7 +26,7 @@ import (
 //
 // A container with any other command, or with no command, uses the [Default] workload. Use
 // [Task.Else] to choose another workload for such containers.
-func FromCommand() Task { return Task{&fromCommand{otherwise: defaultOutcome}} }
+func FromCommand() Task { return Task{work: &fromCommand{otherwise: defaultOutcome}} }
 
 // CommandOutcome returns the total run time and the exit code (or hang) that [FromCommand]
 // derives from the command of container c. The Outcome has no log, and no response to SIGTERM. The
@@ -48,7 +48,7 @@ func CommandAssumption(c *pod.Container) string { return shell.Parse(c, shell.Cu
 // A rule of a [Script] that has only onTerm or onProbe uses FromCommand too. Its onTerm and onProbe still
 // apply. [Instance.Unused] does not list the given rules.
 func OverrideCommand(w Workload, rules ...ScriptRule) Task {
-	return Task{rewrite(w, func(leaf Workload) Workload {
+	return Task{work: rewrite(w, func(leaf Workload) Workload {
 		if _, ok := leaf.(*fromCommand); !ok {
 			return leaf
 		}

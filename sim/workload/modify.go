@@ -107,9 +107,9 @@ type modified struct {
 func modify(w Workload, m modifier) Task {
 	w = plain(w)
 	if o, ok := w.(Outcome); ok && m.isFixed() { // fold the modifier into the Outcome
-		return Task{m.apply(Attempt{}, o)}
+		return Task{work: m.apply(Attempt{}, o)}
 	}
-	return Task{&modified{m, w}}
+	return Task{work: &modified{m, w}}
 }
 
 // Run runs the wrapped workload and then applies the modifier. In that order, the modifier's random

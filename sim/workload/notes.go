@@ -16,6 +16,9 @@ func (s *Script) Notes() []string {
 		return nil
 	}
 	notes := slices.Clone(s.notes)
+	if t, ok := s.Else.(Task); ok && t.note != "" {
+		notes = append(notes, t.note)
+	}
 	noteMissingCheckpoints(s.choice(), &notes)
 	slices.Sort(notes)
 	return slices.Compact(notes)

@@ -34,7 +34,7 @@ func Cautious(w Workload) Workload {
 		for i := range c.list {
 			c.list[i].work = plain(Cautious(c.list[i].work))
 		}
-		return Task{&c}
+		return Task{work: &c}
 	case *fromCommand:
 		return FromCommand().Else(Cautious(given.otherwise))
 	case *Instance:
@@ -45,7 +45,7 @@ func Cautious(w Workload) Workload {
 		if runs, ok := given.modifier.(observed); ok {
 			return runs.cautious(given.work)
 		}
-		return Task{&modified{given.modifier, plain(Cautious(given.work))}}
+		return Task{work: &modified{given.modifier, plain(Cautious(given.work))}}
 	}
 	return w
 }

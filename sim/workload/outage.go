@@ -15,7 +15,7 @@ func Until(d time.Duration, during, after Workload) Task {
 	if d <= 0 {
 		return invalidf("Until: %v must be more than 0", d)
 	}
-	return Task{&choice{picker: &outage{length: d, numbered: mayUseNumber(after)}, list: []part{
+	return Task{work: &choice{picker: &outage{length: d, numbered: mayUseNumber(after)}, list: []part{
 		{label: "until " + d.String(), work: plain(during)},
 		{label: "from " + d.String(), work: plain(after)},
 	}}}

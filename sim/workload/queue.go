@@ -24,7 +24,7 @@ func WorkQueue(items int, item Workload) Task {
 	if items < 0 {
 		return invalidf("WorkQueue: %d items: must be 0 or more", items)
 	}
-	return Task{&workQueue{items: items, item: plain(item)}}
+	return Task{work: &workQueue{items: items, item: plain(item)}}
 }
 
 type workQueue struct {

@@ -249,7 +249,7 @@ func (d scriptDecoder) do(o strict.Object) Task {
 	}
 	outcome.Reason = cmp.Or(reason, outcome.Reason)
 	outcome.Message = cmp.Or(message, outcome.Message)
-	return Task{outcome}.WithLog(lines...)
+	return Task{work: outcome}.WithLog(lines...)
 }
 
 // sequence decodes the "sequence" list. Its first entry may have "until" if another entry follows.

@@ -52,6 +52,7 @@ func ParseRun(line string) (Task, error) {
 	if err != nil {
 		return Task{}, legible.Invalid("run", legible.Short(line, legible.MaxText), err)
 	}
+	t.note = strings.Join(countNotes(line), "")
 	return t, nil
 }
 

@@ -31,7 +31,7 @@ func TestScriptForms(t *testing.T) {
 	}{
 		{"do", "do: fail", Fail()},
 		{"log", "do: exit 3\nlog: [one, \"replica {replica}\"]", Exit(3).WithLog("one", "replica {replica}")},
-		{"reason and message", "{do: fail, reason: Error, message: sorry}", Task{Outcome{ExitCode: 1, Reason: "Error", Message: "sorry"}}},
+		{"reason and message", "{do: fail, reason: Error, message: sorry}", Task{work: Outcome{ExitCode: 1, Reason: "Error", Message: "sorry"}}},
 		{"sequence", "sequence: [fail, succeed]", Sequence(Fail(), Succeed())},
 		{
 			"attempts", "attempts:\n- {attempts: 1-3, run: fail}\n- {attempts: 4-, run: succeed}",

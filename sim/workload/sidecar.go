@@ -6,7 +6,7 @@ package workload
 //	workload.IfSidecar(workload.Hang(), workload.Default())
 func IfSidecar(then, otherwise Workload) Task {
 	c := choice{picker: bySidecar{}, unit: byContainer, list: []part{{label: "sidecar", optional: true, work: plain(then)}}}
-	return Task{c.otherwise(otherwise)}
+	return Task{work: c.otherwise(otherwise)}
 }
 
 // bySidecar picks the first alternative for a sidecar, and the second for any other container.

@@ -16,7 +16,10 @@ import (
 
 // Task is the concrete [Workload] type that this package's constructors, such as [Succeed] and
 // [Sequence], return. It is immutable: its methods return a new Task. The zero Task is [Default].
-type Task struct{ work Workload }
+type Task struct {
+	work Workload
+	note string // about the line that the task was parsed from; see Script.Notes
+}
 
 // Run implements [Workload].
 func (t Task) Run(a Attempt) Outcome { return plain(t).Run(a) }
@@ -44,7 +47,7 @@ func Exit(code int32) Task {
 	if err := checkExitCode(code); err != nil {
 		return invalidf("Exit: %w", err)
 	}
-	return Task{Outcome{ExitCode: code}}
+	return Task{work: Outcome{ExitCode: code}}
 }
 
 func checkExitCode(code int32) error {
@@ -55,17 +58,17 @@ func checkExitCode(code int32) error {
 }
 
 // Hang returns a workload in which the container runs until it is stopped.
-func Hang() Task { return Task{Outcome{Hang: true}} }
+func Hang() Task { return Task{work: Outcome{Hang: true}} }
 
 // OOMKilled returns a workload in which the container is killed for running out of memory. It
 // terminates with exit code 137 and reason OOMKilled.
-func OOMKilled() Task { return Task{Outcome{ExitCode: exitKilled, Reason: pod.ReasonOOMKilled}} }
+func OOMKilled() Task { return Task{work: Outcome{ExitCode: exitKilled, Reason: pod.ReasonOOMKilled}} }
 
 // OOMKilledChild returns a workload in which a child process is killed for running out of memory,
 // but the container's main process exits with code 0. The container reports the reason OOMKilled
 // and still counts as successful, because Kubernetes checks only the exit code
 // (https://github.com/kubernetes/kubernetes/issues/116042).
-func OOMKilledChild() Task { return Task{Outcome{Reason: pod.ReasonOOMKilled}} }
+func OOMKilledChild() Task { return Task{work: Outcome{Reason: pod.ReasonOOMKilled}} }
 
 // CommandNotFound returns a workload in which the container cannot start because its image lacks
 // the given command. The container reports exit code 128, the reason StartError and the error
@@ -75,7 +78,7 @@ func CommandNotFound(command string) Task {
 	if strings.Contains(command, "/") {
 		why = "stat " + command + ": no such file or directory"
 	}
-	return Task{Outcome{
+	return Task{work: Outcome{
 		ExitCode: exitNotStarted,
 		Reason:   pod.ReasonStartError,
 		StartError: "failed to create containerd task: failed to create shim task: OCI runtime create failed: " +
@@ -87,7 +90,7 @@ func CommandNotFound(command string) Task {
 // ConfigMapMissing returns a workload in which the container cannot be created because its
 // environment refers to the named ConfigMap, which does not exist.
 func ConfigMapMissing(name string) Task {
-	return Task{Outcome{ConfigError: fmt.Sprintf("configmap %q not found", name)}}
+	return Task{work: Outcome{ConfigError: fmt.Sprintf("configmap %q not found", name)}}
 }
 
 // CannotStart returns a workload in which the container waits with the given reason and message,
@@ -98,7 +101,7 @@ func CannotStart(reason, message string) Task {
 	if err := checkReason(reason, message); err != nil {
 		return invalidf("CannotStart: %w", err)
 	}
-	return Task{Outcome{WaitReason: reason, ConfigError: message}}
+	return Task{work: Outcome{WaitReason: reason, ConfigError: message}}
 }
 
 // PodRejected returns a workload in which the kubelet rejects the pod. The pod fails with the given
@@ -111,7 +114,7 @@ func PodRejected(reason, message string) Task {
 		return invalidf("PodRejected: %w", err)
 	}
 	// The kubelet adds this prefix, so a message that was copied from a pod's status has it already.
-	return Task{Outcome{Reason: reason, AdmissionError: cmp.Or(strings.TrimPrefix(message, "Pod was rejected: "), message)}}
+	return Task{work: Outcome{Reason: reason, AdmissionError: cmp.Or(strings.TrimPrefix(message, "Pod was rejected: "), message)}}
 }
 
 func checkReason(reason, message string) error {
@@ -124,7 +127,7 @@ func checkReason(reason, message string) error {
 // ImageCannotBePulled returns a workload in which pulling the container's image fails with
 // containerd's "not found" error. If the node already has the image and does not need to pull it,
 // the container starts and succeeds immediately.
-func ImageCannotBePulled() Task { return Task{imageNotFound{}} }
+func ImageCannotBePulled() Task { return Task{work: imageNotFound{}} }
 
 type imageNotFound struct{}
 
@@ -159,16 +162,16 @@ func (t Task) Else(w Workload) Task {
 	case invalid:
 		return t
 	case *modified:
-		return Task{&modified{modifier: of.modifier, work: Task{of.work}.Else(w).work}}
+		return Task{work: &modified{modifier: of.modifier, work: Task{work: of.work}.Else(w).work}}
 	case *fromCommand:
 		if old, ok := w.(oldRules); ok {
 			rules, otherwise := old.WithOldCommandRules()
-			return Task{&fromCommand{otherwise: plain(otherwise), rules: rules}}
+			return Task{work: &fromCommand{otherwise: plain(otherwise), rules: rules}}
 		}
-		return Task{&fromCommand{otherwise: plain(w)}}
+		return Task{work: &fromCommand{otherwise: plain(w)}}
 	case *choice:
 		if of.unit != "" {
-			return Task{of.otherwise(w)}
+			return Task{work: of.otherwise(w)}
 		}
 	}
 	return invalidf("Else: %s has no entries that may not match", t)

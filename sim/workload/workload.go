@@ -142,7 +142,7 @@ var errNil = errors.New("a Workload is nil")
 type invalid struct{ err error }
 
 func invalidf(format string, args ...any) Task {
-	return Task{invalid{fmt.Errorf(format, args...)}}
+	return Task{work: invalid{fmt.Errorf(format, args...)}}
 }
 
 func (i invalid) Run(Attempt) Outcome { return Outcome{Err: i.err} }

@@ -222,7 +222,7 @@ func TestWithLog(t *testing.T) {
 		{"the last log counts", Fail().WithLog("{job}").WithLog("x"), []string{"x"}},
 		{"the outer log counts", Sequence(Fail().WithLog("{job}")).WithLog("x"), []string{"x"}},
 		{"an empty WithLog clears the log", Fail().WithLog("x").WithLog(), nil},
-		{"an Outcome has no placeholders", Task{Outcome{Log: []string{"{job}"}}}, []string{"{job}"}},
+		{"an Outcome has no placeholders", Task{work: Outcome{Log: []string{"{job}"}}}, []string{"{job}"}},
 	} {
 		assert.Equal(t, tt.want, tt.task.Run(a).Log, tt.name)
 		assert.Equal(t, tt.want, start(t, tt.task).Run(a).Log, "%s, begun", tt.name)

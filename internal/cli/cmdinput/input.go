@@ -5,7 +5,6 @@ package cmdinput
 import (
 	"context"
 	"crypto/sha256"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -170,12 +169,11 @@ func NoteWorkload(e *cmdutil.Environment, script *workload.Script) {
 	}
 }
 
-// NoteDo is like NoteWorkload for a one-line workload. Only a document has notes, so it wraps the line in one.
+// NoteDo is like NoteWorkload for a one-line workload. It prints nothing for an invalid line.
 func NoteDo(e *cmdutil.Environment, do string) {
-	quoted, _ := json.Marshal(do) // a string always encodes
-	document := fmt.Appendf(nil, "{apiVersion: %s, kind: %s, rules: [{run: %s}]}", workload.APIVersion, workload.Kind, quoted)
-	script, _ := workload.Parse("--do", document)
-	NoteWorkload(e, script)
+	if task, err := workload.ParseRun(do); err == nil {
+		NoteWorkload(e, &workload.Script{Else: task})
+	}
 }
 
 // isIgnoredByLint reports whether w is about a Pod, which lint does not check, or about a removed API
