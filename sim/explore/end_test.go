@@ -11,6 +11,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -294,7 +295,8 @@ func TestWhenAHungJobStandsStill(t *testing.T) {
 
 func TestAJobThatNeverEndsDoesNotFinishLater(t *testing.T) {
 	verdicts := 0
-	for seed := range uint64(60) {
+	sample := slow.Sample(12, 60)
+	for seed := range sample {
 		random := rand.New(rand.NewPCG(seed, 0))
 		cfg := sim.Config{
 			Nodes:    []sim.Node{{Name: "a", Pods: 1 + random.IntN(2)}},
@@ -321,5 +323,5 @@ func TestAJobThatNeverEndsDoesNotFinishLater(t *testing.T) {
 			assert.False(t, trial.cluster.Job("default", "c").Status.Finished(), "seed %d", seed)
 		}
 	}
-	assert.Greater(t, verdicts, 10)
+	assert.Greater(t, verdicts, int(sample/6))
 }

@@ -80,7 +80,7 @@ func randomJob(r *rand.Rand) (*job.Job, workload.Workload) {
 
 // TestForecastMatchesTheRestOfTheRun cuts random runs at random instants.
 func TestForecastMatchesTheRestOfTheRun(t *testing.T) {
-	cases := uint64(500)
+	cases := uint64(250)
 	if os.Getenv("JOBSIM_SLOW") != "" {
 		cases = 10_000
 	}
@@ -160,7 +160,7 @@ func causesIn(text string) []string {
 
 // TestCauseMatchesTheSimulation cuts random runs, also after their end, and gives the forecast no workload.
 func TestCauseMatchesTheSimulation(t *testing.T) {
-	cases, kinds := uint64(500), map[string]int{}
+	cases, kinds := uint64(250), map[string]int{}
 	if os.Getenv("JOBSIM_SLOW") != "" {
 		cases = 10_000
 	}

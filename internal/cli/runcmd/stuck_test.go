@@ -13,6 +13,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/cli/clitest"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 )
 
 // A rival describes a Job or CronJob that competes for a node with two CPUs.
@@ -119,7 +120,8 @@ func TestAJobThatIsCalledStuckDoesNotFinishLater(t *testing.T) {
 		{"cron in.yaml --for 24h -o json", regexp.MustCompile(`"job": "([\w-]+)",\s+"stuck": true`)},
 	}
 	verdicts := map[string]int{}
-	for seed := range uint64(30) {
+	sample := slow.Sample(8, 30)
+	for seed := range sample {
 		input := randomRivals(rand.New(rand.NewPCG(seed, 0)))
 		require.NoError(t, os.WriteFile("in.yaml", []byte(input), 0o600))
 		_, later, _ := clitest.Invoke("run", "in.yaml", "--until", "100h", "--", "get", "jobs")
@@ -134,6 +136,6 @@ func TestAJobThatIsCalledStuckDoesNotFinishLater(t *testing.T) {
 		}
 	}
 	for _, command := range commands {
-		assert.Greater(t, verdicts[command.args], 3, command.args)
+		assert.Greater(t, verdicts[command.args], int(sample/10), command.args)
 	}
 }

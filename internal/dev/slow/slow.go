@@ -14,3 +14,11 @@ func Test(t *testing.T) {
 		t.Skip("slow; set JOBSIM_SLOW=1 to run it")
 	}
 }
+
+// Sample returns the size of a property test's sample: full if JOBSIM_SLOW is set, and otherwise quick.
+func Sample(quick, full uint64) uint64 {
+	if os.Getenv("JOBSIM_SLOW") == "" {
+		return quick
+	}
+	return full
+}
