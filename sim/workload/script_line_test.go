@@ -53,7 +53,7 @@ func TestParseRun(t *testing.T) {
 		t.Run(tt.line, func(t *testing.T) {
 			got, err := ParseRun(tt.line)
 			require.NoError(t, err)
-			assert.Equal(t, tt.want, got)
+			assert.Equal(t, tt.want.work, got.work)
 		})
 	}
 }

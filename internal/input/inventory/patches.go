@@ -1,10 +1,10 @@
 package inventory
 
 import (
-	"slices"
 	"cmp"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/input/document"
