@@ -130,6 +130,9 @@ func (s *simulation) expiredLines() (lines []string) {
 
 // historyLines returns a line for each history limit that a CronJob has reached, if Jobs with that outcome are gone.
 func (s *simulation) historyLines() (lines []string) {
+	if !slices.Contains(s.show, "jobs") { // the lines explain why that table is short
+		return nil
+	}
 	type history struct{ namespace, cronJob, status string }
 	kept := map[history]int32{}
 	totals := s.cluster.Totals()
