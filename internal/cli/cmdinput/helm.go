@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -72,7 +73,7 @@ func (h *helmOptions) quotedFlags() []string {
 // files are loaded. minor is the minor version of Kubernetes, or 0 for Helm's default.
 func (in *Input) UseHelm(ctx context.Context, e *cmdutil.Environment, minor int) error {
 	h := &in.Helm
-	if !h.Enabled {
+	if runtime.GOOS == "js" || !h.Enabled { // a browser has no Helm, and the playground is smaller without the code below
 		return nil
 	}
 	program, err := exec.LookPath("helm")
