@@ -15,8 +15,8 @@ func (s *Subject) upcomingTimes() []time.Time {
 	return s.scheduledTimes(year, enough)
 }
 
-// meanInterval returns the mean time between the CronJob's runs, over whole weeks.
-func (s *Subject) meanInterval() time.Duration {
+// computeMeanInterval returns the mean time between the CronJob's runs, over whole weeks.
+func (s *Subject) computeMeanInterval() time.Duration {
 	const week, enough = 7 * 24 * time.Hour, 100
 	if n := len(s.scheduledTimes(week, math.MaxInt)); n >= enough {
 		return week / time.Duration(n)

@@ -80,6 +80,8 @@ type Subject struct {
 	fillsQuota bool
 	// keptPods maps the name of each case that has run to the number of pods that its Job has left.
 	keptPods sync.Map
+	// meanInterval calls computeMeanInterval once, because each case under a quota needs the result.
+	meanInterval func() time.Duration
 }
 
 // Subject returns a copy of the input that is ready to simulate. It fills in what the input leaves open,
@@ -88,6 +90,7 @@ type Subject struct {
 func (in Input) Subject() *Subject {
 	s := &Subject{Input: in}
 	s.copyObject()
+	s.meanInterval = sync.OnceValue(s.computeMeanInterval)
 	if s.cron != nil && in.ResumesCronJob {
 		s.clearSuspend(s.cron.Spec.Suspend)
 	}

@@ -97,7 +97,7 @@ func (w Weakness) Title() string {
 	if w.Kind == SkipsRuns && w.Serious {
 		return "Runs are lost, because a run outlasts the schedule's interval."
 	}
-	if w.Kind == BlocksLaterRuns && strings.HasSuffix(w.Field, "HistoryLimit") {
+	if w.Kind == BlocksLaterRuns && w.isDueToKeptJobs() {
 		return "One failure blocks all later runs."
 	}
 	if w.OutgrowsQuota() {

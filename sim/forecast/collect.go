@@ -86,8 +86,15 @@ func (j *inputJob) learnFromOwnPods(now time.Time) {
 			if running := status.State.Running; running != nil {
 				j.recordAge(status.Name, index, now.Sub(running.StartedAt))
 			}
-			if r, ok := j.sidecarCrash(p, status, now); ok {
+			if r, ok := j.sidecarCrash(p, status); ok {
 				j.pastRuns.add(status.Name, index, r)
+			}
+		}
+	}
+	for name := range j.pastRuns {
+		if c := j.containers[name]; c.IsSidecar() {
+			if _, byProbe := j.snapshot.ProbeKill(name, now); byProbe { // learnFromStops handles those runs
+				delete(j.pastRuns, name)
 			}
 		}
 	}
@@ -105,16 +112,13 @@ func (j *inputJob) recordAge(container string, index int, age time.Duration) {
 
 // sidecarCrash returns the latest run of a sidecar that has exited at least twice in the pod p. ok is false
 // for any other container, and if the exits cannot change the Job's outcome.
-func (j *inputJob) sidecarCrash(p diagnosis.SavedPod, status *pod.ContainerStatus, now time.Time) (r pastRun, ok bool) {
+func (j *inputJob) sidecarCrash(p diagnosis.SavedPod, status *pod.ContainerStatus) (r pastRun, ok bool) {
 	exit := status.LastTerminationState.Terminated
 	exits := status.RestartCount
 	if status.State.Running == nil { // the restart is not counted yet
 		exits++
 	}
 	if !p.Spec.HasSidecar(status.Name) || exit == nil || exits < 2 {
-		return r, false
-	}
-	if _, byProbe := j.snapshot.ProbeKill(status.Name, now); byProbe { // learnFromStops handles that
 		return r, false
 	}
 	r = pastRun{runEnd: runEnd{exitCode: exit.ExitCode}, failed: true}

@@ -169,13 +169,13 @@ func TestRepeatedEvictions(t *testing.T) {
 			Job j has had 1 failed pod. It gives up at 3 failed pods.
 			Pod j-1 failed: the kubelet evicted the pod from node a (The node was low on resource: memory).
 			The next attempt is due at 10:00:40 (in 5s), 10s after the last failure.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			Next: kubectl describe pod/j-1 -n default`},
 		"at the same time": {input: testJob{spec: limit + ", parallelism: 2", pods: pods(evictedPod(0, 30), evictedPod(0, 30))}.yaml(), now: 35, want: `
 			Job j has had 2 failed pods. It gives up at 3 failed pods.
 			2 pods failed: the kubelet evicted them from node a (The node was low on resource: memory).
 			The next attempt is due at 10:00:50 (in 15s).
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			Next: kubectl describe pod/j-1 -n default`},
 		"before the start": {input: testJob{spec: limit, pods: pods(notStarted(0), notStarted(10))}.yaml(), now: 15, want: `
 			Job j has had 2 failed pods. It gives up at 3 failed pods.
@@ -188,19 +188,19 @@ func TestRepeatedEvictions(t *testing.T) {
 			Job j has had 0 restarts. It gives up at 3 restarts.
 			2 pods failed: the kubelet evicted them from node a (The node was low on resource: memory).
 			The next attempt is due at 10:01:20 (in 15s), 20s after the last failure.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			Next: kubectl describe pod/j-1 -n default`},
 		"with a podFailurePolicy": {input: testJob{spec: fields(limit, policy), pods: twice}.yaml(), now: 65, want: `
 			Job j has had 2 failed pods. It gives up at 3 failed pods.
 			2 pods failed: the kubelet evicted them from node a (The node was low on resource: memory). No podFailurePolicy rule matches, so this counts as a failure.
 			The next attempt is due at 10:01:20 (in 15s), 20s after the last failure.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			Next: kubectl describe pod/j-1 -n default`},
 		"pod outlasts the evicted pods": {input: testJob{spec: limit, pods: append(twice, runningPod(80))}.yaml(), now: 200, want: `
 			Job j has had 2 failed pods. It gives up at 3 failed pods.
 			2 pods failed: the kubelet evicted them from node a (The node was low on resource: memory).
 			Pod j-3 has been running since 10:01:20 (2m0s), longer than the runs that failed.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			Next: kubectl describe pod/j-1 -n default`},
 	})
 }
@@ -234,15 +234,15 @@ func TestEarlierJobsPredictTheRunTime(t *testing.T) {
 		"earlier Job with a retry": {input: testJob{succeeded: 1, failed: 1, status: completeAt(620)}.runAt(600) + current, now: 1210, rank: "running", want: `
 			Job c-29540780 has had 0 failed pods. It gives up at 1 failed pod.
 			Pod c-29540780-1 has been running since 10:20:00.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.`},
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.`},
 		"earlier Job with two pods": {input: testJob{succeeded: 2, status: completeAt(620)}.runAt(600) + current, now: 1210, rank: "running", want: `
 			Job c-29540780 has had 0 failed pods. It gives up at 1 failed pod.
 			Pod c-29540780-1 has been running since 10:20:00.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.`},
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.`},
 		"Job without a CronJob": {input: testJob{name: "old", succeeded: 1, status: completeAt(20)}.yaml() + testJob{created: 60, pods: pods(runningPod(60))}.yaml(), now: 70, rank: "running", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:01:00.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.`},
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.`},
 		"within the tolerance": {input: completeRun(600) + current, now: 1224, rank: "running", want: `
 			Job c-29540780 has had 0 failed pods. It gives up at 1 failed pod.
 			Pod c-29540780-1 has been running since 10:20:00.
@@ -258,12 +258,12 @@ func TestEarlierJobsPredictTheRunTime(t *testing.T) {
 		"much longer": {input: completeRun(600) + current, now: 1301, want: `
 			Job c-29540780 has had 0 failed pods. It gives up at 1 failed pod.
 			Pod c-29540780-1 has been running since 10:20:00 (1m41s), longer than the 20s of earlier runs.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			Next: kubectl logs job/c-29540780 -n default`},
 		"much longer, with a deadline": {input: completeRun(600) + cron + testJob{spec: "activeDeadlineSeconds: 300", pods: pods(runningPod(1200))}.runAt(1200), now: 1301, want: `
 			Job c-29540780 has had 0 failed pods. It gives up at 7 failed pods.
 			Pod c-29540780-1 has been running since 10:20:00 (1m41s), longer than the 20s of earlier runs.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			If the containers keep running, the Job fails at 10:25:01 (in 3m20s): DeadlineExceeded.
 			Next: kubectl logs job/c-29540780 -n default`},
 		"missing pod is on time": {input: completeRun(600) + withoutPod, now: 1300, rank: "unseen", want: `
@@ -276,7 +276,7 @@ func TestEarlierJobsPredictTheRunTime(t *testing.T) {
 			Job c-29540780 has had 0 failed pods. It gives up at 7 failed pods.
 			It started 1m41s ago, but the last finished Job of its CronJob took 20s.
 			The Job may be running or stuck, and the input has no pods to tell which.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			Note: The status counts 1 active pod that the input does not have, so the forecast starts new pods instead.
 			Note: To export the pods too, use kubectl get jobs,pods,events -o yaml.
 			Next: kubectl describe job/c-29540780 -n default`},
@@ -312,7 +312,7 @@ func TestAnnotatedRunTime(t *testing.T) {
 		"invalid": {input: testJob{meta: runTime("long"), pods: pods(runningPod(0))}.yaml(), now: 10, rank: "running", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.`},
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.`},
 		"not for an init container": {input: testJob{meta: runTime("100s"), podSpec: withInit}.yaml(), now: 0, rank: "unseen", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			The Job may be running or stuck, and the input has no pods to tell which.
@@ -334,7 +334,7 @@ func TestAnnotatedRunTime(t *testing.T) {
 		"exceeded by far": {input: annotated, now: 261, want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00 (4m21s), longer than the annotated 1m40s.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			Next: kubectl logs job/j -n default`},
 		"longer than the pod's deadline": {input: testJob{meta: runTime("100s"), spec: "backoffLimit: 0", podSpec: "activeDeadlineSeconds: 99"}.yaml(), now: 0, rank: "notable", want: `
 			Job j has had 0 failed pods. It gives up at 1 failed pod.

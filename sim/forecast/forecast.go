@@ -23,9 +23,9 @@ type Options struct {
 	// forecast shows times in Now's location.
 	Now time.Time
 	// Workload says what the containers do. Attempts are numbered from the start of the Job. If
-	// Workload is nil, each container ends as most of its earlier runs did, apart from those that it has
-	// outlived. A container without such a run follows its command,
-	// if [workload.FromCommand] understands it. Otherwise it keeps running
+	// Workload is nil, each container ends as most of its earlier runs did. A run that the container has
+	// outlived does not count. Without an earlier run, a container follows its command if
+	// [workload.FromCommand] understands it. Otherwise it keeps running
 	// if the export shows that it has started, and else succeeds after [workload.DefaultRunTime].
 	// docs/reference/diagnose.md has the exceptions. Whatever Workload says, a container that the kubelet is
 	// stopping ends no later than its grace period. A sidecar that keeps crashing goes on crashing

@@ -98,7 +98,7 @@ func TestFailedPodsThatAreGone(t *testing.T) {
 		"container has started again": {input: testJob{failed: 1, pods: pods(runningPod(20))}.yaml(), now: 30, want: `
 			Job j has had 1 failed pod. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:20.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			Note: The status counts 1 finished pod that the input does not have, so the current back-off may be wrong.
 			Next: kubectl logs job/j -n default`},
 	})

@@ -145,7 +145,7 @@ func (j *inputJob) describeUnknownEnd(forecast *Job, assumptionLines lines) (l l
 			unknown = append(unknown, "init container "+c.Name)
 		}
 	}
-	advice := "; use --do to say so"
+	advice := "; use --do to describe that"
 	if len(assumptionLines) > 0 { // they give that advice
 		advice = ""
 	}

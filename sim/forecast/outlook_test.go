@@ -125,7 +125,7 @@ func TestEndings(t *testing.T) {
 		"unknown containers and a deadline beyond 30 days": {input: testJob{spec: "activeDeadlineSeconds: 3000000", pods: pods(runningPod(0))}.yaml(), now: 10, rank: "running", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			If the containers keep running, the Job is still running at 2026-04-01 10:00:10 (in 30 days), after 0 more attempts, where the simulation stops.
 			Note: Its activeDeadlineSeconds of 3000000 still applies.`},
 		"command fails at a guessed time": {input: testJob{spec: "backoffLimit: 0", main: script("./work; exit 1")}.yaml(), rank: "notable", want: `
@@ -170,7 +170,7 @@ func TestEndings(t *testing.T) {
 		"replaced": {input: replacing + testJob{pods: pods(runningPod(0))}.runAt(0), now: 10, rank: "running", want: `
 			Job c-29540760 has had 0 failed pods. It gives up at 7 failed pods.
 			Pod c-29540760-1 has been running since 10:00:00.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			If the containers keep running, the Job is replaced by the next Job of its CronJob at 10:10:00 (in 9m50s).`},
 		"replaced now": {input: replacing + testJob{meta: runTime("1h"), pods: pods(runningPod(0))}.runAt(0), now: 600, rank: "notable", want: `
 			Job c-29540760 has had 0 failed pods. It gives up at 7 failed pods.
@@ -186,11 +186,11 @@ func TestEndings(t *testing.T) {
 		"CronJob is not in the input": {input: testJob{pods: pods(runningPod(0))}.runAt(0), now: 10, rank: "running", want: `
 			Job c-29540760 has had 0 failed pods. It gives up at 7 failed pods.
 			Pod c-29540760-1 has been running since 10:00:00.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			Note: CronJob c is not in the input, so the forecast ignores its next run.`},
 		"controller is no CronJob": {input: testJob{meta: ownedBy("JobSet", "c"), pods: pods(runningPod(0))}.yaml(), now: 10, rank: "running", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.`},
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.`},
 	})
 }

@@ -94,7 +94,8 @@ func (past runsByIndex) otherHasRecovered(index int, ages agesByIndex) bool {
 }
 
 // failsInGeneral reports whether the failures of some indexes say anything about the others. Most indexes
-// with a result must be failing, and none has recovered. A single one counts only while no other index is running.
+// with a result must be failing, and no index may have recovered. A single failing index counts only while
+// no other index is running.
 func (past runsByIndex) failsInGeneral(ages agesByIndex) bool {
 	failing, succeeded := 0, 0
 	for index, runs := range past {

@@ -230,3 +230,10 @@ func oldestRun(c *sim.Cluster) (age time.Duration) {
 	}
 	return age
 }
+
+func TestFailedPodExplainsAFailedJobBeforeAStoppedSuccess(t *testing.T) {
+	input := testJob{spec: "completions: 2, backoffLimit: 0", failed: 1, status: failedAt(60), pods: pods(succeededPod(0, 30))}.yaml() +
+		event("Pod/j-1/main", "Killing", "Container main failed liveness probe", 30) +
+		podCreated("j", "j-2", 31) + event("Pod/j-2", "FailedMount", `secret "cert" not found`, 35)
+	assert.Equal(t, "FailedMount", causeIn(read(t, forecast.Options{}, input)).Kind)
+}

@@ -10,7 +10,7 @@ func TestStateOfAnUnfinishedJob(t *testing.T) {
 		"running": {input: testJob{pods: pods(runningPod(0))}.yaml(), now: 60, rank: "running", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.`},
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.`},
 		"completions": {input: testJob{spec: "completions: 2", pods: pods(succeededPod(0, 20), runningPod(20))}.yaml(), now: 30, rank: "running", want: `
 			Job j has had 1 of 2 completions and 0 failed pods. It gives up at 7 failed pods.
 			Pod j-2 has been running since 10:00:20.
@@ -32,7 +32,7 @@ func TestStateOfAnUnfinishedJob(t *testing.T) {
 		"first restart is the last": {input: testJob{onFailure: true, spec: "backoffLimit: 0", pods: pods(runningPod(0))}.yaml(), now: 25, rank: "running", want: `
 			Job j has had 0 restarts. It gives up at 1 restart.
 			Pod j-1 has been running since 10:00:00.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.`},
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.`},
 		"restarts of a finished pod do not count": {now: 20, input: testJob{onFailure: true, spec: "completions: 2", pods: pods(restartedAndSucceeded, runningPod(15))}.yaml(), want: `
 			Job j has had 1 of 2 completions and 0 restarts. It gives up at 6 restarts.
 			Container main exited with code 1 and was restarted once.
@@ -76,7 +76,7 @@ func TestStateOfAnUnfinishedJob(t *testing.T) {
 		"managed by another controller": {input: testJob{spec: "managedBy: example.com/other", pods: pods(runningPod(0))}.yaml(), now: 60, rank: "notable", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			Note: The Job is managed by example.com/other, which jobsim does not simulate.`},
 		"managed by another controller, without pods": {input: testJob{spec: "managedBy: example.com/other"}.yaml(), now: 60, rank: "notable", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
@@ -85,7 +85,7 @@ func TestStateOfAnUnfinishedJob(t *testing.T) {
 		"being deleted": {now: 60, rank: "notable", input: testJob{meta: "finalizers: [example.com/keep], deletionTimestamp: " + stamp(50), pods: pods(runningPod(0))}.yaml(), want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			Note: The Job is being deleted. The forecast shows what would happen otherwise.`},
 		"invalid": {input: testJob{spec: "backoffLimit: -1", pods: pods(runningPod(0))}.yaml(), now: 60, rank: "notable", want: `
 			Job j has had 0 failed pods. It gives up at 0 failed pods.
@@ -104,7 +104,7 @@ func TestStateOfAnUnfinishedJob(t *testing.T) {
 		"some active pods are missing": {input: testJob{spec: "parallelism: 2, completions: 2", active: 1, pods: pods(runningPod(0))}.yaml(), now: 60, rank: "notable", want: `
 			Job j has had 0 of 2 completions and 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			Note: The status counts 1 active pod that the input does not have, so the forecast starts new pods instead.`},
 		"all active pods are missing": {input: testJob{active: 1}.yaml(), now: 60, rank: "unseen", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
@@ -145,7 +145,7 @@ func TestStateOfAnUnfinishedJob(t *testing.T) {
 		"terminating pod has been removed": {input: testJob{status: "terminating: 1", pods: pods(runningPod(0))}.yaml(), now: 25, rank: "running", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been running since 10:00:00.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.`},
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.`},
 	})
 }
 
@@ -166,7 +166,7 @@ func TestStateOfPods(t *testing.T) {
 		"container outlasts the others": {input: testJob{second: secondContainer, pods: pods(lingering)}.yaml(), now: 60, want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 is still running container main, although container second exited with code 0. A pod ends only when all its containers have ended. If one is only a helper, make it a native sidecar (an init container with restartPolicy: Always).
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			Next: kubectl describe pod/j-1 -n default`},
 		"container crashes while another runs": {now: 25, input: testJob{onFailure: true, spec: "backoffLimit: 2", second: secondContainer, pods: pods(crashing.withContainer(isRunning("second", 0)))}.yaml(), want: `
 			Job j has had 1 restart. It gives up at 2 restarts.
@@ -187,16 +187,16 @@ func TestStateOfPods(t *testing.T) {
 		"init container has run for 5m": {input: testJob{podSpec: withInit, pods: pods(initializingPod(0))}.yaml(), now: 300, rank: "running", want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been Pending for 5m0s, and is waiting for init container init, which has been running since 10:00:00.
-			The Job's end is unknown. It depends on when and how init container init will exit; use --do to say so.`},
+			The Job's end is unknown. It depends on when and how init container init will exit; use --do to describe that.`},
 		"init container has run for longer": {input: testJob{podSpec: withInit, pods: pods(initializingPod(0))}.yaml(), now: 301, want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been Pending for 5m1s, and is waiting for init container init, which has been running since 10:00:00.
-			The Job's end is unknown. It depends on when and how init container init will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how init container init will exit; use --do to describe that.
 			Next: kubectl logs pod/j-1 -c init -n default`},
 		"init container runs into the deadline": {input: testJob{spec: "activeDeadlineSeconds: 600", podSpec: withInit, pods: pods(initializingPod(0))}.yaml(), now: 301, want: `
 			Job j has had 0 failed pods. It gives up at 7 failed pods.
 			Pod j-1 has been Pending for 5m1s, and is waiting for init container init, which has been running since 10:00:00.
-			The Job's end is unknown. It depends on when and how init container init will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how init container init will exit; use --do to describe that.
 			If the containers keep running, the Job fails at 10:10:01 (in 5m0s): DeadlineExceeded.
 			Next: kubectl logs pod/j-1 -c init -n default`},
 		"init container is known to end": {input: testJob{podSpec: withInit, pods: pods(initializingPod(0))}.yaml(), now: 301, do: "succeed after 10m", rank: "notable", want: `

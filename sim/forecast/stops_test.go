@@ -198,7 +198,7 @@ func TestFailingProbesAndHooks(t *testing.T) {
 			Job j has had 0 failed pods. It gives up at 1 failed pod.
 			Pod j-1 has been running since 10:00:00.
 			Container main is failing its startup probe (refused). If that goes on, the kubelet stops it at 10:00:30 (in 15s), which the forecast does not assume.
-			The Job's end is unknown. It depends on when and how container main will exit; use --do to say so.
+			The Job's end is unknown. It depends on when and how container main will exit; use --do to describe that.
 			The outcome is unknown, because it depends on whether the startup probe passes in time. If the probe keeps failing, the Job fails: BackoffLimitExceeded.`},
 		"startup probe cannot pass": {input: running(noRetry, execProbe("startup", "exit 1")) + unhealthy("Startup"), now: 15, want: `
 			Job j has had 0 failed pods. It gives up at 1 failed pod.

@@ -44,8 +44,8 @@ type Input struct {
 	ChoosesRunTime bool
 	// ReportsFaults is set if the command's own report has the faults that keep a Job from starting.
 	ReportsFaults bool
-	// ChecksOrder is set if the command itself applies the lint rules, such as those on the order of creation.
-	ChecksOrder bool
+	// AppliesLint is set if the command itself applies the lint rules, such as those on the order of creation.
+	AppliesLint bool
 	// Loader holds the manifest loading options, which only jobsim lint sets. Lint drops the
 	// warnings about Pods, which it does not check, and about removed API versions, for which it
 	// has a rule.
@@ -198,7 +198,7 @@ func (in *Input) printRemarks(e *cmdutil.Environment, got *load.Input) {
 	if !in.Recursive {
 		noteUnreadFolders(e, slices.DeleteFunc(slices.Clone(in.Files), in.Helm.isChart))
 	}
-	if in.ChecksOrder {
+	if in.AppliesLint {
 		noteUnknownAccepts(e, got)
 	} else if !in.ReportsFaults {
 		noteUnsimulatedFaults(e, got)

@@ -46,7 +46,7 @@ type lintOptions struct {
 // Define sets the defaults of the options, and adds their flags to cmd.
 func (o *lintOptions) Define(cmd *cobra.Command) {
 	*o = lintOptions{
-		Input:  cmdinput.Input{Loader: load.Loader{Lint: true, JobTemplates: true}, ChecksOrder: true},
+		Input:  cmdinput.Input{Loader: load.Loader{Lint: true, JobTemplates: true}, AppliesLint: true},
 		output: "text",
 		failOn: []string{string(lint.Error)},
 	}

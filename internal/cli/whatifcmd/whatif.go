@@ -156,7 +156,7 @@ type jsonOutput struct {
 // requirement is broken or --fail-on finds what it names, unless a diff fixes that.
 func (o *whatifOptions) conclude(ctx context.Context, e *cmdutil.Environment, repo *cmdinput.Repository, reports []*whatif.Report) (int, error) {
 	status := cmdutil.ExitComplete
-	if slices.ContainsFunc(reports, func(r *whatif.Report) bool { return len(r.Broken) > 0 || len(r.Failing(o.level())) > 0 }) {
+	if slices.ContainsFunc(reports, func(r *whatif.Report) bool { return !r.Passes(o.level()) }) {
 		status = cmdutil.ExitFailed
 	}
 	switch {

@@ -15,7 +15,11 @@ import (
 // problem from starting. It returns the zero Finding if the events show none.
 func (s *Snapshot) NeverStarted() Finding {
 	for _, p := range slices.Backward(s.Pods) {
-		if c := lastProblem(p.events); c.Blocks() && p.Status.Phase == pod.Failed && p.Disruption.Kind != Rejected && !p.hasRunRegularContainer() {
+		failedBeforeStart := p.Status.Phase == pod.Failed && p.Disruption.Kind != Rejected && !p.hasRunRegularContainer()
+		if !failedBeforeStart {
+			continue
+		}
+		if c := lastProblem(p.events); c.Blocks() {
 			return Finding{Cause: c, Pod: p.Name}
 		}
 	}

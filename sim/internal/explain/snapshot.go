@@ -60,7 +60,7 @@ func Snapshot(s *diagnosis.Snapshot, now time.Time) (lines []string, first diagn
 		w.say("A pod shows only the last runs of a container; earlier runs are assumed to have ended in the same way")
 	}
 	// The causes are in order of importance. Each but the last may be nil.
-	mainCause := cmp.Or(present(s.Obstacle()), r.failures.first(), r.restarts.first(), present(s.Refusal), present(evicted), r.withdrawn.first(), present(probeStop), &gone)
+	mainCause := cmp.Or(present(s.Obstacle()), r.failures.first(), r.restarts.first(), present(s.Refusal), present(evicted), r.withdrawn.first(), present(gone), &probeStop)
 	return w.Lines, *mainCause
 }
 

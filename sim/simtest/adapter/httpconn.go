@@ -52,7 +52,7 @@ func (c *memoryConn) Read(b []byte) (int, error) {
 	defer s.mu.Unlock()
 	for {
 		switch {
-		case !s.deadline.IsZero() && !time.Now().Before(s.deadline):
+		case hasPassed(s.deadline):
 			return 0, os.ErrDeadlineExceeded
 		case s.data.Len() > 0 && !s.held:
 			return s.data.Read(b)
