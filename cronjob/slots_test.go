@@ -289,3 +289,18 @@ func TestSlotsWhereTheLibraryStandsStill(t *testing.T) {
 	c := newCronJob(schedule("54 3 * * *"), zone("Pacific/Chatham"))
 	assert.Equal(t, "02T02:54:InvalidSchedule*! 02T03:54:InvalidSchedule 03T03:54:InvalidSchedule 04T03:54:InvalidSchedule", slotWords(t, c, during))
 }
+
+func TestFirstSlotOfARange(t *testing.T) {
+	first := func(cj *cronjob.CronJob, from time.Time) cronjob.Slot {
+		slots, err := cronjob.Controller{}.Slots(cj, cronjob.Interval{From: from, To: from.Add(48 * time.Hour)})
+		require.NoError(t, err)
+		return slices.Collect(slots)[0]
+	}
+	midnight := time.Date(2026, 10, 25, 0, 0, 0, 0, time.UTC) // Berlin's clocks go back an hour later
+	assert.Equal(t, time.Hour, first(cronjob.New("c", "@every 1h", nil), midnight).Time.Sub(midnight))
+	assert.Zero(t, first(cronjob.New("c", "@hourly", nil), midnight).Time.Sub(midnight))
+	nightly := cronjob.New("c", "30 2 * * *", nil).WithTimeZone("Europe/Berlin")
+	for minutes, want := range map[time.Duration]bool{10: false, 60: true, 70: true, 100: false} {
+		assert.Equal(t, want, first(nightly, midnight.Add(minutes*time.Minute)).Repeated, "%d minutes", minutes)
+	}
+}

@@ -1,6 +1,7 @@
 package job
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim"
@@ -23,7 +24,7 @@ func New(name, image string, command ...string) *Job {
 		ObjectMeta: jobsim.ObjectMeta{Name: name},
 		Spec: Spec{Template: pod.Template{Spec: pod.Spec{
 			RestartPolicy: pod.RestartNever,
-			Containers:    []pod.Container{{Name: strings.ReplaceAll(name, ".", "-"), Image: image, Command: command}},
+			Containers:    []pod.Container{{Name: strings.ReplaceAll(name, ".", "-"), Image: image, Command: slices.Clone(command)}},
 		}}},
 	}
 }

@@ -16,3 +16,18 @@ func TestDottedName(t *testing.T) {
 		assert.Equal(t, container, j.Spec.Template.Spec.Containers[0].Name)
 	}
 }
+
+func TestBuildersCopyTheCommand(t *testing.T) {
+	command := []string{"work"}
+	jobs := []*job.Job{
+		job.New("a", "x", command...), job.New("a", "x").WithContainer("b", "x", command...),
+		job.New("a", "x").WithInitContainer("b", "x", command...), job.New("a", "x").WithSidecar("b", "x", command...),
+	}
+	command[0] = "changed"
+	for _, j := range jobs {
+		spec := j.Spec.Template.Spec
+		for _, c := range append(spec.InitContainers, spec.Containers...) {
+			assert.NotContains(t, c.Command, "changed")
+		}
+	}
+}

@@ -85,3 +85,10 @@ func TestPrepareSetsTheKind(t *testing.T) {
 	require.NoError(t, j.Prepare())
 	assert.Equal(t, jobsim.TypeMeta{APIVersion: "batch/v1", Kind: "Job"}, j.TypeMeta)
 }
+
+func TestPrepareAsksForAName(t *testing.T) {
+	j := job.New("pi", "perl")
+	j.Name = ""
+	j.GenerateName = "pi-"
+	assert.ErrorContains(t, j.Prepare(), "metadata.name: Required value: Prepare does not use generateName; set Name")
+}
