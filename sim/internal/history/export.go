@@ -2,7 +2,6 @@ package history
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
@@ -30,12 +29,12 @@ func decodeEvent(raw []byte) (jobsim.Object, error) {
 			LastObservedTime time.Time
 		}
 	}
-	err := json.Unmarshal(raw, &e)
+	err := unmarshal(raw, &e)
 	if !apikinds.InGroupOf("v1", e.APIVersion, EventKind) && !apikinds.InGroupOf("events.k8s.io/v1", e.APIVersion, EventKind) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w", EventKind, withoutGoTypes(err))
+		return nil, fmt.Errorf("%s: %w", EventKind, err)
 	}
 	e.Kind, e.InvolvedObject, e.Message = EventKind, cmp.Or(e.InvolvedObject, e.Regarding), cmp.Or(e.Message, e.Note)
 	e.Count = max(1, e.Count, e.DeprecatedCount, e.Series.Count)

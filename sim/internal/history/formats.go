@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
 // This file builds the error messages for input that is not an export of Kubernetes objects.
@@ -37,19 +39,21 @@ func (r *Reader) instead(format string) error {
 	return fmt.Errorf("this is %s, which jobsim cannot read; run %s instead", format, r.Command)
 }
 
-// embeddedName matches the names of embedded Go structs in the path of a field.
-var embeddedName = regexp.MustCompile(`\b[A-Z]\w*\.`)
-
-// withoutGoTypes rewrites an encoding/json error so that it names JSON types instead of Go types.
-func withoutGoTypes(err error) error {
+// unmarshal is like [json.Unmarshal], but its error names JSON types instead of Go types.
+func unmarshal[T any](raw []byte, to T) error {
+	err := json.Unmarshal(raw, to)
+	if err == nil {
+		return nil
+	}
 	const wantTime = "must be a time such as 2026-01-31T18:30:00Z"
 	if e, ok := errors.AsType[*time.ParseError](err); ok {
 		return fmt.Errorf("invalid timestamp %q: %s", e.Value, wantTime)
 	}
-	if strings.Contains(err.Error(), "Time.UnmarshalJSON") { // this error has no type
+	e, ok := errors.AsType[*json.UnmarshalTypeError](err)
+	wantsTime := ok && e.Type == reflect.TypeFor[time.Time]()
+	if wantsTime || strings.Contains(err.Error(), "Time.UnmarshalJSON") { // the error has no type in Go 1.26
 		return errors.New("invalid timestamp: " + wantTime)
 	}
-	e, ok := errors.AsType[*json.UnmarshalTypeError](err)
 	if !ok {
 		return err
 	}
@@ -68,5 +72,34 @@ func withoutGoTypes(err error) error {
 	if e.Value == "array" || e.Value == "object" {
 		got = "an " + e.Value
 	}
-	return errors.New(strings.TrimPrefix(fmt.Sprintf("%s: must be %s, not %s", embeddedName.ReplaceAllString(e.Field, ""), want, got), ": "))
+	path, _ := pathOf(e, raw, reflect.TypeOf(to))
+	return errors.New(strings.TrimPrefix(fmt.Sprintf("%s: must be %s, not %s", strings.Join(path, "."), want, got), ": "))
+}
+
+// pathOf returns the names of the fields that lead to the error e, if decoding raw as type t gives that
+// error. It does not use e.Field, which in Go 1.27 starts at the innermost UnmarshalJSON method.
+func pathOf(e *json.UnmarshalTypeError, raw []byte, t reflect.Type) (path []string, found bool) {
+	t = field.PointedTo(t)
+	got, ok := errors.AsType[*json.UnmarshalTypeError](json.Unmarshal(raw, reflect.New(t).Interface()))
+	if !ok || got.Type != e.Type || got.Value != e.Value {
+		return nil, false
+	}
+	var items []json.RawMessage
+	if t.Kind() == reflect.Slice && json.Unmarshal(raw, &items) == nil {
+		for _, item := range items {
+			if path, found := pathOf(e, item, t.Elem()); found {
+				return path, true
+			}
+		}
+	}
+	var members map[string]json.RawMessage
+	_ = json.Unmarshal(raw, &members) // any value other than an object has no members
+	for _, name := range field.Keys(members) {
+		if inner, isField := field.JSONFields(t)[name]; isField {
+			if path, found := pathOf(e, members[name], inner); found {
+				return append([]string{name}, path...), true
+			}
+		}
+	}
+	return nil, true
 }
