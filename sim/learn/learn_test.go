@@ -369,3 +369,21 @@ func TestSlowRunsKeepTheirShare(t *testing.T) {
 		assert.Less(t, strings.Count(written(t, m), "\n"), 50, line)
 	}
 }
+
+func TestAttemptsContinueInAReplacementPod(t *testing.T) {
+	start := sim.DefaultStart
+	crashed := func(name string, created time.Duration, restarts int32) *pod.Pod {
+		p := job.New("pi", "perl").WithRestartPolicy(pod.RestartOnFailure).NewPod(job.Creation{})
+		p.Name = name
+		p.CreationTimestamp = start.Add(created)
+		end := &pod.ContainerStateTerminated{ExitCode: 1, StartedAt: p.CreationTimestamp, FinishedAt: p.CreationTimestamp.Add(time.Minute)}
+		p.Status = pod.Status{Phase: pod.Failed, ContainerStatuses: []pod.ContainerStatus{{Name: "pi", RestartCount: restarts, State: pod.ContainerState{Terminated: end}}}}
+		return p
+	}
+	var numbers []int
+	for _, a := range learn.From([]*pod.Pod{crashed("pi-a", 0, 2), crashed("pi-b", time.Hour, 1)}).Rules[0].Attempts {
+		assert.EqualValues(t, 1, a.Runs)
+		numbers = append(numbers, a.Number)
+	}
+	assert.Equal(t, []int{1, 2, 3, 4, 5}, numbers)
+}
