@@ -12,8 +12,10 @@ type Client struct {
 	name       string
 	unreliable bool // faults or Intercept may fail a request
 	// crashed is set from a crash until the component's next start.
-	crashed     bool
-	stop, start func()
+	crashed bool
+	// crashesForever is set if a permanent fault caused the latest crash.
+	crashesForever bool
+	stop, start    func()
 }
 
 // Name returns the name of the client's component.
