@@ -130,6 +130,10 @@ func TestBusyTimeoutCountsInVirtualTime(t *testing.T) {
 		{"a write after a transaction", exec("begin", "select n from t", "commit", "insert"), true, lockTime, nil},
 		{"a shorter timeout", exec("select 1", "pragma busy_timeout = 5000", "insert"), false, 5 * time.Second, errLocked},
 		{"no timeout", exec("select 1", "pragma busy_timeout = 0", "insert"), false, 0, errLocked},
+		{"a script sets the timeout", exec("pragma busy_timeout = 0", "pragma busy_timeout = 70000; insert"), false, lockTime, nil},
+		{"a script sets a shorter timeout", exec("pragma busy_timeout = 5000; insert"), false, 5 * time.Second, errLocked},
+		{"a script's timeout stays", exec("pragma busy_timeout = 5000; select 1", "insert"), false, 5 * time.Second, errLocked},
+		{"a script without a timeout", exec("select 1; insert"), false, lockTime, nil},
 		{"a context", func(db *sql.DB) error {
 			ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 			defer cancel()
@@ -149,6 +153,21 @@ func TestBusyTimeoutCountsInVirtualTime(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestDriverGetsScriptWithoutTimeout(t *testing.T) {
+	w := new(busyWaiter)
+	for sql, want := range map[string]string{
+		"PRAGMA busy_timeout=3000; insert":                 "PRAGMA busy_timeout=0; insert",
+		"-- setup\npragma main.busy_timeout('30'); insert": "-- setup\npragma main.busy_timeout('0'); insert",
+	} {
+		assert.Equal(t, want, w.forDriver(sql))
+	}
+	for _, sql := range []string{"pragma busy_timeout = 30;", "select 1; insert into t values ('; pragma busy_timeout = 30')"} {
+		assert.Equal(t, sql, w.forDriver(sql))
+	}
+	const script = "pragma busy_timeout = 30; insert"
+	assert.Equal(t, script, (*busyWaiter)(nil).forDriver(script), "another database")
 }
 
 func TestKillEndsBusyWait(t *testing.T) {
