@@ -15,13 +15,26 @@ const commandNotFound = 127
 // which returns the path of a command. Every command exists if there is a function to play it.
 func (p *process) which(name string) ([]string, error) {
 	if p.Exec == nil {
-		p.remark("The program did not find the command %s, because World.Exec is nil.", name)
+		p.remark("The program did not find the command %s, because World.Exec is nil.%s", name, p.adviceIfSelf(name))
 		return nil, syscall.ENOENT
 	}
 	if !strings.Contains(name, "/") {
 		name = "/usr/bin/" + name
 	}
 	return []string{name}, nil
+}
+
+// adviceIfSelf returns the rest of the remark about a missing command that may be the program itself, or "" for any
+// other command. If the spec has no command, os.Args[0] is only the container's name, which may also name a tool.
+func (p *process) adviceIfSelf(name string) string {
+	const advice = " simexec cannot run a program that starts itself. Use World.Args or World.Env to make it do its work in the first process."
+	switch {
+	case strings.Contains(name, "/") && path.Clean(p.absolute(workingFolder, name)) == p.executable:
+		return " That is the program itself, and" + advice
+	case name == p.command:
+		return " That may be the program itself, and" + advice
+	}
+	return ""
 }
 
 // exec returns the exit code and the two outputs of a subprocess. If the search makes the call fail, the code
@@ -35,7 +48,7 @@ func (p *process) exec(c *Command) ([]string, error) {
 		return nil
 	})
 	if code == commandNotFound {
-		p.remark("The program ran the command %s, for which World.Exec returned %d.", name, code)
+		p.remark("The program ran the command %s, for which World.Exec returned %d.%s", name, code, p.adviceIfSelf(c.Args[0]))
 	}
 	if err != nil {
 		code = 1

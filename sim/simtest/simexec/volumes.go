@@ -17,13 +17,13 @@ import (
 // A fileSet holds the content of files by their paths. A path that ends with a slash is a folder.
 type fileSet map[string]string
 
-// createFiles sets p.mounts, and fills the layers that are new. command is the program's os.Args[0].
-func (p *process) createFiles(env variables, command string) error {
+// createFiles sets p.mounts, and fills the layers that are new.
+func (p *process) createFiles(env variables) error {
 	files := fileSet{"/tmp/": "", p.homeDir() + "/": "", p.workingDir() + "/": ""}
 	p.mountRoot(files)
 	p.mountVolumes(files, env)
 	p.mountServiceAccount(files)
-	p.mountProgram(files, command)
+	p.mountProgram(files)
 	for name, content := range p.Files {
 		if !path.IsAbs(name) {
 			return fmt.Errorf("World.Files has the path %q, but it must be an absolute path in the container", name)
@@ -94,17 +94,35 @@ func (p *process) mountRoot(files fileSet) {
 }
 
 // mountProgram puts the binary where the container's command has it, so that os.Executable names a file.
-func (p *process) mountProgram(files fileSet, command string) {
+func (p *process) mountProgram(files fileSet) {
+	inSearchPath := path.Join("/usr/local/bin", path.Base(p.command))
+	name := path.Clean(p.command)
 	switch {
-	case !strings.Contains(command, "/"):
-		command = path.Join("/usr/local/bin", command)
-	case !path.IsAbs(command):
-		command = path.Join(p.workingDir(), command)
+	case !strings.Contains(p.command, "/"):
+		name = inSearchPath
+	case !path.IsAbs(name):
+		name = path.Join(p.workingDir(), name)
 	}
-	m := mount{path: path.Clean(command), dir: p.binary.path(), readOnly: true}
+	if p.hasFolder(files, name) {
+		p.remark("The command %s names the folder %s, so simexec has put the program at %s. If the image has a WORKDIR, set it as PWD in World.Env.",
+			p.command, name, inSearchPath)
+		name = inSearchPath
+	}
+	m := mount{path: name, dir: p.binary.path(), readOnly: true}
 	p.executable = m.path
 	files[m.path] = ""
 	p.mounts = append(p.mounts, m)
+}
+
+// hasFolder reports whether the container's mounts or first files need a folder at the path.
+func (p *process) hasFolder(files fileSet, name string) bool {
+	paths := slices.AppendSeq(slices.Collect(maps.Keys(files)), maps.Keys(p.Files))
+	for _, m := range p.mounts {
+		if _, isFile := files[m.path]; !isFile {
+			paths = append(paths, m.path+"/")
+		}
+	}
+	return slices.ContainsFunc(paths, func(other string) bool { return strings.HasPrefix(other, name+"/") })
 }
 
 // mountVolumes mounts the container's volumes, and adds the files that the kubelet puts there.

@@ -23,4 +23,13 @@ func main() {
 		}
 		time.Sleep(time.Minute)
 	}
+	for readings := 1; readings <= 10_000; readings *= 10 { // each reading advances the clock by nanoseconds
+		var latest, now time.Time
+		for range readings {
+			latest = time.Now()
+		}
+		if err := conn.QueryRow(ctx, "select now()").Scan(&now); err != nil || now.Before(latest) {
+			log.Fatalf("now() is %v after a reading of %v: %v", now, latest, err)
+		}
+	}
 }

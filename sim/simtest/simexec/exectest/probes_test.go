@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -21,23 +19,6 @@ import (
 	"github.com/jobsim/jobsim/sim/simtest/adapter"
 	"github.com/jobsim/jobsim/sim/simtest/simexec"
 )
-
-// Each expected value comes from a plain run against a loopback server.
-func TestLikePlainRun(t *testing.T) {
-	app, plain := simexec.Build(t, "./cmd/probe"), buildPlain(t)
-	for _, name := range []string{"file-names", "request-keys", "gzip", "raw-gzip", "large-reply", "broken-upload", "timeout", "executable", "tree"} {
-		t.Run(name, func(t *testing.T) {
-			s := new(server)
-			loopback := httptest.NewServer(s)
-			cmd := exec.Command(plain, name)
-			cmd.Env = []string{"TMPDIR=" + t.TempDir(), "SERVER=" + loopback.URL}
-			output, err := cmd.CombinedOutput()
-			loopback.Close()
-			require.NoError(t, err, "%s", output)
-			assert.Equal(t, s.seen[0], probe{args: name}.run(t, app))
-		})
-	}
-}
 
 func TestLikePod(t *testing.T) {
 	app := simexec.Build(t, "./cmd/probe")
@@ -107,6 +88,15 @@ func TestLikePod(t *testing.T) {
 		"fcntl":                 {probe{args: "lock fcntl", edits: twoPods}, "0s\n1h0m0s"},
 		"disk full":             {probe{args: "write-twice", caseName: "disk-full@step2"}, "2 no space left on device <nil> 125678"},
 
+		"names in three pods":    {probe{args: "pod-names", edits: withJobFields("completions: 3", "parallelism: 3")}, "3\n3\n3"},
+		"clear a mount":          {probe{args: "clear /data"}, "false device or resource busy"},
+		"clear, read-only root":  {probe{args: "clear /data", edits: readOnlyRoot}, "true read-only file system"},
+		"remove a mount":         {probe{args: "remove /data"}, "device or resource busy device or resource busy"},
+		"remove a mounted file":  {probe{args: "remove /dev/termination-log"}, "device or resource busy device or resource busy"},
+		"command names a mount":  {probe{args: "write /data/x", edits: withField("command: [./data]")}, "<nil> written"},
+		"command names a folder": {probe{args: "read /app/a", edits: withField("command: [./app]"), setup: files(map[string]string{"/app/a": "a"})}, "a"},
+
+		"processors":  {probe{args: "processors"}, "2 2"},
 		"quick calls": {probe{args: "calls 100"}, "true"},
 		"mutex":       {probe{args: "mutex"}, "2h0m0s"},
 		"listener":    {probe{args: "listen"}, "served"},

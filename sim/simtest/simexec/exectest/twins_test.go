@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"path/filepath"
 	"sync"
 	"testing"
 
@@ -54,10 +55,17 @@ func TestTwins(t *testing.T) {
 			})
 			return func() bool { return !isLocked }
 		}},
-		{"checkpoint", `smallest is fail@step2\b.*\n  1m +app-00001  truncate /data/done, is killed`, nil, func(w *simexec.World) func() bool {
+		{"checkpoint", `smallest is fail@step2\b.*\n  1m +app-00001  create /data/done, is killed`, nil, func(w *simexec.World) func() bool {
 			return func() bool {
 				text, _ := os.ReadFile(w.Path("/data/done"))
 				return len(text) == 1 // a pod on a lost node may write an older number, which is harmless
+			}
+		}},
+		{"publish", `smallest is fail@step2\b.*starts, rename /data/\w\.new to /data/\w\.csv, is killed`, nil, func(w *simexec.World) func() bool {
+			w.Files = map[string]string{"/data/a.new": "", "/data/b.new": "", "/data/c.new": ""}
+			return func() bool {
+				published, _ := filepath.Glob(w.Path("/data") + "/*.csv")
+				return len(published) == 3
 			}
 		}},
 		{"drain", `smallest is drain@step1\b.*gets SIGTERM.*exits with 0`, nil, func(w *simexec.World) func() bool {

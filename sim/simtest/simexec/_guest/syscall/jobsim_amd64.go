@@ -11,7 +11,7 @@ var (
 		SYS_OPEN:   {verb: "open", paths: []int{0}, follows: true},
 		SYS_MKDIR:  {verb: "mkdir", paths: []int{0}},
 		SYS_UNLINK: {verb: "remove", paths: []int{0}},
-		SYS_RMDIR:  {verb: "remove", paths: []int{0}},
+		SYS_RMDIR:  {verb: "rmdir", paths: []int{0}},
 		SYS_RENAME: {verb: "rename", paths: []int{0, 1}},
 		SYS_LINK:   {verb: "link", paths: []int{0, 1}},
 		SYS_CHMOD:  {verb: "chmod", paths: []int{0}, follows: true},

@@ -86,7 +86,7 @@ func (c *simCall) handle() (uintptr, Errno) {
 	case SYS_NANOSLEEP:
 		runtime.SimSleep((*Timespec)(c.pointer(0)).Nano())
 	case SYS_CLOCK_GETTIME:
-		*(*Timespec)(c.pointer(1)) = NsecToTimespec(runtime.SimNow())
+		*(*Timespec)(c.pointer(1)) = NsecToTimespec(runtime.SimReadClock())
 	case simGetrandom:
 		for i, b := 0, c.bytes(0); i < len(b); i++ {
 			b[i] = byte(runtime.SimRand())

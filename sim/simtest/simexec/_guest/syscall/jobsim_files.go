@@ -68,11 +68,15 @@ func (c *simCall) write(f *simFile) (uintptr, Errno) {
 		return 0, ENOSPC
 	}
 	if f.isOnVolume {
+		verb := "write"
 		var size uintptr
-		if c.trap == SYS_WRITE || c.trap == SYS_PWRITE64 {
+		switch c.trap {
+		case SYS_WRITE, SYS_PWRITE64:
 			size = c.args[2]
+		case SYS_FTRUNCATE:
+			verb = "truncate"
 		}
-		reply, err := SimAsk(nil, "writefile", c.descriptor(0), SimText(int(size)))
+		reply, err := SimAsk(nil, "writefile", verb, c.descriptor(0), SimText(int(size)))
 		switch {
 		case err != nil:
 			return 0, simErrno(err)

@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 )
@@ -43,6 +45,29 @@ func init() {
 		files, _ := os.ReadDir(os.TempDir())
 		return words(len(files))
 	}
+	probes["worker-names"] = func([]string) string {
+		var group sync.WaitGroup
+		for range 4 {
+			group.Go(func() { writePart(os.TempDir()) })
+		}
+		group.Wait()
+		files, _ := os.ReadDir(os.TempDir())
+		return words(len(files))
+	}
+	probes["pod-names"] = func([]string) string {
+		writePart("/data")
+		time.Sleep(time.Second)
+		files, _ := os.ReadDir("/data")
+		return words(len(files))
+	}
+	probes["clear"] = func(args []string) string {
+		must(os.WriteFile(args[0]+"/old", nil, 0o644))
+		err := os.RemoveAll(args[0])
+		return words(exists(args[0]+"/old"), cause(err))
+	}
+	probes["remove"] = func(args []string) string { return words(cause(os.Remove(args[0])), cause(os.RemoveAll(args[0]))) }
+	probes["file-errors"] = fileErrors
+	probes["labels"] = labels
 	probes["executable"] = func([]string) string {
 		name, _ := os.Executable()
 		return words(exists(name), read(name)[1:4])
@@ -59,6 +84,46 @@ func init() {
 		_, second := f.WriteString("5678")
 		return words(n, cause(first), second, read("/data/file"))
 	}
+}
+
+// writePart makes a request, and then names a file by the time.
+func writePart(folder string) {
+	get(http.DefaultClient, "/")
+	must(os.WriteFile(fmt.Sprint(folder, "/part-", time.Now().UnixNano()), nil, 0o644))
+}
+
+// fileErrors returns the results of changes that depend on what exists.
+func fileErrors([]string) string {
+	must(os.Chdir(os.TempDir()))
+	must(os.MkdirAll("full/empty", 0o755))
+	must(os.WriteFile("full/file", nil, 0o644))
+	open := func(name string, flags int) error {
+		_, err := os.OpenFile(name, flags|os.O_WRONLY, 0o644)
+		return err
+	}
+	var seen []any
+	for _, err := range []error{
+		open("full/file", os.O_CREATE|os.O_EXCL), open("missing", os.O_TRUNC), open("full", os.O_CREATE), open("/dev/null", os.O_CREATE|os.O_APPEND),
+		os.Remove("full"), syscall.Unlink("full/empty"), syscall.Rmdir("full/file"), os.Remove("full/empty"), os.RemoveAll("full"),
+	} {
+		seen = append(seen, cause(err))
+	}
+	return words(seen...)
+}
+
+// labels takes one step of each kind, and fails so that the report shows them.
+func labels([]string) string {
+	const appends = os.O_CREATE | os.O_WRONLY | os.O_APPEND
+	_, _ = os.OpenFile("/data/old", appends, 0o644)
+	must(os.WriteFile("/data/new", nil, 0o644))
+	must(os.WriteFile("/data/new", nil, 0o644))
+	f, err := os.OpenFile("/data/log", appends, 0o644)
+	must(err)
+	must(f.Truncate(0))
+	_, err = os.OpenFile("/data/old", appends|os.O_EXCL, 0o644)
+	get(http.DefaultClient, "/missing")
+	must(err)
+	return ""
 }
 
 // tree uses folders, links and relative paths in the temporary folder.

@@ -75,6 +75,16 @@ func init() {
 		_, err := net.LookupMX("shop.example.")
 		return words(err)
 	}
+	probes["dial-own-listener"] = func([]string) string {
+		listener, err := net.Listen("tcp", "127.0.0.1:0")
+		must(err)
+		_, err = net.Dial("tcp", listener.Addr().String())
+		return words(err == nil)
+	}
+	probes["listen-packet"] = func([]string) string {
+		_, err := net.ListenPacket("udp", "127.0.0.1:0")
+		return words(err == nil)
+	}
 	probes["listen"] = func([]string) string {
 		go func() { must(http.ListenAndServe(":80", nil)) }()
 		time.Sleep(time.Minute)

@@ -11,6 +11,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -57,7 +58,7 @@ func init() {
 			})
 		}
 		group.Wait()
-		return words(time.Since(start))
+		return words(time.Since(start).Round(time.Millisecond))
 	}
 	probes["run"] = func(args []string) string {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
@@ -67,6 +68,16 @@ func init() {
 		cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 		output, err := cmd.CombinedOutput()
 		return words(string(output), err, exists("/tmp/output"))
+	}
+	probes["start-self"] = func([]string) string {
+		self, err := os.Executable()
+		must(err)
+		return words(exec.Command(self, "print", "again").Run() == nil)
+	}
+	probes["first-process"] = func([]string) string { return words(os.Getpid() == 1) }
+	probes["processors"] = func([]string) string { return words(runtime.NumCPU(), runtime.GOMAXPROCS(0)) }
+	probes["set-processors"] = func([]string) string {
+		return words(runtime.GOMAXPROCS(0), runtime.GOMAXPROCS(5), runtime.GOMAXPROCS(0))
 	}
 	probes["print"] = func(lines []string) string {
 		fmt.Println(strings.Join(lines, "\n"))

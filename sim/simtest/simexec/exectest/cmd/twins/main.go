@@ -13,7 +13,10 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"path/filepath"
 	"strconv"
+	"strings"
+	"sync"
 	"syscall"
 	"time"
 )
@@ -27,6 +30,7 @@ var (
 func main() {
 	programs := map[string]func() error{
 		"lock": lock, "checkpoint": checkpoint, "drain": drain, "backup": backup, "charge": charge, "export": export, "dump": dump,
+		"publish": publish,
 	}
 	must(programs[os.Args[1]]())
 }
@@ -86,6 +90,20 @@ func checkpoint() error {
 		}
 	}
 	return nil
+}
+
+// publish renames its staged files concurrently. The bug: it takes one published file to mean that all are.
+func publish() error {
+	if published, _ := filepath.Glob("/data/*.csv"); len(published) > 0 && !isFixed {
+		return nil
+	}
+	staged, err := filepath.Glob("/data/*.new")
+	var group sync.WaitGroup
+	for _, name := range staged {
+		group.Go(func() { must(os.Rename(name, strings.TrimSuffix(name, "new")+"csv")) })
+	}
+	group.Wait()
+	return err
 }
 
 // drain stores three items. The bug: after SIGTERM it exits with 0, although work is left.
