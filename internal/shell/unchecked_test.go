@@ -28,6 +28,9 @@ func TestUncheckedWork(t *testing.T) {
 		"work":                                      "",
 		"work && echo done":                         "",
 		"work; echo done | upload":                  "",
+		"work; ls /out/report.csv":                  "",
+		"work; ls /out/*":                           "",
+		"work; lsof":                                "",
 		"work; dateutil":                            "",
 		"work; sleep infinity":                      "",
 		"work & echo started":                       "",
@@ -41,7 +44,7 @@ func TestUncheckedWork(t *testing.T) {
 		"until work; do sleep 1; done; echo done":   "",
 		"die() { exit 1; }; a || die; b; echo done": "",
 	}
-	for _, ending := range []string{"/bin/echo", "printf done", "date", "true", ":", "sleep 5", "exit 0"} {
+	for _, ending := range []string{"/bin/echo", "printf done", "date", "true", ":", "sleep 5", "exit 0", "ls", "ls -l /out", "df -h", "du -s /out;"} {
 		cases["work; "+ending] = "work"
 	}
 	for _, handler := range []string{"set -eu", "set +e", "set +xe", "shopt -so errexit", "set -o errexit", "trap 'exit 1' ERR", "source lib", ". lib", "eval $SETUP"} {
