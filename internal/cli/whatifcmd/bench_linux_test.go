@@ -13,7 +13,7 @@ import (
 
 var (
 	otherProgram = flag.String("other-jobsim", "", "the path of the jobsim program with which BenchmarkGateAgainstAnotherBuild compares this one")
-	gateJobs     = flag.Int("gate-jobs", 1000, "the number of Jobs in BenchmarkGateAgainstAnotherBuild")
+	gateJobs     = flag.Int("gate-jobs", 200, "the number of Jobs in BenchmarkGateAgainstAnotherBuild")
 )
 
 // BenchmarkGateAgainstAnotherBuild reports the processor time and the peak memory of --fail-on critical for different

@@ -94,55 +94,111 @@ func BenchmarkWhatifOfTwins(b *testing.B) {
 	b.ReportMetric(float64(used["many.yaml"])/float64(used["one.yaml"]), "times-one-Job")
 }
 
-// BenchmarkCriticalGate reports the processor time of --fail-on serious for 100 different Jobs and CronJobs, as
-// a multiple of the time of --fail-on critical.
-func BenchmarkCriticalGate(b *testing.B) {
-	b.Chdir(b.TempDir())
-	require.NoError(b, os.WriteFile("in.yaml", []byte(differentJobs(100)), 0o600))
-	used := map[string]time.Duration{}
-	for b.Loop() {
-		for _, level := range []string{"serious", "critical"} {
-			before := cputime.Used()
-			status, _, stderr := clitest.Invoke("whatif", "in.yaml", "--fail-on", level)
-			require.Equal(b, 1, status, stderr)
-			used[level] += cputime.Used() - before
-		}
+// BenchmarkWhatifOfAScript reports the processor time for a Job with a script, as a multiple of the time for the
+// same Job without a command.
+func BenchmarkWhatifOfAScript(b *testing.B) {
+	for _, c := range []struct{ name, fields string }{
+		{"one pod", "backoffLimit: 0, "},
+		{"120 indexes", "backoffLimit: 0, completionMode: Indexed, completions: 120, parallelism: 50, "},
+	} {
+		b.Run(c.name, func(b *testing.B) {
+			withScript := realisticJob("tiles", c.fields, tilesScript)
+			b.ReportMetric(costRatio(b, withScript, realisticJob("tiles", c.fields, ""), "--budget=48"), "times-no-script")
+		})
 	}
-	b.ReportMetric(float64(used["serious"])/float64(used["critical"]), "times-faster")
 }
 
-// BenchmarkGateOfAWideJob reports the processor time of the full report on a Job of 100 pods, as a multiple of the
-// time of --fail-on critical.
-func BenchmarkGateOfAWideJob(b *testing.B) {
-	b.Chdir(b.TempDir())
-	require.NoError(b, os.WriteFile("in.yaml", []byte(clitest.PayJob("completionMode: Indexed, completions: 100, parallelism: 100, ")), 0o600))
-	var used [2]time.Duration
-	for b.Loop() {
-		for i, args := range [][]string{{"whatif", "in.yaml"}, {"whatif", "in.yaml", "--fail-on", "critical"}} {
+// BenchmarkRealisticJobs reports the processor time of the gates and of the full report.
+func BenchmarkRealisticJobs(b *testing.B) {
+	wide := realisticJob("tiles", "backoffLimit: 0, completionMode: Indexed, completions: 120, parallelism: 50, ", tilesScript)
+	minutely := strings.NewReplacer("@hourly", "* * * * *", "{name: poll}", "{name: poll, annotations: {jobsim.dev/run-time: 75m}}").
+		Replace(realisticCronJob("poll", "schedule: '@hourly', ", "", tilesScript))
+	for _, c := range []struct {
+		name, input, flag string
+		status            int
+	}{
+		{"critical gate on 200", differentJobs(200), "--fail-on=critical", 1},
+		{"serious gate on 10", differentJobs(10), "--fail-on=serious", 1},
+		{"report on one pod", realisticJob("tiles", "backoffLimit: 0, ", tilesScript), "--output=text", 0},
+		{"report on 120 indexes", wide, "--output=text", 0},
+		{"critical gate on 120 indexes", wide, "--fail-on=critical", 0},
+		{"report on 75m every minute", minutely, "--output=text", 0},
+	} {
+		b.Run(c.name, func(b *testing.B) {
+			clitest.InRepository(b, map[string]string{"in.yaml": c.input})
 			before := cputime.Used()
-			status, _, stderr := clitest.Invoke(args...)
-			require.Zero(b, status, stderr)
-			used[i] += cputime.Used() - before
-		}
+			for b.Loop() {
+				status, _, stderr := clitest.Invoke("whatif", "in.yaml", c.flag)
+				require.Equal(b, c.status, status, stderr)
+			}
+			b.ReportMetric((cputime.Used()-before).Seconds()/float64(b.N), "cpu-s/op")
+		})
 	}
-	b.ReportMetric(float64(used[0])/float64(used[1]), "times-faster")
 }
 
-// differentJobs returns the manifests of n Jobs and CronJobs, no two of which can share a report.
+// differentJobs returns the manifests of n realistic Jobs and CronJobs, no two of which can share a report. One in
+// five is Indexed, with 100 or more completions.
 func differentJobs(n int) string {
 	schedules := []string{"*/5 * * * *", "@hourly", "@daily", "@weekly", ""}
 	policies := []string{"Allow", "Forbid", "Replace"}
 	var manifests []string
 	for i := range n {
+		name := fmt.Sprint("tiles-", i)
+		script := strings.ReplaceAll(tilesScript, "monthly", name)
 		fields := fmt.Sprintf("backoffLimit: %d, ttlSecondsAfterFinished: %d, ", i%7, 3600+i)
 		if i%2 == 0 {
 			fields += "activeDeadlineSeconds: 1800, "
 		}
-		manifest := clitest.PayJob(fields)
-		if schedule := schedules[i%len(schedules)]; schedule != "" {
-			manifest = scheduledAt(schedule, "concurrencyPolicy: "+policies[i%len(policies)]+", ", fields)
+		schedule := schedules[i%len(schedules)]
+		if schedule == "" {
+			fields += fmt.Sprintf("completionMode: Indexed, completions: %d, parallelism: 20, ", 100+i%50)
+			manifests = append(manifests, realisticJob(name, fields, script))
+			continue
 		}
-		manifests = append(manifests, strings.Replace(manifest, "pay", fmt.Sprint("pay-", i), 1))
+		cronFields := fmt.Sprintf("schedule: '%s', concurrencyPolicy: %s, ", schedule, policies[i%len(policies)])
+		manifests = append(manifests, realisticCronJob(name, cronFields, fields, script))
 	}
 	return strings.Join(manifests, "---\n")
 }
+
+// realisticJob returns a Job with further fields in its spec. Each field must end with a comma.
+func realisticJob(name, fields, script string) string {
+	return fmt.Sprintf("apiVersion: batch/v1\nkind: Job\nmetadata: {name: %s}\nspec: {%s%s}\n", name, fields, realisticTemplate(script))
+}
+
+// realisticCronJob is like realisticJob for a CronJob. cronFields must have the schedule.
+func realisticCronJob(name, cronFields, fields, script string) string {
+	return fmt.Sprintf("apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: %s}\nspec: {%sjobTemplate: {spec: {%s%s}}}\n",
+		name, cronFields, fields, realisticTemplate(script))
+}
+
+// realisticTemplate returns a pod template with a dozen variables, resources and volumes. If the script is
+// empty, its container has no command.
+func realisticTemplate(script string) string {
+	command := ""
+	if script != "" {
+		command = fmt.Sprintf("command: [bash, -c, %q], ", script)
+	}
+	env := "{name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}, {name: TOKEN, valueFrom: {secretKeyRef: {name: maps, key: token}}}"
+	for i := range 10 {
+		env += fmt.Sprintf(", {name: SETTING_%d, value: value-%d}", i, i)
+	}
+	return `template: {metadata: {labels: {app: tiles, team: maps}}, spec: {restartPolicy: Never,
+  volumes: [{name: scratch, emptyDir: {}}, {name: styles, configMap: {name: styles}}],
+  containers: [{name: main, image: "example.com/tiles:1", ` + command + `env: [` + env + `],
+    resources: {requests: {cpu: "2", memory: 8Gi}, limits: {memory: 8Gi}},
+    volumeMounts: [{name: scratch, mountPath: /scratch}, {name: styles, mountPath: /etc/styles}]}]}}`
+}
+
+// tilesScript is a script of 16 lines that runs programs which jobsim does not know.
+var tilesScript = func() string {
+	const layer = `echo "Rendering the layer LAYER"
+fetch-layer --source "https://maps.example.com/layers/LAYER" --tile "${JOB_COMPLETION_INDEX:-0}" --output /scratch/input/LAYER.pbf
+render-tile --input /scratch/input/LAYER.pbf --output /scratch/output/LAYER.png --zoom 14 --style /etc/styles/LAYER.json
+`
+	script := "set -euo pipefail\necho \"Starting $POD for the monthly map\"\nmkdir -p /scratch/input /scratch/output\n"
+	for _, name := range []string{"roads", "rivers", "buildings", "forests"} {
+		script += strings.ReplaceAll(layer, "LAYER", name)
+	}
+	return script + "upload-tiles /scratch/output s3://tiles/monthly/\n"
+}()
