@@ -102,6 +102,9 @@ func (sh *shell) unquote(parts []syntax.WordPart, escape *regexp.Regexp) (word s
 func (sh *shell) unquotePart(part syntax.WordPart, escape *regexp.Regexp) (text string, ok bool) {
 	switch p := part.(type) {
 	case *syntax.Lit:
+		if !strings.Contains(p.Value, `\`) { // the pattern is slow, and most words have no escape
+			return p.Value, true
+		}
 		return escape.ReplaceAllString(p.Value, "$1"), true
 	case *syntax.SglQuoted:
 		return p.Value, !p.Dollar // $'...' has escapes of its own

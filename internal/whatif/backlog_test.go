@@ -28,3 +28,16 @@ func TestLaterRunsEndOnceAGrowingQueueIsOverADay(t *testing.T) {
 		})
 	}
 }
+
+func TestRunsThatOverlapFreelyNeedNoSimulation(t *testing.T) {
+	in := undescribed(hourly(annotated(pay, "3h")))
+	s := in.Subject()
+	assert.Zero(t, s.laterRuns())
+	simulated := s.simulatedRuns()
+	assert.NotEmpty(t, simulated.slots, "a diff needs them to count lost runs")
+	assert.False(t, simulated.fallsBehind)
+	assert.LessOrEqual(t, simulated.longest, explored(t, in, "hang").undisturbed().took)
+
+	in.Config.Nodes = []sim.Node{{Name: "a", Pods: 1}}
+	assert.True(t, in.Subject().laterRuns().fallsBehind)
+}

@@ -60,3 +60,16 @@ func TestNoteOnALargeBackoffLimit(t *testing.T) {
 		})
 	}
 }
+
+func TestEachContainerSleepsForItsOwnTime(t *testing.T) {
+	container := func(name, seconds string) string {
+		return fmt.Sprintf(`{name: %s, image: app, command: [sh, -c, "sleep $(N); work"], env: [{name: "N", value: %q}]}`, name, seconds)
+	}
+	containers := container("a", "600") + ", " + container("b", "900") + ", " + container("c", "$(JOB_COMPLETION_INDEX)")
+	manifest := strings.Replace(clitest.JobWithPodSpec("restartPolicy: Never, containers: ["+containers+"]"),
+		"backoffLimit: 2", "completionMode: Indexed, completions: 2", 1)
+	_, stdout, stderr := clitest.OnFile(t, manifest, "whatif", "--case", "none")
+	for _, want := range []string{"container a succeeds after 10m", "container b succeeds after 15m", "container c succeeds after 2m"} {
+		assert.Contains(t, unwrapped(stdout), want, stderr)
+	}
+}
