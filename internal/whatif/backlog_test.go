@@ -30,7 +30,8 @@ func TestLaterRunsEndOnceAGrowingQueueIsOverADay(t *testing.T) {
 }
 
 func TestRunsThatOverlapFreelyNeedNoSimulation(t *testing.T) {
-	in := undescribed(hourly(annotated(pay, "3h")))
+	in := taking(hourly(pay), 3*time.Hour)
+	in.HasWorkload = false // as if the command or an annotation gave the time
 	s := in.Subject()
 	assert.Zero(t, s.laterRuns())
 	simulated := s.simulatedRuns()
