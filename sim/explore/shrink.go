@@ -12,6 +12,9 @@ func (x *explorer) shrink(t *Trial) *Trial {
 			// Without the removed part, a remaining disruption may miss its pod or time. Try it at another time.
 			smaller = x.tryEarliest(cs)
 		}
+		if x.stopErr != nil {
+			return t
+		}
 		if smaller.failsWithAllDisruptions() {
 			return x.shrink(smaller)
 		}

@@ -76,3 +76,37 @@ func TestLongJournalLeavesOutLines(t *testing.T) {
 	want := numberedEvents(1, 40).String() + "\n            (2 more lines)\n" + numberedEvents(43, 82).String()
 	assert.Equal(t, want, numberedEvents(1, 82).String())
 }
+
+func TestEqualRetriesShareALine(t *testing.T) {
+	// tries returns n tries of those steps, a pause apart. A step that ends in ")" has failed.
+	tries := func(n int, pause time.Duration, texts ...string) (j journal) {
+		for i := range n {
+			for _, text := range texts {
+				j = append(j, entry{at: time.Duration(i) * pause, pod: "a", text: text, isStep: !strings.HasSuffix(text, ")")})
+			}
+		}
+		return j
+	}
+	const second = time.Second
+	for _, c := range []struct {
+		name    string
+		journal journal
+		want    string
+	}{
+		{"one retry", tries(2, second, "get (503)"), "0s a get (503)|1s a get (503)"},
+		{"two retries", tries(3, second, "get (503)"), "0s a get (503)|1s a 2 more times until 2s: get (503)"},
+		{"no pause", tries(100, 0, "get (503)"), "0s a get (503)|0s a 99 more times until 0s: get (503)"},
+		{"a poll", tries(61, second, "lock"), "0s a lock|1s a 60 more times until 1m: lock"},
+		{"a transaction", tries(3, second, "begin", "add (FAILS)"), "0s a begin, add (FAILS)|1s a 2 more times until 2s: begin, add (FAILS)"},
+		{"an ordinary loop", tries(3, time.Microsecond, "add"), "0s a add, add, add"},
+		{"a success", append(tries(3, second, "get (503)"), entry{at: 3 * second, pod: "a", text: "get"}),
+			"0s a get (503)|1s a 2 more times until 2s: get (503)|3s a get"},
+		{"another pod", append(tries(2, second, "get (503)"), entry{at: second, pod: "b", text: "get (503)"}),
+			"0s a get (503)|1s a get (503)|1s b get (503)"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			lines := strings.ReplaceAll(c.journal.String(), "\n  ", "|")
+			assert.Equal(t, c.want, strings.Join(strings.Fields(lines), " "))
+		})
+	}
+}
