@@ -55,6 +55,23 @@ func TestFailuresAreGroupedWithTheSmallestFirst(t *testing.T) {
 	assert.Equal(t, []string{"evict@1s, 2, w-b is lost, wrote w-b", "oom@1s, 1, other, "}, summaries(failures(report)))
 }
 
+func TestWhichFailuresShareAFinding(t *testing.T) {
+	for name, c := range map[string]struct {
+		cases, texts [2]string
+		want         int
+	}{
+		"numbered Jobs":     {[2]string{"oom@1s", "oom@2s"}, [2]string{"Job shard-0 had failed", "Job shard-11 had failed"}, 1},
+		"a number in front": {[2]string{"oom@1s", "oom@2s"}, [2]string{"Job db0-dump had failed", "Job db1-dump had failed"}, 1},
+		"generated keys":    {[2]string{"oom@1s", "oom@2s"}, [2]string{"lost 9f86d081", "lost 60303ae2"}, 1},
+		"two stages":        {[2]string{"oom@1s", "oom@2s"}, [2]string{"Job dump had failed", "Job upload had failed"}, 2},
+		"two counts":        {[2]string{"oom@1s", "oom@2s"}, [2]string{"ran the Job 0 times", "ran the Job 2 times"}, 2},
+		"a pod and a write": {[2]string{"oom@1s", "write-timeout@a"}, [2]string{"no result", "no result"}, 2},
+	} {
+		results := []explore.Result{result(c.cases[0], &failure{text: c.texts[0]}), result(c.cases[1], &failure{text: c.texts[1]})}
+		assert.Len(t, failures(&explore.Report{Smallest: &results[0], Results: results}), c.want, name)
+	}
+}
+
 func TestWarningsOfFailedWritesComeFirst(t *testing.T) {
 	x := &exploration{observed: map[string]observation{
 		"none":    {warnings: []string{"always"}},
@@ -70,14 +87,15 @@ func TestWarningsOfFailedWritesComeFirst(t *testing.T) {
 
 func TestOnlyFiveFindingsHaveDetails(t *testing.T) {
 	var list []finding
-	for i := range 6 {
+	for i := range 10 {
 		list = addFinding(list, finding{normalized: fmt.Sprint(i), example: result("oom@1s", new(failure)), message: "message", details: "details"})
 	}
 	var b strings.Builder
 	(&exploration{t: t}).writeFindings(&b, "Failure", list)
-	assert.Contains(t, b.String(), "\nFailure 5 of 6, in 1 case\nCase oom@1s: It happens.\nmessage\ndetails\nReplay it with: go test ")
-	assert.Contains(t, b.String(), "\nFailure 6 of 6, in 1 case\nCase oom@1s: It happens.\nmessage\nReplay it with: go test ")
+	assert.Contains(t, b.String(), "\nFailure 5 of 10, in 1 case\nCase oom@1s: It happens.\nmessage\ndetails\nReplay it with: go test ")
+	assert.Contains(t, b.String(), "\nFailure 6 of 10, in 1 case\nCase oom@1s: It happens.\nmessage\nReplay it with: go test ")
 	assert.NotContains(t, b.String(), "go test -v")
+	assert.Regexp(t, `\nFailure 8 of 10.*\n.*\n.*\n.*\n\nThe search found 2 more failures.\n$`, b.String())
 }
 
 func TestTheTableCountsTheCasesOfEachResult(t *testing.T) {
