@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
@@ -15,7 +16,7 @@ import (
 
 func TestInvoice(t *testing.T) {
 	app := simexec.Build(t, "..")
-	scenario := simtest.Scenario{Manifest: "../job.yaml"}
+	scenario := simtest.Scenario{Manifest: "../job.yaml", Outage: 5 * time.Minute, Thorough: true}
 	scenario.WantFailure = "charged 2 times" // leave this out to test a program that should pass
 	simtest.ExploreProgram(t, scenario, func(t testing.TB) simtest.Program {
 		var mu sync.Mutex
