@@ -2,5 +2,5 @@ package cmdinput
 
 // The external tests use these private names.
 
-var HelmTimeout = &helmTimeout
-var MaxHelmOutput = &maxHelmOutput
+var HelmTimeout = &renderTimeout
+var MaxHelmOutput = &maxRenderOutput
