@@ -5,7 +5,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -17,13 +16,7 @@ import (
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 )
 
-// needHelm skips the test if Helm is missing. .ci/run sets JOBSIM_HELM, so that the test fails instead.
-func needHelm(t *testing.T) {
-	t.Helper()
-	if _, err := exec.LookPath("helm"); err != nil && os.Getenv("JOBSIM_HELM") == "" {
-		t.Skip("helm is not in PATH; .ci/helm provides it")
-	}
-}
+func needHelm(t *testing.T) { clitest.NeedProgram(t, "helm") }
 
 func chartFile(name string) string { return "apiVersion: v2\nname: " + name + "\nversion: 0.1.0\n" }
 

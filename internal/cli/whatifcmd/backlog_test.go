@@ -134,6 +134,60 @@ func TestPropertiesOfCrowdedCronJobs(t *testing.T) {
 				applyDiff(t, diff)
 				assert.GreaterOrEqual(t, completedRuns(t, "96h"), before, diff)
 			}
+			t.Run("in a repository", func(t *testing.T) { assertDiffKeepsDeployedRuns(t, r) })
 		})
+	}
+}
+
+// randomRepository returns a CronJob that may share a quota with a second one. Two of three repositories also have the
+// overlay prod, which may change the CronJobs, and may add the quota.
+func randomRepository(r *rand.Rand) files {
+	first := randomCrowdedSketch(r)
+	first.cluster = ""
+	first.quota = ""
+	manifests := first.String()
+	var quota string
+	if r.IntN(2) == 0 {
+		second := sketch{schedule: pick(r, "0 * * * *", "50 */4 * * *", "0 8 * * *"), runTime: pick(r, "10m", "100m", "5h"), cron: "concurrencyPolicy: " + pick(r, "Allow", "Forbid") + ", "}
+		manifests += "---\n" + strings.Replace(second.String(), "name: w", "name: x", 1)
+		quota = fmt.Sprintf("---\n{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {hard: {pods: %d}}}\n", pick(r, 1, 2, 4, 12))
+	}
+	if r.IntN(3) == 0 {
+		return files{"in.yaml": manifests + quota}
+	}
+	change := pick(r, "", "commonAnnotations: {jobsim.dev/run-time: 7h}\n", patchWith(runLonger), patchWith(addDeadline),
+		patchWith("{op: add, path: /spec/jobTemplate/spec/completions, value: 9}"),
+		patchWith("{op: add, path: /spec/schedule, value: '*/20 * * * *'}"),
+		patchWith("{op: add, path: /spec/concurrencyPolicy, value: "+pick(r, "Allow", "Forbid")+"}"))
+	more := files{}
+	if r.IntN(3) == 0 {
+		more["test/kustomization.yaml"] = test
+	}
+	if quota != "" && r.IntN(2) == 0 {
+		more["prod/quota.yaml"] = quota
+		return overlayOn(manifests, "namespace: prod\nresources: [../base, quota.yaml]\n"+change, more)
+	}
+	return overlayOn(manifests+quota, prod+change, more)
+}
+
+// assertDiffKeepsDeployedRuns checks that the diff for a random repository takes no run from any CronJob.
+func assertDiffKeepsDeployedRuns(t *testing.T, r *rand.Rand) {
+	input := randomRepository(r)
+	args := strings.Fields("whatif -R . --fail-on critical -o diff --only hang,hang-all")
+	if r.IntN(2) == 0 {
+		clitest.NeedProgram(t, "kustomize")
+		args = append(args, "--kustomize")
+	}
+	clitest.InRepository(t, input)
+	status, diff, stderr := clitest.Invoke(args...)
+	t.Logf("%s\n%s\n%s", args, input, diff)
+	require.Less(t, status, 2, stderr)
+	if diff == "" {
+		return
+	}
+	before := deployedRuns(t, "96h")
+	applyDiff(t, diff)
+	for name, runs := range deployedRuns(t, "96h") {
+		assert.GreaterOrEqual(t, runs, before[name], name)
 	}
 }
