@@ -118,7 +118,9 @@ func TestHowToTurnAJobOn(t *testing.T) {
 		"and .Values.on (not .Release.IsInstall)":    "--is-upgrade or with --helm-enable",
 		`.Capabilities.APIVersions.Has "keda.sh/v1"`: "on with --helm-arg=--api-versions",
 	} {
-		omissions := files{"charts/db-1.tgz": packed(t, "{{ if "+condition+" }}\nkind: Job")}.open(t).Rendered(nil, nil).Omissions
+		template := "{{ if " + condition + " }}\nkind: Job"
+		assert.Empty(t, files{"charts/db-1.tgz": packed(t, template)}.open(t).Rendered(nil, nil).Omissions, "a packed dependency")
+		omissions := files{"templates/a.yaml": template}.open(t).Rendered(nil, nil).Omissions
 		require.Len(t, omissions, 1)
 		assert.Contains(t, omissions[0].Cause, want)
 	}
