@@ -145,7 +145,7 @@ func randomRepository(r *rand.Rand) files {
 	first := randomCrowdedSketch(r)
 	first.cluster = ""
 	first.quota = ""
-	first.job = strings.Replace(first.job, "600000", "100000", 1) // a week of Jobs that a quota refuses is slow to simulate
+	first.job = strings.Replace(first.job, "activeDeadlineSeconds: 600000, ", "", 1) // a week of Jobs that a quota refuses is slow to simulate
 	manifests := first.String()
 	var quota string
 	if r.IntN(2) == 0 {
