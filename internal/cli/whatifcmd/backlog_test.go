@@ -158,7 +158,7 @@ func randomRepository(r *rand.Rand) files {
 	}
 	change := pick(r, "", "commonAnnotations: {jobsim.dev/run-time: 7h}\n", patchWith(runLonger), patchWith(addDeadline),
 		patchWith("{op: add, path: /spec/jobTemplate/spec/completions, value: 9}"),
-		patchWith("{op: add, path: /spec/schedule, value: '*/20 * * * *'}"),
+		patchWith("{op: add, path: /spec/schedule, value: '30 * * * *'}"),
 		patchWith("{op: add, path: /spec/concurrencyPolicy, value: "+pick(r, "Allow", "Forbid")+"}"))
 	more := files{}
 	if r.IntN(3) == 0 {
