@@ -8,8 +8,11 @@ import (
 )
 
 // SkipAdvice says how to leave out the failing cases of the search s, which has given the report. It
-// returns "" if no disrupted case has failed.
+// returns "" if no disrupted case has failed, or if only one case was replayed.
 func SkipAdvice(s explore.Search, report *explore.Report) string {
+	if len(report.Results) == 1 {
+		return ""
+	}
 	skip := slices.Clone(s.Skip)
 	isSkipped := func(name string) bool { return slices.Contains(skip, name) }
 	for _, r := range report.Results {
