@@ -49,7 +49,7 @@ func mayCheckPipes(c *pod.Container, file *syntax.File) bool {
 // pipefail. Debian 12's sh exits with 2 if a script asks for that option.
 func (sh *shell) adviceForPipedDump(file *syntax.File) string {
 	advice := "use set -e and dump to a file first"
-	if sh.name == "bash" {
+	if sh.name == "bash" && !hasStatement(file, mayFailHarmlessly) {
 		advice = "use set -eo pipefail, or " + advice
 	}
 	statements := file.Stmts
@@ -60,6 +60,13 @@ func (sh *shell) adviceForPipedDump(file *syntax.File) string {
 		advice += `; set -e ignores a failure before &&, so also end that list of commands with "|| exit"`
 	}
 	return advice
+}
+
+// mayFailHarmlessly reports whether s is a pipeline that pipefail could fail although nothing is wrong. head
+// and grep -q close the pipe early, and grep fails if no line matches.
+func mayFailHarmlessly(s *syntax.Stmt) bool {
+	pipe, isBinary := s.Cmd.(*syntax.BinaryCmd)
+	return isBinary && pipe.Op == syntax.Pipe && usesCommand(pipe, "head", "grep", "egrep")
 }
 
 // dumpsBeforeAnd reports whether s has the form "X && Y", and X has a dump.

@@ -2,6 +2,7 @@ package shell_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -61,5 +62,18 @@ func TestOnlyBashIsAdvisedToUsePipefail(t *testing.T) {
 	} {
 		fault := shell.MaskOf(command(program, "-c", "date; pg_dump | gzip >f && upload f"), true)
 		assert.Equal(t, "the container succeeds even if the dump fails; "+want, fault.Problem, program)
+	}
+}
+
+func TestPipefailIsNotAdvisedIfItMayFailAGoodRun(t *testing.T) {
+	for rest, isAdvised := range map[string]bool{
+		"zcat f | head -5":                false,
+		"ls | grep old | xargs -r rm":     false,
+		"ls -t | tail -n +8 | xargs rm":   true,
+		"head -1 notes && upload f notes": true,
+	} {
+		fault := shell.MaskOf(command("bash", "-c", "pg_dump | gzip >f; "+rest), true)
+		assert.Contains(t, fault.Problem, "dump to a file first", rest)
+		assert.Equal(t, isAdvised, strings.Contains(fault.Problem, "pipefail"), rest)
 	}
 }
