@@ -49,6 +49,10 @@ var adviceCases = []struct {
 		script: "set -o pipefail; pg_dump | pack >f; upload f", advice: `add "|| exit"`, needsBash: true,
 		fixed: "set -o pipefail; pg_dump | pack >f || exit; upload f",
 	},
+	{
+		script: "pg_dump | pack >f && echo ok || echo failed", advice: `replace it with "|| { echo ...; exit 1; }"`,
+		fixed: "set -e; pg_dump >raw && pack <raw >f && echo ok || { echo failed; exit 1; }",
+	},
 	{script: "pg_dump >f; upload f", advice: `add "|| exit"`, fixed: "pg_dump >f || exit; upload f"},
 	{script: "pg_dump >f; upload f", advice: "save its exit code", fixed: "pg_dump >f; code=$?; upload f; exit $code"},
 	{script: "work; ls", advice: `add "|| exit"`, fixed: "work || exit; ls"},

@@ -59,7 +59,17 @@ func (sh *shell) adviceForPipedDump(file *syntax.File) string {
 	if slices.ContainsFunc(statements, func(s *syntax.Stmt) bool { return hasStatement(s, dumpsBeforeAnd) }) {
 		advice += `; set -e ignores a failure before &&, so also end that list of commands with "|| exit"`
 	}
+	if hasStatement(file, onlyLogsFailedDump) {
+		advice += `; "|| echo" hides the failure too, so replace it with "|| { echo ...; exit 1; }"`
+	}
 	return advice
+}
+
+// onlyLogsFailedDump reports whether s has the form "X || echo ...", and X has a dump.
+func onlyLogsFailedDump(s *syntax.Stmt) bool {
+	cmd, isBinary := s.Cmd.(*syntax.BinaryCmd)
+	isOr := isBinary && cmd.Op == syntax.OrStmt
+	return isOr && programOf(cmd.Y) == "echo" && hasStatement(cmd.X, isDump)
 }
 
 // mayFailHarmlessly reports whether s is a pipeline that pipefail could fail although nothing is wrong. head
