@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 )
 
 const (
@@ -92,7 +93,7 @@ func TestADiffLosesNoRuns(t *testing.T) {
 	}
 }
 
-var backlogSample = flag.Uint64("crowded-jobs", 12, "the number of random CronJobs that TestPropertiesOfCrowdedCronJobs checks")
+var backlogSample = flag.Uint64("crowded-jobs", slow.Sample(4, 12), "the number of random CronJobs that TestPropertiesOfCrowdedCronJobs checks")
 
 // randomCrowdedSketch returns a CronJob whose runs may compete for nodes or for a quota.
 func randomCrowdedSketch(r *rand.Rand) sketch {

@@ -30,8 +30,8 @@ func TestScheduleLatency(t *testing.T) {
 // Attempt.Start: Start is when the kubelet starts the run. The process begins after the start latency.
 func TestStartLatency(t *testing.T) {
 	matrix(t, func(s shape) {
-		latency := slow.Latency.Start
-		w := s.start(flaky, slow)
+		latency := slowCluster.Latency.Start
+		w := s.start(flaky, slowCluster)
 		running := map[string]time.Duration{}
 		w.Watch(func(e sim.WatchEvent) {
 			p, isPod := e.Object.(*pod.Pod)

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/bounds"
@@ -95,16 +96,16 @@ func TestPreempt(t *testing.T) {
 func TestExact(t *testing.T) {
 	matrix(t, func(s shape) {
 		needs(s.event == "calm")
-		tried := false
+		tried, runs := false, float64(slow.Sample(100, 500))
 		for _, text := range []string{"30% fail after 10s else succeed after 1m", "30% fail after 5s..30s else succeed after 20s..70s", "30% fail"} {
 			sw := sweep.Sweep{Runs: 1, Workers: 1, Scenario: sweep.Scenario{Objects: []jobsim.Object{s.object(s.job().WithBackoffLimit(2))}, Config: sim.Config{Workload: forAll(line(text))}}}
 			exact := must(sw.Run(context.Background())).Points[0].Exact
 			if exact == nil {
 				continue
 			}
-			tried, sw.Runs, sw.FullSimulator = true, 500, true
+			tried, sw.Runs, sw.FullSimulator = true, int64(runs), true
 			p := must(sw.Run(context.Background())).Points[0].Odds.P
-			want(math.Abs(p-*exact) <= 4*math.Sqrt(*exact*(1-*exact)/500)+0.002, "%s: exact %v, sampled %v", text, *exact, p)
+			want(math.Abs(p-*exact) <= 4*math.Sqrt(*exact*(1-*exact)/runs)+0.002, "%s: exact %v, sampled %v", text, *exact, p)
 		}
 		needs(tried)
 	})

@@ -12,7 +12,7 @@ import (
 // Latency.Start.
 func TestTotalRestarts(t *testing.T) {
 	matrix(t, func(s shape) {
-		for _, o := range []setup{slow, unreliable, rebooted} {
+		for _, o := range []setup{slowCluster, unreliable, rebooted} {
 			w := s.play(flaky, o)
 			right := w.restarts()
 			for _, r := range w.runs {

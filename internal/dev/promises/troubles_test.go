@@ -9,7 +9,7 @@ import (
 
 // These setups add trouble that is not part of a shape.
 var (
-	slow = setup{Config: sim.Config{Latency: sim.Latency{Schedule: 2 * sec, Pull: 3 * sec, Start: 4 * sec}}}
+	slowCluster = setup{Config: sim.Config{Latency: sim.Latency{Schedule: 2 * sec, Pull: 3 * sec, Start: 4 * sec}}}
 	// unreliable fails about a third of the API calls in the first five minutes, some after they took effect.
 	unreliable = setup{Config: sim.Config{Faults: []sim.Fault{
 		{Component: sim.ComponentJobController, Kind: job.Kind, First: 3, Last: 3, Failure: sim.LateCrash},
@@ -20,7 +20,7 @@ var (
 	kubeletRestarted = setup{act: func(w *world) error { return w.RestartKubelet(sim.DefaultNode) }}
 	// troubled has all of these troubles.
 	troubled = setup{
-		Config: sim.Config{Latency: slow.Latency, Faults: unreliable.Faults},
+		Config: sim.Config{Latency: slowCluster.Latency, Faults: unreliable.Faults},
 		act: func(w *world) error {
 			w.At(w.Elapsed()+15*sec, func(*sim.Cluster) error { return kubeletRestarted.act(w) })
 			return rebooted.act(w)
@@ -38,7 +38,7 @@ func troubles() []trouble {
 	all := []trouble{
 		{"all troubles", troubled},
 		{"no trouble", setup{}},
-		{"latencies", slow},
+		{"latencies", slowCluster},
 		{"API faults", unreliable},
 		{"a reboot", rebooted},
 		{"a kubelet restart", kubeletRestarted},
