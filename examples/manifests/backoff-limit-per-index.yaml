@@ -1,8 +1,8 @@
-# A limit for each index: the suite goes on although one of its parts always
-# fails, and the Job says at the end which did.
+# Each index has its own retry limit. The test suite continues although one part
+# always fails, and the Job's status lists that part at the end.
 #
-# Watch the events: index 1 has a second pod ten seconds after the first, and then
-# has failed for good; the Job ends with the reason FailedIndexes.
+# Index 1 gets a second pod ten seconds after its first pod fails. That pod fails
+# too, so the Job ends with the reason FailedIndexes.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -1,6 +1,6 @@
-# A backup each night at half past two, New York time: a time that the clocks
-# leave out once a year. Two backups must not run at once, and one that is more
-# than an hour late is not worth its while.
+# A nightly backup at 02:30 New York time, which the clocks skip once a year. Two
+# backups must not run at once, and a backup that is more than an hour late is
+# skipped.
 apiVersion: batch/v1
 kind: CronJob
 metadata:

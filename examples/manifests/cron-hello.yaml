@@ -1,4 +1,4 @@
-# A greeting every five minutes, as in the documentation of Kubernetes.
+# A greeting every five minutes, as in the Kubernetes documentation.
 apiVersion: batch/v1
 kind: CronJob
 metadata:

@@ -1,4 +1,4 @@
-# A poll each minute that takes longer than a minute at times: the next one
+# A poll that starts every minute. If it takes longer than a minute, the next poll
 # replaces it.
 apiVersion: batch/v1
 kind: CronJob

@@ -1,5 +1,5 @@
-# What the program in flaky.yaml does, for a simulator that runs no programs: it
-# succeeds four times out of ten. Another --seed throws other dice.
+# jobsim does not run images, so this file describes the program in flaky.yaml. It
+# succeeds four times out of ten. Another --seed gives another run.
 apiVersion: jobsim.dev/v1alpha1
 kind: Workload
 metadata:

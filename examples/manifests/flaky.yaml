@@ -1,6 +1,6 @@
-# A task that fails more often than it succeeds, and a Job that is patient with
-# it: it forgives ten failures. Each failure costs a pod and a longer wait, so
-# what one asks of backoffLimit is not only "how often?" but "how long?".
+# A task that fails more often than it succeeds. The Job allows ten failures. Each
+# failure adds a pod and doubles the wait, so backoffLimit decides both how often
+# the Job retries and how long it can take.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -14,7 +14,7 @@ spec:
       labels:
         chapter: jobs
     spec:
-      # Never, so that the failed pods and their logs are there to be read:
+      # Never keeps the failed pods and their logs:
       # kubectl get pods -l chapter=jobs
       restartPolicy: Never
       containers:

@@ -1,8 +1,8 @@
-# An Indexed Job: a fixed list of work items, and each pod finds its own by its
+# An Indexed Job has a fixed list of work items. Each pod finds its item by its
 # index, which is in the variable JOB_COMPLETION_INDEX.
 #
-# Watch the events: three pods at once, one of each index in turn, until the
-# indexes 0 to 4 have all succeeded.
+# Three pods run at once, each with its own index, until the indexes 0 to 4 have
+# all succeeded.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -1,5 +1,5 @@
-# A hundred items wait in the queue. Each consumer takes one after another until
-# none is left; then it exits with 0.
+# The queue holds a hundred items. Each consumer takes one item at a time, and exits
+# with 0 when the queue is empty.
 apiVersion: jobsim.dev/v1alpha1
 kind: Workload
 metadata:

@@ -1,9 +1,9 @@
-# A work queue: completions is left out, so the Job does not count successes.
-# The pods find out among themselves when the work is done.
+# A work queue. completions is unset, so the Job needs no fixed number of successes.
+# The pods themselves find out when the work is done.
 #
-# The first pod that succeeds says "the queue is empty". From then on no pod is
-# started; those that still run finish what they have in hand, and when the last
-# has ended the Job is complete.
+# A pod that succeeds signals that the queue is empty. The Job then starts no more
+# pods. The running pods finish their items, and the Job is complete when the last
+# pod has ended.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -1,8 +1,8 @@
 # The simplest Job: one pod that has to succeed once.
 #
-# Nothing says how often or how many: completions and parallelism are both 1
-# when neither is given. The selector is left out too. The API server picks a
-# label that no other Job has, so the Job never counts somebody else's pods.
+# completions and parallelism both default to 1. The selector is unset too, so the
+# API server generates a label that no other Job has. The Job therefore never
+# counts the pods of another Job.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -15,8 +15,8 @@ spec:
       labels:
         chapter: jobs
     spec:
-      # A Job's pod has to end, so the default of a Pod, Always, is refused:
-      # say OnFailure (run it again in the same pod) or Never (in a new pod).
+      # A Job's pod must end, so a Pod's default, Always, is refused. Use
+      # OnFailure to retry in the same pod, or Never to retry in a new pod.
       restartPolicy: OnFailure
       containers:
       - name: report

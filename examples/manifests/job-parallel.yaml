@@ -1,8 +1,8 @@
-# A fixed number of completions: ten pods have to succeed, at most five of them
-# at the same time. Each of them works ten items, so a hundred in all.
+# A fixed number of completions. Ten pods must succeed, and at most five run at the
+# same time. Each pod processes ten items, which makes a hundred in all.
 #
-# Watch the events: five pods at once; as soon as some have succeeded, as many
-# new ones, and near the end only as many as are still wanted.
+# Five pods start at once. Each pod that succeeds is replaced, until the running
+# pods are enough for the remaining completions.
 apiVersion: batch/v1
 kind: Job
 metadata:

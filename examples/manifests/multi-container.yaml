@@ -1,11 +1,11 @@
-# A pod of two containers ends when both have ended. Here "main" is done after a
-# short while, but "proxy" never stops, so the pod stays Running and the Job
-# active, for ever. READY tells: one of two, and the container statuses say which
-# has ended.
+# A pod with two containers ends when both have ended. Here "main" finishes soon,
+# but "proxy" never stops, so the pod stays Running and the Job never finishes.
+# kubectl get pods shows 1/2 under READY, and the container statuses show which
+# container has ended.
 #
-# What should only run beside the others belongs into initContainers with
-# restartPolicy Always: such a sidecar starts first and does not keep the pod
-# from ending.
+# A helper such as this proxy belongs in initContainers, with restartPolicy
+# Always. Such a sidecar starts first, and does not keep the pod from
+# ending.
 apiVersion: batch/v1
 kind: Job
 metadata:

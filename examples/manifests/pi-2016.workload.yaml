@@ -1,4 +1,4 @@
-# The image has perl, and no perl1.
+# The image has perl, but not perl1.
 apiVersion: jobsim.dev/v1alpha1
 kind: Workload
 rules:

@@ -1,7 +1,7 @@
-# A Job with a deadline that it cannot meet. activeDeadlineSeconds bounds the
-# Job as a whole, however many pods it makes: once it has been active for that
-# long its running pods are deleted, no new ones are made, and it has failed with
-# reason DeadlineExceeded, whatever the backoffLimit says.
+# A Job with a deadline that it cannot meet. activeDeadlineSeconds limits the whole
+# Job, however many pods it creates. When the time is up, the controller deletes
+# the running pods and creates no more. The Job fails with the reason
+# DeadlineExceeded, even if it has retries left.
 apiVersion: batch/v1
 kind: Job
 metadata:

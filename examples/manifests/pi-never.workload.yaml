@@ -1,4 +1,4 @@
-# A manifest cannot know what an image holds. This says that it lacks perl1.
+# A manifest does not show what an image contains. This image lacks perl1.
 apiVersion: jobsim.dev/v1alpha1
 kind: Workload
 metadata:

@@ -1,11 +1,11 @@
-# A Job that cannot succeed: the image has perl, and no perl1. The container
-# does not even start.
+# A Job that cannot succeed. The image has perl but not perl1, so the container
+# cannot start.
 #
-# With restartPolicy Never every failure leaves a failed pod behind, and the
-# controller makes a new one after a delay that doubles: 10s, 20s, 40s, …
-# (pi-onfailure.yaml is the same Job with the other policy.) A backoffLimit that
-# is not given is 6: the seventh failure is one too many. The failed pods stay,
-# so that somebody can look into them.
+# With restartPolicy Never, each failure leaves a failed pod. The controller
+# creates a new pod after a delay that doubles: 10s, 20s, 40s, and so on.
+# backoffLimit defaults to 6, so the seventh failure fails the Job. The failed
+# pods remain, so that you can inspect them. pi-onfailure.yaml is the same Job
+# with the other restart policy.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -1,10 +1,10 @@
-# The same mistake as in pi-never.yaml under restartPolicy OnFailure: the kubelet
-# starts the container again in the same pod, at once and then after waits of
-# 10s, 20s, 40s, … up to five minutes (CrashLoopBackOff). There is only ever one
-# pod, and no pod fails, so status.failed stays where it is.
+# The mistake of pi-never.yaml, with restartPolicy OnFailure. The kubelet restarts
+# the container in the same pod: first at once, and then after 10s, 20s, 40s, and so
+# on, up to five minutes (CrashLoopBackOff). There is only one pod, and it does not
+# fail, so status.failed does not grow.
 #
-# The limit counts the restarts. When it is reached the Job fails and its pod is
-# deleted, and the container's logs with it.
+# backoffLimit counts the restarts. When the limit is reached, the Job fails. The
+# controller then deletes the pod, and the container's logs are lost.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -1,4 +1,4 @@
-# The first two pods fail in an ordinary way, and the third finds the mistake.
+# The first two pods fail with an ordinary error, and the third exits with 42.
 apiVersion: jobsim.dev/v1alpha1
 kind: Workload
 metadata:

@@ -1,9 +1,9 @@
-# What a failure means: exit code 42 is a mistake in the program, so the Job fails
-# at once; a pod that was disrupted is replaced and counts for nothing; all other
-# failures count towards the limit.
+# The policy tells failures apart. Exit code 42 means a bug, so the Job fails at
+# once. A disrupted pod is replaced, and does not count as a failure. All other
+# failures count toward the limit.
 #
-# Watch the events: two failures that count, and then the Job fails with the
-# reason PodFailurePolicy, long before its limit of 6.
+# After two failures that count, the Job fails with the reason PodFailurePolicy,
+# well before its limit of 6.
 apiVersion: batch/v1
 kind: Job
 metadata:

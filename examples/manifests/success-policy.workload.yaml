@@ -1,4 +1,4 @@
-# The leader ends after a minute; the workers would never.
+# The leader ends after a minute. The workers never end by themselves.
 apiVersion: jobsim.dev/v1alpha1
 kind: Workload
 metadata:

@@ -1,5 +1,5 @@
-# An early success: the simulation is over when its leader, index 0, has ended well.
-# The other workers are deleted then, and count neither as succeeded nor as failed.
+# An early success. The Job succeeds as soon as its leader, index 0, has succeeded.
+# The other pods are then deleted, and count neither as succeeded nor as failed.
 apiVersion: batch/v1
 kind: Job
 metadata:

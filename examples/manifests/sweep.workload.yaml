@@ -1,5 +1,5 @@
-# What the shards of sweep.yaml do: one takes about half an hour, and now and then the
-# node has no memory left for it.
+# A shard of sweep.yaml takes about half an hour. Sometimes the node runs out of
+# memory, and the shard is killed.
 apiVersion: jobsim.dev/v1alpha1
 kind: Workload
 metadata:

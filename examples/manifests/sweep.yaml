@@ -1,6 +1,6 @@
-# A sweep that one machine would take too long for, as an Indexed Job: each index runs
-# one part of it, --shard INDEX/8, and writes shard-INDEX.json into a volume that all
-# of them share. The controller gives each pod its index in JOB_COMPLETION_INDEX.
+# A large sweep as an Indexed Job. Each index runs one shard, with --shard INDEX/8, and
+# writes shard-INDEX.json to a shared volume. The controller gives each pod its index
+# in JOB_COMPLETION_INDEX.
 #
 #   podman build -f examples/jobsim/Containerfile -t registry.example/jobsim:dev .
 #   kubectl create configmap sweep-scenario --from-file=examples/manifests/flaky.yaml \
@@ -9,7 +9,7 @@
 #   kubectl wait --for=condition=Complete --timeout=-1s job/sweep
 #   jobsim merge shard-*.json        # where the volume is mounted
 #
-# The claim sweep-results has to be there, and to allow several pods (ReadWriteMany).
+# The claim sweep-results must exist, and must allow several pods (ReadWriteMany).
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -18,11 +18,11 @@ spec:
   completionMode: Indexed
   completions: 8
   parallelism: 4
-  # A shard that fails is run again by itself, and gives the same bytes.
+  # A failed shard is retried alone, and gives the same result.
   backoffLimitPerIndex: 2
   template:
     spec:
-      # Never, so that the failed pods and their logs are there to be read.
+      # Never keeps the failed pods and their logs.
       restartPolicy: Never
       containers:
       - name: jobsim
