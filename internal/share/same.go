@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -57,18 +58,15 @@ func SameContainers(a, b []pod.ContainerStatus) bool {
 // SameContainer reports whether two container statuses are equal.
 func SameContainer(a, b *pod.ContainerStatus) bool {
 	return sameState(&a.State, &b.State) && sameState(&a.LastTerminationState, &b.LastTerminationState) &&
-		a.Ready == b.Ready && a.RestartCount == b.RestartCount && same(a.Started, b.Started) &&
+		a.Ready == b.Ready && a.RestartCount == b.RestartCount && field.SamePointer(a.Started, b.Started) &&
 		a.Name == b.Name && a.Image == b.Image && a.ImageID == b.ImageID && a.ContainerID == b.ContainerID
 }
 
 func sameState(a, b *pod.ContainerState) bool {
-	return same(a.Waiting, b.Waiting) &&
+	return field.SamePointer(a.Waiting, b.Waiting) &&
 		(a.Running == b.Running || a.Running != nil && b.Running != nil && SameTime(a.Running.StartedAt, b.Running.StartedAt)) &&
 		(a.Terminated == b.Terminated || a.Terminated != nil && b.Terminated != nil && SameTerminated(a.Terminated, b.Terminated))
 }
-
-// same reports whether a and b are both nil or point to equal values.
-func same[T comparable](a, b *T) bool { return a == b || a != nil && b != nil && *a == *b }
 
 // SameTerminated reports whether two terminated container states are equal.
 func SameTerminated(a, b *pod.ContainerStateTerminated) bool {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
@@ -88,7 +89,7 @@ const HasFailed = "It has failed in its cluster"
 // DescribeStatus says how an exported Job has ended, or returns "" if it has not.
 func DescribeStatus(j *job.Job) string {
 	if took := TimeToComplete(j); took > 0 {
-		return "It is Complete in its cluster, after " + Duration(took) + "."
+		return "It is Complete in its cluster, after " + legible.ShortDuration(took) + "."
 	}
 	for _, c := range j.Status.Conditions {
 		if c.Type == job.Failed && j.Status.IsTrue(job.Failed) {

@@ -14,7 +14,7 @@ func (k *Cluster) enter() error {
 	return nil
 }
 
-var errInside = errors.New("kube: a function that the cluster calls, such as that of At or a Workload, must not use its clients, but the cluster that it is given")
+var errInside = errors.New("kube: a callback, such as a Workload or a function passed to At, must not use the cluster's clients; use the cluster that it receives")
 
 // refusedCallback reports whether err means that a request was refused because it came from a user's callback, which
 // already holds the cluster's lock. It always returns false once the cluster has a fatal error.

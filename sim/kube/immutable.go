@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/utils/ptr"
 
 	"github.com/jobsim/jobsim/sim"
 )
@@ -36,7 +37,7 @@ func (k *Cluster) checkImmutable(c *sim.Cluster, of *kind, o object) error {
 func immutableOfJob(o object) (any, *field.Error) {
 	j := o.(*batchv1.Job)
 	spec, path := &j.Spec.Template.Spec, field.NewPath("spec", "template")
-	if valueOrZero(j.Spec.Suspend) {
+	if ptr.Deref(j.Spec.Suspend, false) {
 		path = path.Child("spec")
 		dropResources(spec.InitContainers)
 		dropResources(spec.Containers)

@@ -18,7 +18,7 @@ import (
 
 // A callback of the cluster gets an error if it uses a client, because the call would deadlock.
 func TestAClientInsideTheCluster(t *testing.T) {
-	const refused = "kube: a function that the cluster calls, such as that of At or a Workload, must not use its clients, but the cluster that it is given"
+	const refused = "kube: a callback, such as a Workload or a function passed to At, must not use the cluster's clients; use the cluster that it receives"
 	var k *kube.Cluster
 	look := func() error {
 		_, err := k.Clientset().BatchV1().Jobs("default").List(ctx, metav1.ListOptions{})

@@ -31,7 +31,7 @@ var labels = marks{
 		for i := range list {
 			list[i] += ", and --overwrite is false"
 		}
-		return failedf("%s", together(list))
+		return failedf("%s", legible.Aggregate(list))
 	},
 	done: func(added, removed bool) string {
 		return map[[2]bool]string{{true, true}: "modified", {true, false}: "labeled", {false, true}: "unlabeled"}[[2]bool{added, removed}]

@@ -11,6 +11,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // selector is a parsed label selector from the -l flag. An object must satisfy every requirement,
@@ -192,5 +193,5 @@ func checkLabelValues(r *jobsim.LabelSelectorRequirement) error {
 	if len(wrongs) == 0 {
 		return nil
 	}
-	return errors.New(together(wrongs))
+	return errors.New(legible.Aggregate(wrongs))
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/input/strict"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
@@ -76,13 +77,6 @@ func (d *decoder) optionalList(o strict.Object, field string) []strict.Value {
 	return d.List(o, field)
 }
 
-func valueOf[T any](p *T) (value T) {
-	if p != nil {
-		value = *p
-	}
-	return value
-}
-
 // name reads a required string field.
 func (d *decoder) name(o strict.Object, field string) string {
 	if v := o.Get(field); !v.Given() || v.IsEmpty() {
@@ -106,12 +100,12 @@ func (d *decoder) positiveNumber(o strict.Object, field string) int {
 	return d.number(o, field, false)
 }
 
-func (d *decoder) positiveDuration(o strict.Object, field string) time.Duration {
-	length := d.Duration(o, field)
+func (d *decoder) positiveDuration(o strict.Object, name string) time.Duration {
+	length := d.Duration(o, name)
 	if length != nil && *length == 0 {
-		d.Invalid(o.Get(field), "must be greater than 0")
+		d.Invalid(o.Get(name), "must be greater than 0")
 	}
-	return valueOf(length)
+	return field.ValueOr(length, 0)
 }
 
 func isZero(v strict.Value) bool {
@@ -136,9 +130,9 @@ func (d *decoder) podGCThreshold(o strict.Object) int {
 func (d *decoder) latency(o strict.Object) sim.Latency {
 	l := d.Section(o, "latency", "schedule", "pull", "start")
 	return sim.Latency{
-		Schedule: valueOf(d.Duration(l, "schedule")),
-		Pull:     valueOf(d.Duration(l, "pull")),
-		Start:    valueOf(d.Duration(l, "start")),
+		Schedule: field.ValueOr(d.Duration(l, "schedule"), 0),
+		Pull:     field.ValueOr(d.Duration(l, "pull"), 0),
+		Start:    field.ValueOr(d.Duration(l, "start"), 0),
 	}
 }
 
@@ -216,22 +210,22 @@ func (d *decoder) kubelet(o strict.Object, c *sim.Config) {
 }
 
 // exponential reads an exponential back-off, or returns nil if the field is absent.
-func (d *decoder) exponential(o strict.Object, field string) *backoff.Exponential {
-	if !o.Get(field).Given() {
+func (d *decoder) exponential(o strict.Object, name string) *backoff.Exponential {
+	if !o.Get(name).Given() {
 		return nil
 	}
-	wait := d.Object(o.Get(field), "initial", "max")
+	wait := d.Object(o.Get(name), "initial", "max")
 	initial := d.RequiredDuration(wait, "initial")
 	if initial == 0 { // disables the back-off, regardless of max
-		return &backoff.Exponential{Max: valueOf(d.Duration(wait, "max"))}
+		return &backoff.Exponential{Max: field.ValueOr(d.Duration(wait, "max"), 0)}
 	}
 	return &backoff.Exponential{Initial: initial, Max: d.positiveDuration(wait, "max")}
 }
 
-func (d *decoder) crashLoop(o strict.Object, field string) backoff.CrashLoop {
-	wait := d.exponential(o, field)
+func (d *decoder) crashLoop(o strict.Object, name string) backoff.CrashLoop {
+	wait := d.exponential(o, name)
 	if wait != nil && wait.Initial == 0 {
-		d.Invalid(o.Get(field), "initial must be greater than 0")
+		d.Invalid(o.Get(name), "initial must be greater than 0")
 	}
-	return backoff.CrashLoop(valueOf(wait))
+	return backoff.CrashLoop(field.ValueOr(wait, backoff.Exponential{}))
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/input/strict"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -36,12 +37,12 @@ func (d *decoder) faults(o strict.Object) []sim.Fault {
 			Component: sim.Component(d.Choice(f, "component", components...)),
 			Verb:      sim.Verb(d.Choice(f, "verb", callVerbs...)),
 			Kind:      d.Choice(f, "kind", callKinds...),
-			From:      valueOf(d.Duration(f, "from")),
+			From:      field.ValueOr(d.Duration(f, "from"), 0),
 			Until:     d.positiveDuration(f, "until"),
 			First:     d.positiveNumber(f, "first"),
 			Last:      d.positiveNumber(f, "last"),
 			Chance:    d.chance(f),
-			Lasting:   valueOf(d.Duration(f, "lasting")),
+			Lasting:   field.ValueOr(d.Duration(f, "lasting"), 0),
 			Failure:   sim.Failure(d.Choice(f, "failure", textsOf(sim.AllFailures()...)...)),
 			Down:      d.positiveDuration(f, "down"),
 			Message:   d.OptionalText(f, "message"),

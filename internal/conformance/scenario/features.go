@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -61,7 +62,7 @@ var jobFeatures = []feature{
 	{"completions", 70, func(r *random, s *Scenario) { s.Job.Spec.Completions = r.int32(1, 6) }},
 	{"many pods", 33, manyPods},
 	{"parallelism 0 at first", 8, func(r *random, s *Scenario) {
-		wanted := int64(value(s.Job.Spec.Parallelism, 1))
+		wanted := int64(field.ValueOr(s.Job.Spec.Parallelism, 1))
 		s.Job.Spec.Parallelism = new(int32)
 		s.act(Action{At: r.anyTime(), Verb: Scale, N: wanted})
 	}},
@@ -70,13 +71,13 @@ var jobFeatures = []feature{
 	{"restartPolicy OnFailure", 30, func(_ *random, s *Scenario) { s.template().RestartPolicy = pod.RestartOnFailure }},
 	{"activeDeadlineSeconds", 20, func(r *random, s *Scenario) { s.Job.Spec.ActiveDeadlineSeconds = r.int64(1, 90) }},
 	{"suspended at first", 12, func(r *random, s *Scenario) {
-		s.Job.Spec.Suspend = to(true)
+		s.Job.Spec.Suspend = new(true)
 		if r.percent(95) {
 			s.act(Action{At: r.anyTime(), Verb: Resume})
 		}
 	}},
-	{"podReplacementPolicy Failed", 25, func(_ *random, s *Scenario) { s.Job.Spec.PodReplacementPolicy = to(job.ReplaceFailed) }},
-	{"podReplacementPolicy TerminatingOrFailed", 10, func(_ *random, s *Scenario) { s.Job.Spec.PodReplacementPolicy = to(job.ReplaceTerminatingOrFailed) }},
+	{"podReplacementPolicy Failed", 25, func(_ *random, s *Scenario) { s.Job.Spec.PodReplacementPolicy = new(job.ReplaceFailed) }},
+	{"podReplacementPolicy TerminatingOrFailed", 10, func(_ *random, s *Scenario) { s.Job.Spec.PodReplacementPolicy = new(job.ReplaceTerminatingOrFailed) }},
 	{"manualSelector", 20, func(_ *random, s *Scenario) { selectByHand(s.Job, "judged") }},
 	{"matchExpressions in the selector", 10, func(r *random, s *Scenario) {
 		selectByHand(s.Job, "judged")
@@ -85,7 +86,7 @@ var jobFeatures = []feature{
 			s.Job.Spec.Selector.MatchLabels = nil
 		}
 	}},
-	{"managedBy the built-in controller", 8, func(_ *random, s *Scenario) { s.Job.Spec.ManagedBy = to(job.ControllerName) }},
+	{"managedBy the built-in controller", 8, func(_ *random, s *Scenario) { s.Job.Spec.ManagedBy = new(job.ControllerName) }},
 	{"labels of the template", 15, func(_ *random, s *Scenario) {
 		s.Job.Spec.Template.Labels = with(s.Job.Spec.Template.Labels, "tier", "batch")
 	}},
@@ -125,7 +126,7 @@ var jobFeatures = []feature{
 	}},
 	{"hostname", 8, func(_ *random, s *Scenario) { s.template().Hostname = "worker" }},
 	{"ttlSecondsAfterFinished", 15, func(r *random, s *Scenario) {
-		s.Job.Spec.TTLSecondsAfterFinished = to(oneOf(r, 0, 1, *r.int32(1, 5), *r.int32(1, 120), 1_000_000))
+		s.Job.Spec.TTLSecondsAfterFinished = new(oneOf(r, 0, 1, *r.int32(1, 5), *r.int32(1, 120), 1_000_000))
 	}},
 
 	{"terminationGracePeriodSeconds", 30, func(r *random, s *Scenario) { s.template().TerminationGracePeriodSeconds = r.int64(3, 8) }},
@@ -224,7 +225,7 @@ func surplusOfAllPhases(r *random, s *Scenario) {
 func surplusBesideCrashLoops(r *random, s *Scenario) {
 	s.Job.Spec.PodFailurePolicy = nil
 	s.template().RestartPolicy = pod.RestartOnFailure
-	s.Job.Spec.BackoffLimit = to(int32(100))
+	s.Job.Spec.BackoffLimit = new(int32(100))
 	s.Job.Spec.Parallelism = r.int32(2, 4)
 	s.Job.Spec.Completions = r.int32(8, 12)
 	s.Latency.Start = 2*time.Second + r.below(time.Second)
@@ -243,7 +244,7 @@ func surplusBesideCrashLoops(r *random, s *Scenario) {
 // back-off: half of them after three runs of several seconds, and the others after four short runs.
 func surplusByRestarts(r *random, s *Scenario) {
 	s.template().RestartPolicy = pod.RestartOnFailure
-	s.Job.Spec.BackoffLimit = to(int32(100))
+	s.Job.Spec.BackoffLimit = new(int32(100))
 	s.Job.Spec.Parallelism = r.int32(6, 12)
 	s.Job.Spec.Completions = r.int32(12, 14)
 	isLong := r.percent(50)
@@ -265,7 +266,7 @@ func restarting(r *random, s *Scenario) {
 		return // a podFailurePolicy requires restartPolicy Never
 	}
 	s.template().RestartPolicy = pod.RestartOnFailure
-	s.Job.Spec.BackoffLimit = to(int32(100))
+	s.Job.Spec.BackoffLimit = new(int32(100))
 	r.some(s, func(b *Behavior) {
 		for i := range b.Runs {
 			b.Runs[i] = Run{After: r.below(2 * time.Second), ExitCode: 1}
@@ -281,15 +282,6 @@ func suspendedForAWhile(r *random, s *Scenario) {
 	if r.IntN(2) == 0 {
 		s.Job.Spec.ActiveDeadlineSeconds = r.int64(3, 30)
 	}
-}
-
-func to[T any](v T) *T { return &v }
-
-func value[T any](p *T, whenNil T) T {
-	if p == nil {
-		return whenNil
-	}
-	return *p
 }
 
 func (s *Scenario) template() *pod.Spec { return &s.Job.Spec.Template.Spec }
@@ -320,7 +312,7 @@ func container(name string) pod.Container { return pod.Container{Name: name, Ima
 
 func sidecar(_ *random, s *Scenario) {
 	c := container("sidecar")
-	c.RestartPolicy = to(pod.RestartAlways)
+	c.RestartPolicy = new(pod.RestartAlways)
 	s.template().InitContainers = append(s.template().InitContainers, c)
 }
 
@@ -340,7 +332,7 @@ func sidecarThatEnds(r *random, s *Scenario) {
 // selectByHand gives a Job a manual selector and matching pod labels.
 func selectByHand(j *job.Job, app string) {
 	labels := map[string]string{"app": app}
-	j.Spec.ManualSelector = to(true)
+	j.Spec.ManualSelector = new(true)
 	j.Spec.Selector = &jobsim.LabelSelector{MatchLabels: labels}
 	j.Spec.Template.Labels = labels
 }
@@ -400,7 +392,7 @@ func limitAtDeadline(_ *random, s *Scenario) {
 	s.Behaviors[0].Runs[0].ExitCode = 1
 	first := s.LatencyOf(s.Pod(Action{}))
 	fails := first.Schedule + first.Start + s.Behaviors[0].Runs[0].After
-	s.Job.Spec.ActiveDeadlineSeconds = to(int64(fails/time.Second) + 1)
+	s.Job.Spec.ActiveDeadlineSeconds = new(int64(fails/time.Second) + 1)
 }
 
 // limitAtCompletions makes one pod of a work-queue Job succeed and another fail within a second, so
@@ -412,7 +404,7 @@ func limitAtCompletions(r *random, s *Scenario) {
 	}
 	spec.BackoffLimit = new(int32)
 	spec.Completions = nil
-	spec.Parallelism = to(int32(2))
+	spec.Parallelism = new(int32(2))
 	first := r.below(500 * time.Millisecond)
 	second := r.below(500 * time.Millisecond)
 	s.Behaviors[0].Runs[0] = Run{After: 2*time.Second + first}

@@ -113,7 +113,7 @@ func quoted(field string, values []string) []string {
 
 var cronFeatures = []feature{
 	{"schedule", 80, func(r *random, s *Scenario) { s.cron().Schedule = oneOf(r, cronSchedules...) }},
-	{"time zone", 30, func(r *random, s *Scenario) { s.cron().TimeZone = to(oneOf(r, cronZones...)) }},
+	{"time zone", 30, func(r *random, s *Scenario) { s.cron().TimeZone = new(oneOf(r, cronZones...)) }},
 	{"near a clock change", 30, func(r *random, s *Scenario) {
 		c := oneOf(r, clockChanges...)
 		s.cron().TimeZone = &c.zone
@@ -123,10 +123,10 @@ var cronFeatures = []feature{
 	{"concurrencyPolicy Forbid", 30, func(_ *random, s *Scenario) { s.cron().ConcurrencyPolicy = cronjob.ForbidConcurrent }},
 	{"concurrencyPolicy Replace", 30, func(_ *random, s *Scenario) { s.cron().ConcurrencyPolicy = cronjob.ReplaceConcurrent }},
 	{"startingDeadlineSeconds", 30, func(r *random, s *Scenario) {
-		s.cron().StartingDeadlineSeconds = to(oneOf[int64](r, 0, 1, 5, 30, 300, 3600, 4000, 100_000))
+		s.cron().StartingDeadlineSeconds = new(oneOf[int64](r, 0, 1, 5, 30, 300, 3600, 4000, 100_000))
 	}},
 	{"suspended at first", 10, func(r *random, s *Scenario) {
-		s.cron().Suspend = to(true)
+		s.cron().Suspend = new(true)
 		s.act(Action{At: r.sometime(s), Verb: EditCronJob, Patch: `{"spec":{"suspend":false}}`})
 	}},
 	{"history limits", 40, func(r *random, s *Scenario) {
@@ -147,9 +147,9 @@ var cronFeatures = []feature{
 		s.cron().JobTemplate.Spec.ActiveDeadlineSeconds = r.int64(1, 4000)
 	}},
 	{"ttlSecondsAfterFinished", 15, func(r *random, s *Scenario) {
-		s.cron().JobTemplate.Spec.TTLSecondsAfterFinished = to(oneOf(r, 0, 1, *r.int32(1, 600), *r.int32(1, 20_000)))
+		s.cron().JobTemplate.Spec.TTLSecondsAfterFinished = new(oneOf(r, 0, 1, *r.int32(1, 600), *r.int32(1, 20_000)))
 	}},
-	{"jobs created suspended", 4, func(_ *random, s *Scenario) { s.cron().JobTemplate.Spec.Suspend = to(true) }},
+	{"jobs created suspended", 4, func(_ *random, s *Scenario) { s.cron().JobTemplate.Spec.Suspend = new(true) }},
 	{"slow jobs", 40, jobSlow(3 * time.Hour)},
 	{"very slow jobs", 10, jobSlow(2 * day)},
 	{"failing jobs", 40, func(r *random, s *Scenario) {

@@ -11,7 +11,7 @@ import (
 
 // indexFeatures are the optional parts of a random scenario that test Indexed Jobs, podFailurePolicy and successPolicy.
 var indexFeatures = []feature{
-	{"completionMode NonIndexed", 8, func(_ *random, s *Scenario) { s.Job.Spec.CompletionMode = to(job.NonIndexed) }},
+	{"completionMode NonIndexed", 8, func(_ *random, s *Scenario) { s.Job.Spec.CompletionMode = new(job.NonIndexed) }},
 	{"completionMode Indexed", 15, indexed},
 	{"backoffLimitPerIndex", 10, limitPerIndex},
 	{"maxFailedIndexes", 8, func(r *random, s *Scenario) {
@@ -55,7 +55,7 @@ func isIndexed(j *job.Job) bool {
 
 // indexed makes the Job an Indexed Job.
 func indexed(r *random, s *Scenario) {
-	s.Job.Spec.CompletionMode = to(job.Indexed)
+	s.Job.Spec.CompletionMode = new(job.Indexed)
 	if s.Job.Spec.Completions == nil {
 		s.Job.Spec.Completions = r.int32(1, 6)
 	}
@@ -68,7 +68,7 @@ func noCompletions(r *random, s *Scenario) {
 	if r.percent(50) {
 		return
 	}
-	s.Job.Spec.CompletionMode, s.Job.Spec.Parallelism, s.Job.Spec.Suspend = to(job.Indexed), new(int32), to(true)
+	s.Job.Spec.CompletionMode, s.Job.Spec.Parallelism, s.Job.Spec.Suspend = new(job.Indexed), new(int32), new(true)
 	n, at := 1+r.IntN(5), r.anyTime()
 	s.act(Action{At: at, Verb: Edit, Patch: fmt.Sprintf(`{"spec":{"completions":%d,"parallelism":%d}}`, n, n)})
 	s.act(Action{At: at + oneOf(r, 0, 1, r.upTo(10)), Verb: Resume})
@@ -101,7 +101,7 @@ func failurePolicy(r *random, s *Scenario) {
 	}
 	spec.Template.Spec.RestartPolicy = pod.RestartNever
 	if spec.PodReplacementPolicy != nil {
-		spec.PodReplacementPolicy = to(job.ReplaceFailed)
+		spec.PodReplacementPolicy = new(job.ReplaceFailed)
 	}
 	spec.PodFailurePolicy = &job.PodFailurePolicy{}
 	for range 1 + r.IntN(4) {
@@ -134,7 +134,7 @@ func failureRule(r *random, s *Scenario) job.PodFailurePolicyRule {
 	if r.percent(25) {
 		t := s.template()
 		all := slices.Concat(t.InitContainers, t.Containers)
-		rule.OnExitCodes.ContainerName = to(oneOf(r, all...).Name)
+		rule.OnExitCodes.ContainerName = new(oneOf(r, all...).Name)
 	}
 	return rule
 }
@@ -150,9 +150,9 @@ func successPolicy(r *random, s *Scenario) {
 		if r.percent(60) {
 			first := r.Int32N(n)
 			last := first + r.Int32N(n-first)
-			rule.SucceededIndexes, named = to(fmt.Sprintf("%d-%d", first, last)), last-first+1
+			rule.SucceededIndexes, named = new(fmt.Sprintf("%d-%d", first, last)), last-first+1
 			if first == last {
-				rule.SucceededIndexes = to(fmt.Sprint(first))
+				rule.SucceededIndexes = new(fmt.Sprint(first))
 			}
 		}
 		if rule.SucceededIndexes == nil || r.percent(40) {

@@ -24,7 +24,7 @@ var otherJobFeatures = []feature{
 		s.another(r, func(j *job.Job) { j.Spec.Completions = new(int32) })
 	}},
 	{"another Job, managed by another controller", 8, func(r *random, s *Scenario) {
-		s.another(r, func(j *job.Job) { j.Spec.ManagedBy = to("example.com/other") })
+		s.another(r, func(j *job.Job) { j.Spec.ManagedBy = new("example.com/other") })
 	}},
 	{"another Job, refused", 8, func(r *random, s *Scenario) { s.another(r, oneOf(r, refusals...)) }},
 	{"a Job of the same name in another namespace", 10, func(r *random, s *Scenario) {
@@ -65,9 +65,9 @@ func (s *Scenario) another(r *random, change func(*job.Job)) {
 // managedElsewhere sets managedBy so that the built-in controller ignores the Job. It usually adds a
 // second Job that the built-in controller does manage.
 func managedElsewhere(r *random, s *Scenario) {
-	s.Job.Spec.ManagedBy = to("example.com/other")
+	s.Job.Spec.ManagedBy = new("example.com/other")
 	if r.percent(70) {
-		s.another(r, func(j *job.Job) { j.Spec.ManagedBy = oneOf(r, nil, to(job.ControllerName)) })
+		s.another(r, func(j *job.Job) { j.Spec.ManagedBy = oneOf(r, nil, new(job.ControllerName)) })
 	}
 }
 
@@ -79,18 +79,18 @@ func copyTemplate(t *pod.Template) *pod.Template {
 
 // refusals are changes to a Job that make the API server reject it.
 var refusals = []func(*job.Job){
-	func(j *job.Job) { j.Spec.Parallelism = to(int32(-1)) },
-	func(j *job.Job) { j.Spec.Completions = to(int32(-2)) },
-	func(j *job.Job) { j.Spec.BackoffLimit = to(int32(-1)) },
-	func(j *job.Job) { j.Spec.ActiveDeadlineSeconds = to(int64(-5)) },
+	func(j *job.Job) { j.Spec.Parallelism = new(int32(-1)) },
+	func(j *job.Job) { j.Spec.Completions = new(int32(-2)) },
+	func(j *job.Job) { j.Spec.BackoffLimit = new(int32(-1)) },
+	func(j *job.Job) { j.Spec.ActiveDeadlineSeconds = new(int64(-5)) },
 	func(j *job.Job) { j.Spec.Template.Spec.RestartPolicy = pod.RestartAlways },
 	func(j *job.Job) {
 		j.Spec.Template = *copyTemplate(&j.Spec.Template)
 		j.Spec.Template.Spec.Containers[0].Image = ""
 	},
-	func(j *job.Job) { j.Spec.PodReplacementPolicy = to(job.PodReplacementPolicy("Sometimes")) },
-	func(j *job.Job) { j.Spec.ManagedBy = to("no prefix") },
-	func(j *job.Job) { j.Spec.BackoffLimit, j.Spec.ActiveDeadlineSeconds = to(int32(-3)), to(int64(-1)) },
+	func(j *job.Job) { j.Spec.PodReplacementPolicy = new(job.PodReplacementPolicy("Sometimes")) },
+	func(j *job.Job) { j.Spec.ManagedBy = new("no prefix") },
+	func(j *job.Job) { j.Spec.BackoffLimit, j.Spec.ActiveDeadlineSeconds = new(int32(-3)), new(int64(-1)) },
 	func(j *job.Job) { j.Labels = map[string]string{"a b": "c"} },
 	func(j *job.Job) {
 		j.Spec.Template = *copyTemplate(&j.Spec.Template)
@@ -102,7 +102,7 @@ var refusals = []func(*job.Job){
 	},
 	func(j *job.Job) {
 		j.Spec.Selector = &jobsim.LabelSelector{MatchLabels: map[string]string{"app": "mismatched"}}
-		j.Spec.ManualSelector = to(true)
+		j.Spec.ManualSelector = new(true)
 	},
 }
 
