@@ -6,7 +6,7 @@
 #   kubectl create configmap sweep-scenario --from-file=examples/manifests/flaky.yaml \
 #     --from-file=examples/manifests/flaky.workload.yaml
 #   kubectl apply -f examples/manifests/sweep.yaml
-#   kubectl wait --for=condition=Complete --timeout=-1s job/sweep
+#   kubectl wait --for=condition=Complete --timeout=2h job/sweep
 #   jobsim merge shard-*.json        # where the volume is mounted
 #
 # The claim sweep-results must exist, and must allow several pods (ReadWriteMany).
