@@ -109,8 +109,12 @@ func compile() ([]byte, error) {
 	}
 	defer os.RemoveAll(dir)
 	path := filepath.Join(dir, "jobsim.wasm")
-	const noInlining = "-gcflags=github.com/jobsim/jobsim/internal/cli/...=-l" // the commands need no speed, and the download shrinks
-	if _, err := goTool("build", "-ldflags=-s -w", noInlining, "-o", path, "github.com/jobsim/jobsim/examples/playground/wasm"); err != nil {
+	args := []string{"build", "-ldflags=-s -w", "-o", path}
+	// These packages need no speed, and the download shrinks without inlining.
+	for _, pattern := range []string{"internal/cli/...", "sim/kubectl", "sim/lint", "sim/load", "sim/manifest"} {
+		args = append(args, "-gcflags=github.com/jobsim/jobsim/"+pattern+"=-l")
+	}
+	if _, err := goTool(append(args, "github.com/jobsim/jobsim/examples/playground/wasm")...); err != nil {
 		return nil, err
 	}
 	program, err := os.ReadFile(path)
