@@ -36,6 +36,16 @@ func BenchmarkMonthMinutely(b *testing.B) { benchmarkCronJob(b, "* * * * *", 30*
 // BenchmarkYearHourly is a year of a CronJob each hour.
 func BenchmarkYearHourly(b *testing.B) { benchmarkCronJob(b, "0 * * * *", year) }
 
+// BenchmarkWaitForLaterJob is [BenchmarkDayMinutely] with a condition for a Job that does not exist yet.
+// The retained Jobs must not make that condition slow.
+func BenchmarkWaitForLaterJob(b *testing.B) {
+	finished := sim.JobFinished("default", "later")
+	for range b.N {
+		c := startCronJob(b, "* * * * *")
+		require.NoError(b, c.RunUntil(func(c *sim.Cluster) bool { return finished(c) || c.Elapsed() >= 24*time.Hour }))
+	}
+}
+
 func benchmarkCronJob(b *testing.B, schedule string, d time.Duration) {
 	b.ReportAllocs()
 	var heap float64
