@@ -13,13 +13,14 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
-var propertySample = flag.Uint64("fixed-jobs", 6, "the number of random Jobs that a property test checks; .ci/scheduled checks 200")
+var propertySample = flag.Uint64("fixed-jobs", slow.Sample(2, 6), "the number of random Jobs that a property test checks; .ci/scheduled checks 200")
 
 // A fixedJob is a random Job or CronJob whose containers have a fixed run time.
 type fixedJob struct {

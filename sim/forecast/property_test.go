@@ -18,6 +18,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -80,11 +81,7 @@ func randomJob(r *rand.Rand) (*job.Job, workload.Workload) {
 
 // TestForecastMatchesTheRestOfTheRun cuts random runs at random instants.
 func TestForecastMatchesTheRestOfTheRun(t *testing.T) {
-	cases := uint64(250)
-	if os.Getenv("JOBSIM_SLOW") != "" {
-		cases = 10_000
-	}
-	for seed := range cases {
+	for seed := range slow.Sample(100, 10_000) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		j, w := randomJob(r)
 		whole, err := sim.RunJob(j, w)

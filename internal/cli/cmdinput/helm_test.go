@@ -107,8 +107,8 @@ func TestLintRendersCharts(t *testing.T) {
 
 func TestHelmFailures(t *testing.T) {
 	needHelm(t)
-	defer func(was int) { *cmdinput.MaxHelmOutput = was }(*cmdinput.MaxHelmOutput)
-	*cmdinput.MaxHelmOutput = 1 << 20
+	defer func(was int) { cmdinput.MaxRenderOutput = was }(cmdinput.MaxRenderOutput)
+	cmdinput.MaxRenderOutput = 1 << 20
 	for template, want := range map[string]string{
 		`{{ required "set the \x1b password" .Values.password }}`: `set the \x1b password`,
 		`a: {{ repeat 2000000 "x" }}`:                             "its output exceeds 1 MiB",
@@ -121,8 +121,8 @@ func TestHelmFailures(t *testing.T) {
 		assert.Contains(t, stderr, want)
 	}
 
-	defer func(was time.Duration) { *cmdinput.HelmTimeout = was }(*cmdinput.HelmTimeout)
-	*cmdinput.HelmTimeout = time.Second
+	defer func(was time.Duration) { cmdinput.RenderTimeout = was }(cmdinput.RenderTimeout)
+	cmdinput.RenderTimeout = time.Second
 	clitest.InRepository(t, shopChart("app", map[string]string{"app/templates/a.yaml": "{{ range until 99999 }}{{ range until 99999 }}{{ end }}{{ end }}"}))
 	_, stdout, _ := clitest.Invoke("lint", "app", "--helm")
 	assert.Contains(t, stdout, "it did not finish within 1s")

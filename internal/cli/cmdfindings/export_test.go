@@ -1,5 +1,0 @@
-package cmdfindings
-
-// The external tests use these private names.
-
-type SarifRun = sarifRun
