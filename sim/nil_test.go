@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"context"
+	"slices"
 	"testing"
 	"time"
 
@@ -89,6 +90,18 @@ func TestTheZeroClusterReturnsErrors(t *testing.T) {
 	for _, err := range zero.Revisions() {
 		assert.ErrorContains(t, err, "make one with New")
 	}
+	assert.Equal(t, new(sim.Cluster), &zero, "a read must not change the zero Cluster")
+}
+
+func TestAnIteratorSeesAReset(t *testing.T) {
+	var c sim.Cluster
+	jobs := c.EachObject(job.Kind, "")
+	assert.NoError(t, c.Reset(sim.Config{}))
+	assert.NoError(t, c.Create(job.New("pi", "perl")))
+	assert.Len(t, slices.Collect(jobs), 1)
+	assert.Error(t, c.Reset(sim.Config{MaxSteps: -1}))
+	assert.Empty(t, slices.Collect(jobs))
+	assert.Equal(t, new(sim.Cluster), &c)
 }
 
 func TestNilFunctions(t *testing.T) {
