@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/k8s/patch"
+	"github.com/jobsim/jobsim/internal/k8s/kubectlcore"
 )
 
 // encode marshals an object or a List as JSON or YAML. Fields are in alphabetical order, because
@@ -81,11 +81,7 @@ func documentOf(objects []jobsim.Object, single bool) (any, error) {
 
 // fieldsOf converts an object to a generic JSON map, including apiVersion and kind.
 func fieldsOf(o jobsim.Object) (map[string]any, error) {
-	var fields map[string]any
-	text, err := json.Marshal(o)
-	if err == nil {
-		err = patch.Decode(text, &fields)
-	}
+	fields, err := kubectlcore.Fields(o)
 	if err != nil {
 		return nil, fmt.Errorf("encoding %s: %w", Reference(o), err)
 	}

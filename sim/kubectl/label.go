@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/k8s/kubectlcore"
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
@@ -133,7 +134,7 @@ func (s *session) markObject(k *marks, o jobsim.Object, set map[string]string, r
 		return fields, nil
 	})
 	if err != nil {
-		return refused(err)
+		return kubectlcore.Refused(err)
 	}
 	return s.done(after, k.done(added, removed))
 }

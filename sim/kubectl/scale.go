@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/kubectlcore"
 	"github.com/jobsim/jobsim/job"
 )
 
@@ -31,7 +32,7 @@ func (s *session) scaleObject(o jobsim.Object, replicas int32) error {
 	}
 	err := s.cluster.Update(job.Kind, m.Namespace, m.Name, func(o jobsim.Object) { o.(*job.Job).Spec.Parallelism = &replicas })
 	if err != nil {
-		return refused(err)
+		return kubectlcore.Refused(err)
 	}
 	return say(s.out, "job %q scaled", m.Name)
 }
