@@ -24,7 +24,7 @@ type shell struct {
 }
 
 // run runs a command and returns its standard output. It fails the test if the command fails.
-func (s shell) run(t *testing.T, name string, args ...string) string {
+func (s shell) run(t testing.TB, name string, args ...string) string {
 	t.Helper()
 	var stderr strings.Builder
 	cmd := exec.CommandContext(t.Context(), name, args...)
@@ -36,7 +36,7 @@ func (s shell) run(t *testing.T, name string, args ...string) string {
 
 // checkout returns a shell in the repository. It skips the test if the repository lacks its
 // history, as a source archive or a shallow clone does.
-func checkout(t *testing.T) shell {
+func checkout(t testing.TB) shell {
 	t.Helper()
 	dir, err := filepath.Abs(filepath.Join("..", "..", ".."))
 	require.NoError(t, err)
