@@ -26,8 +26,12 @@ func (o *whatifOptions) level() whatif.Level {
 
 // reportsOnlyCritical reports whether the output leaves out the weaknesses that are not critical.
 func (o *whatifOptions) reportsOnlyCritical() bool {
-	asksForMore := o.all || len(o.require) > 0
-	return o.level() == whatif.Critical && !asksForMore && (o.isSummary || o.writesFindings())
+	return o.asksOnlyForCritical() && (o.isSummary || o.writesFindings())
+}
+
+// asksOnlyForCritical reports whether the flags ask for the critical gate, and for nothing that needs a full search.
+func (o *whatifOptions) asksOnlyForCritical() bool {
+	return o.level() == whatif.Critical && !o.all && len(o.require) == 0
 }
 
 // seriousOf returns the report's serious weaknesses that are not accepted.
