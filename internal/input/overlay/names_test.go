@@ -1,0 +1,99 @@
+package overlay
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"testing"
+	"testing/fstest"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func object(kind, name string) string {
+	return fmt.Sprintf("{apiVersion: v1, kind: %s, metadata: {name: %s}, spec: {a: b}}", kind, name)
+}
+
+// inOverlay changes to a folder with the Jobs a and b, and returns a function that finds its overlay.
+func inOverlay(t *testing.T, fields string) func() *Overlay {
+	tree := fstest.MapFS{}
+	for name, text := range map[string]string{
+		"kustomization.yaml":      "resources: [base, b.yaml]\n" + fields,
+		"base/kustomization.yaml": "resources: [a.yaml, list.yaml]\nconfigMapGenerator: [{name: settings}]",
+		"base/a.yaml":             object("Job", "a"),
+		"base/list.yaml": "{apiVersion: v1, kind: List, items: [" +
+			object("ResourceQuota", "a") + ", " + object("Namespace", "old") + "]}",
+		"b.yaml":                  object("Job", "b"),
+		"rename.yaml":             "- {op: replace, path: /metadata/name, value: b}",
+		"twin/kustomization.yaml": "namespace: twin\nresources: [quota.yaml]",
+		"twin/quota.yaml":         object("ResourceQuota", "a"),
+		"copy/kustomization.yaml": "namespace: copy\nresources: [../base]",
+	} {
+		tree[name] = &fstest.MapFile{Data: []byte(text)}
+	}
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.CopyFS(".", tree))
+	return func() *Overlay { return Find([]string{"kustomization.yaml"}, nil).Overlays[0] }
+}
+
+func patchAt(pointer string) string {
+	return `patches: [{target: {kind: Job}, patch: '[{"op": "add", "path": "` + pointer + `", "value": "c"}]'}]`
+}
+
+func TestWhatMayRenameAnObject(t *testing.T) {
+	for _, fields := range []string{
+		"namePrefix: a", "nameSuffix: a", "replacements: [{source: {kind: Job}}]", "transformers: [b.yaml]",
+		"generators: [b.yaml]", "configurations: [b.yaml]", "crds: [b.yaml]",
+		"labels: [{pairs: {name: b}, fields: [{path: metadata}]}]",
+		"patches: [{path: b.yaml, options: {allowNameChange: true}}]", "patches: [{patch: '['}]",
+		"patches: [{path: rename.yaml}]", "patchesJson6902: [{path: rename.yaml}]",
+		patchAt(""), patchAt("/"), patchAt("/kind"), patchAt("/metadata"), patchAt(`/metadata/n\u0061me`),
+	} {
+		assert.Nil(t, inOverlay(t, fields)().declarations(parsedFiles{}), fields)
+	}
+}
+
+func TestSourcesAgreeWithOrigins(t *testing.T) {
+	if _, err := exec.LookPath("kustomize"); err != nil {
+		t.Skip("kustomize is not installed")
+	}
+	const takesName = "patches:\n- patch: '{$patch: delete, apiVersion: v1, kind: Job, metadata: {name: b}}'\n" +
+		"- {target: {kind: Job}, path: rename.yaml}"
+	for fields, wantOrigins := range map[string][]bool{ // one value for each run of Kustomize
+		"namespace: new\nsecretGenerator: [{name: settings}]\nlabels: [{pairs: {name: b}}]": {false},
+		"patches: [{target: {kind: Job}, path: b.yaml}]":                                    {false},
+		"configMapGenerator: [{name: settings, behavior: merge}]":                           {true},
+
+		patchAt("/metadata/namespace"): {false},
+		takesName:                      {true},
+		"bases: [twin]":                {true},
+		"bases: [copy]":                {false, true},
+	} {
+		var askedForOrigins []bool
+		build := func(folder string) ([]byte, error) {
+			wrapper, err := os.ReadFile(filepath.Join(folder, fileNames[0]))
+			require.NoError(t, err)
+			askedForOrigins = append(askedForOrigins, bytes.Contains(wrapper, []byte("originAnnotations")))
+			return exec.Command("kustomize", "build", folder).Output()
+		}
+		find := inOverlay(t, fields)
+		got, want := find(), find()
+		Render(got, build)
+		assert.Equal(t, wantOrigins, askedForOrigins, fields)
+		render(want, build, parsedFiles{}, nil)
+		require.Empty(t, want.Obstacle, fields)
+		assert.Equal(t, sourcesAndObjects(want), sourcesAndObjects(got), fields)
+	}
+}
+
+func sourcesAndObjects(o *Overlay) (list []string) {
+	for _, source := range o.Sources {
+		for _, n := range objectsIn(source.Output) {
+			list = append(list, source.File+" "+string(withoutOrigin(n).JSON()))
+		}
+	}
+	return list
+}
