@@ -111,3 +111,29 @@ func TestTheDiffServesTheGate(t *testing.T) {
 		})
 	}
 }
+
+var besideWideJob = files{
+	"export.yaml": blocking,
+	"wide.yaml":   clitest.PayJob("completionMode: Indexed, completions: 120, parallelism: 40, "),
+}
+
+func TestAPassingJobDoesNotChangeTheDiff(t *testing.T) {
+	clitest.InRepository(t, besideWideJob)
+	_, want, _ := clitest.Invoke("whatif", "export.yaml", "--fail-on=critical", "-o=diff", "--all")
+	require.Contains(t, want, "activeDeadlineSeconds")
+	status, diff, stderr := clitest.Invoke("whatif", ".", "--fail-on=critical", "-o=diff")
+	assert.Zero(t, status, stderr)
+	assert.Equal(t, want, diff)
+}
+
+func TestAnErrorAboutAQuotaCostsOnlyTheDeadline(t *testing.T) {
+	fragile := sketch{schedule: "0 1 * * *", cron: "concurrencyPolicy: Forbid, ", job: "backoffLimit: 0, "}
+	const work = "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Workload, rules: [{container: main, run: succeed after 5m}]}"
+	rival := strings.NewReplacer("name: w", "name: x", "main", "undescribed").Replace(sketch{quota: "pods: 9"}.String())
+	clitest.InDirectory(t, fragile.String()+"---\n"+rival+work)
+	status, diff, stderr := clitest.Invoke(strings.Fields("whatif in.yaml --job w --strict --only hang,oom --fail-on serious -o diff")...)
+	assert.Equal(t, 1, status, stderr)
+	assert.Contains(t, unwrapped(stderr), "jobsim cannot tell whether a quota makes a run wait")
+	assert.Contains(t, diff, "backoffLimit: 2")
+	assert.NotContains(t, diff, "activeDeadlineSeconds")
+}

@@ -49,6 +49,14 @@ const (
 	floor          = "apiVersion: v1\nkind: LimitRange\nmetadata: {name: floor, namespace: prod}\nspec: {limits: [{type: Container, min: {memory: 256Mi}}]}\n"
 )
 
+// In prefixed, the CronJob prune is rendered as export-prune, which also contains the name of a sound CronJob.
+var (
+	prune    = strings.Replace(blocking, "export", "prune", 1)
+	prefixed = overlayOn(sound, prod+"namePrefix: export-", files{
+		"base/prune.yaml": prune, "base/kustomization.yaml": "resources: [cronjob.yaml, prune.yaml]",
+	})
+)
+
 // patchWith returns the lines of a kustomization that apply the operation of a JSON patch to each CronJob.
 func patchWith(operation string) string {
 	return "patches:\n- target: {kind: CronJob}\n  patch: |\n    - " + operation + "\n"
@@ -102,6 +110,14 @@ func TestTheGateJudgesWhatIsDeployed(t *testing.T) {
 	fluxWith := func(folder, kind string) string {
 		return strings.Replace(flux, "./base", folder+", "+patchesOf(kind), 1)
 	}
+	twoTeams := func(a, b string) files {
+		return files{
+			"kustomization.yaml":   "resources: [a, b]",
+			"a/kustomization.yaml": "namespace: a\nresources: [job.yaml]", "a/job.yaml": a,
+			"b/kustomization.yaml": "namespace: b\nresources: [job.yaml]", "b/job.yaml": b,
+		}
+	}
+	quota := func(hard string) string { return clitest.QuotaDocument("default", hard) }
 	listsFloor := "namespace: prod\nresources: [../base, limit.yaml]\n"
 	fixed := prod + patchWith(addDeadline)
 	for _, c := range []struct {
@@ -143,6 +159,10 @@ func TestTheGateJudgesWhatIsDeployed(t *testing.T) {
 		{"its file is named", "prod/kustomization.yaml", overlayOn(blocking, prod, nil), blocks + " in prod"},
 		{"no extension", "", overlayOn(sound, prod, files{"test/Kustomization": test + patchWith(removeDeadline)}), blocks + " in test"},
 		{"excluded source", "-R . --exclude cronjob.yaml", overlayOn(blocking, prod, files{"other.yaml": sound}), ""},
+		{"the same name twice", "", twoTeams(blocking, sound), "a/job.yaml:11 blocksLaterRuns in ."},
+		{"a prefix like an excluded Job", "-R . --exclude cronjob.yaml", prefixed, "base/prune.yaml:11 blocksLaterRuns in prod"},
+		{"a quota like an excluded one", "-R . --exclude b", twoTeams(sound+quota("requests.cpu: 4"), sound+quota("pods: 9")),
+			"a/job.yaml:12 neverCompletes in ."},
 		{"a Component", "", overlayOn(blocking, prod+"components: [../fix]\n", files{
 			"fix/kustomization.yaml": "apiVersion: kustomize.config.k8s.io/v1alpha1\nkind: Component\n" + patchWith(addDeadline),
 			"web/kustomization.yaml": "resources: [db.yaml]\ncomponents: [../fix]\n", "web/db.yaml": db,
@@ -279,6 +299,9 @@ func TestADiffEditsOnlyWhatWasSeen(t *testing.T) {
 	train := "---\n" + withGPU(strings.NewReplacer("export", "train", "5m", "5h", "1800", "72000").Replace(sound))
 	hourlyTrain := strings.NewReplacer("0 1 *", "0 * *", "Forbid", "Allow").Replace(train)
 	gpus := func(n int) string { return quota(fmt.Sprintf("hard: {requests.nvidia.com/gpu: %d}", n)) }
+	const labelled = "---\n{apiVersion: batch/v1, kind: Job, metadata: {name: migrate}, spec: {template: {" +
+		"metadata: {labels: {job-name: migrate}}, spec: {restartPolicy: Never, containers: [{name: a, image: a}]}}}}\n"
+	const script = blocking + "            command: [sh, -c, 'dump > /tmp/db && upload < /tmp/db']\n"
 	sleeps := strings.Replace(blocking, "jobsim.dev/run-time: 5m", "a: b", 1) + "            command: [sleep, '300']\n"
 	for _, c := range []struct {
 		name, args string
@@ -301,6 +324,9 @@ func TestADiffEditsOnlyWhatWasSeen(t *testing.T) {
 
 		{"a shared quota", "", files{"in.yaml": score + train + gpus(1)}, "", "The quota team (requests.nvidia.com/gpu: 1) cannot hold this Job beside train"},
 		{"a shared quota and --job", "--job export", files{"in.yaml": score + train + gpus(1)}, "", "beside train"},
+		{"a roomy quota and a job-name label", "", files{"in.yaml": blocking + labelled + quota("hard: {pods: 50}")}, "Seconds: 2400", ""},
+		{"the same with --job", "--job export", files{"in.yaml": blocking + labelled + quota("hard: {pods: 50}")}, "Seconds: 2400", ""},
+		{"a tight quota and a job-name label", "", files{"in.yaml": blocking + labelled + quota("hard: {pods: 1}")}, "", "beside migrate"},
 		{"a roomy quota", "", files{"in.yaml": score + train + gpus(2)}, "Seconds: 2400", ""},
 		{"the other's runs overlap", "", files{"in.yaml": score + hourlyTrain + gpus(5)}, "", "beside train"},
 		{"a quota for what it does not use", "", files{"in.yaml": blocking + train + strings.Replace(train, "train", "more", 1) + gpus(1)}, "Seconds: 2400", ""},
@@ -316,6 +342,11 @@ func TestADiffEditsOnlyWhatWasSeen(t *testing.T) {
 			"It needs spec.jobTemplate.spec.activeDeadlineSeconds: 2400, but the file is not edited. The overlay prod also has this Job"},
 		{"one needs nothing", "--kustomize", overlayOn(blocking, prod, files{"test/kustomization.yaml": test + patchWith(addDeadline)}), "", "The overlay test also has this Job"},
 		{"one is not examined", "--kustomize --job prod/export", overlayOn(blocking, prod, files{"test/kustomization.yaml": test}), "", "The overlay test also has this Job"},
+		{"a script", "--kustomize", overlayOn(script, prod, nil), "Seconds: 2400", ""},
+		{"a script and a patch", "--kustomize", overlayOn(script, prod+patchWith(strings.Replace(addDeadline, "1800", "900000", 1)), nil),
+			"", "The overlay prod would override the change."},
+		{"a prefix like another Job", "--kustomize", prefixed, "+++ b/base/prune.yaml", ""},
+		{"the same in one file", "--kustomize", overlayOn(sound+"---\n"+prune, prod+"namePrefix: export-", nil), "Seconds: 2400", ""},
 		{"a patch undoes it", "--kustomize", overlayOn(sound, prod+patchWith(removeDeadline), nil), "", "The overlay prod would override the change."},
 		{"one is not rendered", "--kustomize", overlayOn(blocking, prod, files{"test/kustomization.yaml": "resources: [../base, gone.yaml]"}), "", "but the file is not edited"},
 		{"the base is not in the input", "--kustomize prod", overlayOn(blocking, prod, nil), "", "other overlays may use it"},
