@@ -40,7 +40,7 @@ const (
 	// ReasonTemplate means that a document contains unrendered {{ }} actions, as
 	// in a Helm chart.
 	ReasonTemplate Reason = "Template"
-	// ReasonNotRendered means that jobsim ran Helm, which did not render a chart or an object in it.
+	// ReasonNotRendered means that jobsim was asked to use Helm or Kustomize, but a file or an object was not rendered.
 	ReasonNotRendered Reason = "NotRendered"
 	// ReasonPlaceholder means that a document is invalid because of an
 	// unexpanded placeholder such as ${NAME}.

@@ -48,8 +48,8 @@ func TestHelmEnable(t *testing.T) {
 	}{
 		{"nested", "", files{file: nested}, "backup a=true b.enabled=true blocksLaterRuns", ""},
 		{"not", "", files{file: when("and .Values.a (not .Values.c)", backup)}, "backup a=true blocksLaterRuns", ""},
-		{"user's file", "--helm-values off.values", files{file: nested, "off.values": "b: {enabled: false}"}, "", "turn it on with --helm-values"},
-		{"user's --set", "--helm-arg=--set=b.enabled=false", files{file: nested}, "", "turn it on with --helm-values"},
+		{"user's file", "--helm-values off.values", files{file: nested, "off.values": "b: {enabled: false}"}, "", "turn it on in the values that you pass"},
+		{"user's --set", "--helm-arg=--set=b.enabled=false", files{file: nested}, "", "turn it on in the values that you pass"},
 		{"user's switch", "--helm-arg=--set=a=true", files{file: nested}, "backup b.enabled=true blocksLaterRuns", ""},
 		{"required", "", files{file: when(".Values.a", backup), other: when(".Values.c", blockingCronJob(`{{ required "set the name" .Values.name }}`, ""))},
 			"backup a=true blocksLaterRuns", "It is not enough to set c=true: execution error"},

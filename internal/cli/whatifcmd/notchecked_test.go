@@ -1,0 +1,119 @@
+package whatifcmd_test
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+)
+
+// runGate runs the recipe for CI with one kind of failure.
+func runGate(args string) (status int, stdout, stderr string) {
+	const gate = "whatif --kustomize --helm-enable --fail-on critical,not-checked --only hang "
+	return clitest.Invoke(strings.Fields(gate + args)...)
+}
+
+const (
+	remoteBase = "bases: ['https://tools.invalid/tool.yaml']\n"
+	secretFile = "secretGenerator: [{name: login, envs: [login.env]}]\n"
+)
+
+var (
+	unscheduled  = strings.Replace(sound, "0 1 * * *", "", 1)
+	setsSchedule = patchWith("{op: replace, path: /spec/schedule, value: 0 6 * * *}")
+)
+
+func TestWhatIsNotRenderedSaysWhy(t *testing.T) {
+	const (
+		download = `needs to download .?"https://tools.invalid/tool.yaml.?"; to check it, render it yourself`
+		standIn  = "prod/login.env is missing; .* create a stand-in with the same keys"
+	)
+	withTool := func(kustomization string) files {
+		return files{"job.yaml": sound, "tool/kustomization.yaml": kustomization + setsSchedule}
+	}
+	for _, c := range []struct {
+		name   string
+		files  files
+		status int
+		want   string
+	}{
+		{"a missing file", overlayOn(unscheduled, prod+secretFile+setsSchedule, nil), 2, standIn},
+		{"an invalid base", overlayOn(unscheduled, prod+secretFile, nil), 2, "Required value; .*" + standIn},
+		{"a patched Job", overlayOn(blocking, prod+secretFile+patchWith(runLonger), nil), 1, standIn},
+		{"two missing files", withTool("resources: [b, a]\n"), 1, "missing: tool/a, tool/b; "},
+		{"a remote Job", withTool(remoteBase + secretFile), 1, download},
+		{"only a remote Job", files{"kustomization.yaml": remoteBase + setsSchedule}, 2, download},
+		{"a Component", withTool("kind: Component\n"), 1, "it is a Component; add an overlay that includes it"},
+		{"a patch without a Job", withTool(""), 1, "no overlay in the input has both this file and a Job"},
+		{"no chart", files{"job.yaml": sound + "{{ end }}\n"}, 2, "Helm does not fill it in; render it"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Setenv("PATH", "") // Kustomize must not be needed
+			clitest.InRepository(t, c.files)
+			for _, format := range []string{"text", "diff", "json", "github", "sarif"} {
+				status, output, stderr := runGate("-R . -o " + format)
+				assert.Equal(t, c.status, status, stderr)
+				assert.NotRegexp(t, "(add|with) --(kustomize|helm)", unwrapped(output+stderr), format)
+				if format == "text" || format == "diff" {
+					output += stderr
+				}
+				assert.Regexp(t, c.want, unwrapped(output), format)
+			}
+			_, stdout, _ := clitest.Invoke("lint", "-R", ".", "--kustomize", "--helm", "-o", "github")
+			assert.Regexp(t, c.want, stdout)
+		})
+	}
+}
+
+func TestADoubtNamesTheOverlayOfItsPatch(t *testing.T) {
+	dev := files{"dev/kustomization.yaml": test + secretFile}
+	clitest.InRepository(t, overlayOn(sound, prod+secretFile+setsSchedule, dev))
+	_, stdout, _ := runGate("-R . -o github")
+	assert.Contains(t, stdout, "The Job was read as it is written, because prod/kustomization.yaml is not rendered")
+}
+
+func TestAStandInLeadsToAGreenGate(t *testing.T) {
+	clitest.NeedProgram(t, "kustomize")
+	cluster := files{"cluster.yaml": clitest.ClusterDocument("nodes: [{name: a}]")}
+	clitest.InRepository(t, overlayOn(unscheduled, prod+secretFile+setsSchedule, cluster))
+	status, _, stderr := runGate("-R .")
+	assert.Equal(t, 2, status)
+	assert.Contains(t, stderr, "prod/login.env is missing")
+	require.NoError(t, clitest.Save("prod/login.env", "user=a\n"))
+	status, _, stderr = runGate("-R .")
+	assert.Zero(t, status, stderr)
+}
+
+func TestTheAdvisedExclusionsHideNoOtherJob(t *testing.T) {
+	clitest.NeedProgram(t, "kustomize")
+	for other, want := range map[string]string{sound: "", blocking: "base/cronjob.yaml:11 blocksLaterRuns in prod"} {
+		clitest.InRepository(t, overlayOn(other, prod, files{
+			"kustomization.yaml": "resources: [base, cronjob.yaml]\n" + remoteBase + setsSchedule,
+			"cronjob.yaml":       strings.Replace(unscheduled, "export", "more", 1),
+		}))
+		status, stdout, _ := runGate("-R . -o github")
+		require.Equal(t, 1, status)
+		status, stdout, stderr := runGate("-R . -o github" + regexp.MustCompile(`( --exclude \S+yaml)+`).FindString(stdout))
+		assert.Equal(t, want, annotationsOf(stdout))
+		assert.Equal(t, min(1, len(want)), status, stderr)
+	}
+}
+
+func TestAdviceForAChartRepeatsNoFlag(t *testing.T) {
+	clitest.NeedProgram(t, "helm")
+	const chart = "{apiVersion: v2, name: a, version: 1.0.0}"
+	clitest.InRepository(t, files{
+		"a/Chart.yaml": chart, "a/templates/job.yaml": sound + `{{ required "b" .Values.b }}`,
+		"b/Chart.yaml": chart, "b/templates/job.yaml": "{{ if and .Release.IsUpgrade .Values.b }}\n" + sound + "{{ end }}",
+		"values.yaml": "a: 1",
+	})
+	status, _, stderr := runGate("a b --helm-values values.yaml --helm-arg=--is-upgrade")
+	assert.Equal(t, 2, status)
+	assert.Contains(t, unwrapped(stderr), "add them to the values that you pass")
+	assert.Contains(t, unwrapped(stderr), "turn it on in the values that you pass")
+	assert.NotContains(t, stderr, "--helm")
+}

@@ -1,0 +1,84 @@
+package overlay
+
+import (
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/input/bounded"
+	"github.com/jobsim/jobsim/internal/text/legible"
+)
+
+// maxFiles is the most files that a message lists.
+const maxFiles = 8
+
+// findObstacle sets o.Obstacle if Kustomize must not be given the overlay, or would miss a file.
+func (o *Overlay) findObstacle() {
+	var missing []string
+	for i, k := range o.reached {
+		if k.obstacle != "" {
+			subject := "it"
+			if i > 0 {
+				subject = o.nameOf(k.file)
+			}
+			o.Obstacle = subject + " " + k.obstacle
+			return
+		}
+		missing = append(missing, legible.Each(k.missing, o.nameOf)...)
+	}
+	missing = slices.Compact(slices.Sorted(slices.Values(missing)))
+	if len(missing) == 0 {
+		return
+	}
+	o.Obstacle = missing[0] + " is missing"
+	if len(missing) > 1 {
+		o.Obstacle = "these files are missing: " + strings.Join(legible.Items(missing, maxFiles), ", ")
+	}
+	o.wayOut = "if a file is kept out of the repository, create a stand-in with the same keys for this check only, " +
+		"and otherwise correct its path"
+}
+
+// WhyNotRendered returns clauses that say why no rendering stands for the files, and what to do about that. It prefers
+// an overlay of an earlier file.
+func (s *Set) WhyNotRendered(files ...string) string {
+	for _, o := range slices.Concat(legible.Each(files, s.UsersOf)...) {
+		if o.Obstacle != "" {
+			return legible.Line(o.File) + " is not rendered: " + o.Explain()
+		}
+	}
+	return "no overlay in the input has both this file and a Job; " +
+		"add the overlay that deploys it to the input, or leave the file out with --exclude"
+}
+
+// Explain returns o.Obstacle, followed by a way out.
+func (o *Overlay) Explain() string {
+	if o.wayOut == "" {
+		o.wayOut = "to check it, render it yourself with kustomize build, and pipe the result into the same jobsim " +
+			"command with - as the only file; then check any other Jobs with " + o.exclusions()
+	}
+	return legible.Escape(o.Obstacle+"; "+o.wayOut, "")
+}
+
+// needsQuoting matches a character that may be special to a shell or in a glob.
+var needsQuoting = regexp.MustCompile(`[^\w./-]`)
+
+// exclusions returns the flags that leave out the kustomizations and Jobs that only this overlay needs. They name no
+// folder, because a folder may hold other Jobs.
+func (o *Overlay) exclusions() string {
+	var files []string
+	for _, path := range o.manifests() {
+		name, isInInput := o.set.names[path]
+		if !isInInput || len(o.set.users[path]) > 1 || !(IsKustomization(path) || hasJob(bounded.ReadRegular(path))) {
+			continue
+		}
+		if filepath.Dir(name) == "." { // a bare name would match in every folder
+			name = "./" + name
+		}
+		files = append(files, filepath.ToSlash(name))
+	}
+	if len(files) == 0 || len(files) > maxFiles || slices.ContainsFunc(files, needsQuoting.MatchString) {
+		return "--exclude for the folders that only it uses"
+	}
+	return "--exclude " + strings.Join(files, " --exclude ")
+}
