@@ -34,6 +34,9 @@ func (s *simulator) nextStep(explanation *[]string, namespace, kind, name string
 
 // nextStepOfCronJob is like nextStep. If one of the CronJob's unfinished Jobs holds it back, the command is about that Job.
 func (s *simulator) nextStepOfCronJob(forecast *CronJob, obstacle diagnosis.Cause, unfinished []*inputJob) string {
+	if s.lacksBlockingJob(forecast.Namespace, obstacle) {
+		return s.kubectl(forecast.Namespace, "get", "cronjobs,jobs,pods,events", "-o", "yaml")
+	}
 	for _, j := range unfinished {
 		if obstacle.Kind == diagnosis.HeldBack && j.Name == obstacle.Detail {
 			_, cause := s.describePast(j.snapshot, j.pods)
@@ -142,7 +145,7 @@ func lastExit(status *pod.ContainerStatus) *pod.ContainerStateTerminated {
 	return status.LastTerminationState.Terminated
 }
 
-var plainWord = regexp.MustCompile(`^[\w./-][\w./:=@-]*$`)
+var plainWord = regexp.MustCompile(`^[\w./-][\w./:=@,-]*$`)
 
 // shellWord quotes a word for a shell, and makes it safe to print.
 func shellWord(word string) string {
