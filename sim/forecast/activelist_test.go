@@ -81,8 +81,8 @@ lastTimestamp: "2026-03-02T03:05:00Z"`
 			require.NoError(t, err)
 			got := f.CronJobs[0]
 			assert.EqualValues(t, test.want, cmp.Or(got.Cause, &forecast.Cause{}).Kind)
+			assert.Empty(t, cmp.Or(got.Runs[len(got.Runs)-1].Holdup, &forecast.Cause{}).WaitsFor, "runs hold only facts")
 			if test.want != held {
-				assert.Nil(t, got.Runs[len(got.Runs)-1].Holdup)
 				return
 			}
 			assert.Contains(t, f.String(), "is held back if its Job backup-29540340 is still running")
