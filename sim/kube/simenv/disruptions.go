@@ -25,6 +25,7 @@ const (
 const (
 	operatorDown = "operator-down"
 	missedEnd    = "missed-pod-end"
+	pastTTL      = "past-ttl" // varies the undisturbed case, so this is its whole name
 )
 
 // variants returns the description of each variant that the scenario can have.
@@ -32,6 +33,7 @@ func (x *exploration) variants() map[string]string {
 	variants := map[string]string{}
 	if x.Result != nil {
 		variants[missedEnd] = "A pod ends and goes in one instant, and the operator sees only its deletion."
+		variants[pastTTL] = "The case lasts until the Job's own TTL has passed."
 	}
 	if x.Result != nil && x.Operator != nil {
 		variants[operatorDown] = "In this variant the Job keeps its own TTL instead, and the operator is down for 20m from the Job's end."

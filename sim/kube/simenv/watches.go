@@ -23,7 +23,7 @@ func (m *monitor) filterWatch(path string, body io.ReadCloser) io.ReadCloser {
 	w := &filteredWatch{Closer: body, events: bufio.NewReader(body)}
 	switch {
 	case jobsPath.MatchString(path):
-		w.drops = isDroppedEvent
+		w.drops = m.isDroppedEvent
 	case podsPath.MatchString(path) && m.result != nil:
 		w.drops = (&podEndFilter{monitor: m, shownEnds: map[jobsim.UID]bool{}}).drops
 	default:

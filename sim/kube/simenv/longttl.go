@@ -1,0 +1,97 @@
+package simenv
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/jobsim/jobsim/sim/explore"
+)
+
+// This file tests whether a long TTL excuses a Job that is created again. The case pastTTL disrupts nothing, and lasts
+// until the TTL has passed. It runs beside the search, so that it takes nothing from the budget of the other cases.
+
+// warnOfRepeats gives m a warning for each Job that was created again despite a long TTL of its own.
+func (x *exploration) warnOfRepeats(m *monitor) {
+	for _, text := range m.excusedRepeats {
+		m.warn("%s\n%s", text, x.testTTLExcuse(*m.ownTTL.Load()))
+	}
+}
+
+// testTTLExcuse returns what is known about the operator once ttl has passed. It runs the case pastTTL if necessary.
+func (x *exploration) testTTLExcuse(ttl time.Duration) string {
+	needed := x.timeToOutlast(ttl)
+	if x.For >= needed { // the undisturbed case has shown it
+		return longTTLExcuse(ttl)
+	}
+	if ttl <= maxCaseDuration && x.pastTTLResult == nil {
+		search := x.Search
+		search.Case = pastTTL
+		search.Progress = nil
+		// If go test has left no time for the run, the search returns an error.
+		if report, err := search.Explore(x.t.Context()); err == nil && len(report.Results) > 0 {
+			x.pastTTLResult = &report.Results[0]
+		}
+	}
+	switch {
+	case ttl > maxCaseDuration || x.pastTTLResult == nil:
+		return fmt.Sprintf("Whether the operator also repeats the Job after its own TTL of %s was not tried. "+
+			"To try it, set Scenario.For to %dh.", formatDuration(ttl), needed/time.Hour+1)
+	case x.hasFindingPastTTL():
+		return "See case " + pastTTL + " for what happens with the Job's own TTL of " + formatDuration(ttl) + "."
+	}
+	return longTTLExcuse(ttl)
+}
+
+// timeToOutlast returns how long an undisturbed run must last to show the repeat of a Job with that TTL.
+func (x *exploration) timeToOutlast(ttl time.Duration) time.Duration {
+	var lastEnd time.Duration
+	for _, r := range x.undisturbedJobs {
+		lastEnd = max(lastEnd, r.changedAt)
+	}
+	return lastEnd + ttl + 2*recreateWindow // with a margin, because the operator's timing may vary
+}
+
+// runPastTTL runs the case pastTTL. Only a Job that is repeated after a reported success fails it.
+func (x *exploration) runPastTTL(trial *explore.Trial) error {
+	usual := x.For
+	defer func() { x.For = usual }()
+	for _, r := range x.undisturbedJobs {
+		if ttl := ttlOf(r.Job); ttl <= maxCaseDuration {
+			x.For = max(x.For, x.timeToOutlast(ttl))
+		}
+	}
+	m, err := x.runWithWatchdog(trial, nil)
+	if err != nil {
+		return err
+	}
+	f := m.failure()
+	if m.hasFailedWith(verdictCreatedAgain) && m.result.hasReportedSuccess() {
+		f.text += "\nThe operator had already reported success, and should not need the Job after that. " +
+			`If it repeats the Job on purpose, add "ttl" to Search.Skip.`
+		f.writes = m.journal.String()
+		return f
+	}
+	if f != nil {
+		const reason = "This is only a warning, because this case tests only for a repeat after a success."
+		x.observed[pastTTL] = observation{warnings: []string{joinLines(f.text, reason)}, writes: m.journal.String()}
+	}
+	return nil
+}
+
+// hasFindingPastTTL reports whether the case pastTTL has run beside the search, and has a failure or a warning.
+func (x *exploration) hasFindingPastTTL() bool {
+	return x.pastTTLResult != nil && (x.pastTTLResult.Err != nil || len(x.observed[pastTTL].warnings) > 0)
+}
+
+// addPastTTL adds the case pastTTL to the report, which may be nil, if that case has found something.
+func (x *exploration) addPastTTL(report *explore.Report) {
+	if report == nil || !x.hasFindingPastTTL() {
+		return
+	}
+	r := *x.pastTTLResult
+	r.Disruptions = []string{ttlName} // the name that skips it
+	report.Results = append(report.Results, r)
+	if r.Err != nil && report.Smallest == nil {
+		report.Smallest = &r
+	}
+}
