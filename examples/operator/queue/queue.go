@@ -50,6 +50,7 @@ func (q *Queue) Run(ctx context.Context) error {
 	}
 	factory.Start(ctx.Done())
 	defer factory.Shutdown()
+	factory.WaitForCacheSync(ctx.Done()) // a partial list would admit the wrong Job
 	for {
 		select {
 		case <-ctx.Done():
