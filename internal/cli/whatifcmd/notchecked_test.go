@@ -46,6 +46,9 @@ func TestWhatIsNotRenderedSaysWhy(t *testing.T) {
 		{"a patched Job", overlayOn(blocking, prod+secretFile+patchWith(runLonger), nil), 1, standIn},
 		{"two missing files", withTool("resources: [b, a]\n"), 1, "missing: tool/a, tool/b; "},
 		{"a remote Job", withTool(remoteBase + secretFile), 1, download},
+		{"no patch", overlayOn(sound, prod+remoteBase, nil), 0, download + " with kustomize build prod, "},
+		{"a chart", overlayOn(sound, prod+"helmCharts: [{name: a}]", nil), 0, "kustomize build --enable-helm prod, "},
+		{"a plugin", overlayOn(sound, prod+"generators: ['{kind: A}']", nil), 0, "build prod and the plugin flags"},
 		{"only a remote Job", files{"kustomization.yaml": remoteBase + setsSchedule}, 2, download},
 		{"a Component", withTool("kind: Component\n"), 1, "it is a Component; add an overlay that includes it"},
 		{"a patch without a Job", withTool(""), 1, "no overlay in the input has both this file and a Job"},
@@ -101,6 +104,17 @@ func TestTheAdvisedExclusionsHideNoOtherJob(t *testing.T) {
 		assert.Equal(t, want, annotationsOf(stdout))
 		assert.Equal(t, min(1, len(want)), status, stderr)
 	}
+}
+
+func TestTheAdvisedExclusionsCoverASharedBase(t *testing.T) {
+	clitest.InRepository(t, overlayOn(unscheduled, prod+remoteBase+setsSchedule, files{
+		"dev/kustomization.yaml": test + remoteBase + setsSchedule,
+		"other.yaml":             strings.Replace(sound, "export", "more", 1),
+	}))
+	status, stdout, _ := runGate("-R . -o github")
+	require.NotZero(t, status)
+	status, _, stderr := runGate("-R ." + strings.Join(regexp.MustCompile(` --exclude \S+yaml`).FindAllString(stdout, -1), ""))
+	assert.Zero(t, status, stderr)
 }
 
 func TestAdviceForAChartRepeatsNoFlag(t *testing.T) {

@@ -35,8 +35,8 @@ func (o *Overlay) findObstacle() {
 	if len(missing) > 1 {
 		o.Obstacle = "these files are missing: " + strings.Join(legible.Items(missing, maxFiles), ", ")
 	}
-	o.wayOut = "if a file is kept out of the repository, create a stand-in with the same keys for this check only, " +
-		"and otherwise correct its path"
+	o.wayOut = "if a secret is kept out of the repository, create a stand-in with the same keys for this check only; " +
+		"for any other file, correct its path or generate it first"
 }
 
 // WhyNotRendered returns clauses that say why no rendering stands for the files, and what to do about that. It prefers
@@ -54,22 +54,34 @@ func (s *Set) WhyNotRendered(files ...string) string {
 // Explain returns o.Obstacle, followed by a way out.
 func (o *Overlay) Explain() string {
 	if o.wayOut == "" {
-		o.wayOut = "to check it, render it yourself with kustomize build, and pipe the result into the same jobsim " +
-			"command with - as the only file; then check any other Jobs with " + o.exclusions()
+		o.wayOut = "to check it, render it yourself with " + o.buildCommand() + ", correct any error, and pipe the result " +
+			"into the same jobsim command with - as the only file; if there are other Jobs, check them with " + o.exclusions()
 	}
 	return legible.Escape(o.Obstacle+"; "+o.wayOut, "")
+}
+
+// buildCommand returns the command that renders the overlay with its charts and plugins.
+func (o *Overlay) buildCommand() string {
+	command := "kustomize build "
+	if slices.ContainsFunc(o.reached, func(k *kustomization) bool { return k.needsHelm }) {
+		command += "--enable-helm "
+	}
+	if slices.ContainsFunc(o.reached, func(k *kustomization) bool { return k.needsPlugin }) {
+		return command + o.Folder + " and the plugin flags with which you deploy it"
+	}
+	return command + o.Folder
 }
 
 // needsQuoting matches a character that may be special to a shell or in a glob.
 var needsQuoting = regexp.MustCompile(`[^\w./-]`)
 
-// exclusions returns the flags that leave out the kustomizations and Jobs that only this overlay needs. They name no
-// folder, because a folder may hold other Jobs.
+// exclusions returns the flags that leave out the overlay's kustomizations and Jobs, unless a rendered overlay needs
+// them too. They name no folder, because a folder may hold other Jobs.
 func (o *Overlay) exclusions() string {
 	var files []string
 	for _, path := range o.manifests() {
 		name, isInInput := o.set.names[path]
-		if !isInInput || len(o.set.users[path]) > 1 || !(IsKustomization(path) || hasJob(bounded.ReadRegular(path))) {
+		if !isInInput || o.set.IsRendered(path) || !(IsKustomization(path) || hasJob(bounded.ReadRegular(path))) {
 			continue
 		}
 		if filepath.Dir(name) == "." { // a bare name would match in every folder
@@ -78,7 +90,9 @@ func (o *Overlay) exclusions() string {
 		files = append(files, filepath.ToSlash(name))
 	}
 	if len(files) == 0 || len(files) > maxFiles || slices.ContainsFunc(files, needsQuoting.MatchString) {
-		return "--exclude for the folders that only it uses"
+		folders := append(legible.Each(files, filepath.Dir), o.Folder)
+		slices.Sort(folders)
+		return "--exclude for its files in " + strings.Join(legible.Items(slices.Compact(folders), maxFiles), ", ")
 	}
 	return "--exclude " + strings.Join(files, " --exclude ")
 }
