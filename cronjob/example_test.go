@@ -47,7 +47,7 @@ func ExampleController_Reconcile() {
 	d := cronjob.Controller{}.Reconcile(cronjob.Observation{Now: now, CronJob: c})
 	fmt.Println("create", d.Create.Name, d.Create.Annotations[cronjob.ScheduledTimestampAnnotation])
 	c.Status = *d.Status
-	c.Status.Active[0].UID, d.Create.UID = "2", "2"
+	d.Create.UID = "2"
 	fmt.Println("again after", d.RequeueAfter)
 
 	now = now.Add(d.RequeueAfter)
