@@ -15,6 +15,7 @@ type podState struct {
 	container, run        int32
 	restarts, exitCode    int32 // restarts of all containers; exit code of the current run
 	waits                 bool  // the container is in its crash loop back-off
+	hasSteps              bool  // see inspect.End
 	mayOutlastTerm        bool  // see inspect.End
 	preempted, isHopeless bool  // the next event is a preemption; the run had almost no chance to finish before one
 }

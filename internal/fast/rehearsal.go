@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
@@ -20,6 +21,7 @@ const slack = 5 * time.Second
 // withoutQuotas returns cfg without its quotas, and those quotas that may limit the objects.
 func withoutQuotas(cfg *sim.Config, objects []jobsim.Object) (free *sim.Config, quotas []policy.Object) {
 	free = Relevant(*cfg, objects)
+	hidden.Set(free, hidden.Of(cfg)) // SpecOf needs KeepsDefaultsV6
 	for _, q := range free.Quotas {
 		if q.Pods >= 0 {
 			quotas = append(quotas, &policy.ResourceQuota{

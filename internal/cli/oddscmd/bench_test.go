@@ -1,0 +1,50 @@
+package oddscmd_test
+
+import (
+	"flag"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+var otherProgram = flag.String("other-jobsim", "", "the path of the jobsim program with which to compare this one")
+
+// BenchmarkAttemptsAgainstAnotherBuild runs Jobs whose attempts are counted across pods. It reports the
+// processor time of each command as a multiple of what another build of jobsim needs.
+func BenchmarkAttemptsAgainstAnotherBuild(b *testing.B) {
+	if *otherProgram == "" {
+		b.Skip("it needs -other-jobsim")
+	}
+	program, input := filepath.Join(b.TempDir(), "jobsim"), filepath.Join(b.TempDir(), "in.yaml")
+	output, err := exec.Command("go", "build", "-o", program, "github.com/jobsim/jobsim/examples/jobsim").CombinedOutput()
+	require.NoError(b, err, "%s", output)
+	const template = "template: {spec: {restartPolicy: OnFailure, containers: [{name: main, image: app}]}}"
+	for _, c := range []struct{ command, do, kind, spec string }{
+		{"cron", "fail x2, succeed after 1m",
+			"CronJob", `schedule: "*/10 * * * *", jobTemplate: {spec: {completions: 4, parallelism: 2, ` + template + "}}"},
+		{"sweep --runs 5000", "fail x2 after 10s, succeed after 1m..2m",
+			"Job", "completions: 10, parallelism: 5, " + template},
+		{"choose --want 0.999", "50% fail after 10s else succeed after 1m, 10% fail after 10s else succeed after 1m",
+			"Job", "completions: 5, " + template},
+	} {
+		manifest := "apiVersion: batch/v1\nkind: " + c.kind + "\nmetadata: {name: a}\nspec: {" + c.spec + "}\n"
+		require.NoError(b, os.WriteFile(input, []byte(manifest), 0o600))
+		args := append(strings.Fields(c.command), input, "--do", c.do)
+		b.Run(args[0], func(b *testing.B) {
+			var seconds [2]float64
+			for b.Loop() {
+				for i, path := range []string{program, *otherProgram} {
+					cmd := exec.Command(path, args...)
+					output, err := cmd.CombinedOutput()
+					require.NoError(b, err, "%s", output)
+					seconds[i] += (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
+				}
+			}
+			b.ReportMetric(seconds[0]/seconds[1], "times-the-time")
+		})
+	}
+}
