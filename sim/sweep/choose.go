@@ -11,6 +11,7 @@ import (
 	"sort"
 	"strconv"
 
+	"github.com/jobsim/jobsim/internal/corrected"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -28,7 +29,9 @@ type Chooser struct {
 	// Want is the required probability that the Job completes, above 0 and below 1. A backoff
 	// limit is accepted if its exact probability is at least Want. If the exact probability is
 	// unknown, the lower end of its 95% confidence interval must be at least Want, and
-	// [Chooser.Choose] returns an error if Sweep.Runs is too small for that to be possible.
+	// [Chooser.Choose] returns an error if Sweep.Runs is too small for that to be possible. If the
+	// probability is unknown only because attempts are counted across pods, Choose instead takes
+	// the runs that it needs.
 	Want float64
 	// MaxLimit is the largest backoff limit to try. If it is 0, [DefaultMaxLimit] is used.
 	MaxLimit int32
@@ -265,7 +268,7 @@ func (s *search) illustrate(ctx context.Context, limit int32, reached bool) (*Tr
 // estimate finds the smallest sufficient retry limit by sampling. It returns nil if there is none.
 func (s *search) estimate(ctx context.Context) (*Trial, error) {
 	s.Sweep.Runs = cmp.Or(s.Sweep.Runs, RunsFor(s.Want))
-	if err := checkRuns(s.Sweep.Runs, s.Want); err != nil {
+	if err := s.ensureRuns(); err != nil {
 		return nil, err
 	}
 	if limit, ok := s.onePass(ctx); ok {
@@ -325,11 +328,19 @@ func (s *search) onePass(ctx context.Context) (limit int32, ok bool) {
 	return s.MaxLimit, true
 }
 
-// checkRuns returns an error if there are too few runs to confirm the probability want, even if all
-// of them complete.
-func checkRuns(runs int64, want float64) error {
-	least := sort.Search(math.MaxInt32, func(n int) bool { return NewOdds(int64(n), int64(n)).Low >= want })
+// ensureRuns returns an error if there are too few runs to confirm Want, even if all of them complete.
+// If the runs are needed only because pods share their count of attempts, it raises their number instead.
+func (s *search) ensureRuns() error {
+	runs, want := s.Sweep.Runs, s.Want
+	confirms := func(n int) bool { return NewOdds(int64(n), int64(n)).Low >= want }
+	least := sort.Search(math.MaxInt32, confirms)
 	if runs >= int64(least) {
+		return nil
+	}
+	unshared := *s
+	corrected.KeepV6(&unshared.Sweep.Scenario.Config)
+	if _, _, err := unshared.solve(); err == nil && confirms(least) {
+		s.Sweep.Runs = int64(least)
 		return nil
 	}
 	return fmt.Errorf("runs: Invalid value: %d: too few to confirm a probability of %v, even if every run completes: it takes at least %d, and the default is %d", runs, want, least, RunsFor(want))

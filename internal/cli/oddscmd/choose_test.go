@@ -226,3 +226,28 @@ func TestChooseOmitsADeadlineThatMayMissTheTarget(t *testing.T) {
 	assert.Contains(t, out, "No deadline is known to reach 99%")
 	assert.NotContains(t, out, "activeDeadlineSeconds")
 }
+
+func TestChooseTakesTheRunsThatSharedAttemptsNeed(t *testing.T) {
+	const work = "30% fail after 10s else succeed after 1m..2m x20, 5% fail after 10s else succeed after 1m"
+	for name, c := range map[string]struct {
+		spec, inits, runs string
+		status            int
+		stdout, stderr    string
+	}{
+		"few terms":      {"", "a", "10", 0, "The odds are exact", "^$"},
+		"too many terms": {"", "abcde", "10", 0, "35 runs per limit", "^Note: choose took 35 runs instead of 10,"},
+		"enough runs":    {"", "abcde", "35", 0, "35 runs per limit", "^$"},
+		"no formula":     {"parallelism: 2,", "a", "10", 2, "", "too few to confirm"},
+	} {
+		inits := ""
+		for _, name := range c.inits {
+			inits += fmt.Sprintf("{name: %c, image: app},", name)
+		}
+		manifest := clitest.JobWith("completions: 10,"+c.spec, "initContainers: ["+inits+"],", "")
+		clitest.InDirectory(t, strings.Replace(manifest, "Never", "OnFailure", 1))
+		status, stdout, stderr := clitest.Invoke("choose", "-q", "--want", "0.9", "--runs", c.runs, "--do", work, "in.yaml")
+		assert.Equal(t, c.status, status, name)
+		assert.Contains(t, stdout, c.stdout, name)
+		assert.Regexp(t, c.stderr, stderr, name)
+	}
+}
