@@ -251,7 +251,8 @@ type Status struct {
 	FailedIndexes *string `json:"failedIndexes,omitempty"`
 	// UncountedTerminatedPods lists finished pods that are not yet included in
 	// Succeeded or Failed. A pod is counted once its tracking finalizer has
-	// been removed.
+	// been removed. A success in an Indexed Job counts before that, and is never
+	// listed here.
 	UncountedTerminatedPods *UncountedTerminatedPods `json:"uncountedTerminatedPods,omitempty"`
 	// Ready counts active pods whose Ready condition is true.
 	Ready *int32 `json:"ready,omitempty"`
