@@ -10,6 +10,9 @@ import (
 // This file tests whether a long TTL excuses a Job that is created again. The case pastTTL disrupts nothing, and lasts
 // until the TTL has passed. It runs beside the search, so that it takes nothing from the budget of the other cases.
 
+// slowestPoll is how long the case pastTTL waits for the operator to notice that its Job is gone.
+const slowestPoll = 30 * time.Minute
+
 // warnOfRepeats gives m a warning for each Job that was created again despite a long TTL of its own.
 func (x *exploration) warnOfRepeats(m *monitor) {
 	for _, text := range m.excusedRepeats {
@@ -19,9 +22,18 @@ func (x *exploration) warnOfRepeats(m *monitor) {
 
 // testTTLExcuse returns what is known about the operator once ttl has passed. It runs the case pastTTL if necessary.
 func (x *exploration) testTTLExcuse(ttl time.Duration) string {
+	excuse := longTTLExcuse(ttl)
+	if ttl == noTTL { // the operator may set a TTL once it has seen the result
+		for _, r := range x.undisturbedJobs {
+			ttl = min(ttl, ttlOf(r.Job))
+		}
+	}
+	if ttl == noTTL {
+		return excuse
+	}
 	needed := x.timeToOutlast(ttl)
 	if x.For >= needed { // the undisturbed case has shown it
-		return longTTLExcuse(ttl)
+		return excuse
 	}
 	if ttl <= maxCaseDuration && x.pastTTLResult == nil {
 		search := x.Search
@@ -39,7 +51,7 @@ func (x *exploration) testTTLExcuse(ttl time.Duration) string {
 	case x.hasFindingPastTTL():
 		return "See case " + pastTTL + " for what happens with the Job's own TTL of " + formatDuration(ttl) + "."
 	}
-	return longTTLExcuse(ttl)
+	return excuse
 }
 
 // timeToOutlast returns how long an undisturbed run must last to show the repeat of a Job with that TTL.
@@ -48,7 +60,7 @@ func (x *exploration) timeToOutlast(ttl time.Duration) time.Duration {
 	for _, r := range x.undisturbedJobs {
 		lastEnd = max(lastEnd, r.changedAt)
 	}
-	return lastEnd + ttl + 2*recreateWindow // with a margin, because the operator's timing may vary
+	return lastEnd + ttl + slowestPoll
 }
 
 // runPastTTL runs the case pastTTL. Only a Job that is repeated after a reported success fails it.

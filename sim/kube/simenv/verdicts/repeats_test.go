@@ -73,6 +73,10 @@ func TestLongTTL(t *testing.T) {
 	}
 	search(t, "bug/polls", repeats, polling(10*time.Second, stillWantsJob))
 	search(t, "bug/polls-slowly", repeats, polling(290*time.Second, stillWantsJob))
+	search(t, "bug/polls-rarely-after-the-result", repeats, polling(time.Minute, func(r *round) {
+		r.again = 25 * time.Minute
+		stillWantsJob(r)
+	}))
 	search(t, "fixed/polls", excused, polling(10*time.Second, func(*round) {}))
 	search(t, "fixed/deletes-the-resource", excused, expiring(3*time.Hour, func(r *round) {
 		if stillWantsJob(r); r.finishedFor(2 * time.Hour) {
@@ -97,6 +101,19 @@ func TestLongTTL(t *testing.T) {
 	}
 	search(t, "warns/retries-a-failure", warns+"created again",
 		rejects.and(func(s *simenv.Scenario) { s.AcceptError = func(error) bool { return true } }))
+}
+
+func TestTTLThatIsSetAfterTheResult(t *testing.T) {
+	setsTTL := func(r *round) {
+		if j := r.get("a"); j != nil && j.Spec.TTLSecondsAfterFinished == nil {
+			ttl(time.Hour)(j)
+			try(r.Client.Update(r.ctx, j))
+		}
+	}
+	o := operator{only: "ttl", step: wantsJob, after: setsTTL}
+	search(t, "fixed/remembers", "no TTL of its own", o)
+	o.after = func(r *round) { setsTTL(r); stillWantsJob(r) }
+	search(t, "bug/repeats", "Job created again, as in past-ttl", o)
 }
 
 func TestTTLOverADay(t *testing.T) {
