@@ -60,6 +60,7 @@ lastTimestamp: "2026-03-02T03:05:00Z"`
 		"no active Job":           {active: "[]", want: overdue},
 		"an older Job is listed":  {active: "[{name: backup-29538900}]", want: overdue},
 		"no missed run":           {age: 2 * time.Minute},
+		"just started":            {age: time.Second},
 		"Allow":                   {policy: "Allow", want: overdue},
 		"suspended":               {spec: "suspend: true", want: "Suspended"},
 		"long past the deadline":  {jobSpec: "activeDeadlineSeconds: 600", age: day + 2*time.Minute, want: overdue},
@@ -82,6 +83,9 @@ lastTimestamp: "2026-03-02T03:05:00Z"`
 			got := f.CronJobs[0]
 			assert.EqualValues(t, test.want, cmp.Or(got.Cause, &forecast.Cause{}).Kind)
 			assert.Empty(t, cmp.Or(got.Runs[len(got.Runs)-1].Holdup, &forecast.Cause{}).WaitsFor, "runs hold only facts")
+			if name == "just started" {
+				assert.Contains(t, f.String(), "diagnose an export of cronjobs,jobs,pods,events")
+			}
 			if test.want != held {
 				return
 			}
