@@ -34,7 +34,8 @@ func (sh *shell) list(ctx context.Context, line string) error {
 	for skip := false; line != ""; {
 		command, operator, rest := cutOperator(line)
 		if strings.HasSuffix(operator, ">") {
-			return errors.New("the shell cannot redirect output: remove the > and the file name, or quote the > to pass it on")
+			return errors.New("the shell cannot redirect output: remove the > and the file name, or quote the > to pass it on\n" +
+				"To write a file, " + useRealKubectl)
 		}
 		if command != "" && !skip {
 			if err := sh.evaluate(ctx, command); err != nil {
