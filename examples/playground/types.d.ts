@@ -1,9 +1,9 @@
 // The JSON forms of playground.Request and playground.Report.
-type Fields = Record<"manifest" | "do" | "seed" | "until" | "defaults", string>;
+type Fields = Record<"manifest" | "do" | "seed" | "until" | "defaults", string> & { fillsUntil: boolean };
 type Question = { width?: number; study?: string; case?: string };
 type Row = Record<"label" | "text" | "outcome" | "case", string>;
 type Texts = Record<"error" | "notes" | "outcome" | "explanation" | "tables" | "logs" | "timeline" | "summary" | "advice", string>;
-type Output = Partial<Texts & { line: number; complete: number; rows: Row[] }>;
+type Output = Partial<Texts & { until: string; line: number; complete: number; rows: Row[] }>;
 
 // An editor keeps the text area's value current, and fires its input event.
 type CreateEditor = (textarea: HTMLTextAreaElement) => {

@@ -1,6 +1,6 @@
 // This module runs the form's input and shows the result in the selected view.
 import { element, setImage, setProse, setText } from "./dom.js";
-import { editor, fields, inputs, load, save } from "./form.js";
+import { editor, fields, inputs, load, save, suggestUntil } from "./form.js";
 import { simulate } from "./simulator.js";
 
 const output = element("output", HTMLElement);
@@ -52,6 +52,7 @@ async function update() {
   width = element("outcome", HTMLElement).clientWidth;
   const single = await ask({ width }, "Simulating…");
   if (!single) return;
+  if (suggestUntil(single.until ?? "")) save(view);
   showRun(single);
   const progress = studies[view];
   if (progress && single.timeline) {

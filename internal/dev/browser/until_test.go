@@ -1,0 +1,48 @@
+package browser
+
+import (
+	"net/url"
+
+	"github.com/chromedp/cdproto/input"
+	"github.com/chromedp/chromedp"
+	"github.com/stretchr/testify/assert"
+)
+
+func cronJobAt(schedule string) string {
+	return `{apiVersion: batch/v1, kind: CronJob, metadata: {name: tick}, spec: {schedule: "` + schedule + `",
+  jobTemplate: {spec: {template: {spec: {restartPolicy: OnFailure, containers: [{name: main, image: busybox}]}}}}}}`
+}
+
+// paste replaces the text of a field.
+func (p playground) paste(field, text string) {
+	p.Helper()
+	p.do(chromedp.Focus("#"+field, chromedp.ByQuery), chromedp.Evaluate("document.activeElement.select()", nil), input.InsertText(text))
+	p.wait()
+}
+
+func testFrequentSchedule(p playground) {
+	p.paste("manifest", cronJobAt("* * * * *"))
+	assert.Equal(p, "10m59s", p.value("until"))
+	p.agrees()
+	p.paste("do", "succeed after 1h")
+	p.click(`#views [value="odds"]`)
+	assert.Contains(p, p.text("summary"), "1000 of 1000 runs completed")
+
+	tables := p.tables()
+	p.follow(get[string](p.T, p.tab, "location.hash") + "&again")
+	assert.Equal(p, tables, p.tables(), "a link keeps the run")
+	assert.Contains(p, p.text("summary"), "1000 of 1000 runs completed")
+	p.click(`#views [value="timeline"]`)
+
+	p.paste("manifest", cronJobAt("@weekly"))
+	assert.Empty(p, p.value("until"))
+	assert.Contains(p, p.tables(), "Complete")
+
+	p.paste("until", "3m")
+	p.paste("manifest", cronJobAt("* * * * *"))
+	assert.Equal(p, "3m", p.value("until"), "a typed value stays")
+
+	p.follow("#" + url.Values{"manifest": {cronJobAt("*/20 * * * *")}, "defaults": {"v7"}}.Encode())
+	assert.Empty(p, p.value("until"))
+	assert.Contains(p, p.text("notes"), "stops after 24h", "a link without that field keeps its run")
+}
