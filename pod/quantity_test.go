@@ -10,8 +10,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// TestParseQuantity has the answers of Kubernetes: internal/conformance/api draws
-// many more.
+// The expected values come from Kubernetes. internal/conformance/api compares many more.
 func TestParseQuantity(t *testing.T) {
 	for _, c := range []struct {
 		text string

@@ -16,8 +16,7 @@ const (
 	fieldWords   = `: supported values: "metadata.name", "metadata.namespace", "metadata.uid", "spec.nodeName", "spec.serviceAccountName", "status.hostIP", "status.hostIPs", "status.podIP", "status.podIPs"`
 )
 
-// TestValidateEnvSource has the answers of Kubernetes: internal/conformance/api
-// draws all of these.
+// The expected values come from Kubernetes. internal/conformance/api compares all of these cases.
 func TestValidateEnvSource(t *testing.T) {
 	const env, path = "spec.containers[0].env[0]", "spec.containers[0].env[0].valueFrom.fieldRef.fieldPath"
 	for _, c := range []struct{ variable, want, why string }{

@@ -15,8 +15,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Those that look after lost nodes try again as well, and give an eviction up
-// after five attempts.
+// The components that handle a lost node retry a failed call. Taint eviction stops after five attempts.
 func TestACallAboutALostNodeIsTriedAgain(t *testing.T) {
 	for _, test := range []struct {
 		actor   Component

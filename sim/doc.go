@@ -19,6 +19,8 @@
 //
 // In tests, package sim/simtest handles the errors and logs the explanation if the test fails.
 //
+// The workloads in this package, such as Fail and Sequence, are deprecated. Use package workload.
+//
 // # Running a cluster
 //
 // Use a [Cluster] to run several objects, to configure nodes, quotas or API failures with a
@@ -39,17 +41,20 @@
 //     [Create] and [Cluster.CreateAll] return. [Cluster.Check] only validates.
 //   - Advance time: [Cluster.Run], [Cluster.RunFor], [Cluster.RunUntil]. A CronJob never finishes,
 //     so it needs one of the last two, or [Cluster.Slots]. [Cluster.At] plans a change.
+//     [Cluster.Now] and [Cluster.Elapsed] tell the time.
 //   - Judge: [Cluster.Result], [Cluster.Explain], [Cluster.WhyJob], [Cluster.Totals], [Cluster.Usage].
-//   - Read what kubectl would show: [Cluster.Job], [Cluster.PodsOf], [Cluster.Events],
-//     [Cluster.Logs]. [Cluster.Watch] reports each change.
+//   - Read what kubectl would show: [Cluster.Job], [Cluster.Pod], [Cluster.Pods], [Cluster.PodsOf],
+//     [Cluster.Events], [Cluster.Logs]. [Cluster.Watch] reports each change.
 //   - Change: [Cluster.UpdateJob], which also suspends and resumes, and [Cluster.DeleteJob].
+//   - CronJobs: [Cluster.UpdateCronJob], [Cluster.DeleteCronJob], [Cluster.WhyCronJob],
+//     [Cluster.ExplainCronJob], [Cluster.StopCronJobController].
 //   - Disrupt a pod: [Cluster.DeletePod], [Cluster.KillContainer], [Cluster.EvictByAPI] as kubectl
 //     drain does, or [Cluster.EvictPod] as a node does that is short of memory or disk.
 //   - Disrupt the cluster: [Cluster.DrainNode], [Cluster.LoseNode], [Cluster.RecoverNode],
-//     [Cluster.ShutdownNode], [Cluster.RestartJobController], [Cluster.SetMissing].
-//   - Limit capacity: [Cluster.AddNode], [Cluster.Cordon]. For a quota, put a policy.ResourceQuota
-//     into [Config.Policies]. [Config.Quotas] and, during a run, [Cluster.SetPodQuota] are short
-//     forms for a quota that only counts pods.
+//     [Cluster.ShutdownNode], [Cluster.RebootNode], [Cluster.RestartJobController], [Cluster.SetMissing].
+//   - Limit capacity: [Cluster.AddNode], [Cluster.Cordon], [Cluster.Uncordon]. For a quota, put a
+//     policy.ResourceQuota into [Config.Policies]. [Config.Quotas] and, during a run,
+//     [Cluster.SetPodQuota] are short forms for a quota that only counts pods.
 //
 // Only adapters, such as an API server or a shell, need the methods that take any kind (Object,
 // Objects, EachObject, Update, Delete, Why, WaitOf, Kinds, APIResources), imitate a request (Bind,

@@ -43,7 +43,7 @@ func deleteHello(c *sim.Cluster) error {
 	return c.Delete(cronjob.Kind, "default", "hello", jobsim.DeleteOptions{})
 }
 
-// takeName creates a Job with the name that the one of 02:00 is to have.
+// takeName creates a Job with the name that the CronJob will use at 02:00.
 func takeName(c *sim.Cluster) error {
 	cj := cronjob.CronJob{ObjectMeta: jobsim.ObjectMeta{Name: "hello"}}
 	return c.Create(job.New(cj.JobName(c.Start().Add(2*time.Hour)), "busybox:1"))

@@ -130,7 +130,7 @@ func (e interruptedError) Unwrap() error { return e.by }
 // manifest, or incorrect kubectl usage. It returns nil for any other failure.
 func mistaken(refused error) error {
 	if wrong, ok := errors.AsType[*manifestError](refused); ok {
-		return wrong.error
+		return wrong.err
 	}
 	if wrong, ok := errors.AsType[*kubectl.Error](refused); ok && wrong.Misuse {
 		return errors.New(wrong.Message)
