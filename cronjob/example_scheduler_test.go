@@ -25,7 +25,7 @@ func runCronJob(c *cronjob.CronJob, now, end time.Time, runJobs jobRunner) error
 		deleted := slices.Concat(d.Delete, d.Replace)
 		jobs = slices.DeleteFunc(jobs, func(j *job.Job) bool { return slices.Contains(deleted, j) })
 		if d.Create != nil {
-			if err := d.Create.Prepare(); err != nil {
+			if err := d.Create.Prepare(); err != nil { // it gives the Job a UID
 				return err
 			}
 			jobs = append(jobs, d.Create)

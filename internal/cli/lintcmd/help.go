@@ -17,11 +17,10 @@ Rules:
 `
 	for _, rule := range cmdfindings.IgnorableRules {
 		text += fmt.Sprintf("  %-25s %s\n", rule, cmdfindings.RuleSummaries[rule])
-		for _, page := range cmdfindings.RulePages[rule] {
-			text += "      " + page + "\n"
-		}
 	}
 	return text + `
+The rules in full: ` + cmdfindings.LintDocsURL + `
+
 Container run times come from a Workload, --do, the annotation jobsim.dev/run-time, or
 commands such as sleep 600.
 
