@@ -18,6 +18,7 @@ import (
 	"k8s.io/kubectl/pkg/cmd/delete"
 	"k8s.io/kubectl/pkg/cmd/describe"
 	"k8s.io/kubectl/pkg/cmd/drain"
+	"k8s.io/kubectl/pkg/cmd/explain"
 	"k8s.io/kubectl/pkg/cmd/get"
 	"k8s.io/kubectl/pkg/cmd/logs"
 	cmdutil "k8s.io/kubectl/pkg/cmd/util"
@@ -42,6 +43,7 @@ func (k kubectl) try(line string) (output string, err error) {
 	root := &cobra.Command{Use: "kubectl"}
 	root.AddCommand(apply.NewCmdApply("kubectl", f, streams), get.NewCmdGet("kubectl", f, streams), describe.NewCmdDescribe("kubectl", f, streams),
 		logs.NewCmdLogs(f, streams), wait.NewCmdWait(f, streams), delete.NewCmdDelete(f, streams), drain.NewCmdDrain(f, streams), drain.NewCmdUncordon(f, streams))
+	root.AddCommand(explain.NewCmdExplain("kubectl", f, streams))
 	root.SetArgs(strings.Fields(line))
 	cmdutil.BehaviorOnFatal(func(message string, _ int) { panic(fatal(message)) })
 	defer func() {
@@ -86,6 +88,14 @@ func TestKubectlFollowsAJob(t *testing.T) {
 		kubectl.expect("describe nodes", `Name: +`+sim.DefaultNode)
 		kubectl.expect("delete -f testdata/job.yaml --cascade=foreground", `^job.batch "pi" deleted`)
 		kubectl.expect("get all", "^No resources found")
+	})
+}
+
+func TestKubectlExplains(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		kubectl := kubectl{t, configFlags(t, newCluster(t, "hang"))}
+		kubectl.expect("explain cronjob.spec.concurrencyPolicy", "Forbid")
+		kubectl.expect("explain job --recursive", `startTime\s+<Time>`, `limits\s+<map\[string\]Quantity>`)
 	})
 }
 

@@ -78,11 +78,11 @@ func (s schemaSet) of(t reflect.Type) node {
 	switch kind := t.Kind(); {
 	case kind == reflect.Pointer:
 		return s.of(t.Elem())
-	case kind == reflect.Struct && t.Implements(reflect.TypeFor[json.Marshaler]()):
-		return node{} // a time, a quantity or raw JSON
 	case kind == reflect.Struct:
 		name := strings.ReplaceAll(t.PkgPath(), "/", ".") + "." + t.Name()
-		if s[name] == nil {
+		if t.Implements(reflect.TypeFor[json.Marshaler]()) { // a time, a quantity or raw JSON
+			s[name] = node{"description": ""} // kubectl explain fails for an empty schema
+		} else if s[name] == nil {
 			s[name] = node{"type": "object"}
 			s[name]["properties"] = s.properties(t)
 		}
@@ -116,6 +116,9 @@ func (s schemaSet) properties(t reflect.Type) node {
 		}
 		if key := f.Tag.Get("patchMergeKey"); key != "" {
 			property["x-kubernetes-patch-merge-key"] = key
+		}
+		if documented, ok := reflect.Zero(t).Interface().(interface{ SwaggerDoc() map[string]string }); ok {
+			property["description"] = documented.SwaggerDoc()[name]
 		}
 		properties[name] = property
 	}
