@@ -91,7 +91,7 @@ lastTimestamp: "2026-03-02T03:05:00Z"`
 			}
 			assert.Contains(t, f.String(), "is held back if its Job backup-29540340 is still running")
 			assert.NotRegexp(t, "controller|assumes that it has ended|next Job", f.String())
-			assert.Equal(t, "kubectl get cronjobs,jobs,pods,events -o yaml -n default", got.NextStep)
+			assert.Equal(t, "kubectl get 'cronjobs,jobs,pods,events' -o yaml -n default", got.NextStep)
 			assert.Zero(t, got.Next)
 			assert.False(t, got.Skipped)
 		})

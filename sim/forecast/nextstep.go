@@ -145,7 +145,7 @@ func lastExit(status *pod.ContainerStatus) *pod.ContainerStateTerminated {
 	return status.LastTerminationState.Terminated
 }
 
-var plainWord = regexp.MustCompile(`^[\w./-][\w./:=@,-]*$`)
+var plainWord = regexp.MustCompile(`^[\w./-][\w./:=@-]*$`)
 
 // shellWord quotes a word for a shell, and makes it safe to print.
 func shellWord(word string) string {
