@@ -2,6 +2,7 @@ package storycmd
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -25,9 +26,10 @@ func (sh *shell) hint(text string) {
 
 // noteChange records a change of an object for hintAtTime.
 func (sh *shell) noteChange(e sim.WatchEvent) {
-	_, isCronJob := e.Object.(*cronjob.CronJob)
-	isNewCronJob := isCronJob && e.Type == sim.Added // it waits for its schedule in a real cluster too
-	sh.hasNewChange = sh.hasNewChange || !isNewCronJob
+	sh.timeHint = "the cluster reacts to your change only when time passes. Try: run 1s"
+	if _, isCronJob := e.Object.(*cronjob.CronJob); isCronJob && e.Type == sim.Added {
+		sh.timeHint = "a CronJob creates Jobs only when time passes. Run past its next scheduled time, as in: run 90s"
+	}
 }
 
 // hintAtTime is called after each command. It gives a hint at the first read after a change that the user has made,
@@ -36,28 +38,32 @@ func (sh *shell) hintAtTime(line string, words []string, hasTimePassed bool) {
 	first, _, _ := strings.Cut(line, " ")
 	switch {
 	case hasTimePassed, first == "run", first == "until", kubectl.TakesTime(words...):
-		sh.hasNewChange = false
-	case sh.hasNewChange && slices.Contains(readingVerbs, kubectl.Verb(words...)):
-		sh.hasNewChange = false
+		sh.timeHint = ""
+	case slices.Contains(readingVerbs, kubectl.Verb(words...)):
 		c := sh.session.Cluster()
 		if at, isDue := c.Next(); isDue && at <= c.Elapsed()+time.Second {
-			sh.hint("the cluster reacts to your change only when time passes. Try: run 1s")
+			sh.hint(sh.timeHint)
 		}
+		sh.timeHint = ""
 	}
 }
 
 var readingVerbs = []string{"get", "describe", "logs", "events", "pods", "status", "show"}
 
+// createsOtherKind matches the forms of kubectl create that exercises on Jobs need, and that only the server supports.
+var createsOtherKind = regexp.MustCompile(`\bcreate (namespace|ns|configmap|cm|secret|serviceaccount|sa) `)
+
 // wayPastRefusal returns the hint for a command that was refused, or "" if there is none.
 func wayPastRefusal(words []string, refusal error) string {
 	verb := kubectl.Verb(words...)
-	isNotSimulated := strings.Contains(refusal.Error(), " simulated")
 	switch {
 	case verb == "drain", verb == "cordon", verb == "uncordon":
 		return "this shell has its own command for that: node " + verb + " NAME"
-	case verb == "exec", verb == "attach":
+	case verb == "exec", verb == "attach", verb == "top":
 		return "no real program runs here. To see what a container does, try logs or describe."
-	case isNotSimulated && slices.Contains([]string{"explain", "edit", "create", "config", "api-resources"}, verb):
+	case verb == "edit" && strings.Contains(refusal.Error(), "not simulated"), // the shell also has its own edit
+		slices.Contains([]string{"explain", "set", "config", "api-resources", "cluster-info"}, verb),
+		createsOtherKind.MatchString(strings.Join(words, " ")):
 		return "for that command, " + useRealKubectl
 	case kubectl.TakesTime(words...) && strings.Contains(refusal.Error(), "has no end"):
 		return "to watch until you press Ctrl-C, " + useRealKubectl
@@ -72,8 +78,8 @@ func withWayOn(word string, err error) error {
 		return fmt.Errorf("unknown command %q: open the file in another window and use apply -f FILE, or %s", word, useRealKubectl)
 	case "sleep":
 		return fmt.Errorf("unknown command %q: to let time pass, use run, as in: run 60s", word)
-	case "k":
-		return fmt.Errorf("unknown command %q: write kubectl in full", word)
+	case "k", "alias", "export":
+		return fmt.Errorf("unknown command %q: write kubectl and its arguments in full", word)
 	}
 	return err
 }

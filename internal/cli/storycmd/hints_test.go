@@ -50,17 +50,17 @@ func TestOneHintForEachChange(t *testing.T) {
 		"job a; run 2s; patch job a -p 'spec: {suspend: true}'; pods": 1,
 		"cronjob c '* * * * *'; run 90s; delete cronjob c; get jobs":  1,
 		"kubectl run p --image=a; kubectl -n default get pods":        1,
+		"cronjob c '* * * * *'; get jobs":                             1,
 
-		"cronjob c '* * * * *'; get jobs":                                 0,
-		"job a; run 0s; get pods":                                         0,
-		"job a ttl=0s; until done; get pods":                              0,
-		"job a; wait --for=condition=Complete job/a; do fail; get pods":   0,
-		"job a; get pods -w; get pods":                                    0,
-		"job a; run 2s; delete pods --all --wait; get pods":               0,
-		"job a; run 10s; create job b --image=a --dry-run=client; pods":   0,
-		"job a; run 10s; delete job b; get pods":                          0,
-		"job a; at 5s delete pods --all; run 5s; get pods":                0,
-		"job a; cluster; do succeed; cronjob c '* * * * *'; get cronjobs": 0,
+		"job a; run 0s; get pods":                                       0,
+		"job a ttl=0s; until done; get pods":                            0,
+		"job a; wait --for=condition=Complete job/a; do fail; get pods": 0,
+		"job a; get pods -w; get pods":                                  0,
+		"job a; run 2s; delete pods --all --wait; get pods":             0,
+		"job a; run 10s; create job b --image=a --dry-run=client; pods": 0,
+		"job a; run 10s; delete job b; get pods":                        0,
+		"job a; at 5s delete pods --all; run 5s; get pods":              0,
+		"job a; cluster; get pods":                                      0,
 	} {
 		assert.Equal(t, want, strings.Count(hintsFor(t, commands), "when time passes"), commands)
 	}
@@ -78,6 +78,9 @@ func TestARefusalNamesAWayOn(t *testing.T) {
 		"cronjob c '* * * * *'; get jobs --watch": "jobsim-apiserver",
 		"cronjob c '* * * * *'; run":              "^$",
 		"get job a --watch":                       "^$",
+		"create cm a --from-literal=a=b":          "jobsim-apiserver",
+		"set image job/a main=b":                  "jobsim-apiserver",
+		"create deployment a --image=a":           "^$",
 		"create job a":                            "^$",
 	} {
 		assert.Regexp(t, want, hintsFor(t, commands), commands)
@@ -86,7 +89,7 @@ func TestARefusalNamesAWayOn(t *testing.T) {
 		"get jobs -o yaml > job.yaml": "jobsim-apiserver",
 		"vi job.yaml":                 "jobsim-apiserver",
 		"sleep 60":                    "run 60s",
-		"k get pods":                  "kubectl in full",
+		"k get pods":                  "arguments in full",
 		"gte pods":                    "did you mean get",
 	} {
 		assert.ErrorContains(t, new(shell).list(t.Context(), command), want)
