@@ -38,6 +38,13 @@ func testFrequentSchedule(p playground) {
 	assert.Empty(p, p.value("until"))
 	assert.Contains(p, p.tables(), "Complete")
 
+	p.follow("#example=forbid")
+	p.replace("manifest", "Forbid", "Allow")
+	p.wait()
+	assert.Equal(p, "42m", p.value("until"), "an edited example keeps its value")
+	p.paste("manifest", cronJobAt("@weekly"))
+	assert.Empty(p, p.value("until"), "another manifest does not")
+
 	p.paste("until", "3m")
 	p.paste("manifest", cronJobAt("* * * * *"))
 	assert.Equal(p, "3m", p.value("until"), "a typed value stays")
