@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/k8s/kubectlcore"
 )
 
 // delete implements "kubectl delete".
@@ -170,7 +169,7 @@ func (s *session) deleteObject(o jobsim.Object, d *deletion) error {
 	}
 	if s.dry == notDry {
 		if err := s.cluster.Delete(r.kind, m.Namespace, m.Name, d.options()); err != nil {
-			return kubectlcore.Refused(err)
+			return refused(err)
 		}
 	}
 	if s.text("output", "") == "name" {

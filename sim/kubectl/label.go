@@ -8,7 +8,6 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/internal/k8s/kubectlcore"
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
@@ -134,7 +133,7 @@ func (s *session) markObject(k *marks, o jobsim.Object, set map[string]string, r
 		return fields, nil
 	})
 	if err != nil {
-		return kubectlcore.Refused(err)
+		return refused(err)
 	}
 	return s.done(after, k.done(added, removed))
 }

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/jobsim/jobsim/internal/k8s/kubectlcore"
 )
 
 // logLine is a line that a container wrote.
@@ -52,7 +50,7 @@ func (s *session) logLines(source logSource, r logRequest) ([]logLine, error) {
 	p := source.pod
 	texts, err := s.cluster.Logs(p.Namespace, p.Name, source.container, r.previous)
 	if err != nil {
-		return nil, kubectlcore.Refused(err)
+		return nil, refused(err)
 	}
 	lines := make([]logLine, len(texts))
 	for i, text := range texts {
@@ -67,7 +65,7 @@ func (s *session) logLines(source logSource, r logRequest) ([]logLine, error) {
 	}
 	times, err := timer.LogTimes(p.Namespace, p.Name, source.container, r.previous)
 	if err != nil {
-		return nil, kubectlcore.Refused(err)
+		return nil, refused(err)
 	}
 	for i := range lines {
 		lines[i].at = times[i]

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/k8s/kubectlcore"
 	"github.com/jobsim/jobsim/internal/podorder"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -29,7 +28,7 @@ func (s *session) logObjects() ([]jobsim.Object, error) {
 	}
 	o, err := s.named(t)
 	if err != nil {
-		return nil, failedf("error from server (NotFound): %s in namespace %q", kubectlcore.NotFound(t.resource.qualified(), t.name).Message, s.namespace)
+		return nil, failedf("error from server (NotFound): %s in namespace %q", notFound(t.resource, t.name).Message, s.namespace)
 	}
 	return []jobsim.Object{o}, nil
 }

@@ -35,7 +35,7 @@ func (s *session) patch() error {
 		after, _, err := s.change(o, kubectlcore.Patch(o, strings.ToLower(kind), change, warn))
 		switch {
 		case err != nil:
-			return kubectlcore.Refused(err)
+			return refused(err)
 		case !field.Equal(o, after):
 			return s.done(after, "patched")
 		}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/k8s/kubectlcore"
 )
 
 // replace implements "kubectl replace -f", which overwrites the whole object with the manifest.
@@ -81,7 +80,7 @@ func (s *session) replaceObject(o jobsim.Object, from string) error {
 	if s.flag("force") {
 		made, err := s.createOne(o)
 		if err != nil {
-			return kubectlcore.Refused(err)
+			return refused(err)
 		}
 		return s.done(made, "replaced")
 	}

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/k8s/kubectlcore"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -63,7 +62,7 @@ func (s *session) run() error {
 	s.place(o)
 	made, err := s.createOne(o)
 	if err != nil {
-		return kubectlcore.Refused(err)
+		return refused(err)
 	}
 	return errors.Join(s.done(made, "created"), s.printChanged(false))
 }

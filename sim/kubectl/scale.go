@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/k8s/kubectlcore"
 	"github.com/jobsim/jobsim/job"
 )
 
@@ -32,7 +31,7 @@ func (s *session) scaleObject(o jobsim.Object, replicas int32) error {
 	}
 	err := s.cluster.Update(job.Kind, m.Namespace, m.Name, func(o jobsim.Object) { o.(*job.Job).Spec.Parallelism = &replicas })
 	if err != nil {
-		return kubectlcore.Refused(err)
+		return refused(err)
 	}
 	return say(s.out, "job %q scaled", m.Name)
 }

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/k8s/kubectlcore"
 )
 
 // selection describes the objects that a command acts on: either named objects, or all objects of
@@ -190,7 +189,7 @@ func (s *session) bySelector(sel *selection, names []string) (*selection, error)
 		if !strings.Contains(apiVersion, "/") {
 			apiVersion = "/" + apiVersion
 		}
-		refusals = append(refusals, kubectlcore.BadRequest("Unable to find %q that match label selector %q, field selector %q: %w",
+		refusals = append(refusals, badRequest("Unable to find %q that match label selector %q, field selector %q: %w",
 			apiVersion+", Resource="+r.plural, labels, fields, wrong))
 	}
 	return sel, errors.Join(refusals...)
@@ -261,14 +260,14 @@ func (s *session) find(r *resource, namespace, name string) (jobsim.Object, erro
 		if o := f.Object(r.kind, namespace, name); o != nil {
 			return o, nil
 		}
-		return nil, kubectlcore.NotFound(r.qualified(), name)
+		return nil, notFound(r, name)
 	}
 	for _, o := range s.cluster.Objects(r.kind, namespace) {
 		if o.GetObjectMeta().Name == name {
 			return o, nil
 		}
 	}
-	return nil, kubectlcore.NotFound(r.qualified(), name)
+	return nil, notFound(r, name)
 }
 
 // eachSelected calls do for every selected object, continuing after errors. It then prints the

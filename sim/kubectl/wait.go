@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/k8s/kubectlcore"
 	"github.com/jobsim/jobsim/job"
 )
 
@@ -80,7 +79,7 @@ func aggregate(errs []error) error {
 	errs = slices.DeleteFunc(errs, func(err error) bool { return err == nil })
 	for _, err := range errs {
 		if e, ok := errors.AsType[*Error](err); ok && e.Reason == "" && len(errs) > 1 {
-			kubectlcore.Bare(e)
+			e.bare = true
 		}
 	}
 	return errors.Join(errs...)

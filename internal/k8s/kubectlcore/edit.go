@@ -53,7 +53,7 @@ func (edit Edit) Apply(o jobsim.Object, fields map[string]any) (jobsim.Object, e
 		return nil, err
 	}
 	if _, wrongType := field.QuoteScalars(fields, reflect.TypeOf(o)); wrongType != nil {
-		return nil, BadRequest("%w", wrongType)
+		return nil, badRequest(wrongType)
 	}
 	text, err := json.Marshal(fields)
 	if err != nil {
@@ -61,7 +61,7 @@ func (edit Edit) Apply(o jobsim.Object, fields map[string]any) (jobsim.Object, e
 	}
 	edited := reflect.New(reflect.TypeOf(o).Elem()).Interface().(jobsim.Object)
 	if err := json.Unmarshal(text, edited); err != nil {
-		return nil, BadRequest("%w", err)
+		return nil, badRequest(err)
 	}
 	return edited, nil
 }

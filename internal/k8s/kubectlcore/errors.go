@@ -8,26 +8,23 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/patch"
 )
 
-// Error describes a failed kubectl command. It is public as kubectl.Error, so its exported fields and
-// methods must stay.
+// Error describes a failed request. Its fields have the same meaning as in kubectl.Error.
 type Error struct {
-	// Reason is the API server's reason, such as "NotFound" or "BadRequest". It is empty if the
-	// error comes from kubectl itself.
-	Reason string
-	// Message describes the failure, without a prefix such as "error: ".
-	Message string
-	// Err is the underlying error, such as one from the Cluster, or nil.
+	// Reason is the API server's reason, if there is one. Message has no prefix.
+	Reason, Message string
+	// Err is the underlying error, or nil.
 	Err error
-	// Misuse reports whether the command line is invalid regardless of the cluster's state: it has
-	// an unknown command, flag or resource type, or conflicting flags.
-	Misuse bool
-	// bare is true if the message is printed without a prefix such as "error: ".
-	bare bool
+	// Bare is true if the message is printed without a prefix such as "error: ".
+	Bare bool
 }
+
+// Public returns the error that a caller gets for e. Package kubectl replaces it during initialization, so that the
+// result is a *kubectl.Error in each program that can name that type.
+var Public = func(e *Error) error { return e }
 
 // Error returns the message that kubectl prints on standard error.
 func (e *Error) Error() string {
-	if e.bare {
+	if e.Bare {
 		return e.Message
 	}
 	if e.Reason == "" {
@@ -39,20 +36,8 @@ func (e *Error) Error() string {
 // Unwrap returns Err.
 func (e *Error) Unwrap() error { return e.Err }
 
-// Bare makes e print its message without a prefix such as "error: ", and returns e.
-func Bare(e *Error) *Error {
-	e.bare = true
-	return e
-}
-
-// IsBare reports whether e prints its message without a prefix.
-func IsBare(e *Error) bool { return e.bare }
-
-// BadRequest returns the error for a request that the API server cannot read. An error wrapped with
-// %w is stored in Err.
-func BadRequest(format string, args ...any) *Error {
-	err := fmt.Errorf(format, args...)
-	return &Error{Reason: "BadRequest", Message: err.Error(), Err: errors.Unwrap(err)}
+func badRequest(err error) *Error {
+	return &Error{Reason: "BadRequest", Message: err.Error(), Err: err}
 }
 
 // NotFound returns the error for a missing object of a resource such as "jobs.batch".
@@ -64,12 +49,11 @@ func NotFound(resource, name string) *Error {
 // if err has one.
 func Refused(err error) *Error {
 	if own, ok := errors.AsType[*Error](err); ok {
-		again := *own
-		return &again
+		return own
 	}
 	e := &Error{Message: err.Error(), Err: err}
 	if _, invalid := errors.AsType[*jobsim.InvalidError](err); invalid {
-		e.bare = true
+		e.Bare = true
 	}
 	var status interface{ StatusReason() string }
 	if errors.As(err, &status) {
@@ -83,9 +67,9 @@ func Refused(err error) *Error {
 func refusedPatch(err *patch.Error) *Error {
 	switch err.Reason {
 	case "":
-		return &Error{Message: "Error from server: " + err.Message, Err: err, bare: true}
+		return &Error{Message: "Error from server: " + err.Message, Err: err, Bare: true}
 	case "Invalid":
-		return &Error{Message: "The request is invalid: the server rejected our request due to an error in our request", Err: err, bare: true}
+		return &Error{Message: "The request is invalid: the server rejected our request due to an error in our request", Err: err, Bare: true}
 	}
 	return &Error{Reason: err.Reason, Message: err.Message, Err: err}
 }
