@@ -20,6 +20,7 @@ func TestQueueByHand(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := fake.NewClientset()
 		go (&Queue{Client: c, Slots: 1, Pool: pool}).Run(t.Context())
+		time.Sleep(time.Second) // the queue fills its cache first
 
 		submit(t, c, "first", "0")
 		submit(t, c, "second", "0")
