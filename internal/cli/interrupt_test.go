@@ -58,7 +58,7 @@ func endedBy(t *testing.T, cmd *exec.Cmd) syscall.Signal {
 	select {
 	case <-ended:
 	case <-time.After(time.Minute):
-		t.Fatal("the program does not end")
+		t.Fatalf("the program does not end: %q", cmd.Args[1:])
 	}
 	if status := cmd.ProcessState.Sys().(syscall.WaitStatus); status.Signaled() {
 		return status.Signal()
