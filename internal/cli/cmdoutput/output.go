@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/input/bounded"
 )
 
 // Output is the destination of a command's result: standard output, or a file that is written
@@ -164,10 +165,7 @@ func (o Output) Screen(e *cmdutil.Environment, format string) cmdutil.Screen {
 
 // RealPath returns the absolute path of a file, without symbolic links if they can be followed.
 func RealPath(file string) string {
-	if !filepath.IsAbs(file) {
-		here, _ := os.Getwd()                           // without a working directory, no relative file could be read
-		file = here + string(filepath.Separator) + file // Join would resolve ".." before the links
-	}
+	file = bounded.Abs(file)
 	if target, err := filepath.EvalSymlinks(file); err == nil {
 		return target
 	}

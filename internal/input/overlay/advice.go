@@ -67,9 +67,9 @@ func (o *Overlay) buildCommand() string {
 		command += "--enable-helm "
 	}
 	if slices.ContainsFunc(o.reached, func(k *kustomization) bool { return k.needsPlugin }) {
-		return command + o.Folder + " and the plugin flags with which you deploy it"
+		return command + filepath.ToSlash(o.Folder) + " and the plugin flags with which you deploy it"
 	}
-	return command + o.Folder
+	return command + filepath.ToSlash(o.Folder)
 }
 
 // needsQuoting matches a character that may be special to a shell or in a glob.

@@ -1,0 +1,74 @@
+package overlay
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// buildWrapped renders the folder through a temporary kustomization that may ask for the origin of each object. The
+// origins are relative to the returned folder, which no longer exists.
+func buildWrapped(build Builder, folder string, withOrigins bool) (output []byte, wrapper string, err error) {
+	wrapper, err = makeWrapperFolder(folder)
+	if err != nil {
+		return nil, "", err
+	}
+	defer os.Remove(wrapper)
+	wrapper = realPath(wrapper)
+	relative, err := filepath.Rel(wrapper, folder) // Kustomize refuses an absolute path
+	if err != nil {
+		return nil, "", err
+	}
+	text := fmt.Appendf(nil, "resources: [%q]\n", filepath.ToSlash(relative))
+	if withOrigins {
+		text = append(text, "buildMetadata: [originAnnotations]\n"...)
+	}
+	file := filepath.Join(wrapper, fileNames[0])
+	defer os.Remove(file)
+	if err := os.WriteFile(file, text, 0o600); err != nil {
+		return nil, "", err
+	}
+	output, err = build(wrapper)
+	if err != nil { // the name of the wrapper would make each run's message different
+		message := wrapperError.ReplaceAllString(err.Error(), "")
+		return nil, "", errors.New(strings.ReplaceAll(message, wrapper, "."))
+	}
+	return output, wrapper, nil
+}
+
+// wrapperError matches the start of an error message, in which Kustomize says how it has reached the broken file.
+var wrapperError = regexp.MustCompile(`(?s)^.*recursed accumulation of path '[^']*': `)
+
+var errOtherDrive = errors.New("it needs a temporary folder on its own drive, and jobsim cannot create one outside the repository")
+
+// makeWrapperFolder creates a temporary folder from which a relative path leads to the given folder. On Windows,
+// both must therefore be on the same drive.
+func makeWrapperFolder(folder string) (string, error) {
+	const prefix = "jobsim-overlay"
+	if strings.EqualFold(filepath.VolumeName(realPath(os.TempDir())), filepath.VolumeName(folder)) {
+		return os.MkdirTemp("", prefix)
+	}
+	for _, parent := range foldersOutside(folder) {
+		if wrapper, err := os.MkdirTemp(parent, prefix); err == nil {
+			return wrapper, nil
+		}
+	}
+	return "", errOtherDrive
+}
+
+// foldersOutside returns the ancestors of a kustomization's folder that are outside every Git repository and
+// kustomization. The outermost comes first, because a repository may have been downloaded without its .git.
+func foldersOutside(folder string) (outside []string) {
+	for parent := filepath.Dir(folder); parent != folder; folder, parent = parent, filepath.Dir(parent) {
+		outside = slices.Insert(outside, 0, parent)
+		has := func(name string) bool { return realPath(filepath.Join(parent, name)) != "" }
+		if has(".git") || slices.ContainsFunc(fileNames, has) {
+			outside = nil
+		}
+	}
+	return outside
+}
