@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"runtime"
 	"strings"
 	"syscall"
 
@@ -120,6 +121,9 @@ result as kubectl would. Containers do not really run: you say what they do with
 		for _, command := range group.commands {
 			cmd := command(e)
 			cmd.GroupID = group.title
+			if runtime.GOOS == "windows" {
+				expandPatterns(cmd)
+			}
 			root.AddCommand(cmd)
 		}
 	}
