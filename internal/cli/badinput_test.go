@@ -13,6 +13,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/cli/clitest"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/dev/host"
 	"github.com/jobsim/jobsim/internal/dev/slow"
 )
 
@@ -63,9 +64,7 @@ func laughs() string {
 // The table in testdata/badinput.md, to which docs/input.md links, shows what the program does.
 func TestBadInputTable(t *testing.T) {
 	slow.Test(t)
-	if _, err := os.Stat("/dev/zero"); err != nil {
-		t.Skip(err)
-	}
+	host.SkipOnWindows(t, "/dev/zero")
 	const page = "testdata/badinput.md"
 	text, err := os.ReadFile(page)
 	require.NoError(t, err)

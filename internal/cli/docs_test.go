@@ -13,6 +13,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/cli/clitest"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/dev/host"
 )
 
 var (
@@ -20,6 +21,8 @@ var (
 	pageFile = regexp.MustCompile("(?s)```yaml\n# (\\S+\\.yaml)\n(.*?)```")
 	// pageCommand matches a console block with one jobsim command and its output.
 	pageCommand = regexp.MustCompile("(?s)```console\n\\$ jobsim ([^\n]*)\n([^`].*?)```")
+	// continuation matches a line break in a command.
+	continuation = regexp.MustCompile(`\\\n +`)
 	// pageWord matches an argument, which may be in single quotes.
 	pageWord = regexp.MustCompile(`'[^']*'|\S+`)
 )
@@ -67,6 +70,9 @@ func TestPagesShowWhatTheProgramPrints(t *testing.T) {
 				require.NoError(t, os.WriteFile(page, []byte(current), 0o644))
 				return
 			}
+			if host.IsWindows { // there, a long command stays on one line
+				text, current = continuation.ReplaceAllString(text, ""), continuation.ReplaceAllString(current, "")
+			}
 			assert.Equal(t, text, current, "update it: go test ./internal/cli -run TestPages -update")
 		})
 	}
@@ -101,7 +107,7 @@ func TestWhatifGuideGoesFromRedToGreen(t *testing.T) {
 
 	status, diff, stderr := clitest.Invoke(strings.Fields(gate + " -o diff")...)
 	require.Zero(t, status, stderr)
-	apply := exec.Command("git", "apply")
+	apply := exec.Command("git", "-c", "core.autocrlf=false", "apply")
 	apply.Stdin = strings.NewReader(diff)
 	output, err := apply.CombinedOutput()
 	require.NoError(t, err, "%s", output)

@@ -7,3 +7,4 @@ const WorkloadHelp = workloadHelp
 var DeprecatedSpellings = deprecatedSpellings
 var NewRoot = newRoot
 var StartsWithFile = startsWithFile
+var ExpandPatterns = expandPatterns

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/dev/host"
 	"github.com/jobsim/jobsim/internal/shell"
 )
 
@@ -80,6 +81,7 @@ func TestAdviceEndsTheFinding(t *testing.T) {
 }
 
 func TestAdviceInRealShells(t *testing.T) {
+	host.SkipOnWindows(t, "executable scripts, and its bash may only start WSL")
 	programs := t.TempDir()
 	for name, body := range stubs {
 		require.NoError(t, os.WriteFile(filepath.Join(programs, name), []byte("#!/bin/sh\n"+body+"\n"), 0o700))

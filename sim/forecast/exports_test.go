@@ -149,7 +149,9 @@ func TestNamesStayText(t *testing.T) {
 		t.Skip("there is no shell")
 	}
 	f := readExport(t, forecast.Options{Context: "a b"}, "termination-message", "", "msg-clzn2", odd)
-	words, err := exec.Command("sh", "-c", `kubectl() { printf '%s|' "$@"; }; `+f.Jobs[0].NextStep).Output()
+	sh := exec.Command("sh") // on Windows, an argument would be unquoted once more
+	sh.Stdin = strings.NewReader(`kubectl() { printf '%s|' "$@"; }; ` + f.Jobs[0].NextStep)
+	words, err := sh.Output()
 	require.NoError(t, err)
 	assert.Equal(t, `logs|pod/-x'; echo $(id) \ \x1b[2J\n\u202e|-c|main|-n|msg|--context|a b|`, string(words))
 }

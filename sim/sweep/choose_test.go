@@ -118,6 +118,7 @@ func TestChooserRefusals(t *testing.T) {
 	assert.ErrorContains(t, err, "there is no Job")
 	stopped, cancel := context.WithTimeout(t.Context(), time.Nanosecond)
 	defer cancel()
+	<-stopped.Done() // a coarse clock may not have moved yet
 	_, err = sweep.Chooser{Sweep: good, Want: 0.5}.Choose(stopped)
 	assert.ErrorIs(t, err, context.DeadlineExceeded)
 }

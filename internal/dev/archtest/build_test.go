@@ -10,10 +10,13 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/dev/host"
 )
 
 // goList returns the lines that go list prints.
 func goList(t *testing.T, args ...string) []string {
+	host.NeedGo(t)
 	sources(t) // so that go test does not reuse the result after a change
 	var stderr strings.Builder
 	cmd := exec.CommandContext(t.Context(), "go", append([]string{"list"}, args...)...)

@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/dev/host"
 )
 
 // The module exectest has the tests that compile the standard library with the hooks.
@@ -39,6 +41,7 @@ func TestHook(t *testing.T) {
 }
 
 func TestBuildNamesTheVersionsIfAHookDoesNotFit(t *testing.T) {
+	host.NeedGo(t)
 	original := hooks
 	defer func() { hooks = original }()
 	hooks = []hook{{"runtime/proc.go", "func renamed(", ""}}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -78,8 +79,12 @@ func TestKubeconfigHoldsOnlyTheCA(t *testing.T) {
 func TestExistingFileIsNotReplaced(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("file", []byte("mine"), 0o600))
-	require.NoError(t, os.Symlink("absent", "link"))
-	for _, name := range []string{"file", "link"} {
+	names := []string{"file"}
+	if runtime.GOOS != "windows" { // there, a link takes a privilege
+		require.NoError(t, os.Symlink("absent", "link"))
+		names = append(names, "link")
+	}
+	for _, name := range names {
 		status, output := runCanceled(t, "--kubeconfig", name)
 		assert.Equal(t, 2, status, name)
 		assert.Contains(t, output, "choose another name", name)
