@@ -46,7 +46,7 @@ jobs:
 
   playground:
     if: github.event_name == 'push'
-    needs: [checks, platforms]
+    needs: checks
     uses: ./.github/workflows/playground.yml
     permissions:
       contents: read

@@ -1,4 +1,4 @@
-# Publishes the playground. The CI workflow calls it after all checks of main have passed.
+# Publishes the playground. The CI workflow calls it after the checks of main have passed on Linux.
 # In the repository's settings, set the source of Pages to "GitHub Actions".
 name: Playground
 
