@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -53,7 +54,7 @@ func matchingFiles(names []string) (files []string, err error) {
 			files = append(files, name)
 			continue
 		}
-		matches, _ := filepath.Glob(strings.ReplaceAll(name, "[", "[[]")) // with literal brackets, every pattern is valid
+		matches, _ := filepath.Glob(globOf(name)) // the glob is always valid
 		if !isHidden(name) {
 			matches = slices.DeleteFunc(matches, isHidden) // as the shells of Unix do
 		}
@@ -63,4 +64,19 @@ func matchingFiles(names []string) (files []string, err error) {
 		files = append(files, matches...)
 	}
 	return files, nil
+}
+
+// globOf translates a pattern for filepath.Glob. As on Windows, brackets are literal, and letters match in either case.
+func globOf(pattern string) string {
+	pattern = strings.ReplaceAll(filepath.Clean(pattern), "[", "[[]")
+	wildcard := max(0, strings.IndexAny(pattern, "*?"))
+	glob, _ := filepath.Split(pattern[:wildcard]) // the system finds this folder in any case
+	for _, r := range pattern[len(glob):] {
+		if unicode.IsLetter(r) {
+			glob += fmt.Sprintf("[%c%c]", unicode.ToLower(r), unicode.ToUpper(r))
+		} else {
+			glob += string(r)
+		}
+	}
+	return glob
 }

@@ -45,6 +45,8 @@ func TestPatternsGiveTheSameAsTheirFiles(t *testing.T) {
 		"lint [old]/*.yaml":                   "lint [old]/c.yaml",
 		"lint .*.yaml":                        "lint .ci.yaml",
 		"lint b.yaml --exclude *.txt":         "lint b.yaml",
+		"lint B*.YAML":                        "lint b.yaml",
+		"lint *old*/":                         "lint [old]",
 		"shell *.yaml":                        "shell a.yaml b.yaml",
 		"play *.story":                        "play a.story",
 		"merge *.json":                        "merge 1.json 2.json",
