@@ -24,6 +24,7 @@ import (
 	"os"
 	"os/signal"
 	"strconv"
+	"strings"
 	"syscall"
 
 	"github.com/jobsim/jobsim/internal/version"
@@ -116,7 +117,11 @@ func run(ctx context.Context, args []string, stdout, stderr io.Writer) int {
 		return fail(2, err)
 	}
 	defer remove()
-	fmt.Fprintf(stdout, "Serving on %s. Try: kubectl --kubeconfig %s get jobs\n", s.url, o.kubeconfig)
+	path := o.kubeconfig
+	if strings.ContainsAny(path, ` \`) {
+		path = `"` + path + `"`
+	}
+	fmt.Fprintf(stdout, "Serving on %s. Try: kubectl --kubeconfig %s get jobs\n", s.url, path)
 	select {
 	case <-ctx.Done():
 		return 0
