@@ -47,3 +47,18 @@ func TestTraces(t *testing.T) {
 	_, err = readAlibaba(pods, nodes, 1, 1)
 	assert.ErrorContains(t, err, "there is no column gpu")
 }
+
+func TestCSVFromASpreadsheet(t *testing.T) {
+	read := func(text string) ([]map[string]int, error) {
+		file := filepath.Join(t.TempDir(), "nodes.csv")
+		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+		return readCSV(file, "cpu_milli", "gpu")
+	}
+	rows, err := read("\ufeffCPU Milli, GPU \r\n,\r\n8000, \r\n,\r\n")
+	require.NoError(t, err)
+	assert.Equal(t, []map[string]int{{"cpu_milli": 8000, "gpu": 0}}, rows)
+	_, err = read("cpu_milli;gpu\n1;2\n")
+	assert.ErrorContains(t, err, `in the header "cpu_milli;gpu"`)
+	_, err = read("cpu_milli,gpu\n,\n")
+	assert.ErrorContains(t, err, "no rows")
+}
