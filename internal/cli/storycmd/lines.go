@@ -93,7 +93,7 @@ func (t *terminalLines) read(prompt string) (string, error) {
 	}
 	defer term.Restore(int(t.in.Fd()), before)
 	defer cmdutil.WhenTerminated(func() { _ = term.Restore(int(t.in.Fd()), before) })()
-	if width, height, err := term.GetSize(int(t.in.Fd())); err == nil {
+	if width, height, err := term.GetSize(int(t.in.Fd())); err == nil && width > 0 { // the default is 80 columns
 		_ = t.SetSize(width, height) // the size only affects the wrapping of long lines
 	}
 	t.SetPrompt(prompt)
