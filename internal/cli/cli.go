@@ -51,7 +51,7 @@ func init() { cobra.EnableCommandSorting = false }
 // name of the program. Commands that can be interrupted catch SIGINT and SIGTERM while they run.
 func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	e := &cmdutil.Environment{Stdin: stdin, Stdout: &cmdutil.StickyWriter{To: stdout}, Stderr: cmdutil.TextWriter{To: stderr}, Terminal: stderr, Status: cmdutil.NewStatusLine(stderr)}
-	err := newRoot(e, args).ExecuteContext(ctx)
+	cmd, err := newRoot(e, args).ExecuteContextC(ctx)
 	if more := e.Warnings - legible.MaxItems; more > 0 {
 		fmt.Fprintf(e.Stderr, "Warning: and %d more\n", more)
 	}
@@ -63,6 +63,9 @@ func Run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.
 		}
 		if text := err.Error(); text != "" && !errors.Is(err, e.Stdout.Err) {
 			fmt.Fprintln(e.Stderr, cmdutil.EscapeForgedLines(cmdutil.FormatError(err), args))
+		}
+		if status == cmdutil.ExitUsage {
+			fmt.Fprint(e.Stderr, slipHint(cmd))
 		}
 	}
 	if e.FailOnWarning && e.Warnings > 0 && status != cmdutil.ExitUsage {

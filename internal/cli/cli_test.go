@@ -51,11 +51,11 @@ func TestBadFlags(t *testing.T) {
 	}{
 		{[]string{"--nonsense"}, "nonsense"},
 		{[]string{"--until", "-5s"}, `--until: Invalid value: "-5s": must be greater than 0`},
-		{[]string{"--until", "soon"}, `error: --until: Invalid value: "soon": must be a length of time such as 90s, 10m or 2h30m` + "\n"},
+		{[]string{"--until", "soon"}, `error: --until: Invalid value: "soon": must be a duration such as 90s, 10m, 2h30m or 7d` + "\n"},
 		{[]string{"--seed", "-1"}, `--seed: Invalid value: "-1": must be a whole number, and not too large`},
 		{[]string{"--all=perhaps"}, `--all: Invalid value: "perhaps": must be true or false`},
 		{[]string{"--max-steps", "0"}, "--max-steps: Invalid value: 0: must be 1 or more"},
-		{[]string{"--do", "explode"}, `error: --do: "explode": must be one of "succeed"`},
+		{[]string{"--do", "explode"}, `error: --do: unknown outcome "explode": an entry starts with one of succeed`},
 		{[]string{"--", "kubectl"}, "-- must be followed by a kubectl command"},
 		{[]string{"-o", "json", "--", "get", "pods"}, "cannot be combined with a kubectl command after --"},
 		{[]string{"--start", "yesterday"}, `--start: Invalid value: "yesterday": must be a time such as 2026-01-31T18:30:00Z`},

@@ -18,7 +18,8 @@ takes and how it ends. The shortest form is one line, given with --do:
   --do '90% succeed after 1m..3m else exit 42 after 10s'
 
 The line has one entry for each attempt. The last entry also applies to all
-later attempts. An entry starts with an outcome:
+later attempts. Keywords match in any letter case. Durations have the units ms,
+s, m, h and d. An entry starts with an outcome:
 
   succeed, fail, exit CODE   exit with 0, 1 or CODE
   hang                       run until stopped
@@ -48,7 +49,7 @@ Any of these may follow the outcome:
   --do 'fail after 5s until 3m, succeed after 40s'
   --do 'succeed after 72h checkpoint 1h'
 
-"P ENTRY else ENTRY" takes the first entry with probability P: 40%, 0.4 or 2/5.
+"P BRANCH else BRANCH" takes the first with probability P: 40%, 0.4 or 2/5.
 In a chain, each probability is a share of all runs:
 
   --do '2% oomKilled else 1% exit 42 else succeed'

@@ -2,9 +2,9 @@ package story
 
 import (
 	"strings"
-	"time"
 
 	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 )
@@ -28,12 +28,9 @@ func (s *Session) newCluster(c *call) (string, error) {
 		to.Seed = c.seed(text)
 	}
 	if text, ok := c.option("at"); ok {
-		at, err := time.Parse(time.RFC3339, text)
-		switch {
-		case err != nil:
-			c.fail("at: Invalid value: %q: must be a time such as 2026-01-31T18:30:00Z", text)
-		case at.IsZero(): // the zero time would be treated as unset
-			c.fail("at: Invalid value: %q: must be later than 0001-01-01T00:00:00Z", text)
+		at, err := legible.ParseTime(text)
+		if err != nil {
+			c.fail("at: Invalid value: %q: %w", text, err)
 		}
 		to.Start = at
 	}

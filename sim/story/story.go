@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/input/bounded"
+	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
@@ -71,7 +72,7 @@ func Parse(name string, text []byte) (*Story, error) {
 	if len(text) > bounded.MaxBytes {
 		return nil, fmt.Errorf("%s: request entity too large: limit is %d", name, bounded.MaxBytes)
 	}
-	r := reader{lines: strings.SplitAfter(withLineFeeds(strings.TrimPrefix(string(text), byteOrderMark)), "\n")}
+	r := reader{lines: strings.SplitAfter(withLineFeeds(string(document.PlainText(text))), "\n")}
 	s := &Story{Name: name}
 	var errs []error
 	for {
@@ -88,15 +89,22 @@ func Parse(name string, text []byte) (*Story, error) {
 			return nil, &Error{name, r.at + 1, fmt.Errorf("too many commands: limit is %d", maxCommands)}
 		}
 		step := Step{Prose: prose, Line: r.at + 1}
-		if step.wrong = r.step(&step); step.wrong != nil {
+		step.wrong = r.step(&step)
+		// The text below a command may be invalid on purpose, and then the story records the error.
+		if at := paddedMark.FindStringIndex(step.Command); at != nil && !strings.Contains(step.Output, "error") {
+			step.Line += strings.Count(step.Command[:at[0]], "\n")
+			step.wrong = errors.New("remove the spaces after " + mark)
+			r.at = len(r.lines) // the output below would be taken for commands
+		}
+		if step.wrong != nil {
 			errs = append(errs, &Error{name, step.Line, step.wrong})
 		}
 		s.Steps = append(s.Steps, step)
 	}
 }
 
-// byteOrderMark is the prefix that some editors add to UTF-8 files.
-const byteOrderMark = "\ufeff"
+// paddedMark matches a separator with spaces after it.
+var paddedMark = regexp.MustCompile(`(?m)^-{4,}[ \t]+$`)
 
 // returns matches carriage returns at the end of a line, as in Windows line endings.
 var returns = regexp.MustCompile(`(?m)\r+$`)

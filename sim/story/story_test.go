@@ -95,8 +95,8 @@ x.story:6: the text below the command has no end: a line ---- is missing`)
 	_, err = story.Parse("x.story", []byte("get jobs\n------\nNAME\n----\n"))
 	assert.EqualError(t, err, "x.story:1: the output has no end: it needs a line ------")
 	for _, test := range []struct{ line, want string }{
-		{"run soon", `run: Invalid value: "soon": must be a length of time such as 90s, 10m or 2h30m`},
-		{"run -5s", `run: Invalid value: "-5s": must be a length of time such as 90s, 10m or 2h30m`},
+		{"run soon", `run: Invalid value: "soon": must be a duration such as 90s, 10m, 2h30m or 7d`},
+		{"run -5s", `run: Invalid value: "-5s": must be a duration such as 90s, 10m, 2h30m or 7d`},
 		{"run 5s 6s", `run: "6s" is not understood; usage: run [DURATION] [events]`},
 		{"run pi --image=perl", `run: it lets time pass here; for a pod: kubectl run pi --image=perl`},
 		{"until tomorrow", `until: Unsupported value: "tomorrow": supported values: done, idle`},
@@ -104,7 +104,7 @@ x.story:6: the text below the command has no end: a line ---- is missing`)
 		{"at 3s seed 4", `at: seed begins anew, which it cannot do then`},
 		{"at 3s frob", `at: unknown command "frob"`},
 		{"within 3s", `within: COMMAND is missing; usage: within DURATION COMMAND`},
-		{"do explode", `do: "explode": must be one of "succeed"`},
+		{"do explode", `do: unknown outcome "explode": an entry starts with one of succeed`},
 		{"do node/a fail", `do: node/a: must be job/NAME, cronjob/NAME or pod/NAME`},
 		{"job pi limit=many", `job: limit: Invalid value: "many": must be a whole number of 0 or more`},
 		{"job pi limit=4294967296", `job: limit: Invalid value: "4294967296": must be less than or equal to 2147483647`},

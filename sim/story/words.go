@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // maxLine is the maximum length of a command line, excluding its text block. It equals Linux's
@@ -155,9 +157,9 @@ func (c *call) length(what, text string) time.Duration {
 }
 
 func parseLength(text string) (time.Duration, error) {
-	d, err := time.ParseDuration(text)
-	if err != nil || d < 0 {
-		return 0, &valueError{"Invalid", text, "must be a length of time such as 90s, 10m or 2h30m"}
+	d, err := legible.ParseNonNegative(text)
+	if err != nil {
+		return 0, &valueError{"Invalid", text, err.Error()}
 	}
 	return d, nil
 }

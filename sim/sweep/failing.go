@@ -2,8 +2,8 @@ package sweep
 
 import (
 	"fmt"
-	"time"
 
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -21,9 +21,9 @@ func withCheckpoint(text string, w workload.Workload) (workload.Workload, error)
 		inner, err := withCheckpoint(text, f.w)
 		return failingWorkload{f.p, inner}, err
 	}
-	every, err := time.ParseDuration(text)
+	every, err := legible.ParseDuration(text)
 	if err != nil {
-		return nil, fmt.Errorf("%s: Invalid value: %q: must be a time such as 30m, or 0 for no checkpoints", CheckpointField, text)
+		return nil, fmt.Errorf("%s: Invalid value: %q: %w, or 0 for no checkpoints", CheckpointField, text, err)
 	}
 	if w, err = workload.WithCheckpointInterval(every, w); err != nil {
 		return nil, fmt.Errorf("%s: %w", CheckpointField, err)

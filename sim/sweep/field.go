@@ -31,7 +31,7 @@ func setField(of any, path, text string) error {
 		v = allocated(v)
 		field, known := childOf(v, name)
 		if !field.IsValid() {
-			return fmt.Errorf("%s: unknown field %q: allowed here are %s", path, strings.TrimPrefix(at+"."+name, "."), strings.Join(known, ", "))
+			return fmt.Errorf("%s: unknown field %q: supported fields: %s", path, strings.TrimPrefix(at+"."+name, "."), strings.Join(known, ", "))
 		}
 		v, at = field, strings.TrimPrefix(at+"."+step, ".")
 		if !indexed {
@@ -148,7 +148,7 @@ func setScalar(v reflect.Value, path, text string) error {
 	case v.CanInt():
 		n, err := strconv.ParseInt(text, 10, v.Type().Bits())
 		if err != nil {
-			return fmt.Errorf("%s: Invalid value: %q: must be a whole number of %d bits", path, text, v.Type().Bits())
+			return fmt.Errorf("%s: Invalid value: %q: must be a whole number%s", path, text, numberHint(path, text, v.Type().Bits()))
 		}
 		v.SetInt(n)
 	case v.Kind() == reflect.Bool:
@@ -167,4 +167,20 @@ func setScalar(v reflect.Value, path, text string) error {
 		return fmt.Errorf("%s: Invalid value: %q: only number, string and boolean fields take a plain value; write {...} or [...] in YAML", path, text)
 	}
 	return nil
+}
+
+// numberHint completes the error for a text that is not an integer with that many bits.
+func numberHint(path, text string, bits int) string {
+	digits := strings.TrimPrefix(text, "-")
+	switch {
+	case strings.Trim(digits, "0123456789") == "":
+		return fmt.Sprintf(" of %d bits", bits)
+	case strings.Contains(text, "="):
+		return "; use one --set or --vary for each field"
+	case strings.ContainsAny(digits, "-,") || strings.Contains(text, ".."):
+		return "; to try several, give sweep --vary a range such as 1..5"
+	case strings.HasSuffix(fullPath(path), "Seconds"):
+		return " of seconds, such as 300 for five minutes"
+	}
+	return ""
 }

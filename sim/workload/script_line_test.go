@@ -1,11 +1,14 @@
 package workload
 
 import (
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 func TestParseRun(t *testing.T) {
@@ -59,48 +62,51 @@ func TestParseRun(t *testing.T) {
 }
 
 func TestParseRunRefuses(t *testing.T) {
-	const verbs = `must be one of "succeed", "fail", "exit", "hang", "oomKilled", "oomKilledChild", "commandNotFound", "configMapMissing", "imageCannotBePulled", "cannotStart", "podRejected"`
+	const missing, fial = "an entry or its outcome is missing", `unknown outcome "fial": the closest is 'fail'`
+	const noElse = `"40%" of the runs succeed, so "else" and a branch for the other runs must follow, but found the end of the line`
 	tests := []struct{ line, want string }{
-		{"", `invalid run "": "": ` + verbs},
-		{"fial", `invalid run "fial": "fial": ` + verbs},
-		{"Fail", `invalid run "Fail": "Fail": ` + verbs},
-		{"fail,", `invalid run "fail,": "": ` + verbs},
-		{",fail", `invalid run ",fail": "": ` + verbs},
-		{"fail succeed", `invalid run "fail succeed": "succeed": must be a comma or the end here`},
-		{"exit", `invalid run "exit": after "exit" there must be an exit code`},
+		{"", `invalid run "": ` + missing},
+		{"fial", `invalid run "fial": ` + fial},
+		{"fail,", `invalid run "fail,": ` + missing},
+		{",fail", `invalid run ",fail": ` + missing},
+		{"fail succeed", `invalid run "fail succeed": unexpected "succeed"`},
+		{"exit", `invalid run "exit": "exit" must be followed by an exit code`},
 		{"exit x", `invalid run "exit x": exit "x": must be a whole number from 0 to 255`},
 		{"exit 4294967296", `invalid run "exit 4294967296": exit "4294967296": must be a whole number from 0 to 255`},
 		{"exit 300", `invalid run "exit 300": exit "300": must be a whole number from 0 to 255`},
 		{"exit -1", `invalid run "exit -1": exit "-1": must be a whole number from 0 to 255`},
-		{"commandNotFound, fail", `invalid run "commandNotFound, fail": after "commandNotFound" there must be a command`},
-		{"fail after", `invalid run "fail after": invalid time "": ` + spanWanted},
-		{"fail after 5", `invalid run "fail after 5": invalid time "5": ` + spanWanted},
-		{"fail after -5s", `invalid run "fail after -5s": invalid time "-5s": ` + spanWanted},
-		{"fail after 3s..1s", `invalid run "fail after 3s..1s": invalid time "3s..1s": ` + spanWanted},
-		{"fail after 1s..3s..2s", `invalid run "fail after 1s..3s..2s": invalid time "1s..3s..2s": ` + spanWanted},
-		{"fail after 1s..", `invalid run "fail after 1s..": invalid time "1s..": ` + spanWanted},
-		{"fail after exponential", `invalid run "fail after exponential": invalid time "exponential ": ` + spanWanted},
-		{"fail saying hello", `invalid run "fail saying hello": after "saying" there must be a text in quotes`},
-		{`fail saying "hello`, `invalid run "fail saying \"hello": "hello: a text must end with a quote`},
-		{`fail saying 'hello`, `invalid run "fail saying 'hello": 'hello: a text must end with a quote`},
-		{`imageCannotBePulled saying "x"`, `invalid run "imageCannotBePulled saying \"x\"": imageCannotBePulled: must not say anything, as nothing runs`},
-		{"fail x0, succeed", `invalid run "fail x0, succeed": "x0": must be a number of attempts from 1, such as x3`},
-		{"fail x, succeed", `invalid run "fail x, succeed": "x": must be a number of attempts from 1, such as x3`},
-		{"40% exit 0", `invalid run "40% exit 0": add "else" and a step for the other runs, as in "90% succeed else fail"`},
-		{"fail, succeed x2", `invalid run "fail, succeed x2": "x2": add a step for the later attempts, as in "succeed x2, fail", or remove the count`},
-		{"fail x1000000000, succeed", `invalid run "fail x1000000000, succeed": "x1000000000": must be less than 1000000000 attempts in all`},
+		{"commandNotFound, fail", `invalid run "commandNotFound, fail": "commandNotFound" must be followed by a command`},
+		{"fail after", `invalid run "fail after": after "": ` + spanWanted},
+		{"fail after 5", `invalid run "fail after 5": after "5": ` + spanWanted},
+		{"fail after -5s", `invalid run "fail after -5s": after "-5s": ` + spanWanted},
+		{"fail after 3s..1s", `invalid run "fail after 3s..1s": after "3s..1s": ` + spanWanted},
+		{"fail after 1s..3s..2s", `invalid run "fail after 1s..3s..2s": after "1s..3s..2s": ` + spanWanted},
+		{"fail after 1s..", `invalid run "fail after 1s..": after "1s..": ` + spanWanted},
+		{"fail after exponential", `invalid run "fail after exponential": after "exponential ": ` + spanWanted},
+		{"fail saying hello", `invalid run "fail saying hello": "saying" needs a message in quotes, but found "hello"`},
+		{`fail saying "hello`, `invalid run "fail saying \"hello": "hello: the closing quote is missing, or a backslash is invalid`},
+		{`fail saying 'hello`, `invalid run "fail saying 'hello": 'hello: the closing quote is missing, or a backslash is invalid`},
+		{`imageCannotBePulled saying "x"`, `invalid run "imageCannotBePulled saying \"x\"": imageCannotBePulled: "saying" is not allowed, because the container never runs`},
+		{"fail x0, succeed", `invalid run "fail x0, succeed": "x0": a count must be x and a number of 1 or more, without a space`},
+		{"fail x, succeed", `invalid run "fail x, succeed": "x": a count must be x and a number of 1 or more, without a space`},
+		{"40% exit 0", `invalid run "40% exit 0": ` + noElse},
+		{"fail, succeed x2", `invalid run "fail, succeed x2": "x2": add an entry for the later attempts, or remove the count`},
+		{"fail x1000000000, succeed", `invalid run "fail x1000000000, succeed": "x1000000000": the line must have fewer than 1000000000 attempts`},
 		{"140% succeed else fail", `invalid run "140% succeed else fail": invalid probability "140%": ` + probabilityWanted},
-		{"40% succeed", `invalid run "40% succeed": add "else" and a step for the other runs, as in "90% succeed else fail"`},
-		{"fail x2 after 1s x2, succeed", `invalid run "fail x2 after 1s x2, succeed": "x2": must not be repeated more than once`},
-		{"40% fail x2 else fail, succeed", `invalid run "40% fail x2 else fail, succeed": "x2": must come after the "else" step`},
-		{"40% fial else fail", `invalid run "40% fial else fail": "fial": ` + verbs},
-		{"40% fail else fial", `invalid run "40% fail else fial": "fial": ` + verbs},
-		{"fail else succeed", `invalid run "fail else succeed": "else": must be a comma or the end here`},
+		{"40% succeed", `invalid run "40% succeed": ` + noElse},
+		{"fail x2 after 1s x2, succeed", `invalid run "fail x2 after 1s x2, succeed": "x2": an entry may have only one count`},
+		{"40% fail x2 else fail, succeed", `invalid run "40% fail x2 else fail, succeed": "x2": must come after the "else" branch`},
+		{"40% fial else fail", `invalid run "40% fial else fail": ` + fial},
+		{"40% fail else fial", `invalid run "40% fail else fial": ` + fial},
+		{"fail else succeed", `invalid run "fail else succeed": unexpected "else"`},
 	}
 	for _, tt := range tests {
 		t.Run(tt.line, func(t *testing.T) {
 			_, err := ParseRun(tt.line)
-			assert.EqualError(t, err, tt.want)
+			require.Error(t, err)
+			problem, _, _ := strings.Cut(err.Error(), legible.ValidLine)
+			assert.Equal(t, tt.want, problem)
+			assertValidExamples(t, err.Error())
 		})
 	}
 }

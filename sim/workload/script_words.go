@@ -12,6 +12,9 @@ type word struct {
 	quoted bool
 }
 
+// is reports whether w is the keyword, in any letter case.
+func (w word) is(keyword string) bool { return !w.quoted && strings.EqualFold(w.text, keyword) }
+
 // splitLine splits a line into words, commas and quoted strings. It stops after more than maxWords.
 func splitLine(line string) ([]word, error) {
 	var words []word
@@ -22,7 +25,7 @@ func splitLine(line string) ([]word, error) {
 		}
 		w, rest, ok := cutWord(line)
 		if !ok {
-			return nil, fmt.Errorf("%s: a text must end with a quote", line)
+			return nil, fmt.Errorf("%s: the closing quote is missing, or a backslash is invalid", line)
 		}
 		words = append(words, w)
 		line = rest

@@ -54,7 +54,15 @@ func FormatError(err error) string {
 	if _, ok := errors.AsType[*kubectl.Error](err); ok {
 		return ErrorText(err)
 	}
-	return ErrorPrefix + ErrorText(err)
+	return ErrorPrefix + WithHelp(ErrorText(err))
+}
+
+// WithHelp adds the name of the help topic to a message about a workload line.
+func WithHelp(message string) string {
+	if strings.Contains(message, legible.ValidLine) {
+		return message + "\nSee 'jobsim help workload' for the syntax"
+	}
+	return message
 }
 
 // ErrorText returns the messages of err, shortened to a readable number of lines.

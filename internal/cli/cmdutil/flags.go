@@ -33,10 +33,10 @@ func (d *DurationValue) String() string {
 
 // Set implements pflag.Value.
 func (d *DurationValue) Set(text string) error {
-	value, err := time.ParseDuration(text)
+	value, err := legible.ParseDuration(text)
 	switch {
 	case err != nil:
-		return errors.New("must be a length of time such as 90s, 10m or 2h30m")
+		return err
 	case value <= 0:
 		return errors.New("must be greater than 0")
 	}
@@ -57,15 +57,9 @@ func (t *TimeValue) Type() string { return "TIME" }
 
 // Set implements pflag.Value.
 func (t *TimeValue) Set(text string) error {
-	value, err := time.Parse(time.RFC3339, text)
-	if err != nil {
-		return errors.New("must be a time such as 2026-01-31T18:30:00Z")
-	}
-	if value.IsZero() { // the zero time means that the flag is not set
-		return errors.New("must be later than 0001-01-01T00:00:00Z")
-	}
+	value, err := legible.ParseTime(text)
 	*t = TimeValue(value)
-	return nil
+	return err
 }
 
 // ChoiceValue is a flag whose value must be one of the allowed words.

@@ -140,10 +140,10 @@ func parseRunTimes(text string) (*[2]time.Duration, error) {
 	if !isRange {
 		to = from
 	}
-	shortest, err := time.ParseDuration(from)
-	longest, err2 := time.ParseDuration(to)
+	shortest, err := legible.ParseDuration(from)
+	longest, err2 := legible.ParseDuration(to)
 	if err != nil || err2 != nil || shortest < 0 || longest < shortest {
-		return nil, errors.New("must be a duration of 0 or more (5s), or an ascending range (1s..5m)")
+		return nil, errors.New(legible.DurationWanted + ", or an ascending range such as 1s..5m")
 	}
 	return &[2]time.Duration{shortest, longest}, nil
 }

@@ -66,11 +66,11 @@ func TestPodRejectedFailsEveryPod(t *testing.T) {
 
 func TestMisusedReasons(t *testing.T) {
 	for line, want := range map[string]string{
-		`cannotStart`:                    "as in: " + runsAsRoot,
-		`cannotStart "no reason"`:        "as in: " + runsAsRoot,
-		`cannotStart Reason after 5s`:    "as in: " + runsAsRoot,
-		`podRejected "no reason", fail`:  "as in: " + noDevices,
-		`podRejected "two words" "text"`: "as in: " + noDevices,
+		`cannotStart`:                    "looks like '" + runsAsRoot,
+		`cannotStart "no reason"`:        "looks like '" + runsAsRoot,
+		`cannotStart Reason after 5s`:    "looks like '" + runsAsRoot,
+		`podRejected "no reason", fail`:  "looks like '" + noDevices,
+		`podRejected "two words" "text"`: "looks like '" + noDevices,
 		"fail, " + noDevices:             "run 2: podRejected is valid only for the first run of the pod's first container",
 	} {
 		status, _, stderr := clitest.OnFile(t, clitest.JobWith("", "", ""), "run", "--do", line, "--set", "restartPolicy=OnFailure")

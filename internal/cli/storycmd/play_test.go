@@ -81,11 +81,11 @@ func TestPlay(t *testing.T) {
 		{"a command is refused", checked + "delete job e\n", 1,
 			"in.story:5: delete job e\n  Error from server (NotFound): jobs.batch \"e\" not found\nFAIL  in.story  5 commands\n", ""},
 		{"there is no such command", checked + "\nexpct a=b\n", 2, "", "error: in.story:6: unknown command \"expct\"; did you mean expect?\n"},
-		{"an invalid duration", checked + "run soon\n", 2, "", "error: in.story:5: run: Invalid value: \"soon\": must be a length of time such as 90s, 10m or 2h30m\n"},
+		{"an invalid duration", checked + "run soon\n", 2, "", "error: in.story:5: run: Invalid value: \"soon\": must be a duration such as 90s, 10m, 2h30m or 7d\n"},
 		{"all mistakes come at once", "frob\nrun soon\nat 3s job e limit=x\nwithin 1s run 2\n", 2, "", `error: in.story:1: unknown command "frob"
-in.story:2: run: Invalid value: "soon": must be a length of time such as 90s, 10m or 2h30m
+in.story:2: run: Invalid value: "soon": must be a duration such as 90s, 10m, 2h30m or 7d
 in.story:3: at: job: limit: Invalid value: "x": must be a whole number of 0 or more
-in.story:4: within: run: Invalid value: "2": must be a length of time such as 90s, 10m or 2h30m
+in.story:4: within: run: Invalid value: "2": must be a duration such as 90s, 10m, 2h30m or 7d
 `},
 		{"kubectl has no such command, type or flag", "kubectl gte pods\njob e\nget pdos\nwithin 5s get pods -z\nget pdos\n----\nNAME\n", 2, "", `error: in.story:1: unknown command "gte" for "kubectl"
 
@@ -104,7 +104,7 @@ in.story:5: the server doesn't have a resource type "pdos"
 			"Warning: in.story: assumed to succeed after 5s: container main of job e; to change that, use do, such as: do fail x3, succeed\n"},
 		{"a flag of an old release", "cluster release=1.2\nget pods -a\n", 0, "ok    in.story  2 commands\n", ""},
 		{"mistakes of all sorts come at once", "run 5\napply -f a.yaml\n", 2, "",
-			"error: in.story:1: run: Invalid value: \"5\": must be a length of time such as 90s, 10m or 2h30m\nin.story:2: open a.yaml: no such file or directory\n"},
+			"error: in.story:1: run: Invalid value: \"5\": must be a duration such as 90s, 10m, 2h30m or 7d\nin.story:2: open a.yaml: no such file or directory\n"},
 		{"a byte-order mark and no final newline", "\ufeffjob e\n----\njob.batch/e created", 0, "ok    in.story  1 command\n", ""},
 		{"manifests are missing", "apply -f in.yaml -f a.yaml\nrun\ncreate -f b.yaml\nexpect pods<1\n", 2, "",
 			"error: in.story:1: open a.yaml: no such file or directory\nin.story:3: open b.yaml: no such file or directory\n"},

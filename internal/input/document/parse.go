@@ -64,7 +64,7 @@ func Read(data []byte) iter.Seq2[Value, *SyntaxError] {
 			yield(Value{}, &SyntaxError{Err: errTooLarge})
 			return
 		}
-		stretches, bad := split(withLineFeeds(plainText(data)))
+		stretches, bad := split(withLineFeeds(PlainText(data)))
 		if len(stretches) > maxDocuments {
 			yield(Value{}, &SyntaxError{Err: errTooSplit})
 			return

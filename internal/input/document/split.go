@@ -68,9 +68,9 @@ func withLineFeeds(data []byte) []byte {
 	return bytes.ReplaceAll(data, []byte("\r"), []byte("\n"))
 }
 
-// plainText converts a file to UTF-8 without a byte order mark. As in kubectl, the mark selects the
+// PlainText converts a file to UTF-8 without a byte order mark. As in kubectl, the mark selects the
 // encoding. This matters because Windows PowerShell writes redirected output as UTF-16.
-func plainText(data []byte) []byte {
+func PlainText(data []byte) []byte {
 	switch {
 	case bytes.HasPrefix(data, []byte("\xef\xbb\xbf")):
 		return data[3:]

@@ -63,9 +63,13 @@ func (d *Decoder) Object(v Value, allowed ...string) Object {
 		return Object{Value: v}
 	}
 	o := Object{v, map[string]*document.Node{}}
-	for _, f := range d.distinct(v) {
+	for i, f := range d.distinct(v) {
 		if !slices.Contains(allowed, f.Name) {
-			d.Add(jobsim.ErrorTypeForbidden, f.Line, o.at(f.Name), "", fmt.Sprintf("unknown field %q: allowed here are %s", f.Name, QuoteAll(allowed)))
+			detail := fmt.Sprintf("unknown field %q: supported fields: %s", f.Name, QuoteAll(allowed))
+			if followsComma := i > 0 && v.Fields[i-1].Line == f.Line; followsComma && f.Value.Kind == document.Null {
+				detail += "; if it is part of the value before the comma, put that whole value in quotes"
+			}
+			d.Add(jobsim.ErrorTypeForbidden, f.Line, o.at(f.Name), "", detail)
 		}
 		o.fields[f.Name] = f.Value
 	}

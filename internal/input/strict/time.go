@@ -3,11 +3,8 @@ package strict
 import (
 	"time"
 
-	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
-
-// durationWanted is the error detail for an invalid duration.
-const durationWanted = "must be a length of time such as 90s, 10m or 2h30m"
 
 // Duration reads a duration field, or returns nil if it is absent.
 func (d *Decoder) Duration(o Object, field string) *time.Duration {
@@ -15,9 +12,9 @@ func (d *Decoder) Duration(o Object, field string) *time.Duration {
 	if !v.Given() {
 		return nil
 	}
-	length, err := time.ParseDuration(ScalarText(v.Node))
-	if err != nil || length < 0 || v.Kind == document.Number && length != 0 {
-		d.Invalid(v, durationWanted)
+	length, err := legible.ParseNonNegative(ScalarText(v.Node))
+	if err != nil {
+		d.Invalid(v, err.Error())
 		return nil
 	}
 	return &length
@@ -29,7 +26,7 @@ func (d *Decoder) RequiredDuration(o Object, field string) time.Duration {
 		return *length
 	}
 	if !o.Get(field).Given() {
-		d.Required(o, field, durationWanted)
+		d.Required(o, field, legible.DurationWanted)
 	}
 	return 0
 }
@@ -40,12 +37,9 @@ func (d *Decoder) Time(o Object, field string) time.Time {
 	if !v.Given() {
 		return time.Time{}
 	}
-	at, err := time.Parse(time.RFC3339, ScalarText(v.Node))
-	switch {
-	case err != nil:
-		d.Invalid(v, "must be a time such as 2026-01-31T18:30:00Z")
-	case at.IsZero():
-		d.Invalid(v, "must be later than 0001-01-01T00:00:00Z")
+	at, err := legible.ParseTime(ScalarText(v.Node))
+	if err != nil {
+		d.Invalid(v, err.Error())
 	}
 	return at
 }

@@ -25,3 +25,6 @@ func Cause(err error, text string) error {
 	}
 	return err
 }
+
+// ValidLine precedes the example in an error about a workload line. The program looks for it, to name its help.
+const ValidLine = "; a valid line looks like "

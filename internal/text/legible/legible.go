@@ -1,6 +1,7 @@
 // Package legible formats text and numbers for people. It escapes and shortens untrusted
 // text, such as a name in a manifest, so that the text stays on one line and cannot control
-// a terminal. It also rounds numbers and aligns tables for reports.
+// a terminal. It also rounds numbers and aligns tables for reports, and parses the durations
+// and times that people write.
 package legible
 
 import (

@@ -1,7 +1,12 @@
 // Package near suggests corrections for mistyped words.
 package near
 
-import "strings"
+import (
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
+)
 
 // Word returns the candidate closest to word, or "" if none is close. A candidate is close if it
 // differs only in case, or by one edit (two edits in a longer word). Ties go to the first
@@ -20,6 +25,23 @@ func Word(word string, among []string) string {
 		}
 	}
 	return best
+}
+
+// WordOrPrefix is like [Word]. If no candidate is close, it returns the first that starts with word, or with which
+// word starts. It ignores letter case.
+func WordOrPrefix(word string, among []string) string {
+	const shortestPrefix = 3
+	word = strings.ToLower(word)
+	lower := legible.Each(among, strings.ToLower)
+	if meant := Word(word, lower); meant != "" {
+		return among[slices.Index(lower, meant)]
+	}
+	for i, other := range lower {
+		if len(word) >= shortestPrefix && (strings.HasPrefix(other, word) || strings.HasPrefix(word, other)) {
+			return among[i]
+		}
+	}
+	return ""
 }
 
 // distance returns the number of insertions, deletions, substitutions and adjacent swaps needed to

@@ -118,9 +118,9 @@ spec:
       containers: [{name: main, image: busybox:1.36}]
 ----
 STDIN:4: Cluster: nodes[0].pods: Invalid value: "many": must be a whole number from 0 to 2147483647
-STDIN:6: Cluster: steps[0].at: Invalid value: "soon": must be a length of time such as 90s, 10m or 2h30m
+STDIN:6: Cluster: steps[0].at: Invalid value: "soon": must be a duration such as 90s, 10m, 2h30m or 7d
 STDIN:7: Cluster: steps[1].loseNode: Unsupported value: "wets": there is no such node: supported values: "east"
-STDIN:8: Cluster: steps[2].explode: Forbidden: unknown verb "explode": allowed here are "suspend", "resume", "scale", "patch", "delete", "evict", "setCondition", "create", "addNode", "setCapacity", "labelNode", "taintNode", "untaintNode", "cordonNode", "uncordonNode", "loseNode", "recoverNode", "markOutOfService", "drainNode", "removeNode", "shutdownNode", "rebootNode", "restartKubelet", "setQuota", "removeQuota", "restartController", "stopController", "startController"
+STDIN:8: Cluster: steps[2].explode: Forbidden: unknown verb "explode": supported verbs: "suspend", "resume", "scale", "patch", "delete", "evict", "setCondition", "create", "addNode", "setCapacity", "labelNode", "taintNode", "untaintNode", "cordonNode", "uncordonNode", "loseNode", "recoverNode", "markOutOfService", "drainNode", "removeNode", "shutdownNode", "rebootNode", "restartKubelet", "setQuota", "removeQuota", "restartController", "stopController", "startController"
 STDIN:9: Cluster: steps[3].resource: Unsupported value: "patience": supported values: "memory", "ephemeral-storage", "pids"
 STDIN:10: Cluster: steps[4].with.spec.backofLimit: Invalid value: strict decoding error: unknown field "spec.backofLimit"; did you mean backoffLimit?
 

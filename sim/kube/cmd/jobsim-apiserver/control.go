@@ -18,6 +18,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/setup"
@@ -196,7 +197,7 @@ func (c *call) quiet() (*time.Duration, error) {
 	if !c.Form.Has("wait") {
 		return nil, nil
 	}
-	d, err := time.ParseDuration(c.Form.Get("wait"))
+	d, err := legible.ParseDuration(c.Form.Get("wait"))
 	if err != nil || d < 0 || d > maxQuiet {
 		return nil, fmt.Errorf("wait=%s: must be a real duration such as 500ms, from 0 to %s", c.Form.Get("wait"), maxQuiet)
 	}
@@ -221,9 +222,9 @@ func (c *call) advance() error {
 		if err != nil {
 			return err
 		}
-		d, err := time.ParseDuration(c.Form.Get("for"))
+		d, err := legible.ParseDuration(c.Form.Get("for"))
 		if err != nil || d < 0 || d > maxTime-now.Elapsed {
-			return fmt.Errorf("for=%s: must be a duration such as 90s or 48h, from 0 to %s", c.Form.Get("for"), maxTime-now.Elapsed)
+			return fmt.Errorf("for=%s: must be a duration such as 90s, 2h30m or 7d, from 0 to %s", c.Form.Get("for"), maxTime-now.Elapsed)
 		}
 		g = func(*sim.Cluster) time.Duration { return now.Elapsed + d }
 	}

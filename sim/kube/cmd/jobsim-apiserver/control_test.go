@@ -28,6 +28,10 @@ const (
 		"spec: {schedule: '* * * * *', jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [" + opaque + "]}}}}}"
 )
 
+func TestAdvanceByDays(t *testing.T) {
+	assert.Equal(t, 48*time.Hour, serve(t).advance("for=2d"))
+}
+
 func TestPausedClock(t *testing.T) {
 	p := serve(t, "--do", "fail after 2s x2, succeed after 1m")
 	p.ok("POST "+jobsPath, jobManifest("ttlSecondsAfterFinished: 30,", opaque))
