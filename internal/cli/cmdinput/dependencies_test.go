@@ -56,7 +56,7 @@ func TestJobsThatAPackedDependencyLeavesOff(t *testing.T) {
 		"lint --fail-on not-checked shop": "",
 		gate + "shop --helm-arg=--set=store.backup.enabled=true": "store-backup%3A blocksLaterRuns",
 		gate + "shop --helm-arg=--set=key=login":                 "report%3A neverCompletes.*missing-key",
-		gate + "store":                                           `(?s)store-backup%3A blocksLaterRuns.*rebalance.yaml.*Candidates for --helm-values: store/ci/cluster-values.yaml\n`,
+		gate + "store":                                           `(?s)store-backup%3A blocksLaterRuns.*rebalance.yaml.*check this chart by itself.*Candidates for --helm-values: store/ci/cluster-values.yaml\n`,
 	} {
 		status, stdout, stderr := clitest.Invoke(strings.Fields(line + " -R --helm-enable -o github")...)
 		assert.Equal(t, min(1, len(want)), status, "%s: %s", line, stderr)

@@ -1,6 +1,7 @@
 package whatifcmd_test
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -130,4 +131,46 @@ func TestAdviceForAChartRepeatsNoFlag(t *testing.T) {
 	assert.Contains(t, unwrapped(stderr), "add them to the values that you pass")
 	assert.Contains(t, unwrapped(stderr), "turn it on in the values that you pass")
 	assert.NotContains(t, stderr, "--helm")
+}
+
+func TestOverlaysWithoutALocalJobShareANote(t *testing.T) {
+	repository := files{"job.yaml": sound}
+	for i := range 50 {
+		repository[fmt.Sprintf("tool%02d/kustomization.yaml", i)] = remoteBase
+	}
+	clitest.InRepository(t, repository)
+	_, stdout, stderr := runGate("job.yaml")
+	alone := strings.Count(stdout+stderr, "\n")
+	for format, entries := range map[string]int{"text": 0, "github": 1, "json": 50, "sarif": 50} {
+		for _, command := range []string{"lint", "whatif --only hang --fail-on critical"} {
+			status, stdout, stderr := clitest.Invoke(strings.Fields(command + " -R . -k --fail-on not-checked -o " + format)...)
+			assert.Zero(t, status, stderr)
+			assert.Equal(t, entries, strings.Count(stdout, "not rendered, so"), command, format)
+			assert.Equal(t, 1, strings.Count(stderr, "not rendered, so"), stderr)
+			assert.Regexp(t, "50 overlays .*: tool00, tool01, tool02, and 47 more; to see why", stderr)
+			if format == "text" {
+				assert.LessOrEqual(t, strings.Count(stdout+stderr, "\n"), alone+5)
+			}
+		}
+	}
+	_, _, stderr = runGate("-R tool07")
+	assert.Contains(t, stderr, "needs to download")
+
+	require.NoError(t, clitest.Save("tool00/kustomization.yaml", remoteBase+setsSchedule))
+	require.NoError(t, clitest.Save("tool01/kustomization.yaml", remoteBase+"resources: [../job.yaml]"))
+	status, stdout, _ := runGate("-R . -o github")
+	assert.Equal(t, 1, status)
+	for _, want := range []string{"file=tool00/.*needs to download", "file=tool01/.*needs to download", "48 overlays"} {
+		assert.Regexp(t, want, stdout)
+	}
+}
+
+func TestAJobInAnotherObjectHasAWayOut(t *testing.T) {
+	const trigger = "apiVersion: example.com/v1\nkind: Task\nmetadata: {name: a}\nspec: {template: {spec: {" + clitest.PayPod + "}}}\n"
+	clitest.InRepository(t, files{"job.yaml": sound, "trigger.yaml": trigger})
+	status, stdout, _ := runGate(".")
+	assert.Equal(t, 1, status)
+	assert.Contains(t, unwrapped(stdout), "with --exclude, if it has no other Job")
+	status, _, _ = runGate(". --exclude trigger.yaml")
+	assert.Zero(t, status)
 }

@@ -80,14 +80,27 @@ func (o *whatifOptions) verdict(r *whatif.Report) (text string) {
 // afterReports returns the lines that follow the full reports. They count what was not checked, unless the
 // verdict of the only report says it all.
 func (o *whatifOptions) afterReports(repo *cmdinput.Repository, reports []*whatif.Report) string {
+	text := o.offerDiff(reports)
 	if len(reports) == 1 {
 		reports = nil
 	}
-	text := o.paragraph([]string{o.notCheckedSentence(repo, reports)}) + o.notCheckedList(repo, reports)
+	text += o.paragraph([]string{o.notCheckedSentence(repo, reports)}) + o.notCheckedList(repo, reports)
 	if text != "" && reports != nil {
 		return "\n" + text
 	}
 	return text
+}
+
+// offerDiff returns a sentence about -o diff if a Job fails the gate, and a diff may be able to fix it.
+func (o *whatifOptions) offerDiff(reports []*whatif.Report) string {
+	mayBeFixed := func(r *whatif.Report) bool {
+		isEditable := r.File != "-" && !o.Helm.IsTemplate(r.File)
+		return !r.Passes(o.level()) && !hasUnknownRunTime(r) && isEditable
+	}
+	if o.live != nil || len(o.Settings) > 0 || !slices.ContainsFunc(reports, mayBeFixed) {
+		return ""
+	}
+	return "To see which changes jobsim can write for you, and their cost, use -o diff.\n"
 }
 
 // paragraph returns the sentences that are not empty as one wrapped paragraph, or "" if there are none.

@@ -13,6 +13,9 @@ import (
 // maxFiles is the most files that a message lists.
 const maxFiles = 8
 
+// MayHaveJob starts the note about an overlay in [Set.Opaque].
+const MayHaveJob = "this overlay is not rendered, so jobsim cannot tell whether it has a Job: "
+
 // findObstacle sets o.Obstacle if Kustomize must not be given the overlay, or would miss a file.
 func (o *Overlay) findObstacle() {
 	var missing []string
