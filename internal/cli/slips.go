@@ -34,6 +34,8 @@ func slipHint(cmd *cobra.Command) string {
 		return "To run kubectl after the simulation, put -- before it, as in: jobsim run job.yaml -- kubectl get pods\n"
 	case len(words) > 0 && do != "" && !strings.Contains(do, " "):
 		return `If the line of --do has several words, put it in quotes, as in: --do "fail x3, succeed"` + "\n"
+	case strings.HasSuffix(do, ".yaml") && !strings.Contains(do, " "):
+		return "--do takes a line. To give a file, use --workload.\n"
 	case len(slices.DeleteFunc(workloads, mayBeFile)) > 0:
 		return `--workload takes a file. To give a line, use --do, as in: --do "fail x3, succeed"` + "\n"
 	}

@@ -79,6 +79,7 @@ func TestSlipsNameTheWayOut(t *testing.T) {
 		"run job.yaml --do fail get pods":                       "put -- before it",
 		"run missing.yaml --do fail -- kubectl get pods":        noHint,
 		"run missing --do 'fail x2'":                            noHint,
+		"run job.yaml --do w.yaml":                              "use --workload",
 		"run missing":                                           noHint,
 		"run plain --do fail":                                   noHint,
 		"get pods -f missing.yaml --do fail":                    noHint,

@@ -177,8 +177,8 @@ func numberHint(path, text string, bits int) string {
 		return fmt.Sprintf(" of %d bits", bits)
 	case strings.Contains(text, "="):
 		return "; use one --set or --vary for each field"
-	case strings.ContainsAny(digits, "-,") || strings.Contains(text, ".."):
-		return "; to try several, give sweep --vary a range such as 1..5"
+	case strings.ContainsAny(digits, "-, [") || strings.Contains(text, ".."):
+		return "; to try several, give sweep --vary a list or range such as 1,2,4 or 1..5"
 	case strings.HasSuffix(fullPath(path), "Seconds"):
 		return " of seconds, such as 300 for five minutes"
 	}

@@ -43,8 +43,11 @@ func exampleOf(outcome string) string { return outcomeExamples[slices.Index(outc
 
 // unknownOutcome returns the error for a word that is in the place of an outcome.
 func unknownOutcome(word string) error {
-	hint := "an entry starts with one of " + strings.Join(outcomeNames(), ", ")
-	if meant := near.WordOrPrefix(word, outcomeNames()); meant != "" {
+	hint := "an entry starts with one of succeed, fail, exit CODE, hang, oomKilled, oomKilledChild, commandNotFound COMMAND, " +
+		`configMapMissing NAME, imageCannotBePulled, cannotStart REASON "message", podRejected REASON "message"`
+	if strings.Contains(word, " ") {
+		hint = "the line has one pair of quotes too many"
+	} else if meant := near.WordOrPrefix(word, outcomeNames()); meant != "" {
 		hint = "the closest is '" + exampleOf(meant) + "'"
 	}
 	switch strings.ToLower(word) {
@@ -52,7 +55,7 @@ func unknownOutcome(word string) error {
 		return errors.New("an entry or its outcome is missing")
 	case "imagepullbackoff", "errimagepull":
 		hint = "for that status, write 'imageCannotBePulled'"
-	case "crashloopbackoff":
+	case "crashloopbackoff", "crashloop", "crash-loop":
 		hint = "for that status, write 'fail', and give the pod restartPolicy: OnFailure"
 	case "evict", "evicted":
 		hint = "the cluster evicts a pod, so add a step such as {at: 30s, evict: job/NAME} to a Cluster document"

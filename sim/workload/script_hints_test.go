@@ -32,7 +32,8 @@ func TestSlipsShowWhatToType(t *testing.T) {
 		"closest is 'oomKilled'":                                  {"oom", "OOMKill"},
 		"starts with one of succeed, fail, ":                      {"complete", "s"},
 		"write 'imageCannotBePulled'":                             {"ImagePullBackOff", "ErrImagePull"},
-		"'fail'.*restartPolicy: OnFailure":                        {"CrashLoopBackOff"},
+		"'fail'.*restartPolicy: OnFailure":                        {"CrashLoopBackOff", "crashloop"},
+		"quotes too many":                                         {`"fail x2"`},
 		"cluster evicts.*a Cluster document":                      {"evicted", "evict"},
 		"90s, 10m, 2h30m or 7d":                                   {"fail after 30", "fail after 5min", "fail after 1M", "fail until 3"},
 		"entry or its outcome is missing":                         {"fail,", "30%"},
@@ -48,6 +49,7 @@ func TestSlipsShowWhatToType(t *testing.T) {
 		}
 	}
 	for _, v := range lineVerbs {
+		assert.ErrorContains(t, unknownOutcome("?"), " "+v.name)
 		assertValidExamples(t, "like '"+exampleOf(v.name)+"'")
 	}
 }

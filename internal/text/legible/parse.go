@@ -72,7 +72,7 @@ func ParseTime(text string) (time.Time, error) {
 	at, err := time.Parse(time.RFC3339, text)
 	switch {
 	case err != nil:
-		return time.Time{}, errors.New("must be a time such as 2026-01-31T18:30:00Z or 2026-01-31T19:30+01:00, or a date such as 2026-01-31")
+		return time.Time{}, errors.New("must be a time such as 2026-01-31T18:30:00Z or 2026-01-31T19:30+01:00, or a valid date such as 2026-01-31")
 	case at.IsZero():
 		return time.Time{}, errors.New("must be later than 0001-01-01T00:00:00Z")
 	}
