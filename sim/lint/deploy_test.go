@@ -358,7 +358,17 @@ func TestHiddenExitCode(t *testing.T) {
 
 func TestReplaceStarves(t *testing.T) {
 	const sleeps = "[{name: s, image: app, command: [sleep, '200']}]"
+	script := func(text string) string { return "[{name: s, image: app, command: [sh, -c, './work; " + text + "']}]" }
 	for _, c := range []struct{ cron, spec, pod, runTime, want string }{
+		{"'* * * * *'", "", "containers: " + script("sleep 100"), "", "at least 1m40s"},
+		{"'* * * * *'", "", "initContainers: " + script("sleep 40") + ", " + app, "30s", "at least 1m10s"},
+		{"'* * * * *'", "", "containers: " + script("sleep 50"), "", ""},
+		{"'* * * * *'", "", "containers: " + script("sleep 100"), "30s", ""},
+		{"'* * * * *'", "", "containers: " + script("sleep 100; exit 1"), "", "at least 1m40s"}, // it is deleted before it can fail
+		{"'* * * * *'", "", "containers: " + script("./ready || sleep 100"), "", ""},
+		{"'* * * * *'", "", "containers: " + script("./done && exit 0; sleep 100"), "", ""},
+		{"'* * * * *'", "", "shareProcessNamespace: true, containers: " + script("sleep 100"), "", ""},
+		{"'* * * * *'", "", "initContainers: " + strings.Replace(script("sleep 100"), "{", "{restartPolicy: Always, ", 1) + ", " + app, "", ""},
 		{"'*/5 * * * *'", "", app, "7m", "at least 7m, and scheduled times are at most 5m apart"},
 		{"'*/5 * * * *'", "", app, "5m", ""},
 		{"'*/5 * * * *'", "", app, "", ""},
