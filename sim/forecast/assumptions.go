@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
@@ -96,6 +97,9 @@ func (j *inputJob) describeAssumption(c pod.Container, src source) (l lines) {
 		l = append(l, j.describeEarlyEnds(c, o)...)
 	case assumedToSucceed:
 		l.add("Container %s is assumed to succeed after %s; use --do to say how it ends.", c.Name, o.After)
+		if least := shell.LeastTime(&c); least > o.After {
+			l.add("That is too short, because its script sleeps for at least %s.", formatDuration(least))
+		}
 		l = append(l, j.describeEarlyEnds(c, o)...)
 	}
 	return l
