@@ -56,6 +56,13 @@ func TestSchedules(t *testing.T) {
 	search(t, "fixed/replaces", excused, expiring(day, every(6*time.Hour, replacesJob)))
 	search(t, "fixed/interval-is-ttl", excused, expiring(time.Hour, every(time.Hour, replacesJob)))
 	search(t, "fixed/interval-is-longer", excused, expiring(time.Hour, every(62*time.Minute, replacesJob)))
+	search(t, "fixed/jitter", excused, expiring(8*time.Hour, func(r *round) {
+		jitter := 10 * time.Minute
+		if r.get("a") != nil { // as if the control run had drawn more
+			jitter = time.Hour
+		}
+		every(8*time.Hour+jitter, replacesJob)(r)
+	}))
 	search(t, "bug/forgets-in-between", repeats, expiring(time.Hour, func(r *round) { stillWantsJob(r); every(2*time.Hour, replacesJob)(r) }))
 	search(t, "bug/needs-the-expiry", repeats+`.*add "ttl" to Search.Skip`, expiring(time.Hour, every(time.Hour, func(r *round) bool {
 		return r.get("a") == nil && replacesJob(r)
