@@ -62,8 +62,8 @@ func ExampleController_Reconcile() {
 	// create backup-29548380 2026-03-07T18:00:00+01:00
 	// again after 6h0m0s
 	// JobAlreadyActive: Not starting job because prior execution is running and concurrency policy is Forbid
-	// spec.concurrencyPolicy: Job backup-29548380 is active: none is created for the slot of 2026-03-08T00:00:00+01:00
-	// spec.schedule: the next slot is looked at when it has come
+	// spec.concurrencyPolicy: Job backup-29548380 is still active: no Job is created for the scheduled time 2026-03-08T00:00:00+01:00
+	// spec.schedule: waiting for the next scheduled time
 }
 
 // What becomes of the slots of four days, with an outage.

@@ -17,47 +17,47 @@ const (
 var (
 	ruleSchedule = &jobsim.Rule{
 		Name: "spec.schedule", Source: docs + "#schedule-syntax",
-		Says: "At each slot of the schedule, and 100 ms after it, one Job is created.",
+		Says: "The controller creates one Job 100 ms after each scheduled time.",
 	}
 	ruleTimeZone = &jobsim.Rule{
 		Name: "spec.timeZone", Source: docs + "#time-zones",
-		Says: "The schedule is read in this zone; while the zone is unknown no Job is created.",
+		Says: "The schedule is read in this time zone; if the zone is unknown, no Job is created.",
 	}
 	ruleSuspend = &jobsim.Rule{
 		Name: "spec.suspend", Source: docs + "#schedule-suspension",
-		Says: "While the CronJob is suspended no Job is created; once it is resumed the slots in between count as missed.",
+		Says: "A suspended CronJob creates no Jobs; when it is resumed, the scheduled times that have passed count as missed.",
 	}
 	ruleStartingDeadline = &jobsim.Rule{
 		Name: "spec.startingDeadlineSeconds", Source: docs + "#starting-deadline",
-		Says: "No Job is created for a slot that came longer ago than this.",
+		Says: "No Job is created for a scheduled time that is more than this many seconds in the past.",
 	}
 	ruleMissed = &jobsim.Rule{
 		Name: "missed slots", Source: "mostRecentScheduleTime in pkg/controller/cronjob/utils.go",
-		Says: "Of the slots without a Job only the latest gets one; a warning says when there are more than 100.",
+		Says: "If several scheduled times were missed, only the latest gets a Job; the controller warns if more than 100 were missed.",
 	}
 	ruleConcurrency = &jobsim.Rule{
 		Name: "spec.concurrencyPolicy", Source: docs + "#concurrency-policy",
-		Says: "While a Job is active, Forbid creates no other, and Replace deletes it in favour of the next.",
+		Says: "While a Job is active, Forbid prevents a new Job, and Replace deletes the active Job before it creates the new Job.",
 	}
 	ruleHistory = &jobsim.Rule{
 		Name: "history limits", Source: docs + "#jobs-history-limits",
-		Says: "Of the finished Jobs that the CronJob controls the oldest are deleted, beyond a number for those that succeeded and one for those that failed.",
+		Says: "The controller deletes the oldest finished Jobs that exceed successfulJobsHistoryLimit or failedJobsHistoryLimit.",
 	}
 	ruleActive = &jobsim.Rule{
 		Name: "status.active", Source: syncCronJob,
-		Says: "The Jobs that the controller created are active until it has seen them ended or gone; one that it did not list is not.",
+		Says: "A Job counts as active only while status.active lists it, from its creation by the controller until the controller sees it finished or deleted.",
 	}
 	ruleJobName = &jobsim.Rule{
 		Name: "Job name", Source: syncCronJob + ": getJobName",
-		Says: "The name of a Job follows from the CronJob and the minute of the slot, so that a slot has one Job at most.",
+		Says: "A Job is named after its CronJob and the minute of its scheduled time, so each scheduled time has at most one Job.",
 	}
 	ruleDeletion = &jobsim.Rule{
 		Name: "metadata.deletionTimestamp", Source: syncCronJob,
-		Says: "While the CronJob is being deleted its status is kept, and no Job is created.",
+		Says: "While the CronJob is being deleted, the controller updates its status but creates no Jobs.",
 	}
 	ruleAPI = &jobsim.Rule{
 		Name: "API server", Source: "processNextWorkItem in pkg/controller/cronjob/cronjob_controllerv2.go: AddRateLimited",
-		Says: "After a request that failed the sync is tried again, after 5 milliseconds and then after twice as long, at most 1000 seconds.",
+		Says: "If a request fails, the controller will retry after 5 milliseconds, and doubles that wait each time, up to 1000 seconds.",
 	}
 )
 

@@ -25,7 +25,7 @@ func (s *syncContext) replaceJobs(errs []error) bool {
 		} else {
 			s.record(failedDeleteEvent(err))
 		}
-		s.fail("Job {0} could not be deleted: nothing is created, and tried again later", name(j.Name))
+		s.fail("Job {0} could not be deleted: the controller creates no Job now, and will retry", name(j.Name))
 		return false
 	}
 	return true
@@ -55,7 +55,7 @@ func (s *syncContext) createJob(r Results) {
 		}
 	default:
 		s.record(warning("FailedCreate", "Error creating job: %v", err))
-		s.fail("Job {0} could not be created: tried again later", name(created.Name))
+		s.fail("Job {0} could not be created: the controller will retry", name(created.Name))
 		return
 	}
 	s.status.Active = append(slices.Clip(s.status.Active), referenceTo(created))
@@ -71,12 +71,12 @@ func (s *syncContext) takeOver(existing *job.Job) bool {
 	s.outcome.SlotDecision.Outcome = SlotNameIsTaken
 	switch {
 	case existing == nil:
-		s.fail("Job {0} exists and could not be read: tried again later", name(s.plan.Create.Name))
+		s.fail("Job {0} exists and could not be read: the controller will retry", name(s.plan.Create.Name))
 		return false
 	case !isChild(existing, s.cronJob):
-		s.settledBecause(ruleJobName.Standing("Job {0} exists and is not the CronJob's: none is created, and the CronJob is not looked at until something changes, or the next resync", name(existing.Name)))
+		s.settledBecause(ruleJobName.Standing("Job {0} exists, but does not belong to the CronJob: the controller creates no Job, and waits for a change or the next resync", name(existing.Name)))
 	case !s.isActive(existing.UID):
-		s.settledBecause(ruleJobName.Reason("Job {0} exists already: it becomes active", name(existing.Name)))
+		s.settledBecause(ruleJobName.Reason("Job {0} already exists: adding it to status.active", name(existing.Name)))
 		return true
 	}
 	s.outcome.RequeueAfter = 0

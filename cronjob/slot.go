@@ -37,7 +37,7 @@ func (s *syncContext) planSlot() {
 	case s.isForbidden():
 		s.plan.Findings.Events = append(s.plan.Findings.Events,
 			normal("JobAlreadyActive", "Not starting job because prior execution is running and concurrency policy is Forbid"))
-		s.because(ruleConcurrency.Standing("Job {0} is active: none is created for the slot of {1}", name(s.status.Active[0].Name), when(slot)))
+		s.because(ruleConcurrency.Standing("Job {0} is still active: no Job is created for the scheduled time {1}", name(s.status.Active[0].Name), when(slot)))
 		s.decide(slot, SlotIsForbidden)
 	default:
 		s.planJob(slot, location)
@@ -46,7 +46,7 @@ func (s *syncContext) planSlot() {
 		return
 	}
 	s.plan.Findings.RequeueAfter = s.nextSyncDelay(d)
-	wait := ruleSchedule.Standing("the next slot is looked at when it has come")
+	wait := ruleSchedule.Standing("waiting for the next scheduled time")
 	wait.Until = s.observed.Now.Add(s.plan.Findings.RequeueAfter)
 	s.because(wait)
 }
@@ -112,9 +112,9 @@ func (s *syncContext) nextScheduleTime(d due) (time.Time, bool) {
 		*events = append(*events, warning("InvalidSchedule", "invalid schedule: %s : %s", s.cronJob.Spec.Schedule, err))
 		s.decideAll(SlotIsInvalid)
 		if d.schedule.Never() {
-			s.because(ruleSchedule.Standing("the schedule has no slot within five years: no Job is created"))
+			s.because(ruleSchedule.Standing("the schedule matches no time within five years: no Job is created"))
 		} else { // the cron library is stuck at a clock change; see Schedule.Next
-			s.because(ruleSchedule.Standing("since a clock change the schedule comes to the same slot again and again: it counts as invalid, and no Job is created until it is edited"))
+			s.because(ruleSchedule.Standing("after a clock change, the schedule keeps returning the same time: it counts as invalid, and no Job is created until it is edited"))
 		}
 		return time.Time{}, false
 	}
@@ -125,9 +125,9 @@ func (s *syncContext) nextScheduleTime(d due) (time.Time, bool) {
 		*events = append(*events, warning("TooManyMissedTimes",
 			"too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew"))
 		if r.earliest.IsZero() {
-			s.because(ruleMissed.Standing("the CronJob has no creation time, so all earlier slots count as missed: set metadata.creationTimestamp"))
+			s.because(ruleMissed.Standing("the CronJob has no creation time, so all earlier scheduled times count as missed: set metadata.creationTimestamp"))
 		} else {
-			s.because(ruleMissed.Standing("more than {0} slots have passed without a Job: only the latest counts", num(maxMissed)))
+			s.because(ruleMissed.Standing("more than {0} scheduled times have passed without a Job: only the latest can still get a Job", num(maxMissed)))
 		}
 	}
 	return r.slot, true
@@ -147,12 +147,12 @@ func (s *syncContext) explainNone(d due) {
 	case s.isTooLate(r.slot):
 		s.explainDeadline(r.slot)
 	default:
-		s.because(ruleStartingDeadline.Standing("slots count from {0 second|seconds} ago, and none has come since then", num(*deadline)))
+		s.because(ruleStartingDeadline.Standing("the controller looks back only to {0 second|seconds} ago, and finds no scheduled time", num(*deadline)))
 	}
 }
 
 func (s *syncContext) explainDeadline(slot time.Time) {
-	s.because(ruleStartingDeadline.Standing("the slot of {0} came more than {1 second|seconds} ago: it is missed",
+	s.because(ruleStartingDeadline.Standing("the scheduled time {0} was more than {1 second|seconds} ago: that run is missed",
 		when(slot), num(*s.cronJob.Spec.StartingDeadlineSeconds)))
 }
 
@@ -187,7 +187,7 @@ func (s *syncContext) planJob(slot time.Time, location *time.Location) {
 	s.plan.Create = s.cronJob.NewJob(slot, location)
 	s.plan.Findings.Slot = slot
 	s.decide(slot, SlotRuns)
-	s.because(ruleSchedule.Reason("the slot of {0} has come: creating Job {1}", when(slot.In(location)), name(s.plan.Create.Name)))
+	s.because(ruleSchedule.Reason("the scheduled time {0} has arrived: creating Job {1}", when(slot.In(location)), name(s.plan.Create.Name)))
 }
 
 func (s *syncContext) planReplacements() {
@@ -198,7 +198,7 @@ func (s *syncContext) planReplacements() {
 		}
 		if j != nil {
 			s.plan.Replace = append(s.plan.Replace, j)
-			s.because(ruleConcurrency.Reason("Job {0} is still active: it is deleted", name(j.Name)))
+			s.because(ruleConcurrency.Reason("Job {0} is still active: deleting it, so that the new Job can replace it", name(j.Name)))
 		}
 	}
 }

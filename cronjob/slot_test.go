@@ -20,8 +20,8 @@ func TestReconcileNamesMissingCreationTime(t *testing.T) {
 		return fmt.Sprint(cronjob.Controller{}.Reconcile(cronjob.Observation{CronJob: cj, Now: now}).Why)
 	}
 	assert.Contains(t, why(time.Time{}), "no creation time")
-	assert.NotContains(t, why(time.Time{}), "more than 100 slots")
-	assert.Contains(t, why(now.AddDate(-1, 0, 0)), "more than 100 slots")
+	assert.NotContains(t, why(time.Time{}), "more than 100 scheduled times")
+	assert.Contains(t, why(now.AddDate(-1, 0, 0)), "more than 100 scheduled times")
 }
 
 func TestObservedSchedule(t *testing.T) {
@@ -38,5 +38,5 @@ func TestReasonForAStuckSchedule(t *testing.T) {
 	cj := newCronJob(schedule("54 3 * * *"), zone("Pacific/Chatham"), last(t, "2034-04-02T02:54:00+12:45"))
 	why := cronjob.Controller{}.Reconcile(cronjob.Observation{Now: moment(t, "2034-04-05T00:00:00Z"), CronJob: cj}).Why
 	require.Len(t, why, 1)
-	assert.Contains(t, why[0].String(), "since a clock change the schedule comes to the same slot again and again")
+	assert.Contains(t, why[0].String(), "after a clock change, the schedule keeps returning the same time")
 }

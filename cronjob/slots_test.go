@@ -230,7 +230,7 @@ func TestSlotsErrors(t *testing.T) {
 		want   string
 		why    string
 	}{
-		{schedule("0 0 31 2 *"), "invalid schedule: 0 0 31 2 * : the schedule has no slot", "a schedule that never fires"},
+		{schedule("0 0 31 2 *"), "invalid schedule: 0 0 31 2 * : the schedule matches no time", "a schedule that never fires"},
 		{schedule("TZ=0"), `unparseable schedule: "TZ=0" : invalid schedule format: runtime error: slice bounds out of range [:-1]`, "an unparseable schedule"},
 		{zone("Mars/Base"), `invalid timeZone: "Mars/Base": unknown time zone Mars/Base`, "an unknown time zone"},
 	} {

@@ -49,8 +49,8 @@ func ExampleController_Reconcile() {
 	// create pi-2
 	// create pi-3
 	// active: 3
-	// pod failure back-off: 1 failure since the latest success: the next pod is created 10s after the last one
-	// tracking finalizers: pod pi-1 counts as failed: in all 0 succeeded and 1 failed
+	// pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+	// tracking finalizers: pod pi-1 counts as failed: the totals are 0 succeeded and 1 failed
 	// again after 9s
 }
 
@@ -87,5 +87,5 @@ func ExampleController_Settle() {
 	// active: 2
 	// again after 1s
 	// spec.parallelism: 0 pods are active, 3 are wanted: creating 3
-	// API server: 1 of 3 creations failed: no failure of the Job, and tried again later
+	// API server: 1 of 3 creations failed: the controller will retry, and does not count this as a pod failure
 }

@@ -81,10 +81,10 @@ func (s *settleContext) evaluateAfterPods() {
 	end := s.condition(SuccessCriteriaMet, jobsim.ConditionTrue, ReasonCompletionsReached, "Reached expected number of succeeded pods")
 	s.finishedCondition = &end
 	if wanted == nil {
-		s.because(ruleWorkQueue.Standing("{0 success|successes}, and no pod is active any more", num(succeeded)))
+		s.because(ruleWorkQueue.Standing("{0 success|successes}, and no active pod is left, so the Job has succeeded", num(succeeded)))
 		return
 	}
-	s.because(ruleCompletions.Standing("{0 success|successes} of {1} wanted, and no pod is active", num(succeeded), num(*wanted)))
+	s.because(ruleCompletions.Standing("{0 success|successes} of {1} required, and no pod is active, so the Job has succeeded", num(succeeded), num(*wanted)))
 }
 
 // firstOf runs the checks in order, and returns the Job condition and explanation from the first
@@ -145,9 +145,9 @@ func pastBackoffLimitOnFailure(f facts) (c Condition, why jobsim.Reason, ok bool
 	if f.ignoreBackoffLimit || !f.job.restartsOnFailure() || f.restarts < max(1, int64(limit)) {
 		return
 	}
-	text := "{0 restart|restarts} of containers in pods that have not ended: the limit of {1} is reached"
+	text := "{0 restart|restarts} of containers in unfinished pods: the limit of {1} is reached"
 	if limit == 0 {
-		text = "{0 restart|restarts} of containers in pods that have not ended: the limit of {1} allows none"
+		text = "{0 restart|restarts} of containers in unfinished pods: the limit of {1} allows no restart"
 	}
 	return f.backoffLimitExceeded(), ruleBackoffLimit.Standing(text, num(f.restarts), num(limit), countsRestarts), true
 }
@@ -164,9 +164,9 @@ func pastActiveDeadline(f facts) (c Condition, why jobsim.Reason, ok bool) {
 		return
 	}
 	seconds := *f.job.Spec.ActiveDeadlineSeconds
-	text := "the Job has been active for {0s}, and {1s} are allowed"
+	text := "the Job has been active for {0s}, and {1s} is the limit"
 	if allowed := apitime.Seconds(seconds); allowed < 0 {
-		text = "the controller takes {2} seconds, more than it can count, for {1s}: that has passed"
+		text = "a deadline of {2} seconds overflows in the controller, and becomes {1s}: that deadline has passed"
 	}
 	why = ruleActiveDeadline.Reason(text, num(f.now.Sub(f.startTime)), num(apitime.Seconds(seconds)), num(seconds))
 	return f.failure(ReasonDeadlineExceeded, "Job was active longer than specified deadline"), why, true

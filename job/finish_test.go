@@ -30,8 +30,8 @@ func TestRestartsThatDoNotEndAJob(t *testing.T) {
 
 func TestExtremeDeadlines(t *testing.T) {
 	for seconds, want := range map[int64]string{
-		0:             "the Job has been active for 5s, and 0s are allowed",
-		math.MaxInt64: "the controller takes 9223372036854775807 seconds, more than it can count, for -1s: that has passed",
+		0:             "the Job has been active for 5s, and 0s is the limit",
+		math.MaxInt64: "a deadline of 9223372036854775807 seconds overflows in the controller, and becomes -1s: that deadline has passed",
 	} {
 		p := job.Controller{}.Plan(job.Observation{Now: at(5), Job: newJob(deadline(seconds))})
 		assert.Equal(t, []string{"act spec.activeDeadlineSeconds: " + want}, sorts(p.Findings.Why))

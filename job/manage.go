@@ -89,7 +89,7 @@ func (s *planContext) explainSurplus(wanted int32, rule *jobsim.Rule, n int) {
 		s.because(rule.Reason("{0 pod is|pods are} active, {1 is|are} wanted: deleting {2}", num(active), num(wanted), num(n)))
 		return
 	}
-	s.because(ruleIndexed.Reason("deleting {0 pod that has|pods that have} no index of the Job, or one that another pod has", num(n)))
+	s.because(ruleIndexed.Reason("deleting {0 pod that has|pods that have} an invalid or duplicate completion index", num(n)))
 }
 
 // suspend plans the deletion of the active pods of a suspended Job (KEP-2232).
@@ -154,7 +154,7 @@ func (s *planContext) podFailureBackOff() delay {
 	if left <= 0 || s.job.hasBackoffLimitPerIndex() {
 		return delay{}
 	}
-	return s.delay(left, record, "{0 failure|failures} since the latest success: the next pod is created {1s} after the last one")
+	return s.delay(left, record, "{0 consecutive failure|consecutive failures}: the next pod is created {1s} after the last failure")
 }
 
 // remaining returns how much of the back-off for the recorded failures is left.

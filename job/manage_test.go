@@ -10,7 +10,7 @@ import (
 )
 
 func TestSurplusPods(t *testing.T) {
-	const badIndex = "act spec.completionMode: deleting 1 pod that has no index of the Job, or one that another pod has"
+	const badIndex = "act spec.completionMode: deleting 1 pod that has an invalid or duplicate completion index"
 	for _, test := range []struct {
 		why     string
 		change  func(*job.Job)

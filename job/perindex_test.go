@@ -98,7 +98,7 @@ func TestAJobThatIsBeingDeletedReleasesAllPods(t *testing.T) {
 
 func TestBackOffPerIndex(t *testing.T) {
 	waits := func(index int) string {
-		return fmt.Sprintf("state pod failure back-off: index %d has had 1 failure: its next pod is created 10s after the last one", index)
+		return fmt.Sprintf("state pod failure back-off: index %d has had 1 failure: its next pod is created 10s after the last failure", index)
 	}
 	const creating = "act spec.parallelism: 0 pods are active, 2 are wanted: creating 1"
 	for _, test := range []struct {

@@ -77,9 +77,9 @@ func (s *settleContext) applyCreations(errs []error) (failed int) {
 	if failed == 0 {
 		return 0
 	}
-	text := "{0} of {1 creation|creations} failed: no failure of the Job, and tried again later"
+	text := "{0} of {1 creation|creations} failed: the controller will retry, and does not count this as a pod failure"
 	if failed > refused {
-		text = "{0} of {1 creation|creations} failed and {2 was|were} not tried: no failure of the Job, and tried again later"
+		text = "{0} of {1 creation|creations} failed and {2 was|were} not tried: the controller will retry, and does not count this as a pod failure"
 	}
 	s.because(ruleAPI.Reason(text, num(refused), num(len(s.plan.Create)), num(failed-refused)))
 	return failed
@@ -102,7 +102,7 @@ func (s *settleContext) applyDeletions(errs []error) (failed int) {
 		s.terminating++
 	}
 	if failed > 0 {
-		s.because(ruleAPI.Reason("{0} of {1 deletion|deletions} failed: tried again later", num(failed), num(len(s.plan.Delete))))
+		s.because(ruleAPI.Reason("{0} of {1 deletion|deletions} failed: the controller will retry", num(failed), num(len(s.plan.Delete))))
 	}
 	return failed
 }

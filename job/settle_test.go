@@ -123,7 +123,7 @@ func TestCreationsThatAreNotTried(t *testing.T) {
 	for _, notTried := range []error{job.ErrNotTried, fmt.Errorf("pod 2: %w", job.ErrNotTried)} {
 		d := job.Controller{}.Settle(o, job.Controller{}.Plan(o), job.Results{Create: []error{nil, refused, notTried}})
 		assert.True(t, d.Failed)
-		assert.Equal(t, "API server: 1 of 3 creations failed and 1 was not tried: no failure of the Job, and tried again later", d.Why[len(d.Why)-1].String())
+		assert.Equal(t, "API server: 1 of 3 creations failed and 1 was not tried: the controller will retry, and does not count this as a pod failure", d.Why[len(d.Why)-1].String())
 	}
 }
 
@@ -309,7 +309,7 @@ func TestAWaitIsExplainedTheSameEachTime(t *testing.T) {
 	require.Len(t, first.Why, 1)
 	assert.Equal(t, at(11), first.Why[0].Until)
 	assert.Equal(t, first.Why, later.Why)
-	assert.Equal(t, "pod failure back-off: 1 failure since the latest success: the next pod is created 10s after the last one", first.Why[0].String())
+	assert.Equal(t, "pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure", first.Why[0].String())
 }
 
 // Jobs that the API server would refuse are planned for all the same.

@@ -75,7 +75,7 @@ func TestTheBackOffChangesOnlyWithTheStatus(t *testing.T) {
 func TestSettleAppliesDefaults(t *testing.T) {
 	j := job.New("pi", "perl")
 	d := job.Controller{}.Reconcile(job.Observation{Now: at(2), Job: j, Pods: newPods(j, "succeeded@1")})
-	assert.Contains(t, sorts(d.Why), "state spec.completions: 1 success of 1 wanted, and no pod is active")
+	assert.Contains(t, sorts(d.Why), "state spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded")
 }
 
 func TestTheTotalsIncludeEarlierSuccesses(t *testing.T) {
@@ -83,7 +83,7 @@ func TestTheTotalsIncludeEarlierSuccesses(t *testing.T) {
 	j.Status.UncountedTerminatedPods.Succeeded = []jobsim.UID{"pod-1"}
 	j.Status.Succeeded = 3
 	d := job.Controller{}.Reconcile(job.Observation{Now: at(2), Job: j, Pods: newPods(j, "succeeded@1", "succeeded@2")})
-	assert.Contains(t, sorts(d.Why), "act tracking finalizers: pod pi-2 counts as succeeded: in all 5 succeeded and 0 failed")
+	assert.Contains(t, sorts(d.Why), "act tracking finalizers: pod pi-2 counts as succeeded: the totals are 5 succeeded and 0 failed")
 }
 
 func TestSettleLeavesThePlanUnchanged(t *testing.T) {
@@ -99,5 +99,5 @@ func TestSettleLeavesThePlanUnchanged(t *testing.T) {
 func TestTheTotalsLeaveOutPodsThatALaterSyncCounts(t *testing.T) {
 	j := newJob(parallel(9, 2))
 	d := job.Controller{MaxUncountedPods: 1}.Reconcile(job.Observation{Now: at(2), Job: j, Pods: newPods(j, "succeeded@1", "succeeded@2")})
-	assert.Contains(t, sorts(d.Why), "act tracking finalizers: pod pi-1 counts as succeeded: in all 1 succeeded and 0 failed")
+	assert.Contains(t, sorts(d.Why), "act tracking finalizers: pod pi-1 counts as succeeded: the totals are 1 succeeded and 0 failed")
 }

@@ -111,11 +111,11 @@ func (s *settleContext) explainCounting(t tally, u *UncountedTerminatedPods) {
 	name := jobsim.NameArg(t.latest.Name)
 	switch {
 	case t.succeeded+t.failed > 1:
-		s.because(ruleTracking.Reason("{0} succeeded and {1} failed pods are counted: in all {2} succeeded and {3} failed", num(t.succeeded), num(t.failed), inAll[0], inAll[1]))
+		s.because(ruleTracking.Reason("{0} succeeded and {1} failed pods are counted: the totals are {2} succeeded and {3} failed", num(t.succeeded), num(t.failed), inAll[0], inAll[1]))
 	case t.succeeded == 1:
-		s.because(ruleTracking.Reason("pod {0} counts as succeeded: in all {1} succeeded and {2} failed", name, inAll[0], inAll[1]))
+		s.because(ruleTracking.Reason("pod {0} counts as succeeded: the totals are {1} succeeded and {2} failed", name, inAll[0], inAll[1]))
 	default:
-		s.because(ruleTracking.Reason("pod {0} counts as failed: in all {1} succeeded and {2} failed", name, inAll[0], inAll[1]))
+		s.because(ruleTracking.Reason("pod {0} counts as failed: the totals are {1} succeeded and {2} failed", name, inAll[0], inAll[1]))
 	}
 }
 
@@ -147,7 +147,7 @@ func (s *settleContext) countReleasedPods(u *UncountedTerminatedPods, errs []err
 	s.count(len(listed.Succeeded)-len(u.Succeeded), len(listed.Failed)-len(u.Failed))
 	if !all {
 		s.outcome.Failed = true
-		s.because(ruleAPI.Reason("the tracking finalizer could not be removed from all pods: tried again later"))
+		s.because(ruleAPI.Reason("the tracking finalizer could not be removed from all pods: the controller will retry"))
 	}
 	return all
 }

@@ -53,6 +53,6 @@ func CleanUp(now time.Time, j *Job) (Cleanup, error) {
 		why.Until = expires
 		return Cleanup{RequeueAfter: left, Why: []jobsim.Reason{why}}, nil
 	}
-	expired := ruleTTL.Reason("the Job has been finished for {0s}: it is deleted, and its pods before it", num(wait))
+	expired := ruleTTL.Reason("the Job has been finished for {0s}: deleting its pods, and then the Job", num(wait))
 	return Cleanup{Delete: true, Why: []jobsim.Reason{expired}}, nil
 }

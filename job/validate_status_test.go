@@ -243,7 +243,7 @@ func TestStatusRefused(t *testing.T) {
 		"status.active: Required value":   only(&jobsim.FieldError{Type: jobsim.ErrorTypeRequired, Field: "status.active"}),
 		"status.startTime: Forbidden: no": only(&jobsim.FieldError{Type: jobsim.ErrorTypeForbidden, Field: "status.startTime", Detail: "no"}),
 	} {
-		assert.Equal(t, "status validation: the status is refused, and tried again later: "+want, job.StatusRefused(err).String())
+		assert.Equal(t, "status validation: the API server refused the status, and the controller will retry: "+want, job.StatusRefused(err).String())
 	}
 	assert.NotPanics(t, func() { job.StatusRefused((*jobsim.InvalidError)(nil)) })
 }

@@ -244,7 +244,7 @@ func parseSuffix(suffix string) (exponent int, format quantityFormat, err error)
 	case err != nil:
 		return 0, 0, errQuantitySuffix
 	case n < -maxExponent || n > maxExponent:
-		return 0, 0, fmt.Errorf("the exponent %d is beyond what is simulated", n)
+		return 0, 0, fmt.Errorf("the exponent %d is outside the range that jobsim supports", n)
 	}
 	return n, decimalExponent, nil
 }

@@ -71,8 +71,8 @@ func TestParseQuantityRefuses(t *testing.T) {
 		{"1ki", "unable to parse quantity's suffix", "case matters"},
 		{"1e", "unable to parse quantity's suffix", "an exponent without a number"},
 		{"Pi", "unable to parse numeric part of quantity", "no number before a large suffix"},
-		{"1e1001", "the exponent 1001 is beyond what is simulated", "upstream would compute for hours with a larger one"},
-		{"1e-1001", "the exponent -1001 is beyond what is simulated", "the limit also applies to negative exponents"},
+		{"1e1001", "the exponent 1001 is outside the range that jobsim supports", "upstream would compute for hours with a larger one"},
+		{"1e-1001", "the exponent -1001 is outside the range that jobsim supports", "the limit also applies to negative exponents"},
 		{"1k3", "unable to parse quantity's suffix", "only e and E take an exponent"},
 		{".Pi", "unable to parse numeric part of quantity", "a point is not a number"},
 	} {

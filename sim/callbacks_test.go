@@ -47,14 +47,14 @@ func TestARunWithinARunIsRefused(t *testing.T) {
 			c := newCluster(t, sim.Config{}, task("x"))
 			c.At(30*time.Second, func(*sim.Cluster) error { return nil })
 			c.At(time.Second, run)
-			require.EqualError(t, c.Run(), "at 1s: sim: a run is under way: neither a function that it calls nor another goroutine may run the cluster")
+			require.EqualError(t, c.Run(), "at 1s: sim: the cluster is already running: do not run it from a callback or from another goroutine")
 			assert.Equal(t, time.Second, c.Elapsed())
 			require.NoError(t, c.Run())
 			assert.Equal(t, 30*time.Second, c.Elapsed(), "and the run goes on to what is still planned")
 
 			var refused error
 			require.NoError(t, c.RunUntil(func(c *sim.Cluster) bool { refused = run(c); return true }))
-			require.EqualError(t, refused, "sim: a run is under way: neither a function that it calls nor another goroutine may run the cluster", "nor in a condition")
+			require.EqualError(t, refused, "sim: the cluster is already running: do not run it from a callback or from another goroutine", "nor in a condition")
 		})
 	}
 }

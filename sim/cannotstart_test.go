@@ -48,5 +48,5 @@ func TestPodRejected(t *testing.T) {
 	_, err = runTwoContainers(t, workload.WorkQueue(1, rejected))
 	assert.ErrorContains(t, err, "not valid for an item of a work queue")
 	_, err = workload.Start(workload.PodRejected("", "message"))
-	assert.ErrorContains(t, err, "there must be a reason")
+	assert.ErrorContains(t, err, "a one-word reason")
 }

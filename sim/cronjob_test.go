@@ -67,7 +67,7 @@ func TestRunWithACronJobHasNoEnd(t *testing.T) {
 	require.ErrorAs(t, c.Run(), &endless)
 	assert.Equal(t, []string{"default/hello"}, endless.CronJobs)
 	assert.EqualError(t, endless, "sim: stopped at 0s: the schedule of cronjob default/hello has no end: use RunFor or RunUntil, "+
-		"or suspend or delete the CronJob at some time")
+		"or use At to suspend or delete the CronJob")
 	for _, err := range c.Revisions() {
 		if err != nil {
 			require.ErrorAs(t, err, &endless)

@@ -80,11 +80,11 @@ func ExampleCluster_WhyJob() {
 	}
 	// Output:
 	// 0s spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-	// 1s pod failure back-off: 1 failure since the latest success: the next pod is created 10s after the last one
-	// 1s tracking finalizers: pod pi-cwk8l counts as failed: in all 0 succeeded and 1 failed
+	// 1s pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+	// 1s tracking finalizers: pod pi-cwk8l counts as failed: the totals are 0 succeeded and 1 failed
 	// 11s spec.parallelism: 0 pods are active, 1 is wanted: creating 1
 	// 12s spec.backoffLimit: 2 pods have failed, more than the limit of 1
-	// 12s tracking finalizers: pod pi-89v8s counts as failed: in all 0 succeeded and 2 failed
+	// 12s tracking finalizers: pod pi-89v8s counts as failed: the totals are 0 succeeded and 2 failed
 }
 
 func ExampleCluster_RunUntil() {

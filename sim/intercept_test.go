@@ -78,7 +78,7 @@ func TestCallsAreOver(t *testing.T) {
 	pods, events := c.Pods(""), c.Events("")
 	require.Greater(t, len(kept), 5)
 	for _, do := range kept {
-		require.ErrorContains(t, do(), "its call is over")
+		require.ErrorContains(t, do(), "after Intercept has returned")
 	}
 	assert.Empty(t, revisions)
 	assert.Equal(t, pods, c.Pods(""))

@@ -216,5 +216,5 @@ func TestADeadlineBeyondCountingHasPassed(t *testing.T) {
 	require.NotNil(t, failed)
 	assert.Equal(t, job.ReasonDeadlineExceeded, failed.Reason)
 	why := c.WhyJob("default", "x")
-	assert.Equal(t, "spec.activeDeadlineSeconds: the controller takes 9223372036854775807 seconds, more than it can count, for -1s: that has passed", why[0].Reasons[0].String())
+	assert.Equal(t, "spec.activeDeadlineSeconds: a deadline of 9223372036854775807 seconds overflows in the controller, and becomes -1s: that deadline has passed", why[0].Reasons[0].String())
 }

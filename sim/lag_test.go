@@ -139,9 +139,9 @@ func TestAControllerDoesNotActOnACacheOlderThanItsWrites(t *testing.T) {
  5.5s wants 3 of 4: 2 active, 0 succeeded
    8s wants 3 of 4: 3 active, 0 succeeded`, []string{
 			"2s spec.parallelism: 0 pods are active, 2 are wanted: creating 2",
-			"2.5s expectations: 2 creations and deletions are not seen yet: no pod is created or deleted",
+			"2.5s expectations: 2 creations and deletions are not in the controller's cache yet: no pod is created or deleted",
 			"4s spec.parallelism: 2 pods are active, 3 are wanted: creating 1",
-			"5.5s expectations: 1 creation or deletion is not seen yet: no pod is created or deleted",
+			"5.5s expectations: 1 creation or deletion is not in the controller's cache yet: no pod is created or deleted",
 		}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -186,7 +186,7 @@ func TestADeletionThatWasNotExpectedCountsForNoLaterOne(t *testing.T) {
 	c.At(90500*time.Millisecond, func(c *sim.Cluster) error { return c.UpdateJob("default", "x", parallel(4, 0)) })
 	require.NoError(t, c.RunFor(92500*time.Millisecond))
 	why := c.WhyJob("default", "x")
-	assert.Equal(t, "[expectations: 1 creation or deletion is not seen yet: no pod is created or deleted]", fmt.Sprint(why[len(why)-1].Reasons))
+	assert.Equal(t, "[expectations: 1 creation or deletion is not in the controller's cache yet: no pod is created or deleted]", fmt.Sprint(why[len(why)-1].Reasons))
 }
 
 // A controller that is restarted knows nothing of what it has done, and lists

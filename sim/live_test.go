@@ -50,7 +50,7 @@ func TestLiveWaitRefusesRuns(t *testing.T) {
 			refused = c.RunFor(time.Hour)
 			return true
 		}))
-		require.ErrorContains(t, refused, "may run the cluster")
+		require.ErrorContains(t, refused, "the cluster is already running")
 		require.NoError(t, live.Do(func(c *sim.Cluster) error {
 			assert.Zero(t, c.Elapsed())
 			return nil
@@ -231,11 +231,11 @@ func TestLiveOfNothing(t *testing.T) {
 	var noClock *clock.Mock
 	c := newCluster(t, sim.Config{})
 	for want, live := range map[string]*sim.Live{
-		"sim: Follow: the clock is nil":                         sim.Follow(c, nil),
-		"sim: Follow: the clock is nil ":                        sim.Follow(c, noClock),
-		"sim: Follow: the cluster is nil":                       sim.Follow(nil, clock.NewMock()),
-		"sim: the zero Cluster is of no use: make one with New": sim.Follow(&sim.Cluster{}, clock.NewMock()),
-		"sim: the zero Live is of no use: make one with Follow": {},
+		"sim: Follow: the clock is nil":                           sim.Follow(c, nil),
+		"sim: Follow: the clock is nil ":                          sim.Follow(c, noClock),
+		"sim: Follow: the cluster is nil":                         sim.Follow(nil, clock.NewMock()),
+		"sim: the Cluster is not initialized: create it with New": sim.Follow(&sim.Cluster{}, clock.NewMock()),
+		"sim: the Live is not initialized: create it with Follow": {},
 	} {
 		want = strings.TrimSpace(want)
 		assert.EqualError(t, live.Do(func(*sim.Cluster) error { return nil }), want)
@@ -245,7 +245,7 @@ func TestLiveOfNothing(t *testing.T) {
 	live := sim.Follow(c, clock.NewMock())
 	defer live.Stop()
 	require.EqualError(t, live.Do(nil), "sim: Live.Do: the function is nil")
-	require.EqualError(t, live.Do((*sim.Cluster).Run), "sim: a run is under way: neither a function that it calls nor another goroutine may run the cluster")
+	require.EqualError(t, live.Do((*sim.Cluster).Run), "sim: the cluster is already running: do not run it from a callback or from another goroutine")
 	require.EqualError(t, live.Wait(t.Context(), nil), "sim: Live.Wait: the condition is nil")
 }
 
@@ -320,8 +320,8 @@ func TestLiveDoesNotWaitForWhatIsDue(t *testing.T) {
 // Under a clock that is the goroutine of the Live: the drive ends, and nothing waits for it.
 func TestAFunctionThatEndsTheGoroutineOfALive(t *testing.T) {
 	for want, cfg := range map[string]sim.Config{
-		"a Workload: pod default/pi-": {Workload: workload.Func(func(workload.Attempt) (o workload.Outcome) { runtime.Goexit(); return o })},
-		"a function of At has not":    {},
+		"a Workload: pod default/pi-":               {Workload: workload.Func(func(workload.Attempt) (o workload.Outcome) { runtime.Goexit(); return o })},
+		"a function passed to At panicked or ended": {},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			cfg.Latency.Schedule = time.Second
@@ -341,7 +341,7 @@ func TestAClusterIsFollowedOnce(t *testing.T) {
 	mock := clock.NewMock()
 	first := sim.Follow(c, mock)
 	nothing := func(*sim.Cluster) error { return nil }
-	const refused = "sim: a clock drives the cluster: use Live.Do and Live.Wait, or Live.Stop first"
+	const refused = "sim: cannot run the cluster while it follows a clock: use Live.Do and Live.Wait, or call Live.Stop first"
 	assert.EqualError(t, sim.Follow(c, mock).Do(nothing), refused)
 	assert.EqualError(t, c.RunFor(time.Second), refused)
 	assert.NoError(t, first.Do(nothing))

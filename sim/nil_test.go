@@ -77,18 +77,18 @@ func TestTheZeroClusterReturnsErrors(t *testing.T) {
 			continue // there is no pod to name
 		}
 		var zero sim.Cluster
-		assert.ErrorContains(t, ask(&zero), "make one with New", verb)
+		assert.ErrorContains(t, ask(&zero), "create it with New", verb)
 	}
 	var zero sim.Cluster
-	assert.ErrorContains(t, zero.DeletePod("default", "p", nil), "make one with New")
-	assert.ErrorContains(t, zero.EvictPod("default", "p", sim.Memory), "make one with New")
+	assert.ErrorContains(t, zero.DeletePod("default", "p", nil), "create it with New")
+	assert.ErrorContains(t, zero.EvictPod("default", "p", sim.Memory), "create it with New")
 	assert.Nil(t, zero.Job("default", "x"))
 	assert.Empty(t, zero.Pods(""))
 	assert.Empty(t, zero.Events(""))
 	assert.Empty(t, zero.Unused())
 	assert.Nil(t, zero.PodOf("default", "x", 1))
 	for _, err := range zero.Revisions() {
-		assert.ErrorContains(t, err, "make one with New")
+		assert.ErrorContains(t, err, "create it with New")
 	}
 	assert.Equal(t, new(sim.Cluster), &zero, "a read must not change the zero Cluster")
 }

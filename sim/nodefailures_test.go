@@ -114,7 +114,7 @@ func TestRestartKubelet(t *testing.T) {
 // The pods of a machine that is off are removed at the first look at which the node is missed.
 func TestMarkOutOfService(t *testing.T) {
 	c := onEast(t, workload.Hang())
-	assert.ErrorContains(t, c.MarkOutOfService("east"), "only a node that is lost")
+	assert.ErrorContains(t, c.MarkOutOfService("east"), "only a lost node")
 	require.NoError(t, c.LoseNode("east")) // at 10 s: it is missed at 60 s
 	require.NoError(t, c.RunFor(5*time.Second))
 	require.NoError(t, c.MarkOutOfService("east"))

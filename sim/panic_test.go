@@ -97,7 +97,7 @@ func TestAWatcherThatPanics(t *testing.T) {
 	assert.PanicsWithValue(t, "seen enough", func() { _ = c.Create(job.New("pi", "perl")) })
 	panicked, ok := errors.AsType[*sim.PanicError](c.Run())
 	require.True(t, ok)
-	assert.Equal(t, "a function of Watch", panicked.During)
+	assert.Equal(t, "a function passed to Watch", panicked.During)
 	assert.Equal(t, "seen enough", panicked.Value)
 	assert.ErrorAs(t, c.Create(job.New("other", "perl")), new(*sim.PanicError))
 }

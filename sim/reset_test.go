@@ -90,7 +90,7 @@ func TestResetRefuses(t *testing.T) {
 	}
 
 	assert.ErrorContains(t, c.Reset(sim.Config{MaxSteps: -1}), "sim.Config.MaxSteps: Invalid value: -1")
-	assert.ErrorContains(t, c.Create(task("x")), "the zero Cluster is of no use")
+	assert.ErrorContains(t, c.Create(task("x")), "the Cluster is not initialized")
 	require.NoError(t, c.Reset(sim.Config{}))
 	require.NoError(t, c.Create(task("x")))
 	assert.Error(t, (*sim.Cluster)(nil).Reset(sim.Config{}))

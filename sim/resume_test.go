@@ -107,7 +107,7 @@ func TestImportOfAUIDThatIsTaken(t *testing.T) {
 	p := podByHand()
 	p.UID = j.UID
 	_, err = sim.Import(c, p)
-	require.ErrorContains(t, err, "is that of another object")
+	require.ErrorContains(t, err, "belongs to another object")
 
 	require.NoError(t, c.DeleteJob("default", "pi", jobsim.PropagateBackground))
 	_, err = sim.Import(c, p)
@@ -116,5 +116,5 @@ func TestImportOfAUIDThatIsTaken(t *testing.T) {
 	require.ErrorContains(t, err, "already exists")
 	p.Name = "twin"
 	_, err = sim.Import(c, p)
-	require.ErrorContains(t, err, "is that of another object")
+	require.ErrorContains(t, err, "belongs to another object")
 }

@@ -48,7 +48,7 @@ func TestProgressIsNoStall(t *testing.T) {
 // A run that begins in another goroutine while one is under way is refused, as one within it is.
 func TestTwoRunsAtATime(t *testing.T) {
 	var c *sim.Cluster
-	const refused = "sim: a run is under way: neither a function that it calls nor another goroutine may run the cluster"
+	const refused = "sim: the cluster is already running: do not run it from a callback or from another goroutine"
 	work := workload.Func(func(workload.Attempt) workload.Outcome {
 		second := make(chan error)
 		go func() { second <- c.Run() }()
@@ -69,8 +69,8 @@ func TestBoundsSayWhatWasGoingOn(t *testing.T) {
 		config sim.Config
 		want   string
 	}{
-		{"time", sim.Config{Workload: workload.After(time.Hour, workload.Succeed()), MaxTime: time.Minute}, "the bound of 1m0s of virtual time was reached (seed 0); still going on:\n  job default/x: 1 active, 0 succeeded, 0 failed\n  pod default/x-"},
-		{"events", sim.Config{MaxSteps: 3, Seed: 5}, "the bound of 3 steps was reached (seed 5)"},
+		{"time", sim.Config{Workload: workload.After(time.Hour, workload.Succeed()), MaxTime: time.Minute}, "the limit of 1m0s of virtual time was reached (seed 0); still going on:\n  job default/x: 1 active, 0 succeeded, 0 failed\n  pod default/x-"},
+		{"events", sim.Config{MaxSteps: 3, Seed: 5}, "the limit of 3 steps was reached (seed 5)"},
 		{"nothing left to happen", hang, "stopped at 2s: nothing is left to happen (seed 0); still going on:\n  job default/x: 1 active"},
 	} {
 		t.Run(test.name, func(t *testing.T) {

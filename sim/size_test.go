@@ -63,7 +63,7 @@ func TestMaxBytes(t *testing.T) {
 		bounded, ok := errors.AsType[*sim.BoundError](err)
 		require.Truef(t, ok, "%s: %v", h.what, err)
 		assert.Equal(t, sim.ByteBound, bounded.Kind, h.what)
-		assert.Equal(t, "10485760 bytes that are kept", bounded.Bound, h.what)
+		assert.Equal(t, "10485760 stored bytes", bounded.Bound, h.what)
 		assert.ErrorContains(t, bounded, "ttlSecondsAfterFinished", h.what)
 		assert.Contains(t, err.Error(), "job default/heavy", h.what)
 		used, counted := heap()-before, c.Weight()
@@ -104,7 +104,7 @@ func TestMaxBytesOfLargeTemplates(t *testing.T) {
 		c, err := sim.New(sim.Config{Workload: workload.Hang(), MaxBytes: 10 << 20})
 		require.NoError(t, err)
 		require.NoError(t, c.Create(o))
-		assert.ErrorContains(t, c.RunFor(2*time.Hour), "the bound of 10485760 bytes that are kept was reached")
+		assert.ErrorContains(t, c.RunFor(2*time.Hour), "the limit of 10485760 stored bytes was reached")
 		assert.Less(t, c.Totals().Pods, int64(60))
 	}
 }

@@ -163,7 +163,7 @@ func TestWhyAJobIsDeletedAfterItsTTL(t *testing.T) {
 	require.Len(t, lines, 5)
 	assert.Equal(t, []string{
 		"6s spec.ttlSecondsAfterFinished: the Job has finished: it is deleted 10s later",
-		"16s spec.ttlSecondsAfterFinished: the Job has been finished for 10s: it is deleted, and its pods before it",
+		"16s spec.ttlSecondsAfterFinished: the Job has been finished for 10s: deleting its pods, and then the Job",
 	}, lines[3:])
 }
 

@@ -42,9 +42,9 @@ func TestWhyJob(t *testing.T) {
 			deeds:  map[time.Duration]func(*Cluster) error{5 * time.Second: label, 9 * time.Second: label},
 			want: []string{
 				"0s spec.parallelism: 0 pods are active, 1 is wanted: creating 1",
-				"2s spec.activeDeadlineSeconds: the Job has been active for 2s, and 2s are allowed",
+				"2s spec.activeDeadlineSeconds: the Job has been active for 2s, and 2s is the limit",
 				"2s FailureTarget: the Job fails: deleting 1 active pod",
-				"2s tracking finalizers: pod x counts as failed: in all 0 succeeded and 1 failed",
+				"2s tracking finalizers: pod x counts as failed: the totals are 0 succeeded and 1 failed",
 				"2s FailureTarget: the Job fails once 1 terminating pod has ended",
 			},
 		},
@@ -68,8 +68,8 @@ func TestWhyJob(t *testing.T) {
 			want: []string{
 				"0s spec.parallelism: 0 pods are active, 1 is wanted: creating 1",
 				"6s spec.podReplacementPolicy: 1 terminating pod is replaced when it has ended",
-				"36s pod failure back-off: 1 failure since the latest success: the next pod is created 10s after the last one",
-				"36s tracking finalizers: pod x counts as failed: in all 0 succeeded and 1 failed",
+				"36s pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure",
+				"36s tracking finalizers: pod x counts as failed: the totals are 0 succeeded and 1 failed",
 				"45s spec.parallelism: 0 pods are active, 1 is wanted: creating 1",
 			},
 		},
@@ -126,9 +126,9 @@ func TestAReleaseThatIsRefusedIsShown(t *testing.T) {
 	require.NoError(t, c.RunFor(time.Minute))
 	assert.Equal(t, []string{
 		"0s spec.parallelism: 0 pods are active, 1 is wanted: creating 1",
-		"6s spec.completions: 1 success of 1 wanted, and no pod is active",
-		"6s tracking finalizers: pod x counts as succeeded: in all 1 succeeded and 0 failed",
-		"6s API server: the tracking finalizer could not be removed from all pods: tried again later",
+		"6s spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded",
+		"6s tracking finalizers: pod x counts as succeeded: the totals are 1 succeeded and 0 failed",
+		"6s API server: the tracking finalizer could not be removed from all pods: the controller will retry",
 	}, whyLines(c, "x"))
 }
 

@@ -42,9 +42,9 @@ import (
 )
 
 func main() {
-	kubeconfig := flag.String("kubeconfig", os.Getenv("KUBECONFIG"), "the `file` that says where the API server is; empty: that of the pod in which this runs")
-	managedBy := flag.String("managed-by", "", "look after the Jobs with this spec.managedBy, beside the real controller, and not in its place")
-	pods := flag.String("pods", "", "run the pods, too, whose containers do what this `line` says, such as 'succeed after 2s'; refused if the cluster has real Nodes")
+	kubeconfig := flag.String("kubeconfig", os.Getenv("KUBECONFIG"), "the kubeconfig `file`; if empty, use the in-cluster configuration")
+	managedBy := flag.String("managed-by", "", "manage only the Jobs with this spec.managedBy, so that the real controller can keep running")
+	pods := flag.String("pods", "", "also simulate the pods, with this workload `line`, such as 'succeed after 2s'; refused if the cluster has real Nodes")
 	flag.Parse()
 	if flag.NArg() > 0 { // parsing stops at an argument, so later flags such as --kubeconfig would be ignored
 		fmt.Fprintf(os.Stderr, "controller: unexpected argument %q: the program takes only flags; see --help\n", flag.Arg(0))

@@ -27,7 +27,7 @@ func main() {
 		}
 	}
 	// Four failures in a row: 0.6 × 0.6 × 0.6 × 0.6 = 0.1296.
-	fmt.Printf("%d of %d runs failed; 0.6^4 promises 130\n", failed, runs)
+	fmt.Printf("%d of %d runs failed; a probability of 0.6^4 predicts about 130\n", failed, runs)
 }
 
 // run runs the Job once.

@@ -98,10 +98,10 @@ func TestFlagsMayFollowFiles(t *testing.T) {
 func TestWhatThereIsInstead(t *testing.T) {
 	clitest.InDirectory(t, clitest.GoodJob)
 	for args, want := range map[string]string{
-		"run -f https://example.com/job.yaml": "error: https://example.com/job.yaml: jobsim reads no URLs: save it",
-		"timeline http://example.com/a.json":  "error: http://example.com/a.json: jobsim reads no URLs: save it",
-		"shell https://example.com/a.story":   "error: https://example.com/a.story: jobsim reads no URLs: save it",
-		"play https://example.com/a.story":    "error: https://example.com/a.story: jobsim reads no URLs: save it",
+		"run -f https://example.com/job.yaml": "error: https://example.com/job.yaml: jobsim does not download URLs: save the manifest",
+		"timeline http://example.com/a.json":  "error: http://example.com/a.json: jobsim does not download URLs: save the manifest",
+		"shell https://example.com/a.story":   "error: https://example.com/a.story: jobsim does not download URLs: save the manifest",
+		"play https://example.com/a.story":    "error: https://example.com/a.story: jobsim does not download URLs: save the manifest",
 		"run -k .":                            "kubectl kustomize DIR | jobsim run -f -\n",
 		"play -rewrite a.story":               "error: unknown shorthand flag: 'r' in -rewrite; did you mean --rewrite?\n",
 		"run in.yaml -timeline=a.svg":         "; did you mean --timeline?\n",

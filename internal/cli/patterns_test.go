@@ -59,7 +59,7 @@ func TestPatternsGiveTheSameAsTheirFiles(t *testing.T) {
 	assert.Equal(t, "*.txt: no file matches this pattern", invokeExpanding(t, "lint a.yaml *.txt"))
 	assert.Contains(t, invokeExpanding(t, "run *.yaml -- get jobs -o jsonpath={.items[*].kind}"), "Job Job")
 	_, _, stderr := clitest.Invoke("run", "https://example.invalid/a.yaml?raw")
-	assert.Contains(t, stderr, "reads no URLs")
+	assert.Contains(t, stderr, "does not download URLs")
 }
 
 func TestPatternsAreFileNamesOnUnix(t *testing.T) {

@@ -73,7 +73,7 @@ func TestHarmThatNeedsAnIgnoredSIGTERM(t *testing.T) {
 }
 
 func TestFailuresWithoutACase(t *testing.T) {
-	const noMoment = ": not tried: there is no moment for it"
+	const noMoment = ": not tried: it cannot happen here"
 	for _, c := range []struct {
 		name         string
 		in           Input

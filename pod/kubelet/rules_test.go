@@ -12,15 +12,15 @@ func TestReasons(t *testing.T) {
 	const nonZero = "1 of 2 containers ended with an exit code other than 0"
 	const succeeded = "pod phase: the pod has succeeded: 1 container ended with exit code 0"
 	tests := []syncCase{
-		{"the first rule", "Never: a,Restart@42", "run", "42@100", "", rule + "42, for which restartPolicyRules[0] restarts it"},
+		{"the first rule", "Never: a,Restart@42", "run", "42@100", "", rule + "42, so restartPolicyRules[0] restarts it"},
 		{"the second rule", "Never: a,Restart@1,RestartAllContainers@42", "run", "42@100", "",
-			rule + "42, for which restartPolicyRules[1] has all containers begin anew"},
-		{"a rule for exit code 0", "Never: a,Restart@0", "run", "0@100", "", rule + "0, for which restartPolicyRules[0] restarts it"},
+			rule + "42, so restartPolicyRules[1] restarts all containers"},
+		{"a rule for exit code 0", "Never: a,Restart@0", "run", "0@100", "", rule + "0, so restartPolicyRules[0] restarts it"},
 		{"a container that still runs", "Never: a,Restart@0", "run", "run", "", ""},
 		{"an exit that the status shows", "Never: a,Restart@42", "42@90", "42@90", "", ""},
 		{"an init container that succeeded", "Never: a,Restart@0 | b", "run new", "0@100 new", "", ""},
 		{"an init container that restarts all", "Never: a,RestartAllContainers@0 | b", "run new", "0@100 new", "",
-			rule + "0, for which restartPolicyRules[0] has all containers begin anew"},
+			rule + "0, so restartPolicyRules[0] restarts all containers"},
 		{"a rule in a stopping pod", "Never: a,Restart@42 b", "run run", "42@100 run", "deleted", ""},
 		{"a rule while all containers restart", "Never: b,RestartAllContainers@42 a,Restart@1", "42@90 run", "42@90 1@100", "", ""},
 		{"a failed probe", "OnFailure: a,liveness", "run", "run,dead", "", "liveness and startup probes: container a has failed its probe 3 times in a row"},

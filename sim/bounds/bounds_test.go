@@ -404,7 +404,7 @@ func TestRestartsOfAnIndexAreNotLimited(t *testing.T) {
 	assert.Equal(t, 38*second, r.at)
 	assert.GreaterOrEqual(t, b.Latest.At, r.at)
 	assert.False(t, b.Latest.IsExact)
-	assert.Contains(t, b.Latest.Why, "a pod lasts at most 290 years and more")
+	assert.Contains(t, b.Latest.Why, "a pod lasts at most 290 years or more")
 	assert.Equal(t, int64(2), b.Pods.Most)
 }
 

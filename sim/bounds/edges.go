@@ -54,7 +54,7 @@ func (s *subject) earliest() End {
 	isStopped := best.End == job.ReasonDeadlineExceeded || s.restarts && best.End != string(job.Complete)
 	isSoonest := s.isMonotone() && (s.pods.stop == 0 || !isStopped)
 	if s.isUnique() || isBeforeDeadline && !s.skippedPlans() && (isSoonest || s.isSoonestComplete(best)) {
-		e.At, e.IsExact, e.Why = best.At, true, "every run is as short as possible, and no other number of failures ends sooner"
+		e.At, e.IsExact, e.Why = best.At, true, "every run is as short as possible, and the Job cannot end sooner with more or fewer failures"
 	}
 	return e
 }
@@ -175,7 +175,7 @@ func (s *subject) latest() End {
 	e := End{At: bound, IsExact: best.At == bound, Why: why, Path: *best}
 	isBeforeDeadline := s.deadline == 0 || best.At < s.deadline
 	if s.isUnique() || s.isMonotone() && isBeforeDeadline && !s.pods.mayHang && !s.skippedPlans() {
-		e.At, e.IsExact, e.Why = best.At, true, "every run is as long as possible, and no other number of failures ends later"
+		e.At, e.IsExact, e.Why = best.At, true, "every run is as long as possible, and the Job cannot end later with more or fewer failures"
 	}
 	return e
 }
@@ -206,7 +206,7 @@ func (s *subject) most() Pods {
 	switch {
 	case s.perIndex:
 		p.Most = product(s.completions, replaced+1)
-		p.Why = fmt.Sprintf("each of %d indexes has up to %s that may fail, and one more", s.completions, legible.Count(replaced, "pod"))
+		p.Why = fmt.Sprintf("each of %d indexes has a first pod, and failures add at most %s to each", s.completions, legible.Count(replaced, "pod"))
 		if most := s.completions + s.ofAll; s.pods.mayFail && most < p.Most {
 			added := legible.Count(s.ofAll, "pod")
 			p.Most = most
@@ -247,7 +247,7 @@ func (s *subject) withPathToMost(p Pods) Pods {
 	if s.isUnique() || triedTheExtremes {
 		p.Most = best.Pods
 		p.IsExact = true
-		p.Why = "with the shortest runs the most pods begin before the deadline"
+		p.Why = "the shortest runs let the most pods start before the deadline"
 	}
 	return p
 }

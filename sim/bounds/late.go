@@ -178,10 +178,10 @@ func (r *restarted) lengths() (list []time.Duration) {
 	return list
 }
 
-// shownTime formats a duration, describing a saturated value as "290 years and more".
+// shownTime formats a duration, describing a saturated value as "290 years or more".
 func shownTime(d time.Duration) string {
 	if d == math.MaxInt64 {
-		return "290 years and more"
+		return "290 years or more"
 	}
 	return d.String()
 }

@@ -125,7 +125,7 @@ func TestKubeletWaitsForGates(t *testing.T) {
 func TestKubeletEndsWithItsCluster(t *testing.T) {
 	for want, cfg := range map[string]sim.Config{
 		"no such file":                     {Workload: workload.After(time.Minute, workload.Func(func(workload.Attempt) workload.Outcome { panic("no such file") }))},
-		"the bound of 1 steps was reached": {MaxSteps: 1},
+		"the limit of 1 steps was reached": {MaxSteps: 1},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)

@@ -75,7 +75,7 @@ func TestTwoDrivers(t *testing.T) {
 		require.NoError(t, err)
 		go func() {
 			time.Sleep(time.Second)
-			assert.ErrorContains(t, beside.Run(), "a run is under way")
+			assert.ErrorContains(t, beside.Run(), "the cluster is already running")
 			beside.Follow(sim.RealClock{})()
 		}()
 		assert.EqualError(t, beside.RunFor(time.Minute), refused)

@@ -167,7 +167,7 @@ func (k *Cluster) run(done func(*sim.Cluster) (bool, error)) error {
 	}
 }
 
-var errRunning = errors.New("kube: a run is under way: only one caller may run the cluster, or let a clock drive it")
+var errRunning = errors.New("kube: the cluster is already running: wait until that run returns before you start another run or follow a clock")
 
 // step runs the simulation's next scheduled action, or returns a [sim.IdleError] if there is none. wasDue is true if an
 // action was scheduled when the caller went to sleep. If a client's request has since run or postponed that action,
@@ -192,7 +192,7 @@ func (k *Cluster) step(wasDue bool) error {
 	return k.sim.Step()
 }
 
-var errFollowed = errors.New("kube: a clock drives the cluster: let it, or stop it before a run")
+var errFollowed = errors.New("kube: cannot run the cluster while it follows a clock: advance that clock, or stop following it")
 
 // wait blocks until all other goroutines in the synctest bubble are idle. It returns early if the
 // run is aborted because a client polls without sleeping.

@@ -230,13 +230,13 @@ func tableOf[T jobsim.Object](now time.Time, objects []T, o TableOptions) (*tabl
 	}
 	for i, object := range objects {
 		if field.IsNil(object) {
-			return nil, fmt.Errorf("a table is of objects: object %d is nil", i)
+			return nil, fmt.Errorf("cannot print a table: object %d is nil", i)
 		}
 	}
 	r := resourceOf(objects[0])
 	for i, object := range objects {
 		if other := resourceOf(object); other.kind != r.kind {
-			return nil, fmt.Errorf("a table is of one kind: object %d is a %s, not a %s", i, other.kind, r.kind)
+			return nil, fmt.Errorf("all objects in a table must have the same kind: object %d is a %s, not a %s", i, other.kind, r.kind)
 		}
 	}
 	return r.table(now, slices.Values(asObjects(objects)), o), nil

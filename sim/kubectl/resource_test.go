@@ -100,7 +100,7 @@ func TestKindWithoutARow(t *testing.T) {
 
 func TestTableIsOfOneKind(t *testing.T) {
 	err := WriteTable(&strings.Builder{}, time.Time{}, []jobsim.Object{&job.Job{}, &pod.Pod{}}, TableOptions{})
-	assert.EqualError(t, err, "a table is of one kind: object 1 is a Pod, not a Job")
+	assert.EqualError(t, err, "all objects in a table must have the same kind: object 1 is a Pod, not a Job")
 	assert.Error(t, NewWatch(&strings.Builder{}, TableOptions{}).Rows(time.Time{}, &pod.Pod{}, &jobsim.Event{}))
 }
 

@@ -25,7 +25,7 @@ func (s *session) scaleObject(o jobsim.Object, replicas int32) error {
 	if _, ok := o.(*job.Job); !ok || !s.legacy {
 		e := &Error{Reason: "NotFound", Message: "the server could not find the requested resource"}
 		if ok {
-			e.Message += fmt.Sprintf("; a Job has no scale: kubectl patch job/%s -p '{\"spec\":{\"parallelism\":%d}}'", m.Name, replicas)
+			e.Message += fmt.Sprintf("; to scale a Job, change its parallelism: kubectl patch job/%s -p '{\"spec\":{\"parallelism\":%d}}'", m.Name, replicas)
 		}
 		return e
 	}

@@ -48,7 +48,7 @@ items:
 	//
 	// # Job pi, container main: 2 pods
 	// # 2 runs ended, 1 failed: 50.0% (9.5% to 90.5%)
-	// # Too little to learn from: with 2 runs the interval is wide. 30 are wanted.
+	// # The sample is small: with 2 runs, the confidence interval is wide. Collect at least 30.
 	// - job: pi
 	//   container: main
 	//   run:
@@ -57,10 +57,10 @@ items:
 	//     chance: 1/2
 	//     then:
 	//       do: succeed
-	//       # Too little to learn from: 1 run time.
+	//       # The sample is small: 1 run time.
 	//       after: 1m0s
 	//     else:
 	//       do: exit 3
-	//       # Too little to learn from: 1 run time.
+	//       # The sample is small: 1 run time.
 	//       after: 7s
 }

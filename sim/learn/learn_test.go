@@ -230,8 +230,8 @@ func TestRead(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, pods, 2)
 	for input, want := range map[string]string{
-		"":                                  "in.json: there is no pod: want what kubectl get pods -o json prints",
-		`{"kind":"Job"}`:                    "in.json: there is no pod",
+		"":                                  "in.json: the input has no pods: pass the output of kubectl get pods -o json",
+		`{"kind":"Job"}`:                    "in.json: the input has no pods",
 		`{"kind":"PodList","items":[`:       "in.json: value 1, which begins at byte 0, is not valid JSON: unexpected EOF",
 		`{"kind":"PodList","items":[3]}`:    "items[0]: Pod: must be an object, not a number",
 		`{"kind":"Pod","spec":[]}`:          "Pod: spec: must be an object, not an array",

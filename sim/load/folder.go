@@ -123,7 +123,7 @@ const filesNamed = 4
 func describeSkipped(skipped []manifest.Skip) string {
 	names := legible.Each(skipped, func(s manifest.Skip) string { return legible.Line(s.File) })
 	list := strings.Join(legible.Items(names, filesNamed), ", ")
-	text := fmt.Sprintf("skipped what is not a usable manifest in %s: %s", legible.Count(len(names), "file"), list)
+	text := fmt.Sprintf("skipped documents that are not usable manifests in %s: %s", legible.Count(len(names), "file"), list)
 	has := func(reason manifest.Reason) bool {
 		return slices.ContainsFunc(skipped, func(s manifest.Skip) bool { return s.Reason == reason })
 	}

@@ -76,7 +76,7 @@ func TestLimitOnAllErrors(t *testing.T) {
 	} {
 		_, err := Read("in", []byte(text))
 		require.Len(t, err, enoughErrors+1)
-		assert.True(t, strings.HasSuffix(err.Error(), "\nin: too many errors: the rest is not read"))
+		assert.True(t, strings.HasSuffix(err.Error(), "\nin: too many errors: the remaining input was not read"))
 	}
 }
 

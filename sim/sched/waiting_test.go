@@ -78,7 +78,7 @@ func TestAPollingSchedulerThatPlacesNoPod(t *testing.T) {
 		{func(cfg *sim.Config) { cfg.MaxSteps = 1000 }, sim.StepBound, reason},
 		{func(cfg *sim.Config) { cfg.MaxSteps = 1001 }, sim.StepBound, reason},
 		{func(cfg *sim.Config) { cfg.MaxPolling = time.Hour }, sim.PollingBound,
-			"stopped at 1h10m0s: the bound of 1h0m0s of polling without progress was reached (seed 0): " + reason + "; still going on"},
+			"stopped at 1h10m0s: the limit of 1h0m0s of polling without progress was reached (seed 0): " + reason + "; still going on"},
 	} {
 		cfg := polling(0)
 		test.limit(&cfg)

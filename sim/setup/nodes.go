@@ -126,7 +126,7 @@ func (d *decoder) labels(o strict.Object) map[string]*string {
 		case document.Text:
 			labels[key] = &v.Value
 		default:
-			d.WrongType(v, "must be a text")
+			d.WrongType(v, "must be a string")
 		}
 	})
 	return labels

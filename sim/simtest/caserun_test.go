@@ -209,7 +209,7 @@ func TestClusterStopsCase(t *testing.T) {
 		want    string
 	}{
 		{"a limit between two processes", sim.Config{MaxTime: 65 * time.Second}, undisturbed, true, `^jobsim: Ran only case none, which passes.\n1 case, such as none, stopped while`},
-		{"a limit in a process", sim.Config{MaxTime: 30 * time.Second}, undisturbed, false, `^jobsim: case none cannot be completed: .*the bound of 30s of virtual time was reached`},
+		{"a limit in a process", sim.Config{MaxTime: 30 * time.Second}, undisturbed, false, `^jobsim: case none cannot be completed: .*the limit of 30s of virtual time was reached`},
 		{"an error between two processes", failsAt(65 * time.Second), undisturbed, false, `^jobsim: case none cannot be completed: .*broken`},
 		{"an error in a process", failsAt(30 * time.Second), undisturbed, false, `^jobsim: case none cannot be completed: .*broken`},
 		{"an error of a disruption", sim.Config{}, explore.Search{Case: "break@step1", Disruptions: []explore.Disruption{breaks}}, false,

@@ -144,7 +144,7 @@ func (e *expectation) parseValue() error {
 			err = errors.New("must be a whole number")
 		}
 	case len(e.orders) != 1 || e.orders[0] != 0:
-		err = fmt.Errorf("%s is a word: only = is allowed", e.name)
+		err = fmt.Errorf("%s is not a number, so it can be compared only with =", e.name)
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", e.word, err)

@@ -21,7 +21,7 @@ type outputLine struct {
 // filter is one stage of a shell-like pipeline after a kubectl command, such as grep or head.
 type filter func([]outputLine) []outputLine
 
-var errFilter = errors.New("supported after | are grep [-cviE] [-A|-B|-C N] [-e] TEXT, head [-n N], tail [-n N] and wc -l")
+var errFilter = errors.New("a pipe supports only grep [-cviE] [-A|-B|-C N] [-e] TEXT, head [-n N], tail [-n N] and wc -l")
 
 // pipe splits a command line into the arguments before the first | and the filters after it.
 func pipe(args []string) (left []string, filters []filter, err error) {

@@ -82,7 +82,7 @@ func (c *call) crashLoop() backoff.CrashLoop {
 	}
 	first, most, ok := strings.Cut(text, ",")
 	if !ok {
-		c.fail("crashloop: Invalid value: %q: must be two lengths of time, such as 1s,1m", text)
+		c.fail("crashloop: Invalid value: %q: must be two durations, such as 1s,1m", text)
 		return backoff.CrashLoop{}
 	}
 	return backoff.CrashLoop{Initial: c.length("crashloop", first), Max: c.length("crashloop", most)}

@@ -27,7 +27,7 @@ func (s *Session) setUp(in *load.Input) error {
 		return nil
 	}
 	if s.hasBegun() {
-		return errors.New("a document of kind Cluster says what a cluster is like from its beginning: begin anew, with the command cluster, before this one")
+		return errors.New("a Cluster document cannot change a cluster that is in use: start over with the cluster command, then apply the file again")
 	}
 	s.setting.Config = in.Setup.Config(s.setting.Config)
 	s.setting.from = in.Sum

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 )
 
@@ -51,16 +52,16 @@ func (s *Session) slots(c *call) (string, error) {
 func writeSlot(b *strings.Builder, slot sim.Slot) {
 	fmt.Fprintf(b, "%s: %s", slot.Time.Format(slotLayout), slot.Outcome)
 	if slot.Job != "" {
-		fmt.Fprintf(b, " %s after it, %s", slot.Start.Sub(slot.Time), slot.Result)
+		fmt.Fprintf(b, " %s later, %s", slot.Start.Sub(slot.Time), slot.Result)
 	}
 	if !slot.End.IsZero() {
 		fmt.Fprintf(b, " after %s", slot.End.Sub(slot.Start))
 	}
 	if slot.Repeated {
-		b.WriteString(", the clocks show this time again")
+		b.WriteString(", a clock change repeats this time")
 	}
 	if slot.Overlaps > 0 {
-		fmt.Fprintf(b, ", beside %d others", slot.Overlaps)
+		fmt.Fprintf(b, ", beside %s", legible.Count(slot.Overlaps, "other Job"))
 	}
 	b.WriteByte('\n')
 }

@@ -60,7 +60,7 @@ func (e *Error) Error() string { return fmt.Sprintf("%s:%d: %v", legible.Line(e.
 func (e *Error) Unwrap() error { return e.Err }
 
 // errTooMany is appended when parsing stops after a hundred errors.
-var errTooMany = errors.New("too many errors: the rest is not read")
+var errTooMany = errors.New("too many errors: the remaining input was not read")
 
 // maxCommands is how many commands a story may have.
 const maxCommands = 100_000
@@ -176,7 +176,7 @@ func (r *reader) step(step *Step) error {
 		text := r.take(isMark)
 		step.Command += "\n" + text
 		if r.atEnd() {
-			return fmt.Errorf("the text below the command has no end: a line %s is missing", mark)
+			return fmt.Errorf("the text below the command must end with a line %s", mark)
 		}
 	}
 	if err == nil {
@@ -210,7 +210,7 @@ func (r *reader) output(begin string) (string, error) {
 	}
 	text := r.take(func(string) bool { return r.areNext(end) })
 	if r.atEnd() {
-		return text, fmt.Errorf("the output has no end: it needs a line %s", strings.Join(end, " and a line "))
+		return text, fmt.Errorf("the output must end with a line %s", strings.Join(end, " and a line "))
 	}
 	r.at += len(end)
 	r.skipEmpty()

@@ -89,19 +89,19 @@ func TestMistakes(t *testing.T) {
 	_, err := story.Parse("x.story", []byte("# prose\n\naply -f x\nrun\nfrob\napply\nkind: Job\n"))
 	assert.EqualError(t, err, `x.story:3: unknown command "aply"; did you mean apply?
 x.story:5: unknown command "frob"
-x.story:6: the text below the command has no end: a line ---- is missing`)
+x.story:6: the text below the command must end with a line ----`)
 	_, err = story.Parse("x.story", []byte("get jobs\n----\n----\nNAME\n\nget pods\n"))
-	assert.EqualError(t, err, "x.story:1: the output has no end: it needs a line ---- and a line ----")
+	assert.EqualError(t, err, "x.story:1: the output must end with a line ---- and a line ----")
 	_, err = story.Parse("x.story", []byte("get jobs\n------\nNAME\n----\n"))
-	assert.EqualError(t, err, "x.story:1: the output has no end: it needs a line ------")
+	assert.EqualError(t, err, "x.story:1: the output must end with a line ------")
 	for _, test := range []struct{ line, want string }{
 		{"run soon", `run: Invalid value: "soon": must be a duration such as 90s, 10m, 2h30m or 7d`},
 		{"run -5s", `run: Invalid value: "-5s": must be a duration such as 90s, 10m, 2h30m or 7d`},
 		{"run 5s 6s", `run: "6s" is not understood; usage: run [DURATION] [events]`},
-		{"run pi --image=perl", `run: it lets time pass here; for a pod: kubectl run pi --image=perl`},
+		{"run pi --image=perl", `run: this command lets time pass; to create a pod, use: kubectl run pi --image=perl`},
 		{"until tomorrow", `until: Unsupported value: "tomorrow": supported values: done, idle`},
-		{"at 3s run", `at: run lets time pass, which it cannot do then`},
-		{"at 3s seed 4", `at: seed begins anew, which it cannot do then`},
+		{"at 3s run", `at: cannot schedule run, because it lets time pass`},
+		{"at 3s seed 4", `at: cannot schedule seed, because it starts over`},
 		{"at 3s frob", `at: unknown command "frob"`},
 		{"within 3s", `within: COMMAND is missing; usage: within DURATION COMMAND`},
 		{"do explode", `do: unknown outcome "explode": an entry starts with one of succeed`},
@@ -115,17 +115,17 @@ x.story:6: the text below the command has no end: a line ---- is missing`)
 		{"why pi", `why: pi: must be TYPE/NAME, such as job/pi, and the type cronjob or job or pod`},
 		{"slots job/pi for=1h", `slots: job/pi: must be a cronjob`},
 		{"expect pods<=few", `expect: pods<=few: must be a whole number`},
-		{"expect status<Failed", `expect: status<Failed: status is a word: only = is allowed`},
+		{"expect status<Failed", `expect: status<Failed: status is not a number, so it can be compared only with =`},
 		{"expect colour=red", `expect: Unsupported value: "colour": supported values: status, reason, restarts, duration, pods, succeeded, failed`},
 		{"cluster names=long nodes=a:b", `cluster: names: Unsupported value: "long": supported values: numbered; nodes: Invalid value: "b": must be a whole number of 0 or more`},
 		{"seed -1", `seed: Invalid value: "-1": must be a whole number of 0 or more`},
-		{"get pods|sort", `kubectl: | sort: supported after | are grep`},
-		{"get pods | head -n x", `kubectl: | head -n x: supported after | are grep`},
+		{"get pods|sort", `kubectl: | sort: a pipe supports only grep`},
+		{"get pods | head -n x", `kubectl: | head -n x: a pipe supports only grep`},
 		{"get pods | grep -E '('", `kubectl: | grep -E (: error parsing regexp: missing closing )`},
-		{"get pods | grep a b", `kubectl: | grep a b: supported after | are grep`},
-		{"get pods | grep", `kubectl: | grep: supported after | are grep`},
-		{"get pods | head |", `kubectl: |: supported after | are grep`},
-		{`get "pods`, `kubectl: the quote " has no end`},
+		{"get pods | grep a b", `kubectl: | grep a b: a pipe supports only grep`},
+		{"get pods | grep", `kubectl: | grep: a pipe supports only grep`},
+		{"get pods | head |", `kubectl: |: a pipe supports only grep`},
+		{`get "pods`, `kubectl: the closing " is missing`},
 	} {
 		s, err := story.Parse("x.story", []byte("\n"+test.line+"\n"))
 		if err == nil {

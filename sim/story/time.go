@@ -93,7 +93,7 @@ func (s *Session) unfinished(after time.Duration) error {
 		}
 	}
 	hours := int64(after.Hours())
-	return fmt.Errorf("stopped after %dh beside a CronJob, which has no end; not finished: %s: say how far to go, as in within %dh until done",
+	return fmt.Errorf("stopped after %dh, because a CronJob's schedule has no end; not finished: %s: set a time limit, as in within %dh until done",
 		hours, strings.Join(legible.Items(lines, legible.MaxNames), ", "), 2*hours)
 }
 
@@ -185,7 +185,7 @@ func (s *Session) within(c *call) (string, error) {
 // letRun implements the "run" command, which advances simulated time.
 func (s *Session) letRun(c *call) (string, error) {
 	if strings.Contains(c.line, "--image") {
-		return "", &usageError{verb: c.verb, err: fmt.Errorf("it lets time pass here; for a pod: kubectl run %s", c.line)}
+		return "", &usageError{verb: c.verb, err: fmt.Errorf("this command lets time pass; to create a pod, use: kubectl run %s", c.line)}
 	}
 	events := c.has("events")
 	far := settled
@@ -247,7 +247,7 @@ func (s *Session) whyStopped(err error, bounded string) error {
 		return nil
 	}
 	if endless, ok := errors.AsType[*sim.EndlessError](err); ok {
-		return fmt.Errorf("the schedule of cronjob %s has no end: say how far to go, as in %s", strings.Join(endless.CronJobs, ", "), bounded)
+		return fmt.Errorf("the schedule of cronjob %s has no end: set a time limit, as in %s", strings.Join(endless.CronJobs, ", "), bounded)
 	}
 	return s.plain(err)
 }
@@ -347,7 +347,7 @@ func (s *Session) plan(c *call) (string, error) {
 	planned := s.inner(c, true)
 	switch {
 	case planned != nil && planned.verb.whyNotSchedulable != "":
-		c.fail("%s %s, which it cannot do then", planned.verb.name, planned.verb.whyNotSchedulable)
+		c.fail("cannot schedule %s, because it %s", planned.verb.name, planned.verb.whyNotSchedulable)
 	case at < s.cluster.Elapsed():
 		c.refused = fmt.Errorf("at %s: it is %s now", at, s.cluster.Elapsed())
 	}

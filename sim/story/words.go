@@ -55,7 +55,7 @@ func words(line string) ([]string, error) {
 		}
 	}
 	if quote != 0 {
-		return nil, fmt.Errorf("the quote %c has no end", quote)
+		return nil, fmt.Errorf("the closing %c is missing", quote)
 	}
 	if escaped {
 		word.WriteByte('\\')

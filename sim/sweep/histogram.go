@@ -149,7 +149,7 @@ func (h *Histogram) UnmarshalJSON(data []byte) error {
 	}
 	for i, b := range in.Buckets {
 		if b[0] < 0 || b[1] <= 0 || i > 0 && b[0] <= in.Buckets[i-1][0] {
-			return fmt.Errorf("bucket %d: Invalid value: [%d,%d]: must be a value of 0 or more, above that of the bucket before, and a count of 1 or more", i, b[0], b[1])
+			return fmt.Errorf("bucket %d: Invalid value: [%d,%d]: the value must be 0 or more and exceed the previous bucket's value, and the count must be 1 or more", i, b[0], b[1])
 		}
 		h.add(b[0], b[1])
 	}

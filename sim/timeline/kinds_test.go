@@ -69,7 +69,7 @@ func TestWaits(t *testing.T) {
 		assert.Equal(t, time.Second, one(t, p, timeline.Pending).To)
 		s := one(t, p, timeline.Starting)
 		assert.Equal(t, [2]time.Duration{time.Second, 21 * time.Second}, [2]time.Duration{s.From, s.To})
-		assert.Contains(t, s.Why, "is on node node-1 and starts for 20s")
+		assert.Contains(t, s.Why, "is on node node-1 and spends 20s starting")
 	})
 	t.Run("the image cannot be pulled", func(t *testing.T) {
 		p := record(t, sim.Config{Workload: workload.ImageCannotBePulled()}, oneJob(), nil)
@@ -128,13 +128,13 @@ func TestWaits(t *testing.T) {
 		})
 		s := one(t, p, timeline.Grace)
 		assert.Equal(t, [2]time.Duration{10 * time.Second, 40 * time.Second}, [2]time.Duration{s.From, s.To})
-		assert.Contains(t, s.Why, "it took 30s of the 30s that it may take")
+		assert.Contains(t, s.Why, "it spends 30s terminating, with a grace period of 30s")
 	})
 	t.Run("the controller", func(t *testing.T) {
 		p := record(t, sim.Config{Workload: workload.Sequence(workload.Fail(), workload.Succeed())}, oneJob(), nil)
 		s := one(t, p, timeline.Delay)
 		assert.Equal(t, "10s", s.Label)
-		assert.Equal(t, "pod failure back-off: 1 failure since the latest success: the next pod is created 10s after the last one", s.Why)
+		assert.Equal(t, "pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure", s.Why)
 	})
 }
 
@@ -251,7 +251,7 @@ func TestWaitsThatEndEarly(t *testing.T) {
 	}{
 		{`after 2s pod many-\w+ succeeds, which ends the wait`, "2s", workload.Sequence(failing, workload.After(5*time.Second, workload.Succeed())), nil},
 		{`after 4s another pod fails, and a new wait begins`, "4s", workload.Sequence(failing, workload.After(7*time.Second, workload.Fail()), workload.Succeed()), nil},
-		{`after 5s the Job is over, and with it the wait`, "5s", failing, func(j *job.Job) { j.Spec.ActiveDeadlineSeconds = new(int64(8)) }},
+		{`after 5s the Job ends, which also ends the wait`, "5s", failing, func(j *job.Job) { j.Spec.ActiveDeadlineSeconds = new(int64(8)) }},
 	} {
 		j := two(6)
 		if test.edit != nil {

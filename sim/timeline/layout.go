@@ -105,7 +105,7 @@ func (g *Group) ownLanes() []Lane {
 		lanes = append(lanes, late)
 	}
 	if n := len(skipped.Marks); n > 0 {
-		skipped.Note = legible.Count(n, "slot") + " skipped"
+		skipped.Note = legible.Count(n, "run") + " skipped"
 		if n >= mostSkipped {
 			skipped.Note = "at least " + skipped.Note
 		}
@@ -198,7 +198,7 @@ func (h *heap) add(s *Span) {
 	h.span.Label, h.span.Pod = "", ""
 	what := legible.Count(h.spans-h.runs, "wait")
 	if h.runs > 0 {
-		what = fmt.Sprintf("%s, of which %d exited with another code than 0, and %s", legible.Count(h.runs, "run"), h.failures, what)
+		what = fmt.Sprintf("%s, of which %d exited with a code other than 0, and %s", legible.Count(h.runs, "run"), h.failures, what)
 	}
 	h.span.Why = fmt.Sprintf("from %s to %s: %s; they are too close to be shown one by one", length(h.span.From), length(h.span.To), what)
 }

@@ -16,7 +16,7 @@ const marks = new Map(lanes.map(lane => [lane, all('[data-mark]', lane).map(it =
 
 document.body.classList.add('live');
 
-// A length of time in milliseconds as the rest of the page shows it.
+// A duration in milliseconds as the rest of the page shows it.
 function length(t) {
   if (t > 0 && t < 1000) return t + 'ms';
   let text = '';

@@ -39,4 +39,4 @@ func Read(streams ...io.Reader) (*Picture, error) {
 }
 
 // readable is the error detail that lists the input formats that Read accepts.
-const readable = "must be what jobsim run -o watch or -o json has written, or kubectl get jobs,pods -o json or -o yaml, or one kind with --watch --output-watch-events"
+const readable = "must be the output of jobsim run -o watch or -o json, or of kubectl get jobs,pods -o json or -o yaml, or one kind with --watch --output-watch-events"

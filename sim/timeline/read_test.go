@@ -151,8 +151,8 @@ func TestReadRefuses(t *testing.T) {
 		{"a time before the start", `{"at":-1,"object":{"kind":"Pod"}}`, `at: invalid value "-1": must be a number of seconds`},
 		{"a time with an exponent", `{"at":1e300,"object":{"kind":"Pod"}}`, `at: invalid value "1e300"`},
 		{"a JSON array", `[1]`, "this is a JSON array"},
-		{"empty input", "\n", "empty: must be what jobsim run -o watch or -o json has written"},
-		{"an object without a kind", `{"a":1}`, "kind: Required value: must be what jobsim run"},
+		{"empty input", "\n", "empty: must be the output of jobsim run -o watch or -o json"},
+		{"an object without a kind", `{"a":1}`, "kind: Required value: must be the output of jobsim run"},
 		{"a bad object of a result", `{"objects":[{"kind":"Job","spec":3}]}`, "objects[0]: Job: spec: must be an object"},
 	} {
 		_, err := timeline.Read(strings.NewReader(test.input))

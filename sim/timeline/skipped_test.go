@@ -73,7 +73,7 @@ func TestSkippedSlotsFollowAnEditedSchedule(t *testing.T) {
 	require.NoError(t, c.RunFor(70*time.Minute))
 	require.NoError(t, c.Update(cronjob.Kind, "default", "sync", func(o jobsim.Object) { o.(*cronjob.CronJob).Spec.Schedule = "0 * * * *" }))
 	require.NoError(t, c.RunFor(2*time.Hour))
-	assert.Contains(t, r.Picture().Groups[0].Summary, "4 slots skipped", "at 30m, 1h, 2h and 3h")
+	assert.Contains(t, r.Picture().Groups[0].Summary, "4 runs skipped", "at 30m, 1h, 2h and 3h")
 }
 
 func TestJobsThatEndBadlyAreMarkedBelowTheLine(t *testing.T) {

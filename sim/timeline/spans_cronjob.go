@@ -27,9 +27,9 @@ func (b *builder) cronJobLane(f *family) Lane {
 		if !ok {
 			continue
 		}
-		lane.Marks = append(lane.Marks, Mark{Kind: MarkSlot, At: b.on(slot), Label: "slot", Why: slotCaption(f.cron, j, slot.In(zone))})
+		lane.Marks = append(lane.Marks, Mark{Kind: MarkSlot, At: b.on(slot), Label: "scheduled", Why: slotCaption(f.cron, j, slot.In(zone))})
 		if wait := j.Created.Sub(slot); wait > lateAfter {
-			why := fmt.Sprintf("Job %s was created %s after its slot at %s", j.Meta.Name, length(wait), length(b.on(slot)))
+			why := fmt.Sprintf("Job %s was created %s after its scheduled time, %s", j.Meta.Name, length(wait), length(b.on(slot)))
 			lane.Spans = append(lane.Spans, b.span(Late, slot, j.Created, length(wait.Truncate(time.Second)), why))
 		}
 	}

@@ -27,8 +27,8 @@ func (b *builder) delays(j *history.Job, pods []*history.Pod) []Span {
 		span.Pod = d.Index
 		switch {
 		case d.Next != nil:
-			span.Why = fmt.Sprintf("pod failure back-off: after %s since the latest success the controller waits %s; %s was created %s after the last one",
-				legible.Count(d.Failures, "failure"), length(d.Planned), d.Next.Meta.Name, took)
+			span.Why = fmt.Sprintf("pod failure back-off: after %s, the controller waits %s; %s was created %s after the last failure",
+				legible.Count(d.Failures, "consecutive failure"), length(d.Planned), d.Next.Meta.Name, took)
 		case d.CutShort != "":
 			span.Why = sentence(d.Reason.String(), fmt.Sprintf("after %s %s", took, d.CutShort))
 		default:

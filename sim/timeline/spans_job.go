@@ -29,7 +29,7 @@ func (b *builder) jobLane(j *history.Job) Lane {
 	if c := j.Condition(job.FailureTarget, job.SuccessCriteriaMet); c != nil {
 		over := j.Over()
 		took := b.lasting(c.At, over)
-		why := fmt.Sprintf("the result is certain (%s) and for %s the Job waits until its pods have ended", c.Type, took)
+		why := fmt.Sprintf("the outcome is decided (%s), and the Job waits %s for its pods to end", c.Type, took)
 		span := b.span(Terminating, c.At, over, took, why)
 		if span.To > span.From {
 			lane.Spans = append(lane.Spans, span)

@@ -109,7 +109,7 @@ func (s *podSpanner) beforeStart() {
 }
 
 func (s *podSpanner) starting(from, to time.Time) {
-	why := fmt.Sprintf("pod %s is on node %s and starts for %s", s.pod.Name, s.f.Spec.NodeName, s.lasting(from, to))
+	why := fmt.Sprintf("pod %s is on node %s and spends %s starting", s.pod.Name, s.f.Spec.NodeName, s.lasting(from, to))
 	for _, c := range s.f.Containers {
 		for _, w := range c.Waits {
 			if len(c.Runs) == 0 && diagnosis.KindOfWait(w.Reason, w.Message) == diagnosis.CannotStart {
@@ -264,7 +264,7 @@ func (s *podSpanner) grace() {
 	if over.IsZero() {
 		over = f.LatestFinishOfAll()
 	}
-	why := fmt.Sprintf("pod %s is being deleted: it took %s of the %s that it may take", s.pod.Name, s.lasting(f.Stopping, over), length(f.Grace))
+	why := fmt.Sprintf("pod %s is being deleted: it spends %s terminating, with a grace period of %s", s.pod.Name, s.lasting(f.Stopping, over), length(f.Grace))
 	if c := f.Status.Condition(pod.DisruptionTarget); c != nil && c.Status == jobsim.ConditionTrue {
 		why = sentence(why, c.Reason, c.Message)
 	}

@@ -23,7 +23,7 @@ func After(d time.Duration, w Workload) Task {
 // inclusive.
 func AfterUniform(lo, hi time.Duration, w Workload) Task {
 	if lo < 0 || hi < lo {
-		return invalidf("AfterUniform: from %v to %v: must be 0 or more, and go upwards", lo, hi)
+		return invalidf("AfterUniform: from %v to %v: the durations must be 0 or more, and in ascending order", lo, hi)
 	}
 	return modify(w, span{points: []time.Duration{lo, hi}})
 }
@@ -37,7 +37,7 @@ func AfterUniform(lo, hi time.Duration, w Workload) Task {
 //	workload.AfterQuantiles([]time.Duration{time.Second, 2*time.Second, time.Minute}, workload.Succeed())
 func AfterQuantiles(points []time.Duration, w Workload) Task {
 	if !areQuantiles(points) {
-		return invalidf("AfterQuantiles: %v: must be one or more, each of 0 or more, and go upwards", points)
+		return invalidf("AfterQuantiles: %v: needs at least one duration; the durations must be 0 or more, and in ascending order", points)
 	}
 	return modify(w, span{points: slices.Clone(points)})
 }

@@ -213,7 +213,7 @@ func TestWorkQueueStories(t *testing.T) {
 
 func TestWorkQueueWantsToBegin(t *testing.T) {
 	outcome := WorkQueue(3, Succeed()).Run(replica(1))
-	assert.EqualError(t, outcome.Err, "WorkQueue: has not begun: run what Start returns")
+	assert.EqualError(t, outcome.Err, "WorkQueue: not started: run the Instance that Start returns")
 }
 
 // TestWorkQueueWaitsForTheProcess: a container that is ordered to stop while its

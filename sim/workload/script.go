@@ -92,7 +92,7 @@ type Script struct {
 // succeed". A parsed token takes far more memory than its text.
 const maxWords = 100_000
 
-var errTooManyWords = fmt.Errorf("too many words in the lines of workloads: limit is %d", maxWords)
+var errTooManyWords = fmt.Errorf("the workload lines have too many words: limit is %d", maxWords)
 
 // Append adds the rules of the given script to the end of s.Rules, and ignores that script's Name
 // and Else. To limit memory use, it returns an error if the one-line workloads (see [ParseRun])

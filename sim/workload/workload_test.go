@@ -310,7 +310,7 @@ func TestStartReportsAllThatIsWrong(t *testing.T) {
 		`container "c": attempts 0-: a range must have First ≥ 1, and Last ≥ First or 0 for no end`,
 		`container "c": attempts 3-2: a range must have First ≥ 1, and Last ≥ First or 0 for no end`,
 		`container "d": After: -1s must be 0 or more`,
-		`container "e": AfterUniform: from 2s to 1s: must be 0 or more, and go upwards`,
+		`container "e": AfterUniform: from 2s to 1s: the durations must be 0 or more, and in ascending order`,
 		`container "f": AfterExponential: mean -1ns must be 0 or more`,
 		`container "g": OnTerm: After -1ns must be 0 or more`,
 		`container "h": index -2: an index must be 0 or more`,
@@ -325,8 +325,8 @@ func TestStartReportsAllThatIsWrong(t *testing.T) {
 		`container "o": a Workload is nil: workload.Func`,
 		`container "p": a Workload is nil: *workload.Script`,
 		`container "q": a Workload is nil: workload.Func`,
-		`container "r": Else: sequence entry 1: exit 1 has no entries that may not match`,
-		`container "s": Else: exit 1 has no entries that may not match`,
+		`container "r": Else: sequence entry 1: exit 1 already matches every run, so it needs no fallback`,
+		`container "s": Else: exit 1 already matches every run, so it needs no fallback`,
 		`container "t": else: a Workload is nil`,
 		`container "u": Chance: invalid probability NaN: must be from 0 to 1`,
 		`container "v": Chance: invalid probability -0.1: must be from 0 to 1`,
@@ -369,7 +369,7 @@ func TestUnmatched(t *testing.T) {
 		want string
 	}{
 		{"a container", PerContainer(map[string]Workload{"mian": Fail()}), `no entry for container "main": there is only "mian"`},
-		{"a star in Go", PerContainer(map[string]Workload{"*": Fail()}), `no entry for container "main": there is only "*"; "*" is no wildcard in Go: use Task.Else for all the others`},
+		{"a star in Go", PerContainer(map[string]Workload{"*": Fail()}), `no entry for container "main": there is only "*"; "*" is not a wildcard in Go: use Task.Else to match all other runs`},
 		{"an empty PerContainer", PerContainer(nil), `no entry for container "main": there are none`},
 		{"a job", PerJob(map[string]Workload{"e": Fail(), "phi": Fail()}), `no entry for job "pi": there are "e", "phi"`},
 		{"PerIndex for a pod without an index", PerIndex(map[int]Workload{0: Fail(), 10: Fail(), 9: Fail()}), "no entry for a pod without index: there are 0, 9, 10"},
@@ -549,6 +549,6 @@ func TestQuantilesAreThose(t *testing.T) {
 func TestQuantilesThatAreNone(t *testing.T) {
 	for _, points := range [][]time.Duration{nil, {-time.Second, time.Second}, {2 * time.Second, time.Second}} {
 		_, err := Start(AfterQuantiles(points, Succeed()))
-		assert.ErrorContains(t, err, "must be one or more, each of 0 or more, and go upwards")
+		assert.ErrorContains(t, err, "needs at least one duration; the durations must be 0 or more, and in ascending order")
 	}
 }

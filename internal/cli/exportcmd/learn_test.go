@@ -55,10 +55,10 @@ func TestLearnRefusals(t *testing.T) {
 	for args, want := range map[string]string{
 		"learn":                              "no FILE given",
 		"learn none.json":                    "none.json",
-		"learn in.yaml":                      "in.yaml: there is no pod",
+		"learn in.yaml":                      "in.yaml: the input has no pods",
 		"learn pending.json --to none/x":     "--to: ",
 		"learn pending.json --nosuch":        "nosuch",
-		"learn pending.json in.yaml --to xx": "in.yaml: there is no pod",
+		"learn pending.json in.yaml --to xx": "in.yaml: the input has no pods",
 	} {
 		status, stdout, stderr := clitest.Invoke(strings.Fields(args)...)
 		assert.Equal(t, cmdutil.ExitUsage, status, args)

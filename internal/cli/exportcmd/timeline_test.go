@@ -82,7 +82,7 @@ func TestTimelineRefuses(t *testing.T) {
 	}{
 		{nil, "no FILE given"},
 		{[]string{"none.json"}, "none.json"},
-		{[]string{"empty.json"}, "error: empty.json: empty: must be what jobsim run"},
+		{[]string{"empty.json"}, "error: empty.json: empty: must be the output of jobsim run"},
 		{[]string{"bad.json"}, "error: bad.json: line 1: must be"},
 		{[]string{"-o", "png", "bad.json"}, `-o, --output: Unsupported value: "png": supported values: text, svg, html`},
 		{[]string{"--width", "-1", "bad.json"}, "--width: Invalid value: -1"},

@@ -24,9 +24,9 @@ func TestBounds(t *testing.T) {
 Each run lasts 1s to 3m0s and succeeds or fails.
 
 Earliest end: 1s (exact)
-  every run is as short as possible, and no other number of failures ends sooner
+  every run is as short as possible, and the Job cannot end sooner with more or fewer failures
 Latest end: 3m1s (exact)
-  every run is as long as possible, and no other number of failures ends later
+  every run is as long as possible, and the Job cannot end later with more or fewer failures
 Most pods: 1 (exact)
   each completion takes one pod
 

@@ -70,7 +70,7 @@ func TestWorkloadNotes(t *testing.T) {
 		{"write 'fail, succeed'", []string{"run", "--do", "fail x1"}},
 		{replaced, []string{"sweep", "--runs", "1", "--do", outage, "--vary", "failure=0.1"}},
 		{replaced, []string{"sweep", "--runs", "1", "--do", outage, "--set", "failure=0.1"}},
-		{"Note: a checkpoint covers only", []string{"sweep", "--runs", "1", "--do", "50% oomKilled after 10h else succeed after 72h checkpoint 1h"}},
+		{"Note: a checkpoint applies only", []string{"sweep", "--runs", "1", "--do", "50% oomKilled after 10h else succeed after 72h checkpoint 1h"}},
 	} {
 		_, _, stderr := clitest.OnFile(t, clitest.OddsJob, c.args...)
 		assert.Contains(t, stderr, c.want, c.args)

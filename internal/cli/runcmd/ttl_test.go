@@ -18,7 +18,7 @@ func TestRunOfAnExpiredJob(t *testing.T) {
 	assert.Equal(t, cmdutil.ExitFailed, status)
 	assert.Contains(t, stdout, "later (seed 0)\n# job pi: Failed; deleted because its ttlSecondsAfterFinished expired\n")
 	assert.Regexp(t, `\n# kubectl logs pi-[a-z0-9]{5}, before the pod was removed\noops\n`, stdout)
-	assert.Regexp(t, `\n# Why job pi went as it did\n(.*\n)+.*spec.backoffLimit`, stdout)
+	assert.Regexp(t, `\n# Decisions about job pi\n(.*\n)+.*spec.backoffLimit`, stdout)
 }
 
 // As an object, to a question and in a picture such a Job is there, too.

@@ -86,7 +86,7 @@ func TestShellSaysWhatItAssumes(t *testing.T) {
 func TestShellFollowsACronJob(t *testing.T) {
 	_, stdout, stderr := clitest.ShellWith("do succeed\ncronjob b '* * * * *'\nget pods -w\nkubectl events -w\nwithin 2m get jobs -w --no-headers\n")
 	assert.Empty(t, stderr)
-	const endless = "the schedule of cronjob default/b has no end: say how far to go, as in within 5m "
+	const endless = "the schedule of cronjob default/b has no end: set a time limit, as in within 5m "
 	assert.Contains(t, stdout, endless+"get pods -w\n"+endless+"events -w\nb-")
 }
 
@@ -96,7 +96,7 @@ func TestShellFollowsALogBesideACronJob(t *testing.T) {
 		"do hang\njob stuck\nrun 1s\nlogs -f job/stuck\n")
 	assert.Empty(t, stderr)
 	assert.Equal(t, "cronjob.batch/b created\njob.batch/pi created\n1s: now\ndone\n20m0s: now\njob.batch/stuck created\n20m1s: now\n"+
-		"the schedule of cronjob default/b has no end: say how far to go, as in within 5m logs -f job/stuck\n", stdout)
+		"the schedule of cronjob default/b has no end: set a time limit, as in within 5m logs -f job/stuck\n", stdout)
 }
 
 // apply -f - takes the manifest below it, as apply does.
@@ -160,7 +160,7 @@ func TestShellWithAQuoteInAName(t *testing.T) {
 func TestShellMistakes(t *testing.T) {
 	for lines, want := range map[string]string{
 		"job pi\nfrob\nrun\n":    "error: line 2: unknown command \"frob\"\n",
-		"apply\nkind: Job\n":     "error: line 3: the text below the command has no end: a line ---- is missing\n",
+		"apply\nkind: Job\n":     "error: line 3: the text below the command must end with a line ----\n",
 		"save mine.txt\n":        "error: line 1: save: Invalid value: \"mine.txt\": must be a name that ends in .story\n",
 		"save no/such/a.story\n": "error: line 1: open no/such/a.story: no such file or directory\n",
 		"job pi\nexpect a=b":     "error: line 2: expect: Unsupported value: \"a\": supported values: status, reason, restarts, duration, pods, succeeded, failed\n",

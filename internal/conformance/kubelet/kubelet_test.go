@@ -233,7 +233,7 @@ func TestDivergences(t *testing.T) {
 				Containers: []Container{thenEnds(10*time.Second, 42, 1), hangs(time.Minute), again(11*time.Second, 0)}, Delete: 2 * moment}},
 		{"a rule restarts a container of a pod that restarts none",
 			Scenario{Spec: withRule(podOf(pod.RestartNever, 0, 1, 1), 1, pod.ActionRestart), Containers: []Container{again(time.Second, 0), thenEnds(time.Second, 42, 2)}}},
-		{"a rule has all containers begin anew",
+		{"a rule restarts all containers",
 			Scenario{Spec: withRule(podOf(pod.RestartNever, 1, 1, 2), 2, pod.ActionRestartAllContainers), Containers: []Container{hangs(time.Minute), again(time.Second, 0), thenEnds(5*time.Second, 42, 2), hangs(time.Second)}}},
 		{"a pod that is deleted while its containers are to begin anew",
 			Scenario{Spec: withRule(podOf(pod.RestartNever, 0, 0, 3), 0, pod.ActionRestartAllContainers), Containers: []Container{thenEnds(10*time.Second, 42, 2), hangs(time.Minute), hangs(time.Minute)}, Delete: moment}},

@@ -126,9 +126,9 @@ func TestKeyboard(t *testing.T) {
 	assert.Equal(t, "flaky-qmc6v", get[string](t, tab, `document.querySelectorAll('.lane .name')[1].textContent`))
 
 	press(t, tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab) // three buttons, the search, the chart, the first delay
-	assert.Contains(t, get[string](t, tab, why), "1 failure since the latest success: the next pod is created 10s after the last one")
+	assert.Contains(t, get[string](t, tab, why), "1 consecutive failure: the next pod is created 10s after the last failure")
 	press(t, tab, kb.ArrowRight)
-	assert.Contains(t, get[string](t, tab, why), "the next pod is created 20s after the last one")
+	assert.Contains(t, get[string](t, tab, why), "the next pod is created 20s after the last failure")
 	press(t, tab, kb.ArrowDown)
 	assert.Contains(t, get[string](t, tab, why), "pod flaky-qmc6v, container main, run 1: 2s, then exit code 1 (Error)")
 
@@ -196,7 +196,7 @@ func TestPointer(t *testing.T) {
 	tab, complaints := open(t, flaky(t))
 	at := get[[]float64](t, tab, `(() => { const r = document.querySelectorAll('.lane')[0].querySelectorAll('.it rect')[2].getBoundingClientRect(); return [r.x + r.width / 2, r.y + r.height / 2] })()`)
 	require.NoError(t, chromedp.Run(tab, chromedp.MouseEvent("mouseMoved", at[0], at[1])))
-	assert.Contains(t, get[string](t, tab, why), "the next pod is created 40s after the last one")
+	assert.Contains(t, get[string](t, tab, why), "the next pod is created 40s after the last failure")
 	assert.Empty(t, complaints())
 }
 

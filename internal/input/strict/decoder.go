@@ -148,7 +148,7 @@ func (d *Decoder) Lines(o Object, name string) []string {
 // Text reads a value that must be a string.
 func (d *Decoder) Text(v Value) string {
 	if v.Kind != document.Text {
-		d.WrongType(v, "must be a text")
+		d.WrongType(v, "must be a string")
 		return ""
 	}
 	return v.Value

@@ -17,7 +17,7 @@ func Read(file string, line int, data []byte, kind string, decode func(*Decoder,
 	var errs []error
 	for value, bad := range document.Read(data) {
 		if len(errs) > legible.MaxItems {
-			errs = append(errs, errors.New(document.At(file, 0)+"too many errors: the rest is not read"))
+			errs = append(errs, errors.New(document.At(file, 0)+"too many errors: the remaining input was not read"))
 			break
 		}
 		if bad != nil {

@@ -110,7 +110,7 @@ func (res *resource[T]) preview(r store.AnyRow) jobsim.Object {
 // checkImport rejects an imported object that cannot be simulated, as with a duplicate UID.
 func (s *Server) checkImport(o jobsim.Object) error {
 	if m := o.GetObjectMeta(); s.opts.Imports.HasUID(m.UID) {
-		return fmt.Errorf("sim: %s: metadata.uid %q is that of another object: give each its own, or none", m.Name, m.UID)
+		return fmt.Errorf("sim: %s: metadata.uid %q belongs to another object: use a unique UID, or leave it empty", m.Name, m.UID)
 	}
 	// A Job that starts in the future could not finish now, because its completionTime would be
 	// before its startTime.
@@ -119,7 +119,7 @@ func (s *Server) checkImport(o jobsim.Object) error {
 	if !isJob || j.Status.StartTime == nil || !j.Status.StartTime.After(now) || j.Status.Finished() {
 		return nil
 	}
-	return fmt.Errorf("sim: Job %s: status.startTime %s is after the cluster's present, %s: set Config.Start to that time or a later one",
+	return fmt.Errorf("sim: Job %s: status.startTime %s is after the cluster's current time, %s: set Config.Start to that time or a later one",
 		j.Name, j.Status.StartTime.UTC().Format(time.RFC3339Nano), now.UTC().Format(time.RFC3339Nano))
 }
 

@@ -9,7 +9,7 @@ import (
 // An Interceptor decides the result of a component's request, as sim.Config.Intercept does.
 type Interceptor func(component string, verb Verb, kind string, key store.Key, do func() error) error
 
-var errCallIsOver = errors.New("sim: Intercept has returned: its call is over and cannot be carried out any more")
+var errCallIsOver = errors.New("sim: the intercepted request cannot be performed after Intercept has returned")
 
 // intercept executes a request under the control of the Intercept function, if there is one.
 func (c *Client) intercept(verb Verb, kind *store.Kind, op Operation) error {

@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-var errSyncFailed = errors.New("a call of the sync failed")
+var errSyncFailed = errors.New("an API request failed during the sync")
 
 // sync syncs the named CronJob, in the order that cronjob.Plan and cronjob.Outcome specify. If it
 // returns an error, the queue retries the key.

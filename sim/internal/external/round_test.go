@@ -214,7 +214,7 @@ func TestARoundIsValidOnlyDuringTheCall(t *testing.T) {
 func TestASchedulerChangesTheClusterOnlyThroughItsRound(t *testing.T) {
 	var c *sim.Cluster
 	c = start(t, config(func(*sched.Round) error { return c.Cordon("a") }), newJob("x", "1"))
-	assert.ErrorContains(t, c.Run(), "sim: scheduler mine must not change the cluster while it is called")
+	assert.ErrorContains(t, c.Run(), "sim: scheduler mine must not change the cluster directly")
 }
 
 func TestSetReason(t *testing.T) {

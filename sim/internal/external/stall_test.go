@@ -57,7 +57,7 @@ func at(t time.Duration, a action) action {
 
 // stall returns the start of the explanation of a run in which the scheduler "mine" only polls.
 func stall(stoppedAt, since string) string {
-	return "stopped at " + stoppedAt + ": the bound of 5m0s of polling without progress was reached (seed 0): since " + since +
+	return "stopped at " + stoppedAt + ": the limit of 5m0s of polling without progress was reached (seed 0): since " + since +
 		", nothing has happened but polling with Round.WakeAt, and the scheduler mine has placed no pod; "
 }
 

@@ -88,7 +88,7 @@ func (f *Job) cutShort(delays []Delay, pods []*Pod) []Delay {
 		if i := sort.Search(len(pods), func(i int) bool { return pods[i].Created.After(d.Reason.At) }); i < len(pods) {
 			d.end(pods[i].Created, "pod "+pods[i].Meta.Name+" is created already")
 		}
-		d.end(f.Over(), "the Job is over, and with it the wait")
+		d.end(f.Over(), "the Job ends, which also ends the wait")
 	}
 	return delays
 }

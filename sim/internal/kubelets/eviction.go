@@ -88,7 +88,7 @@ func (k *Kubelets) evictable(r *store.Pod) (*podWorker, error) {
 	case w == nil && r.Get().IsTerminal():
 		return nil, nil
 	case w == nil || n == nil || n.Lost:
-		return nil, apiserver.BadRequest("pod " + r.Get().Name + " is on no node that could evict it")
+		return nil, apiserver.BadRequest("pod " + r.Get().Name + " cannot be evicted, because no reachable kubelet manages it")
 	case w.view.of(r).IsTerminal(): // the kubelet has not stored that status yet
 		return nil, nil
 	}

@@ -56,7 +56,7 @@ func (g *Guard) CheckWrite() error {
 	if g.broken != nil || g.calling == "" {
 		return g.broken
 	}
-	return fmt.Errorf("sim: %s must not change the cluster while it is called; let it use Cluster.At(c.Elapsed(), …)", g.calling)
+	return fmt.Errorf("sim: %s must not change the cluster directly; schedule the change with Cluster.At(c.Elapsed(), …)", g.calling)
 }
 
 // Broken returns the error for the panic that left an operation half done, or nil if there was

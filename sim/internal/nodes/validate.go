@@ -26,7 +26,7 @@ func (s Spec) Validate() []*jobsim.FieldError {
 	addAll("Taints", pod.ValidateTaints(s.Taints))
 	for i, t := range s.Taints {
 		if instead := managedTaints[pod.Taint{Key: t.Key, Effect: t.Effect}]; instead != "" {
-			detail := fmt.Sprintf("Kubernetes itself gives a node the taint %s:%s, and takes it off again: %s", t.Key, t.Effect, instead)
+			detail := fmt.Sprintf("Kubernetes adds and removes the taint %s:%s itself; to get it, %s", t.Key, t.Effect, instead)
 			errs.Forbidden(field.Path("Taints").Index(i), detail)
 		}
 	}
@@ -42,7 +42,7 @@ var managedTaints = map[pod.Taint]string{
 	{Key: notReadyTaint, Effect: pod.NoSchedule}:                       "lose the node",
 	{Key: notReadyTaint, Effect: pod.NoExecute}:                        "lose the node",
 	{Key: unschedulableTaint, Effect: pod.NoSchedule}:                  "cordon the node",
-	{Key: pressureKinds[MemoryPressure].taint, Effect: pod.NoSchedule}: "evict a pod for the resource",
-	{Key: pressureKinds[DiskPressure].taint, Effect: pod.NoSchedule}:   "evict a pod for the resource",
-	{Key: pressureKinds[PIDPressure].taint, Effect: pod.NoSchedule}:    "evict a pod for the resource",
+	{Key: pressureKinds[MemoryPressure].taint, Effect: pod.NoSchedule}: "evict a pod for lack of that resource",
+	{Key: pressureKinds[DiskPressure].taint, Effect: pod.NoSchedule}:   "evict a pod for lack of that resource",
+	{Key: pressureKinds[PIDPressure].taint, Effect: pod.NoSchedule}:    "evict a pod for lack of that resource",
 }

@@ -99,7 +99,7 @@ func (r *cronJobs) sync(ctx context.Context, key string) error {
 	return nil
 }
 
-var errFailed = errors.New("a call of the sync failed")
+var errFailed = errors.New("an API request failed during the sync")
 
 // observe collects the input of a sync from the caches, and from the API server if the caches may be stale.
 func (r *cronJobs) observe(ctx context.Context, stored *batchv1.CronJob) cronjob.Observation {

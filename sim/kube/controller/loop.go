@@ -59,9 +59,9 @@ func (l *loop) next(ctx context.Context) bool {
 		l.queue.Forget(key)
 		return true
 	case errors.Is(err, errStaleCache) || apierrors.IsConflict(err):
-		klog.FromContext(ctx).V(2).Info("Tried again later", "key", key, "reason", err)
+		klog.FromContext(ctx).V(2).Info("Will retry", "key", key, "reason", err)
 	case ctx.Err() == nil:
-		klog.FromContext(ctx).Error(err, "Sync failed, tried again later", "key", key)
+		klog.FromContext(ctx).Error(err, "Sync failed, will retry", "key", key)
 	}
 	l.queue.AddRateLimited(key)
 	return true

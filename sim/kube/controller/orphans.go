@@ -46,7 +46,7 @@ func (r *jobs) syncOrphan(ctx context.Context, key string) error {
 	pods, err := r.podsBy.Pods(namespace).List(selector)
 	for _, p := range pods {
 		if err := r.releaseOrphan(ctx, p); err != nil {
-			klog.FromContext(ctx).Error(err, "The finalizer of a pod stays, tried again later", "pod", keyOf(p))
+			klog.FromContext(ctx).Error(err, "Failed to remove a pod's finalizer, will retry", "pod", keyOf(p))
 			r.orphans.queue.AddRateLimited(keyOf(p))
 		}
 	}

@@ -91,7 +91,7 @@ func TestAFaultRestartsTheQuietPeriod(t *testing.T) {
 }
 
 func TestJobsMustComeToRestWithinADay(t *testing.T) {
-	const restless = "the test fails: the operator's Jobs have not come to rest after a day: set Scenario.For"
+	const restless = "the test fails: the operator's Jobs are still changing after a day: set Scenario.For"
 	for run, want := range map[string]string{
 		"succeed after 23h25m": "",
 		"succeed after 23h35m": restless,

@@ -26,7 +26,7 @@ func (j judgment) contradiction(r *jobRecord) string {
 // describeLastEvent returns a clause for the event after which a report was due.
 func (e *ending) describeLastEvent() string {
 	if len(e.jobs) == 0 {
-		return "it began, and has no Job"
+		return "it started, and it has created no Job"
 	}
 	return e.lastJob().describeEnd()
 }

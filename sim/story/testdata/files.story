@@ -35,7 +35,7 @@ pi     Complete   1/1           6s         6s    pi
 
 scale -f job.yaml --replicas=2
 ----
-Error from server (NotFound): the server could not find the requested resource; a Job has no scale: kubectl patch job/pi -p '{"spec":{"parallelism":2}}'
+Error from server (NotFound): the server could not find the requested resource; to scale a Job, change its parallelism: kubectl patch job/pi -p '{"spec":{"parallelism":2}}'
 
 # Standard input is a list, also with one object.
 
@@ -153,4 +153,4 @@ See 'kubectl events --help' for usage.
 
 get -f https://k8s.io/examples/controllers/job.yaml
 ----
-https://k8s.io/examples/controllers/job.yaml: jobsim reads no URLs: save it to a file, or give it to standard input, as in: curl -L URL | jobsim run -f -
+https://k8s.io/examples/controllers/job.yaml: jobsim does not download URLs: save the manifest to a file, or pipe it in, as in: curl -L URL | jobsim run -f -

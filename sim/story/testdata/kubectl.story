@@ -81,7 +81,7 @@ The Job "pi" is invalid: spec.completions: Invalid value: 5: field is immutable
 
 scale job pi --replicas=3
 ----
-Error from server (NotFound): the server could not find the requested resource; a Job has no scale: kubectl patch job/pi -p '{"spec":{"parallelism":3}}'
+Error from server (NotFound): the server could not find the requested resource; to scale a Job, change its parallelism: kubectl patch job/pi -p '{"spec":{"parallelism":3}}'
 
 delete -f job.yaml
 ----

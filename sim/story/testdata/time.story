@@ -111,7 +111,7 @@ cronjob.batch/tick created
 
 run
 ----
-the schedule of cronjob default/tick has no end: say how far to go, as in run 1h
+the schedule of cronjob default/tick has no end: set a time limit, as in run 1h
 
 run 30s
 ----
@@ -134,7 +134,7 @@ job.batch/stuck created
 
 until done
 ----
-stopped after 24h beside a CronJob, which has no end; not finished: job default/stuck (1 active, 0 succeeded, 0 failed): say how far to go, as in within 48h until done
+stopped after 24h, because a CronJob's schedule has no end; not finished: job default/stuck (1 active, 0 succeeded, 0 failed): set a time limit, as in within 48h until done
 
 within 48h until done
 ----
@@ -170,7 +170,7 @@ job.batch/slow created
 
 until done
 ----
-stopped after 48h beside a CronJob, which has no end; not finished: job default/stuck (1 active, 0 succeeded, 0 failed), job default/tick-29458440 (1 active, 0 succeeded, 0 failed): say how far to go, as in within 96h until done
+stopped after 48h, because a CronJob's schedule has no end; not finished: job default/stuck (1 active, 0 succeeded, 0 failed), job default/tick-29458440 (1 active, 0 succeeded, 0 failed): set a time limit, as in within 96h until done
 
 # An image that never comes is asked for again and again. "run" ends when nothing else is left.
 

@@ -124,18 +124,18 @@ controller start cronjob
 
 slots cronjob/tick for=2m
 ----
-Thu 2026-01-01 00:02:00 UTC: Run 30s after it, Complete after 6s
-Thu 2026-01-01 00:03:00 UTC: Run 100ms after it, Complete after 6s
-Thu 2026-01-01 00:04:00 UTC: Run 100ms after it, Complete after 6s
+Thu 2026-01-01 00:02:00 UTC: Run 30s later, Complete after 6s
+Thu 2026-01-01 00:03:00 UTC: Run 100ms later, Complete after 6s
+Thu 2026-01-01 00:04:00 UTC: Run 100ms later, Complete after 6s
 
 why cronjob/tick
 ----
-2m30s: spec.schedule: the slot of 2026-01-01T00:02:00Z has come: creating Job tick-29453762
-2m30s: spec.schedule: the next slot is looked at when it has come
+2m30s: spec.schedule: the scheduled time 2026-01-01T00:02:00Z has arrived: creating Job tick-29453762
+2m30s: spec.schedule: waiting for the next scheduled time
 2m36s: status.active: Job tick-29453762 has ended (Complete): it is no longer active
-3m0.1s: spec.schedule: the slot of 2026-01-01T00:03:00Z has come: creating Job tick-29453763
-3m0.1s: spec.schedule: the next slot is looked at when it has come
+3m0.1s: spec.schedule: the scheduled time 2026-01-01T00:03:00Z has arrived: creating Job tick-29453763
+3m0.1s: spec.schedule: waiting for the next scheduled time
 3m6.1s: status.active: Job tick-29453763 has ended (Complete): it is no longer active
-4m0.1s: spec.schedule: the slot of 2026-01-01T00:04:00Z has come: creating Job tick-29453764
-4m0.1s: spec.schedule: the next slot is looked at when it has come
+4m0.1s: spec.schedule: the scheduled time 2026-01-01T00:04:00Z has arrived: creating Job tick-29453764
+4m0.1s: spec.schedule: waiting for the next scheduled time
 4m6.1s: status.active: Job tick-29453764 has ended (Complete): it is no longer active

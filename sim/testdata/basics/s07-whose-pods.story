@@ -132,8 +132,8 @@ run
 why job/second
 ----
 40s: spec.selector: pod first-5r4gx has no controller, and its labels match: the Job adopts it
-5m11s: spec.completions: 1 success of 1 wanted, and no pod is active
-5m11s: tracking finalizers: pod first-5r4gx counts as succeeded: in all 1 succeeded and 0 failed
+5m11s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
+5m11s: tracking finalizers: pod first-5r4gx counts as succeeded: the totals are 1 succeeded and 0 failed
 
 kubectl get jobs
 ----

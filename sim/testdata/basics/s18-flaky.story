@@ -71,20 +71,20 @@ ERROR:root:Task failed
 why job/flaky
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-2s: pod failure back-off: 1 failure since the latest success: the next pod is created 10s after the last one
-2s: tracking finalizers: pod flaky-qmc6v counts as failed: in all 0 succeeded and 1 failed
+2s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+2s: tracking finalizers: pod flaky-qmc6v counts as failed: the totals are 0 succeeded and 1 failed
 12s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-14s: pod failure back-off: 2 failures since the latest success: the next pod is created 20s after the last one
-14s: tracking finalizers: pod flaky-fm8gt counts as failed: in all 0 succeeded and 2 failed
+14s: pod failure back-off: 2 consecutive failures: the next pod is created 20s after the last failure
+14s: tracking finalizers: pod flaky-fm8gt counts as failed: the totals are 0 succeeded and 2 failed
 34s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-36s: pod failure back-off: 3 failures since the latest success: the next pod is created 40s after the last one
-36s: tracking finalizers: pod flaky-dgk6f counts as failed: in all 0 succeeded and 3 failed
+36s: pod failure back-off: 3 consecutive failures: the next pod is created 40s after the last failure
+36s: tracking finalizers: pod flaky-dgk6f counts as failed: the totals are 0 succeeded and 3 failed
 1m16s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-1m18s: pod failure back-off: 4 failures since the latest success: the next pod is created 1m20s after the last one
-1m18s: tracking finalizers: pod flaky-9mn6x counts as failed: in all 0 succeeded and 4 failed
+1m18s: pod failure back-off: 4 consecutive failures: the next pod is created 1m20s after the last failure
+1m18s: tracking finalizers: pod flaky-9mn6x counts as failed: the totals are 0 succeeded and 4 failed
 2m38s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-2m40s: spec.completions: 1 success of 1 wanted, and no pod is active
-2m40s: tracking finalizers: pod flaky-jc7zs counts as succeeded: in all 1 succeeded and 4 failed
+2m40s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
+2m40s: tracking finalizers: pod flaky-jc7zs counts as succeeded: the totals are 1 succeeded and 4 failed
 
 # The same with dice instead of a record: seed 8 throws what was recorded, and
 # another seed is another story. A seed is a run that one can have again.

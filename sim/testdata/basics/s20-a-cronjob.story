@@ -31,15 +31,15 @@ run 20m events
 
 slots cronjob/report for=47h
 ----
-Thu 2026-01-01 05:00:00 UTC: Run 100ms after it, Complete after 1m31s
-Thu 2026-01-01 10:00:00 UTC: Run 100ms after it, Complete after 1m31s
-Thu 2026-01-01 15:00:00 UTC: Run 100ms after it, Complete after 1m31s
-Thu 2026-01-01 20:00:00 UTC: Run 100ms after it, Complete after 1m31s
-Fri 2026-01-02 00:00:00 UTC: Run 100ms after it, Complete after 1m31s
-Fri 2026-01-02 05:00:00 UTC: Run 100ms after it, Complete after 1m31s
-Fri 2026-01-02 10:00:00 UTC: Run 100ms after it, Complete after 1m31s
-Fri 2026-01-02 15:00:00 UTC: Run 100ms after it, Complete after 1m31s
-Fri 2026-01-02 20:00:00 UTC: Run 100ms after it, Complete after 1m31s
+Thu 2026-01-01 05:00:00 UTC: Run 100ms later, Complete after 1m31s
+Thu 2026-01-01 10:00:00 UTC: Run 100ms later, Complete after 1m31s
+Thu 2026-01-01 15:00:00 UTC: Run 100ms later, Complete after 1m31s
+Thu 2026-01-01 20:00:00 UTC: Run 100ms later, Complete after 1m31s
+Fri 2026-01-02 00:00:00 UTC: Run 100ms later, Complete after 1m31s
+Fri 2026-01-02 05:00:00 UTC: Run 100ms later, Complete after 1m31s
+Fri 2026-01-02 10:00:00 UTC: Run 100ms later, Complete after 1m31s
+Fri 2026-01-02 15:00:00 UTC: Run 100ms later, Complete after 1m31s
+Fri 2026-01-02 20:00:00 UTC: Run 100ms later, Complete after 1m31s
 
 # Of the Jobs that succeeded three are kept, by default, and one of those that failed.
 

@@ -64,24 +64,24 @@ run
 why job/onfailure-0
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-6s: spec.backoffLimit: 1 restart of containers in pods that have not ended: the limit of 0 allows none
+6s: spec.backoffLimit: 1 restart of containers in unfinished pods: the limit of 0 allows no restart
 6s: FailureTarget: the Job fails: deleting 1 active pod
-6s: tracking finalizers: pod onfailure-0-grwb2 counts as failed: in all 0 succeeded and 1 failed
+6s: tracking finalizers: pod onfailure-0-grwb2 counts as failed: the totals are 0 succeeded and 1 failed
 6s: FailureTarget: the Job fails once 1 terminating pod has ended
 
 why job/onfailure-1
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-6s: spec.backoffLimit: 1 restart of containers in pods that have not ended: the limit of 1 is reached
+6s: spec.backoffLimit: 1 restart of containers in unfinished pods: the limit of 1 is reached
 6s: FailureTarget: the Job fails: deleting 1 active pod
-6s: tracking finalizers: pod onfailure-1-nsfk9 counts as failed: in all 0 succeeded and 1 failed
+6s: tracking finalizers: pod onfailure-1-nsfk9 counts as failed: the totals are 0 succeeded and 1 failed
 6s: FailureTarget: the Job fails once 1 terminating pod has ended
 
 why job/never-0
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
 6s: spec.backoffLimit: 1 pod has failed, more than the limit of 0
-6s: tracking finalizers: pod never-0-svrw8 counts as failed: in all 0 succeeded and 1 failed
+6s: tracking finalizers: pod never-0-svrw8 counts as failed: the totals are 0 succeeded and 1 failed
 
 kubectl get jobs,pods
 ----

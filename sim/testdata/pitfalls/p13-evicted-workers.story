@@ -71,7 +71,7 @@ why job/ten
 ----
 0s: spec.parallelism: 0 pods are active, 10 are wanted: creating 10
 1m1s: spec.backoffLimit: 10 pods have failed, more than the limit of 6
-1m1s: tracking finalizers: 0 succeeded and 10 failed pods are counted: in all 0 succeeded and 10 failed
+1m1s: tracking finalizers: 0 succeeded and 10 failed pods are counted: the totals are 0 succeeded and 10 failed
 
 # Five are within the limit: they come back. But the delay counts each pod too:
 # after five failures in one moment it is 160 s. And then they wait on, since the node shows
@@ -85,8 +85,8 @@ run 160s
 why job/five
 ----
 0s: spec.parallelism: 0 pods are active, 5 are wanted: creating 5
-1m1s: pod failure back-off: 5 failures since the latest success: the next pod is created 2m40s after the last one
-1m1s: tracking finalizers: 0 succeeded and 5 failed pods are counted: in all 0 succeeded and 5 failed
+1m1s: pod failure back-off: 5 consecutive failures: the next pod is created 2m40s after the last failure
+1m1s: tracking finalizers: 0 succeeded and 5 failed pods are counted: the totals are 0 succeeded and 5 failed
 3m40s: spec.parallelism: 0 pods are active, 5 are wanted: creating 5
 
 pods job/five

@@ -67,8 +67,8 @@ job.batch/once   Complete   1/1           6s         6s
 why job/once
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-6s: spec.completions: 1 success of 1 wanted, and no pod is active
-6s: tracking finalizers: pod once-m8668 counts as succeeded: in all 1 succeeded and 0 failed
+6s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
+6s: tracking finalizers: pod once-m8668 counts as succeeded: the totals are 1 succeeded and 0 failed
 
 # A pod that is deleted while it still runs is a failure, and is replaced after
 # the delay.
@@ -111,11 +111,11 @@ run events
 why job/twice
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-4s: pod failure back-off: 1 failure since the latest success: the next pod is created 10s after the last one
-4s: tracking finalizers: pod twice-dkpzp counts as failed: in all 0 succeeded and 1 failed
+4s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+4s: tracking finalizers: pod twice-dkpzp counts as failed: the totals are 0 succeeded and 1 failed
 13s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-19s: spec.completions: 1 success of 1 wanted, and no pod is active
-19s: tracking finalizers: pod twice-pkdkv counts as succeeded: in all 1 succeeded and 1 failed
+19s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
+19s: tracking finalizers: pod twice-pkdkv counts as succeeded: the totals are 1 succeeded and 1 failed
 
 show job/twice status.succeeded status.failed
 ----

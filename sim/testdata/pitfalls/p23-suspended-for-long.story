@@ -79,8 +79,8 @@ run 10s events
 
 why cronjob/hourly from=120h
 ----
-120h30m10s: spec.startingDeadlineSeconds: the slot of 2026-01-06T00:00:00Z came more than 600 seconds ago: it is missed
-120h30m10s: spec.schedule: the next slot is looked at when it has come
+120h30m10s: spec.startingDeadlineSeconds: the scheduled time 2026-01-06T00:00:00Z was more than 600 seconds ago: that run is missed
+120h30m10s: spec.schedule: waiting for the next scheduled time
 
 run 30m events
 ----

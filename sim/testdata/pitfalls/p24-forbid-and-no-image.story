@@ -25,7 +25,7 @@ cronjob.batch/nightly created
 
 slots cronjob/nightly for=120h
 ----
-Thu 2026-01-01 03:00:00 UTC: Run 100ms after it, Unfinished
+Thu 2026-01-01 03:00:00 UTC: Run 100ms later, Unfinished
 Fri 2026-01-02 03:00:00 UTC: Forbidden
 Sat 2026-01-03 03:00:00 UTC: Forbidden
 Sun 2026-01-04 03:00:00 UTC: Forbidden
@@ -43,17 +43,17 @@ nightly-29453940-mfvn9   0/1     ImagePullBackOff   0          4d21h
 
 why cronjob/nightly
 ----
-0s: spec.schedule: the next slot is looked at when it has come
-3h0m0.1s: spec.schedule: the slot of 2026-01-01T03:00:00Z has come: creating Job nightly-29453940
-3h0m0.1s: spec.schedule: the next slot is looked at when it has come
-27h0m0.1s: spec.concurrencyPolicy: Job nightly-29453940 is active: none is created for the slot of 2026-01-02T03:00:00Z
-27h0m0.1s: spec.schedule: the next slot is looked at when it has come
-51h0m0.1s: spec.concurrencyPolicy: Job nightly-29453940 is active: none is created for the slot of 2026-01-03T03:00:00Z
-51h0m0.1s: spec.schedule: the next slot is looked at when it has come
-75h0m0.1s: spec.concurrencyPolicy: Job nightly-29453940 is active: none is created for the slot of 2026-01-04T03:00:00Z
-75h0m0.1s: spec.schedule: the next slot is looked at when it has come
-99h0m0.1s: spec.concurrencyPolicy: Job nightly-29453940 is active: none is created for the slot of 2026-01-05T03:00:00Z
-99h0m0.1s: spec.schedule: the next slot is looked at when it has come
+0s: spec.schedule: waiting for the next scheduled time
+3h0m0.1s: spec.schedule: the scheduled time 2026-01-01T03:00:00Z has arrived: creating Job nightly-29453940
+3h0m0.1s: spec.schedule: waiting for the next scheduled time
+27h0m0.1s: spec.concurrencyPolicy: Job nightly-29453940 is still active: no Job is created for the scheduled time 2026-01-02T03:00:00Z
+27h0m0.1s: spec.schedule: waiting for the next scheduled time
+51h0m0.1s: spec.concurrencyPolicy: Job nightly-29453940 is still active: no Job is created for the scheduled time 2026-01-03T03:00:00Z
+51h0m0.1s: spec.schedule: waiting for the next scheduled time
+75h0m0.1s: spec.concurrencyPolicy: Job nightly-29453940 is still active: no Job is created for the scheduled time 2026-01-04T03:00:00Z
+75h0m0.1s: spec.schedule: waiting for the next scheduled time
+99h0m0.1s: spec.concurrencyPolicy: Job nightly-29453940 is still active: no Job is created for the scheduled time 2026-01-05T03:00:00Z
+99h0m0.1s: spec.schedule: waiting for the next scheduled time
 
 # Once the Job is deleted, the latest slot gets its own at once; and it waits as
 # the one before it did.
@@ -88,6 +88,6 @@ job.batch "nightly-29459700" deleted from default namespace
 
 slots cronjob/nightly for=72h
 ----
-Tue 2026-01-06 03:00:00 UTC: Run 100ms after it, Failed after 1h0m0.9s
-Wed 2026-01-07 03:00:00 UTC: Run 100ms after it, Failed after 1h0m0.9s
-Thu 2026-01-08 03:00:00 UTC: Run 100ms after it, Failed after 1h0m0.9s
+Tue 2026-01-06 03:00:00 UTC: Run 100ms later, Failed after 1h0m0.9s
+Wed 2026-01-07 03:00:00 UTC: Run 100ms later, Failed after 1h0m0.9s
+Thu 2026-01-08 03:00:00 UTC: Run 100ms later, Failed after 1h0m0.9s

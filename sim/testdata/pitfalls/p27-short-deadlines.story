@@ -69,8 +69,8 @@ zero   */10 * * * *   <none>     False     0        <none>          25m
 
 why cronjob/zero
 ----
-0s: spec.schedule: the next slot is looked at when it has come
-10m0.1s: spec.startingDeadlineSeconds: the slot of 2026-01-01T00:10:00Z came more than 0 seconds ago: it is missed
-10m0.1s: spec.schedule: the next slot is looked at when it has come
-20m0.1s: spec.startingDeadlineSeconds: the slot of 2026-01-01T00:20:00Z came more than 0 seconds ago: it is missed
-20m0.1s: spec.schedule: the next slot is looked at when it has come
+0s: spec.schedule: waiting for the next scheduled time
+10m0.1s: spec.startingDeadlineSeconds: the scheduled time 2026-01-01T00:10:00Z was more than 0 seconds ago: that run is missed
+10m0.1s: spec.schedule: waiting for the next scheduled time
+20m0.1s: spec.startingDeadlineSeconds: the scheduled time 2026-01-01T00:20:00Z was more than 0 seconds ago: that run is missed
+20m0.1s: spec.schedule: waiting for the next scheduled time

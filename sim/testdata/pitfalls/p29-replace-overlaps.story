@@ -82,6 +82,6 @@ hourly-29453880-md8w9   1/1     Running   0          29s
 
 slots cronjob/hourly for=3h
 ----
-Thu 2026-01-01 03:00:00 UTC: Run 100ms after it, Replaced after 1h0m0s
-Thu 2026-01-01 04:00:00 UTC: Run 100ms after it, Replaced after 1h0m0s
-Thu 2026-01-01 05:00:00 UTC: Run 100ms after it, Unfinished
+Thu 2026-01-01 03:00:00 UTC: Run 100ms later, Replaced after 1h0m0s
+Thu 2026-01-01 04:00:00 UTC: Run 100ms later, Replaced after 1h0m0s
+Thu 2026-01-01 05:00:00 UTC: Run 100ms later, Unfinished

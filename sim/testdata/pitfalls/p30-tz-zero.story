@@ -92,8 +92,8 @@ The CronJob "nowhere" is invalid: spec.timeZone: Invalid value: "Europe/Atlantis
 
 slots cronjob/berlin for=48h
 ----
-Thu 2026-01-01 04:30:00 CET: Run 100ms after it, Complete after 6s
-Fri 2026-01-02 04:30:00 CET: Run 100ms after it, Complete after 6s
+Thu 2026-01-01 04:30:00 CET: Run 100ms later, Complete after 6s
+Fri 2026-01-02 04:30:00 CET: Run 100ms later, Complete after 6s
 
 # An update to such a schedule is refused as well.
 

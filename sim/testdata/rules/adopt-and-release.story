@@ -169,4 +169,4 @@ why job/convert from=41s
 ----
 42s: spec.selector: pod by-hand has no controller, and its labels match: the Job adopts it
 42s: spec.parallelism: 3 pods are active, 2 are wanted: deleting 1
-51s: metadata.deletionTimestamp: the Job is being deleted: no pod is created, and none is deleted as surplus
+51s: metadata.deletionTimestamp: the Job is being deleted: the controller neither creates pods nor deletes excess pods

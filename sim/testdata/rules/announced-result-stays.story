@@ -72,7 +72,7 @@ why job/doomed
 0s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
 6s: spec.backoffLimit: 1 pod has failed, more than the limit of 0
 6s: FailureTarget: the Job fails: deleting 1 active pod
-6s: tracking finalizers: 0 succeeded and 2 failed pods are counted: in all 0 succeeded and 2 failed
+6s: tracking finalizers: 0 succeeded and 2 failed pods are counted: the totals are 0 succeeded and 2 failed
 6s: FailureTarget: the Job fails once 1 terminating pod has ended
 
 # With success it is the same.
@@ -152,9 +152,9 @@ pod/blessed-62m9s   0/1     Completed   0          16s
 why job/blessed
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-1s: pod failure back-off: 1 failure since the latest success: the next pod is created 10s after the last one
-1s: tracking finalizers: pod blessed-2c7s2 counts as failed: in all 0 succeeded and 1 failed
+1s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+1s: tracking finalizers: pod blessed-2c7s2 counts as failed: the totals are 0 succeeded and 1 failed
 10s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-16s: spec.completions: 1 success of 1 wanted, and no pod is active
-16s: tracking finalizers: pod blessed-62m9s counts as succeeded: in all 1 succeeded and 1 failed
+16s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
+16s: tracking finalizers: pod blessed-62m9s counts as succeeded: the totals are 1 succeeded and 1 failed
 16s: SuccessCriteriaMet: the Job completes once 1 terminating pod has ended

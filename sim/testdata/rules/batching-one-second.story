@@ -45,9 +45,9 @@ why job/batch
 ----
 0s: spec.parallelism: 0 pods are active, 4 are wanted: creating 4
 6s: spec.parallelism: 1 pod is active, 4 are wanted: creating 3
-6s: tracking finalizers: 3 succeeded and 0 failed pods are counted: in all 3 succeeded and 0 failed
+6s: tracking finalizers: 3 succeeded and 0 failed pods are counted: the totals are 3 succeeded and 0 failed
 7s: spec.parallelism: 3 pods are active, 4 are wanted: creating 1
-7s: tracking finalizers: pod batch-ts2zf counts as succeeded: in all 4 succeeded and 0 failed
+7s: tracking finalizers: pod batch-ts2zf counts as succeeded: the totals are 4 succeeded and 0 failed
 
 pods
 ----

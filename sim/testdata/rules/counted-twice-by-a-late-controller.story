@@ -53,7 +53,7 @@ why job/pi
 ----
 100ms: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
 6.2s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-6.2s: tracking finalizers: pod pi-00001 counts as succeeded: in all 1 succeeded and 0 failed
-8.4s: tracking finalizers: pod pi-00001 counts as succeeded: in all 2 succeeded and 0 failed
-12.3s: spec.completions: 3 successes of 3 wanted, and no pod is active
-12.3s: tracking finalizers: pod pi-00002 counts as succeeded: in all 3 succeeded and 0 failed
+6.2s: tracking finalizers: pod pi-00001 counts as succeeded: the totals are 1 succeeded and 0 failed
+8.4s: tracking finalizers: pod pi-00001 counts as succeeded: the totals are 2 succeeded and 0 failed
+12.3s: spec.completions: 3 successes of 3 required, and no pod is active, so the Job has succeeded
+12.3s: tracking finalizers: pod pi-00002 counts as succeeded: the totals are 3 succeeded and 0 failed

@@ -40,7 +40,7 @@ why job/pi
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
 6s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-6s: tracking finalizers: pod pi-00001 counts as succeeded: in all 1 succeeded and 0 failed
-9s: tracking finalizers: pod pi-00001 counts as succeeded: in all 2 succeeded and 0 failed
-12s: spec.completions: 3 successes of 3 wanted, and no pod is active
-12s: tracking finalizers: pod pi-00002 counts as succeeded: in all 3 succeeded and 0 failed
+6s: tracking finalizers: pod pi-00001 counts as succeeded: the totals are 1 succeeded and 0 failed
+9s: tracking finalizers: pod pi-00001 counts as succeeded: the totals are 2 succeeded and 0 failed
+12s: spec.completions: 3 successes of 3 required, and no pod is active, so the Job has succeeded
+12s: tracking finalizers: pod pi-00002 counts as succeeded: the totals are 3 succeeded and 0 failed

@@ -27,10 +27,10 @@ cronjob.batch/backup created
 
 slots cronjob/backup for=72h
 ----
-Sat 2026-10-31 01:30:00 EDT: Run 100ms after it, Complete after 6s
-Sun 2026-11-01 01:30:00 EDT: Run 100ms after it, Complete after 6s
-Sun 2026-11-01 01:30:00 EST: Run 100ms after it, Complete after 6s, the clocks show this time again
-Mon 2026-11-02 01:30:00 EST: Run 100ms after it, Complete after 6s
+Sat 2026-10-31 01:30:00 EDT: Run 100ms later, Complete after 6s
+Sun 2026-11-01 01:30:00 EDT: Run 100ms later, Complete after 6s
+Sun 2026-11-01 01:30:00 EST: Run 100ms later, Complete after 6s, a clock change repeats this time
+Mon 2026-11-02 01:30:00 EST: Run 100ms later, Complete after 6s
 
 kubectl get jobs
 ----
@@ -61,11 +61,11 @@ cronjob.batch/hourly created
 
 slots cronjob/hourly for=5h
 ----
-Sun 2026-11-01 00:00:00 EDT: Run 100ms after it, Complete after 6s
-Sun 2026-11-01 01:00:00 EDT: Run 100ms after it, Complete after 6s
-Sun 2026-11-01 01:00:00 EST: Run 100ms after it, Complete after 6s
-Sun 2026-11-01 02:00:00 EST: Run 100ms after it, Complete after 6s
-Sun 2026-11-01 03:00:00 EST: Run 100ms after it, Complete after 6s
+Sun 2026-11-01 00:00:00 EDT: Run 100ms later, Complete after 6s
+Sun 2026-11-01 01:00:00 EDT: Run 100ms later, Complete after 6s
+Sun 2026-11-01 01:00:00 EST: Run 100ms later, Complete after 6s
+Sun 2026-11-01 02:00:00 EST: Run 100ms later, Complete after 6s
+Sun 2026-11-01 03:00:00 EST: Run 100ms later, Complete after 6s
 
 # Without a time zone the schedule is read in that of the controller, UTC here,
 # and knows no clock changes.
@@ -91,5 +91,5 @@ cronjob.batch/utc created
 
 slots cronjob/utc for=48h
 ----
-Sun 2026-11-01 01:30:00 UTC: Run 100ms after it, Complete after 6s
-Mon 2026-11-02 01:30:00 UTC: Run 100ms after it, Complete after 6s
+Sun 2026-11-01 01:30:00 UTC: Run 100ms later, Complete after 6s
+Mon 2026-11-02 01:30:00 UTC: Run 100ms later, Complete after 6s

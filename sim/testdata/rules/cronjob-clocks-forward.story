@@ -27,10 +27,10 @@ cronjob.batch/backup created
 
 slots cronjob/backup for=96h
 ----
-Sat 2026-03-07 02:30:00 EST: Run 100ms after it, Complete after 6s
+Sat 2026-03-07 02:30:00 EST: Run 100ms later, Complete after 6s
 Sun 2026-03-08 02:30:00 EST: LeftOut
-Mon 2026-03-09 02:30:00 EDT: Run 100ms after it, Complete after 6s
-Tue 2026-03-10 02:30:00 EDT: Run 100ms after it, Complete after 6s
+Mon 2026-03-09 02:30:00 EDT: Run 100ms later, Complete after 6s
+Tue 2026-03-10 02:30:00 EDT: Run 100ms later, Complete after 6s
 
 kubectl get cronjob backup
 ----
@@ -68,10 +68,10 @@ cronjob.batch/around created
 
 slots cronjob/around for=24h
 ----
-Sun 2026-03-08 01:30:00 EST: Run 100ms after it, Complete after 6s
+Sun 2026-03-08 01:30:00 EST: Run 100ms later, Complete after 6s
 Sun 2026-03-08 02:30:00 EST: LeftOut
-Sun 2026-03-08 03:30:00 EDT: Run 100ms after it, Complete after 6s
-Mon 2026-03-09 01:30:00 EDT: Run 100ms after it, Complete after 6s
+Sun 2026-03-08 03:30:00 EDT: Run 100ms later, Complete after 6s
+Mon 2026-03-09 01:30:00 EDT: Run 100ms later, Complete after 6s
 
 cluster at=2026-03-08T05:30:00Z
 
@@ -95,7 +95,7 @@ cronjob.batch/hourly created
 
 slots cronjob/hourly for=4h
 ----
-Sun 2026-03-08 01:00:00 EST: Run 100ms after it, Complete after 6s
-Sun 2026-03-08 03:00:00 EDT: Run 100ms after it, Complete after 6s
-Sun 2026-03-08 04:00:00 EDT: Run 100ms after it, Complete after 6s
-Sun 2026-03-08 05:00:00 EDT: Run 100ms after it, Complete after 6s
+Sun 2026-03-08 01:00:00 EST: Run 100ms later, Complete after 6s
+Sun 2026-03-08 03:00:00 EDT: Run 100ms later, Complete after 6s
+Sun 2026-03-08 04:00:00 EDT: Run 100ms later, Complete after 6s
+Sun 2026-03-08 05:00:00 EDT: Run 100ms later, Complete after 6s

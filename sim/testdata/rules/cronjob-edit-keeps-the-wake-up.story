@@ -39,8 +39,8 @@ run 2h events
 
 why cronjob/moved
 ----
-0s: spec.schedule: the next slot is looked at when it has come
-6h0m0.1s: spec.schedule: the next slot is looked at when it has come
+0s: spec.schedule: waiting for the next scheduled time
+6h0m0.1s: spec.schedule: waiting for the next scheduled time
 
 # From 08:00 to 07:30.
 

@@ -25,14 +25,14 @@ cronjob.batch/busy created
 
 slots cronjob/busy for=10m30s
 ----
-Thu 2026-01-01 00:01:00 UTC: Run 100ms after it, Complete after 2m31s
+Thu 2026-01-01 00:01:00 UTC: Run 100ms later, Complete after 2m31s
 Thu 2026-01-01 00:02:00 UTC: Forbidden
-Thu 2026-01-01 00:03:00 UTC: Run 31.1s after it, Complete after 2m31s
+Thu 2026-01-01 00:03:00 UTC: Run 31.1s later, Complete after 2m31s
 Thu 2026-01-01 00:04:00 UTC: Forbidden
 Thu 2026-01-01 00:05:00 UTC: Forbidden
-Thu 2026-01-01 00:06:00 UTC: Run 2.1s after it, Complete after 2m31s
+Thu 2026-01-01 00:06:00 UTC: Run 2.1s later, Complete after 2m31s
 Thu 2026-01-01 00:07:00 UTC: Forbidden
-Thu 2026-01-01 00:08:00 UTC: Run 33.1s after it, Unfinished
+Thu 2026-01-01 00:08:00 UTC: Run 33.1s later, Unfinished
 Thu 2026-01-01 00:09:00 UTC: Forbidden
 Thu 2026-01-01 00:10:00 UTC: Forbidden
 
@@ -43,36 +43,36 @@ busy   * * * * *   <none>     False     1        2m30s           10m
 
 why cronjob/busy
 ----
-0s: spec.schedule: the next slot is looked at when it has come
-1m0.1s: spec.schedule: the slot of 2026-01-01T00:01:00Z has come: creating Job busy-29453761
-1m0.1s: spec.schedule: the next slot is looked at when it has come
-2m0.1s: spec.concurrencyPolicy: Job busy-29453761 is active: none is created for the slot of 2026-01-01T00:02:00Z
-2m0.1s: spec.schedule: the next slot is looked at when it has come
-3m0.1s: spec.concurrencyPolicy: Job busy-29453761 is active: none is created for the slot of 2026-01-01T00:03:00Z
-3m0.1s: spec.schedule: the next slot is looked at when it has come
+0s: spec.schedule: waiting for the next scheduled time
+1m0.1s: spec.schedule: the scheduled time 2026-01-01T00:01:00Z has arrived: creating Job busy-29453761
+1m0.1s: spec.schedule: waiting for the next scheduled time
+2m0.1s: spec.concurrencyPolicy: Job busy-29453761 is still active: no Job is created for the scheduled time 2026-01-01T00:02:00Z
+2m0.1s: spec.schedule: waiting for the next scheduled time
+3m0.1s: spec.concurrencyPolicy: Job busy-29453761 is still active: no Job is created for the scheduled time 2026-01-01T00:03:00Z
+3m0.1s: spec.schedule: waiting for the next scheduled time
 3m31.1s: status.active: Job busy-29453761 has ended (Complete): it is no longer active
-3m31.1s: spec.schedule: the slot of 2026-01-01T00:03:00Z has come: creating Job busy-29453763
-3m31.1s: spec.schedule: the next slot is looked at when it has come
-4m0.1s: spec.concurrencyPolicy: Job busy-29453763 is active: none is created for the slot of 2026-01-01T00:04:00Z
-4m0.1s: spec.schedule: the next slot is looked at when it has come
-5m0.1s: spec.concurrencyPolicy: Job busy-29453763 is active: none is created for the slot of 2026-01-01T00:05:00Z
-5m0.1s: spec.schedule: the next slot is looked at when it has come
-6m0.1s: spec.concurrencyPolicy: Job busy-29453763 is active: none is created for the slot of 2026-01-01T00:06:00Z
-6m0.1s: spec.schedule: the next slot is looked at when it has come
+3m31.1s: spec.schedule: the scheduled time 2026-01-01T00:03:00Z has arrived: creating Job busy-29453763
+3m31.1s: spec.schedule: waiting for the next scheduled time
+4m0.1s: spec.concurrencyPolicy: Job busy-29453763 is still active: no Job is created for the scheduled time 2026-01-01T00:04:00Z
+4m0.1s: spec.schedule: waiting for the next scheduled time
+5m0.1s: spec.concurrencyPolicy: Job busy-29453763 is still active: no Job is created for the scheduled time 2026-01-01T00:05:00Z
+5m0.1s: spec.schedule: waiting for the next scheduled time
+6m0.1s: spec.concurrencyPolicy: Job busy-29453763 is still active: no Job is created for the scheduled time 2026-01-01T00:06:00Z
+6m0.1s: spec.schedule: waiting for the next scheduled time
 6m2.1s: status.active: Job busy-29453763 has ended (Complete): it is no longer active
-6m2.1s: spec.schedule: the slot of 2026-01-01T00:06:00Z has come: creating Job busy-29453766
-6m2.1s: spec.schedule: the next slot is looked at when it has come
-7m0.1s: spec.concurrencyPolicy: Job busy-29453766 is active: none is created for the slot of 2026-01-01T00:07:00Z
-7m0.1s: spec.schedule: the next slot is looked at when it has come
-8m0.1s: spec.concurrencyPolicy: Job busy-29453766 is active: none is created for the slot of 2026-01-01T00:08:00Z
-8m0.1s: spec.schedule: the next slot is looked at when it has come
+6m2.1s: spec.schedule: the scheduled time 2026-01-01T00:06:00Z has arrived: creating Job busy-29453766
+6m2.1s: spec.schedule: waiting for the next scheduled time
+7m0.1s: spec.concurrencyPolicy: Job busy-29453766 is still active: no Job is created for the scheduled time 2026-01-01T00:07:00Z
+7m0.1s: spec.schedule: waiting for the next scheduled time
+8m0.1s: spec.concurrencyPolicy: Job busy-29453766 is still active: no Job is created for the scheduled time 2026-01-01T00:08:00Z
+8m0.1s: spec.schedule: waiting for the next scheduled time
 8m33.1s: status.active: Job busy-29453766 has ended (Complete): it is no longer active
-8m33.1s: spec.schedule: the slot of 2026-01-01T00:08:00Z has come: creating Job busy-29453768
-8m33.1s: spec.schedule: the next slot is looked at when it has come
-9m0.1s: spec.concurrencyPolicy: Job busy-29453768 is active: none is created for the slot of 2026-01-01T00:09:00Z
-9m0.1s: spec.schedule: the next slot is looked at when it has come
-10m0.1s: spec.concurrencyPolicy: Job busy-29453768 is active: none is created for the slot of 2026-01-01T00:10:00Z
-10m0.1s: spec.schedule: the next slot is looked at when it has come
+8m33.1s: spec.schedule: the scheduled time 2026-01-01T00:08:00Z has arrived: creating Job busy-29453768
+8m33.1s: spec.schedule: waiting for the next scheduled time
+9m0.1s: spec.concurrencyPolicy: Job busy-29453768 is still active: no Job is created for the scheduled time 2026-01-01T00:09:00Z
+9m0.1s: spec.schedule: waiting for the next scheduled time
+10m0.1s: spec.concurrencyPolicy: Job busy-29453768 is still active: no Job is created for the scheduled time 2026-01-01T00:10:00Z
+10m0.1s: spec.schedule: waiting for the next scheduled time
 
 # With a startingDeadlineSeconds that is shorter than the lateness no Job comes
 # late: the missed slot is over, and the controller waits for the next one. That
@@ -101,13 +101,13 @@ cronjob.batch/busy created
 
 slots cronjob/busy for=10m30s
 ----
-Thu 2026-01-01 00:01:00 UTC: Run 100ms after it, Complete after 2m31s
+Thu 2026-01-01 00:01:00 UTC: Run 100ms later, Complete after 2m31s
 Thu 2026-01-01 00:02:00 UTC: Forbidden
 Thu 2026-01-01 00:03:00 UTC: Forbidden
-Thu 2026-01-01 00:04:00 UTC: Run 100ms after it, Complete after 2m31s
+Thu 2026-01-01 00:04:00 UTC: Run 100ms later, Complete after 2m31s
 Thu 2026-01-01 00:05:00 UTC: Forbidden
 Thu 2026-01-01 00:06:00 UTC: Forbidden
-Thu 2026-01-01 00:07:00 UTC: Run 100ms after it, Complete after 2m31s
+Thu 2026-01-01 00:07:00 UTC: Run 100ms later, Complete after 2m31s
 Thu 2026-01-01 00:08:00 UTC: Forbidden
 Thu 2026-01-01 00:09:00 UTC: Forbidden
-Thu 2026-01-01 00:10:00 UTC: Run 100ms after it, Unfinished
+Thu 2026-01-01 00:10:00 UTC: Run 100ms later, Unfinished

@@ -43,9 +43,9 @@ report-29453820   Complete   1/1           6s         3h
 
 why cronjob/report
 ----
-0s: spec.schedule: the next slot is looked at when it has come
-1h0m0.1s: spec.schedule: the slot of 2026-01-01T01:00:00Z has come: creating Job report-29453820
-1h0m0.1s: Job name: Job report-29453820 exists and is not the CronJob's: none is created, and the CronJob is not looked at until something changes, or the next resync
+0s: spec.schedule: waiting for the next scheduled time
+1h0m0.1s: spec.schedule: the scheduled time 2026-01-01T01:00:00Z has arrived: creating Job report-29453820
+1h0m0.1s: Job name: Job report-29453820 exists, but does not belong to the CronJob: the controller creates no Job, and waits for a change or the next resync
 
 run 21h
 ----

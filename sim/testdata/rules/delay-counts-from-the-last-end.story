@@ -41,11 +41,11 @@ two-nrprj: created at 30s, Completed
 why job/two
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-21s: pod failure back-off: 1 failure since the latest success: the next pod is created 10s after the last one
-21s: tracking finalizers: pod two-skmfk counts as failed: in all 0 succeeded and 1 failed
+21s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+21s: tracking finalizers: pod two-skmfk counts as failed: the totals are 0 succeeded and 1 failed
 30s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-51s: spec.completions: 1 success of 1 wanted, and no pod is active
-51s: tracking finalizers: pod two-nrprj counts as succeeded: in all 1 succeeded and 1 failed
+51s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
+51s: tracking finalizers: pod two-nrprj counts as succeeded: the totals are 1 succeeded and 1 failed
 
 # A pod that somebody deletes while it runs counts as failed at that moment, not
 # when it is gone: none of its containers has ended, and it is ready, so the time
@@ -88,8 +88,8 @@ run 12s
 why job/deleted
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-1m1s: pod failure back-off: 1 failure since the latest success: the next pod is created 10s after the last one
-1m1s: tracking finalizers: pod deleted-95dmg counts as failed: in all 0 succeeded and 1 failed
+1m1s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+1m1s: tracking finalizers: pod deleted-95dmg counts as failed: the totals are 0 succeeded and 1 failed
 1m10s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
 
 kubectl get pods

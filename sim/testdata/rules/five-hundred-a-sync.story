@@ -45,10 +45,10 @@ why job/wide
 0s: spec.parallelism: 0 pods are active, 1200 are wanted: creating 500
 1s: spec.parallelism: 500 pods are active, 1200 are wanted: creating 500
 2s: spec.parallelism: 1000 pods are active, 1200 are wanted: creating 200
-1m1s: spec.completions: 1200 successes of 1200 wanted, and no pod is active
-1m1s: tracking finalizers: 500 succeeded and 0 failed pods are counted: in all 500 succeeded and 0 failed
-1m2s: tracking finalizers: 500 succeeded and 0 failed pods are counted: in all 1000 succeeded and 0 failed
-1m3s: tracking finalizers: 200 succeeded and 0 failed pods are counted: in all 1200 succeeded and 0 failed
+1m1s: spec.completions: 1200 successes of 1200 required, and no pod is active, so the Job has succeeded
+1m1s: tracking finalizers: 500 succeeded and 0 failed pods are counted: the totals are 500 succeeded and 0 failed
+1m2s: tracking finalizers: 500 succeeded and 0 failed pods are counted: the totals are 1000 succeeded and 0 failed
+1m3s: tracking finalizers: 200 succeeded and 0 failed pods are counted: the totals are 1200 succeeded and 0 failed
 
 kubectl get jobs
 ----

@@ -43,9 +43,9 @@ run
 why job/migrate
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-21s: spec.backoffLimit: 2 restarts of containers in pods that have not ended: the limit of 2 is reached
+21s: spec.backoffLimit: 2 restarts of containers in unfinished pods: the limit of 2 is reached
 21s: FailureTarget: the Job fails: deleting 1 active pod
-21s: tracking finalizers: pod migrate-zgkv8 counts as failed: in all 0 succeeded and 1 failed
+21s: tracking finalizers: pod migrate-zgkv8 counts as failed: the totals are 0 succeeded and 1 failed
 21s: FailureTarget: the Job fails once 1 terminating pod has ended
 
 unused

@@ -104,21 +104,21 @@ run events
 why job/eager
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-11s: pod failure back-off: 1 failure since the latest success: the next pod is created 10s after the last one
-11s: tracking finalizers: pod eager-w8smm counts as failed: in all 0 succeeded and 1 failed
+11s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+11s: tracking finalizers: pod eager-w8smm counts as failed: the totals are 0 succeeded and 1 failed
 20s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-51s: spec.completions: 1 success of 1 wanted, and no pod is active
-51s: tracking finalizers: pod eager-zm98q counts as succeeded: in all 1 succeeded and 1 failed
+51s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
+51s: tracking finalizers: pod eager-zm98q counts as succeeded: the totals are 1 succeeded and 1 failed
 
 why job/patient
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
 11s: spec.podReplacementPolicy: 1 terminating pod is replaced when it has ended
-31s: pod failure back-off: 1 failure since the latest success: the next pod is created 10s after the last one
-31s: tracking finalizers: pod patient-2dnzw counts as failed: in all 0 succeeded and 1 failed
+31s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+31s: tracking finalizers: pod patient-2dnzw counts as failed: the totals are 0 succeeded and 1 failed
 40s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-1m11s: spec.completions: 1 success of 1 wanted, and no pod is active
-1m11s: tracking finalizers: pod patient-f2dqq counts as succeeded: in all 1 succeeded and 1 failed
+1m11s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
+1m11s: tracking finalizers: pod patient-f2dqq counts as succeeded: the totals are 1 succeeded and 1 failed
 
 # A process that ignores SIGTERM is killed when its grace period is over, 30 s unless
 # the pod says otherwise. Until then the Job that waits, waits.

@@ -62,7 +62,7 @@ run events
 
 why pod/anew-6sc2t
 ----
-11s: container restart rules: container worker ended with exit code 88, for which restartPolicyRules[0] has all containers begin anew
+11s: container restart rules: container worker ended with exit code 88, so restartPolicyRules[0] restarts all containers
 24s: pod phase: the pod has succeeded: 2 containers ended with exit code 0
 
 kubectl get pods

@@ -47,12 +47,12 @@ why job/ruled
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
 26s: spec.backoffLimit: 1 pod has failed, more than the limit of 0
-26s: tracking finalizers: pod ruled-5nzjh counts as failed: in all 0 succeeded and 1 failed
+26s: tracking finalizers: pod ruled-5nzjh counts as failed: the totals are 0 succeeded and 1 failed
 
 why pod/ruled-5nzjh
 ----
-5s: container restart rules: container main ended with exit code 42, for which restartPolicyRules[0] restarts it
-10s: container restart rules: container main ended with exit code 42, for which restartPolicyRules[0] restarts it
+5s: container restart rules: container main ended with exit code 42, so restartPolicyRules[0] restarts it
+10s: container restart rules: container main ended with exit code 42, so restartPolicyRules[0] restarts it
 10s: CrashLoopBackOff: container main restarts 10s after run 2 ended
 25s: pod phase: the pod has failed: container main ended with exit code 1 and is not restarted
 
@@ -90,7 +90,7 @@ run
 why job/counted
 ----
 26s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-47s: spec.backoffLimit: 2 restarts of containers in pods that have not ended: the limit of 2 is reached
+47s: spec.backoffLimit: 2 restarts of containers in unfinished pods: the limit of 2 is reached
 47s: FailureTarget: the Job fails: deleting 1 active pod
-47s: tracking finalizers: pod counted-plv8c counts as failed: in all 0 succeeded and 1 failed
+47s: tracking finalizers: pod counted-plv8c counts as failed: the totals are 0 succeeded and 1 failed
 47s: FailureTarget: the Job fails once 1 terminating pod has ended

@@ -47,11 +47,11 @@ run
 why job/late
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-14.4s: pod failure back-off: 1 failure since the latest success: the next pod is created 10s after the last one
-14.4s: tracking finalizers: pod late-5gv4s counts as failed: in all 0 succeeded and 1 failed
+14.4s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+14.4s: tracking finalizers: pod late-5gv4s counts as failed: the totals are 0 succeeded and 1 failed
 15.4s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-21.4s: spec.completions: 1 success of 1 wanted, and no pod is active
-21.4s: tracking finalizers: pod late-hmj7g counts as succeeded: in all 1 succeeded and 1 failed
+21.4s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
+21.4s: tracking finalizers: pod late-hmj7g counts as succeeded: the totals are 1 succeeded and 1 failed
 
 show pod/1 status.containerStatuses
 ----

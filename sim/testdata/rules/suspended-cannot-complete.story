@@ -58,9 +58,9 @@ why job/pi
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
 7s: spec.podReplacementPolicy: 1 terminating pod is replaced when it has ended
 8s: spec.suspend: the Job is suspended: no pod is created
-12s: spec.completions: 1 success of 1 wanted, and no pod is active
-12s: tracking finalizers: pod pi-cwk8l counts as succeeded: in all 1 succeeded and 0 failed
-12s: status validation: the status is refused, and tried again later: status.startTime: Required value: startTime is required for finished job; that a suspended Job cannot finish is a known fault of Kubernetes
+12s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
+12s: tracking finalizers: pod pi-cwk8l counts as succeeded: the totals are 1 succeeded and 0 failed
+12s: status validation: the API server refused the status, and the controller will retry: status.startTime: Required value: startTime is required for finished job; a known bug in Kubernetes keeps a suspended Job from finishing
 
 edit job/pi
 spec: {suspend: false}

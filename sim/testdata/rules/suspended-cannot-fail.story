@@ -81,8 +81,8 @@ why job/pi
 7s: spec.podReplacementPolicy: 1 terminating pod is replaced when it has ended
 8s: spec.suspend: the Job is suspended: no pod is created
 12s: spec.backoffLimit: 1 pod has failed, more than the limit of 0
-12s: tracking finalizers: pod pi-cwk8l counts as failed: in all 0 succeeded and 1 failed
-12s: status validation: the status is refused, and tried again later: status.startTime: Required value: startTime is required for finished job; that a suspended Job cannot finish is a known fault of Kubernetes
+12s: tracking finalizers: pod pi-cwk8l counts as failed: the totals are 0 succeeded and 1 failed
+12s: status validation: the API server refused the status, and the controller will retry: status.startTime: Required value: startTime is required for finished job; a known bug in Kubernetes keeps a suspended Job from finishing
 
 edit job/pi
 spec: {suspend: false}

@@ -164,4 +164,4 @@ spec:
       restartPolicy: Never
       containers: [{name: main, image: busybox:1.36}]
 ----
-a document of kind Cluster says what a cluster is like from its beginning: begin anew, with the command cluster, before this one
+a Cluster document cannot change a cluster that is in use: start over with the cluster command, then apply the file again
