@@ -49,7 +49,7 @@ func ExampleController_Reconcile() {
 	// create pi-2
 	// create pi-3
 	// active: 3
-	// pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+	// pod failure back-off: 1 failure: the next pod is created 10s after the last failure
 	// tracking finalizers: pod pi-1 counts as failed: the totals are 0 succeeded and 1 failed
 	// again after 9s
 }

@@ -164,7 +164,7 @@ func pastActiveDeadline(f facts) (c Condition, why jobsim.Reason, ok bool) {
 		return
 	}
 	seconds := *f.job.Spec.ActiveDeadlineSeconds
-	text := "the Job has been active for {0s}, and {1s} is the limit"
+	text := "the Job has been active for {0s}, and {1s} is the limit, so the Job fails"
 	if allowed := apitime.Seconds(seconds); allowed < 0 {
 		text = "a deadline of {2} seconds overflows in the controller, and becomes {1s}: that deadline has passed"
 	}
@@ -234,9 +234,9 @@ func (s *settleContext) enactJobFinished() {
 		return
 	}
 	if s.terminating > 0 {
-		rule, text := ruleFailureTarget, "the Job fails once {0 terminating pod has|terminating pods have} ended"
+		rule, text := ruleFailureTarget, "the Job will fail after {0 terminating pod has|terminating pods have} ended"
 		if announced.Type == SuccessCriteriaMet {
-			rule, text = ruleSuccessCriteriaMet, "the Job completes once {0 terminating pod has|terminating pods have} ended"
+			rule, text = ruleSuccessCriteriaMet, "the Job will complete after {0 terminating pod has|terminating pods have} ended"
 		}
 		s.because(rule.Standing(text, num(s.terminating)))
 		return

@@ -30,7 +30,7 @@ func TestRestartsThatDoNotEndAJob(t *testing.T) {
 
 func TestExtremeDeadlines(t *testing.T) {
 	for seconds, want := range map[int64]string{
-		0:             "the Job has been active for 5s, and 0s is the limit",
+		0:             "the Job has been active for 5s, and 0s is the limit, so the Job fails",
 		math.MaxInt64: "a deadline of 9223372036854775807 seconds overflows in the controller, and becomes -1s: that deadline has passed",
 	} {
 		p := job.Controller{}.Plan(job.Observation{Now: at(5), Job: newJob(deadline(seconds))})

@@ -154,7 +154,7 @@ func (s *planContext) podFailureBackOff() delay {
 	if left <= 0 || s.job.hasBackoffLimitPerIndex() {
 		return delay{}
 	}
-	return s.delay(left, record, "{0 consecutive failure|consecutive failures}: the next pod is created {1s} after the last failure")
+	return s.delay(left, record, "{0 failure|consecutive failures}: the next pod is created {1s} after the last failure")
 }
 
 // remaining returns how much of the back-off for the recorded failures is left.

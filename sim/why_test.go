@@ -42,10 +42,10 @@ func TestWhyJob(t *testing.T) {
 			deeds:  map[time.Duration]func(*Cluster) error{5 * time.Second: label, 9 * time.Second: label},
 			want: []string{
 				"0s spec.parallelism: 0 pods are active, 1 is wanted: creating 1",
-				"2s spec.activeDeadlineSeconds: the Job has been active for 2s, and 2s is the limit",
+				"2s spec.activeDeadlineSeconds: the Job has been active for 2s, and 2s is the limit, so the Job fails",
 				"2s FailureTarget: the Job fails: deleting 1 active pod",
 				"2s tracking finalizers: pod x counts as failed: the totals are 0 succeeded and 1 failed",
-				"2s FailureTarget: the Job fails once 1 terminating pod has ended",
+				"2s FailureTarget: the Job will fail after 1 terminating pod has ended",
 			},
 		},
 		{
@@ -68,7 +68,7 @@ func TestWhyJob(t *testing.T) {
 			want: []string{
 				"0s spec.parallelism: 0 pods are active, 1 is wanted: creating 1",
 				"6s spec.podReplacementPolicy: 1 terminating pod is replaced when it has ended",
-				"36s pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure",
+				"36s pod failure back-off: 1 failure: the next pod is created 10s after the last failure",
 				"36s tracking finalizers: pod x counts as failed: the totals are 0 succeeded and 1 failed",
 				"45s spec.parallelism: 0 pods are active, 1 is wanted: creating 1",
 			},

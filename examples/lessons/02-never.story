@@ -27,12 +27,14 @@ report-00003   0/1     Completed   0          1s
 
 # The ages show that the retries were delayed. The Job waits 10 seconds after
 # the first failure, then 20, then 40, up to ten minutes. The command "why"
-# prints the rule behind each decision.
+# prints the rule behind each decision. A tracking finalizer keeps a pod from
+# disappearing until the Job's status counts it. The controller decides first,
+# and updates those counts afterward.
 
 why job/report
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-1s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+1s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
 1s: tracking finalizers: pod report-00001 counts as failed: the totals are 0 succeeded and 1 failed
 11s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
 12s: pod failure back-off: 2 consecutive failures: the next pod is created 20s after the last failure

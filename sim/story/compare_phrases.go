@@ -7,13 +7,15 @@ import "strings"
 // never changes a value, so a story with a wrong number or name still fails.
 var rewordings = []string{
 	// The reasons of the Job controller.
-	"failure since the latest success: the next", "consecutive failure: the next",
+	"failure since the latest success: the next", "failure: the next",
 	"failures since the latest success: the next", "consecutive failures: the next",
 	" after the last one", " after the last failure",
 	": in all ", ": the totals are ",
 	" wanted, and no pod is active", " required, and no pod is active, so the Job has succeeded",
 	", and no pod is active any more", ", and no active pod is left, so the Job has succeeded",
-	"s are allowed", "s is the limit",
+	"s are allowed", "s is the limit, so the Job fails",
+	"the Job fails once ", "the Job will fail after ",
+	"the Job completes once ", "the Job will complete after ",
 	"the controller takes ", "a deadline of ",
 	" seconds, more than it can count, for ", " seconds overflows in the controller, and becomes ",
 	": that has passed", ": that deadline has passed",

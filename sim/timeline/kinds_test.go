@@ -134,7 +134,7 @@ func TestWaits(t *testing.T) {
 		p := record(t, sim.Config{Workload: workload.Sequence(workload.Fail(), workload.Succeed())}, oneJob(), nil)
 		s := one(t, p, timeline.Delay)
 		assert.Equal(t, "10s", s.Label)
-		assert.Equal(t, "pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure", s.Why)
+		assert.Equal(t, "pod failure back-off: 1 failure: the next pod is created 10s after the last failure", s.Why)
 	})
 }
 
@@ -260,6 +260,6 @@ func TestWaitsThatEndEarly(t *testing.T) {
 		s := spansOf(record(t, sim.Config{Workload: test.run}, j, nil), timeline.Delay)[0]
 		assert.Equal(t, test.label, s.Label)
 		assert.Equal(t, test.label, (s.To - s.From).String())
-		assert.Regexp(t, `after the last one; `+test.ends+`$`, s.Why)
+		assert.Regexp(t, `after the last failure; `+test.ends+`$`, s.Why)
 	}
 }

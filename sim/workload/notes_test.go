@@ -8,7 +8,7 @@ import (
 )
 
 func TestNotes(t *testing.T) {
-	const train, unsaved = "succeed after 72h checkpoint 1h", "(exit 137, OOMKilled after 10h0m0s) save no work"
+	const train, unsaved = "succeed after 72h checkpoint 1h", "(exit 137, OOMKilled after 10h0m0s) neither save nor resume work"
 	for run, want := range map[string]string{
 		"fail x1":                               "write 'fail, succeed'",
 		`hang, exit 3 x1 saying "x1"`:           `write 'hang, exit 3 saying "x1", succeed'`,

@@ -71,7 +71,7 @@ ERROR:root:Task failed
 why job/flaky
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-2s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+2s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
 2s: tracking finalizers: pod flaky-qmc6v counts as failed: the totals are 0 succeeded and 1 failed
 12s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
 14s: pod failure back-off: 2 consecutive failures: the next pod is created 20s after the last failure

@@ -51,7 +51,7 @@ why job/restarts
 46s: spec.backoffLimit: 3 restarts of containers in unfinished pods: the limit of 3 is reached
 46s: FailureTarget: the Job fails: deleting 1 active pod
 46s: tracking finalizers: pod restarts-8nhsv counts as failed: the totals are 0 succeeded and 1 failed
-46s: FailureTarget: the Job fails once 1 terminating pod has ended
+46s: FailureTarget: the Job will fail after 1 terminating pod has ended
 
 show job/restarts status.failed status.succeeded
 ----
@@ -102,7 +102,7 @@ why job/together
 6s: spec.backoffLimit: 3 restarts of containers in unfinished pods: the limit of 3 is reached
 6s: FailureTarget: the Job fails: deleting 3 active pods
 6s: tracking finalizers: 0 succeeded and 3 failed pods are counted: the totals are 0 succeeded and 3 failed
-6s: FailureTarget: the Job fails once 3 terminating pods have ended
+6s: FailureTarget: the Job will fail after 3 terminating pods have ended
 
 kubectl get jobs,pods
 ----

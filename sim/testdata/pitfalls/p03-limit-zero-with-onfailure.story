@@ -67,7 +67,7 @@ why job/onfailure-0
 6s: spec.backoffLimit: 1 restart of containers in unfinished pods: the limit of 0 allows no restart
 6s: FailureTarget: the Job fails: deleting 1 active pod
 6s: tracking finalizers: pod onfailure-0-grwb2 counts as failed: the totals are 0 succeeded and 1 failed
-6s: FailureTarget: the Job fails once 1 terminating pod has ended
+6s: FailureTarget: the Job will fail after 1 terminating pod has ended
 
 why job/onfailure-1
 ----
@@ -75,7 +75,7 @@ why job/onfailure-1
 6s: spec.backoffLimit: 1 restart of containers in unfinished pods: the limit of 1 is reached
 6s: FailureTarget: the Job fails: deleting 1 active pod
 6s: tracking finalizers: pod onfailure-1-nsfk9 counts as failed: the totals are 0 succeeded and 1 failed
-6s: FailureTarget: the Job fails once 1 terminating pod has ended
+6s: FailureTarget: the Job will fail after 1 terminating pod has ended
 
 why job/never-0
 ----

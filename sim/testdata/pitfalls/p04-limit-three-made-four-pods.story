@@ -61,7 +61,7 @@ six-hvwgh: created at 10m36s, Error
 why job/six
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-1s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+1s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
 1s: tracking finalizers: pod six-9pvhq counts as failed: the totals are 0 succeeded and 1 failed
 11s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
 12s: pod failure back-off: 2 consecutive failures: the next pod is created 20s after the last failure

@@ -62,7 +62,7 @@ why job/tie
 why job/later
 ----
 0s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
-11.2s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+11.2s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
 11.2s: tracking finalizers: 1 succeeded and 1 failed pods are counted: the totals are 1 succeeded and 1 failed
 21s: spec.completions: 0 pods are active, 1 is wanted: creating 1
 32.2s: spec.completions: 2 successes of 2 required, and no pod is active, so the Job has succeeded

@@ -111,7 +111,7 @@ run events
 why job/twice
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-4s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+4s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
 4s: tracking finalizers: pod twice-dkpzp counts as failed: the totals are 0 succeeded and 1 failed
 13s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
 19s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded

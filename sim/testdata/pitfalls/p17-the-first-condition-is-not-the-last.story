@@ -105,7 +105,7 @@ why job/fails
 6s: spec.backoffLimit: 1 pod has failed, more than the limit of 0
 6s: FailureTarget: the Job fails: deleting 1 active pod
 6s: tracking finalizers: 0 succeeded and 2 failed pods are counted: the totals are 0 succeeded and 2 failed
-6s: FailureTarget: the Job fails once 1 terminating pod has ended
+6s: FailureTarget: the Job will fail after 1 terminating pod has ended
 
 # Success waits just the same. Here somebody deletes the first pod, which takes
 # 25 s to stop. It counts as failed at once, and the second pod comes after the
@@ -146,12 +146,12 @@ run events
 why job/succeeds
 ----
 27s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-28s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+28s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
 28s: tracking finalizers: pod succeeds-gh2sn counts as failed: the totals are 0 succeeded and 1 failed
 37s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
 43s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 43s: tracking finalizers: pod succeeds-25bjm counts as succeeded: the totals are 1 succeeded and 1 failed
-43s: SuccessCriteriaMet: the Job completes once 1 terminating pod has ended
+43s: SuccessCriteriaMet: the Job will complete after 1 terminating pod has ended
 
 show job/succeeds status.completionTime status.conditions
 ----

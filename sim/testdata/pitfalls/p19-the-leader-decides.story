@@ -111,4 +111,4 @@ why job/simulation
 31s: spec.successPolicy: rule 0 is met: 2 indexes have succeeded
 31s: SuccessCriteriaMet: the Job has succeeded: deleting 2 active pods
 31s: tracking finalizers: pod simulation-0-ltnhw counts as succeeded: the totals are 2 succeeded and 0 failed
-31s: SuccessCriteriaMet: the Job completes once 2 terminating pods have ended
+31s: SuccessCriteriaMet: the Job will complete after 2 terminating pods have ended

@@ -68,7 +68,7 @@ status.failed: 2
 why job/careful
 ----
 0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-1s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+1s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
 1s: spec.podFailurePolicy: 1 failed pod is ignored by a rule: no failure is counted
 11s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
 12s: pod failure back-off: 2 consecutive failures: the next pod is created 20s after the last failure

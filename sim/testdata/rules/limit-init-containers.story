@@ -46,7 +46,7 @@ why job/migrate
 21s: spec.backoffLimit: 2 restarts of containers in unfinished pods: the limit of 2 is reached
 21s: FailureTarget: the Job fails: deleting 1 active pod
 21s: tracking finalizers: pod migrate-zgkv8 counts as failed: the totals are 0 succeeded and 1 failed
-21s: FailureTarget: the Job fails once 1 terminating pod has ended
+21s: FailureTarget: the Job will fail after 1 terminating pod has ended
 
 unused
 ----

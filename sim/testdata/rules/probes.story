@@ -60,7 +60,7 @@ why job/slow
 1m1s: spec.backoffLimit: 2 restarts of containers in unfinished pods: the limit of 2 is reached
 1m1s: FailureTarget: the Job fails: deleting 1 active pod
 1m1s: tracking finalizers: pod slow-s76zv counts as failed: the totals are 0 succeeded and 1 failed
-1m1s: FailureTarget: the Job fails once 1 terminating pod has ended
+1m1s: FailureTarget: the Job will fail after 1 terminating pod has ended
 
 apply
 apiVersion: batch/v1

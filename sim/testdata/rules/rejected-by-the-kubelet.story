@@ -106,4 +106,4 @@ why job/large
 1s: spec.backoffLimit: 1 pod has failed, more than the limit of 0
 1s: FailureTarget: the Job fails: deleting 1 active pod
 1s: tracking finalizers: 0 succeeded and 2 failed pods are counted: the totals are 0 succeeded and 2 failed
-1s: FailureTarget: the Job fails once 1 terminating pod has ended
+1s: FailureTarget: the Job will fail after 1 terminating pod has ended

@@ -93,4 +93,4 @@ why job/counted
 47s: spec.backoffLimit: 2 restarts of containers in unfinished pods: the limit of 2 is reached
 47s: FailureTarget: the Job fails: deleting 1 active pod
 47s: tracking finalizers: pod counted-plv8c counts as failed: the totals are 0 succeeded and 1 failed
-47s: FailureTarget: the Job fails once 1 terminating pod has ended
+47s: FailureTarget: the Job will fail after 1 terminating pod has ended

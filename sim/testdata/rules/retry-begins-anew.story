@@ -89,7 +89,7 @@ run 30s events
 
 why job/crowd from=20s
 ----
-21s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
+21s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
 21s: tracking finalizers: pod crowd-sng75 counts as failed: the totals are 0 succeeded and 1 failed
 30s: spec.parallelism: 4 pods are active, 5 are wanted: creating 1
 30s: API server: 1 of 1 creation failed: the controller will retry, and does not count this as a pod failure
