@@ -185,7 +185,7 @@ func TestBadRequestsChangeNothing(t *testing.T) {
 		{"POST /jobsim/advance?for=1s&for=2s", "", 400, "repeated"},
 		{"POST /jobsim/speed", "", 400, "factor=: must be a number"},
 		{"POST /jobsim/speed?factor=NaN", "", 400, "at most 100000"},
-		{"PUT /jobsim/workload", "", 400, `an entry or its outcome is missing "succeed"`},
+		{"PUT /jobsim/workload", "", 400, `an entry or its outcome is missing; a valid line`},
 		{"PUT /jobsim/workload", "explode", 400, "explode"},
 		{"PUT /jobsim/workload", workloadDocument("{runn: fail}"), 400, `body:3: Workload: rules[0].runn`},
 		{"PUT /jobsim/workload", strings.Repeat(" ", 2<<20), 413, "limit is 1048576"},
