@@ -91,7 +91,8 @@ func Parse(name string, text []byte) (*Story, error) {
 		step := Step{Prose: prose, Line: r.at + 1}
 		step.wrong = r.step(&step)
 		// The text below a command may be invalid on purpose, and then the story records the error.
-		if at := paddedMark.FindStringIndex(step.Command); at != nil && !strings.Contains(step.Output, "error") {
+		recordsError := strings.Contains(step.Output, "error") || strings.Contains(step.Output, "document separator")
+		if at := paddedMark.FindStringIndex(step.Command); at != nil && !recordsError {
 			step.Line += strings.Count(step.Command[:at[0]], "\n")
 			step.wrong = errors.New("remove the spaces after " + mark)
 			r.at = len(r.lines) // the output below would be taken for commands
