@@ -66,8 +66,11 @@ func (r Reason) Rule() Rule {
 }
 
 // Equal reports whether r and other cite the same rule and have equal fields.
-// go-cmp uses it to compare Reasons.
-func (r Reason) Equal(other Reason) bool { return r == other }
+// It compares Until as an instant. go-cmp uses it to compare Reasons.
+func (r Reason) Equal(other Reason) bool {
+	r.Until, other.Until = r.Until.UTC(), other.Until.UTC() // UTC also drops the monotonic reading
+	return r == other
+}
 
 // Standing returns a [Reason] that cites the rule r and describes an ongoing
 // state, such as a back-off wait. The args must not depend on the current time,

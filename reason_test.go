@@ -47,3 +47,12 @@ func TestTheRuleOfAReasonIsACopy(t *testing.T) {
 	assert.Empty(t, cmp.Diff(r, limit.Reason("reached")))
 	assert.NotEmpty(t, cmp.Diff(r, limit.Standing("reached")))
 }
+
+func TestReasonEqualComparesInstants(t *testing.T) {
+	now := time.Now()
+	r := jobsim.Reason{Until: now}
+	assert.True(t, r.Equal(jobsim.Reason{Until: now.In(time.FixedZone("east", 3600))}))
+	assert.True(t, r.Equal(jobsim.Reason{Until: now.Round(0)}), "without the monotonic reading")
+	assert.False(t, r.Equal(jobsim.Reason{Until: now.Add(1)}))
+	assert.False(t, r.Equal(jobsim.Reason{Until: now, Text: "other"}))
+}
