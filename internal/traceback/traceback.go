@@ -2,6 +2,7 @@
 package traceback
 
 import (
+	"regexp"
 	"runtime"
 	"runtime/debug"
 	"strings"
@@ -25,12 +26,44 @@ func All() []string {
 func InBubble(bubble string) []string {
 	stacks := []string{}
 	for _, stack := range All() {
-		belongsToSynctest := strings.Contains(stack, "testing/synctest.")
-		if BubbleID(stack) == bubble && !belongsToSynctest {
+		if isInBubble(stack, bubble) {
 			stacks = append(stacks, stack)
 		}
 	}
 	return stacks
+}
+
+func isInBubble(stack, bubble string) bool {
+	return BubbleID(stack) == bubble && !strings.Contains(stack, "testing/synctest.")
+}
+
+// activeState matches the header of a goroutine that can run, or waits only for the garbage collector.
+var activeState = regexp.MustCompile(`^[^\[]*\[(runnable|preempted|semacquire|GC |stopping the world|flushing proc caches)`)
+
+// ClockBlockers returns those stack traces of [All] that may keep a bubble's time from advancing.
+//
+// Go takes a goroutine out of its bubble while it helps the garbage collector. An active goroutine
+// without a bubble is therefore included, unless its creator is known to be outside the bubble.
+func ClockBlockers(all []string, bubble string) []string {
+	byID := map[string]string{}
+	for _, stack := range all {
+		byID[GoroutineID(stack)] = stack
+	}
+	mayBeMember := func(stack string) bool {
+		for BubbleID(stack) == "" && activeState.MatchString(stack) {
+			_, creator := creatorOf(stack)
+			stack = byID[creator] // or "" if the creator has ended
+		}
+		return stack == "" || BubbleID(stack) == bubble
+	}
+	blockers := []string{}
+	for _, stack := range all {
+		isActive := activeState.MatchString(stack) && mayBeMember(stack)
+		if isActive || isInBubble(stack, bubble) && !IsDurablyBlocked(stack) {
+			blockers = append(blockers, stack)
+		}
+	}
+	return blockers
 }
 
 // Header returns the first line of a stack trace, such as "goroutine 7 [sleep (durable), synctest bubble 2]:".
@@ -64,8 +97,10 @@ func GoroutineID(stack string) string {
 }
 
 // Creator returns the function and the ID of the goroutine that started the calling goroutine.
-func Creator() (function, id string) {
-	_, origin, _ := strings.Cut(string(debug.Stack()), "\ncreated by ")
+func Creator() (function, id string) { return creatorOf(string(debug.Stack())) }
+
+func creatorOf(stack string) (function, id string) {
+	_, origin, _ := strings.Cut(stack, "\ncreated by ")
 	function, id, _ = strings.Cut(Header(origin), " in ")
 	return function, id
 }

@@ -29,12 +29,16 @@ func Busy(stacks string) string {
 	for stack := range strings.SplitSeq(stacks, "\n\n") {
 		header, _, _ := strings.Cut(stack, "\n")
 		isBusy := strings.Contains(header, "synctest bubble") && !strings.Contains(header, "(durable)")
-		if isBusy && len(busy) < maxShown {
+		if (isBusy || helpsCollector.MatchString(header)) && len(busy) < maxShown {
 			busy = append(busy, stack)
 		}
 	}
 	return strings.Join(busy, "\n\n")
 }
+
+// helpsCollector matches the header of a case's goroutine that may be helping the garbage collector. Go takes
+// such a goroutine out of its bubble, but it keeps its labels.
+var helpsCollector = regexp.MustCompile(`\[(runnable|semacquire|GC ).*jobsim\.case`)
 
 // channelWait matches the header of a goroutine that waits on a channel. The goroutine is busy if the channel was made
 // outside its bubble.
