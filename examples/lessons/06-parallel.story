@@ -3,7 +3,7 @@
 # This Job produces ten reports, three at a time. completions is the number of
 # pods that must succeed. parallelism is the number that may run at once.
 
-defaults v7
+defaults v8
 cluster names=numbered
 do succeed after 10s
 
