@@ -1,6 +1,7 @@
 package lint_test
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/sim/lint"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // Each file has one fault. After the edit that lint advises, no rule has a finding.
@@ -63,5 +65,23 @@ func TestAdviceRemovesTheFault(t *testing.T) {
 			}
 			assert.Empty(t, rulesIn(strings.NewReplacer(c.edits...).Replace(string(data))))
 		})
+	}
+}
+
+func TestTheDeadlineAgainstHangsSparesGoodRuns(t *testing.T) {
+	const hangs = "30% hang else succeed after 8m"
+	often := forbidding("*/5 * * * *", "", app)
+	annotated := strings.Replace(often, "metadata: {", "metadata: {annotations: {jobsim.dev/run-time: 9m}, ", 1)
+	for _, c := range []struct{ input, do, want string }{
+		{often, hangs, "can take 8m1s, so set an activeDeadlineSeconds well above that"},
+		{annotated, "30% hang", "can take 9m, so"},
+		{often, "30% hang else succeed after 1m", "shorter than the schedule's interval"},
+		{forbidding("0 * * * *", "activeDeadlineSeconds: 3000,", app), hangs, ""},
+	} {
+		checker := lint.Checker{Workload: workload.MustParseRun(c.do)}
+		found, err := checker.CheckScope(t.Context(), readForLint(t, c.input).Objects, lint.Scope{})
+		require.NoError(t, err)
+		assert.Contains(t, fmt.Sprint(found), c.want)
+		assert.Equal(t, c.want == "", len(found) == 0, found)
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/sweep"
 )
@@ -37,12 +38,24 @@ func (s *subject) forbidStarves() (*Finding, error) {
 		return s.outlastsGap(trials, gap), nil
 	}
 	return &Finding{
-		Field: "spec.concurrencyPolicy",
-		Message: "a Job may hang, and Forbid then skips all later runs; " +
-			"set an activeDeadlineSeconds that is shorter than the schedule's interval" + deadlineCaveat,
+		Field:   "spec.concurrencyPolicy",
+		Message: "a Job may hang, and Forbid then skips all later runs; " + s.adviceAgainstHangs(trials, gap) + deadlineCaveat,
 		Arithmetic: fmt.Sprintf("%d of %d trial runs without a deadline did not end, and scheduled runs are %s apart",
 			trials.Unfinished, Trials, gap),
 	}, nil
+}
+
+// adviceAgainstHangs says which deadline ends a hang by the next scheduled time, but spares the successful runs.
+func (s *subject) adviceAgainstHangs(trials *sweep.Tally, gap time.Duration) string {
+	longest := s.annotatedRunTime // a workload such as "10% hang" has no run time
+	for _, run := range completedAfter(trials, gap) {
+		longest = max(longest, run.Took)
+	}
+	if longest < gap {
+		return "set an activeDeadlineSeconds that is shorter than the schedule's interval"
+	}
+	return fmt.Sprintf("a successful Job can take %s, so set an activeDeadlineSeconds well above that, "+
+		"and make the schedule's interval at least as long as the deadline", legible.ShortDuration(longest.Round(time.Second)))
 }
 
 // outlastsGap reports a CronJob with concurrencyPolicy Forbid whose Job can take longer than gap,

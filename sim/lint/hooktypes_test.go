@@ -9,6 +9,11 @@ import (
 func TestUnknownHook(t *testing.T) {
 	for annotations, want := range map[string]string{
 		"helm.sh/hook: 'pre-install,pre-update'":   "write pre-upgrade",
+		"helm.sh/hook: pre-uninstall":              "write pre-delete",
+		"helm.sh/hook: post-uninstall":             "write post-delete",
+		"helm.sh/hook: pre-unistall":               "write pre-delete",
+		"helm.sh/hook: pre-deinstall":              "write pre-delete",
+		"helm.sh/hook: pre-instal":                 "write pre-install",
 		"helm.sh/hook: postinstall":                "write post-install",
 		"helm.sh/hook: 'pre-install pre-upgrade'":  "separated by commas",
 		"helm.sh/hook: 'pre-install,'":             `the hook ""`,

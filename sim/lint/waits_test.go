@@ -3,8 +3,12 @@ package lint_test
 import (
 	"fmt"
 	"math"
+	"regexp"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/job"
@@ -22,6 +26,9 @@ func TestLimitUnreachable(t *testing.T) {
 		return anError("spec."+name, message, "the waits before the limit are "+waits+", and the deadline is "+deadline)
 	}
 	above := func(limit int) string { return fmt.Sprintf("first; a limit above %d makes no difference", limit) }
+	lowerTo := func(limit int) string {
+		return fmt.Sprintf("before the restart that would reach it; raise the deadline, or lower the limit to %d, which may cost one attempt", limit)
+	}
 	const (
 		limit, indexLimit = "backoffLimit", "backoffLimitPerIndex"
 		threeWaits        = "10s + 20s + 40s = 1m10s"
@@ -60,13 +67,13 @@ func TestLimitUnreachable(t *testing.T) {
 		{name: "indexes without pods", input: jobText(perIndex+"parallelism: 0,"+short, app)},
 
 		{name: "the first restart is immediate", input: onFailure(jobText("backoffLimit: 3,"+short, app)),
-			want: unreachable(limit, 3, above(2), "0s + 10s + 20s = 30s", "5s")},
+			want: unreachable(limit, 3, lowerTo(1), "0s + 10s + 20s = 30s", "5s")},
 		{name: "only the last restart is cut off", input: onFailure(jobText("backoffLimit: 3, activeDeadlineSeconds: 15,", app)),
-			want: unreachable(limit, 3, "before the restart that would reach it", "0s + 10s + 20s = 30s", "15s")},
+			want: unreachable(limit, 3, lowerTo(2), "0s + 10s + 20s = 30s", "15s")},
 		{name: "completions do not reset the waits between restarts", input: onFailure(jobText("completions: 2, backoffLimit: 3,"+short, app)),
-			want: unreachable(limit, 3, above(2), "0s + 10s + 20s = 30s", "5s")},
+			want: unreachable(limit, 3, lowerTo(1), "0s + 10s + 20s = 30s", "5s")},
 		{name: "restarts count toward the Job's limit", input: onFailure(jobText(perIndex+"backoffLimit: 4,"+short, app)),
-			want: unreachable(limit, 4, above(2), "0s + 10s + 20s + 40s = 1m10s", "5s")},
+			want: unreachable(limit, 4, lowerTo(1), "0s + 10s + 20s + 40s = 1m10s", "5s")},
 		{name: "restarts do not count toward the index's limit", input: onFailure(jobText(perIndex+short, app))},
 		{name: "parallel indexes restart", input: onFailure(jobText(perIndex+"parallelism: 2, backoffLimit: 4,"+short, app))},
 		{name: "two containers restart", input: onFailure(jobText("backoffLimit: 3,"+short, "containers: [{name: a, image: a}, {name: b, image: b}]"))},
@@ -80,7 +87,7 @@ func TestLimitUnreachable(t *testing.T) {
 			want: unreachable(limit, 2, above(0), "1h0m0s + 1m0s = 1h1m0s", "5s")},
 		{name: "the kubelet's own back-off", input: onFailure(jobText("backoffLimit: 3,"+short, app)),
 			checker: lint.Checker{CrashLoop: backoff.CrashLoop{Initial: time.Minute}},
-			want:    unreachable(limit, 3, above(2), "0s + 1m0s + 2m0s = 3m0s", "5s")},
+			want:    unreachable(limit, 3, lowerTo(1), "0s + 1m0s + 2m0s = 3m0s", "5s")},
 		{name: "the sum does not overflow", input: jobText("backoffLimit: 2,"+short, app), checker: backOff(2_000_000*time.Hour, 2_000_000*time.Hour),
 			want: unreachable(limit, 2, above(0), "2000000h0m0s + 2000000h0m0s = "+time.Duration(math.MaxInt64).String(), "5s")},
 	})
@@ -139,4 +146,18 @@ func TestTTLTooShort(t *testing.T) {
 		{name: "parallel pods", input: jobText("parallelism: 2, ttlSecondsAfterFinished: 0,", app)},
 		{name: "the controller of a ScaledJob does not poll", input: scaledJob("", "ttlSecondsAfterFinished: 0,", app)},
 	})
+}
+
+func TestTheAdvisedLimitIsReachable(t *testing.T) {
+	advice := regexp.MustCompile(`limit (?:above|to) (\d+)`)
+	for _, deadline := range []int{1, 9, 10, 29, 30, 300, 310, 1000} {
+		text := jobText(fmt.Sprintf("backoffLimit: 20, activeDeadlineSeconds: %d,", deadline), app)
+		for _, text := range []string{text, onFailure(text)} {
+			found, err := lint.Checker{}.CheckScope(t.Context(), readForLint(t, text).Objects, lint.Scope{})
+			require.NoError(t, err)
+			match := advice.FindStringSubmatch(fmt.Sprint(found))
+			require.NotNil(t, match, text)
+			expect(t, lint.LimitUnreachable, "", strings.Replace(text, "backoffLimit: 20", "backoffLimit: "+match[1], 1))
+		}
+	}
 }

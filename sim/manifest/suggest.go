@@ -13,6 +13,13 @@ import (
 // suggest returns a hint for an unknown field. It looks for a field with a similar name, and then
 // for the same name in an enclosing or nested object.
 func suggest(at *spot, name string) string {
+	if name == "namespace" && isSpecOrTemplate(at.typ) {
+		hint := "did you mean metadata.namespace?"
+		if ofTemplate := inwards(at, name); ofTemplate != "" {
+			hint += " Kubernetes ignores " + ofTemplate
+		}
+		return hint
+	}
 	if similar := cmp.Or(nearest(at.typ, name), onlyEndingIn(at.typ, name)); similar != "" {
 		return "did you mean " + similar + "?"
 	}
@@ -29,6 +36,12 @@ func suggest(at *spot, name string) string {
 		return "that is a field of batch/v1"
 	}
 	return ""
+}
+
+// isSpecOrTemplate reports whether t is the spec or the template of a CronJob, Job or pod.
+func isSpecOrTemplate(t *knownType) bool {
+	_, name, _ := strings.Cut(t.name, ".")
+	return slices.Contains([]string{"CronJobSpec", "JobTemplateSpec", "JobSpec", "PodTemplateSpec", "PodSpec"}, name)
 }
 
 // suggestValue adds a "did you mean" hint to an "Unsupported value" error if a supported value

@@ -81,6 +81,12 @@ var rewordings = []string{
 	"too many errors: the rest is not read", "too many errors: the remaining input was not read",
 	"a document of kind Cluster says what a cluster is like from its beginning", "a Cluster document cannot change a cluster that is in use",
 	"begin anew, with the command cluster, before this one", "start over with the cluster command, then apply the file again",
+
+	// The hints for a misplaced namespace.
+	"mean spec.template.metadata.namespace?", "mean metadata.namespace? Kubernetes ignores spec.template.metadata.namespace",
+	"mean spec.jobTemplate.metadata.namespace?", "mean metadata.namespace? Kubernetes ignores spec.jobTemplate.metadata.namespace",
+	"mean spec.jobTemplate.spec.template.metadata.namespace?", "mean metadata.namespace? Kubernetes ignores spec.jobTemplate.spec.template.metadata.namespace",
+	"mean shareProcessNamespace?", "mean metadata.namespace?",
 }
 
 var reworded = strings.NewReplacer(rewordings...)
