@@ -80,3 +80,8 @@ func cronJobOrSelf(c *sim.Cluster, j *job.Job) jobsim.Object {
 func IsRegular(spec *pod.Spec, container string) bool {
 	return slices.ContainsFunc(spec.Containers, func(c pod.Container) bool { return c.Name == container })
 }
+
+// HasCronJob reports whether the cluster has a CronJob with the UID.
+func HasCronJob(c *sim.Cluster, uid jobsim.UID) bool {
+	return slices.ContainsFunc(c.CronJobs(""), func(cj *cronjob.CronJob) bool { return cj.UID == uid })
+}

@@ -142,6 +142,7 @@ func (w *writer) write() {
 		if len(w.states) == 0 {
 			w.say("When the Job was deleted, it had no active pod")
 		}
+		w.sayMissingOwner()
 	}
 	w.sayOtherDisruptions()
 	if w.Held.Kind != "" && w.Outcome != history.NotEnded {
@@ -153,6 +154,18 @@ func (w *writer) write() {
 	w.sayAssumptions()
 	if w.Cut {
 		w.say("The list of runs is cut after %d runs or pods; the counts of failures and restarts cover all", MaxRuns)
+	}
+}
+
+// sayMissingOwner names the owner of a Job that the garbage collector has deleted.
+func (w *writer) sayMissingOwner() {
+	owners := w.Job.Meta.OwnerReferences
+	if !w.Collected || len(owners) == 0 {
+		return
+	}
+	w.say("The garbage collector deleted the Job, because its owner, %s %s, was deleted or never existed with that UID", owners[0].Kind, owners[0].Name)
+	if w.Duration == 0 {
+		w.say("To run the Job without its owner, remove metadata.ownerReferences")
 	}
 }
 

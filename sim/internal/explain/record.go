@@ -29,6 +29,8 @@ type Record struct {
 	Cut  bool
 	// Replaced is set by the caller if the CronJob controller deleted the Job.
 	Replaced bool
+	// Collected is set by the caller if the garbage collector deleted the Job.
+	Collected bool
 	// EnforcesLimit is set by the caller if the Job controller applies backoffLimit as Kubernetes does.
 	EnforcesLimit bool
 

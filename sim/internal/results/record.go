@@ -86,6 +86,9 @@ func (rep *Reporter) jobChanged(c store.Change[job.Job]) {
 			}
 		}
 	}
+	if rep.opts.Deletion() == ByOwner { // a finalizer may delay the removal
+		rec.live.Collected = true
+	}
 	if c.Type != store.Deleted {
 		return
 	}

@@ -1,0 +1,91 @@
+package cli_test
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/playground"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/simtest"
+	"github.com/jobsim/jobsim/sim/story"
+)
+
+// byHand has the shape of kubectl create job manual --from cronjob/nightly --dry-run=client.
+const byHand = "testdata/released/3042f0cf/stories/by-hand.yaml"
+
+const nightlyOwner = `---
+{apiVersion: batch/v1, kind: CronJob, metadata: {name: nightly}, spec: {schedule: '@daily', jobTemplate: {spec: {activeDeadlineSeconds: 3600,
+  template: {spec: {restartPolicy: Never, containers: [{name: nightly, image: app}]}}}}}}
+`
+
+func TestJobMadeFromACronJobRuns(t *testing.T) {
+	text := clitest.ReadText(t, byHand)
+	for name, manifest := range map[string]string{
+		"alone":                        text,
+		"beside its CronJob":           text + nightlyOwner,
+		"an export without a selector": strings.Replace(text, "  name: manual", "  name: manual\n  uid: abc", 1),
+	} {
+		for command, want := range map[string]string{
+			"run --until 1h --do succeed --fail-on-warning": `manual +Complete`,
+			"sweep --runs 5 --job manual":                   `100%`,
+			"whatif --fail-on critical":                     `Undisturbed: completes`,
+		} {
+			status, stdout, stderr := clitest.OnFile(t, manifest, strings.Fields(command)...)
+			assert.Zero(t, status, "%s, %s: %s", name, command, stderr)
+			assert.Regexp(t, want, stdout, "%s, %s", name, command)
+		}
+	}
+}
+
+func TestOnlyACronJobIsDroppedAsOwner(t *testing.T) {
+	text := clitest.ReadText(t, byHand)
+	for owner, isDropped := range map[string]bool{"batch/v1, kind: CronJob": true, "batch/v1, kind: Job": false, "example.com/v1, kind: CronJob": false} {
+		_, _, stderr := clitest.OnFile(t, strings.Replace(text, "batch/v1, kind: CronJob", owner, 1), "run")
+		assert.Equal(t, isDropped, strings.Contains(stderr, "made from a CronJob"), "%s: %s", owner, stderr)
+	}
+}
+
+func TestJobMadeFromACronJobRunsInATest(t *testing.T) {
+	c := simtest.Run(t, simtest.Load(t, byHand))
+	assert.Equal(t, job.Complete, c.Result(sim.DefaultNamespace, "manual").Status)
+}
+
+func TestOldStoriesAndLinksKeepAMissingOwner(t *testing.T) {
+	for version, want := range map[string]string{"v6": "deleted", "v7": "deleted", "v8": "completed"} {
+		_, stdout, _ := clitest.ShellWith("defaults " + version + "\napply -f " + byHand + "\nrun\nresult job/manual\n")
+		assert.Contains(t, stdout, want, version)
+		page := playground.Simulate(t.Context(), playground.Request{Manifest: clitest.ReadText(t, byHand), Defaults: version})
+		assert.Contains(t, page.Summary, want, version)
+	}
+}
+
+func TestJobKeepsAnOwnerThatExists(t *testing.T) {
+	clitest.InDirectory(t, nightlyOwner)
+	session := new(story.Session)
+	do := func(line string) string {
+		out, err := session.Do(t.Context(), line)
+		require.NoError(t, err)
+		return out.Text
+	}
+	do("defaults v8")
+	do("apply -f in.yaml")
+	require.NoError(t, clitest.Save("job.yaml", do("kubectl create job manual --from cronjob/nightly --dry-run=client -o yaml")))
+	assert.Contains(t, do("kubectl create -f job.yaml -o yaml"), "ownerReferences")
+	_, stdout, stderr := clitest.Invoke(strings.Fields("run in.yaml --until 1m -- kubectl create -f job.yaml -o yaml")...)
+	assert.Contains(t, stdout, "ownerReferences", stderr)
+}
+
+func TestReleasedShardOfADeletedJobIsRefused(t *testing.T) {
+	t.Chdir("testdata/released/3042f0cf")
+	shard := filepath.Join(t.TempDir(), "shard0.json")
+	status, _, stderr := clitest.Invoke(append(strings.Fields("sweep -q --runs 4 stories/by-hand.yaml -o json --shard 0/2 --to"), shard)...)
+	require.Zero(t, status, stderr)
+	status, _, stderr = clitest.Invoke("merge", shard, "owner-shard.json")
+	assert.Equal(t, 2, status, stderr)
+}
