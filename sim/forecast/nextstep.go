@@ -20,7 +20,11 @@ func (s *simulator) nextStep(explanation *[]string, namespace, kind, name string
 	target, args := namespace, argsForObject(kind, name, pods, c)
 	switch c.Kind {
 	case diagnosis.Finalizer, diagnosis.Decided, diagnosis.AwaitsNextSync: // a controller should have acted by now
-		target, args = "kube-system", []string{"logs", "-l", "component=kube-controller-manager", "--tail=100"}
+		// If the API server refuses the object's pods or Jobs, only events show that.
+		mayHideRefusal := c.Kind == diagnosis.AwaitsNextSync && len(s.events) == 0 && s.Live == nil
+		if !mayHideRefusal {
+			target, args = "kube-system", []string{"logs", "-l", "component=kube-controller-manager", "--tail=100"}
+		}
 	case diagnosis.Drained, diagnosis.Deleted:
 		if node := c.Detail; node != "" { // the node's events show whether it was drained
 			target, args = sim.DefaultNamespace, argsForEvents(node)

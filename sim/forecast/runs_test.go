@@ -37,8 +37,7 @@ func TestObstacleOfACronJob(t *testing.T) {
 		"overdue": {input: testCronJob{}.yaml(), now: 61, want: `
 			CronJob c is overdue on its schedule "*/10 * * * *", and the input does not say why. The controller may be down or blocked, the API server may refuse its Jobs, the schedule may have been edited, or the export may be old.
 			It has started no run for 2m1s, since 09:59:00.
-			The next command needs rights in the namespace kube-system.
-			Next: kubectl logs -l component=kube-controller-manager --tail=100 -n kube-system`},
+			Next: kubectl describe cronjob/c -n default`},
 		"cannot be simulated": {input: testCronJob{spec: "concurrencyPolicy: Queue"}.yaml(), now: -30, rank: "notable", want: `
 			CronJob c has the schedule "*/10 * * * *".
 			There is no forecast, because jobsim cannot simulate it: The CronJob "c" is invalid: spec.concurrencyPolicy: Unsupported value: "Queue": supported values: "Allow", "Forbid", "Replace".`},

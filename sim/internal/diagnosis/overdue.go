@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"slices"
 	"time"
 
 	"github.com/jobsim/jobsim/backoff"
@@ -21,7 +22,7 @@ func (s *Snapshot) Overdue(now time.Time) Finding {
 	podsShouldStart := !blocked && Decision(&s.Job) == nil
 	for _, p := range s.Pods {
 		startsSlowly := podsShouldStart && p.startsSlowly(now)
-		if startsSlowly || p.stopsSlowly(now) || p.restartsSlowly(now) {
+		if startsSlowly || p.stopsSlowly(now) || p.endsSlowly(now) || p.restartsSlowly(now) {
 			wait := p.State
 			wait.Reason = p.LastEvent.Reason
 			wait.Message = p.LastEvent.Message
@@ -64,6 +65,16 @@ func (p SavedPod) startsSlowly(now time.Time) bool {
 func (p SavedPod) stopsSlowly(now time.Time) bool {
 	// The deletionTimestamp is the end of the grace period.
 	return p.State.Kind == Terminating && now.Sub(*p.DeletionTimestamp) > longKubeletWait
+}
+
+// endsSlowly reports whether the pod has not ended long after its regular containers exited.
+func (p SavedPod) endsSlowly(now time.Time) bool {
+	due := history.LatestTime(p.Pod.Pod)
+	isRunning := func(s pod.ContainerStatus) bool { return s.State.Running != nil }
+	if i := slices.IndexFunc(p.Status.InitContainerStatuses, isRunning); i >= 0 { // a sidecar gets time to stop
+		due = due.Add(p.gracePeriod(i, Cause{}))
+	}
+	return p.State.Kind == Unreported && now.Sub(due) > longKubeletWait
 }
 
 // restartsSlowly reports whether a container still waits long after the end of its restart back-off.
