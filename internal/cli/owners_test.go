@@ -61,7 +61,7 @@ func TestOldStoriesAndLinksKeepAMissingOwner(t *testing.T) {
 		_, stdout, _ := clitest.ShellWith("defaults " + version + "\napply -f " + byHand + "\nrun\nresult job/manual\n")
 		assert.Contains(t, stdout, want, version)
 		page := playground.Simulate(t.Context(), playground.Request{Manifest: clitest.ReadText(t, byHand), Defaults: version})
-		assert.Contains(t, page.Summary, want, version)
+		assert.Contains(t, page.Explanation, want, version)
 	}
 }
 
