@@ -3,12 +3,16 @@ package exportcmd
 import (
 	"fmt"
 	"io"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/jobsim/jobsim/internal/cli/cmdoutput"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 	"github.com/jobsim/jobsim/internal/input/bounded"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/whatif"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/learn"
 )
@@ -18,8 +22,9 @@ containers ran and how often they failed, by exit code and by attempt. Unusually
 get a separate entry. Comments in the output give sample sizes and confidence intervals, and
 point out data that was omitted or is too sparse.
 
-PODS are files with the output of kubectl get pods -o json or -o yaml, or - for standard
-input. You can combine snapshots taken at different times. Jobs of one CronJob, and Jobs with
+PODS are files with the output of kubectl get jobs,pods -o json or -o yaml, or - for standard
+input. The Jobs show whether pods are missing, for example because a deadline deleted them.
+You can combine snapshots taken at different times. Jobs of one CronJob, and Jobs with
 generated or numbered names, share a rule.
 
 Exit status: 0 on success, 1 if no container has finished a run, 2 for bad input or flags.`
@@ -39,7 +44,7 @@ func LearnCommand(e *cmdutil.Environment) *cobra.Command {
 			if err := out.Spare(cmdoutput.LearnedFile, files); err != nil {
 				return err
 			}
-			pods, err := readPods(files, e.Stdin)
+			pods, jobs, err := readSample(files, e.Stdin)
 			if err != nil {
 				return err
 			}
@@ -50,6 +55,7 @@ func LearnCommand(e *cmdutil.Environment) *cobra.Command {
 			for _, text := range model.Warnings() {
 				e.Warn(text)
 			}
+			noteDeletedPods(e, jobs, pods)
 			return out.Write(model.WriteWorkload)
 		},
 	}
@@ -57,21 +63,52 @@ func LearnCommand(e *cmdutil.Environment) *cobra.Command {
 	return cmd
 }
 
-// readPods reads the pods of all files.
-func readPods(files []string, stdin io.Reader) (pods []*pod.Pod, err error) {
+// readSample reads the pods and Jobs of all files.
+func readSample(files []string, stdin io.Reader) (pods []*pod.Pod, jobs []*job.Job, err error) {
 	for _, name := range files {
 		data, err := bounded.ReadFile(name, stdin, cmdutil.MaxSaved)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if name == "-" {
 			name = "standard input"
 		}
 		more, err := learn.Read(name, data)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		pods = append(pods, more...)
+		jobs = append(jobs, whatif.JobsWithoutSpec(data)...)
 	}
-	return pods, nil
+	return pods, jobs, nil
+}
+
+// noteDeletedPods prints a note if a failed Job has counted pods that the sample does not show running to their end.
+func noteDeletedPods(e *cmdutil.Environment, jobs []*job.Job, pods []*pod.Pod) {
+	type identity struct{ namespace, name, uid string }
+	endedByOwner := map[identity]int32{}
+	isCounted := map[identity]bool{} // several snapshots may show one pod or Job
+	for _, p := range pods {
+		id := identity{p.Namespace, p.Name, string(p.UID)}
+		hasEnded := p.Status.Phase == pod.Succeeded || p.Status.Phase == pod.Failed
+		if owner := p.ControllerOf(); owner != nil && hasEnded && p.DeletionTimestamp == nil && !isCounted[id] {
+			isCounted[id] = true
+			endedByOwner[identity{p.Namespace, owner.Name, string(owner.UID)}]++
+		}
+	}
+	var incomplete []string
+	for _, j := range jobs {
+		id := identity{j.Namespace, j.Name, string(j.UID)}
+		lacksPods := j.Status.Succeeded+j.Status.Failed > endedByOwner[id]
+		if j.Status.IsTrue(job.Failed) && lacksPods && !isCounted[id] {
+			isCounted[id] = true
+			incomplete = append(incomplete, j.Name+" ("+j.Status.Condition(job.Failed).Reason+")")
+		}
+	}
+	if len(incomplete) == 0 {
+		return
+	}
+	e.Note(fmt.Sprintf("the sample lacks runs of %s: %s. A Job deletes its running pods when it reaches its deadline or backoff limit, "+
+		"so real runs may take longer or fail more often than this Workload says. Do not use it to lower either setting.",
+		legible.Count(len(incomplete), "failed Job"), strings.Join(legible.Items(incomplete, 3), ", ")))
 }

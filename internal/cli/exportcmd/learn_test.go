@@ -103,3 +103,26 @@ func TestLearnedAdviceHolds(t *testing.T) {
 	t.Logf("the advice held in %d of %d samples", held, samples)
 	assert.GreaterOrEqual(t, held, samples*9/10)
 }
+
+func TestLearnNotesDeletedPods(t *testing.T) {
+	const deadline = "the sample lacks runs of 1 failed Job: work (DeadlineExceeded)"
+	for _, c := range []struct{ name, spec, restartPolicy, do, want string }{
+		{"a deadline ends a run", "activeDeadlineSeconds: 60", "Never", "succeed, hang", deadline},
+		{"a deadline ends a retry", "activeDeadlineSeconds: 60", "Never", "fail, hang", deadline},
+		{"restarts reach the limit", "backoffLimit: 2", "OnFailure", "succeed, fail", "work (BackoffLimitExceeded)"},
+		{"a deadline passes between attempts", "activeDeadlineSeconds: 60", "Never", "fail", ""},
+		{"failed pods stay", "backoffLimit: 2", "Never", "fail", ""},
+		{"the Job completes", "activeDeadlineSeconds: 60", "Never", "fail, succeed", ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			clitest.InDirectory(t, fmt.Sprintf("apiVersion: batch/v1\nkind: Job\nmetadata: {name: work}\n"+
+				"spec: {completions: 2, %s, template: {spec: {restartPolicy: %s, containers: [{name: main, image: app}]}}}", c.spec, c.restartPolicy))
+			_, export, _ := clitest.Invoke("get", "jobs,pods", "-f", "in.yaml", "--do", c.do, "-o", "json")
+			require.NoError(t, clitest.Save("export.json", export))
+			status, _, stderr := clitest.Invoke("learn", "export.json", "export.json")
+			assert.Zero(t, status, stderr)
+			assert.Contains(t, stderr, c.want)
+			assert.Equal(t, c.want != "", strings.HasPrefix(stderr, "Note: "), stderr)
+		})
+	}
+}
