@@ -95,7 +95,8 @@ result as kubectl would. Containers do not really run: you say what they do with
   jobsim lint -R .
   jobsim run job.yaml --do 'fail x3, succeed after 2s' --show pods,why
   jobsim run job.yaml -- kubectl describe job pi
-  jobsim sweep job.yaml --do '10% fail' --vary backoffLimit=0..3`,
+  jobsim sweep job.yaml --do '10% fail else succeed after 5m' \
+    --vary backoffLimit=0..3`,
 		Version:       version.Text("jobsim"),
 		SilenceErrors: true,
 		SilenceUsage:  true,

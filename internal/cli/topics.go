@@ -52,7 +52,7 @@ Any of these may follow the outcome:
 "P BRANCH else BRANCH" takes the first with probability P: 40%, 0.4 or 2/5.
 In a chain, each probability is a share of all runs:
 
-  --do '2% oomKilled else 1% exit 42 else succeed'
+  --do '2% oomKilled else 1% exit 42 else succeed after 5m'
 
 A final "succeed" may be omitted. It then takes no time:
 
