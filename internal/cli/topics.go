@@ -61,9 +61,10 @@ A final "succeed" may be omitted. It then takes no time:
 
 However, 'fail x1' is the same as 'fail'. To fail once, write 'fail, succeed'.
 
-To treat Jobs, containers or indexes differently, write a Workload document. Put
-it in the manifest, or in NAME.workload.yaml beside NAME.yaml, or name its file
-with --workload:
+To treat Jobs, containers or indexes differently, write a Workload document, and
+name its file with --workload. jobsim also finds it in the manifest, or in
+NAME.workload.yaml beside NAME.yaml. A real cluster refuses the document, so
+keep it out of the files and folders that you deploy.
 
   apiVersion: jobsim.dev/v1alpha1
   kind: Workload
@@ -95,9 +96,11 @@ To derive a Workload from real pods, use jobsim learn. For all fields, see
 go doc github.com/jobsim/jobsim/sim/workload.Script`
 
 const clusterHelp = `By default, the simulated cluster has one node with unlimited capacity, no
-delays and no failures. A Cluster document changes that. Put it in the manifest,
-or in NAME.cluster.yaml beside NAME.yaml, or pass it as another FILE. Every
-setting is optional. lint and bounds use only the back-off settings.
+delays and no failures. A Cluster document changes that. Pass it as another
+FILE. jobsim also finds it in the manifest, or in NAME.cluster.yaml beside
+NAME.yaml. A real cluster refuses the document, so keep it out of the files and
+folders that you deploy. Every setting is optional. lint and bounds use only the
+back-off settings.
 
   apiVersion: jobsim.dev/v1alpha1
   kind: Cluster

@@ -50,7 +50,8 @@ func WarnOfNodes(in *load.Input, e *cmdutil.Environment) {
 	if who == "" || err != nil {
 		return
 	}
-	e.Warn(fmt.Sprintf("%s asks for a particular node, but no nodes are declared and the default node does not match. Add this document to the input:", who))
+	advice := e.Either("Save this document outside the folders that you deploy, and pass it as another FILE:", "Add this document to the input:")
+	e.Warn(fmt.Sprintf("%s asks for a particular node, but no nodes are declared and the default node does not match. %s", who, advice))
 	fmt.Fprintf(e.Stderr, "---\napiVersion: jobsim.dev/v1alpha1\nkind: Cluster\nnodes:\n%s", list)
 }
 

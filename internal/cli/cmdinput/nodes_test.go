@@ -31,6 +31,7 @@ func TestSuggestedNodesWork(t *testing.T) {
 		advice, document, _ := strings.Cut(stderr, "---\n")
 		document, _, _ = strings.Cut(document, "Note: ")
 		assert.Contains(t, advice, "no nodes are declared")
+		assert.Contains(t, advice, "outside the folders that you deploy")
 		_, _, stderr = clitest.Invoke(append([]string{"run"}, args...)...)
 		assert.Contains(t, stderr, document)
 

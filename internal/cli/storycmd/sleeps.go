@@ -17,7 +17,7 @@ func (sh *shell) noteSleepers() {
 	}
 	hidden.Set(&sh.session, []firstrun.Sleeper(nil))
 	first, c := sleepers[0], sh.session.Cluster()
-	advice := first.RuleAdvice()
+	advice := first.RuleAdvice("copy the manifest's folder to a place that you do not deploy, and start again with --- and this Workload added to the copied manifest")
 	// The command do reaches every container of an object, in every namespace. For a CronJob, it matches by prefix.
 	reached := slices.Concat(named(first.Name, c.CronJobs("")), named(first.Name, c.Jobs("")), named(first.Name, c.Pods("")))
 	if firstrun.CountContainers(reached) == 1 {
