@@ -183,3 +183,14 @@ func TestCadence(t *testing.T) {
 		})
 	}
 }
+
+// TestBackOffExpires compares crash loops in which the kubelet's housekeeping drops the back-off. With runs of
+// 290 seconds, only the jitter of a real kubelet makes a wait last that long.
+func TestBackOffExpires(t *testing.T) {
+	for _, seconds := range []time.Duration{290, 401, 480, 570} {
+		run := seconds*time.Second + 137*time.Millisecond
+		s := &Scenario{Spec: podOf(pod.RestartOnFailure, 0, 0, 1), Containers: []Container{{Runs: []Run{{After: run, ExitCode: 1}}}}, Until: longScenario}
+		t.Run(run.String()+" without delays", func(t *testing.T) { judge(t, s) })
+		t.Run(run.String()+" with real timing", func(t *testing.T) { judgeWhole(t, s) })
+	}
+}

@@ -54,9 +54,25 @@ func generate(seed uint64) *Scenario {
 	source(3).reboot(s)
 	source(4).restart(s)
 	source(5).preStop(s)
+	source(6).longRuns(s)
 	// End between two probes, which run on whole seconds in jobsim and 1 ns later in the real kubelet.
 	s.Until += 500 * time.Microsecond
 	return s
+}
+
+// longScenario is the length of a scenario whose crash-loop back-offs must have time to grow and to expire.
+const longScenario = 2 * time.Hour
+
+// longRuns makes the last container of some pods fail after four to eleven minutes, from its last listed run on. It skips
+// scenarios that an earlier step has shortened, and pods that are stopped within minutes.
+func (r random) longRuns(s *Scenario) {
+	isStopped := s.Delete+s.Evict > 0 || s.Spec.ActiveDeadlineSeconds != nil
+	if !r.percent(30) || s.Until < time.Hour || isStopped {
+		return
+	}
+	s.Until = longScenario
+	runs := s.Containers[len(s.Containers)-1].Runs
+	runs[len(runs)-1] = Run{After: 4*time.Minute + time.Duration(r.IntN(7*60))*time.Second + r.upTo(1), ExitCode: 1}
 }
 
 // restartRules gives the containers of some pods their own restart policies and restart rules.

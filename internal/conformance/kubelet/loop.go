@@ -8,6 +8,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/flowcontrol"
 	"k8s.io/kubernetes/pkg/kubelet"
 	kubecontainer "k8s.io/kubernetes/pkg/kubelet/container"
 	"k8s.io/kubernetes/pkg/kubelet/pleg"
@@ -45,7 +46,7 @@ func (n *node) loop(until time.Duration) {
 	notify(kubetypes.ADD, n.api.get())
 	n.statuses.Start(ctx)
 	events.Start(ctx)
-	go syncLoop(n.Kubelet, ctx, updates, handler{n.Kubelet})
+	go syncLoop(n.Kubelet, ctx, updates, handler{n.Kubelet, n.crashLoop})
 
 	time.Sleep(until - time.Since(start))
 	n.api.trace.end()
@@ -76,11 +77,17 @@ func (r slowRuntime) GetPod(ctx context.Context, uid types.UID) (*kubecontainer.
 	return r.Runtime.GetPod(ctx, uid)
 }
 
-// handler wraps the kubelet and disables its housekeeping, which cleans up after earlier pods.
-type handler struct{ *kubelet.Kubelet }
+// handler wraps the kubelet and reduces its housekeeping to the expiry of crash-loop back-offs.
+type handler struct {
+	*kubelet.Kubelet
+	crashLoop *flowcontrol.Backoff
+}
 
 // HandlePodCleanups implements kubelet.SyncHandler.
-func (handler) HandlePodCleanups(context.Context) error { return nil }
+func (h handler) HandlePodCleanups(context.Context) error {
+	h.crashLoop.GC()
+	return nil
+}
 
 // podManager wraps the kubelet's pod manager so that the test can end the status manager's goroutine, which has no
 // other way to exit. Once stopped is set, the goroutine exits when it next calls GetUIDTranslations.

@@ -149,8 +149,7 @@ func (n *node) next(p *corev1.Pod) time.Duration {
 	}
 	for i := range n.scenario.Containers {
 		c := container(p, i)
-		if last := status.FindContainerStatusByName(c.Name); last != nil && last.State == kubecontainer.ContainerStateExited &&
-			podutil.ContainerShouldRestart(*c, p.Spec, int32(last.ExitCode)) && !n.isDone(i, last) {
+		if last := status.FindContainerStatusByName(c.Name); n.awaitsRestart(p, i, last) {
 			moments = append(moments, last.FinishedAt.Add(n.crashLoop.Get(kuberuntime.GetBackoffKey(p, c))))
 		}
 		tried := n.attempts.of(i)
@@ -167,6 +166,12 @@ func (n *node) next(p *corev1.Pod) time.Duration {
 		}
 	}
 	return next
+}
+
+// awaitsRestart reports whether container i has exited and will be restarted. last is its latest status, or nil.
+func (n *node) awaitsRestart(p *corev1.Pod, i int, last *kubecontainer.Status) bool {
+	return last != nil && last.State == kubecontainer.ContainerStateExited &&
+		podutil.ContainerShouldRestart(*container(p, i), p.Spec, int32(last.ExitCode)) && !n.isDone(i, last)
 }
 
 // isDone reports whether container i is a non-sidecar init container that has finished for good. last is the
@@ -188,6 +193,7 @@ func container(p *corev1.Pod, i int) *corev1.Container {
 // trigger an extra probe of the unready containers.
 func (n *node) SyncPod(ctx context.Context, kind kubetypes.SyncPodType, p, mirror *corev1.Pod, seen *kubecontainer.PodStatus) (bool, func(), error) {
 	ended, _, err := n.Kubelet.SyncPod(ctx, kind, p, mirror, seen)
+	time.AfterFunc(crashLoopReset+time.Nanosecond, func() { n.expireBackOffs(p) }) // the sync may have restarted a container
 	if ended {
 		return true, nil, err
 	}
@@ -207,6 +213,32 @@ func (n *node) SyncPod(ctx context.Context, kind kubetypes.SyncPodType, p, mirro
 		n.statuses.SetPodStatus(discard, p, generateAPIPodStatus(n.Kubelet, ctx, p, now, false))
 	}
 	return false, nil, err
+}
+
+// expireBackOffs drops old crash-loop back-offs, as the kubelet's housekeeping does every two seconds (upstream:
+// HandlePodCleanups). It requests a sync if that ends a container's wait.
+func (n *node) expireBackOffs(p *corev1.Pod) {
+	before := n.countBackOffs(p)
+	n.crashLoop.GC()
+	if n.countBackOffs(p) < before {
+		n.requestSync()
+	}
+}
+
+// countBackOffs returns how many of the pod's containers have exited and are in a crash-loop back-off.
+func (n *node) countBackOffs(p *corev1.Pod) (count int) {
+	status, err := n.Get(p.UID)
+	if err != nil {
+		panic(err)
+	}
+	for i := range n.scenario.Containers {
+		c := container(p, i)
+		last := status.FindContainerStatusByName(c.Name)
+		if n.awaitsRestart(p, i, last) && n.crashLoop.IsInBackOffSince(kuberuntime.GetBackoffKey(p, c), last.FinishedAt) {
+			count++
+		}
+	}
+	return count
 }
 
 // evict evicts the pod as the eviction manager does when the node is out of memory (upstream: evictPod).

@@ -46,7 +46,10 @@ func TestWholeKubeletEndsDuringASync(t *testing.T) {
 //   - a zero grace period, because a real kubelet reports Killing for a removed pod and jobsim does not;
 //   - reboots and kubelet restarts, which only node.run supports.
 func unhurried(s *Scenario) *Scenario {
-	s.Until, s.Reboot, s.Restart = 10*time.Minute, 0, 0
+	s.Reboot, s.Restart = 0, 0
+	if s.Until < longScenario {
+		s.Until = 10 * time.Minute
+	}
 	if grace := s.Spec.TerminationGracePeriodSeconds; grace != nil {
 		*grace = max(1, *grace)
 	}
