@@ -6,7 +6,8 @@
 //     [Exponential.Remaining] returns the time left to wait.
 //   - The kubelet waits before it restarts a failed container. [CrashLoop]
 //     holds its settings, and an [Entry] tracks one container. The first
-//     restart is immediate, and the delay resets after a long run.
+//     restart is immediate, and the delay resets ten minutes after the last
+//     restart.
 //
 // Both use an [Exponential] delay, which doubles up to a maximum:
 //

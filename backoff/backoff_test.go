@@ -138,7 +138,9 @@ func TestCrashLoopForgets(t *testing.T) {
 		next     time.Duration
 		why      string
 	}{
-		{backoff.CrashLoop{}, at(600), 160 * time.Second, 300 * time.Second, "600 s are not more than that"},
+		{backoff.CrashLoop{}, at(599), time.Second, 300 * time.Second, "the wait ends 600 s after the last restart"},
+		{backoff.CrashLoop{}, at(600), 0, 10 * time.Second, "exactly 600 s are enough"},
+		{backoff.CrashLoop{Max: 5 * time.Minute}, at(600), 0, 10 * time.Second, "the longest cap of a real kubelet"},
 		{backoff.CrashLoop{}, at(601), 0, 10 * time.Second, "a run longer than 600 s starts over"},
 		{backoff.CrashLoop{Max: time.Minute}, at(121), 160 * time.Second, time.Minute, "a shorter cap forgets no sooner"},
 		{backoff.CrashLoop{Max: time.Minute}, at(601), 0, 10 * time.Second, "nor later"},
@@ -152,13 +154,12 @@ func TestCrashLoopForgets(t *testing.T) {
 	}
 }
 
-// The wait itself is no run: after a run of 400 s and a wait of 5 min the next
-// delay is still the longest.
-func TestCrashLoopRemembersThroughAWait(t *testing.T) {
+// After a run of 400 s, the back-off expires 200 s into the wait, and a new series begins.
+func TestCrashLoopExpiresDuringAWait(t *testing.T) {
 	grown := backoff.Entry{Delay: 300 * time.Second, Updated: at(0)}
 	var c backoff.CrashLoop
-	assert.Equal(t, 300*time.Second, c.Wait(grown, at(400), at(400)))
-	assert.Equal(t, backoff.Entry{Delay: 300 * time.Second, Updated: at(700)}, c.Next(grown, at(400), at(700)))
+	assert.Equal(t, 200*time.Second, c.Wait(grown, at(400), at(400)))
+	assert.Equal(t, backoff.Entry{Delay: 10 * time.Second, Updated: at(600)}, c.Next(grown, at(400), at(600)))
 }
 
 // A container status may lack its times. The first restart does not depend on them.

@@ -21,7 +21,7 @@ const slack = 5 * time.Second
 // withoutQuotas returns cfg without its quotas, and those quotas that may limit the objects.
 func withoutQuotas(cfg *sim.Config, objects []jobsim.Object) (free *sim.Config, quotas []policy.Object) {
 	free = Relevant(*cfg, objects)
-	hidden.Set(free, hidden.Of(cfg)) // SpecOf needs KeepsDefaultsV6
+	hidden.Set(free, hidden.Of(cfg)) // SpecOf needs the version of the defaults
 	for _, q := range free.Quotas {
 		if q.Pods >= 0 {
 			quotas = append(quotas, &policy.ResourceQuota{

@@ -16,6 +16,8 @@ import (
 //   - One relist after the last container's exit is noticed, the sidecars are
 //     stopped or the pod gets its terminal phase.
 //   - A back-off lasts up to 50% longer, but at most 30s longer.
+//   - A back-off that expires during the wait ends at the next Sync, up to 90s
+//     later.
 //   - A crash-looping container shows its terminated state first, and
 //     CrashLoopBackOff only from the next Sync on. If the back-off is at most a
 //     minute, that Sync also restarts the container.
@@ -76,7 +78,7 @@ func (s *podSync) seen(t time.Time) time.Time {
 // wakeForRestart requests the next Sync for a container in crash-loop back-off.
 func (s *podSync) wakeForRestart(r *Run, left time.Duration) {
 	if s.cadence != nil {
-		s.wake(s.cadence.RetryAfter(s.now, left))
+		s.wake(s.cadence.RetryAfter(s.now, s.delayLeft(r))) // a real pod worker does not foresee the expiry
 		return
 	}
 	s.wake(left)

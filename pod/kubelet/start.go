@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/internal/k8s/crashloop"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -53,10 +54,10 @@ func (s *podSync) step(i int) step {
 	case s.isReplaced(i):
 		crash = s.entryOfReplaced(r)
 	default:
-		if left := s.k.CrashLoop.Wait(r.CrashLoop, r.FinishedAt, s.now); left > 0 {
+		if left := s.crashLoop().Wait(r.CrashLoop, r.FinishedAt, s.now); left > 0 {
 			return step{stage: stageCrashWait, left: left, entry: r.CrashLoop}
 		}
-		crash = s.k.CrashLoop.Next(r.CrashLoop, r.FinishedAt, s.now)
+		crash = s.entryOfRestarted(r)
 	}
 	never := s.container(i).ImagePullPolicy == pod.PullNever
 	switch r.Image {
@@ -81,8 +82,9 @@ func (s *podSync) step(i int) step {
 // pullAgain returns the next step after a failed image pull: wait in back-off, or pull again. The
 // back-off and the expiry of earlier failures are measured from the time of the failure.
 func (s *podSync) pullAgain(r *Run) step {
-	entry := s.k.ImagePull.Next(r.ImagePull, r.PullFailed, r.PullFailed)
-	if left := s.k.ImagePull.Wait(entry, r.PullFailed, s.now); left > 0 {
+	rule := crashloop.Rule{CrashLoop: s.k.ImagePull, NeverExpires: true}
+	entry := rule.Next(r.ImagePull, r.PullFailed, r.PullFailed)
+	if left := rule.Wait(entry, r.PullFailed, s.now); left > 0 {
 		return step{stage: stagePullWait, left: left, entry: entry}
 	}
 	return step{stage: stagePull, entry: entry}

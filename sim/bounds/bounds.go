@@ -10,7 +10,9 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/crashloop"
 	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -97,7 +99,7 @@ func OfIn(cfg sim.Config, j *job.Job, runs ...workload.Extent) (*Bounds, error) 
 	}
 	podBackOff := backoff.Exponential{Initial: cfg.Controller.ReplaceAfter(1), Max: cfg.Controller.ReplaceAfter(maxRamp)}
 	s.controller = job.Controller{PodFailureBackOff: &podBackOff}
-	s.crashLoop = cfg.Kubelet.CrashLoop
+	s.crashLoop = crashloop.Rule{CrashLoop: cfg.Kubelet.CrashLoop, NeverExpires: hidden.Of(&cfg).KeepsDefaultsV7}
 	if err := s.walk(); err != nil {
 		return nil, err
 	}
@@ -136,7 +138,7 @@ type subject struct {
 	paths    []Path
 	// controller and crashLoop hold the back-offs for failed pods and for restarts.
 	controller job.Controller
-	crashLoop  backoff.CrashLoop
+	crashLoop  crashloop.Rule
 }
 
 // newSubject derives the facts that the bounds need from a copy of the Job with its defaults. It
@@ -231,9 +233,12 @@ func (s *subject) isSequential() bool {
 	return s.slots == 1 && (s.completions == 1 || !s.perIndex && (!s.pods.maySucceed || !s.pods.mayFail))
 }
 
-// mayForgetCrashLoop reports whether a run can last long enough to reset the crash-loop back-off.
+// mayForgetCrashLoop reports whether a longer run can reset the crash-loop back-off, and so end the Job sooner.
 func (s *subject) mayForgetCrashLoop() bool {
-	return s.restarts && s.pods.mayFail && s.pods.again > backoff.CrashLoopReset
+	longestWait := s.crashLoop.Delays().After(int(s.failures()) - 1)
+	mayExpire := s.crashLoop.Expires() && plus(s.pods.again, longestWait) >= backoff.CrashLoopReset
+	hasOneLength := s.pods.failing == s.pods.again
+	return s.restarts && s.pods.mayFail && (s.pods.again > backoff.CrashLoopReset || mayExpire && !hasOneLength)
 }
 
 // maxRamp is the number of consecutive failures after which any back-off has reached its maximum.

@@ -16,8 +16,8 @@
 // monotonic: a run that starts later never ends earlier. The earliest end therefore uses the
 // shortest run time throughout, and the latest end uses the longest. Only the number of
 // failures remains to be chosen. There are three exceptions, in which a bound is again exact only
-// if the formula agrees. First, the kubelet resets the back-off of a container that ran for
-// more than ten minutes, so a longer run can end the Job sooner. Second, the end at a deadline
+// if the formula agrees. First, the kubelet resets a container's back-off ten minutes after its
+// last restart, so a longer run can end the Job sooner. Second, the end at a deadline
 // depends on whether a pod is running. Third, a startup or readiness probe triggers a sync of the
 // Job, which may or may not see the exit of a restarted container.
 //
@@ -29,9 +29,10 @@
 //   - The latest end of a Job with completions and restartPolicy Never, at any parallelism. In
 //     the worst case, the last pod uses up the backoff limit after all other pods have
 //     finished.
-//   - The latest end with OnFailure, if the pods all start together or run one at a time.
+//   - The latest end with OnFailure, if the pods all start together or run one at a time,
+//     unless the run time decides whether a back-off expires.
 //   - The earliest end, if the pods all start together or run one at a time, unless failing
-//     could be quicker than running all completions.
+//     could be quicker than running all completions, or a longer run could reset a back-off.
 //   - The number of pods, if the Job has no deadline.
 //
 // Other bounds may be only safe, for example for a work queue whose pods fail, a per-index

@@ -125,15 +125,13 @@ type restarted struct {
 // either its maximum time or the longest time that avoids the reset.
 func (s *subject) slowest(restarts int64) *restarted {
 	longest := s.pods.again
-	kept := min(longest, backoff.CrashLoopReset)
-	mayBeKept := s.pods.failing <= backoff.CrashLoopReset
 	crashLoop := s.crashLoop.Delays()
 	var latest [maxRamp]*restarted // indexed by the number of delays since the back-off was last reset
 	latest[0] = &restarted{}
 	for range min(restarts, maxRuns) {
 		var next [maxRamp]*restarted
-		add := func(delays int, from *restarted, length, wait time.Duration) {
-			at := plus(from.at, plus(length, wait))
+		add := func(delays int, from *restarted, length, period time.Duration) {
+			at := plus(from.at, period)
 			if next[delays] == nil || at > next[delays].at {
 				next[delays] = &restarted{at: at, length: length, before: from}
 			}
@@ -142,16 +140,21 @@ func (s *subject) slowest(restarts int64) *restarted {
 			if r == nil {
 				continue
 			}
-			if delays > 0 && mayBeKept {
-				wait := crashLoop.After(delays)
+			if delays == 0 { // the first restart has no delay
+				add(1, r, longest, longest)
+				continue
+			}
+			wait := crashLoop.After(delays)
+			kept, period := s.longestKept(wait)
+			if kept >= s.pods.failing {
 				nextDelays := min(delays+1, maxRamp-1)
 				if wait == crashLoop.Max { // further delays are all the same
 					nextDelays = delays
 				}
-				add(nextDelays, r, kept, wait)
+				add(nextDelays, r, kept, period)
 			}
-			if delays == 0 || longest > kept { // the first restart, and one after a reset, has no delay
-				add(1, r, longest, 0)
+			if longest > kept { // the back-off is reset
+				add(1, r, longest, max(longest, backoff.CrashLoopReset))
 			}
 		}
 		latest = next
@@ -163,10 +166,27 @@ func (s *subject) slowest(restarts int64) *restarted {
 		}
 	}
 	if more := restarts - maxRuns; more > 0 {
-		slowestRestart := max(longest, plus(kept, crashLoop.Max))
+		_, period := s.longestKept(crashLoop.Max)
+		slowestRestart := max(longest, period)
 		return &restarted{at: plus(best.at, times(more, slowestRestart))}
 	}
 	return best
+}
+
+// longestKept returns the longest run that does not reset a crash-loop back-off with the given wait. The run
+// may be shorter than any that the container has. period bounds the time for such a run and its wait.
+func (s *subject) longestKept(wait time.Duration) (run, period time.Duration) {
+	run = min(s.pods.again, backoff.CrashLoopReset)
+	tooLong := backoff.CrashLoopReset - wait
+	if !s.crashLoop.Expires() || run < tooLong {
+		return run, plus(run, wait)
+	}
+	// Any run below tooLong keeps the back-off, so none is longest. Prefer an example in whole seconds.
+	run = tooLong - time.Second
+	if s.pods.failing < tooLong {
+		run = max(run, s.pods.failing)
+	}
+	return run, backoff.CrashLoopReset
 }
 
 // lengths returns the lengths of the runs before this restart, oldest first.

@@ -2,24 +2,29 @@ package bounds_test
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/corrected"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/bounds"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// After a run of more than ten minutes the crash loop is forgotten. So the latest end has runs of
+// With defaults v7, only a run of over ten minutes resets the back-off. So the latest end has runs of
 // just ten minutes, but for the first, after which nothing is waited for anyway.
 func TestRunsThatOutlastTheCrashLoop(t *testing.T) {
 	j := job.New("pi", "perl:5.34")
 	j.Spec.Template.Spec.RestartPolicy, j.Spec.BackoffLimit = pod.RestartOnFailure, new(int32(12))
-	b, err := bounds.Of(j, workload.Extent{Shortest: second, Longest: 700 * second, MayFail: true})
+	var v7 sim.Config
+	corrected.KeepV7(&v7)
+	b, err := bounds.OfIn(v7, j, workload.Extent{Shortest: second, Longest: 700 * second, MayFail: true})
 	require.NoError(t, err)
-	r := play(t, j, 0, workload.Func(func(a workload.Attempt) workload.Outcome {
+	r := playIn(t, v7, j, 0, workload.Func(func(a workload.Attempt) workload.Outcome {
 		o := workload.Outcome{After: 600 * second, ExitCode: 1}
 		if a.Run == 1 {
 			o.After = 700 * second
@@ -29,8 +34,9 @@ func TestRunsThatOutlastTheCrashLoop(t *testing.T) {
 	assert.Equal(t, r.at, b.Latest.At)
 	assert.True(t, b.Latest.IsExact)
 
-	// Where a run may last much longer that is more than any wait, and where all do there is none.
+	// Today a run and its wait end within ten minutes, so a longer run is always slowest.
 	for _, runs := range []workload.Extent{
+		{Shortest: second, Longest: 700 * second, MayFail: true},
 		{Shortest: second, Longest: 1000 * second, MayFail: true},
 		{Shortest: 650 * second, Longest: 700 * second, MayFail: true},
 	} {
@@ -42,16 +48,16 @@ func TestRunsThatOutlastTheCrashLoop(t *testing.T) {
 	}
 }
 
-// After such a run the next one begins at once, so that the shortest runs do not end soonest.
+// A run of five minutes resets the longest back-off, so the shortest runs do not end soonest.
 func TestLongerRunsMayEndSooner(t *testing.T) {
 	j := job.New("pi", "perl:5.34")
-	j.Spec.Template.Spec.RestartPolicy, j.Spec.BackoffLimit = pod.RestartOnFailure, new(int32(4))
-	b, err := bounds.Of(j, workload.Extent{Shortest: 590 * second, Longest: 700 * second, MayFail: true})
+	j.Spec.Template.Spec.RestartPolicy, j.Spec.BackoffLimit = pod.RestartOnFailure, new(int32(12))
+	b, err := bounds.Of(j, workload.Extent{Shortest: 290 * second, Longest: 310 * second, MayFail: true})
 	require.NoError(t, err)
-	r := play(t, j, 0, workload.After(601*second, workload.Fail()))
+	r := play(t, j, 0, workload.After(300*second, workload.Fail()))
 	assert.LessOrEqual(t, b.Earliest.At, r.at)
 	assert.False(t, b.Earliest.IsExact)
-	assert.Less(t, r.at, b.Earliest.Path.At)
+	assert.Less(t, r.at, play(t, j, 0, workload.After(290*second, workload.Fail())).at)
 }
 
 // A run of less than a second may succeed before it is noticed that its restart was one too many.
@@ -70,4 +76,24 @@ func TestBriefRunsOutrunTheLimit(t *testing.T) {
 	}))
 	assert.Greater(t, r.at, 20*second)
 	assert.LessOrEqual(t, r.at, b.Latest.At)
+}
+
+func TestBoundsHoldIfTheBackOffExpires(t *testing.T) {
+	j := job.New("pi", "perl:5.34").WithRestartPolicy(pod.RestartOnFailure).WithBackoffLimit(14)
+	lengths := []time.Duration{290 * second, 300*second - time.Millisecond, 300 * second, 310 * second, 439 * second, 440 * second, 595 * second, 600 * second}
+	for i, shortest := range lengths {
+		for _, longest := range lengths[i:] {
+			b, err := bounds.Of(j, workload.Extent{Shortest: shortest, Longest: longest, MayFail: true, MaySucceed: true})
+			require.NoError(t, err)
+			if shortest == longest || longest < 300*second {
+				assert.True(t, b.Latest.IsExact, "%s..%s", shortest, longest)
+			}
+			assert.InDelta(t, b.Latest.At, b.Latest.Path.At, float64(14*second), "the bound is tight")
+			for seed, length := range lengths {
+				length = max(shortest, min(length, longest))
+				work := workload.Chance(0.8, workload.After(length, workload.Fail()), workload.After(longest, workload.Fail()))
+				assert.LessOrEqual(t, play(t, j, uint64(seed), work).at, b.Latest.At, "%s..%s", shortest, longest)
+			}
+		}
+	}
 }

@@ -4,15 +4,16 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/internal/k8s/crashloop"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
 )
 
 // ResumeImported makes the containers of imported pods keep their restart back-off and the time
-// that they have already run. The argument is the kubelet's restart back-off.
-func (k *Kubelets) ResumeImported(delays backoff.Exponential) {
+// that they have already run.
+func (k *Kubelets) ResumeImported() {
 	k.afterRestore = func(c *container, s *pod.ContainerStatus) {
-		c.run().CrashLoop = crashLoopOf(s, delays)
+		c.run().CrashLoop = crashLoopOf(s, k.opts.crashLoop())
 		if s.State.Running != nil && c.activity == working {
 			c.schedule(working, max(0, c.outcome.After-c.loop().Now().Sub(c.run().StartedAt)))
 		}
@@ -22,7 +23,8 @@ func (k *Kubelets) ResumeImported(delays backoff.Exponential) {
 // crashLoopOf infers a container's restart back-off from its status. It uses the delay in the
 // CrashLoopBackOff message if there is one. Otherwise it doubles the delay for each restart, as far
 // as the wait before the latest restart allows.
-func crashLoopOf(s *pod.ContainerStatus, delays backoff.Exponential) backoff.Entry {
+func crashLoopOf(s *pod.ContainerStatus, rule crashloop.Rule) backoff.Entry {
+	delays := rule.Delays()
 	var e backoff.Entry
 	last := s.LastTerminationState.Terminated
 	switch {
@@ -39,6 +41,11 @@ func crashLoopOf(s *pod.ContainerStatus, delays backoff.Exponential) backoff.Ent
 		longestWait := e.Updated.Sub(last.FinishedAt) + time.Second // the times are in whole seconds
 		for n > 1 && delays.After(n-1) > longestWait {
 			n--
+		}
+		length := last.FinishedAt.Sub(startOf(last))
+		hasExpired := rule.MayExpireAfter(length, length) && e.Updated.Sub(startOf(last)) >= backoff.CrashLoopReset
+		if hasExpired { // the latest restart began a new series
+			n = min(n, 1)
 		}
 	}
 	e.Delay = delays.After(n)

@@ -1,0 +1,52 @@
+// Package crashloop adapts [backoff.CrashLoop] for back-offs that do not expire during a wait, and tells
+// which container runs the expiry affects.
+package crashloop
+
+import (
+	"math"
+	"time"
+
+	"github.com/jobsim/jobsim/backoff"
+)
+
+// MaxLateness bounds how long after the end of a back-off a kubelet tries to restart the container.
+const MaxLateness = time.Minute
+
+// A Rule is a back-off whose expiry can be switched off.
+type Rule struct {
+	backoff.CrashLoop
+	// NeverExpires means that only a run of over ten minutes resets the back-off. That holds for image
+	// pulls, and for restarts before "defaults v8".
+	NeverExpires bool
+}
+
+// Wait is like [backoff.CrashLoop.Wait].
+func (r Rule) Wait(e backoff.Entry, finished, now time.Time) time.Duration {
+	return r.effective().Wait(e, finished, now)
+}
+
+// Next is like [backoff.CrashLoop.Next].
+func (r Rule) Next(e backoff.Entry, finished, now time.Time) backoff.Entry {
+	next := r.effective().Next(e, finished, now)
+	next.Delay = min(next.Delay, r.Delays().Max)
+	return next
+}
+
+// effective returns the back-off that has r's expiry. A back-off without a maximum never expires.
+func (r Rule) effective() backoff.CrashLoop {
+	if r.NeverExpires {
+		r.Max = math.MaxInt64
+	}
+	return r.CrashLoop
+}
+
+// Expires reports whether the back-off ends ten minutes after the last restart, even during a wait.
+func (r Rule) Expires() bool {
+	return r.effective().Delays().Max <= backoff.CrashLoop{}.Delays().Max
+}
+
+// MayExpireAfter reports whether the back-off can expire during the wait that follows a run with a length
+// from shortest to longest. By default, that needs a run of four to ten minutes.
+func (r Rule) MayExpireAfter(shortest, longest time.Duration) bool {
+	return r.Expires() && shortest <= backoff.CrashLoopReset && longest >= backoff.CrashLoopReset-r.Delays().Max-MaxLateness
+}
