@@ -23,7 +23,7 @@ func restartingJob() *job.Job {
 func restartWaits(t *testing.T, cfg sim.Config, line string) (waits []int) {
 	t.Helper()
 	cfg.Workload = workload.MustParseRun(line)
-	r, _ := runToEnd(t, newRecording(t, cfg, restartingJob())).Result("default", "import")
+	r := runToEnd(t, newRecording(t, cfg, restartingJob())).Result("default", "import")
 	for _, run := range r.Runs[1:] {
 		waits = append(waits, int(run.Wait/time.Second))
 	}
@@ -78,7 +78,7 @@ func TestImagePullBackOffDoesNotExpire(t *testing.T) {
 	var pulls []time.Time
 	work := workload.Func(func(a workload.Attempt) workload.Outcome {
 		pulls = append(pulls, a.Start)
-		return workload.ImageCannotBePulled()
+		return workload.Outcome{PullError: "not found"}
 	})
 	require.NoError(t, newCluster(t, sim.Config{Workload: work, Latency: sim.Latency{Pull: pull}}, restartingJob()).RunFor(2*time.Hour))
 	for i := 7; i < 12; i++ {
@@ -89,7 +89,7 @@ func TestImagePullBackOffDoesNotExpire(t *testing.T) {
 func TestBackOffDoesNotExpireWhileAConfigMapIsMissing(t *testing.T) {
 	r := resultOf(t, restartingJob(), workload.Func(func(a workload.Attempt) workload.Outcome {
 		if a.Run == 4 && a.Try < 100 {
-			return workload.ConfigMapMissing("settings")
+			return workload.Outcome{ConfigError: "not found"}
 		}
 		return workload.Outcome{After: time.Second, ExitCode: 1}
 	}))

@@ -60,8 +60,9 @@ get pods
 NAME          READY   STATUS    RESTARTS      AGE
 crash-00001   1/1     Running   8 (10m ago)   20m
 
-# The kubelet forgets the back-off after a run of more than ten minutes. The
-# next restart is immediate again, and the waits start over at 10s.
+# The kubelet forgets the back-off ten minutes after the last restart, even in
+# the middle of a wait. After this long run, the next restart is immediate
+# again, and the waits start over at 10s.
 
 run 5m45s
 ----

@@ -16,16 +16,16 @@ import (
 // Restarts is the tag for an input that [InRestarts] reports.
 const Restarts = "crash-loop back-offs expire"
 
+// withFailureRate is the workload of sweep.Failing, which keeps the run times of another workload.
+type withFailureRate interface{ WithoutRate() workload.Workload }
+
 // InRestarts reports whether the objects may have other restart waits since "defaults v8". That is so if a
 // container can be restarted after a run of four to ten minutes, or after a run of unknown length.
-func InRestarts(cfg sim.Config, objects []jobsim.Object) bool { return inRestarts(cfg, objects, false) }
-
-// InRestartsAtAnyRate is like [InRestarts] for a sweep that varies the failure rate, so that any run may fail.
-func InRestartsAtAnyRate(cfg sim.Config, objects []jobsim.Object) bool {
-	return inRestarts(cfg, objects, true)
-}
-
-func inRestarts(cfg sim.Config, objects []jobsim.Object, anyRunMayFail bool) bool {
+func InRestarts(cfg sim.Config, objects []jobsim.Object) bool {
+	rated, anyRunMayFail := cfg.Workload.(withFailureRate)
+	if anyRunMayFail {
+		cfg.Workload = rated.WithoutRate()
+	}
 	rule := crashloop.Rule{CrashLoop: cfg.Kubelet.CrashLoop}
 	work, err := workload.Start(cfg.Workload)
 	if err != nil || !rule.Expires() {

@@ -25,13 +25,14 @@ func TestCrashLoopTimes(t *testing.T) {
 		assert.Equal(t, []string{"0s", "250ms", "10.5s"}, times(r.play(), "event Started main"))
 	})
 
-	t.Run("P12: only a run of more than 600 s forgets", func(t *testing.T) {
+	t.Run("P12: the back-off expires after 600 s", func(t *testing.T) {
 		for _, test := range []struct {
 			name string
 			long time.Duration
 			want []string
 		}{
-			{"a run of 600 s does not reset the back-off", 600 * time.Second, []string{"0s", "1s", "12s", "10m32s"}},
+			{"a run and a wait of 599 s do not reset the back-off", 579 * time.Second, []string{"0s", "1s", "12s", "10m11s"}},
+			{"a run of 600 s resets the back-off", 600 * time.Second, []string{"0s", "1s", "12s", "10m12s", "10m23s"}},
 			{"a run of 601 s resets the back-off: the next restart is immediate, the one after waits 10 s", 601 * time.Second, []string{"0s", "1s", "12s", "10m13s", "10m24s"}},
 		} {
 			t.Run(test.name, func(t *testing.T) {

@@ -7,7 +7,7 @@
 # of the run (kubelet.go, HasExpiredFunc of crashLoopBackOff; client-go,
 # flowcontrol.Backoff). A real kubelet also sweeps out records older than
 # 600 s, every two seconds (HandlePodCleanups), and so may forget a crash loop
-# during a long wait; that is not simulated.
+# during a long wait; see rules/a-crash-loop-back-off-expires.story.
 
 do fail x3 after 1s, fail after 500s, fail after 601s, fail after 1s
 
