@@ -23,6 +23,7 @@ func TestMissingKey(t *testing.T) {
 	annotated := func(annotation string) string {
 		return strings.Replace(secret, "name: s", "name: s, annotations: {"+annotation+"}", 1)
 	}
+	ciphertext := strings.Repeat("hK3+/", 8)
 	fromSecret := env("secretKeyRef: {name: s, key: dbname}")
 	for _, c := range []struct{ pod, other, want string }{
 		{env("configMapKeyRef: {name: s, key: dbname}"), configMap, "write db-name"},
@@ -34,6 +35,12 @@ func TestMissingKey(t *testing.T) {
 		{fromSecret, with("Secret", "data: {a: eA==}, stringData: {dbname: x}"), ""},
 		{fromSecret, with("Secret", "data: {$KEY: eA==}"), ""},
 		{fromSecret, with("Secret", "type: Opaque"), ""},
+		{fromSecret, with("Secret", "data: {user: eA==, "+ciphertext+": ''}"), ""},
+		{fromSecret, with("Secret", "data: {"+ciphertext+": PQ==}"), ""},
+		{fromSecret, with("Secret", "stringData: {"+ciphertext+": '='}"), ""},
+		{fromSecret, with("Secret", "data: {"+ciphertext+": eA==}"), lacks},
+		{fromSecret, with("Secret", "data: {"+ciphertext[1:]+": ''}"), lacks},
+		{fromSecret, with("Secret", "data: {THE_PASSWORD_OF_THE_READ_ONLY_USER_OF_THE_DATABASE: ''}"), lacks},
 		{fromSecret, secret + merge, ""},
 		{fromSecret, annotated("secret-generator.v1.mittwald.de/autogenerate: dbname"), ""},
 		{fromSecret, annotated("kubernetes.io/service-account.name: a"), ""},
