@@ -1,0 +1,86 @@
+package cmdinput
+
+import (
+	"path/filepath"
+	"regexp"
+	"slices"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
+	"github.com/jobsim/jobsim/internal/whatif"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/explore"
+)
+
+// withCompanions returns index, followed by the indexes of the objects that may satisfy the pod affinity of that
+// object or of another companion. An affinity that one of the neighbors satisfies needs no companion.
+func (r *Repository) withCompanions(index int, neighbors []pod.Neighbor) []int {
+	found := []int{index}
+	for i := 0; i < len(found); i++ { // found grows
+		p := r.podAt(found[i])
+		if !whatif.NeedsNeighbor(p) || podrules.NeighborOf(p, neighbors) != "" {
+			continue
+		}
+		maySelectAny := slices.ContainsFunc(podrules.AffinityTerms(p), usesGeneratedLabel)
+		for _, other := range r.objectsNear(index) {
+			if (maySelectAny || podrules.Attracts(p, r.podAt(other))) && !slices.Contains(found, other) {
+				found = append(found, other)
+			}
+		}
+	}
+	return found
+}
+
+// objectsNear returns the indexes of the other objects in the folder of the object at index and in the files that the
+// command line names, or else in its overlay. Of several objects with the same ID, only the first counts.
+func (r *Repository) objectsNear(index int) (near []int) {
+	folder := filepath.Dir(r.Origins[index].File)
+	taken := map[explore.ID]bool{r.idAt(index): true}
+	for i := range r.Objects {
+		id := r.idAt(i)
+		file := r.Origins[i].File
+		isNear := filepath.Dir(file) == folder || slices.Contains(r.namedPaths, file)
+		if own, other := overlayOf(r.Origins[index]), overlayOf(r.Origins[i]); own != "" || other != "" {
+			isNear = own == other
+		}
+		isDuplicate := id.Name != "" && taken[id] // generated names never collide
+		if isNear && !isDuplicate {
+			near = append(near, i)
+			taken[id] = true
+		}
+	}
+	return near
+}
+
+// podAt returns a pod with the namespace, labels and spec that the manifest of the object at index gives its pods.
+func (r *Repository) podAt(index int) *pod.Pod {
+	p := &pod.Pod{Spec: *firstrun.PodSpec(r.Objects[index])}
+	p.Namespace = r.idAt(index).Namespace
+	switch o := r.Objects[index].(type) {
+	case *pod.Pod:
+		p.Labels = o.Labels
+	case *job.Job:
+		p.Labels = o.Spec.Template.Labels
+	case *cronjob.CronJob:
+		p.Labels = o.Spec.JobTemplate.Spec.Template.Labels
+	}
+	return p
+}
+
+// generatedLabel matches the key of a label that Kubernetes adds to the pods of a Job.
+var generatedLabel = regexp.MustCompile(`^(batch\.kubernetes\.io/.*|job-name|controller-uid)$`)
+
+// usesGeneratedLabel reports whether the term selects pods by a label that their manifests do not show.
+func usesGeneratedLabel(term pod.PodAffinityTerm) bool {
+	if term.LabelSelector == nil {
+		return false
+	}
+	keys := field.Keys(term.LabelSelector.MatchLabels)
+	for _, requirement := range term.LabelSelector.MatchExpressions {
+		keys = append(keys, requirement.Key)
+	}
+	return slices.ContainsFunc(keys, generatedLabel.MatchString)
+}
