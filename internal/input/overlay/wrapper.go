@@ -65,10 +65,14 @@ func makeWrapperFolder(folder string) (string, error) {
 func foldersOutside(folder string) (outside []string) {
 	for parent := filepath.Dir(folder); parent != folder; folder, parent = parent, filepath.Dir(parent) {
 		outside = slices.Insert(outside, 0, parent)
-		has := func(name string) bool { return realPath(filepath.Join(parent, name)) != "" }
-		if has(".git") || slices.ContainsFunc(fileNames, has) {
+		if isRepositoryOrKustomization(parent) {
 			outside = nil
 		}
 	}
 	return outside
+}
+
+func isRepositoryOrKustomization(folder string) bool {
+	has := func(name string) bool { return realPath(filepath.Join(folder, name)) != "" }
+	return has(".git") || slices.ContainsFunc(fileNames, has)
 }

@@ -1,0 +1,53 @@
+package overlay
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestIsBorrowed(t *testing.T) {
+	for name, c := range map[string]struct {
+		fluxSpec, file, otherKustomization string
+		want                               bool
+	}{
+		"in the folder":                    {"path: ./live", "live/job.yaml", "", true},
+		"in a subfolder":                   {"path: live/", "live/db/job.yaml", "", true},
+		"below a kustomization":            {"path: ./apps/live", "apps/live/job.yaml", "apps", true},
+		"another folder":                   {"path: ./live", "base/job.yaml", "", false},
+		"another folder of that name":      {"path: ./live", "base/live/job.yaml", "", false},
+		"the repository has that name":     {"path: ./repo", "base/job.yaml", "", false},
+		"the root of some repository":      {"path: ./", "base/job.yaml", "", false},
+		"suspended":                        {"path: ./live, suspend: true", "live/job.yaml", "", false},
+		"a kustomization in the folder":    {"path: ./live", "live/db/job.yaml", "live", false},
+		"a kustomization in the subfolder": {"path: ./live", "live/db/job.yaml", "live/db", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			root := filepath.Join(t.TempDir(), "repo")
+			var files []string
+			write := func(name, text string) string {
+				file := filepath.Join(root, name)
+				require.NoError(t, os.MkdirAll(filepath.Dir(file), 0o700))
+				require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+				files = append(files, file)
+				return file
+			}
+			job := write(c.file, "kind: Job")
+			write(".git/HEAD", "")
+			write("flux/live.yaml", "{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, spec: {"+c.fluxSpec+"}}")
+			write("staging/kustomization.yaml", "resources: [../"+c.file+"]")
+			if c.otherKustomization != "" {
+				write(c.otherKustomization+"/kustomization.yaml", "resources: []")
+			}
+			s := Find(files, nil)
+			assert.Equal(t, c.want, s.IsBorrowed(job))
+			assert.Equal(t, !c.want, s.Replaces(job))
+
+			s.Overlays[0].Obstacle = "Kustomize fails"
+			assert.False(t, s.IsBorrowed(job), "the file must also stand for an overlay that is not rendered")
+		})
+	}
+}
