@@ -228,8 +228,8 @@ func (n *node) expireBackOffs(p *corev1.Pod) {
 // countBackOffs returns how many of the pod's containers have exited and are in a crash-loop back-off.
 func (n *node) countBackOffs(p *corev1.Pod) (count int) {
 	status, err := n.Get(p.UID)
-	if err != nil {
-		panic(err)
+	if err != nil { // the scenario has killed this kubelet
+		return 0
 	}
 	for i := range n.scenario.Containers {
 		c := container(p, i)
