@@ -17,7 +17,7 @@ import (
 )
 
 // Chooser finds the smallest backoffLimit (or backoffLimitPerIndex) with which a Job completes
-// with a required probability. It also suggests an activeDeadlineSeconds for that limit.
+// with a required probability. It also finds the minimum activeDeadlineSeconds for that limit.
 //
 // If the workload was learned from a number of real runs, the Chooser uses [workload.Cautious].
 type Chooser struct {
@@ -50,7 +50,7 @@ func RunsFor(want float64) int64 {
 	return max(1000, min(MaxRuns, int64(math.Ceil(40/(1-want)))))
 }
 
-// Choice holds the backoff limit and the deadline that [Chooser.Choose] recommends. Its Limit and
+// Choice holds the backoff limit and the minimum deadline that [Chooser.Choose] finds. Its Limit and
 // deadline fields are valid only if Reached is true.
 type Choice struct {
 	// Want is the required probability that the Job completes, copied from [Chooser.Want].
@@ -76,12 +76,13 @@ type Choice struct {
 	// Path is the manifest path under which to set the backoff limit and the deadline: "spec" for
 	// a Job, or "spec.jobTemplate.spec" for a CronJob.
 	Path string `json:"path"`
-	// Deadline is an activeDeadlineSeconds that is long enough for every simulated run that
-	// completed, plus Margin. If the odds are exact but the runs are too few to confirm Want with
+	// Deadline is the minimum activeDeadlineSeconds: it is just long enough for every simulated run
+	// that completed, plus Margin. Add room before you use it, because any delay that was not
+	// simulated can exceed it. If the odds are exact but the runs are too few to confirm Want with
 	// that deadline, Deadline is the worst case from package sim/bounds, if there is one.
 	Deadline int64 `json:"deadline"`
 	// DeadlineReaches reports whether the Job is known to reach Want with both Limit and Deadline. If
-	// it is false, set no deadline.
+	// it is false, the minimum is unknown.
 	DeadlineReaches bool `json:"deadlineReaches"`
 	// Margin is the number of seconds in Deadline and ShorterDeadline that allow for the slower
 	// timing of a real kubelet. It is 0 if the runs had that timing; see [sim.Config.KubeletCadence].
@@ -93,7 +94,7 @@ type Choice struct {
 	// ShorterDeadline is an activeDeadlineSeconds that is long enough for 99% of the simulated
 	// runs that completed. It is far below [Choice.Deadline] if a few runs take very long.
 	ShorterDeadline int64 `json:"shorterDeadline"`
-	// Cost estimates the probability that the recommended [Choice.Deadline] stops a Job that
+	// Cost estimates the probability that [Choice.Deadline] stops a Job that
 	// would otherwise complete. The deadline is chosen to stop none of the simulated runs, so
 	// only Cost.High, the upper end of the confidence interval, is informative. It is 0 if
 	// Deadline is the worst case.

@@ -119,6 +119,7 @@ func (o *boundsOptions) Run(_ context.Context, e *cmdutil.Environment) error {
 			e.Note("the bounds assume that probes succeed, so the sidecar " + c.Name + " passes its first startup probe")
 		}
 	}
+	noteWideBounds(e, b, &j.Spec)
 	cmdinput.ResetBackOffs(&run.Config)
 	settings, policies := fast.BeyondDefault(run.Config, run.Objects)
 	cmdinput.WarnOfIgnored(e, "jobsim bounds ignores the Cluster document's %s", settings)

@@ -85,15 +85,15 @@ func TestChosenLinesAreClean(t *testing.T) {
 	}
 }
 
-// One run in five hundred that takes ten hours decides the deadline, but not the shorter one.
+// One run in five hundred that takes ten hours decides the deadline.
 func TestChooseWithARareLongRun(t *testing.T) {
-	clitest.InDirectory(t, strings.Replace(clitest.FlakyJob, "50% succeed after 2s else fail after 3s", "0.5% succeed after 10h else succeed after 2s", 1))
+	clitest.InDirectory(t, strings.Replace(clitest.FlakyJob, "50% succeed after 2s else fail after 3s", "0.5% succeed after 10h else 1% fail else succeed after 2s", 1))
 	status, stdout, stderr := clitest.Invoke("choose", "--want", "0.9", "--runs", "1000", "in.yaml")
 	require.Zero(t, status, stderr)
 	assert.Contains(t, stdout, "With backoffLimit: 0, the Job completes at least 90% of the time.\nSet these fields in spec:")
-	assert.Contains(t, stdout, "\n  activeDeadlineSeconds: 36006\n")
-	assert.Contains(t, stdout, "\nA shorter activeDeadlineSeconds: 7 would stop at most 1% of the runs that completed.\n")
-	assert.Contains(t, stdout, "It allows no time for scheduling")
+	assert.Contains(t, stdout, "\n  activeDeadlineSeconds: 73800\n")
+	assert.Contains(t, stdout, "The minimum deadline is 36006s.")
+	assert.NotContains(t, stdout, "shorter")
 }
 
 func TestChooseAgainstAHang(t *testing.T) {
@@ -172,7 +172,7 @@ func TestChooseRefusesAnAssumedWorkload(t *testing.T) {
 func TestChooseOffersAPolicyForSpotNodes(t *testing.T) {
 	status, out, _ := clitest.OnFile(t, clitest.OddsJob, "choose", "--want", "0.9", "--runs", "200", "--do", "succeed after 6h", "--preempt-every", "4h")
 	assert.Equal(t, 0, status)
-	assert.Regexp(t, `(?s)^With backoffLimit: (9|1\d),.*backoffLimit: 0\n.*action: Ignore`, out)
+	assert.Regexp(t, `(?s)^With backoffLimit: (9|1\d),.*To add that policy.*backoffLimit: (9|1\d)\n.*action: Ignore`, out)
 }
 
 // The first lines must hold for the limit and the deadline together.
@@ -180,9 +180,9 @@ func TestChooseAllowsForItsOwnDeadline(t *testing.T) {
 	// The longest run has nine pods of 2m each, and 1350s of back-off.
 	_, out, _ := clitest.OnFile(t, clitest.OddsJob, "choose", "--want", "0.999999", "--do", "80% succeed after 1m..2m else fail after 1m..2m")
 	assert.Contains(t, out, "With backoffLimit: 8, the Job completes at least 99.9999% of the time.\nSet these")
-	assert.Contains(t, out, "The deadline covers the longest possible run, plus 27s")
+	assert.Contains(t, out, "It covers the longest possible run, plus 27s")
 	var deadline int
-	_, after, _ := strings.Cut(out, "activeDeadlineSeconds:")
+	_, after, _ := strings.Cut(out, "The minimum deadline is")
 	_, err := fmt.Sscan(after, &deadline)
 	require.NoError(t, err)
 	assert.Greater(t, deadline, 9*120+1350+27)
@@ -190,7 +190,7 @@ func TestChooseAllowsForItsOwnDeadline(t *testing.T) {
 
 	_, out, _ = clitest.OnFile(t, clitest.OddsJob, "choose", "--want", "0.999999", "--do", "80% succeed after exponential 1h else fail")
 	assert.Contains(t, out, "With backoffLimit: 8, the Job completes at least 99.9999% of the time.\nSet these")
-	assert.Contains(t, out, "The deadline covers the longest possible run")
+	assert.Contains(t, out, "It covers the longest possible run")
 }
 
 func TestChooseSaysWhyNoLimitIsEnough(t *testing.T) {
@@ -222,8 +222,8 @@ func TestChooseOmitsADeadlineThatMayMissTheTarget(t *testing.T) {
 	manifest := clitest.JobWith("podFailurePolicy: {rules: [{action: FailJob, onExitCodes: {operator: In, values: [42]}}]},", "", "")
 	status, out, _ := clitest.OnFile(t, manifest, "choose", "--want", "0.99", "--runs", "100", "--do", "succeed after 6h", "--preempt-every", "12h")
 	assert.Equal(t, 0, status)
-	assert.Contains(t, out, "\n  backoffLimit: 4\n")
-	assert.Contains(t, out, "No deadline is known to reach 99%")
+	assert.Contains(t, out, "With backoffLimit: 4,")
+	assert.Contains(t, out, "too few to confirm these odds with a deadline.\nRaise --runs.")
 	assert.NotContains(t, out, "activeDeadlineSeconds")
 }
 

@@ -134,6 +134,7 @@ func (o *sweepOptions) Run(ctx context.Context, e *cmdutil.Environment) error {
 	if result.Interrupted {
 		return &cmdutil.StatusError{Status: cmdutil.ExitBound, Err: cmdutil.ErrInterrupted}
 	}
+	noteWidePoints(e, o.sweep.Scenario, result.Points)
 	if i := slices.IndexFunc(result.Points, func(p sweep.Point) bool { return p.Unfinished > 0 && len(p.Worst) > 0 }); i >= 0 {
 		if why := precheck.WhyStuck(o.sweep.Scenario, result.Points[i].Worst[0].Seed, result.Points[i].Settings...); why != "" {
 			e.Note("an unfinished run is stuck: " + why)

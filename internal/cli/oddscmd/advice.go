@@ -1,0 +1,172 @@
+package oddscmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/cli/cmdinput"
+	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/precheck"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/whatif"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/learn"
+	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// advice is a choice, and the decision whether its fields are safe to paste into the manifest.
+type advice struct {
+	*sweep.Choice
+	// minimum is Choice.Deadline, or the time that the Job controller's rate limit needs if that is longer.
+	minimum int64
+	// fit has the suggested deadline. It is zero if there are no fields to paste.
+	fit whatif.DeadlineFit
+	// obstacle says why there are no fields to paste although a limit was found, and what is needed.
+	obstacle string
+}
+
+func (a advice) hasFields() bool { return a.fit.Seconds > 0 }
+
+// An adviser turns the choices for one Job or CronJob into advice.
+type adviser struct {
+	input whatif.Input
+	job   *job.Job // for a CronJob, one of its Jobs
+}
+
+// newAdviser returns the adviser for the scenario's Job, which checkChoice must have accepted.
+func newAdviser(in *load.Input, s sweep.Scenario) adviser {
+	index := cmdinput.JobChoices(s.Objects, s.Job)[0].Index
+	return adviser{
+		input: cmdinput.NewWhatifInput(in, &load.Run{Config: s.Config, Objects: s.Objects}, index, nil),
+		job:   sweep.Single(s.Objects[index]).(*job.Job),
+	}
+}
+
+// advise adds room to the choice's deadline, or finds the reason to suggest no fields.
+func (v adviser) advise(ctx context.Context, c *sweep.Choice) advice {
+	a := advice{Choice: c}
+	if !c.Reached {
+		return a
+	}
+	a.minimum = max(c.Deadline, precheck.RateLimitSeconds(chosenTrial(c).Pods.Max()))
+	fit := v.input.FitDeadline(ctx, a.minimum)
+	needed := apitime.Seconds(a.minimum)
+	runTime, isKnown := v.runTime()
+	switch {
+	case c.ObservedRuns > 0 && c.ObservedRuns < learn.Enough:
+		a.obstacle = fmt.Sprintf("the sample is too small for a deadline.\nGive jobsim learn at least %d runs.", learn.Enough)
+	case isKnown && runTime == 0:
+		a.obstacle = "a success takes 0s in this workload.\nGive the real run time, as in:\n" + v.exampleFlag(runTime)
+	case fit.ReplacedAfter > 0 && needed > fit.ReplacedAfter:
+		a.obstacle = fmt.Sprintf("concurrencyPolicy: Replace ends a Job after as little as %s, but the minimum deadline is %s.\n"+
+			"The odds do not allow for that. Schedule the runs further apart, or make them shorter.",
+			legible.ShortDuration(fit.ReplacedAfter), legible.ShortDuration(needed)) + worstCaseHint(c)
+	case v.input.Config.PreemptEvery == 0 && !v.mayFail(c):
+		a.obstacle = "no simulated pod fails, so any limit would do.\nSay how often the Job fails, as in:\n" + v.exampleFlag(runTime)
+	case fit.Seconds == 0:
+		a.obstacle = fmt.Sprintf("stuck Jobs would block later runs or pile up even with the minimum deadline of %s.\n"+
+			"Lower --want, make the runs shorter, or schedule them further apart.", legible.ShortDuration(needed)) + worstCaseHint(c)
+	case !c.DeadlineReaches:
+		a.obstacle = "the runs are too few to confirm these odds with a deadline.\nRaise --runs."
+	default:
+		a.fit = fit
+	}
+	return a
+}
+
+// worstCaseHint returns a further line if the choice's deadline is a bound, which may be far above every run.
+func worstCaseHint(c *sweep.Choice) string {
+	if c.Cost.High > 0 {
+		return ""
+	}
+	return "\nThat minimum is a worst case, so more --runs may lower it."
+}
+
+// chosenTrial returns the trial of the chosen limit, or of the highest limit if there is no such trial.
+func chosenTrial(c *sweep.Choice) *sweep.Trial {
+	i := slices.IndexFunc(c.Trials, func(t sweep.Trial) bool { return c.Reached && t.Limit == c.Limit })
+	if i < 0 {
+		i = len(c.Trials) - 1
+	}
+	return &c.Trials[i]
+}
+
+// mayFail reports whether the choice allows for any failure: one that happened in its runs, or one that the
+// workload describes.
+func (v adviser) mayFail(c *sweep.Choice) bool {
+	trial := chosenTrial(c)
+	if c.Limit > 0 || c.ObservedRuns > 0 || len(trial.Failed) > 0 {
+		return true
+	}
+	isCertain := trial.Exact != nil && *trial.Exact == 1
+	if isCertain && v.job.Spec.PodFailurePolicy == nil { // any failure is in an attempt that never runs
+		return false
+	}
+	spec := &v.job.Spec.Template.Spec
+	return slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), func(c pod.Container) bool {
+		_, fails := workload.DrawEnd(v.input.Config.Workload, v.firstAttempt(&c), true)
+		return fails && !spec.HasSidecar(c.Name)
+	})
+}
+
+// runTime returns the longest in a sample of the regular containers' successful runs.
+func (v adviser) runTime() (longest time.Duration, isKnown bool) {
+	const samples = 100
+	work := v.input.Config.Workload
+	for _, c := range v.job.Spec.Template.Spec.Containers {
+		a := v.firstAttempt(&c)
+		if extent, err := workload.ExtentOf(work, a); err == nil && extent.Shortest == extent.Longest {
+			longest = max(longest, extent.Longest) // unlike DrawEnd, this covers a command
+			continue
+		}
+		for range samples {
+			end, ok := workload.DrawEnd(work, a, false)
+			if !ok {
+				return 0, false
+			}
+			longest = max(longest, end.After)
+		}
+	}
+	return longest, true
+}
+
+// firstAttempt describes the container's first run.
+func (v adviser) firstAttempt(c *pod.Container) workload.Attempt {
+	_, _, a := firstrun.Attempt(v.job)
+	a.Container, a.Image, a.Spec = c.Name, c.Image, c
+	return a
+}
+
+// exampleFlag returns an indented --do with failures. If runTime is 0, it uses the annotated run time, if any.
+func (v adviser) exampleFlag(runTime time.Duration) string {
+	annotated, _ := firstrun.RunTime(v.job) // the manifest loader has already validated the annotation
+	runTime = cmp.Or(runTime, annotated, 10*time.Minute)
+	runTime = max(time.Second, runTime.Round(time.Second))
+	return fmt.Sprintf("  --do '95%% succeed after %s else fail after %s'",
+		legible.TrimZeros(runTime.String()), legible.TrimZeros(min(runTime, time.Minute).String()))
+}
+
+// failsOnDrain reports whether one disrupted pod fails the Job with the chosen limit.
+func (v adviser) failsOnDrain(c *sweep.Choice) bool {
+	maySpareIndex := c.Field == "backoffLimitPerIndex" && v.job.Spec.SuccessPolicy != nil
+	if c.Limit > 0 || maySpareIndex {
+		return false
+	}
+	drained := &pod.Pod{Status: pod.Status{Phase: pod.Failed, Conditions: []pod.Condition{{Type: pod.DisruptionTarget, Status: "True"}}}}
+	for _, container := range v.job.Spec.Template.Spec.Containers {
+		bySIGTERM := pod.ContainerState{Terminated: &pod.ContainerStateTerminated{ExitCode: 143}}
+		drained.Status.ContainerStatuses = append(drained.Status.ContainerStatuses, pod.ContainerStatus{Name: container.Name, State: bySIGTERM})
+	}
+	j := clone.Of(v.job)
+	j.SetDefaults() // a rule may leave out the status of its condition
+	rule, matches := j.PodFailurePolicyRuleFor(drained)
+	return !matches || j.Spec.PodFailurePolicy.Rules[rule].Action != job.ActionIgnore
+}

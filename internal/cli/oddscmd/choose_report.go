@@ -1,0 +1,183 @@
+package oddscmd
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/sweep"
+)
+
+// report formats the output of jobsim choose: the advice, the retry limits that were tried,
+// and caveats. cause is the reason why pods cannot start, if any; see WhyStuck.
+func (v adviser) report(a advice, cause string, width int) string {
+	c := a.Choice
+	last := &c.Trials[len(c.Trials)-1]
+	want := strconv.FormatFloat(c.Want*100, 'g', 8, 64)
+	_, fraction, _ := strings.Cut(want, ".")
+	// Show at least as many decimals as want has. Otherwise rounding could make a sufficient limit
+	// look insufficient.
+	decimals := max(legible.Decimals(last.Runs), min(len(fraction), 4))
+	want += "%"
+
+	var answer string
+	var notes []string
+	if c.Reached {
+		answer = fmt.Sprintf("With %s: %d, the Job completes at least %s of the time.\n", c.Field, c.Limit, want)
+		if a.hasFields() {
+			answer += "Set these fields in " + c.Path + ":\n\n" + a.fields()
+			notes = append(notes, a.deadlineNote(decimals))
+		} else {
+			answer += "These odds assume no deadline.\n\nNo fields are suggested, because " + a.obstacle
+		}
+		if v.failsOnDrain(c) {
+			notes = append(notes, "With "+c.Field+": 0, one drain or eviction fails the Job.")
+		}
+	} else {
+		result := legible.Share(last.Complete, last.Runs, decimals) + " of the runs completed"
+		if last.Exact != nil {
+			result = "the Job completes " + legible.Probability(last.Exact) + " of the time"
+		}
+		answer = fmt.Sprintf("No %s up to %d reaches %s: with %[2]d, %[4]s.", c.Field, last.Limit, want, result)
+		if n := last.Failed[job.ReasonPodFailurePolicy]; n > 0 {
+			notes = append(notes, fmt.Sprintf("The podFailurePolicy failed the Job in %d of %d runs. No limit helps with that.", n, last.Runs))
+		}
+		if c.OfAll != nil {
+			notes = append(notes, fmt.Sprintf("The Job also has a backoffLimit of %d, which counts the failures of all indexes. "+
+				"Raise or remove it: a higher backoffLimitPerIndex alone does not help.", *c.OfAll))
+		}
+		if cause != "" {
+			notes = append(notes, fmt.Sprintf("%d of %d runs did not end at all, and no limit helps with this cause: %s", last.Unfinished, last.Runs, cause))
+		} else if last.Unfinished > 0 {
+			notes = append(notes, fmt.Sprintf("%d of %d runs did not end at all. If a container hangs, no limit helps: set activeDeadlineSeconds in the pod template.",
+				last.Unfinished, last.Runs))
+		}
+	}
+	if c.ObservedRuns > 0 {
+		notes = slices.Insert(notes, 0, fmt.Sprintf("The Workload was learned from %s. The figures therefore assume the upper end of the failure rate's "+
+			"95%% interval, and that up to %s of runs take longer than any that was observed. How much longer is a guess.",
+			legible.Count(c.ObservedRuns, "run"), legible.AtMost(sweep.NewOdds(0, int64(c.ObservedRuns)).High, 1)))
+	}
+	if c.MayDo >= 0 {
+		notes = append(notes, fmt.Sprintf("%s: %d may be enough, but it takes more --runs to be sure.", c.Field, c.MayDo))
+	}
+	heading := legible.Count(last.Runs, "run") + " per limit"
+	if c.Exact {
+		heading = "The odds are exact. The durations are sampled"
+	}
+	report := fmt.Sprintf("%s\n\n%s:\n%s", answer, heading, trialTable(c, decimals, width))
+	for _, note := range notes {
+		report += "\n" + note + "\n"
+	}
+	return report
+}
+
+// trialTable returns a table with a row for each retry limit that was simulated.
+func trialTable(c *sweep.Choice, decimals, width int) string {
+	rows := [][]string{{c.Field, "COMPLETE", "95% INTERVAL", "REACHED", "DURATION P50", "P99", "MAX"}}
+	if c.Exact {
+		rows[0] = []string{c.Field, "EXACT", "REACHED", "RUNS", "DURATION P50", "P99", "MAX"}
+	}
+	for i := range c.Trials {
+		t := &c.Trials[i]
+		reached := "no"
+		if c.Reached && t.Limit >= c.Limit {
+			reached = "yes"
+		}
+		interval := legible.AtLeast(t.Odds.Low, decimals) + "-" + legible.AtMost(t.Odds.High, decimals)
+		row := []string{fmt.Sprint(t.Limit), legible.Share(t.Complete, t.Runs, decimals), interval, reached}
+		if c.Exact {
+			row = []string{fmt.Sprint(t.Limit), legible.Probability(t.Exact), reached, fmt.Sprint(t.Runs)}
+		}
+		rows = append(rows, append(row, t.PercentileText(50), t.PercentileText(99), t.PercentileText(100)))
+	}
+	return legible.Table(rows, width, 3)
+}
+
+// fields formats the retry limit and the suggested deadline as YAML lines to paste into a manifest.
+func (a advice) fields() string {
+	return fmt.Sprintf("  %s: %d\n  activeDeadlineSeconds: %d", a.Field, a.Limit, a.fit.Seconds)
+}
+
+// deadlineNote explains the minimum and the suggested deadline.
+func (a advice) deadlineNote(decimals int) string {
+	margin := ""
+	if a.Margin > 0 {
+		margin = fmt.Sprintf(", plus %ds for a real kubelet", a.Margin)
+	}
+	note := fmt.Sprintf("The minimum deadline is %ds. ", a.minimum)
+	switch {
+	case a.minimum > a.Deadline:
+		note += fmt.Sprintf("Without the Job controller's rate limit, it would be %ds.", a.Deadline)
+	case a.Cost.High > 0:
+		note += fmt.Sprintf("It covers the %s that completed%s.\nIt would stop at most %s of such runs (95%% confidence).",
+			legible.Count(chosenTrial(a.Choice).Complete, "run"), margin, legible.AtMost(a.Cost.High, decimals))
+	default:
+		note += "It covers the longest possible run" + margin + "."
+	}
+	if !a.fit.IsShortened {
+		note += "\nThe suggested deadline adds room for slow runs, scheduling and image pulls."
+	}
+	return note + a.scheduleCosts()
+}
+
+// scheduleCosts returns a sentence for each conflict between the deadline and the schedule. Each follows a newline.
+func (a advice) scheduleCosts() (text string) {
+	if a.fit.IsShortened {
+		text += "\nThe suggested deadline has less room for delays than usual, so that stuck Jobs end in time for later runs."
+	}
+	if a.fit.BlockedRuns > 0 {
+		text += "\nUnder concurrencyPolicy: Forbid, a stuck Job blocks up to " + legible.Count(a.fit.BlockedRuns, "later run") + "."
+	}
+	return text
+}
+
+const ignoreDisruptions = `
+  podFailurePolicy:
+    rules:
+    - action: Ignore
+      onPodConditions:
+      - type: DisruptionTarget
+`
+
+// policyReport returns a paragraph about a podFailurePolicy that ignores preemptions. first is the advice without
+// that policy. spared is the choice with it, and may be nil.
+func (v adviser) policyReport(ctx context.Context, first advice, spared *sweep.Choice) string {
+	if spared == nil || !spared.Reached {
+		return ""
+	}
+	text := "\nEach preemption counts as a failure, unless a podFailurePolicy ignores it.\n"
+	c := *spared
+	if !v.mayFail(spared) {
+		absent := "No other failure"
+		if chosenTrial(spared).Unfinished == 0 {
+			absent += " or hang"
+		}
+		text += absent + " was simulated, so such a policy is no reason to lower the limit.\n"
+		// The policy fails no run that completes without it, so the odds of the first advice still hold.
+		c.Reached, c.Limit = first.Reached, first.Limit
+		c.Deadline = max(c.Deadline, first.Deadline)
+		c.DeadlineReaches = c.DeadlineReaches || first.DeadlineReaches
+	}
+	a := v.advise(ctx, &c)
+	if !a.hasFields() {
+		if a.obstacle != first.obstacle {
+			text += "No fields are suggested with that policy, because " + a.obstacle + "\n"
+		}
+		return text
+	}
+	text += "To add that policy, set these fields in " + first.Path + ":\n\n" + a.fields()
+	if field.ValueOr(v.job.Spec.PodReplacementPolicy, job.ReplaceFailed) != job.ReplaceFailed {
+		text += "\n  podReplacementPolicy: Failed" // the only value that a podFailurePolicy allows
+	}
+	text += ignoreDisruptions
+	if costs := a.scheduleCosts(); costs != "" && costs != first.scheduleCosts() {
+		text += costs + "\n"
+	}
+	return text
+}
