@@ -238,3 +238,11 @@ func TestFurtherCost(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) { assert.Equal(t, c.want, r.costOfAddedHarm(c.worsens, c.covered)) })
 	}
 }
+
+func TestProposeSkipsAChangeThatLintCannotSimulate(t *testing.T) {
+	// A podFailurePolicy is invalid beside this podReplacementPolicy.
+	j := pay.WithBackoffLimit(0).WithActiveDeadlineSeconds(3000).WithPodReplacementPolicy("TerminatingOrFailed")
+	r := assessed(t, taking(j, time.Minute), "evict")
+	require.NoError(t, r.Propose(t.Context()))
+	assert.Equal(t, []string{"spec.backoffLimit: 2"}, r.Weakness(FewRetries).Changes)
+}
