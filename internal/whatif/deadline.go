@@ -2,6 +2,7 @@ package whatif
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -17,9 +18,9 @@ const (
 
 // A DeadlineFit says how an activeDeadlineSeconds fits a CronJob's schedule.
 type DeadlineFit struct {
-	// Seconds is the deadline, or 0 if even the minimum would be a critical weakness.
+	// Seconds is the deadline, or 0 if even the minimum would harm later runs.
 	Seconds int64
-	// IsShortened is set if the usual room would be a critical weakness.
+	// IsShortened is set if the usual room would harm later runs.
 	IsShortened bool
 	// BlockedRuns is the most runs that become due while a stuck Job awaits the deadline, if the policy is Forbid.
 	BlockedRuns int
@@ -28,17 +29,21 @@ type DeadlineFit struct {
 }
 
 // FitDeadline adds room to a minimum deadline, in seconds, that already covers the Job's retries. It doubles the
-// minimum and adds the time of an outage, as far as that causes no critical weakness. It runs no search.
+// minimum and adds the time of an outage, as far as that causes no critical weakness, and no new error under
+// lint's rule forbid-starves. It runs no search.
 func (in Input) FitDeadline(ctx context.Context, minimum int64) DeadlineFit {
 	in.ResumesCronJob = true // the deadline must still be harmless when the CronJob is resumed
 	s := in.Subject()
 	if s.cron != nil && s.hasQuota() {
+		current := s.spec.ActiveDeadlineSeconds
 		s.spec.ActiveDeadlineSeconds = nil
 		_, _ = s.runUndisturbed(ctx) // sets fillsQuota; after an error, only the policy counts
+		s.spec.ActiveDeadlineSeconds = current
 	}
 	var fit DeadlineFit
+	_, gap := s.shortestGap()
 	if s.concurrency() == cronjob.ReplaceConcurrent {
-		_, fit.ReplacedAfter = s.shortestGap()
+		fit.ReplacedAfter = gap
 	}
 	if s.isTooLong(minimum) {
 		return fit
@@ -46,6 +51,14 @@ func (in Input) FitDeadline(ctx context.Context, minimum int64) DeadlineFit {
 	fit.Seconds = (2*minimum + roomForOutage + tenMinutes - 1) / tenMinutes * tenMinutes // rounded up
 	if s.isTooLong(fit.Seconds) {
 		fit.Seconds = max(minimum, s.longestHarmlessDeadline(fit.Seconds, tenMinutes))
+		fit.IsShortened = true
+	}
+	r := &Report{workings: &workings{input: in, subject: s}}
+	if r.starvesUnderForbid(candidate{path: s.specPath("activeDeadlineSeconds"), value: fmt.Sprint(fit.Seconds)}) {
+		if apitime.Seconds(minimum) > gap {
+			return DeadlineFit{}
+		}
+		fit.Seconds = int64(gap.Seconds())
 		fit.IsShortened = true
 	}
 	if s.concurrency() == cronjob.ForbidConcurrent {

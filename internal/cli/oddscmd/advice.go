@@ -37,16 +37,18 @@ func (a advice) hasFields() bool { return a.fit.Seconds > 0 }
 
 // An adviser turns the choices for one Job or CronJob into advice.
 type adviser struct {
-	input whatif.Input
-	job   *job.Job // for a CronJob, one of its Jobs
+	input  whatif.Input
+	script *workload.Script // the user's workload, or nil
+	job    *job.Job         // for a CronJob, one of its Jobs
 }
 
 // newAdviser returns the adviser for the scenario's Job, which checkChoice must have accepted.
 func newAdviser(in *load.Input, s sweep.Scenario) adviser {
 	index := cmdinput.JobChoices(s.Objects, s.Job)[0].Index
 	return adviser{
-		input: cmdinput.NewWhatifInput(in, &load.Run{Config: s.Config, Objects: s.Objects}, index, nil),
-		job:   sweep.Single(s.Objects[index]).(*job.Job),
+		script: in.Workload,
+		input:  cmdinput.NewWhatifInput(in, &load.Run{Config: s.Config, Objects: s.Objects}, index, nil),
+		job:    sweep.Single(s.Objects[index]).(*job.Job),
 	}
 }
 
@@ -72,7 +74,7 @@ func (v adviser) advise(ctx context.Context, c *sweep.Choice) advice {
 	case v.input.Config.PreemptEvery == 0 && !v.mayFail(c):
 		a.obstacle = "no simulated pod fails, so any limit would do.\nSay how often the Job fails, as in:\n" + v.exampleFlag(runTime)
 	case fit.Seconds == 0:
-		a.obstacle = fmt.Sprintf("stuck Jobs would block later runs or pile up even with the minimum deadline of %s.\n"+
+		a.obstacle = fmt.Sprintf("slow or stuck Jobs would block later runs or pile up even with the minimum deadline of %s.\n"+
 			"Lower --want, make the runs shorter, or schedule them further apart.", legible.ShortDuration(needed)) + worstCaseHint(c)
 	case !c.DeadlineReaches:
 		a.obstacle = "the runs are too few to confirm these odds with a deadline.\nRaise --runs."
@@ -145,10 +147,11 @@ func (v adviser) firstAttempt(c *pod.Container) workload.Attempt {
 	return a
 }
 
-// exampleFlag returns an indented --do with failures. If runTime is 0, it uses the annotated run time, if any.
+// exampleFlag returns an indented --do with failures. If runTime is 0, it uses the manifest's run time, if any.
 func (v adviser) exampleFlag(runTime time.Duration) string {
 	annotated, _ := firstrun.RunTime(v.job) // the manifest loader has already validated the annotation
-	runTime = cmp.Or(runTime, annotated, 10*time.Minute)
+	replaced, _ := cmdinput.LostRunTime(v.script, v.job, nil)
+	runTime = cmp.Or(runTime, annotated, replaced, 10*time.Minute)
 	runTime = max(time.Second, runTime.Round(time.Second))
 	return fmt.Sprintf("  --do '95%% succeed after %s else fail after %s'",
 		legible.TrimZeros(runTime.String()), legible.TrimZeros(min(runTime, time.Minute).String()))

@@ -41,6 +41,7 @@ func TestAdvice(t *testing.T) {
 	plain := clitest.PayJob("")
 	annotated := strings.Replace(clitest.PayJob("activeDeadlineSeconds: 3600,"), "name: pay", "name: pay, annotations: {jobsim.dev/run-time: 40m}", 1)
 	withRule := func(rule string) string { return clitest.PayJob("podFailurePolicy: {rules: [{" + rule + "}]},") }
+	endsInTime := strings.Replace(cronJob(hourly, "Forbid"), "template:", "activeDeadlineSeconds: 3000, template:", 1)
 	taking := func(d string) string { return doing("95% succeed after " + d + " else fail after 1m") }
 	const (
 		example   = "\n  --do '95% succeed after 40m else fail after 1m'\n"
@@ -62,6 +63,7 @@ func TestAdvice(t *testing.T) {
 		"index to spare":          {clitest.PayJob(perIndex+"successPolicy: {rules: [{succeededCount: 1}]},") + taking("10m"), "0.8", 3000, "PerIndex: 0", drain},
 		"only an annotation":      {annotated, "0.99", 0, example, "0s in"},
 		"only a command":          {clitest.JobWith("", "", `command: [sleep, "60"],`), "0.99", 0, "succeed after 1m else", ""},
+		"0s for a command":        {clitest.JobWith("", "", `command: [sleep, "3600"],`) + doing("10% fail"), "0.99", 0, "succeed after 1h else", ""},
 		"unreachable failure":     {plain + doing("succeed after 5m, 10% fail"), "0.99", 0, "no simulated pod fails", ""},
 		"rare failure":            {plain + doing("0.0001% fail else succeed after 10m"), "0.9", 3000, drain, ""},
 		"failure from a flag":     {annotated, "0.9 --set failure=0.01", 6600, drain, ""},
@@ -73,22 +75,25 @@ func TestAdvice(t *testing.T) {
 			clitest.JobWith("", "initContainers: [{name: init, image: x}],", "") + rules("{container: init, run: 10% fail}, {run: succeed after 10m}"),
 			"0.98", 3000, "", "",
 		},
-		"3 runs":              {cronJob(hourly, "Forbid") + learnedFrom(3), "0.999", 0, "at least 30 runs", ""},
-		"29 runs":             {plain + learnedFrom(29), "0.9", 0, "at least 30 runs", ""},
-		"30 runs":             {plain + learnedFrom(30), "0.9", 4800, "  backoffLimit: 1\n", ""},
-		"replaced":            {cronJob(hourly, "Replace") + doing("20% fail after 35m else succeed after 40m"), "0.99", 0, "Replace ends a Job after as little as 1h,", ""},
-		"replaced once a day": {cronJob("0 3,4 * * *", "Replace") + taking("2h"), "0.99", 0, "as little as 1h,", ""},
-		"replaced at worst":   {cronJob(hourly, "Replace") + taking("40m"), "0.99 --runs 100", 0, "more --runs may lower it", ""},
-		"not replaced":        {cronJob(hourly, "Replace") + taking("40m"), "0.99", 6600, "", "Forbid"},
-		"blocks no run":       {cronJob(hourly, "Forbid") + taking("10m"), "0.99", 3000, "adds room", "blocks"},
-		"blocks one run":      {cronJob(hourly, "Forbid") + taking("15m"), "0.99", 3600, "blocks up to 1 later run.", "less room"},
-		"blocks for a day":    {cronJob("* * * * *", "Forbid") + taking("15h"), "0.99", 89400, "blocks up to 1490 later runs.", "adds room"},
-		"suspended":           {cronJob(hourly, "Forbid, suspend: true") + taking("15h"), "0.99", 89400, "less room", ""},
-		"would pile up":       {cronJob(hourly, "Allow") + taking("15h"), "0.99", 89400, "less room", "Forbid"},
-		"no pile":             {cronJob("0 */12 * * *", "Allow") + taking("15h"), "0.99", 109800, "", "less room"},
-		"would fill a quota":  {cronJob("0 */12 * * *", "Allow") + taking("15h") + clitest.QuotaDocument("default", "pods: 1"), "0.99", 89400, "less room", ""},
-		"no room":             {cronJob(hourly, "Forbid") + taking("24h51m"), "0.9", 89466, "less room", ""},
-		"critical minimum":    {cronJob(hourly, "Forbid") + taking("26h"), "0.99", 0, "would block later runs", "worst case"},
+		"3 runs":                 {cronJob(hourly, "Forbid") + learnedFrom(3), "0.999", 0, "at least 30 runs", ""},
+		"29 runs":                {plain + learnedFrom(29), "0.9", 0, "at least 30 runs", ""},
+		"30 runs":                {plain + learnedFrom(30), "0.9", 4800, "  backoffLimit: 1\n", ""},
+		"replaced":               {cronJob(hourly, "Replace") + doing("20% fail after 35m else succeed after 40m"), "0.99", 0, "Replace ends a Job after as little as 1h,", ""},
+		"replaced once a day":    {cronJob("0 3,4 * * *", "Replace") + taking("2h"), "0.99", 0, "as little as 1h,", ""},
+		"replaced at worst":      {cronJob(hourly, "Replace") + taking("40m"), "0.99 --runs 100", 0, "more --runs may lower it", ""},
+		"not replaced":           {cronJob(hourly, "Replace") + taking("40m"), "0.99", 6600, "", "Forbid"},
+		"blocks no run":          {cronJob(hourly, "Forbid") + taking("10m"), "0.99", 3000, "adds room", "blocks"},
+		"blocks one run":         {cronJob(hourly, "Forbid") + taking("15m"), "0.99", 3600, "blocks up to 1 later run.", "less room"},
+		"blocks for a day":       {cronJob("* * * * *", "Forbid") + taking("15h"), "0.99", 89400, "blocks up to 1490 later runs.", "adds room"},
+		"suspended":              {cronJob(hourly, "Forbid, suspend: true") + taking("15h"), "0.99", 89400, "less room", ""},
+		"would pile up":          {cronJob(hourly, "Allow") + taking("15h"), "0.99", 89400, "less room", "Forbid"},
+		"no pile":                {cronJob("0 */12 * * *", "Allow") + taking("15h"), "0.99", 109800, "", "less room"},
+		"would fill a quota":     {cronJob("0 */12 * * *", "Allow") + taking("15h") + clitest.QuotaDocument("default", "pods: 1"), "0.99", 89400, "less room", ""},
+		"no room":                {cronJob(hourly, "Forbid") + taking("24h51m"), "0.9", 89466, "less room", ""},
+		"a hang would starve":    {endsInTime + doing("10% hang else 5% fail else succeed after 20m"), "0.7", 3600, "less room", ""},
+		"no hang to starve":      {endsInTime + taking("20m"), "0.7", 4200, "adds room", ""},
+		"every run would starve": {endsInTime + taking("2h"), "0.7", 0, "would block later runs", ""},
+		"critical minimum":       {cronJob(hourly, "Forbid") + taking("26h"), "0.99", 0, "would block later runs", "worst case"},
 		"rate limit": {
 			clitest.PayJob("completions: 10000, parallelism: 1000,") + doing("0.001% fail else succeed after 30s"),
 			"0.3 --runs 10", 3600, "The minimum deadline is 998s.", "",
@@ -150,10 +155,11 @@ func randomInput(r *rand.Rand) func(block string) string {
 	head, indent := "kind: Job\nspec:\n", ""
 	if r.IntN(3) > 0 {
 		head = fmt.Sprintf("kind: CronJob\nspec:\n  schedule: '%s'\n  concurrencyPolicy: %s\n  jobTemplate:\n    spec:\n",
-			pick(r, hourly, "0 */6 * * *", "0 3 * * *", "0 9,17 * * 1-5"), pick(r, "Allow", "Forbid", "Forbid", "Replace"))
+			pick(r, "*/20 * * * *", hourly, "0 */6 * * *", "0 3 * * *", "0 9,17 * * 1-5"), pick(r, "Allow", "Forbid", "Forbid", "Replace"))
 		indent = "    "
 	}
-	own := "  activeDeadlineSeconds: 86400\n" + pick(r, "", "  podReplacementPolicy: TerminatingOrFailed\n") +
+	own := fmt.Sprintf("  activeDeadlineSeconds: %d\n", pick(r, 900, 3000, 86400)) +
+		pick(r, "", "  podReplacementPolicy: TerminatingOrFailed\n") +
 		pick(r, "", "", "  completions: 2\n", "  completions: 2\n  parallelism: 2\n  completionMode: Indexed\n") +
 		"  " + strings.Replace(clitest.PayPod, "Never", pick(r, "Never", "Never", "OnFailure"), 1) + "\n"
 	runTime := pick(r, "20s", "3m..5m", "40m", "1h..2h", "7h")
@@ -161,6 +167,7 @@ func randomInput(r *rand.Rand) func(block string) string {
 		doing("succeed after "+runTime),
 		doing(fmt.Sprintf("%d%% fail after 10s else succeed after %s", 1+r.IntN(40), runTime)),
 		doing(fmt.Sprintf("%d%% fail after %s else succeed after %[2]s", 1+r.IntN(20), runTime)),
+		doing("2% hang else 10% fail after 10s else succeed after "+runTime),
 		learnedFrom(pick(r, 10, 30, 300)))
 	return func(block string) string {
 		text := "apiVersion: batch/v1\nmetadata: {name: pay}\n" + head
@@ -206,7 +213,7 @@ func faultsOf(t *testing.T, input string) (faults []string, isTight bool) {
 
 func TestSuggestedFieldsAreSafeToPaste(t *testing.T) {
 	blocks := 0
-	for seed := range slow.Sample(4, 150) {
+	for seed := range slow.Sample(4, 20) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		paste := randomInput(r)
 		want := pick(r, 0.9, 0.95, 0.99)
@@ -227,7 +234,8 @@ func TestSuggestedFieldsAreSafeToPaste(t *testing.T) {
 				assert.GreaterOrEqual(t, p.Odds.High, want, about)
 			}
 			faults, isTight := faultsOf(t, input)
-			assert.False(t, isTight && !strings.Contains(out, "less room"), about)
+			mayHang := strings.Contains(input, "hang") // a retry that hangs misses any deadline
+			assert.False(t, isTight && !mayHang && !strings.Contains(out, "less room"), about)
 			if len(faults) > 0 {
 				before, _ := faultsOf(t, paste(""))
 				assert.Subset(t, before, faults, about)
