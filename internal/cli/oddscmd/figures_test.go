@@ -84,9 +84,9 @@ func TestContainerHoursOfUnfinishedRuns(t *testing.T) {
 		assert.Nil(t, p.ContainerHours, "600 years do not fit a Duration")
 	}
 
-	// After the first few restarts, the container runs for five minutes in ten.
+	// Each series of back-offs has six runs of 300s, and waits of 10s to 300s that total 610s.
 	crashes := clitest.JobWith("", "", "restartPolicy: Always,")
-	assert.InDelta(t, 50, *sweepPoints(t, crashes, "--do", "fail after 5m", "--runs", "1", "--until", "100h")[0].ContainerHours, 0.5)
+	assert.InDelta(t, 100*1800.0/(1800+610), *sweepPoints(t, crashes, "--do", "fail after 5m", "--runs", "1", "--until", "100h")[0].ContainerHours, 0.5)
 	assert.Nil(t, sweepPoints(t, crashes, "--do", "fail after 5m", "--runs", "1")[0].ContainerHours)
 }
 
