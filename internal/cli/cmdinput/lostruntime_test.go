@@ -83,3 +83,23 @@ func TestNoteOnALostRunTime(t *testing.T) {
 		}
 	}
 }
+
+func TestAProposedDeadlineCoversTheLostRunTime(t *testing.T) {
+	for name, input := range map[string]string{
+		"annotation":     cronJobOf40m,
+		"command":        cronJobRunning("[sleep, 40m]"),
+		"history":        untimedCronJob + pastJobOf40m,
+		"a quicker twin": strings.Replace(untimedCronJob, "hourly", "a", 1) + untimedCronJob + pastJobOf40m,
+		"pods in turn":   strings.Replace(cronJobRunning("[sleep, 20m]"), "template:", "completions: 2\n      template:", 1),
+		"init container": strings.Replace(cronJobRunning("[sleep, 10m]"), "containers:",
+			"initContainers: [{name: wait, image: app, command: [sleep, 30m]}]\n          containers:", 1),
+	} {
+		t.Run(name, func(t *testing.T) {
+			clitest.InDirectory(t, input)
+			status, diff, stderr := clitest.Invoke("whatif", "in.yaml", "--do", "succeed", "--fail-on", "critical", "-o", "diff")
+			assert.Zero(t, status, stderr)
+			assert.Contains(t, diff, "activeDeadlineSeconds: 10800")
+			assert.Equal(t, 1, strings.Count(stderr, zeroNote), stderr)
+		})
+	}
+}
