@@ -27,6 +27,17 @@ func TestCrashLoop(t *testing.T) {
 		theirs.HasExpiredFunc = kubeletForgets
 		const key = "pod_container"
 
+		// waitsAt moves the clock, and runs the kubelet's housekeeping, which is always a little late.
+		// No kubelet has a limit above five minutes, and jobsim runs no housekeeping for such a limit.
+		waitsAt := func(now, finished time.Time) bool {
+			if limit <= 5*time.Minute {
+				clock.SetTime(now.Add(time.Nanosecond))
+				theirs.GC()
+			}
+			clock.SetTime(now)
+			return theirs.IsInBackOffSince(key, finished)
+		}
+
 		for range rapid.IntRange(1, 30).Draw(t, "looks") {
 			ran := rapid.OneOf(duration(0, limit/4), duration(0, 3*limit), duration(599*time.Second, 601*time.Second), rapid.Just(600*time.Second)).Draw(t, "ran")
 			clock.SetTime(clock.Now().Add(ran))
@@ -34,11 +45,11 @@ func TestCrashLoop(t *testing.T) {
 			clock.SetTime(finished.Add(rapid.OneOf(rapid.Just(theirs.Get(key)), duration(0, 2*limit)).Draw(t, "later")))
 
 			wait := ours.Wait(entry, finished, clock.Now())
-			require.Equal(t, theirs.IsInBackOffSince(key, finished), wait > 0)
+			end := clock.Now().Add(wait)
 			if wait > 0 {
-				require.Equal(t, theirs.Get(key)-clock.Since(finished), wait)
-				continue
+				require.True(t, waitsAt(end.Add(-time.Nanosecond), finished), "the wait is too long")
 			}
+			require.False(t, waitsAt(end, finished), "the wait is too short")
 			theirs.Next(key, finished)
 			entry = ours.Next(entry, finished, clock.Now())
 			require.Equal(t, theirs.Get(key), entry.Delay)
