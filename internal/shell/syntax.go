@@ -1,6 +1,7 @@
 package shell
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -19,10 +20,32 @@ var (
 	quotedEscape = regexp.MustCompile("\\\\([$`\"\\\\])")
 )
 
-// parseScript parses a script in the given shell language.
+// parseScript parses a script in the given shell language. A here-document without an end is an error.
 func parseScript(script string, language syntax.LangVariant) (*syntax.File, error) {
 	parser := syntax.NewParser(syntax.Variant(language))
-	return parser.Parse(strings.NewReader(script), "")
+	file, err := parser.Parse(strings.NewReader(script), "")
+	if err == nil && strings.Contains(script, "<<") {
+		err = checkHereDocuments(parser, script)
+	}
+	return file, err
+}
+
+// checkHereDocuments returns an error if the script ends inside a here-document. The parser reports
+// that itself only before v3.15.0.
+func checkHereDocuments(parser *syntax.Parser, script string) error {
+	// The added line is a syntax error, unless it becomes part of a here-document.
+	extended := script + "\n\n)"
+	file, err := parser.Parse(strings.NewReader(extended), "")
+	if err != nil {
+		return nil
+	}
+	for node := range syntax.Preorder(file) {
+		if r, ok := node.(*syntax.Redirect); ok && int(r.End().Offset()) > len(script) {
+			word := strings.Trim(extended[r.Word.Pos().Offset():r.Word.End().Offset()], `'"\`)
+			return syntax.ParseError{Pos: r.Pos(), Text: fmt.Sprintf("unclosed here-document %#q", word)}
+		}
+	}
+	return nil
 }
 
 // parses reports whether the script has no syntax error in the language.
