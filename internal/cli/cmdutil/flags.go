@@ -206,14 +206,16 @@ func twoDashes(cmd *cobra.Command, err error) string {
 
 // plainCause returns the message of err, with errors from package strconv put into plain English.
 func plainCause(err error) string {
-	number, ok := err.(*strconv.NumError)
+	number, isFromStrconv := err.(*strconv.NumError)
+	// Since v1.1.0, pflag has messages of its own, which it also gives for an integer that is too large.
+	isFromPflag := err.Error() == "must be an integer" || err.Error() == "must be a non-negative integer"
 	switch {
-	case !ok:
-		return err.Error()
-	case number.Func == "ParseBool":
+	case isFromStrconv && number.Func == "ParseBool":
 		return "must be true or false"
+	case isFromStrconv || isFromPflag:
+		return "must be a whole number, and not too large"
 	}
-	return "must be a whole number, and not too large"
+	return err.Error()
 }
 
 // UsageError returns an error for an invalid command line, with a pointer to --help.
