@@ -58,38 +58,53 @@ func (v adviser) advise(ctx context.Context, c *sweep.Choice) advice {
 	if !c.Reached {
 		return a
 	}
-	a.minimum = max(c.Deadline, precheck.RateLimitSeconds(chosenTrial(c).Pods.Max()))
+	rateLimit := precheck.RateLimitSeconds(chosenTrial(c).Pods.Max())
+	a.minimum = max(c.Deadline, rateLimit)
 	fit := v.input.FitDeadline(ctx, a.minimum)
 	needed := apitime.Seconds(a.minimum)
+	// If the runs cannot confirm the odds, the minimum is a worst case, which may be far above every run.
+	isUnconfirmed := c.Cost.High == 0
+	sampled := max(chosenTrial(c).CompleteDuration.Max()/int64(time.Second), c.LimitDeadline, rateLimit) + c.Margin
 	runTime, isKnown := v.runTime()
 	switch {
 	case c.ObservedRuns > 0 && c.ObservedRuns < learn.Enough:
 		a.obstacle = fmt.Sprintf("the sample is too small for a deadline.\nGive jobsim learn at least %d runs.", learn.Enough)
 	case isKnown && runTime == 0:
 		a.obstacle = "a success takes 0s in this workload.\nGive the real run time, as in:\n" + v.exampleFlag(runTime)
+	case isUnconfirmed && !v.fitsSchedule(ctx, a.minimum) && v.fitsSchedule(ctx, sampled):
+		a.obstacle = fmt.Sprintf("the runs cannot confirm these odds with a deadline that fits the schedule.\n"+
+			"They need %s, but jobsim can only prove that %s is enough. %s",
+			legible.ShortDuration(apitime.Seconds(sampled)), legible.ShortDuration(needed), howToConfirm(c))
 	case fit.ReplacedAfter > 0 && needed > fit.ReplacedAfter:
 		a.obstacle = fmt.Sprintf("concurrencyPolicy: Replace ends a Job after as little as %s, but the minimum deadline is %s.\n"+
 			"The odds do not allow for that. Schedule the runs further apart, or make them shorter.",
-			legible.ShortDuration(fit.ReplacedAfter), legible.ShortDuration(needed)) + worstCaseHint(c)
+			legible.ShortDuration(fit.ReplacedAfter), legible.ShortDuration(needed))
 	case v.input.Config.PreemptEvery == 0 && !v.mayFail(c):
 		a.obstacle = "no simulated pod fails, so any limit would do.\nSay how often the Job fails, as in:\n" + v.exampleFlag(runTime)
 	case fit.Seconds == 0:
 		a.obstacle = fmt.Sprintf("slow or stuck Jobs would block later runs or pile up even with the minimum deadline of %s.\n"+
-			"Lower --want, make the runs shorter, or schedule them further apart.", legible.ShortDuration(needed)) + worstCaseHint(c)
+			"Lower --want, make the runs shorter, or schedule them further apart.", legible.ShortDuration(needed))
 	case !c.DeadlineReaches:
-		a.obstacle = "the runs are too few to confirm these odds with a deadline.\nRaise --runs."
+		a.obstacle = "the runs are too few to confirm these odds with a deadline.\n" + howToConfirm(c)
 	default:
 		a.fit = fit
 	}
 	return a
 }
 
-// worstCaseHint returns a further line if the choice's deadline is a bound, which may be far above every run.
-func worstCaseHint(c *sweep.Choice) string {
-	if c.Cost.High > 0 {
-		return ""
+// fitsSchedule reports whether a Job may take that many seconds, without being replaced or harming later runs.
+func (v adviser) fitsSchedule(ctx context.Context, seconds int64) bool {
+	fit := v.input.FitDeadline(ctx, seconds)
+	return fit.Seconds > 0 && (fit.ReplacedAfter == 0 || apitime.Seconds(seconds) <= fit.ReplacedAfter)
+}
+
+// howToConfirm says how to get runs that confirm the choice's odds with a deadline.
+func howToConfirm(c *sweep.Choice) string {
+	const roundingError = 1e-9
+	if exact := chosenTrial(c).Exact; exact != nil && *exact-c.Want < roundingError { // no number of runs is enough
+		return "Lower --want a little, because the limit only just reaches it."
 	}
-	return "\nThat minimum is a worst case, so more --runs may lower it."
+	return "Raise --runs."
 }
 
 // chosenTrial returns the trial of the chosen limit, or of the highest limit if there is no such trial.
