@@ -64,5 +64,4 @@ changelog:
   disable: true # CHANGELOG.md is written by hand
 
 release:
-  github: {owner: jobsim, name: jobsim}
   draft: true
