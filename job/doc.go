@@ -18,7 +18,19 @@
 // Call [Job.Prepare] once, and then call [Controller.Reconcile] in a loop, as
 // the scheduler example does:
 //
-//	d := job.Controller{}.Reconcile(job.Observation{Now: now, Job: j, Pods: pods, Backoff: record})
+//	var record backoff.Record
+//	for !j.Status.Finished() {
+//		d := job.Controller{}.Reconcile(job.Observation{Now: time.Now(), Job: j, Pods: pods, Backoff: record})
+//		// Make the calls of d.Plan. For each c in d.Create, start j.NewPod(c), and add it to pods.
+//		// Store d.Status, remove the finalizers of d.Release, and store d.Final. Skip a nil status.
+//		j.Status = *cmp.Or(d.Final, d.Status, &j.Status)
+//		record = d.Backoff
+//		// Unless the Job has finished, wait until a pod changes, or a positive d.RequeueAfter passes.
+//	}
+//
+// To survive a restart, store the prepared Job with its status, and its pods with
+// their finalizers and the other fields that [Observation] lists. The back-off
+// record is optional: without it, the delay starts over, as in Kubernetes.
 //
 // Reconcile assumes that every API call succeeds. If calls can fail, split the
 // sync in two:
