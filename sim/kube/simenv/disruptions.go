@@ -32,7 +32,7 @@ const (
 func (x *exploration) variants() map[string]string {
 	variants := map[string]string{}
 	if x.Result != nil {
-		variants[missedEnd] = "A pod ends and goes in one instant, and the operator sees only its deletion."
+		variants[missedEnd] = "A pod ends and is removed at the same instant, and the operator sees only its deletion."
 		variants[pastTTL] = "The case lasts until the Job's own TTL has passed."
 	}
 	if x.Result != nil && x.Operator != nil {

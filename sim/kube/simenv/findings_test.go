@@ -146,7 +146,7 @@ func TestWhatAReportSaysWasNotCovered(t *testing.T) {
 
 func TestTheWarningsOfARun(t *testing.T) {
 	const (
-		differs  = "The end state differs from the undisturbed one:\n  jobs/stable is not created."
+		differs  = "The end state differs from the end state of the undisturbed run:\n  jobs/stable is not created."
 		refused  = "The API server refused the last attempt to update jobs/stable: immutable"
 		repeated = "The operator reported an error: sync: immutable"
 		other    = "The operator reported an error: no bucket"
@@ -183,7 +183,7 @@ func TestWithoutABaselineARunShowsItsOwnRoutine(t *testing.T) {
 
 func TestLongWarningsAreCut(t *testing.T) {
 	var end endState
-	want := "The end state differs from the undisturbed one:"
+	want := "The end state differs from the end state of the undisturbed run:"
 	for i := range 7 {
 		end = append(end, object(jobRef(fmt.Sprint(i))))
 		if i < 6 {

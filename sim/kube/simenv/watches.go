@@ -59,7 +59,7 @@ func (w *filteredWatch) Read(p []byte) (int, error) {
 // podEndPause is how long the end of a deleted pod stays visible. It exceeds the first delay of a rate-limited work queue.
 const podEndPause = 10 * time.Millisecond
 
-// A podEndFilter orders the events of a deleted pod that ends and goes in one instant. Chance would otherwise decide
+// A podEndFilter orders the events of a deleted pod that ends and is removed at the same instant. Chance would otherwise decide
 // whether the operator sees the end. The filter pauses after the end, or hides the end in the variant missedEnd.
 type podEndFilter struct {
 	monitor   *monitor

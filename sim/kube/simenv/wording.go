@@ -38,7 +38,7 @@ func (j judgment) describeFalseFailure() string {
 	case len(j.jobs) <= 1:
 		return j.contradiction(last)
 	case j.runsOneJob():
-		const format = "%s\nJob %s has the same pod spec as Job %s, so it was taken for a retry. Only the last attempt counts."
+		const format = "%s\nJob %s has the same pod spec as Job %s, so it was treated as a retry. Only the last attempt counts."
 		return fmt.Sprintf(format, j.contradiction(last), last.Name, j.jobs[0].Name)
 	}
 	return j.describeReport() + ", but none of its Jobs had failed."
