@@ -31,7 +31,7 @@ func (s *subject) deadlineTooShort() (*Finding, error) {
 	return &Finding{
 		Field:   s.jobPathPrefix + "spec.activeDeadlineSeconds",
 		Message: "the deadline ends most runs that would complete",
-		Arithmetic: fmt.Sprintf("of %d trial runs without a deadline %d completed, %d of them after more than %s",
+		Arithmetic: fmt.Sprintf("of %d trial runs without a deadline, %d completed, %d of them after more than %s",
 			Trials, trials.Complete, late, deadline),
 	}, nil
 }

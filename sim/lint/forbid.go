@@ -70,7 +70,7 @@ func (s *subject) outlastsGap(trials *sweep.Tally, gap time.Duration) *Finding {
 	found := &Finding{
 		Field:   "spec.concurrencyPolicy",
 		Message: "a successful Job may outlast the schedule's interval, and Forbid delays or skips the runs in that time",
-		Arithmetic: fmt.Sprintf("of %d trial runs without a deadline %d completed, %d of them after more than the %s between scheduled runs",
+		Arithmetic: fmt.Sprintf("of %d trial runs without a deadline, %d completed, %d of them after more than the %s between scheduled runs",
 			Trials, trials.Complete, len(late), gap),
 	}
 	isOccasional := int64(len(late)) <= trials.Complete/2

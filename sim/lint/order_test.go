@@ -21,8 +21,8 @@ func TestNeededTooEarly(t *testing.T) {
 		tooLate    = "creates Secret db (in.yaml:4) only after the Job has finished, "
 		ordinarily = "with the release's ordinary objects"
 		ownCopies  = "; give the Job its own copies as pre-install hooks of a lower weight, or make it a post-install hook if no workload waits for it"
-		reweigh    = "; give the Job a higher helm.sh/hook-weight than what it needs"
-		move       = "; move what the Job needs to an earlier phase or wave, or the Job to a later one"
+		reweigh    = "; give the Job a higher helm.sh/hook-weight than the objects that it needs"
+		move       = "; move the objects that the Job needs to an earlier phase or wave, or the Job to a later one"
 		needsThree = "containers: [{name: main, image: app, envFrom: [{secretRef: {name: db}}, {secretRef: {name: b}}, {secretRef: {name: c}}]}]"
 	)
 	lacksDB := func(field, explanation string) []verdict {
@@ -57,7 +57,7 @@ func TestNeededTooEarly(t *testing.T) {
 		{name: "a generated name and an ordinary object", input: documents(generated, secret("")), want: beforeOrdinary},
 		{name: "a deleted hook", input: documents(migration(""), secret(pre+succeeded)), want: lacksDB("metadata",
 			"Helm creates it "+ordinarily+", but has already deleted Secret db (in.yaml:4) because of the policy hook-succeeded; "+
-				"remove hook-succeeded from the helm.sh/hook-delete-policy of what the Job needs")},
+				"remove hook-succeeded from the helm.sh/hook-delete-policy of the objects that the Job needs")},
 		{name: "an unknown type of hook", input: documents(migration("helm.sh/hook: 'pre-install,$HOOK'"), secret(""))},
 
 		{name: "a PreSync hook", input: documents(migration(preSync+", "+pre+", "+wave("3")), secret("")),

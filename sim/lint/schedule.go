@@ -53,7 +53,7 @@ func (s *subject) neverFires() *Finding {
 		return &Finding{
 			Severity:   Note,
 			Field:      "spec.schedule",
-			Message:    "the schedule never fires; if this CronJob is only started by hand, suspend: true says so",
+			Message:    "the schedule never fires; if this CronJob is only started by hand, set suspend: true to make that clear",
 			Arithmetic: fmt.Sprintf("no date matches %q", spec.Schedule),
 		}
 	}

@@ -18,7 +18,7 @@ func TestNeverFires(t *testing.T) {
 	checkRule(t, lint.NeverFires, []ruleCase{
 		{name: "a Job", input: jobText("", app)},
 		{name: "a date that does not exist", input: cron("0 0 31 2 *"), want: aNote("spec.schedule",
-			"the schedule never fires; if this CronJob is only started by hand, suspend: true says so", `no date matches "0 0 31 2 *"`)},
+			"the schedule never fires; if this CronJob is only started by hand, set suspend: true to make that clear", `no date matches "0 0 31 2 *"`)},
 		{name: "suspended", input: cron("0 0 31 2 *", "suspend: true")},
 		{name: "an invalid schedule", input: cron("often")},
 		{name: "a deadline of 0s", input: cron("@daily", "startingDeadlineSeconds: 0"),

@@ -52,7 +52,7 @@ func TestDeadlineTooShort(t *testing.T) {
 	sleeps := mainWith(command)
 	endsRuns := func(late string) []verdict {
 		return anError(field, "the deadline ends most runs that would complete",
-			"of 20 trial runs without a deadline 20 completed, "+late+" of them after more than 1m0s")
+			"of 20 trial runs without a deadline, 20 completed, "+late+" of them after more than 1m0s")
 	}
 	endsAll := endsRuns("20")
 	slow := workload.Outcome{After: time.Hour}
@@ -70,7 +70,7 @@ func TestDeadlineTooShort(t *testing.T) {
 		{name: "runs that fail late", input: jobText(minute, app), do: "fail after 1h"},
 		{name: "most runs fail and the others are late", input: jobText(minute+"backoffLimit: 0,", app), checker: mostlyFails,
 			want: anError(field, "the deadline ends most runs that would complete",
-				"of 20 trial runs without a deadline 5 completed, 5 of them after more than 1m0s")},
+				"of 20 trial runs without a deadline, 5 completed, 5 of them after more than 1m0s")},
 
 		{name: "a known command", input: jobText(minute, sleeps), want: endsAll},
 		{name: "an unknown command in another container", input: jobText(minute, "initContainers: [{name: i, image: i}], "+sleeps)},
@@ -119,7 +119,7 @@ func TestForbidStarves(t *testing.T) {
 		twice    = "0 0,1 1 1 *" // an hour apart, once a year
 	)
 	late := func(count int, gap string) string {
-		return fmt.Sprintf("of 20 trial runs without a deadline 20 completed, %d of them after more than the %s between scheduled runs", count, gap)
+		return fmt.Sprintf("of 20 trial runs without a deadline, 20 completed, %d of them after more than the %s between scheduled runs", count, gap)
 	}
 	hangs := func(count int, gap string) []verdict {
 		return anError(field, "a Job may hang, and Forbid then skips all later runs; "+

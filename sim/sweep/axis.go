@@ -136,7 +136,7 @@ func checkAxes(axes []Axis) error {
 			return fmt.Errorf("%s: must have at least one value", legible.Line(a.Field))
 		}
 		if i > 0 && jobPath(a.Field) == jobPath(axes[0].Field) {
-			return fmt.Errorf("%s: is given twice", legible.Line(a.Field))
+			return fmt.Errorf("%s: the field is given twice", legible.Line(a.Field))
 		}
 		points *= min(len(a.Values), maxPoints+1)
 	}

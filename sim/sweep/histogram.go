@@ -154,7 +154,7 @@ func (h *Histogram) UnmarshalJSON(data []byte) error {
 		h.add(b[0], b[1])
 	}
 	if len(in.Buckets) == 0 || in.Min < h.min || in.Min > highest(h.min) || in.Max < h.max || in.Max > highest(h.max) {
-		return errors.New("min, max and buckets do not agree")
+		return errors.New("min, max and buckets are inconsistent")
 	}
 	h.min, h.max = in.Min, in.Max
 	return nil

@@ -143,7 +143,7 @@ func (s Scenario) detached() (Scenario, *form, error) {
 		switch {
 		case f == nil || s.Job != "" && o.GetObjectMeta().Name != s.Job:
 		case found != nil:
-			return s, nil, errors.New("there are several Jobs: say which one is meant")
+			return s, nil, errors.New("there are several Jobs: choose one by name")
 		default:
 			objects[i], found = changed, f
 		}
