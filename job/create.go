@@ -16,7 +16,7 @@ const (
 
 // ErrNotTried is the error for a pod creation that [SlowStart] skipped because
 // an earlier creation failed.
-var ErrNotTried = errors.New("not tried, since another creation failed")
+var ErrNotTried = errors.New("skipped because an earlier pod creation failed")
 
 // ErrFinalizer means that a pod was not deleted because its TrackingFinalizer
 // could not be removed. Wrap it in the error that you report for that pod in

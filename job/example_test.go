@@ -49,7 +49,7 @@ func ExampleController_Reconcile() {
 	// create pi-2
 	// create pi-3
 	// active: 3
-	// pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+	// pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 	// tracking finalizers: pod pi-1 counts as failed: the totals are 0 succeeded and 1 failed
 	// again after 9s
 }
@@ -86,6 +86,6 @@ func ExampleController_Settle() {
 	// Output:
 	// active: 2
 	// again after 1s
-	// spec.parallelism: 0 pods are active, 3 are wanted: creating 3
+	// spec.parallelism: 0 pods are active, 3 are desired: creating 3
 	// API server: 1 of 3 creations failed: the controller will retry, and does not count this as a pod failure
 }

@@ -211,7 +211,11 @@ func hasFailedIndexes(f facts) (c Condition, why jobsim.Reason, ok bool) {
 	if failed == 0 || failed+f.completed.Count() < wanted {
 		return
 	}
-	why = ruleBackoffLimitPerIndex.Standing("all of {0 index|indexes} have ended, and {1} of them failed", num(wanted), num(failed))
+	text := "all {0} indexes have ended, and {1} of them failed"
+	if wanted == 1 {
+		text = "the Job's only index has failed"
+	}
+	why = ruleBackoffLimitPerIndex.Standing(text, num(wanted), num(failed))
 	return f.failure(ReasonFailedIndexes, "Job has failed indexes"), why, true
 }
 

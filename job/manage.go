@@ -58,7 +58,7 @@ func (s *planContext) manageJob() {
 	if len(creations) == 0 {
 		return
 	}
-	s.because(rule.Reason("{0 pod is|pods are} active, {1 is|are} wanted: creating {2}", num(active), num(wanted), num(len(creations))))
+	s.because(rule.Reason("{0 pod is|pods are} active, {1 is|are} desired: creating {2}", num(active), num(wanted), num(len(creations))))
 	s.plan.Create = creations
 }
 
@@ -86,7 +86,7 @@ func (s *planContext) creations(n int32) []Creation {
 func (s *planContext) explainSurplus(wanted int32, rule *jobsim.Rule, n int) {
 	active := s.plan.Findings.Active
 	if active > wanted {
-		s.because(rule.Reason("{0 pod is|pods are} active, {1 is|are} wanted: deleting {2}", num(active), num(wanted), num(n)))
+		s.because(rule.Reason("{0 pod is|pods are} active, {1 is|are} desired: deleting {2}", num(active), num(wanted), num(n)))
 		return
 	}
 	s.because(ruleIndexed.Reason("deleting {0 pod that has|pods that have} an invalid or duplicate completion index", num(n)))
@@ -108,9 +108,9 @@ func (s *planContext) explainNoMore(wanted int32, rule *jobsim.Rule) {
 	active := s.plan.Findings.Active
 	switch {
 	case rule == ruleParallelism && wanted == 0:
-		s.because(rule.Standing("no pod is wanted: none is created"))
+		s.because(rule.Standing("parallelism is 0, so no pod is created"))
 	case rule == ruleWorkQueue && active > 0 && active < s.job.parallelism():
-		s.because(rule.Standing("a pod has succeeded: no more are created, and the active ones run to their end"))
+		s.because(rule.Standing("a pod has succeeded: no more pods are created, and the active pods keep running"))
 	}
 }
 
@@ -154,7 +154,7 @@ func (s *planContext) podFailureBackOff() delay {
 	if left <= 0 || s.job.hasBackoffLimitPerIndex() {
 		return delay{}
 	}
-	return s.delay(left, record, "{0 failure|consecutive failures}: the next pod is created {1s} after the last failure")
+	return s.delay(left, record, "{0 consecutive failure|consecutive failures}: the next pod is created {1s} after the last failure")
 }
 
 // remaining returns how much of the back-off for the recorded failures is left.

@@ -20,11 +20,11 @@ func TestSurplusPods(t *testing.T) {
 		reason  string
 	}{
 		{"a sync has a limit", parallel(9, 0), 2, []any{-1, "ready", -1, "running", -1, "pending"}, []string{"pi-3", "pi-2"},
-			"act spec.parallelism: 3 pods are active, 0 are wanted: deleting 2"},
+			"act spec.parallelism: 3 pods are active, 0 are desired: deleting 2"},
 		{"the index with the least progress", indexedJob(9, 2), 0, []any{0, "ready", 1, "pending", 2, "running"}, []string{"pi-2"},
-			"act spec.parallelism: 3 pods are active, 2 are wanted: deleting 1"},
+			"act spec.parallelism: 3 pods are active, 2 are desired: deleting 1"},
 		{"duplicates come first", indexedJob(9, 2), 0, []any{0, "ready", 0, "running", 1, "ready", 2, "pending"}, []string{"pi-2", "pi-4"},
-			"act spec.parallelism: 4 pods are active, 2 are wanted: deleting 2"},
+			"act spec.parallelism: 4 pods are active, 2 are desired: deleting 2"},
 		{"a duplicate at full parallelism", indexedJob(9, 2), 0, []any{0, "ready", 0, "pending"}, []string{"pi-2"}, badIndex},
 		{"a terminating pod is no duplicate", indexedJob(9, 2), 0, []any{0, "terminating", 0, "ready", 9, "ready"}, []string{"pi-3"}, badIndex},
 	} {

@@ -100,7 +100,7 @@ func TestBackOffPerIndex(t *testing.T) {
 	waits := func(index int) string {
 		return fmt.Sprintf("state pod failure back-off: index %d has had 1 failure: its next pod is created 10s after the last failure", index)
 	}
-	const creating = "act spec.parallelism: 0 pods are active, 2 are wanted: creating 1"
+	const creating = "act spec.parallelism: 0 pods are active, 2 are desired: creating 1"
 	for _, test := range []struct {
 		why     string
 		pods    []any
@@ -124,7 +124,7 @@ func TestAFailedIndexIsExplainedOnce(t *testing.T) {
 	j := newJob(both(indexedJob(3, 3), perIndex(0)))
 	j.Status.FailedIndexes = new("0")
 	p := job.Controller{}.Plan(job.Observation{Now: at(2), Job: j, Pods: indexedPods(j, 0, "failed@1", 1, "failed@1", 1, "failed@1", 2, "running")})
-	assert.Equal(t, []string{"act spec.backoffLimitPerIndex: index 1 has failed for good, with more failures than the limit of 0"}, sorts(p.Findings.Why))
+	assert.Equal(t, []string{"act spec.backoffLimitPerIndex: index 1 has failed permanently, with more failures than the limit of 0"}, sorts(p.Findings.Why))
 	assert.Zero(t, p.Findings.RequeueAfter, "no index awaits a retry")
 }
 

@@ -309,7 +309,7 @@ func TestAWaitIsExplainedTheSameEachTime(t *testing.T) {
 	require.Len(t, first.Why, 1)
 	assert.Equal(t, at(11), first.Why[0].Until)
 	assert.Equal(t, first.Why, later.Why)
-	assert.Equal(t, "pod failure back-off: 1 failure: the next pod is created 10s after the last failure", first.Why[0].String())
+	assert.Equal(t, "pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure", first.Why[0].String())
 }
 
 // Jobs that the API server would refuse are planned for all the same.

@@ -40,7 +40,7 @@ func ValidateUpdate(p, old *Pod) []*jobsim.FieldError {
 		spec.NodeSelector = old.Spec.NodeSelector
 	}
 	if !field.Equal(spec, old.Spec) {
-		errs.Forbidden("spec", "a change of the spec of a pod is not simulated, but for the removal of schedulingGates")
+		errs.Forbidden("spec", "this change to a pod's spec is not simulated; removing schedulingGates is supported")
 	}
 	return errs.List()
 }

@@ -79,10 +79,10 @@ func ExampleCluster_WhyJob() {
 		}
 	}
 	// Output:
-	// 0s spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-	// 1s pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+	// 0s spec.parallelism: 0 pods are active, 1 is desired: creating 1
+	// 1s pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 	// 1s tracking finalizers: pod pi-cwk8l counts as failed: the totals are 0 succeeded and 1 failed
-	// 11s spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+	// 11s spec.parallelism: 0 pods are active, 1 is desired: creating 1
 	// 12s spec.backoffLimit: 2 pods have failed, more than the limit of 1
 	// 12s tracking finalizers: pod pi-89v8s counts as failed: the totals are 0 succeeded and 2 failed
 }

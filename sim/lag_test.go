@@ -125,8 +125,8 @@ func TestAControllerDoesNotActOnACacheOlderThanItsWrites(t *testing.T) {
    5s pod 3 Pending
    5s wants 3 of 4: 3 active, 0 succeeded
    5s pod 3 Running`, []string{
-			"2s spec.parallelism: 0 pods are active, 2 are wanted: creating 2",
-			"5s spec.parallelism: 2 pods are active, 3 are wanted: creating 1",
+			"2s spec.parallelism: 0 pods are active, 2 are desired: creating 2",
+			"5s spec.parallelism: 2 pods are active, 3 are desired: creating 1",
 		}},
 		{"without", sim.Config{}.WithoutConsistency(), `   0s wants 2 of 4: 0 active, 0 succeeded
 500ms wants 3 of 4: 0 active, 0 succeeded
@@ -138,9 +138,9 @@ func TestAControllerDoesNotActOnACacheOlderThanItsWrites(t *testing.T) {
    4s pod 3 Running
  5.5s wants 3 of 4: 2 active, 0 succeeded
    8s wants 3 of 4: 3 active, 0 succeeded`, []string{
-			"2s spec.parallelism: 0 pods are active, 2 are wanted: creating 2",
+			"2s spec.parallelism: 0 pods are active, 2 are desired: creating 2",
 			"2.5s expectations: 2 creations and deletions are not in the controller's cache yet: no pod is created or deleted",
-			"4s spec.parallelism: 2 pods are active, 3 are wanted: creating 1",
+			"4s spec.parallelism: 2 pods are active, 3 are desired: creating 1",
 			"5.5s expectations: 1 creation or deletion is not in the controller's cache yet: no pod is created or deleted",
 		}},
 	} {

@@ -32,7 +32,7 @@ func TestUpdates(t *testing.T) {
 	require.NoError(t, c.Update("Pod", "default", "p", func(o jobsim.Object) { o.GetObjectMeta().Labels = map[string]string{"a": "b"} }))
 	assert.Equal(t, map[string]string{"a": "b"}, c.Pod("default", "p").Labels)
 	require.ErrorContains(t, c.Update("Pod", "default", "p", func(o jobsim.Object) { o.(*pod.Pod).Spec.Hostname = "x" }),
-		`Pod "p" is invalid: spec: Forbidden: a change of the spec of a pod is not simulated`)
+		`Pod "p" is invalid: spec: Forbidden: this change to a pod's spec is not simulated`)
 	require.ErrorContains(t, c.Update("Deployment", "default", "p", func(jobsim.Object) {}),
 		`sim: Update: kind: Unsupported value: "Deployment": supported values: Job, Pod`)
 }

@@ -41,7 +41,7 @@ func TestWhyJob(t *testing.T) {
 			change: func(j *job.Job) { j.Spec.ActiveDeadlineSeconds = new(int64(2)) },
 			deeds:  map[time.Duration]func(*Cluster) error{5 * time.Second: label, 9 * time.Second: label},
 			want: []string{
-				"0s spec.parallelism: 0 pods are active, 1 is wanted: creating 1",
+				"0s spec.parallelism: 0 pods are active, 1 is desired: creating 1",
 				"2s spec.activeDeadlineSeconds: the Job has been active for 2s, and 2s is the limit, so the Job fails",
 				"2s FailureTarget: the Job fails: deleting 1 active pod",
 				"2s tracking finalizers: pod x counts as failed: the totals are 0 succeeded and 1 failed",
@@ -56,7 +56,7 @@ func TestWhyJob(t *testing.T) {
 			},
 			want: []string{
 				"0s spec.suspend: the Job is suspended: no pod is created",
-				"10s spec.parallelism: 0 pods are active, 1 is wanted: creating 1",
+				"10s spec.parallelism: 0 pods are active, 1 is desired: creating 1",
 				"20s spec.suspend: the Job is suspended: deleting 1 active pod",
 				"21s spec.suspend: the Job is suspended: no pod is created",
 			},
@@ -66,17 +66,17 @@ func TestWhyJob(t *testing.T) {
 			change: func(j *job.Job) { j.Spec.PodReplacementPolicy = new(job.ReplaceFailed) },
 			deeds:  map[time.Duration]func(*Cluster) error{5 * time.Second: deletePod, 9 * time.Second: label},
 			want: []string{
-				"0s spec.parallelism: 0 pods are active, 1 is wanted: creating 1",
+				"0s spec.parallelism: 0 pods are active, 1 is desired: creating 1",
 				"6s spec.podReplacementPolicy: 1 terminating pod is replaced when it has ended",
-				"36s pod failure back-off: 1 failure: the next pod is created 10s after the last failure",
+				"36s pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure",
 				"36s tracking finalizers: pod x counts as failed: the totals are 0 succeeded and 1 failed",
-				"45s spec.parallelism: 0 pods are active, 1 is wanted: creating 1",
+				"45s spec.parallelism: 0 pods are active, 1 is desired: creating 1",
 			},
 		},
 		{
 			why: "another controller's Job", change: func(j *job.Job) { j.Spec.ManagedBy = new("example.com/mine") },
 			deeds: map[time.Duration]func(*Cluster) error{5 * time.Second: label},
-			want:  []string{"0s spec.managedBy: example.com/mine is in charge of the Job: this controller leaves it alone"},
+			want:  []string{"0s spec.managedBy: example.com/mine manages the Job, so this controller ignores the Job"},
 		},
 	} {
 		t.Run(test.why, func(t *testing.T) {
@@ -125,7 +125,7 @@ func TestAReleaseThatIsRefusedIsShown(t *testing.T) {
 	require.NoError(t, c.Create(job.New("x", "busybox:1")))
 	require.NoError(t, c.RunFor(time.Minute))
 	assert.Equal(t, []string{
-		"0s spec.parallelism: 0 pods are active, 1 is wanted: creating 1",
+		"0s spec.parallelism: 0 pods are active, 1 is desired: creating 1",
 		"6s spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded",
 		"6s tracking finalizers: pod x counts as succeeded: the totals are 1 succeeded and 0 failed",
 		"6s API server: the tracking finalizer could not be removed from all pods: the controller will retry",

@@ -33,13 +33,13 @@ report-00003   0/1     Completed   0          1s
 
 why job/report
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-1s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+1s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 1s: tracking finalizers: pod report-00001 counts as failed: the totals are 0 succeeded and 1 failed
-11s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+11s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 12s: pod failure back-off: 2 consecutive failures: the next pod is created 20s after the last failure
 12s: tracking finalizers: pod report-00002 counts as failed: the totals are 0 succeeded and 2 failed
-32s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+32s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 33s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 33s: tracking finalizers: pod report-00003 counts as succeeded: the totals are 1 succeeded and 2 failed
 

@@ -49,13 +49,13 @@ expect job/fails status=Failed reason=DeadlineExceeded failed<=4
 
 why job/fails
 ----
-1m1s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-1m2s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+1m1s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+1m2s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 1m2s: tracking finalizers: pod fails-00001 counts as failed: the totals are 0 succeeded and 1 failed
-1m12s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+1m12s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 1m13s: pod failure back-off: 2 consecutive failures: the next pod is created 20s after the last failure
 1m13s: tracking finalizers: pod fails-00002 counts as failed: the totals are 0 succeeded and 2 failed
-1m33s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+1m33s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 1m34s: pod failure back-off: 3 consecutive failures: the next pod is created 40s after the last failure
 1m34s: tracking finalizers: pod fails-00003 counts as failed: the totals are 0 succeeded and 3 failed
 2m1s: spec.activeDeadlineSeconds: the Job has been active for 1m0s, and 1m0s is the limit, so the Job fails

@@ -7,7 +7,8 @@ import "strings"
 // never changes a value, so a story with a wrong number or name still fails.
 var rewordings = []string{
 	// The reasons of the Job controller.
-	"failure since the latest success: the next", "failure: the next",
+	"failure since the latest success: the next", "consecutive failure: the next",
+	"1 failure: the next", "1 consecutive failure: the next",
 	"failures since the latest success: the next", "consecutive failures: the next",
 	" after the last one", " after the last failure",
 	": in all ", ": the totals are ",
@@ -31,6 +32,15 @@ var rewordings = []string{
 	"that a suspended Job cannot finish is a known fault of Kubernetes", "a known bug in Kubernetes keeps a suspended Job from finishing",
 	": tried again later", ": the controller will retry",
 	": it is deleted, and its pods before it", ": deleting its pods, and then the Job",
+	"no pod is wanted: none is created", "parallelism is 0, so no pod is created",
+	" wanted: creating ", " desired: creating ",
+	" wanted: deleting ", " desired: deleting ",
+	"no more are created, and the active ones run to their end", "no more pods are created, and the active pods keep running",
+	" is in charge of the Job: this controller leaves it alone", " manages the Job, so this controller ignores the Job",
+	" has failed for good", " has failed permanently",
+	" have failed for good", " have failed permanently",
+	"PerIndex: all of 1 index have ended, and 1 of them failed", "PerIndex: the Job's only index has failed",
+	"PerIndex: all of ", "PerIndex: all ",
 
 	// The reasons of the CronJob controller.
 	": nothing is created, and tried again later", ": the controller creates no Job now, and will retry",
@@ -81,6 +91,13 @@ var rewordings = []string{
 	"too many errors: the rest is not read", "too many errors: the remaining input was not read",
 	"a document of kind Cluster says what a cluster is like from its beginning", "a Cluster document cannot change a cluster that is in use",
 	"begin anew, with the command cluster, before this one", "start over with the cluster command, then apply the file again",
+	"a change of the spec of a pod is not simulated, but for the removal of schedulingGates",
+	"this change to a pod's spec is not simulated; removing schedulingGates is supported",
+	"it is in the namespaces ", "that name exists in the namespaces ",
+	": say which, as in ", ": specify the namespace, as in ",
+	"its ttlSecondsAfterFinished has removed it", "the Job was deleted because its ttlSecondsAfterFinished expired",
+	"there is no job\n", "there are no Jobs to check\n",
+	"s now\n", "s now, so that time has already passed\n",
 
 	// The hints for a misplaced namespace.
 	"mean spec.template.metadata.namespace?", "mean metadata.namespace? Kubernetes ignores spec.template.metadata.namespace",

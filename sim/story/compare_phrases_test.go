@@ -44,3 +44,26 @@ func TestUntrueStoriesInOldWordsFail(t *testing.T) {
 		}
 	}
 }
+
+func TestAStoryInOldWordsPassesOnlyIfItIsTrue(t *testing.T) {
+	text, err := os.ReadFile("testdata/reworded/messages.story")
+	require.NoError(t, err)
+	for _, c := range []struct {
+		recorded, edited string
+		wantFailures     int
+	}{
+		{"", "", 0},
+		{"1 failure: the next", "1 failure since the latest success: the next", 0},
+		{"1 failure: the next", "2 consecutive failures: the next", 1},
+		{"2 are wanted", "3 are wanted", 1},
+		{"all of 3 indexes", "all of 4 indexes", 1},
+		{"it is 42s now", "it is 43s now", 1},
+	} {
+		require.Contains(t, string(text), c.recorded)
+		s, err := Parse("messages", []byte(strings.Replace(string(text), c.recorded, c.edited, 1)))
+		require.NoError(t, err)
+		result, err := s.Play(t.Context(), &Session{})
+		require.NoError(t, err)
+		assert.Len(t, result.Failures, c.wantFailures, c.edited)
+	}
+}

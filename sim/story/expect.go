@@ -81,7 +81,7 @@ func (s *Session) expect(c *call) (string, error) {
 	for _, word := range c.args {
 		e, err := parseExpectation(word)
 		if err == nil && e.ofJob && isPod {
-			err = fmt.Errorf("%s: only a job has that", word)
+			err = fmt.Errorf("%s: applies only to a Job", word)
 		}
 		if err != nil {
 			c.wrong = append(c.wrong, err)
@@ -90,13 +90,13 @@ func (s *Session) expect(c *call) (string, error) {
 	}
 	c.args = nil
 	if len(list) == 0 {
-		c.miss("what is expected, such as status=Complete,")
+		c.miss("a condition, such as status=Complete,")
 	}
 	if err := c.end(); err != nil {
 		return "", err
 	}
 	if len(of) == 0 {
-		return "", errors.New("there is no job")
+		return "", errors.New("there are no Jobs to check")
 	}
 	var errs []error
 	for _, r := range of {
@@ -111,7 +111,7 @@ func parseExpectation(word string) (expectation, error) {
 	e := expectation{word: word}
 	at := strings.IndexAny(word, "<>=")
 	if at < 0 {
-		return e, fmt.Errorf("%q: must be like status=Complete or pods<=4", word)
+		return e, fmt.Errorf("%q: must be a condition, such as status=Complete or pods<=4", word)
 	}
 	i := slices.IndexFunc(facts, func(f fact) bool { return f.name == word[:at] })
 	if i < 0 {

@@ -47,7 +47,7 @@ func (s *Session) object(c *call, kinds ...string) reference {
 	r := reference{kind: s.kind(parts[0]), name: parts[len(parts)-1]}
 	switch {
 	case r.kind == "" || len(parts) == 1 || len(parts) > 3:
-		c.fail("%s: must be TYPE/NAME, such as job/pi, and the type %s", word, strings.ToLower(strings.Join(s.kinds(), " or ")))
+		c.fail("%s: must be TYPE/NAME, such as job/pi, where TYPE is %s", word, strings.ToLower(strings.Join(s.kinds(), " or ")))
 		return r
 	case len(kinds) > 0 && !slices.Contains(kinds, r.kind):
 		c.fail("%s: must be a %s", word, strings.ToLower(strings.Join(kinds, " or a ")))
@@ -63,7 +63,7 @@ func (s *Session) object(c *call, kinds ...string) reference {
 		if c.verb.acceptsExpired {
 			return reference{job.Kind, gone.Namespace, gone.Name}
 		}
-		err = errors.New("its ttlSecondsAfterFinished has removed it")
+		err = errors.New("the Job was deleted because its ttlSecondsAfterFinished expired")
 	}
 	if c.refused == nil {
 		c.refused = fmt.Errorf("%s: %w", word, err)
@@ -96,7 +96,7 @@ func (s *Session) find(r reference) (reference, error) {
 	case slices.Contains(in, sim.DefaultNamespace):
 		r.namespace = sim.DefaultNamespace
 	case len(in) > 1:
-		return r, fmt.Errorf("it is in the namespaces %s: say which, as in %s/%s/%s", strings.Join(in, ", "), strings.ToLower(r.kind), in[0], r.name)
+		return r, fmt.Errorf("that name exists in the namespaces %s: specify the namespace, as in %s/%s/%s", strings.Join(in, ", "), strings.ToLower(r.kind), in[0], r.name)
 	default:
 		r.namespace = in[0]
 	}

@@ -15,7 +15,7 @@ import (
 
 // errClusterReplaced signals that a manifest of kind Cluster replaced the simulated cluster, so the
 // command must be retried in the new cluster.
-var errClusterReplaced = errors.New("story: there is a new cluster")
+var errClusterReplaced = errors.New("story: the cluster was replaced")
 
 // setUp replaces the simulated cluster if the input has a manifest of kind Cluster. It fails if the
 // current cluster is already in use.

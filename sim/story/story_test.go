@@ -97,7 +97,7 @@ x.story:6: the text below the command must end with a line ----`)
 	for _, test := range []struct{ line, want string }{
 		{"run soon", `run: Invalid value: "soon": must be a duration such as 90s, 10m, 2h30m or 7d`},
 		{"run -5s", `run: Invalid value: "-5s": must be a duration such as 90s, 10m, 2h30m or 7d`},
-		{"run 5s 6s", `run: "6s" is not understood; usage: run [DURATION] [events]`},
+		{"run 5s 6s", `run: unexpected "6s"; usage: run [DURATION] [events]`},
 		{"run pi --image=perl", `run: this command lets time pass; to create a pod, use: kubectl run pi --image=perl`},
 		{"until tomorrow", `until: Unsupported value: "tomorrow": supported values: done, idle`},
 		{"at 3s run", `at: cannot schedule run, because it lets time pass`},
@@ -111,8 +111,8 @@ x.story:6: the text below the command must end with a line ----`)
 		{"job pi ttl=1193047h", `job: ttl: Invalid value: "1193047h": must be less than or equal to 2147483647`},
 		{"cluster nodes=a,a", `cluster: sim.Config.Nodes[1].Name: Duplicate value: "a"`},
 		{"job pi deadline=1500ms", `job: deadline: Invalid value: "1500ms": must be whole seconds`},
-		{"job pi always", `job: "always" is not understood`},
-		{"why pi", `why: pi: must be TYPE/NAME, such as job/pi, and the type cronjob or job or pod`},
+		{"job pi always", `job: unexpected "always"`},
+		{"why pi", `why: pi: must be TYPE/NAME, such as job/pi, where TYPE is cronjob or job or pod`},
 		{"slots job/pi for=1h", `slots: job/pi: must be a cronjob`},
 		{"expect pods<=few", `expect: pods<=few: must be a whole number`},
 		{"expect status<Failed", `expect: status<Failed: status is not a number, so it can be compared only with =`},
@@ -205,6 +205,6 @@ func TestInterruptWithinAnInstant(t *testing.T) {
 	interrupt()
 	answer, err := session.Do(interrupted, "run 1m")
 	require.NoError(t, err)
-	assert.ErrorContains(t, answer.Refused, "interrupted at 0s with more still due")
+	assert.ErrorContains(t, answer.Refused, "interrupted at 0s while events were still pending")
 	assert.Zero(t, session.Cluster().Totals().Complete)
 }

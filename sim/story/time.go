@@ -156,7 +156,7 @@ func (s *Session) interrupt() error {
 			return err
 		}
 	}
-	return fmt.Errorf("interrupted at %s with more still due at this instant; a saved story will not stop at the same point", s.cluster.Elapsed())
+	return fmt.Errorf("interrupted at %s while events were still pending at that time; a saved story will not stop at the same point", s.cluster.Elapsed())
 }
 
 // within implements the "within" command, which runs another command with a time limit.
@@ -349,7 +349,7 @@ func (s *Session) plan(c *call) (string, error) {
 	case planned != nil && planned.verb.whyNotSchedulable != "":
 		c.fail("cannot schedule %s, because it %s", planned.verb.name, planned.verb.whyNotSchedulable)
 	case at < s.cluster.Elapsed():
-		c.refused = fmt.Errorf("at %s: it is %s now", at, s.cluster.Elapsed())
+		c.refused = fmt.Errorf("at %s: it is %s now, so that time has already passed", at, s.cluster.Elapsed())
 	}
 	if err := c.end(); err != nil {
 		return "", err

@@ -217,7 +217,7 @@ func (e *usageError) Unwrap() error { return e.err }
 // errChecked in check-only mode, and c.refused otherwise.
 func (c *call) end() error {
 	if len(c.args) > 0 {
-		c.fail("%q is not understood", strings.Join(c.args, " "))
+		c.fail("unexpected %q", strings.Join(c.args, " "))
 		c.withUsage = true
 	}
 	switch {

@@ -62,7 +62,7 @@ func ExampleRecorder_Picture() {
 		fmt.Printf("%s from %s to %s: %s\n", s.Kind, s.From, s.To, s.Why)
 	}
 	// Output:
-	// delay from 0s to 10s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+	// delay from 0s to 10s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 }
 
 // A picture of what kubectl get pods -o json has printed of a real cluster.

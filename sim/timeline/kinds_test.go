@@ -134,7 +134,7 @@ func TestWaits(t *testing.T) {
 		p := record(t, sim.Config{Workload: workload.Sequence(workload.Fail(), workload.Succeed())}, oneJob(), nil)
 		s := one(t, p, timeline.Delay)
 		assert.Equal(t, "10s", s.Label)
-		assert.Equal(t, "pod failure back-off: 1 failure: the next pod is created 10s after the last failure", s.Why)
+		assert.Equal(t, "pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure", s.Why)
 	})
 }
 

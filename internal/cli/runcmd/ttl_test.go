@@ -51,7 +51,7 @@ expect status=Failed
 why job/pi
 show job/pi status
 ----
-job/pi: its ttlSecondsAfterFinished has removed it
+job/pi: the Job was deleted because its ttlSecondsAfterFinished expired
 `), 0o600))
 	status, stdout, _ := clitest.Invoke("play", "a.story")
 	assert.Zero(t, status, stdout)

@@ -126,7 +126,7 @@ func TestKeyboard(t *testing.T) {
 	assert.Equal(t, "flaky-qmc6v", get[string](t, tab, `document.querySelectorAll('.lane .name')[1].textContent`))
 
 	press(t, tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab) // three buttons, the search, the chart, the first delay
-	assert.Contains(t, get[string](t, tab, why), "1 failure: the next pod is created 10s after the last failure")
+	assert.Contains(t, get[string](t, tab, why), "1 consecutive failure: the next pod is created 10s after the last failure")
 	press(t, tab, kb.ArrowRight)
 	assert.Contains(t, get[string](t, tab, why), "the next pod is created 20s after the last failure")
 	press(t, tab, kb.ArrowDown)

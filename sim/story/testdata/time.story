@@ -82,7 +82,7 @@ long   Suspended   0/1                      60s
 
 at 1s delete job long
 ----
-at 1s: it is 2m33s now
+at 1s: it is 2m33s now, so that time has already passed
 
 # "within" sets an end to a command that would go on for longer.
 

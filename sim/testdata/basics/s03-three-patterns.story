@@ -154,8 +154,8 @@ consumers-pj52d: created at 33s, Completed
 
 why job/consumers
 ----
-33s: spec.parallelism: 0 pods are active, 5 are wanted: creating 5
-1m17s: work queue: a pod has succeeded: no more are created, and the active ones run to their end
+33s: spec.parallelism: 0 pods are active, 5 are desired: creating 5
+1m17s: work queue: a pod has succeeded: no more pods are created, and the active pods keep running
 1m17s: tracking finalizers: 3 succeeded and 0 failed pods are counted: the totals are 3 succeeded and 0 failed
 1m18s: work queue: 5 successes, and no active pod is left, so the Job has succeeded
 1m18s: tracking finalizers: 2 succeeded and 0 failed pods are counted: the totals are 5 succeeded and 0 failed

@@ -53,10 +53,10 @@ migrate   Complete   1/1           17s        17s
 
 why job/migrate
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-4s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+4s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 4s: tracking finalizers: pod migrate-zgkv8 counts as failed: the totals are 0 succeeded and 1 failed
-13s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+13s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 17s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 17s: tracking finalizers: pod migrate-k6sb8 counts as succeeded: the totals are 1 succeeded and 1 failed
 

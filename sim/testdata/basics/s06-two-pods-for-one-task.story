@@ -73,8 +73,8 @@ status.failed: 1
 
 why job/report
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-6m51s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+6m51s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 6m51s: tracking finalizers: pod report-2mzrw counts as failed: the totals are 0 succeeded and 1 failed
 
 # At ten minutes the network is back. The kubelet of east learns that its pod was

@@ -105,7 +105,7 @@ status.conditions:
 
 why job/pi-deadline
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 1s: spec.activeDeadlineSeconds: the Job has been active for 1s, and 1s is the limit, so the Job fails
 1s: FailureTarget: the Job fails: deleting 1 active pod
 1s: tracking finalizers: pod pi-deadline-b8ghd counts as failed: the totals are 0 succeeded and 1 failed

@@ -109,13 +109,13 @@ pod/batch-nq4h7   0/1     Completed   0          62s
 
 why job/batch
 ----
-0s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
-11s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
+0s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
+11s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
 11s: tracking finalizers: 2 succeeded and 0 failed pods are counted: the totals are 2 succeeded and 0 failed
-20s: spec.parallelism: 2 pods are active, 0 are wanted: deleting 2
-21s: spec.parallelism: no pod is wanted: none is created
-1h0m20s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
-1h0m51s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
+20s: spec.parallelism: 2 pods are active, 0 are desired: deleting 2
+21s: spec.parallelism: parallelism is 0, so no pod is created
+1h0m20s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
+1h0m51s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
 1h0m51s: tracking finalizers: 2 succeeded and 0 failed pods are counted: the totals are 4 succeeded and 0 failed
 1h1m22s: spec.completions: 6 successes of 6 required, and no pod is active, so the Job has succeeded
 1h1m22s: tracking finalizers: 2 succeeded and 0 failed pods are counted: the totals are 6 succeeded and 0 failed

@@ -70,19 +70,19 @@ ERROR:root:Task failed
 
 why job/flaky
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-2s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+2s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 2s: tracking finalizers: pod flaky-qmc6v counts as failed: the totals are 0 succeeded and 1 failed
-12s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+12s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 14s: pod failure back-off: 2 consecutive failures: the next pod is created 20s after the last failure
 14s: tracking finalizers: pod flaky-fm8gt counts as failed: the totals are 0 succeeded and 2 failed
-34s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+34s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 36s: pod failure back-off: 3 consecutive failures: the next pod is created 40s after the last failure
 36s: tracking finalizers: pod flaky-dgk6f counts as failed: the totals are 0 succeeded and 3 failed
-1m16s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+1m16s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 1m18s: pod failure back-off: 4 consecutive failures: the next pod is created 1m20s after the last failure
 1m18s: tracking finalizers: pod flaky-9mn6x counts as failed: the totals are 0 succeeded and 4 failed
-2m38s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+2m38s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 2m40s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 2m40s: tracking finalizers: pod flaky-jc7zs counts as succeeded: the totals are 1 succeeded and 4 failed
 

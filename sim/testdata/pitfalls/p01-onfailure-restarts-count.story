@@ -47,7 +47,7 @@ run events
 
 why job/restarts
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 46s: spec.backoffLimit: 3 restarts of containers in unfinished pods: the limit of 3 is reached
 46s: FailureTarget: the Job fails: deleting 1 active pod
 46s: tracking finalizers: pod restarts-8nhsv counts as failed: the totals are 0 succeeded and 1 failed
@@ -98,7 +98,7 @@ run
 
 why job/together
 ----
-0s: spec.parallelism: 0 pods are active, 3 are wanted: creating 3
+0s: spec.parallelism: 0 pods are active, 3 are desired: creating 3
 6s: spec.backoffLimit: 3 restarts of containers in unfinished pods: the limit of 3 is reached
 6s: FailureTarget: the Job fails: deleting 3 active pods
 6s: tracking finalizers: 0 succeeded and 3 failed pods are counted: the totals are 0 succeeded and 3 failed

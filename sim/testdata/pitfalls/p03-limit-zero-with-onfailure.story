@@ -63,7 +63,7 @@ run
 
 why job/onfailure-0
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 6s: spec.backoffLimit: 1 restart of containers in unfinished pods: the limit of 0 allows no restart
 6s: FailureTarget: the Job fails: deleting 1 active pod
 6s: tracking finalizers: pod onfailure-0-grwb2 counts as failed: the totals are 0 succeeded and 1 failed
@@ -71,7 +71,7 @@ why job/onfailure-0
 
 why job/onfailure-1
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 6s: spec.backoffLimit: 1 restart of containers in unfinished pods: the limit of 1 is reached
 6s: FailureTarget: the Job fails: deleting 1 active pod
 6s: tracking finalizers: pod onfailure-1-nsfk9 counts as failed: the totals are 0 succeeded and 1 failed
@@ -79,7 +79,7 @@ why job/onfailure-1
 
 why job/never-0
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 6s: spec.backoffLimit: 1 pod has failed, more than the limit of 0
 6s: tracking finalizers: pod never-0-svrw8 counts as failed: the totals are 0 succeeded and 1 failed
 

@@ -60,25 +60,25 @@ six-hvwgh: created at 10m36s, Error
 
 why job/six
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-1s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+1s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 1s: tracking finalizers: pod six-9pvhq counts as failed: the totals are 0 succeeded and 1 failed
-11s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+11s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 12s: pod failure back-off: 2 consecutive failures: the next pod is created 20s after the last failure
 12s: tracking finalizers: pod six-ds782 counts as failed: the totals are 0 succeeded and 2 failed
-32s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+32s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 33s: pod failure back-off: 3 consecutive failures: the next pod is created 40s after the last failure
 33s: tracking finalizers: pod six-m5m96 counts as failed: the totals are 0 succeeded and 3 failed
-1m13s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+1m13s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 1m14s: pod failure back-off: 4 consecutive failures: the next pod is created 1m20s after the last failure
 1m14s: tracking finalizers: pod six-w7kkm counts as failed: the totals are 0 succeeded and 4 failed
-2m34s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+2m34s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 2m35s: pod failure back-off: 5 consecutive failures: the next pod is created 2m40s after the last failure
 2m35s: tracking finalizers: pod six-mk5bn counts as failed: the totals are 0 succeeded and 5 failed
-5m15s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+5m15s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 5m16s: pod failure back-off: 6 consecutive failures: the next pod is created 5m20s after the last failure
 5m16s: tracking finalizers: pod six-c9jq7 counts as failed: the totals are 0 succeeded and 6 failed
-10m36s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+10m36s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 10m37s: spec.backoffLimit: 7 pods have failed, more than the limit of 6
 10m37s: tracking finalizers: pod six-hvwgh counts as failed: the totals are 0 succeeded and 7 failed
 

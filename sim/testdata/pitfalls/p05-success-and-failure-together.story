@@ -53,18 +53,18 @@ run
 
 why job/tie
 ----
-0s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
-11.2s: spec.completions: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
+11.2s: spec.completions: 0 pods are active, 1 is desired: creating 1
 11.2s: tracking finalizers: 1 succeeded and 1 failed pods are counted: the totals are 1 succeeded and 1 failed
 22.4s: spec.completions: 2 successes of 2 required, and no pod is active, so the Job has succeeded
 22.4s: tracking finalizers: pod tie-6vrh5 counts as succeeded: the totals are 2 succeeded and 1 failed
 
 why job/later
 ----
-0s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
-11.2s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
+11.2s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 11.2s: tracking finalizers: 1 succeeded and 1 failed pods are counted: the totals are 1 succeeded and 1 failed
-21s: spec.completions: 0 pods are active, 1 is wanted: creating 1
+21s: spec.completions: 0 pods are active, 1 is desired: creating 1
 32.2s: spec.completions: 2 successes of 2 required, and no pod is active, so the Job has succeeded
 32.2s: tracking finalizers: pod later-nffpb counts as succeeded: the totals are 2 succeeded and 1 failed
 
@@ -98,7 +98,7 @@ run
 
 why job/queue
 ----
-0s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
+0s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
 11s: spec.backoffLimit: 1 pod has failed, more than the limit of 0
 11s: tracking finalizers: 1 succeeded and 1 failed pods are counted: the totals are 1 succeeded and 1 failed
 

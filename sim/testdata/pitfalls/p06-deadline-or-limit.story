@@ -64,26 +64,26 @@ run
 
 why job/limit-first
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-6.5s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+6.5s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 6.5s: tracking finalizers: pod limit-first-nq9qx counts as failed: the totals are 0 succeeded and 1 failed
-15s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+15s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 21.5s: spec.backoffLimit: 2 pods have failed, more than the limit of 1
 21.5s: tracking finalizers: pod limit-first-qjmnd counts as failed: the totals are 0 succeeded and 2 failed
 
 why job/deadline-first
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-6.5s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+6.5s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 6.5s: tracking finalizers: pod deadline-first-xfvc4 counts as failed: the totals are 0 succeeded and 1 failed
 10s: spec.activeDeadlineSeconds: the Job has been active for 10s, and 10s is the limit, so the Job fails
 
 why job/both
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-6.5s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+6.5s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 6.5s: tracking finalizers: pod both-fkqn5 counts as failed: the totals are 0 succeeded and 1 failed
-15s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+15s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 21s: spec.backoffLimit: 2 pods have failed, more than the limit of 1
 21s: tracking finalizers: pod both-frw4j counts as failed: the totals are 0 succeeded and 2 failed
 

@@ -71,7 +71,7 @@ status.failed: none
 
 why job/bad-image
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 
 # With a deadline it ends. The deadline counts from the Job's start time, and
 # that is the first sync that finds the Job not suspended: this one is created

@@ -54,13 +54,13 @@ strict-796tk: created at 1m30s, Completed
 
 why job/strict
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-31s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+31s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 31s: tracking finalizers: pod strict-7gkjd counts as failed: the totals are 0 succeeded and 1 failed
-40s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+40s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 1m11s: pod failure back-off: 2 consecutive failures: the next pod is created 20s after the last failure
 1m11s: tracking finalizers: pod strict-hl4wf counts as failed: the totals are 0 succeeded and 2 failed
-1m30s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+1m30s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 1m36s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 1m36s: tracking finalizers: pod strict-796tk counts as succeeded: the totals are 1 succeeded and 2 failed
 

@@ -60,7 +60,7 @@ run 300s events
 
 why job/patient
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 0s: API server: 1 of 1 creation failed: the controller will retry, and does not count this as a pod failure
 
 # The tries are at 0, 1, 3, 7, 15, 31 and 63 s, and then once a minute. Each

@@ -69,7 +69,7 @@ ten    Failed    0/1 of 10     61s        61s
 
 why job/ten
 ----
-0s: spec.parallelism: 0 pods are active, 10 are wanted: creating 10
+0s: spec.parallelism: 0 pods are active, 10 are desired: creating 10
 1m1s: spec.backoffLimit: 10 pods have failed, more than the limit of 6
 1m1s: tracking finalizers: 0 succeeded and 10 failed pods are counted: the totals are 0 succeeded and 10 failed
 
@@ -84,10 +84,10 @@ run 160s
 
 why job/five
 ----
-0s: spec.parallelism: 0 pods are active, 5 are wanted: creating 5
+0s: spec.parallelism: 0 pods are active, 5 are desired: creating 5
 1m1s: pod failure back-off: 5 consecutive failures: the next pod is created 2m40s after the last failure
 1m1s: tracking finalizers: 0 succeeded and 5 failed pods are counted: the totals are 0 succeeded and 5 failed
-3m40s: spec.parallelism: 0 pods are active, 5 are wanted: creating 5
+3m40s: spec.parallelism: 0 pods are active, 5 are desired: creating 5
 
 pods job/five
 ----

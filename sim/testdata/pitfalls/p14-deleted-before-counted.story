@@ -66,7 +66,7 @@ job.batch/once   Complete   1/1           6s         6s
 
 why job/once
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 6s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 6s: tracking finalizers: pod once-m8668 counts as succeeded: the totals are 1 succeeded and 0 failed
 
@@ -110,10 +110,10 @@ run events
 
 why job/twice
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-4s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+4s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 4s: tracking finalizers: pod twice-dkpzp counts as failed: the totals are 0 succeeded and 1 failed
-13s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+13s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 19s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 19s: tracking finalizers: pod twice-pkdkv counts as succeeded: the totals are 1 succeeded and 1 failed
 

@@ -64,8 +64,8 @@ ignores   Running   0/1           15s        15s
 
 why job/ignores
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-11s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+11s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 11s: spec.podFailurePolicy: 1 failed pod is ignored by a rule: no failure is counted
 
 run 15s

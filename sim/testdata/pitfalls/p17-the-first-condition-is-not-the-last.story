@@ -101,7 +101,7 @@ uncountedTerminatedPods: {}
 
 why job/fails
 ----
-0s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
+0s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
 6s: spec.backoffLimit: 1 pod has failed, more than the limit of 0
 6s: FailureTarget: the Job fails: deleting 1 active pod
 6s: tracking finalizers: 0 succeeded and 2 failed pods are counted: the totals are 0 succeeded and 2 failed
@@ -145,10 +145,10 @@ run events
 
 why job/succeeds
 ----
-27s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-28s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+27s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+28s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 28s: tracking finalizers: pod succeeds-gh2sn counts as failed: the totals are 0 succeeded and 1 failed
-37s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+37s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 43s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 43s: tracking finalizers: pod succeeds-25bjm counts as succeeded: the totals are 1 succeeded and 1 failed
 43s: SuccessCriteriaMet: the Job will complete after 1 terminating pod has ended

@@ -78,17 +78,17 @@ suite-1-r82bg: created at 12s, Error
 
 why job/suite
 ----
-0s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
+0s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
 2s: pod failure back-off: index 1 has had 1 failure: its next pod is created 10s after the last failure
-2s: spec.parallelism: 0 pods are active, 2 are wanted: creating 1
+2s: spec.parallelism: 0 pods are active, 2 are desired: creating 1
 2s: tracking finalizers: pod suite-0-hvcmk counts as succeeded: the totals are 1 succeeded and 0 failed
-4s: spec.parallelism: 0 pods are active, 2 are wanted: creating 1
+4s: spec.parallelism: 0 pods are active, 2 are desired: creating 1
 4s: tracking finalizers: pod suite-2-g84hq counts as succeeded: the totals are 2 succeeded and 0 failed
 6s: tracking finalizers: pod suite-3-rkbbh counts as succeeded: the totals are 3 succeeded and 0 failed
-12s: spec.completions: 0 pods are active, 1 is wanted: creating 1
+12s: spec.completions: 0 pods are active, 1 is desired: creating 1
 13s: tracking finalizers: pod suite-1-plnw6 counts as failed: the totals are 3 succeeded and 1 failed
-14s: spec.backoffLimitPerIndex: index 1 has failed for good, with more failures than the limit of 1
-14s: spec.backoffLimitPerIndex: all of 4 indexes have ended, and 1 of them failed
+14s: spec.backoffLimitPerIndex: index 1 has failed permanently, with more failures than the limit of 1
+14s: spec.backoffLimitPerIndex: all 4 indexes have ended, and 1 of them failed
 14s: tracking finalizers: pod suite-1-r82bg counts as failed: the totals are 3 succeeded and 2 failed
 
 show job/suite status.completedIndexes status.failedIndexes status.succeeded status.failed

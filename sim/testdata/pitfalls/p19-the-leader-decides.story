@@ -106,7 +106,7 @@ uncountedTerminatedPods: {}
 
 why job/simulation
 ----
-0s: spec.parallelism: 0 pods are active, 4 are wanted: creating 4
+0s: spec.parallelism: 0 pods are active, 4 are desired: creating 4
 11s: tracking finalizers: pod simulation-2-6tkq7 counts as succeeded: the totals are 1 succeeded and 0 failed
 31s: spec.successPolicy: rule 0 is met: 2 indexes have succeeded
 31s: SuccessCriteriaMet: the Job has succeeded: deleting 2 active pods

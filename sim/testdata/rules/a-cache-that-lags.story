@@ -60,9 +60,9 @@ late-00004: created at 24s, Completed
 
 why job/late
 ----
-5s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
-12s: spec.parallelism: 2 pods are active, 3 are wanted: creating 1
-24s: spec.completions: 1 pod is active, 2 are wanted: creating 1
+5s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
+12s: spec.parallelism: 2 pods are active, 3 are desired: creating 1
+24s: spec.completions: 1 pod is active, 2 are desired: creating 1
 24s: tracking finalizers: 2 succeeded and 0 failed pods are counted: the totals are 2 succeeded and 0 failed
 29s: tracking finalizers: pod late-00003 counts as succeeded: the totals are 3 succeeded and 0 failed
 40s: spec.completions: 4 successes of 4 required, and no pod is active, so the Job has succeeded

@@ -45,6 +45,6 @@ late-00003: created at 11s, Running
 
 why job/late
 ----
-1s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
-6s: spec.parallelism: 2 pods are active, 1 is wanted: deleting 1
-11s: spec.parallelism: 1 pod is active, 2 are wanted: creating 1
+1s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
+6s: spec.parallelism: 2 pods are active, 1 is desired: deleting 1
+11s: spec.parallelism: 1 pod is active, 2 are desired: creating 1

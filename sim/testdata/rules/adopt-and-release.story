@@ -75,7 +75,7 @@ pod/convert-9h458   1/1     Running   0          30s
 why job/convert
 ----
 1s: spec.selector: pod by-hand has no controller, and its labels match: the Job adopts it
-1s: spec.parallelism: 1 pod is active, 2 are wanted: creating 1
+1s: spec.parallelism: 1 pod is active, 2 are desired: creating 1
 
 # Someone wants to look at a pod that hangs, and takes the label off it: the Job
 # replaces it.
@@ -168,5 +168,5 @@ pod/too-late        1/1     Running       0          10s
 why job/convert from=41s
 ----
 42s: spec.selector: pod by-hand has no controller, and its labels match: the Job adopts it
-42s: spec.parallelism: 3 pods are active, 2 are wanted: deleting 1
+42s: spec.parallelism: 3 pods are active, 2 are desired: deleting 1
 51s: metadata.deletionTimestamp: the Job is being deleted: the controller neither creates pods nor deletes excess pods

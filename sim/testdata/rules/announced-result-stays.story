@@ -69,7 +69,7 @@ status.conditions:
 
 why job/doomed
 ----
-0s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
+0s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
 6s: spec.backoffLimit: 1 pod has failed, more than the limit of 0
 6s: FailureTarget: the Job fails: deleting 1 active pod
 6s: tracking finalizers: 0 succeeded and 2 failed pods are counted: the totals are 0 succeeded and 2 failed
@@ -151,10 +151,10 @@ pod/blessed-62m9s   0/1     Completed   0          16s
 
 why job/blessed
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-1s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+1s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 1s: tracking finalizers: pod blessed-2c7s2 counts as failed: the totals are 0 succeeded and 1 failed
-10s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+10s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 16s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 16s: tracking finalizers: pod blessed-62m9s counts as succeeded: the totals are 1 succeeded and 1 failed
 16s: SuccessCriteriaMet: the Job will complete after 1 terminating pod has ended

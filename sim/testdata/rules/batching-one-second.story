@@ -43,10 +43,10 @@ run 8s
 
 why job/batch
 ----
-0s: spec.parallelism: 0 pods are active, 4 are wanted: creating 4
-6s: spec.parallelism: 1 pod is active, 4 are wanted: creating 3
+0s: spec.parallelism: 0 pods are active, 4 are desired: creating 4
+6s: spec.parallelism: 1 pod is active, 4 are desired: creating 3
 6s: tracking finalizers: 3 succeeded and 0 failed pods are counted: the totals are 3 succeeded and 0 failed
-7s: spec.parallelism: 3 pods are active, 4 are wanted: creating 1
+7s: spec.parallelism: 3 pods are active, 4 are desired: creating 1
 7s: tracking finalizers: pod batch-ts2zf counts as succeeded: the totals are 4 succeeded and 0 failed
 
 pods
@@ -77,4 +77,4 @@ run 0s
 
 why job/batch from=8s
 ----
-8.25s: spec.parallelism: 4 pods are active, 1 is wanted: deleting 3
+8.25s: spec.parallelism: 4 pods are active, 1 is desired: deleting 3

@@ -51,8 +51,8 @@ pod/pi-00002   0/1     Completed   0          62s
 
 why job/pi
 ----
-100ms: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-6.2s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+100ms: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+6.2s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 6.2s: tracking finalizers: pod pi-00001 counts as succeeded: the totals are 1 succeeded and 0 failed
 8.4s: tracking finalizers: pod pi-00001 counts as succeeded: the totals are 2 succeeded and 0 failed
 12.3s: spec.completions: 3 successes of 3 required, and no pod is active, so the Job has succeeded

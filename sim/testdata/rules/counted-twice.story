@@ -38,8 +38,8 @@ pod/pi-00002   0/1     Completed   0          62s
 
 why job/pi
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-6s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+6s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 6s: tracking finalizers: pod pi-00001 counts as succeeded: the totals are 1 succeeded and 0 failed
 9s: tracking finalizers: pod pi-00001 counts as succeeded: the totals are 2 succeeded and 0 failed
 12s: spec.completions: 3 successes of 3 required, and no pod is active, so the Job has succeeded

@@ -89,9 +89,9 @@ run 10s
 
 why job/elastic from=20s
 ----
-20s: spec.parallelism: 4 pods are active, 2 are wanted: deleting 2
-30s: spec.parallelism: 2 pods are active, 1 is wanted: deleting 1
-30s: spec.parallelism: 1 pod is active, 3 are wanted: creating 2
+20s: spec.parallelism: 4 pods are active, 2 are desired: deleting 2
+30s: spec.parallelism: 2 pods are active, 1 is desired: deleting 1
+30s: spec.parallelism: 1 pod is active, 3 are desired: creating 2
 
 show job/elastic status.active status.failed status.succeeded
 ----

@@ -40,10 +40,10 @@ two-nrprj: created at 30s, Completed
 
 why job/two
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-21s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+21s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 21s: tracking finalizers: pod two-skmfk counts as failed: the totals are 0 succeeded and 1 failed
-30s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+30s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 51s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 51s: tracking finalizers: pod two-nrprj counts as succeeded: the totals are 1 succeeded and 1 failed
 
@@ -87,10 +87,10 @@ run 12s
 
 why job/deleted
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-1m1s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+1m1s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 1m1s: tracking finalizers: pod deleted-95dmg counts as failed: the totals are 0 succeeded and 1 failed
-1m10s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+1m10s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 
 kubectl get pods
 ----

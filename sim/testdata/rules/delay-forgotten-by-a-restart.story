@@ -51,12 +51,12 @@ job-t86tk: created at 2m12s, Error
 
 why job/job from=100s
 ----
-1m40s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-1m41s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+1m40s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+1m41s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 1m41s: tracking finalizers: pod job-n6mr7 counts as failed: the totals are 0 succeeded and 5 failed
-1m51s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+1m51s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 1m52s: pod failure back-off: 2 consecutive failures: the next pod is created 20s after the last failure
 1m52s: tracking finalizers: pod job-svv6g counts as failed: the totals are 0 succeeded and 6 failed
-2m12s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+2m12s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 2m13s: spec.backoffLimit: 7 pods have failed, more than the limit of 6
 2m13s: tracking finalizers: pod job-t86tk counts as failed: the totals are 0 succeeded and 7 failed

@@ -90,7 +90,7 @@ why job/parts
 6s: spec.selector: pod first has no controller, and its labels match: the Job adopts it
 6s: spec.selector: pod second has no controller, and its labels match: the Job adopts it
 6s: spec.completionMode: deleting 1 pod that has an invalid or duplicate completion index
-7s: spec.parallelism: 1 pod is active, 3 are wanted: creating 2
+7s: spec.parallelism: 1 pod is active, 3 are desired: creating 2
 31s: tracking finalizers: pod first counts as succeeded: the totals are 1 succeeded and 0 failed
 38s: spec.completions: 3 successes of 3 required, and no pod is active, so the Job has succeeded
 38s: tracking finalizers: 2 succeeded and 0 failed pods are counted: the totals are 3 succeeded and 0 failed

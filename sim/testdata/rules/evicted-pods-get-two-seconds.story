@@ -96,6 +96,6 @@ pod/stubborn-c24ph   0/1     Error       0          70s
 
 why job/careful
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 1m2s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 1m2s: tracking finalizers: pod careful-c9hx9 counts as succeeded: the totals are 1 succeeded and 0 failed

@@ -42,13 +42,13 @@ careful-ts5zj: created at 32s, Error
 
 why job/careful
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-1s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+1s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 1s: tracking finalizers: pod careful-c9hx9 counts as failed: the totals are 0 succeeded and 1 failed
-11s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+11s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 12s: pod failure back-off: 2 consecutive failures: the next pod is created 20s after the last failure
 12s: tracking finalizers: pod careful-hjlwv counts as failed: the totals are 0 succeeded and 2 failed
-32s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+32s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 33s: spec.podFailurePolicy: Container main for pod default/careful-ts5zj failed with exit code 2 matching FailJob rule at index 1
 33s: tracking finalizers: pod careful-ts5zj counts as failed: the totals are 0 succeeded and 3 failed
 
@@ -77,6 +77,6 @@ until done
 
 why job/strict
 ----
-33s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+33s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 34s: spec.podFailurePolicy: Container main for pod default/strict-7gkjd failed with exit code 137 matching FailJob rule at index 0
 34s: tracking finalizers: pod strict-7gkjd counts as failed: the totals are 0 succeeded and 1 failed

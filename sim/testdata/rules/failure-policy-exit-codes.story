@@ -67,12 +67,12 @@ status.failed: 2
 
 why job/careful
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-1s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+1s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 1s: spec.podFailurePolicy: 1 failed pod is ignored by a rule: no failure is counted
-11s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+11s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 12s: pod failure back-off: 2 consecutive failures: the next pod is created 20s after the last failure
 12s: tracking finalizers: pod careful-hjlwv counts as failed: the totals are 0 succeeded and 1 failed
-32s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+32s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 33s: spec.podFailurePolicy: Container main for pod default/careful-ts5zj failed with exit code 42 matching FailJob rule at index 0
 33s: tracking finalizers: pod careful-ts5zj counts as failed: the totals are 0 succeeded and 2 failed

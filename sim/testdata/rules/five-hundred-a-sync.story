@@ -42,9 +42,9 @@ run
 
 why job/wide
 ----
-0s: spec.parallelism: 0 pods are active, 1200 are wanted: creating 500
-1s: spec.parallelism: 500 pods are active, 1200 are wanted: creating 500
-2s: spec.parallelism: 1000 pods are active, 1200 are wanted: creating 200
+0s: spec.parallelism: 0 pods are active, 1200 are desired: creating 500
+1s: spec.parallelism: 500 pods are active, 1200 are desired: creating 500
+2s: spec.parallelism: 1000 pods are active, 1200 are desired: creating 200
 1m1s: spec.completions: 1200 successes of 1200 required, and no pod is active, so the Job has succeeded
 1m1s: tracking finalizers: 500 succeeded and 0 failed pods are counted: the totals are 500 succeeded and 0 failed
 1m2s: tracking finalizers: 500 succeeded and 0 failed pods are counted: the totals are 1000 succeeded and 0 failed
@@ -86,12 +86,12 @@ run 10s
 
 why job/shrinking
 ----
-1m3s: spec.parallelism: 0 pods are active, 1200 are wanted: creating 500
-1m4s: spec.parallelism: 500 pods are active, 1200 are wanted: creating 500
-1m5s: spec.parallelism: 1000 pods are active, 1200 are wanted: creating 200
-1m13s: spec.parallelism: 1200 pods are active, 100 are wanted: deleting 500
-1m14s: spec.parallelism: 700 pods are active, 100 are wanted: deleting 500
-1m15s: spec.parallelism: 200 pods are active, 100 are wanted: deleting 100
+1m3s: spec.parallelism: 0 pods are active, 1200 are desired: creating 500
+1m4s: spec.parallelism: 500 pods are active, 1200 are desired: creating 500
+1m5s: spec.parallelism: 1000 pods are active, 1200 are desired: creating 200
+1m13s: spec.parallelism: 1200 pods are active, 100 are desired: deleting 500
+1m14s: spec.parallelism: 700 pods are active, 100 are desired: deleting 500
+1m15s: spec.parallelism: 200 pods are active, 100 are desired: deleting 100
 
 show job/shrinking status.active status.failed
 ----
@@ -121,8 +121,8 @@ run 10s
 
 why job/shrinking from=1m20s
 ----
-1m23s: spec.parallelism: 100 pods are active, 1200 are wanted: creating 500
-1m24s: spec.parallelism: 600 pods are active, 1200 are wanted: creating 500
-1m25s: spec.parallelism: 1100 pods are active, 1200 are wanted: creating 100
+1m23s: spec.parallelism: 100 pods are active, 1200 are desired: creating 500
+1m24s: spec.parallelism: 600 pods are active, 1200 are desired: creating 500
+1m25s: spec.parallelism: 1100 pods are active, 1200 are desired: creating 100
 1m33s: spec.suspend: the Job is suspended: deleting 1200 active pods
 1m34s: spec.suspend: the Job is suspended: no pod is created

@@ -42,7 +42,7 @@ run
 
 why job/migrate
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 21s: spec.backoffLimit: 2 restarts of containers in unfinished pods: the limit of 2 is reached
 21s: FailureTarget: the Job fails: deleting 1 active pod
 21s: tracking finalizers: pod migrate-zgkv8 counts as failed: the totals are 0 succeeded and 1 failed

@@ -45,10 +45,10 @@ run
 
 why job/both
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-23s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+23s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 23s: tracking finalizers: pod both-fkqn5 counts as failed: the totals are 0 succeeded and 1 failed
-32s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+32s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 1m18s: spec.backoffLimit: 3 restarts of containers in unfinished pods: the limit of 3 is reached
 1m18s: FailureTarget: the Job fails: deleting 1 active pod
 1m18s: tracking finalizers: pod both-frw4j counts as failed: the totals are 0 succeeded and 2 failed

@@ -57,7 +57,7 @@ pod/here-vcdmq   0/1     Completed   0          60m
 
 why job/elsewhere
 ----
-0s: spec.managedBy: kueue.x-k8s.io/multikueue is in charge of the Job: this controller leaves it alone
+0s: spec.managedBy: kueue.x-k8s.io/multikueue manages the Job, so this controller ignores the Job
 
 show job/elsewhere status
 ----

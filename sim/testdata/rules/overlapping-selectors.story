@@ -86,6 +86,6 @@ pod/b-rh5bd   1/1     Running   0          20s
 
 why job/b
 ----
-0s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
+0s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
 11s: spec.selector: pod a-jzs6b has no controller, and its labels match: the Job adopts it
-11s: spec.parallelism: 3 pods are active, 2 are wanted: deleting 1
+11s: spec.parallelism: 3 pods are active, 2 are desired: deleting 1

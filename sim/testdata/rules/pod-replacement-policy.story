@@ -103,20 +103,20 @@ run events
 
 why job/eager
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-11s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+11s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 11s: tracking finalizers: pod eager-w8smm counts as failed: the totals are 0 succeeded and 1 failed
-20s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+20s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 51s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 51s: tracking finalizers: pod eager-zm98q counts as succeeded: the totals are 1 succeeded and 1 failed
 
 why job/patient
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 11s: spec.podReplacementPolicy: 1 terminating pod is replaced when it has ended
-31s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+31s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 31s: tracking finalizers: pod patient-2dnzw counts as failed: the totals are 0 succeeded and 1 failed
-40s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+40s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 1m11s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 1m11s: tracking finalizers: pod patient-f2dqq counts as succeeded: the totals are 1 succeeded and 1 failed
 

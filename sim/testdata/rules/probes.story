@@ -56,7 +56,7 @@ run
 
 why job/slow
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 1m1s: spec.backoffLimit: 2 restarts of containers in unfinished pods: the limit of 2 is reached
 1m1s: FailureTarget: the Job fails: deleting 1 active pod
 1m1s: tracking finalizers: pod slow-s76zv counts as failed: the totals are 0 succeeded and 1 failed

@@ -41,11 +41,11 @@ run 9m49s
 
 why job/report
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-6m1s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+6m1s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 6m1s: API server: 1 of 1 creation failed: the controller will retry, and does not count this as a pod failure
 6m1s: tracking finalizers: pod report-2mzrw counts as failed: the totals are 0 succeeded and 1 failed
-6m2s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+6m2s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 6m2s: API server: 1 of 1 creation failed: the controller will retry, and does not count this as a pod failure
 
 run 1m10s events

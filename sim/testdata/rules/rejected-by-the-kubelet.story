@@ -102,7 +102,7 @@ status:
 
 why job/large
 ----
-0s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
+0s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
 1s: spec.backoffLimit: 1 pod has failed, more than the limit of 0
 1s: FailureTarget: the Job fails: deleting 1 active pod
 1s: tracking finalizers: 0 succeeded and 2 failed pods are counted: the totals are 0 succeeded and 2 failed

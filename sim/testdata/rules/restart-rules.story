@@ -45,7 +45,7 @@ run events
 
 why job/ruled
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 26s: spec.backoffLimit: 1 pod has failed, more than the limit of 0
 26s: tracking finalizers: pod ruled-5nzjh counts as failed: the totals are 0 succeeded and 1 failed
 
@@ -89,7 +89,7 @@ run
 
 why job/counted
 ----
-26s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+26s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 47s: spec.backoffLimit: 2 restarts of containers in unfinished pods: the limit of 2 is reached
 47s: FailureTarget: the Job fails: deleting 1 active pod
 47s: tracking finalizers: pod counted-plv8c counts as failed: the totals are 0 succeeded and 1 failed

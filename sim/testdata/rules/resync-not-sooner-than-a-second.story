@@ -46,10 +46,10 @@ run
 
 why job/late
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-14.4s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+14.4s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 14.4s: tracking finalizers: pod late-5gv4s counts as failed: the totals are 0 succeeded and 1 failed
-15.4s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+15.4s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 21.4s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 21.4s: tracking finalizers: pod late-hmj7g counts as succeeded: the totals are 1 succeeded and 1 failed
 

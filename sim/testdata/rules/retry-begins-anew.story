@@ -61,11 +61,11 @@ run 10s
 
 why job/crowd
 ----
-0s: spec.parallelism: 0 pods are active, 5 are wanted: creating 5
+0s: spec.parallelism: 0 pods are active, 5 are desired: creating 5
 0s: API server: 1 of 5 creations failed and 2 were not tried: the controller will retry, and does not count this as a pod failure
-1s: spec.parallelism: 2 pods are active, 5 are wanted: creating 3
+1s: spec.parallelism: 2 pods are active, 5 are desired: creating 3
 1s: API server: 1 of 3 creations failed and 2 were not tried: the controller will retry, and does not count this as a pod failure
-14s: spec.parallelism: 2 pods are active, 5 are wanted: creating 3
+14s: spec.parallelism: 2 pods are active, 5 are desired: creating 3
 
 # At 20 s one of the pods is deleted, and the quota is lowered to what is left. When
 # the delay of 10 s is over, its replacement is refused, and tried again from 1 s
@@ -89,7 +89,7 @@ run 30s events
 
 why job/crowd from=20s
 ----
-21s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+21s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 21s: tracking finalizers: pod crowd-sng75 counts as failed: the totals are 0 succeeded and 1 failed
-30s: spec.parallelism: 4 pods are active, 5 are wanted: creating 1
+30s: spec.parallelism: 4 pods are active, 5 are desired: creating 1
 30s: API server: 1 of 1 creation failed: the controller will retry, and does not count this as a pod failure

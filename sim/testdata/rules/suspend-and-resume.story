@@ -156,11 +156,11 @@ uncountedTerminatedPods: {}
 
 why job/nightly
 ----
-0s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
-31s: spec.parallelism: 1 pod is active, 2 are wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
+31s: spec.parallelism: 1 pod is active, 2 are desired: creating 1
 31s: tracking finalizers: pod nightly-qgfdr counts as succeeded: the totals are 1 succeeded and 0 failed
 40s: spec.suspend: the Job is suspended: deleting 2 active pods
 41s: spec.suspend: the Job is suspended: no pod is created
-10m40s: spec.parallelism: 0 pods are active, 2 are wanted: creating 2
+10m40s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
 11m41s: spec.completions: 3 successes of 3 required, and no pod is active, so the Job has succeeded
 11m41s: tracking finalizers: 2 succeeded and 0 failed pods are counted: the totals are 3 succeeded and 0 failed

@@ -55,7 +55,7 @@ pi     Suspended   1/1                      5m8s
 
 why job/pi
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 7s: spec.podReplacementPolicy: 1 terminating pod is replaced when it has ended
 8s: spec.suspend: the Job is suspended: no pod is created
 12s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded

@@ -77,7 +77,7 @@ status:
 
 why job/pi
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 7s: spec.podReplacementPolicy: 1 terminating pod is replaced when it has ended
 8s: spec.suspend: the Job is suspended: no pod is created
 12s: spec.backoffLimit: 1 pod has failed, more than the limit of 0

@@ -27,7 +27,7 @@ run
 
 why job/late
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 10s: spec.activeDeadlineSeconds: the Job has been active for 10s, and 10s is the limit, so the Job fails
 10s: tracking finalizers: pod late-5gv4s counts as succeeded: the totals are 1 succeeded and 0 failed
 

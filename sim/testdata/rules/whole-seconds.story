@@ -25,10 +25,10 @@ run
 
 why job/early
 ----
-0s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
-6.9s: pod failure back-off: 1 failure: the next pod is created 10s after the last failure
+0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
+6.9s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 6.9s: tracking finalizers: pod early-lwc92 counts as failed: the totals are 0 succeeded and 1 failed
-15s: spec.parallelism: 0 pods are active, 1 is wanted: creating 1
+15s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 16s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 16s: tracking finalizers: pod early-5whws counts as succeeded: the totals are 1 succeeded and 1 failed
 
