@@ -72,7 +72,7 @@ func (v adviser) advise(ctx context.Context, c *sweep.Choice) advice {
 	case isKnown && runTime == 0:
 		a.obstacle = "a success takes 0s in this workload.\nGive the real run time, as in:\n" + v.exampleFlag(runTime)
 	case isUnconfirmed && !v.fitsSchedule(ctx, a.minimum) && v.fitsSchedule(ctx, sampled):
-		a.obstacle = fmt.Sprintf("the runs cannot confirm these odds with a deadline that fits the schedule.\n"+
+		a.obstacle = fmt.Sprintf("the runs cannot confirm these odds within the time that the schedule allows.\n"+
 			"They need %s, but jobsim can only prove that %s is enough. %s",
 			legible.ShortDuration(apitime.Seconds(sampled)), legible.ShortDuration(needed), howToConfirm(c))
 	case fit.ReplacedAfter > 0 && needed > fit.ReplacedAfter:
@@ -102,7 +102,7 @@ func (v adviser) fitsSchedule(ctx context.Context, seconds int64) bool {
 func howToConfirm(c *sweep.Choice) string {
 	const roundingError = 1e-9
 	if exact := chosenTrial(c).Exact; exact != nil && *exact-c.Want < roundingError { // no number of runs is enough
-		return "Lower --want a little, because the limit only just reaches it."
+		return "Raise --want a little, to get a limit with odds to spare."
 	}
 	return "Raise --runs."
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
@@ -54,7 +55,8 @@ func (v adviser) report(a advice, cause string, width int) string {
 		if cause != "" {
 			notes = append(notes, fmt.Sprintf("%d of %d runs did not end at all, and no limit helps with this cause: %s", last.Unfinished, last.Runs, cause))
 		} else if last.Unfinished > 0 {
-			notes = append(notes, fmt.Sprintf("%d of %d runs did not end at all. If a container hangs, no limit helps: set activeDeadlineSeconds in the pod template.",
+			notes = append(notes, fmt.Sprintf("%d of %d runs did not end at all, and jobsim sweep shows how to replay one.\n"+
+				"If a container hangs, no limit helps: set activeDeadlineSeconds in the pod template.",
 				last.Unfinished, last.Runs))
 		}
 	}
@@ -130,6 +132,9 @@ func (a advice) deadlineNote(decimals int) string {
 func (a advice) scheduleCosts() (text string) {
 	if a.fit.IsShortened {
 		text += "\nThe suggested deadline has less room for delays than usual, so that stuck Jobs end in time for later runs."
+	}
+	if after := a.fit.ReplacedAfter; after > 0 && after < apitime.Seconds(a.fit.Seconds) {
+		text += "\nUnder concurrencyPolicy: Replace, the next run can end a Job before that deadline, after " + legible.ShortDuration(after) + "."
 	}
 	if a.fit.BlockedRuns > 0 {
 		text += "\nUnder concurrencyPolicy: Forbid, a stuck Job blocks up to " + legible.Count(a.fit.BlockedRuns, "later run") + "."
