@@ -81,5 +81,6 @@ func TestWhatifNamesTheSeedOfARandomWorkload(t *testing.T) {
 		_, stdout, _ := clitest.Invoke("whatif", "in.yaml", "--only", "oom", "--seed", "3", "--do", do)
 		assert.Equal(t, isRandom, strings.Contains(stdout, "all cases used seed 3"), stdout)
 		assert.Equal(t, isRandom, strings.Contains(stdout, "sweep"), stdout)
+		assert.Equal(t, isRandom, strings.Contains(stdout, "random failures count too"), stdout)
 	}
 }
