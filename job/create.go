@@ -91,8 +91,9 @@ func SlowStartBatches(creations []Creation, create func(batch []Creation) []erro
 
 // NewPod builds the pod that c describes, from the Job's pod template and
 // [Creation.Additions]. The pod has no name yet, so the caller must generate
-// one from its GenerateName. The pod shares unchanged maps and slices with the
-// template.
+// one from its GenerateName. Without an API server, the caller must also set a
+// unique UID, by which the Job counts the pod. The pod shares unchanged maps and
+// slices with the template.
 func (j *Job) NewPod(c Creation) *pod.Pod {
 	template, a := &j.Spec.Template, c.Additions(j)
 	p := &pod.Pod{
