@@ -155,6 +155,9 @@ job/c
 cluster
 ----
 
+do hang
+----
+
 apply
 {apiVersion: batch/v1, kind: Job, metadata: {name: a, namespace: one}, spec: {managedBy: example.com/mine, template: {spec: {restartPolicy: Never, containers: [{name: c, image: i}]}}}}
 ----
