@@ -81,9 +81,13 @@ func (v adviser) advise(ctx context.Context, c *sweep.Choice) advice {
 			legible.ShortDuration(fit.ReplacedAfter), legible.ShortDuration(needed))
 	case v.input.Config.PreemptEvery == 0 && !v.mayFail(c):
 		a.obstacle = "no simulated pod fails, so any limit would do.\nSay how often the Job fails, as in:\n" + v.exampleFlag(runTime)
+	case v.job.Spec.PodFailurePolicy != nil && !v.failsOnDrain(c) && !v.mayFail(c):
+		a.obstacle = "the Job ignores preemptions, and no other failure was simulated.\nSay how often the Job fails, as in:\n" + v.exampleFlag(runTime)
 	case fit.Seconds == 0:
 		a.obstacle = fmt.Sprintf("slow or stuck Jobs would block later runs or pile up even with the minimum deadline of %s.\n"+
 			"Lower --want, make the runs shorter, or schedule them further apart.", legible.ShortDuration(needed))
+	case !c.DeadlineReaches && !hasOddsToSpare(c):
+		a.obstacle = "the odds equal --want exactly, and any deadline could lower them.\n" + howToConfirm(c)
 	case !c.DeadlineReaches:
 		a.obstacle = "the runs are too few to confirm these odds with a deadline.\n" + howToConfirm(c)
 	default:
@@ -100,11 +104,17 @@ func (v adviser) fitsSchedule(ctx context.Context, seconds int64) bool {
 
 // howToConfirm says how to get runs that confirm the choice's odds with a deadline.
 func howToConfirm(c *sweep.Choice) string {
-	const roundingError = 1e-9
-	if exact := chosenTrial(c).Exact; exact != nil && *exact-c.Want < roundingError { // no number of runs is enough
+	if !hasOddsToSpare(c) { // no number of runs is enough
 		return "Raise --want a little, to get a limit with odds to spare."
 	}
 	return "Raise --runs."
+}
+
+// hasOddsToSpare reports whether the chosen limit's odds may be above the target.
+func hasOddsToSpare(c *sweep.Choice) bool {
+	const roundingError = 1e-9
+	exact := chosenTrial(c).Exact
+	return exact == nil || *exact-c.Want >= roundingError
 }
 
 // chosenTrial returns the trial of the chosen limit, or of the highest limit if there is no such trial.
