@@ -55,8 +55,18 @@ func LearnCommand(e *cmdutil.Environment) *cobra.Command {
 			for _, text := range model.Warnings() {
 				e.Warn(text)
 			}
-			noteDeletedPods(e, jobs, pods)
-			return out.Write(model.WriteWorkload)
+			note := deletedPodsNote(jobs, pods)
+			if note == "" {
+				return out.Write(model.WriteWorkload)
+			}
+			e.Note(note)
+			return out.Write(func(w io.Writer) error { // the file's next reader has not seen standard error
+				if err := model.WriteWorkload(w); err != nil {
+					return err
+				}
+				_, err := fmt.Fprintln(w, "# Note:", strings.Join(strings.Fields(note), " "))
+				return err
+			})
 		},
 	}
 	cmd.Flags().StringVar(&out.Path, "to", "", "write to this file instead of standard output")
@@ -83,8 +93,8 @@ func readSample(files []string, stdin io.Reader) (pods []*pod.Pod, jobs []*job.J
 	return pods, jobs, nil
 }
 
-// noteDeletedPods prints a note if a failed Job has counted pods that the sample does not show running to their end.
-func noteDeletedPods(e *cmdutil.Environment, jobs []*job.Job, pods []*pod.Pod) {
+// deletedPodsNote returns a note if a failed Job has counted pods that the sample does not show running to their end.
+func deletedPodsNote(jobs []*job.Job, pods []*pod.Pod) string {
 	type identity struct{ namespace, name, uid string }
 	endedByOwner := map[identity]int32{}
 	isCounted := map[identity]bool{} // several snapshots may show one pod or Job
@@ -106,9 +116,9 @@ func noteDeletedPods(e *cmdutil.Environment, jobs []*job.Job, pods []*pod.Pod) {
 		}
 	}
 	if len(incomplete) == 0 {
-		return
+		return ""
 	}
-	e.Note(fmt.Sprintf("the sample lacks runs of %s: %s. A Job deletes its running pods when it reaches its deadline or backoff limit, "+
+	return fmt.Sprintf("the sample lacks runs of %s: %s. A Job deletes its running pods when it reaches its deadline or backoff limit, "+
 		"so real runs may take longer or fail more often than this Workload says. Do not use it to lower either setting.",
-		legible.Count(len(incomplete), "failed Job"), strings.Join(legible.Items(incomplete, 3), ", ")))
+		legible.Count(len(incomplete), "failed Job"), strings.Join(legible.Items(incomplete, 3), ", "))
 }
