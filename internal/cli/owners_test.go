@@ -43,6 +43,22 @@ func TestJobMadeFromACronJobRuns(t *testing.T) {
 	}
 }
 
+func TestWhatifSkipsOnlyJobsThatExisted(t *testing.T) {
+	text := clitest.ReadText(t, byHand)
+	for name, c := range map[string]struct {
+		manifest  string
+		isChecked bool
+	}{
+		"a dry run":        {text, true},
+		"an empty status":  {text + "status: {}\n", true},
+		"an export":        {strings.Replace(text, "  name: manual", "  name: manual\n  uid: abc", 1), false},
+		"a trimmed export": {text + "status: {startTime: '2026-05-04T10:00:00Z'}\n", false},
+	} {
+		status, _, stderr := clitest.OnFile(t, c.manifest+nightlyOwner, strings.Fields("whatif --fail-on critical --job manual")...)
+		assert.Equal(t, c.isChecked, status == 0, "%s: %s", name, stderr)
+	}
+}
+
 func TestOnlyACronJobIsDroppedAsOwner(t *testing.T) {
 	text := clitest.ReadText(t, byHand)
 	for owner, isDropped := range map[string]bool{"batch/v1, kind: CronJob": true, "batch/v1, kind: Job": false, "example.com/v1, kind: CronJob": false} {

@@ -51,7 +51,8 @@ func (r *Repository) extractPastJobs() {
 
 	isPastJob := map[explore.ID]bool{}
 	for _, j := range jobs {
-		isPastJob[whatif.IDOf(job.Kind, &j.ObjectMeta)] = hasCronJob[whatif.ControllerIDOf(j)]
+		hasExisted := j.UID != "" || j.Status.StartTime != nil || len(j.Status.Conditions) > 0 // unlike a client's dry run
+		isPastJob[whatif.IDOf(job.Kind, &j.ObjectMeta)] = hasExisted && hasCronJob[whatif.ControllerIDOf(j)]
 	}
 	r.Input = r.filterObjects(func(i int) bool { return !isPastJob[r.idAt(i)] })
 }
