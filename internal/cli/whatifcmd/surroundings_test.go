@@ -26,18 +26,25 @@ func TestAFileThatFluxAppliesAndAnOverlayBorrows(t *testing.T) {
 		blocks  = "live/job.yaml:11 blocksLaterRuns"
 		cluster = "{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, nodes: [{name: a}]}"
 	)
+	fluxPatches := func(folder, kind string) files {
+		return files{"flux/patch.yaml": "{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: b}, " +
+			"spec: {path: " + folder + ", patches: [{target: {kind: " + kind + "}, patch: '[" + addDeadline + "]'}]}}"}
+	}
 	for name, c := range map[string]struct {
 		file, manifest, patch string
 		more                  files
 		want                  string
 	}{
-		"staging suspends it":     {"live/job.yaml", blocking, suspend, nil, blocks},
-		"staging corrects it":     {"live/job.yaml", blocking, addDeadline, nil, blocks},
-		"staging breaks it":       {"live/job.yaml", sound, removeDeadline, nil, blocks + " in staging"},
-		"sound":                   {"live/job.yaml", sound, suspend, nil, ""},
-		"with a Cluster document": {"live/job.yaml", blocking, addDeadline, files{"cluster.yaml": cluster}, "live/job.yaml:1 blocksLaterRuns"},
-		"in a subfolder":          {"live/db/job.yaml", blocking, suspend, nil, "live/db/job.yaml:11 blocksLaterRuns"},
-		"nothing applies it":      {"base/job.yaml", blocking, addDeadline, nil, ""},
+		"staging suspends it":       {"live/job.yaml", blocking, suspend, nil, blocks},
+		"staging corrects it":       {"live/job.yaml", blocking, addDeadline, nil, blocks},
+		"staging breaks it":         {"live/job.yaml", sound, removeDeadline, nil, blocks + " in staging"},
+		"sound":                     {"live/job.yaml", sound, suspend, nil, ""},
+		"with a Cluster document":   {"live/job.yaml", blocking, addDeadline, files{"cluster.yaml": cluster}, "live/job.yaml:1 blocksLaterRuns"},
+		"in a subfolder":            {"live/db/job.yaml", blocking, suspend, nil, "live/db/job.yaml:11 blocksLaterRuns"},
+		"Flux patches it":           {"live/job.yaml", sound, suspend, fluxPatches("./live", "CronJob"), "live/job.yaml:1 not-checked"},
+		"Flux patches another kind": {"live/job.yaml", sound, suspend, fluxPatches("./live", "Deployment"), ""},
+		"Flux patches elsewhere":    {"live/job.yaml", sound, suspend, fluxPatches("./liv", "CronJob"), ""},
+		"nothing applies it":        {"base/job.yaml", blocking, addDeadline, nil, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			input := files{
