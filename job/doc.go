@@ -22,7 +22,8 @@
 //	for !j.Status.Finished() {
 //		d := job.Controller{}.Reconcile(job.Observation{Now: time.Now(), Job: j, Pods: pods, Backoff: record})
 //		// Make the calls of d.Plan. For each c in d.Create, give j.NewPod(c) a unique name and UID
-//		// and a creation time, add it to pods, and start it.
+//		// and a creation time, add it to pods, and start it. When a pod ends, set its phase and its
+//		// containers' terminated states, because the back-off counts from their FinishedAt.
 //		// Store d.Status, remove the finalizers of d.Release, and store d.Final. Skip a nil status.
 //		j.Status = *cmp.Or(d.Final, d.Status, &j.Status)
 //		record = d.Backoff
