@@ -34,7 +34,7 @@ func TestJobMadeFromACronJobRuns(t *testing.T) {
 		for command, want := range map[string]string{
 			"run --until 1h --do succeed --fail-on-warning": `manual +Complete`,
 			"sweep --runs 5 --job manual":                   `100%`,
-			"whatif --fail-on critical":                     `Undisturbed: completes`,
+			"whatif --fail-on critical --job manual":        `(?s)Job default/manual .*Undisturbed: completes`,
 		} {
 			status, stdout, stderr := clitest.OnFile(t, manifest, strings.Fields(command)...)
 			assert.Zero(t, status, "%s, %s: %s", name, command, stderr)
