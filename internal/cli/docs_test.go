@@ -146,7 +146,7 @@ func TestPrintedLinksKeepWorking(t *testing.T) {
 	} {
 		_, outputs[command], _ = clitest.Invoke(strings.Fields(command)...)
 	}
-	docsLink := regexp.MustCompile(`jobsim/blob/main/docs/([\w/-]+\.md[#\w-]*)`)
+	docsLink := regexp.MustCompile(`jobsim/jobsim/blob/main/docs/([\w/-]+\.md[#\w-]*)`)
 	for source, output := range outputs {
 		links := docsLink.FindAllStringSubmatch(output, -1)
 		assert.NotEmpty(t, links, source)
