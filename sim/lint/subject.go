@@ -13,6 +13,7 @@ import (
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/input/inventory"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
+	"github.com/jobsim/jobsim/internal/input/rulescope"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
@@ -27,6 +28,7 @@ import (
 type subject struct {
 	ctx                 context.Context
 	scriptedBehavior    workload.Workload // how the user says that containers behave (Checker.Workload), or nil
+	undescribed         []string          // the containers for which scriptedBehavior does not say how a run ends
 	controller          job.Controller
 	crashLoop           backoff.CrashLoop
 	targetMinor         int             // target Kubernetes minor version, or 0; see Checker.Kubernetes
@@ -83,6 +85,9 @@ func (c Checker) newSubject(ctx context.Context, o jobsim.Object) *subject {
 		return nil
 	}
 	s.job.SetDefaults()
+	if script, ok := c.Workload.(*workload.Script); ok {
+		_, s.undescribed = rulescope.Coverage(script, o)
+	}
 	s.writtenType = *o.GetTypeMeta()            // the manifest's apiVersion and kind
 	s.placeholders = placeholders.Of(&s.meta)   // the fields that held a value such as ${NAME}
 	s.annotatedRunTime, _ = firstrun.RunTime(o) // 0 if the annotation is invalid, which package load reports

@@ -80,10 +80,21 @@ func (s *subject) trialConfig() sim.Config {
 // exit. It is the behavior that the user has scripted, if there is one. Otherwise it is derived
 // from the run-time annotation and the containers' commands.
 func (s *subject) containerBehavior() workload.Workload {
-	if s.scriptedBehavior != nil {
+	annotated := firstrun.RunTimeRule()
+	if s.scriptedBehavior == nil {
+		return &workload.Script{Rules: []workload.ScriptRule{annotated}, Else: workload.FromCommand()}
+	}
+	// An unknown container takes only as long as it must, so that no assumed run time causes a finding.
+	var least []workload.ScriptRule
+	for _, c := range s.containers() {
+		if s.isUnknown(c) && !c.isSidecar() {
+			least = append(least, workload.ScriptRule{Container: c.Name, Run: workload.Outcome{After: s.certainSleep(c)}})
+		}
+	}
+	if len(least) == 0 {
 		return s.scriptedBehavior
 	}
-	return &workload.Script{Rules: []workload.ScriptRule{firstrun.RunTimeRule()}, Else: workload.FromCommand()}
+	return workload.OverrideCommand(s.scriptedBehavior, append(least, annotated)...)
 }
 
 // usesAnnotatedRunTime reports whether the annotation jobsim.dev/run-time applies to the container.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"path"
 	"slices"
-	"strconv"
-	"strings"
+
+	"github.com/jobsim/jobsim/internal/inspect"
 )
 
 // The apiVersion and kind of the YAML document that describes a [Script].
@@ -131,7 +131,7 @@ func (s *Script) choice() *choice {
 	}
 	parts := make([]part, len(s.Rules))
 	for i, r := range s.Rules {
-		label := r.label(i)
+		label := inspect.RuleLabel(i, r.Namespace, r.Job, r.Pod, r.Container)
 		parts[i] = part{key: label, label: label, work: plain(r.Run)}
 		if _, ok := r.Run.(fromManifest); ok { // the user has not written this rule
 			parts[i].key = ""
@@ -153,21 +153,6 @@ func (s *Script) choice() *choice {
 func (s *Script) parts() []part { return s.choice().parts() }
 
 func (s *Script) begun(parts []part) Workload { return s.choice().begun(parts) }
-
-// label returns the name of the rule at index i for messages, such as "rule 1 (job flaky)".
-func (r ScriptRule) label(i int) string {
-	texts := make([]string, 0, 4)
-	for _, f := range r.patterns() {
-		if f.pattern != "" {
-			texts = append(texts, f.field+" "+f.pattern)
-		}
-	}
-	name := "rule " + strconv.Itoa(i+1)
-	if len(texts) == 0 {
-		return name
-	}
-	return name + " (" + strings.Join(texts, ", ") + ")"
-}
 
 // patternWanted describes the syntax of a ScriptRule pattern, for error messages.
 const patternWanted = `must be a name, or a pattern with "*", "?" and "[a-c]"`

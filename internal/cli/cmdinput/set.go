@@ -36,29 +36,30 @@ func noteUnsimulated(e *cmdutil.Environment, in *load.Input, after []jobsim.Obje
 }
 
 // objectsWithVariants returns the objects of got, followed by the modified copies that --set and --vary make of
-// them. Only the warning about the Cluster document's list of missing objects needs those copies, so there
-// are none if that list is empty.
-func (in *Input) objectsWithVariants(got *load.Input) []jobsim.Object {
-	if got.Setup == nil || len(got.Setup.Missing) == 0 {
-		return got.Objects
+// them, and the origin of each. Only the remarks about missing objects and dead rules need those copies.
+func (in *Input) objectsWithVariants(got *load.Input) ([]jobsim.Object, []manifest.Origin) {
+	listsMissing := got.Setup != nil && len(got.Setup.Missing) > 0
+	if len(in.Settings)+len(in.Axes) == 0 || (!listsMissing && in.rules == nil) {
+		return got.Objects, got.Origins
 	}
-	objects := slices.Clone(got.Objects)
-	addVariant := func(o jobsim.Object, settings []sweep.Setting) {
-		changed, err := sweep.Scenario{Objects: []jobsim.Object{o}}.With(settings...)
+	objects, origins := slices.Clone(got.Objects), slices.Clone(got.Origins)
+	addVariant := func(i int, settings []sweep.Setting) {
+		changed, err := sweep.Scenario{Objects: []jobsim.Object{got.Objects[i]}}.With(settings...)
 		if err == nil { // otherwise the command reports the setting later
-			objects = append(objects, changed.Objects...)
+			objects = append(objects, changed.Objects[0])
+			origins = append(origins, got.Origins[i])
 		}
 	}
 	objectSettings := slices.DeleteFunc(slices.Clone(in.Settings), func(s sweep.Setting) bool { return ChangesWorkload(s.Field) })
-	for _, o := range got.Objects {
-		addVariant(o, objectSettings)
+	for i := range got.Objects {
+		addVariant(i, objectSettings)
 		for _, axis := range in.Axes {
 			for _, value := range axis.Values {
-				addVariant(o, slices.Concat(objectSettings, []sweep.Setting{{Field: axis.Field, Value: value}}))
+				addVariant(i, slices.Concat(objectSettings, []sweep.Setting{{Field: axis.Field, Value: value}}))
 			}
 		}
 	}
-	return objects
+	return objects, origins
 }
 
 // manifestWarnings returns the warnings that o would cause if it were read from a file.

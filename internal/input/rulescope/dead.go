@@ -1,0 +1,125 @@
+package rulescope
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/inspect"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/manifest"
+)
+
+// A Dead is a rule, or an entry of a rule, that can never apply.
+type Dead struct {
+	// Text is a clause that names it and gives the reason.
+	Text string
+	// Key is its name in a workload.UnmatchedError, or "" if such an error would not show the reason.
+	Key string
+	// Document is the document that has it.
+	Document *Document
+}
+
+// usage sums up the matches of one rule.
+type usage struct {
+	matchesJob, matchesOtherJob bool
+	// isJobPresent is set if the rule matches a Job that no earlier rule of its document names otherwise.
+	isJobPresent bool
+	hiddenBy     *rule
+	inside       []inspect.Reach
+}
+
+// DeadRules returns the rules and entries that reach no container of the objects.
+func (s *Scope) DeadRules(objects []jobsim.Object, origins []manifest.Origin) (dead []Dead) {
+	targets := legible.Each(objects, targetOf)
+	usages := map[*rule]usage{}
+	isLearned := map[*Document]bool{} // only if one of its rules applies
+	for i, t := range targets {
+		list := s.matchesOf(t, origins[i])
+		for _, m := range list {
+			u := usages[m.rule]
+			if m.isBorrowed && len(m.reached) == 0 { // the reason must come from the rule's own manifest
+				u.matchesOtherJob = true
+				usages[m.rule] = u
+				continue
+			}
+			first := list[slices.IndexFunc(list, func(other *match) bool { return other.document == m.document })]
+			u.matchesJob = true
+			u.isJobPresent = u.isJobPresent || first.Job == m.Job
+			u.hiddenBy = cmp.Or(u.hiddenBy, m.hiddenBy)
+			u.inside = append(u.inside, m.inside...)
+			usages[m.rule] = u
+			if slices.ContainsFunc(m.inside, func(r inspect.Reach) bool { return r.IsObserved }) {
+				isLearned[m.document] = true
+			}
+		}
+	}
+	for i, r := range s.rules {
+		add := func(key, reason string) {
+			label := legible.Line(inspect.RuleLabel(r.position, r.Namespace, r.Job, r.Pod, r.Container))
+			dead = append(dead, Dead{Text: label + " of " + r.document.Place() + " " + reason, Key: key, Document: r.document})
+		}
+		key := fmt.Sprint("rule ", i+1)
+		switch u := usages[r]; {
+		case len(u.inside) > 0:
+			for _, entry := range missedByAll(u.inside) {
+				add(entry.Key, "has an entry for "+legible.Line(entry.Label)+" that is never reached")
+			}
+		case isLearned[r.document] && !u.isJobPresent: // an export has more Jobs than one manifest
+		case u.hiddenBy != nil && u.hiddenBy.document == r.document:
+			add("", fmt.Sprint("is hidden by rule ", u.hiddenBy.position+1))
+		case u.hiddenBy != nil:
+			add("", "is hidden by a rule of "+u.hiddenBy.document.Place())
+		case u.matchesJob:
+			add(key, "matches no container")
+		case u.matchesOtherJob:
+			add(key, "matches no Job of its own manifest"+r.hint(targets, origins))
+		case r.Pod != "":
+			add(key, "matches no pod")
+		default:
+			add(key, "matches no Job"+r.hint(targets, origins))
+		}
+	}
+	return dead
+}
+
+// missedByAll returns the entries that no container selects.
+func missedByAll(containers []inspect.Reach) (missed []inspect.Entry) {
+	isDone := map[inspect.Entry]bool{}
+	for _, c := range containers {
+		for _, entry := range c.Selected {
+			isDone[entry] = true
+		}
+	}
+	for _, c := range containers {
+		for _, entry := range c.Missed {
+			if !isDone[entry] {
+				missed = append(missed, entry)
+			}
+			isDone[entry] = true
+		}
+	}
+	return missed
+}
+
+// hint names a Job of the rule's own manifest whose name contains the rule's, or returns "" if there is none. A
+// CronJob and an overlay add to a name, and an overlay may set the namespace.
+func (r *rule) hint(targets []target, origins []manifest.Origin) string {
+	for i, t := range targets {
+		isNear := r.document.Manifest == "" || r.document.BelongsTo(origins[i])
+		if !isNear || !r.namesPartOf(t) {
+			continue
+		}
+		name := strings.TrimRight(t.job, anyDigit+anyRandom)
+		if name != t.job {
+			name += "*"
+		}
+		if r.Namespace != "" {
+			name += " in namespace " + t.namespace
+		}
+		return " (there is " + name + ")"
+	}
+	return ""
+}

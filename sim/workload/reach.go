@@ -1,0 +1,53 @@
+package workload
+
+import (
+	"strconv"
+
+	"github.com/jobsim/jobsim/internal/inspect"
+)
+
+func (i *inspector) Reach(a Attempt) (r inspect.Reach) {
+	addReach(&r, i.work, a, "")
+	return r
+}
+
+// addReach adds to r the parts of w that the attempt's container can use. path identifies w.
+func addReach(r *inspect.Reach, w Workload, a Attempt, path string) {
+	switch w := w.(type) {
+	case fromManifest: // the user has not written this rule
+	case Outcome:
+		r.Applies = true
+		r.DecidesEnd = r.DecidesEnd || !w.Assumed
+	case *fromCommand:
+		addReach(r, w.otherwise, a, path)
+	case *modified:
+		_, isObserved := w.modifier.(observed)
+		r.IsObserved = r.IsObserved || isObserved
+		addReach(r, w.work, a, path)
+	case *choice:
+		for i, p := range w.list {
+			entry := inspect.Entry{Path: path + "/" + strconv.Itoa(i), Label: p.label, Key: p.key}
+			if w.maySelect(i, a) {
+				r.Selected = append(r.Selected, entry)
+				addReach(r, p.work, a, entry.Path)
+			} else if !p.optional {
+				r.Missed = append(r.Missed, entry)
+			}
+		}
+	default:
+		r.Applies, r.DecidesEnd = true, true
+	}
+}
+
+// maySelect reports whether some run of the attempt's container may select c.list[i]. a.Index is the highest index.
+func (c *choice) maySelect(i int, a Attempt) bool {
+	switch c.picker.(type) {
+	case byName:
+		return c.entryOf(a) == i
+	case byPosition:
+		index, err := strconv.Atoi(c.list[i].key)
+		isElse := err != nil
+		return isElse || index <= a.Index
+	}
+	return true
+}
