@@ -18,7 +18,7 @@ type Dead struct {
 	Text string
 	// Key is its name in a workload.UnmatchedError, or "" if such an error would not show the reason.
 	Key string
-	// Document is the document that has it.
+	// Document says in which file the rule is written, and for which manifest.
 	Document *Document
 }
 
