@@ -1,0 +1,98 @@
+package simtest_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/setup"
+	"github.com/jobsim/jobsim/sim/simtest"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// logKeeper keeps what a test logs.
+type logKeeper struct {
+	testing.TB
+	text string
+}
+
+func (l *logKeeper) Log(args ...any) { l.text += fmt.Sprintln(args...) }
+
+func TestUnusedFaults(t *testing.T) {
+	for name, c := range map[string]struct {
+		fault sim.Fault
+		want  string
+	}{
+		"kind":      {sim.Fault{Kind: "pods"}, `Faults[0].Kind: Unsupported value: "pods": supported values: ["Job" "Pod" "CronJob" "Event"]`},
+		"verb":      {sim.Fault{Verb: "update"}, `Faults[0].Verb: Unsupported value: "update": supported values: ["get" "create" "update status"`},
+		"component": {sim.Fault{Component: "scheduler"}, `Faults[0].Component: Unsupported value: "scheduler": supported values: ["job-controller"`},
+		"corrected": {fault: sim.Fault{Component: sim.ComponentKubelet, Verb: sim.VerbUpdateStatus, Kind: "Pod", Last: 1}},
+		"any call":  {fault: sim.Fault{Last: 1}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			log := &logKeeper{TB: t}
+			cfg := sim.Config{Faults: []sim.Fault{c.fault}, Workload: workload.Succeed()}
+			unused := simtest.Run(log, simtest.New(t, cfg, job.New("pi", "perl"))).Unused()
+			if c.want == "" {
+				assert.Empty(t, unused)
+				assert.Empty(t, log.text)
+				return
+			}
+			require.Len(t, unused, 1)
+			assert.Contains(t, unused[0], c.want)
+			assert.Equal(t, "jobsim: "+unused[0]+"\n", log.text)
+		})
+	}
+	assert.Empty(t, simtest.New(t, sim.Config{Faults: []sim.Fault{{}}}).Unused())
+	assert.Len(t, simtest.New(t, sim.Config{Faults: []sim.Fault{{Kind: "pods"}}}).Unused(), 1, "without a workload")
+}
+
+func TestUnusedAndTheClusterDocumentSupportTheSameFaults(t *testing.T) {
+	for key, fault := range map[string]sim.Fault{"component": {Component: "x"}, "verb": {Verb: "x"}, "kind": {Kind: "x"}} {
+		_, err := setup.Parse("cluster.yaml", []byte("{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, faults: [{"+key+": x}]}"))
+		require.Error(t, err)
+		_, supported, _ := strings.Cut(err.Error(), "supported values: ")
+		unused := simtest.New(t, sim.Config{Faults: []sim.Fault{fault}}).Unused()
+		assert.Contains(t, strings.Join(unused, ""), "["+strings.ReplaceAll(supported, ",", "")+"]")
+	}
+}
+
+func TestAnUnusedFaultIsNoPartOfTheWorkload(t *testing.T) {
+	log := &logKeeper{TB: t}
+	cfg := sim.Config{Faults: []sim.Fault{{Kind: "pods"}}, Workload: workload.MustParseRun("succeed, fail")}
+	simtest.Run(log, simtest.New(t, cfg, job.New("pi", "perl")))
+	first, second, _ := strings.Cut(log.text, "\n")
+	assert.Contains(t, first, "parts of the workload")
+	assert.NotContains(t, first, "Faults")
+	assert.Regexp(t, `^jobsim: sim.Config.Faults`, second)
+}
+
+// A wrong key fails no test by itself, so the rows of a table can share a workload.
+func TestUnusedListsAWrongKey(t *testing.T) {
+	ok := workload.Succeed()
+	for name, c := range map[string]struct {
+		work   workload.Workload
+		unused int
+	}{
+		"container":       {workload.PerContainer(map[string]workload.Workload{"pi": ok}).Else(ok), 0},
+		"wrong container": {workload.PerContainer(map[string]workload.Workload{"main": ok}).Else(ok), 1},
+		"Job":             {workload.PerJob(map[string]workload.Workload{"pi": ok}).Else(ok), 0},
+		"wrong Job":       {workload.PerJob(map[string]workload.Workload{"pie": ok}).Else(ok), 1},
+		"index":           {workload.PerIndex(map[int]workload.Workload{0: ok}).Else(ok), 0},
+		"wrong index":     {workload.PerIndex(map[int]workload.Workload{1: ok}).Else(ok), 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			j := job.New("pi", "perl").WithCompletions(1)
+			j.Spec.CompletionMode = new(job.Indexed)
+			cluster := simtest.New(t, sim.Config{Workload: c.work}, j)
+			require.NoError(t, cluster.RunFor(time.Minute))
+			assert.Len(t, cluster.Unused(), c.unused)
+		})
+	}
+}
