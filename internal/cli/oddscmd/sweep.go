@@ -21,6 +21,7 @@ import (
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 	"github.com/jobsim/jobsim/internal/precheck"
 	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/sweep"
 )
@@ -113,6 +114,7 @@ func (o *sweepOptions) Run(ctx context.Context, e *cmdutil.Environment) error {
 	if err := checkAxes(&o.Input, in, o.job, o.sweep.Axes, e); err != nil {
 		return err
 	}
+	noteJointOdds(e, o.sweep.Scenario)
 	o.sweep.Replay = o.scenarioArgs(o.sweep.Scenario.Objects)
 	warnOfLastAttempt(o.sweep.Scenario, o.sweep.Axes, e)
 	for _, axis := range o.sweep.Axes {
@@ -141,6 +143,19 @@ func (o *sweepOptions) Run(ctx context.Context, e *cmdutil.Environment) error {
 		}
 	}
 	return nil
+}
+
+// noteJointOdds prints a note if --job names one of several Jobs, because the others still count.
+func noteJointOdds(e *cmdutil.Environment, s sweep.Scenario) {
+	jobs := 0
+	for _, o := range s.Objects {
+		if _, isJob := sweep.Single(o).(*job.Job); isJob {
+			jobs++
+		}
+	}
+	if s.Job != "" && jobs > 1 {
+		e.Note(fmt.Sprintf("the odds are for all %d Jobs together; --job only says whose fields --set and --vary change", jobs))
+	}
 }
 
 // parseShard parses the value of --shard, which has the form I/N.

@@ -210,3 +210,46 @@ func TestSweepComparesCheckpoints(t *testing.T) {
 	assert.Equal(t, 2, status)
 	assert.Contains(t, stderr, "the workload has no checkpoint to change")
 }
+
+func TestSweepSaysThatJobDoesNotNarrowTheOdds(t *testing.T) {
+	one := clitest.PayJob("")
+	two := one + "---\n" + clitest.JobWith("", "", "")
+	for name, c := range map[string]struct {
+		input, flags string
+		notes        int
+	}{
+		"two Jobs":    {two, "--job pay", 1},
+		"with --vary": {two, "--job pay --vary limit=1,2", 1},
+		"no --job":    {two, "", 0},
+		"one Job":     {one, "--job pay", 0},
+		"and a Pod":   {one + "---\n{apiVersion: v1, kind: Pod, metadata: {name: p}, spec: {restartPolicy: Never, containers: [{name: c, image: c}]}}", "--job pay", 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			status, _, stderr := clitest.OnFile(t, c.input, strings.Fields("sweep --runs 2 --do succeed --fail-on-warning "+c.flags)...)
+			assert.Zero(t, status, stderr)
+			assert.Equal(t, c.notes, strings.Count(stderr, "Note: the odds are for all 2 Jobs together"), stderr)
+		})
+	}
+}
+
+func TestEmptyValuesKeepTheExactOdds(t *testing.T) {
+	for name, c := range map[string]struct {
+		spec, pod, container string
+		isSampled            bool
+	}{
+		"lifecycle":   {container: "lifecycle: {},"},
+		"a null hook": {container: "lifecycle: {preStop: null},"},
+		"a hook":      {container: "lifecycle: {preStop: {sleep: {seconds: 5}}},", isSampled: true},
+		"container":   {container: "resources: {limits: {}}, securityContext: {}, env: [], restartPolicyRules: [],"},
+		"affinity":    {pod: "affinity: {nodeAffinity: {}, podAffinity: {}, podAntiAffinity: {}},"},
+		"pod":         {pod: "nodeSelector: {}, nodeName: '', schedulingGates: [], readinessGates: [], securityContext: {}, dnsConfig: {},"},
+		"Job":         {spec: "podFailurePolicy: {}, selector: {},"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			input := clitest.JobWith("backoffLimit: 0,"+c.spec, c.pod, c.container)
+			status, stdout, stderr := clitest.OnFile(t, input, "sweep", "--runs", "2", "--do", "50% fail", "-o", "json")
+			require.Zero(t, status, stderr)
+			assert.Equal(t, !c.isSampled, strings.Contains(stdout, `"exact": 0.5,`), stdout)
+		})
+	}
+}
