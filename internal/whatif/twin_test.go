@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/input/placeholders"
 	"github.com/jobsim/jobsim/job"
@@ -43,6 +44,31 @@ func TestWhichJobsHaveTheSameShape(t *testing.T) {
 	manyJobs := pod.ResourceList{jobCount: "100"}
 	unknownHistory := map[string]string{placeholders.Annotation: `{"spec.successfulJobsHistoryLimit": "$N"}`}
 	onePod := with(undescribed(hourly(pay)), func(in *Input) { in.Config.Quotas = []sim.PodQuota{{Namespace: "default", Pods: 1}} })
+	sparing := func(j *job.Job, name string) Input {
+		budget := budgetFor("a", nil)
+		budget.Spec.Selector.MatchLabels = map[string]string{"job-name": name}
+		return with(of(j), func(in *Input) { in.Config.Policies = []policy.Object{budget} })
+	}
+	underPodQuotas := func(namespace string) Input {
+		quotas := []sim.PodQuota{{Namespace: "a", Pods: 1}, {Namespace: "b", Pods: 9}}
+		return with(of(pay.WithNamespace(namespace)), func(in *Input) { in.Config.Quotas = quotas })
+	}
+	withClass := func(j *job.Job) Input {
+		class := new(policy.PriorityClass)
+		class.Name = "pay"
+		return with(of(j), func(in *Input) { in.Config.Policies = []policy.Object{class} })
+	}
+	avoidingPay := func(j *job.Job) Input {
+		term := pod.PodAffinityTerm{TopologyKey: "kubernetes.io/hostname", Namespaces: []string{"default"}}
+		term.LabelSelector = &jobsim.LabelSelector{MatchLabels: map[string]string{"job-name": "pay"}}
+		apart := &pod.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: []pod.PodAffinityTerm{term}}
+		return of(edited(j, func(j *job.Job) { j.Spec.Template.Spec.Affinity = &pod.Affinity{PodAntiAffinity: apart} }))
+	}
+	together := of(beside(labelled(pay, "a"), selectorOf("a")))
+	withNeighbor := with(together, func(in *Input) {
+		in.Config.Neighbors = []pod.Neighbor{{Kind: "Deployment", Name: "a", Labels: map[string]string{"app": "a"}}}
+	})
+	renamed := other.WithNamespace("default")
 	script := func(text string) Input { return of(job.New("pay", "x", "sh", "-c", text)) }
 	for _, c := range []struct {
 		name   string
@@ -56,6 +82,14 @@ func TestWhichJobsHaveTheSameShape(t *testing.T) {
 		{"labels and a policy", budgeted(labelled(pay, "a"), "a"), budgeted(labelled(pay, "b"), "a"), false},
 		{"labels and an affinity", of(labelled(withAffinity, "a")), of(labelled(withAffinity, "b")), false},
 		{"policies", budgeted(pay, "a"), budgeted(pay, "b"), false},
+		{"a budget for one name", sparing(pay, "pay"), sparing(renamed, "pay"), false},
+		{"a budget for a third name", sparing(pay, "third"), sparing(renamed, "third"), true},
+		{"the namespace of a budget", budgeted(pay, "a"), budgeted(other, "a"), false},
+		{"the namespaces of two quotas", underPodQuotas("a"), underPodQuotas("b"), false},
+		{"names and a PriorityClass", withClass(pay), withClass(other), true},
+		{"an anti-affinity for one name", avoidingPay(pay), avoidingPay(renamed), false},
+		{"an anti-affinity for one namespace", avoidingPay(pay), avoidingPay(pay.WithNamespace("shop")), false},
+		{"a neighbor", together, withNeighbor, false},
 		{"the namespace of a quota", limited("default", manyJobs, nil), limited("shop", manyJobs, nil), false},
 		{"an unknown history limit", limited("default", manyJobs, nil), limited("default", manyJobs, unknownHistory), false},
 		{"a full quota", undescribed(hourly(pay)), onePod, false},
