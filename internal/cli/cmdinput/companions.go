@@ -9,22 +9,22 @@ import (
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/k8s/podrules"
-	"github.com/jobsim/jobsim/internal/whatif"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
 // withCompanions returns index, followed by the indexes of the objects that may satisfy the pod affinity of that
-// object or of another companion. An affinity that one of the neighbors satisfies needs no companion.
+// object or of another companion. An affinity that the pod itself or a neighbor satisfies needs no companion.
 func (r *Repository) withCompanions(index int, neighbors []pod.Neighbor) []int {
 	found := []int{index}
 	for i := 0; i < len(found); i++ { // found grows
 		p := r.podAt(found[i])
-		if !whatif.NeedsNeighbor(p) || podrules.NeighborOf(p, neighbors) != "" {
+		maySelectAny := slices.ContainsFunc(podrules.AffinityTerms(p), usesGeneratedLabel)
+		satisfiesItself := podrules.Attracts(p, p) && !maySelectAny // also true without an affinity
+		if satisfiesItself || podrules.NeighborOf(p, neighbors) != "" {
 			continue
 		}
-		maySelectAny := slices.ContainsFunc(podrules.AffinityTerms(p), usesGeneratedLabel)
 		for _, other := range r.objectsNear(index) {
 			if (maySelectAny || podrules.Attracts(p, r.podAt(other))) && !slices.Contains(found, other) {
 				found = append(found, other)

@@ -56,6 +56,8 @@ func TestCompanions(t *testing.T) {
 		"a Pod":                  {selectsWiki, wikiPod + tick, "backup wiki", true},
 		"a CronJob":              {"matchLabels: {app: tick}", wiki + tick, "backup tick", true},
 		"another namespace":      {selectsWiki, strings.Replace(wiki, "name: wiki", "name: wiki, namespace: b", 1), "backup", false},
+		"itself and a CronJob":   {"matchExpressions: [{key: app, operator: Exists}]", tick, "backup", true},
+		"only its manifest":      {"matchExpressions: [{key: job-name, operator: DoesNotExist}]", wikiPod, "backup wiki", true},
 		"a chain":                {selectsWiki, jobBeside("wiki", "matchLabels: {app: db}") + jobBeside("db", "") + tick, "backup wiki db", true},
 		"job-name":               {"matchLabels: {job-name: wiki}", wiki, "backup wiki", true},
 		"controller-uid":         {selectsWiki + ", matchExpressions: [{key: controller-uid, operator: Exists}]", wiki, "backup wiki", true},
