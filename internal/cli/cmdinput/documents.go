@@ -2,6 +2,7 @@ package cmdinput
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -96,6 +97,23 @@ func (in *Input) NoteBorrowedRules(e *cmdutil.Environment, got *load.Input, job 
 		"to change that, describe that Job's containers in its own Workload", ", ", clauses)
 }
 
+// noteUnreadWorkloads prints a note about the Workloads beside those sources of an overlay that are outside the input.
+func noteUnreadWorkloads(e *cmdutil.Environment, got *load.Input) {
+	var manifests []string
+	for _, o := range got.Origins {
+		stem := strings.TrimSuffix(o.File, filepath.Ext(o.File))
+		isUnread := func(ending string) bool {
+			_, err := os.Stat(stem + ending)
+			return err == nil && !slices.Contains(got.Files, stem+ending)
+		}
+		isOutside := overlayOf(o) != "" && !slices.Contains(got.Files, o.File)
+		if isOutside && (isUnread(".workload.yaml") || isUnread(".workload.yml")) && !slices.Contains(manifests, o.File) {
+			manifests = append(manifests, o.File)
+		}
+	}
+	noteExamples(e, "the Workload beside %s was not read; to use it, also name that manifest on the command line", ", ", manifests)
+}
+
 // noteClusters prints notes about the Cluster documents that are dropped, or that reach the Jobs of other manifests.
 func (in *Input) noteClusters(e *cmdutil.Environment, got *load.Input) {
 	var used *rulescope.Document
@@ -112,13 +130,12 @@ func (in *Input) noteClusters(e *cmdutil.Environment, got *load.Input) {
 	if used == nil {
 		return
 	}
-	const advice = "; to keep them apart, give each manifest a command of its own"
 	if len(dropped) > 0 {
 		e.Note("only one Cluster document counts, so " + used.Place() + " overrides " + strings.Join(legible.Items(dropped, maxExamples), ", "))
 	}
 	isOther := func(o manifest.Origin) bool { return !used.BelongsTo(o) }
 	if slices.ContainsFunc(got.Origins, used.BelongsTo) && slices.ContainsFunc(got.Origins, isOther) {
-		e.Note("the Cluster document in " + used.Place() + " also applies to the Jobs of all other manifests" + advice)
+		e.Note("the Cluster document in " + used.Place() + " also applies to the other manifests; to keep them apart, run jobsim on each by itself")
 	}
 }
 

@@ -1,6 +1,7 @@
 package cmdinput_test
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -95,6 +96,8 @@ func TestAJobIsJudgedByItsOwnFiles(t *testing.T) {
 		"a rule that names only this Job":  {prod: train, more: tree{devRules: rules("job: train, " + quick)}},
 		"a Workload beside no manifest":    {prod: train, more: tree{"all.workload.yaml": rules(quick)}},
 		"--workload":                       {prod: migrate, more: tree{ownRules: rules(tooSlow)}, flags: "--workload " + devRules},
+		"a rule for a Job of its folder":   {prod: train, more: tree{devRules: rules("job: train, " + quick), "dev/train.yaml": train.String()}, lint: 1, gate: 1},
+		"a named rule and its own":         {prod: train, more: tree{devRules: rules("job: train, " + quick), ownRules: rules("job: train, " + tooSlow)}, lint: 1, gate: 1},
 		"a pattern": {
 			prod: draft{name: "backup-db", schedule: daily, spec: halfHour, runTime: "2h"},
 			more: tree{devJob: draft{name: "backup", schedule: daily}.String(), devRules: rules("job: backup-*, " + quick)},
@@ -136,11 +139,13 @@ func TestWorkloadsOfOverlays(t *testing.T) {
 	const patch = "apiVersion: batch/v1\nkind: Job\nmetadata: {name: migrate}\nspec: {backoffLimit: 3}\n"
 	own := rules("job: migrate, " + tooSlow)
 	for name, c := range map[string]struct {
-		files  tree
-		status int
-		note   string
+		files       tree
+		status      int
+		note, paths string
 	}{
-		"the base's": {files: tree{"prod/kustomization.yaml": overlay, "base/job.workload.yaml": own}, status: 1},
+		"the base's":     {files: tree{"prod/kustomization.yaml": overlay, "base/job.workload.yaml": own}, status: 1},
+		"an unread base": {files: tree{"prod/kustomization.yaml": overlay, "base/job.workload.yaml": own}, paths: "prod", note: "also name that manifest"},
+		"a named base":   {files: tree{"prod/kustomization.yaml": overlay, "base/job.workload.yaml": own}, paths: "prod base/job.yaml", status: 1},
 		"a changed name": {
 			files: tree{
 				"prod/kustomization.yaml": overlay + "namePrefix: prod-\n", "base/job.workload.yaml": own,
@@ -157,7 +162,7 @@ func TestWorkloadsOfOverlays(t *testing.T) {
 			c.files["base/kustomization.yaml"] = "resources: [job.yaml]\n"
 			c.files["base/job.yaml"] = draft{name: "migrate", spec: halfHour}.String()
 			clitest.InRepository(t, c.files)
-			status, stdout, stderr := invoke(gate + "-R . --kustomize")
+			status, stdout, stderr := invoke(gate + "-R --kustomize " + cmp.Or(c.paths, "."))
 			assert.Equal(t, c.status, status, stdout)
 			assert.Equal(t, c.note == "", stderr == "", stderr)
 			assert.Contains(t, stderr, c.note)
@@ -201,6 +206,8 @@ func TestNoteAboutDeadRules(t *testing.T) {
 		"a warning of run":         {input: report + rules("job: x, "+quick), command: "run"},
 		"a warning about the rule": {input: draft{name: "a"}.String() + rules("job: x, "+quick), command: "lint"},
 		"a warning about an entry": {input: draft{name: "a"}.String() + rules("run: {containers: {mian: fail}}"), command: "sweep"},
+		"a later document":         {input: draft{name: "a"}.String() + report + rules("job: report, "+quick) + rules("job: x, "+quick), command: gate, want: "rule 1 (job x)"},
+		"a placeholder":            {input: draft{name: "'${APP}'"}.String() + rules("job: '${APP}', "+quick), command: gate, want: "(there is app)"},
 		"no warning in the gate":   {input: draft{name: "a"}.String() + rules("job: x, "+quick), command: gate, want: "matches no Job"},
 		"absent learned Jobs":      {input: backupDB + rules("job: backup-db-*, "+learned, "job: backup-*, "+learned, "job: x, "+learned)},
 		"only absent learned Jobs": {input: report + rules("job: x, "+learned), want: "matches no Job"},

@@ -154,7 +154,7 @@ func noteJointOdds(e *cmdutil.Environment, s sweep.Scenario) {
 		}
 	}
 	if s.Job != "" && jobs > 1 {
-		e.Note(fmt.Sprintf("the odds are for all %d Jobs together; --job only says whose fields --set and --vary change", jobs))
+		e.Note(fmt.Sprintf("the odds are for the %d Jobs together; --job only says whose fields --set and --vary change", jobs))
 	}
 }
 

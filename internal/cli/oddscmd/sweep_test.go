@@ -227,7 +227,7 @@ func TestSweepSaysThatJobDoesNotNarrowTheOdds(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			status, _, stderr := clitest.OnFile(t, c.input, strings.Fields("sweep --runs 2 --do succeed --fail-on-warning "+c.flags)...)
 			assert.Zero(t, status, stderr)
-			assert.Equal(t, c.notes, strings.Count(stderr, "Note: the odds are for all 2 Jobs together"), stderr)
+			assert.Equal(t, c.notes, strings.Count(stderr, "Note: the odds are for the 2 Jobs together"), stderr)
 		})
 	}
 }

@@ -61,7 +61,10 @@ func (s *Scope) DeadRules(objects []jobsim.Object, origins []manifest.Origin) (d
 			label := legible.Line(inspect.RuleLabel(r.position, r.Namespace, r.Job, r.Pod, r.Container))
 			dead = append(dead, Dead{Text: label + " of " + r.document.Place() + " " + reason, Key: key, Document: r.document})
 		}
-		key := fmt.Sprint("rule ", i+1)
+		key := ""
+		if i == r.position { // an error numbers the rules of all documents in one list
+			key = fmt.Sprint("rule ", i+1)
+		}
 		switch u := usages[r]; {
 		case len(u.inside) > 0:
 			for _, entry := range missedByAll(u.inside) {
@@ -109,7 +112,8 @@ func missedByAll(containers []inspect.Reach) (missed []inspect.Entry) {
 func (r *rule) hint(targets []target, origins []manifest.Origin) string {
 	for i, t := range targets {
 		isNear := r.document.Manifest == "" || r.document.BelongsTo(origins[i])
-		if !isNear || !r.namesPartOf(t) {
+		hasPlaceholder := strings.Contains(r.Job, "$") && t.job != ""
+		if !isNear || !(r.namesPartOf(t) || hasPlaceholder) {
 			continue
 		}
 		name := strings.TrimRight(t.job, anyDigit+anyRandom)

@@ -55,8 +55,22 @@ type rule struct {
 	workload.ScriptRule
 	document *Document
 	position int
-	// isForOwn is set if the rule was written for an object of its own manifest. Any other object only borrows it.
-	isForOwn bool
+	// hasManifest is set if the document belongs to an object. isForOwn is set if the rule was written for such an
+	// object, and isForFolder if it was written for an object in the document's folder.
+	hasManifest, isForOwn, isForFolder bool
+}
+
+// isBorrowedBy reports whether a rule that matches the object was written for another one. hasOwnRule says whether
+// the object's own Workload matches it too.
+func (r *rule) isBorrowedBy(origin manifest.Origin, hasOwnRule bool) bool {
+	if !r.hasManifest || r.document.BelongsTo(origin) {
+		return false
+	}
+	return r.isForOwn || hasOwnRule || (r.isForFolder && !r.sharesFolderWith(origin))
+}
+
+func (r *rule) sharesFolderWith(origin manifest.Origin) bool {
+	return filepath.Dir(r.document.File) == filepath.Dir(origin.File)
 }
 
 // isMeantFor reports whether the rule matches the object, or would do so if no CronJob or overlay added to its name.
@@ -96,9 +110,13 @@ func New(documents ...*Document) *Scope {
 // Separate makes borrowed rules come last, after an object's other rules and its annotated run time.
 func (s *Scope) Separate(objects []jobsim.Object, origins []manifest.Origin) {
 	for _, r := range s.rules {
+		r.hasManifest = r.document.LacksObjects || slices.ContainsFunc(origins, r.document.BelongsTo)
 		r.isForOwn = r.document.LacksObjects
 		for i, o := range objects {
-			r.isForOwn = r.isForOwn || (r.document.BelongsTo(origins[i]) && r.isMeantFor(o, origins[i]))
+			if !r.isForOwn && r.sharesFolderWith(origins[i]) && r.isMeantFor(o, origins[i]) {
+				r.isForFolder = true
+				r.isForOwn = r.document.BelongsTo(origins[i])
+			}
 		}
 	}
 }
@@ -120,12 +138,12 @@ type match struct {
 // matchesOf returns the rules that may select the target's pods, in the order in which they are tried.
 func (s *Scope) matchesOf(t target, origin manifest.Origin) []*match {
 	var own, borrowed []*match
-	for _, r := range s.rules {
-		switch {
-		case !t.mayMatch(r.ScriptRule):
-		case r.isForOwn && !r.document.BelongsTo(origin):
+	matching := slices.DeleteFunc(slices.Clone(s.rules), func(r *rule) bool { return !t.mayMatch(r.ScriptRule) })
+	hasOwnRule := slices.ContainsFunc(matching, func(r *rule) bool { return r.document.BelongsTo(origin) })
+	for _, r := range matching {
+		if r.isBorrowedBy(origin, hasOwnRule) {
 			borrowed = append(borrowed, &match{rule: r, isBorrowed: true})
-		default:
+		} else {
 			own = append(own, &match{rule: r})
 		}
 	}
@@ -229,8 +247,12 @@ func Coverage(script *workload.Script, o jobsim.Object) (isReached bool, undescr
 
 // Lender returns the file of a rule that the object borrows, or "" if there is none.
 func (s *Scope) Lender(o jobsim.Object, origin manifest.Origin) string {
+	file, _ := filepath.Abs(origin.File) // the input may have one file under two names
 	for _, m := range s.matchesOf(targetOf(o), origin) {
-		if m.isBorrowed && len(m.reached) > 0 {
+		if !m.isBorrowed || len(m.reached) == 0 {
+			continue
+		}
+		if other, _ := filepath.Abs(m.document.Manifest); other != file {
 			return m.document.File
 		}
 	}
