@@ -173,7 +173,7 @@ func TestPodsSideBySide(t *testing.T) {
 	work := workload.After(time.Second, workload.Chance(0.8, workload.Succeed(), workload.Fail()))
 	m := learn.From(podsOf(t, work, 1, 20, parallel))
 	assert.Empty(t, m.Rules[0].Attempts)
-	assert.Contains(t, written(t, m), "is not known: pods of the Job ran side by side.")
+	assert.Contains(t, written(t, m), "is not known: not every pod of the Job followed a failed one.")
 	m = learn.From(podsOf(t, work, 1, 20, func(j *job.Job) { j.Spec.Completions = new(int32(9)) }))
 	assert.Empty(t, m.Rules[0].Attempts, "one after the other, but for another completion each")
 	m = learn.From(podsOf(t, work, 1, 20, func(j *job.Job) {
@@ -386,4 +386,11 @@ func TestAttemptsContinueInAReplacementPod(t *testing.T) {
 		numbers = append(numbers, a.Number)
 	}
 	assert.Equal(t, []int{1, 2, 3, 4, 5}, numbers)
+}
+
+func TestSerialPodsAreNotCalledParallel(t *testing.T) {
+	serial := func(j *job.Job) { j.Spec.Completions = new(int32(3)) }
+	text := written(t, learn.From(podsOf(t, workload.MustParseRun("succeed after 1m"), 1, 1, serial)))
+	assert.Contains(t, text, "The attempt of 3 runs is not known: not every pod of the Job followed a failed one.")
+	assert.NotContains(t, text, "side by side")
 }

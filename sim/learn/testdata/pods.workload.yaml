@@ -60,7 +60,7 @@ rules:
 # Job big, container main: 7 pods
 # 2 runs ended, 2 failed: 100.0% (34.2% to 100.0%)
 # The sample is small: with 2 runs, the confidence interval is wide. Collect at least 30.
-# The attempt of 2 runs is not known: pods of the Job ran side by side.
+# The attempt of 2 runs is not known: not every pod of the Job followed a failed one.
 # Stopped from outside, and left out: 1 run (ContainerStatusUnknown).
 # Stopped from outside, and left out: 1 run (DeadlineExceeded).
 # Stopped from outside, and left out: 1 run (Deleted).
