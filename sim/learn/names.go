@@ -2,46 +2,24 @@ package learn
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/jobsim/jobsim/internal/learned"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/history"
-)
-
-// These match the names of Jobs that run the same manifest. The first group is the common prefix.
-var (
-	// ofCronJob matches a CronJob's name and a scheduled time in minutes, which has had eight
-	// digits since 1989.
-	ofCronJob = regexp.MustCompile(`^(.+-)([0-9]{8})$`)
-	// generatedName matches the five characters that the API server appends to generateName.
-	generatedName = regexp.MustCompile(`^(.+)[bcdfghjklmnpqrstvwxz2456789]{5}$`)
-	// numberedName matches a build number, a version or a date.
-	numberedName = regexp.MustCompile(`^(.+?-)[0-9][-.0-9]*$`)
 )
 
 // A family is a set of Jobs in one namespace whose names differ only in a suffix.
 type family struct{ namespace, prefix string }
 
-// familyOf returns the namespace and name prefix that the pod's Job shares with related Jobs. The
-// prefix is empty if the name has no recognized suffix. certain is true if the suffix is clearly
-// generated, as by a CronJob.
+// familyOf returns the namespace and name prefix that the pod's Job shares with related Jobs.
+// See [learned.Prefix].
 func familyOf(p *pod.Pod) (f family, certain bool) {
 	name, _ := history.JobOf(p)
-	generated, numbered := generatedName.FindStringSubmatch(name), numberedName.FindStringSubmatch(name)
-	switch scheduled := ofCronJob.FindStringSubmatch(name); {
-	case scheduled != nil:
-		return family{p.Namespace, scheduled[1]}, true
-	case generated != nil && name[len(generated[1])-1] == '-':
-		return family{p.Namespace, generated[1]}, numbered == nil
-	case numbered != nil:
-		return family{p.Namespace, numbered[1]}, false
-	case generated != nil:
-		return family{p.Namespace, generated[1]}, false
-	}
-	return family{}, false
+	prefix, certain := learned.Prefix(name)
+	return family{p.Namespace, prefix}, certain
 }
 
 // families groups Jobs by namespace and name prefix. The inner map says, for each Job name, whether
@@ -71,7 +49,7 @@ func hasGaps(succeeded map[string]bool) bool {
 	var gaps []int
 	previous := 0
 	for _, name := range names {
-		match := ofCronJob.FindStringSubmatch(name)
+		match := learned.OfCronJob.FindStringSubmatch(name)
 		if match == nil || strings.HasPrefix(match[2], "20") { // the suffix is a date, or a scheduled time before 2010
 			return false
 		}

@@ -120,9 +120,8 @@ func (o Outcome) extent(a Attempt) (Extent, error) {
 	return e, nil
 }
 
-// extent returns the range of run times and exit codes over all alternatives that the container's
-// attempts can select.
-func (c *choice) extent(a Attempt) (Extent, error) {
+// candidates returns the alternatives that the container's attempts can select.
+func (c *choice) candidates(a Attempt) []part {
 	parts := c.list
 	switch p := c.picker.(type) {
 	case byName:
@@ -139,6 +138,13 @@ func (c *choice) extent(a Attempt) (Extent, error) {
 	case byPatterns:
 		parts = c.matching(p, a)
 	}
+	return parts
+}
+
+// extent returns the range of run times and exit codes over all alternatives that the container's
+// attempts can select.
+func (c *choice) extent(a Attempt) (Extent, error) {
+	parts := c.candidates(a)
 	if len(parts) == 0 {
 		return Extent{}, c.unmatched(a)
 	}

@@ -72,7 +72,8 @@ const (
 // and output.
 //
 // A do or a chance may have the field observedRuns: the number of real runs from which it was
-// estimated. The field does not change what containers do; see [Cautious].
+// estimated. The field does not change what containers do; see [Cautious]. Neither does a rule's
+// field missingRuns; see [ScriptRule].
 //
 // A rule without patterns matches every container. A container that matches no rule uses Else.
 type Script struct {
@@ -118,6 +119,9 @@ type ScriptRule struct {
 	Namespace, Job, Pod, Container string
 	// Run is the workload of every container that matches the rule's patterns.
 	Run Workload
+	// MissingRuns counts the failed Jobs whose last runs are not in the sample from which Run was learned. It
+	// changes no run. If Run has observedRuns, the Chooser of package sweep adds these Jobs to the failures.
+	MissingRuns int
 }
 
 // Run implements [Workload]. It returns the outcome from the first rule that matches the

@@ -162,7 +162,7 @@ func TestParseRefuses(t *testing.T) {
 			`spec: Forbidden: unknown field "spec": supported fields: "apiVersion", "kind", "metadata", "rules"`,
 			`metadata.labels: Forbidden: unknown field "labels": supported fields: "name"`,
 			`metadata.name: Invalid value: 1: must be a string`,
-			`rules[0].jop: Forbidden: unknown field "jop": supported fields: "namespace", "job", "pod", "container", "run"`,
+			`rules[0].jop: Forbidden: unknown field "jop": supported fields: "namespace", "job", "pod", "container", "missingRuns", "run"`,
 		}},
 		{"no rules", head + "rules: []", []string{`rules: Required value: must have at least one entry`}},
 		{"rules is not a list", head + "rules: fail", []string{`rules: Invalid value: "fail": must be a list`}},

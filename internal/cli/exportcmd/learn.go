@@ -1,6 +1,8 @@
 package exportcmd
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -10,6 +12,7 @@ import (
 	"github.com/jobsim/jobsim/internal/cli/cmdoutput"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 	"github.com/jobsim/jobsim/internal/input/bounded"
+	"github.com/jobsim/jobsim/internal/learned"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/whatif"
 	"github.com/jobsim/jobsim/job"
@@ -49,16 +52,22 @@ func LearnCommand(e *cmdutil.Environment) *cobra.Command {
 				return err
 			}
 			model := learn.From(pods)
+			incomplete := incompleteJobs(jobs, pods)
+			countMissingRuns(model, incomplete, pods[0].Namespace)
 			if _, err := model.Script(); err != nil {
+				if len(incomplete) > 0 {
+					err = fmt.Errorf("%w; %s", err, describeMissing(incomplete))
+				}
 				return &cmdutil.StatusError{Status: cmdutil.ExitFailed, Err: err}
 			}
 			for _, text := range model.Warnings() {
 				e.Warn(text)
 			}
-			note := deletedPodsNote(jobs, pods)
-			if note == "" {
+			if len(incomplete) == 0 {
 				return out.Write(model.WriteWorkload)
 			}
+			note := describeMissing(incomplete) +
+				", so real runs may take longer or fail more often than this Workload says. Do not use it to lower either setting."
 			e.Note(note)
 			return out.Write(func(w io.Writer) error { // the file's next reader has not seen standard error
 				if err := model.WriteWorkload(w); err != nil {
@@ -83,18 +92,22 @@ func readSample(files []string, stdin io.Reader) (pods []*pod.Pod, jobs []*job.J
 		if name == "-" {
 			name = "standard input"
 		}
+		moreJobs := whatif.JobsWithoutSpec(data)
 		more, err := learn.Read(name, data)
+		if failed := incompleteJobs(moreJobs, nil); errors.Is(err, learned.ErrNoPods) && len(failed) > 0 {
+			err = fmt.Errorf("%w.\nIf you did export the pods, every pod was deleted, and %s", err, describeMissing(failed))
+		}
 		if err != nil {
 			return nil, nil, err
 		}
 		pods = append(pods, more...)
-		jobs = append(jobs, whatif.JobsWithoutSpec(data)...)
+		jobs = append(jobs, moreJobs...)
 	}
 	return pods, jobs, nil
 }
 
-// deletedPodsNote returns a note if a failed Job has counted pods that the sample does not show running to their end.
-func deletedPodsNote(jobs []*job.Job, pods []*pod.Pod) string {
+// incompleteJobs returns the failed Jobs that have counted pods that the sample does not show running to their end.
+func incompleteJobs(jobs []*job.Job, pods []*pod.Pod) (incomplete []*job.Job) {
 	type identity struct{ namespace, name, uid string }
 	endedByOwner := map[identity]int32{}
 	isCounted := map[identity]bool{} // several snapshots may show one pod or Job
@@ -106,19 +119,34 @@ func deletedPodsNote(jobs []*job.Job, pods []*pod.Pod) string {
 			endedByOwner[identity{p.Namespace, owner.Name, string(owner.UID)}]++
 		}
 	}
-	var incomplete []string
 	for _, j := range jobs {
 		id := identity{j.Namespace, j.Name, string(j.UID)}
 		lacksPods := j.Status.Succeeded+j.Status.Failed > endedByOwner[id]
 		if j.Status.IsTrue(job.Failed) && lacksPods && !isCounted[id] {
 			isCounted[id] = true
-			incomplete = append(incomplete, j.Name+" ("+j.Status.Condition(job.Failed).Reason+")")
+			incomplete = append(incomplete, j)
 		}
 	}
-	if len(incomplete) == 0 {
-		return ""
+	return incomplete
+}
+
+// countMissingRuns counts each Job in the rules that its pods would have contributed to. A rule without a
+// namespace was learned in podNamespace.
+func countMissingRuns(model *learn.Model, incomplete []*job.Job, podNamespace string) {
+	for _, j := range incomplete {
+		prefix, _ := learned.Prefix(j.Name) // the pattern nightly-* would also match the CronJob nightly-eu
+		for i, r := range model.Rules {
+			hasName := r.Job == j.Name || r.Job == prefix+"*"
+			if hasName && cmp.Or(r.Namespace, podNamespace) == j.Namespace {
+				model.Rules[i].MissingRuns++
+			}
+		}
 	}
-	return fmt.Sprintf("the sample lacks runs of %s: %s. A Job deletes its running pods when it reaches its deadline or backoff limit, "+
-		"so real runs may take longer or fail more often than this Workload says. Do not use it to lower either setting.",
-		legible.Count(len(incomplete), "failed Job"), strings.Join(legible.Items(incomplete, 3), ", "))
+}
+
+// describeMissing names the Jobs whose runs are missing, and the usual cause.
+func describeMissing(incomplete []*job.Job) string {
+	names := legible.Each(incomplete, func(j *job.Job) string { return j.Name + " (" + j.Status.Condition(job.Failed).Reason + ")" })
+	return fmt.Sprintf("the sample lacks runs of %s: %s. A Job deletes its running pods when it reaches its deadline or backoff limit",
+		legible.Count(len(names), "failed Job"), strings.Join(legible.Items(names, 3), ", "))
 }

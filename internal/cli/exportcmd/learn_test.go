@@ -122,6 +122,7 @@ func TestLearnNotesDeletedPods(t *testing.T) {
 			status, learned, stderr := clitest.Invoke("learn", "export.json", "export.json")
 			assert.Zero(t, status, stderr)
 			assert.Equal(t, c.want != "", strings.Contains(learned, "\n# Note: the sample lacks runs"), learned)
+			assert.Equal(t, c.want != "", strings.Contains(learned, "\n  missingRuns: 1\n"), learned)
 			require.NoError(t, clitest.Save("learned.yaml", learned))
 			status, _, _ = clitest.Invoke("sweep", "in.yaml", "--runs", "1", "--workload", "learned.yaml")
 			assert.Zero(t, status)
@@ -129,4 +130,16 @@ func TestLearnNotesDeletedPods(t *testing.T) {
 			assert.Equal(t, c.want != "", strings.HasPrefix(stderr, "Note: "), stderr)
 		})
 	}
+}
+
+func TestLearnSaysThatEveryPodWasDeleted(t *testing.T) {
+	_, export, _ := clitest.OnFile(t, clitest.PayJob("activeDeadlineSeconds: 60,"), "get", "jobs,pods", "--do", "hang", "-o", "json", "-f")
+	status, _, stderr := clitest.OnFile(t, export, "learn")
+	assert.Equal(t, cmdutil.ExitUsage, status)
+	assert.Contains(t, stderr, "every pod was deleted, and the sample lacks runs of 1 failed Job: pay (DeadlineExceeded)")
+
+	_, export, _ = clitest.OnFile(t, clitest.PayJob(""), "get", "jobs", "--do", "succeed", "-o", "json", "-f")
+	_, _, stderr = clitest.OnFile(t, export, "learn")
+	assert.Contains(t, stderr, "the input has no pods")
+	assert.NotContains(t, stderr, "deleted")
 }

@@ -1,0 +1,67 @@
+// Package learned describes the sample of real runs behind a learned workload.
+package learned
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/inspect"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// ErrNoPods is wrapped by the error for an export without pods.
+var ErrNoPods = errors.New("the input has no pods")
+
+// History combines the samples of a Job's containers.
+type History struct {
+	// Runs and FirstRuns are from the smallest [inspect.Sample]. They are 0 if no workload was learned.
+	Runs, FirstRuns int
+	// FailsFrom is the attempt from which all sampled runs of some container failed, or 0 if there is none.
+	FailsFrom int
+	// MayFail reports whether the workload describes a failure of any container.
+	MayFail bool
+	// Missing counts the failed Jobs whose last runs the sample lacks. MissingShare estimates their share of the Jobs.
+	Missing      int
+	MissingShare float64
+}
+
+// Of returns the history from which the workloads of the Job's containers were learned.
+func Of(w workload.Workload, j *job.Job) (h History) {
+	work, err := workload.Start(w)
+	if err != nil {
+		return h
+	}
+	_, spec, a := firstrun.Attempt(j)
+	for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
+		a.Container, a.Image, a.Spec = c.Name, c.Image, &c
+		a.Sidecar = spec.HasSidecar(c.Name)
+		extent, _ := workload.ExtentOf(w, a) // zero if the behavior is unknown
+		h.MayFail = h.MayFail || extent.MayFail
+		if extent.ObservedRuns == 0 {
+			continue
+		}
+		s := hidden.Of(work).Sample(a)
+		if h.Runs == 0 || s.Runs < h.Runs {
+			h.Runs, h.FirstRuns = s.Runs, s.FirstRuns
+		}
+		h.FailsFrom = max(h.FailsFrom, s.FailsFrom)
+		if s.Missing > 0 {
+			h.Missing = max(h.Missing, s.Missing)
+			h.MissingShare = max(h.MissingShare, missingShare(s, &j.Spec))
+		}
+	}
+	return h
+}
+
+// missingShare compares the missing Jobs with the Jobs that completed. A sample counts only container runs,
+// so missingShare assumes that each missing Job lacked just one success.
+func missingShare(s inspect.Sample, spec *job.Spec) float64 {
+	perJob := int64(max(1, field.ValueOr(spec.Completions, firstrun.Width(spec))))
+	missing := int64(s.Missing)
+	jobs := (int64(s.Successes) + missing + perJob - 1) / perJob // rounded up
+	return float64(missing) / float64(max(missing, jobs))
+}
