@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/learned"
 	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/sim/bounds"
 )
@@ -93,14 +94,19 @@ func (s *subject) deadlineCutsRetries(deadline time.Duration) (*Finding, error) 
 	if s.limitUnreachable() != nil { // that rule reports the deadline already
 		return nil, nil
 	}
-	timeToLimit, err := bounds.TimeToLimitIn(s.trialConfig(), s.job)
+	cfg, speed := s.trialConfig(), "as fast as the workload allows"
+	if history := learned.Of(cfg.Workload, s.job); history.Runs > 0 && !history.MayFail {
+		// The sample does not show how long a failure takes, so only the back-off waits count.
+		cfg.Workload, speed = nil, "at once"
+	}
+	timeToLimit, err := bounds.TimeToLimitIn(cfg, s.job)
 	if err != nil || timeToLimit <= deadline {
 		return nil, err
 	}
 	return &Finding{
 		Field:   s.jobPathPrefix + "spec.activeDeadlineSeconds",
 		Message: "the deadline is too short for all the attempts that the limit allows",
-		Arithmetic: fmt.Sprintf("if every attempt fails as fast as the workload allows, they take %s, and the deadline is %s",
-			timeToLimit.Round(time.Millisecond), deadline),
+		Arithmetic: fmt.Sprintf("if every attempt fails %s, they take %s, and the deadline is %s",
+			speed, timeToLimit.Round(time.Millisecond), deadline),
 	}, nil
 }
