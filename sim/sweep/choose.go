@@ -12,6 +12,7 @@ import (
 	"strconv"
 
 	"github.com/jobsim/jobsim/internal/corrected"
+	"github.com/jobsim/jobsim/internal/learned"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -19,12 +20,14 @@ import (
 // Chooser finds the smallest backoffLimit (or backoffLimitPerIndex) with which a Job completes
 // with a required probability. It also finds the minimum activeDeadlineSeconds for that limit.
 //
-// If the workload was learned from a number of real runs, the Chooser uses [workload.Cautious].
+// If the workload was learned from a number of real runs, the Chooser uses [workload.Cautious]. It
+// counts [workload.ScriptRule.MissingRuns] as failed Jobs, on top of the failures in each [Trial].
 type Chooser struct {
 	// Sweep describes the simulations to run for each candidate backoff limit. Sweep.Runs is the
 	// number of simulations per candidate; if it is 0, [RunsFor] supplies the number, up to 10,000
-	// if the odds are exact. Sweep.Axes and Sweep.Shards must not be set. If Sweep.Scenario.Job
-	// names a Job, the scenario's other Jobs are not run.
+	// if the odds are exact. The Chooser then takes up to ten times as many if they can confirm a
+	// deadline far below the worst case. Sweep.Axes and Sweep.Shards must not be set.
+	// If Sweep.Scenario.Job names a Job, the scenario's other Jobs are not run.
 	Sweep Sweep
 	// Want is the required probability that the Job completes, above 0 and below 1. A backoff
 	// limit is accepted if its exact probability is at least Want. If the exact probability is
@@ -144,7 +147,18 @@ func (ch Chooser) Choose(ctx context.Context) (*Choice, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.choice(found, exact)
+	c, err := s.choice(found, exact)
+	if err != nil || !exact || !reached || ch.Sweep.Runs != 0 {
+		return c, err
+	}
+	runs := s.runsForShorterDeadline(c, found)
+	if runs == 0 {
+		return c, nil
+	}
+	if s.trials[limit], err = s.run(ctx, limit, runs); err != nil {
+		return nil, err
+	}
+	return s.choice(s.trials[limit], exact)
 }
 
 // search holds the state of a Chooser's search for a retry limit.
@@ -155,6 +169,7 @@ type search struct {
 	ofAll    *int32
 	given    workload.Workload // the workload before workload.Cautious is applied
 	observed int               // see Choice.ObservedRuns
+	target   float64           // the odds that the simulated Job needs: Want plus the share of missing runs
 	trials   map[int32]*Trial  // the trials to report, by limit
 }
 
@@ -201,27 +216,26 @@ func (s *search) prepare() error {
 		return err
 	}
 	s.given = s.Sweep.Scenario.Config.Workload
-	if s.observed = s.Sweep.Scenario.observedRuns(); s.observed > 0 {
+	s.readHistory()
+	if s.observed > 0 {
 		s.Sweep.Scenario.Config.Workload = workload.Cautious(s.given)
 	}
 	return nil
 }
 
-// observedRuns returns the size of the smallest sample of real runs from which any container's
-// workload was learned, or 0 if no workload was learned.
-func (s Scenario) observedRuns() (least int) {
-	for _, o := range s.Objects {
-		j, ok := Single(o).(*job.Job)
-		if !ok {
-			continue
-		}
-		for _, c := range slices.Concat(j.Spec.Template.Spec.InitContainers, j.Spec.Template.Spec.Containers) {
-			if e, err := extentOf(s.Config.Workload, j, &c); err == nil && e.ObservedRuns > 0 {
-				least = min(cmp.Or(least, math.MaxInt), e.ObservedRuns)
+// readHistory sets s.observed and s.target from the sample from which the workload was learned, if any.
+func (s *search) readHistory() {
+	s.target = s.Want
+	for _, o := range s.Sweep.Scenario.Objects {
+		if j, ok := Single(o).(*job.Job); ok { // there is only one
+			history := learned.Of(s.given, j)
+			s.observed = history.Runs
+			if history.Missing > 0 {
+				const roundingError = 1e-11 // odds that are rounded to 1 must not reach a target of 1
+				s.target += history.MissingShare + roundingError
 			}
 		}
 	}
-	return least
 }
 
 // scenarioWith returns the prepared scenario with the retry limit set to limit.
@@ -244,7 +258,7 @@ func (s *search) solve() (limit int32, reached bool, err error) {
 		if p == nil {
 			return false, errNotExact
 		}
-		return *p >= s.Want, nil
+		return *p >= s.target, nil
 	})
 }
 
@@ -280,7 +294,7 @@ func (s *search) estimate(ctx context.Context) (*Trial, error) {
 		if last, err = s.run(ctx, limit, min(fewRuns, s.Sweep.Runs)); err == nil && !s.isHopeless(last) && s.Sweep.Runs/10 > fewRuns {
 			last, err = s.run(ctx, limit, s.Sweep.Runs/10)
 		}
-		return err == nil && last.Odds.P >= s.Want, err
+		return err == nil && last.Odds.P >= s.target, err
 	})
 	if err != nil {
 		return nil, err
@@ -294,7 +308,7 @@ func (s *search) estimate(ctx context.Context) (*Trial, error) {
 
 // isHopeless reports whether a trial's completion rate is too far below Want to merit more runs:
 // the gap is more than twice the distance from the rate to the top of its confidence interval.
-func (s *search) isHopeless(t *Trial) bool { return 2*t.Odds.High-t.Odds.P < s.Want }
+func (s *search) isHopeless(t *Trial) bool { return 2*t.Odds.High-t.Odds.P < s.target }
 
 // onePass estimates the retry limit by running each seed once on the fast simulator with MaxLimit.
 // Each completed run shows the smallest limit that it needed, so one pass rates all limits. It
@@ -310,7 +324,7 @@ func (s *search) onePass(ctx context.Context) (limit int32, ok bool) {
 	for number := range s.Sweep.Runs {
 		r, cause := model.run(SeedOf(s.Sweep.Seed, number))
 		failed += 1 - r.Totals.Complete
-		tooManyFail := float64(failed) > (1-s.Want)*float64(s.Sweep.Runs)
+		tooManyFail := float64(failed) > (1-s.target)*float64(s.Sweep.Runs)
 		if cause != "" || ctx.Err() != nil || tooManyFail {
 			return 0, false
 		}
@@ -322,7 +336,7 @@ func (s *search) onePass(ctx context.Context) (limit int32, ok bool) {
 	var complete int64
 	for _, limit = range slices.Sorted(maps.Keys(needs)) {
 		complete += needs[limit]
-		if NewOdds(complete, s.Sweep.Runs).Low >= s.Want {
+		if NewOdds(complete, s.Sweep.Runs).Low >= s.target {
 			return limit, true
 		}
 	}
@@ -380,7 +394,7 @@ func (s *search) bisect(reaches func(limit int32) (bool, error)) (int32, bool, e
 // returns the trial of the smallest limit that reaches the probability Want, or nil if none does.
 func (s *search) confirm(ctx context.Context, limit int32) (*Trial, error) {
 	t, err := s.look(ctx, limit)
-	for err == nil && t.Odds.Low < s.Want {
+	for err == nil && t.Odds.Low < s.target {
 		if limit == s.MaxLimit {
 			return nil, nil
 		}
@@ -389,7 +403,7 @@ func (s *search) confirm(ctx context.Context, limit int32) (*Trial, error) {
 	}
 	for err == nil && limit > 0 {
 		var lower *Trial
-		if lower, err = s.look(ctx, limit-1); err == nil && lower.Odds.Low < s.Want {
+		if lower, err = s.look(ctx, limit-1); err == nil && lower.Odds.Low < s.target {
 			return t, nil
 		}
 		t, limit = lower, limit-1
@@ -432,7 +446,7 @@ func (s *search) choice(found *Trial, exact bool) (*Choice, error) {
 	for _, limit := range slices.Sorted(maps.Keys(s.trials)) {
 		t := s.trials[limit]
 		c.Trials = append(c.Trials, *t)
-		if !exact && c.MayDo < 0 && t.Odds.P >= s.Want && t.Odds.Low < s.Want {
+		if !exact && c.MayDo < 0 && t.Odds.P >= s.target && t.Odds.Low < s.target {
 			c.MayDo = limit
 		}
 	}

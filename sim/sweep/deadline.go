@@ -50,7 +50,7 @@ func (s *search) setDeadlines(c *Choice, found *Trial) error {
 	}
 	// The sample may be too small to show that the deadline leaves the odds above Want. The worst case
 	// needs no sample.
-	c.DeadlineReaches = found.Exact == nil || *found.Exact*(1-c.Cost.High) >= c.Want
+	c.DeadlineReaches = found.Exact == nil || *found.Exact*(1-c.Cost.High) >= s.target
 	if !c.DeadlineReaches {
 		if deadline, margin, ok := scenario.worstCase(); ok {
 			c.Deadline = max(c.Deadline, deadline)
@@ -62,6 +62,22 @@ func (s *search) setDeadlines(c *Choice, found *Trial) error {
 	c.Deadline += c.Margin
 	c.ShorterDeadline += c.Margin
 	return nil
+}
+
+// runsForShorterDeadline returns how many runs would confirm a deadline of less than half the worst case. It
+// returns 0 if c's deadline is not such a worst case, or if that takes over ten times the runs of found.
+func (s *search) runsForShorterDeadline(c *Choice, found *Trial) int64 {
+	isWorstCase := c.Cost.High == 0
+	sampled := max(deadlineFor(found.CompleteDuration.Max()), c.LimitDeadline)
+	if !isWorstCase || c.Deadline-c.Margin <= 2*sampled {
+		return 0
+	}
+	// If n runs end in time, the share of slower runs is below 4/n. The odds must have that much to spare.
+	needed := math.Ceil(4 / (*found.Exact - s.target))
+	if needed > float64(10*found.Runs) {
+		return 0
+	}
+	return max(found.Runs, int64(needed))
 }
 
 // worstCase returns an activeDeadlineSeconds that no run can exceed, and a margin to add to it for

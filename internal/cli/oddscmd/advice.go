@@ -11,6 +11,8 @@ import (
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/learned"
 	"github.com/jobsim/jobsim/internal/precheck"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/whatif"
@@ -22,39 +24,51 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
+// defaultLimit is the default backoffLimit of Kubernetes.
+const defaultLimit = 6
+
 // advice is a choice, and the decision whether its fields are safe to paste into the manifest.
 type advice struct {
 	*sweep.Choice
 	// minimum is Choice.Deadline, or the time that the Job controller's rate limit needs if that is longer.
 	minimum int64
+	// sampled is the deadline that the simulated runs need. It is below minimum if minimum is the worst case.
+	sampled int64
 	// fit has the suggested deadline. It is zero if there are no fields to paste.
 	fit whatif.DeadlineFit
+	// suggestedLimit is the limit to paste. It is Choice.Limit, or higher to keep the manifest's retries.
+	suggestedLimit int32
 	// obstacle says why there are no fields to paste although a limit was found, and what is needed.
 	obstacle string
 }
 
 func (a advice) hasFields() bool { return a.fit.Seconds > 0 }
 
+func (a advice) hasRetries() bool { return a.hasFields() && a.suggestedLimit > 0 }
+
 // An adviser turns the choices for one Job or CronJob into advice.
 type adviser struct {
-	input  whatif.Input
-	script *workload.Script // the user's workload, or nil
-	job    *job.Job         // for a CronJob, one of its Jobs
+	input   whatif.Input
+	script  *workload.Script // the user's workload, or nil
+	job     *job.Job         // for a CronJob, one of its Jobs
+	history learned.History
 }
 
 // newAdviser returns the adviser for the scenario's Job, which checkChoice must have accepted.
 func newAdviser(in *load.Input, s sweep.Scenario) adviser {
 	index := cmdinput.JobChoices(s.Objects, s.Job)[0].Index
+	j := sweep.Single(s.Objects[index]).(*job.Job)
 	return adviser{
-		script: in.Workload,
-		input:  cmdinput.NewWhatifInput(in, &load.Run{Config: s.Config, Objects: s.Objects}, index, nil),
-		job:    sweep.Single(s.Objects[index]).(*job.Job),
+		script:  in.Workload,
+		input:   cmdinput.NewWhatifInput(in, &load.Run{Config: s.Config, Objects: s.Objects}, index, nil),
+		job:     j,
+		history: learned.Of(s.Config.Workload, j),
 	}
 }
 
 // advise adds room to the choice's deadline, or finds the reason to suggest no fields.
 func (v adviser) advise(ctx context.Context, c *sweep.Choice) advice {
-	a := advice{Choice: c}
+	a := advice{Choice: c, suggestedLimit: c.Limit}
 	if !c.Reached {
 		return a
 	}
@@ -64,17 +78,17 @@ func (v adviser) advise(ctx context.Context, c *sweep.Choice) advice {
 	needed := apitime.Seconds(a.minimum)
 	// If the runs cannot confirm the odds, the minimum is a worst case, which may be far above every run.
 	isUnconfirmed := c.Cost.High == 0
-	sampled := max(chosenTrial(c).CompleteDuration.Max()/int64(time.Second), c.LimitDeadline, rateLimit) + c.Margin
+	a.sampled = max(chosenTrial(c).CompleteDuration.Max()/int64(time.Second), c.LimitDeadline, rateLimit) + c.Margin
 	runTime, isKnown := v.runTime()
 	switch {
 	case c.ObservedRuns > 0 && c.ObservedRuns < learn.Enough:
 		a.obstacle = fmt.Sprintf("the sample is too small for a deadline.\nGive jobsim learn at least %d runs.", learn.Enough)
 	case isKnown && runTime == 0:
 		a.obstacle = "a success takes 0s in this workload.\nGive the real run time, as in:\n" + v.exampleFlag(runTime)
-	case isUnconfirmed && !v.fitsSchedule(ctx, a.minimum) && v.fitsSchedule(ctx, sampled):
+	case isUnconfirmed && !v.fitsSchedule(ctx, a.minimum) && v.fitsSchedule(ctx, a.sampled):
 		a.obstacle = fmt.Sprintf("the runs cannot confirm these odds within the time that the schedule allows.\n"+
 			"They need %s, but jobsim can only prove that %s is enough. %s",
-			legible.ShortDuration(apitime.Seconds(sampled)), legible.ShortDuration(needed), howToConfirm(c))
+			legible.ShortDuration(apitime.Seconds(a.sampled)), legible.ShortDuration(needed), howToConfirm(c))
 	case fit.ReplacedAfter > 0 && needed > fit.ReplacedAfter:
 		a.obstacle = fmt.Sprintf("concurrencyPolicy: Replace ends a Job after as little as %s, but the minimum deadline is %s.\n"+
 			"The odds do not allow for that. Schedule the runs further apart, or make them shorter.",
@@ -92,8 +106,27 @@ func (v adviser) advise(ctx context.Context, c *sweep.Choice) advice {
 		a.obstacle = "the runs are too few to confirm these odds with a deadline.\n" + howToConfirm(c)
 	default:
 		a.fit = fit
+		a.suggestedLimit = v.keptLimit(ctx, c, fit.Seconds)
 	}
 	return a
+}
+
+// keptLimit returns the limit to paste. A sample rarely shows the failures that retries are for, so a learned
+// workload keeps the manifest's retries, up to the default and as far as the deadline has time for them.
+func (v adviser) keptLimit(ctx context.Context, c *sweep.Choice, deadline int64) int32 {
+	if c.ObservedRuns == 0 {
+		return c.Limit
+	}
+	own := field.ValueOr(v.job.Spec.BackoffLimit, defaultLimit)
+	if c.Field == "backoffLimitPerIndex" {
+		own = *v.job.Spec.BackoffLimitPerIndex
+	}
+	for limit := min(own, defaultLimit); limit > c.Limit; limit-- {
+		if v.input.HasTimeForRetries(ctx, c.Field, limit, deadline) {
+			return limit
+		}
+	}
+	return c.Limit
 }
 
 // fitsSchedule reports whether a Job may take that many seconds, without being replaced or harming later runs.
@@ -172,12 +205,17 @@ func (v adviser) firstAttempt(c *pod.Container) workload.Attempt {
 	return a
 }
 
-// exampleFlag returns an indented --do with failures. If runTime is 0, it uses the manifest's run time, if any.
-func (v adviser) exampleFlag(runTime time.Duration) string {
+// exampleRunTime rounds a run time for an example. If runTime is 0, it uses the manifest's run time, if any.
+func (v adviser) exampleRunTime(runTime time.Duration) time.Duration {
 	annotated, _ := firstrun.RunTime(v.job) // the manifest loader has already validated the annotation
 	replaced, _ := cmdinput.LostRunTime(v.script, v.job, nil)
 	runTime = cmp.Or(runTime, annotated, replaced, 10*time.Minute)
-	runTime = max(time.Second, runTime.Round(time.Second))
+	return max(time.Second, runTime.Round(time.Second))
+}
+
+// exampleFlag returns an indented --do with failures.
+func (v adviser) exampleFlag(runTime time.Duration) string {
+	runTime = v.exampleRunTime(runTime)
 	return fmt.Sprintf("  --do '95%% succeed after %s else fail after %s'",
 		legible.TrimZeros(runTime.String()), legible.TrimZeros(min(runTime, time.Minute).String()))
 }

@@ -78,9 +78,11 @@ func TestAdvice(t *testing.T) {
 			clitest.JobWith("", "initContainers: [{name: init, image: x}],", "") + rules("{container: init, run: 10% fail}, {run: succeed after 10m}"),
 			"0.98", 3000, "", "",
 		},
+		"near worst case":        {plain + taking("10m"), "0.9 --runs 10", 3000, "longest possible run", "far less"},
+		"far worst case":         {plain + taking("exponential 10m"), "0.9 --runs 10", 55800, "cannot confirm a lower minimum. Raise --runs.", ""},
 		"3 runs":                 {cronJob(hourly, "Forbid") + learnedFrom(3), "0.999", 0, "at least 30 runs", ""},
 		"29 runs":                {plain + learnedFrom(29), "0.9", 0, "at least 30 runs", ""},
-		"30 runs":                {plain + learnedFrom(30), "0.9", 4800, "  backoffLimit: 1\n", ""},
+		"30 runs":                {plain + learnedFrom(30), "0.9", 4800, "With backoffLimit: 1,", ""},
 		"replaced":               {cronJob(hourly, "Replace") + doing("20% fail after 35m else succeed after 40m"), "0.99", 0, "Replace ends a Job after as little as 1h,", ""},
 		"replaced once a day":    {cronJob("0 3,4 * * *", "Replace") + taking("2h"), "0.99", 0, "as little as 1h,", ""},
 		"replaced at worst":      {cronJob(hourly, "Replace") + taking("40m"), "0.99 --runs 100", 0, "is enough. Raise --runs.", "further apart"},
@@ -121,7 +123,7 @@ func TestAdvice(t *testing.T) {
 			if c.deadline == 0 {
 				assert.NotRegexp(t, pasteBlock, out)
 				assert.Contains(t, out, "These odds assume no deadline.")
-				assert.NotContains(t, data, "suggestedDeadline")
+				assert.NotContains(t, data, "suggested")
 				return
 			}
 			assert.Contains(t, out, fmt.Sprintf("\n  activeDeadlineSeconds: %d\n", c.deadline))
@@ -149,6 +151,7 @@ func TestAdviceWithAPolicy(t *testing.T) {
 		assert.Contains(t, out, c.says, name)
 		blocks := pasteBlock.FindAllString(out, -1)
 		require.Len(t, blocks, len(c.limits), "%s\n%s", name, out)
+		assert.Equal(t, min(1, len(blocks)), strings.Count(out, "independent failures"), name)
 		for i, block := range blocks {
 			assert.Contains(t, block, fmt.Sprintf("backoffLimit: %d\n  activeDeadlineSeconds: ", c.limits[i]), name)
 		}
@@ -158,7 +161,8 @@ func TestAdviceWithAPolicy(t *testing.T) {
 func pick[T any](r *rand.Rand, list ...T) T { return list[r.IntN(len(list))] }
 
 // randomInput returns a function that pastes a block, which may be empty, into a random Job or CronJob with a Workload.
-func randomInput(r *rand.Rand) func(block string) string {
+// If learned is not empty, it is the Workload, and the Job has one completion like the sampled Jobs.
+func randomInput(r *rand.Rand, learned string) func(block string) string {
 	head, indent := "kind: Job\nspec:\n", ""
 	if r.IntN(3) > 0 {
 		head = fmt.Sprintf("kind: CronJob\nspec:\n  schedule: '%s'\n  concurrencyPolicy: %s\n  jobTemplate:\n    spec:\n",
@@ -176,6 +180,10 @@ func randomInput(r *rand.Rand) func(block string) string {
 		doing(fmt.Sprintf("%d%% fail after %s else succeed after %[2]s", 1+r.IntN(20), runTime)),
 		doing("2% hang else 10% fail after 10s else succeed after "+runTime),
 		learnedFrom(pick(r, 10, 30, 300)))
+	if learned != "" {
+		work = learned
+		own = regexp.MustCompile(`  (completion|parallelism).*\n`).ReplaceAllString(own, "")
+	}
 	return func(block string) string {
 		text := "apiVersion: batch/v1\nmetadata: {name: pay}\n" + head
 		for line := range strings.Lines(own) {
@@ -220,9 +228,13 @@ func faultsOf(t *testing.T, input string) (faults []string, isTight bool) {
 
 func TestSuggestedFieldsAreSafeToPaste(t *testing.T) {
 	blocks := 0
-	for seed := range slow.Sample(4, 20) {
+	check := func(seed uint64, sample string) {
 		r := rand.New(rand.NewPCG(seed, 1))
-		paste := randomInput(r)
+		learned := ""
+		if sample != "" {
+			learned = learnFrom(t, export{sample: sample})
+		}
+		paste := randomInput(r, learned)
 		want := pick(r, 0.9, 0.95, 0.99)
 		flags := strings.Fields("--runs 500 " + pick(r, "", "--preempt-every 12h"))
 		status, out, stderr := clitest.OnFile(t, paste(""), slices.Concat([]string{"choose", "--want", fmt.Sprint(want)}, flags)...)
@@ -231,6 +243,7 @@ func TestSuggestedFieldsAreSafeToPaste(t *testing.T) {
 			blocks++
 			input := paste(block)
 			about := fmt.Sprintf("seed %d, want %v, %v\n%s", seed, want, flags, input)
+			assertAgrees(t, sample, block, want)
 			status, data, stderr := clitest.OnFile(t, input, slices.Concat([]string{"sweep", "--seed", "1", "-o", "json"}, flags)...)
 			require.Zero(t, status, about+stderr)
 			swept, err := sweep.ReadResult("sweep", []byte(data))
@@ -248,6 +261,10 @@ func TestSuggestedFieldsAreSafeToPaste(t *testing.T) {
 				assert.Subset(t, before, faults, about)
 			}
 		}
+	}
+	for seed := range slow.Sample(4, 20) {
+		check(seed, "")
+		check(seed, randomSample(seed))
 	}
 	t.Log(blocks, "blocks were pasted")
 	assert.Positive(t, blocks)

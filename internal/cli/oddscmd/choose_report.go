@@ -3,7 +3,7 @@ package oddscmd
 import (
 	"context"
 	"fmt"
-	"slices"
+	"sort"
 	"strconv"
 	"strings"
 
@@ -30,13 +30,16 @@ func (v adviser) report(a advice, cause string, width int) string {
 	var notes []string
 	if c.Reached {
 		answer = fmt.Sprintf("With %s: %d, the Job completes at least %s of the time.\n", c.Field, c.Limit, want)
+		if a.suggestedLimit > c.Limit {
+			answer += "The fields keep more of the manifest's retries, for failures that the sample does not show.\n"
+		}
 		if a.hasFields() {
 			answer += "Set these fields in " + c.Path + ":\n\n" + a.fields()
-			notes = append(notes, a.deadlineNote(decimals))
+			notes = append(notes, a.deadlineNote(decimals)+a.independenceNote())
 		} else {
 			answer += "These odds assume no deadline.\n\nNo fields are suggested, because " + a.obstacle
 		}
-		if v.failsOnDrain(c) {
+		if a.suggestedLimit == 0 && v.failsOnDrain(c) {
 			notes = append(notes, "With "+c.Field+": 0, one drain or eviction fails the Job.")
 		}
 	} else {
@@ -45,6 +48,9 @@ func (v adviser) report(a advice, cause string, width int) string {
 			result = "the Job completes " + legible.Probability(last.Exact) + " of the time"
 		}
 		answer = fmt.Sprintf("No %s up to %d reaches %s: with %[2]d, %[4]s.", c.Field, last.Limit, want, result)
+		if gaps := v.sampleGaps(c); gaps != "" {
+			answer = "jobsim cannot promise " + want + " from this sample." + gaps
+		}
 		if n := last.Failed[job.ReasonPodFailurePolicy]; n > 0 {
 			notes = append(notes, fmt.Sprintf("The podFailurePolicy failed the Job in %d of %d runs. No limit helps with that.", n, last.Runs))
 		}
@@ -60,10 +66,11 @@ func (v adviser) report(a advice, cause string, width int) string {
 				last.Unfinished, last.Runs))
 		}
 	}
+	if !a.hasFields() {
+		answer = v.ownDeadlineNote(c, decimals) + answer
+	}
 	if c.ObservedRuns > 0 {
-		notes = slices.Insert(notes, 0, fmt.Sprintf("The Workload was learned from %s. The figures therefore assume the upper end of the failure rate's "+
-			"95%% interval, and that up to %s of runs take longer than any that was observed. How much longer is a guess.",
-			legible.Count(c.ObservedRuns, "run"), legible.AtMost(sweep.NewOdds(0, int64(c.ObservedRuns)).High, 1)))
+		notes = append(v.sampleNotes(c), notes...)
 	}
 	if c.MayDo >= 0 {
 		notes = append(notes, fmt.Sprintf("%s: %d may be enough, but it takes more --runs to be sure.", c.Field, c.MayDo))
@@ -103,7 +110,7 @@ func trialTable(c *sweep.Choice, decimals, width int) string {
 
 // fields formats the retry limit and the suggested deadline as YAML lines to paste into a manifest.
 func (a advice) fields() string {
-	return fmt.Sprintf("  %s: %d\n  activeDeadlineSeconds: %d", a.Field, a.Limit, a.fit.Seconds)
+	return fmt.Sprintf("  %s: %d\n  activeDeadlineSeconds: %d", a.Field, a.suggestedLimit, a.fit.Seconds)
 }
 
 // deadlineNote explains the minimum and the suggested deadline.
@@ -121,11 +128,54 @@ func (a advice) deadlineNote(decimals int) string {
 			legible.Count(chosenTrial(a.Choice).Complete, "run"), margin, legible.AtMost(a.Cost.High, decimals))
 	default:
 		note += "It covers the longest possible run" + margin + "."
+		if a.minimum > 5*a.sampled {
+			note += "\nThe runs need far less, but cannot confirm a lower minimum. " + howToConfirm(a.Choice)
+		}
 	}
 	if !a.fit.IsShortened {
 		note += "\nThe suggested deadline adds room for slow runs, scheduling and image pulls."
 	}
 	return note + a.scheduleCosts()
+}
+
+// independenceNote returns a sentence that follows a newline, or "" if the fields have no retries.
+func (a advice) independenceNote() string {
+	if !a.hasRetries() {
+		return ""
+	}
+	return "\nThe odds assume independent failures, and no outage that the workload does not describe."
+}
+
+// ownDeadlineNote returns a line if the manifest's deadline, which the search ignores, ends more runs than the
+// target allows. Runs that fail or hang anyway do not count, because a longer deadline would not save them.
+func (v adviser) ownDeadlineNote(c *sweep.Choice, decimals int) string {
+	own, trial := v.job.Spec.ActiveDeadlineSeconds, chosenTrial(c)
+	if own == nil {
+		return ""
+	}
+	late := countAbove(&trial.CompleteDuration, int64(apitime.Seconds(*own)))
+	if float64(trial.Runs-late)/float64(trial.Runs) >= c.Want {
+		return ""
+	}
+	subject := fmt.Sprintf("manifest's activeDeadlineSeconds of %d", *own)
+	effect := "ends " + legible.Share(late, trial.Runs, decimals) + " of the runs"
+	if trial.Limit > 0 || trial.Complete < trial.Runs {
+		effect += fmt.Sprintf(", although they would complete with %s: %d", c.Field, trial.Limit)
+	}
+	if c.ObservedRuns > 0 {
+		return "In the simulation, the " + subject + " " + effect + ".\nThat share rests on assumed slow runs and failures.\n"
+	}
+	return "The " + subject + " is too short: it " + effect + ".\n"
+}
+
+// countAbove returns how many of the histogram's values are certainly above the limit.
+func countAbove(h *sweep.Histogram, limit int64) int64 {
+	n := h.Count()
+	within := sort.Search(int(n), func(i int) bool {
+		value := h.Quantile(int64(i)+1, n) // up to 1/1024 too high
+		return max(h.Min(), value-value/1024) > limit
+	})
+	return n - int64(within)
 }
 
 // scheduleCosts returns a sentence for each conflict between the deadline and the schedule. Each follows a newline.
@@ -183,6 +233,9 @@ func (v adviser) policyReport(ctx context.Context, first advice, spared *sweep.C
 	text += ignoreDisruptions
 	if costs := a.scheduleCosts(); costs != "" && costs != first.scheduleCosts() {
 		text += costs + "\n"
+	}
+	if a.hasRetries() && !first.hasRetries() {
+		text += a.independenceNote() + "\n"
 	}
 	return text
 }

@@ -251,3 +251,51 @@ func TestChooseTakesTheRunsThatSharedAttemptsNeed(t *testing.T) {
 		assert.Regexp(t, c.stderr, stderr, name)
 	}
 }
+
+func TestChooseReportsTheManifestsDeadline(t *testing.T) {
+	spread := doing("succeed after 3m..8m")
+	for name, c := range map[string]struct {
+		deadline           int
+		work, want, begins string
+	}{
+		"too short":          {deadline: 300, work: spread, want: "0.99", begins: `The manifest's activeDeadlineSeconds of 300 is too short: it ends (59|60)\.\d% of the runs\.\nWith`},
+		"ample":              {deadline: 600, work: spread, want: "0.99", begins: "With"},
+		"within the target":  {deadline: 470, work: spread, want: "0.9", begins: "With"},
+		"just too short":     {deadline: 3600, work: doing("succeed after 1h"), want: "0.9", begins: "The .* ends 100"},
+		"just enough":        {deadline: 36002, work: doing("99% succeed after 10h else succeed after 11h"), want: "0.9", begins: "With"},
+		"fields replace it":  {deadline: 300, work: doing("5% fail else succeed after 10m"), want: "0.9", begins: "With"},
+		"only hangs":         {deadline: 300, work: doing("50% hang else succeed after 1m"), want: "0.9", begins: "No backoffLimit"},
+		"no limit is enough": {deadline: 300, work: doing("50% hang else succeed after 10m"), want: "0.9", begins: "The .* although they would complete with backoffLimit: 100.\nNo"},
+		"learned":            {deadline: 800, work: learnedFrom(10), want: "0.9", begins: "In the simulation, .* of 800 ends .*\nThat share rests on assumed slow runs and failures.\nWith"},
+	} {
+		manifest := clitest.PayJob(fmt.Sprintf("activeDeadlineSeconds: %d,", c.deadline))
+		_, out, _ := clitest.OnFile(t, manifest+c.work, "choose", "--want", c.want)
+		assert.Regexp(t, "^"+c.begins, out, name)
+	}
+}
+
+func TestChooseTakesMoreRunsForAShorterDeadline(t *testing.T) {
+	const longTail = "10% fail else succeed after exponential 10m"
+	for name, c := range map[string]struct {
+		work, want  string
+		runs        int64
+		isWorstCase bool
+	}{
+		"the usual runs confirm it": {work: longTail, want: "0.8", runs: 1000},
+		"more runs confirm it":      {work: longTail, want: "0.8993", runs: 5715},
+		"over ten times the runs":   {work: longTail, want: "0.8997", runs: 1000, isWorstCase: true},
+		"no odds to spare":          {work: longTail, want: "0.9", runs: 1000, isWorstCase: true},
+		"explicit runs":             {work: longTail, want: "0.8993 --runs 1000", runs: 1000, isWorstCase: true},
+		"the worst case is near":    {work: "10% fail else succeed after 10m", want: "0.8993", runs: 1000, isWorstCase: true},
+	} {
+		got := chooseJSON(t, clitest.PayJob("")+doing(c.work), c.want)
+		assert.Equal(t, c.runs, got.Trials[len(got.Trials)-1].Runs, name)
+		assert.Equal(t, c.isWorstCase, got.Cost.High == 0, name)
+	}
+}
+
+func TestChooseForAWideJob(t *testing.T) {
+	slow.Test(t)
+	input := clitest.PayJob("completions: 500, parallelism: 500,") + doing("95% succeed after 10m else fail after 1m")
+	assert.InDelta(t, 90*60, chooseJSON(t, input, "0.999").SuggestedDeadline, 600)
+}

@@ -1,0 +1,244 @@
+package oddscmd_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/dev/slow"
+	"github.com/jobsim/jobsim/sim/sweep"
+)
+
+// An export is the history of a daily CronJob. In sample, 5xFFS stands for five Jobs that fail twice and then
+// succeed, and D is a run that the deadline deleted.
+type export struct {
+	sample, name, namespace string
+	onFailure               bool
+	runTime                 time.Duration
+}
+
+// jobsOf returns the attempts of each Job in a sample.
+func jobsOf(sample string) (jobs []string) {
+	for _, group := range strings.Fields(sample) {
+		count, attempts, _ := strings.Cut(group, "x")
+		n, _ := strconv.Atoi(count)
+		for range n {
+			jobs = append(jobs, attempts)
+		}
+	}
+	return jobs
+}
+
+// objects returns one day's Job and its remaining pods as JSON.
+func (e export) objects(day int, attempts string) (list []string) {
+	now := time.Date(2026, 1, 1+day, 0, 0, 0, 0, time.UTC)
+	name, namespace := fmt.Sprint(cmp.Or(e.name, "pay"), "-", now.Unix()/60), cmp.Or(e.namespace, "default")
+	last := "{}"
+	for n, attempt := range attempts {
+		began := now.Format(time.RFC3339)
+		phase, code, length := "Failed", 1, 30*time.Second
+		if attempt == 'S' {
+			phase, code, length = "Succeeded", 0, cmp.Or(e.runTime, 10*time.Minute)*time.Duration(90+day*8%21)/100
+		}
+		now = now.Add(length)
+		state := fmt.Sprintf(`{"terminated": {"exitCode": %d, "startedAt": %q, "finishedAt": %q}}`, code, began, now.Format(time.RFC3339))
+		policy, restarts := "Never", ""
+		if e.onFailure {
+			policy, restarts = "OnFailure", fmt.Sprintf(`, "restartCount": %d, "lastState": %s`, n, last)
+		}
+		last = state
+		if attempt == 'S' || attempt == 'F' && !e.onFailure {
+			list = append(list, fmt.Sprintf(`{"kind": "Pod", "metadata": {"name": "%s-%d", "namespace": %q, "creationTimestamp": %q,
+				"ownerReferences": [{"apiVersion": "batch/v1", "kind": "Job", "name": %q, "controller": true}]},
+				"spec": {"restartPolicy": %q, "containers": [{"name": "main"}]},
+				"status": {"phase": %q, "containerStatuses": [{"name": "main", "state": %s%s}]}}`,
+				name, n, namespace, began, name, policy, phase, state, restarts))
+		}
+	}
+	if strings.HasSuffix(attempts, "S") { // learn reads only failed Jobs
+		return list
+	}
+	return append(list, fmt.Sprintf(`{"kind": "Job", "metadata": {"name": %q, "namespace": %q},
+		"status": {"failed": %d, "conditions": [{"type": "Failed", "status": "True"}]}}`, name, namespace, len(attempts)))
+}
+
+// learnFrom returns the Workload that jobsim learn derives from the exports. It also matches a Job named pay.
+func learnFrom(t *testing.T, exports ...export) string {
+	var items []string
+	for _, e := range exports {
+		for day, attempts := range jobsOf(e.sample) {
+			items = append(items, e.objects(day, attempts)...)
+		}
+	}
+	status, out, stderr := clitest.OnFile(t, `{"kind": "List", "items": [`+strings.Join(items, ",")+"]}", "learn")
+	require.Zero(t, status, stderr)
+	return "---\n" + strings.ReplaceAll(out, "pay-*", "pay*")
+}
+
+type chosen struct {
+	sweep.Choice
+	SuggestedLimit    *int
+	SuggestedDeadline int
+}
+
+func chooseJSON(t *testing.T, input, want string) (c chosen) {
+	_, out, stderr := clitest.OnFile(t, input, strings.Fields("choose -o json --want "+want)...)
+	require.NoError(t, json.Unmarshal([]byte(out), &c), stderr)
+	return c
+}
+
+func TestChooseAgreesWithItsSample(t *testing.T) {
+	const (
+		none      = -1
+		unknown   = "Every sampled retry failed, so the sample cannot show what a higher limit would do.\nUse a backoffLimit of at least 6"
+		onFailure = " --set restartPolicy=OnFailure"
+	)
+	tight := clitest.PayCronJob("concurrencyPolicy: Forbid,", "activeDeadlineSeconds: 290,")
+	for name, c := range map[string]struct {
+		sample, manifest, want string
+		runTime                time.Duration
+		other                  export
+		limit                  int // in the fields
+		says, omits            string
+	}{
+		"five Jobs always fail":  {sample: "95xS 5xFFFFFFF", want: "0.999", limit: none, says: unknown, omits: "No backoffLimit"},
+		"ten Jobs always fail":   {sample: "90xS 10xFFFFFFF", want: "0.999", limit: none, says: unknown},
+		"the target allows them": {sample: "95xS 5xFFFFFFF", want: "0.8", limit: 6, omits: "Every sampled"},
+		"late retries fail":      {sample: "50xS 45xFS 5xFFFFFFF", want: "0.985", limit: none, says: "Every sampled retry after attempt 2 failed"},
+		"late retries not tried": {sample: "50xS 45xFS 5xFFFFFFF", want: "0.985 --max-limit 1", limit: none, says: "No backoffLimit up to 1"},
+		"nothing succeeds":       {sample: "30xF", want: "0.9", limit: none, says: "Every sampled run failed"},
+		"late successes":         {sample: "195xS 5xFFFFS", want: "0.999", limit: 35, says: "A limit of 35 is an extrapolation"},
+		"forgotten failures":     {sample: "195xS 5xFFFFS", want: "0.999 --runs 100" + onFailure, limit: 36, says: "The odds are exact"},
+		"many completions":       {sample: "80xS 20xF", want: "0.9 --set completions=20", limit: 13, omits: "extrapolation"},
+		"few retries":            {sample: "188xS 6xFS 6xFFS", want: "0.99", limit: 6, says: "learned from 218 runs", omits: "extrapolation"},
+		"retries succeed":        {sample: "96xS 4xFS", want: "0.99", limit: 6},
+		"no retries":             {sample: "92xS 8xF", want: "0.99", limit: 6},
+
+		"deleted at the limit":    {sample: "95xS 5xFFFFFFF", want: "0.999" + onFailure, limit: none, says: "lacks the last runs of 5 failed Jobs"},
+		"deleted at the deadline": {sample: "90xS 10xD", want: "0.999", limit: none, says: "another 10% of Jobs", omits: "Every sampled"},
+		"the sum is too high":     {sample: "88xS 9xD 3xFFFFFFF", want: "0.9", limit: none, says: "9 failed Jobs"},
+		"one missing run":         {sample: "99xS 1xD", want: "0.9", limit: 6, says: "With backoffLimit: 0,"},
+		"the sum needs a retry":   {sample: "92xS 8xD", want: "0.9", limit: 6, says: "With backoffLimit: 1,"},
+		"sampled odds":            {sample: "92xS 8xD", want: "0.9 --set template.spec.activeDeadlineSeconds=9999", limit: 6, says: "With backoffLimit: 1,", omits: "exact"},
+		"nothing to spare":        {sample: "99xS 1xD", want: "0.99", limit: none},
+		"a share of Jobs":         {sample: "99xS 1xD", want: "0.95 --set completions=10", limit: none, says: "another 10% of Jobs"},
+		"another CronJob":         {sample: "100xS", other: export{name: "pay-eu", sample: "5xS 5xD"}, want: "0.99", limit: 6, omits: "missing"},
+		"another namespace":       {sample: "100xS", other: export{namespace: "test", sample: "5xD"}, want: "0.99", limit: 6, omits: "missing"},
+
+		"no failure":           {sample: "100xS", want: "0.95", limit: 6, says: "With backoffLimit: 0,", omits: "drain"},
+		"no failure at 99%":    {sample: "100xS", want: "0.99", limit: 6, says: "With backoffLimit: 1,"},
+		"no failure at 99.99%": {sample: "100xS", want: "0.9999", limit: 6, says: "activeDeadlineSeconds: 6000\n"},
+		"long runs":            {sample: "100xS", runTime: 2 * time.Hour, want: "0.95", limit: 6},
+		"a short schedule":     {sample: "12xS 36xFFFFS", manifest: tight, runTime: time.Minute, want: "0.1", limit: 3, says: "activeDeadlineSeconds: 300\n"},
+		"a limit of 0":         {sample: "100xS", want: "0.95 --set backoffLimit=0", says: "drain"},
+		"a limit of 2":         {sample: "100xS", want: "0.95 --set backoffLimit=2", limit: 2},
+		"a limit of 20":        {sample: "100xS", want: "0.95 --set backoffLimit=20", limit: 6},
+		"a limit per index":    {sample: "100xS", manifest: clitest.PayJob("completionMode: Indexed, completions: 2, backoffLimitPerIndex: 3,"), want: "0.9", limit: 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			own := export{sample: c.sample, runTime: c.runTime, onFailure: strings.Contains(c.want, onFailure)}
+			input := cmp.Or(c.manifest, cronJob("0 0 * * *", "Allow")) + learnFrom(t, own, c.other)
+			status, out, stderr := clitest.OnFile(t, input, strings.Fields("choose --want "+c.want)...)
+			assert.Contains(t, out, c.says)
+			if c.omits != "" {
+				assert.NotContains(t, out, c.omits)
+			}
+			assert.Equal(t, c.limit > 0, strings.Contains(out, "independent failures"), out)
+			data := chooseJSON(t, input, c.want)
+			if c.limit == none {
+				assert.Equal(t, 1, status, stderr)
+				assert.NotContains(t, out, "completes at least")
+				assert.NotRegexp(t, pasteBlock, out)
+				assert.False(t, data.Reached)
+				assert.Nil(t, data.SuggestedLimit)
+				return
+			}
+			assert.Zero(t, status, stderr)
+			require.Contains(t, out, fmt.Sprintf("\n  %s: %d\n", data.Field, c.limit))
+			assert.Equal(t, &c.limit, data.SuggestedLimit)
+			assert.Equal(t, c.limit > int(data.Limit), strings.Contains(out, "keep more"), out)
+		})
+	}
+}
+
+// The fields keep as many retries as lint accepts.
+func TestKeptRetriesFitTheDeadline(t *testing.T) {
+	for work, want := range map[string]int{
+		"{observedRuns: 100, do: succeed after 2h}":                                      6,
+		"{observedRuns: 100, chance: 0.99, then: succeed after 2h, else: fail after 1m}": 6,
+		"{observedRuns: 100, chance: 0.99, then: succeed after 2h, else: fail after 1h}": 3,
+	} {
+		work = rules("{run: " + work + "}")
+		c := chooseJSON(t, clitest.PayJob("")+work, "0.9")
+		assert.Equal(t, &want, c.SuggestedLimit, work)
+		for limit := want; limit <= 6; limit++ {
+			pasted := clitest.PayJob(fmt.Sprintf("backoffLimit: %d, activeDeadlineSeconds: %d,", limit, c.SuggestedDeadline))
+			_, out, _ := clitest.OnFile(t, pasted+work, "lint")
+			assert.Equal(t, limit > want, strings.Contains(out, "deadline-too-short"), work+out)
+		}
+	}
+	written := chooseJSON(t, clitest.PayJob("")+doing("1% fail else succeed after 2h"), "0.9")
+	assert.Equal(t, new(0), written.SuggestedLimit)
+}
+
+func TestSweepAgreesWithItsSample(t *testing.T) {
+	_, out, _ := clitest.OnFile(t, clitest.PayJob("")+learnFrom(t, export{sample: "95xS 5xFFFFFFF"}), "sweep", "-o", "json")
+	swept, err := sweep.ReadResult("sweep", []byte(out))
+	require.NoError(t, err)
+	assert.InDelta(t, 0.95, *swept.Points[0].Exact, 1e-9)
+}
+
+func TestTheDefaultLimitOutlastsTheSuggestedOutage(t *testing.T) {
+	_, out, _ := clitest.OnFile(t, clitest.PayJob("")+learnFrom(t, export{sample: "37xS 8xFFF", runTime: time.Hour}), "choose", "--want", "0.99")
+	line := regexp.MustCompile(`fail after 30s until 10m, succeed after 1h\w+`).FindString(out)
+	require.NotEmpty(t, line, out)
+	c := chooseJSON(t, clitest.PayJob("")+doing(line), "0.99 --runs 10")
+	assert.Equal(t, new(6), c.SuggestedLimit)
+}
+
+// randomSample returns a sample in which some Jobs may fail every attempt.
+func randomSample(seed uint64) string {
+	r := rand.New(rand.NewPCG(seed, 2))
+	return fmt.Sprintf("%dxS %dxFS %dxFFS %dx%s", pick(r, 40, 100, 200), pick(r, 0, 3, 30), pick(r, 0, 0, 2), r.IntN(8), pick(r, "FFF", "FFFFFFF"))
+}
+
+// assertAgrees checks that the promise gives odds of at least 1% to the number of sampled Jobs that the limit fails.
+func assertAgrees(t *testing.T, sample, block string, want float64) {
+	limit, err := strconv.Atoi(strings.Fields(block)[1])
+	require.NoError(t, err)
+	jobs := jobsOf(sample)
+	n, lost := float64(len(jobs)), 0.0
+	atLeast, exactly := 1.0, math.Pow(want, n) // the binomial odds of that many lost Jobs
+	for _, attempts := range jobs {
+		if strings.Count(attempts, "F") > limit {
+			atLeast -= exactly
+			exactly *= (n - lost) / (lost + 1) * (1 - want) / want
+			lost++
+		}
+	}
+	assert.GreaterOrEqual(t, atLeast, 0.01, "%s at %v:\n%s", sample, want, block)
+}
+
+func TestNoSampleRefutesTheSmallestLimit(t *testing.T) {
+	for seed := range slow.Sample(4, 40) {
+		sample := randomSample(seed)
+		input := clitest.PayJob("backoffLimit: 0,") + learnFrom(t, export{sample: sample})
+		for _, want := range []float64{0.9, 0.98, 0.99, 0.999} {
+			_, out, _ := clitest.OnFile(t, input, "choose", "--runs", "10", "--want", fmt.Sprint(want))
+			if block := pasteBlock.FindString(out); block != "" {
+				assertAgrees(t, sample, block, want)
+			}
+		}
+	}
+}
