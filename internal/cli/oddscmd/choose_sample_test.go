@@ -242,3 +242,11 @@ func TestNoSampleRefutesTheSmallestLimit(t *testing.T) {
 		}
 	}
 }
+
+// Four retries wait for 150s, and five for 310s.
+func TestKeptRetriesHaveTimeForTheirWaits(t *testing.T) {
+	manifest := clitest.PayCronJob("concurrencyPolicy: Forbid,", "activeDeadlineSeconds: 290,")
+	c := chooseJSON(t, manifest+rules("{run: {chance: 0.3, then: hang, else: {observedRuns: 100, do: succeed after 1m}}}"), "0.5")
+	assert.Equal(t, 300, c.SuggestedDeadline)
+	assert.Equal(t, new(4), c.SuggestedLimit)
+}
