@@ -84,6 +84,7 @@ func LearnCommand(e *cmdutil.Environment) *cobra.Command {
 
 // readSample reads the pods and Jobs of all files.
 func readSample(files []string, stdin io.Reader) (pods []*pod.Pod, jobs []*job.Job, err error) {
+	var allDeleted error
 	for _, name := range files {
 		data, err := bounded.ReadFile(name, stdin, cmdutil.MaxSaved)
 		if err != nil {
@@ -95,13 +96,16 @@ func readSample(files []string, stdin io.Reader) (pods []*pod.Pod, jobs []*job.J
 		moreJobs := whatif.JobsWithoutSpec(data)
 		more, err := learn.Read(name, data)
 		if failed := incompleteJobs(moreJobs, nil); errors.Is(err, learned.ErrNoPods) && len(failed) > 0 {
-			err = fmt.Errorf("%w.\nIf you did export the pods, every pod was deleted, and %s", err, describeMissing(failed))
-		}
-		if err != nil {
+			// Another file may have pods, and then these Jobs count as missing runs.
+			allDeleted = fmt.Errorf("%w.\nIf you did export the pods, every pod was deleted, and %s", err, describeMissing(failed))
+		} else if err != nil {
 			return nil, nil, err
 		}
 		pods = append(pods, more...)
 		jobs = append(jobs, moreJobs...)
+	}
+	if len(pods) == 0 {
+		return nil, nil, allDeleted
 	}
 	return pods, jobs, nil
 }
