@@ -27,6 +27,9 @@ import (
 // defaultLimit is the default backoffLimit of Kubernetes.
 const defaultLimit = 6
 
+// roundingError is the least difference between two exact odds that counts.
+const roundingError = 1e-9
+
 // advice is a choice, and the decision whether its fields are safe to paste into the manifest.
 type advice struct {
 	*sweep.Choice
@@ -111,6 +114,21 @@ func (v adviser) advise(ctx context.Context, c *sweep.Choice) advice {
 	return a
 }
 
+// withSpareRetry returns the advice for the next higher limit if that halves a's minimum deadline, and otherwise a.
+// If a limit barely reaches the target, no runs can confirm a deadline, and a learned workload's worst case can be days.
+func (v adviser) withSpareRetry(ctx context.Context, ch sweep.Chooser, a advice) advice {
+	if a.ObservedRuns == 0 || !a.Exact || a.minimum <= 2*a.sampled {
+		return a
+	}
+	ch.Want = *chosenTrial(a.Choice).Exact - v.history.MissingShare + roundingError
+	if c, err := ch.Choose(ctx); err == nil { // after an error, a is still valid
+		if spare := v.advise(ctx, c); spare.hasFields() && 2*spare.minimum < a.minimum {
+			return spare
+		}
+	}
+	return a
+}
+
 // keptLimit returns the limit to paste. A sample rarely shows the failures that retries are for, so a learned
 // workload keeps the manifest's retries, up to the default and as far as the deadline has time for them.
 func (v adviser) keptLimit(ctx context.Context, c *sweep.Choice, deadline int64) int32 {
@@ -145,7 +163,6 @@ func howToConfirm(c *sweep.Choice) string {
 
 // hasOddsToSpare reports whether the chosen limit's odds may be above the target.
 func hasOddsToSpare(c *sweep.Choice) bool {
-	const roundingError = 1e-9
 	exact := chosenTrial(c).Exact
 	return exact == nil || *exact-c.Want >= roundingError
 }

@@ -15,9 +15,8 @@ import (
 )
 
 // report formats the output of jobsim choose: the advice, the retry limits that were tried,
-// and caveats. cause is the reason why pods cannot start, if any; see WhyStuck.
-func (v adviser) report(a advice, cause string, width int) string {
-	c := a.Choice
+// and caveats. a may be for a higher limit than c. cause is the reason why pods cannot start, if any; see WhyStuck.
+func (v adviser) report(c *sweep.Choice, a advice, cause string, width int) string {
 	last := &c.Trials[len(c.Trials)-1]
 	want := strconv.FormatFloat(c.Want*100, 'g', 8, 64)
 	_, fraction, _ := strings.Cut(want, ".")
@@ -30,12 +29,14 @@ func (v adviser) report(a advice, cause string, width int) string {
 	var notes []string
 	if c.Reached {
 		answer = fmt.Sprintf("With %s: %d, the Job completes at least %s of the time.\n", c.Field, c.Limit, want)
-		if a.suggestedLimit > c.Limit {
+		if a.suggestedLimit > a.Limit {
 			answer += "The fields keep more of the manifest's retries, for failures that the sample does not show.\n"
+		} else if a.Limit > c.Limit {
+			answer += "The fields have a higher limit, whose odds leave room for a much shorter deadline.\n"
 		}
 		if a.hasFields() {
 			answer += "Set these fields in " + c.Path + ":\n\n" + a.fields()
-			notes = append(notes, a.deadlineNote(decimals)+a.independenceNote())
+			notes = append(notes, a.deadlineNote(decimals, a.suggestedLimit > c.Limit))
 		} else {
 			answer += "These odds assume no deadline.\n\nNo fields are suggested, because " + a.obstacle
 		}
@@ -70,7 +71,7 @@ func (v adviser) report(a advice, cause string, width int) string {
 		answer = v.ownDeadlineNote(c, decimals) + answer
 	}
 	if c.ObservedRuns > 0 {
-		notes = append(v.sampleNotes(c), notes...)
+		notes = append(v.sampleNotes(a.Choice), notes...)
 	}
 	if c.MayDo >= 0 {
 		notes = append(notes, fmt.Sprintf("%s: %d may be enough, but it takes more --runs to be sure.", c.Field, c.MayDo))
@@ -114,12 +115,15 @@ func (a advice) fields() string {
 }
 
 // deadlineNote explains the minimum and the suggested deadline.
-func (a advice) deadlineNote(decimals int) string {
+func (a advice) deadlineNote(decimals int, namesLimit bool) string {
 	margin := ""
 	if a.Margin > 0 {
 		margin = fmt.Sprintf(", plus %ds for a real kubelet", a.Margin)
 	}
 	note := fmt.Sprintf("The minimum deadline is %ds. ", a.minimum)
+	if namesLimit {
+		note = fmt.Sprintf("With %s: %d, the minimum deadline is %ds. ", a.Field, a.Limit, a.minimum)
+	}
 	switch {
 	case a.minimum > a.Deadline:
 		note += fmt.Sprintf("Without the Job controller's rate limit, it would be %ds.", a.Deadline)
@@ -135,16 +139,14 @@ func (a advice) deadlineNote(decimals int) string {
 	if !a.fit.IsShortened {
 		note += "\nThe suggested deadline adds room for slow runs, scheduling and image pulls."
 	}
-	return note + a.scheduleCosts()
+	note += a.scheduleCosts()
+	if a.hasRetries() {
+		note += independenceNote
+	}
+	return note
 }
 
-// independenceNote returns a sentence that follows a newline, or "" if the fields have no retries.
-func (a advice) independenceNote() string {
-	if !a.hasRetries() {
-		return ""
-	}
-	return "\nThe odds assume independent failures, and no outage that the workload does not describe."
-}
+const independenceNote = "\nThe odds assume independent failures, and no outage that the workload does not describe."
 
 // ownDeadlineNote returns a line if the manifest's deadline, which the search ignores, ends more runs than the
 // target allows. Runs that fail or hang anyway do not count, because a longer deadline would not save them.
@@ -160,7 +162,7 @@ func (v adviser) ownDeadlineNote(c *sweep.Choice, decimals int) string {
 	subject := fmt.Sprintf("manifest's activeDeadlineSeconds of %d", *own)
 	effect := "ends " + legible.Share(late, trial.Runs, decimals) + " of the runs"
 	if trial.Limit > 0 || trial.Complete < trial.Runs {
-		effect += fmt.Sprintf(", although they would complete with %s: %d", c.Field, trial.Limit)
+		effect += fmt.Sprintf(", which would complete with no deadline and %s: %d", c.Field, trial.Limit)
 	}
 	if c.ObservedRuns > 0 {
 		return "In the simulation, the " + subject + " " + effect + ".\nThat share rests on assumed slow runs and failures.\n"
@@ -235,7 +237,7 @@ func (v adviser) policyReport(ctx context.Context, first advice, spared *sweep.C
 		text += costs + "\n"
 	}
 	if a.hasRetries() && !first.hasRetries() {
-		text += a.independenceNote() + "\n"
+		text += independenceNote + "\n"
 	}
 	return text
 }

@@ -14,9 +14,8 @@ import (
 // sentence follows a newline.
 func (v adviser) sampleGaps(c *sweep.Choice) (text string) {
 	if v.history.Missing > 0 {
-		text = fmt.Sprintf("\nIt lacks the last runs of %s. With those added to the simulated failures, no %s up to %d reaches --want.\n"+
-			"To see why a Job failed, pass the export to jobsim diagnose.",
-			legible.Count(v.history.Missing, "failed Job"), c.Field, chosenTrial(c).Limit)
+		text = fmt.Sprintf("\nThe sample lacks the last runs of %s. Together with the simulated failures, that is more than --want allows.\n"+
+			"To see why a Job failed, pass the export to jobsim diagnose.", legible.Count(v.history.Missing, "failed Job"))
 	}
 	from := v.history.FailsFrom
 	if from == 0 || !mayNeedAttempt(c, from) {

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
@@ -170,6 +172,38 @@ func TestChooseAgreesWithItsSample(t *testing.T) {
 			assert.Equal(t, c.limit > int(data.Limit), strings.Contains(out, "keep more"), out)
 		})
 	}
+}
+
+func TestASpareRetryAvoidsTheWorstCase(t *testing.T) {
+	for name, c := range map[string]struct {
+		sample, want   string
+		limit, spare   int
+		hasFarDeadline bool
+	}{
+		"barely reached":    {sample: "98xS 2xFFS", want: "0.99", limit: 12, spare: 1},
+		"with missing runs": {sample: "99xS 1xD", want: "0.9886", limit: 1, spare: 1},
+		"little to gain":    {sample: "99xS 1xD", want: "0.9526"},
+		"odds to spare":     {sample: "98xS 2xFFS", want: "0.989", limit: 12},
+		"no higher limit":   {sample: "98xS 2xFFS", want: "0.99 --max-limit 12", limit: 12, hasFarDeadline: true},
+		"too few runs":      {sample: "98xS 2xFFS", want: "0.99 --runs 10", limit: 12, hasFarDeadline: true},
+	} {
+		input := clitest.PayJob("backoffLimit: 0,") + learnFrom(t, export{sample: c.sample})
+		got := chooseJSON(t, input, c.want)
+		assert.EqualValues(t, c.limit, got.Limit, name)
+		assert.Equal(t, new(c.limit+c.spare), got.SuggestedLimit, name)
+		assert.Equal(t, c.hasFarDeadline, got.SuggestedDeadline > 5*3600, name)
+		_, out, _ := clitest.OnFile(t, input, strings.Fields("choose --want "+c.want)...)
+		assert.Equal(t, c.spare > 0, strings.Contains(out, "The fields have a higher limit"), out)
+		assert.Equal(t, c.spare > 0, strings.Contains(out, fmt.Sprintf("With backoffLimit: %d, the minimum", c.limit+c.spare)), out)
+	}
+}
+
+func TestASnapshotWithoutPodsCountsAsMissingRuns(t *testing.T) {
+	deleted := filepath.Join(t.TempDir(), "deleted.json")
+	require.NoError(t, os.WriteFile(deleted, []byte(export{}.objects(0, "D")[0]), 0o600))
+	status, out, stderr := clitest.OnFile(t, export{}.objects(1, "S")[0]+export{}.objects(2, "S")[0], "learn", deleted)
+	assert.Zero(t, status, stderr)
+	assert.Contains(t, out, "missingRuns: 1\n")
 }
 
 // The fields keep as many retries as lint accepts.
