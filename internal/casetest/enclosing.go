@@ -25,7 +25,7 @@ func exploreWatching(t testing.TB, s explore.Search) (*explore.Report, error) {
 	if t.Failed() {
 		t.Log("jobsim: The test has already failed, so this search cannot see assertions on the enclosing test's t.")
 	}
-	ctx, stop := context.WithCancelCause(t.Context())
+	ctx, stop := context.WithCancelCause(Context(t))
 	defer stop(nil)
 	beganToFail := WatchTest(t)
 	run := s.Run

@@ -3,6 +3,7 @@
 package spectest
 
 import (
+	"context"
 	"os"
 	"os/exec"
 	"regexp"
@@ -46,6 +47,13 @@ func completesInCase(t testing.TB, trial *explore.Trial) {
 	gomega.Expect(c.Result("default", "pay").Status).To(gomega.Equal(job.Complete), "asserted in %s.", trial.Case())
 }
 
+// oldT imitates Ginkgo 2.22, where GinkgoTB().Context panics and a name may have extra spaces.
+type oldT struct{ ginkgo.FullGinkgoTInterface }
+
+func (oldT) Context() context.Context { panic("no Context") }
+
+func (t oldT) Name() string { return strings.Replace(t.FullGinkgoTInterface.Name(), " ", "  ", 1) }
+
 var _ = ginkgo.Describe("Pay's Job (batch/v1)", func() {
 	ginkgo.It("is sturdy", func() { simtest.Explore(ginkgo.GinkgoTB(), sturdy, work, completes) })
 	ginkgo.It("uses Expect", func() { simtest.Explore(ginkgo.GinkgoTB(), fragile, work, completes) })
@@ -55,6 +63,12 @@ var _ = ginkgo.Describe("Pay's Job (batch/v1)", func() {
 		simtest.Explore(ginkgo.GinkgoTB(), fragile, work, func(t testing.TB, r sim.Result) {
 			gomega.NewWithT(t).Expect(r.Status).To(gomega.Equal(job.Complete))
 		})
+	})
+	ginkgo.It("has a name\nof two lines", func() { simtest.Explore(ginkgo.GinkgoTB(), fragile, work, completes) })
+	ginkgo.It("uses an old Ginkgo", func() {
+		old := &ginkgo.GinkgoTBWrapper{GinkgoT: oldT{ginkgo.GinkgoT()}}
+		simtest.RunJob(old, sturdy, work)
+		simtest.Explore(old, fragile, work, completes)
 	})
 	ginkgo.It("fails once", func() {
 		calls := 0
@@ -81,6 +95,8 @@ func runSpec(t *testing.T, name string) (string, error) {
 func TestAFailingSpecCanBeReplayed(t *testing.T) {
 	for spec, assertion := range map[string]string{
 		"uses Expect":           "to equal",
+		"of two lines":          "to equal",
+		"uses an old Ginkgo":    "to equal",
 		"uses NewWithT":         "to equal",
 		"uses Expect in Search": "asserted in fail@1s.",
 	} {
