@@ -137,7 +137,7 @@ func (o *playOptions) run(ctx context.Context, e *cmdutil.Environment) error {
 
 // read reads the story in a file and checks it for mistakes.
 func (o *playOptions) read(e *cmdutil.Environment, name string) (*story.Story, error) {
-	s, err := readStory(name, e.Stdin)
+	s, _, err := readStory(name, e.Stdin)
 	if s != nil && !o.rewrite { // with --rewrite, the user may intend to record an error
 		err = s.Check(filepath.Dir(name))
 	}
@@ -225,18 +225,20 @@ func (o *playOptions) say(w io.Writer, r *story.Result) (failed bool) {
 	return failed
 }
 
-func readStory(name string, stdin io.Reader) (*story.Story, error) {
+// readStory returns the story in a file, and the bytes of that file.
+func readStory(name string, stdin io.Reader) (*story.Story, []byte, error) {
 	if slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(name)) {
-		return nil, fmt.Errorf("%s: this is a manifest, not a story; to run it: jobsim run %s", name, cmdutil.QuoteFile(name))
+		return nil, nil, fmt.Errorf("%s: this is a manifest, not a story; to run it: jobsim run %s", name, cmdutil.QuoteFile(name))
 	}
 	text, err := bounded.ReadFile(name, stdin, bounded.MaxBytes)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if name == "-" {
 		name = "STDIN" // as kubectl calls it
 	}
-	return story.Parse(name, text)
+	s, err := story.Parse(name, text)
+	return s, text, err
 }
 
 // storyEnding is the file extension of stories.
