@@ -2,7 +2,7 @@
 import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
 import { yaml } from "@codemirror/lang-yaml";
 import { HighlightStyle, syntaxHighlighting } from "@codemirror/language";
-import { Compartment } from "@codemirror/state";
+import { Compartment, EditorState } from "@codemirror/state";
 import { Decoration, EditorView, keymap, lineNumbers } from "@codemirror/view";
 import { tags } from "@lezer/highlight";
 
@@ -26,22 +26,23 @@ export function createEditor(textarea) {
   textarea.after(host);
   textarea.hidden = true;
   const marks = new Compartment();
+  const extensions = [
+    lineNumbers(), history(), yaml(), syntaxHighlighting(colors), theme, marks.of([]),
+    keymap.of([...defaultKeymap, ...historyKeymap]), // Tab is not bound, so it leaves the editor
+    EditorView.contentAttributes.of({ "aria-label": "Manifest" }),
+    EditorView.updateListener.of(({ docChanged, state }) => {
+      if (!docChanged || textarea.value === state.doc.toString()) return;
+      textarea.value = state.doc.toString();
+      textarea.dispatchEvent(new Event("input"));
+    }),
+  ];
   const view = new EditorView({
     parent: host.attachShadow({ mode: "open" }), // there, CodeMirror's styles need no exception in the Content-Security-Policy
-    extensions: [
-      lineNumbers(), history(), yaml(), syntaxHighlighting(colors), theme, marks.of([]),
-      keymap.of([...defaultKeymap, ...historyKeymap]), // Tab is not bound, so it leaves the editor
-      EditorView.contentAttributes.of({ "aria-label": "Manifest" }),
-      EditorView.updateListener.of(({ docChanged, state }) => {
-        if (!docChanged || textarea.value === state.doc.toString()) return;
-        textarea.value = state.doc.toString();
-        textarea.dispatchEvent(new Event("input"));
-      }),
-    ],
+    extensions,
   });
   return {
     reload() {
-      view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: textarea.value }, effects: marks.reconfigure([]) });
+      view.setState(EditorState.create({ doc: textarea.value, extensions })); // a new state has nothing to undo
     },
     mark(number, message) {
       const { doc } = view.state;
