@@ -81,6 +81,7 @@ result
 Job crash completed after 26m51s: 1 pod succeeded.
 Container main exited with code 1 and was restarted 11 times.
 The kubelet waited 0s to 5m before each of the 11 restarts (CrashLoopBackOff).
+The back-off started over, because it expires ten minutes after a container's last restart.
 
 expect job/crash status=Complete pods=1 restarts=11
 

@@ -81,6 +81,9 @@ type writer struct {
 	said []diagnosis.Kind
 	// brief is set to omit details if the full explanation would exceed maxLines.
 	brief bool
+	// omitsRules is set to omit the sentences of sayRule. They are dropped first, because a brief
+	// explanation has fewer causes, and stored stories depend on how causes group a CronJob's Jobs.
+	omitsRules bool
 }
 
 // maxLines is how many lines an explanation should have at most.
@@ -108,6 +111,10 @@ func (r *Record) Explain(now time.Time, alive iter.Seq[diagnosis.Pod]) Explanati
 		w.states.add(worded(state, diagnosis.Present(h, p)), h, 1)
 	}
 	if w.write(); len(w.Lines) > maxLines {
+		w.Explanation, w.omitsRules, w.said = Headline(&r.Job, now), true, nil
+		w.write()
+	}
+	if len(w.Lines) > maxLines {
 		w.Explanation, w.brief, w.said = Headline(&r.Job, now), true, nil
 		w.write()
 	}
@@ -173,6 +180,13 @@ func (w *writer) sayMissingOwner() {
 func (w *writer) say(format string, args ...any) {
 	if text := fmt.Sprintf(format, args...); text != "" {
 		w.Lines = append(w.Lines, sentence("%s", text))
+	}
+}
+
+// sayRule adds a sentence about the rule behind a surprising result, if there is room for it.
+func (w *writer) sayRule(text string) {
+	if !w.omitsRules {
+		w.say("%s", text)
 	}
 }
 
@@ -282,6 +296,9 @@ func (w *writer) sayFailures() {
 	if others > 0 {
 		w.say("%s failed for %s", legible.Count(others, "more pod"), pick(others, "another reason", "other reasons"))
 	}
+	if diagnosis.WorkQueueLeftFailure(&w.Job, w.Pods) {
+		w.sayRule("Without completions, the Job is a work queue: once one pod has succeeded, it replaces no failed pod")
+	}
 }
 
 // sayWaits adds sentences about the back-off delays of the kubelet and the Job controller.
@@ -289,10 +306,11 @@ func (w *writer) sayWaits() {
 	if w.Cut || w.brief {
 		return
 	}
-	var restarts, replacements []time.Duration
+	var restarts []history.Attempt
+	var replacements []time.Duration
 	for _, a := range w.Job.Attempts(w.Pods, w.now) {
 		if a.Number > 1 && (a.Wait == 0 || a.Cause == history.CrashLoop) {
-			restarts = append(restarts, a.Wait)
+			restarts = append(restarts, a)
 		}
 	}
 	for _, r := range w.Job.Replacements(w.Pods) {
@@ -302,8 +320,12 @@ func (w *writer) sayWaits() {
 			}
 		}
 	}
-	if len(restarts) > 0 && slices.Max(restarts) >= time.Second {
-		w.say("The kubelet waited %s (CrashLoopBackOff)", durations(restarts, "restart"))
+	waits := legible.Each(restarts, func(a history.Attempt) time.Duration { return a.Wait })
+	if len(waits) > 0 && slices.Max(waits) >= time.Second {
+		w.say("The kubelet waited %s (CrashLoopBackOff)", durations(waits, "restart"))
+		if diagnosis.BackOffStartedOver(restarts, w.CrashLoop) {
+			w.sayRule("The back-off started over, because it expires ten minutes after a container's last restart")
+		}
 	}
 	if len(replacements) > 0 {
 		w.say("The Job controller waited %s (back-off)", durations(replacements, "replacement pod"))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/crashloop"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -33,6 +34,8 @@ type Record struct {
 	Collected bool
 	// EnforcesLimit is set by the caller if the Job controller applies backoffLimit as Kubernetes does.
 	EnforcesLimit bool
+	// CrashLoop is the kubelets' back-off between restarts.
+	CrashLoop crashloop.Rule
 
 	// Held is set by the caller if the tracking finalizer of HeldPods pods cannot be removed.
 	Held     diagnosis.Cause

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/crashloop"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -43,6 +44,8 @@ type Options struct {
 	SchedulerOf func(*pod.Pod) string
 	// EnforcesLimit is set if the Job controller applies backoffLimit as Kubernetes does.
 	EnforcesLimit bool
+	// CrashLoop is the kubelets' back-off between restarts.
+	CrashLoop crashloop.Rule
 	// Why returns the Job controller's reasons for a Job.
 	Why func(*store.Job) []reasonlog.Explanation
 	// Unschedulable returns the scheduler's current message for a pod, or "" if the stored one holds.
