@@ -27,10 +27,10 @@ type Trouble struct {
 
 // A Tracker remembers which Jobs of one CronJob may need an explanation. Its zero value is ready to use.
 type Tracker struct {
-	// first and firstUnfinished are nil until there is such a Job.
-	first, firstUnfinished *sim.Slot
-	longest                time.Duration // the duration of the longest Job that has ended
-	anyCompleted           bool
+	// first, firstFailed and firstUnfinished are nil until there is such a Job.
+	first, firstFailed, firstUnfinished *sim.Slot
+	longest                             time.Duration // the duration of the longest Job that has ended
+	anyCompleted                        bool
 }
 
 // Add records the outcome of a slot, which is one scheduled time of the CronJob. Slots must be added in
@@ -41,6 +41,9 @@ func (t *Tracker) Add(s *sim.Slot) {
 	}
 	if t.first == nil && s.Job != "" {
 		t.first = new(*s)
+	}
+	if t.firstFailed == nil && s.Result == sim.SlotFailed {
+		t.firstFailed = new(*s)
 	}
 	if s.Result == sim.SlotCompleted {
 		t.anyCompleted = true
@@ -72,6 +75,19 @@ func (t *Tracker) Diagnose(s sweep.Scenario, c *sim.Cluster, endTime time.Time) 
 		return replayJob(s, t.first, endTime)
 	}
 	return nil
+}
+
+// replaySteps limits the simulation in FirstFailure. It is enough for several hundred Jobs of one pod.
+const replaySteps = 10_000
+
+// FirstFailure explains the first Job that failed. It returns nil if there is none, or if it would take
+// long to run the scenario up to that failure.
+func (t *Tracker) FirstFailure(s sweep.Scenario, endTime time.Time) *Trouble {
+	if t.firstFailed == nil {
+		return nil
+	}
+	s.Config.MaxSteps = replaySteps
+	return replayJob(s, t.firstFailed, endTime)
 }
 
 // mayBeStuck reports whether the first unfinished Job may be stuck at endTime. The Job must be older than

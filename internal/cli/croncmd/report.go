@@ -58,12 +58,15 @@ type cronReport struct {
 	MostAtOnce  int `json:"mostAtOnce"`
 	// Waiting is the last slot, if it had no Job at the end of the period and could still get one.
 	Waiting *time.Time `json:"waiting,omitempty"`
-	// Trouble explains the first Job that is stuck or, if none completed, the first Job.
+	// Trouble explains the first Job that is stuck or, if none completed, the first Job. Otherwise a
+	// text report explains the first failed Job.
 	Trouble *cronstuck.Trouble `json:"trouble,omitempty"`
 
 	of         *cronjob.CronJob
 	controller cronjob.Controller
 	jobs       cronstuck.Tracker
+	// explainsFailure is set if any Trouble is about the first failed Job.
+	explainsFailure bool
 	// placed and unplaced count the unfinished pods with and without a node at the end of the period.
 	placed, unplaced int
 	// current returns the CronJob as it is now in the simulation, or nil if it was deleted.
@@ -193,6 +196,10 @@ func (r *cronReport) diagnose(s sweep.Scenario, c *sim.Cluster) {
 		r.placed, r.unplaced = cronstuck.CountPods(c, r.of)
 	}
 	r.Trouble = r.jobs.Diagnose(s, c, r.To)
+	if r.Trouble == nil && r.output != "json" { // in JSON, an occasional failure is no trouble
+		r.Trouble = r.jobs.FirstFailure(s, r.To)
+		r.explainsFailure = true
+	}
 }
 
 // measure updates the statistics on the gaps and overlaps between Jobs.
@@ -323,9 +330,7 @@ func (r *cronReport) end(w io.Writer) {
 	default:
 		fmt.Fprint(w, r.screen.Fit(r.summary()+"\n"+r.heading()+r.counts()))
 		r.writeLines(w, "First slots", r.Next)
-		if r.Slots > len(r.Next) { // otherwise all are listed already
-			r.writeLines(w, "Unusual slots", r.Odd)
-		}
+		r.writeOdd(w)
 		if more := r.OddSlots - len(r.Odd); more > 0 {
 			fmt.Fprintf(w, "  and %d more; -o wide lists all\n", more)
 		}
@@ -334,6 +339,8 @@ func (r *cronReport) end(w io.Writer) {
 		title := "The first Job"
 		if t.Stuck {
 			title = "The first stuck Job"
+		} else if r.explainsFailure {
+			title = "The first failed Job"
 		}
 		fmt.Fprint(w, r.screen.Fit(fmt.Sprintf("\n%s, as of %s:\n  %s\n", title, t.At.Format(slotTime), strings.Join(t.Explanation, "\n  "))))
 	}
@@ -426,6 +433,17 @@ func listCounts[K ~string](counts map[K]int, order []K) string {
 		}
 	}
 	return strings.Join(list, ", ")
+}
+
+// writeOdd lists the unusual slots that are not among the first slots.
+func (r *cronReport) writeOdd(w io.Writer) {
+	title, lines := "Unusual slots", r.Odd
+	for _, l := range r.Next {
+		if len(l.Why) > 0 {
+			title, lines = "Later unusual slots", lines[1:]
+		}
+	}
+	r.writeLines(w, title, lines)
 }
 
 func (r *cronReport) writeLines(w io.Writer, title string, lines []cronLine) {
