@@ -29,7 +29,7 @@ func TestUnused(t *testing.T) {
 	_, _, stderr := clitest.RunProgram(t, append(flags, "5s"), limit)
 	assert.NotContains(t, stderr, "Warning")
 	_, _, stderr = clitest.RunProgram(t, append(flags, "1h"), clitest.GoodJob)
-	assert.Regexp(t, `^Warning: --do: no container reached attempts 3- .*\n`, stderr)
+	assert.Regexp(t, `^Warning: --do: no container ran this part: attempts 3 and later .*\n`, stderr)
 	assert.NotContains(t, stderr, "rule")
 }
 
@@ -41,4 +41,16 @@ func TestListsAreCut(t *testing.T) {
 	assert.Equal(t, 35, strings.Count(stdout, "\npi-")+1)
 	_, stdout, _ = clitest.RunProgram(t, []string{"--do", "succeed", "--show", "pods", "--all"}, many)
 	assert.Equal(t, 100, strings.Count(stdout, "\npi-"))
+}
+
+func TestUnusedInPlainWords(t *testing.T) {
+	for do, want := range map[string]string{
+		"fail x3, succeed after 2s":                 "attempts 4 and later (exit 0 after 2s)",
+		"fail x2, exit 3, succeed":                  "attempt 3 (exit 3)",
+		"fail, exit 3 x2, succeed":                  "attempts 2-3 (exit 3)",
+		"fail after 5s until 3m, succeed after 40s": "attempts that start after the first 3m0s (exit 0 after 40s)",
+	} {
+		_, _, stderr := clitest.RunProgram(t, []string{"--do", do}, clitest.GoodJob)
+		assert.Contains(t, stderr, "Warning: --do: no container ran this part: "+want+"\n")
+	}
 }
