@@ -57,8 +57,28 @@ func TestCSVFromASpreadsheet(t *testing.T) {
 	rows, err := read("\ufeffCPU Milli, GPU \r\n,\r\n8000, \r\n,\r\n")
 	require.NoError(t, err)
 	assert.Equal(t, []map[string]int{{"cpu_milli": 8000, "gpu": 0}}, rows)
-	_, err = read("cpu_milli;gpu\n1;2\n")
-	assert.ErrorContains(t, err, `in the header "cpu_milli;gpu"`)
-	_, err = read("cpu_milli,gpu\n,\n")
-	assert.ErrorContains(t, err, "no rows")
+	for _, text := range []string{
+		"cpu_milli;gpu\n  \n1.0E+03;2.0\n",
+		"cpu_milli;gpu\n1,00E+03;2,0\n",
+		"\ncpu_milli\tgpu\r1000\t2\r",
+		",cpu_milli,gpu\n0,1000.000,2\n",
+		"a;b,cpu_milli,\tgpu\n,1000,\t2\n",
+	} {
+		rows, err := read(text)
+		require.NoError(t, err, text)
+		assert.Equal(t, []map[string]int{{"cpu_milli": 1000, "gpu": 2}}, rows, text)
+	}
+	for _, cell := range []string{"12.000", "12,000", "1.5", "NaN", "Inf", "1e30", "x"} {
+		_, err = read("cpu_milli;gpu\r\n\r\n" + cell + ";2\r\n")
+		assert.ErrorContains(t, err, `nodes.csv:3: cpu_milli: "`+cell+`" must be a whole number`)
+	}
+	for text, want := range map[string]string{
+		"cpu_milli|gpu\n1|2\n":      `in the header "cpu_milli|gpu"`,
+		"cpu_milli,gpu\n1\n":        "wrong number of fields",
+		"cpu_milli,gpu\n12,000,1\n": "wrong number of fields",
+		"cpu_milli,gpu\n,\n":        "no rows",
+	} {
+		_, err = read(text)
+		assert.ErrorContains(t, err, want)
+	}
 }
