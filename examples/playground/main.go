@@ -111,7 +111,7 @@ func compile() ([]byte, error) {
 	path := filepath.Join(dir, "jobsim.wasm")
 	args := []string{"build", "-ldflags=-s -w", "-o", path}
 	// These packages need no speed, and the download shrinks without inlining.
-	for _, pattern := range []string{"internal/cli/...", "sim/kubectl", "sim/lint", "sim/load", "sim/manifest"} {
+	for _, pattern := range []string{"internal/cli/...", "internal/input/...", "internal/whatif", "sim/kubectl", "sim/lint", "sim/load", "sim/manifest"} {
 		args = append(args, "-gcflags=github.com/jobsim/jobsim/"+pattern+"=-l")
 	}
 	if _, err := goTool(append(args, "github.com/jobsim/jobsim/examples/playground/wasm")...); err != nil {
