@@ -15,11 +15,10 @@ import (
 	"github.com/jobsim/jobsim/sim/story"
 )
 
-// ownFile describes the file that a session was opened from or last saved to.
+// ownFile describes a file that a session was opened from or saved to.
 type ownFile struct {
-	path       string // without symbolic links, or "" if there is no such file
-	data       []byte // the content at that time
-	brokenLine int    // see firstBrokenLine
+	data []byte // the content at that time
+	loss string // see lossBySaving
 }
 
 // save writes the session to a story file. It needs --force if text would be lost.
@@ -32,7 +31,7 @@ func (sh *shell) save(name string) error {
 	if err := sh.checkPlace(name); err != nil {
 		return err
 	}
-	if reason := sh.file.reasonToKeep(name); reason != "" && !force {
+	if reason := sh.reasonToKeep(name); reason != "" && !force {
 		return fmt.Errorf("save: Invalid value: %q: %s; to overwrite it: save --force %s", name, reason, name)
 	}
 	sh.story.End = sh.prose.String()
@@ -41,32 +40,30 @@ func (sh *shell) save(name string) error {
 	if err := file.Write(func(w io.Writer) error { _, err := w.Write(data); return err }); err != nil {
 		return err
 	}
-	sh.file = ownFile{path: cmdoutput.RealPath(name), data: data}
+	sh.files[cmdoutput.RealPath(name)] = ownFile{data: data}
 	commands := legible.Count(len(sh.opened.story.Steps)+len(sh.story.Steps), "command")
 	fmt.Fprintf(sh.env.Stdout, "%s: %s; replay it with: jobsim play %s\n", name, commands, cmdutil.QuoteFile(name))
 	return nil
 }
 
 // reasonToKeep says why the named file must not be overwritten, or returns "" if nothing would be lost.
-func (f ownFile) reasonToKeep(name string) string {
+func (sh *shell) reasonToKeep(name string) string {
 	if _, err := os.Lstat(name); err != nil { // it is missing, or writing will report the error
 		return ""
 	}
-	if cmdoutput.RealPath(name) != f.path {
+	f, isOwn := sh.files[cmdoutput.RealPath(name)]
+	if !isOwn {
 		return "the file exists"
 	}
 	if data, err := os.ReadFile(name); err != nil || !bytes.Equal(data, f.data) {
 		return "the file was changed outside this shell"
 	}
-	if f.brokenLine > 0 {
-		return fmt.Sprintf("an error would replace the recorded output of the command in line %d", f.brokenLine)
-	}
-	return ""
+	return f.loss
 }
 
-// firstBrokenLine returns the line of the first command that gave an error instead of its recorded output, or 0 if
-// there is none. A Failure does not say whether the cluster refused the command, so it runs the commands again.
-func firstBrokenLine(ctx context.Context, r *story.Result, dir string) int {
+// lossBySaving says what saving a played story would destroy, or returns "" if that is only outdated output.
+// A Failure does not say whether the cluster refused the command, so it runs the commands again.
+func lossBySaving(ctx context.Context, r *story.Result, dir string) string {
 	session := &story.Session{Dir: dir}
 	steps := r.Story.Steps
 	for _, f := range r.Failures {
@@ -75,10 +72,16 @@ func firstBrokenLine(ctx context.Context, r *story.Result, dir string) int {
 			answer, _ = session.Do(ctx, steps[0].Command) // Play has reported any malformed command
 		}
 		if answer.Refused != nil && f.Step.Output != "" {
-			return f.Step.Line
+			return fmt.Sprintf("an error would replace the recorded output of the command in line %d", f.Step.Line)
+		}
+		for line := range strings.Lines(f.Step.Output) {
+			_, err := story.Parse("", []byte(line)) // it accepts a comment or a command
+			if line = strings.TrimSpace(line); err == nil && !strings.Contains(f.Got, line) {
+				return fmt.Sprintf("%q would be lost, because it counts as output of the command in line %d", line, f.Step.Line)
+			}
 		}
 	}
-	return 0
+	return ""
 }
 
 // checkPlace returns an error if the story reads files and would be saved outside their directory.

@@ -155,3 +155,26 @@ func TestSaveOfAStoryThatFails(t *testing.T) {
 		})
 	}
 }
+
+func TestSaveKeepsTextWrittenDirectlyBelowAnOutput(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for line, isKept := range map[string]bool{"# Why?": true, "get pods": true, "job.batch/b created": false} {
+		text := "job a\n----\njob.batch/a created\n" + line + "\n"
+		write(t, "a.story", text)
+		_, _, stderr := clitest.ShellWith("save a.story\n", "a.story")
+		assert.Equal(t, isKept, clitest.ReadText(t, "a.story") == text, line)
+		assert.Equal(t, isKept, strings.Contains(stderr, line+`" would be lost`), stderr)
+	}
+}
+
+func TestSaveAfterSavingACopy(t *testing.T) {
+	t.Chdir(t.TempDir())
+	write(t, "a.story", "job a\n")
+	status, _, stderr := clitest.ShellWith("save copy.story\ndo fail\nsave a.story\n", "a.story")
+	assert.Zero(t, status, stderr)
+	assert.Equal(t, "job a\ndo fail\n", clitest.ReadText(t, "a.story"))
+
+	write(t, "b.story", "apply -f missing.yaml\n----\njob.batch/b created\n")
+	_, _, stderr = clitest.ShellWith("save other.story\nsave b.story\n", "b.story")
+	assert.Contains(t, stderr, "an error would replace the recorded output")
+}
