@@ -4,17 +4,8 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/backoff"
-	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/k8s/crashloop"
 )
-
-// crashLoopNeverExpires holds [crashloop.Rule.NeverExpires]. The simulator sets it for old stories and links.
-type crashLoopNeverExpires = hidden.Field[bool]
-
-// crashLoop returns the rule for the back-off between restarts.
-func (s *podSync) crashLoop() crashloop.Rule {
-	return crashloop.Rule{CrashLoop: s.k.CrashLoop, NeverExpires: hidden.Value(s.k.crashLoopNeverExpires)}
-}
 
 // entryOfRestarted returns the back-off state to store for a container that has exited and restarts now.
 // The back-off does not expire while an image or a ConfigMap delays the restart, because a real kubelet
@@ -24,7 +15,7 @@ func (s *podSync) entryOfRestarted(r *Run) backoff.Entry {
 	if latest := r.FinishedAt.Add(r.CrashLoop.Delay).Add(crashloop.MaxLateness); latest.Before(s.now) {
 		firstAttempt = latest
 	}
-	entry := s.crashLoop().Next(r.CrashLoop, r.FinishedAt, firstAttempt)
+	entry := s.k.CrashLoop.Next(r.CrashLoop, r.FinishedAt, firstAttempt)
 	entry.Updated = s.now
 	return entry
 }

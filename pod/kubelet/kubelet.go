@@ -36,8 +36,6 @@ type Kubelet struct {
 	// ImagePull is the back-off between attempts to pull an image. The zero
 	// value means 10s, doubling up to 5m.
 	ImagePull backoff.CrashLoop
-
-	crashLoopNeverExpires
 }
 
 // Observation is the input of [Kubelet.Sync], which does not modify it.

@@ -157,7 +157,7 @@ func (s *podSync) restartingAll(p pod.Phase) share.Finding {
 func (s *podSync) waitedUnseen(sidecar int, old *pod.ContainerStatus) bool {
 	end := old.State.Terminated
 	return end != nil && end.ExitCode == 0 && !s.container(sidecar).RestartsAllContainers(0) &&
-		s.crashLoop().Wait(s.run(sidecar).CrashLoop, end.FinishedAt, s.now) > 0
+		s.k.CrashLoop.Wait(s.run(sidecar).CrashLoop, end.FinishedAt, s.now) > 0
 }
 
 // startsOver reports whether the container was terminated by a RestartAllContainers action, in

@@ -54,7 +54,7 @@ func (s *podSync) step(i int) step {
 	case s.isReplaced(i):
 		crash = s.entryOfReplaced(r)
 	default:
-		if left := s.crashLoop().Wait(r.CrashLoop, r.FinishedAt, s.now); left > 0 {
+		if left := s.k.CrashLoop.Wait(r.CrashLoop, r.FinishedAt, s.now); left > 0 {
 			return step{stage: stageCrashWait, left: left, entry: r.CrashLoop}
 		}
 		crash = s.entryOfRestarted(r)

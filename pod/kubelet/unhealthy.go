@@ -178,7 +178,7 @@ func (s *podSync) wasStopped(i int) bool {
 // from its previous exit.
 func (s *podSync) backsOff(i int) bool {
 	r := s.run(i)
-	return r.Last != nil && s.crashLoop().Wait(r.CrashLoop, r.Last.FinishedAt, s.now) > 0
+	return r.Last != nil && s.k.CrashLoop.Wait(r.CrashLoop, r.Last.FinishedAt, s.now) > 0
 }
 
 // entryOfReplaced returns the crash-loop back-off state to store for a container that restarts
@@ -187,7 +187,7 @@ func (s *podSync) entryOfReplaced(r *Run) backoff.Entry {
 	if r.Last == nil {
 		return r.CrashLoop
 	}
-	return s.crashLoop().Next(r.CrashLoop, r.Last.FinishedAt, s.now)
+	return s.k.CrashLoop.Next(r.CrashLoop, r.Last.FinishedAt, s.now)
 }
 
 // reportProbes updates only the probe-related parts of the status and reports whether anything

@@ -22,18 +22,22 @@ type Rule struct {
 
 // Wait is like [backoff.CrashLoop.Wait].
 func (r Rule) Wait(e backoff.Entry, finished, now time.Time) time.Duration {
-	return r.effective().Wait(e, finished, now)
+	return r.Effective().Wait(e, finished, now)
 }
 
 // Next is like [backoff.CrashLoop.Next].
 func (r Rule) Next(e backoff.Entry, finished, now time.Time) backoff.Entry {
-	next := r.effective().Next(e, finished, now)
-	next.Delay = min(next.Delay, r.Delays().Max)
-	return next
+	return r.Cap(r.Effective().Next(e, finished, now))
 }
 
-// effective returns the back-off that has r's expiry. A back-off without a maximum never expires.
-func (r Rule) effective() backoff.CrashLoop {
+// Cap limits the delay of an entry that [Rule.Effective] has given to r's maximum.
+func (r Rule) Cap(e backoff.Entry) backoff.Entry {
+	e.Delay = min(e.Delay, r.Delays().Max)
+	return e
+}
+
+// Effective returns the back-off that has r's expiry. A back-off without a maximum never expires.
+func (r Rule) Effective() backoff.CrashLoop {
 	if r.NeverExpires {
 		r.Max = math.MaxInt64
 	}
@@ -42,7 +46,7 @@ func (r Rule) effective() backoff.CrashLoop {
 
 // Expires reports whether the back-off ends ten minutes after the last restart, even during a wait.
 func (r Rule) Expires() bool {
-	return r.effective().Delays().Max <= backoff.CrashLoop{}.Delays().Max
+	return r.Effective().Delays().Max <= backoff.CrashLoop{}.Delays().Max
 }
 
 // MayExpireAfter reports whether the back-off can expire during the wait that follows a run with a length

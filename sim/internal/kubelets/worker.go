@@ -170,9 +170,11 @@ func (w *podWorker) sync() {
 // returns the last decision. A changed pod status is left in w.view for the caller to store.
 func (w *podWorker) decide() kubelet.Decision {
 	o := w.opts()
+	rules := o.Rules
+	rules.CrashLoop = o.crashLoop().Effective()
 	for {
 		w.findImages()
-		d := o.Pool.rules.Sync(o.Rules, kubelet.Observation{
+		d := o.Pool.rules.Sync(rules, kubelet.Observation{
 			Now: o.Loop.Now(), Pod: w.view.of(w.pod), Runs: w.runs, Eviction: w.eviction, Rejection: w.rejection, Rebooted: w.rebooted,
 			AwaitsVolumes: w.mounts != nil, Cadence: w.cadence(),
 		})
@@ -183,6 +185,7 @@ func (w *podWorker) decide() kubelet.Decision {
 		}
 		again, rejection := false, w.rejection
 		for _, a := range d.Actions {
+			a.CrashLoop = o.crashLoop().Cap(a.CrashLoop)
 			again = w.containers[a.Container].act(a) || again
 			if w.rejection != rejection { // the workload has just rejected the pod
 				break
