@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/corrected"
+	"github.com/jobsim/jobsim/internal/defaults"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -31,7 +32,7 @@ func restartWaits(t *testing.T, cfg sim.Config, line string) (waits []int) {
 }
 
 func withDefaultsV7(cfg sim.Config) sim.Config {
-	corrected.KeepV7(&cfg)
+	corrected.Keep(&cfg, defaults.Before(defaults.BackOffExpiry))
 	return cfg
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/corrected"
+	"github.com/jobsim/jobsim/internal/defaults"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -35,7 +36,7 @@ func shareAttempts(r *rand.Rand, j *job.Job, cfg *sim.Config) {
 		cfg.Workload = workload.PerContainer(map[string]workload.Workload{"init0": workload.FromCommand()}).Else(cfg.Workload)
 	}
 	if r.IntN(8) == 0 {
-		corrected.KeepV6(cfg)
+		corrected.Keep(cfg, defaults.Before(defaults.SharedAttempts))
 	}
 }
 
@@ -69,7 +70,7 @@ func TestSlotsCountAttemptsAsTheDefaultsSay(t *testing.T) {
 	cj.Spec.JobTemplate.Spec.Template.Spec.RestartPolicy = pod.RestartOnFailure
 	current := sim.Config{Workload: workload.MustParseRun("fail x3, succeed after 1m")}
 	old := current
-	corrected.KeepV6(&old)
+	corrected.Keep(&old, defaults.Before(defaults.SharedAttempts))
 	for result, cfg := range map[sim.SlotResult]sim.Config{sim.SlotCompleted: current, sim.SlotFailed: old} {
 		got, whole := fastSlots([]jobsim.Object{cj}, cfg, time.Hour)
 		want, _ := fullSlots(t, []jobsim.Object{cj}, cfg, time.Hour)

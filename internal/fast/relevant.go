@@ -31,7 +31,7 @@ func Relevant(cfg sim.Config, objects []jobsim.Object) *sim.Config {
 		cfg.PriorityClasses = nil
 	}
 	settings := hidden.Of(&cfg)
-	settings.KeepsDefaultsV6, settings.KeepsDefaultsV7 = false, false // every shortcut supports them
+	settings.Defaults = 0 // every shortcut supports all versions
 	hidden.Set(&cfg, settings)
 	cfg.QuietQueue = false // it changes only messages
 	cfg.Neighbors = nil    // they matter only to a required pod affinity, which no allow-list covers

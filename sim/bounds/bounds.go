@@ -10,6 +10,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/backoff"
 	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/defaults"
 	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/crashloop"
@@ -99,7 +100,7 @@ func OfIn(cfg sim.Config, j *job.Job, runs ...workload.Extent) (*Bounds, error) 
 	}
 	podBackOff := backoff.Exponential{Initial: cfg.Controller.ReplaceAfter(1), Max: cfg.Controller.ReplaceAfter(maxRamp)}
 	s.controller = job.Controller{PodFailureBackOff: &podBackOff}
-	s.crashLoop = crashloop.Rule{CrashLoop: cfg.Kubelet.CrashLoop, NeverExpires: hidden.Of(&cfg).KeepsDefaultsV7}
+	s.crashLoop = crashloop.Rule{CrashLoop: cfg.Kubelet.CrashLoop, NeverExpires: !hidden.Of(&cfg).Defaults.Has(defaults.BackOffExpiry)}
 	if err := s.walk(); err != nil {
 		return nil, err
 	}

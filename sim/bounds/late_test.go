@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/corrected"
+	"github.com/jobsim/jobsim/internal/defaults"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -21,7 +22,7 @@ func TestRunsThatOutlastTheCrashLoop(t *testing.T) {
 	j := job.New("pi", "perl:5.34")
 	j.Spec.Template.Spec.RestartPolicy, j.Spec.BackoffLimit = pod.RestartOnFailure, new(int32(12))
 	var v7 sim.Config
-	corrected.KeepV7(&v7)
+	corrected.Keep(&v7, defaults.Before(defaults.BackOffExpiry))
 	b, err := bounds.OfIn(v7, j, workload.Extent{Shortest: second, Longest: 700 * second, MayFail: true})
 	require.NoError(t, err)
 	r := playIn(t, v7, j, 0, workload.Func(func(a workload.Attempt) workload.Outcome {

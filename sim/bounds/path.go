@@ -10,6 +10,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/corrected"
+	"github.com/jobsim/jobsim/internal/defaults"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -182,7 +183,7 @@ func (s *subject) try(p plan) (*Path, error) {
 	cfg := sim.Config{Workload: workload.Func(r.run), KeepRemoved: -1, Controller: s.controller}
 	cfg.Kubelet.CrashLoop = s.crashLoop.CrashLoop
 	if s.crashLoop.NeverExpires {
-		corrected.KeepV7(&cfg)
+		corrected.Keep(&cfg, defaults.Before(defaults.BackOffExpiry))
 	}
 	_, ignoresFailures := s.culprits[job.ActionIgnore]
 	crashLoopIsEndless := s.restarts && s.limit == math.MaxInt32 && s.deadline == 0

@@ -12,6 +12,7 @@ import (
 	"strconv"
 
 	"github.com/jobsim/jobsim/internal/corrected"
+	"github.com/jobsim/jobsim/internal/defaults"
 	"github.com/jobsim/jobsim/internal/learned"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -353,7 +354,7 @@ func (s *search) ensureRuns() error {
 		return nil
 	}
 	unshared := *s
-	corrected.KeepV6(&unshared.Sweep.Scenario.Config)
+	corrected.Keep(&unshared.Sweep.Scenario.Config, defaults.Before(defaults.SharedAttempts))
 	if _, _, err := unshared.solve(); err == nil && confirms(least) {
 		s.Sweep.Runs = int64(least)
 		return nil

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/corrected"
+	"github.com/jobsim/jobsim/internal/defaults"
 	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/sweep"
@@ -58,7 +59,7 @@ func randomSerialJob(t *testing.T, seed uint64, runTime string) sweep.Scenario {
 		Else:  randomAttempts(r, runTime),
 	}
 	if r.IntN(10) == 0 {
-		corrected.KeepV6(&s.Config)
+		corrected.Keep(&s.Config, defaults.Before(defaults.SharedAttempts))
 	}
 	return s
 }
