@@ -2,6 +2,7 @@ package release
 
 import (
 	"go/types"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -18,11 +19,16 @@ func lostComparisons(released, today *apidiff.Module) (messages []string) {
 	for name, now := range publicTypes(today) {
 		old := before[name]
 		// A type whose pointers lead to unexported fields can still be compared while those pointers are nil.
-		for _, isDeep := range []bool{false, true} {
-			if field := hiddenField(now, isDeep); field != "" && old != nil && hiddenField(old, isDeep) == "" {
-				messages = append(messages, name+": go-cmp panics on the unexported field "+field)
-				break
-			}
+		if old == nil || len(hiddenFields(old, false)) > 0 {
+			continue
+		}
+		added := hiddenFields(now, true)
+		for known := range hiddenFields(old, true) {
+			delete(added, known)
+		}
+		maps.Copy(added, hiddenFields(now, false))
+		for _, field := range added {
+			messages = append(messages, name+": go-cmp panics on the unexported field "+field)
 		}
 	}
 	return messages
@@ -42,9 +48,10 @@ func publicTypes(m *apidiff.Module) map[string]types.Type {
 	return found
 }
 
-// hiddenField returns the name of an unexported field that go-cmp meets in a value of the type, or "" if there is none.
+// hiddenFields maps each struct on which go-cmp would panic in a value of the type to its first unexported field.
 // It follows pointers, slices and maps only if isDeep is true.
-func hiddenField(top types.Type, isDeep bool) string {
+func hiddenFields(top types.Type, isDeep bool) map[string]string {
+	found := map[string]string{}
 	seen := map[types.Type]bool{}
 	for queue := []types.Type{top}; len(queue) > 0; queue = queue[1:] {
 		t := queue[0]
@@ -56,7 +63,8 @@ func hiddenField(top types.Type, isDeep bool) string {
 		case *types.Struct:
 			for field := range u.Fields() {
 				if !field.Exported() && field.Name() != "_" {
-					return field.Name()
+					found[types.Unalias(t).String()] = field.Name()
+					break
 				}
 				queue = append(queue, field.Type())
 			}
@@ -68,7 +76,7 @@ func hiddenField(top types.Type, isDeep bool) string {
 			}
 		}
 	}
-	return ""
+	return found
 }
 
 // hasEqual reports whether the type has an Equal method that go-cmp uses.
