@@ -33,7 +33,7 @@ archives:
   # .github/actions/jobsim/install depends on this name, and on the name of the checksum file.
   - id: programs
     name_template: "jobsim_{{ .Os }}_{{ .Arch }}"
-    files: [LICENSE, licenses]
+    files: [LICENSE, NOTICE, licenses]
     format_overrides: &zip
       - goos: windows
         formats: [zip]
@@ -41,7 +41,7 @@ archives:
   - id: plugin
     ids: [kubectl-jobsim]
     name_template: "kubectl-jobsim_{{ .Os }}_{{ .Arch }}"
-    files: [LICENSE, licenses]
+    files: [LICENSE, NOTICE, licenses]
     format_overrides: *zip
 
 checksum:

@@ -23,6 +23,8 @@ jobs:
       - run: go run ./examples/playground -o "$RUNNER_TEMP/site"
         env:
           GOFLAGS: -trimpath
+      - run: .ci/licenses
+      - run: cp -R LICENSE NOTICE licenses "$RUNNER_TEMP/site"
       - uses: actions/upload-pages-artifact@v5
         with:
           path: ${{ runner.temp }}/site
