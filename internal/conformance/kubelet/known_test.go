@@ -6,7 +6,12 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"testing"
+	"testing/synctest"
 	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/pod"
 )
@@ -58,6 +63,91 @@ var knownDifferences = []struct {
 			return false
 		},
 	},
+	{
+		"a restarted kubelet reports a container as ready before it creates the worker for the startupProbe (isContainerStarted), " +
+			"and corrects that late if it must first stop another container",
+		isReadyBeforeStartup,
+	},
+	{
+		"if a pod begins to end while a failed probe stops a container, a real kubelet still puts that container in back-off (doBackOff), " +
+			"and then reports ContainerStatusUnknown (TerminatePod); jobsim reports the exit, as stored stories require",
+		backsOffAsPodEnds,
+	},
+}
+
+// readyUnstarted matches a running container that is ready although it has not passed its startupProbe.
+var readyUnstarted = regexp.MustCompile(`ready=true .* started=false .*\s+\{"running"`)
+
+// isReadyBeforeStartup reports whether the traces differ only in readiness, and only from a kubelet restart for as
+// long as the real kubelet shows a container that is ready but has not started.
+func isReadyBeforeStartup(s *Scenario, real, ours *Trace) bool {
+	from := firstDifference(real, ours)
+	if s.Restart == 0 || from != s.Restart.Truncate(time.Millisecond) {
+		return false
+	}
+	for _, e := range real.entries {
+		if e.at >= from && !readyUnstarted.MatchString(e.text) {
+			return e.at > from && s.text(real.since(e.at)) == s.text(ours.since(e.at)) &&
+				real.without(generations, readiness) == ours.without(generations, readiness)
+		}
+	}
+	return false
+}
+
+// backsOffAsPodEnds reports whether the traces differ only in how an ending pod shows the last exit of a container
+// that has failed a probe: as the state in jobsim, and as the lastState of a back-off in Kubernetes.
+func backsOffAsPodEnds(s *Scenario, real, ours *Trace) bool {
+	from := firstDifference(real, ours)
+	before, shown := ours.statusAt(from-1), ours.statusAt(from)
+	if before == nil || shown == nil || !s.isEnding(shown, from) {
+		return false
+	}
+	realText := s.text(real.since(from))
+	for i, old := range slices.Concat(before.InitContainerStatuses, before.ContainerStatuses) {
+		hasFailedProbe := strings.Contains(strings.ToLower(real.Events()), "container "+old.Name+" failed ")
+		if old.State.Running == nil || old.RestartCount == 0 || !hasFailedProbe {
+			continue
+		}
+		c := slices.Concat(shown.InitContainerStatuses, shown.ContainerStatuses)[i]
+		exit := stateText(c.State)
+		inBackOff := regexp.MustCompile(`(` + c.Name + ` ready=.*\s+).*(?:CrashLoopBackOff|ContainerStatusUnknown).*(\s+last )` + regexp.QuoteMeta(exit))
+		realText = inBackOff.ReplaceAllString(realText, "${1}"+exit+"${2}"+stateText(c.LastTerminationState))
+	}
+	return realText == s.text(ours.since(from))
+}
+
+// isEnding reports whether, at the given time, the pod is evicted, is past its deadline, or has only sidecars left.
+func (s *Scenario) isEnding(status *pod.Status, at time.Duration) bool {
+	deadline := s.Spec.ActiveDeadlineSeconds
+	isOverdue := deadline != nil && at.Seconds() >= float64(*deadline)
+	isEvicted := s.Evict > 0 && at >= s.Evict
+	hasWork := slices.ContainsFunc(status.ContainerStatuses, func(c pod.ContainerStatus) bool {
+		end := c.State.Terminated
+		return end == nil || s.Spec.ContainerShouldRestart(s.Spec.Container(s.index(c.Name)), end.ExitCode)
+	})
+	return isOverdue || isEvicted || !hasWork
+}
+
+// statusAt returns the pod's status at the given time, or nil if the pod does not exist then.
+func (t *Trace) statusAt(at time.Duration) *pod.Status {
+	for _, seen := range slices.Backward(t.statuses) {
+		if seen.at <= at {
+			return seen.status
+		}
+	}
+	return nil
+}
+
+// since returns a trace that begins with the status at the given time.
+func (t *Trace) since(at time.Duration) *Trace {
+	rest := &Trace{}
+	for _, e := range t.entries {
+		if e.at <= at {
+			rest.entries, e.at = nil, at
+		}
+		rest.entries = append(rest.entries, e)
+	}
+	return rest
 }
 
 // onePodIn limits how often the test tolerates an entry of knownDifferences: at most once for every onePodIn random
@@ -123,4 +213,39 @@ func (t *Trace) without(parts ...*regexp.Regexp) string {
 		last = text
 	}
 	return b.String()
+}
+
+// TestKnownDifferences checks that a condition accepts a pod with its cause, and rejects any further difference.
+// Without the cause, the pod must match the real kubelet.
+func TestKnownDifferences(t *testing.T) {
+	for name, test := range map[string]struct {
+		seed        uint64
+		explains    func(s *Scenario, real, ours *Trace) bool
+		removeCause func(s *Scenario)
+	}{
+		"ready before the startupProbe": {0x330aa29a375f5d00, isReadyBeforeStartup, func(s *Scenario) { s.Spec.Container(1).LivenessProbe = nil }},
+		"a back-off as the pod ends":    {0x6fe798edb4d5e4e0, backsOffAsPodEnds, func(s *Scenario) { s.Evict += 2 * time.Second }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := generate(test.seed)
+			o, err := playOurs(s)
+			require.NoError(t, err)
+			var real *Trace
+			synctest.Test(t, func(*testing.T) { real, err = playReal(s, o, (*node).run) })
+			require.NoError(t, err)
+			require.True(t, test.explains(s, real, o.Trace))
+			for right, wrong := range map[string]string{"ready=false": "ready=true", `"exitCode":1`: `"exitCode":2`, "Failed": "Succeeded"} {
+				broken := &Trace{entries: slices.Clone(o.entries), statuses: o.statuses}
+				last := &broken.entries[len(broken.entries)-1]
+				last.text = strings.ReplaceAll(last.text, right, wrong)
+				assert.False(t, test.explains(s, real, broken), wrong)
+			}
+			later := *s
+			later.Restart += time.Minute
+			later.Evict += time.Minute
+			assert.False(t, test.explains(&later, real, o.Trace), "the difference comes before its cause")
+			test.removeCause(s)
+			judge(t, s)
+		})
+	}
 }
