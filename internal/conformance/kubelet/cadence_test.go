@@ -69,7 +69,9 @@ func shownBy(s *pod.Status) []string {
 }
 
 // stages lists the stages of a container run, in order. Reaching a stage implies the earlier stages.
-var stages = []string{"has started", "has ended", "is shown to wait"}
+var stages = []string{"has started", "has ended", shownToWait}
+
+const shownToWait = "is shown to wait"
 
 // stageOf returns the number of stages that the container's latest run has reached.
 func stageOf(c *pod.ContainerStatus) int {
@@ -130,12 +132,12 @@ func playWhole(t *testing.T, s *Scenario, o *ours) (trace *Trace) {
 func judgeCadence(t *testing.T, s *Scenario, o *ours, real *Trace) {
 	t.Helper()
 	for range 2 {
-		if len(outside(t, s, momentsOf(real))) == 0 {
+		if len(outside(t, s, comparedMoments(real))) == 0 {
 			return
 		}
 		real = playWhole(t, s, o)
 	}
-	assert.Empty(t, outside(t, s, momentsOf(real)), "with seed 0 jobsim has %v", withCadence(t, s, 0))
+	assert.Empty(t, outside(t, s, comparedMoments(real)), "with seed 0 jobsim has %v", withCadence(t, s, 0))
 }
 
 // TestCadenceOnAverage checks that in a crash loop jobsim's mean times match the real kubelet's. A

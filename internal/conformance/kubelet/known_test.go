@@ -2,6 +2,7 @@ package kubelet
 
 import (
 	"fmt"
+	"maps"
 	"math"
 	"regexp"
 	"slices"
@@ -17,7 +18,7 @@ import (
 )
 
 // knownDifferences lists jobsim's known deviations from the real kubelet (see docs/limits.md). They
-// affect about one random pod in a thousand. generate.go documents the cases that it avoids.
+// are rare (see docs/conformance.md). generate.go documents the cases that it avoids.
 var knownDifferences = []struct {
 	why      string
 	explains func(s *Scenario, real, ours *Trace) bool
@@ -150,6 +151,21 @@ func (t *Trace) since(at time.Duration) *Trace {
 	return rest
 }
 
+// comparedMoments returns the real kubelet's milestones, except for a known difference in timing. If a failed probe
+// has stopped the whole pod and its sandbox is recreated, the next relist causes a sync, which shows CrashLoopBackOff.
+// jobsim's cadence lacks that sync, and shows the back-off at the next retry.
+func comparedMoments(real *Trace) moments {
+	m := momentsOf(real)
+	for i := 1; i < len(real.entries); i++ {
+		before, e := real.entries[i-1], real.entries[i]
+		hasNewSandbox := strings.Contains(before.text, "PodReadyToStartContainers=False") && strings.Contains(e.text, "PodReadyToStartContainers=True")
+		if hasNewSandbox && strings.Contains(e.text, pod.ReasonCrashLoopBackOff) {
+			maps.DeleteFunc(m, func(what string, at time.Duration) bool { return at == e.at && strings.HasSuffix(what, shownToWait) })
+		}
+	}
+	return m
+}
+
 // onePodIn limits how often the test tolerates an entry of knownDifferences: at most once for every onePodIn random
 // pods.
 const onePodIn = 500
@@ -247,5 +263,20 @@ func TestKnownDifferences(t *testing.T) {
 			test.removeCause(s)
 			judge(t, s)
 		})
+	}
+}
+
+// TestKnownDifferenceInTiming checks that comparedMoments omits a back-off only if the pod gets a new sandbox.
+func TestKnownDifferenceInTiming(t *testing.T) {
+	spec := func() pod.Spec { return podOf(pod.RestartOnFailure, 0, 0, 1) }
+	for omitted, s := range []*Scenario{
+		{Spec: spec(), Containers: []Container{thenEnds(4500*time.Millisecond, 1, 5)}, Until: time.Minute},
+		{Spec: restartedIfStopped(spec(), 0), Containers: []Container{unhealthyAfter(10*time.Second, 1300*time.Millisecond)}, Until: time.Minute},
+	} {
+		o, err := playOurs(s)
+		require.NoError(t, err)
+		real := playWhole(t, s, o)
+		assert.Len(t, comparedMoments(real), len(momentsOf(real))-omitted)
+		judgeCadence(t, s, o, real)
 	}
 }
