@@ -3,8 +3,8 @@ module github.com/jobsim/jobsim/examples/operator
 go 1.26.0
 
 require (
-	github.com/jobsim/jobsim v0.0.0-20261230223928-7c2dd58ba5e6
-	github.com/jobsim/jobsim/sim/kube v0.0.0-20261230223928-7c2dd58ba5e6
+	github.com/jobsim/jobsim v0.0.0-20261231051805-d9b8e26051e1
+	github.com/jobsim/jobsim/sim/kube v0.0.0-20261231051805-d9b8e26051e1
 	github.com/onsi/ginkgo/v2 v2.27.2
 	github.com/onsi/gomega v1.38.2
 	github.com/stretchr/testify v1.12.1
