@@ -98,7 +98,15 @@ func matches(pattern, name string, q quantifier) bool {
 	if pattern == "" {
 		return true
 	}
-	if ok, _ := path.Match(pattern, name); !strings.ContainsAny(name, anyDigit+anyRandom) {
+	// Each rule is compared with each Job, and most pairs already differ in their plain beginnings.
+	for pattern != "" && name != "" && isPlain(pattern[0]) && isPlain(name[0]) {
+		if pattern[0] != name[0] {
+			return false
+		}
+		pattern, name = pattern[1:], name[1:]
+	}
+	if !strings.ContainsAny(name, anyDigit+anyRandom) {
+		ok, _ := path.Match(pattern, name)
 		return ok
 	}
 	reached := make([]bool, len(name)+1) // reached[n] is true if the terms so far match name[:n]
@@ -117,6 +125,9 @@ func matches(pattern, name string, q quantifier) bool {
 	}
 	return reached[len(name)]
 }
+
+// isPlain reports whether a character of a pattern or a name stands for itself.
+func isPlain(c byte) bool { return c != '*' && c != '?' && c != '[' && c != '\\' && c != anyDigit[0] }
 
 func matchesCharacter(term, character string, q quantifier) bool {
 	values := cmp.Or(alphabets[character], character)

@@ -25,6 +25,9 @@ func TestMatchesGeneratedNames(t *testing.T) {
 		{"pi-other", "pi-?????", never},
 		{"p?", "pi", always},
 		{"p", "pi", never},
+		{"pie", "pi", never},
+		{"pi", "pi", always},
+		{"[a-c]ackup-*", "backup-########", always},
 	} {
 		assert.Equal(t, c.want != never, matches(c.pattern, c.name, forSome), "%v", c)
 		assert.Equal(t, c.want == always, matches(c.pattern, c.name, forAll), "%v", c)

@@ -30,7 +30,7 @@ func (r Rule) Next(e backoff.Entry, finished, now time.Time) backoff.Entry {
 	return r.Cap(r.Effective().Next(e, finished, now))
 }
 
-// Cap limits the delay of an entry that [Rule.Effective] has given to r's maximum.
+// Cap limits the entry's delay to r's maximum, which [Rule.Effective] may have removed.
 func (r Rule) Cap(e backoff.Entry) backoff.Entry {
 	e.Delay = min(e.Delay, r.Delays().Max)
 	return e
