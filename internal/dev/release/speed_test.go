@@ -1,0 +1,55 @@
+package release
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+// BenchmarkCommands reports the processor time of commands at HEAD, as a multiple of their time in the last release.
+func BenchmarkCommands(b *testing.B) {
+	source := checkout(b)
+	released, head := buildProgram(b, unpack(b, source, lastRelease)), buildProgram(b, unpack(b, source, "HEAD"))
+	const spec = `{template: {spec: {restartPolicy: Never, containers: [{name: main, image: "app:1"}]}}}`
+	const cronJob = `{apiVersion: batch/v1, kind: CronJob, metadata: {name: app%d}, spec: {schedule: "0 3 * * *", jobTemplate: {spec: %s}}}`
+	const workload = "{apiVersion: jobsim.dev/v1alpha1, kind: Workload, rules: [{job: app%d-*, run: succeed after 10m}]}"
+	files := fstest.MapFS{}
+	for i := range 1000 {
+		files[fmt.Sprintf("apps/%d/job.yaml", i)] = &fstest.MapFile{Data: fmt.Appendf(nil, cronJob, i, spec)}
+		files[fmt.Sprintf("apps/%d/job.workload.yaml", i)] = &fstest.MapFile{Data: fmt.Appendf(nil, workload, i)}
+	}
+	b.Chdir(b.TempDir())
+	require.NoError(b, os.CopyFS(".", files))
+	for _, command := range []string{
+		"lint -R apps",
+	} {
+		args := strings.Fields(command)
+		b.Run(args[0], func(b *testing.B) {
+			used := map[string]time.Duration{}
+			for b.Loop() {
+				for _, program := range []string{released, head, head, released} {
+					cmd := exec.CommandContext(b.Context(), program, args...)
+					output, err := cmd.CombinedOutput()
+					require.NoError(b, err, "%s", output)
+					used[program] += cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+				}
+			}
+			b.ReportMetric(float64(used[head])/float64(used[released]), "head/released")
+		})
+	}
+}
+
+// buildProgram builds jobsim from the tree, and returns its path.
+func buildProgram(b *testing.B, tree string) string {
+	program := filepath.Join(b.TempDir(), "jobsim.exe")
+	output, err := exec.CommandContext(b.Context(), "go", "-C", tree, "build", "-trimpath", "-o", program, "./examples/jobsim").CombinedOutput()
+	require.NoError(b, err, "%s", output)
+	return program
+}
