@@ -2,6 +2,7 @@ package forecast_test
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -106,6 +107,40 @@ func TestForecastMatchesTheRestOfTheRun(t *testing.T) {
 				return after.Pods > before.Pods || after.Restarts > before.Restarts || after.Status != sim.JobRunning
 			}), about)
 			assert.WithinDuration(t, c.Now(), next, 2*time.Second, about)
+		}
+	}
+}
+
+// A liveness probe kills every run. The forecast gets no workload, and starts at each minute after the probe first fails.
+func TestForecastOfRepeatedProbeKills(t *testing.T) {
+	w := workload.Outcome{Hang: true, Health: &workload.Health{UnhealthyAfter: time.Second}, Term: &workload.Termination{Ignore: true}}
+	for _, test := range []struct {
+		delay, period, limit int32
+		until                time.Duration
+	}{
+		{delay: 120, period: 30, limit: 6},
+		{delay: 120, period: 30, limit: 8},
+		{delay: 15, period: 10, limit: 6},
+		{delay: 30, period: 30, limit: 8, until: 13 * time.Minute}, // later, throttled events hide how often the probe has failed
+	} {
+		j := job.New("j", "app:1").WithRestartPolicy(pod.RestartOnFailure).WithBackoffLimit(test.limit)
+		probe := fmt.Appendf(nil, `{"tcpSocket": {"port": 80}, "initialDelaySeconds": %d, "periodSeconds": %d}`, test.delay, test.period)
+		require.NoError(t, json.Unmarshal(probe, &j.Spec.Template.Spec.Containers[0].LivenessProbe))
+		whole, err := sim.RunJob(j, w)
+		require.NoError(t, err)
+		c, err := sim.New(sim.Config{Workload: w})
+		require.NoError(t, err)
+		require.NoError(t, c.Create(j))
+		require.NoError(t, c.RunFor(time.Duration(test.delay)*time.Second))
+		for c.Elapsed()+time.Minute < cmp.Or(test.until, whole.Duration) {
+			require.NoError(t, c.RunFor(time.Minute))
+			objects := objectsOf(c)
+			for _, e := range c.Events("") {
+				objects = append(objects, &e)
+			}
+			f, err := forecast.Read(forecast.Options{Now: c.Now()}, export(t, objects))
+			require.NoError(t, err)
+			assert.WithinDuration(t, c.Start().Add(whole.Duration), f.Jobs[0].End, 2*time.Second, "%+v at %s", test, c.Elapsed())
 		}
 	}
 }

@@ -7,13 +7,29 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/crashloop"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
+// ProbeKills is implemented by a workload whose exits may stand for the kubelet's response to a failed probe.
+// A forecast must script such exits, because the simulated kubelet has not counted the probes of the past.
+type ProbeKills interface {
+	// IsProbeKill reports whether a failed probe ends the attempt, which may be from before the import.
+	IsProbeKill(workload.Attempt) bool
+}
+
+func (k *Kubelets) isProbeKill(a *workload.Attempt) bool {
+	return k.probeKills != nil && k.probeKills.IsProbeKill(*a)
+}
+
 // ResumeImported makes the containers of imported pods keep their restart back-off and the time
-// that they have already run.
-func (k *Kubelets) ResumeImported() {
+// that they have already run. w is the cluster's workload, which may implement [ProbeKills].
+func (k *Kubelets) ResumeImported(w workload.Workload) {
+	k.probeKills, _ = w.(ProbeKills)
 	k.afterRestore = func(c *container, s *pod.ContainerStatus) {
-		c.run().CrashLoop = crashLoopOf(s, k.opts.crashLoop())
+		previous := c.attempt
+		previous.Run--
+		followsProbeKill := s.State.Running != nil && k.isProbeKill(&previous)
+		c.run().CrashLoop = crashLoopOf(s, k.opts.crashLoop(), followsProbeKill)
 		if s.State.Running != nil && c.activity == working {
 			c.schedule(working, max(0, c.outcome.After-c.loop().Now().Sub(c.run().StartedAt)))
 		}
@@ -23,7 +39,7 @@ func (k *Kubelets) ResumeImported() {
 // crashLoopOf infers a container's restart back-off from its status. It uses the delay in the
 // CrashLoopBackOff message if there is one. Otherwise it doubles the delay for each restart, as far
 // as the wait before the latest restart allows.
-func crashLoopOf(s *pod.ContainerStatus, rule crashloop.Rule) backoff.Entry {
+func crashLoopOf(s *pod.ContainerStatus, rule crashloop.Rule, followsProbeKill bool) backoff.Entry {
 	delays := rule.Delays()
 	var e backoff.Entry
 	last := s.LastTerminationState.Terminated
@@ -39,7 +55,11 @@ func crashLoopOf(s *pod.ContainerStatus, rule crashloop.Rule) backoff.Entry {
 	n := min(int(s.RestartCount), 64) // every back-off reaches its maximum within 64 restarts
 	if last != nil {
 		longestWait := e.Updated.Sub(last.FinishedAt) + time.Second // the times are in whole seconds
-		for n > 1 && delays.After(n-1) > longestWait {
+		if followsProbeKill {
+			n-- // the first kill starts no back-off
+		}
+		// After a probe's kill, the back-off passes while the container runs, so the wait shows nothing.
+		for !followsProbeKill && n > 1 && delays.After(n-1) > longestWait {
 			n--
 		}
 		length := last.FinishedAt.Sub(startOf(last))
