@@ -82,7 +82,7 @@ func TestHistoriesThatGetANextStep(t *testing.T) {
 				assert.NotContains(t, out, c.omits)
 			}
 			assert.NotRegexp(t, "backoffLimit: |completes at least|REACHED", out)
-			assert.Equal(t, c.own < 6, strings.Contains(out, "raise the backoffLimit to at least 6"), out)
+			assert.Equal(t, c.own < 6, strings.Contains(out, fmt.Sprintf("raise the backoffLimit from %d to 6", c.own)), out)
 			assert.Nil(t, chooseJSON(t, input, want).SuggestedLimit)
 			require.Equal(t, c.lower, namedWant(t, out), out)
 			if c.lower > 0 {
