@@ -200,3 +200,16 @@ func TestOrderAndTitlesOfWeaknesses(t *testing.T) {
 		"severalFailures: Several failures together do more harm than each alone.",
 	}, got)
 }
+
+func TestASummaryTriesALongRunOnlyForASeriousWeakness(t *testing.T) {
+	triesLongRun := func(j *job.Job, isSummarized bool) bool {
+		in := undescribed(j)
+		in.IsSummarized = isSummarized
+		return assessed(t, in, "oom").RunTime.LongSeconds > 0
+	}
+	fragile := edited(pay, func(j *job.Job) { j.Spec.BackoffLimit = new(int32(0)) })
+	assert.True(t, triesLongRun(pay, false))
+	assert.False(t, triesLongRun(pay, true))
+	assert.True(t, triesLongRun(fragile, true))
+	assert.False(t, triesLongRun(withAnnotation(fragile, "jobsim.dev/accept", "fewRetries"), true))
+}

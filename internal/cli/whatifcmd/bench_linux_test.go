@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -94,4 +95,61 @@ func BenchmarkDiffBesideAWideJob(b *testing.B) {
 	clitest.InRepository(b, besideWideJob)
 	ratio := timeRatio(b, passingGate(b, "-o=diff"), passingGate(b, "-o=diff", "--exclude=wide.yaml"))
 	b.ReportMetric(ratio, "times-without")
+}
+
+// BenchmarkGateWithWorkloads compares the gate for 50 different Jobs and CronJobs whose run times come from Workload
+// rules with the gate for the same run times in annotations.
+func BenchmarkGateWithWorkloads(b *testing.B) {
+	input := files{}
+	for i := range 50 {
+		name, runTime := fmt.Sprintf("w%02d", i), fmt.Sprint(i+1, "m")
+		s := sketch{schedule: []string{"", "@hourly", "@daily"}[i%3], cron: "concurrencyPolicy: Forbid, ", job: "activeDeadlineSeconds: 14400, "}
+		manifest := func() string { return strings.Replace(s.String(), "name: w", "name: "+name, 1) }
+		input["ruled/"+name+".yaml"] = manifest()
+		input["ruled/"+name+".workload.yaml"] = workloadDocument("{job: '" + name + "*', run: succeed after " + runTime + "}")
+		s.runTime = runTime
+		input["annotated/"+name+".yaml"] = manifest()
+	}
+	clitest.InRepository(b, input)
+	b.ReportMetric(timeRatio(b, gateOf(b, "ruled"), gateOf(b, "annotated")), "times-annotations")
+}
+
+// gateOf returns a function that runs the quick gate, which must pass.
+func gateOf(b *testing.B, args string) func() {
+	return func() { require.Empty(b, quickVerdicts(b, args)) }
+}
+
+// BenchmarkGateWithSurroundings compares the quick gate with a gate that --skip makes try all other failures.
+func BenchmarkGateWithSurroundings(b *testing.B) {
+	b.Chdir("testdata/gate")
+	for _, folder := range []string{"shards", "weekly", "affinity"} {
+		b.Run(folder, func(b *testing.B) {
+			b.ReportMetric(timeRatio(b, gateOf(b, folder), gateOf(b, folder+" --skip restart")), "times-all-failures")
+		})
+	}
+}
+
+// BenchmarkGateUntilTheLimit runs the gate for a CronJob that is due only after the limit of the simulation.
+func BenchmarkGateUntilTheLimit(b *testing.B) {
+	for b.Loop() {
+		require.Equal(b, unchecked, quickVerdicts(b, "testdata/gate/monthly --job invoices"))
+	}
+}
+
+// BenchmarkSummaryOfUnknownRunTimes compares a summary of sound Jobs with and without their run times.
+func BenchmarkSummaryOfUnknownRunTimes(b *testing.B) {
+	input := files{}
+	for i := range 10 {
+		limit := fmt.Sprintf("backoffLimit: %d, ", i+3)
+		input[fmt.Sprintf("unknown/%d.yaml", i)] = sketch{job: limit}.String()
+		input[fmt.Sprintf("known/%d.yaml", i)] = sketch{job: limit, runTime: "2m"}.String()
+	}
+	clitest.InRepository(b, input)
+	summaryOf := func(folder string) func() {
+		return func() {
+			status, _, stderr := clitest.Invoke("whatif", folder)
+			require.Zero(b, status, stderr)
+		}
+	}
+	b.ReportMetric(timeRatio(b, summaryOf("unknown"), summaryOf("known")), "times-known")
 }

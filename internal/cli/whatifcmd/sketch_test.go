@@ -10,6 +10,12 @@ type sketch struct {
 	pod                string // YAML like cron and job
 	accept             string // the value of jobsim.dev/accept, which needs a runTime
 	cluster            string // the fields of a Cluster document
+	run                string // what a Workload says about the container
+}
+
+// workloadDocument returns a further document with one Workload rule.
+func workloadDocument(rule string) string {
+	return "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Workload, rules: [" + rule + "]}\n"
 }
 
 func (s sketch) String() string {
@@ -34,6 +40,9 @@ func (s sketch) String() string {
 	}
 	if s.cluster != "" {
 		text += "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, " + s.cluster + "}\n"
+	}
+	if s.run != "" {
+		text += workloadDocument("{container: main, run: " + s.run + "}")
 	}
 	if s.budgeted {
 		text += "---\n{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: guard}, spec: {maxUnavailable: 1, selector: {matchLabels: {app: w}}}}\n"
