@@ -203,11 +203,7 @@ func (w *world) carryOut(t *rapid.T) bool {
 		if err := refused(); err != nil {
 			return err
 		}
-		w.made++
-		p := w.job.NewPod(creation)
-		p.Name, p.UID, p.CreationTimestamp = fmt.Sprintf("pi-%d", w.made), jobsim.UID(fmt.Sprintf("pod-%d", w.made)), w.now
-		p.Status.Phase = pod.Pending
-		w.pods = append(w.pods, p)
+		w.create(creation)
 		return nil
 	})
 	if crashed {
@@ -268,6 +264,14 @@ func checkCounted(t *rapid.T, c job.Controller, o job.Observation, want job.Plan
 	if ok && cmp.Diff(want, got) != "" {
 		t.Fatalf("the summary %+v gives another plan:\n%s", summary, cmp.Diff(want, got))
 	}
+}
+
+func (w *world) create(creation job.Creation) {
+	w.made++
+	p := w.job.NewPod(creation)
+	p.Name, p.UID, p.CreationTimestamp = fmt.Sprintf("pi-%d", w.made), jobsim.UID(fmt.Sprintf("pod-%d", w.made)), w.now
+	p.Status.Phase = pod.Pending
+	w.pods = append(w.pods, p)
 }
 
 func (w *world) release(p *pod.Pod) {
