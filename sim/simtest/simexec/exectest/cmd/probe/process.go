@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -82,6 +83,23 @@ func init() {
 	probes["print"] = func(lines []string) string {
 		fmt.Println(strings.Join(lines, "\n"))
 		return ""
+	}
+	probes["first-run"] = func(args []string) string { // fails in the given way, and succeeds in the next pod
+		if exists("/data/tried") {
+			return "done"
+		}
+		must(os.WriteFile("/data/tried", nil, 0o600))
+		switch args[0] {
+		case "log":
+			fmt.Println("panic: no rates")
+			os.Exit(2)
+		case "recover":
+			defer func() {
+				fmt.Printf("panic: %v\n\n%s", recover(), debug.Stack())
+				os.Exit(1)
+			}()
+		}
+		panic("no rates")
 	}
 	probes["spin"] = func(args []string) string {
 		fmt.Println("spinning")
