@@ -1,6 +1,7 @@
 package kube
 
 import (
+	"encoding/json"
 	"reflect"
 	"testing"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"sigs.k8s.io/randfill"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -44,6 +46,24 @@ func TestNothingIsLost(t *testing.T) {
 		var c batchv1.CronJob
 		filler(seed).Fill(&c)
 		sameAgain(t, &c, ToCronJob(FromCronJob(&c), &c))
+	}
+}
+
+// The manual says that encoding/json can replace FromJob and ToJob.
+func TestJSONConvertsAJob(t *testing.T) {
+	for seed := range int64(100) {
+		var original, back batchv1.Job
+		filler(seed).Fill(&original)
+
+		data, err := json.Marshal(original)
+		require.NoError(t, err)
+		j := new(job.Job)
+		require.NoError(t, json.Unmarshal(data, j))
+
+		data, err = json.Marshal(j)
+		require.NoError(t, err)
+		require.NoError(t, json.Unmarshal(data, &back))
+		sameAgain(t, ToJob(FromJob(&original), nil), &back)
 	}
 }
 
