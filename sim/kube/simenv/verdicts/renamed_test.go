@@ -58,6 +58,11 @@ func TestRenamedRepeats(t *testing.T) {
 			r.Data["repeated"] = "yes"
 		}
 	}
+	followsUp := func(r *round) { // its second Job comes before any expiry
+		if r.Data["repeated"] == "" && addsStampedJob(r) {
+			r.Data["repeated"] = "yes"
+		}
+	}
 	cleansUp := func(r *round) {
 		r.job = func(j *batchv1.Job) { j.Spec.Template.Spec.Containers[0].Image = "cleanup:1" }
 		refills(r)
@@ -68,6 +73,7 @@ func TestRenamedRepeats(t *testing.T) {
 		"fixed/interval-is-ttl":     stamping(time.Hour, every(time.Hour, addsStampedJob)),
 		"fixed/long-interval":       stamping(time.Hour, every(80*time.Minute, addsStampedJob)),
 		"fixed/loses-its-timer":     stamping(2*time.Hour, losesTimer),
+		"fixed/second-job":          stamping(time.Hour, followsUp),
 		"fixed/other-work":          stamping(time.Hour, cleansUp),
 		"unchecked/ttl-of-two-days": stamping(2*day, keepsRefilling),
 	} {
