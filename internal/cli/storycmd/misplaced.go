@@ -33,7 +33,7 @@ func isCommandOrComment(line string) bool {
 
 var (
 	// expectation matches an expect command, even if a condition is misspelled.
-	expectation = regexp.MustCompile(`^\s*((at|within)\s+\S+\s+)*expect\s.*\w[=<>]`)
+	expectation = regexp.MustCompile(`^\s*((at|within)\s+\S+\s+)*expect\s.*\w[=<>/]`)
 	// logsCommand matches kubectl logs, with any prefixes and flags before the verb.
 	logsCommand = regexp.MustCompile(`^\s*(within\s+\S+\s+)*(kubectl\s+)?(-\S+\s+(\S+\s+)?)*logs\s`)
 )
@@ -57,7 +57,7 @@ func misplacedErrors(recorded, played *story.Story) []error {
 		if strings.Contains(step.Output, "\n\n") {
 			advice = "move it below the dashes that end the output"
 		}
-		err := fmt.Errorf("the line %q and any commands directly below it count as recorded output, and do not run; %s, or delete it", lines[0], advice)
+		err := fmt.Errorf("the line %q and any commands directly below it count as this command's recorded output, and do not run; %s, or delete it", lines[0], advice)
 		errs = append(errs, &story.Error{Story: recorded.Name, Line: step.Line, Err: err})
 	}
 	return errs
