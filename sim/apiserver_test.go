@@ -12,9 +12,8 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// The last look at an object that was removed with its last finalizer shows
-// the object as it was stored before (upstream: Store.deleteWithoutFinalizers;
-// what a watch shows of a removed key is its previous value).
+// When removing the last finalizer deletes a pod, the DELETED watch event still shows that finalizer. The event
+// carries the last stored version of the pod (upstream: Store.deleteWithoutFinalizers).
 func TestLastLookAtAHeldPod(t *testing.T) {
 	c := newCluster(t, sim.Config{}, task("x"))
 	var last *pod.Pod
@@ -32,8 +31,8 @@ func TestLastLookAtAHeldPod(t *testing.T) {
 	assert.Equal(t, int64(0), *last.DeletionGracePeriodSeconds)
 }
 
-// A binding sets PodScheduled without a generation; that comes with the first
-// status of the kubelet (upstream: BindingREST.setPodNodeAndMetadata).
+// A binding sets the PodScheduled condition without observedGeneration. The kubelet's first status update fills in
+// that field (upstream: BindingREST.setPodNodeAndMetadata).
 func TestBindingSetsNoGeneration(t *testing.T) {
 	c := newCluster(t, sim.Config{}, barePod("p"))
 	var seen []int64
@@ -48,9 +47,8 @@ func TestBindingSetsNoGeneration(t *testing.T) {
 	assert.Equal(t, int64(1), seen[len(seen)-1])
 }
 
-// A Job that is stored without labels is read with those of its template, the
-// generated ones too. The first write stores them, which makes a revision even
-// where it changes nothing else.
+// If a Job is stored without labels, reads return it with its pod template's labels, including the generated labels.
+// The first update stores those labels, so it changes the resourceVersion even if it edits nothing.
 func TestFirstWriteStoresLabels(t *testing.T) {
 	for name, labels := range map[string]map[string]string{"none": nil, "own": {"a": "b"}} {
 		t.Run(name, func(t *testing.T) {
@@ -66,8 +64,8 @@ func TestFirstWriteStoresLabels(t *testing.T) {
 	}
 }
 
-// A quota is looked at before the name: of two reasons to refuse a pod it is
-// the one that is given.
+// The API server checks the quota before the name. If a pod exceeds a quota and its name is taken, the error is
+// about the quota.
 func TestQuotaGoesBeforeTheName(t *testing.T) {
 	c := newCluster(t, sim.Config{}, barePod("p"))
 	require.ErrorContains(t, c.Create(barePod("p")), `pods "p" already exists`)
@@ -75,8 +73,7 @@ func TestQuotaGoesBeforeTheName(t *testing.T) {
 	require.ErrorContains(t, c.Create(barePod("p")), `pods "p" is forbidden: exceeded quota: few`)
 }
 
-// A name is taken until its object is gone, and the refusal says what it waits
-// for.
+// The name of a terminating pod is still taken, and the error says that the pod is being deleted.
 func TestNameOfADeletedPod(t *testing.T) {
 	c := newCluster(t, sim.Config{}, barePod("p"))
 	require.NoError(t, c.RunFor(0))

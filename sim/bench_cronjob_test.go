@@ -14,9 +14,8 @@ import (
 
 const year = 365 * 24 * time.Hour
 
-// BenchmarkYearMinutely is a year of a CronJob each minute with Jobs of 5 s:
-// 525,600 of them. The heap in use after one, six and twelve months is the same,
-// since events expire after an hour.
+// BenchmarkYearMinutely simulates a year of a CronJob that starts a 5 s Job every minute (525,600 Jobs). The heap
+// size should be the same after one, six and twelve months, because events expire after an hour.
 func BenchmarkYearMinutely(b *testing.B) {
 	b.ReportAllocs()
 	for range b.N {
@@ -28,16 +27,16 @@ func BenchmarkYearMinutely(b *testing.B) {
 	}
 }
 
-// BenchmarkDayMinutely and BenchmarkMonthMinutely are parts of it: the time for a
-// Job, and the heap that is left, are the same.
+// BenchmarkDayMinutely and BenchmarkMonthMinutely are shorter versions of [BenchmarkYearMinutely]. The time per Job
+// and the final heap size should be the same in all three.
 func BenchmarkDayMinutely(b *testing.B)   { benchmarkCronJob(b, "* * * * *", 24*time.Hour) }
 func BenchmarkMonthMinutely(b *testing.B) { benchmarkCronJob(b, "* * * * *", 30*24*time.Hour) }
 
-// BenchmarkYearHourly is a year of a CronJob each hour.
+// BenchmarkYearHourly simulates a year of an hourly CronJob.
 func BenchmarkYearHourly(b *testing.B) { benchmarkCronJob(b, "0 * * * *", year) }
 
-// BenchmarkWaitForLaterJob is [BenchmarkDayMinutely] with a condition for a Job that does not exist yet.
-// The retained Jobs must not make that condition slow.
+// BenchmarkWaitForLaterJob is like [BenchmarkDayMinutely], but uses RunUntil to wait for a Job that does not exist.
+// Checking for that Job must not get slower as the cluster retains more Jobs.
 func BenchmarkWaitForLaterJob(b *testing.B) {
 	finished := sim.JobFinished("default", "later")
 	for range b.N {
@@ -57,12 +56,12 @@ func benchmarkCronJob(b *testing.B, schedule string, d time.Duration) {
 	b.ReportMetric(heap, "MB-left")
 }
 
-// startCronJob is a cluster with a CronJob whose Jobs take five seconds.
+// startCronJob returns a cluster with a CronJob whose Jobs take five seconds.
 func startCronJob(b *testing.B, schedule string) *sim.Cluster {
 	return newCluster(b, sim.Config{Workload: workload.After(5*time.Second, workload.Succeed()), EventTTL: time.Hour}, newCronJob("hello", schedule))
 }
 
-// heapInUse is the heap, in megabytes, while there is the cluster.
+// heapInUse returns the size of the live heap, including c, in megabytes.
 func heapInUse(c *sim.Cluster) float64 {
 	var heap runtime.MemStats
 	runtime.GC()

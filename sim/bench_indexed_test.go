@@ -15,8 +15,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// BenchmarkIndexed runs the Jobs of BenchmarkJob, without failures, with and
-// without indexes: those of an Indexed Job cost at most 1.3 times as much.
+// BenchmarkIndexed runs NonIndexed and Indexed Jobs that are sized as in [BenchmarkJob] but have no failures. An
+// Indexed Job should take at most 1.3 times as long per pod.
 func BenchmarkIndexed(b *testing.B) {
 	for _, mode := range []job.CompletionMode{job.NonIndexed, job.Indexed} {
 		for _, pods := range []int32{10_000, 100_000} {
@@ -30,7 +30,7 @@ func BenchmarkIndexed(b *testing.B) {
 	}
 }
 
-// BenchmarkFailingIndexes runs Jobs of which every index fails as often as it may.
+// BenchmarkFailingIndexes runs Jobs in which every index fails until it exceeds backoffLimitPerIndex.
 func BenchmarkFailingIndexes(b *testing.B) {
 	for _, indexes := range []int32{1_000, 10_000} {
 		b.Run(fmt.Sprintf("indexes=%d", indexes), func(b *testing.B) {
@@ -42,8 +42,8 @@ func BenchmarkFailingIndexes(b *testing.B) {
 	}
 }
 
-// BenchmarkPodFailurePolicy runs Jobs with twenty rules, of which the last matches,
-// and with none.
+// BenchmarkPodFailurePolicy compares Jobs without a podFailurePolicy to Jobs with twenty rules. Every tenth pod
+// fails, and matches only the last rule.
 func BenchmarkPodFailurePolicy(b *testing.B) {
 	for _, rules := range []int{0, 20} {
 		for _, pods := range []int32{1_000, 10_000} {
@@ -67,7 +67,7 @@ func BenchmarkPodFailurePolicy(b *testing.B) {
 	}
 }
 
-// manyRules are n rules, of which the last one matches exit code 99.
+// manyRules returns a policy with n rules. The last rule matches exit code 99.
 func manyRules(n int) *job.PodFailurePolicy {
 	p := &job.PodFailurePolicy{}
 	for i := range n {
@@ -83,7 +83,7 @@ func manyRules(n int) *job.PodFailurePolicy {
 	return p
 }
 
-// benchmarkPods runs a Job to its end, and reports what each of its pods costs.
+// benchmarkPods runs a Job until it finishes, and reports the time per pod.
 func benchmarkPods(b *testing.B, work workload.Workload, change func(*job.Job)) {
 	made := 0
 	b.ReportAllocs()
@@ -97,9 +97,8 @@ func benchmarkPods(b *testing.B, work workload.Workload, change func(*job.Job)) 
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(made), "ns/pod")
 }
 
-// BenchmarkIndexedRatio runs Jobs of 100,000 pods with and without indexes by
-// turns, so that both meet the same machine, and reports how many times as long
-// the Indexed one takes. The figures are medians.
+// BenchmarkIndexedRatio reports how many times as long an Indexed Job of 100,000 pods takes as a NonIndexed Job. It
+// alternates between the two, so that load on the machine affects both equally. The figures are medians.
 func BenchmarkIndexedRatio(b *testing.B) {
 	const pods = 100_000
 	run := func(mode job.CompletionMode) time.Duration {
@@ -123,8 +122,8 @@ func BenchmarkIndexedRatio(b *testing.B) {
 	b.ReportMetric(median(ratios), "times")
 }
 
-// BenchmarkScatteredFailures reports how many times as long an Indexed Job takes if every tenth index,
-// chosen at random, fails. Both lists of indexes in its status are then long.
+// BenchmarkScatteredFailures reports how many times as long an Indexed Job takes if a random 10% of its indexes
+// fail. Scattered failures make both status.completedIndexes and status.failedIndexes long.
 func BenchmarkScatteredFailures(b *testing.B) {
 	run := func(line string) float64 {
 		work, err := workload.ParseRun(line)

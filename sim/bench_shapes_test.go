@@ -18,20 +18,20 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// shape is a way in which a cluster may be large.
+// A shape is one kind of large cluster, such as a cluster with one huge Job or with many small Jobs.
 type shape struct {
 	name string
-	// pods is how many pods there are for each unit of the size.
+	// pods is a multiplier: a cluster of size n has pods*n pods.
 	pods int
-	// begin makes a cluster of a size, and returns what is measured.
+	// begin sets up a cluster of size n. It returns the cluster and the function to time.
 	begin func(b *testing.B, n int) (*sim.Cluster, func())
 }
 
-// anHour is work that ends at some time within an hour: almost every second some
-// pods end, while the others go on.
+// anHour is a workload that succeeds after a random time of up to an hour. The pods of a large Job therefore finish
+// a few at a time, while the others keep running.
 var anHour = workload.AfterUniform(time.Second, time.Hour, workload.Succeed())
 
-// failsOnce is work that succeeds at the second run of a container.
+// failsOnce is a workload that fails on the first attempt and succeeds on the second.
 var failsOnce = workload.Attempts(workload.Range{First: 1, Last: 1, Do: workload.Fail()}, workload.Range{First: 2, Do: workload.Succeed()})
 
 var shapes = []shape{
@@ -60,9 +60,8 @@ var shapes = []shape{
 
 var shapeSize = flag.Int("size", 1_000, "the smaller size of the clusters of BenchmarkShapes")
 
-// BenchmarkShapes reports what a pod costs in a cluster of a size, and in one ten times
-// as large, by turns: their ratio is 1 where no pod costs more for the others. The
-// cheapest run of each counts.
+// BenchmarkShapes reports each shape's CPU time per pod at the size given by -size, and at ten times that size. The
+// ratio of the two is 1 if the simulator scales linearly. The sizes alternate, and the fastest run of each is used.
 func BenchmarkShapes(b *testing.B) {
 	const factor = 10
 	size := *shapeSize
@@ -92,7 +91,7 @@ func BenchmarkShapes(b *testing.B) {
 	}
 }
 
-// oneJob runs a Job of n pods at once, and as many in turn as it says.
+// oneJob returns a shape.begin function that runs one Job with a parallelism of n and turns*n completions.
 func oneJob(cfg sim.Config, turns int, change ...func(*job.Job)) func(*testing.B, int) (*sim.Cluster, func()) {
 	return func(b *testing.B, n int) (*sim.Cluster, func()) {
 		c := newCluster(b, cfg, task("bench", append(change, parallel(int32(turns*n), int32(n)))...))
@@ -107,7 +106,8 @@ func onFailure(j *job.Job) {
 	j.Spec.Template.Spec.RestartPolicy, j.Spec.BackoffLimit = pod.RestartOnFailure, new(int32(math.MaxInt32))
 }
 
-// manyJobs runs n Jobs, and what else is created with each.
+// manyJobs returns a shape.begin function that runs n Jobs. If beside is not nil, it supplies extra objects to
+// create with each Job.
 func manyJobs(beside func(i int) []jobsim.Object) func(*testing.B, int) (*sim.Cluster, func()) {
 	return func(b *testing.B, n int) (*sim.Cluster, func()) {
 		c := newCluster(b, sim.Config{Workload: workload.Succeed()})
@@ -121,7 +121,7 @@ func manyJobs(beside func(i int) []jobsim.Object) func(*testing.B, int) (*sim.Cl
 	}
 }
 
-// deletedJobs deletes n Jobs a minute after they began.
+// deletedJobs returns a shape.begin function that runs n Jobs for a minute. Only their deletion afterwards is timed.
 func deletedJobs(work workload.Workload, policy jobsim.DeletionPropagation) func(*testing.B, int) (*sim.Cluster, func()) {
 	return func(b *testing.B, n int) (*sim.Cluster, func()) {
 		c := newCluster(b, sim.Config{Workload: work})
@@ -138,7 +138,8 @@ func deletedJobs(work workload.Workload, policy jobsim.DeletionPropagation) func
 	}
 }
 
-// refusedBesideEnded has n pods look for less important ones, on full nodes where n have ended before.
+// refusedBesideEnded measures the scheduler's search for preemption victims on nodes that hold many finished pods.
+// It runs n pods to completion, and then creates n more pods, of which only 40 fit.
 func refusedBesideEnded(b *testing.B, n int) (*sim.Cluster, func()) {
 	cfg := sim.Config{Workload: workload.After(time.Minute, workload.Succeed()), PriorityClasses: lowAndHigh}
 	for i := range 40 {
@@ -152,7 +153,7 @@ func refusedBesideEnded(b *testing.B, n int) (*sim.Cluster, func()) {
 	}
 }
 
-// nodeChanges changes a node with n pods n times.
+// nodeChanges cordons and uncordons a node n times while n pods run on it.
 func nodeChanges(b *testing.B, n int) (*sim.Cluster, func()) {
 	c := newCluster(b, sim.Config{Workload: workload.Hang()}, task("bench", parallel(int32(n), int32(n))))
 	require.NoError(b, c.RunFor(time.Hour))
@@ -164,7 +165,7 @@ func nodeChanges(b *testing.B, n int) (*sim.Cluster, func()) {
 	}
 }
 
-// labelledPod is a pod that is of no Job.
+// labelledPod returns a pod named bare-<i> that has the label app=web and no owner.
 func labelledPod(i int) *pod.Pod {
 	return &pod.Pod{
 		ObjectMeta: jobsim.ObjectMeta{Name: fmt.Sprintf("bare-%d", i), Labels: map[string]string{"app": "web"}},

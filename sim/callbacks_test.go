@@ -30,7 +30,7 @@ func TestAtIsNeverInThePast(t *testing.T) {
 	assert.Equal(t, []time.Duration{ten, ten, ten, ten, ten, 12 * time.Second}, called)
 }
 
-// A run within a run would turn the clock back when it returns.
+// A callback must not run the cluster, because the clock would jump back when the nested run returned.
 func TestARunWithinARunIsRefused(t *testing.T) {
 	for name, run := range map[string]func(*sim.Cluster) error{
 		"Run":      (*sim.Cluster).Run,
@@ -59,8 +59,8 @@ func TestARunWithinARunIsRefused(t *testing.T) {
 	}
 }
 
-// busy are requests that a function may make that is called in the middle of
-// something else; all are to be refused.
+// busy holds calls that change or run the cluster. Each must fail while the cluster is busy calling a Workload, a
+// watcher or the edit function of an update.
 var busy = map[string]func(*sim.Cluster) error{
 	"Create": func(c *sim.Cluster) error { return c.Create(task("another")) },
 	"UpdateJob": func(c *sim.Cluster) error {
@@ -79,8 +79,8 @@ var busy = map[string]func(*sim.Cluster) error{
 	"Run":                  (*sim.Cluster).Run,
 }
 
-// A Workload, a watcher, and the function of an update may look at the cluster
-// and plan for later; whatever else they ask for is refused.
+// A Workload, a watcher and the edit function of an update may read the cluster and schedule work with At. They get
+// an error if they try to change or run the cluster.
 func TestAFunctionThatIsCalledMayOnlyLook(t *testing.T) {
 	for verb, ask := range busy {
 		t.Run(verb, func(t *testing.T) {
@@ -116,7 +116,7 @@ func TestAFunctionThatIsCalledMayOnlyLook(t *testing.T) {
 	}
 }
 
-// A panic of a function that was given to At leaves the cluster usable.
+// If a function passed to At panics, the panic reaches the caller of Run, and the cluster stays usable.
 func TestAPanicInAtIsTheCallers(t *testing.T) {
 	c := newCluster(t, sim.Config{})
 	c.At(0, func(*sim.Cluster) error { panic("mine") })
@@ -126,8 +126,7 @@ func TestAPanicInAtIsTheCallers(t *testing.T) {
 	assert.True(t, c.Job("default", "y").Status.IsTrue(job.Complete))
 }
 
-// sameStatus is a caller's own controller that returns the status at each sync,
-// changed or not.
+// sameStatus is a custom Reconciler that returns a status to write at every sync, even if the status is unchanged.
 type sameStatus struct{ job.Controller }
 
 func (r sameStatus) Settle(o job.Observation, p job.Plan, results job.Results) job.Outcome {
@@ -138,7 +137,7 @@ func (r sameStatus) Settle(o job.Observation, p job.Plan, results job.Results) j
 	return out
 }
 
-// hasty is a clock that runs on by a second whenever somebody looks at it.
+// hasty is a clock that never waits. Each call to Now advances it by a second, and After fires immediately.
 type hasty struct {
 	mu    sync.Mutex
 	now   time.Time

@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// newPod is a pod of one container that no Job controls.
+// newPod returns a pod with one container and no owner.
 func newPod(name string, change ...func(*pod.Pod)) *pod.Pod {
 	p := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: name}, Spec: job.New("x", "busybox:1").Spec.Template.Spec}
 	for _, f := range change {
@@ -23,7 +23,7 @@ func newPod(name string, change ...func(*pod.Pod)) *pod.Pod {
 	return p
 }
 
-// Times of the API have whole seconds, whenever an object is created.
+// The API server truncates creationTimestamp to whole seconds.
 func TestCreationTimesAreWholeSeconds(t *testing.T) {
 	c, err := New(Config{})
 	require.NoError(t, err)
@@ -33,8 +33,8 @@ func TestCreationTimesAreWholeSeconds(t *testing.T) {
 	assert.Equal(t, c.Start().Add(time.Second), p.CreationTimestamp)
 }
 
-// A name that is made from generateName has at most 63 characters, as much of
-// it as fits and five of its own (upstream: SimpleNameGenerator).
+// A generated name has at most 63 characters: up to 58 from generateName, and five random characters
+// (upstream: SimpleNameGenerator).
 func TestGeneratedNamesHaveAtMost63Characters(t *testing.T) {
 	c, err := New(Config{})
 	require.NoError(t, err)
@@ -47,8 +47,8 @@ func TestGeneratedNamesHaveAtMost63Characters(t *testing.T) {
 	}
 }
 
-// A node that was lost for a while and is lost again is given the whole time
-// anew (upstream: the taint is taken off, and the eviction cancelled).
+// If a node recovers and is lost again, the 350 s until its pods are evicted start over (upstream: recovery removes
+// the taint, which cancels the eviction).
 func TestANodeThatIsLostAgain(t *testing.T) {
 	c, err := New(Config{Workload: workload.Hang(), Nodes: Two})
 	require.NoError(t, err)
@@ -61,9 +61,9 @@ func TestANodeThatIsLostAgain(t *testing.T) {
 	}{
 		{lose: true, next: 100 * time.Second},
 		{recover: true, next: 100 * time.Second},
-		{lose: true, next: 200 * time.Second}, // 400 s after the first loss
+		{lose: true, next: 200 * time.Second}, // ends 400 s after the first loss
 		{next: 149 * time.Second},
-		{next: time.Second, deleted: true}, // 350 s after the second
+		{next: time.Second, deleted: true}, // ends 350 s after the second loss
 	} {
 		if step.lose {
 			require.NoError(t, c.LoseNode(DefaultNode))
@@ -76,8 +76,8 @@ func TestANodeThatIsLostAgain(t *testing.T) {
 	}
 }
 
-// What SIGTERM does to a process, by how long it takes to end. The grace period
-// is 30 s.
+// When a pod is deleted, its container's exit code and finish time depend on how the process handles SIGTERM. The
+// grace period is 30 s.
 func TestHowAProcessEndsThatIsStopped(t *testing.T) {
 	for _, test := range []struct {
 		why  string
@@ -104,8 +104,7 @@ func TestHowAProcessEndsThatIsStopped(t *testing.T) {
 	}
 }
 
-// Attempt.Try counts how often the start of one run was attempted: it begins at
-// 1 again for the next run of the container.
+// Attempt.Try counts the attempts to start a container. It begins at 1 again each time the container restarts.
 func TestTriesBeginAnewWithEachRun(t *testing.T) {
 	var tries []int
 	c, err := New(Config{Workload: workload.Func(func(a workload.Attempt) workload.Outcome {
@@ -121,7 +120,7 @@ func TestTriesBeginAnewWithEachRun(t *testing.T) {
 	assert.Equal(t, []int{1, 1, 1, 2, 1, 3, 2, 1, 2, 2, 2, 3}, tries[:12])
 }
 
-// Nothing of a node that is cut off reaches the API server: no status, no event.
+// The kubelet of a lost node sends no status updates or events to the API server.
 func TestALostNodeReportsNothing(t *testing.T) {
 	c, err := New(Config{Workload: workload.After(10*time.Second, workload.Fail())})
 	require.NoError(t, err)
@@ -136,8 +135,7 @@ func TestALostNodeReportsNothing(t *testing.T) {
 	assert.Zero(t, c.Pods("")[0].Status.ContainerStatuses[0].RestartCount)
 }
 
-// A pod goes to the node with the fewest pods among those that take pods: a node
-// that is lost, cordoned or full takes none.
+// The scheduler picks the node with the fewest pods. It skips nodes that are cordoned, full or marked unreachable.
 func TestWhereAPodGoes(t *testing.T) {
 	c, err := New(Config{Workload: workload.Hang(), Nodes: []Node{{Name: "a"}, {Name: "b"}, {Name: "c", Pods: 2}}})
 	require.NoError(t, err)
@@ -170,8 +168,8 @@ func TestWhereAPodGoes(t *testing.T) {
 	assert.Equal(t, "c", c.Pod("default", "p14").Spec.NodeName, "a place has become free")
 }
 
-// A status that cannot be stored costs time and nothing else: no failure counts
-// twice for the delay, and no end is reported twice.
+// A failed update of the Job's status duplicates nothing: the pod failure counts once toward the back-off delay, and
+// the Completed event is recorded once.
 func TestAStatusThatIsNotStored(t *testing.T) {
 	for refuse := 1; refuse <= 6; refuse++ {
 		c, failing, err := newFailing(Config{Workload: workload.After(time.Second, workload.Sequence(workload.Fail(), workload.Succeed()))})
@@ -202,8 +200,8 @@ func TestAStatusThatIsNotStored(t *testing.T) {
 	}
 }
 
-// A binding says of the pod that it is scheduled, and nothing of the generation
-// that an earlier refusal was about (upstream: assignPod, UpdatePodCondition).
+// A binding sets PodScheduled to True, and clears the observedGeneration that the condition got when the pod was
+// unschedulable (upstream: assignPod, UpdatePodCondition).
 func TestABindingTakesTheRefusalsGenerationAway(t *testing.T) {
 	c, err := New(Config{Nodes: []Node{{Name: "small", Pods: 1}}, Workload: workload.After(time.Minute, workload.Succeed())})
 	require.NoError(t, err)

@@ -62,7 +62,7 @@ func TestACallAboutALostNodeIsTriedAgain(t *testing.T) {
 	}
 }
 
-// Work that has failed and is tried again later keeps a run going.
+// Run does not return while a failed API call is waiting to be retried.
 func TestARunWaitsForARetry(t *testing.T) {
 	c, failing, err := newFailing(Config{})
 	require.NoError(t, err)
@@ -82,8 +82,8 @@ func TestARunWaitsForARetry(t *testing.T) {
 	assert.Equal(t, 2, refused[VerbDelete])
 }
 
-// A pod is made from the template as it is stored, also where the Job had pods
-// of another one before (KEP-5440).
+// If the pod template is edited while the Job is suspended, the resumed Job uses the new template, even though it
+// created pods from the old template before (KEP-5440).
 func TestPodsAreMadeFromTheTemplateAsStored(t *testing.T) {
 	c, err := New(Config{Workload: workload.Hang()})
 	require.NoError(t, err)
@@ -101,9 +101,8 @@ func TestPodsAreMadeFromTheTemplateAsStored(t *testing.T) {
 	assert.Equal(t, map[string]string{"note": "new"}, c.Pods("default")[0].Annotations)
 }
 
-// A Job with a selector of the user's own adopts a pod that comes while nothing
-// else happens to the Job, and lets go of one whose labels do not match, in one
-// revision each.
+// An idle Job with a manual selector adopts a new pod that matches, and releases an owned pod that does not. In both
+// cases, one write changes the owner reference and the finalizer together.
 func TestAdoptionAndReleaseOfAPodThatComesLater(t *testing.T) {
 	c, err := New(Config{Workload: workload.Hang()})
 	require.NoError(t, err)
@@ -143,8 +142,8 @@ func TestAdoptionAndReleaseOfAPodThatComesLater(t *testing.T) {
 	assert.Contains(t, owned, "alien: 0 owners, 0 finalizers")
 }
 
-// A second deletion can bring the end of a pod's grace period forward, counted
-// from the first one; it cannot put it off (upstream: rest.BeforeDelete).
+// A second delete request can shorten a pod's grace period but cannot extend it. The shorter period counts from the
+// first request (upstream: rest.BeforeDelete).
 func TestASecondDeletionOfAPod(t *testing.T) {
 	for _, test := range []struct {
 		why   string
@@ -174,8 +173,8 @@ func TestASecondDeletionOfAPod(t *testing.T) {
 	}
 }
 
-// A deletion that the garbage collector was refused is tried again after 5 ms,
-// and after 10 ms more (upstream: DefaultTypedControllerRateLimiter).
+// The garbage collector retries a failed deletion after 5 ms, and again 10 ms later
+// (upstream: DefaultTypedControllerRateLimiter).
 func TestGarbageCollectionIsTriedAgainSoon(t *testing.T) {
 	c, failing, err := newFailing(Config{Workload: workload.Hang()})
 	require.NoError(t, err)
@@ -194,8 +193,8 @@ func TestGarbageCollectionIsTriedAgainSoon(t *testing.T) {
 	assert.Equal(t, []time.Duration{0, 5 * time.Millisecond, 15 * time.Millisecond}, tries)
 }
 
-// The pod garbage collector looks every 20 s, whenever the pod was deleted
-// (upstream: gcCheckPeriod, gcUnscheduledTerminating).
+// The pod garbage collector runs every 20 s. It marks a terminating, unscheduled pod as Failed at its next run,
+// regardless of when the pod was deleted (upstream: gcCheckPeriod, gcUnscheduledTerminating).
 func TestThePodCollectorLooksEvery20Seconds(t *testing.T) {
 	for _, deleted := range []time.Duration{0, 13 * time.Second, 19 * time.Second} {
 		c, err := New(Config{Nodes: []Node{{Name: "full", Unschedulable: true}}})
@@ -213,8 +212,8 @@ func TestThePodCollectorLooksEvery20Seconds(t *testing.T) {
 	}
 }
 
-// A quota counts the pods of its namespace that have not ended, those of before
-// it too, and those that the same call creates.
+// A quota counts the non-terminal pods in its namespace. That includes pods that are older than the quota, and
+// earlier pods in the same call to Create.
 func TestPodQuota(t *testing.T) {
 	newPod := func(namespace, name string) *pod.Pod {
 		return &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Namespace: namespace, Name: name}, Spec: job.New("x", "busybox:1").Spec.Template.Spec}
@@ -235,8 +234,9 @@ func TestPodQuota(t *testing.T) {
 	require.NoError(t, c.Create(newPod("a", "third")), "the others have ended")
 }
 
-// A pod on a lost node is deleted at 6m0s with a grace of 30 s, and counts until twice that has
-// passed, also where the usage is worked out anew between (upstream: QuotaV1Pod).
+// A pod that is stuck terminating on a lost node counts toward a quota until one grace period after its
+// deletionTimestamp (upstream: QuotaV1Pod). Here the other pod finishes before that time, and the resulting recount
+// must still include the stuck pod.
 func TestAStuckPodCountsForAQuota(t *testing.T) {
 	newPod := func(name string) *pod.Pod {
 		return &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: name}, Spec: job.New("x", "busybox:1").Spec.Template.Spec}

@@ -31,8 +31,7 @@ func TestPodOfAnIndexedJobThatIsDeleted(t *testing.T) {
 	check("when they are gone, too")
 }
 
-// A pod that is to be deleted and that a finalizer of somebody else's holds has
-// ended all the same: its kubelet lets go of it.
+// The kubelet stops a deleted pod and marks it Failed, even if a third-party finalizer keeps the pod object around.
 func TestAFinalizerHoldsAPodThatHasEnded(t *testing.T) {
 	p := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: "p", Finalizers: []string{"example.com/x"}}, Spec: task("x").Spec.Template.Spec}
 	c := newCluster(t, sim.Config{Workload: workload.Hang()}, p)
@@ -53,8 +52,8 @@ func TestAJobGoesWithItsLastFinalizer(t *testing.T) {
 	assert.Empty(t, c.Pods(""))
 }
 
-// A foreground deletion waits for each pod that blocks it, and for no other
-// (upstream: GraphBuilder, blockingDependents).
+// A foreground deletion waits only for pods whose owner reference sets blockOwnerDeletion (upstream: GraphBuilder,
+// blockingDependents).
 func TestForegroundWaitsForWhatBlocks(t *testing.T) {
 	for _, test := range []struct {
 		name   string
@@ -83,9 +82,8 @@ func TestForegroundWaitsForWhatBlocks(t *testing.T) {
 	}
 }
 
-// Once a deletion is under way, a request without a policy leaves it as it is,
-// and one that changes nothing makes no revision (upstream:
-// deletionFinalizersForGarbageCollection).
+// During a foreground deletion, another delete request with the same policy or with no policy leaves the Job
+// unchanged, including its resourceVersion (upstream: deletionFinalizersForGarbageCollection).
 func TestASecondDeletion(t *testing.T) {
 	c := newCluster(t, sim.Config{Workload: workload.Outcome{Hang: true, Term: &workload.Termination{Ignore: true}}}, task("x"))
 	require.NoError(t, c.RunFor(5*time.Second))
@@ -100,8 +98,8 @@ func TestASecondDeletion(t *testing.T) {
 	assert.Empty(t, c.Pods(""))
 }
 
-// A grace period of more than 292 years wraps around, as in the API server: the
-// deletion is due in the past (upstream: BeforeDelete).
+// A grace period of more than 292 years overflows time.Duration, as it does in the real API server. The
+// deletionTimestamp can then be in the past (upstream: BeforeDelete).
 func TestGracePeriodsOfAnySize(t *testing.T) {
 	for _, grace := range []int64{-1 << 63, -1, 0, 1, 1 << 33, 1 << 40, 1<<63 - 1} {
 		c := newCluster(t, sim.Config{Workload: workload.Outcome{Hang: true, Term: &workload.Termination{Ignore: true}}}, barePod("x"))

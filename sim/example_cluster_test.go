@@ -12,7 +12,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// inCluster is a cluster with one Job, pi, whose pod never ends by itself.
+// inCluster returns a cluster that has run the Job pi for 10 seconds. The Job's pod runs until it is stopped.
 func inCluster(cfg sim.Config) *sim.Cluster {
 	cfg.Workload = workload.Hang()
 	c, err := sim.New(cfg)
@@ -22,8 +22,8 @@ func inCluster(cfg sim.Config) *sim.Cluster {
 	return c
 }
 
-// The API leaves the pods of a deleted Job, and warns; kubectl asks for them to
-// go too.
+// By default, the API server keeps the pods of a deleted Job and returns a warning. With the Background policy,
+// which kubectl uses, the pods are deleted too.
 func ExampleCluster_DeleteJob() {
 	for _, policy := range []jobsim.DeletionPropagation{"", jobsim.PropagateBackground} {
 		c := inCluster(sim.Config{})
@@ -38,8 +38,8 @@ func ExampleCluster_DeleteJob() {
 	// policy "Background": 0 pods
 }
 
-// A node that is cut off keeps its pod running; 350 s later the Job makes
-// another one, so that two work on one task.
+// A pod keeps running when its node loses contact with the control plane. After 350 s the pod is marked for deletion
+// and the Job creates a replacement. Both pods do the same work until the node recovers.
 func ExampleCluster_LoseNode() {
 	c := inCluster(sim.Config{Nodes: []sim.Node{{Name: "a"}, {Name: "b"}}})
 	lost := c.PodOf("default", "pi", 1)
@@ -54,7 +54,7 @@ func ExampleCluster_LoseNode() {
 	// 7m1s pods: 1
 }
 
-// A pod that is evicted counts as failed, and the Job makes another one.
+// An evicted pod counts as failed, and the Job creates a replacement.
 func ExampleCluster_EvictPod() {
 	c := inCluster(sim.Config{})
 	evicted := c.PodOf("default", "pi", 1)
@@ -68,8 +68,8 @@ func ExampleCluster_EvictPod() {
 	// failed: 1 pods: 2
 }
 
-// A quota that refuses pods is not a failure of the Job: the controller tries
-// again, after 1 s, 2 s, 4 s …, for ever.
+// A Job does not fail when a quota rejects its pods. The controller keeps retrying with exponential back-off (1 s,
+// 2 s, 4 s and so on). Here the quota is raised at 10 s, and the next retry succeeds.
 func ExampleCluster_SetPodQuota() {
 	c, err := sim.New(sim.Config{})
 	must(err)
@@ -118,7 +118,8 @@ func ExampleCreate() {
 	// Output: default 6 1
 }
 
-// A node that is cordoned takes no pod, and the Job waits until one does.
+// No new pod is scheduled to a cordoned node. Here the Job waits a minute, until the only node is uncordoned.
+// Cordoning a node that does not exist is an error.
 func ExampleCluster_Cordon() {
 	c, err := sim.New(sim.Config{})
 	must(err)
@@ -130,8 +131,8 @@ func ExampleCluster_Cordon() {
 	// Output: 1m6s nodes "node-2" not found
 }
 
-// A Job of 90 s each minute, with Forbid: Jobs come late, and one of three slots
-// has none.
+// This CronJob is due every minute, but its Jobs take 90 s. With concurrencyPolicy Forbid, Jobs start late and every
+// third scheduled time is skipped.
 func ExampleCluster_Slots() {
 	c, err := sim.New(sim.Config{Workload: workload.After(90*time.Second, workload.Succeed())})
 	must(err)
@@ -156,7 +157,8 @@ func ExampleCluster_Slots() {
 	// 00:07:00 Run
 }
 
-// The first pod of a Job is refused: the Job controller tries again.
+// This example makes the Job controller's first request to create a pod fail. The controller retries, and the Job
+// completes.
 func ExampleCall() {
 	refused := false
 	c, err := sim.New(sim.Config{Intercept: func(call sim.Call, _ func() error) error {
@@ -180,8 +182,8 @@ func ExampleCall() {
 	// Completed
 }
 
-// A condition that another controller sets on a pod can be what a podFailurePolicy
-// looks for: here the failure of a pod that was marked so is not counted.
+// A podFailurePolicy can match a condition that another controller sets on a pod. Here the Job ignores the failure
+// of a pod that has the condition example.com/Broken.
 func ExampleCluster_SetPodCondition() {
 	j := pi()
 	j.Spec.PodFailurePolicy = &job.PodFailurePolicy{Rules: []job.PodFailurePolicyRule{{

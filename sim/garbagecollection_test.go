@@ -15,10 +15,10 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-const foreign = "example.com/x" // a finalizer of somebody else's
+const foreign = "example.com/x" // a third-party finalizer
 
-// family is a cluster with Job a, and Job b with one pod, which a owns and
-// cannot go before. Edit changes b before it is created.
+// family returns a cluster in which Job "a" owns Job "b", and Job "b" owns one pod. Both owner references set
+// blockOwnerDeletion. If edit is not nil, it changes Job "b" before that Job is created.
 func family(t *testing.T, edit func(b *job.Job)) *sim.Cluster {
 	t.Helper()
 	c := newCluster(t, sim.Config{Workload: workload.Hang()}, task("a", parallel(1, 0)))
@@ -39,7 +39,7 @@ func editB(t *testing.T, c *sim.Cluster, edit func(*job.Job)) {
 	require.NoError(t, c.RunFor(2*time.Minute))
 }
 
-// Foreground deletion goes through all generations: the youngest goes first.
+// Foreground deletion follows the whole chain of ownership, and removes each dependent before its owner.
 func TestForegroundDeletionOfThreeGenerations(t *testing.T) {
 	c := family(t, nil)
 	var gone []string
@@ -54,7 +54,8 @@ func TestForegroundDeletionOfThreeGenerations(t *testing.T) {
 	assert.Equal(t, []string{"Pod " + pods[0].Name, "Job b", "Job a"}, gone)
 }
 
-// An owner that waits is let go of however its dependent ceases to block it.
+// The foreground deletion of an owner finishes once its dependent stops blocking it. Each edit below is one way to
+// stop blocking.
 func TestADependentNoLongerBlocks(t *testing.T) {
 	for name, edit := range map[string]func(*job.Job){
 		"reference and last finalizer at once": func(b *job.Job) { b.Finalizers, b.OwnerReferences = nil, nil },
@@ -73,9 +74,8 @@ func TestADependentNoLongerBlocks(t *testing.T) {
 	}
 }
 
-// A deletion that lets go of the last finalizer removes the object as it was
-// stored, in one revision (upstream: updateForGracefulDeletionAndFinalizers,
-// errDeleteNow).
+// If a delete request drops the last finalizer, the object is removed at once. Watchers get a single DELETED event
+// that still shows the finalizer (upstream: updateForGracefulDeletionAndFinalizers, errDeleteNow).
 func TestADeletionTakesTheLastFinalizerOff(t *testing.T) {
 	c := family(t, nil)
 	require.NoError(t, c.DeleteJob("default", "b", jobsim.PropagateForeground))
@@ -89,7 +89,8 @@ func TestADeletionTakesTheLastFinalizerOff(t *testing.T) {
 	assert.Equal(t, []string{"DELETED foregroundDeletion"}, revisions)
 }
 
-// A reference may come with the edit that removes the object.
+// One update can both add an owner reference to a terminating Job and remove its last finalizer. The Job and its pod
+// are still deleted.
 func TestAReferenceComesWithTheEnd(t *testing.T) {
 	c := family(t, func(b *job.Job) { b.Finalizers = []string{foreign} })
 	require.NoError(t, c.DeleteJob("default", "b", jobsim.PropagateBackground))
@@ -101,8 +102,7 @@ func TestAReferenceComesWithTheEnd(t *testing.T) {
 	assert.Empty(t, c.Pods(""))
 }
 
-// The garbage collector's own finalizers mean the same when the object has had
-// them from its creation.
+// The foregroundDeletion and orphan finalizers also work if the object was created with them.
 func TestAnObjectIsCreatedWithAFinalizer(t *testing.T) {
 	for _, test := range []struct {
 		finalizer string
@@ -124,7 +124,8 @@ func TestAnObjectIsCreatedWithAFinalizer(t *testing.T) {
 	}
 }
 
-// A deletion that no longer says what becomes of the pods leaves them alone.
+// If a user removes the orphan or foregroundDeletion finalizer before the garbage collector acts on it, the
+// terminating Job's pod is neither orphaned nor deleted.
 func TestTheFinalizerIsTakenOffAtOnce(t *testing.T) {
 	for _, policy := range []jobsim.DeletionPropagation{jobsim.PropagateOrphan, jobsim.PropagateForeground} {
 		c := family(t, func(b *job.Job) { b.Finalizers = []string{foreign} })
@@ -136,7 +137,7 @@ func TestTheFinalizerIsTakenOffAtOnce(t *testing.T) {
 	}
 }
 
-// Two Jobs that own each other do not wait for each other for ever.
+// Foreground deletion does not deadlock if two Jobs own each other.
 func TestOwnersInACircle(t *testing.T) {
 	c := family(t, nil)
 	b := c.Job("default", "b").ControllerReference()
@@ -147,8 +148,8 @@ func TestOwnersInACircle(t *testing.T) {
 	assert.Empty(t, c.Pods(""))
 }
 
-// A pod that is being deleted keeps its references: there is nothing left to
-// decide about it (upstream: attemptToDeleteItem returns at once).
+// The garbage collector skips a dependent that is already being deleted (upstream: attemptToDeleteItem returns at
+// once). Job "b" therefore keeps both owner references, and still blocks the deletion of Job "a".
 func TestADependentIsOnItsWayOut(t *testing.T) {
 	c := family(t, func(b *job.Job) { b.Finalizers = []string{foreign} })
 	require.NoError(t, c.Create(task("other", parallel(1, 0))))
@@ -162,7 +163,7 @@ func TestADependentIsOnItsWayOut(t *testing.T) {
 	assert.NotNil(t, c.Job("default", "a"), "it waits for b")
 }
 
-// An empty list is as good as none: an edit from one to the other is no change.
+// Replacing a nil map or slice with an empty one does not change the resourceVersion.
 func TestEmptyForNoneIsNoRevision(t *testing.T) {
 	c := family(t, nil)
 	before := c.Job("default", "b").ResourceVersion
@@ -170,9 +171,9 @@ func TestEmptyForNoneIsNoRevision(t *testing.T) {
 	assert.Equal(t, before, c.Job("default", "b").ResourceVersion)
 }
 
-// What refers only to an owner that is not there is deleted (upstream:
-// attemptToDeleteItem of a virtual node's dependents), and what has another
-// loses the reference. An owner of a kind that is not stored may be there.
+// The garbage collector deletes an object whose only owner does not exist (upstream: attemptToDeleteItem, for the
+// dependents of a virtual node). If the object also has an existing owner, it only loses the dangling reference. An
+// object is left unchanged if an owner's kind is not simulated, because that owner might exist.
 func TestAnOwnerThatNeverWas(t *testing.T) {
 	c := newCluster(t, sim.Config{Workload: workload.Hang()}, task("a", parallel(1, 0)))
 	there := c.Job("default", "a").ControllerReference()
@@ -192,8 +193,8 @@ func TestAnOwnerThatNeverWas(t *testing.T) {
 	assert.Len(t, c.Job("default", "both").OwnerReferences, 2)
 }
 
-// An owner of another API group is not stored here, whatever its kind is called, so it may exist.
-// The earlier versions of a stored kind name that kind.
+// The garbage collector matches owners by API group and kind. An owner from another group is not simulated and might
+// exist, so its dependent is kept. Old API versions, such as batch/v1beta1, refer to the simulated kinds.
 func TestOwnerIsMatchedByGroupAndKind(t *testing.T) {
 	for _, test := range []struct {
 		apiVersion, kind string
@@ -224,9 +225,9 @@ func TestOwnerIsMatchedByGroupAndKind(t *testing.T) {
 	}
 }
 
-// A Job that a controller other than its own also owns keeps its pod when that
-// owner goes (shrunk from TestWhateverHappens, seed 11263960298282815787: the
-// pod was taken for two, and a wanted one deleted).
+// A Job keeps its pods when a second owner of one pod is deleted. This is a regression test: that pod was once
+// counted twice, so the Job deleted a pod that it needed (reduced from TestWhateverHappens, seed
+// 11263960298282815787).
 func TestASecondOwnerGoes(t *testing.T) {
 	c := newCluster(t, sim.Config{Workload: workload.Hang()}, task("a", parallel(2, 2)), task("c", func(j *job.Job) { j.Spec.Suspend = new(true) }))
 	a, owner := c.Job("default", "a"), c.Job("default", "c").ControllerReference()
@@ -243,7 +244,7 @@ func TestASecondOwnerGoes(t *testing.T) {
 	assert.Len(t, c.Pod("default", "mine").OwnerReferences, 1)
 }
 
-// Garbage collection that is still to come keeps a run going.
+// Run does not return while garbage collection is pending.
 func TestRunWaitsForGarbageCollection(t *testing.T) {
 	c := newCluster(t, sim.Config{}, task("x"))
 	require.NoError(t, c.Run())

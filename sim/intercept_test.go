@@ -18,14 +18,14 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// A call can fail before it takes effect, and after: then the controller does not
-// know of the pod that it has made, sees it, and makes no second one.
+// Intercept can fail a create call before or after it takes effect. If the call took effect, the controller sees the
+// pod through its watch and does not create a second pod.
 func TestCallsFail(t *testing.T) {
 	refusal := &sim.APIError{Reason: "InternalError", Message: "try again"}
 	for _, test := range []struct {
 		name string
 		fail func(do func() error) error
-		made time.Duration // when the pod is
+		made time.Duration // when the pod is created
 	}{
 		{"the interceptor fails before the call", func(func() error) error { return refusal }, time.Second},
 		{"the interceptor fails after the call", func(do func() error) error { _ = do(); _ = do(); return refusal }, 0},
@@ -59,8 +59,7 @@ func TestCallsFail(t *testing.T) {
 	}
 }
 
-// A call is over when Intercept has returned: to carry it out later is refused, and
-// changes nothing.
+// After Intercept has returned, its do function returns an error and changes nothing.
 func TestCallsAreOver(t *testing.T) {
 	var kept []func() error
 	c, err := sim.New(sim.Config{Intercept: func(call sim.Call, do func() error) error {
@@ -85,7 +84,7 @@ func TestCallsAreOver(t *testing.T) {
 	assert.Equal(t, events, c.Events(""))
 }
 
-// Intercept may look at the cluster, and do nothing else but let the call pass.
+// Intercept may read the cluster and call do. Any other attempt to change the cluster returns an error.
 func TestInterceptMustNotChangeTheCluster(t *testing.T) {
 	var c *sim.Cluster
 	asked := 0
@@ -102,8 +101,8 @@ func TestInterceptMustNotChangeTheCluster(t *testing.T) {
 	assert.Positive(t, asked)
 }
 
-// A call that the API server refuses comes to Intercept all the same: for a full
-// quota, a name that is taken, an older revision, an object that is gone.
+// Intercept also sees calls that the API server rejects. The test covers an exceeded quota, a name that is taken, a
+// stale resourceVersion and a deleted object.
 func TestInterceptSeesWhatIsRefused(t *testing.T) {
 	seen := map[string]string{}
 	c, err := sim.New(sim.Config{Workload: workload.Hang(), Intercept: func(call sim.Call, do func() error) error {
@@ -111,7 +110,7 @@ func TestInterceptSeesWhatIsRefused(t *testing.T) {
 		var refused *sim.APIError
 		if errors.As(err, &refused) {
 			name := call.Name
-			if call.Kind == pod.Kind { // which ends with random characters
+			if call.Kind == pod.Kind { // pod names end in five random characters
 				name = name[:len(name)-5] + "…"
 			}
 			seen[string(call.Component)+": "+string(call.Verb)+" "+call.Kind+" "+name] = refused.Reason
@@ -130,7 +129,7 @@ func TestInterceptSeesWhatIsRefused(t *testing.T) {
 	replacing := newCronJob("replacing", "* * * * *")
 	replacing.Spec.ConcurrencyPolicy = cronjob.ReplaceConcurrent
 	require.NoError(t, c.Create(replacing))
-	// The Job that is to be replaced goes at the moment of that.
+	// Delete the Job just as the CronJob controller is about to replace it.
 	c.At(2*time.Minute, func(c *sim.Cluster) error {
 		return c.DeleteJob("default", "replacing-29453761", jobsim.PropagateBackground)
 	})
@@ -144,17 +143,16 @@ func TestInterceptSeesWhatIsRefused(t *testing.T) {
 	}, seen)
 }
 
-// An event that the API server refuses is dropped, and its repeat is created with
-// the count of both. Where the API server cannot be reached, the component tries
-// again, twelve times in all, and holds its later events up meanwhile.
+// If the API server rejects an event, the event is dropped, but its next occurrence has a count of 2. If the API
+// server is unreachable, the component makes up to twelve attempts, and its later events wait.
 func TestEventsThatFail(t *testing.T) {
 	refused, unreachable := error(&sim.APIError{Reason: "InternalError", Message: "no"}), errors.New("no route to host")
 	for _, test := range []struct {
 		why     string
-		fail    func(n int, do func() error) error // the n-th call about an event
+		fail    func(n int, do func() error) error // handles the kubelet's n-th call to write an event
 		want    []string
 		verbs   string
-		last    time.Duration // of the calls: no later than that
+		last    time.Duration // the latest time allowed for the last call
 		atLeast time.Duration
 	}{
 		{"no event fails", func(int, func() error) error { return nil },
@@ -222,8 +220,8 @@ func TestEventsThatFail(t *testing.T) {
 	}
 }
 
-// A refusal of the scheduler's that could not be stored is stored when the pod
-// has waited for five minutes, and is then tried again.
+// If the scheduler fails to write the PodScheduled condition of an unschedulable pod, it writes the condition when
+// it retries the pod, a little over five minutes later.
 func TestARefusalOfTheSchedulerThatIsNotStored(t *testing.T) {
 	failed := false
 	c, err := sim.New(sim.Config{Workload: workload.Hang(), Nodes: []sim.Node{{Name: "n", Pods: 1}}, Intercept: func(call sim.Call, _ func() error) error {
@@ -249,7 +247,8 @@ func TestARefusalOfTheSchedulerThatIsNotStored(t *testing.T) {
 	assert.Equal(t, "n", c.Pod("default", "b").Spec.NodeName)
 }
 
-// A read goes by name: what was made anew under it is found, and is another.
+// A get request finds an object by name, not by UID. Here a lagging controller rereads a deleted Job before it
+// adopts a pod, and gets a new Job with the same name. The UIDs differ, so the old Job does not adopt the pod.
 func TestReadsGoByName(t *testing.T) {
 	var reads []string
 	c, err := sim.New(sim.Config{Workload: workload.Hang(), Intercept: func(call sim.Call, do func() error) error {
@@ -274,8 +273,8 @@ func TestReadsGoByName(t *testing.T) {
 	assert.Equal(t, c.Job("default", "x").UID, refs[0].UID)
 }
 
-// A namespace that is being deleted takes no pod. No event says so, and nothing makes the
-// controller try again, which goes on expecting the pod.
+// If creating a pod fails because the namespace is terminating, the Job controller records no event. It does not
+// retry either, because it still expects the pod to appear.
 func TestAPodInANamespaceThatIsBeingDeleted(t *testing.T) {
 	var tries []time.Duration
 	var c *sim.Cluster

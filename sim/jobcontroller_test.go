@@ -15,13 +15,14 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// adoptsWeb makes a Job select the pods of labelledPod.
+// adoptsWeb gives a Job the manual selector app=web, which matches the pods that labelledPod returns.
 func adoptsWeb(j *job.Job) {
 	labels := labelledPod(0).Labels
 	j.Spec.Selector, j.Spec.ManualSelector, j.Spec.Template.Labels = &jobsim.LabelSelector{MatchLabels: labels}, new(true), labels
 }
 
-// notFoundFor answers the Job controller's calls of a verb as if their pods were gone.
+// notFoundFor returns an Intercept function. It fails the Job controller's pod requests with NotFound if they use
+// the given verb.
 func notFoundFor(verb sim.Verb) func(sim.Call, func() error) error {
 	return func(call sim.Call, _ func() error) error {
 		if call.Component == sim.ComponentJobController && call.Verb == verb && call.Kind == pod.Kind {
@@ -33,19 +34,20 @@ func notFoundFor(verb sim.Verb) func(sim.Call, func() error) error {
 
 func withoutLabels(o jobsim.Object) { o.GetObjectMeta().Labels = nil }
 
-// An edit of the deadline has the Job synced at that time, also while its syncs fail before they
-// come to ask for that (upstream: updateJob).
+// Editing activeDeadlineSeconds queues a sync for the new deadline (upstream: updateJob). The deadline is therefore
+// enforced on time, even if the syncs before it fail too early to queue that sync themselves.
 func TestAnEditedDeadlineWhileSyncsFail(t *testing.T) {
 	c := newCluster(t, sim.Config{Workload: workload.Hang(), Faults: []sim.Fault{{Verb: sim.VerbPatch, Kind: pod.Kind, Until: 10 * time.Second}}}, task("x", adoptsWeb))
 	require.NoError(t, c.RunFor(5*time.Second))
-	require.NoError(t, c.Create(labelledPod(0))) // its adoption is tried at 6, 7, 9 and 13 s
+	require.NoError(t, c.Create(labelledPod(0))) // adoption fails at 6, 7 and 9 s; the next retry would be at 13 s
 	require.NoError(t, c.RunFor(4500*time.Millisecond))
 	require.NoError(t, c.UpdateJob("default", "x", func(j *job.Job) { j.Spec.ActiveDeadlineSeconds = new(int64(10)) }))
 	require.NoError(t, c.RunFor(500*time.Millisecond))
 	assert.True(t, c.Job("default", "x").Status.IsTrue(job.FailureTarget))
 }
 
-// Before it adopts, the controller asks for the stored Job (upstream: RecheckDeletionTimestamp).
+// Before it adopts a pod, the controller reads the Job from the API server to check that the Job is not being
+// deleted (upstream: RecheckDeletionTimestamp).
 func TestAJobWhoseDeletionIsNotSeenYetAdoptsNothing(t *testing.T) {
 	cfg := sim.Config{Workload: workload.Hang(), WatchLag: map[sim.Component]time.Duration{sim.ComponentJobController: 5 * time.Second}}
 	c := newCluster(t, cfg, task("x", adoptsWeb, func(j *job.Job) { j.Finalizers = []string{"example.com/hold"} }))
@@ -79,7 +81,8 @@ func TestOrphaningAPodThatIsGoneIsNoFailure(t *testing.T) {
 	assert.Len(t, c.Pods("default"), 2, "the same sync replaces it")
 }
 
-// Each sync claims all pods, also those that are counted (upstream: ClaimPods).
+// A pod whose labels stop matching is orphaned, even if the Job has already counted it as succeeded
+// (upstream: ClaimPods).
 func TestACountedPodWithOtherLabelsIsOrphaned(t *testing.T) {
 	c := newCluster(t, sim.Config{Workload: workload.Sequence(workload.Succeed(), workload.Hang())}, task("x", parallel(2, 1)))
 	require.NoError(t, c.RunFor(time.Minute))
@@ -89,8 +92,8 @@ func TestACountedPodWithOtherLabelsIsOrphaned(t *testing.T) {
 	assert.Empty(t, c.Pod("default", counted).OwnerReferences)
 }
 
-// The work queue has Jobs by name: what was queued for a Job that is gone makes
-// the next one of its name sync earlier than its own changes would.
+// The work queue is keyed by name. A sync that was queued for a deleted Job therefore applies to a new Job with the
+// same name, which is synced earlier than it would be otherwise.
 func TestAJobMadeAnewIsSyncedWhenTheOldOneWasToBe(t *testing.T) {
 	c := newCluster(t, sim.Config{Workload: workload.Outcome{After: 100 * time.Millisecond}}, task("x"))
 	c.At(time.Millisecond, func(c *sim.Cluster) error { return c.DeleteJob("default", "x", jobsim.PropagateBackground) })
@@ -105,10 +108,9 @@ func TestAJobMadeAnewIsSyncedWhenTheOldOneWasToBe(t *testing.T) {
 	assert.Equal(t, time.Second, completed, "a second after the first pod of the old Job was created")
 }
 
-// The cases that follow once went wrong. Each is what is left of a longer
-// history.
+// The tests below are regression tests. Each was reduced from a longer scenario that once failed.
 
-// barePod is a pod that a user creates.
+// barePod returns a pod with one container and no owner, after applying the change functions to it.
 func barePod(name string, change ...func(*pod.Pod)) *pod.Pod {
 	p := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: name}}
 	p.Spec = pod.Spec{RestartPolicy: pod.RestartNever, Containers: []pod.Container{{Name: "main", Image: "busybox:1"}}}
@@ -118,7 +120,7 @@ func barePod(name string, change ...func(*pod.Pod)) *pod.Pod {
 	return p
 }
 
-// The audit of a history notices a status that the API server refuses.
+// The audit helper, which the property tests rely on, reports a status update that the API server rejects.
 func TestARefusedStatusIsNoticed(t *testing.T) {
 	c := newCluster(t, sim.Config{}, task("x"))
 	a := newAudit(c)
@@ -129,7 +131,8 @@ func TestARefusedStatusIsNoticed(t *testing.T) {
 	assert.Contains(t, a.broken[0], "x: the status is refused: status.active: Invalid value: -1")
 }
 
-// A controller of one's own may name pods that are gone, or none.
+// A custom Reconciler may return nil pods, or pods that do not exist. The haunted Reconciler returns both, and the
+// Job still completes.
 func TestADecisionMayNamePodsThatAreGone(t *testing.T) {
 	c := newCluster(t, sim.Config{Reconciler: haunted{}}, task("x"))
 	require.NoError(t, c.Run())
@@ -155,8 +158,8 @@ func (h haunted) Settle(o job.Observation, p job.Plan, r job.Results) job.Outcom
 	return out
 }
 
-// A look at a pod that is overtaken by another at the same moment does not keep
-// its worker from looking ever again, at this pod or at the next.
+// Deleting a pod just as its containers start supersedes the kubelet's pending sync of that pod. The pod worker must
+// still run later syncs, for this pod and for its replacement.
 func TestAnOvertakenLookDoesNotBlind(t *testing.T) {
 	c := newCluster(t, sim.Config{Latency: sim.Latency{Start: 300 * time.Millisecond}}, task("x", func(j *job.Job) {
 		containers := &j.Spec.Template.Spec.Containers
@@ -167,8 +170,8 @@ func TestAnOvertakenLookDoesNotBlind(t *testing.T) {
 	assert.True(t, c.Job("default", "x").Status.IsTrue(job.Complete))
 }
 
-// A Job that replaces only failed pods waits for the end of one that was never
-// bound to a node. The pod garbage collector brings it about, at 20 s.
+// With podReplacementPolicy Failed, a Job waits for a deleted pod to fail, even if the pod was never scheduled. The
+// pod garbage collector marks the pod as Failed at 20 s.
 func TestAnUnscheduledPodIsReplacedOnceItHasFailed(t *testing.T) {
 	c := newCluster(t, sim.Config{Latency: sim.Latency{Schedule: 300 * time.Millisecond}}, task("x", func(j *job.Job) {
 		j.Spec.PodReplacementPolicy = new(job.ReplaceFailed)
@@ -182,9 +185,8 @@ func TestAnUnscheduledPodIsReplacedOnceItHasFailed(t *testing.T) {
 	assert.Equal(t, int32(1), s.Failed)
 }
 
-// The success of an index beyond completions is forgotten when these are lowered: no
-// longer one of the Job's, it takes no place from the indexes that are left
-// (upstream: calculateSucceededIndexes).
+// Lowering completions makes an Indexed Job forget the succeeded indexes that are now out of range. They do not
+// count toward the remaining completions (upstream: calculateSucceededIndexes).
 func TestASuccessBeyondCompletionsTakesNoPlace(t *testing.T) {
 	c := newCluster(t, sim.Config{Workload: workload.PerIndex(map[int]workload.Workload{
 		0: workload.Hang(), 1: workload.Succeed(),
@@ -207,8 +209,8 @@ func TestASuccessBeyondCompletionsTakesNoPlace(t *testing.T) {
 	assert.Len(t, c.Pods(""), 3, "index 1 has run again")
 }
 
-// A deadline of more seconds than a time.Duration holds wraps around to a negative
-// one, which has passed when the Job starts (upstream: pastActiveDeadline).
+// The largest activeDeadlineSeconds overflows time.Duration and becomes negative, so the Job exceeds its deadline as
+// soon as it starts (upstream: pastActiveDeadline).
 func TestADeadlineBeyondCountingHasPassed(t *testing.T) {
 	c := newCluster(t, sim.Config{}, task("x", func(j *job.Job) { j.Spec.ActiveDeadlineSeconds = new(int64(math.MaxInt64)) }))
 	require.NoError(t, c.Run())

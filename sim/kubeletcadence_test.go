@@ -13,7 +13,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// What a container does that the kubelet cannot see does not have it look sooner at another.
+// With KubeletCadence, the kubelet notices a container's exit at its next relist. It does not notice the exit sooner
+// if another container's workload moves to its next stage, because the kubelet cannot see that change.
 func TestAnEndIsSeenAtTheRelist(t *testing.T) {
 	seen := func(other workload.Workload) time.Duration {
 		j := job.New("first", "perl")
