@@ -35,7 +35,7 @@ func ExampleReason() {
 	// Output: spec.backoffLimit: 7 pods have failed, more than the limit of 6
 }
 
-// What a caller does with the rule of a reason changes no catalogue.
+// Reason.Rule returns a copy, so modifying the result does not change the original rule.
 func TestTheRuleOfAReasonIsACopy(t *testing.T) {
 	limit := &jobsim.Rule{Name: "spec.backoffLimit"}
 	r := limit.Reason("reached")
