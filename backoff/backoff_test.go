@@ -18,7 +18,7 @@ var epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
 func at(seconds int) time.Time { return epoch.Add(time.Duration(seconds) * time.Second) }
 
-// jobs is the Job controller's delay.
+// jobs is the back-off that the Job controller applies after pod failures.
 var jobs = backoff.Exponential{Initial: 10 * time.Second, Max: 10 * time.Minute}
 
 func TestAfter(t *testing.T) {
@@ -46,7 +46,8 @@ func TestAfter(t *testing.T) {
 	}
 }
 
-// The obvious way to double, in arithmetic that cannot overflow.
+// TestAfterDoubles compares After(n) with min(Initial * 2^(n-1), Max), computed with big.Int so that it
+// cannot overflow.
 func TestAfterDoubles(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		initial := rapid.Int64Range(1, math.MaxInt64).Draw(t, "initial")
