@@ -13,8 +13,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// TestDecisionsCompareAsTheyAre: what a Reconciler takes and returns goes into
-// cmp.Diff without an option.
+// cmp.Diff needs no options to compare the arguments and results of Plan and Settle.
 func TestDecisionsCompareAsTheyAre(t *testing.T) {
 	cj := &cronjob.CronJob{}
 	cj.Name, cj.UID, cj.CreationTimestamp, cj.Spec.Schedule = "nightly", "u", time.Unix(1e9, 0).UTC(), "* * * * *"

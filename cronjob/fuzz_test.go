@@ -9,8 +9,8 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// FuzzSchedule: no text makes the parser panic or Next hang, slots go forward,
-// and Never is what Next finds.
+// FuzzSchedule checks that no input makes ParseSchedule panic or Next hang. If Next finds a time, that time
+// must be after its argument, and Never must be false.
 func FuzzSchedule(f *testing.F) {
 	for _, text := range []string{
 		"* * * * *", "*/5 1-3,7 1 jan mon", "0 0 31 2 *", "* * , * *", ", * * * *", "0 0 29 2 *", "@hourly", "@every 1h30m", "@every -1s",
@@ -40,8 +40,8 @@ func FuzzSchedule(f *testing.F) {
 	})
 }
 
-// FuzzZone: no name of a zone makes validation or the controller panic, and
-// both agree on what a zone is.
+// FuzzZone checks that no time zone name makes validation or the controller panic, and that the controller
+// knows every time zone that validation accepts.
 func FuzzZone(f *testing.F) {
 	for _, name := range []string{"", "UTC", "Local", "local", "Europe/Berlin", "America", "../x", "/x", `\x`, "a//b", "\x00", "Etc/GMT+5", "-a", "TZ"} {
 		f.Add(name)
@@ -65,8 +65,8 @@ func FuzzZone(f *testing.F) {
 	})
 }
 
-// FuzzReconcile feeds arbitrary CronJobs and Jobs to Reconcile: it must not
-// panic, must not change its input, and must keep its promises.
+// FuzzReconcile passes arbitrary CronJobs and Jobs to Reconcile. Reconcile must not panic, modify its input,
+// return an invalid RequeueAfter, or create a Job before its scheduled time.
 func FuzzReconcile(f *testing.F) {
 	add := func(now int64, words []string, changes ...change) {
 		cj, err := json.Marshal(newCronJob(changes...))
@@ -92,7 +92,7 @@ func FuzzReconcile(f *testing.F) {
 		o := cronjob.Observation{Now: time.Unix(now, 0), CronJob: c, Jobs: jobs}
 		before, err := json.Marshal(o)
 		if err != nil {
-			t.Skip() // a time that JSON cannot say
+			t.Skip() // JSON cannot encode this time
 		}
 		d := cronjob.Controller{}.Reconcile(o)
 		if after, err := json.Marshal(o); err != nil || string(after) != string(before) {

@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// world is a store and a caller of Plan and Settle, as small as can be.
+// world is a minimal cluster. It stores one CronJob and its Jobs, and syncs them with Plan and Settle.
 type world struct {
 	controller cronjob.Controller
 	now        time.Time
@@ -24,9 +24,9 @@ type world struct {
 
 var errRefused = errors.New("refused")
 
-// TestASlotHasOneJob lets Jobs end, calls fail and the controller crash between
-// two calls: no slot has two Jobs, Forbid never creates beside an active Job,
-// and in the end the history is as long as it may be.
+// TestASlotHasOneJob syncs a CronJob while Jobs finish, API calls fail and the controller crashes at random.
+// The Job for status.lastScheduleTime must never be created again. Under Forbid, no Job may be created while
+// a Job in status.active is running. At the end, the finished Jobs must be within the history limits.
 func TestASlotHasOneJob(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w := &world{}
@@ -61,8 +61,7 @@ func (w *world) end(j *job.Job, as job.ConditionType) {
 	}
 }
 
-// What fails in a sync, or that the controller crashes before the status is
-// stored.
+// These are the faults that world.sync can inject. A crash happens just before the status would be stored.
 const (
 	failCreate = iota + 1
 	failDelete

@@ -15,7 +15,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/zones"
 )
 
-// zoneNames are all zones, those with a clock change that is unusual first.
+// zoneNames lists a selection of time zones with notable clock changes, followed by all time zones.
 var zoneNames = func() []string {
 	odd := []string{
 		"America/New_York", "Europe/Berlin", "Australia/Lord_Howe", "America/Havana", "America/Sao_Paulo", "Pacific/Apia", "Pacific/Kwajalein",
@@ -69,7 +69,8 @@ func drawSchedule(t *rapid.T) string {
 	return strings.Join([]string{drawField(t, 0, 59), drawField(t, 0, 23), day, month, weekday}, " ")
 }
 
-// drawMoment is a moment between 1971 and 2098, often near a clock change.
+// drawMoment returns a random time from about 1971 to about 2098. The time is often within 30 hours of a
+// clock change in z.
 func drawMoment(t *rapid.T, z *zones.Zone) time.Time {
 	at := time.Unix(rapid.Int64Range(1<<25, 4_040_000_000).Draw(t, "moment"), 0).In(z.Location)
 	if rapid.Bool().Draw(t, "near a clock change") {
@@ -80,8 +81,8 @@ func drawMoment(t *rapid.T, z *zones.Zone) time.Time {
 	return at.Add(time.Duration(rapid.IntRange(0, 999).Draw(t, "ms")) * time.Millisecond)
 }
 
-// TestNextIsTheLibrarys compares Next with the library, which it asks itself
-// only near clock changes.
+// TestNextIsTheLibrarys compares Next with the cron library that Kubernetes uses. Next has its own fast path,
+// and falls back to the library near clock changes.
 func TestNextIsTheLibrarys(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		zone := rapid.SampledFrom(zoneNames).Draw(t, "zone")
@@ -103,10 +104,10 @@ func TestNextIsTheLibrarys(t *testing.T) {
 		at := drawMoment(t, z)
 		for range 5 {
 			if len(z.DayGaps) > 0 && at.Before(z.DayGaps[0]) {
-				return // where the library does not return
+				return // the library can hang if the zone skips a whole day
 			}
 			next := s.Next(at)
-			if want := library.Next(at); !want.IsZero() && !want.After(at) { // it stands still
+			if want := library.Next(at); !want.IsZero() && !want.After(at) { // the library is stuck
 				if !next.After(at) {
 					t.Fatalf("%s in %s after %s: %s", text, zone, at, next)
 				}
@@ -121,8 +122,8 @@ func TestNextIsTheLibrarys(t *testing.T) {
 	})
 }
 
-// walkField is an independent reading of one field: the numbers that it wants,
-// and whether it has a star.
+// walkField parses one cron field, independently of the code under test. It returns the numbers that the
+// field matches, and whether the field contains "*" or "*/1".
 func walkField(field string, low, high int, names string) (wanted map[int]bool, star bool) {
 	number := func(text string) int {
 		if i := strings.Index(names, strings.ToLower(text)); len(text) == 3 && i >= 0 {
@@ -153,7 +154,8 @@ func walkField(field string, low, high int, names string) (wanted map[int]bool, 
 	return wanted, star
 }
 
-// walkSlots looks at each minute of a time and asks what the clocks show.
+// walkSlots returns the times between from and to, both excluded, that match the schedule. It tests every
+// minute, in from's time zone.
 func walkSlots(text string, from, to time.Time) []time.Time {
 	f := strings.Fields(text)
 	minutes, _ := walkField(f[0], 0, 59, "")
@@ -175,9 +177,8 @@ func walkSlots(text string, from, to time.Time) []time.Time {
 	return slots
 }
 
-// TestNextAgainstAWalk compares the slots of a few days with a walk from minute
-// to minute. What the library passes over after a clock change is what Slots
-// lists as left out, on the day of the change, and nothing else.
+// TestNextAgainstAWalk compares Slots with a minute-by-minute search over up to three days. If the cron
+// library skips a matching time because of a clock change, Slots must still list that time.
 func TestNextAgainstAWalk(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		zone := rapid.SampledFrom(zoneNames).Draw(t, "zone")
@@ -188,7 +189,7 @@ func TestNextAgainstAWalk(t *testing.T) {
 		text := drawSchedule(t)
 		from := drawMoment(t, z).Truncate(time.Minute)
 		if _, offset := from.Zone(); offset%60 != 0 {
-			return // the clocks show seconds of their own, as in Liberia until 1972
+			return // the UTC offset is not a whole number of minutes, as in Liberia until 1972
 		}
 		to := from.Add(time.Duration(rapid.IntRange(1, 72).Draw(t, "hours")) * time.Hour)
 		c := newCronJob(schedule(text), inZone(zone))
@@ -203,10 +204,10 @@ func TestNextAgainstAWalk(t *testing.T) {
 		var got []string
 		for s := range slots {
 			if s.Outcome == cronjob.SlotIsLeftOut && !shows(s.Time, z) {
-				continue // the clocks of the zone never show it
+				continue // this local time does not exist, so walkSlots cannot find it
 			}
 			if s.Stray {
-				continue // the walk asks for the day too
+				continue // this time does not match the schedule, so walkSlots cannot find it
 			}
 			got = append(got, s.Time.In(z.Location).Format(time.RFC3339))
 		}
@@ -215,7 +216,7 @@ func TestNextAgainstAWalk(t *testing.T) {
 			want = append(want, at.Format(time.RFC3339))
 		}
 		if !isAffectedBy(text) {
-			return // Slots does not list what the library passes over
+			return // Slots may omit skipped times if the schedule fires in every hour
 		}
 		slices.Sort(got)
 		slices.Sort(want)
@@ -227,19 +228,20 @@ func TestNextAgainstAWalk(t *testing.T) {
 
 func inZone(name string) change { return zone(name) }
 
-// shows reports whether the clocks of the zone show what the slot's do.
+// shows reports whether t has the same date and time of day in z as in its own location.
 func shows(t time.Time, z *zones.Zone) bool {
 	return t.In(z.Location).Format(time.DateTime) == t.Format(time.DateTime)
 }
 
-// isAffectedBy reports whether not every hour is wanted.
+// isAffectedBy reports whether a clock change by whole hours can affect the schedule. That is the case unless
+// the schedule fires in every hour.
 func isAffectedBy(text string) bool {
 	hours, _ := walkField(strings.Fields(text)[1], 0, 23, "")
 	return len(hours) < 24
 }
 
-// TestNextReturns asks in many zones around each clock change, and in those with
-// a day that was left out.
+// TestNextReturns checks that Next neither hangs nor fails to advance near the clock changes from 1970 to
+// 2029. It covers a sample of the time zones, and every zone that has skipped a whole day.
 func TestNextReturns(t *testing.T) {
 	for i, name := range zoneNames {
 		z, err := zones.Load(name)

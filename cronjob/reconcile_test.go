@@ -16,7 +16,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// newCronJob is an hourly CronJob of 1 January 2026, 00:00 UTC, as stored.
+// newCronJob returns an hourly CronJob that was created on 1 January 2026 at 00:00 UTC. It applies the
+// changes after setting the defaults.
 func newCronJob(changes ...func(*cronjob.CronJob)) *cronjob.CronJob {
 	c := &cronjob.CronJob{ObjectMeta: jobsim.ObjectMeta{
 		Name: "tick", Namespace: "default", UID: "cj", CreationTimestamp: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC),
@@ -52,12 +53,12 @@ func keep(succeeded, failed int32) change {
 }
 func beingDeleted(c *cronjob.CronJob) { c.DeletionTimestamp = new(c.CreationTimestamp.Add(time.Hour)) }
 
-// last says when the latest Job was due.
+// last returns a change that sets status.lastScheduleTime.
 func last(t testing.TB, text string) change {
 	return func(c *cronjob.CronJob) { c.Status.LastScheduleTime = new(moment(t, text)) }
 }
 
-// active names Jobs as active, with their names as UIDs.
+// active returns a change that adds the named Jobs to status.active. Each Job's name is also its UID.
 func active(names ...string) change {
 	return func(c *cronjob.CronJob) {
 		for _, n := range names {
@@ -66,9 +67,9 @@ func active(names ...string) change {
 	}
 }
 
-// newJobs are Jobs of the CronJob, one for each word: a name, with its end and
-// the hour of its start and end behind it, as in "a", "b:Complete@3" or
-// "c:Failed@4". A word that begins with ! is a Job of another owner.
+// newJobs returns one Job for each word. The word "a" is a running Job named a. "b:Complete@3" and
+// "c:Failed@4" are Jobs that both started and finished at 03:00 and 04:00, respectively, on 1 January 2026. A
+// Job belongs to newCronJob's CronJob unless its word begins with "!".
 func newJobs(words ...string) []*job.Job {
 	var jobs []*job.Job
 	for _, word := range words {
@@ -98,8 +99,8 @@ func newJobs(words ...string) []*job.Job {
 	return jobs
 }
 
-// shown is a decision in one line: the calls, the next look, and the reasons of
-// the events.
+// shown formats a Decision as one line. The line lists the API calls, the requeue delay, whether the sync
+// failed, whether it updates the status, and the reasons of the events.
 func shown(d cronjob.Decision) string {
 	var words []string
 	for _, j := range d.Delete {
@@ -126,7 +127,8 @@ func shown(d cronjob.Decision) string {
 	return strings.Join(words, ", ")
 }
 
-// The minute of 1 January 2026, 00:00 UTC, is 29453760.
+// A Job's name ends in its scheduled time, in minutes since the Unix epoch. All cases take place on 1 January
+// 2026 (UTC), which begins at minute 29453760.
 func TestReconcile(t *testing.T) {
 	at := func(text string) change { return last(t, text) }
 	for _, c := range []struct {
@@ -188,7 +190,7 @@ func TestReconcile(t *testing.T) {
 	}
 }
 
-// What the calls answer.
+// TestSettle checks how the results of the API calls affect the events, the requeue and status.active.
 func TestSettle(t *testing.T) {
 	refused := errors.New("refused")
 	exists := fmt.Errorf("jobs.batch: %w", cronjob.ErrAlreadyExists)
@@ -260,7 +262,8 @@ func TestDeletionsOfHistoryThatFail(t *testing.T) {
 	assert.Equal(t, moment(t, "2026-01-01T02:00:00Z"), *out.Status.LastSuccessfulTime)
 }
 
-// A cache may be behind the API server.
+// The controller's cache can be stale. If status.active and the cached Jobs disagree, the controller relies
+// on direct reads from the API server.
 func TestReads(t *testing.T) {
 	refused := errors.New("refused")
 	unlisted := func() cronjob.Observation {
@@ -296,8 +299,8 @@ func TestReads(t *testing.T) {
 	assert.Empty(t, cronjob.Observation{}.Unseen())
 }
 
-// The Jobs to read are those of the status that the sync goes by, and each read
-// has its own result.
+// Unseen uses the live CronJob's status.active if the sync has switched to that copy. A failed read of one
+// Job does not stop an earlier entry of status.active from being reported as missing.
 func TestReadsOfJobs(t *testing.T) {
 	o := cronjob.Observation{
 		Now: moment(t, "2026-01-01T02:00:00.1Z"), CronJob: newCronJob(last(t, "2026-01-01T02:00:00Z"), active("gone", "b")), Jobs: newJobs("a"),
@@ -317,8 +320,8 @@ func TestReadsOfJobs(t *testing.T) {
 	assert.Empty(t, o.Unseen())
 }
 
-// A Job that has the name of one of the history goes with it, as Jobs are
-// deleted by name.
+// Jobs are deleted by name. If an active Job has reused the name of a finished Job that is still in the
+// cache, trimming the history deletes the active Job.
 func TestReadJobIsDeletedWithTheHistory(t *testing.T) {
 	again := newJobs("a")[0]
 	again.UID = "another"
@@ -334,8 +337,8 @@ func TestReadJobIsDeletedWithTheHistory(t *testing.T) {
 	assert.Empty(t, got.Status.Active)
 }
 
-// A Job that was deleted and created again under its name is not the one that is
-// replaced.
+// If an active Job was deleted and created again with the same name, the Replace policy deletes the new Job.
+// The original Job stays in status.active, because its UID differs.
 func TestReplacedByNameOnly(t *testing.T) {
 	o := cronjob.Observation{
 		Now: moment(t, "2026-01-01T02:00:00.1Z"), CronJob: newCronJob(last(t, "2026-01-01T01:00:00Z"), policy(cronjob.ReplaceConcurrent), active("a")), Jobs: newJobs("a"),
@@ -351,7 +354,8 @@ func TestReplacedByNameOnly(t *testing.T) {
 	assert.Equal(t, "a", got.Status.Active[0].Name)
 }
 
-// What is changed on a CronJob that was read is not stored, as upstream.
+// Once a sync has switched to the live copy of the CronJob, its further status changes are not stored.
+// Upstream behaves in the same way.
 func TestWhatIsReadIsNotStored(t *testing.T) {
 	o := cronjob.Observation{
 		Now: moment(t, "2026-01-01T02:00:00.1Z"), CronJob: newCronJob(last(t, "2026-01-01T01:00:00Z")), Jobs: newJobs("a"),

@@ -12,7 +12,7 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 )
 
-// moment reads a time in RFC 3339.
+// moment parses an RFC 3339 time.
 func moment(t testing.TB, text string) time.Time {
 	t.Helper()
 	at, err := time.Parse(time.RFC3339, text)
@@ -20,7 +20,8 @@ func moment(t testing.TB, text string) time.Time {
 	return at
 }
 
-// nextSlots are the n slots after a time, as the clocks of the zone show them.
+// nextSlots formats the next n scheduled times after the given time, in the schedule's time zone. The list
+// ends with "never" if Next finds no further time.
 func nextSlots(t testing.TB, schedule, zone, after string, n int) string {
 	t.Helper()
 	s, err := cronjob.ParseSchedule(schedule, zone)
@@ -36,7 +37,7 @@ func nextSlots(t testing.TB, schedule, zone, after string, n int) string {
 	return strings.Join(shown, " ")
 }
 
-// The day is Thursday, 1 January 2026.
+// Each case lists the first two scheduled times after Thursday, 1 January 2026, 00:00 UTC.
 func TestSchedule(t *testing.T) {
 	for _, c := range []struct{ schedule, want, why string }{
 		{"* * * * *", "01-01T00:01:00+00:00 01-01T00:02:00+00:00", "every minute, starting with the next minute"},
@@ -120,7 +121,7 @@ func TestScheduleErrors(t *testing.T) {
 	}
 }
 
-// What clock changes do. The slots are those after the time given.
+// TestClockChanges checks the times that Next returns around clock changes, such as daylight saving time.
 func TestClockChanges(t *testing.T) {
 	for _, c := range []struct{ zone, schedule, after, want, why string }{
 		{"America/New_York", "30 2 * * *", "2026-03-07T07:30:00Z", "03-09T02:30:00-04:00", "02:30 does not exist on 8 March: no slot"},
@@ -163,15 +164,15 @@ func TestZeroSchedule(t *testing.T) {
 	assert.Equal(t, time.UTC, s.Location())
 }
 
-// 29 February 2100 does not exist, and the library looks no further than five
-// years.
+// 2100 is not a leap year, so the next leap day after 2096 is eight years away. The cron library searches
+// only five years ahead.
 func TestNoLeapYear(t *testing.T) {
 	assert.Equal(t, "02-29T00:00:00+00:00 never", nextSlots(t, "0 0 29 2 *", "", "2096-01-01T00:00:00Z", 2))
 }
 
-// On the Chatham Islands the clocks go back from 03:45 to 02:45. The library
-// finds 02:54 where 03:54 was asked for, and 02:54 again from there. Next goes on;
-// the controller, which asks the library, finds the schedule invalid.
+// On the Chatham Islands, the clocks go back from 03:45 to 02:45. For a schedule of 03:54, the cron library
+// then returns 02:54, and keeps returning that time. Next advances past it. The controller follows the
+// library, so it reports the schedule as invalid.
 func TestNextWhereTheLibraryStandsStill(t *testing.T) {
 	s, err := cronjob.ParseSchedule("54 3 * * *", "Pacific/Chatham")
 	require.NoError(t, err)
@@ -230,7 +231,7 @@ func TestEitherDay(t *testing.T) {
 	}
 }
 
-// Each month's last day is a slot, and the day after it never is.
+// A schedule for the last day of a month fires. A schedule for one day more, such as 31 April, never fires.
 func TestLengthsOfMonths(t *testing.T) {
 	for month := time.January; month <= time.December; month++ {
 		lastDay := time.Date(2028, month+1, 0, 0, 0, 0, 0, time.UTC)

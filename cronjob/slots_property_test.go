@@ -14,8 +14,8 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/zones"
 )
 
-// driven are the slots with a Job, and when it is created, if Reconcile is asked
-// at each look: when it asks for one, and when an outage ends.
+// driven runs a controller loop, which calls Reconcile after each RequeueAfter and at the end of each outage.
+// It returns one line for each Job, with the scheduled time and the creation time.
 func driven(c *cronjob.CronJob, during cronjob.Interval, outages []cronjob.Interval) []string {
 	var found []string
 	stored, latest := *c, ""
@@ -32,7 +32,7 @@ func driven(c *cronjob.CronJob, during cronjob.Interval, outages []cronjob.Inter
 		if d.Status != nil {
 			stored.Status = *d.Status
 		}
-		// A name is taken for a minute at least, and then the Job that has it counts as created.
+		// Scheduled times in the same minute share a Job name, so only the first of them gets a new Job.
 		isNew := d.Create != nil && d.Create.Name != latest
 		if isNew {
 			latest = d.Create.Name
@@ -54,8 +54,7 @@ func driven(c *cronjob.CronJob, during cronjob.Interval, outages []cronjob.Inter
 	return found
 }
 
-// TestSlotsAreThoseOfReconcile compares Slots with a controller that is asked
-// look by look.
+// TestSlotsAreThoseOfReconcile checks that Slots predicts the Jobs that repeated calls to Reconcile create.
 func TestSlotsAreThoseOfReconcile(t *testing.T) {
 	slow.Test(t)
 	rapid.Check(t, func(t *rapid.T) {
@@ -71,7 +70,7 @@ func TestSlotsAreThoseOfReconcile(t *testing.T) {
 		c := newCronJob(schedule(text), zone(name))
 		c.CreationTimestamp = drawMoment(t, z).Truncate(time.Second).UTC()
 		if _, offset := c.CreationTimestamp.In(z.Location).Zone(); offset%60 != 0 {
-			return // Liberia until 1972: there the next slot depends on where the library starts
+			return // with such an offset (Liberia until 1972), the cron library's result depends on where it starts
 		}
 		if rapid.Bool().Draw(t, "with a deadline") {
 			c.Spec.StartingDeadlineSeconds = new(rapid.SampledFrom([]int64{0, 1, 60, 600, 3599, 3600, 5000, 10_000, 100_000}).Draw(t, "deadline"))
@@ -95,7 +94,7 @@ func TestSlotsAreThoseOfReconcile(t *testing.T) {
 				got = append(got, fmt.Sprintf("%s at %s", s.Time.UTC().Format(time.DateTime), s.Start.UTC().Format(time.StampMilli)))
 			}
 		}
-		// A Job that is created after the interval belongs to a slot in it.
+		// Run past the end of the interval, because the Job for a slot in the interval may be created late.
 		driveTo := during
 		driveTo.To = during.To.Add(72 * time.Hour)
 		var want []string

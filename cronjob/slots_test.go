@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/cronjob"
 )
 
-// interval reads "FROM TO", in RFC 3339 without seconds.
+// interval parses "FROM TO", where both times are in RFC 3339 format without seconds.
 func interval(t testing.TB, text string) cronjob.Interval {
 	t.Helper()
 	var ends [2]time.Time
@@ -25,9 +25,9 @@ func interval(t testing.TB, text string) cronjob.Interval {
 	return cronjob.Interval{From: ends[0], To: ends[1]}
 }
 
-// slotWords shows slots, those that run by their time alone, with a + for one
-// that is late a * for one that is repeated
-// and a ! for one that the fields do not want.
+// slotWords calls Slots and formats each slot as its day and time, such as "01T03:00". It appends ":OUTCOME"
+// if the slot gets no Job, or "+DELAY" if the Job's delay is not the usual 100 ms. A "*" marks a Repeated
+// slot, and a "!" marks a Stray slot.
 func slotWords(t testing.TB, c *cronjob.CronJob, during cronjob.Interval, outages ...cronjob.Interval) string {
 	t.Helper()
 	slots, err := cronjob.Controller{}.Slots(c, during, outages...)
@@ -283,7 +283,7 @@ func BenchmarkSlotsOfAYear(b *testing.B) {
 	}
 }
 
-// Where the library stands still, the controller finds no slot any more.
+// Once the cron library is stuck at a clock change on the Chatham Islands, no later slot gets a Job.
 func TestSlotsWhereTheLibraryStandsStill(t *testing.T) {
 	during := interval(t, "2034-04-01T00:00Z 2034-04-04T00:00Z")
 	c := newCronJob(schedule("54 3 * * *"), zone("Pacific/Chatham"))
