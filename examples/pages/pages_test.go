@@ -19,37 +19,36 @@ import (
 	"github.com/jobsim/jobsim/sim/load"
 )
 
-// end is how a Job ends.
+// end describes the final state of a Job.
 type end struct {
 	condition         job.ConditionType
 	reason            string
 	succeeded, failed int32
-	completed         string // indexes
-	failedIndexes     string // empty: none
-	pods              int    // that are left
+	completed         string // status.completedIndexes
+	failedIndexes     string // status.failedIndexes, or "" if it is not set
+	pods              int    // the number of pods that still exist
 }
 
-// complete is the end of a Job of which so many pods succeed and stay.
+// complete returns the final state of a Complete Job whose pods have all succeeded and still exist.
 func complete(pods int) end {
 	return end{condition: job.Complete, reason: job.ReasonCompletionsReached, succeeded: int32(pods), pods: pods}
 }
 
-// indexed is the end with completed indexes.
+// indexed returns a copy of e with the given completed indexes.
 func (e end) indexed(completed string) end { e.completed = completed; return e }
 
 func failed(reason string, succeeded, failed int32, pods int) end {
 	return end{condition: job.Failed, reason: reason, succeeded: succeeded, failed: failed, pods: pods}
 }
 
-// pages are the manifests in testdata: one is added with its row, and a row has its
-// manifest.
+// pages lists the test cases. Every manifest in testdata must have at least one case.
 var pages = []struct {
 	manifest string
-	// begin is called before the Job is created, and plan after that.
+	// begin is called before the manifest's objects are created, and plan is called afterwards. Both may be nil.
 	begin, plan func(*testing.T, *sim.Cluster)
-	// until is how long the page is looked at; 0: an hour.
+	// until is how long the simulation runs. The default is one hour.
 	until time.Duration
-	// ends are those of the Jobs, by name. None is left but these.
+	// ends maps each Job's name to its expected final state. No other Job may exist at the end.
 	ends map[string]end
 }{
 	{manifest: "job", ends: map[string]end{"pi": complete(1)}},
@@ -73,7 +72,7 @@ var pages = []struct {
 	{manifest: "failure-policy", ends: map[string]end{"job-pod-failure-policy-example": failed(job.ReasonPodFailurePolicy, 2, 3, 3)}},
 	{manifest: "failjob", ends: map[string]end{"job-pod-failure-policy-failjob": failed(job.ReasonPodFailurePolicy, 0, 2, 2)}},
 	{manifest: "ignore", plan: evict(30 * time.Second), ends: map[string]end{"job-pod-failure-policy-ignore": {
-		condition: job.Complete, reason: job.ReasonCompletionsReached, succeeded: 4, pods: 5, // the evicted one is not counted
+		condition: job.Complete, reason: job.ReasonCompletionsReached, succeeded: 4, pods: 5, // the evicted pod does not count as failed
 	}}},
 	{manifest: "config-issue", plan: mark("ConfigIssue", time.Minute), ends: map[string]end{
 		"job-pod-failure-policy-config-issue": failed(job.ReasonPodFailurePolicy, 0, 2, 0),
@@ -142,8 +141,8 @@ func endOf(c *sim.Cluster, j *job.Job) end {
 	return e
 }
 
-// resume resumes a Job when so much time has passed: until then it has no pod and
-// no start time.
+// resume returns a plan that resumes the named Job at the given time. The plan first checks that the
+// suspended Job has no pods and no start time.
 func resume(name string, at time.Duration) func(*testing.T, *sim.Cluster) {
 	return func(t *testing.T, c *sim.Cluster) {
 		c.At(at, func(c *sim.Cluster) error {
@@ -154,8 +153,8 @@ func resume(name string, at time.Duration) func(*testing.T, *sim.Cluster) {
 	}
 }
 
-// evict has the kubelet evict the first pod when so much time has passed, which sets
-// the same condition on it as the drain of its node.
+// evict returns a plan in which the kubelet evicts the first pod at the given time. The pod gets the
+// DisruptionTarget condition, as it would in a node drain.
 func evict(at time.Duration) func(*testing.T, *sim.Cluster) {
 	return func(_ *testing.T, c *sim.Cluster) {
 		c.At(at, func(c *sim.Cluster) error {
@@ -165,7 +164,7 @@ func evict(at time.Duration) func(*testing.T, *sim.Cluster) {
 	}
 }
 
-// mark sets a condition of all pods when so much time has passed, and deletes them.
+// mark returns a plan that, at the given time, sets the condition on every pod and then deletes the pod.
 func mark(condition pod.ConditionType, at time.Duration) func(*testing.T, *sim.Cluster) {
 	return func(_ *testing.T, c *sim.Cluster) {
 		c.At(at, func(c *sim.Cluster) error {
@@ -180,7 +179,8 @@ func mark(condition pod.ConditionType, at time.Duration) func(*testing.T, *sim.C
 	}
 }
 
-// old is a Job that was there before, whose pod still runs.
+// old creates a Job named "old" and deletes it with orphan propagation. Its pod keeps running, so another Job
+// can adopt it.
 func old(t *testing.T, c *sim.Cluster) {
 	j := job.New("old", "busybox:1.36")
 	j.Spec.ManualSelector = new(true)
