@@ -18,8 +18,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// wait is the code under test: it looks every ten seconds whether a Job has
-// finished, and gives up after an hour.
+// wait is the code under test. It checks every ten seconds whether a Job has finished, and gives up after an hour.
 func wait(finished func() bool) error {
 	for range 360 {
 		if finished() {
@@ -36,13 +35,13 @@ func TestWait(t *testing.T) {
 		waits time.Duration
 		err   string
 	}{
-		{25 * time.Minute, 25*time.Minute + 10*time.Second, ""}, // counted a second after its end
+		{25 * time.Minute, 25*time.Minute + 10*time.Second, ""}, // the Job ends 1 s after its pod, just missing a poll
 		{2 * time.Hour, time.Hour, "not finished after an hour"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			c := simtest.New(t, sim.Config{Workload: workload.After(test.runs, workload.Succeed())}, job.New("backup", "busybox:1.37"))
 			live := sim.Follow(c, sim.RealClock{})
-			defer live.Stop() // it has a goroutine, which must end with the bubble
+			defer live.Stop() // Follow starts a goroutine, which must exit before the bubble ends
 
 			began := time.Now()
 			err := wait(func() (finished bool) {
