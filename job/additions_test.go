@@ -13,8 +13,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// foreignPod stands for a type that is not jobsim's, such as v1.Pod of k8s.io/api:
-// its spec has fields that pod.Spec does not have.
+// foreignPod stands in for a pod type from another library, such as v1.Pod of k8s.io/api. Such a type has
+// fields that jobsim does not model.
 type foreignPod struct {
 	GenerateName, Namespace string
 	Labels, Annotations     map[string]string
@@ -27,11 +27,11 @@ type foreignPod struct {
 
 type foreignContainer struct {
 	Name, CPU string
-	// FieldOf are the variables whose value comes from a field of the pod.
+	// FieldOf maps the name of an environment variable to the pod field that supplies its value.
 	FieldOf map[string]string
 }
 
-// newForeignPod makes a pod of a template of its type.
+// newForeignPod returns a copy of template with the Job controller's additions applied.
 func newForeignPod(template foreignPod, a job.Additions) foreignPod {
 	p := template
 	p.GenerateName, p.Namespace = a.GenerateName, a.Namespace
@@ -66,8 +66,8 @@ func merged(a, b map[string]string) map[string]string {
 	return m
 }
 
-// A caller with objects of another API keeps what jobsim does not know: here the
-// volumes and the CPUs.
+// If you use another pod type, such as v1.Pod, apply the Additions to a copy of your own template. The pod
+// then keeps the fields that you never passed to jobsim, such as the volumes and the CPUs here.
 func ExampleCreation_Additions() {
 	j := job.New("render", "blender")
 	j.Namespace, j.UID = "studio", "7b0e"
@@ -77,7 +77,7 @@ func ExampleCreation_Additions() {
 		Containers: []foreignContainer{{Name: "blender", CPU: "2"}},
 	}
 
-	// What [Controller.Plan] returns in Create.
+	// In a real controller, this value comes from Plan.Create.
 	creation := job.Creation{Index: new(3)}
 	p := newForeignPod(template, creation.Additions(j))
 
@@ -90,8 +90,7 @@ func ExampleCreation_Additions() {
 	// [scenes] [{blender 2 map[JOB_COMPLETION_INDEX:metadata.labels['batch.kubernetes.io/job-completion-index']]}]
 }
 
-// TestAdditionsAreWhatNewPodAdds: a pod that is made by hand of the Additions is the
-// one that NewPod makes.
+// Applying the Additions to a template results in the same pod as calling NewPod.
 func TestAdditionsAreWhatNewPodAdds(t *testing.T) {
 	j := newJob(func(j *job.Job) { j.Name = "pi" })
 	for _, creation := range []job.Creation{

@@ -12,8 +12,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// TestDecisionsCompareAsTheyAre: what a Reconciler takes and returns goes into
-// cmp.Diff without an option.
+// cmp.Diff needs no options to compare the arguments and results of Plan and Settle.
 func TestDecisionsCompareAsTheyAre(t *testing.T) {
 	j := job.New("pi", "perl")
 	j.Spec.Completions, j.Spec.Parallelism, j.Spec.CompletionMode = new(int32(3)), new(int32(2)), new(job.Indexed)

@@ -12,18 +12,18 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// A Job with a thousand active pods is planned by their numbers, unless the plan is about
-// single ones of them.
+// PlanCounted gets only the counts of a Job's 1,000 active pods. It must return the same plan as Plan, or
+// return false if it needs the individual pods, for example to delete some.
 func TestPlanCounted(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		change func(*job.Job)
-		seen   []string // besides those that are only counted
+		seen   []string // the pods in the Observation, in addition to the 1,000 counted pods
 		ok     bool
 	}{
 		{"nothing to do", nil, nil, true},
 		{"pods have ended", nil, []string{"succeeded@5", "failed@7", "terminating"}, true},
-		{"one more running pod is observed", nil, []string{"running"}, false}, // a surplus
+		{"one more running pod is observed", nil, []string{"running"}, false}, // 1,001 pods exceed the parallelism
 		{"parallelism is lowered", func(j *job.Job) { j.Spec.Parallelism = new(int32(3)) }, nil, false},
 		{"suspended", func(j *job.Job) { j.Spec.Suspend = new(true) }, nil, false},
 		{"past the backoffLimit", func(j *job.Job) { j.Spec.BackoffLimit = new(int32(0)) }, []string{"failed@5"}, false},

@@ -16,7 +16,7 @@ func TestSlowStart(t *testing.T) {
 	no, left := refused, job.ErrNotTried
 	for _, test := range []struct {
 		n      int
-		refuse []int // by position
+		refuse []int // the zero-based positions of the creations that fail
 		want   []error
 		why    string
 	}{
@@ -87,8 +87,8 @@ func TestNewPod(t *testing.T) {
 	assert.Equal(t, map[string]string{"note": "x"}, template.Annotations, "the template stays")
 }
 
-// A pod has all that its template has, besides what the Job adds (upstream:
-// GetPodFromTemplate).
+// A new pod gets the labels, annotations, finalizers and spec of its template, plus the tracking finalizer
+// and an owner reference (upstream: GetPodFromTemplate).
 func TestNewPodHasWhatTheTemplateHas(t *testing.T) {
 	j := newJob(func(j *job.Job) {
 		j.Spec.Template.Labels["app"] = "pi"

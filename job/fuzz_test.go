@@ -12,8 +12,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// FuzzReconcile feeds arbitrary Jobs and pods to Reconcile: it must not panic,
-// must not change its input, and must keep its promises.
+// FuzzReconcile passes arbitrary Jobs and pods to Reconcile. Reconcile must not panic or modify its input,
+// and its Decision must be consistent. For example, one sync never both creates and deletes pods.
 func FuzzReconcile(f *testing.F) {
 	add := func(change func(*job.Job), now int64, words ...string) {
 		j := newJob(change)
@@ -60,7 +60,7 @@ func FuzzReconcile(f *testing.F) {
 		}
 		before, err := json.Marshal(o)
 		if err != nil {
-			t.Skip() // a time that JSON cannot say
+			t.Skip() // JSON cannot encode this time
 		}
 		d := job.Controller{}.Reconcile(o)
 		if after, err := json.Marshal(o); err != nil || string(after) != string(before) {

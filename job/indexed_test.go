@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// indexedJob is a Job with so many indexes.
+// indexedJob returns a function that makes a Job Indexed, with the given completions and parallelism.
 func indexedJob(completions, parallelism int32) func(*job.Job) {
 	return both(parallel(completions, parallelism), func(j *job.Job) { j.Spec.CompletionMode = new(job.Indexed) })
 }
@@ -26,7 +26,7 @@ func perIndex(limit int32) func(*job.Job) {
 
 func maxFailed(n int32) func(*job.Job) { return func(j *job.Job) { j.Spec.MaxFailedIndexes = &n } }
 
-// policy has one rule, for exit code 3.
+// policy returns a function that gives a Job a podFailurePolicy. Its only rule applies action to exit code 3.
 func policy(action job.PodFailurePolicyAction) func(*job.Job) {
 	return func(j *job.Job) {
 		j.Spec.PodReplacementPolicy = new(job.ReplaceFailed)
@@ -36,12 +36,13 @@ func policy(action job.PodFailurePolicyAction) func(*job.Job) {
 	}
 }
 
-// leader is a Job that has succeeded when index 1 has.
+// leader gives j a successPolicy that makes index 1 the leader: the Job succeeds as soon as that index succeeds.
 func leader(j *job.Job) {
 	j.Spec.SuccessPolicy = &job.SuccessPolicy{Rules: []job.SuccessPolicyRule{{SucceededIndexes: new("1")}}}
 }
 
-// ofIndex makes a pod one of an index that has failed so often before.
+// ofIndex returns a function that annotates a pod with its completion index and the number of earlier
+// failures of that index.
 func ofIndex(index, failures int) func(*pod.Pod) {
 	return func(p *pod.Pod) {
 		p.Annotations = map[string]string{
@@ -51,7 +52,7 @@ func ofIndex(index, failures int) func(*pod.Pod) {
 	}
 }
 
-// exited makes the container of a pod end with a code.
+// exited returns a function that sets the exit code of a finished pod's main container.
 func exited(code int32) func(*pod.Pod) {
 	return func(p *pod.Pod) {
 		p.Status.ContainerStatuses[0].Name = "main"
@@ -59,8 +60,8 @@ func exited(code int32) func(*pod.Pod) {
 	}
 }
 
-// indexedPods are pods of a Job, one for each pair of an index and a word of
-// newPods; index -1 is none.
+// indexedPods returns one pod for each pair of arguments. A pair is a completion index and a state that
+// newPods accepts, such as 0, "running". If the index is -1, the pod gets no index.
 func indexedPods(j *job.Job, pairs ...any) []*pod.Pod {
 	var words []string
 	for i := 1; i < len(pairs); i += 2 {
@@ -75,7 +76,7 @@ func indexedPods(j *job.Job, pairs ...any) []*pod.Pod {
 	return pods
 }
 
-// indexesOf are the indexes of the pods that a Plan creates.
+// indexesOf returns the completion indexes of the pods that p creates.
 func indexesOf(p job.Plan) []int {
 	indexes := []int{}
 	for _, c := range p.Create {
@@ -153,8 +154,8 @@ func TestIndexesInTheStatus(t *testing.T) {
 	assert.Equal(t, int32(1), d.Final.Failed)
 }
 
-// A Job that is made smaller forgets the indexes beyond, and those that it has
-// had are done.
+// After an Indexed Job is scaled down, indexes that are out of range are dropped from its status. The Job
+// completes if all remaining indexes have already succeeded.
 func TestFewerCompletions(t *testing.T) {
 	j := newJob(both(indexedJob(3, 3), func(j *job.Job) { j.Status.CompletedIndexes, j.Status.Succeeded = "0-2,5", 4 }))
 	var c job.Controller
@@ -200,13 +201,13 @@ func ExampleParseIndexes() {
 	// 0-4,7
 }
 
-// TestFailedIndexesComeBeforeSuccess follows the order of upstream's syncJob: what
-// fails a Job decides, also where its successPolicy is met in the same sync.
+// If failed indexes fail a Job in the same sync in which its successPolicy is met, the failure wins. This
+// follows the order of the checks in upstream's syncJob.
 func TestFailedIndexesComeBeforeSuccess(t *testing.T) {
 	var c job.Controller
 	for _, test := range []struct {
 		change func(*job.Job)
-		last   string // what the pod of index 2 does
+		last   string // the state of the pod with index 2
 		want   string
 	}{
 		{maxFailed(0), "running", job.ReasonMaxFailedIndexesExceeded},

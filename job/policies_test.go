@@ -11,8 +11,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// TestPodFailurePolicyMatches has a rule that fails the Job, and a pod that it
-// matches or not.
+// Each case checks whether a FailJob rule matches a failed pod. want is the Job's failure message, or "" if
+// the rule does not match.
 func TestPodFailurePolicyMatches(t *testing.T) {
 	codes := func(operator job.ExitCodesOperator, container *string) job.PodFailurePolicyRule {
 		return job.PodFailurePolicyRule{OnExitCodes: &job.PodFailurePolicyOnExitCodes{Operator: operator, Values: []int32{3}, ContainerName: container}}
@@ -67,8 +67,8 @@ func TestPodFailurePolicyMatches(t *testing.T) {
 	}
 }
 
-// An ignored failure counts neither for its index nor for the Job, and is noted on
-// the next pod of the index.
+// An ignored failure counts toward neither backoffLimitPerIndex nor backoffLimit. The next pod of the index
+// records it in IgnoredFailureCount.
 func TestAnIgnoredFailureOfAnIndex(t *testing.T) {
 	j := newJob(both(both(indexedJob(2, 2), perIndex(0)), policy(job.ActionIgnore)))
 	pods := newPods(j, "failed@9")

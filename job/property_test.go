@@ -16,9 +16,9 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// TestCrashesCostNothingButTime lets a caller carry decisions out that crashes
-// between any two of its writes, while pods end, are deleted and the spec
-// changes. In the end every pod that ended is counted exactly once.
+// TestCrashesCostNothingButTime runs a controller that can crash between any two API writes. Meanwhile, pods
+// finish or are deleted, and the Job's spec changes. The Job must still finish, and every pod that finished
+// while the Job tracked it must be counted exactly once.
 func TestCrashesCostNothingButTime(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w := newWorld(t)
@@ -40,20 +40,20 @@ func TestCrashesCostNothingButTime(t *testing.T) {
 	})
 }
 
-// world is a store and a caller of Reconcile, as small as can be.
+// world is a minimal cluster. It stores one Job and its pods, and syncs them with Plan and Settle.
 type world struct {
 	controller job.Controller
 	now        time.Time
 	job        *job.Job
-	pods       []*pod.Pod // in the store
+	pods       []*pod.Pod // the pods that currently exist
 	made       int
 	record     backoff.Record
-	// listed is in which list of uncounted pods a stored status named a pod.
+	// listed maps each pod that has ever been in status.uncountedTerminatedPods to "succeeded" or "failed".
 	listed map[jobsim.UID]string
-	failed bool // a call of the latest sync
-	// queueEnds: the latest sync saw a success of a work queue.
+	failed bool // whether an API call failed in the last completed sync
+	// queueEnds is true if the latest sync saw a work-queue Job with a succeeded pod.
 	queueEnds bool
-	writes    int // that are left before the crash; negative: none comes
+	writes    int // the number of API writes left before the controller crashes
 }
 
 const noCrash = -1
@@ -84,7 +84,7 @@ func newWorld(t *rapid.T) *world {
 	return w
 }
 
-// meddle lets something happen to the Job or to one of its pods.
+// meddle makes at most one random change: it sets suspend or parallelism, deletes a pod, or changes a pod's phase.
 func (w *world) meddle(t *rapid.T) {
 	deed := rapid.IntRange(0, 9).Draw(t, "deed")
 	switch {
@@ -105,7 +105,8 @@ func (w *world) meddle(t *rapid.T) {
 	}
 }
 
-// resolve lets the Job come to an end: pods succeed, nothing is suspended.
+// resolve helps the Job to finish. It resumes the Job, raises parallelism to at least 1, and makes all
+// unfinished pods succeed.
 func (w *world) resolve() {
 	w.job.Spec.Suspend = nil
 	w.job.Spec.Parallelism = new(max(1, *w.job.Spec.Parallelism))
@@ -116,7 +117,8 @@ func (w *world) resolve() {
 	}
 }
 
-// end moves the pod on, and away if nothing holds it any more.
+// end sets the pod's phase, which may also be Running. It removes a finished pod that is being deleted and
+// has no finalizers.
 func (w *world) end(p *pod.Pod, phase pod.Phase) {
 	p.Status.Phase = phase
 	if phase != pod.Running {
@@ -128,7 +130,7 @@ func (w *world) end(p *pod.Pod, phase pod.Phase) {
 	w.collect(p)
 }
 
-// delete marks the pod as being deleted.
+// delete sets the pod's deletionTimestamp. The pod is removed at once if it has no finalizers and is not running.
 func (w *world) delete(p *pod.Pod) {
 	if p.DeletionTimestamp == nil {
 		p.DeletionTimestamp, p.DeletionGracePeriodSeconds = new(w.now), new(int64(0))
@@ -142,14 +144,14 @@ func (w *world) collect(p *pod.Pod) {
 	}
 }
 
-// write reports whether the next write comes to pass.
+// write counts one API write. It returns false if the controller crashes before that write.
 func (w *world) write() bool {
 	w.writes--
 	return w.writes != -1
 }
 
-// sync carries out one decision, in the order that it asks for, and crashes
-// after so many writes. A negative number is no crash.
+// sync runs one sync, in which the controller crashes after the given number of API writes. If writes is
+// negative, the controller does not crash.
 func (w *world) sync(t *rapid.T, writes int) {
 	w.writes = max(writes, noCrash)
 	if w.writes == noCrash {
@@ -157,15 +159,16 @@ func (w *world) sync(t *rapid.T, writes int) {
 	}
 	crashed := !w.carryOut(t)
 	if crashed {
-		w.record = backoff.Record{} // the controller starts anew
+		w.record = backoff.Record{} // a restarted controller has lost its back-off record
 		return
 	}
 	w.checkSync(t)
 }
 
-// carryOut reports whether it came to the end.
+// carryOut plans a sync and makes its API calls, some of which fail at random. It returns false if the
+// controller crashes.
 func (w *world) carryOut(t *rapid.T) bool {
-	observed := *w.job // Settle wants the Job as it was, and w.job changes
+	observed := *w.job // a copy, because Settle needs the Job as it was before the status was stored
 	o := job.Observation{Now: w.now, Job: &observed, Pods: slices.Clone(w.pods), Backoff: w.record}
 	p := w.controller.Plan(o)
 	checkCounted(t, w.controller, o, p)
@@ -238,8 +241,9 @@ func (w *world) carryOut(t *rapid.T) bool {
 	return true
 }
 
-// checkCounted leaves some of the active pods out of the Observation: a Plan that needs
-// only their numbers is the same.
+// checkCounted checks that PlanCounted and PlanSummarized return the same plan as Plan, if they return a plan
+// at all. At random, it removes the active pods from the Observation and passes them only as counts or as a
+// summary.
 func checkCounted(t *rapid.T, c job.Controller, o job.Observation, want job.Plan) {
 	var rest job.PodCounts
 	var summary job.PodSummary
@@ -279,7 +283,8 @@ func (w *world) release(p *pod.Pod) {
 	w.collect(p)
 }
 
-// store stores a status, and looks that none is lost or named twice.
+// store writes the Job's status, and returns false if the controller crashes first. It checks that the
+// counters never decrease, and that no pod is listed as both succeeded and failed.
 func (w *world) store(t *rapid.T, s *job.Status) bool {
 	if s == nil {
 		return true
@@ -306,8 +311,8 @@ func (w *world) list(t *rapid.T, as string, uids []jobsim.UID) {
 	}
 }
 
-// checkCreate looks that a Job which replaces only failed pods makes none for a
-// pod that has not ended.
+// checkCreate checks that creating n pods does not exceed parallelism under podReplacementPolicy Failed,
+// where terminating pods still count.
 func (w *world) checkCreate(t *rapid.T, n int) {
 	if n == 0 || *w.job.Spec.PodReplacementPolicy != job.ReplaceFailed {
 		return
@@ -323,7 +328,8 @@ func (w *world) checkCreate(t *rapid.T, n int) {
 	}
 }
 
-// checkSync looks at what a sync without a crash promises.
+// checkSync checks status.active after a sync without a crash. It also checks that the active pods do not
+// exceed parallelism, unless the sync had a reason to leave surplus pods.
 func (w *world) checkSync(t *rapid.T) {
 	active := 0
 	for _, p := range w.pods {
@@ -340,16 +346,16 @@ func (w *world) checkSync(t *rapid.T) {
 	}
 }
 
-// queueEnds reports whether a Job is a work queue with a success: it keeps the
-// pods that it has then, whatever its parallelism. A pod that was listed as
-// failed, since it was being deleted, and succeeds after all counts for that
-// (upstream: manageJob, getNewFinishedPods).
+// queueEnds reports whether the Job is a work queue (completions is nil) in which a pod has succeeded. Such a
+// Job keeps its active pods, even if they exceed parallelism. The success counts even if the pod was already
+// listed as failed while it was terminating (upstream: manageJob, getNewFinishedPods).
 func queueEnds(o *job.Observation) bool {
 	return o.Job.Spec.Completions == nil && (o.Job.Status.Succeeded > 0 ||
 		slices.ContainsFunc(o.Pods, func(p *pod.Pod) bool { return p.Status.Phase == pod.Succeeded }))
 }
 
-// checkEnd looks at the counters of a Job that is over.
+// checkEnd checks that the finished Job's counters match w.listed, and that no pod is still active or has the
+// tracking finalizer.
 func (w *world) checkEnd(t *rapid.T) {
 	count := map[string]int32{}
 	for _, as := range w.listed {

@@ -17,10 +17,10 @@ import (
 
 var epoch = time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// at is a moment some seconds after the epoch.
+// at returns the time that is the given number of seconds after epoch.
 func at(seconds float64) time.Time { return epoch.Add(time.Duration(seconds * float64(time.Second))) }
 
-// newJob is a Job that has run since the epoch, as stored.
+// newJob returns a Job that started at epoch. It applies change, which may be nil, after setting the defaults.
 func newJob(change func(*job.Job)) *job.Job {
 	j := &job.Job{ObjectMeta: jobsim.ObjectMeta{Name: "pi", Namespace: "default", UID: "job-uid"}}
 	j.Spec.Template.Spec = pod.Spec{
@@ -40,9 +40,9 @@ func newJob(change func(*job.Job)) *job.Job {
 	return j
 }
 
-// newPods are pods of the Job, one for each word: pending, running, ready,
-// terminating for one that runs and is to be gone 40 s after the epoch, failed@N or succeeded@N for one that ended N seconds after the epoch, and
-// counted for one that ended and was released.
+// newPods returns one pod of j for each word. The word gives the pod's state: "pending", "running", "ready",
+// "terminating", "failed@N" or "succeeded@N". N is when the pod finished, in seconds after epoch. A
+// terminating pod is running, and its deletionTimestamp is 40 s after epoch.
 func newPods(j *job.Job, words ...string) []*pod.Pod {
 	pods := make([]*pod.Pod, len(words))
 	for i, word := range words {
@@ -154,7 +154,7 @@ func TestReconcile(t *testing.T) {
 	}
 }
 
-// announcedReason is the reason of the first condition that a Decision announces.
+// announcedReason returns the reason of the first condition in d.Status, or "" if there is none.
 func announcedReason(d job.Decision) string {
 	if d.Status == nil || len(d.Status.Conditions) == 0 {
 		return ""
@@ -175,7 +175,7 @@ func deadline(n int64) func(*job.Job) { return func(j *job.Job) { j.Spec.ActiveD
 func suspendedJob(j *job.Job)         { j.Spec.Suspend = new(true) }
 func onFailure(j *job.Job)            { j.Spec.Template.Spec.RestartPolicy = pod.RestartOnFailure }
 
-// uncountedFailure lists a pod as failed that is gone.
+// uncountedFailure lists a failed pod that no longer exists in status.uncountedTerminatedPods.
 func uncountedFailure(j *job.Job) {
 	j.Status.UncountedTerminatedPods = &job.UncountedTerminatedPods{Failed: []jobsim.UID{"gone"}}
 }
@@ -217,15 +217,16 @@ func TestRestartsOfSidecarsCount(t *testing.T) {
 	assert.Equal(t, "BackoffLimitExceeded", announcedReason(job.Controller{}.Reconcile(job.Observation{Now: at(1), Job: j, Pods: pods})))
 }
 
-// The limit of 500 deletions a sync is for surplus pods alone (upstream: manageJob).
+// A failing Job deletes all its pods in one sync. The limit of 500 deletions per sync applies only to surplus
+// pods (upstream: manageJob).
 func TestAJobThatEndsDeletesAllAtOnce(t *testing.T) {
 	j := newJob(both(parallel(700, 700), deadline(10)))
 	pods := newPods(j, slices.Repeat([]string{"running"}, 700)...)
 	assert.Len(t, job.Controller{}.Plan(job.Observation{Now: at(20), Job: j, Pods: pods}).Delete, 700)
 }
 
-// The restarts of a pod that has ended are history (upstream:
-// pastBackoffLimitOnFailure looks at pods that are Running or Pending).
+// Container restarts count toward backoffLimit only while the pod is Running or Pending (upstream:
+// pastBackoffLimitOnFailure).
 func TestRestartsOfEndedPodsDoNotCount(t *testing.T) {
 	for phase, want := range map[pod.Phase]string{
 		pod.Running: "BackoffLimitExceeded", pod.Pending: "BackoffLimitExceeded", pod.Failed: "",
@@ -239,8 +240,8 @@ func TestRestartsOfEndedPodsDoNotCount(t *testing.T) {
 	}
 }
 
-// A pod is never forgotten and never counted twice: the first status names it
-// as uncounted, and only the second, after its release, counts it.
+// Counting a pod takes two status updates, so that no pod is lost or counted twice. The first update lists
+// the pod in uncountedTerminatedPods. The second update counts the pod after its finalizer has been removed.
 func TestCountingTakesTwoStatuses(t *testing.T) {
 	j := newJob(parallel(2, 1))
 	d := job.Controller{}.Reconcile(job.Observation{Now: at(1), Job: j, Pods: newPods(j, "succeeded@1", "failed@1")})
@@ -255,7 +256,7 @@ func TestCountingTakesTwoStatuses(t *testing.T) {
 	assert.Equal(t, [2]int32{1, 1}, [2]int32{d.Final.Succeeded, d.Final.Failed})
 }
 
-// A controller that crashed after the first status goes on from there.
+// If the controller crashes after listing a pod in uncountedTerminatedPods, the next sync counts that pod.
 func TestCountingGoesOnAfterACrash(t *testing.T) {
 	uncounted := func(j *job.Job) {
 		j.Status.UncountedTerminatedPods = &job.UncountedTerminatedPods{Failed: []jobsim.UID{"pod-1"}}
@@ -264,7 +265,7 @@ func TestCountingGoesOnAfterACrash(t *testing.T) {
 		why     string
 		pods    []string
 		release int
-		first   bool // the counters move in the first status
+		first   bool // whether the sync's first status update already counts the pod
 	}{
 		{"before the release: the pod is released and then counted", []string{"failed@1"}, 1, false},
 		{"after the release: the pod is counted at once", nil, 0, true},
@@ -371,8 +372,8 @@ func TestSettings(t *testing.T) {
 	assert.Equal(t, int32(500), d.Final.Failed)
 }
 
-// A reconcile that decides nothing allocates nothing, however many pods run. That of an Indexed Job
-// makes its lists of indexes.
+// Reconcile does not allocate if it has nothing to do, however many pods are running. This does not hold for
+// an Indexed Job, for which Reconcile builds lists of indexes.
 func TestNothingToDoAllocatesNothing(t *testing.T) {
 	words := make([]string, 1000)
 	for i := range words {
@@ -388,8 +389,8 @@ func TestNothingToDoAllocatesNothing(t *testing.T) {
 	assert.Zero(t, testing.AllocsPerRun(100, func() { job.Controller{}.Reconcile(o) }))
 }
 
-// When a pod ended, as the delay after it shows (upstream: getFinishedTime,
-// latestFinishTime). The pod's main container ended after 10 s.
+// TestWhenAPodEnded checks which time the back-off uses as a failed pod's finish time (upstream:
+// getFinishedTime, latestFinishTime). Each case starts from a pod whose main container finished at 10 s.
 func TestWhenAPodEnded(t *testing.T) {
 	ended := func(name string, end float64) pod.ContainerStatus {
 		return pod.ContainerStatus{Name: name, State: pod.ContainerState{Terminated: &pod.ContainerStateTerminated{FinishedAt: at(end)}}}

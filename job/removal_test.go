@@ -11,8 +11,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// TestRemovalOrder holds the choice of surplus pods against upstream's
-// ActivePods: of two pods, one is to go.
+// TestRemovalOrder checks which of two pods is deleted if parallelism allows only one. The expected order
+// comes from upstream's ActivePods.
 func TestRemovalOrder(t *testing.T) {
 	type change = func(*pod.Pod)
 	none := func(*pod.Pod) {}

@@ -19,7 +19,8 @@ const (
 	isFailed   = `status: {startTime: "2026-01-01T00:00:00Z", conditions: [{type: FailureTarget, status: "True"}, {type: Failed, status: "True"}]}`
 )
 
-// statusCases are a Job's spec, the status that it has, and a change to that.
+// Each of the statusCases has a Job's spec, its current status, a patch to that status, the expected errors
+// and a description.
 var statusCases = []updateCase{
 	{``, started, `status: {active: 1, ready: 1}`, "", "a pod is ready"},
 	{``, started, isComplete, "", "the end"},
@@ -51,7 +52,8 @@ func TestValidateStatusUpdate(t *testing.T) {
 	}
 }
 
-// statusErrors validates a patch to the status of a Job. The two statuses are the insides of YAML flow mappings.
+// statusErrors validates a patch to the status of a Job and returns the errors. status and patch are YAML
+// flow mappings without the outer braces.
 func statusErrors(t *testing.T, spec, status, patch string) string {
 	t.Helper()
 	old := decodeJob(t, string(asJSON(t, stored(t, spec))), "status: {"+status+"}")

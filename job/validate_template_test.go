@@ -12,8 +12,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// templateChanges returns what is refused of a change from one spec of the template
-// to another one because it is immutable, in a Job with a patch.
+// templateChanges validates an update of a Job's pod spec from old to now, and returns only the "field is
+// immutable" errors. patch is applied to both versions of the Job, for example to suspend it.
 func templateChanges(t *testing.T, patch, old, now string) (refused []*jobsim.FieldError) {
 	t.Helper()
 	with := func(spec string) *job.Job {
@@ -30,8 +30,8 @@ func templateChanges(t *testing.T, patch, old, now string) (refused []*jobsim.Fi
 	return refused
 }
 
-// TestWhatMayChangeOfATemplate is about a Job that is suspended (KEP-2926,
-// KEP-5440).
+// The scheduling fields and container resources of a pod template may change only while the Job is suspended
+// (KEP-2926, KEP-5440).
 func TestWhatMayChangeOfATemplate(t *testing.T) {
 	const near = `podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone, labelSelector: {}}]}`
 	const nodes = `nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: a, operator: Exists}]}]}}`
@@ -74,7 +74,7 @@ func TestARefusedTemplateIsShownWithTheNamesOfItsGoType(t *testing.T) {
 		`"Tolerations":[{"Key":"a","Operator":"Exists","Value":"","Effect":"","TolerationSeconds":null}]`,
 		`"SchedulingGates":[{"Name":"g"}]`,
 		`"Affinity":{"NodeAffinity":null,"PodAffinity":{"RequiredDuringSchedulingIgnoredDuringExecution":[{"LabelSelector":{"matchLabels":{"a":"b"}},"Namespaces":null,"TopologyKey":"zone","NamespaceSelector":null,"MatchLabelKeys":null,"MismatchLabelKeys":null}],"PreferredDuringSchedulingIgnoredDuringExecution":null},"PodAntiAffinity":null}`,
-		`"Command":null,"Args":[],`, // no list is null, an empty one is not
+		`"Command":null,"Args":[],`, // a nil list is shown as null, and an empty list as []
 		`"Env":[{"Name":"A","Value":"\u003c","ValueFrom":null}]`,
 		`"Resources":{"Limits":{"cpu":"1"},"Requests":null,"Claims":null}`,
 	} {

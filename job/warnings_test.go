@@ -34,7 +34,7 @@ func TestWarnings(t *testing.T) {
 	}
 }
 
-// An edit is warned of only if it changes the spec, and never of the name.
+// An update gets warnings only if it changes the spec. It never gets the warning about the Job's name.
 func TestUpdateWarnings(t *testing.T) {
 	old := newJob(func(j *job.Job) {
 		j.Name = "a.b"
