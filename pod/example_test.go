@@ -6,8 +6,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// The webhook of a kind that makes pods from a template refuses what the API server
-// would refuse of every pod.
+// If your custom resource creates pods from a template, its admission webhook can call ValidateTemplate. The
+// webhook can then reject a template whose pods the API server would refuse.
 func ExampleValidateTemplate() {
 	template := pod.Template{Spec: pod.Spec{
 		RestartPolicy: "never",

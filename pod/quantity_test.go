@@ -120,7 +120,7 @@ func TestDefaultsOfResources(t *testing.T) {
 	assert.Equal(t, pod.ResourceList{"cpu": "500m"}, tmpl.Spec.Containers[0].Resources.Requests, "the template shares nothing that changes")
 }
 
-// Quantities that are written in Go are as those that are read.
+// SetDefaults and Validate normalize and check a quantity from a Go literal as if it had been parsed from a manifest.
 func TestQuantitiesOfGo(t *testing.T) {
 	p := validateCase{}.pod(t)
 	p.Spec.Containers[0].Resources.Requests = pod.ResourceList{"cpu": "0.5", "memory": "1024Mi", "ephemeral-storage": ""}

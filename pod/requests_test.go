@@ -25,7 +25,7 @@ func sidecar(c pod.Container) pod.Container {
 	return c
 }
 
-// What a pod takes of a node is said by the formula of KEP-753.
+// Requests computes a pod's effective resource requests with the formula from KEP-753 (sidecar containers).
 func TestRequests(t *testing.T) {
 	for _, test := range []struct {
 		why  string

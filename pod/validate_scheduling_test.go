@@ -18,8 +18,8 @@ const (
 	memoryWords = "must be greater than or equal to 0"
 )
 
-// schedulingCases have the answers of Kubernetes: internal/conformance/api draws
-// many more.
+// The expected errors in schedulingCases come from Kubernetes. internal/conformance/api compares many more
+// random cases.
 var schedulingCases = []validateCase{
 	{``, `tolerations: [{operator: Exists}, {key: gpu, value: "true", effect: NoSchedule}]`, "", "taints of all kinds, and one"},
 	{``, `tolerations: [{value: a}]`, `spec.tolerations[0].operator: Invalid value: "": operator must be Exists when ` + "`key` is empty, which means \"match all values and all keys\"", "all taints with one value"},
@@ -60,7 +60,7 @@ func TestValidateScheduling(t *testing.T) {
 	}
 }
 
-// TestValidateTakesWhatItTookBefore has templates that would be refused today.
+// These values are refused in a new template, but are accepted in an update if the old template already had them.
 func TestValidateTakesWhatItTookBefore(t *testing.T) {
 	for _, c := range []struct{ spec, why string }{
 		{`affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: [{matchExpressions: [{key: a, operator: In, values: ["-"]}]}]}}}`, "an invalid label value in node affinity"},
@@ -104,8 +104,8 @@ func TestAGatedPod(t *testing.T) {
 	assert.Equal(t, "spec.schedulingGates[1].name: Forbidden: only deletion is allowed, but found new scheduling gate 'c'", errs)
 }
 
-// TestLabelKeysOfAffinity: the selectors get what the keys say when the pod is
-// created (KEP-3633).
+// When a pod is created, the matchLabelKeys and mismatchLabelKeys of an affinity term are merged into the
+// term's labelSelector, with the values of the pod's own labels (KEP-3633).
 func TestLabelKeysOfAffinity(t *testing.T) {
 	p := validateCase{spec: `affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone, labelSelector: {}, matchLabelKeys: [app, absent], mismatchLabelKeys: [tier]}]}}`}.pod(t)
 	p.Labels = map[string]string{"app": "web", "tier": "one"}

@@ -86,8 +86,8 @@ func TestTemplateWarnings(t *testing.T) {
 	}
 }
 
-// Of a Pod the API server warns of the name too, and first of AppArmor, which it
-// moves into the spec before it checks it.
+// Unlike a template, a pod also gets a warning about its name. The AppArmor warning comes first, because the
+// API server emits it before validation, when it copies the annotation into the spec.
 func TestWarnings(t *testing.T) {
 	p := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: "a.b", Annotations: map[string]string{
 		"container.apparmor.security.beta.kubernetes.io/main": "unconfined",
