@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// A Sync that finds nothing new costs no memory, whatever the pod is at.
+// Sync does not allocate if nothing has changed, whatever state the pod is in.
 func TestSyncThatDecidesNothingAllocatesNothing(t *testing.T) {
 	tests := []struct {
 		name   string
@@ -44,7 +44,7 @@ func TestSyncThatDecidesNothingAllocatesNothing(t *testing.T) {
 	}
 }
 
-// Pods that go the same way at the same time cost nothing but their first.
+// If identical pods share a pool and go through the same states at the same times, only the first pod allocates.
 func TestSharedPodsAllocateNothing(t *testing.T) {
 	pool := new(pool)
 	template, runs := onePod(pod.RestartNever), make([]Run, 1)

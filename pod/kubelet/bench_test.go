@@ -7,9 +7,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// BenchmarkSync is the usual way of a pod with one container: it is started, it
-// runs, it has exited with 0. A wave of a hundred pods starts at each second,
-// as a Job with that parallelism makes it.
+// BenchmarkSync measures the three syncs of a typical pod, whose only container starts, runs and exits with
+// code 0. The pods start in waves of 100 per second, as in a highly parallel Job.
 func BenchmarkSync(b *testing.B) {
 	for _, bench := range []struct {
 		name string
@@ -23,7 +22,7 @@ func BenchmarkSync(b *testing.B) {
 			b.ResetTimer()
 			for i := range b.N {
 				start := epoch.Add(time.Duration(i/100) * time.Second)
-				if i%100 == 0 { // the scheduler has one list for all pods of a second
+				if i%100 == 0 { // as in the scheduler, pods of the same second share one slice of conditions
 					scheduled = []pod.Condition{{Type: pod.Scheduled, Status: "True", LastTransitionTime: start}}
 				}
 				p.Status = pod.Status{Phase: pod.Pending, Conditions: scheduled}

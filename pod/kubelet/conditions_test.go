@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// showConditions writes each condition of a pod in a line.
+// showConditions formats the pod's conditions, one per line.
 func showConditions(p *pod.Pod) string {
 	var lines []string
 	for _, c := range p.Status.Conditions {
@@ -128,9 +128,8 @@ func TestConditionsOfOthersStay(t *testing.T) {
 	assert.Equal(t, target, p.Status.Conditions[0], "in front of the kubelet's, as they were")
 }
 
-// KEP-5067 (pod generation): status and conditions say which generation of the
-// pod they are about. A deletion makes a new one.
-// One that another has set comes first when the status is written next, which it is not for that.
+// When the kubelet writes a status, it puts the conditions of other components before its own. A different
+// order alone does not cause a status update.
 func TestOrderOfConditionsIsNoChange(t *testing.T) {
 	o := Observation{Now: epoch, Pod: onePod(pod.RestartNever), Runs: []Run{{Image: ImagePresent}}}
 	o.Pod.Status = Kubelet{}.Sync(o).Status
@@ -141,6 +140,8 @@ func TestOrderOfConditionsIsNoChange(t *testing.T) {
 	assert.Equal(t, o.Pod.Status.Conditions, d.Status.Conditions)
 }
 
+// The status and its conditions record the pod generation that the kubelet observed (KEP-5067). Deleting the
+// pod increments its generation.
 func TestObservedGeneration(t *testing.T) {
 	p := onePod(pod.RestartNever)
 	r := newRunner(t, p, script{run: hangs("main"), at: deleteAfter(time.Second, 30), stopTime: map[string]time.Duration{"main": time.Second}})

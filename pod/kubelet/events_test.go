@@ -47,7 +47,7 @@ func TestFieldPath(t *testing.T) {
 	assert.Empty(t, s.fieldPath(-1), "the pod as a whole")
 }
 
-// eventTexts plays a script and returns the events with their whole text.
+// eventTexts runs the script and returns the time, reason and message of each event.
 func eventTexts(t *testing.T, p *pod.Pod, s script) []string {
 	r := newRunner(t, p, s)
 	var texts []string

@@ -9,8 +9,8 @@ import (
 	"github.com/jobsim/jobsim/pod/kubelet"
 )
 
-// A pod whose container has failed for the second time: the kubelet waits, which
-// the status and an event show, and returns when it wants to look again.
+// After a container's second failure, the kubelet waits 10 seconds before it restarts the container. The
+// status and an event show this back-off, and RequeueAfter says when to call Sync again.
 func ExampleKubelet_Sync() {
 	now := time.Date(2026, 1, 5, 9, 0, 0, 0, time.UTC)
 	p := &pod.Pod{

@@ -7,16 +7,16 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// epoch is when the tests begin: a whole second.
+// epoch is the simulated time at which the tests begin. It is a whole second.
 var epoch = time.Date(2026, 1, 5, 9, 0, 0, 0, time.UTC)
 
-// at is the moment d after the epoch.
+// at returns epoch plus d.
 func at(d time.Duration) time.Time { return epoch.Add(d) }
 
-// sec is the moment n seconds after the epoch.
+// sec returns epoch plus n seconds.
 func sec(n float64) time.Time { return at(time.Duration(n * float64(time.Second))) }
 
-// onePod is a pod of that restart policy with one container, main.
+// onePod returns a scheduled, Pending pod with the given restart policy and one container named "main".
 func onePod(policy pod.RestartPolicy) *pod.Pod {
 	grace := int64(30)
 	return &pod.Pod{

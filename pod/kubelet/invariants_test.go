@@ -11,7 +11,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// check holds what is true of every Decision.
+// check asserts the invariants that every Decision must satisfy.
 func (r *runner) check(o Observation, d Decision) {
 	before, after := &o.Pod.Status, &d.Status
 	input := snapshot(r.t, o)
@@ -28,7 +28,7 @@ func (r *runner) check(o Observation, d Decision) {
 	checkSuccession(r.t, before, after)
 }
 
-// checkSuccession holds what is true of a status and the one after it.
+// checkSuccession asserts the invariants between two consecutive statuses of a pod.
 func checkSuccession(t require.TestingT, before, after *pod.Status) {
 	if before.Phase == pod.Succeeded || before.Phase == pod.Failed {
 		require.Equal(t, before.Phase, after.Phase, "a terminal phase stays")

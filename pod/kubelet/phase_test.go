@@ -9,9 +9,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// states makes container statuses of a notation: "a=run b=wait c=0 d=wait:1",
-// where a number is the exit code of a container that has ended, and wait:1
-// waits after a run that ended with 1.
+// states parses container statuses from a string such as "a=run b=wait c=0 d=wait:1". Here a is running, b is
+// waiting, c has exited with code 0, and d is waiting after it exited with code 1.
 func states(text string) []pod.ContainerStatus {
 	var statuses []pod.ContainerStatus
 	for _, word := range strings.Fields(text) {
@@ -21,7 +20,7 @@ func states(text string) []pod.ContainerStatus {
 		switch kind {
 		case "run":
 			c.State.Running, c.Started = &pod.ContainerStateRunning{}, &yes
-		case "slow": // runs, and its startup probe has not passed
+		case "slow": // the container is running, but its startup probe has not passed
 			c.State.Running = &pod.ContainerStateRunning{}
 		case "wait":
 			c.State.Waiting = &pod.ContainerStateWaiting{}
@@ -41,7 +40,8 @@ func exited(code string) *pod.ContainerStateTerminated {
 	return &pod.ContainerStateTerminated{ExitCode: int32(code[0] - '0')}
 }
 
-// specOf is a spec with these containers; a name that ends in + is a sidecar.
+// specOf returns a pod spec with the named init containers and regular containers. An init container whose
+// name ends in "+" is a sidecar.
 func specOf(policy pod.RestartPolicy, inits, mains string) *pod.Spec {
 	p := withInits(&pod.Pod{}, strings.Fields(inits)...)
 	withMains(p, strings.Fields(mains)...)
@@ -111,10 +111,10 @@ func TestPhase(t *testing.T) {
 	}
 }
 
-// withoutPlus drops the mark of sidecars from a notation.
+// withoutPlus removes the "+" signs that mark sidecars, so "s+=run" becomes "s=run".
 func withoutPlus(text string) string { return strings.ReplaceAll(text, "+", "") }
 
-// onlyNames keeps the names of a notation for states.
+// onlyNames returns the container names in text, so "a=run b=0" becomes "a b".
 func onlyNames(text string) string {
 	var names []string
 	for _, word := range strings.Fields(text) {

@@ -54,7 +54,7 @@ func drawPod(t *rapid.T) *pod.Pod {
 	return p
 }
 
-// drawScript draws what happens to a pod; the runs are drawn as they come.
+// drawScript returns a random script. The result of each container run is sampled only when that run starts.
 func drawScript(t *rapid.T) script {
 	s := script{
 		unpulled:  rapid.Bool().Draw(t, "unpulled"),
@@ -83,8 +83,9 @@ func drawScript(t *rapid.T) script {
 	return s
 }
 
-// The runner's check holds the invariants of each step. When nothing is left to
-// do the pod has ended, or hangs, or waits for something from outside.
+// This test runs random pods with random scripts, and runner.check asserts the invariants at every sync. At
+// the end, a deleted pod must be gone, and a finished pod must have no running containers and need no further
+// action.
 func TestAnyHistoryKeepsTheInvariants(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		r := newRunner(t, drawPod(t), drawScript(t))
@@ -170,8 +171,7 @@ func drawStatus(t *rapid.T) pod.Status {
 	return s
 }
 
-// Whatever a caller says of a pod and its runs, sense or nonsense, Sync answers
-// and what it answers is possible.
+// Sync returns a valid Decision for any Observation, even if the pod and its runs contradict each other.
 func TestAnyObservationHasADecision(t *testing.T) { rapid.Check(t, checkAnyObservation) }
 
 func FuzzSync(f *testing.F) { fuzz.Property(f, 8<<10, checkAnyObservation) }

@@ -71,7 +71,7 @@ func TestTerminated(t *testing.T) {
 	}
 }
 
-// A message is cut to the share that a container has of the 12 KiB of its pod.
+// The containers of a pod get equal shares of 12 KiB for their termination messages. A longer message is truncated.
 func TestLongMessage(t *testing.T) {
 	long := string(make([]byte, 20_000))
 	for containers, want := range map[int]int{1: 12288, 2: 6144} {

@@ -13,8 +13,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// runner is a node for one pod in virtual time: it carries out what Sync orders
-// and writes down each status and each event.
+// runner simulates a node with one pod in virtual time. It performs the actions that Sync returns, and logs
+// every status update and event.
 type runner struct {
 	t    require.TestingT
 	k    Kubelet
@@ -24,8 +24,8 @@ type runner struct {
 	log  []string
 	gone bool
 	why  []jobsim.Reason
-	// ends, starts and pulls are when what is under way in each container is
-	// over; zero: nothing is.
+	// ends, starts and pulls hold the times at which each container will exit, finish starting and finish
+	// pulling its image. A time is zero if no such step is scheduled.
 	ends, starts, pulls []time.Time
 	requeue             time.Time
 	eviction            *Eviction
@@ -35,31 +35,33 @@ type runner struct {
 	script              script
 }
 
-// script is what happens to the containers of a runner.
+// script describes how the pod's containers behave in a test, and which external events occur.
 type script struct {
-	// run is how the n-th run of a container goes; nil: it ends with 0
-	// after a second.
+	// run returns the result of a container's nth run, counting from 1. If run is nil, every container exits
+	// with code 0 after one second.
 	run func(container string, n int32) result
-	// pull is the error of the n-th pull; nil: all succeed.
+	// pull returns the error message of a container's nth image pull, or "" for success. If pull is nil,
+	// every pull succeeds.
 	pull func(container string, n int) string
-	// pullTime and startTime are latencies.
+	// pullTime is how long an image pull takes, and startTime is how long a container takes to start.
 	pullTime, startTime time.Duration
-	// unpulled says that the images are not on the node.
+	// unpulled is true if the images are not yet on the node.
 	unpulled bool
-	// configError keeps the first container from being created.
+	// configError, if set, is the message of an error that prevents the creation of the first container.
 	configError string
-	// stopTime is how long a container takes to stop; then it ends with 143.
-	// A container that takes longer than its grace ends with 137.
+	// stopTime is how long each named container takes to exit, with code 143, after SIGTERM. A container that
+	// exceeds its grace period is killed and exits with code 137.
 	stopTime map[string]time.Duration
-	// stopsWell says that a container that is stopped ends with 0.
+	// stopsWell makes containers exit with code 0 instead of 143 after SIGTERM.
 	stopsWell bool
-	// at are things that happen from outside.
+	// at holds external events, such as the pod's deletion, keyed by their time since epoch.
 	at map[time.Duration]func(r *runner)
-	// until is when the runner stops; zero: when nothing is left to do.
+	// until is the time since epoch at which the runner stops. If it is zero, the runner continues until
+	// nothing is left to do.
 	until time.Duration
 }
 
-// result is how a run goes.
+// result describes when and how one run of a container ends.
 type result struct {
 	after      time.Duration
 	code       int32
@@ -84,7 +86,8 @@ func newRunner(t require.TestingT, p *pod.Pod, s script) *runner {
 	return r
 }
 
-// play runs the pod to its end, or to script.until, and returns the log.
+// play runs the script until the pod is removed, nothing is left to do, or script.until is reached. It
+// returns the log.
 func (r *runner) play() []string {
 	r.sync()
 	for steps := 0; !r.gone; steps++ {
@@ -100,7 +103,7 @@ func (r *runner) play() []string {
 	return r.log
 }
 
-// next is the moment at which something happens next.
+// next returns the earliest time at which anything is scheduled, or false if nothing is scheduled.
 func (r *runner) next() (time.Time, bool) {
 	moments := slices.Concat(r.ends, r.starts, r.pulls, []time.Time{r.requeue})
 	for d := range r.script.at {
@@ -115,7 +118,7 @@ func (r *runner) next() (time.Time, bool) {
 	return next, !next.IsZero()
 }
 
-// happen makes come true what is due now.
+// happen applies the image pulls, container starts, container exits and external events that are due at r.now.
 func (r *runner) happen() {
 	if r.requeue.Equal(r.now) {
 		r.requeue = time.Time{}
@@ -139,7 +142,8 @@ func (r *runner) happen() {
 	}
 }
 
-// sync asks Sync until nothing takes effect at once any more, and stores.
+// sync calls Sync and performs its actions, and repeats this as long as an action takes effect immediately.
+// It then stores the final status in the pod.
 func (r *runner) sync() {
 	view := *r.pod
 	o := Observation{Now: r.now, Pod: &view, Runs: r.runs, Eviction: r.eviction}
@@ -201,7 +205,7 @@ func (r *runner) act(a Action) bool {
 		}
 		signal := r.now.Add(a.PreStop)
 		if end := r.ends[i]; a.PreStop > 0 && !end.IsZero() && end.Before(signal) {
-			return false // it ends by itself
+			return false // the container exits by itself during the preStop hook
 		}
 		took, code := r.script.stopTime[r.name(i)], int32(143)
 		if r.script.stopsWell {
@@ -253,7 +257,7 @@ func (r *runner) ended(i int) {
 	r.runs[i].State, r.runs[i].FinishedAt = Exited, r.now
 }
 
-// at lets something happen from outside.
+// at schedules a call to do for the time d after epoch.
 func (r *runner) at(d time.Duration, do func()) {
 	if r.script.at == nil {
 		r.script.at = map[time.Duration]func(*runner){}
@@ -263,7 +267,7 @@ func (r *runner) at(d time.Duration, do func()) {
 
 func (r *runner) name(i int) string { return r.pod.Spec.Container(i).Name }
 
-// delete asks for the deletion of the pod, as the API server stores it.
+// delete marks the pod for deletion as the API server would, with a grace period in seconds.
 func (r *runner) delete(grace int64) {
 	by := apitime.Whole(r.now.Add(apitime.Seconds(grace)))
 	r.pod.DeletionTimestamp, r.pod.DeletionGracePeriodSeconds = &by, &grace
@@ -282,8 +286,8 @@ func (r *runner) logf(format string, args ...any) {
 	r.log = append(r.log, fmt.Sprintf("%v ", r.now.Sub(epoch))+fmt.Sprintf(format, args...))
 }
 
-// show is a status in a line: the phase, each container, and whether the pod is
-// ready.
+// show formats the pod's status as one line: the phase, the state of each container, whether the pod is
+// ready, and status.reason.
 func (r *runner) show() string {
 	s := &r.pod.Status
 	words := []string{string(s.Phase)}
@@ -315,7 +319,7 @@ func showState(c *pod.ContainerStatus) string {
 	return text
 }
 
-// times returns when the log has an entry with these words.
+// times returns the timestamps of the log entries whose text equals words.
 func times(log []string, words string) []string {
 	var found []string
 	for _, line := range log {

@@ -10,12 +10,13 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// ends makes every run of every container end with that code after that time.
+// ends returns a script.run function in which every container exits with the given code after the given duration.
 func ends(code int32, after time.Duration) func(string, int32) result {
 	return func(string, int32) result { return result{code: code, after: after} }
 }
 
-// hangs makes the named containers run for ever; the others end well after 5 s.
+// hangs returns a script.run function in which the named containers run forever. The other containers exit
+// with code 0 after 5 s.
 func hangs(names ...string) func(string, int32) result {
 	return func(container string, _ int32) result {
 		for _, n := range names {
@@ -36,7 +37,7 @@ func deleteAfter(d time.Duration, grace int64) map[time.Duration]func(*runner) {
 	return map[time.Duration]func(*runner){d: func(r *runner) { r.delete(grace) }}
 }
 
-// evictAfter evicts the pod then.
+// evictAfter returns a script.at map that evicts the pod for memory pressure after d.
 func evictAfter(d time.Duration) map[time.Duration]func(*runner) {
 	return map[time.Duration]func(*runner){d: func(r *runner) { r.eviction = &Eviction{Message: "The node was low on resource: memory. "} }}
 }
@@ -54,12 +55,12 @@ func withInits(p *pod.Pod, names ...string) *pod.Pod {
 	return p
 }
 
-// withPreStop gives a container a hook that sleeps.
+// withPreStop gives c a preStop hook that sleeps for the given number of seconds.
 func withPreStop(c *pod.Container, seconds int64) {
 	c.Lifecycle = &pod.Lifecycle{PreStop: &pod.LifecycleHandler{Sleep: &pod.SleepAction{Seconds: seconds}}}
 }
 
-// sleeping gives such a hook to the first container of a pod.
+// sleeping gives the pod's first regular container a preStop hook that sleeps for the given number of seconds.
 func sleeping(p *pod.Pod, seconds int64) *pod.Pod {
 	withPreStop(&p.Spec.Containers[0], seconds)
 	return p
@@ -81,7 +82,7 @@ func restartRule(action pod.ContainerRestartRuleAction, operator pod.ExitCodesOp
 	return pod.ContainerRestartRule{Action: action, ExitCodes: &pod.ContainerRestartRuleOnExitCodes{Operator: operator, Values: codes}}
 }
 
-// beginsAnew gives the container main the rule that all begin anew when it ends with 42.
+// beginsAnew gives the main container a rule that restarts all containers if it exits with code 42.
 func beginsAnew(p *pod.Pod) *pod.Pod {
 	c := &p.Spec.Containers[0]
 	c.RestartPolicy = new(pod.RestartNever)
@@ -89,7 +90,9 @@ func beginsAnew(p *pod.Pod) *pod.Pod {
 	return p
 }
 
-// asksOnce ends main with 42 after 5 s and then with 0, a setup with 0, and nothing else.
+// asksOnce is a script.run function that triggers the rule of beginsAnew once. The main container runs for 5
+// s, and exits with code 42 the first time and with 0 afterwards. Containers named "setup..." succeed after 1
+// s, and all other containers run forever.
 func asksOnce(container string, n int32) result {
 	switch {
 	case strings.HasPrefix(container, "setup"):
@@ -244,8 +247,7 @@ func TestStatusesOverTime(t *testing.T) {
 4s Running s:Completed(0)/1 main:Running
 5s Succeeded s:Completed(0)/1 main:Completed(0)`},
 
-		// That its last state is unknown is upstream's way: what waits when its pod
-		// ends counts as not seen to end.
+		// As in upstream, a container that is waiting when its pod finishes is reported as ContainerStatusUnknown.
 		{"a sidecar that fails waits in its crash loop", withInits(onePod(pod.RestartNever), "s+"),
 			script{run: func(c string, _ int32) result {
 				return result{after: map[string]time.Duration{"s": 2 * time.Second, "main": 5 * time.Second}[c], code: map[string]int32{"s": 1}[c]}

@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// playShared runs the usual way of a pod that starts at a time.
+// playShared runs p from the given start time until it succeeds, and returns its final status. pool may be nil.
 func playShared(p *pod.Pod, pool *pool, start time.Time) pod.Status {
 	benchPod(p, make([]Run, 1), start, pool)
 	return p.Status
@@ -30,8 +30,8 @@ func TestSharedParts(t *testing.T) {
 	assert.NotEqual(t, a, later)
 }
 
-// What was shared once is not changed by what comes after, also not when the
-// table has long forgotten it.
+// Syncing later pods never modifies a status that the pool has returned, even after the pool has dropped that
+// status from its cache.
 func TestSharedPartsNeverChange(t *testing.T) {
 	pool := new(pool)
 	kept := playShared(onePod(pod.RestartNever), pool, epoch)

@@ -28,7 +28,7 @@ func TestFirstSync(t *testing.T) {
 	}}, d.Status.ContainerStatuses)
 }
 
-// The kubelet keeps what is not its own, and lists the containers by name.
+// Sync keeps the status fields that it does not manage, and sorts the container statuses by name.
 func TestStatusKeepsWhatOthersWrote(t *testing.T) {
 	p := withMains(onePod(pod.RestartNever), "b", "a")
 	p.Status.QOSClass, p.Status.HostIP, p.Status.PodIP = "BestEffort", "10.0.0.1", "10.1.0.1"
@@ -46,8 +46,8 @@ func TestStatusKeepsWhatOthersWrote(t *testing.T) {
 	assert.Equal(t, []string{"a", "b", "main"}, names)
 }
 
-// A terminal phase that somebody else wrote stays, and what runs is stopped:
-// the pod garbage collector fails the pods of a lost node so.
+// If another component sets a terminal phase, the kubelet keeps that phase and stops the running containers.
+// The pod garbage collector fails the pods of a lost node in this way.
 func TestTerminalPhaseOfOthersStops(t *testing.T) {
 	p := onePod(pod.RestartNever)
 	r := newRunner(t, p, script{run: hangs("main"), stopTime: map[string]time.Duration{"main": time.Second}})
@@ -61,7 +61,7 @@ func TestTerminalPhaseOfOthersStops(t *testing.T) {
 	}, r.play())
 }
 
-// With Never, an image that is known not to be there is not pulled.
+// With imagePullPolicy Never, a missing image is not pulled, and the container waits with ErrImageNeverPull.
 func TestNeverPull(t *testing.T) {
 	p := onePod(pod.RestartNever)
 	p.Spec.Containers[0].ImagePullPolicy = pod.PullNever
