@@ -19,7 +19,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the program output that README.md and docs show")
 
-// badInputs are what somebody may give to jobsim run, by mistake or on purpose.
+// badInputs are malformed, unusual or hostile inputs for jobsim run. Each is a row of testdata/badinput.md.
 var badInputs = []struct {
 	what  string
 	flags []string
@@ -61,7 +61,8 @@ func laughs() string {
 	return text
 }
 
-// The table in testdata/badinput.md, to which docs/input.md links, shows what the program does.
+// The table in testdata/badinput.md must match the exit status and message that jobsim gives for each bad input.
+// docs/input.md links to that table.
 func TestBadInputTable(t *testing.T) {
 	slow.Test(t)
 	host.SkipOnWindows(t, "/dev/zero")
@@ -85,22 +86,23 @@ func TestBadInputTable(t *testing.T) {
 	assert.Equal(t, table, got, "update it: JOBSIM_SLOW=1 go test ./internal/cli -run TestBadInputTable -update")
 }
 
-// sentence is the first error, or else the first warning, as Markdown. Where it gets long
-// the middle is left out.
+// sentence formats one line of stderr as a Markdown table cell: the first error, or the first line if there is no
+// error. It cuts the middle out of a long line.
 func sentence(stderr string) string {
 	if at := strings.Index(stderr, "error: "); at >= 0 {
 		stderr = stderr[at:]
 	}
 	stderr = strings.Replace(stderr, "is invalid: \n* ", "is invalid: … ", 1)
 	line, _, _ := strings.Cut(stderr, "\n")
-	line, _, _ = strings.Cut(line, " (e.g. ") // an example, and a pattern that looks like a link
+	line, _, _ = strings.Cut(line, " (e.g. ") // Drop the example and the regexp, which looks like a Markdown link.
 	if r := []rune(line); len(r) > 220 {
 		line = string(r[:100]) + " … " + string(r[len(r)-110:])
 	}
 	return "`" + strings.ReplaceAll(line, "|", `\|`) + "`"
 }
 
-// The API server also applies the rules for pods, which offer Always. Only kubectl repeats that.
+// An invalid restartPolicy gives a single error. The API server adds a second error from its pod validation, which
+// offers Always although a Job cannot use it. Only the simulated kubectl prints that second error.
 func TestRestartPolicyHasOneError(t *testing.T) {
 	for _, manifest := range []string{clitest.GoodJob, clitest.NightlyCronJob} {
 		clitest.InDirectory(t, strings.Replace(manifest, "Never", "never", 1))
@@ -131,7 +133,7 @@ func TestErrorsSayWhereAFieldBelongs(t *testing.T) {
 	}
 }
 
-// Bad input: a clear error, exit status 2, and nothing done.
+// For invalid input, jobsim run names the problem, exits with status 2 and prints nothing to standard output.
 func TestBadInput(t *testing.T) {
 	for _, test := range []struct {
 		why    string

@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// No value of any flag begins a line of its own, or fills the screen.
+// No flag value can forge an error line with a newline, or flood standard error by being very long.
 func TestValuesOfFlags(t *testing.T) {
 	slow.Test(t)
 	clitest.InDirectory(t, clitest.GoodJob)
@@ -41,8 +41,8 @@ func TestValuesOfFlags(t *testing.T) {
 	}
 }
 
-// TestZeroIsNotLeftOut: a zero that is given does not mean what it means to give none, and
-// a year that cannot be written is refused before anything is.
+// An explicit zero for --until or --start is rejected instead of being treated as unset. A start after the year 9699 is
+// rejected before any output, and a run that reaches the end of that year stops.
 func TestZeroIsNotLeftOut(t *testing.T) {
 	for _, c := range []struct{ flag, want string }{
 		{"--until=0s", `--until: Invalid value: "0s": must be greater than 0`},

@@ -18,8 +18,8 @@ import (
 
 const everyFiveMinutes = "apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: c}\nspec:\n  schedule: '*/5 * * * *'\n  timeZone: Europe/Berlin\n  jobTemplate:\n    spec:\n      template:\n        spec: {restartPolicy: Never, containers: [{name: a, image: b}]}\n"
 
-// FuzzProgram runs the program with any flags on any file: it ends with one of its
-// statuses, says why if that is not 0 or 1, and writes nothing but text to standard error.
+// FuzzProgram runs jobsim with arbitrary flags and file contents. The exit status must be at most 3, and statuses 2 and
+// 3 must come with a message. Standard error must have no control characters except newlines and tabs.
 func FuzzProgram(f *testing.F) {
 	const hang = "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [{run: hang}]\n"
 	f.Add("--do fail --show pods,logs", clitest.GoodJob)
@@ -37,7 +37,7 @@ func FuzzProgram(f *testing.F) {
 	f.Add("merge -o svg", shard)
 	f.Fuzz(func(t *testing.T, flags, file string) {
 		if strings.ContainsAny(noPaths.ReplaceAllString(flags, ""), `/\`) || parent.MatchString(flags) {
-			t.Skip() // a file elsewhere
+			t.Skip() // The flags might name a file outside the test's directory.
 		}
 		args, file := commandLine(strings.Fields(flags), file)
 		clitest.InDirectory(t, file)
@@ -52,14 +52,15 @@ func FuzzProgram(f *testing.F) {
 	})
 }
 
-// noPaths are slashes that begin no path, and parent are dots that are no range.
+// These patterns help to detect file paths in fuzzed flags. noPaths matches harmless slashes, as in job/pi or 1/3.
+// parent matches ".." unless it is part of a range such as 0..4.
 var (
 	noPaths = regexp.MustCompile(`(job|pod|\d)/`)
 	parent  = regexp.MustCompile(`\.\.(\D|$)`)
 )
 
-// commandLine is that of jobsim run, unless the first word is another command. Those that have no
-// bound on their steps get a harmless manifest in place of the file.
+// commandLine turns fuzzed input into jobsim's arguments and the content of in.yaml. The command is run, unless the
+// first word names another command. Commands that could simulate for too long get a small fixed manifest.
 func commandLine(words []string, file string) (args []string, in string) {
 	if len(words) > 0 {
 		switch args := append([]string{words[0], "in.yaml"}, words[1:]...); words[0] {

@@ -10,7 +10,8 @@ import (
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 )
 
-// Help in a narrow terminal breaks paragraphs and the texts of flags, and leaves lists as they are.
+// WrapHelp refills a paragraph only if it is too wide for the terminal. It wraps indented lines one by one, and never
+// joins them.
 func TestWrapHelp(t *testing.T) {
 	s := cmdutil.Screen{Terminal: true, Width: 40}
 	assert.Equal(t, `A paragraph that has a line wider than
