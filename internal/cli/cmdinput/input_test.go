@@ -72,8 +72,8 @@ func TestCRLineEnds(t *testing.T) {
 	assert.Contains(t, stdout, "but status is Failed")
 }
 
-// Kinds that are not simulated are skipped, and what is left out of a document takes
-// a line.
+// jobsim warns about kinds and fields that it does not simulate. --warnings selects one warning per document, one per
+// field, or none.
 func TestWarningLines(t *testing.T) {
 	const helm = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\n---\n" + clitest.GoodJob +
 		"      volumes: [{name: a, emptyDir: {mode: 0700}}, {name: b, secret: {secretName: b, defaultUser: 1}}]\n" +
@@ -95,7 +95,7 @@ func TestWarningLines(t *testing.T) {
 	}
 }
 
-// A container that no workload names: with --strict nothing runs.
+// With --strict, jobsim refuses to run a container that no workload describes.
 func TestStrict(t *testing.T) {
 	status, stdout, stderr := clitest.RunProgram(t, []string{"--strict"}, clitest.GoodJob)
 	assert.Equal(t, cmdutil.ExitUsage, status)
@@ -106,7 +106,7 @@ func TestStrict(t *testing.T) {
 	assert.Empty(t, stderr)
 }
 
-// A workload that is named and found beside the manifest is read once.
+// A workload file is read only once, even if it is both passed with --workload and discovered next to the manifest.
 func TestWorkloadIsReadOnce(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("in.yaml", []byte(clitest.GoodJob), 0o600))
@@ -116,7 +116,8 @@ func TestWorkloadIsReadOnce(t *testing.T) {
 	assert.Empty(t, stderr)
 }
 
-// A workload that the shell has put among the manifests, as with flaky*.yaml, is read once.
+// A workload file next to the manifest is read only once, even if a glob such as flaky*.yaml also passes it as an
+// argument.
 func TestWorkloadAmongManifests(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("in.yaml", []byte(clitest.GoodJob), 0o600))
