@@ -21,8 +21,8 @@ import (
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 )
 
-// A file that is written anew stays where it is, behind its links, and keeps its mode. A new one
-// has the mode that the umask leaves.
+// Writing an output file follows symbolic links instead of replacing them. An existing file keeps its mode, and a new
+// file's mode follows the umask.
 func TestOutputKeepsLinksAndModes(t *testing.T) {
 	t.Chdir(t.TempDir())
 	defer syscall.Umask(syscall.Umask(0o027))
@@ -52,7 +52,8 @@ func TestOutputKeepsLinksAndModes(t *testing.T) {
 	}
 }
 
-// What is no file is not replaced by one.
+// Writing fails if the path is a device, a directory, a symlink loop or inside a missing directory. A failed write
+// leaves no file behind.
 func TestOutputRefuses(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.Symlink("loop", "loop"))
@@ -66,8 +67,8 @@ func TestOutputRefuses(t *testing.T) {
 	assert.NoFileExists(t, "new")
 }
 
-// An error about the temporary file names the file that was asked for. The limit holds for all that a
-// process writes, the log of its tests too: so the test is in a process of its own.
+// A write error names the requested file, not the temporary file behind it. The test runs in a subprocess, because
+// RLIMIT_FSIZE applies to every file that a process writes, including the test log.
 func TestOutputThatIsTooLarge(t *testing.T) {
 	const alone = "JOBSIM_TEST_ALONE"
 	if os.Getenv(alone) == "" {
@@ -87,7 +88,7 @@ func TestOutputThatIsTooLarge(t *testing.T) {
 	assert.EqualError(t, err, "write picture.svg: file too large")
 }
 
-// No command writes over a file that it has read, under whatever name.
+// A command refuses to overwrite one of its input files, even through a different path or a symbolic link.
 func TestOutputSparesTheInput(t *testing.T) {
 	clitest.InDirectory(t, clitest.GoodJob)
 	_, shard, _ := clitest.Invoke("sweep", "in.yaml", "--runs", "1", "-o", "json")
