@@ -15,7 +15,8 @@ import (
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 )
 
-// The picture of a run comes after its end, or is in a file, whatever else is printed.
+// --timeline prints the timeline or writes it to a file, which also works with -o json. An unwritable path is reported
+// before the run starts.
 func TestTimeline(t *testing.T) {
 	status, stdout, _ := clitest.RunProgram(t, []string{"--timeline", "-"}, clitest.GoodJob)
 	assert.Zero(t, status)
@@ -34,7 +35,8 @@ func TestTimeline(t *testing.T) {
 	assert.Empty(t, stdout, "it is known before the run")
 }
 
-// A question that lets time pass has the same end as others: the picture and the exit status.
+// If the kubectl command after -- advances the clock, as wait and get -w do, jobsim still writes the timeline, and the
+// exit status still reports the failed Job.
 func TestTimelineOfAQuestionThatWaits(t *testing.T) {
 	for _, question := range []string{"wait --for=condition=failed job/pi", "get pods -w"} {
 		args := append([]string{"--timeline", "run.txt", "--do", "fail", "in.yaml", "--"}, strings.Fields(question)...)
@@ -47,7 +49,7 @@ func TestTimelineOfAQuestionThatWaits(t *testing.T) {
 	}
 }
 
-// What run -o watch saved becomes the same picture, in each format.
+// jobsim timeline renders the saved output of run -o watch as text, SVG and HTML.
 func TestTimelineOfASavedRun(t *testing.T) {
 	_, saved, _ := clitest.RunProgram(t, []string{"-o", "watch", "--timeline", "run.svg"}, clitest.GoodJob)
 	require.NoError(t, os.WriteFile("saved.json", []byte(saved), 0o600))
@@ -61,7 +63,7 @@ func TestTimelineOfASavedRun(t *testing.T) {
 	assert.Contains(t, out.String(), "#+ a run that exits with 0")
 }
 
-// What run -o json has written is drawn as the run was, to the second.
+// A timeline built from the output of run -o json has the same summary line as the timeline of the run itself.
 func TestTimelineOfAResult(t *testing.T) {
 	_, saved, _ := clitest.RunProgram(t, []string{"-o", "json"}, clitest.GoodJob)
 	var out, errOut bytes.Buffer
