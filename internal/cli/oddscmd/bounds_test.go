@@ -77,7 +77,8 @@ func TestBoundsRefusals(t *testing.T) {
 	assert.NoFileExists(t, "suspended2")
 }
 
-// What no rule matches is said, or refused, if the answer rests on it.
+// If no workload rule matches a container, bounds and lint warn that they assume success, or fail with --strict. bounds
+// does neither if its result does not depend on that assumption.
 func TestBoundsAndLintSayWhatTheyAssume(t *testing.T) {
 	clitest.InDirectory(t, strings.Replace(clitest.FlakyJob, "{run:", "{job: po, run:", 1))
 	for _, command := range []string{"bounds", "lint"} {
@@ -95,7 +96,8 @@ func TestBoundsAndLintSayWhatTheyAssume(t *testing.T) {
 	}
 }
 
-// A bound is not exact where the workload may be unable to take its path.
+// bounds widens a workload to a range of durations and a set of outcomes. If these allow runs that the workload cannot
+// produce, none of the three bounds is labelled exact.
 func TestBoundsOfWidenedRangesAreSafe(t *testing.T) {
 	clitest.InDirectory(t, strings.Replace(clitest.GoodJob, "backoffLimit: 0", "backoffLimit: 6", 1))
 	for work, exact := range map[string]int{

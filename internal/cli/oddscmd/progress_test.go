@@ -16,7 +16,7 @@ func TestProgressLine(t *testing.T) {
 	assert.Equal(t, "0 of 10000 runs (0%) after 4s", progressLine(0, 10_000, 4*time.Second))
 }
 
-// Where one sweep follows another, each has its own rate and time left.
+// The progress timer restarts with each new sweep, so earlier sweeps do not distort the rate or the time left.
 func TestProgressBeginsAnew(t *testing.T) {
 	silent := cmdutil.ProgressEvery
 	cmdutil.ProgressEvery = 0
