@@ -18,7 +18,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// The result is written in parts, and is what the encoders make of the whole.
+// Streaming the result field by field gives the same JSON and YAML as encoding it all at once.
 func TestResultInParts(t *testing.T) {
 	c, err := sim.New(sim.Config{Workload: workload.Fail()})
 	require.NoError(t, err)

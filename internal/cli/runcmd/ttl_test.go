@@ -12,7 +12,8 @@ import (
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 )
 
-// A run says how a Job ended, and why, that is gone by its end.
+// jobsim run shows a Job's outcome, logs and controller decisions even after ttlSecondsAfterFinished has deleted the
+// Job.
 func TestRunOfAnExpiredJob(t *testing.T) {
 	status, stdout, _ := clitest.RunProgram(t, []string{"--do", `fail saying "oops"`, "--show", "jobs,logs,why"}, clitest.WithTTL(clitest.GoodJob, 0))
 	assert.Equal(t, cmdutil.ExitFailed, status)
@@ -21,7 +22,8 @@ func TestRunOfAnExpiredJob(t *testing.T) {
 	assert.Regexp(t, `\n# Decisions about job pi\n(.*\n)+.*spec.backoffLimit`, stdout)
 }
 
-// As an object, to a question and in a picture such a Job is there, too.
+// A Job that was deleted by its TTL still appears in the JSON output and in the timeline. kubectl get reports NotFound,
+// with a warning that explains the deletion.
 func TestOutputsOfAnExpiredJob(t *testing.T) {
 	_, stdout, _ := clitest.RunProgram(t, []string{"--do", "fail", "-o", "json"}, clitest.WithTTL(clitest.GoodJob, 0))
 	var end struct{ Objects, Removed []struct{ Kind string } }
@@ -40,7 +42,8 @@ func TestOutputsOfAnExpiredJob(t *testing.T) {
 	assert.Equal(t, "Warning: job pi: Failed; deleted because its ttlSecondsAfterFinished expired\nError from server (NotFound): jobs.batch \"pi\" not found\n", stderr)
 }
 
-// expect and why are about such a Job, too; other commands say why it is not there.
+// The story commands "expect" and "why" still work on a Job that was deleted by its TTL. "show" explains why the Job is
+// gone.
 func TestStoryOfAnExpiredJob(t *testing.T) {
 	clitest.InDirectory(t, clitest.WithTTL(clitest.GoodJob, 0))
 	require.NoError(t, os.WriteFile("a.story", []byte(`do fail
@@ -57,8 +60,8 @@ job/pi: the Job was deleted because its ttlSecondsAfterFinished expired
 	assert.Zero(t, status, stdout)
 }
 
-// A run ends with the Job, and with --until it goes on to the end of the Job's
-// time to live.
+// By default, a run ends when the Job finishes. With --until, it continues until that time or until the TTL deletes the
+// Job, whichever comes first.
 func TestTTL(t *testing.T) {
 	for _, test := range []struct {
 		flags []string
