@@ -198,7 +198,7 @@ func editedAt(at time.Duration, patch string) func(*scenario.Scenario) {
 	}
 }
 
-// outage stops the CronJob controller and starts it again.
+// outage returns a function that makes a scenario stop the CronJob controller between the two given times.
 func outage(from, to time.Duration) func(*scenario.Scenario) {
 	return func(s *scenario.Scenario) {
 		s.Actions = append(s.Actions,

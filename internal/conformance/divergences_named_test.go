@@ -135,7 +135,7 @@ func success(completions int32) func(*scenario.Scenario) {
 	})
 }
 
-// stubborn deletes a pod whose container does not stop on SIGTERM.
+// stubborn makes the first pod ignore SIGTERM, and deletes that pod after about two seconds.
 func stubborn(s *scenario.Scenario) {
 	s.Job.Spec.Template.Spec.TerminationGracePeriodSeconds = to(int64(7))
 	s.Behaviors[0].Runs[0].Hang, s.Behaviors[0].Stop = true, time.Hour

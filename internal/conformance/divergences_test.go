@@ -121,7 +121,7 @@ func TestDivergences(t *testing.T) {
 	}
 }
 
-// adopting gives the Job a selector that matches the pods of CreateStray.
+// adopting gives the Job a manual selector, so that it adopts the unowned pods that scenario.CreateStray creates.
 func adopting(s *scenario.Scenario) {
 	spec := &s.Job.Spec
 	spec.ManualSelector = new(true)

@@ -23,7 +23,7 @@ var objectMutations = []struct {
 	rule string
 	lens ours.Lens
 }{
-	// Fields that a pod inherits from its template and its Job.
+	// Bugs in the fields that a pod inherits from its template and its Job.
 	{"annotations of the template are lost on pods", ofPods(func(p *pod.Pod) { p.Annotations = nil })},
 	{"labels of pods are cut to those of the selector", ofPods(func(p *pod.Pod) {
 		for name := range p.Labels {
@@ -51,7 +51,7 @@ var objectMutations = []struct {
 		}
 	})},
 
-	// The spec of a pod, and its defaults.
+	// Bugs in a pod's spec and its defaults.
 	{"terminationGracePeriodSeconds of pods has no default", ofPods(func(p *pod.Pod) {
 		if *p.Spec.TerminationGracePeriodSeconds == pod.DefaultTerminationGracePeriodSeconds {
 			p.Spec.TerminationGracePeriodSeconds = nil
@@ -67,7 +67,7 @@ var objectMutations = []struct {
 	{"hostname is lost", ofPods(func(p *pod.Pod) { p.Spec.Hostname = "" })},
 	{"nodeName does not show", ofPods(func(p *pod.Pod) { p.Spec.NodeName = "" })},
 
-	// The metadata of a pod.
+	// Bugs in a pod's metadata.
 	{"the deletion of a pod does not raise its generation", ofPods(func(p *pod.Pod) { p.Generation = 1 })},
 	{"creationTimestamp has a fraction of a second", ofPods(func(p *pod.Pod) { p.CreationTimestamp = p.CreationTimestamp.Add(time.Millisecond) })},
 	{"the deletion of a pod ends a second late", ofPods(func(p *pod.Pod) {
@@ -81,7 +81,7 @@ var objectMutations = []struct {
 		}
 	})},
 
-	// The status of a pod.
+	// Bugs in a pod's status.
 	{"a binding sets observedGeneration", ofConditions(func(c *pod.Condition) { c.ObservedGeneration = max(1, c.ObservedGeneration) })},
 	{"conditions have no observedGeneration", ofConditions(func(c *pod.Condition) { c.ObservedGeneration = 0 })},
 	{"conditions have no reason", ofConditions(func(c *pod.Condition) { c.Reason = "" })},
@@ -120,7 +120,7 @@ var objectMutations = []struct {
 	})},
 	{"started does not show", ofStatuses(func(s *pod.ContainerStatus) { s.Started = nil })},
 
-	// Jobs.
+	// Bugs in a Job's metadata and spec.
 	{"an edit of the spec does not raise the generation", ofJobs(func(j *job.Job) {
 		if j.DeletionTimestamp == nil {
 			j.Generation = 1
@@ -186,7 +186,7 @@ var objectMutations = []struct {
 	{"ttlSecondsAfterFinished is lost", ofSpecs(func(s *job.Spec) { s.TTLSecondsAfterFinished = nil })},
 	{"a Job that is deleted in the foreground has no grace period", ofJobs(func(j *job.Job) { j.DeletionGracePeriodSeconds = nil })},
 
-	// Events.
+	// Bugs in events.
 	{"events of a pod do not name the node", ofEvents(func(e *jobsim.Event) { e.Source.Host, e.ReportingInstance = "", "" })},
 	{"events do not name the container", ofEvents(func(e *jobsim.Event) { e.InvolvedObject.FieldPath = "" })},
 	{"events repeat the reporting component when combined", ofEvents(func(e *jobsim.Event) { e.ReportingController = e.Source.Component })},
@@ -200,7 +200,7 @@ var objectMutations = []struct {
 		}
 	})},
 
-	// Rejected requests.
+	// Bugs in the errors for rejected requests.
 	{"refused edits pass in silence", ours.Lens{Refusal: func([]string) []string { return nil }}},
 	{"words of a refusal are wrong", ofRefusals("field is immutable", "field may not be changed")},
 	{"a required value is called an invalid one", ofRefusals("FieldValueRequired", "FieldValueInvalid")},

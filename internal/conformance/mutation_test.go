@@ -156,7 +156,8 @@ func limitOf(limit func(*job.Observation, int32) int32) func(*job.Observation) {
 	}
 }
 
-// delayFromFirst gives all failed pods of a sync the finish time of the first.
+// delayFromFirst gives all observed failed pods the earliest of their finish times, so that the back-off delay counts
+// from the first failure instead of the last.
 func delayFromFirst(o *job.Observation) {
 	var first time.Time
 	eachFailure(o.Pods, func(end *pod.ContainerStateTerminated) {
