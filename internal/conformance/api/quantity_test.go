@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// TestQuantities compares how quantities are read, written and compared.
+// TestQuantities checks that jobsim parses, formats and orders random resource quantities as Kubernetes does.
 func TestQuantities(t *testing.T) {
 	read := 0
 	for _, seed := range round.Seeds("quantity", 20**round.Specs) {

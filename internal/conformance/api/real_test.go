@@ -100,7 +100,7 @@ func internal[Internal, Versioned any](raw []byte) *Internal {
 	return &object
 }
 
-// external converts an object of an internal type to the versioned one.
+// external converts an object from Kubernetes' internal type to the versioned API type.
 func external[Versioned any](object any) *Versioned {
 	var versioned Versioned
 	convert(object, &versioned)
