@@ -73,7 +73,7 @@ func TestCorrelate(t *testing.T) {
 	}
 }
 
-// report is one call of an event recorder.
+// report holds the time and the arguments of one call to an event recorder.
 type report struct {
 	at                                               time.Duration
 	object, source, kind, reason, fieldPath, message string

@@ -82,7 +82,7 @@ func (s *eventServer) Create(_ context.Context, e *eventsv1.Event) (*eventsv1.Ev
 	return e, nil
 }
 
-// Update implements events.EventSink. It is not called.
+// Update implements events.EventSink. It panics, because the recorder only creates and patches events.
 func (*eventServer) Update(context.Context, *eventsv1.Event) (*eventsv1.Event, error) {
 	panic("an update")
 }
