@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Each kind of change is a line with the path and the new value.
+// Recorder.changes returns a "path=value" line for each changed field. A removed field has the value "-".
 func TestChanges(t *testing.T) {
 	start := time.Date(2000, time.January, 1, 0, 0, 0, 0, time.UTC)
 	r := NewRecorder(start)
