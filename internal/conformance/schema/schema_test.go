@@ -26,8 +26,7 @@ func TestTableIsUpToDate(t *testing.T) {
 	require.NoError(t, err)
 	var want bytes.Buffer
 	require.NoError(t, write(&want))
-	// A test binary does not know the versions of its modules, so the first
-	// line, which names one, is not compared.
+	// Skip the first line. It names a module version, and a test binary does not know the versions of its modules.
 	_, rest, _ := strings.Cut(want.String(), "\n")
 	_, haveRest, _ := strings.Cut(string(have), "\n")
 	assert.Equal(t, rest, haveRest, "run: go run ./schema >../../sim/manifest/known/kubernetes.txt")
