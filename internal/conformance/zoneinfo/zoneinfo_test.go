@@ -11,7 +11,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/zones"
 )
 
-// TestUse compares the clock changes of all zones up to 2040.
+// After Use, package time and jobsim agree on every clock change in every time zone from 1970 to 2040.
 func TestUse(t *testing.T) {
 	require.NoError(t, Use())
 	end := time.Date(2040, 1, 1, 0, 0, 0, 0, time.UTC)
