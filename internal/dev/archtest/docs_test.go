@@ -17,17 +17,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestEveryExportedNameIsDocumented: every exported function, type, constant
-// and variable has a comment, and so has every exported field and method of an
-// exported type. A comment that only repeats the name counts as none.
+// Every exported function, type, constant and variable must have a comment, and so must the exported fields and methods
+// of an exported type. A comment that only repeats the name does not count.
 //
-// Constants and variables may share the comment of their block, but one that is named
-// there is covered only if that says more than the names. A field's comment also
-// covers the fields below it, up to the next blank line or comment, of which it says
-// more than all their names.
+// Constants and variables may share the comment of their block. A field's comment also covers the fields below it, up
+// to the next blank line or comment. A shared comment must do more than list the names that it covers.
 //
-// What an exported struct embeds counts as exported: the fields and methods of an
-// unexported type are a caller's too then.
+// If an exported struct embeds an unexported type, the promoted fields and methods need comments too, because callers
+// can use them.
 func TestEveryExportedNameIsDocumented(t *testing.T) {
 	for _, s := range sources(t) {
 		if isTest(s.path) || s.file.Name.Name == "main" {
@@ -81,8 +78,7 @@ func TestUndocumentedFindsThem(t *testing.T) {
 	}
 }
 
-// undocumented returns "file:line:column: name" for each exported name of a
-// file without a comment.
+// undocumented returns "file:line:column: name" for each exported name in file that lacks a useful comment.
 func undocumented(set *token.FileSet, file *ast.File) []string {
 	u := &undocumentedNames{set: set, visible: embedded(file)}
 	for _, d := range file.Decls {
@@ -106,8 +102,7 @@ type undocumentedNames struct {
 	found   []string
 }
 
-// embedded are the unexported types of a file that its exported structs embed, also
-// by way of others.
+// embedded returns the unexported types that the file's exported structs embed, directly or indirectly.
 func embedded(file *ast.File) map[string]bool {
 	embeds := map[string][]string{}
 	visible := map[string]bool{}
@@ -142,7 +137,8 @@ func embedded(file *ast.File) map[string]bool {
 	return visible
 }
 
-// typeName is the name of a type of the same package, also of a pointer to it.
+// typeName returns the name of the type t without any pointer or type arguments. It returns "" for a type literal or a
+// type from another package.
 func typeName(t ast.Expr) string {
 	for {
 		switch x := t.(type) {
@@ -164,8 +160,8 @@ func (u *undocumentedNames) check(name *ast.Ident, title string, docs ...*ast.Co
 	u.checkAmong(nil, name, title, docs...)
 }
 
-// checkAmong is check for a name whose comment may be that of a group: it says more
-// than those of the names that it mentions.
+// checkAmong records name as undocumented unless one of docs describes it. siblings are the names in the same block or
+// struct. A comment that only repeats name and its siblings does not count.
 func (u *undocumentedNames) checkAmong(siblings []string, name *ast.Ident, title string, docs ...*ast.CommentGroup) {
 	covers := func(doc *ast.CommentGroup) bool {
 		names := []string{name.Name}
@@ -199,7 +195,7 @@ func (u *undocumentedNames) spec(d *ast.GenDecl, spec ast.Spec) {
 	}
 }
 
-// fields checks the fields of a struct, or the methods of an interface.
+// fields checks that the exported fields of a struct, or the exported methods of an interface, are documented.
 func (u *undocumentedNames) fields(title string, typ ast.Expr) {
 	var list []*ast.Field
 	switch typ := typ.(type) {
@@ -209,7 +205,7 @@ func (u *undocumentedNames) fields(title string, typ ast.Expr) {
 		list = typ.Methods.List
 	}
 	var group *ast.CommentGroup // the comment that covers the field
-	end := 0                    // the line on which the field before it ends
+	end := 0                    // the last line of the previous field
 	siblings := namesOf(list)
 	for _, f := range list {
 		start := f.Pos()
@@ -229,7 +225,7 @@ func (u *undocumentedNames) fields(title string, typ ast.Expr) {
 	}
 }
 
-// namesOf are the exported names of fields.
+// namesOf returns the names of the exported fields in list.
 func namesOf(list []*ast.Field) (names []string) {
 	for _, f := range list {
 		for _, name := range f.Names {
@@ -241,7 +237,7 @@ func namesOf(list []*ast.Field) (names []string) {
 	return names
 }
 
-// blockNames are the exported names of a block of constants or variables.
+// blockNames returns the exported names in a const or var block.
 func blockNames(d *ast.GenDecl) (names []string) {
 	for _, spec := range d.Specs {
 		for _, name := range spec.(*ast.ValueSpec).Names {
@@ -253,7 +249,7 @@ func blockNames(d *ast.GenDecl) (names []string) {
 	return names
 }
 
-// selfEvident are the methods whose meaning the standard library defines.
+// selfEvident lists the methods that need no comment, because the standard library defines their meaning.
 var selfEvident = []string{"String", "Error", "Unwrap"}
 
 func (u *undocumentedNames) receiverIsVisible(d *ast.FuncDecl) bool {
@@ -264,7 +260,7 @@ func (u *undocumentedNames) receiverIsVisible(d *ast.FuncDecl) bool {
 	return !slices.Contains(selfEvident, d.Name.Name) && (ast.IsExported(name) || u.visible[name])
 }
 
-// fillers are the words that say nothing about a name.
+// fillers are words that are too generic to count as documentation.
 var fillers = strings.Fields("a an and are as at be being by can contains current defines denotes describes element field for from function get gets given " +
 	"has have holds in is it its item may method name names object of on one or particular provides related represents respective returns " +
 	"set sets some specific specified specifies stores struct that the thing things this to type used value values variable which whose will with")
@@ -274,8 +270,8 @@ var (
 	humpsRegexp = regexp.MustCompile(`[A-Z]+(?:[a-z0-9]+|$)|[a-z0-9]+|[A-Z]+`)
 )
 
-// documents reports whether a comment has a word that is neither in one of the
-// names nor a filler.
+// documents reports whether doc adds information: it must contain a word that is neither part of the given names nor
+// listed in fillers.
 func documents(doc *ast.CommentGroup, names ...string) bool {
 	if doc == nil {
 		return false

@@ -24,7 +24,7 @@ func pages(t *testing.T) map[string]string {
 	return found
 }
 
-// blocks returns what a page shows in fences of that language.
+// blocks returns the contents of a Markdown page's fenced code blocks in the given language.
 func blocks(page, language string) []string {
 	var found []string
 	for _, part := range strings.Split(page, "```"+language+"\n")[1:] {
@@ -57,8 +57,8 @@ func TestPagesExamplesAreTested(t *testing.T) {
 	}
 }
 
-// The release that jobsim says it follows is the one that the judge is linked
-// with, and the pages name it in one place.
+// jobsim.KubernetesVersion must match the version of Kubernetes that the conformance tests import. The documentation
+// must state that version exactly once.
 func TestTheReferenceIsOne(t *testing.T) {
 	named := 0
 	for _, page := range pages(t) {
@@ -70,7 +70,7 @@ func TestTheReferenceIsOne(t *testing.T) {
 	assert.Contains(t, string(modules), "\tk8s.io/kubernetes "+jobsim.KubernetesVersion+"\n")
 }
 
-// Who uses jobsim needs none of Kubernetes' modules: go.sum has all that there are.
+// Importing jobsim must not pull in any k8s.io module. The test reads go.sum, which also lists indirect dependencies.
 func TestKubernetesIsElsewhere(t *testing.T) {
 	modules, err := os.ReadFile(filepath.Join(root, "go.sum"))
 	require.NoError(t, err)
