@@ -21,7 +21,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// scheduled is the picture of a CronJob whose Jobs take five seconds.
+// scheduled simulates a CronJob for the given length of time and returns its timeline. Each pod runs for five seconds.
 func scheduled(t *testing.T, schedule string, length time.Duration) *timeline.Picture {
 	t.Helper()
 	c := simtest.New(t, sim.Config{Workload: workload.After(5*time.Second, workload.Succeed())}, &cronjob.CronJob{
@@ -33,14 +33,14 @@ func scheduled(t *testing.T, schedule string, length time.Duration) *timeline.Pi
 	return r.Picture()
 }
 
-// resize makes the window so wide, and waits until the page has taken note of it.
+// resize sets the viewport's width in pixels and waits for the page to redraw.
 func resize(t *testing.T, tab context.Context, width int64) {
 	t.Helper()
 	require.NoError(t, chromedp.Run(tab, chromedp.EmulateViewport(width, 700)))
 	settle(t, tab)
 }
 
-// settle waits until the page has shown what has changed: it scrolls with the next frame.
+// settle waits for two animation frames, because the page does not scroll until the frame after a change.
 func settle(t *testing.T, tab context.Context) {
 	t.Helper()
 	frames := `new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))`
@@ -49,16 +49,16 @@ func settle(t *testing.T, tab context.Context) {
 	})))
 }
 
-// overlaps are pairs of neighbours that cover each other, of all elements that a selector finds
-// in a row of the chart.
+// overlaps is a JavaScript function. It finds the elements that match selector in one row of the chart, and returns the
+// neighbouring pairs that overlap.
 const overlaps = `((row, selector) => {
 	const boxes = Array.from(document.querySelector(row).querySelectorAll(selector)).map(x => [x.getBoundingClientRect(), x.textContent])
 		.filter(([b]) => b.width > 0).sort((x, y) => x[0].left - y[0].left);
 	return boxes.slice(1).map(([b, text], i) => [boxes[i][0].right - b.left, boxes[i][1] + ' and ' + text]).filter(x => x[0] > 0.5).map(x => x[1]);
 })`
 
-// At every width and zoom the axis has several times, and no two of them, nor two marks, cover
-// each other.
+// At every window width and zoom level, the axis shows at least two time labels. The labels do not overlap, and neither
+// do the marks in the first lane.
 func TestNothingCoversTheNext(t *testing.T) {
 	for name, p := range map[string]*timeline.Picture{
 		"flaky": flaky(t), "90 minutes": scheduled(t, "*/10 * * * *", 90*time.Minute), "a day": scheduled(t, "0 * * * *", 24*time.Hour),
@@ -81,8 +81,8 @@ func TestNothingCoversTheNext(t *testing.T) {
 	}
 }
 
-// Slots that are too close to each other are one mark with their number, and stand for
-// themselves where the page is zoomed.
+// Scheduled times that are too close to draw separately are merged into one mark with a count. Zooming in separates
+// them again.
 func TestSlotsAreCounted(t *testing.T) {
 	tab, complaints := open(t, scheduled(t, "*/5 * * * *", 24*time.Hour))
 	resize(t, tab, 1280)
@@ -97,7 +97,7 @@ func TestSlotsAreCounted(t *testing.T) {
 	assert.Equal(t, 287, sum(few))
 	assert.Less(t, len(few), 30)
 	assert.Equal(t, []int{11, 12, 12}, few[:3], "those of an hour")
-	press(t, tab, kb.Tab) // the page has the focus from now on
+	press(t, tab, kb.Tab) // give the page the keyboard focus
 	require.NoError(t, chromedp.Run(tab, chromedp.Evaluate(`document.querySelector('.lane').querySelectorAll('.it:not(.under)')[1].focus()`, nil)))
 	assert.Contains(t, get[string](t, tab, why), "12 times from 1h to 1h55m; the first: Job ")
 	press(t, tab, "+", "+", "+")
@@ -109,7 +109,7 @@ func TestSlotsAreCounted(t *testing.T) {
 	assert.Empty(t, complaints())
 }
 
-// What the keyboard goes to is below the head of the page, however narrow it is.
+// The page header never covers the element with the keyboard focus, even in a narrow window.
 func TestTheHeadCoversNoFocus(t *testing.T) {
 	c := simtest.New(t, sim.Config{}, job.New("many", "busybox").WithCompletions(23))
 	r := timeline.Record(c)

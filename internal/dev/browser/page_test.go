@@ -40,8 +40,8 @@ func chromium(t *testing.T) string {
 	return ""
 }
 
-// open opens a picture in a browser of its own, from disk. It returns the tab, and what
-// the console has complained of so far.
+// open writes a timeline to an HTML file and opens it in a new browser. It returns the tab, and a function that lists
+// the console messages and exceptions so far.
 func open(t *testing.T, p *timeline.Picture) (tab context.Context, complaints func() []string) {
 	t.Helper()
 	var page bytes.Buffer
@@ -49,7 +49,7 @@ func open(t *testing.T, p *timeline.Picture) (tab context.Context, complaints fu
 	return openFile(t, "page.html", page.Bytes(), "main")
 }
 
-// openFile opens a file of that name and content, and waits for an element.
+// openFile writes content to a temporary file, opens it in a new browser, and waits for the given element to load.
 func openFile(t *testing.T, name string, content []byte, element string) (tab context.Context, complaints func() []string) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), name)
@@ -92,7 +92,7 @@ func openURL(t *testing.T, url, element string) (tab context.Context, complaints
 	}
 }
 
-// get returns what an expression gives in the page.
+// get evaluates a JavaScript expression in the page and returns its value.
 func get[T any](t *testing.T, tab context.Context, expression string) T {
 	t.Helper()
 	var value T
@@ -109,7 +109,7 @@ func press(t *testing.T, tab context.Context, keys ...string) {
 
 const why = `document.getElementById('why').textContent`
 
-// flaky is the picture of the flaky Job of the examples.
+// flaky runs examples/manifests/flaky.yaml and returns its timeline.
 func flaky(t *testing.T) *timeline.Picture {
 	t.Helper()
 	c := simtest.Load(t, "../../../examples/manifests/flaky.yaml")
@@ -118,14 +118,13 @@ func flaky(t *testing.T) *timeline.Picture {
 	return r.Picture()
 }
 
-// A reader opens the page from disk, finds the lanes, and moves with the keyboard alone
-// from thing to thing, each of which says why it is there.
+// Tab and the arrow keys move the focus between the items of the timeline, and the page explains the focused item.
 func TestKeyboard(t *testing.T) {
 	tab, complaints := open(t, flaky(t))
 	assert.Equal(t, 6, get[int](t, tab, `document.querySelectorAll('.lane').length`), "the Job and five pods")
 	assert.Equal(t, "flaky-qmc6v", get[string](t, tab, `document.querySelectorAll('.lane .name')[1].textContent`))
 
-	press(t, tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab) // three buttons, the search, the chart, the first delay
+	press(t, tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab) // past 3 buttons, search box and chart to the first back-off
 	assert.Contains(t, get[string](t, tab, why), "1 consecutive failure: the next pod is created 10s after the last failure")
 	press(t, tab, kb.ArrowRight)
 	assert.Contains(t, get[string](t, tab, why), "the next pod is created 20s after the last failure")
@@ -146,7 +145,7 @@ func TestKeyboard(t *testing.T) {
 	assert.Empty(t, complaints())
 }
 
-// The page zooms, keeps what is written on bars readable, and goes back.
+// The buttons and the keyboard zoom in and reset the zoom. After a reset, the labels on the bars are visible.
 func TestZoom(t *testing.T) {
 	tab, complaints := open(t, flaky(t))
 	width := func() float64 {
@@ -173,7 +172,7 @@ func TestZoom(t *testing.T) {
 	assert.Empty(t, complaints())
 }
 
-// What has the focus stays in view while the keyboard zooms.
+// Zooming with the keyboard keeps the focused item at about the same position on the screen.
 func TestZoomKeepsTheFocus(t *testing.T) {
 	tab, complaints := open(t, flaky(t))
 	where := func() float64 {
@@ -191,7 +190,7 @@ func TestZoomKeepsTheFocus(t *testing.T) {
 	assert.Empty(t, complaints())
 }
 
-// The pointer shows the sentence of what it is over.
+// Hovering over an item shows its explanation.
 func TestPointer(t *testing.T) {
 	tab, complaints := open(t, flaky(t))
 	at := get[[]float64](t, tab, `(() => { const r = document.querySelectorAll('.lane')[0].querySelectorAll('.it rect')[2].getBoundingClientRect(); return [r.x + r.width / 2, r.y + r.height / 2] })()`)
@@ -200,7 +199,7 @@ func TestPointer(t *testing.T) {
 	assert.Empty(t, complaints())
 }
 
-// The search leaves the lanes with such a pod, and lists pods that are only counted.
+// Searching for a pod hides the other lanes. If the Job is too large to draw each pod, the matches appear in a list.
 func TestSearch(t *testing.T) {
 	shown := `Array.from(document.querySelectorAll('.lane')).filter(x => !x.hidden).length`
 	tab, complaints := open(t, flaky(t))
@@ -222,7 +221,7 @@ func TestSearch(t *testing.T) {
 	assert.Empty(t, complaints())
 }
 
-// Of a line that many pods share, the search leaves what the pod did.
+// If many pods share a lane, searching for one pod hides the bars of the other pods.
 func TestSearchInAPackedLine(t *testing.T) {
 	j := job.New("many", "busybox")
 	j.Spec.Completions, j.Spec.Parallelism = new(int32(90)), new(int32(5))
@@ -240,7 +239,7 @@ func TestSearchInAPackedLine(t *testing.T) {
 	assert.Empty(t, complaints())
 }
 
-// A pod whose name and message are markup runs nothing, and is shown as it is.
+// HTML in a name or a message is shown as text, and its scripts do not run.
 func TestHostileName(t *testing.T) {
 	text := `</title></script><script>document.title='taken'</script><img src=x onerror="document.title='taken'">` + "\u202e"
 	lane := timeline.Lane{
@@ -257,8 +256,8 @@ func TestHostileName(t *testing.T) {
 	assert.Empty(t, complaints())
 }
 
-// Both themes and a narrow window: the page is not wider than the window, and pictures of
-// it are kept where SCREENSHOTS says.
+// In the light theme, the dark theme and a narrow window, the page has the right background and fits the window's
+// width. If $SCREENSHOTS names a directory, the test saves screenshots there.
 func TestThemesAndWidths(t *testing.T) {
 	tab, complaints := open(t, flaky(t))
 	for _, look := range []struct {
@@ -275,7 +274,7 @@ func TestThemesAndWidths(t *testing.T) {
 	assert.Empty(t, complaints())
 }
 
-// No text of an image goes beyond its edge, however wide the letters of names are.
+// All text stays within the width of the SVG image, even for long names made of wide letters.
 func TestImageHoldsItsText(t *testing.T) {
 	j := job.New(strings.Repeat("m", 63), "busybox")
 	j.Spec.Completions, j.Spec.Parallelism = new(int32(4)), new(int32(4))
