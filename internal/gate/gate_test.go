@@ -8,7 +8,8 @@ import (
 	"github.com/jobsim/jobsim/internal/gate"
 )
 
-// Only the goroutine that calls the function of the user's is refused; another one waits.
+// While a user callback runs under the lock, Enter returns false on the callback's goroutine. On any other goroutine,
+// it waits for the lock.
 func TestMutex(t *testing.T) {
 	var m gate.Mutex
 	assert.True(t, m.Enter())
