@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// endless is a pipe without an end. It counts what is read of it.
+// endless is a reader that never reaches EOF. It counts the bytes read.
 type endless struct{ read int }
 
 func (e *endless) Read(p []byte) (int, error) {
@@ -20,7 +20,7 @@ func (e *endless) Read(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// What has no end is read as far as the limit, and no further.
+// ReadFile rejects an endless input after reading at most one byte past the limit.
 func TestReadFileIsLimited(t *testing.T) {
 	pipe := &endless{}
 	_, err := ReadFile("-", pipe, 1000)
@@ -64,7 +64,7 @@ func TestLargePipeCostsOnlyTheLimit(t *testing.T) {
 	assert.ErrorContains(t, err, "too large")
 	assert.Less(t, after.TotalAlloc-before.TotalAlloc, uint64(limit*11/10))
 
-	text := strings.Repeat("1234567", 30_000) // several chunks
+	text := strings.Repeat("1234567", 30_000) // long enough to be read in several chunks
 	data, err := ReadFile(Stdin, strings.NewReader(text), limit)
 	require.NoError(t, err)
 	assert.Equal(t, text, string(data))
