@@ -7,7 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A path leads to the line of its key, or as far as the file goes.
+// LineOf returns the line of the field at a path, or the line of its closest ancestor if the field is absent.
 func TestLineOf(t *testing.T) {
 	const text = `kind: Job
 metadata:
@@ -35,7 +35,7 @@ spec:
 			"spec.containers":                     8,
 			"spec.containers[0].image":            10,
 			"spec.containers[1]":                  11,
-			"spec.containers[1].image":            11, // it is missing there
+			"spec.containers[1].image":            11, // absent, so this is the container's line
 			"spec.containers[2].image":            8,
 			"spec.limit.none.more":                14,
 			"spec.template.spec":                  7,

@@ -35,7 +35,7 @@ func TestListsAreReadInParts(t *testing.T) {
 	}
 }
 
-// FuzzList: a List that is read in parts is the same as in one piece.
+// FuzzList checks that parsing a List in chunks gives the same result as parsing it all at once.
 func FuzzList(f *testing.F) {
 	f.Add("kind: List", "- a: 1\n  b:\n  - 2\n- a: |\n    - x\n  b: 3\n- c", "metadata: {}")
 	f.Add("a: |\n  b", "  - a: 'x\n\n  - y'\n  # z\n  - {b: 1,\n  c: [2]}\n  -\n  - d", "x: &a 1\ny: *a")

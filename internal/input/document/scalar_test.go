@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestScalars: internal/conformance/schema compares the same rules with those
-// of sigs.k8s.io/yaml for whatever a fuzzer thinks of.
+// TestScalars checks how YAML scalars and merge keys are converted to JSON. FuzzYAML in internal/conformance/schema
+// compares this conversion with sigs.k8s.io/yaml.
 func TestScalars(t *testing.T) {
 	for _, c := range []struct{ in, want, why string }{
 		{`yes`, `true`, "YAML 1.1 has many words for true"},
