@@ -70,7 +70,7 @@ func TestOneSourceWritesTwentyFiveAndThenOneEachFiveMinutes(t *testing.T) {
 	assert.NotNil(t, o.Observe(kubelet), "each source too")
 }
 
-// Of very many different events the latest are remembered.
+// With more than MaxEntries distinct events, the least recently used entry is evicted.
 func TestOldEntriesAreForgotten(t *testing.T) {
 	var o correlate.Object
 	first := o.Observe(event(0, "first"))

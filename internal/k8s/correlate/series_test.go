@@ -9,8 +9,8 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/correlate"
 )
 
-// What the scheduler says again of the same revision of a pod is one event, in whatever words. Only the first repeat is
-// written at once.
+// Repeated scheduler events about the same revision of a pod form one series, even if their messages differ. The first
+// event and its first repeat are written immediately, and later repeats are delayed.
 func TestSeries(t *testing.T) {
 	var o correlate.Object
 	first, isDue := o.Again(event(0, "a"), "1")
@@ -34,7 +34,7 @@ func TestSeries(t *testing.T) {
 	assert.Equal(t, 2*time.Minute, late.Wait(28*time.Minute), "all are written each half hour")
 }
 
-// A process that is replaced has counted nothing.
+// Forget resets the event counts of one source, as if its process had restarted. Other sources keep their counts.
 func TestForget(t *testing.T) {
 	var o correlate.Object
 	for range 30 {
