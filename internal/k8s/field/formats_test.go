@@ -8,7 +8,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// The code of each format decides as its pattern does.
+// Each format's matches function accepts the same strings as its regular expression.
 func TestFormatsAreTheirPatterns(t *testing.T) {
 	for _, f := range []format{dnsLabel, dnsSubdomain, qualifiedName, labelValue, httpPath, httpHeaderName} {
 		pattern := regexp.MustCompile("^" + f.pattern + "$")

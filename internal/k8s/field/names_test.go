@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// The words of the API server on the form of a name.
+// These are the API server's error messages for malformed names and label values.
 const (
 	labelWords = "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character" +
 		" (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')"
