@@ -9,8 +9,7 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/image"
 )
 
-// TestParse has the answers of ParseNormalizedNamed in
-// github.com/distribution/reference.
+// The expected values are the results of ParseNormalizedNamed in github.com/distribution/reference.
 func TestParse(t *testing.T) {
 	digest := "sha256:" + strings.Repeat("a", 64)
 	for _, c := range []struct {
