@@ -9,8 +9,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// The judge compares templates with Kubernetes' own on random objects; here is what each
-// form means.
+// TestExecute shows what each form of JSONPath template means. The tests in internal/conformance/kubectl compare this
+// package with Kubernetes' implementation on random objects.
 func TestExecute(t *testing.T) {
 	decoder := json.NewDecoder(strings.NewReader(`{"a": {"b.c": 1, "d": [10, 20, 30]}, "on": true,
 		"list": [{"name": "x", "n": 1}, {"name": "y", "n": 2, "more": {}}]}`))
@@ -24,7 +24,7 @@ func TestExecute(t *testing.T) {
 		`{.a.d[-1]} {.a.d[1:]}`:           "30 20 30",
 		`{.a.d[0,2]}{.a.d[::2]}`:          "10 3010 30",
 		`{.nothing.at.all}`:               "",
-		`{.a.d[1:3:9223372036854775807]}`: "20", // the second index would not fit into an int
+		`{.a.d[1:3:9223372036854775807]}`: "20", // adding the step to the index would overflow an int
 		`{.list[*].name}`:                 "x y",
 		`{..name}`:                        "x y",
 		`{.a.*}`:                          "1 [10,20,30]",
@@ -59,7 +59,7 @@ func TestExecute(t *testing.T) {
 	}
 }
 
-// FuzzParse: no template and no value makes it panic.
+// FuzzParse checks that no template makes Parse or Execute panic.
 func FuzzParse(f *testing.F) {
 	f.Add(`{range .items[*]}{.a['b'][0:2]}{"\n"}{end}{..x[?(@.a=="b")]}`)
 	value := map[string]any{"items": []any{map[string]any{"a": "b"}, nil, "x", json.Number("1")}, "a": map[string]any{"b": []any{}}}
