@@ -11,7 +11,9 @@ import (
 
 func TestZones(t *testing.T) {
 	const s = time.Second
-	// A step is a look. Of each node: "." answers, "s" is silent, "T" is silent and tainted. A "/" begins another zone.
+	// A step is one call of Look, with the nodes before and after the call, and the time that it should return. Each
+	// character is a node: "." is healthy, "s" is unresponsive, and "T" is unresponsive and tainted. "/" separates
+	// zones.
 	type step struct {
 		at    time.Duration
 		nodes string
@@ -57,8 +59,8 @@ func TestZones(t *testing.T) {
 	}
 }
 
-// In a cluster of more than fifty nodes of which most are silent, one is tainted every
-// hundred seconds.
+// If two thirds of the nodes in a large cluster (over 50 nodes) are unresponsive, one node is tainted every 100
+// seconds.
 func TestALargeCluster(t *testing.T) {
 	var z Zones
 	nodes := make([]Node, 60)
