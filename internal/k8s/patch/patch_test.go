@@ -13,8 +13,8 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/patch"
 )
 
-// TestPatches plays cases that are held against Kubernetes' own code elsewhere: see TestPatches
-// of internal/conformance/api.
+// TestPatches runs the cases in testdata/cases.json. TestPatches in internal/conformance/api checks the same cases
+// against Kubernetes' own code.
 func TestPatches(t *testing.T) {
 	text, err := os.ReadFile("testdata/cases.json")
 	require.NoError(t, err)
@@ -41,7 +41,8 @@ func TestPatches(t *testing.T) {
 	}
 }
 
-// What kubectl apply makes of an object, given the manifest that was applied last.
+// Difference computes the patch that kubectl apply sends, from the last applied manifest and the new manifest. Each
+// case applies that patch to the current object.
 func TestDifference(t *testing.T) {
 	for _, c := range []struct{ last, manifest, current, want, why string }{
 		{`{}`, `{"a":1}`, `{"b":2}`, `{"a":1,"b":2}`, "others' fields stay"},
@@ -65,7 +66,7 @@ func TestDifference(t *testing.T) {
 	}
 }
 
-// A patch that would make a huge object of a small one is refused, as the API server does.
+// Like the API server, jobsim rejects a JSON patch that copies more than 3 MiB or has more than 10,000 operations.
 func TestPatchesAreBounded(t *testing.T) {
 	slow.Test(t)
 	doubling := strings.Repeat(`,{"op": "copy", "from": "/a", "path": "/a/-"}`, 40)
@@ -76,7 +77,8 @@ func TestPatchesAreBounded(t *testing.T) {
 	assert.EqualError(t, err, "The allowed maximum operations in a JSON patch is 10000, got 10001")
 }
 
-// What makes the library panic is a refusal.
+// FuzzOperations checks that every JSON patch yields an object or an error, even if the JSON patch library panics on
+// it.
 func FuzzOperations(f *testing.F) {
 	f.Add(`[{"op": "add", "path": "/a", "value": null}, {"op": "test", "path": "/a/b"}]`)
 	f.Add(`[{"op": "copy", "from": "/metadata", "path": "/metadata/x"}, null, {}]`)
