@@ -53,7 +53,7 @@ func TestRemove(t *testing.T) {
 	assert.Equal(t, []string{"a"}, w.Again(are(unschedulable.Cordoned|unschedulable.Full)))
 }
 
-// Of pods that are alike only the first is refused again.
+// If a pod is refused again with an unchanged Refusal, Retry skips the other pods that have the same Refusal.
 func TestRetry(t *testing.T) {
 	var w unschedulable.Pods[string]
 	small := unschedulable.Refusal{Reasons: unschedulable.Full, Of: "1 cpu", Words: "full"}
@@ -84,7 +84,7 @@ func TestRetry(t *testing.T) {
 	assert.Empty(t, retry(1, "full"))
 }
 
-// Where all are alike the first that is refused speaks for all.
+// If all waiting pods have the same Refusal, Retry stops at the first pod that is still unschedulable.
 func TestRetryEndsEarly(t *testing.T) {
 	var w unschedulable.Pods[int]
 	for i := range 1000 {
@@ -100,7 +100,7 @@ func TestRetryEndsEarly(t *testing.T) {
 	}
 }
 
-// The most important pods come first, and those that are as important in their order.
+// Pods are ordered by descending priority. Pods of equal priority stay in the order in which they were added.
 func TestPriority(t *testing.T) {
 	var w unschedulable.Pods[string]
 	for i, pod := range []string{"low", "high", "low too", "high too", "middle"} {
