@@ -7,11 +7,11 @@ import (
 	"github.com/stretchr/testify/assert"
 )
 
-// The golden numbers below were computed apart from this code, from the
-// definitions in random.go: they must never change.
+// The golden numbers below were computed independently of this implementation, from the definitions in random.go. They
+// must never change.
 
 func TestSourceIsSplitMix64(t *testing.T) {
-	// The first numbers from state 1234567, as published for SplitMix64.
+	// These are the first five outputs for state 1234567, as published for SplitMix64.
 	r := Source{state: 1234567}
 	for _, want := range []uint64{
 		6457827717110365317, 3203168211198807973, 9817491932198370423, 4593380528125082431, 16408922859458223821,
@@ -47,8 +47,7 @@ func TestIdentityGolden(t *testing.T) {
 	}
 }
 
-// BenchmarkIdentity derives what a run of a container draws from: three names
-// and five numbers.
+// BenchmarkIdentity measures deriving the random source for one container run from three names and five numbers.
 func BenchmarkIdentity(b *testing.B) {
 	namespace, job, container := "default", "job-consumers", "worker"
 	b.ReportAllocs()
