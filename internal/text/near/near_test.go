@@ -9,7 +9,7 @@ import (
 	_ "github.com/jobsim/jobsim/internal/dev/seed"
 )
 
-// TestDistance: no shorter way round is missed, in either direction.
+// TestDistance checks properties of the edit distance on random words, such as its symmetry and its bounds.
 func TestDistance(t *testing.T) {
 	word := rapid.StringMatching(`[ab]{0,6}`)
 	rapid.Check(t, func(t *rapid.T) {
