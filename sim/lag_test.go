@@ -16,13 +16,14 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// What a controller does that sees each revision some time after it was made.
-// The histories of TestWhateverHappensLate are at random; these are written down.
+// The tests in this file cover controllers whose watch lags, so that they see each revision some time
+// after it is stored. They use fixed scenarios. TestWhateverHappensLate uses random scenarios.
 
 const jobController, collector = "job-controller", "generic-garbage-collector"
 
-// recorded records what happens in few words: the Job's spec and status, and the pods
-// by their number.
+// recorded watches c and records a short line for each change to a Job's counts or a pod's state. Pods are
+// numbered in order of creation. In a line, "listed" means in status.uncountedTerminatedPods, and "let go
+// of" means that the pod has no tracking finalizer.
 func recorded(c *sim.Cluster) *[]string {
 	var lines []string
 	numbers, last := map[string]int{}, map[jobsim.UID]string{}
@@ -57,7 +58,7 @@ func recorded(c *sim.Cluster) *[]string {
 	return &lines
 }
 
-// events are the messages of the Job controller.
+// controllerEvents returns the reasons of the Job controller's events, separated by spaces.
 func controllerEvents(c *sim.Cluster) string {
 	var lines []string
 	for _, e := range c.Events("") {
@@ -68,8 +69,8 @@ func controllerEvents(c *sim.Cluster) string {
 	return strings.Join(lines, " ")
 }
 
-// late is a cluster with a Job that wants 2 pods at a time, whose controller
-// sees each revision 2 s late.
+// late returns a cluster whose Job controller sees each revision 2 s late. The cluster has one Job, x,
+// with a parallelism of 2. The second result is the cluster's log of changes; see recorded.
 func late(t *testing.T, config sim.Config, completions int32) (*sim.Cluster, *[]string) {
 	t.Helper()
 	c := newCluster(t, config.WithLag(jobController, 2*time.Second))
@@ -78,7 +79,8 @@ func late(t *testing.T, config sim.Config, completions int32) (*sim.Cluster, *[]
 	return c, lines
 }
 
-// Each revision reaches the controller after 2 s, and a sync follows 1 s later.
+// Each revision reaches the controller after 2 s. The controller syncs a new Job at once, but waits
+// another second after a pod changes.
 func TestAJobWhoseControllerIsLate(t *testing.T) {
 	c, lines := late(t, sim.Config{}, 3)
 	require.NoError(t, c.Run())
@@ -103,12 +105,12 @@ func TestAJobWhoseControllerIsLate(t *testing.T) {
 	assert.Equal(t, "SuccessfulCreate SuccessfulCreate SuccessfulCreate Completed", controllerEvents(c))
 }
 
-// The user asks for a third pod at 500 ms, before the controller has seen the
-// Job. At 2 s it creates the two that it knows of, and its status is refused: the
-// Job is another by now. At 2.5 s it sees the third, but not the two that it has
-// created: it waits for them (the gate StaleControllerConsistencyJob). Before
-// that gate it went on with the sync, and only created and deleted no pods as
-// long as it expected some.
+// The user raises parallelism to 3 at 500 ms, before the controller has seen the Job. At 2 s the
+// controller creates two pods, and its status update fails with a conflict. At 2.5 s it sees the new
+// parallelism, but its two pods are not in its cache yet.
+//
+// With the feature gate StaleControllerConsistencyJob, the controller postpones the sync until the cache
+// has the pods. Without the gate it syncs, but creates and deletes no pods until its expectations are met.
 func TestAControllerDoesNotActOnACacheOlderThanItsWrites(t *testing.T) {
 	for _, test := range []struct {
 		name   string
@@ -166,9 +168,9 @@ func TestAControllerDoesNotActOnACacheOlderThanItsWrites(t *testing.T) {
 	}
 }
 
-// The Job is deleted at 1 s and made anew at 1.5 s. At 2 s the controller creates a pod for the
-// first, which it will see at 4 s. It stops waiting for that when it sees the deletion, and so
-// begins with the second Job as soon as it sees it.
+// The Job is deleted at 1 s and recreated at 1.5 s. At 2 s the lagging controller creates a pod for the
+// first Job, and that pod reaches its cache at 4 s. The controller stops waiting for the pod when it sees
+// the Job's deletion, so it can sync the second Job at 3.5 s.
 func TestAJobDoesNotWaitForWritesToOneThatIsGone(t *testing.T) {
 	c, lines := late(t, sim.Config{}, 1)
 	c.At(time.Second, func(c *sim.Cluster) error { return c.DeleteJob("default", "x", jobsim.PropagateBackground) })
@@ -177,8 +179,9 @@ func TestAJobDoesNotWaitForWritesToOneThatIsGone(t *testing.T) {
 	assert.Subset(t, *lines, []string{"   2s pod 1 Pending", " 3.5s pod 2 Pending"})
 }
 
-// Somebody deletes a pod at 10 s, which the controller has not expected. That does not count for
-// the deletion that it makes at 92 s: half a second later it has not seen that one, and deletes no other.
+// A user deletes a pod at 10 s. That deletion must not satisfy the expectation that the controller sets
+// when it deletes a pod itself at 92 s. At 92.5 s the controller has not seen its own deletion yet, so it
+// deletes no further pod.
 func TestADeletionThatWasNotExpectedCountsForNoLaterOne(t *testing.T) {
 	c, _ := late(t, sim.Config{Workload: workload.Hang()}.WithoutConsistency(), 4)
 	c.At(10*time.Second, func(c *sim.Cluster) error { return c.DeletePod("default", c.Pods("")[0].Name, nil) })
@@ -189,8 +192,7 @@ func TestADeletionThatWasNotExpectedCountsForNoLaterOne(t *testing.T) {
 	assert.Equal(t, "[expectations: 1 creation or deletion is not in the controller's cache yet: no pod is created or deleted]", fmt.Sprint(why[len(why)-1].Reasons))
 }
 
-// A controller that is restarted knows nothing of what it has done, and lists
-// what there is: it creates no pod a second time.
+// A restarted controller has lost its expectations, but it lists all pods again, so it creates no duplicates.
 func TestARestartedControllerListsAnew(t *testing.T) {
 	c, _ := late(t, sim.Config{}, 2)
 	c.At(2500*time.Millisecond, (*sim.Cluster).RestartJobController)
@@ -198,8 +200,8 @@ func TestARestartedControllerListsAnew(t *testing.T) {
 	assert.Len(t, c.Pods(""), 2)
 }
 
-// A late controller creates pods for a Job that is gone already. They are
-// deleted, whoever of the two sees the Job go first.
+// A lagging Job controller creates pods for a Job that is already deleted. The garbage collector deletes
+// these pods, whether it sees the Job's deletion before or after the Job controller does.
 func TestPodsOfAJobThatIsGone(t *testing.T) {
 	for _, lag := range []time.Duration{0, time.Second, 3 * time.Second} {
 		config := sim.Config{Workload: workload.Hang()}
@@ -211,7 +213,7 @@ func TestPodsOfAJobThatIsGone(t *testing.T) {
 	}
 }
 
-// manualSelector lets a Job adopt pods that are labelled.
+// manualSelector gives a Job the selector app=x, so that it can adopt pods with that label.
 func manualSelector(j *job.Job) {
 	j.Spec.ManualSelector, j.Spec.Selector = new(true), &jobsim.LabelSelector{MatchLabels: map[string]string{"app": "x"}}
 	j.Spec.Template.Labels = map[string]string{"app": "x"}
@@ -219,8 +221,8 @@ func manualSelector(j *job.Job) {
 
 func labelled(p *pod.Pod) { p.Labels = map[string]string{"app": "x"} }
 
-// A Job that is deleted before its controller knows it adopts nothing more
-// (upstream: RecheckDeletionTimestamp).
+// The controller does not adopt pods for a deleted Job, even if the Job is still in its cache (upstream:
+// RecheckDeletionTimestamp).
 func TestALateControllerAdoptsForNoJobThatIsGone(t *testing.T) {
 	for _, deleted := range []bool{false, true} {
 		c := newCluster(t, sim.Config{}.WithLag(jobController, 2*time.Second), task("x", manualSelector), barePod("bare", labelled))
@@ -233,8 +235,8 @@ func TestALateControllerAdoptsForNoJobThatIsGone(t *testing.T) {
 	}
 }
 
-// Two Jobs want a pod, and the second has not seen that the first has it: an
-// object has one controller, so that the API server refuses the second.
+// Two Jobs select the same pod. Because its cache is stale, the controller tries to adopt the pod for
+// both. The API server rejects the second adoption, since a pod can have only one controller reference.
 func TestTwoLateControllersAdoptOnePod(t *testing.T) {
 	c := newCluster(t, sim.Config{}.WithLag(jobController, 2*time.Second), task("a", manualSelector), task("b", manualSelector), barePod("bare", labelled))
 	require.NoError(t, c.RunFor(time.Minute))
@@ -247,9 +249,10 @@ func TestTwoLateControllersAdoptOnePod(t *testing.T) {
 	assert.Len(t, c.Pods(""), 2, "b has created one")
 }
 
-// At 12 s the controller orphans a pod whose labels have changed. That has been deleted meanwhile, and is gone
-// with the finalizer. The answer names no owner, so it is no write for the Job, whose status is refused too: at 13 s
-// there is nothing to wait for, and the Job gets the pod that the user has asked for.
+// At 12 s the controller orphans a pod whose labels no longer match the selector. The user has deleted the
+// pod in the meantime, so it disappears when the patch removes its finalizer. The response names no owner,
+// so the controller does not record the patch as a write for the Job. Its status update is rejected too.
+// At 13 s it therefore has no write to wait for, and creates a pod for the raised parallelism.
 func TestAJobDoesNotWaitForAPodThatIsGoneAsItIsOrphaned(t *testing.T) {
 	c, lines := late(t, sim.Config{Workload: workload.Hang()}, 2)
 	scale := func(n int32) error {
@@ -266,8 +269,9 @@ func TestAJobDoesNotWaitForAPodThatIsGoneAsItIsOrphaned(t *testing.T) {
 	assert.Contains(t, *lines, "  13s pod 3 Pending")
 }
 
-// At 12 s the controller takes the finalizer off two surplus pods, one of which is gone. It makes no call to delete that one, and
-// still counts it as ready: the API server refuses a status with more ready pods than active ones (upstream: deleteJobPods).
+// At 12 s the controller tries to remove the finalizer from two surplus pods, but one of them no longer
+// exists. The controller skips the deletion of that pod and still counts it as ready (upstream:
+// deleteJobPods). The API server rejects the resulting status, which has more ready pods than active pods.
 func TestASurplusPodThatIsGoneStaysReady(t *testing.T) {
 	c, lines := late(t, sim.Config{Workload: workload.Hang()}, 2)
 	require.NoError(t, c.RunFor(10*time.Second))
@@ -282,7 +286,7 @@ func TestASurplusPodThatIsGoneStaysReady(t *testing.T) {
 	assert.Contains(t, *lines, "  15s wants 0 of 2: 0 active, 0 succeeded")
 }
 
-// observing notes what its observations expect, where they expect anything.
+// observing is a Reconciler that adds a line to notes for each Observation with pending expectations.
 type observing struct {
 	job.Controller
 	start time.Time
@@ -296,10 +300,10 @@ func (o observing) Plan(seen job.Observation) job.Plan {
 	return o.Controller.Plan(seen)
 }
 
-// What the controller has asked for is in its observations until it sees it: the
-// creations at 2 s until 4 s, that at 5 s until 7 s, and the finalizer that it has
-// removed at 10 s until 12 s. The edit of the user at 1.5 s and the second pod,
-// which ends at 8.5 s, bring about syncs in between.
+// An Observation reports each of the controller's writes as expected until the write reaches the cache,
+// 2 s later. The controller creates two pods at 2 s, creates a third at 5 s, and removes a finalizer at
+// 10 s. To trigger syncs while writes are pending, the user edits the Job at 1.5 s and the second pod ends
+// at 8.5 s.
 func TestObservationsSayWhatIsExpected(t *testing.T) {
 	var notes []string
 	config := sim.Config{Reconciler: observing{start: sim.DefaultStart, notes: &notes}}.WithoutConsistency()
@@ -318,7 +322,7 @@ func TestObservationsSayWhatIsExpected(t *testing.T) {
 	}, notes)
 }
 
-// A lag of who has no watch between them and what is stored is an error.
+// New rejects a watch lag for a component that reads the store directly, and for an unknown component.
 func TestOnlyAnInformerLags(t *testing.T) {
 	for _, who := range []string{"kubelet", "default-scheduler", "typo"} {
 		_, err := sim.New(sim.Config{}.WithLag(who, time.Second))

@@ -27,7 +27,8 @@ func nodeOf(t *testing.T, c *sim.Cluster, job string) string {
 	return c.PodOf("default", job, 1).Spec.NodeName
 }
 
-// Of a resource that no node names there is as much as is asked for; once one does, the others have none.
+// A resource is unlimited as long as no node lists it as allocatable. Once a node lists it, the nodes that
+// do not list it have none.
 func TestAResourceOfOneNode(t *testing.T) {
 	gpu := requesting(pod.ResourceList{"nvidia.com/gpu": "1"})
 	c := newCluster(t, sim.Config{Workload: workload.Hang(), Nodes: []sim.Node{{Name: "a"}}}, task("first", gpu))
@@ -41,7 +42,7 @@ func TestAResourceOfOneNode(t *testing.T) {
 	assert.Equal(t, "a", nodeOf(t, c, "third"), "the first one counts, too")
 }
 
-// The room that a large pod leaves is for as many small ones as find a place, in the order in which they came.
+// When a large pod is deleted, the pending pods are tried in order of creation, and each pod that fits is scheduled.
 func TestALargePodMakesRoomForSmallOnes(t *testing.T) {
 	cpu := func(q pod.Quantity) func(*job.Job) { return requesting(pod.ResourceList{"cpu": q}) }
 	c := newCluster(t, sim.Config{Workload: workload.Hang(), Nodes: []sim.Node{{Name: "a", Allocatable: pod.ResourceList{"cpu": "4"}}}}, task("large", cpu("4")))
@@ -80,7 +81,7 @@ func TestNodesThatAreRefused(t *testing.T) {
 	require.ErrorContains(t, c.UpdateNode("b", func(*sim.Node) {}), `nodes "b" not found`)
 }
 
-// A taint with the effect PreferNoSchedule keeps pods away as long as there is another node.
+// A node with a PreferNoSchedule taint gets a pod only if the pod fits on no other node.
 func TestATaintToAvoid(t *testing.T) {
 	c := newCluster(t, sim.Config{Workload: workload.Hang(), Nodes: []sim.Node{
 		{Name: "a", Taints: []pod.Taint{{Key: "old", Effect: pod.PreferNoSchedule}}}, {Name: "b", Pods: 2},
@@ -92,7 +93,8 @@ func selecting(labels map[string]string) func(*job.Job) {
 	return func(j *job.Job) { j.Spec.Template.Spec.NodeSelector = labels }
 }
 
-// What one node has had the others do not get when it is gone.
+// If the only node with a resource or label is removed or loses it, pods that need it stay unschedulable.
+// The scheduler does not go back to ignoring the requirement.
 func TestTheLastNodeThatHadSomething(t *testing.T) {
 	gpu, fast := pod.ResourceList{"nvidia.com/gpu": "1"}, map[string]string{"disk": "fast"}
 	for what, take := range map[string]func(*sim.Cluster) error{
@@ -113,7 +115,8 @@ func TestTheLastNodeThatHadSomething(t *testing.T) {
 	}
 }
 
-// Where no node has labels of its own, those that each node has count all the same, and so does its name.
+// If no node has custom labels, the scheduler ignores requirements on custom labels. It still checks the
+// node's name and the well-known labels, such as kubernetes.io/os.
 func TestLabelsThatEachNodeHas(t *testing.T) {
 	affine := func(term pod.NodeSelectorTerm) func(*job.Job) {
 		return func(j *job.Job) {

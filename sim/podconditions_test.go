@@ -14,11 +14,10 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// broken is a condition of somebody else's.
+// broken is a custom pod condition type, which the kubelet does not own.
 const broken pod.ConditionType = "example.com/Broken"
 
-// hanging is a cluster with a Job whose pod never ends by itself, and the name of
-// that.
+// hanging returns a cluster with a Job whose pod never ends by itself, and the name of that pod.
 func hanging(t *testing.T, change ...func(*job.Job)) (*sim.Cluster, string) {
 	c := newCluster(t, sim.Config{Workload: workload.Hang()}, task("pi", change...))
 	require.NoError(t, c.RunFor(2*time.Second))
@@ -72,7 +71,7 @@ func TestSetPodConditionRefuses(t *testing.T) {
 	require.NoError(t, c.SetPodCondition("default", name, pod.Condition{Type: broken, Status: "maybe"}), "the API server does not look at the status")
 }
 
-// The kubelet keeps the conditions of others, and writes its own anew.
+// The kubelet keeps custom conditions, but overwrites the conditions that it owns, such as Ready.
 func TestTheKubeletKeepsConditions(t *testing.T) {
 	c := newCluster(t, sim.Config{Workload: workload.After(10*time.Second, workload.Succeed())}, task("pi"))
 	require.NoError(t, c.RunFor(2*time.Second))
@@ -87,8 +86,8 @@ func TestTheKubeletKeepsConditions(t *testing.T) {
 	assert.Equal(t, jobsim.ConditionFalse, status.Condition(pod.Ready).Status)
 }
 
-// A rule of a podFailurePolicy sees a condition that was set before the pod failed,
-// and none of another status.
+// A podFailurePolicy rule matches a custom condition that was set before the pod failed, but only if the
+// condition has the status that the rule names.
 func TestAPolicySeesAConditionThatWasSet(t *testing.T) {
 	for status, failed := range map[jobsim.ConditionStatus]bool{jobsim.ConditionTrue: true, jobsim.ConditionFalse: false} {
 		c, name := hanging(t, func(j *job.Job) {
@@ -103,8 +102,7 @@ func TestAPolicySeesAConditionThatWasSet(t *testing.T) {
 	}
 }
 
-// What others have set on a pod while its kubelet could not be reached stays
-// when the kubelet reports again.
+// A condition that is added to a pod while its node is unreachable remains when the kubelet reports again.
 func TestAKubeletKeepsConditionsOfOthers(t *testing.T) {
 	p := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: "p"}, Spec: task("x").Spec.Template.Spec}
 	c := newCluster(t, sim.Config{Nodes: sim.Two, Workload: workload.After(100*time.Second, workload.Succeed())}, p)
@@ -121,8 +119,7 @@ func TestAKubeletKeepsConditionsOfOthers(t *testing.T) {
 	assert.Equal(t, "DeletionByTaintManager", last.Status.Condition(pod.DisruptionTarget).Reason)
 }
 
-// A condition that the API server refuses is refused in its words (upstream:
-// validatePodConditions).
+// SetPodCondition rejects an invalid condition with the API server's message (upstream: validatePodConditions).
 func TestAConditionIsChecked(t *testing.T) {
 	c := newCluster(t, sim.Config{}, barePod("x"))
 	before := c.Pod("default", "x")

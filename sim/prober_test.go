@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// A program may be healthy until a time that a cluster does not live to see.
+// An UnhealthyAfter close to the largest Duration must not overflow and make the liveness probe fail.
 func TestAProbeThatWillNeverFail(t *testing.T) {
 	probed := func(j *job.Job) {
 		j.Spec.Template.Spec.Containers[0].LivenessProbe = &pod.Probe{Exec: &pod.ExecAction{Command: []string{"true"}}}

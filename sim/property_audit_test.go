@@ -17,87 +17,90 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// audit watches a cluster and notes every rule that a revision breaks. It knows
-// nothing but the watch stream, as any client of Kubernetes.
+// An audit watches a cluster and records the invariants that its revisions violate. Like a Kubernetes
+// client, it builds its view of the objects from the watch stream.
+//
+// In this file, a Job "releases" a pod when its controller removes the pod's tracking finalizer.
 type audit struct {
 	limited bool // the controller may do only part of its work in a sync
-	// late: the controllers see each revision some time after it was made. What
-	// they do is judged by what they knew, and by how it ends.
+	// late is set if watch lag or API faults can delay the controllers. The audit then allows for
+	// decisions that are based on stale data, but still checks the final state.
 	late bool
-	// inconsistent: the Job controller may act on a cache that is older than its
-	// own writes. It may count a pod that it has let go of as surplus, once it
-	// sees that the pod had ended.
+	// inconsistent is set if the Job controller may act on a cache that is older than its own writes. It
+	// may then release a pod as surplus, and still count the pod when it sees that the pod had ended.
 	inconsistent bool
 
-	doing string // the action that is being done
+	doing string // the name of the action in progress, or empty
 
-	given    bool // somebody has made pods besides the controller
+	given    bool // a user has created a pod directly
 	moment   time.Duration
 	revision int64
 	jobs     map[jobsim.UID]*jobStory
 	pods     map[jobsim.UID]*podStory
-	names    map[string]jobsim.UID // of the objects that are there
+	names    map[string]jobsim.UID // the UIDs of existing objects, by kind, namespace and name
 	lines    []string
 	broken   []string
 
-	guard *sim.Guard // nil: the test has none
+	guard *sim.Guard // nil if the test does not guard the store
 }
 
-// jobStory is what there was of a Job.
+// A jobStory holds the latest revision of a Job and the facts that the audit has collected about it.
 type jobStory struct {
 	now  *job.Job
 	gone bool
-	// given says that somebody else made pods that belong to it.
+	// given is set if a user created a pod that names this Job as its controller.
 	given bool
-	// adopted says that it took a pod in that somebody else had made.
+	// adopted is set if the Job has adopted a pod.
 	adopted bool
-	// succeeded and failed are the pods that were let go of as such: what the
-	// counters have to show.
+	// succeeded and failed count the pods that the Job released with each result. The audit compares the
+	// counters in the Job's status with them.
 	succeeded, failed int32
-	// deletedFirst of those that succeeded were being deleted when they did.
+	// deletedFirst counts the succeeded pods that were already being deleted when the Job released them.
 	deletedFirst int32
-	// counted are the pods that were listed as uncounted, and are no longer.
+	// counted holds the pods that were in status.uncountedTerminatedPods and have since left it.
 	counted map[jobsim.UID]bool
-	// recounted is how many of them were taken in once more, and may be listed again.
+	// recounted is the number of counted pods that got the tracking finalizer back, and so may be counted again.
 	recounted int
-	// most is the largest parallelism that it ever had, and mostCompletions the
-	// largest completions.
+	// most and mostCompletions are the largest parallelism and completions that the Job has ever had.
 	most, mostCompletions int32
-	// resized says that its completions have changed.
+	// resized is set if spec.completions has changed.
 	resized bool
 }
 
-// podStory is what there was of a pod.
+// A podStory holds the latest revision of a pod and the facts that the audit has collected about it.
 type podStory struct {
 	now  *pod.Pod
 	gone bool
-	// deleted is when its deletion was asked for.
+	// deleted is when the pod got its deletionTimestamp. It is meaningful only if the pod has one.
 	deleted time.Duration
-	// lost: it had ended when its Job let go of it, and was not to be counted.
+	// lost is set if the pod had ended, but its Job released it without counting it. The pod must then be
+	// deleted at the same instant.
 	lost bool
-	// early: it had ended when the Job that has adopted it let go of it, and may be counted
-	// yet. It was an orphan with the tracking finalizer, and a late controller takes that off
-	// as if it still were (upstream: syncOrphanPod).
+	// early is set if the pod had ended and was released before its Job counted it. The Job may still
+	// count it. This happens to an adopted pod if a lagging controller still sees it as an orphan, and so
+	// removes its tracking finalizer (upstream: syncOrphanPod).
 	early bool
-	// leaving: its Job has withdrawn it, and is to delete it.
+	// leaving is set if the Job released the pod before it ended, without counting it. The pod must then
+	// be deleted at the same instant.
 	leaving bool
-	// account is as what its Job let go of it; empty: not yet.
+	// account is how the Job counted the pod on releasing it, or empty if that has not been recorded.
 	account account
-	// astray: the selector of its Job may not have matched its labels when the Job
-	// finished or went, or a user created it after that.
+	// astray is set if the Job controller may have missed the pod when the Job finished or was deleted.
+	// Either the pod's labels did not always match the selector, or a user created the pod, possibly
+	// afterwards.
 	astray bool
 }
 
-// account is what became of a pod that its Job has let go of.
+// An account says how a Job counted a pod when it removed the pod's tracking finalizer.
 type account string
 
 const (
 	accountSucceeded account = "succeeded"
 	accountFailed    account = "failed"
-	accountIgnored   account = "ignored" // by a rule of the podFailurePolicy
-	// accountWithdrawn is a pod that counts as nothing: it was deleted as surplus,
-	// for the suspension or after the success of its Job, has no part in it, or its
-	// Job is over or gone.
+	accountIgnored   account = "ignored" // an Ignore rule of the podFailurePolicy matched
+	// accountWithdrawn means that the pod is not counted. This applies to a pod that was deleted as
+	// surplus, on suspension or after the Job's success. It also applies if the pod has no valid
+	// completion index, or if the Job has finished or no longer exists.
 	accountWithdrawn account = "withdrawn"
 )
 
@@ -114,8 +117,7 @@ func (a *audit) require(holds bool, format string, args ...any) {
 	}
 }
 
-// observe is the watcher: it checks each event against the rules and against
-// what came before.
+// observe handles a watch event. It checks the new revision by itself and against the earlier revisions.
 func (a *audit) observe(e sim.WatchEvent) {
 	if e.At > a.moment {
 		a.endOfMoment()
@@ -139,8 +141,8 @@ func (a *audit) observe(e sim.WatchEvent) {
 	a.checkPod(e.Type, p)
 }
 
-// checkMeta: resourceVersions grow, names are unique, a UID is added once, and no
-// event follows its deletion.
+// checkMeta checks that resourceVersions increase, that names are unique, that each UID is added only
+// once, and that no event follows an object's deletion.
 func (a *audit) checkMeta(kind string, t sim.WatchType, m *jobsim.ObjectMeta) {
 	revision, err := strconv.ParseInt(m.ResourceVersion, 10, 64)
 	a.require(err == nil && revision > a.revision, "%s %s: resourceVersion %s after %d", kind, m.Name, m.ResourceVersion, a.revision)
@@ -155,14 +157,15 @@ func (a *audit) checkMeta(kind string, t sim.WatchType, m *jobsim.ObjectMeta) {
 		a.require(taken && there == m.UID, "%s: %s of %s, while there is %q", key, t, m.UID, there)
 	}
 	if t == sim.Deleted {
-		// The last look is that before the write that took the last finalizer.
+		// A Deleted event can still list finalizers, because it shows the object as it was before the
+		// write that removed the last finalizer.
 		held := len(m.Finalizers) > 0 && (m.DeletionTimestamp == nil || *m.DeletionGracePeriodSeconds > 0)
 		a.require(!held, "%s is removed with finalizers %q", key, m.Finalizers)
 		delete(a.names, key)
 	}
 }
 
-// checkPod checks what holds for every revision of a pod.
+// checkPod checks the invariants for one revision of a pod, and updates the pod's podStory.
 func (a *audit) checkPod(t sim.WatchType, p *pod.Pod) {
 	story := a.pods[p.UID]
 	if story == nil {
@@ -177,23 +180,24 @@ func (a *audit) checkPod(t sim.WatchType, p *pod.Pod) {
 		return
 	}
 	old := story.now
-	if t == sim.Deleted { // what held it is off, although the last look shows it
+	if t == sim.Deleted { // the finalizers have been removed, although the event still shows them
 		last := *p
 		last.Finalizers = nil
-		if ref := p.ControllerOf(); ref != nil && a.isAstray(p) { // so is its owner, by the same call (upstream: ReleasePod)
+		if ref := p.ControllerOf(); ref != nil && a.isAstray(p) { // the same patch removed the owner (upstream: ReleasePod)
 			last.OwnerReferences = slices.DeleteFunc(slices.Clone(last.OwnerReferences), func(r jobsim.OwnerReference) bool { return r.UID == ref.UID })
 			story.astray = true
 		}
 		p = &last
 	}
 	if ref := p.ControllerOf(); ref != nil && old.ControllerOf() == nil && a.jobs[ref.UID] != nil {
-		a.jobs[ref.UID].adopted, story.account = true, "" // it may count for this Job too
+		a.jobs[ref.UID].adopted, story.account = true, "" // the adopting Job may count the pod again
 	}
 	a.require(t != sim.Modified || !reflect.DeepEqual(withoutRevision(p), withoutRevision(old)), "pod %s: a revision without a change", p.Name)
 	a.requireSameIdentity("pod", &old.ObjectMeta, &p.ObjectMeta)
 	a.require(!old.IsTerminal() || old.Status.Phase == p.Status.Phase, "pod %s leaves %s for %s", p.Name, old.Status.Phase, p.Status.Phase)
-	// After a reboot the init containers of a pod that is restarted Always run again (upstream: getPhase;
-	// of others the status manager refuses to say so, in checkContainerStateTransition, until one has failed).
+	// A pod can go back to Pending when its init containers run again after a reboot (upstream: getPhase).
+	// Unless the pod has restartPolicy Always, the kubelet reports this only after an init container has
+	// failed (upstream: checkContainerStateTransition).
 	runsAgain := func(c pod.ContainerStatus) bool { return c.RestartCount > 1 && c.State.Running != nil && !c.Ready }
 	begins := p.Spec.RestartPolicy == pod.RestartAlways && len(p.Spec.InitContainers) > 0 ||
 		slices.ContainsFunc(p.Status.InitContainerStatuses, runsAgain)
@@ -202,7 +206,7 @@ func (a *audit) checkPod(t sim.WatchType, p *pod.Pod) {
 	for _, lists := range [][2][]pod.ContainerStatus{
 		{old.Status.ContainerStatuses, p.Status.ContainerStatuses}, {old.Status.InitContainerStatuses, p.Status.InitContainerStatuses},
 	} {
-		rejected := strings.HasPrefix(p.Status.Message, "Pod was rejected: ") // by a kubelet that was restarted
+		rejected := strings.HasPrefix(p.Status.Message, "Pod was rejected: ") // a restarted kubelet did not admit the pod
 		a.require(len(lists[0]) <= len(lists[1]) || rejected, "pod %s loses container statuses", p.Name)
 		for i := range min(len(lists[0]), len(lists[1])) {
 			a.require(lists[0][i].RestartCount <= lists[1][i].RestartCount, "pod %s: restartCount goes back", p.Name)
@@ -243,8 +247,9 @@ func (a *audit) requireSameIdentity(kind string, old, m *jobsim.ObjectMeta) {
 	}
 }
 
-// noteReturn notes that a Job gives its finalizer back to a pod that it let go of. It does so
-// where it sees late that it has adopted the pod, and then counts it once more.
+// noteReturn records that a Job has added the tracking finalizer back to a pod. This happens if the
+// controller's cache does not show yet that the Job has adopted the pod. The Job may then count the pod
+// again.
 func (a *audit) noteReturn(old, p *pod.Pod) {
 	ref, story := old.ControllerOf(), a.pods[p.UID]
 	if !a.inconsistent || ref == nil || old.HasFinalizer(job.TrackingFinalizer) || !p.HasFinalizer(job.TrackingFinalizer) {
@@ -257,12 +262,11 @@ func (a *audit) noteReturn(old, p *pod.Pod) {
 	}
 }
 
-// noteRelease notes that a Job takes its finalizer off a pod, and whether it has
-// to count the pod. A pod that has ended counts by its phase. One that is being
-// deleted counts as failed, unless the Job waits for such pods
-// (podReplacementPolicy: Failed), and then still if the Job fails. All others do
-// not count: they were deleted as surplus or because the Job had succeeded, or
-// are not the Job's any more.
+// noteRelease records that a Job has removed the tracking finalizer from a pod, and how the Job must count the pod.
+//
+// In general, a pod that has ended counts according to its phase. A terminating pod counts as failed. With
+// podReplacementPolicy Failed, it does so only if the Job is failing. A pod is not counted if it was
+// deleted as surplus or after the Job's success, or if it no longer belongs to the Job.
 func (a *audit) noteRelease(old, p *pod.Pod) {
 	ref := old.ControllerOf()
 	if ref == nil || !old.HasFinalizer(job.TrackingFinalizer) || p.HasFinalizer(job.TrackingFinalizer) {
@@ -290,8 +294,8 @@ func (a *audit) noteRelease(old, p *pod.Pod) {
 	}
 }
 
-// noteOrphan notes that a pod loses its Job, which is deleted, while it is listed as uncounted:
-// a controller that could not go on then counts it later, as listed (upstream:
+// noteOrphan handles a pod that is orphaned by its Job's deletion while it is in uncountedTerminatedPods.
+// A controller whose sync was interrupted still counts such a pod later, with the listed result (upstream:
 // cleanUncountedPodsWithoutFinalizers).
 func (a *audit) noteOrphan(old, p *pod.Pod) {
 	ref := old.ControllerOf()
@@ -306,17 +310,17 @@ func (a *audit) noteOrphan(old, p *pod.Pod) {
 	owner.failed += int32(len(only(owner.now.Status.UncountedTerminatedPods.Failed, p.UID)))
 }
 
-// only returns the elements that are uid.
+// only returns the elements of list that equal uid.
 func only(list []jobsim.UID, uid jobsim.UID) []jobsim.UID {
 	return slices.DeleteFunc(slices.Clone(list), func(other jobsim.UID) bool { return other != uid })
 }
 
-// accountOf is as what a Job that goes on lets go of a pod.
+// accountOf returns how the unfinished Job j must count p when it removes p's tracking finalizer.
 func (a *audit) accountOf(j *job.Job, p *pod.Pod) account {
 	waits := j.Spec.PodReplacementPolicy != nil && *j.Spec.PodReplacementPolicy == job.ReplaceFailed
 	switch {
 	case isIndexed(j) && !isIndexOf(j, p):
-		return accountWithdrawn // it takes no part in the Job
+		return accountWithdrawn // the pod has no valid completion index
 	case p.Status.Phase == pod.Succeeded:
 		return accountSucceeded
 	case ignores(j, p):
@@ -330,17 +334,18 @@ func (a *audit) accountOf(j *job.Job, p *pod.Pod) account {
 	return accountWithdrawn
 }
 
-// checkAccounts: every pod that a Job has made is in one account, or is active or
-// being deleted.
+// checkAccounts checks that the audit knows how each pod of a Job was counted, unless the pod is still
+// active or terminating.
 func (a *audit) checkAccounts() {
 	for _, uid := range slices.Sorted(maps.Keys(a.pods)) {
 		p := a.pods[uid]
 		ref := p.now.ControllerOf()
 		if ref == nil || p.now.GenerateName == "bare-" {
-			continue // released by its Job, or made by somebody else
+			continue // the pod is an orphan, or a user created it
 		}
-		// The last failed pod of an index is kept until the next one is created or the
-		// Job ends: the delay is counted from it (upstream: getPodsWithDelayedDeletionPerIndex).
+		// The last failed pod of an index keeps its finalizer until it is replaced or the Job finishes,
+		// because the back-off delay is computed from that pod (upstream:
+		// getPodsWithDelayedDeletionPerIndex).
 		owner := a.jobs[ref.UID]
 		kept := owner != nil && owner.now.Spec.BackoffLimitPerIndex != nil && !owner.now.Status.Finished()
 		open := !p.gone && (p.now.IsActive() || p.now.IsTerminating() || kept)
@@ -348,7 +353,7 @@ func (a *audit) checkAccounts() {
 	}
 }
 
-// isIndexOf reports whether the pod has an index of the Job.
+// isIndexOf reports whether the pod has a completion index that is below the Job's completions.
 func isIndexOf(j *job.Job, p *pod.Pod) bool {
 	index := job.CompletionIndex(p)
 	return index >= 0 && index < int(*j.Spec.Completions)
@@ -379,12 +384,12 @@ func ignores(j *job.Job, p *pod.Pod) bool {
 	return false
 }
 
-// noteLateRelease is noteRelease where the controller may not know yet how the
-// pod is: it counts as what the Job has listed it. A pod that had ended and is
-// not listed was deleted in the same sync, as one that still ran, or the Job is
-// about to go. One that the Job has adopted may be let go of as an orphan that has
-// the finalizer, before the controller sees that it is none (upstream:
-// handleSingleOrphanPod).
+// noteLateRelease does the work of noteRelease for a controller that may have a stale view of the pod. The
+// pod counts with the result under which it is listed in uncountedTerminatedPods.
+//
+// A pod that has ended can be missing from that list. The controller may have thought that it was still
+// running and deleted it in the same sync, or the Job may be terminating. The controller may also have
+// mistaken an adopted pod for an orphan (upstream: handleSingleOrphanPod).
 func (a *audit) noteLateRelease(owner *jobStory, p *pod.Pod) {
 	u := owner.now.Status.UncountedTerminatedPods
 	switch {
@@ -396,7 +401,7 @@ func (a *audit) noteLateRelease(owner *jobStory, p *pod.Pod) {
 	case u != nil && slices.Contains(u.Failed, p.UID):
 		owner.failed++
 	case isIndexed(owner.now) && (!isIndexOf(owner.now, p) || a.indexes(owner.now.Status.CompletedIndexes).Contains(job.CompletionIndex(p))):
-		// it takes no part in the Job, or its index is counted
+		// The pod has no valid completion index, or its index is already counted as completed.
 	case ignores(owner.now, p):
 	case p.IsTerminal() && owner.adopted:
 		a.pods[p.UID].early = true
@@ -407,7 +412,8 @@ func (a *audit) noteLateRelease(owner *jobStory, p *pod.Pod) {
 	a.pods[p.UID].early = false
 }
 
-// noteEarly accounts for a pod that is counted after the Job let go of it.
+// noteEarly updates the expected counters if the Job counts a pod whose finalizer it removed too early.
+// See podStory.early.
 func (a *audit) noteEarly(owner *jobStory, uid jobsim.UID) {
 	p := a.pods[uid]
 	switch {
@@ -421,18 +427,17 @@ func (a *audit) noteEarly(owner *jobStory, uid jobsim.UID) {
 	p.early = false
 }
 
-// deletedAfterSuccess reports whether the Job deleted the pod in the sync that
-// lets go of it, because it had succeeded: such a pod does not count, for the
-// sync decides by the pod as it was before (upstream: deleteActivePods and
-// trackJobStatusAndRemoveFinalizers, which see the same pods). One that was
-// deleted before is listed as failed.
+// deletedAfterSuccess reports whether the current sync deleted the pod because the Job has succeeded. Such
+// a pod is not counted, because the sync still sees the pod as it was before the deletion (upstream:
+// deleteActivePods and trackJobStatusAndRemoveFinalizers see the same pods). A pod that was deleted before
+// the sync counts as failed.
 func (a *audit) deletedAfterSuccess(j *job.Job, p *pod.Pod) bool {
 	u := j.Status.UncountedTerminatedPods
 	return j.Status.IsTrue(job.SuccessCriteriaMet) && a.pods[p.UID].deleted == a.moment &&
 		(u == nil || !slices.Contains(u.Failed, p.UID))
 }
 
-// noteWanted notes what the spec wants.
+// noteWanted records the largest parallelism and completions that the Job has had so far.
 func (s *jobStory) noteWanted(j *job.Job) {
 	s.most = max(s.most, *j.Spec.Parallelism)
 	if j.Spec.Completions != nil {
@@ -440,7 +445,7 @@ func (s *jobStory) noteWanted(j *job.Job) {
 	}
 }
 
-// checkJob checks what holds for every revision of a Job.
+// checkJob checks the invariants for one revision of a Job, and updates the Job's jobStory.
 func (a *audit) checkJob(t sim.WatchType, j *job.Job) {
 	s := &j.Status
 	a.checkCounts(j)
@@ -490,16 +495,16 @@ func (a *audit) checkJob(t sim.WatchType, j *job.Job) {
 
 func isIndexed(j *job.Job) bool { return *j.Spec.CompletionMode == job.Indexed }
 
-// indexes reads a list of a status.
+// indexes parses completedIndexes or failedIndexes, and checks that the string is in canonical form.
 func (a *audit) indexes(text string) job.Indexes {
 	x, err := job.ParseIndexes(text)
 	a.require(err == nil && x.String() == text, "%q is no list of indexes: %v", text, err)
 	return x
 }
 
-// checkIndexes: the lists of indexes of a status have none in common and grow,
-// save that those beyond completions are dropped; as many indexes are completed as
-// pods have succeeded.
+// checkIndexes checks that completedIndexes and failedIndexes do not overlap, and that neither loses an
+// index unless spec.completions has changed. It also checks that status.succeeded equals the number of
+// completed indexes.
 func (a *audit) checkIndexes(story *jobStory, j *job.Job) {
 	s, old := &j.Status, &story.now.Status
 	completed, before := a.indexes(s.CompletedIndexes), a.indexes(old.CompletedIndexes)
@@ -517,8 +522,8 @@ func (a *audit) checkIndexes(story *jobStory, j *job.Job) {
 	}
 }
 
-// checkListed: a pod is listed before it is counted, and not listed again
-// afterwards, under either result.
+// checkListed checks that each pod appears in uncountedTerminatedPods before it is counted, and does not
+// appear there again afterwards.
 func (a *audit) checkListed(story *jobStory, j *job.Job) {
 	before, now := listed(story.now), listed(j)
 	for _, uid := range now {
@@ -532,14 +537,14 @@ func (a *audit) checkListed(story *jobStory, j *job.Job) {
 	}
 	s := &j.Status
 	counted := int(s.Succeeded + s.Failed)
-	if isIndexed(j) { // successes are counted by their index
+	if isIndexed(j) { // an Indexed Job counts its successes through completedIndexes instead
 		counted = int(s.Failed)
 	}
 	a.require(counted == len(story.counted)+story.recounted, "job %s: %d succeeded and %d failed, and %d pods were counted",
 		j.Name, s.Succeeded, s.Failed, len(story.counted))
 }
 
-// listed are the pods that the Job is about to count.
+// listed returns the UIDs in the Job's status.uncountedTerminatedPods.
 func listed(j *job.Job) []jobsim.UID {
 	u := j.Status.UncountedTerminatedPods
 	if u == nil {
@@ -548,7 +553,7 @@ func listed(j *job.Job) []jobsim.UID {
 	return slices.Concat(u.Succeeded, u.Failed)
 }
 
-// checkCounts: no status contradicts itself (the API server would refuse it).
+// checkCounts checks that the counters and conditions in a Job's status are consistent, as the API server requires.
 func (a *audit) checkCounts(j *job.Job) {
 	s := &j.Status
 	var ready, terminating int32
@@ -576,8 +581,8 @@ func (a *audit) checkCounts(j *job.Job) {
 	a.require((s.CompletionTime != nil) == s.IsTrue(job.Complete), "job %s: completionTime without Complete, or the other way round", j.Name)
 }
 
-// checkEnd: a Job that is Complete or Failed has no pod left to stop or to count,
-// and had SuccessCriteriaMet or FailureTarget before, with the same reason.
+// checkEnd checks a Job that has just become Complete or Failed. The Job must have no active, terminating
+// or uncounted pods. It must already have had SuccessCriteriaMet or FailureTarget, with the same reason.
 func (a *audit) checkEnd(story *jobStory, j *job.Job) {
 	s := &j.Status
 	a.require(s.Active == 0 && *s.Ready == 0 && *s.Terminating == 0, "job %s ends with active %d, ready %d, terminating %d", j.Name, s.Active, *s.Ready, *s.Terminating)
@@ -594,10 +599,11 @@ func (a *audit) checkEnd(story *jobStory, j *job.Job) {
 	a.require(s.Conditions[len(s.Conditions)-1].Type == end.Type, "job %s: %s is not the last condition", j.Name, end.Type)
 }
 
-// checkRemoval: a Job that is deleted in the foreground is removed after the
-// pods that block it, and one that orphans its pods after it has released them.
-// One that is deleted again, in the background, is removed at once: its last
-// look shows the finalizer that this took off.
+// checkRemoval checks that a Job is not removed too early. With foreground deletion, the pods that block
+// it must be gone. With orphan deletion, no pod may still name it as an owner.
+//
+// The exception is a Job that is deleted again with background propagation. It is removed at once,
+// although its last revision still shows the finalizer of the first deletion.
 func (a *audit) checkRemoval(last *job.Job) {
 	if a.doing == deletionOf(last.Name, jobsim.PropagateBackground) {
 		return
@@ -612,8 +618,7 @@ func (a *audit) checkRemoval(last *job.Job) {
 	}
 }
 
-// endOfMoment checks what holds once all controllers have reacted to the events
-// of one moment.
+// endOfMoment checks the invariants that hold once the controllers have handled all events of one instant.
 func (a *audit) endOfMoment() {
 	if !a.late {
 		a.checkHeld()
@@ -636,9 +641,9 @@ func (a *audit) endOfMoment() {
 	}
 }
 
-// checkHeld: whatever holds a pod will count it, but for one that the selector of
-// its Job did not find when the Job finished or went: it is let go of when it is
-// deleted (upstream: syncOrphanPodsBySelector, updatePod).
+// checkHeld checks that each pod with the tracking finalizer belongs to an unfinished Job, which will
+// count it. The exception is a pod that the selector did not find when the Job finished or was deleted.
+// Such a pod keeps the finalizer until it is deleted (upstream: syncOrphanPodsBySelector, updatePod).
 func (a *audit) checkHeld() {
 	for _, uid := range slices.Sorted(maps.Keys(a.pods)) {
 		p := a.pods[uid]
@@ -654,11 +659,13 @@ func (a *audit) checkHeld() {
 	}
 }
 
-// checkLateParallelism: a Job never has more active pods than its spec wanted at
-// some time, nor with those that have succeeded more than its completions ever were. One
-// that succeeded while it was being deleted may have been replaced before. A
-// cache that is older than the controller's own writes may show a Job that has
-// not counted pods which it shows as let go of.
+// checkLateParallelism is the weaker form of checkParallelism for a lagging controller. The active pods
+// must not exceed the largest parallelism that the Job has had. The active and succeeded pods together
+// must not exceed its largest completions.
+//
+// The second check leaves out pods that succeeded while terminating, since they may already have been
+// replaced. It is skipped if the cache can be older than the controller's own writes, because such a cache
+// can show a pod without its finalizer before it shows the pod in the Job's counters.
 func (a *audit) checkLateParallelism(j *jobStory) {
 	if j.adopted {
 		return
@@ -672,24 +679,24 @@ func (a *audit) checkLateParallelism(j *jobStory) {
 		case p.now.IsActive():
 			active++
 		case p.now.Status.Phase == pod.Succeeded && p.now.HasFinalizer(job.TrackingFinalizer) && p.now.DeletionTimestamp == nil:
-			succeeded++ // and not counted yet
+			succeeded++ // the pod is not in j.succeeded yet
 		}
 	}
 	succeeded += j.succeeded - j.deletedFirst
 	a.require(active <= j.most, "job %s: %d active pods, parallelism never more than %d", j.now.Name, active, j.most)
-	forgotten := isIndexed(j.now) && j.resized // successes of indexes beyond completions are
+	forgotten := isIndexed(j.now) && j.resized // lowering completions discards the successes of higher indexes
 	if j.now.Spec.Completions != nil && active > 0 && !a.inconsistent && !forgotten {
 		a.require(active+succeeded <= j.mostCompletions, "job %s: %d active pods and %d succeeded, completions never more than %d",
 			j.now.Name, active, succeeded, j.mostCompletions)
 	}
 }
 
-// checkParallelism: a Job has no more active pods than the spec wants, except
-// that a work queue which has had a success keeps those that it has.
+// checkParallelism checks that a Job has no more active pods than its spec allows. The exception is a work
+// queue Job (completions is unset), which keeps its active pods once a pod has succeeded.
 func (a *audit) checkParallelism(j *job.Job) {
 	s := &j.Spec
 	var active int32
-	var uncounted []*pod.Pod // that have succeeded
+	var uncounted []*pod.Pod // succeeded pods that still have the tracking finalizer
 	for _, p := range a.pods {
 		if ref := p.now.ControllerOf(); p.gone || ref == nil || ref.UID != j.UID {
 			continue
@@ -697,8 +704,8 @@ func (a *audit) checkParallelism(j *job.Job) {
 		if p.now.IsActive() {
 			active++
 		}
-		// A pod that is being deleted may succeed all the same, while one that
-		// the Job has adopted in the meantime is active.
+		// A terminating pod can still succeed after the Job has adopted another pod in its place. Leave
+		// that success out, or the Job would seem to exceed its completions.
 		lateSuccess := a.jobs[j.UID].adopted && p.now.DeletionTimestamp != nil
 		if p.now.Status.Phase == pod.Succeeded && p.now.HasFinalizer(job.TrackingFinalizer) && !lateSuccess {
 			uncounted = append(uncounted, p.now)
@@ -717,9 +724,9 @@ func (a *audit) checkParallelism(j *job.Job) {
 	}
 }
 
-// successes is how many pods of a Job have succeeded, or of an Indexed Job how many
-// of the indexes that it has now: one beyond completions is forgotten when these
-// are lowered, and runs again when they are raised.
+// successes returns the number of succeeded pods of a Job, including the uncounted pods. For an Indexed
+// Job, it returns the number of succeeded indexes below spec.completions. Lowering completions discards
+// the higher indexes, and they run again if completions is raised.
 func (a *audit) successes(j *job.Job, uncounted []*pod.Pod) int32 {
 	if !isIndexed(j) {
 		return a.jobs[j.UID].succeeded + int32(len(uncounted))
@@ -739,7 +746,7 @@ func (a *audit) successes(j *job.Job, uncounted []*pod.Pod) int32 {
 	return n
 }
 
-// finish compares what is in the store with what the watcher received.
+// finish runs the final checks, and compares the stored objects with the last revisions that the watcher received.
 func (a *audit) finish(c *sim.Cluster) {
 	a.endOfMoment()
 	if a.guard != nil {
@@ -768,8 +775,10 @@ func (a *audit) finish(c *sim.Cluster) {
 	a.require(len(stored) == 0, "%d objects in the store of which the watcher received no event", len(stored))
 }
 
-// isStranded reports whether a pod of the Job is never restarted, and has lost its sandbox in a reboot while
-// a sidecar ran or a container waited for its restart by a rule: then nothing starts in it any more, and it does not end (upstream: computePodActions).
+// isStranded reports whether a reboot has left one of the Job's pods unable to finish. This happens to a
+// pod with restartPolicy Never that loses its sandbox while it has a sidecar, or a container that a
+// restart rule would restart. The kubelet starts no more containers in such a pod (upstream:
+// computePodActions).
 func isStranded(c *sim.Cluster, j *job.Job) bool {
 	return slices.ContainsFunc(c.Pods(j.Namespace), func(p *pod.Pod) bool {
 		ref, sandbox := p.ControllerOf(), p.Status.Condition(pod.ReadyToStartContainers)
@@ -779,7 +788,7 @@ func isStranded(c *sim.Cluster, j *job.Job) bool {
 	})
 }
 
-// isToRestart reports whether a container of the pod has ended with an exit code for which it is restarted.
+// isToRestart reports whether one of the pod's containers has exited with a code that calls for a restart.
 func isToRestart(p *pod.Pod) bool {
 	for i := range len(p.Spec.InitContainers) + len(p.Spec.Containers) {
 		c := p.Spec.Container(i)
@@ -792,8 +801,8 @@ func isToRestart(p *pod.Pod) bool {
 	return false
 }
 
-// checkProgress: long after the last trouble, every Job that may run has ended,
-// given pods that end, and is deleted if it had a time to live.
+// checkProgress checks that every Job that is able to run has finished, and that every finished Job with a
+// TTL has been deleted. Call it long after the last disruption, and only if the workload lets pods finish.
 func (a *audit) checkProgress(c *sim.Cluster) {
 	for _, uid := range slices.Sorted(maps.Keys(a.jobs)) {
 		j := a.jobs[uid]
@@ -805,20 +814,25 @@ func (a *audit) checkProgress(c *sim.Cluster) {
 	}
 }
 
-// What Kubernetes' own controller is refused, too. An index may fail that has succeeded: where a pod was
-// being deleted, and another in its place, before it turned out to succeed (calculateFailedIndexes). And a
-// suspended Job cannot end, since it has no start time (syncJob). A container that has ended for good may run
-// again after a reboot; a real kubelet finds that out by itself, and does not ask (checkContainerStateTransition).
+// These are the validation errors that a simulated component is allowed to get for a status update.
+//
+// The real Job controller gets the first two as well. An index can both fail and succeed, if a terminating
+// pod succeeds after its replacement was also deleted (upstream: calculateFailedIndexes). A suspended Job
+// cannot finish, because it has no start time (upstream: syncJob).
+//
+// The third occurs if a terminated container runs again after a reboot. A real kubelet detects this itself
+// and does not send the update (upstream: checkContainerStateTransition).
 const (
 	overlappingIndexes = "failedIndexes and completedIndexes overlap"
 	endsSuspended      = "startTime is required for finished job"
 	runsAgain          = "may not be transitioned to non-terminated state"
 )
 
-// checkRefusal: no component asks for a status that the API server refuses, but for those.
+// checkRefusal is called when the API server rejects a status. It checks that each error is one of the
+// three allowed errors above.
 func (a *audit) checkRefusal(o jobsim.Object, errs []*jobsim.FieldError) {
 	if a.doing != "" {
-		return // the user has asked for it
+		return // a user's action caused the update, not a component
 	}
 	for _, err := range errs {
 		isKnown := strings.Contains(err.Detail, overlappingIndexes) || err.Detail == endsSuspended || err.Detail == runsAgain
@@ -826,17 +840,17 @@ func (a *audit) checkRefusal(o jobsim.Object, errs []*jobsim.FieldError) {
 	}
 }
 
-// isRefused reports whether the API server refuses what a Job's controller wants to store, each
-// time anew, because its indexes overlap.
+// isRefused reports whether the API server has rejected the Job's status because failedIndexes and
+// completedIndexes overlap. The controller's retries fail in the same way.
 func isRefused(c *sim.Cluster, j *job.Job) bool {
 	return slices.ContainsFunc(c.WhyJob(j.Namespace, j.Name), func(e sim.Explanation) bool {
-		return slices.ContainsFunc(e.Reasons, func(r jobsim.Reason) bool { // a state that lasts is there once
+		return slices.ContainsFunc(e.Reasons, func(r jobsim.Reason) bool { // a repeated reason is logged only once
 			return r.Rule().Name == "status validation" && strings.Contains(r.String(), overlappingIndexes)
 		})
 	})
 }
 
-// mayGoOn reports whether there is a Job that may go on for ever.
+// mayGoOn reports whether an unfinished Job may keep replacing failed pods forever.
 func (a *audit) mayGoOn() bool {
 	for _, j := range a.jobs {
 		if !j.gone && !j.now.Status.Finished() && mayIgnore(&j.now.Spec) {
@@ -846,8 +860,8 @@ func (a *audit) mayGoOn() bool {
 	return false
 }
 
-// mayIgnore reports whether failures may be ignored for ever: pods that always fail
-// in that way are made anew without end, ten minutes apart.
+// mayIgnore reports whether the podFailurePolicy has an Ignore rule. If every failure matches that rule,
+// the Job replaces its pods forever, with a back-off of up to ten minutes.
 func mayIgnore(s *job.Spec) bool {
 	return s.PodFailurePolicy != nil && slices.ContainsFunc(s.PodFailurePolicy.Rules, func(r job.PodFailurePolicyRule) bool {
 		return r.Action == job.ActionIgnore

@@ -16,19 +16,19 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// history is all that is done to a cluster, as data: it can be repeated, and
-// rapid shortens one that breaks a rule.
+// A history is a test scenario: a cluster configuration and a list of timed actions. It can be replayed,
+// and rapid shrinks it if it violates an invariant.
 type history struct {
 	Config  sim.Config
 	Actions []action
-	Runs    int  // what the containers are likely to do
+	Runs    int  // the index of the workload in manners
 	Limited bool // the controller may create or delete only a few pods in a sync
-	// Late: controllers see the revisions late. Inconsistent: and the Job
-	// controller does not wait for its own.
+	// Late is set if watch lag or API faults can delay the controllers. Inconsistent is set if, in
+	// addition, the Job controller does not wait for its cache to show its own writes.
 	Late, Inconsistent bool
 }
 
-// action is one thing that is done to the cluster, at one moment.
+// An action is a change that is made to the cluster at a given time.
 type action struct {
 	At   time.Duration
 	Name string
@@ -43,17 +43,17 @@ func (h *history) String() string {
 	return s
 }
 
-// horizon is when the last action has been done; calm is how long it then takes
-// until nothing is on its way any more but what waits for ever.
+// horizon is the latest time at which an action can happen. calm is how long the cluster then runs, so
+// that everything that can finish does finish.
 const (
 	horizon = 20 * time.Minute
 	calm    = 2 * time.Hour
 )
 
-// holdFinalizer is somebody else's.
+// holdFinalizer is a third-party finalizer, which no simulated controller removes.
 const holdFinalizer = "example.com/hold"
 
-// jobNames are few, so that Jobs of one name follow each other.
+// jobNames is short, so that a history often reuses the name of an earlier Job.
 var jobNames = []string{"a", "b", "c"}
 
 func drawHistory(t *rapid.T) *history {
@@ -72,8 +72,8 @@ func drawHistory(t *rapid.T) *history {
 	return h
 }
 
-// late makes the watch of each controller lag by up to 3 s. There may be a CronJob
-// too, until the horizon.
+// late gives each controller a random watch lag of up to 3 s. It may also turn off the Job controller's
+// consistency check, and may add a CronJob.
 func (h *history) late(t *rapid.T) *history {
 	h.Late = true
 	for _, controller := range []string{"job-controller", "cronjob-controller", ttlController, "generic-garbage-collector", "pod-garbage-collector"} {
@@ -93,8 +93,8 @@ func (h *history) maybeCronJob(t *rapid.T) {
 	}
 }
 
-// faulty lets API calls fail until the horizon, so that the controllers are late. There may be
-// a CronJob, too.
+// faulty adds random API failures and controller crashes, which are injected until the horizon. They delay
+// the controllers, so it also sets h.Late. It may add a CronJob.
 func (h *history) faulty(t *rapid.T) *history {
 	h.Late = true
 	for range rapid.IntRange(1, 4).Draw(t, "faults") {
@@ -123,7 +123,7 @@ func (h *history) faulty(t *rapid.T) *history {
 
 const cronJobName = "tick"
 
-// drawCronJob draws a CronJob and what a user does to it.
+// drawCronJob returns random actions that create a CronJob, interfere with it, and delete it at the horizon.
 func drawCronJob(t *rapid.T) []action {
 	c := newCronJob(cronJobName, rapid.SampledFrom([]string{"*/3 * * * *", "*/7 * * * *"}).Draw(t, "schedule"))
 	c.Spec.ConcurrencyPolicy = rapid.SampledFrom([]cronjob.ConcurrencyPolicy{cronjob.AllowConcurrent, cronjob.ForbidConcurrent, cronjob.ReplaceConcurrent}).Draw(t, "policy")
@@ -146,7 +146,7 @@ func drawCronJob(t *rapid.T) []action {
 			}})
 		case 1:
 			actions = append(actions, action{at, "restart the CronJob controller", (*sim.Cluster).RestartCronJobController})
-		case 2: // and there is another one of that name
+		case 2: // delete the CronJob and recreate it with the same name
 			actions = append(actions, remove(at, jobsim.PropagateBackground), create(at))
 		case 3:
 			actions = append(actions, action{at, "delete a Job of the cronjob", func(s *sim.Cluster) error {
@@ -185,7 +185,8 @@ func drawConfig(t *rapid.T) sim.Config {
 
 func nodeName(i int) string { return fmt.Sprintf("node-%d", i) }
 
-// drawPause is often a part of a second, so that actions meet what is going on.
+// drawPause returns a random delay between two actions. The delay is often a second or less, so that an
+// action arrives while the controllers are still reacting to the previous action.
 func drawPause(t *rapid.T) time.Duration {
 	return time.Duration(rapid.SampledFrom([]int{0, 1, 300, 999, 1000, 1001, 5000, 11_000, 31_000, 60_000, 360_000}).Draw(t, "pause")) * time.Millisecond
 }
@@ -248,8 +249,7 @@ func drawJob(t *rapid.T, name string) *job.Job {
 	return j
 }
 
-// drawIndexes makes one Job of three an Indexed one, often with a limit for each
-// index or an early success.
+// drawIndexes makes about one Job in three an Indexed Job, often with backoffLimitPerIndex or a successPolicy.
 func drawIndexes(t *rapid.T, j *job.Job) {
 	s := &j.Spec
 	if rapid.IntRange(0, 2).Draw(t, "indexed") > 0 {
@@ -269,7 +269,7 @@ func drawIndexes(t *rapid.T, j *job.Job) {
 	}
 }
 
-// drawFailurePolicy gives one Job of four a rule or two for its failures.
+// drawFailurePolicy gives about one Job in four a podFailurePolicy with one or two rules.
 func drawFailurePolicy(t *rapid.T, j *job.Job) {
 	s := &j.Spec
 	if rapid.IntRange(0, 3).Draw(t, "failure policy") > 0 {
@@ -310,7 +310,7 @@ func drawPodSpec(t *rapid.T, policies []pod.RestartPolicy) pod.Spec {
 	case 3:
 		action := rapid.SampledFrom([]pod.ContainerRestartRuleAction{pod.ActionRestart, pod.ActionRestartAllContainers}).Draw(t, "restart rule")
 		if action == pod.ActionRestartAllContainers && spec.ActiveDeadlineSeconds == nil {
-			spec.ActiveDeadlineSeconds = new(int64(100)) // there is no back-off, and nothing counts
+			spec.ActiveDeadlineSeconds = new(int64(100)) // these restarts have no back-off and no limit
 		}
 		spec.Containers = append(spec.Containers, pod.Container{Name: "ruled", Image: "busybox:2", RestartPolicy: new(pod.RestartNever), RestartPolicyRules: []pod.ContainerRestartRule{
 			{Action: action, ExitCodes: &pod.ContainerRestartRuleOnExitCodes{Operator: pod.ExitCodesIn, Values: []int32{1}}},
@@ -319,7 +319,7 @@ func drawPodSpec(t *rapid.T, policies []pod.RestartPolicy) pod.Spec {
 	return spec
 }
 
-// maybe leaves a field out as often as not.
+// maybe returns nil about half of the time, and otherwise a pointer to a value from g.
 func maybe[T any](t *rapid.T, label string, g *rapid.Generator[T]) *T {
 	if rapid.Bool().Draw(t, label+"?") {
 		return nil
@@ -327,8 +327,8 @@ func maybe[T any](t *rapid.T, label string, g *rapid.Generator[T]) *T {
 	return new(g.Draw(t, label))
 }
 
-// drawAction draws what happens at a moment. What does not apply any more by then
-// (a pod that is gone) does nothing.
+// drawAction returns a random action for the given time. The action has no effect if it does not apply by
+// then, for example because its Job has been deleted.
 func drawAction(t *rapid.T, at time.Duration) action {
 	name := rapid.SampledFrom(jobNames).Draw(t, "job")
 	which := rapid.IntRange(0, 9).Draw(t, "pod")
@@ -399,8 +399,8 @@ func drawAction(t *rapid.T, at time.Duration) action {
 	return drawCreation(t, at)
 }
 
-// drawBarePod draws a pod that a user creates: one that a Job may adopt, or one
-// that says that it belongs to a Job.
+// drawBarePod returns an action in which a user creates a random pod. The pod either has labels that let a
+// Job adopt it, or already has owner references to Jobs.
 func drawBarePod(t *rapid.T, at time.Duration) action {
 	p := &pod.Pod{
 		ObjectMeta: jobsim.ObjectMeta{GenerateName: "bare-", Labels: map[string]string{"app": "x"}},
@@ -429,7 +429,8 @@ func drawBarePod(t *rapid.T, at time.Duration) action {
 	}}
 }
 
-// onPod does something to one of the pods that are there.
+// onPod returns a function that calls f on the pod at index which, modulo the number of pods. The function
+// does nothing if the cluster has no pods.
 func onPod(which int, f func(*sim.Cluster, *pod.Pod) error) func(*sim.Cluster) error {
 	return func(c *sim.Cluster) error {
 		pods := c.Pods("")
@@ -440,8 +441,8 @@ func onPod(which int, f func(*sim.Cluster, *pod.Pod) error) func(*sim.Cluster) e
 	}
 }
 
-// schedule arranges for all actions, and at the horizon for an end of all
-// trouble: every node is back and has room, and no quota is left.
+// schedule schedules the history's actions on c. It also schedules a recovery at the horizon, which
+// removes the pod quota and makes every node available with no pod limit.
 func (h *history) schedule(c *sim.Cluster, audit *audit) {
 	for _, a := range h.Actions {
 		c.At(a.At, func(c *sim.Cluster) error {
@@ -466,8 +467,8 @@ func (h *history) schedule(c *sim.Cluster, audit *audit) {
 	})
 }
 
-// refusalsAside is an error other than a refusal by the API server: an action may
-// come too late.
+// refusalsAside returns nil if err is a rejection by the API server, and otherwise returns err. Rejections
+// are expected, because a random action may no longer apply when it runs.
 func refusalsAside(err error) error {
 	var refused *sim.APIError
 	var invalid *jobsim.InvalidError
@@ -477,8 +478,7 @@ func refusalsAside(err error) error {
 	return err
 }
 
-// manners are what the containers of a history do. None depends on more than
-// its Attempt.
+// manners lists the workloads that a history can use. They are stateless: an outcome depends only on the Attempt.
 var manners = []workload.Workload{
 	workload.AfterUniform(0, 20*time.Second, workload.Chance(0.6, workload.Succeed(), workload.Fail())),
 	workload.Func(anything),
@@ -486,10 +486,10 @@ var manners = []workload.Workload{
 	workload.Succeed(),
 }
 
-// ends reports whether each container of the history ends well some time.
+// ends reports whether the history's workload lets every container succeed if it is retried often enough.
 func (h *history) ends() bool { return h.Runs == 0 || h.Runs == 3 }
 
-// anything is every kind of outcome there is, by chance.
+// anything returns a random outcome, such as a success, a failure, a hang or an error at startup.
 func anything(a workload.Attempt) workload.Outcome {
 	o := workload.Outcome{After: a.Rand.Duration(0, 30*time.Second)}
 	switch a.Rand.IntN(12) {
@@ -517,13 +517,13 @@ func anything(a workload.Attempt) workload.Outcome {
 	return o
 }
 
-// deletionOf is the name of an action that deletes a Job.
+// deletionOf returns the name of the action that deletes the named Job with the given policy.
 func deletionOf(name string, policy jobsim.DeletionPropagation) string {
 	return "delete job " + name + " " + string(policy)
 }
 
-// setNode gives a node room for so many pods, or adds it; 0 means no limit, -1
-// that it takes none.
+// setNode sets a node's pod capacity, and adds the node if it does not exist. A capacity of 0 means no
+// limit. A capacity of -1 cordons the node.
 func setNode(c *sim.Cluster, name string, pods int) error {
 	if c.SetNodePods(name, max(0, pods)) != nil {
 		if err := c.AddNode(sim.Node{Name: name, Pods: max(0, pods)}); err != nil {

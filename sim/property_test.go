@@ -17,23 +17,22 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// Rapid would leave what failed in testdata, among the transcripts; the seed that
-// it prints is enough.
+// Stop rapid from writing failure files into testdata, which holds the transcripts. The seed that rapid
+// prints is enough to reproduce a failure.
 func init() {
 	if err := flag.Set("rapid.nofailfile", "true"); err != nil {
 		panic(err)
 	}
 }
 
-// TestWhateverHappens plays random histories, and looks at every revision for
-// what Kubernetes never does.
+// TestWhateverHappens runs random scenarios, and checks every revision against Kubernetes' invariants.
 func TestWhateverHappens(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) { drawHistory(t).check(t) })
 }
 
-// FuzzHistory plays histories that a fuzzer looks for, some of them with controllers that
-// see the revisions late or calls that fail, and each twice: the revisions are the same to the byte.
+// FuzzHistory checks the invariants in scenarios that the fuzzer generates, some with watch lag or API
+// faults. It also checks that two runs of a scenario produce identical revisions.
 func FuzzHistory(f *testing.F) {
 	fuzz.Property(f, 8<<10, func(t *rapid.T) {
 		h := drawHistory(t)
@@ -48,22 +47,22 @@ func FuzzHistory(f *testing.F) {
 	})
 }
 
-// TestWhateverHappensLate plays random histories in which controllers see the
-// revisions up to some seconds late: all is well in the end.
+// TestWhateverHappensLate runs random scenarios with a watch lag of up to 3 s. The cluster must still
+// reach a correct final state.
 func TestWhateverHappensLate(t *testing.T) {
 	slow.Test(t)
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) { drawHistory(t).late(t).check(t) })
 }
 
-// TestWhateverHappensUnderFaults plays random histories in which API calls fail and
-// controllers crash, until the horizon: all is well in the end.
+// TestWhateverHappensUnderFaults runs random scenarios in which API calls fail and controllers crash. The
+// cluster must reach a correct final state after the faults stop.
 func TestWhateverHappensUnderFaults(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) { drawHistory(t).faulty(t).check(t) })
 }
 
-// check plays the history.
+// check runs the history, and fails the test if an invariant is violated.
 func (h *history) check(t *rapid.T) {
 	c, a := h.begin(t)
 	if err := c.RunFor(horizon + calm); err != nil {
@@ -87,7 +86,7 @@ func (h *history) check(t *rapid.T) {
 	if a.mayGoOn() {
 		return
 	}
-	a.guard.Stop() // what is left may go on for half a day
+	a.guard.Stop() // the rest of the run can cover 12 hours, which is slow with the guard
 	err := c.Run()
 	if err != nil && !sim.IsBound(err) {
 		t.Fatalf("a run does not end: %v\n%s", err, h)
@@ -100,7 +99,7 @@ func (h *history) check(t *rapid.T) {
 	}
 }
 
-// unfinished are the names of the pods that have not ended.
+// unfinished returns the names of the pods that have not ended.
 func unfinished(c *sim.Cluster) (names []string) {
 	for _, p := range c.Pods("") {
 		if !p.IsTerminal() {
@@ -110,9 +109,9 @@ func unfinished(c *sim.Cluster) (names []string) {
 	return names
 }
 
-// TestWhateverHappensTwice plays histories twice: the revisions are the same to
-// the byte. The second time the cluster of the first is used again, and the Job controller
-// looks at all pods at every sync, and not only at those that have changed.
+// TestWhateverHappensTwice checks that two runs of a random scenario produce identical revisions. The
+// second run reuses the cluster through Reset. Its Job controller also reads all pods in every sync,
+// instead of only the pods that have changed.
 func TestWhateverHappensTwice(t *testing.T) {
 	slow.Test(t)
 	rapid.Check(t, func(t *rapid.T) {
@@ -136,9 +135,9 @@ func (h *history) twice(t *rapid.T) {
 	require.Empty(t, cmp.Diff(first.lines, second.lines), "%s", h)
 }
 
-// TestWhateverHappensByAClock drives histories by a clock that jumps: the
-// revisions are those of a cluster that runs by itself. They are few, since a
-// clock.Mock sleeps a millisecond for each timer.
+// TestWhateverHappensByAClock checks that a scenario produces the same revisions with a mock clock that
+// jumps as it does with RunFor. It runs only a few scenarios, because a clock.Mock sleeps a millisecond
+// for each timer.
 func TestWhateverHappensByAClock(t *testing.T) {
 	histories := rapid.Custom(drawHistory)
 	for seed := range 8 {
@@ -160,15 +159,15 @@ func TestWhateverHappensByAClock(t *testing.T) {
 	}
 }
 
-// begin makes the cluster of the history, with an audit that watches, and a guard
-// of what is stored.
+// begin creates a cluster for the history and prepares it with beginOn.
 func (h *history) begin(t require.TestingT) (*sim.Cluster, *audit) {
 	c, err := sim.New(h.Config)
 	require.NoError(t, err)
 	return c, h.beginOn(t, c)
 }
 
-// beginOn is begin for a new cluster of the history's Config.
+// beginOn attaches an audit and a store guard to c, and schedules the history's actions. c must have just
+// been created or reset with h.Config.
 func (h *history) beginOn(t require.TestingT, c *sim.Cluster) *audit {
 	a := newAudit(c)
 	a.guard = sim.GuardStore(c, func(report string) { t.Errorf("%s\n%s", report, h) })

@@ -18,8 +18,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// A pod with scheduling gates is Pending, and noted as such, until the last of them
-// has been removed (KEP-3521).
+// A pod stays Pending, with the reason SchedulingGated, until its last scheduling gate is removed (KEP-3521).
 func TestAGatedPodWaits(t *testing.T) {
 	c := newCluster(t, sim.Config{}, task("pi", func(j *job.Job) {
 		j.Spec.Template.Spec.SchedulingGates = []pod.SchedulingGate{{Name: "a"}, {Name: "b"}}
@@ -48,7 +47,8 @@ func TestAGatedPodWaits(t *testing.T) {
 	assert.True(t, c.Job("default", "pi").Status.IsTrue(job.Complete))
 }
 
-// The pods of a Job that was suspended are made from the template as it is by then.
+// The scheduling fields and resources in a suspended Job's template can be edited. When the Job resumes,
+// its pods use the edited template.
 func TestASuspendedJobTakesNewDirectives(t *testing.T) {
 	c := newCluster(t, sim.Config{}, task("pi", func(j *job.Job) { j.Spec.Suspend = new(true) }))
 	require.NoError(t, c.RunFor(time.Second))
@@ -69,7 +69,7 @@ func TestASuspendedJobTakesNewDirectives(t *testing.T) {
 	assert.Equal(t, pod.QOSBurstable, p.Status.QOSClass)
 }
 
-// The scheduler does not see a pod that has ended (upstream: NewInformerFactory).
+// The scheduler ignores a pod in a terminal phase (upstream: NewInformerFactory).
 func TestAPodThatFailedBeforeItHadANode(t *testing.T) {
 	c := newCluster(t, sim.Config{Latency: sim.Latency{Schedule: 10 * time.Second}}, task("pi", func(j *job.Job) { j.Spec.BackoffLimit = new(int32(0)) }))
 	require.NoError(t, c.RunFor(time.Second))
@@ -87,7 +87,7 @@ func tolerating(tolerations ...pod.Toleration) func(*job.Job) {
 	return func(j *job.Job) { j.Spec.Template.Spec.Tolerations = tolerations }
 }
 
-// A pod that tolerates it is scheduled to a cordoned node.
+// A pod that tolerates the taint node.kubernetes.io/unschedulable can be scheduled to a cordoned node.
 func TestACordonedNodeTakesPodsThatTolerateIt(t *testing.T) {
 	c := newCluster(t, sim.Config{Nodes: []sim.Node{{Name: "a", Unschedulable: true, Pods: 1}}},
 		task("kept-away"), task("first", tolerating(pod.Toleration{Key: "node.kubernetes.io/unschedulable", Operator: pod.TolerationExists})),
@@ -102,8 +102,9 @@ func TestACordonedNodeTakesPodsThatTolerateIt(t *testing.T) {
 	assert.True(t, c.Job("default", "kept-away").Status.IsTrue(job.Complete))
 }
 
-// How long a pod stays on a node that is lost is what it tolerates (upstream:
-// GetMatchingTolerations; DefaultTolerationSeconds adds what is not said).
+// A pod's toleration of the unreachable taint determines how long it stays on a lost node (upstream:
+// GetMatchingTolerations). A pod without that toleration gets 300 s (upstream: DefaultTolerationSeconds).
+// The node is tainted 50 s after it is lost.
 func TestALostNodeIsToleratedAsLongAsThePodSays(t *testing.T) {
 	const unreachable = "node.kubernetes.io/unreachable"
 	noExecute := func(seconds *int64) pod.Toleration {
@@ -112,7 +113,7 @@ func TestALostNodeIsToleratedAsLongAsThePodSays(t *testing.T) {
 	for _, test := range []struct {
 		why         string
 		tolerations []pod.Toleration
-		after       time.Duration // of the loss; 0: never
+		after       time.Duration // time from the node's loss to the eviction, or 0 if the pod is never evicted
 	}{
 		{"no toleration defaults to five minutes", nil, 350 * time.Second},
 		{"a toleration of another taint", []pod.Toleration{{Key: "gpu", Operator: pod.TolerationExists}}, 350 * time.Second},
@@ -140,8 +141,8 @@ func TestALostNodeIsToleratedAsLongAsThePodSays(t *testing.T) {
 	}
 }
 
-// A pod that tolerates the taints of a lost node is scheduled to it, and evicted from it when it
-// tolerates them no longer.
+// A pod that tolerates the taints of a lost node can be scheduled to that node. The pod is evicted when
+// its tolerationSeconds have passed.
 func TestALostNodeTakesPodsThatTolerateIt(t *testing.T) {
 	c := newCluster(t, sim.Config{Workload: workload.Hang(), Nodes: []sim.Node{{Name: "lost"}, {Name: "full", Pods: 1}}}, task("a"), task("b"))
 	require.NoError(t, c.RunFor(time.Second))
@@ -159,8 +160,8 @@ func TestALostNodeTakesPodsThatTolerateIt(t *testing.T) {
 	assert.NotNil(t, c.PodOf("default", "tolerant", 1).DeletionTimestamp)
 }
 
-// What a waiting pod says of the nodes is as it was when the scheduler last tried it: that is
-// when a pod leaves, and not when a node is cordoned or gets smaller.
+// The PodScheduled message of a pending pod describes the last scheduling attempt. The scheduler tries
+// again when a pod leaves a node, but not when a node is cordoned or loses capacity.
 func TestAWaitingPodSaysWhatTheSchedulerFound(t *testing.T) {
 	c := newCluster(t, sim.Config{Workload: workload.Hang(), Nodes: []sim.Node{{Name: "a", Pods: 1}, {Name: "b", Pods: 2}}},
 		task("first"), task("second"), task("third"), task("waits"), task("waits-too"))
@@ -178,8 +179,8 @@ func TestAWaitingPodSaysWhatTheSchedulerFound(t *testing.T) {
 	assert.Equal(t, "0/2 nodes are available: 1 Too many pods, 1 node(s) were unschedulable", message())
 }
 
-// A pod that was deleted while it waited for room, and is held by a finalizer, is failed by the pod
-// garbage collector. No scheduler sees it after that.
+// If an unscheduled pod with a finalizer is deleted, the pod garbage collector marks it Failed. The
+// scheduler ignores the pod from then on.
 func TestAPodThatHasFailedIsNotScheduled(t *testing.T) {
 	held := &pod.Pod{
 		ObjectMeta: jobsim.ObjectMeta{Name: "held", Finalizers: []string{"example.com/held"}},
@@ -197,8 +198,7 @@ func TestAPodThatHasFailedIsNotScheduled(t *testing.T) {
 	}
 }
 
-// A pod that is deleted while it is its turn to be scheduled does not take the
-// turn of the next with it.
+// If a pod is deleted just before it would be scheduled, the next pending pod gets the free capacity.
 func TestRoomIsNotLostWithAPodThatIsDeleted(t *testing.T) {
 	work := workload.PerContainer(map[string]workload.Workload{"main": workload.After(10*time.Second, workload.Succeed())})
 	c := newCluster(t, sim.Config{
@@ -209,7 +209,8 @@ func TestRoomIsNotLostWithAPodThatIsDeleted(t *testing.T) {
 	assert.Equal(t, pod.Succeeded, c.Pod("default", "third").Status.Phase)
 }
 
-// While nodes and pods come and go, each pod gets the first of the open nodes with the fewest pods.
+// While nodes and pods are added and removed, each new pod goes to the uncordoned node with the fewest
+// pods. If there is a tie, the oldest node wins.
 func TestEmptiestOfManyNodes(t *testing.T) {
 	type node struct {
 		name     string

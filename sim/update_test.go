@@ -37,7 +37,7 @@ func TestUpdates(t *testing.T) {
 		`sim: Update: kind: Unsupported value: "Deployment": supported values: Job, Pod`)
 }
 
-// A status that is as it was makes no revision, whoever writes it.
+// Writing an unchanged status creates no revision, even if a custom Reconciler writes it in every sync.
 func TestAWriteThatChangesNothingIsNoRevision(t *testing.T) {
 	revisions := func(cfg sim.Config) (n int) {
 		cfg.Workload = workload.After(time.Minute, workload.Succeed())
