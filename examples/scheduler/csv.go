@@ -14,7 +14,7 @@ import (
 )
 
 // readCSV reads the named columns of a CSV file as integers. It returns one map for each row, from column
-// name to value. Commas, semicolons or tabs separate the cells.
+// name to value. Commas, semicolons or tabs separate the cells. A final row "Total" is left out.
 func readCSV(file string, columns ...string) ([]map[string]int, error) {
 	data, err := os.ReadFile(file)
 	if err != nil {
@@ -41,6 +41,7 @@ func readCSV(file string, columns ...string) ([]map[string]int, error) {
 		case strings.TrimSpace(strings.Join(cells, "")) == "": // a spreadsheet may save empty rows
 		case header == nil:
 			header = cells
+		case isTotal(cells) && strings.Trim(text[reader.InputOffset():], ",;\t\n \"") == "": // only empty rows follow
 		default:
 			row, err := parseRow(header, cells, columns)
 			if err != nil {
@@ -51,6 +52,11 @@ func readCSV(file string, columns ...string) ([]map[string]int, error) {
 		}
 	}
 }
+
+var totalLabel = regexp.MustCompile(`(?i)^\s*((grand )?totals?|sum):?\s*$`)
+
+// isTotal reports whether a row has the label that a spreadsheet gives its sums.
+func isTotal(cells []string) bool { return slices.ContainsFunc(cells, totalLabel.MatchString) }
 
 // mayHaveThousands matches a number such as 12.000, which is 12 or 12000, depending on the country.
 var mayHaveThousands = regexp.MustCompile(`^[+-]?[1-9]\d{0,2}[.,]\d{3}$`)

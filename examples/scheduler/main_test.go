@@ -62,6 +62,10 @@ func TestCSVFromASpreadsheet(t *testing.T) {
 		"cpu_milli;gpu\n1,00E+03;2,0\n",
 		"\ncpu_milli\tgpu\r1000\t2\r",
 		",cpu_milli,gpu\n0,1000.000,2\n",
+		"sn,cpu_milli,gpu\ntotal-1,1000,2\n",
+		"sn,cpu_milli,gpu\r\nx,1000,2\r\nTotal,1000,2\r\n,,\r\n",
+		"sn;cpu_milli;gpu\ntotal;1000;2\n\nGrand Total;1.000;2",
+		"cpu_milli,gpu\n1000,2\nTOTAL:,2\n",
 		"a;b,cpu_milli,\tgpu\n,1000,\t2\n",
 	} {
 		rows, err := read(text)
