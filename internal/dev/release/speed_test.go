@@ -18,17 +18,24 @@ func BenchmarkCommands(b *testing.B) {
 	source := checkout(b)
 	released, head := buildProgram(b, unpack(b, source, lastRelease)), buildProgram(b, unpack(b, source, "HEAD"))
 	const spec = `{template: {spec: {restartPolicy: Never, containers: [{name: main, image: "app:1"}]}}}`
-	const cronJob = `{apiVersion: batch/v1, kind: CronJob, metadata: {name: app%d}, spec: {schedule: "0 3 * * *", jobTemplate: {spec: %s}}}`
+	const cronJob = `{apiVersion: batch/v1, kind: CronJob, metadata: {name: app%d}, spec: {schedule: %q, jobTemplate: {spec: %s}}}`
 	const workload = "{apiVersion: jobsim.dev/v1alpha1, kind: Workload, rules: [{job: app%d-*, run: succeed after 10m}]}"
-	files := fstest.MapFS{}
+	files := fstest.MapFS{
+		"job.yaml":      {Data: []byte("{apiVersion: batch/v1, kind: Job, metadata: {name: a}, spec: " + spec + "}")},
+		"minutely.yaml": {Data: fmt.Appendf(nil, cronJob, 0, "* * * * *", spec)},
+	}
 	for i := range 1000 {
-		files[fmt.Sprintf("apps/%d/job.yaml", i)] = &fstest.MapFile{Data: fmt.Appendf(nil, cronJob, i, spec)}
+		files[fmt.Sprintf("apps/%d/job.yaml", i)] = &fstest.MapFile{Data: fmt.Appendf(nil, cronJob, i, "0 3 * * *", spec)}
 		files[fmt.Sprintf("apps/%d/job.workload.yaml", i)] = &fstest.MapFile{Data: fmt.Appendf(nil, workload, i)}
 	}
 	b.Chdir(b.TempDir())
 	require.NoError(b, os.CopyFS(".", files))
 	for _, command := range []string{
 		"lint -R apps",
+		"run job.yaml --set completions=100000 --set parallelism=1000 --show jobs",
+		"sweep job.yaml --runs 5000 --set failure=0.5 --engine full",
+		"sweep job.yaml --runs 1000000 --set failure=0.5",
+		"cron minutely.yaml",
 	} {
 		args := strings.Fields(command)
 		b.Run(args[0], func(b *testing.B) {
