@@ -9,8 +9,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// A task that takes one to three minutes and may fail, with a limit of 3. That a pod has
-// ended is noticed a second later.
+// This example computes the bounds of a Job with a backoffLimit of 3, whose container runs for one to three
+// minutes and may fail. The Job controller notices a finished pod one second later.
 func ExampleOf() {
 	j := job.New("report", "example/report")
 	j.Spec.BackoffLimit = new(int32(3))

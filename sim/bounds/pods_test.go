@@ -13,7 +13,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Pods of several containers, with policies and deadlines of their own. Each bound is exact.
+// TestPods checks exact bounds for Jobs with several containers, a pod deadline, or a failure or success
+// policy. A bound of 0 in the table is not checked.
 func TestPods(t *testing.T) {
 	runs := workload.Extent{Shortest: 10 * second, Longest: 60 * second, MaySucceed: true, MayFail: true}
 	proxy := pod.Container{Name: "proxy", Image: "envoy"}
