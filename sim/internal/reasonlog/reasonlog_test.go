@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// Each word of a row is a sync and each of its letters a Reason: a small letter
-// is a state, a capital one an act; with a ! the sync has failed.
+// In the table, each word is one sync, each letter is a Reason, and "-" means no Reasons. A lowercase letter
+// is an ongoing state, and an uppercase letter is a one-time action. A "!" marks a sync that failed.
 func TestAStateIsShownOnce(t *testing.T) {
 	for _, test := range []struct{ syncs, want, why string }{
 		{"a a a", "a - -", "as long as it lasts"},
@@ -43,7 +43,7 @@ func reasonsOf(sync string) (reasons []jobsim.Reason) {
 	return reasons
 }
 
-// textOf is what the last explanation says, if it is of that time; else "-".
+// textOf returns the text of the last explanation if it was logged at the given time, or "-" otherwise.
 func textOf(list []Explanation, at time.Duration) string {
 	if len(list) == 0 || list[len(list)-1].At != at {
 		return "-"
