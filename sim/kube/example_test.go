@@ -35,7 +35,8 @@ func show(j *batchv1.Job) {
 	fmt.Println("failed:", j.Status.Failed, "succeeded:", j.Status.Succeeded)
 }
 
-// A Job whose first pod fails, with client-go's fake clientset.
+// This example creates and reads a Job through client-go's fake clientset. The first pod fails, and the
+// second succeeds.
 func ExampleCluster_Clientset() {
 	ctx := context.Background()
 	k, err := kube.New(sim.Config{Workload: workload.Sequence(workload.Fail(), workload.Succeed())})
@@ -60,7 +61,8 @@ func ExampleCluster_Clientset() {
 	// failed: 1 succeeded: 1
 }
 
-// A Job whose first pod fails, with controller-runtime's fake client.
+// This example creates and reads a Job through controller-runtime's fake client. The first pod fails, and
+// the second succeeds.
 func ExampleCluster_Tracker() {
 	ctx := context.Background()
 	k, err := kube.New(sim.Config{Workload: workload.Sequence(workload.Fail(), workload.Succeed())})

@@ -58,7 +58,7 @@ func TestManyJobs(t *testing.T) {
 			if e.Object.GetTypeMeta().Kind == job.Kind {
 				revision, err := strconv.Atoi(e.Object.GetObjectMeta().ResourceVersion)
 				assert.NoError(t, err)
-				want = append(want, strconv.Itoa(2*revision+2)) // see versions.go
+				want = append(want, strconv.Itoa(2*revision+2)) // the resourceVersion that clients see; see versions.go
 			}
 		})
 		return nil
