@@ -14,7 +14,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// A Job whose first pod fails, as an operator sees it through controller-runtime's client.
+// This example creates, reads and deletes a Job through controller-runtime's client, as an operator would.
+// The first pod fails, and the second succeeds.
 func ExampleNewClientBuilder() {
 	ctx := context.Background()
 	k, err := kube.New(sim.Config{Workload: workload.Sequence(workload.Fail(), workload.Succeed())})

@@ -28,7 +28,7 @@ func startAt(t *testing.T, at time.Time, objects ...client.Object) (*kube.Cluste
 	return k, fakeclient.NewClientBuilder(k, nil).WithObjects(objects...).Build()
 }
 
-// read returns an object as it is stored.
+// read fetches the current version of o from the cluster, without modifying o.
 func read[O client.Object](t *testing.T, c client.Client, o O) O {
 	t.Helper()
 	stored := o.DeepCopyObject().(O)
