@@ -77,8 +77,8 @@ func TestErrorKinds(t *testing.T) {
 	assert.False(t, kubectl.IsNotFound(nil))
 }
 
-// What the cluster answers is shown as an API server's refusal, where it says
-// that it is one, and can be found again.
+// A cluster error with a status reason is printed as "Error from server", and errors.Is still matches it.
+// Any other error gets the prefix "error:".
 func TestRefusals(t *testing.T) {
 	for _, line := range []string{"delete job pi", "delete pod loop", "logs loop"} {
 		f := readFixture(t)
@@ -93,7 +93,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// A refusal of one object does not keep the others.
+// If kubectl delete fails for one object, it still tries the remaining objects and reports every error.
 func TestDeleteGoesOn(t *testing.T) {
 	f := readFixture(t)
 	f.refusal = newForbidden("not you")
@@ -103,7 +103,7 @@ func TestDeleteGoesOn(t *testing.T) {
 	assert.True(t, kubectl.IsNotFound(err))
 }
 
-// full is a disk without room.
+// full is an io.Writer that always fails, like a full disk.
 type full struct{}
 
 func (full) Write([]byte) (int, error) { return 0, errors.New("no room") }
@@ -120,7 +120,7 @@ func TestWriteErrors(t *testing.T) {
 	}
 }
 
-// Commands with names leave the cluster's objects as they are.
+// The get, describe and events commands do not modify the cluster's objects.
 func TestRunModifiesNothing(t *testing.T) {
 	f := readFixture(t)
 	for _, line := range []string{"get pods --sort-by=.metadata.name", "get jobs -o json", "describe pods", "describe jobs", "events -A"} {
@@ -129,7 +129,8 @@ func TestRunModifiesNothing(t *testing.T) {
 	assert.Equal(t, readFixture(t), f)
 }
 
-// No command line makes kubectl panic, or the cluster after it, and an error has words.
+// FuzzRun checks that no command line makes kubectl panic or breaks the simulation afterwards, and that
+// every error has a message.
 func FuzzRun(f *testing.F) {
 	for _, seed := range []string{
 		"get pods -A -o wide --sort-by=.status.phase", "get all -l a!=b", "describe pods l", "logs loop -p --tail=1",

@@ -12,8 +12,8 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// A page about one object costs what it shows, and not what the cluster has: of two Jobs
-// with a hundred times the pods neither page is much dearer than that of one with few.
+// The cost of a command depends on its output, not on the size of the cluster. With 100 times as many pods,
+// these commands make at most about twice as many allocations.
 func TestDescribeCostsWhatItShows(t *testing.T) {
 	allocations := func(completions int32, args ...string) float64 {
 		c, err := sim.New(sim.Config{})

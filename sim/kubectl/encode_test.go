@@ -11,7 +11,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// A List that is written item by item is the same as in one piece, also where lines are long.
+// Writing a List item by item gives the same output as encoding it at once, even with long or multi-line values.
 func TestWriteList(t *testing.T) {
 	one, two := job.New("one", "perl"), job.New("two", "perl")
 	one.Annotations = map[string]string{

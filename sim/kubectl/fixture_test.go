@@ -19,10 +19,10 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// noon is the moment of testdata/cluster.yaml.
+// noon is the current time in the cluster that testdata/cluster.yaml describes.
 var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
-// fixture is a cluster that stands still. It notes what is asked of it.
+// fixture is a fake cluster whose objects and clock never change. It records write requests in asked.
 type fixture struct {
 	JobList     []*job.Job          `json:"jobs"`
 	PodList     []*pod.Pod          `json:"pods"`
@@ -31,7 +31,7 @@ type fixture struct {
 	Lines       map[string][]string `json:"logs"`
 
 	asked []string
-	// refusal answers deletions and logs, where it is set.
+	// refusal, if not nil, is the error that CreateAll, Update, Delete and Logs return.
 	refusal error
 }
 
@@ -48,7 +48,7 @@ func readFixture(t testing.TB) *fixture {
 
 func (f *fixture) Now() time.Time { return noon }
 
-// APIResources are none: the kinds of the fixture are those that kubectl knows.
+// APIResources returns nil, because the fixture has only kinds that are built into kubectl.
 func (f *fixture) APIResources() []jobsim.APIResource { return nil }
 
 func (f *fixture) Objects(kind, namespace string) []jobsim.Object {
@@ -65,7 +65,7 @@ func (f *fixture) Objects(kind, namespace string) []jobsim.Object {
 	return nil
 }
 
-// CreateAll stores nothing; it notes what was to be created.
+// CreateAll records the request without storing the objects.
 func (f *fixture) CreateAll(objects ...jobsim.Object) ([]jobsim.Object, error) {
 	if f.refusal != nil {
 		return nil, f.refusal
@@ -76,7 +76,7 @@ func (f *fixture) CreateAll(objects ...jobsim.Object) ([]jobsim.Object, error) {
 	return objects, nil
 }
 
-// Update stores nothing; it notes what was to be changed.
+// Update records the request without changing the object.
 func (f *fixture) Update(kind, namespace, name string, _ func(jobsim.Object)) error {
 	f.asked = append(f.asked, fmt.Sprintf("update %s %s/%s", strings.ToLower(kind), namespace, name))
 	return f.refusal
@@ -92,7 +92,7 @@ func in[T jobsim.Object](namespace string, list []T) []jobsim.Object {
 	return found
 }
 
-// Logs keeps the log of a run before the newest under a key of its own.
+// Logs returns the lines stored under "POD/CONTAINER", or under "POD/CONTAINER previous" for an earlier run.
 func (f *fixture) Logs(namespace, name, container string, previous bool) ([]string, error) {
 	i := slices.IndexFunc(f.PodList, func(p *pod.Pod) bool { return p.Namespace == namespace && p.Name == name })
 	run, err := f.PodList[i].LogRun(container, previous)
@@ -106,7 +106,7 @@ func (f *fixture) Logs(namespace, name, container string, previous bool) ([]stri
 	return f.Lines[key], f.refusal
 }
 
-// Delete notes the options that matter for the kind.
+// Delete records the request, with the grace period for a pod or the propagation policy for any other kind.
 func (f *fixture) Delete(kind, namespace, name string, o jobsim.DeleteOptions) error {
 	how := string(o.PropagationPolicy)
 	if kind == "Pod" {
@@ -119,12 +119,12 @@ func (f *fixture) Delete(kind, namespace, name string, o jobsim.DeleteOptions) e
 	return f.refusal
 }
 
-// badRequest is an API server's refusal of a request that makes no sense.
+// badRequest is an API server error with the reason BadRequest.
 type badRequest struct{ error }
 
 func (badRequest) StatusReason() string { return "BadRequest" }
 
-// forbidden is an API server's refusal.
+// forbidden is an API server error with the reason Forbidden.
 type forbidden struct{ error }
 
 func (forbidden) StatusReason() string { return "Forbidden" }

@@ -12,8 +12,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// fewObjects is a cluster with these objects, in which each container has
-// written its name.
+// fewObjects is a fake cluster that maps each kind to its objects. Each container's log is "log of NAME".
 type fewObjects map[string][]jobsim.Object
 
 func (fewObjects) Now() time.Time                        { return time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC) }
@@ -36,8 +35,7 @@ func run(t *testing.T, c Cluster, args ...string) string {
 	return out.String()
 }
 
-// The page of an object shows its own events, not those of an earlier one of the
-// name.
+// kubectl describe omits the events of an earlier object that had the same name but a different UID.
 func TestDescribeShowsNamesakesApart(t *testing.T) {
 	event := func(uid jobsim.UID, message string) *jobsim.Event {
 		return &jobsim.Event{Reason: "Started", Message: message, InvolvedObject: jobsim.ObjectReference{Kind: "Pod", Namespace: "default", Name: "p", UID: uid}}
@@ -50,7 +48,7 @@ func TestDescribeShowsNamesakesApart(t *testing.T) {
 	assert.NotContains(t, page, "the one before")
 }
 
-// A pod may name the container that kubectl logs means.
+// Without -c, kubectl logs uses the container that the pod's default-container annotation names.
 func TestLogsOfTheDefaultContainer(t *testing.T) {
 	p := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Namespace: "default", Name: "p", Annotations: map[string]string{defaultContainerAnnotation: "b"}}}
 	p.Spec.NodeName, p.Spec.Containers = "node-1", []pod.Container{{Name: "a"}, {Name: "b"}}

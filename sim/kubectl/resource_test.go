@@ -13,14 +13,14 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// cronTab is an object of a kind that kubectl has no functions for.
+// cronTab is a custom resource, for which kubectl has no built-in support.
 type cronTab struct {
 	jobsim.TypeMeta
 	jobsim.ObjectMeta `json:"metadata"`
 	Spec              map[string]string `json:"spec"`
 }
 
-// cronTabs is a cluster that has one.
+// cronTabs is a fake cluster that serves the CronTab kind.
 type cronTabs struct{ list []jobsim.Object }
 
 func (c *cronTabs) Now() time.Time { return time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC) }
@@ -57,8 +57,8 @@ func newCronTab() *cronTab {
 	}
 }
 
-// A kind that the cluster has needs no row: it has the table of a custom
-// resource, a generic page, and all that is the same for every kind.
+// A kind that the cluster serves needs no entry in the resources variable. kubectl prints the default table
+// of a custom resource and a generic description, and selectors, output formats and delete work as usual.
 func TestKindOfTheCluster(t *testing.T) {
 
 	for _, c := range []struct{ line, want string }{
@@ -85,7 +85,7 @@ func TestKindOfTheCluster(t *testing.T) {
 	assert.Equal(t, "pod/a", Reference(&pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: "a"}}), "which needs no TypeMeta")
 }
 
-// An object of a kind without a row prints too.
+// WriteTable, fieldsOf and Describe accept an object whose kind has no entry in the resources variable.
 func TestKindWithoutARow(t *testing.T) {
 	var b strings.Builder
 	now := (&cronTabs{}).Now()

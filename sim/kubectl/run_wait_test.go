@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// finished is a cluster in which the Job pi is complete.
+// finished returns a cluster in which the Job pi is complete.
 func finished(t *testing.T) *sim.Cluster {
 	t.Helper()
 	c, err := sim.New(sim.Config{})
@@ -23,8 +23,8 @@ func finished(t *testing.T) *sim.Cluster {
 	return c
 }
 
-// Kinds that Kubernetes has and the cluster does not are empty; verbs, flags and kinds
-// that are not simulated are refused by their names.
+// Listing a Kubernetes kind that the simulator lacks, such as ReplicaSet, finds no objects. An unsupported
+// request fails with an error that names the command or kind.
 func TestWhatIsNotSimulated(t *testing.T) {
 	c := finished(t)
 	for _, test := range []struct{ line, want, err string }{
@@ -57,7 +57,7 @@ func TestWhatIsNotSimulated(t *testing.T) {
 	}
 }
 
-// kubectl run makes a Pod, whatever the restart policy is.
+// kubectl run creates a bare Pod, even with --restart=OnFailure.
 func TestRunMakesAPod(t *testing.T) {
 	c := finished(t)
 	var out strings.Builder
@@ -91,7 +91,8 @@ Example resource specifications include:
    '<resource> <name>'
    '<resource>'`
 
-// Where time stands still, kubectl wait looks once. What is missing is said in kubectl's words.
+// kubectl.Run does not advance the clock, so kubectl wait checks its condition only once. Missing objects
+// and arguments get the real kubectl's error messages.
 func TestWait(t *testing.T) {
 	c := finished(t)
 	for _, test := range []struct{ line, want, err string }{

@@ -17,13 +17,13 @@ func TestParseSelector(t *testing.T) {
 		{"job-name=pi", true},
 		{"job-name==pi", true},
 		{"job-name!=pi", false},
-		{"other!=pi", true}, // A label that is not there differs from any value.
+		{"other!=pi", true}, // A missing label differs from every value.
 		{"other=pi", false},
 		{"job-name", true},
 		{"!job-name", false},
 		{"! other", true},
 		{"job-name in (e,pi)", true},
-		{"job-name in (pi, e)", true}, // Values are in order.
+		{"job-name in (pi, e)", true}, // The order of the values does not matter.
 		{"job-name notin (e)", true},
 		{"job-name notin (pi,pi)", false},
 		{"other notin (pi)", true},
@@ -32,13 +32,13 @@ func TestParseSelector(t *testing.T) {
 		{"job-name in (,pi)", true},
 		{"empty=", true},
 		{"n>6", true},
-		{"ten>9", true}, // As numbers, not as texts.
+		{"ten>9", true}, // The values are compared as numbers.
 		{"ten<9", false},
 		{"n<7", false},
-		{"job-name>1", false},     // A label that is no number is not compared.
-		{"n=7,job-name=pi", true}, // Keys are in order.
+		{"job-name>1", false},     // A non-numeric label does not match.
+		{"n=7,job-name=pi", true}, // The order of the keys does not matter.
 		{"n=7,job-name=e", false},
-		{"in in (in),notin", false}, // Words are operators only after a key.
+		{"in in (in),notin", false}, // "in" and "notin" are operators only after a key.
 		{"batch.kubernetes.io/job-name", false},
 		{" job-name = pi , n ", true},
 	} {
@@ -84,7 +84,7 @@ func TestParseSelectorErrors(t *testing.T) {
 	}
 }
 
-// Spaces around a selector do not matter, whatever it is.
+// Leading and trailing whitespace changes neither the parsed selector nor the error.
 func FuzzParseSelector(f *testing.F) {
 	for _, seed := range []string{"a=b,!c", "x in (a,,b),y notin ()", "n>1", "a b", "(", "in in (in)", "a\x00=b"} {
 		f.Add(seed)

@@ -12,7 +12,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// Quantities are compared by their amount, and other texts byte by byte.
+// --sort-by compares quantities numerically and other strings byte by byte.
 func TestSortByQuantity(t *testing.T) {
 	for _, c := range []struct{ in, want, why string }{
 		{"1Gi 500Mi 64Mi", "64Mi 500Mi 1Gi", "binary suffixes"},

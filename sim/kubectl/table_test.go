@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 )
 
-// Labels are in the order of the whole terms, in which "-" comes before "=".
+// Labels are sorted as whole key=value strings, so "a-b=1" comes before "a=2".
 func TestFormatLabels(t *testing.T) {
 	assert.Equal(t, "a-b=1,a=2,b=0", formatLabels(map[string]string{"a": "2", "a-b": "1", "b": "0"}))
 	assert.Equal(t, "<none>", formatLabels(nil))
@@ -20,7 +20,7 @@ func TestAgeOfAnUnknownTime(t *testing.T) {
 	assert.Equal(t, "<unknown>", since(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), time.Time{}))
 }
 
-// What has ended keeps its word while it is being deleted (upstream: printJob).
+// A finished Job that is being deleted still shows Complete or Failed, not Terminating (upstream: printJob).
 func TestJobStatusWhileItIsDeleted(t *testing.T) {
 	for condition, want := range map[job.ConditionType]string{
 		job.Complete: "Complete", job.Failed: "Failed", job.FailureTarget: "Terminating", job.Suspended: "Terminating",

@@ -10,11 +10,10 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// TestTranscripts runs the commands of testdata/*.txt on the cluster of
-// testdata/cluster.yaml. Each command line is one of kubectl's, with single
-// quotes as in a shell. What they print was compared, byte for byte, with what
-// kubectl prints for the same objects; objects.txt and legacy.txt say
-// what they are.
+// TestTranscripts runs the kubectl commands in testdata/*.txt against the objects in testdata/cluster.yaml.
+// Single quotes group arguments, as in a shell. The expected output was compared byte for byte with the real
+// kubectl's output for the same objects. The exceptions are objects.txt and legacy.txt, whose headers
+// explain how they differ.
 func TestTranscripts(t *testing.T) {
 	for _, name := range []string{"get", "objects", "legacy", "sort", "describe", "events", "logs", "delete", "errors", "cronjobs", "fields"} {
 		datadriven.RunTest(t, "testdata/"+name+".txt", func(t *testing.T, d *datadriven.TestData) string {
@@ -23,8 +22,7 @@ func TestTranscripts(t *testing.T) {
 	}
 }
 
-// transcript returns what a command prints and, indented behind it, what it
-// asks of the cluster.
+// transcript runs a command and returns its output, followed by an indented line for each write request it made.
 func transcript(f *fixture, line string, legacy bool) string {
 	var b strings.Builder
 	c := kubectl.Command{Cluster: f, Out: &b, Legacy: legacy}

@@ -22,8 +22,7 @@ func podIn(name string, phase pod.Phase) *pod.Pod {
 	}
 }
 
-// Columns grow with what comes, and never shrink: kubectl's tabwriter remembers
-// its widths.
+// In a watch, columns widen to fit new rows and never shrink, because kubectl's tabwriter remembers its widths.
 func TestWatch(t *testing.T) {
 	var b strings.Builder
 	w := kubectl.NewWatch(&b, kubectl.TableOptions{})
@@ -62,8 +61,7 @@ func TestWatchJobsAndEvents(t *testing.T) {
 	assert.Error(t, kubectl.NewWatch(full{}, kubectl.TableOptions{}).Rows(noon, podIn("pi", pod.Running)))
 }
 
-// The tables of a website of 2018, when kubectl still spoke the old way:
-// kubernetes/website#9167.
+// Legacy tables match the kubectl output that the Kubernetes website showed in 2018 (kubernetes/website#9167).
 func TestLegacyTables(t *testing.T) {
 	var b strings.Builder
 	age := func(d time.Duration) jobsim.ObjectMeta {
