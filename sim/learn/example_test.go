@@ -7,8 +7,8 @@ import (
 	"github.com/jobsim/jobsim/sim/learn"
 )
 
-// Two pods of a Job, the second after the first had failed: far too few, and the document
-// says so.
+// This example learns a workload from a failed pod and its successful replacement. Two pods are far too few,
+// so the generated document warns that the sample is small.
 func ExampleFrom() {
 	pods, err := learn.Read("pods.yaml", []byte(`
 apiVersion: v1

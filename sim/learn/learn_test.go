@@ -26,7 +26,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the files in testdata")
 
-// podsOf runs that many Jobs of a CronJob and returns the pods that are left.
+// podsOf runs the given number of Jobs, named as if one CronJob had created them, and returns the remaining pods.
 func podsOf(t testing.TB, work workload.Workload, seed uint64, jobs int, edit func(*job.Job)) []*pod.Pod {
 	t.Helper()
 	c, err := sim.New(sim.Config{Workload: work, Seed: seed, KeepRemoved: -1})
@@ -55,7 +55,7 @@ func onFailure(j *job.Job) {
 	j.Spec.BackoffLimit = new(int32(1000))
 }
 
-// A known workload is found again within the intervals of 95%, in about 95 of 100 cases.
+// The learned 95% confidence intervals contain the true parameters of the workload for about 95 of 100 seeds.
 func TestFindsAKnownWorkloadAgain(t *testing.T) {
 	slow.Test(t)
 	work := workload.Chance(0.4,
@@ -81,7 +81,7 @@ func TestFindsAKnownWorkloadAgain(t *testing.T) {
 			}
 			kills := learn.Attempt{Runs: len(s.Ends[1].Times) + len(s.Ends[2].Times), Failures: len(s.Ends[2].Times)}.Odds()
 			oom += within(kills.Low, 0.3, kills.High)
-			// Times are whole seconds: what lasts 17s may be shown as 16s or 18s.
+			// Pod timestamps are whole seconds, so allow an error of one second.
 			q := s.Ends[0].Quantile(50)
 			median += within(q.Low.Seconds()-1, 17, q.High.Seconds()+1)
 			q = s.Ends[1].Quantile(90)
@@ -103,7 +103,8 @@ func within(low, value, high float64) int {
 	return 0
 }
 
-// What was learned runs, and from its pods the same is learned again.
+// Simulating a learned workload and learning from its pods recovers the original failure rate, median run
+// time and exit code.
 func TestWhatIsLearnedRuns(t *testing.T) {
 	work := workload.Chance(0.7, workload.AfterExponential(time.Minute, workload.Succeed()), workload.Exit(3))
 	first := learn.From(podsOf(t, work, 1, 300, never))
@@ -120,7 +121,8 @@ func TestWhatIsLearnedRuns(t *testing.T) {
 	}
 }
 
-// The failures that a pod does not show any more weigh in what is written, too.
+// A pod's status shows only the last two runs of a container. Earlier failures, known only from
+// restartCount, still count toward the failure rate of the generated workload.
 func TestForgottenFailuresAreWritten(t *testing.T) {
 	work := workload.Chance(0.2, workload.Succeed(), workload.Chance(0.5, workload.Exit(2), workload.Exit(3)))
 	first := learn.From(podsOf(t, work, 1, 300, onFailure))
@@ -134,7 +136,8 @@ func TestForgottenFailuresAreWritten(t *testing.T) {
 	}
 }
 
-// Attempts are distinguished where they differ, under Never and OnFailure alike.
+// If early and late attempts have different outcomes, the model splits them into ranges. This works with
+// both restartPolicy Never and OnFailure.
 func TestDistinguishesAttempts(t *testing.T) {
 	work := workload.Sequence(workload.Exit(7), workload.Exit(7), workload.After(5*time.Second, workload.Succeed()))
 	m := learn.From(podsOf(t, work, 1, 40, never))
@@ -166,8 +169,8 @@ func TestDistinguishesAttempts(t *testing.T) {
 	assert.Equal(t, len(pods), len(podsOf(t, script, 9, 40, onFailure)))
 }
 
-// Where pods run side by side, the number of a pod says nothing about attempts; indexes
-// have attempts of their own.
+// If a NonIndexed Job has several completions, the order of its pods does not reveal which pods are retries.
+// In an Indexed Job, attempts are counted per index.
 func TestPodsSideBySide(t *testing.T) {
 	parallel := func(j *job.Job) { j.Spec.Completions, j.Spec.Parallelism = new(int32(9)), new(int32(3)) }
 	work := workload.After(time.Second, workload.Chance(0.8, workload.Succeed(), workload.Fail()))
@@ -184,8 +187,8 @@ func TestPodsSideBySide(t *testing.T) {
 	assert.Equal(t, 180, m.Rules[0].Attempts[0].Runs)
 }
 
-// What was ended from outside, still goes on, waits, or is a sidecar. The file is written
-// by hand in the shape in which kubectl prints pods of a real cluster.
+// testdata/pods.json imitates kubectl's output for a real cluster. It includes a sidecar, and containers
+// that were stopped from outside, are still running, or are waiting.
 func TestARealClustersShape(t *testing.T) {
 	data, err := os.ReadFile("testdata/pods.json")
 	require.NoError(t, err)
@@ -200,8 +203,8 @@ func TestARealClustersShape(t *testing.T) {
 	assert.Equal(t, string(want), got)
 }
 
-// Two states of one pod show more than the last, and the order of the files does not
-// matter.
+// Two snapshots of one pod are merged, even if the later snapshot comes first. Together they reveal more
+// container runs than the later snapshot alone.
 func TestSeveralStatesOfAPod(t *testing.T) {
 	c, err := sim.New(sim.Config{Workload: workload.Sequence(workload.Exit(3), workload.Exit(4), workload.Exit(5), workload.Exit(6), workload.After(time.Hour, workload.Succeed()))})
 	require.NoError(t, err)
@@ -244,7 +247,7 @@ func TestRead(t *testing.T) {
 	}
 }
 
-// Any text is read or refused, and what is read can be learned from.
+// FuzzRead checks that Read never panics, and that any pods it returns yield a valid workload or ErrNothing.
 func FuzzRead(f *testing.F) {
 	data, err := os.ReadFile("testdata/pods.json")
 	require.NoError(f, err)
@@ -262,7 +265,8 @@ func FuzzRead(f *testing.F) {
 	})
 }
 
-// A name that no API server takes is neither a pattern nor a line of the workload.
+// Names with glob or control characters, which an API server would reject, are escaped in the generated
+// workload. They neither act as patterns nor break the YAML.
 func TestOddNames(t *testing.T) {
 	for _, name := range []string{"p[oxy", "a*", `a\`, "a\nrules: 3", "a\x00", "a\u0085b"} {
 		p := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: name}}
@@ -286,7 +290,8 @@ func TestNothingToLearn(t *testing.T) {
 	}
 }
 
-// Namespaces are distinguished where there are several, and a name goes before a pattern.
+// If the pods are in several namespaces, each rule names its namespace. Rules with exact names come before
+// rules with patterns.
 func TestRulesInOrder(t *testing.T) {
 	ended := pod.Status{ContainerStatuses: []pod.ContainerStatus{{Name: "on", State: pod.ContainerState{Terminated: &pod.ContainerStateTerminated{}}}}}
 	made := func(namespace, name, owner string) *pod.Pod {
@@ -335,14 +340,14 @@ func TestNothingPanicsOnNil(t *testing.T) {
 	}.Check(t)
 }
 
-// A Model that was not made by From gives an error, or a document that a reader refuses.
+// WriteWorkload does not panic on an incomplete Model that did not come from From.
 func TestWriteAModelMadeByHand(t *testing.T) {
 	for _, m := range []learn.Model{{}, {Rules: []learn.Rule{{}}}, {Rules: []learn.Rule{{Stretches: []learn.Stretch{{}}}}}} {
 		assert.NotPanics(t, func() { _ = m.WriteWorkload(io.Discard) })
 	}
 }
 
-// Slow runs are as rare in what is written as among the pods, and the document stays short.
+// The generated workload has about the same share of slow runs as the observed pods, and stays under 50 lines.
 func TestSlowRunsKeepTheirShare(t *testing.T) {
 	for _, line := range []string{
 		"99% succeed after 1m else succeed after 2h",
