@@ -42,7 +42,7 @@ func deadline(limit int32, seconds int64) func(*job.Job) {
 	}
 }
 
-// indexed gives each index of a Job a limit of its own.
+// indexed makes j an Indexed Job with two completions and a backoffLimitPerIndex of 1.
 func indexed(j *job.Job) {
 	j.Spec.CompletionMode, j.Spec.Completions = new(job.Indexed), new(int32(2))
 	j.Spec.BackoffLimit, j.Spec.BackoffLimitPerIndex = nil, new(int32(1))
@@ -187,8 +187,9 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-// What is said about the deadline and the limit is what a run does, with containers that
-// fail at once: the limit is found unreachable only where the deadline ends the Job.
+// If lint reports that backoffLimit is unreachable, a simulated Job whose containers fail immediately must
+// end with DeadlineExceeded. If the message names a lower limit as equivalent, both limits must give the
+// same result.
 func TestUnreachableLimitsAreNotReached(t *testing.T) {
 	for _, policy := range []pod.RestartPolicy{pod.RestartNever, pod.RestartOnFailure} {
 		for limit := range int32(6) {
@@ -224,8 +225,9 @@ func TestUnreachableLimitsAreNotReached(t *testing.T) {
 	}
 }
 
-// Of Jobs with several pods, a limit of 4 is found unreachable with a deadline at which no run reaches
-// it, and not with a longer one at which some do.
+// Each Job has several completions or a parallelism above 1, and a limit of 4 retries. With the short
+// deadline, lint reports the limit as unreachable, and no simulation reaches it. With the long deadline,
+// lint accepts the limit, and some simulations reach it.
 func TestUnreachableLimitsOfSeveralPods(t *testing.T) {
 	for _, c := range []struct {
 		why         string
@@ -256,7 +258,7 @@ func TestUnreachableLimitsOfSeveralPods(t *testing.T) {
 	}
 }
 
-// What a sweep.Chooser proposes is in order, whatever the Job is like.
+// Lint accepts the limit and the deadline that sweep.Chooser proposes, for several types of Job.
 func TestChosenLimitAndDeadlineAgree(t *testing.T) {
 	work := workload.Chance(0.4, workload.After(time.Hour, workload.Fail()), workload.AfterUniform(time.Second, 10*time.Minute, workload.Succeed()))
 	for name, edit := range map[string]func(*job.Job){
@@ -285,7 +287,8 @@ func TestChosenLimitAndDeadlineAgree(t *testing.T) {
 	}
 }
 
-// completes reports whether a Job completes with that limit if so many runs fail first.
+// completes reports whether a copy of the Job, with the given backoffLimit, completes if its container fails
+// the given number of times and then succeeds.
 func completes(t *testing.T, like *job.Job, limit, failures int32) bool {
 	j := *like
 	j.Spec.BackoffLimit = &limit
@@ -300,7 +303,7 @@ func completes(t *testing.T, like *job.Job, limit, failures int32) bool {
 	return c.Jobs("")[0].Status.IsTrue(job.Complete)
 }
 
-// The waits that are shown are those of a run: with OnFailure the first restart is at once.
+// The back-off delays in a finding depend on the restartPolicy. With OnFailure, the first restart is immediate.
 func TestArithmeticOfWaits(t *testing.T) {
 	for _, c := range []struct {
 		policy        pod.RestartPolicy
