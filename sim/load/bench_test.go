@@ -7,9 +7,8 @@ import (
 	"github.com/jobsim/jobsim/sim/load"
 )
 
-// BenchmarkFlaky is one of the many runs that answer a question about odds: a new
-// cluster, or one that is used again, the Job of flaky.yaml, and the run to its end, each time
-// with another seed.
+// BenchmarkFlaky measures one simulation of flaky.yaml, the unit of work in a sweep. Each iteration uses a
+// different seed, and either creates a cluster or resets the previous cluster.
 func BenchmarkFlaky(b *testing.B) {
 	in, err := load.Files("../../examples/manifests/flaky.yaml")
 	if err != nil {

@@ -34,17 +34,17 @@ spec:
 
 const aWorkload = "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: "
 
-// aStory begins the inputs that are read as stories.
+// aStory is the prefix that marks a test input as a story rather than a manifest.
 const aStory = "# A story.\n"
 
-// What reading may take: so much in any case, and so many times the input.
+// Reading an input may use memoryInAnyCase bytes, plus timesTheInput bytes for each byte of input.
 const (
 	memoryInAnyCase = 64 << 20
 	timesTheInput   = 20
 )
 
-// TestMemory: whatever is read, that takes no more memory than its input
-// allows. Each input is read by a process of its own.
+// TestMemory checks that large and malicious inputs are read within the memory limit above. Each input is
+// read in a separate process.
 func TestMemory(t *testing.T) {
 	slow.Test(t)
 	if testing.Short() || hasRaceDetector() {
@@ -120,11 +120,11 @@ func hasRaceDetector() bool {
 	return ok && slices.Contains(build.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }
 
-// inputOfChild is the file that a process of TestMemory reads.
+// inputOfChild is the environment variable that tells a child process of TestMemory which file to read.
 const inputOfChild = "JOBSIM_TEST_INPUT"
 
-// memoryOf returns how many bytes of memory a process took at most that read an input. It
-// stands still while its garbage is collected, so that the figure does not depend on how busy the machine is.
+// memoryOf reads the input in a child process and returns that process's peak memory in bytes. The child
+// uses stop-the-world garbage collection, so that the result does not depend on the machine's load.
 func memoryOf(t *testing.T, in string) int {
 	name := filepath.Join(t.TempDir(), "in.yaml")
 	if strings.HasPrefix(in, aStory) {
@@ -153,7 +153,7 @@ func TestMemoryOfChild(t *testing.T) {
 	fmt.Print(string(status))
 }
 
-// read reads a story or a manifest, and may find that it is wrong.
+// read loads a story or a manifest. It ignores invalid content, because only the memory use matters.
 func read(t *testing.T, name string) {
 	if filepath.Ext(name) != ".story" {
 		_, _ = load.Files(name)
