@@ -63,7 +63,7 @@ spec:
 	// pi.yaml:14: Job pi: json: cannot unmarshal number into Go struct field EnvVar.spec.template.spec.containers.env.value of type string; spec.template.spec.containers[0].env[0].value is a string: write it in quotes, "2000"
 }
 
-// A program that branches on what is wrong looks at the reason.
+// Use the Reason field to tell different kinds of errors apart.
 func ExampleError() {
 	_, err := manifest.Read("web.yaml", []byte("apiVersion: example.com/v1\nkind: Web\n"))
 	if wrong, ok := errors.AsType[*manifest.Error](err); ok {
@@ -73,7 +73,7 @@ func ExampleError() {
 	// UnknownKind in web.yaml on line 1
 }
 
-// Check lets a rule of one's own be reported together with everything else.
+// Set Check to add your own validation. Its errors are reported together with the decoding errors.
 func ExampleReader() {
 	reader := manifest.Reader{Check: func(object jobsim.Object) error {
 		if j, ok := object.(*job.Job); ok && j.Spec.ActiveDeadlineSeconds == nil {

@@ -13,8 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// FuzzRead: whatever the input, there are objects or errors and never both,
-// and what was read reads the same when it is written again.
+// FuzzRead checks that Read returns either a result or an error, never both. The objects that it returns
+// must survive a round trip through JSON.
 func FuzzRead(f *testing.F) {
 	files, err := filepath.Glob("../../examples/manifests/*")
 	require.NoError(f, err)

@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim/internal/input/document"
 )
 
-// TestLimits: input that is made to be expensive is refused before it is.
+// Read rejects input that is crafted to exhaust time or memory.
 func TestLimits(t *testing.T) {
 	slow.Test(t)
 	laughs := "a: &a [lol, lol, lol, lol, lol, lol, lol, lol, lol, lol]\n"
@@ -54,7 +54,7 @@ func TestLimitOnErrors(t *testing.T) {
 	assert.True(t, strings.HasSuffix(err.Error(), "\nin:104: Pod a: too many errors: 150 more"))
 }
 
-// TestLimitsLeaveRoom: what is merely large is read.
+// The limits allow a large but ordinary file, here with 5,000 pods.
 func TestLimitsLeaveRoom(t *testing.T) {
 	var b bytes.Buffer
 	for i := range 5000 {
@@ -65,8 +65,7 @@ func TestLimitsLeaveRoom(t *testing.T) {
 	assert.Len(t, Of[*pod.Pod](r), 5000)
 }
 
-// TestLimitOnAllErrors: a file in which everything is wrong is not read to its
-// end.
+// Read stops early once a file has produced too many errors.
 func TestLimitOnAllErrors(t *testing.T) {
 	for _, text := range []string{
 		strings.Repeat("{\"a\": 1}\n", 5000),
@@ -80,8 +79,7 @@ func TestLimitOnAllErrors(t *testing.T) {
 	}
 }
 
-// A value of a wrong type in a list is reported with its own line, and the
-// hundredth of them is the last.
+// Each list element of the wrong type is reported with its own line number, up to a limit of 100 errors.
 func TestLimitOnErrorsInAList(t *testing.T) {
 	text := "apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n  containers:\n  - name: main\n    command:\n" + strings.Repeat("    - 1\n", 150)
 	_, err := Read("in", []byte(text))
@@ -92,8 +90,7 @@ func TestLimitOnErrorsInAList(t *testing.T) {
 	assert.Equal(t, "in:107: Pod a: too many errors: 50 more", lines[100])
 }
 
-// Errors are in the order of their lines: what an alias repeats has the line of
-// its anchor.
+// Errors are sorted by line. An error in a YAML alias is reported at the line of its anchor.
 func TestErrorsAreInTheOrderOfTheirLines(t *testing.T) {
 	_, err := Read("in", []byte("apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec:\n  containers:\n  - name: &n 1\n    image: 2\n    command: [*n]\n"))
 	var lines []string

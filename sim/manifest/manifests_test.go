@@ -16,8 +16,8 @@ import (
 
 const exampleManifests = "../../examples/manifests/"
 
-// TestExampleManifests: the manifests to play with hold one Job or CronJob each, of which
-// nothing is left out, and the documents beside them are workloads.
+// Each of these example manifests holds one Job or CronJob and is read without warnings. Each
+// *.workload.yaml file holds one Workload and has a matching manifest.
 func TestExampleManifests(t *testing.T) {
 	for name, want := range map[string]string{
 		"flaky.yaml":           "flaky",
@@ -73,8 +73,8 @@ func readExample(t *testing.T, name string) *job.Job {
 	return Of[*job.Job](r)[0]
 }
 
-// TestHealthchecker is the Job of Kubernetes 1.1 in JSON (S1): what the release
-// of that time would have filled in is there.
+// healthchecker.json is a Job written for Kubernetes 1.1. Read converts it to batch/v1 and fills in the
+// defaults of that release.
 func TestHealthchecker(t *testing.T) {
 	j := readExample(t, "healthchecker.json")
 	assert.Equal(t, "batch/v1", j.APIVersion)

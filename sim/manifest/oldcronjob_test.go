@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/sim/manifest"
 )
 
-// A CronJob of any version that Kubernetes ever served becomes the same object.
+// A CronJob decodes to the same object in every API version that Kubernetes has served.
 func TestCronJobsOfAllVersions(t *testing.T) {
 	const rest = `
 metadata: {name: hello}
@@ -42,7 +42,7 @@ spec:
 	}
 }
 
-// A field that a version did not have is unknown to it.
+// A field is rejected in an API version that lacked it: timeZone exists in batch/v1beta1 but not in batch/v2alpha1.
 func TestAnOldCronJobHasTheFieldsOfItsVersion(t *testing.T) {
 	_, err := manifest.Read("in", []byte(`
 apiVersion: batch/v2alpha1

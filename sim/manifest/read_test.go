@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// describeAll names the objects of a result: "Job a, Pod b".
+// describeAll lists the kinds and names of the objects in r, such as "Job a, Pod b".
 func describeAll(r *Result) string {
 	var names []string
 	for _, o := range r.Objects {
@@ -134,8 +134,7 @@ func TestReadKeepsRawDocumentsAsTheyAre(t *testing.T) {
 	}, r.Workloads)
 }
 
-// TestReadDropsWhatTheServerManages: an object as kubectl get -o yaml prints
-// it can be read back, and comes out as what somebody may have written.
+// Read accepts the output of kubectl get -o yaml. It drops the status and the metadata that the API server manages.
 func TestReadDropsWhatTheServerManages(t *testing.T) {
 	r, err := Read("in", []byte(`
 apiVersion: v1

@@ -28,10 +28,9 @@ func TestTablesAreComplete(t *testing.T) {
 	}
 }
 
-// TestSimulatedFieldsAreKnown walks the types of packages job and pod beside
-// the tables: each of their fields is one of Kubernetes, and takes the same
-// values. So what passes the strict check always decodes. An older version may
-// lack what is in younger.
+// TestSimulatedFieldsAreKnown compares jobsim's Go types with the Kubernetes schema tables. Each Go field
+// must be in the schema with the same type, so that input that passes the strict check always decodes. The
+// map younger lists the fields that an old API version may lack.
 func TestSimulatedFieldsAreKnown(t *testing.T) {
 	younger := map[string][]string{"batch/v2alpha1": {"timeZone", "lastSuccessfulTime"}}
 	version := ""
@@ -95,8 +94,8 @@ func shapeOf(t reflect.Type) shape {
 	return isObject
 }
 
-// TestWholePodSpecIsKept lists the fields of a pod spec that the Go types lack. Each needs a feature
-// gate that is off by default, so that an API server drops it too, or is set by the server.
+// TestWholePodSpecIsKept lists the pod spec fields that jobsim's Go types lack. Each is either set by the
+// API server, or dropped by the API server because its feature gate is off by default.
 func TestWholePodSpecIsKept(t *testing.T) {
 	lacking := map[string]bool{}
 	var walk func(ours reflect.Type, theirs *knownType)
@@ -121,7 +120,7 @@ func TestWholePodSpecIsKept(t *testing.T) {
 	}, field.Keys(lacking))
 }
 
-// The two versions of old CronJobs differ by what came later.
+// The CronJob spec of batch/v2alpha1 has one field fewer than batch/v1beta1, because timeZone was added later.
 func TestTableOfOldCronJobs(t *testing.T) {
 	types := schemaTypes()
 	beta, alpha := types["v1beta1.CronJobSpec"].fields, types["v2alpha1.CronJobSpec"].fields

@@ -11,8 +11,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Kinds that Kubernetes has and jobsim does not, and custom resources, are skipped with one
-// warning.
+// Custom resources and Kubernetes kinds that jobsim does not simulate are skipped with a single warning.
 func TestRead_SkipsOtherKinds(t *testing.T) {
 	r, err := Reader{}.Read(
 		Source{Name: "a.yaml", Data: []byte("apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\n---\n" + podB)},
@@ -29,7 +28,7 @@ func TestSupportedKindsHint(t *testing.T) {
 		"and ScheduledJob (batch/v2alpha1)", supportedKindsHint(readables))
 }
 
-// A value in the wrong case gets the hint that the names of fields get.
+// An unsupported value gets a "did you mean" hint if it differs from a supported value only in case.
 func TestSuggestValue(t *testing.T) {
 	for _, c := range []struct {
 		e    jobsim.FieldError
