@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim/sim"
 )
 
-// FuzzCluster: a document is refused in words, or a cluster lives by it, in which no step panics.
+// FuzzCluster checks that a Cluster document is either rejected with a message or simulated without a panic.
 func FuzzCluster(f *testing.F) {
 	for _, test := range verbTests {
 		f.Add(head + test.document)
