@@ -17,11 +17,11 @@ import (
 	"github.com/jobsim/jobsim/sim/story"
 )
 
-// elsewhere are names of files that a story must not read here.
+// elsewhere matches ".." and absolute paths, with which a fuzzed story could read files outside its directory.
 var elsewhere = regexp.MustCompile(`\.\.|(^|[\s=,])/`)
 
-// FuzzStory: a story is refused in words, or it reads the same when it is written again, and is
-// played without a panic.
+// FuzzStory checks that a story is either rejected with a message, or survives a round trip through String
+// and plays without a panic.
 func FuzzStory(f *testing.F) {
 	for _, pattern := range []string{"testdata/*.story", "../../examples/lessons/*.story"} {
 		files, err := filepath.Glob(pattern)
@@ -30,7 +30,7 @@ func FuzzStory(f *testing.F) {
 		for _, name := range files {
 			data, err := os.ReadFile(name)
 			require.NoError(f, err)
-			for _, part := range strings.SplitAfter(string(data), "\n\n# ") { // short seeds are changed more
+			for _, part := range strings.SplitAfter(string(data), "\n\n# ") { // short seeds are mutated more thoroughly
 				f.Add(part)
 			}
 		}

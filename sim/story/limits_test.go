@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/sim/story"
 )
 
-// A text that is no story, or a hostile one, costs little and is refused in few words.
+// Parse rejects invalid, oversized or deeply nested input with an error message of limited length.
 func TestLimits(t *testing.T) {
 	for _, c := range []struct{ text, want, why string }{
 		{strings.Repeat("a\n", 5000), "in:101: too many errors: the remaining input was not read", "a file of invalid commands"},

@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/sim/story"
 )
 
-// Behind a type there are the names of its objects, and no others.
+// Complete suggests commands, resource types and object names. After a type, it suggests only objects of that type.
 func TestComplete(t *testing.T) {
 	s := &story.Session{}
 	for _, command := range []string{"cluster names=numbered nodes=node-1", "do succeed", "job pi", "cronjob tick '* * * * *'", "run 1s"} {
