@@ -13,11 +13,15 @@ import (
 	"github.com/jobsim/jobsim/sim/sweep"
 )
 
-// BenchmarkSweep compares a sweep with the bare loop of New, Create and Run, and two workers
-// with one, in one process: the same seeds, by turns, so that all meet the same neighbours. It
-// reports the runs of a second with one worker, and the medians of two ratios: x-bare is the rate
-// of one worker as a part of that of the loop, and x-one that of two workers as a part of that of
-// one. The program jobsim has the garbage collector work as with gogc=400.
+// BenchmarkSweep compares a plain loop of New, Create and Run with sweeps on one and two workers. The three
+// take turns on the same seeds, so that other load on the machine affects them equally. It reports three
+// medians:
+//
+//   - runs/s is the throughput of one worker.
+//   - x-bare is the speed of one worker relative to the plain loop.
+//   - x-one is the speed of two workers relative to one worker.
+//
+// The gogc=400 case matches the garbage collector setting of the jobsim command.
 func BenchmarkSweep(b *testing.B) {
 	for _, percent := range []int{100, 400} {
 		b.Run(fmt.Sprintf("gogc=%d", percent), func(b *testing.B) {
@@ -50,8 +54,8 @@ func median(list []float64) float64 {
 	return list[len(list)/2]
 }
 
-// BenchmarkMemory reports how many bytes a sweep holds at its end: as many after 50,000
-// runs as after 1,000.
+// BenchmarkMemory reports the heap bytes that a finished sweep retains. The figure should be about the same
+// for 50,000 runs as for 1,000.
 func BenchmarkMemory(b *testing.B) {
 	for _, runs := range []int64{1_000, 50_000} {
 		b.Run(fmt.Sprintf("runs=%d", runs), func(b *testing.B) {
@@ -83,7 +87,7 @@ func timed(f func()) time.Duration {
 	return time.Since(began)
 }
 
-// bareRuns is what a caller would write without this package.
+// bareRuns runs the scenario in a plain loop, as a caller would without this package.
 func bareRuns(b *testing.B, s sweep.Scenario, runs int64) {
 	for i := range runs {
 		cfg := s.Config

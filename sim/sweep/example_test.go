@@ -11,7 +11,7 @@ import (
 
 // How much does a higher backoffLimit help a task that fails six times out of ten?
 func ExampleSweep_Run() {
-	in, err := load.Files("../../examples/manifests/flaky.yaml") // and flaky.workload.yaml beside it
+	in, err := load.Files("../../examples/manifests/flaky.yaml") // also reads flaky.workload.yaml
 	if err != nil {
 		fmt.Println(err)
 		return
@@ -39,7 +39,8 @@ func ExampleSweep_Run() {
 	// backoffLimit=4: 0.918, from 0.899 to 0.933
 }
 
-// Which limit makes the same task complete eight times out of ten, and within which time?
+// This example finds the smallest backoffLimit with which a Job completes at least 80% of the time, and a
+// matching activeDeadlineSeconds. Each of the Job's pods fails with a probability of 60%.
 func ExampleChooser_Choose() {
 	in, err := load.Files("../../examples/manifests/flaky.yaml")
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim/sim/sweep"
 )
 
-// A quantile is that of the sorted values, or at most 1/1024 above it.
+// Quantile never underestimates the exact quantile, and overestimates it by at most one part in 1024.
 func TestQuantiles(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		values := rapid.SliceOfN(rapid.OneOf(rapid.Int64Range(0, 3000), rapid.Int64Range(0, math.MaxInt64)), 1, 50).Draw(t, "values")
@@ -60,8 +60,8 @@ func TestHistogramRefusals(t *testing.T) {
 	}
 }
 
-// The figures of Wilson's interval as published for these: L. D. Brown, T. T. Cai,
-// A. DasGupta, "Interval Estimation for a Binomial Proportion" (2001), equation 4.
+// The expected values are Wilson score intervals, as defined in equation 4 of L. D. Brown, T. T. Cai and A.
+// DasGupta, "Interval Estimation for a Binomial Proportion" (2001).
 func TestOdds(t *testing.T) {
 	for _, c := range []struct {
 		hits, runs int64
