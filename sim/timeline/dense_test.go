@@ -17,7 +17,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// many is a run of a Job with so many pods, of which one in a hundred fails.
+// many runs a Job until the given number of pods have succeeded, and returns the recording. About 1% of the
+// pods fail.
 func many(t testing.TB, pods, parallelism int32, indexed bool) *timeline.Recorder {
 	j := job.New("many", "busybox")
 	j.Spec.Completions, j.Spec.Parallelism, j.Spec.BackoffLimit = &pods, &parallelism, new(int32(1_000_000))
@@ -32,8 +33,7 @@ func many(t testing.TB, pods, parallelism int32, indexed bool) *timeline.Recorde
 	return r
 }
 
-// Ten pods and ten thousand give something that a person can read: in less than two
-// seconds, and less than two megabytes.
+// For Jobs with up to 10,000 completions, the output stays under 2 MB in every format.
 func TestTenThousandPods(t *testing.T) {
 	slow.Test(t)
 	for _, test := range []struct {
@@ -53,8 +53,9 @@ func TestTenThousandPods(t *testing.T) {
 	}
 }
 
-// A CronJob with a Job each minute is counted rather than packed into lines of bars that are
-// too narrow to be distinguished, and its slots are heaps: few enough to go through with Tab.
+// If a CronJob creates a Job every minute, the picture shows counts, because individual bars would be too
+// narrow. The marks for its scheduled times are merged, so that the page has few enough items to tab
+// through.
 func TestBusyCronJob(t *testing.T) {
 	p := play(t, busy.name, busy.time)
 	var page, image bytes.Buffer
@@ -67,7 +68,7 @@ func TestBusyCronJob(t *testing.T) {
 	assert.Less(t, bytes.Count(page.Bytes(), []byte(`<g class="it" tabindex`)), 150)
 }
 
-// Short lane names leave their share of the width to the notes.
+// If lane names are short, the notes get the spare width and are not truncated at 80 columns.
 func TestNotesFitEightyColumns(t *testing.T) {
 	var b bytes.Buffer
 	require.NoError(t, many(t, 200, 20, true).Picture().WriteText(&b, timeline.TextOptions{Width: 80}))

@@ -12,7 +12,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// A Job that fails twice, as text.
+// This example prints a text timeline of a Job whose first two pods fail.
 func Example() {
 	second := workload.After(time.Second, workload.Fail())
 	c, err := sim.New(sim.Config{Workload: workload.Sequence(second, second, workload.Succeed())})
@@ -45,7 +45,7 @@ func Example() {
 	// waits before the next pod (back-off)
 }
 
-// What is in a picture is plain data.
+// A Picture is plain data that a program can inspect. This example prints a Job's back-off delay and its cause.
 func ExampleRecorder_Picture() {
 	c, err := sim.New(sim.Config{Workload: workload.Sequence(workload.Fail(), workload.Succeed())})
 	if err != nil {
@@ -65,7 +65,7 @@ func ExampleRecorder_Picture() {
 	// delay from 0s to 10s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
 }
 
-// A picture of what kubectl get pods -o json has printed of a real cluster.
+// This example draws a timeline from the saved output of kubectl get pods -o json.
 func ExampleRead() {
 	saved := `{"apiVersion": "v1", "kind": "List", "items": [{
 	  "apiVersion": "v1", "kind": "Pod",

@@ -18,7 +18,7 @@ import (
 
 var rewrite = flag.Bool("rewrite", false, "write the pictures of testdata anew; look at them before they are committed")
 
-// golden compares with a file of testdata.
+// golden compares got with the named file in testdata. With -rewrite, it updates the file first.
 func golden(t *testing.T, name string, got []byte) {
 	t.Helper()
 	path := filepath.Join("testdata", name)
@@ -30,23 +30,24 @@ func golden(t *testing.T, name string, got []byte) {
 	assert.Equal(t, string(want), string(got), path)
 }
 
-// story is a manifest of the examples, with how long it is to run; 0: to its end.
+// story names a manifest in examples/manifests and says how long to simulate it. A time of 0 runs it to the end.
 type story struct {
 	name string
 	time time.Duration
 }
 
-// busy has more Jobs than lanes.
+// busy is a CronJob that creates too many Jobs to draw each in its own lane.
 var busy = story{"cron-poll", 3 * time.Hour}
 
-// stories have golden files.
+// stories lists the example manifests that have golden files in testdata.
 var stories = []story{
 	{"flaky", 0}, {"pi-never", 0}, {"pi-onfailure", 0}, {"pi-deadline", 0}, {"indexed-job", 0}, {"multi-container", time.Minute},
 	{"backoff-limit-per-index", 0}, {"success-policy", 0}, {"cron-backup", 72 * time.Hour},
 	{"cron-hello", 24 * time.Hour},
 }
 
-// play is the picture of a story.
+// play simulates an example manifest for the given length of time, or to the end if length is 0, and returns
+// its picture.
 func play(t *testing.T, name string, length time.Duration) *timeline.Picture {
 	t.Helper()
 	c := simtest.Load(t, "../../examples/manifests/"+name+".yaml")
@@ -59,7 +60,7 @@ func play(t *testing.T, name string, length time.Duration) *timeline.Picture {
 	return r.Picture()
 }
 
-// The pictures of the stories, as text.
+// TestText compares the text timeline of each example with its golden file.
 func TestText(t *testing.T) {
 	for _, story := range stories {
 		var b bytes.Buffer
@@ -68,8 +69,7 @@ func TestText(t *testing.T) {
 	}
 }
 
-// Where only ASCII is asked for there is no other character, and the lines are no
-// longer than they may be.
+// With the ASCII option, the output has only printable ASCII characters, and no line exceeds the requested width.
 func TestTextFits(t *testing.T) {
 	for _, story := range append(slices.Clone(stories), busy) {
 		p := play(t, story.name, story.time)
@@ -86,7 +86,7 @@ func TestTextFits(t *testing.T) {
 	}
 }
 
-// The pictures of the stories, as SVG.
+// TestSVG compares the SVG timeline of each example with its golden file.
 func TestSVG(t *testing.T) {
 	for _, story := range stories {
 		var b bytes.Buffer

@@ -21,15 +21,14 @@ import (
 	"github.com/jobsim/jobsim/sim/timeline"
 )
 
-// hostile are texts that would be markup, would end an attribute, or would change the
-// layout, if they were not escaped.
+// hostile lists strings that could inject markup, close an attribute or break the layout if written unchanged.
 var hostile = []string{
 	`<script>alert(1)</script>`, `</script><script>alert(1)</script>`, `</title></style></svg><img src=x onerror=alert(1)>`, `" onfocus="alert(1)`, `' onload='alert(1)`,
 	`]]><script/>`, `<!--`, `-->`, `&lt;&#x3c;&amp;`, "a\x00b\x07c\x1b[31md", "line\nbreak\r\ttab", "\u202egnp.exe\u202c", "\u2066x\u2069\u200f\u061c", "\ufeff\u200b\u2028\u2029",
 	"\xff\xfe\xc0", "\ufffe\uffff\U0001ffff", `{{.Title}}`, "javascript:alert(1)", "${alert(1)}", "\\u003cscript\\u003e", strings.Repeat("w", 100_000), "",
 }
 
-// pictureOf is a picture in which a text stands in every place.
+// pictureOf returns a picture that uses text for its names, labels, notes and explanations.
 func pictureOf(text string) *timeline.Picture {
 	span := timeline.Span{Kind: timeline.RunFailed, From: time.Second, To: time.Minute, Label: text, Why: text, Pod: text}
 	delay := timeline.Span{Kind: timeline.Delay, From: time.Minute, To: time.Hour, Label: text, Why: text}
@@ -42,7 +41,7 @@ func pictureOf(text string) *timeline.Picture {
 	p := &timeline.Picture{End: time.Hour, Nodes: []string{text, text + "2"}}
 	p.Groups = append(p.Groups, timeline.Group{Kind: text, Name: text, Summary: text, Own: lane, Lanes: []timeline.Lane{lane}})
 	many := timeline.Group{Kind: "Job", Name: text, Own: lane}
-	for range 70 { // so many that they are counted, and stand in the data of the search
+	for range 70 { // enough lanes that they are drawn as counts and listed in the page's search data
 		l := lane
 		l.Spans = append([]timeline.Span{}, span, span, delay, span)
 		many.Lanes = append(many.Lanes, l)
@@ -58,7 +57,7 @@ func TestHostileTexts(t *testing.T) {
 	}
 }
 
-// A pod with a hostile message, as a file has it, does no harm on the whole way.
+// Hostile strings in a saved pod's names, reasons and messages pass through Read and are safe in every format.
 func TestHostileFiles(t *testing.T) {
 	for _, text := range hostile {
 		quoted, err := json.Marshal(text)
@@ -72,8 +71,8 @@ func TestHostileFiles(t *testing.T) {
 	}
 }
 
-// checkPicture writes a picture in every format and looks whether anything in it could
-// run, or break the layout.
+// checkPicture writes p in every format, and checks that the output has no injected code and nothing that
+// breaks the layout.
 func checkPicture(t testing.TB, p *timeline.Picture) {
 	t.Helper()
 	var svg, page, text, ascii bytes.Buffer
@@ -92,7 +91,8 @@ func checkPicture(t testing.TB, p *timeline.Picture) {
 	}
 }
 
-// checkSVG parses an SVG as XML, and looks for anything but what a picture is made of.
+// checkSVG checks that svg is well-formed XML with only the expected elements, and without event handlers,
+// links or style attributes.
 func checkSVG(t testing.TB, svg []byte) {
 	t.Helper()
 	elements, attributes := map[string]bool{}, map[string]bool{}
@@ -130,8 +130,8 @@ var (
 	quotedRegexp = regexp.MustCompile(`"[^"]*"`)
 )
 
-// checkHTML looks at the tags of a page: it has one script that runs, no handler in an
-// attribute, and nothing that loads anything.
+// checkHTML checks that the page has exactly one executable script, no event handler attributes, and no tags
+// that load resources.
 func checkHTML(t testing.TB, page string) {
 	t.Helper()
 	_, body, found := strings.Cut(page, "</style>")
@@ -153,15 +153,15 @@ func checkHTML(t testing.TB, page string) {
 
 var allowedTags = strings.Fields("head body html main section header svg g defs pattern rect path line text div span p ul ol li h1 h2 button input label script")
 
-// Whatever is in the texts of a picture, the SVG is well-formed XML, and the page has as
-// many tags as it has with a harmless text.
+// FuzzPicture checks that no string in a picture can inject markup. The SVG must be well-formed XML, and the
+// HTML page must have as many tags and quotes as it has with a harmless string.
 func FuzzPicture(f *testing.F) {
 	for _, text := range hostile[:len(hostile)-2] {
 		f.Add(text, int64(time.Minute), int64(time.Hour))
 	}
 	f.Fuzz(func(t *testing.T, text string, at, end int64) {
 		if strings.TrimSpace(text) == "" || text == "Pod" {
-			return // what is empty has no label, and a group of pods no lane of its own
+			return // these change the markup: blank labels are omitted, and so is the Own lane of a "Pod" group
 		}
 		pages := [2]bytes.Buffer{}
 		for i, text := range []string{text, "harmless"} {
@@ -180,7 +180,7 @@ func FuzzPicture(f *testing.F) {
 	})
 }
 
-// Whatever is read is refused, or gives a picture that can be written.
+// FuzzRead checks that Read returns either an error or a valid picture that can be written as SVG and text.
 func FuzzRead(f *testing.F) {
 	for _, story := range []string{"flaky", "indexed-job"} {
 		_, watch, kubectl := recorded(f, story, 0)

@@ -15,7 +15,7 @@ import (
 	"github.com/jobsim/jobsim/sim/timeline"
 )
 
-// Names of pods differ at their end, so that a long one keeps its end.
+// Long pod names are shortened in the middle, because the pods of a Job differ only in their suffix.
 func TestLongNamesStayDifferent(t *testing.T) {
 	j := job.New("nightly-warehouse-backup", "busybox")
 	j.Spec.Completions, j.Spec.Parallelism = new(int32(4)), new(int32(4))

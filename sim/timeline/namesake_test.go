@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// A Job that is gone keeps its reasons when another of its name is drawn beside it.
+// Creating a new Job with the name of a deleted Job does not change the explanations shown for the deleted Job.
 func TestNamesakes(t *testing.T) {
 	first := func(again bool) []string {
 		p := record(t, sim.Config{Workload: workload.Sequence(workload.Fail(), workload.Succeed())}, job.New("pi", "perl:5.34"), func(c *sim.Cluster) {

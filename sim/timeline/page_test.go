@@ -21,7 +21,7 @@ func pageOf(t *testing.T, story string) string {
 	return b.String()
 }
 
-// between returns what stands between two texts, which have to be there.
+// between returns the part of text between from and to. It fails the test if either is missing.
 func between(t *testing.T, text, from, to string) string {
 	t.Helper()
 	_, rest, found := strings.Cut(text, from)
@@ -31,8 +31,7 @@ func between(t *testing.T, text, from, to string) string {
 	return part
 }
 
-// The page may load nothing, and run nothing but its own script: the sums of its policy
-// are those of the script and the style in it.
+// The page's Content-Security-Policy blocks everything except the inline style and script, whose hashes it lists.
 func TestContentSecurityPolicy(t *testing.T) {
 	page := pageOf(t, "flaky")
 	policy := strings.ReplaceAll(between(t, page, `http-equiv="Content-Security-Policy" content="`, `"`), "&#39;", "'")
@@ -48,8 +47,7 @@ func TestContentSecurityPolicy(t *testing.T) {
 	assert.NotContains(t, page, "ZgotmplZ", "the template has refused a value")
 }
 
-// Whatever has a sentence can be reached with the keyboard and has the sentence as its
-// label; every lane has a label too.
+// Every span and mark can be focused with the keyboard and has an aria-label. Every lane has an aria-label too.
 func TestEverythingHasALabelAndIsReachable(t *testing.T) {
 	page := pageOf(t, "backoff-limit-per-index")
 	things := regexp.MustCompile(`<g class="it"[^>]*>`).FindAllString(page, -1)
@@ -68,7 +66,7 @@ func TestEverythingHasALabelAndIsReachable(t *testing.T) {
 	assert.Contains(t, page, `<html lang="en">`)
 }
 
-// The same run gives the same bytes.
+// Simulating a manifest twice gives identical HTML, SVG and text output.
 func TestSameBytes(t *testing.T) {
 	for _, story := range stories {
 		var first, second bytes.Buffer
@@ -82,8 +80,7 @@ func TestSameBytes(t *testing.T) {
 	}
 }
 
-// A page, so that one of another architecture is known to be the same: CI runs
-// the tests on 386 too.
+// The golden file ensures that the HTML page is identical across architectures. CI also runs the tests in 32 bits.
 func TestPageIsTheSameEverywhere(t *testing.T) {
 	golden(t, "flaky.html", []byte(pageOf(t, "flaky")))
 }

@@ -32,8 +32,8 @@ func contrast(t *testing.T, a, b string) float64 {
 	return (max(x, y) + 0.05) / (min(x, y) + 0.05)
 }
 
-// Text has a contrast of at least 4.5 and lines have one of at least 3 with what is
-// behind them, in both themes (WCAG 2 AA, 1.4.3 and 1.4.11).
+// In both themes, the contrast ratio against the background is at least 4.5 for text and at least 3 for
+// lines (WCAG 2 AA, 1.4.3 and 1.4.11).
 func TestContrast(t *testing.T) {
 	for theme, p := range page {
 		check := func(least float64, front, back, what string) {
@@ -54,8 +54,8 @@ func TestContrast(t *testing.T) {
 	}
 }
 
-// In black and white, kinds that are drawn alike would be one: each has a pattern of its
-// own, but for a pod and a Job that wait for the end of pods.
+// Each kind of span has its own fill pattern, so that kinds can be told apart in black and white. Only Grace
+// and Terminating share a pattern, because both show pods that are terminating.
 func TestEachKindHasItsPattern(t *testing.T) {
 	seen := map[string]Kind{}
 	for _, s := range spanSigns {
@@ -82,7 +82,7 @@ func TestLength(t *testing.T) {
 	}
 }
 
-// The ticks of an axis begin at 0, keep their distance, and are not too many.
+// Axis ticks start at 0 and do not pass the end. Their number is limited as requested, but is at least one.
 func TestTicks(t *testing.T) {
 	for _, end := range []int64{0, 1, 999, 7e9, 160e9, 86400e9, 365 * 86400e9, 10 * 365 * 86400e9, math.MaxInt64} {
 		for _, most := range []int{0, 1, 7, 400} {
