@@ -54,7 +54,7 @@ func TestExtentOf(t *testing.T) {
 	}
 }
 
-// No run is outside of the extent.
+// Every outcome of a random workload lies within the Extent that ExtentOf computes for that workload.
 func TestRunsAreWithinTheExtent(t *testing.T) {
 	task := rapid.Custom(func(t *rapid.T) Task { return drawTask(t, 3) })
 	rapid.Check(t, func(t *rapid.T) {

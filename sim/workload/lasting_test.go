@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// asked is a Workload of one's own that says how long its answers hold.
+// asked is a custom Workload that gives a fixed answer when asked whether its outcome repeats on every retry.
 type asked struct {
 	workload.Workload
 	lasts bool

@@ -31,12 +31,12 @@ func TestParseProbability(t *testing.T) {
 		{"12.5%", 0.125},
 		{"1/3", 1.0 / 3},
 		{"1e-05", 0.00001},
-		{"0.000000000000000001", 1e-18},  // 18 digits are the most
-		{"0.500000000000000000000", 0.5}, // zeros at the end are no digits
-		{"1/1000000000000000000", 1e-18}, // 10^18 is the largest
-		{"0.9999999999999999", 0.9999999999999999},                    // the nearest below 1
-		{"999999999999999999/1000000000000000000", 1},                 // nearer to 1 than to what is below
-		{"333333333333333333/999999999999999999", 0.3333333333333333}, // a fraction is rounded once
+		{"0.000000000000000001", 1e-18},  // the maximum of 18 digits
+		{"0.500000000000000000000", 0.5}, // trailing zeros do not count as digits
+		{"1/1000000000000000000", 1e-18}, // the largest denominator, 10^18
+		{"0.9999999999999999", 0.9999999999999999},                    // the largest float64 below 1
+		{"999999999999999999/1000000000000000000", 1},                 // the nearest float64 is 1
+		{"333333333333333333/999999999999999999", 0.3333333333333333}, // only the quotient is rounded
 	}
 	for _, tt := range tests {
 		t.Run(tt.text, func(t *testing.T) {
@@ -60,7 +60,7 @@ func TestParseProbabilityRefuses(t *testing.T) {
 	assert.EqualError(t, err, `invalid probability "1.1": must be from 0 to 1, written as a decimal ("0.4"), a percentage ("40%") or a fraction ("2/5"), with at most 18 digits`)
 }
 
-// TestThreshold: the whole numbers that draws are compared with, exactly.
+// TestThreshold checks the conversion of a probability to the integer that a random uint64 is compared with.
 func TestThreshold(t *testing.T) {
 	tests := []struct {
 		p    Probability
@@ -88,7 +88,7 @@ func TestThreshold(t *testing.T) {
 	}
 }
 
-// TestThresholdIsExact compares with unlimited precision.
+// TestThresholdIsExact compares the threshold with p × 2^64, computed exactly with math/big.
 func TestThresholdIsExact(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p := rapid.Float64Range(0, 1).Draw(t, "p")
@@ -102,7 +102,7 @@ func TestThresholdIsExact(t *testing.T) {
 	})
 }
 
-// TestChanceDrawsOnce: whatever the probability.
+// Chance consumes exactly one random number, whatever the probability.
 func TestChanceDrawsOnce(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		r := atState(rapid.Uint64().Draw(t, "state"))
@@ -133,8 +133,8 @@ func TestChanceEnds(t *testing.T) {
 	}
 }
 
-// TestChanceIsMonotone: what makes runs with different probabilities
-// comparable.
+// For the same random state, a higher probability never turns true into false. This makes simulations with
+// different probabilities comparable.
 func TestChanceIsMonotone(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		low := rapid.Float64Range(0, 1).Draw(t, "low")
