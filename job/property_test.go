@@ -242,8 +242,8 @@ func (w *world) carryOut(t *rapid.T) bool {
 }
 
 // checkCounted checks that PlanCounted and PlanSummarized return the same plan as Plan, if they return a plan
-// at all. At random, it removes the active pods from the Observation and passes them only as counts or as a
-// summary.
+// at all. At random, it removes some or all active pods from the Observation and passes them only as counts
+// or as a summary.
 func checkCounted(t *rapid.T, c job.Controller, o job.Observation, want job.Plan) {
 	var rest job.PodCounts
 	var summary job.PodSummary
@@ -251,8 +251,10 @@ func checkCounted(t *rapid.T, c job.Controller, o job.Observation, want job.Plan
 		summary.Add(p)
 	}
 	some := rapid.IntRange(1, 3).Draw(t, "every so many active pods are listed")
+	seen := 0
 	o.Pods = slices.DeleteFunc(slices.Clone(o.Pods), func(p *pod.Pod) bool {
-		counted := p.IsActive() && (some == 1 || int(rest.Active)%some > 0)
+		seen++
+		counted := p.IsActive() && (some == 1 || seen%some > 0)
 		if counted {
 			rest.Count(p, 1)
 		} else {
