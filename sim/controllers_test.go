@@ -235,8 +235,8 @@ func TestPodQuota(t *testing.T) {
 }
 
 // A pod that is stuck terminating on a lost node counts toward a quota until one grace period after its
-// deletionTimestamp (upstream: QuotaV1Pod). Here the other pod finishes before that time, and the resulting recount
-// must still include the stuck pod.
+// deletionTimestamp (upstream: QuotaV1Pod). Here a second pod finishes before that time, so the quota's usage is
+// recalculated. The new usage must still include the stuck pod.
 func TestAStuckPodCountsForAQuota(t *testing.T) {
 	newPod := func(name string) *pod.Pod {
 		return &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: name}, Spec: job.New("x", "busybox:1").Spec.Template.Spec}
@@ -254,7 +254,7 @@ func TestAStuckPodCountsForAQuota(t *testing.T) {
 	assert.Contains(t, refused.Message, "exceeded quota: two")
 }
 
-// A run continues while a lagging controller has changes left to see.
+// Run does not return while a controller with a WatchLag still has watch events to receive.
 func TestARunWaitsForALateWatch(t *testing.T) {
 	c, err := New(Config{}.WithLag(string(ComponentJobController), 5*time.Second))
 	require.NoError(t, err)

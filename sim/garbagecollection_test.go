@@ -225,9 +225,8 @@ func TestOwnerIsMatchedByGroupAndKind(t *testing.T) {
 	}
 }
 
-// A Job keeps its pods when a second owner of one pod is deleted. This is a regression test: that pod was once
-// counted twice, so the Job deleted a pod that it needed (reduced from TestWhateverHappens, seed
-// 11263960298282815787).
+// The pod "mine" is owned by the Jobs "a" and "c". Deleting "c" only removes its owner reference from the pod. Job
+// "a" must not count the updated pod twice, or it would delete a pod that it needs.
 func TestASecondOwnerGoes(t *testing.T) {
 	c := newCluster(t, sim.Config{Workload: workload.Hang()}, task("a", parallel(2, 2)), task("c", func(j *job.Job) { j.Spec.Suspend = new(true) }))
 	a, owner := c.Job("default", "a"), c.Job("default", "c").ControllerReference()

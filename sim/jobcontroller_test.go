@@ -34,8 +34,8 @@ func notFoundFor(verb sim.Verb) func(sim.Call, func() error) error {
 
 func withoutLabels(o jobsim.Object) { o.GetObjectMeta().Labels = nil }
 
-// Editing activeDeadlineSeconds queues a sync for the new deadline (upstream: updateJob). The deadline is therefore
-// enforced on time, even if the syncs before it fail too early to queue that sync themselves.
+// Editing activeDeadlineSeconds queues a sync for the time of the new deadline (upstream: updateJob). The deadline is
+// therefore enforced on time, even while the Job's syncs are failing and their next retry is after the deadline.
 func TestAnEditedDeadlineWhileSyncsFail(t *testing.T) {
 	c := newCluster(t, sim.Config{Workload: workload.Hang(), Faults: []sim.Fault{{Verb: sim.VerbPatch, Kind: pod.Kind, Until: 10 * time.Second}}}, task("x", adoptsWeb))
 	require.NoError(t, c.RunFor(5*time.Second))
@@ -108,8 +108,6 @@ func TestAJobMadeAnewIsSyncedWhenTheOldOneWasToBe(t *testing.T) {
 	assert.Equal(t, time.Second, completed, "a second after the first pod of the old Job was created")
 }
 
-// The tests below are regression tests. Each was reduced from a longer scenario that once failed.
-
 // barePod returns a pod with one container and no owner, after applying the change functions to it.
 func barePod(name string, change ...func(*pod.Pod)) *pod.Pod {
 	p := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: name}}
@@ -131,7 +129,7 @@ func TestARefusedStatusIsNoticed(t *testing.T) {
 	assert.Contains(t, a.broken[0], "x: the status is refused: status.active: Invalid value: -1")
 }
 
-// A custom Reconciler may return nil pods, or pods that do not exist. The haunted Reconciler returns both, and the
+// A custom Reconciler may return nil pods, or pods that do not exist. The type haunted, below, returns both, and the
 // Job still completes.
 func TestADecisionMayNamePodsThatAreGone(t *testing.T) {
 	c := newCluster(t, sim.Config{Reconciler: haunted{}}, task("x"))

@@ -13,8 +13,9 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// With KubeletCadence, the kubelet notices a container's exit at its next relist. It does not notice the exit sooner
-// if another container's workload moves to its next stage, because the kubelet cannot see that change.
+// With KubeletCadence, the kubelet notices a container's exit only when it next polls its containers (a relist). The
+// exit is not noticed sooner if a second container starts to hang just after it, because the kubelet cannot see what
+// happens inside a running container.
 func TestAnEndIsSeenAtTheRelist(t *testing.T) {
 	seen := func(other workload.Workload) time.Duration {
 		j := job.New("first", "perl")

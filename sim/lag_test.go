@@ -249,10 +249,12 @@ func TestTwoLateControllersAdoptOnePod(t *testing.T) {
 	assert.Len(t, c.Pods(""), 2, "b has created one")
 }
 
-// At 12 s the controller orphans a pod whose labels no longer match the selector. The user has deleted the
-// pod in the meantime, so it disappears when the patch removes its finalizer. The response names no owner,
-// so the controller does not record the patch as a write for the Job. Its status update is rejected too.
-// At 13 s it therefore has no write to wait for, and creates a pod for the raised parallelism.
+// The controller does not wait for its cache to show a patch that both orphaned and removed a pod.
+//
+// The user clears a pod's labels at 10 s, raises parallelism from 1 to 2 at 11 s, and deletes the pod at 11.5 s. At
+// 12 s the lagging controller orphans the pod. That patch also removes the finalizer, so the pod disappears. The
+// response names no owner, so the controller does not record the patch as a write for the Job. The update of the
+// Job's status is rejected. At 13 s the controller therefore has no write to wait for, and creates a pod.
 func TestAJobDoesNotWaitForAPodThatIsGoneAsItIsOrphaned(t *testing.T) {
 	c, lines := late(t, sim.Config{Workload: workload.Hang()}, 2)
 	scale := func(n int32) error {
@@ -300,10 +302,9 @@ func (o observing) Plan(seen job.Observation) job.Plan {
 	return o.Controller.Plan(seen)
 }
 
-// An Observation reports each of the controller's writes as expected until the write reaches the cache,
-// 2 s later. The controller creates two pods at 2 s, creates a third at 5 s, and removes a finalizer at
-// 10 s. To trigger syncs while writes are pending, the user edits the Job at 1.5 s and the second pod ends
-// at 8.5 s.
+// An Observation reports the pod creations and finalizer removals that have not reached the controller's cache yet,
+// which takes 2 s. The controller creates two pods at 2 s, creates a third at 5 s, and removes a finalizer at 10 s.
+// To trigger syncs while writes are pending, the user edits the Job at 1.5 s and the second pod ends at 8.5 s.
 func TestObservationsSayWhatIsExpected(t *testing.T) {
 	var notes []string
 	config := sim.Config{Reconciler: observing{start: sim.DefaultStart, notes: &notes}}.WithoutConsistency()

@@ -93,8 +93,8 @@ func selecting(labels map[string]string) func(*job.Job) {
 	return func(j *job.Job) { j.Spec.Template.Spec.NodeSelector = labels }
 }
 
-// If the only node with a resource or label is removed or loses it, pods that need it stay unschedulable.
-// The scheduler does not go back to ignoring the requirement.
+// The scheduler ignores resources and custom labels until a node declares them. From then on it enforces them, even
+// if that node is removed or stops declaring them. Pods that need them are then unschedulable.
 func TestTheLastNodeThatHadSomething(t *testing.T) {
 	gpu, fast := pod.ResourceList{"nvidia.com/gpu": "1"}, map[string]string{"disk": "fast"}
 	for what, take := range map[string]func(*sim.Cluster) error{

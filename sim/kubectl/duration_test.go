@@ -14,7 +14,7 @@ import (
 func TestHumanDuration(t *testing.T) {
 	const day = 24 * time.Hour
 	for d, want := range map[time.Duration]string{
-		-2 * time.Second:                         "<invalid>", // Only less than 2s is tolerated as clock skew.
+		-2 * time.Second:                         "<invalid>", // Clock skew of 2s or more is not tolerated.
 		-2*time.Second + 1:                       "0s",
 		0:                                        "0s",
 		1500 * time.Millisecond:                  "1s", // Never rounded up.

@@ -22,7 +22,7 @@ import (
 // noon is the current time in the cluster that testdata/cluster.yaml describes.
 var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
-// fixture is a fake cluster whose objects and clock never change. It records write requests in asked.
+// fixture is a fake cluster whose objects and clock never change. It records write requests in the field "asked".
 type fixture struct {
 	JobList     []*job.Job          `json:"jobs"`
 	PodList     []*pod.Pod          `json:"pods"`

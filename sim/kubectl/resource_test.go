@@ -57,8 +57,8 @@ func newCronTab() *cronTab {
 	}
 }
 
-// A kind that the cluster serves needs no entry in the resources variable. kubectl prints the default table
-// of a custom resource and a generic description, and selectors, output formats and delete work as usual.
+// kubectl handles a kind that the cluster serves, even without built-in support for that kind. It prints the default
+// table of a custom resource and a generic description. Selectors, output formats and delete work as usual.
 func TestKindOfTheCluster(t *testing.T) {
 
 	for _, c := range []struct{ line, want string }{
@@ -85,7 +85,7 @@ func TestKindOfTheCluster(t *testing.T) {
 	assert.Equal(t, "pod/a", Reference(&pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: "a"}}), "which needs no TypeMeta")
 }
 
-// WriteTable, fieldsOf and Describe accept an object whose kind has no entry in the resources variable.
+// WriteTable, fieldsOf and Describe accept an object of a kind for which kubectl has no built-in support.
 func TestKindWithoutARow(t *testing.T) {
 	var b strings.Builder
 	now := (&cronTabs{}).Now()

@@ -136,8 +136,8 @@ func TestForgottenFailuresAreWritten(t *testing.T) {
 	}
 }
 
-// If early and late attempts have different outcomes, the model splits them into ranges. This works with
-// both restartPolicy Never and OnFailure.
+// If early and late attempts have different outcomes, the learned model describes them separately. Here attempts 1
+// and 2 fail, and attempt 3 succeeds. This works with both restartPolicy Never and OnFailure.
 func TestDistinguishesAttempts(t *testing.T) {
 	work := workload.Sequence(workload.Exit(7), workload.Exit(7), workload.After(5*time.Second, workload.Succeed()))
 	m := learn.From(podsOf(t, work, 1, 40, never))
@@ -340,7 +340,7 @@ func TestNothingPanicsOnNil(t *testing.T) {
 	}.Check(t)
 }
 
-// WriteWorkload does not panic on an incomplete Model that did not come from From.
+// WriteWorkload does not panic on an incomplete Model that the caller built without learn.From.
 func TestWriteAModelMadeByHand(t *testing.T) {
 	for _, m := range []learn.Model{{}, {Rules: []learn.Rule{{}}}, {Rules: []learn.Rule{{Stretches: []learn.Stretch{{}}}}}} {
 		assert.NotPanics(t, func() { _ = m.WriteWorkload(io.Discard) })

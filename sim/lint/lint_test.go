@@ -187,9 +187,9 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-// If lint reports that backoffLimit is unreachable, a simulated Job whose containers fail immediately must
-// end with DeadlineExceeded. If the message names a lower limit as equivalent, both limits must give the
-// same result.
+// If lint reports that backoffLimit is unreachable, a simulated Job whose containers fail immediately must end with
+// DeadlineExceeded. If the message says that "a limit above N makes no difference", the Job must complete with a
+// backoffLimit of N in exactly the same cases as with its own limit.
 func TestUnreachableLimitsAreNotReached(t *testing.T) {
 	for _, policy := range []pod.RestartPolicy{pod.RestartNever, pod.RestartOnFailure} {
 		for limit := range int32(6) {
@@ -258,7 +258,8 @@ func TestUnreachableLimitsOfSeveralPods(t *testing.T) {
 	}
 }
 
-// Lint accepts the limit and the deadline that sweep.Chooser proposes, for several types of Job.
+// Lint accepts the back-off limit and the activeDeadlineSeconds that sweep.Chooser proposes, for several types of
+// Job. The only finding allowed is LogsVanish.
 func TestChosenLimitAndDeadlineAgree(t *testing.T) {
 	work := workload.Chance(0.4, workload.After(time.Hour, workload.Fail()), workload.AfterUniform(time.Second, 10*time.Minute, workload.Succeed()))
 	for name, edit := range map[string]func(*job.Job){

@@ -34,7 +34,7 @@ spec:
 
 const aWorkload = "---\napiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: "
 
-// aStory is the prefix that marks a test input as a story rather than a manifest.
+// aStory is the prefix of test inputs that are to be read as .story files rather than as manifests.
 const aStory = "# A story.\n"
 
 // Reading an input may use memoryInAnyCase bytes, plus timesTheInput bytes for each byte of input.

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// TestOldJob follows SetDefaults_Job and Convert_v1beta1_JobSpec_To_batch_JobSpec
-// of extensions/v1beta1 in Kubernetes 1.2.
+// Read applies defaults to an extensions/v1beta1 Job and converts it to batch/v1, as Kubernetes 1.2 did (upstream:
+// SetDefaults_Job, Convert_v1beta1_JobSpec_To_batch_JobSpec).
 func TestOldJob(t *testing.T) {
 	const (
 		labels   = `"template": {"metadata": {"labels": {"app": "x"}}}`

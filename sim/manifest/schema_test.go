@@ -28,9 +28,9 @@ func TestTablesAreComplete(t *testing.T) {
 	}
 }
 
-// TestSimulatedFieldsAreKnown compares jobsim's Go types with the Kubernetes schema tables. Each Go field
-// must be in the schema with the same type, so that input that passes the strict check always decodes. The
-// map younger lists the fields that an old API version may lack.
+// TestSimulatedFieldsAreKnown compares jobsim's Go types with the Kubernetes schema tables. Each Go field must be in
+// the schema with the same type, so that any input that matches the schema can be decoded. The variable "younger"
+// lists the fields that an old API version may lack.
 func TestSimulatedFieldsAreKnown(t *testing.T) {
 	younger := map[string][]string{"batch/v2alpha1": {"timeZone", "lastSuccessfulTime"}}
 	version := ""
