@@ -109,7 +109,8 @@ func TestFirstPendingIndexes(t *testing.T) {
 	}
 }
 
-// TestDuplicatedIndexes follows upstream's appendDuplicatedIndexPodsForRemoval.
+// If several active pods have the same completion index, the controller keeps one and deletes the others (upstream:
+// appendDuplicatedIndexPodsForRemoval).
 func TestDuplicatedIndexes(t *testing.T) {
 	for _, test := range []struct {
 		name        string

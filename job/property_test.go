@@ -330,8 +330,9 @@ func (w *world) checkCreate(t *rapid.T, n int) {
 	}
 }
 
-// checkSync checks status.active after a sync without a crash. It also checks that the active pods do not
-// exceed parallelism, unless the sync had a reason to leave surplus pods.
+// checkSync checks status.active after a sync without a crash. It also checks that the active pods do not exceed
+// parallelism. Surplus pods are allowed if deletions per sync are limited, if an API call failed, or if a pod of a
+// work-queue Job has succeeded.
 func (w *world) checkSync(t *rapid.T) {
 	active := 0
 	for _, p := range w.pods {

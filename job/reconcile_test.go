@@ -175,7 +175,7 @@ func deadline(n int64) func(*job.Job) { return func(j *job.Job) { j.Spec.ActiveD
 func suspendedJob(j *job.Job)         { j.Spec.Suspend = new(true) }
 func onFailure(j *job.Job)            { j.Spec.Template.Spec.RestartPolicy = pod.RestartOnFailure }
 
-// uncountedFailure lists a failed pod that no longer exists in status.uncountedTerminatedPods.
+// uncountedFailure sets status.uncountedTerminatedPods to list one failed pod. That pod no longer exists.
 func uncountedFailure(j *job.Job) {
 	j.Status.UncountedTerminatedPods = &job.UncountedTerminatedPods{Failed: []jobsim.UID{"gone"}}
 }

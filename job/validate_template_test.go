@@ -12,8 +12,9 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// templateChanges validates an update of a Job's pod spec from old to now, and returns only the "field is
-// immutable" errors. patch is applied to both versions of the Job, for example to suspend it.
+// templateChanges validates an update of a Job's pod spec, and returns only the "field is immutable" errors. The
+// arguments old and now hold the pod spec before and after the update, as YAML. The patch is applied to both versions
+// of the Job, for example to suspend it.
 func templateChanges(t *testing.T, patch, old, now string) (refused []*jobsim.FieldError) {
 	t.Helper()
 	with := func(spec string) *job.Job {

@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// The expected values come from Kubernetes. internal/conformance/api compares many more.
+// The expected values come from Kubernetes. The tests in internal/conformance/api compare many more quantities.
 func TestParseQuantity(t *testing.T) {
 	for _, c := range []struct {
 		text string
@@ -120,7 +120,8 @@ func TestDefaultsOfResources(t *testing.T) {
 	assert.Equal(t, pod.ResourceList{"cpu": "500m"}, tmpl.Spec.Containers[0].Resources.Requests, "the template shares nothing that changes")
 }
 
-// SetDefaults and Validate normalize and check a quantity from a Go literal as if it had been parsed from a manifest.
+// A quantity that is set in Go code is treated like a quantity from a manifest: SetDefaults normalizes it, and
+// Validate checks it.
 func TestQuantitiesOfGo(t *testing.T) {
 	p := validateCase{}.pod(t)
 	p.Spec.Containers[0].Resources.Requests = pod.ResourceList{"cpu": "0.5", "memory": "1024Mi", "ephemeral-storage": ""}

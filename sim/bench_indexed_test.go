@@ -15,8 +15,8 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// BenchmarkIndexed runs NonIndexed and Indexed Jobs that are sized as in [BenchmarkJob] but have no failures. An
-// Indexed Job should take at most 1.3 times as long per pod.
+// BenchmarkIndexed runs NonIndexed and Indexed Jobs of 10,000 and 100,000 pods, all of which succeed. An Indexed Job
+// should take at most 1.3 times as long per pod as a NonIndexed Job.
 func BenchmarkIndexed(b *testing.B) {
 	for _, mode := range []job.CompletionMode{job.NonIndexed, job.Indexed} {
 		for _, pods := range []int32{10_000, 100_000} {
@@ -122,8 +122,9 @@ func BenchmarkIndexedRatio(b *testing.B) {
 	b.ReportMetric(median(ratios), "times")
 }
 
-// BenchmarkScatteredFailures reports how many times as long an Indexed Job takes if a random 10% of its indexes
-// fail. Scattered failures make both status.completedIndexes and status.failedIndexes long.
+// BenchmarkScatteredFailures runs an Indexed Job in which a random 10% of the indexes fail, and reports its CPU time
+// relative to the same Job without failures. Scattered failures make both status.completedIndexes and
+// status.failedIndexes long.
 func BenchmarkScatteredFailures(b *testing.B) {
 	run := func(line string) float64 {
 		work, err := workload.ParseRun(line)

@@ -106,8 +106,8 @@ func onFailure(j *job.Job) {
 	j.Spec.Template.Spec.RestartPolicy, j.Spec.BackoffLimit = pod.RestartOnFailure, new(int32(math.MaxInt32))
 }
 
-// manyJobs returns a shape.begin function that runs n Jobs. If beside is not nil, it supplies extra objects to
-// create with each Job.
+// manyJobs returns a shape.begin function that runs n Jobs. The optional callback returns extra objects to create with
+// each Job.
 func manyJobs(beside func(i int) []jobsim.Object) func(*testing.B, int) (*sim.Cluster, func()) {
 	return func(b *testing.B, n int) (*sim.Cluster, func()) {
 		c := newCluster(b, sim.Config{Workload: workload.Succeed()})

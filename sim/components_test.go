@@ -47,8 +47,8 @@ func TestGeneratedNamesHaveAtMost63Characters(t *testing.T) {
 	}
 }
 
-// If a node recovers and is lost again, the 350 s until its pods are evicted start over (upstream: recovery removes
-// the taint, which cancels the eviction).
+// Pods are evicted 350 s after their node is lost. If the node recovers and is lost again, that wait starts over
+// (upstream: recovery removes the taint, which cancels the eviction).
 func TestANodeThatIsLostAgain(t *testing.T) {
 	c, err := New(Config{Workload: workload.Hang(), Nodes: Two})
 	require.NoError(t, err)

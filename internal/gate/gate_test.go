@@ -8,8 +8,8 @@ import (
 	"github.com/jobsim/jobsim/internal/gate"
 )
 
-// While a user callback runs under the lock, Enter returns false on the callback's goroutine. On any other goroutine,
-// it waits for the lock.
+// Calls marks the start of a user callback that runs with the lock held. During the callback, Enter returns false on
+// the same goroutine instead of deadlocking. On any other goroutine, Enter waits for the lock.
 func TestMutex(t *testing.T) {
 	var m gate.Mutex
 	assert.True(t, m.Enter())

@@ -22,7 +22,7 @@ func BenchmarkSync(b *testing.B) {
 			b.ResetTimer()
 			for i := range b.N {
 				start := epoch.Add(time.Duration(i/100) * time.Second)
-				if i%100 == 0 { // as in the scheduler, pods of the same second share one slice of conditions
+				if i%100 == 0 { // as in the scheduler, pods bound in the same second share one slice of conditions
 					scheduled = []pod.Condition{{Type: pod.Scheduled, Status: "True", LastTransitionTime: start}}
 				}
 				p.Status = pod.Status{Phase: pod.Pending, Conditions: scheduled}

@@ -257,7 +257,7 @@ func (r *runner) ended(i int) {
 	r.runs[i].State, r.runs[i].FinishedAt = Exited, r.now
 }
 
-// at schedules a call to do for the time d after epoch.
+// at schedules the given function to run at epoch plus d.
 func (r *runner) at(d time.Duration, do func()) {
 	if r.script.at == nil {
 		r.script.at = map[time.Duration]func(*runner){}
@@ -319,7 +319,7 @@ func showState(c *pod.ContainerStatus) string {
 	return text
 }
 
-// times returns the timestamps of the log entries whose text equals words.
+// times returns the timestamps of the log entries that have exactly the given text.
 func times(log []string, words string) []string {
 	var found []string
 	for _, line := range log {

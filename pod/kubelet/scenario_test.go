@@ -90,9 +90,9 @@ func beginsAnew(p *pod.Pod) *pod.Pod {
 	return p
 }
 
-// asksOnce is a script.run function that triggers the rule of beginsAnew once. The main container runs for 5
-// s, and exits with code 42 the first time and with 0 afterwards. Containers named "setup..." succeed after 1
-// s, and all other containers run forever.
+// asksOnce is a script.run function that triggers one restart of all containers in a pod set up by beginsAnew. The
+// main container runs for 5s, and exits with code 42 the first time and with 0 afterwards. Containers named "setup..."
+// succeed after 1s, and all other containers run forever.
 func asksOnce(container string, n int32) result {
 	switch {
 	case strings.HasPrefix(container, "setup"):

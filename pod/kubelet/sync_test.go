@@ -126,7 +126,7 @@ func TestWaitingMessages(t *testing.T) {
 func TestDeadlineStatus(t *testing.T) {
 	p := withDeadline(onePod(pod.RestartNever), 10)
 	r := newRunner(t, p, script{run: hangs("main")})
-	r.now = sec(0.75) // the start time is a whole second, and the deadline counts from it
+	r.now = sec(0.75) // status.startTime is truncated to 0 s, so the deadline expires at 10 s
 	r.play()
 	assert.Equal(t, sec(10), r.now)
 	assert.Equal(t, "DeadlineExceeded", p.Status.Reason)

@@ -31,7 +31,8 @@ func TestEveryExportedNameIsDocumented(t *testing.T) {
 			continue
 		}
 		for _, missing := range undocumented(s.set, s.file) {
-			// Several structs in sim/internal mirror a type of package sim, which documents the fields.
+			// Fields in sim/internal are exempt, because several structs there mirror a documented type of package
+			// sim.
 			if name := missing[strings.LastIndex(missing, " "):]; s.group() == components && strings.Contains(name, ".") {
 				continue
 			}

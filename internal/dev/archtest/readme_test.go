@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// pages returns the Markdown files in the root and below docs, by their paths from the root.
+// pages returns the contents of the Markdown files in the repository's root and under docs/, keyed by relative path.
 func pages(t *testing.T) map[string]string {
 	t.Helper()
 	found := markdownFiles(t, os.DirFS(root))
@@ -34,7 +34,7 @@ func blocks(page, language string) []string {
 	return found
 }
 
-// Each block of Go in the pages is copied from a test, apart from its indentation.
+// Each Go code block in the documentation must be a copy of code in a test. Only the indentation may differ.
 func TestPagesExamplesAreTested(t *testing.T) {
 	var tested []string
 	for _, pattern := range []string{"examples/*/*_test.go", "job/example*_test.go", "pod/kubelet/example*_test.go", "examples/operator/*/explore_test.go",

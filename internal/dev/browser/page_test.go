@@ -124,7 +124,7 @@ func TestKeyboard(t *testing.T) {
 	assert.Equal(t, 6, get[int](t, tab, `document.querySelectorAll('.lane').length`), "the Job and five pods")
 	assert.Equal(t, "flaky-qmc6v", get[string](t, tab, `document.querySelectorAll('.lane .name')[1].textContent`))
 
-	press(t, tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab) // past 3 buttons, search box and chart to the first back-off
+	press(t, tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab, kb.Tab) // skip 3 buttons, the search box and the chart
 	assert.Contains(t, get[string](t, tab, why), "1 consecutive failure: the next pod is created 10s after the last failure")
 	press(t, tab, kb.ArrowRight)
 	assert.Contains(t, get[string](t, tab, why), "the next pod is created 20s after the last failure")

@@ -11,9 +11,9 @@ import (
 
 func TestZones(t *testing.T) {
 	const s = time.Second
-	// A step is one call of Look, with the nodes before and after the call, and the time that it should return. Each
-	// character is a node: "." is healthy, "s" is unresponsive, and "T" is unresponsive and tainted. "/" separates
-	// zones.
+	// A step is one call of Look. step.nodes and step.after show the nodes before and after the call, and step.again
+	// is the time that Look should return. Each character is a node: "." is healthy, "s" is unresponsive, and "T" is
+	// unresponsive and tainted. "/" separates zones.
 	type step struct {
 		at    time.Duration
 		nodes string

@@ -53,7 +53,8 @@ func TestRemove(t *testing.T) {
 	assert.Equal(t, []string{"a"}, w.Again(are(unschedulable.Cordoned|unschedulable.Full)))
 }
 
-// If a pod is refused again with an unchanged Refusal, Retry skips the other pods that have the same Refusal.
+// If a retried pod is still unschedulable and its message is unchanged, Retry skips the other pods that have the same
+// requirements and message, because they would get the same result.
 func TestRetry(t *testing.T) {
 	var w unschedulable.Pods[string]
 	small := unschedulable.Refusal{Reasons: unschedulable.Full, Of: "1 cpu", Words: "full"}
