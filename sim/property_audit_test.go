@@ -85,9 +85,9 @@ type podStory struct {
 	leaving bool
 	// account is how the Job counted the pod on releasing it, or empty if that has not been recorded.
 	account account
-	// astray is set if the Job controller may have missed the pod when the Job finished or was deleted.
-	// Either the pod's labels did not always match the selector, or a user created the pod, possibly
-	// afterwards.
+	// astray is set if the Job controller may have missed the pod when the Job finished or was deleted. This can
+	// happen if the pod's labels did not always match the selector. It can also happen if a user created the pod,
+	// because the Job may already have ended by then.
 	astray bool
 }
 
@@ -183,7 +183,7 @@ func (a *audit) checkPod(t sim.WatchType, p *pod.Pod) {
 	if t == sim.Deleted { // the finalizers have been removed, although the event still shows them
 		last := *p
 		last.Finalizers = nil
-		if ref := p.ControllerOf(); ref != nil && a.isAstray(p) { // the same patch removed the owner (upstream: ReleasePod)
+		if ref := p.ControllerOf(); ref != nil && a.isAstray(p) { // ReleasePod (upstream) removes the owner along with the finalizer
 			last.OwnerReferences = slices.DeleteFunc(slices.Clone(last.OwnerReferences), func(r jobsim.OwnerReference) bool { return r.UID == ref.UID })
 			story.astray = true
 		}
@@ -264,9 +264,9 @@ func (a *audit) noteReturn(old, p *pod.Pod) {
 
 // noteRelease records that a Job has removed the tracking finalizer from a pod, and how the Job must count the pod.
 //
-// In general, a pod that has ended counts according to its phase. A terminating pod counts as failed. With
-// podReplacementPolicy Failed, it does so only if the Job is failing. A pod is not counted if it was
-// deleted as surplus or after the Job's success, or if it no longer belongs to the Job.
+// In general, a pod that has ended counts according to its phase, and a terminating pod counts as failed. With
+// podReplacementPolicy Failed, a terminating pod counts as failed only if the Job is failing. A pod is not
+// counted if it was deleted as surplus or after the Job's success, or if it no longer belongs to the Job.
 func (a *audit) noteRelease(old, p *pod.Pod) {
 	ref := old.ControllerOf()
 	if ref == nil || !old.HasFinalizer(job.TrackingFinalizer) || p.HasFinalizer(job.TrackingFinalizer) {
@@ -663,9 +663,9 @@ func (a *audit) checkHeld() {
 // must not exceed the largest parallelism that the Job has had. The active and succeeded pods together
 // must not exceed its largest completions.
 //
-// The second check leaves out pods that succeeded while terminating, since they may already have been
-// replaced. It is skipped if the cache can be older than the controller's own writes, because such a cache
-// can show a pod without its finalizer before it shows the pod in the Job's counters.
+// The completions check leaves out pods that succeeded while terminating, since they may already have been
+// replaced. That check is skipped if the cache can be older than the controller's own writes. Such a cache can
+// show that a pod has lost its finalizer before it shows that the Job has counted the pod.
 func (a *audit) checkLateParallelism(j *jobStory) {
 	if j.adopted {
 		return
@@ -775,10 +775,9 @@ func (a *audit) finish(c *sim.Cluster) {
 	a.require(len(stored) == 0, "%d objects in the store of which the watcher received no event", len(stored))
 }
 
-// isStranded reports whether a reboot has left one of the Job's pods unable to finish. This happens to a
-// pod with restartPolicy Never that loses its sandbox while it has a sidecar, or a container that a
-// restart rule would restart. The kubelet starts no more containers in such a pod (upstream:
-// computePodActions).
+// isStranded reports whether a reboot has left one of the Job's pods unable to finish. The kubelet starts no
+// more containers in a pod with restartPolicy Never that has lost its sandbox (upstream: computePodActions).
+// Such a pod is stuck if it has a sidecar, or if a restart rule calls for restarting one of its containers.
 func isStranded(c *sim.Cluster, j *job.Job) bool {
 	return slices.ContainsFunc(c.Pods(j.Namespace), func(p *pod.Pod) bool {
 		ref, sandbox := p.ControllerOf(), p.Status.Condition(pod.ReadyToStartContainers)

@@ -21,7 +21,7 @@ import (
 type history struct {
 	Config  sim.Config
 	Actions []action
-	Runs    int  // the index of the workload in manners
+	Runs    int  // the index of the history's workload in the manners slice
 	Limited bool // the controller may create or delete only a few pods in a sync
 	// Late is set if watch lag or API faults can delay the controllers. Inconsistent is set if, in
 	// addition, the Job controller does not wait for its cache to show its own writes.
@@ -429,8 +429,8 @@ func drawBarePod(t *rapid.T, at time.Duration) action {
 	}}
 }
 
-// onPod returns a function that calls f on the pod at index which, modulo the number of pods. The function
-// does nothing if the cluster has no pods.
+// onPod returns a function that calls f on one of the cluster's pods, pods[which%len(pods)]. The function does
+// nothing if the cluster has no pods.
 func onPod(which int, f func(*sim.Cluster, *pod.Pod) error) func(*sim.Cluster) error {
 	return func(c *sim.Cluster) error {
 		pods := c.Pods("")

@@ -135,9 +135,9 @@ func (h *history) twice(t *rapid.T) {
 	require.Empty(t, cmp.Diff(first.lines, second.lines), "%s", h)
 }
 
-// TestWhateverHappensByAClock checks that a scenario produces the same revisions with a mock clock that
-// jumps as it does with RunFor. It runs only a few scenarios, because a clock.Mock sleeps a millisecond
-// for each timer.
+// TestWhateverHappensByAClock runs a scenario once with RunFor and once driven by a mock clock that advances in
+// large jumps. Both runs must produce the same revisions. The test uses only a few scenarios, because a
+// clock.Mock sleeps a millisecond for each timer.
 func TestWhateverHappensByAClock(t *testing.T) {
 	histories := rapid.Custom(drawHistory)
 	for seed := range 8 {

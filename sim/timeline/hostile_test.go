@@ -142,7 +142,7 @@ func checkHTML(t testing.TB, page string) {
 	require.Equal(t, 1, strings.Count(script, "</script>"), "nothing comes after the script")
 	tags := map[string]bool{}
 	for _, tag := range tagRegexp.FindAllString(body, -1) {
-		tags[quotedRegexp.ReplaceAllString(tag, `""`)] = true // only what is not in a quoted value
+		tags[quotedRegexp.ReplaceAllString(tag, `""`)] = true // empty the quoted values, which may contain any text
 	}
 	for tag := range tags {
 		name := strings.ToLower(strings.FieldsFunc(strings.Trim(tag, "</>"), unicode.IsSpace)[0])
@@ -161,7 +161,7 @@ func FuzzPicture(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string, at, end int64) {
 		if strings.TrimSpace(text) == "" || text == "Pod" {
-			return // these change the markup: blank labels are omitted, and so is the Own lane of a "Pod" group
+			return // fewer tags are expected: blank labels are omitted, and a group of kind "Pod" omits Group.Own
 		}
 		pages := [2]bytes.Buffer{}
 		for i, text := range []string{text, "harmless"} {

@@ -82,7 +82,8 @@ func TestLength(t *testing.T) {
 	}
 }
 
-// Axis ticks start at 0 and do not pass the end. Their number is limited as requested, but is at least one.
+// Axis ticks start at 0 and do not pass the end of the axis. Their number does not exceed the requested maximum,
+// except that there is always at least one tick.
 func TestTicks(t *testing.T) {
 	for _, end := range []int64{0, 1, 999, 7e9, 160e9, 86400e9, 365 * 86400e9, 10 * 365 * 86400e9, math.MaxInt64} {
 		for _, most := range []int{0, 1, 7, 400} {
