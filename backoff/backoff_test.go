@@ -155,7 +155,8 @@ func TestCrashLoopForgets(t *testing.T) {
 	}
 }
 
-// After a run of 400 s, the back-off expires 200 s into the wait, and a new series begins.
+// The back-off expires 600 s after the last restart. A container that ran for 400 s therefore waits only 200 s of its
+// 300 s delay, and the next delay is reset to 10 s.
 func TestCrashLoopExpiresDuringAWait(t *testing.T) {
 	grown := backoff.Entry{Delay: 300 * time.Second, Updated: at(0)}
 	var c backoff.CrashLoop
@@ -163,7 +164,7 @@ func TestCrashLoopExpiresDuringAWait(t *testing.T) {
 	assert.Equal(t, backoff.Entry{Delay: 10 * time.Second, Updated: at(600)}, c.Next(grown, at(400), at(600)))
 }
 
-// A container status may lack its times. The first restart does not depend on them.
+// A container status may have no timestamps. The first restart is still immediate, and the next delay is 10 s.
 func TestCrashLoopFirstRestartWithoutTimes(t *testing.T) {
 	var c backoff.CrashLoop
 	var unset time.Time

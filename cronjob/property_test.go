@@ -107,7 +107,7 @@ func TestNextIsTheLibrarys(t *testing.T) {
 				return // the library can hang if the zone skips a whole day
 			}
 			next := s.Next(at)
-			if want := library.Next(at); !want.IsZero() && !want.After(at) { // the library is stuck
+			if want := library.Next(at); !want.IsZero() && !want.After(at) { // the library's Next did not advance
 				if !next.After(at) {
 					t.Fatalf("%s in %s after %s: %s", text, zone, at, next)
 				}

@@ -299,8 +299,10 @@ func TestReads(t *testing.T) {
 	assert.Empty(t, cronjob.Observation{}.Unseen())
 }
 
-// Unseen uses the live CronJob's status.active if the sync has switched to that copy. A failed read of one
-// Job does not stop an earlier entry of status.active from being reported as missing.
+// Observation.Unseen lists the Jobs that are in status.active but not in the cache. If the sync has replaced the cached
+// CronJob with a copy read from the API server, Unseen uses that copy's status.active.
+//
+// The test also checks that the deleted Job "gone" gets a MissingJob event even if reading the next Job, "b", fails.
 func TestReadsOfJobs(t *testing.T) {
 	o := cronjob.Observation{
 		Now: moment(t, "2026-01-01T02:00:00.1Z"), CronJob: newCronJob(last(t, "2026-01-01T02:00:00Z"), active("gone", "b")), Jobs: newJobs("a"),
@@ -354,8 +356,9 @@ func TestReplacedByNameOnly(t *testing.T) {
 	assert.Equal(t, "a", got.Status.Active[0].Name)
 }
 
-// Once a sync has switched to the live copy of the CronJob, its further status changes are not stored.
-// Upstream behaves in the same way.
+// Job "a" is missing from the cached CronJob's status.active, so the sync continues with a copy of the CronJob read
+// from the API server. Status changes to that copy are not stored, so the new Job is not recorded in the status.
+// Kubernetes behaves in the same way.
 func TestWhatIsReadIsNotStored(t *testing.T) {
 	o := cronjob.Observation{
 		Now: moment(t, "2026-01-01T02:00:00.1Z"), CronJob: newCronJob(last(t, "2026-01-01T01:00:00Z")), Jobs: newJobs("a"),

@@ -25,9 +25,9 @@ func interval(t testing.TB, text string) cronjob.Interval {
 	return cronjob.Interval{From: ends[0], To: ends[1]}
 }
 
-// slotWords calls Slots and formats each slot as its day and time, such as "01T03:00". It appends ":OUTCOME"
-// if the slot gets no Job, or "+DELAY" if the Job's delay is not the usual 100 ms. A "*" marks a Repeated
-// slot, and a "!" marks a Stray slot.
+// slotWords calls Slots and formats each slot (scheduled time) as its day and time, such as "01T03:00". It appends
+// ":OUTCOME" if the slot gets no Job, or "+DELAY" if the Job's delay is not the usual 100 ms. A "*" marks the second
+// occurrence of a local time (Slot.Repeated). A "!" marks a time that does not match the schedule (Slot.Stray).
 func slotWords(t testing.TB, c *cronjob.CronJob, during cronjob.Interval, outages ...cronjob.Interval) string {
 	t.Helper()
 	slots, err := cronjob.Controller{}.Slots(c, during, outages...)
@@ -153,7 +153,8 @@ func TestSlotsOfAnInterval(t *testing.T) {
 		assert.Equal(t, c.want, slotWords(t, newCronJob(c.change), interval(t, c.during)), c.why)
 	}
 
-	// The slots are whole seconds, so 01:30:00 is before a range that starts 200 ms later.
+	// Scheduled times are truncated to whole seconds. The first one is 01:30:00, not 01:30:00.5, so it falls outside an
+	// interval that starts at 01:30:00.2.
 	cj := newCronJob(schedule("@every 90m"))
 	cj.CreationTimestamp = moment(t, "2026-01-01T00:00:00.5Z")
 	assert.Equal(t, "01T03:00", slotWords(t, cj, cronjob.Interval{From: moment(t, "2026-01-01T01:30:00.2Z"), To: moment(t, "2026-01-01T04:00:00Z")}))
@@ -205,7 +206,8 @@ func TestSlotsWithALongNextScheduleDelta(t *testing.T) {
 	}
 }
 
-// A range loop panics if the iterator yields another slot after a break.
+// The iterator that Slots returns must stop wherever the caller breaks out of the loop. If it yielded another slot, the
+// range loop would panic.
 func TestSlotsCanBeLeftAtAnySlot(t *testing.T) {
 	cj := newCronJob(schedule("0,30 2,3 * * *"), zone("America/New_York"))
 	slots, err := cronjob.Controller{}.Slots(cj, interval(t, "2026-03-07T00:00Z 2026-03-10T00:00Z"), interval(t, "2026-03-07T07:10Z 2026-03-08T07:40Z"))
@@ -283,7 +285,8 @@ func BenchmarkSlotsOfAYear(b *testing.B) {
 	}
 }
 
-// Once the cron library is stuck at a clock change on the Chatham Islands, no later slot gets a Job.
+// When the clocks go back on the Chatham Islands, the cron library keeps returning the same time for this schedule. The
+// controller then treats the schedule as invalid and creates no more Jobs.
 func TestSlotsWhereTheLibraryStandsStill(t *testing.T) {
 	during := interval(t, "2034-04-01T00:00Z 2034-04-04T00:00Z")
 	c := newCronJob(schedule("54 3 * * *"), zone("Pacific/Chatham"))

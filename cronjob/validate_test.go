@@ -172,12 +172,13 @@ func TestSetDefaults(t *testing.T) {
 	assert.Nil(t, s.JobTemplate.Spec.Completions)
 }
 
-// A malformed name is refused before it is looked up. A lookup of these names would fail with "invalid location name".
+// Validate rejects a malformed time zone name without looking it up. The message shows this: it says "unknown time
+// zone", whereas a lookup of these names would fail with "invalid location name".
 func TestValidateMalformedTimeZone(t *testing.T) {
 	for _, name := range []string{"/etc", "../UTC", "./a..b", "-a..b", "a..b c", "a..bcdefghijklm"} {
 		assert.Equal(t, `spec.timeZone: Invalid value: "`+name+`": unknown time zone `+name, lines(cronjob.Validate(newCronJob(zone(name)))))
 	}
-	const wellFormed = "a..bcdefghijkl" // a part may have 14 characters
+	const wellFormed = "a..bcdefghijkl" // 14 characters, the limit for each slash-separated part of a name
 	assert.Equal(t, `spec.timeZone: Invalid value: "`+wellFormed+`": time: invalid location name`, lines(cronjob.Validate(newCronJob(zone(wellFormed)))))
 }
 

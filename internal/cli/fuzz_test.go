@@ -59,8 +59,8 @@ var (
 	parent  = regexp.MustCompile(`\.\.(\D|$)`)
 )
 
-// commandLine turns fuzzed input into jobsim's arguments and the content of in.yaml. The command is run, unless the
-// first word names another command. Commands that could simulate for too long get a small fixed manifest.
+// commandLine turns fuzzed input into jobsim's arguments and the content of in.yaml. It uses "jobsim run" unless the
+// first word is one of the subcommands below. Subcommands that could simulate for too long get a small fixed manifest.
 func commandLine(words []string, file string) (args []string, in string) {
 	if len(words) > 0 {
 		switch args := append([]string{words[0], "in.yaml"}, words[1:]...); words[0] {

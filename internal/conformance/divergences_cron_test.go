@@ -12,7 +12,7 @@ import (
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
-// cronDivergences are minimized CronJob scenarios on which jobsim once differed from Kubernetes.
+// cronDivergences are minimal CronJob scenarios for edge cases in which jobsim could easily differ from Kubernetes.
 var cronDivergences = []struct {
 	name  string
 	build func(s *scenario.Scenario)

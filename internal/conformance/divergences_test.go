@@ -12,7 +12,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// divergences are minimized scenarios on which jobsim once differed from Kubernetes.
+// divergences are minimal Job scenarios for edge cases in which jobsim could easily differ from Kubernetes.
 var divergences = []struct {
 	name  string
 	build func(s *scenario.Scenario)
@@ -41,7 +41,7 @@ var divergences = []struct {
 		s.Actions = []scenario.Action{
 			{At: 2*time.Second + odd, Verb: scenario.CreateStray},
 			{At: 20*time.Second + odd, Verb: scenario.Restart},
-			// This falls within the one-second batch period after the restart.
+			// This unowned pod is created during the second in which the restarted controller batches pod events.
 			{At: 20*time.Second + 2*odd, Verb: scenario.CreateStray, N: 1},
 		}
 	}},

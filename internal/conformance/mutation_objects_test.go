@@ -17,8 +17,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// objectMutations are deliberate bugs in how an object is stored or shown. They do not affect the
-// course of a scenario, so one Kubernetes run per scenario serves for all of them.
+// objectMutations are deliberate bugs in how jobsim stores or shows an object. They do not change what happens in a
+// scenario, so the test runs each scenario in Kubernetes only once and compares every mutation with that run.
 var objectMutations = []struct {
 	rule string
 	lens ours.Lens

@@ -71,14 +71,14 @@ func (m mutation) seen(o job.Observation) job.Observation {
 	return o
 }
 
-// caughtBy tries up to n scenarios from the seed run. It returns the 1-based number of the first
-// scenario that detects the mutation, or 0 if none does.
+// caughtBy compares the mutated controller with Kubernetes on up to n random scenarios. It returns the 1-based number
+// of the first scenario in which they differ, or 0 if there is none. The parameter "run" seeds the scenarios.
 func (m mutation) caughtBy(t *testing.T, run uint64, n int) int {
 	for i := range n {
 		s := scenario.Generate(round.SeedOf(run, "scenario", i))
 		if i >= 50 && !m.changes(s) {
-			// The bug does not change this scenario's trace; only the first 50 scenarios are compared regardless, to
-			// check for false alarms.
+			// The mutation has no effect on this scenario, so skip the comparison with Kubernetes. The first 50
+			// scenarios are never skipped, to check that the comparison reports no false differences.
 			continue
 		}
 		if _, diff := compare(t, s, m.of(s)); diff != "" {

@@ -77,8 +77,9 @@ func TestBoundsRefusals(t *testing.T) {
 	assert.NoFileExists(t, "suspended2")
 }
 
-// If no workload rule matches a container, bounds and lint warn that they assume success, or fail with --strict. bounds
-// does neither if its result does not depend on that assumption.
+// If no workload rule matches a container, jobsim bounds and jobsim lint warn that they assume it succeeds. With
+// --strict, they fail instead. jobsim bounds needs no such assumption if --run and --ends describe the container, or if
+// --job selects another Job.
 func TestBoundsAndLintSayWhatTheyAssume(t *testing.T) {
 	clitest.InDirectory(t, strings.Replace(clitest.FlakyJob, "{run:", "{job: po, run:", 1))
 	for _, command := range []string{"bounds", "lint"} {
@@ -96,8 +97,9 @@ func TestBoundsAndLintSayWhatTheyAssume(t *testing.T) {
 	}
 }
 
-// bounds widens a workload to a range of durations and a set of outcomes. If these allow runs that the workload cannot
-// produce, none of the three bounds is labelled exact.
+// jobsim bounds reduces a workload to a range of durations and a set of outcomes, and considers every combination. The
+// workload may rule out some combinations, such as a success after 1s in the first case. If so, none of the report's
+// three bounds is labelled "(exact)".
 func TestBoundsOfWidenedRangesAreSafe(t *testing.T) {
 	clitest.InDirectory(t, strings.Replace(clitest.GoodJob, "backoffLimit: 0", "backoffLimit: 6", 1))
 	for work, exact := range map[string]int{

@@ -108,8 +108,8 @@ func byField(errs []string) []string {
 	return ordered
 }
 
-// fieldOf returns the field by which byField groups an error. For an annotation that is the whole map.
-// For a container's limits and requests it is resources, because their errors are interleaved.
+// fieldOf returns the field path that byField uses to group an error. All errors about one annotations map form one
+// group. So do all errors about a container's resources, because errors about limits and requests are interleaved.
 func fieldOf(err string) string {
 	_, rest, _ := strings.Cut(err, "|")
 	for _, of := range []string{"annotations[", ".resources.", ".resources:"} {

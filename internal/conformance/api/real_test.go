@@ -80,8 +80,7 @@ func beforeCreate(ctx context.Context, strategy rest.RESTCreateStrategy, o metav
 	return rest.BeforeCreate(strategy, ctx, o.(runtime.Object))
 }
 
-// caught recovers from a panic in Kubernetes' code and stores the panic message in the response a. It must be
-// deferred.
+// caught recovers from a panic in Kubernetes' code and stores the panic message in a.panics. It must be deferred.
 func caught(a *answer) {
 	if r := recover(); r != nil {
 		*a = answer{panics: fmt.Sprint(r)}

@@ -4,7 +4,7 @@
 //   - TestSync compares whole syncs of random CronJobs and Jobs, with failing API calls.
 //   - TestMissedSlots compares the due slot and the next sync time, mostly near clock changes.
 //   - TestEdited compares the next sync time after an edit.
-//   - TestNext compares slots with a minute-by-minute search that does not use the cron library of both sides.
+//   - TestNext compares slots with a minute-by-minute search that uses no cron library.
 //
 // Both sides use the same time zone data (package zoneinfo). Package api covers defaults and validation.
 //

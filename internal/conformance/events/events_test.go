@@ -176,8 +176,8 @@ func (s *ours) report(r report) {
 	e.Message, e.Count, e.Last = entry.Message, entry.Count, whole(entry.Last)
 }
 
-// create writes a new event. Later repeats do not change its field path or its reporting controller. A
-// combined event has no reporting controller.
+// create stores a new event. It sets the field path and the reporting controller, which stay the same when the event
+// repeats. If the correlator combined similar events into this one, the reporting controller is left empty.
 func (s *ours) create(r report, entry *correlate.Entry) {
 	e := written{
 		Object: r.object, Source: r.source, Reporting: r.source, Type: r.kind, Reason: r.reason, FieldPath: r.fieldPath,

@@ -11,7 +11,8 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/zones"
 )
 
-// After Use, package time and jobsim agree on every clock change in every time zone from 1970 to 2040.
+// After a call to zoneinfo.Use, Go's time package and jobsim agree on every clock change in every time zone from 1970
+// to 2040.
 func TestUse(t *testing.T) {
 	require.NoError(t, Use())
 	end := time.Date(2040, 1, 1, 0, 0, 0, 0, time.UTC)
