@@ -42,6 +42,7 @@ func readCSV(file string, columns ...string) ([]map[string]int, error) {
 		case header == nil:
 			header = cells
 		case isTotal(cells) && strings.Trim(text[reader.InputOffset():], ",;\t\n \"") == "": // only empty rows follow
+			fmt.Fprintf(os.Stderr, "%s: leaving out the last row, which seems to be a total\n", file)
 		default:
 			row, err := parseRow(header, cells, columns)
 			if err != nil {
