@@ -67,9 +67,9 @@ func active(names ...string) change {
 	}
 }
 
-// newJobs returns one Job for each word. The word "a" is a running Job named a. "b:Complete@3" and
-// "c:Failed@4" are Jobs that both started and finished at 03:00 and 04:00, respectively, on 1 January 2026. A
-// Job belongs to newCronJob's CronJob unless its word begins with "!".
+// newJobs returns one Job for each word. "a" is a running Job named a. "b:Complete@3" is a Job named b that
+// started at 03:00 on 1 January 2026 and completed at once. "c:Failed@4" started at 04:00 and failed. A Job
+// belongs to newCronJob's CronJob unless its word begins with "!".
 func newJobs(words ...string) []*job.Job {
 	var jobs []*job.Job
 	for _, word := range words {

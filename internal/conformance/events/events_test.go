@@ -79,8 +79,8 @@ type report struct {
 	object, source, kind, reason, fieldPath, message string
 }
 
-// real is the reference implementation: client-go's correlator, and the writes that recordToSink makes
-// for its results.
+// real is the reference implementation. It passes each event through client-go's correlator, and then stores
+// the result as client-go's recordToSink would.
 type real struct {
 	correlator *record.EventCorrelator
 	clock      *testingclock.FakePassiveClock
