@@ -232,3 +232,16 @@ func TestRequestsThatAreForbiddenForGoodEndTheRun(t *testing.T) {
 		assert.NoError(t, newCluster(t, sim.Config{Faults: []sim.Fault{fault}}, task("a")).Run(), "%+v", fault)
 	}
 }
+
+// A real quota would schedule a recalculation for the terminating pod, and so prolong the run.
+func TestADryRunOfAQuotaLeavesNoTrace(t *testing.T) {
+	end := func(checked ...jobsim.Object) time.Duration {
+		c := newCluster(t, sim.Config{Workload: workload.Hang()}, job.New("pi", "perl"))
+		require.NoError(t, c.RunFor(time.Second))
+		require.NoError(t, c.DeletePod("", c.Pods("")[0].Name, nil))
+		require.NoError(t, c.Check(checked...))
+		require.ErrorAs(t, c.Run(), new(*sim.IdleError))
+		return c.Elapsed()
+	}
+	assert.Equal(t, end(), end(&policy.ResourceQuota{ObjectMeta: jobsim.ObjectMeta{Name: "q"}}))
+}
