@@ -120,7 +120,7 @@ func TestWhatAJobNeeds(t *testing.T) {
 		{needsDB, secret, `Failed: Error: secret "db" not found`},
 		{"serviceAccountName: db, " + app, object("ServiceAccount", "db", ""), "FailedCreate"},
 		{"volumes: [{name: v, persistentVolumeClaim: {claimName: db}}], " + app, object("PersistentVolumeClaim", "db", ""), "FailedScheduling"},
-		{"volumes: [{name: v, persistentVolumeClaim: {claimName: db}}], " + app, claim("db", "accessModes: [ReadWriteOnce]"), "; make the Job a post-install hook"},
+		{"volumes: [{name: v, persistentVolumeClaim: {claimName: db}}], " + app, claim("db", "accessModes: [ReadWriteOnce]"), "; replace pre-install with post-install"},
 		{volume + "containers: [{name: main, image: app, volumeMounts: [{name: v, mountPath: /v}]}]", object("ConfigMap", "db", ""), "FailedMount"},
 		{volume + app, object("ConfigMap", "db", ""), ""},
 		{"nodeSelector: {pool: gpu}, initContainers: [{name: s, image: app, restartPolicy: Always}], " + needsDB, secret, "not found"},
