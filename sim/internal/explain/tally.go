@@ -24,8 +24,8 @@ type finding struct {
 	cause diagnosis.Cause
 	// note is the end of text that says how the podFailurePolicy treats a failure.
 	note string
-	// failsJob is set if a podFailurePolicy fails the Job because of the cause.
-	failsJob bool
+	// action is the action of the podFailurePolicy rule that matches the failure, or "" if there is none.
+	action job.PodFailurePolicyAction
 }
 
 // worded pairs the cause c with its description, words(c).
@@ -46,7 +46,7 @@ type entry struct {
 
 // weight returns a cause's importance: its count, or the maximum if the cause failed the Job.
 func (e *entry) weight() int {
-	if e.failsJob {
+	if e.action == job.ActionFailJob {
 		return math.MaxInt
 	}
 	return e.count
@@ -58,7 +58,7 @@ const maxEntries = 50
 func (t *tally) add(f finding, p *history.Pod, n int) *entry {
 	text := f.text
 	i := slices.IndexFunc(*t, func(e entry) bool { return e.text == text })
-	if i < 0 && len(*t) >= maxEntries && text != "" && !f.failsJob {
+	if i < 0 && len(*t) >= maxEntries && text != "" && f.action != job.ActionFailJob {
 		return t.add(finding{}, p, n)
 	}
 	if i < 0 {
