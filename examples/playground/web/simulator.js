@@ -9,6 +9,9 @@ const compiled = fetch("jobsim.wasm.gzip").then(async (response) => {
   return WebAssembly.compile(await program.arrayBuffer());
 });
 
+/** Whether the simulator has been downloaded and compiled. */
+export let hasLoaded = false;
+
 /** @type {Worker | undefined} */
 let worker;
 /** Ends the request in progress, if there is one. @type {((report?: Output) => void) | undefined} */
@@ -24,6 +27,7 @@ export async function simulate(request, showPartial) {
   let module;
   try {
     module = await compiled;
+    hasLoaded = true;
   } catch (error) {
     return { error: `The simulator could not be loaded (${error}). Reload the page to try again.` };
   }
