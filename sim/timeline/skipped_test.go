@@ -2,6 +2,8 @@ package timeline_test
 
 import (
 	"bytes"
+	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -63,6 +65,53 @@ func TestSkippedAndLateSlots(t *testing.T) {
 			}
 			assert.Equal(t, test.skipped, skipped, "skipped")
 			assert.Equal(t, test.late, late, "late")
+		})
+	}
+}
+
+// The latest scheduled time is not skipped while the controller can still create its Job.
+func TestRunThatStillWaits(t *testing.T) {
+	kathmandu := sim.Config{CronJobController: cronjob.Controller{TimeZone: "Asia/Kathmandu"}}
+	for name, test := range map[string]struct {
+		cfg     sim.Config
+		cronJob *cronjob.CronJob
+		minutes time.Duration
+		then    func(*sim.Cluster) error
+		want    string
+	}{
+		"waiting":              {cronJob: halfHourly, minutes: 65, want: "1 run still waiting"},
+		"after a skipped run":  {cronJob: halfHourly, minutes: 95, want: "1 run skipped; 1 run still waiting"},
+		"the next time is due": {cronJob: halfHourly, minutes: 90, want: "1 run skipped"},
+		"started late":         {cronJob: halfHourly, minutes: 105, want: "1 Job late; 1 run skipped"},
+		"within the deadline":  {cronJob: halfHourly.WithStartingDeadlineSeconds(301), minutes: 65, want: "1 run still waiting"},
+		"at the deadline":      {cronJob: halfHourly.WithStartingDeadlineSeconds(300), minutes: 65, want: "1 run skipped"},
+		"after the deadline":   {cronJob: halfHourly.WithStartingDeadlineSeconds(60), minutes: 65, want: "1 run skipped"},
+		"suspended":            {cronJob: halfHourly.WithSuspend(true), minutes: 65, want: "2 runs skipped"},
+		"other zone":           {cfg: kathmandu, cronJob: halfHourly, minutes: 80, want: "1 run skipped; 1 run still waiting"},
+		"other zone, started":  {cfg: kathmandu, cronJob: halfHourly, minutes: 90, want: "1 Job late; 1 run skipped"},
+		"other zone, too late": {cfg: kathmandu, cronJob: halfHourly.WithStartingDeadlineSeconds(300), minutes: 86, want: "2 runs skipped"},
+		"other zone, outage": {cfg: kathmandu, cronJob: halfHourly.WithStartingDeadlineSeconds(300), minutes: 80, want: "3 runs skipped", then: func(c *sim.Cluster) error {
+			return errors.Join(c.StopCronJobController(), c.RunFor(35*time.Minute), c.StartCronJobController(), c.RunFor(time.Minute))
+		}},
+		"deleted": {cronJob: halfHourly, minutes: 65, want: "1 run skipped", then: func(c *sim.Cluster) error {
+			return c.Delete(cronjob.Kind, "default", "sync", jobsim.DeleteOptions{})
+		}},
+		"schedule edited": {cronJob: halfHourly, minutes: 65, want: "1 run skipped", then: func(c *sim.Cluster) error {
+			return c.Update(cronjob.Kind, "default", "sync", func(o jobsim.Object) { o.(*cronjob.CronJob).Spec.Schedule = "0 9 * * *" })
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			test.cfg.Workload = workload.After(70*time.Minute, workload.Succeed())
+			c := simtest.New(t, test.cfg, test.cronJob)
+			r := timeline.Record(c)
+			require.NoError(t, c.RunFor(test.minutes*time.Minute))
+			if test.then != nil {
+				require.NoError(t, test.then(c))
+			}
+			p := r.Picture()
+			_, notes, _ := strings.Cut(p.Groups[0].Summary, "; ")
+			assert.Equal(t, test.want, notes)
+			assert.Equal(t, strings.Contains(test.want, "waiting"), strings.Contains(textOf(t, p), "The run was still waiting at the end."))
 		})
 	}
 }

@@ -221,6 +221,18 @@ func TestSearch(t *testing.T) {
 	assert.Empty(t, complaints())
 }
 
+// The lanes of containers are found together with the lane above them.
+func TestSearchShowsContainers(t *testing.T) {
+	j := job.New("pi", "perl").WithSidecar("proxy", "envoy").WithCompletionMode(job.Indexed).WithCompletions(2)
+	c := simtest.New(t, sim.Config{}, j)
+	r := timeline.Record(c)
+	require.NoError(t, c.Run())
+	tab, complaints := open(t, r.Picture())
+	require.NoError(t, chromedp.Run(tab, chromedp.SendKeys("#search", "index 1")))
+	assert.Equal(t, []string{"index 1", "- proxy", "- pi"}, visible(t, tab, ".lane .name"))
+	assert.Empty(t, complaints())
+}
+
 // If many pods share a lane, searching for one pod hides the bars of the other pods.
 func TestSearchInAPackedLine(t *testing.T) {
 	j := job.New("many", "busybox")
