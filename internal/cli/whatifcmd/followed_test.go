@@ -49,7 +49,7 @@ func TestAdviceCanBeFollowedLiterally(t *testing.T) {
 		},
 		"an immutable Job under Argo CD": {
 			input:  job("labels: {app.kubernetes.io/managed-by: Helm}", "", ""),
-			advice: "Under Argo CD the revision never changes, so use a hook",
+			advice: "Under Argo CD the revision never changes, so use a Sync hook",
 			edit:   []string{"labels:", "annotations: {argocd.argoproj.io/hook: Sync}, labels:"},
 		},
 		"a ReadWriteOnce claim": {
