@@ -148,5 +148,6 @@ ResourceQuotas, LimitRanges, PriorityClasses and PodDisruptionBudgets in the
 manifests take effect without a Cluster document.
 
 Other settings are priorityClasses, jobController, cronJobController, watchLag,
-terminatedPodGCThreshold and eventTTL. For all fields, see
+terminatedPodGCThreshold, eventTTL, quietQueue and externalSchedulers. For all
+fields, see
 https://github.com/jobsim/jobsim/blob/main/docs/cluster.md`
