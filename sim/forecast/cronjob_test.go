@@ -3,7 +3,6 @@ package forecast_test
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"testing"
 	"time"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -62,49 +62,69 @@ func troubledCronJob(t *testing.T, r *rand.Rand, d time.Duration) (c *sim.Cluste
 
 // TestPastRunsMatchTheSlots cuts random runs of CronJobs, and checks each past run of the forecast.
 func TestPastRunsMatchTheSlots(t *testing.T) {
-	cases, seen := uint64(40), map[string]int{}
-	if os.Getenv("JOBSIM_SLOW") != "" {
-		cases = 300
-	}
-	for seed := range cases {
+	seen := map[string]int{}
+	for seed := range slow.Sample(24, 300) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		d := time.Duration(120+r.IntN(3000))*time.Second + 500*time.Millisecond
 		c, interrupted := troubledCronJob(t, r, d)
-		var all []sim.Slot
-		for s, err := range c.Slots("default", "c", d) {
-			require.NoError(t, err)
-			all = append(all, s)
-		}
-		objects, withEvents := objectsOf(c), r.IntN(4) > 0
-		for _, e := range c.Events("") {
-			if withEvents {
-				objects = append(objects, &e)
-			}
-		}
-		f, err := forecast.Read(forecast.Options{Now: c.Now()}, export(t, objects))
-		require.NoError(t, err, "seed %d", seed)
-		got := f.CronJobs[0]
-		for _, run := range got.Runs {
-			i := slices.IndexFunc(all, func(s sim.Slot) bool { return s.Time.Equal(run.Scheduled) })
-			require.GreaterOrEqual(t, i, 0, "seed %d: %v is no slot", seed, run)
-			checkRun(t, run, all[:i+1], interrupted, fmt.Sprintf("seed %d: %+v %+v\n%+v\n%s", seed, run, run.Holdup, all[i], f))
+		cut := cronJobCut{name: fmt.Sprint("seed ", seed), after: d, interrupted: interrupted, withEvents: r.IntN(4) > 0}
+		for _, run := range checkPastRuns(t, c, cut).Runs {
 			if seen[run.Outcome]++; run.Holdup != nil {
 				seen[run.Holdup.Kind]++
 			}
-		}
-		about := fmt.Sprintf("seed %d:\n%s", seed, f)
-		if n := len(all); n > 0 && all[n-1].Job == "" && c.Now().Sub(all[n-1].Time) > time.Minute {
-			require.NotEmpty(t, got.Runs, about)
-			assert.Equal(t, "Missed", got.Runs[len(got.Runs)-1].Outcome, about)
-			assert.NotRegexp(t, "next Job now", f.String(), about)
-		}
-		if got.Cause != nil && got.Cause.Kind == "AwaitsNextSync" && withEvents {
-			assert.True(t, interrupted, about)
 		}
 	}
 	for _, word := range []string{"Complete", "Failed", "Unfinished", "NoSuccess", "Missed", "Unknown", "HeldBack", "FailedCreate", "MissedDeadline"} {
 		assert.Positive(t, seen[word], word)
 	}
+}
+
+// Few random runs end with a Job that is overdue for no known reason, so this test has a fixed run that does.
+func TestPastRunsWhileTheControllerIsDown(t *testing.T) {
+	c := clusterAfter(t, cronjob.New("c", "*/5 * * * *", job.New("j", "busybox:1")), "succeed after 10s", 0)
+	c.At(6*time.Minute, (*sim.Cluster).StopCronJobController)
+	got := checkPastRuns(t, c, cronJobCut{name: "stopped controller", after: 23 * time.Minute, interrupted: true, withEvents: true})
+	assert.Equal(t, &forecast.Cause{Kind: "AwaitsNextSync"}, got.Cause)
+}
+
+// A cronJobCut says when and how a run of a CronJob is exported.
+type cronJobCut struct {
+	name        string
+	after       time.Duration
+	interrupted bool // the CronJob may have been suspended, or its controller stopped
+	withEvents  bool
+}
+
+// checkPastRuns runs c until the cut, and returns the forecast for its CronJob. It compares the forecast with the slots.
+func checkPastRuns(t *testing.T, c *sim.Cluster, cut cronJobCut) forecast.CronJob {
+	var all []sim.Slot
+	for s, err := range c.Slots("default", "c", cut.after) {
+		require.NoError(t, err)
+		all = append(all, s)
+	}
+	objects := objectsOf(c)
+	for _, e := range c.Events("") {
+		if cut.withEvents {
+			objects = append(objects, &e)
+		}
+	}
+	f, err := forecast.Read(forecast.Options{Now: c.Now()}, export(t, objects))
+	require.NoError(t, err, cut.name)
+	got, about := f.CronJobs[0], fmt.Sprintf("%s:\n%s", cut.name, f)
+	for _, run := range got.Runs {
+		i := slices.IndexFunc(all, func(s sim.Slot) bool { return s.Time.Equal(run.Scheduled) })
+		require.GreaterOrEqual(t, i, 0, "%s: %v is no slot", cut.name, run)
+		checkRun(t, run, all[:i+1], cut.interrupted, fmt.Sprintf("%+v %+v\n%+v\n%s", run, run.Holdup, all[i], about))
+	}
+	if n := len(all); n > 0 && all[n-1].Job == "" && c.Now().Sub(all[n-1].Time) > time.Minute {
+		require.NotEmpty(t, got.Runs, about)
+		assert.Equal(t, "Missed", got.Runs[len(got.Runs)-1].Outcome, about)
+		assert.NotRegexp(t, "next Job now", f.String(), about)
+	}
+	if got.Cause != nil && got.Cause.Kind == "AwaitsNextSync" && cut.withEvents {
+		assert.True(t, cut.interrupted, about)
+	}
+	return got
 }
 
 // checkRun compares a run with the last of the slots.

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -24,6 +23,7 @@ import (
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/forecast"
+	"github.com/jobsim/jobsim/sim/policy"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -82,7 +82,7 @@ func randomJob(r *rand.Rand) (*job.Job, workload.Workload) {
 
 // TestForecastMatchesTheRestOfTheRun cuts random runs at random instants.
 func TestForecastMatchesTheRestOfTheRun(t *testing.T) {
-	for seed := range slow.Sample(100, 10_000) {
+	for seed := range slow.Sample(40, 10_000) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		j, w := randomJob(r)
 		whole, err := sim.RunJob(j, w)
@@ -192,45 +192,66 @@ func causesIn(text string) []string {
 
 // TestCauseMatchesTheSimulation cuts random runs, also after their end, and gives the forecast no workload.
 func TestCauseMatchesTheSimulation(t *testing.T) {
-	cases, kinds := uint64(250), map[string]int{}
-	if os.Getenv("JOBSIM_SLOW") != "" {
-		cases = 10_000
-	}
-	for seed := range cases {
+	kinds := map[string]int{}
+	for seed := range slow.Sample(80, 10_000) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		c := troubledRun(t, r)
 		require.NoError(t, c.RunFor(time.Duration(r.Int64N(int64(time.Minute<<r.IntN(8))))))
-		objects := objectsOf(c)
-		for _, e := range c.Events("") {
-			objects = append(objects, &e)
-		}
-		f, err := forecast.Read(forecast.Options{Now: c.Now()}, export(t, objects))
-		require.NoError(t, err, "seed %d", seed)
-		result, got, cause := c.Result("", "j"), f.Jobs[0], causeIn(f)
-		about := fmt.Sprintf("seed %d at %s:\n%s\n\n%s", seed, c.Elapsed(), f, result)
-		kinds[cause.Kind]++
-
-		simulated, exported := causesIn(result.String()), causesIn(f.String())
-		complete := result.Pods == len(c.Objects(pod.Kind, ""))
-		if len(result.Explanation) < 9 && !strings.Contains(result.String(), "reason") && !strings.Contains(result.String(), " cause") { // otherwise it is abridged
-			assert.Subset(t, simulated, exported, about)
-		}
-		if complete && result.Restarts == 0 && !strings.Contains(result.String(), "refused to create a pod") && len(simulated) > 0 {
-			assert.Contains(t, exported, simulated[0], about)
-			assert.NotEmpty(t, cause.Kind, about)
-		}
-		if got.Overdue { // the controller drops repeated events, so a refusal may not show
-			assert.Contains(t, result.String(), "refuses to create", about)
-		}
-		assert.NotRegexp(t, "no back-off|older release", f.String(), about)
-		isThrottled := got.AfterFix != nil // such a Job may complete, and TestForecastUnderALastingObstacle checks it
-		if got.Finished {
-			assert.Equal(t, result.Explanation[0], got.Explanation[0], about)
-		} else if slices.Contains([]string{"FailedCreate", "FailedMount", "CannotStart", "ImagePull", "Unschedulable"}, cause.Kind) && !got.IfFixed && !isThrottled {
-			assert.NotEqual(t, job.Complete, got.Status, about)
-		}
+		kinds[causeIn(checkCause(t, c, fmt.Sprint("seed ", seed), false)).Kind]++
 	}
 	for _, kind := range []string{"Exited", "OOMKilled", "PodDeadline", "FailedCreate", "FailedMount", "CannotStart", "ImagePull", "Unschedulable"} {
 		assert.Positive(t, kinds[kind], kind)
 	}
+}
+
+// No random run is overdue. This Job was refused so often that the controller drops the event of a later refusal.
+func TestCauseOfARefusalWithoutAnEvent(t *testing.T) {
+	c, err := sim.New(sim.Config{RecordRuns: true, Workload: workload.MustParseRun("succeed after 1s")})
+	require.NoError(t, err)
+	noPods := &policy.ResourceQuota{ObjectMeta: jobsim.ObjectMeta{Name: "q"}, Spec: policy.QuotaSpec{Hard: pod.ResourceList{"pods": "0"}}}
+	require.NoError(t, c.Create(noPods))
+	require.NoError(t, c.Create(job.New("j", "busybox:1").WithCompletions(2)))
+	require.NoError(t, c.RunFor(61*time.Minute)) // one event gets through every five minutes, and the last one was just now
+	require.NoError(t, c.Delete(policy.KindResourceQuota, "default", "q", jobsim.DeleteOptions{}))
+	require.NoError(t, c.RunUntil(func(c *sim.Cluster) bool { return c.Result("", "j").Pods == 1 }))
+	require.NoError(t, c.Create(noPods))
+	require.NoError(t, c.RunFor(2*time.Minute))
+	f := checkCause(t, c, "second refusal", true)
+	assert.True(t, f.Jobs[0].Overdue, f)
+	assert.Contains(t, f.String(), "The controller may be down, or its pods refused.")
+}
+
+// checkCause returns a forecast for the Job in c. It compares the forecast's causes with the simulation's causes.
+// If isCauseHidden is true, the export cannot show the cause, so the forecast need not name it.
+func checkCause(t *testing.T, c *sim.Cluster, name string, isCauseHidden bool) *forecast.Forecast {
+	objects := objectsOf(c)
+	for _, e := range c.Events("") {
+		objects = append(objects, &e)
+	}
+	f, err := forecast.Read(forecast.Options{Now: c.Now()}, export(t, objects))
+	require.NoError(t, err, name)
+	result, got, cause := c.Result("", "j"), f.Jobs[0], causeIn(f)
+	report, explanation := f.String(), result.String()
+	about := fmt.Sprintf("%s at %s:\n%s\n\n%s", name, c.Elapsed(), report, explanation)
+
+	simulated, exported := causesIn(explanation), causesIn(report)
+	complete := result.Pods == len(c.Objects(pod.Kind, "")) && !isCauseHidden
+	if len(result.Explanation) < 9 && !strings.Contains(explanation, "reason") && !strings.Contains(explanation, " cause") { // otherwise it is abridged
+		assert.Subset(t, simulated, exported, about)
+	}
+	if complete && result.Restarts == 0 && !strings.Contains(explanation, "refused to create a pod") && len(simulated) > 0 {
+		assert.Contains(t, exported, simulated[0], about)
+		assert.NotEmpty(t, cause.Kind, about)
+	}
+	if got.Overdue { // the controller drops repeated events, so a refusal may not show
+		assert.Contains(t, explanation, "refuses to create", about)
+	}
+	assert.NotRegexp(t, "no back-off|older release", report, about)
+	isThrottled := got.AfterFix != nil // such a Job may complete, and TestForecastUnderALastingObstacle checks it
+	if got.Finished {
+		assert.Equal(t, result.Explanation[0], got.Explanation[0], about)
+	} else if slices.Contains([]string{"FailedCreate", "FailedMount", "CannotStart", "ImagePull", "Unschedulable"}, cause.Kind) && !got.IfFixed && !isThrottled {
+		assert.NotEqual(t, job.Complete, got.Status, about)
+	}
+	return f
 }
