@@ -23,7 +23,7 @@ import (
 // their events. It takes the truth from the revisions of the pods, and not from the simulator's explanation.
 func TestBlameMatchesTheSimulation(t *testing.T) {
 	reached := map[string]int{}
-	for seed := range slow.Sample(150, 10_000) {
+	for seed := range slow.Sample(70, 10_000) {
 		r := rand.New(rand.NewPCG(seed, 2))
 		c, truth := disruptedRun(t, r)
 		if c.Result("", "j").Status != job.Failed {

@@ -268,7 +268,7 @@ func obstructedRun(t *testing.T, r *rand.Rand) (c *sim.Cluster, sign string) {
 
 // TestForecastUnderALastingObstacle exports each run at a random time between the first sign of its obstacle and its end.
 func TestForecastUnderALastingObstacle(t *testing.T) {
-	cases, seeds := uint64(100), []uint64(nil)
+	cases, seeds := uint64(30), []uint64(nil)
 	if os.Getenv("JOBSIM_SLOW") != "" {
 		cases = 400
 		seeds = []uint64{1690, 1766} // a container with restartPolicy OnFailure exits 0 when a probe stops it

@@ -3,7 +3,6 @@ package forecast_test
 import (
 	"cmp"
 	"math/rand/v2"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -12,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/forecast"
@@ -97,10 +97,7 @@ func TestWhichResultsAreFlaky(t *testing.T) {
 
 // TestForecastOfFlakyJobs exports Jobs whose runs fail at random, once they have had a success and a failure.
 func TestForecastOfFlakyJobs(t *testing.T) {
-	cases := 100
-	if os.Getenv("JOBSIM_SLOW") != "" {
-		cases = 1000
-	}
+	cases := int(slow.Sample(40, 1000))
 	w := workload.After(10*time.Second, workload.Chance(0.6, workload.Succeed(), workload.Fail()))
 	right, wrong, open := 0, 0, 0
 	for seed := uint64(0); right+wrong+open < cases; seed++ {

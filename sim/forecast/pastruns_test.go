@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -178,10 +179,7 @@ func TestForecastOfUnevenJobs(t *testing.T) {
 	data, err := os.ReadFile("testdata/right-seeds.txt")
 	require.NoError(t, err)
 	released := strings.Fields(string(data))
-	cases := 150
-	if os.Getenv("JOBSIM_SLOW") != "" {
-		cases = 1000
-	}
+	cases := int(slow.Sample(50, 1000))
 	var wasRight, kept, right, wrong int
 	for seed := range cases {
 		r := rand.New(rand.NewPCG(uint64(seed), 3))
