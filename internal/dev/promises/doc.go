@@ -7,6 +7,7 @@
 //   - The Job is undisturbed, loses a pod to an eviction, or is suspended for a minute.
 //
 // The oracle is a log of the workload's calls and of watch events, and never reads a Result.
-// A plain go test checks a fixed sample of the shapes. The flag -all-shapes checks them all, and
+// With JOBSIM_SLOW, each test checks a fixed sample of the shapes. A plain go test checks only the first
+// few of them to which the sentence applies. The flag -all-shapes checks all shapes, and
 // -shape OnFailure/serial selects some.
 package promises

@@ -124,7 +124,7 @@ func TestBounds(t *testing.T) {
 			b, err := bounds.Of(j, extents...)
 			needs(!errors.As(err, new(*bounds.UnsupportedError)))
 			ok(err)
-			for seed := range uint64(40) {
+			for seed := range slow.Sample(10, 40) {
 				w := s.play(work, setup{Config: sim.Config{Seed: seed}, edit: limit(2), noRecord: true})
 				d := w.finished - w.created
 				want(d >= b.Earliest.At && (b.Latest.IsEndless || d <= b.Latest.At) && (b.Pods.IsEndless || int64(len(w.pods)) <= b.Pods.Most),
