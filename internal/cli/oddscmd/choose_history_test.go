@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 )
 
 // namedWant returns the target that a report says to use, or 0 if there is none.
@@ -50,10 +51,11 @@ func dailyInput(t *testing.T, limit int, e export) string {
 }
 
 func TestHistoriesThatGetANextStep(t *testing.T) {
+	const sampled = " --set template.spec.activeDeadlineSeconds=9999" // rules out the exact odds
 	for name, c := range map[string]struct {
 		sample, want, flags string
 		own                 int
-		onFailure           bool
+		onFailure, isSlow   bool
 		lower               float64 // the named target
 		says, omits         string
 	}{
@@ -71,9 +73,13 @@ func TestHistoriesThatGetANextStep(t *testing.T) {
 		"most Jobs fail":              {sample: "40xS 60xFFF", own: 2, says: "jobsim diagnose"},
 		"many completions":            {sample: "50xS 50xF", own: 6, flags: " --runs 10 --set completions=200", says: "raise --max-limit"},
 		"a limit of seven":            {sample: "99xS 1xFFFS", own: 6, want: "0.964", lower: 0.96},
-		"sampled odds":                {sample: "99xS 1xFFFS", own: 6, flags: " --set template.spec.activeDeadlineSeconds=9999", lower: 0.92},
+		"sampled odds":                {sample: "99xS 1xFFFS", own: 6, want: "0.97", flags: sampled, lower: 0.92, isSlow: true},
+		"sampled odds, few runs":      {sample: "31xS 1xFFFS", own: 6, want: "0.9", flags: sampled + " --runs 200 --max-limit 6", lower: 0.72},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if c.isSlow {
+				slow.Test(t)
+			}
 			e := export{sample: c.sample, onFailure: c.onFailure}
 			input, want := dailyInput(t, c.own, e), cmp.Or(c.want, "0.99")+c.flags
 			out := chooseText(t, input, want)
