@@ -30,7 +30,11 @@ func TestAnnotationsAsBlockScalars(t *testing.T) {
 			clitest.InRepository(t, c.input)
 			status, stdout, _ := clitest.Invoke("lint", "--fail-on", "note", "in.yaml")
 			assert.Equal(t, min(1, len(c.want)), status, stdout)
-			assert.Contains(t, stdout, c.want)
+			if c.want == "" {
+				assert.Empty(t, stdout)
+			} else {
+				assert.Contains(t, stdout, c.want)
+			}
 		})
 	}
 	t.Run("the gate for a hook", jointVerdict{input: annotated(hook, "PreSync", "")}.check)
@@ -43,7 +47,7 @@ func TestEachNameOfAKustomization(t *testing.T) {
 		for want, patches := range []string{"", patch} {
 			t.Run(name, func(t *testing.T) {
 				clitest.InRepository(t, files{"base/cron.yaml": cronJob, "base/" + name: "resources: [cron.yaml]", "prod/" + name: "resources: [../base]\n" + patches})
-				status, stdout, stderr := quickGate("-R .")
+				status, stdout, stderr := quickGate("-R . --only hang")
 				assert.Equal(t, want, status, stdout+stderr)
 			})
 		}
@@ -56,7 +60,7 @@ func TestPatchFilesOfAFileNamedKustomization(t *testing.T) {
 		patch, command string
 		status         int
 	}{
-		"a part of a Job": {patch: "apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: nightly}\nspec: {concurrencyPolicy: Forbid}", command: "whatif --fail-on critical,not-checked", status: 1},
+		"a part of a Job": {patch: "apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: nightly}\nspec: {concurrencyPolicy: Forbid}", command: "whatif --fail-on critical,not-checked --only hang", status: 1},
 		"a whole Job":     {patch: cronJob, command: "lint --fail-on-warning"},
 		"no Job":          {patch: "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}", command: "lint --fail-on-warning"},
 	} {
