@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
 	"math"
@@ -21,6 +22,7 @@ import (
 	"github.com/jobsim/jobsim/internal/cli/clitest"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 	_ "github.com/jobsim/jobsim/internal/dev/seed"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
@@ -30,6 +32,17 @@ import (
 )
 
 // These tests require every entry point to give the same answer for the same files.
+
+// Each case runs several commands, so a plain go test tries fewer cases than in other packages.
+// RAPID_CHECKS and -rapid.checks override the number.
+func init() {
+	if os.Getenv("RAPID_CHECKS") != "" {
+		return
+	}
+	if err := flag.Set("rapid.checks", fmt.Sprint(slow.Sample(8, 100))); err != nil {
+		panic(err)
+	}
+}
 
 // A generatedInput is the content of in.yaml, and a seed for a sweep.
 type generatedInput struct {
@@ -239,6 +252,7 @@ func TestCheckersAgreeWithRun(t *testing.T) {
 // TestAgreementNoticesDroppedSteps checks the generator: an entry point that drops the steps must
 // disagree with run on a good share of the inputs.
 func TestAgreementNoticesDroppedSteps(t *testing.T) {
+	slow.Test(t)
 	t.Chdir(t.TempDir())
 	disagree := 0
 	for i := range 60 {

@@ -26,7 +26,7 @@ func FuzzProgram(f *testing.F) {
 	f.Add("-o watch --until 2h --seed 7", clitest.GoodJob+hang)
 	f.Add("-- kubectl describe jobs", strings.Replace(clitest.GoodJob, "backoffLimit: 0", "completions: 3\n  parallelism: 2", 1))
 	f.Add("--set backoffLimit=3 --set failure=0.5 -w", clitest.GoodJob)
-	f.Add("--start 2026-03-29T00:59:00Z -o yaml", everyFiveMinutes)
+	f.Add("--start 2026-03-29T00:59:00Z --max-steps 500 -o yaml", everyFiveMinutes)
 	f.Add("-- annotate job/pi a=b", strings.Replace(clitest.GoodJob, "name: pi", "name: pi, annotations: {a: "+forged+"}", 1))
 	f.Add("sweep --runs 20 --vary backoffLimit=0..4/2 --shard 1/3 -o csv --do fail", "")
 	f.Add("choose --want 0.5 --runs 20 --max-limit 3 -o json", "")

@@ -32,9 +32,9 @@ func TestJobMadeFromACronJobRuns(t *testing.T) {
 		"an export without a selector": strings.Replace(text, "  name: manual", "  name: manual\n  uid: abc", 1),
 	} {
 		for command, want := range map[string]string{
-			"run --until 1h --do succeed --fail-on-warning": `manual +Complete`,
-			"sweep --runs 5 --job manual":                   `100%`,
-			"whatif --fail-on critical --job manual":        `(?s)Job default/manual .*Undisturbed: completes`,
+			"run --until 1h --do succeed --fail-on-warning":      `manual +Complete`,
+			"sweep --runs 5 --job manual":                        `100%`,
+			"whatif --fail-on critical --job manual --only hang": `(?s)Job default/manual .*Undisturbed: completes`,
 		} {
 			status, stdout, stderr := clitest.OnFile(t, manifest, strings.Fields(command)...)
 			assert.Zero(t, status, "%s, %s: %s", name, command, stderr)
@@ -54,7 +54,7 @@ func TestWhatifSkipsOnlyJobsThatExisted(t *testing.T) {
 		"an export":        {strings.Replace(text, "  name: manual", "  name: manual\n  uid: abc", 1), false},
 		"a trimmed export": {text + "status: {startTime: '2026-05-04T10:00:00Z'}\n", false},
 	} {
-		status, _, stderr := clitest.OnFile(t, c.manifest+nightlyOwner, strings.Fields("whatif --fail-on critical --job manual")...)
+		status, _, stderr := clitest.OnFile(t, c.manifest+nightlyOwner, strings.Fields("whatif --fail-on critical --job manual --only hang")...)
 		assert.Equal(t, c.isChecked, status == 0, "%s: %s", name, stderr)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/jobsim/jobsim/internal/cli"
 	"github.com/jobsim/jobsim/internal/cli/clitest"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 )
 
 // jobOfFourCPUs returns a Job whose pod requests 4 CPUs. The namespace may be empty.
@@ -82,7 +83,7 @@ func TestWhichPoliciesApply(t *testing.T) {
 }
 
 func TestLintAndWhatifAgreeOnPolicies(t *testing.T) {
-	const inputs = 40
+	inputs := int(slow.Sample(10, 40))
 	refused := 0
 	for seed := range uint64(inputs) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {

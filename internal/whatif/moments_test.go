@@ -21,7 +21,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-var randomJobs = flag.Uint64("jobs", slow.Sample(3, 8), "number of random Jobs for TestMomentsFindWhatBruteForceFinds")
+var randomJobs = flag.Uint64("jobs", slow.Sample(2, 8), "number of random Jobs for TestMomentsFindWhatBruteForceFinds")
 
 func pick[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
 

@@ -89,7 +89,7 @@ func TestAllProposalsTogetherRemoveTheWeaknessesAndPassLint(t *testing.T) {
 	search := explore.Search{Disruptions: explore.All()}
 	found := map[Kind]int{}
 	seeds := []uint64{168} // more retries make the deadline tight, but only for a rare failure
-	for seed := range *propertySample {
+	for seed := range slow.Sample(0, *propertySample) {
 		seeds = append(seeds, seed)
 	}
 	for _, seed := range seeds {

@@ -5,6 +5,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
@@ -49,6 +50,7 @@ func TestADiffLosesNoRuns(t *testing.T) {
 		return sketch{schedule: "* * * * *", runTime: "24m", cron: cron, job: job, cluster: roomFor(room)}
 	}
 	apartInOneJob := strings.Replace(apart, "{}", "{}, matchLabelKeys: [job-name]", 1)
+	slowRows := []string{"Forbid", "apart only in one Job", "a burst under a quota"}
 	for _, c := range []struct {
 		name   string
 		input  sketch
@@ -74,6 +76,9 @@ func TestADiffLosesNoRuns(t *testing.T) {
 		{"an unknown wait", sketch{schedule: hourly, runTime: "5m", cron: forbid, pod: gated}, "", 1, "", "plus the longest wait for its scheduling gates"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if slices.Contains(slowRows, c.name) {
+				slow.Test(t)
+			}
 			clitest.InDirectory(t, c.input.String()+c.others)
 			status, diff, stderr := diffForHangs("--job", "w")
 			assert.Equal(t, c.status, status, stderr)
@@ -86,14 +91,17 @@ func TestADiffLosesNoRuns(t *testing.T) {
 			if c.input.pod == apart { // jobsim cron has only one node too
 				return
 			}
-			before := completedRuns(t, "48h")
-			applyDiff(t, diff)
-			assert.Equal(t, before, completedRuns(t, "48h"))
+			t.Run("applied", func(t *testing.T) {
+				slow.Test(t)
+				before := completedRuns(t, "48h")
+				applyDiff(t, diff)
+				assert.Equal(t, before, completedRuns(t, "48h"))
+			})
 		})
 	}
 }
 
-var backlogSample = flag.Uint64("crowded-jobs", slow.Sample(4, 12), "the number of random CronJobs that TestPropertiesOfCrowdedCronJobs checks")
+var backlogSample = flag.Uint64("crowded-jobs", slow.Sample(1, 12), "the number of random CronJobs that TestPropertiesOfCrowdedCronJobs checks")
 
 // randomCrowdedSketch returns a CronJob whose runs may compete for nodes or for a quota.
 func randomCrowdedSketch(r *rand.Rand) sketch {

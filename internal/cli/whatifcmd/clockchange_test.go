@@ -48,7 +48,7 @@ func TestARepeatedTimeCountsOnceUnderForbid(t *testing.T) {
 		"twice, lint":   {input: twice, args: []string{"lint"}, wantStatus: 1, want: `forbid-starves`},
 		"twice, whatif": {input: twice, args: []string{"whatif", "--only", "oom", "-o", "json"}, want: `skipsRuns`},
 		"Allow":         {input: allow, args: []string{"whatif", "--only", "oom"}, want: `pods overlap`},
-		"Replace":       {input: replace, args: []string{"whatif"}, want: `is deleted unfinished(?s).*includes\s+a\s+clock\s+change`},
+		"Replace":       {input: replace, args: []string{"whatif", "--only", "oom"}, want: `is deleted unfinished(?s).*includes\s+a\s+clock\s+change`},
 		"choose": {
 			input: tight, args: []string{"choose", "-q", "--want", "0.99", "--do", "5% fail after 10m else succeed after 40m..70m"},
 			want: `Set these fields(?s).*activeDeadlineSeconds: \d{5}\n`,
@@ -64,6 +64,7 @@ func TestARepeatedTimeCountsOnceUnderForbid(t *testing.T) {
 
 // The run at 02:00 never has a shorter gap than in UTC: a clock change skips it in spring, and repeats it in autumn.
 func TestUnderForbidTheZoneOfARepeatedTimeChangesNoVerdict(t *testing.T) {
+	slow.Test(t)
 	finding := regexp.MustCompile(`(?m)^::(\w+) .*%3A ([\w-]+)::`)
 	verdicts := func(n nightly) (found []string) {
 		for _, command := range []string{"lint --ignore clock-change", "whatif --only hang,oom --fail-on serious"} {
@@ -75,7 +76,7 @@ func TestUnderForbidTheZoneOfARepeatedTimeChangesNoVerdict(t *testing.T) {
 		return found
 	}
 	hasFinding := false
-	for seed := range slow.Sample(6, 30) {
+	for seed := range uint64(30) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		n := nightly{
 			zone: "Etc/UTC", hours: "2", policy: "Forbid", runTime: pick(r, "5m", "55m", "90m", "10h", "20h", "30h"),

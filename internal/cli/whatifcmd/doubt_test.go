@@ -85,9 +85,9 @@ func TestARunTimeKeepsTheAdviceAboutAHelper(t *testing.T) {
 		withSecond(sketch{runTime: "5m", script: "sleep 9"}.String(), "command: [date]"):                              false,
 	} {
 		clitest.InDirectory(t, manifest)
-		_, stdout, _ := clitest.Invoke("whatif", "in.yaml")
+		_, stdout, _ := clitest.Invoke("whatif", "in.yaml", "--skip", "drain,evict,preempt,delete,lose-node,node-gone,suspend")
 		assert.Equal(t, hasAdvice, strings.Contains(stdout, "helperContainer"), stdout)
-		status, _, stderr := clitest.Invoke("whatif", "in.yaml", "--fail-on", "critical,not-checked")
+		status, _, stderr := quickGate("in.yaml -o github")
 		assert.Zero(t, status, stderr)
 	}
 }

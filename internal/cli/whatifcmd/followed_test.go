@@ -71,7 +71,7 @@ func TestAdviceCanBeFollowedLiterally(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			check := func(input string) (hasPassed bool, text string) {
 				lintStatus, findings, _ := clitest.OnFile(t, input, "lint", "--fail-on", "note")
-				gateStatus, report, stderr := quickGate("in.yaml")
+				gateStatus, report, stderr := quickGate("in.yaml -o github")
 				return lintStatus == 0 && gateStatus == 0, strings.Join(strings.Fields(findings+report+stderr), " ")
 			}
 			hasPassed, text := check(c.input)

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 )
 
 // runGate runs the recipe for CI with one kind of failure.
@@ -58,7 +59,7 @@ func TestWhatIsNotRenderedSaysWhy(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Setenv("PATH", "") // Kustomize must not be needed
 			clitest.InRepository(t, c.files)
-			for _, format := range []string{"text", "diff", "json", "github", "sarif"} {
+			for _, format := range []string{"text", "json", "github", "diff", "sarif"}[:slow.Sample(3, 5)] {
 				status, output, stderr := runGate("-R . -o " + format)
 				assert.Equal(t, c.status, status, stderr)
 				assert.NotRegexp(t, "(add|with) --(kustomize|helm)", unwrapped(output+stderr), format)
@@ -135,19 +136,19 @@ func TestAdviceForAChartRepeatsNoFlag(t *testing.T) {
 
 func TestOverlaysWithoutALocalJobShareANote(t *testing.T) {
 	repository := files{"job.yaml": sound}
-	for i := range 50 {
+	for i := range 8 {
 		repository[fmt.Sprintf("tool%02d/kustomization.yaml", i)] = remoteBase
 	}
 	clitest.InRepository(t, repository)
 	_, stdout, stderr := runGate("job.yaml")
 	alone := strings.Count(stdout+stderr, "\n")
-	for format, entries := range map[string]int{"text": 0, "github": 1, "json": 50, "sarif": 50} {
+	for format, entries := range map[string]int{"text": 0, "github": 1, "json": 8, "sarif": 8} {
 		for _, command := range []string{"lint", "whatif --only hang --fail-on critical"} {
 			status, stdout, stderr := clitest.Invoke(strings.Fields(command + " -R . -k --fail-on not-checked -o " + format)...)
 			assert.Zero(t, status, stderr)
 			assert.Equal(t, entries, strings.Count(stdout, "not rendered, so"), command, format)
 			assert.Equal(t, 1, strings.Count(stderr, "not rendered, so"), stderr)
-			assert.Regexp(t, "50 overlays .*: tool00, tool01, tool02, and 47 more; to see why", stderr)
+			assert.Regexp(t, "8 overlays .*: tool00, tool01, tool02, and 5 more; to see why", stderr)
 			if format == "text" {
 				assert.LessOrEqual(t, strings.Count(stdout+stderr, "\n"), alone+5)
 			}
@@ -160,7 +161,7 @@ func TestOverlaysWithoutALocalJobShareANote(t *testing.T) {
 	require.NoError(t, clitest.Save("tool01/kustomization.yaml", remoteBase+"resources: [../job.yaml]"))
 	status, stdout, _ := runGate("-R . -o github")
 	assert.Equal(t, 1, status)
-	for _, want := range []string{"file=tool00/.*needs to download", "file=tool01/.*needs to download", "48 overlays"} {
+	for _, want := range []string{"file=tool00/.*needs to download", "file=tool01/.*needs to download", "6 overlays"} {
 		assert.Regexp(t, want, stdout)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 )
 
 type files = map[string]string
@@ -368,10 +369,13 @@ func TestADiffEditsOnlyWhatWasSeen(t *testing.T) {
 				return
 			}
 			assert.Contains(t, diff, c.change)
-			applyDiff(t, diff)
-			for name, runs := range deployedRuns(t, "168h") {
-				assert.Equal(t, 7, runs, name)
-			}
+			t.Run("applied", func(t *testing.T) {
+				slow.Test(t)
+				applyDiff(t, diff)
+				for name, runs := range deployedRuns(t, "168h") {
+					assert.Equal(t, 7, runs, name)
+				}
+			})
 		})
 	}
 }

@@ -54,8 +54,8 @@ func TestQuickGateOfFiles(t *testing.T) {
 		isSlow     bool
 	}{
 		{args: "spot.yaml --preempt-every 4h", want: "blocksLaterRuns"},
-		{args: "quits.yaml", want: "falseSuccess"},
-		{args: "backlog --job report", want: "neverCompletes"},
+		{args: "quits.yaml", want: "falseSuccess", isSlow: true},
+		{args: "backlog --job report", want: "neverCompletes", isSlow: true},
 		{args: "shards"},
 		{args: "weekly", isSlow: true},
 		{args: "affinity", isSlow: true},
