@@ -113,7 +113,7 @@ func randomOverlays(random *rand.Rand) (files tree, overlays, late []string) {
 	random.Shuffle(len(folders), func(i, j int) { folders[i], folders[j] = folders[j], folders[i] })
 
 	base, baseTime := folders[0], pick("1m", "40m")
-	files = tree{base + "/kustomization.yaml": "resources: [job.yaml]\n"}
+	files = tree{base + "/kustomization.yaml": baseKustomization, base + "/schema": emptySchema}
 	job, ways := draft{name: "migrate", spec: halfHour}, []string{"base", "folder", "patch", "patch"}
 	if file := pick("", "/job.workload.yaml", "/times.workload.yaml"); file != "" {
 		files[base+file] = ruleFor(baseTime)
