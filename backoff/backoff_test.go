@@ -49,16 +49,22 @@ func TestAfter(t *testing.T) {
 // TestAfterDoubles compares After(n) with min(Initial * 2^(n-1), Max), computed with big.Int so that it
 // cannot overflow.
 func TestAfterDoubles(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		initial := rapid.Int64Range(1, math.MaxInt64).Draw(t, "initial")
-		limit := rapid.Int64Range(initial, math.MaxInt64).Draw(t, "max")
-		n := rapid.IntRange(1, 80).Draw(t, "n")
+	check := func(t assert.TestingT, initial, limit int64, n int) {
 		want := new(big.Int).Lsh(big.NewInt(initial), uint(n-1))
 		if most := big.NewInt(limit); n > 1 && want.Cmp(most) > 0 {
 			want = most
 		}
 		got := backoff.Exponential{Initial: time.Duration(initial), Max: time.Duration(limit)}.After(n)
-		assert.Equal(t, want.Int64(), int64(got))
+		assert.Equal(t, want.Int64(), int64(got), "failure %d, from %d up to %d", n, initial, limit)
+	}
+	// Most random delays reach the limit at once. This series doubles 61 times before it does.
+	for n := 1; n <= 80; n++ {
+		check(t, 3, math.MaxInt64, n)
+	}
+	rapid.Check(t, func(t *rapid.T) {
+		initial := rapid.Int64Range(1, math.MaxInt64).Draw(t, "initial")
+		limit := rapid.Int64Range(initial, math.MaxInt64).Draw(t, "max")
+		check(t, initial, limit, rapid.IntRange(1, 80).Draw(t, "n"))
 	})
 }
 

@@ -84,42 +84,51 @@ func drawMoment(t *rapid.T, z *zones.Zone) time.Time {
 // TestNextIsTheLibrarys compares Next with the cron library that Kubernetes uses. Next has its own fast path,
 // and falls back to the library near clock changes.
 func TestNextIsTheLibrarys(t *testing.T) {
+	// The library does not advance here, because the clocks have just gone back from 03:45 to 02:45.
+	compareNext(t, "* 3 * * *", "Pacific/Chatham", time.Date(2009, 4, 4, 14, 0, 0, 0, time.UTC))
 	rapid.Check(t, func(t *rapid.T) {
 		zone := rapid.SampledFrom(zoneNames).Draw(t, "zone")
 		z, err := zones.Load(zone)
 		if err != nil {
 			t.Fatal(err)
 		}
-		text := drawSchedule(t)
-		s, err := cronjob.ParseSchedule(text, zone)
-		if err != nil {
-			t.Fatal(err)
-		}
-		parsed, err := cron.ParseStandard(text)
-		if err != nil {
-			t.Fatal(err)
-		}
-		library := parsed.(*cron.SpecSchedule)
-		library.Location = z.Location
-		at := drawMoment(t, z)
-		for range 5 {
-			if len(z.DayGaps) > 0 && at.Before(z.DayGaps[0]) {
-				return // the library can hang if the zone skips a whole day
-			}
-			next := s.Next(at)
-			if want := library.Next(at); !want.IsZero() && !want.After(at) { // the library's Next did not advance
-				if !next.After(at) {
-					t.Fatalf("%s in %s after %s: %s", text, zone, at, next)
-				}
-			} else if !next.Equal(want) {
-				t.Fatalf("%s in %s after %s: %s, and the library says %s", text, zone, at, next, want)
-			}
-			if next.IsZero() {
-				return
-			}
-			at = next
-		}
+		compareNext(t, drawSchedule(t), zone, drawMoment(t, z))
 	})
+}
+
+// compareNext compares the five scheduled times after at with the library's results.
+func compareNext(t rapid.TB, text, zone string, at time.Time) {
+	z, err := zones.Load(zone)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := cronjob.ParseSchedule(text, zone)
+	if err != nil {
+		t.Fatal(err)
+	}
+	parsed, err := cron.ParseStandard(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	library := parsed.(*cron.SpecSchedule)
+	library.Location = z.Location
+	for range 5 {
+		if len(z.DayGaps) > 0 && at.Before(z.DayGaps[0]) {
+			return // the library can hang if the zone skips a whole day
+		}
+		next := s.Next(at)
+		if want := library.Next(at); !want.IsZero() && !want.After(at) { // the library's Next did not advance
+			if !next.After(at) {
+				t.Fatalf("%s in %s after %s: %s", text, zone, at, next)
+			}
+		} else if !next.Equal(want) {
+			t.Fatalf("%s in %s after %s: %s, and the library says %s", text, zone, at, next, want)
+		}
+		if next.IsZero() {
+			return
+		}
+		at = next
+	}
 }
 
 // walkField parses one cron field, independently of the code under test. It returns the numbers that the

@@ -1,6 +1,7 @@
 package cronjob_test
 
 import (
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -82,11 +83,11 @@ func TestSlotsAreThoseOfReconcile(t *testing.T) {
 			outages = append(outages, cronjob.Interval{From: from, To: from.Add(time.Duration(rapid.IntRange(-1, 600).Draw(t, "minutes")) * time.Minute)})
 		}
 		slots, err := cronjob.Controller{}.Slots(c, during, outages...)
+		if errors.Is(err, cronjob.ErrNoSlots) {
+			return // the random schedule never fires
+		}
 		if err != nil {
-			if !strings.Contains(err.Error(), cronjob.ErrNoSlots.Error()) {
-				t.Fatal(err)
-			}
-			return
+			t.Fatal(err)
 		}
 		var got []string
 		for s := range slots {

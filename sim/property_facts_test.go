@@ -23,32 +23,55 @@ import (
 // deadlines. Every number and comparison in the explanation must agree with the revisions.
 func TestExplanationsStateTheFacts(t *testing.T) {
 	t.Parallel()
+	// Random Jobs rarely repeat their work. This pod is replaced, but finishes in its grace period.
+	t.Run("a surplus", func(t *testing.T) {
+		f := newFacts(t)
+		j := job.New("j", "app").WithCompletions(1)
+		j.Spec.Template.Spec.Containers[0].Name = "main"
+		c := f.start(1, f.workload(behavior{main: workload.Termination{Ignore: true}}), j)
+		c.At(50*time.Second+13*time.Millisecond, f.change("deletion", 0))
+		f.runAndCheck(c)
+		require.Len(t, f.successes, 2)
+	})
 	rapid.Check(t, func(t *rapid.T) {
-		f := &facts{t: t, pods: map[string]*podFacts{}, lostUntil: map[string]time.Duration{}}
-		c, err := sim.New(sim.Config{
-			Seed: rapid.Uint64().Draw(t, "seed"), RecordRuns: true, Workload: f.drawWorkload(t), Nodes: []sim.Node{{Name: "a"}, {Name: "b"}, {Name: "c"}},
-		})
-		require.NoError(t, err)
-		c.Watch(f.observe)
-		require.NoError(t, c.Create(drawLimitedJob(t)))
+		f := newFacts(t)
+		c := f.start(rapid.Uint64().Draw(t, "seed"), f.workload(drawBehavior(t)), drawLimitedJob(t))
 		for i := range rapid.IntRange(0, 4).Draw(t, "changes") {
 			// No two changes, and nothing else, happen at the same fraction of a second.
 			at := time.Duration(rapid.IntRange(0, 600).Draw(t, "second"))*time.Second + time.Duration(i+1)*13*time.Millisecond
-			c.At(at, f.drawChange(t))
+			kind := rapid.SampledFrom([]string{"loss", "limit", "deadline", "indexes", "deletion"}).Draw(t, "change")
+			c.At(at, f.change(kind, rapid.Int32Range(0, 9).Draw(t, "n")))
 		}
-		require.NoError(t, c.RunFor(12*time.Hour))
-
-		r := c.Result("default", "j")
-		f.text = r.String()
-		require.NotNil(t, f.end.job, f.text)
-		for _, line := range r.Explanation {
-			f.checkLine(line)
-		}
-		f.checkCompleteness()
-		surplus, known := c.SurplusSuccesses("default", "j")
-		require.True(t, known)
-		require.Equal(t, max(0, len(f.successes)-f.needed()), surplus, f.text)
+		f.runAndCheck(c)
 	})
+}
+
+func newFacts(t require.TestingT) *facts {
+	return &facts{t: t, pods: map[string]*podFacts{}, lostUntil: map[string]time.Duration{}}
+}
+
+// start returns a cluster with the Job, whose revisions f observes.
+func (f *facts) start(seed uint64, w workload.Workload, j *job.Job) *sim.Cluster {
+	c, err := sim.New(sim.Config{Seed: seed, RecordRuns: true, Workload: w, Nodes: []sim.Node{{Name: "a"}, {Name: "b"}, {Name: "c"}}})
+	require.NoError(f.t, err)
+	c.Watch(f.observe)
+	require.NoError(f.t, c.Create(j))
+	return c
+}
+
+// runAndCheck runs the Job to its end, and compares its explanation and its surplus with the facts.
+func (f *facts) runAndCheck(c *sim.Cluster) {
+	require.NoError(f.t, c.RunFor(12*time.Hour))
+	r := c.Result("default", "j")
+	f.text = r.String()
+	require.NotNil(f.t, f.end.job, f.text)
+	for _, line := range r.Explanation {
+		f.checkLine(line)
+	}
+	f.checkCompleteness()
+	surplus, known := c.SurplusSuccesses("default", "j")
+	require.True(f.t, known)
+	require.Equal(f.t, max(0, len(f.successes)-f.needed()), surplus, f.text)
 }
 
 func drawLimitedJob(t *rapid.T) *job.Job {
@@ -73,9 +96,8 @@ func drawLimitedJob(t *rapid.T) *job.Job {
 	return j
 }
 
-// drawChange returns an edit of the Job, the loss of a node or the deletion of a pod.
-func (f *facts) drawChange(t *rapid.T) func(*sim.Cluster) error {
-	kind, n := rapid.SampledFrom([]string{"loss", "limit", "deadline", "indexes", "deletion"}).Draw(t, "change"), rapid.Int32Range(0, 9).Draw(t, "n")
+// change returns an edit of the Job, the loss of a node or the deletion of a pod.
+func (f *facts) change(kind string, n int32) func(*sim.Cluster) error {
 	return func(c *sim.Cluster) error {
 		pods := slices.DeleteFunc(c.Pods(""), func(p *pod.Pod) bool { return p.IsTerminal() })
 		switch {
@@ -103,7 +125,7 @@ func (f *facts) drawChange(t *rapid.T) func(*sim.Cluster) error {
 // facts holds what the revisions and the workload show about one Job. It uses nothing from the
 // packages that write explanations.
 type facts struct {
-	t    *rapid.T
+	t    require.TestingT
 	text string
 	// decision and end are the first revisions that decided and that finished the Job.
 	decision, end, latest jobRevision
@@ -138,17 +160,32 @@ type podFacts struct {
 	disrupted bool
 }
 
-func (f *facts) drawWorkload(t *rapid.T) workload.Workload {
+// A behavior describes the containers of a Job.
+type behavior struct {
+	main, side workload.Termination
+	failure    float64 // the chance that a run of container main fails
+	spread     float64 // the most seconds by which such a run exceeds a minute
+}
+
+func drawBehavior(t *rapid.T) behavior {
 	terms := rapid.SampledFrom([]workload.Termination{{ExitCode: 143}, {Ignore: true}, {After: 7 * time.Second, ExitCode: 143}})
-	main, side := terms.Draw(t, "main at SIGTERM"), terms.Draw(t, "sidecar at SIGTERM")
-	failure, spread := rapid.SampledFrom([]float64{0, 0.4, 1}).Draw(t, "failure"), rapid.SampledFrom([]float64{0, 100}).Draw(t, "spread")
+	return behavior{
+		main:    terms.Draw(t, "main at SIGTERM"),
+		side:    terms.Draw(t, "sidecar at SIGTERM"),
+		failure: rapid.SampledFrom([]float64{0, 0.4, 1}).Draw(t, "failure"),
+		spread:  rapid.SampledFrom([]float64{0, 100}).Draw(t, "spread"),
+	}
+}
+
+// workload returns a Workload with that behavior, which records its successes in f.
+func (f *facts) workload(b behavior) workload.Workload {
 	return workload.Func(func(a workload.Attempt) workload.Outcome {
 		if a.Container == "side" {
-			return workload.Outcome{Hang: true, Term: &side}
+			return workload.Outcome{Hang: true, Term: &b.side}
 		}
 		random := rand.New(a.Rand)
-		o := workload.Outcome{After: time.Duration(60+spread*random.Float64()) * time.Second, Term: &main, ExitCode: 1}
-		if random.Float64() >= failure {
+		o := workload.Outcome{After: time.Duration(60+b.spread*random.Float64()) * time.Second, Term: &b.main, ExitCode: 1}
+		if random.Float64() >= b.failure {
 			o.ExitCode, o.Next = 0, workload.Func(func(a workload.Attempt) workload.Outcome {
 				f.successes = append(f.successes, a.Index)
 				return workload.Outcome{}
