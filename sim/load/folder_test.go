@@ -63,6 +63,7 @@ func TestFolderSkipsWhatIsNotAManifest(t *testing.T) {
 			require.Len(t, in.Warnings, 1)
 			assert.Contains(t, in.Warnings[0].Text, filepath.FromSlash(c.name))
 			assert.Contains(t, in.Warnings[0].Text, c.way)
+			assert.Equal(t, c.way != "", strings.Contains(in.Warnings[0].Text, "to include them"), in.Warnings[0].Text)
 		})
 	}
 }

@@ -56,6 +56,7 @@ func TestLintKnowsHowAJobIsDeployed(t *testing.T) {
 
 			_, stdout, _ := clitest.Invoke(strings.Fields("lint " + c.args)...)
 			assert.Contains(t, stdout, c.says)
+			assert.Equal(t, c.says == "", stdout == "", stdout)
 		})
 	}
 }

@@ -83,6 +83,7 @@ func TestPatchFieldNames(t *testing.T) {
 	} {
 		out := shellAfter(t, jobWithVolumes, "", "patch job mig -p '"+patch+"'", "run", "get jobs")
 		assert.Contains(t, out, want)
+		assert.Equal(t, want != "", strings.Contains(out, "Warning: "), out)
 		assert.Contains(t, out, "job.batch/mig patched (no change)", patch)
 		assert.Contains(t, out, "Complete", patch)
 	}
