@@ -10,6 +10,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/corrected"
 	"github.com/jobsim/jobsim/internal/defaults"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -61,7 +62,7 @@ func TestCrashLoopBackOffExpires(t *testing.T) {
 
 func TestExpiryLeavesOtherRunsAlone(t *testing.T) {
 	for _, line := range []string{"fail after 1s..239s", "fail after 239s", "fail after 601s..20m", "50% fail after 11m else fail after 3m"} {
-		for seed := range uint64(12) {
+		for seed := range slow.Sample(2, 12) {
 			cfg := sim.Config{Seed: seed, KubeletCadence: seed%2 == 0}
 			assert.Equal(t, restartWaits(t, withDefaultsV7(cfg), line), restartWaits(t, cfg, line), "%s, seed %d", line, seed)
 		}
@@ -126,7 +127,7 @@ func TestCycleOfBackOffsIsEndless(t *testing.T) {
 
 // A Job that is copied into another cluster at any point of the cycle ends when the original does.
 func TestResumeInfersAnExpiredBackOff(t *testing.T) {
-	for _, seconds := range []int{281, 300, 480, 570, 600} {
+	for _, seconds := range []int{281, 600, 300, 480, 570}[:slow.Sample(2, 5)] {
 		cfg := sim.Config{Workload: workload.MustParseRun(fmt.Sprintf("fail after %ds", seconds))}
 		end := runToEnd(t, newCluster(t, cfg, restartingJob())).Now()
 		from := newCluster(t, cfg, restartingJob())

@@ -140,7 +140,7 @@ func (h *history) twice(t *rapid.T) {
 // clock.Mock sleeps a millisecond for each timer.
 func TestWhateverHappensByAClock(t *testing.T) {
 	histories := rapid.Custom(drawHistory)
-	for seed := range 8 {
+	for seed := range int(slow.Sample(3, 8)) {
 		h := histories.Example(seed)
 		c, alone := h.begin(t)
 		require.NoError(t, c.RunFor(horizon))

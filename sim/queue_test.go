@@ -67,8 +67,9 @@ func TestPoolingChangesNoResult(t *testing.T) {
 		require.NoError(t, c.RunFor(30*time.Minute))
 		return [2][]string{*bindings, *messages}
 	}
-	assert.Equal(t, run(backlog(t, 50, true), false), run(backlog(t, 50, true), true))
-	for seed := range uint64(12) {
+	size := int(slow.Sample(20, 50))
+	assert.Equal(t, run(backlog(t, size, true), false), run(backlog(t, size, true), true))
+	for seed := range slow.Sample(2, 12) {
 		random := func() *sim.Cluster {
 			c, err := newRandomQueue(seed, 24, sim.Config{QuietQueue: seed%2 == 0})
 			require.NoError(t, err)
@@ -80,7 +81,7 @@ func TestPoolingChangesNoResult(t *testing.T) {
 
 func TestQuietQueueBindsAlikeWithFewerMessages(t *testing.T) {
 	run := func(quiet bool) (bindings, messages *[]string) {
-		c := queueOfJobs(t, sim.Config{QuietQueue: quiet, PriorityClasses: threeClasses}, 150)
+		c := queueOfJobs(t, sim.Config{QuietQueue: quiet, PriorityClasses: threeClasses}, int(slow.Sample(80, 150)))
 		bindings, messages = placements(c)
 		require.NoError(t, c.Run())
 		return bindings, messages

@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"fmt"
+	"math"
 	"testing"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -125,7 +127,8 @@ func TestEvictPodOverLimitErrors(t *testing.T) {
 }
 
 func TestPreemptionRate(t *testing.T) {
-	const pods, mean = 10000, 4 * time.Hour
+	const mean = 4 * time.Hour
+	pods := slow.Sample(1000, 10000)
 	var objects []jobsim.Object
 	for i := range pods {
 		objects = append(objects, barePod(fmt.Sprint("p", i)))
@@ -143,8 +146,9 @@ func TestPreemptionRate(t *testing.T) {
 		}
 	}
 	// The tolerances are three standard errors.
-	assert.InEpsilon(t, mean.Seconds(), total.Seconds()/pods, 0.03)
-	assert.InDelta(t, 0.368, float64(longer)/pods, 0.015)
+	n := float64(pods)
+	assert.InEpsilon(t, mean.Seconds(), total.Seconds()/n, 3/math.Sqrt(n))
+	assert.InDelta(t, 0.368, float64(longer)/n, 1.5/math.Sqrt(n))
 }
 
 func TestPreemptionDependsOnlyOnSeedAndPod(t *testing.T) {
@@ -198,8 +202,9 @@ func TestEndlessPreemptionIsRecognizedDuringBackOff(t *testing.T) {
 
 func TestAJobThatCanOutlastPreemptionIsNotStuck(t *testing.T) {
 	// One pod in 3,000 runs for eight times the mean.
+	pods := int32(slow.Sample(2, 3))
 	c := newCluster(t, sim.Config{Workload: workload.After(8*time.Hour, workload.Succeed()), PreemptEvery: time.Hour},
-		task("a", survivesDisruptions, parallel(3, 3)))
+		task("a", survivesDisruptions, parallel(pods, pods)))
 	require.NoError(t, c.Run())
-	assert.Greater(t, int(c.Totals().Pods), 3000)
+	assert.Greater(t, int(c.Totals().Pods), 1000*int(pods))
 }

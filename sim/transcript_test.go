@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/story"
 )
@@ -21,23 +22,34 @@ import (
 //
 // and read what has changed.
 func TestTranscripts(t *testing.T) {
+	// A guard almost doubles the time of a story, so the quick sample guards only some of them.
+	guardEvery, stories := slow.Sample(8, 1), uint64(0)
 	require.NoError(t, filepath.WalkDir("testdata", func(path string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
 		}
-		t.Run(path, func(t *testing.T) { play(t, path) })
+		stories++
+		isGuarded := stories%guardEvery == 0
+		t.Run(path, func(t *testing.T) {
+			if d.Name() == "five-hundred-a-sync.story" {
+				slow.Test(t) // it has thousands of pods, and the package job tests the same limits
+			}
+			play(t, path, isGuarded)
+		})
 		return nil
 	}))
 }
 
-func play(t *testing.T, path string) {
+func play(t *testing.T, path string, isGuarded bool) {
 	text, err := os.ReadFile(path)
 	require.NoError(t, err)
 	read, err := story.Parse(path, text)
 	require.NoError(t, err)
 	var guards []*sim.Guard
 	session := &story.Session{Begun: func(c *sim.Cluster) {
-		guards = append(guards, sim.GuardStore(c, func(report string) { t.Error(report) }))
+		if isGuarded {
+			guards = append(guards, sim.GuardStore(c, func(report string) { t.Error(report) }))
+		}
 	}}
 	result, err := read.Play(context.Background(), session)
 	require.NoError(t, err)

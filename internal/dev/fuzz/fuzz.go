@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/jobsim/jobsim/internal/dev/slow"
 )
 
 // Property runs a rapid property as a fuzz target, so that the fuzzer chooses the generated values.
@@ -14,7 +16,7 @@ import (
 // value consumes about 16 bytes.
 func Property(f *testing.F, size int, property func(*rapid.T)) {
 	source := rand.NewChaCha8([32]byte{})
-	for range 16 {
+	for range slow.Sample(4, 16) {
 		input := make([]byte, size)
 		_, _ = source.Read(input) // it never fails
 		f.Add(input)
