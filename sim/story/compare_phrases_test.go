@@ -67,3 +67,13 @@ func TestAStoryInOldWordsPassesOnlyIfItIsTrue(t *testing.T) {
 		assert.Len(t, result.Failures, c.wantFailures, c.edited)
 	}
 }
+
+func TestAStallInOldWordsPasses(t *testing.T) {
+	text, err := os.ReadFile("testdata/reworded/stall.story")
+	require.NoError(t, err)
+	s, err := Parse("stall", text)
+	require.NoError(t, err)
+	result, err := s.Play(t.Context(), &Session{})
+	require.NoError(t, err)
+	assert.Empty(t, result.Failures)
+}
