@@ -28,10 +28,14 @@ func BenchmarkCommands(b *testing.B) {
 		files[fmt.Sprintf("apps/%d/job.yaml", i)] = &fstest.MapFile{Data: fmt.Appendf(nil, cronJob, i, "0 3 * * *", spec)}
 		files[fmt.Sprintf("apps/%d/job.workload.yaml", i)] = &fstest.MapFile{Data: fmt.Appendf(nil, workload, i)}
 	}
+	files["chart.yaml"] = &fstest.MapFile{Data: jobsBesideOtherObjects(spec)}
+	files["export.yaml"] = &fstest.MapFile{Data: healthyCronJobs(spec)}
 	b.Chdir(b.TempDir())
 	require.NoError(b, os.CopyFS(".", files))
 	for _, command := range []string{
 		"lint -R apps",
+		"lint chart.yaml",
+		"diagnose export.yaml --now 2026-06-01T10:00:30Z",
 		"run job.yaml --set completions=100000 --set parallelism=1000 --show jobs",
 		"sweep job.yaml --runs 5000 --set failure=0.5 --engine full",
 		"sweep job.yaml --runs 1000000 --set failure=0.5",
@@ -51,6 +55,39 @@ func BenchmarkCommands(b *testing.B) {
 			b.ReportMetric(float64(used[head])/float64(used[released]), "head/released")
 		})
 	}
+}
+
+// jobsBesideOtherObjects returns 1,000 hooks with the given spec, 500 Deployments and their 500 claims.
+func jobsBesideOtherObjects(spec string) (text []byte) {
+	const hook = "---\n{apiVersion: batch/v1, kind: Job, metadata: {name: job%d, annotations: {helm.sh/hook: pre-upgrade}}, spec: %s}\n"
+	const app = `---
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data%d}, spec: {accessModes: [ReadWriteOnce]}}
+---
+{apiVersion: apps/v1, kind: Deployment, metadata: {name: app%[1]d}, spec: {template: {metadata: {labels: {app: app%[1]d}},
+  spec: {volumes: [{name: data, persistentVolumeClaim: {claimName: data%[1]d}}]}}}}
+`
+	for i := range 1000 {
+		text = fmt.Appendf(text, hook, i, spec)
+	}
+	for i := range 500 {
+		text = fmt.Appendf(text, app, i)
+	}
+	return text
+}
+
+// healthyCronJobs returns an export of 300 minutely CronJobs with a time zone.
+func healthyCronJobs(spec string) (text []byte) {
+	const cronJob = `---
+apiVersion: batch/v1
+kind: CronJob
+metadata: {name: app%d, namespace: default, uid: u%[1]d, creationTimestamp: "2026-01-01T00:00:00Z"}
+spec: {schedule: "* * * * *", timeZone: Europe/Berlin, jobTemplate: {spec: %s}}
+status: {lastScheduleTime: "2026-06-01T10:00:00Z", lastSuccessfulTime: "2026-06-01T10:00:10Z"}
+`
+	for i := range 300 {
+		text = fmt.Appendf(text, cronJob, i, spec)
+	}
+	return text
 }
 
 // buildProgram builds jobsim from the tree, and returns its path.
