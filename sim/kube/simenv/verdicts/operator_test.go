@@ -84,15 +84,20 @@ func exitOn(t testing.TB, err error) {
 	}
 }
 
-func (o operator) main(t testing.TB, c *simenv.Case) {
-	if o.setup != nil {
-		o.setup(t, c.Client)
-	}
+func newManager(t testing.TB, c *simenv.Case) ctrl.Manager {
 	options := ctrl.Options{Scheme: c.Client.Scheme()}
 	options.Metrics.BindAddress = "0"
 	options.Controller.SkipNameValidation = new(true)
 	mgr, err := ctrl.NewManager(c.Config, options)
 	exitOn(t, err)
+	return mgr
+}
+
+func (o operator) main(t testing.TB, c *simenv.Case) {
+	if o.setup != nil {
+		o.setup(t, c.Client)
+	}
+	mgr := newManager(t, c)
 	toTask := handler.EnqueueRequestsFromMapFunc(func(context.Context, client.Object) []ctrl.Request {
 		return []ctrl.Request{{NamespacedName: key("task")}}
 	})
