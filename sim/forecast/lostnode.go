@@ -125,5 +125,5 @@ func (s *simulator) describeEndingOnLostNode(forecast *Job, j *inputJob) string 
 	if j.isOutcomeDecided() { // the input already has the condition
 		return outcome
 	}
-	return fmt.Sprintf("gets the condition %s %s%s, but %s", decision.Type, s.formatFuture(decision.LastTransitionTime), moreAttempts(forecast), outcome)
+	return fmt.Sprintf("gets the condition %s %s%s, but %s", decision.Type, s.formatFuture(decision.LastTransitionTime), j.moreAttempts(forecast), outcome)
 }
