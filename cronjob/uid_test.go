@@ -70,3 +70,10 @@ func TestReconcileDecidesTheSameWithoutUIDs(t *testing.T) {
 		}
 	}
 }
+
+func TestObjectsWithUIDsAreComparedByUIDAlone(t *testing.T) {
+	c, jobs := newCronJob(policy(cronjob.ForbidConcurrent), active("a")), newJobs("a")
+	jobs[0].Name, jobs[0].OwnerReferences[0].Name = "renamed", "renamed"
+	o := cronjob.Observation{Now: moment(t, "2026-01-01T02:00:00.1Z"), CronJob: c, Jobs: jobs}
+	assert.Nil(t, cronjob.Controller{}.Reconcile(o).Create)
+}
