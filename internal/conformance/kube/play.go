@@ -48,11 +48,16 @@ type Plan struct {
 	Count *int
 }
 
-// Play runs the scenario and returns its trace. The same scenario and Plan give the same trace.
+// Play runs the scenario and returns its trace. The same scenario and Plan give the same trace. If two pods get the
+// same random name, Play runs the scenario once more, because the trace could not tell those pods apart.
 func Play(t *testing.T, s *scenario.Scenario, p Plan) *scenario.Trace {
 	defer useLimits(s.Limits)()
 	var trace *scenario.Trace
-	synctest.Test(t, func(*testing.T) { trace = play(s, p) })
+	run := func(*testing.T) { trace = play(s, p) }
+	synctest.Test(t, run)
+	if trace != nil && trace.HasNamesakes {
+		synctest.Test(t, run)
+	}
 	return trace
 }
 

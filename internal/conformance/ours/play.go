@@ -283,9 +283,6 @@ func (p *runner) count(e sim.WatchEvent) {
 		p.created = append(p.created, j.Name)
 	}
 	if o, ok := e.Object.(*pod.Pod); ok && e.Type == sim.Added {
-		if _, had := p.identities[o.Namespace+"/"+o.Name]; had && o.GenerateName != "" {
-			p.recorder.Trace.HasNamesakes = true
-		}
 		id := p.recorder.Identities.Of(o)
 		p.names[id] = o.Name
 		p.identities[o.Namespace+"/"+o.Name] = id

@@ -220,6 +220,9 @@ func (r *Recorder) Pod(at time.Duration, p *pod.Pod) {
 // podCreated records a new pod. The first pod with a given namespace and generateName is recorded in
 // full, and later pods as differences from the first.
 func (r *Recorder) podCreated(at time.Duration, p *pod.Pod) {
+	if _, isRepeated := r.labels[p.Name]; isRepeated && p.GenerateName != "" {
+		r.Trace.HasNamesakes = true
+	}
 	r.setLabel(p.Name, r.label(p))
 	r.setLabel(string(p.UID), "uid-of-"+r.label(p))
 	what := "created, named " + nameForm(p)
