@@ -51,9 +51,9 @@ func (r *Recorder) cronJobStatus(s *cronjob.Status) string {
 }
 
 // CronOutcomeNames returns the names of all results that the coverage table counts for CronJob scenarios, such as the
-// CronJob controller reporting an event with a certain reason.
+// CronJob controller reporting an event with a certain reason, and the labels of the relaxed comparisons.
 func CronOutcomeNames() []string {
-	var names []string
+	names := []string{Raced, OnlyCounted, OtherWords}
 	for _, o := range cronOutcomes {
 		names = append(names, o.name)
 	}
@@ -63,7 +63,7 @@ func CronOutcomeNames() []string {
 	return names
 }
 
-// CronOutcomes returns the names of the CronJob outcomes that occur in the trace.
+// CronOutcomes is like Outcomes, but for a CronJob scenario.
 func (t *Trace) CronOutcomes() []string {
 	var seen []string
 	for _, o := range cronOutcomes {
@@ -78,7 +78,7 @@ func (t *Trace) CronOutcomes() []string {
 			seen = append(seen, "→ event "+reason)
 		}
 	}
-	return seen
+	return append(seen, t.relaxations()...)
 }
 
 // FromCronJob returns the Job that kubectl create job --from=cronjob/NAME creates.

@@ -76,6 +76,12 @@ func (t *Trace) Outcomes() []string {
 			}
 		}
 	}
+	return append(seen, t.relaxations()...)
+}
+
+// relaxations returns the labels of the ways in which the trace's comparison was relaxed.
+func (t *Trace) relaxations() []string {
+	var seen []string
 	if t.leavesOut {
 		seen = append(seen, OtherWords)
 	}
