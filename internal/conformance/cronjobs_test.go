@@ -39,7 +39,7 @@ func judgeCron(t *testing.T, s *scenario.Scenario, total *coverage) bool {
 	return false
 }
 
-// In this scenario, every sync warns about more than ten unexpected Jobs. client-go remembers only nine messages, so it
+// In this scenario, the controller keeps warning about 13 unexpected Jobs. client-go remembers only nine messages, so it
 // combines some of the repeats, which it picks at random. jobsim counts them as repeats (see docs/limits.md).
 func TestManyRepeatedMessagesDifferOnlyInTheirEvents(t *testing.T) {
 	s := scenario.GenerateCron(0x4047542af77a2a85, nil)

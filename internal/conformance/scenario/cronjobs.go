@@ -63,7 +63,8 @@ func CronOutcomeNames() []string {
 	return names
 }
 
-// CronOutcomes is like Outcomes, but for a CronJob scenario.
+// CronOutcomes returns the names of the CronJob outcomes that occur in the trace, and the ways in which its
+// comparison was relaxed.
 func (t *Trace) CronOutcomes() []string {
 	var seen []string
 	for _, o := range cronOutcomes {
