@@ -13,8 +13,10 @@ import (
 
 // Runs are the scheduled times of a CronJob since its latest Job.
 type Runs struct {
+	// Controller gives the time zone if Spec has none.
 	Controller cronjob.Controller
-	Spec       *cronjob.Spec
+	// Spec gives the schedule and its starting deadline.
+	Spec *cronjob.Spec
 	// Since is the scheduled time of the latest Job, or the CronJob's creation time if it has had no Job.
 	Since time.Time
 }
