@@ -2,6 +2,7 @@ package shell
 
 import (
 	"path"
+	"slices"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
@@ -38,9 +39,34 @@ func Programs(c *pod.Container) (files []string) {
 	return files
 }
 
-// certainCalls returns the words of the simple commands that a shell with the given arguments runs if
-// nothing fails. A word that is not a literal is "".
-func certainCalls(shellArgs []string) (calls [][]string) {
+// preparations lists commands that leave no process behind.
+var preparations = []string{"set", "echo", "cd", "mkdir", "sleep"}
+
+// FirstProgram returns the program that the container's shell script waits for first, after preparations such
+// as echo. It returns "" if there is no script, or if anything else may run before or beside that program.
+func FirstProgram(c *pod.Container) string {
+	words := commandLine(c)
+	if len(words) == 0 || !shellName.MatchString(words[0]) {
+		return ""
+	}
+	for _, statement := range statementsOf(words[1:]) {
+		for _, s := range certainParts(statement, true) {
+			_, isDeclaration := s.Cmd.(*syntax.DeclClause)
+			switch program := programOf(s); {
+			case s.Background:
+				return ""
+			case program == "exec" && len(argumentsOf(s)) > 0:
+				return argumentsOf(s)[0]
+			case !isDeclaration && !slices.Contains(preparations, program):
+				return program
+			}
+		}
+	}
+	return ""
+}
+
+// statementsOf returns the script of a shell with the given arguments, or nil if there is none or it is invalid.
+func statementsOf(shellArgs []string) []*syntax.Stmt {
 	sh := &shell{firstStep: &Trace{}} // a scratch shell, to parse the options
 	scriptAndArgs := sh.scriptAndArguments(shellArgs)
 	if scriptAndArgs == nil {
@@ -50,7 +76,13 @@ func certainCalls(shellArgs []string) (calls [][]string) {
 	if err != nil {
 		return nil
 	}
-	for _, statement := range file.Stmts {
+	return file.Stmts
+}
+
+// certainCalls returns the words of the simple commands that a shell with the given arguments runs if
+// nothing fails. A word that is not a literal is "".
+func certainCalls(shellArgs []string) (calls [][]string) {
+	for _, statement := range statementsOf(shellArgs) {
 		for _, s := range certainParts(statement, true) {
 			if programOf(s) == "" {
 				continue
