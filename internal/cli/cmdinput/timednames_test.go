@@ -1,0 +1,67 @@
+package cmdinput_test
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+)
+
+func TestTimedJobNameCanBeSelected(t *testing.T) {
+	needHelm(t)
+	timed := blockingCronJob(`sync-{{ now | date "20060102-150405" }}`, "")
+	inChart(t, map[string]string{"templates/sync.yaml": when(`ne (now | date "20060102") "20260101"`, timed)})
+	_, stdout, _ := clitest.Invoke("whatif", ".", "--helm", "--job", "sync-20260101-000000", "--only", "hang")
+	assert.Contains(t, stdout, "default/sync-20260101-000000")
+}
+
+func TestTimedJobKeepsItsFingerprint(t *testing.T) {
+	needHelm(t)
+	inChart(t, map[string]string{
+		"templates/x.yaml": blockingCronJob(`a-{{ now | unixEpoch }}`, "") + blockingCronJob(`b-{{- now | date "200601021504" }}`, ""),
+	})
+	var logs []string
+	for _, zone := range []string{"Asia/Tokyo", "America/Denver"} {
+		t.Setenv("TZ", zone)
+		_, stdout, _ := clitest.Invoke("lint", ".", "--helm", "-o", "sarif")
+		logs = append(logs, stdout)
+	}
+	assert.Contains(t, logs[0], "a-1767225600")
+	assert.Contains(t, logs[0], "b-202601010000")
+	assert.Equal(t, logs[0], logs[1])
+}
+
+func TestFixedTimeChangesNothingElse(t *testing.T) {
+	needHelm(t)
+	const stamp, random = "{{ now | unixEpoch }}", "{{ randAlpha 20 | lower }}"
+	job := func(name, more string) string {
+		return "---\napiVersion: batch/v1\nkind: Job\nmetadata:\n  name: " + name + "\n  " + more + "\nspec: {" + clitest.PayPod + "}\n"
+	}
+	for name, c := range map[string]struct {
+		template, command, want, unwanted string
+		status                            int
+	}{
+		"a timed name is no fixed name": {command: "lint", unwanted: "immutable-job"},
+		"a random annotation":           {template: job("a", "annotations: {a: "+random+"}"), command: "lint", want: "immutable-job"},
+		"capital letters":               {template: job("a-{{ randAlpha 40 }}", ""), command: "whatif", want: "RFC 1123", status: 2},
+		"two random names":              {template: job(random, "") + job(random, ""), command: "whatif cluster.yaml --only oom", want: "3 Jobs"},
+		"only the date":                 {template: blockingCronJob(`a-{{ now | date "20060102" }}`, ""), command: "lint", unwanted: "a-20260101"},
+		"an unknown Job":                {command: "whatif --job timed-1", want: "timed-1767225600", status: 2},
+		"a timed Secret": {
+			template: "apiVersion: v1\nkind: Secret\nmetadata:\n  name: s-" + stamp + "\nstringData: {a: b}\n" +
+				blockingCronJob("a", "env: [{name: A, valueFrom: {secretKeyRef: {name: s-"+stamp+", key: typo}}}]"),
+			command: "lint", want: "missing-key",
+		},
+	} {
+		inChart(t, map[string]string{
+			"templates/on.yaml": job("timed-"+stamp, ""), "templates/x.yaml": c.template, "cluster.yaml": clitest.ClusterDocument("names: numbered"),
+		})
+		status, stdout, stderr := invoke(c.command + " . --helm")
+		assert.Equal(t, c.status, status, "%s: %s%s", name, stdout, stderr)
+		assert.Contains(t, stdout+stderr, c.want, name)
+		if c.unwanted != "" {
+			assert.NotContains(t, stdout, c.unwanted, name)
+		}
+	}
+}
