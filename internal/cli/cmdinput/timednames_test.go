@@ -45,7 +45,7 @@ func TestFixedTimeChangesNothingElse(t *testing.T) {
 		"a timed name is no fixed name": {command: "lint", unwanted: "immutable-job"},
 		"a random annotation":           {template: job("a", "annotations: {a: "+random+"}"), command: "lint", want: "immutable-job"},
 		"capital letters":               {template: job("a-{{ randAlpha 40 }}", ""), command: "whatif", want: "RFC 1123", status: 2},
-		"two random names":              {template: job(random, "") + job(random, ""), command: "whatif cluster.yaml --only oom", want: "3 Jobs"},
+		"two random names":              {template: job(random, "") + job(random, ""), command: "whatif --only oom", want: "3 Jobs"},
 		"only the date":                 {template: blockingCronJob(`a-{{ now | date "20060102" }}`, ""), command: "lint", unwanted: "a-20260101"},
 		"an unknown Job":                {command: "whatif --job timed-1", want: "timed-1767225600", status: 2},
 		"a timed Secret": {
