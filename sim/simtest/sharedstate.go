@@ -25,11 +25,9 @@ func (b behavior) String() string {
 // It returns true if all repetitions agree with each other, but differ from the search's first run.
 func (x *programSearch) sharesStateBetweenCases(s explore.Search) bool {
 	const repetitions = 100 // enough that a random program is unlikely to behave alike in all of them
-	s.Case = undisturbed
-	s.Progress = nil // repetitions are not reported as progress
 	for i := range repetitions {
 		previous := x.latestBehavior
-		_, err := s.Explore(x.t.Context()) // sets x.latestBehavior
+		_, err := x.rerun(s, undisturbed, i == 0) // sets x.latestBehavior
 		if err != nil || x.stopErr != nil {
 			return false
 		}
