@@ -48,6 +48,10 @@ func TestFixedTimeChangesNothingElse(t *testing.T) {
 		"two random names":              {template: job(random, "") + job(random, ""), command: "whatif --only oom", want: "3 Jobs"},
 		"only the date":                 {template: blockingCronJob(`a-{{ now | date "20060102" }}`, ""), command: "lint", unwanted: "a-20260101"},
 		"an unknown Job":                {command: "whatif --job timed-1", want: "timed-1767225600", status: 2},
+		"a stamp that cannot be fixed": {
+			template: "{{ $t := now | unixEpoch }}\n" + job("a-{{ $t }}", ""),
+			command:  "whatif --job timed-1767225600", want: "there is no Job", status: 2,
+		},
 		"a timed Secret": {
 			template: "apiVersion: v1\nkind: Secret\nmetadata:\n  name: s-" + stamp + "\nstringData: {a: b}\n" +
 				blockingCronJob("a", "env: [{name: A, valueFrom: {secretKeyRef: {name: s-"+stamp+", key: typo}}}]"),
