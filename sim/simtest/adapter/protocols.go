@@ -1,6 +1,9 @@
 package adapter
 
-import "regexp"
+import (
+	"encoding/binary"
+	"regexp"
+)
 
 // A protocol has servers that send without being asked, and client libraries that read in the background.
 type protocol struct {
@@ -26,8 +29,8 @@ var (
 	}
 	mqtt = &protocol{
 		library:    regexp.MustCompile(`/eclipse/(paho%2emqtt%2egolang|paho\.golang/paho)\.`),
-		start:      regexp.MustCompile(`(?s)^\x10.{1,4}\x00(\x04MQTT|\x06MQIsdp)`),
-		keepAlives: map[string]string{"\xc0\x00": "\xd0\x00"},
+		start:      regexp.MustCompile(`^\x10`), // CONNECT, which may come in pieces
+		keepAlives: map[string]string{"\xc0\x00": "\xd0\x00", "": ""},
 	}
 	ssh = &protocol{
 		library: regexp.MustCompile(`/x/crypto/ssh\.`),
@@ -35,7 +38,7 @@ var (
 	}
 	imap = &protocol{
 		library: regexp.MustCompile(`/emersion/go-imap/(client|v2/imapclient)\.`),
-		start:   regexp.MustCompile(`^\* OK `),
+		start:   regexp.MustCompile(`^(\* OK |T1 )`), // version 2 may send its first command before the greeting
 	}
 )
 
@@ -64,7 +67,23 @@ func (c *conn) describeWrite(b []byte) (label string, getsReply bool) {
 	case nats:
 		return "", natsRequest.Match(b) && !jetStreamFetch.Match(b)
 	case mqtt:
-		return "", !mqttNotice.Match(b)
+		return "", c.mqtt.startsPacket(b) && !mqttNotice.Match(b)
 	}
 	return "", true
+}
+
+// An mqttWire follows the writes of an MQTT client, which may send one packet in several pieces.
+type mqttWire struct {
+	missing int // how many bytes of the current packet are still to come
+}
+
+// startsPacket records a write, and reports whether it is the first piece of a packet.
+func (w *mqttWire) startsPacket(b []byte) bool {
+	isFirst := w.missing <= 0 && len(b) > 0
+	if isFirst {
+		length, sizeOfLength := binary.Uvarint(b[1:])
+		w.missing = 1 + sizeOfLength + int(length)
+	}
+	w.missing -= len(b)
+	return isFirst
 }

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/eclipse/paho.golang/packets"
 	"github.com/stretchr/testify/assert"
 	"go.mongodb.org/mongo-driver/v2/bson"
 	"golang.org/x/crypto/ssh"
@@ -60,6 +61,17 @@ func serveMQTT(conn net.Conn) {
 	}
 }
 
+func serveMQTT5(conn net.Conn) {
+	replies := map[byte]string{packets.CONNECT: "\x20\x03\x00\x00\x00", packets.PUBLISH: "\x40\x02\x00\x01", packets.PINGREQ: "\xd0\x00"}
+	for {
+		packet, err := packets.ReadPacket(conn)
+		if err != nil {
+			return
+		}
+		fmt.Fprint(conn, replies[packet.Type])
+	}
+}
+
 func serveSSH(conn net.Conn) {
 	key, _ := ssh.NewSignerFromKey(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)))
 	config := &ssh.ServerConfig{NoClientAuth: true}
@@ -99,6 +111,7 @@ func TestClients(t *testing.T) {
 		want           string // in the report, which ends with a count of the HTTP requests
 	}{
 		"MQTT":    {args: "mqtt", caseName: "none", serve: serveMQTT, want: `10m +\S+ +request 2\b.*Complete with 1 pods`},
+		"MQTT 5":  {args: "mqtt5", caseName: "none", serve: serveMQTT5, want: `request 3\s+10m .*Complete with 1 pods`},
 		"SSH":     {args: "ssh", caseName: "none", serve: serveSSH, want: "Complete with 1 pods"},
 		"IMAP":    {args: "imap", caseName: "none", serve: (&lineServer{greeting: imapGreeting}).serve, want: "Complete with 1 pods"},
 		"MongoDB": {args: "mongodb 1m", caseName: "none", serve: serveMongoDB, want: "Complete with 1 pods"},

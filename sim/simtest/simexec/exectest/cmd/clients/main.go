@@ -11,6 +11,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/eclipse/paho.golang/paho"
 	mqtt "github.com/eclipse/paho.mqtt.golang"
 	imap "github.com/emersion/go-imap/client"
 	"github.com/nats-io/nats.go"
@@ -38,7 +39,8 @@ func must[T any](value T, err error) T {
 
 func main() {
 	clients := map[string]func(){
-		"nats": useNATS, "jetstream": useJetStream, "mqtt": useMQTT, "imap": useIMAP, "ssh": useSSH, "mongodb": useMongoDB, "by-hand": pingByHand,
+		"nats": useNATS, "jetstream": useJetStream, "mqtt": useMQTT, "mqtt5": useMQTT5,
+		"imap": useIMAP, "ssh": useSSH, "mongodb": useMongoDB, "by-hand": pingByHand,
 	}
 	clients[os.Args[1]]()
 }
@@ -83,6 +85,14 @@ func useMQTT() {
 	await(client.Connect())
 	time.Sleep(idle)
 	await(client.Publish("orders", 1, false, ""))
+}
+
+// useMQTT5 publishes while the client sends its first ping.
+func useMQTT5() {
+	client := paho.NewClient(paho.ClientConfig{Conn: must(net.Dial("tcp", address))})
+	must(client.Connect(context.Background(), &paho.Connect{ClientID: "a", KeepAlive: 30}))
+	must(client.Publish(context.Background(), &paho.Publish{Topic: "orders", QoS: 1}))
+	time.Sleep(idle)
 }
 
 func useIMAP() {
