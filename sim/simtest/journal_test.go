@@ -110,3 +110,9 @@ func TestEqualRetriesShareALine(t *testing.T) {
 		})
 	}
 }
+
+func TestOpaqueCallsAreCounted(t *testing.T) {
+	a, b := entry{pod: "a", text: "write", isOpaque: true}, entry{pod: "b", text: "write", isOpaque: true}
+	j := journal{a, b, a, a, {pod: "b", text: "read"}, a}
+	assert.Equal(t, "  0s  a  write (3 times)\n  0s  b  write, read\n  0s  a  write", j.String())
+}

@@ -40,5 +40,6 @@ func (s *standstill) observe(wait *casetest.ServerWait) bool {
 func reportStandstill(caseName string, wait *casetest.ServerWait) {
 	fmt.Fprintf(os.Stderr, "jobsim: case %s has spent a minute of real time in one instant, and is waiting for the server %s after %q. "+
 		"Virtual time stands still while a reply is due, so a loop of long polls may never end. "+
-		"If the server holds back its reply, Server.Waiting must say so.\n", caseName, wait.Server, wait.Request)
+		"If the server holds back its reply, Server.Waiting must say so. Or run a server in Go inside the case, with adapter.InMemory.\n",
+		caseName, wait.Server, wait.Request)
 }

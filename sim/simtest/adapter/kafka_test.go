@@ -67,4 +67,5 @@ func TestKafkaConsumerOfTwoPartitionsStopsTheSearch(t *testing.T) {
 		}
 	})
 	assert.Equal(t, errEndlessFetches, aborted)
+	assert.ErrorContains(t, aborted, "adapter.InMemory")
 }

@@ -13,6 +13,8 @@ type protocol struct {
 	start *regexp.Regexp
 	// keepAlives maps the writes of an idle client to the server's replies.
 	keepAlives map[string]string
+	// clockAdvice, if not empty, ends the remark that the server's clock stood still.
+	clockAdvice string
 }
 
 // In the name of a function, a dot in the last element of the import path is written as %2e.
@@ -23,9 +25,10 @@ var (
 		keepAlives: map[string]string{"\x08\x00\x00\x00\x00\x00\x00\xce": ""},
 	}
 	nats = &protocol{
-		library:    regexp.MustCompile(`/nats-io/nats%2ego\.`),
-		start:      regexp.MustCompile(`^INFO \{`),
-		keepAlives: map[string]string{"PING\r\n": "PONG\r\n", "PONG\r\n": ""},
+		library:     regexp.MustCompile(`/nats-io/nats%2ego\.`),
+		start:       regexp.MustCompile(`^INFO \{`),
+		keepAlives:  map[string]string{"PING\r\n": "PONG\r\n", "PONG\r\n": ""},
+		clockAdvice: "With adapter.InMemory, nats-server runs in virtual time instead; see JetStream in docs/servers.md.",
 	}
 	mqtt = &protocol{
 		library:    regexp.MustCompile(`/eclipse/(paho%2emqtt%2egolang|paho\.golang/paho)\.`),

@@ -272,7 +272,7 @@ func TestDialerStopsSearch(t *testing.T) {
 		writes        []string
 		want          string
 	}{
-		{"silence", silent, Server{}, []string{"ping"}, `silent for 20ms of real time after "request 1"`},
+		{"silence", silent, Server{}, []string{"ping"}, `silent for 20ms of real time after "request 1". For Redis, NATS, Kafka or gRPC, run a server inside the case with adapter.InMemory`},
 		{"a hook's error", silent, Server{Waiting: failingHook}, []string{"ping"}, "no answer to ping"},
 		{"TLS", acceptsTLS, Server{}, []string{askForTLS}, "sslmode=disable"},
 		{"direct TLS", silent, Server{}, []string{"\x16\x03\x01...\x00\x0b\x0apostgresql"}, "sslmode=disable"},

@@ -20,8 +20,8 @@ import (
 func TestRetryKeepsItsName(t *testing.T) {
 	c := &conn{dialer: &dialer{caseState: new(caseState)}}
 	c.failedRequests.Store(c.process, failedRequest{"request 2", "insert"})
-	assert.Equal(t, "request 2", c.numberRequest([]byte("insert")))
-	assert.Equal(t, "request 3", c.numberRequest([]byte("delete")))
+	assert.Equal(t, "request 2", c.numberRequest(&c.requests, []byte("insert")))
+	assert.Equal(t, "request 3", c.numberRequest(&c.requests, []byte("delete")))
 }
 
 func TestOutageOutlastsRetriesOnNewConnections(t *testing.T) {
