@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http/httptest"
 	"os/exec"
-	"syscall"
 	"testing"
 	"time"
 
@@ -17,30 +16,8 @@ import (
 	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/simtest"
 	"github.com/jobsim/jobsim/sim/simtest/simexec"
+	"github.com/jobsim/jobsim/sim/simtest/simexec/exectest/bench"
 )
-
-// processorTime returns the processor time that f takes, in this process and its children.
-func processorTime(f func()) time.Duration {
-	used := func() (total time.Duration) {
-		for _, who := range []int{syscall.RUSAGE_SELF, syscall.RUSAGE_CHILDREN} {
-			var usage syscall.Rusage
-			_ = syscall.Getrusage(who, &usage)
-			total += time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
-		}
-		return total
-	}
-	before := used()
-	f()
-	return used() - before
-}
-
-// withTest calls f with a testing.T, which a bubble needs.
-func withTest(b *testing.B, f func(*testing.T)) {
-	matchAll := func(string, string) (bool, error) { return true, nil }
-	if !testing.RunTests(matchAll, []testing.InternalTest{{Name: b.Name(), F: f}}) {
-		b.FailNow()
-	}
-}
 
 // BenchmarkCase reports how many times as much processor time a case takes as a plain run of the program against
 // a local server, and the processor time of the case for each call.
@@ -62,9 +39,9 @@ func BenchmarkCase(b *testing.B) {
 			}
 			var plain, simulated time.Duration
 			for b.Loop() {
-				plain += processorTime(runPlain)
-				withTest(b, func(t *testing.T) {
-					simulated += processorTime(func() { simtest.ExploreProgram(t, scenario, setup) })
+				plain += bench.ProcessorTime(runPlain)
+				bench.WithTest(b, func(t *testing.T) {
+					simulated += bench.ProcessorTime(func() { simtest.ExploreProgram(t, scenario, setup) })
 				})
 			}
 			b.ReportMetric(float64(simulated)/float64(plain), "times")
