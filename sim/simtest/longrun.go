@@ -25,6 +25,22 @@ func (cr *caseRun) noticeSlowCase() {
 	}
 }
 
+// startsUntilNotice is how many processes start after a process of a CronJob before that notice.
+const startsUntilNotice = 500
+
+// noticeOvertakenRun is called when a process has started. It names a process of an earlier Job that has outlasted
+// startsUntilNotice starts, if there is one.
+func (cr *caseRun) noticeOvertakenRun() {
+	latest := len(cr.processes) - 1
+	if latest < startsUntilNotice {
+		return
+	}
+	if p := cr.processes[latest-startsUntilNotice]; p.isRunning() && p.attempt.Job != cr.processes[latest].attempt.Job {
+		p.noticeLongRun(fmt.Sprintf("after %d later starts. If it hangs, give the Job a short activeDeadlineSeconds, "+
+			"or set concurrencyPolicy to Forbid, which shows the hang at once", startsUntilNotice))
+	}
+}
+
 // noticeLongRun says that the process is still running, at most once in a search. rest completes that sentence.
 // It prints to standard error, because a test's log appears only when the test ends.
 func (p *process) noticeLongRun(rest string) {
