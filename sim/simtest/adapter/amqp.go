@@ -1,6 +1,20 @@
 package adapter
 
-import "slices"
+import (
+	"regexp"
+	"slices"
+)
+
+var amqp = &protocol{
+	library:         regexp.MustCompile(`/(amqp091-go|streadway/amqp)\.`),
+	start:           regexp.MustCompile("^" + amqpGreeting),
+	keepAlives:      map[string]string{"\x08\x00\x00\x00\x00\x00\x00\xce": ""},
+	newDescriber:    func() describer { return new(amqpWire).sent },
+	editWrite:       func(_, b []byte) []byte { return withoutHeartbeats(b) },
+	lacksHeartbeats: true,
+	clockAdvice: "That includes RabbitMQ's consumer_timeout, which by default can close a real worker's channel if a delivery " +
+		"is not acknowledged within 30 minutes. See RabbitMQ in docs/servers.md.",
+}
 
 // These are the types of frame in AMQP 0-9-1.
 const (
@@ -47,7 +61,7 @@ type amqpWire struct {
 	getsConfirms bool // the server replies to basic.publish
 }
 
-// sent returns the label of a write, and reports whether the write gets a reply.
+// sent is the [describer] for AMQP.
 func (w *amqpWire) sent(b []byte) (label string, getsReply bool) {
 	switch label = amqpLabel(b); label {
 	case "", "content header", "content body", "connection.tune-ok", "channel.close-ok", "basic.ack", "basic.nack", "basic.reject":

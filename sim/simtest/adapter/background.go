@@ -1,6 +1,7 @@
 package adapter
 
 import (
+	"net"
 	"slices"
 	"time"
 )
@@ -26,6 +27,9 @@ func (c *conn) recognize(b []byte) {
 		return
 	}
 	if c.protocol = protocolOf(b, c.callers); c.protocol != nil {
+		if c.protocol.newDescriber != nil {
+			c.describe = c.protocol.newDescriber()
+		}
 		c.background = append(c.background, c)
 		c.host.PollWhenIdle(c.pollBackground)
 	}
@@ -51,10 +55,43 @@ func (c *conn) answerKeepAlive(b []byte) bool {
 
 // followWrite notes whether a write probably gets a reply. It returns the label of its call, or "" if there is none.
 func (c *conn) followWrite(b []byte) string {
-	label, getsReply := c.describeWrite(b)
+	label, getsReply := "", true
+	if c.describe != nil {
+		label, getsReply = c.describe(b)
+	}
 	c.expectsReply = c.expectsReply || getsReply
 	c.latestWrite = time.Now()
 	return label
+}
+
+// edit returns the bytes to send for a write.
+func (c *conn) edit(b []byte) []byte {
+	if c.protocol == nil || c.protocol.editWrite == nil {
+		return b
+	}
+	edited := c.protocol.editWrite(c.opening, b)
+	if len(c.session.Greeting) == 0 {
+		c.opening = append(c.opening, b...)
+	}
+	return edited
+}
+
+// redialWithoutEdit reports whether reply refuses an edited opening. If so, it sends the client's own opening on a
+// new socket, without a step.
+func (c *conn) redialWithoutEdit(reply []byte) bool {
+	isFirstReply := len(reply) > 0 && len(c.session.Greeting) == 0 && !c.hasRedialed
+	if !isFirstReply || c.protocol == nil || string(reply) != c.protocol.refusesEdit {
+		return false
+	}
+	raw, err := net.Dial(c.RemoteAddr().Network(), c.RemoteAddr().String())
+	if err != nil {
+		return false
+	}
+	_ = c.socket.Close()
+	c.socket = raw.(socket)
+	_, _ = c.socket.Write(c.opening) // a read will report any error
+	c.hasRedialed, c.expectsReply = true, true
+	return true
 }
 
 // pollBackground waits for input on the connections of s.background, and reports whether any has come. It collects
@@ -66,7 +103,7 @@ func (s *caseState) pollBackground(wait time.Duration) bool {
 		defer c.mu.Unlock()
 		switch {
 		case c.closedErr != nil || c.socketErr != nil:
-		case c.protocol == amqp && c.host.IsStalled():
+		case c.protocol.lacksHeartbeats && c.host.IsStalled():
 			_ = c.socket.CloseWrite() // the server would miss the heartbeats, and give the messages to another client
 		case c.expectsReply && c.activeWrites == 0:
 			c.expectsReply = false

@@ -1,11 +1,9 @@
 package adapter
 
-import (
-	"encoding/binary"
-	"regexp"
-)
+import "regexp"
 
-// A protocol has servers that send without being asked, and client libraries that read in the background.
+// A protocol has servers that send without being asked, and client libraries that read in the background. Add no
+// further protocol: its server can run in [InMemory].
 type protocol struct {
 	// library matches a function of such a library in a stack. Other clients may read only when a reply is due.
 	library *regexp.Regexp
@@ -13,27 +11,31 @@ type protocol struct {
 	start *regexp.Regexp
 	// keepAlives maps the writes of an idle client to the server's replies.
 	keepAlives map[string]string
+	// newDescriber returns the describer for one connection. If it is nil, each write gets a reply.
+	newDescriber func() describer
+	// editWrite, if not nil, returns the bytes to send for b, so that the server expects no keep-alives in real
+	// time. opening holds the writes that came before both b and the server's first reply.
+	editWrite func(opening, b []byte) []byte
+	// refusesEdit, if not empty, is the first reply of a server that may only object to that edit.
+	refusesEdit string
+	// lacksHeartbeats is set if the edit turns off heartbeats on which both sides rely. The client's read
+	// deadlines are then ignored, and the server sees a stall as the end of the connection.
+	lacksHeartbeats bool
 	// clockAdvice, if not empty, ends the remark that the server's clock stood still.
 	clockAdvice string
 }
 
+// A describer returns the label of a write, or "" if it has none, and reports whether the write probably gets a reply.
+type describer func(b []byte) (label string, getsReply bool)
+
 // In the name of a function, a dot in the last element of the import path is written as %2e.
 var (
-	amqp = &protocol{
-		library:    regexp.MustCompile(`/(amqp091-go|streadway/amqp)\.`),
-		start:      regexp.MustCompile("^" + amqpGreeting),
-		keepAlives: map[string]string{"\x08\x00\x00\x00\x00\x00\x00\xce": ""},
-	}
 	nats = &protocol{
-		library:     regexp.MustCompile(`/nats-io/nats%2ego\.`),
-		start:       regexp.MustCompile(`^INFO \{`),
-		keepAlives:  map[string]string{"PING\r\n": "PONG\r\n", "PONG\r\n": ""},
-		clockAdvice: "With adapter.InMemory, nats-server runs in virtual time instead; see JetStream in docs/servers.md.",
-	}
-	mqtt = &protocol{
-		library:    regexp.MustCompile(`/eclipse/(paho%2emqtt%2egolang|paho\.golang/paho)\.`),
-		start:      regexp.MustCompile(`^\x10`), // CONNECT, which may come in pieces
-		keepAlives: map[string]string{"\xc0\x00": "\xd0\x00", "": ""},
+		library:      regexp.MustCompile(`/nats-io/nats%2ego\.`),
+		start:        regexp.MustCompile(`^INFO \{`),
+		keepAlives:   map[string]string{"PING\r\n": "PONG\r\n", "PONG\r\n": ""},
+		newDescriber: func() describer { return describeNATS },
+		clockAdvice:  "With adapter.InMemory, nats-server runs in virtual time instead; see JetStream in docs/servers.md.",
 	}
 	ssh = &protocol{
 		library: regexp.MustCompile(`/x/crypto/ssh\.`),
@@ -59,34 +61,9 @@ func protocolOf(b []byte, callers string) *protocol {
 var (
 	natsRequest    = regexp.MustCompile(`(?m)^(PING|H?PUB \S+ _INBOX)`)
 	jetStreamFetch = regexp.MustCompile(`PUB \S+\.CONSUMER\.MSG\.NEXT\.`) // it gets no reply from an empty stream
-	mqttNotice     = regexp.MustCompile(`^[\x30\x31\x40\x70]`)            // PUBLISH with QoS 0, PUBACK and PUBCOMP
 )
 
-// describeWrite returns the label of a write, or "" if it has none, and reports whether the write probably gets a reply.
-func (c *conn) describeWrite(b []byte) (label string, getsReply bool) {
-	switch c.protocol {
-	case amqp:
-		return c.amqp.sent(b)
-	case nats:
-		return "", natsRequest.Match(b) && !jetStreamFetch.Match(b)
-	case mqtt:
-		return "", c.mqtt.startsPacket(b) && !mqttNotice.Match(b)
-	}
-	return "", true
-}
-
-// An mqttWire follows the writes of an MQTT client, which may send one packet in several pieces.
-type mqttWire struct {
-	missing int // how many bytes of the current packet are still to come
-}
-
-// startsPacket records a write, and reports whether it is the first piece of a packet.
-func (w *mqttWire) startsPacket(b []byte) bool {
-	isFirst := w.missing <= 0 && len(b) > 0
-	if isFirst {
-		length, sizeOfLength := binary.Uvarint(b[1:])
-		w.missing = 1 + sizeOfLength + int(length)
-	}
-	w.missing -= len(b)
-	return isFirst
+// describeNATS is the [describer] for NATS.
+func describeNATS(b []byte) (label string, getsReply bool) {
+	return "", natsRequest.Match(b) && !jetStreamFetch.Match(b)
 }

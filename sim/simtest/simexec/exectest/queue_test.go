@@ -27,7 +27,7 @@ func TestQueueWorker(t *testing.T) {
 		"correct": {search: explore.Search{Budget: 20}},
 		"late":    {search: explore.Search{Budget: 2, Disruptions: explore.Named("fail")}, delay: 300 * time.Millisecond},
 		"stalled": {search: explore.Search{Case: "stall@step10"}},
-		"broken":  {search: explore.Search{Case: "fail@1s"}, bug: "ack-early", wantFailure: `basic\.ack.*Complete, and has shipped 1 `},
+		"broken":  {search: explore.Search{Case: "fail@1s"}, bug: "ack-early", wantFailure: `consumer_timeout.*basic\.ack.*Complete, and has shipped 1 `},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

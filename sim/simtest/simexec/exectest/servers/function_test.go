@@ -75,7 +75,7 @@ func drainRedis(ctx context.Context, dial adapter.DialFunc, s ship.Shipper) erro
 			return nil
 		}
 		if err == redis.Nil {
-			order, err = client.BRPopLPush(ctx, "orders", "taken", time.Minute).Result()
+			order, err = client.BLMove(ctx, "orders", "taken", "LEFT", "RIGHT", time.Minute).Result()
 		}
 		if isIdle = err == redis.Nil; isIdle {
 			continue
