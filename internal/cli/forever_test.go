@@ -25,6 +25,8 @@ func TestCommandsSayForeverOnlyOfAJobThatNeverEnds(t *testing.T) {
 		"narrow.yaml":     timed("a", "12m", "parallelism: 4, ") + quota("3"),
 		"too-narrow.yaml": timed("a", "12m", "parallelism: 4, completions: 4, ") + quota("3"),
 		"expiring.yaml":   timed("a", "1m", "ttlSecondsAfterFinished: 3600, ") + "---\n" + timed("b", "1m", "") + quota("1"),
+		"lasting.yaml":    timed("a", "1m", "ttlSecondsAfterFinished: 31622401, ") + "---\n" + timed("b", "1m", "") + quota("1"),
+		"restarting.yaml": strings.Replace(clitest.PayJob("parallelism: 2, backoffLimit: 1, "), "Never", "OnFailure", 1) + quota("1"),
 		"parts.yaml":      strings.Replace(clitest.PayJob(perIndex), "Never", "OnFailure", 1),
 		"cron.yaml":       strings.Replace(clitest.PollCronJob, "      template:", "      backoffLimit: 2147483647\n      template:", 1),
 		"proxy.yaml":      withProxy("$DB"),
@@ -41,6 +43,9 @@ func TestCommandsSayForeverOnlyOfAJobThatNeverEnds(t *testing.T) {
 		{"run too-narrow.yaml", 3, "forever"},
 		{gate + "too-narrow.yaml", 1, "quota"},
 		{"run expiring.yaml", 0, "completed after 1h2m4s"},
+		{"run lasting.yaml --max-steps 1000", 3, "forever"}, // a TTL of over a year means "never"
+		{"run restarting.yaml --do 'fail after 10m, hang'", 1, "BackoffLimitExceeded"},
+		{"run restarting.yaml --do 'fail after 10m, hang' --set backoffLimit=2", 3, "forever"},
 		{"run parts.yaml --do fail --max-steps 1000", 3, "forever"},
 		{"run parts.yaml --do 'fail x30, succeed'", 0, "completed"},
 		{"run cron.yaml --do fail", 3, "in effect no limit"},
