@@ -15,9 +15,8 @@ import (
 // This file reads from a pod's events why the kubelet stopped a container.
 
 var (
-	failedProbe    = regexp.MustCompile(`ontainer (\S+) failed (liveness|startup) probe`)
-	unhealthy      = regexp.MustCompile(`(?s)^(Liveness|Startup) probe failed:?(.*)`)
-	containerField = regexp.MustCompile(`^spec\.(?:initContainers|containers)\{(.+)\}$`)
+	failedProbe = regexp.MustCompile(`ontainer (\S+) failed (liveness|startup) probe`)
+	unhealthy   = regexp.MustCompile(`(?s)^(Liveness|Startup) probe failed:?(.*)`)
 )
 
 const (
@@ -29,8 +28,8 @@ const (
 
 // containerOf returns the name of the container that an event is about, or "" if there is none.
 func containerOf(e *jobsim.Event) string {
-	if m := containerField.FindStringSubmatch(e.InvolvedObject.FieldPath); m != nil {
-		return m[1]
+	if list, name, _ := strings.Cut(e.InvolvedObject.FieldPath, "{"); list == "spec.containers" || list == "spec.initContainers" {
+		return strings.TrimSuffix(name, "}")
 	}
 	if m := failedProbe.FindStringSubmatch(e.Message); m != nil {
 		return m[1]

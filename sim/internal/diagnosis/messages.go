@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// This file, capacity.go, drain.go, events.go, kill.go and gone.go contain all the code that parses Kubernetes' messages.
+// This file, capacity.go, drain.go, events.go, kill.go, gone.go and podtime.go contain all the code that parses Kubernetes' messages.
 
 // rejection strips the prefix that marks a kubelet's admission failure from a pod's status message.
 // It reports whether the prefix was present.

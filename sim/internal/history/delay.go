@@ -110,6 +110,9 @@ func inferredDelays(index string, pods []*Pod) []Delay {
 	for n, next := range pods {
 		if n > 0 {
 			before.rest = append(before.rest, pods[n-1])
+			if pods[n-1].Created.Equal(next.Created) { // only the first pod of a batch ends a delay
+				continue
+			}
 		}
 		last, failures := before.until(next.Created)
 		if failures == 0 || n > 0 && pods[n-1].Created.After(last) {

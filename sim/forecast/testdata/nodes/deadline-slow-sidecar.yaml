@@ -1,0 +1,19 @@
+kind: List
+items:
+- kind: Job
+  metadata: {name: slow-sidecar, namespace: default, creationTimestamp: "2027-01-01T10:48:03Z"}
+  spec: {activeDeadlineSeconds: 300, backoffLimit: 6, template: {spec: {restartPolicy: Never, initContainers: [{name: proxy, image: "busybox:1.35", restartPolicy: Always, startupProbe: {exec: {command: [ls, "/tmp/up"]}, failureThreshold: 100, periodSeconds: 5, successThreshold: 1, timeoutSeconds: 1}}], containers: [{name: main, image: "busybox:1.35"}]}}}
+  status: {startTime: "2027-01-01T10:48:03Z", failed: 1, conditions: [{type: FailureTarget, status: "True", reason: DeadlineExceeded, lastTransitionTime: "2027-01-01T10:53:03Z"}, {type: Failed, status: "True", reason: DeadlineExceeded, lastTransitionTime: "2027-01-01T10:53:04Z"}]}
+- {kind: Event, reason: Scheduled, type: Normal, eventTime: "2027-01-01T10:48:03.165313Z", message: "Successfully assigned default/slow-sidecar-qzmqf to node-b", involvedObject: {kind: Pod, name: slow-sidecar-qzmqf, namespace: default}}
+- {kind: Event, reason: Pulled, type: Normal, lastTimestamp: "2027-01-01T10:48:03Z", message: "Container image \"busybox:1.35\" already present on machine", involvedObject: {kind: Pod, name: slow-sidecar-qzmqf, namespace: default, fieldPath: "spec.initContainers{proxy}"}}
+- {kind: Event, reason: Created, type: Normal, lastTimestamp: "2027-01-01T10:48:04Z", message: "Created container: proxy", involvedObject: {kind: Pod, name: slow-sidecar-qzmqf, namespace: default, fieldPath: "spec.initContainers{proxy}"}}
+- {kind: Event, reason: Started, type: Normal, lastTimestamp: "2027-01-01T10:48:04Z", message: "Started container proxy", involvedObject: {kind: Pod, name: slow-sidecar-qzmqf, namespace: default, fieldPath: "spec.initContainers{proxy}"}}
+- {kind: Event, reason: Unhealthy, type: Warning, count: 25, firstTimestamp: "2027-01-01T10:48:08Z", lastTimestamp: "2027-01-01T10:50:08Z", message: "Startup probe failed: ls: /tmp/up: No such file or directory\n", involvedObject: {kind: Pod, name: slow-sidecar-qzmqf, namespace: default, fieldPath: "spec.initContainers{proxy}"}}
+- {kind: Event, reason: Pulled, type: Normal, lastTimestamp: "2027-01-01T10:51:58Z", message: "Container image \"busybox:1.35\" already present on machine", involvedObject: {kind: Pod, name: slow-sidecar-qzmqf, namespace: default, fieldPath: "spec.containers{main}"}}
+- {kind: Event, reason: Created, type: Normal, lastTimestamp: "2027-01-01T10:51:58Z", message: "Created container: main", involvedObject: {kind: Pod, name: slow-sidecar-qzmqf, namespace: default, fieldPath: "spec.containers{main}"}}
+- {kind: Event, reason: Started, type: Normal, lastTimestamp: "2027-01-01T10:51:59Z", message: "Started container main", involvedObject: {kind: Pod, name: slow-sidecar-qzmqf, namespace: default, fieldPath: "spec.containers{main}"}}
+- {kind: Event, reason: Killing, type: Normal, lastTimestamp: "2027-01-01T10:53:03Z", message: "Stopping container proxy", involvedObject: {kind: Pod, name: slow-sidecar-qzmqf, namespace: default, fieldPath: "spec.initContainers{proxy}"}}
+- {kind: Event, reason: Killing, type: Normal, lastTimestamp: "2027-01-01T10:53:03Z", message: "Stopping container main", involvedObject: {kind: Pod, name: slow-sidecar-qzmqf, namespace: default, fieldPath: "spec.containers{main}"}}
+- {kind: Event, reason: SuccessfulCreate, type: Normal, lastTimestamp: "2027-01-01T10:48:03Z", message: "Created pod: slow-sidecar-qzmqf", involvedObject: {kind: Job, name: slow-sidecar, namespace: default}}
+- {kind: Event, reason: SuccessfulDelete, type: Normal, lastTimestamp: "2027-01-01T10:53:03Z", message: "Deleted pod: slow-sidecar-qzmqf", involvedObject: {kind: Job, name: slow-sidecar, namespace: default}}
+- {kind: Event, reason: DeadlineExceeded, type: Warning, lastTimestamp: "2027-01-01T10:53:04Z", message: "Job was active longer than specified deadline", involvedObject: {kind: Job, name: slow-sidecar, namespace: default}}

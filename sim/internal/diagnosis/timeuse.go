@@ -1,0 +1,173 @@
+package diagnosis
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/sim/internal/history"
+)
+
+// TimeUse is how an exported Job and its pods spent the time until the deadlines that they reached.
+type TimeUse struct {
+	// Total is the time until the Job's deadline, and Shares divide it. Both are zero if the Job did not reach one.
+	Total  time.Duration
+	Shares []history.Share
+	// Waits took a tenth or more of a deadline that the Job or their pod reached.
+	Waits []Stint
+
+	main        Stint     // the wait or run that used up the Job's deadline, if there is one
+	lastFailure time.Time // when a container last failed or was being restarted, or zero
+}
+
+// TimeUse returns how the Job and its pods spent their time.
+func (s *Snapshot) TimeUse(now time.Time) (u TimeUse) {
+	if c := Decision(&s.Job); s.failedByDeadline() && !s.FailedEarly() && !s.SuspendedPastDeadline(c.At) {
+		from, to := s.Job.TimeToDeadline(c)
+		u = s.divide(from, to, s.untracedPods(from))
+	}
+	for _, p := range s.Pods {
+		if limit := p.Spec.ActiveDeadlineSeconds; limit != nil && p.Disruption.Kind == PodDeadline {
+			u.Waits = append(u.Waits, p.stints(now).of(p.Name).waitsOnNode(*limit)...)
+		}
+	}
+	spec := &s.Job.Spec.Template.Spec
+	for _, g := range s.Gone {
+		if g.Kind == PodDeadline {
+			u.Waits = append(u.Waits, g.trail(spec).stints().of(g.Pod).waitsOnNode(field.ValueOr(spec.ActiveDeadlineSeconds, 0))...)
+		}
+	}
+	return u
+}
+
+// waitsOnNode returns the long waits that count toward a pod's own deadline, which starts when the pod has a node.
+func (l stints) waitsOnNode(deadlineSeconds int64) stints {
+	return slices.DeleteFunc(l.longWaits(apitime.Seconds(deadlineSeconds)), func(s Stint) bool { return s.Kind == Unschedulable })
+}
+
+// TimeUse returns how the Job spent the time that its events cover. pods are its exported pods.
+func (t Trace) TimeUse(pods []SavedPod) TimeUse {
+	s := &Snapshot{Pods: pods, events: t.events}
+	for _, g := range t.pods {
+		if !slices.ContainsFunc(pods, func(p SavedPod) bool { return p.Name == g.Pod }) {
+			s.Gone = append(s.Gone, g)
+		}
+	}
+	from := history.Later(t.events.withReason("SuccessfulCreate", "FailedCreate").first(), t.events.withReason("Resumed").last())
+	if from.IsZero() {
+		return TimeUse{}
+	}
+	to := t.Ended
+	deletions := t.events.withReason("SuccessfulDelete")
+	if deletions.last().After(from) { // the Job's own event comes only when these pods have ended
+		to = deletions.last()
+	}
+	mentioned := max(countOf(t.events.withReason("SuccessfulCreate")), countOf(deletions))
+	return s.divide(from, to, int(mentioned)-len(s.Gone)-len(pods))
+}
+
+// untracedPods returns how many pods the Job's status counts, of which the export shows nothing. start is the Job's start time.
+func (s *Snapshot) untracedPods(start time.Time) int {
+	n := s.Missing.Active + s.Missing.Failed + s.Missing.Succeeded
+	for _, g := range s.Gone {
+		if wasSuspended := !g.Deleted.IsZero() && g.Deleted.Before(start); !wasSuspended { // the status omits such a pod
+			n--
+		}
+	}
+	return n
+}
+
+// divide returns how the Job spent the time between from and to. untraced counts the pods of which the export shows nothing.
+func (s *Snapshot) divide(from, to time.Time, untraced int) TimeUse {
+	all := append(s.stintsOfPods(from, to), s.refusals(to, untraced > 0)...)
+	for _, phase := range s.Job.BackOffs(s.histories()) {
+		all = append(all, Stint{Phase: phase})
+	}
+	all = all.within(from, to)
+	switch {
+	case untraced == 1 && s.runsOnePodAtATime():
+		all = append(all, all.gaps(from, to)...)
+	case untraced > 0 || len(all) == 0:
+		all = append(all, newStint(history.Unknown, from, to))
+	case s.Job.Spec.PodFailurePolicy != nil: // the status omits ignored pods, and their events may have expired
+		all = append(all, all.gaps(from, to)[0])
+	}
+	u := TimeUse{Total: to.Sub(from), Shares: all.divide(from, to), lastFailure: s.lastFailure(all)}
+	u.main = all.main(from, to, u.lastFailure)
+	u.Waits = all.longWaits(u.Total)
+	if u.main.isWait() {
+		u.Waits = append(u.Waits, u.main) // it may be one of many short waits
+	}
+	return u
+}
+
+func (s *Snapshot) runsOnePodAtATime() bool { return field.ValueOr(s.Job.Spec.Parallelism, 0) == 1 }
+
+// stintsOfPods returns stints for all the time between from and to in which the known pods may have been active.
+func (s *Snapshot) stintsOfPods(from, to time.Time) (all stints) {
+	for _, p := range s.Pods {
+		own := p.stints(to).of(p.Name)
+		all = append(append(all, own...), own.gaps(p.History.Created, cmp.Or(p.History.Ended, to))...)
+	}
+	created := s.creations()
+	for _, g := range s.Gone {
+		t := g.trail(&s.Job.Spec.Template.Spec)
+		end := cmp.Or(t.end, to)
+		if next := slices.IndexFunc(created, g.Created.Before); next >= 0 && t.end.IsZero() && s.runsOnePodAtATime() {
+			end = created[next]
+		}
+		own := t.stints().of(g.Pod).within(from, end)
+		all = append(append(all, own...), own.gaps(cmp.Or(g.Created, from), end)...)
+	}
+	return all
+}
+
+// histories returns the known pods in order of creation. Of a pod that is gone, only the creation time is set.
+func (s *Snapshot) histories() (pods []*history.Pod) {
+	for _, p := range s.Pods {
+		pods = append(pods, p.History)
+	}
+	for _, g := range s.Gone {
+		pods = append(pods, &history.Pod{Common: history.Common{Created: g.Created}})
+	}
+	slices.SortStableFunc(pods, func(a, b *history.Pod) int { return a.Created.Compare(b.Created) })
+	return pods
+}
+
+// creations returns when the known pods were created, in order.
+func (s *Snapshot) creations() (times []time.Time) {
+	for _, p := range s.histories() {
+		times = append(times, p.Created)
+	}
+	return slices.CompactFunc(times, time.Time.Equal)
+}
+
+// maxRefusalPause is the longest pause in a series of FailedCreate events. The controller retries each minute, but
+// soon records only one event in five minutes.
+const maxRefusalPause = 6 * time.Minute
+
+// refusals returns the times in which the API server refused the Job's pods. Each lasts until the next creation of a pod
+// or until end, unless the events cease too early. lacksCreations is set if the export does not show every creation.
+func (s *Snapshot) refusals(end time.Time, lacksCreations bool) (l stints) {
+	failures := s.events.withReason("FailedCreate")
+	var previous time.Time
+	for _, next := range append(s.creations(), end) {
+		series := failures.where(func(e *jobsim.Event) bool { return e.FirstTimestamp.Before(next) && !e.LastTimestamp.Before(previous) })
+		// If an event spans the previous creation, it does not show when the refusals began again.
+		if len(series) > 0 && !series.first().Before(previous) {
+			last := series[len(series)-1]
+			r := newStint(history.NoPod, series.first(), history.Earlier(last.LastTimestamp, next))
+			retryDelay := min(r.Length()+eventLag, maxRefusalPause) // the delays double
+			r.MayBeLonger = lacksCreations || next.Sub(r.To) > retryDelay
+			if !r.MayBeLonger {
+				r.To = next
+			}
+			l = append(l, r.because(Cause{Kind: FailedCreate, Reason: last.Reason, Message: creationError(last.Message)}))
+		}
+		previous = next
+	}
+	return l
+}

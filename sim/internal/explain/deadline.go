@@ -1,0 +1,116 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/sim/internal/diagnosis"
+	"github.com/jobsim/jobsim/sim/internal/history"
+)
+
+// This file says what used up a deadline.
+
+// activities holds the phrases that complete "The time was spent ...".
+var activities = map[history.Activity]string{
+	history.Running:     "running containers",
+	history.CrashLoop:   "in CrashLoopBackOff",
+	history.ImagePull:   "waiting for an image",
+	history.ConfigError: "in CreateContainerConfigError",
+	history.Blocked:     "waiting for a container that cannot start",
+	history.Mounting:    "waiting for a volume",
+	history.Starting:    "starting containers",
+	history.Scheduling:  "waiting for a node",
+	history.BackOff:     "in back-off between pods",
+	history.Ending:      "waiting for the kubelet to end a pod",
+	history.NoPod:       "without a pod",
+
+	history.Initializing: "running init containers",
+	history.Restarting:   "running and restarting containers that failed",
+	history.Unknown:      "in ways that the input does not show",
+}
+
+// sayDeadline adds a sentence about how the Job spent its time until activeDeadlineSeconds passed.
+// c reported the deadline.
+func (w *writer) sayDeadline(c *history.Condition) {
+	j := c.Job
+	text := fmt.Sprintf("The Job reached its activeDeadlineSeconds of %d", field.ValueOr(j.Spec.ActiveDeadlineSeconds, 0))
+	completions := field.ValueOr(j.Spec.Completions, 1)
+	succeeded := max(j.Status.Succeeded, w.Job.Status.Succeeded) // j may not count every success yet
+	if completions > 1 {
+		text += fmt.Sprintf(" with %d of %d completions", succeeded, completions)
+	}
+	if shares := w.sharesOfDeadline(c); len(shares) > 0 {
+		text += ". " + timeSpent(shares)
+	}
+	w.say("%s", text)
+	if j.Spec.Completions != nil && succeeded >= completions {
+		w.say("Its pods succeeded, but the Job controller saw that only after the deadline")
+	}
+}
+
+// sharesOfDeadline divides the time until the deadline that c reported. It returns nil if the record is cut.
+func (w *writer) sharesOfDeadline(c *history.Condition) []history.Share {
+	if w.exported != nil {
+		return w.exported.Shares
+	}
+	if w.Cut {
+		return nil
+	}
+	phases := w.Job.BackOffs(w.Pods)
+	for _, p := range w.Pods {
+		phases = append(phases, p.Phases(w.now)...)
+	}
+	from, to := w.Job.TimeToDeadline(c)
+	return history.Divide(phases, from, to)
+}
+
+// timeSpent returns a sentence about the shares, without its period.
+func timeSpent(shares []history.Share) string {
+	switch {
+	case len(shares) > 1:
+		spent := legible.Each(shares, func(s history.Share) string { return activities[s.Activity] + " (" + duration(s.Time) + ")" })
+		return "The time was spent " + legible.List(spent)
+	case len(shares) == 0 || shares[0].Activity == history.Unknown:
+		return "The input does not show how the time was spent"
+	}
+	return "The whole time was spent " + activities[shares[0].Activity]
+}
+
+// AppendDeadline appends sentences about what used up the deadline of a Job that is not in the input.
+func AppendDeadline(lines []string, use diagnosis.TimeUse) []string {
+	text := timeSpent(use.Shares)
+	if use.Total > 0 {
+		text = fmt.Sprintf("The Job's events cover its last %s. %s", duration(use.Total), text)
+	}
+	return append(appendWaits(lines, use.Waits), sentence("%s", text))
+}
+
+// appendWaits appends a sentence for the longest wait of each kind, unless one of the lines already quotes its message.
+func appendWaits(lines []string, waits []diagnosis.Stint) []string {
+	longestFirst := func(a, b diagnosis.Stint) int { return cmp.Compare(b.Length(), a.Length()) }
+	said := map[diagnosis.Kind]bool{}
+	for _, wait := range slices.SortedStableFunc(slices.Values(waits), longestFirst) {
+		quotesIt := func(line string) bool { return wait.Message != "" && strings.Contains(line, trimmed(wait.Gist())) }
+		if !said[wait.Kind] && !slices.ContainsFunc(lines, quotesIt) {
+			lines = append(lines, waited(wait))
+		}
+		said[wait.Kind] = true
+	}
+	return lines
+}
+
+// waited returns a sentence about a wait that has ended.
+func waited(wait diagnosis.Stint) string {
+	length := duration(wait.Length())
+	if wait.MayBeLonger {
+		length = "at least " + length
+	}
+	if wait.Kind == diagnosis.FailedCreate {
+		return sentence("For %s, the API server refused to create a pod: %s", length, trimmed(wait.Message))
+	}
+	return sentence("Pod %s waited %s %s", wait.Pod, length, holdup(wait.Cause))
+}
