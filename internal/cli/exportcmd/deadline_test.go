@@ -118,7 +118,7 @@ func TestDiagnoseSaysWhatUsedUpADeadline(t *testing.T) {
 			want: `completed`, not: `waited|spent`,
 		},
 		"a pull for half of the time": {
-			job:   troubledJob{cluster: "latency: {pull: 5m}"},
+			job:   troubledJob{cluster: "latency: {pull: 5m, start: 1s}"},
 			want:  `waited 5m for an image`,
 			cause: running,
 		},
@@ -353,10 +353,10 @@ func TestDiagnoseSaysWhatUsedUpADeadline(t *testing.T) {
 			want:  `For at least 3m3s, the API server refused`,
 			cause: running,
 		},
-		"refusals before and after a long run": {
-			job: troubledJob{spec: "completions: 3,", do: "succeed after 7m", cluster: `faults: [
-  {verb: create, kind: Pod, failure: forbidden, message: denied, until: 5s}, {verb: create, kind: Pod, failure: forbidden, message: denied, from: 1m, until: 430s}]`},
-			want: `spent running containers`, not: "refused",
+		"one event for the refusals before and after a long run": {
+			job: troubledJob{spec: "completions: 3, activeDeadlineSeconds: 900,", do: "succeed after 7m", cluster: `quotas: [{name: q, pods: 0}],
+  steps: [{at: 5m, setQuota: q, pods: 1}, {at: 6m, setQuota: q, pods: 0}, {at: 13m, removeQuota: q}]`},
+			want:  `For 5m3s, the API server refused`,
 			cause: "Running j-00002 main",
 		},
 		"an init container after a sidecar": {
@@ -369,6 +369,21 @@ func TestDiagnoseSaysWhatUsedUpADeadline(t *testing.T) {
 			drop: `"Normal"`,
 			want: `its own activeDeadlineSeconds`, not: "waited",
 			cause: "PodDeadline j-00001",
+		},
+		"a pod that is evicted during a wait": {
+			job:   troubledJob{pod: withVolume, container: withMount + "resources: {limits: {ephemeral-storage: 1Gi}},", cluster: "missing: [secret/db], steps: [{at: 6m, evict: job/j, ownLimit: true}]"},
+			want:  `spent waiting for a volume \(9m59s\)`,
+			cause: "FailedMount j-00001",
+		},
+		"a pod's deadline during a pull": {
+			job:   troubledJob{spec: podDeadline.spec, pod: podDeadline.pod, cluster: "latency: {pull: 11m}"},
+			want:  `waited 10m for an image`,
+			cause: "PodDeadline j-00001",
+		},
+		"a long run that ends before the deadline": {
+			job: troubledJob{spec: "activeDeadlineSeconds: 600,", pod: "activeDeadlineSeconds: 400,", cluster: "steps: [{at: 1m, cordonNode: node-1}]"}, kinds: "jobs,events",
+			want:  `spent running containers \(6m40s\)`,
+			cause: "Unschedulable j-00002",
 		},
 		"a pod's deadline": {
 			job:   podDeadline,

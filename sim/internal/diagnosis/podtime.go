@@ -16,6 +16,14 @@ import (
 // stints returns what the pod's status and events show of its time until now.
 func (p SavedPod) stints(now time.Time) (l stints) {
 	h := p.History
+	t := podTrail{events: p.events, spec: &p.Spec, created: h.Created, bound: h.Bound}
+	t.isWhole = len(p.events.withReason("Scheduled")) > 0
+	if t.isWhole || h.Bound.IsZero() {
+		t.end = p.activeUntil(now)
+	}
+	if p.lacksTimes() {
+		return t.stints()
+	}
 	for _, phase := range h.Phases(now) {
 		mayHideRuns := phase.Activity == history.Starting && p.lacksRuns()
 		if phase.Activity != history.Running && !mayHideRuns {
@@ -33,12 +41,25 @@ func (p SavedPod) stints(now time.Time) (l stints) {
 			}
 		}
 	}
-	t := podTrail{events: p.events, spec: &p.Spec, created: h.Created, bound: h.Bound}
-	t.isWhole = len(t.events.withReason("Scheduled")) > 0
-	if t.isWhole || h.Bound.IsZero() {
-		t.end = cmp.Or(history.Earlier(h.Stopping, h.Ended), now)
-	}
 	return append(l, t.waits().within(h.Created, workStart)...)
+}
+
+// lacksTimes reports whether the pod's status has no times for a container that has ended, as after an eviction.
+func (p SavedPod) lacksTimes() bool {
+	for c := range p.Status.AllContainers() {
+		if end := c.State.Terminated; end != nil && end.FinishedAt.IsZero() {
+			return true
+		}
+	}
+	return false
+}
+
+// activeUntil returns when the pod ended, or now if it has not. It returns zero if the export does not show that time.
+func (p SavedPod) activeUntil(now time.Time) time.Time {
+	if p.lacksTimes() {
+		return history.Earlier(p.History.Stopping, p.events.where(endsPod).first())
+	}
+	return cmp.Or(p.History.Ended, now)
 }
 
 // stintOfRun returns a run of a regular container. If the Job controller is stopping the run, its cause is the pod's state.

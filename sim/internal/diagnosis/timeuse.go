@@ -93,7 +93,8 @@ func (s *Snapshot) divide(from, to time.Time, untraced int) TimeUse {
 	case untraced > 0 || len(all) == 0:
 		all = append(all, newStint(history.Unknown, from, to))
 	case s.Job.Spec.PodFailurePolicy != nil: // the status omits ignored pods, and their events may have expired
-		all = append(all, all.gaps(from, to)[0])
+		first := slices.MinFunc(all, func(a, b Stint) int { return a.From.Compare(b.From) })
+		all = append(all, newStint(history.Unknown, from, first.From))
 	}
 	u := TimeUse{Total: to.Sub(from), Shares: all.divide(from, to), lastFailure: s.lastFailure(all)}
 	u.main = all.main(from, to, u.lastFailure)
@@ -108,19 +109,23 @@ func (s *Snapshot) runsOnePodAtATime() bool { return field.ValueOr(s.Job.Spec.Pa
 
 // stintsOfPods returns stints for all the time between from and to in which the known pods may have been active.
 func (s *Snapshot) stintsOfPods(from, to time.Time) (all stints) {
-	for _, p := range s.Pods {
-		own := p.stints(to).of(p.Name)
-		all = append(append(all, own...), own.gaps(p.History.Created, cmp.Or(p.History.Ended, to))...)
+	creations := s.creations()
+	add := func(own stints, created, end time.Time) { // a time is zero if it is unknown
+		if end.IsZero() && s.runsOnePodAtATime() {
+			if next := slices.IndexFunc(creations, created.Before); next >= 0 {
+				end = creations[next]
+			}
+		}
+		created, end = cmp.Or(created, from), cmp.Or(end, to)
+		all = append(all, own.within(created, end)...)
+		all = append(all, own.gaps(created, end)...)
 	}
-	created := s.creations()
+	for _, p := range s.Pods {
+		add(p.stints(to).of(p.Name), p.History.Created, p.activeUntil(to))
+	}
 	for _, g := range s.Gone {
 		t := g.trail(&s.Job.Spec.Template.Spec)
-		end := cmp.Or(t.end, to)
-		if next := slices.IndexFunc(created, g.Created.Before); next >= 0 && t.end.IsZero() && s.runsOnePodAtATime() {
-			end = created[next]
-		}
-		own := t.stints().of(g.Pod).within(from, end)
-		all = append(append(all, own...), own.gaps(cmp.Or(g.Created, from), end)...)
+		add(t.stints().of(g.Pod), g.Created, t.end)
 	}
 	return all
 }
