@@ -1,6 +1,7 @@
 package cmdinput_test
 
 import (
+	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -68,4 +69,42 @@ func TestFixedTimeChangesNothingElse(t *testing.T) {
 			assert.NotContains(t, stdout, c.unwanted, name)
 		}
 	}
+}
+
+func TestTimeStampInsideAString(t *testing.T) {
+	needHelm(t)
+	const epoch, date = "{{ now | unixEpoch }}", `{{ now | date "20060102150405" }}`
+	for stamp, fixed := range map[string]string{epoch: "1767225600", date: "20260101000000"} {
+		quoted := strconv.Quote(stamp)
+		for name, c := range map[string]struct{ argument, values, schema string }{
+			"double quotes in the values": {argument: ".Values.at", values: "at: " + quoted},
+			"single quotes in the values": {argument: ".Values.at", values: "at: '" + stamp + "'"},
+			"a string in a template":      {argument: quoted},
+			"a raw string in a template":  {argument: "`" + stamp + "`"},
+			"a schema":                    {argument: "`" + stamp + "`", schema: `"description": ` + quoted},
+		} {
+			inChart(t, map[string]string{
+				"values.yaml":        c.values,
+				"values.schema.json": "{" + c.schema + "}",
+				"templates/on.yaml": "apiVersion: v1\nkind: Secret\nmetadata:\n  name: s-" + stamp + "\nstringData: {a: b}\n" +
+					blockingCronJob("a", "env: [{name: A, valueFrom: {secretKeyRef: {name: s-{{ tpl "+c.argument+" . }}, key: typo}}}]"),
+			})
+			status, stdout, stderr := invoke("lint . --helm --fail-on not-checked")
+			assert.Zero(t, status, "%s: %s%s", name, stdout, stderr)
+			assert.Contains(t, stdout, "missing-key", name)
+			assert.Contains(t, stdout, "s-"+fixed, name)
+		}
+	}
+}
+
+func TestChartThatNeedsTheRealTimeRenders(t *testing.T) {
+	needHelm(t)
+	inChart(t, map[string]string{
+		"values.yaml":        "at: '{{ now | unixEpoch }}'",
+		"values.schema.json": `{"properties": {"at": {"pattern": "now"}}}`,
+		"templates/on.yaml":  blockingCronJob("a-{{ now | unixEpoch }}", ""),
+	})
+	status, stdout, _ := invoke("lint . --helm --fail-on not-checked")
+	assert.Zero(t, status, stdout)
+	assert.Contains(t, stdout, "forbid-no-deadline")
 }
