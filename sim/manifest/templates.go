@@ -2,6 +2,7 @@ package manifest
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/input/document"
@@ -24,9 +25,12 @@ func hintToCopy(path string) string {
 	return "it contains a Job template, but its controller is not simulated; to run one such Job, copy " + legible.Line(path) + " into the spec of a Job"
 }
 
+// jobSpecPath matches a path whose last keys say that it leads to the spec of a Job.
+var jobSpecPath = regexp.MustCompile(`(?i)jobs?(\[\d+\])?[._]?template\.spec$|\.(jobSpec|jobTargetRef)$`)
+
 // findJobSpec returns the path of the first Job spec in n, or "" if there is none. path is the path
-// of n. It recognizes a Job spec by a pod template together with a Job-only field or a typical
-// parent key.
+// of n. It recognizes a Job spec by a pod template together with a Job-only field, a typical
+// parent key, or a restart policy that lets the pods end.
 func findJobSpec(n *document.Node, path string) string {
 	if n == nil {
 		return ""
@@ -35,12 +39,9 @@ func findJobSpec(n *document.Node, path string) string {
 		return "" // an embedded object such as a Deployment
 	}
 	if template := n.Get("template"); template != nil && template.Get("spec") != nil && template.Get("spec").Get("containers") != nil {
-		for _, ending := range []string{"emplate.spec", ".jobSpec", ".jobTargetRef"} {
-			if strings.HasSuffix(path, ending) {
-				return path
-			}
-		}
-		if path != "spec" && (n.Get("backoffLimit") != nil || n.Get("completions") != nil) {
+		isTemplateThatEnds := strings.HasSuffix(path, "emplate.spec") && endingPods.Match(n.JSON())
+		hasJobField := path != "spec" && (n.Get("backoffLimit") != nil || n.Get("completions") != nil)
+		if isTemplateThatEnds || hasJobField || jobSpecPath.MatchString(path) {
 			return path
 		}
 	}

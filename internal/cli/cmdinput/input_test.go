@@ -58,6 +58,37 @@ func TestASkippedResourceWithAJobTemplateIsNamed(t *testing.T) {
 	assert.Equal(t, 1, strings.Count(stderr, "Job template"))
 }
 
+func TestServerTemplateIsNoJobTemplate(t *testing.T) {
+	template := func(jobFields, podFields string) string {
+		return "{spec: {" + jobFields + "template: {spec: {" + podFields + "containers: [{name: c}]}}}}"
+	}
+	plain, ending := template("", ""), template("", "restartPolicy: Never, ")
+	for spec, want := range map[string]struct {
+		path   string
+		status int
+	}{
+		"deploymentTemplate: " + plain:                                {},
+		"template: " + template("", "restartPolicy: Always, "):        {},
+		"jobManager: {template: " + plain + "}":                       {},
+		"jobTemplate: " + plain:                                       {path: "spec.jobTemplate.spec"},
+		"jobs: [{template: " + plain + "}]":                           {path: "spec.jobs[0].template.spec"},
+		"jobSpec: {template: {spec: {containers: []}}}":               {path: "spec.jobSpec"},
+		"template: " + template("backoffLimit: 1, ", ""):              {path: "spec.template.spec"},
+		"template: " + ending:                                         {path: "spec.template.spec", status: 1},
+		"deploymentTemplate: " + plain + ", setupTemplate: " + ending: {path: "spec.setupTemplate.spec", status: 1},
+	} {
+		resource := "{apiVersion: example.com/v1, kind: Reader, metadata: {name: r}, spec: {" + spec + "}}"
+		clitest.InRepository(t, map[string]string{"a.yaml": clitest.GoodJob + "---\n" + resource})
+		status, stdout, stderr := invoke("lint a.yaml --fail-on not-checked")
+		assert.Equal(t, want.status, status, spec)
+		if want.path == "" {
+			assert.NotContains(t, stdout+stderr, "Job template", spec)
+		} else {
+			assert.Contains(t, stdout+stderr, want.path, spec)
+		}
+	}
+}
+
 func TestCRLineEnds(t *testing.T) {
 	clitest.InDirectory(t, clitest.GoodJob)
 	const text = "# check\rjob pi\rdo fail\rrun\rexpect job/pi status=Complete\r"
