@@ -1,0 +1,48 @@
+package inventory
+
+import (
+	"path"
+
+	"github.com/jobsim/jobsim/internal/input/document"
+)
+
+// An Application summarizes an Argo CD Application.
+type Application struct {
+	// Name is the Application's name.
+	Name string
+	// SyncOptions holds the options of its sync policy, such as Replace=true.
+	SyncOptions []string
+	// IgnoresJobFields is set if its ignoreDifferences has an entry for Jobs.
+	IgnoresJobFields bool
+
+	paths []string // the folders that it applies, from the root of a repository
+}
+
+// addApplication records the Application o, which has the given spec.
+func (inv *Inventory) addApplication(o *Object, spec *document.Node) {
+	a := Application{Name: o.Name}
+	for _, source := range append([]*document.Node{child(spec, "source")}, child(spec, "sources").Items...) {
+		a.paths = append(a.paths, path.Clean("/"+source.GetText("path")))
+		inv.addToolPatches(o, child(source, "kustomize"), source.GetText("path"))
+	}
+	for _, option := range child(child(spec, "syncPolicy"), "syncOptions").Items {
+		a.SyncOptions = append(a.SyncOptions, option.Value)
+	}
+	for _, ignored := range child(spec, "ignoreDifferences").Items {
+		if kind := ignored.GetText("kind"); kind == "Job" || kind == "*" {
+			a.IgnoresJobFields = true
+		}
+	}
+	inv.applications = append(inv.applications, a)
+}
+
+// Applications returns the Applications in the input that apply the object's file or chart.
+func (o *Object) Applications() (found []Application) {
+	chart := o.inventory.ChartOf(o.File)
+	for _, a := range o.inventory.applications {
+		if chart != "" && namesFolder(a.paths, chart) || o.isAppliedFrom(a.paths) {
+			found = append(found, a)
+		}
+	}
+	return found
+}
