@@ -2,6 +2,7 @@ package inventory
 
 import (
 	"path"
+	"path/filepath"
 
 	"github.com/jobsim/jobsim/internal/input/document"
 )
@@ -38,9 +39,20 @@ func (inv *Inventory) addApplication(o *Object, spec *document.Node) {
 
 // Applications returns the Applications in the input that apply the object's file or chart.
 func (o *Object) Applications() (found []Application) {
-	chart := o.inventory.ChartOf(o.File)
-	for _, a := range o.inventory.applications {
-		if chart != "" && namesFolder(a.paths, chart) || o.isAppliedFrom(a.paths) {
+	if chart := o.inventory.ChartOf(o.File); chart != "" {
+		found = o.inventory.applicationsOf(chart)
+	}
+	for _, folder := range o.toolFolders() {
+		found = append(found, o.inventory.applicationsOf(folder)...)
+	}
+	return found
+}
+
+// applicationsOf returns the Applications that name the folder.
+func (inv *Inventory) applicationsOf(folder string) (found []Application) {
+	folder, _ = filepath.Abs(folder) // otherwise namesFolder reads the working directory for each Application
+	for _, a := range inv.applications {
+		if namesFolder(a.paths, folder) {
 			found = append(found, a)
 		}
 	}
