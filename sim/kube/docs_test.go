@@ -3,9 +3,12 @@ package kube_test
 import (
 	"context"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	batchv1 "k8s.io/api/batch/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/jobsim/jobsim/job"
@@ -39,4 +42,34 @@ func TestTypedJob(t *testing.T) {
 	r := simtest.RunJob(t, kube.FromJob(typed), workload.MustParseRun("fail x2, succeed"))
 	assert.Equal(t, job.Complete, r.Status, r)
 	assert.Equal(t, 2, r.Failed)
+}
+
+// checkAwait runs the table test that docs/functions.md shows.
+func checkAwait(t *testing.T, Await awaitFunc) {
+	for run, want := range map[string]error{"fail, succeed after 5m": nil, "fail": errFailed, "hang": errTimeout} {
+		t.Run(run, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				k, err := kube.New(sim.Config{Workload: workload.MustParseRun(run)})
+				require.NoError(t, err)
+				defer k.Follow(sim.RealClock{})()
+
+				client := k.Clientset()
+				j := kube.ToJob(job.New("export", "export:1"), nil)
+				_, err = client.BatchV1().Jobs("default").Create(t.Context(), j, metav1.CreateOptions{})
+				require.NoError(t, err)
+				assert.ErrorIs(t, Await(t.Context(), client, "export", time.Hour), want) // Await is your code
+			})
+		})
+	}
+}
+
+// checkEveryStatus runs the loop that docs/testing.md shows.
+func checkEveryStatus(t *testing.T, HasFailed func(*batchv1.Job) bool) {
+	c := simtest.New(t, sim.Config{Workload: workload.MustParseRun("fail, succeed")}, job.New("export", "export:1"))
+	for e, err := range c.Revisions() {
+		require.NoError(t, err)
+		if j, ok := e.Object.(*job.Job); ok {
+			assert.False(t, HasFailed(kube.ToJob(j, nil)), "at %v: %v", e.At, j.Status) // HasFailed is your code
+		}
+	}
 }

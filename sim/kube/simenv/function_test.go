@@ -95,6 +95,32 @@ func (r runner) poll(name string, retries int32, judge func(*batchv1.Job) (bool,
 	}
 }
 
+// onlyWaits waits up to an hour for a Job that it has not created.
+func onlyWaits(r runner) error {
+	return wait.PollUntilContextTimeout(r.Context(), 30*time.Second, time.Hour, true, func(ctx context.Context) (bool, error) {
+		j, err := r.jobs.Get(ctx, "pay", metav1.GetOptions{})
+		if apierrors.IsNotFound(err) {
+			return false, err
+		}
+		if err != nil {
+			return false, nil
+		}
+		return finished(j)
+	})
+}
+
+// withEarlierJob makes s create a Job before Run.
+func withEarlierJob(s *Scenario) *Scenario {
+	s.Create = func(t testing.TB, c *Case) { require.NoError(t, createAwaitedJob(t, c)) }
+	return s
+}
+
+func createAwaitedJob(t testing.TB, c *Case) error {
+	j := payJob()
+	j.Namespace = "default"
+	return c.Client.Create(t.Context(), j)
+}
+
 // watch creates a Job, and returns its outcome as soon as an event of a type other than skipped shows it.
 func (r runner) watch(skipped watch.EventType) (done bool, err error) {
 	require.NoError(r, r.create("pay", 2))
@@ -269,6 +295,15 @@ func TestVerdictsOnFunctions(t *testing.T) {
 		"an ignored failure": {function(minute, func(r runner) error { _ = polls(r); return nil }, "fail-always"), fails, "but Job pay had failed"},
 		"an ignored create":  {function(minute, func(r runner) error { _ = polls(r); return nil }, "write-fails"), fails, "but it had not created a Job"},
 		"no Job":             {function(minute, func(runner) error { return errBroken }), fails, `"broken" after 0s without having created a Job`},
+
+		"only waits, with a Job from Create":   {withEarlierJob(function(minute, onlyWaits)), fails, "only waits for a Job, create that Job at the start of Run"},
+		"does nothing, with a Job from Create": {withEarlierJob(function(minute, func(runner) error { return nil })), fails, "without having created a Job"},
+		"only waits, with a Job from Run": {&Scenario{Run: func(t testing.TB, c *Case) error {
+			if err := createAwaitedJob(t, c); err != nil {
+				return err
+			}
+			return onlyWaits(runnerFor(t, c))
+		}}, passes, `Warning 1 of 1, in 1 case\nCase write-timeout@create`},
 
 		"an overlooked deletion": {function(minute, waitsForeverUnlessItSees(watch.Deleted), "ttl"), fails, "not returned two hours after Job pay was deleted"},
 		"a seen deletion":        {function(minute, waitsForeverUnlessItSees(watch.Added), "ttl"), passes, ""},
