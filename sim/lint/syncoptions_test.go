@@ -50,6 +50,7 @@ func TestRefusedReplacement(t *testing.T) {
 		{name: "in the Application", input: application("Replace=true", ""), others: applied(""), want: inherited},
 		{name: "in another Application", input: documents(application("Replace=true", ""), job(""))},
 		{name: "an Application cannot force", input: application("Replace=true, Force=true", ""), others: applied(""), want: inherited},
+		{name: "the Job may force", input: application("Replace=true", ""), others: applied(options + "$OPTIONS")},
 		{name: "only the Job forces", input: application("Replace=true", ""), others: applied(options + "Force=true")},
 		{name: "unchanged Jobs are skipped", input: application(onlyChanged, ""), others: applied(replace)},
 		{name: "one of two Applications skips", input: documents(application(onlyChanged, ""), application("", "")), others: applied(replace), want: known},
