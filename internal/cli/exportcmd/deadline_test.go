@@ -196,6 +196,21 @@ func TestDiagnoseSaysWhatUsedUpADeadline(t *testing.T) {
 			job: troubledJob{cluster: quotaAt("3m")}, drop: `"Normal"`,
 			want: `For at least 2m3s, .*spent in ways that the input does not show`,
 		},
+		"a brief quota before a short deadline, with only warnings": {
+			job: troubledJob{spec: "activeDeadlineSeconds: 60,", cluster: quotaAt("5s")}, drop: `"Normal"`,
+			want: `does not show`, not: `For the last`,
+		},
+		"a quota that admits too few pods, with only warnings": {
+			job: troubledJob{spec: "parallelism: 4, completions: 8,", do: "succeed after 2m", cluster: "quotas: [{name: q, pods: 1}]"}, drop: `"Normal"`,
+			want:  `For the last 1m57s, the API server refused .*describe resourcequota`,
+			cause: "FailedCreate",
+		},
+		"a quota that refuses to replace a pod whose events have expired": {
+			job: troubledJob{spec: "activeDeadlineSeconds: 14400,", cluster: `eventTTL: 1h, quotas: [{name: q, pods: 1}],
+  steps: [{at: 2m, setQuota: q, pods: 0}, {at: 150m, evict: job/j}]`}, until: "241m",
+			want:  `For the last 1h25m47s, the API server refused .*describe resourcequota`,
+			cause: "FailedCreate",
+		},
 		"an early quota before failures": {
 			job:   troubledJob{do: "fail", cluster: quotaAt("4m")},
 			want:  `For 4m3s, the API server refused`,

@@ -154,6 +154,20 @@ func (s *Snapshot) creations() (times []time.Time) {
 // soon records only one event in five minutes.
 const maxRefusalPause = 6 * time.Minute
 
+// refusalsMayHaveEnded reports whether the Job may have got a pod that the export does not show, because
+// the FailedCreate events cease too long before the Job's end.
+func (s *Snapshot) refusalsMayHaveEnded() bool {
+	if knowsAllPods := s.Missing.Failed <= len(s.Gone); knowsAllPods {
+		return false
+	}
+	failures := s.events.withReason("FailedCreate")
+	pause := min(failures.last().Sub(failures.first()), time.Minute) + eventLag // the delays double
+	if countOf(failures) >= throttledCount {
+		pause = maxRefusalPause
+	}
+	return Decision(&s.Job).At.Sub(failures.last()) > pause
+}
+
 // refusals returns the times in which the API server refused the Job's pods. Each lasts until the next creation of a pod
 // or until end, unless the events cease too early. lacksCreations is set if the export does not show every creation.
 func (s *Snapshot) refusals(end time.Time, lacksCreations bool) (l stints) {
