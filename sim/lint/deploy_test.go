@@ -15,12 +15,18 @@ import (
 // said returns the messages and the evidence of one rule for a file with the documents.
 func said(t *testing.T, rule lint.Rule, documents ...string) string {
 	t.Helper()
+	return saidBy(t, []lint.Rule{rule}, documents...)
+}
+
+// saidBy is like said for several rules, or for all rules if the list is nil.
+func saidBy(t *testing.T, rules []lint.Rule, documents ...string) string {
+	t.Helper()
 	text := "---\n" + strings.Join(documents, "\n---\n")
 	r, err := manifest.Reader{Lint: true}.Read(manifest.Source{Name: "in.yaml", Data: []byte(text)})
 	require.NoError(t, err)
 	require.Empty(t, r.Invalid, text)
 	require.NotEmpty(t, r.Objects, text)
-	found, err := lint.Checker{}.CheckScope(t.Context(), r.Objects, lint.Scope{Origins: r.Origins, Only: []lint.Rule{rule}})
+	found, err := lint.Checker{}.CheckScope(t.Context(), r.Objects, lint.Scope{Origins: r.Origins, Only: rules})
 	require.NoError(t, err)
 	var lines []string
 	for _, f := range found {
