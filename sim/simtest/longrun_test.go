@@ -13,10 +13,12 @@ import (
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
-func TestSlowCaseBesideAServerIsNamed(t *testing.T) {
+func TestSlowCaseIsNamed(t *testing.T) {
 	printed := captureStderr(t)
-	hastenWatchdog(t)
-	ExploreProgram(t, oneCase(payJob(), "none"), withServer(func(ctx context.Context) error {
+	pollEvery(t, 4*time.Millisecond)
+	ExploreProgram(t, oneCase(payJob(), "none"), unchecked(func(ctx context.Context) error {
+		currentCaseRun().noticeSlowCase()
+		assert.Empty(t, printed(), "the process has only just started")
 		time.Sleep(time.Hour)
 		Step(ctx, "fetch")
 		for printed() == "" {
@@ -24,10 +26,11 @@ func TestSlowCaseBesideAServerIsNamed(t *testing.T) {
 		}
 		return nil
 	}))
-	assert.Regexp(t, `case none, the program in pod pay-00001 is still running at 1h .*activeDeadlineSeconds`, printed())
+	assert.Regexp(t, `case none, the program in pod pay-00001 is still running after 1h .*activeDeadlineSeconds`, printed())
 }
 
 func TestOvertakenRunIsNamedOnce(t *testing.T) {
+	pollEvery(t, time.Hour) // so that a slow machine adds no line
 	const forever = 2 * maxRunTime
 	for name, test := range map[string]struct {
 		firstRun   time.Duration
@@ -73,6 +76,7 @@ func TestOvertakenRunIsNamedOnce(t *testing.T) {
 }
 
 func TestSlowPodOfALargeJobIsNotNamed(t *testing.T) {
+	pollEvery(t, time.Hour)
 	printed := captureStderr(t)
 	runCase(t, oneCase(payJob().WithParallelism(2).WithCompletions(510), "none"), func(ctx context.Context) error {
 		if ProcessOf(ctx).Pod == "pay-00001" {

@@ -43,7 +43,7 @@ func TestEachMinuteBesideAServerIsProgress(t *testing.T) {
 }
 
 func TestCheckThatWaitsBesideAServerIsShown(t *testing.T) {
-	hastenWatchdog(t)
+	pollEvery(t, 4*time.Millisecond)
 	var isOver atomic.Bool
 	defer isOver.Store(true)
 	r := record(t, oneCase(payJob(), "none"), func(t testing.TB) Program {
@@ -59,6 +59,15 @@ func TestCheckThatWaitsBesideAServerIsShown(t *testing.T) {
 		}}
 	})
 	assert.Regexp(t, `(?s)Program.Check waits for ever.*\[chan receive.*memoryserver_test.go`, r.Messages())
+}
+
+func TestServerWithoutCleanupGetsANote(t *testing.T) {
+	r := record(t, oneCase(payJob(), "none"), func(t testing.TB) Program {
+		go func() { select {} }()
+		return withServer(oneStep)(t)
+	})
+	assert.False(t, r.Failed())
+	assert.Contains(t, r.Messages(), "which t.Cleanup should stop")
 }
 
 func TestMutexBesideAServer(t *testing.T) {
