@@ -82,10 +82,13 @@ func (s *fakeSQS) Bodies(queue string) (bodies []string) {
 
 func (s *fakeSQS) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var in request
-	if err := json.NewDecoder(r.Body).Decode(&in); err != nil {
-		s.t.Errorf("The fake needs the JSON protocol, which service/sqs uses since v1.28.0: %v", err)
+	target, isSQS := strings.CutPrefix(r.Header.Get("X-Amz-Target"), "AmazonSQS.")
+	if !isSQS || json.NewDecoder(r.Body).Decode(&in) != nil {
+		s.t.Errorf("A request to %s is not in SQS's JSON protocol. Serve other hosts with an http.ServeMux. "+
+			"For SQS, use service/sqs v1.28.0 or later.", r.Host)
+		return
 	}
-	operation, isBatch := strings.CutSuffix(strings.TrimPrefix(r.Header.Get("X-Amz-Target"), "AmazonSQS."), "Batch")
+	operation, isBatch := strings.CutSuffix(target, "Batch")
 	queue := path.Base(in.QueueUrl)
 	var out reply
 	switch {

@@ -17,6 +17,8 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/redis/go-redis/v9"
+	"github.com/stretchr/testify/assert"
+	"github.com/twmb/franz-go/pkg/kgo"
 	"google.golang.org/api/option"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
@@ -58,6 +60,38 @@ func TestFunctionTwins(t *testing.T) {
 				})
 			})
 		}
+	}
+}
+
+// A server without the target topic or stream shows that a program ignores the last error of its write.
+func TestMissingTargetIsRefused(t *testing.T) {
+	for name, test := range map[string]struct {
+		serve   recipe
+		publish func(context.Context, adapter.DialFunc) error
+		want    string
+	}{
+		"JetStream": {serveJetStream, func(ctx context.Context, dial adapter.DialFunc) error {
+			conn, _ := nats.Connect("nats:4222", nats.SetCustomDialer(dial), nats.SkipHostLookup())
+			defer conn.Close()
+			js, _ := jetstream.New(conn)
+			_, err := js.Publish(ctx, "packed", nil)
+			return err
+		}, "no response from stream"},
+		"Kafka": {serveKafka, func(ctx context.Context, dial adapter.DialFunc) error {
+			client, _ := kgo.NewClient(kgo.Dialer(dial))
+			defer client.Close()
+			return client.ProduceSync(ctx, &kgo.Record{Topic: "packed"}).FirstErr()
+		}, "UNKNOWN_TOPIC"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			simtest.ExploreProgram(t, oneCase("none"), func(t testing.TB) simtest.Program {
+				server := serverOf(t, test.serve)
+				return simtest.Program{Main: func(ctx context.Context) error {
+					assert.ErrorContains(t, test.publish(ctx, server.Dialer(ctx)), test.want)
+					return nil
+				}}
+			})
+		})
 	}
 }
 
