@@ -10,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// A process that hangs stops the search after maxRunTime. That week can take many minutes of real time, so the
-// search names such a process earlier. It cannot stop yet, because the process may only be slow.
+// A process that hangs fails the test after maxRunTime. That week can take many minutes of real time, so the
+// search names such a process earlier. It cannot end the case yet, because the process may only be slow.
 
 // A process is named once its case has taken pollsUntilNotice polls of the watchdog, if it has also run for
 // runTimeUntilNotice. The second limit spares the short cases that only wait for a real server.

@@ -46,7 +46,7 @@ var lockCaller = regexp.MustCompile(`^.*\n(?:(?:internal/)?sync\..*\n.*\n)+.*\n(
 // waitsForOwnMutex reports whether a stack trace shows a call of Lock from outside the downloaded modules.
 func waitsForOwnMutex(stack string) bool {
 	match := lockCaller.FindStringSubmatch(stack)
-	return match == nil || !strings.Contains(match[1], "@v") && !strings.Contains(match[1], "/vendor/")
+	return match == nil || !traceback.IsDependency(match[1])
 }
 
 // besideServer returns the error to report instead of e, whose cause is stoppedClock. A server's tickers keep a

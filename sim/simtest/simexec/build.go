@@ -29,6 +29,7 @@ import (
 type Binary struct {
 	dir         string   // holds the program
 	worldsDir   string   // holds the folder of each world
+	goroot      string   // with which the program was built
 	cgoPackages []string // the dependencies that use cgo if it is enabled
 	worlds      atomic.Int64
 	configs     sync.Map // holds the []config of each manifest, by its path
@@ -117,6 +118,7 @@ func (b *Binary) build(t testing.TB, pkg string) error {
 			fmt.Fprintln(os.Stderr, text)
 		}
 	}
+	b.goroot = g.GOROOT
 	b.cgoPackages = cgoUsers(packages)
 
 	_, err = g.run(slices.Concat([]string{"build", "-ldflags=-s -w", "-o", b.path()}, flags, []string{pkg})...)

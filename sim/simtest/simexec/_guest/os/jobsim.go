@@ -47,7 +47,7 @@ func simStartProcess(name string, argv []string, attr *ProcAttr) (*Process, erro
 	p := &simProcess{stdin: simInherit(attr, 0), stdout: simInherit(attr, 1), stderr: simInherit(attr, 2), ended: make(chan struct{})}
 	pid := 2 + len(simProcesses)
 	simProcesses[pid] = p
-	go p.run(syscall.SimPack(argv), syscall.SimPack(env), attr.Dir)
+	go p.run(syscall.SimTrace(), syscall.SimPack(argv), syscall.SimPack(env), attr.Dir)
 	return newPIDProcess(pid), nil
 }
 
@@ -61,12 +61,12 @@ func simInherit(attr *ProcAttr, i int) *File {
 }
 
 // run reads the subprocess's input, has the parent play it, and writes its output.
-func (p *simProcess) run(args, env, dir string) {
+func (p *simProcess) run(trace, args, env, dir string) {
 	input, _ := io.ReadAll(p.stdin)
 	if p.status != nil {
 		return
 	}
-	reply, err := syscall.SimAsk(p.ended, "exec", args, env, dir, string(input))
+	reply, err := syscall.SimAskFor(trace, p.ended, "exec", args, env, dir, string(input))
 	if err != nil { // a signal has ended it
 		return
 	}

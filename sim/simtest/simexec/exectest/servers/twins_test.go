@@ -115,6 +115,10 @@ func TestTwins(t *testing.T) {
 			}
 			report, _ := runChild(t)
 			require.Regexp(t, "(?s)"+test.wantStep+".*"+lostOrder, report)
+			assert.Regexp(t, `Case \S+ (interrupts|disrupts)`, report)
+			for _, line := range regexp.MustCompile(`(" at|called from|\d,) \S+\.go:`).FindAllString(report, -1) {
+				assert.Regexp(t, `(main|ship)\.go`, line, "the line belongs to a library")
+			}
 			caseFlag := regexp.MustCompile(`-jobsim\.case=\S+`).FindString(report)
 			require.NotEmpty(t, caseFlag)
 			replay, _ := runChild(t, caseFlag)
