@@ -78,7 +78,23 @@ func (s *subject) unsupportedFields() ([]Finding, error) {
 			Arithmetic: strings.ReplaceAll(markdown, "`", ""),
 		})
 	}
-	return findings, nil
+	return append(findings, s.refusedStopSignals()...), nil
+}
+
+// refusedStopSignals reports each stopSignal in a pod that names no operating system. Earlier releases drop the field.
+func (s *subject) refusedStopSignals() (findings []Finding) {
+	const sinceMinor = 38
+	namesOS := s.extraPodSpec().OS != "" || s.hasPlaceholderAt("spec.template.spec.os")
+	if s.targetMinor < sinceMinor || namesOS || s.inputObject == nil {
+		return nil
+	}
+	for _, path := range s.inputObject.DroppedFields {
+		if strings.HasSuffix(path, ".lifecycle.stopSignal") {
+			message := fmt.Sprintf("Kubernetes 1.%d refuses this field without os.name; for a Linux image, add os: {name: linux} to the pod's spec", s.targetMinor)
+			findings = append(findings, Finding{Field: path, Message: message})
+		}
+	}
+	return findings
 }
 
 // cronJobFeatures returns the fields of a CronJob, outside its Job template, that older Kubernetes

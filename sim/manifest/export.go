@@ -14,9 +14,12 @@ import (
 var generatedLabels = []string{job.ControllerUIDLabel, job.LegacyControllerUIDLabel, job.NameLabel, job.LegacyNameLabel}
 
 // exported reports whether the document was read from a cluster, as by kubectl get -o yaml.
-func (s *session) exported(n *document.Node) bool {
+func (s *session) exported(n *document.Node) bool { return !s.KeepExports && hasUID(n) }
+
+// hasUID reports whether a cluster has given the object a UID.
+func hasUID(n *document.Node) bool {
 	meta := n.Get("metadata")
-	return !s.KeepExports && meta != nil && meta.GetText("uid") != ""
+	return meta != nil && meta.GetText("uid") != ""
 }
 
 // renew prepares a Job exported from a cluster to run as a new Job. It removes the generated

@@ -16,6 +16,7 @@ import (
 type pruner struct {
 	object   Place // the file and the name of the object, for the warnings
 	warnings []Warning
+	dropped  []string // the paths of the removed fields that had a value
 }
 
 // warn adds a warning about one field. The text continues a sentence that begins with the path.
@@ -54,6 +55,7 @@ func (p *pruner) fields(fields []document.Field, types map[string]reflect.Type, 
 		if !isSimulated {
 			if !f.Value.IsEmpty() && !slices.Contains(serverManaged, f.Name) {
 				p.warn(f.Line, fieldPath, "is known to Kubernetes but not simulated; left out", ReasonNotSimulated)
+				p.dropped = append(p.dropped, fieldPath)
 			}
 			continue
 		}

@@ -68,15 +68,18 @@ const maxErrors = legible.MaxItems
 
 // checker compares a value with its type in the Kubernetes API, as the API
 // server's strict decoder does, except that it does not stop at the first
-// value of a wrong type.
+// value of a wrong type, and allows new fields in a status.
 type checker struct {
 	findings []finding
 	omitted  int // number of errors dropped because of maxErrors
+
+	root     *knownType // of the whole value
+	isExport bool       // the value comes from a cluster
 }
 
 // check validates n against type t and returns the errors.
 func check(t *knownType, n *document.Node) []finding {
-	c := &checker{}
+	c := &checker{root: t, isExport: hasUID(n)}
 	c.value(t, n, &spot{})
 	if c.omitted > 0 {
 		last := c.findings[len(c.findings)-1]
@@ -127,10 +130,18 @@ func (c *checker) fields(t *knownType, n *document.Node, at *spot) {
 			c.value(t.elem, f.Value, new(at.key(f.Name)))
 		case has(t, f.Name):
 			c.value(t.fields[f.Name].typ, f.Value, new(at.child(t, f.Name)))
-		default:
+		case !c.mayBeNewStatus(at, f.Name):
 			c.unknown(t, f, at)
 		}
 	}
+}
+
+// mayBeNewStatus reports whether a newer cluster may have written the unknown field. Outside an export, a field of
+// the spec is a mistake, as when someone appends it below "status:".
+func (c *checker) mayBeNewStatus(at *spot, name string) bool {
+	isInStatus := at.path == "status" || strings.HasPrefix(at.path, "status.")
+	isSpecField := has(c.root, "spec") && has(c.root.fields["spec"].typ, name)
+	return isInStatus && (c.isExport || !isSpecField)
 }
 
 // unknown reports a field that the object does not have.
