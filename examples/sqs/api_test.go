@@ -1,8 +1,10 @@
 package orders
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -21,6 +23,21 @@ func (c directClient) Do(r *http.Request) (*http.Response, error) {
 	w := httptest.NewRecorder()
 	c.ServeHTTP(w, r)
 	return w.Result(), nil
+}
+
+// An errorRecorder keeps the latest error instead of failing the test.
+type errorRecorder struct {
+	testing.TB
+	message string
+}
+
+func (r *errorRecorder) Errorf(format string, args ...any) { r.message = fmt.Sprintf(format, args...) }
+
+func TestFakeRefusesTheQueryProtocol(t *testing.T) {
+	test, reply := &errorRecorder{TB: t}, httptest.NewRecorder()
+	(&fakeSQS{t: test}).ServeHTTP(reply, httptest.NewRequest("POST", account, strings.NewReader("Action=GetQueueUrl&QueueName=orders")))
+	assert.Equal(t, http.StatusBadRequest, reply.Code)
+	assert.Contains(t, test.message, "aws-sdk-go v1.47.7")
 }
 
 func TestFakeFollowsTheAPIReference(t *testing.T) {

@@ -85,7 +85,8 @@ func (s *fakeSQS) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	target, isSQS := strings.CutPrefix(r.Header.Get("X-Amz-Target"), "AmazonSQS.")
 	if !isSQS || json.NewDecoder(r.Body).Decode(&in) != nil {
 		s.t.Errorf("A request to %s is not in SQS's JSON protocol. Serve other hosts with an http.ServeMux. "+
-			"For SQS, use service/sqs v1.28.0 or later.", r.Host)
+			"For SQS, use at least aws-sdk-go v1.47.7, or service/sqs v1.28.0 of aws-sdk-go-v2.", r.Host)
+		http.Error(w, "<ErrorResponse><Error><Code>UnsupportedProtocol</Code></Error></ErrorResponse>", http.StatusBadRequest)
 		return
 	}
 	operation, isBatch := strings.CutSuffix(target, "Batch")
