@@ -21,6 +21,7 @@ var sameAsNative = []string{
 	"file-names", "worker-names", "executable", "tree", "file-errors",
 	"request-keys", "gzip", "raw-gzip", "large-reply", "broken-upload", "streamed-upload", "timeout", "dump", "own-dialer",
 	"send GET /echo?a=%2F", "send PUT /echo text", "send POST /moved text", "send HEAD /missing", "send GET /missing", "send GET /gzip",
+	"invalid-request G(T Key a", "invalid-request GET K:y a", "invalid-request GET Key a\nb",
 	"read-after-cancel /charge", "read-after-cancel /large", "read-after-cancel /late-body",
 }
 

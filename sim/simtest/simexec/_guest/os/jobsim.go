@@ -1,6 +1,7 @@
 package os
 
 import (
+	"errors"
 	"io"
 	"syscall"
 )
@@ -34,7 +35,7 @@ func simStartProcess(name string, argv []string, attr *ProcAttr) (*Process, erro
 	}
 	if attr.Dir != "" {
 		if _, err := Stat(attr.Dir); err != nil {
-			return nil, &PathError{Op: "chdir", Path: attr.Dir, Err: underlyingError(err)}
+			return nil, &PathError{Op: "chdir", Path: attr.Dir, Err: errors.Unwrap(err)}
 		}
 	}
 	if len(argv) == 0 {
@@ -57,7 +58,7 @@ func simInherit(attr *ProcAttr, i int) *File {
 		return nil
 	}
 	fd, _ := syscall.Dup(attr.Files[i].pfd.Sysfd)
-	return NewFile(uintptr(fd), attr.Files[i].name)
+	return NewFile(uintptr(fd), attr.Files[i].Name())
 }
 
 // run reads the subprocess's input, has the parent play it, and writes its output.

@@ -22,6 +22,12 @@ func init() {
 		must(err)
 		return words(string(dump), describe(http.DefaultClient.Do(r)))
 	}
+	probes["invalid-request"] = func(args []string) string { // with a method, and a header's name and value
+		r := newRequest(context.Background(), "GET", "/charge", nil)
+		r.Method, r.Header[args[1]] = args[0], []string{"valid", args[2]}
+		_, err := http.DefaultTransport.RoundTrip(r)
+		return words(err, get(http.DefaultClient, "/charge"))
+	}
 	probes["own-dialer"] = func([]string) string {
 		//lint:ignore SA1019 DumpRequestOut sets this field too, and only its transport must stay off the network.
 		return get(&http.Client{Transport: &http.Transport{Dial: net.Dial}}, "/charge")
