@@ -35,10 +35,7 @@ func TestBinary(t *testing.T) {
 				db.reset(t, Schema)
 				w := app.World(t)
 				w.Args = []string{flag}
-				server := adapter.Postgres(db.DB)
-				server.Address = socket // or a host and a port
-				w.Servers["db:5432"] = server
-				w.Env["DATABASE_URL"] = "postgres://test@db:5432/postgres?sslmode=disable"
+				servePostgres(w, db.DB, socket)
 				return simtest.Program{Main: w.Main, Check: func(r sim.Result) {
 					if paid := db.number(t, "select coalesce(sum(amount), 0) from payments"); r.Status != job.Complete || paid != 900 {
 						t.Errorf("The Job is %s, and has paid %d.", r.Status, paid)

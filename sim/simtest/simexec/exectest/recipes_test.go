@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"github.com/johannesboyne/gofakes3"
-	"github.com/johannesboyne/gofakes3/backend/s3mem"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
@@ -15,7 +14,6 @@ import (
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
-	"github.com/jobsim/jobsim/sim/kube"
 	"github.com/jobsim/jobsim/sim/simtest"
 	"github.com/jobsim/jobsim/sim/simtest/simexec"
 )
@@ -24,10 +22,7 @@ func TestS3(t *testing.T) {
 	app := simexec.Build(t, "./cmd/archive")
 	simtest.ExploreProgram(t, simtest.Scenario{Job: job.New("archive", "archive:1")}, func(t testing.TB) simtest.Program {
 		w := app.World(t)
-		store := s3mem.New()
-		require.NoError(t, store.CreateBucket("shop"))
-		w.HTTP = gofakes3.New(store, gofakes3.WithHostBucket(true)).Server()
-		w.Env = map[string]string{"BUCKET": "shop", "AWS_ACCESS_KEY_ID": "test", "AWS_SECRET_ACCESS_KEY": "test"}
+		store := serveS3(t, w)
 
 		_, err := store.PutObject("shop", "inbox/order", map[string]string{}, strings.NewReader("book"), 4, nil)
 		require.NoError(t, err)
@@ -45,10 +40,7 @@ func TestClientGo(t *testing.T) {
 	app := simexec.Build(t, "./cmd/prune")
 	simtest.ExploreProgram(t, simtest.Scenario{Job: job.New("prune", "prune:1")}, func(t testing.TB) simtest.Program {
 		w := app.World(t)
-		cluster, err := kube.New(sim.Config{})
-		require.NoError(t, err)
-		w.HTTP = cluster.Handler()
-		configMaps := cluster.Clientset().CoreV1().ConfigMaps("default")
+		configMaps := serveKubernetes(t, w).CoreV1().ConfigMaps("default")
 
 		for _, meta := range []metav1.ObjectMeta{{Name: "old", Labels: map[string]string{"expired": "true"}}, {Name: "new"}} {
 			_, err := configMaps.Create(t.Context(), &corev1.ConfigMap{ObjectMeta: meta}, metav1.CreateOptions{})

@@ -4,11 +4,6 @@ package servers
 
 import (
 	"context"
-	"crypto/ed25519"
-	"crypto/rand"
-	"crypto/tls"
-	"crypto/x509"
-	"encoding/pem"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -16,7 +11,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
@@ -41,11 +35,8 @@ type queue struct {
 func newQueue(orders []string) *queue { return &queue{orders: slices.Clone(orders)} }
 
 // handle removes the order of the request, and replies with the next order.
-func (q *queue) handle(_ any, stream grpc.ServerStream) error {
-	done := new(wrapperspb.StringValue)
-	if err := stream.RecvMsg(done); err != nil {
-		return err
-	}
+func (q *queue) handle(_ context.Context, request any) (any, error) {
+	done := request.(*wrapperspb.StringValue)
 	q.mu.Lock()
 	q.orders = slices.DeleteFunc(q.orders, func(order string) bool { return order == done.Value })
 	next := append(q.orders, "")[0]
@@ -53,25 +44,37 @@ func (q *queue) handle(_ any, stream grpc.ServerStream) error {
 	if isLongPoll := done.Value == "" && next == ""; isLongPoll {
 		time.Sleep(30 * time.Second)
 	}
-	return stream.SendMsg(wrapperspb.String(next))
+	return wrapperspb.String(next), nil
 }
 
-// RegisterQueueServer stands for generated code.
+// RegisterQueueServer stands for generated code. Done is a unary method, and Peek is a stream.
 func RegisterQueueServer(s *grpc.Server, q *queue) {
-	methods := []grpc.StreamDesc{{StreamName: "Peek", Handler: q.handle}, {StreamName: "Done", Handler: q.handle}}
-	s.RegisterService(&grpc.ServiceDesc{ServiceName: "shop.Queue", Streams: methods}, nil)
+	done := func(_ any, ctx context.Context, decode func(any) error, intercept grpc.UnaryServerInterceptor) (any, error) {
+		request := new(wrapperspb.StringValue)
+		if err := decode(request); err != nil {
+			return nil, err
+		}
+		if intercept == nil {
+			return q.handle(ctx, request)
+		}
+		return intercept(ctx, request, &grpc.UnaryServerInfo{FullMethod: "/shop.Queue/Done"}, q.handle)
+	}
+	peek := func(_ any, stream grpc.ServerStream) error {
+		reply, err := done(nil, stream.Context(), stream.RecvMsg, nil)
+		if err != nil {
+			return err
+		}
+		return stream.SendMsg(reply)
+	}
+	s.RegisterService(&grpc.ServiceDesc{
+		ServiceName: "shop.Queue",
+		Methods:     []grpc.MethodDesc{{MethodName: "Done", Handler: done}},
+		Streams:     []grpc.StreamDesc{{StreamName: "Peek", Handler: peek, ServerStreams: true}},
+	}, nil)
 }
 
-// docs/servers.md shows the first lines.
 func serveTLS(t testing.TB, w *simexec.World, orders ...string) {
-	public, key, _ := ed25519.GenerateKey(nil)
-	template := &x509.Certificate{DNSNames: []string{"queue"}, NotAfter: time.Now().AddDate(1, 0, 0)}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, public, key)
-	require.NoError(t, err)
-	config := &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}}
-	w.Files["/ca.pem"] = string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
-	w.Env["SSL_CERT_FILE"] = "/ca.pem"
-
+	config := trustedConfig(t, w, "queue")
 	server, listener := grpc.NewServer(grpc.Creds(credentials.NewTLS(config))), bufconn.Listen(1<<16)
 	RegisterQueueServer(server, newQueue(orders))
 	go server.Serve(listener)

@@ -3,7 +3,9 @@
 package servers
 
 import (
+	"context"
 	"testing"
+	"time"
 
 	"github.com/jobsim/jobsim/sim/simtest/adapter"
 	"github.com/jobsim/jobsim/sim/simtest/simexec"
@@ -12,7 +14,15 @@ import (
 )
 
 func serveGRPC(t testing.TB, w *simexec.World, orders ...string) {
-	server, listener := grpc.NewServer(), bufconn.Listen(1<<16)
+	logMethod := func(ctx context.Context, request any, info *grpc.UnaryServerInfo, handle grpc.UnaryHandler) (any, error) {
+		t.Log(time.Now().UTC().Format(time.TimeOnly), info.FullMethod)
+		return handle(ctx, request)
+	}
+	logStream := func(service any, stream grpc.ServerStream, info *grpc.StreamServerInfo, handle grpc.StreamHandler) error {
+		t.Log(time.Now().UTC().Format(time.TimeOnly), info.FullMethod)
+		return handle(service, stream)
+	}
+	server, listener := grpc.NewServer(grpc.UnaryInterceptor(logMethod), grpc.StreamInterceptor(logStream)), bufconn.Listen(1<<16)
 	RegisterQueueServer(server, newQueue(orders)) // your generated function, and your service
 	go server.Serve(listener)
 	t.Cleanup(server.Stop)

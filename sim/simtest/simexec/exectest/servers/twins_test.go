@@ -91,8 +91,9 @@ func TestTwins(t *testing.T) {
 		"JetStream": {"jetstream", serveJetStream, `write to nats:4222 \(\d+ times\)`},
 		"FranzGo":   {"franzgo", serveKafka, "write to localhost:9092"},
 		"KafkaGo":   {"kafkago", serveKafka, "write to localhost:9092"},
-		"GRPC":      {"grpc", serveGRPC, "write to queue:9000"},
+		"GRPC":      {"grpc", serveGRPC, `write to queue:9000.*00:00:00 /shop.Queue/Peek\s+00:00:00 /shop.Queue/Done`},
 		"TLS":       {"grpc", serveTLS, "write to queue:9000"},
+		"WebSocket": {"websocket", serveWebSocket, "write to queue:80"},
 		"PubSub":    {"pubsub", servePubSub, "write to pubsub:8085"},
 	} {
 		search := func(t *testing.T, ack string) {

@@ -1,0 +1,72 @@
+//go:build linux && (amd64 || arm64)
+
+package servers
+
+import (
+	"crypto/tls"
+	"net/http"
+	"slices"
+	"sync"
+	"testing"
+
+	"github.com/coder/websocket"
+	"github.com/stretchr/testify/assert"
+	"google.golang.org/grpc/test/bufconn"
+
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/simtest"
+	"github.com/jobsim/jobsim/sim/simtest/adapter"
+	"github.com/jobsim/jobsim/sim/simtest/simexec"
+)
+
+// serveWebSocket serves ws://queue and wss://queue.
+func serveWebSocket(t testing.TB, w *simexec.World, orders ...string) {
+	server := &http.Server{Handler: &orderSocket{orders: orders}}
+	plain, secure := bufconn.Listen(1<<16), bufconn.Listen(1<<16)
+	go server.Serve(plain)
+	go server.Serve(tls.NewListener(secure, trustedConfig(t, w, "queue")))
+	t.Cleanup(func() { server.Close() })
+	w.Servers["queue:80"] = adapter.InMemory(t, plain.Dial)
+	w.Servers["queue:443"] = adapter.InMemory(t, secure.Dial)
+}
+
+// An orderSocket removes the order in each message, and replies with the next order.
+type orderSocket struct {
+	mu     sync.Mutex
+	orders []string
+}
+
+func (s *orderSocket) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	conn, err := websocket.Accept(w, r, nil)
+	if err != nil {
+		return
+	}
+	defer conn.CloseNow()
+	for {
+		_, done, err := conn.Read(r.Context())
+		if err != nil {
+			return
+		}
+		s.mu.Lock()
+		s.orders = slices.DeleteFunc(s.orders, func(order string) bool { return order == string(done) })
+		next := append(s.orders, "")[0]
+		s.mu.Unlock()
+		_ = conn.Write(r.Context(), websocket.MessageText, []byte(next))
+	}
+}
+
+func TestOnlyAListedWebSocketBypassesTheHandler(t *testing.T) {
+	app := simexec.Build(t, "./cmd/websocket")
+	for url, wantPath := range map[string]string{
+		"ws://queue/orders": "/book", "ws://queue:80/orders": "/book", "wss://queue/orders": "/book",
+		"ws://queue:81/orders": "/orders", "ws://other/orders": "/orders",
+	} {
+		simtest.ExploreProgram(t, oneCase("none"), func(t testing.TB) simtest.Program {
+			w, shop := app.World(t), newShop()
+			w.HTTP, w.Args = shop, []string{url}
+			serveWebSocket(t, w, "book")
+			w.Servers["shop:80"] = w.Servers["queue:80"] // an ordinary request ignores this
+			return simtest.Program{Main: w.Main, Check: func(sim.Result) { assert.Equal(t, map[string]bool{wantPath: true}, shop.shipped, url) }}
+		})
+	}
+}
