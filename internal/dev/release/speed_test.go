@@ -57,6 +57,33 @@ func BenchmarkCommands(b *testing.B) {
 	}
 }
 
+// BenchmarkSearches is like BenchmarkCommands, for searches of simtest.ExploreProgram.
+func BenchmarkSearches(b *testing.B) {
+	test, err := os.ReadFile(filepath.Join("testdata", "search.txt"))
+	require.NoError(b, err)
+	build := func(commit string) string {
+		dir := filepath.Join(unpack(b, checkout(b), commit), "timed")
+		require.NoError(b, os.CopyFS(dir, fstest.MapFS{"search_test.go": {Data: test}}))
+		shell{dir: dir}.run(b, "go", "test", "-trimpath", "-c", "-o", "search.exe")
+		return filepath.Join(dir, "search.exe")
+	}
+	released, head := build(lastRelease), build("HEAD")
+	for name, want := range map[string]string{"passing": "PASS", "failing": "is lost"} {
+		b.Run(name, func(b *testing.B) {
+			used := map[string]time.Duration{}
+			for b.Loop() {
+				for _, program := range []string{released, head, head, released} {
+					cmd := exec.CommandContext(b.Context(), program, "-test.run=/"+name)
+					output, _ := cmd.CombinedOutput()
+					require.Contains(b, string(output), want)
+					used[program] += cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+				}
+			}
+			b.ReportMetric(float64(used[head])/float64(used[released]), "head/released")
+		})
+	}
+}
+
 // jobsBesideOtherObjects returns 1,000 hooks with the given spec, 500 Deployments and their 500 claims.
 func jobsBesideOtherObjects(spec string) (text []byte) {
 	const hook = "---\n{apiVersion: batch/v1, kind: Job, metadata: {name: job%d, annotations: {helm.sh/hook: pre-upgrade}}, spec: %s}\n"
