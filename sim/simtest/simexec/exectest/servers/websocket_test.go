@@ -4,6 +4,7 @@ package servers
 
 import (
 	"crypto/tls"
+	"net"
 	"net/http"
 	"slices"
 	"sync"
@@ -11,7 +12,6 @@ import (
 
 	"github.com/coder/websocket"
 	"github.com/stretchr/testify/assert"
-	"google.golang.org/grpc/test/bufconn"
 
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/simtest"
@@ -22,13 +22,39 @@ import (
 // serveWebSocket serves ws://queue and wss://queue.
 func serveWebSocket(t testing.TB, w *simexec.World, orders ...string) {
 	server := &http.Server{Handler: &orderSocket{orders: orders}}
-	plain, secure := bufconn.Listen(1<<16), bufconn.Listen(1<<16)
+	plain, secure := listenInMemory(), listenInMemory()
 	go server.Serve(plain)
 	go server.Serve(tls.NewListener(secure, trustedConfig(t, w, "queue")))
 	t.Cleanup(func() { server.Close() })
 	w.Servers["queue:80"] = adapter.InMemory(t, plain.Dial)
 	w.Servers["queue:443"] = adapter.InMemory(t, secure.Dial)
 }
+
+// A pipeListener accepts the ends of pipes. With bufconn, an upgrade would break a TLS connection.
+type pipeListener struct {
+	conns  chan net.Conn
+	closed chan struct{}
+}
+
+func listenInMemory() *pipeListener { return &pipeListener{make(chan net.Conn), make(chan struct{})} }
+
+func (l *pipeListener) Dial() (net.Conn, error) {
+	client, server := net.Pipe()
+	l.conns <- server
+	return client, nil
+}
+
+func (l *pipeListener) Accept() (net.Conn, error) {
+	select {
+	case conn := <-l.conns:
+		return conn, nil
+	case <-l.closed:
+		return nil, net.ErrClosed
+	}
+}
+
+func (l *pipeListener) Close() error   { close(l.closed); return nil }
+func (l *pipeListener) Addr() net.Addr { return new(net.TCPAddr) }
 
 // An orderSocket removes the order in each message, and replies with the next order.
 type orderSocket struct {
