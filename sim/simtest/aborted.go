@@ -23,7 +23,10 @@ func (x *programSearch) describeAbort(cr *caseRun) error {
 // describeStop returns the report of a search that a case has stopped.
 func (x *programSearch) describeStop() string {
 	x.t.Helper()
-	report := explore.Report{Results: x.resultsSoFar, Smallest: new(explore.Result)} // no failure is shown in full
+	report := explore.Report{Results: x.resultsSoFar, Smallest: new(explore.Result)}
+	if x.firstHang != nil {
+		report.Smallest.Err = x.firstHang
+	}
 	x.warnOfPanic(report, true)
 	failures := paragraphs(describeOtherFailures(report), x.describeFailingPanic(report))
 	switch {
@@ -38,7 +41,7 @@ func (x *programSearch) describeStop() string {
 // describeHang returns the report of a search that has gone on after a hang.
 func (x *programSearch) describeHang(s explore.Search, report explore.Report, isCutShort bool) string {
 	x.t.Helper()
-	report.Smallest = new(explore.Result) // no failure is shown in full
+	report.Smallest = &explore.Result{Err: x.firstHang} // the failure that is shown in full
 	x.askForStacks(report)
 	if x.sharesStateBetweenCases(s) || x.stopErr != nil { // the repetition may hang too
 		return paragraphs(x.firstHang.Error(), "The undisturbed case behaves differently after the search, so the cases seem to share state, "+
