@@ -7,12 +7,12 @@ import (
 )
 
 func TestParse(t *testing.T) {
-	for name, want := range map[string]Version{"v2": V2, "v7": V7, Names[len(Names)-1]: 0} {
+	for name, want := range map[string]Version{"v2": V2, "v7": V7, "v9": V9, Names[len(Names)-1]: 0} {
 		got, ok := Parse(name)
 		assert.True(t, ok, name)
 		assert.Equal(t, want, got, name)
 	}
-	for _, name := range []string{"", "v1", "v10", "v07", "7"} {
+	for _, name := range []string{"", "v1", "v11", "v07", "7"} {
 		_, ok := Parse(name)
 		assert.False(t, ok, name)
 	}

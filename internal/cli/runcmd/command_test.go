@@ -21,6 +21,7 @@ func TestRunFollowsTheCommandAsTheKubeletDoes(t *testing.T) {
 	)
 	for name, test := range map[string]struct{ container, flags, want string }{
 		"index in the command":  {container: `command: [echo, "shard $(JOB_COMPLETION_INDEX)"]`, want: "(?s)shard 0\n.*shard 1\n"},
+		"index in a script":     {container: `command: [sh, -c, "echo part $JOB_COMPLETION_INDEX ${JOB_COMPLETION_INDEX}"]`, want: "(?s)part 0 0\n.*part 1 1\n"},
 		"index declared":        {container: "env: [" + declared + ", " + shard + echo, want: "(?s)shard 0\n.*shard 1\n"},
 		"index in env":          {container: "env: [" + shard + echo, want: `(?s)(shard \$\(JOB_COMPLETION_INDEX\)\n.*){2}`},
 		"glued flag":            {container: glued, want: "Job a failed"},
