@@ -86,3 +86,6 @@ The back-off started over, because it expires ten minutes after a container's la
 expect job/crash status=Complete pods=1 restarts=11
 
 # To see the waits as a picture, play this lesson and type: timeline
+
+# This was the last lesson. To practice, repair the manifests in the exercises:
+# https://github.com/jobsim/jobsim/tree/main/examples/exercises
