@@ -96,7 +96,7 @@ func TestCRLineEnds(t *testing.T) {
 		require.NoError(t, clitest.Save("cr.story", text+end))
 		status, stdout, _ := clitest.Invoke("play", "cr.story")
 		assert.Equal(t, cmdutil.ExitFailed, status)
-		assert.Regexp(t, `^cr.story:5: expect .*\n.*\nFAIL  cr.story  4 commands\n$`, stdout)
+		assert.Regexp(t, `^cr.story:5: expect .*\n.*\n  Job pi failed .*\n  7 pods failed.*\nFAIL  cr.story  4 commands\n$`, stdout)
 	}
 	status, stdout, _ := clitest.ShellWith(text)
 	assert.Equal(t, cmdutil.ExitFailed, status)
