@@ -33,6 +33,8 @@ func TestAdviceRemovesTheFault(t *testing.T) {
 		{"helm-hook-slow", 0, lint.HookTimeout, []string{"    helm.sh/hook: pre-install\n", "", "name: work", "name: work-1"}},
 		{"helm-name-oauth2", 0, lint.FailedHookStays, []string{"hook-succeeded", "hook-succeeded,before-hook-creation"}},
 		{"argo-ttl", 0, lint.TTLReruns, []string{"  ttlSecondsAfterFinished: 3600\n", ""}},
+		{"deleted-hook", 0, lint.TTLTooShort, []string{"Finished: 0", "Finished: 600", ",hook-failed", ""}},
+		{"run-once", 0, lint.ImmutableJob, []string{"  ttlSecondsAfterFinished: 86400\n", "", "Replace=true", "''"}},
 		{"argo-pre-upgrade-only", 0, lint.NeededTooEarly, []string{"pre-upgrade", "post-upgrade"}},
 		{"eso-orphan", 0, lint.NeededTooEarly, []string{"pre-install", "post-install"}},
 		{"jobset-any", 0, lint.NeverExits, []string{"            - {name: helper,", "            initContainers:\n            - {name: helper, restartPolicy: Always,"}},

@@ -12,6 +12,10 @@ import (
 // syncAnnotation matches the name of an annotation that decides how Argo CD applies a Job, also in a JSON pointer.
 var syncAnnotation = regexp.MustCompile(`(helm\.sh|argoproj\.io)(/|~1)(hook|sync-options)`)
 
+// andReplace continues the advice to remove a TTL. An apply removes no field from a Job that was not created by an
+// apply, and a recent Argo CD also reads the sync options of the live Job.
+const andReplace = " and Replace=true, both in the manifests and in the cluster"
+
 // hasSyncOption reports whether the Job's annotation sets an option of Argo CD. Case matters to Argo CD.
 func (s *subject) hasSyncOption(option string) bool {
 	options := strings.Split(s.meta.Annotations[argoSyncOptions], ",")
@@ -32,7 +36,8 @@ func (s *subject) refusedReplacement() *Finding {
 	return &Finding{
 		Field: "metadata.name",
 		Message: "with Replace=true, Argo CD fails to sync this Job while it exists, even if it is unchanged; " +
-			"if the Job is safe to repeat in every sync, make it a Sync hook with a new name",
+			"if the Job is safe to repeat in every sync, make it a Sync hook with a new name. " +
+			"Otherwise remove any TTL" + andReplace + ", and rename the Job whenever its pod template changes",
 		Arithmetic: "the API server refuses a replacement without the generated selector; " + evidence,
 	}
 }

@@ -13,7 +13,8 @@ func TestRefusedReplacement(t *testing.T) {
 	const replace = options + "Replace=true"
 	refused := func(evidence string) []verdict {
 		return aNote("metadata.name", "with Replace=true, Argo CD fails to sync this Job while it exists, even if it is unchanged; "+
-			"if the Job is safe to repeat in every sync, make it a Sync hook with a new name",
+			"if the Job is safe to repeat in every sync, make it a Sync hook with a new name. "+
+			"Otherwise remove any TTL and Replace=true, both in the manifests and in the cluster, and rename the Job whenever its pod template changes",
 			"the API server refuses a replacement without the generated selector; "+evidence)
 	}
 	assumed := refused("the Job has Replace=true without Force=true, and its Application is assumed not to set ApplyOutOfSyncOnly=true")
@@ -59,4 +60,14 @@ func TestRefusedReplacement(t *testing.T) {
 		{name: "fields of Secrets are copied", input: application(respect, "Secret"), others: applied(replace), want: known},
 		{name: "fields are only ignored", input: application("", "Job"), others: applied(replace), want: known},
 	})
+}
+
+func TestAdviceToRunOnceRemovesReplace(t *testing.T) {
+	for options, want := range map[string]string{
+		"Replace=true":            "remove the TTL and Replace=true",
+		"Replace=true,Force=true": "remove the TTL and Replace=true",
+		"Prune=false":             "remove the TTL, and rename",
+	} {
+		expect(t, lint.TTLReruns, want, annotatedJob("a", "argocd.argoproj.io/sync-options: '"+options+"'", "ttlSecondsAfterFinished: 86400,", app))
+	}
 }
