@@ -84,3 +84,29 @@ func TestRealNodeThatVanished(t *testing.T) {
 		assert.Equal(t, want, causeIn(f).Kind, readyAt)
 	}
 }
+
+func TestOnlyTheKubeletsEventsCountTowardItsLimit(t *testing.T) {
+	const (
+		source  = "source: {component: cluster-autoscaler}"
+		waited  = "The whole time was spent waiting for a node."
+		ofPod   = `lastTimestamp: "2026-03-03T02:04:10Z", involvedObject: {kind: Pod, name: report-k7x2m, namespace: default`
+		pulling = "items:\n- {kind: Event, reason: Scheduled, " + ofPod + "}}\n" +
+			"- {kind: Event, reason: Pulling, " + ofPod + ", fieldPath: 'spec.containers{main}'}}"
+	)
+	for name, test := range map[string]struct {
+		edit []string
+		want string
+	}{
+		"source":              {nil, waited},
+		"reportingComponent":  {[]string{source, "reportingComponent: karpenter"}, waited},
+		"reportingController": {[]string{source, "reportingController: karpenter"}, waited},
+		"deprecatedSource":    {[]string{"source:", "deprecatedSource:"}, waited},
+		"a pull follows":      {[]string{"items:", pulling}, "waited 50s for an image"},
+		"the kubelet's own events": {
+			[]string{"items:", pulling, "cluster-autoscaler", "kubelet", "NotTriggerScaleUp", "DNSConfigForming"}, "does not show (50s)",
+		},
+	} {
+		f := readExport(t, forecast.Options{}, "autoscaler", "2026-03-03T02:10:00Z", test.edit...)
+		assert.Contains(t, f.String(), test.want, name)
+	}
+}

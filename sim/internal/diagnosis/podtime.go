@@ -132,10 +132,11 @@ func (t podTrail) wait(activity history.Activity, signs eventList, progress time
 	return s
 }
 
-// isThrottled reports whether the kubelet may have dropped some of the pod's events.
+// isThrottled reports whether the kubelet may have dropped some of the pod's events. Each component has its own limit.
 func (t podTrail) isThrottled() bool {
 	const burst = 25 // upstream: defaultSpamBurst
-	return countOf(t.events)-countOf(t.events.withReason("Scheduled", "FailedScheduling")) >= burst
+	own := t.events.where(func(e *jobsim.Event) bool { return e.Source.Component == "kubelet" || e.Source.Component == "" })
+	return countOf(own)-countOf(own.withReason("Scheduled", "FailedScheduling")) >= burst
 }
 
 // nodeWait returns the pod's wait for a node. Some schedulers record no failure during that wait.

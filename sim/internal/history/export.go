@@ -24,6 +24,8 @@ func decodeEvent(raw []byte) (jobsim.Object, error) {
 		Note                                                         string
 		EventTime, DeprecatedFirstTimestamp, DeprecatedLastTimestamp time.Time
 		DeprecatedCount                                              int32
+		DeprecatedSource                                             jobsim.EventSource
+		Reporter                                                     string `json:"reportingController"`
 		Series                                                       struct {
 			Count            int32
 			LastObservedTime time.Time
@@ -37,6 +39,7 @@ func decodeEvent(raw []byte) (jobsim.Object, error) {
 		return nil, fmt.Errorf("%s: %w", EventKind, err)
 	}
 	e.Kind, e.InvolvedObject, e.Message = EventKind, cmp.Or(e.InvolvedObject, e.Regarding), cmp.Or(e.Message, e.Note)
+	e.Source.Component = cmp.Or(e.Source.Component, e.DeprecatedSource.Component, e.ReportingController, e.Reporter)
 	e.Count = max(1, e.Count, e.DeprecatedCount, e.Series.Count)
 	last := cmp.Or(e.Series.LastObservedTime, e.LastTimestamp, e.DeprecatedLastTimestamp)
 	e.FirstTimestamp = cmp.Or(e.FirstTimestamp, e.DeprecatedFirstTimestamp, e.EventTime, e.CreationTimestamp, last).Truncate(time.Second)
