@@ -22,9 +22,15 @@ type Runs struct {
 }
 
 // FoundAt reports whether a sync at the given time finds a run to start.
-func (r Runs) FoundAt(now time.Time) bool {
+func (r Runs) FoundAt(now time.Time) bool { return !r.DueAt(now).IsZero() }
+
+// DueAt returns the scheduled time of the run that a sync at the given time starts, or zero if there is none.
+func (r Runs) DueAt(now time.Time) time.Time {
 	plan := r.Controller.Plan(cronjob.Observation{CronJob: r.cronJob(), Now: now})
-	return plan.Findings.SlotDecision.Outcome == cronjob.SlotRuns
+	if decision := plan.Findings.SlotDecision; decision.Outcome == cronjob.SlotRuns {
+		return decision.Slot
+	}
+	return time.Time{}
 }
 
 // CanCatchUp reports whether a sync between now and the next scheduled time can find a run to start.

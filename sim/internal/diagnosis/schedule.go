@@ -29,3 +29,13 @@ func (e *ScheduleEdit) Observe(now time.Time, rules cronjob.Controller, old, c *
 func (e *ScheduleEdit) MadeDue(slot time.Time) bool {
 	return slot.Before(e.at) && !e.before.Next(slot.Add(-time.Second)).Equal(slot)
 }
+
+// DueIfEdited returns the past scheduled time that can still get a Job if an edit of the schedule, rather than the
+// controller's time zone, explains OtherZone. It returns zero if there is no such time.
+func (s *CronSnapshot) DueIfEdited() time.Time {
+	canStartJobs := s.Obstacle.Kind == "" || s.Obstacle.Kind == AwaitsNextSync || s.Obstacle.Kind == HeldBack
+	if !s.OtherZone || s.Generation == 1 || !canStartJobs {
+		return time.Time{}
+	}
+	return s.due.DueAt(s.now)
+}
