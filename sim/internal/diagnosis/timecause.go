@@ -13,14 +13,14 @@ import (
 // the Job's pods, if there is no such stint or if that trouble explains the failure better.
 func (u TimeUse) Cause(trouble Finding) Finding {
 	switch {
-	case u.main.Kind == "" && trouble.Kind == "":
+	case u.Main.Kind == "" && trouble.Kind == "":
 		return u.waitOfLargestShare()
-	case u.main.Kind == "", u.main.Kind == trouble.Kind, trouble.Kind == NodeLost:
+	case u.Main.Kind == "", u.Main.Kind == trouble.Kind, trouble.Kind == NodeLost:
 		return trouble
-	case u.main.isWait() && u.explainsWait(trouble), !u.main.isWait() && u.explainsRun(trouble):
+	case u.Main.isWait() && u.explainsWait(trouble), !u.Main.isWait() && u.explainsRun(trouble):
 		return trouble
 	}
-	return u.main.Finding
+	return u.Main.Finding
 }
 
 // waitOfLargestShare returns a wait that belongs to the largest share of the time, or the zero Finding if there is none.
@@ -36,14 +36,14 @@ func (u TimeUse) waitOfLargestShare() Finding {
 // explainsWait reports whether the trouble is the reason for the main wait, or already names that wait.
 func (u TimeUse) explainsWait(trouble Finding) bool {
 	containerFailed := trouble.Container != "" && trouble.Kind != Running
-	isAwaited := trouble.Blames(u.main.Container)
+	isAwaited := trouble.Blames(u.Main.Container)
 	switch {
-	case u.main.Kind == Initializing && isAwaited:
-		return trouble.Kind == Running || u.lastFailure.After(u.main.From)
-	case u.main.Kind == SidecarProbe && isAwaited:
+	case u.Main.Kind == Initializing && isAwaited:
+		return trouble.Kind == Running || u.lastFailure.After(u.Main.From)
+	case u.Main.Kind == SidecarProbe && isAwaited:
 		return containerFailed
 	}
-	return containerFailed && u.main.Length() < u.Total/4 // short waits add up because the pods keep failing
+	return containerFailed && u.Main.Length() < u.Total/4 // short waits add up because the pods keep failing
 }
 
 // explainsRun reports whether the trouble may be the reason why the last run did not end in time.
@@ -52,8 +52,8 @@ func (u TimeUse) explainsRun(trouble Finding) bool {
 		return true
 	}
 	// The running container may be a helper, or may need the container that is in trouble.
-	otherContainerFailed := trouble.Container != "" && trouble.Role != Init && !u.main.Blames(trouble.Container)
-	return trouble.Pod == u.main.Pod && (trouble.Blocks() || otherContainerFailed)
+	otherContainerFailed := trouble.Container != "" && trouble.Role != Init && !u.Main.Blames(trouble.Container)
+	return trouble.Pod == u.Main.Pod && (trouble.Blocks() || otherContainerFailed)
 }
 
 // main returns the longest stint that can be blamed for an activity that took more than half of the time

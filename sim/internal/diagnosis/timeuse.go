@@ -18,8 +18,10 @@ type TimeUse struct {
 	Shares []history.Share
 	// Waits took a tenth or more of a deadline that the Job or their pod reached.
 	Waits []Stint
+	// Main is the wait or run that used up the Job's deadline, if there is one. If another pod could not start
+	// beside that run, Main has that pod's trouble as its cause, because workers often wait for each other.
+	Main Stint
 
-	main        Stint     // the wait or run that used up the Job's deadline, if there is one
 	lastFailure time.Time // when a container last failed or was being restarted, or zero
 }
 
@@ -83,7 +85,7 @@ func (s *Snapshot) untracedPods(start time.Time) int {
 // divide returns how the Job spent the time between from and to. untraced counts the pods of which the export shows nothing.
 func (s *Snapshot) divide(from, to time.Time, untraced int) TimeUse {
 	all := append(s.stintsOfPods(from, to), s.refusals(to, untraced > 0)...)
-	for _, phase := range s.Job.BackOffs(s.histories()) {
+	for _, phase := range s.backOffs(to) {
 		all = append(all, Stint{Phase: phase})
 	}
 	all = all.within(from, to)
@@ -97,12 +99,44 @@ func (s *Snapshot) divide(from, to time.Time, untraced int) TimeUse {
 		all = append(all, newStint(history.Unknown, from, first.From))
 	}
 	u := TimeUse{Total: to.Sub(from), Shares: all.divide(from, to), lastFailure: s.lastFailure(all)}
-	u.main = all.main(from, to, u.lastFailure)
+	u.Main = all.main(from, to, u.lastFailure)
+	if blocked, ok := s.blockedPeer(u.Main.Pod, from, to); ok && u.Main.Activity == history.Running {
+		u.Main.Finding = blocked
+	}
 	u.Waits = all.longWaits(u.Total)
-	if u.main.isWait() {
-		u.Waits = append(u.Waits, u.main) // it may be one of many short waits
+	if u.Main.isWait() {
+		u.Waits = append(u.Waits, u.Main) // it may be one of many short waits
 	}
 	return u
+}
+
+// blockedPeer returns why a pod other than the named pod could not start or be created, if that trouble lasted
+// for at least the last tenth of the time between from and to.
+func (s *Snapshot) blockedPeer(name string, from, to time.Time) (trouble Finding, ok bool) {
+	lastTenth, creations := to.Add(-to.Sub(from)/10), s.creations()
+	for _, g := range slices.Backward(s.Gone) {
+		stayed := to.Sub(g.Deleted) <= eventLag
+		if g.Deleted.IsZero() { // the event may have been dropped, but a pod that left earlier would have been replaced
+			stayed = !slices.ContainsFunc(creations, g.Created.Before)
+		}
+		if g.Pod != name && g.Blocks() && stayed && g.Created.Before(lastTenth) {
+			return g.Finding, true
+		}
+	}
+	return s.Refusal, s.Refusal.Kind != "" && s.Refusal.Since.Before(lastTenth)
+}
+
+// backOffs returns the Job controller's delays that began before end.
+func (s *Snapshot) backOffs(end time.Time) []history.Phase {
+	pods := s.histories()
+	phases := s.Job.BackOffs(pods)
+	for _, last := range s.Job.LastBackOffs(pods, end) {
+		// A refusal shows that the controller was no longer waiting.
+		refusals := s.events.withReason("FailedCreate").where(func(e *jobsim.Event) bool { return e.LastTimestamp.After(last.From) })
+		last.To = history.Earlier(last.To, refusals.first())
+		phases = append(phases, last)
+	}
+	return phases
 }
 
 func (s *Snapshot) runsOnePodAtATime() bool { return field.ValueOr(s.Job.Spec.Parallelism, 0) == 1 }

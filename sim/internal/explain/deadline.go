@@ -89,6 +89,21 @@ func AppendDeadline(lines []string, use diagnosis.TimeUse) []string {
 	return append(appendWaits(lines, use.Waits), sentence("%s", text))
 }
 
+// AppendBlamedPod appends a sentence about the pod that used up the deadline, if the cause blames it and no line names it.
+func AppendBlamedPod(lines []string, use diagnosis.TimeUse, cause diagnosis.Finding) []string {
+	isNamed := slices.ContainsFunc(lines, func(line string) bool { return strings.Contains(line, cause.Pod) })
+	switch main := use.Main; {
+	case cause.Pod == "", isNamed, cause.Pod != main.Pod, cause.Kind != main.Kind:
+		return lines
+	case main.Activity != history.Running:
+		return append(lines, waited(main))
+	case main.Blocks():
+		return append(lines, sentence("Pod %s could not start (%s)", main.Pod, quoted(main.Cause)))
+	default:
+		return append(lines, sentence("At the deadline, a container of pod %s had been running for %s", main.Pod, duration(main.Length())))
+	}
+}
+
 // appendWaits appends a sentence for the longest wait of each kind, unless one of the lines already quotes its message.
 func appendWaits(lines []string, waits []diagnosis.Stint) []string {
 	longestFirst := func(a, b diagnosis.Stint) int { return cmp.Compare(b.Length(), a.Length()) }

@@ -30,14 +30,7 @@ type Delay struct {
 
 // Delays returns the Job's delays, ordered by index and time. pods must be in order of creation.
 func (f *Job) Delays(pods []*Pod) []Delay {
-	byIndex := map[string][]*Pod{}
-	for _, p := range pods {
-		i := ""
-		if f.PerIndex() {
-			i = p.Index()
-		}
-		byIndex[i] = append(byIndex[i], p)
-	}
+	byIndex := f.groupByBackOff(pods)
 	planned := f.plannedDelays()
 	var all []Delay
 	for _, i := range slices.Sorted(maps.Keys(byIndex)) {
@@ -48,6 +41,32 @@ func (f *Job) Delays(pods []*Pod) []Delay {
 		all = append(all, delays...)
 	}
 	return all
+}
+
+// groupByBackOff returns the pods that share a back-off, keyed by Delay.Index.
+func (f *Job) groupByBackOff(pods []*Pod) map[string][]*Pod {
+	byIndex := map[string][]*Pod{}
+	for _, p := range pods {
+		i := ""
+		if f.PerIndex() {
+			i = p.Index()
+		}
+		byIndex[i] = append(byIndex[i], p)
+	}
+	return byIndex
+}
+
+// LastBackOffs infers the default back-offs that began by end, and that no pod follows. pods must be in order of creation.
+func (f *Job) LastBackOffs(pods []*Pod, end time.Time) (phases []Phase) {
+	byIndex := f.groupByBackOff(pods)
+	for _, i := range slices.Sorted(maps.Keys(byIndex)) {
+		group := byIndex[i]
+		newest, failed := group[len(group)-1], failedPods{rest: group}
+		if last, failures := failed.until(end); failures > 0 && !newest.Created.After(last) {
+			phases = append(phases, Phase{Activity: BackOff, From: last, To: last.Add(backoff.PodFailure().After(failures))})
+		}
+	}
+	return phases
 }
 
 // plannedDelays returns the back-off delays that the controller recorded in f.Why, keyed by
