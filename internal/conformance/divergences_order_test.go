@@ -2,11 +2,14 @@ package conformance
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/internal/conformance/kube"
+	"github.com/jobsim/jobsim/internal/conformance/ours"
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
@@ -79,4 +82,17 @@ func TestOrders(t *testing.T) {
 			t.Logf("another order than the usual one: %t", real.Raced)
 		})
 	}
+}
+
+// After failed deletions, one sync of this CronJob deletes an old Job and replaces the running Job. The Job controller
+// then has two selectors in its queue of orphans. If the test hands it the old Job's selector, the garbage collector
+// deletes the running pod before that pod loses its finalizer.
+func TestSteeringPicksTheSelectorOfTheReleasedPod(t *testing.T) {
+	s := scenario.GenerateCron(0xca781d848766bf3a, nil)
+	s.Until = 13 * time.Hour
+	s.Actions = slices.DeleteFunc(s.Actions, func(a scenario.Action) bool { return a.At > s.Until })
+	watched, err := ours.PlayWatched(s)
+	require.NoError(t, err)
+	_, diff := playLike(t, s, kube.Plan{Like: watched})
+	require.Empty(t, diff)
 }

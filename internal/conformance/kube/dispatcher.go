@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/labels"
+
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 )
 
@@ -173,6 +175,18 @@ func (t *dispatcher) begin(w scenario.Work) bool {
 	if k := (orphanKey{kind: 0, namespace: pod.Namespace, value: pod.Name}); !w.Several && slices.Contains(waiting, k) {
 		return t.orphans.next(k)
 	}
-	bySelector := slices.IndexFunc(waiting, orphanKey.isSelector)
+	bySelector := slices.IndexFunc(waiting, func(k orphanKey) bool { return k.isSelector() && t.maySelect(k, pod) })
 	return bySelector >= 0 && t.orphans.next(waiting[bySelector])
+}
+
+// maySelect reports whether the selector in k matches the pod. It also returns true if the pod is gone, because the
+// controller's cache may still hold it.
+func (t *dispatcher) maySelect(k orphanKey, pod key) bool {
+	selector, err := labels.Parse(k.value)
+	must(err)
+	server := t.cluster.server
+	server.mu.Lock()
+	defer server.mu.Unlock()
+	stored, err := server.pods.get(pod)
+	return err != nil || k.namespace == pod.Namespace && selector.Matches(labels.Set(stored.GetLabels()))
 }
