@@ -110,3 +110,16 @@ func TestOnlyTheKubeletsEventsCountTowardItsLimit(t *testing.T) {
 		assert.Contains(t, f.String(), test.want, name)
 	}
 }
+
+// The events of the pods' creation and start have expired, but a real scheduler keeps repeating its failure.
+func TestOldPodWithoutANodeIsTheCause(t *testing.T) {
+	const end = 14400
+	input := testJob{spec: "parallelism: 2, activeDeadlineSeconds: 14400", failed: 2, status: condition("Failed", "DeadlineExceeded", end)}.yaml() +
+		event("Job/j", "SuccessfulDelete", "Deleted pod: j-1", end) + event("Job/j", "SuccessfulDelete", "Deleted pod: j-2", end)
+	for unplaced, running := range map[string]string{"j-1": "j-2", "j-2": "j-1"} {
+		f := read(t, forecast.Options{Now: at(end + 60)}, input+
+			event("Pod/"+unplaced, "FailedScheduling", "no room", end-200)+event("Pod/"+running+"/main", "Killing", "Stopping container main", end))
+		assert.Equal(t, "Unschedulable", causeIn(f).Kind, "%s", f)
+		assert.Regexp(t, "(?s)pod "+unplaced+".*Next: .*="+unplaced, f.String())
+	}
+}

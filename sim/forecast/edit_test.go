@@ -31,7 +31,7 @@ func TestRunThatAnEditMadeDue(t *testing.T) {
 		"an hour to come":     {hour: 11, generation: 2, want: "starts its next Job at 11:00:00", not: "due"},
 		"past the deadline":   {hour: 8, generation: 2, spec: "startingDeadlineSeconds: 600", want: "Unless the schedule was edited", not: "due"},
 		"within the deadline": {hour: 8, generation: 2, spec: "startingDeadlineSeconds: 10800", want: due},
-		"never edited":        {hour: 8, generation: 1, want: "never edited, so the controller probably uses another time zone", not: "due"},
+		"never edited":        {hour: 8, generation: 1, want: "never edited, so the controller probably uses another time zone", not: "due|apart"},
 		"a known time zone":   {hour: 8, generation: 2, spec: "timeZone: Etc/UTC", want: "is overdue", not: "still due"},
 		"suspended":           {hour: 8, generation: 2, spec: "suspend: true", want: "is suspended", not: "due"},
 		"Forbid, and idle":    {hour: 8, generation: 2, spec: "concurrencyPolicy: Forbid", want: due + ".*next sync"},
