@@ -84,3 +84,42 @@ func TestRealNodeThatVanished(t *testing.T) {
 		assert.Equal(t, want, causeIn(f).Kind, readyAt)
 	}
 }
+
+func TestOnlyTheKubeletsEventsCountTowardItsLimit(t *testing.T) {
+	const (
+		source  = "source: {component: cluster-autoscaler}"
+		waited  = "The whole time was spent waiting for a node."
+		ofPod   = `lastTimestamp: "2026-03-03T02:04:10Z", involvedObject: {kind: Pod, name: report-k7x2m, namespace: default`
+		pulling = "items:\n- {kind: Event, reason: Scheduled, " + ofPod + "}}\n" +
+			"- {kind: Event, reason: Pulling, " + ofPod + ", fieldPath: 'spec.containers{main}'}}"
+	)
+	for name, test := range map[string]struct {
+		edit []string
+		want string
+	}{
+		"source":              {nil, waited},
+		"reportingComponent":  {[]string{source, "reportingComponent: karpenter"}, waited},
+		"reportingController": {[]string{source, "reportingController: karpenter"}, waited},
+		"deprecatedSource":    {[]string{"source:", "deprecatedSource:"}, waited},
+		"a pull follows":      {[]string{"items:", pulling}, "waited 50s for an image"},
+		"the kubelet's own events": {
+			[]string{"items:", pulling, "cluster-autoscaler", "kubelet", "NotTriggerScaleUp", "DNSConfigForming"}, "does not show (50s)",
+		},
+	} {
+		f := readExport(t, forecast.Options{}, "autoscaler", "2026-03-03T02:10:00Z", test.edit...)
+		assert.Contains(t, f.String(), test.want, name)
+	}
+}
+
+// The events of the pods' creation and start have expired, but a real scheduler keeps repeating its failure.
+func TestOldPodWithoutANodeIsTheCause(t *testing.T) {
+	const end = 14400
+	input := testJob{spec: "parallelism: 2, activeDeadlineSeconds: 14400", failed: 2, status: condition("Failed", "DeadlineExceeded", end)}.yaml() +
+		event("Job/j", "SuccessfulDelete", "Deleted pod: j-1", end) + event("Job/j", "SuccessfulDelete", "Deleted pod: j-2", end)
+	for unplaced, running := range map[string]string{"j-1": "j-2", "j-2": "j-1"} {
+		f := read(t, forecast.Options{Now: at(end + 60)}, input+
+			event("Pod/"+unplaced, "FailedScheduling", "no room", end-200)+event("Pod/"+running+"/main", "Killing", "Stopping container main", end))
+		assert.Equal(t, "Unschedulable", causeIn(f).Kind, "%s", f)
+		assert.Regexp(t, "(?s)pod "+unplaced+".*Next: .*="+unplaced, f.String())
+	}
+}
