@@ -91,7 +91,7 @@ func (s *subject) refusedStopSignals() (findings []Finding) {
 	for _, path := range s.inputObject.DroppedFields {
 		if strings.HasSuffix(path, ".lifecycle.stopSignal") {
 			message := fmt.Sprintf("Kubernetes 1.%d refuses this field without os.name; for a Linux image, add os: {name: linux} to the pod's spec", s.targetMinor)
-			findings = append(findings, Finding{Field: path, Message: message})
+			findings = append(findings, Finding{Field: path, Message: message, Arithmetic: "earlier releases drop stopSignal"})
 		}
 	}
 	return findings

@@ -110,6 +110,10 @@ var mistakes = map[string]struct {
 		search: func(t *testing.T) { runWorker(t, "grpc", serveRedis) },
 		want:   `cannot be completed.*connection to queue:9000.*adapter\.InMemory`,
 	},
+	"unlisted WebSocket": {
+		search: func(t *testing.T) { runWorker(t, "websocket", serveRedis) },
+		want:   `WebSocket to queue:80.*adapter\.InMemory.*World\.Servers`,
+	},
 	"gRPC on a socket": {
 		search: func(t *testing.T) {
 			address := miniredis.RunT(t).Addr()

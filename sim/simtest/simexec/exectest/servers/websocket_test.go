@@ -21,12 +21,12 @@ import (
 
 // serveWebSocket serves ws://queue and wss://queue.
 func serveWebSocket(t testing.TB, w *simexec.World, orders ...string) {
-	server := &http.Server{Handler: &orderSocket{orders: orders}}
-	plain, secure := listenInMemory(), listenInMemory()
-	go server.Serve(plain)
+	handler := &orderSocket{orders: orders}
+	serveUpgrades(t, w, handler)
+
+	server, secure := &http.Server{Handler: handler}, listenInMemory()
 	go server.Serve(tls.NewListener(secure, trustedConfig(t, w, "queue")))
 	t.Cleanup(func() { server.Close() })
-	w.Servers["queue:80"] = adapter.InMemory(t, plain.Dial)
 	w.Servers["queue:443"] = adapter.InMemory(t, secure.Dial)
 }
 
