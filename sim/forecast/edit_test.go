@@ -25,13 +25,13 @@ func TestRunThatAnEditMadeDue(t *testing.T) {
 		isRunning        bool
 		want, not        string // regular expressions
 	}{
-		"a later hour":        {hour: 8, generation: 2, want: due + `.*next sync.*\n.*2026-03-03 08:00:00 .*apart from the run of 08:00:00`},
+		"a later hour":        {hour: 8, generation: 2, want: due + `.*next sync.*\n.*2026-03-03 08:00:00 .*unless the run of 08:00:00 starts first`},
 		"no generation":       {hour: 8, want: due},
-		"an earlier hour":     {hour: 4, generation: 2, want: "starts its next Job at 2026-03-03 04:00:00", not: "due|apart"},
+		"an earlier hour":     {hour: 4, generation: 2, want: "starts its next Job at 2026-03-03 04:00:00", not: "due|starts first"},
 		"an hour to come":     {hour: 11, generation: 2, want: "starts its next Job at 11:00:00", not: "due"},
 		"past the deadline":   {hour: 8, generation: 2, spec: "startingDeadlineSeconds: 600", want: "Unless the schedule was edited", not: "due"},
-		"within the deadline": {hour: 8, generation: 2, spec: "startingDeadlineSeconds: 10800", want: due},
-		"never edited":        {hour: 8, generation: 1, want: "never edited, so the controller probably uses another time zone", not: "due|apart"},
+		"within the deadline": {hour: 8, generation: 2, spec: "startingDeadlineSeconds: 10800", want: due + ".*skipped if it has not started by 11:00:00"},
+		"never edited":        {hour: 8, generation: 1, want: "never edited, so the controller probably uses another time zone", not: "due|starts first"},
 		"a known time zone":   {hour: 8, generation: 2, spec: "timeZone: Etc/UTC", want: "is overdue", not: "still due"},
 		"suspended":           {hour: 8, generation: 2, spec: "suspend: true", want: "is suspended", not: "due"},
 		"Forbid, and idle":    {hour: 8, generation: 2, spec: "concurrencyPolicy: Forbid", want: due + ".*next sync"},

@@ -69,7 +69,7 @@ func TestBriefWaitBeforeTheDeadlineDoesNotHideAHang(t *testing.T) {
 		"a brief refusal": {"setQuota: q, pods: 1", "29m", "Running j-0-00001 main"},
 		"a long refusal":  {"setQuota: q, pods: 1", "26m", "FailedCreate"},
 	} {
-		t.Run(name, exportCase{cause: test.cause, job: troubledJob{
+		t.Run(name, exportCase{cause: test.cause, want: "pod j-0-00001", job: troubledJob{
 			spec:    "activeDeadlineSeconds: 1800, completionMode: Indexed, completions: 3, parallelism: 2,",
 			do:      "{indexes: {'0': hang, '*': succeed after " + test.from + "}}",
 			cluster: "quotas: [{name: q, pods: 2}], steps: [{at: 1m, " + test.step + "}]",

@@ -21,6 +21,8 @@ type TimeUse struct {
 	// Main is the wait or run that used up the Job's deadline, if there is one. If another pod could not start
 	// beside that run, Main has that pod's trouble as its cause, because workers often wait for each other.
 	Main Stint
+	// RunningPod is the pod of that run, or "" if Main is a wait.
+	RunningPod string
 
 	lastFailure time.Time // when a container last failed or was being restarted, or zero
 }
@@ -100,8 +102,11 @@ func (s *Snapshot) divide(from, to time.Time, untraced int) TimeUse {
 	}
 	u := TimeUse{Total: to.Sub(from), Shares: all.divide(from, to), lastFailure: s.lastFailure(all)}
 	u.Main = all.main(from, to, u.lastFailure)
-	if blocked, ok := s.blockedPeer(u.Main.Pod, from, to); ok && u.Main.Activity == history.Running {
-		u.Main.Finding = blocked
+	if u.Main.Activity == history.Running {
+		u.RunningPod = u.Main.Pod
+		if blocked, ok := s.blockedPeer(u.RunningPod, from, to); ok {
+			u.Main.Finding = blocked
+		}
 	}
 	u.Waits = all.longWaits(u.Total)
 	if u.Main.isWait() {

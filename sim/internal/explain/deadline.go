@@ -90,18 +90,26 @@ func AppendDeadline(lines []string, use diagnosis.TimeUse) []string {
 }
 
 // AppendBlamedPod appends a sentence about the pod that used up the deadline, if the cause blames it and no line names it.
+// If that pod could not start, it also names the pod that ran meanwhile, which may have hung.
 func AppendBlamedPod(lines []string, use diagnosis.TimeUse, cause diagnosis.Finding) []string {
-	isNamed := slices.ContainsFunc(lines, func(line string) bool { return strings.Contains(line, cause.Pod) })
-	switch main := use.Main; {
-	case cause.Pod == "", isNamed, cause.Pod != main.Pod, cause.Kind != main.Kind:
+	main := use.Main
+	if cause.Pod != main.Pod || cause.Kind != main.Kind {
 		return lines
-	case main.Activity != history.Running:
-		return append(lines, waited(main))
-	case main.Blocks():
-		return append(lines, sentence("Pod %s could not start (%s)", main.Pod, quoted(main.Cause)))
-	default:
-		return append(lines, sentence("At the deadline, a container of pod %s had been running for %s", main.Pod, duration(main.Length())))
 	}
+	needsName := func(pod string) bool {
+		return pod != "" && !slices.ContainsFunc(lines, func(line string) bool { return strings.Contains(line, pod) })
+	}
+	switch {
+	case !needsName(main.Pod):
+	case main.Activity != history.Running:
+		lines = append(lines, waited(main))
+	case main.Blocks():
+		lines = append(lines, sentence("Pod %s could not start (%s)", main.Pod, quoted(main.Cause)))
+	}
+	if needsName(use.RunningPod) {
+		lines = append(lines, sentence("At the deadline, a container of pod %s had been running for %s", use.RunningPod, duration(main.Length())))
+	}
+	return lines
 }
 
 // appendWaits appends a sentence for the longest wait of each kind, unless one of the lines already quotes its message.
