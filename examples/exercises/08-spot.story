@@ -10,7 +10,8 @@ rules:
 ----
 
 run 7d
-# If a day's work loses its node about once an hour, the Job must still complete.
+# If the pod's node shuts down about once an hour, the Job must still complete a
+# day's work.
 expect job/train status=Complete
 
 cluster preempt=1h
