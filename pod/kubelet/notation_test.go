@@ -14,8 +14,90 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// syncCase is a single Sync, 100s after the pod started. See observe for its inputs and showDecision for its result.
-type syncCase struct{ why, pod, shown, runs, given, want string }
+// A syncCase is a single Sync, 100s after the pod started. TestNotation has a worked case. In this legend, T is a time
+// in seconds since the pod started, and S is a number of seconds. An omitted number is 0.
+type syncCase struct {
+	why string // the name of the case
+
+	// pod is "RESTARTPOLICY: CONTAINERS" or "RESTARTPOLICY: INIT CONTAINERS | CONTAINERS". Its grace period is 30s.
+	// A name that ends in + is a sidecar. Settings follow a container's name, as in "Never: proxy+ | a,hook@10 b":
+	//
+	//	startup, liveness, readiness  has that probe
+	//	probegrace@S                  its liveness probe has its own grace period
+	//	hook@S                        has a preStop hook that sleeps
+	//	neverpull                     has imagePullPolicy Never
+	//	Never, OnFailure, Always      has its own restartPolicy
+	//	Restart@CODE                  has restartPolicy Never, but restarts after that exit code
+	//	RestartAllContainers@CODE     has restartPolicy Never, but that exit code restarts all containers
+	pod string
+
+	// runs is the state of the containers on the node now. shown is the state from which a Sync at second 99 made the
+	// pod's stored status, or empty if there was no such Sync. In shown, ">" separates several such Syncs.
+	// Both fields have one entry for each container, in the order of pod. An entry starts with a state:
+	//
+	//	new           has never started; the image is on the node
+	//	starting      is being started
+	//	run           has been running since second 0
+	//	CODE@T        ran from second 0, and exited with that code at T
+	//
+	// Details follow the state and modify it, as in "run,since@50,ready":
+	//
+	//	since@T       started at T
+	//	number@N      this is the container's Nth run
+	//	again@T       the first run exited with 1 at T, and this second run began at once; the next back-off is 10s
+	//	stop@T        was told to stop at T, when the pod had a grace period of 30s
+	//	replacing     is being stopped because it failed a probe
+	//	marked        has failed a probe, and waits for its turn to be stopped
+	//	dead          has failed its liveness probe
+	//	started       has passed its startup probe; stuck means that it has failed that probe
+	//	ready         has passed its readiness probe; unready means that it has failed that probe
+	//	aspod         has had no readiness result since the kubelet restarted, so it is ready if the pod is
+	//	former        last ran before the node rebooted
+	//	found         was not running when the kubelet restarted
+	//	canceled      ended before it had started
+	//	startfailed   its command could not be started
+	//	pulling       its image is being pulled
+	//	pulled@T      the latest pull of its image began at T
+	//	pullfailed@T  the latest pull failed at T; a following pulldelay@S sets the back-off after that failure
+	//	noconfig      cannot be created, because a ConfigMap is missing
+	shown, runs string
+
+	// given lists further circumstances, separated by spaces:
+	//
+	//	deleted     the pod is being deleted, with a deletionTimestamp of second 130
+	//	deadline@S  the pod has activeDeadlineSeconds
+	//	failed      the pod's stored phase is Failed
+	//	evicted     the kubelet evicts the pod for node pressure; evicted@S also sets Eviction.GraceSeconds
+	//	storage     the kubelet evicts the pod for exceeding a storage limit
+	//	shutdown@S  the node shuts down, and limits the grace period to S
+	//	rejected    the kubelet has refused to admit the pod
+	//	rebooted    this is the first Sync after a reboot
+	//	unmounted   a volume is not mounted yet
+	//	cadence@T   the kubelet has the delays of a real kubelet (see Cadence), and last synced the pod at T
+	given string
+
+	// want is the Decision, or empty if there is nothing to do. It has up to seven parts, separated by ";":
+	//
+	//	Start a 20s, Stop b hook 5s 25s  the actions. Start shows the next back-off, and "started" for KeepsStarted.
+	//	                                 Stop and Replace show the preStop time, and the time from SIGTERM to SIGKILL.
+	//	Killing(a) DeadlineExceeded()    the events, each with its container, if any
+	//	Failed a:Error(2)/1<137 Evicted  the phase, containers and reason, if the status has changed. Here, a has exited
+	//	                                 with 2 and has restarted once, and its lastState has the exit code 137.
+	//	sync in 5s                       RequeueAfter
+	//	stopping; over; remove           IsStopping, IsOver and Remove, if they are true
+	want string
+}
+
+func TestNotation(t *testing.T) {
+	checkSyncs(t, []syncCase{{
+		why:   "a container that fails for the second time waits 10s for its restart",
+		pod:   "OnFailure: a",  // The pod has one container, named a.
+		shown: "run,again@90",  // The status says that a restarted at second 90, and is running.
+		runs:  "1@95,again@90", // In fact, that second run exited with code 1 at second 95.
+		// There is no action. The kubelet records an event, updates the status, and syncs again at second 105.
+		want: "BackOff(a); Running a:CrashLoopBackOff/1<1; sync in 5s",
+	}})
+}
 
 func checkSyncs(t *testing.T, tests []syncCase) {
 	t.Helper()
