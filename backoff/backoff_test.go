@@ -23,24 +23,89 @@ var jobs = backoff.Exponential{Initial: 10 * time.Second, Max: 10 * time.Minute}
 
 func TestAfter(t *testing.T) {
 	for _, test := range []struct {
+		why  string
 		rule backoff.Exponential
 		n    int
 		want time.Duration
-		why  string
 	}{
-		{jobs, 0, 0, "nothing failed"},
-		{jobs, -5, 0, "nor did less than nothing"},
-		{jobs, 1, 10 * time.Second, "the first failure waits for the initial delay"},
-		{jobs, 2, 20 * time.Second, "each further one doubles it"},
-		{jobs, 6, 320 * time.Second, "10 s × 2^5"},
-		{jobs, 7, 10 * time.Minute, "640 s is more than the longest delay"},
-		{jobs, math.MaxInt32, 10 * time.Minute, "and there it stays"},
-		{backoff.Exponential{}, 3, 0, "zero: no delay at all"},
-		{backoff.Exponential{Initial: -1, Max: time.Hour}, 3, 0, "negative counts as zero"},
-		{backoff.Exponential{Initial: time.Second}, 34, time.Second << 33, "without a longest delay it goes on"},
-		{backoff.Exponential{Initial: time.Second}, math.MaxInt32, math.MaxInt64, "until time.Duration ends"},
-		{backoff.Exponential{Initial: time.Hour, Max: time.Minute}, 1, time.Hour, "a first delay above the longest stands, as upstream"},
-		{backoff.Exponential{Initial: time.Hour, Max: time.Minute}, 2, time.Minute, "the second does not"},
+		{
+			why:  "there is no delay without a failure",
+			rule: jobs,
+			n:    0,
+			want: 0,
+		},
+		{
+			why:  "a negative count means no failures",
+			rule: jobs,
+			n:    -5,
+			want: 0,
+		},
+		{
+			why:  "the first failure waits for the initial delay",
+			rule: jobs,
+			n:    1,
+			want: 10 * time.Second,
+		},
+		{
+			why:  "the second failure doubles the delay",
+			rule: jobs,
+			n:    2,
+			want: 20 * time.Second,
+		},
+		{
+			why:  "the sixth failure waits 2^5 times the initial delay",
+			rule: jobs,
+			n:    6,
+			want: 320 * time.Second,
+		},
+		{
+			why:  "the delay is capped at Max",
+			rule: jobs,
+			n:    7,
+			want: 10 * time.Minute,
+		},
+		{
+			why:  "the delay stays at Max after any number of failures",
+			rule: jobs,
+			n:    math.MaxInt32,
+			want: 10 * time.Minute,
+		},
+		{
+			why:  "the zero Exponential has no delay",
+			rule: backoff.Exponential{},
+			n:    3,
+			want: 0,
+		},
+		{
+			why:  "a negative Initial counts as zero",
+			rule: backoff.Exponential{Initial: -1, Max: time.Hour},
+			n:    3,
+			want: 0,
+		},
+		{
+			why:  "without Max, the delay keeps doubling",
+			rule: backoff.Exponential{Initial: time.Second},
+			n:    34,
+			want: time.Second << 33,
+		},
+		{
+			why:  "without Max, the delay stops at the largest time.Duration",
+			rule: backoff.Exponential{Initial: time.Second},
+			n:    math.MaxInt32,
+			want: math.MaxInt64,
+		},
+		{
+			why:  "Max does not cap the first delay, as in upstream",
+			rule: backoff.Exponential{Initial: time.Hour, Max: time.Minute},
+			n:    1,
+			want: time.Hour,
+		},
+		{
+			why:  "Max caps the second delay, even if Initial is longer",
+			rule: backoff.Exponential{Initial: time.Hour, Max: time.Minute},
+			n:    2,
+			want: time.Minute,
+		},
 	} {
 		assert.Equal(t, test.want, test.rule.After(test.n), test.why)
 	}
@@ -70,21 +135,71 @@ func TestAfterDoubles(t *testing.T) {
 
 func TestRemaining(t *testing.T) {
 	for _, test := range []struct {
+		why    string
 		record backoff.Record
 		now    time.Time
 		want   time.Duration
-		why    string
 	}{
-		{backoff.Record{}, at(0), 0, "nothing failed"},
-		{backoff.Record{LastFailure: at(5)}, at(0), 0, "a record without failures causes no wait, even if its time is in the future"},
-		{backoff.Record{Failures: -1, LastFailure: at(5)}, at(0), 0, "a negative count means no failures"},
-		{backoff.Record{Failures: 3, LastFailure: at(0)}, at(4), 36 * time.Second, "the third failure waits 40 s"},
-		{backoff.Record{Failures: 1, LastFailure: at(0)}, at(0), 10 * time.Second, "just failed"},
-		{backoff.Record{Failures: 1, LastFailure: at(0)}, at(4), 6 * time.Second, "some has passed"},
-		{backoff.Record{Failures: 1, LastFailure: at(0)}, at(10), 0, "all has passed"},
-		{backoff.Record{Failures: 1, LastFailure: at(0)}, at(99), 0, "long ago"},
-		{backoff.Record{Failures: 1, LastFailure: at(5)}, at(0), 15 * time.Second, "a node whose clock is ahead adds to the delay"},
-		{backoff.Record{Failures: 1, LastFailure: time.Unix(1<<40, 0)}, time.Time{}, math.MaxInt64, "saturates"},
+		{
+			why:    "there is no wait without a failure",
+			record: backoff.Record{},
+			now:    at(0),
+			want:   0,
+		},
+		{
+			why:    "a record without failures causes no wait, even if its time is in the future",
+			record: backoff.Record{LastFailure: at(5)},
+			now:    at(0),
+			want:   0,
+		},
+		{
+			why:    "a negative count means no failures",
+			record: backoff.Record{Failures: -1, LastFailure: at(5)},
+			now:    at(0),
+			want:   0,
+		},
+		{
+			why:    "the third failure waits 40 s",
+			record: backoff.Record{Failures: 3, LastFailure: at(0)},
+			now:    at(4),
+			want:   36 * time.Second,
+		},
+		{
+			why:    "the whole delay remains at the time of the failure",
+			record: backoff.Record{Failures: 1, LastFailure: at(0)},
+			now:    at(0),
+			want:   10 * time.Second,
+		},
+		{
+			why:    "the time since the failure is subtracted from the delay",
+			record: backoff.Record{Failures: 1, LastFailure: at(0)},
+			now:    at(4),
+			want:   6 * time.Second,
+		},
+		{
+			why:    "the wait ends exactly when the delay has passed",
+			record: backoff.Record{Failures: 1, LastFailure: at(0)},
+			now:    at(10),
+			want:   0,
+		},
+		{
+			why:    "the wait does not become negative after the delay has passed",
+			record: backoff.Record{Failures: 1, LastFailure: at(0)},
+			now:    at(99),
+			want:   0,
+		},
+		{
+			why:    "a node whose clock is ahead adds to the delay",
+			record: backoff.Record{Failures: 1, LastFailure: at(5)},
+			now:    at(0),
+			want:   15 * time.Second,
+		},
+		{
+			why:    "the wait stops at the largest time.Duration",
+			record: backoff.Record{Failures: 1, LastFailure: time.Unix(1<<40, 0)},
+			now:    time.Time{},
+			want:   math.MaxInt64,
+		},
 	} {
 		assert.Equal(t, test.want, jobs.Remaining(test.record, test.now), test.why)
 	}
@@ -93,22 +208,52 @@ func TestRemaining(t *testing.T) {
 func TestObserve(t *testing.T) {
 	two := backoff.Record{Failures: 2, LastFailure: at(5)}
 	for _, test := range []struct {
+		why               string
 		succeeded, failed []time.Time
 		want              backoff.Record
-		why               string
 	}{
-		{nil, nil, two, "nothing ended"},
-		{nil, times(20, 10), backoff.Record{Failures: 4, LastFailure: at(20)}, "failures add up, in whatever order they come"},
-		{nil, times(10, 20), backoff.Record{Failures: 4, LastFailure: at(20)}, "the latest counts, also if it comes last"},
-		{times(9), nil, backoff.Record{}, "a success forgets them"},
-		{times(9), times(8, 9), backoff.Record{}, "so do failures no later than the success"},
-		{times(9, 3), times(12, 8, 10), backoff.Record{Failures: 2, LastFailure: at(12)}, "failures after the latest success count"},
-		{times(3, 9), times(10, 8, 12), backoff.Record{Failures: 2, LastFailure: at(12)}, "in whatever order"},
+		{
+			why:  "the record stays the same if no pod has ended",
+			want: two,
+		},
+		{
+			why:    "failures add up, and the latest sets LastFailure if it is listed first",
+			failed: times(20, 10),
+			want:   backoff.Record{Failures: 4, LastFailure: at(20)},
+		},
+		{
+			why:    "failures add up, and the latest sets LastFailure if it is listed last",
+			failed: times(10, 20),
+			want:   backoff.Record{Failures: 4, LastFailure: at(20)},
+		},
+		{
+			why:       "a success resets the record",
+			succeeded: times(9),
+			want:      backoff.Record{},
+		},
+		{
+			why:       "failures at or before the time of a success do not count",
+			succeeded: times(9),
+			failed:    times(8, 9),
+			want:      backoff.Record{},
+		},
+		{
+			why:       "failures after the latest success count",
+			succeeded: times(9, 3),
+			failed:    times(12, 8, 10),
+			want:      backoff.Record{Failures: 2, LastFailure: at(12)},
+		},
+		{
+			why:       "the latest success and the latest failure are found even if they are listed last",
+			succeeded: times(3, 9),
+			failed:    times(10, 8, 12),
+			want:      backoff.Record{Failures: 2, LastFailure: at(12)},
+		},
 	} {
 		assert.Equal(t, test.want, two.Observe(test.succeeded, test.failed), test.why)
 	}
 	full := backoff.Record{Failures: math.MaxInt32}
-	assert.Equal(t, int32(math.MaxInt32), full.Observe(nil, times(1)).Failures, "saturates")
+	assert.Equal(t, int32(math.MaxInt32), full.Observe(nil, times(1)).Failures, "the count stops at the largest int32")
 }
 
 func times(seconds ...int) []time.Time {
@@ -139,22 +284,82 @@ func TestCrashLoop(t *testing.T) {
 func TestCrashLoopForgets(t *testing.T) {
 	grown := backoff.Entry{Delay: 160 * time.Second, Updated: at(0)}
 	for _, test := range []struct {
+		why      string
 		rule     backoff.CrashLoop
 		finished time.Time
 		wait     time.Duration
 		next     time.Duration
-		why      string
 	}{
-		{backoff.CrashLoop{}, at(599), time.Second, 300 * time.Second, "the wait ends 600 s after the last restart"},
-		{backoff.CrashLoop{}, at(600), 0, 10 * time.Second, "exactly 600 s are enough"},
-		{backoff.CrashLoop{Max: 5 * time.Minute}, at(600), 0, 10 * time.Second, "the longest cap of a real kubelet"},
-		{backoff.CrashLoop{}, at(601), 0, 10 * time.Second, "a run longer than 600 s starts over"},
-		{backoff.CrashLoop{Max: time.Minute}, at(121), 160 * time.Second, time.Minute, "a shorter cap forgets no sooner"},
-		{backoff.CrashLoop{Max: time.Minute}, at(601), 0, 10 * time.Second, "nor later"},
-		{backoff.CrashLoop{Initial: time.Second, Max: time.Minute}, at(30), 160 * time.Second, time.Minute, "a cap that was lowered holds from the next restart on"},
-		{backoff.CrashLoop{Initial: time.Hour, Max: time.Minute}, at(9999), 0, time.Minute, "the first delay is no longer than the longest"},
-		{backoff.CrashLoop{Max: math.MaxInt64}, at(600), 160 * time.Second, 320 * time.Second, "a cap that is never reached"},
-		{backoff.CrashLoop{Max: math.MaxInt64}, at(9999), 0, 10 * time.Second, "a longer cap forgets no later"},
+		{
+			why:      "the wait ends 600 s after the last restart",
+			rule:     backoff.CrashLoop{},
+			finished: at(599),
+			wait:     time.Second,
+			next:     300 * time.Second,
+		},
+		{
+			why:      "a run of exactly 600 s resets the back-off",
+			rule:     backoff.CrashLoop{},
+			finished: at(600),
+			wait:     0,
+			next:     10 * time.Second,
+		},
+		{
+			why:      "a run of 600 s resets the back-off with the longest Max that a real kubelet allows",
+			rule:     backoff.CrashLoop{Max: 5 * time.Minute},
+			finished: at(600),
+			wait:     0,
+			next:     10 * time.Second,
+		},
+		{
+			why:      "a run of over 600 s resets the back-off",
+			rule:     backoff.CrashLoop{},
+			finished: at(601),
+			wait:     0,
+			next:     10 * time.Second,
+		},
+		{
+			why:      "a short Max does not reset the back-off sooner",
+			rule:     backoff.CrashLoop{Max: time.Minute},
+			finished: at(121),
+			wait:     160 * time.Second,
+			next:     time.Minute,
+		},
+		{
+			why:      "a short Max does not delay the reset of the back-off",
+			rule:     backoff.CrashLoop{Max: time.Minute},
+			finished: at(601),
+			wait:     0,
+			next:     10 * time.Second,
+		},
+		{
+			why:      "a lowered Max applies from the next restart on",
+			rule:     backoff.CrashLoop{Initial: time.Second, Max: time.Minute},
+			finished: at(30),
+			wait:     160 * time.Second,
+			next:     time.Minute,
+		},
+		{
+			why:      "Max caps the first delay after a reset",
+			rule:     backoff.CrashLoop{Initial: time.Hour, Max: time.Minute},
+			finished: at(9999),
+			wait:     0,
+			next:     time.Minute,
+		},
+		{
+			why:      "with a Max that no real kubelet allows, a run of exactly 600 s still doubles the delay",
+			rule:     backoff.CrashLoop{Max: math.MaxInt64},
+			finished: at(600),
+			wait:     160 * time.Second,
+			next:     320 * time.Second,
+		},
+		{
+			why:      "a long run resets the back-off even with a Max that no real kubelet allows",
+			rule:     backoff.CrashLoop{Max: math.MaxInt64},
+			finished: at(9999),
+			wait:     0,
+			next:     10 * time.Second,
+		},
 	} {
 		assert.Equal(t, test.wait, test.rule.Wait(grown, test.finished, test.finished), test.why)
 		assert.Equal(t, test.next, test.rule.Next(grown, test.finished, test.finished).Delay, test.why)
@@ -180,14 +385,30 @@ func TestCrashLoopFirstRestartWithoutTimes(t *testing.T) {
 
 func TestCrashLoopDelays(t *testing.T) {
 	for _, test := range []struct {
+		why  string
 		rule backoff.CrashLoop
 		want backoff.Exponential
-		why  string
 	}{
-		{backoff.CrashLoop{}, backoff.Exponential{Initial: 10 * time.Second, Max: 5 * time.Minute}, "the defaults"},
-		{backoff.CrashLoop{Initial: -1, Max: -1}, backoff.Exponential{Initial: 10 * time.Second, Max: 5 * time.Minute}, "negative values mean the defaults"},
-		{backoff.CrashLoop{Initial: 1, Max: 1}, backoff.Exponential{Initial: 1, Max: 1}, "the smallest values"},
-		{backoff.CrashLoop{Max: time.Second}, backoff.Exponential{Initial: time.Second, Max: time.Second}, "Max also caps the default first delay"},
+		{
+			why:  "by default, the delay grows from 10 s to 5 minutes",
+			rule: backoff.CrashLoop{},
+			want: backoff.Exponential{Initial: 10 * time.Second, Max: 5 * time.Minute},
+		},
+		{
+			why:  "negative values mean the defaults",
+			rule: backoff.CrashLoop{Initial: -1, Max: -1},
+			want: backoff.Exponential{Initial: 10 * time.Second, Max: 5 * time.Minute},
+		},
+		{
+			why:  "Initial and Max may be as short as a nanosecond",
+			rule: backoff.CrashLoop{Initial: 1, Max: 1},
+			want: backoff.Exponential{Initial: 1, Max: 1},
+		},
+		{
+			why:  "Max also caps the default first delay",
+			rule: backoff.CrashLoop{Max: time.Second},
+			want: backoff.Exponential{Initial: time.Second, Max: time.Second},
+		},
 	} {
 		assert.Equal(t, test.want, test.rule.Delays(), test.why)
 	}

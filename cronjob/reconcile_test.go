@@ -132,53 +132,269 @@ func shown(d cronjob.Decision) string {
 func TestReconcile(t *testing.T) {
 	at := func(text string) change { return last(t, text) }
 	for _, c := range []struct {
+		why     string
 		now     string
 		changes []change
 		jobs    []string
 		want    string
-		why     string
 	}{
-		{"00:00:00Z", nil, nil, "again in 1h0m0.1s", "a new CronJob waits for its first slot"},
-		{"00:59:59.95Z", nil, nil, "again in 150ms", "the next sync is 100 ms after the slot"},
-		{"01:00:00.1Z", nil, nil, "create tick-29453820, again in 1h0m0s, status, SuccessfulCreate", "a slot that is due gets a Job"},
-		{"01:00:00Z", nil, nil, "create tick-29453820, again in 1h0m0.1s, status, SuccessfulCreate", "the slot itself is not too early"},
-		{"01:20:00Z", []change{at("2026-01-01T01:00:00Z"), active("tick-29453820")}, []string{"tick-29453820"}, "again in 40m0.1s", "the slot has its Job"},
-		{"01:20:00Z", []change{active("tick-29453820")}, []string{"tick-29453820"}, "again in 40m0.1s", "an active Job with the slot's name prevents a second Job, even without lastScheduleTime"},
-		{"05:20:00Z", nil, nil, "create tick-29454060, again in 40m0.1s, status, SuccessfulCreate", "only the latest of five missed slots gets a Job"},
-		{"05:20:00Z", []change{deadline(1199)}, nil, "again in 40m0.1s", "a missed slot gets no Job after its deadline"},
-		{"05:20:00Z", []change{deadline(1201)}, nil, "create tick-29454060, again in 40m0.1s, status, SuccessfulCreate", "a missed slot gets a Job before its deadline"},
-		{"01:00:00.1Z", []change{deadline(0)}, nil, "again in 1h0m0s", "a deadline of 0 is always over"},
-		{"01:00:00.1Z", []change{deadline(1)}, nil, "create tick-29453820, again in 1h0m0s, status, SuccessfulCreate", "a deadline of 1 s has not passed 100 ms after the slot"},
-		{"05:20:00Z", []change{schedule("* * * * *")}, nil, "create tick-29454080, again in 1m0.1s, status, TooManyMissedTimes, SuccessfulCreate", "more than 100 missed slots give a warning and a Job for the latest slot"},
-		{"01:39:30Z", []change{schedule("* * * * *")}, nil, "create tick-29453859, again in 30.1s, status, SuccessfulCreate", "99 missed slots give no warning"},
-		{"05:20:00Z", []change{schedule("* * * * *"), deadline(100)}, nil, "create tick-29454080, again in 1m0.1s, status, SuccessfulCreate", "slots missed before the deadline do not count toward the warning"},
-		{"05:20:00Z", []change{suspended}, nil, "", "a suspended CronJob creates no Job and is not requeued"},
-		{"05:20:00Z", []change{beingDeleted}, nil, "", "a CronJob that is being deleted creates no Job"},
-		{"05:20:00Z", []change{zone("Mars/Base")}, nil, "UnknownTimeZone", "a zone that is unknown"},
-		{"05:20:00Z", []change{schedule("0 0 31 2 *")}, nil, "InvalidSchedule", "a schedule that never fires"},
-		{"05:20:00Z", []change{schedule("* * , * *")}, nil, "InvalidSchedule", "a schedule with an empty list of days never fires"},
-		{"05:20:00Z", []change{schedule("x")}, nil, "UnparseableSchedule", "an unparseable schedule"},
-		{"05:20:00Z", []change{schedule("TZ=0")}, nil, "UnsupportedSchedule, UnparseableSchedule", "a schedule that makes the cron library panic"},
-		{"05:20:00Z", []change{schedule("TZ=Asia/Tokyo 0 12 * * *")}, nil, "create tick-29453940, again in 21h40m0.1s, status, UnsupportedSchedule, SuccessfulCreate", "a zone in the schedule: a warning"},
-		{"05:20:00Z", []change{schedule("0 12 * * *"), zone("Asia/Tokyo")}, nil, "create tick-29453940, again in 21h40m0.1s, status, SuccessfulCreate", "noon in Tokyo"},
-		{"05:20:00Z", []change{schedule("@every 90m")}, nil, "create tick-29454030, again in 40m0.1s, status, SuccessfulCreate", "an interval counts from the creation"},
-		{"05:20:00Z", []change{schedule("@every 90m"), at("2026-01-01T05:00:00Z")}, nil, "again in 1h10m0.1s", "an interval counts from lastScheduleTime if it is set"},
-		{"06:30:00.1Z", []change{schedule("@every 90m"), at("2026-01-01T05:00:00Z"), deadline(600)}, nil, "again in 1h30m0s", "a deadline below the interval: no Job ever"},
-		{"06:30:00.1Z", []change{schedule("@every 1h"), deadline(5000)}, nil, "create tick-29454126, again in 36m40s, status, SuccessfulCreate", "an interval counts from the start of the deadline window"},
-		{"02:00:00.1Z", []change{policy(cronjob.ForbidConcurrent), at("2026-01-01T01:00:00Z"), active("a")}, []string{"a"}, "again in 1h0m0s, JobAlreadyActive", "Forbid creates no Job while a Job is active"},
-		{"02:10:00Z", []change{policy(cronjob.ForbidConcurrent), at("2026-01-01T01:00:00Z"), active("a")}, []string{"a:Complete@2"}, "create tick-29453880, again in 50m0.1s, status, SawCompletedJob, SuccessfulCreate", "Forbid creates the missed slot's Job once the active Job has ended"},
-		{"02:10:00Z", []change{policy(cronjob.ForbidConcurrent), at("2026-01-01T01:00:00Z"), active("a"), deadline(300)}, []string{"a:Failed@2"}, "again in 50m0.1s, status, SawCompletedJob", "Forbid skips the missed slot if the active Job ends after the deadline"},
-		{"02:00:00.1Z", []change{policy(cronjob.ReplaceConcurrent), at("2026-01-01T01:00:00Z"), active("a", "b")}, []string{"a", "b"}, "replace a, replace b, create tick-29453880, again in 1h0m0s, status, SuccessfulDelete, SuccessfulDelete, SuccessfulCreate", "Replace deletes the active Jobs and creates a new Job"},
-		{"02:00:00.1Z", []change{policy(cronjob.ReplaceConcurrent), at("2026-01-01T01:00:00Z")}, []string{"a"}, "create tick-29453880, again in 1h0m0s, status, UnexpectedJob, SuccessfulCreate", "Replace does not delete a Job that is missing from status.active"},
-		{"02:00:00.1Z", []change{at("2026-01-01T01:00:00Z"), active("a")}, []string{"a"}, "create tick-29453880, again in 1h0m0s, status, SuccessfulCreate", "Allow creates a Job while another Job is active"},
-		{"01:20:00Z", []change{at("2026-01-01T01:00:00Z"), active("a", "b")}, []string{"b"}, "again in 40m0.1s, status, MissingJob", "an active Job that no longer exists is reported as missing"},
-		{"01:20:00Z", []change{at("2026-01-01T01:00:00Z"), active("a")}, []string{"!a"}, "again in 40m0.1s, status, MissingJob", "an active Job with another owner is reported as missing"},
-		{"01:20:00Z", []change{at("2026-01-01T01:00:00Z")}, []string{"a"}, "again in 40m0.1s, UnexpectedJob", "a running Job that is not in status.active is unexpected"},
-		{"01:20:00Z", []change{at("2026-01-01T01:00:00Z")}, []string{"!a", "!b:Complete@1", "!c:Complete@1", "!d:Complete@1", "!e:Complete@1"}, "again in 40m0.1s", "Jobs of other owners are ignored"},
-		{"06:20:00Z", []change{at("2026-01-01T06:00:00Z")}, []string{"c:Complete@3", "a:Complete@1", "d:Complete@4", "b:Complete@2", "f:Failed@1", "g:Failed@2"}, "delete a, delete f, again in 40m0.1s, status, SuccessfulDelete, SuccessfulDelete", "the oldest Jobs beyond the default history limits of 3 and 1 are deleted"},
-		{"06:20:00Z", []change{at("2026-01-01T06:00:00Z"), keep(0, 0), active("a")}, []string{"a:Complete@1"}, "delete a, again in 40m0.1s, status, SuccessfulDelete", "history limits of 0: the finished Job is deleted without a SawCompletedJob event"},
-		{"06:20:00Z", []change{at("2026-01-01T06:00:00Z"), suspended}, []string{"a:Complete@1", "b:Complete@1", "c:Complete@1", "d:Complete@1"}, "delete a, status, SuccessfulDelete", "a suspended CronJob trims its history, by name if the start times are equal"},
-		{"05:20:00Z", []change{beingDeleted, active("a")}, []string{"a:Failed@5"}, "status, SawCompletedJob", "the status is still updated while the CronJob is being deleted"},
+		{
+			why:  "a new CronJob waits for its first slot",
+			now:  "00:00:00Z",
+			want: "again in 1h0m0.1s",
+		},
+		{
+			why:  "the next sync is 100 ms after the slot",
+			now:  "00:59:59.95Z",
+			want: "again in 150ms",
+		},
+		{
+			why:  "a slot that is due gets a Job",
+			now:  "01:00:00.1Z",
+			want: "create tick-29453820, again in 1h0m0s, status, SuccessfulCreate",
+		},
+		{
+			why:  "a slot is due at its exact time",
+			now:  "01:00:00Z",
+			want: "create tick-29453820, again in 1h0m0.1s, status, SuccessfulCreate",
+		},
+		{
+			why:     "a slot that already has its Job gets no second Job",
+			now:     "01:20:00Z",
+			changes: []change{at("2026-01-01T01:00:00Z"), active("tick-29453820")},
+			jobs:    []string{"tick-29453820"},
+			want:    "again in 40m0.1s",
+		},
+		{
+			why:     "an active Job with the slot's name prevents a second Job, even without lastScheduleTime",
+			now:     "01:20:00Z",
+			changes: []change{active("tick-29453820")},
+			jobs:    []string{"tick-29453820"},
+			want:    "again in 40m0.1s",
+		},
+		{
+			why:  "only the latest of five missed slots gets a Job",
+			now:  "05:20:00Z",
+			want: "create tick-29454060, again in 40m0.1s, status, SuccessfulCreate",
+		},
+		{
+			why:     "a missed slot gets no Job after its deadline",
+			now:     "05:20:00Z",
+			changes: []change{deadline(1199)},
+			want:    "again in 40m0.1s",
+		},
+		{
+			why:     "a missed slot gets a Job before its deadline",
+			now:     "05:20:00Z",
+			changes: []change{deadline(1201)},
+			want:    "create tick-29454060, again in 40m0.1s, status, SuccessfulCreate",
+		},
+		{
+			why:     "a deadline of 0 has already passed 100 ms after the slot",
+			now:     "01:00:00.1Z",
+			changes: []change{deadline(0)},
+			want:    "again in 1h0m0s",
+		},
+		{
+			why:     "a deadline of 1 s has not passed 100 ms after the slot",
+			now:     "01:00:00.1Z",
+			changes: []change{deadline(1)},
+			want:    "create tick-29453820, again in 1h0m0s, status, SuccessfulCreate",
+		},
+		{
+			why:     "more than 100 missed slots give a warning and a Job for the latest slot",
+			now:     "05:20:00Z",
+			changes: []change{schedule("* * * * *")},
+			want:    "create tick-29454080, again in 1m0.1s, status, TooManyMissedTimes, SuccessfulCreate",
+		},
+		{
+			why:     "99 missed slots give no warning",
+			now:     "01:39:30Z",
+			changes: []change{schedule("* * * * *")},
+			want:    "create tick-29453859, again in 30.1s, status, SuccessfulCreate",
+		},
+		{
+			why:     "slots that are past their deadline do not count toward TooManyMissedTimes",
+			now:     "05:20:00Z",
+			changes: []change{schedule("* * * * *"), deadline(100)},
+			want:    "create tick-29454080, again in 1m0.1s, status, SuccessfulCreate",
+		},
+		{
+			why:     "a suspended CronJob creates no Job and is not requeued",
+			now:     "05:20:00Z",
+			changes: []change{suspended},
+			want:    "",
+		},
+		{
+			why:     "a CronJob that is being deleted creates no Job",
+			now:     "05:20:00Z",
+			changes: []change{beingDeleted},
+			want:    "",
+		},
+		{
+			why:     "an unknown time zone gives a warning and no Job",
+			now:     "05:20:00Z",
+			changes: []change{zone("Mars/Base")},
+			want:    "UnknownTimeZone",
+		},
+		{
+			why:     "a schedule that never fires gives a warning and no Job",
+			now:     "05:20:00Z",
+			changes: []change{schedule("0 0 31 2 *")},
+			want:    "InvalidSchedule",
+		},
+		{
+			why:     "a schedule with an empty list of days never fires",
+			now:     "05:20:00Z",
+			changes: []change{schedule("* * , * *")},
+			want:    "InvalidSchedule",
+		},
+		{
+			why:     "an unparseable schedule gives a warning and no Job",
+			now:     "05:20:00Z",
+			changes: []change{schedule("x")},
+			want:    "UnparseableSchedule",
+		},
+		{
+			why:     "a schedule that makes the cron library panic counts as unparseable",
+			now:     "05:20:00Z",
+			changes: []change{schedule("TZ=0")},
+			want:    "UnsupportedSchedule, UnparseableSchedule",
+		},
+		{
+			why:     "a time zone in the schedule applies, but gives a warning",
+			now:     "05:20:00Z",
+			changes: []change{schedule("TZ=Asia/Tokyo 0 12 * * *")},
+			want:    "create tick-29453940, again in 21h40m0.1s, status, UnsupportedSchedule, SuccessfulCreate",
+		},
+		{
+			why:     "the schedule is read in spec.timeZone",
+			now:     "05:20:00Z",
+			changes: []change{schedule("0 12 * * *"), zone("Asia/Tokyo")},
+			want:    "create tick-29453940, again in 21h40m0.1s, status, SuccessfulCreate",
+		},
+		{
+			why:     "@every counts from the CronJob's creation",
+			now:     "05:20:00Z",
+			changes: []change{schedule("@every 90m")},
+			want:    "create tick-29454030, again in 40m0.1s, status, SuccessfulCreate",
+		},
+		{
+			why:     "@every counts from lastScheduleTime if it is set",
+			now:     "05:20:00Z",
+			changes: []change{schedule("@every 90m"), at("2026-01-01T05:00:00Z")},
+			want:    "again in 1h10m0.1s",
+		},
+		{
+			why:     "@every gets no Job if the deadline is shorter than the interval",
+			now:     "06:30:00.1Z",
+			changes: []change{schedule("@every 90m"), at("2026-01-01T05:00:00Z"), deadline(600)},
+			want:    "again in 1h30m0s",
+		},
+		{
+			why:     "@every counts from the start of the deadline window if that is after the creation and the last run",
+			now:     "06:30:00.1Z",
+			changes: []change{schedule("@every 1h"), deadline(5000)},
+			want:    "create tick-29454126, again in 36m40s, status, SuccessfulCreate",
+		},
+		{
+			why:     "Forbid creates no Job while a Job is active",
+			now:     "02:00:00.1Z",
+			changes: []change{policy(cronjob.ForbidConcurrent), at("2026-01-01T01:00:00Z"), active("a")},
+			jobs:    []string{"a"},
+			want:    "again in 1h0m0s, JobAlreadyActive",
+		},
+		{
+			why:     "Forbid creates the missed slot's Job once the active Job has ended",
+			now:     "02:10:00Z",
+			changes: []change{policy(cronjob.ForbidConcurrent), at("2026-01-01T01:00:00Z"), active("a")},
+			jobs:    []string{"a:Complete@2"},
+			want:    "create tick-29453880, again in 50m0.1s, status, SawCompletedJob, SuccessfulCreate",
+		},
+		{
+			why:     "Forbid skips the missed slot if the active Job ends after the deadline",
+			now:     "02:10:00Z",
+			changes: []change{policy(cronjob.ForbidConcurrent), at("2026-01-01T01:00:00Z"), active("a"), deadline(300)},
+			jobs:    []string{"a:Failed@2"},
+			want:    "again in 50m0.1s, status, SawCompletedJob",
+		},
+		{
+			why:     "Replace deletes the active Jobs and creates a new Job",
+			now:     "02:00:00.1Z",
+			changes: []change{policy(cronjob.ReplaceConcurrent), at("2026-01-01T01:00:00Z"), active("a", "b")},
+			jobs:    []string{"a", "b"},
+			want:    "replace a, replace b, create tick-29453880, again in 1h0m0s, status, SuccessfulDelete, SuccessfulDelete, SuccessfulCreate",
+		},
+		{
+			why:     "Replace does not delete a Job that is missing from status.active",
+			now:     "02:00:00.1Z",
+			changes: []change{policy(cronjob.ReplaceConcurrent), at("2026-01-01T01:00:00Z")},
+			jobs:    []string{"a"},
+			want:    "create tick-29453880, again in 1h0m0s, status, UnexpectedJob, SuccessfulCreate",
+		},
+		{
+			why:     "Allow creates a Job while another Job is active",
+			now:     "02:00:00.1Z",
+			changes: []change{at("2026-01-01T01:00:00Z"), active("a")},
+			jobs:    []string{"a"},
+			want:    "create tick-29453880, again in 1h0m0s, status, SuccessfulCreate",
+		},
+		{
+			why:     "an active Job that no longer exists is reported as missing",
+			now:     "01:20:00Z",
+			changes: []change{at("2026-01-01T01:00:00Z"), active("a", "b")},
+			jobs:    []string{"b"},
+			want:    "again in 40m0.1s, status, MissingJob",
+		},
+		{
+			why:     "an active Job with another owner is reported as missing",
+			now:     "01:20:00Z",
+			changes: []change{at("2026-01-01T01:00:00Z"), active("a")},
+			jobs:    []string{"!a"},
+			want:    "again in 40m0.1s, status, MissingJob",
+		},
+		{
+			why:     "a running Job that is not in status.active is unexpected",
+			now:     "01:20:00Z",
+			changes: []change{at("2026-01-01T01:00:00Z")},
+			jobs:    []string{"a"},
+			want:    "again in 40m0.1s, UnexpectedJob",
+		},
+		{
+			why:     "Jobs of other owners are ignored",
+			now:     "01:20:00Z",
+			changes: []change{at("2026-01-01T01:00:00Z")},
+			jobs:    []string{"!a", "!b:Complete@1", "!c:Complete@1", "!d:Complete@1", "!e:Complete@1"},
+			want:    "again in 40m0.1s",
+		},
+		{
+			why:     "the oldest Jobs beyond the default history limits of 3 and 1 are deleted",
+			now:     "06:20:00Z",
+			changes: []change{at("2026-01-01T06:00:00Z")},
+			jobs:    []string{"c:Complete@3", "a:Complete@1", "d:Complete@4", "b:Complete@2", "f:Failed@1", "g:Failed@2"},
+			want:    "delete a, delete f, again in 40m0.1s, status, SuccessfulDelete, SuccessfulDelete",
+		},
+		{
+			why:     "with history limits of 0, a finished Job is deleted without a SawCompletedJob event",
+			now:     "06:20:00Z",
+			changes: []change{at("2026-01-01T06:00:00Z"), keep(0, 0), active("a")},
+			jobs:    []string{"a:Complete@1"},
+			want:    "delete a, again in 40m0.1s, status, SuccessfulDelete",
+		},
+		{
+			why:     "a suspended CronJob trims its history, by name if the start times are equal",
+			now:     "06:20:00Z",
+			changes: []change{at("2026-01-01T06:00:00Z"), suspended},
+			jobs:    []string{"a:Complete@1", "b:Complete@1", "c:Complete@1", "d:Complete@1"},
+			want:    "delete a, status, SuccessfulDelete",
+		},
+		{
+			why:     "the status is still updated while the CronJob is being deleted",
+			now:     "05:20:00Z",
+			changes: []change{beingDeleted, active("a")},
+			jobs:    []string{"a:Failed@5"},
+			want:    "status, SawCompletedJob",
+		},
 	} {
 		now := moment(t, "2026-01-01T"+c.now)
 		o := cronjob.Observation{Now: now, CronJob: newCronJob(c.changes...), Jobs: newJobs(c.jobs...)}
@@ -195,24 +411,89 @@ func TestSettle(t *testing.T) {
 	refused := errors.New("refused")
 	exists := fmt.Errorf("jobs.batch: %w", cronjob.ErrAlreadyExists)
 	for _, c := range []struct {
+		why     string
 		policy  cronjob.ConcurrencyPolicy
 		results cronjob.Results
 		want    string
 		active  string
-		why     string
 	}{
-		{cronjob.AllowConcurrent, cronjob.Results{}, "again, Created job tick-29453880", "a b tick-29453880", "the Job is created"},
-		{cronjob.AllowConcurrent, cronjob.Results{Created: newJobs("tick-29453880")[0]}, "again, Created job tick-29453880", "a b tick-29453880", "the Job is created and the stored Job is returned"},
-		{cronjob.AllowConcurrent, cronjob.Results{CreateErr: refused}, "failed, Error creating job: refused", "", "the creation is refused"},
-		{cronjob.AllowConcurrent, cronjob.Results{CreateErr: cronjob.ErrNamespaceTerminating}, "failed", "", "a terminating namespace fails the sync without an event"},
-		{cronjob.AllowConcurrent, cronjob.Results{CreateErr: exists, Created: newJobs("tick-29453880")[0]}, "again", "a b tick-29453880", "an earlier sync created the Job: it becomes active without an event"},
-		{cronjob.AllowConcurrent, cronjob.Results{CreateErr: exists, Created: newJobs("!tick-29453880")[0]}, "", "", "the Job exists with another owner: no requeue"},
-		{cronjob.AllowConcurrent, cronjob.Results{CreateErr: exists, Created: newJobs("b")[0]}, "", "", "the existing Job is already active"},
-		{cronjob.AllowConcurrent, cronjob.Results{CreateErr: exists}, "failed", "", "the Job exists but cannot be read"},
-		{cronjob.ReplaceConcurrent, cronjob.Results{}, "again, Deleted job a, Deleted job b, Created job tick-29453880", "tick-29453880", "Replace deletes both active Jobs and creates the new Job"},
-		{cronjob.ReplaceConcurrent, cronjob.Results{Replace: []error{nil, refused}}, "failed, Deleted job a, Deleted job: refused", "b", "Replace creates no Job if the second deletion fails"},
-		{cronjob.ReplaceConcurrent, cronjob.Results{Replace: []error{&cronjob.GetError{Err: refused}}}, "failed, Get job: refused", "", "Replace fails if the first active Job cannot be read"},
-		{cronjob.ReplaceConcurrent, cronjob.Results{CreateErr: refused}, "failed, Deleted job a, Deleted job b, Error creating job: refused", "", "Replace deletes both active Jobs, then the creation is refused"},
+		{
+			why:     "a created Job becomes active, even if the caller does not pass the stored Job",
+			policy:  cronjob.AllowConcurrent,
+			results: cronjob.Results{},
+			want:    "again, Created job tick-29453880",
+			active:  "a b tick-29453880",
+		},
+		{
+			why:     "a created Job becomes active if the caller passes the stored Job",
+			policy:  cronjob.AllowConcurrent,
+			results: cronjob.Results{Created: newJobs("tick-29453880")[0]},
+			want:    "again, Created job tick-29453880",
+			active:  "a b tick-29453880",
+		},
+		{
+			why:     "a refused creation fails the sync with an event",
+			policy:  cronjob.AllowConcurrent,
+			results: cronjob.Results{CreateErr: refused},
+			want:    "failed, Error creating job: refused",
+		},
+		{
+			why:     "a terminating namespace fails the sync without an event",
+			policy:  cronjob.AllowConcurrent,
+			results: cronjob.Results{CreateErr: cronjob.ErrNamespaceTerminating},
+			want:    "failed",
+		},
+		{
+			why:     "a Job that an earlier sync created becomes active without an event",
+			policy:  cronjob.AllowConcurrent,
+			results: cronjob.Results{CreateErr: exists, Created: newJobs("tick-29453880")[0]},
+			want:    "again",
+			active:  "a b tick-29453880",
+		},
+		{
+			why:     "if another owner's Job has the name, the sync ends without a requeue",
+			policy:  cronjob.AllowConcurrent,
+			results: cronjob.Results{CreateErr: exists, Created: newJobs("!tick-29453880")[0]},
+			want:    "",
+		},
+		{
+			why:     "if the existing Job is already active, the sync ends without a status update",
+			policy:  cronjob.AllowConcurrent,
+			results: cronjob.Results{CreateErr: exists, Created: newJobs("b")[0]},
+			want:    "",
+		},
+		{
+			why:     "the sync fails if the Job exists but cannot be read",
+			policy:  cronjob.AllowConcurrent,
+			results: cronjob.Results{CreateErr: exists},
+			want:    "failed",
+		},
+		{
+			why:     "Replace deletes both active Jobs and creates the new Job",
+			policy:  cronjob.ReplaceConcurrent,
+			results: cronjob.Results{},
+			want:    "again, Deleted job a, Deleted job b, Created job tick-29453880",
+			active:  "tick-29453880",
+		},
+		{
+			why:     "Replace creates no Job if the second deletion fails",
+			policy:  cronjob.ReplaceConcurrent,
+			results: cronjob.Results{Replace: []error{nil, refused}},
+			want:    "failed, Deleted job a, Deleted job: refused",
+			active:  "b",
+		},
+		{
+			why:     "Replace fails if the first active Job cannot be read",
+			policy:  cronjob.ReplaceConcurrent,
+			results: cronjob.Results{Replace: []error{&cronjob.GetError{Err: refused}}},
+			want:    "failed, Get job: refused",
+		},
+		{
+			why:     "Replace has already deleted the active Jobs when the creation is refused",
+			policy:  cronjob.ReplaceConcurrent,
+			results: cronjob.Results{CreateErr: refused},
+			want:    "failed, Deleted job a, Deleted job b, Error creating job: refused",
+		},
 	} {
 		o := cronjob.Observation{
 			Now:     moment(t, "2026-01-01T02:00:00.1Z"),
@@ -277,18 +558,53 @@ func TestReads(t *testing.T) {
 		return o
 	}
 	for _, c := range []struct {
+		why     string
 		observe func() cronjob.Observation
 		reads   cronjob.Reads
 		want    string
-		why     string
 	}{
-		{unlisted, cronjob.Reads{}, "create tick-29453880, again in 1h0m0s, status, UnexpectedJob, SuccessfulCreate", "a Job is missing from the cached status.active"},
-		{unlisted, cronjob.Reads{CronJob: newCronJob(last(t, "2026-01-01T01:00:00Z"), policy(cronjob.ForbidConcurrent), active("a"))}, "again in 1h0m0s, JobAlreadyActive", "a Job missing from the cached status.active is in the live CronJob's list"},
-		{unlisted, cronjob.Reads{CronJob: newCronJob()}, "create tick-29453880, again in 1h0m0s, status, UnexpectedJob, SuccessfulCreate", "a Job is missing from both the cached and the live status.active"},
-		{unlisted, cronjob.Reads{CronJobErr: refused}, "failed", "the live CronJob cannot be read"},
-		{unseen, cronjob.Reads{}, "create tick-29453880, again in 1h0m0s, status, MissingJob, SuccessfulCreate", "an active Job is neither in the cache nor on the API server"},
-		{unseen, cronjob.Reads{Jobs: newJobs("a")}, "again in 1h0m0s, JobAlreadyActive", "an active Job is not in the cache but is on the API server"},
-		{unseen, cronjob.Reads{JobErrs: map[string]error{"a": refused}}, "failed", "an active Job is not in the cache and cannot be read"},
+		{
+			why:     "without a live read, a Job that is missing from the cached status.active is unexpected",
+			observe: unlisted,
+			reads:   cronjob.Reads{},
+			want:    "create tick-29453880, again in 1h0m0s, status, UnexpectedJob, SuccessfulCreate",
+		},
+		{
+			why:     "a Job counts as active if only the live status.active lists it",
+			observe: unlisted,
+			reads:   cronjob.Reads{CronJob: newCronJob(last(t, "2026-01-01T01:00:00Z"), policy(cronjob.ForbidConcurrent), active("a"))},
+			want:    "again in 1h0m0s, JobAlreadyActive",
+		},
+		{
+			why:     "a Job is unexpected if neither the cached nor the live status.active lists it",
+			observe: unlisted,
+			reads:   cronjob.Reads{CronJob: newCronJob()},
+			want:    "create tick-29453880, again in 1h0m0s, status, UnexpectedJob, SuccessfulCreate",
+		},
+		{
+			why:     "the sync fails if the live CronJob cannot be read",
+			observe: unlisted,
+			reads:   cronjob.Reads{CronJobErr: refused},
+			want:    "failed",
+		},
+		{
+			why:     "an active Job is missing if neither the cache nor the API server has it",
+			observe: unseen,
+			reads:   cronjob.Reads{},
+			want:    "create tick-29453880, again in 1h0m0s, status, MissingJob, SuccessfulCreate",
+		},
+		{
+			why:     "a Job that is not in the cache stays active if the API server has it",
+			observe: unseen,
+			reads:   cronjob.Reads{Jobs: newJobs("a")},
+			want:    "again in 1h0m0s, JobAlreadyActive",
+		},
+		{
+			why:     "the sync fails if an active Job is not in the cache and cannot be read",
+			observe: unseen,
+			reads:   cronjob.Reads{JobErrs: map[string]error{"a": refused}},
+			want:    "failed",
+		},
 	} {
 		o := c.observe()
 		o.Reads = c.reads
@@ -315,7 +631,7 @@ func TestReadsOfJobs(t *testing.T) {
 
 	o.Reads.JobErrs = map[string]error{"b": errors.New("refused")}
 	got := cronjob.Controller{}.Reconcile(o)
-	assert.Equal(t, "failed, status, UnexpectedJob, MissingJob", shown(got), "a Job that is gone is so if a later read fails")
+	assert.Equal(t, "failed, status, UnexpectedJob, MissingJob", shown(got), "a missing Job is reported even if a later read fails")
 	assert.Len(t, got.Status.Active, 1)
 
 	o.Reads = cronjob.Reads{CronJobErr: errors.New("refused")}
@@ -372,21 +688,66 @@ func TestWhatIsReadIsNotStored(t *testing.T) {
 
 func TestEventsAreInTheWordsOfKubernetes(t *testing.T) {
 	for _, c := range []struct {
+		why     string
 		changes []change
 		jobs    []string
 		want    string
-		why     string
 	}{
-		{[]change{schedule("x")}, nil, `Warning UnparseableSchedule unparseable schedule: "x" : expected exactly 5 fields, found 1: [x]`, "an unparseable schedule"},
-		{[]change{schedule("0 0 31 2 *")}, nil, "Warning InvalidSchedule invalid schedule: 0 0 31 2 * : time difference between two schedules is less than 1 second", "a schedule that never fires"},
-		{[]change{zone("Mars/Base")}, nil, `Warning UnknownTimeZone invalid timeZone: "Mars/Base": unknown time zone Mars/Base`, "an unknown time zone"},
-		{[]change{suspended, active("a")}, []string{"a:Failed@1"}, "Normal SawCompletedJob Saw completed job: a, condition: Failed", "an active Job has failed"},
-		{[]change{suspended, active("a")}, nil, "Normal MissingJob Active job went missing: a", "an active Job is missing"},
-		{[]change{suspended}, []string{"a"}, "Warning UnexpectedJob Saw a job that the controller did not create or forgot: a", "a running Job is not in status.active"},
-		{[]change{policy(cronjob.ForbidConcurrent), active("a")}, []string{"a"}, "Normal JobAlreadyActive Not starting job because prior execution is running and concurrency policy is Forbid", "Forbid with an active Job"},
-		{[]change{deadline(9223372037)}, nil, "", "a deadline of more than 292 years wraps around, and no slot is due"},
-		{[]change{deadline(18446744074)}, nil, "Normal SuccessfulCreate Created job tick-29454060", "a deadline of about 584 years wraps around to a positive duration, and the slot is due"},
-		{[]change{deadline(1 << 54)}, nil, "Warning MissSchedule Missed scheduled time to start a job: Thu, 01 Jan 2026 05:00:00 +0000", "2^54 is its own opposite: the slot counts and is too late, and no other deadline gives this event"},
+		{
+			why:     "UnparseableSchedule quotes the parser's error",
+			changes: []change{schedule("x")},
+			want:    `Warning UnparseableSchedule unparseable schedule: "x" : expected exactly 5 fields, found 1: [x]`,
+		},
+		{
+			why:     "a schedule that never fires gives InvalidSchedule",
+			changes: []change{schedule("0 0 31 2 *")},
+			want:    "Warning InvalidSchedule invalid schedule: 0 0 31 2 * : time difference between two schedules is less than 1 second",
+		},
+		{
+			why:     "UnknownTimeZone names the zone",
+			changes: []change{zone("Mars/Base")},
+			want:    `Warning UnknownTimeZone invalid timeZone: "Mars/Base": unknown time zone Mars/Base`,
+		},
+		{
+			why:     "a failed Job also gives SawCompletedJob",
+			changes: []change{suspended, active("a")},
+			jobs:    []string{"a:Failed@1"},
+			want:    "Normal SawCompletedJob Saw completed job: a, condition: Failed",
+		},
+		{
+			why:     "MissingJob names the active Job that no longer exists",
+			changes: []change{suspended, active("a")},
+			want:    "Normal MissingJob Active job went missing: a",
+		},
+		{
+			why:     "UnexpectedJob names the running Job that is not in status.active",
+			changes: []change{suspended},
+			jobs:    []string{"a"},
+			want:    "Warning UnexpectedJob Saw a job that the controller did not create or forgot: a",
+		},
+		{
+			why:     "Forbid gives JobAlreadyActive if a slot is due while a Job is active",
+			changes: []change{policy(cronjob.ForbidConcurrent), active("a")},
+			jobs:    []string{"a"},
+			want:    "Normal JobAlreadyActive Not starting job because prior execution is running and concurrency policy is Forbid",
+		},
+		{
+			why:     "a deadline of just over 292 years overflows to a negative duration, so no slot is due",
+			changes: []change{deadline(9223372037)},
+			want:    "",
+		},
+		{
+			why:     "a deadline of about 584 years overflows to a positive duration, so the slot is due",
+			changes: []change{deadline(18446744074)},
+			want:    "Normal SuccessfulCreate Created job tick-29454060",
+		},
+		{
+			// This deadline overflows to the smallest time.Duration, which equals its own negation. The slot is
+			// therefore both due and too late. No ordinary deadline gives this event.
+			why:     "a deadline of 2^54 seconds gives MissSchedule",
+			changes: []change{deadline(1 << 54)},
+			want:    "Warning MissSchedule Missed scheduled time to start a job: Thu, 01 Jan 2026 05:00:00 +0000",
+		},
 	} {
 		o := cronjob.Observation{Now: moment(t, "2026-01-01T05:00:00.1Z"), CronJob: newCronJob(c.changes...), Jobs: newJobs(c.jobs...)}
 		var lines []string
@@ -444,17 +805,46 @@ func TestCreationAndDeletionSyncAtOnce(t *testing.T) {
 
 func TestChanged(t *testing.T) {
 	for _, c := range []struct {
+		why      string
 		old, new []change
 		want     string
-		why      string
 	}{
-		{nil, []change{suspended}, "sync after 0s", "a change to suspend syncs at once"},
-		{nil, []change{schedule("30 * * * *")}, "sync after 10m0.1s", "a new schedule syncs 100 ms after its next slot"},
-		{nil, []change{schedule("10 * * * *")}, "sync after 50m0.1s", "a new schedule with a missed slot still waits for its next slot"},
-		{[]change{schedule("0 12 * * *")}, []change{schedule("0 12 * * *"), zone("Asia/Tokyo")}, "sync after 1h40m0.1s", "a new time zone syncs at the next slot in that zone"},
-		{nil, []change{schedule("x")}, "Warning UnParseableCronJobSchedule unparseable schedule for cronjob: x", "an unparseable new schedule gives a warning and no sync"},
-		{nil, []change{schedule("0 0 31 2 *")}, "sync after 0s", "a new schedule that never fires syncs at once"},
-		{nil, []change{zone("Mars/Base")}, "sync after 40m0.1s", "an unknown zone counts as none"},
+		{
+			why:  "a change to suspend syncs at once",
+			new:  []change{suspended},
+			want: "sync after 0s",
+		},
+		{
+			why:  "a new schedule syncs 100 ms after its next slot",
+			new:  []change{schedule("30 * * * *")},
+			want: "sync after 10m0.1s",
+		},
+		{
+			why:  "a new schedule with a missed slot still waits for its next slot",
+			new:  []change{schedule("10 * * * *")},
+			want: "sync after 50m0.1s",
+		},
+		{
+			why:  "a new time zone syncs at the next slot in that zone",
+			old:  []change{schedule("0 12 * * *")},
+			new:  []change{schedule("0 12 * * *"), zone("Asia/Tokyo")},
+			want: "sync after 1h40m0.1s",
+		},
+		{
+			why:  "an unparseable new schedule gives a warning and no sync",
+			new:  []change{schedule("x")},
+			want: "Warning UnParseableCronJobSchedule unparseable schedule for cronjob: x",
+		},
+		{
+			why:  "a new schedule that never fires syncs at once",
+			new:  []change{schedule("0 0 31 2 *")},
+			want: "sync after 0s",
+		},
+		{
+			why:  "an unknown time zone is ignored when the next sync is planned",
+			new:  []change{zone("Mars/Base")},
+			want: "sync after 40m0.1s",
+		},
 	} {
 		got := cronjob.Controller{}.Changed(newCronJob(c.old...), newCronJob(c.new...), moment(t, "2026-01-01T01:20:00Z"))
 		text := ""

@@ -61,44 +61,211 @@ func TestSlots(t *testing.T) {
 	const day = "2026-01-01T00:00Z 2026-01-01T04:01Z"
 	spring, autumn := "2026-03-07T12:00Z 2026-03-09T12:00Z", "2026-10-31T12:00Z 2026-11-02T12:00Z"
 	for _, c := range []struct {
+		why     string
 		changes []change
 		during  string
 		outages []string
 		want    string
-		why     string
 	}{
-		{nil, day, nil, "01T01:00 01T02:00 01T03:00 01T04:00", "slots start after the CronJob's creation"},
-		{nil, "2026-01-05T00:00Z 2026-01-05T02:00Z", nil, "05T00:00 05T01:00", "from is included, to is not"},
-		{nil, "2026-01-01T04:00Z 2026-01-01T04:00Z", nil, "", "an empty interval"},
-		{nil, "2026-01-02T04:00Z 2026-01-01T04:00Z", nil, "", "an interval that ends before it starts"},
-		{[]change{suspended}, day, nil, "01T01:00:Suspended 01T02:00:Suspended 01T03:00:Suspended 01T04:00:Suspended", "suspended"},
-		{[]change{deadline(0)}, day, nil, "01T01:00:MissedDeadline 01T02:00:MissedDeadline 01T03:00:MissedDeadline 01T04:00:MissedDeadline", "a deadline of 0"},
-		{[]change{deadline(1)}, day, nil, "01T01:00 01T02:00 01T03:00 01T04:00", "a deadline of 1"},
-		{nil, day, []string{"2026-01-01T00:30Z 2026-01-01T03:20Z"}, "01T01:00:Superseded 01T02:00:Superseded 01T03:00+20m0s 01T04:00", "only the latest slot gets a Job after an outage"},
-		{[]change{deadline(900)}, day, []string{"2026-01-01T00:30Z 2026-01-01T03:20Z"}, "01T01:00:MissedDeadline 01T02:00:MissedDeadline 01T03:00:MissedDeadline 01T04:00", "no slot gets a Job after an outage if all deadlines have passed"},
-		{[]change{deadline(4900)}, day, []string{"2026-01-01T00:30Z 2026-01-01T03:20Z"}, "01T01:00:MissedDeadline 01T02:00:Superseded 01T03:00+20m0s 01T04:00", "only the oldest slot of an outage is past its deadline"},
-		{nil, day, []string{"2026-01-01T02:30Z 2026-01-01T03:20Z", "2026-01-01T00:30Z 2026-01-01T02:30Z"}, "01T01:00:Superseded 01T02:00:Superseded 01T03:00+20m0s 01T04:00", "two adjacent outages count as one"},
-		{nil, day, []string{"2026-01-01T02:30Z 2026-01-01T03:00Z"}, "01T01:00 01T02:00 01T03:00+0s 01T04:00", "the controller comes up at the slot"},
-		{nil, day, []string{"2026-01-01T02:30Z 2026-01-02T03:00Z"}, "01T01:00 01T02:00 01T03:00:Superseded 01T04:00:Superseded", "an outage ends after the interval, so a later slot supersedes the missed slots"},
-		{[]change{schedule("@every 90m")}, day, nil, "01T01:30 01T03:00", "an @every schedule"},
-		{[]change{schedule("@every 90m")}, "2026-01-03T00:00Z 2026-01-03T04:00Z", nil, "03T00:00 03T01:30 03T03:00", "@every still counts from the creation two days later"},
-		{[]change{schedule("@every 90m"), last(t, "2026-01-01T00:20:00Z")}, day, nil, "01T01:50 01T03:20", "@every counts from lastScheduleTime if it is set"},
-		{[]change{schedule("@every 90m")}, "2026-01-01T00:00Z 2026-01-01T06:00Z", []string{"2026-01-01T00:30Z 2026-01-01T04:00Z"}, "01T01:30:Superseded 01T03:00+1h0m0s 01T04:30", "an outage does not shift @every slots"},
-		{[]change{schedule("@every 90m"), deadline(600)}, day, nil, "01T01:30:MissedDeadline 01T03:00:MissedDeadline", "a deadline below the interval: no Job ever"},
-		{[]change{schedule("@every 20s")}, "2026-01-01T00:00Z 2026-01-01T00:02Z", nil, "01T00:00 01T00:00:NameTaken 01T00:01 01T00:01:NameTaken 01T00:01:NameTaken", "one minute has one Job name"},
-		{[]change{schedule("30 2 * * *"), zone("America/New_York")}, spring, nil, "08T02:30:LeftOut 09T02:30", "02:30 does not exist when daylight saving time starts"},
-		{[]change{schedule("0,30 2,3 * * *"), zone("America/New_York")}, spring, nil, "08T02:00:LeftOut 08T02:30:LeftOut 08T03:00 08T03:30 09T02:00 09T02:30 09T03:00 09T03:30", "neither 02:00 nor 02:30 exists when daylight saving time starts"},
-		{[]change{schedule("30 1 * * *"), zone("America/New_York")}, autumn, nil, "01T01:30 01T01:30* 02T01:30", "01:30 comes twice"},
-		{[]change{schedule("0 */6 * * *"), zone("America/New_York")}, autumn, nil, "31T12:00 31T18:00 01T00:00 01T06:00 01T12:00 01T18:00 02T00:00 02T06:00", "no slot is in the hour that comes twice"},
-		{[]change{schedule("0 * 8 3 *"), zone("America/New_York")}, "2026-03-08T05:30Z 2026-03-08T08:30Z", nil, "08T01:00 08T03:00 08T04:00", "an hourly schedule has no slot marked as left out when daylight saving time starts"},
-		{[]change{schedule("0 * * * *"), zone("America/New_York")}, "2026-11-01T04:30Z 2026-11-01T07:30Z", nil, "01T01:00 01T01:00 01T02:00", "an hourly schedule has no slot marked as repeated when daylight saving time ends"},
-		{[]change{schedule("15 3 * * *"), zone("Australia/Lord_Howe")}, "2026-10-03T00:00Z 2026-10-05T00:00Z", nil, "04T03:15:LeftOut 05T03:15", "the cron library skips an existing time when Lord Howe's clocks go forward"},
-		{[]change{schedule("15 2 * * *"), zone("Australia/Lord_Howe")}, "2026-04-04T00:00Z 2026-04-06T00:00Z", nil, "05T02:15:LeftOut 06T02:15", "the cron library skips an existing time when Lord Howe's clocks go back"},
-		{[]change{schedule("15 * * * *"), zone("Australia/Lord_Howe")}, "2026-10-03T14:00Z 2026-10-03T17:00Z", nil, "04T01:15 04T02:15:LeftOut 04T03:15", "a half-hour clock change leaves out a slot of an hourly schedule"},
-		{[]change{schedule("0 */6 * * 0"), zone("Europe/Lisbon"), func(c *cronjob.CronJob) { c.CreationTimestamp = time.Time{} }}, "1976-09-25T12:00Z 1976-09-26T12:00Z", nil, "26T00:00:LeftOut 26T00:00* 26T06:00", "the first of two midnights is passed over"},
-		{[]change{schedule("0 */2 * * 6"), zone("America/Havana")}, "2026-03-08T02:00Z 2026-03-09T12:00Z", nil, "07T22:00 08T02:00!", "Saturdays, and a Sunday on which midnight does not exist"},
-		{[]change{schedule("30 2 * * *"), zone("Europe/Berlin"), suspended}, "2026-03-28T12:00Z 2026-03-30T12:00Z", nil, "29T02:30:LeftOut 30T02:30:Suspended", "a nonexistent time is left out even while the CronJob is suspended"},
-		{[]change{schedule("0 12 * * *"), zone("Pacific/Apia"), func(c *cronjob.CronJob) { c.CreationTimestamp = time.Time{} }}, "2011-12-29T00:00Z 2012-01-01T00:00+14:00", nil, "29T12:00 30T12:00:LeftOut 31T12:00", "a day that does not exist"},
+		{
+			why:    "slots start after the CronJob's creation",
+			during: day,
+			want:   "01T01:00 01T02:00 01T03:00 01T04:00",
+		},
+		{
+			why:    "the range includes From and excludes To",
+			during: "2026-01-05T00:00Z 2026-01-05T02:00Z",
+			want:   "05T00:00 05T01:00",
+		},
+		{
+			why:    "an empty range has no slots",
+			during: "2026-01-01T04:00Z 2026-01-01T04:00Z",
+			want:   "",
+		},
+		{
+			why:    "a range that ends before it starts has no slots",
+			during: "2026-01-02T04:00Z 2026-01-01T04:00Z",
+			want:   "",
+		},
+		{
+			why:     "no slot of a suspended CronJob gets a Job",
+			changes: []change{suspended},
+			during:  day,
+			want:    "01T01:00:Suspended 01T02:00:Suspended 01T03:00:Suspended 01T04:00:Suspended",
+		},
+		{
+			why:     "every slot misses a deadline of 0",
+			changes: []change{deadline(0)},
+			during:  day,
+			want:    "01T01:00:MissedDeadline 01T02:00:MissedDeadline 01T03:00:MissedDeadline 01T04:00:MissedDeadline",
+		},
+		{
+			why:     "every slot meets a deadline of 1 s",
+			changes: []change{deadline(1)},
+			during:  day,
+			want:    "01T01:00 01T02:00 01T03:00 01T04:00",
+		},
+		{
+			why:     "only the latest slot gets a Job after an outage",
+			during:  day,
+			outages: []string{"2026-01-01T00:30Z 2026-01-01T03:20Z"},
+			want:    "01T01:00:Superseded 01T02:00:Superseded 01T03:00+20m0s 01T04:00",
+		},
+		{
+			why:     "the slots of an outage get no Job if all their deadlines have passed",
+			changes: []change{deadline(900)},
+			during:  day,
+			outages: []string{"2026-01-01T00:30Z 2026-01-01T03:20Z"},
+			want:    "01T01:00:MissedDeadline 01T02:00:MissedDeadline 01T03:00:MissedDeadline 01T04:00",
+		},
+		{
+			why:     "an earlier slot of an outage is superseded, unless it is past its deadline",
+			changes: []change{deadline(4900)},
+			during:  day,
+			outages: []string{"2026-01-01T00:30Z 2026-01-01T03:20Z"},
+			want:    "01T01:00:MissedDeadline 01T02:00:Superseded 01T03:00+20m0s 01T04:00",
+		},
+		{
+			why:     "two adjacent outages count as one",
+			during:  day,
+			outages: []string{"2026-01-01T02:30Z 2026-01-01T03:20Z", "2026-01-01T00:30Z 2026-01-01T02:30Z"},
+			want:    "01T01:00:Superseded 01T02:00:Superseded 01T03:00+20m0s 01T04:00",
+		},
+		{
+			why:     "a controller that comes back exactly at a slot creates the Job without delay",
+			during:  day,
+			outages: []string{"2026-01-01T02:30Z 2026-01-01T03:00Z"},
+			want:    "01T01:00 01T02:00 01T03:00+0s 01T04:00",
+		},
+		{
+			why:     "a slot after the range supersedes the missed slots if the outage lasts until then",
+			during:  day,
+			outages: []string{"2026-01-01T02:30Z 2026-01-02T03:00Z"},
+			want:    "01T01:00 01T02:00 01T03:00:Superseded 01T04:00:Superseded",
+		},
+		{
+			why:     "@every counts from the CronJob's creation",
+			changes: []change{schedule("@every 90m")},
+			during:  day,
+			want:    "01T01:30 01T03:00",
+		},
+		{
+			why:     "@every still counts from the creation two days later",
+			changes: []change{schedule("@every 90m")},
+			during:  "2026-01-03T00:00Z 2026-01-03T04:00Z",
+			want:    "03T00:00 03T01:30 03T03:00",
+		},
+		{
+			why:     "@every counts from lastScheduleTime if it is set",
+			changes: []change{schedule("@every 90m"), last(t, "2026-01-01T00:20:00Z")},
+			during:  day,
+			want:    "01T01:50 01T03:20",
+		},
+		{
+			why:     "an outage does not shift @every slots",
+			changes: []change{schedule("@every 90m")},
+			during:  "2026-01-01T00:00Z 2026-01-01T06:00Z",
+			outages: []string{"2026-01-01T00:30Z 2026-01-01T04:00Z"},
+			want:    "01T01:30:Superseded 01T03:00+1h0m0s 01T04:30",
+		},
+		{
+			why:     "@every gets no Job if the deadline is shorter than the interval",
+			changes: []change{schedule("@every 90m"), deadline(600)},
+			during:  day,
+			want:    "01T01:30:MissedDeadline 01T03:00:MissedDeadline",
+		},
+		{
+			why:     "only the first slot of a minute gets a Job, because the others would have the same name",
+			changes: []change{schedule("@every 20s")},
+			during:  "2026-01-01T00:00Z 2026-01-01T00:02Z",
+			want:    "01T00:00 01T00:00:NameTaken 01T00:01 01T00:01:NameTaken 01T00:01:NameTaken",
+		},
+		{
+			why:     "02:30 does not exist when daylight saving time starts",
+			changes: []change{schedule("30 2 * * *"), zone("America/New_York")},
+			during:  spring,
+			want:    "08T02:30:LeftOut 09T02:30",
+		},
+		{
+			why:     "neither 02:00 nor 02:30 exists when daylight saving time starts",
+			changes: []change{schedule("0,30 2,3 * * *"), zone("America/New_York")},
+			during:  spring,
+			want:    "08T02:00:LeftOut 08T02:30:LeftOut 08T03:00 08T03:30 09T02:00 09T02:30 09T03:00 09T03:30",
+		},
+		{
+			why:     "01:30 runs twice when daylight saving time ends",
+			changes: []change{schedule("30 1 * * *"), zone("America/New_York")},
+			during:  autumn,
+			want:    "01T01:30 01T01:30* 02T01:30",
+		},
+		{
+			why:     "slots outside the repeated hour run once when daylight saving time ends",
+			changes: []change{schedule("0 */6 * * *"), zone("America/New_York")},
+			during:  autumn,
+			want:    "31T12:00 31T18:00 01T00:00 01T06:00 01T12:00 01T18:00 02T00:00 02T06:00",
+		},
+		{
+			why:     "an hourly schedule has no slot marked as left out when daylight saving time starts",
+			changes: []change{schedule("0 * 8 3 *"), zone("America/New_York")},
+			during:  "2026-03-08T05:30Z 2026-03-08T08:30Z",
+			want:    "08T01:00 08T03:00 08T04:00",
+		},
+		{
+			why:     "an hourly schedule has no slot marked as repeated when daylight saving time ends",
+			changes: []change{schedule("0 * * * *"), zone("America/New_York")},
+			during:  "2026-11-01T04:30Z 2026-11-01T07:30Z",
+			want:    "01T01:00 01T01:00 01T02:00",
+		},
+		{
+			why:     "the cron library skips an existing time when Lord Howe's clocks go forward",
+			changes: []change{schedule("15 3 * * *"), zone("Australia/Lord_Howe")},
+			during:  "2026-10-03T00:00Z 2026-10-05T00:00Z",
+			want:    "04T03:15:LeftOut 05T03:15",
+		},
+		{
+			why:     "the cron library skips an existing time when Lord Howe's clocks go back",
+			changes: []change{schedule("15 2 * * *"), zone("Australia/Lord_Howe")},
+			during:  "2026-04-04T00:00Z 2026-04-06T00:00Z",
+			want:    "05T02:15:LeftOut 06T02:15",
+		},
+		{
+			why:     "a half-hour clock change leaves out a slot of an hourly schedule",
+			changes: []change{schedule("15 * * * *"), zone("Australia/Lord_Howe")},
+			during:  "2026-10-03T14:00Z 2026-10-03T17:00Z",
+			want:    "04T01:15 04T02:15:LeftOut 04T03:15",
+		},
+		{
+			why: "the cron library skips the first of two midnights when Lisbon's clocks go back",
+			changes: []change{
+				schedule("0 */6 * * 0"),
+				zone("Europe/Lisbon"),
+				func(c *cronjob.CronJob) { c.CreationTimestamp = time.Time{} },
+			},
+			during: "1976-09-25T12:00Z 1976-09-26T12:00Z",
+			want:   "26T00:00:LeftOut 26T00:00* 26T06:00",
+		},
+		{
+			why:     "a schedule for Saturdays also fires on a Sunday that has no midnight",
+			changes: []change{schedule("0 */2 * * 6"), zone("America/Havana")},
+			during:  "2026-03-08T02:00Z 2026-03-09T12:00Z",
+			want:    "07T22:00 08T02:00!",
+		},
+		{
+			why:     "a nonexistent time is left out even while the CronJob is suspended",
+			changes: []change{schedule("30 2 * * *"), zone("Europe/Berlin"), suspended},
+			during:  "2026-03-28T12:00Z 2026-03-30T12:00Z",
+			want:    "29T02:30:LeftOut 30T02:30:Suspended",
+		},
+		{
+			why: "a slot is left out if its time zone skips the whole day",
+			changes: []change{
+				schedule("0 12 * * *"),
+				zone("Pacific/Apia"),
+				func(c *cronjob.CronJob) { c.CreationTimestamp = time.Time{} },
+			},
+			during: "2011-12-29T00:00Z 2012-01-01T00:00+14:00",
+			want:   "29T12:00 30T12:00:LeftOut 31T12:00",
+		},
 	} {
 		var outages []cronjob.Interval
 		for _, o := range c.outages {
@@ -112,28 +279,80 @@ func TestSlotsAfterAnOutage(t *testing.T) {
 	const morning = "2026-01-01T00:00Z 2026-01-01T04:30Z"
 	hourlyInterval := both(schedule("@every 1h"), deadline(5000))
 	for _, c := range []struct {
+		why                  string
 		change               change
 		during, outage, want string
-		why                  string
 	}{
-		{both(), morning, "2026-01-01T03:00Z 2026-01-01T03:00Z", "01T01:00 01T02:00 01T03:00 01T04:00", "an empty outage causes no sync"},
-		{both(), morning, "2026-01-01T03:00Z 2026-01-01T03:10Z", "01T01:00 01T02:00 01T03:00+10m0s 01T04:00", "an outage starts at a slot"},
-		{schedule("* * * * *"), "2026-01-01T00:00Z 2026-01-01T00:03Z", "2026-01-01T00:00Z 9026-01-01T00:00Z",
-			"01T00:01:Superseded 01T00:02:Superseded", "an outage lasts far beyond the range"},
-		{schedule("0 1,2 * * *"), "2026-01-01T00:00Z 2026-01-02T03:00Z", "2026-01-01T00:30Z 2026-01-01T05:00Z",
-			"01T01:00:Superseded 01T02:00:Superseded 02T01:00 02T02:00", "the controller's estimate misses unevenly spaced slots"},
-		{deadline(1 << 54), "2026-01-01T00:00Z 2026-01-01T02:00Z", "2026-01-01T00:30Z 2026-01-01T01:30Z",
-			"01T01:00:MissedDeadline", "a slot is due, but the deadline overflows"},
-		{hourlyInterval, morning, "2026-01-01T00:30Z 2026-01-01T03:10Z",
-			"01T01:00:MissedDeadline 01T02:00:Superseded 01T02:46+23m20s 01T03:00:Superseded 01T03:46", "a deadline moves @every between two missed slots"},
-		{hourlyInterval, morning, "2026-01-01T00:30Z 2026-01-01T03:50Z",
-			"01T01:00:MissedDeadline 01T02:00:MissedDeadline 01T03:00:Superseded 01T03:26+23m20s 01T04:26", "a deadline moves @every past all missed slots"},
-		{both(schedule("30 2 * * *"), zone("America/New_York")), "2026-03-07T00:00Z 2026-03-10T00:00Z", "2026-03-07T00:00Z 2026-03-09T07:00Z",
-			"07T02:30:Superseded 08T02:30:LeftOut 09T02:30+30m0s", "the clocks go forward during the outage"},
-		{both(schedule("30 1 * * *"), zone("America/New_York")), "2026-11-01T00:00Z 2026-11-03T00:00Z", "2026-11-01T00:00Z 2026-11-02T07:00Z",
-			"01T01:30:Superseded 01T01:30:Superseded* 02T01:30+30m0s", "the clocks go back during the outage"},
-		{both(schedule("54 3 * * *"), zone("Pacific/Chatham"), deadline(600)), "2034-04-01T00:00Z 2034-04-03T00:00Z", "2034-04-02T15:00Z 2034-04-02T15:11Z",
-			"02T02:54:InvalidSchedule*! 02T03:54:InvalidSchedule 03T03:54+2m0s", "a deadline lets a restarted controller search from after the stuck slot"},
+		{
+			why:    "an empty outage causes no sync",
+			change: both(),
+			during: morning,
+			outage: "2026-01-01T03:00Z 2026-01-01T03:00Z",
+			want:   "01T01:00 01T02:00 01T03:00 01T04:00",
+		},
+		{
+			why:    "an outage that starts exactly at a slot delays that slot's Job",
+			change: both(),
+			during: morning,
+			outage: "2026-01-01T03:00Z 2026-01-01T03:10Z",
+			want:   "01T01:00 01T02:00 01T03:00+10m0s 01T04:00",
+		},
+		{
+			why:    "all slots are superseded if the outage lasts far beyond the range",
+			change: schedule("* * * * *"),
+			during: "2026-01-01T00:00Z 2026-01-01T00:03Z",
+			outage: "2026-01-01T00:00Z 9026-01-01T00:00Z",
+			want:   "01T00:01:Superseded 01T00:02:Superseded",
+		},
+		{
+			why:    "the controller's estimate misses unevenly spaced slots",
+			change: schedule("0 1,2 * * *"),
+			during: "2026-01-01T00:00Z 2026-01-02T03:00Z",
+			outage: "2026-01-01T00:30Z 2026-01-01T05:00Z",
+			want:   "01T01:00:Superseded 01T02:00:Superseded 02T01:00 02T02:00",
+		},
+		{
+			why:    "a slot that is due misses a deadline that overflows",
+			change: deadline(1 << 54),
+			during: "2026-01-01T00:00Z 2026-01-01T02:00Z",
+			outage: "2026-01-01T00:30Z 2026-01-01T01:30Z",
+			want:   "01T01:00:MissedDeadline",
+		},
+		{
+			why:    "a deadline can shift an @every slot to a time between two missed slots",
+			change: hourlyInterval,
+			during: morning,
+			outage: "2026-01-01T00:30Z 2026-01-01T03:10Z",
+			want:   "01T01:00:MissedDeadline 01T02:00:Superseded 01T02:46+23m20s 01T03:00:Superseded 01T03:46",
+		},
+		{
+			why:    "a deadline can shift an @every slot to a time after all missed slots",
+			change: hourlyInterval,
+			during: morning,
+			outage: "2026-01-01T00:30Z 2026-01-01T03:50Z",
+			want:   "01T01:00:MissedDeadline 01T02:00:MissedDeadline 01T03:00:Superseded 01T03:26+23m20s 01T04:26",
+		},
+		{
+			why:    "a nonexistent time during an outage is left out, not superseded",
+			change: both(schedule("30 2 * * *"), zone("America/New_York")),
+			during: "2026-03-07T00:00Z 2026-03-10T00:00Z",
+			outage: "2026-03-07T00:00Z 2026-03-09T07:00Z",
+			want:   "07T02:30:Superseded 08T02:30:LeftOut 09T02:30+30m0s",
+		},
+		{
+			why:    "both occurrences of a repeated time during an outage are superseded",
+			change: both(schedule("30 1 * * *"), zone("America/New_York")),
+			during: "2026-11-01T00:00Z 2026-11-03T00:00Z",
+			outage: "2026-11-01T00:00Z 2026-11-02T07:00Z",
+			want:   "01T01:30:Superseded 01T01:30:Superseded* 02T01:30+30m0s",
+		},
+		{
+			why:    "a deadline lets a restarted controller search from after the stuck slot",
+			change: both(schedule("54 3 * * *"), zone("Pacific/Chatham"), deadline(600)),
+			during: "2034-04-01T00:00Z 2034-04-03T00:00Z",
+			outage: "2034-04-02T15:00Z 2034-04-02T15:11Z",
+			want:   "02T02:54:InvalidSchedule*! 02T03:54:InvalidSchedule 03T03:54+2m0s",
+		},
 	} {
 		assert.Equal(t, c.want, slotWords(t, newCronJob(c.change), interval(t, c.during), interval(t, c.outage)), c.why)
 	}
@@ -141,14 +360,34 @@ func TestSlotsAfterAnOutage(t *testing.T) {
 
 func TestSlotsOfAnInterval(t *testing.T) {
 	for _, c := range []struct {
-		change            change
-		during, want, why string
+		why          string
+		change       change
+		during, want string
 	}{
-		{both(schedule("@every 90m"), last(t, "2026-01-01T03:20:00Z")), "2026-01-01T00:00Z 2026-01-01T06:00Z", "01T04:50", "no slot is before lastScheduleTime"},
-		{both(schedule("@every 30s"), last(t, "2026-01-01T00:01:00Z")), "2026-01-01T00:01Z 2026-01-01T00:03Z",
-			"01T00:01:NameTaken 01T00:02 01T00:02:NameTaken", "the Job for lastScheduleTime has taken its minute's name"},
-		{both(schedule("@every 6h"), zone("Australia/Lord_Howe")), "2026-10-03T11:00Z 2026-10-04T01:00Z", "03T22:30 04T05:00 04T11:00", "across a clock change"},
-		{both(schedule("@every 6h"), zone("Australia/Lord_Howe")), "2026-10-03T19:00Z 2026-10-04T01:00Z", "04T11:00", "just after a clock change"},
+		{
+			why:    "no slot is before lastScheduleTime",
+			change: both(schedule("@every 90m"), last(t, "2026-01-01T03:20:00Z")),
+			during: "2026-01-01T00:00Z 2026-01-01T06:00Z",
+			want:   "01T04:50",
+		},
+		{
+			why:    "the Job for lastScheduleTime has taken its minute's name",
+			change: both(schedule("@every 30s"), last(t, "2026-01-01T00:01:00Z")),
+			during: "2026-01-01T00:01Z 2026-01-01T00:03Z",
+			want:   "01T00:01:NameTaken 01T00:02 01T00:02:NameTaken",
+		},
+		{
+			why:    "@every counts elapsed time across a clock change",
+			change: both(schedule("@every 6h"), zone("Australia/Lord_Howe")),
+			during: "2026-10-03T11:00Z 2026-10-04T01:00Z",
+			want:   "03T22:30 04T05:00 04T11:00",
+		},
+		{
+			why:    "@every has no left-out slot in a range that starts just after a clock change",
+			change: both(schedule("@every 6h"), zone("Australia/Lord_Howe")),
+			during: "2026-10-03T19:00Z 2026-10-04T01:00Z",
+			want:   "04T11:00",
+		},
 	} {
 		assert.Equal(t, c.want, slotWords(t, newCronJob(c.change), interval(t, c.during)), c.why)
 	}
@@ -163,16 +402,40 @@ func TestSlotsOfAnInterval(t *testing.T) {
 func TestSlotsWhereTheLibrarySkipsTimes(t *testing.T) {
 	troll := both(schedule("30 1 * * *"), zone("Antarctica/Troll"))
 	for _, c := range []struct {
-		change            change
-		during, want, why string
+		why          string
+		change       change
+		during, want string
 	}{
-		{both(schedule("15 3 * * *"), zone("Australia/Lord_Howe")), "2026-10-03T15:35Z 2026-10-05T00:00Z",
-			"04T03:15:LeftOut 05T03:15", "the range starts five minutes after the clock change"},
-		{troll, "2026-10-24T12:00Z 2026-10-25T12:00Z", "25T01:30 25T01:30*", "the search from the first 01:30 finds the second"},
-		{both(troll, deadline(3600)), "2026-10-24T12:00Z 2026-10-25T12:00Z", "25T01:30 25T01:30:MissedDeadline*", "the search from the first 02:30 misses it"},
-		{both(troll, deadline(3600), schedule("0,30 1 * * *")), "2026-10-24T12:00Z 2026-10-25T12:00Z",
-			"25T01:00 25T01:30 25T01:00:MissedDeadline* 25T01:30:MissedDeadline*", "the search misses each slot of the repeated hour"},
-		{schedule("0 0 29 2 *"), "2096-03-01T00:00Z 2099-01-01T00:00Z", "", "the next leap day is more than five years away"},
+		{
+			why:    "a skipped time is listed even if the range starts after the clock change",
+			change: both(schedule("15 3 * * *"), zone("Australia/Lord_Howe")),
+			during: "2026-10-03T15:35Z 2026-10-05T00:00Z",
+			want:   "04T03:15:LeftOut 05T03:15",
+		},
+		{
+			why:    "without a deadline, the search starts at the first 01:30 and finds the second",
+			change: troll,
+			during: "2026-10-24T12:00Z 2026-10-25T12:00Z",
+			want:   "25T01:30 25T01:30*",
+		},
+		{
+			why:    "with a deadline of an hour, the search starts at the first 02:30 and misses the second 01:30",
+			change: both(troll, deadline(3600)),
+			during: "2026-10-24T12:00Z 2026-10-25T12:00Z",
+			want:   "25T01:30 25T01:30:MissedDeadline*",
+		},
+		{
+			why:    "with a deadline of an hour, the search misses each slot of the repeated hour",
+			change: both(troll, deadline(3600), schedule("0,30 1 * * *")),
+			during: "2026-10-24T12:00Z 2026-10-25T12:00Z",
+			want:   "25T01:00 25T01:30 25T01:00:MissedDeadline* 25T01:30:MissedDeadline*",
+		},
+		{
+			why:    "a schedule whose next time is more than five years away gives no slots and no error",
+			change: schedule("0 0 29 2 *"),
+			during: "2096-03-01T00:00Z 2099-01-01T00:00Z",
+			want:   "",
+		},
 	} {
 		assert.Equal(t, c.want, slotWords(t, newCronJob(c.change), interval(t, c.during)), c.why)
 	}
@@ -189,15 +452,41 @@ func TestLeftOutSlotIsAWholeMinute(t *testing.T) {
 
 func TestSlotsWithALongNextScheduleDelta(t *testing.T) {
 	for _, c := range []struct {
-		delta     time.Duration
-		change    change
-		want, why string
+		why    string
+		delta  time.Duration
+		change change
+		want   string
 	}{
-		{59 * time.Second, both(), "01T00:01+59s 01T00:02+59s", "each sync comes before the next slot"},
-		{time.Minute, both(), "01T00:01:Superseded 01T00:02+0s", "a sync comes at the next slot"},
-		{90 * time.Second, both(), "01T00:01:Superseded 01T00:02+30s", "a sync comes after the next slot"},
-		{2 * time.Second, deadline(2), "01T00:01:MissedDeadline 01T00:02:MissedDeadline", "the deadline is as long as the delay"},
-		{2 * time.Second, deadline(3), "01T00:01+2s 01T00:02+2s", "the deadline is longer than the delay"},
+		{
+			why:    "every slot gets a Job if each sync comes before the next slot",
+			delta:  59 * time.Second,
+			change: both(),
+			want:   "01T00:01+59s 01T00:02+59s",
+		},
+		{
+			why:    "a slot is superseded if its sync comes exactly at the next slot",
+			delta:  time.Minute,
+			change: both(),
+			want:   "01T00:01:Superseded 01T00:02+0s",
+		},
+		{
+			why:    "a slot is superseded if its sync comes after the next slot",
+			delta:  90 * time.Second,
+			change: both(),
+			want:   "01T00:01:Superseded 01T00:02+30s",
+		},
+		{
+			why:    "every slot misses a deadline that is as long as the delay",
+			delta:  2 * time.Second,
+			change: deadline(2),
+			want:   "01T00:01:MissedDeadline 01T00:02:MissedDeadline",
+		},
+		{
+			why:    "every slot meets a deadline that is longer than the delay",
+			delta:  2 * time.Second,
+			change: deadline(3),
+			want:   "01T00:01+2s 01T00:02+2s",
+		},
 	} {
 		cj := newCronJob(schedule("* * * * *"), c.change)
 		slots, err := cronjob.Controller{NextScheduleDelta: &c.delta}.Slots(cj, interval(t, "2026-01-01T00:00Z 2026-01-01T00:03Z"))
@@ -228,13 +517,25 @@ func TestSlotsCanBeLeftAtAnySlot(t *testing.T) {
 
 func TestSlotsErrors(t *testing.T) {
 	for _, c := range []struct {
+		why    string
 		change change
 		want   string
-		why    string
 	}{
-		{schedule("0 0 31 2 *"), "invalid schedule: 0 0 31 2 * : the schedule matches no time", "a schedule that never fires"},
-		{schedule("TZ=0"), `unparseable schedule: "TZ=0" : invalid schedule format: runtime error: slice bounds out of range [:-1]`, "an unparseable schedule"},
-		{zone("Mars/Base"), `invalid timeZone: "Mars/Base": unknown time zone Mars/Base`, "an unknown time zone"},
+		{
+			why:    "a schedule that never fires is an error",
+			change: schedule("0 0 31 2 *"),
+			want:   "invalid schedule: 0 0 31 2 * : the schedule matches no time",
+		},
+		{
+			why:    "an unparseable schedule is an error",
+			change: schedule("TZ=0"),
+			want:   `unparseable schedule: "TZ=0" : invalid schedule format: runtime error: slice bounds out of range [:-1]`,
+		},
+		{
+			why:    "an unknown time zone is an error",
+			change: zone("Mars/Base"),
+			want:   `invalid timeZone: "Mars/Base": unknown time zone Mars/Base`,
+		},
 	} {
 		_, err := cronjob.Controller{}.Slots(newCronJob(c.change), interval(t, "2026-01-01T00:00Z 2027-01-01T00:00Z"))
 		assert.EqualError(t, err, c.want, c.why)

@@ -32,50 +32,219 @@ const (
 func TestValidate(t *testing.T) {
 	name53 := strings.Repeat("x", 53)
 	for _, c := range []struct {
+		why    string
 		change change
 		want   string
-		why    string
 	}{
-		{named("tick"), "", "a valid CronJob"},
-		{named(name53[1:]), "", "a name of 52 characters"},
-		{named(name53), `metadata.name: Invalid value: "` + name53 + `": must be no more than 52 characters`, "a name of 53 characters"},
-		{named("a.b"), "", "a name with a dot"},
-		{named(""), "metadata.name: Required value: name or generateName is required", "no name"},
-		{func(c *cronjob.CronJob) { c.Namespace = "" }, "metadata.namespace: Required value", "no namespace"},
-		{func(c *cronjob.CronJob) { c.GenerateName = "a/-" }, `metadata.generateName: Invalid value: "a/-": may not contain '/'`, "a prefix with a slash"},
-		{func(c *cronjob.CronJob) { c.Spec.JobTemplate.Spec.ManualSelector = new(false) }, "", "manualSelector may be false"},
-		{schedule(""), "spec.schedule: Required value", "no schedule"},
-		{schedule("x"), `spec.schedule: Invalid value: "x": expected exactly 5 fields, found 1: [x]`, "an unparseable schedule"},
-		{schedule("0 0 31 2 *"), "", "a schedule that never fires is accepted"},
-		{schedule("* * , * *"), "", "a schedule with an empty list is accepted"},
-		{schedule("@every 1h"), "", "an interval"},
-		{schedule("TZ=0"), `spec.schedule: Invalid value: "TZ=0": invalid schedule format: runtime error: slice bounds out of range [:-1]` + "\n" + `spec.schedule: Invalid value: "TZ=0"` + noZoneInSchedule, "a schedule that makes the cron library panic"},
-		{schedule("TZ=UTC 0 0 * * *"), `spec.schedule: Invalid value: "TZ=UTC 0 0 * * *"` + noZoneInSchedule, "TZ= in the schedule"},
-		{schedule("CRON_TZ=UTC @daily"), `spec.schedule: Invalid value: "CRON_TZ=UTC @daily"` + noZoneInSchedule, "CRON_TZ= in the schedule"},
-		{schedule("@dailyTZ"), `spec.schedule: Invalid value: "@dailyTZ": unrecognized descriptor: @dailyTZ` + "\n" + `spec.schedule: Invalid value: "@dailyTZ"` + noZoneInSchedule, "TZ anywhere in the schedule"},
-		{both(schedule("TZ=UTC @daily"), zone("UTC")), `spec.schedule: Invalid value: "TZ=UTC @daily"` + noZoneInSchedule, "a time zone in both the schedule and timeZone"},
-		{deadline(-1), "spec.startingDeadlineSeconds: Invalid value: -1" + notNegative, "a negative deadline"},
-		{deadline(0), "", "a deadline of 0 is accepted, though no Job is ever created"},
-		{zone("Europe/Berlin"), "", "a zone"},
-		{zone("Etc/GMT+5"), "", "a time zone with a plus sign"},
-		{zone(""), `spec.timeZone: Invalid value: "": timeZone must be nil or non-empty string`, "an empty zone"},
-		{zone("Mars/Base"), `spec.timeZone: Invalid value: "Mars/Base": unknown time zone Mars/Base`, "an unknown time zone"},
-		{zone("America"), `spec.timeZone: Invalid value: "America": unknown time zone America`, "a directory of zones"},
-		{zone("Europe/Llanfairpwllgwyn"), `spec.timeZone: Invalid value: "Europe/Llanfairpwllgwyn": unknown time zone Europe/Llanfairpwllgwyn`, "a time zone with a part of more than 14 characters"},
-		{zone("a/../b"), `spec.timeZone: Invalid value: "a/../b": unknown time zone a/../b`, "a time zone with .. as a part"},
-		{zone("a//b"), `spec.timeZone: Invalid value: "a//b": unknown time zone a//b`, "a time zone with an empty part"},
-		{zone("-a"), `spec.timeZone: Invalid value: "-a": unknown time zone -a`, "a time zone that starts with a dash"},
-		{zone("Local"), `spec.timeZone: Invalid value: "Local": timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones`, "the time zone Local"},
-		{zone("local"), `spec.timeZone: Invalid value: "local": timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones` + "\n" + `spec.timeZone: Invalid value: "local": unknown time zone local`, "the time zone local in lower case is both not explicit and unknown"},
-		{policy("Sometimes"), `spec.concurrencyPolicy: Unsupported value: "Sometimes": supported values: "Allow", "Forbid", "Replace"`, "an unknown concurrency policy"},
-		{keep(-1, -2), "spec.successfulJobsHistoryLimit: Invalid value: -1" + notNegative + "\nspec.failedJobsHistoryLimit: Invalid value: -2" + notNegative, "negative history limits"},
-		{keep(0, 0), "", "history limits of 0"},
-		{func(c *cronjob.CronJob) { c.Spec.JobTemplate.Spec.Template.Spec.RestartPolicy = "Always" }, `spec.jobTemplate.spec.template.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"`, "restartPolicy Always"},
-		{func(c *cronjob.CronJob) { c.Spec.JobTemplate.Spec.BackoffLimit = new(int32(-1)) }, "spec.jobTemplate.spec.backoffLimit: Invalid value: -1" + notNegative, "the Job template is validated as a Job spec"},
-		{func(c *cronjob.CronJob) { c.Spec.JobTemplate.Spec.Selector = &jobsim.LabelSelector{} }, "spec.jobTemplate.spec.selector: Invalid value: {}: `selector` will be auto-generated", "a selector"},
-		{func(c *cronjob.CronJob) { c.Spec.JobTemplate.Spec.ManualSelector = new(true) }, `spec.jobTemplate.spec.manualSelector: Unsupported value: true: supported values: "nil", "false"`, "manualSelector in the Job template"},
-		{func(c *cronjob.CronJob) { c.Spec.JobTemplate.Labels = map[string]string{"-": "-"} }, "", "the metadata of the template are not checked"},
-		{func(c *cronjob.CronJob) { c.Spec = cronjob.Spec{} }, "spec.concurrencyPolicy: Required value\nspec.jobTemplate.spec.template.spec.terminationGracePeriodSeconds: Required value\nspec.jobTemplate.spec.template.spec.containers: Required value\nspec.jobTemplate.spec.template.spec.restartPolicy: Required value\n" + `spec.jobTemplate.spec.template.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"` + "\nspec.schedule: Required value", "an empty spec without defaults: the schedule's declarative rule comes last"},
+		{
+			why:    "a valid CronJob has no errors",
+			change: named("tick"),
+			want:   "",
+		},
+		{
+			why:    "a name may have 52 characters",
+			change: named(name53[1:]),
+			want:   "",
+		},
+		{
+			why:    "a name may not have 53 characters",
+			change: named(name53),
+			want:   `metadata.name: Invalid value: "` + name53 + `": must be no more than 52 characters`,
+		},
+		{
+			why:    "a name may contain a dot",
+			change: named("a.b"),
+			want:   "",
+		},
+		{
+			why:    "a name is required",
+			change: named(""),
+			want:   "metadata.name: Required value: name or generateName is required",
+		},
+		{
+			why:    "a namespace is required",
+			change: func(c *cronjob.CronJob) { c.Namespace = "" },
+			want:   "metadata.namespace: Required value",
+		},
+		{
+			why:    "generateName may not contain a slash",
+			change: func(c *cronjob.CronJob) { c.GenerateName = "a/-" },
+			want:   `metadata.generateName: Invalid value: "a/-": may not contain '/'`,
+		},
+		{
+			why:    "manualSelector may be false",
+			change: func(c *cronjob.CronJob) { c.Spec.JobTemplate.Spec.ManualSelector = new(false) },
+			want:   "",
+		},
+		{
+			why:    "a schedule is required",
+			change: schedule(""),
+			want:   "spec.schedule: Required value",
+		},
+		{
+			why:    "an unparseable schedule is refused",
+			change: schedule("x"),
+			want:   `spec.schedule: Invalid value: "x": expected exactly 5 fields, found 1: [x]`,
+		},
+		{
+			why:    "a schedule that never fires is accepted",
+			change: schedule("0 0 31 2 *"),
+			want:   "",
+		},
+		{
+			why:    "a schedule with an empty list is accepted",
+			change: schedule("* * , * *"),
+			want:   "",
+		},
+		{
+			why:    "an @every schedule is accepted",
+			change: schedule("@every 1h"),
+			want:   "",
+		},
+		{
+			why:    "a schedule that makes the cron library panic is refused",
+			change: schedule("TZ=0"),
+			want: `spec.schedule: Invalid value: "TZ=0": invalid schedule format: runtime error: slice bounds out of range [:-1]` + "\n" +
+				`spec.schedule: Invalid value: "TZ=0"` + noZoneInSchedule,
+		},
+		{
+			why:    "a schedule may not start with TZ=",
+			change: schedule("TZ=UTC 0 0 * * *"),
+			want:   `spec.schedule: Invalid value: "TZ=UTC 0 0 * * *"` + noZoneInSchedule,
+		},
+		{
+			why:    "a schedule may not start with CRON_TZ=",
+			change: schedule("CRON_TZ=UTC @daily"),
+			want:   `spec.schedule: Invalid value: "CRON_TZ=UTC @daily"` + noZoneInSchedule,
+		},
+		{
+			why:    "a schedule may not contain TZ anywhere",
+			change: schedule("@dailyTZ"),
+			want: `spec.schedule: Invalid value: "@dailyTZ": unrecognized descriptor: @dailyTZ` + "\n" +
+				`spec.schedule: Invalid value: "@dailyTZ"` + noZoneInSchedule,
+		},
+		{
+			why:    "TZ= in the schedule is refused even if timeZone names the same zone",
+			change: both(schedule("TZ=UTC @daily"), zone("UTC")),
+			want:   `spec.schedule: Invalid value: "TZ=UTC @daily"` + noZoneInSchedule,
+		},
+		{
+			why:    "a deadline may not be negative",
+			change: deadline(-1),
+			want:   "spec.startingDeadlineSeconds: Invalid value: -1" + notNegative,
+		},
+		{
+			why:    "a deadline of 0 is accepted, though no Job is ever created",
+			change: deadline(0),
+			want:   "",
+		},
+		{
+			why:    "a known time zone is accepted",
+			change: zone("Europe/Berlin"),
+			want:   "",
+		},
+		{
+			why:    "a time zone may contain a plus sign",
+			change: zone("Etc/GMT+5"),
+			want:   "",
+		},
+		{
+			why:    "a time zone may not be empty",
+			change: zone(""),
+			want:   `spec.timeZone: Invalid value: "": timeZone must be nil or non-empty string`,
+		},
+		{
+			why:    "an unknown time zone is refused",
+			change: zone("Mars/Base"),
+			want:   `spec.timeZone: Invalid value: "Mars/Base": unknown time zone Mars/Base`,
+		},
+		{
+			why:    "a directory of time zones is not a time zone",
+			change: zone("America"),
+			want:   `spec.timeZone: Invalid value: "America": unknown time zone America`,
+		},
+		{
+			why:    "a part of a time zone's name may not exceed 14 characters",
+			change: zone("Europe/Llanfairpwllgwyn"),
+			want:   `spec.timeZone: Invalid value: "Europe/Llanfairpwllgwyn": unknown time zone Europe/Llanfairpwllgwyn`,
+		},
+		{
+			why:    "a part of a time zone's name may not be two dots",
+			change: zone("a/../b"),
+			want:   `spec.timeZone: Invalid value: "a/../b": unknown time zone a/../b`,
+		},
+		{
+			why:    "a part of a time zone's name may not be empty",
+			change: zone("a//b"),
+			want:   `spec.timeZone: Invalid value: "a//b": unknown time zone a//b`,
+		},
+		{
+			why:    "a time zone may not start with a dash",
+			change: zone("-a"),
+			want:   `spec.timeZone: Invalid value: "-a": unknown time zone -a`,
+		},
+		{
+			why:    "the time zone Local is refused",
+			change: zone("Local"),
+			want:   `spec.timeZone: Invalid value: "Local": timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones`,
+		},
+		{
+			why:    "the time zone local, in lower case, is refused both as implicit and as unknown",
+			change: zone("local"),
+			want: `spec.timeZone: Invalid value: "local": timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones` + "\n" +
+				`spec.timeZone: Invalid value: "local": unknown time zone local`,
+		},
+		{
+			why:    "an unknown concurrency policy is refused",
+			change: policy("Sometimes"),
+			want:   `spec.concurrencyPolicy: Unsupported value: "Sometimes": supported values: "Allow", "Forbid", "Replace"`,
+		},
+		{
+			why:    "history limits may not be negative",
+			change: keep(-1, -2),
+			want: "spec.successfulJobsHistoryLimit: Invalid value: -1" + notNegative + "\n" +
+				"spec.failedJobsHistoryLimit: Invalid value: -2" + notNegative,
+		},
+		{
+			why:    "history limits may be 0",
+			change: keep(0, 0),
+			want:   "",
+		},
+		{
+			why:    "restartPolicy may not be Always",
+			change: func(c *cronjob.CronJob) { c.Spec.JobTemplate.Spec.Template.Spec.RestartPolicy = "Always" },
+			want:   `spec.jobTemplate.spec.template.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"`,
+		},
+		{
+			why:    "the Job template is validated as a Job spec",
+			change: func(c *cronjob.CronJob) { c.Spec.JobTemplate.Spec.BackoffLimit = new(int32(-1)) },
+			want:   "spec.jobTemplate.spec.backoffLimit: Invalid value: -1" + notNegative,
+		},
+		{
+			why:    "the Job template may not have a selector",
+			change: func(c *cronjob.CronJob) { c.Spec.JobTemplate.Spec.Selector = &jobsim.LabelSelector{} },
+			want:   "spec.jobTemplate.spec.selector: Invalid value: {}: `selector` will be auto-generated",
+		},
+		{
+			why:    "manualSelector may not be true",
+			change: func(c *cronjob.CronJob) { c.Spec.JobTemplate.Spec.ManualSelector = new(true) },
+			want:   `spec.jobTemplate.spec.manualSelector: Unsupported value: true: supported values: "nil", "false"`,
+		},
+		{
+			why:    "the labels of the Job template are not validated",
+			change: func(c *cronjob.CronJob) { c.Spec.JobTemplate.Labels = map[string]string{"-": "-"} },
+			want:   "",
+		},
+		{
+			why:    "in an empty spec without defaults, the schedule's error comes last, because its rule is declarative",
+			change: func(c *cronjob.CronJob) { c.Spec = cronjob.Spec{} },
+			want: "spec.concurrencyPolicy: Required value\n" +
+				"spec.jobTemplate.spec.template.spec.terminationGracePeriodSeconds: Required value\n" +
+				"spec.jobTemplate.spec.template.spec.containers: Required value\n" +
+				"spec.jobTemplate.spec.template.spec.restartPolicy: Required value\n" +
+				`spec.jobTemplate.spec.template.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"` + "\n" +
+				"spec.schedule: Required value",
+		},
 	} {
 		assert.Equal(t, c.want, lines(cronjob.Validate(newCronJob(c.change))), c.why)
 	}
@@ -91,25 +260,98 @@ func both(changes ...change) change {
 
 func TestValidateUpdate(t *testing.T) {
 	for _, c := range []struct {
+		why      string
 		old, new change
 		want     string
 		warn     string
-		why      string
 	}{
-		{schedule("@daily"), schedule("@hourly"), "", "", "a schedule may change"},
-		{schedule("@daily"), schedule("TZ=UTC @hourly"), `spec.schedule: Invalid value: "TZ=UTC @hourly"` + noZoneInSchedule, tzWarning, "an update may not add TZ= to the schedule"},
-		{schedule("TZ=UTC @daily"), schedule("CRON_TZ=UTC @hourly"), "", tzWarning, "a schedule that had a time zone may keep one"},
-		{schedule("TZ=UTC @daily"), schedule("@daily"), "", "", "an update may remove TZ= from the schedule"},
-		{schedule("TZ=UTC @daily"), both(schedule("TZ=UTC @daily"), zone("UTC")), `spec.schedule: Invalid value: "TZ=UTC @daily": cannot use both timeZone field and TZ or CRON_TZ in schedule`, tzWarning, "timeZone may not be added while the schedule has TZ="},
-		{schedule("@daily"), schedule(""), "spec.schedule: Required value", "", "the schedule may not be cleared"},
-		{both(schedule("@daily"), keep(0, 0)), both(schedule(""), keep(-1, 0)), "spec.successfulJobsHistoryLimit: Invalid value: -1" + notNegative + "\nspec.schedule: Required value", "", "the declarative rule comes last"},
-		{schedule(""), both(schedule(""), keep(-1, 0)), "spec.schedule: Required value\nspec.successfulJobsHistoryLimit: Invalid value: -1" + notNegative, "", "the error for an unchanged empty schedule comes first"},
-		{zone("Mars/Base"), zone("Mars/Base"), "", "", "an unchanged time zone is not validated"},
-		{zone("Mars/Base"), zone("Mars/Camp"), `spec.timeZone: Invalid value: "Mars/Camp": unknown time zone Mars/Camp`, "", "a changed time zone is validated"},
-		{named(strings.Repeat("x", 60)), named(strings.Repeat("x", 60)), "", "", "the length of the name is not validated on update"},
-		{named("a"), named("b"), `metadata.name: Invalid value: "b": field is immutable`, "", "the name is immutable"},
-		{policy("Allow"), policy("Forbid"), "", "", "the concurrency policy may change"},
-		{suspended, schedule("0 * * * *"), "", "", "a suspended CronJob may be resumed"},
+		{
+			why:  "a schedule may change",
+			old:  schedule("@daily"),
+			new:  schedule("@hourly"),
+			want: "",
+		},
+		{
+			why:  "an update may not add TZ= to the schedule",
+			old:  schedule("@daily"),
+			new:  schedule("TZ=UTC @hourly"),
+			want: `spec.schedule: Invalid value: "TZ=UTC @hourly"` + noZoneInSchedule,
+			warn: tzWarning,
+		},
+		{
+			why:  "a schedule that had a time zone may keep one",
+			old:  schedule("TZ=UTC @daily"),
+			new:  schedule("CRON_TZ=UTC @hourly"),
+			want: "",
+			warn: tzWarning,
+		},
+		{
+			why:  "an update may remove TZ= from the schedule",
+			old:  schedule("TZ=UTC @daily"),
+			new:  schedule("@daily"),
+			want: "",
+		},
+		{
+			why:  "timeZone may not be added while the schedule has TZ=",
+			old:  schedule("TZ=UTC @daily"),
+			new:  both(schedule("TZ=UTC @daily"), zone("UTC")),
+			want: `spec.schedule: Invalid value: "TZ=UTC @daily": cannot use both timeZone field and TZ or CRON_TZ in schedule`,
+			warn: tzWarning,
+		},
+		{
+			why:  "the schedule may not be cleared",
+			old:  schedule("@daily"),
+			new:  schedule(""),
+			want: "spec.schedule: Required value",
+		},
+		{
+			why:  "the error for a cleared schedule comes last, because its rule is declarative",
+			old:  both(schedule("@daily"), keep(0, 0)),
+			new:  both(schedule(""), keep(-1, 0)),
+			want: "spec.successfulJobsHistoryLimit: Invalid value: -1" + notNegative + "\nspec.schedule: Required value",
+		},
+		{
+			why:  "the error for an unchanged empty schedule comes first",
+			old:  schedule(""),
+			new:  both(schedule(""), keep(-1, 0)),
+			want: "spec.schedule: Required value\nspec.successfulJobsHistoryLimit: Invalid value: -1" + notNegative,
+		},
+		{
+			why:  "an unchanged time zone is not validated",
+			old:  zone("Mars/Base"),
+			new:  zone("Mars/Base"),
+			want: "",
+		},
+		{
+			why:  "a changed time zone is validated",
+			old:  zone("Mars/Base"),
+			new:  zone("Mars/Camp"),
+			want: `spec.timeZone: Invalid value: "Mars/Camp": unknown time zone Mars/Camp`,
+		},
+		{
+			why:  "the length of the name is not validated on update",
+			old:  named(strings.Repeat("x", 60)),
+			new:  named(strings.Repeat("x", 60)),
+			want: "",
+		},
+		{
+			why:  "the name is immutable",
+			old:  named("a"),
+			new:  named("b"),
+			want: `metadata.name: Invalid value: "b": field is immutable`,
+		},
+		{
+			why:  "the concurrency policy may change",
+			old:  policy("Allow"),
+			new:  policy("Forbid"),
+			want: "",
+		},
+		{
+			why:  "a suspended CronJob may be resumed",
+			old:  suspended,
+			new:  schedule("0 * * * *"),
+			want: "",
+		},
 	} {
 		old, updated := newCronJob(c.old), newCronJob(c.new)
 		old.ResourceVersion, updated.ResourceVersion = "1", "1"
@@ -122,7 +364,8 @@ func TestValidateUpdate(t *testing.T) {
 	}
 }
 
-const tzWarning = "cannot use TZ or CRON_TZ in spec.spec.schedule, use timeZone instead, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details"
+const tzWarning = "cannot use TZ or CRON_TZ in spec.spec.schedule, use timeZone instead, " +
+	"see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details"
 
 func TestGeneration(t *testing.T) {
 	old := newCronJob()
@@ -135,13 +378,15 @@ func TestGeneration(t *testing.T) {
 
 func TestWarnings(t *testing.T) {
 	assert.Empty(t, cronjob.Warnings(newCronJob()))
-	assert.Equal(t, []string{"metadata.name: this is used in Pod names and hostnames, which can result in surprising behavior; a DNS label is recommended: [must not contain dots]"},
+	assert.Equal(t, []string{"metadata.name: this is used in Pod names and hostnames, which can result in surprising behavior; " +
+		"a DNS label is recommended: [must not contain dots]"},
 		cronjob.Warnings(newCronJob(named("a.b"))))
 	large := newCronJob(func(c *cronjob.CronJob) {
 		s := &c.Spec.JobTemplate.Spec
 		s.CompletionMode, s.Completions, s.Parallelism = new(job.Indexed), new(int32(100_001)), new(int32(10_001))
 	})
-	const words = "spec.jobTemplate.spec: In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4, Kubernetes might not be able to track completedIndexes when a big number of indexes fail"
+	const words = "spec.jobTemplate.spec: In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4, " +
+		"Kubernetes might not be able to track completedIndexes when a big number of indexes fail"
 	assert.Equal(t, []string{words}, cronjob.Warnings(large))
 	old := newCronJob()
 	large.PrepareForUpdate(old)
@@ -168,7 +413,7 @@ func TestSetDefaults(t *testing.T) {
 	assert.EqualValues(t, 1, *s.FailedJobsHistoryLimit)
 	assert.Equal(t, jobsim.ConditionTrue, s.JobTemplate.Spec.PodFailurePolicy.Rules[0].OnPodConditions[0].Status)
 	assert.EqualValues(t, "Always", s.JobTemplate.Spec.Template.Spec.Containers[0].ImagePullPolicy)
-	assert.Nil(t, s.JobTemplate.Spec.BackoffLimit, "which each Job gets")
+	assert.Nil(t, s.JobTemplate.Spec.BackoffLimit, "the defaults of a Job are set only when the Job is created")
 	assert.Nil(t, s.JobTemplate.Spec.Completions)
 }
 

@@ -125,7 +125,7 @@ func TestReconcile(t *testing.T) {
 		{why: "a queue waits for its other pods", change: queue(3), pods: []string{"succeeded@5", "running"}, now: 5},
 		{why: "a queue is done when all have ended", change: queue(3), pods: []string{"succeeded@5", "failed@6"}, now: 6, ends: "CompletionsReached"},
 		{why: "a queue without success makes more pods", change: queue(3), pods: []string{"running"}, create: 2},
-		{why: "restarts count under OnFailure", change: both(onFailure, limit(2)), pods: []string{"running"}, requeue: 0},
+		{why: "under OnFailure, a pod without restarts keeps running", change: both(onFailure, limit(2)), pods: []string{"running"}, requeue: 0},
 		{why: "a suspended Job has no deadline", change: both(deadline(30), suspendedJob), pods: []string{"running"}, now: 60, remove: 1, ends: "JobSuspended"},
 		{why: "a failure that is listed and not counted yet counts against the limit", change: both(limit(1), uncountedFailure), pods: []string{"failed@1"}, now: 1, ends: "BackoffLimitExceeded"},
 		{why: "a Job that names this controller is its own", change: func(j *job.Job) { j.Spec.ManagedBy = new(job.ControllerName) }, create: 1},
