@@ -49,6 +49,23 @@ func TestNothingIsLost(t *testing.T) {
 	}
 }
 
+// An update copies the client's object over the stored object. Nothing of the stored object may remain.
+func TestReplaceLeavesNothingOfTheStoredObject(t *testing.T) {
+	fewNames := func(s *string, c randfill.Continue) { *s = []string{"", "a", "b"}[c.Intn(3)] } // so that list items match
+	for seed := range int64(100) {
+		for _, k := range kinds {
+			old, updated := k.new(), k.new()
+			random := filler(seed).NumElements(1, 2).Funcs(fewNames)
+			random.Fill(old)
+			random.Fill(updated)
+			updated.SetResourceVersion("")
+			stored := k.toSim(old)
+			k.replace(updated)(stored)
+			require.Equal(t, k.toSim(updated), stored, "seed %d", seed)
+		}
+	}
+}
+
 // The manual says that encoding/json can replace FromJob and ToJob.
 func TestJSONConvertsAJob(t *testing.T) {
 	for seed := range int64(100) {
