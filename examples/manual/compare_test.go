@@ -1,0 +1,52 @@
+package demo
+
+import (
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/simtest"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+func TestComparingTypesWithUnexportedFields(t *testing.T) {
+	options := cmp.Options{
+		cmp.AllowUnexported(job.PodSummary{}),
+		cmpopts.EquateEmpty(),
+		cmpopts.IgnoreUnexported(sim.Config{}, sim.BoundError{}, workload.Outcome{}, workload.Attempt{}),
+		cmpopts.IgnoreFields(sim.Config{}, "Workload"),
+		cmpopts.IgnoreFields(workload.Outcome{}, "Next"),
+		cmpopts.IgnoreFields(workload.Attempt{}, "Rand"),
+	}
+	first, same, other := valuesOfARun(t, 1), valuesOfARun(t, 1), valuesOfARun(t, 2)
+	for i, value := range first {
+		assert.Panics(t, func() { cmp.Diff(value, same[i]) }, "%T needs no option", value)
+		assert.Empty(t, cmp.Diff(value, same[i], options), "%T", value)
+		assert.NotEmpty(t, cmp.Diff(value, other[i], options), "%T", value)
+	}
+}
+
+// valuesOfARun returns a value of each type, from a Job with that many pods.
+func valuesOfARun(t *testing.T, pods int32) []any {
+	var attempt workload.Attempt
+	var outcome workload.Outcome
+	config := sim.Config{Nodes: []sim.Node{{Name: "a"}}, MaxTime: time.Duration(pods) * time.Minute}
+	config.Workload = workload.Func(func(a workload.Attempt) workload.Outcome {
+		attempt, outcome = a, workload.After(time.Duration(pods)*time.Hour, workload.Succeed()).Run(a)
+		return outcome
+	})
+	c := simtest.New(t, config, job.New("pi", "perl").WithCompletionMode(job.Indexed).WithCompletions(pods).WithParallelism(pods))
+	var bound *sim.BoundError
+	require.ErrorAs(t, c.Run(), &bound)
+	var summary job.PodSummary
+	for _, p := range c.Pods("default") {
+		summary.Add(p)
+	}
+	return []any{summary, config, bound, outcome, attempt}
+}
