@@ -3,6 +3,7 @@ package pod_test
 import (
 	"fmt"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -20,4 +21,19 @@ func ExampleValidateTemplate() {
 	// Output:
 	// spec.containers[0].image: Required value
 	// spec.restartPolicy: Unsupported value: "never": supported values: "Always", "OnFailure", "Never"
+}
+
+// Validate returns the errors with which the API server would refuse a pod.
+func ExampleValidate() {
+	p := &pod.Pod{
+		ObjectMeta: jobsim.ObjectMeta{Name: "report", Namespace: "default"},
+		Spec:       pod.Spec{Containers: []pod.Container{{Name: "main", Image: "report:1"}, {Name: "main"}}},
+	}
+	p.SetDefaults()
+	for _, err := range pod.Validate(p) {
+		fmt.Println(err)
+	}
+	// Output:
+	// spec.containers[1].image: Required value
+	// spec.containers[1].name: Duplicate value: "main"
 }

@@ -1,4 +1,4 @@
-package demo
+package demo_test
 
 import (
 	"fmt"

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/jobsim/jobsim/sim"
@@ -25,7 +26,14 @@ func watchInABubble(t *testing.T) {
 		w, err := jobs.Watch(t.Context(), metav1.ListOptions{})
 		require.NoError(t, err)
 		defer w.Stop()
-		_, err = jobs.Create(t.Context(), exampleJob(), metav1.CreateOptions{})
+		j := &batchv1.Job{
+			ObjectMeta: metav1.ObjectMeta{Name: "pi", Namespace: "default"},
+			Spec: batchv1.JobSpec{Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
+				RestartPolicy: corev1.RestartPolicyNever,
+				Containers:    []corev1.Container{{Name: "pi", Image: "perl:5.34"}},
+			}}},
+		}
+		_, err = jobs.Create(t.Context(), j, metav1.CreateOptions{})
 		require.NoError(t, err)
 		for e := range w.ResultChan() {
 			if e.Object.(*batchv1.Job).Status.Succeeded == 1 {

@@ -6,6 +6,7 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/jobsim/jobsim/sim"
@@ -23,7 +24,14 @@ func ExampleNewClientBuilder() {
 		panic(err)
 	}
 	c := fakeclient.NewClientBuilder(k, nil).Build()
-	if err := c.Create(ctx, newJob("pi")); err != nil {
+	pi := &batchv1.Job{
+		ObjectMeta: metav1.ObjectMeta{Name: "pi", Namespace: "default"},
+		Spec: batchv1.JobSpec{Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
+			RestartPolicy: corev1.RestartPolicyNever,
+			Containers:    []corev1.Container{{Name: "pi", Image: "perl:5.34"}},
+		}}},
+	}
+	if err := c.Create(ctx, pi); err != nil {
 		panic(err)
 	}
 	if err := k.Run(); err != nil {
