@@ -28,6 +28,8 @@ func BenchmarkCron(b *testing.B) {
 	}
 	for _, c := range []struct{ name, document string }{
 		{"roomy quota", clitest.QuotaDocument("default", "pods: 10000, count/jobs.batch: 1000")},
+		{"LimitRange", "---\n{apiVersion: v1, kind: LimitRange, metadata: {name: l}, spec: {limits: [{type: Container, default: {memory: 512Mi}}]}}\n"},
+		{"suspended CronJob", "---\n" + suspendedCronJob},
 		{"wide CronJob", cronJobDocument("wide", "0 3 1 * *", "completions: 600, parallelism: 600,")},
 		{"late failure", cronJobDocument("late", "0 3 1 3 *", "activeDeadlineSeconds: 30,")},
 	} {
