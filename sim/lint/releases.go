@@ -32,13 +32,18 @@ var (
 	sleepHook                    = feature{sinceMinor: 30, name: "`preStop.sleep`", earlierBehavior: dropped}
 	successPolicy                = feature{sinceMinor: 31, name: "`successPolicy`", earlierBehavior: dropped}
 	managedBy                    = feature{sinceMinor: 32, name: "`managedBy`", earlierBehavior: "The field is dropped, so the built-in controller runs the Job."}
+	userNamespaces               = feature{sinceMinor: 33, name: "`hostUsers: false`", earlierBehavior: dropped}
+	podResources                 = feature{sinceMinor: 34, name: "A pod's `resources` and `resourceClaims`", earlierBehavior: "They are dropped or refused."}
 	optionalConditionStatus      = feature{sinceMinor: 34, name: "Leaving out `onPodConditions[].status` in a CronJob", earlierBehavior: "The CronJob is refused."}
 	restartRules                 = feature{sinceMinor: 35, name: "A container's `restartPolicy` and `restartPolicyRules`", earlierBehavior: "They are dropped in 1.34 and refused before."}
+	imageVolumes                 = feature{sinceMinor: 35, name: "An `image` volume", earlierBehavior: "It is dropped with its mounts, or refused."}
+	envFiles                     = feature{sinceMinor: 35, name: "`fileKeyRef`", earlierBehavior: "It is refused."}
 	restartAll                   = feature{sinceMinor: 36, name: "The action `RestartAllContainers`", earlierBehavior: "It is not available."}
 
 	features = []feature{
 		cronJobV1, indexedJobsAndSuspend, timeZones, failurePolicy, resizing, perIndexLimitsAndReplacement, sidecars,
-		sleepHook, successPolicy, managedBy, optionalConditionStatus, restartRules, restartAll,
+		sleepHook, successPolicy, managedBy, userNamespaces, podResources, optionalConditionStatus, restartRules,
+		imageVolumes, envFiles, restartAll,
 	}
 )
 
@@ -63,7 +68,7 @@ func (s *subject) unsupportedFields() ([]Finding, error) {
 	if s.targetMinor == 0 { // the user has named no release
 		return nil, nil
 	}
-	uses := slices.Concat(s.cronJobFeatures(), s.jobFeatures(), s.failurePolicyFeatures(), s.containerFeatures())
+	uses := slices.Concat(s.cronJobFeatures(), s.jobFeatures(), s.failurePolicyFeatures(), s.podFeatures(), s.containerFeatures())
 	var findings []Finding
 	for _, use := range uses {
 		f := use.feature
@@ -148,6 +153,22 @@ func (s *subject) failurePolicyFeatures() (uses featureUses) {
 	return uses
 }
 
+// podFeatures returns the fields of the pod's spec, outside its containers, that older Kubernetes releases
+// do not support, each with the feature that it needs.
+func (s *subject) podFeatures() (uses featureUses) {
+	spec := s.extraPodSpec()
+	path := s.jobPathPrefix + "spec.template.spec."
+	resources := field.ValueOr(spec.Resources, pod.ResourceRequirements{})
+	hasClaims := spec.ResourceClaims != "" && spec.ResourceClaims != "[]"
+	uses.addIf(!field.ValueOr(spec.HostUsers, true), userNamespaces, path+"hostUsers")
+	uses.addIf(len(resources.Limits)+len(resources.Requests) > 0, podResources, path+"resources")
+	uses.addIf(hasClaims, podResources, path+"resourceClaims")
+	for i, v := range spec.Volumes {
+		uses.addIf(v.Image != nil, imageVolumes, fmt.Sprintf("%svolumes[%d].image", path, i))
+	}
+	return uses
+}
+
 // containerFeatures returns the fields of the Job's containers that older Kubernetes releases do not
 // support, each with the feature that it needs.
 func (s *subject) containerFeatures() (uses featureUses) {
@@ -160,6 +181,10 @@ func (s *subject) containerFeatures() (uses featureUses) {
 		for i, rule := range c.RestartPolicyRules {
 			actionPath := fmt.Sprintf("%s.restartPolicyRules[%d].action", c.path, i)
 			uses.addIf(rule.Action == pod.ActionRestartAllContainers, restartAll, actionPath)
+		}
+		for i, variable := range c.Env {
+			isFromFile := variable.ValueFrom != nil && variable.ValueFrom.FileKeyRef != nil
+			uses.addIf(isFromFile, envFiles, fmt.Sprintf("%s.env[%d].valueFrom.fileKeyRef", c.path, i))
 		}
 	}
 	return uses

@@ -62,3 +62,36 @@ func TestVersionOfACronJob(t *testing.T) {
 		})
 	}
 }
+
+func TestPodFieldsThatAReleaseLacks(t *testing.T) {
+	const fromFile = "env: [{name: A, value: a}, {name: B, valueFrom: {fileKeyRef: {volumeName: v, path: p, key: K}}}]"
+	unsupported := func(input string, minor int) (fields []string) {
+		found, err := lint.Checker{Kubernetes: minor}.Check(t.Context(), read(t, input))
+		require.NoError(t, err)
+		for _, f := range found {
+			if f.Rule == lint.UnsupportedField {
+				fields = append(fields, f.Field)
+			}
+		}
+		return fields
+	}
+	for _, c := range []struct {
+		pod, field string
+		since      int
+	}{
+		{"hostUsers: false, " + app, "hostUsers", 33},
+		{"resources: {limits: {memory: 8Gi}}, " + app, "resources", 34},
+		{"resources: {requests: {cpu: 1}}, " + app, "resources", 34},
+		{"resourceClaims: [{name: gpu, resourceClaimTemplateName: gpu}], " + app, "resourceClaims", 34},
+		{"volumes: [{name: v, emptyDir: {}}, {name: m, image: {reference: 'model:1'}}], " + app, "volumes[1].image", 35},
+		{"volumes: [{name: v, emptyDir: {}}], " + mainWith(fromFile), "containers[0].env[1].valueFrom.fileKeyRef", 35},
+	} {
+		for prefix, input := range map[string]string{"": jobText("", c.pod), "spec.jobTemplate.": cronText("schedule: '@daily'", "", c.pod)} {
+			assert.Equal(t, []string{prefix + "spec.template.spec." + c.field}, unsupported(input, c.since-1))
+			assert.Empty(t, unsupported(input, c.since), c.field)
+			assert.Empty(t, unsupported(input, 0), c.field)
+		}
+	}
+	harmless := "hostUsers: true, resources: {}, resourceClaims: [], " + mainWith("resources: {limits: {cpu: 1}}")
+	assert.Empty(t, unsupported(jobText("", harmless), 30))
+}
