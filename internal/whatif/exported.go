@@ -14,8 +14,8 @@ import (
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
-// ControllerIDOf returns the ID of the Job's controller. The Job must have one.
-func ControllerIDOf(j *job.Job) explore.ID {
+// controllerIDOf returns the ID of the Job's controller. The Job must have one.
+func controllerIDOf(j *job.Job) explore.ID {
 	owner := j.ControllerOf()
 	return explore.ID{Kind: owner.Kind, Namespace: cmp.Or(j.Namespace, sim.DefaultNamespace), Name: owner.Name}
 }
@@ -31,7 +31,7 @@ func RunTimesByOwner(jobs []*job.Job) map[explore.ID][]time.Duration {
 		if took == 0 {
 			continue
 		}
-		owner := ControllerIDOf(j)
+		owner := controllerIDOf(j)
 		if j.Status.Failed > 0 {
 			timesWithRetries[owner] = append(timesWithRetries[owner], took)
 		} else {

@@ -108,6 +108,24 @@ func (s *subject) setInputObject(o *inventory.Object) {
 		s.kind = o.Kind
 		s.customResource = o.Template
 	}
+	if o != nil && o.Export.HasUID && s.kind == job.Kind { // the server leaves a Job template as it is
+		s.specWithoutDefaults = withoutServerDefaults(*s.specWithoutDefaults)
+	}
+}
+
+// withoutServerDefaults returns the spec of an exported Job without the default values that a rule would take
+// for the author's choice.
+func withoutServerDefaults(spec job.Spec) *job.Spec {
+	defaulted := clone.Of(&job.Job{Spec: spec})
+	defaulted.Spec.BackoffLimit, defaulted.Spec.PodReplacementPolicy = nil, nil
+	defaulted.SetDefaults()
+	if field.ValueOr(spec.BackoffLimit, 0) == *defaulted.Spec.BackoffLimit {
+		spec.BackoffLimit = nil
+	}
+	if field.ValueOr(spec.PodReplacementPolicy, "") == *defaulted.Spec.PodReplacementPolicy {
+		spec.PodReplacementPolicy = nil
+	}
+	return &spec
 }
 
 // namespaceOf returns an object's namespace, or the default namespace if it has none.

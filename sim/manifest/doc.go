@@ -64,7 +64,8 @@
 //
 // A Job that has a UID and a selector is taken to be exported from a cluster.
 // Its generated selector, generated labels and owner references are removed so
-// that it can be created again.
+// that it can be created again. For the same reason, a Pod that has a UID loses
+// its ephemeral containers.
 //
 // # Old API versions
 //

@@ -4,7 +4,9 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/input/inventory"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -20,6 +22,18 @@ func (s *session) exported(n *document.Node) bool { return !s.KeepExports && has
 func hasUID(n *document.Node) bool {
 	meta := n.Get("metadata")
 	return meta != nil && meta.GetText("uid") != ""
+}
+
+// exportOf returns what a cluster has written into the document n, whose decoded metadata is meta.
+func exportOf(n *document.Node, meta *jobsim.ObjectMeta) inventory.Export {
+	export := inventory.Export{HasUID: hasUID(n)}
+	wasStored := !valueAt(n, "metadata", "resourceVersion").IsEmpty() || !valueAt(n, "status").IsEmpty()
+	isTrimmed := export.HasUID && n.Get("status") == nil // the output of --dry-run=server has a UID too, but an empty status
+	export.HasExisted = wasStored || isTrimmed
+	if owner := meta.ControllerOf(); owner != nil && owner.Kind == cronjob.Kind {
+		export.CronJob = owner.Name
+	}
+	return export
 }
 
 // renew prepares a Job exported from a cluster to run as a new Job. It removes the generated
@@ -53,7 +67,7 @@ func hasGeneratedSelector(object jobsim.Object) bool {
 }
 
 // finishExports cleans up input that contains Jobs exported from a cluster (kubectl get -o yaml).
-// It drops the exported pods that have a controller, and adds one message about all such Jobs.
+// It drops the exported pods that have a controller, with their warnings, and adds one note about all such Jobs.
 func (s *session) finishExports() {
 	var jobs []Place
 	for _, e := range s.entries {
@@ -65,16 +79,21 @@ func (s *session) finishExports() {
 		return
 	}
 	before := len(s.entries)
+	isDropped := map[Place]bool{}
 	s.entries = slices.DeleteFunc(s.entries, func(e entry) bool {
-		p, ok := e.object.(*pod.Pod)
-		return ok && e.exported && p.ControllerOf() != nil
+		p, isPod := e.object.(*pod.Pod)
+		drops := isPod && e.exported && p.ControllerOf() != nil
+		isDropped[Place{File: e.origin.File, Object: e.origin.Object}] = drops
+		return drops
 	})
-	note := Warning{Place: jobs[0], Text: "exported from a cluster; runs as a new Job"}
+	s.result.Warnings = slices.DeleteFunc(s.result.Warnings, func(w Warning) bool { return isDropped[Place{File: w.File, Object: w.Object}] })
+	note := Warning{Place: jobs[0], Text: inventory.RunAsNew(len(jobs))}
 	if len(jobs) > 1 {
-		note.Object, note.Text = "", legible.Count(len(jobs), "Job")+" were exported from a cluster; they run as new Jobs"
+		note.Object = ""
 	}
 	if dropped := before - len(s.entries); dropped > 0 {
 		note.Text += ", without the " + legible.Count(dropped, "exported pod")
+		s.inventory.DroppedPods = dropped
 	}
 	s.result.Notes = append(s.result.Notes, note)
 }

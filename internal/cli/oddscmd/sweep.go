@@ -212,6 +212,9 @@ func (o *sweepOptions) scenarioArgs(objects []jobsim.Object) string {
 	}
 	if o.job != "" {
 		words = append(words, "--job", cmdutil.Quote(o.job))
+	} else if only, err := cmdinput.ChooseJob(objects, ""); err == nil && o.HasLeftOutJobs {
+		// jobsim run also creates the past Jobs, so its --set must be told which object to change.
+		words = append(words, "--job", cmdutil.Quote("cronjob/"+only.Label))
 	}
 	if o.until != cmdutil.Year {
 		words = append(words, cmdutil.UntilFlag, o.until.String())

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/whatif"
 	"github.com/jobsim/jobsim/job"
@@ -18,17 +17,12 @@ type exportedJob struct {
 	id   explore.ID
 }
 
-// extractPastJobs handles the Jobs that a CronJob has already run, as in the output of kubectl get
-// cronjobs,jobs. It records in r.past how long they took. If their CronJob is in the input too, it removes
-// them, so that they get no report of their own. It also records the status of each Job.
-func (r *Repository) extractPastJobs() {
-	hasCronJob := map[explore.ID]bool{}
+// readStatuses records the status of each exported Job, and in r.past how long the completed Jobs took.
+func (r *Repository) readStatuses() {
 	var filesWithJobs []string
-	for i, o := range r.Objects {
-		if r.Origins[i].Kind == job.Kind {
-			filesWithJobs = append(filesWithJobs, r.Origins[i].File)
-		} else if _, isCronJob := o.(*cronjob.CronJob); isCronJob {
-			hasCronJob[whatif.IDOf(cronjob.Kind, o.GetObjectMeta())] = true
+	for _, o := range r.Origins {
+		if o.Kind == job.Kind {
+			filesWithJobs = append(filesWithJobs, o.File)
 		}
 	}
 	// The loader drops the status of a Job, so the files are parsed again.
@@ -48,13 +42,6 @@ func (r *Repository) extractPastJobs() {
 	}
 	r.past = whatif.RunTimesByOwner(jobs)
 	r.useOwnStatus(took)
-
-	isPastJob := map[explore.ID]bool{}
-	for _, j := range jobs {
-		hasExisted := j.UID != "" || j.Status.StartTime != nil || len(j.Status.Conditions) > 0 // unlike a client's dry run
-		isPastJob[whatif.IDOf(job.Kind, &j.ObjectMeta)] = hasExisted && hasCronJob[whatif.ControllerIDOf(j)]
-	}
-	r.Input = r.filterObjects(func(i int) bool { return !isPastJob[r.idAt(i)] })
 }
 
 // useOwnStatus takes the run time of each exported Job that has completed from its status. Such a Job also proves
