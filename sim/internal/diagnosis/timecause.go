@@ -15,12 +15,47 @@ func (u TimeUse) Cause(trouble Finding) Finding {
 	switch {
 	case u.Main.Kind == "" && trouble.Kind == "":
 		return u.waitOfLargestShare()
+	case trouble.Kind == Running && u.outlasts(trouble.Pod):
+		return u.Main.Finding
 	case u.Main.Kind == "", u.Main.Kind == trouble.Kind, trouble.Kind == NodeLost:
 		return trouble
 	case u.Main.isWait() && u.explainsWait(trouble), !u.Main.isWait() && u.explainsRun(trouble):
 		return trouble
 	}
 	return u.Main.Finding
+}
+
+// FurthestBehind returns the trouble of the pod that was furthest behind at the deadline, if it ranks above the
+// given trouble. Otherwise it returns the given trouble.
+func (u TimeUse) FurthestBehind(trouble Finding) Finding {
+	if len(u.laggards) > 0 && (trouble.Kind == Running || trouble.Kind == FailedCreate && u.laggards[0].lag() > lacksRoom) {
+		return u.laggards[0].Finding
+	}
+	return trouble
+}
+
+// mayAwait reports whether Main may have lasted only because the given pod was behind.
+func (u TimeUse) mayAwait(peer GonePod) bool {
+	if u.hasSuccess { // a hang can take another pod's room, but cannot keep it from starting
+		return peer.lag() > lacksRoom
+	}
+	return peer.lag() > restarted // any restarts came before the main run
+}
+
+// outlasts reports whether Main is a run that needed no other pod, and the named pod had no long run. If both
+// pods ran for long, Main may be a coordinator that waited for the named pod.
+func (u TimeUse) outlasts(podName string) bool {
+	ranLong := func(s Stint) bool {
+		return s.Pod == podName && (s.Activity == history.Running || s.Kind == Initializing)
+	}
+	return u.hasSuccess && u.Main.Kind == Running && !slices.ContainsFunc(u.long, ranLong)
+}
+
+// awaitsPeerInInit reports whether several pods stayed in an init container, while another pod was further behind.
+func (u TimeUse) awaitsPeerInInit() bool {
+	hasSeveral := slices.ContainsFunc(u.long, func(s Stint) bool { return s.Kind == Initializing && s.Pod != u.Main.Pod })
+	hasWorsePeer := slices.IndexFunc(u.laggards, func(g GonePod) bool { return g.lag() == inInit }) > 0
+	return hasSeveral && hasWorsePeer && u.mayAwait(u.laggards[0])
 }
 
 // waitOfLargestShare returns a wait that belongs to the largest share of the time, or the zero Finding if there is none.
@@ -38,6 +73,8 @@ func (u TimeUse) explainsWait(trouble Finding) bool {
 	containerFailed := trouble.Container != "" && trouble.Kind != Running
 	isAwaited := trouble.Blames(u.Main.Container)
 	switch {
+	case u.Main.Kind == Initializing && trouble.Blocks() && u.awaitsPeerInInit():
+		return true
 	case u.Main.Kind == Initializing && isAwaited:
 		return trouble.Kind == Running || u.lastFailure.After(u.Main.From)
 	case u.Main.Kind == SidecarProbe && isAwaited:

@@ -18,13 +18,16 @@ type TimeUse struct {
 	Shares []history.Share
 	// Waits took a tenth or more of a deadline that the Job or their pod reached.
 	Waits []Stint
-	// Main is the wait or run that used up the Job's deadline, if there is one. If another pod could not start
-	// beside that run, Main has that pod's trouble as its cause, because workers often wait for each other.
+	// Main is the wait or run that used up the Job's deadline, if there is one. If another pod was behind
+	// during that run, Main has that pod's trouble as its cause, because workers often wait for each other.
 	Main Stint
 	// RunningPod is the pod of that run, or "" if Main is a wait.
 	RunningPod string
 
 	lastFailure time.Time // when a container last failed or was being restarted, or zero
+	long        stints    // the stints that took over half of Total
+	laggards    []GonePod // the pods that were behind at the Job's deadline, furthest first
+	hasSuccess  bool      // whether a pod has succeeded, which shows that the pods need not all run together
 }
 
 // TimeUse returns how the Job and its pods spent their time.
@@ -101,11 +104,14 @@ func (s *Snapshot) divide(from, to time.Time, untraced int) TimeUse {
 		all = append(all, newStint(history.Unknown, from, first.From))
 	}
 	u := TimeUse{Total: to.Sub(from), Shares: all.divide(from, to), lastFailure: s.lastFailure(all)}
+	u.long = slices.DeleteFunc(slices.Clone(all), func(s Stint) bool { return s.Length() <= u.Total/2 })
+	u.laggards = s.laggards(from, to)
+	u.hasSuccess = s.Job.Status.Succeeded > 0
 	u.Main = all.main(from, to, u.lastFailure)
 	if u.Main.Activity == history.Running {
 		u.RunningPod = u.Main.Pod
-		if blocked, ok := s.blockedPeer(u.RunningPod, from, to); ok {
-			u.Main.Finding = blocked
+		if len(u.laggards) > 0 && u.laggards[0].Pod != u.RunningPod && u.mayAwait(u.laggards[0]) {
+			u.Main.Finding = u.laggards[0].Finding
 		}
 	}
 	u.Waits = all.longWaits(u.Total)
@@ -113,22 +119,6 @@ func (s *Snapshot) divide(from, to time.Time, untraced int) TimeUse {
 		u.Waits = append(u.Waits, u.Main) // it may be one of many short waits
 	}
 	return u
-}
-
-// blockedPeer returns why a pod other than the named pod could not start or be created, if that trouble lasted
-// for at least the last tenth of the time between from and to.
-func (s *Snapshot) blockedPeer(name string, from, to time.Time) (trouble Finding, ok bool) {
-	lastTenth, creations := to.Add(-to.Sub(from)/10), s.creations()
-	for _, g := range slices.Backward(s.Gone) {
-		stayed := to.Sub(g.Deleted) <= eventLag
-		if g.Deleted.IsZero() { // the event may have been dropped, but a pod that left earlier would have been replaced
-			stayed = !slices.ContainsFunc(creations, g.Created.Before)
-		}
-		if g.Pod != name && g.Blocks() && stayed && g.Created.Before(lastTenth) {
-			return g.Finding, true
-		}
-	}
-	return s.Refusal, s.Refusal.Kind != "" && s.Refusal.Since.Before(lastTenth)
 }
 
 // backOffs returns the Job controller's delays that began before end.

@@ -90,10 +90,10 @@ func AppendDeadline(lines []string, use diagnosis.TimeUse) []string {
 }
 
 // AppendBlamedPod appends a sentence about the pod that used up the deadline, if the cause blames it and no line names it.
-// If that pod could not start, it also names the pod that ran meanwhile, which may have hung.
+// If the blamed pod was behind or was only running, it also names the pod that ran longest, which may have hung.
 func AppendBlamedPod(lines []string, use diagnosis.TimeUse, cause diagnosis.Finding) []string {
 	main := use.Main
-	if cause.Pod != main.Pod || cause.Kind != main.Kind {
+	if cause.Kind != main.Kind || cause.Pod != main.Pod && cause.Kind != diagnosis.Running {
 		return lines
 	}
 	needsName := func(pod string) bool {
