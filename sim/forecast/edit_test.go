@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -32,7 +33,6 @@ func TestRunThatAnEditMadeDue(t *testing.T) {
 		"past the deadline":   {hour: 8, generation: 2, spec: "startingDeadlineSeconds: 600", want: "Unless the schedule was edited", not: "due"},
 		"within the deadline": {hour: 8, generation: 2, spec: "startingDeadlineSeconds: 10800", want: due + ".*skipped if it has not started by 11:00:00"},
 		"never edited":        {hour: 8, generation: 1, want: "never edited, so the controller probably uses another time zone", not: "due|starts first"},
-		"a known time zone":   {hour: 8, generation: 2, spec: "timeZone: Etc/UTC", want: "is overdue", not: "still due"},
 		"suspended":           {hour: 8, generation: 2, spec: "suspend: true", want: "is suspended", not: "due"},
 		"Forbid, and idle":    {hour: 8, generation: 2, spec: "concurrencyPolicy: Forbid", want: due + ".*next sync"},
 		"Allow, and running":  {hour: 8, generation: 2, isRunning: true, want: due + ".*next sync"},
@@ -57,18 +57,58 @@ func TestRunThatAnEditMadeDue(t *testing.T) {
 	}
 }
 
+// A CronJob last ran at 06:00 UTC, which is 07:00 in Madrid. It is now 10:10 UTC.
+func TestEditInAKnownTimeZone(t *testing.T) {
+	const (
+		madrid  = "timeZone: Europe/Madrid"
+		edited  = `was edited after its last run.*the run of 08:00:00 is still due.*controller may be down.*Next: kubectl describe cronjob/c`
+		unknown = `does not say why. The controller may be down.*Next: kubectl logs`
+		event   = "---\n{kind: Event, metadata: {name: e}, involvedObject: {kind: Pod, name: other}, reason: Started}\n"
+	)
+	for name, test := range map[string]struct {
+		cronJob testCronJob
+		want    string // a regular expression
+	}{
+		"a later hour":           {testCronJob{schedule: "0 9 * * *", spec: madrid}, edited},
+		"a zone was added":       {testCronJob{schedule: "0 6 * * *", spec: "timeZone: Etc/GMT+2"}, edited},
+		"a zone in the schedule": {testCronJob{schedule: "TZ=Europe/Madrid 0 9 * * *"}, edited},
+		"a starting deadline":    {testCronJob{schedule: "0 9 * * *", spec: madrid + ", startingDeadlineSeconds: 10800"}, "not started by 11:00:00"},
+		"the last run fits":      {testCronJob{schedule: "0 7,9 * * *", spec: madrid}, unknown},
+		"several missed runs":    {testCronJob{schedule: "0 9,10 * * *", spec: madrid}, unknown},
+		"never edited":           {testCronJob{schedule: "0 9 * * *", spec: madrid, meta: "generation: 1"}, unknown},
+		"an interval":            {testCronJob{schedule: "@every 3h", spec: madrid}, unknown},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := test.cronJob
+			c.age, c.status = 86400, lastRun(-4*3600)
+			input := c.yaml() + completeRun(-4*3600) + event
+			assert.Regexp(t, "(?s)"+test.want, read(t, forecast.Options{Now: at(600)}, input).String())
+
+			overdue := strings.Replace(testCronJob{age: 3600}.yaml(), "name: c", "name: d", 1)
+			report := read(t, forecast.Options{Now: at(600)}, input+overdue).String()
+			assert.Equal(t, test.want == unknown, strings.Contains(report, "The same cause affects"), report)
+		})
+	}
+}
+
 // After an edit of the schedule, the report calls a run due if, and only if, the next change of the CronJob starts that run.
 func TestDueRunStartsWithTheNextChange(t *testing.T) {
 	dueRun := regexp.MustCompile(`the run of (\S+) is still due`)
 	seen := map[bool]int{}
-	for seed := range slow.Sample(40, 400) {
+	for seed := range slow.Sample(80, 800) {
 		r := rand.New(rand.NewPCG(seed, 5))
 		cj := cronjob.New("c", "0 6 * * *", job.New("j", "busybox:1"))
 		if r.IntN(2) == 0 {
 			cj.Spec.StartingDeadlineSeconds = new(60 + r.Int64N(30000))
 		}
+		if seed%2 == 0 {
+			cj.Spec.TimeZone = new("Europe/Madrid")
+		}
 		c := clusterAfter(t, cj, "succeed", time.Duration(31+r.IntN(16))*time.Hour)
 		schedule := fmt.Sprintf("30 %d,%d * * *", r.IntN(24), r.IntN(24))
+		if cj.Spec.TimeZone != nil { // with a known zone, the report names a run only if no other was missed
+			schedule = fmt.Sprintf("30 %d * * *", r.IntN(24))
+		}
 		require.NoError(t, c.UpdateCronJob("", "c", func(cj *cronjob.CronJob) { cj.Spec.Schedule = schedule }))
 		require.NoError(t, c.RunFor(10*time.Minute))
 		before, report := *c.CronJob("default", "c").Status.LastScheduleTime, forecastWithoutPods(t, c).String()

@@ -1,6 +1,8 @@
 package diagnosis
 
 import (
+	"regexp"
+	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
@@ -39,3 +41,30 @@ func (s *CronSnapshot) DueIfEdited() time.Time {
 	}
 	return s.due.DueAt(s.now)
 }
+
+// DueAfterEdit returns the only run that is overdue, if the last run is off the schedule although the time zone
+// is known, which shows an edit. Otherwise it returns zero.
+func (s *CronSnapshot) DueAfterEdit() time.Time {
+	if s.Obstacle.Kind != AwaitsNextSync || s.usesLocalZone() || s.isInterval() {
+		return time.Time{}
+	}
+	wasEdited := s.Generation != 1 && !s.Last.IsZero() && !s.isScheduled(s.Last)
+	if due := s.due.DueAt(s.now); wasEdited && due.Equal(s.Schedule.Next(s.Last)) {
+		return due
+	}
+	return time.Time{}
+}
+
+// AssumesUTC reports whether the schedule names an hour or a day, but no time zone.
+func (s *CronSnapshot) AssumesUTC() bool {
+	return s.usesLocalZone() && !everyHour.MatchString(s.Spec.Schedule)
+}
+
+var everyHour = regexp.MustCompile(`@hourly|\S(\s+[*?](/1)?){4}\s*$`)
+
+// usesLocalZone reports whether the controller reads the schedule in its own time zone.
+func (s *CronSnapshot) usesLocalZone() bool {
+	return s.Spec.TimeZone == nil && !strings.Contains(s.Spec.Schedule, "TZ=") && !s.isInterval()
+}
+
+func (s *CronSnapshot) isInterval() bool { return strings.Contains(s.Spec.Schedule, "@every") }
