@@ -162,6 +162,17 @@ func TestDiagnoseBlamesTheWorkerThatIsFurthestBehind(t *testing.T) {
 			job: troubledJob{pod: withInit, init: inIndex(1, "'fail, succeed'", "succeed")},
 			not: "j-1", cause: "Running j-3-00001 main",
 		},
+		"early restarts do not explain a hang": {
+			job:  troubledJob{do: "{indexes: {'1': 'fail after 1m, hang', '2': 'fail after 1m, hang', '*': succeed after 1h}}"},
+			want: "j-2-00001.*started 2 times", cause: "Running j-1-00001 main",
+		},
+		"a probe fails, while the others crash": {
+			job: troubledJob{
+				container: "livenessProbe: {tcpSocket: {port: 80}, periodSeconds: 300},",
+				do:        inIndex(3, "{do: hang, onProbe: {answersAfter: 1h}}", crashes),
+			},
+			cause: "ProbeFailed j-3-00001 main",
+		},
 		"a sidecar restarts": {
 			job: troubledJob{pod: sidecar, init: inIndex(1, "'fail after 20m, hang'", "hang")},
 			not: "j-1", cause: "Running j-3-00001 main",
