@@ -7,7 +7,6 @@ import (
 	"go/token"
 	"os"
 	"path"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -292,17 +291,17 @@ func documents(doc *ast.CommentGroup, names ...string) bool {
 
 func singular(word string) string { return strings.TrimSuffix(strings.ToLower(word), "s") }
 
-// TestArchitectureNamesEveryPackage keeps the lists of packages in docs/architecture.md complete.
+// TestArchitectureNamesEveryPackage keeps the lists of packages in docs/architecture.md and internal/README.md complete.
 func TestArchitectureNamesEveryPackage(t *testing.T) {
-	page, err := os.ReadFile(filepath.Join(root, "docs/architecture.md"))
-	require.NoError(t, err)
-	isNamed := func(name string) bool { return strings.Contains(string(page), "`"+name+"`") }
+	all := markdownFiles(t, os.DirFS(root))
+	lists := all["docs/architecture.md"] + all["internal/README.md"]
+	isNamed := func(name string) bool { return strings.Contains(lists, "`"+name+"`") }
 	for _, s := range sources(t) {
 		dir := path.Dir(s.path)
 		if isTest(s.path) || dir == "." || strings.HasPrefix(dir, "examples/") {
 			continue
 		}
 		family := path.Base(path.Dir(dir)) + "/*" // such as k8s/*
-		assert.True(t, isNamed(dir) || isNamed(path.Base(dir)) || isNamed(family), "docs/architecture.md does not name %s", dir)
+		assert.True(t, isNamed(dir) || isNamed(path.Base(dir)) || isNamed(family), "neither docs/architecture.md nor internal/README.md names %s", dir)
 	}
 }

@@ -18,12 +18,24 @@ func TestRelativeLinksWork(t *testing.T) {
 	assert.Empty(t, brokenLinks(t, os.DirFS(root)))
 }
 
-func TestReadmeLinksToEveryPage(t *testing.T) {
+func TestIndexListsEveryPage(t *testing.T) {
+	const index = "docs/README.md"
 	all := pages(t)
+	assert.True(t, strings.Contains(all["README.md"], "]("+index+")"), "README.md has no link to %s", index)
 	for name := range all {
-		if strings.HasPrefix(name, "docs/") {
-			assert.True(t, strings.Contains(all["README.md"], "]("+name+")"), "README.md has no link to %s", name)
+		if page, ok := strings.CutPrefix(name, "docs/"); ok && name != index {
+			assert.True(t, strings.Contains(all[index], "]("+page+")"), "%s has no link to %s", index, page)
 		}
+	}
+}
+
+func TestContributingListsEveryScript(t *testing.T) {
+	guide := pages(t)["CONTRIBUTING.md"]
+	scripts, err := fs.Glob(os.DirFS(root), ".ci/[a-z]*")
+	require.NoError(t, err)
+	require.NotEmpty(t, scripts)
+	for _, script := range scripts {
+		assert.True(t, strings.Contains(guide, "`"+script+"`"), "CONTRIBUTING.md does not list %s", script)
 	}
 }
 
