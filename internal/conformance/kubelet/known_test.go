@@ -18,7 +18,7 @@ import (
 )
 
 // knownDifferences lists jobsim's known deviations from the real kubelet (see docs/limits.md). They
-// are rare (see docs/conformance.md). generate.go documents the cases that it avoids.
+// are rare (see onePodIn). generate.go documents the cases that it avoids.
 var knownDifferences = []struct {
 	why      string
 	explains func(s *Scenario, real, ours *Trace) bool
