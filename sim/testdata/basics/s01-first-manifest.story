@@ -1,14 +1,12 @@
-# A manifest from the first days.
+# jobsim runs a Job manifest that was written for Kubernetes 1.1.
 #
-# Jobs came with Kubernetes 1.1, late in 2015, in the API group
-# extensions/v1beta1. Examples of that time are written in JSON, and they label
-# both the Job and the pods of its template, because one had to: the labels of
-# the template were the only selector that there was (package
-# extensions/v1beta1, SetDefaults_Job).
+# Jobs arrived in Kubernetes 1.1, in late 2015, in the API group
+# extensions/v1beta1. Like examples from that time, this manifest is in JSON, and
+# labels both the Job and its pod template. The template needed labels because the
+# Job's selector defaulted to them (SetDefaults_Job in extensions/v1beta1).
 #
-# No API server has taken such a Job since Kubernetes 1.6, when the group lost
-# it (kubernetes/kubernetes#38614). jobsim still reads one, as what it meant: a
-# Job of batch/v1.
+# Kubernetes 1.6 removed Jobs from that API group (kubernetes/kubernetes#38614).
+# jobsim still accepts the manifest, and converts it to a batch/v1 Job.
 
 do succeed after 8s saying "all endpoints healthy"
 
@@ -44,7 +42,7 @@ apply
 ----
 job.batch/healthchecker created
 
-# It runs once and is done.
+# The Job runs one pod and completes.
 
 run events
 ----
@@ -72,10 +70,10 @@ kubectl logs job/healthchecker
 ----
 all endpoints healthy
 
-# No selector was generated: the labels of the template are it, and that is what
-# batch/v1 calls manualSelector (Convert_v1beta1_JobSpec_To_batch_JobSpec). All
-# that was left out has the defaults of today, the limit of 6 among them, which
-# the first releases did not have.
+# No selector was generated, so the Job selects its pods by the template's labels.
+# batch/v1 calls this manualSelector (Convert_v1beta1_JobSpec_To_batch_JobSpec).
+# The omitted fields get today's defaults. These include a backoffLimit of 6,
+# although the first releases had no such limit.
 
 kubectl describe job healthchecker
 ----

@@ -1,10 +1,9 @@
-# A Job ends; that is all there is to it.
+# A Job runs its program until it succeeds, and then stops.
 #
-# A Deployment keeps programs running: one that exits is started again, with 0
-# or without. A Job runs its program until it has succeeded, which means that it
-# has exited with 0, and then leaves it alone. People also expect a Job to come
-# round again, like a line of a crontab. It does not: a Job has no schedule of
-# its own. That is what a CronJob is for, which makes a new Job each time
+# In a Deployment, a program that exits is started again, whatever its exit code.
+# In a Job, a program that exits with 0 has succeeded, and is not started again. A
+# Job has no schedule either. To repeat work on a schedule, use a CronJob, which
+# creates a new Job each time
 # (kubernetes.io/docs/concepts/workloads/controllers/job).
 
 do succeed after 5s saying "3.14159"
@@ -21,8 +20,9 @@ spec:
 ----
 job.batch/pi created
 
-# The program ends after five seconds. The controller is notified of it and waits
-# for one second more, so that one sync serves many events (SyncJobBatchPeriod).
+# The program exits at 5s, and the Job completes at 6s. The Job controller waits
+# one second after a pod changes, so that one sync can handle many changes
+# (SyncJobBatchPeriod).
 
 run events
 ----
@@ -46,8 +46,8 @@ pod/pi-cwk8l   0/1     Completed   0          6s
 ----
 ----
 
-# And now nothing happens any more: not in an hour, and not ever. (To run until
-# the cluster is idle takes no time at all.)
+# An hour later, the program has not run again, and it never will. "until idle"
+# advances the clock until nothing more can happen, and here it returns at once.
 
 run 1h
 ----
@@ -68,8 +68,8 @@ until idle events
 ----
 1h0m6s: now
 
-# Who wants the program to run again makes a Job of another name, or deletes
-# this one and makes it anew.
+# To run the program again, create a Job with another name, or delete this Job and
+# create it again.
 
 kubectl delete job pi
 ----

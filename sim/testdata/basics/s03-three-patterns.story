@@ -1,15 +1,17 @@
-# Three patterns.
+# Three ways to combine completions and parallelism.
 #
-# completions says how many pods must succeed, parallelism how many may run at
-# once. Two numbers make three patterns (kubernetes.io/docs/concepts/workloads/
-# controllers/job, "Parallel execution for Jobs"):
+# completions says how many pods must succeed, and parallelism says how many may
+# run at once. There are three common patterns
+# (kubernetes.io/docs/concepts/workloads/controllers/job, "Parallel execution for
+# Jobs"):
 #
 #   one shot            completions 1 (the default), parallelism 1 (the default)
 #   fixed completions   completions 10, parallelism 5
 #   work queue          completions left out, parallelism 5
 #
-# The third is the one that people get wrong: leaving completions out while
-# parallelism is given does not mean 1, and does not mean parallelism either.
+# The third pattern is often misunderstood. If parallelism is set and completions
+# is left out, completions stays unset. It defaults neither to 1 nor to
+# parallelism.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -34,7 +36,7 @@ rules:
         - succeed after 5s
 ----
 
-# One shot: one pod, one success.
+# One shot: the Job completes when its only pod succeeds.
 
 apply
 apiVersion: batch/v1
@@ -61,10 +63,10 @@ pods job/oneshot
 ----
 oneshot-s6bw5: created at 0s, Completed
 
-# Fixed completions: ten pods, five at a time. Each works off ten items, so a
-# hundred are done when ten pods have succeeded. The second five come one second
-# after the first five have ended: the controller handles all events of one second
-# in one sync (SyncJobBatchPeriod).
+# Fixed completions: the Job runs ten pods, five at a time. Each pod stands for a
+# batch of ten items, so ten successes cover a hundred items. The second five pods
+# are created one second after the first five finish, because the controller
+# batches pod changes for one second (SyncJobBatchPeriod).
 
 apply
 apiVersion: batch/v1
@@ -102,12 +104,14 @@ parallel-qjd5f: created at 22s, Completed
 parallel-cwtqw: created at 22s, Completed
 parallel-899jh: created at 22s, Completed
 
-# Work queue: five consumers share a hundred items. The first needs one second for
-# an item, the second two, and so on to five, so the fast ones take more. Each
-# ends with exit code 0 when it finds the queue empty. The manifest does not say
-# how many pods are to succeed (it has no completions); the pods find out by
-# themselves when the work is done. From the first success on, the controller
-# starts no more pods, but lets those that run finish what they hold (manageJob).
+# Work queue: five consumers share a hundred items. The first consumer needs one
+# second per item, the second needs two seconds, and so on, so the faster
+# consumers take more items. Each consumer exits with 0 when it finds the queue
+# empty.
+#
+# The manifest has no completions, so the pods decide when the work is done. After
+# the first success, the controller creates no more pods, but lets the running
+# pods finish (manageJob).
 
 apply
 apiVersion: batch/v1
@@ -149,8 +153,8 @@ consumers-r7nqr: created at 33s, Completed
 consumers-7zlcv: created at 33s, Completed
 consumers-pj52d: created at 33s, Completed
 
-# All five have succeeded, and COMPLETIONS says 5/1 of 5: five successes, where one
-# of the five pods would have been enough.
+# In the COMPLETIONS column above, "5/1 of 5" means that five pods succeeded, one
+# success was required, and parallelism is 5.
 
 why job/consumers
 ----
@@ -160,7 +164,8 @@ why job/consumers
 1m18s: work queue: 5 successes, and no active pod is left, so the Job has succeeded
 1m18s: tracking finalizers: 2 succeeded and 0 failed pods are counted: the totals are 5 succeeded and 0 failed
 
-# No item was left.
+# "unused" lists the parts of the workload that no container used. It prints
+# nothing, so no item is left in the queue.
 
 unused
 ----

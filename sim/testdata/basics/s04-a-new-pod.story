@@ -1,12 +1,12 @@
-# What fails is replaced, not repaired.
+# With restartPolicy Never, a failed pod is replaced by a new pod.
 #
-# With restartPolicy Never a pod has one try. When it fails, it stays as it is,
-# Failed, and the Job controller makes another from the template: a new name, a
-# new uid, nothing left over from the first.
+# The failed pod stays in phase Failed. The Job controller creates another pod
+# from the template, with a new name and a new UID.
 #
-# In between is the delay after failures: 10 s after the first one in a row,
-# doubling (DefaultJobPodFailureBackOff). It counts from the end of the failed
-# pod, not from when the controller was notified of it.
+# The controller waits before it creates the replacement. This back-off is 10s
+# after the first failure, and doubles with each consecutive failure
+# (DefaultJobPodFailureBackOff). It counts from when the failed pod finished, not
+# from when the controller saw the failure.
 
 do fail after 3s saying "cannot reach the database", succeed after 3s saying "migrated"
 
@@ -49,7 +49,8 @@ kubectl get jobs
 NAME      STATUS     COMPLETIONS   DURATION   AGE
 migrate   Complete   1/1           17s        17s
 
-# The first pod ended at 3 s, the second was made at 13 s. Why:
+# The first pod failed at 3s, so the second pod was created at 13s. "why" lists
+# the controller's decisions.
 
 why job/migrate
 ----
@@ -60,8 +61,8 @@ why job/migrate
 17s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 17s: tracking finalizers: pod migrate-k6sb8 counts as succeeded: the totals are 1 succeeded and 1 failed
 
-# The second has the labels, the image and the owner of the first: those of the
-# template and of the Job.
+# Both pods have the same labels, because they come from the same template. Each
+# pod has its own log.
 
 kubectl get pods --show-labels
 ----

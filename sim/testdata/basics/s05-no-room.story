@@ -1,9 +1,8 @@
-# A pod without a node.
+# A Job waits while no node has capacity for its pod.
 #
-# Making a pod costs nothing; running it needs a node with room. Where there is
-# none the pod stays Pending, and the scheduler says why. To the Job such a pod
-# is an active one: it has not failed, it has not succeeded, nothing is counted
-# and nothing is replaced. The Job waits, and would for ever.
+# The pod stays Pending, and the scheduler gives the reason in a FailedScheduling
+# event. The Job counts a Pending pod as active, so it records no failure and
+# creates no replacement. By default, the Job waits forever.
 
 cluster nodes=small:1
 
@@ -16,8 +15,9 @@ rules:
 - run: succeed after 5s
 ----
 
-# One node, with room for one pod, and that room is taken. (A real scheduler says
-# so again every five minutes; here it says it once.)
+# The only node can hold one pod, and the pod "hog" fills it. A real scheduler
+# repeats the FailedScheduling event every five minutes, but jobsim reports it
+# once.
 
 apply
 apiVersion: v1
@@ -66,7 +66,8 @@ show job/patient status.active status.failed
 status.active: 1
 status.failed: none
 
-# Ten minutes on, nothing has changed. Room comes when the other pod goes.
+# After ten minutes, the Job's pod is still Pending. It is scheduled as soon as
+# "hog" is deleted.
 
 kubectl delete pod hog
 ----
@@ -93,5 +94,5 @@ pod/patient-2dnzw   0/1     Completed   0          10m
 ----
 ----
 
-# A Job that should give up instead needs activeDeadlineSeconds; see
-# s14-deadline.
+# To make a Job give up instead, set activeDeadlineSeconds. See
+# s14-deadline.story.

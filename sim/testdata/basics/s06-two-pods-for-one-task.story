@@ -1,12 +1,11 @@
-# Two pods for one task.
+# A Job with completions 1 and parallelism 1 can run two pods at once.
 #
-# "A Job with completions 1 and parallelism 1 runs its program once." Nearly
-# always. Kubernetes cannot look into a machine that does not answer: it may be
-# down, or it may only be cut off and still be at work. After a while it gives up
-# on the pod there and makes another, and from then on two may run at once. The
-# documentation warns of it (kubernetes.io/docs/concepts/workloads/controllers/job,
-# "Handling Pod and container failures"). Programs must be able to stand that: take
-# a lock, or make running twice harmless.
+# If a node stops responding, Kubernetes cannot tell whether the node is down or
+# only disconnected. After a while, it gives up on the node's pod and creates a
+# replacement, although the first pod may still be running. The documentation
+# warns of this (kubernetes.io/docs/concepts/workloads/controllers/job, "Handling
+# Pod and container failures"). A program must therefore take a lock, or be safe
+# to run twice.
 
 cluster nodes=east:10,west:10
 
@@ -32,14 +31,15 @@ pods wide
 ----
 report-2mzrw: created at 0s on east, Running
 
-# One minute in, the network of its node breaks. The program runs on.
+# At 1m, the pod's node loses its connection to the API server. The program keeps
+# running.
 
 node lose east
 
-# The node is missed after 50 s of silence (--node-monitor-grace-period): its pod
-# counts as not ready. Then the pod is left alone for 300 s more
-# (DefaultTolerationSeconds), and at 6m50s it is marked for deletion. The kubelet
-# is cut off and does not see that, so the pod stays Terminating.
+# After 50s without a heartbeat, the node and its pod are marked not ready
+# (--node-monitor-grace-period). The pod tolerates this for 300s
+# (DefaultTolerationSeconds), and is marked for deletion at 6m50s. The
+# disconnected kubelet does not see the deletion, so the pod stays Terminating.
 
 run 6m events
 ----
@@ -58,12 +58,11 @@ pods wide
 report-2mzrw: created at 0s on east, Terminating
 report-k2g4g: created at 6m51s on west, Running
 
-# In a Job, a pod that is being deleted counts as failed, whatever it may still be
-# doing (podReplacementPolicy TerminatingOrFailed, the default). So another was
-# made, on the other node: at once, because the delay of 10 s after a failure is
-# counted from when the lost pod turned not ready, five minutes ago
-# (getFinishedTime). Two programs now do the same work, and the Job knows of one
-# active pod.
+# With the default podReplacementPolicy, TerminatingOrFailed, a terminating pod
+# counts as failed even if it is still running. The Job therefore created a
+# replacement, which runs on the other node. The 10s back-off had already passed,
+# because it counts from when the first pod became not ready (getFinishedTime).
+# Two programs are now doing the same work, but the Job reports one active pod.
 
 show job/report status.active status.terminating status.failed
 ----
@@ -77,8 +76,8 @@ why job/report
 6m51s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 6m51s: tracking finalizers: pod report-2mzrw counts as failed: the totals are 0 succeeded and 1 failed
 
-# At ten minutes the network is back. The kubelet of east learns that its pod was
-# to be deleted, and stops it.
+# At 10m, the node "east" reconnects. Its kubelet sees that the first pod was
+# deleted, and stops it.
 
 run 3m
 ----

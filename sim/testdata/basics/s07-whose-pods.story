@@ -1,10 +1,10 @@
-# Whose pods are these?
+# A Job finds its pods with a label selector.
 #
-# A Job finds its pods by a selector. You need not write one: the API server picks
-# a label that no other Job has, the Job's uid, puts it on the template and makes
-# it the selector (job strategy, generateSelector). The same labels are there
-# twice: with the prefix batch.kubernetes.io/ since Kubernetes 1.27, and without
-# as they always were.
+# You do not need to write the selector. The API server adds a label with the
+# Job's UID to the pod template, and generates a selector for that label
+# (generateSelector in the Job strategy). It also adds a label with the Job's
+# name. Since Kubernetes 1.27, each of these labels appears twice: with the prefix
+# batch.kubernetes.io/, and under its original key.
 
 do succeed after 5m
 
@@ -34,16 +34,16 @@ kubectl get pods --show-labels
 NAME       READY   STATUS    RESTARTS   AGE   LABELS
 pi-cwk8l   1/1     Running   0          10s   batch.kubernetes.io/controller-uid=d8bb249f-be6b-4ba3-adbe-2d132f2d016b,batch.kubernetes.io/job-name=pi,controller-uid=d8bb249f-be6b-4ba3-adbe-2d132f2d016b,job-name=pi
 
-# So "give me the pods of that Job" is a query by label:
+# To list a Job's pods, select them by label.
 
 kubectl get pods -l job-name=pi
 ----
 NAME       READY   STATUS    RESTARTS   AGE
 pi-cwk8l   1/1     Running   0          10s
 
-# With a selector of one's own (and manualSelector: true, see s08) a new Job can
-# take over the pods of an old one. Say that the Job "first" has to get a new name
-# while its pod runs.
+# With a manual selector, a new Job can take over the pods of an old Job (see also
+# s08-manual-selector.story). Suppose that the Job "first" must be renamed while
+# its pod is running.
 
 apply
 apiVersion: batch/v1
@@ -69,7 +69,8 @@ kubectl get pods -l task=convert
 NAME          READY   STATUS    RESTARTS   AGE
 first-5r4gx   1/1     Running   0          20s
 
-# The Job goes, its pod stays.
+# Delete the Job, but keep its pod. The pod loses its owner reference and its
+# finalizer. ("pod/2" means the second pod in the cluster.)
 
 kubectl delete job first --cascade=orphan
 ----
@@ -91,8 +92,8 @@ metadata.finalizers: none
 metadata.labels:
   task: convert
 
-# And here is the new one. It finds a pod that matches and has no controller,
-# makes itself its controller, and creates none.
+# The Job "second" has the same selector. It adopts the unowned pod instead of
+# creating a pod.
 
 apply
 apiVersion: batch/v1

@@ -1,10 +1,10 @@
-# A selector of one's own has to be asked for.
+# A Job may have a custom selector only if it sets manualSelector: true.
 #
-# A hand-written selector that matches somebody else's pods lets two Jobs fight:
-# one deletes what the other makes. Most who write one copied it from a
-# Deployment and did not mean it. So batch/v1 refuses it, unless manualSelector
-# says that it is meant. The API server added its own label to the selector, and
-# now looks whether nothing else is in it (validateGeneratedSelector).
+# A custom selector can match unrelated pods, which the Job may then adopt and
+# delete. Such a selector is often copied from a Deployment by mistake, so
+# batch/v1 requires an explicit opt-in. Without manualSelector, the API server
+# adds its generated label to the selector, and rejects the Job because the
+# selector also has a custom label (validateGeneratedSelector).
 
 apply
 apiVersion: batch/v1
@@ -20,6 +20,7 @@ spec:
 ----
 The Job "mine" is invalid: spec.selector: Invalid value: {"matchLabels":{"batch.kubernetes.io/controller-uid":"76bb37ba-c746-41ed-a601-b4875396e9e2","task":"convert"}}: `selector` not auto-generated
 
+# With manualSelector: true, the same Job is accepted.
 apply
 apiVersion: batch/v1
 kind: Job
@@ -35,8 +36,8 @@ spec:
 ----
 job.batch/mine created
 
-# manualSelector: true without a selector, and a selector that does not match the
-# pods which the Job would make:
+# The next two Jobs are invalid. The first sets manualSelector but has no
+# selector. The second has a selector that does not match its pod template.
 
 apply
 apiVersion: batch/v1
@@ -69,8 +70,8 @@ spec:
 ----
 The Job "other" is invalid: spec.template.metadata.labels: Invalid value: {"task":"convert"}: `selector` does not match template `labels`
 
-# extensions/v1beta1 had the field the other way round: autoSelector, false if it
-# is not given. So a selector needs no permission there,
+# extensions/v1beta1 had the opposite field, autoSelector, which defaults to
+# false. A custom selector needs no opt-in in that API version.
 
 apply
 apiVersion: extensions/v1beta1
@@ -86,7 +87,8 @@ spec:
 ----
 job.batch/old created
 
-# and it is the generated one that has to be asked for.
+# To get a generated selector, an extensions/v1beta1 Job must set autoSelector:
+# true.
 
 apply
 apiVersion: extensions/v1beta1

@@ -1,10 +1,10 @@
-# What is left when all is over.
+# A finished Job and its pods stay until they are deleted.
 #
-# A Job that has finished stays, and so do its pods, so that one can look: at the
-# numbers, at the logs, at why it failed. Only the user removes a Job, or
-# ttlSecondsAfterFinished (kubernetes.io/docs/concepts/workloads/controllers/job,
-# "Clean up finished jobs automatically"). The pods are no load: they hold no
-# processor and no memory, only a row in the store and a log on the node.
+# This lets you read the Job's status and the pods' logs afterwards. To remove a
+# Job, delete it or set ttlSecondsAfterFinished
+# (kubernetes.io/docs/concepts/workloads/controllers/job, "Clean up finished jobs
+# automatically"). A finished pod uses no CPU or memory on its node. Only its API
+# object and its logs remain.
 
 do fail after 2s saying "no such table: orders", succeed after 2s saying "42 rows"
 
@@ -24,7 +24,7 @@ run
 ----
 14s: now
 
-# A week later it is all still there, the failed try too.
+# A week later, the Job and both pods still exist, including the pod that failed.
 
 run 168h
 ----
@@ -50,7 +50,7 @@ kubectl logs count-v7zxx
 ----
 42 rows
 
-# Deleting the Job takes the pods, and with them the logs.
+# Deleting the Job with kubectl also deletes its pods and their logs.
 
 kubectl delete job count
 ----
@@ -68,9 +68,9 @@ kubectl logs count-v7zxx
 ----
 error: error from server (NotFound): pods "count-v7zxx" not found in namespace "default"
 
-# In 2016 the same pods seemed to vanish when they had ended: kubectl get pods of
-# release 1.2 hid them. They were there; -a showed them. (Jobs were never
-# hidden.)
+# In Kubernetes 1.2, from 2016, finished pods seemed to vanish, because "kubectl
+# get pods" hid them unless you passed -a. It did not hide finished Jobs. The next
+# cluster imitates that release.
 
 cluster release=1.2
 

@@ -1,10 +1,10 @@
-# restartPolicy Never: a pod for each failure.
+# With restartPolicy Never, each failure leaves a failed pod.
 #
-# "Never" is about the containers of one pod: they are not restarted. It is not
-# about the Job, which goes on trying with new pods. A typing error in a command,
-# perl1 for perl, is therefore tried seven times, and each try leaves a failed
-# pod behind (job controller, syncJob; spec.backoffLimit is 6 by default, and the
-# seventh failure is the first that is more than 6).
+# "Never" means that the kubelet does not restart the pod's containers. The Job
+# still retries, with new pods. Here the command has a typo, perl1 for perl, so
+# every pod fails. backoffLimit is 6 by default, and the Job fails when it has
+# more failures than that (syncJob in the Job controller). The command is
+# therefore tried seven times.
 
 do commandNotFound perl1
 
@@ -23,8 +23,7 @@ spec:
 ----
 job.batch/pi created
 
-# Two minutes in: four pods have failed, and the count of failures has grown by
-# one with each.
+# After two minutes, four pods have failed.
 
 run 2m
 ----
@@ -51,8 +50,7 @@ pi-89v8s: created at 10s, StartError
 pi-nb985: created at 30s, StartError
 pi-282mk: created at 1m10s, StartError
 
-# What is wrong is to be read in the pod, not in the Job, which cannot know what
-# would help.
+# The cause appears in the pod's events. The Job does not report it.
 
 kubectl get events | grep pod/pi-cwk8l
 ----
@@ -62,7 +60,7 @@ kubectl get events | grep pod/pi-cwk8l
 2m          Normal    Created            pod/pi-cwk8l   Container created
 2m          Warning   Failed             pod/pi-cwk8l   Error: failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: error during container init: exec: "perl1": executable file not found in $PATH: unknown
 
-# Left alone, the Job gives up at the seventh failure. All seven pods stay.
+# The Job gives up at the seventh failure. All seven pods remain.
 
 run
 ----

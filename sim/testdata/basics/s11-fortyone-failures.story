@@ -1,12 +1,12 @@
-# Forty-one failed pods in a minute.
+# In Kubernetes 1.2, a broken Job could leave 41 failed pods in a minute.
 #
-# In 2016, in release 1.2, there was no backoffLimit, and no delay either; both
-# came with 1.8 (kubernetes/kubernetes#51153). The controller replaced a failed
-# pod the moment it was notified, so that a command which does not exist filled a
-# cluster with dead pods as fast as its nodes could start them. People who have
-# seen that still write restartPolicy: OnFailure out of fear of Never.
+# That release, from 2016, had neither backoffLimit nor a back-off between pods.
+# Both arrived in 1.8 (kubernetes/kubernetes#51153). The controller replaced a
+# failed pod immediately, so a mistyped command filled the cluster with failed
+# pods as fast as the nodes could start them. Some people still avoid
+# restartPolicy Never for this reason.
 #
-# Here a node takes 1.45 s to start a container, in a cluster of that time.
+# This cluster imitates 1.2, and its node takes 1.45s to start a container.
 
 cluster release=1.2 start=1450ms
 
@@ -28,27 +28,29 @@ run 1m
 ----
 1m0s: now
 
-# Running is what describe called them then, also one that is still starting. Today it
-# says Active. (examples/manifests/pi-2016.yaml is this Job, with its cluster in a file.)
+# In 1.2, kubectl describe counted a pod as "Running" even while it was starting.
+# Today it says "Active". To run a Job like this one from a file, see
+# examples/manifests/pi-2016.yaml.
 
 kubectl describe job pi | grep Statuses
 ----
 Pods Statuses:    1 Running / 0 Succeeded / 41 Failed
 
-# kubectl of that time hid pods that had ended: one pod, and nothing to worry about.
+# kubectl 1.2 hid finished pods, so this list gives no sign of the 41 failures.
 
 kubectl get pods
 ----
 NAME       READY     STATUS              RESTARTS   AGE
 pi-wnps5   0/1       ContainerCreating   0          1s
 
-# The events show it, up to a point. Each pod makes one, and all are alike but for
-# a name: from the tenth on they go into a single event, which bears the latest
-# name (client-go: EventAggregator; the note read "events with common reason
-# combined" in 2016). And after 25 events in a short time about one object, the
-# events of a component are dropped (EventSourceObjectSpamFilter, which 1.2 did
-# not have): so it is 16 here, and the count of that event is not the count of the
-# pods.
+# The events account for only some of the pods. Each new pod causes an event, and
+# from the tenth on, these similar events are combined into one that names the
+# latest recorded pod (EventAggregator in client-go). In 2016, the combined
+# message read "events with common reason combined".
+#
+# After a burst of 25 events about one object, a component drops further events
+# (EventSourceObjectSpamFilter). jobsim applies this filter here, although 1.2 did
+# not have it. That leaves nine single events and 16 combined events for 42 pods.
 
 kubectl describe job pi | grep SuccessfulCreate
 ----
@@ -63,8 +65,8 @@ kubectl describe job pi | grep SuccessfulCreate
   Normal  SuccessfulCreate  49s                 job-controller  Created pod: pi-fvr2x
   Normal  SuccessfulCreate  26s (x16 over 47s)  job-controller  (combined from similar events): Created pod: pi-85c45
 
-# The same manifest in 1.36: three failed pods after a minute, seven in all, and
-# after ten minutes and a half an end.
+# In today's Kubernetes, the same Job has three failed pods after a minute. It
+# fails after about ten and a half minutes, with seven pods in total.
 
 cluster start=1450ms
 

@@ -1,8 +1,7 @@
-# restartPolicy OnFailure: one pod, again and again.
+# With restartPolicy OnFailure, a failed container restarts in the same pod.
 #
-# The kubelet restarts a failed container inside the same pod. The pod has not
-# failed, it is not replaced, and the Job has nothing to count: status.failed
-# stays 0 however often the program crashes. What grows is RESTARTS, in the pod.
+# The pod itself does not fail, so the Job does not replace it, and the restarts
+# do not increase status.failed. They appear in the pod's RESTARTS column.
 
 do fail after 1s saying "attempt {attempt}: connection refused"
 
@@ -33,16 +32,17 @@ pod/pi-cwk8l   0/1     CrashLoopBackOff   3 (6s ago)   40s
 ----
 ----
 
-# "1 Running / 0 Succeeded / 0 Failed", as describe put it once; today it says
-# Active.
+# After three restarts, the Job has one active pod and no failed pods. Older
+# versions of kubectl printed "1 Running / 0 Succeeded / 0 Failed".
 
 kubectl describe job pi | grep Statuses
 ----
 Pods Statuses:    1 Active (0 Ready) / 0 Succeeded / 0 Failed
 
-# The log that one gets is that of the latest run, be it over: here the fourth, the
-# first and three restarts. While the container waits, --previous is the same run
-# (kubelet: validateContainerLogStatus); what the third wrote is lost.
+# kubectl logs shows the container's latest run, even if that run has ended. Here
+# it is the fourth run. While the container waits to restart, --previous shows the
+# same run (validateContainerLogStatus in the kubelet), so the third run's log is
+# no longer available.
 
 kubectl logs pi-cwk8l
 ----
@@ -52,5 +52,6 @@ kubectl logs pi-cwk8l --previous
 ----
 attempt 4: connection refused
 
-# It does not go on for ever: with the default limit of 6, the sixth restart ends
-# the Job, and the pod is deleted with its log. That is another story.
+# The restarts do not go on forever. With the default backoffLimit of 6, the sixth
+# restart fails the Job, which deletes the pod and its log. See
+# ../pitfalls/p02-the-pod-and-its-log-vanish.story.

@@ -1,20 +1,19 @@
-# How a crash loop slows down.
+# The CrashLoopBackOff delay doubles until it reaches five minutes.
 #
-# A container that fails is restarted at once, the first time. The second restart
-# waits 10 s, and each further one twice as long as the one before, up to five
-# minutes: 10, 20, 40, 80, 160, 300, 300 … (kubelet: doBackOff,
-# initialCrashLoopBackOff, MaxCrashLoopBackOff; kubernetes.io/docs/concepts/
-# workloads/pods/pod-lifecycle, "Container restarts"). "CrashLoopBackOff" is not
-# an error of its own: it says that the kubelet is waiting, and the message says
-# for how long.
+# The first time a container fails, the kubelet restarts it immediately. The
+# following restarts wait 10s, 20s, 40s, 80s, 160s, and then 300s each (doBackOff,
+# initialCrashLoopBackOff and MaxCrashLoopBackOff in the kubelet;
+# kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle, "Container restarts").
+# CrashLoopBackOff is not a separate error. It means that the kubelet is waiting,
+# and its message says for how long.
 #
-# The wait is counted from the end of the failed run. It belongs to one container
-# of one pod, and is kept in the memory of the kubelet; another pod begins anew.
-# (jobsim's kubelet sees the end of a run at once; a real one looks about once a
-# second.)
+# The delay counts from the end of the failed run. The kubelet keeps it in memory
+# for each container of each pod, so a new pod starts without a delay. jobsim's
+# kubelet notices an exit immediately, whereas a real kubelet polls about once a
+# second.
 #
-# With OnFailure, restarts count against the Job's backoffLimit, so this Job has a
-# high one.
+# With OnFailure, restarts count toward backoffLimit, so this Job has a high
+# limit.
 
 do fail after 0s
 
@@ -31,7 +30,8 @@ spec:
 ----
 job.batch/pi created
 
-# The program fails the moment it starts. At 0 s it runs twice; then it waits.
+# The program fails as soon as it starts. It runs twice at 0s, and then the
+# kubelet waits 10s.
 
 run 0s
 ----
@@ -46,7 +46,7 @@ kubectl get pods
 NAME       READY   STATUS             RESTARTS     AGE
 pi-cwk8l   0/1     CrashLoopBackOff   1 (0s ago)   0s
 
-# Ten seconds later comes the third run, and fails. Now it waits for twenty,
+# The third run fails at 10s, and the delay doubles to 20s.
 
 run 10s
 ----
@@ -56,7 +56,7 @@ waiting
 ----
 pi-cwk8l: container main: CrashLoopBackOff: back-off 20s restarting failed container=main pod=pi-cwk8l_default(bff1daed-58ff-4ee6-80d8-469c0f0d8d00)
 
-# then for forty,
+# After the fourth run, the delay is 40s.
 
 run 20s
 ----
@@ -66,7 +66,7 @@ waiting
 ----
 pi-cwk8l: container main: CrashLoopBackOff: back-off 40s restarting failed container=main pod=pi-cwk8l_default(bff1daed-58ff-4ee6-80d8-469c0f0d8d00)
 
-# for eighty,
+# After the fifth run, it is 80s.
 
 run 40s
 ----
@@ -76,7 +76,7 @@ waiting
 ----
 pi-cwk8l: container main: CrashLoopBackOff: back-off 1m20s restarting failed container=main pod=pi-cwk8l_default(bff1daed-58ff-4ee6-80d8-469c0f0d8d00)
 
-# for 160,
+# After the sixth run, it is 160s.
 
 run 80s
 ----
@@ -86,7 +86,7 @@ waiting
 ----
 pi-cwk8l: container main: CrashLoopBackOff: back-off 2m40s restarting failed container=main pod=pi-cwk8l_default(bff1daed-58ff-4ee6-80d8-469c0f0d8d00)
 
-# and at last for five minutes, which would have been 320 s but for the cap.
+# The next delay would be 320s, but it is capped at five minutes.
 
 run 160s
 ----
@@ -96,7 +96,7 @@ waiting
 ----
 pi-cwk8l: container main: CrashLoopBackOff: back-off 5m0s restarting failed container=main pod=pi-cwk8l_default(bff1daed-58ff-4ee6-80d8-469c0f0d8d00)
 
-# All further waits are as long. The same again, as the kubelet decided it:
+# All later delays are five minutes too. "why" lists the kubelet's decisions.
 
 run 10m
 ----
@@ -113,8 +113,9 @@ why pod/1
 10m10s: CrashLoopBackOff: container main restarts 5m0s after run 8 ended
 15m10s: CrashLoopBackOff: container main restarts 5m0s after run 9 ended
 
-# The events do not name the delay: one row, counted up at each wait. (A real
-# kubelet looks at the pod several times while it waits, and counts higher.)
+# The BackOff event does not give the delay. Its count grows by one for each wait.
+# A real kubelet can sync the pod several times during a wait, so its count can be
+# higher.
 
 kubectl describe pod pi-cwk8l | grep Back-off
 ----

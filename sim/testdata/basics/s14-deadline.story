@@ -1,10 +1,10 @@
-# activeDeadlineSeconds: the Job's own clock.
+# activeDeadlineSeconds limits how long the whole Job may run.
 #
-# The deadline is on the Job, not on a pod: it counts from the Job's start time,
-# over all pods and all tries, however many backoffLimit would still allow
+# The deadline counts from the Job's start time, and covers all pods and retries.
+# It applies even if backoffLimit would allow more retries
 # (kubernetes.io/docs/concepts/workloads/controllers/job, "Job termination and
-# cleanup"). When it has passed, the pods that run are deleted, and count as
-# failed.
+# cleanup"). When the deadline passes, the Job's active pods are deleted, and
+# count as failed.
 
 do hang
 
@@ -74,16 +74,16 @@ Events:
   Normal   SuccessfulDelete  1s    job-controller  Deleted pod: pi-deadline-b8ghd
   Warning  DeadlineExceeded  0s    job-controller  Job was active longer than specified deadline
 
-# The pod is gone, and its log with it.
+# The pod was deleted, so its log is gone too.
 
 kubectl get jobs,pods
 ----
 NAME                    STATUS   COMPLETIONS   DURATION   AGE
 job.batch/pi-deadline   Failed   0/1           2s         2s
 
-# The Job says twice that it has failed: FailureTarget when the controller decided
-# it, and Failed when no pod was terminating any more (since 1.31;
-# kubernetes.io/docs/concepts/workloads/controllers/job, "Terminal Job
+# Since Kubernetes 1.31, a failed Job has two conditions. It gets FailureTarget
+# when the controller decides to fail it, and Failed when all its pods have
+# terminated (kubernetes.io/docs/concepts/workloads/controllers/job, "Terminal Job
 # conditions").
 
 show job/pi-deadline status.failed status.conditions

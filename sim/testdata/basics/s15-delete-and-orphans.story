@@ -1,10 +1,10 @@
-# Delete a Job, and its pods stay. Or go.
+# Whether deleting a Job also deletes its pods depends on the client.
 #
-# It depends on who asks. The API leaves the pods of a Job alone unless told
-# otherwise; so it was when Jobs had no owner references, and so it has to stay
-# (jobStrategy.DefaultGarbageCollectionPolicy). kubectl delete asks for
-# background deletion, and the garbage collector takes the pods. So "kubectl does
-# it" proves nothing about what a program with a client library will do.
+# By default, the API server orphans the pods of a deleted Job. This default dates
+# from before Jobs used owner references, and stays for compatibility
+# (jobStrategy.DefaultGarbageCollectionPolicy). kubectl delete requests background
+# deletion instead, so the garbage collector deletes the pods. A program that uses
+# a client library must request that itself.
 
 do succeed after 1h
 
@@ -26,8 +26,8 @@ run 10s
 ----
 10s: now
 
-# First through the API, with nothing said: DELETE /apis/batch/v1/namespaces/
-# default/jobs/pi. The answer carries a warning.
+# First, send DELETE /apis/batch/v1/namespaces/default/jobs/pi without a
+# propagation policy. The response contains a warning.
 
 delete-through-api job/pi
 ----
@@ -43,8 +43,8 @@ NAME           READY   STATUS    RESTARTS   AGE
 pod/pi-89v8s   1/1     Running   0          70s
 pod/pi-cwk8l   1/1     Running   0          70s
 
-# The pods run on, without an owner and without the finalizer. They are found by
-# the label that the Job left on them.
+# The pods keep running, without an owner or the Job's finalizer. You can still
+# find them by their job-name label.
 
 show pod/1 metadata.ownerReferences metadata.finalizers
 ----
@@ -70,7 +70,8 @@ kubectl get pods
 ----
 No resources found in default namespace.
 
-# Now kubectl. The pods go with the Job.
+# Now create the Job again, and delete it with kubectl. This time the pods are
+# deleted too.
 
 apply
 apiVersion: batch/v1

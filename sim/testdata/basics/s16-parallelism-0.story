@@ -1,9 +1,9 @@
-# parallelism: 0 puts a Job on hold.
+# Setting parallelism to 0 pauses a Job.
 #
-# Nothing is created while parallelism is 0, and what runs is deleted, without
-# being counted as failed. What has ended stays and stays counted. It is the old
-# way to pause a Job; spec.suspend (KEP-2232) is the new one, which also stops the
-# clock of activeDeadlineSeconds.
+# The controller creates no pods, and deletes the active pods without counting
+# them as failed. Finished pods remain, and still count. The newer way to pause a
+# Job is spec.suspend (KEP-2232), which also stops and resets the timer for
+# activeDeadlineSeconds.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -47,7 +47,7 @@ pod/batch-ts2zf   1/1     Running     0          9s
 ----
 ----
 
-# Two have succeeded, two run. Hold.
+# Two pods have succeeded, and two are running. Pause the Job.
 
 edit job/batch
 spec: {parallelism: 0}
@@ -79,8 +79,8 @@ status:
   terminating: 0
   uncountedTerminatedPods: {}
 
-# The two that ran were deleted and count as nothing: neither failed nor succeeded.
-# An hour later nothing has moved. Go on.
+# The two running pods were deleted, and count as neither failed nor succeeded.
+# The Job made no progress for an hour. Now resume it.
 
 edit job/batch
 spec: {parallelism: 2}

@@ -1,10 +1,10 @@
-# Several containers: the last one out.
+# A pod finishes only when all its containers have exited.
 #
-# A pod ends when all of its containers have ended. A helper that never ends, a
-# proxy or a log shipper beside the work, keeps the pod Running and the Job
-# active, though the work is long done (kubernetes/kubernetes#25908). Since 1.29
-# such a helper belongs among the init containers with restartPolicy Always
-# (KEP-753): then it does not count.
+# A helper that never exits, such as a proxy or a log shipper, keeps the pod
+# Running and the Job active after the work is done (kubernetes/kubernetes#25908).
+# Since Kubernetes 1.29, you can declare the helper as a native sidecar, which is
+# an init container with restartPolicy Always (KEP-753). It then does not keep the
+# pod running.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -18,7 +18,8 @@ rules:
   run: hang
 ----
 
-# Two that end: the pod is done when the slower one is.
+# In the first Job, both containers exit. The pod completes when the slower
+# container does, at 20s.
 
 apply
 apiVersion: batch/v1
@@ -50,7 +51,7 @@ kubectl get jobs
 NAME       STATUS     COMPLETIONS   DURATION   AGE
 both-end   Complete   1/1           21s        21s
 
-# And one that does not end.
+# The second Job adds the container "shipper", which never exits.
 
 apply
 apiVersion: batch/v1
@@ -83,9 +84,9 @@ NAME               READY   STATUS      RESTARTS   AGE
 both-end-nqsxz     0/2     Completed   0          24h
 never-ends-vxbzv   1/3     NotReady    0          24h
 
-# READY 1/3 and NotReady are the hint. Which container it is, the status of the
-# pod shows: each has a state of its own (status.containerStatuses, in the order
-# of their names).
+# READY 1/3 and the status NotReady hint at the problem. The pod's
+# status.containerStatuses, sorted by name, shows which container is still
+# running.
 
 containers pod/2
 ----
@@ -93,7 +94,7 @@ quick: terminated at 26s, Completed, exit code 0
 shipper: running since 21s
 slow: terminated at 41s, Completed, exit code 0
 
-# Nothing is going to happen any more.
+# The cluster is already idle, so this Job will never finish by itself.
 
 until idle events
 ----

@@ -1,15 +1,17 @@
-# A flaky task and its delays.
+# A flaky task is retried with growing delays.
 #
-# A task that succeeds four times in ten, with ten failures allowed, fails for good
-# about once in 275 (0.6 to the power of 11). In between come the delays: 10 s after
-# the first failure, then 20, 40, 80 s, each counted from the end of the failed run
-# (DefaultJobPodFailureBackOff, getRemainingTimeForFailuresCount).
+# Suppose that a task succeeds four times in ten. With backoffLimit 10, about one
+# Job in 275 fails (0.6 to the power of 11). The controller waits 10s after the
+# first failure, and then 20s, 40s, 80s and so on. Each delay counts from the end
+# of the failed run (DefaultJobPodFailureBackOff,
+# getRemainingTimeForFailuresCount).
 #
-# Here is one run of it, as it was recorded: four failures and a success, two seconds
-# each. That was an older release, whose delay came from its work queue and not from
-# the ends of the pods: it made the five pods at 0, 7, 17, 57 and 217 s, and the whole
-# took 3m39s. Release 1.36 makes them at 0, 12, 34, 76 and 158 s (each 2 s of work and
-# the delay after the one before), and takes 2m40s.
+# The first Job below fails four times and then succeeds. Each run takes 2s, so
+# the pods are created at 0s, 12s, 34s, 76s and 158s, and the Job takes 2m40s.
+#
+# This sequence of results was recorded on an older Kubernetes release, which took
+# the delays from the controller's work queue. There, the pods were created at 0s,
+# 7s, 17s, 57s and 217s, and the Job took 3m39s.
 
 do fail after 2s saying "ERROR:root:Task failed" x4, succeed after 2s saying "INFO:root:Task done"
 
@@ -65,8 +67,7 @@ kubectl logs flaky-qmc6v
 ----
 ERROR:root:Task failed
 
-# The arithmetic. Each delay shows twice, since the controller looks again a second
-# later, after its own change of the status.
+# "why" shows the delay that the controller chose after each failure.
 
 why job/flaky
 ----
@@ -86,8 +87,9 @@ why job/flaky
 2m40s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 2m40s: tracking finalizers: pod flaky-jc7zs counts as succeeded: the totals are 1 succeeded and 4 failed
 
-# The same with dice instead of a record: seed 8 throws what was recorded, and
-# another seed is another story. A seed is a run that one can have again.
+# Now each run succeeds at random, with a probability of 40%. A given seed always
+# produces the same results. Seed 8 happens to give four failures and a success
+# again.
 
 cluster seed=8
 
@@ -118,6 +120,7 @@ flaky-x7q8c: created at 34s, Error
 flaky-4pknh: created at 1m16s, Error
 flaky-j95rf: created at 2m38s, Completed
 
+# With seed 2, the second pod succeeds.
 cluster seed=2
 
 do 40% succeed after 2s saying "INFO:root:Task done" else fail after 2s saying "ERROR:root:Task failed"

@@ -1,11 +1,10 @@
-# restartPolicy: never
+# A Job's restartPolicy must be exactly "Never" or "OnFailure".
 #
-# Values of fields are case-sensitive, and a Job allows only two of the three
-# restart policies: a pod that is always restarted would never end. The API server
-# refuses the Job as a whole and names the field, the value and what is allowed
-# (validateJobSpec). A word that is no restart policy at all is refused twice: by
-# the rules for pods and by those for Jobs. "Did you mean" is added by jobsim: the API
-# server does not guess.
+# The value is case-sensitive, so the API server rejects a Job with "never". The
+# error names the field, the value and the supported values (validateJobSpec).
+# There are two errors, because the value fails the validation of both pods and
+# Jobs. The hint "did you mean" comes from jobsim; a real API server does not
+# print it.
 
 apply
 apiVersion: batch/v1
@@ -21,6 +20,8 @@ The Job "pi" is invalid:
 * spec.template.spec.restartPolicy: Unsupported value: "never": supported values: "Always", "OnFailure", "Never"; did you mean Never?
 * spec.template.spec.restartPolicy: Unsupported value: "never": supported values: "OnFailure", "Never"; did you mean Never?
 
+# "Always" is valid for a pod but not for a Job, because the pod would never
+# finish.
 apply
 apiVersion: batch/v1
 kind: Job
@@ -33,7 +34,7 @@ spec:
 ----
 The Job "pi" is invalid: spec.template.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"
 
-# Leaving it out does not help: the default for pods is Always.
+# A Job without a restartPolicy is rejected too, because the default is Always.
 
 apply
 apiVersion: batch/v1
@@ -46,7 +47,7 @@ spec:
 ----
 The Job "pi" is invalid: spec.template.spec.restartPolicy: Required value: valid values: "OnFailure", "Never"
 
-# Nothing was created.
+# None of these Jobs was created. With "Never", the Job is accepted.
 
 kubectl get jobs
 ----

@@ -1,9 +1,10 @@
-# A CronJob makes a Job at each slot.
+# A CronJob creates a Job at each scheduled time.
 #
-# "0 */5 * * *" is every five hours, on the hour, counted from midnight: the last
-# slot of a day is at 20:00, and the next one at 00:00 is only four hours later.
-# The controller looks 100 ms after a slot (nextScheduleDelta), and names the Job
-# after the slot, in minutes since 1970.
+# "0 */5 * * *" means every fifth hour, counted from midnight. The last run of a
+# day is at 20:00, so the next run, at 00:00, follows after only four hours. The
+# controller syncs the CronJob 100ms after each scheduled time
+# (nextScheduleDelta). The Job's name ends with the scheduled time, in minutes
+# since 1970.
 
 do succeed after 90s
 
@@ -26,8 +27,8 @@ run 20m events
 ----
 20m0s: now
 
-# Nothing has happened yet. From here to the end of the next day there are nine
-# slots.
+# No Job has been created yet. "slots" advances the clock and prints the outcome
+# of each scheduled run. There are nine runs in the next 47 hours.
 
 slots cronjob/report for=47h
 ----
@@ -41,7 +42,8 @@ Fri 2026-01-02 10:00:00 UTC: Run 100ms later, Complete after 1m31s
 Fri 2026-01-02 15:00:00 UTC: Run 100ms later, Complete after 1m31s
 Fri 2026-01-02 20:00:00 UTC: Run 100ms later, Complete after 1m31s
 
-# Of the Jobs that succeeded three are kept, by default, and one of those that failed.
+# By default, a CronJob keeps its last three successful Jobs and its last failed
+# Job.
 
 kubectl get jobs
 ----
@@ -113,8 +115,9 @@ Events:
   Normal  SuccessfulDelete  3h18m  cronjob-controller  Deleted job report-29455500
   Normal  SawCompletedJob   3h18m  cronjob-controller  Saw completed job: report-29456400, condition: Complete
 
-# batch/v1beta1 was served by Kubernetes 1.8 to 1.24, and batch/v2alpha1, where it
-# was switched on, by 1.4 to 1.20. Such manifests are read as what they meant.
+# Kubernetes 1.8 to 1.24 served CronJobs as batch/v1beta1. Kubernetes 1.4 to 1.20
+# could also serve batch/v2alpha1, where the kind was first called ScheduledJob.
+# jobsim converts such manifests to batch/v1 CronJobs.
 
 apply
 apiVersion: batch/v1beta1

@@ -1,7 +1,7 @@
-# Looking at Jobs.
+# Four kubectl commands cover most everyday work with Jobs.
 #
-# Four commands are enough for most of the time: get with -w to watch, logs,
-# describe, and delete by a label of one's own.
+# They are get (with -w to watch), logs, describe, and delete with a label
+# selector.
 
 cluster schedule=1s pull=3s start=1s
 
@@ -29,9 +29,9 @@ spec:
 ----
 job.batch/oneshot created
 
-# kubectl get pods -w prints a row for each revision of a pod, also for one that
-# changes nothing that the columns show. The node takes a second to be found,
-# the image three to arrive, the container one to start.
+# Like "kubectl get pods -w", "watch pods" prints a row for each update of a pod,
+# even if no column changes. In this cluster, scheduling takes 1s, pulling the
+# image takes 3s, and starting the container takes 1s.
 
 watch pods
 ----
@@ -97,7 +97,7 @@ Events:
   Normal  SuccessfulCreate  16s   job-controller  Created pod: oneshot-s6bw5
   Normal  Completed         0s    job-controller  Job completed
 
-# One label on everything of a chapter, and it is gone with one command.
+# If related Jobs share a label, one command deletes them all, with their pods.
 
 kubectl delete jobs -l chapter=jobs
 ----
