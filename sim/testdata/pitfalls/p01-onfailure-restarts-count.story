@@ -1,15 +1,14 @@
-# backoffLimit with restartPolicy OnFailure counts restarts.
+# With restartPolicy OnFailure, backoffLimit counts container restarts.
 #
-# kubernetes/kubernetes#54870: with OnFailure the failed container is restarted
-# in its pod, no pod fails, and so for a long time backoffLimit had nothing to
-# count: people saw a container restart for ever although they had set a limit.
+# A failed container restarts in its pod, so the pod does not fail. backoffLimit
+# originally counted only failed pods, and such containers restarted forever
+# despite the limit (kubernetes/kubernetes#54870).
 #
-# Today the job controller adds up the restarts of all containers, init
-# containers included, of all pods of the Job that are Running or Pending, and
-# the Job fails when the sum reaches the limit (pastBackoffLimitOnFailure). Note
-# "reaches": with Never a limit of 3 allows three more attempts after the first,
-# and with OnFailure the third restart is the end of it
-# (kubernetes/kubernetes#95433).
+# Today the Job controller adds up the restarts of all containers, including init
+# containers, in the Job's Running and Pending pods. The Job fails as soon as the
+# sum reaches the limit (pastBackoffLimitOnFailure). With Never, a limit of 3
+# allows three full retries. With OnFailure, the Job fails when the third retry
+# starts (kubernetes/kubernetes#95433).
 
 do fail after 5s
 
@@ -26,9 +25,9 @@ spec:
 ----
 job.batch/restarts created
 
-# The container runs from 0 s, at once again from 5 s, from 20 s after 10 s of
-# back-off, and from 45 s after 20 s. That is the third restart. The controller is
-# notified of it and syncs a second later: the fourth run is cut short.
+# The container starts at 0s. It restarts at 5s without a back-off, at 20s after a
+# 10s back-off, and at 45s after a 20s back-off. One second after this third
+# restart, the controller deletes the pod, which cuts the fourth run short.
 
 run events
 ----
@@ -58,9 +57,9 @@ show job/restarts status.failed status.succeeded
 status.failed: 1
 status.succeeded: none
 
-# The sum is over all pods. Three pods at a time that each restart once are
-# three restarts too: this Job fails after 6 s, and none of its containers was
-# restarted twice.
+# The sum covers all of the Job's active pods. In a new cluster, three parallel
+# pods each restart once, at 5s. That also reaches the limit of 3, although no
+# container has restarted twice.
 
 cluster
 

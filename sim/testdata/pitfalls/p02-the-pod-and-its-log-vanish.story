@@ -1,13 +1,11 @@
-# With OnFailure the pod and its log are gone when the limit is reached.
+# With OnFailure, a Job that reaches backoffLimit deletes its pod and the log.
 #
-# kubernetes/kubernetes#74848: a Job fails, and there is no pod to look at. People
-# expect the pod that failed to stay. But with OnFailure no pod has failed: the
-# one pod is active to the end, its container restarting, and a Job that fails
-# deletes its active pods (deleteActivePods), and their logs with them. The pods
-# of Never have failed by themselves before that, and stay.
+# Users expect a failed Job to leave a pod that they can inspect
+# (kubernetes/kubernetes#74848). But with OnFailure, the pod stays active while
+# its container restarts, and a failing Job deletes its active pods
+# (deleteActivePods). With Never, the pods have already failed, so they remain.
 #
-# Who wants to read the log of a Job that has failed uses Never, or has the logs
-# collected elsewhere.
+# To read the logs of failed runs later, use Never, or collect the logs elsewhere.
 
 do fail after 5s saying "cannot reach the database (run {run} of {pod})"
 
@@ -35,7 +33,7 @@ spec:
 job.batch/onfailure created
 job.batch/never created
 
-# As long as it restarts, the log of the run before is there.
+# While the pod exists, --previous shows the log of the previous run.
 
 run 20s
 ----
@@ -45,7 +43,7 @@ kubectl logs -l job-name=onfailure --previous
 ----
 cannot reach the database (run 2 of onfailure-5bdzk)
 
-# At the limit it is not.
+# After both Jobs have failed, only the Job "never" still has pods and logs.
 
 run
 ----
@@ -75,7 +73,7 @@ cannot reach the database (run 1 of never-22p99)
 cannot reach the database (run 1 of never-6bvh9)
 cannot reach the database (run 1 of never-l9cmp)
 
-# The events are what is left of the pod.
+# The Job's events still name the deleted pod.
 
 kubectl events --for job/onfailure
 ----

@@ -1,13 +1,13 @@
-# A limit of 0 with OnFailure: one restart too many.
+# With OnFailure, a backoffLimit of 0 does not prevent a second run.
 #
-# kubernetes/kubernetes#67848: backoffLimit 0 says "do not try again". With
-# OnFailure release 1.10 took it too literally and started no pod at all, because
-# no restarts are as many as 0. Since then 0 is a case of its own: the Job fails
-# when there has been any restart (pastBackoffLimitOnFailure). The kubelet knows
-# nothing of limits, however, and restarts the container at once; so limits 0
-# and 1 do the same, and a second run begins before the Job is stopped.
+# Kubernetes 1.10 started no pod at all for such a Job, because zero restarts had
+# already reached the limit of 0 (kubernetes/kubernetes#67848). Today, 0 is a
+# special case: the Job fails at the first restart (pastBackoffLimitOnFailure).
+# The kubelet ignores backoffLimit, and restarts the container immediately. Limits
+# of 0 and 1 therefore behave alike, and a second run starts before the controller
+# deletes the pod.
 #
-# Who wants exactly one run uses Never with a limit of 0.
+# To prevent retries, use restartPolicy Never with a backoffLimit of 0.
 
 do fail after 5s
 

@@ -1,9 +1,9 @@
-# "I set backoffLimit to 3 and it made 4 pods."
+# A Job with backoffLimit 3 can create four pods.
 #
-# backoffLimit counts retries, not attempts. With restartPolicy Never each failed
-# pod is a failure, and the Job fails when there are more failures than the limit
-# (syncJob: exceedsBackoffLimit): a limit of 3 means up to 4 pods, and the default
-# of 6 means 7.
+# backoffLimit counts retries, not attempts. With restartPolicy Never, the Job
+# fails when it has more failed pods than the limit (exceedsBackoffLimit in
+# syncJob). If pods run one at a time and always fail, a limit of 3 results in
+# four pods, and the default of 6 results in seven.
 
 do fail after 1s
 
@@ -41,12 +41,11 @@ three-9ncdc: created at 11s, Error
 three-fdz7l: created at 32s, Error
 three-twt8s: created at 1m13s, Error
 
-# When the pods come is the other half of the answer. A replacement waits 10 s
-# after the first failure, and twice as long after each further one: 10, 20, 40,
-# 80, 160, 320 s, counted from the end of the failed pod. With runs of 1 s the
-# pods are created 0, 11, 32, 73, 154, 315 and 636 s in (getRemainingTime;
+# The controller waits 10s after the first failure, and then 20s, 40s, 80s, 160s
+# and 320s. Each delay counts from when the failed pod finished (getRemainingTime;
 # kubernetes.io/docs/concepts/workloads/controllers/job, "Pod backoff failure
-# policy").
+# policy"). Each run takes 1s, so the pods are created at 0s, 11s, 32s, 73s, 154s,
+# 315s and 636s.
 
 pods job/six
 ----

@@ -1,10 +1,9 @@
-# A success and a failure in the same moment.
+# If one pod succeeds and another fails, their order decides the back-off.
 #
-# kubernetes/kubernetes#56853: with parallelism above 1 the controller often finds
-# a pod that succeeded and one that failed in the same sync. Does the success
-# clear the back-off? Today the times decide, not the syncs: the failures
-# that count are those that ended later than the latest success
-# (newBackoffRecord). Times are whole seconds, as the API stores them.
+# With parallelism above 1, the controller often sees a succeeded pod and a failed
+# pod in the same sync (kubernetes/kubernetes#56853). It then compares their
+# finish times. Only failures that finished after the latest success count toward
+# the back-off (newBackoffRecord). The API stores these times in whole seconds.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -16,10 +15,10 @@ rules:
   run: {attempts: [{attempts: 1, run: fail after 11s}, {attempts: 2-, run: succeed after 10200ms}]}
 ----
 
-# In the Job tie the second pod succeeds at 10.2 s and the first fails at 10.9 s.
-# Both are "10 s" in the API: the failure is not later, and the third pod comes
-# at once. In the Job later the first fails at 11 s, which is later by a second,
-# and the third pod has to wait until 21 s.
+# In the Job "tie", one pod succeeds at 10.2s and the other fails at 10.9s. Both
+# times are stored as 10s, so the replacement is created without a back-off. In
+# the Job "later", the failure is at 11s, so the replacement has to wait until
+# 21s.
 
 apply
 apiVersion: batch/v1
@@ -68,11 +67,11 @@ why job/later
 32.2s: spec.completions: 2 successes of 2 required, and no pod is active, so the Job has succeeded
 32.2s: tracking finalizers: pod later-nffpb counts as succeeded: the totals are 2 succeeded and 1 failed
 
-# The limit is another matter: it counts every failure, whatever succeeded
-# beside it, and it is looked at before the completions are (syncJob). A work
-# queue is complete when one pod has succeeded and none is active any more. Here
-# the one worker succeeds and the other fails in the same second; with a limit of
-# 0 the Job has failed.
+# A success does not reset the count for backoffLimit, and the controller checks
+# that limit before it checks for completion (syncJob). The next Job is a work
+# queue, which normally completes when one pod has succeeded and no pod is active.
+# One worker succeeds and the other fails in the same second. Because backoffLimit
+# is 0, the Job fails.
 
 cluster
 

@@ -1,13 +1,15 @@
-# activeDeadlineSeconds or backoffLimit: which one ends the Job?
+# A Job fails at activeDeadlineSeconds or backoffLimit, whichever comes first.
 #
-# kubernetes/website#7722: the documentation says that the deadline "takes
-# precedence" over the limit, and people read an order of importance into it.
-# There is none: the Job fails by whichever trips first. Here are pods that fail
-# after 5.5 s, so that the second one is created at 15 s and fails at 20.5 s.
+# The documentation says that the deadline "takes precedence" over the limit,
+# which readers take to mean that the deadline always wins
+# (kubernetes/website#7722). It does not. In the three Jobs below, each pod fails
+# after 5.5s. The first failure is stored as 5s, so after the 10s back-off, a
+# second pod would start at 15s and fail at 20.5s.
 
 do fail after 5500ms
 
-# The limit of 1 is passed at 20.5 s, the deadline would be at 60 s.
+# This Job exceeds its backoffLimit of 1 at 20.5s, long before its deadline of
+# 60s.
 
 apply
 apiVersion: batch/v1
@@ -23,8 +25,8 @@ spec:
 ----
 job.batch/limit-first created
 
-# The deadline passes at 10 s, while the Job waits to make its second pod. No pod
-# is active then; the deadline needs none.
+# This Job reaches its deadline at 10s, during the back-off before its second pod.
+# The deadline applies even though no pod is active.
 
 apply
 apiVersion: batch/v1
@@ -40,9 +42,10 @@ spec:
 ----
 job.batch/deadline-first created
 
-# Both in one sync: the second pod fails at 20.5 s, which would be looked at a
-# second later; but at 21 s the controller wakes up for the deadline and finds
-# both. It looks at the limit first (syncJob), so this is BackoffLimitExceeded.
+# This Job exceeds both in the same sync. Its second pod fails at 20.5s, which
+# would trigger a sync at 21.5s, but the deadline triggers a sync at 21s. The
+# controller checks backoffLimit first (syncJob), so the reason is
+# BackoffLimitExceeded.
 
 apply
 apiVersion: batch/v1

@@ -1,10 +1,11 @@
-# A bad image or a missing ConfigMap: Pending for ever.
+# A bad image or a missing ConfigMap leaves a pod Pending forever.
 #
-# kubernetes/kubernetes#66756: an image that cannot be pulled, and the Job is
-# "running" two days later. People expect backoffLimit to end it. But nothing has
-# failed in the sense of a Job: the container has never run, its pod is Pending,
-# and Pending is active. The kubelet tries again for ever, at most every five
-# minutes for an image. Only activeDeadlineSeconds ends such a Job.
+# A Job whose image cannot be pulled is still "Running" two days later, although
+# users expect backoffLimit to end it (kubernetes/kubernetes#66756). The container
+# has never started, so the Job has no failure to count, and the Pending pod
+# counts as active. The kubelet retries forever, with a back-off of up to five
+# minutes between image pulls. Such a Job fails by itself only if it has a
+# deadline.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -73,9 +74,10 @@ why job/bad-image
 ----
 0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 
-# With a deadline it ends. The deadline counts from the Job's start time, and
-# that is the first sync that finds the Job not suspended: this one is created
-# suspended, waits an hour, and has its ten minutes from then on.
+# The next Job sets activeDeadlineSeconds. The deadline counts from
+# status.startTime, which the controller sets when it first sees the Job
+# unsuspended. This Job is created suspended and resumed an hour later. It fails
+# ten minutes after it is resumed.
 
 apply
 apiVersion: batch/v1

@@ -1,13 +1,12 @@
-# A pod that hangs.
+# A deadline in the pod template lets a Job retry a pod that hangs.
 #
-# kubernetes/kubernetes#95431: a program that hangs neither succeeds nor fails, so
-# the Job waits for ever; and activeDeadlineSeconds of the Job ends the whole
-# Job, not the one attempt. People ask for a time limit for each pod.
+# A program that hangs neither succeeds nor fails, so its Job waits forever. The
+# Job's activeDeadlineSeconds would fail the whole Job, so users have asked for a
+# time limit per pod (kubernetes/kubernetes#95431).
 #
-# There is one: spec.template.spec.activeDeadlineSeconds. It is a field of the pod,
-# and the kubelet keeps it, not the job controller (active_deadline.go). The pod
-# fails with reason DeadlineExceeded, counts as a failure like any other, and is
-# replaced.
+# spec.template.spec.activeDeadlineSeconds is such a limit. The kubelet enforces
+# it, not the Job controller (active_deadline.go). The pod fails with the reason
+# DeadlineExceeded, and the Job counts and replaces it like any other failed pod.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -40,7 +39,9 @@ spec:
 job.batch/patient created
 job.batch/strict created
 
-# The first two attempts hang and are ended after 30 s each. The third comes back.
+# In the Job "strict", the first two pods hang and are stopped after 30s each. The
+# third pod succeeds. The Job "patient" has no deadline, and still hangs after a
+# day.
 
 run 24h
 ----

@@ -1,12 +1,11 @@
-# A quota that refuses the pods is not a failure.
+# A pod that a quota rejects does not count toward backoffLimit.
 #
-# kubernetes/kubernetes#88718: a namespace is full, the Job cannot create its pod,
-# and people ask how long it goes on trying and whether that uses up backoffLimit.
-# A pod that was never created cannot fail: nothing is counted. The sync fails,
-# and is retried with a back-off of its own, of 1 s doubling to 60 s, for ever
-# (DefaultJobApiBackOff, MaxJobApiBackOff; it was 10 s to 6 min when the issue was
-# written). The Job controller is not notified when there is room: it finds out at
-# its next try.
+# If the namespace's quota is used up, the Job cannot create its pod, so there is
+# no failed pod to count (kubernetes/kubernetes#88718). Instead, the sync fails.
+# The controller retries it forever, with a separate back-off that doubles from 1s
+# to 60s (DefaultJobApiBackOff, MaxJobApiBackOff). When that issue was filed, the
+# range was 10s to 6m. The controller is not notified when quota becomes
+# available, so it finds out at its next retry.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -63,9 +62,9 @@ why job/patient
 0s: spec.parallelism: 0 pods are active, 1 is desired: creating 1
 0s: API server: 1 of 1 creation failed: the controller will retry, and does not count this as a pod failure
 
-# The tries are at 0, 1, 3, 7, 15, 31 and 63 s, and then once a minute. Each
-# writes an event, and from the tenth on they are combined into one. The Job is
-# none the worse for it.
+# The controller tried at 0s, 1s, 3s, 7s, 15s, 31s and 63s, and then once a
+# minute. Each attempt recorded an event, and from the tenth on, the events are
+# combined. The Job's status shows no failure.
 
 status job/patient
 ----
@@ -74,7 +73,8 @@ startTime: "2026-01-01T00:00:00Z"
 terminating: 0
 uncountedTerminatedPods: {}
 
-# Room comes at 300 s; the pod comes with the next try, at 303 s.
+# Deleting "hog" frees the quota at 5m. The Job's pod is created at the next
+# retry, at 5m3s.
 
 kubectl delete pod hog --force
 ----

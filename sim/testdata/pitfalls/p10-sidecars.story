@@ -1,9 +1,9 @@
-# A sidecar that never ends.
+# A sidecar that runs as a regular container keeps a Job from completing.
 #
-# kubernetes/kubernetes#25908: a proxy beside the program keeps the Job from
-# completing. A pod has succeeded when all of its containers have ended, so one
-# that serves for ever keeps the pod Running and the Job active; that the program
-# itself is done shows only in READY 1/2.
+# A pod succeeds only when all its regular containers have exited. A proxy that
+# never exits therefore keeps the pod Running and the Job active
+# (kubernetes/kubernetes#25908). After the main container exits, kubectl shows the
+# pod as NotReady, with READY 1/2.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -44,11 +44,11 @@ pod/beside-s9bnn   1/2     NotReady   0          24h
 ----
 ----
 
-# Since 1.28 the proxy can be a native sidecar: an init container with
-# restartPolicy Always. It starts before the program, and when the program has
-# ended the kubelet stops it (KEP-753). The pod then ends by the exit codes of
-# its containers; that of the sidecar does not matter. Here the proxy takes 3 s to
-# stop.
+# One fix is a native sidecar, which is an init container with restartPolicy
+# Always (KEP-753; added in Kubernetes 1.28, and on by default since 1.29). The
+# kubelet starts the sidecar before the main container, and stops it after the
+# main container exits. The sidecar's exit code does not affect the pod's phase.
+# Here the proxy takes 3s to stop and exits with 1, but the pod succeeds.
 
 cluster
 

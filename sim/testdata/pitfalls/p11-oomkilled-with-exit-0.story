@@ -1,12 +1,13 @@
-# OOMKilled, and yet completed.
+# A pod can show OOMKilled and still succeed.
 #
-# kubernetes/kubernetes#116042: kubectl shows the pods of successful Jobs as
-# OOMKilled. When memory runs out, the kernel may kill a child process; the main
-# process can survive that and exit with 0. The runtime then reports the reason
-# OOMKilled together with exit code 0. Reasons are for people: the phase of a pod
-# follows the exit codes (getPhase in the kubelet), and a Job follows the phase.
+# When memory runs out, the kernel may kill only a child process. The main process
+# can survive and exit with 0. The container runtime then reports the reason
+# OOMKilled with exit code 0, and kubectl shows that reason in the STATUS column
+# (kubernetes/kubernetes#116042). The pod's phase depends on the exit codes, not
+# the reason (getPhase in the kubelet), and the Job counts pods by their phase.
 #
-# The STATUS of kubectl shows the reason of the container where it has one.
+# In the Job "child", only a child process is killed, so the Job completes. In the
+# Job "main", the main process is killed, so the Job fails.
 
 do
 apiVersion: jobsim.dev/v1alpha1

@@ -1,13 +1,14 @@
-# When a crash loop is forgotten.
+# A run of over ten minutes resets the CrashLoopBackOff delay.
 #
-# kubernetes/kubernetes#57291: a program that works for minutes and then ends is
-# restarted with an ever longer wait, as if it crashed at once. People expect a
-# good run to clear the back-off. It does, but only a long one: the kubelet
-# forgets what was when more than 600 s lie between its last restart and the end
-# of the run (kubelet.go, HasExpiredFunc of crashLoopBackOff; client-go,
-# flowcontrol.Backoff). A real kubelet also sweeps out records older than
-# 600 s, every two seconds (HandlePodCleanups), and so may forget a crash loop
-# during a long wait; see rules/a-crash-loop-back-off-expires.story.
+# A program that works for several minutes before it exits gets the same growing
+# delays as a program that crashes immediately (kubernetes/kubernetes#57291). The
+# kubelet resets the delay if the run ends more than 600s after the last restart
+# (HasExpiredFunc of crashLoopBackOff in kubelet.go; flowcontrol.Backoff in
+# client-go).
+#
+# Every two seconds, a real kubelet also deletes back-off records that are older
+# than 600s (HandlePodCleanups), so a delay can expire while the container waits.
+# See ../rules/a-crash-loop-back-off-expires.story.
 
 do fail x3 after 1s, fail after 500s, fail after 601s, fail after 1s
 
@@ -24,9 +25,10 @@ spec:
 ----
 job.batch/worker created
 
-# Three short runs: 10 s and 20 s of back-off. Then a run of 500 s, which is not
-# long enough: the next wait is 40 s. Then a run of 601 s: it is restarted at
-# once, and the wait after that is 10 s again.
+# The first three runs are short, and are followed by delays of 0s, 10s and 20s.
+# Run 4 takes 500s, which is too short for a reset, so the next delay is 40s. Run
+# 5 takes 601s, so the container restarts immediately. After run 6, the delay is
+# 10s again.
 
 run 20m
 ----

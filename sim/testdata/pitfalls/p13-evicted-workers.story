@@ -1,10 +1,10 @@
-# When all workers of a queue are evicted.
+# Evicting all of a Job's workers at once can fail the Job.
 #
-# kubernetes/kubernetes#71688: a node runs out of memory, the kubelet evicts every
-# worker, and no new ones come. An evicted pod has failed (phase Failed, reason
-# Evicted), whatever its program did, and failures are counted by the pod: ten
-# workers evicted together are ten failures, and with the default limit of 6 the
-# Job has failed at once.
+# If a node runs out of memory and its kubelet evicts every worker, the Job may
+# create no replacements (kubernetes/kubernetes#71688). Each worker here ends in
+# phase Failed with the reason Evicted, and counts as one failure. Ten evicted
+# workers exceed the default backoffLimit of 6, so the Job "ten" fails
+# immediately.
 
 do hang
 
@@ -73,10 +73,10 @@ why job/ten
 1m1s: spec.backoffLimit: 10 pods have failed, more than the limit of 6
 1m1s: tracking finalizers: 0 succeeded and 10 failed pods are counted: the totals are 0 succeeded and 10 failed
 
-# Five are within the limit: they come back. But the delay counts each pod too:
-# after five failures in one moment it is 160 s. And then they wait on, since the node shows
-# for five minutes that it has run out of memory, and takes no new pods meanwhile
-# (evictionPressureTransitionPeriod).
+# The Job "five" is within the limit, so it replaces its pods. However, the
+# back-off doubles for each failed pod, so five simultaneous failures result in a
+# delay of 160s. The new pods then stay Pending until 6m, because the node keeps
+# its memory-pressure taint for five minutes (evictionPressureTransitionPeriod).
 
 run 160s
 ----
@@ -129,8 +129,9 @@ five-xn8tm   1/1     Running   0          2m21s
 five-z4k6g   1/1     Running   0          2m21s
 five-zz9dw   1/1     Running   0          2m21s
 
-# A podFailurePolicy that ignores the condition DisruptionTarget would keep
-# evictions out of the count; see P16.
+# The evicted pods have the condition DisruptionTarget. A podFailurePolicy that
+# ignores this condition would keep them from counting toward backoffLimit. See
+# p16-preempted-pods.story.
 
 show pod/1 status.phase status.reason status.conditions
 ----

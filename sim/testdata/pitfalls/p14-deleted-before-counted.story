@@ -1,11 +1,11 @@
-# A pod that is deleted before it is counted.
+# A finalizer keeps a deleted pod until its Job has counted it.
 #
-# kubernetes/kubernetes#78721: somebody, or the garbage collector of terminated
-# pods, deletes a pod that has completed; the controller, which used to count the
-# pods that it could see, then ran the work again. Since 1.26 each pod of a Job
-# carries the finalizer batch.kubernetes.io/job-tracking (KEP-2307): a pod that
-# is deleted stays until the controller has taken it into the status and removed
-# the finalizer (trackJobStatusAndRemoveFinalizers).
+# The controller used to count only the pods that still existed. If a user or the
+# pod garbage collector deleted a completed pod, the Job ran the work again
+# (kubernetes/kubernetes#78721). Today, each pod of a Job has the finalizer
+# batch.kubernetes.io/job-tracking (KEP-2307, stable since 1.26). A deleted pod
+# remains until the controller has recorded it in the Job's status and removed the
+# finalizer (trackJobStatusAndRemoveFinalizers).
 
 do succeed after 5s
 
@@ -21,8 +21,8 @@ spec:
 ----
 job.batch/once created
 
-# The pod completes at 5 s. The controller will look at 6 s. In between the pod is
-# deleted, without any grace.
+# The pod completes at 5s, and the controller will sync the Job at 6s. In between,
+# the pod is force-deleted.
 
 run 5500ms
 ----
@@ -38,7 +38,7 @@ kubectl delete pod -l job-name=once --force
 Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated. The resource may continue to run on the cluster indefinitely.
 pod "once-m8668" force deleted from default namespace
 
-# It is still there: marked for deletion, and held.
+# The pod is marked for deletion, but the finalizer keeps it in the API.
 
 kubectl get pods
 ----
@@ -57,7 +57,8 @@ run events
 6s: Completed job/once: Job completed
 6s: now
 
-# It was counted, and then it went.
+# The controller has counted the success and removed the finalizer, so the pod is
+# gone.
 
 kubectl get jobs,pods
 ----
@@ -70,8 +71,8 @@ why job/once
 6s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 6s: tracking finalizers: pod once-m8668 counts as succeeded: the totals are 1 succeeded and 0 failed
 
-# A pod that is deleted while it still runs is a failure, and is replaced after
-# the delay.
+# In a new cluster, the pod is deleted while it is still running. It counts as
+# failed, and is replaced after the 10s back-off.
 
 cluster
 

@@ -1,9 +1,9 @@
-# A Job is to have more, or fewer, completions.
+# Only an Indexed Job can change its completions.
 #
-# kubernetes/kubernetes#114862: completions is a field that cannot change. An
-# Indexed Job is the exception (KEP-3715): its completions may change together with
-# its parallelism, to the same number, and its controller then makes the indexes
-# that are missing, or deletes the pods of those beyond the end.
+# spec.completions is normally immutable (kubernetes/kubernetes#114862). In an
+# Indexed Job, you can change it if you also set parallelism to the same number
+# (KEP-3715). The controller then creates pods for the new indexes, or deletes the
+# active pods of the removed indexes.
 
 do succeed after 60s
 
@@ -38,14 +38,15 @@ run 10s
 ----
 10s: now
 
-# A Job without indexes keeps the completions that it has.
+# The API server rejects the change for a NonIndexed Job.
 
 edit job/plain
 spec: {completions: 3, parallelism: 3}
 ----
 The Job "plain" is invalid: spec.completions: Invalid value: 3: field is immutable
 
-# So does an Indexed Job whose parallelism stays behind.
+# For an Indexed Job, it rejects a change of completions alone, but accepts a
+# change of both fields.
 
 edit job/elastic
 spec: {completions: 4}
@@ -71,7 +72,8 @@ run 1s events
 10s: Started pod/elastic-3-bgkkc: Container started
 11s: now
 
-# And down again. The pods of the indexes 2 and 3 are deleted, and do not count.
+# Scale the Job back down. The pods of indexes 2 and 3 are deleted, and do not
+# count as failed.
 
 edit job/elastic
 spec: {completions: 2, parallelism: 2}

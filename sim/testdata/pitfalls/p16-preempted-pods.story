@@ -1,9 +1,10 @@
-# A pod that is taken away counts as a failure.
+# By default, a disrupted pod counts toward backoffLimit.
 #
-# kubernetes/kubernetes#69785: pods that are preempted, evicted or drained have
-# failed as much as those whose program has, and use up the backoffLimit. All of
-# these are marked with the condition DisruptionTarget, and a podFailurePolicy can
-# ignore it: then they are replaced, and count for nothing.
+# A pod that fails because of preemption, node pressure or a drain counts like a
+# pod whose program failed (kubernetes/kubernetes#69785). Such pods have the
+# condition DisruptionTarget. If a podFailurePolicy ignores that condition, the
+# Job replaces them without counting a failure. Below, an eviction fails the Job
+# "counts", but not the Job "ignores".
 
 cluster nodes=a,b,c,d
 
@@ -59,8 +60,8 @@ NAME      STATUS    COMPLETIONS   DURATION   AGE
 counts    Failed    0/1           15s        15s
 ignores   Running   0/1           15s        15s
 
-# The failure that is ignored still prolongs the delay: the next pod comes ten
-# seconds after the end of the last one, and twenty after the next.
+# An ignored failure still increases the back-off. The Job creates a replacement
+# 10s after the first eviction, and 20s after the second.
 
 why job/ignores
 ----

@@ -1,11 +1,11 @@
-# The first condition is not the last word.
+# A finished Job's first condition is not Complete or Failed.
 #
-# kubernetes/kubernetes#123775: a Job said Complete or Failed while some of its
-# pods were still terminating, and others started work too early on the strength
-# of it. Since 1.31 there are two steps. When the result is decided, the Job gets
-# SuccessCriteriaMet or FailureTarget; Complete or Failed follow when no pod is
-# terminating any more (enactJobFinished, KEP-3939). A program that looks at
-# conditions[0] for Complete or Failed will not find it there.
+# A Job used to become Complete or Failed while its pods were still terminating,
+# so other controllers started new work too early (kubernetes/kubernetes#123775).
+# Since Kubernetes 1.31, a Job finishes in two steps. It gets SuccessCriteriaMet
+# or FailureTarget when its outcome is decided. It gets Complete or Failed when
+# all its pods have terminated (enactJobFinished, KEP-3939). A program that checks
+# only conditions[0] will therefore miss Complete and Failed.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -23,9 +23,9 @@ rules:
     - {attempts: 2-, run: succeed after 5s}
 ----
 
-# The first pod fails at 5 s, which is more than the limit allows. At 6 s the Job
-# gets FailureTarget, and the second pod is deleted; it takes 20 s to stop. Failed
-# comes a second after it has gone, at 27 s.
+# The first pod fails at 5s, which exceeds the backoffLimit of 0. At 6s, the Job
+# gets FailureTarget and deletes the second pod, which takes 20s to stop. The Job
+# gets Failed one second after that, at 27s.
 
 apply
 apiVersion: batch/v1
@@ -107,10 +107,10 @@ why job/fails
 6s: tracking finalizers: 0 succeeded and 2 failed pods are counted: the totals are 0 succeeded and 2 failed
 6s: FailureTarget: the Job will fail after 1 terminating pod has ended
 
-# Success waits just the same. Here somebody deletes the first pod, which takes
-# 25 s to stop. It counts as failed at once, and the second pod comes after the
-# delay of 10 s and succeeds 5 s later: that is SuccessCriteriaMet, with the first
-# pod still there.
+# A successful Job also waits for terminating pods. Here a user deletes the first
+# pod, which counts as failed immediately but takes 25s to stop. Its replacement
+# starts after the 10s back-off, and succeeds 5s later. The Job gets
+# SuccessCriteriaMet at 43s, and Complete at 53s, after the first pod has stopped.
 
 apply
 apiVersion: batch/v1

@@ -1,9 +1,10 @@
-# One index that always fails does not take the others with it.
+# With backoffLimitPerIndex, a failing index does not stop the other indexes.
 #
-# kubernetes/website#49982: with a backoffLimitPerIndex each index has failures of
-# its own, and a delay of its own; when it has had more than the limit it has failed
-# for good. The others go on to their end, and then the Job is Failed, with the
-# reason FailedIndexes, and says which.
+# Each index has its own failure count and its own back-off
+# (kubernetes/website#49982). An index that exceeds the limit fails permanently,
+# and the other indexes keep running. When all indexes have finished, the Job
+# fails with the reason FailedIndexes, and lists the failed ones in
+# status.failedIndexes. Here index 1 always fails.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -64,9 +65,9 @@ until done events
 14s: FailedIndexes job/suite: Job has failed indexes
 14s: now
 
-# The second pod of index 1 was created ten seconds after the end of the first.
-# Meanwhile the index kept its place: of the two pods that may run at once, one is
-# that for which index 1 waits.
+# The second pod of index 1 was created at 12s, 10s after the first pod failed.
+# During that back-off, index 1 still took up one of the two places that
+# parallelism allows, so indexes 2 and 3 ran one after the other.
 
 pods job/suite
 ----

@@ -1,9 +1,9 @@
-# A Job has succeeded when its leader has.
+# A successPolicy can complete a Job as soon as its leader succeeds.
 #
-# kubernetes/kubernetes#117600: in a simulation of many workers it is the leader who
-# knows when it is over. A successPolicy says so: when index 0 has succeeded, the Job
-# has, and the pods that are left are deleted and count neither as succeeded nor as
-# failed.
+# In some distributed workloads, only the leader knows when the work is done
+# (kubernetes/kubernetes#117600). This Job's successPolicy requires only index 0
+# to succeed. The controller then deletes the pods that are still running, and
+# counts them as neither succeeded nor failed.
 
 do
 apiVersion: jobsim.dev/v1alpha1

@@ -1,10 +1,11 @@
-# Deleting a Job through the API leaves its pods.
+# Deleting a Job through the API leaves its pods running.
 #
-# kubernetes/kubernetes#20902: kubectl delete removes the pods of a Job, a DELETE
-# request from a program does not. For jobs, and for nothing else that is still
-# in use, the API's default is to orphan the dependents, for compatibility
-# (jobStrategy.DefaultGarbageCollectionPolicy); it says so in a warning. kubectl
-# asks for Background instead.
+# kubectl delete removes a Job's pods, but a plain DELETE request does not
+# (kubernetes/kubernetes#20902). Unlike most resources, a Job orphans its
+# dependents by default, for compatibility
+# (jobStrategy.DefaultGarbageCollectionPolicy). The API server warns of this.
+# kubectl sets the propagation policy Background instead, as the request for the
+# Job "thorough" does below.
 
 do hang
 
@@ -45,8 +46,8 @@ run 60s
 ----
 2m0s: now
 
-# The pod of the one runs on, and no Job counts it. It has no owner, and no
-# finalizer of the Job's any more.
+# The pod of the Job "silent" keeps running. It has lost its owner and the Job's
+# finalizer, and no Job counts it.
 
 kubectl get jobs,pods
 ----
@@ -59,7 +60,7 @@ metadata.ownerReferences: none
 metadata.finalizers: none
 status.phase: Running
 
-# It can still be found by its label.
+# You can still select the pod by its job-name label.
 
 kubectl delete pods -l job-name=silent
 ----

@@ -1,11 +1,11 @@
-# A finished Job is deleted when its time to live is over, counted from its end.
+# ttlSecondsAfterFinished counts from when the Job becomes Complete or Failed.
 #
-# longhorn/longhorn#9448: with ttlSecondsAfterFinished: 60 people expect a Job to be
-# gone a minute after its last pod has ended, or after it was created. The time is
-# counted from the last transition of the Complete or Failed condition, which waits
-# for pods that are still stopping (jobFinishTime in
-# pkg/controller/ttlafterfinished). The Job is deleted in the foreground: its pods
-# and their logs go with it, and no event says so.
+# Users may expect the TTL to count from the Job's creation, or from the end of a
+# pod (longhorn/longhorn#9448). It counts from the lastTransitionTime of the
+# Complete or Failed condition (jobFinishTime in pkg/controller/ttlafterfinished),
+# and the Job gets that condition only after all its pods have stopped. The TTL
+# controller uses foreground deletion, so the pods and their logs are deleted too.
+# It records no event.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -17,8 +17,8 @@ rules:
     - {attempts: 2-, run: {do: hang, onTerm: {after: 20s}}}
 ----
 
-# The first pod fails at 5 s, which is more than the limit allows. The second takes
-# 20 s to stop, so that the Job is Failed at 27 s only.
+# The first pod fails at 5s, which exceeds the backoffLimit of 0. The second pod
+# takes 20s to stop, so the Job does not become Failed until 27s.
 
 apply
 apiVersion: batch/v1
@@ -55,8 +55,9 @@ why job/short-lived from=20s
 ----
 27s: spec.ttlSecondsAfterFinished: the Job has finished: it is deleted 1m0s later
 
-# A run of jobsim ends here: it does not wait for the time to live. A minute after
-# the first pod has failed, and a minute after FailureTarget, all is still there.
+# "run" stopped when the Job finished, without waiting for the TTL. The Job still
+# exists at 1m26s, over a minute after the first pod failed and the Job got
+# FailureTarget. It is deleted at 1m27s.
 
 run 59s events
 ----
@@ -81,8 +82,8 @@ kubectl get jobs,pods
 ----
 No resources found in default namespace.
 
-# Whoever wants to keep a finished Job in time takes the field away, or makes it
-# longer. That may be done at any time, also when the Job is finished.
+# To keep a Job longer, remove or increase its TTL before it expires. You can do
+# this even after the Job has finished.
 
 apply
 apiVersion: batch/v1
@@ -124,8 +125,8 @@ kubectl get jobs,pods
 ----
 No resources found in default namespace.
 
-# Zero deletes the Job as soon as it is finished. What became of it can only be seen
-# in the events, and by who watches.
+# With a TTL of 0, the Job is deleted as soon as it finishes. Only a watch or the
+# events show its outcome.
 
 apply
 apiVersion: batch/v1

@@ -1,9 +1,10 @@
-# More than 100 slots are missed.
+# A CronJob that has missed more than 100 runs still starts the latest run.
 #
-# kubernetes/kubernetes#42649: with more than 100 missed slots the first CronJob
-# controller gave up for ever: "Cannot determine if job needs to be started. Too
-# many missed start time (> 100)". Today that is a warning, TooManyMissedTimes,
-# and the latest slot gets its Job (mostRecentScheduleTime).
+# The original CronJob controller stopped creating Jobs in this case, with the
+# error "Cannot determine if job needs to be started. Too many missed start time
+# (> 100)" (kubernetes/kubernetes#42649). Today's controller records the warning
+# TooManyMissedTimes, and creates a Job for the latest scheduled time
+# (mostRecentScheduleTime).
 
 do succeed after 5s
 
@@ -32,8 +33,8 @@ run 2h
 ----
 2h1m30s: now
 
-# The controller is back. It looks at the CronJob at once; 120 slots have passed,
-# and one Job is created, for the latest.
+# The controller starts again after two hours, and syncs the CronJob immediately.
+# It has missed 120 runs, and creates one Job, for the latest run.
 
 controller start cronjob
 
@@ -57,7 +58,8 @@ why cronjob/minutely from=2h
 2h1m30s: spec.schedule: waiting for the next scheduled time
 2h1m36s: status.active: Job minutely-29453881 has ended (Complete): it is no longer active
 
-# With a deadline only the slots within it are counted, and there is no warning.
+# With startingDeadlineSeconds: 200, the controller counts only the runs that it
+# missed in the last 200s. The same outage then causes no warning.
 
 controller stop cronjob
 

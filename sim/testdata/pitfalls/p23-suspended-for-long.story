@@ -1,9 +1,9 @@
-# A long suspension, then one Job.
+# A CronJob that is resumed after a long suspension creates one Job.
 #
-# kubernetes/kubernetes#45825: a CronJob is suspended over the weekend, and when
-# it is resumed people fear a Job for each slot in between, or none. There is one,
-# at once: the slots in between count as missed, and the latest of them is still
-# due, because there is no startingDeadlineSeconds.
+# Users often expect either a Job for every missed run, or no Job at all
+# (kubernetes/kubernetes#45825). The runs that were scheduled during the
+# suspension count as missed. Without startingDeadlineSeconds, the latest of them
+# is still due, so the controller starts it immediately.
 
 do succeed after 5s
 
@@ -50,14 +50,17 @@ kubectl get jobs
 NAME              STATUS     COMPLETIONS   DURATION   AGE
 hourly-29458080   Complete   1/1           6s         10s
 
-# The Job is that of 00:00, created at 00:30: the slot is in an annotation.
+# The Job was created at 00:30, for the run that was scheduled at 00:00. An
+# annotation records the scheduled time.
 
 show job/hourly-29458080 metadata.annotations
 ----
 metadata.annotations:
   batch.kubernetes.io/cronjob-scheduled-timestamp: "2026-01-04T00:00:00Z"
 
-# With a deadline of 10 minutes the slot is over, and nothing is made up for.
+# Suspend the CronJob again, with a starting deadline of 10 minutes. When it is
+# resumed, the latest run is 30 minutes late, so the controller skips that run and
+# waits for the next.
 
 edit cronjob/hourly
 spec: {suspend: true, startingDeadlineSeconds: 600}

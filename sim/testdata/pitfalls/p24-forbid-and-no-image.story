@@ -1,9 +1,9 @@
-# Forbid, and an image that cannot be pulled.
+# With concurrencyPolicy Forbid, a missing image blocks all later runs.
 #
-# tektoncd/plumbing#3146: a nightly CronJob with concurrencyPolicy Forbid stands
-# still for weeks. One night its image was not there; that pod waits for ever, its
-# Job is active for ever, and Forbid lets no other begin. A Job has no deadline
-# unless it is given one.
+# A nightly CronJob can stop running for weeks this way (tektoncd/plumbing#3146).
+# A pod whose image cannot be pulled stays Pending, so its Job stays active, and
+# Forbid prevents new Jobs. By default, a Job has no deadline that would end the
+# wait.
 
 do imageCannotBePulled
 
@@ -55,8 +55,8 @@ why cronjob/nightly
 99h0m0.1s: spec.concurrencyPolicy: Job nightly-29453940 is still active: no Job is created for the scheduled time 2026-01-05T03:00:00Z
 99h0m0.1s: spec.schedule: waiting for the next scheduled time
 
-# Once the Job is deleted, the latest slot gets its own at once; and it waits as
-# the one before it did.
+# When the stuck Job is deleted, the controller immediately creates a Job for the
+# latest missed run. The image is still missing, so the new Job is stuck too.
 
 kubectl delete job nightly-29453940
 ----
@@ -75,7 +75,9 @@ run 10s events
 120h0m1s: Failed pod/nightly-29459700-4hg8n: Error: ImagePullBackOff
 120h0m10s: now
 
-# activeDeadlineSeconds in the template is what ends such a Job.
+# With activeDeadlineSeconds in the jobTemplate, each new Job fails after an hour,
+# and no longer blocks the next run. The edit does not affect the existing Job, so
+# delete that Job.
 
 edit cronjob/nightly
 spec: {jobTemplate: {spec: {activeDeadlineSeconds: 3600}}}

@@ -1,9 +1,10 @@
-# Jobs that are made by hand from a CronJob.
+# concurrencyPolicy ignores a Job that is created manually from a CronJob.
 #
-# kubernetes/kubernetes#115335: kubectl create job --from makes a Job that the
-# CronJob controls, but does not list: the controller warns of a job that it "did
-# not create or forgot". Replace and Forbid go by status.active, so they take no
-# notice of it. When it has ended, the history limits count it like any other.
+# "kubectl create job --from" creates a Job that the CronJob owns, but does not
+# list in status.active. The controller warns about a Job that it "did not create
+# or forgot" (kubernetes/kubernetes#115335). Replace and Forbid check only
+# status.active, so they ignore this Job. Once the Job has finished, the history
+# limits apply to it as usual.
 
 do succeed after 20m
 
@@ -60,7 +61,8 @@ run 15m events
 1h0m0s: Started pod/hourly-29453820-r5nrl: Container started
 1h5m0s: now
 
-# Both run: the one of 01:00 has not replaced it.
+# Both Jobs are running. Despite the policy Replace, the 01:00 Job has not
+# replaced the manual Job.
 
 kubectl get jobs
 ----
@@ -73,7 +75,8 @@ kubectl get cronjob hourly
 NAME     SCHEDULE    TIMEZONE   SUSPEND   ACTIVE   LAST SCHEDULE   AGE
 hourly   0 * * * *   <none>     False     1        5m              65m
 
-# By 01:30 both have ended, and the older one is history.
+# By 01:30, both Jobs have completed. The history limit is 1, so the controller
+# has deleted the older Job, "by-hand".
 
 run 25m
 ----
@@ -84,8 +87,8 @@ kubectl get jobs
 NAME              STATUS     COMPLETIONS   DURATION   AGE
 hourly-29453820   Complete   1/1           20m        30m
 
-# A Job with another controller, or none, is no business of the CronJob, whatever
-# its name and labels.
+# A CronJob ignores Jobs that it does not own, whatever their names and labels.
+# The history limit therefore does not delete this Job.
 
 apply
 apiVersion: batch/v1

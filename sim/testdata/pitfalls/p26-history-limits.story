@@ -1,8 +1,9 @@
-# History limits prune finished Jobs only.
+# A CronJob's history limits delete only finished Jobs.
 #
-# kubernetes/kubernetes#64056: successfulJobsHistoryLimit is 0, yet there are Jobs.
-# The limits are about Jobs that are Complete or Failed. One that runs, waits or is
-# suspended is never deleted by them; and Failed ones have a limit of their own.
+# A CronJob can have Jobs even if successfulJobsHistoryLimit is 0
+# (kubernetes/kubernetes#64056). That limit applies only to Complete Jobs, and
+# failedJobsHistoryLimit applies only to Failed Jobs. Neither limit deletes a Job
+# that is running, waiting or suspended.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -44,13 +45,13 @@ run 61m events
 1h0m6s: SuccessfulDelete cronjob/hourly: Deleted job hourly-29453820
 1h1m0s: now
 
-# The Job of 01:00 is deleted as soon as the controller has seen its end.
+# The 01:00 Job succeeded, so the controller deleted it immediately.
 
 kubectl get jobs
 ----
 No resources found in default namespace.
 
-# That of 02:00 hangs. It stays, limits or not.
+# The 02:00 Job hangs, so neither limit applies to it. The 03:00 Job fails.
 
 run 2h
 ----
@@ -62,7 +63,8 @@ NAME              STATUS    COMPLETIONS   DURATION   AGE
 hourly-29453880   Running   0/1           61m        61m
 hourly-29453940   Failed    0/1           60s        60s
 
-# All others fail: without a retry, and two of them are kept.
+# All later Jobs fail too, without a retry. The controller keeps the last two
+# failed Jobs.
 
 run 4h
 ----

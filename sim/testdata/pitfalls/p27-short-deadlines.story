@@ -1,10 +1,10 @@
-# startingDeadlineSeconds below 10.
+# A startingDeadlineSeconds of 1 works, but 0 prevents every run.
 #
-# kubernetes/website#23622: the documentation warns that with a deadline of less
-# than 10 seconds a CronJob may not be scheduled, because the controller checked
-# every 10 seconds. That was the first controller. The one since 1.21 looks 100 ms
-# after each slot, so 1 second is enough; but with 0 no Job is ever created, since
-# the look is always too late.
+# The documentation warns that a CronJob may not be scheduled if its deadline is
+# under 10 seconds (kubernetes/website#23622). That applied to the original
+# controller, which polled every 10 seconds. Since Kubernetes 1.21, the controller
+# syncs 100ms after each scheduled time. That sync meets a deadline of 1 second,
+# but always misses a deadline of 0.
 
 do succeed after 5s
 

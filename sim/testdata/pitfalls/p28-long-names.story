@@ -1,8 +1,9 @@
-# The name of a CronJob has at most 52 characters.
+# A CronJob's name can have at most 52 characters.
 #
-# kubernetes/kubernetes#50850: a Job is named after its CronJob, a dash and the
-# slot in minutes, and its name must fit into a label of 63 characters. So 11 are
-# held back, and the API server refuses a longer name.
+# The name of each Job consists of the CronJob's name, a dash, and the scheduled
+# time in minutes since 1970. It must fit in a label value of 63 characters. The
+# API server reserves 11 characters for the suffix, and rejects a CronJob whose
+# name is too long for that (kubernetes/kubernetes#50850).
 
 do succeed after 5s
 

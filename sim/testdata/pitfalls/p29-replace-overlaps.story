@@ -1,10 +1,9 @@
-# Replace: the pods of two Jobs run at the same time.
+# With concurrencyPolicy Replace, the pods of two Jobs can run at the same time.
 #
-# With concurrencyPolicy Replace the controller deletes the active Job and creates
-# the next one in the same sync. It does not wait: the old Job is gone at once, and
-# its pod is deleted by garbage collection, which gives it its grace period of
-# 30 s to end. Meanwhile the pod of the new Job runs. Whoever needs one at a time
-# must use Forbid, or a lock.
+# The controller deletes the active Job and creates the next Job in the same sync.
+# The old Job disappears immediately, and the garbage collector then deletes its
+# pod. That pod has a grace period of 30s to stop, during which the new Job's pod
+# is already running. To avoid this overlap, use Forbid or a lock.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -43,7 +42,7 @@ pod/hourly-29453820-r5nrl   1/1     Running   0          59m
 ----
 ----
 
-# Two o'clock.
+# At 02:00, the first Job is still running, so the controller replaces it.
 
 run 10s events
 ----
@@ -69,7 +68,7 @@ pod/hourly-29453880-md8w9   1/1     Running       0          9s
 ----
 ----
 
-# 20 s after it was asked to end, the old pod is gone.
+# The old pod exits 20s after SIGTERM, which ends the overlap.
 
 run 20s
 ----

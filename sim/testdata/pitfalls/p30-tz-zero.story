@@ -1,10 +1,10 @@
-# TZ=0 in a schedule.
+# The API server rejects a time zone inside a CronJob's schedule.
 #
-# kubernetes/kubernetes#41655, robfig/cron#554: a schedule may begin with a time
-# zone of its own, TZ=… or CRON_TZ=…, which the library that Kubernetes uses
-# understands and Kubernetes does not support. "TZ=0" makes that library panic,
-# which once took the controller down. The API server refuses every schedule with
-# TZ in it today, when it is created; so does jobsim, without a panic.
+# The cron library that Kubernetes uses accepts the prefixes TZ= and CRON_TZ=, but
+# Kubernetes does not support them. The schedule "TZ=0" makes that library panic,
+# which once crashed the controller (kubernetes/kubernetes#41655,
+# robfig/cron#554). Today the API server rejects any new CronJob with TZ in its
+# schedule. jobsim does the same, and does not panic.
 
 do succeed after 5s
 
@@ -40,7 +40,8 @@ spec:
 ----
 The CronJob "berlin" is invalid: spec.schedule: Invalid value: "CRON_TZ=Europe/Berlin 30 4 * * *": cannot use TZ or CRON_TZ in schedule, use timeZone field instead
 
-# spec.timeZone is what to use instead.
+# Use spec.timeZone instead. It must name an IANA time zone, so "Local" and
+# unknown names are rejected.
 
 apply
 apiVersion: batch/v1
@@ -95,7 +96,7 @@ slots cronjob/berlin for=48h
 Thu 2026-01-01 04:30:00 CET: Run 100ms later, Complete after 6s
 Fri 2026-01-02 04:30:00 CET: Run 100ms later, Complete after 6s
 
-# An update to such a schedule is refused as well.
+# An update that adds TZ to the schedule is rejected too.
 
 edit cronjob/berlin
 spec: {schedule: "TZ=0"}
