@@ -1,8 +1,8 @@
-# A controller sees the past.
+# The Job controller acts late if its cache lags.
 #
-# Controllers do not ask the API server what there is. They watch it, and on a busy cluster what
-# they see is seconds old. Here each revision reaches the Job controller after 5 s, so that the first
-# pods are there 5 s after the Job.
+# Controllers read objects from a cache that a watch keeps up to date. In a busy
+# cluster, the cache can be seconds behind the API server. Here watchLag delays
+# each update by 5s, so the first pods are created 5s after the Job.
 
 do succeed after 10s
 
@@ -31,10 +31,14 @@ run 5s
 ----
 5s: now
 
-# At 7 s somebody asks for three pods at a time, and at 12 s the controller sees that. The first two end at
-# 15 s, which it sees at 20 s. But at 18 s it has written a status, and it does nothing before it has seen that
-# itself: else it might create pods or count them twice (the feature gate StaleControllerConsistencyJob). So
-# the fourth pod is created at 24 s, a second after that.
+# At 7s, parallelism is raised to 3. The controller sees that at 12s, and creates
+# a third pod.
+#
+# The first two pods finish at 15s, which the controller sees at 20s. However, it
+# updated the Job's status at 18s, and it does not sync the Job until its cache
+# shows that update. Otherwise it could create or count pods twice (the feature
+# gate StaleControllerConsistencyJob). The update arrives at 23s, and the fourth
+# pod is created one second later.
 
 run events
 ----

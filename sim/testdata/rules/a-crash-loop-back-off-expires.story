@@ -1,6 +1,9 @@
-# A crash-loop back-off expires ten minutes after the last restart, even during
-# a wait (kubelet_pods.go, HandlePodCleanups). The pod's status still names the
-# full back-off.
+# A CrashLoopBackOff delay expires ten minutes after the last restart.
+#
+# This happens even while the container is waiting (HandlePodCleanups in
+# kubelet_pods.go). Here each run takes 9m, so the container waits at most 1m.
+# After run 5, the pod's status reports the full back-off of 1m20s, but the
+# container restarts after 1m. The next delay is 10s again.
 
 defaults v8
 cluster names=numbered

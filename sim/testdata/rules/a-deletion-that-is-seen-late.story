@@ -1,9 +1,14 @@
-# A pod that stops is as good as deleted.
+# The Job controller considers a deletion done once the pod is terminating.
 #
-# A controller that sees the past remembers which pods it has created and deleted, and does neither
-# before it has seen all of that. A pod that only has its deletionTimestamp counts as deleted for that
-# (updatePod: deletePod). So the new pod comes when the controller sees that two are wanted again, and
-# not after the 30 s in which the old one ignores SIGTERM.
+# The controller's cache can lag, here by 1s. After the controller creates or
+# deletes pods, it therefore waits to see those changes before it creates or
+# deletes more. For a deletion, it only needs to see the pod's deletionTimestamp
+# (updatePod calls deletePod).
+#
+# Here parallelism drops to 1, and the controller deletes a pod at 6s. That pod
+# ignores SIGTERM, and takes 30s to stop. Parallelism returns to 2 at 10s. The
+# controller creates a new pod at 11s, without waiting for the old pod to
+# disappear.
 
 do
 apiVersion: jobsim.dev/v1alpha1

@@ -1,9 +1,13 @@
-# A pod that is more important takes the place of another one.
+# A pod with a higher priority preempts a pod with a lower priority.
 #
-# Where no node takes a pod the scheduler looks for pods of lower priority whose end would make
-# room. It deletes as few as it can, the least important ones, and keeps their place for the pod until
-# they have stopped. For a Job that is a failure like any other, unless a podFailurePolicy ignores the
-# condition DisruptionTarget.
+# If a pod fits on no node, the scheduler looks for lower-priority pods whose
+# removal would make it fit. It deletes only as many as it needs, prefers the
+# lowest priorities, and reserves the capacity while they stop. A Job counts a
+# preempted pod as a failure, unless its podFailurePolicy ignores the condition
+# DisruptionTarget.
+#
+# Here the Job "nightly" has such a policy, and fills the node. At 1m, the urgent
+# Job "report" preempts one of its pods.
 
 cluster
 
@@ -76,8 +80,9 @@ run 1m5s events
 1m10s: FailedScheduling pod/nightly-00003: 0/1 nodes are available: 1 Insufficient cpu. preemption: 0/1 nodes are available: 1 No preemption victims found for incoming pod.
 2m5s: now
 
-# One with the policy Never ends nobody. It only comes before the others when there is room: before the
-# pod that replaces the one which was ended.
+# The Job "audit" has a high priority with preemptionPolicy Never, so its pod
+# preempts nothing. When capacity becomes free at 5m, that pod is scheduled ahead
+# of nightly-00003, which has waited longer.
 
 apply
 apiVersion: batch/v1
@@ -108,7 +113,8 @@ audit     Complete   1/1           7m56s      8m56s
 nightly   Complete   2/2           11m        11m
 report    Complete   1/1           5m1s       10m
 
-# A class that the cluster does not have is a mistake of the manifest, which the Job's own events tell.
+# If the PriorityClass does not exist, the Job cannot create its pod. The error
+# appears in the Job's events.
 
 apply
 apiVersion: batch/v1

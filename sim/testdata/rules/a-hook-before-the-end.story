@@ -1,10 +1,12 @@
-# A hook before the end.
+# A preStop hook uses up part of the grace period.
 #
-# A container that is to stop gets SIGTERM, and has the grace period to end. A preStop hook
-# comes before the signal. While it sleeps the container works on as before, and the time of
-# the grace period runs (killContainer in pkg/kubelet/kuberuntime). This one has a grace
-# period of 30 s, of which it needs 15 s to end well. After a hook of 20 s there are 10 s left,
-# and it is killed.
+# The kubelet runs the hook before it sends SIGTERM. While the hook sleeps, the
+# container keeps running, and the grace period counts down (killContainer in
+# pkg/kubelet/kuberuntime).
+#
+# This pod is stopped at its deadline of 60s, with a grace period of 30s. Its
+# program needs 15s to exit after SIGTERM. A 20s hook leaves it only 10s, so it is
+# killed.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -35,7 +37,7 @@ containers pod/report
 ----
 main: terminated at 1m30s, Error, exit code 137
 
-# A hook of 10 s leaves it time enough.
+# A 10s hook leaves enough time, so the program exits with 0.
 
 cluster
 
@@ -68,7 +70,7 @@ containers pod/report
 ----
 main: terminated at 1m25s, Completed, exit code 0
 
-# No hook may take longer than the grace period.
+# The API server rejects a hook that sleeps for longer than the grace period.
 
 apply
 apiVersion: v1

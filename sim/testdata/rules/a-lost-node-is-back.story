@@ -1,8 +1,8 @@
-# A node that is back has its say before the taints are looked at.
+# When a lost node reconnects, its kubelet reports before its taint is removed.
 #
-# A pod that ended on a lost node, and was to be deleted meanwhile, is gone as soon as its kubelet
-# answers. Only then the control plane takes the taint off the node, so that there is no eviction left to
-# cancel. Here the node has a taint of its own, which the pod tolerates for a while.
+# The node "east" is disconnected at 5s, so the control plane does not see its pod
+# finish at 10s. The node also has a maintenance taint, which the pod tolerates
+# for 400s. The pod is marked for deletion at 6m40s, and stays Terminating.
 
 cluster
 
@@ -44,6 +44,9 @@ pods wide
 ----
 patient: created at 0s on east, Terminating
 
+# The node reconnects at 10m, and its kubelet immediately removes the finished
+# pod. Only then does the control plane remove the node's unreachable taint. No
+# eviction is left to cancel, so there is no "Cancelling deletion" event.
 run 10m events
 ----
 19m0s: now

@@ -1,9 +1,13 @@
-# A Job waits for what was written to the pods of the one before it.
+# A new Job can be delayed by an earlier Job of the same name.
 #
-# The controller does nothing for a Job until its cache shows what it has written for that Job, and it
-# keeps these writes by the Job's name (ConsistencyStore). Here the cache is 5 s late. The Job is deleted
-# at 30 s, and at 35 s the controller lets go of its pod. Another Job of that name is created at 31 s and
-# seen at 36 s, but gets its pod only at the first try after 40 s.
+# The controller does not sync a Job until its cache shows the controller's own
+# writes for that Job. It tracks these writes by the Job's name
+# (ConsistencyStore), so writes to the earlier Job's pods count too.
+#
+# Here the cache lags by 5s. The first Job is deleted at 30s. At 35s, the
+# controller removes the finalizer from that Job's pod, and this write reaches the
+# cache at 40s. The second Job is created at 31s, and the controller sees it at
+# 36s. Its pod is not created until 43s, at the first retry after 40s.
 
 apply
 apiVersion: jobsim.dev/v1alpha1

@@ -1,9 +1,10 @@
-# A node that has run out of memory takes no new pods for a while.
+# After a node runs out of memory, a taint keeps new pods away for five minutes.
 #
-# The kubelet that evicts a pod shows a condition of its node, MemoryPressure, and the node lifecycle controller makes a taint
-# of it, node.kubernetes.io/memory-pressure. Both stay for five minutes after the memory was last short
-# (evictionPressureTransitionPeriod), so that on a cluster of one node nothing comes back sooner. A pod that tolerates
-# the taint does.
+# When the kubelet evicts a pod for lack of memory, it sets the node condition
+# MemoryPressure. The node lifecycle controller then adds the taint
+# node.kubernetes.io/memory-pressure. Both remain for five minutes after the
+# shortage ends (evictionPressureTransitionPeriod). This cluster has only one
+# node, so after an eviction at 1m, the replacement pod stays Pending until 6m.
 
 cluster
 
@@ -45,6 +46,7 @@ kubectl get nodes -o jsonpath={.items[0].spec.taints}{.items[0].status.condition
 ----
 [{"effect":"NoSchedule","key":"node.kubernetes.io/memory-pressure"}][{"status":"True","type":"Ready"},{"status":"True","type":"MemoryPressure"}]
 
+# A pod that tolerates the taint is scheduled immediately.
 apply
 apiVersion: v1
 kind: Pod

@@ -1,8 +1,11 @@
-# A pod that names a node which is not there does not wait for ever.
+# A pod fails if its nodeName refers to a node that does not exist.
 #
-# spec.nodeName passes the scheduler by, and no kubelet takes the pod. The pod garbage collector finds at a look that the
-# node is missing, waits 40 s for it, and then fails and deletes the pod (gcOrphaned). The next pod may have less time,
-# since the name is in quarantine still.
+# spec.nodeName bypasses the scheduler, and no kubelet starts the pod. The pod
+# garbage collector checks every 20s. When it finds that the node is missing, it
+# waits 40s, and then marks the pod as Failed and deletes it (gcOrphaned).
+#
+# Here the first pod fails at 1m. The second pod fails only 30s after its
+# creation, because another 40s wait for the same node is already under way.
 
 cluster names=numbered
 
@@ -51,7 +54,7 @@ status:
   terminating: 0
   uncountedTerminatedPods: {}
 
-# A node of that name that comes in time has the pod.
+# If a node with that name joins in time, here at 30s, it runs the pod.
 
 cluster names=numbered
 

@@ -1,9 +1,14 @@
-# The scheduler waits longer each time when the API server does not answer.
+# The scheduler backs off if it cannot bind a pod.
 #
-# A connection that is refused costs some milliseconds: the call is made again up to three times (PatchPodStatus, BindPod).
-# After any other failure, and after the fourth call, the pod gets the condition PodScheduled with the reason SchedulerError,
-# and waits 1, 2, 4, 8, and then always 10 s for its next attempt (calculateBackoffDuration), and until the next whole second
-# after that (isEntityBackingoff).
+# If the connection to the API server is refused, the scheduler repeats the call
+# up to three times within a fraction of a second (PatchPodStatus, BindPod). After
+# a fourth refusal, or after an error such as a timeout, it sets the pod's
+# PodScheduled condition to False, with the reason SchedulerError. It retries
+# after 1s, 2s, 4s, 8s, and then every 10s (calculateBackoffDuration). Each delay
+# is extended to the following whole second (isEntityBackingoff).
+#
+# Here the first three bind calls are refused. The fourth call binds the pod
+# "lucky".
 
 cluster
 
@@ -33,6 +38,8 @@ run 1s events
 0s: Started pod/lucky: Container started
 1s: now
 
+# The next five bind calls time out, so the pod "unlucky" is not scheduled until
+# 31s.
 kubectl run unlucky --image=busybox:1.36 --restart=Never
 ----
 pod/unlucky created
@@ -55,7 +62,9 @@ run 30s events
 31s: Started pod/unlucky: Container started
 41s: now
 
-# What is to be said of a pod that no node takes is said a little later, if its status has changed meanwhile.
+# The scheduler also retries a status update that fails with a conflict. This pod
+# fits on no node. The first attempt to mark it Unschedulable fails, but the retry
+# succeeds within a second.
 
 cluster
 

@@ -1,8 +1,12 @@
-# What a waiting pod says of a node that is gone.
+# A FailedScheduling message can still count a node that was removed.
 #
-# The scheduler tries a waiting pod again when a pod has left a node, and says then how many nodes refuse it.
-# That a node was removed is no reason to try. So the words are old until the pods of that node are deleted, 40 to
-# 60 s later (gcOrphaned), although that makes no room.
+# The message changes only when the scheduler retries the pending pod. Removing a
+# node triggers no retry, but deleting a scheduled pod does, even if that frees no
+# usable capacity. The pods of a removed node are deleted 40s to 60s later
+# (gcOrphaned).
+#
+# Here the node "west" is removed at 5s. The message says "0/2 nodes" until that
+# node's pod is deleted at 1m, and then says "0/1 nodes".
 
 cluster
 

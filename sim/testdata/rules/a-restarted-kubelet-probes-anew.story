@@ -1,7 +1,9 @@
-# A restarted kubelet begins anew with its probes.
+# A kubelet restart resets the failure counts of probes.
 #
-# How often a probe has failed in a row is in the memory of a kubelet. A new process knows nothing of that, and counts
-# from 0: a container that would have been stopped at 40s runs until 55s.
+# The kubelet counts consecutive probe failures in memory. Here the liveness probe
+# fails at 20s and 30s, so the third failure would stop the container at 40s. The
+# kubelet restarts at 35s and counts from zero again, so the container runs until
+# 55s.
 
 cluster names=numbered
 
@@ -40,8 +42,10 @@ run 31s events
 56s: Started pod/counts-00001: Container started
 1m6s: now
 
-# What had started more than 10 s before counts as started, also if its startupProbe has not succeeded: that is
-# not made any more (upstream: kubeletRestartGracePeriod).
+# If a container has run for more than 10s when the kubelet restarts, the kubelet
+# treats it as started, and stops running its startupProbe
+# (kubeletRestartGracePeriod). This pod therefore becomes ready, although its
+# probe has never succeeded.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -81,7 +85,9 @@ show job/slow status.ready
 ----
 status.ready: 1
 
-# What has started since has to succeed again, and is not ready until then.
+# A container that started more recently must pass its startupProbe again. This
+# pod is 6s old and ready when the kubelet restarts. It is then not ready until
+# the probe succeeds again.
 
 do
 apiVersion: jobsim.dev/v1alpha1

@@ -1,8 +1,9 @@
-# A restarted kubelet stops anew what is to stop.
+# A kubelet restart gives a terminating pod its full grace period again.
 #
-# The grace period of a pod counts from the moment at which its kubelet begins to stop it, and that is in its memory. A
-# new process gives all of it again: a container that ignores SIGTERM would have been killed at 40s, and is at 1m0s
-# (upstream: SyncTerminatingPod).
+# The grace period counts from when the kubelet starts to stop the pod, and the
+# kubelet keeps that time only in memory (SyncTerminatingPod). This container
+# ignores SIGTERM. Its pod is deleted at 10s, so it would be killed at 40s.
+# Because the kubelet restarts at 30s, it is killed at 1m instead.
 
 cluster names=numbered
 
@@ -50,8 +51,10 @@ kubectl get pods
 NAME             READY   STATUS    RESTARTS   AGE
 stubborn-00002   1/1     Running   0          41s
 
-# An eviction is forgotten. The container has got its SIGTERM, though, and ends by itself. With restartPolicy OnFailure it
-# is restarted then, where the pod would have failed.
+# A restarted kubelet also forgets an eviction that is in progress. This container
+# has already received SIGTERM, and exits just after the kubelet restarts. The pod
+# has restartPolicy OnFailure, so the kubelet restarts the container instead of
+# failing the pod.
 
 cluster names=numbered
 

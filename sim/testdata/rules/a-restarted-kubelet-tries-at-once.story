@@ -1,7 +1,8 @@
-# A restarted kubelet tries at once what has failed.
+# A kubelet restart resets the back-off for image pulls.
 #
-# A kubelet keeps in memory how often an image could not be pulled, and when it is to try again. A new process
-# knows nothing of that. So it tries at once, and waits 10 s after that, as after the first time.
+# The kubelet keeps this back-off in memory. Here it has grown to 2m40s when the
+# kubelet restarts at 4m. The kubelet retries the pull immediately, and the
+# back-off starts again at 10s.
 
 cluster names=numbered
 

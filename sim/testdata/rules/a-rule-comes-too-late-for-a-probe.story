@@ -1,9 +1,14 @@
-# A restart rule does not bring back the last container after a failed probe.
+# A restart rule cannot restart a pod's only container after a failed probe.
 #
-# The container has restartPolicy Never, and a rule that restarts it after any failure. When its
-# livenessProbe fails the kubelet looks at the policy alone, finds that nothing of the pod is to
-# run any more, and stops its sandbox (computePodActions). Then the rule says that the pod has
-# not ended; but a pod with Never gets no other sandbox. It stays so until the deadline of the Job.
+# This container has restartPolicy Never, and a rule that restarts it after any
+# non-zero exit code. When its livenessProbe fails, the kubelet considers only the
+# restartPolicy. It concludes that the pod has nothing left to run, and stops the
+# pod's sandbox (computePodActions).
+#
+# The container's exit code then matches the rule, so the pod stays in phase
+# Running, although kubectl shows Error. But a pod with restartPolicy Never gets
+# no new sandbox, so the container never restarts. The Job is stuck until its
+# deadline of one hour.
 
 apply
 apiVersion: jobsim.dev/v1alpha1

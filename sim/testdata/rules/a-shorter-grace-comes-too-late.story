@@ -1,10 +1,13 @@
 # A second deletion does not hurry a container that is already stopping.
 #
-# "kubectl delete --now" leaves a pod one second. Where its containers have had their SIGTERM
-# before, that changes what the API shows, and nothing on the node: the kubelet waits for as
-# long as the first deletion allowed (SyncTerminatingPod goes on without the context that a
-# shorter grace period cancels). A program that ignores SIGTERM is killed five minutes after
-# the first deletion, and a Job that waits for its end waits for as long.
+# "kubectl delete --now" sets a grace period of one second. If the container has
+# already received SIGTERM, this changes only the API object. The kubelet still
+# waits for the original grace period, because SyncTerminatingPod does not use the
+# context that a shorter grace period cancels.
+#
+# This program ignores SIGTERM, so it is killed at 5m10s, five minutes after the
+# first deletion. The Job has podReplacementPolicy Failed, so it waits until then,
+# and creates a replacement after the 10s back-off.
 
 do
 apiVersion: jobsim.dev/v1alpha1

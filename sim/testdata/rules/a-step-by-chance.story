@@ -1,8 +1,9 @@
-# A step that happens in some runs.
+# A step in a Cluster document can have a probability.
 #
-# A step in a document of kind Cluster has a time, and may have a chance: whether it happens
-# is then drawn from the seed. With this seed the pod is evicted, and the Job makes a second
-# one. Over many seeds, jobsim sweep tells what such evictions cost.
+# A step is an action that jobsim performs at a given time. If the step has a
+# "chance", the random seed decides whether it happens. With seed 2, the pod is
+# evicted at 30s, and the Job creates a second pod. "jobsim sweep" runs many seeds
+# to measure what such evictions cost.
 
 cluster seed=2
 
@@ -34,7 +35,7 @@ pods
 ----
 report-00002: created at 40s, Completed
 
-# With another seed it does not happen.
+# With seed 1, the pod is not evicted.
 
 cluster seed=1
 

@@ -1,7 +1,10 @@
-# A zone that is lost as a whole is given up at the usual pace.
+# If a whole zone is lost, its pods are evicted at the normal rate.
 #
-# Where most nodes are silent at once it may be the control plane that is cut off, and Kubernetes evicts no pod
-# (handleDisruption). It looks at each zone by itself, and as long as one node of another zone answers it knows better.
+# If every node stops responding, the control plane itself may be disconnected, so
+# Kubernetes evicts no pods. But if a node in another zone still responds,
+# Kubernetes treats the loss of a zone as real (handleDisruption). Here all three
+# nodes of zone "a" are lost at 1m. Their pods are evicted 10s apart, starting at
+# 6m50s.
 
 cluster
 
@@ -62,7 +65,8 @@ run 2m events
 7m11s: Started pod/work-00006: Container started
 8m0s: now
 
-# With the last node of the other zone all are silent. Nothing is evicted any more.
+# At 20m, the only node of zone "b" is lost too. Now no node responds, so the
+# replacement pods are not evicted.
 
 run 20m events
 ----

@@ -1,10 +1,12 @@
-# Pods come to a Job by their labels, and go by them.
+# A Job adopts and releases pods according to their labels.
 #
-# A Job adopts a pod that has no controller and whose labels match its selector, and
-# lets go of one of its own whose labels no longer match. Neither a pod that is being
-# deleted is adopted, nor does a Job adopt any that is being deleted itself
-# (PodControllerRefManager.ClaimPods). A pod that the Job lets go of loses its
-# finalizer and its owner and runs on: the Job makes another, and counts it nowhere.
+# A Job adopts a pod that matches its selector and has no controller, unless the
+# pod or the Job is being deleted. It releases a pod that no longer matches
+# (PodControllerRefManager.ClaimPods). A released pod loses its owner and its
+# finalizer, and keeps running. The Job replaces it without counting a failure.
+#
+# Here the Job adopts the pod "by-hand", but not the terminating pod
+# "on-its-way-out".
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -77,8 +79,8 @@ why job/convert
 1s: spec.selector: pod by-hand has no controller, and its labels match: the Job adopts it
 1s: spec.parallelism: 1 pod is active, 2 are desired: creating 1
 
-# Someone wants to look at a pod that hangs, and takes the label off it: the Job
-# replaces it.
+# To debug the hanging pod, a user changes its label. The Job releases the pod and
+# creates a replacement.
 
 edit pod/by-hand
 metadata: {labels: {task: debug}}
@@ -109,7 +111,8 @@ startTime: "2026-01-01T00:00:01Z"
 terminating: 0
 uncountedTerminatedPods: {}
 
-# With its label back it is one too many: of the three, the youngest is deleted.
+# When the label is restored, the Job adopts the pod again. It now has three pods
+# instead of two, so it deletes the newest.
 
 edit pod/by-hand
 metadata: {labels: {task: convert}}
@@ -122,7 +125,8 @@ run 10s events
 42s: Killing pod/convert-fdd2q: Stopping container main
 51s: now
 
-# A Job that is being deleted, but held, adopts nothing any more.
+# Now the Job is deleted, but a finalizer keeps it in the API. It does not adopt
+# the new pod "too-late".
 
 edit job/convert
 metadata: {finalizers: [example.com/hold]}

@@ -1,9 +1,9 @@
-# Where all nodes are lost, nothing is evicted.
+# If all nodes are lost, no pods are evicted.
 #
-# Nodes that are silent all at once are hardly all broken: it is the control plane that
-# cannot reach them. So the node controller evicts nobody then, and takes back what it had
-# begun (nodelifecycle: handleDisruption). A Job waits for its pods, however long it takes.
-# That is also so in a cluster of one node.
+# If no node responds, the likely cause is that the control plane cannot reach
+# them. The node lifecycle controller therefore stops evicting pods, and cancels
+# pending evictions (handleDisruption). A Job keeps waiting for its pods. The same
+# applies if a cluster loses its only node.
 
 cluster nodes=east:10,west:10
 
@@ -32,7 +32,8 @@ run 2m events
 1m50s: NodeNotReady pod/report-2mzrw: Node is not ready
 3m0s: now
 
-# The second node is lost while the pod still has more than three minutes.
+# The pod on "east" is due to be evicted at 6m50s. The second node is lost at 3m,
+# so that eviction is cancelled 50s later.
 
 node lose west
 
@@ -45,8 +46,9 @@ pods wide
 ----
 report-2mzrw: created at 0s on east, Running
 
-# One node is back, the other is not. Its pod has all its time anew: it would be evicted in
-# 310 s. The other node is back before that, and its pod has ended meanwhile.
+# When "west" reconnects, the eviction timer for the pod on "east" starts over.
+# The pod would be evicted 310s later, but "east" reconnects after 240s. The pod
+# has succeeded in the meantime, so the Job completes.
 
 node recover west
 

@@ -1,8 +1,12 @@
-# An init container that succeeded once, and fails after a reboot.
+# An init container that fails after a node reboot is restarted.
 #
-# After a reboot the init containers run again. The status does not show that: what has ended
-# for good may not run any more (checkContainerStateTransition). But when the second run fails,
-# its end is stored, and from a failure the container may be restarted. The pod goes on.
+# After a reboot, a pod's init containers run again. The pod's status does not
+# show the new run at first, because a completed init container may not go back to
+# running (checkContainerStateTransition). If the new run fails, the status does
+# record the failure, and OnFailure lets the container restart.
+#
+# Here the node reboots at 30s. The second run of "setup" fails, the third run
+# succeeds, and the Job completes.
 
 apply
 apiVersion: jobsim.dev/v1alpha1

@@ -1,9 +1,10 @@
-# A result that has been announced does not change.
+# Once a Job has FailureTarget or SuccessCriteriaMet, its outcome cannot change.
 #
-# A sync checks in a fixed order whether the Job is to end (syncJob): first for
-# the condition that an earlier sync set (SuccessCriteriaMet, then FailureTarget),
-# then the ways to fail (the limit, then the deadline), and the ways to succeed
-# last. So while a Job waits for its pods to stop, its result stays as it is.
+# Each sync first checks whether the Job already has SuccessCriteriaMet or
+# FailureTarget, in that order. Only if it has neither does the controller check
+# backoffLimit, then the deadline, and finally whether the Job has succeeded
+# (syncJob). Editing a Job while its last pods terminate therefore does not affect
+# its outcome.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -15,7 +16,8 @@ rules:
     - {attempts: 2-, run: {do: hang, onTerm: {after: 20s}}}
 ----
 
-# Two pods, and a limit of 0. The first fails, the second takes 20 s to stop.
+# This Job has two pods and a backoffLimit of 0. The first pod fails at 5s, and
+# the second pod takes 20s to stop.
 
 apply
 apiVersion: batch/v1
@@ -36,9 +38,9 @@ run 10s
 ----
 10s: now
 
-# The Job got FailureTarget at 6 s. Now the user raises the limit, so that one
-# failure would be no reason; and sets a deadline, which passes at 15 s and would
-# be another one. Neither is looked at.
+# The Job got FailureTarget at 6s. Now a user raises backoffLimit to 6, and adds a
+# deadline that passes at 15s. The Job still fails, and the reason is still
+# BackoffLimitExceeded.
 
 edit job/doomed
 spec: {backoffLimit: 6, activeDeadlineSeconds: 15}
@@ -75,7 +77,7 @@ why job/doomed
 6s: tracking finalizers: 0 succeeded and 2 failed pods are counted: the totals are 0 succeeded and 2 failed
 6s: FailureTarget: the Job will fail after 1 terminating pod has ended
 
-# With success it is the same.
+# The same rule applies to a Job that has succeeded.
 
 cluster
 
@@ -101,8 +103,8 @@ spec:
 ----
 job.batch/blessed created
 
-# The first pod is deleted, and takes 25 s to stop. That is one failure. The
-# second one succeeds at 15 s.
+# The first pod is deleted, which counts as a failure, and takes 25s to stop. The
+# second pod succeeds at 15s.
 
 run 0s
 ----
@@ -128,6 +130,8 @@ pod/blessed-62m9s   0/1     Completed     0          10s
 ----
 ----
 
+# The Job already exceeds this new backoffLimit and this new deadline, but it
+# still completes.
 edit job/blessed
 spec: {backoffLimit: 0, activeDeadlineSeconds: 1}
 ----

@@ -1,9 +1,9 @@
-# Pod events are looked at once a second.
+# The Job controller batches pod changes for one second.
 #
-# When a pod changes, the controller does not look at its Job at once but a
-# second later, so that one sync serves all that happens in that second
-# (enqueueSyncJobBatched, SyncJobBatchPeriod). The same goes for changes of the
-# Job's own status. A new Job and a change of its spec are looked at at once.
+# When a pod changes, the controller schedules a sync of its Job for one second
+# later. That sync handles all changes in the meantime (enqueueSyncJobBatched,
+# SyncJobBatchPeriod). Changes to the Job's status are batched in the same way. A
+# new Job or a change to its spec triggers a sync immediately.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -32,10 +32,9 @@ spec:
 ----
 job.batch/batch created
 
-# Three of the four pods end at 5, 5.3 and 5.9 s. All three are seen at 6 s, and
-# their three successors are created in that one sync. The fourth ends at 6.1 s,
-# and its successor comes at 7 s: a sync was due then in any case, for what
-# happened at 6 s.
+# Three pods finish at 5s, 5.3s and 5.9s. One sync at 6s counts all three, and
+# creates three more pods. The fourth pod finishes at 6.1s. It is handled at 7s,
+# because the changes at 6s have already scheduled a sync for then.
 
 run 8s
 ----
@@ -60,7 +59,7 @@ batch-hb4kw: created at 6s, Running
 batch-ldmpv: created at 6s, Running
 batch-dxzx6: created at 7s, Running
 
-# A change of the spec does not wait.
+# The controller handles a change to the spec immediately, here at 8.25s.
 
 run 250ms
 ----

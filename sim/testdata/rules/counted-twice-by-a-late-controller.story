@@ -1,9 +1,12 @@
-# A controller that sees the past counts a pod twice, too.
+# A pod whose finalizer is restored counts twice, even if the cache lags.
 #
-# It remembers from which pods it has taken the tracking finalizer, so that it counts none again while it
-# still sees them with it. When it has seen one without it, it forgets the pod (updatePod:
-# finalizerRemovalObserved). So one that is given the finalizer back counts once more, as it does where the
-# controller sees all at once.
+# The Job controller remembers the pods from which it has removed the tracking
+# finalizer, so that a stale cache cannot make it count them again. It forgets
+# each pod once the cache shows the removal (finalizerRemovalObserved in
+# updatePod). If someone adds the finalizer back after that, the pod counts again.
+#
+# Here pi-00001 is counted at 6.2s and at 8.4s, so two pods give three
+# completions. counted-twice.story shows the same result without a lagging cache.
 
 do succeed after 5s
 

@@ -1,9 +1,10 @@
-# A pod that is given back the tracking finalizer counts once more.
+# A finished pod counts twice if its tracking finalizer is restored.
 #
-# The Job controller counts a pod that has ended once it has taken its finalizer off. That is
-# all it knows of the pods that are counted: one that gets the finalizer back, from a user or
-# from a tool that applies old manifests, is a newly finished pod (getNewFinishedPods,
-# trackJobStatusAndRemoveFinalizers). So this Job is Complete with two pods instead of three.
+# The Job controller removes the finalizer from a finished pod when it counts the
+# pod. It keeps no lasting list of the pods that it has counted. If a user or a
+# tool that applies old manifests adds the finalizer back, the pod looks newly
+# finished (getNewFinishedPods, trackJobStatusAndRemoveFinalizers). This Job
+# therefore reaches three completions with only two pods.
 
 cluster names=numbered
 do succeed after 5s

@@ -1,9 +1,8 @@
-# Each container has its own crash loop.
+# Each container has its own CrashLoopBackOff delay.
 #
-# The kubelet keeps the back-off by pod and container (GetBackoffKey). Of two
-# containers in a pod, the one that fails all the time waits for 80 s when the
-# other one fails for the first time, and that one is restarted at once. In a new pod
-# everything begins anew.
+# The kubelet tracks the back-off by pod and container (GetBackoffKey), so one
+# container's failures do not delay another container or a new pod. Here the
+# container "bad" fails after 1s in every run, and "good" fails after 100s.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -28,8 +27,8 @@ spec:
 ----
 job.batch/pair created
 
-# At 101 s the one container waits for its next run. The other was restarted as it
-# failed, and runs for the second time.
+# At 101s, "bad" is waiting for a back-off of 80s. "good" failed for the first
+# time at 100s, and was restarted immediately.
 
 run 101s
 ----
@@ -44,7 +43,7 @@ kubectl get pods
 NAME         READY   STATUS             RESTARTS     AGE
 pair-hs7gw   1/2     CrashLoopBackOff   5 (1s ago)   101s
 
-# Its second failure, at 200 s, is the first that it has to wait for.
+# "good" fails again at 200s, and gets its first back-off, of 10s.
 
 run 100s
 ----

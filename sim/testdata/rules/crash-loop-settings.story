@@ -1,12 +1,13 @@
-# A kubelet with a shorter crash loop.
+# A kubelet can be configured with shorter CrashLoopBackOff delays.
 #
-# The back-off of restarts is 10 s doubling to 5 minutes. An operator can lower the
-# longest wait in the kubelet's configuration, to anything from 1 s
-# (crashLoopBackOff.maxContainerRestartPeriod, KEP-4603); the gate
-# ReduceDefaultCrashLoopBackOffDecay makes it 1 s doubling to 1 minute
-# (newCrashLoopBackOff). The figure of 600 s after which a crash loop is forgotten
-# is not changed by either: it was once twice the longest wait, and is a constant
-# now (HasExpiredFunc in kubelet.go).
+# By default, the delay doubles from 10s to 5m. The kubelet setting
+# crashLoopBackOff.maxContainerRestartPeriod lowers the maximum to as little as 1s
+# (KEP-4603). The feature gate ReduceDefaultCrashLoopBackOffDecay makes the delay
+# double from 1s to 1m (newCrashLoopBackOff).
+#
+# With either setting, the back-off still resets after 600s. That threshold used
+# to be twice the maximum delay, but is now a constant (HasExpiredFunc in
+# kubelet.go).
 
 cluster crashloop=10s,1m
 
@@ -25,8 +26,9 @@ spec:
 ----
 job.batch/capped created
 
-# Waits of 10, 20, 40, 60 and 60 s; then a run of 300 s, more than twice the
-# longest wait, after which the wait is still 60 s.
+# With a maximum of 1m, the delays are 10s, 20s, 40s, 60s and 60s. Run 7 then
+# takes 300s. That is more than twice the maximum, but it does not reset the
+# delay.
 
 run 12m
 ----
@@ -44,7 +46,8 @@ why pod/1
 10m18s: CrashLoopBackOff: container main restarts 1m0s after run 9 ended
 11m19s: CrashLoopBackOff: container main restarts 1m0s after run 10 ended
 
-# With the gate: 1, 2, 4, 8, 16, 32, 60, 60 s.
+# With the feature gate's values, the delays are 1s, 2s, 4s, 8s, 16s, 32s, and
+# then 60s each.
 
 cluster crashloop=1s,1m
 

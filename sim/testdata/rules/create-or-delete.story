@@ -1,17 +1,17 @@
-# Pods that are too many: which ones go, and what counts.
+# If parallelism is lowered, the Job deletes the pods with the least progress.
 #
-# A sync either creates pods or deletes pods, never both (manageJob). When
-# parallelism is lowered, the pods that have come least far are deleted first:
-# pending ones before running ones, not ready before ready, the youngest first
-# (activePodsForRemoval, controller.ActivePods). They lose their finalizer before
-# they are deleted, and so count neither as failed nor as succeeded
-# (deleteJobPods).
+# The controller deletes Pending pods before Running pods, unready pods before
+# ready pods, and newer pods before older pods (activePodsForRemoval,
+# controller.ActivePods). It removes their finalizers first, so they count as
+# neither failed nor succeeded (deleteJobPods). A sync either creates pods or
+# deletes pods, but never does both (manageJob).
 
 cluster nodes=small:3
 
 do hang
 
-# There is room for three of the four pods; the fourth is Pending.
+# The Job starts with two pods, and is scaled to four at 10s. The node holds only
+# three pods, so the fourth stays Pending.
 
 apply
 apiVersion: batch/v1
@@ -47,7 +47,7 @@ elastic-7zzhl: created at 0s, Running
 elastic-zxwd7: created at 10s, Running
 elastic-kx2fl: created at 10s, Pending
 
-# From four to two: the pending one and the younger of the running ones go.
+# Scaling from four to two deletes the Pending pod and the newest Running pod.
 
 edit job/elastic
 spec: {parallelism: 2}
@@ -66,8 +66,8 @@ pods
 elastic-9mfwz: created at 0s, Running
 elastic-7zzhl: created at 0s, Running
 
-# From two to one and at once to three: the first sync deletes one, and only the
-# next one creates.
+# Scale down to one, and then immediately up to three. One sync deletes a pod, and
+# the next sync creates two.
 
 edit job/elastic
 spec: {parallelism: 1}

@@ -1,10 +1,10 @@
-# A Job that is created suspended, and what may be changed of it.
+# Parts of a Job's pod template can be changed while the Job is suspended.
 #
-# A queue such as Kueue creates Jobs with suspend: true and decides later where they
-# run. Such a Job has no start time and no pods; a deadline does not count yet
-# (KEP-2232). Until it has pods, its template may get other labels, annotations and
-# scheduling directives, and nothing else (KEP-2926, KEP-5440:
-# shouldAllowMutablePodTemplate in pkg/registry/batch/job).
+# A queueing system such as Kueue keeps new Jobs suspended, and decides later
+# where they run. Such a Job has no pods and no start time, so its deadline is not
+# running yet (KEP-2232). You can change the template's labels, annotations,
+# scheduling directives and container resources, but not its other fields
+# (KEP-2926, KEP-5440; shouldAllowMutablePodTemplate in pkg/registry/batch/job).
 
 do succeed after 30s
 
@@ -51,7 +51,7 @@ why job/queued
 ----
 0s: spec.suspend: the Job is suspended: no pod is created
 
-# Its node selector, its labels and its annotations may be changed,
+# The template's node selector, labels and annotations can be changed.
 
 edit job/queued
 spec:
@@ -61,15 +61,15 @@ spec:
 ----
 job.batch/queued edited
 
-# and so may what can be changed of any Job: parallelism, backoffLimit,
-# activeDeadlineSeconds, ttlSecondsAfterFinished, podReplacementPolicy.
+# These five fields can be changed whether or not the Job is suspended.
 
 edit job/queued
 spec: {parallelism: 2, backoffLimit: 1, activeDeadlineSeconds: 60, ttlSecondsAfterFinished: 3600, podReplacementPolicy: Failed}
 ----
 job.batch/queued edited
 
-# The rest may not: the API server shows the template that it was sent.
+# The fields in the next two edits are immutable. The first error is long because
+# the API server prints the whole pod spec that it received.
 
 edit job/queued
 spec: {completions: 3, template: {spec: {terminationGracePeriodSeconds: 5}}}
@@ -86,7 +86,8 @@ The Job "queued" is invalid:
 * spec.completionMode: Invalid value: "Indexed": field is immutable
 * spec.managedBy: Invalid value: "example.com/queue": field is immutable
 
-# Resumed, the Job starts: its deadline counts from now on.
+# When the Job is resumed, it gets a start time, and its deadline counts from
+# then.
 
 edit job/queued
 spec: {suspend: false}
@@ -127,8 +128,10 @@ NAME           READY   STATUS    RESTARTS   AGE   LABELS
 queued-697vp   1/1     Running   0          10s   batch.kubernetes.io/controller-uid=96528acd-5ec4-4119-bc23-0852bb91e6fa,batch.kubernetes.io/job-name=queued,controller-uid=96528acd-5ec4-4119-bc23-0852bb91e6fa,job-name=queued,team=b
 queued-thgqs   1/1     Running   0          10s   batch.kubernetes.io/controller-uid=96528acd-5ec4-4119-bc23-0852bb91e6fa,batch.kubernetes.io/job-name=queued,controller-uid=96528acd-5ec4-4119-bc23-0852bb91e6fa,job-name=queued,team=b
 
-# Now that it runs, its template is fixed. It stays so in the moment in which the Job
-# is suspended, as long as the controller has not said so, or a pod counts as active.
+# The template of a running Job is immutable. After the Job is suspended again,
+# the template stays immutable until the status has the Suspended condition and no
+# active pods. The node selector edit below therefore fails at first, and succeeds
+# 2s later.
 
 edit job/queued
 spec: {suspend: true}

@@ -1,9 +1,9 @@
-# New York, 1 November 2026: the clocks go from 01:59 EDT back to 01:00 EST.
+# A CronJob can run twice when daylight saving time ends.
 #
-# The hour from 01:00 to 02:00 comes twice, and a slot at 01:30 with it: the backup
-# of that night is made twice, an hour apart. Kubernetes does not guard against
-# that. Slots outside of that hour are not affected, and one of each hour has 25
-# on that day.
+# On 1 November 2026, clocks in New York go from 01:59 EDT back to 01:00 EST. The
+# time 01:30 occurs twice, so a backup that is scheduled for 01:30 runs twice, an
+# hour apart. Kubernetes does not prevent this. Times outside the repeated hour
+# are not affected.
 
 cluster at=2026-10-31T00:00:00Z
 
@@ -39,6 +39,7 @@ backup-29891850   Complete   1/1           6s         42h
 backup-29891910   Complete   1/1           6s         41h
 backup-29893350   Complete   1/1           6s         17h
 
+# An hourly CronJob keeps running once an hour, so it runs 25 times that day.
 cluster at=2026-11-01T03:30:00Z
 
 do succeed after 5s
@@ -67,8 +68,8 @@ Sun 2026-11-01 01:00:00 EST: Run 100ms later, Complete after 6s
 Sun 2026-11-01 02:00:00 EST: Run 100ms later, Complete after 6s
 Sun 2026-11-01 03:00:00 EST: Run 100ms later, Complete after 6s
 
-# Without a time zone the schedule is read in that of the controller, UTC here,
-# and knows no clock changes.
+# Without spec.timeZone, the schedule uses the controller's time zone. Here that
+# is UTC, which has no clock changes.
 
 cluster at=2026-11-01T00:00:00Z
 

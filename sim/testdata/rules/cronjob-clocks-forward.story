@@ -1,9 +1,9 @@
-# New York, 8 March 2026: the clocks go from 01:59 EST to 03:00 EDT.
+# A CronJob can skip a run when daylight saving time starts.
 #
-# A slot at 02:30 does not come on that day: the Job of the night is left out, with
-# no event and no later one in its place. Slots at 01:30 and 03:30 come as always,
-# an hour apart. A schedule of every hour has 23 slots on that day, none of them
-# missing.
+# On 8 March 2026, clocks in New York go from 01:59 EST to 03:00 EDT. The time
+# 02:30 does not occur that day, so a backup that is scheduled for 02:30 does not
+# run. Kubernetes records no event about this. The "slots" command, which lists
+# scheduled runs, marks the run as LeftOut.
 
 cluster at=2026-03-07T00:00:00Z
 
@@ -37,7 +37,8 @@ kubectl get cronjob backup
 NAME     SCHEDULE     TIMEZONE           SUSPEND   ACTIVE   LAST SCHEDULE   AGE
 backup   30 2 * * *   America/New_York   False     0        17h             4d
 
-# What was left out is not made up for, since no slot has passed: there was none.
+# The controller does not start the run later. The scheduled time never occurred,
+# so it does not count as missed.
 
 kubectl get jobs
 ----
@@ -46,6 +47,7 @@ backup-29547810   Complete   1/1           6s         3d16h
 backup-29550630   Complete   1/1           6s         41h
 backup-29552070   Complete   1/1           6s         17h
 
+# Runs at 01:30 and 03:30 take place as usual, but are only one hour apart.
 cluster at=2026-03-08T06:00:00Z
 
 do succeed after 5s
@@ -73,6 +75,7 @@ Sun 2026-03-08 02:30:00 EST: LeftOut
 Sun 2026-03-08 03:30:00 EDT: Run 100ms later, Complete after 6s
 Mon 2026-03-09 01:30:00 EDT: Run 100ms later, Complete after 6s
 
+# An hourly CronJob keeps running once an hour, so it runs 23 times that day.
 cluster at=2026-03-08T05:30:00Z
 
 do succeed after 5s

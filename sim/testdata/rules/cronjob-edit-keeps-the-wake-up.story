@@ -1,9 +1,8 @@
-# An edit of the schedule does not take back a wake-up.
+# Editing a CronJob's schedule does not postpone a sync that is already queued.
 #
-# The controller's queue holds the time of the next look. An edit adds another
-# time, and the earlier one counts (updateCronJob). A later slot leaves the old
-# wake-up in place, and that look finds nothing due; an earlier slot brings the
-# look forward.
+# The controller's work queue holds the time of the CronJob's next sync. An edit
+# of the schedule requests a sync at the new scheduled time (updateCronJob), and
+# the queue keeps the earlier of the two times.
 
 do succeed after 5s
 
@@ -26,7 +25,8 @@ run 5h
 ----
 5h0m0s: now
 
-# From 06:00 to 08:00: the look at 06:00 creates nothing.
+# Move the run from 06:00 to 08:00. The controller still syncs at 06:00, but
+# creates no Job.
 
 edit cronjob/moved
 spec: {schedule: "0 8 * * *"}
@@ -42,7 +42,8 @@ why cronjob/moved
 0s: spec.schedule: waiting for the next scheduled time
 6h0m0.1s: spec.schedule: waiting for the next scheduled time
 
-# From 08:00 to 07:30.
+# Move the run from 08:00 to 07:30. The sync moves to the earlier time, and
+# creates a Job.
 
 edit cronjob/moved
 spec: {schedule: "30 7 * * *"}
@@ -62,10 +63,11 @@ run 1h30m events
 7h30m6s: SawCompletedJob cronjob/moved: Saw completed job: moved-29454210, condition: Complete
 8h30m0s: now
 
-# An edit to a slot that has passed since the last one makes it due: the slots
-# count from status.lastScheduleTime, or from the creation. But the edit asks for
-# a look at the next slot, 08:15 tomorrow, and the earlier one that is queued is
-# at 07:30 tomorrow. Until then nothing happens, unless the CronJob changes.
+# At 08:30, move the run to 08:15. Today's 08:15 run is now due, because it lies
+# after status.lastScheduleTime, which is 07:30. (A CronJob that has never run
+# uses its creation time instead.) However, the edit only requests a sync for
+# 08:15 tomorrow, and the queued sync is at 07:30 tomorrow. No Job is created for
+# now.
 
 edit cronjob/moved
 spec: {schedule: "15 8 * * *"}
@@ -81,7 +83,8 @@ kubectl get cronjob moved
 NAME    SCHEDULE     TIMEZONE   SUSPEND   ACTIVE   LAST SCHEDULE   AGE
 moved   15 8 * * *   <none>     False     0        61m             8h
 
-# A label is such a thing.
+# A change that leaves the schedule alone, such as a new label, triggers a sync
+# immediately. That sync creates the Job for 08:15.
 
 edit cronjob/moved
 metadata: {labels: {seen: "yes"}}

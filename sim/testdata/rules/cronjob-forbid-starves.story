@@ -1,9 +1,9 @@
-# Forbid starves a schedule that is faster than its Jobs.
+# With concurrencyPolicy Forbid, slow Jobs make a CronJob skip and delay runs.
 #
-# A Job of 150 s each minute: when it ends, a slot has been missed, and the latest
-# missed one gets its Job at once. So Jobs run back to back, two of five slots get
-# one, and each starts up to a minute late. Nothing queues up: of several missed
-# slots only the latest counts.
+# This CronJob is scheduled every minute, but each Job takes 150s. When a Job
+# finishes, the controller immediately starts the latest missed run, and drops the
+# earlier missed runs. The Jobs therefore run back to back. About two in five
+# scheduled runs get a Job, and each Job starts up to a minute late.
 
 do succeed after 150s
 
@@ -74,9 +74,9 @@ why cronjob/busy
 10m0.1s: spec.concurrencyPolicy: Job busy-29453768 is still active: no Job is created for the scheduled time 2026-01-01T00:10:00Z
 10m0.1s: spec.schedule: waiting for the next scheduled time
 
-# With a startingDeadlineSeconds that is shorter than the lateness no Job comes
-# late: the missed slot is over, and the controller waits for the next one. That
-# costs Jobs: one of three slots gets one.
+# With startingDeadlineSeconds: 20, the latest missed run is already too late when
+# a Job finishes. The controller waits for the next scheduled time instead. Every
+# Job now starts on time, but only one in three scheduled runs gets a Job.
 
 cluster seed=1
 

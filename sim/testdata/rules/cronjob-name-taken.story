@@ -1,9 +1,13 @@
-# A CronJob whose next Job has a name that is taken waits for the resync.
+# A CronJob stalls if an unrelated Job has the name of its next Job.
 #
-# The name of a slot's Job follows from the slot. Where another Job has it, the
-# controller leaves that alone, and does not plan its next look (syncCronJob: a Job that
-# exists already). Nothing happens at the slots that follow, until the informers resync:
-# each start of kube-controller-manager draws how often, between 12 and 24 hours.
+# The controller derives a Job's name from the scheduled time. If a Job with that
+# name exists and does not belong to the CronJob, the controller leaves it alone,
+# and does not queue the CronJob's next sync (syncCronJob). The CronJob then
+# misses its runs until it is changed or the informers resync. At startup,
+# kube-controller-manager picks a random resync period between 12 and 24 hours.
+#
+# Here the name for the 01:00 run is taken, so the CronJob has created no Job
+# after three hours.
 
 do succeed after 5s
 
@@ -47,6 +51,7 @@ why cronjob/report
 1h0m0.1s: spec.schedule: the scheduled time 2026-01-01T01:00:00Z has arrived: creating Job report-29453820
 1h0m0.1s: Job name: Job report-29453820 exists, but does not belong to the CronJob: the controller creates no Job, and waits for a change or the next resync
 
+# The informers resync after about 19 hours, and the CronJob then runs hourly.
 run 21h
 ----
 24h0m0s: now

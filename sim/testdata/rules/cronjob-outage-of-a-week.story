@@ -1,9 +1,10 @@
-# The controller is down for a week.
+# After a controller outage, each CronJob starts at most one missed run.
 #
-# The slots pass, and Jobs that run go on; only no CronJob is looked at. When the
-# controller is back it looks at all of them at once. A CronJob without a deadline
-# gets one Job, for its latest slot; with a deadline it gets one only if that slot
-# is recent enough, and waits for the next otherwise.
+# Here the CronJob controller is down for a week. Running Jobs continue, but no
+# new Jobs are created. When the controller starts again, it syncs every CronJob
+# immediately. A CronJob without startingDeadlineSeconds gets one Job, for its
+# latest scheduled time. A CronJob with that deadline gets a Job only if its
+# latest scheduled time is recent enough.
 
 do succeed after 5m
 
@@ -72,7 +73,8 @@ run 168h events
 24h5m1s: Completed job/hourly-29455200: Job completed
 192h2m0s: now
 
-# It is 00:02 of the ninth day. The Job of a week ago is still listed as active.
+# It is 00:02 on the ninth day. The CronJob "hourly" still lists an active Job,
+# although that Job completed a week ago.
 
 kubectl get cronjobs
 ----
@@ -81,7 +83,9 @@ hourly    0 * * * *     <none>     False     1        7d              8d
 late      30 12 * * *   <none>     False     0        7d11h           8d
 nightly   0 3 * * *     <none>     False     0        7d21h           8d
 
-# At 13:00 it is back.
+# The controller starts at 13:00. "hourly" gets a Job, and so does "late", whose
+# 12:30 run is within its one-hour deadline. "nightly" gets no Job, because its
+# 03:00 run is past the deadline.
 
 run 12h58m
 ----

@@ -1,9 +1,10 @@
-# A suspended CronJob goes on speaking of a Job that was made by hand.
+# A suspended CronJob still warns about a manually created Job.
 #
-# A Job from `kubectl create job --from=cronjob/…` is the CronJob's, but not in its list of
-# active Jobs. The controller says so whenever it looks at the CronJob, suspended or not: when
-# the Job changes, and while it only runs at each resync of the informers (syncCronJob: its
-# loop over the Jobs comes before it looks at spec.suspend).
+# "kubectl create job --from" creates a Job that the CronJob owns, but does not
+# list in status.active. While that Job runs, each sync of the CronJob records an
+# UnexpectedJob event, because syncCronJob checks the Jobs before it checks
+# spec.suspend. The controller syncs the CronJob whenever the Job changes, and at
+# each periodic resync of the informers.
 
 do succeed after 26h
 
@@ -36,6 +37,8 @@ kubectl events --for cronjob/report
 LAST SEEN           TYPE      REASON          OBJECT           MESSAGE
 59m (x3 over 60m)   Warning   UnexpectedJob   CronJob/report   Saw a job that the controller did not create or forgot: by-hand
 
+# The Job does not change during the next day, but a resync raises the event's
+# count from 3 to 4.
 run 24h
 ----
 25h0m0s: now

@@ -1,9 +1,10 @@
-# The delay after failures, to its cap.
+# The back-off before a failed pod is replaced is capped at ten minutes.
 #
-# The delay before a failed pod is replaced is 10 s × 2^(failures − 1), and never
-# more than 10 minutes (DefaultJobPodFailureBackOff, MaxJobPodFailureBackOff; the
-# documentation long said six). With runs of one second, pods are created one
-# second plus the delay apart: 11, 21, 41, 81, 161, 321, 601, 601, 601 s.
+# The back-off starts at 10s, and doubles with each consecutive failure
+# (DefaultJobPodFailureBackOff, MaxJobPodFailureBackOff). For a long time, the
+# documentation gave the cap as six minutes. Each run here takes 1s, so the gaps
+# between the pods' creation times are 11s, 21s, 41s, 81s, 161s, 321s, and then
+# 601s each.
 
 do fail after 1s
 

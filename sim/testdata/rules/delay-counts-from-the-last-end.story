@@ -1,9 +1,8 @@
-# From when the delay counts.
+# The Job's back-off counts from when the failed pod's last container exited.
 #
-# The delay counts from the end of the last failed pod, and a pod ends with the
-# last of its containers (getFinishedTime). Here the container main fails after
-# 5 s, but the other one goes on to 20 s: the pod fails then, and its replacement
-# comes at 30 s.
+# Here the container "main" fails at 5s, but "helper" runs until 20s. The pod's
+# finish time is therefore 20s (getFinishedTime), and its replacement is created
+# 10s later, at 30s.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -47,10 +46,10 @@ why job/two
 51s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 51s: tracking finalizers: pod two-nrprj counts as succeeded: the totals are 1 succeeded and 1 failed
 
-# A pod that somebody deletes while it runs counts as failed at that moment, not
-# when it is gone: none of its containers has ended, and it is ready, so the time
-# of the deletion is taken (deletionTimestamp less the grace period). It takes
-# 25 s to stop, and its replacement is there after 10.
+# If a running pod is deleted, the Job counts it as failed before it has stopped.
+# This pod is still ready and its container has not exited, so the back-off counts
+# from the deletion request (deletionTimestamp minus the grace period). The pod
+# takes 25s to stop, but its replacement is created after 10s.
 
 cluster
 

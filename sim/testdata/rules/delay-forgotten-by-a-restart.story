@@ -1,10 +1,10 @@
-# A restart of the controller forgets the delay.
+# A restart of the Job controller resets the back-off between pods.
 #
-# How many pods have failed since the latest success, and when, is kept in the
-# memory of the controller (backoffStore). Its successor knows only what the
-# status of the Job says, and there are the numbers of failures but no times. So
-# after a restart the next pod comes at once, and the delays begin anew at 10 s.
-# The limit counts on: it goes by the status.
+# The controller keeps the number of consecutive failures and the time of the last
+# failure in memory (backoffStore). The Job's status has only the total number of
+# failures. After a restart, the controller therefore creates the next pod
+# immediately, and the back-off starts again at 10s. backoffLimit is not affected,
+# because it uses the total in the status.
 
 do fail after 1s
 
@@ -20,7 +20,8 @@ spec:
 ----
 job.batch/job created
 
-# Four pods have failed, and the fifth is to come at 154 s.
+# At 1m40s, four pods have failed, and the fifth is due at 2m34s. The controller
+# then restarts, and creates the fifth pod immediately.
 
 run 100s
 ----

@@ -1,10 +1,12 @@
-# A Job is deleted while its pods run.
+# The propagation policy decides what happens to the pods of a deleted Job.
 #
-# What becomes of them is up to the propagation policy of the request: Background
-# removes the Job at once and then its pods, Foreground its pods and then the Job,
-# Orphan leaves the pods. In all three the pods lose the Job's finalizer, which would
-# hold them for ever: nobody counts them any more (syncOrphanPod, and the pod
-# finalizers that a Job being deleted takes off).
+# Background removes the Job immediately, and then deletes its pods. Foreground
+# deletes the pods first, and then removes the Job. Orphan leaves the pods
+# running.
+#
+# In all three cases, the controller removes the pods' tracking finalizer, which
+# would otherwise keep them in the API forever. It does so when it syncs the
+# terminating Job, or in syncOrphanPod if the pod no longer has a Job.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -100,8 +102,8 @@ kubectl get jobs,pods
 NAME               READY   STATUS    RESTARTS   AGE
 pod/orphan-jnx8d   1/1     Running   0          40s
 
-# A name that is free again may be taken by a new Job. Pods of the old one are not
-# its own, also when they are still there: the uid in its selector is another.
+# A new Job can reuse the name of a deleted Job. It does not adopt the old Job's
+# pod, because its selector has a different UID.
 
 apply
 apiVersion: batch/v1
@@ -133,7 +135,7 @@ NAME           READY   STATUS    RESTARTS   AGE
 orphan-jnx8d   1/1     Running   0          50s
 orphan-r72ft   1/1     Running   0          10s
 
-# A Job that is still there is in the way, also one that is being deleted.
+# The name cannot be reused while the old Job is still being deleted.
 
 delete-through-api job/orphan policy=Foreground
 ----

@@ -1,9 +1,10 @@
-# Two pods of one index are one too many.
+# An Indexed Job deletes duplicate pods of an index.
 #
-# Somebody has started part 0 by hand, twice, when an Indexed Job with a selector of the
-# user's own adopts both pods. It wants three, and has two; but of the active pods of one
-# index the controller keeps only the one that has come furthest, here the older, and
-# deletes the others (appendDuplicatedIndexPodsForRemoval). What it deletes counts nowhere.
+# Here a user creates two pods for index 0. An Indexed Job with a manual selector
+# then adopts both. Although parallelism allows three pods, the controller keeps
+# only one active pod per index (appendDuplicatedIndexPodsForRemoval). It keeps
+# the pod with the most progress, which here is the older pod. The deleted pod
+# does not count as failed.
 
 do succeed after 30s
 

@@ -1,8 +1,9 @@
-# Events are gone after an hour.
+# Events expire after an hour.
 #
-# A Job fails at night, and in the morning kubectl describe says nothing about it: the API
-# server forgets an event an hour after its last occurrence (--event-ttl). With eventTTL: 1h
-# it is so here. Unless it is asked for, events stay, since a run is looked at when it is over.
+# By default, a real API server deletes an event one hour after its last
+# occurrence (--event-ttl). If a Job fails at night, its events are therefore gone
+# by the morning. jobsim normally keeps events, so that you can inspect a finished
+# simulation. With eventTTL: 1h, it deletes them as a real cluster does.
 
 do fail after 10s
 

@@ -1,6 +1,8 @@
-# A recorder of events counts repeats in its memory.
+# A kubelet counts repeated events in memory.
 #
-# That of a kubelet which is restarted begins at one: the same event is there twice.
+# After a restart, it counts from one again, so kubectl lists the same event
+# twice. In the second list below, the Pulled, Created, Started and BackOff events
+# each have a new row for the time since the restart.
 
 cluster names=numbered
 

@@ -1,9 +1,13 @@
-# How events are combined depends on who reports them.
+# The scheduler does not combine similar events.
 #
-# Most components have client-go's first recorder: it counts what is said again, and from the tenth
-# different sentence on it puts all into one event, "(combined from similar events)". The
-# scheduler has the second, which does not (client-go: tools/events). A pod that is refused in ever
-# new words has an event for each.
+# Most components use client-go's older event recorder. It counts identical
+# events, and from the tenth distinct message on, it merges similar events into
+# one that says "(combined from similar events)". The scheduler uses the newer
+# recorder, which does not merge them in this way (tools/events in client-go).
+#
+# Here a pod is too large for all twelve nodes, which are uncordoned one by one.
+# The FailedScheduling message changes each time, and all 13 messages remain
+# separate events.
 
 do hang
 

@@ -1,7 +1,8 @@
-# kubectl describe does not show all events of a pod.
+# kubectl describe does not show a pod's TaintManagerEviction event.
 #
-# It looks for those of the pod with this UID. The controller that evicts pods for a taint knows them by name alone
-# (upstream: emitPodDeletionEvent), so that its event is missing there. kubectl events has it.
+# kubectl describe selects events by the pod's UID. The taint eviction controller
+# identifies the pod only by namespace and name (emitPodDeletionEvent), so its
+# event does not match. "kubectl events" does show the event.
 
 cluster
 

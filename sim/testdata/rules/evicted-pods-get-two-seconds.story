@@ -1,10 +1,12 @@
-# What a program makes of its eviction.
+# A pod that is evicted for lack of memory gets two seconds to stop.
 #
-# A node that runs out of memory stops pods, and gives them next to no time, whatever
-# their terminationGracePeriodSeconds say: SIGTERM, and two seconds later SIGKILL (the kubelet's
-# eviction manager). A program that ends with an error, or does not end, has failed. But the
-# phase of a pod follows from its containers: one that takes SIGTERM as a reason to exit with 0
-# has succeeded, and its Job is complete.
+# At a hard eviction threshold, the kubelet ignores terminationGracePeriodSeconds.
+# The containers get SIGTERM, and SIGKILL two seconds later. The pod's phase still
+# depends on their exit codes.
+#
+# The program of the Job "careful" handles SIGTERM and exits with 0, so that Job
+# completes. "plain" is terminated by SIGTERM, and "stubborn" ignores SIGTERM and
+# is killed, so both of those Jobs fail.
 
 do
 apiVersion: jobsim.dev/v1alpha1

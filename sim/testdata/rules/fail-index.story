@@ -1,7 +1,8 @@
-# A failure that no other attempt will mend ends its index, and no other.
+# The action FailIndex fails one index without retrying it.
 #
-# The action FailIndex of a podFailurePolicy goes with a backoffLimitPerIndex: index 1
-# ends with its first exit code 42, index 0 has the two further attempts of the limit.
+# This podFailurePolicy action requires backoffLimitPerIndex. Here index 1 exits
+# with 42, which matches the rule, so it is not retried. Index 0 exits with 1, so
+# it gets the two retries that the limit allows. Index 2 succeeds.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -47,7 +48,8 @@ parts-2-vnv2h: created at 0s, Completed
 parts-0-z7wqz: created at 11s, Error
 parts-0-v2zss: created at 32s, Error
 
-# Each pod says how often its index has failed before it.
+# A label gives each pod's index, and an annotation says how often that index had
+# failed before. The fifth pod, pod/5, follows two failures of index 0.
 
 kubectl get pods -L batch.kubernetes.io/job-completion-index
 ----

@@ -1,9 +1,10 @@
-# A rule of a podFailurePolicy may look at a condition that another program sets.
+# A podFailurePolicy can match a pod condition that another controller sets.
 #
-# A pod whose node has no working disk runs for ever. A controller of the
-# cluster's own marks the pod as broken; that alone changes nothing, since a policy
-# looks at pods that have failed. When the pod fails, the Job does, and its message
-# says why.
+# Suppose that a pod hangs because of a broken disk, and a custom controller gives
+# it the condition example.com/DiskBroken. The condition alone has no effect,
+# because the policy applies only to failed pods. When the pod is deleted and
+# fails, the FailJob rule matches. The Job fails with a message that names the
+# condition.
 
 do hang
 

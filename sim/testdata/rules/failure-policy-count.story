@@ -1,8 +1,9 @@
-# The action Count makes an exception from the rules below it.
+# The action Count exempts a failure from the later rules of a podFailurePolicy.
 #
-# The first rule that matches decides, and Count treats a failure as if there were no
-# policy. Here each exit code but 137 fails the Job at once; 137, which a container has
-# that was killed for its memory, is to be tried again, as often as backoffLimit says.
+# The first matching rule applies, and Count handles the failure as if there were
+# no policy. Here exit code 137, which an OOM kill produces, is retried up to
+# backoffLimit. Any other non-zero exit code fails the Job immediately. The first
+# two pods exit with 137, and the third exits with 2.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -52,7 +53,7 @@ why job/careful
 33s: spec.podFailurePolicy: Container main for pod default/careful-ts5zj failed with exit code 2 matching FailJob rule at index 1
 33s: tracking finalizers: pod careful-ts5zj counts as failed: the totals are 0 succeeded and 3 failed
 
-# Without the first rule the first pod ends the Job.
+# Without the Count rule, the first exit code 137 fails the Job.
 
 apply
 apiVersion: batch/v1

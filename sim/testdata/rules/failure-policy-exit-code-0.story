@@ -1,8 +1,9 @@
-# An exit code of 0 matches no rule, not even "not in".
+# Exit code 0 never matches a podFailurePolicy rule, even with NotIn.
 #
-# The pod has failed because its own deadline has passed, but its program stopped in
-# good order and returned 0. A rule for all codes but 7 does not match it, since a
-# container that succeeded is never looked at: the failure counts.
+# This pod fails because it exceeds its own activeDeadlineSeconds, but its program
+# handles SIGTERM and exits with 0. The rule says to ignore every exit code except
+# 7. However, onExitCodes skips containers that exited with 0, so the rule does
+# not match, and the failure counts toward backoffLimit.
 
 do
 apiVersion: jobsim.dev/v1alpha1

@@ -1,9 +1,9 @@
-# What an exit code means is up to the Job.
+# A podFailurePolicy can handle each exit code differently.
 #
-# A podFailurePolicy looks at each pod that has failed. The first of its rules that
-# matches counts: here exit code 42 is a mistake in the program, which no other
-# attempt will mend, so the Job fails at once; 3 is a server that is busy, which
-# counts for nothing; and all else counts, as without a policy.
+# For each failed pod, the first matching rule applies. Here exit code 42 stands
+# for a bug that no retry can fix, so it fails the Job immediately. Exit code 3
+# stands for a busy server, so it is ignored. Any other failure counts toward
+# backoffLimit as usual. The three pods exit with 3, 1 and 42.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -52,8 +52,8 @@ until done events
 33s: PodFailurePolicy job/careful: Container main for pod default/careful-ts5zj failed with exit code 42 matching FailJob rule at index 0
 33s: now
 
-# The pod that was ignored is one of three, and two are counted. It counts for the
-# delay all the same: ten seconds, then twenty.
+# status.failed is 2, because the first failure was ignored. That failure still
+# counted toward the back-off, which was 10s and then 20s.
 
 pods job/careful
 ----

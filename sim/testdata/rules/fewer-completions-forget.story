@@ -1,8 +1,9 @@
-# An Indexed Job that is made smaller forgets what lies beyond its end.
+# Scaling down an Indexed Job can lower status.succeeded.
 #
-# status.succeeded of an Indexed Job is the number of its completed indexes, and those from
-# completions on are none. So the count goes down, which otherwise it never does
-# (RejectDecreasingSucceededCounter).
+# In an Indexed Job, status.succeeded is the number of completed indexes below
+# spec.completions. Here indexes 0 to 2 have succeeded when completions is lowered
+# to 2, so the count drops from 3 to 2. Normally, the API server rejects a
+# decrease of this counter (RejectDecreasingSucceededCounter).
 
 do succeed after 2s
 

@@ -1,8 +1,10 @@
-# A finalizer of the garbage collector means nothing before the deletion.
+# The foregroundDeletion finalizer has no effect on a Job that is not deleted.
 #
-# The collector waits for the pods of a Job that is being deleted with --cascade=foreground, and
-# takes off the finalizer when they are gone. On a Job that nobody deletes it leaves the
-# finalizer alone, whatever becomes of the pods (deletionStartsWithFinalizer).
+# If a Job is deleted with --cascade=foreground, the garbage collector removes
+# this finalizer once the Job's pods are gone. Here a user adds the finalizer to a
+# running Job, and deletes the Job's only pod. The Job is not being deleted, so
+# the garbage collector leaves the finalizer in place
+# (deletionStartsWithFinalizer).
 
 cluster names=numbered
 do hang
@@ -32,6 +34,7 @@ show job/pi metadata.finalizers
 metadata.finalizers:
   - foregroundDeletion
 
+# The finalizer does not prevent a later deletion of the Job.
 kubectl delete job pi --wait=false
 ----
 job.batch "pi" deleted from default namespace

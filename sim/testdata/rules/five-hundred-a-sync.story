@@ -1,9 +1,9 @@
-# At most 500 pods a sync.
+# The Job controller handles a large Job 500 pods at a time.
 #
-# One large Job must not keep the controller from the others. So one sync creates
-# at most 500 pods, or deletes at most 500 that are too many
-# (MaxPodCreateDeletePerSync), and counts at most 500 that have ended
-# (MaxUncountedPods). The next sync is a second later.
+# This keeps one Job from delaying other Jobs. A sync creates at most 500 pods, or
+# deletes at most 500 excess pods (MaxPodCreateDeletePerSync). It also counts at
+# most 500 finished pods (MaxUncountedPods). The next sync follows one second
+# later.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -19,8 +19,8 @@ rules:
   run: hang
 ----
 
-# 1200 pods are created in three syncs. All of them end at 60 s; they are counted
-# in three syncs too, and the Job is complete with the third.
+# Creating 1200 pods takes three syncs. All the pods finish at 60s. Counting them
+# also takes three syncs, so the Job completes at 1m3s.
 
 apply
 apiVersion: batch/v1
@@ -55,7 +55,7 @@ kubectl get jobs
 NAME   STATUS     COMPLETIONS   DURATION   AGE
 wide   Complete   1200/1200     63s        63s
 
-# The same when parallelism is lowered by more than 500.
+# Lowering parallelism from 1200 to 100 takes three syncs too.
 
 apply
 apiVersion: batch/v1
@@ -98,8 +98,8 @@ show job/shrinking status.active status.failed
 status.active: 100
 status.failed: none
 
-# What is no such case: a suspended Job, and one that has failed, delete all their
-# pods in one sync (manageJob, deleteActivePods).
+# The limit does not apply when a Job is suspended or fails. The controller then
+# deletes all active pods in one sync (manageJob, deleteActivePods).
 
 edit job/shrinking
 spec: {parallelism: 1200}

@@ -1,9 +1,9 @@
-# A pod that was deleted by force works on.
+# A force-deleted pod keeps running on a disconnected node.
 #
-# "kubectl delete --force" removes a pod from the API server at once, and asks nobody
-# whether its program has ended. Where the node is lost it goes on, out of sight, until the
-# node is back. Here two pods work through a queue, one after the other; the first has taken
-# an item and keeps it.
+# "kubectl delete --force" removes a pod from the API without waiting for its
+# program to stop. A disconnected kubelet cannot learn of the deletion until it
+# reconnects. Here a queue has two items, which take 10m each. The first pod has
+# taken item 1 when its node is disconnected.
 
 cluster nodes=east:1,west:1
 
@@ -44,9 +44,9 @@ kubectl delete pod worker-jh9hx --force
 Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated. The resource may continue to run on the cluster indefinitely.
 pod "worker-jh9hx" force deleted from default namespace
 
-# The replacement takes the second item. The first is done meanwhile by a program
-# of which Kubernetes knows nothing any more, and which finds the queue empty. The pod was
-# to be evicted at 6m50s; the controller that would have done it says that it will not.
+# Force-deleting the first pod cancels its eviction, which was due at 6m50s. The
+# replacement pod takes item 2. Meanwhile, the first program finishes item 1 and
+# finds the queue empty, although Kubernetes no longer knows about it.
 
 run events
 ----
@@ -64,5 +64,6 @@ kubectl logs job/worker
 ----
 item 2 is done
 
+# "unused" prints nothing, so no item is left in the queue.
 unused
 ----

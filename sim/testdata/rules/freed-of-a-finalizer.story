@@ -1,9 +1,8 @@
-# A Job that will not go, and the patches that let it.
+# Three kinds of patch can remove a finalizer from a stuck Job.
 #
-# A finalizer keeps a deleted object until whoever set it takes it off. If that controller
-# is gone, people do it by hand. A strategic merge patch, the default, merges this list: an
-# empty one removes nothing, and there is a directive for it. A JSON patch has the place in
-# the list, and a merge patch replaces the list.
+# A deleted object remains until all its finalizers are removed. If the controller
+# that added a finalizer no longer exists, you have to remove the finalizer
+# yourself.
 
 do succeed after 1s
 
@@ -31,14 +30,18 @@ run 1m
 ----
 1m1s: now
 
+# A strategic merge patch, which is kubectl's default, merges the list of
+# finalizers. An empty list therefore removes nothing.
 kubectl patch job stuck -p '{"metadata":{"finalizers":[]}}'
 ----
 job.batch/stuck patched (no change)
 
+# The directive $deleteFromPrimitiveList removes a finalizer by name.
 kubectl patch job stuck -p '{"metadata":{"$deleteFromPrimitiveList/finalizers":["example.com/audit"]}}'
 ----
 job.batch/stuck patched
 
+# A JSON patch removes a finalizer by its position in the list.
 kubectl patch job stuck --type=json -p '[{"op":"remove","path":"/metadata/finalizers/1"}]'
 ----
 job.batch/stuck patched
@@ -48,6 +51,8 @@ show job/stuck metadata.finalizers
 metadata.finalizers:
   - example.com/hold
 
+# A JSON merge patch replaces the whole list. With no finalizer left, the Job
+# disappears.
 kubectl patch job stuck --type=merge -p '{"metadata":{"finalizers":[]}}'
 ----
 job.batch/stuck patched

@@ -1,10 +1,13 @@
-# The limit of an index does not count what is ignored, but its delay does.
+# An ignored failure counts toward an index's back-off, but not toward its limit.
 #
-# A new pod has two annotations with what its index has been through: how many failures
-# counted, and how many a rule of the podFailurePolicy ignored. The limit looks at the
-# first, the delay before the next pod at the sum of both (getIndexAbsoluteFailureCount).
-# Here exit code 3 is ignored, and the limit is one failure: it takes a second one of the
-# others to end the index.
+# Two pod annotations record the earlier failures of the pod's index: how many
+# were counted, and how many the podFailurePolicy ignored. backoffLimitPerIndex
+# uses only the first number. The back-off uses the sum of both
+# (getIndexAbsoluteFailureCount).
+#
+# Here the pods exit with 3, 1, 3 and 1, and exit code 3 is ignored. The back-off
+# doubles after every pod, but only the fourth pod exceeds the limit of one
+# failure.
 
 do
 apiVersion: jobsim.dev/v1alpha1

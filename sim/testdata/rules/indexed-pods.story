@@ -1,8 +1,8 @@
-# How a pod knows its index.
+# A pod of an Indexed Job can find its index in several places.
 #
-# In an Indexed Job each index from 0 to completions - 1 has one pod at a time. Its
-# name and its hostname have the index in them, a label and an annotation are the
-# index, and each container has it in the variable JOB_COMPLETION_INDEX.
+# The Job runs a pod for each index from 0 to completions - 1. The index appears
+# in the pod's name and hostname, in a label, and in an annotation. Each container
+# also gets it in the environment variable JOB_COMPLETION_INDEX.
 
 cluster start=1s
 
@@ -71,7 +71,7 @@ run 15s
 ----
 16.5s: now
 
-# Two of five have succeeded; the next two have begun.
+# Indexes 0 and 1 have succeeded, and the next two indexes are running.
 
 kubectl describe job sweep | grep -e Completed -e Completion -e Statuses
 ----

@@ -1,5 +1,8 @@
-# --dry-run=client prints what kubectl would send, which makes a manifest of a command.
-# --dry-run=server asks the API server, which sets defaults and refuses, but stores nothing.
+# kubectl's --dry-run flag previews a command without storing anything.
+#
+# With --dry-run=client -o yaml, kubectl prints the object that it would send,
+# which is a quick way to write a manifest. In a story, the word "kubectl" is
+# optional, except before "run".
 
 create job pi --image=perl:5 --dry-run=client -o yaml -- perl -e 1
 ----
@@ -60,6 +63,8 @@ spec:
   restartPolicy: Never
 status: {}
 
+# With --dry-run=server, the API server sets defaults and validates the Job, but
+# does not store it.
 create job pi --image=perl:5 --dry-run=server
 ----
 job.batch/pi created (server dry run)
@@ -109,6 +114,8 @@ get jobs
 ----
 No resources found in default namespace.
 
+# Now create the Job. Only a server dry run detects a name that is taken, or a
+# change to an immutable field.
 create job pi --image=perl:5
 ----
 job.batch/pi created
@@ -137,6 +144,7 @@ get job pi -o jsonpath='{.spec.backoffLimit}{"\n"}'
 ----
 6
 
+# apply and delete also support both kinds of dry run.
 kubectl apply -f - --dry-run=server
 apiVersion: batch/v1
 kind: Job
@@ -177,6 +185,7 @@ delete job pi --dry-run=server
 ----
 job.batch "pi" deleted from default namespace (server dry run)
 
+# kubectl reports invalid and deprecated uses of its flags.
 create job pi --image=perl:5 --dry-run=maybe
 ----
 error: Invalid dry-run value (maybe). Must be "none", "server", or "client".

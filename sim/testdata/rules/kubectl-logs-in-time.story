@@ -1,5 +1,8 @@
-# kubectl logs knows when each line was written: what is older than --since, or comes before
-# --since-time, is left out, and --timestamps shows the times as a node writes them.
+# kubectl logs can show and filter by the time of each line.
+#
+# --timestamps prints the time at which each line was written. --since and
+# --since-time leave out older lines, and cannot be combined. Here three pods run
+# in sequence, and write their lines at 10s, 21s and 32s.
 
 cluster names=numbered
 

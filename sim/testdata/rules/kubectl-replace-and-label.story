@@ -1,5 +1,7 @@
-# A Job does not run twice: to run it again, kubectl replace --force deletes it and creates it
-# anew.
+# kubectl replace, label and annotate work on Jobs and their pods.
+#
+# A finished Job cannot be restarted. To run it again, use "kubectl replace
+# --force", which deletes the Job and creates a new Job with the same name.
 
 cluster names=numbered
 
@@ -42,7 +44,9 @@ run 2s
 ----
 19s: now
 
-# A pod without the labels of its Job is released, and another takes its place.
+# If a pod loses its batch.kubernetes.io/controller-uid label, the Job releases
+# the pod and creates a replacement. Here the replacement reuses the free name
+# pi-00002.
 
 get pods --show-labels
 ----
@@ -63,6 +67,8 @@ NAME       READY   STATUS    RESTARTS   AGE   MINE
 pi-00002   1/1     Running   0          2s    
 pi-00003   0/1     Error     0          5s    yes
 
+# Changing an existing label or annotation requires --overwrite. The remaining
+# commands show kubectl's messages for this and other cases.
 label pods --all mine=no
 ----
 pod/pi-00002 labeled

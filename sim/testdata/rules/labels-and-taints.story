@@ -1,8 +1,9 @@
-# Which node takes a pod: labels attract, taints repel.
+# Node labels and taints restrict where a pod can run.
 #
-# A nodeSelector, or a required nodeAffinity, names the labels that the node must have. A taint
-# keeps away all pods that do not tolerate it. Both are needed to have a node for some pods
-# alone: the toleration lets them in, and the selector keeps them from going elsewhere.
+# A nodeSelector or a required nodeAffinity lists the labels that the pod's node
+# must have. A NoSchedule taint keeps away the pods that do not tolerate it. To
+# dedicate a node to certain pods, use both: the taint keeps other pods off the
+# node, and the selector keeps these pods off other nodes.
 
 cluster
 
@@ -44,7 +45,9 @@ spec:
 job.batch/stranger created
 job.batch/train created
 
-# The stranger waits until there is another node for it.
+# Both Jobs need disk=fast, but only "train" tolerates the taint of the node
+# "gpu". The pod of "stranger" waits until the node "plain" gets that label at
+# 30s.
 
 run 2m events
 ----
@@ -71,9 +74,10 @@ NAME    STATUS   ROLES    AGE   VERSION
 gpu     Ready    <none>   2m    v1.37.2
 plain   Ready    <none>   2m    v1.37.2
 
-# The taint NoExecute evicts those that are there, finished ones too. A pod may tolerate it for a
-# while, and that lets the next one in as well: this Job makes pod after pod, and none has the time to
-# end, until the taint is gone.
+# At 3m, "plain" gets a NoExecute taint, which evicts the pods on the node, even
+# finished pods. The next Job tolerates that taint for 60s. Each replacement pod
+# is therefore scheduled on the same node, and evicted a minute later. This
+# repeats until the taint is removed at 10m.
 
 do succeed after 20m
 

@@ -1,9 +1,9 @@
-# Restarts of init containers count too.
+# Restarts of init containers count toward backoffLimit.
 #
-# With OnFailure an init container that fails is restarted in place, like any
-# other, with the same back-off. Its restarts are part of the sum that is held
-# against backoffLimit (pastBackoffLimitOnFailure), although the program itself
-# has not run once.
+# With OnFailure, the kubelet restarts a failed init container with the usual
+# back-off. The Job controller includes these restarts in its count
+# (pastBackoffLimitOnFailure), so a Job can fail before its main container has
+# ever run.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -48,6 +48,8 @@ why job/migrate
 21s: tracking finalizers: pod migrate-zgkv8 counts as failed: the totals are 0 succeeded and 1 failed
 21s: FailureTarget: the Job will fail after 1 terminating pod has ended
 
+# "unused" confirms that the workload's rule for the main container was never
+# used.
 unused
 ----
 rule 2 (container main) (exit 0 after 5s)

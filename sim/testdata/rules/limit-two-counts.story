@@ -1,10 +1,10 @@
-# With OnFailure there are two counts, and they are not added up.
+# backoffLimit applies separately to failed pods and to container restarts.
 #
-# backoffLimit is compared with two numbers (syncJob): the pods that have failed,
-# under either policy; and under OnFailure also the restarts in the pods that are
-# there now. A pod of OnFailure can fail too, by eviction for example. Then it is
-# one failed pod, and its restarts are forgotten with it, as it is neither Running
-# nor Pending any more.
+# The controller always compares the limit with the number of failed pods. With
+# OnFailure, it also compares the limit with the restarts in Running and Pending
+# pods. It does not add the two numbers (syncJob). If an OnFailure pod fails, for
+# example by eviction, it counts as one failed pod, and its restarts no longer
+# count.
 
 cluster nodes=east,west
 
@@ -23,8 +23,9 @@ spec:
 ----
 job.batch/both created
 
-# Two restarts, at 5 and 20 s. Then the pod is evicted: one failure. Its
-# replacement may restart three times again.
+# The first pod restarts at 5s and 20s, and is then evicted. Two restarts and one
+# failed pod do not trigger the limit of 3. The Job fails only at the third
+# restart of the replacement pod.
 
 run 22s
 ----

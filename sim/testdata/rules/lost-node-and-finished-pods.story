@@ -1,9 +1,10 @@
-# The logs of finished pods go with their node.
+# Finished pods and their logs disappear when their node is lost.
 #
-# The taint eviction controller deletes all pods of a node that is unreachable, also
-# those that have ended (tainteviction: handleNodeUpdate). Those need no kubelet to be
-# removed: they are gone at once, 350 s after the node fell silent. What the Job
-# has counted stays counted.
+# The taint eviction controller also deletes the finished pods of an unreachable
+# node (handleNodeUpdate in tainteviction). It does so 350s after the node stops
+# responding: 50s until the node is tainted, plus the default toleration of 300s.
+# Removing a finished pod needs no confirmation from the kubelet, so the pod
+# disappears immediately. The Job's status does not change.
 
 cluster nodes=east:10,west:10
 

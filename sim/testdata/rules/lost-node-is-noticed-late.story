@@ -1,9 +1,9 @@
-# A node that is lost takes pods for another 50 s.
+# The scheduler keeps assigning pods to a lost node for 50s.
 #
-# The scheduler goes by the taint node.kubernetes.io/unreachable, which a node gets
-# when it has been silent for 50 s (--node-monitor-grace-period). Until then it looks
-# like any other. A pod that is bound to it does not start, and the Job waits for it
-# until it is evicted, 300 s after the taint.
+# A node gets the taint node.kubernetes.io/unreachable only after 50s without a
+# heartbeat (--node-monitor-grace-period). Until then, the scheduler treats it as
+# healthy. A pod that is bound to the node stays Pending, and its Job waits until
+# the pod is evicted, 300s after the node is tainted.
 
 cluster nodes=east:1,west:10
 
@@ -49,9 +49,9 @@ pods wide
 report-2mzrw: created at 0s on east, Terminating
 report-k2g4g: created at 6m0s on west, Completed
 
-# The Job has its success and is not Complete: for that no pod may be terminating any
-# more. It waits until the node is back, whose kubelet learns of a pod that was to be
-# deleted.
+# The replacement pod has succeeded, but the Job cannot become Complete while the
+# first pod is terminating. The Job completes after the node reconnects and its
+# kubelet confirms the deletion.
 
 kubectl get jobs
 ----

@@ -1,9 +1,10 @@
-# A Job for another controller.
+# The built-in Job controller ignores a Job that another controller manages.
 #
-# spec.managedBy names the controller that is in charge of a Job. The built-in one
-# leaves alone a Job that names another, whatever becomes of it (KEP-4368,
-# controlledBy in pkg/controller/job). Its own name counts as none, and the field
-# cannot be changed.
+# spec.managedBy names the controller that is responsible for a Job (KEP-4368;
+# managedByExternalController in pkg/controller/job). The Job "elsewhere" names
+# another controller, so it gets no pods and no status, and its deadline is not
+# enforced. The Job "here" names the built-in controller,
+# kubernetes.io/job-controller, so it runs as usual. The field is immutable.
 
 do succeed after 5s
 
@@ -73,7 +74,7 @@ spec: {managedBy: example.com/mine}
 ----
 The Job "here" is invalid: spec.managedBy: Invalid value: "example.com/mine": field is immutable
 
-# The name has to be one that a domain is in front of.
+# The value must be a path with a domain prefix.
 
 apply
 apiVersion: batch/v1

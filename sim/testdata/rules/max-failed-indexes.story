@@ -1,8 +1,11 @@
-# Too many indexes have failed, and the rest is not worth while.
+# maxFailedIndexes stops a Job when too many indexes have failed.
 #
-# Without maxFailedIndexes a Job with a backoffLimitPerIndex goes on with the indexes
-# that are left, however many have failed. With it, one index too many ends the Job
-# at once: what still runs is deleted, and counts as failed.
+# With only backoffLimitPerIndex, a Job runs its remaining indexes however many
+# have failed. If the failed indexes exceed maxFailedIndexes, the Job fails
+# immediately. Its active pods are deleted, and count as failed.
+#
+# Here the maximum is 1, and a second index fails at 8s. The controller deletes
+# three running pods, so status.failed is 5.
 
 do
 apiVersion: jobsim.dev/v1alpha1

@@ -1,9 +1,10 @@
-# Nodes come and go.
+# A Job survives a node drain, a reboot and the removal of a node.
 #
-# A Job outlives its machines. What ends a pod there shows in the pod's condition
-# DisruptionTarget, so that a podFailurePolicy can leave it out of the backoffLimit
-# (kubernetes.io/docs/concepts/workloads/pods/disruptions). Here nothing does, and each
-# end counts as a failure.
+# Each of these disruptions fails one pod, which counts toward backoffLimit here.
+# After a drain or a removal, the pod has the condition DisruptionTarget, so a
+# podFailurePolicy could ignore the failure
+# (kubernetes.io/docs/concepts/workloads/pods/disruptions). After a sudden reboot,
+# the pod does not have that condition.
 
 do succeed after 10m
 
@@ -28,8 +29,8 @@ spec:
 ----
 job.batch/long created
 
-# A node is drained for its maintenance. The pod gets its grace period to end, and is
-# gone then.
+# At 1m, the node "a" is drained. Its pod is deleted gracefully, and the
+# replacement runs on "b".
 
 run 2m events
 ----
@@ -48,8 +49,9 @@ run 2m events
 1m10s: Started pod/long-00002: Container started
 2m0s: now
 
-# The next node reboots. The kubelet comes back and finds that the container is not
-# there any more. Nobody knows how it has ended: the runtime gives 255 and Unknown.
+# At 3m, "b" reboots, and its kubelet finds that the container is no longer
+# running. The container runtime does not know how it ended, and reports exit code
+# 255 with the reason Unknown.
 
 run 2m events
 ----
@@ -64,9 +66,10 @@ containers pod/long-00002
 ----
 main: terminated at 3m0s, Unknown, exit code 255
 
-# Then that node is taken away for good, machine and all. There is no kubelet left that
-# could say anything, so the pod seems to run on. The pod garbage collector looks every
-# 20 s; a node that has been missing for 40 s is gone.
+# At 5m, "b" is removed from the cluster. No kubelet is left to update the pod, so
+# it still appears to be running. The pod garbage collector checks every 20s, and
+# deletes the pods of a node that has been missing for 40s. It deletes this pod at
+# 5m40s, and the Job replaces it after a 40s back-off.
 
 run events
 ----
@@ -83,8 +86,9 @@ pods wide
 ----
 long-00004: created at 6m20s on c, Completed
 
-# A kubelet keeps its crash loops in memory. When it is restarted they are over, and a
-# container that would have waited for minutes starts at once.
+# The last example restarts only the kubelet, which keeps CrashLoopBackOff delays
+# in memory. The container is in a back-off of 2m40s, but starts immediately after
+# the kubelet restarts.
 
 cluster names=numbered
 

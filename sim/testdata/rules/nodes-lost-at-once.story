@@ -1,9 +1,12 @@
-# Nodes that are lost at once are given up one after the other.
+# If several nodes are lost at once, their pods are evicted one node at a time.
 #
-# The node controller taints one node in ten seconds (--node-eviction-rate), and the
-# pods of each are evicted 300 s after that. Where three or more are silent, and these
-# are 55 % of all, it taints none any more (--unhealthy-zone-threshold); in a cluster of
-# more than 50 nodes one in a hundred seconds.
+# The node lifecycle controller adds the NoExecute taint to one node every 10s
+# (--node-eviction-rate). Each node's pods are evicted 300s after that.
+#
+# If at least three nodes and at least 55% of a zone are lost, but not the whole
+# zone, the controller stops adding the taint (--unhealthy-zone-threshold). In a
+# zone of more than 50 nodes, it slows down to one node every 100s instead. Here
+# all five nodes are in one zone.
 
 cluster nodes=a:1,b:1,c:1,d:1,e:1
 
@@ -55,8 +58,8 @@ run 10s events
 7m1s: Started pod/report-5f2vm: Container started
 7m5s: now
 
-# The Job replaces both. Then the node of a replacement is lost too, which makes three of
-# five: that pod is left alone, for as long as that is so.
+# The Job has replaced both pods. Now the node "d", which runs a replacement, is
+# lost too. Three of the five nodes are down, so the pod on "d" is not evicted.
 
 run 30s
 ----

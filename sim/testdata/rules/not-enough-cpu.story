@@ -1,9 +1,11 @@
-# A pod needs a node that has all it requests.
+# A pod stays Pending until a node can satisfy its resource requests.
 #
-# The scheduler adds up what the pods on a node have requested, not what they use. A pod
-# counts with the requests of its containers and sidecars together, or with those of an init
-# container, if that needs more (upstream: PodRequests). One that would exceed what a node
-# has waits, and its Job with it.
+# The scheduler adds up the requests of a node's pods, not their actual usage. A
+# pod's request is the sum for its containers and sidecars, or the amount needed
+# while an init container runs, if that is larger (PodRequests).
+#
+# Each pod here requests one CPU, including its sidecar. Two pods fit on the node
+# "small" and none fits on "tiny", so the third pod waits.
 
 cluster
 
@@ -48,7 +50,7 @@ kubectl events --for pod/report-00003
 LAST SEEN   TYPE      REASON             OBJECT             MESSAGE
 30s         Warning   FailedScheduling   Pod/report-00003   0/2 nodes are available: 2 Insufficient cpu. preemption: 0/2 nodes are available: 1 No preemption victims found for incoming pod, 1 Preemption is not helpful for scheduling.
 
-# The place of the first pod that ends is the third one's.
+# The third pod is scheduled on "small" as soon as another pod finishes.
 
 run 2m
 
@@ -58,8 +60,9 @@ report-00001: created at 0s on small, Completed
 report-00002: created at 0s on small, Completed
 report-00003: created at 0s on small, Completed
 
-# A limit is the request of a container that has none. This one asks for more than any node
-# has: no other pod that ends would help, and after five minutes a node grows.
+# If a container has a limit but no request, the request defaults to the limit.
+# This pod needs three CPUs, so it would not fit even on an empty node. It waits
+# until "tiny" grows to four CPUs at 5m.
 
 apply
 apiVersion: batch/v1

@@ -1,10 +1,14 @@
-# A pod with other labels, whose Job is gone.
+# A relabeled pod can keep its tracking finalizer after its Job is deleted.
 #
-# When a Job goes, its controller takes the finalizer off the pods that the Job's selector
-# matches. A pod whose labels no longer match is not among them. As long as it names a
-# controller, it is looked at again only when it is being deleted, whatever else changes of it
-# (updatePod, enqueueOrphanPod). Until then it keeps the finalizer. This takes an API server
-# that refuses the calls which would let go of the pod, or delete it, at once.
+# When a Job is deleted, the controller removes the finalizer from the pods that
+# match the Job's selector. It misses a pod whose labels no longer match. As long
+# as that pod has its owner reference, the controller ignores changes to it until
+# the pod is being deleted (updatePod, enqueueOrphanPod).
+#
+# Normally, such a pod is released or deleted right away. To prevent that, this
+# cluster fails the Job controller's pod patches until 20s, and the garbage
+# collector's pod deletions until 1m. At 40s, the pod has succeeded but still has
+# the finalizer.
 
 do succeed after 30s
 
@@ -52,6 +56,8 @@ kubectl get pods -o custom-columns=NAME:.metadata.name,PHASE:.status.phase,OWNER
 NAME         PHASE       OWNER   FINALIZERS
 gone-00001   Succeeded   gone    [batch.kubernetes.io/job-tracking]
 
+# Once the garbage collector manages to delete the pod, the Job controller removes
+# the finalizer.
 run 2m events
 ----
 2m40s: now

@@ -1,9 +1,13 @@
-# A machine that is off lets its pods go.
+# The out-of-service taint removes the pods of a node that is powered off.
 #
-# The pods of a lost node stay until it is back, for nobody knows whether they still run. Who knows that the machine
-# is off gives the node the taint node.kubernetes.io/out-of-service. Then its pods are evicted at once and removed by
-# force, at the next look of the pod garbage collector (gcTerminating). One that tolerates the taint stays, until
-# somebody deletes it.
+# The pods of a lost node normally stay in the API, because they may still be
+# running. An administrator who knows that the machine is off can add the taint
+# node.kubernetes.io/out-of-service. The node's pods are then evicted immediately,
+# and the pod garbage collector force-deletes them at its next check
+# (gcTerminating).
+#
+# Here the taint is added at 2m, and the pod "plain" is removed. The pod
+# "stubborn" tolerates the taint, so it stays until a user deletes it at 5m.
 
 cluster
 
@@ -49,8 +53,10 @@ run 2m30s
 pods wide
 ----
 
-# The documentation of Kubernetes has the taint given by hand. It need not be said before the node is missed, and its
-# value does not matter. A Job that waits until its pod has failed gets another one then.
+# The next cluster adds the taint explicitly, as the Kubernetes documentation
+# describes. The taint's value does not matter, and it can be added after the node
+# is marked not ready. This Job has podReplacementPolicy Failed, so it replaces
+# its pod only after the pod garbage collector marks it as Failed, at 3m20s.
 
 cluster
 

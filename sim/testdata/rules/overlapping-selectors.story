@@ -1,9 +1,9 @@
-# Two Jobs with one selector.
+# Two Jobs with the same selector do not take each other's pods.
 #
-# A selector of one's own may match the pods of another Job. They have a controller,
-# so they are left alone: two Jobs with overlapping selectors run side by side. What
-# neither has made goes to the one that looks first, and what one lets go of may be
-# adopted by the other.
+# A manual selector can match the pods of another Job. A Job ignores pods that
+# have another controller, so both Jobs run normally. However, a matching pod
+# without a controller is adopted by whichever Job syncs first. That includes a
+# pod that the other Job has orphaned.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -60,8 +60,8 @@ pod/b-sf9tn   1/1     Running   0          10s
 ----
 ----
 
-# The first Job is deleted without its pod. The second adopts the pod, has then three
-# where it wants two, and deletes one.
+# Delete the Job "a" and orphan its pod. The Job "b" adopts the pod. It then has
+# three pods with a parallelism of 2, so it deletes one.
 
 delete-through-api job/a policy=Orphan
 ----

@@ -1,10 +1,12 @@
-# When a pod that is being deleted is replaced.
+# podReplacementPolicy decides when a terminating pod is replaced.
 #
-# With podReplacementPolicy: TerminatingOrFailed, the default, a pod that is being
-# deleted counts as failed at once, and its replacement may run beside it. With
-# Failed the replacement waits until the pod has ended, so that never two pods do one
-# task (KEP-3939). status.terminating counts those that are being deleted and have
-# not ended yet.
+# With TerminatingOrFailed, a terminating pod counts as failed immediately, so its
+# replacement can start while it is still running. This is the default for a Job
+# without a podFailurePolicy. With Failed, the Job waits until the pod has
+# terminated, so that the two pods do not overlap (KEP-3939). status.terminating
+# counts the pods that are being deleted and have not finished yet.
+#
+# Here both Jobs' pods are deleted at 10s, and take 20s to stop.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -60,7 +62,8 @@ run 15s events
 20s: Started pod/eager-zm98q: Container started
 25s: now
 
-# 15 s later the first Job has its second pod, and the other has none.
+# At 25s, both pods are still terminating. The Job "eager" already has a
+# replacement, but "patient" does not.
 
 kubectl get jobs,pods
 ----
@@ -120,8 +123,9 @@ why job/patient
 1m11s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 1m11s: tracking finalizers: pod patient-f2dqq counts as succeeded: the totals are 1 succeeded and 1 failed
 
-# A process that ignores SIGTERM is killed when its grace period is over, 30 s unless
-# the pod says otherwise. Until then the Job that waits, waits.
+# A program that does not exit after SIGTERM is killed at the end of its grace
+# period, which is 30s by default and 60s here. With the policy Failed, the Job
+# waits for that. The pod is killed at 1m10s, and replaced after the 10s back-off.
 
 cluster
 

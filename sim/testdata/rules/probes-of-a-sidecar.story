@@ -1,8 +1,8 @@
-# A sidecar with a startupProbe keeps back what comes after it.
+# A sidecar's startupProbe delays all the containers that follow it.
 #
-# The next init container, and so all others, waits until the probe has succeeded: every ten seconds
-# the kubelet asks. With restartPolicy Never a container that fails its livenessProbe is stopped and not
-# replaced, and a pod with nothing else to run has failed; its sidecar is stopped with it.
+# The next init container starts only after the probe has succeeded. Here the
+# proxy responds after 15s, and the kubelet probes it every 10s. The container
+# "init" therefore starts at 20s, and "main" starts at 21s.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -63,6 +63,9 @@ run 3s events
 21s: Started pod/behind-a-proxy-f69fn: Container started
 22s: now
 
+# Later, "main" fails its livenessProbe twice. With restartPolicy Never, the
+# kubelet stops the container and does not restart it. No regular container is
+# left, so the kubelet also stops the sidecar, and the pod fails.
 run events
 ----
 1m30s: Unhealthy pod/behind-a-proxy-f69fn: Liveness probe failed: queue: connection reset (x2 until 1m40s)

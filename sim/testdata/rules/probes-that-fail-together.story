@@ -1,8 +1,10 @@
-# Containers that fail their probes are stopped one after the other.
+# Containers that fail their probes together are stopped one at a time.
 #
-# A kubelet that finds two of them at one look stops the first, waits for its end, stops the second, and
-# only then starts both again (kuberuntime: SyncPod). One whose probe fails while it waits has its turn
-# when the others run again.
+# The containers "first" and "second" both fail their liveness probes at 20s, and
+# each takes 3s to stop. The kubelet stops "first", waits for it to exit, and then
+# stops "second". It restarts both at 26s (SyncPod in kuberuntime). The container
+# "late" fails its probe at 22s, while the kubelet is waiting, so it is stopped
+# only after the other two have restarted.
 
 cluster names=numbered
 
@@ -72,8 +74,9 @@ first: running since 26s
 late: running since 27s
 second: running since 26s
 
-# One that ends by itself before its turn is reported as killed all the same: the kubelet says so before it asks the
-# container runtime.
+# Here "second" exits by itself at 21s, while the kubelet is still stopping
+# "first". It gets a Killing event anyway, because the kubelet records the event
+# before it calls the container runtime.
 
 cluster names=numbered
 

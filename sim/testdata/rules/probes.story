@@ -1,9 +1,9 @@
-# A probe decides when a container is ready, and when it is restarted.
+# A livenessProbe can fail a Job whose program starts slowly.
 #
-# A program that needs 40 s until it answers, and a livenessProbe that gives it 30: the kubelet
-# stops it before it was ever ready, and the next run fares no better. With restartPolicy
-# OnFailure each restart counts for the backoffLimit of the Job, and the Job fails although
-# no program did. A startupProbe is the remedy: until it succeeds there are no other probes.
+# This program needs 40s before it responds to probes, but its livenessProbe gives
+# up after 30s. The kubelet therefore restarts the container each time before it
+# becomes ready. With restartPolicy OnFailure, each restart counts toward
+# backoffLimit, so the Job fails although the program never crashed.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -62,6 +62,8 @@ why job/slow
 1m1s: tracking finalizers: pod slow-s76zv counts as failed: the totals are 0 succeeded and 1 failed
 1m1s: FailureTarget: the Job will fail after 1 terminating pod has ended
 
+# The fix is a startupProbe, because the other probes do not run until it has
+# succeeded. This pod becomes ready after 40s, and the Job completes.
 apply
 apiVersion: batch/v1
 kind: Job

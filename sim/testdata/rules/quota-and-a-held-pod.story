@@ -1,8 +1,8 @@
-# A pod that is gone but for a finalizer frees its place in a quota at once.
+# A deleted, unscheduled pod frees its quota even if a finalizer keeps the pod.
 #
-# It was deleted without a grace period, since it had not reached a node, and nothing is
-# left of it but its name. The quota controller hears of the deletion, finds that the
-# pod no longer counts (quota/v1: QuotaV1Pod), and works its usage out anew.
+# A pod that has no node is deleted without a grace period. The quota controller
+# sees the deletion, finds that the pod no longer counts (QuotaV1Pod in quota/v1),
+# and recalculates the usage immediately.
 
 cluster nodes=small:1
 quota team pods=2
@@ -25,7 +25,8 @@ spec:
 ----
 job.batch/report created
 
-# One pod runs, and the node has no room for the other.
+# The Job's two pods use up the quota. One pod is running, and the other is
+# Pending because the node is full.
 
 run 10s
 ----
@@ -36,6 +37,8 @@ pods wide
 report-2mzrw: created at 0s on small, Running
 report-k2g4g: created at 0s on , Pending
 
+# Scaling down deletes the Pending pod, but the finalizer example.com/archive
+# keeps it in the API.
 kubectl patch job report -p '{"spec":{"parallelism":1}}'
 ----
 job.batch/report patched
@@ -44,6 +47,8 @@ run 5s
 ----
 15s: now
 
+# When the Job is scaled up again, the quota of two pods allows a third pod
+# object.
 kubectl patch job report -p '{"spec":{"parallelism":2}}'
 ----
 job.batch/report patched

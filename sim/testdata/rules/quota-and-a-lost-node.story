@@ -1,11 +1,14 @@
-# A quota forgives a pod that is stuck on a lost node.
+# A pod that is stuck on a lost node eventually stops counting toward a quota.
 #
-# A pod counts for spec.hard.pods until it has ended. On a node that is lost nobody
-# reports that, and a Job could never replace its pod where the quota is full. So
-# such a pod no longer counts once its grace period has passed twice: first until
-# its deletionTimestamp, and then again (quota/v1: QuotaV1Pod). Nothing happens at that
-# moment: the quota controller finds out when another pod leaves, or at the latest
-# when it works everything out anew, every 5 minutes.
+# A pod normally counts toward spec.hard.pods until it finishes. A lost node never
+# reports that, so a full quota could block the pod's replacement forever. A
+# terminating pod therefore stops counting one grace period after its
+# deletionTimestamp, which is two grace periods after the deletion request
+# (QuotaV1Pod in quota/v1).
+#
+# The quota controller does not notice this immediately. It recalculates the usage
+# when another pod finishes or is deleted, and at its full resync every five
+# minutes.
 
 cluster nodes=east:1,west:10
 
@@ -31,9 +34,9 @@ run 10s
 
 node lose east
 
-# The pod is marked for deletion at 6m0s, and should be gone at 6m30s. It counts until
-# 7m0s, and the next look at all quotas is at 10m0s. The Job controller tries once
-# a minute by then.
+# The pod is marked for deletion at 6m, with a deletionTimestamp of 6m30s. It
+# stops counting at 7m, and the next quota resync is at 10m. By then, the Job
+# controller is retrying once a minute. It creates the replacement at 10m4s.
 
 run 9m49s
 ----

@@ -1,8 +1,10 @@
-# After a reboot a pod begins anew, with its init containers.
+# After a node reboot, a pod runs its init containers again.
 #
-# Its sandbox is gone, and the kubelet makes another one ("Pod sandbox changed"). In that, no init
-# container has run yet, whatever the status says. A container that has succeeded stays as it is
-# with restartPolicy OnFailure, and each run that the reboot has ended counts as a restart.
+# The reboot destroys the pod's sandbox, so the kubelet creates a new one ("Pod
+# sandbox changed"). The init container "fetch" runs again, although the status
+# shows it as completed. With restartPolicy OnFailure, the interrupted container
+# "main" then starts again, which counts as a restart. The container "short" has
+# already succeeded, so it does not run again.
 
 do
 apiVersion: jobsim.dev/v1alpha1

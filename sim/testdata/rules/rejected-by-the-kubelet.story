@@ -1,8 +1,12 @@
-# A kubelet does not run every pod that is given to its node.
+# A kubelet rejects a pod that cannot run on its node.
 #
-# It looks at each pod once, and rejects one for which there is no room, or which selects or
-# tolerates another node: the pod has failed at once (upstream: HandlePodAdditions). What the
-# scheduler has chosen fits. A pod that names its node itself has not been asked.
+# The kubelet checks each new pod, and a rejected pod fails immediately
+# (HandlePodAdditions). The scheduler normally prevents this, but these Jobs
+# bypass it with spec.nodeName.
+#
+# The second pod of the Job "large" needs more CPU than the node has left. The
+# nodeSelector of "fast" does not match its node. The pod of "other" does not
+# tolerate its node's NoExecute taint.
 
 do succeed after 10m
 
@@ -87,7 +91,7 @@ fast    Failed          0/1           1s         1s
 large   FailureTarget   0/1 of 2      1s         1s
 other   Failed          0/1           1s         1s
 
-# The status of such a pod says nothing of its containers.
+# A rejected pod has no container statuses.
 
 show pod/large-00002 status
 ----

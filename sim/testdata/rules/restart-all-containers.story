@@ -1,12 +1,14 @@
-# A container has all containers of its pod begin anew, the init containers too.
+# RestartAllContainers restarts a pod in place, including its init containers.
 #
-# KEP-5532: with the action RestartAllContainers the kubelet stops what runs beside, one
-# after the other with two seconds each, removes all containers, and starts over with the
-# first init container. The pod keeps its node and its name, and the Job sees no failure.
-# There is no back-off.
+# If a container's exit code matches a rule with this action, the kubelet stops
+# the other containers one at a time, with a grace period of 2s each. It then
+# removes all containers, and starts again with the first init container, without
+# a back-off (KEP-5532). The pod keeps its name and node, and the Job counts no
+# failed pod.
 #
-# Here the worker asks for it once with exit code 88, after 10 s. Its status then no longer
-# says so: the last state of each container that had run is RestartingAllContainers.
+# Here "worker" exits with 88 at 11s, and succeeds in its second run. The pod's
+# status does not keep that exit code, because each container's lastState is
+# replaced by one with the reason RestartingAllContainers.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -70,8 +72,9 @@ kubectl get pods
 NAME         READY   STATUS      RESTARTS   AGE
 anew-6sc2t   0/2     Completed   2          24s
 
-# The kubelet decides at the beginning which containers it has to stop. One that ends by itself
-# before its turn is reported as killed nonetheless: here the monitor, after the slow one.
+# The kubelet decides which containers to stop when the restart begins. Here it
+# stops "slow" from 10s to 12s. "monitor" exits by itself at 11s, but still gets a
+# Killing event at 12s.
 
 cluster names=numbered
 

@@ -1,13 +1,13 @@
-# A restart rule restarts a container in its pod, and no backoffLimit counts it.
+# In a pod with restartPolicy Never, restart rules do not use up backoffLimit.
 #
-# KEP-5307: a container may have a restartPolicy of its own, and restartPolicyRules that go
-# before it. Here exit code 42 means "try again at once, on this node": the rule restarts
-# the container although the pod has restartPolicy Never. The pod does not fail, so that a
-# backoffLimit of 0 is not exceeded. Any other exit code fails the pod, and with it the Job.
+# A container can have its own restartPolicy, and restartPolicyRules that override
+# it (KEP-5307). Here a rule restarts the container in the same pod after exit
+# code 42. The pod does not fail, so the backoffLimit of 0 is not exceeded. The
+# third run exits with 1, which fails the pod and the Job.
 #
-# The Job controller adds up restarts only where the pod template says OnFailure
-# (pastBackoffLimitOnFailure). With Never nothing counts these, and the crash loop's
-# back-off is all that holds them up.
+# The Job controller counts restarts only if the pod template has restartPolicy
+# OnFailure (pastBackoffLimitOnFailure). With Never, the number of restarts is
+# unlimited, and only CrashLoopBackOff slows them down.
 
 do exit 42 x2 after 5s, exit 1 after 5s
 
@@ -61,8 +61,8 @@ kubectl get pods
 NAME          READY   STATUS   RESTARTS      AGE
 ruled-5nzjh   0/1     Error    2 (16s ago)   26s
 
-# Under OnFailure the same two restarts count, whatever asked for them: the limit of 2 is
-# reached, and the pod is deleted while its third run goes on.
+# If the pod has restartPolicy OnFailure, the same two restarts do count. They
+# reach the backoffLimit of 2, so the pod is deleted during its third run.
 
 apply
 apiVersion: batch/v1

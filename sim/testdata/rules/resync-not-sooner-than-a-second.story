@@ -1,11 +1,13 @@
-# A delayed sync comes no sooner than in a second.
+# The Job controller waits at least one second for a back-off to end.
 #
-# A Job that waits for the delay after a failure asks to be looked at when it is
-# over; but never sooner than in one second (enqueueSyncJobWithDelay). One sees
-# that only where the controller is notified late of a failure. Here the node is
-# cut off when the pod fails, at 5 s, and reports it at 13.4 s. The controller
-# looks a second later, at 14.4 s: 600 ms of the delay are left, and it comes back
-# after a whole second, at 15.4 s.
+# During a back-off, the controller queues a sync for the end of the back-off, but
+# at least one second ahead (enqueueSyncJobWithDelay). This matters if less than a
+# second of the back-off remains.
+#
+# Here the pod fails at 5s, so the back-off ends at 15s. The node is disconnected,
+# and does not report the failure until 13.4s. The controller syncs at 14.4s, with
+# 600ms of the back-off left. It waits a full second, and creates the replacement
+# at 15.4s.
 
 cluster nodes=near:0,far:0
 

@@ -1,15 +1,18 @@
-# The back-off of refused creations begins anew.
+# A successful sync resets the back-off for rejected pod creations.
 #
-# A sync that could not create its pods is tried again after 1 s, 2 s, 4 s … 60 s
-# (P9 shows all of it). A sync that succeeds clears that: the next refusal is
-# tried again after 1 s (processNextWorkItem: queue.Forget). Pods are created in
-# batches of 1, 2, 4 …, and after the first refusal the rest is not tried, so that
-# a Job of a thousand pods does not ask a thousand times (slow start).
+# If a sync cannot create its pods, the controller retries with a back-off that
+# doubles from 1s to 60s (see ../pitfalls/p09-quota.story). After a successful
+# sync, the back-off starts at 1s again (queue.Forget in processNextWorkItem).
+#
+# Within a sync, the controller creates pods in batches of 1, 2, 4 and so on, and
+# stops after a batch with an error. This "slow start" keeps a large Job from
+# sending hundreds of requests that would all fail.
 
 do hang
 
-# Room for two of five. The first batch is one pod; of the second, of two, one is
-# refused, and the other two pods are not tried.
+# The quota allows two of the Job's five pods. The first batch creates one pod. In
+# the second batch, one pod is created and one is rejected. The controller does
+# not try the last two pods.
 
 quota team pods=2
 
@@ -42,9 +45,9 @@ show job/crowd status.active
 ----
 status.active: 2
 
-# The first two pods change the Job's status, and so it is looked at again at 1 and
-# 2 s in any case: the tries are at 0, 1, 2 and 6 s. At 10 s there is room for all,
-# and the try at 14 s creates the missing three.
+# Changes to the first two pods and the Job's status trigger syncs at 1s and 2s,
+# regardless of the back-off. The next retry is at 6s. The quota is raised at 10s,
+# and the retry at 14s creates the other three pods.
 
 run 10s events
 ----
@@ -67,9 +70,9 @@ why job/crowd
 1s: API server: 1 of 3 creations failed and 2 were not tried: the controller will retry, and does not count this as a pod failure
 14s: spec.parallelism: 2 pods are active, 5 are desired: creating 3
 
-# At 20 s one of the pods is deleted, and the quota is lowered to what is left. When
-# the delay of 10 s is over, its replacement is refused, and tried again from 1 s
-# on: at 30, 31, 33, 37, 45 s …
+# At 20s, the quota is lowered to four, and one pod is deleted. The Job tries to
+# replace the pod 10s later, but the quota rejects it. The retry delay starts at
+# 1s again, so the attempts are at 30s, 31s, 33s, 37s and 45s.
 
 quota team pods=4
 

@@ -1,7 +1,4 @@
-# A pod waits until the last of its gates is removed.
-#
-# A strategic merge patch merges the list of gates by their names: one that has none of them
-# removes none. A directive removes a gate by its name, and null the whole list.
+# A pod is not scheduled until all its scheduling gates are removed.
 
 cluster names=numbered
 
@@ -29,10 +26,13 @@ kubectl get pods
 NAME          READY   STATUS            RESTARTS   AGE
 gated-00001   0/1     SchedulingGated   0          2s
 
+# A strategic merge patch merges the list of gates by name, so an empty list
+# removes nothing.
 kubectl patch pod gated-00001 -p '{"spec":{"schedulingGates":[]}}'
 ----
 pod/gated-00001 patched (no change)
 
+# The directive "$patch": "delete" removes one gate by name.
 kubectl patch pod gated-00001 -p '{"spec":{"schedulingGates":[{"$patch":"delete","name":"example.com/quota"}]}}'
 ----
 pod/gated-00001 patched
@@ -42,6 +42,7 @@ show pod/1 spec.schedulingGates
 spec.schedulingGates:
   - name: example.com/data
 
+# Setting the list to null removes all remaining gates, so the pod can run.
 kubectl patch pod gated-00001 -p '{"spec":{"schedulingGates":null}}'
 ----
 pod/gated-00001 patched

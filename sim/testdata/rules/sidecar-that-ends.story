@@ -1,9 +1,10 @@
-# A sidecar that ends with exit code 0 again and again.
+# A sidecar that exits with 0 is restarted, but does not show CrashLoopBackOff.
 #
-# A sidecar is restarted however it ends, with the waits of a crash loop. But the kubelet shows
-# no init container as waiting whose last run ended with 0 (convertToAPIContainerStatuses): it
-# stays Completed until it runs again. The main container goes on meanwhile, and when it has
-# ended the pod has.
+# The kubelet restarts a native sidecar after any exit, with the usual back-off.
+# However, it does not report an init container as waiting if its last run exited
+# with 0 (convertToAPIContainerStatuses). During the back-off, the sidecar's state
+# is therefore terminated, with the reason Completed. The main container keeps
+# running, and the pod succeeds when that container does.
 
 do
 apiVersion: jobsim.dev/v1alpha1

@@ -1,7 +1,9 @@
-# A controller that is stopped stays so, also if it had crashed.
+# A stopController step cancels the automatic restart of a crashed controller.
 #
-# The CronJob controller crashes before it creates its first Job, at 1m, and would be back ten
-# minutes later. Meanwhile it is stopped, so nothing takes its place until it is started at 30m30s.
+# An injected fault crashes the CronJob controller at 1m, just before it creates
+# its first Job. The controller would restart ten minutes later, but a step stops
+# it at 5m. It stays down until another step starts it at 30m30s, and only then
+# creates a Job.
 
 do succeed after 5s
 

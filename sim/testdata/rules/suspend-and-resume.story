@@ -1,10 +1,12 @@
-# Suspending a Job and resuming it.
+# Suspending a Job deletes its active pods and resets its deadline.
 #
-# spec.suspend: true deletes the active pods; they count neither as failed nor as
-# succeeded, as their finalizer comes off first (deleteJobPods). What was counted
-# before stays. Resuming starts the Job's time anew: a deadline is on the time that
-# the Job is continuously active (syncJob). In 1.36 a suspended Job has no start
-# time at all.
+# The controller removes the pods' finalizers before it deletes them, so they
+# count as neither failed nor succeeded (deleteJobPods). Earlier successes and
+# failures still count.
+#
+# Since Kubernetes 1.36, suspending a Job clears status.startTime. Resuming the
+# Job sets a new start time, so activeDeadlineSeconds limits only how long the Job
+# is continuously active (syncJob).
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -48,7 +50,7 @@ pod/nightly-sgmj4   1/1     Running     0          40s
 ----
 ----
 
-# At 40 s one pod has succeeded and two are running.
+# At 40s one pod has succeeded and two are running.
 
 edit job/nightly
 spec: {suspend: true}
@@ -89,8 +91,8 @@ succeeded: 1
 terminating: 0
 uncountedTerminatedPods: {}
 
-# Ten minutes later, long after its deadline of 100 s would have passed, the Job
-# goes on.
+# The Job is resumed ten minutes later. Its deadline of 100s starts over, so it
+# has time to complete.
 
 edit job/nightly
 spec: {suspend: false}

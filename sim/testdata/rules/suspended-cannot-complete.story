@@ -1,10 +1,13 @@
-# A suspended Job cannot become Complete either.
+# A suspended Job cannot become Complete until it is resumed.
 #
-# Here somebody deletes the pod, and suspends the Job while the pod stops. The program
-# finishes its work when it gets SIGTERM and exits with 0: the Job has all that it wanted.
-# But its start time was cleared when it was suspended, and the API server refuses a finished
-# Job without one (RejectFinishedJobWithoutStartTime). The controller tries again, at last
-# once a minute, until the Job is resumed.
+# Here a user deletes the pod, and suspends the Job while the pod is terminating.
+# The program finishes its work after SIGTERM and exits with 0, so the Job has the
+# one success that it needs.
+#
+# However, suspending the Job cleared its start time, and the API server rejects a
+# finished Job without a start time (RejectFinishedJobWithoutStartTime). The
+# controller retries the status update, with a back-off of up to one minute, until
+# the Job is resumed.
 
 do
 apiVersion: jobsim.dev/v1alpha1

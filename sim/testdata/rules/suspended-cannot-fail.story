@@ -1,10 +1,13 @@
-# A suspended Job cannot become Failed.
+# A suspended Job cannot become Failed until it is resumed.
 #
-# Kubernetes contradicts itself here. Suspending a Job clears its start time
-# (syncJob), and the API server refuses a finished Job without one
-# (RejectFinishedJobWithoutStartTime). Here somebody deletes the pod, and suspends the Job
-# while the pod stops. Its failure is one more than the limit: the controller wants to fail the
-# Job, is refused, and tries again, at last once a minute. Once the Job is resumed it fails.
+# Two rules of Kubernetes conflict here. Suspending a Job clears its start time
+# (syncJob), but the API server rejects a finished Job without a start time
+# (RejectFinishedJobWithoutStartTime).
+#
+# A user deletes the pod, and suspends the Job while the pod is terminating. The
+# pod then fails, which exceeds the backoffLimit of 0. The Job gets FailureTarget,
+# but the update that adds Failed is rejected. The controller retries, with a
+# back-off of up to one minute, until the Job is resumed.
 
 do
 apiVersion: jobsim.dev/v1alpha1

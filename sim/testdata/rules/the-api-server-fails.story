@@ -1,8 +1,11 @@
-# The API server fails.
+# The Job controller recovers from API timeouts and from its own crashes.
 #
-# A controller asks, and the answer does not come. It cannot know whether its call has
-# taken effect. So the Job controller does not count what it has asked for, but what it
-# sees: a pod that is there although its creation timed out is one of the Job's pods.
+# If a request times out, the controller cannot know whether it took effect. It
+# therefore counts the pods that it observes, not the requests that succeeded.
+#
+# Here the first request to create a pod times out after the pod is stored
+# (lateTimeout). The second request times out without creating a pod, and the
+# third succeeds. The Job ends up with exactly the two pods that it needs.
 
 do succeed after 10s
 
@@ -48,10 +51,10 @@ pods
 pair-00001: created at 0s, Completed
 pair-00002: created at 2s, Completed
 
-# A controller can end between two of its writes. Here it has seen that the pod has
-# succeeded, and ends before it says so in the status of the Job. Another one takes its
-# place after 15 s, the time of the lease, and finds the pod, which its finalizer has
-# kept. Nothing is lost, and nothing counts twice.
+# Here the controller sees that the pod has succeeded, but crashes at 11s, before
+# it updates the Job's status. A new controller takes over when the leader lease
+# expires, 15s later. The pod still has its tracking finalizer, so the new
+# controller counts it exactly once.
 
 cluster
 

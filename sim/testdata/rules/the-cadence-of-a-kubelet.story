@@ -1,11 +1,14 @@
-# A real kubelet is later than its back-offs say.
+# A real kubelet restarts containers later than the nominal back-off.
 #
-# jobsim's kubelet reacts at the very instant, so its times are the earliest there can be. A
-# real one asks for its containers once a second, and adds up to half of each wait by chance
-# (pod_workers.go: completeWork). With cadence: true jobsim's does so too, from the seed.
+# By default, jobsim's kubelet reacts instantly, so it gives the earliest possible
+# times. A real kubelet polls its containers once a second, and adds a random
+# jitter of up to 50% to each wait (completeWork in pod_workers.go). With
+# "cadence: true", jobsim's kubelet does the same, and derives the jitter from the
+# seed.
 #
-# This container fails five times, each after 5 s. Without the cadence it would be done
-# after 3m0s: six runs, and waits of 0, 10, 20, 40 and 80 s.
+# This container fails five times and then succeeds. Six runs of 5s and delays of
+# 0s, 10s, 20s, 40s and 80s add up to 3m. With polling and jitter, the Job takes
+# 3m19s.
 
 do fail after 5s x5, succeed after 5s
 
@@ -26,8 +29,10 @@ spec:
 ----
 job.batch/pi created
 
-# The second run has failed, and the container waits. The pod does not say so: a kubelet makes
-# the status before it finds the back-off, and looks again only when that is over.
+# The second run has failed, and the container is in its back-off. The pod shows
+# Error instead of CrashLoopBackOff, because the kubelet computes the status
+# before it checks the back-off. It does not sync the pod again until this
+# back-off is over.
 
 run 15s
 ----
@@ -38,8 +43,10 @@ kubectl get pods
 NAME       READY   STATUS   RESTARTS      AGE
 pi-00001   0/1     Error    1 (10s ago)   15s
 
-# A wait of more than a minute takes two looks, and the first of them shows CrashLoopBackOff.
-# At the end the phase comes a second after the container was seen to end.
+# During a back-off of over a minute, the kubelet can sync the pod before the
+# back-off is over. That happens at 2m50s, and only then does the pod show
+# CrashLoopBackOff. At the end, the pod's phase changes one second after the
+# kubelet sees the container exit.
 
 kubectl get pods --watch-only
 ----

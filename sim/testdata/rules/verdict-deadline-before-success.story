@@ -1,10 +1,10 @@
-# A success that comes too late by a moment.
+# A Job can exceed its deadline even though its pod succeeded in time.
 #
-# The ways to succeed are looked at last (syncJob). The program ends well after
-# 9.5 s, and the deadline is 10 s; but the pod's end is looked at a second later,
-# at 10.5 s, and before that the controller wakes up for the deadline. In that
-# sync it finds a pod that has succeeded and a deadline that has passed: the Job
-# has failed, with one success of one.
+# The pod succeeds at 9.5s. The controller batches pod changes for one second, so
+# it would sync at 10.5s, but the deadline triggers a sync at 10s. That sync sees
+# both the succeeded pod and the expired deadline. The controller checks the
+# deadline before it checks for success (syncJob), so the Job fails with 1/1
+# completions.
 
 do succeed after 9500ms
 

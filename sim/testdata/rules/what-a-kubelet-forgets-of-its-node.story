@@ -1,7 +1,12 @@
-# Only a kubelet knows that its node has run out of something.
+# A kubelet restart or a node reboot clears the node's pressure conditions.
 #
-# It has in memory that the node shows this for five minutes. After its restart, or that of the machine, the
-# condition and the taint are gone at once, and a pod that waited for that begins.
+# After an eviction, a node normally keeps its pressure condition and taint for
+# five minutes. The kubelet tracks that period only in memory. After a restart,
+# the condition and the taint disappear immediately, and waiting pods are
+# scheduled.
+#
+# Here a kubelet restart clears memory pressure at 2m, and a reboot clears PID
+# pressure at 4m.
 
 cluster
 

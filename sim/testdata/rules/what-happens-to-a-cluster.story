@@ -1,9 +1,10 @@
-# What happens to a cluster, from a file.
+# A Cluster document describes a simulated cluster and what happens to it.
 #
-# A document of kind Cluster stands beside a manifest, or in it. It says what the
-# cluster is like and what happens in it, and when. This one has a node that is cut
-# off for eight minutes, so that two pods run for one task: the story
-# s06-two-pods-for-one-task, without anybody at the keyboard.
+# The document can be in the manifest's file or in a file next to it. Its steps
+# are actions that jobsim performs at given times. Here the node "east" is
+# disconnected from 1m to 10m, so two pods run the same task.
+# ../basics/s06-two-pods-for-one-task.story shows the same scenario with shell
+# commands.
 
 do succeed after 20m
 
@@ -46,8 +47,9 @@ pods wide
 ----
 report-00002: created at 6m51s on west, Completed
 
-# Room is a matter of time as well. The node of this cluster is full until its
-# capacity grows, and the Job waits; s05-no-room tells why.
+# A step can also change a node's capacity. This node holds only one pod until
+# 30s, so the second pod is Pending until then. See also
+# ../basics/s05-no-room.story.
 
 cluster
 
@@ -92,7 +94,8 @@ run events
 1m31s: Completed job/pair: Job completed
 1m31s: now
 
-# A mistake says where it is and what is allowed, and all come at once.
+# jobsim reports all the errors in this document together. Each error gives the
+# line, the field and what is wrong.
 
 cluster
 
@@ -124,7 +127,7 @@ STDIN:8: Cluster: steps[2].explode: Forbidden: unknown verb "explode": supported
 STDIN:9: Cluster: steps[3].resource: Unsupported value: "patience": supported values: "memory", "ephemeral-storage", "pids"
 STDIN:10: Cluster: steps[4].with.spec.backofLimit: Invalid value: strict decoding error: unknown field "spec.backofLimit"; did you mean backoffLimit?
 
-# So does a step about a Job that nobody creates.
+# A step that refers to an unknown Job is an error too.
 
 apply
 apiVersion: jobsim.dev/v1alpha1
@@ -143,7 +146,7 @@ spec:
 ----
 STDIN:4: Cluster: steps[0].suspend: Invalid value: "job/rapport": there is no such object in namespace default: the manifests have job/report
 
-# A cluster in which something is already cannot become another one.
+# A Cluster document cannot be applied to a cluster that already contains objects.
 
 job other
 ----

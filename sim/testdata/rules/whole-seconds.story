@@ -1,9 +1,10 @@
-# Times in objects are whole seconds.
+# The API stores the timestamps of Jobs and pods in whole seconds.
 #
-# The API keeps times to the second (metav1.Time): what happens at 5.9 s has
-# happened at 5 s. What is computed from such times comes sooner than one would
-# think. Here a pod fails at 5.9 s. The controller looks at 6.9 s, takes 5 s for the
-# end of the pod, and replaces it at 15 s: 9.1 s after it ended.
+# Fractions of a second are dropped (metav1.Time), so a delay that counts from a
+# stored time can be up to a second shorter than expected. Here a pod fails at
+# 5.9s, which is stored as 5s. The controller syncs at 6.9s, and adds the 10s
+# back-off to the stored time. It replaces the pod at 15s, only 9.1s after the
+# failure.
 
 do fail after 5900ms, succeed after 700ms
 
@@ -48,7 +49,7 @@ status.containerStatuses:
         reason: Error
         startedAt: "2026-01-01T00:00:00Z"
 
-# A run of 700 ms begins and ends in the same second.
+# The second pod runs for 700ms, so its stored start and finish times are equal.
 
 show pod/2 status.startTime status.containerStatuses
 ----
@@ -67,8 +68,8 @@ status.containerStatuses:
         reason: Completed
         startedAt: "2026-01-01T00:00:15Z"
 
-# The sync that completed the Job was at 16 s: a second after the pod began, when
-# it had ended.
+# Creating the second pod at 15s triggered a sync at 16s. The pod had succeeded by
+# then, so that sync completed the Job.
 
 show job/early status.startTime status.completionTime
 ----
