@@ -94,7 +94,8 @@ quick: terminated at 26s, Completed, exit code 0
 shipper: running since 21s
 slow: terminated at 41s, Completed, exit code 0
 
-# The cluster is already idle, so this Job will never finish by itself.
+# "until idle" returns immediately, because nothing is left to simulate. This Job
+# will never finish by itself.
 
 until idle events
 ----

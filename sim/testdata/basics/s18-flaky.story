@@ -9,9 +9,9 @@
 # The first Job below fails four times and then succeeds. Each run takes 2s, so
 # the pods are created at 0s, 12s, 34s, 76s and 158s, and the Job takes 2m40s.
 #
-# This sequence of results was recorded on an older Kubernetes release, which took
-# the delays from the controller's work queue. There, the pods were created at 0s,
-# 7s, 17s, 57s and 217s, and the Job took 3m39s.
+# For comparison, older Kubernetes releases took the delays from the controller's
+# work queue. In a recording of four failures and a success on such a release, the
+# pods were created at 0s, 7s, 17s, 57s and 217s, and the Job took 3m39s.
 
 do fail after 2s saying "ERROR:root:Task failed" x4, succeed after 2s saying "INFO:root:Task done"
 

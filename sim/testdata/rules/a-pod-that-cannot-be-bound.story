@@ -4,8 +4,9 @@
 # up to three times within a fraction of a second (PatchPodStatus, BindPod). After
 # a fourth refusal, or after an error such as a timeout, it sets the pod's
 # PodScheduled condition to False, with the reason SchedulerError. It retries
-# after 1s, 2s, 4s, 8s, and then every 10s (calculateBackoffDuration). Each delay
-# is extended to the following whole second (isEntityBackingoff).
+# after 1s, 2s, 4s, 8s, and then every 10s (calculateBackoffDuration). The retry
+# happens at the first whole second after the delay ends (isEntityBackingoff),
+# which adds 1s to each delay here.
 #
 # Here the first three bind calls are refused. The fourth call binds the pod
 # "lucky".
@@ -38,8 +39,9 @@ run 1s events
 0s: Started pod/lucky: Container started
 1s: now
 
-# The next five bind calls time out, so the pod "unlucky" is not scheduled until
-# 31s.
+# The next five bind calls time out, at 1s, 3s, 6s, 11s and 20s, so the pod
+# "unlucky" is not scheduled until 31s. The events show only the first three
+# failures, because the scheduler delays writing further repeats of an event.
 kubectl run unlucky --image=busybox:1.36 --restart=Never
 ----
 pod/unlucky created

@@ -1,9 +1,9 @@
 # A FailedScheduling message can still count a node that was removed.
 #
-# The message changes only when the scheduler retries the pending pod. Removing a
-# node triggers no retry, but deleting a scheduled pod does, even if that frees no
-# usable capacity. The pods of a removed node are deleted 40s to 60s later
-# (gcOrphaned).
+# The message changes only when the scheduler retries the pending pod. If the pod
+# is waiting for capacity, removing a node triggers no retry. Deleting a scheduled
+# pod does, even if that frees no usable capacity. The pods of a removed node are
+# deleted 40s to 60s later (gcOrphaned).
 #
 # Here the node "west" is removed at 5s. The message says "0/2 nodes" until that
 # node's pod is deleted at 1m, and then says "0/1 nodes".

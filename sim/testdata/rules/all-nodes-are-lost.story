@@ -46,9 +46,10 @@ pods wide
 ----
 report-2mzrw: created at 0s on east, Running
 
-# When "west" reconnects, the eviction timer for the pod on "east" starts over.
-# The pod would be evicted 310s later, but "east" reconnects after 240s. The pod
-# has succeeded in the meantime, so the Job completes.
+# When "west" reconnects, evictions resume. The controller taints "east" again 10s
+# later, and the pod tolerates the taint for 300s. The pod would be evicted at
+# 22m10s, but "east" reconnects at 21m. The pod has succeeded in the meantime, so
+# the Job completes.
 
 node recover west
 

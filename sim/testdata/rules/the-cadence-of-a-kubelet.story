@@ -45,8 +45,8 @@ pi-00001   0/1     Error    1 (10s ago)   15s
 
 # During a back-off of over a minute, the kubelet can sync the pod before the
 # back-off is over. That happens at 2m50s, and only then does the pod show
-# CrashLoopBackOff. At the end, the pod's phase changes one second after the
-# kubelet sees the container exit.
+# CrashLoopBackOff. The pod shows Completed at 3m18s, when the kubelet sees the
+# container exit. Its phase changes to Succeeded one second later.
 
 kubectl get pods --watch-only
 ----

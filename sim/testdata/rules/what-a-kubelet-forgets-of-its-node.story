@@ -1,9 +1,9 @@
-# A kubelet restart or a node reboot clears the node's pressure conditions.
+# A kubelet restart or a node reboot clears leftover pressure conditions.
 #
-# After an eviction, a node normally keeps its pressure condition and taint for
-# five minutes. The kubelet tracks that period only in memory. After a restart,
-# the condition and the taint disappear immediately, and waiting pods are
-# scheduled.
+# A node normally keeps its pressure condition and taint for five minutes after
+# the resource shortage ends. The kubelet tracks that period only in memory. If
+# the kubelet restarts during that period, the condition and the taint disappear
+# immediately, and waiting pods are scheduled.
 #
 # Here a kubelet restart clears memory pressure at 2m, and a reboot clears PID
 # pressure at 4m.

@@ -1,10 +1,10 @@
 # A Cluster document describes a simulated cluster and what happens to it.
 #
-# The document can be in the manifest's file or in a file next to it. Its steps
-# are actions that jobsim performs at given times. Here the node "east" is
-# disconnected from 1m to 10m, so two pods run the same task.
-# ../basics/s06-two-pods-for-one-task.story shows the same scenario with shell
-# commands.
+# The document can be in the manifest's file or in a separate file, as in "jobsim
+# run job.yaml cluster.yaml". Its steps are actions that jobsim performs at given
+# times. Here the node "east" is disconnected from 1m to 10m, so two pods run the
+# same task. ../basics/s06-two-pods-for-one-task.story shows the same scenario
+# with shell commands.
 
 do succeed after 20m
 
