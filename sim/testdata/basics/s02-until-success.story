@@ -2,7 +2,7 @@
 #
 # In a Deployment, a program that exits is started again, whatever its exit code.
 # In a Job, a program that exits with 0 has succeeded, and is not started again. A
-# Job has no schedule either. To repeat work on a schedule, use a CronJob, which
+# Job also has no schedule. To repeat work on a schedule, use a CronJob, which
 # creates a new Job each time
 # (kubernetes.io/docs/concepts/workloads/controllers/job).
 
@@ -21,7 +21,7 @@ spec:
 job.batch/pi created
 
 # The program exits at 5s, and the Job completes at 6s. The Job controller waits
-# one second after a pod changes, so that one sync can handle many changes
+# up to one second after a pod changes, so that one sync can handle many changes
 # (SyncJobBatchPeriod).
 
 run events

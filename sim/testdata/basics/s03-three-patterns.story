@@ -64,7 +64,7 @@ pods job/oneshot
 oneshot-s6bw5: created at 0s, Completed
 
 # Fixed completions: the Job runs ten pods, five at a time. Each pod stands for a
-# batch of ten items, so ten successes cover a hundred items. The second five pods
+# batch of ten items, so ten successes cover a hundred items. The last five pods
 # are created one second after the first five finish, because the controller
 # batches pod changes for one second (SyncJobBatchPeriod).
 

@@ -4,9 +4,9 @@
 # from the template, with a new name and a new UID.
 #
 # The controller waits before it creates the replacement. This back-off is 10s
-# after the first failure, and doubles with each consecutive failure
-# (DefaultJobPodFailureBackOff). It counts from when the failed pod finished, not
-# from when the controller saw the failure.
+# after the first failure, and doubles with each consecutive failure, up to ten
+# minutes (DefaultJobPodFailureBackOff). It counts from when the failed pod
+# finished, not from when the controller saw the failure.
 
 do fail after 3s saying "cannot reach the database", succeed after 3s saying "migrated"
 

@@ -31,8 +31,8 @@ pods wide
 ----
 report-2mzrw: created at 0s on east, Running
 
-# At 1m, the pod's node loses its connection to the API server. The program keeps
-# running.
+# At 1m, "node lose" disconnects the pod's node from the API server. The program
+# keeps running.
 
 node lose east
 

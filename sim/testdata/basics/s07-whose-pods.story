@@ -70,7 +70,7 @@ NAME          READY   STATUS    RESTARTS   AGE
 first-5r4gx   1/1     Running   0          20s
 
 # Delete the Job, but keep its pod. The pod loses its owner reference and its
-# finalizer. ("pod/2" means the second pod in the cluster.)
+# finalizer. ("pod/2" means the second-oldest pod, first-5r4gx.)
 
 kubectl delete job first --cascade=orphan
 ----

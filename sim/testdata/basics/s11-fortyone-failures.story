@@ -50,7 +50,8 @@ pi-wnps5   0/1       ContainerCreating   0          1s
 #
 # After a burst of 25 events about one object, a component drops further events
 # (EventSourceObjectSpamFilter). jobsim applies this filter here, although 1.2 did
-# not have it. That leaves nine single events and 16 combined events for 42 pods.
+# not have it. The list therefore covers only 25 of the 42 pods: nine have their
+# own rows, and 16 share the last row.
 
 kubectl describe job pi | grep SuccessfulCreate
 ----

@@ -31,7 +31,7 @@ spec:
 job.batch/pi created
 
 # The program fails as soon as it starts. It runs twice at 0s, and then the
-# kubelet waits 10s.
+# kubelet waits 10s. "waiting" prints why a container is waiting.
 
 run 0s
 ----
@@ -96,7 +96,8 @@ waiting
 ----
 pi-cwk8l: container main: CrashLoopBackOff: back-off 5m0s restarting failed container=main pod=pi-cwk8l_default(bff1daed-58ff-4ee6-80d8-469c0f0d8d00)
 
-# All later delays are five minutes too. "why" lists the kubelet's decisions.
+# All later delays are five minutes too. "why" lists the kubelet's decisions for
+# pod/1, the only pod.
 
 run 10m
 ----

@@ -26,8 +26,8 @@ run 10s
 ----
 10s: now
 
-# First, send DELETE /apis/batch/v1/namespaces/default/jobs/pi without a
-# propagation policy. The response contains a warning.
+# "delete-through-api" sends DELETE /apis/batch/v1/namespaces/default/jobs/pi
+# without a propagation policy. The response contains a warning.
 
 delete-through-api job/pi
 ----
@@ -44,7 +44,7 @@ pod/pi-89v8s   1/1     Running   0          70s
 pod/pi-cwk8l   1/1     Running   0          70s
 
 # The pods keep running, without an owner or the Job's finalizer. You can still
-# find them by their job-name label.
+# find them by their job-name label. ("pod/1" means the first pod.)
 
 show pod/1 metadata.ownerReferences metadata.finalizers
 ----

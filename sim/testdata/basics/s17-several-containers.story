@@ -84,9 +84,9 @@ NAME               READY   STATUS      RESTARTS   AGE
 both-end-nqsxz     0/2     Completed   0          24h
 never-ends-vxbzv   1/3     NotReady    0          24h
 
-# READY 1/3 and the status NotReady hint at the problem. The pod's
-# status.containerStatuses, sorted by name, shows which container is still
-# running.
+# READY 1/3 and the status NotReady hint at the problem. "containers" prints the
+# state of each container in the second pod, sorted by name. Only "shipper" is
+# still running.
 
 containers pod/2
 ----

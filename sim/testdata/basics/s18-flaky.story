@@ -1,9 +1,9 @@
 # A flaky task is retried with growing delays.
 #
 # Suppose that a task succeeds four times in ten. With backoffLimit 10, about one
-# Job in 275 fails (0.6 to the power of 11). The controller waits 10s after the
-# first failure, and then 20s, 40s, 80s and so on. Each delay counts from the end
-# of the failed run (DefaultJobPodFailureBackOff,
+# Job in 275 fails (0.6 to the power of 11, for 11 failed attempts). The
+# controller waits 10s after the first failure, and then 20s, 40s, 80s and so on.
+# Each delay counts from the end of the failed run (DefaultJobPodFailureBackOff,
 # getRemainingTimeForFailuresCount).
 #
 # The first Job below fails four times and then succeeds. Each run takes 2s, so

@@ -43,7 +43,8 @@ Fri 2026-01-02 15:00:00 UTC: Run 100ms later, Complete after 1m31s
 Fri 2026-01-02 20:00:00 UTC: Run 100ms later, Complete after 1m31s
 
 # By default, a CronJob keeps its last three successful Jobs and its last failed
-# Job.
+# Job. The events below cover all nine runs, because jobsim keeps events that a
+# real cluster would delete after an hour.
 
 kubectl get jobs
 ----
