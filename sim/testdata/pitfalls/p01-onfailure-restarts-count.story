@@ -4,11 +4,11 @@
 # originally counted only failed pods, and such containers restarted forever
 # despite the limit (kubernetes/kubernetes#54870).
 #
-# Today the Job controller adds up the restarts of all containers, including init
-# containers, in the Job's Running and Pending pods. The Job fails as soon as the
-# sum reaches the limit (pastBackoffLimitOnFailure). With Never, a limit of 3
-# allows three full retries. With OnFailure, the Job fails when the third retry
-# starts (kubernetes/kubernetes#95433).
+# Today, with OnFailure, the Job controller adds up the restarts of all
+# containers, including init containers, in the Job's Running and Pending pods.
+# The Job fails as soon as the sum reaches the limit (pastBackoffLimitOnFailure).
+# With Never, a limit of 3 allows three full retries. With OnFailure, the Job
+# fails when the third retry starts (kubernetes/kubernetes#95433).
 
 do fail after 5s
 

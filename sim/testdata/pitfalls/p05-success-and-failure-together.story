@@ -17,8 +17,8 @@ rules:
 
 # In the Job "tie", one pod succeeds at 10.2s and the other fails at 10.9s. Both
 # times are stored as 10s, so the replacement is created without a back-off. In
-# the Job "later", the failure is at 11s, so the replacement has to wait until
-# 21s.
+# the Job "later", the failure is at 11s, so the 10s back-off delays the
+# replacement until 21s.
 
 apply
 apiVersion: batch/v1

@@ -42,10 +42,10 @@ spec:
 ----
 job.batch/deadline-first created
 
-# This Job exceeds both in the same sync. Its second pod fails at 20.5s, which
-# would trigger a sync at 21.5s, but the deadline triggers a sync at 21s. The
-# controller checks backoffLimit first (syncJob), so the reason is
-# BackoffLimitExceeded.
+# This Job exceeds both its backoffLimit and its deadline in the same sync. Its
+# second pod fails at 20.5s, which would trigger a sync at 21.5s, but the deadline
+# triggers a sync at 21s. The controller checks backoffLimit first (syncJob), so
+# the reason is BackoffLimitExceeded.
 
 apply
 apiVersion: batch/v1

@@ -4,8 +4,8 @@
 # users expect backoffLimit to end it (kubernetes/kubernetes#66756). The container
 # has never started, so the Job has no failure to count, and the Pending pod
 # counts as active. The kubelet retries forever, with a back-off of up to five
-# minutes between image pulls. Such a Job fails by itself only if it has a
-# deadline.
+# minutes between image pulls. Without a deadline, such a Job does not fail by
+# itself.
 
 do
 apiVersion: jobsim.dev/v1alpha1

@@ -65,6 +65,8 @@ why job/strict
 1m36s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 1m36s: tracking finalizers: pod strict-796tk counts as succeeded: the totals are 1 succeeded and 2 failed
 
+# "pod/2" means the second pod in the cluster, which is the first pod of "strict".
+
 why pod/2
 ----
 30s: spec.activeDeadlineSeconds: the pod was active for 30s, and its deadline is 30s
@@ -89,6 +91,8 @@ pod/strict-7gkjd    0/1     Error       0          24h
 pod/strict-hl4wf    0/1     Error       0          23h
 ----
 ----
+
+# "unused" prints nothing, so every outcome in the Workload was used.
 
 unused
 ----

@@ -63,8 +63,8 @@ why job/patient
 0s: API server: 1 of 1 creation failed: the controller will retry, and does not count this as a pod failure
 
 # The controller tried at 0s, 1s, 3s, 7s, 15s, 31s and 63s, and then once a
-# minute. Each attempt recorded an event, and from the tenth on, the events are
-# combined. The Job's status shows no failure.
+# minute. Each attempt recorded an event, and the tenth event is marked "combined
+# from similar events". The Job's status shows no failure.
 
 status job/patient
 ----

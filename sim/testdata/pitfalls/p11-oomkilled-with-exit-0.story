@@ -57,6 +57,8 @@ pod/main-k2tmm    0/1     OOMKilled   0          11s
 ----
 ----
 
+# "pod/1" is the pod of the Job "child", and "pod/2" is the pod of "main".
+
 show pod/1 status.phase status.containerStatuses
 ----
 status.phase: Succeeded

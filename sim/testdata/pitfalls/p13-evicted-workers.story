@@ -1,10 +1,10 @@
 # Evicting all of a Job's workers at once can fail the Job.
 #
-# If a node runs out of memory and its kubelet evicts every worker, the Job may
-# create no replacements (kubernetes/kubernetes#71688). Each worker here ends in
-# phase Failed with the reason Evicted, and counts as one failure. Ten evicted
-# workers exceed the default backoffLimit of 6, so the Job "ten" fails
-# immediately.
+# If a node runs out of memory and its kubelet evicts every worker, the Job can
+# fail instead of replacing them (kubernetes/kubernetes#71688). The "evict"
+# command simulates such evictions. Each worker ends in phase Failed with the
+# reason Evicted, and counts as one failure. Ten evicted workers exceed the
+# default backoffLimit of 6, so the Job "ten" fails immediately.
 
 do hang
 
@@ -75,8 +75,9 @@ why job/ten
 
 # The Job "five" is within the limit, so it replaces its pods. However, the
 # back-off doubles for each failed pod, so five simultaneous failures result in a
-# delay of 160s. The new pods then stay Pending until 6m, because the node keeps
-# its memory-pressure taint for five minutes (evictionPressureTransitionPeriod).
+# delay of 160s (10s, doubled four times). The new pods then stay Pending until
+# 6m, because the node keeps its memory-pressure taint for five minutes after the
+# evictions (evictionPressureTransitionPeriod).
 
 run 160s
 ----
@@ -129,9 +130,9 @@ five-xn8tm   1/1     Running   0          2m21s
 five-z4k6g   1/1     Running   0          2m21s
 five-zz9dw   1/1     Running   0          2m21s
 
-# The evicted pods have the condition DisruptionTarget. A podFailurePolicy that
-# ignores this condition would keep them from counting toward backoffLimit. See
-# p16-preempted-pods.story.
+# The evicted pods, such as the first pod (pod/1), have the condition
+# DisruptionTarget. A podFailurePolicy that ignores this condition would keep them
+# from counting toward backoffLimit. See p16-preempted-pods.story.
 
 show pod/1 status.phase status.reason status.conditions
 ----

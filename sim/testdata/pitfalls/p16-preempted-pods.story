@@ -3,8 +3,8 @@
 # A pod that fails because of preemption, node pressure or a drain counts like a
 # pod whose program failed (kubernetes/kubernetes#69785). Such pods have the
 # condition DisruptionTarget. If a podFailurePolicy ignores that condition, the
-# Job replaces them without counting a failure. Below, an eviction fails the Job
-# "counts", but not the Job "ignores".
+# Job replaces them without counting a failure. Below, "evict" simulates a
+# node-pressure eviction, which fails the Job "counts", but not the Job "ignores".
 
 cluster nodes=a,b,c,d
 

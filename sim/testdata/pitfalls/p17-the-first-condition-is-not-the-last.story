@@ -25,7 +25,7 @@ rules:
 
 # The first pod fails at 5s, which exceeds the backoffLimit of 0. At 6s, the Job
 # gets FailureTarget and deletes the second pod, which takes 20s to stop. The Job
-# gets Failed one second after that, at 27s.
+# gets Failed at 27s, one second after that pod has stopped.
 
 apply
 apiVersion: batch/v1
@@ -107,9 +107,9 @@ why job/fails
 6s: tracking finalizers: 0 succeeded and 2 failed pods are counted: the totals are 0 succeeded and 2 failed
 6s: FailureTarget: the Job will fail after 1 terminating pod has ended
 
-# A successful Job also waits for terminating pods. Here a user deletes the first
-# pod, which counts as failed immediately but takes 25s to stop. Its replacement
-# starts after the 10s back-off, and succeeds 5s later. The Job gets
+# A successful Job also waits for terminating pods. At 27s, a user deletes this
+# Job's first pod, which counts as failed immediately but takes 25s to stop. Its
+# replacement starts after the 10s back-off, and succeeds 5s later. The Job gets
 # SuccessCriteriaMet at 43s, and Complete at 53s, after the first pod has stopped.
 
 apply

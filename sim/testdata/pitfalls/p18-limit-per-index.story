@@ -99,6 +99,8 @@ status.failedIndexes: 1
 status.succeeded: 3
 status.failed: 2
 
+# If backoffLimitPerIndex is set, backoffLimit defaults to 2147483647.
+
 kubectl describe job suite
 ----
 Name:               suite

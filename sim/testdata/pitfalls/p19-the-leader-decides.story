@@ -81,6 +81,9 @@ pod/simulation-2-6tkq7   0/1     Completed   0          32s
 ----
 ----
 
+# In the message "Matched rules at index 0", 0 is the position of the rule in the
+# successPolicy, not a completion index.
+
 status job/simulation
 ----
 completedIndexes: 0,2

@@ -4,8 +4,8 @@
 # (kubernetes/kubernetes#20902). Unlike most resources, a Job orphans its
 # dependents by default, for compatibility
 # (jobStrategy.DefaultGarbageCollectionPolicy). The API server warns of this.
-# kubectl sets the propagation policy Background instead, as the request for the
-# Job "thorough" does below.
+# kubectl sets the propagation policy Background instead, as the
+# "delete-through-api" request for the Job "thorough" does below.
 
 do hang
 

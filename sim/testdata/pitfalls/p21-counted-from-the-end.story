@@ -18,7 +18,8 @@ rules:
 ----
 
 # The first pod fails at 5s, which exceeds the backoffLimit of 0. The second pod
-# takes 20s to stop, so the Job does not become Failed until 27s.
+# is deleted at 6s and takes 20s to stop, so the Job does not become Failed until
+# 27s.
 
 apply
 apiVersion: batch/v1

@@ -1,10 +1,10 @@
-# A CronJob that has missed more than 100 runs still starts the latest run.
+# Missing more than 100 runs no longer stops a CronJob.
 #
 # The original CronJob controller stopped creating Jobs in this case, with the
 # error "Cannot determine if job needs to be started. Too many missed start time
 # (> 100)" (kubernetes/kubernetes#42649). Today's controller records the warning
-# TooManyMissedTimes, and creates a Job for the latest scheduled time
-# (mostRecentScheduleTime).
+# TooManyMissedTimes, and carries on. With an evenly spaced schedule like this
+# one, it creates a Job for the latest scheduled time (mostRecentScheduleTime).
 
 do succeed after 5s
 

@@ -1,9 +1,10 @@
-# A CronJob that is resumed after a long suspension creates one Job.
+# A CronJob that is resumed after a long suspension starts at most one missed run.
 #
 # Users often expect either a Job for every missed run, or no Job at all
 # (kubernetes/kubernetes#45825). The runs that were scheduled during the
-# suspension count as missed. Without startingDeadlineSeconds, the latest of them
-# is still due, so the controller starts it immediately.
+# suspension count as missed. This hourly CronJob has no startingDeadlineSeconds,
+# so its latest missed run is still due. The controller starts that run as soon as
+# the CronJob is resumed.
 
 do succeed after 5s
 
@@ -50,8 +51,8 @@ kubectl get jobs
 NAME              STATUS     COMPLETIONS   DURATION   AGE
 hourly-29458080   Complete   1/1           6s         10s
 
-# The Job was created at 00:30, for the run that was scheduled at 00:00. An
-# annotation records the scheduled time.
+# The Job was created at 00:30 on the fourth day (72h30m), for the run that was
+# scheduled at 00:00. An annotation records the scheduled time.
 
 show job/hourly-29458080 metadata.annotations
 ----

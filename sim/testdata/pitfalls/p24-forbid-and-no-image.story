@@ -23,6 +23,9 @@ spec:
 ----
 cronjob.batch/nightly created
 
+# "slots" advances the clock and prints the outcome of each scheduled run.
+# "Forbidden" means that the run got no Job, because an earlier Job was active.
+
 slots cronjob/nightly for=120h
 ----
 Thu 2026-01-01 03:00:00 UTC: Run 100ms later, Unfinished

@@ -87,8 +87,8 @@ kubectl get jobs
 NAME              STATUS     COMPLETIONS   DURATION   AGE
 hourly-29453820   Complete   1/1           20m        30m
 
-# A CronJob ignores Jobs that it does not own, whatever their names and labels.
-# The history limit therefore does not delete this Job.
+# The history limits apply only to Jobs that the CronJob owns. The Job
+# "hourly-stranger" has a similar name but no owner, so it is not deleted.
 
 apply
 apiVersion: batch/v1

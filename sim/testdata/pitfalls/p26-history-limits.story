@@ -5,6 +5,9 @@
 # failedJobsHistoryLimit applies only to Failed Jobs. Neither limit deletes a Job
 # that is running, waiting or suspended.
 
+# In this Workload, hourly-29453820 is the 01:00 Job, and hourly-29453880 is the
+# 02:00 Job.
+
 do
 apiVersion: jobsim.dev/v1alpha1
 kind: Workload

@@ -79,6 +79,9 @@ kubectl get pods
 NAME                    READY   STATUS    RESTARTS   AGE
 hourly-29453880-md8w9   1/1     Running   0          29s
 
+# "slots" advances the clock and prints the outcome of each scheduled run. Each
+# Job needs 90m, so it is replaced before it can finish.
+
 slots cronjob/hourly for=3h
 ----
 Thu 2026-01-01 03:00:00 UTC: Run 100ms later, Replaced after 1h0m0s

@@ -91,6 +91,8 @@ spec:
 ----
 The CronJob "nowhere" is invalid: spec.timeZone: Invalid value: "Europe/Atlantis": unknown time zone Europe/Atlantis
 
+# "slots" advances the clock and prints the outcome of each scheduled run.
+
 slots cronjob/berlin for=48h
 ----
 Thu 2026-01-01 04:30:00 CET: Run 100ms later, Complete after 6s
