@@ -36,9 +36,9 @@ run 5s
 #
 # The first two pods finish at 15s, which the controller sees at 20s. However, it
 # updated the Job's status at 18s, and it does not sync the Job until its cache
-# shows that update. Otherwise it could create or count pods twice (the feature
-# gate StaleControllerConsistencyJob). The update arrives at 23s, and the fourth
-# pod is created one second later.
+# shows that update. Otherwise it could create or count pods twice (see the
+# feature gate StaleControllerConsistencyJob). The update reaches the cache at
+# 23s, and the fourth pod is created one second later.
 
 run events
 ----

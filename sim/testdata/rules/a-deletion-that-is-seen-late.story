@@ -5,8 +5,8 @@
 # deletes more. For a deletion, it only needs to see the pod's deletionTimestamp
 # (updatePod calls deletePod).
 #
-# Here parallelism drops to 1, and the controller deletes a pod at 6s. That pod
-# ignores SIGTERM, and takes 30s to stop. Parallelism returns to 2 at 10s. The
+# Here parallelism drops to 1 at 5s, and the controller deletes a pod at 6s. That
+# pod ignores SIGTERM, and takes 30s to stop. Parallelism returns to 2 at 10s. The
 # controller creates a new pod at 11s, without waiting for the old pod to
 # disappear.
 

@@ -1,4 +1,4 @@
-# A pod with a higher priority preempts a pod with a lower priority.
+# A pod with a higher priority can preempt a pod with a lower priority.
 #
 # If a pod fits on no node, the scheduler looks for lower-priority pods whose
 # removal would make it fit. It deletes only as many as it needs, prefers the

@@ -2,7 +2,9 @@
 #
 # The node "east" is disconnected at 5s, so the control plane does not see its pod
 # finish at 10s. The node also has a maintenance taint, which the pod tolerates
-# for 400s. The pod is marked for deletion at 6m40s, and stays Terminating.
+# for 400s. The pod's eviction is therefore scheduled for 6m40s, and the node's
+# later unreachable taint does not change that time. After the eviction, the pod
+# stays Terminating.
 
 cluster
 

@@ -7,7 +7,8 @@
 # Here the cache lags by 5s. The first Job is deleted at 30s. At 35s, the
 # controller removes the finalizer from that Job's pod, and this write reaches the
 # cache at 40s. The second Job is created at 31s, and the controller sees it at
-# 36s. Its pod is not created until 43s, at the first retry after 40s.
+# 36s. The controller retries the sync after 1s, 2s and 4s, so it creates the pod
+# at 43s, in the first retry after 40s.
 
 apply
 apiVersion: jobsim.dev/v1alpha1

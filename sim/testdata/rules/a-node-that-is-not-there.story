@@ -4,8 +4,9 @@
 # garbage collector checks every 20s. When it finds that the node is missing, it
 # waits 40s, and then marks the pod as Failed and deletes it (gcOrphaned).
 #
-# Here the first pod fails at 1m. The second pod fails only 30s after its
-# creation, because another 40s wait for the same node is already under way.
+# Here the first pod fails at 1m. The second pod is created at 1m10s and fails
+# just 30s later, because the collector began another 40s wait for the same node
+# at 1m.
 
 cluster names=numbered
 

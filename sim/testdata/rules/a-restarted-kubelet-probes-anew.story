@@ -2,8 +2,8 @@
 #
 # The kubelet counts consecutive probe failures in memory. Here the liveness probe
 # fails at 20s and 30s, so the third failure would stop the container at 40s. The
-# kubelet restarts at 35s and counts from zero again, so the container runs until
-# 55s.
+# kubelet restarts at 35s and counts from zero again. The probe then fails at 35s,
+# 45s and 55s, so the container is stopped at 55s.
 
 cluster names=numbered
 

@@ -51,9 +51,10 @@ kubectl get pods
 NAME             READY   STATUS    RESTARTS   AGE
 stubborn-00002   1/1     Running   0          41s
 
-# A restarted kubelet also forgets an eviction that is in progress. This container
-# has already received SIGTERM, and exits just after the kubelet restarts. The pod
-# has restartPolicy OnFailure, so the kubelet restarts the container instead of
+# A restarted kubelet also forgets a node-pressure eviction that is in progress.
+# Here "evict" starts such an eviction at 10s, and the kubelet restarts at 11s.
+# The container has already received SIGTERM, and exits at 11.5s. The pod has
+# restartPolicy OnFailure, so the kubelet restarts the container instead of
 # failing the pod.
 
 cluster names=numbered

@@ -1,9 +1,9 @@
-# A restart rule cannot restart a pod's only container after a failed probe.
+# With restartPolicy Never, a restart rule and a failed probe can stall a Job.
 #
-# This container has restartPolicy Never, and a rule that restarts it after any
-# non-zero exit code. When its livenessProbe fails, the kubelet considers only the
-# restartPolicy. It concludes that the pod has nothing left to run, and stops the
-# pod's sandbox (computePodActions).
+# This pod and its only container both have restartPolicy Never. The container has
+# a rule that restarts it after any non-zero exit code. When its livenessProbe
+# fails, the kubelet considers only the restartPolicy. It concludes that the pod
+# has nothing left to run, and stops the pod's sandbox (computePodActions).
 #
 # The container's exit code then matches the rule, so the pod stays in phase
 # Running, although kubectl shows Error. But a pod with restartPolicy Never gets

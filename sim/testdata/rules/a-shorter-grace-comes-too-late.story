@@ -2,8 +2,8 @@
 #
 # "kubectl delete --now" sets a grace period of one second. If the container has
 # already received SIGTERM, this changes only the API object. The kubelet still
-# waits for the original grace period, because SyncTerminatingPod does not use the
-# context that a shorter grace period cancels.
+# waits for the original grace period, because SyncTerminatingPod ignores the Go
+# context that the kubelet cancels when a grace period is shortened.
 #
 # This program ignores SIGTERM, so it is killed at 5m10s, five minutes after the
 # first deletion. The Job has podReplacementPolicy Failed, so it waits until then,

@@ -3,8 +3,9 @@
 # If every node stops responding, the control plane itself may be disconnected, so
 # Kubernetes evicts no pods. But if a node in another zone still responds,
 # Kubernetes treats the loss of a zone as real (handleDisruption). Here all three
-# nodes of zone "a" are lost at 1m. Their pods are evicted 10s apart, starting at
-# 6m50s.
+# nodes of zone "a" are lost at 1m. The first node is tainted 50s later, and its
+# pod tolerates the taint for 300s, until 6m50s. The other nodes follow at the
+# normal rate of one node every 10s.
 
 cluster
 

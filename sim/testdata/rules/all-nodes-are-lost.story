@@ -1,4 +1,4 @@
-# If all nodes are lost, no pods are evicted.
+# If all nodes are lost, Kubernetes stops evicting pods from unreachable nodes.
 #
 # If no node responds, the likely cause is that the control plane cannot reach
 # them. The node lifecycle controller therefore stops evicting pods, and cancels
@@ -32,8 +32,9 @@ run 2m events
 1m50s: NodeNotReady pod/report-2mzrw: Node is not ready
 3m0s: now
 
-# The pod on "east" is due to be evicted at 6m50s. The second node is lost at 3m,
-# so that eviction is cancelled 50s later.
+# The pod on "east" is due to be evicted at 6m50s, 300s after its node was marked
+# not ready. The second node is lost at 3m. The controller notices that 50s later,
+# and cancels the eviction.
 
 node lose west
 

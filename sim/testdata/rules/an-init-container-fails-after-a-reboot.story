@@ -1,6 +1,6 @@
-# An init container that fails after a node reboot is restarted.
+# With OnFailure, an init container that fails after a node reboot is restarted.
 #
-# After a reboot, a pod's init containers run again. The pod's status does not
+# After a reboot, this pod's init containers run again. The pod's status does not
 # show the new run at first, because a completed init container may not go back to
 # running (checkContainerStateTransition). If the new run fails, the status does
 # record the failure, and OnFailure lets the container restart.

@@ -77,7 +77,7 @@ why job/doomed
 6s: tracking finalizers: 0 succeeded and 2 failed pods are counted: the totals are 0 succeeded and 2 failed
 6s: FailureTarget: the Job will fail after 1 terminating pod has ended
 
-# The same rule applies to a Job that has succeeded.
+# Edits cannot change the outcome of a Job with SuccessCriteriaMet either.
 
 cluster
 

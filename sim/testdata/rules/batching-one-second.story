@@ -1,9 +1,10 @@
 # The Job controller batches pod changes for one second.
 #
 # When a pod changes, the controller schedules a sync of its Job for one second
-# later. That sync handles all changes in the meantime (enqueueSyncJobBatched,
-# SyncJobBatchPeriod). Changes to the Job's status are batched in the same way. A
-# new Job or a change to its spec triggers a sync immediately.
+# later, unless a sync is already due sooner. That sync handles all changes in the
+# meantime (enqueueSyncJobBatched, SyncJobBatchPeriod). Changes to the Job's
+# status are batched in the same way. A new Job or a change to its spec triggers a
+# sync immediately.
 
 do
 apiVersion: jobsim.dev/v1alpha1

@@ -1,9 +1,10 @@
-# A pod whose finalizer is restored counts twice, even if the cache lags.
+# A pod whose finalizer is restored can count twice, even if the cache lags.
 #
 # The Job controller remembers the pods from which it has removed the tracking
 # finalizer, so that a stale cache cannot make it count them again. It forgets
 # each pod once the cache shows the removal (finalizerRemovalObserved in
-# updatePod). If someone adds the finalizer back after that, the pod counts again.
+# updatePod). If someone adds the finalizer back after that, a NonIndexed Job
+# counts the pod again.
 #
 # Here pi-00001 is counted at 6.2s and at 8.4s, so two pods give three
 # completions. counted-twice.story shows the same result without a lagging cache.

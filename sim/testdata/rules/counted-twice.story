@@ -1,4 +1,4 @@
-# A finished pod counts twice if its tracking finalizer is restored.
+# A NonIndexed Job counts a pod twice if the pod's tracking finalizer is restored.
 #
 # The Job controller removes the finalizer from a finished pod when it counts the
 # pod. It keeps no lasting list of the pods that it has counted. If a user or a

@@ -5,9 +5,11 @@
 # (KEP-4603). The feature gate ReduceDefaultCrashLoopBackOffDecay makes the delay
 # double from 1s to 1m (newCrashLoopBackOff).
 #
-# With either setting, the back-off still resets after 600s. That threshold used
-# to be twice the maximum delay, but is now a constant (HasExpiredFunc in
-# kubelet.go).
+# With either setting, the back-off still resets 600s after the last restart. That
+# threshold used to be twice the maximum delay, but is now a constant
+# (HasExpiredFunc in kubelet.go).
+
+# "crashloop" sets the initial delay and the maximum delay.
 
 cluster crashloop=10s,1m
 

@@ -87,7 +87,8 @@ The Job "queued" is invalid:
 * spec.managedBy: Invalid value: "example.com/queue": field is immutable
 
 # When the Job is resumed, it gets a start time, and its deadline counts from
-# then.
+# then. The pods are scheduled despite their node selector, because jobsim ignores
+# selectors on custom labels if no node declares labels.
 
 edit job/queued
 spec: {suspend: false}

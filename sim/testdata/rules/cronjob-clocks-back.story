@@ -25,6 +25,8 @@ spec:
 ----
 cronjob.batch/backup created
 
+# "slots" advances the clock and prints the outcome of each scheduled run.
+
 slots cronjob/backup for=72h
 ----
 Sat 2026-10-31 01:30:00 EDT: Run 100ms later, Complete after 6s

@@ -23,6 +23,9 @@ spec:
 ----
 cronjob.batch/busy created
 
+# "slots" advances the clock and prints the outcome of each scheduled run.
+# "Forbidden" means that the run got no Job, because an earlier Job was active.
+
 slots cronjob/busy for=10m30s
 ----
 Thu 2026-01-01 00:01:00 UTC: Run 100ms later, Complete after 2m31s
@@ -74,9 +77,10 @@ why cronjob/busy
 10m0.1s: spec.concurrencyPolicy: Job busy-29453768 is still active: no Job is created for the scheduled time 2026-01-01T00:10:00Z
 10m0.1s: spec.schedule: waiting for the next scheduled time
 
-# With startingDeadlineSeconds: 20, the latest missed run is already too late when
-# a Job finishes. The controller waits for the next scheduled time instead. Every
-# Job now starts on time, but only one in three scheduled runs gets a Job.
+# With startingDeadlineSeconds: 20, the latest missed run is 31s old when a Job
+# finishes, which is past the deadline. The controller waits for the next
+# scheduled time instead. Every Job now starts on time, but only one in three
+# scheduled runs gets a Job.
 
 cluster seed=1
 

@@ -51,7 +51,9 @@ why cronjob/report
 1h0m0.1s: spec.schedule: the scheduled time 2026-01-01T01:00:00Z has arrived: creating Job report-29453820
 1h0m0.1s: Job name: Job report-29453820 exists, but does not belong to the CronJob: the controller creates no Job, and waits for a change or the next resync
 
-# The informers resync after about 19 hours, and the CronJob then runs hourly.
+# In this simulation, the informers resync after about 19 hours, and the CronJob
+# then runs hourly. The list shows the unrelated Job and the CronJob's last three
+# Jobs.
 run 21h
 ----
 24h0m0s: now

@@ -1,10 +1,11 @@
 # After a controller outage, each CronJob starts at most one missed run.
 #
-# Here the CronJob controller is down for a week. Running Jobs continue, but no
-# new Jobs are created. When the controller starts again, it syncs every CronJob
-# immediately. A CronJob without startingDeadlineSeconds gets one Job, for its
-# latest scheduled time. A CronJob with that deadline gets a Job only if its
-# latest scheduled time is recent enough.
+# Here the CronJob controller is down for over a week. Running Jobs continue, but
+# no new Jobs are created. When the controller starts again, it syncs every
+# CronJob immediately. If its schedule is evenly spaced, a CronJob without
+# startingDeadlineSeconds gets one Job, for its latest scheduled time. A CronJob
+# with that deadline gets a Job only if its latest scheduled time is recent
+# enough.
 
 do succeed after 5m
 

@@ -1,4 +1,4 @@
-# The Job's back-off counts from when the failed pod's last container exited.
+# The back-off normally counts from when the failed pod's last container exited.
 #
 # Here the container "main" fails at 5s, but "helper" runs until 20s. The pod's
 # finish time is therefore 20s (getFinishedTime), and its replacement is created
@@ -46,10 +46,11 @@ why job/two
 51s: spec.completions: 1 success of 1 required, and no pod is active, so the Job has succeeded
 51s: tracking finalizers: pod two-nrprj counts as succeeded: the totals are 1 succeeded and 1 failed
 
-# If a running pod is deleted, the Job counts it as failed before it has stopped.
-# This pod is still ready and its container has not exited, so the back-off counts
-# from the deletion request (deletionTimestamp minus the grace period). The pod
-# takes 25s to stop, but its replacement is created after 10s.
+# With the default podReplacementPolicy, the Job counts a deleted pod as failed
+# before it has stopped. This pod is still ready and its container has not exited,
+# so the back-off counts from the deletion request (deletionTimestamp minus the
+# grace period). The pod takes 25s to stop, but its replacement is created after
+# 10s.
 
 cluster
 

@@ -1,10 +1,11 @@
-# A restart of the Job controller resets the back-off between pods.
+# A restart of the Job controller resets the Job-wide back-off between pods.
 #
 # The controller keeps the number of consecutive failures and the time of the last
 # failure in memory (backoffStore). The Job's status has only the total number of
 # failures. After a restart, the controller therefore creates the next pod
 # immediately, and the back-off starts again at 10s. backoffLimit is not affected,
-# because it uses the total in the status.
+# because it uses the total in the status. With backoffLimitPerIndex, each index
+# has its own back-off, which survives a restart.
 
 do fail after 1s
 

@@ -75,6 +75,8 @@ metadata.deletionTimestamp: 2026-01-01T00:00:10Z
 status.active: none
 status.terminating: 1
 
+# "pod/1" is the pod of the Job "background", and "pod/3" is the pod of "orphan".
+
 show pod/1 metadata.ownerReferences metadata.finalizers metadata.deletionTimestamp
 ----
 metadata.ownerReferences:

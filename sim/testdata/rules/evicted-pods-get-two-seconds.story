@@ -1,8 +1,8 @@
-# A pod that is evicted for lack of memory gets two seconds to stop.
+# A pod that is evicted at a hard memory threshold gets two seconds to stop.
 #
-# At a hard eviction threshold, the kubelet ignores terminationGracePeriodSeconds.
-# The containers get SIGTERM, and SIGKILL two seconds later. The pod's phase still
-# depends on their exit codes.
+# In such an eviction, which the "evict" command simulates, the kubelet ignores
+# terminationGracePeriodSeconds. The containers get SIGTERM, and SIGKILL two
+# seconds later. The pod's phase still depends on their exit codes.
 #
 # The program of the Job "careful" handles SIGTERM and exits with 0, so that Job
 # completes. "plain" is terminated by SIGTERM, and "stubborn" ignores SIGTERM and

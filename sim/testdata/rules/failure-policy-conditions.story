@@ -29,6 +29,8 @@ run 10s
 ----
 10s: now
 
+# "condition" stands in for that controller. "pod/1" means the first pod.
+
 condition pod/1 example.com/DiskBroken
 
 run 10s

@@ -1,4 +1,4 @@
-# Exit code 0 never matches a podFailurePolicy rule, even with NotIn.
+# Exit code 0 never matches onExitCodes in a podFailurePolicy, even with NotIn.
 #
 # This pod fails because it exceeds its own activeDeadlineSeconds, but its program
 # handles SIGTERM and exits with 0. The rule says to ignore every exit code except

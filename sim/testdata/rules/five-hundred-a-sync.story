@@ -1,9 +1,9 @@
 # The Job controller handles a large Job 500 pods at a time.
 #
-# This keeps one Job from delaying other Jobs. A sync creates at most 500 pods, or
-# deletes at most 500 excess pods (MaxPodCreateDeletePerSync). It also counts at
-# most 500 finished pods (MaxUncountedPods). The next sync follows one second
-# later.
+# This limit keeps one Job from delaying other Jobs. A sync creates at most 500
+# pods, or deletes at most 500 excess pods (MaxPodCreateDeletePerSync). It also
+# counts at most 500 finished pods (MaxUncountedPods). The next sync follows one
+# second later.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -19,8 +19,9 @@ rules:
   run: hang
 ----
 
-# Creating 1200 pods takes three syncs. All the pods finish at 60s. Counting them
-# also takes three syncs, so the Job completes at 1m3s.
+# Creating 1200 pods takes three syncs. Later pods have shorter run times, so that
+# all the pods finish at 60s. Counting them also takes three syncs, so the Job
+# completes at 1m3s.
 
 apply
 apiVersion: batch/v1

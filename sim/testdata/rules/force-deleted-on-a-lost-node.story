@@ -44,9 +44,10 @@ kubectl delete pod worker-jh9hx --force
 Warning: Immediate deletion does not wait for confirmation that the running resource has been terminated. The resource may continue to run on the cluster indefinitely.
 pod "worker-jh9hx" force deleted from default namespace
 
-# Force-deleting the first pod cancels its eviction, which was due at 6m50s. The
-# replacement pod takes item 2. Meanwhile, the first program finishes item 1 and
-# finds the queue empty, although Kubernetes no longer knows about it.
+# Force-deleting the first pod cancels its eviction, which was due at 6m50s (50s
+# to notice the lost node, plus a toleration of 300s). The replacement pod takes
+# item 2. Meanwhile, the first program finishes item 1 and finds the queue empty,
+# although Kubernetes no longer knows about that program.
 
 run events
 ----
@@ -64,6 +65,7 @@ kubectl logs job/worker
 ----
 item 2 is done
 
-# "unused" prints nothing, so no item is left in the queue.
+# "unused" lists the parts of the workload that no container used. It prints
+# nothing, so no item is left in the queue.
 unused
 ----

@@ -46,6 +46,8 @@ parts-0-z7wqz: created at 11s, Error
 parts-0-v2zss: created at 32s, Error
 parts-0-rh4hc: created at 1m13s, Error
 
+# "pod/1" to "pod/4" are these pods, in order of creation.
+
 show pod/1 metadata.annotations
 ----
 metadata.annotations:

@@ -28,6 +28,9 @@ spec: {template: {spec: {restartPolicy: Never, containers: [{name: pi, image: "p
 job.batch "pi" deleted from default namespace
 job.batch/pi replaced
 
+# The old Job's pods are still listed, because the simulated cluster does not
+# react until the next "run".
+
 get pods,jobs
 ----
 ----
@@ -45,8 +48,8 @@ run 2s
 19s: now
 
 # If a pod loses its batch.kubernetes.io/controller-uid label, the Job releases
-# the pod and creates a replacement. Here the replacement reuses the free name
-# pi-00002.
+# the pod and creates a replacement. Here the replacement is called pi-00002,
+# because jobsim can reuse the numbered name of a deleted pod.
 
 get pods --show-labels
 ----

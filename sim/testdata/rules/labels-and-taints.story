@@ -74,10 +74,11 @@ NAME    STATUS   ROLES    AGE   VERSION
 gpu     Ready    <none>   2m    v1.37.2
 plain   Ready    <none>   2m    v1.37.2
 
-# At 3m, "plain" gets a NoExecute taint, which evicts the pods on the node, even
-# finished pods. The next Job tolerates that taint for 60s. Each replacement pod
-# is therefore scheduled on the same node, and evicted a minute later. This
-# repeats until the taint is removed at 10m.
+# At 3m, "plain" gets a NoExecute taint, which evicts the pods that do not
+# tolerate it, even finished pods. The pods of the Job "long" tolerate that taint
+# for 60s. The scheduler ignores this time limit, so each replacement is scheduled
+# on "plain" again, and evicted a minute later. This repeats until the taint is
+# removed at 10m.
 
 do succeed after 20m
 

@@ -1,10 +1,11 @@
-# Finished pods and their logs disappear when their node is lost.
+# Finished pods and their logs can disappear when their node is lost.
 #
 # The taint eviction controller also deletes the finished pods of an unreachable
-# node (handleNodeUpdate in tainteviction). It does so 350s after the node stops
-# responding: 50s until the node is tainted, plus the default toleration of 300s.
-# Removing a finished pod needs no confirmation from the kubelet, so the pod
-# disappears immediately. The Job's status does not change.
+# node (handleNodeUpdate in tainteviction). If the other nodes are healthy, it
+# does so 350s after the node stops responding: 50s until the node is tainted,
+# plus the default toleration of 300s. Removing a finished pod needs no
+# confirmation from the kubelet, so the pod disappears immediately. The Job's
+# status does not change.
 
 cluster nodes=east:10,west:10
 

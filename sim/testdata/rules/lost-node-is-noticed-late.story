@@ -3,7 +3,7 @@
 # A node gets the taint node.kubernetes.io/unreachable only after 50s without a
 # heartbeat (--node-monitor-grace-period). Until then, the scheduler treats it as
 # healthy. A pod that is bound to the node stays Pending, and its Job waits until
-# the pod is evicted, 300s after the node is tainted.
+# the pod is evicted. Here that happens 300s after the node is tainted.
 
 cluster nodes=east:1,west:10
 

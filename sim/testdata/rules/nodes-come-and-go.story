@@ -1,4 +1,4 @@
-# A Job survives a node drain, a reboot and the removal of a node.
+# A Job can survive a node drain, a reboot and the removal of a node.
 #
 # Each of these disruptions fails one pod, which counts toward backoffLimit here.
 # After a drain or a removal, the pod has the condition DisruptionTarget, so a
@@ -69,7 +69,7 @@ main: terminated at 3m0s, Unknown, exit code 255
 # At 5m, "b" is removed from the cluster. No kubelet is left to update the pod, so
 # it still appears to be running. The pod garbage collector checks every 20s, and
 # deletes the pods of a node that has been missing for 40s. It deletes this pod at
-# 5m40s, and the Job replaces it after a 40s back-off.
+# 5m40s, and the Job replaces it after 40s, the back-off for a third failure.
 
 run events
 ----

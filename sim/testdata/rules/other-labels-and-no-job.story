@@ -5,10 +5,10 @@
 # as that pod has its owner reference, the controller ignores changes to it until
 # the pod is being deleted (updatePod, enqueueOrphanPod).
 #
-# Normally, such a pod is released or deleted right away. To prevent that, this
-# cluster fails the Job controller's pod patches until 20s, and the garbage
-# collector's pod deletions until 1m. At 40s, the pod has succeeded but still has
-# the finalizer.
+# Normally, such a pod is released or deleted right away. Injected faults prevent
+# that here. The Job controller cannot patch pods until 20s, and the garbage
+# collector cannot delete pods until 1m. At 40s, the pod has succeeded but still
+# has the finalizer.
 
 do succeed after 30s
 

@@ -2,12 +2,13 @@
 #
 # The pods of a lost node normally stay in the API, because they may still be
 # running. An administrator who knows that the machine is off can add the taint
-# node.kubernetes.io/out-of-service. The node's pods are then evicted immediately,
-# and the pod garbage collector force-deletes them at its next check
-# (gcTerminating).
+# node.kubernetes.io/out-of-service. Pods that do not tolerate the taint are then
+# evicted immediately, and the pod garbage collector force-deletes them at its
+# next check (gcTerminating).
 #
-# Here the taint is added at 2m, and the pod "plain" is removed. The pod
-# "stubborn" tolerates the taint, so it stays until a user deletes it at 5m.
+# Here the step markOutOfService adds the taint at 2m, and the pod "plain" is
+# removed. The pod "stubborn" tolerates the taint, so it stays until a user
+# deletes it at 5m.
 
 cluster
 
@@ -53,10 +54,12 @@ run 2m30s
 pods wide
 ----
 
-# The next cluster adds the taint explicitly, as the Kubernetes documentation
-# describes. The taint's value does not matter, and it can be added after the node
-# is marked not ready. This Job has podReplacementPolicy Failed, so it replaces
-# its pod only after the pod garbage collector marks it as Failed, at 3m20s.
+# The next cluster adds the taint with a taintNode step, in the form that the
+# Kubernetes documentation gives. The taint's value does not matter, and the taint
+# can be added after the node is marked not ready. This Job has
+# podReplacementPolicy Failed, so it replaces its pod only after the pod garbage
+# collector marks the pod as Failed. The collector checks every 20s, so that
+# happens at 3m20s.
 
 cluster
 

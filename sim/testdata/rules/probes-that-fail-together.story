@@ -54,6 +54,9 @@ run 25s events
 23s: Killing pod/trio-00001: Container second failed liveness probe, will be restarted
 25s: now
 
+# "first" exited at 23s, but the pod's status does not show that while the kubelet
+# is still stopping "second".
+
 containers pod/trio-00001
 ----
 first: running since 0s

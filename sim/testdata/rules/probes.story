@@ -1,9 +1,10 @@
 # A livenessProbe can fail a Job whose program starts slowly.
 #
 # This program needs 40s before it responds to probes, but its livenessProbe gives
-# up after 30s. The kubelet therefore restarts the container each time before it
-# becomes ready. With restartPolicy OnFailure, each restart counts toward
-# backoffLimit, so the Job fails although the program never crashed.
+# up after 30s (by default, three failures, 10s apart). The kubelet therefore
+# restarts the container each time before it becomes ready. With restartPolicy
+# OnFailure, each restart counts toward backoffLimit, so the Job fails although
+# the program never crashed.
 
 do
 apiVersion: jobsim.dev/v1alpha1

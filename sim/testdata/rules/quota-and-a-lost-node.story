@@ -34,9 +34,10 @@ run 10s
 
 node lose east
 
-# The pod is marked for deletion at 6m, with a deletionTimestamp of 6m30s. It
-# stops counting at 7m, and the next quota resync is at 10m. By then, the Job
-# controller is retrying once a minute. It creates the replacement at 10m4s.
+# The node is tainted at 1m, and the pod is marked for deletion 300s later, at 6m.
+# The grace period is 30s, so the deletionTimestamp is 6m30s. The pod stops
+# counting at 7m, and the next quota resync is at 10m. By then, the Job controller
+# is retrying once a minute. It creates the replacement at 10m4s.
 
 run 9m49s
 ----

@@ -1,10 +1,10 @@
-# After a node reboot, a pod runs its init containers again.
+# With OnFailure, a node reboot makes a pod run its init containers again.
 #
 # The reboot destroys the pod's sandbox, so the kubelet creates a new one ("Pod
 # sandbox changed"). The init container "fetch" runs again, although the status
-# shows it as completed. With restartPolicy OnFailure, the interrupted container
-# "main" then starts again, which counts as a restart. The container "short" has
-# already succeeded, so it does not run again.
+# shows it as completed. The interrupted container "main" then starts again, which
+# counts as a restart. The container "short" has already succeeded, so it does not
+# run again.
 
 do
 apiVersion: jobsim.dev/v1alpha1

@@ -78,6 +78,9 @@ run 1s events
 1s: Killing pod/large-00001: Stopping container main
 1s: now
 
+# Two pods are already gone. The NoExecute taint evicted other-00001, and the
+# failing Job "large" deleted large-00001.
+
 kubectl get pods
 ----
 NAME          READY   STATUS         RESTARTS   AGE

@@ -9,6 +9,8 @@
 # 600ms of the back-off left. It waits a full second, and creates the replacement
 # at 15.4s.
 
+# A capacity of 0 means that a node can hold any number of pods.
+
 cluster nodes=near:0,far:0
 
 do

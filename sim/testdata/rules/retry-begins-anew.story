@@ -46,8 +46,9 @@ show job/crowd status.active
 status.active: 2
 
 # Changes to the first two pods and the Job's status trigger syncs at 1s and 2s,
-# regardless of the back-off. The next retry is at 6s. The quota is raised at 10s,
-# and the retry at 14s creates the other three pods.
+# regardless of the back-off. After three failed syncs, the back-off is 4s, so the
+# next retry is at 6s. The quota is raised at 10s, and the retry at 14s creates
+# the other three pods.
 
 run 10s events
 ----

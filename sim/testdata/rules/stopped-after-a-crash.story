@@ -1,9 +1,9 @@
-# A stopController step cancels the automatic restart of a crashed controller.
+# jobsim's stopController step keeps a crashed controller from restarting.
 #
 # An injected fault crashes the CronJob controller at 1m, just before it creates
-# its first Job. The controller would restart ten minutes later, but a step stops
-# it at 5m. It stays down until another step starts it at 30m30s, and only then
-# creates a Job.
+# its first Job. The controller would restart ten minutes later, but a step in the
+# Cluster document stops it at 5m. It stays down until another step starts it at
+# 30m30s, and only then creates a Job.
 
 do succeed after 5s
 

@@ -1,8 +1,9 @@
-# A suspended Job cannot become Complete until it is resumed.
+# A Job whose last pod succeeds during a suspension cannot complete until resumed.
 #
 # Here a user deletes the pod, and suspends the Job while the pod is terminating.
-# The program finishes its work after SIGTERM and exits with 0, so the Job has the
-# one success that it needs.
+# The program finishes its work after SIGTERM and exits with 0. With
+# podReplacementPolicy Failed, the pod counts as succeeded, so the Job has the one
+# success that it needs.
 #
 # However, suspending the Job cleared its start time, and the API server rejects a
 # finished Job without a start time (RejectFinishedJobWithoutStartTime). The

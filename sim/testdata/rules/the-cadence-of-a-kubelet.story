@@ -1,10 +1,10 @@
-# A real kubelet restarts containers later than the nominal back-off.
+# A real kubelet can restart a container later than the nominal back-off.
 #
 # By default, jobsim's kubelet reacts instantly, so it gives the earliest possible
 # times. A real kubelet polls its containers once a second, and adds a random
-# jitter of up to 50% to each wait (completeWork in pod_workers.go). With
-# "cadence: true", jobsim's kubelet does the same, and derives the jitter from the
-# seed.
+# jitter of up to 50% to the wait before it retries a pod's sync (completeWork in
+# pod_workers.go). With "cadence: true", jobsim's kubelet does the same, and
+# derives the jitter from the seed.
 #
 # This container fails five times and then succeeds. Six runs of 5s and delays of
 # 0s, 10s, 20s, 40s and 80s add up to 3m. With polling and jitter, the Job takes

@@ -4,7 +4,7 @@
 # run job.yaml cluster.yaml". Its steps are actions that jobsim performs at given
 # times. Here the node "east" is disconnected from 1m to 10m, so two pods run the
 # same task. ../basics/s06-two-pods-for-one-task.story shows the same scenario
-# with shell commands.
+# with the commands "node lose" and "node recover".
 
 do succeed after 20m
 
