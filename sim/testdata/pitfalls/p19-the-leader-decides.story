@@ -1,9 +1,9 @@
-# A Job has succeeded when its leader has.
+# A successPolicy can complete a Job as soon as its leader succeeds.
 #
-# kubernetes/kubernetes#117600: in a simulation of many workers it is the leader who
-# knows when it is over. A successPolicy says so: when index 0 has succeeded, the Job
-# has, and the pods that are left are deleted and count neither as succeeded nor as
-# failed.
+# In some distributed workloads, only the leader knows when the work is done
+# (kubernetes/kubernetes#117600). This Job's successPolicy requires only index 0
+# to succeed. The controller then deletes the pods that are still running, and
+# counts them as neither succeeded nor failed.
 
 do
 apiVersion: jobsim.dev/v1alpha1
@@ -80,6 +80,9 @@ pod/simulation-0-ltnhw   0/1     Completed   0          32s
 pod/simulation-2-6tkq7   0/1     Completed   0          32s
 ----
 ----
+
+# In the message "Matched rules at index 0", 0 is the position of the rule in the
+# successPolicy, not a completion index.
 
 status job/simulation
 ----

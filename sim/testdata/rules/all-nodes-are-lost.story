@@ -1,9 +1,9 @@
-# Where all nodes are lost, nothing is evicted.
+# If all nodes are lost, Kubernetes stops evicting pods from unreachable nodes.
 #
-# Nodes that are silent all at once are hardly all broken: it is the control plane that
-# cannot reach them. So the node controller evicts nobody then, and takes back what it had
-# begun (nodelifecycle: handleDisruption). A Job waits for its pods, however long it takes.
-# That is also so in a cluster of one node.
+# If no node responds, the likely cause is that the control plane cannot reach
+# them. The node lifecycle controller therefore stops evicting pods, and cancels
+# pending evictions (handleDisruption). A Job keeps waiting for its pods. The same
+# applies if a cluster loses its only node.
 
 cluster nodes=east:10,west:10
 
@@ -32,7 +32,9 @@ run 2m events
 1m50s: NodeNotReady pod/report-2mzrw: Node is not ready
 3m0s: now
 
-# The second node is lost while the pod still has more than three minutes.
+# The pod on "east" is due to be evicted at 6m50s, 300s after its node was marked
+# not ready. The second node is lost at 3m. The controller notices that 50s later,
+# and cancels the eviction.
 
 node lose west
 
@@ -45,8 +47,10 @@ pods wide
 ----
 report-2mzrw: created at 0s on east, Running
 
-# One node is back, the other is not. Its pod has all its time anew: it would be evicted in
-# 310 s. The other node is back before that, and its pod has ended meanwhile.
+# When "west" reconnects, evictions resume. The controller taints "east" again 10s
+# later, and the pod tolerates the taint for 300s. The pod would be evicted at
+# 22m10s, but "east" reconnects at 21m. The pod has succeeded in the meantime, so
+# the Job completes.
 
 node recover west
 

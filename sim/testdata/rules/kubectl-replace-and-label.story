@@ -1,5 +1,7 @@
-# A Job does not run twice: to run it again, kubectl replace --force deletes it and creates it
-# anew.
+# kubectl replace, label and annotate work on Jobs and their pods.
+#
+# A finished Job cannot be restarted. To run it again, use "kubectl replace
+# --force", which deletes the Job and creates a new Job with the same name.
 
 cluster names=numbered
 
@@ -26,6 +28,9 @@ spec: {template: {spec: {restartPolicy: Never, containers: [{name: pi, image: "p
 job.batch "pi" deleted from default namespace
 job.batch/pi replaced
 
+# The old Job's pods are still listed, because the simulated cluster does not
+# react until the next "run".
+
 get pods,jobs
 ----
 ----
@@ -42,7 +47,9 @@ run 2s
 ----
 19s: now
 
-# A pod without the labels of its Job is released, and another takes its place.
+# If a pod loses its batch.kubernetes.io/controller-uid label, the Job releases
+# the pod and creates a replacement. Here the replacement is called pi-00002,
+# because jobsim can reuse the numbered name of a deleted pod.
 
 get pods --show-labels
 ----
@@ -63,6 +70,8 @@ NAME       READY   STATUS    RESTARTS   AGE   MINE
 pi-00002   1/1     Running   0          2s    
 pi-00003   0/1     Error     0          5s    yes
 
+# Changing an existing label or annotation requires --overwrite. The remaining
+# commands show kubectl's messages for this and other cases.
 label pods --all mine=no
 ----
 pod/pi-00002 labeled

@@ -1,7 +1,12 @@
-# Only a kubelet knows that its node has run out of something.
+# A kubelet restart or a node reboot clears leftover pressure conditions.
 #
-# It has in memory that the node shows this for five minutes. After its restart, or that of the machine, the
-# condition and the taint are gone at once, and a pod that waited for that begins.
+# A node normally keeps its pressure condition and taint for five minutes after
+# the resource shortage ends. The kubelet tracks that period only in memory. If
+# the kubelet restarts during that period, the condition and the taint disappear
+# immediately, and waiting pods are scheduled.
+#
+# Here a kubelet restart clears memory pressure at 2m, and a reboot clears PID
+# pressure at 4m.
 
 cluster
 
