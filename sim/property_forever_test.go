@@ -99,7 +99,7 @@ func shaped(j *job.Job, shape string) *job.Job {
 	return j
 }
 
-// isUnpredicted reports whether the fault is one for which docs/stuck.md allows a run to reach its limit.
+// isUnpredicted reports whether the fault is one for which docs/reference/stuck.md allows a run to reach its limit.
 func isUnpredicted(f sim.Fault) bool {
 	return f.Verb != sim.VerbCreate && f.Verb != sim.VerbBind && f.Until == 0 && f.Chance == 0
 }
@@ -115,7 +115,7 @@ func TestForeverIsForever(t *testing.T) {
 		c := newCluster(t, cfg, jobs...)
 		err := c.Run()
 		if _, isBound := errors.AsType[*sim.BoundError](err); isBound {
-			isUnlimited := *jobs[0].(*job.Job).Spec.BackoffLimit == math.MaxInt32 // docs/stuck.md lists what can hide such retries
+			isUnlimited := *jobs[0].(*job.Job).Spec.BackoffLimit == math.MaxInt32 // docs/reference/stuck.md lists what can hide such retries
 			assert.True(t, isUnlimited || slices.ContainsFunc(cfg.Faults, isUnpredicted), "seed %d: Run does not stop: %s", seed, text)
 		} else if err != nil {
 			assert.False(t, finishesLater(t, c), "seed %d: a Job finishes after Run has given up: %s", seed, text)

@@ -49,7 +49,7 @@ func TestRequestsToJobsim(t *testing.T) {
 // testdata/requests.txt records their responses correctly.
 func TestRequestsToKubernetes(t *testing.T) {
 	if *binaries == "" {
-		t.Skip("needs -binaries; see docs/clients.md")
+		t.Skip("needs -binaries; see docs/reference/clients.md")
 	}
 	env := &envtest.Environment{UseExistingCluster: new(false), CRDDirectoryPaths: []string{"testdata/crds"}, ControlPlaneStartTimeout: 3 * time.Minute}
 	env.ControlPlane.Etcd = &envtest.Etcd{Path: filepath.Join(*binaries, "etcd")}

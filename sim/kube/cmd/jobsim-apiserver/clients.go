@@ -11,7 +11,7 @@ import (
 	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
 )
 
-// These constants bound the real time for which advance waits for watching clients. docs/clients.md states them.
+// These constants bound the real time for which advance waits for watching clients. docs/reference/clients.md states them.
 const (
 	// watcherBudget is how long an advance waits in total without seeing a write. Once a client has written during a
 	// wait, it is known to be a controller, and controllerBudget applies instead. The budget also limits a single wait,

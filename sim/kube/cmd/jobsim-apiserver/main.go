@@ -8,7 +8,7 @@
 // SIGINT, SIGTERM or SIGHUP it stops and removes FILE, unless FILE has changed.
 //
 // Tests control time, workloads and faults through the routes under /jobsim/, which
-// docs/clients.md in the repository describes.
+// docs/reference/clients.md in the repository describes.
 //
 // The exit status is 0 after a signal, 1 if the server or the simulation fails, and
 // 2 if the flags or the files that they name are invalid.
