@@ -9,8 +9,8 @@ import (
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
-// ErrOutOfTime means that a case was not started, because go test is about to end the test binary. If
-// Search.Run returns it, [Explore] starts no further case. Such a search must have one worker.
+// ErrOutOfTime means that a case was not started or not finished, because go test is about to end the test binary.
+// If Search.Run returns it, [Explore] starts no further case. Such a search must have one worker.
 var ErrOutOfTime = errors.New("go test is about to time out")
 
 // A TimeLimit keeps enough of go test's timeout for a search to report its results and clean up. The zero
@@ -25,14 +25,29 @@ type TimeLimit struct {
 
 // Run calls f, which runs one case. If too little time remains, it returns [ErrOutOfTime] instead.
 func (l *TimeLimit) Run(f func()) error {
-	if deadline, ok := l.deadline(); ok && time.Until(deadline) < margin(testTimeout(), l.longestRun) {
-		l.wasReached = true
+	if l.reaches(margin(testTimeout(), l.longestRun)) {
 		return ErrOutOfTime
 	}
 	began := time.Now()
 	f()
 	l.longestRun = max(l.longestRun, time.Since(began))
 	return nil
+}
+
+// MustEndCase reports whether the running case must end now. Even a case that has started at the last moment
+// gets a fifth of the margin in which to finish.
+func (l *TimeLimit) MustEndCase() bool { return l.reaches(margin(testTimeout(), 0) * 4 / 5) }
+
+// MustAbandonCase reports whether the search must write its report without waiting for the running case to end.
+func (l *TimeLimit) MustAbandonCase() bool { return l.reaches(margin(testTimeout(), 0) * 2 / 5) }
+
+// reaches reports whether less than d remains of the timeout, and remembers that for [TimeLimit.Note].
+func (l *TimeLimit) reaches(d time.Duration) bool {
+	if deadline, ok := l.deadline(); ok && time.Until(deadline) < d {
+		l.wasReached = true
+		return true
+	}
+	return false
 }
 
 // deadline returns the time at which go test ends the test binary, and reports whether there is one.
@@ -44,8 +59,8 @@ func (l *TimeLimit) deadline() (deadline time.Time, ok bool) {
 	return l.Deadline()
 }
 
-// Note returns a sentence for the report of a search that has run all its cases, if Run has refused to repeat
-// one of them. Otherwise it returns "".
+// Note returns a sentence for the report of a search that has run all its cases, if too little time was left to
+// repeat one of them. Otherwise it returns "".
 func (l *TimeLimit) Note() string {
 	if !l.wasReached {
 		return ""

@@ -16,8 +16,52 @@ import (
 // describeAbort returns the error to report for the aborted case cr.
 func (x *programSearch) describeAbort(cr *caseRun) error {
 	name := cr.trial.Case()
-	details := paragraphs(cr.journal.String(), cr.describeOutput(), strings.Join(x.sortedRemarks(), "\n"), x.replayLine(name))
+	omitted := cr.omitLaterJobs()
+	remarks := strings.Join(x.sortedRemarks(), "\n")
+	details := paragraphs(cr.journal.String(), omitted, cr.describeOutput(), describeMessages(cr.firstMessages), remarks, x.replayLine(name))
 	return fmt.Errorf("case %s cannot be completed: %w\n\n%s", name, cr.abortErr, details)
+}
+
+// omitLaterJobs removes the steps and the output of the Jobs that a CronJob has started during a hang, except the
+// first of those Jobs and the Job of cr.hung. It returns a sentence that says so, or "" if it has removed nothing.
+func (cr *caseRun) omitLaterJobs() string {
+	if cr.hung == nil {
+		return ""
+	}
+	shownJobs, omittedJobs, omittedPods := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	var hasHangBegun, hasNextJob bool
+	for _, p := range cr.processes {
+		switch name := p.attempt.Job; {
+		case shownJobs[name]:
+		case !hasNextJob || name == cr.hung.attempt.Job:
+			shownJobs[name] = true
+			hasNextJob = hasHangBegun
+		default:
+			omittedJobs[name], omittedPods[p.attempt.Pod] = true, true
+			p.output = nil
+		}
+		hasHangBegun = hasHangBegun || !p.ended.Load()
+	}
+	if len(omittedJobs) == 0 {
+		return ""
+	}
+	cr.journal = slices.DeleteFunc(cr.journal, func(e entry) bool { return omittedPods[e.pod] })
+	return fmt.Sprintf("The report leaves out %s.", legible.Count(len(omittedJobs), "later Job"))
+}
+
+// maxMessages is how many of the test's messages the report of an aborted case shows.
+const maxMessages = 10
+
+// describeMessages lists the messages in one line each, or returns "" if there is none.
+func describeMessages(messages []string) string {
+	if len(messages) == 0 {
+		return ""
+	}
+	lines := legible.Each(messages, shortLine)
+	if len(lines) > maxMessages {
+		lines = append(lines[:maxMessages], "...")
+	}
+	return "Until then, the test had logged:\n  " + strings.Join(lines, "\n  ")
 }
 
 // describeStop returns the report of a search that a case has stopped.
@@ -43,7 +87,9 @@ func (x *programSearch) describeHang(s explore.Search, report explore.Report, is
 	x.t.Helper()
 	report.Smallest = &explore.Result{Err: x.firstHang} // the failure that is shown in full
 	x.askForStacks(report)
-	if x.sharesStateBetweenCases(s) || x.stopErr != nil { // the repetition may hang too
+	sharesState := x.sharesStateBetweenCases(s)
+	repetitionHangs := x.stopErr != nil && !errors.Is(x.stopErr, errUnfinished)
+	if sharesState || repetitionHangs {
 		return paragraphs(x.firstHang.Error(), "The undisturbed case behaves differently after the search, so the cases seem to share state, "+
 			"and their results are left out. Create all fakes inside the setup function, and keep no state in package variables.")
 	}

@@ -6,12 +6,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/casetest"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // A process that hangs fails the test after maxRunTime. That week can take many minutes of real time, so the
-// search names such a process earlier. It cannot end the case yet, because the process may only be slow.
+// search names such a process earlier. The process may only be slow, so its case goes on until go test is about
+// to time out.
 
 // A process is named once its case has taken pollsUntilNotice polls of the watchdog, if it has also run for
 // runTimeUntilNotice. The second limit spares the short cases that only wait for a real server.
@@ -30,8 +32,30 @@ func (cr *caseRun) noticeSlowCase() {
 	}
 }
 
+// errUnfinished is the error of a case that is still running just before go test times out.
+var errUnfinished = fmt.Errorf("it did not finish, because %w. It may hang, or only be slow. "+
+	"If the program waits for ever, give it a timeout. Otherwise raise -timeout", casetest.ErrOutOfTime)
+
+// endBeforeTimeout aborts the case with the place of the oldest running process. It does nothing while no
+// process has a place yet.
+func (cr *caseRun) endBeforeTimeout() {
+	for _, p := range cr.processes {
+		isInProgram := p.runTime() > 0 || p.latestStep != namedStep{}
+		if p.isRunning() && isInProgram {
+			state := fmt.Sprintf("The program in pod %s has run for %s of virtual time", p.attempt.Pod, p.runTimeText())
+			cr.hung = p
+			cr.abort(fmt.Errorf("%w. %s", errUnfinished, p.withPlace(state)))
+			return
+		}
+	}
+}
+
 // runTime returns the virtual time since the process has started.
 func (p *process) runTime() time.Duration { return p.caseRun.cluster.Elapsed() - p.startedAt }
+
+func (p *process) runTimeText() string {
+	return legible.TrimZeros(p.runTime().Round(time.Second).String())
+}
 
 // startsUntilNotice is how many processes start after a process of a CronJob before that process is named.
 const startsUntilNotice = 500
@@ -57,7 +81,6 @@ func (p *process) noticeLongRun(rest string) {
 		return
 	}
 	field.Put(&cr.longRunNotices, rest, true)
-	elapsed := legible.TrimZeros(p.runTime().Round(time.Second).String())
 	fmt.Fprintf(os.Stderr, "jobsim: in case %s, the program in pod %s is still running after %s of virtual time, %s. The search goes on.\n",
-		cr.trial.Case(), p.attempt.Pod, elapsed, rest)
+		cr.trial.Case(), p.attempt.Pod, p.runTimeText(), rest)
 }
