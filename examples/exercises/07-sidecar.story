@@ -17,6 +17,7 @@ run 1h
 expect job/load status=Complete
 
 # A real container starts a moment after the kubelet's probe timer does.
+# start=500ms simulates that delay.
 
 cluster start=500ms
 apply -f 07-sidecar.yaml

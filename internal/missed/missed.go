@@ -1,4 +1,4 @@
-// Package missed tells reports whether the CronJob controller can still catch up on a missed run.
+// Package missed reports whether the CronJob controller can still catch up on a missed run.
 //
 // The controller estimates the latest missed time from the gap between the first two. During a pause of
 // an uneven schedule, such as the night after office hours, it may therefore find no missed time at all.

@@ -4,9 +4,9 @@
 # garbage collector checks every 20s. When it finds that the node is missing, it
 # waits 40s, and then marks the pod as Failed and deletes it (gcOrphaned).
 #
-# Here the first pod fails at 1m. The second pod is created at 1m10s and fails
-# just 30s later, because the collector began another 40s wait for the same node
-# at 1m.
+# The wait applies to the node, not to each pod. Here the check at 1m deletes the
+# first pod, and also starts another 40s wait. The second pod is created at 1m10s,
+# and fails when that wait ends at 1m40s.
 
 cluster names=numbered
 

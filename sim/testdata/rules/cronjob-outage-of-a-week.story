@@ -2,10 +2,10 @@
 #
 # Here the CronJob controller is down for over a week. Running Jobs continue, but
 # no new Jobs are created. When the controller starts again, it syncs every
-# CronJob immediately. If its schedule is evenly spaced, a CronJob without
-# startingDeadlineSeconds gets one Job, for its latest scheduled time. A CronJob
-# with that deadline gets a Job only if its latest scheduled time is recent
-# enough.
+# CronJob immediately. A CronJob without startingDeadlineSeconds normally gets one
+# Job, for its latest scheduled time. A CronJob with that deadline gets a Job only
+# if its latest scheduled time is recent enough. A CronJob with an uneven schedule,
+# such as office hours only, may get no Job.
 
 do succeed after 5m
 
