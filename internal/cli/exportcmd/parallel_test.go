@@ -262,3 +262,28 @@ func TestDiagnoseBlamesAHangAmongIndependentPods(t *testing.T) {
 		t.Run(name, c.check)
 	}
 }
+
+func TestOneRestartDoesNotHideAnotherPod(t *testing.T) {
+	for name, c := range map[string]exportCase{
+		"a crash loop that began late": {
+			job:  troubledJob{do: "{indexes: {'0': 'fail after 5s, hang', '3': exit 3 after 5s, '*': succeed after 14m}}"},
+			want: `j-3-00001.*CrashLoopBackOff`, cause: "CrashLoop j-3-00001 main",
+		},
+		"a hang beside an early restart": {
+			job:  troubledJob{do: "{indexes: {'0': 'fail after 5s, hang', '1': hang}}"},
+			want: `j-0-00001.*started 2 times.*j-1-00001 had been running for 30m`, cause: "Running j-0-00001 main",
+		},
+		"a hang beside a late restart": {
+			job:  troubledJob{do: "{indexes: {'1': hang, '3': 'fail after 5s, succeed after 12m', '*': succeed after 12m}}"},
+			want: `j-3-00001.*started 2 times.*j-1-00001 had been running for 30m`, cause: "CrashLoop j-3-00001 main",
+		},
+		"a long run that has ended": {
+			job: troubledJob{do: "{indexes: {'0': 'fail after 20m, hang', '1': succeed after 20m, '*': succeed}}"},
+			not: "had been running", cause: "CrashLoop j-0-00001 main",
+		},
+	} {
+		c.job.spec = "activeDeadlineSeconds: 1800, completionMode: Indexed, completions: 4, parallelism: 2, backoffLimit: 99,"
+		c.job.policy = "OnFailure"
+		t.Run(name, c.check)
+	}
+}

@@ -45,7 +45,8 @@ func (g GonePod) isWorseThan(newer GonePod) bool {
 }
 
 // laggards returns one pod for each lag, furthest behind first. A pod counts if it existed throughout the last
-// tenth of the time between from and to. So does a pod that was refused for that long, which has no name.
+// tenth of the time between from and to, or has crashed into a back-off. So does a pod that was refused for that
+// long, which has no name.
 func (s *Snapshot) laggards(from, to time.Time) []GonePod {
 	lastTenth, creations := to.Add(-to.Sub(from)/10), s.creations()
 	worst := make([]GonePod, unstartable+1) // indexed by lag
@@ -56,7 +57,8 @@ func (s *Snapshot) laggards(from, to time.Time) []GonePod {
 			stayed = !mayHaveSucceeded && !slices.ContainsFunc(creations, g.Created.Before)
 		}
 		newer := worst[g.lag()]
-		if stayed && g.Created.Before(lastTenth) && (newer.Kind == "" || g.isWorseThan(newer)) {
+		isInBackOff := g.lag() == restarted && g.Kind == CrashLoop && g.Reason != ""
+		if stayed && (g.Created.Before(lastTenth) || isInBackOff) && (newer.Kind == "" || g.isWorseThan(newer)) {
 			worst[g.lag()] = g
 		}
 	}
@@ -65,4 +67,19 @@ func (s *Snapshot) laggards(from, to time.Time) []GonePod {
 	}
 	slices.Reverse(worst)
 	return slices.DeleteFunc(worst, func(g GonePod) bool { return g.lag() == notBehind })
+}
+
+// runBesideRestart returns another pod's longest run until the deadline, if the pod that was furthest behind had
+// only restarted once. That restart may be harmless. It returns the zero Stint if there is no such run.
+func (u TimeUse) runBesideRestart(deadline time.Time) (run Stint) {
+	if len(u.laggards) == 0 || u.laggards[0].lag() != restarted || u.laggards[0].Starts > 2 {
+		return Stint{}
+	}
+	for _, s := range u.long {
+		ranToTheEnd := s.Kind == Running && deadline.Sub(s.To) <= eventLag
+		if ranToTheEnd && s.Pod != u.laggards[0].Pod && s.Length() > run.Length() {
+			run = s
+		}
+	}
+	return run
 }

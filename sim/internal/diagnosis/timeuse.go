@@ -23,6 +23,8 @@ type TimeUse struct {
 	Main Stint
 	// RunningPod is the pod of that run, or "" if Main is a wait.
 	RunningPod string
+	// OtherRun, if not zero, is a long run that may be a hang, although a restart of another pod ranks above it.
+	OtherRun Stint
 
 	lastFailure time.Time // when a container last failed or was being restarted, or zero
 	long        stints    // the stints that took over half of Total
@@ -106,6 +108,7 @@ func (s *Snapshot) divide(from, to time.Time, untraced int) TimeUse {
 	u := TimeUse{Total: to.Sub(from), Shares: all.divide(from, to), lastFailure: s.lastFailure(all)}
 	u.long = slices.DeleteFunc(slices.Clone(all), func(s Stint) bool { return s.Length() <= u.Total/2 })
 	u.laggards = s.laggards(from, to)
+	u.OtherRun = u.runBesideRestart(to)
 	u.hasSuccess = s.Job.Status.Succeeded > 0
 	u.Main = all.main(from, to, u.lastFailure)
 	if u.Main.Activity == history.Running {

@@ -92,12 +92,18 @@ func AppendDeadline(lines []string, use diagnosis.TimeUse) []string {
 // AppendBlamedPod appends a sentence about the pod that used up the deadline, if the cause blames it and no line names it.
 // If the blamed pod was behind or was only running, it also names the pod that ran longest, which may have hung.
 func AppendBlamedPod(lines []string, use diagnosis.TimeUse, cause diagnosis.Finding) []string {
+	needsName := func(pod string) bool {
+		return pod != "" && !slices.ContainsFunc(lines, func(line string) bool { return strings.Contains(line, pod) })
+	}
+	nameRun := func(pod string, run diagnosis.Stint) {
+		if needsName(pod) {
+			lines = append(lines, sentence("At the deadline, a container of pod %s had been running for %s", pod, duration(run.Length())))
+		}
+	}
+	nameRun(use.OtherRun.Pod, use.OtherRun)
 	main := use.Main
 	if cause.Kind != main.Kind || cause.Pod != main.Pod && cause.Kind != diagnosis.Running {
 		return lines
-	}
-	needsName := func(pod string) bool {
-		return pod != "" && !slices.ContainsFunc(lines, func(line string) bool { return strings.Contains(line, pod) })
 	}
 	switch {
 	case !needsName(main.Pod):
@@ -106,9 +112,7 @@ func AppendBlamedPod(lines []string, use diagnosis.TimeUse, cause diagnosis.Find
 	case main.Blocks():
 		lines = append(lines, sentence("Pod %s could not start (%s)", main.Pod, quoted(main.Cause)))
 	}
-	if needsName(use.RunningPod) {
-		lines = append(lines, sentence("At the deadline, a container of pod %s had been running for %s", use.RunningPod, duration(main.Length())))
-	}
+	nameRun(use.RunningPod, main)
 	return lines
 }
 
