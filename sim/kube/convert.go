@@ -32,6 +32,10 @@ func FromCronJob(c *batchv1.CronJob) *cronjob.CronJob { return convertInto(c, ne
 // the fields that Extra would hold also come from the original. Elements of
 // lists, such as containers, are paired with the original's elements by uid,
 // name or type, or else by position.
+//
+// The resourceVersion is copied as it is, but the clients of a [Cluster] see other
+// versions than its sim.Cluster has. Clear the field before you pass an object
+// from the sim.Cluster to a client's Update.
 func ToJob(j *job.Job, like *batchv1.Job) *batchv1.Job { return convertInto(j, like.DeepCopy()) }
 
 // ToPod converts a jobsim Pod to a core/v1 Pod. See [ToJob] for details.

@@ -49,6 +49,16 @@ func TestNothingIsLost(t *testing.T) {
 	}
 }
 
+func TestConversionLeavesItsArgumentAlone(t *testing.T) {
+	for seed := range int64(20) {
+		var j batchv1.Job
+		filler(seed).Fill(&j)
+		before := j.DeepCopy()
+		FromJob(&j)
+		require.Equal(t, before, &j)
+	}
+}
+
 // An update copies the client's object over the stored object. Nothing of the stored object may remain.
 func TestReplaceLeavesNothingOfTheStoredObject(t *testing.T) {
 	fewNames := func(s *string, c randfill.Continue) { *s = []string{"", "a", "b"}[c.Intn(3)] } // so that list items match
