@@ -1,6 +1,7 @@
 package demo
 
 import (
+	"os"
 	"testing"
 	"time"
 
@@ -19,6 +20,7 @@ func TestComparingTypesWithUnexportedFields(t *testing.T) {
 	options := cmp.Options{
 		cmp.AllowUnexported(job.PodSummary{}),
 		cmpopts.EquateEmpty(),
+		cmp.FilterPath(func(p cmp.Path) bool { return p.Last().String() == ".Err" }, cmpopts.EquateErrors()),
 		cmpopts.IgnoreUnexported(sim.Config{}, sim.BoundError{}, workload.Outcome{}, workload.Attempt{}),
 		cmpopts.IgnoreFields(sim.Config{}, "Workload"),
 		cmpopts.IgnoreFields(workload.Outcome{}, "Next"),
@@ -48,5 +50,6 @@ func valuesOfARun(t *testing.T, pods int32) []any {
 	for _, p := range c.Pods("default") {
 		summary.Add(p)
 	}
+	outcome.Err = os.ErrClosed
 	return []any{summary, config, bound, outcome, attempt}
 }

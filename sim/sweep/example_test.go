@@ -4,25 +4,32 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
-	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/sweep"
+	"github.com/jobsim/jobsim/sim/workload"
 )
+
+// flakyTask returns a Job whose pods fail six times out of ten.
+func flakyTask() sweep.Scenario {
+	j := job.New("flaky", "python:3.13").WithBackoffLimit(10)
+	j.Spec.Template.Spec.Containers[0].Name = "main"
+	return sweep.Scenario{
+		Objects: []jobsim.Object{j},
+		Config:  sim.Config{Workload: workload.MustParseRun("40% succeed after 2s else fail after 2s")},
+	}
+}
 
 // How much does a higher backoffLimit help a task that fails six times out of ten?
 func ExampleSweep_Run() {
-	in, err := load.Files("../../examples/manifests/flaky.yaml") // also reads flaky.workload.yaml
-	if err != nil {
-		fmt.Println(err)
-		return
-	}
 	limits, err := sweep.ParseAxis("backoffLimit=0..4/2")
 	if err != nil {
 		fmt.Println(err)
 		return
 	}
 	result, err := sweep.Sweep{
-		Scenario: sweep.Scenario{Objects: in.Objects, Config: sim.Config{Workload: in.Workload}},
+		Scenario: flakyTask(),
 		Axes:     []sweep.Axis{limits},
 		Runs:     1000,
 	}.Run(context.Background())
@@ -42,13 +49,8 @@ func ExampleSweep_Run() {
 // This example finds the smallest backoffLimit with which a Job completes at least 80% of the time, and a
 // matching activeDeadlineSeconds. Each of the Job's pods fails with a probability of 60%.
 func ExampleChooser_Choose() {
-	in, err := load.Files("../../examples/manifests/flaky.yaml")
-	if err != nil {
-		fmt.Println(err)
-		return
-	}
 	choice, err := sweep.Chooser{
-		Sweep: sweep.Sweep{Scenario: sweep.Scenario{Objects: in.Objects, Config: sim.Config{Workload: in.Workload}}},
+		Sweep: sweep.Sweep{Scenario: flakyTask()},
 		Want:  0.8,
 	}.Choose(context.Background())
 	if err != nil {

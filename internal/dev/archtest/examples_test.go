@@ -35,7 +35,10 @@ func TestEveryExampleIsAWholeProgram(t *testing.T) {
 		for _, e := range doc.Examples(file) {
 			examples++
 			if assert.NotNil(t, e.Play, "%s: Example%s needs an external test package, and its helpers in the same file", path, e.Name) {
-				assert.Empty(t, undeclaredNames(t, set, e.Play), "%s: Example%s uses names from another file", path, e.Name)
+				var program strings.Builder
+				require.NoError(t, format.Node(&program, set, e.Play))
+				assert.NotRegexp(t, `/internal/|"\.\./|"testdata`, program.String(), "%s: Example%s works only in this repository", path, e.Name)
+				assert.Empty(t, undeclaredNames(t, program.String()), "%s: Example%s uses names from another file", path, e.Name)
 			}
 		}
 		return nil
@@ -45,10 +48,9 @@ func TestEveryExampleIsAWholeProgram(t *testing.T) {
 
 // undeclaredNames returns the names that a program uses, but neither declares nor imports.
 // go/doc does not check them if it shows a whole file.
-func undeclaredNames(t *testing.T, set *token.FileSet, program *ast.File) (names []string) {
-	var text bytes.Buffer
-	require.NoError(t, format.Node(&text, set, program))
-	file, err := parser.ParseFile(set, "", &text, 0)
+func undeclaredNames(t *testing.T, program string) (names []string) {
+	set := token.NewFileSet()
+	file, err := parser.ParseFile(set, "", program, 0)
 	require.NoError(t, err)
 	config := types.Config{Importer: emptyPackages{}, Error: func(err error) {
 		if name, ok := strings.CutPrefix(err.(types.Error).Msg, "undefined: "); ok && !strings.Contains(name, ".") {

@@ -13,7 +13,7 @@ import (
 	"github.com/jobsim/jobsim/sim/simtest/adapter"
 )
 
-// t stands for the parameter of a test function.
+// t stands for the parameter of a test function. To run the example, copy its body into such a function.
 var t *testing.T
 
 // An example gets no *testing.T, so this test runs the example.
