@@ -33,21 +33,29 @@ func (cr *caseRun) noticeSlowCase() {
 }
 
 // errUnfinished is the error of a case that is still running just before go test times out.
-var errUnfinished = fmt.Errorf("it did not finish, because %w. It may hang, or only be slow. "+
+var errUnfinished = fmt.Errorf("%w. The case did not finish, but may only be slow. "+
 	"If the program waits for ever, give it a timeout. Otherwise raise -timeout", casetest.ErrOutOfTime)
 
-// endBeforeTimeout aborts the case with the place of the oldest running process. It does nothing while no
-// process has a place yet.
+// endBeforeTimeout aborts the case with the place of the oldest running process. It adds the place of the
+// busiest process, if that has taken far more steps. It does nothing while no process has a place yet.
 func (cr *caseRun) endBeforeTimeout() {
-	for _, p := range cr.processes {
+	running := slices.DeleteFunc(slices.Clone(cr.processes), func(p *process) bool {
 		isInProgram := p.runTime() > 0 || p.latestStep != namedStep{}
-		if p.isRunning() && isInProgram {
-			state := fmt.Sprintf("The program in pod %s has run for %s of virtual time", p.attempt.Pod, p.runTimeText())
-			cr.hung = p
-			cr.abort(fmt.Errorf("%w. %s", errUnfinished, p.withPlace(state)))
-			return
-		}
+		return !p.isRunning() || !isInProgram
+	})
+	if len(running) == 0 {
+		return
 	}
+	steps := func(p *process) int { return cr.podState(p.attempt.Pod).steps }
+	oldest := running[0]
+	busiest := slices.MaxFunc(running, func(a, b *process) int { return steps(a) - steps(b) })
+	cr.hung = oldest
+	text := oldest.withPlace(fmt.Sprintf("The program in pod %s has run for %s of virtual time", oldest.attempt.Pod, oldest.runTimeText()))
+	if steps(busiest) > 2*steps(oldest)+extraWork {
+		cr.hung = busiest
+		text += "\n" + busiest.withPlace(fmt.Sprintf("The program in pod %s has taken %d steps", busiest.attempt.Pod, steps(busiest)))
+	}
+	cr.abort(fmt.Errorf("%w.\n%s", errUnfinished, text))
 }
 
 // runTime returns the virtual time since the process has started.
