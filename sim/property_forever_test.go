@@ -24,9 +24,17 @@ import (
 )
 
 var (
-	foreverFrom  = flag.Uint64("forever-from", 0, "the first seed of TestForeverIsForever")
-	foreverCount = flag.Uint64("forever-count", 150, "the number of scenarios in TestForeverIsForever")
+	foreverFrom  = flag.Uint64("forever-from", 0, "the first seed of the properties about stuck Jobs and reasons")
+	foreverCount = flag.Uint64("forever-count", 150, "the number of scenarios in those properties")
 )
+
+// foreverSeeds returns the seeds of some rare scenarios, followed by the seeds that the flags select.
+func foreverSeeds(seeds ...uint64) []uint64 {
+	for i := range *foreverCount {
+		seeds = append(seeds, *foreverFrom+i)
+	}
+	return seeds
+}
 
 func anyOf[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values))] }
 
@@ -106,11 +114,7 @@ func isUnpredicted(f sim.Fault) bool {
 
 // After Run has given up, no Job may finish, however long the cluster runs. Nor may Run reach the time limit.
 func TestForeverIsForever(t *testing.T) {
-	seeds := []uint64{3988} // a fault that hides the quota's message
-	for i := range *foreverCount {
-		seeds = append(seeds, *foreverFrom+i)
-	}
-	for _, seed := range seeds {
+	for _, seed := range foreverSeeds(3988) { // a fault that hides the quota's message
 		cfg, jobs, text := blockedJobs(seed)
 		c := newCluster(t, cfg, jobs...)
 		err := c.Run()
