@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/defaults"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -59,6 +60,11 @@ func (s *Session) object(c *call, kinds ...string) reference {
 	if err == nil {
 		return found
 	}
+	if c.verb.name == "why" && r.kind == pod.Kind && s.work.has(defaults.DeletedPods) {
+		if found, err = s.find(r, s.cluster.RemovedPods(r.namespace)...); err == nil {
+			return found
+		}
+	}
 	if gone := s.expired(r); gone != nil {
 		if c.verb.acceptsExpired {
 			return reference{job.Kind, gone.Namespace, gone.Name}
@@ -73,12 +79,14 @@ func (s *Session) object(c *call, kinds ...string) reference {
 
 // find resolves a reference. Without a namespace, it tries the default namespace and then the only
 // namespace that has such an object. A numeric pod name N selects the Nth pod, counting from 1.
-func (s *Session) find(r reference) (reference, error) {
+// It also searches the given deleted pods, which are numbered after the existing pods.
+func (s *Session) find(r reference, deleted ...*pod.Pod) (reference, error) {
 	if n, err := strconv.Atoi(r.name); err == nil && r.kind == pod.Kind {
 		pods := s.cluster.Pods(r.namespace)
-		if n < 1 || n > len(pods) {
+		if n < 1 || n > len(pods)+len(deleted) {
 			return r, fmt.Errorf("the cluster has %s", legible.Count(len(pods), "pod"))
 		}
+		pods = append(pods, deleted...)
 		return reference{r.kind, pods[n-1].Namespace, pods[n-1].Name}, nil
 	}
 	if o := s.cluster.Object(r.kind, cmp.Or(r.namespace, sim.DefaultNamespace), r.name); o != nil {
@@ -88,6 +96,11 @@ func (s *Session) find(r reference) (reference, error) {
 	for _, o := range s.cluster.Objects(r.kind, r.namespace) {
 		if m := o.GetObjectMeta(); m.Name == r.name {
 			in = append(in, m.Namespace)
+		}
+	}
+	for _, p := range deleted {
+		if p.Name == r.name && !slices.Contains(in, p.Namespace) {
+			in = append(in, p.Namespace)
 		}
 	}
 	switch {
