@@ -4,21 +4,31 @@ apiVersion: jobsim.dev/v1alpha1
 kind: Cluster
 names: numbered
 faults: [{component: job-controller, from: 5s, until: 40s}]
+---
+apiVersion: batch/v1
+kind: Job
+metadata: {name: report}
+spec: {completions: 3, parallelism: 2, template: {spec: {restartPolicy: Never, containers: [{name: main, image: x}]}}}
+---
+apiVersion: jobsim.dev/v1alpha1
+kind: Workload
+rules: [{run: "fail after 2s, succeed after 5s"}]
 ----
--: no Jobs, CronJobs or Pods to run
+job.batch/report created
 
-do fail after 2s, succeed after 5s
-job report never completions=3 parallelism=2
 run
 why job/report
 ----
 0s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
 2s: pod failure back-off: 1 consecutive failure: the next pod is created 10s after the last failure
-2s: tracking finalizers: pod report-2mzrw counts as failed: the totals are 0 succeeded and 1 failed
+2s: tracking finalizers: pod report-00001 counts as failed: the totals are 0 succeeded and 1 failed
 6s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
-6s: tracking finalizers: pod report-k2g4g counts as succeeded: the totals are 1 succeeded and 1 failed
-12s: spec.completions: 3 successes of 3 required, and no pod is active, so the Job has succeeded
-12s: tracking finalizers: 2 succeeded and 0 failed pods are counted: the totals are 3 succeeded and 1 failed
+6s: API server: 1 of 2 creations failed and 1 was not tried: the controller will retry, and does not count this as a pod failure
+6s: tracking finalizers: pod report-00002 counts as succeeded: the totals are 1 succeeded and 1 failed
+1m9s: spec.parallelism: 0 pods are active, 2 are desired: creating 2
+1m9s: tracking finalizers: pod report-00002 counts as succeeded: the totals are 1 succeeded and 1 failed
+1m15s: spec.completions: 3 successes of 3 required, and no pod is active, so the Job has succeeded
+1m15s: tracking finalizers: 2 succeeded and 0 failed pods are counted: the totals are 3 succeeded and 1 failed
 
 cluster names=numbered
 apply
