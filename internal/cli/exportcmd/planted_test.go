@@ -60,6 +60,27 @@ func TestDiagnoseBlamesAPlantedFault(t *testing.T) {
 	}
 }
 
+// While a wide Job is still running, its long queue must not hide the planted pod.
+func TestDiagnoseNamesAPlantedPodBehindAQueue(t *testing.T) {
+	for name, plant := range map[string]func(*plantedJob){
+		"a hang":                   (*plantedJob).hang,
+		"a hang in initialization": (*plantedJob).hangInInit,
+		"no image":                 (*plantedJob).removeImage,
+		"a lost node":              (*plantedJob).loseNode,
+	} {
+		t.Run(name, func(t *testing.T) {
+			for seed := range uint64(8) {
+				j := randomHealthyJob(seed)
+				j.spec = "completionMode: Indexed, completions: 30, parallelism: 20,"
+				j.nodes, j.quota, j.waiting = 2+int(seed%4), 30, ""
+				j.do = "succeed after 40m..50m"
+				plant(j)
+				assert.Regexp(t, "(?s)Pod "+j.culprit+".*In all", reportAfterTwoHours(t, j.manifest()), "seed %d", seed)
+			}
+		})
+	}
+}
+
 func TestJobsCompleteWithoutThePlantedFault(t *testing.T) {
 	for seed := range uint64(20) {
 		assert.Contains(t, exportOf(t, randomHealthyJob(seed).manifest(), "jobs"), "completionTime", "seed %d", seed)
