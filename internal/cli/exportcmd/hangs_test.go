@@ -31,6 +31,17 @@ func TestDiagnoseShowsWhatHangs(t *testing.T) {
 		"the oldest Job": {file: "oldest-is-unlisted", want: `5 Jobs are running without a failure: migrate \(for 2h0m0s\)`},
 		"behind a queue": {file: "queue-hides-hang", want: `(?s)render-3.*render-4.*render-5.*render-6.*Pod render-2-00001 has been running.*In all, 8 pods`},
 		"three pods":     {file: "three-hang", want: `(?s)Pod shard-2-.*Pod shard-5-.*Pod shard-7-`},
+		"three pods behind a queue": {
+			file:  "queue-hides-hang",
+			edits: []string{"'2': hang", "'2': hang, '3': hang, '4': hang", "pods: 1", "pods: 3"},
+			want:  "3 pods have run longer than expected",
+		},
+		"a second container": {
+			file: "queue-hides-hang",
+			edits: []string{"pods: 1", "pods: 8", "render}]", "render}, {name: up, image: up}]",
+				"- {run:", "- {container: main, run: {indexes: {'6': succeed, '*': succeed after 3h}}}\n- {run:", "'2': hang", "'6': hang"},
+			want: `Pod render-6-00001 is still running container up.*\(2h0m0s\), longer than`,
+		},
 
 		"a late pod beside a shortage": {file: "shared-paragraph", want: "Pod render-1-00001 has been running"},
 		"the first pod beside a shortage": {
