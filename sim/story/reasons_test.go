@@ -38,7 +38,7 @@ func TestReasonsSayWhatHappened(t *testing.T) {
 	const sidecar = "{name: side, image: x, restartPolicy: Always, livenessProbe: {exec: {command: [check]}}}"
 	const deleted = "Pod report-00001 was deleted.\n10s: CrashLoopBackOff: container main restarts 10s after run 2 ended\n25s:"
 	const fromStart = "the back-off counts from the pod's start"
-	const waiting = "its 1 container was waiting to start"
+	const waiting = "its regular container was waiting to start"
 	for name, test := range map[string]struct {
 		story         string
 		edits         []string
@@ -133,7 +133,28 @@ func TestCorrectedReasonsAreStillCompared(t *testing.T) {
 	assert.Len(t, failures(t, lie, ""), 1, "a correction applies in only one direction")
 }
 
+func TestReasonForSeveralWaitingContainers(t *testing.T) {
+	const manifest = `apply
+apiVersion: batch/v1
+kind: Job
+metadata: {name: report}
+spec: {backoffLimit: 0, template: {spec: {restartPolicy: Never, containers: [{name: main, image: x}, {name: other, image: x}]}}}`
+	const today = "at least one of its 2 regular containers was waiting to start, which counts as a failure"
+	text := replayed(t, misleadingStory(t, "never-started", "job report never limit=0", manifest))
+	require.Contains(t, text, today)
+	assert.Empty(t, failures(t, strings.Replace(text, today, "0 of 2 containers ended with an exit code other than 0", 1), ""))
+}
+
 func TestOnlyTheNotesOfWhyAreIgnored(t *testing.T) {
 	assert.Empty(t, failures(t, misleadingStory(t, "notes"), ""))
 	assert.Len(t, failures(t, misleadingStory(t, "notes", "\nstep; note: one", "\nstep; note: two"), ""), 1)
+}
+
+func TestResultGivesNoWaitsForUnreportedRestarts(t *testing.T) {
+	const start = "defaults v11\ncluster nodes=a:9\ndo fail after 5s\njob report onfailure\n"
+	const end = "run\nresult\n----\n"
+	assert.Contains(t, replayed(t, start+end), "The kubelet waited")
+	got := replayed(t, start+"at 1m node lose a\nat 30m node recover a\n"+end)
+	assert.Contains(t, got, "BackoffLimitExceeded")
+	assert.NotContains(t, got, "The kubelet waited")
 }
