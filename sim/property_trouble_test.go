@@ -63,6 +63,12 @@ func troubledJobs(seed uint64) *troubled {
 	s.cfg.KubeletCadence = s.has("cadence", 15)
 	s.addContainers()
 	s.addDisruption()
+	if s.has("a last sidecar", 20) {
+		j := s.jobs[0].(*job.Job).WithSidecar("last", "x")
+		inits := j.Spec.Template.Spec.InitContainers
+		s.script(&inits[len(inits)-1], anyOf(s.r, "hang", "fail after 7s", "fail after 30s"), true)
+		s.jobs[0] = j
+	}
 	return s
 }
 
