@@ -214,6 +214,14 @@ func TestAssumptionsAreWarnings(t *testing.T) {
 	assumed("other of job pi", c.apply(jobsPath+"/pi", jobManifest("", opaque+", {name: other, image: app}")))
 }
 
+func TestAfterInitWarnsOfAnUnknownInitContainer(t *testing.T) {
+	job := jobManifest("", opaque+"], initContainers: [{name: dump, image: tools}")
+	warnings := newClient(t, "afterInit succeed after 1m", "", t.Output()).create(jobsPath, job)
+	require.Len(t, warnings, 1)
+	assert.Contains(t, warnings[0], "after 5s: container dump of job pi; to change that, move the afterInit line into a Workload")
+	assert.Empty(t, newClient(t, "succeed after 1m", "", t.Output()).create(jobsPath, job))
+}
+
 func TestLaterAssumptionIsLogged(t *testing.T) {
 	var stderr strings.Builder
 	c := newClient(t, "", "{pod: pi-0-*, run: succeed}", &stderr)
