@@ -23,8 +23,8 @@ func NoteLostRunTime(e *cmdutil.Environment, script *workload.Script, o jobsim.O
 		return false
 	}
 	runTime := legible.TrimZeros(lost.String())
-	e.Note(fmt.Sprintf("with this workload, %s can succeed in 0s, although %s %s; give each success the real run time, as in '10%% fail else succeed after %s'",
-		firstrun.Name(o), source, runTime, runTime))
+	e.Note(fmt.Sprintf("with this workload, %s can succeed in 0s, although %s %s; give each success the real run time, as in '%s10%% fail else succeed after %s'",
+		firstrun.Name(o), source, runTime, firstrun.LinePrefix(o), runTime))
 	return true
 }
 

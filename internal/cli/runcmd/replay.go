@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/cli/cmdinput"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/whatif"
 	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/load"
@@ -68,6 +69,7 @@ func (o *options) disrupt(e *cmdutil.Environment, in *load.Input, run *load.Run)
 	if err != nil {
 		return fmt.Errorf("--case: %w", err)
 	}
+	cmdinput.WarnOfQuickInits(e, firstrun.AssumedInits(in.Workload, run.Objects[chosen.Index]))
 	subject := cmdinput.NewWhatifInput(in, run, chosen.Index, o.past).ForCase(o.whatifCase).Subject()
 	run.Config = subject.ConfigFor(o.trial)
 	if len(subject.Objects) < len(run.Objects) {

@@ -1,0 +1,50 @@
+package cmdinput
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/input/rulescope"
+	"github.com/jobsim/jobsim/internal/inspect"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim/load"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// WarnOfQuickInits prints one warning about the run time that whatif gives to the [firstrun.AssumedInits].
+func WarnOfQuickInits(e *cmdutil.Environment, subjects []string) {
+	warnOfInits(e, fmt.Sprintf("assumed to succeed within %s, apart from any sleeps", workload.DefaultRunTime), subjects)
+}
+
+// warnOfInits prints what is assumed about the init containers that afterInit leaves out, if there are any.
+func warnOfInits(e *cmdutil.Environment, assumption string, subjects []string) {
+	if len(subjects) > 0 {
+		e.Warn(fmt.Sprintf("%s: %s; to change that, %s%s", assumption, strings.Join(legible.Items(subjects, legible.MaxNames), ", "),
+			firstrun.InitAdvice, e.Either(" (see jobsim help workload)", "; the Workload goes in the manifest, after ---")))
+	}
+}
+
+// warnOfLostInitRule warns if --do has a line with afterInit, and overrides an init container's own rule.
+func warnOfLostInitRule(e *cmdutil.Environment, line workload.Task, got *load.Input) {
+	if got.Workload == nil {
+		return
+	}
+	work, _ := workload.Start(line) // sim.New reports any error
+	rules, _ := workload.Start(got.Workload)
+	for _, o := range got.Objects {
+		for _, c := range firstrun.InitsWithRole(work, o, inspect.LeftOut) {
+			_, undescribed := rulescope.Coverage(got.Workload, o)
+			shared := firstrun.InitsWithRole(rules, o, inspect.LikeRegular)
+			sharesRule := slices.ContainsFunc(shared, func(other pod.Container) bool { return other.Name == c.Name })
+			if !slices.Contains(undescribed, c.Name) && !sharesRule {
+				e.Warn(fmt.Sprintf("%s also overrides the Workload's rule for container %s of %s; to keep that rule, move the line into the Workload, below it",
+					e.Either("--do", DoField), c.Name, firstrun.Name(o)))
+				return
+			}
+		}
+	}
+}
