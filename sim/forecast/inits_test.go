@@ -20,6 +20,7 @@ func TestAdviceBesideAnInitContainer(t *testing.T) {
 	for name, s := range map[string]scenario{
 		"it has not started": {input: unstarted, do: line, want: "Container init is assumed to succeed after 5s; use a rule in --workload"},
 		"it is running":      {input: initializing, now: 301, do: line, want: "use a rule in --workload"},
+		"in the plugin":      {input: unstarted, do: line, live: true, want: "into jobsim diagnose - --workload FILE"},
 		"it has a rule":      {input: initializing, now: 301, rules: "{container: init, run: succeed after 6m}, {run: " + line + "}", want: "completes at 10:16:01"},
 		"the work is flaky":  {input: flaky, now: 30, want: "use --do 'afterInit 33% exit 1 after 5s else succeed after 5s'"},
 	} {
@@ -29,6 +30,7 @@ func TestAdviceBesideAnInitContainer(t *testing.T) {
 			text := strings.Join(f.Jobs[0].Explanation, "\n")
 			assert.Contains(t, text, s.want)
 			assert.NotContains(t, text, "also applies")
+			assert.Equal(t, s.live, strings.Contains(text, "has no --workload"))
 		})
 	}
 }
