@@ -134,7 +134,9 @@ func TestNoteThatALineReachesInitContainers(t *testing.T) {
 		{line: sweep + rulesOnStdin("{job: convert, run: succeed}"), want: aboutUnpack},
 		{line: sweep + rulesOnStdin("{container: audio, run: succeed}, {run: succeed}"), want: aboutUnpack},
 		{line: "lint plain.yaml proxy.yaml pair.yaml --do succeed", want: initNote + " sidecar proxy of job report;", lacks: "unpack"},
+		{line: "whatif proxy.yaml pair.yaml --job convert --only oom --do succeed", want: aboutUnpack},
 
+		{line: "bounds plain.yaml pair.yaml --job pay --do succeed", lacks: initNote},
 		{line: "run plain.yaml --do succeed", lacks: "afterInit"},
 		{line: sweep, lacks: initNote},
 		{line: sweep + doSteadyRegular, lacks: initNote},

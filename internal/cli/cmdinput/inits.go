@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/input/rulescope"
@@ -28,16 +29,27 @@ func warnOfInits(e *cmdutil.Environment, assumption string, subjects []string) {
 	}
 }
 
+// chosenObjects returns the objects that --job selects, or all objects if that flag is not set.
+func (in *Input) chosenObjects(got *load.Input) (objects []jobsim.Object) {
+	if in.chosenJob == "" {
+		return got.Objects
+	}
+	for _, c := range JobChoices(got.Objects, in.chosenJob) {
+		objects = append(objects, got.Objects[c.Index])
+	}
+	return objects
+}
+
 // warnOfLostInitRule warns if --do has a line with afterInit, and overrides an init container's own rule.
-func warnOfLostInitRule(e *cmdutil.Environment, line workload.Task, got *load.Input) {
-	if got.Workload == nil {
+func warnOfLostInitRule(e *cmdutil.Environment, line workload.Task, script *workload.Script, objects []jobsim.Object) {
+	if script == nil {
 		return
 	}
 	work, _ := workload.Start(line) // sim.New reports any error
-	rules, _ := workload.Start(got.Workload)
-	for _, o := range got.Objects {
+	rules, _ := workload.Start(script)
+	for _, o := range objects {
 		for _, c := range firstrun.InitsWithRole(work, o, inspect.LeftOut) {
-			_, undescribed := rulescope.Coverage(got.Workload, o)
+			_, undescribed := rulescope.Coverage(script, o)
 			shared := firstrun.InitsWithRole(rules, o, inspect.LikeRegular)
 			sharesRule := slices.ContainsFunc(shared, func(other pod.Container) bool { return other.Name == c.Name })
 			if !slices.Contains(undescribed, c.Name) && !sharesRule {
