@@ -166,6 +166,43 @@ func TestServerStoresCustomResources(t *testing.T) {
 }
 
 // A Backup owns a Job, which owns a ConfigMap.
+func TestListedItemsOfABuiltinKindHaveNoKind(t *testing.T) {
+	k, c := serve(t, workload.Succeed())
+	all := metav1.ListOptions{}
+	must(c.BatchV1().Jobs("default").Create(ctx, pi(), metav1.CreateOptions{}))
+	must(c.CoreV1().Secrets("default").Create(ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "key"}}, metav1.CreateOptions{}))
+	assert.Zero(t, must(c.BatchV1().Jobs("default").List(ctx, all)).Items[0].TypeMeta)
+	assert.Zero(t, must(c.CoreV1().Secrets("default").List(ctx, all)).Items[0].TypeMeta)
+
+	jobs := batchv1.SchemeGroupVersion.WithResource("jobs")
+	assert.Equal(t, "Job", must(dynamic.NewForConfigOrDie(k.RESTConfig()).Resource(jobs).List(ctx, all)).Items[0].GetKind())
+	partial := must(metadata.NewForConfigOrDie(k.RESTConfig()).Resource(jobs).List(ctx, all)).Items[0]
+	assert.Equal(t, "pi", partial.Name)
+	assert.Equal(t, "PartialObjectMetadata", partial.Kind)
+
+	must(backups(k).Create(ctx, backup("db"), metav1.CreateOptions{}))
+	_, body := send(k, http.MethodGet, "/apis/example.com/v1/backups", "")
+	assert.Contains(t, body, `"kind":"Backup"`)
+}
+
+// docs/reference/clients.md lists both differences.
+func TestDifferencesFromKubernetes(t *testing.T) {
+	_, c := serve(t, workload.Succeed())
+	jobs, j := c.BatchV1().Jobs("default"), pi()
+	j.Labels = map[string]string{"state": "open"}
+	must(jobs.Create(ctx, j, metav1.CreateOptions{}))
+	suspend := batchac.Job("pi", "default").WithSpec(batchac.JobSpec().WithSuspend(true))
+	j, err := jobs.Apply(ctx, suspend, metav1.ApplyOptions{FieldManager: "queue"})
+	require.NoError(t, err, "a default value has no field manager")
+
+	w := must(jobs.Watch(ctx, metav1.ListOptions{LabelSelector: "state=open", ResourceVersion: j.ResourceVersion}))
+	defer w.Stop()
+	must(jobs.Patch(ctx, "pi", types.MergePatchType, []byte(`{"metadata":{"labels":{"state":"done"}}}`), metav1.PatchOptions{}))
+	e := <-w.ResultChan()
+	assert.EqualValues(t, "DELETED", e.Type)
+	assert.Equal(t, "done", e.Object.(*batchv1.Job).Labels["state"], "the event shows the changed object")
+}
+
 func TestGarbageCollection(t *testing.T) {
 	for policy, want := range map[metav1.DeletionPropagation]struct{ ownerWaits, dependentsStay bool }{
 		metav1.DeletePropagationBackground: {}, metav1.DeletePropagationForeground: {ownerWaits: true}, metav1.DeletePropagationOrphan: {dependentsStay: true},
