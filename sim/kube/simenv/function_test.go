@@ -346,6 +346,13 @@ func TestVerdictsOnFunctions(t *testing.T) {
 			}
 			return err
 		}, "fail"), fails, "but Job b had succeeded.\nJob b has the same pod spec as Job a"},
+		"an error after a retry of the same name": {function(minute, func(r runner) error {
+			err := r.poll("a", 0, finished)
+			if err != nil {
+				require.NoError(r, r.create("a", 0))
+			}
+			return err
+		}, "fail"), fails, "but Job a was waiting.*\nRun had created the Job again. Only"},
 		"retries that all fail":            {function(minute, retries(3, errJobFailed), "retries-fail"), passes, ""},
 		"retries whose last error is lost": {function(minute, retries(3, nil), "retries-fail"), fails, "Run returned nil .*but Job try-2 had failed"},
 		"retries without a limit":          {function(minute, retries(1000, nil), "retries-fail"), passes, ""},

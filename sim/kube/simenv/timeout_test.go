@@ -72,6 +72,17 @@ func TestVerdictsOnTimeouts(t *testing.T) {
 		}
 		return deadline
 	}
+	outwaitsTTL := func(r runner) error {
+		j := payJob()
+		j.Spec.TTLSecondsAfterFinished = new(int32(3000))
+		_, err := r.jobs.Create(r.Context(), j, metav1.CreateOptions{})
+		require.NoError(r, err)
+		for range 60 {
+			time.Sleep(minute)
+			_, _ = r.jobs.Get(r.Context(), j.Name, metav1.GetOptions{})
+		}
+		return errBroken
+	}
 	deaf := func(r runner) error {
 		if done, err := r.watch(""); done {
 			return err
@@ -91,6 +102,7 @@ func TestVerdictsOnTimeouts(t *testing.T) {
 		"a missed failed pod":   {function(quick, pollsPods, "fail-always"), fails, `fail-always +1 +misses the end`},
 		"a recent failure":      {function(quick, timesOut(minute, 10*minute, deadline, onlySuccess), "fail-always"), passes, ""},
 		"a missed deletion":     {function(quick, timesOut(minute, 20*minute, deadline, finished), "ttl"), fails, "but Job pay was deleted"},
+		"a later deletion":      {acceptingAll(function(quick, outwaitsTTL)), fails, `after 1h0m, but Job pay finished 58m\d+s earlier`},
 		"an ended watch":        {function(quick, deaf, "watch-ends"), fails, "(?s)misses the end.*had ended a watch"},
 		"an ignored watch":      {function(quick, pauses(1, keepsWatch), "fail-always"), fails, "misses the end"},
 		"an own timeout":        {acceptingAll(function(quick, timesOut(minute, 3*minute, errBroken, finished), "pull")), passes, ""},
