@@ -102,6 +102,12 @@ func (x *exploration) disruptionFor(f *fault) explore.Disruption {
 	return explore.Disruption{Name: f.name, Text: naming(x.client(), f.text), On: explore.EachMoment, Do: inject, AppliesAt: f.appliesAt}
 }
 
+// tries reports whether the search selects the named disruption, and does not skip it.
+func (x *exploration) tries(name string) bool {
+	isSelected := slices.ContainsFunc(x.Search.Disruptions, func(d explore.Disruption) bool { return d.Name == name })
+	return isSelected && !slices.Contains(x.Search.Skip, name)
+}
+
 // isNameOnly reports whether d is a placeholder with only a name. [explore.Named] returns such a placeholder
 // for a name that is not built in.
 func isNameOnly(d explore.Disruption) bool { return d.Do == nil }
