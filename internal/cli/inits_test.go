@@ -21,7 +21,7 @@ const (
 	doFlakyRegular  = " --do 'afterInit " + flakyLine + "'"
 	doSteadyRegular = " --do 'afterInit succeed after 15m'"
 	initNote        = "the workload also applies to"
-	initAdvice      = "; to change that, move the afterInit line into a Workload, below a rule for that container"
+	initAdvice      = "; to change that, give that container a rule in a Workload, and put the afterInit line in a later rule"
 )
 
 // rulesOnStdin returns the end of a command line that gives a Workload with the rules.
@@ -182,9 +182,33 @@ func TestAfterInitHidesNoWork(t *testing.T) {
 		{line: run + doSteadyRegular + rulesOnStdin("{container: upload, run: succeed}"), lacks: lost},
 		{line: run + rulesOnStdin("{container: dump, run: succeed after 50m}, {run: afterInit succeed after 15m}"), status: 1, want: "DeadlineExceeded"},
 		{line: run + " --strict" + doSteadyRegular, status: 2, want: "no Workload describes container dump.*do not use --do"},
-		{line: "run sleepy.yaml" + doSteadyRegular, want: "sleeps for at least 1m.*For example, move the afterInit line"},
+		{line: "run sleepy.yaml" + doSteadyRegular, want: "sleeps for at least 1m.*For example, give that container a rule"},
 		{line: "whatif past.json --only oom" + doSteadyRegular, want: "after 15m6s.*container dump succeeds after 5s"},
 		{line: "choose backup.yaml --want 0.9" + rulesOnStdin("{container: upload, run: succeed}"), status: 2, want: "how long container dump"},
+	})
+}
+
+// --do would override the init container's rule, and so lead to a deadline that stops every run.
+func TestHintsKeepTheRuleOfAnInitContainer(t *testing.T) {
+	inFolderWithInits(t)
+	const dump, choose = "{container: dump, run: succeed after 50m}", "choose endless.yaml --want 0.99"
+	const hint = "run: afterInit 95% succeed after 15m else fail after 1m"
+	saveOutput(t, "export.json", "run endless.yaml --once --workload dump.txt --until 1m -- get jobs,pods,events -o json")
+	checkAnswers(t, []wantedAnswer{
+		{line: choose + rulesOnStdin(dump+", {run: afterInit succeed after 15m}"), want: hint, lacks: "--do"},
+		{line: choose + rulesOnStdin(dump+", {"+hint+"}"), want: `activeDeadlineSeconds: \d{5}`, lacks: "assumed|overrides"},
+		{line: choose + rulesOnStdin(dump), status: 2, want: "or use 'run: afterInit 95%"},
+		{line: "whatif endless.yaml --only oom" + rulesOnStdin(dump), want: "use 'run: afterInit succeed after 40m' in the Workload"},
+		{line: "diagnose export.json --workload" + rulesOnStdin(dump), want: "upload is assumed.*use a rule in --workload", lacks: "--do"},
+	})
+}
+
+func TestFindingsNameAnAssumedInitContainer(t *testing.T) {
+	inFolderWithInits(t)
+	const gate = "whatif endless.yaml --only hang -o github"
+	checkAnswers(t, []wantedAnswer{
+		{line: gate + doSteadyRegular, want: "::error.*This assumes that init container dump succeeds after 5s; [^.]*.%0AChange"},
+		{line: gate + rulesOnStdin("{container: dump, run: succeed after 9m}, {run: afterInit succeed after 9m}"), want: "::error", lacks: "assumes"},
 	})
 }
 

@@ -24,7 +24,7 @@ func backupJob() *job.Job {
 }
 
 func TestLogsAboutInitContainers(t *testing.T) {
-	const note = "the workload also applies to sidecar proxy, init container dump of job backup"
+	const note = "the workload also applies to sidecar proxy and init container dump of job backup"
 	plain, line := workload.MustParseRun("succeed after 1m"), workload.MustParseRun("afterInit succeed after 1m")
 	for name, run := range map[string]func(testing.TB, workload.Workload){
 		"RunJob":      func(t testing.TB, w workload.Workload) { simtest.RunJob(t, backupJob(), w) },

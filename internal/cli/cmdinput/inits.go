@@ -11,7 +11,6 @@ import (
 	"github.com/jobsim/jobsim/internal/input/rulescope"
 	"github.com/jobsim/jobsim/internal/inspect"
 	"github.com/jobsim/jobsim/internal/text/legible"
-	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -42,21 +41,40 @@ func (in *Input) chosenObjects(got *load.Input) (objects []jobsim.Object) {
 
 // warnOfLostInitRule warns if --do has a line with afterInit, and overrides an init container's own rule.
 func warnOfLostInitRule(e *cmdutil.Environment, line workload.Task, script *workload.Script, objects []jobsim.Object) {
-	if script == nil {
-		return
-	}
 	work, _ := workload.Start(line) // sim.New reports any error
-	rules, _ := workload.Start(script)
 	for _, o := range objects {
-		for _, c := range firstrun.InitsWithRole(work, o, inspect.LeftOut) {
-			_, undescribed := rulescope.Coverage(script, o)
-			shared := firstrun.InitsWithRole(rules, o, inspect.LikeRegular)
-			sharesRule := slices.ContainsFunc(shared, func(other pod.Container) bool { return other.Name == c.Name })
-			if !slices.Contains(undescribed, c.Name) && !sharesRule {
-				e.Warn(fmt.Sprintf("%s also overrides the Workload's rule for container %s of %s; to keep that rule, move the line into the Workload, below it",
-					e.Either("--do", DoField), c.Name, firstrun.Name(o)))
-				return
-			}
+		if len(firstrun.InitsWithRole(work, o, inspect.LeftOut)) == 0 {
+			continue
+		}
+		if name := initWithRule(script, o); name != "" {
+			e.Warn(fmt.Sprintf("%s also overrides the Workload's rule for container %s of %s; to keep that rule, move the line into the Workload's rule for the regular containers",
+				e.Either("--do", DoField), name, firstrun.Name(o)))
+			return
 		}
 	}
+}
+
+// initWithRule returns the name of an init container or a sidecar that has its own rule in the script, or "" if there is
+// none. A hint must then not suggest --do, which would override that rule. The script may be nil.
+func initWithRule(script *workload.Script, o jobsim.Object) string {
+	if script == nil || firstrun.LinePrefix(o) == "" {
+		return ""
+	}
+	rules, _ := workload.Start(script) // sim.New reports any error
+	_, undescribed := rulescope.Coverage(script, o)
+	for _, c := range firstrun.InitsWithRole(rules, o, inspect.OtherRole) {
+		if !slices.Contains(undescribed, c.Name) {
+			return c.Name
+		}
+	}
+	return ""
+}
+
+// LineHint returns a line for the object's regular containers as the user must write it: in --do, or in a rule.
+func LineHint(script *workload.Script, o jobsim.Object, line string) string {
+	line = firstrun.LinePrefix(o) + line
+	if initWithRule(script, o) != "" {
+		return "'run: " + line + "' in the Workload's rule for the regular containers"
+	}
+	return "--do '" + line + "'"
 }
