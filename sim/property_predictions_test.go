@@ -19,7 +19,7 @@ import (
 // After every step, Done and JobIsStuck must agree with what the run then does.
 func TestPredictionsAgreeWithTheRun(t *testing.T) {
 	t.Parallel()
-	for _, seed := range foreverSeeds(293, 364, 823) { // a rival that retries forever, a probe, and a late Secret
+	for _, seed := range foreverSeeds(293, 364, 823, 90567) { // an endless rival, a probe, a late Secret, and a restart under a lag
 		s := troubledJobs(seed)
 		assert.NoError(t, s.checkPredictions(t), s.text)
 	}

@@ -176,7 +176,9 @@ func (o *observedRun) checkJobReason(c claim) {
 		held("wrong active pods", func(s observedState) bool { return s.active == c.number(0) })
 		if c.number(0) < c.number(1) {
 			held("wrong creations", func(s observedState) bool { return s.active == c.number(0)+c.number(2) })
-			c.check(c.at >= o.backOffEnd || c.says("ends the back-off"), "the back-off ends early")
+			// A further failure starts another back-off, which is already over if that pod has long been unready.
+			hasJustFailed := func(p *observedPod) bool { return p.Status.Phase == pod.Failed && p.stopped == c.at-time.Second }
+			c.check(c.at >= o.backOffEnd || slices.ContainsFunc(o.pods, hasJustFailed) || c.says("ends the back-off"), "the back-off ends early")
 			o.backOffEnd = 0
 		}
 	case "pod failure back-off":
