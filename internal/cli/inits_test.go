@@ -149,6 +149,19 @@ func TestNoteThatALineReachesInitContainers(t *testing.T) {
 	})
 }
 
+func TestNoteAboutInitContainersFollowsTheNearestWorkload(t *testing.T) {
+	const document = "apiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [{run: %ssucceed after 1m}]\n"
+	files := map[string]string{"a/job.yaml": clitest.PayJob(""), "b/job.yaml": clitest.ReadText(t, "testdata/inits/pair.yaml")}
+	for own, other := range map[string]string{"afterInit ": "", "": "afterInit "} {
+		files["a/job.workload.yaml"], files["b/job.workload.yaml"] = fmt.Sprintf(document, other), fmt.Sprintf(document, own)
+		clitest.InRepository(t, files)
+		for _, line := range []string{"lint -R .", "whatif -R . --only oom"} {
+			_, _, stderr := typeLine(t, line)
+			assert.Equal(t, own == "", strings.Contains(stderr, initNote), "%s\n%s", line, stderr)
+		}
+	}
+}
+
 func TestEveryAnswerNamesAnAssumedInitContainer(t *testing.T) {
 	inFolderWithInits(t)
 	const line = "afterInit 1% fail after 1m else succeed after 15m"

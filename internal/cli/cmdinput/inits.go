@@ -28,6 +28,24 @@ func warnOfInits(e *cmdutil.Environment, assumption string, subjects []string) {
 	}
 }
 
+// noteInits prints the [firstrun.InitNote] of the first chosen object that has one.
+func (in *Input) noteInits(e *cmdutil.Environment, got *load.Input) {
+	for _, o := range in.chosenObjects(got) {
+		if firstrun.LinePrefix(o) == "" {
+			continue
+		}
+		script := got.Workload
+		annotated, _ := firstrun.RunTime(o) // the loader has validated the annotation
+		if in.SeparatesJobs && (len(in.documents) > 1 || annotated > 0) {
+			script = in.WorkloadOf(got, slices.Index(got.Objects, o)) // a nearer Workload or the annotation may come first
+		}
+		if note := firstrun.InitNote(script, o); note != "" {
+			e.Note(note)
+			return
+		}
+	}
+}
+
 // chosenObjects returns the objects that --job selects, or all objects if that flag is not set.
 func (in *Input) chosenObjects(got *load.Input) (objects []jobsim.Object) {
 	if in.chosenJob == "" {
