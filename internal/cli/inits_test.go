@@ -221,6 +221,7 @@ func TestFindingsNameAnAssumedInitContainer(t *testing.T) {
 	const gate = "whatif endless.yaml --only hang -o github"
 	checkAnswers(t, []wantedAnswer{
 		{line: gate + doSteadyRegular, want: "::error.*This assumes that init container dump succeeds after 5s; [^.]*.%0AChange"},
+		{line: gate + " plain.yaml --fail-on critical" + doSteadyRegular, status: 1, want: "::error.*This assumes that init container dump"},
 		{line: gate + rulesOnStdin("{container: dump, run: succeed after 9m}, {run: afterInit succeed after 9m}"), want: "::error", lacks: "assumes"},
 	})
 }
