@@ -111,7 +111,10 @@ func compile() ([]byte, error) {
 	path := filepath.Join(dir, "jobsim.wasm")
 	args := []string{"build", "-ldflags=-s -w", "-o", path}
 	// These packages need no speed, and the download shrinks without inlining.
-	for _, pattern := range []string{"internal/cli/...", "internal/input/...", "internal/whatif", "sim/kubectl", "sim/lint", "sim/load", "sim/manifest"} {
+	for _, pattern := range []string{
+		"internal/cli/...", "internal/input/...", "internal/whatif", "sim/internal/diagnosis", "sim/internal/explain",
+		"sim/kubectl", "sim/lint", "sim/load", "sim/manifest", "sim/setup", "sim/timeline",
+	} {
 		args = append(args, "-gcflags=github.com/jobsim/jobsim/"+pattern+"=-l")
 	}
 	if _, err := goTool(append(args, "github.com/jobsim/jobsim/examples/playground/wasm")...); err != nil {
