@@ -117,6 +117,11 @@ func TestSuggestedLinesHaveAfterInitIfNeeded(t *testing.T) {
 		{line: "choose plain.yaml --want 0.9", status: 2, want: "--do '95% succeed"},
 		{line: "choose migrate.yaml --want 0.9" + doSteadyRegular, want: "--do 'afterInit 95% succeed after 15m"},
 		{line: "choose migrate.yaml --want 0.99" + allFailed, status: 1, want: "--do 'afterInit fail after 30s until"},
+		{
+			line:   "choose migrate.yaml --want 0.99" + strings.Replace(allFailed, "rules: [", "rules: [{container: wait-db, run: succeed after 9s}, ", 1),
+			status: 1,
+			want:   "instead of the sampled runs: 'run: afterInit fail after 30s until",
+		},
 		{line: "sweep late.yaml --runs 2 --do 'afterInit 10% fail'", want: "as in 'afterInit 10% fail else succeed after 2h'"},
 		{line: "sweep pair.yaml --runs 2 --do 'afterInit succeed after 1m, 10% fail'", want: "a comma starts.*as in 'afterInit 10% fail else"},
 		{line: "sweep pair.yaml --runs 2 --do 'afterInit fail x1'", want: "write 'afterInit fail, succeed'"},

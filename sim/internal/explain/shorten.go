@@ -10,7 +10,7 @@ type Item struct {
 	Since time.Time
 }
 
-// Shorten returns the texts of the first n items, and of the oldest item in each state. So many similar items cannot
+// Shorten returns the texts of the first n items, and of the oldest item in each state, so that similar items cannot
 // hide an item that differs. It also returns how many items it has left out.
 func Shorten(items []Item, n int) (texts []string, omitted int) {
 	oldest := map[string]int{}
