@@ -31,8 +31,11 @@ func TestFollow(t *testing.T) {
 	mock := clock.NewMock() // github.com/benbjohnson/clock
 	mock.Set(c.Now())
 	live := sim.Follow(c, mock)
+	defer live.Stop()
 	mock.Add(time.Hour)
-	live.Stop() // c.Result("default", "pi").Status is now Complete
-
-	assert.Equal(t, job.Complete, c.Result("default", "pi").Status)
+	err := live.Do(func(c *sim.Cluster) error { // another goroutine advances c, so use it only in Do
+		assert.Equal(t, job.Complete, c.Result("default", "pi").Status)
+		return nil
+	})
+	assert.NoError(t, err)
 }
