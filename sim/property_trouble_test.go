@@ -24,6 +24,9 @@ type troubled struct {
 	disruption string
 
 	r *rand.Rand
+	// runs are the lines from which the containers' workloads are chosen. term, if not nil, is their reaction to SIGTERM.
+	runs []string
+	term *workload.Termination
 }
 
 const disruptionTime = 70 * time.Second
@@ -47,7 +50,7 @@ var (
 )
 
 func troubledJobs(seed uint64) *troubled {
-	s := &troubled{r: rand.New(rand.NewPCG(seed, 22))}
+	s := &troubled{r: rand.New(rand.NewPCG(seed, 22)), runs: containerRuns}
 	s.cfg, s.jobs, s.text = blockedJobs(seed)
 	s.text = fmt.Sprintf("seed %d: %s", seed, s.text)
 	if s.has("no quota or fault", 75) {
@@ -72,6 +75,44 @@ func troubledJobs(seed uint64) *troubled {
 	return s
 }
 
+// retriedJob returns a scenario with one Job whose waits and retries mostly end, in a cluster that refuses no request.
+func retriedJob(seed uint64) *troubled {
+	s := &troubled{r: rand.New(rand.NewPCG(seed, 23)), runs: []string{
+		"hang", "fail after 30s", "exit 42 after 20s", "succeed after 10s", "succeed after 2m", "succeed after 2m",
+		"oomKilled after 5s, succeed after 5s", "50% succeed after 90s else fail after 10s",
+		"imageCannotBePulled until 3m, succeed after 1m", "configMapMissing settings until 3m, succeed after 1m",
+	}}
+	s.cfg = sim.Config{Seed: seed, Workload: &workload.Script{}, Nodes: []sim.Node{{Name: "a"}, {Name: "b"}}}
+	shape := anyOf(s.r, "", "", "OnFailure", "OnFailure", "Indexed", "Indexed", "Ignore", "pod deadline")
+	s.text = fmt.Sprintf("seed %d: %s", seed, shape)
+	j := shaped(job.New("j0", "x").WithBackoffLimit(4), shape)
+	if shape == "Indexed" || s.has("three pods", 25) {
+		j = j.WithCompletions(3).WithParallelism(3)
+	}
+	if s.has("a deadline", 25) {
+		j = j.WithActiveDeadlineSeconds(500)
+	}
+	if s.has("a TTL", 15) {
+		j = j.WithTTLSecondsAfterFinished(100)
+	}
+	if s.has("no grace period", 15) {
+		j.Spec.Template.Spec.TerminationGracePeriodSeconds = new(int64(0))
+	}
+	term := workload.Termination{After: 3 * time.Second, ExitCode: anyOf[int32](s.r, 0, 0, 143)}
+	if s.has(fmt.Sprint("after SIGTERM ", term), 60) {
+		s.term = &term
+	}
+	s.jobs = []jobsim.Object{j}
+	s.addContainers()
+	if rules := s.jobs[0].(*job.Job).Spec.Template.Spec.Containers[0].RestartPolicyRules; len(rules) > 0 {
+		rules[0].Action = "Restart" // RestartAllContainers would hide the exits from the revisions
+	}
+	if d := anyOf(s.r, troubles...); s.has(d.name, 75) {
+		s.disrupt(d)
+	}
+	return s
+}
+
 // has decides whether the scenario has a feature, and if so adds the feature to the description.
 func (s *troubled) has(feature string, percent int) bool {
 	if s.r.IntN(100) >= percent {
@@ -85,19 +126,19 @@ func (s *troubled) addContainers() {
 	j := s.jobs[0].(*job.Job)
 	if s.has("a sidecar", 35) {
 		j = j.WithSidecar("side", "x")
-		s.script(&j.Spec.Template.Spec.InitContainers[0], anyOf(s.r, "hang", "fail after 5s", anyOf(s.r, containerRuns...)), true)
+		s.script(&j.Spec.Template.Spec.InitContainers[0], anyOf(s.r, "hang", "fail after 5s", anyOf(s.r, s.runs...)), true)
 	}
 	if s.has("an init container", 25) {
 		j = j.WithInitContainer("init", "x")
 		inits := j.Spec.Template.Spec.InitContainers
-		s.script(&inits[len(inits)-1], anyOf(s.r, "succeed after 10s", anyOf(s.r, containerRuns...)), false)
+		s.script(&inits[len(inits)-1], anyOf(s.r, "succeed after 10s", anyOf(s.r, s.runs...)), false)
 	}
 	if s.has("a second container", 50) {
 		j = j.WithContainer("second", "x")
 	}
 	containers := j.Spec.Template.Spec.Containers
 	for i := range containers {
-		s.script(&containers[i], anyOf(s.r, containerRuns...), true)
+		s.script(&containers[i], anyOf(s.r, s.runs...), true)
 	}
 	if action := anyOf[pod.ContainerRestartRuleAction](s.r, "Restart", "RestartAllContainers"); s.has("a rule to "+string(action), 10) {
 		codes := &pod.ContainerRestartRuleOnExitCodes{Operator: "NotIn", Values: []int32{0, 1}}
@@ -120,8 +161,12 @@ func (s *troubled) addContainers() {
 func (s *troubled) script(c *pod.Container, line string, mayHaveProbe bool) {
 	s.text += fmt.Sprintf("; %s: %s", c.Name, line)
 	run := workload.MustParseRun(line)
+	if s.term != nil {
+		run = workload.OnTerm(*s.term, run)
+	}
 	kind := anyOf(s.r, "liveness", "liveness", "startup", "readiness")
-	health := anyOf(s.r, workload.Health{AnswersAfter: 99 * time.Hour}, workload.Health{AnswersAfter: 45 * time.Second}, workload.Health{UnhealthyAfter: 8 * time.Minute})
+	health := anyOf(s.r, workload.Health{AnswersAfter: 99 * time.Hour}, workload.Health{AnswersAfter: 45 * time.Second},
+		workload.Health{UnhealthyAfter: 8 * time.Minute})
 	starts := !strings.HasPrefix(line, "image") && !strings.HasPrefix(line, "co")
 	if mayHaveProbe && starts && s.has(fmt.Sprint("a ", kind, " probe ", health), 30) {
 		probes := map[string]**pod.Probe{"liveness": &c.LivenessProbe, "startup": &c.StartupProbe, "readiness": &c.ReadinessProbe}
@@ -134,9 +179,12 @@ func (s *troubled) script(c *pod.Container, line string, mayHaveProbe bool) {
 
 func (s *troubled) addDisruption() {
 	d := anyOf(s.r, troubles[0], anyOf(s.r, troubles...), anyOf(s.r, troubles...))
-	if !s.has(d.name, 45) {
-		return
+	if s.has(d.name, 45) {
+		s.disrupt(d)
 	}
+}
+
+func (s *troubled) disrupt(d disturbance) {
 	s.disruption = d.name
 	s.cfg.Steps = append(s.cfg.Steps, sim.Step{At: disruptionTime, Do: func(c *sim.Cluster) error {
 		for _, p := range c.Pods("") {
