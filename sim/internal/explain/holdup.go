@@ -28,7 +28,7 @@ func (w *writer) sayHoldup(e *entry) {
 	if w.Cut && !w.knowsAllWaits && e.count > 1 { // the waits of later pods are not recorded
 		subject = "at least " + subject
 	}
-	w.say("%s waited %s%s %s", subject, pick(e.count, "", "up to "), duration(e.longest), e.text)
+	w.say("%s waited %s%s %s", subject, pick(e.count, "", "up to "), duration(e.longest), e)
 }
 
 // sayLaterHoldups adds a sentence about a holdup that lasted after another container of the pod had started.
@@ -56,7 +56,7 @@ func (w *writer) isSaidElsewhere(later entry) bool {
 	if c := w.decision(); c != nil && c.Reason == job.ReasonDeadlineExceeded {
 		others = append(others, w.endedPods()...)
 	}
-	return slices.ContainsFunc(append(others, w.states...), func(e entry) bool {
+	return slices.ContainsFunc(slices.Concat(others, w.states, w.deletedWithJob), func(e entry) bool {
 		isSameWait := e.cause.Kind == later.cause.Kind && e.cause.Container == later.cause.Container
 		return isSameWait || e.text == later.text
 	})

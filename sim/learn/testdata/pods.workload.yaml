@@ -55,16 +55,16 @@ rules:
 
 # Job typo, container main: 1 pod
 # Never ran: 1 container (ImagePullBackOff).
-# This container never exited by itself, so it gets no rule.
+# No pod shows how this container exits by itself, so it gets no rule.
 
 # Job big, container main: 7 pods
 # 2 runs ended, 2 failed: 100.0% (34.2% to 100.0%)
 # The sample is small: with 2 runs, the confidence interval is wide. Collect at least 30.
 # The attempt of 2 runs is not known: not every pod of the Job followed a failed one.
-# Stopped from outside, and left out: 1 run (ContainerStatusUnknown).
-# Stopped from outside, and left out: 1 run (DeadlineExceeded).
-# Stopped from outside, and left out: 1 run (Deleted).
-# Stopped from outside, and left out: 1 run (TerminationByKubelet).
+# Interrupted or unknown, and left out: 1 run (ContainerStatusUnknown).
+# Interrupted or unknown, and left out: 1 run (DeadlineExceeded).
+# Interrupted or unknown, and left out: 1 run (Deleted).
+# Interrupted or unknown, and left out: 1 run (TerminationByKubelet).
 # Still running, and left out: 1 run, the longest for 4m59s or more.
 # That is longer than any run that ended (19s), so the learned run times are too short, or the container hangs.
 - job: big

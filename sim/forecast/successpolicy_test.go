@@ -1,0 +1,45 @@
+package forecast_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// Of four indexes, index 0 fails for good, and each other index succeeds after as many hours as its number.
+func TestSuccessPolicyAfterAFailedIndex(t *testing.T) {
+	w := workload.Func(func(a workload.Attempt) workload.Outcome {
+		if a.Index == 0 {
+			return workload.Outcome{After: time.Minute, ExitCode: 1}
+		}
+		return workload.Outcome{After: time.Duration(a.Index) * time.Hour}
+	})
+	type rules = []job.SuccessPolicyRule
+	const tooLate = "That meets the successPolicy, but too late"
+	for name, test := range map[string]struct {
+		rules         rules
+		want, wantEnd string
+	}{
+		"leader":         {rules{{SucceededIndexes: new("0")}}, "successPolicy can no longer be met", "FailedIndexes"},
+		"all indexes":    {rules{{SucceededCount: new(int32(4))}}, "successPolicy can no longer be met", "FailedIndexes"},
+		"all the rest":   {rules{{SucceededCount: new(int32(3))}}, "cannot complete. Its successPolicy needs every remaining index", tooLate},
+		"another rule":   {rules{{SucceededIndexes: new("0")}, {SucceededCount: new(int32(2))}}, "only its successPolicy can complete", "meets rule 1"},
+		"some of a list": {rules{{SucceededIndexes: new("0-2"), SucceededCount: new(int32(2))}}, "only its successPolicy can complete", "meets rule 0"},
+	} {
+		j := job.New("j", "app:1").WithCompletionMode(job.Indexed).WithCompletions(4).WithParallelism(4).WithBackoffLimitPerIndex(0)
+		j.Spec.SuccessPolicy = &job.SuccessPolicy{Rules: test.rules}
+		_, f := diagnoseRun(t, j, w, 90*time.Minute)
+		assert.Contains(t, f.String(), test.want, name)
+		c, f := diagnoseRun(t, j, w, 4*time.Hour)
+		for _, text := range []string{f.String(), c.Result("", "j").String()} {
+			assert.Contains(t, text, test.wantEnd, name)
+			if test.wantEnd != tooLate {
+				assert.NotContains(t, text, tooLate, name)
+			}
+		}
+	}
+}
