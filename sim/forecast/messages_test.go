@@ -71,13 +71,13 @@ var realMessages = []struct {
 	{"Rejected", endedBy("UnexpectedAdmissionError"), "Pod was rejected: devices unavailable for example.com/gpu. Requested: 8, Available: <n>, which is unexpected"},
 	{"StartError", exitedWith("StartError"), "cannot write /sys/fs/cgroup/kubepods-pod<u_id>.slice/cri-containerd-<id>.scope/cpu.max"},
 	{"Exited", exitedWith("Error"), "<time> read tcp <ip>:<n>->10.0.0.9:5432: connection reset by peer"},
-	{"Exited", exitedWith("Error"), `{"ts":1772445600.<n>,"host":"<pod>","msg":"no input"}`},
-	{"FailedSandbox", heldUpBy("FailedCreatePodSandBox"), `failed to setup network for sandbox "<id>": [team-<n>/<pod>/<uid>]: <ip> is in use`},
+	{"Exited", exitedWith("Error"), `{"ts":1772445600.<n>,"host":"<pod>","msg":"bad object at 0x7f3a9b21<n>"}`},
+	{"FailedSandbox", heldUpBy("FailedCreatePodSandBox"), `failed to setup network for sandbox "<id>": [team-<n>/<pod>/<uid>]: <ip> is in use on cali0f3a9b21<n>`},
 	{"FailedSandbox", heldUpBy("FailedCreatePodSandBox"), `failed to reserve sandbox name "<pod>_team-<n>_<uid>_0"`},
 	{"FailedMount", heldUpBy("FailedMount"), `MountVolume.SetUp failed for volume "kube-api-access-<n>" : failed to fetch token`},
-	{"ImagePull", withoutImage, "cannot reach <ip>"},
-	{"Unschedulable", withoutNode, "0/<n> nodes are available: <reasons>."},
-	{"FailedCreate", refusedPod, `pods "<pod>" is forbidden: exceeded quota: q, requested: cpu=4, used: cpu=<n>m, limited: cpu=9`},
+	{"ImagePull", withoutImage, "cannot reach https://<ip>/blob?verify=<n>"},
+	{"Unschedulable", withoutNode, "0/<n> nodes are available: <reasons>, 1 node(s) had untolerated taint {ToBeDeletedByClusterAutoscaler: <n>}."},
+	{"FailedCreate", refusedPod, `pods "<pod>" is forbidden: exceeded quota: q, requested: cpu=<n>m, used: cpu=<n>m, limited: cpu=9`},
 }
 
 func withDetails(r *rand.Rand, message, pod string) string {

@@ -25,7 +25,7 @@ func pendingWorkload(name, message string, seconds int) string {
 }
 
 func TestReasonOfAQueuedJob(t *testing.T) {
-	const name, shown, unknown = "job-j-3fa91", "in queue team. The Workload job-j-3fa91 has the event Pending: no quota.", "The input does not say why"
+	const name, shown, unknown = "job-j-3fa91", "in queue team.\nThe Workload job-j-3fa91 has the event Pending: no quota.", "The input does not say why"
 	queued, pending := queuedJob("j", inQueue), pendingWorkload(name, "no quota", 5)
 	created := event("Job/j", "CreatedWorkload", "Created Workload: default/"+name, 0)
 	ofJobSet := queuedJob("j", ownedBy("JobSet", "train"))
@@ -36,7 +36,8 @@ func TestReasonOfAQueuedJob(t *testing.T) {
 		"quota reserved":       {queued + pending + workloadEvent(name, "QuotaReserved", "reserved", 6), unknown},
 		"started":              {queued + pending + event("Job/j", "Started", "Admitted", 6), unknown},
 		"evicted":              {queued + pending + workloadEvent(name, "EvictedDueToDeactivated", "deactivated", 6), "EvictedDueToDeactivated"},
-		"preempted":            {queued + event("Job/j", "Stopped", "Preempted", 4) + pending, "event Stopped: Preempted"},
+		"preempted":            {queued + event("Job/j", "Stopped", "Preempted", 4) + pending, "event Stopped: Preempted.\nThe Workload"},
+		"older Kueue":          {queued + workloadEvent(name, "Pending", "no quota", 5), shown},
 		"another namespace":    {queued + strings.Replace(pending, "default", "other", 1), unknown},
 		"another API group":    {queued + strings.Replace(pending, "kueue.x-k8s.io", "scheduling.k8s.io", 1), unknown},
 		"earlier Job":          {queued + pendingWorkload(name, "no quota", -5), unknown},
@@ -44,7 +45,7 @@ func TestReasonOfAQueuedJob(t *testing.T) {
 		"longer name":          {queued + pendingWorkload("job-j-2-3fa91", "no quota", 5), unknown},
 		"hand-made Workload":   {queued + pendingWorkload("job-j-large", "no quota", 5), unknown},
 		"no queue":             {queuedJob("j", ""), "is suspended. It creates no pods until spec.suspend"},
-		"queued JobSet":        {ofJobSet + pendingWorkload("jobset-train-b04d5", "no quota", 5), "waits for Kueue. The Workload jobset-train-b04d5"},
+		"queued JobSet":        {ofJobSet + pendingWorkload("jobset-train-b04d5", "no quota", 5), "waits for Kueue.\nThe Workload jobset-train-b04d5"},
 		"suspended JobSet":     {ofJobSet, "until its JobSet train resumes it"},
 		"MultiKueue":           {testJob{meta: inQueue, spec: "suspend: true, managedBy: kueue.x-k8s.io/multikueue"}.yaml() + pending, shown},
 	} {
@@ -61,6 +62,16 @@ func TestQueuedJobsShareAParagraphByReason(t *testing.T) {
 	f := read(t, forecast.Options{Now: at(60)}, input)
 	assert.Equal(t, 2, paragraphsIn(f))
 	assert.Contains(t, f.String(), "199 more Jobs")
+}
+
+func TestEvictedJobsShareAParagraphByReason(t *testing.T) {
+	input := ""
+	for name, reason := range map[string]string{"a": "1 more needed", "b": "1 more needed", "c": "over the maximum"} {
+		workload := "job-" + name + "-3fa91"
+		stopped := event("Job/"+name, "Stopped", "Exceeded the PodsReady timeout default/"+workload, 4)
+		input += queuedJob(name, inQueue) + stopped + pendingWorkload(workload, reason, 5)
+	}
+	assert.Equal(t, 2, paragraphsIn(read(t, forecast.Options{Now: at(60)}, input)))
 }
 
 func TestTimeInAQueueIsNoRunTime(t *testing.T) {

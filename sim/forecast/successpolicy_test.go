@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim/forecast"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
@@ -41,5 +42,18 @@ func TestSuccessPolicyAfterAFailedIndex(t *testing.T) {
 				assert.NotContains(t, text, tooLate, name)
 			}
 		}
+	}
+}
+
+func TestFlakyJobWhoseSuccessPolicyIsLost(t *testing.T) {
+	for leader, want := range map[string]string{"0": "the Job fails at", "2": "The outcome is unknown"} {
+		j := testJob{
+			spec:   "completionMode: Indexed, completions: 4, backoffLimitPerIndex: 1, successPolicy: {rules: [{succeededIndexes: '" + leader + "'}]}",
+			status: "failedIndexes: '0', completedIndexes: '1'",
+			pods: pods(failedPod(0, 9, 1).withIndex(0), failedPod(20, 29, 1).withIndex(0),
+				failedPod(30, 39, 1).withIndex(1), succeededPod(50, 59).withIndex(1), runningPod(60).withIndex(2)),
+		}
+		f := read(t, forecast.Options{Now: at(61)}, j.yaml())
+		assert.Contains(t, f.String(), want)
 	}
 }

@@ -34,6 +34,7 @@ func TestMessageKeyKeepsCausesApart(t *testing.T) {
 		{diagnosis.FailedMount, `MountVolume.SetUp failed for volume "pvc-%s"`, ids},
 		{diagnosis.FailedMount, "access denied by server while mounting %s:/data", [2]string{"10.0.0.1", "10.0.0.2"}},
 		{diagnosis.FailedCreate, `pods "p" is forbidden: exceeded quota: %s, used: pods=2, limited: pods=2`, [2]string{"team-1", "team-2"}},
+		{diagnosis.FailedCreate, "exceeded quota: q, requested: cpu=%s, used: cpu=4, limited: cpu=4", [2]string{"1", "5"}},
 		{diagnosis.Suspended, "insufficient unused quota for cpu in flavor %s, 2 more needed", [2]string{"3090", "4090"}},
 		{diagnosis.Suspended, "ClusterQueue %s is inactive", [2]string{"2d", "3d"}},
 	} {
@@ -42,4 +43,11 @@ func TestMessageKeyKeepsCausesApart(t *testing.T) {
 		}
 		assert.NotEqual(t, key(test.values[0]), key(test.values[1]), test.message)
 	}
+}
+
+func TestMessageKeyIgnoresTheOrderOfASchedulersReasons(t *testing.T) {
+	key := func(reasons string) string {
+		return diagnosis.Finding{Cause: diagnosis.Cause{Kind: diagnosis.Unschedulable, Message: "0/3 nodes are available: " + reasons}}.MessageKey()
+	}
+	assert.Equal(t, key("1 Insufficient cpu, 2 Too many pods."), key("1 Too many pods, 2 Insufficient cpu."))
 }
