@@ -3,6 +3,7 @@ package legible_test
 import (
 	"fmt"
 	"math/big"
+	"strings"
 	"testing"
 	"time"
 
@@ -31,6 +32,11 @@ func TestParseDuration(t *testing.T) {
 		_, err := legible.ParseDuration(text)
 		assert.ErrorContains(t, err, "292 years", text)
 	}
+}
+
+func TestParseDurationRefusesAnEndlessText(t *testing.T) {
+	_, err := legible.ParseDuration(strings.Repeat("9", 5_000_000) + "s")
+	assert.EqualError(t, err, legible.DurationWanted, "an error about its size shows that the whole text was matched")
 }
 
 func TestParseDurationAgreesWithGo(t *testing.T) {
