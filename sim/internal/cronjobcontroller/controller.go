@@ -118,7 +118,7 @@ func (c *Controller) Why(stored *store.CronJob) []reasonlog.Explanation {
 	return nil
 }
 
-// Refusal returns the latest error with which admission refused a Job of a stored CronJob, and its
+// Refusal returns the latest error with which validation or admission refused a Job of a stored CronJob, and its
 // time. The error is empty if no Job was refused.
 func (c *Controller) Refusal(stored *store.CronJob) (string, time.Time) {
 	if s := c.state.Get(stored); s != nil {
