@@ -35,6 +35,7 @@ func BenchmarkCommands(b *testing.B) {
 	for _, command := range []string{
 		"lint -R apps",
 		"lint chart.yaml",
+		"whatif -R apps --fail-on critical,not-checked",
 		"diagnose export.yaml --now 2026-06-01T10:00:30Z",
 		"run job.yaml --set completions=100000 --set parallelism=1000 --show jobs",
 		"sweep job.yaml --runs 5000 --set failure=0.5 --engine full",
