@@ -22,3 +22,12 @@ func TestMutex(t *testing.T) {
 	assert.True(t, <-entered)
 	m.Unlock()
 }
+
+func TestNestedCalls(t *testing.T) {
+	var m gate.Mutex
+	m.Lock()
+	defer m.Unlock()
+	defer m.Calls()()
+	assert.Zero(t, testing.AllocsPerRun(10, func() { m.Calls()() }), "a nested call reads no stack trace")
+	assert.False(t, m.Enter(), "the outer call is still in force")
+}
