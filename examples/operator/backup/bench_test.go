@@ -19,7 +19,7 @@ func BenchmarkResult(b *testing.B) {
 		return cputime.Used() - began
 	}
 	compare := func(t *testing.T) {
-		s := scenario(t)
+		s := scenario(t, nightly())
 		with += cost(t, s)
 		s.Result = nil
 		without += cost(t, s)

@@ -66,10 +66,12 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 		if err := ctrl.SetControllerReference(backup, j, r.Scheme()); err != nil {
 			return ctrl.Result{}, err
 		}
-		if err := r.Create(ctx, j); client.IgnoreAlreadyExists(err) != nil {
+		backup.Data["phase"] = "Running"
+		if err := r.Create(ctx, j); apierrors.IsInvalid(err) { // for example, the name is too long
+			backup.Data["phase"] = "Failed"
+		} else if client.IgnoreAlreadyExists(err) != nil {
 			return ctrl.Result{}, err
 		}
-		backup.Data["phase"] = "Running"
 	case "Running":
 		if err := r.Jobs.Get(ctx, req.NamespacedName, j); apierrors.IsNotFound(err) {
 			backup.Data["phase"] = "Failed"

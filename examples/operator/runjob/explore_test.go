@@ -1,9 +1,12 @@
 package runjob
 
 import (
+	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -11,6 +14,7 @@ import (
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/kube"
 	"github.com/jobsim/jobsim/sim/kube/simenv"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -42,5 +46,18 @@ func TestPoll(t *testing.T) {
 				assert.ErrorIs(t, c.Err, ErrFailed)
 			}
 		},
+	})
+}
+
+func TestLongNames(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		k, err := kube.New(sim.Config{})
+		require.NoError(t, err)
+		defer k.Follow(sim.RealClock{})()
+		j := migration()
+		j.Name = "db." + strings.Repeat("x", 51)
+		assert.NoError(t, Poll(t.Context(), k.Clientset(), j))
+		j.Name += "x"
+		assert.ErrorContains(t, Poll(t.Context(), k.Clientset(), j), "must be no more than 63")
 	})
 }

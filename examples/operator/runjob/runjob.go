@@ -27,6 +27,9 @@ var ErrFailed = errors.New("the Job has failed")
 
 // Poll runs a copy of template to its end, and reads the Job's status every five seconds. A Job may
 // never end, so give ctx a timeout or the Job activeDeadlineSeconds.
+//
+// The copy's name is nine characters longer than the template's. Poll returns NotFound if the Job is
+// deleted between two reads, so a ttlSecondsAfterFinished should last several minutes.
 func Poll(ctx context.Context, c kubernetes.Interface, template *batchv1.Job) error {
 	return run(ctx, c, template, poll)
 }
