@@ -25,7 +25,7 @@ func pendingWorkload(name, message string, seconds int) string {
 }
 
 func TestReasonOfAQueuedJob(t *testing.T) {
-	const name, shown, unknown = "job-j-3fa91", "in queue team.\nThe Workload job-j-3fa91 has the event Pending: no quota.", "The input does not say why"
+	const name, shown, unknown = "job-j-3fa91", "in queue team.\nThe Workload job-j-3fa91 has the event Pending: no quota.", "No event in the input says why"
 	queued, pending := queuedJob("j", inQueue), pendingWorkload(name, "no quota", 5)
 	created := event("Job/j", "CreatedWorkload", "Created Workload: default/"+name, 0)
 	ofJobSet := queuedJob("j", ownedBy("JobSet", "train"))

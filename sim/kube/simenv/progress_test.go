@@ -74,7 +74,7 @@ func TestNoticeOfASlowCase(t *testing.T) {
 	const (
 		slow   = "jobsim: TestNoticeOfASlowCase is slow in case none: 5m of virtual time took 10s.\n"
 		latest = ", most recently GET /apis/batch/v1/namespaces/default/jobs/gone (status 404).\n"
-		advice = "  If it polls or retries in a loop, end that loop, or give it a much longer pause in the test.\n"
+		advice = "  If your code polls or retries in a loop, end that loop, or give it a much longer pause in the test.\n"
 	)
 	for name, test := range map[string]struct {
 		requests int
