@@ -1,0 +1,89 @@
+package sim_test
+
+import (
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+)
+
+// This file has the other direction of TestExplanationsStateTheFacts: a sentence that is needed must be there.
+
+// mainOf returns the status of container main, which is empty until the kubelet has reported it.
+func mainOf(p *pod.Pod) pod.ContainerStatus {
+	if len(p.Status.ContainerStatuses) == 0 {
+		return pod.ContainerStatus{}
+	}
+	return p.Status.ContainerStatuses[0]
+}
+
+// observeStop records what container main was doing when its pod was deleted, and whether it then exited with 0.
+func (f *facts) observeStop(p *podFacts, at time.Duration) {
+	main := mainOf(p.Pod)
+	if p.DeletionTimestamp == nil {
+		if main.State.Running != nil && (!p.runs || main.RestartCount != p.runNumber-1) {
+			p.runStarted, p.runNumber = at, main.RestartCount+1
+		}
+		p.runs = main.State.Running != nil
+		return
+	}
+	if end := main.State.Terminated; end != nil && p.runs && !p.wasStopped {
+		p.wasStopped = true
+		// A status has whole seconds, so an exit in the second of the decision may also have preceded it.
+		exited := end.FinishedAt.Sub(sim.DefaultStart)
+		p.mayHaveExitedLate = end.ExitCode == 0 && f.decision.job != nil && exited >= f.decision.at.Truncate(time.Second)
+		p.exitedLate = p.mayHaveExitedLate && (f.withdrawn(p) || exited > f.decision.at)
+	}
+}
+
+// hasExitCode reports whether a container of the pod has ended with the code.
+func (p *podFacts) hasExitCode(code int) bool {
+	for s := range p.Status.AllContainers() {
+		if end := s.State.Terminated; end != nil && int(end.ExitCode) == code {
+			return true
+		}
+	}
+	return false
+}
+
+// stopped reports whether the decision stopped a run of the pod that had not failed.
+func (f *facts) stopped(p *podFacts) bool { return f.withdrawn(p) && p.runs && !p.cutOff }
+
+// stoppedLastRestart reports whether the decision stopped the run that began with the Job's last restart.
+func (f *facts) stoppedLastRestart() bool {
+	var last time.Duration
+	for _, p := range f.pods {
+		if f.withdrawn(p) && p.restarts > 0 {
+			last = max(last, p.runStarted)
+		}
+	}
+	return f.count(func(p *podFacts) bool { return f.stopped(p) && p.runNumber > 1 && p.runStarted == last }) > 0
+}
+
+var (
+	saysStopped  = regexp.MustCompile(`gave up .* the last run|still running|deleted (the|\d+) unfinished pod`)
+	saysLateExit = regexp.MustCompile(`container main exited (with code 0 during|successfully)`)
+)
+
+// checkOmissions checks that the explanation of a failed Job mentions the runs that were stopped before they had
+// failed, and the runs that exited with 0 after the decision.
+func (f *facts) checkOmissions(lines []string) {
+	const mostLines, optionalLines = 10, 2 // an explanation omits these sentences rather than grow longer
+	if f.decision.job.Status.Conditions[0].Type != job.FailureTarget || len(lines)+optionalLines > mostLines {
+		return
+	}
+	if f.count(f.stopped) > 0 {
+		f.check(saysStopped.MatchString(f.text), "a stopped run")
+	}
+	usedUpByRestarts := f.decision.job.Status.Conditions[0].Reason == job.ReasonBackoffLimitExceeded &&
+		f.failures() <= int(*f.decision.job.Spec.BackoffLimit)
+	if usedUpByRestarts && len(f.lostUntil) == 0 {
+		f.check(strings.Contains(f.text, "gave up") == f.stoppedLastRestart(), "the run after the last restart")
+	}
+	if f.count(func(p *podFacts) bool { return p.exitedLate && !p.cutOff }) > 0 {
+		f.check(saysLateExit.MatchString(f.text), "an exit with 0 after the decision")
+	}
+}

@@ -1,0 +1,182 @@
+package sim_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// numberedExplanation runs the Job x with numbered pods, and returns its explanation.
+func numberedExplanation(t *testing.T, j *job.Job, w workload.Workload) string {
+	t.Helper()
+	return runToEnd(t, newRecording(t, sim.Config{Workload: w, NumberedPods: true}, j)).Result("default", "x").String()
+}
+
+func TestExplanationSaysWhatBecameOfTheLastRun(t *testing.T) {
+	const slow = "fail after 20s, succeed after 20s"
+	const rule = ". With OnFailure, it counts restarts, and does not wait to see whether that run succeeds.\n"
+	const deleted = "which is the backoffLimit.\nThe pod was deleted with its logs. With restartPolicy: Never"
+	oneRetry := job.New("x", "app").WithRestartPolicy(pod.RestartOnFailure).WithBackoffLimit(1)
+	oneRetry.Spec.Template.Spec.Containers[0].Name = "main"
+	three := oneRetry.WithCompletions(3).WithParallelism(3)
+	for name, test := range map[string]struct {
+		job          *job.Job
+		do           string
+		gaveUp, want string // gaveUp is empty if that sentence must be absent
+	}{
+		"one pod":        {job: oneRetry, do: slow, gaveUp: "1s into the last run", want: "\nThe pod was deleted with its logs. With"},
+		"a higher limit": {job: oneRetry.WithBackoffLimit(3), do: "fail after 5s", gaveUp: "1s into the last run"},
+		"a limit of 0":   {job: oneRetry.WithBackoffLimit(0), do: slow, gaveUp: "1s into the last run"},
+		"at a deadline":  {job: oneRetry.WithActiveDeadlineSeconds(20), do: slow, gaveUp: "at the start of the last run"},
+		"an init container": {
+			job: oneRetry.WithInitContainer("prepare", "tools"), do: slow,
+			gaveUp: "1s into the last run of container prepare",
+		},
+		"several pods": {
+			job: three, do: "fail after 20s, succeed after 1m",
+			gaveUp: "1s into the last run of container main in pod x-00001",
+			want:   "The pods were deleted with their logs, including 3 that were still running.",
+		},
+		"several pods, and a short last run": {
+			job: three, do: "fail after 5s, succeed x2 after 1m, fail",
+			want: "The pods were deleted with their logs, including 2 that were still running.",
+		},
+		"several pods that all fail at once": {job: three, do: "fail", want: "The pods were deleted with their logs. With"},
+
+		"the last run fails at once":   {job: oneRetry, do: "fail", want: deleted},
+		"the last run fails within 1s": {job: oneRetry.WithBackoffLimit(2), do: "fail after 1s", want: "\nThe pod was deleted with its logs. With"},
+		"a quick init container":       {job: oneRetry.WithInitContainer("prepare", "tools"), do: "fail after 20s, succeed after 0s, succeed after 1m"},
+		"Never":                        {job: oneRetry.WithRestartPolicy(pod.RestartNever), do: "fail after 20s", want: "exceeded its backoffLimit"},
+		"the Job completes":            {job: oneRetry.WithBackoffLimit(2), do: slow, want: "completed"},
+		"a deadline ends the Job":      {job: oneRetry.WithBackoffLimit(2).WithActiveDeadlineSeconds(30), do: slow, want: "DeadlineExceeded"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			text := numberedExplanation(t, test.job, workload.MustParseRun(test.do))
+			assert.Contains(t, text, test.want)
+			if test.gaveUp == "" {
+				assert.NotContains(t, text, "gave up")
+			} else {
+				assert.Contains(t, text, "\nThe Job controller gave up "+test.gaveUp+rule)
+			}
+		})
+	}
+}
+
+// Stories record the groups of a CronJob's summary, so the sentence about the last run must not split one.
+func TestLastRunDoesNotRegroupACronJobsJobs(t *testing.T) {
+	template := job.New("x", "app").WithRestartPolicy(pod.RestartOnFailure).WithBackoffLimit(1)
+	w := workload.MustParseRun("fail after 20s, 50% fail else fail after 20s")
+	c := newRecording(t, sim.Config{Workload: w}, cronjob.New("notify", "@hourly", template).WithFailedJobsHistoryLimit(20))
+	require.NoError(t, c.RunFor(10*time.Hour+30*time.Minute))
+	gaveUp := 0
+	for _, j := range c.Jobs("") {
+		gaveUp += strings.Count(c.Result("default", j.Name).String(), "gave up")
+	}
+	require.True(t, 0 < gaveUp && gaveUp < 10, "the Jobs must differ, but %d of 10 have the sentence", gaveUp)
+	assert.Contains(t, c.ExplainCronJob("default", "notify"), "\n10 Jobs failed")
+}
+
+func TestExplanationSaysHowStoppedContainersExited(t *testing.T) {
+	ignores := func(after time.Duration, code int32) workload.Outcome {
+		return workload.Outcome{After: after, ExitCode: code, Term: &workload.Termination{Ignore: true}}
+	}
+	one := job.New("x", "app").WithActiveDeadlineSeconds(30)
+	one.Spec.Template.Spec.Containers[0].Name = "main"
+	eight := one.WithCompletions(8).WithParallelism(8)
+	leader := eight.WithCompletionMode(job.Indexed)
+	leader.Spec.SuccessPolicy = &job.SuccessPolicy{Rules: []job.SuccessPolicyRule{{SucceededIndexes: new("0")}}}
+	failsLate := ignores(40*time.Second, 1)
+	const late = "exited successfully, but only after the outcome was decided."
+	for name, test := range map[string]struct {
+		job          *job.Job
+		work         workload.Workload
+		waited, late string // the starts of two sentences, or empty if the sentence must be absent
+	}{
+		"a success in the grace period": {
+			job: one, work: ignores(40*time.Second, 0),
+			waited: "pod x-00001 to stop: container main exited with code 0 during the grace period of 30s, after 10s.",
+		},
+		"a failure in the grace period": {
+			job: one, work: ignores(40*time.Second, 3),
+			waited: "pod x-00001 to stop: container main exited with code 3 during the grace period of 30s, after 10s.",
+		},
+		"a kill": {
+			job: one, work: ignores(time.Hour, 0),
+			waited: "pod x-00001 to stop: container main did not exit on SIGTERM within the grace period of 30s, and was killed after 30s.",
+		},
+		"equal codes": {
+			job: eight, work: ignores(40*time.Second, 0),
+			waited: "8 pods to stop: container main exited with code 0 during the grace period of 30s, after up to 10s.",
+		},
+		"different codes": {
+			job: eight, work: workload.Sequence(failsLate, failsLate, failsLate, ignores(40*time.Second, 0)),
+			waited: "8 pods to stop: container main ended during the grace period of 30s, after up to 10s.",
+			late:   "In 5 pods, container main ",
+		},
+		"an exit with 0 at SIGTERM": {
+			job: one, work: workload.Outcome{After: time.Hour, Term: &workload.Termination{}},
+			late: "In pod x-00001, container main ",
+		},
+		"a slower sidecar": {
+			job:    one.WithSidecar("proxy", "proxy"),
+			work:   workload.PerContainer(map[string]workload.Workload{"main": ignores(40*time.Second, 0), "proxy": ignores(time.Hour, 0)}),
+			waited: "pod x-00001 to stop: container proxy ended during",
+			late:   "In pod x-00001, container main ",
+		},
+		"only a sidecar exits with 0": {
+			job: one.WithSidecar("proxy", "proxy"),
+			work: workload.PerContainer(map[string]workload.Workload{
+				"main": workload.Outcome{Hang: true}, "proxy": workload.Outcome{Hang: true, Term: &workload.Termination{}},
+			}),
+		},
+		"an exit with 143 at SIGTERM": {job: one, work: workload.Outcome{After: time.Hour}},
+		"the Job succeeds": {
+			job: leader,
+			work: workload.PerIndex(map[int]workload.Workload{0: workload.Outcome{After: time.Second}}).
+				Else(workload.Outcome{After: time.Hour, Term: &workload.Termination{}}),
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			text := numberedExplanation(t, test.job, test.work)
+			assert.Equal(t, test.waited != "", strings.Contains(text, "The Job waited for "+test.waited), text)
+			assert.Equal(t, test.late != "", strings.Contains(text, test.late+late), text)
+		})
+	}
+}
+
+func TestIdleErrorNamesALostNode(t *testing.T) {
+	for name, test := range map[string]struct {
+		lost     string
+		recovers bool
+		want     string
+	}{
+		"the pod's node":   {lost: "east", want: "Running; its node east is lost"},
+		"another node":     {lost: "west", want: "Running"},
+		"a recovered node": {lost: "east", recovers: true, want: "Running"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			j := job.New("x", "app")
+			j.Spec.Template.Spec.NodeName = "east"
+			nodes := []sim.Node{{Name: "east"}, {Name: "west"}}
+			c := newCluster(t, sim.Config{Workload: workload.Outcome{Hang: true}, NumberedPods: true, Nodes: nodes}, j.WithBackoffLimit(0))
+			c.At(time.Minute, func(c *sim.Cluster) error { return c.LoseNode(test.lost) })
+			if test.recovers {
+				c.At(2*time.Minute, func(c *sim.Cluster) error { return c.RecoverNode(test.lost) })
+			}
+			var idle *sim.IdleError
+			require.ErrorAs(t, c.Run(), &idle)
+			assert.Contains(t, idle.Going, "pod default/x-00001: "+test.want)
+			require.Len(t, idle.Waits, 1)
+			assert.Empty(t, idle.Waits[0].Reason, "commands decide by this field")
+		})
+	}
+}
