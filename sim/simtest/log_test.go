@@ -58,6 +58,9 @@ func TestLoadLogsAssumptionsAndWarnings(t *testing.T) {
 		otherWorkload = "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Workload, rules: [{job: pay, container: other, run: succeed}]}\n"
 		unusedSecret  = "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, missing: [secret/other]}\n"
 	)
+	sleeping := func(seconds string) string {
+		return strings.Replace(plain, "image: app", "image: app, command: [sh, -c, 'sleep "+seconds+"; ./report']", 1)
+	}
 	succeeds := workload.Succeed()
 	schedulers := map[string]func() sched.Scheduler{"mine": func() sched.Scheduler { return idleScheduler{} }}
 	for _, c := range []struct {
@@ -66,6 +69,8 @@ func TestLoadLogsAssumptionsAndWarnings(t *testing.T) {
 		want           string
 	}{
 		{"no Workload", plain, sim.Config{}, "^" + assumed("container main of job pay") + "$"},
+		{"a long sleep", sleeping("120"), sim.Config{}, "^" + assumed("container main of job pay, although its script sleeps for at least 2m") + "$"},
+		{"a short sleep", sleeping("5"), sim.Config{}, "^" + assumed("container main of job pay") + "$"},
 		{"a Workload that misses the container", plain + otherWorkload, sim.Config{}, `^(Warning: .*\n)*$`},
 		{"an unknown scheduler", scheduled, sim.Config{Workload: succeeds}, `^Warning: .*schedulerName.*\n$`},
 		{"a scheduler in the Config", scheduled, sim.Config{Workload: succeeds, Schedulers: schedulers}, `^$`},
