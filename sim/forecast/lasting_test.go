@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -115,6 +116,22 @@ func TestTroubleOnRealNodes(t *testing.T) {
 		})
 	}
 }
+
+func TestEvictionsFromManyCordonedNodes(t *testing.T) {
+	export, err := os.ReadFile("testdata/nodes/evicting.yaml")
+	require.NoError(t, err)
+	evicted := "- kind: Pod\n" + strings.Split(string(export), "- kind: Pod\n")[1]
+	var pods string
+	for _, node := range []string{"c", "d", "e", "f"} {
+		pods += strings.NewReplacer("node-a", "node-"+node, "br4vf", "br4v"+node).Replace(uidOfPod.ReplaceAllString(evicted, "${1}"+node))
+		pods += fmt.Sprintf("- {kind: Event, involvedObject: {kind: Node, name: node-%s}, reason: NodeNotSchedulable, lastTimestamp: %q}\n", node, nodesDay+"14:13:30Z")
+	}
+	f := readExport(t, forecast.Options{}, "nodes/evicting", nodesDay+"14:14:06Z", evicted, pods)
+	assert.Contains(t, f.String(), "Nodes node-c, node-d, node-e and 1 more were cordoned")
+}
+
+// uidOfPod matches a pod's metadata up to the start of its own UID, which follows its owner's.
+var uidOfPod = regexp.MustCompile(`(metadata: .*uid: "?)`)
 
 func TestJobThatStartsBetweenTwoLists(t *testing.T) {
 	for name, test := range map[string]struct {

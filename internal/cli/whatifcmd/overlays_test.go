@@ -302,6 +302,10 @@ func TestADiffEditsOnlyWhatWasSeen(t *testing.T) {
 	gpus := func(n int) string { return quota(fmt.Sprintf("hard: {requests.nvidia.com/gpu: %d}", n)) }
 	const labelled = "---\n{apiVersion: batch/v1, kind: Job, metadata: {name: migrate}, spec: {template: {" +
 		"metadata: {labels: {job-name: migrate}}, spec: {restartPolicy: Never, containers: [{name: a, image: a}]}}}}\n"
+	trains := ""
+	for _, name := range []string{"a", "b", "c", "d"} {
+		trains += strings.Replace(train, "train", name, 1)
+	}
 	const script = blocking + "            command: [sh, -c, 'dump > /tmp/db && upload < /tmp/db']\n"
 	sleeps := strings.Replace(blocking, "jobsim.dev/run-time: 5m", "a: b", 1) + "            command: [sleep, '300']\n"
 	for _, c := range []struct {
@@ -324,6 +328,7 @@ func TestADiffEditsOnlyWhatWasSeen(t *testing.T) {
 			"backoffLimit: 2", "partly fixed"},
 
 		{"a shared quota", "", files{"in.yaml": score + train + gpus(1)}, "", "The quota team (requests.nvidia.com/gpu: 1) cannot hold this Job beside train"},
+		{"many Jobs in a quota", "--job export", files{"in.yaml": score + trains + gpus(1)}, "", "beside a, b, c and 1 more, so"},
 		{"a shared quota and --job", "--job export", files{"in.yaml": score + train + gpus(1)}, "", "beside train"},
 		{"a roomy quota and a job-name label", "", files{"in.yaml": blocking + labelled + quota("hard: {pods: 50}")}, "Seconds: 2400", ""},
 		{"the same with --job", "--job export", files{"in.yaml": blocking + labelled + quota("hard: {pods: 50}")}, "Seconds: 2400", ""},

@@ -40,3 +40,9 @@ func FuzzLine(f *testing.F) {
 		assert.LessOrEqual(t, len(line), 10*(MaxText+50))
 	})
 }
+
+func TestShortList(t *testing.T) {
+	for items, want := range map[string]string{"": "", "a": "a", "a b": "a and b", "a b c": "a, b and 1 more", "a b c d": "a, b and 2 more"} {
+		assert.Equal(t, want, ShortList(strings.Fields(items), 2))
+	}
+}
