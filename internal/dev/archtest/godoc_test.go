@@ -1,7 +1,9 @@
 package archtest
 
 import (
+	"os"
 	"os/exec"
+	"regexp"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -21,5 +23,22 @@ func TestGoDocShowsConstructors(t *testing.T) {
 		out, err := exec.CommandContext(t.Context(), "go", "doc", module+"/"+c.pkg, c.typ).CombinedOutput()
 		require.NoError(t, err, "%s", out)
 		assert.Contains(t, string(out), "\nfunc "+c.constructor+"(", "Give each field of type error a name, and let variables infer that type.")
+	}
+}
+
+// Users find a way to disrupt a pod or a node in the package comment, so its list must have each.
+func TestPackageCommentListsEachDisruption(t *testing.T) {
+	host.NeedGo(t)
+	sources(t)
+	comment, err := os.ReadFile("../../../sim/doc.go")
+	require.NoError(t, err)
+	methods, err := exec.CommandContext(t.Context(), "go", "doc", module+"/sim", "Cluster").Output()
+	require.NoError(t, err)
+	disruptions := regexp.MustCompile(`\*Cluster\) (\w+Node|Evict\w+|Kill\w+|\w+Kubelet|\w+OutOfService|DeletePod)\(`).FindAllSubmatch(methods, -1)
+	require.NotEmpty(t, disruptions)
+	for _, m := range disruptions {
+		if name := string(m[1]); name != "SetNode" { // which is deprecated
+			assert.Contains(t, string(comment), "[Cluster."+name+"]")
+		}
 	}
 }
