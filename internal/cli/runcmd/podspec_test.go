@@ -114,3 +114,40 @@ spec:
 		"apply -f new.yaml", "run 1m", "get pods -o jsonpath={.items[0].spec.volumes}")
 	assert.Contains(t, out, `[{"emptyDir":{},"name":"b"},{"hostPath":{"path":"/a","type":""},"name":"a"}]`)
 }
+
+func TestResourcesIndentedAsAFieldOfThePod(t *testing.T) {
+	const gpu = "resources: {limits: {nvidia.com/gpu: 1}},"
+	for _, command := range []string{"run", "lint", "whatif --fail-on critical,not-checked"} {
+		status, stdout, stderr := clitest.OnFile(t, clitest.JobWith("", gpu, ""), strings.Fields(command)...)
+		assert.Equal(t, 2, status, "%s: %s", command, stderr)
+		assert.Contains(t, stdout+stderr, `Unsupported value: "nvidia.com/gpu"`, command)
+
+		status, stdout, stderr = clitest.OnFile(t, clitest.JobWith("", "", gpu), strings.Fields(command)...)
+		assert.Zero(t, status, "%s: %s", command, stderr)
+		assert.NotContains(t, stdout+stderr, "Unsupported", command)
+	}
+}
+
+func TestDiagnoseReadsInvalidPodLevelResources(t *testing.T) {
+	const spec = "{restartPolicy: Never, resources: {limits: {nvidia.com/gpu: 1}}, containers: [{name: main, image: app, command: [sleep, '600']}]}"
+	const created = "creationTimestamp: '2026-03-02T10:00:00Z'"
+	status, stdout, stderr := clitest.OnFile(t, `kind: List
+items: [
+  {apiVersion: batch/v1, kind: Job, metadata: {name: j, uid: j, `+created+`}, spec: {template: {spec: `+spec+`}},
+   status: {active: 1, startTime: '2026-03-02T10:00:00Z'}},
+  {apiVersion: v1, kind: Pod, spec: `+strings.Replace(spec, "{", "{nodeName: a, ", 1)+`,
+   metadata: {name: j-1, uid: p, `+created+`, ownerReferences: [{apiVersion: batch/v1, kind: Job, name: j, uid: j, controller: true}]},
+   status: {phase: Running, containerStatuses: [{name: main, state: {running: {startedAt: '2026-03-02T10:00:00Z'}}}]}}]`, "diagnose")
+	assert.Zero(t, status, stderr)
+	assert.Contains(t, stdout, "Pod j-1 has been running since 10:00:00.")
+}
+
+// A JSON patch gets the empty fields that Kubernetes encodes, but a policy has no such field as status.
+func TestPatchOfAPolicyGivesNoWarning(t *testing.T) {
+	_, stdout, stderr := clitest.ShellWith(`apply -f - <<EOF
+{apiVersion: v1, kind: LimitRange, metadata: {name: l}, spec: {limits: [{type: Container, max: {cpu: 1}}]}}
+EOF
+kubectl patch limitrange l --type json -p '[{"op": "add", "path": "/metadata/labels", "value": {"a": "b"}}]'
+`)
+	assert.Equal(t, "limitrange/l created\nlimitrange/l patched\n", stdout+stderr)
+}
