@@ -17,6 +17,10 @@ func TestChartsRenderAsInTheCluster(t *testing.T) {
 	named := func(length int) string {
 		return cronJobOf("batch/v1", "{{ .Release.Name }}-"+strings.Repeat("a", length))
 	}
+	sharded := "apiVersion: batch/v1\nkind: CronJob\nmetadata:\n  name: {{ .Release.Name }}-" + strings.Repeat("a", 39) + `
+spec: {schedule: "0 3 * * *", jobTemplate: {spec: {activeDeadlineSeconds: 7200, completionMode: Indexed, completions: 16, parallelism: 16,
+  template: {spec: {restartPolicy: Never, containers: [{name: main, image: "app:1"}]} } } } }
+`
 	for _, c := range []struct {
 		name, line, template string
 		status               int
@@ -38,6 +42,10 @@ func TestChartsRenderAsInTheCluster(t *testing.T) {
 		{"long name", "lint", named(45), 0, "--name-template=NAME\n2 Jobs checked"},
 		{"long name in any release", "lint", named(51), 2, "release-name-a"},
 		{"long name in this release", "lint --helm-arg=--name-template=production", named(45), 2, "production-a"},
+		{"long hostname", "lint", sharded, 0, "--name-template=NAME\n2 Jobs checked"},
+		{"long hostname at the gate", "whatif --fail-on critical,not-checked", sharded, 0, "--name-template=NAME"},
+		{"long hostname in this release", "lint --helm-arg=--name-template=production12", sharded, 1, "never-fires"},
+		{"invalid Jobs in any release", "lint", strings.Replace(sharded, "template: {", "template: {metadata: {labels: {job-name: a}}, ", 1), 1, "release-name-"},
 		{"other namespace", "lint -n prod", jobWithRetries("w\n  namespace: other", "6"), 0, "2 Jobs checked"},
 		{"named List", "lint", "{apiVersion: v1, kind: List, metadata: {name: a}, items: []}", 0, "1 Job checked"},
 	} {
