@@ -76,7 +76,7 @@ func (f *facts) checkOmissions(lines []string) {
 		return
 	}
 	if f.count(f.stopped) > 0 {
-		f.check(saysStopped.MatchString(f.text), "a stopped run")
+		f.check(f.says(saysStopped, f.text), "a stopped run")
 	}
 	usedUpByRestarts := f.decision.job.Status.Conditions[0].Reason == job.ReasonBackoffLimitExceeded &&
 		f.failures() <= int(*f.decision.job.Spec.BackoffLimit)
@@ -84,6 +84,6 @@ func (f *facts) checkOmissions(lines []string) {
 		f.check(strings.Contains(f.text, "gave up") == f.stoppedLastRestart(), "the run after the last restart")
 	}
 	if f.count(func(p *podFacts) bool { return p.exitedLate && !p.cutOff }) > 0 {
-		f.check(saysLateExit.MatchString(f.text), "an exit with 0 after the decision")
+		f.check(f.says(saysLateExit, f.text), "an exit with 0 after the decision")
 	}
 }

@@ -22,6 +22,7 @@ import (
 // Each time and count in the reasons for a Job and its pods must agree with the revisions.
 func TestReasonsAgreeWithTheRun(t *testing.T) {
 	t.Parallel()
+	matched := map[string]int{}
 	for _, seed := range foreverSeeds() {
 		s := troubledJobs(seed)
 		// A reason states what a component sees and plans, so nothing may be refused or seen late.
@@ -34,6 +35,9 @@ func TestReasonsAgreeWithTheRun(t *testing.T) {
 
 		for _, r := range claimsOf(t, s.text, c.WhyJob("", "j0")) {
 			run.checkJobReason(r)
+			if r.says(afterLastFailure) {
+				matched[afterLastFailure]++
+			}
 		}
 		for _, p := range run.pods {
 			if strings.HasSuffix(s.disruption, "loss") && p.created <= disruptionTime {
@@ -44,9 +48,13 @@ func TestReasonsAgreeWithTheRun(t *testing.T) {
 			}
 		}
 	}
+	assertMatched(t, matched, afterLastFailure)
 }
 
 const reasonHorizon = 50 * time.Minute
+
+// afterLastFailure is a phrase that a check forbids in some states, so that check would pass if it were reworded.
+const afterLastFailure = "after the last failure"
 
 // A claim is a reason that a test compares with a run.
 type claim struct {
@@ -225,7 +233,7 @@ func (o *observedRun) checkBackOff(c claim) {
 		}
 	}
 	from := c.until - c.duration(1)
-	c.check(hasTime(exits, from) || hasTime(unready, from) && !c.says("after the last failure"), "wrong start of the back-off")
+	c.check(hasTime(exits, from) || hasTime(unready, from) && !c.says(afterLastFailure), "wrong start of the back-off")
 	if *o.job.Spec.Parallelism == 1 && o.job.Spec.ActiveDeadlineSeconds == nil && c.until < reasonHorizon {
 		c.check(hasTime(creations, c.until), "no pod is created")
 	}

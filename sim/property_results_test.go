@@ -20,11 +20,12 @@ import (
 // The times, waits and exit codes of a Result, the Totals and the timeline must agree with the revisions.
 func TestResultsAgreeWithTheRun(t *testing.T) {
 	t.Parallel()
+	matched := map[string]int{}
 	for _, seed := range foreverSeeds() {
 		s := retriedJob(seed)
 		run := watchRun(t, s, true)
 		run.checkDuration()
-		run.checkExitCodes()
+		run.checkExitCodes(matched)
 		if s.disruption == "Job deletion" || seed%8 == 0 {
 			watchRun(t, s, false).checkDuration()
 		}
@@ -36,8 +37,9 @@ func TestResultsAgreeWithTheRun(t *testing.T) {
 			run.checkRestarts(p)
 			run.checkReplacement(p)
 		}
-		run.checkExplainedWaits()
+		run.checkExplainedWaits(matched)
 	}
+	assertMatched(t, matched, exitNote, controllerWaits.String(), kubeletWaits.String())
 }
 
 // resultHorizon is an odd time, so that few changes coincide with it.
@@ -195,13 +197,16 @@ func (w *watchedRun) checkWastedTime() {
 	w.check(w.totals.WastedTime == want, "WastedTime", w.totals.WastedTime, want)
 }
 
+const exitNote = "failed, exit %d"
+
 // checkExitCodes checks that a failed pod is drawn with the code of a container that failed it.
-func (w *watchedRun) checkExitCodes() {
+func (w *watchedRun) checkExitCodes(matched map[string]int) {
 	for _, lane := range w.drawn.Lanes {
 		var code int32
-		if _, err := fmt.Sscanf(lane.Note, "failed, exit %d", &code); err != nil {
+		if _, err := fmt.Sscanf(lane.Note, exitNote, &code); err != nil {
 			continue
 		}
+		matched[exitNote]++
 		p, found := w.podNamed(lane.Pods[len(lane.Pods)-1].Name), false
 		for s := range p.Status.AllContainers() {
 			exit := s.State.Terminated
@@ -313,7 +318,7 @@ var (
 	anyDuration     = regexp.MustCompile(`\d[\d.hms]*[hms]\b`)
 )
 
-func (w *watchedRun) checkExplainedWaits() {
+func (w *watchedRun) checkExplainedWaits(matched map[string]int) {
 	var gaps []time.Duration
 	for _, p := range w.pods {
 		for _, old := range w.replaced(p) {
@@ -326,6 +331,7 @@ func (w *watchedRun) checkExplainedWaits() {
 	text := w.result.String()
 	for sentence, waits := range map[*regexp.Regexp][]time.Duration{controllerWaits: gaps, kubeletWaits: w.result.Waits()} {
 		for _, word := range anyDuration.FindAllString(sentence.FindString(text), -1) {
+			matched[sentence.String()]++
 			said, err := time.ParseDuration(word)
 			require.NoError(w.t, err)
 			w.check(slices.ContainsFunc(waits, func(d time.Duration) bool { return isNear(d, said) }), "wait in the explanation", said, waits)

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -182,9 +183,14 @@ func troubledRun(t *testing.T, r *rand.Rand) *sim.Cluster {
 	return c
 }
 
-// causePhrase finds the words that name a cause, without the counts, times and pod names around them.
-var causePhrase = regexp.MustCompile(`(?i)(init )?container \w+ (exited with code \d+|ran out of memory)|exceeded (its|their) own activeDeadlineSeconds|` +
-	`waiting (for a node|for image|to start|in ContainerCreating for a volume) [^\n]*|exceeded quota|serviceaccount "\w+" not found`)
+// causePhrases find the words that name a cause, without the counts, times and pod names around them.
+var causePhrases = []string{
+	`(init )?container \w+ exited with code \d+`, `(init )?container \w+ ran out of memory`, `exceeded its own activeDeadlineSeconds`,
+	`waiting for a node [^\n]*`, `waiting for image [^\n]*`, `waiting to start [^\n]*`, `waiting in ContainerCreating for a volume [^\n]*`,
+	`exceeded quota`, `serviceaccount "\w+" not found`,
+}
+
+var causePhrase = regexp.MustCompile("(?i)" + strings.Join(causePhrases, "|"))
 
 func causesIn(text string) []string {
 	return causePhrase.FindAllString(strings.ToLower(strings.ReplaceAll(text, "their own", "its own")), -1)
@@ -192,12 +198,20 @@ func causesIn(text string) []string {
 
 // TestCauseMatchesTheSimulation cuts random runs, also after their end, and gives the forecast no workload.
 func TestCauseMatchesTheSimulation(t *testing.T) {
-	kinds := map[string]int{}
+	kinds, phrases := map[string]int{}, map[string]bool{}
 	for seed := range slow.Sample(80, 10_000) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		c := troubledRun(t, r)
 		require.NoError(t, c.RunFor(time.Duration(r.Int64N(int64(time.Minute<<r.IntN(8))))))
-		kinds[causeIn(checkCause(t, c, fmt.Sprint("seed ", seed), false)).Kind]++
+		f := checkCause(t, c, fmt.Sprint("seed ", seed), false)
+		kinds[causeIn(f).Kind]++
+		for _, phrase := range causesIn(f.String()) {
+			phrases[phrase] = true
+		}
+	}
+	found := strings.Join(slices.Sorted(maps.Keys(phrases)), "\n")
+	for _, pattern := range causePhrases {
+		assert.Regexp(t, "(?i)"+pattern, found, "nothing matched this phrase, so it is not compared")
 	}
 	for _, kind := range []string{"Exited", "OOMKilled", "PodDeadline", "FailedCreate", "FailedMount", "CannotStart", "ImagePull", "Unschedulable"} {
 		assert.Positive(t, kinds[kind], kind)

@@ -101,7 +101,7 @@ func TestADiffLosesNoRuns(t *testing.T) {
 	}
 }
 
-var backlogSample = flag.Uint64("crowded-jobs", slow.Sample(1, 12), "the number of random CronJobs that TestPropertiesOfCrowdedCronJobs checks")
+var backlogSample = flag.Uint64("crowded-jobs", slow.Sample(2, 12), "the number of random CronJobs that TestPropertiesOfCrowdedCronJobs checks")
 
 // randomCrowdedSketch returns a CronJob whose runs may compete for nodes or for a quota.
 func randomCrowdedSketch(r *rand.Rand) sketch {
@@ -122,6 +122,7 @@ func randomCrowdedSketch(r *rand.Rand) sketch {
 }
 
 func TestPropertiesOfCrowdedCronJobs(t *testing.T) {
+	anyIsBlocked := false
 	for seed := range *backlogSample {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(seed, 2))
@@ -132,7 +133,9 @@ func TestPropertiesOfCrowdedCronJobs(t *testing.T) {
 				clitest.InDirectory(t, input.String())
 				status, stdout, stderr := clitest.Invoke("whatif", "in.yaml", "--fail-on", "critical", "-o", "json", "--only", "hang")
 				require.Less(t, status, 2, stderr)
-				return strings.Contains(stdout, `"kind": "blocksLaterRuns"`)
+				isBlocked := strings.Contains(stdout, `"kind": "blocksLaterRuns"`)
+				anyIsBlocked = anyIsBlocked || isBlocked
+				return isBlocked
 			}
 			wait := pick(r, gated, besideDB, gated+besideDB)
 			blocksDespiteWait := blocks(wait)
@@ -146,6 +149,7 @@ func TestPropertiesOfCrowdedCronJobs(t *testing.T) {
 			t.Run("in a repository", func(t *testing.T) { assertDiffKeepsDeployedRuns(t, r) })
 		})
 	}
+	assert.True(t, anyIsBlocked, "no report had the weakness that this test compares")
 }
 
 // randomRepository returns a CronJob that may share a quota with a second one. Two of three repositories also have the
