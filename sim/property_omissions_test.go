@@ -65,7 +65,7 @@ func (f *facts) stoppedLastRestart() bool {
 
 var (
 	saysStopped  = regexp.MustCompile(`gave up .* the last run|still running|deleted (the|\d+) unfinished pod`)
-	saysLateExit = regexp.MustCompile(`container main exited (with code 0 during|successfully)`)
+	saysLateExit = regexp.MustCompile(`container main exited with (code 0 during|0 after)`)
 )
 
 // checkOmissions checks that the explanation of a failed Job mentions the runs that were stopped before they had
@@ -77,6 +77,9 @@ func (f *facts) checkOmissions(lines []string) {
 	}
 	if f.count(f.stopped) > 0 {
 		f.check(f.says(saysStopped, f.text), "a stopped run")
+	}
+	if strings.Contains(f.text, "logs while it was still") || strings.Contains(f.text, "logs while they were still") {
+		f.check(f.count(f.stopped) == f.count(f.withdrawn) || len(f.lostUntil) > 0, "all the pods were still running")
 	}
 	usedUpByRestarts := f.decision.job.Status.Conditions[0].Reason == job.ReasonBackoffLimitExceeded &&
 		f.failures() <= int(*f.decision.job.Spec.BackoffLimit)

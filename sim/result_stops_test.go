@@ -23,7 +23,7 @@ func numberedExplanation(t *testing.T, j *job.Job, w workload.Workload) string {
 
 func TestExplanationSaysWhatBecameOfTheLastRun(t *testing.T) {
 	const slow = "fail after 20s, succeed after 20s"
-	const rule = ". With OnFailure, it counts restarts, and does not wait to see whether that run succeeds.\n"
+	const rule = ". With OnFailure, the controller counts restarts, and does not wait to see whether that run succeeds.\n"
 	const deleted = "which is the backoffLimit.\nThe pod was deleted with its logs. With restartPolicy: Never"
 	oneRetry := job.New("x", "app").WithRestartPolicy(pod.RestartOnFailure).WithBackoffLimit(1)
 	oneRetry.Spec.Template.Spec.Containers[0].Name = "main"
@@ -44,17 +44,24 @@ func TestExplanationSaysWhatBecameOfTheLastRun(t *testing.T) {
 		"several pods": {
 			job: three, do: "fail after 20s, succeed after 1m",
 			gaveUp: "1s into the last run of container main in pod x-00001",
-			want:   "The pods were deleted with their logs, including 3 that were still running.",
+			want:   "The pods were deleted with their logs while they were still running.",
 		},
 		"several pods, and a short last run": {
 			job: three, do: "fail after 5s, succeed x2 after 1m, fail",
-			want: "The pods were deleted with their logs, including 2 that were still running.",
+			want: "The pods were deleted with their logs while 2 of them were still running.",
+		},
+		"a quick init container": {
+			job: oneRetry.WithInitContainer("prepare", "tools"), do: "fail after 20s, succeed after 500ms",
+			want: "The pod was deleted with its logs while it was still running.",
+		},
+		"a sidecar": {
+			job: oneRetry.WithSidecar("proxy", "proxy", "sleep", "5"), do: "afterInit succeed after 1m",
+			want: "The pod was deleted with its logs while it was still running.",
 		},
 		"several pods that all fail at once": {job: three, do: "fail", want: "The pods were deleted with their logs. With"},
 
 		"the last run fails at once":   {job: oneRetry, do: "fail", want: deleted},
 		"the last run fails within 1s": {job: oneRetry.WithBackoffLimit(2), do: "fail after 1s", want: "\nThe pod was deleted with its logs. With"},
-		"a quick init container":       {job: oneRetry.WithInitContainer("prepare", "tools"), do: "fail after 20s, succeed after 0s, succeed after 1m"},
 		"Never":                        {job: oneRetry.WithRestartPolicy(pod.RestartNever), do: "fail after 20s", want: "exceeded its backoffLimit"},
 		"the Job completes":            {job: oneRetry.WithBackoffLimit(2), do: slow, want: "completed"},
 		"a deadline ends the Job":      {job: oneRetry.WithBackoffLimit(2).WithActiveDeadlineSeconds(30), do: slow, want: "DeadlineExceeded"},
@@ -95,7 +102,7 @@ func TestExplanationSaysHowStoppedContainersExited(t *testing.T) {
 	leader := eight.WithCompletionMode(job.Indexed)
 	leader.Spec.SuccessPolicy = &job.SuccessPolicy{Rules: []job.SuccessPolicyRule{{SucceededIndexes: new("0")}}}
 	failsLate := ignores(40*time.Second, 1)
-	const late = "exited successfully, but only after the outcome was decided."
+	const late = "exited with 0 after the outcome was decided, which does not change the outcome."
 	for name, test := range map[string]struct {
 		job          *job.Job
 		work         workload.Workload

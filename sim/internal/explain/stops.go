@@ -69,7 +69,7 @@ func (w *writer) sayStops() {
 	for _, e := range w.lateSuccesses {
 		isShown := slowest.withCode != "" && slowest.cause.Container == e.cause.Container && slowest.cause.ExitCode == 0
 		if !isShown {
-			w.sayRule(fmt.Sprintf("In %s, container %s exited successfully, but only after the outcome was decided", e.subject(), e.text))
+			w.sayRule(fmt.Sprintf("In %s, container %s exited with 0 after the outcome was decided, which does not change the outcome", e.subject(), e.text))
 			return
 		}
 	}
