@@ -17,9 +17,10 @@ var (
 	// nextPullError matches the start of each later error in a kubelet's list, which has one error for each credential.
 	nextPullError = regexp.MustCompile(`, (?:rpc error: |failed to pull and unpack image )`)
 	deniedPull    = regexp.MustCompile(`(?i)authoriz|authenticat|forbidden|denied|credentials`)
+	rateLimit     = regexp.MustCompile(`429 Too Many Requests|toomanyrequests`)
 	// outageError matches the errors that do not depend on the image.
 	outageError = regexp.MustCompile(`(?i)\btimeout\b|deadline exceeded|no such host|server misbehaving|connection (refused|reset)|no route to host|` +
-		`unreachable|rate limit|Too Many Requests|^50\d |certificate |HTTPS client|no space left`)
+		`unreachable|name resolution|\bEOF$|rate limit|Too ?Many ?Requests|^50\d |certificate |HTTPS client|no space left`)
 )
 
 // rootOfPullError returns the innermost error of the runtime's message, or "" if the message only
@@ -37,6 +38,7 @@ func rootOfPullError(message string) string {
 // causeOfPullError is like rootOfPullError, but also keeps the previous clause if only that clause names the cause. Of
 // a list of errors, it prefers the first for which the registry accepted the credential.
 func causeOfPullError(message string) (cause string) {
+	message, _, _ = strings.Cut(message, "; artifact err: ") // CRI-O also tries to pull the image as an artifact
 	attempts := []string{message}
 	if list, isList := strings.CutSuffix(message, "]"); isList && nextPullError.MatchString(list) {
 		attempts = nextPullError.Split(list, -1)
@@ -45,6 +47,9 @@ func causeOfPullError(message string) (cause string) {
 		cause = rootOfPullError(attempt)
 		if m := explainedPullError.FindStringSubmatch(attempt); m != nil {
 			cause = m[1] + m[2]
+		}
+		if status := rateLimit.FindString(attempt); status != "" && !outageError.MatchString(cause) {
+			cause = status // the later clauses are only the response's body
 		}
 		if !deniedPull.MatchString(cause) {
 			break
