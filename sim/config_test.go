@@ -33,3 +33,12 @@ func TestConfigIsChecked(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 }
+
+// The loop in docs/embedding.md syncs at once, and fails this Job after 30s.
+func TestWithoutASyncDelayTheSimulatorKeepsTheTimesOfALoop(t *testing.T) {
+	for period, want := range map[*time.Duration]time.Duration{nil: 31 * time.Second, new(time.Duration): 30 * time.Second} {
+		config := sim.Config{Controller: job.Controller{SyncJobBatchPeriod: period}, Workload: workload.MustParseRun("fail after 0s")}
+		c := runToEnd(t, newCluster(t, config, job.New("pi", "perl").WithBackoffLimit(2)))
+		assert.Equal(t, want, c.Result("", "pi").Duration)
+	}
+}

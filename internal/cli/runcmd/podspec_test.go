@@ -128,6 +128,15 @@ func TestResourcesIndentedAsAFieldOfThePod(t *testing.T) {
 	}
 }
 
+func TestPodLevelResourcesMustCoverTheDefaultsOfALimitRange(t *testing.T) {
+	const limits = "\n---\napiVersion: v1\nkind: LimitRange\nmetadata: {name: l}\nspec: {limits: [{type: Container, defaultRequest: {cpu: 2}}]}\n"
+	for cpu, want := range map[string]int{"1": 3, "2": 0} {
+		status, stdout, stderr := clitest.OnFile(t, clitest.JobWith("", "resources: {requests: {cpu: "+cpu+"}},", "")+limits, "run")
+		assert.Equal(t, want, status, stderr)
+		assert.Equal(t, want != 0, strings.Contains(stdout, "aggregate container requests of 2"), stdout)
+	}
+}
+
 func TestDiagnoseReadsInvalidPodLevelResources(t *testing.T) {
 	const spec = "{restartPolicy: Never, resources: {limits: {nvidia.com/gpu: 1}}, containers: [{name: main, image: app, command: [sleep, '600']}]}"
 	const created = "creationTimestamp: '2026-03-02T10:00:00Z'"

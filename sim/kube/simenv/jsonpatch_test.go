@@ -117,6 +117,16 @@ func TestJSONPatchesAgree(t *testing.T) {
 	}
 }
 
+// docs/upgrading.md advises replace for the whole object, because add fails there.
+func TestJSONPatchReplacesTheWholeObject(t *testing.T) {
+	changed := parse(t, strings.Replace(cronJobToPatch, "app:1", "app:2", 1))
+	for _, way := range []string{"API server", "webhook"} {
+		stored, err := patchers[way](t, `[{"op":"replace","path":"","value":`+string(asJSON(t, changed))+`}]`)
+		require.NoError(t, err, way)
+		assert.Contains(t, string(asJSON(t, stored)), `"image":"app:2"`, way)
+	}
+}
+
 // The depth of a patch is limited even if one of its operations lacks a value.
 func TestDeepJSONPatchWithoutAValue(t *testing.T) {
 	_, err := patchers["API server"](t, `[{"op":"add","path":"`+strings.Repeat("/a", 200)+`"}]`)
