@@ -101,6 +101,17 @@ func (t *tracker) terminateNamespace(ns *corev1.Namespace) {
 	g.finishTerminating(ns.Name)
 }
 
+// finalizeNamespace handles a write of o to the subresource finalize. If o is a deleted namespace without spec.finalizers,
+// it no longer waits for its contents. finalizeNamespace reports whether the write therefore removes the namespace.
+func (t *tracker) finalizeNamespace(o object) bool {
+	ns, isNamespace := o.(*corev1.Namespace)
+	if !isNamespace || ns.DeletionTimestamp == nil || len(ns.Spec.Finalizers) > 0 || t.dry {
+		return false
+	}
+	delete(t.cluster.collector.terminating, ns.Name)
+	return len(ns.Finalizers) == 0
+}
+
 // finishTerminating queues a check that removes a terminating namespace if it has no contents and no finalizers. Events
 // do not count as contents, because the simulation keeps recording them.
 func (g *collector) finishTerminating(name string) {

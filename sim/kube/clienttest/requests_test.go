@@ -25,11 +25,13 @@ var binaries = flag.String("binaries", "", "a `folder` with etcd and kube-apiser
 // abbreviations expands the names in testdata/requests.txt.
 var abbreviations = strings.NewReplacer(
 	"$CORE", "/api/v1/namespaces/default",
+	"$NAMESPACES", "/api/v1/namespaces",
 	"$JOBS", "/apis/batch/v1/namespaces/default/jobs",
 	"$CRONJOBS", "/apis/batch/v1/namespaces/default/cronjobs",
 	"$REPORTS", "/apis/example.com/v1/namespaces/default/reports",
 	"$JOB", `"apiVersion":"batch/v1","kind":"Job"`,
 	"$REPORT", `"apiVersion":"example.com/v1","kind":"Report"`,
+	"$OWNER", `"apiVersion":"v1","kind":"Secret","name":"s","uid":"1"`,
 	"$POD", podSpec,
 	"$SPEC", `"spec":{"template":{"spec":{`+podSpec+`}}}`,
 	"$LARGE", strings.Repeat("x", 3<<20),
