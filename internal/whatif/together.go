@@ -64,7 +64,7 @@ func (r *Report) nextPartner(after *Report, hasLintError bool) (candidate, bool)
 		}
 	}
 	if remains(FewRetries) {
-		return r.withOwnCost(after.moreRetries()), true
+		return r.withOwnCost(after.moreRetries(FewRetries)), true
 	}
 	return candidate{}, false
 }
