@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube"
 	"github.com/jobsim/jobsim/sim/simtest"
@@ -71,5 +72,23 @@ func checkEveryStatus(t *testing.T, HasFailed func(*batchv1.Job) bool) {
 		if j, ok := e.Object.(*job.Job); ok {
 			assert.False(t, HasFailed(kube.ToJob(j, nil)), "at %v: %v", e.At, j.Status) // HasFailed is your code
 		}
+	}
+}
+
+// docs/testing.md advises KubeletCadence for a function that reads the pods of an OnFailure Job.
+func TestOnlyKubeletCadenceShowsATerminatedContainerBeforeItsRestart(t *testing.T) {
+	for _, cadence := range []bool{false, true} {
+		config := sim.Config{Workload: workload.MustParseRun("fail x2, succeed"), KubeletCadence: cadence}
+		c := simtest.New(t, config, job.New("export", "export:1").WithRestartPolicy(pod.RestartOnFailure))
+		showsFailure := false
+		for e, err := range c.Revisions() {
+			require.NoError(t, err)
+			if p, ok := e.Object.(*pod.Pod); ok {
+				for _, s := range p.Status.ContainerStatuses {
+					showsFailure = showsFailure || s.State.Terminated != nil && s.State.Terminated.ExitCode != 0
+				}
+			}
+		}
+		assert.Equal(t, cadence, showsFailure)
 	}
 }
