@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"math"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/jobsim/jobsim"
@@ -109,6 +110,30 @@ func Overlaps(j *history.Job, pods []*history.Pod) (list []Overlap) {
 		}
 	}
 	return list
+}
+
+// CountedEarly returns a pod that succeeded, but counted as failed while it was terminating, and so helped to use up
+// the limit on retries that failed the Job. It returns nil if there is no such pod.
+func CountedEarly(j *history.Job, pods []*history.Pod) *history.Pod {
+	c := Decision(j)
+	if c == nil || field.ValueOr(j.Spec.PodReplacementPolicy, "") == job.ReplaceFailed {
+		return nil
+	}
+	failures, _ := LimitReached(j)
+	var failedIndexes job.Indexes
+	if c.Reason == job.ReasonFailedIndexes || c.Reason == job.ReasonMaxFailedIndexesExceeded {
+		failedIndexes, _ = job.ParseIndexes(field.ValueOr(c.Job.Status.FailedIndexes, "")) // the API server has validated it
+	}
+	for _, p := range pods {
+		wasCounted := !p.Withdrawn && !p.Stopping.After(c.At) && j.CountedAsFailed(p)
+		if !wasCounted || p.Outcome() != history.Succeeded {
+			continue
+		}
+		if index, _ := strconv.Atoi(p.Index()); failures > 0 || failedIndexes.Contains(index) {
+			return p
+		}
+	}
+	return nil
 }
 
 // LimitReached returns the failures or the restarts that the Job controller counted against the
