@@ -1,7 +1,9 @@
 package main
 
 import (
+	"os"
 	"os/exec"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -10,6 +12,23 @@ import (
 
 	"github.com/jobsim/jobsim/job"
 )
+
+// The pods run in parallel, so the order of the output varies, and an Example cannot check it.
+func TestTheProgramReplacesItsFailedPod(t *testing.T) {
+	if _, err := exec.LookPath("sh"); err != nil {
+		t.Skip(err)
+	}
+	out, err := os.Create(filepath.Join(t.TempDir(), "stdout"))
+	require.NoError(t, err)
+	defer out.Close()
+	defer func(stdout *os.File) { os.Stdout = stdout }(os.Stdout)
+	os.Stdout = out
+	main()
+	text, err := os.ReadFile(out.Name())
+	require.NoError(t, err)
+	assert.Contains(t, string(text), "pod 5 at work")
+	assert.Contains(t, string(text), "4 succeeded and 1 failed")
+}
 
 func TestLocalJobs(t *testing.T) {
 	for _, test := range []struct {
