@@ -1,6 +1,7 @@
 package cronjob_test
 
 import (
+	"encoding/json"
 	"testing"
 	"time"
 
@@ -91,8 +92,45 @@ func TestSchedulerExampleMatchesTheSimulator(t *testing.T) {
 			require.NoError(t, cluster.Step())
 		}
 
-		got := lifetimes{}
-		require.NoError(t, runCronJob(c, start, end, got.runner(outcomes)))
+		reloaded, gotWithReloads := throughJSON(t, c), lifetimes{}
+		require.NoError(t, runCronJob(reloaded, start, end, reloading(t, reloaded, gotWithReloads.runner(outcomes))))
+		require.Equal(t, want, gotWithReloads)
+
+		got, namespace := lifetimes{}, c.Namespace
+		run := got.runner(outcomes)
+		require.NoError(t, runCronJob(c, start, end, func(jobs []*job.Job, now time.Time, most time.Duration) time.Time {
+			c.Namespace = namespace // Reconcile needs none, although Validate does
+			return run(jobs, now, most)
+		}))
 		require.Equal(t, want, got)
 	})
+}
+
+// reloading returns a jobRunner that calls run, and then replaces c and the Jobs with what JSON keeps of them.
+func reloading(t require.TestingT, c *cronjob.CronJob, run jobRunner) jobRunner {
+	return func(jobs []*job.Job, now time.Time, most time.Duration) time.Time {
+		now = run(jobs, now, most)
+		*c = *throughJSON(t, c)
+		for i, j := range jobs {
+			jobs[i] = throughJSON(t, j)
+		}
+		return now
+	}
+}
+
+func throughJSON[T any](t require.TestingT, object *T) *T {
+	text, err := json.Marshal(object)
+	require.NoError(t, err)
+	loaded := new(T)
+	require.NoError(t, json.Unmarshal(text, loaded))
+	return loaded
+}
+
+func TestSchedulerExampleMakesTheCronJobValid(t *testing.T) {
+	for namespace, want := range map[string]string{"": "default", "shop": "shop"} {
+		c := cronjob.New("tick", "@hourly", job.New("tick", "app").WithNamespace(namespace))
+		require.NoError(t, runCronJob(c, sim.DefaultStart, sim.DefaultStart, nil))
+		require.Empty(t, cronjob.Validate(c))
+		require.Equal(t, want, c.Namespace)
+	}
 }
