@@ -7,6 +7,7 @@ import (
 	"maps"
 	"os"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -146,7 +147,7 @@ func TestFloodOfDuplicates(t *testing.T) {
 		"bug/beyond-twelve": twelve.under("stale-cache", endsWithAtMost(40)),
 		"bug/endless":       exporter{polls: true}.under("stale-cache", endsWithAtMost(30)),
 	} {
-		report := search(t, name, twice, o)
+		report := search(t, name, twice+".*The case was stopped after 10 duplicates", o)
 		assert.NotRegexp(t, outcome, report)
 	}
 	search(t, "bug/two-jobs", twice+".*"+outcome, exporter{seesOwnWrites: true}.under("stale-cache"))
@@ -195,8 +196,10 @@ func TestFloodAfterOtherFailures(t *testing.T) {
 	}
 	assert.NotRegexp(t, outcome, search(t, "bug/fail", "Job created twice", operator{only: "fail@30s", step: step}))
 	// These verdicts are only warnings, so the cases must run to their ends.
-	for _, name := range []string{"suspend@30s", "ttl@0s"} {
-		report := search(t, "warned/"+name, "was created while the equivalent Job.*only a warning", operator{only: name, step: step})
-		assert.NotContains(t, report, "injected by jobsim")
+	for _, name := range []string{"suspend@30s", "ttl@0s", "fail@30s+ttl@40s"} {
+		replay := func(s *simenv.Scenario) {
+			s.Search = explore.Search{Disruptions: explore.Named("fail", "suspend", "ttl"), Case: name}
+		}
+		search(t, "warned/"+strings.ReplaceAll(name, "+", "-"), "was created while the equivalent Job.*only a warning", operator{step: step, with: replay})
 	}
 }

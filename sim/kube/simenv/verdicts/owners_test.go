@@ -92,6 +92,17 @@ func TestJobInAnotherNamespace(t *testing.T) {
 	search(t, "bug/owner", `none +1 +invalid owner.*ConfigMap task, is in namespace default`, under("", runner{setsOwner: true}))
 	search(t, "fixed/labels", "", under("", runner{}))
 
+	// This operator answers each deletion with a new Job, so virtual time passes only if its writes are delayed.
+	search(t, "bug/creates-again", "invalid owner, as in none", operator{only: "ttl", step: func(r *round) string {
+		order := &corev1.ConfigMap{ObjectMeta: ctrl.ObjectMeta{Namespace: "orders", Name: "order"}}
+		try(client.IgnoreAlreadyExists(r.Client.Create(r.ctx, order)))
+		try(r.Client.Get(r.ctx, client.ObjectKeyFromObject(order), order))
+		r.job = func(j *batchv1.Job) {
+			j.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "ConfigMap", Name: order.Name, UID: order.UID}}
+		}
+		return r.ensure("a")
+	}})
+
 	// This operator has the bug only in a case whose other verdicts are warnings.
 	search(t, "bug/after-ttl", "invalid owner, as in ttl@", operator{only: "ttl", step: func(r *round) string {
 		phase := r.run("a")
