@@ -50,3 +50,29 @@ func TestBlamedLimitIsOneWhoseChangeHelps(t *testing.T) {
 	}
 	assert.Len(t, blamed, 2, "each limit must be named for some Job")
 }
+
+// A requirement needs more retries for an outage. They stand in for the retries after a drain only if the limit is the same.
+func TestEachWeaknessRaisesItsOwnLimit(t *testing.T) {
+	j := pay.WithCompletionMode(job.Indexed).WithCompletions(4).WithParallelism(4).WithBackoffLimit(3).WithBackoffLimitPerIndex(1)
+	const total, perIndex = job.ReasonBackoffLimitExceeded, job.ReasonFailedIndexes
+	for name, test := range map[string]struct {
+		job           *job.Job
+		drain, outage string // the reasons with which the Job fails
+		kind          Kind
+		want          string
+	}{
+		"the same limit": {job: j, drain: total, outage: total, kind: FewRetries, want: "spec.backoffLimit: 24"},
+		"another limit":  {job: j, drain: total, outage: perIndex, kind: FewRetries, want: "spec.backoffLimit: 8"},
+		"no time to outlast the outage": {
+			job: j.WithBackoffLimit(6).WithActiveDeadlineSeconds(120), drain: total, outage: perIndex,
+			kind: LateDependency, want: "spec.backoffLimitPerIndex: 2",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := reportOf(taking(test.job, time.Minute), failing("drain@1s", test.drain), failing("dependency@0s", test.outage))
+			r.Breaking = []Kind{FewRetries, LateDependency}
+			candidates, _ := r.remedies(Weakness{Kind: test.kind})
+			assert.Equal(t, test.want, candidates[0].change())
+		})
+	}
+}
