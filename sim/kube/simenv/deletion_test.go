@@ -14,6 +14,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/jobsim/jobsim/sim/kube"
 )
 
 // sim/kube/clienttest/testdata/requests.txt has the rules of deletion and ownership that a status code shows.
@@ -108,6 +110,14 @@ func TestOwnerInAnotherNamespace(t *testing.T) {
 			dependent:   &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "runner", Name: "copy"}},
 			wantWarning: "secrets/copy",
 		},
+		"a Pod":     {owners: []string{"manager"}, wantWarning: "its owner, Pod manager, is in namespace default"},
+		"a CronJob": {owners: []string{"nightly"}, wantWarning: "its owner, CronJob nightly, is in namespace default"},
+		"a Secret of a Job": {
+			owners:      []string{"scan"},
+			dependent:   &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "runner", Name: "token"}},
+			wantWarning: "secrets/token in namespace runner, because its owner, Job scan, is in namespace default",
+		},
+		"a Job that never existed": {owners: []string{"invented"}, dependent: &corev1.ConfigMap{ObjectMeta: named("fixture")}},
 
 		"the same namespace":          {owners: []string{"local"}, wantOwners: []string{"local"}},
 		"also a valid owner":          {owners: []string{"order", "local"}, wantOwners: []string{"local"}},
@@ -115,11 +125,19 @@ func TestOwnerInAnotherNamespace(t *testing.T) {
 		"an owner from a fake client": {owners: []string{"fake"}, wantOwners: []string{"fake"}},
 		"an owner that never existed": {owners: []string{"unknown"}, wantOwners: []string{"unknown"}},
 		"a kind that does not exist":  {owners: []string{"misspelled"}, wantOwners: []string{"misspelled"}},
+		"a Pod and a valid owner": {
+			owners:     []string{"manager", "local"},
+			dependent:  &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "runner", Name: "token"}},
+			wantOwners: []string{"local"},
+		},
+		"a Pod in the same namespace": {owners: []string{"manager"}, dependent: jobIn("default"), wantOwners: []string{"manager"}},
+		"a Pod owns a namespace":      {owners: []string{"manager"}, dependent: namespace("tenant"), wantOwners: []string{"manager"}},
 		"a cluster-scoped dependent":  {owners: []string{"order"}, dependent: namespace("tenant"), wantOwners: []string{"order"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			k, c, warned := attach(t, crd)
 			known := map[string]metav1.OwnerReference{"unknown": {APIVersion: "v1", Kind: "ConfigMap", Name: "unknown", UID: "1"}}
+			known["invented"] = metav1.OwnerReference{APIVersion: "batch/v1", Kind: "Job", Name: "invented", UID: "2"}
 			add := func(apiVersion, kind string, o client.Object) {
 				require.NoError(t, c.Create(ctx, o))
 				known[o.GetName()] = referenceTo(apiVersion, kind, o)
@@ -129,6 +147,10 @@ func TestOwnerInAnotherNamespace(t *testing.T) {
 			add("example.com/v1", "Widget", widget(t, "widget", "{}"))
 			add("v1", "Widget", widget(t, "misspelled", "{}"))
 			add("rbac.authorization.k8s.io/v1", "ClusterRole", &rbacv1.ClusterRole{ObjectMeta: named("role")})
+			add("v1", "Pod", &corev1.Pod{ObjectMeta: named("manager"), Spec: podSpec()})
+			add("batch/v1", "Job", newJob("scan"))
+			nightly := batchv1.CronJobSpec{Schedule: "@yearly", JobTemplate: batchv1.JobTemplateSpec{Spec: newJob("").Spec}}
+			add("batch/v1", "CronJob", &batchv1.CronJob{ObjectMeta: named("nightly"), Spec: nightly})
 			fake, err := k.Clientset().CoreV1().ConfigMaps("default").Create(ctx, &corev1.ConfigMap{ObjectMeta: named("fake")}, metav1.CreateOptions{})
 			require.NoError(t, err)
 			known["fake"] = referenceTo("v1", "ConfigMap", fake)
@@ -158,6 +180,76 @@ func TestOwnerInAnotherNamespace(t *testing.T) {
 				assert.Equal(t, resolve(test.wantOwners), o.GetOwnerReferences())
 			}
 		})
+	}
+}
+
+func TestOwnersOfTheSimulatedKindsCauseNoFalseWarning(t *testing.T) {
+	secretOf := func(j *batchv1.Job) *corev1.Secret {
+		owners := []metav1.OwnerReference{referenceTo("batch/v1", "Job", j)}
+		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: j.Namespace, GenerateName: "token-", OwnerReferences: owners}}
+	}
+	for name, write := range map[string]func(*testing.T, *kube.Cluster, client.Client, *batchv1.Job){
+		"one name in two namespaces": func(t *testing.T, k *kube.Cluster, c client.Client, first *batchv1.Job) {
+			require.NoError(t, c.Delete(ctx, first, client.PropagationPolicy("Background")))
+			for _, namespace := range []string{"runner", "default", "runner"} {
+				j := jobIn(namespace)
+				require.NoError(t, c.Create(ctx, j))
+				require.NoError(t, c.Create(ctx, secretOf(j)))
+				require.NoError(t, c.Delete(ctx, j, client.PropagationPolicy("Background")))
+			}
+		},
+		"a copy with the same UID": func(t *testing.T, k *kube.Cluster, c client.Client, first *batchv1.Job) {
+			copied := jobIn("runner")
+			copied.UID = first.UID
+			require.NoError(t, c.Create(ctx, copied))
+			require.NoError(t, c.Create(ctx, secretOf(first)))
+			require.NoError(t, c.Create(ctx, secretOf(copied)))
+		},
+		"an update of a fake client's Job": func(t *testing.T, k *kube.Cluster, c client.Client, first *batchv1.Job) {
+			j := jobIn("runner", referenceTo("batch/v1", "Job", first))
+			j.Finalizers = []string{"example.com/keep"}
+			j, err := k.Clientset().BatchV1().Jobs("runner").Create(ctx, j, metav1.CreateOptions{})
+			require.NoError(t, err)
+			require.NoError(t, c.Patch(ctx, j, client.RawPatch("application/merge-patch+json", []byte(`{"metadata": {"labels": {"a": "b"}}}`))))
+		},
+		"an update of a controller's pod": func(t *testing.T, k *kube.Cluster, c client.Client, _ *batchv1.Job) {
+			require.NoError(t, k.RunFor(time.Minute))
+			var pods corev1.PodList
+			require.NoError(t, c.List(ctx, &pods))
+			pods.Items[0].Labels["a"] = "b"
+			require.NoError(t, c.Update(ctx, &pods.Items[0]))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			k, c, warned := attach(t)
+			first := jobIn("default")
+			require.NoError(t, c.Create(ctx, first))
+			write(t, k, c, first)
+			assert.Empty(t, *warned)
+		})
+	}
+}
+
+// An owner that is gone is no longer in another namespace.
+func TestADeletedOwnerCausesNoWarning(t *testing.T) {
+	for name, remove := range map[string]func(client.Client, *batchv1.Job) error{
+		"a client": func(c client.Client, j *batchv1.Job) error { return c.Delete(ctx, j) },
+		"a TTL": func(c client.Client, j *batchv1.Job) error {
+			j.Spec.TTLSecondsAfterFinished = new(int32(0))
+			return c.Update(ctx, j)
+		},
+		"its namespace": func(c client.Client, _ *batchv1.Job) error { return c.Delete(ctx, namespace("runner")) },
+	} {
+		k, c, warned := attach(t)
+		owner := jobIn("runner")
+		require.NoError(t, c.Create(ctx, namespace("runner")))
+		require.NoError(t, c.Create(ctx, owner))
+		require.NoError(t, remove(c, owner))
+		require.NoError(t, k.RunFor(time.Hour))
+		require.False(t, exists(t, c, owner), name)
+		*warned = nil
+		require.NoError(t, c.Create(ctx, jobIn("default", referenceTo("batch/v1", "Job", owner))))
+		assert.Empty(t, *warned, name)
 	}
 }
 

@@ -84,6 +84,51 @@ func TestInvalidOwner(t *testing.T) {
 	}
 }
 
+func TestJobOwnedByTheOperatorsPod(t *testing.T) {
+	const verdict = `(?s)invalid owner.*deletes jobs/pay in namespace default, because its owner, Pod manager, is in namespace system`
+	launches := func(as func(func(task) error) *Scenario, namespace string, options ...client.CreateOption) *Scenario {
+		s := as(func(k task) error {
+			self := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "manager"}, Spec: taskJob("manager").Spec.Template.Spec}
+			_ = k.Client.Create(k.ctx, self)
+			j := taskJob("pay")
+			j.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: self.Name, UID: self.UID}}
+			if len(options) > 0 {
+				_ = k.Client.Create(k.ctx, j, options...)
+				j = taskJob("pay")
+			}
+			return k.outcomeOf(j, errBroken)
+		})
+		s.Search.Case = undisturbedCase
+		return s
+	}
+	for kind, as := range map[string]func(func(task) error) *Scenario{"function": asFunction, "operator": asOperator} {
+		t.Run(kind+"/another namespace", verdictTest{scenario: launches(as, "system"), fails: true, want: verdict}.run)
+		t.Run(kind+"/the same namespace", verdictTest{scenario: launches(as, "default")}.run)
+		t.Run(kind+"/a dry run", verdictTest{scenario: launches(as, "system", client.DryRunAll)}.run)
+	}
+}
+
+// Check may make the operator write, but the verdicts are about the case, which is over by then.
+func TestAnInvalidOwnerDuringCheckGetsNoVerdict(t *testing.T) {
+	var checks, written chan error
+	s := reporting(func(k task) {
+		checks, written = make(chan error), make(chan error)
+		_ = k.Client.Create(k.ctx, configMap("order", ""))
+		reportsOutcome(k)
+		select {
+		case <-checks:
+			written <- k.Client.Create(k.ctx, k.secretOfOrder("runner"))
+		case <-k.ctx.Done():
+		}
+	})
+	s.Search.Case = undisturbedCase
+	s.Check = func(t testing.TB, _ *Case) {
+		close(checks)
+		require.NoError(t, <-written)
+	}
+	verdictTest{scenario: s}.run(t)
+}
+
 // newClient returns a client whose writes count as the operator's.
 func newClient(t testing.TB, c *Case) client.Client {
 	operator, err := client.New(c.Config, client.Options{})

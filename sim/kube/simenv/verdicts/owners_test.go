@@ -103,6 +103,16 @@ func TestJobInAnotherNamespace(t *testing.T) {
 		return r.ensure("a")
 	}})
 
+	search(t, "bug/creates-again-for-its-pod", "invalid owner, as in none.*Pod manager, is in namespace system", operator{only: "ttl", step: func(r *round) string {
+		self := &corev1.Pod{ObjectMeta: ctrl.ObjectMeta{Namespace: "system", Name: "manager"}, Spec: (&round{}).newJob("manager").Spec.Template.Spec}
+		try(client.IgnoreAlreadyExists(r.Client.Create(r.ctx, self)))
+		try(r.Client.Get(r.ctx, client.ObjectKeyFromObject(self), self))
+		r.job = func(j *batchv1.Job) {
+			j.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "Pod", Name: self.Name, UID: self.UID}}
+		}
+		return r.ensure("a")
+	}})
+
 	// This operator has the bug only in a case whose other verdicts are warnings.
 	search(t, "bug/after-ttl", "invalid owner, as in ttl@", operator{only: "ttl", step: func(r *round) string {
 		phase := r.run("a")
