@@ -83,6 +83,44 @@ func TestHelmUpgradesADefinitionAsHelm3Does(t *testing.T) {
 	kubectl{t, flags}.expect("get crd -l v=2", "things.example.com")
 }
 
+func TestHelmUpgradesAndRollsBackStoredKinds(t *testing.T) {
+	chart, err := loader.Load("testdata/kinds")
+	require.NoError(t, err)
+	for name, mode := range map[string]struct{ serverSide, replaces bool }{
+		"server-side": {serverSide: true}, "client-side": {}, "force-replace": {replaces: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				k := newCluster(t, "succeed")
+				k.AssumeReady()
+				defer k.Follow(sim.RealClock{})()
+				flags, helm := configFlags(t, k), action.NewConfiguration()
+				require.NoError(t, helm.Init(flags, "default", "secret"))
+				const wait = helmkube.StatusWatcherStrategy
+				install, upgrade, rollback := action.NewInstall(helm), action.NewUpgrade(helm), action.NewRollback(helm)
+				install.ReleaseName, install.Namespace, upgrade.Namespace = "shop", "default", "default"
+				install.ServerSideApply, install.WaitStrategy, install.Timeout = mode.serverSide, wait, time.Minute
+				upgrade.ForceReplace, upgrade.WaitStrategy, upgrade.Timeout = mode.replaces, wait, time.Minute
+				rollback.ForceReplace, rollback.WaitStrategy, rollback.Timeout = mode.replaces, wait, time.Minute
+				upgrade.ServerSideApply, rollback.ServerSideApply = "auto", "auto"
+
+				_, err = install.RunWithContext(t.Context(), chart, map[string]any{"v": 1})
+				require.NoError(t, err)
+				_, err = upgrade.RunWithContext(t.Context(), "shop", chart, map[string]any{"v": 2})
+				require.NoError(t, err)
+				kubectl{t, flags}.expect("get statefulsets -l version=2", "shop")
+				require.NoError(t, rollback.Run("shop"))
+				kubectl{t, flags}.expect("get statefulsets -l version=1", "shop")
+				kubectl{t, flags}.expect("wait pvc/shop --for=jsonpath={.status.phase}=Bound", "condition met")
+				kubectl{t, flags}.expect("wait deployment/shop --for=condition=Available", "condition met")
+
+				_, err = upgrade.RunWithContext(t.Context(), "shop", chart, map[string]any{"v": 1, "role": "edit"})
+				assert.ErrorContains(t, err, "field is immutable")
+			})
+		})
+	}
+}
+
 // installDemo installs the chart of helm create, with the files in testdata/demo added. It uses
 // the settings of helm install --create-namespace --wait.
 func installDemo(t *testing.T, flags *genericclioptions.ConfigFlags, name string, wait helmkube.WaitStrategy, values map[string]any) error {

@@ -29,12 +29,17 @@ var abbreviations = strings.NewReplacer(
 	"$JOBS", "/apis/batch/v1/namespaces/default/jobs",
 	"$CRONJOBS", "/apis/batch/v1/namespaces/default/cronjobs",
 	"$REPORTS", "/apis/example.com/v1/namespaces/default/reports",
+	"$APPS", "/apis/apps/v1/namespaces/default",
+	"$RBAC", "/apis/rbac.authorization.k8s.io/v1",
 	"$JOB", `"apiVersion":"batch/v1","kind":"Job"`,
 	"$REPORT", `"apiVersion":"example.com/v1","kind":"Report"`,
 	"$OWNER", `"apiVersion":"v1","kind":"Secret","name":"s","uid":"1"`,
 	"$POD", podSpec,
 	"$SPEC", `"spec":{"template":{"spec":{`+podSpec+`}}}`,
+	"$SELECTED", `"selector":{"matchLabels":{"a":"b"}},"template":{"metadata":{"labels":{"a":"b","c":"d"}},"spec":{"containers":[{"name":"main","image":"db"}]}}`,
+	"$STORAGE", `"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"2Gi"}}`,
 	"$LARGE", strings.Repeat("x", 3<<20),
+	"$MEBIBYTE", strings.Repeat("x", 1<<20),
 	"$MERGE", "application/merge-patch+json",
 	"$STRATEGIC", "application/strategic-merge-patch+json",
 	"$JSONPATCH", "application/json-patch+json",
@@ -72,8 +77,13 @@ func playRequests(t *testing.T, config *rest.Config, want func(kubernetes, jobsi
 	client, err := rest.HTTPClientFor(config)
 	require.NoError(t, err)
 	requests, differences := 0, 0
+	var answer, message string // of the latest request
 	for i, line := range strings.Split(string(script), "\n") {
 		if line == "" || line[0] == '#' {
+			continue
+		}
+		if words, ok := strings.CutPrefix(line, "> "); ok {
+			assert.Contains(t, message, words, "requests.txt:%d", i+1)
 			continue
 		}
 		fields := append(strings.SplitN(abbreviations.Replace(line), " ", 4), "")
@@ -84,7 +94,7 @@ func playRequests(t *testing.T, config *rest.Config, want func(kubernetes, jobsi
 		request.Header.Set("Content-Type", cmp.Or(contentType, "application/json"))
 		response, err := client.Do(request)
 		require.NoError(t, err, line)
-		if answer, message := readAnswer(response); answer != want(kubernetes, jobsim) {
+		if answer, message = readAnswer(response); answer != want(kubernetes, jobsim) {
 			t.Errorf("requests.txt:%d: %s\ngot %s %s", i+1, line, answer, message)
 		}
 		if requests++; differs {
