@@ -187,6 +187,25 @@ func TestRefusalsOfTheUndisturbedRunMayBeRoutine(t *testing.T) {
 	}
 }
 
+func TestCreatingAnObjectAgainMakesUpForAnInvalidChange(t *testing.T) {
+	proxy := coreRef("services", "proxy")
+	invalid, deleted := tried("update", proxy, http.StatusUnprocessableEntity), tried("delete", proxy, http.StatusOK)
+	for name, test := range map[string]struct {
+		attempts []attempt
+		warns    bool
+	}{
+		"an update":         {attempts: []attempt{invalid, deleted, created(proxy)}},
+		"a patch":           {attempts: []attempt{tried("patch", proxy, http.StatusUnprocessableEntity), deleted, created(proxy)}},
+		"only a deletion":   {attempts: []attempt{invalid, deleted}, warns: true},
+		"an earlier create": {attempts: []attempt{created(proxy), invalid}, warns: true},
+		"refused again":     {attempts: []attempt{invalid, deleted, created(proxy), invalid}, warns: true},
+		"another object":    {attempts: []attempt{invalid, created(coreRef("services", "db"))}, warns: true},
+		"another refusal":   {attempts: []attempt{tried("update", proxy, http.StatusForbidden), deleted, created(proxy)}, warns: true},
+	} {
+		assert.Equal(t, test.warns, len(journalOf(test.attempts...).refusals(testJournal())) > 0, name)
+	}
+}
+
 func TestTheListOfWrites(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		j := testJournal()

@@ -36,7 +36,12 @@ func TestUpgradeChangesASelector(t *testing.T) {
 			only: "oom",
 			step: func(r *round) string {
 				proxy := &appsv1.Deployment{ObjectMeta: meta("proxy")}
-				_, err := ctrl.CreateOrUpdate(r.ctx, r.Client, proxy, func() error { proxy.Spec = proxySpec("2"); return nil })
+				_, err := ctrl.CreateOrUpdate(r.ctx, r.Client, proxy, func() error {
+					if proxy.Spec.Template.Labels["release"] != "2" {
+						proxy.Spec = proxySpec("2")
+					}
+					return nil
+				})
 				if recreates && apierrors.IsInvalid(err) {
 					err = errors.Join(err, r.Client.Delete(r.ctx, proxy))
 				}
