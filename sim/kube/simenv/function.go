@@ -135,7 +135,7 @@ func (f *call) await(t testing.TB, limit time.Duration) (e *ending) {
 			}
 			e = f.ending
 			if e == nil && !wasOver && f.lastProgress > limit {
-				return fmt.Errorf("the function's Jobs are still running after %s: set Scenario.For to a longer time", formatDuration(limit))
+				return fmt.Errorf("the function's Jobs are still running after %s: set Scenario.For to a longer time%s", formatDuration(limit), f.monitor.runawayHint())
 			}
 			return nil
 		}))

@@ -1,0 +1,81 @@
+package simenv
+
+import (
+	"fmt"
+	"os"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+)
+
+// This file points out code that may create Jobs without end. Such code cannot be told from code that needs very many
+// Jobs, so their number is never a verdict.
+
+const (
+	// surprisingJobs is how many Jobs more than any earlier run a run must have to get a notice.
+	surprisingJobs = 100
+	// fewJobs is the highest number of Jobs that the messages about a slow or endless run leave out.
+	fewJobs = 10
+)
+
+const runawayAdvice = `  If so many Jobs are not intended, look for these common causes:
+  - The Job gets a new name each time. ` + stableNameAdvice + `
+  - The code replaces a Job whose spec seems to differ. Compare only the fields that you set, because the API server adds defaults.`
+
+// A jobCount counts the Jobs of a run, except for the Jobs of CronJobs.
+type jobCount struct {
+	created           int
+	deletedUnfinished int
+	latest            string // the name of the Job that was created last
+}
+
+func (c jobCount) String() string {
+	text := fmt.Sprintf("%d Jobs, most recently %s", c.created, c.latest)
+	if c.deletedUnfinished > 0 {
+		text += fmt.Sprintf(", with %d deleted unfinished", c.deletedUnfinished)
+	}
+	return text
+}
+
+// countedJobs returns the count of the run's Jobs. It may be called while the run goes on or hangs.
+func (m *monitor) countedJobs() jobCount { return ptr.Deref(m.jobCount.Load(), jobCount{}) }
+
+// countJob handles a watch event of the Job j. The cluster must be locked.
+func (m *monitor) countJob(e sim.WatchEvent, j *job.Job) {
+	count := m.countedJobs()
+	switch {
+	case isScheduled(j):
+	case e.Type == sim.Added:
+		count.created++
+		count.latest = j.Name
+		m.jobCount.Store(new(count))
+		m.onNewJob(e.At, count)
+	case e.Type == sim.Deleted && !j.Status.Finished():
+		count.deletedUnfinished++
+		m.jobCount.Store(new(count))
+	}
+}
+
+// runawayNotice returns the onNewJob function for a run of the named case. The function prints a notice once the run
+// has surprisingly many Jobs, unless the scenario has its own Progress function.
+func (x *exploration) runawayNotice(name string) func(time.Duration, jobCount) {
+	const format = "jobsim: %s is at %s of virtual time in case %s, and has had %s.\n%s\n"
+	limit := x.mostJobs + surprisingJobs
+	return func(at time.Duration, count jobCount) {
+		if count.created == limit && x.Search.Progress == nil {
+			fmt.Fprintf(os.Stderr, format, x.t.Name(), formatDuration(at), name, count, runawayAdvice)
+		}
+	}
+}
+
+// runawayHint returns the text to append to the error of a run whose Jobs do not come to an end. The text has no exact
+// count, so that cases with the same error are reported together.
+func (m *monitor) runawayHint() string {
+	if m.countedJobs().created <= fewJobs {
+		return ""
+	}
+	return fmt.Sprintf("\nThe case has had more than %d Jobs.\n%s", fewJobs, runawayAdvice)
+}
