@@ -4,6 +4,9 @@
 #
 # After two failures that count, the Job fails with the reason PodFailurePolicy,
 # well before its limit of 6.
+#
+# With any podFailurePolicy, a deleted pod that exits with 0 counts as a success,
+# so unfinished work must not exit with 0.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -1,4 +1,7 @@
 # A Job that passes: jobsim whatif resilient.yaml --require ends,completes
+#
+# With any podFailurePolicy, a deleted pod that exits with 0 counts as a success,
+# so unfinished work must not exit with 0.
 apiVersion: batch/v1
 kind: Job
 metadata:

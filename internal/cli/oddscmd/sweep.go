@@ -115,6 +115,7 @@ func (o *sweepOptions) Run(ctx context.Context, e *cmdutil.Environment) error {
 		return err
 	}
 	noteJointOdds(e, o.sweep.Scenario)
+	cmdinput.NoteFalseSuccess(e, o.sweep.Scenario.Config, in.Workload, o.sweep.Scenario.Objects...)
 	o.sweep.Replay = o.scenarioArgs(o.sweep.Scenario.Objects)
 	warnOfLastAttempt(o.sweep.Scenario, o.sweep.Axes, e)
 	for _, axis := range o.sweep.Axes {
