@@ -1,14 +1,18 @@
 package whatif
 
 import (
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
 )
 
 func TestProposalsWorkTogetherAndPassLint(t *testing.T) {
@@ -54,6 +58,33 @@ func TestProposalsWorkTogetherAndPassLint(t *testing.T) {
 				isError, err := r.causesLintError(t.Context(), []Proposal{p})
 				assert.NoError(t, err)
 				assert.False(t, isError, p.Change)
+			}
+		})
+	}
+}
+
+func TestRetriesNeedOnlyADeadlineThatGivesThemMoreTime(t *testing.T) {
+	halves := pay.WithCompletionMode(job.Indexed).WithCompletions(2).WithParallelism(2).WithBackoffLimit(0).WithBackoffLimitPerIndex(0)
+	forbidding := func(j *job.Job) *cronjob.CronJob { return hourly(j).WithConcurrencyPolicy(cronjob.ForbidConcurrent) }
+	for name, c := range map[string]struct {
+		object        jobsim.Object
+		needsDeadline bool
+	}{
+		"no deadline":              {object: halves},
+		"no deadline under Forbid": {object: forbidding(halves)},
+		"a deadline of a week":     {object: forbidding(halves.WithActiveDeadlineSeconds(7 * 24 * 3600))},
+		"a retry is too late":      {object: halves.WithActiveDeadlineSeconds(300), needsDeadline: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := assessed(t, taking(c.object, 4*time.Minute), "oom", "hang")
+			require.NoError(t, r.Propose(t.Context()))
+			isDeadline := func(change string) bool { return strings.Contains(change, "activeDeadlineSeconds") }
+			assert.True(t, slices.ContainsFunc(changesOf(r.Proposals), isDeadline), "a deadline is proposed in any case")
+			limits := filter(r.Proposals, Proposal.raisesRetries)
+			require.Len(t, limits, 2)
+			for i, p := range limits {
+				assert.Contains(t, p.Needs, limits[1-i].Change)
+				assert.Equal(t, c.needsDeadline, slices.ContainsFunc(p.Needs, isDeadline), p.Needs)
 			}
 		})
 	}
