@@ -1,6 +1,7 @@
 package forecast_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -42,6 +43,37 @@ func TestSuccessPolicyAfterAFailedIndex(t *testing.T) {
 				assert.NotContains(t, text, tooLate, name)
 			}
 		}
+	}
+}
+
+func TestReportsSayThatMaxFailedIndexesIsNoAllowance(t *testing.T) {
+	const rule = "Staying within its maxFailedIndexes of"
+	w := workload.PerIndex(map[int]workload.Workload{0: workload.Outcome{After: time.Minute, ExitCode: 1}}).Else(workload.Outcome{After: time.Hour})
+	shards := job.New("j", "app:1").WithCompletionMode(job.Indexed).WithCompletions(4).WithParallelism(2).WithBackoffLimitPerIndex(0)
+	needing := func(successes int32) *job.Job {
+		j := shards.WithMaxFailedIndexes(3)
+		j.Spec.SuccessPolicy = &job.SuccessPolicy{Rules: []job.SuccessPolicyRule{{SucceededCount: &successes}}}
+		return j
+	}
+	for name, test := range map[string]struct {
+		job                 *job.Job
+		whileRunning, atEnd bool
+	}{
+		"within the limit":       {job: shards.WithMaxFailedIndexes(3), whileRunning: true, atEnd: true},
+		"at the limit":           {job: shards.WithMaxFailedIndexes(1), whileRunning: true, atEnd: true},
+		"the Job completes":      {job: needing(2), whileRunning: true},
+		"the policy is too late": {job: needing(3), whileRunning: true},
+		"over the limit":         {job: shards.WithMaxFailedIndexes(0)},
+		"no limit":               {job: shards},
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, f := diagnoseRun(t, test.job, w, 30*time.Minute)
+			assert.Equal(t, test.whileRunning, strings.Contains(f.String(), rule), f.String())
+			c, f := diagnoseRun(t, test.job, w, 4*time.Hour)
+			for _, text := range []string{f.String(), c.Result("", "j").String()} {
+				assert.Equal(t, test.atEnd, strings.Contains(text, rule), text)
+			}
+		})
 	}
 }
 
