@@ -89,3 +89,22 @@ func TestRetriesNeedOnlyADeadlineThatGivesThemMoreTime(t *testing.T) {
 		})
 	}
 }
+
+func TestWhichProposalsAPartnerNeeds(t *testing.T) {
+	const deadline = "spec.activeDeadlineSeconds: 1800"
+	for name, c := range map[string]struct {
+		job                *job.Job
+		proposal           Proposal
+		isErrorAlone, want bool
+	}{
+		"a retry limit":                {job: pay, proposal: Proposal{Change: "spec.backoffLimit: 2"}, want: true},
+		"another field":                {job: pay, proposal: Proposal{Change: "spec.podReplacementPolicy: Failed"}},
+		"a first deadline":             {job: pay, proposal: Proposal{Change: deadline}},
+		"a shorter deadline":           {job: pay.WithActiveDeadlineSeconds(3600), proposal: Proposal{Change: deadline}},
+		"a longer deadline":            {job: pay.WithActiveDeadlineSeconds(300), proposal: Proposal{Change: deadline}, want: true},
+		"a deadline that is a partner": {job: pay, proposal: Proposal{Change: deadline, isPartner: true}, want: true},
+		"a deadline that lint demands": {job: pay, proposal: Proposal{Change: deadline}, isErrorAlone: true, want: true},
+	} {
+		assert.Equal(t, c.want, reportOf(taking(c.job, time.Minute)).isNeededByPartner(c.proposal, c.isErrorAlone), name)
+	}
+}
