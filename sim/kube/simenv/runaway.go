@@ -22,8 +22,10 @@ const (
 )
 
 const runawayAdvice = `  If so many Jobs are not intended, look for these common causes:
-  - The Job gets a new name each time. ` + stableNameAdvice + `
-  - The code replaces a Job whose spec seems to differ. Compare only the fields that you set, because the API server adds defaults.`
+  - The code does not find its earlier Job. Check the name, namespace and labels that it looks for.
+    Derive the Job's name from its owner, without a time, a random part or a count of creates.
+  - The code deletes a Job that it should keep. To see whether a Job is outdated, compare only the fields that you set,
+    because the API server adds defaults. Those fields must not depend on the time or on the order of a map.`
 
 // A jobCount counts the Jobs of a run, except for the Jobs of CronJobs.
 type jobCount struct {
@@ -33,11 +35,11 @@ type jobCount struct {
 }
 
 func (c jobCount) String() string {
-	text := fmt.Sprintf("%d Jobs, most recently %s", c.created, c.latest)
+	deleted := ""
 	if c.deletedUnfinished > 0 {
-		text += fmt.Sprintf(", with %d deleted unfinished", c.deletedUnfinished)
+		deleted = fmt.Sprintf(" (%d deleted unfinished)", c.deletedUnfinished)
 	}
-	return text
+	return fmt.Sprintf("The case has had %d Jobs%s. The latest is Job %s.", c.created, deleted, c.latest)
 }
 
 // countedJobs returns the count of the run's Jobs. It may be called while the run goes on or hangs.
@@ -62,11 +64,11 @@ func (m *monitor) countJob(e sim.WatchEvent, j *job.Job) {
 // runawayNotice returns the onNewJob function for a run of the named case. The function prints a notice once the run
 // has surprisingly many Jobs, unless the scenario has its own Progress function.
 func (x *exploration) runawayNotice(name string) func(time.Duration, jobCount) {
-	const format = "jobsim: %s is at %s of virtual time in case %s, and has had %s.\n%s\n"
+	const format = "jobsim: %s has many Jobs in case %s, after %s of virtual time.\n  %s\n%s\n"
 	limit := x.mostJobs + surprisingJobs
 	return func(at time.Duration, count jobCount) {
 		if count.created == limit && x.Search.Progress == nil {
-			fmt.Fprintf(os.Stderr, format, x.t.Name(), formatDuration(at), name, count, runawayAdvice)
+			fmt.Fprintf(os.Stderr, format, x.t.Name(), name, formatDuration(at), count, runawayAdvice)
 		}
 	}
 }

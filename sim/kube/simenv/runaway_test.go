@@ -26,24 +26,23 @@ func (k task) churn(n int) {
 	}
 }
 
-// noticesOf returns the first line of each notice about many Jobs that a search of s prints.
+// noticesOf returns the facts in each notice about many Jobs that a search of s prints.
 func noticesOf(t *testing.T, s *Scenario) (notices []string, report string, failed bool) {
 	output := stderrOf(t, func() {
 		var err error
 		report, failed, err = s.explore(t)
 		require.NoError(t, err)
 	})
-	for line := range strings.Lines(output) {
-		if _, notice, ok := strings.Cut(line, t.Name()+" is at "); ok {
-			notices = append(notices, strings.TrimSpace(notice))
-		}
+	for _, rest := range strings.Split(output, "jobsim: "+t.Name()+" has many Jobs ")[1:] {
+		notice, _, hasAdvice := strings.Cut(rest, "\n"+runawayAdvice+"\n")
+		assert.True(t, hasAdvice, output)
+		notices = append(notices, notice)
 	}
-	assert.Equal(t, len(notices), strings.Count(output, runawayAdvice))
 	return notices, report, failed
 }
 
 func TestNoticeOfManyJobs(t *testing.T) {
-	const notice = `^\S+ of virtual time in case none, and has had 100 Jobs, most recently pay-99, with 99 deleted unfinished\.$`
+	const notice = `^in case none, after \S+ of virtual time\.\n  The case has had 100 Jobs \(99 deleted unfinished\)\. The latest is Job pay-99\.$`
 	churns := func(n int) func(task) error {
 		return func(k task) error {
 			k.churn(n - 1)
@@ -107,15 +106,19 @@ func TestOnlyARunWithFarMoreJobsGetsAnotherNotice(t *testing.T) {
 		s.Search.Case = "suspend@10s"
 		notices, report, _ := noticesOf(t, s)
 		require.Len(t, notices, want, report)
-		assert.Contains(t, notices[0], "in case none, and has had 100 Jobs")
+		assert.Regexp(t, "(?s)in case none,.* has had 100 Jobs", notices[0])
 		if want == 2 {
-			assert.Contains(t, notices[1], "in case suspend@10s, and has had 201 Jobs")
+			assert.Regexp(t, "(?s)in case suspend@10s,.* has had 201 Jobs", notices[1])
 		}
 	}
 }
 
 func TestASlowCaseCountsItsJobs(t *testing.T) {
-	for jobs, want := range map[int]string{10: "", 11: "  The case has had 11 Jobs, most recently pay-9, with 10 deleted unfinished.\n"} {
+	for jobs, want := range map[int]string{
+		10:  "",
+		11:  "  The case has had 11 Jobs (10 deleted unfinished). The latest is Job pay-9.\n",
+		100: "  The case has had 100 Jobs (99 deleted unfinished). The latest is Job pay-98.\n" + runawayAdvice + "\n",
+	} {
 		var x *exploration
 		var notice string
 		s := asFunction(func(k task) error {
@@ -161,7 +164,7 @@ func TestAStallWhileJobsAreCreated(t *testing.T) {
 		err := w.wait(nil, ticks)
 		if test.isRunaway {
 			const format = "virtual time has stood still at about 0s for 1m of real time, while Jobs keep being created. " +
-				"The case has had %d Jobs, most recently pay-x.\n%s"
+				"The case has had %d Jobs. The latest is Job pay-x.\n%s"
 			assert.EqualError(t, err, fmt.Sprintf(format, test.jobs, runawayAdvice), name)
 		} else {
 			assert.ErrorContains(t, err, "These goroutines keep it from advancing", name)
@@ -205,7 +208,7 @@ func TestJobsThatKeepChanging(t *testing.T) {
 			assert.True(t, failed, report)
 			assert.Contains(t, report, "set Scenario.For", kind)
 			assert.Equal(t, hasAdvice, strings.Contains(report, "The case has had more than 10 Jobs."), "%s: %s", kind, report)
-			assert.Equal(t, hasAdvice, strings.Contains(report, stableNameAdvice), "%s: %s", kind, report)
+			assert.Equal(t, hasAdvice, strings.Contains(report, "does not find its earlier Job"), "%s: %s", kind, report)
 		}
 	}
 }

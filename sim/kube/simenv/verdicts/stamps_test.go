@@ -46,7 +46,13 @@ func TestTimeInTheStatus(t *testing.T) {
 	search(t, "missed/seconds", "", stamps(time.Second, withSlowWrites))
 	search(t, "missed/instant-writes", "", stamps(time.Microsecond, nil))
 
-	search(t, "fixed/no-time", "", operator{only: "oom@30s", with: withSlowWrites, step: sound})
+	search(t, "fixed/only-with-a-change", "", operator{only: "oom@30s", with: withSlowWrites, step: func(r *round) string {
+		phase := sound(r)
+		if phase != r.Data["phase"] {
+			r.Data["changedAt"] = time.Now().Format(time.RFC3339Nano)
+		}
+		return phase
+	}})
 	filters := stamps(time.Microsecond, withSlowWrites)
 	filters.events = predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool { return e.ObjectNew.GetName() != "task" }}
 	search(t, "fixed/predicate", "", filters)
