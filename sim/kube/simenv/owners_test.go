@@ -2,6 +2,7 @@ package simenv
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	corev1 "k8s.io/api/core/v1"
@@ -88,6 +89,7 @@ func TestJobOwnedByTheOperatorsPod(t *testing.T) {
 	const verdict = `(?s)invalid owner.*deletes jobs/pay in namespace default, because its owner, Pod manager, is in namespace system`
 	launches := func(as func(func(task) error) *Scenario, namespace string, options ...client.CreateOption) *Scenario {
 		s := as(func(k task) error {
+			time.Sleep(time.Second) // a failure during the start would be an error of the whole search
 			self := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "manager"}, Spec: taskJob("manager").Spec.Template.Spec}
 			_ = k.Client.Create(k.ctx, self)
 			j := taskJob("pay")
