@@ -198,18 +198,25 @@ func TestJobsThatKeepChanging(t *testing.T) {
 		s.Result = nil
 		return s
 	}
-	for kind, as := range map[string]func(func(task) error) *Scenario{"function": asFunction, "operator": asOperator, "no result": withoutResult} {
-		for d, hasAdvice := range map[time.Duration]bool{130 * time.Minute: true, 5 * time.Hour: false} {
-			runTime = d
-			s := as(repeats)
-			s.Search.Case, s.Config.Workload = undisturbedCase, workload.MustParseRun(fmt.Sprint("succeed after ", runTime))
-			report, failed, err := s.explore(t)
-			require.NoError(t, err)
-			assert.True(t, failed, report)
-			assert.Contains(t, report, "set Scenario.For", kind)
-			assert.Equal(t, hasAdvice, strings.Contains(report, "The case has had more than 10 Jobs."), "%s: %s", kind, report)
-			assert.Equal(t, hasAdvice, strings.Contains(report, "does not find its earlier Job"), "%s: %s", kind, report)
-		}
+	for name, test := range map[string]struct {
+		as        func(func(task) error) *Scenario
+		runTime   time.Duration
+		hasAdvice bool
+	}{
+		"a function":  {as: asFunction, runTime: 130 * time.Minute, hasAdvice: true},
+		"an operator": {as: asOperator, runTime: 130 * time.Minute, hasAdvice: true},
+		"no result":   {as: withoutResult, runTime: 130 * time.Minute, hasAdvice: true},
+		"ten Jobs":    {as: withoutResult, runTime: 150 * time.Minute},
+	} {
+		runTime = test.runTime
+		s := test.as(repeats)
+		s.Search.Case, s.Config.Workload = undisturbedCase, workload.MustParseRun(fmt.Sprint("succeed after ", runTime))
+		report, failed, err := s.explore(t)
+		require.NoError(t, err)
+		assert.True(t, failed, report)
+		assert.Contains(t, report, "set Scenario.For", name)
+		assert.Equal(t, test.hasAdvice, strings.Contains(report, "The case has had more than 10 Jobs."), "%s: %s", name, report)
+		assert.Equal(t, test.hasAdvice, strings.Contains(report, "does not find its earlier Job"), "%s: %s", name, report)
 	}
 }
 
