@@ -21,58 +21,96 @@ import (
 // An obstacle keeps all pods of a Job from starting, until it is removed.
 type obstacle struct {
 	name string
-	// add changes the pod template and the cluster. The obstacle ends at until, or never if that is 0.
-	add func(t *testing.T, spec *pod.Spec, config *sim.Config, until time.Duration)
-	// remove is called at that time, unless it is nil.
-	remove func(*sim.Cluster) error
+	// add changes the pod template and the cluster. The obstacle is there during the spans.
+	add func(t *testing.T, spec *pod.Spec, config *sim.Config, spans []span)
+	// remove is called at the end of each span, and restore at its start. They are nil if add has set the times.
+	remove, restore func(*sim.Cluster) error
+}
+
+// A span is measured from the start of the cluster. It never ends if until is 0.
+type span struct{ from, until time.Duration }
+
+// newCluster returns a cluster in which the obstacle blocks pods with the given spec during the spans.
+func (o obstacle) newCluster(t *testing.T, seed uint64, spec *pod.Spec, spans ...span) *sim.Cluster {
+	config := sim.Config{Seed: seed, Workload: workload.FromCommand()}
+	o.add(t, spec, &config, spans)
+	c, err := sim.New(config)
+	require.NoError(t, err)
+	web := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: "web"}}
+	web.Spec.Containers = []pod.Container{{Name: "web", Image: "web:1", Command: []string{"sleep", "infinity"}}}
+	require.NoError(t, c.Create(web))
+	if o.remove == nil {
+		return c
+	}
+	if spans[0].from > 0 {
+		require.NoError(t, o.remove(c))
+	}
+	for _, s := range spans {
+		if s.from > 0 {
+			c.At(s.from, o.restore)
+		}
+		if s.until > 0 {
+			c.At(s.until, o.remove)
+		}
+	}
+	return c
 }
 
 var dbSecret = sim.Reference{Kind: "Secret", Name: "db"}
 
 func createSecret(c *sim.Cluster) error { return c.SetMissing(dbSecret, false) }
+func deleteSecret(c *sim.Cluster) error { return c.SetMissing(dbSecret, true) }
+
+var startupTaint = []pod.Taint{{Key: "example.com/starting", Effect: "NoSchedule"}}
 
 func faultInCreation(failure sim.Failure) obstacle {
-	return obstacle{name: string(failure), add: func(_ *testing.T, _ *pod.Spec, config *sim.Config, until time.Duration) {
-		config.Faults = []sim.Fault{{Verb: sim.VerbCreate, Kind: pod.Kind, Failure: failure, Until: until}}
+	return obstacle{name: string(failure), add: func(_ *testing.T, _ *pod.Spec, config *sim.Config, spans []span) {
+		for _, s := range spans {
+			config.Faults = append(config.Faults, sim.Fault{Verb: sim.VerbCreate, Kind: pod.Kind, Failure: failure, From: s.from, Until: s.until})
+		}
 	}}
 }
 
 var obstacles = []obstacle{
 	{
 		name: "Secret in env",
-		add: func(t *testing.T, spec *pod.Spec, config *sim.Config, _ time.Duration) {
+		add: func(t *testing.T, spec *pod.Spec, config *sim.Config, _ []span) {
 			require.NoError(t, json.Unmarshal([]byte(`{"envFrom": [{"secretRef": {"name": "db"}}]}`), &spec.Containers[0].Extra))
 			config.Missing = []sim.Reference{dbSecret}
 		},
-		remove: createSecret,
+		remove:  createSecret,
+		restore: deleteSecret,
 	},
 	{
 		name: "Secret in a volume",
-		add: func(t *testing.T, spec *pod.Spec, config *sim.Config, _ time.Duration) {
+		add: func(t *testing.T, spec *pod.Spec, config *sim.Config, _ []span) {
 			require.NoError(t, json.Unmarshal([]byte(`{"volumes": [{"name": "v", "secret": {"secretName": "db"}}]}`), &spec.Extra))
 			require.NoError(t, json.Unmarshal([]byte(`{"volumeMounts": [{"name": "v", "mountPath": "/v"}]}`), &spec.Containers[0].Extra))
 			config.Missing = []sim.Reference{dbSecret}
 		},
-		remove: createSecret,
+		remove:  createSecret,
+		restore: deleteSecret,
 	},
 	{
 		name: "small node",
-		add: func(_ *testing.T, spec *pod.Spec, config *sim.Config, _ time.Duration) {
+		add: func(_ *testing.T, spec *pod.Spec, config *sim.Config, _ []span) {
 			spec.Containers[0].Resources.Requests = pod.ResourceList{"cpu": "2"}
 			config.Nodes = []sim.Node{{Name: "small", Allocatable: pod.ResourceList{"cpu": "1"}}}
 		},
-		remove: func(c *sim.Cluster) error { return c.AddNode(sim.Node{Name: "large"}) },
+		remove:  func(c *sim.Cluster) error { return c.AddNode(sim.Node{Name: "large"}) },
+		restore: func(c *sim.Cluster) error { return c.RemoveNode("large") },
 	},
 	{
 		name: "taint",
-		add: func(_ *testing.T, _ *pod.Spec, config *sim.Config, _ time.Duration) {
-			config.Nodes = []sim.Node{{Name: "new", Taints: []pod.Taint{{Key: "example.com/starting", Effect: "NoSchedule"}}}}
+		add: func(_ *testing.T, _ *pod.Spec, config *sim.Config, _ []span) {
+			config.Nodes = []sim.Node{{Name: "new", Taints: startupTaint}}
 		},
-		remove: func(c *sim.Cluster) error { return c.UpdateNode("new", func(n *sim.Node) { n.Taints = nil }) },
+		remove:  func(c *sim.Cluster) error { return c.UpdateNode("new", func(n *sim.Node) { n.Taints = nil }) },
+		restore: func(c *sim.Cluster) error { return c.UpdateNode("new", func(n *sim.Node) { n.Taints = startupTaint }) },
 	},
 	{
 		name: "gate",
-		add: func(_ *testing.T, spec *pod.Spec, _ *sim.Config, _ time.Duration) {
+		add: func(_ *testing.T, spec *pod.Spec, _ *sim.Config, _ []span) {
 			spec.SchedulingGates = []pod.SchedulingGate{{Name: "example.com/gate"}}
 		},
 		remove: func(c *sim.Cluster) error {
@@ -96,10 +134,11 @@ var obstacles = []obstacle{
 	},
 	{
 		name: "quota",
-		add: func(_ *testing.T, _ *pod.Spec, config *sim.Config, _ time.Duration) {
+		add: func(_ *testing.T, _ *pod.Spec, config *sim.Config, _ []span) {
 			config.Quotas = []sim.PodQuota{{Name: "q", Pods: 1}} // the pod web uses it up
 		},
-		remove: func(c *sim.Cluster) error { return c.SetPodQuota("default", "q", 100) },
+		remove:  func(c *sim.Cluster) error { return c.SetPodQuota("default", "q", 100) },
+		restore: func(c *sim.Cluster) error { return c.SetPodQuota("default", "q", 1) },
 	},
 	faultInCreation(sim.Timeout),
 	faultInCreation(sim.Conflict),
@@ -128,16 +167,8 @@ func slowStart(t *testing.T, seed uint64, lasts bool) (c *sim.Cluster, name stri
 	if lasts {
 		until = 0
 	}
-	config := sim.Config{Seed: seed, Workload: workload.FromCommand()}
-	o.add(t, spec, &config, until)
-	c, err := sim.New(config)
-	require.NoError(t, err)
-	web := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: "web"}}
-	web.Spec.Containers = []pod.Container{{Name: "web", Image: "web:1", Command: []string{"sleep", "infinity"}}}
-	require.NoError(t, c.Create(web, j))
-	if !lasts && o.remove != nil {
-		c.At(until, o.remove)
-	}
+	c = o.newCluster(t, seed, spec, span{until: until})
+	require.NoError(t, c.Create(j))
 	return c, o.name
 }
 

@@ -178,6 +178,11 @@ func TestReportsOfAutoscalers(t *testing.T) {
 	triggered := func(seconds int) string { return event("Pod/j-1", "TriggeredScaleUp", newNode, seconds) }
 	notTriggered := func(seconds int) string { return event("Pod/j-1", "NotTriggerScaleUp", poolIsFull, seconds) }
 	nominated := repeatedEvent("Pod/j-1", "Nominated", "Pod should schedule on: nodeclaim/a", 2, 842, 8)
+	awaitsVolume := jobOf(rejectedPod("0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims."))
+	claimIsInUse := jobOf(rejectedPod("0/3 nodes are available: 3 node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode."))
+	karpenterSays := func(reason string) string {
+		return event("Pod/j-1", "FailedScheduling", "Failed to schedule pod, "+reason, 10)
+	}
 	somePodsFit := testJob{spec: "parallelism: 2, completions: 2, activeDeadlineSeconds: 900", main: script("sleep 600"), pods: pods(rejectedPod(noCPU), runningPod(0))}.yaml()
 
 	for name, test := range map[string]struct {
@@ -203,6 +208,11 @@ func TestReportsOfAutoscalers(t *testing.T) {
 		"refused by Karpenter":            {input: waits + nominated + event("Pod/j-1", "FailedScheduling", noInstanceType, 845), now: 850, want: noInstanceType},
 		"refused by the scheduler":        {input: waits + nominated + event("Pod/j-1", "FailedScheduling", noCPU, 845), now: 850, mayPass: true},
 		"refused by the other autoscaler": {input: waits + nominated + notTriggered(845), now: 850, mayPass: true, want: "Nominated"},
+		"a pool's limit is 0":             {input: waits + karpenterSays("all available instance types exceed limits for nodepool"), now: 20, want: "exceed limits"},
+		"an older Karpenter consolidates": {input: waits + karpenterSays("would schedule against a non-initialized node a"), now: 20, mayPass: true},
+		"refused while a claim waits":     {input: awaitsVolume + notTriggered(10), now: 299, mayPass: true, want: poolIsFull},
+		"the claim is never bound":        {input: awaitsVolume + notTriggered(10), now: 300, want: poolIsFull},
+		"announced beside a claim":        {input: claimIsInUse + triggered(10), now: 909, mayPass: true},
 		"failed, then in back-off": {
 			input: waits + triggered(10) + event("Pod/j-1", "FailedScaleUp", "out of resources", 20) + notTriggered(30), now: 40,
 			want: "reported FailedScaleUp: out of resources.",
