@@ -114,3 +114,13 @@ func TestPathOfAPodWithItsOwnDeadline(t *testing.T) {
 		assert.Equal(t, "0s: pod 1 begins and "+c.want, b.Latest.Path.Steps[0], name)
 	}
 }
+
+// The main container alone would meet the deadline, but the init container has used up a part of it.
+func TestPathCountsThePodsDeadlineFromThePodsStart(t *testing.T) {
+	j := job.New("prune", "app:1").WithBackoffLimit(0)
+	j.Spec.Template.Spec.InitContainers = []pod.Container{{Name: "fetch", Image: "fetch:1"}}
+	j.Spec.Template.Spec.ActiveDeadlineSeconds = new(int64(600))
+	b, err := bounds.Of(j, workload.Extent{Shortest: 6 * time.Minute, Longest: 6 * time.Minute, MaySucceed: true})
+	require.NoError(t, err)
+	assert.Contains(t, b.Latest.Path.Steps, "6m0s: pod 1, prune begins and reaches the pod's own deadline")
+}

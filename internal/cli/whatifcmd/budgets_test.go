@@ -145,6 +145,15 @@ func TestSummaryNamesTheJobsWhoseBudgetIsIgnored(t *testing.T) {
 	assert.Contains(t, unwrapped(stdout), "For shop/migrate: A PodDisruptionBudget was ignored")
 }
 
+// The Jobs of one input share its list of budgets, so ignoring a budget for the first Job must not change that list.
+func TestMetBudgetIsIgnoredForEachOfTwoJobs(t *testing.T) {
+	secondJob := strings.Replace(shopJob, "name: migrate", "name: seed", 1)
+	input := shopJob + secondJob + keepOne + threeServers + clitest.ClusterDocument("nodes: [{name: a}, {name: b}]")
+	status, stdout, stderr := clitest.OnFile(t, input, "whatif", "--only", "drain", "--fail-on", "critical")
+	assert.Zero(t, status, stderr)
+	assert.Contains(t, unwrapped(stdout), "For shop/migrate, shop/seed: A PodDisruptionBudget was ignored")
+}
+
 func TestReplayOfADrainWithBudgets(t *testing.T) {
 	for name, c := range map[string]struct{ beside, want string }{
 		"a budget that is met": {keepOne + threeServers, "BackoffLimitExceeded"},

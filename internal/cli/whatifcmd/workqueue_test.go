@@ -67,6 +67,7 @@ func TestGateOfAWorkQueue(t *testing.T) {
 		"an ordinary Job whose script goes on":  {queue: workQueue{omitsParallelism: true, script: "trap 'sleep 3' TERM; sleep 10; echo a; sleep 10; echo b"}},
 		"all completions at once":               {queue: workQueue{spec: "completions: 3,", item: "2s", onTerm: "after: 3s, exitCode: 0"}, want: "falseSuccess"},
 		"a later pod empties the queue":         {queue: workQueue{hasOneWorker: true, spec: "completions: 3,", item: "2s", onTerm: "after: 3s, exitCode: 0"}},
+		"the second batch empties the queue":    {queue: workQueue{omitsParallelism: true, spec: "completions: 3, parallelism: 2,", item: "2s", onTerm: "after: 3s, exitCode: 0"}},
 		"SIGTERM is ignored":                    {queue: workQueue{onTerm: "ignore: true"}},
 		"ignored until the last item":           {queue: workQueue{item: "2s", onTerm: "ignore: true"}},
 		"killed before it exits with 0":         {queue: workQueue{onTerm: "after: 5m, exitCode: 0"}},
