@@ -31,7 +31,7 @@ func TestLossOfTheNamedNode(t *testing.T) {
 		"nodeName":              {podWith(once, byName), "completes", 1},
 		"an affinity":           {podWith(once, byAffinity), "completes", 1},
 		"the longest name":      {podWith(once, "nodeName: "+strings.Repeat("a.", 126)+"a"), "completes", 1},
-		"the added node's name": {podWith(once, "nodeName: other-node"), "completes", 1},
+		"the name other-node":   {podWith(once, "nodeName: other-node"), "completes", 1},
 		"a retry":               {podWith(clitest.PayJob("backoffLimit: 2,"), bySelector), "completes", 0},
 		"a retry runs twice":    {podWith(scheduledAt("0 2 * * *", "", ""), bySelector), "once", 1},
 		"every taint tolerated": {podWith(once, bySelector+", tolerations: [{operator: Exists}]"), "completes", 0},
