@@ -65,3 +65,13 @@ func TestNextStepIfNothingIsCreated(t *testing.T) {
 		})
 	}
 }
+
+func TestAdviceToExportEventsNeedsAnExportWithoutAny(t *testing.T) {
+	const advice = "The input has no events to say why. You can export them with"
+	textOf := func(input string) string { return read(t, forecast.Options{Now: at(600)}, input).String() }
+	assert.Contains(t, textOf(testJob{}.yaml()), advice)
+
+	text := textOf(testJob{}.yaml() + event("Pod/web-0", "Started", "Started container web", 5))
+	assert.Contains(t, text, "The input has events, but none about this Job or its pods.")
+	assert.NotContains(t, text, "export them")
+}

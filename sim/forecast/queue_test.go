@@ -84,3 +84,28 @@ func TestTimeInAQueueIsNoRunTime(t *testing.T) {
 	current := testJob{pods: pods(runningPod(600))}.runAt(600)
 	assert.Contains(t, read(t, forecast.Options{Now: at(610)}, earlier+current+plain).String(), "ends after about 1m0s")
 }
+
+func TestCronJobWhoseJobIsSuspended(t *testing.T) {
+	const showWorkload = "kubectl describe workloads.kueue.x-k8s.io -l kueue.x-k8s.io/job-uid=uid-"
+	cronJob := testCronJob{spec: "concurrencyPolicy: Forbid", status: activeRun(0)}.yaml()
+	forecastOf := func(meta string, now int) forecast.CronJob {
+		return read(t, forecast.Options{Now: at(now)}, cronJob+testJob{meta: meta, spec: "suspend: true"}.runAt(0)).CronJobs[0]
+	}
+	byHand, queued := forecastOf("", 5), forecastOf(inQueue, 5)
+	assert.Contains(t, byHand.Explanation[0], "skips its run")
+	assert.Contains(t, queued.Explanation[0], "if its current Job has finished by then")
+	assert.True(t, queued.Skipped)
+
+	assert.Equal(t, showWorkload+runName(0)+" -n default", forecastOf(inQueue, 700).NextStep, "the CronJob is held back")
+	assert.Equal(t, "kubectl describe job/"+runName(0)+" -n default", forecastOf("", 700).NextStep)
+}
+
+func TestUIDOfAQueuedJobInTheNextCommand(t *testing.T) {
+	for uid, want := range map[string]string{
+		`"a'; $(id) \e[2J"`: `kubectl describe workloads.kueue.x-k8s.io -l 'kueue.x-k8s.io/job-uid=a'\''; $(id) '\\'x1b[2J' -n default`,
+		`""`:                "kubectl describe job/j -n default",
+	} {
+		input := strings.Replace(queuedJob("j", inQueue), "uid-j", uid, 1)
+		assert.Equal(t, want, read(t, forecast.Options{Now: at(60)}, input).Jobs[0].NextStep)
+	}
+}

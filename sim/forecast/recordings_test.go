@@ -57,3 +57,28 @@ func TestLongRefusalOfANodeKeepsItsReason(t *testing.T) {
 	assert.Contains(t, text, "The autoscaler reported FailedScheduling: Failed to schedule pod, no instance type has enough resources")
 	assert.Equal(t, 1, strings.Count(text, "has enough resources"))
 }
+
+func TestRecordedJobsOfKueue(t *testing.T) {
+	const showWorkload = "Next: kubectl describe workloads.kueue.x-k8s.io -l kueue.x-k8s.io/job-uid="
+	for file, test := range map[string]struct {
+		now       string
+		want, not string // regular expressions
+	}{
+		"no-event": {now: "16:22:05", want: "in queue taem. No event .*\n" + showWorkload + "d62a800a-bbad-49b1-a323-e3977fea934e -n lab\n", not: "localqueue"},
+		"nightly":  {now: "16:22:05", want: "starts its next Job at 2027-01-05 16:22:00 .* if its current Job has finished by then", not: "skips"},
+		"no-node":  {now: "16:22:27", want: "PodsReady timeout .*\n.*deleted pod train-n5xjt .* didn't match Pod's node affinity/selector", not: "stuck"},
+		"refused":  {now: "16:24:42", want: "deactivated .*\nBefore it was suspended, .* exceeded quota: team", not: "stuck"},
+		// The first pod lacked a Secret, and the second pod ran until it was preempted.
+		"preempted":   {now: "16:24:02", want: "Stopped: Preempted", not: "secret|deleted pod"},
+		"deactivated": {now: "16:53:44", want: "2 CronJobs are on schedule: kq-daily-dead/backup .*cleanup", not: "skips"},
+		// The manual says that a forecast ignores Kueue's limit on the run time.
+		"time-limit": {now: "16:22:05", want: "the Job completes at 16:24:14", not: "Kueue"},
+	} {
+		t.Run(file, func(t *testing.T) {
+			o, input := recording(t, "kueue/"+file, test.now)
+			text := read(t, o, input).String()
+			assert.Regexp(t, test.want, text)
+			assert.NotRegexp(t, test.not, text)
+		})
+	}
+}

@@ -49,7 +49,7 @@ func (s *Snapshot) quotaLimit() Limit {
 		if e.Reason != "FailedCreate" {
 			continue
 		}
-		cause := Cause{Kind: FailedCreate, Reason: e.Reason, Message: creationError(e.Message)}
+		cause := refusalIn(e)
 		if !cause.IsShortage() {
 			continue
 		}
