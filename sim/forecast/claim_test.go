@@ -71,6 +71,11 @@ func TestEventOfAClaimIsQuoted(t *testing.T) {
 		"another class":        {waits + noClass + claimEvent("data", "ProvisioningFailed", cloudRefuses, 210, 210), cloudRefuses},
 		"events.k8s.io":        {waits + eventOfNewAPI, classIsMissing},
 		"several pods":         {testJob{spec: "parallelism: 2", podSpec: withClaims("data"), pods: pods(laterPod, laterPod)}.yaml() + noClass, classIsMissing},
+		"a deleted pod and its successor": {
+			testJob{podSpec: withClaims("data"), failed: 1, pods: pods(laterPod)}.yaml() + podCreated("j", "old", 0) +
+				event("Pod/old", "FailedScheduling", unboundClaim, 0) + podCreated("j", "j-1", 310) + noClass,
+			classIsMissing,
+		},
 		"three claims": {
 			testJob{podSpec: withClaims("a", "data", "c"), pods: pods(rejectedPod(unboundClaim))}.yaml() + noClass +
 				claimEvent("a", "ProvisioningFailed", cloudRefuses, 0, 5) + provisioned("a") + claimEvent("c", "FailedBinding", "no volume", 0, 15),

@@ -117,6 +117,11 @@ func TestEarlierRunsCountTowardAWait(t *testing.T) {
 				podCreated(runName(0), runName(0)+"-2", 15) + event("Pod/"+runName(0)+"-2/main", "Failed", noSecret, 15),
 			now: 20, mayPass: true,
 		},
+		"this run was queued again": {
+			input: testJob{pods: pods(unschedulablePod(600))}.runAt(0) + podCreated(runName(0), "old", 0) + event("Pod/old", "FailedScheduling", noCPU, 0) +
+				runEvent(0, "SuccessfulDelete", "Deleted pod: old", 75) + runPodCreated(0, 600) + runPodEvent(0, "FailedScheduling", noCPU, 600),
+			now: 610, mayPass: true,
+		},
 
 		"a node for this run":           {input: lacksNode + longWithoutNode + announced(0), mayPass: true},
 		"a node after refusals":         {input: lacksNode + longWithoutNode + eachMinute(-1140, -60, deniedNode) + announced(0), mayPass: true},

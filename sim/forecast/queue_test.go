@@ -109,3 +109,8 @@ func TestUIDOfAQueuedJobInTheNextCommand(t *testing.T) {
 		assert.Equal(t, want, read(t, forecast.Options{Now: at(60)}, input).Jobs[0].NextStep)
 	}
 }
+
+func TestOverdueWaitOfAQueuedJobSelectsTheNextCommand(t *testing.T) {
+	input := testJob{meta: inQueue, spec: "suspend: true", pods: pods(failedPod(0, 5, 1).uncounted())}.yaml()
+	assert.Contains(t, read(t, forecast.Options{Now: at(600)}, input).Jobs[0].NextStep, "kube-controller-manager")
+}
