@@ -79,6 +79,7 @@ func TestObstacleMayPassForFiveMinutes(t *testing.T) {
 		"no room":            jobOf(rejectedPod(noCPU)),
 		"unbound claim":      jobOf(rejectedPod("0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims.")),
 		"gate":               jobOf(gated),
+		"the pod's deadline": testJob{spec: "backoffLimit: 0", podSpec: "activeDeadlineSeconds: 400", pods: pods(blockedPod("ErrImagePull", "pull QPS exceeded"))}.yaml(),
 		"another scheduler":  jobOf(testPod{phase: "Pending", isUnbound: true, spec: "schedulerName: fargate-scheduler"}),
 		"no address":         setupFails("FailedCreatePodSandBox", "failed to assign an IP address to container"),
 		"no driver":          setupFails("FailedMount", "driver name disk.example not found in the list of registered CSI drivers"),
