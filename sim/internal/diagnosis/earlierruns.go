@@ -25,8 +25,9 @@ func (w runWait) joined(other runWait) runWait {
 	return runWait{since: history.Earlier(w.since, other.since), nodeAnnounced: history.Earlier(w.nodeAnnounced, other.nodeAnnounced)}
 }
 
-// waitOfEarlierRuns returns the wait of the runs of owner that the Job's kind of obstacle blocked just before the Job.
-// It returns zero if owner is nil, or if a pod of the Job has got past that obstacle.
+// waitOfEarlierRuns returns the wait of the runs that preceded the Job. It goes back through the runs of owner while
+// they had the same kind of obstacle as the Job, and stops at a long pause. It returns zero if owner is nil, or if a
+// pod of the Job has got past that obstacle.
 func (s *Snapshot) waitOfEarlierRuns(owner *cronjob.CronJob) (total runWait) {
 	if owner == nil {
 		return runWait{}
@@ -46,7 +47,8 @@ func (s *Snapshot) waitOfEarlierRuns(owner *cronjob.CronJob) (total runWait) {
 			continue
 		}
 		wait := run.waitBehind(kind)
-		pause := laterWait.since.Sub(schedule.Next(run.lastEventTime())) // for example, a suspension
+		// The pause lasts from when the next run was due until a later run met the obstacle. A suspension causes one.
+		pause := laterWait.since.Sub(schedule.Next(run.lastEventTime()))
 		if wait.since.IsZero() || pause >= longKubeletWait {
 			break
 		}
