@@ -35,7 +35,7 @@ func TestPasted(t *testing.T) {
 	}
 }
 
-// In a story file, # and \ keep the meaning that they had in the first release.
+// In a story file, # and \ are ordinary characters of a command.
 func TestStoriesAreNotReadAsPasted(t *testing.T) {
 	result, err := play(t, "x.story", `do succeed saying "a #1\nb\\"
 job pi
