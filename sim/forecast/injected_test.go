@@ -176,7 +176,7 @@ func TestForecastBesideInjectedContainers(t *testing.T) {
 			f, err := forecast.Read(options, export(t, objectsWithEvents(runUntil(t, c.job, c.lines, c.at), true)))
 			require.NoError(t, err)
 			got, text := f.Jobs[0], strings.Join(f.Jobs[0].Explanation, "\n")
-			assert.Equal(t, c.wantStatus, got.Status, text)
+			assert.Equal(t, c.wantStatus, outcomeOf(got).Status, text)
 			assert.Equal(t, c.wantDependsOn, got.DependsOn, text)
 			assert.Contains(t, text, c.wantText)
 			if c.notText != "" {
@@ -235,8 +235,8 @@ func TestInjectedContainersThatChangeNothing(t *testing.T) {
 			input := head + "kind: Pod" + strings.ReplaceAll(podsYAML, "memory: 1Gi", "memory: 3Gi") // the webhook raises the pod's limit
 			got := read(t, forecast.Options{Now: at(21)}, input).Jobs[0]
 			assert.Empty(t, got.NotSimulated)
-			assert.Equal(t, []any{want.Status, want.DependsOn, want.AfterFix != nil}, []any{got.Status, got.DependsOn, got.AfterFix != nil})
-			assert.WithinDuration(t, want.End, got.End, 6*time.Second) // an init container that has not run takes the default time
+			assert.Equal(t, []any{outcomeOf(want).Status, want.DependsOn, want.AfterFix != nil}, []any{outcomeOf(got).Status, got.DependsOn, got.AfterFix != nil})
+			assert.WithinDuration(t, outcomeOf(want).End, outcomeOf(got).End, 6*time.Second) // an init container that has not run takes the default time
 		})
 	}
 }

@@ -66,7 +66,7 @@ func TestInitContainerThatLostAChild(t *testing.T) {
 			got := read(t, scenario{now: 600, do: c.do}.options(t), c.job.yaml()).Jobs[0]
 			text := paragraph(got.Explanation, got.NextStep)
 			assert.Equal(t, c.wantStuck, strings.Contains(text, stuck), text)
-			assert.Equal(t, c.wantStatus, got.Status, text)
+			assert.Equal(t, c.wantStatus, outcomeOf(got).Status, text)
 			assert.Contains(t, text, c.wantText)
 		})
 	}

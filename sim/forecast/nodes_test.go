@@ -127,14 +127,14 @@ func TestExportsOfRealNodes(t *testing.T) {
 				o.Workload = workload.MustParseRun(test.do)
 			}
 			f := readExport(t, o, "nodes/"+cmp.Or(test.file, name), nodesDay+test.now+"Z", test.edit...)
-			assert.Equal(t, test.status, f.Jobs[0].Status)
+			assert.Equal(t, test.status, outcomeOf(f.Jobs[0]).Status)
 			assert.Equal(t, test.cause, causeIn(f).Kind)
 			assert.Regexp(t, test.want, f.String())
 			assert.NotRegexp(t, test.not, f.String())
 			if test.realEnd != "" {
 				end, err := time.Parse(time.RFC3339, nodesDay+test.realEnd+"Z")
 				require.NoError(t, err)
-				assert.WithinDuration(t, end, f.Jobs[0].End, 8*time.Second)
+				assert.WithinDuration(t, end, outcomeOf(f.Jobs[0]).End, 8*time.Second)
 			}
 		})
 	}

@@ -55,7 +55,7 @@ func TestForecastFitsThePresentOnRealNodes(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := readExport(t, scenario{do: test.do}.options(t), "nodes/"+cmp.Or(test.file, name), "2026-12-28T"+test.now+"Z", test.edit...)
-			assert.Equal(t, []any{test.status, test.dependsOn}, []any{f.Jobs[0].Status, f.Jobs[0].DependsOn}, f)
+			assert.Equal(t, []any{test.status, test.dependsOn}, []any{outcomeOf(f.Jobs[0]).Status, f.Jobs[0].DependsOn}, f)
 			assert.Regexp(t, test.want, f.String())
 			assert.NotRegexp(t, test.not, f.String())
 		})

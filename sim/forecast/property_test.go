@@ -98,9 +98,9 @@ func TestForecastMatchesTheRestOfTheRun(t *testing.T) {
 		require.NoError(t, err, "seed %d", seed)
 		end := f.Jobs[0]
 		about := fmt.Sprintf("seed %d at %s:\n%s\n%s", seed, c.Elapsed(), f, whole)
-		assert.Equal(t, []any{whole.Status, whole.Reason, whole.Pods}, []any{end.Status, end.Reason, c.Result("", "j").Pods + end.NewPods}, about)
+		assert.Equal(t, []any{whole.Status, whole.Reason, whole.Pods}, []any{outcomeOf(end).Status, outcomeOf(end).Reason, c.Result("", "j").Pods + end.NewPods}, about)
 		assert.Equal(t, whole.Restarts, c.Result("", "j").Restarts+end.NewRestarts, about)
-		assert.WithinDuration(t, c.Start().Add(whole.Duration), end.End, 2*time.Second, about)
+		assert.WithinDuration(t, c.Start().Add(whole.Duration), outcomeOf(end).End, 2*time.Second, about)
 		if next := f.Jobs[0].Next; !next.IsZero() {
 			before := c.Result("", "j")
 			require.NoError(t, c.RunUntil(func(c *sim.Cluster) bool {
@@ -265,7 +265,7 @@ func checkCause(t *testing.T, c *sim.Cluster, name string, isCauseHidden bool) *
 	if got.Finished {
 		assert.Equal(t, result.Explanation[0], got.Explanation[0], about)
 	} else if slices.Contains([]string{"FailedCreate", "FailedMount", "CannotStart", "ImagePull", "Unschedulable"}, cause.Kind) && !got.IfFixed && !isThrottled {
-		assert.NotEqual(t, job.Complete, got.Status, about)
+		assert.NotEqual(t, job.Complete, outcomeOf(got).Status, about)
 	}
 	return f
 }

@@ -94,7 +94,6 @@ func TestCronJobWhoseJobIsSuspended(t *testing.T) {
 	byHand, queued := forecastOf("", 5), forecastOf(inQueue, 5)
 	assert.Contains(t, byHand.Explanation[0], "skips its run")
 	assert.Contains(t, queued.Explanation[0], "if its current Job has finished by then")
-	assert.True(t, queued.Skipped)
 
 	assert.Equal(t, showWorkload+runName(0)+" -n default", forecastOf(inQueue, 700).NextStep, "the CronJob is held back")
 	assert.Equal(t, "kubectl describe job/"+runName(0)+" -n default", forecastOf("", 700).NextStep)

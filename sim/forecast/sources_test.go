@@ -53,7 +53,7 @@ func TestOrderOfSources(t *testing.T) {
 			objects := slices.DeleteFunc(objectsOf(c), func(o jobsim.Object) bool { return test.withoutPods && o.GetTypeMeta().Kind == pod.Kind })
 			f, err := forecast.Read(forecast.Options{Now: c.Now(), Workload: test.work, AllowUnmatched: true}, export(t, objects))
 			require.NoError(t, err)
-			assert.Equal(t, test.status, f.Jobs[0].Status)
+			assert.Equal(t, test.status, outcomeOf(f.Jobs[0]).Status)
 			assert.Contains(t, f.String(), test.want)
 		})
 	}
