@@ -17,7 +17,7 @@ import (
 	"github.com/jobsim/jobsim/sim/forecast"
 )
 
-// obstaclesWithEvents leaves out the scheduling gate. It leaves no events, so a deleted run shows nothing of it.
+// obstaclesWithEvents leaves out the scheduling gate, which cannot be restored once it is removed. See gate_test.go.
 var obstaclesWithEvents = slices.DeleteFunc(slices.Clone(obstacles), func(o obstacle) bool { return o.name == "gate" })
 
 // A blockedCronJob is a random CronJob, and the obstacle that its runs meet.

@@ -14,6 +14,10 @@ import (
 // maxLookBack is how long before a Job an earlier run still says something about the Job's obstacle.
 const maxLookBack = provisioningTime + longKubeletWait
 
+// gateLookBack is the same for a scheduling gate. A gate does not come and go with the load of a cluster, so each
+// run counts whose events may still exist.
+const gateLookBack = time.Hour + longKubeletWait
+
 // A runWait is the wait of one or more runs behind an obstacle. It is zero if there is no such wait.
 type runWait struct {
 	since         time.Time // when the obstacle was first met
@@ -38,7 +42,11 @@ func (s *Snapshot) waitOfEarlierRuns(owner *cronjob.CronJob) (total runWait) {
 		return runWait{}
 	}
 	schedule, _ := cronjob.Controller{}.Schedule(owner)
-	oldest := history.Later(owner.CreationTimestamp, m.CreationTimestamp.Add(-maxLookBack))
+	lookBack := maxLookBack
+	if kind == Gated {
+		lookBack = gateLookBack
+	}
+	oldest := history.Later(owner.CreationTimestamp, m.CreationTimestamp.Add(-lookBack))
 	// The CronJob's own events do not list all its Jobs, but each Job is named after the minute of its scheduled time.
 	for minute := m.CreationTimestamp.Truncate(time.Minute); minute.After(oldest); minute = minute.Add(-time.Minute) {
 		name := owner.JobName(minute)
@@ -67,10 +75,16 @@ func (t Trace) waitBehind(kind Kind) (wait runWait) {
 		return runWait{since: t.events.withReason("FailedCreate").first()}
 	}
 	for _, g := range t.pods {
-		if g.lastingObstacle() != kind {
+		// A gate causes no event. It shows only in that neither a scheduler nor a kubelet has reported on the pod.
+		wasNeverTried := len(g.events.pastStage(otherStage)) == 0
+		switch {
+		case kind == Gated && wasNeverTried:
+			wait = wait.joined(runWait{since: g.Created})
+		case g.lastingObstacle() == kind:
+			wait = wait.joined(runWait{since: g.events.ofKind(kind).first(), nodeAnnounced: g.ScaleUp().Announced})
+		default:
 			return runWait{}
 		}
-		wait = wait.joined(runWait{since: g.events.ofKind(kind).first(), nodeAnnounced: g.ScaleUp().Announced})
 	}
 	return wait
 }
