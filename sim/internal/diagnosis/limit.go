@@ -94,9 +94,10 @@ func (s *Snapshot) latestLackOfRoom(now time.Time) (sign Finding, seen time.Time
 		if p.State.IsShortage() {
 			return p.State, now
 		}
-		if wait := waitForNode(p.events); wait.IsShortage() && wait.until.After(seen) {
-			sign = Finding{Cause: wait.Cause, Pod: p.Name}
-			seen = wait.until
+		lastRejection := Cause{Kind: Unschedulable, Message: schedulerVerdict(p.events.ofKind(Unschedulable).latest().Message)}
+		if bound := p.events.withReason("Scheduled").last(); lastRejection.IsShortage() && bound.After(seen) {
+			sign = Finding{Cause: lastRejection, Pod: p.Name}
+			seen = bound
 		}
 	}
 	return sign, seen
