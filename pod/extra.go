@@ -183,34 +183,46 @@ type (
 	plainContainer Container
 )
 
+// These types have all the JSON fields of Spec and Container, including those in Extra.
+type (
+	flatSpec struct {
+		*plainSpec
+		*ExtraSpec
+	}
+	flatContainer struct {
+		*plainContainer
+		*ExtraContainer
+	}
+)
+
 // MarshalJSON encodes the pod spec as one flat JSON object that includes the
 // fields of s.Extra.
 func (s Spec) MarshalJSON() ([]byte, error) {
-	return marshal(struct {
-		plainSpec
-		*ExtraSpec
-	}{plainSpec(s), s.Extra})
+	return marshal(flatSpec{(*plainSpec)(&s), s.Extra})
 }
 
 // UnmarshalJSON decodes a pod spec from one flat JSON object. The fields that
 // belong to [ExtraSpec] are stored in s.Extra.
 func (s *Spec) UnmarshalJSON(data []byte) error {
-	return unmarshalWithExtra(data, (*plainSpec)(s), &s.Extra)
+	flat := flatSpec{(*plainSpec)(s), ownCopy(s.Extra)}
+	err := unmarshalWithExtra(data, &flat, flat.plainSpec, flat.ExtraSpec)
+	s.Extra = nilIfZero(flat.ExtraSpec)
+	return err
 }
 
 // MarshalJSON encodes the container as one flat JSON object that includes the
 // fields of c.Extra.
 func (c Container) MarshalJSON() ([]byte, error) {
-	return marshal(struct {
-		plainContainer
-		*ExtraContainer
-	}{plainContainer(c), c.Extra})
+	return marshal(flatContainer{(*plainContainer)(&c), c.Extra})
 }
 
 // UnmarshalJSON decodes a container from one flat JSON object. The fields that
 // belong to [ExtraContainer] are stored in c.Extra.
 func (c *Container) UnmarshalJSON(data []byte) error {
-	return unmarshalWithExtra(data, (*plainContainer)(c), &c.Extra)
+	flat := flatContainer{(*plainContainer)(c), ownCopy(c.Extra)}
+	err := unmarshalWithExtra(data, &flat, flat.plainContainer, flat.ExtraContainer)
+	c.Extra = nilIfZero(flat.ExtraContainer)
+	return err
 }
 
 // decode parses JSON and keeps numbers as they are written.
@@ -248,23 +260,33 @@ func marshal(value any) ([]byte, error) {
 	return bytes.TrimSpace(b.Bytes()), err
 }
 
-// unmarshalWithExtra decodes one JSON object into two structs: plain, for the main fields of a Spec
-// or Container, and *extra, for its Extra fields. *extra may be shared, so it is replaced by a
-// copy, or by nil if no Extra field is set.
-func unmarshalWithExtra[P, E any](data []byte, plain *P, extra **E) error {
+// unmarshalWithExtra decodes one JSON object into flat, which embeds two structs: plain, for the main fields
+// of a Spec or Container, and extra, for its Extra fields.
+func unmarshalWithExtra[P, E any](data []byte, flat any, plain *P, extra *E) error {
+	if json.Unmarshal(data, flat) == nil {
+		return nil
+	}
+	// Decoding the parts takes twice as long, but converts scalars, and keeps the embedded types out of an error.
 	if err := unmarshal(data, plain); err != nil {
 		return err
 	}
-	fresh := clone.Of(*extra)
-	if fresh == nil {
-		fresh = new(E)
+	return unmarshal(data, extra)
+}
+
+// ownCopy returns a copy of an Extra field, which may be shared, or a new value if the field is nil.
+func ownCopy[E any](extra *E) *E {
+	if extra == nil {
+		return new(E)
 	}
-	err := unmarshal(data, fresh)
-	*extra = fresh
-	if field.IsZero(fresh) {
-		*extra = nil
+	return clone.Of(extra)
+}
+
+// nilIfZero returns extra, or nil if none of its fields is set.
+func nilIfZero[E any](extra *E) *E {
+	if field.IsZero(extra) {
+		return nil
 	}
-	return err
+	return extra
 }
 
 // These empty values are read in place of a nil Extra field. They are never modified.

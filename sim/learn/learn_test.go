@@ -235,7 +235,7 @@ func TestRead(t *testing.T) {
 	for input, want := range map[string]string{
 		"":                                  "in.json: the input has no pods: pass the output of kubectl get pods -o json",
 		`{"kind":"Job"}`:                    "in.json: the input has no pods",
-		`{"kind":"PodList","items":[`:       "in.json: value 1, which begins at byte 0, is not valid JSON: unexpected EOF",
+		`{"kind":"PodList","items":[`:       "in.json: value 1, which begins in line 1, is not valid JSON: unexpected EOF",
 		`{"kind":"PodList","items":[3]}`:    "items[0]: Pod: must be an object, not a number",
 		`{"kind":"Pod","spec":[]}`:          "Pod: spec: must be an object, not an array",
 		"kind: Pod\nmetadata: {name: 3}":    "in.json: line 1: Pod: metadata.name: must be a string, not a number",

@@ -112,8 +112,8 @@ func TestTooLargeExportGetsAdvice(t *testing.T) {
 	}
 }
 
-func TestOffsetOfInvalidJSONCountsIndentation(t *testing.T) {
+func TestInvalidJSONIsFoundByItsLine(t *testing.T) {
 	_, _, stderr := clitest.OnFile(t, "{\n        \"items\": []\n}{,", "diagnose")
-	assert.Contains(t, stderr, "value 2, which begins at byte 23, is not valid JSON")
+	assert.Contains(t, stderr, "value 2, which begins in line 3, is not valid JSON")
 	assert.NotContains(t, stderr, "namespace")
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // This file builds the error messages for input that is not an export of Kubernetes objects.
@@ -39,12 +40,32 @@ func (r *Reader) instead(format string) error {
 	return fmt.Errorf("this is %s, which jobsim cannot read; run %s instead", format, r.Command)
 }
 
-// unmarshal is like [json.Unmarshal], but its error names JSON types instead of Go types.
-func unmarshal[T any](raw []byte, to T) error {
-	err := json.Unmarshal(raw, to)
-	if err == nil {
+// statusKind is the kind of object with which the API server answers a request that has failed.
+const statusKind = "Status"
+
+// savedError returns the error that a Status reports, or nil if it reports none.
+func savedError(raw []byte) error {
+	var s struct {
+		Status, Reason, Message string
+		Code                    int
+	}
+	if json.Unmarshal(raw, &s) != nil || s.Status != "Failure" { // a custom resource may have the same kind name
 		return nil
 	}
+	code := strings.TrimSpace(fmt.Sprint(s.Code, " ", legible.Line(s.Reason)))
+	return fmt.Errorf("this is an error from the API server (%s: %s); fix that, and export the objects again", code, legible.Line(s.Message))
+}
+
+// unmarshal is like [json.Unmarshal], but its error names JSON types instead of Go types.
+func unmarshal(raw []byte, to any) error {
+	if err := json.Unmarshal(raw, to); err != nil {
+		return inJSONTerms(err, raw, to)
+	}
+	return nil
+}
+
+// inJSONTerms rewords an error in decoding raw into to, so that it names JSON types instead of Go types.
+func inJSONTerms(err error, raw []byte, to any) error {
 	const wantTime = "must be a time such as 2026-01-31T18:30:00Z"
 	if e, ok := errors.AsType[*time.ParseError](err); ok {
 		return fmt.Errorf("invalid timestamp %q: %s", e.Value, wantTime)
