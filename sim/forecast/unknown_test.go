@@ -111,8 +111,8 @@ func TestSkippedRunIsKnownOrDependsOnAJob(t *testing.T) {
 		"a late deadline":          {job: testJob{spec: "activeDeadlineSeconds: 1500", pods: running}, dependsOn: "RunTime"},
 		"held back by a long run":  {job: testJob{pods: running}, now: 700, dependsOn: "RunTime"},
 		"a Job that has not begun": {job: testJob{pods: pods(waitingPod(0, "ContainerCreating"))}, now: 1, dependsOn: "RunTime"},
-		"a failure at a guessed time": {
-			job:       testJob{main: script("./work; exit 1"), pods: running},
+		"an init container that has not run": { // the Job completes, but at an unknown time
+			job:       testJob{podSpec: withInit, main: "command: [sleep, '100']"},
 			now:       1,
 			dependsOn: "RunTime",
 		},
