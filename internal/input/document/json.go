@@ -43,12 +43,14 @@ func parseJSON(doc stretch) ([]Value, *SyntaxError) {
 func jsonSyntaxError(doc stretch, err error) *SyntaxError {
 	offset := int64(len(doc.data))
 	problem := err.Error()
-	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+	syntax, isSyntax := errors.AsType[*json.SyntaxError](err)
+	if isSyntax {
 		offset = min(syntax.Offset, offset)
 		problem = "json: " + problem
 		err = fmt.Errorf("json: offset %d: %w", int64(doc.offset)+syntax.Offset, err)
 	}
-	return &SyntaxError{Line: doc.line + bytes.Count(doc.data[:offset], []byte("\n")), Err: err, problem: problem}
+	line := doc.line + bytes.Count(doc.data[:offset], []byte("\n"))
+	return &SyntaxError{Line: line, IsApproximate: isSyntax, Err: err, problem: problem}
 }
 
 // jsonReader iterates over the tokens of one syntactically valid JSON value.

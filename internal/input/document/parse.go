@@ -34,6 +34,8 @@ type Value struct {
 type SyntaxError struct {
 	// Line is the line in the file, starting at 1, or 0 if the error is about the whole file.
 	Line int
+	// IsApproximate is true if Line is only where the parser stopped, so that the line itself may be correct.
+	IsApproximate bool
 	// Err is the error, worded as Kubernetes' decoders word it.
 	Err error
 	// Document is the text that could not be read, without a Node. It is zero

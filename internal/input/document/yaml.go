@@ -80,38 +80,56 @@ func yamlSyntaxError(doc stretch, err error) *SyntaxError {
 	n, bad := strconv.Atoi(digits)
 	if !ok || !found || bad != nil {
 		// The parser omits the line number of an error on the first line.
-		return conversionError(doc.line, fmt.Errorf("%w%s", err, quotingHint(doc.data, 1, err.Error())))
+		_, hint := findCause(doc, doc.line, err.Error())
+		return conversionError(doc.line, fmt.Errorf("%w%s", err, hint))
 	}
 	if countsFromZero[problem] {
 		n++
 	}
 	last := 1 + bytes.Count(bytes.TrimRight(doc.data, " \t\r\n"), []byte("\n"))
-	line := doc.line - 1 + min(n, last)
-	problem += quotingHint(doc.data, min(n, last), problem)
-	located := conversionError(line, fmt.Errorf("yaml: line %d: %s", line, problem))
-	located.problem = "yaml: " + problem
+	line, hint := findCause(doc, doc.line-1+min(n, last), problem)
+	located := conversionError(line, fmt.Errorf("yaml: line %d: %s%s", line, problem, hint))
+	located.problem = "yaml: " + problem + hint
+	located.IsApproximate = hint == ""
 	return located
+}
+
+// indentTab matches a line with a tab in its indentation.
+var indentTab = regexp.MustCompile(`^ *\t[ \t]*\S`)
+
+// findCause returns the line of the tab or the unquoted schedule that caused the parser's problem, and advice
+// to append to the problem. If there is no such cause, it returns the parser's line and "".
+func findCause(doc stretch, parserLine int, problem string) (line int, hint string) {
+	// The parser reports such a tab at the start of the value that comes before it.
+	mayBeLater := strings.HasPrefix(problem, "found a tab character")
+	isFlow := bytes.HasPrefix(bytes.TrimSpace(doc.data), []byte("{")) // tabs are allowed between braces
+	line = doc.line
+	for text := range bytes.Lines(doc.data) {
+		isSuspect := line == parserLine || (line > parserLine && mayBeLater)
+		if isSuspect && !isFlow && indentTab.Match(text) {
+			return line, fmt.Sprintf("; line %d is indented with a tab: YAML allows only spaces", line)
+		}
+		if line == parserLine {
+			hint = quotingHint(text, problem)
+		}
+		line++
+	}
+	return parserLine, hint
 }
 
 // unquotedSchedule matches a schedule whose first character is reserved in YAML.
 var unquotedSchedule = regexp.MustCompile(`(?i)schedule["']?:\s+([*@])`)
 
-// quotingHint returns advice to append to the parser's problem if an unquoted schedule on the given
-// line of data caused it. Otherwise it returns "". Lines count from 1.
-func quotingHint(data []byte, line int, problem string) string {
-	for text := range bytes.Lines(data) {
-		if line--; line > 0 {
-			continue
-		}
-		match := unquotedSchedule.FindSubmatch(text)
-		switch {
-		case match == nil:
-		case match[1][0] == '*' && strings.HasSuffix(problem, "expected alphabetic or numeric character"):
-			return `; quote a schedule that starts with a star, as in "*/5 * * * *"`
-		case match[1][0] == '@' && strings.HasSuffix(problem, "character that cannot start any token"):
-			return `; quote a schedule that starts with @, as in "@daily"`
-		}
-		break
+// quotingHint returns advice to append to the parser's problem if an unquoted schedule in the
+// line caused it. Otherwise it returns "".
+func quotingHint(line []byte, problem string) string {
+	match := unquotedSchedule.FindSubmatch(line)
+	switch {
+	case match == nil:
+	case match[1][0] == '*' && strings.HasSuffix(problem, "expected alphabetic or numeric character"):
+		return `; quote a schedule that starts with a star, as in "*/5 * * * *"`
+	case match[1][0] == '@' && strings.HasSuffix(problem, "character that cannot start any token"):
+		return `; quote a schedule that starts with @, as in "@daily"`
 	}
 	return ""
 }
