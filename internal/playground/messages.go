@@ -6,6 +6,9 @@ import (
 	"strconv"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/cli/cmdinput"
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/manifest"
 )
@@ -18,6 +21,27 @@ var (
 	// stdinOther matches the other mentions of standard input. Its group is the space before them.
 	stdinOther = regexp.MustCompile(`(?m)(^| )(?:STDIN|-): | \| jobsim run -f -`)
 )
+
+// addError adds an error to the report, with the field and the line that caused it. text is the manifest.
+func (report *Report) addError(err error, text string) {
+	message := cmdutil.ErrorText(withLines(err, text))
+	report.Error = withoutStdin(message)
+	if invalid, ok := errors.AsType[*cmdinput.FormError](err); ok {
+		report.Field = invalid.Flag
+	} else if line := firstLine(message); line > 0 {
+		report.Field, report.Line, report.IsApproximate = "manifest", line, parserStopsAt(text, line)
+	}
+}
+
+// parserStopsAt reports whether a manifest has a syntax error whose approximate position is that line.
+func parserStopsAt(text string, line int) bool {
+	for _, err := range document.Read([]byte(text)) {
+		if err != nil && err.Line == line {
+			return err.IsApproximate
+		}
+	}
+	return false
+}
 
 // withoutStdin turns a position such as STDIN:7 into "line 7", and removes the other mentions of
 // standard input from a message.

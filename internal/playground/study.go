@@ -28,7 +28,7 @@ type row struct {
 }
 
 // addOdds simulates the manifest with many seeds. It adds to the report the odds of completing, and a row
-// for each of the worst runs.
+// for each of the worst runs, unless an earlier row has the same end and duration.
 func (report *Report) addOdds(ctx context.Context, page *cmdinput.Page) error {
 	result, err := oddscmd.SweepOnPage(ctx, page)
 	if err != nil {
@@ -37,10 +37,17 @@ func (report *Report) addOdds(ctx context.Context, page *cmdinput.Page) error {
 	point := &result.Points[0] // a sweep without --vary has only one point
 	report.Complete = &point.Odds.P
 	report.Summary = oddsSummary(point)
-	for i, ran := range point.Worst {
+	for _, ran := range point.Worst {
+		text := ran.End + " after " + legible.Duration(ran.Took)
+		if ran.End == sweep.EndUnfinished {
+			text = "does not end"
+		}
+		if slices.ContainsFunc(report.Rows, func(r row) bool { return r.Text == text }) {
+			continue
+		}
 		report.Rows = append(report.Rows, row{
-			Label:   fmt.Sprintf("Worst run %d", i+1),
-			Text:    ran.End + " after " + legible.Duration(ran.Took),
+			Label:   fmt.Sprintf("Worst run %d", len(report.Rows)+1),
+			Text:    text,
 			Outcome: outcomeOfEnd(ran.End),
 			Case:    strconv.FormatUint(ran.Seed, 10),
 		})
@@ -48,7 +55,7 @@ func (report *Report) addOdds(ctx context.Context, page *cmdinput.Page) error {
 	return nil
 }
 
-// oddsSummary returns three lines: how the runs ended, the odds that a run completes, and its duration.
+// oddsSummary says how the runs ended, how likely a run is to complete, and how long it takes.
 func oddsSummary(p *sweep.Point) string {
 	ends := fmt.Sprintf("%d of %d runs completed", p.Complete, p.Runs)
 	for _, reason := range slices.Sorted(maps.Keys(p.Failed)) {
@@ -60,6 +67,9 @@ func oddsSummary(p *sweep.Point) string {
 	odds := fmt.Sprintf("The true odds are between %s and %s, with 95%% confidence.", legible.Probability(&p.Odds.Low), legible.Probability(&p.Odds.High))
 	if p.Exact != nil {
 		odds = fmt.Sprintf("The exact odds are %s.", legible.Probability(p.Exact))
+	}
+	if p.Unfinished == p.Runs {
+		return ends + ".\n" + odds
 	}
 	duration := fmt.Sprintf("The median duration is %s, and the 99th percentile is %s.", p.PercentileText(50), p.PercentileText(99))
 	return ends + ".\n" + odds + "\n" + duration

@@ -2,7 +2,6 @@ package playground
 
 import (
 	"cmp"
-	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
@@ -19,9 +18,9 @@ const (
 )
 
 // suggestUntil returns the "Stop after" for a manifest with a frequent schedule, or "" for any other manifest.
-func suggestUntil(manifest string) string {
-	in, err := load.Loader{Stdin: strings.NewReader(manifest)}.Files("-")
-	if err != nil { // the command reads the manifest again, and reports the error
+// in is nil if the manifest is invalid.
+func suggestUntil(in *load.Input) string {
+	if in == nil {
 		return ""
 	}
 	cfg := in.Config(sim.Config{})

@@ -27,13 +27,13 @@ func TestSuggestUntil(t *testing.T) {
 		`schedule: "0 0 31 2 *"`:                        "",
 		`schedule: "* * *"`:                             "",
 	} {
-		assert.Equal(t, want, suggestUntil(cronJobWith("a", spec)), spec)
+		assert.Equal(t, want, suggestUntil(read(cronJobWith("a", spec))), spec)
 	}
-	assert.Empty(t, suggestUntil(piJob))
-	assert.Equal(t, "10m59s", suggestUntil(cronJobWith("a", `schedule: "* * * * *"`)+cronJobWith("b", `schedule: "*/5 * * * *"`)))
+	assert.Empty(t, suggestUntil(read(piJob)))
+	assert.Equal(t, "10m59s", suggestUntil(read(cronJobWith("a", `schedule: "* * * * *"`)+cronJobWith("b", `schedule: "*/5 * * * *"`))))
 }
 
-func TestTheSuggestedUntilEndsOnlyTheSingleRun(t *testing.T) {
+func TestUntilEndsOnlyTheSingleRun(t *testing.T) {
 	filled := Request{Manifest: cronJobWith("a", `schedule: "* * * * *"`), Do: "succeed after 1h", FillsUntil: true}
 	run := Simulate(t.Context(), filled)
 	assert.Empty(t, run.Error)
@@ -54,5 +54,5 @@ func TestTheSuggestedUntilEndsOnlyTheSingleRun(t *testing.T) {
 	typed := Request{Manifest: filled.Manifest, Do: filled.Do, Until: "5m"}
 	assert.Empty(t, Simulate(t.Context(), typed).Notes)
 	typed.Study = "odds"
-	assert.Zero(t, *Simulate(t.Context(), typed).Complete)
+	assert.Equal(t, 1.0, *Simulate(t.Context(), typed).Complete)
 }

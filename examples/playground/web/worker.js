@@ -1,5 +1,5 @@
-// This worker runs the simulator. Its first message is the compiled WebAssembly module.
-// It answers each later message, a request, with any number of partial reports and then a report.
+// This worker runs the simulator. Each message has a request and the compiled WebAssembly module.
+// The worker answers it with any number of partial reports and then a report.
 importScripts("wasm_exec.js");
 
 /** @type {Promise<void> | undefined} */
@@ -11,14 +11,11 @@ async function start(module) {
   go.run(await WebAssembly.instantiate(module, go.importObject)); // defines jobsim, and never ends
 }
 
-onmessage = async ({ data }) => {
-  if (!started) {
-    started = start(data);
-    return;
-  }
+onmessage = async ({ data: { request, module } }) => {
+  started ??= start(module);
   try {
     await started;
-    const report = jobsim(JSON.stringify(data), (partial) => postMessage({ partial: JSON.parse(partial) }));
+    const report = jobsim(JSON.stringify(request), (partial) => postMessage({ partial: JSON.parse(partial) }));
     postMessage({ report: JSON.parse(report) });
   } catch (error) {
     reportError(error); // the page replaces this worker

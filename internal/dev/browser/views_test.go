@@ -1,0 +1,78 @@
+package browser
+
+import (
+	"net/url"
+	"strings"
+
+	"github.com/chromedp/chromedp"
+	"github.com/stretchr/testify/assert"
+)
+
+// testLogs starts from the example with OnFailure.
+func testLogs(p playground) {
+	p.click(`#views [value="logs"]`)
+	p.paste("do", `fail saying "no answer"`)
+	assert.Contains(p, p.text("logs"), "run 1 (this log was deleted with its pod)\nno answer")
+	p.paste("do", `fail x2 saying "no answer", succeed`)
+	assert.Equal(p, 2, strings.Count(p.text("logs"), "\nno answer"))
+	screenshot(p.T, p.tab, "playground-earlier-logs")
+
+	p.follow("#example=logs")
+	p.replace("manifest", "backoffLimit: 1", "activeDeadlineSeconds: 10")
+	p.wait()
+	assert.Contains(p, p.text("logs"), "deleted with its pod)\nconnecting")
+}
+
+// testRowOfRunningStudy opens a row as soon as the rows appear, which is before the advice is ready.
+func testRowOfRunningStudy(p playground) {
+	p.do(chromedp.Evaluate(`window.stoppedWorkers = 0;
+		const { terminate } = Worker.prototype;
+		Worker.prototype.terminate = function () { stoppedWorkers++; terminate.call(this) };
+		new MutationObserver((_, observer) => {
+			window.row = [...document.querySelectorAll("#rows button")].find((b) => b.textContent.includes("(drain)"));
+			if (!row) return;
+			observer.disconnect();
+			window.wasRunning = document.getElementById("advice").hidden;
+			row.focus();
+			row.click();
+		}).observe(document.getElementById("rows"), { childList: true })`, nil))
+	p.follow("#example=whatif&seed=6")
+	assert.True(p, get[bool](p.T, p.tab, "wasRunning"))
+	assert.Regexp(p, `(?s)drained.*Job invoices failed`, p.text("case-explanation"))
+	assert.Contains(p, p.text("advice"), "podFailurePolicy")
+	assert.Zero(p, get[int](p.T, p.tab, "stoppedWorkers"), "the study goes on")
+	assert.True(p, get[bool](p.T, p.tab, "document.activeElement === row"), "the focus stays")
+}
+
+func testOddsIgnoreTheEnd(p playground) {
+	p.paste("until", "30s")
+	p.click(`#views [value="odds"]`)
+	assert.Contains(p, p.text("explanation"), "has not finished")
+	assert.Contains(p, p.text("summary"), "The exact odds are 100%")
+	assert.Len(p, visible(p.T, p.tab, "#rows button"), 1, "the worst runs are all the same")
+}
+
+// testShortRuns draws a week of Jobs that each fail once, and complete within the same pixel.
+func testShortRuns(p playground) {
+	p.followInput(url.Values{"manifest": {cronJobAt("0 2 * * *")}, "do": {"fail x1 after 20s, succeed after 1m"}, "until": {"7d"}})
+	labels := get[[]string](p.T, p.tab, `decodeURIComponent(document.getElementById("timeline").src).match(/(?<=>)exit \d(?=<)/g) ?? []`)
+	assert.Contains(p, labels, "exit 0")
+	assert.NotContains(p, labels, "exit 1")
+	screenshot(p.T, p.tab, "playground-short-runs")
+}
+
+func testUnusualInput(p playground) {
+	p.paste("seed", "10")
+	tables := p.tables()
+	p.paste("seed", "010")
+	assert.Equal(p, tables, p.tables())
+
+	p.paste("do", "hang")
+	assert.Empty(p, p.text("error"))
+	assert.Contains(p, p.text("explanation"), "would wait forever")
+	screenshot(p.T, p.tab, "playground-hang")
+
+	p.paste("manifest", "{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {restartPolicy: Never, containers: [{name: main, image: busybox}]}}")
+	p.click(`#views [value="odds"]`)
+	assert.Contains(p, p.text("summary"), "This view needs a Job or a CronJob")
+}

@@ -1,0 +1,114 @@
+package playground
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestLogsOfEveryRun(t *testing.T) {
+	onFailure := strings.NewReplacer("Never", "OnFailure", "Limit: 1", "Limit: 4").Replace(piJob)
+	withDeadline := strings.NewReplacer("backoffLimit: 1", "activeDeadlineSeconds: 10",
+		"busybox", "busybox, command: [sh, -c, 'echo connecting; sleep 60; echo done']").Replace(piJob)
+	const run = `# Pod pi-\w+, container main, run `
+	for name, c := range map[string]struct {
+		request Request
+		want    string
+	}{
+		"restarted": {
+			request: Request{Manifest: onFailure, Do: `fail x2 saying "no answer", succeed saying "done"`},
+			want:    `^(` + run + `[12] \(kubectl logs now shows a later run\)\nno answer\n\n){2}\$ kubectl logs pi-\w+\ndone$`,
+		},
+		"waiting for a restart": {
+			request: Request{Manifest: onFailure, Do: `fail after 1s saying "no answer"`, Until: "8s"},
+			want:    `^` + run + `1 .*\nno answer\n\n\$ kubectl logs pi-\w+\nno answer$`,
+		},
+		"deleted at the limit": {
+			request: Request{Manifest: onFailure, Do: `fail saying "no answer"`},
+			want:    `^(` + run + `\d \(this log was deleted with its pod\)\nno answer\n*){4,5}$`,
+		},
+		"deleted at the deadline": {
+			request: Request{Manifest: withDeadline},
+			want:    `^` + run + `1 \(this log was deleted with its pod\)\nconnecting$`,
+		},
+	} {
+		assert.Regexp(t, c.want, Simulate(t.Context(), c.request).Logs, name)
+	}
+}
+
+func TestAStuckJobIsAnOutcome(t *testing.T) {
+	ignoring := strings.Replace(piJob, "backoffLimit: 1", "podFailurePolicy: {rules: [{action: Ignore, onExitCodes: {operator: In, values: [1]}}]}", 1)
+	for want, request := range map[string]Request{
+		"would wait forever":  {Manifest: piJob, Do: "hang"},
+		"would retry forever": {Manifest: ignoring, Do: "fail"},
+		"is stuck":            {Manifest: cronJobWith("a", `schedule: "0 2 * * *"`), Do: "hang"},
+	} {
+		report := Simulate(t.Context(), request)
+		assert.Empty(t, report.Error, want)
+		assert.Equal(t, outcomeUnfinished, report.Outcome, want)
+		assert.Regexp(t, "\nThe simulation stopped .*"+want, report.Explanation)
+	}
+}
+
+func TestErrorsNameTheirField(t *testing.T) {
+	with := func(old, new string) Request { return Request{Manifest: strings.Replace(piJob, old, new, 1)} }
+	for name, c := range map[string]struct {
+		request Request
+		want    Report
+	}{
+		"do":       {Request{Manifest: piJob, Do: "fial x2"}, Report{Field: "do"}},
+		"seed":     {Request{Manifest: piJob, Seed: "x"}, Report{Field: "seed"}},
+		"until":    {Request{Manifest: piJob, Until: "x"}, Report{Field: "until"}},
+		"value":    {with("Limit: 1", "Limit: -1"), Report{Field: "manifest", Line: 5}},
+		"tab":      {with("  template", "\ttemplate"), Report{Field: "manifest", Line: 6}},
+		"no space": {with("Limit: 1", "Limit:1"), Report{Field: "manifest", Line: 6, IsApproximate: true}},
+	} {
+		report := Simulate(t.Context(), c.request)
+		assert.NotEmpty(t, report.Error, name)
+		assert.Equal(t, c.want, Report{Field: report.Field, Line: report.Line, IsApproximate: report.IsApproximate}, name)
+	}
+}
+
+func TestTheSeedIsDecimal(t *testing.T) {
+	tables := func(seed string) string { return Simulate(t.Context(), Request{Manifest: piJob, Seed: seed}).Tables }
+	assert.Equal(t, tables("10"), tables("010"))
+	assert.NotEqual(t, tables("8"), tables("010"))
+}
+
+func TestOddsListEqualRunsOnce(t *testing.T) {
+	for do, want := range map[string]string{"succeed after 1m": "Complete after 1m1s", "hang": "does not end"} {
+		report := Simulate(t.Context(), Request{Manifest: piJob, Do: do, Study: "odds"})
+		require.Len(t, report.Rows, 1, do)
+		assert.Equal(t, want, report.Rows[0].Text)
+		assert.NotContains(t, report.Summary, "8760h")
+	}
+}
+
+func TestAStudyNeedsAJob(t *testing.T) {
+	const pod = "{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {restartPolicy: Never, containers: [{name: main, image: busybox}]}}"
+	for _, study := range []string{"odds", "whatif"} {
+		report := Simulate(t.Context(), Request{Manifest: pod, Study: study})
+		assert.Equal(t, "This view needs a Job or a CronJob, and the manifest has neither.", report.Error+report.Summary)
+	}
+}
+
+// As on the command line, a run creates the past Jobs of an export, and the studies leave them out.
+func TestPastJobsOfAnExport(t *testing.T) {
+	export := strings.Replace(cronJobWith("a", `schedule: "0 2 * * *"`), "name: a", "name: a, uid: one", 1) + "---\n" +
+		strings.Replace(piJob, "name: pi", `name: a-1, uid: two, creationTimestamp: "2025-01-01T02:00:00Z",
+  ownerReferences: [{apiVersion: batch/v1, kind: CronJob, name: a, uid: one, controller: true}]`, 1)
+	request := Request{Manifest: export, Do: "50% fail after 5s"}
+	run := Simulate(t.Context(), request)
+	assert.Contains(t, run.Notes, "1 past Job again")
+	assert.Contains(t, run.Tables, "a-1 ")
+
+	request.Study = "odds"
+	odds := Simulate(t.Context(), request)
+	assert.Contains(t, odds.Notes, "leaving out 1 past Job")
+	assert.Contains(t, odds.Summary, "The exact odds are 99.2") // 1 - 0.5^7, for the CronJob's backoffLimit of 6
+
+	request.Study = "whatif"
+	assert.NotContains(t, Simulate(t.Context(), request).Summary, "a-1")
+}
