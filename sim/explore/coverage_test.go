@@ -26,7 +26,7 @@ func finishes(cfg sim.Config, objects ...jobsim.Object) func(*explore.Trial) err
 	if cfg.Workload == nil {
 		cfg.Workload = twoMinutes
 	}
-	cfg.RecordRuns, cfg.DetectEndlessRetries = true, true
+	cfg.DetectEndlessRetries = true
 	return func(trial *explore.Trial) error {
 		c, err := sim.New(trial.Config(cfg))
 		if err == nil {
@@ -143,10 +143,6 @@ func TestOutcomesNameMistakes(t *testing.T) {
 		_, err := trial.Finish()
 		assert.ErrorContains(t, err, "no cluster was built")
 		_, err = sim.New(trial.Config(sim.Config{}))
-		require.NoError(t, err)
-		_, err = trial.Finish()
-		assert.ErrorContains(t, err, "set sim.Config.RecordRuns")
-		_, err = sim.New(trial.Config(sim.Config{RecordRuns: true}))
 		require.NoError(t, err)
 		_, err = trial.Finish(explore.ID{Kind: "Job", Namespace: "default", Name: "pya"})
 		assert.ErrorContains(t, err, "the case has no Job default/pya")

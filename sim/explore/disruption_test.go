@@ -99,7 +99,7 @@ func TestCasesOfEachScope(t *testing.T) {
 			"@500ms @500ms:container=mail @500ms:pod=2 @500ms:pod=2:container=mail @1s @1s:container=mail @1s:pod=2 @1s:pod=2:container=mail",
 		},
 		{"a pod once for all its containers", "lose-node", pay.WithContainer("mail", "x"), "@1s @1m @1m31s @1m59s @2m @2m1s"},
-		{"a pod that has no node", "delete", withPodSpec(func(s *pod.Spec) { s.NodeSelector = map[string]string{"kubernetes.io/arch": "arm64"} }), ""},
+		{"a pod that has no node", "delete", withPodSpec(func(s *pod.Spec) { s.NodeSelector = map[string]string{"kubernetes.io/hostname": "other"} }), ""},
 		{"before each pod", "pull", pay.WithCompletions(2), "@0s @2m1s"},
 		{"a full cluster before each pod", "no-room", pay.WithCompletions(2), "@0s @2m1s"},
 		{"a bad image before each pod", "bad-image", pay.WithCompletions(2), "@0s @2m1s"},
@@ -266,7 +266,7 @@ func TestADisruptionHitsOnlyItsOwnJob(t *testing.T) {
 
 func TestTheDefaultWorkloadCanIgnoreSIGTERM(t *testing.T) {
 	r := mustExplore(t, explore.Search{Case: "delete@1s+ignore-sigterm", Run: func(trial *explore.Trial) error {
-		c, err := sim.New(trial.Config(sim.Config{RecordRuns: true}))
+		c, err := sim.New(trial.Config(sim.Config{}))
 		require.NoError(t, err)
 		require.NoError(t, c.Create(job.New("pay", "x")))
 		_, err = trial.Finish()

@@ -32,9 +32,9 @@ func TestDefaultWorkloadIsLogged(t *testing.T) {
 	}{
 		{"RunJob", func(t testing.TB) { simtest.RunJob(t, pay, nil) }, assumed("container pay of job pay")},
 		{"RunJob with a workload", func(t testing.TB) { simtest.RunJob(t, pay, workload.Succeed()) }, ""},
-		{"New without objects", func(t testing.TB) { simtest.New(t, sim.Config{}) }, assumed("every container")},
+		{"New without objects", func(t testing.TB) { simtest.New(t, sim.Config{}) }, ""},
 		{"New with several objects", func(t testing.TB) { simtest.New(t, sim.Config{}, withInit, pay) },
-			assumed("container fetch of job load, container load of job load, container pay of job pay")},
+			assumed("container fetch of job load") + assumed("container load of job load") + assumed("container pay of job pay")},
 		{"Explore", func(t testing.TB) { simtest.Explore(t, pay, nil, completes, explore.Named("pull")...) },
 			"jobsim: Ran all 2 cases: none failed.\n" + assumed("container pay of job pay")},
 	} {

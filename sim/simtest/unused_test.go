@@ -24,53 +24,35 @@ type logKeeper struct {
 
 func (l *logKeeper) Log(args ...any) { l.text += fmt.Sprintln(args...) }
 
-func TestUnusedFaults(t *testing.T) {
-	for name, c := range map[string]struct {
-		fault sim.Fault
-		want  string
-	}{
-		"kind":      {sim.Fault{Kind: "pods"}, `Faults[0].Kind: Unsupported value: "pods": supported values: ["Job" "Pod" "CronJob" "Event"]`},
-		"verb":      {sim.Fault{Verb: "update"}, `Faults[0].Verb: Unsupported value: "update": supported values: ["get" "create" "update status"`},
-		"component": {sim.Fault{Component: "scheduler"}, `Faults[0].Component: Unsupported value: "scheduler": supported values: ["job-controller"`},
-		"corrected": {fault: sim.Fault{Component: sim.ComponentKubelet, Verb: sim.VerbUpdateStatus, Kind: "Pod", Last: 1}},
-		"any call":  {fault: sim.Fault{Last: 1}},
+func TestMisspeltFaultFailsTheTest(t *testing.T) {
+	for want, fault := range map[string]sim.Fault{
+		`Faults[0].Kind: Unsupported value: "pods": supported values: ["Job" "Pod" "CronJob" "Event"]`:   {Kind: "pods"},
+		`Faults[0].Verb: Unsupported value: "update": supported values: ["get" "create" "update status"`: {Verb: "update"},
+		`Faults[0].Component: Unsupported value: "scheduler": supported values: ["job-controller"`:       {Component: "scheduler"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			log := &logKeeper{TB: t}
-			cfg := sim.Config{Faults: []sim.Fault{c.fault}, Workload: workload.Succeed()}
-			unused := simtest.Run(log, simtest.New(t, cfg, job.New("pi", "perl"))).Unused()
-			if c.want == "" {
-				assert.Empty(t, unused)
-				assert.Empty(t, log.text)
-				return
-			}
-			require.Len(t, unused, 1)
-			assert.Contains(t, unused[0], c.want)
-			assert.Equal(t, "jobsim: "+unused[0]+"\n", log.text)
-		})
+		p := printed(t, func(t testing.TB) { simtest.New(t, sim.Config{Faults: []sim.Fault{fault}}) })
+		assert.True(t, p.failed)
+		assert.Contains(t, p.out, want)
 	}
-	assert.Empty(t, simtest.New(t, sim.Config{Faults: []sim.Fault{{}}}).Unused())
-	assert.Len(t, simtest.New(t, sim.Config{Faults: []sim.Fault{{Kind: "pods"}}}).Unused(), 1, "without a workload")
 }
 
-func TestUnusedAndTheClusterDocumentSupportTheSameFaults(t *testing.T) {
+func TestValidFaultIsNotLogged(t *testing.T) {
+	for _, fault := range []sim.Fault{{Component: sim.ComponentKubelet, Verb: sim.VerbUpdateStatus, Kind: "Pod", Last: 1}, {Last: 1}} {
+		log := &logKeeper{TB: t}
+		cfg := sim.Config{Faults: []sim.Fault{fault}, Workload: workload.Succeed()}
+		simtest.Run(log, simtest.New(log, cfg, job.New("pi", "perl")))
+		assert.Empty(t, log.text)
+	}
+}
+
+func TestConfigAndTheClusterDocumentSupportTheSameFaults(t *testing.T) {
 	for key, fault := range map[string]sim.Fault{"component": {Component: "x"}, "verb": {Verb: "x"}, "kind": {Kind: "x"}} {
 		_, err := setup.Parse("cluster.yaml", []byte("{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, faults: [{"+key+": x}]}"))
 		require.Error(t, err)
 		_, supported, _ := strings.Cut(err.Error(), "supported values: ")
-		unused := simtest.New(t, sim.Config{Faults: []sim.Fault{fault}}).Unused()
-		assert.Contains(t, strings.Join(unused, ""), "["+strings.ReplaceAll(supported, ",", "")+"]")
+		_, err = sim.New(sim.Config{Faults: []sim.Fault{fault}})
+		assert.ErrorContains(t, err, "["+strings.ReplaceAll(supported, ",", "")+"]")
 	}
-}
-
-func TestAnUnusedFaultIsNoPartOfTheWorkload(t *testing.T) {
-	log := &logKeeper{TB: t}
-	cfg := sim.Config{Faults: []sim.Fault{{Kind: "pods"}}, Workload: workload.MustParseRun("succeed, fail")}
-	simtest.Run(log, simtest.New(t, cfg, job.New("pi", "perl")))
-	first, second, _ := strings.Cut(log.text, "\n")
-	assert.Contains(t, first, "parts of the workload")
-	assert.NotContains(t, first, "Faults")
-	assert.Regexp(t, `^jobsim: sim.Config.Faults`, second)
 }
 
 // A wrong key fails no test by itself, so the rows of a table can share a workload.
