@@ -36,7 +36,7 @@ func narrowed(w Workload, a Attempt, fails bool) (Workload, Probability) {
 	case *Script:
 		return narrowed(w.choice(), a, fails)
 	case *fromCommand:
-		if w.traceOf(a.Spec) == nil {
+		if w.traceOf(&a) == nil {
 			return narrowed(w.otherwise, a, fails)
 		}
 	case fromManifest:

@@ -1,0 +1,126 @@
+package workload
+
+import (
+	"slices"
+	"time"
+
+	"github.com/jobsim/jobsim/internal/annotation"
+	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/shell"
+	"github.com/jobsim/jobsim/pod"
+)
+
+// FromManifest returns the workload that a nil Workload stands for. It makes the assumptions of "jobsim run".
+//
+// Its one rule matches the regular containers whose pod, Job or CronJob has the annotation jobsim.dev/run-time.
+// They succeed after that time, unless their command is certain to fail or never to exit.
+//
+// Its Else follows the command of any other container; see [FromCommand]. If jobsim does not understand the
+// command, a sidecar runs until its pod ends, and any other container succeeds after [DefaultRunTime].
+func FromManifest() *Script {
+	return &Script{Rules: []ScriptRule{{Run: new(annotatedWork)}}, Else: leftToCommand()}
+}
+
+// fromManifest is the workload of a [Script]'s rule for annotated run times. Its Run method uses no random
+// numbers, and returns one step that is the same for all runs of a container.
+type fromManifest interface {
+	Workload
+	// Describes reports whether the rule matches the attempt.
+	Describes(Attempt) bool
+}
+
+// annotatedWork implements fromManifest. All clusters share it.
+type annotatedWork struct{ analyses shell.Memo[analysis] }
+
+// An analysis holds the facts about a container's command that are slow to find.
+type analysis struct {
+	steps *trace // nil if jobsim does not understand the command
+	total Outcome
+	// onTerm is the response to SIGTERM of a script that may set a trap, or nil if it is unknown.
+	onTerm                             *Termination
+	mayTrap, sourcesFile, isWorkerLoop bool
+}
+
+func analyze(c *pod.Container) analysis {
+	a := analysis{steps: parse(c), mayTrap: shell.MayTrap(c), sourcesFile: shell.SourcesFile(c), isWorkerLoop: shell.IsWorkerLoop(c)}
+	a.total = a.steps.total()
+	if a.steps != nil && a.mayTrap && !a.total.Hang {
+		a.onTerm = trapResponse(c, a.total.After)
+	}
+	return a
+}
+
+// Describes reports whether the attempt's container has an annotated run time.
+func (*annotatedWork) Describes(a Attempt) bool {
+	p := hidden.Value(a.attemptPod)
+	return p.RunTime > 0 && slices.ContainsFunc(p.Spec.Containers, func(c pod.Container) bool { return c.Name == a.Container })
+}
+
+// Run returns a run of the annotated length. What the command shows for certain still holds: the container
+// never exits, it fails, or it survives SIGTERM.
+func (w *annotatedWork) Run(a Attempt) Outcome {
+	p := hidden.Value(a.attemptPod)
+	o := Outcome{After: p.RunTime}
+	if a.Spec == nil || p.Spec == nil { // there is no command or exec probe to follow
+		return o
+	}
+	command := w.analyses.Get(a.Spec, analyze)
+	if (*shell.Trace)(command.steps).IsBroken() { // the work never starts
+		return command.total
+	}
+	if w.annotationAloneCounts(p.Spec, command) {
+		return o
+	}
+	if shell.HasActiveProbe(a.Spec) {
+		o.Health = &Health{FollowExec: true}
+	}
+	if command.steps == nil {
+		return o
+	}
+	if command.total.Hang {
+		o.Hang = true
+		o.After = 0
+	}
+	o.ExitCode = command.total.ExitCode
+	if command.total.Hang || command.total.After == p.RunTime || !command.mayTrap {
+		o.FollowTerm = true
+	} else {
+		o.Term = command.onTerm
+	}
+	return o.owned()
+}
+
+// annotationAloneCounts reports whether the container succeeds after the annotated time, whatever its command says.
+func (w *annotatedWork) annotationAloneCounts(spec *pod.Spec, command analysis) bool {
+	if !shell.IsInit(spec) { // another container may stop the process
+		return true
+	}
+	if command.sourcesFile { // the file may exit, or redefine any command
+		return true
+	}
+	if !command.isWorkerLoop {
+		return false
+	}
+	// If no regular container seems to end, the annotation shows that a worker's loop does.
+	mayEnd := func(other pod.Container) bool { return !w.analyses.Get(&other, analyze).total.Hang }
+	return !slices.ContainsFunc(spec.Containers, mayEnd)
+}
+
+func (*annotatedWork) String() string { return "what the annotation " + annotation.RunTime + " says" }
+
+// trapResponse returns the response to SIGTERM of a script that may set a trap, or nil if the response is
+// unknown. The script takes scriptTime as written, but is simulated with another run time, so the moment of the
+// signal cannot be found in the script. The response is known if it is the same early and late in the script.
+func trapResponse(c *pod.Container, scriptTime time.Duration) *Termination {
+	const isInit = true
+	early, isKnownEarly := shell.Respond(c, isInit, time.Time{}, 0)
+	late, isKnownLate := shell.Respond(c, isInit, time.Time{}, scriptTime/2)
+	if !isKnownEarly || !isKnownLate {
+		return nil
+	}
+	waitsForWork := early.After != late.After // a shell runs the trap only after the foreground command
+	if late.Ignore || waitsForWork {
+		return &Termination{Ignore: true}
+	}
+	return &Termination{After: late.After, ExitCode: late.ExitCode}
+}
