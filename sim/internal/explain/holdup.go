@@ -11,10 +11,16 @@ import (
 
 // This file counts and describes holdups. A holdup kept a container from starting for a while.
 
+// minHoldup is the shortest wait that counts as a holdup.
+const minHoldup = time.Second
+
 // addHoldups counts what kept the pod's containers from starting between two times. It reports whether anything did.
 func (t *tally) addHoldups(h *history.Pod, from, to time.Time) (found bool) {
+	if to.Sub(from) < minHoldup { // this is true of most pods, and saves dividing their time
+		return false
+	}
 	for _, share := range history.Divide(h.Phases(to), from, to) {
-		if cause, ok := diagnosis.Holdup(h, share.Activity); ok && share.Time >= time.Second {
+		if cause, ok := diagnosis.Holdup(h, share.Activity); ok && share.Time >= minHoldup {
 			e := t.add(worded(holdup, cause), h, 1)
 			e.longest = max(e.longest, share.Time)
 			found = true
@@ -32,7 +38,6 @@ func (w *writer) sayHoldup(e *entry) {
 }
 
 // sayLaterHoldups adds a sentence about a holdup that lasted after another container of the pod had started.
-// Like [writer.sayRule], it does not affect how a CronJob's summary groups Jobs.
 func (w *writer) sayLaterHoldups() {
 	if w.omitsRules || w.Cut {
 		return
@@ -47,7 +52,7 @@ func (w *writer) sayLaterHoldups() {
 			}
 		}
 	}
-	w.eachDetail(slices.DeleteFunc(holdups, w.isSaidElsewhere), 1, w.sayHoldup)
+	w.each(slices.DeleteFunc(holdups, w.isSaidElsewhere), 1, w.sayHoldup)
 }
 
 // isSaidElsewhere reports whether another sentence names the cause of a later holdup.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/job"
 )
 
@@ -42,8 +43,10 @@ type Edit struct {
 func (f *Job) Observe(v Revision) {
 	j := v.Object.(*job.Job)
 	isTimedUpdate := v.Exact && !f.Created.IsZero()
-	if text := Changes(&f.Spec, &j.Spec); text != "" && isTimedUpdate {
-		f.Edits = append(f.Edits, Edit{At: v.At, Text: text, old: new(f.Spec)})
+	if isTimedUpdate {
+		if text := Changes(&f.Spec, &j.Spec); text != "" {
+			f.Edits = append(f.Edits, Edit{At: v.At, Text: text, old: new(f.Spec)})
+		}
 	}
 	f.Common.Observe(v)
 	f.Spec = j.Spec
@@ -113,18 +116,23 @@ func (f *Job) Indexed() bool {
 // Changes describes the changes between two Job specs, or returns "" if there are none.
 func Changes(old, spec *job.Spec) string {
 	var changes []string
-	note := func(name string, a, b string) {
-		if a != b {
-			changes = append(changes, fmt.Sprintf("%s: %s -> %s", name, a, b))
-		}
+	changes = appendChange(changes, "parallelism", old.Parallelism, spec.Parallelism)
+	changes = appendChange(changes, "completions", old.Completions, spec.Completions)
+	changes = appendChange(changes, "backoffLimit", old.BackoffLimit, spec.BackoffLimit)
+	changes = appendChange(changes, "maxFailedIndexes", old.MaxFailedIndexes, spec.MaxFailedIndexes)
+	changes = appendChange(changes, "activeDeadlineSeconds", old.ActiveDeadlineSeconds, spec.ActiveDeadlineSeconds)
+	if was, is := field.ValueOr(old.Suspend, false), field.ValueOr(spec.Suspend, false); was != is {
+		changes = append(changes, fmt.Sprintf("suspend: %t -> %t", was, is))
 	}
-	note("parallelism", number(old.Parallelism), number(spec.Parallelism))
-	note("completions", number(old.Completions), number(spec.Completions))
-	note("backoffLimit", number(old.BackoffLimit), number(spec.BackoffLimit))
-	note("maxFailedIndexes", number(old.MaxFailedIndexes), number(spec.MaxFailedIndexes))
-	note("activeDeadlineSeconds", number(old.ActiveDeadlineSeconds), number(spec.ActiveDeadlineSeconds))
-	note("suspend", fmt.Sprint(old.Suspend != nil && *old.Suspend), fmt.Sprint(spec.Suspend != nil && *spec.Suspend))
 	return strings.Join(changes, ", ")
+}
+
+// appendChange appends a description of a field's change, if its two values differ.
+func appendChange[N int32 | int64](changes []string, name string, old, value *N) []string {
+	if old == value || old != nil && value != nil && *old == *value {
+		return changes
+	}
+	return append(changes, fmt.Sprintf("%s: %s -> %s", name, number(old), number(value)))
 }
 
 // number formats an optional number. It returns "none" for nil.

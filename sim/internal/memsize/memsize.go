@@ -25,6 +25,14 @@ const (
 	EventNote   = 80   // an event's unshared content, excluding its message
 	Task        = 48   // a scheduled task, which stays queued even if it is out of date
 
+	Record            = 2500 // the record that explains a Job, when empty
+	RecordedRevision  = 1100 // a record's copy of the Job at a condition or an edit
+	RecordedPod       = 1300 // the history of a pod, excluding its containers
+	RecordedContainer = 170  // the history of a container, excluding its runs
+	RecordedRun       = 300  // the history of a container run
+	Result            = 450  // the result that replaces a record, excluding its runs and sentences
+	ResultRun         = 130  // a run in such a result
+
 	containerStatus = 1400 // the status and the event counters of a container
 	containerSpec   = 300
 	volume          = 500 // a volume, or the rest of a pod's Extra
