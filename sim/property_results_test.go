@@ -23,12 +23,9 @@ func TestResultsAgreeWithTheRun(t *testing.T) {
 	matched := map[string]int{}
 	for _, seed := range foreverSeeds() {
 		s := retriedJob(seed)
-		run := watchRun(t, s, true)
+		run := watchRun(t, s)
 		run.checkDuration()
 		run.checkExitCodes(matched)
-		if s.disruption == "Job deletion" || seed%8 == 0 {
-			watchRun(t, s, false).checkDuration()
-		}
 		if strings.HasSuffix(s.disruption, "loss") {
 			continue // the revisions do not show what happens on a lost node
 		}
@@ -78,8 +75,7 @@ type watchedContainerRun struct {
 	ended, failed bool
 }
 
-func watchRun(t *testing.T, s *troubled, recordRuns bool) *watchedRun {
-	s.cfg.RecordRuns = recordRuns
+func watchRun(t *testing.T, s *troubled) *watchedRun {
 	c := newCluster(t, s.cfg)
 	w := &watchedRun{troubled: s, t: t, over: resultHorizon}
 	c.Watch(w.observe)
@@ -178,11 +174,7 @@ func (w *watchedRun) check(ok bool, fault string, values ...any) {
 func isNear(a, b time.Duration) bool { return (a - b).Abs() <= time.Second }
 
 func (w *watchedRun) checkDuration() {
-	want := w.over
-	if !w.result.RunsRecorded {
-		want = want.Truncate(time.Second)
-	}
-	w.check(w.result.Duration == want, "Duration", w.result.Duration, want)
+	w.check(w.result.Duration == w.over, "Duration", w.result.Duration, w.over)
 }
 
 func (w *watchedRun) checkWastedTime() {

@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/sim/simtest"
 )
 
-// simtest.Explore: It calls check with each result, one call at a time. The clusters always have RecordRuns set.
+// simtest.Explore: It calls check with each result, one call at a time. Each result has its runs.
 func TestChecksDoNotOverlap(t *testing.T) {
 	matrix(t, func(s shape) {
 		needs(s.life != "cron" && s.event == "calm")

@@ -125,7 +125,7 @@ func TestBounds(t *testing.T) {
 			needs(!errors.As(err, new(*bounds.UnsupportedError)))
 			ok(err)
 			for seed := range slow.Sample(10, 40) {
-				w := s.play(work, setup{Config: sim.Config{Seed: seed}, edit: limit(2), noRecord: true})
+				w := s.play(work, setup{Config: sim.Config{Seed: seed}, edit: limit(2)})
 				d := w.finished - w.created
 				want(d >= b.Earliest.At && (b.Latest.IsEndless || d <= b.Latest.At) && (b.Pods.IsEndless || int64(len(w.pods)) <= b.Pods.Most),
 					"%s, seed %d: %v and %d pods; the bounds are %v to %v and %d", text, seed, d, len(w.pods), b.Earliest.At, b.Latest.At, b.Pods.Most)

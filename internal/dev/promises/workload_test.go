@@ -73,7 +73,7 @@ func TestShares(t *testing.T) {
 		counts, n := map[int32]float64{}, 0.0
 		for seed := uint64(0); n < 150; seed++ {
 			work := forMain(line("40% exit 1 after 20s else 40% succeed after 50s else exit 2 after 20s"))
-			for _, r := range s.play(work, setup{Config: sim.Config{Seed: seed}, noRecord: true}).runsOf("main") {
+			for _, r := range s.play(work, setup{Config: sim.Config{Seed: seed}}).runsOf("main") {
 				counts[r.outcome.ExitCode]++
 				n++
 			}
@@ -193,7 +193,7 @@ func TestAnnotation(t *testing.T) {
 		needs(s.event == "calm")
 		object := s.object(s.job())
 		object.GetObjectMeta().Annotations = map[string]string{"jobsim.dev/run-time": "40m"}
-		c, name := simtest.LoadObjects(quiet{t}, sim.Config{}, object), ""
+		c, name := simtest.New(quiet{t}, sim.Config{}, object), ""
 		ok(c.RunFor(2 * time.Minute))
 		name = c.Jobs("")[0].Name
 		ok(c.RunFor(5 * time.Hour))
