@@ -1,6 +1,10 @@
 package pod
 
-import "github.com/jobsim/jobsim/internal/k8s/field"
+import (
+	"maps"
+
+	"github.com/jobsim/jobsim/internal/k8s/field"
+)
 
 // The quality of service (QoS) classes, as reported in status.qosClass.
 const (
@@ -16,8 +20,11 @@ const (
 )
 
 // QOSClass returns the QoS class of a pod with this spec (upstream:
-// qos.ComputePodQOS).
+// qos.ComputePodQOS). If the pod has resources of its own, they decide.
 func (s *Spec) QOSClass() string {
+	if own := s.extra().Resources; own != nil && len(own.Requests)+len(own.Limits) > 0 {
+		return s.completeResources(own).qosClass()
+	}
 	class := ""
 	for c := range s.containers(field.Unwritten) {
 		of := c.Resources.qosClass()
@@ -30,6 +37,23 @@ func (s *Spec) QOSClass() string {
 		return QOSBestEffort
 	}
 	return class
+}
+
+// completeResources returns the pod's own resources with the API server's defaults. If every container
+// limits a resource and the pod does not, the pod's limit is the containers' total, but at least the pod's
+// request (upstream: DefaultPodLevelResources).
+func (s *Spec) completeResources(own *ResourceRequirements) *ResourceRequirements {
+	requests := s.Requests()
+	limits := s.aggregate(func(c *Container) ResourceList { return c.Resources.Limits })
+	limits.raise(requests)
+	for c := range s.containers(field.Unwritten) {
+		maps.DeleteFunc(limits, func(name string, _ Quantity) bool {
+			_, isLimited := c.Resources.Limits[name]
+			return !isLimited
+		})
+	}
+	maps.Copy(limits, own.Limits)
+	return &ResourceRequirements{Requests: requests, Limits: limits}
 }
 
 func (r *ResourceRequirements) qosClass() string {
