@@ -1,5 +1,5 @@
-// Package scheduling compares jobsim's pod affinity and its handling of missing claims with the
-// plugins of kube-scheduler.
+// Package scheduling compares jobsim's pod affinity, topology spread, host ports, pod-level resources and
+// handling of missing claims with the plugins of kube-scheduler.
 package scheduling
 
 import (

@@ -20,8 +20,14 @@ const (
 	Tainted
 	// Unselected is a node that does not match the pod's node selection.
 	Unselected
+	// PortInUse is a node on which another pod uses one of the pod's host ports.
+	PortInUse
 	// Full is a node that has reached its pod limit or has too little of a resource left.
 	Full
+	// NoTopologyKey is a node that lacks the label by which the pod must be spread.
+	NoTopologyKey
+	// Skewed is a node on which the pod would exceed the maxSkew of a topology spread constraint.
+	Skewed
 	// Affinity is a node that does not satisfy the pod's required pod affinity.
 	Affinity
 	// AntiAffinity is a node that does not satisfy the pod's required pod anti-affinity.
@@ -35,8 +41,8 @@ const (
 	Woken
 )
 
-// InterPod combines the reasons that come from pod affinity and anti-affinity.
-const InterPod = Affinity | AntiAffinity | ExistingAntiAffinity
+// InterPod combines the reasons that come from topology spread, pod affinity and anti-affinity.
+const InterPod = NoTopologyKey | Skewed | Affinity | AntiAffinity | ExistingAntiAffinity
 
 // Refusal is the scheduler's result for a pod that fits on no node.
 type Refusal struct {

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
@@ -77,6 +78,9 @@ func (k *Kubelets) checkAdmission(n *nodes.Node, p *pod.Pod) *kubelet.Rejection 
 	if !n.Matches(p) {
 		return &kubelet.Rejection{Reason: "NodeAffinity", Message: "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"}
 	}
+	if k.hasPortConflict(n, p) {
+		return &kubelet.Rejection{Reason: "NodePorts", Message: "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports"}
+	}
 	if n.HasTaints() {
 		if _, tolerated := n.TolerationTime(p); !tolerated {
 			return &kubelet.Rejection{Reason: "TaintToleration", Message: "Predicate TaintToleration failed: node(s) had taints that the pod didn't tolerate"}
@@ -86,6 +90,18 @@ func (k *Kubelets) checkAdmission(n *nodes.Node, p *pod.Pod) *kubelet.Rejection 
 		return &kubelet.Rejection{Reason: "NodeShutdown", Message: "Pod was rejected as the node is shutting down."}
 	}
 	return nil
+}
+
+// hasPortConflict reports whether an admitted pod uses one of p's host ports. Pods that set nodeName can cause that.
+func (k *Kubelets) hasPortConflict(n *nodes.Node, p *pod.Pod) bool {
+	wanted := podrules.HostPorts(&p.Spec)
+	if len(wanted) == 0 || n.IsStandIn() {
+		return false
+	}
+	return slices.ContainsFunc(k.stateOf(n).admitted, func(w *podWorker) bool {
+		other := w.pod.Get()
+		return !other.IsTerminal() && podrules.PortsConflict(wanted, podrules.HostPorts(&other.Spec))
+	})
 }
 
 // checkPressure rejects a pod on a node under pressure. Memory pressure alone affects only

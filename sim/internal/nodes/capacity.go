@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -27,8 +28,11 @@ func amountOf(name string, q pod.Quantity) int64 {
 	return q.Value()
 }
 
-// A Demand lists the resources that a pod requests.
-type Demand []request
+// A Demand lists the resources and host ports that a pod requests.
+type Demand struct {
+	requests []request
+	ports    []podrules.HostPort
+}
 
 type request struct {
 	name   string
@@ -37,7 +41,7 @@ type request struct {
 
 // Of returns the requested amount of the named resource.
 func (d Demand) Of(name string) int64 {
-	for _, r := range d {
+	for _, r := range d.requests {
 		if r.name == name {
 			return r.amount
 		}
@@ -59,6 +63,7 @@ func (n *Node) Resources() []Resource { return n.resources }
 func (n *Node) Hypothetical() *Node {
 	other := *n
 	other.resources = slices.Clone(n.resources)
+	other.ports = slices.Clone(n.ports)
 	return &other
 }
 
@@ -67,6 +72,18 @@ func (n *Node) Hypothetical() *Node {
 func (n *Node) Count(d Demand, delta int) {
 	n.podCount += delta
 	n.request(d, int64(delta))
+	for _, port := range d.ports {
+		if delta > 0 {
+			n.ports = append(n.ports, port)
+		} else if i := slices.Index(n.ports, port); i >= 0 {
+			n.ports = slices.Delete(n.ports, i, i+1)
+		}
+	}
+}
+
+// HasFreePorts reports whether no pod on the node uses a host port of the demand (upstream: fitsPorts).
+func (n *Node) HasFreePorts(d Demand) bool {
+	return len(d.ports) == 0 || n.IsStandIn() || !podrules.PortsConflict(d.ports, n.ports)
 }
 
 func (n *Node) request(d Demand, delta int64) {
@@ -124,7 +141,7 @@ func (n *Node) HasGrown(before *Node, d Demand) bool {
 	noLongerFull := before.Full && !n.Full
 	takesMorePods := before.Pods > 0 && (n.Pods == 0 || n.Pods > before.Pods) // 0 means no limit
 	hasMore := func(r request) bool { return n.allocatable(r.name) > before.allocatable(r.name) }
-	return noLongerFull || takesMorePods || slices.ContainsFunc(d, hasMore)
+	return noLongerFull || takesMorePods || slices.ContainsFunc(d.requests, hasMore)
 }
 
 func (n *Node) allocatable(name string) int64 {

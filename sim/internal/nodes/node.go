@@ -49,8 +49,9 @@ type Node struct {
 	heapIndex int  // the position in Registry.byLoad
 	used      bool // some pod has been bound to a node of this name
 	podCount  int
-	placed    []*store.Pod // the pods on the node, tracked only after Registry.EnablePriorities
-	resources []Resource   // the resources of which the node has a limited amount
+	placed    []*store.Pod        // the pods on the node, tracked only after Registry.EnablePriorities
+	resources []Resource          // the resources of which the node has a limited amount
+	ports     []podrules.HostPort // the host ports in use
 	// allLabels caches the node's labels, including the defaults. If labelsCount is false, the node
 	// is assumed to also have any other label that a pod asks for.
 	allLabels   map[string]string
@@ -83,6 +84,10 @@ func (n *Node) Label(key string) (string, bool) {
 // That is so until some node in the cluster has labels of its own.
 func (n *Node) AssumesLabels() bool { return !n.labelsCount }
 
+// IsStandIn reports whether the node stands for a cluster that the user has not described. Such a cluster is
+// assumed to have enough nodes, so host ports and topology spread constraints keep no pod off the node.
+func (n *Node) IsStandIn() bool { return n.AnyPlatform && !n.labelsCount }
+
 // Zone returns a key for the node's region and zone (upstream: GetZoneKey).
 func (n *Node) Zone() string {
 	key := ""
@@ -112,7 +117,7 @@ func (n *Node) Matches(p *pod.Pod) bool {
 // AssumedPlatform returns the platform, such as linux/arm64, that the node is assumed to have for
 // the pod's sake. It returns "" if there is none, or if n is nil.
 func (n *Node) AssumedPlatform(p *pod.Pod) string {
-	if n == nil || !n.AnyPlatform || n.labelsCount {
+	if n == nil || !n.IsStandIn() {
 		return ""
 	}
 	return podrules.OtherPlatform(&p.Spec, n.Name)

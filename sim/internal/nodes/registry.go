@@ -16,6 +16,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )
@@ -40,13 +41,19 @@ type Registry struct {
 	labelled bool // some node has had labels of its own
 	limited  bool
 	// hasPriorities is set if pods can differ in priority. The Registry then lists the pods of each
-	// node, for preemption. Pod affinity and external schedulers turn it on too.
+	// node, for preemption. Pod affinity, topology spread, host ports and external schedulers turn it on too.
 	hasPriorities bool
-	// cached is the latest result of Demand. Its key is the addresses of the pod's container lists.
+	// cached is the latest result of Demand.
 	cached struct {
-		containers [2]*pod.Container
-		demand     Demand
+		key    demandKey
+		demand Demand
 	}
+}
+
+// A demandKey holds the addresses of the parts of a pod's spec that determine its Demand.
+type demandKey struct {
+	initContainers, containers *pod.Container
+	extra                      *pod.ExtraSpec
 }
 
 // NewRegistry returns a Registry without nodes for the store's table of pods.
@@ -236,20 +243,20 @@ func (g *Registry) reset(n *Node) {
 	g.limited = g.limited || len(has) > 0
 }
 
-// Demand returns the resources that a pod requests, or nil if [Registry.PodsDiffer] is false. The
+// Demand returns what a pod requests, or the zero Demand if [Registry.PodsDiffer] is false. The
 // pods of a Job share their containers, so the previous result can usually be reused.
 func (g *Registry) Demand(p *pod.Pod) Demand {
 	if !g.PodsDiffer() {
-		return nil
+		return Demand{}
 	}
-	containers := [2]*pod.Container{first(p.Spec.InitContainers), first(p.Spec.Containers)}
-	if g.cached.containers != containers {
-		g.cached.containers = containers
-		g.cached.demand = Demand{}
+	key := demandKey{initContainers: first(p.Spec.InitContainers), containers: first(p.Spec.Containers), extra: p.Spec.Extra}
+	if g.cached.key != key {
+		g.cached.key = key
+		g.cached.demand = Demand{ports: podrules.HostPorts(&p.Spec)}
 		list := p.Spec.Requests()
 		for _, name := range field.Keys(list) {
 			if amount := amountOf(name, list[name]); amount > 0 {
-				g.cached.demand = append(g.cached.demand, request{name: name, amount: amount})
+				g.cached.demand.requests = append(g.cached.demand.requests, request{name: name, amount: amount})
 			}
 		}
 	}

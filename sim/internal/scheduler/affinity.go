@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
 	"github.com/jobsim/jobsim/pod"
@@ -52,9 +53,10 @@ func (c domainCounts) add(n *nodes.Node, key string, anti bool, delta int) {
 }
 
 // neighbors counts, by topology domain, the pods that affect the pod being scheduled through
-// affinity or anti-affinity (upstream: the preFilterState of InterPodAffinity).
+// affinity or anti-affinity (upstream: the preFilterState of InterPodAffinity), or through topology spread.
 type neighbors struct {
-	pod *pod.Pod
+	pod    *pod.Pod
+	spread spread
 	// assumed is true if a pod.Neighbor satisfies this pod's affinity in every domain.
 	assumed bool
 	// wanted counts the pods that this pod's affinity selects, and unwanted counts the pods that
@@ -64,8 +66,8 @@ type neighbors struct {
 	hostileKeys               []string
 }
 
-// neighborsOf counts the scheduled pods that affect p through affinity or anti-affinity. It returns
-// nil if no pod in the cluster has ever had required pod affinity or anti-affinity. The result is
+// neighborsOf counts the scheduled pods that affect p through affinity, anti-affinity or topology spread. It returns
+// nil if no pod in the cluster has ever required one of these. The result is
 // cached, so the caller must undo any change to it.
 func (s *Scheduler) neighborsOf(p *pod.Pod) *neighbors {
 	if !s.hasAffinity {
@@ -79,6 +81,7 @@ func (s *Scheduler) neighborsOf(p *pod.Pod) *neighbors {
 	for r := range s.placed.related(p, s.selectorKeys) {
 		b.count(r.Get(), s.opts.Nodes.NodeOf(r), 1)
 	}
+	b.spread = newSpread(p, s.opts.Nodes.All()) // after the loop, because it does its own counting
 	s.shapes.neighbors = b
 	return b
 }
@@ -89,6 +92,7 @@ func (b *neighbors) count(other *pod.Pod, n *nodes.Node, delta int) {
 	if b == nil {
 		return
 	}
+	b.spread.count(other, n, delta)
 	if podrules.Attracts(b.pod, other) {
 		for _, t := range podrules.AffinityTerms(b.pod) {
 			b.wanted.add(n, t.TopologyKey, forAffinity, delta)
@@ -112,6 +116,9 @@ func (b *neighbors) count(other *pod.Pod, n *nodes.Node, delta int) {
 // filter returns the first rule that keeps the pod off the node, or 0 if there is none (upstream:
 // InterPodAffinity.Filter).
 func (b *neighbors) filter(n *nodes.Node) unschedulable.Reasons {
+	if reason := b.spread.filter(n); reason != 0 {
+		return reason
+	}
 	for _, t := range podrules.AffinityTerms(b.pod) {
 		d, ok := domainOf(n, t.TopologyKey, forAffinity)
 		if !ok || !b.satisfiesAffinity(d) {
@@ -141,19 +148,31 @@ func (b *neighbors) satisfiesAffinity(d domain) bool {
 	return len(b.wanted) == 0 && podrules.Attracts(b.pod, b.pod)
 }
 
-// noteAffinity records the label keys that a new pod's required affinity and anti-affinity terms
-// select by. The first pod with such terms turns on the affinity checks for all pods.
+// podSelectors returns the selectors of the pod's required affinity terms, anti-affinity terms and topology
+// spread constraints. A selector may be nil.
+func podSelectors(p *pod.Pod) (selectors []*jobsim.LabelSelector) {
+	for _, t := range slices.Concat(podrules.AffinityTerms(p), antiAffinityTerms(p)) {
+		selectors = append(selectors, t.LabelSelector)
+	}
+	for _, c := range podrules.RequiredSpread(&p.Spec) {
+		selectors = append(selectors, c.LabelSelector)
+	}
+	return selectors
+}
+
+// noteAffinity records the label keys that a new pod's podSelectors use.
+// The first pod that has such a selector turns on the affinity checks for all pods.
 func (s *Scheduler) noteAffinity(p *pod.Pod) {
 	hadAffinity := s.hasAffinity
 	knownKeys := len(s.selectorKeys)
-	for _, t := range slices.Concat(podrules.AffinityTerms(p), antiAffinityTerms(p)) {
+	for _, selector := range podSelectors(p) {
 		s.hasAffinity = true
 		s.opts.Nodes.EnablePriorities() // affinity needs the same list of each node's pods
-		if t.LabelSelector == nil {
+		if selector == nil {
 			continue
 		}
-		keys := slices.AppendSeq(s.selectorKeys, maps.Keys(t.LabelSelector.MatchLabels))
-		for _, e := range t.LabelSelector.MatchExpressions {
+		keys := slices.AppendSeq(s.selectorKeys, maps.Keys(selector.MatchLabels))
+		for _, e := range selector.MatchExpressions {
 			keys = append(keys, e.Key)
 		}
 		slices.Sort(keys)
@@ -184,8 +203,9 @@ func (s *Scheduler) affinitySignature(p *pod.Pod) string {
 	return text
 }
 
-// neighborChanged retries the pods that may be helped by a pod's arrival on a node or by its new
-// labels (upstream: the EventsToRegister of InterPodAffinity). capacityFreed covers departures.
+// neighborChanged retries the pods that may be helped by a pod's arrival on a node, by its new
+// labels or by its deletion (upstream: the EventsToRegister of InterPodAffinity and PodTopologySpread).
+// capacityFreed covers departures.
 func (s *Scheduler) neighborChanged(c store.Change[pod.Pod]) {
 	r := c.Row
 	p := c.Row.Get()
@@ -201,8 +221,13 @@ func (s *Scheduler) neighborChanged(c store.Change[pod.Pod]) {
 	}
 	arrived := c.Type == store.Added || c.Old.Spec.NodeName == ""
 	labelsMayHelp := relabeled && s.waiting.Has(unschedulable.InterPod)
-	arrivalMayHelp := arrived && s.waiting.Has(unschedulable.Affinity)
-	if labelsMayHelp || arrivalMayHelp {
+	arrivalMayHelp := arrived && s.waiting.Has(unschedulable.Affinity|unschedulable.Skewed)
+	beganTerminating := c.Type == store.Modified && c.Old.DeletionTimestamp == nil && p.DeletionTimestamp != nil
+	if beganTerminating { // topology spread no longer counts the pod
+		s.forgetAffinity()
+	}
+	deletionMayHelp := beganTerminating && s.waiting.Has(unschedulable.Skewed)
+	if labelsMayHelp || arrivalMayHelp || deletionMayHelp {
 		s.capacityFreed(nil)
 	}
 }

@@ -11,7 +11,7 @@ import (
 // Forget stops retrying a pod that someone else is about to bind.
 func (s *Scheduler) Forget(r *store.Pod) { s.waiting.Remove(r) }
 
-// HasAffinity reports whether any pod has had required pod affinity or anti-affinity.
+// HasAffinity reports whether any pod has had required pod affinity, anti-affinity or topology spread.
 func (s *Scheduler) HasAffinity() bool { return s.hasAffinity }
 
 // Filter returns the first reason why node n would reject pod r, or 0 if it would accept the pod. demand

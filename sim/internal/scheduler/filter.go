@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
@@ -45,7 +46,7 @@ func (s *Scheduler) signature(r *store.Pod, p podInfo) string {
 }
 
 // describe returns the pod's state, with two cache keys filled in. state.signature encodes the pod's
-// scheduling requirements. state.shape is the same without pod affinity and anti-affinity.
+// scheduling requirements. state.shape is the same without pod affinity, anti-affinity and topology spread.
 func (s *Scheduler) describe(r *store.Pod, p podInfo) *podState {
 	state := s.states.Of(r)
 	// p has requests and a priority only if PodsDiffer is true, so the keys expire when that changes.
@@ -59,8 +60,9 @@ func (s *Scheduler) describe(r *store.Pod, p podInfo) *podState {
 	}
 	state.shape = encode(p, placement)
 	state.signature = state.shape
-	if p.Spec.Affinity != nil {
+	if spread := podrules.RequiredSpread(&p.Spec); p.Spec.Affinity != nil || spread != nil {
 		placement.Affinity = p.Spec.Affinity
+		placement.Extra = &pod.ExtraSpec{TopologySpreadConstraints: spread}
 		state.signature = encode(p, placement)
 	}
 	return state
@@ -69,7 +71,7 @@ func (s *Scheduler) describe(r *store.Pod, p podInfo) *podState {
 // encode returns a string that identifies the pod's demand and priority, and the given placement rules.
 func encode(p podInfo, placement pod.Spec) string {
 	var text []byte
-	if placement.NodeSelector != nil || placement.Affinity != nil || placement.Tolerations != nil {
+	if placement.NodeSelector != nil || placement.Affinity != nil || placement.Tolerations != nil || placement.Extra != nil {
 		text, _ = json.Marshal(placement) // these fields always encode
 	}
 	return fmt.Sprint(p.demand, p.priority, p.neverPreempts, p.Spec.PriorityClassName, string(text))
@@ -85,6 +87,8 @@ func filter(n *nodes.Node, p podInfo) unschedulable.Reasons {
 		return unschedulable.Tainted
 	case !n.Matches(p.Pod):
 		return unschedulable.Unselected
+	case !n.HasFreePorts(p.demand):
+		return unschedulable.PortInUse
 	case !n.Fits(p.demand):
 		return unschedulable.Full
 	}
@@ -122,7 +126,10 @@ var filterMessages = map[unschedulable.Reasons]string{
 	unschedulable.Cordoned:   "node(s) were unschedulable",
 	unschedulable.Tainted:    "node(s) had untolerated taint(s)",
 	unschedulable.Unselected: "node(s) didn't match Pod's node affinity/selector",
+	unschedulable.PortInUse:  "node(s) didn't have free ports for the requested pod ports",
 
+	unschedulable.NoTopologyKey:        "node(s) didn't match pod topology spread constraints (missing required label)",
+	unschedulable.Skewed:               "node(s) didn't match pod topology spread constraints",
 	unschedulable.Affinity:             "node(s) didn't match pod affinity rules",
 	unschedulable.AntiAffinity:         "node(s) didn't match pod anti-affinity rules",
 	unschedulable.ExistingAntiAffinity: "node(s) didn't satisfy existing pods anti-affinity rules",

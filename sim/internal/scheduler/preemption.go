@@ -97,8 +97,12 @@ func (s *Scheduler) selectVictims(n *nodes.Node, p podInfo) (victims []*store.Po
 
 // isUnresolvable reports whether removing other pods would not change whether the node accepts p.
 func (s *Scheduler) isUnresolvable(n, seen *nodes.Node, p podInfo) bool {
-	const resolvable = unschedulable.Full | unschedulable.AntiAffinity | unschedulable.ExistingAntiAffinity
-	return n.IsTooSmall(p.demand) || s.check(n, seen, p)&resolvable == 0
+	const resolvable = unschedulable.PortInUse | unschedulable.Skewed | unschedulable.AntiAffinity | unschedulable.ExistingAntiAffinity
+	reason := s.check(n, seen, p)
+	if reason == unschedulable.Full {
+		return n.IsTooSmall(p.demand)
+	}
+	return reason&resolvable == 0
 }
 
 // lowerPriority returns the pods on the node that p may preempt.

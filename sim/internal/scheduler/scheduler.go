@@ -70,8 +70,8 @@ type Scheduler struct {
 	notes map[*nodes.Node]*jobsim.EventNote
 	// bindFailures has an entry for each pod whose latest binding failed.
 	bindFailures map[*store.Pod]bindFailures
-	// hasAffinity is set once a pod has had required pod affinity or anti-affinity. selectorKeys are
-	// the label keys in the selectors of all such terms, sorted.
+	// hasAffinity is set once a pod has had required pod affinity, anti-affinity or topology spread. The package
+	// treats all three as pod affinity. selectorKeys are the label keys in the selectors of all such rules, sorted.
 	hasAffinity  bool
 	selectorKeys []string
 	placed       placedIndex // empty unless hasAffinity is set
@@ -103,8 +103,11 @@ func (s *Scheduler) podChanged(c store.Change[pod.Pod]) {
 	if s.nominatedNode(r) != nil && needsNoNode {
 		s.nominate(r, nil, 0)
 	}
-	if p.Spec.Affinity != nil && c.Type == store.Added {
+	if c.Type == store.Added {
 		s.noteAffinity(p)
+		if len(podrules.HostPorts(&p.Spec)) > 0 {
+			registry.EnablePriorities() // so that pods differ in their demands
+		}
 	}
 	done := c.Type == store.Deleted || p.IsTerminal()
 	state := s.states.Get(r)
@@ -196,4 +199,7 @@ func (s *Scheduler) NodeRemoved(n *nodes.Node) {
 	delete(s.notes, n)
 	s.ForgetShapes()
 	s.waiting.Outdate()
+	if s.waiting.Has(unschedulable.Skewed) { // the node may have been the last of the emptiest domain
+		s.capacityFreed(nil)
+	}
 }

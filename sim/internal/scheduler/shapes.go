@@ -247,7 +247,7 @@ func (t *tally) allReasons() (all unschedulable.Reasons) {
 	for reason := range t.reasons {
 		all |= reason
 	}
-	if all&unschedulable.InterPod != 0 {
+	if all&(unschedulable.InterPod|unschedulable.PortInUse) != 0 {
 		all |= unschedulable.Full // so that the pod is retried when another pod leaves a node
 	}
 	return all

@@ -14,6 +14,7 @@ type podState struct {
 	// without pod affinity and anti-affinity.
 	signature, shape     string
 	signatureWhenRefused string // the result of Scheduler.signature when the pod was last refused
+	hasDemand            bool   // demand has been set
 	podsDiffered         bool   // the value of Registry.PodsDiffer when signature was set
 	refused              bool   // the pod has been reported as unschedulable
 }
@@ -37,7 +38,8 @@ func (s *Scheduler) stateOf(r *store.Pod) *podState {
 	if state.class.Name == "" && r.Get().Spec.PriorityClassName != "" {
 		s.pinClass(r)
 	}
-	if state.demand == nil {
+	if !state.hasDemand {
+		state.hasDemand = true
 		state.demand = s.opts.Nodes.Demand(r.Get())
 	}
 	return state

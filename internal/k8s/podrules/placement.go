@@ -1,0 +1,67 @@
+package podrules
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/jobsim/jobsim/pod"
+)
+
+// allAddresses is the IP of a host port that is bound on every address of its node.
+const allAddresses = "0.0.0.0"
+
+// A HostPort is a port of a node that a pod occupies.
+type HostPort struct {
+	// IP is the node's address, or 0.0.0.0 for all of them. Protocol is TCP, UDP or SCTP.
+	IP, Protocol string
+	// Number is from 1 to 65535.
+	Number int32
+}
+
+// HostPorts returns the ports that a pod occupies on its node. The ports of an init container count
+// only if it is a sidecar (upstream: GetHostPorts). The spec need not have its defaults.
+func HostPorts(s *pod.Spec) (ports []HostPort) {
+	for i := range len(s.InitContainers) + len(s.Containers) {
+		c := s.Container(i)
+		if c.Extra == nil || i < len(s.InitContainers) && !c.IsSidecar() {
+			continue
+		}
+		for _, p := range c.Extra.Ports {
+			number := p.HostPort
+			if s.Extra != nil && s.Extra.HostNetwork {
+				number = cmp.Or(number, p.ContainerPort)
+			}
+			if number > 0 {
+				ports = append(ports, HostPort{IP: cmp.Or(p.HostIP, allAddresses), Protocol: cmp.Or(p.Protocol, "TCP"), Number: number})
+			}
+		}
+	}
+	return ports
+}
+
+// PortsConflict reports whether one of the wanted ports is in use (upstream: HostPortInfo.CheckConflict).
+func PortsConflict(wanted, used []HostPort) bool {
+	return slices.ContainsFunc(wanted, func(p HostPort) bool { return slices.ContainsFunc(used, p.overlaps) })
+}
+
+func (p HostPort) overlaps(other HostPort) bool {
+	sharesAddress := p.IP == other.IP || p.IP == allAddresses || other.IP == allAddresses
+	return p.Number == other.Number && p.Protocol == other.Protocol && sharesAddress
+}
+
+// RequiredSpread returns the topology spread constraints that can keep a pod off a node.
+func RequiredSpread(s *pod.Spec) (required []pod.TopologySpreadConstraint) {
+	if s.Extra == nil {
+		return nil
+	}
+	for _, c := range s.Extra.TopologySpreadConstraints {
+		if c.WhenUnsatisfiable == "DoNotSchedule" {
+			required = append(required, c)
+		}
+	}
+	return required
+}
+
+// NeedsSeparateNodes reports whether a host port or a spread constraint may keep a pod off a node that has
+// room for it. These rules apply only to nodes that the user has declared.
+func NeedsSeparateNodes(s *pod.Spec) bool { return len(HostPorts(s))+len(RequiredSpread(s)) > 0 }
