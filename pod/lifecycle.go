@@ -6,14 +6,15 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
 )
 
-// Lifecycle holds the hooks of a container. Only a preStop hook that sleeps is simulated. Other
-// hooks are assumed to succeed at once.
+// Lifecycle holds the hooks of a container. Sleep hooks are simulated, and so is a postStart hook with
+// a simple command such as "sleep 5" or "false". Other hooks are assumed to succeed at once.
 type Lifecycle struct {
 	// PreStop runs before the container is sent SIGTERM. Its run time counts
 	// against the grace period, but the container always gets at least 2 seconds
 	// after SIGTERM. PreStop does not run if the container exits by itself.
 	PreStop *LifecycleHandler `json:"preStop,omitempty"`
-	// PostStart runs after the container is created.
+	// PostStart runs when the container has started, and delays the start of the
+	// later containers. If it fails, the container is stopped.
 	PostStart *LifecycleHandler `json:"postStart,omitempty"`
 }
 

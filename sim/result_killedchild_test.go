@@ -9,16 +9,16 @@ import (
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 func TestExplanationOfAContainerThatLostAChild(t *testing.T) {
-	const unfinished, differs = "so the work may be unfinished", "A real kubelet would run that container again"
+	const unfinished = "so the work may be unfinished"
 	for name, c := range map[string]struct {
 		job              *job.Job
 		app, other, want string
 	}{
 		"a regular container": {job: appJob, app: "oomKilledChild after 4m", want: "container app ran out of memory (OOMKilled, exit code 0). The kernel killed one of its processes, " + unfinished},
-		"an init container":   {job: appJob.WithInitContainer("other", "x"), app: "succeed", other: "oomKilledChild after 20s", want: differs},
 		"a pod after the recorded ones": {
 			job: appJob.WithCompletions(sim.MaxRecordedRuns + 1).WithParallelism(50), app: "succeed x1000, oomKilledChild", want: unfinished,
 		},
@@ -35,5 +35,18 @@ func TestExplanationOfAContainerThatLostAChild(t *testing.T) {
 			assert.Contains(t, r.String(), c.want)
 			assert.Equal(t, c.want != "", strings.Contains(r.String(), "succeeded, although"), r.String())
 		})
+	}
+}
+
+// A real kubelet counts such an init container as failed, so the Job must not complete.
+func TestAnInitContainerThatLosesAChildIsAnError(t *testing.T) {
+	j := appJob.WithInitContainer("other", "x")
+	_, err := sim.RunJob(j, appBesideOther("succeed", "oomKilledChild after 20s"))
+	assert.ErrorContains(t, err, "init container other: oomKilledChild is not simulated for an init container")
+
+	for _, wayOut := range []string{"afterInit oomKilledChild", "oomKilled, succeed"} {
+		r, err := sim.RunJob(j, workload.MustParseRun(wayOut))
+		require.NoError(t, err, wayOut)
+		assert.Equal(t, job.Complete, r.Status, wayOut)
 	}
 }

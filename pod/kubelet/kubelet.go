@@ -133,6 +133,13 @@ const (
 	// and the actions take effect immediately. The caller must then set
 	// [Observation.Rebooted] and call Sync again.
 	Abandon
+	// RunHook runs the container's postStart hook. When the hook ends, set
+	// [Run.Hook] to [HookOver] or [HookFailed].
+	RunHook
+	// StopForHook stops a container whose postStart hook has failed, with the
+	// same signals and delays as [Stop]. The pod keeps running, and the container
+	// is restarted as after any other exit. It may have exited already.
+	StopForHook
 )
 
 // Action is an operation that the caller must perform on a container now.
@@ -142,8 +149,8 @@ type Action struct {
 	// Observation.Runs.
 	Kind      ActionKind
 	Container int
-	// PreStop, Grace and PodGraceSeconds are set for [Stop] and [Replace]
-	// actions. PreStop is how long the preStop hook runs before SIGTERM. Grace
+	// PreStop, Grace and PodGraceSeconds are set for [Stop], [Replace] and
+	// [StopForHook] actions. PreStop is how long the preStop hook runs before SIGTERM. Grace
 	// is the time from SIGTERM to SIGKILL, at least 2s. The caller may skip
 	// both waits if the container is still starting. PodGraceSeconds is the
 	// grace period of the whole pod, which [Run.Apply] saves.
@@ -163,7 +170,7 @@ type Action struct {
 // Decision is the result of [Kubelet.Sync]. Apply it in this order:
 //
 //  1. Perform the Actions.
-//  2. If a pull or start completed instantly, call Sync again with the same
+//  2. If a pull, start or hook completed instantly, call Sync again with the same
 //     time and a copy of the pod that has this Status. Only the last Status
 //     needs to be stored.
 //  3. Store Status if StatusChanged is true.

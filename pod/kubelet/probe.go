@@ -91,7 +91,7 @@ func (p *Probing) result(r *Run) *ProbeResult {
 // has started.
 func (p *Probing) IsDue(c *pod.Container, r *Run) bool {
 	switch {
-	case p == nil || r == nil || p.Kind.Of(c) == nil || r.State != Running:
+	case p == nil || r == nil || p.Kind.Of(c) == nil || r.State != Running || r.awaitsHook():
 		return false
 	case p.run != r.Number && p.Kind == StartupProbe:
 		return true

@@ -10,7 +10,7 @@ import (
 )
 
 // Restart clears the state that a kubelet loses when the kubelet itself
-// restarts: the crash loop and image pull back-offs, and any stop in progress.
+// restarts: the crash loop and image pull back-offs, and any hook or stop in progress.
 // The container is not affected, and a failed pull is retried at once. Call
 // Restart on every Run after a kubelet restart.
 func (r *Run) Restart() {
@@ -24,6 +24,9 @@ func (r *Run) Restart() {
 	r.Stopping, r.StopOrdered, r.PodGraceSeconds = false, time.Time{}, 0
 	r.Replacing, r.Marked = false, false
 	r.Found = !r.alive()
+	if r.awaitsHook() {
+		r.Hook = HookOver
+	}
 }
 
 // restartGrace is the minimum time that a container must have been running for its probe results to

@@ -47,6 +47,9 @@ func newPodSync(k Kubelet, o *Observation, parts *share.Pool) podSync {
 
 func (s *podSync) decide() Decision {
 	s.findStage()
+	if s.awaitsHook {
+		return s.followHooks()
+	}
 	d := Decision{Status: *s.old, Remove: s.deleted && s.ended}
 	if s.settled() {
 		return d
@@ -84,11 +87,13 @@ type podSync struct {
 
 	awaitsVolumes bool // a volume is not mounted yet
 
-	deleted  bool // the pod has a deletion timestamp
-	overdue  bool // the pod's own deadline has passed
-	terminal bool // the observed status has a terminal phase
-	stopping bool // no more containers may be started
-	alive    bool // a container is running or starting, or a preStop hook or runtime poll is pending
+	deleted    bool // the pod has a deletion timestamp
+	overdue    bool // the pod's own deadline has passed
+	terminal   bool // the observed status has a terminal phase
+	stopping   bool // no more containers may be started
+	alive      bool // a container is running or starting, or a preStop hook or runtime poll is pending
+	hasHook    bool // some container has a postStart hook that the caller runs
+	awaitsHook bool // a container's start includes a postStart hook, and is not over
 	// stoppedBefore is true if an earlier Sync told containers to stop permanently.
 	stoppedBefore bool
 	firstStopped  *Run      // the container run that was told to stop first, or nil if none was before now
@@ -138,12 +143,14 @@ func (s *podSync) findStage() {
 	s.ended = s.stopping && !s.alive
 }
 
-// readRuns sets alive, stoppedBefore, firstStopped and lastEnd in one pass over the containers.
+// readRuns sets alive, hasHook, awaitsHook, stoppedBefore, firstStopped and lastEnd in one pass over the containers.
 func (s *podSync) readRuns() {
 	first := s.now
 	for i := range s.size {
 		r := s.run(i)
 		s.alive = s.alive || r.alive()
+		s.hasHook = s.hasHook || r.HasHook
+		s.awaitsHook = s.awaitsHook || r.awaitsHook()
 		s.stoppedBefore = s.stoppedBefore || r.Stopping
 		if r.Stopping && r.StopOrdered.Before(first) {
 			first, s.firstStopped = r.StopOrdered, r

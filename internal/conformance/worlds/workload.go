@@ -15,6 +15,9 @@ func newWorkload(r *random) workload.Workload {
 		if a.Rand.IntN(100) >= succeeds {
 			outcome = failures[a.Rand.IntN(len(failures))].Run(a)
 		}
+		if a.Container == "init" && outcome.ExitCode == 0 {
+			outcome.Reason = "" // oomKilledChild is an error for an init container
+		}
 		outcome.After = a.Rand.Duration(0, slowest)
 		outcome.Log = []string{"hello from " + a.Pod}
 		outcome.Term = terminations[a.Rand.IntN(len(terminations))]

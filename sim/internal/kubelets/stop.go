@@ -90,7 +90,8 @@ func (c *container) finishStop() {
 // kubeletRestarted drops the timers of the old kubelet, so no signal is sent when a pending preStop
 // hook or grace period ends. A container that could not be created is retried immediately.
 func (c *container) kubeletRestarted() {
-	if c.activity == retryingConfig || c.activity == retryingSpec {
+	c.hook = nil
+	if c.activity == retryingConfig || c.activity == retryingSpec || c.activity == retryingImage {
 		c.schedule(c.activity, 0)
 	}
 	if c.run().State != kubelet.Running {

@@ -1,0 +1,36 @@
+package shell
+
+import (
+	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/pod"
+)
+
+// PostStart returns how long the container's postStart hook takes, and how it ends. The Step is zero if there
+// is no hook, or if the hook succeeds at once. isKnown is false if the result depends on more than the
+// manifest, as for an HTTP request or an unknown program. The Step is then zero too.
+func PostStart(c *pod.Container) (s Step, isKnown bool) {
+	if c.Lifecycle == nil || c.Lifecycle.PostStart == nil {
+		return Step{}, true
+	}
+	switch hook := c.Lifecycle.PostStart; {
+	case hook.Sleep != nil:
+		return Step{After: apitime.Seconds(hook.Sleep.Seconds)}, true
+	case hook.Exec != nil:
+		steps := Parse(&pod.Container{Command: hook.Exec.Command})
+		if steps != nil && steps.Assumption() == "" {
+			return steps.Total(), true
+		}
+	}
+	return Step{}, false
+}
+
+// HasActivePostStart reports whether a container of the pod has a postStart hook that is known to fail, to
+// hang or to take time.
+func HasActivePostStart(s *pod.Spec) bool {
+	for i := range len(s.InitContainers) + len(s.Containers) {
+		if hook, _ := PostStart(s.Container(i)); hook != (Step{}) {
+			return true
+		}
+	}
+	return false
+}
