@@ -38,7 +38,7 @@ func (w *writer) sayGonePods(s *diagnosis.Snapshot, use diagnosis.TimeUse) diagn
 func (w *writer) sayUnready(s *diagnosis.Snapshot, described diagnosis.Finding) {
 	switch g := s.Unready; {
 	case g.Kind == diagnosis.FailedCreate:
-		w.say("Before it was suspended, the API server refused to create its pods: %s", trimmed(g.Message))
+		w.say("Before it was suspended, %s", failedCreation(g.Cause, "its pods"))
 	case g.Kind != "" && g.Pod != described.Pod:
 		w.Lines = append(w.Lines, Gone(g))
 	}
