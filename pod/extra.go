@@ -51,9 +51,9 @@ type ExtraSpec struct {
 	HostnameOverride   *string     `json:"hostnameOverride,omitempty"`
 	HostAliases        []HostAlias `json:"hostAliases,omitempty"`
 	EnableServiceLinks *bool       `json:"enableServiceLinks,omitempty"`
-	// SchedulerName, Priority, PreemptionPolicy, RuntimeClassName,
-	// TopologySpreadConstraints, Overhead and Resources affect scheduling in a
-	// real cluster, but the simulator's built-in scheduler ignores them.
+	// SchedulerName, Priority, PreemptionPolicy, RuntimeClassName and Overhead
+	// affect scheduling in a real cluster, but the simulator's built-in scheduler
+	// ignores them. It honors Resources, and TopologySpreadConstraints with DoNotSchedule.
 	// SchedulerName can select an external scheduler; see sim.Config.Schedulers.
 	SchedulerName             string                     `json:"schedulerName,omitempty" default:"default-scheduler"`
 	Priority                  *int32                     `json:"priority,omitempty"`

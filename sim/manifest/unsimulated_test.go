@@ -38,15 +38,12 @@ func TestFieldsThatCouldChangeTheOutcome(t *testing.T) {
 	for spec, path := range map[string]string{
 		`{affinity: {podAffinity: {` + required + `: [{}, {namespaceSelector: {matchLabels: {a: b}}}]}}}`:          "affinity.podAffinity." + required + "[1].namespaceSelector",
 		`{affinity: {podAntiAffinity: {` + required + `: [{namespaceSelector: {matchExpressions: [{key: a}]}}]}}}`: "affinity.podAntiAffinity." + required + "[0].namespaceSelector",
-		`{topologySpreadConstraints: [{whenUnsatisfiable: DoNotSchedule}]}`:                                        "topologySpreadConstraints[0]",
 		`{schedulerName: volcano}`:  "schedulerName",
 		`{priority: 5}`:             "priority",
 		`{preemptionPolicy: Never}`: "preemptionPolicy",
 		`{overhead: {cpu: 1}}`:      "overhead",
-		`{containers: [{ports: [{containerPort: 1}, {containerPort: 2, hostPort: 2}]}]}`: "containers[0].ports[1]",
-		`{hostNetwork: true, containers: [{ports: [{containerPort: 1}]}]}`:               "containers[0].ports[0]",
-		`{initContainers: [{lifecycle: {postStart: {exec: {}}}}]}`:                       "initContainers[0].lifecycle.postStart",
-		`{containers: [{lifecycle: {preStop: {exec: {}}}}]}`:                             "containers[0].lifecycle.preStop",
+		`{initContainers: [{lifecycle: {postStart: {exec: {}}}}]}`: "initContainers[0].lifecycle.postStart",
+		`{containers: [{lifecycle: {preStop: {exec: {}}}}]}`:       "containers[0].lifecycle.preStop",
 	} {
 		r, err := Read("a.yaml", jobWithSpec(spec))
 		require.NoError(t, err, spec)

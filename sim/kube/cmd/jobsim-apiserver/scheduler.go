@@ -66,7 +66,7 @@ func (d *driver) awaitsScheduler(c *sim.Cluster) bool {
 	w.deadline = time.Time{} // timed out: wait no more until the state changes
 	if fitting > 0 {
 		w.timeouts++
-		w.warning = fmt.Sprintf("at %s, no external scheduler bound a pod within %s, although %d would fit a node apart from topology spread",
+		w.warning = fmt.Sprintf("at %s, no external scheduler bound a pod within %s, although %d would fit a node",
 			c.Elapsed(), bindTime, fitting)
 		fmt.Fprintln(d.stderr, "Warning:", w.warning)
 	}
