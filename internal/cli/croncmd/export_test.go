@@ -5,6 +5,6 @@ package croncmd
 type CronReport = cronReport
 
 var (
-	MayDifferOnNodes = mayDifferOnNodes
-	ToReplay         = toReplay
+	SelectsByTime = selectsByTime
+	ToReplay      = toReplay
 )

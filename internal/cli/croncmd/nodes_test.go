@@ -15,7 +15,6 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/sweep"
-	"github.com/jobsim/jobsim/sim/workload"
 )
 
 func rulesDocument(rules string) string {
@@ -68,7 +67,6 @@ func TestListedNodesAreTheSameWithBothEngines(t *testing.T) {
 		"a full quota":     {input: twice(poll) + clitest.QuotaDocument("default", "pods: 1"), want: waits},
 		"a plain Pod":      {input: poll + holder, nodes: "{name: a, pods: 1}", rules: "{pod: holder, run: hang}, {run: succeed}", want: waits},
 
-		"invalid Jobs":         {input: cronJobDocument("a.b", "* * * * *", "completionMode: Indexed, completions: 2,"), want: "Superseded"},
 		"a rule for some Jobs": {input: minutely, rules: "{job: '*0', run: succeed}", want: "no rule matches"},
 		"no rule for a plain Job's retry": {
 			input: clitest.PayJob("") + minutely,
@@ -97,14 +95,21 @@ func TestPileUpOnListedNodesEndsTheReport(t *testing.T) {
 	assert.Contains(t, stderr, "pile up")
 }
 
+func TestListedNodesDoNotChangeTheReportOfInvalidJobs(t *testing.T) {
+	input := cronJobDocument("a.b", "* * * * *", "completionMode: Indexed, completions: 2,") + rulesDocument("{run: succeed}")
+	_, want, _ := cron(t, input, "--for=2h")
+	_, got, _ := cron(t, input+clitest.ClusterDocument("nodes: [{name: a}]"), "--for=2h")
+	assert.Contains(t, want, "runs at 0 of 119 scheduled times")
+	assert.Equal(t, want, got)
+}
+
 func TestOnlyARuleForSomeJobsNeedsTheFullSimulator(t *testing.T) {
-	for pattern, want := range map[string]bool{"": false, "db2-*": false, "*0": true, "db-29*": true, "db-*[02468]": true} {
-		script := &workload.Script{Rules: []workload.ScriptRule{{Job: pattern, Run: workload.Succeed()}}}
-		s := sweep.Scenario{Config: sim.Config{Workload: script}}
-		assert.False(t, croncmd.MayDifferOnNodes(s), "%q without nodes", pattern)
-		s.Config.Nodes = []sim.Node{{Name: "a"}}
-		assert.Equal(t, want, croncmd.MayDifferOnNodes(s), pattern)
+	db := cronjob.New("db2", "@hourly", job.New("db2", "x"))
+	for pattern, want := range map[string]bool{"": false, "db2*": false, "db2-*": false, "migrate-2": false, "*0": true, "db2-*[02468]": true} {
+		assert.Equal(t, want, croncmd.SelectsByTime(pattern, db), pattern)
 	}
+	_, _, stderr := cron(t, cronJobDocument("a", "* * * * *", "")+rulesDocument("{job: '*0', run: succeed}"), "--for=2h")
+	assert.Contains(t, stderr, "no rule matches")
 }
 
 func TestReplayKeepsTheOtherObjectsOnListedNodes(t *testing.T) {
