@@ -20,14 +20,14 @@ func (s *subject) isUnique() bool {
 			ends++
 		}
 	}
-	hasOneLength := p.shortest == p.longest || !p.maySucceed && !p.mayFail
+	hasOneLength := p.containers[0].Shortest == p.containers[0].Longest || !p.maySucceed && !p.mayFail
 	return s.isPlain() && ends == 1 && hasOneLength && p.stop == 0
 }
 
 // isMonotone reports whether longer runs and more failures always make the Job end later. If so,
 // the extreme run times give the extreme end times; see the package documentation.
 func (s *subject) isMonotone() bool {
-	b := s.controller.PodFailureBackOff
+	b := s.cluster.Controller.PodFailureBackOff
 	maxHasFraction := b.Max%time.Second != 0 && b.Max < math.MaxInt64
 	hasFraction := b.Initial%time.Second != 0 || maxHasFraction
 	if s.pods.mayFail && hasFraction {
@@ -38,6 +38,10 @@ func (s *subject) isMonotone() bool {
 	}
 	if s.pods.containers[0].isProbed && (s.slots > 1 || s.restarts && s.pods.mayFail) {
 		return false // a shorter run can shift the sync that a probe triggers to just before the last exit
+	}
+	const batching = 2 * time.Second // the time that the controller takes to settle after a change
+	if s.restarts && s.pods.mayFail && s.crashLoop.Delays().After(1) <= batching {
+		return false // the syncs that one restart triggers can shift the sync after the next
 	}
 	return s.isSequential() || (s.isOneRound() && !s.pods.mayFail)
 }
@@ -126,7 +130,7 @@ func (s *subject) failure() series {
 		f.each = s.pods.failing
 		f.noticed += time.Second // time to notice that the pod is gone
 	case s.slots == 1 && s.pods.endsWithRun():
-		shortestBackOff := min(s.controller.ReplaceAfter(1), s.controller.ReplaceAfter(2))
+		shortestBackOff := min(s.cluster.Controller.ReplaceAfter(1), s.cluster.Controller.ReplaceAfter(2))
 		f.gap = max(0, shortestBackOff-time.Second) // the back-off counts from a whole second
 	}
 	return f

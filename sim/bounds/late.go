@@ -97,7 +97,8 @@ func (s *subject) lastRestart() (time.Duration, string) {
 	failures, rounds, noticed := s.failures(), s.rounds(), s.noticed()
 	life := plus(s.slowest(failures-1).at, s.pods.longest)
 	limit := plus(s.slowest(failures).at, s.pods.longest-s.pods.again)
-	if s.pods.briefest <= noticed { // it may succeed before the last restart is noticed
+	limit = plus(limit, s.pods.startDelay()) // a restart counts once the container runs
+	if s.pods.briefest <= noticed {          // it may succeed before the last restart is noticed
 		life = max(life, plus(limit, noticed))
 	}
 	bound := plus(times(rounds, plus(life, noticed)), plus(limit, plus(s.pods.stop, 2*noticed)))

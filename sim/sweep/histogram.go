@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"math/bits"
+	"slices"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 )
@@ -98,6 +99,22 @@ func highest(lowest int64) int64 {
 	return lowest
 }
 
+// Equal reports whether both histograms have the same extremes and the same count in each bucket.
+func (h Histogram) Equal(other Histogram) bool {
+	return h.min == other.min && h.max == other.max && slices.Equal(h.counts(), other.counts())
+}
+
+// counts returns the lowest value and the count of each non-empty bucket, in ascending order.
+func (h *Histogram) counts() (list [][2]int64) {
+	if h.Count() == 0 {
+		return nil
+	}
+	for lowest, count := range h.buckets.ForEachBucket {
+		list = append(list, [2]int64{lowest, count})
+	}
+	return list
+}
+
 // merge adds the values of another histogram.
 func (h *Histogram) merge(other *Histogram) {
 	if other.Count() == 0 {
@@ -131,9 +148,7 @@ func (h *Histogram) MarshalJSON() ([]byte, error) {
 		return []byte("null"), nil
 	}
 	out := histogramJSON{Min: h.min, P50: h.Quantile(50, 100), P90: h.Quantile(90, 100), P99: h.Quantile(99, 100), Max: h.max}
-	for lowest, count := range h.buckets.ForEachBucket {
-		out.Buckets = append(out.Buckets, [2]int64{lowest, count})
-	}
+	out.Buckets = h.counts()
 	return json.Marshal(out)
 }
 

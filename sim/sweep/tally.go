@@ -16,6 +16,9 @@ const (
 	// EndUnfinished is the value of [Ran.End] if the simulation stopped before all Jobs finished,
 	// because it got stuck or reached one of the simulator's limits.
 	EndUnfinished = "Unfinished"
+	// EndReplaced is the value of [Ran.End] if a Job was still unfinished when its CronJob, under
+	// concurrencyPolicy Replace, would have deleted it to start the next. Such a Job counts as failed.
+	EndReplaced = "Replaced"
 )
 
 // Ran is the result of one simulation in a [Sweep].
@@ -24,8 +27,8 @@ type Ran struct {
 	// repeat the run.
 	Run  int64  `json:"run"`
 	Seed uint64 `json:"seed"`
-	// End says how the simulation ended: [EndComplete], [EndUnfinished], or the failure reason of
-	// the first Job that failed, such as BackoffLimitExceeded.
+	// End says how the simulation ended: [EndComplete], [EndUnfinished], or the reason of the first
+	// failure, such as BackoffLimitExceeded or [EndReplaced].
 	End string `json:"end"`
 	// Took is the virtual time until the last Job finished, or until an unfinished run was
 	// stopped. A run that got stuck counts as stopped at Config.MaxTime.
@@ -43,7 +46,7 @@ type Tally struct {
 	// Complete counts the runs in which all Jobs completed.
 	Complete int64 `json:"complete"`
 	// Failed counts the runs in which a Job failed, by the reason of the first failure, such as
-	// BackoffLimitExceeded.
+	// BackoffLimitExceeded or [EndReplaced].
 	Failed map[string]int64 `json:"failed"`
 	// Unfinished counts the runs that were stopped before all Jobs finished.
 	Unfinished int64 `json:"unfinished"`
@@ -62,7 +65,7 @@ type Tally struct {
 	Wasted Histogram `json:"wasted"`
 	// RunMillis is the total run time of all containers in all simulations, in milliseconds.
 	// ContainerHours is its mean per simulation, in hours. Both are nil if the time of a simulation
-	// is unknown, as in a shard from an earlier release.
+	// is unknown, or if a stored shard lacks it.
 	RunMillis      *int64   `json:"runMillis,omitempty"`
 	ContainerHours *float64 `json:"containerHours,omitempty"`
 	// Worst lists the worst runs: unfinished runs first, then failed runs, then completed runs,

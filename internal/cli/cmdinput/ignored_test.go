@@ -15,7 +15,7 @@ func TestShortcutsNameWhatTheyIgnore(t *testing.T) {
 	const apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: a, labelSelector: {}}]}}"
 	const beside = "affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: a, labelSelector: {matchLabels: {app: db}}}]}}"
 	for want, input := range map[string]string{
-		"the Cluster document's latency, jobController;": clitest.PollCronJob + clitest.ClusterDocument("latency: {pull: 1m}, jobController: {maxUncountedPods: 5}"),
+		"the Cluster document's nodes, jobController;": clitest.PollCronJob + clitest.ClusterDocument("nodes: [{name: a}], jobController: {maxUncountedPods: 5}"),
 		"ResourceQuota q;":                      clitest.PollCronJob + clitest.QuotaDocument("default", "pods: 1"),
 		"PriorityClass high;":                   clitest.PollWithPod("priorityClassName: typo") + clitest.ClassDocument,
 		"not account for required pod affinity": clitest.PollWithPod(apart),

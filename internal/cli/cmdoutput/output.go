@@ -26,6 +26,12 @@ type Output struct {
 
 func (o Output) isStdout() bool { return o.Path == "" || o.Path == "-" }
 
+// HasContent reports whether the output is a file that exists and is not empty.
+func (o Output) HasContent() bool {
+	info, err := os.Stat(o.Path)
+	return !o.isStdout() && err == nil && info.Size() > 0
+}
+
 // Check returns an error if the file cannot be written, so that a long run fails early. It leaves
 // no file behind. It also ignores SIGPIPE from then on, so that the file is still written if a
 // reader of standard output, such as head, exits.

@@ -143,7 +143,7 @@ func TestTheNamedTargetFitsTheSchedule(t *testing.T) {
 
 	out := chooseText(t, cronJob("*/5 * * * *", "Replace")+work, "0.99")
 	assert.Zero(t, namedWant(t, out))
-	assert.Contains(t, out, "no fields either, because concurrencyPolicy: Replace")
+	assert.Contains(t, out, "The schedule leaves too little time for the runs and their retries.\n\nconcurrencyPolicy: Replace ended the Job")
 }
 
 func TestAReplayThatOutlastsTheSchedule(t *testing.T) {

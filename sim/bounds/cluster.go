@@ -1,0 +1,86 @@
+package bounds
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/backoff"
+	"github.com/jobsim/jobsim/internal/fast"
+	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/sim"
+)
+
+// This file decides whether the bounds hold in a cluster other than the default one.
+
+// modeled returns the part of cfg that the bounds allow for: the back-offs and the latency.
+func modeled(cfg sim.Config) sim.Config {
+	podBackOff := backoff.Exponential{Initial: cfg.Controller.ReplaceAfter(1), Max: cfg.Controller.ReplaceAfter(maxRamp)}
+	part := sim.Config{Controller: job.Controller{PodFailureBackOff: &podBackOff}, Latency: cfg.Latency}
+	part.Kubelet.CrashLoop = cfg.Kubelet.CrashLoop
+	return part
+}
+
+// checkCluster returns an *UnsupportedError if the rest of cfg changes how the Job runs. given is the Job with its
+// own choice of nodes.
+func (s *subject) checkCluster(cfg sim.Config, given *job.Job) error {
+	settings, policies := fast.BeyondTiming(cfg, []jobsim.Object{given})
+	others := slices.Concat(settings, policies)
+	if len(others) == 0 {
+		return nil
+	}
+	placed := *s.job
+	if len(cfg.Nodes) > 0 {
+		placed.Spec.Template = given.Spec.Template
+	}
+	differs := func(p plan) bool { return s.courseIn(cfg, &placed, p) != s.courseIn(s.cluster, s.job, p) }
+	if !plansTrouble(&cfg) && !slices.ContainsFunc(s.demandingPlans(), differs) {
+		return nil
+	}
+	return &UnsupportedError{
+		Field:  clusterField,
+		Detail: "the cluster changes how the Job runs, through " + strings.Join(legible.Items(others, legible.MaxNames), " or "),
+	}
+}
+
+// clusterField is the [UnsupportedError.Field] for the settings of a cluster.
+const clusterField = "sim.Config"
+
+// plansTrouble reports whether cfg can disturb a Job by chance or at certain times, which a few runs may miss.
+func plansTrouble(cfg *sim.Config) bool {
+	hasCallbacks := cfg.Intercept != nil || cfg.PodLatency != nil
+	return hasCallbacks || len(cfg.Steps) > 0 || len(cfg.Faults) > 0 || cfg.PreemptEvery > 0 || cfg.KubeletCadence
+}
+
+// demandingPlans returns the scenarios that need the most room or the most pods: each number of failures, with the
+// longest runs.
+func (s *subject) demandingPlans() []plan {
+	plans := append(s.endings(), plan{hangs: true})
+	for i := range plans {
+		plans[i].isLong, plans[i].stops = true, true
+	}
+	return plans
+}
+
+// A course sums up how far a run of the Job has come.
+type course struct {
+	pods, restarts   int64
+	finished, worked time.Duration
+}
+
+// maxComparedSteps limits a run of courseIn. It is enough for a Job with 10,000 pods.
+const maxComparedSteps = 200_000
+
+// courseIn simulates j in scenario p. It returns the zero course if the cluster refuses j.
+func (s *subject) courseIn(cfg sim.Config, j *job.Job, p plan) course {
+	cfg.Start, cfg.MaxTime, cfg.MaxSteps = time.Time{}, 0, maxComparedSteps
+	c, _, err := s.start(cfg, j, p)
+	if err != nil {
+		return course{}
+	}
+	_ = c.Run() // the totals also tell how far an unfinished run has come
+	t := c.Totals()
+	return course{pods: t.Pods, restarts: t.Restarts, finished: t.Finished, worked: c.RunTimeUntil(sim.DefaultMaxTime)}
+}
