@@ -1,6 +1,8 @@
 package release
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
@@ -32,6 +34,12 @@ func BenchmarkCommands(b *testing.B) {
 	}
 	files["chart.yaml"] = &fstest.MapFile{Data: jobsBesideOtherObjects(spec)}
 	files["export.yaml"] = &fstest.MapFile{Data: healthyCronJobs(spec)}
+	files["cluster.json"] = &fstest.MapFile{Data: largeExport()}
+	withSidecar := strings.Replace(spec, "containers:", "initContainers: [{name: proxy, image: proxy, restartPolicy: Always}], containers:", 1)
+	files["proxied.yaml"] = &fstest.MapFile{Data: []byte("{apiVersion: batch/v1, kind: Job, metadata: {name: a}, spec: " + withSidecar + "}")}
+	files["outage.yaml"] = &fstest.MapFile{Data: []byte(`{apiVersion: jobsim.dev/v1alpha1, kind: Workload, rules: [{run: "fail after 5s until 3m, succeed after 40s"}]}`)}
+	files["december.yaml"] = &fstest.MapFile{Data: besideAFrequentCronJob("0 5 1 12 *")}
+	files["weekly.yaml"] = &fstest.MapFile{Data: besideAFrequentCronJob("0 4 * * 0")}
 	b.Chdir(b.TempDir())
 	require.NoError(b, os.CopyFS(".", files))
 	for _, command := range []string{
@@ -39,10 +47,16 @@ func BenchmarkCommands(b *testing.B) {
 		"lint chart.yaml",
 		"whatif -R apps --fail-on critical,not-checked",
 		"whatif yearly.yaml",
+		"whatif december.yaml",
+		"whatif weekly.yaml",
+		"diagnose cluster.json --now 2026-06-01T10:00:30Z",
 		"diagnose export.yaml --now 2026-06-01T10:00:30Z",
 		"run job.yaml --set completions=100000 --set parallelism=1000 --show jobs",
 		"sweep job.yaml --runs 5000 --set failure=0.5 --engine full",
 		"sweep job.yaml --runs 1000000 --set failure=0.5",
+		"sweep proxied.yaml --set completions=200 --set parallelism=20",
+		"sweep job.yaml --runs 10 --set backoffLimit=2147483647 --do fail",
+		"choose job.yaml --workload outage.yaml --want 0.999",
 		"cron minutely.yaml",
 	} {
 		args := strings.Fields(command)
@@ -119,6 +133,42 @@ status: {lastScheduleTime: "2026-06-01T10:00:00Z", lastSuccessfulTime: "2026-06-
 		text = fmt.Appendf(text, cronJob, i, spec)
 	}
 	return text
+}
+
+// besideAFrequentCronJob returns a CronJob with the given schedule, one that runs every five minutes, and three nodes.
+func besideAFrequentCronJob(schedule string) (text []byte) {
+	const cronJob = `---
+apiVersion: batch/v1
+kind: CronJob
+metadata: {name: %s, annotations: {jobsim.dev/run-time: %s}}
+spec: {schedule: %q, concurrencyPolicy: Forbid, jobTemplate: {spec: {%s
+  template: {spec: {restartPolicy: Never, containers: [{name: main, image: app, resources: {requests: {cpu: 500m}}}]}}}}}
+`
+	text = fmt.Appendf(text, cronJob, "report", "10m", schedule, "")
+	text = fmt.Appendf(text, cronJob, "poll", "20s", "*/5 * * * *", "activeDeadlineSeconds: 200,")
+	return append(text, "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, nodes: [{name: a, cpu: 16}, {name: b, cpu: 16}, {name: c, cpu: 16}]}\n"...)
+}
+
+// largeExport returns a List of 3,000 complete Jobs and their pods, in JSON as kubectl prints it.
+func largeExport() []byte {
+	const podSpec = `{"restartPolicy": "Never", "containers": [{"name": "main", "image": "app:1", "command": ["/app"],
+  "env": [{"name": "HOST", "valueFrom": {"secretKeyRef": {"name": "db", "key": "host"}}}], "resources": {"requests": {"cpu": "250m"}}}]}`
+	const objects = `{"apiVersion": "batch/v1", "kind": "Job",
+  "metadata": {"name": "app%d", "namespace": "default", "uid": "j%[1]d", "creationTimestamp": %[3]q},
+  "spec": {"template": {"spec": %[2]s}},
+  "status": {"succeeded": 1, "startTime": %[3]q, "completionTime": %[4]q, "conditions": [{"type": "Complete", "status": "True", "lastTransitionTime": %[4]q}]}},
+{"apiVersion": "v1", "kind": "Pod",
+  "metadata": {"name": "app%[1]d-abcde", "namespace": "default", "uid": "p%[1]d", "creationTimestamp": %[3]q,
+    "ownerReferences": [{"apiVersion": "batch/v1", "kind": "Job", "name": "app%[1]d", "uid": "j%[1]d", "controller": true}]},
+  "spec": %[2]s,
+  "status": {"phase": "Succeeded", "containerStatuses": [{"name": "main", "state": {"terminated": {"exitCode": 0, "startedAt": %[3]q, "finishedAt": %[4]q}}}]}}`
+	var items []string
+	for i := range 3000 {
+		items = append(items, fmt.Sprintf(objects, i, podSpec, "2026-06-01T09:00:00Z", "2026-06-01T09:10:00Z"))
+	}
+	var text bytes.Buffer
+	_ = json.Indent(&text, []byte(`{"apiVersion": "v1", "kind": "List", "items": [`+strings.Join(items, ",")+"]}"), "", "    ") // diagnose reports invalid JSON
+	return text.Bytes()
 }
 
 // buildProgram builds jobsim from the tree, and returns its path.
