@@ -148,19 +148,10 @@ func (j *Job) end() (failure string, ends bool) {
 // pods must be counted.
 func (j *Job) finish(failure string, until time.Duration) {
 	deletes := len(j.pods) > 0
-	graceSeconds := field.ValueOr(j.spec.job.Spec.Template.Spec.TerminationGracePeriodSeconds, 1)
-	j.giveUpIf(deletes && graceSeconds < 1, noGrace)
 	if j.spec.HasPerIndex {
 		j.ended = append(j.ended, j.retries...)
 	}
-	for i := range j.pods {
-		p := &j.pods[i]
-		j.terminate(p)
-		if !p.waits {
-			j.stop(p)
-		}
-		j.ended = append(j.ended, endedPod{index: p.index, replica: p.replica, failed: true, counts: true})
-	}
+	j.deletePods()
 	j.statusUpdated()
 	for justDeleted := deletes; ; justDeleted = false {
 		releasedFullBatch := j.release() == batchSize
@@ -185,6 +176,20 @@ func (j *Job) finish(failure string, until time.Duration) {
 		t.Failed = 1
 		t.Finished = j.now
 		t.FirstFailure = failure
+	}
+}
+
+// deletePods stops the pods that have not ended, and records them as failed.
+func (j *Job) deletePods() {
+	graceSeconds := field.ValueOr(j.spec.job.Spec.Template.Spec.TerminationGracePeriodSeconds, 1)
+	j.giveUpIf(len(j.pods) > 0 && graceSeconds < 1, noGrace)
+	for i := range j.pods {
+		p := &j.pods[i]
+		j.terminate(p)
+		if !p.waits {
+			j.stop(p)
+		}
+		j.ended = append(j.ended, endedPod{index: p.index, replica: p.replica, failed: true, counts: true})
 	}
 }
 

@@ -24,14 +24,14 @@ func TestEndlessRetriesAreCutShortOnlyInALongRun(t *testing.T) {
 	for _, policy := range []pod.RestartPolicy{pod.RestartNever, pod.RestartOnFailure} {
 		for _, until := range []time.Duration{24 * time.Hour, 30 * 24 * time.Hour, year} {
 			j := job.New("endless", "app:1").WithRestartPolicy(policy).WithBackoffLimit(math.MaxInt32)
-			s := sweep.Sweep{Scenario: scenarioDoing("fail after 1s", j), Runs: 1}
+			s := sweep.Sweep{Scenario: scenarioDoing("fail after 1s..5s", j), Runs: 2, Workers: 1}
 			s.Scenario.Config.MaxTime = until
 			p := pointOf(t, s)
-			assert.Equal(t, int64(1), p.Unfinished)
+			assert.Equal(t, int64(2), p.Unfinished)
 			attempts := p.Pods.Max() + p.Restarts.Max()
 			assert.Equal(t, until == 24*time.Hour, attempts > 100, "%s until %s: %d attempts", policy, until, attempts)
 			s.FullSimulator = true
-			assert.Equal(t, p, pointOf(t, s), "%s until %s", policy, until)
+			assert.Empty(t, cmp.Diff(p, pointOf(t, s)), "%s until %s", policy, until)
 		}
 	}
 }

@@ -29,12 +29,12 @@ func (s *Scenario) replacedAfter(o jobsim.Object) time.Duration {
 	return gap
 }
 
-// timeToFinish returns the latest time at which the only Job of a prepared scenario can finish.
-func (s *Scenario) timeToFinish() time.Duration {
-	if len(s.replacements) > 0 {
-		return s.replacements[0].after - time.Nanosecond
+// onlyJobReplacedAfter is like replacedAfter, for a prepared scenario with one Job.
+func (s *Scenario) onlyJobReplacedAfter() time.Duration {
+	if len(s.replacements) == 0 {
+		return 0
 	}
-	return s.maxTime()
+	return s.replacements[0].after
 }
 
 // replacedJobs counts the Jobs that were replaced in one run.

@@ -1,6 +1,8 @@
 package sweep_test
 
 import (
+	"fmt"
+	"math/rand/v2"
 	"testing"
 	"time"
 
@@ -10,7 +12,9 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -58,6 +62,29 @@ func TestAReplacedJobDoesNotComplete(t *testing.T) {
 			s.FullSimulator = true
 			assert.Empty(t, cmp.Diff(p, pointOf(t, s)))
 		})
+	}
+}
+
+func TestBothEnginesReplaceAlike(t *testing.T) {
+	for seed := range slow.Sample(40, 1000) {
+		r := rand.New(rand.NewPCG(seed, 0))
+		cron := replacing("backup", "* * * * *")
+		spec := &cron.Spec.JobTemplate.Spec
+		spec.Completions, spec.Parallelism, spec.BackoffLimit = new(1+r.Int32N(4)), new(1+r.Int32N(3)), new(r.Int32N(5))
+		if r.IntN(2) == 0 {
+			spec.Template.Spec.RestartPolicy = pod.RestartOnFailure
+		}
+		if r.IntN(3) == 0 {
+			spec.ActiveDeadlineSeconds = new(58 + r.Int64N(4))
+		}
+		// Multiples of ten seconds often end exactly at the next scheduled time.
+		lengths := []string{"0s", "9s", "10s", "20s", "29s", "30s", "59s", "1m", "1s..40s"}
+		run := fmt.Sprintf("40%% fail after %s else succeed after %s", lengths[r.IntN(len(lengths))], lengths[r.IntN(len(lengths))])
+		s := sweep.Sweep{Scenario: scenarioDoing(run, cron), Runs: 10, Worst: 10}
+		s.Scenario.Config.PreemptEvery = time.Duration(r.IntN(2)) * 2 * time.Minute
+		fast := pointOf(t, s)
+		s.FullSimulator = true
+		require.Empty(t, cmp.Diff(pointOf(t, s), fast), "seed %d", seed)
 	}
 }
 
