@@ -15,6 +15,7 @@ import (
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/lint"
 	"github.com/jobsim/jobsim/sim/sweep"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -115,4 +116,9 @@ func TestFailuresOfAnAbsentContainerGiveNoOdds(t *testing.T) {
 	assert.ErrorContains(t, err, "learned failures of container injected")
 	_, err = sweep.Chooser{Sweep: s, Want: 0.5}.Choose(t.Context())
 	assert.ErrorContains(t, err, "learned failures of container injected")
+
+	// The trial runs that check a deadline promise no odds.
+	findings, err := lint.Checker{Workload: script}.Check(t.Context(), []jobsim.Object{job.New("a", "app:1").WithActiveDeadlineSeconds(30)})
+	require.NoError(t, err)
+	assert.NotEmpty(t, findings)
 }

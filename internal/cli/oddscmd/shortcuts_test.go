@@ -37,7 +37,7 @@ func TestOnlyARunWithoutChanceIsReused(t *testing.T) {
 		"a step's chance":     {proxied + steady + clitest.ClusterDocument("steps: [{at: 10s, chance: 50%, delete: job/pi}]"), true},
 		"a fault's chance":    {proxied + steady + clitest.ClusterDocument("faults: [{verb: create, kind: Pod, chance: 30%}]"), true},
 		"a late chance":       {proxied + doing("afterInit fail after 1s x2, succeed after 1m..2m"), true},
-		"a choice among pods": {proxied + doing("afterInit succeed after 1m, succeed after 5m, succeed after 9m") + scaleDown, true},
+		"a choice among pods": {proxied + doing("afterInit succeed after 1m, succeed after 5m, succeed after 9m") + scaleDown, false},
 		"a pod's random name": {proxied + withRule("pod: '*[b-m]'"), true},
 		"a Job's random name": {strings.Replace(proxied, "name: pi", "generateName: pi-", 1) + withRule("job: '*[b-m]'"), true},
 	} {

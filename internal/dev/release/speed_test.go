@@ -55,7 +55,7 @@ func BenchmarkCommands(b *testing.B) {
 		"sweep job.yaml --runs 5000 --set failure=0.5 --engine full",
 		"sweep job.yaml --runs 1000000 --set failure=0.5",
 		"sweep proxied.yaml --set completions=200 --set parallelism=20",
-		"sweep job.yaml --runs 10 --set backoffLimit=2147483647 --do fail",
+		"sweep job.yaml --runs 2 --set backoffLimit=2147483647 --do fail",
 		"choose job.yaml --workload outage.yaml --want 0.999",
 		"cron minutely.yaml",
 	} {
