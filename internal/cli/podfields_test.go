@@ -155,7 +155,12 @@ func TestAnExportWhoseInitContainerLostAChild(t *testing.T) {
 
 	status, stdout, _ := clitest.OnFile(t, passedInit, "learn")
 	assert.Zero(t, status)
-	assert.NotContains(t, stdout, "oomKilledChild")
+	assert.NotContains(t, stdout, "oomKilled")
+
+	beforeMain, _, _ := strings.Cut(strings.Replace(passedInit, "phase: Succeeded", "phase: Pending", 1), "  containerStatuses:")
+	status, stdout, stderr := clitest.OnFile(t, beforeMain, "learn")
+	assert.Zero(t, status, stderr)
+	assert.Regexp(t, `oomKilled\b`, stdout, "the pod did not go on")
 }
 
 func TestAnOverlayMayReplaceAnInvalidImage(t *testing.T) {
