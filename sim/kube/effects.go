@@ -2,15 +2,18 @@ package kube
 
 import (
 	"cmp"
+	"maps"
 	"reflect"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
@@ -44,7 +47,10 @@ func (t *tracker) applyToSimulation(gvr schema.GroupVersionResource, o object, d
 	if n, ready := neighborOf(o); n.Kind != "" && !t.dry {
 		return t.locked.SetNeighbor(n, ready > 0 && !deleted)
 	}
-	// An object that the user has declared missing, such as a Secret, is present from its creation until its deletion.
+	if (gvr == secretsResource || gvr == configMapsResource) && !t.dry {
+		return t.setKeys(referenceTo(gvr, o), o, deleted)
+	}
+	// Another object that the user has declared missing, such as a claim, is present from its creation until its deletion.
 	if ref, missing := t.cluster.declaredMissing(gvr, o); missing && !t.dry {
 		return t.locked.SetMissing(ref, deleted)
 	}
@@ -73,9 +79,40 @@ func neighborOf(o object) (n pod.Neighbor, ready int32) {
 	return n, ready
 }
 
+// setKeys tells the simulation which keys the Secret or ConfigMap o has, or that o is gone. ref names o.
+func (t *tracker) setKeys(ref sim.Reference, o object, deleted bool) error {
+	if deleted {
+		hidden.Of(t.locked).SetDeleted(ref)
+		return nil
+	}
+	if _, isPartial := o.(*metav1.PartialObjectMetadata); isPartial { // its keys are unknown
+		return t.locked.SetMissing(ref, false)
+	}
+	var content struct { // o may be typed or unstructured
+		Type       corev1.SecretType `json:"type"`
+		Data       map[string]any    `json:"data"`
+		StringData map[string]any    `json:"stringData"` // a fake client does not move it to Data
+		BinaryData map[string]any    `json:"binaryData"`
+	}
+	if err := objects.Convert(o, &content); err != nil {
+		return apierrors.NewBadRequest(err.Error())
+	}
+	keys := slices.AppendSeq(slices.Collect(maps.Keys(content.Data)), maps.Keys(content.StringData))
+	if content.Type == corev1.SecretTypeServiceAccountToken { // a controller of Kubernetes fills it in
+		keys = append(keys, corev1.ServiceAccountTokenKey, corev1.ServiceAccountRootCAKey, corev1.ServiceAccountNamespaceKey)
+	}
+	hidden.Of(t.locked).SetKeys(ref, keys, slices.Collect(maps.Keys(content.BinaryData)))
+	return nil
+}
+
+// referenceTo returns the reference by which a pod names o, an object of the resource gvr.
+func referenceTo(gvr schema.GroupVersionResource, o object) sim.Reference {
+	return sim.Reference{Kind: referenceKinds[gvr.Resource], Namespace: cmp.Or(o.GetNamespace(), sim.DefaultNamespace), Name: o.GetName()}
+}
+
 // declaredMissing returns o's kind, namespace and name, and reports whether the user listed o in [sim.Config.Missing].
 func (k *Cluster) declaredMissing(gvr schema.GroupVersionResource, o object) (sim.Reference, bool) {
-	ref := sim.Reference{Kind: referenceKinds[gvr.Resource], Namespace: o.GetNamespace(), Name: o.GetName()}
+	ref := referenceTo(gvr, o)
 	return ref, gvr.Group == "" && slices.ContainsFunc(k.missing, func(m sim.Reference) bool {
 		return ref == sim.Reference{Kind: m.Kind, Namespace: cmp.Or(m.Namespace, ref.Namespace), Name: cmp.Or(m.Name, ref.Name)}
 	})

@@ -214,7 +214,7 @@ func TestGarbageCollection(t *testing.T) {
 			j = must(c.BatchV1().Jobs("default").Create(ctx, j, metav1.CreateOptions{}))
 			m := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{GenerateName: "m-"}}
 			m.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(j, batchv1.SchemeGroupVersion.WithKind("Job"))}
-			must(c.CoreV1().ConfigMaps("default").Create(ctx, m, metav1.CreateOptions{}))
+			m = must(c.CoreV1().ConfigMaps("default").Create(ctx, m, metav1.CreateOptions{}))
 			require.NoError(t, k.RunFor(time.Minute))
 			exists := func(path string) bool {
 				_, body := send(k, "GET", path, "")
@@ -225,15 +225,16 @@ func TestGarbageCollection(t *testing.T) {
 			assert.Equal(t, want.ownerWaits, exists("/apis/example.com/v1/backups"))
 			require.NoError(t, k.RunFor(time.Minute))
 			assert.False(t, exists("/apis/example.com/v1/backups"))
-			for _, path := range []string{"/apis/batch/v1/jobs", "/api/v1/pods", "/api/v1/configmaps"} {
+			const ownMaps = "/api/v1/configmaps?fieldSelector=metadata.name!=kube-root-ca.crt"
+			for _, path := range []string{"/apis/batch/v1/jobs", "/api/v1/pods", ownMaps} {
 				assert.Equal(t, want.dependentsStay, exists(path), path)
 			}
 			if want.dependentsStay { // a Job orphans its dependents by default
 				require.NoError(t, c.BatchV1().Jobs("default").Delete(ctx, "pi", metav1.DeleteOptions{}))
 				require.NoError(t, k.RunFor(time.Minute))
-				assert.Empty(t, must(c.CoreV1().ConfigMaps("").List(ctx, metav1.ListOptions{})).Items[0].OwnerReferences)
+				assert.Empty(t, must(c.CoreV1().ConfigMaps("default").Get(ctx, m.Name, metav1.GetOptions{})).OwnerReferences)
 				require.NoError(t, k.Clientset().CoreV1().Namespaces().Delete(ctx, "default", metav1.DeleteOptions{}))
-				assert.False(t, exists("/api/v1/configmaps"))
+				assert.False(t, exists(ownMaps))
 			}
 		})
 	}

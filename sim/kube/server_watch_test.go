@@ -69,6 +69,7 @@ func TestInitialEventsAndBookmarks(t *testing.T) {
 		addMaps(t, k, 1)
 		w := must(c.CoreV1().ConfigMaps("").Watch(ctx, metav1.ListOptions{
 			SendInitialEvents: new(true), ResourceVersionMatch: metav1.ResourceVersionMatchNotOlderThan, AllowWatchBookmarks: true, TimeoutSeconds: new(int64(90)),
+			FieldSelector: "metadata.name!=kube-root-ca.crt",
 		}))
 		defer w.Stop()
 		addMaps(t, k, 1)
@@ -78,7 +79,7 @@ func TestInitialEventsAndBookmarks(t *testing.T) {
 			m := e.Object.(*corev1.ConfigMap)
 			got = append(got, fmt.Sprint(time.Since(start), " ", e.Type, " ", m.ResourceVersion, m.Annotations))
 		}
-		assert.Equal(t, []string{"0s ADDED 8map[]", "0s BOOKMARK 8map[k8s.io/initial-events-end:true]", "0s ADDED 9map[]", "1m0s BOOKMARK 13map[]"}, got, "four ServiceAccounts appear meanwhile")
+		assert.Equal(t, []string{"0s ADDED 8map[]", "0s BOOKMARK 8map[k8s.io/initial-events-end:true]", "0s ADDED 9map[]", "1m0s BOOKMARK 17map[]"}, got, "four namespaces get two objects each meanwhile")
 		assert.Equal(t, 90*time.Second, time.Since(start))
 	})
 }

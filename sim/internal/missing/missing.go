@@ -1,5 +1,5 @@
-// Package missing tracks which of the objects that pods refer to do not exist. Every other object
-// is assumed to exist.
+// Package missing tracks which of the objects that pods refer to do not exist, and which keys they lack.
+// Every other object and key is assumed to exist.
 package missing
 
 import "github.com/jobsim/jobsim/internal/k8s/field"
@@ -26,7 +26,11 @@ type Set struct {
 	count    int64 // the number of declarations so far
 	onCreate []func(Ref)
 	lacked   map[string]bool // the kinds of which some object has been declared missing
+	keys     map[Ref]Keys    // of the Secrets and ConfigMaps whose keys are known
 }
+
+// Keys lists the keys of a Secret or ConfigMap. Only a volume can use the BinaryData of a ConfigMap.
+type Keys struct{ Data, BinaryData []string }
 
 // A declaration records whether the nth call of [Set.Put] marked objects as missing or present.
 type declaration struct {
@@ -57,6 +61,7 @@ func (s *Set) Put(r Ref, missing bool) {
 	s.count++
 	field.Put(&s.declared, r, declaration{number: s.count, missing: missing})
 	if missing {
+		delete(s.keys, r)
 		field.Put(&s.lacked, r.Kind, true)
 		return
 	}
@@ -64,6 +69,23 @@ func (s *Set) Put(r Ref, missing bool) {
 		f(r)
 	}
 }
+
+// PutKeys declares that the Secret or ConfigMap r exists, and has exactly these keys.
+func (s *Set) PutKeys(r Ref, keys Keys) {
+	field.Put(&s.keys, r, keys)
+	if s.Has(r.Kind, r.Namespace, r.Name) {
+		s.Put(r, false)
+	}
+}
+
+// KeysOf returns the keys of a Secret or ConfigMap, and reports whether they are known.
+func (s *Set) KeysOf(r Ref) (keys Keys, areKnown bool) {
+	keys, areKnown = s.keys[r]
+	return keys, areKnown
+}
+
+// MayBlockPods reports whether a pod may find that an object or a key is missing.
+func (s *Set) MayBlockPods() bool { return !s.IsEmpty() || len(s.keys) > 0 }
 
 // OnCreate arranges for f to be called after objects have been declared to exist.
 func (s *Set) OnCreate(f func(Ref)) { s.onCreate = append(s.onCreate, f) }

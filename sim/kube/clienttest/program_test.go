@@ -76,7 +76,7 @@ func TestProgram(t *testing.T) {
 			err := kubernetes.NewForConfigOrDie(config).BatchV1().Jobs("default").Delete(ctx, "pi", metav1.DeleteOptions{})
 			assert.True(t, apierrors.IsUnauthorized(err), "%v", err)
 		}
-		p.expect("get jobs,configmaps -o name", "^job.batch/pi\n$")
+		p.expect("get jobs,configmaps -o name", "^job.batch/pi\nconfigmap/kube-root-ca.crt\n$")
 
 		// An open watch does not keep the program alive.
 		w, err := c.BatchV1().Jobs("default").Watch(ctx, metav1.ListOptions{})

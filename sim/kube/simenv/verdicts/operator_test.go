@@ -12,8 +12,10 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/client-go/kubernetes"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
@@ -88,6 +90,10 @@ func newManager(t testing.TB, c *simenv.Case) ctrl.Manager {
 	options := ctrl.Options{Scheme: c.Client.Scheme()}
 	options.Metrics.BindAddress = "0"
 	options.Controller.SkipNameValidation = new(true)
+	// Each namespace has a ConfigMap with the root certificate, which is no task.
+	options.Cache.ByObject = map[client.Object]cache.ByObject{
+		&corev1.ConfigMap{}: {Field: fields.OneTermNotEqualSelector("metadata.name", "kube-root-ca.crt")},
+	}
 	mgr, err := ctrl.NewManager(c.Config, options)
 	exitOn(t, err)
 	return mgr
