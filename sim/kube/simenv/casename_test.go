@@ -9,7 +9,8 @@ import (
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
-func TestReleasedCasesKeepTheirOrderOfPods(t *testing.T) {
+// A case name must replay the same run wherever it is used.
+func TestCaseNameDecidesTheOrderOfPods(t *testing.T) {
 	for want, names := range map[bool]string{
 		true: "fail pull delete hang dependency slow-sidecar no-room-ever hang-all read-fails watch-ends late-watch retries-fail my-fault",
 		false: "oom no-room drain evict preempt lose-node suspend restart cron-down fail-always bad-image node-gone " +

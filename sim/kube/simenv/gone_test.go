@@ -15,6 +15,8 @@ import (
 
 const goneWarning = `(?s)ttl +1 +passes with a warning.*In the extra run ttl@0s\+fail-always@0s, the Job fails before it is deleted\. `
 
+const goneFailure = `(?s)failed-job-gone +1 +false success, as in ttl@0s\+fail-always@0s\n.*`
+
 // outcomeOf runs j, and returns its outcome. It returns ifGone if the Job vanishes.
 func (k task) outcomeOf(j *batchv1.Job, ifGone error) error {
 	for k.create(j); k.ctx.Err() == nil; {
@@ -61,14 +63,21 @@ func TestAMissingJobIsNoSuccess(t *testing.T) {
 		},
 		"an init container": func(j *batchv1.Job) { j.Spec.Template.Spec.InitContainers = []corev1.Container{second} },
 	} {
-		for ifGone, want := range map[error]string{nil: goneWarning + `[^\n]*but Job pay\S* had failed`, errBroken: ""} {
+		shaped := taskJob("pay")
+		change(shaped)
+		trusting := verdictTest{want: goneWarning + `[^\n]*but Job pay\S* had failed`}
+		if shaped.Spec.TTLSecondsAfterFinished != nil {
+			trusting = verdictTest{fails: true, want: goneFailure + `but Job pay had failed.*may have failed.*add "failed-job-gone" to Search.Skip`}
+		}
+		for ifGone, test := range map[error]verdictTest{nil: trusting, errBroken: {}} {
 			work := func(k task) error {
 				j := taskJob("pay")
 				change(j)
 				return k.outcomeOf(j, ifGone)
 			}
 			for _, s := range []*Scenario{asFunction(work), asOperator(work)} {
-				t.Run(fmt.Sprintf("%s/%s/%v", shape, s.client(), ifGone), verdictTest{scenario: s, want: want}.run)
+				test.scenario = s
+				t.Run(fmt.Sprintf("%s/%s/%v", shape, s.client(), ifGone), test.run)
 			}
 		}
 	}
@@ -102,7 +111,6 @@ func TestExtraRunForAMissingJob(t *testing.T) {
 	trustsSecondJob := asFunction(func(k task) error {
 		return cmp.Or(k.outcomeOf(taskJob("pay"), errBroken), k.outcomeOf(taskJob("mail"), nil))
 	})
-	trustsSecondJob.AllJobs = true
 	for name, test := range map[string]verdictTest{
 		"a replay":             {trusting(func(s *Scenario) { s.Search.Case = "ttl@0s" }), passes, goneWarning},
 		"the combined case":    {trusting(func(s *Scenario) { s.Search.Case = "ttl@0s+fail-always@0s" }), fails, "false success"},
@@ -114,6 +122,31 @@ func TestExtraRunForAMissingJob(t *testing.T) {
 		"the deletion's event": {onDeletedFailure(func() {}), passes, ""},
 		"an endless wait":      {onDeletedFailure(func() { select {} }), passes, goneWarning + "Run has not returned"},
 		"a panic":              {onDeletedFailure(func() { panic("oops") }), passes, `Warning: An extra run of case ttl@0s\+fail-always@0s has failed: .*oops`},
+	} {
+		t.Run(name, test.run)
+	}
+}
+
+func TestFailedJobThatItsTTLDeletes(t *testing.T) {
+	const fails, passes = true, false
+	expiring := func(name string) *batchv1.Job {
+		j := taskJob(name)
+		j.Spec.TTLSecondsAfterFinished = new(int32(600))
+		return j
+	}
+	trusting := func(change func(*Scenario)) *Scenario {
+		s := asFunction(func(k task) error { return k.outcomeOf(expiring("pay"), nil) })
+		change(s)
+		return s
+	}
+	onlySecondExpires := asFunction(func(k task) error {
+		return cmp.Or(k.outcomeOf(taskJob("pay"), nil), k.outcomeOf(expiring("mail"), nil))
+	})
+	for name, test := range map[string]verdictTest{
+		"the advice":   {trusting(func(*Scenario) {}), fails, `set Search.Skip to \[\]string\{"failed-job-gone"\}`},
+		"accepted":     {trusting(func(s *Scenario) { s.Search.Skip = []string{failedJobGone} }), passes, `^[^W]*left out failed-job-gone[^W]*ttl +1 +passes\n[^W]*$`},
+		"a replay":     {trusting(func(s *Scenario) { s.Search.Case = "ttl@0s+fail-always@0s" }), fails, `add "failed-job-gone" to Search.Skip`},
+		"a second Job": {onlySecondExpires, fails, `failed-job-gone +1 +false success, as in ttl@0s:job=mail\+fail-always@0s:job=mail`},
 	} {
 		t.Run(name, test.run)
 	}

@@ -322,12 +322,6 @@ func optionalSecond(r *round) string {
 	return phase
 }
 
-// Without AllJobs these pass, and each report names the field.
-func TestSeveralJobs(t *testing.T) {
-	search(t, "fixed/first-wins", "set Scenario.AllJobs", operator{only: "fail-always", step: firstWins})
-	search(t, "fixed/optional-second", "set Scenario.AllJobs", operator{only: "fail-always", step: optionalSecond})
-}
-
 func TestAllJobs(t *testing.T) {
 	all := func(s *simenv.Scenario) { s.AllJobs = true }
 	retries := func(ofA, ofB string) func(*round) string {

@@ -1,0 +1,78 @@
+package simenv
+
+import (
+	"slices"
+	"time"
+)
+
+// This file decides which Jobs a report of success needs, if there are several.
+
+// leastEditDelay is the virtual time that Scenario.Create or Scenario.Start must let pass so that the test counts as
+// one that may edit its resource. Waiting for a cache takes less.
+const leastEditDelay = time.Second
+
+// noteUndisturbedJobs records jobs, the Jobs at the end of the undisturbed run m. It marks the Jobs that success needs
+// by default. The client has created these, they succeed, and they are among the atFirstReport Jobs that existed at
+// the run's first report. The journal of m must be closed.
+func (x *exploration) noteUndisturbedJobs(m *monitor, jobs []*jobRecord, atFirstReport int) {
+	x.undisturbedJobs = jobs
+	x.mayEdit = m.mayEdit
+	for _, r := range jobs[:atFirstReport] {
+		r.isNeeded = r.hasSucceeded() && m.hasCreated(r) && !m.belongsToSibling(r, jobs)
+	}
+}
+
+// hasCreated reports whether the client itself has created the Job of r, and not a CronJob or the test.
+func (m *monitor) hasCreated(r *jobRecord) bool {
+	return slices.ContainsFunc(m.journal.objects, func(o *objectState) bool {
+		return o.Resource == "jobs" && o.namespace == r.Namespace && o.name == r.Name && o.creations > 0
+	})
+}
+
+// belongsToSibling reports whether the Job of r belongs to another resource of the kind that shows the operator's
+// result. A test may create two such resources, and read the result of only one.
+func (m *monitor) belongsToSibling(r *jobRecord, jobs []*jobRecord) bool {
+	owner := r.ControllerOf()
+	if owner == nil || m.result == nil {
+		return false
+	}
+	holder := m.result.firstHolder
+	isHolders := func(j *jobRecord) bool {
+		o := j.ControllerOf()
+		return o != nil && o.Kind == owner.Kind && o.Name == holder.name && j.Namespace == holder.namespace
+	}
+	return !isHolders(r) && slices.ContainsFunc(jobs, isHolders)
+}
+
+// neededJobs returns the Jobs of the undisturbed run that success needs. It returns nil if any one Job is enough.
+func (x *exploration) neededJobs() []*jobRecord {
+	if x.AllJobs {
+		return x.undisturbedJobs
+	}
+	needed := selectJobs(x.undisturbedJobs, func(r *jobRecord) bool { return r.isNeeded })
+	if x.AnyJob || x.mayEdit || len(needed) < 2 { // an edit may replace any Job
+		return nil
+	}
+	return needed
+}
+
+// assumesOptionalJob reports whether the search lets success do without one of several Jobs, although the scenario
+// does not say so. It returns false if AllJobs would not suit the test.
+func (x *exploration) assumesOptionalJob() bool {
+	tasks := selectJobs(x.undisturbedJobs, func(r *jobRecord) bool { return !r.isRetried })
+	return !x.AnyJob && !x.mayEdit && len(tasks) > max(1, len(x.neededJobs()))
+}
+
+// successOfNeededJobs requires that each of the neededJobs, or a retry of it, has succeeded.
+func (j judgment) successOfNeededJobs() {
+	missing := missingJobs(j.x.neededJobs(), j.jobs)
+	if len(missing) == 0 {
+		return
+	}
+	reason := "Success needs each Job that exists at the first report of the undisturbed run, and succeeds in that run. " +
+		"If some Jobs are optional, set Scenario.AnyJob."
+	if j.x.AllJobs {
+		reason = "Scenario.AllJobs says that success needs every Job."
+	}
+	j.fail(verdictFalseSuccess, j.describeReport()+", but neither Job "+missing[0].Name+" of the undisturbed run nor a retry of it had succeeded.", reason)
+}
