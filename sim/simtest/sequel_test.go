@@ -94,7 +94,7 @@ func TestCronJobMustRecover(t *testing.T) {
 				assert.Equal(t, c.wantProblem != "", r.Failed(), r.Messages())
 				assert.NotRegexp(t, "Warning|whether the program recovers", r.Messages())
 				if c.wantProblem != "" {
-					assert.Regexp(t, `The program does not recover\..*`+c.wantProblem+`.*\nNo later run .*Scenario.MayNeedRepair`, r.Messages())
+					assert.Regexp(t, `The program does not recover\..*`+c.wantProblem+`.*\nThe search repeated .*Scenario.MayNeedRepair`, r.Messages())
 				}
 			})
 		}
