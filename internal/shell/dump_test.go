@@ -12,12 +12,12 @@ import (
 
 func TestUncheckedDumps(t *testing.T) {
 	cases := map[string]string{ // the dump whose failure each script hides
-		"pg_dump db >f; upload f":                               "pg_dump db",
-		"pg_dump -f f; gzip f; upload f.gz":                     "pg_dump -f f",
-		"set -o pipefail; pg_dump | gzip >f; upload f":          "pg_dump | gzip >f",
-		"pg_dump >f && upload f; rm f":                          "pg_dump >f && upload f",
-		"for d in a b; do mysqldump $d >$d; gzip $d; done; put": "mysqldump $d",
-		"pg_dump a >a; pg_dump b >b":                            "pg_dump a",
+		"pg_dump db >f; upload f":                               "pg_dump",
+		"pg_dump -f f; gzip f; upload f.gz":                     "pg_dump",
+		"set -o pipefail; pg_dump | gzip >f; upload f":          "pg_dump",
+		"pg_dump >f && upload f; rm f":                          "pg_dump",
+		"for d in a b; do mysqldump $d >$d; gzip $d; done; put": "mysqldump",
+		"pg_dump a >a; pg_dump b >b":                            "pg_dump",
 		"pg_dump >f; pg_restore --list f; upload f":             "pg_dump", // the check's exit code is lost too
 		`[ -n "$A" ] || exit 1; pg_dump >f; upload f`:           "pg_dump",
 
@@ -47,7 +47,7 @@ func TestUncheckedDumps(t *testing.T) {
 			if dump == "" {
 				assert.Zero(t, fault, script)
 			} else {
-				assert.Contains(t, fault.Evidence, fmt.Sprintf("goes on if %q fails", dump), script)
+				assert.Contains(t, fault.Evidence, fmt.Sprintf("goes on if %q on line 1", dump), script)
 			}
 		}
 	}

@@ -1,6 +1,7 @@
 package shell
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -9,8 +10,8 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// TrapThatMaySucceed returns the text of a trap with which the container's script may exit with code 0 on
-// SIGTERM, or "" if it finds none. Unlike [Respond], it does not need to understand the rest of the script.
+// TrapThatMaySucceed returns the place of a trap with which the container's script may exit with code 0 on
+// SIGTERM, such as "line 2", or "" if it finds none. Unlike [Respond], it does not need to understand the rest of the script.
 func TrapThatMaySucceed(c *pod.Container) string {
 	for _, script := range slices.Concat(c.Command, c.Args) {
 		if !trapWord.MatchString(script) {
@@ -23,7 +24,7 @@ func TrapThatMaySucceed(c *pod.Container) string {
 		sh := &shell{script: script}
 		for n := range syntax.Preorder(file) {
 			if s, ok := n.(*syntax.Stmt); ok && trapsTerm(s) && sh.maySucceedAfter(s, file) {
-				return script[s.Cmd.Pos().Offset():s.Cmd.End().Offset()]
+				return fmt.Sprint("line ", s.Pos().Line())
 			}
 		}
 	}

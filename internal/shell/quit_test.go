@@ -10,10 +10,10 @@ import (
 
 func TestTrapThatMaySucceed(t *testing.T) {
 	for script, want := range map[string]string{
-		`trap 'exit 0' TERM; work & wait $!`:                       `trap 'exit 0' TERM`,
-		`trap "echo bye; exit" INT SIGTERM; dump; upload`:          `trap "echo bye; exit" INT SIGTERM`,
-		`stop() { kill $!; exit 0; }; trap stop 15; work & wait`:   `trap stop 15`,
-		`trap 'kill $!' TERM; work & wait $!; echo done`:           `trap 'kill $!' TERM`,
+		`trap 'exit 0' TERM; work & wait $!`:                       "line 1",
+		`trap "echo bye; exit" INT SIGTERM; dump; upload`:          "line 1",
+		"stop() { kill $!; exit 0; }\ntrap stop 15; work & wait":   "line 2",
+		`trap 'kill $!' TERM; work & wait $!; echo done`:           "line 1",
 		`trap 'exit 143' TERM; work & wait $!`:                     "",
 		`stop() { exit 1; }; ok() { exit 0; }; trap stop TERM; ok`: "",
 		`trap 'kill $!' TERM; work & wait $!`:                      "",

@@ -97,11 +97,11 @@ func TestUnevenStep(t *testing.T) {
 func TestBackgroundWork(t *testing.T) {
 	for script, want := range map[string]string{
 		"./a &\n./b &\n":                       `"./b"`,
-		"nohup ./a >log 2>&1 & echo started":   `"nohup ./a"`,
+		"nohup ./a >log 2>&1 & echo started":   `"nohup" on line 1`,
 		"./a & pid=$!; disown; exit 0":         `"./a"`,
-		"./a && ./b &":                         `"./a && ./b"`,
-		"for x in 1 2; do ./a $x & done":       `"./a $x"`,
-		"ls | while read f; do ./a $f & done":  `"./a $f"`,
+		"./a && ./b &":                         `"./a"`,
+		"for x in 1 2; do ./a $x & done":       `"./a"`,
+		"ls | while read f; do ./a $f & done":  `"./a"`,
 		"if test -f x; then (./a &); fi":       `"./a"`,
 		"cd x && { ./a & }":                    `"./a"`,
 		"trap 'kill $!; wait' TERM; ./a &":     `"./a"`,

@@ -14,11 +14,11 @@ func TestJobsThatCompleteAlthoughTheirWorkHasFailed(t *testing.T) {
 		{
 			"a dump to a file",
 			"pg_dump shop > /tmp/shop.sql\ngzip /tmp/shop.sql\naws s3 cp /tmp/shop.sql.gz s3://backups/\nfind /backup -mtime +7 -delete",
-			`goes on if "pg_dump shop" fails`,
+			`goes on if "pg_dump" on line 1 fails`,
 		},
 		{"only pipefail", "set -o pipefail\npg_dump shop | gzip > /tmp/shop.gz\naws s3 cp /tmp/shop.gz s3://backups/", "even if the dump fails"},
 		{"curl", "curl -s -X POST http://billing/tasks/remind || exit 1", httpError},
-		{"a final ls", "/app/renew-ticket\nls -l /tickets", `goes on if "/app/renew-ticket" fails`},
+		{"a final ls", "/app/renew-ticket\nls -l /tickets", `goes on if "/app/renew-ticket" on line 1 fails`},
 
 		{"curl that fails", "curl -fsS -X POST http://billing/tasks/remind", ""},
 		{"a checked status", `code=$(curl -s -o /dev/null -w "%{http_code}" http://search/reindex)` + "\n" + `[ "$code" = 200 ]`, ""},

@@ -47,7 +47,7 @@ func whyIncomplete(manifests []byte) string {
 		spec := firstrun.PodSpec(o)
 		for _, c := range slices.Concat(spec.InitContainers, spec.Containers) {
 			if _, err := image.Parse(c.Image); err != nil {
-				return fmt.Sprintf("the Job then has the invalid image %.200q", c.Image)
+				return fmt.Sprintf("the Job then has the invalid image %.200q", image.WithoutCredentials(c.Image))
 			}
 		}
 	}

@@ -1,0 +1,100 @@
+package cmdinput
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+)
+
+// This file keeps the values of --helm-arg out of reports, because they can hold passwords.
+
+// hiddenValue stands for a value in a printed command. A shell refuses the parentheses until the reader has replaced it.
+const hiddenValue = "(FILL-IN-HIDDEN-VALUE)"
+
+// publicHelmFlags lists the flags of helm template whose values describe the release or the cluster, or name files.
+var publicHelmFlags = strings.Fields(`--name-template --namespace -n --kube-version --api-versions -a --show-only -s --values -f --set-file`)
+
+var (
+	helmFlag = regexp.MustCompile(`^--?[a-z][a-z-]*(=|$)`)
+	// helmKey matches the start of a setting. helmValue matches the rest, which Helm ends at an unescaped comma
+	// outside a list.
+	helmKey   = regexp.MustCompile(`^,?([\w./\[\]-]|\\\.)+=`)
+	helmValue = regexp.MustCompile(`(?s)^(\{[^}]*\}|(\\.|[^,])*)`)
+	// publicValue matches a value that is too simple to be a secret.
+	publicValue = regexp.MustCompile(`^(true|false|null|\d{0,3})$`)
+)
+
+// An argPart is a piece of an argument for Helm.
+type argPart struct {
+	text     string
+	isHidden bool
+}
+
+// splitHelmArgs splits each argument into the parts that a report may show, and the parts that it must hide.
+func splitHelmArgs(args []string) (split [][]argPart) {
+	flag := "" // the latest flag, because its value may be the next argument
+	for _, arg := range args {
+		prefix := helmFlag.FindString(arg)
+		if prefix != "" {
+			flag = strings.TrimSuffix(prefix, "=")
+		}
+		split = append(split, append([]argPart{{text: prefix}}, splitHelmValue(flag, arg[len(prefix):])...))
+		if prefix != arg {
+			flag = ""
+		}
+	}
+	return split
+}
+
+// splitHelmValue is like splitHelmArgs for the value of one flag.
+func splitHelmValue(flag, value string) (parts []argPart) {
+	if slices.Contains(publicHelmFlags, flag) && !strings.Contains(value, "://") {
+		return []argPart{{text: value}}
+	}
+	addValue := func(text string) { parts = append(parts, argPart{text, !publicValue.MatchString(text)}) }
+	for strings.HasPrefix(flag, "--set") && helmKey.MatchString(value) {
+		key := helmKey.FindString(value)
+		parts = append(parts, argPart{text: key})
+		value = value[len(key):]
+		if flag != "--set" && flag != "--set-string" { // the value of --set-json or --set-literal may have commas
+			break
+		}
+		first := helmValue.FindString(value)
+		if rest := value[len(first):]; !helmKey.MatchString(rest) {
+			break
+		}
+		addValue(first)
+		value = value[len(first):]
+	}
+	addValue(value)
+	return parts
+}
+
+// quoteHelmArg returns an argument quoted for a shell, with hiddenValue for each hidden part.
+func quoteHelmArg(parts []argPart) (quoted string) {
+	for _, part := range parts {
+		if part.isHidden {
+			quoted += hiddenValue
+		} else if part.text != "" {
+			quoted += cmdutil.Quote(part.text)
+		}
+	}
+	return quoted
+}
+
+// hideHelmValues returns a message from Helm without the hidden parts of the arguments. Helm may quote only a piece
+// of a value, such as the text after a comma.
+func hideHelmValues(message string, args []string) string {
+	const shortestPiece = 4 // a shorter piece would match parts of other words
+	isSeparator := func(r rune) bool { return strings.ContainsRune(`,=:@/\"{}[] `, r) }
+	for _, part := range slices.Concat(splitHelmArgs(args)...) {
+		for _, piece := range append([]string{part.text}, strings.FieldsFunc(part.text, isSeparator)...) {
+			if part.isHidden && len(piece) >= shortestPiece {
+				message = strings.ReplaceAll(message, piece, "(hidden)")
+			}
+		}
+	}
+	return message
+}
