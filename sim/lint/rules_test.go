@@ -164,7 +164,7 @@ func TestUnsupportedFields(t *testing.T) {
 		assert.Empty(t, brief(t, lint.Checker{Kubernetes: c.since}, c.text))
 	}
 	beta := strings.Replace(cronText("schedule: '@daily'", "", app), "batch/v1", "batch/v1beta1", 1)
-	for release, want := range map[int]lint.Severity{0: lint.Note, 24: lint.Note, 25: lint.Error} {
+	for release, want := range map[int]lint.Severity{0: lint.Error, 24: lint.Note, 25: lint.Error} {
 		objects := read(t, beta)
 		objects[0].GetTypeMeta().APIVersion = "batch/v1beta1"
 		found, err := lint.Checker{Kubernetes: release}.Check(t.Context(), objects)

@@ -56,7 +56,7 @@ func TestFixedTimeChangesNothingElse(t *testing.T) {
 		"a timed Secret": {
 			template: "apiVersion: v1\nkind: Secret\nmetadata:\n  name: s-" + stamp + "\nstringData: {a: b}\n" +
 				blockingCronJob("a", "env: [{name: A, valueFrom: {secretKeyRef: {name: s-"+stamp+", key: typo}}}]"),
-			command: "lint", want: "missing-key",
+			command: "lint", status: 1, want: "missing-key",
 		},
 	} {
 		inChart(t, map[string]string{
@@ -90,7 +90,8 @@ func TestTimeStampInsideAString(t *testing.T) {
 					blockingCronJob("a", "env: [{name: A, valueFrom: {secretKeyRef: {name: s-{{ tpl "+c.argument+" . }}, key: typo}}}]"),
 			})
 			status, stdout, stderr := invoke("lint . --helm --fail-on not-checked")
-			assert.Zero(t, status, "%s: %s%s", name, stdout, stderr)
+			assert.Equal(t, 1, status, "%s: %s%s", name, stdout, stderr)
+			assert.NotContains(t, stdout, "not-checked", name)
 			assert.Contains(t, stdout, "missing-key", name)
 			assert.Contains(t, stdout, "s-"+fixed, name)
 		}
@@ -104,7 +105,7 @@ func TestChartThatNeedsTheRealTimeRenders(t *testing.T) {
 		"values.schema.json": `{"properties": {"at": {"pattern": "now"}}}`,
 		"templates/on.yaml":  blockingCronJob("a-{{ now | unixEpoch }}", ""),
 	})
-	status, stdout, _ := invoke("lint . --helm --fail-on not-checked")
+	status, stdout, _ := invoke("lint . --helm --fail-on not-checked --ignore invalid-image")
 	assert.Zero(t, status, stdout)
 	assert.Contains(t, stdout, "forbid-no-deadline")
 }

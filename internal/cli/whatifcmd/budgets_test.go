@@ -72,7 +72,7 @@ func TestGateWithDisruptionBudgets(t *testing.T) {
 		"maxUnavailable":         {beside: budget("shop", "maxUnavailable: 1", ofShop) + threeServers, want: blocksDrain},
 		"a percentage":           {beside: budget("shop", "minAvailable: 1%", ofShop) + threeServers, want: blocksDrain},
 
-		"an old version": {beside: strings.Replace(keepOne, "policy/v1", "policy/v1beta1", 1), text: "PodDisruptionBudget shop, which is not simulated, allows a drain"},
+		"an old version": {beside: strings.Replace(keepOne, "policy/v1", "policy/v1beta1", 1), want: "not-checked", text: "The cases ran without PodDisruptionBudget shop"},
 
 		"two budgets":                   {beside: shopAndSales, want: blocksDrain, text: several},
 		"two budgets and a CronJob":     {job: shopCronJob, beside: shopAndSales, want: blocksDrain, text: several},
@@ -91,7 +91,6 @@ func TestGateWithDisruptionBudgets(t *testing.T) {
 			assert.Equal(t, c.want, fullVerdicts(t, "in.yaml --only drain"))
 			_, stdout, _ := clitest.Invoke("whatif", "in.yaml", "--only", "drain")
 			assert.Contains(t, unwrapped(stdout), c.text)
-			assert.Equal(t, strings.Contains(c.text, "not simulated"), strings.Contains(unwrapped(stdout), "not simulated"), stdout)
 		})
 	}
 }

@@ -48,9 +48,9 @@ func TestWhatIsNotRenderedSaysWhy(t *testing.T) {
 		{"a patched Job", overlayOn(blocking, prod+secretFile+patchWith(runLonger), nil), 1, standIn},
 		{"two missing files", withTool("resources: [b, a]\n"), 1, "missing: tool/a, tool/b; "},
 		{"a remote Job", withTool(remoteBase + secretFile), 1, download},
-		{"no patch", overlayOn(sound, prod+remoteBase, nil), 0, download + " with kustomize build prod, "},
-		{"a chart", overlayOn(sound, prod+"helmCharts: [{name: a}]", nil), 0, "kustomize build --enable-helm prod, "},
-		{"a plugin", overlayOn(sound, prod+"generators: ['{kind: A}']", nil), 0, "build prod and the plugin flags"},
+		{"no patch", overlayOn(sound, prod+remoteBase, nil), 1, download + " with kustomize build prod, "},
+		{"a chart", overlayOn(sound, prod+"helmCharts: [{name: a}]", nil), 1, "kustomize build --enable-helm prod, "},
+		{"a plugin", overlayOn(sound, prod+"generators: ['{kind: A}']", nil), 1, "build prod and the plugin flags"},
 		{"only a remote Job", files{"kustomization.yaml": remoteBase + setsSchedule}, 2, download},
 		{"a Component", withTool("kind: Component\n"), 1, "it is a Component; add an overlay that includes it"},
 		{"a patch without a Job", withTool(""), 1, "no overlay in the input has both this file and a Job"},
@@ -161,7 +161,7 @@ func TestOverlaysWithoutALocalJobShareANote(t *testing.T) {
 	require.NoError(t, clitest.Save("tool01/kustomization.yaml", remoteBase+"resources: [../job.yaml]"))
 	status, stdout, _ := runGate("-R . -o github")
 	assert.Equal(t, 1, status)
-	for _, want := range []string{"file=tool00/.*needs to download", "file=tool01/.*needs to download", "6 overlays"} {
+	for _, want := range []string{"file=tool00/.*needs to download", "file=job.yaml.*tool01/.*needs to download", "6 overlays"} {
 		assert.Regexp(t, want, stdout)
 	}
 }

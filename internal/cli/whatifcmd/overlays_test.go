@@ -171,7 +171,7 @@ func TestTheGateJudgesWhatIsDeployed(t *testing.T) {
 		{"a Component that nothing includes", "", files{"a/kustomization.yaml": "kind: Component\nresources: [job.yaml]\n", "a/job.yaml": blocking},
 			"a/job.yaml:11 blocksLaterRuns"},
 		{"a broken overlay needs the base", "", overlayOn(blocking, fixed, files{"test/kustomization.yaml": "resources: [../base, gone.yaml]"}),
-			blocks + ", base/cronjob.yaml:1 not-checked, test/kustomization.yaml:1 not-checked"},
+			blocks + ", base/cronjob.yaml:1 not-checked"},
 		{"a workload in the overlay", "", overlayOn(sound+beside+"---\n"+db, prod, nil), ""},
 		{"a Cluster document", "", overlayOn(sound, prod+patchWith(removeDeadline), files{
 			"test/kustomization.yaml": prod, "cluster.yaml": "{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, nodes: [{name: a}]}",

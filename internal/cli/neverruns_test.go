@@ -1,0 +1,209 @@
+package cli_test
+
+import (
+	"maps"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+)
+
+// files holds the contents of a repository's files by their names.
+type files = map[string]string
+
+// gate is the command with which CI checks a repository. One failure is enough for Jobs that only differ in whether they run.
+const gate = "whatif -R . --fail-on critical,not-checked --only drain -o github"
+
+// outcomeOf runs a command, and returns its exit status and all that it prints.
+func outcomeOf(command string) (status int, output string) {
+	status, stdout, stderr := clitest.Invoke(strings.Fields(command)...)
+	return status, stdout + stderr
+}
+
+// assertVerdict checks that the command fails with the text, or that it passes if the text is empty.
+func assertVerdict(t *testing.T, command, failure string) {
+	t.Helper()
+	status, output := outcomeOf(command)
+	if failure == "" {
+		assert.Zero(t, status, "%s: %s", command, output)
+		return
+	}
+	assert.Equal(t, 1, status, "%s: %s", command, output)
+	assert.Contains(t, output, failure, command)
+}
+
+const (
+	memoryQuota = "---\n{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {hard: {requests.memory: 2Gi}}}\n"
+	inContainer = "/spec/template/spec/containers/0"
+)
+
+// fatalFaults holds, for each rule, a Job that can never run. Replacing the text fault with fix repairs the Job, and so
+// does the JSON patch.
+var fatalFaults = map[string]struct{ manifest, fault, fix, patch string }{
+	"not-a-sidecar": {
+		manifest: clitest.JobWith("", "", "restartPolicy: Always,"),
+		fault:    "restartPolicy: Always,",
+		patch:    "{op: remove, path: " + inContainer + "/restartPolicy}",
+	},
+	"invalid-image": {
+		manifest: strings.Replace(clitest.JobWith("", "", ""), "perl", "'shop:'", 1),
+		fault:    "shop:",
+		fix:      "shop:1",
+		patch:    "{op: add, path: " + inContainer + "/image, value: shop}",
+	},
+	"missing-key": {
+		manifest: clitest.JobWith("", "", "env: [{name: P, valueFrom: {secretKeyRef: {name: db, key: pasword}}}],") +
+			"---\n{apiVersion: v1, kind: Secret, metadata: {name: db}, stringData: {password: x}}",
+		fault: "key: pasword",
+		fix:   "key: pasword, optional: true",
+		patch: "{op: add, path: " + inContainer + "/env/0/valueFrom/secretKeyRef/key, value: password}",
+	},
+	"not-executable": {
+		manifest: clitest.JobWith("", "volumes: [{name: s, configMap: {name: s}}],", "command: [/s/run.sh], volumeMounts: [{name: s, mountPath: /s}],"),
+		fault:    "configMap: {",
+		fix:      "configMap: {defaultMode: 365, ",
+		patch:    "{op: add, path: /spec/template/spec/volumes/0/configMap/defaultMode, value: 365}",
+	},
+	"removed-api": {
+		manifest: strings.Replace(clitest.PayCronJob("concurrencyPolicy: Replace,", ""), "batch/v1", "batch/v1beta1", 1),
+		fault:    "beta1",
+		patch:    "{op: replace, path: /apiVersion, value: batch/v1}",
+	},
+	"pods-refused": {
+		manifest: clitest.JobWith("", "", "") + memoryQuota,
+		fault:    "name: main",
+		fix:      "name: main, resources: {requests: {memory: 1Gi}}",
+		patch:    "{op: add, path: " + inContainer + "/resources, value: {requests: {memory: 1Gi}}}",
+	},
+	"tiny-memory-limit": {
+		manifest: clitest.JobWith("", "", "resources: {limits: {memory: 300m}},"),
+		fault:    "300m",
+		fix:      "300Mi",
+		patch:    "{op: add, path: " + inContainer + "/resources/limits/memory, value: 300Mi}",
+	},
+}
+
+// patching returns a kustomization that applies one operation to the objects of the base whose kind matches.
+func patching(kind, operation string) string {
+	return "resources: [../base]\npatches:\n- target: {kind: '" + kind + "'}\n  patch: |\n    - " + operation + "\n"
+}
+
+func TestJobThatCanNeverRunFails(t *testing.T) {
+	for rule, c := range fatalFaults {
+		t.Run(rule, func(t *testing.T) {
+			clitest.InDirectory(t, c.manifest)
+			assertVerdict(t, "lint -R .", ": error: ")
+			assertVerdict(t, "lint -R .", rule)
+			status, output := outcomeOf(gate)
+			assert.Equal(t, 1, status, output)
+
+			clitest.InDirectory(t, strings.Replace(c.manifest, c.fault, c.fix, 1))
+			assertVerdict(t, "lint -R . --fail-on note", "")
+			assertVerdict(t, gate, "")
+		})
+	}
+}
+
+func TestOverlayMayRepairAJob(t *testing.T) {
+	for rule, c := range fatalFaults {
+		t.Run(rule, func(t *testing.T) {
+			input := files{"base/in.yaml": c.manifest, "base/kustomization.yaml": "resources: [in.yaml]"}
+			input["prod/kustomization.yaml"] = patching(".*Job", "{op: add, path: /metadata/labels, value: {tier: prod}}")
+			clitest.InRepository(t, input)
+			assertVerdict(t, "lint -R .", rule)
+
+			input["prod/kustomization.yaml"] = patching(".*Job", c.patch)
+			clitest.InRepository(t, input)
+			assertVerdict(t, "lint -R .", "")
+
+			clitest.NeedProgram(t, "kustomize")
+			assertVerdict(t, "lint -R . --kustomize --fail-on note", "")
+		})
+	}
+}
+
+func TestOverlayMayLetAQuotaAdmitPods(t *testing.T) {
+	const limitRange = "{apiVersion: v1, kind: LimitRange, metadata: {name: l}, spec: {limits: [{type: Container, defaultRequest: {memory: 1Gi}}]}}"
+	for name, overlay := range map[string]files{
+		"it changes the quota": {"prod/kustomization.yaml": patching("ResourceQuota", "{op: add, path: /spec/hard, value: {pods: 9}}")},
+		"it adds a LimitRange": {"prod/kustomization.yaml": "resources: [../base, limits.yaml]", "prod/limits.yaml": limitRange},
+		"it leaves the quota out": {
+			"base/kustomization.yaml": "namespace: shop\nresources: [job.yaml]",
+			"ops/kustomization.yaml":  "namespace: ops\nresources: [../base/quota.yaml]",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			input := files{"base/job.yaml": clitest.PayJob(""), "base/quota.yaml": memoryQuota, "base/kustomization.yaml": "resources: [job.yaml, quota.yaml]"}
+			maps.Copy(input, overlay)
+			clitest.InRepository(t, input)
+			assertVerdict(t, "lint -R .", "")
+			assertVerdict(t, "lint -R . --fail-on note", "an overlay that is not rendered may repair this")
+		})
+	}
+}
+
+func TestJobThatMayRunPassesLint(t *testing.T) {
+	for name, c := range map[string]struct{ manifest, flags string }{
+		"a placeholder in the image": {manifest: strings.Replace(clitest.JobWith("", "", ""), "perl", "'shop:${TAG}'", 1)},
+		"a placeholder as the limit": {manifest: clitest.JobWith("", "", "resources: {limits: {memory: '${MEMORY}'}},")},
+		"no memory limit":            {manifest: clitest.JobWith("", "", "resources: {limits: {memory: 0}},")},
+		"a tiny request":             {manifest: clitest.JobWith("", "", "resources: {requests: {memory: 300m}},")},
+		"logs that vanish":           {manifest: strings.Replace(clitest.JobWith("", "", ""), "Never", "OnFailure", 1)},
+		"a cluster with the version": {manifest: fatalFaults["removed-api"].manifest, flags: "--kubernetes 1.24"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			clitest.InDirectory(t, c.manifest)
+			assertVerdict(t, "lint in.yaml "+c.flags, "")
+		})
+	}
+}
+
+func TestFluxIgnoresHooks(t *testing.T) {
+	const (
+		flux        = "{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: a}, spec: {path: ./apps}}"
+		application = "{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: a}, spec: {source: {path: apps}}}"
+	)
+	hook := strings.Replace(clitest.JobWith("", "", "envFrom: [{secretRef: {name: db}}],"), "name: pi", "name: pi, annotations: {helm.sh/hook: pre-install}", 1) +
+		"---\n{apiVersion: v1, kind: Secret, metadata: {name: db}}"
+	for name, c := range map[string]struct {
+		input         files
+		tool, failure string
+	}{
+		"a plain folder": {input: files{"apps/in.yaml": hook, "flux.yaml": flux}},
+		"an overlay":     {input: files{"apps/in.yaml": hook, "apps/kustomization.yaml": "resources: [in.yaml]", "flux.yaml": flux}, tool: "kustomize"},
+		"another folder": {input: files{"db/in.yaml": hook, "flux.yaml": flux}, failure: "needed-too-early"},
+		"Argo CD too":    {input: files{"apps/in.yaml": hook, "flux.yaml": flux, "argo.yaml": application}, failure: "needed-too-early"},
+		"a chart": {
+			input:   files{"apps/shop/Chart.yaml": "{apiVersion: v2, name: shop, version: 1.0.0}", "apps/shop/templates/in.yaml": hook, "flux.yaml": flux},
+			tool:    "helm",
+			failure: "needed-too-early",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			flag := ""
+			if c.tool != "" {
+				clitest.NeedProgram(t, c.tool)
+				flag = " --" + c.tool
+			}
+			clitest.InRepository(t, c.input)
+			assertVerdict(t, "lint -R ."+flag, c.failure)
+			assertVerdict(t, gate+flag, c.failure)
+		})
+	}
+}
+
+func TestEachNameOfAKustomizationMarksItsPatches(t *testing.T) {
+	for _, name := range []string{"kustomization.yaml", "kustomization.yml", "Kustomization"} {
+		clitest.InRepository(t, files{
+			name:         "resources: [job.yaml]\npatches: [{path: whole.yaml}]",
+			"job.yaml":   clitest.PayJob(""),
+			"whole.yaml": clitest.PayJob("backoffLimit: 6, activeDeadlineSeconds: 10,"),
+		})
+		assertVerdict(t, "lint .", "")
+		status, output := outcomeOf("lint . --fail-on-warning")
+		assert.NotZero(t, status, name)
+		assert.Regexp(t, "Warning: skipped documents .*whole.yaml", output)
+	}
+}
