@@ -41,6 +41,7 @@ func TestPolicyThatWasLeftOutIsADoubt(t *testing.T) {
 	for name, c := range map[string]struct{ policy, folder, meta, podSpec, doubt string }{
 		"a scope":                       {policy: quotaWith("", noPods+"scopes: [BestEffort]"), doubt: quota},
 		"a scope in another namespace":  {policy: quotaWith("namespace: db,", noPods+"scopes: [BestEffort]")},
+		"the same, with a Cluster":      {policy: quotaWith("namespace: db,", noPods+"scopes: [BestEffort]") + clitest.ClusterDocument("nodes: [{name: a}, {name: b}]")},
 		"a scope for other pods":        {policy: quotaWith("", noPods+"scopes: [NotBestEffort]")},
 		"a scope for deadlines":         {policy: quotaWith("", noPods+"scopes: [Terminating]"), podSpec: "activeDeadlineSeconds: 9000,", doubt: quota},
 		"one of two scopes":             {policy: quotaWith("", noPods+"scopes: [NotTerminating, NotBestEffort]")},
