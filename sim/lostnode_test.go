@@ -100,7 +100,7 @@ func TestWaitAfterADeletionInCrashLoopBackOff(t *testing.T) {
 	for name, controller := range map[string]job.Controller{"default": {}, "without delay": job.WithoutLimitAndDelay()} {
 		for _, j := range []*job.Job{appJob, appJob.WithInitContainer("other", "tool")} {
 			const do = "fail after 5s, fail after 10s, succeed"
-			config := sim.Config{Workload: appBesideOther(do, do), Controller: controller, RecordRuns: true, NumberedPods: true}
+			config := sim.Config{Workload: appBesideOther(do, do), Controller: controller, NumberedPods: true}
 			c := newCluster(t, config, j.WithRestartPolicy(pod.RestartOnFailure))
 			c.At(20*time.Second, evictFirstPod)
 			require.NoError(t, c.Run())

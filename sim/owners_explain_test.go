@@ -51,7 +51,7 @@ func TestExplanationBlamesOnlyADeletedOwner(t *testing.T) {
 }
 
 func TestJobFromAClusterRunsAsTheErrorAdvises(t *testing.T) {
-	c := newRecording(t, sim.Config{Seed: 1, Workload: workload.Succeed()}, cronjob.New("nightly", "@daily", job.New("pi", "app")))
+	c := newCluster(t, sim.Config{Seed: 1, Workload: workload.Succeed()}, cronjob.New("nightly", "@daily", job.New("pi", "app")))
 	require.NoError(t, c.RunFor(24*time.Hour))
 	require.Empty(t, c.Jobs(""), "as the comment of RunFor says")
 	require.NoError(t, c.RunFor(time.Second))

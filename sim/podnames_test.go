@@ -12,7 +12,7 @@ import (
 )
 
 func TestCountPodsDown(t *testing.T) {
-	c := newCluster(t, sim.Config{NumberedPods: true, CountPodsDown: true, RecordRuns: true, Workload: workload.MustParseRun("fail, succeed")})
+	c := newCluster(t, sim.Config{NumberedPods: true, CountPodsDown: true, Workload: workload.MustParseRun("fail, succeed")})
 	require.NoError(t, c.Create(job.New("pay", "x")))
 	require.NoError(t, c.Run())
 	runs := c.Result("default", "pay").Runs

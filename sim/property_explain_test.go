@@ -80,7 +80,7 @@ func TestExplanationsAgreeWithTheRun(t *testing.T) {
 			ExitCode: rapid.SampledFrom([]int32{0, 143}).Draw(t, "exit code at SIGTERM"),
 		}
 		cfg := sim.Config{
-			Seed: rapid.Uint64().Draw(t, "seed"), RecordRuns: true,
+			Seed:     rapid.Uint64().Draw(t, "seed"),
 			Workload: workload.OnTerm(term, workload.MustParseRun("15% fail after 20m else succeed after 20m")),
 		}
 		for n := range 6 {

@@ -126,7 +126,7 @@ func (row tableRow) run(t *testing.T, soon string) (_ sim.Result, _ sim.Totals, 
 	for container, line := range row.lines {
 		rules[container] = workload.MustParseRun(strings.ReplaceAll(line, "SOON", soon))
 	}
-	c := newCluster(t, sim.Config{Workload: workload.PerContainer(rules), Controller: row.controller, RecordRuns: true, NumberedPods: true})
+	c := newCluster(t, sim.Config{Workload: workload.PerContainer(rules), Controller: row.controller, NumberedPods: true})
 	c.Watch(func(e sim.WatchEvent) { revisions = append(revisions, e) })
 	require.NoError(t, c.Create(row.job), row.text)
 	if row.deleteAt >= 0 {

@@ -97,7 +97,7 @@ func TestQuietQueueExplainsTheCurrentReason(t *testing.T) {
 		return requesting(pod.ResourceList{"cpu": cpu, "memory": memory})
 	}
 	cfg := sim.Config{
-		QuietQueue: true, RecordRuns: true, Workload: workload.Hang(),
+		QuietQueue: true, Workload: workload.Hang(),
 		Nodes: []sim.Node{{Name: "n", Allocatable: pod.ResourceList{"cpu": "2", "memory": "2Gi"}}},
 	}
 	c := newCluster(t, cfg, task("cpu", needs("2", "0")), task("memory", needs("0", "2Gi")), task("many", needs("1", "1Gi"), parallel(30, 30)))

@@ -43,7 +43,7 @@ func randomScenario(seed uint64, distinct bool) []jobsim.Object {
 }
 
 func TestNamesChangeNoVerdict(t *testing.T) {
-	cfg := sim.Config{Nodes: []sim.Node{{Name: "a"}, {Name: "b"}}, RecordRuns: true, Workload: workload.Func(func(a workload.Attempt) workload.Outcome {
+	cfg := sim.Config{Nodes: []sim.Node{{Name: "a"}, {Name: "b"}}, Workload: workload.Func(func(a workload.Attempt) workload.Outcome {
 		return workload.Outcome{After: map[string]time.Duration{"quick": 40 * time.Second, "slow": 4 * time.Minute}[a.Image]}
 	})}
 	search := explore.Search{Disruptions: explore.Named("oom", "delete", "pull", "hang", "cron-down")}

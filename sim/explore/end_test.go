@@ -26,7 +26,6 @@ func startTrial(t *testing.T, name string, cfg sim.Config, objects ...jobsim.Obj
 	if cfg.Workload == nil {
 		cfg.Workload = workload.MustParseRun("succeed after 2m")
 	}
-	cfg.RecordRuns = true
 	cfg.DetectEndlessRetries = true
 	c, err := sim.New(trial.Config(cfg))
 	require.NoError(t, err)

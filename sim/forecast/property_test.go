@@ -152,7 +152,7 @@ func troubledRun(t *testing.T, r *rand.Rand) *sim.Cluster {
 	j, base := randomJob(r)
 	spec := &j.Spec.Template.Spec
 	failure := workload.MustParseRun([]string{"exit 1", "exit 42", "oomKilled"}[r.IntN(3)])
-	config := sim.Config{NumberedPods: true, RecordRuns: true, Workload: workload.Func(func(a workload.Attempt) workload.Outcome {
+	config := sim.Config{NumberedPods: true, Workload: workload.Func(func(a workload.Attempt) workload.Outcome {
 		o := base.Run(a)
 		if end := failure.Run(a); o.ExitCode != 0 {
 			o.ExitCode, o.Reason = end.ExitCode, end.Reason
@@ -220,7 +220,7 @@ func TestCauseMatchesTheSimulation(t *testing.T) {
 
 // No random run is overdue. This Job was refused so often that the controller drops the event of a later refusal.
 func TestCauseOfARefusalWithoutAnEvent(t *testing.T) {
-	c, err := sim.New(sim.Config{RecordRuns: true, Workload: workload.MustParseRun("succeed after 1s")})
+	c, err := sim.New(sim.Config{Workload: workload.MustParseRun("succeed after 1s")})
 	require.NoError(t, err)
 	noPods := &policy.ResourceQuota{ObjectMeta: jobsim.ObjectMeta{Name: "q"}, Spec: policy.QuotaSpec{Hard: pod.ResourceList{"pods": "0"}}}
 	require.NoError(t, c.Create(noPods))

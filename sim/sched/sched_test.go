@@ -30,10 +30,10 @@ func cpus(n string) pod.ResourceList { return pod.ResourceList{"cpu": pod.Quanti
 // config returns two nodes of 2 cpus, on which s is the scheduler "mine" and pods run for 10m.
 func config(s sched.Scheduler) sim.Config {
 	return sim.Config{
-		Nodes:      []sim.Node{{Name: "a", Allocatable: cpus("2")}, {Name: "b", Allocatable: cpus("2")}},
-		Workload:   workload.MustParseRun("succeed after 10m"),
-		Schedulers: map[string]func() sched.Scheduler{"mine": func() sched.Scheduler { return s }},
-		RecordRuns: true, RecordUsage: true, NumberedPods: true,
+		Nodes:       []sim.Node{{Name: "a", Allocatable: cpus("2")}, {Name: "b", Allocatable: cpus("2")}},
+		Workload:    workload.MustParseRun("succeed after 10m"),
+		Schedulers:  map[string]func() sched.Scheduler{"mine": func() sched.Scheduler { return s }},
+		RecordUsage: true, NumberedPods: true,
 	}
 }
 
@@ -215,7 +215,7 @@ func TestAStuckRunNamesTheScheduler(t *testing.T) {
 
 	gated := newJob("x", "1", 1)
 	gated.Spec.Template.Spec.SchedulingGates = []pod.SchedulingGate{{Name: "quota"}}
-	c = start(t, sim.Config{ExternalSchedulers: []string{"mine"}, RecordRuns: true, NumberedPods: true}, gated)
+	c = start(t, sim.Config{ExternalSchedulers: []string{"mine"}, NumberedPods: true}, gated)
 	assert.ErrorContains(t, c.Run(), "scheduling gates")
 	require.NoError(t, updatePod(c, func(p *pod.Pod) { p.Spec.SchedulingGates = nil }))
 	assert.ErrorContains(t, c.Run(), "the scheduler mine has not placed the pod: it is external, and not part of the simulation")

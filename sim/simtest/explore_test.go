@@ -105,7 +105,7 @@ func TestACheckCanAskForConsequences(t *testing.T) {
 
 func TestEndlessRetriesEndAtALimit(t *testing.T) {
 	slow.Test(t)
-	p := explored(t, job.New("a", "a").WithBackoffLimit(1<<31-1), func(testing.TB, sim.Result) {}, explore.Named("fail-always")...)
+	p := explored(t, job.New("a", "a").WithBackoffLimit(1<<30), func(testing.TB, sim.Result) {}, explore.Named("fail-always")...)
 	assert.False(t, p.failed)
 	assert.Contains(t, p.out, "1 case, such as fail-always@0s, stopped while a Job could still end.")
 }

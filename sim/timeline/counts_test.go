@@ -93,7 +93,7 @@ func TestCountsAgreeWithTheResult(t *testing.T) {
 	seen := map[string]bool{}
 	for seed := range slow.Sample(60, 300) {
 		j, work := randomJob(rand.New(rand.NewPCG(seed, 0)))
-		c := simtest.New(t, sim.Config{Seed: seed, Workload: work, RecordRuns: true}, j)
+		c := simtest.New(t, sim.Config{Seed: seed, Workload: work}, j)
 		recorder := timeline.Record(c)
 		require.NoError(t, c.Run())
 		p, result := recorder.Picture(), c.Result("default", "main")

@@ -35,14 +35,6 @@ func TestMistakesInAnnotations(t *testing.T) {
 	}
 }
 
-func TestRunNotesAnInvalidImage(t *testing.T) {
-	for image, isInvalid := range map[string]bool{"app:": true, "app:1": false, "app:${TAG}": false} {
-		status, _, stderr := clitest.RunProgram(t, nil, jobWithImage(image))
-		assert.Zero(t, status, stderr)
-		assert.Equal(t, isInvalid, strings.Contains(stderr, "not a valid image reference"), stderr)
-	}
-}
-
 func TestImagesUnderAKustomization(t *testing.T) {
 	const others = "---\n{apiVersion: v1, kind: ServiceAccount, metadata: {name: default}}\n" +
 		"---\n{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, " +

@@ -131,7 +131,7 @@ func TestServerAgreesWithPrepare(t *testing.T) {
 				require.NoError(t, os.WriteFile(name, []byte(text), 0o600))
 				return text
 			}
-			o, work, cluster := load.Options{Config: sim.Config{Seed: 7, RecordRuns: true}}, test.do, ""
+			o, work, cluster := load.Options{Config: sim.Config{Seed: 7}}, test.do, ""
 			if test.do != "" {
 				o.Config.Workload, flags = workload.MustParseRun(test.do), append(flags, "--do", test.do)
 			}
