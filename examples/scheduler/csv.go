@@ -11,6 +11,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // readCSV reads the named columns of a CSV file as integers. It returns one map for each row, from column
@@ -20,7 +23,8 @@ func readCSV(file string, columns ...string) ([]map[string]int, error) {
 	if err != nil {
 		return nil, err
 	}
-	text := strings.NewReplacer("\ufeff", "", "\r\n", "\n", "\r", "\n").Replace(string(data))
+	data, _, _ = transform.Bytes(unicode.BOMOverride(transform.Nop), data) // invalid input is no error
+	text := strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(data))
 	reader := csv.NewReader(strings.NewReader(text))
 	reader.FieldsPerRecord = -1 // an empty row may have any length
 	firstLine, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
@@ -68,7 +72,7 @@ func parseRow(header, cells, columns []string) (map[string]int, error) {
 	for _, name := range columns {
 		column := slices.IndexFunc(header, func(title string) bool { return strings.EqualFold(strings.Join(strings.Fields(title), "_"), name) })
 		if column < 0 {
-			return nil, fmt.Errorf("there is no column %s in the header %.200q; want a node list, and then a pod list with times, both in UTF-8",
+			return nil, fmt.Errorf("there is no column %s in the header %.200q; want a node list, and then a pod list with times",
 				name, strings.Join(header, ","))
 		}
 		if len(cells) != len(header) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 	"github.com/jobsim/jobsim/internal/input/bounded"
+	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/sim/sweep"
 )
 
@@ -27,7 +28,7 @@ type fileKind struct {
 // These are the kinds of file that the commands write.
 var (
 	JUnitFile = fileKind{"--junit", "a JUnit report", []string{
-		`^\x{feff}?\s*(<\?xml[^>]*>\s*)?(<!--[^>]*-->\s*)*<testsuites?[\s/>]`,
+		`^\s*(<\?xml[^>]*>\s*)?(<!--[^>]*-->\s*)*<testsuites?[\s/>]`,
 	}}
 	resultFile = fileKind{"--to", "a result of sweep, merge, choose or bounds", []string{
 		`(?m)^(.* )?COMPLETE +95% FROM +TO `, // tables of sweep and choose
@@ -66,7 +67,7 @@ func (o Output) Spare(kind fileKind, inputs []string) error {
 		return fmt.Errorf("%s: %w", kind.Flag, err)
 	}
 	defer f.Close()
-	start, err := io.ReadAll(io.LimitReader(f, signatureWindow))
+	start, err := io.ReadAll(io.LimitReader(document.PlainReader(f), signatureWindow))
 	if err != nil {
 		return fmt.Errorf("%s: %w", kind.Flag, err)
 	}

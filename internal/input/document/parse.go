@@ -66,7 +66,7 @@ func Read(data []byte) iter.Seq2[Value, *SyntaxError] {
 			yield(Value{}, &SyntaxError{Err: errTooLarge})
 			return
 		}
-		stretches, bad := split(withLineFeeds(PlainText(data)))
+		stretches, bad := split(withLineFeeds(validText(data)))
 		if len(stretches) > maxDocuments {
 			yield(Value{}, &SyntaxError{Err: errTooSplit})
 			return

@@ -2,9 +2,7 @@ package document
 
 import (
 	"bytes"
-	"encoding/binary"
 	"errors"
-	"unicode/utf16"
 )
 
 // stretch is a part of a file that holds one YAML document, or one or more JSON
@@ -66,30 +64,4 @@ func withLineFeeds(data []byte) []byte {
 	}
 	data = bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n"))
 	return bytes.ReplaceAll(data, []byte("\r"), []byte("\n"))
-}
-
-// PlainText converts a file to UTF-8 without a byte order mark. As in kubectl, the mark selects the
-// encoding. This matters because Windows PowerShell writes redirected output as UTF-16.
-func PlainText(data []byte) []byte {
-	switch {
-	case bytes.HasPrefix(data, []byte("\xef\xbb\xbf")):
-		return data[3:]
-	case bytes.HasPrefix(data, []byte("\xfe\xff")):
-		return fromUTF16(data[2:], binary.BigEndian)
-	case bytes.HasPrefix(data, []byte("\xff\xfe")):
-		return fromUTF16(data[2:], binary.LittleEndian)
-	}
-	return data
-}
-
-// fromUTF16 converts UTF-16 to UTF-8, replacing invalid input with U+FFFD.
-func fromUTF16(data []byte, order binary.ByteOrder) []byte {
-	units := make([]uint16, 0, len(data)/2+1)
-	for ; len(data) >= 2; data = data[2:] {
-		units = append(units, order.Uint16(data))
-	}
-	if len(data) > 0 {
-		units = append(units, 0xfffd)
-	}
-	return []byte(string(utf16.Decode(units)))
 }
