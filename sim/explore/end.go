@@ -29,6 +29,8 @@ const (
 	// first limit holds until a disruption has happened, and the second limit from then on.
 	maxLaterJobRevisionsUndisrupted = 1_000_000
 	maxLaterJobRevisionsDisrupted   = 200_000
+	// A case is large once it has made largeRevisions changes, which takes about 10,000 pods.
+	largeRevisions = 100_000
 )
 
 var errNoCluster = errors.New("explore: no cluster was built from the result of Trial.Config")
@@ -40,9 +42,15 @@ func (t *Trial) Finish(ids ...ID) ([]Outcome, error) {
 	if t.cluster == nil {
 		return nil, errNoCluster
 	}
+	turn := t.tuning.LargeCase
 	for !t.Over(ids...) {
 		if err := t.ctx.Err(); err != nil {
 			return nil, err
+		}
+		if turn != nil && t.isLarge() {
+			turn.Lock()
+			defer turn.Unlock()
+			turn = nil
 		}
 		jobsBefore := len(t.jobs)
 		err := t.cluster.Step()
@@ -58,6 +66,9 @@ func (t *Trial) Finish(ids ...ID) ([]Outcome, error) {
 	}
 	return t.Outcomes(ids...)
 }
+
+// isLarge reports whether the case takes much memory.
+func (t *Trial) isLarge() bool { return t.revisions > largeRevisions }
 
 // Over reports whether the fate of the given Jobs and CronJobs is known. Without arguments it
 // considers all of them. Call it between the steps of a cluster that you run yourself.

@@ -166,14 +166,15 @@ func TestWhichTrialsAreRepeatedWithSIGTERMIgnored(t *testing.T) {
 	assert.Equal(t, "[drain@2s+ignore-sigterm]", fmt.Sprint(repeats))
 }
 
-func TestOnlyTrialsThatMayBeExtendedKeepTheirTrace(t *testing.T) {
+func TestOnlyTrialsThatMayBeExtendedKeepTheirExtensions(t *testing.T) {
 	x := newExplorer(t.Context(), Search{Depth: 2, Run: func(trial *Trial) error {
 		trial.revisions = 7
 		return nil
 	}})
-	for depth, want := range map[int]int{1: 7, 2: 0} {
+	for depth, want := range map[int]bool{1: true, 2: false} {
 		trials, err := x.tryAll([]caseSpec{{}}, depth)
 		require.NoError(t, err)
-		assert.Equal(t, want, trials[0].revisions, "depth %d", depth)
+		assert.Zero(t, trials[0].revisions)
+		assert.Equal(t, want, trials[0].next != nil, "depth %d", depth)
 	}
 }

@@ -77,19 +77,19 @@ func TestStateOfAPod(t *testing.T) {
 }
 
 func TestRunsOfAPod(t *testing.T) {
-	since := func(d time.Duration) run { return run{container: "pay", start: d} }
+	span := func(start, end time.Duration) run { return run{container: "pay", start: start, end: end} }
 	const start = 5 * time.Second
 	for _, c := range []struct {
 		name string
 		pod  *pod.Pod
-		want map[run]time.Duration
+		want []run
 	}{
 		{"waiting", podIn(pod.Pending, pod.ContainerState{}), nil},
-		{"ready", podIn(pod.Running, runningSince(5), ready), map[run]time.Duration{since(start): forever}},
-		{"not ready, as on a lost node", podIn(pod.Running, runningSince(5)), map[run]time.Duration{since(start): start}},
-		{"terminating", podIn(pod.Running, runningSince(5), ready, terminating), map[run]time.Duration{since(start): start}},
-		{"restarted", podIn(pod.Failed, exited(5, 60, 1), restarted), map[run]time.Duration{since(time.Second): 2 * time.Second, since(start): time.Minute}},
-		{"started with the cluster", podIn(pod.Failed, exited(0, 5, 1)), map[run]time.Duration{since(0): start}},
+		{"ready", podIn(pod.Running, runningSince(5), ready), []run{span(start, forever)}},
+		{"not ready, as on a lost node", podIn(pod.Running, runningSince(5)), []run{span(start, start)}},
+		{"terminating", podIn(pod.Running, runningSince(5), ready, terminating), []run{span(start, start)}},
+		{"restarted", podIn(pod.Failed, exited(5, 60, 1), restarted), []run{span(time.Second, 2*time.Second), span(start, time.Minute)}},
+		{"started with the cluster", podIn(pod.Failed, exited(0, 5, 1)), []run{span(0, start)}},
 		{"started before the cluster", podIn(pod.Failed, exited(-1, 5, 1)), nil},
 		{"an init container", podIn(pod.Pending, exited(0, 5, 0), asInitContainer), nil},
 	} {
@@ -97,6 +97,8 @@ func TestRunsOfAPod(t *testing.T) {
 			p := endedJob(0, time.Minute).addPod(0, time.Second)
 			p.observe(c.pod, sim.WatchEvent{At: time.Minute}, sim.DefaultStart)
 			assert.Equal(t, c.want, p.runs)
+			p.observe(c.pod, sim.WatchEvent{At: time.Hour}, sim.DefaultStart)
+			assert.Equal(t, c.want, p.runs, "after a change that leaves the runs alone")
 		})
 	}
 }
@@ -186,7 +188,7 @@ func TestOverlappingRuns(t *testing.T) {
 			for _, s := range c.runs {
 				p := j.addPod(s.from, s.to)
 				p.index = s.index
-				p.runs = map[run]time.Duration{{container: s.container, start: s.from}: s.to}
+				p.runs = []run{{container: s.container, start: s.from, end: s.to}}
 			}
 			assert.Equal(t, c.want, j.subject.overlaps())
 		})

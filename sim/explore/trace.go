@@ -47,6 +47,8 @@ type trace struct {
 	// sigtermEndedContainer is set if SIGTERM has ended a regular or init container that might have
 	// ignored it.
 	sigtermEndedContainer bool
+	// next is what remains of a dropped trace, if the search will add a disruption to the case.
+	next *extensions
 }
 
 // A subject is a Job or a CronJob that has an [Outcome].
@@ -235,9 +237,10 @@ func (t *trace) observePod(o *pod.Pod, e sim.WatchEvent) {
 	}
 	t.countRevision(p.job)
 	p.observe(o, e, t.start)
-	if p.couldHaveIgnoredSIGTERM(o) {
+	if !p.isOver && p.couldHaveIgnoredSIGTERM(o) {
 		t.sigtermEndedContainer = true
 	}
+	p.forgetWorkIfOver(o)
 }
 
 // findOrAddPod returns the trace of the pod, and starts one if the pod is new. It returns nil for a

@@ -12,3 +12,11 @@ func CollectGarbageRarely() {
 		debug.SetGCPercent(400)
 	}
 }
+
+// CollectGarbageBeyond makes the garbage collector run more often once the process has that many bytes. Otherwise a
+// large simulation takes several times the memory that it keeps. The environment variable GOMEMLIMIT overrides it.
+func CollectGarbageBeyond(bytes int64) {
+	if os.Getenv("GOMEMLIMIT") == "" {
+		debug.SetMemoryLimit(bytes)
+	}
+}
