@@ -33,7 +33,7 @@ type DeadlineFit struct {
 // lint's rule forbid-starves. It runs no search.
 func (in Input) FitDeadline(ctx context.Context, minimum int64) DeadlineFit {
 	in.ResumesCronJob = true // the deadline must still be harmless when the CronJob is resumed
-	s := in.Subject()
+	s := newSubject(in)
 	if s.cron != nil && s.hasQuota() {
 		current := s.spec.ActiveDeadlineSeconds
 		s.spec.ActiveDeadlineSeconds = nil

@@ -55,7 +55,7 @@ func (t *Trial) Finish(ids ...ID) ([]Outcome, error) {
 		jobsBefore := len(t.jobs)
 		err := t.cluster.Step()
 		if err == nil && len(t.jobs) > jobsBefore {
-			err = t.pauseOverlappingRuns(t.jobs[jobsBefore])
+			err = t.pauseNeedlessRuns(t.jobs[jobsBefore], ids)
 		}
 		if sim.IsBound(err) { // the cluster has reached a limit, or has no task left
 			break
