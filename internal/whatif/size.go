@@ -39,7 +39,8 @@ func (s *Subject) maxUndisturbedBytes() int64 {
 func outgrowsSimulation(c *sim.Cluster, o explore.Outcome) bool {
 	const manyRetries = 10_000
 	onlyRetries := o.Result.Succeeded == 0 && o.Result.Pods-o.Result.Active > manyRetries
-	if !o.Has(explore.Unknown) || onlyRetries {
+	hasJob := o.Result.Name != "" // otherwise other CronJobs have filled the cluster
+	if !hasJob || !o.Has(explore.Unknown) || onlyRetries {
 		return false
 	}
 	bound, isBound := errors.AsType[*sim.BoundError](c.Step()) // a cluster at its limit returns that error again
