@@ -2,7 +2,6 @@ package whatif
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
@@ -54,7 +53,7 @@ func (in Input) FitDeadline(ctx context.Context, minimum int64) DeadlineFit {
 		fit.IsShortened = true
 	}
 	r := &Report{workings: &workings{input: in, subject: s}}
-	if r.starvesUnderForbid(candidate{path: s.specPath("activeDeadlineSeconds"), value: fmt.Sprint(fit.Seconds)}) {
+	if r.starvesUnderForbid(candidate{path: s.specPath("activeDeadlineSeconds"), value: fit.Seconds}) {
 		if apitime.Seconds(minimum) > gap {
 			return DeadlineFit{}
 		}

@@ -53,8 +53,7 @@ func (m Manifest) Apply(position int, p Proposal) (Manifest, error) {
 	if err != nil {
 		return m, err
 	}
-	dottedPath, value, _ := strings.Cut(p.Change, ": ")
-	path := strings.Split(dottedPath, ".")
+	path, value := strings.Split(p.edit.path, "."), p.edit.yaml()
 	parentPath, name := splitLast(path)
 	parentKey, parent := mappingAt(objects[position], parentPath)
 	if parent == nil {
@@ -88,7 +87,7 @@ func (m Manifest) Comment(position int, p Proposal) string {
 	if err != nil {
 		return ""
 	}
-	parentPath, name := splitLast(strings.Split(p.path(), "."))
+	parentPath, name := splitLast(strings.Split(p.edit.path, "."))
 	_, parent := mappingAt(objects[position], parentPath)
 	if parent == nil {
 		return ""

@@ -30,7 +30,7 @@ func TestApplyChangesOnlyTheField(t *testing.T) {
 		m := Manifest{[]byte(c.before)}
 		position, err := m.Position("Job", 1)
 		assert.NoError(t, err, c.before)
-		m, err = m.Apply(position, Proposal{Change: "spec.backoffLimit: 2"})
+		m, err = m.Apply(position, newProposal(candidate{path: "spec.backoffLimit", value: int64(2)}))
 		if c.after == "" {
 			assert.Error(t, err, c.before)
 		} else {
@@ -40,7 +40,7 @@ func TestApplyChangesOnlyTheField(t *testing.T) {
 }
 
 func TestKubectlReadsAFieldThatReplacesAMergedOne(t *testing.T) {
-	m, err := Manifest{[]byte("spec:\n  <<: {backoffLimit: 0}\n")}.Apply(0, Proposal{Change: "spec.backoffLimit: 2"})
+	m, err := Manifest{[]byte("spec:\n  <<: {backoffLimit: 0}\n")}.Apply(0, newProposal(candidate{path: "spec.backoffLimit", value: int64(2)}))
 	assert.NoError(t, err)
 	read, err := kyaml.YAMLToJSON(m.Text) // kubectl uses this function
 	assert.NoError(t, err)
@@ -76,8 +76,12 @@ func TestPosition(t *testing.T) {
 }
 
 func TestApplyKeepsTheStyleOfTheFile(t *testing.T) {
-	const change = "spec.policy: Forbid"
-	for _, c := range []struct{ name, before, change, after string }{
+	change := candidate{path: "spec.policy", value: "Forbid"}
+	for _, c := range []struct {
+		name, before string
+		change       candidate
+		after        string
+	}{
 		{"a value in double quotes", "spec:\n  policy: \"Allow\" # why\n", change, "spec:\n  policy: Forbid # why\n"},
 		{"a value in single quotes", "spec: {policy: 'Allow', a: 1}\n", change, "spec: {policy: Forbid, a: 1}\n"},
 		{"an empty string", "spec:\n  policy: ''\n", change, "spec:\n  policy: Forbid\n"},
@@ -86,16 +90,16 @@ func TestApplyKeepsTheStyleOfTheFile(t *testing.T) {
 		{"a quoted key outside JSON", "spec:\n  \"a\": 1\n", change, "spec:\n  policy: Forbid\n  \"a\": 1\n"},
 		{"a new string in JSON", `{"spec": {"a": 1}}`, change, `{"spec": {"policy": "Forbid", "a": 1}}`},
 		{"an old string in JSON", `{"spec": {"policy": "Allow"}}`, change, `{"spec": {"policy": "Forbid"}}`},
-		{"a mapping in JSON", `{"spec": {"a": 1}}`, "spec.policy: {rules: [x]}", `{"spec": {"policy": {"rules":["x"]}, "a": 1}}`},
+		{"a mapping in JSON", `{"spec": {"a": 1}}`, candidate{path: "spec.policy", value: "{rules: [x]}"}, `{"spec": {"policy": {"rules":["x"]}, "a": 1}}`},
 		{"JSON with CRLF", "{\"spec\": {\r\n\t\"a\": 1}}", change, "{\"spec\": {\r\n\t\"policy\": \"Forbid\",\r\n\t\"a\": 1}}"},
-		{"a nested field", "spec:\n  job:\n    a: 1\n", "spec.job.limit: 2", "spec:\n  job:\n    limit: 2\n    a: 1\n"},
+		{"a nested field", "spec:\n  job:\n    a: 1\n", candidate{path: "spec.job.limit", value: int64(2)}, "spec:\n  job:\n    limit: 2\n    a: 1\n"},
 		{"the last of two equal keys", "spec:\n  policy: a\n  policy: b\n", change, "spec:\n  policy: a\n  policy: Forbid\n"},
 		{"a later mapping with that field", "spec:\n  policy: a\n  other: {policy: b}\n", change, "spec:\n  policy: Forbid\n  other: {policy: b}\n"},
 		{"a byte-order mark", "\ufeffspec:\n  a: 1\n", change, "\ufeffspec:\n  policy: Forbid\n  a: 1\n"},
 		{"a later document", "spec:\n  a: 1\n---\nspec:\n  a: 1\n", change, "spec:\n  policy: Forbid\n  a: 1\n---\nspec:\n  a: 1\n"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			m, err := Manifest{Text: []byte(c.before)}.Apply(0, Proposal{Change: c.change})
+			m, err := Manifest{Text: []byte(c.before)}.Apply(0, newProposal(c.change))
 			assert.NoError(t, err)
 			assert.Equal(t, c.after, string(m.Text))
 		})
@@ -118,7 +122,7 @@ func TestApplyRefusesAndKeepsTheText(t *testing.T) {
 		{"line ends that are only CR", "kind: Job\rspec:\r  a: 1\r"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			m, err := Manifest{Text: []byte(c.text)}.Apply(0, Proposal{Change: "spec.limit: 2"})
+			m, err := Manifest{Text: []byte(c.text)}.Apply(0, newProposal(candidate{path: "spec.limit", value: int64(2)}))
 			assert.Error(t, err)
 			assert.Equal(t, c.text, string(m.Text))
 		})

@@ -174,15 +174,15 @@ func TestWhichRemediesAFixTries(t *testing.T) {
 }
 
 func TestALaterValueOfAFieldReplacesTheEarlierOne(t *testing.T) {
-	before := []candidate{{path: "a", value: "1"}, {path: "b", value: "1"}}
-	after := withCandidate(before, candidate{path: "a", value: "2"})
-	assert.Equal(t, []candidate{{path: "a", value: "2"}, {path: "b", value: "1"}}, after)
+	before := []candidate{{path: "a", value: int64(1)}, {path: "b", value: int64(1)}}
+	after := withCandidate(before, candidate{path: "a", value: int64(2)})
+	assert.Equal(t, []candidate{{path: "a", value: int64(2)}, {path: "b", value: int64(1)}}, after)
 	assert.NotEqual(t, keyOf(before), keyOf(after))
 }
 
 func TestCostOfAFix(t *testing.T) {
-	ttl := candidate{path: "spec.ttlSecondsAfterFinished", value: "3600", cost: "First."}
-	noRetries := candidate{path: "spec.backoffLimit", value: "0", cost: "Second."}
+	ttl := candidate{path: "spec.ttlSecondsAfterFinished", value: int64(3600), cost: "First."}
+	noRetries := candidate{path: "spec.backoffLimit", value: int64(0), cost: "Second."}
 	covering := ttl
 	covering.failuresInCost = []string{"oom"}
 	const lessWork = " If a container is OOM-killed, work that gets done today may be left undone."
@@ -194,8 +194,8 @@ func TestCostOfAFix(t *testing.T) {
 	}{
 		{"the last change states the harm", []candidate{ttl, noRetries}, []string{"First.", "Second." + lessWork}, ""},
 		{"a cost already states the harm", []candidate{covering, noRetries}, []string{"First.", "Second."}, ""},
-		{"harm to a long run", []candidate{{path: "spec.activeDeadlineSeconds", value: "4000"}}, []string{lessWork}, ""},
-		{"a long run is stopped", []candidate{{path: "spec.activeDeadlineSeconds", value: "600"}}, nil, "The changes that would help keep a long run from completing."},
+		{"harm to a long run", []candidate{{path: "spec.activeDeadlineSeconds", value: int64(4000)}}, []string{lessWork}, ""},
+		{"a long run is stopped", []candidate{{path: "spec.activeDeadlineSeconds", value: int64(600)}}, nil, "The changes that would help keep a long run from completing."},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			r := assessed(t, undescribed(pay), "oom")

@@ -29,7 +29,8 @@ func TestNewProposal(t *testing.T) {
 	} {
 		t.Run(c.path, func(t *testing.T) {
 			want := Proposal{Change: c.path + ": " + c.value, Patch: []byte(c.patch), Cost: c.cost, Fixes: []Effect{}}
-			assert.Equal(t, want, newProposal(candidate{path: c.path, value: c.value, cost: "Cost."}))
+			want.edit = candidate{path: c.path, value: c.value, cost: "Cost."}
+			assert.Equal(t, want, newProposal(want.edit))
 		})
 	}
 }
@@ -99,10 +100,10 @@ func TestWhichProposalAnswersAWeakness(t *testing.T) {
 		proposal Proposal
 		want     bool
 	}{
-		{"a remedy that helps", Proposal{Change: "spec.backoffLimit: 8", Fixes: fixed}, true},
-		{"a remedy that helps short runs", Proposal{Change: "spec.backoffLimit: 8", FixesShortRuns: fixed}, true},
-		{"a remedy that does not help", Proposal{Change: "spec.backoffLimit: 8"}, false},
-		{"another change that helps", Proposal{Change: "spec.parallelism: 2", Fixes: fixed}, false},
+		{"a remedy that helps", Proposal{edit: candidate{path: "spec.backoffLimit", value: int64(8)}, Fixes: fixed}, true},
+		{"a remedy that helps short runs", Proposal{edit: candidate{path: "spec.backoffLimit", value: int64(8)}, FixesShortRuns: fixed}, true},
+		{"a remedy that does not help", Proposal{edit: candidate{path: "spec.backoffLimit", value: int64(8)}}, false},
+		{"another change that helps", Proposal{edit: candidate{path: "spec.parallelism", value: int64(2)}, Fixes: fixed}, false},
 	} {
 		t.Run(c.name, func(t *testing.T) { assert.Equal(t, c.want, r.isHelpfulRemedy(c.proposal, w)) })
 	}
@@ -110,8 +111,8 @@ func TestWhichProposalAnswersAWeakness(t *testing.T) {
 
 func TestTryingAChange(t *testing.T) {
 	fragile := pay.WithBackoffLimit(0)
-	deadline := func(seconds string) candidate { return candidate{path: "spec.activeDeadlineSeconds", value: seconds} }
-	retries := candidate{path: "spec.backoffLimit", value: "2"}
+	deadline := func(seconds int64) candidate { return candidate{path: "spec.activeDeadlineSeconds", value: seconds} }
+	retries := candidate{path: "spec.backoffLimit", value: int64(2)}
 	fails := []Effect{effectOf(explore.Fails, "oom")}
 	for _, c := range []struct {
 		name   string
@@ -120,17 +121,17 @@ func TestTryingAChange(t *testing.T) {
 		isSafe bool
 		want   Proposal
 	}{
-		{name: "a number that is too large", in: taking(pay, time.Minute), change: candidate{path: "spec.backoffLimit", value: "2147483648"}},
+		{name: "a number that is too large", in: taking(pay, time.Minute), change: candidate{path: "spec.backoffLimit", value: int64(2147483648)}},
 		{name: "an invalid change", in: taking(pay.WithRestartPolicy(pod.RestartOnFailure), time.Minute), change: candidate{path: "spec.podFailurePolicy", value: ignoreDisruptionsRule}},
-		{name: "it stops the run", in: taking(pay, time.Minute), change: deadline("30")},
-		{name: "it stops a long run", in: undescribed(pay), change: deadline("600")},
+		{name: "it stops the run", in: taking(pay, time.Minute), change: deadline(30)},
+		{name: "it stops a long run", in: undescribed(pay), change: deadline(600)},
 		{name: "it helps every run", in: undescribed(fragile), change: retries, isSafe: true, want: Proposal{Fixes: fails}},
 		{
 			name: "it helps only a short run", in: undescribed(fragile.WithActiveDeadlineSeconds(600)), change: retries, isSafe: true,
 			want: Proposal{Fixes: []Effect{}, FixesShortRuns: fails},
 		},
 		{
-			name: "it does harm", in: taking(pay, time.Minute), change: candidate{path: "spec.backoffLimit", value: "0", cost: "Cost."}, isSafe: true,
+			name: "it does harm", in: taking(pay, time.Minute), change: candidate{path: "spec.backoffLimit", value: int64(0), cost: "Cost."}, isSafe: true,
 			want: Proposal{
 				Fixes: []Effect{}, Worsens: []Effect{effectOf(explore.Fails, "oom"), effectOf(LessWork, "oom")},
 				Cost: "Cost. If a container is OOM-killed, work that gets done today may be left undone.",
@@ -142,7 +143,7 @@ func TestTryingAChange(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, c.isSafe, isSafe)
 			if isSafe {
-				c.want.Change = got.Change
+				c.want.Change, c.want.edit = got.Change, c.change
 				c.want.Patch = got.Patch
 				c.want.tooLate = got.tooLate
 				assert.Equal(t, c.want, got)
@@ -153,7 +154,7 @@ func TestTryingAChange(t *testing.T) {
 
 func TestAChangeIsTriedWithTheSameAssumedRunTime(t *testing.T) {
 	r := explored(t, undescribed(pay.WithActiveDeadlineSeconds(60)), "hang")
-	after, err := r.rerunWith(t.Context(), newProposal(candidate{path: "spec.activeDeadlineSeconds", value: "600"}))
+	after, err := r.rerunWith(t.Context(), newProposal(candidate{path: "spec.activeDeadlineSeconds", value: int64(600)}))
 	require.NoError(t, err)
 	assert.Equal(t, RunTime{Source: Unknown, ShortSeconds: 15}, after.RunTime)
 }
@@ -161,7 +162,7 @@ func TestAChangeIsTriedWithTheSameAssumedRunTime(t *testing.T) {
 func TestOnlyTheIntendedHelpMustLast(t *testing.T) {
 	r := reportWith()
 	r.Weaknesses = []Weakness{{Kind: FewRetries, Failures: []string{"oom"}}, {Kind: TightDeadline, Failures: []string{"pull"}}}
-	retries := Proposal{Change: "spec.backoffLimit: 8", Fixes: []Effect{effectOf(explore.Fails, "oom", "pull")}}
+	retries := Proposal{edit: candidate{path: "spec.backoffLimit", value: int64(8)}, Fixes: []Effect{effectOf(explore.Fails, "oom", "pull")}}
 	assert.True(t, r.keepsBenefits(Proposal{Fixes: []Effect{effectOf(explore.Fails, "oom")}}, retries))
 	assert.False(t, r.keepsBenefits(Proposal{Fixes: []Effect{effectOf(explore.Fails, "pull")}}, retries))
 }
@@ -174,14 +175,14 @@ func TestALimitThatCannotBeRaisedIsNotProposed(t *testing.T) {
 }
 
 func TestConflictingProposalsAreDropped(t *testing.T) {
-	retries := candidate{path: "spec.backoffLimit", value: "2"}
-	ttl := candidate{path: "spec.ttlSecondsAfterFinished", value: "3600"}
-	deadline := candidate{path: "spec.activeDeadlineSeconds", value: "65"} // it leaves no room for a retry
+	retries := candidate{path: "spec.backoffLimit", value: int64(2)}
+	ttl := candidate{path: "spec.ttlSecondsAfterFinished", value: int64(3600)}
+	deadline := candidate{path: "spec.activeDeadlineSeconds", value: int64(65)} // it leaves no room for a retry
 	ignore := candidate{path: "spec.podFailurePolicy", value: ignoreDisruptionsRule}
 	onFailure := candidate{path: "spec.template.spec.restartPolicy", value: "OnFailure"}
-	twice := candidate{path: "spec.completions", value: "2"}
-	longerDeadline := candidate{path: "spec.activeDeadlineSeconds", value: "150"} // it leaves room for a retry, or for two pods
-	noRetries := candidate{path: "spec.backoffLimit", value: "0"}
+	twice := candidate{path: "spec.completions", value: int64(2)}
+	longerDeadline := candidate{path: "spec.activeDeadlineSeconds", value: int64(150)} // it leaves room for a retry, or for two pods
+	noRetries := candidate{path: "spec.backoffLimit", value: int64(0)}
 	for _, c := range []struct {
 		name         string
 		backoffLimit int32

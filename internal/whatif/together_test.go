@@ -91,19 +91,19 @@ func TestRetriesNeedOnlyADeadlineThatGivesThemMoreTime(t *testing.T) {
 }
 
 func TestWhichProposalsAPartnerNeeds(t *testing.T) {
-	const deadline = "spec.activeDeadlineSeconds: 1800"
+	deadline := candidate{path: "spec.activeDeadlineSeconds", value: int64(1800)}
 	for name, c := range map[string]struct {
 		job                *job.Job
 		proposal           Proposal
 		isErrorAlone, want bool
 	}{
-		"a retry limit":                {job: pay, proposal: Proposal{Change: "spec.backoffLimit: 2"}, want: true},
-		"another field":                {job: pay, proposal: Proposal{Change: "spec.podReplacementPolicy: Failed"}},
-		"a first deadline":             {job: pay, proposal: Proposal{Change: deadline}},
-		"a shorter deadline":           {job: pay.WithActiveDeadlineSeconds(3600), proposal: Proposal{Change: deadline}},
-		"a longer deadline":            {job: pay.WithActiveDeadlineSeconds(300), proposal: Proposal{Change: deadline}, want: true},
-		"a deadline that is a partner": {job: pay, proposal: Proposal{Change: deadline, isPartner: true}, want: true},
-		"a deadline that lint demands": {job: pay, proposal: Proposal{Change: deadline}, isErrorAlone: true, want: true},
+		"a retry limit":                {job: pay, proposal: Proposal{edit: candidate{path: "spec.backoffLimit", value: int64(2)}}, want: true},
+		"another field":                {job: pay, proposal: Proposal{edit: candidate{path: "spec.podReplacementPolicy", value: "Failed"}}},
+		"a first deadline":             {job: pay, proposal: Proposal{edit: deadline}},
+		"a shorter deadline":           {job: pay.WithActiveDeadlineSeconds(3600), proposal: Proposal{edit: deadline}},
+		"a longer deadline":            {job: pay.WithActiveDeadlineSeconds(300), proposal: Proposal{edit: deadline}, want: true},
+		"a deadline that is a partner": {job: pay, proposal: Proposal{edit: deadline, isPartner: true}, want: true},
+		"a deadline that lint demands": {job: pay, proposal: Proposal{edit: deadline}, isErrorAlone: true, want: true},
 	} {
 		assert.Equal(t, c.want, reportOf(taking(c.job, time.Minute)).isNeededByPartner(c.proposal, c.isErrorAlone), name)
 	}
