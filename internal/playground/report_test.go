@@ -112,3 +112,22 @@ func TestPastJobsOfAnExport(t *testing.T) {
 	request.Study = "whatif"
 	assert.NotContains(t, Simulate(t.Context(), request).Summary, "a-1")
 }
+
+func TestOddsUnderReplace(t *testing.T) {
+	request := Request{Manifest: cronJobWith("a", "schedule: '*/5 * * * *'\n  concurrencyPolicy: Replace"), Do: "succeed after 8m", Study: "odds"}
+	odds := Simulate(t.Context(), request)
+	assert.Contains(t, odds.Summary, "0 of 1000 runs completed, and 1000 did not finish before the next Job replaced them.")
+	require.Len(t, odds.Rows, 1)
+	assert.Contains(t, odds.Rows[0].Text, "Replaced after 5m")
+	request.Case = odds.Rows[0].Case
+	assert.Regexp(t, `(?s)has not finished after .*\nThe next Job is now due`, Simulate(t.Context(), request).Explanation)
+}
+
+func TestWhatifNamesAnotherSeed(t *testing.T) {
+	flaky := strings.NewReplacer("name: pi", "name: flaky", "backoffLimit: 1", "completions: 5\n  backoffLimit: 2").Replace(piJob)
+	request := Request{Manifest: flaky, Do: "30% fail after 20s else succeed after 20s", Seed: "1", Study: "whatif"}
+	study := Simulate(t.Context(), request)
+	assert.Contains(t, study.Summary, "because it does not complete with the seed 1.")
+	request.Case = study.Rows[0].Case
+	assert.Contains(t, Simulate(t.Context(), request).Explanation, "Job flaky completed")
+}

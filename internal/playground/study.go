@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/jobsim/jobsim/internal/cli/cmdinput"
 	"github.com/jobsim/jobsim/internal/cli/oddscmd"
@@ -49,17 +50,30 @@ func (report *Report) addOdds(ctx context.Context, page *cmdinput.Page) error {
 			Label:   fmt.Sprintf("Worst run %d", len(report.Rows)+1),
 			Text:    text,
 			Outcome: outcomeOfEnd(ran.End),
-			Case:    strconv.FormatUint(ran.Seed, 10),
+			Case:    caseOf(ran),
 		})
 	}
 	return nil
+}
+
+// caseOf returns the [Request.Case] that replays a run of a sweep. That is its seed, followed by an end time if the
+// Job was replaced, because a Job without its CronJob would run on.
+func caseOf(ran sweep.Ran) string {
+	if ran.End == sweep.EndReplaced {
+		return fmt.Sprint(ran.Seed, " ", ran.Took-time.Millisecond)
+	}
+	return fmt.Sprint(ran.Seed)
 }
 
 // oddsSummary says how the runs ended, how likely a run is to complete, and how long it takes.
 func oddsSummary(p *sweep.Point) string {
 	ends := fmt.Sprintf("%d of %d runs completed", p.Complete, p.Runs)
 	for _, reason := range slices.Sorted(maps.Keys(p.Failed)) {
-		ends += fmt.Sprintf(", and %d failed with %s", p.Failed[reason], reason)
+		end := "failed with " + reason
+		if reason == sweep.EndReplaced {
+			end = "did not finish before the next Job replaced them"
+		}
+		ends += fmt.Sprintf(", and %d %s", p.Failed[reason], end)
 	}
 	if p.Unfinished > 0 {
 		ends += fmt.Sprintf(", and %d did not end", p.Unfinished)
@@ -108,6 +122,9 @@ func (s whatifStudy) CaseDone() { s.progress(nil) }
 func (s whatifStudy) Explored(name string, w *whatif.Report) {
 	subject := w.Kind + " " + name
 	s.report.Summary += headingOf(subject, w)
+	if w.UnluckySeed != nil && w.Seed != nil {
+		s.report.Summary += fmt.Sprintf("These cases use the seed %d, because it does not complete with the seed %d.\n", *w.Seed, *w.UnluckySeed)
+	}
 	undisturbed := w.Cases[0]
 	s.addRow(w, row{Label: subject + ", undisturbed", Text: undisturbed.Summary}, undisturbed.Case, undisturbed.Consequences)
 	for _, f := range w.Failures {
@@ -157,6 +174,8 @@ func (s whatifStudy) progress(partial *Report) {
 // headingOf returns the line that introduces the rows of one Job or CronJob.
 func headingOf(subject string, w *whatif.Report) string {
 	switch {
+	case w.IsTooLarge():
+		return fmt.Sprintf("No failure was tried, because %s is too large to simulate.\n", subject)
 	case len(w.Failures) == 0:
 		return fmt.Sprintf("No failure was tried, because %s does not complete even without one.\n", subject)
 	case w.Exhaustive:
