@@ -41,3 +41,12 @@ func TestLargeExportInUTF16(t *testing.T) {
 	assert.Equal(t, want, got)
 	assert.Contains(t, got, "Job pi")
 }
+
+func TestDiffLeavesALatin1FileAlone(t *testing.T) {
+	for comment, isEdited := range map[string]bool{"# für die Prüfung\n": true, latin1Comment: false} {
+		clitest.InDirectory(t, comment+clitest.GoodJob)
+		_, diff, stderr := clitest.Invoke("whatif", "in.yaml", "--only", "oom", "--fail-on", "serious", "-o", "diff")
+		assert.Equal(t, isEdited, strings.Contains(diff, "+  backoffLimit"), diff)
+		assert.Equal(t, !isEdited, strings.Contains(strings.Join(strings.Fields(stderr), " "), "the file is not in UTF-8"), stderr)
+	}
+}

@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
 	kyaml "sigs.k8s.io/yaml"
@@ -312,7 +313,7 @@ func plainValue(n *yaml.Node) tree {
 // objectsIn parses a YAML file and returns one node for each Kubernetes object. A document with a field
 // "items", such as a List, contributes its items instead of itself.
 func objectsIn(text []byte) ([]*yaml.Node, error) {
-	if slices.Contains(text, 0) { // UTF-16 has zero bytes
+	if !utf8.Valid(text) { // a diff of the decoded text would not apply to the file
 		return nil, errors.New("the file is not in UTF-8")
 	}
 	var objects []*yaml.Node
