@@ -5,7 +5,7 @@ go 1.26.0
 require (
 	github.com/chromedp/cdproto v0.0.0-20250724212937-08a3db8b4327
 	github.com/chromedp/chromedp v0.14.2
-	github.com/jobsim/jobsim v0.0.0-20270104183838-a4189cfa3566
+	github.com/jobsim/jobsim v0.0.0-20270104222938-4b4963c849f2
 	github.com/stretchr/testify v1.12.1
 )
 
