@@ -17,7 +17,7 @@ builds:
     goos: [linux, darwin, windows]
     goarch: [amd64, arm64]
     flags: [-trimpath]
-    ldflags: ["-s -w -X github.com/jobsim/jobsim/internal/version.release=v{{ .Version }}"]
+    ldflags: ["-s -w -X github.com/jobsim/jobsim/internal/util/version.release=v{{ .Version }}"]
     mod_timestamp: "{{ .CommitTimestamp }}"
   - <<: *program
     id: kubectl-jobsim

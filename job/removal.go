@@ -3,7 +3,7 @@ package job
 import (
 	"cmp"
 
-	"github.com/jobsim/jobsim/internal/podorder"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -13,12 +13,12 @@ import (
 // the caller's order.
 func compareForRemoval(a, b *pod.Pod) int {
 	return cmp.Or(
-		podorder.FalseFirst(a.Spec.NodeName != "", b.Spec.NodeName != ""),
+		podrules.FalseFirst(a.Spec.NodeName != "", b.Spec.NodeName != ""),
 		cmp.Compare(phaseRank[a.Status.Phase], phaseRank[b.Status.Phase]),
-		podorder.FalseFirst(a.IsReady(), b.IsReady()),
-		podorder.LaterFirst(podorder.ReadySince(a), podorder.ReadySince(b)),
-		podorder.MoreRestartsFirst(a, b),
-		podorder.LaterFirst(a.CreationTimestamp, b.CreationTimestamp),
+		podrules.FalseFirst(a.IsReady(), b.IsReady()),
+		podrules.LaterFirst(podrules.ReadySince(a), podrules.ReadySince(b)),
+		podrules.MoreRestartsFirst(a, b),
+		podrules.LaterFirst(a.CreationTimestamp, b.CreationTimestamp),
 	)
 }
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/util/clone"
 )
 
 // DefaultTerminationGracePeriodSeconds is the default value of

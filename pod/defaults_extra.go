@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/k8s/image"
+	"github.com/jobsim/jobsim/internal/util/clone"
 )
 
 // A filler applies API defaults to a struct that may be shared with a pod template. In the first

@@ -8,8 +8,8 @@ import (
 	"reflect"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/util/clone"
 )
 
 // ExtraSpec holds the pod spec fields that rarely affect the simulation, such as

@@ -8,7 +8,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/cli/cmdoutput"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
-	"github.com/jobsim/jobsim/internal/version"
+	"github.com/jobsim/jobsim/internal/util/version"
 )
 
 func versionCommand(e *cmdutil.Environment) *cobra.Command {

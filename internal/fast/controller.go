@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/k8s/exitcode"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/job"
 )
 
@@ -199,7 +199,7 @@ func (j *Job) applyPolicyToStopped() {
 	for i := range j.pods {
 		p := &j.pods[i]
 		if at, ok := slices.BinarySearchFunc(j.ended, endedPod{index: p.index, replica: p.replica}, byIndex); ok {
-			j.ended[at].counts = j.spec.Action(int(p.container), exitcode.Terminated, false) != job.ActionIgnore
+			j.ended[at].counts = j.spec.Action(int(p.container), podrules.ExitTerminated, false) != job.ActionIgnore
 		}
 	}
 }

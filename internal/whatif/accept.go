@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/annotation"
-	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/text/near"
+	"github.com/jobsim/jobsim/internal/workloads/annotation"
+	"github.com/jobsim/jobsim/internal/workloads/firstrun"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/lint"

@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/annotation"
+	"github.com/jobsim/jobsim/internal/workloads/annotation"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/explore"
 )

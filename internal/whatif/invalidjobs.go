@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/workloads/firstrun"
 )
 
 // invalidJobsAdvice returns how to make the CronJob's Jobs valid, or nil if they are valid.

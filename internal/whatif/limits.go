@@ -3,8 +3,8 @@ package whatif
 import (
 	"slices"
 
-	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/workloads/firstrun"
 	"github.com/jobsim/jobsim/job"
 )
 

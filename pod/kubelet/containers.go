@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/util/share"
 	"github.com/jobsim/jobsim/pod"
 )
 

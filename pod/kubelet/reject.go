@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/conditions"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -45,7 +45,7 @@ func (s *podSync) rejected(r *Rejection) pod.Status {
 		QOSClass: s.old.QOSClass, StartTime: s.old.StartTime,
 	}
 	for _, c := range s.old.Conditions {
-		if !conditions.IsKubelets(c.Type) {
+		if !podrules.IsKubeletCondition(c.Type) {
 			status.Conditions = append(status.Conditions, c)
 		}
 	}

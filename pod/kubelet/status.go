@@ -2,7 +2,7 @@ package kubelet
 
 import (
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/util/share"
 	"github.com/jobsim/jobsim/pod"
 )
 

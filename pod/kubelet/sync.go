@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/util/share"
 	"github.com/jobsim/jobsim/pod"
 )
 

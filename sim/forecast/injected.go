@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/firstrun"
-	"github.com/jobsim/jobsim/internal/inspect"
+	"github.com/jobsim/jobsim/internal/workloads/firstrun"
+	"github.com/jobsim/jobsim/internal/workloads/inspect"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/diagnosis"

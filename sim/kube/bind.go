@@ -6,12 +6,12 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 )
 
 // Bind assigns a pod to a node, clears its nominated node, and copies the binding's labels and
 // annotations to it.
-func (s store) Bind(at table.Key, b *corev1.Binding) error {
+func (s store) Bind(at storage.Key, b *corev1.Binding) error {
 	k := kindNamed(pod.Kind)
 	return s.t.write(func(c *sim.Cluster) error {
 		o, err := s.t.cluster.get(c, k, at.Namespace, at.Name)

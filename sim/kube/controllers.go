@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/jobsim/jobsim/sim"
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 )
 
 // notifyControllers schedules the reaction of Kubernetes' controllers to a write of o, which is not a Job, CronJob or
@@ -37,7 +37,7 @@ func (t *tracker) notifyControllers(at address, o object, deleted bool) {
 			continue
 		}
 		t.after(0, func(t *tracker) error {
-			owner := t.cluster.table(k.gvr).Get(table.Key{Namespace: at.Namespace, Name: ref.Name})
+			owner := t.cluster.table(k.gvr).Get(storage.Key{Namespace: at.Namespace, Name: ref.Name})
 			if owner != nil && owner.GetUID() == ref.UID {
 				return nil
 			}

@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/util/hidden"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"

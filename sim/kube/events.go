@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 )
 
 // The API server shows each event in two API groups. Each group has its own table.
@@ -27,14 +27,14 @@ func (k *Cluster) mirrorEventsV1() {
 		return
 	}
 	k.copiesEvents = true
-	for _, row := range core.List(table.Selector{}) {
+	for _, row := range core.List(storage.Selector{}) {
 		k.copyEvent(eventsResource, row.Key, row.Object, false)
 	}
 }
 
 // copyEvent copies a change to a core Event to the API group events.k8s.io, or the reverse. The copy has the same
 // resourceVersion. Changes to other resources are ignored.
-func (k *Cluster) copyEvent(from schema.GroupVersionResource, at table.Key, event func() object, deleted bool) {
+func (k *Cluster) copyEvent(from schema.GroupVersionResource, at storage.Key, event func() object, deleted bool) {
 	switch {
 	case from == eventsResource && k.copiesEvents:
 		k.table(eventsV1Resource).Put(at, func() object { return v1Event(typedAs[corev1.Event](event())) }, deleted)

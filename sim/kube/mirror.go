@@ -12,13 +12,13 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/sim"
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 )
 
 // mirrors holds the state for copying the simulation's Nodes and Events to the storage that clients read. Copying
 // starts when a client first requests Nodes or Events.
 type mirrors struct {
-	nodes, events map[table.Key]jobsim.Object // the version of each Node and Event that was last copied to its table
+	nodes, events map[storage.Key]jobsim.Object // the version of each Node and Event that was last copied to its table
 	// hasFakeNodes is true if a fake client has created a Node. The created Nodes then hide the simulated nodes.
 	hasFakeNodes bool
 	// copiesEvents is true once a client of the API server has used the API group events.k8s.io.
@@ -26,7 +26,9 @@ type mirrors struct {
 	expired      time.Duration // when expired events were last removed
 }
 
-func tableKey(m *jobsim.ObjectMeta) table.Key { return table.Key{Namespace: m.Namespace, Name: m.Name} }
+func tableKey(m *jobsim.ObjectMeta) storage.Key {
+	return storage.Key{Namespace: m.Namespace, Name: m.Name}
+}
 
 // mirrorEvent copies the simulation's Event e to the tables that clients read, or removes it from them if deleted is
 // true.
@@ -50,12 +52,12 @@ func (k *Cluster) mirrorEvent(e jobsim.Object, deleted bool) {
 }
 
 // keysNotIn returns the sorted keys that are in the map but belong to no object in the slice.
-func keysNotIn(originals map[table.Key]jobsim.Object, current []jobsim.Object) []table.Key {
+func keysNotIn(originals map[storage.Key]jobsim.Object, current []jobsim.Object) []storage.Key {
 	gone := maps.Clone(originals)
 	for _, o := range current {
 		delete(gone, tableKey(o.GetObjectMeta()))
 	}
-	return slices.SortedFunc(maps.Keys(gone), table.Compare)
+	return slices.SortedFunc(maps.Keys(gone), storage.Compare)
 }
 
 // pollNodes sends node changes to open watches. Polling is needed because the simulation does not report them.
@@ -71,7 +73,7 @@ func (k *Cluster) mirrorEvents() {
 		k.expireEvents(time.Second)
 		return
 	}
-	k.events = map[table.Key]jobsim.Object{}
+	k.events = map[storage.Key]jobsim.Object{}
 	for e := range k.sim.EachObject(sim.KindEvent, metav1.NamespaceAll) {
 		k.mirrorEvent(e, false)
 	}

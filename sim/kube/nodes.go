@@ -15,7 +15,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 )
 
 // A Node exists both in the simulation and in a table. Only changes are copied between the two, so
@@ -33,7 +33,7 @@ var displayedCapacity = corev1.ResourceList{
 // mirrorNodes brings the Node objects that clients read up to date with the simulation's nodes.
 func (k *Cluster) mirrorNodes() {
 	if k.nodes == nil {
-		k.nodes = map[table.Key]jobsim.Object{}
+		k.nodes = map[storage.Key]jobsim.Object{}
 	}
 	var current []jobsim.Object
 	if !k.hasFakeNodes {
@@ -43,7 +43,7 @@ func (k *Cluster) mirrorNodes() {
 	put := func(n *corev1.Node, deleted bool) {
 		k.unsimulatedRevision++
 		n.ResourceVersion = strconv.FormatInt(k.unsimulatedRevision, 10)
-		all.Put(table.KeyOf(n), func() object { return n }, deleted)
+		all.Put(storage.KeyOf(n), func() object { return n }, deleted)
 	}
 	for _, at := range keysNotIn(k.nodes, current) {
 		delete(k.nodes, at)
@@ -68,7 +68,7 @@ func (k *Cluster) mirrorNodes() {
 // spec.unschedulable. It copies the taints and the status fields only if the simulation has changed them since the last
 // call, so that values written by clients remain.
 func (k *Cluster) showNode(n *corev1.Node) {
-	at := table.KeyOf(n)
+	at := storage.KeyOf(n)
 	before := nodeOf(k.nodes[at])
 	k.nodes[at] = k.sim.Object("Node", "", n.Name)
 	after := nodeOf(k.nodes[at])
@@ -103,7 +103,7 @@ func nodeOf(simulated jobsim.Object) *corev1.Node {
 // setNode passes a client's write or deletion of the Node n to the simulation. After a write, it updates n from the
 // simulated node.
 func (t *tracker) setNode(n *corev1.Node, deleted bool) error {
-	k, c, at := t.cluster, t.locked, table.KeyOf(n)
+	k, c, at := t.cluster, t.locked, storage.KeyOf(n)
 	if deleted {
 		if t.dry {
 			return nil

@@ -4,12 +4,12 @@ import (
 	"context"
 	"time"
 
-	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/kube/internal/httpapi"
 )
 
 // The documentation of simenv.Attach states the times below.
 const (
-	// Before it advances virtual time, Run waits until there has been no API traffic for apiserver.QuietPeriod. After Run
+	// Before it advances virtual time, Run waits until there has been no API traffic for httpapi.QuietPeriod. After Run
 	// has waited for a total of waitBudget, it switches to shortQuietPeriod. If the traffic never stops, Run advances
 	// virtual time anyway after maxQuietPeriods periods.
 	shortQuietPeriod = 2 * time.Millisecond
@@ -19,8 +19,8 @@ const (
 
 // pace is the state that awaitClients keeps between its waits for clients to react to changes.
 type pace struct {
-	started bool              // whether awaitClients has ever waited
-	seen    apiserver.Traffic // the traffic at the end of the latest wait
+	started bool            // whether awaitClients has ever waited
+	seen    httpapi.Traffic // the traffic at the end of the latest wait
 
 	waited   time.Duration // the real time for which the current run has waited
 	at       time.Duration // the virtual time of the current run's latest wait, or -1 if it has not waited
@@ -40,7 +40,7 @@ func (k *Cluster) awaitClients(now time.Duration) bool {
 		return false
 	}
 	began := time.Now()
-	period := apiserver.QuietPeriod
+	period := httpapi.QuietPeriod
 	if p.waited >= waitBudget { // the run has waited long enough, so hurry
 		period = shortQuietPeriod
 	}

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/jobsim/jobsim/sim"
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 )
 
 // A client that polls without sleeping keeps a synctest bubble busy, so time cannot advance and the
@@ -30,7 +30,7 @@ const (
 // call describes a client's request.
 type call struct {
 	verb, resource string
-	table.Key
+	storage.Key
 }
 
 func (c call) String() string {
@@ -52,7 +52,7 @@ type polling struct {
 
 // describe records the verb and target of the current request, for detecting and reporting a client that polls without
 // sleeping (see countPoll). Only the first call during a request has an effect. The cluster must be locked.
-func (k *Cluster) describe(verb string, gvr schema.GroupVersionResource, at table.Key) {
+func (k *Cluster) describe(verb string, gvr schema.GroupVersionResource, at storage.Key) {
 	if k.polling.current.verb == "" {
 		k.polling.current = call{verb, gvr.Resource, at}
 	}

@@ -13,25 +13,25 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/watch"
 
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 )
 
 // table returns the table that holds the objects of a resource, and creates it if necessary. The cluster must be
 // locked.
-func (k *Cluster) table(gvr schema.GroupVersionResource) *table.Table {
+func (k *Cluster) table(gvr schema.GroupVersionResource) *storage.Table {
 	if k.tables[gvr] == nil {
 		revision := &k.unsimulatedRevision
 		if kindOf(gvr) != nil {
 			revision = &k.simRevision
 		}
-		k.tables[gvr] = table.New(revision)
+		k.tables[gvr] = storage.New(revision)
 	}
 	return k.tables[gvr]
 }
 
 // currentTable returns the stored objects of a resource, as clients see them. For Nodes and Events, it first copies in
 // the simulation's latest changes.
-func (k *Cluster) currentTable(gvr schema.GroupVersionResource) *table.Table {
+func (k *Cluster) currentTable(gvr schema.GroupVersionResource) *storage.Table {
 	switch gvr {
 	case nodesResource:
 		k.mirrorNodes()
@@ -43,8 +43,8 @@ func (k *Cluster) currentTable(gvr schema.GroupVersionResource) *table.Table {
 
 func (t *tracker) Get(gvr schema.GroupVersionResource, ns, name string, _ ...metav1.GetOptions) (found runtime.Object, err error) {
 	err = t.withLockFor(gvr, func(*tracker) error {
-		t.cluster.describe("GET", gvr, table.Key{Namespace: ns, Name: name})
-		o := t.cluster.currentTable(gvr).Get(table.Key{Namespace: ns, Name: name})
+		t.cluster.describe("GET", gvr, storage.Key{Namespace: ns, Name: name})
+		o := t.cluster.currentTable(gvr).Get(storage.Key{Namespace: ns, Name: name})
 		if o == nil {
 			return apierrors.NewNotFound(gvr.GroupResource(), name)
 		}
@@ -56,14 +56,14 @@ func (t *tracker) Get(gvr schema.GroupVersionResource, ns, name string, _ ...met
 
 // fakeSelector returns the selector of a fake client's request. For kinds that are not simulated,
 // it ignores field selectors, as client-go's tracker does.
-func fakeSelector(gvr schema.GroupVersionResource, ns string, opts metav1.ListOptions) (table.Selector, error) {
+func fakeSelector(gvr schema.GroupVersionResource, ns string, opts metav1.ListOptions) (storage.Selector, error) {
 	if k := kindOf(gvr); k != nil {
-		return table.NewSelector(k.new(), ns, opts)
+		return storage.NewSelector(k.new(), ns, opts)
 	}
 	if gvr != eventsResource {
 		opts.FieldSelector = ""
 	}
-	return table.NewSelector(new(corev1.Event), ns, opts)
+	return storage.NewSelector(new(corev1.Event), ns, opts)
 }
 
 func (t *tracker) List(gvr schema.GroupVersionResource, gvk schema.GroupVersionKind, ns string, opts ...metav1.ListOptions) (runtime.Object, error) {
@@ -82,9 +82,9 @@ func (t *tracker) List(gvr schema.GroupVersionResource, gvk schema.GroupVersionK
 	if err != nil {
 		return nil, err
 	}
-	var rows []*table.Row
+	var rows []*storage.Row
 	if err := t.withLockFor(gvr, func(*tracker) error {
-		t.cluster.describe("GET", gvr, table.Key{Namespace: ns})
+		t.cluster.describe("GET", gvr, storage.Key{Namespace: ns})
 		all := t.cluster.currentTable(gvr)
 		rows = all.List(selector)
 		m.SetResourceVersion(strconv.FormatInt(all.Revision(), 10))
@@ -93,7 +93,7 @@ func (t *tracker) List(gvr schema.GroupVersionResource, gvk schema.GroupVersionK
 		return nil, err
 	}
 	if gvr == eventsResource {
-		slices.SortFunc(rows, func(a, b *table.Row) int { return cmp.Compare(a.Created, b.Created) })
+		slices.SortFunc(rows, func(a, b *storage.Row) int { return cmp.Compare(a.Created, b.Created) })
 	}
 	items := make([]runtime.Object, len(rows))
 	for i, row := range rows {
@@ -108,18 +108,18 @@ func (t *tracker) List(gvr schema.GroupVersionResource, gvk schema.GroupVersionK
 // Without options it sends only future changes, like client-go's tracker. Slow readers lose no events.
 func (t *tracker) Watch(gvr schema.GroupVersionResource, ns string, opts ...metav1.ListOptions) (watch.Interface, error) {
 	selector, err := fakeSelector(gvr, ns, firstOf(opts))
-	since, versionErr := table.ParseRevision(firstOf(opts).ResourceVersion)
+	since, versionErr := storage.ParseRevision(firstOf(opts).ResourceVersion)
 	if err := cmp.Or(err, versionErr); err != nil {
 		return nil, err
 	}
-	queue := table.NewQueue(func(e table.Event) watch.Event {
+	queue := storage.NewQueue(func(e storage.Event) watch.Event {
 		return watch.Event{Type: e.Type, Object: t.cluster.known.typed(e.Object())}
 	}, false)
 	if err := t.withLockFor(gvr, func(*tracker) error {
 		all := t.cluster.currentTable(gvr)
 		if since == 0 && len(opts) > 0 {
 			for _, row := range all.List(selector) {
-				queue.Send(table.Event{Type: watch.Added, Row: row})
+				queue.Send(storage.Event{Type: watch.Added, Row: row})
 			}
 		}
 		return all.Watch(selector, cmp.Or(since, all.Revision()), queue)

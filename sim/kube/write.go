@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 )
 
 // The methods in this file write objects of any kind, for both the fake clients and the API server.
@@ -44,7 +44,7 @@ func (t *tracker) updateIn(gvr schema.GroupVersionResource, o object, subresourc
 	return updated, err
 }
 
-func (t *tracker) deleteIn(gvr schema.GroupVersionResource, at table.Key, opts metav1.DeleteOptions) error {
+func (t *tracker) deleteIn(gvr schema.GroupVersionResource, at storage.Key, opts metav1.DeleteOptions) error {
 	return t.withLockFor(gvr, func(t *tracker) error {
 		t.cluster.describe("DELETE", gvr, at)
 		if k := kindOf(gvr); k != nil {
@@ -87,8 +87,8 @@ func (t *tracker) save(w fakeWrite, given runtime.Object, isNew bool) (saved obj
 		if isNew {
 			method = "POST"
 		}
-		t.cluster.describe(method, w.gvr, table.KeyOf(o))
-		old := t.cluster.table(w.gvr).Get(table.KeyOf(o))
+		t.cluster.describe(method, w.gvr, storage.KeyOf(o))
+		old := t.cluster.table(w.gvr).Get(storage.KeyOf(o))
 		hasManagedFields := old != nil && len(old.GetManagedFields()) > 0
 		if kindOf(w.gvr) == nil || hasManagedFields {
 			if m, unknown := t.manager(w, o); unknown == nil {
@@ -127,7 +127,7 @@ func (t *tracker) apply(w fakeWrite, given runtime.Object, force bool) (applied 
 	if err := inNamespace(config, w.namespace); err != nil {
 		return nil, err
 	}
-	at := table.KeyOf(config)
+	at := storage.KeyOf(config)
 	if _, isUnstructured := given.(runtime.Unstructured); !isUnstructured {
 		dropNulls(config.Object)
 	}

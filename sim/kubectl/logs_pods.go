@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/podorder"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -103,12 +103,12 @@ func (s *session) podsMatching(j *job.Job) []*pod.Pod {
 // Job controller deletes pods.
 func compareForLogs(a, b *pod.Pod) int {
 	return cmp.Or(
-		podorder.FalseFirst(b.Spec.NodeName != "", a.Spec.NodeName != ""),
+		podrules.FalseFirst(b.Spec.NodeName != "", a.Spec.NodeName != ""),
 		cmp.Compare(logRank[a.Status.Phase], logRank[b.Status.Phase]),
-		podorder.FalseFirst(b.IsReady(), a.IsReady()),
-		podorder.LaterFirst(podorder.ReadySince(b), podorder.ReadySince(a)),
-		podorder.MoreRestartsFirst(a, b),
-		podorder.LaterFirst(b.CreationTimestamp, a.CreationTimestamp),
+		podrules.FalseFirst(b.IsReady(), a.IsReady()),
+		podrules.LaterFirst(podrules.ReadySince(b), podrules.ReadySince(a)),
+		podrules.MoreRestartsFirst(a, b),
+		podrules.LaterFirst(b.CreationTimestamp, a.CreationTimestamp),
 	)
 }
 

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/input/chart"
 	"github.com/jobsim/jobsim/internal/input/rulescope"
+	"github.com/jobsim/jobsim/internal/util/hidden"
 	"github.com/jobsim/jobsim/sim/manifest"
 )
 

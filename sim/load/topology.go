@@ -3,10 +3,10 @@ package load
 import (
 	"slices"
 
-	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/k8s/podrules"
-	"github.com/jobsim/jobsim/internal/tuning"
+	"github.com/jobsim/jobsim/internal/util/tuning"
+	"github.com/jobsim/jobsim/internal/workloads/firstrun"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"

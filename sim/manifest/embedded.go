@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/input/inventory"
+	"github.com/jobsim/jobsim/internal/util/hidden"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )

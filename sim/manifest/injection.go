@@ -7,7 +7,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/input/document"
-	"github.com/jobsim/jobsim/internal/input/mesh"
+	"github.com/jobsim/jobsim/internal/input/inventory"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -23,8 +23,8 @@ type marker struct {
 }
 
 const (
-	istioInject   = mesh.IstioInject
-	linkerdInject = mesh.LinkerdInject
+	istioInject   = inventory.IstioInject
+	linkerdInject = inventory.LinkerdInject
 
 	proxyEffect   = " may add a proxy container that never exits, so the Job never completes unless the proxy is a native sidecar"
 	istioEffect   = "Istio" + proxyEffect
@@ -63,9 +63,9 @@ func (m marker) hasEffect(value string, pod *jobsim.ObjectMeta) bool {
 func (m marker) addsNativeSidecar(pod *jobsim.ObjectMeta) bool {
 	switch m.effect {
 	case istioEffect:
-		return mesh.Istio.IsNative(pod)
+		return inventory.Istio.IsNative(pod)
 	case linkerdEffect:
-		return mesh.Linkerd.IsNative(pod)
+		return inventory.Linkerd.IsNative(pod)
 	}
 	return false
 }

@@ -4,10 +4,10 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/input/bounded"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/util/hidden"
 )
 
 // mark matches a word that a script is meant to replace, such as __NAME__ or NAME_PLACEHOLDER, but not __pycache__.

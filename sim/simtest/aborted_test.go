@@ -12,7 +12,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/casetest"
+	"github.com/jobsim/jobsim/internal/search/casetest"
 	"github.com/jobsim/jobsim/sim/explore"
 )
 

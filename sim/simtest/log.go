@@ -4,7 +4,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/jobsim/jobsim/internal/casetest"
+	"github.com/jobsim/jobsim/internal/search/casetest"
 )
 
 // maxLogged is how many simulations a failed test logs. A test that loops over many seeds, or a

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/casetest"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/search/casetest"
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/casetest"
-	"github.com/jobsim/jobsim/internal/traceback"
+	"github.com/jobsim/jobsim/internal/search/casetest"
+	"github.com/jobsim/jobsim/internal/util/traceback"
 )
 
 // This file serves the cases that have a server of adapter.InMemory.

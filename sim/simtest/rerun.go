@@ -3,7 +3,7 @@ package simtest
 import (
 	"errors"
 
-	"github.com/jobsim/jobsim/internal/casetest"
+	"github.com/jobsim/jobsim/internal/search/casetest"
 	"github.com/jobsim/jobsim/sim/explore"
 )
 

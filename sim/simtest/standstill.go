@@ -5,7 +5,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/casetest"
+	"github.com/jobsim/jobsim/internal/search/casetest"
 )
 
 // pollsPerMinute is how often the watchdog polls a case in a minute of real time.

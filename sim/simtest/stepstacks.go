@@ -3,8 +3,8 @@ package simtest
 import (
 	"runtime/debug"
 
-	"github.com/jobsim/jobsim/internal/casetest"
-	"github.com/jobsim/jobsim/internal/traceback"
+	"github.com/jobsim/jobsim/internal/search/casetest"
+	"github.com/jobsim/jobsim/internal/util/traceback"
 	"github.com/jobsim/jobsim/sim/explore"
 )
 

@@ -3,7 +3,7 @@ package workload
 import (
 	"slices"
 
-	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/util/hidden"
 	"github.com/jobsim/jobsim/pod"
 )
 

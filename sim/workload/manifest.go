@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/annotation"
-	"github.com/jobsim/jobsim/internal/hidden"
-	"github.com/jobsim/jobsim/internal/shell"
+	"github.com/jobsim/jobsim/internal/util/hidden"
+	"github.com/jobsim/jobsim/internal/workloads/annotation"
+	"github.com/jobsim/jobsim/internal/workloads/shell"
 	"github.com/jobsim/jobsim/pod"
 )
 

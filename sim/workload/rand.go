@@ -4,7 +4,7 @@ import (
 	"math/bits"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/random"
+	"github.com/jobsim/jobsim/internal/util/random"
 )
 
 // Rand is a stream of random numbers for one consumer, such as one run of one container. Each

@@ -10,7 +10,7 @@ import (
 	"encoding/json"
 	"syscall/js"
 
-	"github.com/jobsim/jobsim/internal/playground"
+	"github.com/jobsim/jobsim/internal/cli/playground"
 )
 
 func main() {

@@ -5,13 +5,11 @@ import (
 	"slices"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/firstrun"
-	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/input/inventory"
-	"github.com/jobsim/jobsim/internal/input/placeholders"
-	"github.com/jobsim/jobsim/internal/input/policyscope"
 	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/util/hidden"
 	"github.com/jobsim/jobsim/internal/whatif"
+	"github.com/jobsim/jobsim/internal/workloads/firstrun"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/manifest"
 	"github.com/jobsim/jobsim/sim/policy"
@@ -29,7 +27,7 @@ func (r *Repository) doubtsAboutLeftOut(index int, policies []policy.Object) (do
 	leaveOut := func(what, cause string) {
 		doubts = append(doubts, "The cases ran without "+legible.Line(what)+", because "+cause+".")
 	}
-	for _, p := range policyscope.Unfilled(r.Input, index, r.namedPaths) {
+	for _, p := range unfilledPolicies(r.Input, index, r.namedPaths) {
 		if p.Budget == nil || maySelect(p.Budget.Selector, whatif.PodLabelsOf(j)) {
 			leaveOut(p.String(), "it has a placeholder. Fill it in before the check")
 		}
@@ -72,7 +70,7 @@ func maySelect(selector *jobsim.LabelSelector, labels map[string]string) bool {
 	}
 	filled := jobsim.LabelSelector{MatchLabels: map[string]string{}, MatchExpressions: selector.MatchExpressions}
 	for key, value := range selector.MatchLabels {
-		if placeholders.IsIn(value) {
+		if inventory.HasPlaceholder(value) {
 			value = labels[key]
 		}
 		filled.MatchLabels[key] = value

@@ -1,6 +1,4 @@
-// Package policyscope decides which policies, such as ResourceQuotas, apply to a Job if the files of an
-// input need not be meant for one cluster. The commands lint and whatif both follow it.
-package policyscope
+package cmdinput
 
 import (
 	"cmp"
@@ -10,17 +8,19 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/input/bounded"
 	"github.com/jobsim/jobsim/internal/input/inventory"
-	"github.com/jobsim/jobsim/internal/input/placeholders"
+	"github.com/jobsim/jobsim/internal/util/hidden"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/manifest"
 	"github.com/jobsim/jobsim/sim/policy"
 )
 
-// For returns the policies that apply to in.Objects[index], and the place where each is declared.
+// This file decides which policies, such as ResourceQuotas, apply to a Job if the files of an input need not be
+// meant for one cluster. The commands lint and whatif both follow it.
+
+// PoliciesFor returns the policies that apply to in.Objects[index], and the place where each is declared.
 // named holds the paths on the command line.
 //
 // A PriorityClass always applies. Any other policy must be in the Job's namespace. If either manifest
@@ -29,7 +29,7 @@ import (
 // A policy that was rendered from a chart or an overlay counts as being in the folder of each of its Jobs.
 //
 // A Cluster document puts all objects in one cluster, so that folders do not matter.
-func For(in *load.Input, index int, named []string) (policies []policy.Object, places []manifest.Place) {
+func PoliciesFor(in *load.Input, index int, named []string) (policies []policy.Object, places []manifest.Place) {
 	type identity struct {
 		kind reflect.Type
 		name string
@@ -89,14 +89,14 @@ func For(in *load.Input, index int, named []string) (policies []policy.Object, p
 	return policies, places
 }
 
-// Unfilled returns the policies that were left out because of a placeholder, but that may apply to in.Objects[index]
-// under the rules of [For].
-func Unfilled(in *load.Input, index int, named []string) (policies []*inventory.Object) {
+// unfilledPolicies returns the policies that were left out because of a placeholder, but that may apply to in.Objects[index]
+// under the rules of [PoliciesFor].
+func unfilledPolicies(in *load.Input, index int, named []string) (policies []*inventory.Object) {
 	j := hidden.Of(&in.Origins[index])
 	inv := j.Inventory()
 	for _, p := range inv.UnfilledPolicies() {
 		bothStateNamespace := j.Namespace != "" && j.Namespace == p.Namespace
-		mayShareNamespace := p.MayBeIn(j.Namespace) || placeholders.IsIn(p.Namespace) || placeholders.IsIn(j.Namespace)
+		mayShareNamespace := p.MayBeIn(j.Namespace) || inventory.HasPlaceholder(p.Namespace) || inventory.HasPlaceholder(j.Namespace)
 		isInFolderOrAbove := distanceBetween(bounded.Abs(j.File), bounded.Abs(p.File)).down == 0
 		isSameRendering := inv.ChartOf(j.File) != "" && inv.ChartOf(j.File) == inv.ChartOf(p.File)
 		isNear := isInFolderOrAbove || isSameRendering || in.Setup != nil || slices.Contains(named, p.File)

@@ -20,7 +20,7 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-const forecastHelp = `Explains why a Job in a real cluster failed or is stuck, or why a CronJob did not
+const diagnoseHelp = `Explains why a Job in a real cluster failed or is stuck, or why a CronJob did not
 run, and predicts what happens next. A FILE holds CronJobs, Jobs, pods and events
 as kubectl get prints them with -o json or -o yaml; - is standard input. jobsim
 does not connect to the cluster; the plugin kubectl-jobsim does, through kubectl.
@@ -32,20 +32,20 @@ Attempts are numbered from the start of the Job, not from the present.
 
 Exit status: 0 on success, even if the Job will fail; 2 for bad input or flags.`
 
-// forecastOptions holds the arguments and flags of jobsim diagnose.
-type forecastOptions struct {
+// diagnoseOptions holds the arguments and flags of jobsim diagnose.
+type diagnoseOptions struct {
 	forecast.Options
 	cmdinput.Input             // only files and do are used
 	workload, output, timeline string
 	all                        bool
 }
 
-// ForecastCommand returns the command jobsim diagnose.
-func ForecastCommand(e *cmdutil.Environment) *cobra.Command {
-	o := &forecastOptions{output: "text"}
+// DiagnoseCommand returns the command jobsim diagnose.
+func DiagnoseCommand(e *cmdutil.Environment) *cobra.Command {
+	o := &diagnoseOptions{output: "text"}
 	cmd := &cobra.Command{
 		Use: "diagnose FILE... [flags]", Aliases: []string{"forecast"},
-		Short: "Explains a real Job and predicts what it does next (also: forecast)", Long: forecastHelp,
+		Short: "Explains a real Job and predicts what it does next (also: forecast)", Long: diagnoseHelp,
 		Example: `  kubectl get cronjobs,jobs,pods,events -o json | jobsim diagnose - --now now
   jobsim diagnose export.yaml --do '30% fail after 20s else succeed after 5m'`,
 	}
@@ -72,7 +72,7 @@ func ForecastCommand(e *cmdutil.Environment) *cobra.Command {
 }
 
 // checkFlags returns a usage error if two flags conflict.
-func (o *forecastOptions) checkFlags(cmd *cobra.Command) error {
+func (o *diagnoseOptions) checkFlags(cmd *cobra.Command) error {
 	if o.Do != "" && o.workload != "" {
 		return cmdutil.UsageError(cmd, "--do cannot be combined with --workload; use one or the other, or move the line into a rule of the Workload")
 	}
@@ -83,7 +83,7 @@ func (o *forecastOptions) checkFlags(cmd *cobra.Command) error {
 }
 
 // readWorkload sets o.Workload from --do or --workload, if either is given.
-func (o *forecastOptions) readWorkload(e *cmdutil.Environment) (err error) {
+func (o *diagnoseOptions) readWorkload(e *cmdutil.Environment) (err error) {
 	if o.Do != "" {
 		if o.Workload, err = workload.ParseRun(o.Do); err != nil {
 			return fmt.Errorf("--do: %w", err)
@@ -105,7 +105,7 @@ func (o *forecastOptions) readWorkload(e *cmdutil.Environment) (err error) {
 }
 
 // run reads the exports, prints their forecast, and writes its timeline if --timeline is given.
-func (o *forecastOptions) run(e *cmdutil.Environment) error {
+func (o *diagnoseOptions) run(e *cmdutil.Environment) error {
 	// The timeline must not overwrite an input.
 	timelineFile := cmdoutput.Output{Path: o.timeline}
 	inputs := append(slices.Clone(o.Files), o.workload)
@@ -136,7 +136,7 @@ func (o *forecastOptions) run(e *cmdutil.Environment) error {
 
 // readForecast makes the forecast from the files, which hold the output of kubectl get. If they have no
 // Jobs, the forecast is empty.
-func (o *forecastOptions) readForecast(e *cmdutil.Environment) (*forecast.Forecast, error) {
+func (o *diagnoseOptions) readForecast(e *cmdutil.Environment) (*forecast.Forecast, error) {
 	f, err := readSaved(o.Files, e.Stdin, func(exports ...io.Reader) (*forecast.Forecast, error) {
 		defer showProgress(&e.Status, exports)()
 		return forecast.Read(o.Options, exports...)
@@ -148,7 +148,7 @@ func (o *forecastOptions) readForecast(e *cmdutil.Environment) (*forecast.Foreca
 }
 
 // print writes the forecast to standard output, as JSON or as text that is wrapped to fit the screen.
-func (o *forecastOptions) print(e *cmdutil.Environment, f *forecast.Forecast) error {
+func (o *diagnoseOptions) print(e *cmdutil.Environment, f *forecast.Forecast) error {
 	if o.output == "json" {
 		return cmdoutput.WriteJSON(e.Stdout, f)
 	}

@@ -3,9 +3,9 @@ package oddscmd
 import (
 	"github.com/jobsim/jobsim/internal/cli/cmdinput"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
-	"github.com/jobsim/jobsim/internal/firstrun"
+	"github.com/jobsim/jobsim/internal/cli/precheck"
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/internal/precheck"
+	"github.com/jobsim/jobsim/internal/workloads/firstrun"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim/bounds"
 	"github.com/jobsim/jobsim/sim/load"

@@ -151,7 +151,7 @@ func TestWhatif(t *testing.T) {
 
 func TestReportHasNoTextOfTheCommandLine(t *testing.T) {
 	with := func(line string) string { return strings.Replace(piJob, "backoffLimit: 1", line, 1) }
-	cronJob := contentOf(t, "../../examples/manifests/cron-backup.yaml")
+	cronJob := contentOf(t, "../../../examples/manifests/cron-backup.yaml")
 	for want, request := range map[string]Request{
 		"or fill in " + doField:     {Manifest: piJob},
 		doField + ": ":              {Manifest: piJob, Do: "explode"},
@@ -192,7 +192,7 @@ func TestErrorsNameTheirLine(t *testing.T) {
 // The limits admit the default day of a CronJob that runs every minute.
 func TestLimits(t *testing.T) {
 	slow.Test(t)
-	report := Simulate(t.Context(), Request{Manifest: strings.Replace(contentOf(t, "../../examples/manifests/cron-hello.yaml"), "*/5", "*", 1)})
+	report := Simulate(t.Context(), Request{Manifest: strings.Replace(contentOf(t, "../../../examples/manifests/cron-hello.yaml"), "*/5", "*", 1)})
 	assert.Empty(t, report.Error)
 	assert.Contains(t, report.Tables, "$ kubectl get cronjobs")
 

@@ -1,18 +1,16 @@
-// Package cronstuck finds out why the Jobs of a simulated CronJob do not complete.
-//
-// A [Tracker] follows the slots (scheduled times) of one CronJob, and then explains one of its Jobs.
-// [FindPileUp] tells in advance whether a CronJob would fill the cluster with Jobs that never finish.
-package cronstuck
+package precheck
 
 import (
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/tuning"
+	"github.com/jobsim/jobsim/internal/util/tuning"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/sweep"
 )
+
+// This file finds out why the Jobs of a simulated CronJob do not complete.
 
 // Trouble explains one Job of a CronJob that is stuck or did not complete. It is part of the output
 // of jobsim cron -o json.

@@ -1,11 +1,10 @@
-package cronstuck
+package precheck
 
 import (
 	"time"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/precheck"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/sweep"
 )
@@ -72,5 +71,5 @@ func anyJobFinished(c *sim.Cluster) bool {
 // waitsForever reports whether a single Job of the CronJob comes to a standstill without finishing.
 func waitsForever(cj *cronjob.CronJob, cfg sim.Config, seed uint64) bool {
 	// A Scenario runs one Job in place of a CronJob.
-	return precheck.Stuck(sweep.Scenario{Objects: []jobsim.Object{cj}, Config: cfg}, seed) != nil
+	return Stuck(sweep.Scenario{Objects: []jobsim.Object{cj}, Config: cfg}, seed) != nil
 }

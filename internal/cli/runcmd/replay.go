@@ -8,8 +8,8 @@ import (
 
 	"github.com/jobsim/jobsim/internal/cli/cmdinput"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
-	"github.com/jobsim/jobsim/internal/firstrun"
 	"github.com/jobsim/jobsim/internal/whatif"
+	"github.com/jobsim/jobsim/internal/workloads/firstrun"
 	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/load"
 )

@@ -12,7 +12,7 @@ import (
 	"k8s.io/client-go/util/workqueue"
 
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
-	"github.com/jobsim/jobsim/internal/podorder"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/kube/controller"
@@ -100,7 +100,7 @@ func (r ordered) Plan(o job.Observation) job.Plan {
 	slices.SortFunc(o.Pods, func(a, b *pod.Pod) int {
 		idA, ageA, _ := r.choices.identities.Known(a.UID)
 		idB, ageB, _ := r.choices.identities.Known(b.UID)
-		removedFirst := podorder.FalseFirst(!removed[idA.String()], !removed[idB.String()])
+		removedFirst := podrules.FalseFirst(!removed[idA.String()], !removed[idB.String()])
 		byPriority := cmp.Compare(priority(counting, idA.String()), priority(counting, idB.String()))
 		return cmp.Or(removedFirst, byPriority, cmp.Compare(ageA, ageB))
 	})

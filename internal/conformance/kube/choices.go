@@ -14,7 +14,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
-	"github.com/jobsim/jobsim/internal/podorder"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/job"
 )
 
@@ -366,10 +366,10 @@ func compareKeys(a, b sortKey) int {
 		rank = compareRank(a.pod, b.pod)
 	}
 	return cmp.Or(
-		podorder.FalseFirst(a.priority != blamedNow, b.priority != blamedNow),
+		podrules.FalseFirst(a.priority != blamedNow, b.priority != blamedNow),
 		cmp.Compare(a.index, b.index),
 		cmp.Compare(a.priority, b.priority),
-		podorder.FalseFirst(a.spared, b.spared),
+		podrules.FalseFirst(a.spared, b.spared),
 		cmp.Compare(a.class, b.class),
 		rank,
 		cmp.Compare(a.late, b.late),

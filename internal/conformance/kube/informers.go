@@ -18,7 +18,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 	"k8s.io/kubernetes/pkg/controller"
 
-	"github.com/jobsim/jobsim/internal/podorder"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 )
 
 // The types in this file wrap client-go's informers so that they list objects in a deterministic order.
@@ -73,7 +73,7 @@ func (i podInformer) Informer() cache.SharedIndexInformer {
 // order (FilterPodsByOwner).
 func ownedFirst(pods []*corev1.Pod) {
 	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int {
-		return podorder.FalseFirst(metav1.GetControllerOf(a) == nil, metav1.GetControllerOf(b) == nil)
+		return podrules.FalseFirst(metav1.GetControllerOf(a) == nil, metav1.GetControllerOf(b) == nil)
 	})
 }
 

@@ -11,10 +11,10 @@ import (
 	"k8s.io/kubernetes/pkg/apis/core"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/conditions"
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
 	"github.com/jobsim/jobsim/internal/conformance/wire"
 	"github.com/jobsim/jobsim/internal/k8s/outage"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
@@ -367,7 +367,7 @@ func (w *worker) report(events []jobsim.EventNote) {
 func (w *worker) store(status *pod.Status) {
 	w.call(func(s *Server, _ *corev1.Pod) error {
 		merged := *status
-		merged.Conditions = conditions.Merge(w.seen.Status.Conditions, status.Conditions)
+		merged.Conditions = podrules.MergeConditions(w.seen.Status.Conditions, status.Conditions)
 		reported := asRequest(&corev1.Pod{Status: *wire.Over[pod.Status, corev1.PodStatus](&merged)}).(*core.Pod)
 		return s.updatePodStatus(w.key, func(p *core.Pod) {
 			p.Status = reported.Status

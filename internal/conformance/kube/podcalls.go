@@ -14,7 +14,7 @@ import (
 	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
 
 	"github.com/jobsim/jobsim/internal/conformance/scenario"
-	"github.com/jobsim/jobsim/internal/podorder"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 )
 
 // podCalls serializes the pod API calls that the Job controller makes concurrently, one goroutine per pod. Creations
@@ -120,7 +120,7 @@ func (c *podCalls) asPatched(pods []*corev1.Pod) {
 func sortByPlace(pods []*corev1.Pod, place func(*corev1.Pod) int) {
 	slices.SortStableFunc(pods, func(a, b *corev1.Pod) int {
 		i, j := place(a), place(b)
-		return cmp.Or(podorder.FalseFirst(i < 0, j < 0), cmp.Compare(i, j))
+		return cmp.Or(podrules.FalseFirst(i < 0, j < 0), cmp.Compare(i, j))
 	})
 }
 

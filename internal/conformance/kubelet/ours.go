@@ -3,7 +3,7 @@ package kubelet
 import (
 	"time"
 
-	"github.com/jobsim/jobsim/internal/tuning"
+	"github.com/jobsim/jobsim/internal/util/tuning"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"

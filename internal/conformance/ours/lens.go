@@ -2,7 +2,7 @@ package ours
 
 import (
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/util/clone"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )

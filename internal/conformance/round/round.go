@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/jobsim/jobsim/internal/random"
+	"github.com/jobsim/jobsim/internal/util/random"
 )
 
 // These are the command-line flags that all test packages of the module accept.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	splitmix "github.com/jobsim/jobsim/internal/random"
+	splitmix "github.com/jobsim/jobsim/internal/util/random"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )

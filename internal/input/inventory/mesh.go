@@ -1,7 +1,8 @@
-// Package mesh reads the labels and annotations with which a pod configures the proxy of a service mesh.
-package mesh
+package inventory
 
 import "github.com/jobsim/jobsim"
+
+// This file reads the labels and annotations with which a pod configures the proxy of a service mesh.
 
 // These labels or annotations turn the injection of a proxy on or off.
 const (

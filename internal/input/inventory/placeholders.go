@@ -1,5 +1,4 @@
-// Package placeholders tells package lint which fields of an object were placeholders, such as ${TAG}.
-package placeholders
+package inventory
 
 import (
 	"encoding/json"
@@ -9,12 +8,14 @@ import (
 	"github.com/jobsim/jobsim"
 )
 
-// Annotation marks an object in which package manifest has replaced placeholders.
-const Annotation = "jobsim.dev/placeholders"
+// This file tells package lint which fields of an object were placeholders, such as ${TAG}.
 
-// Of returns the values that were replaced, by the paths of their fields, or nil if there are none.
-func Of(m *jobsim.ObjectMeta) (written map[string]string) {
-	_ = json.Unmarshal([]byte(m.Annotations[Annotation]), &written) // most objects lack it
+// PlaceholderAnnotation marks an object in which package manifest has replaced placeholders.
+const PlaceholderAnnotation = "jobsim.dev/placeholders"
+
+// PlaceholdersOf returns the values that were replaced, by the paths of their fields, or nil if there are none.
+func PlaceholdersOf(m *jobsim.ObjectMeta) (written map[string]string) {
+	_ = json.Unmarshal([]byte(m.Annotations[PlaceholderAnnotation]), &written) // most objects lack it
 	return written
 }
 
@@ -24,8 +25,8 @@ var (
 	nonWord = regexp.MustCompile(`\W`)
 )
 
-// IsIn reports whether a name or a label's value holds a placeholder, such as $NAME, <NAME> or {{ .name }}.
-func IsIn(value string) bool { return strings.ContainsAny(WithoutAngles(value), "${") }
+// HasPlaceholder reports whether a name or a label's value holds a placeholder, such as $NAME, <NAME> or {{ .name }}.
+func HasPlaceholder(value string) bool { return strings.ContainsAny(WithoutAngles(value), "${") }
 
 // WithoutAngles rewrites each placeholder of the form <NAME> as ${NAME}. It keeps <nil> and <no value>, which a
 // Go template prints for a missing value.

@@ -1,6 +1,4 @@
-// Package conditions defines which pod conditions the kubelet owns, and how the kubelet and the API
-// server merge a status update with the stored conditions.
-package conditions
+package podrules
 
 import (
 	"slices"
@@ -8,20 +6,23 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Kubelets lists the conditions that the kubelet owns, in the order in which it writes them. It
+// This file defines which pod conditions the kubelet owns, and how the kubelet and the API server merge a status
+// update with the stored conditions.
+
+// KubeletConditions lists the conditions that the kubelet owns, in the order in which it writes them. It
 // writes AllContainersRestarting only for pods with a RestartAllContainers rule. It keeps all other
 // conditions and lists them first.
-var Kubelets = [...]pod.ConditionType{pod.ReadyToStartContainers, pod.Initialized, pod.Ready, pod.ContainersReady, pod.Scheduled, pod.AllContainersRestarting}
+var KubeletConditions = [...]pod.ConditionType{pod.ReadyToStartContainers, pod.Initialized, pod.Ready, pod.ContainersReady, pod.Scheduled, pod.AllContainersRestarting}
 
-// IsKubelets reports whether the kubelet writes the condition.
-func IsKubelets(t pod.ConditionType) bool { return slices.Contains(Kubelets[:], t) }
+// IsKubeletCondition reports whether the kubelet writes the condition.
+func IsKubeletCondition(t pod.ConditionType) bool { return slices.Contains(KubeletConditions[:], t) }
 
-// Merge combines the stored conditions with the conditions that the kubelet reports, which may be
+// MergeConditions combines the stored conditions with the conditions that the kubelet reports, which may be
 // out of date. Conditions that the kubelet does not own keep their stored values, except for a
 // DisruptionTarget that the kubelet reports (upstream: mergePodStatus).
-func Merge(stored, own []pod.Condition) []pod.Condition {
+func MergeConditions(stored, own []pod.Condition) []pod.Condition {
 	keeps := func(c pod.Condition) bool {
-		return !IsKubelets(c.Type) && (c.Type != pod.DisruptionTarget || !has(own, c.Type))
+		return !IsKubeletCondition(c.Type) && (c.Type != pod.DisruptionTarget || !hasCondition(own, c.Type))
 	}
 	if !slices.ContainsFunc(stored, func(c pod.Condition) bool { return keeps(c) && !slices.Contains(own, c) }) {
 		return own
@@ -33,7 +34,7 @@ func Merge(stored, own []pod.Condition) []pod.Condition {
 		}
 	}
 	for _, c := range own {
-		if !has(merged, c.Type) {
+		if !hasCondition(merged, c.Type) {
 			merged = append(merged, c)
 		}
 	}
@@ -61,9 +62,9 @@ func KeepGenerations(stored, given []pod.Condition) []pod.Condition {
 	return given
 }
 
-// With returns a copy of list in which c replaces the condition of the same type, or is appended.
+// WithCondition returns a copy of list in which c replaces the condition of the same type, or is appended.
 // If the status is unchanged, the old lastTransitionTime is kept (upstream: UpdatePodCondition).
-func With(list []pod.Condition, c pod.Condition) []pod.Condition {
+func WithCondition(list []pod.Condition, c pod.Condition) []pod.Condition {
 	list = slices.Clone(list)
 	i := slices.IndexFunc(list, func(old pod.Condition) bool { return old.Type == c.Type })
 	if i < 0 {
@@ -76,6 +77,6 @@ func With(list []pod.Condition, c pod.Condition) []pod.Condition {
 	return list
 }
 
-func has(list []pod.Condition, t pod.ConditionType) bool {
+func hasCondition(list []pod.Condition, t pod.ConditionType) bool {
 	return slices.ContainsFunc(list, func(c pod.Condition) bool { return c.Type == t })
 }

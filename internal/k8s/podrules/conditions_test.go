@@ -1,4 +1,4 @@
-package conditions_test
+package podrules_test
 
 import (
 	"slices"
@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/jobsim/jobsim/internal/conditions"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -26,7 +26,7 @@ func TestMerge(t *testing.T) {
 		{[]pod.Condition{target}, []pod.Condition{ready}, []pod.Condition{target, ready}, "a disruption by another"},
 		{[]pod.Condition{target}, []pod.Condition{of(pod.DisruptionTarget, "own")}, []pod.Condition{of(pod.DisruptionTarget, "own")}, "one by the kubelet"},
 	} {
-		assert.Equal(t, c.want, conditions.Merge(c.stored, c.own), c.why)
+		assert.Equal(t, c.want, podrules.MergeConditions(c.stored, c.own), c.why)
 	}
 }
 
@@ -46,7 +46,7 @@ func TestKeepGenerations(t *testing.T) {
 		{[]pod.Condition{of(pod.Ready, 2)}, []pod.Condition{of(target, 0)}, []pod.Condition{of(target, 0)}, "of another type"},
 	} {
 		given := slices.Clone(c.given)
-		assert.Equal(t, c.want, conditions.KeepGenerations(c.stored, given), c.why)
+		assert.Equal(t, c.want, podrules.KeepGenerations(c.stored, given), c.why)
 		assert.Equal(t, c.given, given, "what was given is left alone: %s", c.why)
 	}
 }

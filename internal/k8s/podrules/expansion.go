@@ -1,6 +1,4 @@
-// Package expansion replaces references of the form $(NAME), as the kubelet does in a container's
-// command, args and environment variables.
-package expansion
+package podrules
 
 import "regexp"
 

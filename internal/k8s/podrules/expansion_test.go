@@ -1,11 +1,11 @@
-package expansion_test
+package podrules_test
 
 import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/jobsim/jobsim/internal/k8s/expansion"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 )
 
 func TestExpand(t *testing.T) {
@@ -35,6 +35,6 @@ func TestExpand(t *testing.T) {
 		{"an unclosed reference", "$(A $$", "$(A $"},
 		{"an extra parenthesis", "$(A))", "1)"},
 	} {
-		assert.Equal(t, c.want, expansion.Expand(c.text, lookup), c.why)
+		assert.Equal(t, c.want, podrules.Expand(c.text, lookup), c.why)
 	}
 }

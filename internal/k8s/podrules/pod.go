@@ -1,5 +1,5 @@
-// Package podrules holds Kubernetes' rules about a pod's spec that the simulator and its tools share:
-// security contexts, platforms and pod affinity.
+// Package podrules holds Kubernetes' rules about pods that several packages share, and that the API does not export.
+// They cover conditions, exit codes, the order of pods, security contexts, platforms and placement.
 package podrules
 
 import (

@@ -1,6 +1,4 @@
-// Package podorder provides the pod comparisons that the Job controller uses to choose pods to
-// delete and that kubectl uses to choose the pod whose logs to show.
-package podorder
+package podrules
 
 import (
 	"cmp"
@@ -8,6 +6,9 @@ import (
 
 	"github.com/jobsim/jobsim/pod"
 )
+
+// This file has the comparisons with which the Job controller chooses pods to delete, and kubectl chooses the pod
+// whose logs to show.
 
 // FalseFirst compares booleans, ordering false before true.
 func FalseFirst(a, b bool) int {

@@ -1,9 +1,8 @@
-// Package successrule shares with reports what package job demands of a rule of a success policy.
-package successrule
+package podrules
 
-// Needed returns how many indexes must succeed to meet a rule. listed is the number of its
+// SuccessesNeeded returns how many indexes must succeed to meet a rule. listed is the number of its
 // succeededIndexes, or 0 if it has none. count is its succeededCount.
-func Needed(listed int, count *int32) int {
+func SuccessesNeeded(listed int, count *int32) int {
 	if count == nil || listed > 0 && listed < int(*count) {
 		return listed
 	}

@@ -1,4 +1,4 @@
-package successrule
+package podrules
 
 import (
 	"testing"
@@ -7,8 +7,8 @@ import (
 )
 
 func TestNeeded(t *testing.T) {
-	assert.Equal(t, 3, Needed(3, nil), "all listed indexes")
-	assert.Equal(t, 2, Needed(0, new(int32(2))), "any two indexes")
-	assert.Equal(t, 2, Needed(3, new(int32(2))), "two of the listed indexes")
-	assert.Equal(t, 1, Needed(1, new(int32(2))), "all listed indexes are always enough")
+	assert.Equal(t, 3, SuccessesNeeded(3, nil), "all listed indexes")
+	assert.Equal(t, 2, SuccessesNeeded(0, new(int32(2))), "any two indexes")
+	assert.Equal(t, 2, SuccessesNeeded(3, new(int32(2))), "two of the listed indexes")
+	assert.Equal(t, 1, SuccessesNeeded(1, new(int32(2))), "all listed indexes are always enough")
 }

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/jobsim/jobsim/internal/casename"
+	"github.com/jobsim/jobsim/internal/search/casename"
 )
 
 func TestParse(t *testing.T) {

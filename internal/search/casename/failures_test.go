@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/jobsim/jobsim/internal/casename"
+	"github.com/jobsim/jobsim/internal/search/casename"
 	"github.com/jobsim/jobsim/sim/explore"
 )
 

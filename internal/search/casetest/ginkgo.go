@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/jobsim/jobsim/internal/traceback"
+	"github.com/jobsim/jobsim/internal/util/traceback"
 )
 
 // IsSpec reports whether t comes from Ginkgo's GinkgoTB.

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/util/hidden"
 	"github.com/jobsim/jobsim/sim/explore"
 )
 

@@ -1,7 +1,7 @@
 package casetest
 
 import (
-	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/util/hidden"
 	"github.com/jobsim/jobsim/sim/explore"
 )
 

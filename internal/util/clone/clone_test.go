@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/util/clone"
 )
 
 type thing struct {

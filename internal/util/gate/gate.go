@@ -6,7 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/jobsim/jobsim/internal/traceback"
+	"github.com/jobsim/jobsim/internal/util/traceback"
 )
 
 // Mutex is a [sync.Mutex] that tracks which goroutine is running a user callback.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/jobsim/jobsim/internal/gate"
+	"github.com/jobsim/jobsim/internal/util/gate"
 )
 
 // Calls marks the start of a user callback that runs with the lock held. During the callback, Enter returns false on

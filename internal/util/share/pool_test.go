@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/util/share"
 	"github.com/jobsim/jobsim/pod"
 )
 

@@ -76,6 +76,9 @@ func ClockBlockers(all []string, bubble string) []string {
 	return blockers
 }
 
+// HasCaller reports whether the calling goroutine's stack trace contains name, which is part of a function's full name.
+func HasCaller(name string) bool { return strings.Contains(string(debug.Stack()), name) }
+
 // Header returns the first line of a stack trace, such as "goroutine 7 [sleep (durable), synctest bubble 2]:".
 func Header(stack string) string {
 	line, _, _ := strings.Cut(stack, "\n")

@@ -2,7 +2,7 @@
 package tuning
 
 import (
-	"github.com/jobsim/jobsim/internal/hidden"
+	"github.com/jobsim/jobsim/internal/util/hidden"
 	"github.com/jobsim/jobsim/sim"
 )
 

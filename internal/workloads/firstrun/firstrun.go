@@ -10,10 +10,10 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/annotation"
-	"github.com/jobsim/jobsim/internal/hidden"
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/internal/shell"
+	"github.com/jobsim/jobsim/internal/util/hidden"
+	"github.com/jobsim/jobsim/internal/workloads/annotation"
+	"github.com/jobsim/jobsim/internal/workloads/shell"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"

@@ -4,9 +4,9 @@ import (
 	"fmt"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/hidden"
-	"github.com/jobsim/jobsim/internal/inspect"
 	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/util/hidden"
+	"github.com/jobsim/jobsim/internal/workloads/inspect"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/workload"
 )

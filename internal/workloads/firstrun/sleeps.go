@@ -5,8 +5,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/shell"
 	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/workloads/shell"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 

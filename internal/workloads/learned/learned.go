@@ -6,10 +6,10 @@ import (
 	"path"
 	"slices"
 
-	"github.com/jobsim/jobsim/internal/firstrun"
-	"github.com/jobsim/jobsim/internal/hidden"
-	"github.com/jobsim/jobsim/internal/inspect"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/util/hidden"
+	"github.com/jobsim/jobsim/internal/workloads/firstrun"
+	"github.com/jobsim/jobsim/internal/workloads/inspect"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/workload"

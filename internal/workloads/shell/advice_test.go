@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/dev/host"
-	"github.com/jobsim/jobsim/internal/shell"
+	"github.com/jobsim/jobsim/internal/workloads/shell"
 )
 
 // stubs are the programs that the scripts of TestAdviceInRealShells run. The work fails if $BROKEN is set.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/jobsim/jobsim/internal/shell"
+	"github.com/jobsim/jobsim/internal/workloads/shell"
 	"github.com/jobsim/jobsim/pod"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"mvdan.cc/sh/v3/syntax"
 
-	"github.com/jobsim/jobsim/internal/k8s/expansion"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -65,7 +65,7 @@ func expandCommand(c *pod.Container, unknown func(name string) string) []string 
 		if len(text) > maxScript { // nested references can grow exponentially
 			return text
 		}
-		return expansion.Expand(text, func(name string) (string, bool) {
+		return podrules.Expand(text, func(name string) (string, bool) {
 			if value, ok := values[name]; ok {
 				return value, len(value) <= maxScript
 			}

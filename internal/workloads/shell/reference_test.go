@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/dev/host"
-	"github.com/jobsim/jobsim/internal/shell"
+	"github.com/jobsim/jobsim/internal/workloads/shell"
 	"github.com/jobsim/jobsim/pod"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"mvdan.cc/sh/v3/syntax"
 
-	"github.com/jobsim/jobsim/internal/k8s/exitcode"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -101,7 +101,7 @@ func (s *sigterm) responseWithoutTrap(c *pod.Container) Response {
 		}
 		return Response{Ignore: true, Assumed: s.assumed}
 	}
-	return Response{ExitCode: exitcode.Terminated, Assumed: s.assumed}
+	return Response{ExitCode: podrules.ExitTerminated, Assumed: s.assumed}
 }
 
 // A sigterm is the signal that interrupts the interpretation of a script.
@@ -165,7 +165,7 @@ func (sh *shell) runTermTrap(d time.Duration, where blockedIn) bool {
 	passed := sh.advanceToSignal()
 	switch {
 	case where == inWaitBuiltin: // the signal interrupts "wait", so the trap runs at once
-		sh.status = exitcode.Terminated
+		sh.status = podrules.ExitTerminated
 	case d == forever: // the foreground command never ends, so the trap never runs
 		sh.passTime(forever)
 	default: // a shell runs a trap only when the foreground command has ended
@@ -189,7 +189,7 @@ func (sh *shell) endWithoutTermTrap() {
 		sh.signal.isIgnored = true
 	case hasExitTrap && sh.name == "bash": // bash catches the signal in order to run this trap
 		sh.advanceToSignal()
-		sh.status = exitcode.Terminated
+		sh.status = podrules.ExitTerminated
 		sh.hasEnded = true
 		sh.isExitingOnSignal = true
 		return

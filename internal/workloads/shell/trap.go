@@ -10,7 +10,7 @@ import (
 
 	"mvdan.cc/sh/v3/syntax"
 
-	"github.com/jobsim/jobsim/internal/k8s/exitcode"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 )
 
 // This file interprets trap, and the background commands that scripts use to let a trap run at once.
@@ -175,7 +175,7 @@ func (sh *shell) runExitTrap() bool {
 	sh.hasEnded = false // the action's commands run although the script has ended
 	ok := sh.runTrapAction("EXIT", action)
 	if sh.isExitingOnSignal { // after SIGTERM, the trap cannot change the exit code
-		sh.status = exitcode.Terminated
+		sh.status = podrules.ExitTerminated
 	}
 	return ok
 }

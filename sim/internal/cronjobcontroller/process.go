@@ -3,7 +3,7 @@ package cronjobcontroller
 import (
 	"time"
 
-	"github.com/jobsim/jobsim/internal/random"
+	"github.com/jobsim/jobsim/internal/util/random"
 )
 
 // Stop stops the controller until Start or Restart is called.

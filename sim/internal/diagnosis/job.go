@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/internal/k8s/successrule"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/history"
@@ -178,7 +178,7 @@ func Deciders(j *history.Job, spec *job.Spec, failed int) int {
 		if ruleExists {
 			rule := spec.SuccessPolicy.Rules[i]
 			indexes, _ := job.ParseIndexes(field.ValueOr(rule.SucceededIndexes, ""))
-			return successrule.Needed(indexes.Count(), rule.SucceededCount)
+			return podrules.SuccessesNeeded(indexes.Count(), rule.SucceededCount)
 		}
 	}
 	if excess < 0 {

@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/internal/k8s/successrule"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/job"
 )
 
@@ -23,7 +23,7 @@ func SuccessesToPolicy(spec *job.Spec, completedIndexes, failedIndexes string) (
 			done = countCommon(listed, completed)
 			candidates = listed.Count() - done - countCommon(listed, failed)
 		}
-		if n := successrule.Needed(listed.Count(), rule.SucceededCount) - done; n <= candidates {
+		if n := podrules.SuccessesNeeded(listed.Count(), rule.SucceededCount) - done; n <= candidates {
 			missing = min(missing, max(0, n))
 		}
 	}

@@ -3,7 +3,7 @@ package events
 import (
 	"time"
 
-	"github.com/jobsim/jobsim/internal/random"
+	"github.com/jobsim/jobsim/internal/util/random"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/loop"
 )

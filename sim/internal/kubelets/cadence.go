@@ -3,7 +3,7 @@ package kubelets
 import (
 	"time"
 
-	"github.com/jobsim/jobsim/internal/random"
+	"github.com/jobsim/jobsim/internal/util/random"
 	"github.com/jobsim/jobsim/pod/kubelet"
 )
 

@@ -3,7 +3,7 @@ package kubelets
 import (
 	"time"
 
-	"github.com/jobsim/jobsim/internal/shell"
+	"github.com/jobsim/jobsim/internal/workloads/shell"
 	"github.com/jobsim/jobsim/pod/kubelet"
 	"github.com/jobsim/jobsim/sim/internal/loop"
 )

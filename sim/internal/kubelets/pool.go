@@ -1,7 +1,7 @@
 package kubelets
 
 import (
-	"github.com/jobsim/jobsim/internal/share"
+	"github.com/jobsim/jobsim/internal/util/share"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
 )

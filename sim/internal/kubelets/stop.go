@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/k8s/exitcode"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/pod/kubelet"
 )
 
@@ -24,7 +24,7 @@ func (c *container) stop(a kubelet.Action) bool {
 	}
 	if c.run().State == kubelet.Starting {
 		c.discardOutcome()
-		c.exit(exitcode.Killed, "", "")
+		c.exit(podrules.ExitKilled, "", "")
 		return true
 	}
 	if a.PreStop > 0 && (c.exitsAt == 0 || c.exitsAt-c.loop().Elapsed() > a.PreStop) {
@@ -56,7 +56,7 @@ func (c *container) signal(grace time.Duration) bool {
 	c.stopWith = stopResult{exitCode: c.term.ExitCode, log: c.term.Log}
 	if left > grace {
 		left = grace
-		c.stopWith = stopResult{exitCode: exitcode.Killed}
+		c.stopWith = stopResult{exitCode: podrules.ExitKilled}
 	}
 	if left <= 0 {
 		c.finishStop()

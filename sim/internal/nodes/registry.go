@@ -14,9 +14,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/k8s/podrules"
+	"github.com/jobsim/jobsim/internal/util/clone"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/store"
 )

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/conditions"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
@@ -56,7 +56,7 @@ func (c *Collector) syncMissingNode(name string) error {
 
 // disruptedConditions returns the conditions for a pod whose node is gone.
 func (c *Collector) disruptedConditions(p *pod.Pod) []pod.Condition {
-	return conditions.With(p.Status.Conditions, pod.Condition{
+	return podrules.WithCondition(p.Status.Conditions, pod.Condition{
 		Type: pod.DisruptionTarget, Status: jobsim.ConditionTrue, LastTransitionTime: c.opts.Loop.Timestamp(), ObservedGeneration: p.Generation,
 		Reason: "DeletionByPodGC", Message: "PodGC: node no longer exists",
 	})

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"container/heap"
 
-	"github.com/jobsim/jobsim/internal/podorder"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/store"
@@ -89,7 +89,7 @@ func (t *terminatedPods) Len() int { return len(t.heap) }
 
 func (t *terminatedPods) Less(i, j int) bool {
 	a, b := t.heap[i], t.heap[j]
-	if order := cmp.Or(podorder.FalseFirst(!a.evicted, !b.evicted), cmp.Compare(a.created, b.created)); order != 0 {
+	if order := cmp.Or(podrules.FalseFirst(!a.evicted, !b.evicted), cmp.Compare(a.created, b.created)); order != 0 {
 		return order < 0
 	}
 	return a.name < b.name || a.name == b.name && a.namespace < b.namespace

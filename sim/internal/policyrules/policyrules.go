@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/clone"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/util/clone"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/policy"
 )

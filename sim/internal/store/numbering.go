@@ -2,7 +2,7 @@ package store
 
 import (
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/internal/random"
+	"github.com/jobsim/jobsim/internal/util/random"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 )

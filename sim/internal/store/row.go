@@ -7,7 +7,7 @@ import (
 	"unsafe"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/clone"
+	"github.com/jobsim/jobsim/internal/util/clone"
 	"github.com/jobsim/jobsim/sim/internal/podrecord"
 )
 

@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	"github.com/jobsim/jobsim"
-	"github.com/jobsim/jobsim/internal/podorder"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/kube"
@@ -146,7 +146,7 @@ func (s *jobSync) candidates() []*corev1.Pod {
 	}
 	pods = slices.DeleteFunc(pods, func(p *corev1.Pod) bool { return s.state.history[p] })
 	slices.SortFunc(pods, func(a, b *corev1.Pod) int {
-		ownedFirst := podorder.FalseFirst(metav1.GetControllerOfNoCopy(a) == nil, metav1.GetControllerOfNoCopy(b) == nil)
+		ownedFirst := podrules.FalseFirst(metav1.GetControllerOfNoCopy(a) == nil, metav1.GetControllerOfNoCopy(b) == nil)
 		return cmp.Or(ownedFirst, byAge(a, b))
 	})
 	return pods

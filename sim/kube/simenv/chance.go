@@ -3,7 +3,7 @@ package simenv
 import (
 	"slices"
 
-	"github.com/jobsim/jobsim/internal/casetest"
+	"github.com/jobsim/jobsim/internal/search/casetest"
 )
 
 // chanceReruns is how often a new difference in a field must repeat before a case is blamed for it.

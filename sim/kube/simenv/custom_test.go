@@ -14,7 +14,7 @@ import (
 
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube"
-	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/kube/internal/httpapi"
 )
 
 // definition returns a CRD of Widgets with two versions, whose spec has the given schema.
@@ -207,7 +207,7 @@ func TestStatusWriteChecksOnlyTheStatus(t *testing.T) {
 func TestRulesAreNotEvaluatedAfterAdmissionFails(t *testing.T) {
 	k, c, _ := attach(t, definition(`{type: integer, x-kubernetes-validations: [{rule: self > 0}]}`))
 	evaluations := 0
-	k.Handler().(*apiserver.Server).CompileRules = func([]byte) (apiserver.Rules, error) {
+	k.Handler().(*httpapi.Server).CompileRules = func([]byte) (httpapi.Rules, error) {
 		return func(_, _ map[string]any) field.ErrorList { evaluations++; return nil }, nil
 	}
 	assert.True(t, apierrors.IsInvalid(c.Create(ctx, widget(t, "Bad_Name", "1"))))

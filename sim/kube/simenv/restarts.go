@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/jobsim/jobsim/sim/kube/internal/traceback"
+	"github.com/jobsim/jobsim/internal/util/traceback"
 )
 
 // planRestarts restarts the operator at the times in m.restarts, until cancel is called. If one restart is impossible, it
@@ -38,7 +38,7 @@ var reconciling = regexp.MustCompile(`(?s)\.Reconcile\(|\ntime\.Sleep\(.*/wait\.
 // isReconciling reports whether the operator of the caller's case is blocked in the middle of its work.
 func isReconciling() bool {
 	waitUntilIdle()
-	return slices.ContainsFunc(traceback.InBubble(), reconciling.MatchString)
+	return slices.ContainsFunc(traceback.InBubble(traceback.CurrentBubbleID()), reconciling.MatchString)
 }
 
 // waitForPause waits for a moment soon after from at which the operator is not reconciling, and reports whether it found one.

@@ -34,8 +34,8 @@ import (
 
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube"
-	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/kube/internal/celrules"
+	"github.com/jobsim/jobsim/sim/kube/internal/httpapi"
 )
 
 // init makes the process's first DNS lookup, which creates the resolver's channels. Otherwise envtest's
@@ -79,7 +79,7 @@ func Attach(env *envtest.Environment, cfg sim.Config) (*kube.Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	server := k.Handler().(*apiserver.Server)
+	server := k.Handler().(*httpapi.Server)
 	server.CompileRules = celrules.Compile
 	server.HoldControllers = true
 	server.RealTimestamps = startsNow

@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/casetest"
+	"github.com/jobsim/jobsim/internal/search/casetest"
 )
 
 // A bufferedConn is the connection that a program gets to a server of [InMemory]. Two goroutines move the bytes

@@ -10,8 +10,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/jobsim/jobsim/internal/casetest"
 	"github.com/jobsim/jobsim/internal/dev/slow"
+	"github.com/jobsim/jobsim/internal/search/casetest"
 )
 
 func kafkaRequest(key byte) []byte { return append([]byte{0, 0, 0, 30, 0, key}, make([]byte, 28)...) }

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	backend "github.com/jobsim/jobsim/internal/playground"
+	backend "github.com/jobsim/jobsim/internal/cli/playground"
 )
 
 // An example is an entry of the playground's menu.
@@ -24,7 +24,7 @@ type example struct {
 // bundledExamples evaluates the page's module examples.js.
 func bundledExamples(t *testing.T) (examples []example) {
 	mux := http.NewServeMux()
-	mux.Handle("/examples.js", http.FileServer(http.Dir("../../../examples/playground/web")))
+	mux.Handle("/examples.js", http.FileServer(http.Dir("../../../../examples/playground/web")))
 	server := httptest.NewServer(mux)
 	defer server.Close()
 	tab, _ := openURL(t, server.URL+"/examples.js", "body")

@@ -112,7 +112,7 @@ const why = `document.getElementById('why').textContent`
 // flaky runs examples/manifests/flaky.yaml and returns its timeline.
 func flaky(t *testing.T) *timeline.Picture {
 	t.Helper()
-	c := simtest.Load(t, "../../../examples/manifests/flaky.yaml")
+	c := simtest.Load(t, "../../../../examples/manifests/flaky.yaml")
 	r := timeline.Record(c)
 	require.NoError(t, c.Run())
 	return r.Picture()

@@ -34,7 +34,7 @@ type playground struct {
 
 func goCommand(t *testing.T, args ...string) {
 	t.Helper()
-	out, err := exec.Command("go", append([]string{"-C", "../../.."}, args...)...).CombinedOutput()
+	out, err := exec.Command("go", append([]string{"-C", "../../../.."}, args...)...).CombinedOutput()
 	require.NoError(t, err, "%s", out)
 }
 
@@ -134,7 +134,7 @@ func TestPlayground(t *testing.T) {
 	mux, site := http.NewServeMux(), http.FileServer(http.Dir(filepath.Join(dir, "site")))
 	mux.Handle("/site/", http.StripPrefix("/site", site))
 	mux.Handle("/plain/", http.StripPrefix("/plain", site))
-	mux.Handle("/plain/editor.js", http.StripPrefix("/plain", http.FileServer(http.Dir("../../../examples/playground/web"))))
+	mux.Handle("/plain/editor.js", http.StripPrefix("/plain", http.FileServer(http.Dir("../../../../examples/playground/web"))))
 	var download sync.Mutex // a test holds it to delay the simulator
 	mux.HandleFunc("/plain/jobsim.wasm.gzip", func(w http.ResponseWriter, r *http.Request) {
 		download.Lock()

@@ -18,7 +18,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-const action = "../../../.github/actions/jobsim"
+const action = "../../../../.github/actions/jobsim"
 
 // fakeArchive returns a release archive whose jobsim prints its arguments.
 func fakeArchive(t *testing.T) []byte {

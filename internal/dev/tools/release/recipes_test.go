@@ -28,7 +28,7 @@ func TestRecipesCompile(t *testing.T) {
 	if !*compilesRecipes {
 		t.Skip(".ci/scheduled runs this test, with the flag -recipes")
 	}
-	source, err := filepath.Abs("../../..")
+	source, err := filepath.Abs("../../../..")
 	require.NoError(t, err)
 	read := func(name string) string {
 		text, err := os.ReadFile(filepath.Join(source, "docs", name))

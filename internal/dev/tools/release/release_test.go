@@ -38,7 +38,7 @@ func (s shell) run(t testing.TB, name string, args ...string) string {
 // history, as a source archive or a shallow clone does.
 func checkout(t testing.TB) shell {
 	t.Helper()
-	dir, err := filepath.Abs(filepath.Join("..", "..", ".."))
+	dir, err := filepath.Abs(filepath.Join("..", "..", "..", ".."))
 	require.NoError(t, err)
 	shallow, err := exec.Command("git", "-C", dir, "rev-parse", "--is-shallow-repository").Output()
 	if err != nil || strings.TrimSpace(string(shallow)) != "false" {

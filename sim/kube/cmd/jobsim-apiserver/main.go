@@ -27,7 +27,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/jobsim/jobsim/internal/version"
+	"github.com/jobsim/jobsim/internal/util/version"
 )
 
 const usage = `Usage: jobsim-apiserver --kubeconfig FILE [flags]

@@ -15,12 +15,12 @@ import (
 	celconfig "k8s.io/apiserver/pkg/apis/cel"
 	"k8s.io/apiserver/pkg/cel/common"
 
-	"github.com/jobsim/jobsim/sim/kube/internal/apiserver"
+	"github.com/jobsim/jobsim/sim/kube/internal/httpapi"
 )
 
 // Compile compiles the rules in an openAPIV3Schema. A rule that does not compile fails whenever it
 // applies to an object.
-func Compile(openAPIV3Schema []byte) (apiserver.Rules, error) {
+func Compile(openAPIV3Schema []byte) (httpapi.Rules, error) {
 	var external apiextensionsv1.JSONSchemaProps
 	var internal apiextensions.JSONSchemaProps
 	if err := json.Unmarshal(openAPIV3Schema, &external); err != nil {

@@ -1,4 +1,4 @@
-package apiserver
+package httpapi
 
 import (
 	"cmp"
@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/rand"
 
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 	"github.com/jobsim/jobsim/sim/kube/internal/webhook"
 )
 
@@ -32,7 +32,7 @@ const maxReviews = 10
 // verdictKey identifies one admission phase, mutating or validating, for one object.
 type verdictKey struct {
 	mutating bool
-	object   table.Key
+	object   storage.Key
 }
 
 // verdict is the combined result of calling the mutating or the validating webhooks for one object.
@@ -63,8 +63,8 @@ func (s *Server) webhooks(store Store) []webhook.Hook {
 	validating := store.Table(registrationv1.SchemeGroupVersion.WithResource("validatingwebhookconfigurations"))
 	if changed := max(mutating.Changed(), validating.Changed()); changed != s.hooksRead {
 		s.hooks, s.hooksRead = nil, changed
-		for _, t := range []*table.Table{mutating, validating} {
-			for _, row := range t.List(table.Selector{}) {
+		for _, t := range []*storage.Table{mutating, validating} {
+			for _, row := range t.List(storage.Selector{}) {
 				var c registrationv1.MutatingWebhookConfiguration
 				_ = objects.Convert(row.Object(), &c) // only a fake client can store an object that does not convert
 				for _, w := range c.Webhooks {
@@ -97,7 +97,7 @@ func (r *request) newReview(mutating bool, operation admissionv1.Operation, o ob
 		v.Namespace, namespace = o.GetName(), labels.Merge(o.GetLabels(), labels.Set{corev1.LabelMetadataName: o.GetName()})
 	} else if r.namespaced {
 		namespace = labels.Set{corev1.LabelMetadataName: v.Namespace}
-		if ns := r.store.Table(corev1.SchemeGroupVersion.WithResource("namespaces")).Get(table.Key{Name: v.Namespace}); ns != nil {
+		if ns := r.store.Table(corev1.SchemeGroupVersion.WithResource("namespaces")).Get(storage.Key{Name: v.Namespace}); ns != nil {
 			namespace = labels.Merge(ns.GetLabels(), namespace)
 		}
 	}
@@ -137,7 +137,7 @@ func (r *request) user() authenticationv1.UserInfo {
 // If the webhooks have yet to be called, webhookResult returns a *pendingVerdict error. The server then calls them
 // without the cluster's lock, and runs the request's handler again.
 func (r *request) webhookResult(v *review, old, o objects.Object) (_ []byte, err error) {
-	key := verdictKey{mutating: v.mutating, object: table.KeyOf(cmp.Or(old, o))}
+	key := verdictKey{mutating: v.mutating, object: storage.KeyOf(cmp.Or(old, o))}
 	version := ""
 	if old != nil {
 		version = old.GetResourceVersion()

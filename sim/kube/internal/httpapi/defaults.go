@@ -1,4 +1,4 @@
-package apiserver
+package httpapi
 
 import (
 	"cmp"
@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 )
 
 // ProtectionFinalizers are the finalizers that new claims and volumes get (upstream: the admission
@@ -67,7 +67,7 @@ func (r *request) addProtectionFinalizer(o objects.Object) {
 	if finalizer == "" {
 		return
 	}
-	isNew := r.rows().Get(table.KeyOf(o)) == nil
+	isNew := r.rows().Get(storage.KeyOf(o)) == nil
 	if isNew && !slices.Contains(o.GetFinalizers(), finalizer) {
 		o.SetFinalizers(append(o.GetFinalizers(), finalizer))
 	}
@@ -154,9 +154,9 @@ func (r *request) allocate(service *corev1.Service) {
 	}
 	var old corev1.ServiceSpec
 	usedIPs, usedPorts := map[string]bool{}, map[int32]bool{}
-	for _, o := range append(objectsOf(r.rows().List(table.Selector{})), service) {
+	for _, o := range append(objectsOf(r.rows().List(storage.Selector{})), service) {
 		if other, ok := o.(*corev1.Service); ok {
-			if other != service && table.KeyOf(other) == table.KeyOf(service) {
+			if other != service && storage.KeyOf(other) == storage.KeyOf(service) {
 				old = other.Spec
 			}
 			usedIPs[other.Spec.ClusterIP] = true

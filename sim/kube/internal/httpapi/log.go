@@ -1,4 +1,4 @@
-package apiserver
+package httpapi
 
 import (
 	"cmp"
@@ -16,12 +16,12 @@ import (
 
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 )
 
 // logReader reads the log of one container instance. A restart begins a new instance.
 type logReader struct {
-	pod     table.Key
+	pod     storage.Key
 	opts    corev1.PodLogOptions
 	start   time.Time // lines before this time are skipped
 	skipped int       // the number of lines that tailLines leaves out
@@ -29,7 +29,7 @@ type logReader struct {
 }
 
 // Log returns the log that a pod has written so far.
-func Log(c *sim.Cluster, key table.Key, opts corev1.PodLogOptions) ([]byte, error) {
+func Log(c *sim.Cluster, key storage.Key, opts corev1.PodLogOptions) ([]byte, error) {
 	l, err := newLogReader(c, key, opts)
 	if err := cmp.Or(validateLogOptions(&opts), err); err != nil {
 		return nil, err
@@ -60,7 +60,7 @@ func validateSince(opts *corev1.PodLogOptions) error {
 	return invalidOptions("PodLogOptions", errs)
 }
 
-func newLogReader(c *sim.Cluster, key table.Key, opts corev1.PodLogOptions) (*logReader, error) {
+func newLogReader(c *sim.Cluster, key storage.Key, opts corev1.PodLogOptions) (*logReader, error) {
 	l := &logReader{pod: key, opts: opts}
 	if opts.SinceSeconds != nil {
 		l.start = c.Now().Add(-time.Duration(min(*opts.SinceSeconds, 1<<31)) * time.Second)

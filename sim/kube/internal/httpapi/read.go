@@ -1,4 +1,4 @@
-package apiserver
+package httpapi
 
 import (
 	"encoding/base64"
@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 )
 
 func (r *request) get() (*response, error) {
@@ -28,7 +28,7 @@ func (r *request) get() (*response, error) {
 
 // selection parses and validates the ListOptions in the query, and returns them with a selector for their labels and
 // fields.
-func (r *request) selection() (opts metav1.ListOptions, s table.Selector, err error) {
+func (r *request) selection() (opts metav1.ListOptions, s storage.Selector, err error) {
 	var checked internalversion.ListOptions
 	if err := r.options(&opts); err != nil {
 		return opts, s, err
@@ -39,7 +39,7 @@ func (r *request) selection() (opts metav1.ListOptions, s table.Selector, err er
 	if err := invalidOptions("ListOptions", validation.ValidateListOptions(&checked, true)); err != nil {
 		return opts, s, err
 	}
-	s, err = table.NewSelector(objects.New(r.gvk), r.key.Namespace, opts, r.selectable...)
+	s, err = storage.NewSelector(objects.New(r.gvk), r.key.Namespace, opts, r.selectable...)
 	return opts, s, err
 }
 
@@ -55,7 +55,7 @@ func invalidOptions(kind string, errs field.ErrorList) error {
 // the previous page.
 type cursor struct {
 	Revision int64
-	After    table.Key
+	After    storage.Key
 }
 
 func (r *request) list() (*response, error) {
@@ -63,7 +63,7 @@ func (r *request) list() (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	revision, err := table.ParseRevision(opts.ResourceVersion)
+	revision, err := storage.ParseRevision(opts.ResourceVersion)
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +86,7 @@ func (r *request) list() (*response, error) {
 	if err != nil {
 		return nil, err
 	}
-	rows = slices.DeleteFunc(rows, func(row *table.Row) bool { return table.Compare(row.Key, at.After) <= 0 })
+	rows = slices.DeleteFunc(rows, func(row *storage.Row) bool { return storage.Compare(row.Key, at.After) <= 0 })
 	list := metav1.ListMeta{ResourceVersion: strconv.FormatInt(at.Revision, 10)}
 	if left := int64(len(rows)) - opts.Limit; opts.Limit > 0 && left > 0 {
 		rows = rows[:opts.Limit]
@@ -117,7 +117,7 @@ func (r *request) buildList(m metav1.ListMeta, items []objects.Object) (runtime.
 	return all, nil
 }
 
-func objectsOf(rows []*table.Row) (all []objects.Object) {
+func objectsOf(rows []*storage.Row) (all []objects.Object) {
 	for _, row := range rows {
 		all = append(all, row.Object())
 	}

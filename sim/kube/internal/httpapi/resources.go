@@ -1,4 +1,4 @@
-package apiserver
+package httpapi
 
 import (
 	"slices"
@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 )
 
 // resource describes one version of a resource.
@@ -100,8 +100,8 @@ func (s *Server) catalog(store Store) []*resource {
 	}
 	s.resources = slices.Clone(builtins())
 	s.crdsRead = crds.Changed()
-	parsed := map[*table.Row][]*resource{}
-	for _, row := range crds.List(table.Selector{}) {
+	parsed := map[*storage.Row][]*resource{}
+	for _, row := range crds.List(storage.Selector{}) {
 		if served, known := s.parsed[row]; known {
 			parsed[row] = served
 		} else if crd, err := parseCRD(row.Object()); err == nil { // fake clients can store invalid definitions

@@ -1,6 +1,6 @@
-// Package apiserver serves the Kubernetes HTTP API from a [Store]. It routes, decodes, admits and
+// Package httpapi serves the Kubernetes HTTP API from a [Store]. It routes, decodes, admits and
 // encodes requests. The store keeps the objects and runs the simulation.
-package apiserver
+package httpapi
 
 import (
 	"bytes"
@@ -24,7 +24,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 	"github.com/jobsim/jobsim/sim/kube/internal/webhook"
 )
 
@@ -37,19 +37,19 @@ type Store interface {
 	// Defaulted returns o with its defaults if it is a Job, CronJob or Pod, and otherwise o itself.
 	Defaulted(o objects.Object) objects.Object
 	// Describe names the request in progress, for the error about a client that never pauses.
-	Describe(verb string, gvr schema.GroupVersionResource, at table.Key)
+	Describe(verb string, gvr schema.GroupVersionResource, at storage.Key)
 	// Table returns the objects of a resource, for reading.
-	Table(schema.GroupVersionResource) *table.Table
+	Table(schema.GroupVersionResource) *storage.Table
 	// Create stores a new object and returns the result.
 	Create(gvr schema.GroupVersionResource, o objects.Object, dryRun []string) (objects.Object, error)
 	// Update replaces an object, or its status if subresource is "status", and returns the result.
 	Update(gvr schema.GroupVersionResource, o objects.Object, subresource string, dryRun []string) (objects.Object, error)
 	// Delete deletes an object, or marks it for deletion.
-	Delete(schema.GroupVersionResource, table.Key, metav1.DeleteOptions) error
+	Delete(schema.GroupVersionResource, storage.Key, metav1.DeleteOptions) error
 	// Bind assigns a pod to a node.
-	Bind(table.Key, *corev1.Binding) error
+	Bind(storage.Key, *corev1.Binding) error
 	// Evict evicts a pod.
-	Evict(table.Key, metav1.DeleteOptions) error
+	Evict(storage.Key, metav1.DeleteOptions) error
 }
 
 // Server is an [http.Handler], and an [http.RoundTripper] that needs no network. It is safe for
@@ -74,9 +74,9 @@ type Server struct {
 
 	// The remaining fields are guarded by the cluster's lock. Use them only in a callback passed to Server.do.
 	resources []*resource
-	crdsRead  int64                      // the revision of the CustomResourceDefinitions from which resources was built
-	current   *request                   // the request in progress, or nil if there is none
-	parsed    map[*table.Row][]*resource // the resources of each CustomResourceDefinition
+	crdsRead  int64                        // the revision of the CustomResourceDefinitions from which resources was built
+	current   *request                     // the request in progress, or nil if there is none
+	parsed    map[*storage.Row][]*resource // the resources of each CustomResourceDefinition
 	hooks     []webhook.Hook
 	hooksRead int64           // the revision of the webhook configurations from which hooks was built
 	generated int64           // the number of names that were generated for validating webhooks
@@ -115,7 +115,7 @@ type request struct {
 	*resource
 	server      *Server
 	store       Store // valid until the response has been returned
-	key         table.Key
+	key         storage.Key
 	subresource string
 	query       url.Values
 	body        []byte
@@ -299,7 +299,7 @@ func (r *request) options(into runtime.Object) error {
 }
 
 // rows returns the stored objects of the request's resource.
-func (r *request) rows() *table.Table { return r.store.Table(r.storage) }
+func (r *request) rows() *storage.Table { return r.store.Table(r.storage) }
 
 // existing returns the stored object that the request names. The caller must not modify the object.
 func (r *request) existing() (objects.Object, error) {

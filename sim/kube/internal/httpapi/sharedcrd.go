@@ -1,4 +1,4 @@
-package apiserver
+package httpapi
 
 import (
 	"maps"
@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 )
 
 // A SharedCRD is a CustomResourceDefinition that is parsed and compiled once for many servers. Those
@@ -51,10 +51,10 @@ func (s *Server) InstallShared(crd *SharedCRD) error {
 		rows.Amend(created)
 		// Fill the cache of parsed definitions, so that the server does not parse this one again.
 		if s.parsed == nil {
-			s.parsed = map[*table.Row][]*resource{}
+			s.parsed = map[*storage.Row][]*resource{}
 		}
-		for _, row := range rows.List(table.Selector{}) {
-			if row.Key == table.KeyOf(created) {
+		for _, row := range rows.List(storage.Selector{}) {
+			if row.Key == storage.KeyOf(created) {
 				s.parsed[row] = crd.spec.resources()
 			}
 		}

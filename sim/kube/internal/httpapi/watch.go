@@ -1,4 +1,4 @@
-package apiserver
+package httpapi
 
 import (
 	"context"
@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 )
 
 // bookmarkPeriod is the time without events after which a watch gets a bookmark.
@@ -22,8 +22,8 @@ const bookmarkPeriod = time.Minute
 type watchStream struct {
 	*request
 	queue     *watchQueue
-	initial   []*table.Row // the existing objects that have not been sent yet
-	synced    int64        // the revision for the bookmark that follows the initial objects, or 0 if none is due
+	initial   []*storage.Row // the existing objects that have not been sent yet
+	synced    int64          // the revision for the bookmark that follows the initial objects, or 0 if none is due
 	bookmarks bool
 	timeout   <-chan time.Time
 }
@@ -36,7 +36,7 @@ type watchEvent struct {
 
 // watch starts a watch of the changes after the given revision. If revision is 0, the watch starts at the current
 // revision and by default first sends the existing objects.
-func (r *request) watch(opts metav1.ListOptions, selector table.Selector, revision int64) *response {
+func (r *request) watch(opts metav1.ListOptions, selector storage.Selector, revision int64) *response {
 	t := r.rows()
 	w := &watchStream{request: r, bookmarks: opts.AllowWatchBookmarks, queue: r.server.newWatchQueue()}
 	if revision > t.Revision() {
@@ -82,7 +82,7 @@ func (w *watchStream) next(ctx context.Context) ([]byte, error) {
 		row := w.initial[0]
 		w.initial[0] = nil // lets the row be freed
 		w.initial = w.initial[1:]
-		return w.event(table.Event{Type: watch.Added, Row: row})
+		return w.event(storage.Event{Type: watch.Added, Row: row})
 	case w.synced != 0:
 		revision := w.synced
 		w.synced = 0
@@ -108,7 +108,7 @@ func (w *watchStream) next(ctx context.Context) ([]byte, error) {
 }
 
 // event encodes a watch event. Only a Table needs the cluster's lock.
-func (w *watchStream) event(e table.Event) ([]byte, error) {
+func (w *watchStream) event(e storage.Event) ([]byte, error) {
 	if w.view() != asTable {
 		return encode(watchEvent{Type: e.Type, Object: w.present(nil, e.Object())})
 	}
@@ -148,7 +148,7 @@ func (w *watchStream) bookmark(revision int64, annotations map[string]string) ([
 // A watchQueue holds the unsent events of one watch. It counts the events that the client has received, so that the
 // response to a write request can wait until the write's events have arrived (see flush).
 type watchQueue struct {
-	*table.Queue[table.Event]
+	*storage.Queue[storage.Event]
 	traffic *traffic
 	taken   int64 // the events that the stream has taken from the queue; used only by its reader
 
@@ -159,8 +159,8 @@ type watchQueue struct {
 // newWatchQueue returns an empty event queue for one watch. The queue stops if its reader falls too far behind.
 func (s *Server) newWatchQueue() *watchQueue {
 	const bounded = true
-	unconverted := func(e table.Event) table.Event { return e }
-	return &watchQueue{Queue: table.NewQueue(unconverted, bounded), traffic: &s.traffic}
+	unconverted := func(e storage.Event) storage.Event { return e }
+	return &watchQueue{Queue: storage.NewQueue(unconverted, bounded), traffic: &s.traffic}
 }
 
 // addWatch registers the event queue of a new watch. Later write requests wait briefly for the watch's client to
@@ -172,7 +172,7 @@ func (s *Server) addWatch(d *watchQueue) {
 }
 
 // Send adds an event to the queue.
-func (d *watchQueue) Send(e table.Event) {
+func (d *watchQueue) Send(e storage.Event) {
 	d.traffic.events.Add(1)
 	d.sent.Add(1)
 	d.Queue.Send(e)

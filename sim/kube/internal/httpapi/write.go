@@ -1,4 +1,4 @@
-package apiserver
+package httpapi
 
 import (
 	"cmp"
@@ -20,7 +20,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/jobsim/jobsim/sim/kube/internal/objects"
-	"github.com/jobsim/jobsim/sim/kube/internal/table"
+	"github.com/jobsim/jobsim/sim/kube/internal/storage"
 )
 
 func (r *request) create() (*response, error) {
@@ -305,7 +305,7 @@ func (r *request) deleteCollection() (*response, error) {
 		}
 	}
 	for _, o := range deleted {
-		if err := r.store.Delete(r.storage, table.KeyOf(o), opts); err != nil && !apierrors.IsNotFound(err) {
+		if err := r.store.Delete(r.storage, storage.KeyOf(o), opts); err != nil && !apierrors.IsNotFound(err) {
 			return nil, err
 		}
 	}

@@ -1,6 +1,6 @@
-// Package table holds the objects of one resource, with the history that watches and paged lists
+// Package storage holds the objects of one resource, with the history that watches and paged lists
 // need. The caller must serialize access to a [Table].
-package table
+package storage
 
 import (
 	"cmp"
