@@ -35,6 +35,13 @@ func TestMistakesInAnnotations(t *testing.T) {
 	}
 }
 
+func TestRunNotesAnInvalidImageThatItRuns(t *testing.T) {
+	for image, isNoted := range map[string]bool{"myImage": true, "app:": false, "app:1": false, "app:${TAG}": false} {
+		_, _, stderr := clitest.RunProgram(t, nil, jobWithImage(image))
+		assert.Equal(t, isNoted, strings.Contains(stderr, "The simulation assumes a valid image."), stderr)
+	}
+}
+
 func TestImagesUnderAKustomization(t *testing.T) {
 	const others = "---\n{apiVersion: v1, kind: ServiceAccount, metadata: {name: default}}\n" +
 		"---\n{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, " +

@@ -5,7 +5,9 @@ package podrules
 import (
 	"cmp"
 	"maps"
+	"slices"
 
+	"github.com/jobsim/jobsim/internal/k8s/image"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -95,4 +97,10 @@ func MaySelect(s *pod.Spec, node string, labels map[string]string) bool {
 		}}
 	}
 	return known.SelectsNode(node, labels)
+}
+
+// HasMistakenImage reports whether a container of the pod waits with InvalidImageName; see [image.IsMistake].
+func HasMistakenImage(s *pod.Spec) bool {
+	isMistake := func(c pod.Container) bool { return image.IsMistake(c.Image) }
+	return slices.ContainsFunc(s.InitContainers, isMistake) || slices.ContainsFunc(s.Containers, isMistake)
 }
