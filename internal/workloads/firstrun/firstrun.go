@@ -1,5 +1,5 @@
 // Package firstrun describes the first container runs of a Job, CronJob or Pod that has not been
-// created yet. It also holds what every entry point assumes about a container that nothing describes.
+// created yet.
 package firstrun
 
 import (
