@@ -22,7 +22,7 @@ type replacement struct {
 // replacedAfter returns the least time that a Job of o has until the next Job replaces it. It returns 0 if that does
 // not happen within the time limit of a run.
 func (s *Scenario) replacedAfter(o jobsim.Object) time.Duration {
-	gap := firstrun.ReplacedAfter(s.Config.CronJobController, o, cmp.Or(s.Config.Start, sim.DefaultStart))
+	gap, _ := firstrun.ReplacedAfter(s.Config.CronJobController, o, cmp.Or(s.Config.Start, sim.DefaultStart))
 	if gap > s.maxTime() {
 		return 0
 	}

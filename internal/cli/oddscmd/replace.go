@@ -22,8 +22,9 @@ import (
 
 // This file holds what the commands say about a CronJob's schedule, which matters only under concurrencyPolicy Replace.
 
-// replacedAfter returns the least time that a Job of o has until the next Job replaces it, or 0 if none does.
-func replacedAfter(cfg sim.Config, o jobsim.Object) time.Duration {
+// replacedAfter returns the least and the most time that a Job of o has until the next Job replaces it, or zeros if
+// none does.
+func replacedAfter(cfg sim.Config, o jobsim.Object) (least, most time.Duration) {
 	return firstrun.ReplacedAfter(cfg.CronJobController, o, cmp.Or(cfg.Start, sim.DefaultStart))
 }
 
@@ -34,8 +35,12 @@ func warnOfCronJobs(in *load.Input, e *cmdutil.Environment) {
 			continue
 		}
 		effect := "the schedule is ignored"
-		if gap := replacedAfter(in.Setup.Config(sim.Config{}), o); gap > 0 {
-			effect = "concurrencyPolicy: Replace ends it after " + legible.ShortDuration(gap) + ", the shortest gap of the schedule"
+		least, most := replacedAfter(in.Setup.Config(sim.Config{}), o)
+		if least > 0 {
+			effect = "concurrencyPolicy: Replace ends it after " + legible.ShortDuration(least) + ", the shortest gap of the schedule"
+		}
+		if most > least {
+			effect += "; other runs have up to " + legible.ShortDuration(most) + e.Either(", and jobsim cron simulates all of them", "")
 		}
 		e.Warn(fmt.Sprintf("cronjob %s: simulating one Job from its spec.jobTemplate; %s", firstrun.Name(o), effect))
 	}

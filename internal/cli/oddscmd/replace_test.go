@@ -48,6 +48,23 @@ func TestSweepUnderReplace(t *testing.T) {
 	assert.Contains(t, stderr, "Note: an unfinished run is stuck: ImagePullBackOff")
 }
 
+func TestUnevenGapsUnderReplace(t *testing.T) {
+	berlin := strings.Replace(cronJob("30 2 * * *", "Replace"), "concurrencyPolicy:", "timeZone: Europe/Berlin, concurrencyPolicy:", 1)
+	for name, test := range map[string]struct{ input, odds, warning string }{
+		"a clock change repeats the time": {berlin + doing("succeed after 90m"), "100%", "ends it after 24h"},
+		"a run outlasts a day":            {berlin + doing("succeed after 26h"), "0%", "ends it after 24h"},
+		"the hour ends early": {
+			input:   cronJob("*/7 * * * *", "Replace") + doing("succeed after 5m"),
+			odds:    "0%",
+			warning: "after 4m, the shortest gap of the schedule; other runs have up to 7m, and jobsim cron simulates all of them",
+		},
+	} {
+		_, out, stderr := clitest.OnFile(t, test.input, "sweep", "--runs=10")
+		assert.Regexp(t, "^"+test.odds+" of 10 runs completed", out, name)
+		assert.Contains(t, stderr, test.warning, name)
+	}
+}
+
 func TestChooseUnderReplace(t *testing.T) {
 	for name, input := range map[string]string{
 		"no time to retry": cronJob(hourly, "Replace") + doing("20% fail after 35m else succeed after 40m"),
