@@ -18,7 +18,7 @@ import (
 // warmUp is how long before the subject's first run the other CronJobs begin, at the least.
 const warmUp = 24 * time.Hour
 
-const noOldBacklog = "other CronJobs have no backlog that began over a day earlier"
+const noOldBacklog = "other CronJobs have no backlog that began over a day earlier, so jobsim suspends them until then"
 
 // skipEarlyRuns sets s.pauses, so that the cases leave out the runs of other CronJobs that are over before the
 // subject's first run. It simulates the warm-up to find the last period in which no Job was unfinished. If there is

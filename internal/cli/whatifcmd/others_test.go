@@ -37,7 +37,7 @@ const (
 	forbids     = "concurrencyPolicy: Forbid, "
 	withinHour  = "activeDeadlineSeconds: 3600, "
 	oneNode     = "nodes: [{name: a, cpu: 4}]"
-	oldBacklog  = "other CronJobs have no backlog that began over a day earlier"
+	oldBacklog  = "other CronJobs have no backlog that began over a day earlier, so jobsim suspends them until then"
 	idleFault   = ", faults: [{component: job-controller, verb: create, kind: Pod, until: 1s}]" // makes whatif simulate every run
 	onSaturdays = "0 6 * * 6"
 )
