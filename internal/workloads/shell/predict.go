@@ -1,7 +1,6 @@
 package shell
 
 import (
-	"math/bits"
 	"regexp"
 	"strings"
 
@@ -54,9 +53,6 @@ func (s outcomeSet) negated() outcomeSet {
 	}
 	return s
 }
-
-// hasSeveral reports whether the set has more than one outcome.
-func (s outcomeSet) hasSeveral() bool { return bits.OnesCount8(uint8(s)) > 1 }
 
 var (
 	// requiredVariable matches an expansion that ends the script if its variable is not set.
