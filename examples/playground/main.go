@@ -117,6 +117,9 @@ func compile() ([]byte, error) {
 	} {
 		args = append(args, "-gcflags=github.com/jobsim/jobsim/"+pattern+"=-l")
 	}
+	for _, pattern := range []string{"github.com/spf13/...", "go.yaml.in/...", "mvdan.cc/..."} {
+		args = append(args, "-gcflags="+pattern+"=-l")
+	}
 	if _, err := goTool(append(args, "github.com/jobsim/jobsim/examples/playground/wasm")...); err != nil {
 		return nil, err
 	}
