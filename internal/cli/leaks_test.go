@@ -26,6 +26,7 @@ var leakyContainers = []struct{ fields, want string }{
 	{`command: [sh, -c, "curl -f\nhttps://u:hunter2@host/ || true"]`, "ignoring the exit code of the command on line 2"},
 	{`command: [sh, -c, "echo $((a hunter2, 1))"]`, "line 1 of the script: not a valid arithmetic operator"},
 	{`command: [sh, -c, "login hunter2; sleep infinity"]`, "never-exits"},
+	{`command: [sh, -c, "tail -f /dev/null hunter2"]`, "never-exits"},
 	{`command: [sh, -c, "login hunter2; exit 1"]`, ""},
 	{`command: [sh, -c, "trap 'logout hunter2; exit 0' TERM; for a in $(list); do ./work; done"]`, ""},
 	{`command: [sh, -c, mysql, -phunter2]`, "the script never reads item 1 after it"},
@@ -38,6 +39,7 @@ var leakyContainers = []struct{ fields, want string }{
 	{`command: ["sh -c 'mysql -p$(P)'"], env: [{name: P, value: hunter2}]`, `there is no program named "sh -c ..."`},
 	{`env: [{name: URL, value: "pg://u:hunter2@$(HOST)"}, {name: HOST, value: hunter2}]`, "URL gets the same unexpanded text $(HOST)"},
 	{`image: "bot:hunter2@example.com/shop:1"`, `"...@example.com/shop:1" is not a valid image reference`},
+	{`image: "bot:p@hunter2@example.com/shop:1"`, `"...@example.com/shop:1" is not a valid image reference`},
 	{`image: "https://example.com/shop?token=hunter2"`, `"https://example.com/shop?..." is not a valid image reference`},
 }
 
@@ -76,6 +78,15 @@ func TestReportsKeepTheSecretsOfContainers(t *testing.T) {
 	}
 }
 
+// An image with a placeholder counts as valid, so the cases try to pull it.
+func TestFailedPullKeepsTheSecretOfAnImage(t *testing.T) {
+	for _, image := range []string{"to@hunter2@example.com/shop", "example.com/shop?token=hunter2*"} {
+		clitest.InDirectory(t, jobWithContainer("a", fmt.Sprintf("image: %q", image)))
+		assertKeepsSecret(t, "whatif in.yaml --only pull,bad-image -o json")
+		assert.Contains(t, assertKeepsSecret(t, "whatif in.yaml --case bad-image"), "example.com/shop")
+	}
+}
+
 func TestReportsKeepTheValuesForHelm(t *testing.T) {
 	clitest.NeedProgram(t, "helm")
 	clitest.InRepository(t, map[string]string{
@@ -89,20 +100,42 @@ func TestReportsKeepTheValuesForHelm(t *testing.T) {
 	}
 
 	t.Run("a printed command works once it is filled in", func(t *testing.T) {
+		const mark = "(FILL-IN-HIDDEN-VALUE-IN-SINGLE-QUOTES)"
 		assertKeepsSecret(t, whatif+plantedSecret+" -o json")
 		_, stdout, _ := clitest.Invoke(strings.Fields(whatif + plantedSecret + " -o json")...)
 		var command string
 		require.NoError(t, json.Unmarshal([]byte(regexp.MustCompile(`"jobsim whatif [^"]*"`).FindString(stdout)), &command))
-		assert.Contains(t, command, "--helm-arg=--set=backup=true --helm-arg=--set=password=(FILL-IN-HIDDEN-VALUE)")
-		if sh, err := exec.LookPath("sh"); err == nil {
-			assert.Error(t, exec.Command(sh, "-n", "-c", command).Run(), "a shell must refuse the command as it is")
-		}
-		assertKeepsSecret(t, strings.NewReplacer("jobsim ", "", "(FILL-IN-HIDDEN-VALUE)", plantedSecret).Replace(command))
+		assert.Contains(t, command, "--helm-arg=--set=backup=true --helm-arg=--set=password="+mark)
+		assertKeepsSecret(t, strings.NewReplacer("jobsim ", "", mark, plantedSecret).Replace(command))
+
+		clitest.NeedProgram(t, "sh")
+		assert.Error(t, exec.Command("sh", "-n", "-c", command).Run(), "a shell must refuse the command as it is")
+		words, err := exec.Command("sh", "-c", `printf '%s\n' `+strings.ReplaceAll(command, mark, "'a&b c$d'")).Output()
+		require.NoError(t, err)
+		assert.Contains(t, strings.Split(string(words), "\n"), "--helm-arg=--set=password=a&b c$d")
 	})
 
-	for value, want := range map[string]string{"hunter2x": "wrong password (hidden)", "a,hunter2": `key "(hidden)" has no value`} {
+	const badKey = `key "(hidden)" has no value`
+	for value, want := range map[string]string{"hunter2x": "wrong password (hidden)", "a,hunter2": badKey, "a,hun-ter": badKey} {
 		_, stdout, stderr := clitest.Invoke("lint", "shop", "--helm-arg=--set=password="+value)
 		assert.Contains(t, stdout+stderr, want)
+		assert.NotContains(t, stdout+stderr, plantedSecret)
+	}
+}
+
+func TestHelmErrorsKeepAChangedValue(t *testing.T) {
+	clitest.NeedProgram(t, "helm")
+	const printsEachForm = `{{ $p := .Values.p }}{{ fail (printf "bad %q %s %s %s %s!" $p (toJson $p) (urlquery $p) (upper $p) (b64enc $p)) }}`
+	for _, c := range []struct{ template, value, want string }{
+		{"p: {{ .Values.p }}", "*hunter2", "unknown anchor '(hidden)' referenced"},
+		{"p: {{ .Values.p }}", "*hunter2#x", "did not find expected alphabetic or numeric character"},
+		{printsEachForm, `Zq9"&pwX`, `bad "(hidden)" "(hidden)" (hidden) (hidden) (hidden)!`},
+	} {
+		clitest.InRepository(t, map[string]string{
+			"Chart.yaml": "{apiVersion: v2, name: shop, version: 1.0.0}", "templates/a.yaml": c.template, "templates/job.yaml": clitest.PayJob(""),
+		})
+		_, stdout, stderr := clitest.Invoke("lint", ".", "--helm-arg=--set-literal=p="+c.value)
+		assert.Contains(t, stdout+stderr, c.want)
 		assert.NotContains(t, stdout+stderr, plantedSecret)
 	}
 }

@@ -16,6 +16,7 @@ func TestInvalidImage(t *testing.T) {
 		form: {
 			"/app:1", "example.com//app", "ghcr.io/MyTeam/app", "https://example.com/app", "app:1:2", "app:1.2e+06",
 			"app:1-SNAPSHOT+3", "app:feature/a", "app@sha256:", "app@",
+			"u:p@ss@example.com/a:1", "u:pa$$@example.com/a", "https://u:SECRET@localhost:5000/a", "me@example.com:p#w@example.com/a",
 		},
 		"add the image's name": {":latest", ":"},
 		unset:                  {"app:<nil>", "app:<no value>", "app:%!s(float64=1.2)"},
@@ -24,6 +25,7 @@ func TestInvalidImage(t *testing.T) {
 			"${REGISTRY}/app:", "app:{{ .tag }}", "app:$1", "<image>", "{image}", "[image]", "((image))", "%image%", "#image#", "***/app",
 			"__image__", "@image@", "example.com/...", "_", "ko://example.com/cmd/App", "//app:image",
 			"IMAGE", "gcr.io/MY_PROJECT/app:1", "app@DIGEST", "app@sha256:replace-me",
+			"app:@tag@", "@registry@/app:@tag@", "example.com:5000/@org@team/app", "@prefix@example.com/app", "ko://example.com/a@v1.2/cmd",
 		},
 	} {
 		for _, image := range images {

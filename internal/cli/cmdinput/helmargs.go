@@ -1,6 +1,7 @@
 package cmdinput
 
 import (
+	"encoding/base64"
 	"regexp"
 	"slices"
 	"strings"
@@ -11,7 +12,8 @@ import (
 // This file keeps the values of --helm-arg out of reports, because they can hold passwords.
 
 // hiddenValue stands for a value in a printed command. A shell refuses the parentheses until the reader has replaced it.
-const hiddenValue = "(FILL-IN-HIDDEN-VALUE)"
+// The mark itself says how to fill it in, because JSON and SARIF have no room for advice beside a command.
+const hiddenValue = "(FILL-IN-HIDDEN-VALUE-IN-SINGLE-QUOTES)"
 
 // publicHelmFlags lists the flags of helm template whose values describe the release or the cluster, or name files.
 var publicHelmFlags = strings.Fields(`--name-template --namespace -n --kube-version --api-versions -a --show-only -s --values -f --set-file`)
@@ -24,6 +26,8 @@ var (
 	helmValue = regexp.MustCompile(`(?s)^(\{[^}]*\}|(\\.|[^,])*)`)
 	// publicValue matches a value that is too simple to be a secret.
 	publicValue = regexp.MustCompile(`^(true|false|null|\d{0,3})$`)
+	// alphanumeric matches the pieces of a value that quoting and escaping leave as they are.
+	alphanumeric = regexp.MustCompile(`[\pL\pN]+`)
 )
 
 // An argPart is a piece of an argument for Helm.
@@ -87,14 +91,40 @@ func quoteHelmArg(parts []argPart) (quoted string) {
 // hideHelmValues returns a message from Helm without the hidden parts of the arguments. Helm may quote only a piece
 // of a value, such as the text after a comma.
 func hideHelmValues(message string, args []string) string {
-	const shortestPiece = 4 // a shorter piece would match parts of other words
 	isSeparator := func(r rune) bool { return strings.ContainsRune(`,=:@/\"{}[] `, r) }
+	var patterns []string
 	for _, part := range slices.Concat(splitHelmArgs(args)...) {
-		for _, piece := range append([]string{part.text}, strings.FieldsFunc(part.text, isSeparator)...) {
-			if part.isHidden && len(piece) >= shortestPiece {
-				message = strings.ReplaceAll(message, piece, "(hidden)")
-			}
+		if !part.isHidden {
+			continue
+		}
+		for _, piece := range append(strings.FieldsFunc(part.text, isSeparator), part.text) {
+			patterns = append(patterns, formsOf(piece)...)
 		}
 	}
-	return message
+	if len(patterns) == 0 {
+		return message
+	}
+	anyForm, err := regexp.Compile("(?is)" + strings.Join(patterns, "|"))
+	if err != nil { // a value is too long for a pattern, or is not valid UTF-8
+		return "(hidden)"
+	}
+	anyForm.Longest()
+	return anyForm.ReplaceAllLiteralString(message, "(hidden)")
+}
+
+// formsOf returns patterns for the ways in which a message may show a value: as it is, in base64, with its symbols
+// escaped, or as only one of its words.
+func formsOf(value string) (patterns []string) {
+	const (
+		shortest = 4                                      // a shorter text would match parts of other words
+		symbols  = `([^\pL\pN]|\\\w{1,9}|%\w\w|&#?\w+;)+` // as they are, or escaped for Go, JSON, a URL or HTML
+	)
+	words := alphanumeric.FindAllString(value, -1)
+	if len(strings.Join(words, "")) >= shortest {
+		patterns = append(patterns, strings.Join(words, symbols))
+	}
+	if len(value) >= shortest {
+		patterns = append(patterns, regexp.QuoteMeta(value), regexp.QuoteMeta(base64.StdEncoding.EncodeToString([]byte(value))))
+	}
+	return append(patterns, slices.DeleteFunc(words, func(word string) bool { return len(word) < shortest })...)
 }

@@ -63,13 +63,13 @@ func (sh *shell) assumeOptions(letters string) {
 
 // assumeTailFiles records the assumption that the files of a "tail -f" command exist, because tail
 // would otherwise exit instead of running forever. It records nothing for another program, or if an
-// option such as -F makes tail wait for missing files.
+// option such as -F makes tail wait for missing files, or if tail also follows /dev/null.
 func (sh *shell) assumeTailFiles(words []string) {
-	if programName(words[0]) != "tail" || slices.ContainsFunc(words, tailRetries.MatchString) {
+	if programName(words[0]) != "tail" || slices.ContainsFunc(words, tailRetries.MatchString) || slices.Contains(words, "/dev/null") {
 		return
 	}
 	for _, word := range words[1:] {
-		if !tailOption.MatchString(word) && word != "/dev/null" {
+		if !tailOption.MatchString(word) {
 			sh.assume(word + " exists (without a file, tail exits with 1)")
 		}
 	}
