@@ -207,3 +207,65 @@ func TestEachNameOfAKustomizationMarksItsPatches(t *testing.T) {
 		assert.Regexp(t, "Warning: skipped documents .*whole.yaml", output)
 	}
 }
+
+func TestScriptThatMaySurviveAFileWithoutExecuteBit(t *testing.T) {
+	const (
+		fatal    = "error"
+		doubtful = "note"
+		handled  = ""
+	)
+	for script, want := range map[string]string{
+		"/s/r.sh":                          fatal,
+		"/s/r.sh && /app/work":             fatal,
+		"set -e; /s/r.sh; /app/work":       fatal,
+		"/s/r.sh || { echo no; exit 1; }":  fatal,
+		"exec /s/r.sh || true":             fatal,
+		"/s/a.sh || true; /s/r.sh":         fatal,
+		"/s/a.sh; exec /s/r.sh":            fatal,
+		"/s/r.sh; /app/work":               doubtful,
+		"/s/r.sh; c=$?; /app/end; exit $c": doubtful,
+		"/s/r.sh || sh /s/r.sh":            handled,
+		"/s/r.sh || true; /app/work":       handled,
+		"set -e; /s/r.sh || :; /app/work":  handled,
+	} {
+		t.Run(script, func(t *testing.T) {
+			container := "command: [sh, -c, '" + script + "'], volumeMounts: [{name: s, mountPath: /s}],"
+			clitest.InDirectory(t, clitest.JobWith("", "volumes: [{name: s, configMap: {name: s}}],", container))
+			status, output := outcomeOf("lint in.yaml")
+			assert.Equal(t, want == fatal, status != 0, output)
+			assert.Equal(t, want != handled, strings.Contains(output, "cannot run /s/r.sh"), output)
+			status, output = outcomeOf("whatif in.yaml --fail-on critical --only drain")
+			assert.Equal(t, want == fatal, status != 0, output)
+			status, output = outcomeOf(gate)
+			assert.Equal(t, want != handled, status != 0, output)
+		})
+	}
+}
+
+func TestQuotaThatRefusesTheObjectItself(t *testing.T) {
+	other := strings.Replace(clitest.PayCronJob("concurrencyPolicy: Forbid,", ""), "metadata: {", "metadata: {namespace: other, ", 1)
+	for resource, object := range map[string]string{
+		"count/jobs.batch":     clitest.PayJob(""),
+		"count/cronjobs.batch": clitest.PayCronJob("concurrencyPolicy: Replace,", ""),
+	} {
+		quota := "\n---\n{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {hard: {" + resource + ": "
+		clitest.InRepository(t, files{"a.yaml": object + quota + "0}}}", "b.yaml": other})
+		const bothFiles = "whatif -R . --fail-on critical -o github"
+		assertVerdict(t, bothFiles, "file=a.yaml")
+		assertVerdict(t, bothFiles, "limited: "+resource+"=0")
+		assertVerdict(t, bothFiles, "file=b.yaml")
+		for _, flags := range []string{"", "--case none", "-o json", "-o diff --fail-on critical"} {
+			status, output := outcomeOf("whatif a.yaml " + flags)
+			assert.NotEqual(t, 2, status, "%s: %s", flags, output)
+		}
+
+		const sharedCluster = "\n---\n{apiVersion: jobsim.dev/v1alpha1, kind: Cluster, nodes: [{name: east}, {name: west}]}"
+		clitest.InRepository(t, files{"a.yaml": object + quota + "0}}}" + sharedCluster, "b.yaml": other})
+		assertVerdict(t, bothFiles, "refuses to create it")
+		assertVerdict(t, bothFiles, "blocks all later runs")
+		assertVerdict(t, gate, "cannot run beside the other objects")
+
+		clitest.InRepository(t, files{"a.yaml": object + quota + "10}}}"})
+		assertVerdict(t, gate, "")
+	}
+}

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stretchr/testify/assert"
+
 	"github.com/jobsim/jobsim/sim/lint"
 )
 
@@ -127,5 +129,15 @@ func TestNotExecutable(t *testing.T) {
 		{scripts, "command: [sh, -c, '. /v/run']" + inV, ""},
 	} {
 		expect(t, lint.NotExecutable, c.want, jobText("", "volumes: [{name: other, emptyDir: {}}, {name: v, "+c.volume+"}], "+mainWith(c.container)))
+	}
+}
+
+func TestSidecarWithoutExecuteBit(t *testing.T) {
+	for command, want := range map[string]string{
+		"[/v/run]":         "error not-executable volumes[0].configMap",
+		"[sh, -c, /v/run]": "note not-executable initContainers[0].command",
+	} {
+		sidecar := "initContainers: [{name: s, image: app, restartPolicy: Always, command: " + command + ", volumeMounts: [{name: v, mountPath: /v}]}], "
+		assert.Equal(t, want, brief(t, lint.Checker{}, jobText("", "volumes: [{name: v, configMap: {name: s}}], "+sidecar+app)))
 	}
 }

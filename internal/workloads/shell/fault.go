@@ -21,6 +21,8 @@ var (
 	flagWithTrailingText = regexp.MustCompile(`^-[a-zA-Z]+\s`)
 	looksLikeScript      = regexp.MustCompile(`^[^-+{][^\s{]*[\s;|&]`)
 	envReference         = regexp.MustCompile(`\$\([A-Z_][A-Z\d_]*\)`)
+	// programWithFlag matches a command line with a flag. A file's name may have a space, but not such a word.
+	programWithFlag = regexp.MustCompile(`^[\w./-]+\s(.*\s)?--?[a-zA-Z]`)
 	// hasOwnSyntax matches the words of a command line in which shell operators may mean something.
 	hasOwnSyntax = regexp.MustCompile(`(?i)^(\S*/)?(ssh|watch|parallel|expr|cmd|powershell|pwsh)$|\.exe\b|^\w:\\|^-\w*c$|\{\{`)
 	// readsArguments matches a script that may use the words after it, or that is only a reference.
@@ -127,9 +129,10 @@ func programNameFault(words []string, programIndex int) (Fault, bool) {
 	mayBeValid := hasOwnSyntax.MatchString(name) // such as a Windows path or a {{ template }}
 	if hasSpace && !mayBeValid {
 		return Fault{
-			Word:     programIndex,
-			Problem:  "the program's name has a space; make each word an item of the list, or use sh -c",
-			Evidence: fmt.Sprintf("Kubernetes does not split %.60q", abridge(name)),
+			Word:      programIndex,
+			Problem:   "the program's name has a space; make each word an item of the list, or use sh -c",
+			Evidence:  fmt.Sprintf("Kubernetes does not split %.60q", abridge(name)),
+			IsCertain: programWithFlag.MatchString(name),
 		}, true
 	}
 	return Fault{}, false

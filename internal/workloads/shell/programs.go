@@ -10,33 +10,60 @@ import (
 	"github.com/jobsim/jobsim/pod"
 )
 
-// Programs returns the absolute paths of the files that the container's command executes. It leaves out
-// programs that are looked up in PATH, and those that a script runs in a condition, loop or function.
-func Programs(c *pod.Container) (files []string) {
+// A Program is a file that a container's command executes.
+type Program struct {
+	Path string // absolute
+	// IsVital is true if the pod cannot succeed unless the program starts.
+	IsVital bool
+}
+
+// Programs returns the files that the container's command executes. It leaves out programs that are looked up in
+// PATH, those that a script runs in a condition, loop or function, and those for which it has a fallback after ||.
+func Programs(c *pod.Container) (programs []Program) {
 	words := commandLine(c)
 	programIndex := indexProgram(words)
 	if programIndex < 0 || !hasWholeCommand(c) {
 		return nil
 	}
 	folder := c.WorkingDir // "" if it is unknown
-	calls := [][]string{words[programIndex:]}
-	if shellName.MatchString(words[programIndex]) {
-		calls = certainCalls(words[programIndex+1:])
+	shellArgs := words[programIndex+1:]
+	calls := []call{{words: words[programIndex:], isExec: true}}
+	isScript := shellName.MatchString(words[programIndex])
+	if isScript {
+		calls = certainCalls(shellArgs)
 	}
 	for _, call := range calls {
-		switch program := call[0]; {
-		case program == "cd":
+		name, file := call.words[0], ""
+		switch {
+		case name == "cd":
 			folder = ""
-			if len(call) == 2 && path.IsAbs(call[1]) {
-				folder = call[1]
+			if len(call.words) == 2 && path.IsAbs(call.words[1]) {
+				folder = call.words[1]
 			}
-		case path.IsAbs(program):
-			files = append(files, path.Clean(program))
-		case strings.Contains(program, "/") && folder != "":
-			files = append(files, path.Join(folder, program))
+			continue
+		case path.IsAbs(name):
+			file = path.Clean(name)
+		case strings.Contains(name, "/") && folder != "":
+			file = path.Join(folder, name)
+		default:
+			continue
+		}
+		if failsContainer := call.isExec || failsWithout(name, c, shellArgs); failsContainer || !call.hasFallback {
+			isStartedSidecar := isScript && c.IsSidecar() // its shell starts, and its exit code fails no pod
+			programs = append(programs, Program{Path: file, IsVital: failsContainer && !isStartedSidecar})
 		}
 	}
-	return files
+	return programs
+}
+
+// failsWithout reports whether the container's shell is certain to exit with an error if the named program always
+// fails. shellArgs holds the shell's arguments, which must have a valid script.
+func failsWithout(program string, c *pod.Container, shellArgs []string) bool {
+	sh := &shell{container: c, firstStep: &Trace{}, functions: map[string]outcomeSet{program: fails}}
+	sh.script = sh.scriptAndArguments(shellArgs)[0]
+	sh.turnOffOption(scriptFlag)
+	sh.turnOffOption(loginFlag)
+	return sh.newPredictor().predictScript(statementsOf(shellArgs)) == exitsWithError
 }
 
 // preparations lists commands that leave no process behind.
@@ -79,23 +106,35 @@ func statementsOf(shellArgs []string) []*syntax.Stmt {
 	return file.Stmts
 }
 
-// certainCalls returns the words of the simple commands that a shell with the given arguments runs if
-// nothing fails. A word that is not a literal is "".
-func certainCalls(shellArgs []string) (calls [][]string) {
+// A call is a simple command of a script.
+type call struct {
+	words       []string // a word that is not a literal is ""
+	isExec      bool     // the program replaces the shell
+	hasFallback bool     // the call is on the left of ||
+}
+
+// certainCalls returns the simple commands that a shell with the given arguments runs if nothing fails.
+func certainCalls(shellArgs []string) (calls []call) {
 	for _, statement := range statementsOf(shellArgs) {
 		for _, s := range certainParts(statement, true) {
 			if programOf(s) == "" {
 				continue
 			}
-			call := append([]string{programOf(s)}, argumentsOf(s)...)
-			if call[0] == "exec" && len(call) > 1 {
-				call = call[1:]
+			c := call{words: append([]string{programOf(s)}, argumentsOf(s)...), hasFallback: hasFallback(statement, s)}
+			if c.words[0] == "exec" && len(c.words) > 1 {
+				c.words, c.isExec = c.words[1:], true
 			}
-			if call[0] == "[" || call[0] == "test" { // the rest of the statement depends on a condition
+			if c.words[0] == "[" || c.words[0] == "test" { // the rest of the statement depends on a condition
 				break
 			}
-			calls = append(calls, call)
+			calls = append(calls, c)
 		}
 	}
 	return calls
+}
+
+// hasFallback reports whether the operator || follows part in a statement such as "a && b || c".
+func hasFallback(statement, part *syntax.Stmt) bool {
+	cmd, isBinary := statement.Cmd.(*syntax.BinaryCmd)
+	return isBinary && cmd.OpPos.After(part.Pos()) && (cmd.Op == syntax.OrStmt || hasFallback(cmd.X, part))
 }
