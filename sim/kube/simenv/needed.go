@@ -69,10 +69,11 @@ func (j judgment) successOfNeededJobs() {
 	if len(missing) == 0 {
 		return
 	}
-	reason := "Success needs each Job that exists at the first report of the undisturbed run, and succeeds in that run. " +
-		"If some Jobs are optional, set Scenario.AnyJob."
+	reason := "Success needs each Job that exists at the first report of the undisturbed run, and succeeds in that run."
 	if j.x.AllJobs {
 		reason = "Scenario.AllJobs says that success needs every Job."
+	} else if !slices.ContainsFunc(j.jobs, (*jobRecord).isRemovedByCluster) { // AnyJob would hide a client that trusts a missing Job
+		reason += " Wait until each has succeeded. If some Jobs are optional, set Scenario.AnyJob."
 	}
 	j.fail(verdictFalseSuccess, j.describeReport()+", but neither Job "+missing[0].Name+" of the undisturbed run nor a retry of it had succeeded.", reason)
 }

@@ -83,3 +83,19 @@ func TestJobOfAnotherResourceIsNotNeeded(t *testing.T) {
 	search(t, "fixed/another-owner", "none failed", ownedBy("other"))
 	search(t, "bug/the-same-owner", "neither Job b ", ownedBy("task"))
 }
+
+func TestFalseSuccessNamesTheRightOneOfEqualJobs(t *testing.T) {
+	equal := func(j *batchv1.Job) {
+		j.Spec.Template.Spec.Containers[0].Args = nil
+		j.Spec.TTLSecondsAfterFinished = new(int32(0))
+	}
+	trustsGoneJobs := func(r *round) string { return both(r.once("a", done), r.once("b", done)) }
+	report := search(t, "bug/gone", "neither Job a ", operator{only: "fail-always@0s:job=a", job: equal, step: trustsGoneJobs})
+	assert.NotContains(t, report, "AnyJob", "that field would hide the bug")
+
+	equalSpec := func(j *batchv1.Job) { j.Spec.Template.Spec.Containers[0].Args = nil }
+	ignoresFirst := func(r *round) string { r.run("a"); return r.run("b") }
+	search(t, "bug/ignores-first", "neither Job a ", operator{only: "fail-always", job: equalSpec, step: ignoresFirst})
+	search(t, "bug/ignores-second", "neither Job b ", operator{only: "fail-always", job: equalSpec, step: ignoresSecond})
+	search(t, "fixed/needs-both", "", operator{only: "fail-always", job: equalSpec, step: needsBoth})
+}
