@@ -85,6 +85,10 @@ func unsimulatedBudgets(j jobsim.Object, peers []*inventory.Object, policies []p
 		if o.Budget == nil || o.IsUnfilled || !o.MayBeIn(j.GetObjectMeta().Namespace) {
 			continue
 		}
+		// If only one of the two states a namespace, only the labels can show that the budget is meant for the Job.
+		if o.Namespace != j.GetObjectMeta().Namespace && o.Budget.Selector.Matches(nil) {
+			continue
+		}
 		isSame := func(b *policy.PodDisruptionBudget) bool { return b.Name == o.Name }
 		if o.Budget.Selector.Matches(whatif.PodLabelsOf(j)) && !slices.ContainsFunc(whatif.BudgetsOf(j, policies), isSame) {
 			found = append(found, o)

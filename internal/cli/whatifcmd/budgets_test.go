@@ -170,3 +170,14 @@ func TestDrainStepKeepsItsErrorForSeveralBudgets(t *testing.T) {
 	assert.NotZero(t, status)
 	assert.Contains(t, stderr, "more than one PodDisruptionBudget")
 }
+
+func TestBudgetOfAnUnclearNamespace(t *testing.T) {
+	anywhere := strings.NewReplacer("namespace: shop", "labels: {}").Replace
+	for _, input := range []string{anywhere(shopJob) + keepOne, shopJob + anywhere(keepOne)} {
+		clitest.InDirectory(t, input)
+		assert.Equal(t, "not-checked", quickVerdicts(t, "in.yaml"))
+		assert.Equal(t, blocksDrain, quickVerdicts(t, "in.yaml -n shop"))
+	}
+	clitest.InDirectory(t, anywhere(shopJob)+budget("all", "minAvailable: 1", ""))
+	assert.Empty(t, quickVerdicts(t, "in.yaml"))
+}
