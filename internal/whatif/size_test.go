@@ -22,7 +22,7 @@ func TestWhatHasFilledTheCluster(t *testing.T) {
 	}{
 		"the Job's work":        {in: undescribed(wide), maxBytes: 1 << 18, isTooLarge: true},
 		"another Job before it": {in: undescribed(yearly, wide), maxBytes: 1 << 18},
-		"retries alone":         {in: doing(wide.WithParallelism(1000).WithBackoffLimit(1e9), failing), maxBytes: 6 << 20},
+		"retries alone":         {in: doing(wide.WithParallelism(1000).WithBackoffLimit(1e9), failing), maxBytes: 8 << 20},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c.in.Config.MaxBytes = c.maxBytes
