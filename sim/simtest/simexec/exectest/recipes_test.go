@@ -50,8 +50,9 @@ func TestClientGo(t *testing.T) {
 			assert.Equal(t, job.Complete, r.Status)
 			list, err := configMaps.List(t.Context(), metav1.ListOptions{})
 			require.NoError(t, err)
-			require.Len(t, list.Items, 1)
-			assert.Equal(t, "new", list.Items[0].Name)
+			require.Len(t, list.Items, 2)
+			assert.Equal(t, "kube-root-ca.crt", list.Items[0].Name) // every namespace has it
+			assert.Equal(t, "new", list.Items[1].Name)
 		}}
 	})
 }
