@@ -113,10 +113,16 @@ func BenchmarkRealisticJobs(b *testing.B) {
 	wide := realisticJob("tiles", "backoffLimit: 0, completionMode: Indexed, completions: 120, parallelism: 50, ", tilesScript)
 	minutely := strings.NewReplacer("@hourly", "* * * * *", "{name: poll}", "{name: poll, annotations: {jobsim.dev/run-time: 75m}}").
 		Replace(realisticCronJob("poll", "schedule: '@hourly', ", "", tilesScript))
+	onNodes := realisticCronJob("audit", "schedule: '0 5 1 12 *', concurrencyPolicy: Forbid, ", "", tilesScript) + "---\n" +
+		realisticCronJob("poll", "schedule: '*/5 * * * *', ", "activeDeadlineSeconds: 200, ", tilesScript) +
+		clitest.ClusterDocument("nodes: [{name: a}, {name: b}, {name: c}]")
+	huge := realisticJob("tiles", "completionMode: Indexed, completions: 100000, parallelism: 100, ", tilesScript)
 	for _, c := range []struct {
 		name, input, flag string
 		status            int
 	}{
+		{"critical gate on listed nodes", onNodes, "--fail-on=critical", 1},
+		{"critical gate on 100000 indexes", huge, "--fail-on=critical", 0},
 		{"critical gate on 200", differentJobs(200), "--fail-on=critical", 1},
 		{"serious gate on 10", differentJobs(10), "--fail-on=serious", 1},
 		{"report on one pod", realisticJob("tiles", "backoffLimit: 0, ", tilesScript), "--output=text", 0},
