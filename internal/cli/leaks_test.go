@@ -128,6 +128,7 @@ func TestHelmErrorsKeepAChangedValue(t *testing.T) {
 	const printsEachForm = `{{ $p := .Values.p }}{{ fail (printf "bad %q %s %s %s %s!" $p (toJson $p) (urlquery $p) (upper $p) (b64enc $p)) }}`
 	for _, c := range []struct{ template, value, want string }{
 		{"p: {{ .Values.p }}", "*hunter2", "unknown anchor '(hidden)' referenced"},
+		{"p: {{ .Values.p }}", "*" + strings.Repeat("hunter2", 1000), "run helm template to see it"},
 		{"p: {{ .Values.p }}", "*hunter2#x", "did not find expected alphabetic or numeric character"},
 		{printsEachForm, `Zq9"&pwX`, `bad "(hidden)" "(hidden)" (hidden) (hidden) (hidden)!`},
 	} {

@@ -91,11 +91,18 @@ func quoteHelmArg(parts []argPart) (quoted string) {
 // hideHelmValues returns a message from Helm without the hidden parts of the arguments. Helm may quote only a piece
 // of a value, such as the text after a comma.
 func hideHelmValues(message string, args []string) string {
+	const (
+		maxBytes  = 4 << 10 // the search takes time in proportion to the length of a value
+		allHidden = "(hidden, because it may quote a value of --helm-arg; run helm template to see it)"
+	)
 	isSeparator := func(r rune) bool { return strings.ContainsRune(`,=:@/\"{}[] `, r) }
 	var patterns []string
 	for _, part := range slices.Concat(splitHelmArgs(args)...) {
 		if !part.isHidden {
 			continue
+		}
+		if len(part.text) > maxBytes {
+			return allHidden
 		}
 		for _, piece := range append(strings.FieldsFunc(part.text, isSeparator), part.text) {
 			patterns = append(patterns, formsOf(piece)...)
@@ -105,8 +112,8 @@ func hideHelmValues(message string, args []string) string {
 		return message
 	}
 	anyForm, err := regexp.Compile("(?is)" + strings.Join(patterns, "|"))
-	if err != nil { // a value is too long for a pattern, or is not valid UTF-8
-		return "(hidden)"
+	if err != nil { // a value is not valid UTF-8
+		return allHidden
 	}
 	anyForm.Longest()
 	return anyForm.ReplaceAllLiteralString(message, "(hidden)")
