@@ -21,15 +21,14 @@ import (
 // BenchmarkBoth runs the same Job in jobsim and in the real controller with the real registries, and reports
 // the ratio of processor time per pod. Pods run for 5 s, and every tenth fails. No trace is recorded.
 func BenchmarkBoth(b *testing.B) {
-	const pods = 1000
-	for _, parallelism := range []int32{20, 100} {
-		b.Run(fmt.Sprintf("parallelism=%d", parallelism), func(b *testing.B) {
-			s := large(pods, parallelism)
+	for _, size := range []struct{ pods, parallelism int32 }{{100, 20}, {1000, 20}, {1000, 100}, {5000, 100}} {
+		b.Run(fmt.Sprintf("pods=%d/parallelism=%d", size.pods, size.parallelism), func(b *testing.B) {
+			s := large(size.pods, size.parallelism)
 			cost := func(succeeded func(*testing.B, *scenario.Scenario) int) float64 {
 				runtime.GC()
 				before := cputime.Used()
 				require.EqualValues(b, *s.Job.Spec.Completions, succeeded(b, s))
-				return float64(cputime.Used()-before) / pods
+				return float64(cputime.Used()-before) / float64(size.pods)
 			}
 			var real, simulated float64
 			for b.Loop() {
