@@ -6,8 +6,8 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/k8s/crontimes"
 	"github.com/jobsim/jobsim/internal/search/casetest"
-	"github.com/jobsim/jobsim/internal/workloads/firstrun"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
@@ -111,7 +111,7 @@ func (cr *caseRun) planSequel() {
 		}
 	})
 	scheduledAfter := func(t time.Time, n int) []time.Time {
-		return firstrun.Scheduled(cr.config.CronJobController, cr.cronJob(), t, t.Add(sim.DefaultMaxTime/2), n)
+		return crontimes.Scheduled(cr.config.CronJobController, cr.cronJob(), t, t.Add(sim.DefaultMaxTime/2), n)
 	}
 	times := append([]time.Time{c.Now()}, scheduledAfter(c.Now(), sequelRuns+1)...)
 	last := times[len(times)-1]

@@ -1,4 +1,4 @@
-package firstrun
+package crontimes
 
 import (
 	"maps"
