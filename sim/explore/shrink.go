@@ -29,11 +29,12 @@ func (cs caseSpec) smallerCases() []caseSpec {
 	if len(cs.injections) > 1 {
 		for i := range cs.injections {
 			others := slices.Concat(cs.injections[:i], cs.injections[i+1:])
-			smaller = append(smaller, caseSpec{injections: others, ignoreTerm: cs.ignoreTerm, variant: cs.variant})
+			smaller = append(smaller, cs.with(others))
 		}
 	}
 	if cs.ignoreTerm {
-		smaller = append(smaller, caseSpec{injections: cs.injections, variant: cs.variant})
+		cs.ignoreTerm = false
+		smaller = append(smaller, cs)
 	}
 	return smaller
 }
@@ -43,7 +44,7 @@ func (cs caseSpec) smallerCases() []caseSpec {
 // the next disruption can happen. It skips a disruption that cannot happen, and stops as soon as a run
 // fails. It returns the trial of the last run.
 func (x *explorer) tryEarliest(cs caseSpec) *Trial {
-	t := x.try(caseSpec{ignoreTerm: cs.ignoreTerm, variant: cs.variant})
+	t := x.try(cs.with(nil))
 	for _, inj := range cs.injections {
 		if t.err != nil {
 			break
