@@ -41,17 +41,22 @@ func (s *Spec) QOSClass() string {
 
 // completeResources returns the pod's own resources with the API server's defaults. If every container
 // limits a resource and the pod does not, the pod's limit is the containers' total, but at least the pod's
-// request (upstream: DefaultPodLevelResources).
+// request. For huge pages that the pod does not request, one container is enough (upstream: DefaultPodLevelResources).
 func (s *Spec) completeResources(own *ResourceRequirements) *ResourceRequirements {
+	isForContainers := func(name string, _ Quantity) bool { return !isPodLevel(name) }
 	requests := s.Requests()
+	maps.DeleteFunc(requests, isForContainers)
 	limits := s.aggregate(func(c *Container) ResourceList { return c.Resources.Limits })
+	maps.DeleteFunc(limits, isForContainers)
 	limits.raise(requests)
 	for c := range s.containers(field.Unwritten) {
 		maps.DeleteFunc(limits, func(name string, _ Quantity) bool {
 			_, isLimited := c.Resources.Limits[name]
-			return !isLimited
+			_, isRequested := own.Requests[name]
+			return !isLimited && (isRequested || !isHugePages(name))
 		})
 	}
+	maps.Copy(requests, own.Requests)
 	maps.Copy(limits, own.Limits)
 	return &ResourceRequirements{Requests: requests, Limits: limits}
 }
