@@ -81,9 +81,10 @@ func (n *Node) Count(d Demand, delta int) {
 	}
 }
 
-// HasFreePorts reports whether no pod on the node uses a host port of the demand (upstream: fitsPorts).
-func (n *Node) HasFreePorts(d Demand) bool {
-	return len(d.ports) == 0 || n.IsStandIn() || !podrules.PortsConflict(d.ports, n.ports)
+// HasFreePorts reports whether no pod on the node uses a host port of the unbound pod p, whose demand is d
+// (upstream: fitsPorts).
+func (n *Node) HasFreePorts(p *pod.Pod, d Demand) bool {
+	return len(d.ports) == 0 || n.IsStandIn() && !podrules.IsPinned(&p.Spec) || !podrules.PortsConflict(d.ports, n.ports)
 }
 
 func (n *Node) request(d Demand, delta int64) {

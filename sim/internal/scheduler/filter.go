@@ -87,7 +87,7 @@ func filter(n *nodes.Node, p podInfo) unschedulable.Reasons {
 		return unschedulable.Tainted
 	case !n.Matches(p.Pod):
 		return unschedulable.Unselected
-	case !n.HasFreePorts(p.demand):
+	case !n.HasFreePorts(p.Pod, p.demand):
 		return unschedulable.PortInUse
 	case !n.Fits(p.demand):
 		return unschedulable.Full
