@@ -27,10 +27,19 @@ export function setText(id, text) {
  * @param {string | undefined} text
  */
 export function setProse(id, text) {
-  const [first = ""] = text?.split("\n") ?? [];
-  setText(id, text);
   const target = element(id, HTMLElement);
-  target.replaceChildren(Object.assign(document.createElement("strong"), { textContent: first }), target.textContent.slice(first.length));
+  target.hidden = !text;
+  fillProse(target, text);
+}
+
+/**
+ * Replaces the content of an element with a text whose first line is bold.
+ * @param {Element} target
+ * @param {string | undefined} text
+ */
+export function fillProse(target, text = "") {
+  const [first = ""] = text.split("\n");
+  target.replaceChildren(Object.assign(document.createElement("strong"), { textContent: first }), text.trimEnd().slice(first.length));
 }
 
 /**

@@ -3,24 +3,35 @@
 /** A request is stopped if it makes no progress for this long. */
 const timeoutSeconds = 30;
 
-const compiled = fetch("jobsim.wasm.gzip").then(async (response) => {
-  if (!response.ok || !response.body) throw new Error(`HTTP status ${response.status}`);
-  const program = new Response(response.body.pipeThrough(new DecompressionStream("gzip")));
-  return WebAssembly.compile(await program.arrayBuffer());
-});
+/** @param {string} name a file of the site */
+async function download(name) {
+  const response = await fetch(name);
+  if (!response.ok) throw new Error(`HTTP status ${response.status}`);
+  return response.blob();
+}
+
+/** Returns the compiled simulator, and the address of the workers' script. Both stay in memory, so that a new worker needs no network. */
+async function load() {
+  const [program, loader, worker] = await Promise.all([download("jobsim.wasm.gzip"), download("wasm_exec.js"), download("worker.js")]);
+  const unpacked = new Response(program.stream().pipeThrough(new DecompressionStream("gzip")));
+  const script = URL.createObjectURL(new Blob([loader, worker], { type: "text/javascript" }));
+  return { module: await WebAssembly.compile(await unpacked.arrayBuffer()), script };
+}
+const loading = load();
 
 /** Whether the simulator has been downloaded and compiled. */
 export let hasLoaded = false;
 
 /** A Simulator runs one request at a time. */
 export class Simulator {
-  /** The worker loads with the page, so that the page then works offline. @type {Worker | undefined} */
-  #worker = this.#startWorker();
+  /** @type {Worker | undefined} */
+  #worker;
   /** Ends the request in progress, if there is one. @type {((report?: Output) => void) | undefined} */
   #abort;
 
-  #startWorker() {
-    const worker = new Worker("worker.js");
+  /** @param {string} script */
+  #startWorker(script) {
+    const worker = new Worker(script);
     worker.onerror = ({ message }) => {
       this.#abort?.({ error: `The simulator stopped unexpectedly: ${message ?? "it could not start"}` });
       this.#worker = undefined;
@@ -31,19 +42,19 @@ export class Simulator {
   /**
    * Simulates a request. If a later request replaces it, the result is undefined.
    * @param {Fields & Question} request
-   * @param {(partial: Output) => void} [showPartial] receives the results so far
+   * @param {(cases: number, partial: Output | null) => void} [showProgress] receives the number of cases so far, and any new results
    * @returns {Promise<Output | undefined>}
    */
-  async simulate(request, showPartial) {
-    let module;
+  async simulate(request, showProgress) {
+    let module, script;
     try {
-      module = await compiled;
+      ({ module, script } = await loading);
       hasLoaded = true;
     } catch (error) {
       return { error: `The simulator could not be loaded (${error}). Reload the page to try again.` };
     }
     this.#abort?.();
-    const worker = (this.#worker ??= this.#startWorker());
+    const worker = (this.#worker ??= this.#startWorker(script));
     return new Promise((resolve) => {
       const error = `Stopped after ${timeoutSeconds} seconds: this is too large for the page. Use fewer pods, or use the jobsim program.`;
       const startTimer = () => setTimeout(() => this.#abort?.({ error }), timeoutSeconds * 1000);
@@ -65,7 +76,7 @@ export class Simulator {
         if (data.report) return finish(data.report);
         clearTimeout(timer);
         timer = startTimer();
-        if (data.partial) showPartial?.(data.partial);
+        showProgress?.(data.cases, data.partial);
       };
       worker.postMessage({ request, module });
     });

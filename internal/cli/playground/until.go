@@ -2,10 +2,14 @@ package playground
 
 import (
 	"cmp"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/cli/cmdinput"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
 )
@@ -29,7 +33,7 @@ func suggestUntil(in *load.Input) string {
 	end := day.To
 	for _, o := range in.Objects {
 		c, ok := o.(*cronjob.CronJob)
-		if !ok || field.ValueOr(c.Spec.Suspend, false) {
+		if !ok || !createsJobs(c) {
 			continue
 		}
 		if times := firstSlots(cfg.CronJobController, c, day); len(times) > maxSlots && times[shownSlots].Before(end) {
@@ -57,4 +61,23 @@ func firstSlots(rules cronjob.Controller, c *cronjob.CronJob, interval cronjob.I
 		}
 	}
 	return times
+}
+
+// createsJobs reports whether a CronJob is not suspended.
+func createsJobs(c *cronjob.CronJob) bool { return !field.ValueOr(c.Spec.Suspend, false) }
+
+// offerToRunFurther sets report.Further and adds a sentence to the explanation, if "Stop after" has cut the run of c
+// short. until is the value of that field.
+func (report *Report) offerToRunFurther(c *sim.Cluster, until string) {
+	limit, err := legible.ParseDuration(strings.TrimSpace(until))
+	isEndless := slices.ContainsFunc(c.CronJobs(""), createsJobs)
+	isOver := c.Settled() && c.Planned() == 0 && !isEndless
+	if err != nil || c.Elapsed() < limit || isOver {
+		return
+	}
+	report.Explanation += "\n" + cmdinput.UntilField + " ended the simulation at " + legible.ShortDuration(limit) + "."
+	report.Further = new("") // Jobs then run to their end, and CronJobs for a day
+	if defaultSuits := report.Until == "" && limit < 24*time.Hour; isEndless && !defaultSuits {
+		*report.Further = legible.ShortDuration(2 * limit)
+	}
 }

@@ -1,6 +1,7 @@
 package playground
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
@@ -55,4 +56,35 @@ func TestUntilEndsOnlyTheSingleRun(t *testing.T) {
 	assert.Empty(t, Simulate(t.Context(), typed).Notes)
 	typed.Study = "odds"
 	assert.Equal(t, 1.0, *Simulate(t.Context(), typed).Complete)
+}
+
+func TestARunThatWasCutShortGoesFurther(t *testing.T) {
+	hourly := cronJobWith("a", `schedule: "@hourly"`)
+	for name, c := range map[string]struct {
+		request     Request
+		wantFurther *string
+		wantThen    string
+	}{
+		"a Job with a later deadline": {
+			request:     Request{Manifest: strings.Replace(piJob, "backoffLimit: 1", "activeDeadlineSeconds: 3600", 1), Do: "hang", Until: "10m"},
+			wantFurther: new(""),
+			wantThen:    "DeadlineExceeded",
+		},
+		"a stuck Job":         {request: Request{Manifest: piJob, Do: "hang", Until: " 10m "}, wantFurther: new(""), wantThen: "would wait forever"},
+		"a part of a day":     {request: Request{Manifest: hourly, Until: "1m"}, wantFurther: new(""), wantThen: "created 23 Jobs"},
+		"a day":               {request: Request{Manifest: hourly, Until: "1d"}, wantFurther: new("48h"), wantThen: "created 47 Jobs"},
+		"a frequent schedule": {request: Request{Manifest: cronJobWith("a", `schedule: "* * * * *"`), FillsUntil: true}, wantFurther: new("21m58s"), wantThen: "created 21 Jobs"},
+		"no limit":            {request: Request{Manifest: hourly}},
+		"a finished Job":      {request: Request{Manifest: piJob, Until: "10m"}},
+		"a Job with a TTL":    {request: Request{Manifest: strings.Replace(piJob, "backoffLimit: 1", "ttlSecondsAfterFinished: 9999", 1), Until: "10m"}},
+		"a suspended CronJob": {request: Request{Manifest: cronJobWith("a", "schedule: '@hourly'\n  suspend: true"), Until: "10m"}},
+	} {
+		report := Simulate(t.Context(), c.request)
+		require.Equal(t, c.wantFurther, report.Further, name)
+		assert.Equal(t, c.wantFurther != nil, strings.Contains(report.Explanation, `"Stop after" ended the simulation at`), name)
+		if report.Further != nil {
+			c.request.Until, c.request.FillsUntil = *report.Further, false
+			assert.Contains(t, Simulate(t.Context(), c.request).Explanation, c.wantThen, name)
+		}
+	}
 }
