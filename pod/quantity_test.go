@@ -130,7 +130,7 @@ func TestQuantitiesOfGo(t *testing.T) {
 	assert.Empty(t, pod.Validate(p))
 	p.Spec.Containers[0].Resources.Requests = pod.ResourceList{"cpu": "half"}
 	p.SetDefaults()
-	assert.Equal(t, `spec.containers[0].resources.requests[cpu]: Invalid value: "half": quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'`, lines(pod.Validate(p)))
+	assert.Equal(t, `spec.containers[0].resources.requests[cpu]: Invalid value: "half": quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'; write a number of CPUs, such as 2 or 0.5, or thousandths of a CPU, such as 500m`, lines(pod.Validate(p)))
 }
 
 func TestQOSClass(t *testing.T) {
