@@ -3,11 +3,13 @@ package field
 import (
 	"cmp"
 	"fmt"
+	"hash/fnv"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/uuid"
 )
 
 // maxAnnotationsSize is the limit, in bytes, on the total size of an object's annotation keys and
@@ -221,6 +223,22 @@ func (e *Errors) finalizerNames(p Path, finalizers []string) {
 			e.Invalid(p.Index(i), f, "name is neither a standard finalizer name nor is it fully qualified")
 		}
 	}
+}
+
+// Identify gives a new object a namespace and a UID, if it lacks them, for the Prepare methods. The UID
+// depends only on the namespace, the name and salt. An object with only a generateName is invalid.
+func Identify(m *jobsim.ObjectMeta, kind, salt string) error {
+	if m.Name == "" && m.GenerateName != "" {
+		missing := &jobsim.FieldError{Type: jobsim.ErrorTypeRequired, Field: "metadata.name", Detail: "Prepare does not use generateName; set Name"}
+		return &jobsim.InvalidError{Kind: kind, Errs: []*jobsim.FieldError{missing}}
+	}
+	m.Namespace = cmp.Or(m.Namespace, "default")
+	if m.UID == "" {
+		h := fnv.New128a()
+		h.Write([]byte(salt + m.Namespace + "/" + m.Name))
+		m.UID = jobsim.UID(uuid.Text([16]byte(h.Sum(nil))))
+	}
+	return nil
 }
 
 // KeepServerManaged copies the fields that only the API server sets into the metadata of an update
