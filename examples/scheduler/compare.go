@@ -123,8 +123,8 @@ func drawGPUChart(w io.Writer, u sim.Usage, chartEnd time.Duration) {
 func waits(u sim.Usage, kind string) (n int, mean, p95 time.Duration) {
 	var all []time.Duration
 	for _, j := range u.Jobs {
-		if strings.HasPrefix(j.Name, kind) { // Jobs have names such as gang-7
-			all = append(all, j.Wait)
+		if j.Label("kind") == kind {
+			all = append(all, j.Queued) // unlike Wait, it includes the wait of a failed pod's replacement
 		}
 	}
 	n = len(all)

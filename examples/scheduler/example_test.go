@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"log"
 	"slices"
+	"time"
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
@@ -37,8 +38,12 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	if err := c.Create(job.New("a", "app"), job.New("b", "app"), job.New("c", "app")); err != nil {
-		log.Fatal(err)
+	for i, team := range []string{"red", "blue", "blue"} {
+		j := job.New(fmt.Sprint("job-", i), "app").WithTTLSecondsAfterFinished(0)
+		j.Labels = map[string]string{"team": team}
+		if err := c.Create(j); err != nil {
+			log.Fatal(err)
+		}
 	}
 	if err := c.Run(); err != nil {
 		log.Fatal(err)
@@ -47,13 +52,13 @@ func Example() {
 		log.Fatal("no pod names ", unused)
 	}
 	usage, _ := c.Usage() // fails only without RecordUsage
+	queued := map[string]time.Duration{}
 	for _, j := range usage.Jobs {
-		fmt.Println(j.Name, "waited", j.Wait)
+		queued[j.Label("team")] += j.Queued
 	}
+	fmt.Println("queued:", queued)
 	fmt.Printf("%.0f%% full for %s\n", 100*usage.MeanShare("pods", 0, c.Elapsed()), c.Elapsed())
 	// Output:
-	// a waited 0s
-	// b waited 0s
-	// c waited 10m0s
+	// queued: map[blue:10m0s red:0s]
 	// 75% full for 20m1s
 }
