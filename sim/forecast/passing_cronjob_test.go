@@ -129,7 +129,7 @@ func TestEarlierRunsCountTowardAWait(t *testing.T) {
 		"a node for an earlier run":     {input: lacksNode + longWithoutNode + announced(-840), now: 59, mayPass: true},
 		"an old pod waits for the node": {input: lacksNode + longWithoutNode + announced(-60), now: 600, mayPass: true},
 		"that node never joins":         {input: lacksNode + longWithoutNode + announced(-840) + announced(0), now: 60},
-		"that node is now refused":      {input: lacksNode + longWithoutNode + announced(-60) + deniedNode(0), now: 20},
+		"that node is now refused":      {input: lacksNode + longWithoutNode + announced(-60) + event("Pod/"+runName(0)+"-1", "NotTriggerScaleUp", podIsTooLarge, 10), now: 20},
 		"a node every seven minutes": {
 			cronJob: testCronJob{schedule: "@every 7m"},
 			input:   lacksNode + runWithoutNode(-1260) + announced(-1260) + runWithoutNode(-840) + announced(-840) + runWithoutNode(-420) + announced(-420),

@@ -16,6 +16,7 @@ const (
 	noCPU          = "0/3 nodes are available: 3 Insufficient cpu."
 	newNode        = "pod triggered scale-up: [{workers 3->4 (max: 9)}]"
 	poolIsFull     = "pod didn't trigger scale-up: 1 max node group size reached"
+	podIsTooLarge  = "pod didn't trigger scale-up: 1 Insufficient cpu"
 	noInstanceType = "Failed to schedule pod, no instance type has enough resources"
 	mayPass        = "The obstacle may still pass by itself. Check again in a few minutes."
 )
@@ -178,6 +179,8 @@ func TestReportsOfAutoscalers(t *testing.T) {
 	waits := jobOf(rejectedPod(noCPU))
 	triggered := func(seconds int) string { return event("Pod/j-1", "TriggeredScaleUp", newNode, seconds) }
 	notTriggered := func(seconds int) string { return event("Pod/j-1", "NotTriggerScaleUp", poolIsFull, seconds) }
+	tooLarge := func(seconds int) string { return event("Pod/j-1", "NotTriggerScaleUp", podIsTooLarge, seconds) }
+	fitsNoNode := jobOf(rejectedPod("0/3 nodes are available: 3 node(s) didn't match Pod's node affinity/selector."))
 	nominated := repeatedEvent("Pod/j-1", "Nominated", "Pod should schedule on: nodeclaim/a", 2, 842, 8)
 	awaitsVolume := jobOf(rejectedPod("0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims."))
 	claimIsInUse := jobOf(rejectedPod("0/3 nodes are available: 3 node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode."))
@@ -199,21 +202,26 @@ func TestReportsOfAutoscalers(t *testing.T) {
 		"announced too long ago":    {input: waits + triggered(10), now: 910, want: "15m ago"},
 		"nominated":                 {input: waits + nominated, now: 850, mayPass: true, want: "Nominated"},
 		"nominated again and again": {input: waits + nominated, now: 910, want: "15m8s ago"},
-		"refused": {
-			input: waits + notTriggered(10), now: 20,
+		"the pool is full": { // any pod that ends makes room
+			input: waits + notTriggered(10), now: 299, mayPass: true,
 			want: "Insufficient cpu).\nFor pod j-1, the autoscaler reported NotTriggerScaleUp: " + poolIsFull + ".\n",
 		},
-		"announced, then refused":         {input: waits + triggered(10) + notTriggered(20), now: 30, want: poolIsFull},
-		"refused, then announced":         {input: waits + notTriggered(10) + triggered(600), now: 700, mayPass: true, want: newNode},
-		"refused, then announced in vain": {input: waits + notTriggered(10) + triggered(600), now: 1600, want: newNode},
-		"refused by Karpenter":            {input: waits + nominated + event("Pod/j-1", "FailedScheduling", noInstanceType, 845), now: 850, want: noInstanceType},
-		"refused by the scheduler":        {input: waits + nominated + event("Pod/j-1", "FailedScheduling", noCPU, 845), now: 850, mayPass: true},
-		"refused by the other autoscaler": {input: waits + nominated + notTriggered(845), now: 850, mayPass: true, want: "Nominated"},
-		"a pool's limit is 0":             {input: waits + karpenterSays("all available instance types exceed limits for nodepool"), now: 20, want: "exceed limits"},
-		"an older Karpenter consolidates": {input: waits + karpenterSays("would schedule against a non-initialized node a"), now: 20, mayPass: true},
-		"refused while a claim waits":     {input: awaitsVolume + notTriggered(10), now: 299, mayPass: true, want: poolIsFull},
-		"the claim is never bound":        {input: awaitsVolume + notTriggered(10), now: 300, want: poolIsFull},
-		"announced beside a claim":        {input: claimIsInUse + triggered(10), now: 909, mayPass: true},
+		"the pool stays full":              {input: waits + notTriggered(10), now: 300, want: poolIsFull},
+		"a full pool and a wrong selector": {input: fitsNoNode + notTriggered(10), now: 20, want: poolIsFull},
+		"the pod is too large":             {input: waits + tooLarge(10), now: 20, want: podIsTooLarge},
+		"announced, then refused":          {input: waits + triggered(10) + tooLarge(20), now: 30, want: podIsTooLarge},
+		"announced, then full":             {input: waits + triggered(10) + notTriggered(20), now: 300, want: poolIsFull},
+		"refused, then announced":          {input: waits + notTriggered(10) + triggered(600), now: 700, mayPass: true, want: newNode},
+		"refused, then announced in vain":  {input: waits + notTriggered(10) + triggered(600), now: 1600, want: newNode},
+		"refused by Karpenter":             {input: waits + nominated + event("Pod/j-1", "FailedScheduling", noInstanceType, 845), now: 850, want: noInstanceType},
+		"refused by the scheduler":         {input: waits + nominated + event("Pod/j-1", "FailedScheduling", noCPU, 845), now: 850, mayPass: true},
+		"refused by the other autoscaler":  {input: waits + nominated + notTriggered(845), now: 850, mayPass: true, want: "Nominated"},
+		"a pool's limit is 0":              {input: fitsNoNode + karpenterSays("all available instance types exceed limits for nodepool"), now: 20, want: "exceed limits"},
+		"a pool is at its limit":           {input: waits + karpenterSays("all available instance types exceed limits for nodepool"), now: 20, mayPass: true},
+		"an older Karpenter consolidates":  {input: waits + karpenterSays("would schedule against a non-initialized node a"), now: 20, mayPass: true},
+		"refused while a claim waits":      {input: awaitsVolume + notTriggered(10), now: 299, mayPass: true, want: poolIsFull},
+		"the claim is never bound":         {input: awaitsVolume + notTriggered(10), now: 300, want: poolIsFull},
+		"announced beside a claim":         {input: claimIsInUse + triggered(10), now: 909, mayPass: true},
 		"failed, then in back-off": {
 			input: waits + triggered(10) + event("Pod/j-1", "FailedScaleUp", "out of resources", 20) + notTriggered(30), now: 40,
 			want: "reported FailedScaleUp: out of resources.",
@@ -231,6 +239,22 @@ func TestReportsOfAutoscalers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			assert.Contains(t, checkObstacle(t, forecast.Options{Now: at(test.now)}, test.input, test.mayPass), test.want)
 		})
+	}
+}
+
+func TestJobWhoseNodeIsComingHasItsOwnParagraph(t *testing.T) {
+	waiting := func(name string) string { return testJob{name: name, pods: pods(rejectedPod(noCPU))}.yaml() }
+	announced := func(name string) string { return event("Pod/"+name+"-1", "TriggeredScaleUp", newNode, 10) }
+	for name, test := range map[string]struct {
+		events   string
+		areAlike bool
+	}{
+		"both are announced":       {announced("a") + announced("b"), true},
+		"the other's pool is full": {announced("a") + event("Pod/b-1", "NotTriggerScaleUp", poolIsFull, 10), false},
+		"the other has no report":  {announced("a"), false},
+	} {
+		text := read(t, forecast.Options{Now: at(20)}, waiting("a")+waiting("b")+test.events).String()
+		assert.Equal(t, test.areAlike, strings.Contains(text, "The same cause"), "%s: %s", name, text)
 	}
 }
 

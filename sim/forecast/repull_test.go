@@ -14,7 +14,7 @@ import (
 	"github.com/jobsim/jobsim/sim/forecast"
 )
 
-// This file tests a pull that fails before a restart. The container's status then mostly shows CrashLoopBackOff.
+// This file tests a pull that fails, or a Secret that is gone, before a restart. The container's status then mostly shows CrashLoopBackOff.
 
 func TestFailedPullBeforeARestart(t *testing.T) {
 	base := job.New("j", "app:1").WithRestartPolicy(pod.RestartOnFailure)
@@ -51,6 +51,25 @@ func TestCrashIsNotBlamedOnAPull(t *testing.T) {
 		f := read(t, forecast.Options{Now: at(75)}, input+test.events)
 		assert.Equal(t, test.want, causeIn(f).Kind, name)
 		assert.Equal(t, test.want == "Exited", strings.Contains(f.String(), "CrashLoopBackOff"), name)
+	}
+}
+
+func TestLostSecretBeforeARestart(t *testing.T) {
+	crashing := testPod{phase: "Running", containers: isCrashLooping("main", 1, 50, 60)}.withContainer(isRunning("second", 70))
+	input := testJob{onFailure: true, second: secondContainer, pods: pods(crashing)}.yaml()
+	for name, test := range map[string]struct {
+		events      string
+		cannotStart bool
+	}{
+		"its Secret":          {event("Pod/j-1/main", "Failed", noSecret, 62), true},
+		"its key":             {event("Pod/j-1/main", "Failed", "Error: couldn't find key a in ConfigMap default/b", 62), true},
+		"after a failed pull": {event("Pod/j-1/main", "Failed", `Failed to pull image "app": not found`, 62) + event("Pod/j-1/main", "Failed", noSecret, 70), true},
+		"it has run since":    {event("Pod/j-1/main", "Failed", noSecret, 20), false},
+		"another container's": {event("Pod/j-1/second", "Failed", noSecret, 62), false},
+	} {
+		f := read(t, forecast.Options{Now: at(75)}, input+test.events)
+		assert.Equal(t, test.cannotStart, strings.Contains(f.String(), "CreateContainerConfigError"), "%s: %s", name, f)
+		assert.Equal(t, test.cannotStart, f.Jobs[0].Status == sim.JobRunning, "%s: %s", name, f)
 	}
 }
 

@@ -26,9 +26,8 @@ func TestPolicies(t *testing.T) {
 	spec := r.Policies[0].(*policy.PodDisruptionBudget).Spec
 	assert.Equal(t, &policy.PodCount{Value: 50, Percent: true}, spec.MinAvailable)
 	assert.True(t, spec.Selector.Matches(nil), "an empty selector selects every pod")
-	require.Len(t, r.Warnings, 2)
+	require.Len(t, r.Warnings, 1)
 	assert.Contains(t, r.Warnings[0].String(), "a.yaml:6: PodDisruptionBudget a: replaces")
-	assert.Contains(t, r.Warnings[1].String(), "a.yaml:16: ResourceQuota a: spec.scopes is not simulated")
 }
 
 func TestInvalidPolicies(t *testing.T) {
@@ -72,5 +71,20 @@ func TestInjectionAndPodSecurity(t *testing.T) {
 		} else if assert.Len(t, warnings, 1, tc) {
 			assert.Contains(t, warnings[0].Text, tc.want)
 		}
+	}
+}
+
+func TestInvalidScopes(t *testing.T) {
+	selector := func(fields string) string { return "scopeSelector: {matchExpressions: [{" + fields + "}]}" }
+	for spec, want := range map[string]string{
+		"scopes: [BestEfort]":                                               `spec.scopes: Unsupported value: "BestEfort"`,
+		"scopes: [Terminating, NotTerminating]":                             "conflicting scopes",
+		"scopes: [BestEffort], hard: {requests.cpu: 1}":                     "unsupported scope applied to resource requests.cpu",
+		selector("scopeName: BestEffort, operator: DoesNotExist"):           `operator: Unsupported value: "DoesNotExist"`,
+		selector("scopeName: PriorityClass, operator: In"):                  "must be at least one value",
+		selector("scopeName: PriorityClass, operator: Exists, values: [a]"): "must be no value",
+	} {
+		_, err := Read("a.yaml", []byte(quotaHead+"spec: {"+spec+"}"))
+		assert.ErrorContains(t, err, want, spec)
 	}
 }

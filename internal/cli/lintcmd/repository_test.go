@@ -100,11 +100,9 @@ func TestLintUsesTheNearestQuotas(t *testing.T) {
 
 func TestLintWarnsOnlyOfNamespacesWithJobs(t *testing.T) {
 	clitest.InRepository(t, map[string]string{"job.yaml": clitest.GoodJob, "web.yaml": clitest.ReadText(t, "testdata/lint/other-namespace/namespace.yaml") +
-		"---\n{apiVersion: v1, kind: ResourceQuota, metadata: {name: q, namespace: web}, spec: {scopes: [BestEffort], hard: {pods: 1}}}\n" +
 		"---\n{apiVersion: v1, kind: Pod, metadata: {name: p, namespace: web}, spec: {containers: [{name: c, image: app}]}}\n"})
 	_, _, stderr := clitest.LintJSON(t, ".")
 	assert.Equal(t, "1 Job checked, 0 files skipped.\n", stderr)
 	_, _, stderr = clitest.LintJSON(t, ". -n web")
 	assert.Contains(t, stderr, "Pod Security")
-	assert.Contains(t, stderr, "spec.scopes")
 }
