@@ -23,6 +23,7 @@ import (
 	"k8s.io/apiserver/pkg/admission/plugin/resourcequota"
 	quota "k8s.io/apiserver/pkg/quota/v1"
 	"k8s.io/apiserver/pkg/quota/v1/generic"
+	podutil "k8s.io/kubernetes/pkg/api/pod"
 	api "k8s.io/kubernetes/pkg/apis/core"
 	apiv1 "k8s.io/kubernetes/pkg/apis/core/v1"
 	"k8s.io/kubernetes/pkg/apis/core/v1/helper/qos"
@@ -163,6 +164,15 @@ func requireOutcomes(t *testing.T, messages []string, outcomes ...string) {
 	}
 }
 
+// unused returns the quota with the status that it has in an empty namespace.
+func unused(q *corev1.ResourceQuota) corev1.ResourceQuota {
+	q.Status = corev1.ResourceQuotaStatus{Hard: q.Spec.Hard, Used: corev1.ResourceList{}}
+	for _, name := range quota.ResourceNames(q.Spec.Hard) {
+		q.Status.Used[name] = resource.MustParse("0")
+	}
+	return *q
+}
+
 func TestResourceQuota(t *testing.T) {
 	jobResource := batchv1.SchemeGroupVersion.WithResource("jobs")
 	pods := core.NewPodEvaluator(nil, clock.RealClock{})
@@ -176,11 +186,7 @@ func TestResourceQuota(t *testing.T) {
 		for i := range 1 + g.IntN(2) {
 			q := g.quota(fmt.Sprint("q", i))
 			require.NoError(t, c.Create(convert[policy.ResourceQuota](t, q)), "seed %d", seed)
-			q.Status = corev1.ResourceQuotaStatus{Hard: q.Spec.Hard, Used: corev1.ResourceList{}}
-			for _, name := range quota.ResourceNames(q.Spec.Hard) {
-				q.Status.Used[name] = resource.MustParse("0")
-			}
-			quotas = append(quotas, *q)
+			quotas = append(quotas, unused(q))
 		}
 		for i := range 4 {
 			name := fmt.Sprint("o", i)
@@ -203,7 +209,7 @@ func TestResourceQuota(t *testing.T) {
 	requireOutcomes(t, messages, "", "must specify", "requested: pods", "requested: count/pods", "count/jobs.batch", "limits.memory=", "requests."+gpu)
 }
 
-// limitPod runs the LimitRanger plugin and the validation between its two phases.
+// limitPod runs the LimitRanger plugin. Between its two phases, it completes and validates the pod.
 func limitPod(t *testing.T, ranges []*corev1.LimitRange, p *corev1.Pod) (*corev1.Pod, error) {
 	apiv1.SetObjectDefaults_Pod(p)
 	var internal api.Pod
@@ -211,7 +217,9 @@ func limitPod(t *testing.T, ranges []*corev1.LimitRange, p *corev1.Pod) (*corev1
 	for _, r := range ranges {
 		require.NoError(t, limitranger.PodMutateLimitFunc(r, &internal))
 	}
-	if errs := validation.ValidatePodCreate(&internal, validation.PodValidationOptions{}); len(errs) > 0 {
+	podutil.DefaultPodLevelResources(&internal)
+	options := podutil.GetValidationOptionsFromPodSpecAndMeta(&internal.Spec, nil, &internal.ObjectMeta, nil)
+	if errs := validation.ValidatePodCreate(&internal, options); len(errs) > 0 {
 		return nil, apierrors.NewInvalid(api.Kind("Pod"), p.Name, errs)
 	}
 	for _, r := range ranges {

@@ -55,9 +55,8 @@ func TestPodLevelResourcesOfATemplate(t *testing.T) {
 	})
 }
 
-// Kubernetes completes a Pod's resources from its containers, and jobsim does not. So jobsim may miss an error, but it
-// must not refuse a valid Pod.
-func TestPodLevelResourcesOfAValidPod(t *testing.T) {
+// Both sides must refuse the same Pods. The errors may differ for huge pages, and for resources that only containers may have.
+func TestPodLevelResourcesOfAPod(t *testing.T) {
 	compareAll(t, func(r *random) request {
 		drawn := object{"metadata": object{"name": "pi", "namespace": "default", "uid": "u-1"}, "spec": r.specWithResources()}
 		raw := marshal(drawn)
@@ -66,10 +65,11 @@ func TestPodLevelResourcesOfAValidPod(t *testing.T) {
 			p := read[pod.Pod](raw)
 			p.SetDefaults()
 			p.PrepareForCreate()
-			if len(real.errs) > 0 {
-				return answer{errs: real.errs}
+			errs := said(pod.Validate(p))
+			if len(errs) > 0 && len(real.errs) > 0 {
+				errs = real.errs
 			}
-			return answer{errs: said(pod.Validate(p))}
+			return answer{errs: errs}
 		}
 		return request{drawn: drawn, real: func() answer { return answer{errs: real.errs, panics: real.panics} }, ours: ours}
 	})
