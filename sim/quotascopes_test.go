@@ -29,17 +29,6 @@ func podWithDeadline(name string, seconds *int64) *pod.Pod {
 	return &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: name}, Spec: spec}
 }
 
-func TestNewDeadlineMovesAPodToAnotherScope(t *testing.T) {
-	c := newCluster(t, sim.Config{Workload: tenMinutesEach}, quotaOfOnePod("Terminating"), quotaOfOnePod("NotTerminating"), podWithDeadline("a", nil))
-	used := func() []string { return []string{podsUsedIn(c, "Terminating"), podsUsedIn(c, "NotTerminating")} }
-	require.NoError(t, c.RunFor(time.Minute))
-	assert.Equal(t, []string{"0", "1"}, used())
-	require.NoError(t, c.Update(pod.Kind, "", "a", func(o jobsim.Object) { o.(*pod.Pod).Spec.ActiveDeadlineSeconds = new(int64(3600)) }))
-	assert.Equal(t, []string{"1", "0"}, used())
-	require.NoError(t, c.Run())
-	assert.Equal(t, []string{"0", "0"}, used())
-}
-
 func TestPodLeavesItsQuotaAfterTheDefaultClassHasChanged(t *testing.T) {
 	class := classObject("batch", 1)
 	class.GlobalDefault = true

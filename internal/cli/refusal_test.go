@@ -97,6 +97,7 @@ func TestPodsThatTheAPIServerRefuses(t *testing.T) {
 		"its class":                      {podShape{podSpec: "priorityClassName: batch,", others: forClasses("In", "batch")}, exceeded},
 		"no class":                       {podShape{others: forClasses("In", "batch")}, ""},
 		"the default class":              {podShape{others: forClasses("In", "batch") + batchByDefault}, exceeded},
+		"the Cluster's default class":    {podShape{others: forClasses("Exists", "") + batchInCluster}, exceeded},
 		"exempt by the default class":    {podShape{others: forClasses("NotIn", "batch") + batchByDefault}, ""},
 		"exempt by the Cluster's class":  {podShape{others: forClasses("DoesNotExist", "") + batchInCluster}, ""},
 		"affinity across namespaces":     {podShape{podSpec: prefersApart("namespaces: [db]"), others: crossNamespace}, exceeded},

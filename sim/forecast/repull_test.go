@@ -69,7 +69,7 @@ func TestLostSecretBeforeARestart(t *testing.T) {
 	} {
 		f := read(t, forecast.Options{Now: at(75)}, input+test.events)
 		assert.Equal(t, test.cannotStart, strings.Contains(f.String(), "CreateContainerConfigError"), "%s: %s", name, f)
-		assert.Equal(t, test.cannotStart, f.Jobs[0].Status == sim.JobRunning, "%s: %s", name, f)
+		assert.Equal(t, test.cannotStart, strings.Contains(f.String(), "the Job never ends"), "%s: %s", name, f)
 	}
 }
 

@@ -31,7 +31,6 @@ func TestStartedPodsOutweighTheTemplate(t *testing.T) {
 				j.spec, j.main = "completions: 3", script("sleep 100")+", "+fine
 				template := spoil.Replace(strings.TrimSuffix(j.yaml(), j.podsYAML()))
 				f := read(t, forecast.Options{Now: at(150)}, template+j.podsYAML())
-				t.Log(f)
 				assert.Equal(t, test.completes, f.Jobs[0].Status == job.Complete, f)
 			})
 		}
