@@ -35,6 +35,8 @@ func scenarioDoing(run string, objects ...jobsim.Object) sweep.Scenario {
 func TestAReplacedJobDoesNotComplete(t *testing.T) {
 	suspended := replacing("backup", everyFiveMinutes)
 	suspended.Spec.Suspend = new(true)
+	inNewYork := replacing("backup", "0 */12 * * *")
+	inNewYork.Spec.TimeZone = new("America/New_York")
 	unnamed := replacing("", everyFiveMinutes)
 	unnamed.GenerateName = "backup-"
 	for name, c := range map[string]struct {
@@ -42,15 +44,18 @@ func TestAReplacedJobDoesNotComplete(t *testing.T) {
 		run   string
 		exact float64
 	}{
-		"too slow":           {replacing("backup", everyFiveMinutes), "succeed after 8m", 0},
-		"no time to retry":   {replacing("backup", everyFiveMinutes), "30% fail after 3m else succeed after 3m", 0.7},
-		"time for one retry": {replacing("backup", everyFiveMinutes), "30% fail after 2m else succeed after 2m", 0.91},
-		"just in time":       {replacing("backup", everyFiveMinutes), "succeed after 4m58s", 1},
-		"noticed too late":   {replacing("backup", everyFiveMinutes), "succeed after 4m59s", 0},
-		"a hang":             {replacing("backup", everyFiveMinutes), "50% hang else succeed after 1m", 0.5},
-		"the shortest gap":   {replacing("backup", "0 3,4 * * *"), "succeed after 2h", 0},
-		"a generated name":   {unnamed, "succeed after 8m", 0},
-		"no next Job":        {suspended, "succeed after 8m", 1},
+		"too slow":            {replacing("backup", everyFiveMinutes), "succeed after 8m", 0},
+		"no time to retry":    {replacing("backup", everyFiveMinutes), "30% fail after 3m else succeed after 3m", 0.7},
+		"time for one retry":  {replacing("backup", everyFiveMinutes), "30% fail after 2m else succeed after 2m", 0.91},
+		"just in time":        {replacing("backup", everyFiveMinutes), "succeed after 4m58s", 1},
+		"noticed too late":    {replacing("backup", everyFiveMinutes), "succeed after 4m59s", 0},
+		"a hang":              {replacing("backup", everyFiveMinutes), "50% hang else succeed after 1m", 0.5},
+		"one short gap":       {replacing("backup", "0 3,4 * * *"), "succeed after 2h", 0.5},
+		"three gaps":          {replacing("backup", "0 9,12,17 * * *"), "succeed after 4h", 2.0 / 3},
+		"a retry in two gaps": {replacing("backup", "0 9,12,17 * * *"), "50% fail after 2h else succeed after 2h", (0.5 + 0.75 + 127.0/128) / 3},
+		"a clock change":      {inNewYork, "succeed after 11h20m", 731.0 / 732},
+		"a generated name":    {unnamed, "succeed after 8m", 0},
+		"no next Job":         {suspended, "succeed after 8m", 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := sweep.Sweep{Scenario: scenarioDoing(c.run, c.cron), Runs: 200}
@@ -68,7 +73,7 @@ func TestAReplacedJobDoesNotComplete(t *testing.T) {
 func TestBothEnginesReplaceAlike(t *testing.T) {
 	for seed := range slow.Sample(40, 1000) {
 		r := rand.New(rand.NewPCG(seed, 0))
-		cron := replacing("backup", "* * * * *")
+		cron := replacing("backup", []string{"* * * * *", "0,1,3 * * * *"}[seed%2])
 		spec := &cron.Spec.JobTemplate.Spec
 		spec.Completions, spec.Parallelism, spec.BackoffLimit = new(1+r.Int32N(4)), new(1+r.Int32N(3)), new(r.Int32N(5))
 		if r.IntN(2) == 0 {

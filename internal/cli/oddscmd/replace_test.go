@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -15,8 +16,10 @@ import (
 	"github.com/jobsim/jobsim/internal/cli/clitest"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 	"github.com/jobsim/jobsim/internal/dev/slow"
+	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/bounds"
+	"github.com/jobsim/jobsim/sim/simtest"
 )
 
 // replacing is a CronJob whose Jobs have five minutes.
@@ -37,7 +40,7 @@ func TestSweepUnderReplace(t *testing.T) {
 		status, out, stderr := clitest.OnFile(t, replacing+doing("succeed after "+c.runTime), strings.Fields("sweep "+c.flags)...)
 		require.Zero(t, status, stderr)
 		assert.Equal(t, "Warning: cronjob pay: simulating one Job from its spec.jobTemplate; "+
-			"concurrencyPolicy: Replace ends it after 5m, the shortest gap of the schedule\n", stderr)
+			"concurrencyPolicy: Replace ends it after 5m\n", stderr)
 		assert.Contains(t, out, "Runs that did not complete: 1000 Replaced.")
 		end, args := firstReplay(t, out)
 		assert.Equal(t, "Replaced after 5m0s", end)
@@ -52,15 +55,15 @@ func TestUnevenGapsUnderReplace(t *testing.T) {
 	berlin := strings.Replace(cronJob("30 2 * * *", "Replace"), "concurrencyPolicy:", "timeZone: Europe/Berlin, concurrencyPolicy:", 1)
 	for name, test := range map[string]struct{ input, odds, warning string }{
 		"a clock change repeats the time": {berlin + doing("succeed after 90m"), "100%", "ends it after 24h"},
-		"a run outlasts a day":            {berlin + doing("succeed after 26h"), "0%", "ends it after 24h"},
+		"only a skipped night helps":      {berlin + doing("succeed after 26h"), "0.27%", "ends it after 24h to 47h"},
 		"the hour ends early": {
 			input:   cronJob("*/7 * * * *", "Replace") + doing("succeed after 5m"),
-			odds:    "0%",
-			warning: "after 4m, the shortest gap of the schedule; other runs have up to 7m, and jobsim cron simulates all of them",
+			odds:    "88.88%",
+			warning: "after 4m to 7m, as the gaps of the schedule differ",
 		},
 	} {
 		_, out, stderr := clitest.OnFile(t, test.input, "sweep", "--runs=10")
-		assert.Regexp(t, "^"+test.odds+" of 10 runs completed", out, name)
+		assert.Regexp(t, `EXACT.*\n\S+ +\S+ +`+test.odds, out, name)
 		assert.Contains(t, stderr, test.warning, name)
 	}
 }
@@ -77,8 +80,32 @@ func TestChooseUnderReplace(t *testing.T) {
 	}
 }
 
+func TestChooseNamesFieldsIfFewRunsAreReplaced(t *testing.T) {
+	inZone := func(schedule, zone string) string {
+		return strings.Replace(cronJob(schedule, "Replace"), "concurrencyPolicy:", "timeZone: "+zone+", concurrencyPolicy:", 1)
+	}
+	for name, c := range map[string]struct {
+		input string
+		want  float64
+	}{
+		"one short night":  {inZone("0 */12 * * *", "America/New_York") + doing("5% fail after 1m else succeed after 11h20m"), 0.99},
+		"a repeated time":  {inZone("30 2 * * *", "Europe/Berlin") + doing("5% fail after 1m else succeed after 90m"), 0.99},
+		"one gap of three": {cronJob("0 9,12,17 * * *", "Replace") + doing("20% fail after 1m else succeed after 4h"), 0.6},
+		"office hours":     {cronJob("*/10 8-17 * * *", "Replace") + doing("30% fail after 3m else succeed after 3m"), 0.95},
+	} {
+		_, out, stderr := clitest.OnFile(t, c.input, "choose", fmt.Sprint("--want=", c.want))
+		fields := regexp.MustCompile(`Set these fields.*\s+backoffLimit: (\d+)\s+activeDeadlineSeconds: (\d+)`).FindStringSubmatch(out)
+		require.NotNil(t, fields, "%s\n%s%s", name, out, stderr)
+		p := sweepPoints(t, c.input, "--runs=10", "--set=backoffLimit="+fields[1], "--set=deadline="+fields[2])[0]
+		require.NotNil(t, p.Exact, name)
+		assert.GreaterOrEqual(t, *p.Exact, c.want, name)
+	}
+}
+
 func TestBoundsUnderReplace(t *testing.T) {
 	for _, c := range []struct{ input, flags, want string }{
+		{cronJob("*/10 8-17 * * *", "Replace"), "--run 5m --ends fail", "The Job may be replaced after 10m0s, takes at most 45m31s, and creates at most 7 pods."},
+		{cronJob("* * * * 1-5", "Replace"), "--run 1s --ends hang", "Latest end: 48h1m0s (exact)"},
 		{replacing, "--run 8m --ends succeed", "The Job is replaced after 5m0s, before it can finish, and creates at most 1 pod."},
 		{replacing, "--run 1m..3m --ends succeed,fail", "The Job takes at least 1m1s, may be replaced after 5m0s, and creates at most 4 pods."},
 		{replacing, "--run 1m --ends succeed,hang", "  0s: pod 1 begins and is stopped with the Job\n  5m0s: Replaced\n"},
@@ -147,4 +174,59 @@ func TestOddsUnderReplaceAgreeWithCron(t *testing.T) {
 	}
 	assert.Greater(t, withReplaced, 3)
 	assert.Greater(t, withExact, 3)
+}
+
+// The oracle is a year in a cluster, whose CronJob controller does the replacing.
+func TestUnevenSchedulesAgreeWithAYearOfRuns(t *testing.T) {
+	var withSomeReplaced int
+	for seed := range slow.Sample(4, 12) {
+		r := rand.New(rand.NewPCG(seed, 1))
+		schedule := fmt.Sprintf("%s %s * * %s", pick(r, "0", "10", "0,45"), pick(r, "9-11", "8,12,17", "*/12", "9,10"), pick(r, "*", "1-5", "2,6"))
+		zone := pick(r, "UTC", "America/New_York", "Australia/Sydney")
+		length := func() time.Duration { return time.Duration(20+r.IntN(300))*time.Minute + 370*time.Millisecond }
+		run := fmt.Sprintf("%d%% %s else succeed after %s", 10+r.IntN(40), pick(r, "hang", fmt.Sprint("fail after ", length())), length())
+		input := strings.Replace(cronJob(schedule, "Replace"), "concurrencyPolicy:", "timeZone: "+zone+", concurrencyPolicy:", 1) + doing(run)
+
+		p := sweepPoints(t, input, "--runs=2000")[0]
+		_, out, stderr := clitest.Invoke("bounds", "-o=json", "in.yaml")
+		var b bounds.Bounds
+		require.NoError(t, json.Unmarshal([]byte(out), &b), stderr)
+
+		c := simtest.LoadInto(t, sim.Config{Seed: seed}, "in.yaml")
+		var runs, completed float64
+		created := map[string]time.Duration{}
+		c.Watch(func(e sim.WatchEvent) {
+			j, isJob := e.Object.(*job.Job)
+			if !isJob {
+				return
+			}
+			if e.Type == sim.Added {
+				created[j.Name] = e.At
+			}
+			start, isRunning := created[j.Name]
+			if !isRunning || e.Type != sim.Deleted && !j.Status.Finished() {
+				return
+			}
+			delete(created, j.Name)
+			runs++
+			if j.Status.CompletionTime != nil {
+				completed++
+			}
+			// A Job is created 100ms after its scheduled time, and so is the Job that replaces it.
+			assert.LessOrEqual(t, e.At-start, b.Latest.At, input)
+			assert.GreaterOrEqual(t, e.At-start, b.Earliest.At, input)
+			assert.LessOrEqual(t, int64(j.Status.Failed+j.Status.Succeeded+j.Status.Active), b.Pods.Most, input)
+		})
+		require.NoError(t, c.RunFor(364*24*time.Hour))
+
+		share := completed / runs
+		tolerance := 4*math.Sqrt(share*(1-share)/runs) + 0.01
+		require.NotNil(t, p.Exact, input)
+		assert.InDelta(t, share, *p.Exact, tolerance, input)
+		assert.InDelta(t, *p.Exact, p.Odds.P, 0.04, input)
+		if p.Failed["Replaced"] > 0 && p.Complete > 0 {
+			withSomeReplaced++
+		}
+	}
+	assert.Greater(t, withSomeReplaced, 2)
 }

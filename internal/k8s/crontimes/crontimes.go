@@ -2,6 +2,7 @@
 package crontimes
 
 import (
+	"iter"
 	"strings"
 	"time"
 
@@ -33,21 +34,31 @@ func ScheduledOnce(rules cronjob.Controller, cron *cronjob.CronJob, start, end t
 	return scheduled(rules, cron, start, end, n, false)
 }
 
-func scheduled(rules cronjob.Controller, cron *cronjob.CronJob, start, end time.Time, n int, withRepeated bool) []time.Time {
-	justAfterStart := start.Add(time.Nanosecond)
-	slots, err := rules.Slots(cron, cronjob.Interval{From: justAfterStart, To: end})
-	if err != nil { // there is no CronJob, or it never fires
-		return nil
-	}
-	var times []time.Time
-	for slot := range slots {
+func scheduled(rules cronjob.Controller, cron *cronjob.CronJob, start, end time.Time, n int, withRepeated bool) (times []time.Time) {
+	for slot := range slotsWithJobs(rules, cron, start, end) {
 		if len(times) == n {
 			break
 		}
-		canGetJob := slot.Outcome != cronjob.SlotIsLeftOut && slot.Outcome != cronjob.SlotNameIsTaken
-		if canGetJob && (withRepeated || !slot.Repeated) {
+		if withRepeated || !slot.Repeated {
 			times = append(times, slot.Time)
 		}
 	}
 	return times
+}
+
+// slotsWithJobs yields the scheduled times after start and before end at which the CronJob can get a Job.
+func slotsWithJobs(rules cronjob.Controller, cron *cronjob.CronJob, start, end time.Time) iter.Seq[cronjob.Slot] {
+	return func(yield func(cronjob.Slot) bool) {
+		justAfterStart := start.Add(time.Nanosecond)
+		slots, err := rules.Slots(cron, cronjob.Interval{From: justAfterStart, To: end})
+		if err != nil { // there is no CronJob, or it never fires
+			return
+		}
+		for slot := range slots {
+			canGetJob := slot.Outcome != cronjob.SlotIsLeftOut && slot.Outcome != cronjob.SlotNameIsTaken
+			if canGetJob && !yield(slot) {
+				return
+			}
+		}
+	}
 }
