@@ -122,6 +122,8 @@ func BenchmarkRealisticJobs(b *testing.B) {
 		status            int
 	}{
 		{"critical gate on listed nodes", onNodes, "--fail-on=critical", 1},
+		{"critical gate on 32 that share nodes", cronJobsOnNodes(32), "--fail-on=critical", 0},
+		{"report on 16 that share nodes", cronJobsOnNodes(16), "--output=text", 0},
 		{"critical gate on 100000 indexes", huge, "--fail-on=critical", 0},
 		{"critical gate on 200", differentJobs(200), "--fail-on=critical", 1},
 		{"serious gate on 10", differentJobs(10), "--fail-on=serious", 1},
@@ -140,6 +142,24 @@ func BenchmarkRealisticJobs(b *testing.B) {
 			b.ReportMetric((cputime.Used()-before).Seconds()/float64(b.N), "cpu-s/op")
 		})
 	}
+}
+
+// cronJobsOnNodes returns n sound CronJobs, and a Cluster document with a node for every four of them.
+func cronJobsOnNodes(n int) string {
+	schedules := []string{"*/5 * * * *", "*/15 * * * *", "@hourly", "30 */2 * * *", "@daily", "0 4 * * *", "@weekly", "@monthly"}
+	var tenants []tenant
+	var nodes []string
+	for i := range n {
+		seconds := 60 * (1 + i%8*10)
+		tenants = append(tenants, tenant{
+			name: fmt.Sprint("c", i), schedule: schedules[i%8], runTime: fmt.Sprint(seconds, "s"), cpu: 1,
+			cron: forbids, job: fmt.Sprintf("backoffLimit: 2, activeDeadlineSeconds: %d, ", 5*seconds),
+		})
+		if i%4 == 0 {
+			nodes = append(nodes, fmt.Sprintf("{name: n%d, cpu: 8}", i))
+		}
+	}
+	return sharedCluster("nodes: ["+strings.Join(nodes, ", ")+"]", tenants...)
 }
 
 // differentJobs returns the manifests of n realistic Jobs and CronJobs, no two of which can share a report. One in
