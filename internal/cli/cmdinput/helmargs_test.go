@@ -5,8 +5,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-
-	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 func TestHiddenPartsOfHelmArguments(t *testing.T) {
@@ -23,7 +21,7 @@ func TestHiddenPartsOfHelmArguments(t *testing.T) {
 		"--values=prod.yaml -f https://u:p@host/v": "--values=prod.yaml -f ?",
 		"--namespace=db secret":                    "--namespace=db ?",
 	} {
-		got := strings.Join(legible.Each(splitHelmArgs(strings.Fields(args)), quoteHelmArg), " ")
+		got := quoteHelmArgs(strings.Fields(args))
 		assert.Equal(t, want, strings.ReplaceAll(got, hiddenValue, "?"), args)
 	}
 }
