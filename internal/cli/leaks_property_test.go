@@ -5,14 +5,13 @@ import (
 	"encoding/hex"
 	"fmt"
 	"maps"
-	"os"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"pgregory.net/rapid"
 
 	"github.com/jobsim/jobsim/internal/cli/clitest"
 	"github.com/jobsim/jobsim/internal/dev/slow"
@@ -45,7 +44,7 @@ var reportCommands = []string{
 }
 
 // reportOf runs a command, checks that it prints no trace of markedValue, and returns all that it prints.
-func reportOf(t assert.TestingT, command string, args ...string) string {
+func reportOf(t *testing.T, command string, args ...string) string {
 	args = append(strings.Fields(command), args...)
 	for i := range args {
 		args[i] = plant(args[i])
@@ -84,17 +83,21 @@ spec:
           value: §
 `
 
+// helmArgFile holds the value of --helm-arg, so that a slip can change it like any file.
+const helmArgFile = "argument.txt"
+
 // secretHolders holds valid inputs that have markedValue in each place that can hold a secret.
-var secretHolders = []struct {
+var secretHolders = map[string]struct {
 	program string
 	args    []string
 	files   map[string]string
 }{
-	{files: map[string]string{"job.yaml": jobWithSecrets}},
-	{
+	"manifest": {files: map[string]string{"job.yaml": jobWithSecrets}},
+	"chart": {
 		program: "helm",
-		args:    []string{"--helm-values=prod.txt", "--helm-arg=--set=token=§"},
+		args:    []string{"--helm-values=prod.txt"},
 		files: map[string]string{
+			helmArgFile:          "--set=token=§",
 			"Chart.yaml":         shopChartFile,
 			"prod.txt":           "db:\n  password: §\n  hosts:\n  - db:§\n  login: \"{{ print `§` }}\"\n",
 			"values.schema.json": `{"properties": {"db": {"properties": {"password": {"pattern": "^[a-z0-9]+$"}}}}}`,
@@ -104,7 +107,7 @@ var secretHolders = []struct {
 ` + strings.NewReplacer("-p§", "-p{{ .Values.token }}", "=§", "={{ tpl .Values.db.login . }}", "§", "{{ .Values.db.password }}").Replace(jobWithSecrets),
 		},
 	},
-	{
+	"overlay": {
 		program: "kustomize",
 		args:    []string{"--kustomize"},
 		files: map[string]string{
@@ -143,44 +146,47 @@ var slips = [][2]string{
 	{"- ", "  "}, {"- ", ""}, {"- ", "-"}, {": ", " "}, {": ", ":"}, {": ", ": - "}, {":\n", "\n"}, {"  ", ""}, {"  ", "\t"}, {"  ", "   "},
 	{`"`, ""}, {"[", ""}, {"]", ""}, {"}", ""}, {"|", ""}, {"=", ": "}, {"=", ""}, {"`", ""},
 	{"§", "*§"}, {"§", "[§]"}, {"§", "{a: §}"}, {"§", "!!int §"}, {"§", "§: a"}, {"§", "'§"}, {"§", "§\xff"}, {"§", "§ #"}, {"§", "§!"},
+	{"§", "a,§"}, {"--set", "--set-json"},
 	{"literals", "files"}, {"envs", "files"}, {"patch:", "path:"}, {"op: add", "op: test"}, {"builtin", "v1"}, {"hosts", "host"},
 }
 
-// withSlip returns a generator of the text with one slip.
-func withSlip(text string) *rapid.Generator[string] {
-	var broken []string
-	for _, slip := range slips {
-		for i := range len(text) {
-			if rest, ok := strings.CutPrefix(text[i:], slip[0]); ok && !strings.HasSuffix(text[:i], "  ") {
-				broken = append(broken, text[:i]+slip[1]+rest)
-			}
+// withSlip returns the files with one random slip, which is on or next to a line with a secret.
+func withSlip(random *rand.Rand, files map[string]string) map[string]string {
+	names := slices.Sorted(maps.Keys(files))
+	for {
+		name, slip := names[random.IntN(len(names))], slips[random.IntN(len(slips))]
+		lines := strings.SplitAfter(files[name], "\n")
+		i := random.IntN(len(lines))
+		if strings.Contains(strings.Join(lines[i:min(i+3, len(lines))], ""), "§") && strings.Contains(lines[i], slip[0]) {
+			lines[i] = strings.Replace(lines[i], slip[0], slip[1], 1)
+			broken := maps.Clone(files)
+			broken[name] = strings.Join(lines, "")
+			return broken
 		}
 	}
-	return rapid.SampledFrom(broken)
 }
 
 func TestNoSlipRevealsASecret(t *testing.T) {
-	for _, input := range secretHolders {
-		t.Run(input.program, func(t *testing.T) {
+	for name, input := range secretHolders {
+		t.Run(name, func(t *testing.T) {
 			if input.program != "" {
 				clitest.NeedProgram(t, input.program)
 			}
-			inPlantedRepository(t, input.files)
-			args := append([]string{"."}, input.args...)
-			require.Contains(t, reportOf(t, "lint -R", args...), "1 Job checked", "the input must be valid without a slip")
+			report := func(command string, files map[string]string) string {
+				inPlantedRepository(t, files)
+				args := slices.Clone(input.args)
+				if arg, ok := files[helmArgFile]; ok {
+					args = append(args, "--helm-arg="+arg)
+				}
+				return reportOf(t, command+" -R .", args...)
+			}
+			require.Contains(t, report("lint", input.files), "1 Job checked", "the input must be valid without a slip")
 
-			breaks := rapid.Custom(func(t *rapid.T) [2]string {
-				name := rapid.SampledFrom(slices.Sorted(maps.Keys(input.files))).Draw(t, "file")
-				return [2]string{name, withSlip(input.files[name]).Draw(t, "text")}
-			}).Filter(func(file [2]string) bool {
-				return strings.Contains(file[1], "§") || strings.Contains(file[1], ".Values")
-			})
-			for seed := range int(slow.Sample(16, 32)) { // fewer cases than rapid.Check has, because each starts a program
-				file := breaks.Example(seed)
-				require.NoError(t, os.WriteFile(file[0], []byte(plant(file[1])), 0o600))
-				reportOf(t, reportCommands[seed%len(reportCommands)]+" -R", args...)
-				require.False(t, t.Failed(), "%s:\n%s", file[0], file[1])
-				require.NoError(t, os.WriteFile(file[0], []byte(plant(input.files[file[0]])), 0o600))
+			random := rand.New(rand.NewPCG(1, 2))
+			for i := range int(slow.Sample(16, 32)) { // each case starts a program, so there are only a few
+				files := withSlip(random, input.files)
+				report(reportCommands[i%len(reportCommands)], files)
+				require.False(t, t.Failed(), "the input was %q", files)
 			}
 		})
 	}
