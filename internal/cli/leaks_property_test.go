@@ -135,7 +135,7 @@ transformers:
   kind: PatchTransformer
   metadata: {name: a}
   target: {kind: Job}
-  patch: '[{op: add, path: /spec/template/spec/containers/0/args/-, value: §}]'
+  patch: '- {op: add, path: /spec/template/spec/containers/0/args/-, value: §}'
 `,
 		},
 	},
@@ -180,7 +180,9 @@ func TestNoSlipRevealsASecret(t *testing.T) {
 				}
 				return reportOf(t, command+" -R .", args...)
 			}
-			require.Contains(t, report("lint", input.files), "1 Job checked", "the input must be valid without a slip")
+			intact := report("lint", input.files)
+			require.Contains(t, intact, "1 Job checked")
+			require.NotContains(t, intact, "not-checked", "the input must be valid without a slip")
 
 			random := rand.New(rand.NewPCG(1, 2))
 			for i := range int(slow.Sample(16, 32)) { // each case starts a program, so there are only a few
