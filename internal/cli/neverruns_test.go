@@ -124,6 +124,39 @@ func TestOverlayMayRepairAJob(t *testing.T) {
 	}
 }
 
+func TestOverlayMayRepairOtherErrors(t *testing.T) {
+	for rule, c := range map[string]struct{ manifest, patch string }{
+		"broken-command": {
+			manifest: clitest.JobWith("", "", "command: [sh, -c],"),
+			patch:    "{op: add, path: " + inContainer + "/args, value: [report --all]}",
+		},
+		"root-user": {
+			manifest: clitest.JobWith("", "securityContext: {runAsNonRoot: true, runAsUser: 0},", ""),
+			patch:    "{op: add, path: /spec/template/spec/securityContext/runAsUser, value: 1000}",
+		},
+		"limit-unreachable": {
+			manifest: clitest.JobWith("backoffLimit: 10, activeDeadlineSeconds: 60,", "", ""),
+			patch:    "{op: add, path: /spec/backoffLimit, value: 1}",
+		},
+	} {
+		t.Run(rule, func(t *testing.T) {
+			input := files{"base/in.yaml": c.manifest, "base/kustomization.yaml": "resources: [in.yaml]"}
+			input["prod/kustomization.yaml"] = patching("Job", "{op: add, path: /metadata/labels, value: {tier: prod}}")
+			clitest.InRepository(t, input)
+			assertVerdict(t, "lint -R .", rule)
+
+			input["prod/kustomization.yaml"] = patching("Job", c.patch)
+			clitest.InRepository(t, input)
+			assertVerdict(t, "lint -R .", "")
+			assertVerdict(t, "lint -R . --fail-on note", "an overlay that is not rendered may repair this")
+			assertVerdict(t, "lint base/in.yaml", rule)
+
+			clitest.NeedProgram(t, "kustomize")
+			assertVerdict(t, "lint -R . --kustomize", "")
+		})
+	}
+}
+
 func TestOverlayMayLetAQuotaAdmitPods(t *testing.T) {
 	const limitRange = "{apiVersion: v1, kind: LimitRange, metadata: {name: l}, spec: {limits: [{type: Container, defaultRequest: {memory: 1Gi}}]}}"
 	for name, overlay := range map[string]files{
