@@ -13,6 +13,7 @@ type ending struct {
 	jobs []*jobRecord // in the order of their creation
 
 	// These fields are set only for an operator.
+	holder         ref            // the object whose write has made the result appear
 	readErr        error          // why Scenario.Result could not read the result
 	followsSuccess bool           // whether the operator had reported success before
 	standing       operatorResult // at the end of a case, the result that counts, or the zero value

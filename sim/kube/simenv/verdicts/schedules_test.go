@@ -1,13 +1,18 @@
 package verdicts
 
 import (
+	"context"
 	"strconv"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	batchv1 "k8s.io/api/batch/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/rand"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/kube/simenv"
 )
 
@@ -110,4 +115,60 @@ func TestShortSchedule(t *testing.T) {
 	search(t, "fixed/follows-the-advice", "", o.and(func(s *simenv.Scenario) {
 		s.For, s.Search.Skip = 10*time.Minute, []string{"ttl"}
 	}))
+}
+
+// The operator runs a Job three times, and reports after the last round.
+func TestRoundsBeforeTheReport(t *testing.T) {
+	rounds := func(nameOf func(round string) string) operator {
+		return operator{only: "fail-always", step: func(r *round) string {
+			name := nameOf(r.Data["round"])
+			if r.Data[name] == done {
+				r.remove(r.newJob(name))
+				delete(r.Data, name)
+				r.Data["round"] += "i"
+				return running
+			}
+			if phase := r.run(name); phase != done || r.Data["round"] == "ii" {
+				return phase
+			}
+			return running
+		}}
+	}
+	report := search(t, "bug/one-name", "Job created again, as in none.*put the number of the round in the Job's name", rounds(func(string) string { return "a" }))
+	assert.NotContains(t, report, "Scenario.For", "a case with Result goes on after For")
+	search(t, "fixed/round-in-the-name", "", rounds(func(round string) string { return "a-i" + round }))
+}
+
+// The operator wants one run a day, ten minutes after its start. It corrects the schedule every 25 minutes.
+func TestScheduleThatKeepsMoving(t *testing.T) {
+	schedules := func(countsFromNow bool, change func(*simenv.Scenario)) operator {
+		main := func(t testing.TB, c *simenv.Case) {
+			cron := &batchv1.CronJob{ObjectMeta: meta("c")}
+			cron.Spec.JobTemplate.Spec = new(round).newJob("a").Spec
+			for from := time.Now(); t.Context().Err() == nil; time.Sleep(25 * time.Minute) {
+				if countsFromNow {
+					from = time.Now()
+				}
+				cron.Spec.Schedule = from.UTC().Add(10 * time.Minute).Format("4 15 * * *")
+				cron.ResourceVersion = ""
+				if err := c.Client.Update(t.Context(), cron); apierrors.IsNotFound(err) {
+					exitOn(t, c.Client.Create(t.Context(), cron))
+				}
+			}
+		}
+		hasSucceeded := func(ctx context.Context, c client.Client) (bool, error) {
+			var cron batchv1.CronJob
+			err := c.Get(ctx, key("c"), &cron)
+			return cron.Status.LastSuccessfulTime != nil, err
+		}
+		return operator{with: func(s *simenv.Scenario) {
+			*s = simenv.Scenario{Config: s.Config, Search: explore.Search{Case: "none"}, Operator: main, Result: hasSucceeded}
+			change(s)
+		}}
+	}
+	const cause = "keeps rewriting spec.schedule of CronJob c.*not from the current time.*on purpose, set Scenario.For"
+	search(t, "bug/from-now", cause, schedules(true, func(*simenv.Scenario) {}))
+	search(t, "bug/without-result", cause, schedules(true, withoutResult))
+	search(t, "fixed/from-the-start", "", schedules(false, func(*simenv.Scenario) {}))
+	search(t, "fixed/on-purpose", "", schedules(true, func(s *simenv.Scenario) { s.Result, s.For = nil, time.Hour }))
 }
