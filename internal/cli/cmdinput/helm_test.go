@@ -124,7 +124,7 @@ func TestHelmFailures(t *testing.T) {
 	defer func(was time.Duration) { cmdinput.RenderTimeout = was }(cmdinput.RenderTimeout)
 	cmdinput.RenderTimeout = time.Second
 	clitest.InRepository(t, shopChart("app", map[string]string{"app/templates/a.yaml": "{{ range until 99999 }}{{ range until 99999 }}{{ end }}{{ end }}"}))
-	_, stdout, _ := clitest.Invoke("lint", "app", "--helm")
+	_, stdout, _ := clitest.Invoke("lint", "app", "--helm-arg=--set=password=secret")
 	assert.Contains(t, stdout, "it did not finish within 1s")
 }
 
