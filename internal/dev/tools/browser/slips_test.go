@@ -135,6 +135,9 @@ func testHeadings(p playground) {
 	p.do(chromedp.Evaluate(`[...document.querySelectorAll("#rows button")].find((b) => b.textContent.includes("(hang)")).click()`, nil))
 	p.wait()
 	assert.Contains(p, p.text("case-explanation"), "would wait forever")
+
+	p.click(`#views [value="timeline"]`)
+	p.pasteManifest(strings.Replace(job, "report", "first", 1) + "---\n" + job)
 	p.click(`#views [value="odds"]`)
 	assert.Contains(p, p.text("summary"), "for the 2 Jobs together")
 }
@@ -157,12 +160,13 @@ func testWholeOutcome(p playground) {
 	}
 
 	p.follow("#example=deadline")
-	p.selectManifest()
+	p.editLine(6, "", "") // this puts the cursor after the deadline
 	const editorTop = `document.querySelector('[for="manifest"]').getBoundingClientRect().top`
 	before := get[float64](p.T, p.tab, editorTop)
-	for _, edit := range [][2]string{{"100", "999"}, {"999", "x"}, {"x", "100"}} { // the outcome shrinks, and grows again
-		p.editLine(6, edit[0], edit[1])
-		assert.InDelta(p, before, get[float64](p.T, p.tab, editorTop), 1, edit)
+	for _, seconds := range []string{"999", "abc", "100"} { // the outcome shrinks, and grows again
+		press(p.T, p.tab, strings.Repeat(kb.Backspace, 3), seconds)
+		p.wait()
+		assert.InDelta(p, before, get[float64](p.T, p.tab, editorTop), 1, seconds)
 	}
 	assert.True(p, isWhole())
 }
