@@ -64,7 +64,7 @@ func TestClusterFlags(t *testing.T) {
 		{"run often.yaml --missing sa/default", cmdutil.ExitBound, "the Jobs of CronJob tick pile up"},
 		{"run often.yaml --missing sa/default --until 3h", cmdutil.ExitBound, "3h0m0s later"},
 		{"run often.yaml", cmdutil.ExitComplete, "24h0m0s later"},
-		{"run apart.yaml", cmdutil.ExitComplete, "pods that avoid each other run one at a time"},
+		{"run apart.yaml", cmdutil.ExitComplete, "the cluster is assumed to have enough nodes"},
 		{"run apart.yaml nodes.yaml", cmdutil.ExitComplete, "uses the topologyKey zone, but no node has labels"},
 		{"run job.yaml own.yaml", cmdutil.ExitComplete, "faults[0] does not refuse the Jobs in the input"},
 		{"run job.yaml patch.yaml", cmdutil.ExitBound, "faults[0] of the Cluster document never ends"},

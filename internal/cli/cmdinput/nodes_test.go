@@ -1,45 +1,19 @@
 package cmdinput_test
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/cli/clitest"
 )
 
-func TestNodeWarningOnlyIfThePodCannotRun(t *testing.T) {
-	for field, warns := range map[string]bool{
-		"nodeSelector: {pool: batch}": false, "nodeSelector: {kubernetes.io/os: windows}": false,
-		"nodeSelector: {kubernetes.io/hostname: big}": true, "nodeSelector: {kubernetes.io/arch: x86_64}": true, "nodeName: big": true,
-	} {
-		_, _, stderr := clitest.OnFile(t, clitest.JobWithPodSpec(field+", restartPolicy: Never, containers: [{name: main, image: x}]"), "sweep", "--runs", "1", "--do", "succeed")
-		assert.Equal(t, warns, strings.Contains(stderr, "the default node does not match"), field)
-	}
-}
-
-// The Cluster document that the warning prints makes the Job complete.
-func TestSuggestedNodesWork(t *testing.T) {
-	folder := filepath.Join("../runcmd/testdata/manifests", "node-selector-default")
-	named, arm := filepath.Join(folder, "named.yaml"), filepath.Join(folder, "arm.yaml")
-	for _, args := range [][]string{{named, "--do=succeed"}, {arm, named, "--do=succeed"}} { // the node for arm is assumed only until nodes are declared
-		_, _, stderr := clitest.Invoke(append([]string{"sweep", "--runs=1"}, args...)...)
-		advice, document, _ := strings.Cut(stderr, "---\n")
-		document, _, _ = strings.Cut(document, "Note: ")
-		assert.Contains(t, advice, "no nodes are declared")
-		assert.Contains(t, advice, "outside the folders that you deploy")
-		_, _, stderr = clitest.Invoke(append([]string{"run"}, args...)...)
-		assert.Contains(t, stderr, document)
-
-		cluster := filepath.Join(t.TempDir(), "nodes.yaml")
-		require.NoError(t, os.WriteFile(cluster, []byte(document), 0o600))
-		status, _, stderr := clitest.Invoke(append([]string{"run", cluster}, args...)...)
-		assert.Zero(t, status)
-		assert.Empty(t, stderr)
+func TestNoteNamesAnAssumedNode(t *testing.T) {
+	clitest.InDirectory(t, clitest.PollWithPod("nodeSelector: {kubernetes.io/hostname: big}"))
+	for _, command := range []string{"run --until 1h", "sweep --runs 1", "bounds", "cron --for 1h"} {
+		_, _, stderr := clitest.Invoke(append(strings.Fields(command), "in.yaml")...)
+		assert.Equal(t, 1, strings.Count(stderr, "Note: assuming a node named big"), "%s: %s", command, stderr)
 	}
 }
 
@@ -61,12 +35,12 @@ func TestNoteIfNothingSatisfiesAPodAffinity(t *testing.T) {
 		input    string
 		wantNote bool
 	}{
-		"no application":      {alone, true},
 		"another application": {alone + application("apps/v1", "Deployment", "shop"), true},
 		"another namespace":   {alone + strings.Replace(application("apps/v1", "Deployment", "wiki"), "name: wiki", "name: wiki, namespace: docs", 1), true},
-		"a ReplicaSet":        {alone + application("apps/v1", "ReplicaSet", "wiki"), true},
 		"listed nodes":        {alone + clitest.ClusterDocument("nodes: [{name: a}]"), true},
 
+		"no application":    {alone, false},
+		"a ReplicaSet":      {alone + application("apps/v1", "ReplicaSet", "wiki"), false},
 		"a Deployment":      {alone + application("apps/v1", "Deployment", "wiki"), false},
 		"a StatefulSet":     {alone + application("apps/v1", "StatefulSet", "wiki"), false},
 		"a DaemonSet":       {alone + application("apps/v1", "DaemonSet", "wiki"), false},
@@ -85,7 +59,7 @@ func TestNoteIfNothingSatisfiesAPodAffinity(t *testing.T) {
 		})
 	}
 	for _, command := range []string{"run --until 3h", "sweep --runs 1", "choose --want 0.5 --runs 10"} {
-		_, _, stderr := clitest.OnFile(t, alone, append(strings.Fields(command), "--do", "succeed")...)
+		_, _, stderr := clitest.OnFile(t, alone+application("apps/v1", "Deployment", "shop"), append(strings.Fields(command), "--do", "succeed")...)
 		assert.Contains(t, stderr, note, command)
 	}
 }

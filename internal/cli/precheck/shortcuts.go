@@ -10,6 +10,8 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/fast"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
+	"github.com/jobsim/jobsim/internal/workloads/firstrun"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/sweep"
@@ -37,7 +39,9 @@ func ScheduleSuffices(s sweep.Scenario, period cronjob.Interval) bool {
 	}
 	return !slices.ContainsFunc(s.Objects, func(o jobsim.Object) bool {
 		if cj, ok := o.(*cronjob.CronJob); ok {
-			return len(fast.BeyondTrial(cj)) > 0 || !completesInTime(cj, s.Config, period)
+			spec := firstrun.PodSpec(cj)
+			namesNode := podrules.IsPinned(spec) || !podrules.MayRunOn(spec, sim.DefaultNode) // a simulation says which it assumes
+			return namesNode || len(fast.BeyondTrial(cj)) > 0 || !completesInTime(cj, s.Config, period)
 		}
 		return !fast.IsBystander(o, s.Objects)
 	})
