@@ -172,3 +172,14 @@ func TestGracefulExitIsWastedUnlessItCounts(t *testing.T) {
 		assert.Equal(t, c.want, interrupted(t, c.job, exitsCleanly, 0, drainNodeA).Totals().WastedTime, name)
 	}
 }
+
+func TestPodThatNeverStartsHandsOverItsWorkOnce(t *testing.T) {
+	j, w := job.New("etl", "app:1").WithCompletions(3), workload.MustParseRun("succeed after 1h..11h")
+	c := newCluster(t, sim.Config{Nodes: []sim.Node{{Name: "a"}, {Name: "b"}}, Workload: w})
+	require.NoError(t, c.LoseNode("a"))
+	require.NoError(t, c.Create(j))
+	c.At(40*time.Minute, func(c *sim.Cluster) error { return c.RemoveNode("a") })
+	require.NoError(t, c.Run())
+	require.Equal(t, 4, c.Result("default", "etl").Pods)
+	assert.Equal(t, successLengths(interrupted(t, j, w, 0, nil)), successLengths(c))
+}

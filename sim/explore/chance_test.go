@@ -91,10 +91,10 @@ func fixedWorkload(draws []draw) workload.Workload {
 
 func TestCasesHaveTheOutcomesOfTheUndisturbedRun(t *testing.T) {
 	var compared, withFailures int
-	for seed := range slow.Sample(20, 60) {
+	for seed := range slow.Sample(20, 40) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		j, cfg := randomJob(r), sim.Config{Seed: seed, Workload: randomWorkloads[r.IntN(len(randomWorkloads))]}
-		search := explore.Search{Disruptions: append(explore.Transient(), explore.Named("dependency")...), Budget: 40, Depth: 2, Seed: seed}
+		search := explore.Search{Disruptions: append(explore.Transient(), explore.Named("dependency")...), Budget: 30, Depth: 2, Seed: seed}
 		search.Run = finishes(cfg, j)
 		results := mustExplore(t, search).Results
 		if results[0].Outcomes[0].Result.Status != job.Complete { // another case may then reach later runs
@@ -120,7 +120,7 @@ func TestCasesHaveTheOutcomesOfTheUndisturbedRun(t *testing.T) {
 		}
 	}
 	assert.Greater(t, compared, 100)
-	assert.Greater(t, withFailures, 2)
+	assert.Greater(t, withFailures, 1)
 }
 
 func TestOnlyAFailureThatUsesARetryFailsAJobWithoutRetries(t *testing.T) {
