@@ -46,6 +46,9 @@ func (e excerpt) keepSentences(start int, public publicText) {
 		e.keep(start, len(e.message))
 	}
 	words := nonSpaces.FindAllStringIndex(text, maxMatches)
+	if first := nonSpaces.FindString(text); first != "" && public.has(`"`+first+" %") { // it starts a format of printf
+		e.keep(start, start+words[0][1])
+	}
 	for i := 1; i < len(words); i++ {
 		if from, to := words[i-1][0], words[i][1]; public.has(text[from:to]) {
 			e.keep(start+from, start+to)
