@@ -21,7 +21,7 @@ func TestHiddenPartsOfHelmArguments(t *testing.T) {
 		"--values=prod.yaml -f https://u:p@host/v": "--values=prod.yaml -f ?",
 		"--namespace=db secret":                    "--namespace=db ?",
 	} {
-		got := quoteHelmArgs(strings.Fields(args))
+		got := strings.Join(quoteHelmArgs(strings.Fields(args)), " ")
 		assert.Equal(t, want, strings.ReplaceAll(got, hiddenValue, "?"), args)
 	}
 }
