@@ -10,7 +10,7 @@ import (
 )
 
 // Hindrance returns why no kubelet lets one of the pod's containers do its work, or "" if there is no such reason.
-// It leaves out volumes, and every failure that the workload asks for.
+// It leaves out volumes, every failure that the workload asks for, and what only keeps a container from restarting.
 func (k *Kubelets) Hindrance(r *store.Pod) string {
 	p := r.Get()
 	var owner *job.Job
@@ -27,7 +27,7 @@ func (k *Kubelets) Hindrance(r *store.Pod) string {
 			path, problem := o.Field()
 			return path + " " + problem
 		}
-		if w != nil && w.containers[i].activity == retryingSpec {
+		if w != nil && w.containers[i].activity == retryingSpec && !hasStarted(w.runs[i]) {
 			return w.runs[i].ConfigError
 		}
 	}

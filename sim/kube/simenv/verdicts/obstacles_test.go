@@ -119,6 +119,15 @@ func suppliesKeyAfter(d time.Duration) func(*simenv.Scenario) {
 	}
 }
 
+// deletesSecretSoon makes the test delete the Secret after 30 seconds.
+func deletesSecretSoon(s *simenv.Scenario) {
+	create := s.Create
+	s.Create = func(t testing.TB, c *simenv.Case) {
+		time.AfterFunc(30*time.Second, func() { exitOn(t, c.Client.Delete(t.Context(), secretWith())) })
+		create(t, c)
+	}
+}
+
 // runJob creates the Job, and polls it until it has finished.
 func runJob(ctx context.Context, c client.Client, j *batchv1.Job) error {
 	if err := c.Create(ctx, j); err != nil {
@@ -239,6 +248,10 @@ func TestJobThatMayStart(t *testing.T) {
 		{"late-key-of-a-volume", startTest{work: "hang", pod: mountsKey, fixture: secretWith(), with: suppliesKeyAfter(90 * time.Second)}},
 		{"key-for-the-retry", startTest{step: retries, pod: needsKey, fixture: secretWith(), with: suppliesKeyAfter(11 * time.Minute)}},
 		{"secret-deleted-afterwards", startTest{step: sound, work: "fail", pod: needsKey, fixture: secretWith("password"), after: func(r *round) { r.remove(secretWith()) }}},
+		{"secret-deleted-before-a-restart", startTest{work: "fail after 1m", fixture: secretWith("password"), with: deletesSecretSoon, pod: func(p *corev1.PodSpec) {
+			needsKey(p)
+			p.RestartPolicy = corev1.RestartPolicyOnFailure
+		}}},
 		{"lifted", startTest{work: "fail after 1m", pod: runsMountedFile, fixture: secretWith("password"), job: liftsNotExecutable}},
 		{"lifted-and-succeeds", startTest{pod: runsMountedFile, fixture: secretWith("password"), job: liftsNotExecutable}},
 		{"tight-quota", startTest{work: "hang", fixture: quota("pods", "1"), job: func(j *batchv1.Job) { j.Spec.Parallelism = new(int32(2)) }}},
