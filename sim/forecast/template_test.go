@@ -21,10 +21,11 @@ func TestStartedPodsOutweighTheTemplate(t *testing.T) {
 			job       testJob
 			completes bool
 		}{
-			"a pod runs":            {job: testJob{pods: pods(succeededPod(0, 100), runningPod(101))}, completes: true},
-			"between two pods":      {job: testJob{pods: pods(succeededPod(0, 100))}, completes: true},
-			"the pods are gone":     {job: testJob{succeeded: 1}, completes: true},
-			"there has been no pod": {},
+			"a pod runs":                 {job: testJob{pods: pods(succeededPod(0, 100), runningPod(101))}, completes: true},
+			"between two pods":           {job: testJob{pods: pods(succeededPod(0, 100))}, completes: true},
+			"a repaired pod is starting": {job: testJob{pods: pods(waitingPod(149, "ContainerCreating"))}, completes: true},
+			"the pods are gone":          {job: testJob{succeeded: 1}, completes: true},
+			"there has been no pod":      {},
 		} {
 			t.Run(mistake+"/"+name, func(t *testing.T) {
 				j := test.job
@@ -32,6 +33,7 @@ func TestStartedPodsOutweighTheTemplate(t *testing.T) {
 				template := spoil.Replace(strings.TrimSuffix(j.yaml(), j.podsYAML()))
 				f := read(t, forecast.Options{Now: at(150)}, template+j.podsYAML())
 				assert.Equal(t, test.completes, f.Jobs[0].Status == job.Complete, f)
+				assert.Equal(t, !test.completes, strings.Contains(f.String(), "In its pod template, "), f)
 			})
 		}
 	}
