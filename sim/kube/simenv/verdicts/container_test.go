@@ -42,6 +42,7 @@ type mainWaiter struct {
 	only            string
 	work            workload.Workload
 	ignoresExitCode bool
+	needsPod        bool // the function overlooks a complete Job whose pod is gone
 }
 
 func (w mainWaiter) run(t testing.TB, c *simenv.Case) error {
@@ -67,6 +68,9 @@ func (w mainWaiter) run(t testing.TB, c *simenv.Case) error {
 		if err := c.Client.Get(ctx, key("a"), j); apierrors.IsNotFound(err) || phaseOf(j) == failed {
 			return errors.New("the Job has failed or is gone")
 		}
+		if phaseOf(j) == done && !w.needsPod {
+			return nil
+		}
 	}
 }
 
@@ -89,6 +93,9 @@ func TestFunctionThatWaitsForOneContainer(t *testing.T) {
 	search(t, "fixed/beside-a-proxy-that-exits", "", mainWaiter{container: "main", only: "fail-always"}.operator())
 	search(t, "bug/ignores-the-exit-code", "false success, as in fail-always",
 		mainWaiter{container: "main", only: "fail-always", work: hangingProxy, ignoresExitCode: true}.operator())
+	const succeedsAndGoes = "delete@1m2s+ignore-sigterm"
+	search(t, "bug/needs-the-pod", "never returns", mainWaiter{container: "main", only: succeedsAndGoes, needsPod: true}.operator())
+	search(t, "fixed/also-reads-the-job", "", mainWaiter{container: "main", only: succeedsAndGoes}.operator())
 	search(t, "bug/names-the-proxy", "false success, as in none", mainWaiter{container: "proxy", only: "oom", work: hangingProxy}.operator())
 	search(t, "bug/misspelt", `Container is "mian", but no Job has such a container, only main and proxy`, mainWaiter{container: "mian", only: "oom"}.operator())
 }
