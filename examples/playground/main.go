@@ -114,10 +114,14 @@ func compile() ([]byte, error) {
 	for _, pattern := range []string{
 		"internal/cli/...", "internal/input/...", "internal/whatif", "sim/internal/diagnosis", "sim/internal/explain",
 		"sim/kubectl", "sim/lint", "sim/load", "sim/manifest", "sim/setup", "sim/timeline",
+		"internal/k8s/jsonpath", "internal/k8s/kubectlcore", "internal/k8s/patch", "internal/workloads/shell", "sim/bounds", "sim/learn",
 	} {
 		args = append(args, "-gcflags=github.com/jobsim/jobsim/"+pattern+"=-l")
 	}
-	for _, pattern := range []string{"github.com/spf13/...", "go.yaml.in/...", "mvdan.cc/..."} {
+	for _, pattern := range []string{
+		"github.com/spf13/...", "go.yaml.in/...", "gopkg.in/...", "mvdan.cc/...", "sigs.k8s.io/...",
+		"archive/tar", "encoding/xml", "html/template", "text/template/...",
+	} {
 		args = append(args, "-gcflags="+pattern+"=-l")
 	}
 	if _, err := goTool(append(args, "github.com/jobsim/jobsim/examples/playground/wasm")...); err != nil {
