@@ -1,6 +1,7 @@
 package browser
 
 import (
+	"fmt"
 	"runtime"
 	"strings"
 
@@ -29,15 +30,28 @@ func (p playground) selectManifest() {
 	p.do(chromedp.Evaluate("("+editor+").focus()", nil), shortcut("a", "selectAll"))
 }
 
+// insert pastes a text at the cursor. CodeMirror handles the event itself, and a text area leaves that to the browser.
+func (p playground) insert(text string) {
+	p.Helper()
+	isLeftToBrowser := get[bool](p.T, p.tab, fmt.Sprintf(`(clipboardData => {
+		clipboardData.setData("text/plain", %q);
+		const target = document.activeElement.shadowRoot?.activeElement ?? document.activeElement;
+		return target.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+	})(new DataTransfer())`, text))
+	if isLeftToBrowser {
+		p.do(input.InsertText(text))
+	}
+}
+
 // pasteManifest replaces the manifest.
 func (p playground) pasteManifest(text string) {
 	p.Helper()
 	p.selectManifest()
-	p.do(input.InsertText(text))
+	p.insert(text)
 	p.wait()
 }
 
-// editLine deletes old from the end of a line of the manifest, and types new there.
+// editLine deletes old from the end of a line of the manifest, and pastes new there.
 func (p playground) editLine(number int, old, new string) {
 	p.Helper()
 	line := strings.Split(p.value("manifest"), "\n")[number-1]
@@ -45,7 +59,7 @@ func (p playground) editLine(number int, old, new string) {
 	p.selectManifest()
 	press(p.T, p.tab, kb.ArrowLeft, strings.Repeat(kb.ArrowDown, number-1), kb.End, strings.Repeat(kb.Backspace, len(old)))
 	if new != "" {
-		p.do(input.InsertText(new))
+		p.insert(new)
 	}
 	p.wait()
 	require.Contains(p, p.value("manifest"), strings.TrimSuffix(line, old)+new+"\n")
@@ -160,7 +174,9 @@ func testWholeOutcome(p playground) {
 	}
 
 	p.follow("#example=deadline")
-	p.editLine(6, "", "") // this puts the cursor after the deadline
+	p.editLine(6, "", "")
+	// The cursor is now after the deadline. Move its line clear of the outcome, or typing would scroll it there.
+	p.do(chromedp.Evaluate("scrollBy(0, -100)", nil))
 	const editorTop = `document.querySelector('[for="manifest"]').getBoundingClientRect().top`
 	before := get[float64](p.T, p.tab, editorTop)
 	for _, seconds := range []string{"999", "abc", "100"} { // the outcome shrinks, and grows again
