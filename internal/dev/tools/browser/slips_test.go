@@ -175,9 +175,9 @@ func testWholeOutcome(p playground) {
 
 	p.follow("#example=deadline")
 	p.editLine(6, "", "")
-	// The cursor is now after the deadline. Move its line clear of the outcome, or typing would scroll it there.
-	p.do(chromedp.Evaluate("scrollBy(0, -100)", nil))
+	// The cursor is now after the deadline. Show its line below the outcome, or typing would scroll it there.
 	const editorTop = `document.querySelector('[for="manifest"]').getBoundingClientRect().top`
+	p.do(chromedp.Evaluate("scrollBy(0, "+editorTop+" - 340)", nil))
 	before := get[float64](p.T, p.tab, editorTop)
 	for _, seconds := range []string{"999", "abc", "100"} { // the outcome shrinks, and grows again
 		press(p.T, p.tab, strings.Repeat(kb.Backspace, 3), seconds)
