@@ -19,21 +19,11 @@ func Refusal(j *job.Job) *jobsim.FieldError {
 	j = clone.Of(j)
 	j.SetDefaults()
 	j.PrepareForCreate() // matchLabelKeys may name a generated label
-	return firstErrorBelow("spec.", j.NewPod(job.Creation{}))
-}
-
-// hasInvalidResources reports whether the pod's own resources are invalid once the API server has completed them.
-func hasInvalidResources(s *pod.Spec) bool {
-	return s.Extra != nil && s.Extra.Resources != nil && firstErrorBelow("spec.resources", &pod.Pod{Spec: *s}) != nil
-}
-
-// firstErrorBelow validates a copy of a new pod, and returns the first error whose field has the prefix, or nil.
-func firstErrorBelow(prefix string, p *pod.Pod) *jobsim.FieldError {
-	p = clone.Of(p)
+	p := j.NewPod(job.Creation{})
 	p.SetDefaults()
 	p.PrepareForCreate()
 	for _, err := range pod.Validate(p) {
-		if strings.HasPrefix(err.Field, prefix) {
+		if strings.HasPrefix(err.Field, "spec.") {
 			return err
 		}
 	}
