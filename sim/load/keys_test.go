@@ -79,8 +79,14 @@ func TestPodWaitsForAMissingKey(t *testing.T) {
 			wantWarning: "job a needs to start",
 		},
 		"another folder has the key": {
-			files: map[string]string{"a/a.yaml": a + secretWith("region"), "b/b.yaml": needsBucket("name: b") + secretWith("bucket")},
-			want:  []string{"a", "b"},
+			files:       map[string]string{"a/a.yaml": a + secretWith("region"), "b/b.yaml": needsBucket("name: b") + secretWith("bucket")},
+			want:        []string{"b"},
+			wantWarning: "job a needs to start",
+		},
+		"another folder has no such Secret": {
+			files:       map[string]string{"a/a.yaml": a + secretWith("region"), "b/b.yaml": needsBucket("name: b")},
+			want:        []string{"b"},
+			wantWarning: "job a needs to start",
 		},
 		"an overlay may repair the Job": {
 			files: map[string]string{
