@@ -81,7 +81,9 @@ func generateCluster(seed, cpu int) (in Input, sharesImage bool) {
 // mostCrowdedAlone returns the generated cluster with the smallest nodes on which the first CronJob runs alone.
 func mostCrowdedAlone(seed int) (in Input, sharesImage, isAlone bool) {
 	for cpu := 3; cpu <= 40; cpu += 1 + cpu/8 {
-		if in, sharesImage = generateCluster(seed, cpu); slices.Contains(in.Subject().Assumptions, roomForAll) {
+		in, sharesImage = generateCluster(seed, cpu)
+		s := newSubject(in) // Subject would simulate each overfull cluster
+		if s.leaveOutOthers(); len(s.Objects) == 1 {
 			return in, sharesImage, true
 		}
 	}
