@@ -17,6 +17,9 @@ func QuantityHint(name, text string) string {
 		return "write a number of CPUs, such as 2 or 0.5, or thousandths of a CPU, such as 500m"
 	}
 	match := misspeltSize.FindStringSubmatch(text)
+	if match == nil && (strings.HasSuffix(name, "memory") || strings.HasSuffix(name, "storage")) {
+		return "write a number with a unit, such as 512Mi or 1.5Gi" // a number alone would count bytes
+	}
 	if match == nil {
 		return "write a number with an optional unit, such as 2 or 512Mi"
 	}
