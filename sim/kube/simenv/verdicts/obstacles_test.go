@@ -3,6 +3,7 @@ package verdicts
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -289,4 +290,59 @@ func TestBugBehindAJobThatCannotStart(t *testing.T) {
 		skipsNeverStarts(s)
 	}}
 	search(t, "fixed/skipped-in-a-search", "", skipped.operator())
+}
+
+// timesOut returns a test of a function that runs the named Jobs in turn, and waits two minutes for each. After a timeout,
+// it sends the requests. The test has a Check, so the timeout itself is allowed.
+func (test startTest) timesOut(names string, requests ...cleanup) operator {
+	o := test.operator()
+	run := func(t testing.TB, c *simenv.Case) error {
+		for _, name := range strings.Fields(names) {
+			j := (&round{operator: o}).newJob(name)
+			exitOn(t, c.Client.Create(t.Context(), j))
+			time.Sleep(2 * time.Minute)
+			exitOn(t, c.Client.Get(t.Context(), key(name), j))
+			if phaseOf(j) != done {
+				for _, send := range requests {
+					exitOn(t, send(t.Context(), c.Client, j))
+				}
+				return context.DeadlineExceeded
+			}
+		}
+		return nil
+	}
+	timed := o
+	timed.with = func(s *simenv.Scenario) {
+		o.with(s)
+		s.Run, s.Check = run, func(testing.TB, *simenv.Case) {}
+	}
+	return timed
+}
+
+// The wait ends before the Job's deadline, so the Job neither fails nor is stuck.
+func TestJobThatIsGivenUpBeforeItStarts(t *testing.T) {
+	const lacksKey = neverStarts + "couldn't find key password"
+	deletes := deletesJob(client.PropagationPolicy("Background"))
+	blocked := startTest{pod: needsKey, fixture: secretWith()}
+	search(t, "bug/deleted", lacksKey, blocked.timesOut("a", deletes))
+	search(t, "bug/second-step", lacksKey, startTest{job: onlyIn("b", needsKey), fixture: secretWith()}.timesOut("a b"))
+	search(t, "fixed/supplied-key", "", startTest{pod: needsKey, fixture: secretWith("password")}.timesOut("a", deletes))
+	search(t, "fixed/slow-job", "", startTest{work: "hang"}.timesOut("a", deletes))
+	blocked.with = skipsNeverStarts
+	search(t, "fixed/skipped", "", blocked.timesOut("a", deletes))
+
+	blocked.step = sound
+	blocked.with = func(s *simenv.Scenario) { s.Result, s.For = nil, time.Minute }
+	search(t, "bug/short-case", lacksKey, blocked.operator())
+
+	fallsBack := func(r *round) string {
+		if r.Data["fallback"] == "" {
+			r.ensure("a")
+			time.Sleep(time.Minute)
+			r.remove(r.newJob("a"))
+			r.Data["fallback"] = "b"
+		}
+		return r.run("b")
+	}
+	search(t, "fixed/falls-back", "", startTest{step: fallsBack, job: onlyIn("a", needsKey), fixture: secretWith(), with: withoutResult}.operator())
 }
