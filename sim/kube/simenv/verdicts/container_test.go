@@ -89,7 +89,8 @@ func TestFunctionThatWaitsForOneContainer(t *testing.T) {
 	const advice = "false success.*name that container in Scenario.Container"
 	search(t, "bug/unnamed", advice, mainWaiter{only: "fail-always", work: hangingProxy}.operator())
 	search(t, "bug/unnamed-beside-a-proxy-that-exits", advice, mainWaiter{only: "fail-always"}.operator())
-	search(t, "fixed/named", "", mainWaiter{container: "main", only: "oom fail-always ttl", work: hangingProxy}.operator())
+	search(t, "fixed/named", "", mainWaiter{container: "main", only: "fail-always ttl", work: hangingProxy}.operator())
+	search(t, "fixed/killed", "", mainWaiter{container: "main", only: "oom@30s", work: hangingProxy}.operator())
 	search(t, "fixed/beside-a-proxy-that-exits", "", mainWaiter{container: "main", only: "fail-always"}.operator())
 	search(t, "bug/ignores-the-exit-code", "false success, as in fail-always",
 		mainWaiter{container: "main", only: "fail-always", work: hangingProxy, ignoresExitCode: true}.operator())
@@ -124,10 +125,12 @@ func TestOperatorThatWaitsForOneContainer(t *testing.T) {
 		o.after = func(r *round) { r.remove(r.newJob("a")) }
 		return o
 	}
-	search(t, "fixed/each-pod", "", awaits(2))
 	search(t, "bug/one-pod", "false success, as in none", awaits(1))
-
 	o := awaits(2)
+	o.only = "fail-always@0s"
+	search(t, "fixed/each-pod", "", o)
+
+	o = awaits(2)
 	o.step, o.after = sound, nil
 	o.job = func(j *batchv1.Job) { withProxy(j); j.Spec.ActiveDeadlineSeconds = nil }
 	search(t, "bug/waits-for-the-proxy", "never reports, as in none", o)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/jobsim/jobsim/sim/explore"
 	"github.com/jobsim/jobsim/sim/kube/simenv"
+	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // every returns a function that calls start once in each interval after the result. start reports whether it is done.
@@ -139,13 +140,14 @@ func TestRoundsBeforeTheReport(t *testing.T) {
 	search(t, "fixed/round-in-the-name", "", rounds(func(round string) string { return "a-i" + round }))
 }
 
-// The operator wants one run a day, ten minutes after its start. It corrects the schedule every 25 minutes.
+// The operator wants one run a day, ten minutes after its start. It corrects the schedule every 110 minutes,
+// which is soon after the end of a run.
 func TestScheduleThatKeepsMoving(t *testing.T) {
 	schedules := func(countsFromNow bool, change func(*simenv.Scenario)) operator {
 		main := func(t testing.TB, c *simenv.Case) {
 			cron := &batchv1.CronJob{ObjectMeta: meta("c")}
 			cron.Spec.JobTemplate.Spec = new(round).newJob("a").Spec
-			for from := time.Now(); t.Context().Err() == nil; time.Sleep(25 * time.Minute) {
+			for from := time.Now(); t.Context().Err() == nil; time.Sleep(110 * time.Minute) {
 				if countsFromNow {
 					from = time.Now()
 				}
@@ -161,7 +163,7 @@ func TestScheduleThatKeepsMoving(t *testing.T) {
 			err := c.Get(ctx, key("c"), &cron)
 			return cron.Status.LastSuccessfulTime != nil, err
 		}
-		return operator{with: func(s *simenv.Scenario) {
+		return operator{work: workload.MustParseRun("succeed after 95m"), with: func(s *simenv.Scenario) {
 			*s = simenv.Scenario{Config: s.Config, Search: explore.Search{Case: "none"}, Operator: main, Result: hasSucceeded}
 			change(s)
 		}}
@@ -170,5 +172,5 @@ func TestScheduleThatKeepsMoving(t *testing.T) {
 	search(t, "bug/from-now", cause, schedules(true, func(*simenv.Scenario) {}))
 	search(t, "bug/without-result", cause, schedules(true, withoutResult))
 	search(t, "fixed/from-the-start", "", schedules(false, func(*simenv.Scenario) {}))
-	search(t, "fixed/on-purpose", "", schedules(true, func(s *simenv.Scenario) { s.Result, s.For = nil, time.Hour }))
+	search(t, "fixed/on-purpose", "", schedules(true, func(s *simenv.Scenario) { s.Result, s.For = nil, 225*time.Minute }))
 }
