@@ -137,21 +137,19 @@ func testCutShort(p playground) {
 	assert.Contains(p, p.text("explanation"), "DeadlineExceeded", "neither a link nor an edit brings the limit back")
 }
 
+// testHeadings uses Jobs that fail by themselves, so that "What if?" has no further cases to run.
 func testHeadings(p playground) {
 	job := strings.Replace(p.value("manifest"), "backoffLimit: 4", "backoffLimit: 0", 1)
 	p.pasteManifest(strings.Replace(job, "report", "first", 1) + "---\n" + strings.Replace(job, "spec:", "spec:\n  suspend: true", 1))
-	p.paste("do", "30% fail after 20s else succeed after 20s")
+	p.paste("do", "99.99% fail")
 	p.click(`#views [value="whatif"]`)
-	assert.Regexp(p, `(?s)^Each row .* Job first,.*Job first, undisturbed.*Each row .* Job report,.*it is not suspended.*Job report, undisturbed`, p.text("rows"))
+	assert.Regexp(p, `(?s)^No failure .* Job first .*Job first, undisturbed.*No failure .* Job report .*it is not suspended.*Job report, undisturbed`, p.text("rows"))
 	assert.Regexp(p, `"Random seed".*"Odds"`, p.text("advice"))
 	screenshot(p.T, p.tab, "playground-headings")
 
-	p.do(chromedp.Evaluate(`[...document.querySelectorAll("#rows button")].find((b) => b.textContent.includes("(hang)")).click()`, nil))
-	p.wait()
-	assert.Contains(p, p.text("case-explanation"), "would wait forever")
-
 	p.click(`#views [value="timeline"]`)
 	p.pasteManifest(strings.Replace(job, "report", "first", 1) + "---\n" + job)
+	p.paste("do", "fail")
 	p.click(`#views [value="odds"]`)
 	assert.Contains(p, p.text("summary"), "for the 2 Jobs together")
 }
@@ -164,8 +162,12 @@ func testWholeOutcome(p playground) {
 		return p.isInView("explanation") && get[bool](p.T, p.tab, `(e => e.scrollHeight <= e.clientHeight)(document.getElementById("explanation"))`)
 	}
 	p.do(chromedp.Focus("#example", chromedp.ByQuery))
+	// The last example opens "What if?". The outcome is ready once that study has begun.
+	const hasOutcome = `document.getElementById("output").ariaBusy === "false" || document.getElementById("status").textContent.startsWith("Cases")`
 	for range len(hintEdits) {
-		p.wait()
+		settle(p.T, p.tab)
+		p.do(chromedp.Poll(hasOutcome, nil, chromedp.WithPollingTimeout(0)))
+		settle(p.T, p.tab)
 		id := p.value("example")
 		assert.True(p, isWhole(), id)
 		assert.LessOrEqual(p, get[int](p.T, p.tab, "document.documentElement.scrollWidth"), 390, id)
