@@ -107,6 +107,7 @@ func TestWorkDoneInACase(t *testing.T) {
 
 func TestNeedsTimeLimit(t *testing.T) {
 	twoNodes := func(in *Input) { in.Config.Nodes = []sim.Node{{Name: "a"}, {Name: "b"}} }
+	oneNode := func(in *Input) { in.Config.Nodes = []sim.Node{{Name: "a"}} }
 	for _, c := range []struct {
 		name string
 		in   Input
@@ -116,7 +117,8 @@ func TestNeedsTimeLimit(t *testing.T) {
 		{"a Job that is stuck", undescribed(pay), explore.NeverEnds, false},
 		{"a Job that goes on", undescribed(pay), explore.Unknown, true},
 		{"a CronJob", undescribed(hourly(pay)), explore.Fails, true},
-		{"a Job beside a CronJob", with(undescribed(pay, hourly(pay)), twoNodes), explore.Fails, true},
+		{"a Job beside a CronJob", with(undescribed(pay, hourly(pay)), oneNode), explore.Fails, true},
+		{"a Job that runs alone on nodes with room", with(undescribed(pay, hourly(pay)), twoNodes), explore.Fails, false},
 		{"a Job that runs without the CronJob", undescribed(pay, hourly(pay)), explore.Fails, false},
 	} {
 		t.Run(c.name, func(t *testing.T) {
