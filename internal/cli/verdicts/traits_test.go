@@ -1,0 +1,161 @@
+package verdicts_test
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+)
+
+// A trait is one way in which a Job can differ from the plain Job. Fields of a manifest are in YAML's flow style, and
+// each ends with a comma.
+type trait struct {
+	name string
+	// isQuick is set for the traits that a plain go test checks.
+	isQuick bool
+
+	job, pod, container string // fields of the Job's spec, of the pod's spec and of the container
+	podMeta             string // fields of the pod's metadata
+	restartPolicy       string // the default is Never
+	others              string // further documents
+	overlay             string // the container's fields that an overlay patches, which makes the manifest a base
+}
+
+const (
+	wide     = "completions: 3, parallelism: 3,"
+	oneCPU   = "resources: {requests: {cpu: 1}},"
+	usesKey  = "env: [{name: A, valueFrom: {secretKeyRef: {name: s, key: a}}}],"
+	rootUser = "securityContext: {runAsNonRoot: true, runAsUser: 0},"
+	labelled = "labels: {app: j},"
+	hostName = "kubernetes.io/hostname"
+	twoHosts = "{nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [a, b]}]}]}"
+)
+
+var otherCronJob = document("batch/v1", "CronJob", "other", "spec: {schedule: '*/20 * * * *', jobTemplate: {spec: "+
+	"{activeDeadlineSeconds: 900, template: {spec: {restartPolicy: Never, containers: [{"+oneCPU+" name: a, image: a}]}}}}}")
+
+var plain = trait{name: "plain"}
+
+// traits lists the traits in the order of the table. After adding one, run the test with -update.
+var traits = []trait{
+	{name: "no-retries", job: "backoffLimit: 0,", isQuick: true},
+	{name: "deadline", job: "activeDeadlineSeconds: 1800,"},
+	{name: "short-deadline", job: "activeDeadlineSeconds: 100,", isQuick: true},
+	{name: "ttl", job: "ttlSecondsAfterFinished: 0,"},
+	{name: "wide", job: wide},
+	{name: "indexed", job: wide + "completionMode: Indexed, backoffLimitPerIndex: 1,"},
+	{name: "work-queue", job: "parallelism: 2,"},
+	{name: "suspended", job: "suspend: true,", isQuick: true},
+	{name: "replace-failed", job: "podReplacementPolicy: Failed,"},
+	{name: "ignore-disruptions", job: "podFailurePolicy: {rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]},"},
+	{name: "on-failure", restartPolicy: "OnFailure", isQuick: true},
+	{name: "random-run-time", others: "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Workload, rules: [{run: succeed after 2m..6m}]}\n"},
+
+	{name: "label", pod: "nodeSelector: {pool: batch},"},
+	{name: "host-name", pod: "nodeSelector: {kubernetes.io/hostname: a},", isQuick: true},
+	{name: "two-hosts", pod: "affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: " + twoHosts + "}},"},
+	{name: "node-name", pod: "nodeName: a,"},
+	{name: "arm", pod: "nodeSelector: {kubernetes.io/arch: arm64},"},
+	{name: "tolerates-all", pod: "tolerations: [{operator: Exists}],"},
+	{name: "beside", pod: required("podAffinity", "db", hostName)},
+	{name: "beside-given", pod: required("podAffinity", "db", hostName), others: application("db")},
+	{name: "beside-other", pod: required("podAffinity", "db", hostName), others: application("web"), isQuick: true},
+	{name: "apart", job: wide, pod: required("podAntiAffinity", "j", hostName), podMeta: labelled},
+	{name: "apart-zones", job: wide, pod: required("podAntiAffinity", "j", "topology.kubernetes.io/zone"), podMeta: labelled},
+	{name: "host-port", job: wide, container: "ports: [{containerPort: 80, hostPort: 80}],"},
+	{name: "one-node", container: oneCPU, others: nodes(1)},
+	{name: "tight-nodes", job: wide, container: oneCPU, others: nodes(1)},
+	{name: "roomy-nodes", container: oneCPU, others: nodes(4) + otherCronJob},
+	{name: "priority", pod: "priorityClassName: high,"},
+	{name: "other-priority", pod: "priorityClassName: high,", others: document("scheduling.k8s.io/v1", "PriorityClass", "low", "value: 1")},
+
+	{name: "cpu-quota", job: wide, container: oneCPU, others: quota("hard: {requests.cpu: 2}")},
+	{name: "job-quota", others: quota("hard: {count/jobs.batch: 6}") + otherCronJob},
+	{name: "scoped-quota", others: quota("hard: {pods: 5}, scopes: [Terminating]")},
+	{name: "refusing-scoped-quota", others: quota("hard: {pods: 0}, scopes: [BestEffort]"), isQuick: true},
+	{name: "budget", podMeta: labelled, others: document("policy/v1", "PodDisruptionBudget", "b", "spec: {minAvailable: 1, selector: {matchLabels: {app: j}}}")},
+	{name: "secret", container: usesKey},
+	{name: "missing-key", container: usesKey, others: document("v1", "Secret", "s", "stringData: {b: x}"), isQuick: true},
+	{name: "repairing-overlay", container: rootUser, overlay: "securityContext: {runAsUser: 1000},", isQuick: true},
+	{name: "other-overlay", container: rootUser, overlay: oneCPU},
+
+	{name: "init", pod: "initContainers: [{name: init, image: a}],"},
+	{name: "init-sleep", pod: "initContainers: [{" + script("sleep 60; ./check") + " name: init, image: a}],"},
+	{name: "sidecar", pod: "initContainers: [{name: side, image: a, restartPolicy: Always}],"},
+	{name: "istio", podMeta: "annotations: {sidecar.istio.io/inject: 'true'},"},
+	{name: "vault", podMeta: "annotations: {vault.hashicorp.com/agent-inject: 'true'},", isQuick: true},
+	{name: "echo", container: script("echo hi")},
+	{name: "sleep", container: script("sleep 30")},
+	{name: "sleep-then-work", container: script("sleep 300 && ./work"), isQuick: true},
+	{name: "exit", container: script("exit 3")},
+	{name: "trap", container: script("trap 'exit 0' TERM; ./work & wait")},
+	{name: "one-word", container: "command: [npm run seed],"},
+	{name: "probe", container: "livenessProbe: {exec: {command: [cat, /tmp/ok]}},"},
+	{name: "failing-probe", container: "livenessProbe: {exec: {command: ['false']}},"},
+	{name: "pre-stop", container: "lifecycle: {preStop: {exec: {command: [sleep, '20']}}},"},
+	{name: "post-start", container: "lifecycle: {postStart: {exec: {command: [sleep, '20']}}},"},
+}
+
+func document(version, kind, name, body string) string {
+	return fmt.Sprintf("---\n{apiVersion: %s, kind: %s, metadata: {name: %s}, %s}\n", version, kind, name, body)
+}
+
+func script(text string) string { return fmt.Sprintf("command: [sh, -c, %q],", text) }
+
+func quota(spec string) string { return document("v1", "ResourceQuota", "q", "spec: {"+spec+"}") }
+
+// required returns a required pod affinity or anti-affinity.
+func required(kind, app, topologyKey string) string {
+	term := fmt.Sprintf("{topologyKey: %s, labelSelector: {matchLabels: {app: %s}}}", topologyKey, app)
+	return fmt.Sprintf("affinity: {%s: {requiredDuringSchedulingIgnoredDuringExecution: [%s]}},", kind, term)
+}
+
+// nodes returns a Cluster whose nodes have two processors each.
+func nodes(count int) string {
+	var list []string
+	for i := range count {
+		list = append(list, fmt.Sprintf("{name: n%d, cpu: 2, memory: 4Gi}", i))
+	}
+	return clitest.ClusterDocument("nodes: [" + strings.Join(list, ", ") + "]")
+}
+
+// application returns a Deployment whose pods have the label app.
+func application(app string) string {
+	template := fmt.Sprintf("{metadata: {labels: {app: %s}}, spec: {containers: [{name: a, image: a}]}}", app)
+	return document("apps/v1", "Deployment", app, fmt.Sprintf("spec: {selector: {matchLabels: {app: %s}}, template: %s}", app, template))
+}
+
+// manifest returns a Job or a CronJob with the trait. The CronJob is hourly, forbids overlaps and has an annotated run
+// time. Its only deadline is the pod's.
+func (tr trait) manifest(kind string) string {
+	annotations := ""
+	if kind == "CronJob" {
+		annotations = "annotations: {jobsim.dev/run-time: 4m},"
+		tr.pod += " activeDeadlineSeconds: 1200,"
+	}
+	spec := fmt.Sprintf("{%s template: {metadata: {%s}, spec: {%s restartPolicy: %s, containers: [{%s name: main, image: app}]}}}",
+		tr.job, tr.podMeta, tr.pod, cmp.Or(tr.restartPolicy, "Never"), tr.container)
+	if kind == "CronJob" {
+		spec = "{schedule: '0 * * * *', concurrencyPolicy: Forbid, jobTemplate: {spec: " + spec + "}}"
+	}
+	return fmt.Sprintf("---\n{apiVersion: batch/v1, kind: %s, metadata: {%s name: j}, spec: %s}\n%s", kind, annotations, spec, tr.others)
+}
+
+// manifestFile is where the files of a trait have its manifest.
+const manifestFile = "base/j.yaml"
+
+// files returns the contents of a repository that has the manifest, and the overlay if there is one.
+func (tr trait) files(kind string) map[string]string {
+	files := map[string]string{manifestFile: tr.manifest(kind)}
+	if tr.overlay == "" {
+		return files
+	}
+	spec := "{template: {spec: {containers: [{" + tr.overlay + " name: main}]}}}"
+	if kind == "CronJob" {
+		spec = "{jobTemplate: {spec: " + spec + "}}"
+	}
+	files["base/kustomization.yaml"] = "resources: [j.yaml]\n"
+	files["prod/kustomization.yaml"] = fmt.Sprintf("resources: [../base]\npatches: [{patch: %q}]\n", document("batch/v1", kind, "j", "spec: "+spec))
+	return files
+}
