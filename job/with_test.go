@@ -46,6 +46,23 @@ func TestWithKeepsNoArgument(t *testing.T) {
 	assert.Empty(t, base.Namespace)
 }
 
+func TestWithLimitsAndLabels(t *testing.T) {
+	gpu, labels := pod.ResourceList{"nvidia.com/gpu": "1"}, map[string]string{"team": "red"}
+	base := job.New("pi", "perl").WithContainer("b", "busybox").WithRequests(gpu).WithLabels(map[string]string{"old": ""})
+	j := base.WithLimits(gpu).WithLabels(labels)
+	gpu["nvidia.com/gpu"], labels["team"] = "2", "blue"
+
+	assert.Equal(t, map[string]string{"team": "red"}, j.Labels)
+	assert.Empty(t, j.Spec.Template.Labels)
+	assert.Equal(t, pod.ResourceList{"nvidia.com/gpu": "1"}, j.Spec.Template.Spec.Containers[0].Resources.Limits)
+	assert.Empty(t, j.Spec.Template.Spec.Containers[1].Resources.Limits)
+	assert.NoError(t, j.Prepare())
+
+	assert.Equal(t, map[string]string{"old": ""}, base.WithLimits(nil).Labels)
+	assert.ErrorContains(t, base.Prepare(), "limits", "a GPU needs a limit")
+	assert.Equal(t, new(job.Job), new(job.Job).WithLimits(gpu))
+}
+
 func TestWithScheduling(t *testing.T) {
 	base := job.New("pi", "perl").WithSchedulerName("mine")
 	base.Spec.Template.Spec.Extra.Subdomain = "kept"

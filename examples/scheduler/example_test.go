@@ -39,8 +39,7 @@ func Example() {
 		log.Fatal(err)
 	}
 	for i, team := range []string{"red", "blue", "blue"} {
-		j := job.New(fmt.Sprint("job-", i), "app").WithTTLSecondsAfterFinished(0)
-		j.Labels = map[string]string{"team": team}
+		j := job.New(fmt.Sprint("job-", i), "app").WithLabels(map[string]string{"team": team}).WithTTLSecondsAfterFinished(0)
 		if err := c.Create(j); err != nil {
 			log.Fatal(err)
 		}
