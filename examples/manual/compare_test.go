@@ -2,6 +2,7 @@ package demo
 
 import (
 	"os"
+	"reflect"
 	"testing"
 	"time"
 
@@ -12,6 +13,8 @@ import (
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/explore"
+	"github.com/jobsim/jobsim/sim/load"
 	"github.com/jobsim/jobsim/sim/simtest"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -31,6 +34,38 @@ func TestComparingTypesWithUnexportedFields(t *testing.T) {
 		assert.Panics(t, func() { cmp.Diff(value, same[i]) }, "%T needs no option", value)
 		assert.Empty(t, cmp.Diff(value, same[i], options), "%T", value)
 		assert.NotEmpty(t, cmp.Diff(value, other[i], options), "%T", value)
+	}
+}
+
+func TestComparingReportsAndInputs(t *testing.T) {
+	exporter := cmp.Exporter(func(reflect.Type) bool { return true })
+	input := func(name string) any {
+		in, err := load.Files("../manifests/" + name)
+		require.NoError(t, err)
+		return in
+	}
+	report := func(disruption string) any {
+		r, err := explore.Search{Disruptions: explore.Named(disruption), Run: func(trial *explore.Trial) error {
+			c, err := sim.New(trial.Config(sim.Config{}))
+			if err == nil {
+				err = c.Create(job.New("pi", "perl"))
+			}
+			if err == nil {
+				_, err = trial.Finish()
+			}
+			return err
+		}}.Explore(t.Context())
+		require.NoError(t, err)
+		return r
+	}
+	for name, test := range map[string]struct{ value, same, other any }{
+		"an input":                 {input("resilient.yaml"), input("resilient.yaml"), input("job-oneshot.yaml")},
+		"an input with a Workload": {input("flaky.yaml"), input("flaky.yaml"), input("pi-never.yaml")},
+		"a report":                 {report("drain"), report("drain"), report("hang")},
+	} {
+		assert.Panics(t, func() { cmp.Diff(test.value, test.same) }, "%s needs no option", name)
+		assert.Empty(t, cmp.Diff(test.value, test.same, exporter), name)
+		assert.False(t, cmp.Equal(test.value, test.other, exporter), name)
 	}
 }
 
