@@ -13,7 +13,9 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/watch"
+	clienttesting "k8s.io/client-go/testing"
 	"k8s.io/klog/v2"
 
 	real "github.com/jobsim/jobsim/internal/conformance/kube"
@@ -28,6 +30,9 @@ import (
 func TestPods(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := real.NewServer(func(watch.EventType, real.Object) {}).Client
+		c.PrependReactor("list", "nodes", func(clienttesting.Action) (bool, runtime.Object, error) {
+			return true, &corev1.NodeList{}, nil // the Kubelet asks for Nodes, which this server does not have
+		})
 		ctx, cancel := context.WithCancel(klog.NewContext(context.Background(), logr.Discard()))
 		var running sync.WaitGroup
 		defer running.Wait()
