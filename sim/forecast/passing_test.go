@@ -187,6 +187,7 @@ func TestReportsOfAutoscalers(t *testing.T) {
 	karpenterSays := func(reason string) string {
 		return event("Pod/j-1", "FailedScheduling", "Failed to schedule pod, "+reason, 10)
 	}
+	const noMoreNodes = "node limits have been exhausted for nodepool (NodePool=batch)"
 	somePodsFit := testJob{spec: "parallelism: 2, completions: 2, activeDeadlineSeconds: 900", main: script("sleep 600"), pods: pods(rejectedPod(noCPU), runningPod(0))}.yaml()
 
 	for name, test := range map[string]struct {
@@ -218,6 +219,9 @@ func TestReportsOfAutoscalers(t *testing.T) {
 		"refused by the other autoscaler":  {input: waits + nominated + notTriggered(845), now: 850, mayPass: true, want: "Nominated"},
 		"a pool's limit is 0":              {input: fitsNoNode + karpenterSays("all available instance types exceed limits for nodepool"), now: 20, want: "exceed limits"},
 		"a pool is at its limit":           {input: waits + karpenterSays("all available instance types exceed limits for nodepool"), now: 20, mayPass: true},
+		"a pool has all its nodes":         {input: waits + karpenterSays(noMoreNodes), now: 299, mayPass: true},
+		"the pool keeps all its nodes":     {input: waits + karpenterSays(noMoreNodes), now: 300, want: noMoreNodes},
+		"none of the pool's nodes suits":   {input: fitsNoNode + karpenterSays(noMoreNodes), now: 20, want: noMoreNodes},
 		"an older Karpenter consolidates":  {input: waits + karpenterSays("would schedule against a non-initialized node a"), now: 20, mayPass: true},
 		"refused while a claim waits":      {input: awaitsVolume + notTriggered(10), now: 299, mayPass: true, want: poolIsFull},
 		"the claim is never bound":         {input: awaitsVolume + notTriggered(10), now: 300, want: poolIsFull},

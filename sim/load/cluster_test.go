@@ -36,6 +36,12 @@ func TestWhatAnUndescribedClusterHas(t *testing.T) {
 	apartBy := func(key string) string {
 		return "podAntiAffinity: {" + required + ": [{topologyKey: " + key + ", labelSelector: {matchLabels: {app: a}}}]}"
 	}
+	inZones := func(terms ...string) string {
+		for i, values := range terms {
+			terms[i] = "{matchExpressions: [{key: zone, operator: In, values: [" + values + "]}]}"
+		}
+		return "affinity: {nodeAffinity: {" + required + ": {nodeSelectorTerms: [" + strings.Join(terms, ", ") + "]}}, "
+	}
 	deployment := func(replicas, app string) string {
 		return "---\n{apiVersion: apps/v1, kind: Deployment, metadata: {name: d}, spec: {replicas: " + replicas + ", template: {metadata: {labels: {app: " + app + "}}}}}\n"
 	}
@@ -62,6 +68,11 @@ func TestWhatAnUndescribedClusterHas(t *testing.T) {
 		"a lock by operating system": {input: placedJob("a", twoAtOnce, "affinity: {"+apartBy("kubernetes.io/os")+"}, ")},
 		"separate zones":             {input: placedJob("a", twoAtOnce, "affinity: {"+apartBy("zone")+"}, "), completes: true},
 		"separate zones in one zone": {input: placedJob("a", twoAtOnce, "nodeSelector: {zone: west}, affinity: {"+apartBy("zone")+"}, ")},
+		"an affinity for one zone":   {input: placedJob("a", twoAtOnce, inZones("west")+apartBy("zone")+"}, ")},
+		"two terms for one zone":     {input: placedJob("a", twoAtOnce, inZones("west", "west")+apartBy("zone")+"}, ")},
+		"an affinity for two zones":  {input: placedJob("a", twoAtOnce, inZones("west, east")+apartBy("zone")+"}, "), completes: true},
+		"a term for each zone":       {input: placedJob("a", twoAtOnce, inZones("west", "east")+apartBy("zone")+"}, "), completes: true},
+		"separate nodes in one zone": {input: placedJob("a", twoAtOnce, inZones("west")+apartBy("kubernetes.io/hostname")+"}, "), completes: true},
 		"separate nodes on one node": {
 			input:          placedJob("a", twoAtOnce, onNAS+"affinity: {"+apartBy("kubernetes.io/hostname")+"}, "),
 			wantAssumption: "assuming a node named nas",
