@@ -2,14 +2,46 @@
 # writes shard-INDEX.json to a shared volume. The controller gives each pod its index
 # in JOB_COMPLETION_INDEX.
 #
-#   podman build -f examples/jobsim/Containerfile -t registry.example/jobsim:dev .
+# The claim sweep-results must exist, and must allow several pods (ReadWriteMany).
+# In a clone of the repository, build the image, and push it to a registry that your
+# cluster can read:
+#
+#   IMAGE=registry.example/jobsim:dev
+#   podman build -f examples/jobsim/Containerfile -t "$IMAGE" .
+#   podman push "$IMAGE"
+#
+# Run the Job. kubectl wait does not notice if the Job fails, so it needs a timeout:
+#
 #   kubectl create configmap sweep-scenario --from-file=examples/manifests/flaky.yaml \
 #     --from-file=examples/manifests/flaky.workload.yaml
-#   kubectl apply -f examples/manifests/sweep.yaml
+#   sed "s|registry.example/jobsim:dev|$IMAGE|" examples/manifests/sweep.yaml | kubectl apply -f -
 #   kubectl wait --for=condition=Complete --timeout=2h job/sweep
-#   jobsim merge shard-*.json        # where the volume is mounted
 #
-# The claim sweep-results must exist, and must allow several pods (ReadWriteMany).
+# To copy the shards from the volume, apply this temporary pod:
+#
+#   apiVersion: v1
+#   kind: Pod
+#   metadata: {name: sweep-results}
+#   spec:
+#     restartPolicy: Never
+#     containers:
+#     - name: files
+#       image: busybox
+#       command: [sleep, "3600"]
+#       volumeMounts: [{name: results, mountPath: /results}]
+#     volumes: [{name: results, persistentVolumeClaim: {claimName: sweep-results}}]
+#
+# Merge the shards with the release of jobsim from which you built the image. In the
+# printed jobsim run commands, replace /scenario/flaky.yaml with your own path.
+#
+#   kubectl wait --for=condition=Ready --timeout=5m pod/sweep-results
+#   kubectl cp sweep-results:/results results
+#   go run ./examples/jobsim merge --fail-on-warning results/shard-*.json
+#
+# After a successful merge, clean up, or the next sweep will not run:
+#
+#   kubectl exec sweep-results -- sh -c 'rm /results/shard-*.json'
+#   kubectl delete pod/sweep-results job/sweep configmap/sweep-scenario
 apiVersion: batch/v1
 kind: Job
 metadata:
