@@ -45,7 +45,7 @@ func TestRunTimeAnnotationAndCommands(t *testing.T) {
 		"strict helper":   {annotatedJob(annotated, "", "", "tail -f /dev/null"), "run --strict", 3, "still running container c1", "no Workload describes"},
 		"worker loop":     {annotatedJob(annotated, "", "while true; do ./work; done"), "run", 0, "completed after 10m1s", "Note"},
 		"certain failure": {annotatedJob(annotated, "backoffLimit: 0, ", "./work; exit 3"), "run", 1, "each attempt exits with 3 after 10m0s", ""},
-		"--do wins":       {annotatedJob(annotated, "", "./work; exit 3"), "run --do succeed", 0, "completed", "annotation"},
+		"--do wins":       {annotatedJob(annotated, "", "./work; exit 3"), "run --do succeed", 0, "completed after 10m1s", "but its command"},
 		"longer sleep":    {annotatedJob(annotated, "", "sleep 1h; ./work"), "run", 0, "sleeps for 1h0m0s, which is longer than the simulated 10m0s", ""},
 		"similar name":    {backup + annotatedJob("name: backup-postgres, annotations: {jobsim.dev/run-time: 5h}", deadline, ""), "run", 1, "DeadlineExceeded", ""},
 		"name of a slot":  {backup + annotatedJob("name: backup-20260101", "", ""), "run", 0, "Job backup-20260101 completed after 6s", ""},

@@ -20,6 +20,7 @@ func TestBrokenCommand(t *testing.T) {
 	for fields, want := range map[string]string{
 		`command: ["/bin/sh -c", "echo hi"]`:                         certain,
 		`command: ["bash -ec 'echo hi'"]`:                            certain,
+		`command: ["python app.py"]`:                                 certain,
 		`command: ["psql db -c select"]`:                             certain,
 		`command: [sh, "-c echo hi"]`:                                certain,
 		`command: [/usr/bin/env, bash, -c, "echo 'hi"]`:              certain,
@@ -42,7 +43,7 @@ func TestBrokenCommand(t *testing.T) {
 		`command: [./a, "2>/dev/null"]`:                    likely,
 		`command: [./a, "2>&1"]`:                           likely,
 		`command: ["/opt/my app - v2/run"]`:                likely,
-		`command: ["python app.py"]`:                       likely,
+		`command: ["/app/report daily"]`:                   likely,
 
 		`args: ["sh -c", "echo hi"]`:                                                  "",
 		`command: [sh, -c, "{{ .Values.open }}; echo hi; done"]`:                      "",
