@@ -48,9 +48,9 @@ run 10m
 get nodes
 ----
 NAME   STATUS     ROLES    AGE   VERSION
-a      Ready      <none>   10m   v1.37.2
-b      Ready      <none>   10m   v1.37.2
-c      NotReady   <none>   10m   v1.37.2
+a      Ready      <none>   10m   v1.37.3
+b      Ready      <none>   10m   v1.37.3
+c      NotReady   <none>   10m   v1.37.3
 
 get pods
 ----
