@@ -96,11 +96,16 @@ func TestQueuedUnderAQuota(t *testing.T) {
 			edits:   edits{10 * m: func(s *job.Spec) { s.Suspend = new(true) }, 20 * m: func(s *job.Spec) { s.Suspend = new(false) }},
 			want:    time.Hour,
 		},
-		"Intercept wraps the refusal": {
+		"the controller's cache lags": {
+			config:  sim.Config{Quotas: quota(0), WatchLag: map[sim.Component]time.Duration{sim.ComponentJobController: time.Second}},
+			objects: []jobsim.Object{x},
+			want:    time.Hour,
+		},
+		"Intercept gets a plain APIError and replaces it": {
 			config: sim.Config{Quotas: quota(0), Intercept: func(_ sim.Call, do func() error) error {
 				if err := do(); err != nil {
-					assert.ErrorAs(t, err, new(*sim.APIError))
-					return fmt.Errorf("logged: %w", err)
+					assert.IsType(t, new(sim.APIError), err)
+					return fmt.Errorf("logged: %v", err)
 				}
 				return nil
 			}},
