@@ -2,6 +2,7 @@ package playground
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +11,8 @@ import (
 	"github.com/jobsim/jobsim/internal/cli/cmdinput"
 	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/load"
 )
@@ -66,8 +69,8 @@ func firstSlots(rules cronjob.Controller, c *cronjob.CronJob, interval cronjob.I
 // createsJobs reports whether a CronJob is not suspended.
 func createsJobs(c *cronjob.CronJob) bool { return !field.ValueOr(c.Spec.Suspend, false) }
 
-// offerToRunFurther sets report.Further and adds a sentence to the explanation, if "Stop after" has cut the run of c
-// short. until is the value of that field.
+// offerToRunFurther adds a sentence to the explanation if "Stop after" has cut the run of c short. It then sets
+// report.Further, unless running further would change nothing. until is the value of that field.
 func (report *Report) offerToRunFurther(c *sim.Cluster, until string) {
 	limit, err := legible.ParseDuration(strings.TrimSpace(until))
 	isEndless := slices.ContainsFunc(c.CronJobs(""), createsJobs)
@@ -76,8 +79,31 @@ func (report *Report) offerToRunFurther(c *sim.Cluster, until string) {
 		return
 	}
 	report.Explanation += "\n" + cmdinput.UntilField + " ended the simulation at " + legible.ShortDuration(limit) + "."
+	if n := stuckJobs(c); n > 0 {
+		subject := "the Job"
+		if n > 1 {
+			subject = legible.Count(n, "Job")
+		}
+		report.Explanation += " Waiting longer would not help: " + subject + " will never finish."
+		return
+	}
 	report.Further = new("") // Jobs then run to their end, and CronJobs for a day
 	if defaultSuits := report.Until == "" && limit < 24*time.Hour; isEndless && !defaultSuits {
 		*report.Further = legible.ShortDuration(2 * limit)
 	}
+}
+
+// stuckJobs returns the number of unfinished Jobs if nothing that is unfinished in c can make progress. Otherwise it
+// returns 0. It may run c further.
+func stuckJobs(c *sim.Cluster) int {
+	unfinished := slices.DeleteFunc(c.Jobs(""), func(j *job.Job) bool { return j.Status.Finished() })
+	goesOn := slices.ContainsFunc(unfinished, func(j *job.Job) bool { return !c.JobIsStuck(j.Namespace, j.Name) })
+	if goesOn || slices.ContainsFunc(plainPods(c), func(p *pod.Pod) bool { return !p.IsTerminal() }) {
+		return 0
+	}
+	// JobIsStuck can be wrong in rare cases, so the simulation has the last word.
+	if _, isIdle := errors.AsType[*sim.IdleError](c.Run()); !isIdle {
+		return 0
+	}
+	return len(unfinished)
 }

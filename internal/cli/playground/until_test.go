@@ -70,7 +70,7 @@ func TestARunThatWasCutShortGoesFurther(t *testing.T) {
 			wantFurther: new(""),
 			wantThen:    "DeadlineExceeded",
 		},
-		"a stuck Job":         {request: Request{Manifest: piJob, Do: "hang", Until: " 10m "}, wantFurther: new(""), wantThen: "would wait forever"},
+		"a later hang":        {request: Request{Manifest: piJob, Do: "fail after 1h, hang", Until: " 10m "}, wantFurther: new(""), wantThen: "would wait forever"},
 		"a part of a day":     {request: Request{Manifest: hourly, Until: "1m"}, wantFurther: new(""), wantThen: "created 23 Jobs"},
 		"a day":               {request: Request{Manifest: hourly, Until: "1d"}, wantFurther: new("48h"), wantThen: "created 47 Jobs"},
 		"a frequent schedule": {request: Request{Manifest: cronJobWith("a", `schedule: "* * * * *"`), FillsUntil: true}, wantFurther: new("21m58s"), wantThen: "created 21 Jobs"},
