@@ -31,7 +31,7 @@ func TestSentencesOfAFailure(t *testing.T) {
 		},
 		"The Job never ends and blocks all later runs.":                            {caseOf("drain@1s", explore.NeverEnds, explore.RunsBlocked)},
 		"The Job has not ended after 0s, and Jobs pile up.":                        {caseOf("drain@1s", explore.Unknown, explore.JobsPileUp)},
-		"The Job does its work twice, and pods overlap and 2 runs are skipped.":    {skipping(2, explore.WorkRepeated, explore.PodsOverlap)},
+		"The Job does its work twice, pods overlap, and 2 runs are skipped.":       {skipping(2, explore.WorkRepeated, explore.PodsOverlap)},
 		"The Job completes only for a later scheduled time, and 1 run is skipped.": {ofLaterRun},
 	} {
 		r := reportWith(cases...)
