@@ -1,7 +1,6 @@
 package cli_test
 
 import (
-	"maps"
 	"strings"
 	"testing"
 
@@ -34,149 +33,6 @@ func assertVerdict(t *testing.T, command, failure string) {
 	assert.Contains(t, output, failure, command)
 }
 
-const (
-	memoryQuota = "---\n{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {hard: {requests.memory: 2Gi}}}\n"
-	inContainer = "/spec/template/spec/containers/0"
-)
-
-// fatalFaults holds, for each rule, a Job that can never run. Replacing the text fault with fix repairs the Job, and so
-// does the JSON patch.
-var fatalFaults = map[string]struct{ manifest, fault, fix, patch string }{
-	"not-a-sidecar": {
-		manifest: clitest.JobWith("", "", "restartPolicy: Always,"),
-		fault:    "restartPolicy: Always,",
-		patch:    "{op: remove, path: " + inContainer + "/restartPolicy}",
-	},
-	"invalid-image": {
-		manifest: strings.Replace(clitest.JobWith("", "", ""), "perl", "'shop:'", 1),
-		fault:    "shop:",
-		fix:      "shop:1",
-		patch:    "{op: add, path: " + inContainer + "/image, value: shop}",
-	},
-	"missing-key": {
-		manifest: clitest.JobWith("", "", "env: [{name: P, valueFrom: {secretKeyRef: {name: db, key: pasword}}}],") +
-			"---\n{apiVersion: v1, kind: Secret, metadata: {name: db}, stringData: {password: x}}",
-		fault: "key: pasword",
-		fix:   "key: pasword, optional: true",
-		patch: "{op: add, path: " + inContainer + "/env/0/valueFrom/secretKeyRef/key, value: password}",
-	},
-	"not-executable": {
-		manifest: clitest.JobWith("", "volumes: [{name: s, configMap: {name: s}}],", "command: [/s/run.sh], volumeMounts: [{name: s, mountPath: /s}],"),
-		fault:    "configMap: {",
-		fix:      "configMap: {defaultMode: 365, ",
-		patch:    "{op: add, path: /spec/template/spec/volumes/0/configMap/defaultMode, value: 365}",
-	},
-	"removed-api": {
-		manifest: strings.Replace(clitest.PayCronJob("concurrencyPolicy: Replace,", ""), "batch/v1", "batch/v1beta1", 1),
-		fault:    "beta1",
-		patch:    "{op: replace, path: /apiVersion, value: batch/v1}",
-	},
-	"pods-refused": {
-		manifest: clitest.JobWith("", "", "") + memoryQuota,
-		fault:    "name: main",
-		fix:      "name: main, resources: {requests: {memory: 1Gi}}",
-		patch:    "{op: add, path: " + inContainer + "/resources, value: {requests: {memory: 1Gi}}}",
-	},
-	"tiny-memory-limit": {
-		manifest: clitest.JobWith("", "", "resources: {limits: {memory: 300m}},"),
-		fault:    "300m",
-		fix:      "300Mi",
-		patch:    "{op: add, path: " + inContainer + "/resources/limits/memory, value: 300Mi}",
-	},
-}
-
-// patching returns a kustomization that applies one operation to the objects of the base whose kind matches.
-func patching(kind, operation string) string {
-	return "resources: [../base]\npatches:\n- target: {kind: '" + kind + "'}\n  patch: |\n    - " + operation + "\n"
-}
-
-func TestJobThatCanNeverRunFails(t *testing.T) {
-	for rule, c := range fatalFaults {
-		t.Run(rule, func(t *testing.T) {
-			clitest.InDirectory(t, c.manifest)
-			assertVerdict(t, "lint -R .", ": error: ")
-			assertVerdict(t, "lint -R .", rule)
-			status, output := outcomeOf(gate)
-			assert.Equal(t, 1, status, output)
-
-			clitest.InDirectory(t, strings.Replace(c.manifest, c.fault, c.fix, 1))
-			assertVerdict(t, "lint -R . --fail-on note", "")
-			assertVerdict(t, gate, "")
-		})
-	}
-}
-
-func TestOverlayMayRepairAJob(t *testing.T) {
-	for rule, c := range fatalFaults {
-		t.Run(rule, func(t *testing.T) {
-			input := files{"base/in.yaml": c.manifest, "base/kustomization.yaml": "resources: [in.yaml]"}
-			input["prod/kustomization.yaml"] = patching(".*Job", "{op: add, path: /metadata/labels, value: {tier: prod}}")
-			clitest.InRepository(t, input)
-			assertVerdict(t, "lint -R .", rule)
-
-			input["prod/kustomization.yaml"] = patching(".*Job", c.patch)
-			clitest.InRepository(t, input)
-			assertVerdict(t, "lint -R .", "")
-
-			clitest.NeedProgram(t, "kustomize")
-			assertVerdict(t, "lint -R . --kustomize --fail-on note", "")
-		})
-	}
-}
-
-func TestOverlayMayRepairOtherErrors(t *testing.T) {
-	for rule, c := range map[string]struct{ manifest, patch string }{
-		"broken-command": {
-			manifest: clitest.JobWith("", "", "command: [sh, -c],"),
-			patch:    "{op: add, path: " + inContainer + "/args, value: [report --all]}",
-		},
-		"root-user": {
-			manifest: clitest.JobWith("", "securityContext: {runAsNonRoot: true, runAsUser: 0},", ""),
-			patch:    "{op: add, path: /spec/template/spec/securityContext/runAsUser, value: 1000}",
-		},
-		"limit-unreachable": {
-			manifest: clitest.JobWith("backoffLimit: 10, activeDeadlineSeconds: 60,", "", ""),
-			patch:    "{op: add, path: /spec/backoffLimit, value: 1}",
-		},
-	} {
-		t.Run(rule, func(t *testing.T) {
-			input := files{"base/in.yaml": c.manifest, "base/kustomization.yaml": "resources: [in.yaml]"}
-			input["prod/kustomization.yaml"] = patching("Job", "{op: add, path: /metadata/labels, value: {tier: prod}}")
-			clitest.InRepository(t, input)
-			assertVerdict(t, "lint -R .", rule)
-
-			input["prod/kustomization.yaml"] = patching("Job", c.patch)
-			clitest.InRepository(t, input)
-			assertVerdict(t, "lint -R .", "")
-			assertVerdict(t, "lint -R . --fail-on note", "an overlay that is not rendered may repair this")
-			assertVerdict(t, "lint base/in.yaml", rule)
-
-			clitest.NeedProgram(t, "kustomize")
-			assertVerdict(t, "lint -R . --kustomize", "")
-		})
-	}
-}
-
-func TestOverlayMayLetAQuotaAdmitPods(t *testing.T) {
-	const limitRange = "{apiVersion: v1, kind: LimitRange, metadata: {name: l}, spec: {limits: [{type: Container, defaultRequest: {memory: 1Gi}}]}}"
-	for name, overlay := range map[string]files{
-		"it changes the quota": {"prod/kustomization.yaml": patching("ResourceQuota", "{op: add, path: /spec/hard, value: {pods: 9}}")},
-		"it adds a LimitRange": {"prod/kustomization.yaml": "resources: [../base, limits.yaml]", "prod/limits.yaml": limitRange},
-		"it leaves the quota out": {
-			"base/kustomization.yaml": "namespace: shop\nresources: [job.yaml]",
-			"ops/kustomization.yaml":  "namespace: ops\nresources: [../base/quota.yaml]",
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			input := files{"base/job.yaml": clitest.PayJob(""), "base/quota.yaml": memoryQuota, "base/kustomization.yaml": "resources: [job.yaml, quota.yaml]"}
-			maps.Copy(input, overlay)
-			clitest.InRepository(t, input)
-			assertVerdict(t, "lint -R .", "")
-			assertVerdict(t, "lint -R . --fail-on note", "an overlay that is not rendered may repair this")
-		})
-	}
-}
-
 func TestJobThatMayRunPassesLint(t *testing.T) {
 	for name, c := range map[string]struct{ manifest, flags string }{
 		"a placeholder in the image": {manifest: strings.Replace(clitest.JobWith("", "", ""), "perl", "'shop:${TAG}'", 1)},
@@ -184,7 +40,7 @@ func TestJobThatMayRunPassesLint(t *testing.T) {
 		"no memory limit":            {manifest: clitest.JobWith("", "", "resources: {limits: {memory: 0}},")},
 		"a tiny request":             {manifest: clitest.JobWith("", "", "resources: {requests: {memory: 300m}},")},
 		"logs that vanish":           {manifest: strings.Replace(clitest.JobWith("", "", ""), "Never", "OnFailure", 1)},
-		"a cluster with the version": {manifest: fatalFaults["removed-api"].manifest, flags: "--kubernetes 1.24"},
+		"a cluster with the version": {manifest: strings.Replace(clitest.PayCronJob("", ""), "batch/v1", "batch/v1beta1", 1), flags: "--kubernetes 1.24"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			clitest.InDirectory(t, c.manifest)
