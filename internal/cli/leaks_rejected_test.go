@@ -117,3 +117,18 @@ func TestMissingKeyListsNoPassword(t *testing.T) {
 		assertKeepsSecret(t, "whatif in.yaml --only drain -o json")
 	}
 }
+
+// Stories record the errors of kubectl word for word.
+func TestOnlyTheSimulatedKubectlQuotesRejectedTextWhole(t *testing.T) {
+	for _, manifest := range []string{
+		cronJobAt("0 3 * * * login hunter2"),
+		jobWithVariable("value: a,hunter2"),
+		jobWithLines("login hunter2: a"),
+	} {
+		_, _, stderr := clitest.OnFile(t, manifest, "run")
+		assert.NotContains(t, stderr, plantedSecret)
+
+		_, stdout, stderr := clitest.ShellWith("kubectl apply -f in.yaml\n")
+		assert.Contains(t, stdout+stderr, plantedSecret)
+	}
+}
