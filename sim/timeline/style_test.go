@@ -76,7 +76,7 @@ func TestEachKindHasItsPattern(t *testing.T) {
 func TestLength(t *testing.T) {
 	for d, want := range map[int64]string{
 		0: "0s", 40e9: "40s", 120e9: "2m", 5400e9: "1h30m", 1500e6: "1.5s", 100e6: "100ms", 2 * 86400e9: "2d", 59999999999: "59.999s", -60e9: "-1m", 60000400000: "1m",
-		970508e6: "16m11s", 719275e6: "11m59s",
+		970508e6: "16m11s", 719275e6: "11m59s", 452332693: "452ms",
 	} {
 		assert.Equal(t, want, length(time.Duration(d)))
 	}
