@@ -144,6 +144,39 @@ func BenchmarkRealisticJobs(b *testing.B) {
 	}
 }
 
+// BenchmarkGateOnSharedCluster reports the processor time of the gate for each CronJob. It must not grow with their number.
+func BenchmarkGateOnSharedCluster(b *testing.B) {
+	const class = "---\n{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: batch}, value: 100}\n"
+	for _, c := range []struct {
+		name  string
+		input func(n int) string
+	}{
+		{"plain", cronJobsOnNodes},
+		{"roomy quota", func(n int) string {
+			return cronJobsOnNodes(n) + clitest.QuotaDocument("default", fmt.Sprintf("requests.cpu: %d, count/jobs.batch: %d", 4*n, 10*n))
+		}},
+		{"priority class", func(n int) string {
+			return strings.ReplaceAll(cronJobsOnNodes(n), "restartPolicy", "priorityClassName: batch, restartPolicy") + class
+		}},
+		{"tight quota without nodes", func(n int) string {
+			cronJobs := cronJobsOnNodes(n)
+			return cronJobs[:strings.LastIndex(cronJobs, "---")] + clitest.QuotaDocument("default", fmt.Sprint("requests.cpu: ", n*9/10))
+		}},
+	} {
+		for _, n := range []int{10, 40, 160} {
+			b.Run(fmt.Sprint(c.name, "/", n), func(b *testing.B) {
+				clitest.InRepository(b, map[string]string{"in.yaml": c.input(n)})
+				before := cputime.Used()
+				for b.Loop() {
+					status, stdout, stderr := clitest.Invoke("whatif", "in.yaml", "--fail-on=critical")
+					require.Zero(b, status, stdout+stderr)
+				}
+				b.ReportMetric(1000*(cputime.Used()-before).Seconds()/float64(b.N*n), "cpu-ms/CronJob")
+			})
+		}
+	}
+}
+
 // cronJobsOnNodes returns n sound CronJobs, and a Cluster document with a node for every four of them.
 func cronJobsOnNodes(n int) string {
 	schedules := []string{"*/5 * * * *", "*/15 * * * *", "@hourly", "30 */2 * * *", "@daily", "0 4 * * *", "@weekly", "@monthly"}
