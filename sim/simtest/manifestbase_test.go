@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/simtest"
 	"github.com/jobsim/jobsim/sim/workload"
 )
@@ -60,5 +61,15 @@ func TestOnTermOverridesTheTrapOfAnAnnotatedContainer(t *testing.T) {
 		r := simtest.RunJob(t, j, workloadWithRule(t, run))
 		assert.Equal(t, job.Failed, r.Status, run)
 		assert.Equal(t, want, r.Runs[0].ExitCode, run)
+	}
+}
+
+func TestAHelperWithoutATimeOutlastsAShorterMainContainer(t *testing.T) {
+	for helper, want := range map[string]time.Duration{"succeed": 40 * time.Minute, "succeed after 0s": time.Minute} {
+		j := annotatedJobRunning("./work")
+		spec := &j.Spec.Template.Spec
+		spec.Containers = append(spec.Containers, pod.Container{Name: "helper", Image: "app"})
+		run := "{containers: {" + spec.Containers[0].Name + ": succeed after 1m, '*': " + helper + "}}"
+		assert.Equal(t, want+time.Second, simtest.RunJob(t, j, workloadWithRule(t, run)).Duration, helper)
 	}
 }
