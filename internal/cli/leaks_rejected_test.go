@@ -54,6 +54,10 @@ func TestErrorsShowTheMistakeButNoPassword(t *testing.T) {
 		"a line that left a script":  {jobWithLines("args:", "- |", "  cd /", `mysql -phunter2 -e "a: b"`), container + `.mysql ..."`},
 		"an option that left it":     {jobWithLines("args:", "- |", `  mysql \`, `-phunter2 -e "a: b"`), container + `.-p..."`},
 
+		"a command as the run time": {
+			strings.Replace(jobWithLines(), "{name: a}", "{name: a, annotations: {jobsim.dev/run-time: mysql -phunter2}}", 1), `Invalid value: "mysql ..."`,
+		},
+
 		"stray text between braces":     {jobWithContainer("a", "image: app, EOF"), container + `.EOF"`},
 		"stray text on its own line":    {jobWithContainer("a", "image: app,\n EOF"), container + `.EOF"`},
 		"a key with null":               {jobWithVariable("default: null"), `.env[0].default"`},
