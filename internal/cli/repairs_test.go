@@ -204,6 +204,15 @@ func TestOverlaysInOtherForms(t *testing.T) {
 	doubtful := late
 	doubtful.container = "command: [./fetch, '&&', ./report],"
 	quota := neverRuns["a quota that needs a request"].sample
+	rootContainer := sample{container: rootUser}
+	labeled := sample{metadata: "labels: {tier: batch},", pod: rootPod}
+	targeting := func(target string) string {
+		return strings.Replace(root.operations(setsUser), "'.*Job'", "Job, "+target, 1)
+	}
+	capital := sample{helpers: "{name: helper, image: 'ghcr.io/Acme/app:1'}"}
+	batches := sample{metadata: "annotations: {jobsim.dev/run-time: 4m},", spec: "activeDeadlineSeconds: 600, completions: 3,"}
+	longBatches := batches
+	longBatches.metadata = late.metadata
 	patchesOf := func(overlay string) string { return strings.TrimPrefix(overlay, plainOverlay) }
 	replacing := func(kind, path string) files {
 		return prod(plainOverlay + "replacements:\n- source: {kind: ConfigMap, name: c, fieldPath: data.v}\n" +
@@ -229,13 +238,30 @@ func TestOverlaysInOtherForms(t *testing.T) {
 			files:  files{"prod/kustomization.yaml": root.operations(setsUser), "dev/kustomization.yaml": root.merging("$patch: delete")},
 		},
 
-		"a null context":             {sample: root, files: prod(mergingPod("securityContext: null"))},
-		"a replaced context":         {sample: root, files: prod(mergingPod("securityContext: {$patch: replace, fsGroup: 1}"))},
-		"a merged context":           {sample: root, files: prod(mergingPod("securityContext: {fsGroup: 1}")), want: lint.RootUser},
-		"a context without a user":   {sample: root, files: prod(root.operations("add MAIN/securityContext {privileged: false}")), want: lint.RootUser},
-		"a test of the user":         {sample: root, files: prod(root.operations("test POD/securityContext/runAsUser 0")), want: lint.RootUser},
-		"a user for both containers": {sample: rootInTwo, files: prod(root.operations(setsUser))},
-		"a user for one of two":      {sample: rootInTwo, files: prod(root.operations("add MAIN/securityContext {runAsUser: 1}")), want: lint.RootUser},
+		"its label":     {sample: labeled, files: prod(targeting("labelSelector: tier=batch"))},
+		"another label": {sample: labeled, files: prod(targeting("labelSelector: tier=web")), want: lint.RootUser},
+		"a label from the base": {sample: root, files: files{
+			"base/kustomization.yaml": "resources: [in.yaml]\nlabels: [{pairs: {tier: batch}}]",
+			"prod/kustomization.yaml": targeting("labelSelector: tier=batch"),
+		}},
+		"a similar name": {sample: root, files: prod(targeting("name: pi-weekly")), want: lint.RootUser},
+		"a name from the base": {sample: root, files: files{
+			"base/kustomization.yaml": "resources: [in.yaml]\nnameSuffix: -weekly",
+			"prod/kustomization.yaml": targeting("name: pi-weekly"),
+		}},
+
+		"more pods at once":       {sample: batches, files: prod(batches.operations("add JOB/parallelism 3"))},
+		"fewer completions":       {sample: batches, files: prod(batches.operations("add JOB/completions 1"))},
+		"more pods that are slow": {sample: longBatches, files: prod(batches.operations("add JOB/parallelism 3")), want: lint.DeadlineTooShort},
+
+		"a user that the container overrides": {sample: rootContainer, files: prod(mergingPod("securityContext: {runAsUser: 1}")), want: lint.RootUser},
+		"a null context":                      {sample: root, files: prod(mergingPod("securityContext: null"))},
+		"a replaced context":                  {sample: root, files: prod(mergingPod("securityContext: {$patch: replace, fsGroup: 1}"))},
+		"a merged context":                    {sample: root, files: prod(mergingPod("securityContext: {fsGroup: 1}")), want: lint.RootUser},
+		"a context without a user":            {sample: root, files: prod(root.operations("add MAIN/securityContext {privileged: false}")), want: lint.RootUser},
+		"a test of the user":                  {sample: root, files: prod(root.operations("test POD/securityContext/runAsUser 0")), want: lint.RootUser},
+		"a user for both containers":          {sample: rootInTwo, files: prod(root.operations(setsUser))},
+		"a user for one of two":               {sample: rootInTwo, files: prod(root.operations("add MAIN/securityContext {runAsUser: 1}")), want: lint.RootUser},
 
 		"the helper's command":      {sample: helper, files: prod(mergingPod("containers: [{name: helper, command: [echo]}]"))},
 		"a deleted helper":          {sample: helper, files: prod(mergingPod("containers: [{name: helper, $patch: delete}]"))},
@@ -253,10 +279,12 @@ func TestOverlaysInOtherForms(t *testing.T) {
 			},
 		},
 
-		"the variable":     {sample: key, files: prod(mergingPod("containers: [{name: main, env: [{name: P, valueFrom: {secretKeyRef: {key: password}}}]}]"))},
-		"another variable": {sample: key, files: prod(mergingPod("containers: [{name: main, env: [{name: Q, value: a}]}]")), want: lint.MissingKey},
-		"a new tag":        {sample: untagged, files: prod(plainOverlay + "images: [{name: shop, newTag: '1'}]")},
-		"another image":    {sample: untagged, files: prod(plainOverlay + "images: [{name: perl, newTag: '6'}]"), want: lint.InvalidImage},
+		"the variable":              {sample: key, files: prod(mergingPod("containers: [{name: main, env: [{name: P, valueFrom: {secretKeyRef: {key: password}}}]}]"))},
+		"another variable":          {sample: key, files: prod(mergingPod("containers: [{name: main, env: [{name: Q, value: a}]}]")), want: lint.MissingKey},
+		"a new tag":                 {sample: untagged, files: prod(plainOverlay + "images: [{name: shop, newTag: '1'}]")},
+		"a tag for an invalid name": {sample: capital, files: prod(plainOverlay + "images: [{name: ghcr.io/Acme/app, newTag: '2'}]"), want: lint.InvalidImage},
+		"a new name":                {sample: capital, files: prod(plainOverlay + "images: [{name: ghcr.io/Acme/app, newName: ghcr.io/acme/app}]")},
+		"another image":             {sample: untagged, files: prod(plainOverlay + "images: [{name: perl, newTag: '6'}]"), want: lint.InvalidImage},
 		"a variable of a hook that starts too early": {
 			sample: neverRuns["a Secret that Helm creates after the hook"].sample,
 			files:  prod(mergingPod("containers: [{name: main, env: [{name: Q, value: a}]}]")),
@@ -327,6 +355,37 @@ func TestRepairHidesNoWeaknessThatOnlyTheGateFinds(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c.inOverlays(t, prod(c.operations(c.patch)))
 			assertVerdict(t, "whatif -R . --fail-on critical -o github", c.want)
+		})
+	}
+}
+
+func TestGateSaysThatAnotherFaultOutlastsTheDeadline(t *testing.T) {
+	c := sample{spec: "activeDeadlineSeconds: 60,", container: "command: [sh, -c, 'sleep 100; exit 1'],"}
+	c.inOverlays(t, prod(c.operations("add JOB/activeDeadlineSeconds 3000")))
+	assertVerdict(t, criticalGate, "Its overlays may repair the deadline")
+
+	c.inOverlays(t, prod(plainOverlay))
+	_, output := outcomeOf(criticalGate)
+	assert.NotContains(t, output, "Its overlays")
+}
+
+func TestFaultBesideSomethingThatIsAssumed(t *testing.T) {
+	const gated, unknown = "schedulingGates: [{name: queue}],", "{name: helper, image: app}"
+	for name, c := range map[string]struct {
+		sample
+		want lint.Rule
+	}{
+		"a gate":                 {sample: sample{pod: gated}},
+		"a gate and a node name": {sample: sample{pod: gated + "nodeName: a,"}, want: lint.PodsRefused},
+		"a short sleep":          {sample: sample{spec: "activeDeadlineSeconds: 600,", container: "command: [sleep, '70'],", helpers: unknown}},
+		"a long sleep": {
+			sample: sample{spec: "activeDeadlineSeconds: 600,", container: "command: [sleep, '7000'],", helpers: unknown},
+			want:   lint.DeadlineTooShort,
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c.inOverlays(t, nil)
+			assertBoth(t, c.want, "")
 		})
 	}
 }
