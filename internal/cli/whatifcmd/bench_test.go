@@ -158,6 +158,7 @@ func BenchmarkGateOnSharedCluster(b *testing.B) {
 		{"priority class", func(n int) string {
 			return strings.ReplaceAll(cronJobsOnNodes(n), "restartPolicy", "priorityClassName: batch, restartPolicy") + class
 		}},
+		{"crowded nodes", func(n int) string { return strings.ReplaceAll(cronJobsOnNodes(n), "cpu: 8", "cpu: 4") }},
 		{"tight quota without nodes", func(n int) string {
 			cronJobs := cronJobsOnNodes(n)
 			return cronJobs[:strings.LastIndex(cronJobs, "---")] + clitest.QuotaDocument("default", fmt.Sprint("requests.cpu: ", n*9/10))
