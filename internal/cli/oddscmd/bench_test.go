@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim/internal/cli/clitest"
 )
 
 var otherProgram = flag.String("other-jobsim", "", "the path of the jobsim program with which to compare this one")
@@ -20,7 +22,7 @@ func BenchmarkAttemptsAgainstAnotherBuild(b *testing.B) {
 		b.Skip("it needs -other-jobsim")
 	}
 	program, input := filepath.Join(b.TempDir(), "jobsim"), filepath.Join(b.TempDir(), "in.yaml")
-	output, err := exec.Command("go", "build", "-o", program, "github.com/jobsim/jobsim/examples/jobsim").CombinedOutput()
+	output, err := exec.Command(clitest.Program(b, "go"), "build", "-o", program, "github.com/jobsim/jobsim/examples/jobsim").CombinedOutput()
 	require.NoError(b, err, "%s", output)
 	const template = "template: {spec: {restartPolicy: OnFailure, containers: [{name: main, image: app}]}}"
 	for _, c := range []struct{ command, do, kind, spec string }{

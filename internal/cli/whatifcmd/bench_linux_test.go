@@ -29,7 +29,7 @@ func BenchmarkGateAgainstAnotherBuild(b *testing.B) {
 		b.Skip("it needs -other-jobsim")
 	}
 	program, input := filepath.Join(b.TempDir(), "jobsim"), filepath.Join(b.TempDir(), "in.yaml")
-	output, err := exec.Command("go", "build", "-o", program, "github.com/jobsim/jobsim/examples/jobsim").CombinedOutput()
+	output, err := exec.Command(clitest.Program(b, "go"), "build", "-o", program, "github.com/jobsim/jobsim/examples/jobsim").CombinedOutput()
 	require.NoError(b, err, "%s", output)
 	require.NoError(b, os.WriteFile(input, []byte(differentJobs(*gateJobs)), 0o600))
 	var seconds, kilobytes [2]float64
@@ -76,9 +76,7 @@ func passingGate(b *testing.B, args ...string) func() {
 
 // BenchmarkGateOfManyPatches compares the gate for an overlay with kustomize build.
 func BenchmarkGateOfManyPatches(b *testing.B) {
-	if _, err := exec.LookPath("kustomize"); err != nil {
-		b.Skip("kustomize is not installed")
-	}
+	clitest.NeedProgram(b, "kustomize")
 	input := files{"all.yaml": sound, "kustomization.yaml": "resources: [all.yaml]\npatches:\n"}
 	for i := range 40 {
 		object := fmt.Sprintf("apiVersion: v1, kind: ConfigMap, metadata: {name: settings-%d}", i)
