@@ -31,6 +31,9 @@ const failurePrefix = "whatif: "
 
 // ask returns every verdict about a Job or a CronJob with the trait.
 func ask(t *testing.T, tr trait, kind string) []verdict {
+	if tr.prod != "" && !tr.lacksKustomize {
+		clitest.NeedProgram(t, "kustomize")
+	}
 	clitest.InRepository(t, tr.files(kind))
 	list := []verdict{
 		askLint(t),
@@ -204,21 +207,32 @@ func askRunJob(t *testing.T, line string) verdict {
 	return verdict{"RunJob: " + line, describeResult(simtest.RunJob(t, j, workload.MustParseRun(line)))}
 }
 
-// askGate returns the gate's status, and the weaknesses that fail it.
+// askGate returns the gate's status, the weaknesses that fail it, and what it counts as not checked.
 func askGate(t *testing.T) verdict {
 	var out struct {
 		Jobs []struct {
 			Name       string
 			Weaknesses []weakness
+			NotChecked []string
 		}
+		Skipped []struct{}
 	}
 	parts := invoke(t, &out, "whatif", "--fail-on", "critical")
+	if len(out.Jobs) != 1 {
+		parts = append(parts, legible.Count(len(out.Jobs), "report"))
+	}
 	for _, j := range out.Jobs {
 		for _, w := range j.Weaknesses {
 			if w.Critical {
 				parts = append(parts, j.Name+" "+w.Kind)
 			}
 		}
+		if len(j.NotChecked) > 0 {
+			parts = append(parts, j.Name+" not checked")
+		}
+	}
+	if len(out.Skipped) > 0 {
+		parts = append(parts, legible.Count(len(out.Skipped), "file")+" not checked")
 	}
 	return newVerdict("gate", parts)
 }

@@ -12,21 +12,31 @@ import (
 // each ends with a comma.
 type trait struct {
 	name string
-	// isQuick is set for the traits that a plain go test checks.
+	// isQuick is set for the traits that a plain go test checks. They are those that users' manifests commonly have.
 	isQuick bool
+	// isBare leaves out the CronJob's annotated run time and its pod's deadline, which most real CronJobs lack.
+	isBare bool
 
+	cron                string // fields of the CronJob's spec, in place of Forbid; such a trait has no Job
 	job, pod, container string // fields of the Job's spec, of the pod's spec and of the container
 	podMeta             string // fields of the pod's metadata
 	restartPolicy       string // the default is Never
 	others              string // further documents
-	overlay             string // the container's fields that an overlay patches, which makes the manifest a base
+
+	// prod and staging are the container's fields that these overlays patch. An overlay makes the manifest a base.
+	prod, staging string
+	// lacksKustomize leaves Kustomize out of PATH, although there is an overlay.
+	lacksKustomize bool
 }
 
 const (
 	wide     = "completions: 3, parallelism: 3,"
+	deadline = "activeDeadlineSeconds: 1200,"
 	oneCPU   = "resources: {requests: {cpu: 1}},"
 	usesKey  = "env: [{name: A, valueFrom: {secretKeyRef: {name: s, key: a}}}],"
 	rootUser = "securityContext: {runAsNonRoot: true, runAsUser: 0},"
+	userID   = "securityContext: {runAsUser: 1000},"
+	sidecar  = "initContainers: [{name: side, image: a, restartPolicy: Always}],"
 	labelled = "labels: {app: j},"
 	hostName = "kubernetes.io/hostname"
 	twoHosts = "{nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [a, b]}]}]}"
@@ -40,27 +50,37 @@ var plain = trait{name: "plain"}
 // traits lists the traits in the order of the table. After adding one, run the test with -update.
 var traits = []trait{
 	{name: "no-retries", job: "backoffLimit: 0,", isQuick: true},
-	{name: "deadline", job: "activeDeadlineSeconds: 1800,"},
+	{name: "deadline", job: "activeDeadlineSeconds: 1800,", isQuick: true},
 	{name: "short-deadline", job: "activeDeadlineSeconds: 100,", isQuick: true},
+	{name: "both-deadlines", job: deadline + "backoffLimit: 0,", pod: deadline, isBare: true},
+	{name: "both-deadlines-reached", job: deadline + "backoffLimit: 0,", pod: deadline, isBare: true, others: runs("succeed after 30m")},
+	{name: "many-retries", job: "backoffLimit: 10,", container: script("exit 3"), isQuick: true},
 	{name: "ttl", job: "ttlSecondsAfterFinished: 0,"},
 	{name: "wide", job: wide},
 	{name: "indexed", job: wide + "completionMode: Indexed, backoffLimitPerIndex: 1,"},
+	{name: "max-failed-indexes", job: wide + "completionMode: Indexed, backoffLimitPerIndex: 1, maxFailedIndexes: 2,"},
 	{name: "work-queue", job: "parallelism: 2,"},
-	{name: "suspended", job: "suspend: true,", isQuick: true},
+	{name: "suspended", job: "suspend: true,"},
 	{name: "replace-failed", job: "podReplacementPolicy: Failed,"},
 	{name: "ignore-disruptions", job: "podFailurePolicy: {rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]},"},
 	{name: "on-failure", restartPolicy: "OnFailure", isQuick: true},
-	{name: "random-run-time", others: "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Workload, rules: [{run: succeed after 2m..6m}]}\n"},
+	{name: "random-run-time", others: runs("succeed after 2m..6m")},
+
+	{name: "allow", cron: "concurrencyPolicy: Allow,", isBare: true, isQuick: true},
+	{name: "allow-deadline", cron: "concurrencyPolicy: Allow,", job: "activeDeadlineSeconds: 1800,", isBare: true, isQuick: true},
+	{name: "forbid", cron: "concurrencyPolicy: Forbid,", isBare: true, isQuick: true},
+	{name: "replace", cron: "concurrencyPolicy: Replace,", isBare: true, isQuick: true},
+	{name: "starting-deadline", cron: "concurrencyPolicy: Forbid, startingDeadlineSeconds: 120,", isQuick: true},
 
 	{name: "label", pod: "nodeSelector: {pool: batch},"},
-	{name: "host-name", pod: "nodeSelector: {kubernetes.io/hostname: a},", isQuick: true},
+	{name: "host-name", pod: "nodeSelector: {kubernetes.io/hostname: a},"},
 	{name: "two-hosts", pod: "affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: " + twoHosts + "}},"},
 	{name: "node-name", pod: "nodeName: a,"},
 	{name: "arm", pod: "nodeSelector: {kubernetes.io/arch: arm64},"},
 	{name: "tolerates-all", pod: "tolerations: [{operator: Exists}],"},
 	{name: "beside", pod: required("podAffinity", "db", hostName)},
 	{name: "beside-given", pod: required("podAffinity", "db", hostName), others: application("db")},
-	{name: "beside-other", pod: required("podAffinity", "db", hostName), others: application("web"), isQuick: true},
+	{name: "beside-other", pod: required("podAffinity", "db", hostName), others: application("web")},
 	{name: "apart", job: wide, pod: required("podAntiAffinity", "j", hostName), podMeta: labelled},
 	{name: "apart-zones", job: wide, pod: required("podAntiAffinity", "j", "topology.kubernetes.io/zone"), podMeta: labelled},
 	{name: "host-port", job: wide, container: "ports: [{containerPort: 80, hostPort: 80}],"},
@@ -73,18 +93,22 @@ var traits = []trait{
 	{name: "cpu-quota", job: wide, container: oneCPU, others: quota("hard: {requests.cpu: 2}")},
 	{name: "job-quota", others: quota("hard: {count/jobs.batch: 6}") + otherCronJob},
 	{name: "scoped-quota", others: quota("hard: {pods: 5}, scopes: [Terminating]")},
-	{name: "refusing-scoped-quota", others: quota("hard: {pods: 0}, scopes: [BestEffort]"), isQuick: true},
+	{name: "refusing-scoped-quota", others: quota("hard: {pods: 0}, scopes: [BestEffort]")},
 	{name: "budget", podMeta: labelled, others: document("policy/v1", "PodDisruptionBudget", "b", "spec: {minAvailable: 1, selector: {matchLabels: {app: j}}}")},
 	{name: "secret", container: usesKey},
 	{name: "missing-key", container: usesKey, others: document("v1", "Secret", "s", "stringData: {b: x}"), isQuick: true},
-	{name: "repairing-overlay", container: rootUser, overlay: "securityContext: {runAsUser: 1000},", isQuick: true},
-	{name: "other-overlay", container: rootUser, overlay: oneCPU},
+	{name: "repairing-overlay", container: rootUser, prod: userID, isQuick: true},
+	{name: "other-overlay", container: rootUser, prod: oneCPU},
+	{name: "two-overlays", container: rootUser, prod: userID, staging: oneCPU, isQuick: true},
+	{name: "unrendered-overlay", container: rootUser, prod: userID, lacksKustomize: true},
 
-	{name: "init", pod: "initContainers: [{name: init, image: a}],"},
+	{name: "init", pod: "initContainers: [{name: init, image: a}],", isQuick: true},
 	{name: "init-sleep", pod: "initContainers: [{" + script("sleep 60; ./check") + " name: init, image: a}],"},
-	{name: "sidecar", pod: "initContainers: [{name: side, image: a, restartPolicy: Always}],"},
+	{name: "sidecar", pod: sidecar},
+	{name: "sidecar-on-failure", pod: sidecar, restartPolicy: "OnFailure", isQuick: true},
 	{name: "istio", podMeta: "annotations: {sidecar.istio.io/inject: 'true'},"},
-	{name: "vault", podMeta: "annotations: {vault.hashicorp.com/agent-inject: 'true'},", isQuick: true},
+	{name: "vault", podMeta: "annotations: {vault.hashicorp.com/agent-inject: 'true'},"},
+	{name: "vault-init-only", podMeta: "annotations: {vault.hashicorp.com/agent-inject: 'true', vault.hashicorp.com/agent-pre-populate-only: 'true'},", isQuick: true},
 	{name: "echo", container: script("echo hi")},
 	{name: "sleep", container: script("sleep 30")},
 	{name: "sleep-then-work", container: script("sleep 300 && ./work"), isQuick: true},
@@ -102,6 +126,11 @@ func document(version, kind, name, body string) string {
 }
 
 func script(text string) string { return fmt.Sprintf("command: [sh, -c, %q],", text) }
+
+// runs returns a Workload with one line for all containers.
+func runs(line string) string {
+	return "---\n{apiVersion: jobsim.dev/v1alpha1, kind: Workload, rules: [{run: " + line + "}]}\n"
+}
 
 func quota(spec string) string { return document("v1", "ResourceQuota", "q", "spec: {"+spec+"}") }
 
@@ -126,18 +155,18 @@ func application(app string) string {
 	return document("apps/v1", "Deployment", app, fmt.Sprintf("spec: {selector: {matchLabels: {app: %s}}, template: %s}", app, template))
 }
 
-// manifest returns a Job or a CronJob with the trait. The CronJob is hourly, forbids overlaps and has an annotated run
-// time. Its only deadline is the pod's.
+// manifest returns a Job or a CronJob with the trait. The plain CronJob is hourly, forbids overlaps and has an
+// annotated run time. Its only deadline is the pod's.
 func (tr trait) manifest(kind string) string {
 	annotations := ""
-	if kind == "CronJob" {
+	if kind == "CronJob" && !tr.isBare {
 		annotations = "annotations: {jobsim.dev/run-time: 4m},"
-		tr.pod += " activeDeadlineSeconds: 1200,"
+		tr.pod += deadline
 	}
 	spec := fmt.Sprintf("{%s template: {metadata: {%s}, spec: {%s restartPolicy: %s, containers: [{%s name: main, image: app}]}}}",
 		tr.job, tr.podMeta, tr.pod, cmp.Or(tr.restartPolicy, "Never"), tr.container)
 	if kind == "CronJob" {
-		spec = "{schedule: '0 * * * *', concurrencyPolicy: Forbid, jobTemplate: {spec: " + spec + "}}"
+		spec = fmt.Sprintf("{schedule: '0 * * * *', %s jobTemplate: {spec: %s}}", cmp.Or(tr.cron, "concurrencyPolicy: Forbid,"), spec)
 	}
 	return fmt.Sprintf("---\n{apiVersion: batch/v1, kind: %s, metadata: {%s name: j}, spec: %s}\n%s", kind, annotations, spec, tr.others)
 }
@@ -145,17 +174,19 @@ func (tr trait) manifest(kind string) string {
 // manifestFile is where the files of a trait have its manifest.
 const manifestFile = "base/j.yaml"
 
-// files returns the contents of a repository that has the manifest, and the overlay if there is one.
+// files returns the contents of a repository that has the manifest and its overlays.
 func (tr trait) files(kind string) map[string]string {
 	files := map[string]string{manifestFile: tr.manifest(kind)}
-	if tr.overlay == "" {
-		return files
+	for folder, fields := range map[string]string{"prod": tr.prod, "staging": tr.staging} {
+		if fields == "" {
+			continue
+		}
+		spec := "{template: {spec: {containers: [{" + fields + " name: main}]}}}"
+		if kind == "CronJob" {
+			spec = "{jobTemplate: {spec: " + spec + "}}"
+		}
+		files["base/kustomization.yaml"] = "resources: [j.yaml]\n"
+		files[folder+"/kustomization.yaml"] = fmt.Sprintf("resources: [../base]\npatches: [{patch: %q}]\n", document("batch/v1", kind, "j", "spec: "+spec))
 	}
-	spec := "{template: {spec: {containers: [{" + tr.overlay + " name: main}]}}}"
-	if kind == "CronJob" {
-		spec = "{jobTemplate: {spec: " + spec + "}}"
-	}
-	files["base/kustomization.yaml"] = "resources: [j.yaml]\n"
-	files["prod/kustomization.yaml"] = fmt.Sprintf("resources: [../base]\npatches: [{patch: %q}]\n", document("batch/v1", kind, "j", "spec: "+spec))
 	return files
 }

@@ -33,6 +33,9 @@ func TestVerdicts(t *testing.T) {
 		var base []verdict
 		t.Run(kind, func(t *testing.T) { base = ask(t, plain, kind) })
 		for _, tr := range append([]trait{plain}, traits...) {
+			if tr.cron != "" && kind != "CronJob" {
+				continue
+			}
 			title := kind + " " + tr.name
 			t.Run(kind+"/"+tr.name, func(t *testing.T) {
 				verdicts := base
