@@ -2,19 +2,15 @@ package sim_test
 
 import (
 	"context"
-	"fmt"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
-	"github.com/jobsim/jobsim/sim/workload"
 )
 
 // The condition checks and acts in one step, as under a sync.Cond.
@@ -70,38 +66,4 @@ func TestLiveStopEndsAWaitOnAnIdleCluster(t *testing.T) {
 		time.AfterFunc(time.Hour, live.Stop)
 		assert.Equal(t, sim.ErrStopped, live.Wait(t.Context(), etlFinished))
 	})
-}
-
-// waitForEachJob creates n Jobs in a bubble, and waits for each on a goroutine of its own.
-func waitForEachJob(t *testing.T, n int) {
-	synctest.Test(t, func(t *testing.T) {
-		c := newCluster(t, sim.Config{Workload: workload.MustParseRun("succeed after 1m..5h")})
-		live := sim.Follow(c, sim.RealClock{})
-		defer live.Stop()
-		group, ctx := errgroup.WithContext(t.Context())
-		for i := range n {
-			name := fmt.Sprint("j", i)
-			require.NoError(t, live.Do(func(c *sim.Cluster) error { return c.Create(job.New(name, "app:1")) }))
-			group.Go(func() error { return live.Wait(ctx, sim.JobFinished("default", name)) })
-		}
-		require.NoError(t, group.Wait())
-		live.Stop()
-		assert.EqualValues(t, n, c.Totals().Complete)
-		assert.Equal(t, c.Totals().Finished, c.Elapsed(), "the last Wait returns when its Job ends")
-	})
-}
-
-func TestLiveServesManyWaiters(t *testing.T) { waitForEachJob(t, 100) }
-
-func BenchmarkLiveThousandWaiters(b *testing.B) {
-	matchAll := func(string, string) (bool, error) { return true, nil }
-	var once sync.Once // RunTests repeats a test as often as -count says
-	wait := func(t *testing.T) {
-		once.Do(func() {
-			for b.Loop() {
-				waitForEachJob(t, 1000)
-			}
-		})
-	}
-	require.True(b, testing.RunTests(matchAll, []testing.InternalTest{{Name: b.Name(), F: wait}})) // a bubble needs a testing.T
 }

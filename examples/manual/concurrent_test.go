@@ -36,7 +36,8 @@ func TestAGoroutineForEachJob(t *testing.T) {
 				if err := live.Do(func(c *sim.Cluster) error { return c.Create(j) }); err != nil {
 					return err
 				}
-				return live.Wait(ctx, sim.JobFinished("default", name))
+				_, err := live.WaitJob(ctx, "default", name)
+				return err
 			})
 		}
 		require.NoError(t, group.Wait())
