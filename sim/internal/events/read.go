@@ -9,13 +9,16 @@ import (
 	"github.com/jobsim/jobsim/internal/k8s/correlate"
 )
 
-// Select yields the events in a namespace for which filter returns true, ordered by first
-// occurrence. An empty namespace means all namespaces, and a nil filter accepts every event. The
-// filter receives a partial event; see sim.Cluster.EventsWhere.
-func (rec *Recorder) Select(namespace string, filter func(*jobsim.Event) bool, yield func(jobsim.Event) bool) {
+// Select yields the events about objects with the given namespace and name for which filter returns true,
+// ordered by first occurrence. An empty namespace or name matches every object, and a nil filter accepts
+// every event. The filter receives a partial event; see sim.Cluster.EventsWhere.
+func (rec *Recorder) Select(namespace, name string, filter func(*jobsim.Event) bool, yield func(jobsim.Event) bool) {
 	var partial jobsim.Event
 	for n, c := range rec.chunks {
 		for i := 0; c != nil && i < len(c.events); i++ {
+			if name != "" && c.objects[c.events[i].object].object.Key().Name != name {
+				continue // unpacking the event would take far longer than this check
+			}
 			e := c.at(i)
 			partial = e.partial()
 			visible := (namespace == "" || namespace == partial.Namespace) && !rec.expired(e.last, rec.opts.Loop.Elapsed())
