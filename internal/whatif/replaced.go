@@ -20,7 +20,7 @@ func (s *Subject) gapsUnderReplace() crontimes.Gaps {
 // would complete.
 func (r *Report) explainReplacedRuns(ctx context.Context) {
 	base := r.undisturbed()
-	if !base.Has(explore.Deleted) || base.otherRunsComplete || len(r.subject.Config.Steps) > 0 { // a step may have deleted the Job
+	if !base.Has(explore.Deleted) || base.cause == shortGaps || len(r.subject.Config.Steps) > 0 { // a step may have deleted the Job
 		return
 	}
 	gaps := r.subject.gapsUnderReplace()
@@ -42,6 +42,6 @@ func (r *Report) explainReplacedRuns(ctx context.Context) {
 		which = fmt.Sprintf("about %s runs are replaced: those whose next run is due within %s",
 			loss{lost: int(tooShort.Runs()), due: int(gaps.Runs())}.share(), legible.ShortDuration(tooShort.Longest()))
 	}
-	base.otherRunsComplete = true
+	base.cause = shortGaps
 	base.Explanation = slices.Concat(base.Explanation, []string{fmt.Sprintf("If each run takes %s, %s.", legible.ShortDuration(whole.took), which)})
 }

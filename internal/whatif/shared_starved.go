@@ -12,8 +12,8 @@ import (
 
 // A run is starved if other Jobs have kept it waiting for days when the search gives it up. It may still start later.
 
-// isStarved reports whether the outcome is about a run that has been given up while it waited.
-func isStarved(c *sim.Cluster, o explore.Outcome) bool {
+// wasGivenUp reports whether the outcome is about a run that has been given up while it waited.
+func wasGivenUp(c *sim.Cluster, o explore.Outcome) bool {
 	return o.Has(explore.Unknown) && o.Result.Duration > 2*longestStop && !c.JobGoesOn(o.ID.Namespace, o.Result.Name)
 }
 
@@ -43,8 +43,8 @@ func listOccupants(names []string) string {
 	return legible.List(legible.Items(names, maxNames))
 }
 
-// IsStarved reports whether the case is an undisturbed run that still waited behind other Jobs when it was given up.
-func (c *Case) IsStarved() bool { return len(c.waitsBehind) > 0 }
+// isStarved reports whether the case is an undisturbed run that still waited behind other Jobs when it was given up.
+func (c *Case) isStarved() bool { return len(c.waitsBehind) > 0 }
 
 // describeStarvation returns the summary of a starved run.
 func (c *Case) describeStarvation() string {
