@@ -163,6 +163,17 @@ func BenchmarkGateOnSharedCluster(b *testing.B) {
 			cronJobs := cronJobsOnNodes(n)
 			return cronJobs[:strings.LastIndex(cronJobs, "---")] + clitest.QuotaDocument("default", fmt.Sprint("requests.cpu: ", n*9/10))
 		}},
+		{"roomy quota without nodes", func(n int) string {
+			cronJobs := cronJobsOnNodes(n)
+			return cronJobs[:strings.LastIndex(cronJobs, "---")] + clitest.QuotaDocument("default", fmt.Sprint("requests.cpu: ", n))
+		}},
+		{"a tight quota for every five", func(n int) (text string) {
+			for i := range n / 5 {
+				team := strings.ReplaceAll(underQuota("pods: 2", fiveHourly("")...), "metadata: {name: ", fmt.Sprintf("metadata: {namespace: team%d, name: ", i))
+				text += "---\n" + strings.Replace(team, ", namespace: default", "", 1)
+			}
+			return text
+		}},
 	} {
 		for _, n := range []int{10, 40, 160} {
 			b.Run(fmt.Sprint(c.name, "/", n), func(b *testing.B) {
