@@ -47,7 +47,7 @@ func TestTheCronCommandShowsTheLostRuns(t *testing.T) {
 		"a critical loss": {
 			files: map[string]string{"in.yaml": underQuota("count/jobs.batch: 10", fiveHourly("ttlSecondsAfterFinished: 86400, ")...)},
 			args:  "in.yaml --seed 3",
-			want:  "cron in.yaml --seed 3 --for 169h",
+			want:  "cron in.yaml --seed 3 --for 121h",
 		},
 		"another folder has the same names": {
 			files: map[string]string{
