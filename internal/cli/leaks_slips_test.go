@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"os"
 	"regexp"
@@ -23,14 +24,26 @@ metadata:
   name: dump
   labels:
     team: shop
+  annotations:
+    example.com/webhook: https://example.com/T01/§
 spec:
   schedule: 0 3 * * *
   timeZone: Europe/Berlin
   concurrencyPolicy: Forbid
   jobTemplate:
+    metadata:
+      labels:
+        team: shop
+      annotations:
+        example.com/database: postgres://app:§@db/shop
     spec:
       backoffLimit: 2
       template:
+        metadata:
+          labels:
+            team: shop
+          annotations:
+            example.com/checks: '{"postgres": {"password": "§"}}'
         spec:
           restartPolicy: Never
           serviceAccountName: dump
@@ -98,7 +111,8 @@ func slipsByKind() map[string][]lineSlip {
 			{`^ +`, ""}, {`^ `, ""}, {`^  `, ""}, {`^    `, ""}, {`^ +`, "  "}, {`^`, "  "},
 			{`^ +(command|args|env):\n`, ""}, {`^( +)(command|args|env):\n`, "$1  - -p§\n"}, {`- \|`, "-"},
 		},
-		"commands in the wrong field": {{`name: [A-D]\b`, "name: A=§"}, {`name: (Cookie|Authorization)`, `name: "$1: Bearer §"`}},
+		"annotations among the labels": {{`^ +annotations:\n`, ""}, {`annotations:`, "  annotations:"}, {`annotations:`, "labels:"}},
+		"commands in the wrong field":  {{`name: [A-D]\b`, "name: A=§"}, {`name: (Cookie|Authorization)`, `name: "$1: Bearer §"`}},
 	}
 	for _, command := range pastedCommands {
 		kinds["commands in the wrong field"] = append(kinds["commands in the wrong field"],
@@ -150,4 +164,25 @@ func TestNoSlipInAManifestRevealsASecret(t *testing.T) {
 			require.NotZero(t, refused, "some slips must make the manifest invalid")
 		})
 	}
+}
+
+// pictureCommands lists each format of the pictures of an export.
+var pictureCommands = []string{"timeline", "timeline -o svg", "timeline -o html"}
+
+func TestNoPictureOfAnExportRevealsASecret(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, command := range pastedCommands {
+		for _, export := range []string{
+			exportWithExit("FallbackToLogsOnError", fmt.Sprintf("exitCode: 2, reason: Error, message: %q", "+ "+command+"\nrefused\n")),
+			exportWithExit("File", fmt.Sprintf("exitCode: 128, reason: StartError, message: %q", `exec: "`+command+`": executable file not found in $PATH`)),
+		} {
+			require.NoError(t, os.WriteFile("in.yaml", []byte(plant(export)), 0o600))
+			for _, picture := range pictureCommands {
+				require.Regexp(t, `(exit|code) (2|128)\b`, reportOf(t, picture+" in.yaml"), "the exit code stays")
+			}
+		}
+	}
+
+	require.NoError(t, os.WriteFile("in.yaml", []byte(exportWithExit("File", "exitCode: 3, reason: Error, message: the disk is full")), 0o600))
+	require.Contains(t, reportOf(t, "timeline -o svg in.yaml"), "the disk is full", "a container's own message stays")
 }
