@@ -73,7 +73,7 @@ func TestSeveritiesAndFields(t *testing.T) {
 		{jobText("activeDeadlineSeconds: 600,", app), "", ""},
 		{jobText("activeDeadlineSeconds: 700,", app), "succeed after 1m", ""},
 		{cronText("schedule: '@daily'", "activeDeadlineSeconds: 600,", app), "", ""},
-		{jobText("activeDeadlineSeconds: 600, backoffLimit: 6,", app), "", "error limit-unreachable spec.backoffLimit"},
+		{jobText("activeDeadlineSeconds: 600, backoffLimit: 6,", app), "", "note limit-unreachable spec.backoffLimit"},
 		{jobText("activeDeadlineSeconds: 300,", sleeps), "", "error deadline-too-short spec.activeDeadlineSeconds"},
 		{jobText("activeDeadlineSeconds: 500, backoffLimit: 2,", sleeps), "", ""},
 

@@ -30,7 +30,7 @@ spec:
           containers: [{name: main, image: "busybox:1"}]
 `
 
-// HurriedJob is a Job with an error in line 5.
+// HurriedJob is a Job with a note in line 5.
 const HurriedJob = `apiVersion: batch/v1
 kind: Job
 metadata: {name: short}

@@ -36,7 +36,7 @@ func TestLintReadsPastInvalidInput(t *testing.T) {
 	var out, errOut strings.Builder
 	assert.Equal(t, cmdutil.ExitUsage, cli.Run(t.Context(), []string{"lint", "-"}, strings.NewReader(badName+"---\n"+clitest.HurriedJob), &out, &errOut))
 	assert.Contains(t, out.String(), "STDIN:3: error: job Short: invalid-manifest")
-	assert.Contains(t, out.String(), "STDIN:13: error: job default/short: limit-unreachable")
+	assert.Contains(t, out.String(), "STDIN:13: note: job default/short: limit-unreachable")
 }
 
 func TestLintExclude(t *testing.T) {
