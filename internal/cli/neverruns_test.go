@@ -51,7 +51,7 @@ func TestJobThatMayRunPassesLint(t *testing.T) {
 
 func TestFluxIgnoresHooks(t *testing.T) {
 	const (
-		flux        = "{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: a}, spec: {path: ./apps}}"
+		fluxObject  = "{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: a}, spec: {path: ./apps}}"
 		application = "{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: a}, spec: {source: {path: apps}}}"
 	)
 	hook := strings.Replace(clitest.JobWith("", "", "envFrom: [{secretRef: {name: db}}],"), "name: pi", "name: pi, annotations: {helm.sh/hook: pre-install}", 1) +
@@ -60,12 +60,12 @@ func TestFluxIgnoresHooks(t *testing.T) {
 		input         files
 		tool, failure string
 	}{
-		"a plain folder": {input: files{"apps/in.yaml": hook, "flux.yaml": flux}},
-		"an overlay":     {input: files{"apps/in.yaml": hook, "apps/kustomization.yaml": "resources: [in.yaml]", "flux.yaml": flux}, tool: "kustomize"},
-		"another folder": {input: files{"db/in.yaml": hook, "flux.yaml": flux}, failure: "needed-too-early"},
-		"Argo CD too":    {input: files{"apps/in.yaml": hook, "flux.yaml": flux, "argo.yaml": application}, failure: "needed-too-early"},
+		"a plain folder": {input: files{"apps/in.yaml": hook, "flux.yaml": fluxObject}},
+		"an overlay":     {input: files{"apps/in.yaml": hook, "apps/kustomization.yaml": "resources: [in.yaml]", "flux.yaml": fluxObject}, tool: "kustomize"},
+		"another folder": {input: files{"db/in.yaml": hook, "flux.yaml": fluxObject}, failure: "needed-too-early"},
+		"Argo CD too":    {input: files{"apps/in.yaml": hook, "flux.yaml": fluxObject, "argo.yaml": application}, failure: "needed-too-early"},
 		"a chart": {
-			input:   files{"apps/shop/Chart.yaml": "{apiVersion: v2, name: shop, version: 1.0.0}", "apps/shop/templates/in.yaml": hook, "flux.yaml": flux},
+			input:   files{"apps/shop/Chart.yaml": "{apiVersion: v2, name: shop, version: 1.0.0}", "apps/shop/templates/in.yaml": hook, "flux.yaml": fluxObject},
 			tool:    "helm",
 			failure: "needed-too-early",
 		},
@@ -88,12 +88,10 @@ func TestEachNameOfAKustomizationMarksItsPatches(t *testing.T) {
 		clitest.InRepository(t, files{
 			name:         "resources: [job.yaml]\npatches: [{path: whole.yaml}]",
 			"job.yaml":   clitest.PayJob(""),
-			"whole.yaml": clitest.PayJob("backoffLimit: 6, activeDeadlineSeconds: 10,"),
+			"whole.yaml": clitest.JobWith("", "", rootUser),
 		})
 		assertVerdict(t, "lint .", "")
-		status, output := outcomeOf("lint . --fail-on-warning")
-		assert.NotZero(t, status, name)
-		assert.Regexp(t, "Warning: skipped documents .*whole.yaml", output)
+		assertVerdict(t, "lint . --fail-on not-checked", "whole.yaml:2: note: not-checked")
 	}
 }
 

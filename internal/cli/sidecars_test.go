@@ -172,6 +172,7 @@ func TestIgnoredSidecarOfACronJob(t *testing.T) {
 }
 
 func TestOverlayMayRemoveASidecar(t *testing.T) {
+	clitest.NeedProgram(t, "kustomize")
 	const path = "/spec/template/metadata/annotations"
 	patch := func(operation string) string {
 		return "patches:\n- target: {kind: Job}\n  patch: |\n    - {" + operation + "}\n"

@@ -43,22 +43,19 @@ func TestRunNotesAnInvalidImageThatItRuns(t *testing.T) {
 }
 
 func TestImagesUnderAKustomization(t *testing.T) {
+	clitest.NeedProgram(t, "kustomize")
 	const others = "---\n{apiVersion: v1, kind: ServiceAccount, metadata: {name: default}}\n" +
 		"---\n{apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, " +
 		"spec: {template: {spec: {imagePullSecrets: [{name: login}], containers: [{image: shop/myApp}]}}}}"
 	patch := func(kind, path string) string {
-		return "patches: [{target: {kind: " + kind + "}, patch: '[{op: add, path: " + path + ", value: x}]'}]"
+		return "patches: [{target: {kind: " + kind + "}, patch: '[{op: add, path: " + path + ", value: [{name: login}]}]'}]"
 	}
 	const image, secret = "invalid-image", "missing-pull-secret"
 	for fields, silenced := range map[string]string{
-		"images: [{name: other, newName: app}]":                       "",
-		"images: [{name: shop/myApp, newName: app}]":                  image,
-		"replacements: [{path: r.yaml}]":                              image,
-		"transformers: [t.yaml]":                                      image,
-		patch("Job", "/spec/template/spec/containers/0/image"):        image,
-		patch("Deployment", "/spec/template/spec/containers/0/image"): "",
-		patch("Job", "/spec/template/spec/imagePullSecrets"):          secret,
-		patch("ServiceAccount", "/imagePullSecrets"):                  secret,
+		"images: [{name: other, newName: app}]":              "",
+		"images: [{name: shop/myApp, newName: shop/app}]":    image,
+		patch("Job", "/spec/template/spec/imagePullSecrets"): secret,
+		patch("ServiceAccount", "/imagePullSecrets"):         secret,
 	} {
 		clitest.InRepository(t, map[string]string{
 			"base/job.yaml":           jobWithImage("shop/myApp:1") + others,

@@ -10,9 +10,10 @@ import (
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
 )
 
-func TestLintOverlays(t *testing.T) {
+func TestLintOverlaysWithoutAProgram(t *testing.T) {
 	const setLimit = `'[{"op": "add", "path": "/spec/backoffLimit", "value": 0}]'`
 	const inline = "prod/kustomization.yaml:3 not-checked"
+	const whole = "prod/kustomization.yaml:1 not-checked" // none of the overlay's Jobs is checked
 	mounts := clitest.CopyJob + "        volumeMounts: [{name: data, mountPath: /data}]\n"
 	for _, c := range []struct {
 		name, base, patches, file, want string
@@ -29,17 +30,17 @@ func TestLintOverlays(t *testing.T) {
 		{"other label", clitest.CopyJob, "- {target: {labelSelector: a=b}, patch: " + setLimit + "}", "", ""},
 		{"other name", clitest.CopyJob, "- {target: {name: web}, patch: " + setLimit + "}", "", ""},
 
-		{"completed base", clitest.CopyBase, "- path: p.yaml", clitest.CopyJob, "prod/p.yaml:2 not-checked, base/job.yaml:6 not-checked"},
+		{"completed base", clitest.CopyBase, "- path: p.yaml", clitest.CopyJob, whole + ", prod/p.yaml:2 not-checked, base/job.yaml:6 not-checked"},
 		{"completed base with a namespace", strings.Replace(clitest.CopyBase, "copy", "copy, namespace: db", 1), "- path: p.yaml", clitest.CopyJob,
-			"prod/p.yaml:2 not-checked, base/job.yaml:6 not-checked"},
+			whole + ", prod/p.yaml:2 not-checked, base/job.yaml:6 not-checked"},
 		{"completed inline", clitest.CopyBase, "- {target: {kind: Job}, patch: '[{op: add, path: /spec/template/spec/containers, value: []}]'}", "",
 			inline + ", base/job.yaml:6 not-checked"},
-		{"added volume", mounts, "- path: p.yaml", clitest.CopyBase + "      volumes: [{name: data}]\n", "prod/p.yaml:2 not-checked, base/job.yaml:11 not-checked"},
-		{"nothing completes it", clitest.CopyBase, "", "", "base/job.yaml:6 invalid-manifest"},
-		{"the patch sets another field", clitest.CopyBase, "- {target: {kind: Job}, patch: " + setLimit + "}", "", "base/job.yaml:6 invalid-manifest, " + inline},
+		{"added volume", mounts, "- path: p.yaml", clitest.CopyBase + "      volumes: [{name: data}]\n", whole + ", prod/p.yaml:2 not-checked, base/job.yaml:11 not-checked"},
+		{"nothing completes it", clitest.CopyBase, "", "", "base/job.yaml:6 invalid-manifest, " + whole},
+		{"the patch is not read", clitest.CopyBase, "- {target: {kind: Job}, patch: " + setLimit + "}", "", inline + ", base/job.yaml:6 not-checked"},
 		{"the patch completes another Job", clitest.CopyBase, "- path: p.yaml", strings.Replace(clitest.CopyJob, "copy", "other", 1),
-			"base/job.yaml:6 invalid-manifest, prod/p.yaml:2 not-checked"},
-		{"invalid name", strings.Replace(clitest.CopyJob, "main", "Main", 1), "- path: p.yaml", clitest.CopyJob, "base/job.yaml:9 invalid-manifest, prod/p.yaml:2 not-checked"},
+			"base/job.yaml:6 invalid-manifest, " + whole + ", prod/p.yaml:2 not-checked"},
+		{"invalid name", strings.Replace(clitest.CopyJob, "main", "Main", 1), "- path: p.yaml", clitest.CopyJob, "base/job.yaml:9 invalid-manifest, " + whole + ", prod/p.yaml:2 not-checked"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			clitest.InRepository(t, map[string]string{

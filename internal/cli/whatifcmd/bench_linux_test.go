@@ -88,6 +88,26 @@ func BenchmarkGateOfManyPatches(b *testing.B) {
 	b.ReportMetric(timeRatio(b, passingGate(b, "-o=github"), build), "times-kustomize")
 }
 
+// BenchmarkGateOfManyOverlays compares the gate for 100 overlays of ten CronJobs with kustomize build for each overlay.
+func BenchmarkGateOfManyOverlays(b *testing.B) {
+	clitest.NeedProgram(b, "kustomize")
+	const overlays = 100
+	input := files{"base/kustomization.yaml": "resources: [all.yaml]"}
+	for i := range 10 {
+		input["base/all.yaml"] += "---\n" + strings.NewReplacer("export", fmt.Sprint("export-", i), "1800", fmt.Sprint(1800+60*i)).Replace(sound)
+	}
+	for i := range overlays {
+		input[fmt.Sprintf("site%d/kustomization.yaml", i)] = fmt.Sprintf("namespace: site%d\nresources: [../base]\nimages: [{name: app, newTag: v%[1]d}]", i)
+	}
+	clitest.InRepository(b, input)
+	build := func() {
+		for i := range overlays {
+			require.NoError(b, exec.Command("kustomize", "build", fmt.Sprint("site", i)).Run())
+		}
+	}
+	b.ReportMetric(timeRatio(b, passingGate(b, "-R"), build), "times-kustomize")
+}
+
 // BenchmarkDiffBesideAWideJob compares a diff with and without a wide Job that passes the gate.
 func BenchmarkDiffBesideAWideJob(b *testing.B) {
 	clitest.InRepository(b, besideWideJob)
