@@ -67,10 +67,11 @@ func TestLintSkipOtherFiles(t *testing.T) {
 	clitest.InRepository(t, map[string]string{
 		"README.md": clitest.HurriedJob, "empty.yaml": "", "ci.yaml": "on: [\n", "job.yaml": clitest.HurriedJob, "typo.yaml": strings.Replace(clitest.HurriedJob, "Never", "never", 1),
 		"crd.yaml":                "{apiVersion: example.com/v1, kind: Thing}",
+		"web/kustomization.yaml":  "resources: []",
 		"prod/kustomization.yaml": "patches: [{path: jobs/limit.yaml}]",
 		"prod/jobs/limit.yaml":    "apiVersion: batch/v1\nkind: Job\nmetadata: {name: a}\nspec: {backoffLimit: 1}\n",
 	})
-	const others = "--skip-other-files README.md empty.yaml ci.yaml crd.yaml prod/kustomization.yaml "
+	const others = "--skip-other-files README.md empty.yaml ci.yaml crd.yaml web/kustomization.yaml "
 	status, got, stderr := clitest.LintJSON(t, others)
 	assert.Zero(t, status)
 	assert.Equal(t, "0 Jobs checked, 2 files skipped.\n", got+stderr)
