@@ -163,7 +163,7 @@ func testWholeOutcome(p playground) {
 	}
 	p.do(chromedp.Focus("#example", chromedp.ByQuery))
 	// The last example opens "What if?". The outcome is ready once that study has begun.
-	const hasOutcome = `document.getElementById("output").ariaBusy === "false" || document.getElementById("status").textContent.startsWith("Cases")`
+	const hasOutcome = `document.getElementById("output").ariaBusy === "false" || document.getElementById("status").textContent.startsWith("Simulations")`
 	for range len(hintEdits) {
 		settle(p.T, p.tab)
 		p.do(chromedp.Poll(hasOutcome, nil, chromedp.WithPollingTimeout(0)))
