@@ -35,7 +35,10 @@ func testNarrowPhone(p playground) {
 	p.do(chromedp.EmulateViewport(360, 640))
 	defer p.do(chromedp.EmulateViewport(1200, 900), chromedp.Evaluate("scrollTo(0, 0)", nil))
 	p.wait()
-	assert.True(p, get[bool](p.T, p.tab, `(e => e.scrollWidth <= e.clientWidth)(document.getElementById("views"))`), "all views fit")
+	p.click(`#views [value="logs"]`)
+	for _, id := range []string{"views", "logs"} {
+		assert.True(p, get[bool](p.T, p.tab, `(e => e.scrollWidth <= e.clientWidth)(document.getElementById("`+id+`"))`), "#%s is cut off", id)
+	}
 
 	p.click(`#views [value="whatif"]`)
 	const isBelow = `(([label, result]) => result.getBoundingClientRect().top >= label.getBoundingClientRect().bottom)(document.querySelector("#rows > button").children)`
