@@ -97,12 +97,10 @@ func SlowStartBatches(creations []Creation, create func(batch []Creation) []erro
 func (j *Job) NewPod(c Creation) *pod.Pod {
 	template, a := &j.Spec.Template, c.Additions(j)
 	p := &pod.Pod{
-		TypeMeta: jobsim.TypeMeta{APIVersion: "v1", Kind: "Pod"},
-		ObjectMeta: jobsim.ObjectMeta{
-			GenerateName: a.GenerateName, Namespace: a.Namespace,
-			Labels: template.Labels, Annotations: template.Annotations,
-			Finalizers: template.Finalizers, OwnerReferences: []jobsim.OwnerReference{a.Owner},
-		},
+		APIVersion: "v1", Kind: "Pod",
+		GenerateName: a.GenerateName, Namespace: a.Namespace,
+		Labels: template.Labels, Annotations: template.Annotations,
+		Finalizers: template.Finalizers, OwnerReferences: []jobsim.OwnerReference{a.Owner},
 		Spec: template.Spec,
 	}
 	if !p.HasFinalizer(a.Finalizer) {

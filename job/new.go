@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -20,8 +19,8 @@ import (
 // Set any other field directly.
 func New(name, image string, command ...string) *Job {
 	return &Job{
-		TypeMeta:   jobsim.TypeMeta{APIVersion: APIVersion, Kind: Kind},
-		ObjectMeta: jobsim.ObjectMeta{Name: name},
+		APIVersion: APIVersion, Kind: Kind,
+		Name: name,
 		Spec: Spec{Template: pod.Template{Spec: pod.Spec{
 			RestartPolicy: pod.RestartNever,
 			Containers:    []pod.Container{{Name: strings.ReplaceAll(name, ".", "-"), Image: image, Command: slices.Clone(command)}},

@@ -3,7 +3,6 @@ package pod_test
 import (
 	"fmt"
 
-	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -26,8 +25,8 @@ func ExampleValidateTemplate() {
 // Validate returns the errors with which the API server would refuse a pod.
 func ExampleValidate() {
 	p := &pod.Pod{
-		ObjectMeta: jobsim.ObjectMeta{Name: "report", Namespace: "default"},
-		Spec:       pod.Spec{Containers: []pod.Container{{Name: "main", Image: "report:1"}, {Name: "main"}}},
+		Name: "report", Namespace: "default",
+		Spec: pod.Spec{Containers: []pod.Container{{Name: "main", Image: "report:1"}, {Name: "main"}}},
 	}
 	p.SetDefaults()
 	for _, err := range pod.Validate(p) {

@@ -62,7 +62,7 @@ func newScheduler(name string, spec job.Spec, command ...string) (*scheduler, er
 		TerminationGracePeriodSeconds: new(int64(2)),
 		Containers:                    []pod.Container{{Name: "main", Image: "none", Command: command}},
 	}
-	j := &job.Job{ObjectMeta: jobsim.ObjectMeta{Name: name}, Spec: spec}
+	j := &job.Job{Name: name, Spec: spec}
 	if err := j.Prepare(); err != nil {
 		return nil, err
 	}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/pod/kubelet"
 )
@@ -14,7 +13,7 @@ import (
 func ExampleKubelet_Sync() {
 	now := time.Date(2026, 1, 5, 9, 0, 0, 0, time.UTC)
 	p := &pod.Pod{
-		ObjectMeta: jobsim.ObjectMeta{Name: "pi-7xk2p", Namespace: "default", UID: "4f0c"},
+		Name: "pi-7xk2p", Namespace: "default", UID: "4f0c",
 		Spec: pod.Spec{
 			RestartPolicy: pod.RestartOnFailure,
 			Containers:    []pod.Container{{Name: "main", Image: "perl:5.34"}},

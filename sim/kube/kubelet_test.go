@@ -192,8 +192,7 @@ func TestKubeletShortensTheGracePeriod(t *testing.T) {
 			_, err := c.CoreV1().Pods("default").Update(t.Context(), p, metav1.UpdateOptions{})
 			require.NoError(t, err)
 		}
-		time.Sleep(10 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(10 * time.Second)
 		assert.Equal(t, []int64{300, 60}, seen)
 	})
 }

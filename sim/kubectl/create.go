@@ -107,8 +107,8 @@ func (s *session) newCronJob(name string, command []string) (jobsim.Object, erro
 	spec := job.New(name, s.text("image", ""), command...).Spec
 	spec.Template.Spec.RestartPolicy = pod.RestartPolicy(cmp.Or(s.text("restart", ""), string(pod.RestartOnFailure)))
 	return &cronjob.CronJob{
-		TypeMeta:   jobsim.TypeMeta{APIVersion: cronjob.APIVersion, Kind: cronjob.Kind},
-		ObjectMeta: jobsim.ObjectMeta{Name: name},
+		APIVersion: cronjob.APIVersion, Kind: cronjob.Kind,
+		Name: name,
 		Spec: cronjob.Spec{
 			Schedule:    s.text("schedule", ""),
 			JobTemplate: cronjob.JobTemplate{ObjectMeta: jobsim.ObjectMeta{Name: name}, Spec: spec},
@@ -154,10 +154,8 @@ func (s *session) jobFrom(name, from string) (jobsim.Object, error) {
 	owner := c.ControllerReference()
 	owner.BlockOwnerDeletion = nil
 	return &job.Job{
-		TypeMeta: jobsim.TypeMeta{APIVersion: job.APIVersion, Kind: job.Kind},
-		ObjectMeta: jobsim.ObjectMeta{
-			Name: name, Labels: template.Labels, Annotations: annotations, OwnerReferences: []jobsim.OwnerReference{owner},
-		},
+		APIVersion: job.APIVersion, Kind: job.Kind,
+		Name: name, Labels: template.Labels, Annotations: annotations, OwnerReferences: []jobsim.OwnerReference{owner},
 		Spec: template.Spec,
 	}, nil
 }

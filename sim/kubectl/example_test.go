@@ -19,8 +19,8 @@ func ExampleWriteTable() {
 	end := start.Add(219 * time.Second)
 	completions := int32(1)
 	j := &job.Job{
-		ObjectMeta: jobsim.ObjectMeta{Name: "flaky", CreationTimestamp: start},
-		Spec:       job.Spec{Completions: &completions},
+		Name: "flaky", CreationTimestamp: start,
+		Spec: job.Spec{Completions: &completions},
 		Status: job.Status{
 			StartTime: &start, CompletionTime: &end, Succeeded: 1, Failed: 4,
 			Conditions: []job.Condition{{Type: job.Complete, Status: jobsim.ConditionTrue}},

@@ -37,9 +37,9 @@ func (s *session) run() error {
 		return errorf("--dry-run=[server|client] can't be used with attached containers options (--attach, --stdin, or --tty)")
 	}
 	p := &pod.Pod{
-		TypeMeta:   jobsim.TypeMeta{APIVersion: pod.APIVersion, Kind: pod.Kind},
-		ObjectMeta: jobsim.ObjectMeta{Name: s.args[0], Labels: labels},
-		Spec:       pod.Spec{RestartPolicy: pod.RestartPolicy(restart)},
+		APIVersion: pod.APIVersion, Kind: pod.Kind,
+		Name: s.args[0], Labels: labels,
+		Spec: pod.Spec{RestartPolicy: pod.RestartPolicy(restart)},
 	}
 	c := pod.Container{Name: s.args[0], Image: image, Args: s.args[1:]}
 	if s.flag("command") {
@@ -73,7 +73,7 @@ func (s *session) runLabels() (map[string]string, error) {
 		return map[string]string{"run": s.args[0]}, nil
 	}
 	labels := map[string]string{}
-	for _, text := range strings.Split(s.text("labels", ""), ",") {
+	for text := range strings.SplitSeq(s.text("labels", ""), ",") {
 		name, value, ok := strings.Cut(text, "=")
 		if !ok {
 			return nil, errorf("unexpected label spec: %s", text)

@@ -63,7 +63,7 @@ func (j *oldJob) manualSelector() bool {
 // It sets manualSelector to true or leaves it nil, but never sets it to false.
 func (j *oldJob) convert() *job.Job {
 	converted := &job.Job{
-		TypeMeta:   jobsim.TypeMeta{APIVersion: "batch/v1", Kind: "Job"},
+		APIVersion: "batch/v1", Kind: "Job",
 		ObjectMeta: j.ObjectMeta,
 		Spec: job.Spec{
 			Parallelism:           j.Spec.Parallelism,

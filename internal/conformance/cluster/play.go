@@ -144,14 +144,12 @@ func (p *realRun) run(o *ours) error {
 		if t.at > s.Until {
 			break
 		}
-		time.Sleep(t.at - time.Since(start))
-		synctest.Wait()
+		synctest.Sleep(t.at - time.Since(start))
 		if err := t.do(); err != nil {
 			return fmt.Errorf("at %s: %w", t.at, err)
 		}
 	}
-	time.Sleep(s.Until - time.Since(start))
-	synctest.Wait()
+	synctest.Sleep(s.Until - time.Since(start))
 	return nil
 }
 

@@ -61,11 +61,11 @@ func IsUnparsable(text string) bool { return len(text) <= maxScript && !parses(t
 // syntax error. It drops lines from the end until the remaining lines are complete statements.
 func linesBeforeError(script string) string {
 	for {
-		lastNewline := strings.LastIndex(script, "\n")
-		if lastNewline < 0 {
+		before, _, found := strings.CutLast(script, "\n")
+		if !found {
 			return ""
 		}
-		script = script[:lastNewline]
+		script = before
 		isContinued := strings.HasSuffix(script, `\`)
 		if !isContinued && parses(script, syntax.LangBash) {
 			return script

@@ -26,8 +26,8 @@ var (
 // rootOfPullError returns the innermost error of the runtime's message, or "" if the message only
 // announces a back-off.
 func rootOfPullError(message string) string {
-	if at := strings.LastIndex(message, ": "); at >= 0 {
-		return message[at+2:]
+	if _, root, found := strings.CutLast(message, ": "); found {
+		return root
 	}
 	if strings.HasPrefix(message, "Back-off pulling image") {
 		return ""

@@ -39,8 +39,8 @@ type nodeCondition struct {
 // notices the loss.
 func (n *Node) Object() jobsim.Object {
 	o := &nodeObject{
-		TypeMeta:   jobsim.TypeMeta{APIVersion: "v1", Kind: Kind},
-		ObjectMeta: jobsim.ObjectMeta{Name: n.Name, CreationTimestamp: n.created, Labels: maps.Clone(n.labels())},
+		APIVersion: "v1", Kind: Kind,
+		Name: n.Name, CreationTimestamp: n.created, Labels: maps.Clone(n.labels()),
 	}
 	o.Spec.Unschedulable = n.Unschedulable
 	o.Spec.Taints = slices.Clone(n.AllTaints())
