@@ -2,6 +2,7 @@ package field
 
 import (
 	"reflect"
+	"slices"
 
 	"github.com/jobsim/jobsim"
 )
@@ -52,17 +53,9 @@ func SelectorParses(s *jobsim.LabelSelector) bool {
 // HasInvalidValue reports whether an expression of the selector has a value
 // that no label could have.
 func HasInvalidValue(s *jobsim.LabelSelector) bool {
-	if s == nil {
-		return false
-	}
-	for i := range s.MatchExpressions {
-		for _, v := range s.MatchExpressions[i].Values {
-			if len(IsLabelValue(v)) > 0 {
-				return true
-			}
-		}
-	}
-	return false
+	isInvalid := func(value string) bool { return len(IsLabelValue(value)) > 0 }
+	hasInvalid := func(r jobsim.LabelSelectorRequirement) bool { return slices.ContainsFunc(r.Values, isInvalid) }
+	return s != nil && slices.ContainsFunc(s.MatchExpressions, hasInvalid)
 }
 
 // HasInvalidSelector reports whether a label selector anywhere in v, such as in the
