@@ -22,8 +22,12 @@ jobs:
           fetch-depth: 0 # the compatibility and install tests read earlier commits
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
           cache-dependency-path: "**/*.sum"
+      - uses: actions/setup-node@v7
+        if: matrix.part == 'web'
+        with:
+          node-version: 26
       - run: .ci/run ${{ matrix.part }}
 
   platforms:
@@ -37,7 +41,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: "1.27"
       # The two commands of the README.
       - run: go run ./examples/jobsim run examples/manifests/flaky.yaml
       - run: go test ./...
