@@ -189,7 +189,8 @@ func NextShift(t, end time.Time) (time.Time, time.Duration) {
 }
 
 // nextBound returns the next zone transition after t, or the zero time if there is none. It works
-// around Go 1.26, whose ZoneBounds can return a past time on the last day of a leap year.
+// around https://go.dev/issue/81583: in the first releases of Go 1.27, ZoneBounds can return a past
+// time on the last day of a leap year.
 func nextBound(t time.Time) time.Time {
 	_, end := t.ZoneBounds()
 	if end.IsZero() || end.After(t) {

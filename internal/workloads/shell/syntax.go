@@ -30,8 +30,8 @@ func parseScript(script string, language syntax.LangVariant) (*syntax.File, erro
 	return file, err
 }
 
-// checkHereDocuments returns an error if the script ends inside a here-document. The parser reports
-// that itself only before v3.15.0.
+// checkHereDocuments returns an error if the script ends inside a here-document. The parser
+// accepts such a script.
 func checkHereDocuments(parser *syntax.Parser, script string) error {
 	// The added line is a syntax error, unless it becomes part of a here-document.
 	extended := script + "\n\n)"

@@ -71,12 +71,11 @@ func inJSONTerms(err error, raw []byte, to any) error {
 		return fmt.Errorf("invalid timestamp %q: %s", e.Value, wantTime)
 	}
 	e, ok := errors.AsType[*json.UnmarshalTypeError](err)
-	wantsTime := ok && e.Type == reflect.TypeFor[time.Time]()
-	if wantsTime || strings.Contains(err.Error(), "Time.UnmarshalJSON") { // the error has no type in Go 1.26
-		return errors.New("invalid timestamp: " + wantTime)
-	}
 	if !ok {
 		return err
+	}
+	if e.Type == reflect.TypeFor[time.Time]() {
+		return errors.New("invalid timestamp: " + wantTime)
 	}
 	want := "an integer in the field's range"
 	switch e.Type.Kind() {
@@ -98,7 +97,7 @@ func inJSONTerms(err error, raw []byte, to any) error {
 }
 
 // pathOf returns the names of the fields that lead to the error e, if decoding raw as type t gives that
-// error. It does not use e.Field, which in Go 1.27 starts at the innermost UnmarshalJSON method.
+// error. It does not use e.Field, which starts at the innermost UnmarshalJSON method.
 func pathOf(e *json.UnmarshalTypeError, raw []byte, t reflect.Type) (path []string, found bool) {
 	t = field.PointedTo(t)
 	got, ok := errors.AsType[*json.UnmarshalTypeError](json.Unmarshal(raw, reflect.New(t).Interface()))

@@ -40,14 +40,14 @@ func TestHook(t *testing.T) {
 	}
 }
 
-func TestBuildNamesTheVersionsIfAHookDoesNotFit(t *testing.T) {
+func TestBuildNamesTheVersionIfAHookDoesNotFit(t *testing.T) {
 	host.NeedGo(t)
 	original := hooks
 	defer func() { hooks = original }()
 	hooks = []hook{{"runtime/proc.go", "func renamed(", ""}}
 	err := (&Binary{dir: t.TempDir()}).build(t, ".")
 	assert.ErrorContains(t, err, `runtime/proc.go has "func renamed(" 0 times`)
-	assert.ErrorContains(t, err, "It works with Go 1.26 and 1.27, and this is go1.")
+	assert.ErrorContains(t, err, "It works with Go 1.27, and this is go1.")
 }
 
 func TestOtherSystemsGetTheCommandForAContainer(t *testing.T) {

@@ -113,7 +113,7 @@ func TestProgramKeepsItsModule(t *testing.T) {
 	dir := t.TempDir()
 	writeFiles(t, dir, time.Hour, map[string]string{
 		"main.go": oldProgram, "job.yaml": string(jobs), "simtests/app_test.go": nestedTest,
-		"simtests/go.mod": "module app/simtests\n\ngo 1.26.0\n", "simtests/go.work": "go 1.26.0\n\nuse .\nuse " + root + "\n",
+		"simtests/go.mod": "module app/simtests\n\ngo 1.27.0\n", "simtests/go.work": "go 1.27.0\n\nuse .\nuse " + root + "\n",
 	})
 	imports := func(pkg string) string {
 		return "package main\n\nimport \"" + pkg + "\"\n\nfunc main() { lib.Open() }\n"

@@ -23,7 +23,7 @@ func TestGuideShowsTheRealReport(t *testing.T) {
 		return string(text)
 	}
 	files := map[string]string{
-		"simtests/go.mod": "module example.com/invoice/simtests\n\ngo 1.26.0\n", "simtests/go.work": "go 1.26.0\n\nuse .\nuse " + root + "\n",
+		"simtests/go.mod": "module example.com/invoice/simtests\n\ngo 1.27.0\n", "simtests/go.work": "go 1.27.0\n\nuse .\nuse " + root + "\n",
 	}
 	for _, name := range []string{"go.mod", "main.go", "job.yaml", "simtests/invoice_test.go"} {
 		files[name] = strings.Replace(read("examples/invoice/"+name), "scenario.WantFailure", "_", 1)
