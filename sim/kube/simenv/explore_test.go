@@ -2,6 +2,7 @@ package simenv
 
 import (
 	"context"
+	"strings"
 	"testing"
 	"time"
 
@@ -82,8 +83,11 @@ func TestExploreCatchesAFailedPodTakenForAFailedJob(t *testing.T) {
 	assert.Regexp(t, `none +1 +passes\noom +5 +the test fails, as in oom@1s\npull +1 +passes\n`, report)
 	assert.Contains(t, report, `actual  : "Failed"`)
 	assert.Contains(t, report, "Job pay completed")
-	assert.Contains(t, report, "go test github.com/jobsim/jobsim/sim/kube/simenv -run '^"+t.Name()+"$' -args -jobsim.case=oom@1s")
+	assert.Contains(t, withoutTag(report), "go test github.com/jobsim/jobsim/sim/kube/simenv -run '^"+t.Name()+"$' -args -jobsim.case=oom@1s")
 }
+
+// withoutTag removes the build tag that v0.38.work needs from the commands in a report.
+func withoutTag(report string) string { return strings.ReplaceAll(report, " -tags nofakeclient", "") }
 
 func TestExploreFindsAWriteLoop(t *testing.T) {
 	s := scenario(func(ctx context.Context, jobs typedbatch.JobInterface, _ watch.EventType, j *batchv1.Job) {

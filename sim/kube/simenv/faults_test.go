@@ -156,7 +156,7 @@ func TestADifferenceIsOnlyAWarning(t *testing.T) {
 	report := passes(t, retrying(halfDone, "write-fails"))
 	assert.Regexp(t, `write-fails +1 +passes with a warning\n`, report)
 	assert.Contains(t, report, "jobs/part-1 is not created.")
-	assert.Contains(t, report, "go test -v github.com/jobsim/jobsim/sim/kube/simenv -run '^"+t.Name()+"$' -args -jobsim.case=write-fails@create/jobs/part-1\n")
+	assert.Contains(t, withoutTag(report), "go test -v github.com/jobsim/jobsim/sim/kube/simenv -run '^"+t.Name()+"$' -args -jobsim.case=write-fails@create/jobs/part-1\n")
 }
 
 func TestEachFaultHasItsEffect(t *testing.T) {
