@@ -27,7 +27,7 @@ func watchInABubble(t *testing.T) {
 		require.NoError(t, err)
 		defer w.Stop()
 		j := &batchv1.Job{
-			ObjectMeta: metav1.ObjectMeta{Name: "pi", Namespace: "default"},
+			Name: "pi", Namespace: "default",
 			Spec: batchv1.JobSpec{Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 				RestartPolicy: corev1.RestartPolicyNever,
 				Containers:    []corev1.Container{{Name: "pi", Image: "perl:5.34"}},

@@ -22,7 +22,7 @@ import (
 // exampleJob returns the Job that the code under test creates.
 func exampleJob() *batchv1.Job {
 	return &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Name: "pi", Namespace: "default"},
+		Name: "pi", Namespace: "default",
 		Spec: batchv1.JobSpec{Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 			RestartPolicy: corev1.RestartPolicyNever,
 			Containers:    []corev1.Container{{Name: "pi", Image: "perl:5.34"}},

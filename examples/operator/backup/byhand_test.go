@@ -54,8 +54,8 @@ func endByHand(t *testing.T, c client.Client, name string, end *corev1.Container
 	var j batchv1.Job
 	require.NoError(t, c.Get(t.Context(), client.ObjectKey{Namespace: "default", Name: name}, &j))
 	p := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: name + "-abcde", Labels: map[string]string{batchv1.JobNameLabel: name}},
-		Spec:       j.Spec.Template.Spec,
+		Namespace: "default", Name: name + "-abcde", Labels: map[string]string{batchv1.JobNameLabel: name},
+		Spec: j.Spec.Template.Spec,
 	}
 	require.NoError(t, c.Create(t.Context(), p))
 	p.Status.Phase = corev1.PodSucceeded

@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	clientscheme "k8s.io/client-go/kubernetes/scheme"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -22,8 +21,8 @@ func newScheme(t *testing.T) *runtime.Scheme {
 
 func nightly() *Backup {
 	return &Backup{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "nightly"},
-		Spec:       Spec{Image: "postgres:18", MemoryMiB: 512, Jobs: 2},
+		Namespace: "default", Name: "nightly",
+		Spec: Spec{Image: "postgres:18", MemoryMiB: 512, Jobs: 2},
 	}
 }
 

@@ -13,7 +13,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -81,12 +80,10 @@ func (r *Reconciler) start(ctx context.Context, b *Backup) error {
 	memoryMiB := b.Spec.MemoryMiB << doublings
 	memory := resource.NewQuantity(memoryMiB*mebibyte, resource.BinarySI)
 	j := &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace:  b.Namespace,
-			Name:       b.jobName(),
-			Labels:     map[string]string{keep: b.Name},
-			Finalizers: []string{keep},
-		},
+		Namespace:  b.Namespace,
+		Name:       b.jobName(),
+		Labels:     map[string]string{keep: b.Name},
+		Finalizers: []string{keep},
 		Spec: batchv1.JobSpec{BackoffLimit: new(int32(0)), Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 			RestartPolicy: corev1.RestartPolicyNever,
 			Containers: []corev1.Container{{

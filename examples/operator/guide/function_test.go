@@ -29,7 +29,7 @@ func TestMigrate(t *testing.T) {
 // Migrate is your code. It does not import jobsim.
 func Migrate(ctx context.Context, client kubernetes.Interface) error {
 	jobs := client.BatchV1().Jobs("default")
-	j := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Name: "migrate"}}
+	j := &batchv1.Job{Name: "migrate"}
 	j.Spec.Template.Spec = corev1.PodSpec{RestartPolicy: "Never", Containers: []corev1.Container{{Name: "main", Image: "migrate:1"}}}
 	if _, err := jobs.Create(ctx, j, metav1.CreateOptions{}); err != nil {
 		return err

@@ -24,7 +24,7 @@ func TestLongNames(t *testing.T) {
 	require.NoError(t, err)
 	longest := "db." + strings.Repeat("x", 60)
 	for name, want := range map[string]string{longest: "Running", longest + "x": "Failed"} {
-		backup := &corev1.ConfigMap{ObjectMeta: ctrl.ObjectMeta{Namespace: "default", Name: name}, Data: map[string]string{"phase": "New"}}
+		backup := &corev1.ConfigMap{Namespace: "default", Name: name, Data: map[string]string{"phase": "New"}}
 		key := client.ObjectKeyFromObject(backup)
 		require.NoError(t, c.Create(t.Context(), backup))
 		_, err := (&Reconciler{Client: c, Jobs: c}).Reconcile(t.Context(), ctrl.Request{NamespacedName: key})

@@ -59,7 +59,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err := r.Get(ctx, req.NamespacedName, backup); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
-	j := &batchv1.Job{ObjectMeta: ctrl.ObjectMeta{Namespace: req.Namespace, Name: req.Name}}
+	j := &batchv1.Job{Namespace: req.Namespace, Name: req.Name}
 	switch backup.Data["phase"] {
 	case "New":
 		j.Spec.Template.Spec = corev1.PodSpec{RestartPolicy: "Never", Containers: []corev1.Container{{Name: "main", Image: "backup:1"}}}

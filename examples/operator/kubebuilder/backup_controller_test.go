@@ -5,7 +5,6 @@ import (
 
 	. "github.com/onsi/ginkgo/v2"
 	. "github.com/onsi/gomega"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/jobsim/jobsim/examples/operator/backup"
@@ -13,8 +12,8 @@ import (
 
 func nightly() *backup.Backup {
 	return &backup.Backup{
-		ObjectMeta: ctrl.ObjectMeta{Namespace: "default", Name: "nightly"},
-		Spec:       backup.Spec{Image: "postgres:18", MemoryMiB: 512, Jobs: 2},
+		Namespace: "default", Name: "nightly",
+		Spec: backup.Spec{Image: "postgres:18", MemoryMiB: 512, Jobs: 2},
 	}
 }
 

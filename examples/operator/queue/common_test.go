@@ -17,7 +17,7 @@ var pool = map[string]string{"pool": "batch"}
 func submit(t testing.TB, c kubernetes.Interface, name, priority string) {
 	t.Helper()
 	_, err := c.BatchV1().Jobs("default").Create(t.Context(), &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{Label: priority}},
+		Name: name, Labels: map[string]string{Label: priority},
 		Spec: batchv1.JobSpec{Suspend: new(true), Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 			RestartPolicy: corev1.RestartPolicyNever,
 			Containers:    []corev1.Container{{Name: "work", Image: "busybox:1.37"}},

@@ -9,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 
 	"github.com/jobsim/jobsim/job"
@@ -20,7 +19,7 @@ import (
 )
 
 func migration() *batchv1.Job {
-	j := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "migrate"}}
+	j := &batchv1.Job{Namespace: "default", Name: "migrate"}
 	j.Spec.BackoffLimit = new(int32(2))
 	j.Spec.Template.Spec = corev1.PodSpec{RestartPolicy: corev1.RestartPolicyNever, Containers: []corev1.Container{{Name: "main", Image: "migrate"}}}
 	return j

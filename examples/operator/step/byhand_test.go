@@ -58,9 +58,9 @@ func TestStepByHand(t *testing.T) {
 func endByHand(t *testing.T, c kubernetes.Interface, j *batchv1.Job, code int32) {
 	state := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: code}}
 	_, err := c.CoreV1().Pods("default").Create(t.Context(), &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: j.Name + "-abcde", Labels: map[string]string{batchv1.JobNameLabel: j.Name}},
-		Spec:       j.Spec.Template.Spec,
-		Status:     corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "step", State: state}}},
+		Name: j.Name + "-abcde", Labels: map[string]string{batchv1.JobNameLabel: j.Name},
+		Spec:   j.Spec.Template.Spec,
+		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{Name: "step", State: state}}},
 	}, metav1.CreateOptions{})
 	assert.NoError(t, err)
 	end := batchv1.JobCondition{Type: batchv1.JobComplete, Status: corev1.ConditionTrue, LastTransitionTime: metav1.Now()}

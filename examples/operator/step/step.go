@@ -57,7 +57,7 @@ func (s Step) Run(ctx context.Context, c kubernetes.Interface) error {
 func (s Step) runJob(ctx context.Context, c kubernetes.Interface, name string) (code int32, err error) {
 	jobs := c.BatchV1().Jobs("default")
 	_, err = jobs.Create(ctx, &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Name: name},
+		Name: name,
 		Spec: batchv1.JobSpec{BackoffLimit: new(int32(0)), Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 			RestartPolicy: corev1.RestartPolicyNever,
 			Containers:    []corev1.Container{{Name: "step", Image: s.Image}},

@@ -86,13 +86,11 @@ func (t *Trace) CronOutcomes() []string {
 func (a Action) FromCronJob(c *cronjob.CronJob) *job.Job {
 	j := &job.Job{
 		TypeMeta: jobsim.TypeMeta{APIVersion: job.APIVersion, Kind: job.Kind},
-		ObjectMeta: jobsim.ObjectMeta{
-			Name: fmt.Sprintf("by-hand-%d", a.N), Namespace: Namespace,
-			Annotations:     map[string]string{"cronjob.kubernetes.io/instantiate": "manual"},
-			Labels:          c.Spec.JobTemplate.Labels,
-			OwnerReferences: []jobsim.OwnerReference{c.ControllerReference()},
-		},
-		Spec: c.Spec.JobTemplate.Spec,
+		Name:     fmt.Sprintf("by-hand-%d", a.N), Namespace: Namespace,
+		Annotations:     map[string]string{"cronjob.kubernetes.io/instantiate": "manual"},
+		Labels:          c.Spec.JobTemplate.Labels,
+		OwnerReferences: []jobsim.OwnerReference{c.ControllerReference()},
+		Spec:            c.Spec.JobTemplate.Spec,
 	}
 	j.OwnerReferences[0].BlockOwnerDeletion = nil
 	return j

@@ -6,7 +6,6 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/jobsim/jobsim/sim"
@@ -25,7 +24,7 @@ func ExampleNewClientBuilder() {
 	}
 	c := fakeclient.NewClientBuilder(k, nil).Build()
 	pi := &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{Name: "pi", Namespace: "default"},
+		Name: "pi", Namespace: "default",
 		Spec: batchv1.JobSpec{Template: corev1.PodTemplateSpec{Spec: corev1.PodSpec{
 			RestartPolicy: corev1.RestartPolicyNever,
 			Containers:    []corev1.Container{{Name: "pi", Image: "perl:5.34"}},

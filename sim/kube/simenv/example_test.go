@@ -30,7 +30,7 @@ func ExampleExplore() {
 	// This is the code under test.
 	runJob := func(ctx context.Context, clientset kubernetes.Interface) error {
 		jobs := clientset.BatchV1().Jobs("default")
-		j := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Name: "migrate"}}
+		j := &batchv1.Job{Name: "migrate"}
 		j.Spec.Template.Spec = corev1.PodSpec{
 			RestartPolicy: corev1.RestartPolicyNever,
 			Containers:    []corev1.Container{{Name: "main", Image: "migrate:1"}},
