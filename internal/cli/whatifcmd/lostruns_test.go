@@ -115,6 +115,33 @@ func TestTheCronCommandReachesALateFirstRun(t *testing.T) {
 	}
 }
 
+func TestAFirstRunThatIsLostNamesTheOtherCronJob(t *testing.T) {
+	const oneCPU = "nodes: [{name: a, cpu: 1}]"
+	daily := briefPoll.with(func(c *tenant) { c.schedule = "0 2 * * *" })
+	tooSlow := daily.with(func(c *tenant) { c.runTime = "10m" })
+	for name, c := range map[string]struct{ input, want string }{
+		"under a quota":         {input: underQuota("pods: 1", daily, longImport), want: "waits for quota behind CronJob import"},
+		"on a node":             {input: sharedCluster(oneCPU, daily, longImport), want: "waits for a node behind CronJob import"},
+		"it would fail alone":   {input: sharedCluster(oneCPU, tooSlow, longImport)},
+		"it would not fit ever": {input: sharedCluster(oneCPU, daily.with(func(c *tenant) { c.cpu = 2 }), longImport)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			clitest.InDirectory(t, c.input)
+			report := reportOnLoss("in.yaml")
+			assert.Contains(t, report, c.want)
+			assert.Equal(t, c.want != "", cronCommand.MatchString(report), report)
+			assert.Equal(t, c.want != "", strings.Contains(report, "CronJob import"), report)
+		})
+	}
+}
+
+func TestAReportNamesTheCauseAndTheCommandOnce(t *testing.T) {
+	clitest.InDirectory(t, underQuota("pods: 1", briefPoll, longImport.with(func(c *tenant) { c.runTime, c.job = "14h", "" })))
+	report := reportOnLoss("in.yaml")
+	assert.Equal(t, 1, strings.Count(report, "to other CronJobs"), report)
+	assert.Equal(t, 1, strings.Count(report, "jobsim cron"), report)
+}
+
 func TestALossThatCronCannotShowGetsNoCommand(t *testing.T) {
 	clitest.InDirectory(t, underQuota("pods: 1", briefPoll, longImport))
 	report := reportOnLoss("in.yaml --set backoffLimit=3")
