@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
@@ -36,7 +35,7 @@ func scheduled(t *testing.T, schedule string, length time.Duration) *timeline.Pi
 // resize sets the viewport's width in pixels and waits for the page to redraw.
 func resize(t *testing.T, tab context.Context, width int64) {
 	t.Helper()
-	require.NoError(t, chromedp.Run(tab, chromedp.EmulateViewport(width, 700)))
+	require.NoError(t, chromedp.Do(tab, chromedp.EmulateViewport(width, 700)))
 	settle(t, tab)
 }
 
@@ -44,9 +43,7 @@ func resize(t *testing.T, tab context.Context, width int64) {
 func settle(t *testing.T, tab context.Context) {
 	t.Helper()
 	frames := `new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => done(true))))`
-	require.NoError(t, chromedp.Run(tab, chromedp.Evaluate(frames, nil, func(p *runtime.EvaluateParams) *runtime.EvaluateParams {
-		return p.WithAwaitPromise(true)
-	})))
+	require.NoError(t, chromedp.Do(tab, evaluate(frames, chromedp.EvalAwaitPromise)))
 }
 
 // overlaps is a JavaScript function. It finds the elements that match selector in one row of the chart, and returns the
@@ -98,7 +95,7 @@ func TestSlotsAreCounted(t *testing.T) {
 	assert.Less(t, len(few), 30)
 	assert.Equal(t, []int{11, 12, 12}, few[:3], "those of an hour")
 	press(t, tab, kb.Tab) // give the page the keyboard focus
-	require.NoError(t, chromedp.Run(tab, chromedp.Evaluate(`document.querySelector('.lane').querySelectorAll('.it:not(.under)')[1].focus()`, nil)))
+	require.NoError(t, chromedp.Do(tab, evaluate(`document.querySelector('.lane').querySelectorAll('.it:not(.under)')[1].focus()`)))
 	assert.Contains(t, get[string](t, tab, why), "12 times from 1h to 1h55m; the first: Job ")
 	press(t, tab, "+", "+", "+")
 	assert.Len(t, get[[]int](t, tab, numbers), 287)
@@ -117,7 +114,7 @@ func TestTheHeadCoversNoFocus(t *testing.T) {
 	tab, complaints := open(t, r.Picture())
 	for _, width := range []int64{390, 1200} {
 		resize(t, tab, width)
-		require.NoError(t, chromedp.Run(tab, chromedp.Evaluate(`Array.from(document.querySelectorAll('.lane')).pop().querySelector('.it').focus()`, nil)))
+		require.NoError(t, chromedp.Do(tab, evaluate(`Array.from(document.querySelectorAll('.lane')).pop().querySelector('.it').focus()`)))
 		for lane := range get[int](t, tab, `document.querySelectorAll('.lane').length`) {
 			below := get[float64](t, tab, `document.activeElement.getBoundingClientRect().top - document.querySelector('header').getBoundingClientRect().bottom`)
 			assert.Positive(t, below, "%d pixels, lane %d from the last", width, lane)

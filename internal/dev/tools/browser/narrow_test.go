@@ -9,7 +9,7 @@ import (
 
 // testProgressStaysInView goes through the rows of "What if?" with the keyboard, beside the study's progress.
 func testProgressStaysInView(p playground) {
-	defer p.do(chromedp.EmulateViewport(1200, 900), chromedp.Evaluate("scrollTo(0, 0)", nil))
+	defer p.do(chromedp.EmulateViewport(1200, 900), evaluate("scrollTo(0, 0)"))
 	p.follow("#example=whatif")
 	rows := get[int](p.T, p.tab, `document.querySelectorAll("#rows > button").length`)
 	require.Greater(p, rows, 10)
@@ -18,9 +18,9 @@ func testProgressStaysInView(p playground) {
 		p.do(chromedp.EmulateViewport(width, 600))
 		p.wait()
 		// The study has ended, so show its progress again. Otherwise the result would depend on the machine's speed.
-		p.do(chromedp.Evaluate(`document.getElementById("progress").hidden = false;
-			Object.assign(document.getElementById("progress-text"), { hidden: false, textContent: "Simulations so far: 100 ".repeat(2) });`, nil))
-		p.do(chromedp.Focus(`#views [value="logs"]`, chromedp.ByQuery))
+		p.do(evaluate(`document.getElementById("progress").hidden = false;
+			Object.assign(document.getElementById("progress-text"), { hidden: false, textContent: "Simulations so far: 100 ".repeat(2) });`))
+		p.do(chromedp.Focus(chromedp.CSS(`#views [value="logs"]`)))
 		for row := range rows {
 			press(p.T, p.tab, kb.Tab)
 			settle(p.T, p.tab)
@@ -33,7 +33,7 @@ func testProgressStaysInView(p playground) {
 // testNarrowPhone starts from the example with a deadline, whose study has one row.
 func testNarrowPhone(p playground) {
 	p.do(chromedp.EmulateViewport(360, 640))
-	defer p.do(chromedp.EmulateViewport(1200, 900), chromedp.Evaluate("scrollTo(0, 0)", nil))
+	defer p.do(chromedp.EmulateViewport(1200, 900), evaluate("scrollTo(0, 0)"))
 	p.wait()
 	p.click(`#views [value="logs"]`)
 	for _, id := range []string{"views", "logs"} {

@@ -15,19 +15,21 @@ import (
 // The tests in this file work with both the text area and CodeMirror.
 
 // shortcut presses Ctrl, or Cmd on macOS, with a letter. command is the editing command that the keys stand for.
-func shortcut(letter, command string) chromedp.Action {
-	modifier := input.ModifierCtrl
+func shortcut(letter, command string) action {
+	modifier := chromedp.ModifierCtrl
 	if runtime.GOOS == "darwin" {
-		modifier = input.ModifierMeta
+		modifier = chromedp.ModifierMeta
 	}
-	return input.DispatchKeyEvent(input.KeyRawDown).WithKey(letter).WithModifiers(modifier).WithCommands([]string{command})
+	return send(input.DispatchKeyEvent, input.DispatchKeyEventParams{
+		Type: kb.KeyRawDown, Key: letter, Modifiers: int64(modifier), Commands: []string{command},
+	})
 }
 
 // selectManifest moves the focus to the editor, and selects all of its text.
 func (p playground) selectManifest() {
 	p.Helper()
 	const editor = `document.getElementById("editor")?.shadowRoot.querySelector(".cm-content") ?? document.getElementById("manifest")`
-	p.do(chromedp.Evaluate("("+editor+").focus()", nil), shortcut("a", "selectAll"))
+	p.do(evaluate("("+editor+").focus()"), shortcut("a", "selectAll"))
 }
 
 // insert pastes a text at the cursor. CodeMirror handles the event itself, and a text area leaves that to the browser.
@@ -39,7 +41,7 @@ func (p playground) insert(text string) {
 		return target.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
 	})(new DataTransfer())`, text))
 	if isLeftToBrowser {
-		p.do(input.InsertText(text))
+		p.do(insertText(text))
 	}
 }
 
@@ -157,16 +159,16 @@ func testHeadings(p playground) {
 // testWholeOutcome goes through the examples with the keyboard, on a phone.
 func testWholeOutcome(p playground) {
 	p.do(chromedp.EmulateViewport(390, 660))
-	defer p.do(chromedp.EmulateViewport(1200, 900), chromedp.Evaluate("scrollTo(0, 0)", nil))
+	defer p.do(chromedp.EmulateViewport(1200, 900), evaluate("scrollTo(0, 0)"))
 	isWhole := func() bool {
 		return p.isInView("explanation") && get[bool](p.T, p.tab, `(e => e.scrollHeight <= e.clientHeight)(document.getElementById("explanation"))`)
 	}
-	p.do(chromedp.Focus("#example", chromedp.ByQuery))
+	p.do(chromedp.Focus(chromedp.CSS("#example")))
 	// The last example opens "What if?". The outcome is ready once that study has begun.
 	const hasOutcome = `document.getElementById("output").ariaBusy === "false" || document.getElementById("status").textContent.startsWith("Simulations")`
 	for range len(hintEdits) {
 		settle(p.T, p.tab)
-		p.do(chromedp.Poll(hasOutcome, nil, chromedp.WithPollingTimeout(0)))
+		p.do(chromedp.Poll[chromedp.Void](hasOutcome, chromedp.WithPollingTimeout(0)))
 		settle(p.T, p.tab)
 		id := p.value("example")
 		assert.True(p, isWhole(), id)
@@ -179,7 +181,7 @@ func testWholeOutcome(p playground) {
 	p.editLine(6, "", "")
 	// The cursor is now after the deadline. Show its line below the outcome, or typing would scroll it there.
 	const editorTop = `document.querySelector('[for="manifest"]').getBoundingClientRect().top`
-	p.do(chromedp.Evaluate("scrollBy(0, "+editorTop+" - 340)", nil))
+	p.do(evaluate("scrollBy(0, " + editorTop + " - 340)"))
 	before := get[float64](p.T, p.tab, editorTop)
 	for _, seconds := range []string{"999", "abc", "100"} { // the outcome shrinks, and grows again
 		press(p.T, p.tab, strings.Repeat(kb.Backspace, 3), seconds)

@@ -3,7 +3,6 @@ package browser
 import (
 	"net/url"
 
-	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
 	"github.com/stretchr/testify/assert"
 )
@@ -16,7 +15,7 @@ func cronJobAt(schedule string) string {
 // paste replaces the text of a field.
 func (p playground) paste(field, text string) {
 	p.Helper()
-	p.do(chromedp.Focus("#"+field, chromedp.ByQuery), chromedp.Evaluate("document.activeElement.select()", nil), input.InsertText(text))
+	p.do(chromedp.Focus(chromedp.CSS("#"+field)), evaluate("document.activeElement.select()"), insertText(text))
 	p.wait()
 }
 
