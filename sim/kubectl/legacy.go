@@ -33,18 +33,7 @@ var legacyJobs = view{
 func legacyPodCells(now time.Time, o jobsim.Object) []string {
 	p := o.(*pod.Pod)
 	s := podSummary{status: cmp.Or(p.Status.Reason, string(p.Status.Phase)), total: len(p.Spec.Containers)}
-	for i := len(p.Status.ContainerStatuses) - 1; i >= 0; i-- {
-		c := &p.Status.ContainerStatuses[i]
-		s.restarts.add(c)
-		switch {
-		case c.State.Waiting != nil && c.State.Waiting.Reason != "":
-			s.status = c.State.Waiting.Reason
-		case c.State.Terminated != nil:
-			s.status = terminatedWord(c.State.Terminated)
-		case c.Ready && c.State.Running != nil:
-			s.ready++
-		}
-	}
+	s.addContainers(p)
 	if p.DeletionTimestamp != nil {
 		s.status = "Terminating"
 	}

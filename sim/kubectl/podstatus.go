@@ -44,7 +44,10 @@ func summarize(p *pod.Pod) podSummary {
 	ofSidecars, initializing := s.addInit(p, sidecars)
 	if !initializing || isInitialized(p) {
 		s.restarts = ofSidecars
-		s.addContainers(p)
+		running, failure := s.addContainers(p)
+		if s.status == pod.ReasonCompleted {
+			s.status = completedWord(running && p.IsReady(), failure, running)
+		}
 	}
 	s.addDeletion(p)
 	return s
@@ -102,9 +105,9 @@ func initWord(c *pod.ContainerStatus, i, total int) string {
 }
 
 // addContainers adds the regular containers to the summary. It visits them in reverse, so that the
-// first container's state takes precedence in the STATUS column.
-func (s *podSummary) addContainers(p *pod.Pod) {
-	running, failure := false, ""
+// first container's state takes precedence in the STATUS column. It reports whether a container is
+// running and ready, and returns the status of the first failed container, or "" if there is none.
+func (s *podSummary) addContainers(p *pod.Pod) (running bool, failure string) {
 	for i := len(p.Status.ContainerStatuses) - 1; i >= 0; i-- {
 		c := &p.Status.ContainerStatuses[i]
 		s.restarts.add(c)
@@ -121,9 +124,7 @@ func (s *podSummary) addContainers(p *pod.Pod) {
 			s.ready++
 		}
 	}
-	if s.status == pod.ReasonCompleted {
-		s.status = completedWord(running && p.IsReady(), failure, running)
-	}
+	return running, failure
 }
 
 // completedWord returns the STATUS column for a pod that would be shown as Completed because of one
