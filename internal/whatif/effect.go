@@ -123,12 +123,8 @@ func someCaseDoesLessWork(name string, before, after *Report) bool {
 	for _, c := range before.Cases {
 		workBefore[c.Case] = c.workDone
 	}
-	for _, c := range after.casesWithOnly(name) {
-		if c.workDone < workBefore[c.Case] {
-			return true
-		}
-	}
-	return false
+	doesLessWork := func(c *Case) bool { return c.workDone < workBefore[c.Case] }
+	return slices.ContainsFunc(after.casesWithOnly(name), doesLessWork)
 }
 
 // addEffect records in the list that the harm concerns the named failure. The list has one Effect for
