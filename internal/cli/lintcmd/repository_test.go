@@ -82,7 +82,7 @@ func TestLintSkipOtherFiles(t *testing.T) {
 
 	status, _, stderr = clitest.LintJSON(t, "--skip-other-files prod/jobs/limit.yaml")
 	assert.Zero(t, status)
-	assert.Contains(t, stderr, "kubectl kustomize")
+	assert.Contains(t, stderr, "install kustomize or kubectl", "the patch brings in its kustomization")
 }
 
 func TestLintUsesTheNearestQuotas(t *testing.T) {
