@@ -10,7 +10,6 @@ import (
 
 	"github.com/alicebob/miniredis/v2"
 	"github.com/nats-io/nats-server/v2/server"
-	"github.com/nats-io/nats-server/v2/server/ats"
 	"github.com/nats-io/nats.go"
 	"github.com/redis/go-redis/v9"
 	"github.com/stretchr/testify/assert"
@@ -58,6 +57,8 @@ func misspellStream(t testing.TB) simtest.Program {
 	return simtest.Program{}
 }
 
+func awaitShutdown(done <-chan struct{}) { <-done }
+
 var mistakes = map[string]struct {
 	search  func(*testing.T)
 	want    string
@@ -88,12 +89,15 @@ var mistakes = map[string]struct {
 		},
 		want: "must not listen on a socket.*Accept",
 	},
-	"ticker of ats": {
+	"channel from outside the case": {
 		search: func(t *testing.T) {
-			ats.Unregister()
-			runWorker(t, "jetstream", serveJetStream)
+			outside := make(chan struct{})
+			runWorker(t, "redis", func(t testing.TB, w *simexec.World, orders ...string) {
+				serveRedis(t, w, orders...)
+				go awaitShutdown(outside)
+			})
 		},
-		want: `wait for something outside the case.*ats\.Register`,
+		want: `wait for something outside the case.*awaitShutdown`,
 	},
 	"one server for all cases": {
 		search: func(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// All servers share this package's ticker. If a case started it, virtual time would stop.
+// All servers share this package's ticker, so no single case may own it.
 func init() { ats.Register() }
 
 func serveJetStream(t testing.TB, w *simexec.World, orders ...string) {
