@@ -31,7 +31,7 @@ func (r *Repository) oneCluster(overlay string) *load.Input {
 }
 
 // inOneCluster returns the sorted indexes of the objects in oneCluster. Objects with the same manifest or the same ID
-// are variants, and only those of one overlay run: the given overlay if it has any, or else the first.
+// are variants, and only one overlay's renderings run: the given overlay if it has any, or else the first.
 func (r *Repository) inOneCluster(overlay string) (indexes []int) {
 	sourceOf := func(o manifest.Origin) manifest.Place { return manifest.Place{File: o.File, Line: o.Line} }
 	chosen := map[any]string{} // the overlay for each source and for each ID
