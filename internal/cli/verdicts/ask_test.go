@@ -26,15 +26,21 @@ import (
 // A verdict is the answer of one command.
 type verdict struct{ command, answer string }
 
+// A question runs one command on the working directory.
+type question func(*testing.T) verdict
+
 // failurePrefix begins the command of a verdict about one failure of whatif's search.
 const failurePrefix = "whatif: "
 
 // ask returns every verdict about a Job or a CronJob with the trait.
 func ask(t *testing.T, tr trait, kind string) []verdict {
-	if tr.prod != "" && !tr.lacksKustomize {
+	if tr.flux != "" || tr.prod != "" && !tr.lacksKustomize {
 		clitest.NeedProgram(t, "kustomize")
 	}
 	clitest.InRepository(t, tr.files(kind))
+	if tr.questions != nil {
+		return legible.Each(tr.questions, func(q question) verdict { return q(t) })
+	}
 	list := []verdict{
 		askLint(t),
 		askRun(t, ""),
@@ -104,13 +110,27 @@ func counts(m map[string]int) string {
 	return strings.Join(list, ", ")
 }
 
-func askLint(t *testing.T) verdict {
-	var findings []struct{ Severity, Rule string }
-	parts := invoke(t, &findings, "lint")
-	for _, f := range findings {
-		parts = append(parts, f.Severity+" "+f.Rule)
+func askLint(t *testing.T) verdict { return lintWith()(t) }
+
+func lintWith(flags ...string) question {
+	args := append([]string{"lint"}, flags...)
+	return func(t *testing.T) verdict {
+		var findings []struct{ Severity, Rule string }
+		parts := invoke(t, &findings, args...)
+		for _, f := range findings {
+			parts = append(parts, f.Severity+" "+f.Rule)
+		}
+		return newVerdict(strings.Join(args, " "), parts)
 	}
-	return newVerdict("lint", parts)
+}
+
+func runWith(line string) question {
+	return func(t *testing.T) verdict { return askRun(t, line) }
+}
+
+// weaknessesWith asks whatif only for the weaknesses.
+func weaknessesWith(flags ...string) question {
+	return func(t *testing.T) verdict { return askWhatif(t, flags...)[0] }
 }
 
 // askRun runs one Job, with the workload line if that is not empty.
@@ -243,7 +263,7 @@ type weakness struct {
 }
 
 // askWhatif returns the weaknesses, and then the harm of each failure.
-func askWhatif(t *testing.T) []verdict {
+func askWhatif(t *testing.T, flags ...string) []verdict {
 	var out struct {
 		Jobs []struct {
 			Weaknesses []weakness
@@ -257,7 +277,8 @@ func askWhatif(t *testing.T) []verdict {
 			}
 		}
 	}
-	parts := invoke(t, &out, "whatif", "--job", "j")
+	args := append([]string{"whatif"}, flags...)
+	parts := invoke(t, &out, append(args, "--job", "j")...)
 	var failures []verdict
 	for _, j := range out.Jobs {
 		for _, w := range j.Weaknesses {
@@ -281,7 +302,7 @@ func askWhatif(t *testing.T) []verdict {
 		}
 	}
 	searched := verdict{"whatif searches", fmt.Sprint(len(failures) > 0)}
-	return append([]verdict{newVerdict("whatif", parts), searched}, failures...)
+	return append([]verdict{newVerdict(strings.Join(args, " "), parts), searched}, failures...)
 }
 
 // describeHarm returns the ending and the delay of a failure's worst case, and the consequences of all its cases.

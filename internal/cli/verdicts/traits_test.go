@@ -3,6 +3,7 @@ package verdicts_test
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/cli/clitest"
@@ -21,7 +22,20 @@ type trait struct {
 	job, pod, container string // fields of the Job's spec, of the pod's spec and of the container
 	podMeta             string // fields of the pod's metadata
 	restartPolicy       string // the default is Never
+	annotations         string // the annotations of the Job or CronJob
+	helpers             string // further regular containers
+	version             string // the apiVersion; the default is batch/v1
 	others              string // further documents
+
+	// kustomization holds further fields of the manifest's own kustomization, and flux holds fields of the spec of a
+	// Flux object that deploys it.
+	kustomization, flux string
+
+	// questions replaces the usual commands. Such a trait has a Job, or a CronJob if cron is set, but not both.
+	questions []question
+	// Replacing the text fault with fix gives the trait's correct twin, which has a section of its own.
+	fault, fix string
+	isTwin     bool
 
 	// prod and staging are the container's fields that these overlays patch. An overlay makes the manifest a base.
 	prod, staging string
@@ -158,18 +172,47 @@ func application(app string) string {
 // manifest returns a Job or a CronJob with the trait. The plain CronJob is hourly, forbids overlaps and has an
 // annotated run time. Its only deadline is the pod's.
 func (tr trait) manifest(kind string) string {
-	annotations := ""
 	if kind == "CronJob" && !tr.isBare {
-		annotations = "annotations: {jobsim.dev/run-time: 4m},"
+		tr.annotations += "jobsim.dev/run-time: 4m,"
 		tr.pod += deadline
 	}
-	spec := fmt.Sprintf("{%s template: {metadata: {%s}, spec: {%s restartPolicy: %s, containers: [{%s name: main, image: app}]}}}",
-		tr.job, tr.podMeta, tr.pod, cmp.Or(tr.restartPolicy, "Never"), tr.container)
+	spec := fmt.Sprintf("{%s template: {metadata: {%s}, spec: {%s restartPolicy: %s, containers: [{%s name: main, image: app}, %s]}}}",
+		tr.job, tr.podMeta, tr.pod, cmp.Or(tr.restartPolicy, "Never"), tr.container, tr.helpers)
 	if kind == "CronJob" {
 		spec = fmt.Sprintf("{schedule: '0 * * * *', %s jobTemplate: {spec: %s}}", cmp.Or(tr.cron, "concurrencyPolicy: Forbid,"), spec)
 	}
-	return fmt.Sprintf("---\n{apiVersion: batch/v1, kind: %s, metadata: {%s name: j}, spec: %s}\n%s", kind, annotations, spec, tr.others)
+	text := fmt.Sprintf("---\n{apiVersion: %s, kind: %s, metadata: {annotations: {%s}, name: j}, spec: %s}\n%s",
+		cmp.Or(tr.version, "batch/v1"), kind, tr.annotations, spec, tr.others)
+	return tr.corrected(text)
 }
+
+// corrected returns the text with the trait's fix if the trait is a twin, and otherwise unchanged.
+func (tr trait) corrected(text string) string {
+	if !tr.isTwin {
+		return text
+	}
+	return strings.Replace(text, tr.fault, tr.fix, 1)
+}
+
+// traitsOf returns the traits that apply to the kind, each followed by its twin.
+func traitsOf(kind string) []trait {
+	var list []trait
+	for _, tr := range slices.Concat([]trait{plain}, traits, narrowTraits) {
+		isOnlyJob := tr.cron == "" && tr.questions != nil
+		if kind == "Job" && tr.cron != "" || kind == "CronJob" && isOnlyJob {
+			continue
+		}
+		list = append(list, tr)
+		if tr.fault != "" {
+			tr.name += twinSuffix
+			tr.isTwin = true
+			list = append(list, tr)
+		}
+	}
+	return list
+}
+
+const twinSuffix = ", corrected"
 
 // manifestFile is where the files of a trait have its manifest.
 const manifestFile = "base/j.yaml"
@@ -177,6 +220,10 @@ const manifestFile = "base/j.yaml"
 // files returns the contents of a repository that has the manifest and its overlays.
 func (tr trait) files(kind string) map[string]string {
 	files := map[string]string{manifestFile: tr.manifest(kind)}
+	if tr.flux != "" {
+		files["base/kustomization.yaml"] = tr.corrected("{" + tr.kustomization + " resources: [j.yaml]}\n")
+		files["flux.yaml"] = document("kustomize.toolkit.fluxcd.io/v1", "Kustomization", "app", "spec: {"+tr.flux+" path: ./base}")
+	}
 	for folder, fields := range map[string]string{"prod": tr.prod, "staging": tr.staging} {
 		if fields == "" {
 			continue

@@ -22,6 +22,7 @@ var update = flag.Bool("update", false, "rewrite the golden table")
 const (
 	golden = "testdata/verdicts.txt"
 	header = "# The plain Job and the plain CronJob have all their verdicts. A trait has only those that differ from them.\n" +
+		"# A narrow trait and its corrected twin run only a few commands, and have all of those verdicts.\n" +
 		"# To rewrite this file: go test ./internal/cli/verdicts -update\n"
 	sectionMark = "\n== "
 )
@@ -32,18 +33,18 @@ func TestVerdicts(t *testing.T) {
 	for _, kind := range []string{"Job", "CronJob"} {
 		var base []verdict
 		t.Run(kind, func(t *testing.T) { base = ask(t, plain, kind) })
-		for _, tr := range append([]trait{plain}, traits...) {
-			if tr.cron != "" && kind != "CronJob" {
-				continue
-			}
+		for _, tr := range traitsOf(kind) {
 			title := kind + " " + tr.name
 			t.Run(kind+"/"+tr.name, func(t *testing.T) {
 				verdicts := base
-				if tr != plain {
+				if tr.name != plain.name {
 					if !tr.isQuick && !*update {
 						slow.Test(t)
 					}
-					verdicts = differences(base, ask(t, tr, kind))
+					verdicts = ask(t, tr, kind)
+					if tr.questions == nil {
+						verdicts = differences(base, verdicts)
+					}
 				}
 				got := format(verdicts)
 				if *update {
