@@ -63,3 +63,23 @@ func TestAnUnknownPolicyIsNotFound(t *testing.T) {
 	_, err := newFixture().Get(policy.KindLimitRange, "a", "none")
 	assert.Equal(t, apiserver.NewError(apiserver.ReasonNotFound, `limitranges "none" not found`), err)
 }
+
+func TestALimitRangeGivesItsDefaultsToInitContainers(t *testing.T) {
+	f := newFixture()
+	defaults := pod.ResourceList{"cpu": "500m"}
+	limits := &policy.LimitRange{Namespace: "a", Name: "defaults"}
+	limits.Spec.Limits = []policy.Limit{{Type: policy.LimitContainer, Default: defaults, DefaultRequest: defaults}}
+	_, err := f.Create(limits)
+	require.NoError(t, err)
+
+	own := pod.ResourceRequirements{Limits: pod.ResourceList{"cpu": "2"}, Requests: pod.ResourceList{"cpu": "1"}}
+	p := &pod.Pod{Namespace: "a", Name: "p", Spec: pod.Spec{
+		InitContainers: []pod.Container{{Name: "bare", Image: "app"}, {Name: "sized", Image: "app", Resources: own}},
+		Containers:     []pod.Container{{Name: "main", Image: "app"}},
+	}}
+	rows, err := f.api.Create([]jobsim.Object{p})
+	require.NoError(t, err)
+	created := rows[0].(*store.Pod).Get().Spec
+	assert.Equal(t, pod.ResourceRequirements{Limits: defaults, Requests: defaults}, created.InitContainers[0].Resources)
+	assert.Equal(t, own, created.InitContainers[1].Resources)
+}
