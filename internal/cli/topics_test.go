@@ -27,12 +27,17 @@ func TestHelpTopicExamples(t *testing.T) {
 	lines := regexp.MustCompile(`--do '(.*)'(?: +the same as: (.*))?`).FindAllStringSubmatch(cli.WorkloadHelp, -1)
 	require.NotEmpty(t, lines)
 	for _, line := range lines {
-		short, err := workload.ParseRun(line[1])
+		_, err := workload.ParseRun(line[1])
 		require.NoError(t, err)
 		if line[2] != "" {
-			long, err := workload.ParseRun(line[2])
-			require.NoError(t, err)
-			assert.Equal(t, long, short)
+			assert.Equal(t, sweepOf(t, line[2]), sweepOf(t, line[1]), line[1])
 		}
 	}
+}
+
+// sweepOf returns the table that sweep prints for the Job in the working directory under a line.
+func sweepOf(t *testing.T, line string) string {
+	status, stdout, stderr := clitest.Invoke("sweep", "in.yaml", "--runs", "200", "-o", "csv", "--do", line)
+	require.Zero(t, status, stderr)
+	return stdout
 }
