@@ -90,8 +90,8 @@ func (r *Report) ownShare(limit int) tally {
 
 // shareOfPeer returns a function that gives the most that a peer keeps under that history limit, together with so many
 // new runs.
-func (s *Subject) shareOfPeer(limit int, runs int64) func(*keeper) tally {
-	return func(k *keeper) tally {
+func (s *Subject) shareOfPeer(limit int, runs int64) func(*jobKeeper) tally {
+	return func(k *jobKeeper) tally {
 		if k.cron == nil {
 			return s.keptBy(k)
 		}
@@ -149,7 +149,7 @@ func (plan HistoryPlan) limitOf(o jobsim.Object) int {
 
 // concerns reports whether the plan changes one of the peers, which may be nil.
 func (plan HistoryPlan) concerns(p *Peers) bool {
-	return p != nil && slices.ContainsFunc(p.keepers, func(k *keeper) bool { return plan.limitOf(k.original) < anyHistory })
+	return p != nil && slices.ContainsFunc(p.keepers, func(k *jobKeeper) bool { return plan.limitOf(k.original) < anyHistory })
 }
 
 // withPlan returns the input in which the CronJobs have their planned history limits.
