@@ -68,7 +68,7 @@ func TestCompanions(t *testing.T) {
 			input := cmdinput.Input{Files: []string{"in.yaml"}}
 			repo, err := input.ReadRepository(&cmdutil.Environment{Stderr: io.Discard}, "")
 			require.NoError(t, err)
-			in, _ := repo.ClusterInputFor(0)
+			in := repo.ClusterInputFor(0)
 			var names []string
 			for _, o := range in.Objects {
 				names = append(names, o.GetObjectMeta().Name)
