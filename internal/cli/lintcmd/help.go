@@ -1,24 +1,17 @@
 package lintcmd
 
 import (
-	"fmt"
-
 	"github.com/jobsim/jobsim/internal/cli/cmdfindings"
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // lintHelp returns the long help of jobsim lint, with a line for each rule.
 func lintHelp() string {
-	text := `Finds Job and CronJob settings that are valid but unlikely to work as intended. An error
+	return `Finds Job and CronJob settings that are valid but unlikely to work as intended. An error
 means that the Job will misbehave; a note may be intended. A Job is checked with
 the objects that are deployed with it, such as the rest of its Helm chart.
 
-Rules:
-`
-	for _, rule := range cmdfindings.IgnorableRules {
-		text += fmt.Sprintf("  %-25s %s\n", rule, cmdfindings.RuleSummaries[rule])
-	}
-	return text + `
+` + cmdfindings.RuleTable + `
 The rules in full: ` + cmdfindings.LintDocsURL + `
 
 Container run times come from a Workload, --do, the annotation jobsim.dev/run-time, or
