@@ -56,7 +56,8 @@ export class Simulator {
     this.#abort?.();
     const worker = (this.#worker ??= this.#startWorker(script));
     return new Promise((resolve) => {
-      const error = `Stopped after ${timeoutSeconds} seconds: this is too large for the page. Use fewer pods, or use the jobsim program.`;
+      const remedy = request.study ? "Use fewer pods" : 'Choose an earlier "Stop after" or fewer pods'; // a study ignores that field
+      const error = `Stopped after ${timeoutSeconds} seconds: this is too large for the page. ${remedy}, or use the jobsim program.`;
       const startTimer = () => setTimeout(() => this.#abort?.({ error }), timeoutSeconds * 1000);
       let timer = startTimer();
       /** @param {Output} [report] */
