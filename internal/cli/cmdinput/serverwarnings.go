@@ -1,6 +1,7 @@
 package cmdinput
 
 import (
+	"regexp"
 	"slices"
 
 	"github.com/jobsim/jobsim"
@@ -13,6 +14,9 @@ import (
 	"github.com/jobsim/jobsim/sim/manifest"
 )
 
+// invalidValue matches the value in the API server's warning about a preferred node affinity. It may be a secret.
+var invalidValue = regexp.MustCompile(`(?s)(\.values\[\d+\]): .* is invalid, `)
+
 // Create creates the objects of the input and returns them as stored. It prints the API server's
 // warnings about each object, prefixed with the object's file and line. Warnings later in the run
 // are printed without that prefix.
@@ -21,12 +25,13 @@ func Create(e *cmdutil.Environment, c *sim.Cluster, objects []jobsim.Object, ori
 	if err != nil {
 		return nil, err
 	}
+	warn := func(text string) { e.Warn(invalidValue.ReplaceAllString(text, "$1: the value is invalid, ")) }
 	for i, o := range created {
 		for _, text := range creationWarnings(o) {
-			e.Warn(origins[i].Place.String() + text)
+			warn(origins[i].Place.String() + text)
 		}
 	}
-	c.OnWarning(e.Warn)
+	c.OnWarning(warn)
 	return created, nil
 }
 

@@ -44,3 +44,14 @@ func TestServerWarningsNameFileAndObject(t *testing.T) {
 		}
 	}
 }
+
+func TestWarningAboutAPreferredNodeHidesTheValue(t *testing.T) {
+	const affinity = "affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, " +
+		"preference: {matchExpressions: [{key: a, operator: In, values: [ssd, 'https://chat.invalid/hunter2']}]}}]}}"
+	for command, manifest := range map[string]string{"run": clitest.JobWith("", affinity+",", ""), "cron": clitest.PollWithPod(affinity)} {
+		status, stdout, stderr := clitest.OnFile(t, manifest, command, "--do", "succeed")
+		assert.Zero(t, status, stderr)
+		assert.Contains(t, stderr, "matchExpressions[0].values[1]: the value is invalid, a valid label must", command)
+		assert.NotContains(t, stdout+stderr, "hunter2", command)
+	}
+}
