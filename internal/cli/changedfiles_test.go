@@ -86,3 +86,13 @@ func TestExcludingAnUnrenderedFluxObjectKeepsTheOthers(t *testing.T) {
 	assert.Equal(t, 1, status, output)
 	assert.NotContains(t, output, "not rendered")
 }
+
+func TestTheHookReadsOnlyTheFoldersOfItsArguments(t *testing.T) {
+	_, entry, _ := strings.Cut(clitest.ReadText(t, "../../.pre-commit-hooks.yaml"), "entry: jobsim ")
+	entry, _, _ = strings.Cut(entry, "\n")
+	clitest.InRepository(t, files{"deploy/job.yaml": clitest.PayJob(""), "testdata/invalid.yaml": clitest.PayJob("parallelism: -1,")})
+	for args, want := range map[string]int{"-R deploy": 0, "-R .": 2} {
+		status, output := outcomeOf(entry + " " + args)
+		assert.Equal(t, want, status, output)
+	}
+}

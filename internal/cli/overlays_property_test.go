@@ -2,6 +2,7 @@ package cli_test
 
 import (
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,6 +18,7 @@ import (
 	"github.com/jobsim/jobsim/internal/cli/cmdfindings"
 	_ "github.com/jobsim/jobsim/internal/dev/seed"
 	"github.com/jobsim/jobsim/internal/whatif"
+	"github.com/jobsim/jobsim/sim/lint"
 )
 
 // overlayOperations holds operations that add a fault, remove a fault, or do neither. Each fits any CronJob of the test.
@@ -110,5 +112,73 @@ func TestEachOverlayHasTheVerdictOfItsOutput(t *testing.T) {
 			require.Contains(rt, want[name], "checked")
 		}
 		assert.Equal(rt, want, got, "%v", input)
+	})
+}
+
+// drawFault returns one of neverRuns that satisfies keep.
+func drawFault(rt *rapid.T, keep func(fatalFault) bool) fatalFault {
+	names := slices.DeleteFunc(slices.Sorted(maps.Keys(neverRuns)), func(name string) bool { return !keep(neverRuns[name]) })
+	return neverRuns[rapid.SampledFrom(names).Draw(rt, "fault")]
+}
+
+// drawOtherFields returns fields of a kustomization that neither add nor repair a fault.
+func drawOtherFields(rt *rapid.T) string {
+	fields := []string{
+		"images: [{name: other, newTag: '2'}]\n", "namePrefix: eu-\n", "labels: [{pairs: {team: shop}}]\n",
+		"configMapGenerator: [{name: other, literals: [a=b]}]\n", "generatorOptions: {annotations: {owner: shop}}\n",
+		"patchesJson6902: [{target: {kind: Deployment, name: web}, patch: '- {op: add, path: /spec/replicas, value: 2}'}]\n",
+	}
+	return strings.Join(rapid.SliceOfDistinct(rapid.SampledFrom(fields), rapid.ID).Draw(rt, "other fields"), "")
+}
+
+func TestADownloadNeverFailsACorrectRepository(t *testing.T) {
+	clitest.NeedProgram(t, "kustomize")
+	rapid.Check(t, func(rt *rapid.T) {
+		// An overlay with a quota is not rendered in part, so its repair does not count.
+		c := drawFault(rt, func(c fatalFault) bool { return c.patch != "" && !strings.Contains(c.others, "ResourceQuota") })
+		target := rapid.SampledFrom([]string{"kind: " + c.kind(), "name: pi", "kind: " + c.kind() + ", name: pi"}).Draw(rt, "target")
+		input := files{
+			"base/kustomization.yaml":  "resources: [in.yaml]\n",
+			"prod/kustomization.yaml":  strings.Replace(c.operations(c.patch), "kind: "+c.kind(), target, 1) + drawOtherFields(rt),
+			"other/kustomization.yaml": "resources: []\n",
+			"all/kustomization.yaml":   "resources: [../prod, ../other]\n",
+		}
+		file := rapid.SampledFrom(slices.Sorted(maps.Keys(input))).Draw(rt, "place")
+		switch rapid.SampledFrom([]string{"chart", "resource", "base"}).Draw(rt, "download") {
+		case "chart":
+			input[file] += addsChart
+		case "resource":
+			input[file] = strings.Replace(input[file], "resources: [", "resources: ["+remoteFile+", ", 1)
+		default:
+			input[file] += "bases: [" + remoteFile + "]\n"
+		}
+		c.inOverlays(t, input)
+		for _, command := range []string{lintAll, criticalGate} {
+			status, output := outcomeOf(command)
+			require.Zero(rt, status, "%v\n%s", input, output)
+			require.Contains(rt, unwrap(output), "rendered only in part")
+		}
+	})
+}
+
+func TestAFaultAsWrittenFailsTheStrictGateWithoutARenderer(t *testing.T) {
+	clitest.NeedProgram(t, "kustomize")
+	withKustomize := os.Getenv("PATH")
+	rapid.Check(t, func(rt *rapid.T) {
+		// Half of the faults are between two objects, because only the rules about those ask what an overlay may change.
+		comparesObjects := rapid.Bool().Draw(rt, "compares objects")
+		c := drawFault(rt, func(c fatalFault) bool {
+			return comparesObjects == (c.rule == lint.MissingKey || c.rule == lint.NeededTooEarly)
+		})
+		c.inOverlays(t, files{
+			"base/kustomization.yaml": "resources: [in.yaml]\n" + drawOtherFields(rt),
+			"prod/kustomization.yaml": plainOverlay + rapid.SampledFrom([]string{"", addsImage, "patches: [{target: {name: web}, patch: '- {op: remove, path: /spec}'}]\n"}).Draw(rt, "overlay"),
+		})
+		for _, path := range []string{withKustomize, ""} {
+			t.Setenv("PATH", path)
+			status, output := outcomeOf(strictGate)
+			require.Equal(rt, 1, status, "PATH=%s\n%s", path, output)
+			require.Equal(rt, path == "", strings.Contains(output, "the overlays are not rendered"), output)
+		}
 	})
 }

@@ -108,6 +108,33 @@ func BenchmarkGateOfManyOverlays(b *testing.B) {
 	b.ReportMetric(timeRatio(b, passingGate(b, "-R"), build), "times-kustomize")
 }
 
+// BenchmarkLintOfManyQuotas compares lint for 500 overlays with and without a quota in each. A script stands for
+// Kustomize, whose time would hide the difference.
+func BenchmarkLintOfManyQuotas(b *testing.B) {
+	input := files{"bin/kustomize": "#!/bin/sh\ncd \"$2\" && IFS='\"' read -r _ folder _ <kustomization.yaml && cat \"$folder/all.yaml\"\n"}
+	for i := range 500 {
+		team := fmt.Sprint("team", i)
+		job := strings.Replace(sound, "metadata:\n", "metadata:\n  namespace: "+team+"\n", 1)
+		for folder, objects := range map[string]string{"plain/": job, "quotas/": job + clitest.QuotaDocument(team, "pods: 50")} {
+			input[folder+team+"/all.yaml"] = objects
+			input[folder+team+"/kustomization.yaml"] = "resources: [all.yaml]"
+		}
+	}
+	clitest.NeedProgram(b, "cat")
+	clitest.InRepository(b, input)
+	require.NoError(b, os.Chmod("bin/kustomize", 0o700))
+	bin, err := filepath.Abs("bin")
+	require.NoError(b, err)
+	b.Setenv("PATH", bin+":"+os.Getenv("PATH"))
+	lint := func(folder string) func() {
+		return func() {
+			status, _, stderr := clitest.Invoke("lint", "-R", folder, "-k", "--fail-on=not-checked")
+			require.Zero(b, status, stderr)
+		}
+	}
+	b.ReportMetric(timeRatio(b, lint("quotas"), lint("plain")), "times-without-quotas")
+}
+
 // BenchmarkDiffBesideAWideJob compares a diff with and without a wide Job that passes the gate.
 func BenchmarkDiffBesideAWideJob(b *testing.B) {
 	clitest.InRepository(b, besideWideJob)
