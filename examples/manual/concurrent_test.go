@@ -12,8 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/job"
-	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/simtest"
 	"github.com/jobsim/jobsim/sim/workload"
@@ -28,20 +28,22 @@ func TestAGoroutineForEachJob(t *testing.T) {
 		defer cancel()
 
 		start := time.Now()
+		time.AfterFunc(10*time.Minute, func() { // a user cancels Job a
+			assert.NoError(t, live.Do(func(c *sim.Cluster) error { return c.DeleteJob("default", "a", jobsim.PropagateBackground) }))
+		})
+		statuses := make([]job.ConditionType, 3)
 		group, ctx := errgroup.WithContext(ctx)
 		group.SetLimit(2) // the third Job waits for its turn
-		for _, name := range []string{"a", "b", "c"} {
+		for i, name := range []string{"a", "b", "c"} {
 			group.Go(func() error {
-				j := job.New(name, "train:1").WithLimits(pod.ResourceList{"nvidia.com/gpu": "1"})
-				if err := live.Do(func(c *sim.Cluster) error { return c.Create(j) }); err != nil {
-					return err
-				}
-				_, err := live.WaitJob(ctx, "default", name)
+				result, err := live.RunJob(ctx, job.New(name, "train:1"))
+				statuses[i] = result.Status
 				return err
 			})
 		}
 		require.NoError(t, group.Wait())
-		assert.Equal(t, 2*time.Hour+2*time.Second, time.Since(start))
+		assert.Equal(t, []job.ConditionType{sim.JobDeleted, job.Complete, job.Complete}, statuses)
+		assert.Equal(t, 70*time.Minute+time.Second, time.Since(start))
 	})
 }
 
