@@ -31,7 +31,7 @@ const (
 	RecordedContainer = 170  // the history of a container, excluding its runs
 	RecordedRun       = 300  // the history of a container run
 	Result            = 450  // the result that replaces a record, excluding its runs and sentences
-	ResultRun         = 130  // a run in such a result
+	ResultRun         = 146  // a run in such a result
 
 	containerStatus = 1400 // the status and the event counters of a container
 	containerSpec   = 300
