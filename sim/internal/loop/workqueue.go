@@ -167,6 +167,9 @@ func (q *WorkQueue[K]) Failures(key K) int {
 	return 0
 }
 
+// Has reports whether the key is queued, delayed or failing.
+func (q *WorkQueue[K]) Has(key K) bool { return q.items[key] != nil }
+
 // IsDelayed reports whether the key will be added later.
 func (q *WorkQueue[K]) IsDelayed(key K) bool {
 	it := q.items[key]
