@@ -99,8 +99,5 @@ func seconds(n int64) string { return strconv.FormatInt(n, 10) + "s" }
 
 // activeText returns the comma-separated names of a CronJob's active Jobs, or "<none>".
 func activeText(active []jobsim.ObjectReference) string {
-	if len(active) == 0 {
-		return "<none>"
-	}
-	return strings.Join(legible.Each(active, func(o jobsim.ObjectReference) string { return o.Name }), ", ")
+	return orNone(strings.Join(legible.Each(active, func(o jobsim.ObjectReference) string { return o.Name }), ", "))
 }

@@ -35,17 +35,14 @@ func jobCells(now time.Time, o jobsim.Object) []string {
 
 // jobWords lists the non-terminal conditions that the STATUS column can show, in order of
 // precedence. Complete, Failed and Terminating take precedence over all of them.
-var jobWords = []job.ConditionType{
-	job.Suspended, job.FailureTarget, job.SuccessCriteriaMet,
-}
+var jobWords = []job.ConditionType{job.Suspended, job.FailureTarget, job.SuccessCriteriaMet}
 
 // JobStatus returns the STATUS column of kubectl get jobs: Complete, Failed, Terminating,
 // Suspended, FailureTarget, SuccessCriteriaMet or Running. It returns "" if j is nil.
 func JobStatus(j *job.Job) string {
-	if j == nil {
-		return ""
-	}
 	switch {
+	case j == nil:
+		return ""
 	case j.Status.IsTrue(job.Complete):
 		return string(job.Complete)
 	case j.Status.IsTrue(job.Failed):
