@@ -56,6 +56,9 @@ var shapes = []shape{
 	{"cronjob-slots", 2, cronJobSlots},
 	{"story", 1, longStory},
 	{"node-changes", 1, nodeChanges},
+	{"events-on", 1, askAboutEachJob(eventsOnJob)},
+	{"describe-job", 1, askAboutEachJob(kubectlQuery("describe job NAME"))},
+	{"events-for", 1, askAboutEachJob(kubectlQuery("events --for job/NAME"))},
 }
 
 var shapeSize = flag.Int("size", 1_000, "the smaller size of the clusters of BenchmarkShapes")

@@ -50,20 +50,12 @@ type Cluster interface {
 }
 
 // finder is an optional interface of a Cluster for looking up objects and events without listing
-// them all. sim.Cluster implements it.
+// them all. sim.Cluster implements it, and documents the methods.
 type finder interface {
-	// Object returns the named object, or nil if there is none.
 	Object(kind, namespace, name string) jobsim.Object
-	// EventsWhere yields the events in a namespace for which wanted returns true. wanted may
-	// receive partial events that have no name, message, timestamps or involved object UID.
+	EachMatching(kind, namespace string, selector jobsim.LabelSelector) iter.Seq[jobsim.Object]
+	EventsOn(kind, namespace, name string) []jobsim.Event
 	EventsWhere(namespace string, wanted func(*jobsim.Event) bool) iter.Seq[jobsim.Event]
-}
-
-// lister is an optional interface of a Cluster for iterating over objects without copying them all
-// at once. sim.Cluster implements it.
-type lister interface {
-	// EachObject is like Cluster.Objects, but yields the objects one at a time.
-	EachObject(kind, namespace string) iter.Seq[jobsim.Object]
 }
 
 // Command runs kubectl command lines against a cluster. It supports these commands, with the

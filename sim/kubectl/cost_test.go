@@ -23,6 +23,7 @@ func TestDescribeCostsWhatItShows(t *testing.T) {
 			j.Spec.Completions, j.Spec.Parallelism = &completions, &completions
 			require.NoError(t, c.Create(j))
 		}
+		require.NoError(t, c.Create(job.New("small", "perl")))
 		require.NoError(t, c.Run())
 		command := kubectl.Command{Cluster: c, Out: io.Discard, ErrOut: io.Discard}
 		return testing.AllocsPerRun(1, func() { require.NoError(t, command.Run(args...)) })
@@ -35,6 +36,8 @@ func TestDescribeCostsWhatItShows(t *testing.T) {
 		{"get", "events", "--field-selector=involvedObject.name=pi", "-o", "json"},
 		{"get", "job", "pi"},
 		{"get", "jobs"},
+		{"get", "pods", "-l", "job-name=small"},
+		{"logs", "job/small"},
 	} {
 		assert.Less(t, allocations(2000, args...), 2*allocations(20, args...)+200, "%q", args)
 	}

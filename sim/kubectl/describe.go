@@ -85,7 +85,8 @@ func (s *session) described(o jobsim.Object, showEvents bool) (string, error) {
 // by kind unless the resource sets anyInvolvedKind.
 func (s *session) eventsOf(o jobsim.Object) []*jobsim.Event {
 	r, m := s.kinds.of(o), o.GetObjectMeta()
-	named := eventsWhere(s.cluster, m.Namespace, func(e *jobsim.Event) bool { return e.InvolvedObject.Name == m.Name })
+	hasName := func(e *jobsim.Event) bool { return e.InvolvedObject.Name == m.Name }
+	named := eventsAbout(s.cluster, m.Namespace, target{resource: r, name: m.Name}, hasName)
 	return slices.DeleteFunc(named, func(e *jobsim.Event) bool {
 		ref := &e.InvolvedObject
 		otherUID := m.UID != "" && ref.UID != m.UID

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // events defines how kubectl handles Events. The API server lists events by name, which sorts them
@@ -24,24 +25,28 @@ var events = &resource{
 	},
 }
 
-// eventsWhere returns the events in a namespace for which wanted returns true, in the API server's
-// list order. The events passed to wanted may lack their name and the involved object's UID.
-func eventsWhere(c Cluster, namespace string, wanted func(*jobsim.Event) bool) (list []*jobsim.Event) {
+// eventsAbout returns the events in a namespace for which wanted returns true. If t names an object, it may
+// omit the events about other objects.
+func eventsAbout(c Cluster, namespace string, t target, wanted func(*jobsim.Event) bool) (list []*jobsim.Event) {
+	if f, finds := c.(finder); finds && t.resource != nil && namespace != "" {
+		list = legible.Each(f.EventsOn(t.resource.kind, namespace, t.name), func(e jobsim.Event) *jobsim.Event { return &e })
+		return slices.DeleteFunc(list, func(e *jobsim.Event) bool { return !wanted(e) })
+	}
 	for o := range eachEvent(c, namespace, wanted) {
 		list = append(list, o.(*jobsim.Event))
 	}
-	return byKey(list)
+	return list
 }
 
 // eachEvent yields the events in a namespace for which wanted returns true, in the cluster's own
-// order.
+// order. The events passed to wanted may lack their name and the involved object's UID.
 func eachEvent(c Cluster, namespace string, wanted func(*jobsim.Event) bool) iter.Seq[jobsim.Object] {
 	return func(yield func(jobsim.Object) bool) {
 		if f, finds := c.(finder); finds {
 			f.EventsWhere(namespace, wanted)(func(e jobsim.Event) bool { return yield(&e) })
 			return
 		}
-		for o := range events.each(c, namespace) {
+		for _, o := range c.Objects(events.kind, namespace) {
 			if e, ok := o.(*jobsim.Event); ok && wanted(e) && !yield(e) {
 				return
 			}

@@ -37,7 +37,7 @@ func (s *session) events() error {
 			return nil
 		})
 	}
-	list := eventsWhere(s.cluster, s.listedNamespace(), isAsked)
+	list := eventsAbout(s.cluster, s.listedNamespace(), object, isAsked)
 	if len(list) > 0 {
 		_, err := eventList(s.now, list, o).write(newTabber(s.out, o), o)
 		return err

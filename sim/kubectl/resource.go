@@ -126,10 +126,11 @@ func (r *resource) isNamed(word string) bool {
 	return slices.Contains(r.aliases, word)
 }
 
-// each yields the resource's objects in a namespace, in no particular order.
-func (r *resource) each(c Cluster, namespace string) iter.Seq[jobsim.Object] {
-	if l, ok := c.(lister); ok {
-		return l.EachObject(r.kind, namespace)
+// each yields the resource's objects in a namespace, in no particular order. It may omit the objects that
+// do not match the selector.
+func (r *resource) each(c Cluster, namespace string, selector jobsim.LabelSelector) iter.Seq[jobsim.Object] {
+	if f, finds := c.(finder); finds {
+		return f.EachMatching(r.kind, namespace, selector)
 	}
 	return slices.Values(c.Objects(r.kind, namespace))
 }

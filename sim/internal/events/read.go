@@ -7,18 +7,17 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/correlate"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/sim/internal/store"
 )
 
-// Select yields the events about objects with the given namespace and name for which filter returns true,
-// ordered by first occurrence. An empty namespace or name matches every object, and a nil filter accepts
-// every event. The filter receives a partial event; see sim.Cluster.EventsWhere.
-func (rec *Recorder) Select(namespace, name string, filter func(*jobsim.Event) bool, yield func(jobsim.Event) bool) {
+// Select yields the events in a namespace for which filter returns true, ordered by first occurrence. An empty
+// namespace means all namespaces, and a nil filter accepts every event. The filter receives a partial event;
+// see sim.Cluster.EventsWhere.
+func (rec *Recorder) Select(namespace string, filter func(*jobsim.Event) bool, yield func(jobsim.Event) bool) {
 	var partial jobsim.Event
 	for n, c := range rec.chunks {
 		for i := 0; c != nil && i < len(c.events); i++ {
-			if name != "" && c.objects[c.events[i].object].object.Key().Name != name {
-				continue // unpacking the event would take far longer than this check
-			}
 			e := c.at(i)
 			partial = e.partial()
 			visible := (namespace == "" || namespace == partial.Namespace) && !rec.expired(e.last, rec.opts.Loop.Elapsed())
@@ -27,6 +26,33 @@ func (rec *Recorder) Select(namespace, name string, filter func(*jobsim.Event) b
 			}
 		}
 	}
+}
+
+// An index lists the events about the objects of one kind, up to the event latest.
+type index struct {
+	byObject map[store.Key][]ID
+	latest   ID
+}
+
+// On returns the events about all objects that have had the kind and key, ordered by first occurrence. It first
+// brings the kind's index up to date, so a run in which nobody asks pays nothing for an index.
+func (rec *Recorder) On(kind string, key store.Key) (list []jobsim.Event) {
+	x := rec.indexes[kind]
+	for x.latest+1 < rec.nextID() {
+		x.latest++
+		if c, i := rec.locate(x.latest); c == nil {
+			x.latest += ID(chunkSize - i - 1)
+		} else if o := c.objects[c.events[i].object].object; o.Kind().Name == kind {
+			field.Put(&x.byObject, o.Key(), append(x.byObject[o.Key()], x.latest))
+		}
+	}
+	field.Put(&rec.indexes, kind, x)
+	for _, id := range x.byObject[key] {
+		if rec.exists(id) {
+			list = append(list, rec.Get(id))
+		}
+	}
+	return list
 }
 
 // Get returns the event that was passed to [Options.OnWrite].

@@ -57,6 +57,7 @@ type Recorder struct {
 	// live counts the non-nil chunks. When live reaches releaseAt, expired chunks are freed.
 	chunks          []*chunk
 	live, releaseAt int
+	indexes         map[string]index // by kind; dropped when a chunk is freed
 	// backlogs holds the events of the senders that cannot reach the API server.
 	backlogs map[sender]*backlog
 	current  write // the write in progress
@@ -164,7 +165,7 @@ func (rec *Recorder) releaseExpired(now time.Duration) {
 			}
 			h.latest = 0
 		}
-		rec.chunks[i] = nil
+		rec.chunks[i], rec.indexes = nil, nil
 		rec.live--
 	}
 	rec.releaseAt = 2*rec.live + 2
