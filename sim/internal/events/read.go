@@ -40,10 +40,10 @@ func (rec *Recorder) On(kind string, key store.Key) (list []jobsim.Event) {
 	x := rec.indexes[kind]
 	for x.latest+1 < rec.nextID() {
 		x.latest++
-		if c, i := rec.locate(x.latest); c == nil {
-			x.latest += ID(chunkSize - i - 1)
-		} else if o := c.objects[c.events[i].object].object; o.Kind().Name == kind {
-			field.Put(&x.byObject, o.Key(), append(x.byObject[o.Key()], x.latest))
+		if c, i := rec.locate(x.latest); c != nil {
+			if o := c.objects[c.events[i].object].object; o.Kind().Name == kind {
+				field.Put(&x.byObject, o.Key(), append(x.byObject[o.Key()], x.latest))
+			}
 		}
 	}
 	field.Put(&rec.indexes, kind, x)
