@@ -167,11 +167,3 @@ func nodeChanges(b *testing.B, n int) (*sim.Cluster, func()) {
 		}
 	}
 }
-
-// labelledPod returns a pod named bare-<i> that has the label app=web and no owner.
-func labelledPod(i int) *pod.Pod {
-	return &pod.Pod{
-		ObjectMeta: jobsim.ObjectMeta{Name: fmt.Sprintf("bare-%d", i), Labels: map[string]string{"app": "web"}},
-		Spec:       task("x").Spec.Template.Spec,
-	}
-}

@@ -108,16 +108,6 @@ func TestAJobMadeAnewIsSyncedWhenTheOldOneWasToBe(t *testing.T) {
 	assert.Equal(t, time.Second, completed, "a second after the first pod of the old Job was created")
 }
 
-// barePod returns a pod with one container and no owner, after applying the change functions to it.
-func barePod(name string, change ...func(*pod.Pod)) *pod.Pod {
-	p := &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: name}}
-	p.Spec = pod.Spec{RestartPolicy: pod.RestartNever, Containers: []pod.Container{{Name: "main", Image: "busybox:1"}}}
-	for _, f := range change {
-		f(p)
-	}
-	return p
-}
-
 // The audit helper, which the property tests rely on, reports a status update that the API server rejects.
 func TestARefusedStatusIsNoticed(t *testing.T) {
 	c := newCluster(t, sim.Config{}, task("x"))

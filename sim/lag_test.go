@@ -69,16 +69,6 @@ func controllerEvents(c *sim.Cluster) string {
 	return strings.Join(lines, " ")
 }
 
-// late returns a cluster whose Job controller sees each revision 2 s late. The cluster has one Job, x,
-// with a parallelism of 2. The second result is the cluster's log of changes; see recorded.
-func late(t *testing.T, config sim.Config, completions int32) (*sim.Cluster, *[]string) {
-	t.Helper()
-	c := newCluster(t, config.WithLag(jobController, 2*time.Second))
-	lines := recorded(c)
-	require.NoError(t, c.Create(task("x", parallel(completions, 2))))
-	return c, lines
-}
-
 // Each revision reaches the controller after 2 s. The controller syncs a new Job at once, but waits
 // another second after a pod changes.
 func TestAJobWhoseControllerIsLate(t *testing.T) {
@@ -212,14 +202,6 @@ func TestPodsOfAJobThatIsGone(t *testing.T) {
 		assert.Empty(t, c.Pods(""), "the collector is %s late", lag)
 	}
 }
-
-// manualSelector gives a Job the selector app=x, so that it can adopt pods with that label.
-func manualSelector(j *job.Job) {
-	j.Spec.ManualSelector, j.Spec.Selector = new(true), &jobsim.LabelSelector{MatchLabels: map[string]string{"app": "x"}}
-	j.Spec.Template.Labels = map[string]string{"app": "x"}
-}
-
-func labelled(p *pod.Pod) { p.Labels = map[string]string{"app": "x"} }
 
 // The controller does not adopt pods for a deleted Job, even if the Job is still in its cache (upstream:
 // RecheckDeletionTimestamp).

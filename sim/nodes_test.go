@@ -15,18 +15,6 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-func requesting(list pod.ResourceList) func(*job.Job) {
-	return func(j *job.Job) {
-		j.Spec.Template.Spec.Containers[0].Resources = pod.ResourceRequirements{Limits: list, Requests: list}
-	}
-}
-
-func nodeOf(t *testing.T, c *sim.Cluster, job string) string {
-	t.Helper()
-	require.NoError(t, c.RunFor(time.Second))
-	return c.PodOf("default", job, 1).Spec.NodeName
-}
-
 // A resource is unlimited as long as no node lists it as allocatable. Once a node lists it, the nodes that
 // do not list it have none.
 func TestAResourceOfOneNode(t *testing.T) {

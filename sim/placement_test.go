@@ -7,26 +7,11 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"sigs.k8s.io/yaml"
 
-	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/workload"
 )
-
-// jobOfPods returns a Job that runs n pods at once. They have the label app=report, and the spec in the YAML fields.
-func jobOfPods(t *testing.T, name string, n int32, fields string) *job.Job {
-	j := job.New(name, "app:1").WithCompletions(n).WithParallelism(n)
-	j.Spec.Template.Labels = map[string]string{"app": "report"}
-	spec := pod.Spec{RestartPolicy: pod.RestartNever}
-	require.NoError(t, yaml.UnmarshalStrict([]byte("{"+fields+"}"), &spec))
-	if spec.Containers == nil {
-		spec.Containers = j.Spec.Template.Spec.Containers
-	}
-	j.Spec.Template.Spec = spec
-	return j
-}
 
 func withPort(fields string) string {
 	return `containers: [{name: main, image: "app:1", ports: [{containerPort: 80, ` + fields + `}]}]`

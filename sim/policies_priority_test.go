@@ -15,10 +15,6 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-func ofClass(name string) func(*job.Job) {
-	return func(j *job.Job) { j.Spec.Template.Spec.PriorityClassName = name }
-}
-
 var lowAndHigh = []sim.PriorityClass{{Name: "low", Value: -1}, {Name: "high", Value: 5}}
 
 // Preemption picks the node whose victims have the lowest priority, and preempts as few pods as possible.

@@ -24,11 +24,6 @@ func podsUsedIn(c *sim.Cluster, scope string) string {
 	return c.Object(policy.KindResourceQuota, "", strings.ToLower(scope)).(*policy.ResourceQuota).Status.Used["pods"].String()
 }
 
-func podWithDeadline(name string, seconds *int64) *pod.Pod {
-	spec := pod.Spec{RestartPolicy: pod.RestartNever, ActiveDeadlineSeconds: seconds, Containers: []pod.Container{{Name: "main", Image: "app"}}}
-	return &pod.Pod{ObjectMeta: jobsim.ObjectMeta{Name: name}, Spec: spec}
-}
-
 func TestPodLeavesItsQuotaAfterTheDefaultClassHasChanged(t *testing.T) {
 	class := classObject("batch", 1)
 	class.GlobalDefault = true

@@ -15,17 +15,9 @@ import (
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-func teamQuota(hard pod.ResourceList) *policy.ResourceQuota {
-	return &policy.ResourceQuota{ObjectMeta: jobsim.ObjectMeta{Name: "team"}, Spec: policy.QuotaSpec{Hard: hard}}
-}
-
 func containerLimit(l policy.Limit) *policy.LimitRange {
 	l.Type = policy.LimitContainer
 	return &policy.LimitRange{ObjectMeta: jobsim.ObjectMeta{Name: "limits"}, Spec: policy.LimitRangeSpec{Limits: []policy.Limit{l}}}
-}
-
-func classObject(name string, value int32) *policy.PriorityClass {
-	return &policy.PriorityClass{ObjectMeta: jobsim.ObjectMeta{Name: name}, Value: value}
 }
 
 func budgetForAll(spec policy.BudgetSpec) *policy.PodDisruptionBudget {

@@ -104,13 +104,6 @@ const (
 	accountWithdrawn account = "withdrawn"
 )
 
-func newAudit(c *sim.Cluster) *audit {
-	a := &audit{jobs: map[jobsim.UID]*jobStory{}, pods: map[jobsim.UID]*podStory{}, names: map[string]jobsim.UID{}}
-	c.Watch(a.observe)
-	c.OnRefusedStatus(a.checkRefusal)
-	return a
-}
-
 func (a *audit) require(holds bool, format string, args ...any) {
 	if !holds && len(a.broken) < 10 {
 		a.broken = append(a.broken, fmt.Sprintf("%s: ", a.moment)+fmt.Sprintf(format, args...))

@@ -25,12 +25,6 @@ type disturbance struct {
 	do            func(c *sim.Cluster, p *pod.Pod) error
 }
 
-// thenRecover schedules the return of a node.
-func thenRecover(c *sim.Cluster, node string, after time.Duration, err error) error {
-	c.At(c.Elapsed()+after, func(c *sim.Cluster) error { _ = c.RecoverNode(node); return nil })
-	return err
-}
-
 var disturbances = []disturbance{
 	{"evict", "Eviction API", func(c *sim.Cluster, p *pod.Pod) error { return c.EvictByAPI(p.Namespace, p.Name) }},
 	{"delete", "deleted (before|after)|a deletion", func(c *sim.Cluster, p *pod.Pod) error { return c.DeletePod(p.Namespace, p.Name, nil) }},

@@ -77,8 +77,6 @@ func (c claim) number(i int) int             { return int(c.Args[i].Number) }
 func (c claim) duration(i int) time.Duration { return time.Duration(c.Args[i].Number) }
 func (c claim) says(words string) bool       { return strings.Contains(c.String(), words) }
 
-func sinceStart(t time.Time) time.Duration { return t.Sub(sim.DefaultStart) }
-
 // observedRun holds what the revisions of one Job and its pods show.
 type observedRun struct {
 	*troubled

@@ -25,8 +25,6 @@ func survivesDisruptions(j *job.Job) {
 	}}}
 }
 
-func succeedsAfter(d time.Duration) workload.Workload { return workload.Outcome{After: d} }
-
 func assertEndedByShutdown(t *testing.T, p *pod.Pod) {
 	t.Helper()
 	const message = "Pod was terminated in response to imminent node shutdown."
