@@ -45,6 +45,19 @@ func BenchmarkJob(b *testing.B) {
 	}
 }
 
+// BenchmarkPodCost does nothing but run a Job, so that valgrind can count its instructions.
+func BenchmarkPodCost(b *testing.B) {
+	for _, completions := range []int32{100, 5_000} {
+		b.Run(fmt.Sprint(completions), func(b *testing.B) {
+			pods := 0
+			for b.Loop() {
+				_, pods = runJob(b, completions)
+			}
+			b.ReportMetric(float64(pods), "pods/op")
+		})
+	}
+}
+
 // runJob runs one Job and returns how many pods it made.
 func runJob(b *testing.B, pods int32) (*sim.Cluster, int) {
 	everyTenthFails := workload.Func(func(a workload.Attempt) workload.Outcome {
