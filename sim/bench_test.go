@@ -47,11 +47,11 @@ func BenchmarkJob(b *testing.B) {
 
 // BenchmarkPodCost does nothing but run a Job, so that valgrind can count its instructions.
 func BenchmarkPodCost(b *testing.B) {
-	for _, completions := range []int32{100, 5_000} {
-		b.Run(fmt.Sprint(completions), func(b *testing.B) {
+	for _, size := range []int32{100, 5_000} {
+		b.Run(fmt.Sprint(size), func(b *testing.B) {
 			pods := 0
 			for b.Loop() {
-				_, pods = runJob(b, completions)
+				_, pods = runJob(b, size)
 			}
 			b.ReportMetric(float64(pods), "pods/op")
 		})
