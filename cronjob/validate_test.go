@@ -23,7 +23,7 @@ func lines(errs []*jobsim.FieldError) string {
 
 func named(name string) change { return func(c *cronjob.CronJob) { c.Name = name } }
 
-// These messages come from pkg/apis/batch/validation in Kubernetes v1.37.3.
+// These messages come from pkg/apis/batch/validation in Kubernetes v1.37.4.
 const (
 	noZoneInSchedule = ": cannot use TZ or CRON_TZ in schedule, use timeZone field instead"
 	notNegative      = ": must be greater than or equal to 0"

@@ -11,5 +11,5 @@ import (
 func TestLinks(t *testing.T) {
 	module, err := os.ReadFile("../go.mod")
 	require.NoError(t, err)
-	require.Contains(t, string(module), "k8s.io/kubernetes v1.37.3\n", "compare links.go with the controllers' source")
+	require.Contains(t, string(module), "k8s.io/kubernetes v1.37.4\n", "compare links.go with the controllers' source")
 }

@@ -108,7 +108,7 @@ No resources found in elsewhere namespace.
 
 version --client
 ----
-Client Version: v1.37.3
+Client Version: v1.37.4
 Kustomize Version: v5.8.1
 
 # The output may go through grep.

@@ -48,9 +48,9 @@ run 10m
 get nodes
 ----
 NAME   STATUS     ROLES    AGE   VERSION
-a      Ready      <none>   10m   v1.37.3
-b      Ready      <none>   10m   v1.37.3
-c      NotReady   <none>   10m   v1.37.3
+a      Ready      <none>   10m   v1.37.4
+b      Ready      <none>   10m   v1.37.4
+c      NotReady   <none>   10m   v1.37.4
 
 get pods
 ----

@@ -71,8 +71,8 @@ run 2m events
 kubectl get nodes -l disk=fast
 ----
 NAME    STATUS   ROLES    AGE   VERSION
-gpu     Ready    <none>   2m    v1.37.3
-plain   Ready    <none>   2m    v1.37.3
+gpu     Ready    <none>   2m    v1.37.4
+plain   Ready    <none>   2m    v1.37.4
 
 # At 3m, "plain" gets a NoExecute taint, which evicts the pods that do not
 # tolerate it, even finished pods. The pods of the Job "long" tolerate that taint
