@@ -49,7 +49,7 @@ func startProgram(t *testing.T, path string, args ...string) *program {
 
 func TestProgram(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "jobsim-apiserver")
-	output, err := exec.Command("go", "build", "-ldflags=-s", "-o", path, "github.com/jobsim/jobsim/sim/kube/cmd/jobsim-apiserver").CombinedOutput()
+	output, err := exec.Command("go", "build", "-C", "../cmd/jobsim-apiserver", "-ldflags=-s", "-o", path).CombinedOutput()
 	require.NoError(t, err, "%s", output)
 
 	t.Run("is diagnosed by the kubectl plugin", func(t *testing.T) { testPlugin(t, path) })
