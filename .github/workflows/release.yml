@@ -1,4 +1,4 @@
-# Builds the programs for a tag, and attaches them to a draft release. See docs/releases.md.
+# Builds the programs for a tag, and attaches them to a draft release. See RELEASING.md.
 name: Release
 
 on:

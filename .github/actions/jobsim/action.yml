@@ -1,3 +1,19 @@
+# This action needs a tagged release, and there is none yet. It uses the runner's Helm and Kustomize.
+# Without sha256, it detects a damaged download, but not a replaced release.
+# This step replaces the whatif step of the workflow in docs/repositories.md:
+#
+#   - if: always()
+#     uses: jobsim/jobsim/.github/actions/jobsim@v0.1.0
+#     with:
+#       version: v0.1.0
+#       command: whatif
+#       args: |
+#         --recursive
+#         .
+#         --kustomize
+#         --helm-enable
+#         --helm-values=charts/shop/prod.yaml
+#         --fail-on=critical,not-checked
 name: jobsim
 description: Installs a release of jobsim, verifies its checksum, and runs lint or whatif.
 
