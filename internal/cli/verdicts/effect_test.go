@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/dev/slow"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/explore"
@@ -43,6 +44,9 @@ func TestEachFailureOfWhatifTakesEffect(t *testing.T) {
 	for _, tr := range placements() {
 		for _, kind := range []string{"Job", "CronJob"} {
 			t.Run(kind+"/"+tr.name, func(t *testing.T) {
+				if tr.name != plain.name {
+					slow.Test(t)
+				}
 				clitest.InRepository(t, tr.files(kind))
 				var unaffected []string
 				for _, v := range askWhatif(t) {

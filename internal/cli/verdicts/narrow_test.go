@@ -58,7 +58,7 @@ var narrowTraits = []trait{
 		fault:  "{memory: 1Gi}", fix: "{cpu: 500m}",
 	},
 	{
-		name: "flux-and-own-patch", questions: []question{askGate}, isQuick: true,
+		name: "flux-and-own-patch", questions: []question{askGate},
 		cron: forbid, isBare: true,
 		flux:          patchOfCronJob("/spec/timeZone", "Etc/UTC"),
 		kustomization: patchOfCronJob("/spec/jobTemplate/spec/backoffLimit", "3600"),
@@ -72,7 +72,7 @@ var narrowTraits = []trait{
 		fault:     "exit 0", fix: "exit 143",
 	},
 	{
-		name: "fails-on-any-code", questions: ofWeaknesses, isQuick: true,
+		name: "fails-on-any-code", questions: ofWeaknesses,
 		job:   "podFailurePolicy: {rules: [{action: FailJob, onExitCodes: {operator: NotIn, values: [42]}}]},",
 		fault: "NotIn", fix: "In",
 	},

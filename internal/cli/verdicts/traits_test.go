@@ -81,7 +81,7 @@ var traits = []trait{
 	{name: "random-run-time", others: runs("succeed after 2m..6m")},
 
 	{name: "allow", cron: "concurrencyPolicy: Allow,", isBare: true, isQuick: true},
-	{name: "allow-deadline", cron: "concurrencyPolicy: Allow,", job: "activeDeadlineSeconds: 1800,", isBare: true, isQuick: true},
+	{name: "allow-deadline", cron: "concurrencyPolicy: Allow,", job: "activeDeadlineSeconds: 1800,", isBare: true},
 	{name: "forbid", cron: "concurrencyPolicy: Forbid,", isBare: true, isQuick: true},
 	{name: "replace", cron: "concurrencyPolicy: Replace,", isBare: true, isQuick: true},
 	{name: "starting-deadline", cron: "concurrencyPolicy: Forbid, startingDeadlineSeconds: 120,", isQuick: true},
@@ -116,7 +116,7 @@ var traits = []trait{
 	{name: "two-overlays", container: rootUser, prod: userID, staging: oneCPU, isQuick: true},
 	{name: "unrendered-overlay", container: rootUser, prod: userID, lacksKustomize: true},
 
-	{name: "init", pod: "initContainers: [{name: init, image: a}],", isQuick: true},
+	{name: "init", pod: "initContainers: [{name: init, image: a}],"},
 	{name: "init-sleep", pod: "initContainers: [{" + script("sleep 60; ./check") + " name: init, image: a}],"},
 	{name: "sidecar", pod: sidecar},
 	{name: "sidecar-on-failure", pod: sidecar, restartPolicy: "OnFailure", isQuick: true},
