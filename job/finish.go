@@ -7,6 +7,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -142,7 +143,7 @@ func exceedsBackoffLimit(f facts) (c Condition, why jobsim.Reason, ok bool) {
 // first restart ends the Job if the limit is 0 or 1.
 func pastBackoffLimitOnFailure(f facts) (c Condition, why jobsim.Reason, ok bool) {
 	limit := f.job.backoffLimit()
-	if f.ignoreBackoffLimit || !f.job.restartsOnFailure() || f.restarts < max(1, int64(limit)) {
+	if f.ignoreBackoffLimit || !f.job.restartsOnFailure() || f.restarts < podrules.FatalRestarts(int64(limit)) {
 		return
 	}
 	text := "{0 restart|restarts} of containers in unfinished pods: the limit of {1} is reached"

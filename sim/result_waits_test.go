@@ -182,7 +182,7 @@ func TestWarningAboutAShortLastRunIgnoresPodsThatEndBeforeTheSync(t *testing.T) 
 		assert.Equal(t, wantWarning, strings.Contains(run("1s").String(), "It completed only because"), firstPodsLastRun)
 		assert.Equal(t, wantWarning, run("1m").Status == job.Failed, firstPodsLastRun)
 	}
-	both, err := sim.RunJob(j, workload.MustParseRun("fail after 5s x2, succeed"))
+	both, err := sim.RunJob(j, workload.MustParseRun("fail after 5s x2, succeed after 0s"))
 	require.NoError(t, err)
 	assert.Contains(t, both.String(), "It completed only because")
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/job"
 )
@@ -126,7 +127,7 @@ func (s *subject) failure() series {
 	case s.perIndex:
 		f.runs = min(ceil(s.completions, s.slots), ceil(s.ofAll+1, s.slots))
 	case s.restarts:
-		f.runs = ceil(max(1, s.limit), s.slots*int64(len(s.pods.containers)))
+		f.runs = ceil(podrules.FatalRestarts(s.limit), s.slots*int64(len(s.pods.containers)))
 		f.each = s.pods.failing
 		f.noticed += time.Second // time to notice that the pod is gone
 	case s.slots == 1 && s.pods.endsWithRun():

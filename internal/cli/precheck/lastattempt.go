@@ -6,6 +6,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/util/hidden"
 	"github.com/jobsim/jobsim/internal/workloads/firstrun"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -26,6 +27,7 @@ func LastAttemptRaces(o jobsim.Object, w workload.Workload) (limit int, races bo
 	limit = int(*defaulted.Spec.BackoffLimit)
 	const samples, often = 1000, 50
 	_, spec, a := firstrun.Attempt(o)
+	hidden.Edit(&a).IsAtLimit = true
 	// The restarts of all containers in all unfinished pods count toward the limit.
 	sharers := max(1, int(field.ValueOr(j.Spec.Parallelism, 1))*(len(spec.InitContainers)+len(spec.Containers)))
 	for _, c := range spec.Containers {

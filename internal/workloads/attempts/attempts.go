@@ -6,8 +6,24 @@ package attempts
 
 import (
 	"cmp"
+	"math"
 	"slices"
+
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
 )
+
+// RestartShare returns one pod's share of the backoffLimit: if each pod that runs at once has that many restarts, the
+// Job fails. It returns math.MaxInt if restarts do not count.
+func RestartShare(s *job.Spec) int {
+	if s.Template.Spec.RestartPolicy != pod.RestartOnFailure || s.BackoffLimit == nil {
+		return math.MaxInt
+	}
+	atOnce := max(1, min(field.ValueOr(s.Parallelism, 1), field.ValueOr(s.Completions, math.MaxInt32)))
+	return int((podrules.FatalRestarts(*s.BackoffLimit)-1)/atOnce + 1)
+}
 
 // A Count holds the restarts of one container in the pods of a Job, or of one completion index. The
 // zero value has no restarts.

@@ -1,0 +1,4 @@
+apiVersion: jobsim.dev/v1alpha1
+kind: Workload
+rules:
+- run: fail, 30% fail, succeed after 5m
