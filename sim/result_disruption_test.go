@@ -175,6 +175,38 @@ func TestRunsNameTheirDisruption(t *testing.T) {
 	}
 }
 
+// Each change hits a pod one second into a container start that takes two.
+func TestARunThatWasStillStartingNamesItsDisruption(t *testing.T) {
+	preempt := func(c *sim.Cluster, _ string) error {
+		return c.Create(job.New("urgent", "app:1").WithPriorityClassName("high"))
+	}
+	drainAfter := func(c *sim.Cluster, name string) error {
+		return errors.Join(c.RunFor(time.Minute), c.EvictByAPI("default", name))
+	}
+	for name, test := range map[string]struct {
+		run    string
+		change func(c *sim.Cluster, pod string) error
+		want   string
+	}{
+		"a preemption": {"hang", preempt, "137 PreemptionByScheduler"},
+		"a deletion":   {"hang", func(c *sim.Cluster, name string) error { return c.DeletePod("default", name, nil) }, "137 "},
+		"a StartError": {"commandNotFound x", drainAfter, "128 "},
+		"a reboot": {"hang", func(c *sim.Cluster, name string) error {
+			return errors.Join(c.RebootNode("a"), drainAfter(c, name))
+		}, "255 "},
+	} {
+		c := newCluster(t, sim.Config{
+			Workload: workload.MustParseRun(test.run), PriorityClasses: lowAndHigh,
+			Nodes: []sim.Node{{Name: "a", Pods: 1}}, Latency: sim.Latency{Start: 2 * time.Second},
+		}, job.New("main", "app:1").WithBackoffLimit(0))
+		require.NoError(t, c.RunFor(time.Second))
+		require.NoError(t, test.change(c, c.PodOf("default", "main", 1).Name), name)
+		require.NoError(t, c.RunFor(time.Hour))
+		first := c.Result("default", "main").Runs[0]
+		assert.Equal(t, test.want, fmt.Sprint(first.ExitCode, " ", first.Disruption), name)
+	}
+}
+
 func TestDisruptionInJSON(t *testing.T) {
 	text, err := json.Marshal([]sim.ContainerRun{{Disruption: "PreemptionByScheduler"}, {}})
 	require.NoError(t, err)

@@ -210,3 +210,33 @@ func TestKubeletRemovesWhatHasEnded(t *testing.T) {
 		assert.True(t, apierrors.IsNotFound(err), "%v", err)
 	})
 }
+
+// The server's pod is evicted or deleted, so that its Job and its budgets see the disruption.
+func TestKubeletDisruptsTheServersPod(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := server(piPod())
+		start(t, c, sim.Config{Workload: workload.MustParseRun("deleted after 1m")})
+		time.Sleep(59 * time.Second)
+		assert.Equal(t, corev1.PodRunning, get(t, c).Status.Phase)
+		time.Sleep(2 * time.Second)
+		_, err := c.CoreV1().Pods("default").Get(t.Context(), "pi", metav1.GetOptions{})
+		assert.True(t, apierrors.IsNotFound(err), err)
+	})
+	synctest.Test(t, func(t *testing.T) {
+		c, begin := server(piPod()), time.Now()
+		var evictions []time.Duration
+		c.PrependReactor("create", "pods", func(a clienttesting.Action) (bool, kruntime.Object, error) {
+			if a.GetSubresource() != "eviction" {
+				return false, nil, nil
+			}
+			if evictions = append(evictions, time.Since(begin)); len(evictions) < 3 {
+				return true, nil, apierrors.NewTooManyRequests("a budget refuses", 0)
+			}
+			return true, nil, nil
+		})
+		start(t, c, sim.Config{Workload: workload.MustParseRun("drained after 1m")})
+		time.Sleep(time.Hour)
+		assert.Equal(t, corev1.PodRunning, get(t, c).Status.Phase, "only the server deletes the pod")
+		assert.Equal(t, []time.Duration{60 * time.Second, 65 * time.Second, 70 * time.Second}, evictions)
+	})
+}

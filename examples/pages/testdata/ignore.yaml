@@ -24,4 +24,4 @@ spec:
 apiVersion: jobsim.dev/v1alpha1
 kind: Workload
 rules:
-- run: succeed after 90s
+- run: drained after 30s, succeed after 90s

@@ -3,8 +3,10 @@ package main
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
+	"net/http"
 	"os"
 	"strings"
 	"testing"
@@ -12,6 +14,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
@@ -165,6 +168,39 @@ func TestServerAgreesWithPrepare(t *testing.T) {
 				assert.Equal(t, summary(want), summary(got))
 				assert.Equal(t, want.Runs, got.Runs)
 			}
+		})
+	}
+}
+
+func TestAWorkloadDisruptsThePod(t *testing.T) {
+	const budget = `{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: keep}, spec: {minAvailable: 1, selector: {}}}`
+	for _, test := range []struct {
+		word      string
+		hasBudget bool
+		want      string // the pod's reason, its DisruptionTarget, and whether it is being deleted
+	}{
+		{"preempted", false, "Terminated/TerminationByKubelet/false"},
+		{"evicted", false, "Evicted/TerminationByKubelet/false"},
+		{"drained", false, "/EvictionByEvictionAPI/true"},
+		{"drained", true, "//false"},
+		{"deleted", true, "//true"},
+	} {
+		inBubble(t, test.word+" after 1m, hang", func(t *testing.T, b bubbled) {
+			if test.hasBudget {
+				b.send(http.MethodPost, "/apis/policy/v1/namespaces/default/poddisruptionbudgets", budget)
+			}
+			b.send(http.MethodPost, jobsPath, strings.Replace(jobManifest("backoffLimit: 0,", opaque), "template: {", "template: {metadata: {finalizers: [example.com/keep]}, ", 1))
+			b.advance("for=2m")
+			var pods corev1.PodList
+			require.NoError(t, json.Unmarshal(b.send(http.MethodGet, "/api/v1/namespaces/default/pods", "").Body.Bytes(), &pods))
+			require.Len(t, pods.Items, 1)
+			p, target := pods.Items[0], ""
+			for _, c := range p.Status.Conditions {
+				if c.Type == corev1.DisruptionTarget {
+					target = c.Reason
+				}
+			}
+			assert.Equal(t, test.want, fmt.Sprintf("%s/%s/%t", p.Status.Reason, target, p.DeletionTimestamp != nil), test.word)
 		})
 	}
 }

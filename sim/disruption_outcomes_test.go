@@ -1,0 +1,144 @@
+package sim_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/policy"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+// lineOrMapping parses a line, or the mapping of a rule's run.
+func lineOrMapping(t *testing.T, run string) workload.Workload {
+	if !strings.HasPrefix(run, "{") {
+		return workload.MustParseRun(run)
+	}
+	w, err := workload.Parse("row", []byte("apiVersion: jobsim.dev/v1alpha1\nkind: Workload\nrules: [{run: "+run+"}]"))
+	require.NoError(t, err)
+	return w
+}
+
+func TestDisruptionsMeetFailurePolicies(t *testing.T) {
+	onDisruption := func(action job.PodFailurePolicyAction) job.PodFailurePolicyRule {
+		return job.PodFailurePolicyRule{Action: action, OnPodConditions: ignoresDisruption.OnPodConditions}
+	}
+	onCodes := func(action job.PodFailurePolicyAction, op job.ExitCodesOperator, codes ...int32) job.PodFailurePolicyRule {
+		return job.PodFailurePolicyRule{Action: action, OnExitCodes: &job.PodFailurePolicyOnExitCodes{Operator: op, Values: codes}}
+	}
+	ignore := ignoresDisruption
+	plain := job.New("train", "train:1").WithBackoffLimit(0)
+	spot := plain.WithPodFailurePolicy(ignore)
+	restarts := plain.WithRestartPolicy(pod.RestartOnFailure)
+	indexed := job.New("train", "train:1").WithCompletionMode(job.Indexed).WithCompletions(3).WithParallelism(3)
+	for _, row := range []struct {
+		job       *job.Job
+		run, want string // the reason, the pods and the counted failures
+		least     time.Duration
+	}{
+		{spot.WithCompletions(4).WithParallelism(2), "drained after 30s x2, succeed after 90s", "CompletionsReached 6 0", 0},
+		{plain, "drained after 30s, succeed after 90s", "BackoffLimitExceeded 1 1", 0},
+		{spot, "preempted after 1m x3, succeed after 10m", "CompletionsReached 4 0", 14*time.Minute + 11*time.Second},
+		{spot, "evicted after 1m, succeed", "CompletionsReached 2 0", 0},
+		{spot, "deleted after 1m, succeed", "BackoffLimitExceeded 1 1", 0},
+		{spot, "exit 143 after 1m, succeed", "BackoffLimitExceeded 1 1", 0},
+		{plain.WithBackoffLimit(6).WithPodFailurePolicy(onCodes(job.ActionFailJob, job.ExitCodesIn, 42), ignore),
+			"preempted after 1m, exit 42 after 10s", "PodFailurePolicy 2 1", 0},
+		{plain.WithBackoffLimit(6).WithPodFailurePolicy(onCodes(job.ActionFailJob, job.ExitCodesIn, 137, 143), ignore),
+			"drained after 1m, succeed", "PodFailurePolicy 1 1", 0},
+		{indexed.WithBackoffLimitPerIndex(0).WithPodFailurePolicy(ignore), "preempted after 1m, succeed", "CompletionsReached 6 0", 0},
+		{restarts.WithBackoffLimit(1), "evicted after 1m, succeed", "CompletionsReached 2 1", 0},
+		{spot.WithActiveDeadlineSeconds(300), "preempted after 2m", "DeadlineExceeded 3 1", 0},
+		{spot.WithCompletions(4).WithParallelism(2), "drained after 30s, succeed after 90s", "CompletionsReached 5 0", 3 * time.Minute},
+		{plain.WithCompletions(12).WithParallelism(3).WithBackoffLimit(6).WithPodFailurePolicy(onCodes(job.ActionFailJob, job.ExitCodesIn, 42), ignore),
+			"evicted after 10s x3, exit 42 after 5s", "PodFailurePolicy 6 3", 0},
+		{plain.WithBackoffLimit(1).WithPodFailurePolicy(onDisruption(job.ActionCount)), "preempted after 1m x2, succeed", "BackoffLimitExceeded 2 2", 0},
+		{plain.WithBackoffLimit(6).WithPodFailurePolicy(onDisruption(job.ActionFailJob)), "drained after 1m, succeed", "PodFailurePolicy 1 1", 0},
+		{plain.WithBackoffLimit(1).WithPodFailurePolicy(onDisruption(job.ActionFailJob)), "deleted after 1m, succeed", "CompletionsReached 2 1", 0},
+		{plain.WithPodFailurePolicy(onCodes(job.ActionIgnore, job.ExitCodesIn, 143)), "deleted after 1m x3, succeed", "CompletionsReached 4 0", 0},
+		{plain.WithBackoffLimit(6).WithPodFailurePolicy(onCodes(job.ActionFailJob, job.ExitCodesNotIn, 1)), "fail, preempted after 1m, succeed", "PodFailurePolicy 2 2", 0},
+		{indexed.WithBackoffLimitPerIndex(2).WithPodFailurePolicy(onDisruption(job.ActionFailIndex)),
+			`{indexes: {1: evicted after 1m, "*": succeed after 5m}}`, "FailedIndexes 3 1", 5 * time.Minute},
+		{indexed.WithBackoffLimitPerIndex(0).WithPodFailurePolicy(ignore), `{indexes: {1: preempted after 1m x2, "*": succeed after 40m}}`, "CompletionsReached 5 0", 42 * time.Minute},
+		{indexed.WithBackoffLimitPerIndex(1), `{indexes: {1: deleted after 1m x2, "*": succeed after 40m}}`, "FailedIndexes 4 2", 40 * time.Minute},
+		{spot.WithBackoffLimit(1), "fail, 100% preempted after 1m..1h x2, succeed after 2h", "CompletionsReached 4 1", 2 * time.Hour},
+		{restarts.WithBackoffLimit(2), "fail, evicted after 1m, fail, succeed", "CompletionsReached 2 1", 0},
+		{restarts.WithBackoffLimit(2), "fail x2, preempted after 1m, succeed", "BackoffLimitExceeded 1 1", 0},
+		{restarts.WithBackoffLimit(2), "preempted after 1m, fail x2, succeed", "BackoffLimitExceeded 2 2", 0},
+		{restarts, "deleted after 1m, succeed", "BackoffLimitExceeded 1 1", 0},
+		{restarts.WithBackoffLimit(2), "drained after 1m x2, fail, succeed", "CompletionsReached 3 2", 0},
+		{spot.WithSidecar("proxy", "proxy:1"), "afterInit preempted after 1m, succeed after 10m", "CompletionsReached 2 0", 11 * time.Minute},
+		{spot.WithSidecar("proxy", "proxy:1"), "evicted after 1m x2", "CompletionsReached 3 0", 2 * time.Minute},
+		{spot.WithInitContainer("fetch", "fetch:1"), "drained after 1m, succeed after 10m", "CompletionsReached 2 0", 21 * time.Minute},
+		{spot.WithInitContainer("fetch", "fetch:1"), "afterInit evicted after 1m x2, succeed", "CompletionsReached 3 0", 2 * time.Minute},
+		{spot.WithContainer("helper", "helper:1"), "drained after 1m, succeed after 5m", "CompletionsReached 2 0", 6 * time.Minute},
+		{spot, `{sequence: [drained after 1m, succeed after 1h], onTerm: {after: 10s, exitCode: 0}}`, "CompletionsReached 1 0", 70 * time.Second},
+		{plain, `{sequence: [deleted after 1m, succeed after 1h], onTerm: {after: 10s, exitCode: 0}}`, "BackoffLimitExceeded 1 1", 70 * time.Second},
+		{plain.WithBackoffLimit(6).WithPodFailurePolicy(onCodes(job.ActionFailJob, job.ExitCodesIn, 137), ignore),
+			`{sequence: [evicted after 1m, succeed], onTerm: {after: 10s, exitCode: 1}}`, "PodFailurePolicy 1 1", 62 * time.Second},
+		{plain.WithBackoffLimit(1).WithPodReplacementPolicy(job.ReplaceFailed), `{sequence: [deleted after 1m, succeed after 1m], onTerm: {after: 20s, exitCode: 1}}`,
+			"CompletionsReached 2 1", 150 * time.Second},
+		{spot.WithParallelism(3), "drained after 1m, succeed after 5m", "CompletionsReached 4 0", 6 * time.Minute},
+		{spot.WithSidecar("proxy", "proxy:1"), `{containers: {proxy: "preempted after 1h", "*": succeed after 10m}}`, "CompletionsReached 1 0", 10 * time.Minute},
+		{spot, "preempted, succeed", "CompletionsReached 2 0", 0},
+		{indexed.WithBackoffLimitPerIndex(0).WithPodFailurePolicy(ignore),
+			`{indexes: {1: preempted after 90m x1, "*": succeed after 3h checkpoint 1h}}`, "CompletionsReached 4 0", 210 * time.Minute},
+	} {
+		r, err := sim.RunJob(row.job, lineOrMapping(t, row.run))
+		require.NoError(t, err, row.run)
+		assert.Equal(t, row.want, fmt.Sprint(r.Reason, " ", r.Pods, " ", r.Failed), row.run)
+		assert.GreaterOrEqual(t, r.Duration, row.least, row.run)
+	}
+}
+
+// The first replacement starts after a back-off of 10s, and the controller needs a second to see a success.
+func TestDisruptionsSaveCheckpoints(t *testing.T) {
+	for run, want := range map[string]string{
+		"preempted after 90m, succeed after 3h checkpoint 1h":                       "3h30m11s with 2 pods",
+		"fail after 90m, succeed after 3h checkpoint 1h":                            "4h30m11s with 2 pods",
+		"preempted after 90m checkpoint 45m, succeed after 3h checkpoint 1h":        "3h0m11s with 2 pods",
+		"preempted after 2h x3, succeed after 3h checkpoint 10m":                    "3h0m11s with 2 pods",
+		"drained after 3h, succeed after 3h checkpoint 1h":                          "3h0m1s with 1 pods",
+		"drained after 3h, succeed after 3h checkpoint 1h saving 5m":                "4h0m11s with 2 pods",
+		"preempted after 2h, succeed after 1h":                                      "3h0m11s with 2 pods",
+		"preempted after 90m until 1h, succeed after 3h checkpoint 1h":              "3h30m11s with 2 pods",
+		"{sequence: [evicted after 1m, succeed after 1h checkpoint 1h], after: 2h}": "3h1m11s with 2 pods",
+	} {
+		c := newCluster(t, sim.Config{Workload: lineOrMapping(t, run)}, job.New("train", "train:1"))
+		require.NoError(t, c.Run())
+		r := c.Result("default", "train")
+		assert.Equal(t, want, fmt.Sprint(r.Duration, " with ", r.Pods, " pods"), run)
+		assert.Empty(t, c.Unused(), run)
+	}
+}
+
+func TestABudgetHoldsBackADrainedPod(t *testing.T) {
+	budget := &policy.PodDisruptionBudget{
+		Name: "keep", Spec: policy.BudgetSpec{Selector: &jobsim.LabelSelector{}, MinAvailable: &policy.PodCount{Value: 1}},
+	}
+	cfg := sim.Config{Workload: workload.MustParseRun("drained after 1m, succeed"), Policies: []policy.Object{budget}}
+	c := newCluster(t, cfg, job.New("train", "train:1"))
+	assert.ErrorAs(t, c.Run(), new(*sim.IdleError))
+	r := c.Result("default", "train")
+	assert.Equal(t, 1, r.Active)
+	assert.Contains(t, r.String(), "disruption budget")
+}
+
+func TestACriticalPodCannotBeEvicted(t *testing.T) {
+	critical := job.New("train", "train:1").WithPriorityClassName("system-cluster-critical")
+	_, err := sim.RunJob(critical, workload.MustParseRun("evicted after 1m, succeed"))
+	assert.ErrorContains(t, err, "a kubelet does not evict critical pods; use drained or preempted")
+	for _, word := range []string{"drained", "preempted"} {
+		r, err := sim.RunJob(critical, workload.MustParseRun(word+" after 1m, succeed"))
+		require.NoError(t, err)
+		assert.Equal(t, 2, r.Pods, word)
+	}
+}
