@@ -24,7 +24,7 @@ var ranks = []struct {
 	{"by phase", by(func(p *pod.Pod) int { return count(p.Status.Phase == pod.Running) })},
 	{"ready", by(func(p *pod.Pod) int { return count(p.IsReady()) })},
 	{"for how long ready", by(func(p *pod.Pod) int { return -seconds(readySince(p)) })},
-	{"by restarts", by(func(p *pod.Pod) int { return -restarts(p) })},
+	{"by restarts", func(a, b *pod.Pod) int { return slices.Compare(restarts(b), restarts(a)) }},
 	{"by age", by(func(p *pod.Pod) int { return -seconds(p.CreationTimestamp) })},
 }
 
@@ -54,12 +54,18 @@ func readySince(p *pod.Pod) time.Time {
 	return time.Time{}
 }
 
-func restarts(p *pod.Pod) int {
-	most := int32(0)
-	for i := range p.Status.ContainerStatuses {
-		most = max(most, p.Status.ContainerStatuses[i].RestartCount)
+// restarts returns the highest restart count among the regular containers, and then among the sidecars.
+func restarts(p *pod.Pod) []int32 {
+	var regular, sidecars int32
+	for _, c := range p.Status.ContainerStatuses {
+		regular = max(regular, c.RestartCount)
 	}
-	return int(most)
+	for _, c := range p.Status.InitContainerStatuses {
+		if p.Spec.HasSidecar(c.Name) {
+			sidecars = max(sidecars, c.RestartCount)
+		}
+	}
+	return []int32{regular, sidecars}
 }
 
 // removalMutations returns two mutations for each criterion in ranks: one reverses the criterion, and

@@ -135,6 +135,16 @@ func TestDeadlineStatus(t *testing.T) {
 	assert.Equal(t, "spec.activeDeadlineSeconds: the pod was active for 10s, and its deadline is 10s", r.why[0].String())
 }
 
+func TestDeadlineCountsFromTheStartOnANode(t *testing.T) {
+	p := withDeadline(onePod(pod.RestartNever), 10)
+	p.CreationTimestamp = epoch
+	r := newRunner(t, p, script{run: hangs("main")})
+	r.now = sec(300) // the pod has waited for room
+	r.play()
+	assert.Equal(t, sec(310), r.now)
+	assert.Equal(t, "DeadlineExceeded", p.Status.Reason)
+}
+
 func TestWhyAPodEnded(t *testing.T) {
 	tests := []struct {
 		pod    *pod.Pod
