@@ -229,7 +229,7 @@ func TestKubeletDisruptsTheServersPod(t *testing.T) {
 			if a.GetSubresource() != "eviction" {
 				return false, nil, nil
 			}
-			if evictions = append(evictions, time.Since(begin)); len(evictions) < 3 {
+			if evictions = append(evictions, time.Since(begin).Truncate(time.Second)); len(evictions) < 3 {
 				return true, nil, apierrors.NewTooManyRequests("a budget refuses", 0)
 			}
 			return true, nil, nil
