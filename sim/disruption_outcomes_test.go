@@ -132,6 +132,12 @@ func TestABudgetHoldsBackADrainedPod(t *testing.T) {
 	assert.Contains(t, r.String(), "disruption budget")
 }
 
+func TestAPreemptedPodThatExitsWithZeroIsExplained(t *testing.T) {
+	r, err := sim.RunJob(job.New("train", "train:1"), lineOrMapping(t, "{do: preempted after 1m, onTerm: {exitCode: 0}}"))
+	require.NoError(t, err)
+	assert.Contains(t, r.String(), "counted as succeeded, although it was preempted after 1m. It exited 0 after SIGTERM")
+}
+
 func TestACriticalPodCannotBeEvicted(t *testing.T) {
 	critical := job.New("train", "train:1").WithPriorityClassName("system-cluster-critical")
 	_, err := sim.RunJob(critical, workload.MustParseRun("evicted after 1m, succeed"))
