@@ -5,17 +5,21 @@ import (
 	"errors"
 	"os"
 	"os/signal"
+	"slices"
 	"syscall"
 )
 
-// SIGPIPE is syscall.SIGPIPE, which js/wasm does not declare.
-const SIGPIPE = syscall.Signal(13)
+// SIGPIPE and sighup are the signals of package syscall, which js/wasm does not declare.
+const SIGPIPE, sighup = syscall.Signal(13), syscall.Signal(1)
 
-// UntilInterrupt returns a context that is canceled by the first SIGINT or SIGTERM, or by the
+// StopSignals lists the signals that stop a command. It lacks SIGHUP if that is ignored, as under nohup.
+var StopSignals = append(slices.DeleteFunc([]os.Signal{sighup}, signal.Ignored), os.Interrupt, syscall.SIGTERM, syscall.SIGQUIT)
+
+// UntilInterrupt returns a context that is canceled by the first of [StopSignals], or by the
 // returned function. Once the context is canceled, a signal ends the program again. A command
 // should use it only while it polls the context, not while it blocks on input or output.
 func UntilInterrupt(ctx context.Context) (context.Context, context.CancelFunc) {
-	return UntilSignal(ctx, os.Interrupt, syscall.SIGTERM)
+	return UntilSignal(ctx, StopSignals...)
 }
 
 // UntilSignal is like UntilInterrupt for the given signals.
