@@ -108,3 +108,18 @@ func TestAFileThatIsKeptOutOfGitChangesNoVerdict(t *testing.T) {
 		})
 	}
 }
+
+func TestAPatchForADeploymentHidesNoInvalidJob(t *testing.T) {
+	withAndWithoutKustomize(t, func(t *testing.T, _ bool) {
+		sound := digestWith("", "activeDeadlineSeconds: 3600,", "")
+		for manifest, want := range map[string]int{sound: 0, strings.Replace(sound, "restartPolicy: Never,", "", 1): 2} {
+			clitest.InRepository(t, files{
+				"base/job.yaml": manifest, "base/kustomization.yaml": "resources: [job.yaml]",
+				"prod/kustomization.yaml": plainOverlay + "secretGenerator: [{name: login, envs: [secrets.env]}]\n" +
+					"patches: [{target: {kind: Deployment}, patch: '- {op: add, path: /spec/replicas, value: 2}'}]",
+			})
+			status, output := outcomeOf(lintAll)
+			assert.Equal(t, want, status, output)
+		}
+	})
+}
