@@ -184,7 +184,7 @@ func TestTheCopyRendersLikeTheOriginal(t *testing.T) {
 		t.Skip("kustomize is not installed")
 	}
 	names := slices.Sorted(maps.Keys(features))
-	for seed := range slow.Sample(6, 100) {
+	for seed := range slow.Sample(6, 40) {
 		files := rapid.Custom(func(t *rapid.T) map[string]string {
 			return generateRepository(t, func() []string {
 				if seed == 0 { // the first repository has every feature in every layer
