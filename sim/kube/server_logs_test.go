@@ -140,3 +140,52 @@ func TestDeprecatedWatchPaths(t *testing.T) {
 		w.Stop()
 	}
 }
+
+func TestLogWithoutAContainersName(t *testing.T) {
+	k, c := serve(t, workload.MustParseRun(`afterInit succeed after 1m saying "done"`))
+	pods := c.CoreV1().Pods("default")
+	fetch := corev1.Container{Name: "fetch", Image: "busybox", Command: []string{"sh", "-c", "echo fetching; sleep 30"}}
+	proxy := corev1.Container{Name: "proxy", Image: "busybox", Command: []string{"sh", "-c", "echo proxying; sleep infinity"}}
+	proxy.RestartPolicy = new(corev1.ContainerRestartPolicyAlways)
+	main, upload := corev1.Container{Name: "main", Image: "app"}, corev1.Container{Name: "upload", Image: "app"}
+	for name, spec := range map[string]corev1.PodSpec{
+		"alone":   {Containers: []corev1.Container{main}},
+		"init":    {InitContainers: []corev1.Container{fetch}, Containers: []corev1.Container{main}},
+		"sidecar": {InitContainers: []corev1.Container{proxy}, Containers: []corev1.Container{main}},
+		"several": {InitContainers: []corev1.Container{fetch}, Containers: []corev1.Container{main, upload}},
+		"unbound": {InitContainers: []corev1.Container{fetch}, Containers: []corev1.Container{main}, SchedulerName: "absent"},
+	} {
+		spec.RestartPolicy = corev1.RestartPolicyNever
+		must(pods.Create(ctx, &corev1.Pod{ObjectMeta: metaNamed(name), Spec: spec}, metav1.CreateOptions{}))
+	}
+	// log returns the status code, and the log or the error.
+	log := func(pod string, opts corev1.PodLogOptions) string {
+		var code int
+		result := pods.GetLogs(pod, &opts).Do(ctx).StatusCode(&code)
+		if err := result.Error(); err != nil {
+			return fmt.Sprint(code, " ", err)
+		}
+		return fmt.Sprint(code, " ", string(must(result.Raw())))
+	}
+	require.NoError(t, k.RunFor(10*time.Second))
+	assert.Equal(t, `400 container "main" in pod "init" is waiting to start: PodInitializing`, log("init", corev1.PodLogOptions{}))
+
+	require.NoError(t, k.RunFor(time.Hour))
+	for _, c := range []struct{ pod, container, want string }{
+		{"alone", "", "200 done\n"},
+		{"init", "", "200 done\n"},
+		{"init", "main", "200 done\n"},
+		{"init", "fetch", "200 fetching\n"},
+		{"init", "other", "400 container other is not valid for pod init"},
+		{"sidecar", "", "200 done\n"},
+		{"sidecar", "proxy", "200 proxying\n"},
+		{"several", "", "400 a container name must be specified for pod several, choose one of: [fetch main upload]"},
+		{"unbound", "", "204 "},
+		{"unbound", "fetch", "204 "},
+		{"unbound", "other", "400 container other is not valid for pod unbound"},
+	} {
+		for _, follow := range []bool{false, true} {
+			assert.Equal(t, c.want, log(c.pod, corev1.PodLogOptions{Container: c.container, Follow: follow}), "%s/%s", c.pod, c.container)
+		}
+	}
+}

@@ -1,13 +1,11 @@
 package kubelets
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/jobsim/jobsim/internal/text/legible"
-	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/memsize"
 	"github.com/jobsim/jobsim/sim/internal/store"
@@ -85,13 +83,13 @@ func splitLines(output []string) []string {
 }
 
 // Log returns the lines of a container's latest or previous run, and the time of each line. The
-// container name may be empty if the pod has only one container. The caller must not modify the
-// slices.
+// container name may be empty if the pod has only one regular container. The caller must not modify
+// the slices.
 func (k *Kubelets) Log(r *store.Pod, container string, previous bool) (lines []string, times []time.Duration, err error) {
 	p := r.Get()
-	index, err := findContainer(p, container)
+	index, err := podrules.LogContainer(p, container)
 	if err != nil {
-		return nil, nil, err
+		return nil, nil, apiserver.BadRequest(err.Error())
 	}
 	run, err := p.LogRun(p.Spec.Container(index).Name, previous)
 	if err != nil {
@@ -105,27 +103,4 @@ func (k *Kubelets) Log(r *store.Pod, container string, previous bool) (lines []s
 		}
 	}
 	return nil, nil, nil
-}
-
-// findContainer returns the index of the named container, counting init containers first.
-func findContainer(p *pod.Pod, name string) (int, error) {
-	inits, regular := containerNames(p.Spec.InitContainers), containerNames(p.Spec.Containers)
-	if name != "" {
-		if i := slices.Index(append(inits, regular...), name); i >= 0 {
-			return i, nil
-		}
-		return 0, apiserver.BadRequest(fmt.Sprintf("container %s is not valid for pod %s", name, p.Name))
-	}
-	if len(inits)+len(regular) == 1 {
-		return 0, nil
-	}
-	message := fmt.Sprintf("a container name must be specified for pod %s, choose one of: %v", p.Name, regular)
-	if len(inits) > 0 {
-		message += fmt.Sprintf(" or one of the init containers: %v", inits)
-	}
-	return 0, apiserver.BadRequest(message)
-}
-
-func containerNames(containers []pod.Container) []string {
-	return legible.Each(containers, func(c pod.Container) string { return c.Name })
 }

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/kube/internal/storage"
@@ -106,14 +107,16 @@ func (l *logReader) isFull() bool { return l.opts.LimitBytes != nil && l.bytes =
 // log serves pods/log. The response is empty if the pod has no node yet.
 func (r *request) log() (*response, error) {
 	var opts corev1.PodLogOptions
-	o, missing := r.existing()
+	_, missing := r.existing()
 	if err := cmp.Or(r.logOptions(&opts), validateLogOptions(&opts), validateSince(&opts), missing); err != nil {
 		return nil, err
 	}
-	spec := o.(*corev1.Pod).Spec
-	named := slices.ContainsFunc(slices.Concat(spec.InitContainers, spec.Containers), func(c corev1.Container) bool { return c.Name == opts.Container })
-	implied := opts.Container == "" && len(spec.Containers) == 1
-	if spec.NodeName == "" && (named || implied) {
+	p := r.store.Sim().Pod(r.key.Namespace, r.key.Name)
+	index, err := podrules.LogContainer(p, opts.Container)
+	if err != nil {
+		return nil, badRequest(err)
+	}
+	if p.Spec.NodeName == "" {
 		empty := plain("text/plain", "")
 		empty.code = http.StatusNoContent
 		return empty, nil
@@ -126,14 +129,13 @@ func (r *request) log() (*response, error) {
 	if err != nil || !opts.Follow || opts.Previous {
 		return plain("text/plain", string(text)), err
 	}
-	return r.follow(l, cmp.Or(opts.Container, spec.Containers[0].Name), text), nil
+	return r.follow(l, p, p.Spec.Container(index).Name, text), nil
 }
 
 // follow serves a log request with follow=true. The response streams unsent, which is the log so far, and then each new
 // line until the container exits or restarts.
-func (r *request) follow(l *logReader, container string, unsent []byte) *response {
+func (r *request) follow(l *logReader, followed *pod.Pod, container string, unsent []byte) *response {
 	c := r.store.Sim()
-	followed := c.Pod(l.pod.Namespace, l.pod.Name)
 	// LogRun identifies one start of the container. It cannot fail here, because the log has just been read.
 	run, _ := followed.LogRun(container, false)
 	ended, end := context.WithCancel(context.Background())
