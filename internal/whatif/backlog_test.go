@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/sim"
@@ -41,4 +42,15 @@ func TestRunsThatOverlapFreelyNeedNoSimulation(t *testing.T) {
 
 	in.Config.Nodes = []sim.Node{{Name: "a", Pods: 1}}
 	assert.True(t, in.Subject().laterRuns().fallsBehind)
+}
+
+func TestLaterRunsReportProgress(t *testing.T) {
+	calls := 0
+	search := searchOf("hang")
+	search.Progress = func(int) { calls++ }
+	r, err := taking(hourly(pay), 3*time.Hour).Explore(t.Context(), search, nil)
+	require.NoError(t, err)
+	calls = 0
+	assert.Len(t, r.subject.simulatedRuns().slots, 7*24)
+	assert.Equal(t, 1, calls)
 }
