@@ -1,17 +1,26 @@
 package lintcmd
 
 import (
+	"fmt"
+
 	"github.com/jobsim/jobsim/internal/cli/cmdfindings"
 	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // lintHelp returns the long help of jobsim lint, with a line for each rule.
 func lintHelp() string {
-	return `Finds Job and CronJob settings that are valid but unlikely to work as intended. An error
+	text := `Finds Job and CronJob settings that are valid but unlikely to work as intended. An error
 means that the Job will misbehave; a note may be intended. A Job is checked with
 the objects that are deployed with it, such as the rest of its Helm chart.
-
-` + cmdfindings.RuleTable + `
+`
+	for _, group := range cmdfindings.RuleGroups {
+		text += "\n" + group.Heading + ":\n"
+		for _, rule := range group.Rules {
+			summary := cmdfindings.RuleSummaries[rule]
+			text += fmt.Sprintf("  %-25s %-6s %s\n", rule, summary.Level, summary.Text)
+		}
+	}
+	return text + `
 The rules in full: ` + cmdfindings.LintDocsURL + `
 
 Container run times come from a Workload, --do, the annotation jobsim.dev/run-time, or
