@@ -20,6 +20,7 @@ func TestScalars(t *testing.T) {
 		{`~`, `null`, "null"},
 		{``, `null`, "nothing is null"},
 		{`""`, `""`, "but an empty string is one"},
+		{`"<a&b> \"é\" \\ \n \x01"`, `"<a&b> \"é\" \\ \n \u0001"`, "JSON escapes only what it must"},
 		{`10`, `10`, "a number"},
 		{`010`, `8`, "a leading zero makes it octal"},
 		{`08`, `8`, "unless it cannot be: then it is a float"},
