@@ -114,9 +114,6 @@ func TestIndependentDocuments(t *testing.T) {
 }
 
 func TestMissingSeparatorIsNamed(t *testing.T) {
-	in, err := folderWith(t, map[string]string{"two.yaml": validJob + editedJob("busybox", "alpine")}).Files("two.yaml")
-	require.NoError(t, err)
-	require.Len(t, in.Objects, 1)
-	assert.Equal(t, "other", in.Objects[0].GetObjectMeta().Name)
-	assert.Equal(t, []string{`two.yaml:13: Job other: duplicate field "kind": only the last object is read; is a --- missing before it?`}, in.Summary())
+	_, err := folderWith(t, map[string]string{"two.yaml": validJob + editedJob("busybox", "alpine")}).Files("two.yaml")
+	assert.EqualError(t, err, "two.yaml:12: a second object begins here, but the separator is missing; add a line with --- before this line")
 }
