@@ -32,6 +32,8 @@ func TestAnInvalidImageNameNeverStarts(t *testing.T) {
 	for name, why := range map[string]string{
 		"app:":                "invalid reference format",
 		"app:<no value>":      "invalid reference format",
+		"“busybox”":           "invalid reference format",
+		"'app'":               "invalid reference format",
 		"app:1.0+build":       "invalid reference format",
 		"example.com/Acme/ap": "invalid reference format: repository name (Acme/ap) must be lowercase",
 	} {
@@ -40,13 +42,14 @@ func TestAnInvalidImageNameNeverStarts(t *testing.T) {
 			assert.Equal(t, &pod.ContainerStateWaiting{Reason: pod.ReasonInvalidImageName, Message: want}, lastWait(t, pullingBy(policy, name), nil))
 		}
 	}
+	assert.Equal(t, pod.ReasonInvalidImageName, lastWait(t, job.New("a", "my app"), nil).Reason)
 	r := resultOf(t, job.New("a", "app:"), workload.Succeed())
 	assert.Equal(t, sim.JobRunning, r.Status)
 	assert.Contains(t, r.String(), pod.ReasonInvalidImageName)
 }
 
 func TestAPlaceholderForAnImageRuns(t *testing.T) {
-	for _, name := range []string{"app:1", "${IMAGE}", "app:${TAG}", "fakeImage", "gcr.io/PROJECT_ID/app", "ko://github.com/Acme/app"} {
+	for _, name := range []string{"app:1", "${IMAGE}", "app:${TAG}", "fakeImage", "my_Image-1.0", "gcr.io/PROJECT_ID/app", "ko://github.com/Acme/app"} {
 		assert.Equal(t, job.Complete, resultOf(t, job.New("a", name), nil).Status, name)
 	}
 }

@@ -52,3 +52,86 @@ func TestMissingSeparatorIsNamed(t *testing.T) {
 	_, _, stderr = clitest.OnFile(t, "kind: Job\n"+clitest.JobWith("backofLimit: 1,", "", ""), "run")
 	assert.Contains(t, stderr, "did you mean backoffLimit?", "one repeated key is no second object")
 }
+
+func TestMissingSeparatorDropsNoJob(t *testing.T) {
+	first := clitest.JobWith("", "", "")
+	const (
+		configMap = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: settings}\ndata: {level: debug}\n"
+		pod       = "apiVersion: v1\nkind: Pod\nmetadata: {name: p}\nspec: {restartPolicy: Never, containers: [{name: main, image: app}]}\n"
+	)
+	second := "apiVersion: batch/v1\nkind: Job\nmetadata: {name: cleanup}\nspec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: app}]}}}\n"
+	for name, pair := range map[string][2]string{
+		"two Jobs": {first, second}, "a ConfigMap follows": {first, configMap}, "a Pod follows": {first, pod}, "a Pod is first": {pod, first},
+	} {
+		for _, command := range []string{"run in.yaml", "lint in.yaml", "lint -R .", "whatif -R . --fail-on critical"} {
+			clitest.InDirectory(t, pair[0]+pair[1])
+			status, output := outcomeOf(command)
+			assert.Equal(t, 2, status, "%s: %s", name, command)
+			assert.Contains(t, output, "in.yaml:5: a second object begins here", "%s: %s", name, command)
+
+			clitest.InDirectory(t, pair[0]+"---\n"+pair[1])
+			status, output = outcomeOf(command)
+			assert.Zero(t, status, output)
+			assert.NotRegexp(t, "separator|duplicate", output)
+		}
+	}
+
+	clitest.InDirectory(t, first+"---\n"+configMap+configMap)
+	status, output := outcomeOf("lint -R .")
+	assert.Zero(t, status, "objects of other kinds: %s", output)
+	assert.Regexp(t, `in.yaml:10: .*is a --- missing`, output)
+
+	status, stdout, stderr := clitest.OnFile(t, clitest.JobWith("completions: 1, completions: 2,", "", ""), "run")
+	assert.Zero(t, status, stderr)
+	assert.Contains(t, stderr, `duplicate field "spec.completions": the last value is used`)
+	assert.Contains(t, stdout, "2/2")
+}
+
+func TestCurlyQuotesAreNamedWhereverTheyFail(t *testing.T) {
+	job := clitest.JobWith("", "", "")
+	curlyKind := strings.Replace(job, "kind: Job", "kind: “Job”", 1)
+	curlyVersion := strings.NewReplacer("batch/v1", "“batch/v1”")
+	straighten := strings.NewReplacer("“4”", "4", "“false”", "false", "“", `"`, "”", `"`)
+	for name, c := range map[string]struct {
+		input, do string
+		status    int
+	}{
+		"kind":       {input: curlyKind, status: 2},
+		"apiVersion": {input: curlyVersion.Replace(job), status: 2},
+		"both":       {input: curlyVersion.Replace(curlyKind), status: 2},
+		"a number":   {input: clitest.JobWith("backoffLimit: “4”,", "", ""), status: 2},
+		"a boolean":  {input: clitest.JobWith("suspend: “false”,", "", ""), status: 2},
+		"a message":  {input: job, do: "fail saying “no answer”, succeed", status: 2},
+		"a program":  {input: clitest.JobWith("", "", "command: [“sh”, “-c”, “echo hello”],"), status: 1},
+		"a script":   {input: clitest.JobWith("", "", "command: [sh, -c], args: [“sleep 1”],"), status: 1},
+		"an image":   {input: jobWithImage("“busybox”"), status: 1},
+	} {
+		for _, command := range [][]string{{"run", "in.yaml"}, {"lint", "-R", "."}} {
+			withDo := func(do string) []string {
+				if do == "" {
+					return command
+				}
+				return append(command, "--do", do)
+			}
+			clitest.InDirectory(t, c.input)
+			status, stdout, stderr := clitest.Invoke(withDo(c.do)...)
+			assert.GreaterOrEqual(t, status, c.status, "%s: %s", name, command)
+			assert.Contains(t, stdout+stderr, "straight quotes", "%s: %s", name, command)
+
+			clitest.InDirectory(t, straighten.Replace(strings.Replace(c.input, "“busybox”", "busybox", 1)))
+			status, stdout, stderr = clitest.Invoke(withDo(straighten.Replace(c.do))...)
+			assert.Zero(t, status, stderr)
+			assert.NotContains(t, stdout+stderr, "quotes", "%s: %s", name, command)
+		}
+	}
+}
+
+func TestCurlyQuotesInsideAValueAreText(t *testing.T) {
+	input := clitest.JobWith("", "", "command: [sh, -c], args: ['echo “done”'], env: [{name: A, value: “a”}],")
+	clitest.InDirectory(t, strings.Replace(input, "metadata: {", "metadata: {annotations: {note: “a”}, ", 1))
+	for _, command := range [][]string{{"run"}, {"lint"}, {"whatif", "--fail-on", "critical"}, {"run", "--do", `succeed saying "“done”"`}} {
+		status, stdout, stderr := clitest.Invoke(append(command, "in.yaml")...)
+		assert.Zero(t, status, stderr)
+		assert.NotContains(t, stdout+stderr, "quotes", command)
+	}
+}

@@ -36,7 +36,7 @@ func TestMistakesInAnnotations(t *testing.T) {
 }
 
 func TestRunNotesAnInvalidImageThatItRuns(t *testing.T) {
-	for image, isNoted := range map[string]bool{"myImage": true, "app:": false, "app:1": false, "app:${TAG}": false} {
+	for image, isNoted := range map[string]bool{"myImage": true, "app:": false, "“app”": false, "app:1": false, "app:${TAG}": false} {
 		_, _, stderr := clitest.RunProgram(t, nil, jobWithImage(image))
 		assert.Equal(t, isNoted, strings.Contains(stderr, "The simulation assumes a valid image."), stderr)
 	}
