@@ -22,6 +22,18 @@ const loading = load();
 /** Whether the simulator has been downloaded and compiled. */
 export let hasLoaded = false;
 
+/**
+ * Says that a request has reached the time limit, and what to do.
+ * @param {Question} request
+ * @param {Output | undefined} partial the results so far
+ */
+function timeoutMessage(request, partial) {
+  const stopped = `Stopped after ${timeoutSeconds} seconds`;
+  if (partial) return `${stopped} without progress, so these results are incomplete. For the whole report, use the jobsim program.`;
+  const remedy = request.study ? "Use fewer pods" : 'Choose an earlier "Stop after" or fewer pods'; // a study ignores that field
+  return `${stopped}: this is too large for the page. ${remedy}, or use the jobsim program.`;
+}
+
 /** A Simulator runs one request at a time. */
 export class Simulator {
   /** @type {Worker | undefined} */
@@ -56,9 +68,9 @@ export class Simulator {
     this.#abort?.();
     const worker = (this.#worker ??= this.#startWorker(script));
     return new Promise((resolve) => {
-      const remedy = request.study ? "Use fewer pods" : 'Choose an earlier "Stop after" or fewer pods'; // a study ignores that field
-      const error = `Stopped after ${timeoutSeconds} seconds: this is too large for the page. ${remedy}, or use the jobsim program.`;
-      const startTimer = () => setTimeout(() => this.#abort?.({ error }), timeoutSeconds * 1000);
+      /** The results so far, which stay if the request is stopped. @type {Output | undefined} */
+      let partial;
+      const startTimer = () => setTimeout(() => this.#abort?.({ error: timeoutMessage(request, partial) }), timeoutSeconds * 1000);
       let timer = startTimer();
       /** @param {Output} [report] */
       const finish = (report) => {
@@ -71,12 +83,13 @@ export class Simulator {
         worker.terminate();
         worker.onerror = null;
         this.#worker = undefined;
-        finish(report);
+        finish(report && { ...partial, ...report });
       };
       worker.onmessage = ({ data }) => {
         if (data.report) return finish(data.report);
         clearTimeout(timer);
         timer = startTimer();
+        partial = data.partial ?? partial;
         showProgress?.(data.cases, data.partial);
       };
       worker.postMessage({ request, module });

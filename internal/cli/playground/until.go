@@ -78,7 +78,7 @@ func (report *Report) offerToRunFurther(c *sim.Cluster, until string) {
 	if err != nil || c.Elapsed() < limit || isOver {
 		return
 	}
-	report.Explanation += "\n" + cmdinput.UntilField + " ended the simulation at " + legible.ShortDuration(limit) + "."
+	report.Explanation += "\n" + cmdinput.UntilField + " ended the simulation at " + strings.TrimSpace(until) + "."
 	if n := stuckJobs(c); n > 0 {
 		subject := "the Job"
 		if n > 1 {

@@ -125,3 +125,62 @@ func testTimeout(p playground) {
 	p.followInput(url.Values{"manifest": {cronJobAt("* * * * *")}, "until": {"7d"}})
 	assert.Regexp(p, `^Stopped after 30 seconds.*an earlier "Stop after"`, p.text("error"))
 }
+
+// testTimeoutKeepsRows lets the time limit expire as soon as "What if?" has rows.
+func testTimeoutKeepsRows(p playground) {
+	p.do(evaluate(`window.realSetTimeout = setTimeout;
+		window.setTimeout = (f, ms) => ms === 30000 && document.querySelector("#rows button") ? queueMicrotask(f) : realSetTimeout(f, ms)`))
+	defer p.do(evaluate(`window.setTimeout = realSetTimeout`))
+	p.follow("#example=forbid&view=whatif")
+	assert.Regexp(p, "^Stopped after 30 seconds without progress, so these results are incomplete", p.text("summary"))
+	assert.Regexp(p, `(?s)CronJob backup, undisturbed.*\(drain\)`, p.text("rows"))
+	screenshot(p.T, p.tab, "playground-timeout-with-rows")
+}
+
+// testSeedOfExample starts from the example with a flaky Job.
+func testSeedOfExample(p playground) {
+	example := p.value("manifest")
+	p.pasteManifest(strings.Replace(example, "backoffLimit: 2", "backoffLimit: 3", 1))
+	assert.Equal(p, "1", p.value("seed"), "an edit keeps the example's seed")
+	p.pasteManifest(cronJobAt("@daily"))
+	assert.Empty(p, p.value("seed"), "another manifest clears it")
+	p.pasteManifest(example)
+	assert.Equal(p, "1", p.value("seed"), "it returns with the example")
+
+	p.paste("seed", "7")
+	p.pasteManifest(cronJobAt("@daily"))
+	assert.Equal(p, "7", p.value("seed"), "a typed seed stays")
+
+	p.follow("#example=flaky&seed=8")
+	p.pasteManifest(cronJobAt("@daily"))
+	assert.Equal(p, "8", p.value("seed"), "so does the seed of a link")
+}
+
+func testSpellingOfDurations(p playground) {
+	p.followInput(url.Values{"manifest": {cronJobAt("0 2 * * *")}, "until": {"7d"}})
+	assert.Contains(p, p.text("explanation"), `"Stop after" ended the simulation at 7d.`)
+
+	p.followInput(url.Values{"example": {"never"}, "do": {"succeed after 119s"}, "view": {"odds"}})
+	assert.Contains(p, p.text("explanation"), "completed after 2m.")
+	assert.Contains(p, p.text("summary"), "The median duration is 2m, and the 99th percentile is 2m.")
+	assert.Regexp(p, "Complete after 2m$", p.text("rows"))
+
+	p.followInput(url.Values{"example": {"never"}, "do": {"fail after 110s, hang"}})
+	assert.Contains(p, p.text("explanation"), "The simulation stopped at 2m:")
+}
+
+// testPastedManifests starts from the first example.
+func testPastedManifests(p playground) {
+	example := p.value("manifest")
+	p.paste("do", "succeed")
+	p.pasteManifest(example + strings.Replace(example, "report", "cleanup", 1))
+	assert.Regexp(p, "^line 13: a second object begins here", p.text("error"))
+
+	p.followInput(url.Values{"manifest": {example + "        command: [“sh”, “-c”, “echo hello”]\n"}})
+	assert.Contains(p, p.text("explanation"), "could not start")
+	assert.Contains(p, p.text("notes"), "straight quotes")
+
+	p.followInput(url.Values{"manifest": {strings.Replace(example, "busybox", "“busybox”", 1)}})
+	assert.Contains(p, p.text("explanation"), "InvalidImageName")
+	assert.Contains(p, p.text("notes"), "straight quotes")
+}
