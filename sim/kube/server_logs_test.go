@@ -153,7 +153,7 @@ func TestLogWithoutAContainersName(t *testing.T) {
 		"init":    {InitContainers: []corev1.Container{fetch}, Containers: []corev1.Container{main}},
 		"sidecar": {InitContainers: []corev1.Container{proxy}, Containers: []corev1.Container{main}},
 		"several": {InitContainers: []corev1.Container{fetch}, Containers: []corev1.Container{main, upload}},
-		"unbound": {InitContainers: []corev1.Container{fetch}, Containers: []corev1.Container{main}, SchedulerName: "absent"},
+		"unbound": {InitContainers: []corev1.Container{fetch}, Containers: []corev1.Container{main}, SchedulingGates: []corev1.PodSchedulingGate{{Name: "wait"}}},
 	} {
 		spec.RestartPolicy = corev1.RestartPolicyNever
 		must(pods.Create(ctx, &corev1.Pod{ObjectMeta: metaNamed(name), Spec: spec}, metav1.CreateOptions{}))

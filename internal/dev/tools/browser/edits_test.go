@@ -161,11 +161,11 @@ func testSpellingOfDurations(p playground) {
 	assert.Contains(p, p.text("explanation"), `"Stop after" ended the simulation at 7d.`)
 
 	p.followInput(url.Values{"example": {"never"}, "do": {"succeed after 119s"}, "view": {"odds"}})
-	assert.Contains(p, p.text("explanation"), "completed after 2m.")
+	assert.Contains(p, p.text("explanation"), "completed after 2m:")
 	assert.Contains(p, p.text("summary"), "The median duration is 2m, and the 99th percentile is 2m.")
 	assert.Regexp(p, "Complete after 2m$", p.text("rows"))
 
-	p.followInput(url.Values{"example": {"never"}, "do": {"fail after 110s, hang"}})
+	p.followInput(url.Values{"example": {"never"}, "do": {"fail after 108s, hang"}})
 	assert.Contains(p, p.text("explanation"), "The simulation stopped at 2m:")
 }
 
