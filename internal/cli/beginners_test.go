@@ -76,8 +76,12 @@ func TestMissingSeparatorDropsNoJob(t *testing.T) {
 		}
 	}
 
+	clitest.InDirectory(t, first+strings.TrimPrefix(second, "apiVersion: batch/v1\n"))
+	status, output := outcomeOf("lint in.yaml")
+	assert.Equal(t, 2, status, "the paste has lost its first line: %s", output)
+
 	clitest.InDirectory(t, first+"---\n"+configMap+configMap)
-	status, output := outcomeOf("lint -R .")
+	status, output = outcomeOf("lint -R .")
 	assert.Zero(t, status, "objects of other kinds: %s", output)
 	assert.Regexp(t, `in.yaml:10: .*is a --- missing`, output)
 
@@ -100,6 +104,7 @@ func TestCurlyQuotesAreNamedWhereverTheyFail(t *testing.T) {
 		"apiVersion": {input: curlyVersion.Replace(job), status: 2},
 		"both":       {input: curlyVersion.Replace(curlyKind), status: 2},
 		"a number":   {input: clitest.JobWith("backoffLimit: “4”,", "", ""), status: 2},
+		"a policy":   {input: strings.Replace(job, "Never", "“Never”", 1), status: 2},
 		"a boolean":  {input: clitest.JobWith("suspend: “false”,", "", ""), status: 2},
 		"a message":  {input: job, do: "fail saying “no answer”, succeed", status: 2},
 		"a program":  {input: clitest.JobWith("", "", "command: [“sh”, “-c”, “echo hello”],"), status: 1},
