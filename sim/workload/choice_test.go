@@ -48,3 +48,17 @@ func TestOnlyAScriptsElseCoversAnUnmatchedEntry(t *testing.T) {
 		assert.ErrorAs(t, w.Run(Attempt{Container: "main"}).Err, new(*UnmatchedError), name)
 	}
 }
+
+func TestUnusedEntriesOfALine(t *testing.T) {
+	for line, want := range map[string][]string{
+		"succeed, fail x2, hang":              {"attempts 2-3 (exit 1)", "attempts 4- (hang)"},
+		"10% fail x1, succeed after 5m":       nil, // the first attempt has taken that success
+		"succeed x1, fail, succeed":           {"sequence entry 2 (exit 1)", "sequence entry 3 (exit 0)"},
+		"hang, 10% fail x1, succeed after 5m": {"sequence entry 2 (chance 0.1: exit 1; else: exit 0 after 5m0s)", "sequence entry 3 (exit 0 after 5m0s)"},
+	} {
+		work, err := Start(MustParseRun(line))
+		require.NoError(t, err)
+		work.Run(Attempt{Replica: 1, Run: 1, Rand: NewRand(0)})
+		assert.Equal(t, want, work.Unused(), line)
+	}
+}

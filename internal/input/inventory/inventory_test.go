@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/input/document"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 )
 
@@ -104,6 +105,7 @@ func TestRules(t *testing.T) {
 		"a Job writes the key":        {files: files{"app/more.yaml": runs("setup", writesKey)}, want: "key-possible"},
 		"a later Job writes the key":  {files: files{"app/more.yaml": runs("later", writesKey)}, want: "key-missing"},
 		"the Job itself writes it":    {files: files{"app/job.yaml": runs("migrate", writesKey)}, want: "key-missing"},
+		"its second command does":     {files: files{"app/more.yaml": runs("setup", "kubectl patch cm db -p $KEYS; "+writesKey)}, want: "key-possible"},
 		"a Job writes unknown keys":   {files: files{"app/more.yaml": runs("setup", "kubectl patch secret $NAME -p $KEYS")}, want: "key-possible"},
 		"a Job writes another key":    {files: files{"app/more.yaml": runs("setup", "kubectl create secret generic db --from-literal=host=x")}, want: "key-missing"},
 		"a Job writes a ConfigMap":    {files: files{"app/more.yaml": runs("setup", "kubectl create cm db --from-literal=password=x")}, want: "key-missing"},
@@ -120,8 +122,9 @@ func TestRules(t *testing.T) {
 			files: files{"app/kustomization.yaml": lists + "configMapGenerator: [{name: migrate, options: {annotations: {a: b}}}]"},
 			want:  "key-unknown changed annotations",
 		},
-		"it patches the Secret": {files: files{"app/kustomization.yaml": lists + "patches: [{patch: x, target: {kind: Secret}}]"}, want: "key-possible changed"},
-		"it patches the Job":    {files: files{"app/kustomization.yaml": lists + "patches: [{path: patch.yaml}]", "app/patch.yaml": migrate}, want: "key-unknown " + all},
+		"it has a field that begins with a": {files: files{"app/kustomization.yaml": lists + "apiVersion: v1"}, want: "key-missing"},
+		"it patches the Secret":             {files: files{"app/kustomization.yaml": lists + "patches: [{patch: x, target: {kind: Secret}}]"}, want: "key-possible changed"},
+		"it patches the Job":                {files: files{"app/kustomization.yaml": lists + "patches: [{path: patch.yaml}]", "app/patch.yaml": migrate}, want: "key-unknown " + all},
 		"it patches by a label of the Job": {
 			files: files{"app/kustomization.yaml": lists + "patches: [{patch: x, target: {labelSelector: app=shop}}]"},
 			want:  "key-unknown " + all,
@@ -168,5 +171,61 @@ func TestRules(t *testing.T) {
 			inv.IsPartial = test.isPartial
 			assert.Equal(t, test.want, verdicts(job))
 		})
+	}
+}
+
+func TestWhichObjectsMatter(t *testing.T) {
+	object := func(apiVersion, kind, metadata, spec string) string {
+		return "{apiVersion: " + apiVersion + ", kind: " + kind + ", metadata: {" + metadata + "}, spec: {" + spec + "}}\n---\n"
+	}
+	const apart = "template: {spec: {affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: zone}]}}}}"
+	inv, job := read(t, files{"all.yaml": object("batch/v1", "Job", "name: migrate", "") +
+		object("v1", "Service", "name: shop", "selector: {app: shop}") +
+		object("v1", "Service", "name: billing", "selector: {app: billing}") +
+		object("v1", "Service", "name: external", "") +
+		object("policy/v1", "PodDisruptionBudget", "name: budget", "") +
+		object("apps/v1", "Deployment", "name: web", "template: {}") +
+		object("apps/v1", "Deployment", "name: apart", apart) +
+		object("v1", "ServiceAccount", "name: runner, namespace: shop", "") +
+		object("v1", "ServiceAccount", "name: runner, namespace: billing", "") +
+		object("v1", "Secret", "name: runner, namespace: shop", "") +
+		object("v1", "ServiceAccount", "name: other, namespace: shop", "") +
+		object("v1", "ResourceQuota", "name: quota", "") +
+		object("v1", "ResourceQuota", "name: filled", "") +
+		object("v1", "LimitRange", "name: limits", ""),
+	})
+	for _, o := range inv.objects {
+		o.IsUnfilled = o.Name != "filled"
+	}
+	namesOf := func(objects []*Object) string {
+		return strings.Join(legible.Each(objects, func(o *Object) string { return o.Name }), " ")
+	}
+	assert.Equal(t, "shop billing external budget web apart runner runner runner other", namesOf(job.Peers()))
+	assert.Equal(t, "shop budget apart", namesOf(job.PeersThatMaySelect(map[string]string{"app": "shop"})))
+	assert.Equal(t, "budget quota limits", namesOf(inv.UnfilledPolicies()))
+	assert.Equal(t, "runner", namesOf(inv.ServiceAccounts("shop", "runner")))
+}
+
+func TestOnlyFluxIgnoresHooks(t *testing.T) {
+	const (
+		hook = "{apiVersion: batch/v1, kind: Job, metadata: {name: migrate, annotations: {helm.sh/hook: pre-install}}}"
+		flux = "{apiVersion: kustomize.toolkit.fluxcd.io/v1, kind: Kustomization, metadata: {name: apps}, spec: {path: ./app}}"
+		argo = "{apiVersion: argoproj.io/v1alpha1, kind: Application, metadata: {name: shop}, spec: {source: {path: app}}}"
+	)
+	for name, test := range map[string]struct {
+		tools              string
+		isChart, keepsHook bool
+	}{
+		"Flux":             {tools: flux},
+		"no tool":          {keepsHook: true},
+		"Flux and Argo CD": {tools: flux + "\n---\n" + argo, keepsHook: true},
+		"Flux and a chart": {tools: flux, isChart: true, keepsHook: true},
+	} {
+		inv, job := read(t, files{"app/job.yaml": hook, "tools.yaml": test.tools})
+		if test.isChart {
+			inv.AddTemplate(job.File, "app")
+		}
+		inv.DropHooksUnderFlux()
+		assert.Equal(t, test.keepsHook, job.Annotations != nil, name)
 	}
 }
