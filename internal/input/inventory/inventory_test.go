@@ -151,10 +151,15 @@ func TestRules(t *testing.T) {
 		},
 		"an unknown component": {files: files{"app/kustomization.yaml": lists + "components: [../gone]"}, want: "key-unknown changed annotations"},
 
-		"Flux":                  {files: files{"flux.yaml": flux("path: ./app")}, want: "key-missing flux"},
-		"Flux is suspended":     {files: files{"flux.yaml": flux("path: ./app, suspend: true")}, want: "key-missing"},
-		"Flux has another path": {files: files{"flux.yaml": flux("path: ./other, components: [x], patches: [{patch: x, target: {kind: Job}}]")}, want: "key-missing"},
-		"Flux patches the Job":  {files: files{"flux.yaml": flux("path: ./app, patches: [{patch: x, target: {kind: Job}}]")}, want: "key-missing " + all + " flux"},
+		"Flux":                   {files: files{"flux.yaml": flux("path: ./app")}, want: "key-missing flux"},
+		"Flux is suspended":      {files: files{"flux.yaml": flux("path: ./app, suspend: true")}, want: "key-missing"},
+		"Flux has another path":  {files: files{"flux.yaml": flux("path: ./other, components: [x], patches: [{patch: x, target: {kind: Job}}]")}, want: "key-missing"},
+		"Flux patches the Job":   {files: files{"flux.yaml": flux("path: ./app, patches: [{patch: x, target: {kind: Job}}]")}, want: "key-missing " + all + " flux"},
+		"Flux finds a subfolder": {files: files{"flux.yaml": flux("path: ./app"), "app/job.yaml": "", "app/jobs/job.yaml": migrate}, want: "flux"},
+		"Flux adds no component": {
+			files: files{"flux.yaml": flux("path: ./app"), "app/kustomization.yaml": lists + "images: []"},
+			want:  "key-unknown changed flux",
+		},
 		"Flux adds a component": {
 			files: files{"flux.yaml": flux("path: ./app, components: [x]"), "app/kustomization.yaml": lists + "images: []"},
 			want:  "key-unknown changed annotations flux",
