@@ -121,7 +121,8 @@ func TestShortSchedule(t *testing.T) {
 // The operator runs a Job three times, and reports after the last round.
 func TestRoundsBeforeTheReport(t *testing.T) {
 	rounds := func(nameOf func(round string) string) operator {
-		return operator{only: "fail-always", step: func(r *round) string {
+		// With a stale cache, one finished Job could pass for all three rounds.
+		return operator{only: "fail-always", direct: true, step: func(r *round) string {
 			name := nameOf(r.Data["round"])
 			if r.Data[name] == done {
 				r.remove(r.newJob(name))
