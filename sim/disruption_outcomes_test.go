@@ -120,6 +120,14 @@ func TestDisruptionsSaveCheckpoints(t *testing.T) {
 	}
 }
 
+// All indexes run one program, so index 1 saves an hour in each attempt, and its third attempt finishes the work.
+func TestADisruptedIndexSavesWorkLikeTheOthers(t *testing.T) {
+	j := job.New("train", "train:1").WithCompletionMode(job.Indexed).WithCompletions(2).WithParallelism(2)
+	r, err := sim.RunJob(j, lineOrMapping(t, `{indexes: {1: preempted after 90m, "*": succeed after 3h checkpoint 1h}}`))
+	require.NoError(t, err)
+	assert.Equal(t, "Complete 4 2", fmt.Sprint(r.Status, " ", r.Pods, " ", r.Failed))
+}
+
 func TestABudgetHoldsBackADrainedPod(t *testing.T) {
 	budget := &policy.PodDisruptionBudget{
 		Name: "keep", Spec: policy.BudgetSpec{Selector: &jobsim.LabelSelector{}, MinAvailable: &policy.PodCount{Value: 1}},

@@ -105,6 +105,7 @@ func TestCurlyQuotesAreNamedWhereverTheyFail(t *testing.T) {
 		"both":       {input: curlyVersion.Replace(curlyKind), status: 2},
 		"a number":   {input: clitest.JobWith("backoffLimit: “4”,", "", ""), status: 2},
 		"a policy":   {input: strings.Replace(job, "Never", "“Never”", 1), status: 2},
+		"a quantity": {input: clitest.JobWith("", "", "resources: {limits: {memory: “1Gi”}},"), status: 2},
 		"a boolean":  {input: clitest.JobWith("suspend: “false”,", "", ""), status: 2},
 		"a message":  {input: job, do: "fail saying “no answer”, succeed", status: 2},
 		"a program":  {input: clitest.JobWith("", "", "command: [“sh”, “-c”, “echo hello”],"), status: 1},
@@ -138,5 +139,14 @@ func TestCurlyQuotesInsideAValueAreText(t *testing.T) {
 		status, stdout, stderr := clitest.Invoke(append(command, "in.yaml")...)
 		assert.Zero(t, status, stderr)
 		assert.NotContains(t, stdout+stderr, "quotes", command)
+	}
+}
+
+func TestAScriptInCurlyQuotesHidesNoExitCode(t *testing.T) {
+	for args, want := range map[string]string{"“./work; sleep 5”": "broken-command", `"./work; sleep 5"`: "hidden-exit-code"} {
+		_, stdout, _ := clitest.OnFile(t, clitest.JobWith("", "", "command: [sh, -c], args: ["+args+"],"), "lint")
+		for _, rule := range []string{"broken-command", "hidden-exit-code"} {
+			assert.Equal(t, rule == want, strings.Contains(stdout, rule), stdout)
+		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/util/hidden"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -35,7 +34,7 @@ func Extents(j *job.Job, w workload.Workload) (runs []workload.Extent, err error
 // mayEndAtLimit reports whether the length of a success can matter in a pod that has used up its share of restarts.
 // It cannot in a Job's only pod, if that stops at once: the Job then ends as it does if the run fails.
 func mayEndAtLimit(s *job.Spec, runs []workload.Extent) bool {
-	hasSeveralPods := field.ValueOr(s.Completions, field.ValueOr(s.Parallelism, 1)) > 1
+	hasSeveralPods := Width(s) > 1 || Batches(s) > 1
 	mayFail := slices.ContainsFunc(runs, func(e workload.Extent) bool { return e.MayFail })
 	stopsSlowly := slices.ContainsFunc(runs, func(e workload.Extent) bool { return e.LongestStop > 0 })
 	return s.Template.Spec.RestartPolicy == pod.RestartOnFailure && mayFail && (hasSeveralPods || stopsSlowly)
