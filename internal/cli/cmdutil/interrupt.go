@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 	"os/signal"
+	"runtime"
 	"slices"
 	"syscall"
 )
@@ -13,7 +14,10 @@ import (
 const SIGPIPE, sighup = syscall.Signal(13), syscall.Signal(1)
 
 // StopSignals lists the signals that stop a command. It lacks SIGHUP if that is ignored, as under nohup.
-var StopSignals = append(slices.DeleteFunc([]os.Signal{sighup}, signal.Ignored), os.Interrupt, syscall.SIGTERM, syscall.SIGQUIT)
+var StopSignals = append(slices.DeleteFunc([]os.Signal{sighup}, isIgnored), os.Interrupt, syscall.SIGTERM, syscall.SIGQUIT)
+
+// isIgnored is like signal.Ignored, which panics in a browser.
+func isIgnored(s os.Signal) bool { return runtime.GOOS == "js" || signal.Ignored(s) }
 
 // UntilInterrupt returns a context that is canceled by the first of [StopSignals], or by the
 // returned function. Once the context is canceled, a signal ends the program again. A command
