@@ -12,8 +12,9 @@ import (
 //
 //	workload.Sequence(workload.After(time.Minute, workload.Preempted()), workload.Succeed())
 //
-// Preempted, [Evicted], [Drained] and [Deleted] are disruptions. The container runs as in [Hang] until the cluster
-// stops its whole pod, and [After] sets how long after the container's start that happens. The node stays usable.
+// Preempted, [Evicted], [Drained] and [Deleted] are disruptions. The container runs until the cluster stops its whole
+// pod, and [After] sets how long after the container's start that happens. The node stays usable. A container that
+// outlives the disruption, as in a long grace period, succeeds once it has run for as long as the workload's success.
 // If the workload's success has a [Checkpoint], the disrupted run saves its work too, and succeeds if that work ends first.
 func Preempted() Task { return disrupted(inspect.Preempted) }
 
@@ -39,22 +40,30 @@ func (o Outcome) Disruption() string {
 	return o.disruption
 }
 
-// takeCheckpoint tells a disruption of attempt a which work it interrupts, if the success of w saves checkpoints.
-func (o *Outcome) takeCheckpoint(w Workload, a Attempt) {
+// takeWork tells a disruption of attempt a that it interrupts the success of w, if there is one. It leaves other outcomes alone.
+func (o *Outcome) takeWork(w Workload, a *Attempt) {
+	base := hidden.Value(o.base)
+	if o.disruption == "" || base.HasWork {
+		return
+	}
 	const fails = false
-	success, _ := DrawEnd(w, a, fails)
-	if success.Checkpoint <= 0 {
+	success, ok := DrawEnd(w, *a, fails)
+	if !ok || success.Hang { // a sidecar's success may last until its pod ends
 		return
 	}
 	if o.Checkpoint <= 0 {
 		o.Checkpoint, o.Saving = success.Checkpoint, success.Saving
 	}
-	base := hidden.Value(o.base)
-	base.WorkTime = success.After
+	base.HasWork, base.SavesWork, base.WorkTime = true, success.Checkpoint > 0, success.After
 	o.base = hidden.New(base)
 }
 
 // mayDisrupt reports whether w is a disruption, or a random choice that has one.
 func mayDisrupt(w Workload) bool {
 	return slices.ContainsFunc(laterOutcomes(plain(w), Attempt{}), func(o Outcome) bool { return o.disruption != "" })
+}
+
+// onlySucceeds reports whether w is a success, or a random choice among successes.
+func onlySucceeds(w Workload) bool {
+	return !slices.ContainsFunc(laterOutcomes(plain(w), Attempt{}), func(o Outcome) bool { return !succeeds(o, nil) })
 }

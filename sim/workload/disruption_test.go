@@ -10,7 +10,7 @@ import (
 	"github.com/jobsim/jobsim/internal/util/hidden"
 )
 
-func TestADisruptionTakesTheCheckpointOfTheSuccess(t *testing.T) {
+func TestADisruptionTakesTheWorkOfTheSuccess(t *testing.T) {
 	for _, test := range []struct {
 		line, want string
 		work       time.Duration
@@ -18,8 +18,9 @@ func TestADisruptionTakesTheCheckpointOfTheSuccess(t *testing.T) {
 	}{
 		{line: "drained after 1m, succeed after 3h checkpoint 1h saving 5m", want: "drained after 1m0s checkpoint 1h0m0s saving 5m0s", work: 3 * time.Hour},
 		{line: "deleted after 1m checkpoint 20s, succeed after 3h checkpoint 1h", want: "deleted after 1m0s checkpoint 20s", work: 3 * time.Hour},
-		{line: "evicted after 1m checkpoint 20s, succeed after 3h", want: "evicted after 1m0s checkpoint 20s", unused: 1},
-		{line: "preempted after 1m, succeed after 3h", want: "preempted after 1m0s", unused: 1},
+		{line: "evicted after 1m checkpoint 20s, succeed after 3h", want: "evicted after 1m0s checkpoint 20s", work: 3 * time.Hour},
+		{line: "preempted after 1m, succeed after 3h", want: "preempted after 1m0s", work: 3 * time.Hour},
+		{line: "preempted after 1m, exit 42", want: "preempted after 1m0s", unused: 1},
 		{line: "fail after 1m, succeed after 3h checkpoint 1h", want: "exit 1 after 1m0s", unused: 1},
 	} {
 		work, err := Start(MustParseRun(test.line))
