@@ -159,11 +159,12 @@ func TestRunningContainerIsSampledUntilItFits(t *testing.T) {
 		isRandom bool
 		samples  int
 	}{
-		"long enough":    {workload.Outcome{After: elapsed}, true, 1},
-		"hangs":          {workload.Outcome{Hang: true}, true, 1},
-		"has more steps": {workload.Outcome{Next: workload.MustParseRun("hang")}, true, 1},
-		"too short":      {tooShort, true, 1000},
-		"not random":     {tooShort, false, 1},
+		"long enough":        {workload.Outcome{After: elapsed}, true, 1},
+		"hangs":              {workload.Outcome{Hang: true}, true, 1},
+		"has more steps":     {workload.Outcome{Next: workload.MustParseRun("hang")}, true, 1},
+		"too short":          {tooShort, true, 1000},
+		"disrupted too soon": {workload.MustParseRun("preempted after 59s").Run(workload.Attempt{}), true, 1000},
+		"not random":         {tooShort, false, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			samples := 0
