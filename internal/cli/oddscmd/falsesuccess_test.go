@@ -37,16 +37,16 @@ func TestOddsSayIfTheyIncludeUnfinishedWork(t *testing.T) {
 		},
 		"a queue that quits": {input: plain + rules("{run: {"+queue+", onTerm: {exitCode: 0}}}"), wantNote: true},
 		"a trap":             {input: trap, wantNote: true},
+		"a trap and a rule":  {input: trap + rules("{run: succeed after 1h}"), wantNote: true},
 
-		"no preemption":      {input: plain + rules("{run: "+quits+"}"), noPreemption: true},
-		"exit code 143":      {input: plain + rules("{run: "+fails+"}")},
-		"no handler":         {input: plain + rules("{run: succeed after 1h}")},
-		"a queue":            {input: plain + rules("{run: {"+queue+"}}")},
-		"a sidecar":          {input: clitest.JobWith("", helper, "") + rules("{container: proxy, run: {do: hang, onTerm: {exitCode: 0}}}, {run: "+fails+"}")},
-		"a trap with 143":    {input: script("trap 'exit 143' TERM; sleep 3600 & wait")},
-		"no trap":            {input: script("sleep 3600")},
-		"an unfollowed trap": {input: trap + rules("{run: succeed after 1h}")},
-		"an overruled trap":  {input: trap + rules("{run: {onTerm: {exitCode: 143}}}")},
+		"no preemption":     {input: plain + rules("{run: "+quits+"}"), noPreemption: true},
+		"exit code 143":     {input: plain + rules("{run: "+fails+"}")},
+		"no handler":        {input: plain + rules("{run: succeed after 1h}")},
+		"a queue":           {input: plain + rules("{run: {"+queue+"}}")},
+		"a sidecar":         {input: clitest.JobWith("", helper, "") + rules("{container: proxy, run: {do: hang, onTerm: {exitCode: 0}}}, {run: "+fails+"}")},
+		"a trap with 143":   {input: script("trap 'exit 143' TERM; sleep 3600 & wait")},
+		"no trap":           {input: script("sleep 3600")},
+		"an overruled trap": {input: trap + rules("{run: {onTerm: {exitCode: 143}}}")},
 	} {
 		for _, command := range []string{"sweep", "choose --want 0.5"} {
 			t.Run(name+"/"+command, func(t *testing.T) {

@@ -12,7 +12,15 @@ import (
 
 // TrapThatMaySucceed returns the place of a trap with which the container's script may exit with code 0 on
 // SIGTERM, such as "line 2", or "" if it finds none. Unlike [Respond], it does not need to understand the rest of the script.
-func TrapThatMaySucceed(c *pod.Container) string {
+func TrapThatMaySucceed(c *pod.Container) string { return findTrap(c, (*shell).maySucceedAfter) }
+
+// TrapsTerm reports whether the container's script sets a trap for SIGTERM. It need not understand the script either.
+func TrapsTerm(c *pod.Container) bool {
+	return findTrap(c, func(*shell, *syntax.Stmt, *syntax.File) bool { return true }) != ""
+}
+
+// findTrap returns the place of the first wanted trap for SIGTERM, or "".
+func findTrap(c *pod.Container, isWanted func(*shell, *syntax.Stmt, *syntax.File) bool) string {
 	for _, script := range slices.Concat(c.Command, c.Args) {
 		if !trapWord.MatchString(script) {
 			continue
@@ -23,7 +31,7 @@ func TrapThatMaySucceed(c *pod.Container) string {
 		}
 		sh := &shell{script: script}
 		for n := range syntax.Preorder(file) {
-			if s, ok := n.(*syntax.Stmt); ok && trapsTerm(s) && sh.maySucceedAfter(s, file) {
+			if s, ok := n.(*syntax.Stmt); ok && trapsTerm(s) && isWanted(sh, s, file) {
 				return fmt.Sprint("line ", s.Pos().Line())
 			}
 		}
