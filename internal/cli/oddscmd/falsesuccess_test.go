@@ -38,6 +38,7 @@ func TestOddsSayIfTheyIncludeUnfinishedWork(t *testing.T) {
 		"a queue that quits": {input: plain + rules("{run: {"+queue+", onTerm: {exitCode: 0}}}"), wantNote: true},
 		"a trap":             {input: trap, wantNote: true},
 		"a trap and a rule":  {input: trap + rules("{run: succeed after 1h}"), wantNote: true},
+		"a disruption":       {input: trap + rules("{run: '30% preempted after 1m, succeed'}"), noPreemption: true, wantNote: true},
 
 		"no preemption":     {input: plain + rules("{run: "+quits+"}"), noPreemption: true},
 		"exit code 143":     {input: plain + rules("{run: "+fails+"}")},
