@@ -8,7 +8,7 @@ import (
 )
 
 // Preempted returns a workload in which the container's pod is preempted, as on a spot node. The pod gets the
-// condition DisruptionTarget, and its containers have at most 30s to stop. It ends as under sim.Config.PreemptEvery.
+// condition DisruptionTarget, and ends as under sim.Config.PreemptEvery, which gives the time that it has to stop.
 //
 //	workload.Sequence(workload.After(time.Minute, workload.Preempted()), workload.Succeed())
 //

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// DefaultShutdownGrace is the grace period of a preemption, and of a shutdown that sets none.
+	// DefaultShutdownGrace is the grace period of a shutdown that sets none.
 	DefaultShutdownGrace = 30 * time.Second
 	// powerOffDelay is the assumed time from the end of a node's shutdown grace period until
 	// power-off. It lets the kubelet report the last containers that it killed.
