@@ -17,10 +17,7 @@ func KilledChild(h *history.Pod) (Cause, bool) {
 		return Cause{}, false
 	}
 	for i, c := range h.Containers {
-		if c.Sidecar || len(c.Runs) == 0 {
-			continue
-		}
-		if end := c.Runs[len(c.Runs)-1].End; end != nil && lostChild(end) {
+		if end := c.Last().End; !c.Sidecar && end != nil && lostChild(end) {
 			return Exit(h, i, history.Run{End: end}), true
 		}
 	}

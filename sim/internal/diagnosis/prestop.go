@@ -23,7 +23,7 @@ func FinishedInHook(h *history.Pod) bool {
 		if c.Init || c.Sidecar || len(c.Runs) == 0 {
 			continue
 		}
-		finished := c.Runs[len(c.Runs)-1].Finished
+		finished := c.Last().Finished
 		if signal := stop.At.Add(stop.hookTime(h.Spec.Container(i))); !finished.Before(signal) {
 			return false
 		}

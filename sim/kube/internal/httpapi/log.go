@@ -5,7 +5,6 @@ import (
 	"context"
 	"io"
 	"net/http"
-	"slices"
 	"strconv"
 	"time"
 
@@ -191,8 +190,7 @@ func (r *request) follow(l *logReader, followed *pod.Pod, container string, unse
 // isRunning reports whether that run of the pod's container is in progress.
 func isRunning(p *pod.Pod, container string, run int32) bool {
 	latest, _ := p.LogRun(container, false)
-	return latest == run && slices.ContainsFunc(slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses),
-		func(s pod.ContainerStatus) bool { return s.Name == container && s.State.Running != nil })
+	return latest == run && podrules.StatusOf(p, container).State.Running != nil
 }
 
 // nextTask returns a channel that receives when a followed log must let the cluster catch up with its synctest bubble,
