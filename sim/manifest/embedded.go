@@ -27,12 +27,12 @@ func embeddedJobs(what groupVersionKind, n *document.Node) []embeddedJob {
 	switch {
 	case group == "keda.sh" && what.kind == "ScaledJob":
 		template := inventory.Template{Path: "spec.jobTargetRef"}
-		jobs = []embeddedJob{{Template: template, spec: valueAt(n, "spec", "jobTargetRef")}}
+		jobs = []embeddedJob{{Template: template, spec: n.At("spec", "jobTargetRef")}}
 	case group == "jobset.x-k8s.io" && what.kind == "JobSet":
 		jobs = replicatedJobs(n)
 	}
 	for _, j := range jobs {
-		podSpec := valueAt(j.spec, "template", "spec")
+		podSpec := j.spec.At("template", "spec")
 		setDefault(podSpec, "restartPolicy", string(pod.RestartOnFailure))
 	}
 	return jobs
@@ -41,10 +41,10 @@ func embeddedJobs(what groupVersionKind, n *document.Node) []embeddedJob {
 // replicatedJobs returns the Job specs of a JobSet. They are Indexed by default.
 func replicatedJobs(jobSet *document.Node) []embeddedJob {
 	var jobs []embeddedJob
-	for i, item := range valueAt(jobSet, "spec", "replicatedJobs").Items {
-		spec := valueAt(item, "template", "spec")
+	for i, item := range jobSet.At("spec", "replicatedJobs").Items {
+		spec := item.At("template", "spec")
 		setDefault(spec, "completionMode", string(job.Indexed))
-		addClaimVolumes(valueAt(spec, "template", "spec"), jobSet)
+		addClaimVolumes(spec.At("template", "spec"), jobSet)
 		template := inventory.Template{
 			Path:          fmt.Sprintf("spec.replicatedJobs[%d].template.spec", i),
 			MayRunForever: !mustComplete(item.GetText("name"), jobSet),
@@ -56,18 +56,18 @@ func replicatedJobs(jobSet *document.Node) []embeddedJob {
 
 // addClaimVolumes adds to a pod spec the volumes that JobSet makes from its volumeClaimPolicies.
 func addClaimVolumes(podSpec, jobSet *document.Node) {
-	volumes := valueAt(podSpec, "volumes").Items
-	for _, policy := range valueAt(jobSet, "spec", "volumeClaimPolicies").Items {
-		for _, template := range valueAt(policy, "templates").Items {
-			name := valueAt(template, "metadata").GetText("name")
-			claim := name + "-" + valueAt(jobSet, "metadata").GetText("name")
+	volumes := podSpec.At("volumes").Items
+	for _, policy := range jobSet.At("spec", "volumeClaimPolicies").Items {
+		for _, template := range policy.At("templates").Items {
+			name := template.At("metadata").GetText("name")
+			claim := name + "-" + jobSet.At("metadata").GetText("name")
 			text := fmt.Appendf(nil, "{name: %q, persistentVolumeClaim: {claimName: %q}}", name, claim)
 			if volume := document.Parse(text, template.Line); volume != nil {
 				volumes = append(volumes, volume)
 			}
 		}
 	}
-	if len(volumes) > len(valueAt(podSpec, "volumes").Items) {
+	if len(volumes) > len(podSpec.At("volumes").Items) {
 		list := &document.Node{Kind: document.List, Line: podSpec.Line, Items: volumes}
 		podSpec.Fields = append(podSpec.Without("volumes").Fields, document.Field{Name: "volumes", Line: list.Line, Value: list})
 	}
@@ -75,11 +75,11 @@ func addClaimVolumes(podSpec, jobSet *document.Node) {
 
 // mustComplete reports whether a JobSet can succeed only if the named replicated Job completes.
 func mustComplete(name string, jobSet *document.Node) bool {
-	successPolicy := valueAt(jobSet, "spec", "successPolicy")
-	targets := valueAt(successPolicy, "targetReplicatedJobs").Items
+	successPolicy := jobSet.At("spec", "successPolicy")
+	targets := successPolicy.At("targetReplicatedJobs").Items
 	isTarget := slices.ContainsFunc(targets, func(target *document.Node) bool { return target.Value == name })
 	if len(targets) == 0 { // by default, all Jobs are targets
-		targets, isTarget = valueAt(jobSet, "spec", "replicatedJobs").Items, true
+		targets, isTarget = jobSet.At("spec", "replicatedJobs").Items, true
 	}
 	hasAlternative := successPolicy.GetText("operator") == "Any" && len(targets) > 1
 	return isTarget && !hasAlternative
@@ -148,7 +148,7 @@ func (s *session) readEmbeddedJob(what groupVersionKind, v document.Value, j emb
 // holds it. It leaves out the UID, because a Job with a UID is taken to come from a real cluster.
 func (j embeddedJob) manifest(resource *document.Node) *document.Node {
 	return &document.Node{Kind: document.Object, Line: resource.Line, Fields: []document.Field{
-		{Name: "metadata", Line: resource.Line, Value: valueAt(resource, "metadata").Without("uid")},
+		{Name: "metadata", Line: resource.Line, Value: resource.At("metadata").Without("uid")},
 		{Name: "spec", Line: j.spec.Line, Value: j.spec},
 	}}
 }
@@ -173,7 +173,7 @@ func isHelmReleaseWithJob(n *document.Node) bool {
 	if !isRelease {
 		return false
 	}
-	values := valueAt(n, "spec", "values")
+	values := n.At("spec", "values")
 	return jobWord.MatchString(values.GetText("kind")) || describesJob("", values)
 }
 
@@ -186,7 +186,7 @@ var (
 // "type: cronjob" or a key such as "cronjobs", and ignores disabled sections. n is a section of the
 // values, and key is its name.
 func describesJob(key string, n *document.Node) bool {
-	if valueAt(n, "enabled").Value == "false" {
+	if n.At("enabled").Value == "false" {
 		return false
 	}
 	hasJobType := jobWord.MatchString(n.GetText("type"))
@@ -196,18 +196,6 @@ func describesJob(key string, n *document.Node) bool {
 		return true
 	}
 	return slices.ContainsFunc(n.Fields, func(f document.Field) bool { return describesJob(f.Name, f.Value) })
-}
-
-// valueAt returns the value at a path of field names, or a null value if there is none.
-func valueAt(n *document.Node, path ...string) *document.Node {
-	for _, name := range path {
-		value := n.Get(name)
-		if value == nil {
-			return &document.Node{Kind: document.Null, Line: n.Line}
-		}
-		n = value
-	}
-	return n
 }
 
 // setDefault adds a text field to the object n, unless n has the field.

@@ -27,7 +27,7 @@ func hasUID(n *document.Node) bool {
 // exportOf returns what a cluster has written into the document n, whose decoded metadata is meta.
 func exportOf(n *document.Node, meta *jobsim.ObjectMeta) inventory.Export {
 	export := inventory.Export{HasUID: hasUID(n)}
-	wasStored := !valueAt(n, "metadata", "resourceVersion").IsEmpty() || !valueAt(n, "status").IsEmpty()
+	wasStored := !n.At("metadata", "resourceVersion").IsEmpty() || !n.At("status").IsEmpty()
 	isTrimmed := export.HasUID && n.Get("status") == nil // the output of --dry-run=server has a UID too, but an empty status
 	export.HasExisted = wasStored || isTrimmed
 	if owner := meta.ControllerOf(); owner != nil && owner.Kind == cronjob.Kind {

@@ -36,7 +36,7 @@ func (c *Cluster) Check(objects []jobsim.Object) error {
 			m := o.GetObjectMeta()
 			there = append(there, strings.ToLower(o.GetTypeMeta().Kind)+"/"+cmp.Or(m.Name, m.GenerateName+"*"))
 		}
-		others := strings.Join(legible.Items(there, legible.MaxNames), ", ")
+		others := legible.Names(there)
 		wrong = append(wrong, &jobsim.FieldError{
 			Type: jobsim.ErrorTypeInvalid, Field: a.path, BadValue: strconv.Quote(strings.ToLower(a.kind) + "/" + a.name), Line: a.line,
 			Detail: "there is no such object in namespace " + a.in(c.Namespace) + ": the manifests have " + others,

@@ -94,7 +94,7 @@ func (s *Session) unfinished(after time.Duration) error {
 	}
 	hours := int64(after.Hours())
 	return fmt.Errorf("stopped after %dh, because a CronJob's schedule has no end; not finished: %s: set a time limit, as in within %dh until done",
-		hours, strings.Join(legible.Items(lines, legible.MaxNames), ", "), 2*hours)
+		hours, legible.Names(lines), 2*hours)
 }
 
 // lasting returns a stop condition that is met after the simulated duration d.

@@ -9,6 +9,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -29,11 +30,11 @@ func setField(of any, path, text string) error {
 			return fmt.Errorf("%s: Invalid value: %q: %w", path, step, err)
 		}
 		v = allocated(v)
-		field, known := childOf(v, name)
-		if !field.IsValid() {
+		child, known := childOf(v, name)
+		if !child.IsValid() {
 			return fmt.Errorf("%s: unknown field %q: supported fields: %s", path, strings.TrimPrefix(at+"."+name, "."), strings.Join(known, ", "))
 		}
-		v, at = field, strings.TrimPrefix(at+"."+step, ".")
+		v, at = child, strings.TrimPrefix(at+"."+step, ".")
 		if !indexed {
 			continue
 		}
@@ -79,7 +80,7 @@ func (f *form) rootOf(path string) any {
 	steps := strings.Split(fullPath(path), ".")
 	isInSpec := len(steps) > 1 && steps[0] == "spec"
 	if f.cron != nil && isInSpec && steps[1] != "suspend" {
-		if field, _ := childOf(reflect.ValueOf(&f.cron.Spec).Elem(), steps[1]); field.IsValid() {
+		if child, _ := childOf(reflect.ValueOf(&f.cron.Spec).Elem(), steps[1]); child.IsValid() {
 			return f.cron
 		}
 	}
@@ -116,27 +117,19 @@ func childOf(v reflect.Value, name string) (child reflect.Value, known []string)
 	if v.Kind() != reflect.Struct {
 		return reflect.Value{}, []string{"none"}
 	}
-	for i := range v.NumField() {
-		f := v.Type().Field(i)
-		tag, options, _ := strings.Cut(f.Tag.Get("json"), ",")
-		switch {
-		case f.Tag.Get("inline") == "true": // a pointer that stays nil unless one of its fields is set
-			inner, more := childOf(reflect.New(f.Type.Elem()).Elem(), name)
+	for f, value := range v.Fields() {
+		switch own, isInlined := field.NameInJSON(f); {
+		case isInlined: // a pointer stays nil unless one of its fields is set
+			inner, more := childOf(reflect.New(field.PointedTo(f.Type)).Elem(), name)
 			if inner.IsValid() {
-				return childOf(allocated(v.Field(i)), name)
+				return childOf(allocated(value), name)
 			}
 			known = append(known, more...)
-		case !f.IsExported() || tag == "-":
-		case tag == name && tag != "":
-			return v.Field(i), nil
-		case f.Anonymous && (tag == "" || strings.Contains(options, "inline")):
-			inner, more := childOf(v.Field(i), name)
-			if inner.IsValid() {
-				return inner, nil
-			}
-			known = append(known, more...)
-		case tag != "":
-			known = append(known, tag)
+		case own == "" || f.Tag.Get("json") == "":
+		case own == name:
+			return value, nil
+		default:
+			known = append(known, own)
 		}
 	}
 	return reflect.Value{}, known

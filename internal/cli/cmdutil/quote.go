@@ -38,8 +38,3 @@ func ObjectAt(p manifest.Place) (kind, name string) {
 	kind, name, _ = strings.Cut(p.Object, " ")
 	return kind, name
 }
-
-// ListFiles joins the first few file names with commas, and counts the rest.
-func ListFiles(files []string) string {
-	return strings.Join(legible.Items(files, legible.MaxNames), ", ")
-}
