@@ -14,9 +14,6 @@ const longest = 1000
 // as control and text-direction characters. It replaces line breaks and tabs with spaces, and
 // truncates very long strings.
 func plain(text string) string {
-	if isPlain(text) {
-		return text
-	}
 	var b strings.Builder
 	n := 0
 	for i, r := range text {
@@ -36,19 +33,6 @@ func plain(text string) string {
 		}
 	}
 	return b.String()
-}
-
-// isPlain reports whether text is short, printable ASCII, which needs no escaping.
-func isPlain(text string) bool {
-	if len(text) > longest {
-		return false
-	}
-	for i := range len(text) {
-		if text[i] < ' ' || text[i] > '~' {
-			return false
-		}
-	}
-	return true
 }
 
 // cut truncates text to n characters. A truncated text ends with mark, such as an ellipsis.

@@ -1,18 +1,14 @@
 package timeline
 
 import (
-	"encoding/xml"
 	"fmt"
+	"html"
 	"strings"
 	"unicode/utf8"
 )
 
 // escape escapes text for XML content or attribute values.
-func escape(text string) string {
-	var b strings.Builder
-	_ = xml.EscapeText(&b, []byte(plain(text))) // writing to a strings.Builder cannot fail
-	return b.String()
-}
+func escape(text string) string { return html.EscapeString(plain(text)) }
 
 // text draws one line of text with its baseline at y.
 func (s *svgWriter) text(x, y float64, class, text string) {
