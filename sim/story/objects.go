@@ -12,17 +12,6 @@ import (
 	"github.com/jobsim/jobsim/sim/kubectl"
 )
 
-// create creates objects and prints their names.
-func (s *Session) create(b *strings.Builder, objects ...jobsim.Object) error {
-	if err := s.cluster.Create(objects...); err != nil {
-		return err
-	}
-	for _, o := range objects {
-		fmt.Fprintf(b, "%s created\n", kubectl.Reference(o))
-	}
-	return nil
-}
-
 // edit implements the "edit" command, which merges YAML into an object as kubectl patch does.
 func (s *Session) edit(c *call) (string, error) {
 	r := s.object(c)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/input/bounded"
@@ -264,15 +265,6 @@ func (s *Story) String() string {
 	return b.String() + s.End
 }
 
-func hasEmptyLine(text string) bool {
-	for line := range strings.Lines(text) {
-		if isEmpty(line) {
-			return true
-		}
-	}
-	return false
-}
-
 // marksAround returns the separator lines to write before and after an output, so that it parses
 // back unchanged.
 func marksAround(output string) (begin, end string) {
@@ -282,8 +274,9 @@ func marksAround(output string) (begin, end string) {
 			longer = line + "-"
 		}
 	}
+	hasEmptyLine := slices.ContainsFunc(slices.Collect(strings.Lines(output)), isEmpty)
 	switch {
-	case !hasEmptyLine(output) && !strings.HasPrefix(output, mark+"\n"):
+	case !hasEmptyLine && !strings.HasPrefix(output, mark+"\n"):
 		return mark + "\n", ""
 	case longer != "":
 		return longer + "\n", longer + "\n"

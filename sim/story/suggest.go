@@ -15,14 +15,9 @@ import (
 
 // verbNames returns the sorted names of all story and kubectl commands.
 func verbNames() []string {
-	names := kubectl.Verbs()
-	for _, v := range verbs {
-		if !slices.Contains(names, v.name) {
-			names = append(names, v.name)
-		}
-	}
+	names := append(kubectl.Verbs(), legible.Each(verbs, func(v *verb) string { return v.name })...)
 	slices.Sort(names)
-	return names
+	return slices.Compact(names)
 }
 
 // didYouMean returns a hint for an unknown command, or "" if no command has a similar name.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -108,20 +109,18 @@ func (c *call) word(what string) string {
 
 // has reports whether word is among the arguments, and consumes it if so.
 func (c *call) has(word string) bool {
-	for i, arg := range c.args {
-		if arg == word {
-			c.args = append(c.args[:i:i], c.args[i+1:]...)
-			return true
-		}
+	i := slices.Index(c.args, word)
+	if i >= 0 {
+		c.args = slices.Concat(c.args[:i], c.args[i+1:])
 	}
-	return false
+	return i >= 0
 }
 
 // option consumes a KEY=VALUE argument, if present, and returns its value.
 func (c *call) option(key string) (value string, given bool) {
 	for i, arg := range c.args {
 		if value, ok := strings.CutPrefix(arg, key+"="); ok {
-			c.args = append(c.args[:i:i], c.args[i+1:]...)
+			c.args = slices.Concat(c.args[:i], c.args[i+1:])
 			return value, true
 		}
 	}

@@ -9,21 +9,16 @@ import (
 // setQuota implements the "quota" command, which limits the pods in the default namespace.
 func (s *Session) setQuota(c *call) (string, error) {
 	name := c.word("NAME")
-	pods := c.amount("pods")
+	var pods int
+	if text, ok := c.option("pods"); ok {
+		pods = c.number("pods", text)
+	} else {
+		c.miss("pods=N")
+	}
 	if err := c.end(); err != nil {
 		return "", err
 	}
 	return "", s.cluster.SetPodQuota(sim.DefaultNamespace, name, pods)
-}
-
-// amount consumes a required KEY=N argument and returns N.
-func (c *call) amount(key string) int {
-	text, ok := c.option(key)
-	if !ok {
-		c.miss(key + "=N")
-		return 0
-	}
-	return c.number(key, text)
 }
 
 // nodeChanges maps the subcommands of "node" to Cluster methods.
