@@ -53,7 +53,7 @@ func DiagnoseCommand(e *cmdutil.Environment) *cobra.Command {
 	flags.StringSliceVarP(&o.Files, "filename", "f", nil, "an export, or - for standard input; may be repeated; the same as FILE")
 	flags.Var(cmdutil.FuncValue{Kind: "TIME", Parse: (*cmdutil.TimeValue)(&o.Now).Set}, "now",
 		"the present, such as 2026-01-31T18:30:00Z, or now for this computer's clock (default: the latest time in the input)")
-	flags.StringVar(&o.Do, "do", "", "what every container does, such as 'succeed after 2m'")
+	flags.StringVar(&o.Do, "do", "", "what the regular containers do, such as 'succeed after 2m'")
 	flags.StringVar(&o.workload, "workload", "", "a file that says what the containers do")
 	flags.BoolVar(&o.all, "all", false, "give each Job and CronJob its own paragraph")
 	flags.VarP(cmdutil.ChoiceValue{To: &o.output, Allowed: []string{"text", "json"}}, "output", "o", "the output format")

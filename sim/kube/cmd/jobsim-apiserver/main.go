@@ -35,7 +35,7 @@ const usage = `Usage: jobsim-apiserver --kubeconfig FILE [flags]
 Serves the Kubernetes API of a simulated cluster on a loopback port, until it is interrupted.
 
   --kubeconfig FILE  the kubeconfig to create when the server is ready; must not exist
-  --do LINE          what containers do, such as 'fail x2, succeed after 1m'
+  --do LINE          what the regular containers do, such as 'fail x2, succeed after 1m'
   --workload FILE    a Workload document, instead of --do
   --cluster FILE     a Cluster document, with nodes, faults and steps
   --seed N           the seed of all random choices (default 0)
