@@ -1,44 +1,67 @@
 package podrules
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
+)
+
+const (
+	azureDomain     = "kubernetes.azure.com"
+	karpenterDomain = "karpenter.sh" // it runs on AWS and on Azure
 )
 
 // spotNotices says how long each cloud lets a pod stop when it takes back a spot node, by the domain of its node labels.
 var spotNotices = map[string]time.Duration{
-	"cloud.google.com":     15 * time.Second, // the other 15s are kept for critical pods
-	"kubernetes.azure.com": 30 * time.Second,
-	"eks.amazonaws.com":    2 * time.Minute,
-	"karpenter.k8s.aws":    2 * time.Minute,
-	"karpenter.sh":         2 * time.Minute,
+	"cloud.google.com":    15 * time.Second, // the other 15s are kept for critical pods
+	azureDomain:           30 * time.Second,
+	"karpenter.azure.com": 30 * time.Second,
+	"eks.amazonaws.com":   2 * time.Minute,
+	"karpenter.k8s.aws":   2 * time.Minute,
+	karpenterDomain:       2 * time.Minute,
 }
 
-// SpotNotice returns the longest time that a preempted pod has to stop. The pod's cloud is the one whose labels or taints
-// the spec names. If it names several, the shortest time applies, and if it names none, 30s.
+// SpotNotice returns the longest time that a preempted pod has to stop. The pod's cloud is the one whose labels the spec
+// requires, or else whose taints it tolerates. If it names several, the shortest time applies, and if it names none, 30s.
 func SpotNotice(s *pod.Spec) time.Duration {
-	keys := slices.Collect(maps.Keys(s.NodeSelector))
-	for _, t := range s.Tolerations {
-		keys = append(keys, t.Key)
+	clouds := cloudsOf(requiredLabels(s))
+	tolerated := cloudsOf(legible.Each(s.Tolerations, func(t pod.Toleration) string { return t.Key }))
+	if len(clouds) == 0 {
+		clouds = tolerated
+	} else if slices.Equal(clouds, []string{karpenterDomain}) && slices.Contains(tolerated, azureDomain) {
+		clouds = []string{azureDomain}
 	}
+	if len(clouds) == 0 {
+		return 30 * time.Second
+	}
+	return slices.Min(legible.Each(clouds, func(domain string) time.Duration { return spotNotices[domain] }))
+}
+
+// requiredLabels returns the keys of the node labels that the spec asks for.
+func requiredLabels(s *pod.Spec) []string {
+	keys := slices.Collect(maps.Keys(s.NodeSelector))
 	if a := s.Affinity; a != nil && a.NodeAffinity != nil && a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution != nil {
 		for _, term := range a.NodeAffinity.RequiredDuringSchedulingIgnoredDuringExecution.NodeSelectorTerms {
 			for _, r := range term.MatchExpressions {
-				keys = append(keys, r.Key)
+				if r.Operator != "NotIn" && r.Operator != "DoesNotExist" {
+					keys = append(keys, r.Key)
+				}
 			}
 		}
 	}
-	var shortest time.Duration
+	return keys
+}
+
+// cloudsOf returns the domains of the keys that are in spotNotices.
+func cloudsOf(keys []string) (domains []string) {
 	for _, key := range keys {
-		domain, _, _ := strings.Cut(key, "/")
-		if notice, ok := spotNotices[domain]; ok {
-			shortest = min(notice, cmp.Or(shortest, notice))
+		if domain, _, _ := strings.Cut(key, "/"); spotNotices[domain] > 0 && !slices.Contains(domains, domain) {
+			domains = append(domains, domain)
 		}
 	}
-	return cmp.Or(shortest, 30*time.Second)
+	return domains
 }
