@@ -3,6 +3,8 @@ package kube_test
 import (
 	"context"
 	"fmt"
+	"io"
+	"net/http"
 	"runtime"
 	"testing"
 	"testing/synctest"
@@ -17,8 +19,11 @@ import (
 	kruntime "k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/kubernetes/fake"
 	"k8s.io/client-go/kubernetes/scheme"
+	typedcorev1 "k8s.io/client-go/kubernetes/typed/core/v1"
+	"k8s.io/client-go/rest"
 	clienttesting "k8s.io/client-go/testing"
 
 	"github.com/jobsim/jobsim/sim"
@@ -208,6 +213,80 @@ func TestKubeletRemovesWhatHasEnded(t *testing.T) {
 		time.Sleep(time.Minute)
 		_, err := c.CoreV1().Pods("default").Get(t.Context(), "pi", metav1.GetOptions{})
 		assert.True(t, apierrors.IsNotFound(err), "%v", err)
+	})
+}
+
+func TestKubeletFinishesTheWorkIfTheEvictionIsRefused(t *testing.T) {
+	for line, end := range map[string]time.Duration{"drained after 1m, succeed after 10m": 10 * time.Minute, "drained after 1m, succeed": time.Minute} {
+		synctest.Test(t, func(t *testing.T) {
+			c := server(piPod())
+			c.PrependReactor("create", "pods", func(a clienttesting.Action) (bool, kruntime.Object, error) {
+				return a.GetSubresource() == "eviction", nil, apierrors.NewTooManyRequests("a budget refuses", 0)
+			})
+			start(t, c, sim.Config{Workload: workload.MustParseRun(line)})
+			time.Sleep(end - time.Second)
+			assert.Equal(t, corev1.PodRunning, get(t, c).Status.Phase, line)
+			time.Sleep(2 * time.Second)
+			assert.Equal(t, corev1.PodSucceeded, get(t, c).Status.Phase, line)
+		})
+	}
+}
+
+// A real API server asks the client to wait while a budget has no status, and client-go would do that ten times.
+func TestKubeletSeesARefusalWithRetryAfter(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var requests []string
+		refuse := func(r *http.Request) (*http.Response, error) {
+			body, _ := io.ReadAll(r.Body)
+			requests = append(requests, r.Method+" "+r.URL.Path+" "+string(body))
+			return &http.Response{StatusCode: http.StatusTooManyRequests, Header: http.Header{"Retry-After": {"10"}}, Body: http.NoBody}, nil
+		}
+		real := kubernetes.NewForConfigOrDie(&rest.Config{Transport: roundTripper(refuse)})
+		c := server(piPod())
+		client := withRESTClient{c, coreWithRESTClient{c.CoreV1(), real.CoreV1().RESTClient()}}
+		go func() {
+			assert.NoError(t, kube.Kubelet{Client: client, Config: sim.Config{Workload: workload.MustParseRun("drained after 1m, succeed")}}.Run(t.Context()))
+		}()
+		time.Sleep(61 * time.Second)
+		synctest.Wait()
+		assert.Equal(t, corev1.PodSucceeded, get(t, c).Status.Phase)
+		require.Len(t, requests, 1)
+		assert.Regexp(t, `(?s)^POST /api/v1/namespaces/default/pods/pi/eviction .*policy/v1.*pi-1`, requests[0])
+	})
+}
+
+type roundTripper func(*http.Request) (*http.Response, error)
+
+func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+// withRESTClient is a fake clientset whose core group has a real REST client.
+type withRESTClient struct {
+	*fake.Clientset
+	core coreWithRESTClient
+}
+
+func (c withRESTClient) CoreV1() typedcorev1.CoreV1Interface { return c.core }
+
+type coreWithRESTClient struct {
+	typedcorev1.CoreV1Interface
+	client rest.Interface
+}
+
+func (c coreWithRESTClient) RESTClient() rest.Interface { return c.client }
+
+func TestKubeletLeavesInitContainersAlone(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := piPod()
+		p.Spec.InitContainers = []corev1.Container{
+			{Name: "proxy", Image: "proxy", RestartPolicy: new(corev1.ContainerRestartPolicyAlways)}, {Name: "fetch", Image: "tools"},
+		}
+		c := server(p)
+		start(t, c, sim.Config{Workload: workload.MustParseRun("exit 42 after 1h")})
+		time.Sleep(time.Hour + 6*time.Second)
+		status := get(t, c).Status
+		assert.Equal(t, corev1.PodFailed, status.Phase)
+		assert.EqualValues(t, 42, status.ContainerStatuses[0].State.Terminated.ExitCode)
+		assert.Zero(t, status.InitContainerStatuses[0].RestartCount)
 	})
 }
 
