@@ -141,7 +141,7 @@ func TestExportsOfRealNodes(t *testing.T) {
 }
 
 func TestRuleWithOnlyOnTerm(t *testing.T) {
-	script, err := workload.Parse("w.yaml", []byte("{apiVersion: jobsim.dev/v1alpha1, kind: Workload, rules: [{run: {onTerm: {after: 5s, exitCode: 0}}}]}"))
+	script, err := workload.Parse("w.yaml", []byte("{apiVersion: jobsim.dev/v1alpha1, kind: Workload, rules: [{container: '*', run: {onTerm: {after: 5s, exitCode: 0}}}]}"))
 	require.NoError(t, err)
 	o := forecast.Options{Workload: script, AllowUnmatched: true}
 

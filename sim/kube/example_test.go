@@ -200,7 +200,7 @@ func ExampleCluster_Follow_benbjohnson() {
 func Example_operator() {
 	k, err := kube.New(sim.Config{Workload: workload.Func(func(a workload.Attempt) workload.Outcome {
 		if a.Job == "pi-3" {
-			return workload.Outcome{}
+			return workload.Succeed().Run(a)
 		}
 		return workload.Outcome{ExitCode: 1}
 	})})

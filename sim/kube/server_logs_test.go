@@ -142,7 +142,7 @@ func TestDeprecatedWatchPaths(t *testing.T) {
 }
 
 func TestLogWithoutAContainersName(t *testing.T) {
-	k, c := serve(t, workload.MustParseRun(`afterInit succeed after 1m saying "done"`))
+	k, c := serve(t, workload.MustParseRun(`succeed after 1m saying "done"`))
 	pods := c.CoreV1().Pods("default")
 	fetch := corev1.Container{Name: "fetch", Image: "busybox", Command: []string{"sh", "-c", "echo fetching; sleep 30"}}
 	proxy := corev1.Container{Name: "proxy", Image: "busybox", Command: []string{"sh", "-c", "echo proxying; sleep infinity"}}

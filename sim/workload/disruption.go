@@ -13,9 +13,11 @@ import (
 //	workload.Sequence(workload.After(time.Minute, workload.Preempted()), workload.Succeed())
 //
 // Preempted, [Evicted], [Drained] and [Deleted] are disruptions. The container runs until the cluster stops its whole
-// pod, and [After] sets how long after the container's start that happens. The node stays usable. A container that
-// outlives the disruption, as in a long grace period, succeeds once it has run for as long as the workload's success.
-// If the workload's success has a [Checkpoint], the disrupted run saves its work too, and succeeds if that work ends first.
+// pod, and [After] sets how long after the container's start that happens. All regular containers of a pod share one
+// random draw of a disruption. The node stays usable.
+//
+// A container that outlives the disruption, as in a long grace period, succeeds once it has run for as long as the
+// workload's success. If that has a [Checkpoint], the disrupted run saves its work too, and succeeds if that work ends first.
 func Preempted() Task { return disrupted(inspect.Preempted) }
 
 // Evicted is like [Preempted], but the kubelet evicts the pod for lack of memory, as in sim.Cluster.EvictPod. The pod
