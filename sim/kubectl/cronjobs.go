@@ -67,7 +67,7 @@ func (w *describeWriter) cronJobSpec(s *cronjob.Spec) {
 	w.line(0, "Schedule:\t%s", s.Schedule)
 	w.line(0, "Concurrency Policy:\t%s", s.ConcurrencyPolicy)
 	w.line(0, "Suspend:\t%s", boolText(s.Suspend))
-	w.line(0, "Time Zone:\t%s", orUnset(s.TimeZone, func(zone string) string { return zone }))
+	w.line(0, "Time Zone:\t%s", field.ValueOr(s.TimeZone, "<unset>"))
 	w.line(0, "Successful Job History Limit:\t%s", orUnset(s.SuccessfulJobsHistoryLimit, decimal))
 	w.line(0, "Failed Job History Limit:\t%s", orUnset(s.FailedJobsHistoryLimit, decimal))
 	w.line(0, "Starting Deadline Seconds:\t%s", orUnset(s.StartingDeadlineSeconds, seconds))

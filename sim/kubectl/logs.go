@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 )
@@ -132,8 +133,8 @@ func (s *session) logSources(objects []jobsim.Object, r logRequest) ([]logSource
 	}
 	for _, p := range list {
 		if r.allContainers {
-			for _, c := range slices.Concat(p.Spec.InitContainers, p.Spec.Containers) {
-				sources = append(sources, logSource{p, c.Name})
+			for _, name := range podrules.ContainerNames(&p.Spec) {
+				sources = append(sources, logSource{p, name})
 			}
 			continue
 		}
@@ -152,18 +153,15 @@ const defaultContainerAnnotation = "kubectl.kubernetes.io/default-container"
 // logContainer chooses the container whose log to print: the named container, or else the pod's
 // default-container annotation, or else its first container, for which kubectl prints a message.
 func (s *session) logContainer(p *pod.Pod, name string) (string, error) {
-	all := slices.Concat(p.Spec.Containers, p.Spec.InitContainers)
-	has := func(name string) bool {
-		return slices.ContainsFunc(all, func(c pod.Container) bool { return c.Name == name })
-	}
+	all := podrules.ContainerNames(&p.Spec)
 	if name != "" {
-		if !has(name) {
+		if !slices.Contains(all, name) {
 			return "", failedf("container %s is not valid for pod %s out of: %s", name, p.Name, containerNames(p))
 		}
 		return name, nil
 	}
 	if name = p.Annotations[defaultContainerAnnotation]; name != "" {
-		if has(name) {
+		if slices.Contains(all, name) {
 			return name, nil
 		}
 		if err := say(s.errOut, "Default container name %q not found in pod %s", name, p.Name); err != nil {

@@ -55,14 +55,10 @@ func summarize(p *pod.Pod) podSummary {
 
 // phaseWord returns the pod-level value of the STATUS column. Container states may override it.
 func phaseWord(p *pod.Pod) string {
-	word := cmp.Or(p.Status.Reason, string(p.Status.Phase))
-	for i := range p.Status.Conditions {
-		c := &p.Status.Conditions[i]
-		if c.Type == pod.Scheduled && c.Reason == "SchedulingGated" {
-			word = c.Reason
-		}
+	if c := p.Status.Condition(pod.Scheduled); c != nil && c.Reason == "SchedulingGated" {
+		return c.Reason
 	}
-	return word
+	return cmp.Or(p.Status.Reason, string(p.Status.Phase))
 }
 
 // addInit adds the init containers to the pod's table row. It stops at the first container that

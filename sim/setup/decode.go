@@ -166,7 +166,7 @@ func (d *decoder) watchLag(o strict.Object) map[sim.Component]time.Duration {
 	s := d.Section(o, "watchLag", watching...)
 	for _, who := range watching {
 		if lag := d.Duration(s, who); lag != nil {
-			lags = with(lags, sim.Component(who), *lag)
+			field.Put(&lags, sim.Component(who), *lag)
 		}
 	}
 	return lags

@@ -9,6 +9,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/input/document"
 	"github.com/jobsim/jobsim/internal/input/strict"
+	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 )
@@ -48,7 +49,7 @@ func (d *decoder) node(o strict.Object, name string) sim.Node {
 	}
 	for key, value := range d.labels(o) {
 		if value != nil {
-			n.Labels = with(n.Labels, key, *value)
+			field.Put(&n.Labels, key, *value)
 		}
 	}
 	d.checkNode(o, n)
@@ -61,14 +62,6 @@ func (d *decoder) node(o strict.Object, name string) sim.Node {
 		d.nodes = append(d.nodes, n.Name)
 	}
 	return n
-}
-
-func with[M ~map[K]V, K comparable, V any](m M, key K, value V) M {
-	if m == nil {
-		m = M{}
-	}
-	m[key] = value
-	return m
 }
 
 // checkNode records the validation errors that the API server would return for the node.
@@ -99,7 +92,7 @@ func (d *decoder) resources(o strict.Object) pod.ResourceList {
 			d.Invalid(v, "must be a quantity such as 500m, 4 or 16Gi")
 			return
 		}
-		list = with(list, name, q)
+		field.Put(&list, name, q)
 	}
 	for _, name := range []string{"cpu", "memory"} {
 		if v := o.Get(name); v.Given() {
@@ -156,8 +149,8 @@ func update(name string, edit func(*sim.Node)) action {
 	return func(c *sim.Cluster, _ string) error { return c.UpdateNode(name, edit) }
 }
 
-func (d *decoder) setCapacity(o strict.Object, field string) action {
-	name, pods, resources := d.knownNode(o, field), d.room(o), d.resources(o)
+func (d *decoder) setCapacity(o strict.Object, verb string) action {
+	name, pods, resources := d.knownNode(o, verb), d.room(o), d.resources(o)
 	d.checkNode(o, sim.Node{Allocatable: resources})
 	setsPods := o.Get("pods").Given()
 	if !setsPods && len(resources) == 0 {
@@ -168,13 +161,13 @@ func (d *decoder) setCapacity(o strict.Object, field string) action {
 			n.Pods = pods
 		}
 		for resource, q := range resources {
-			n.Allocatable = with(n.Allocatable, resource, q)
+			field.Put(&n.Allocatable, resource, q)
 		}
 	})
 }
 
-func (d *decoder) labelNode(o strict.Object, field string) action {
-	name, labels := d.knownNode(o, field), d.labels(o)
+func (d *decoder) labelNode(o strict.Object, verb string) action {
+	name, labels := d.knownNode(o, verb), d.labels(o)
 	if len(labels) == 0 {
 		d.Required(o, "labels", "must be a mapping of labels, such as {disk: fast}; a null value removes the label")
 	}
@@ -188,7 +181,7 @@ func (d *decoder) labelNode(o strict.Object, field string) action {
 	return update(name, func(n *sim.Node) {
 		maps.DeleteFunc(n.Labels, func(key, _ string) bool { _, changes := labels[key]; return changes })
 		for key, value := range set {
-			n.Labels = with(n.Labels, key, value)
+			field.Put(&n.Labels, key, value)
 		}
 	})
 }

@@ -2,10 +2,11 @@ package runcmd
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
+	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/sim"
 )
 
@@ -23,14 +24,11 @@ type runLogs struct {
 }
 
 func (l *runLogs) add(line sim.LogLine) {
-	if l.lines == nil {
-		l.lines = map[logSource][]string{}
-	}
 	run := logSource{namespace: line.Namespace, pod: line.Pod, container: line.Container, number: line.Run}
 	if l.lines[run] == nil {
 		l.runs = append(l.runs, run)
 	}
-	l.lines[run] = append(l.lines[run], line.Text)
+	field.Put(&l.lines, run, append(l.lines[run], line.Text))
 }
 
 // format returns each log below a heading.
@@ -49,10 +47,8 @@ func (r logSource) heading(c *sim.Cluster) string {
 	if p == nil {
 		return name + " (this log was deleted with its pod)"
 	}
-	for _, status := range slices.Concat(p.Status.InitContainerStatuses, p.Status.ContainerStatuses) {
-		if status.Name == r.container && status.RestartCount >= r.number {
-			return name + " (kubectl logs now shows a later run)"
-		}
+	if podrules.StatusOf(p, r.container).RestartCount >= r.number {
+		return name + " (kubectl logs now shows a later run)"
 	}
 	return "$ " + cmdutil.KubectlLine(logsCommand(p, r.container))
 }

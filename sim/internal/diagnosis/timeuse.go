@@ -8,6 +8,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
@@ -175,10 +176,8 @@ func (s *Snapshot) histories() (pods []*history.Pod) {
 }
 
 // creations returns when the known pods were created, in order.
-func (s *Snapshot) creations() (times []time.Time) {
-	for _, p := range s.histories() {
-		times = append(times, p.Created)
-	}
+func (s *Snapshot) creations() []time.Time {
+	times := legible.Each(s.histories(), func(p *history.Pod) time.Time { return p.Created })
 	return slices.CompactFunc(times, time.Time.Equal)
 }
 
@@ -216,7 +215,7 @@ func (s *Snapshot) refusals(end time.Time, lacksCreations bool) (l stints) {
 			if !r.MayBeLonger {
 				r.To = next
 			}
-			l = append(l, r.because(Cause{Kind: FailedCreate, Reason: last.Reason, Message: creationError(last.Message)}))
+			l = append(l, r.because(refusalIn(last)))
 		}
 		previous = next
 	}

@@ -14,9 +14,8 @@ const lastIndexRule = "once all indexes have ended, a failed index overrides tha
 
 func (w *writer) saySuccessPolicy(c *history.Condition) {
 	policy := w.Job.Spec.SuccessPolicy
-	i, ok := diagnosis.SuccessPolicyRule(c.Message)
-	ruleExists := ok && policy != nil && i >= 0 && i < len(policy.Rules)
-	if !ruleExists {
+	i, ok := diagnosis.SuccessPolicyRule(policy, c.Message)
+	if !ok {
 		return
 	}
 	var fields []string
