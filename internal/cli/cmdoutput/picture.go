@@ -11,17 +11,13 @@ import (
 // pictureFormat writes a timeline in one file format.
 type pictureFormat func(p *timeline.Picture, w io.Writer, text timeline.TextOptions) error
 
-func asText(p *timeline.Picture, w io.Writer, text timeline.TextOptions) error {
-	return p.WriteText(w, text)
-}
-
 // pictureFormats maps file extensions to timeline formats.
 var pictureFormats = map[string]pictureFormat{
 	".html": func(p *timeline.Picture, w io.Writer, _ timeline.TextOptions) error { return p.WriteHTML(w) },
 	".svg": func(p *timeline.Picture, w io.Writer, _ timeline.TextOptions) error {
 		return p.WriteSVG(w, timeline.SVGOptions{})
 	},
-	".txt": asText,
+	".txt": (*timeline.Picture).WriteText,
 }
 
 // PictureValue returns the value of a flag that names an output file for a timeline. Setting the flag
