@@ -58,7 +58,8 @@ func describeCronJob(object jobsim.Object, o DescribeOptions) string {
 	w.cronJobSpec(&c.Spec)
 	w.jobTemplate(&c.Spec.JobTemplate)
 	w.line(0, "Last Schedule Time:\t%s", orUnset(c.Status.LastScheduleTime, stamp))
-	w.line(0, "Active Jobs:\t%s", activeText(c.Status.Active))
+	active := legible.Each(c.Status.Active, func(ref jobsim.ObjectReference) string { return ref.Name })
+	w.line(0, "Active Jobs:\t%s", orNone(strings.Join(active, ", ")))
 	w.events(o)
 	return w.String()
 }
@@ -96,8 +97,3 @@ func orUnset[T any](p *T, text func(T) string) string {
 func decimal(n int32) string { return strconv.Itoa(int(n)) }
 
 func seconds(n int64) string { return strconv.FormatInt(n, 10) + "s" }
-
-// activeText returns the comma-separated names of a CronJob's active Jobs, or "<none>".
-func activeText(active []jobsim.ObjectReference) string {
-	return orNone(strings.Join(legible.Each(active, func(o jobsim.ObjectReference) string { return o.Name }), ", "))
-}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/jobsim/jobsim/internal/cli/cmdfindings"
-	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // lintHelp returns the long help of jobsim lint, with a line for each rule.
@@ -31,9 +30,4 @@ To silence rules, use --ignore, or annotate the object:
 
 Exit status: 0 on success, 1 if an error is found (or what --fail-on names), 2 for bad
 flags or an invalid file (the other files are still checked), 3 if interrupted.`
-}
-
-// lintSarifRules returns the descriptions of all rules of lint.
-func lintSarifRules() []cmdfindings.SARIFRule {
-	return append(legible.Each(cmdfindings.IgnorableRules, cmdfindings.SARIFRuleOf), cmdfindings.SARIFRuleOf(cmdfindings.InvalidManifest))
 }
