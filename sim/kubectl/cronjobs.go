@@ -54,7 +54,7 @@ func describeCronJob(object jobsim.Object, o DescribeOptions) string {
 	c := object.(*cronjob.CronJob)
 	w := newDescribeWriter(&c.ObjectMeta)
 	w.labels("", "Labels", c.Labels)
-	w.annotations("", "Annotations", c.Annotations)
+	w.annotations("", c.Annotations)
 	w.cronJobSpec(&c.Spec)
 	w.jobTemplate(&c.Spec.JobTemplate)
 	w.line(0, "Last Schedule Time:\t%s", orUnset(c.Status.LastScheduleTime, stamp))

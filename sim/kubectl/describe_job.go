@@ -14,7 +14,7 @@ func describeJob(object jobsim.Object, o DescribeOptions) string {
 	w := newDescribeWriter(&j.ObjectMeta)
 	w.line(0, "Selector:\t%s", selectorText(j.Spec.Selector))
 	w.labels("", "Labels", j.Labels)
-	w.annotations("", "Annotations", j.Annotations)
+	w.annotations("", j.Annotations)
 	w.controlledBy(&j.ObjectMeta)
 	w.jobSpec(&j.Spec)
 	w.jobTimes(j)
@@ -90,7 +90,7 @@ func (w *describeWriter) podTemplate(t *pod.Template) {
 	w.line(0, "Pod Template:")
 	w.labels(indent, "Labels", t.Labels)
 	if len(t.Annotations) > 0 {
-		w.annotations(indent, "Annotations", t.Annotations)
+		w.annotations(indent, t.Annotations)
 	}
 	w.some(1, "Service Account:\t%s", extraOf(&t.Spec).ServiceAccountName)
 	if len(t.Spec.InitContainers) > 0 {

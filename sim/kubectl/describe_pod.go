@@ -17,7 +17,7 @@ func describePod(object jobsim.Object, o DescribeOptions) string {
 	w.some(0, "Service Account:\t%s", extraOf(&p.Spec).ServiceAccountName)
 	w.podNode(p)
 	w.labels("", "Labels", p.Labels)
-	w.annotations("", "Annotations", p.Annotations)
+	w.annotations("", p.Annotations)
 	w.podStatus(p, o)
 	w.podIPs(p)
 	w.controlledBy(&p.ObjectMeta)

@@ -37,7 +37,7 @@ func Describe(object jobsim.Object, o DescribeOptions) string {
 	m := object.GetObjectMeta()
 	w := newDescribeWriter(m)
 	w.labels("", "Labels", m.Labels)
-	w.annotations("", "Annotations", m.Annotations)
+	w.annotations("", m.Annotations)
 	w.events(o)
 	return w.String()
 }
@@ -113,7 +113,7 @@ const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration"
 const maxAnnotation = 140
 
 // annotations writes annotations, sorted by key. A long or multi-line value goes below its key.
-func (w *describeWriter) annotations(indent, title string, annotations map[string]string) {
+func (w *describeWriter) annotations(indent string, annotations map[string]string) {
 	var values []string
 	for _, key := range field.Keys(annotations) {
 		if key == lastAppliedAnnotation {
@@ -121,7 +121,7 @@ func (w *describeWriter) annotations(indent, title string, annotations map[strin
 		}
 		values = append(values, annotationLines(key, strings.TrimSuffix(annotations[key], "\n"))...)
 	}
-	w.list(indent, title, values)
+	w.list(indent, "Annotations", values)
 }
 
 func annotationLines(key, value string) []string {
