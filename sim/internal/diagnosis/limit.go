@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
@@ -53,10 +54,7 @@ func (s *Snapshot) quotaLimit() Limit {
 		if !cause.IsShortage() {
 			continue
 		}
-		var spans []span
-		for _, p := range s.Pods {
-			spans = append(spans, span{from: p.History.Created, until: p.History.Ended})
-		}
+		spans := legible.Each(s.Pods, func(p SavedPod) span { return span{from: p.History.Created, until: p.History.Ended} })
 		pods := max(mostAtOnce(spans, e.LastTimestamp), s.activePods())
 		return Limit{Finding: Finding{Cause: cause}, Pods: pods}
 	}

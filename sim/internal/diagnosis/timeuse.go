@@ -107,7 +107,7 @@ func (s *Snapshot) divide(from, to time.Time, untraced int) TimeUse {
 		all = append(all, newStint(history.Unknown, from, first.From))
 	}
 	u := TimeUse{Total: to.Sub(from), Shares: all.divide(from, to), lastFailure: s.lastFailure(all)}
-	u.long = slices.DeleteFunc(slices.Clone(all), func(s Stint) bool { return s.Length() <= u.Total/2 })
+	u.long = legible.Where(all, func(s Stint) bool { return s.Length() > u.Total/2 })
 	u.laggards = s.laggards(from, to)
 	u.OtherRun = u.runBesideRestart(to)
 	u.hasSuccess = s.Job.Status.Succeeded > 0
@@ -164,10 +164,8 @@ func (s *Snapshot) stintsOfPods(from, to time.Time) (all stints) {
 }
 
 // histories returns the known pods in order of creation. Of a pod that is gone, only the creation time is set.
-func (s *Snapshot) histories() (pods []*history.Pod) {
-	for _, p := range s.Pods {
-		pods = append(pods, p.History)
-	}
+func (s *Snapshot) histories() []*history.Pod {
+	pods := legible.Each(s.Pods, func(p SavedPod) *history.Pod { return p.History })
 	for _, g := range s.Gone {
 		pods = append(pods, &history.Pod{Common: history.Common{Created: g.Created}})
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/unschedulable"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim/internal/apiserver"
 	"github.com/jobsim/jobsim/sim/internal/nodes"
@@ -106,13 +107,8 @@ func (s *Scheduler) isUnresolvable(n, seen *nodes.Node, p podInfo) bool {
 }
 
 // lowerPriority returns the pods on the node that p may preempt.
-func (s *Scheduler) lowerPriority(n *nodes.Node, p podInfo) (pods []*store.Pod) {
-	for _, r := range n.Placed() {
-		if s.podInfo(r).priority < p.priority {
-			pods = append(pods, r)
-		}
-	}
-	return pods
+func (s *Scheduler) lowerPriority(n *nodes.Node, p podInfo) []*store.Pod {
+	return legible.Where(n.Placed(), func(r *store.Pod) bool { return s.podInfo(r).priority < p.priority })
 }
 
 // startTime returns when the pod started, or the current time if it has not.
