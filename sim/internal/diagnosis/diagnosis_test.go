@@ -88,3 +88,16 @@ func TestEventsOfFailedPull(t *testing.T) {
 	assert.Equal(t, Cause{Kind: ImagePull, Reason: "Failed", Message: short.Message}, lastProblem([]*jobsim.Event{short}))
 	assert.Equal(t, Cause{Kind: ImagePull, Reason: "Failed", Message: detailed.Message}, lastProblem([]*jobsim.Event{detailed, short}))
 }
+
+func TestAStartupProbeStopsAContainerAfterItsDelayAndThreshold(t *testing.T) {
+	h, p := exported(t, `{"containerStatuses": [{"name": "c", "started": false, "state": {"running": {"startedAt": "2026-01-01T00:00:00Z"}}}]}`)
+	p.Spec.Containers[0].StartupProbe = &pod.Probe{InitialDelaySeconds: 100, PeriodSeconds: 10, FailureThreshold: 30}
+	saved := SavedPod{Pod: p, History: h}
+	started := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+
+	assert.Empty(t, saved.Stops(started.Add(time.Minute)), "the probe has not run yet")
+	stops := saved.Stops(started.Add(3 * time.Minute))
+	require.Len(t, stops, 1)
+	assert.Equal(t, "startup", stops[0].Detail)
+	assert.Equal(t, 400*time.Second, stops[0].At.Sub(started))
+}
