@@ -35,7 +35,7 @@ func TestSizeOfAJob(t *testing.T) {
 		"a success policy ends it": {job: sketch{job: millions + indexed + "successPolicy: {rules: [{succeededCount: 1}]}, "}},
 		"its deadline ends it":     {job: sketch{job: millions + "activeDeadlineSeconds: 60, ", run: "succeed after 1m"}, want: "neverCompletes"},
 		"all pods at once":         {job: sketch{job: "parallelism: 1000000, "}, want: unchecked},
-		"too many completions":     {job: sketch{job: millions}, want: unchecked},
+		"too many completions":     {job: sketch{job: millions}, want: unchecked}, // no other quick row grows by its successes
 		"only retries":             {job: sketch{job: millions + "backoffLimit: 2000000000, ", run: "fail after 1s"}, want: "neverCompletes", isSlow: true},
 		"the largest Job":          {job: sketch{job: indexed + "completions: 100000, parallelism: 100, "}, isSlow: true},
 	} {
