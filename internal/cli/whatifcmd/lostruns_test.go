@@ -159,7 +159,7 @@ func TestGivingWayToAnotherCronJobIsSeriousAndCanBeAccepted(t *testing.T) {
 }
 
 func TestADiffForCronJobsThatLoseRunsEndsInAPass(t *testing.T) {
-	poll := tenant{name: "w", schedule: "*/5 * * * *", runTime: "20s", cpu: 1, cron: forbids}
+	poll := tenant{name: "w", schedule: "*/15 * * * *", runTime: "20s", cpu: 1, cron: forbids}
 	report := tenant{name: "report", schedule: "30 * * * *", runTime: "20m", cpu: 1, cron: forbids}
 	for field, input := range map[string]string{
 		"activeDeadlineSeconds":      sharedCluster("nodes: [{name: a, cpu: 1}]", poll, report),

@@ -64,9 +64,14 @@ func TestNamedNodeGivesTheWeaknessesOfAClusterOfTwoNodes(t *testing.T) {
 		}
 		return list
 	}
-	for _, input := range inputs[:slow.Sample(3, 10)] {
-		declared := whatifReports(t, input+clitest.ClusterDocument("nodes: [{name: storage-1}, {name: b}]"))[0]
-		assumed := whatifReports(t, input)[0]
+	const quickInputs = 3
+	for i, input := range inputs[:slow.Sample(quickInputs, 10)] {
+		var flags []string
+		if i < quickInputs { // these get only the failures of a node
+			flags = skipAllBut("drain", "evict", "preempt", "lose-node", "node-gone", "no-room", "no-room-ever")
+		}
+		declared := whatifReports(t, input+clitest.ClusterDocument("nodes: [{name: storage-1}, {name: b}]"), flags...)[0]
+		assumed := whatifReports(t, input, flags...)[0]
 		assert.Equal(t, weaknessesOf(declared), weaknessesOf(assumed), input)
 
 		require.NotEmpty(t, assumed.Weaknesses, input)
