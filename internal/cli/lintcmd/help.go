@@ -14,9 +14,8 @@ the objects that are deployed with it, such as the rest of its Helm chart.
 `
 	for _, group := range cmdfindings.RuleGroups {
 		text += "\n" + group.Heading + ":\n"
-		for _, rule := range group.Rules {
-			summary := cmdfindings.RuleSummaries[rule]
-			text += fmt.Sprintf("  %-25s %-6s %s\n", rule, summary.Level, summary.Text)
+		for _, summary := range group.Rules {
+			text += fmt.Sprintf("  %-25s %-6s %s\n", summary.Rule, summary.Level, summary.Text)
 		}
 	}
 	return text + `
