@@ -49,7 +49,7 @@ func TestLostSlotNeverRunsLater(t *testing.T) {
 
 func startsEarlierSlotAfter(r croncmd.CronReport, end time.Time) bool {
 	for _, slot := range append(r.Odd, r.Next...) {
-		if slot.Time.Before(end) && slot.Start != nil && slot.Start.After(end) {
+		if slot.Time.Before(end) && slot.Start.After(end) {
 			return true
 		}
 	}
