@@ -50,7 +50,7 @@ func TestListedNodesAreTheSameWithBothEngines(t *testing.T) {
 		"a LimitRange's request": {input: twice(poll) + limits, nodes: "{name: a, cpu: 3}", want: waits},
 		"an init container's request": {
 			input: twice(clitest.PollWithPod("initContainers: [{name: init, image: x, resources: {requests: {cpu: 2}}}]")),
-			nodes: "{name: a, cpu: 3}", rules: "{run: succeed after 2m}", want: waits,
+			nodes: "{name: a, cpu: 3}", rules: "{container: init, run: succeed after 2m}, {run: succeed after 2m}", want: waits,
 		},
 		"a small node beside a large one": {
 			input: twice(clitest.PollWithPod("nodeSelector: {kubernetes.io/hostname: b}")),
