@@ -54,11 +54,12 @@ func describeCronJob(object jobsim.Object, o DescribeOptions) string {
 	c := object.(*cronjob.CronJob)
 	w := newDescribeWriter(&c.ObjectMeta)
 	w.labels("", "Labels", c.Labels)
-	w.annotations("", "Annotations", c.Annotations)
+	w.annotations("", c.Annotations)
 	w.cronJobSpec(&c.Spec)
 	w.jobTemplate(&c.Spec.JobTemplate)
 	w.line(0, "Last Schedule Time:\t%s", orUnset(c.Status.LastScheduleTime, stamp))
-	w.line(0, "Active Jobs:\t%s", activeText(c.Status.Active))
+	active := legible.Each(c.Status.Active, func(ref jobsim.ObjectReference) string { return ref.Name })
+	w.line(0, "Active Jobs:\t%s", orNone(strings.Join(active, ", ")))
 	w.events(o)
 	return w.String()
 }
@@ -67,7 +68,7 @@ func (w *describeWriter) cronJobSpec(s *cronjob.Spec) {
 	w.line(0, "Schedule:\t%s", s.Schedule)
 	w.line(0, "Concurrency Policy:\t%s", s.ConcurrencyPolicy)
 	w.line(0, "Suspend:\t%s", boolText(s.Suspend))
-	w.line(0, "Time Zone:\t%s", orUnset(s.TimeZone, func(zone string) string { return zone }))
+	w.line(0, "Time Zone:\t%s", field.ValueOr(s.TimeZone, "<unset>"))
 	w.line(0, "Successful Job History Limit:\t%s", orUnset(s.SuccessfulJobsHistoryLimit, decimal))
 	w.line(0, "Failed Job History Limit:\t%s", orUnset(s.FailedJobsHistoryLimit, decimal))
 	w.line(0, "Starting Deadline Seconds:\t%s", orUnset(s.StartingDeadlineSeconds, seconds))
@@ -96,8 +97,3 @@ func orUnset[T any](p *T, text func(T) string) string {
 func decimal(n int32) string { return strconv.Itoa(int(n)) }
 
 func seconds(n int64) string { return strconv.FormatInt(n, 10) + "s" }
-
-// activeText returns the comma-separated names of a CronJob's active Jobs, or "<none>".
-func activeText(active []jobsim.ObjectReference) string {
-	return orNone(strings.Join(legible.Each(active, func(o jobsim.ObjectReference) string { return o.Name }), ", "))
-}

@@ -8,6 +8,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/k8s/apitime"
 	"github.com/jobsim/jobsim/internal/k8s/field"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/internal/history"
 )
 
@@ -106,7 +107,7 @@ func (s *Snapshot) divide(from, to time.Time, untraced int) TimeUse {
 		all = append(all, newStint(history.Unknown, from, first.From))
 	}
 	u := TimeUse{Total: to.Sub(from), Shares: all.divide(from, to), lastFailure: s.lastFailure(all)}
-	u.long = slices.DeleteFunc(slices.Clone(all), func(s Stint) bool { return s.Length() <= u.Total/2 })
+	u.long = legible.Where(all, func(s Stint) bool { return s.Length() > u.Total/2 })
 	u.laggards = s.laggards(from, to)
 	u.OtherRun = u.runBesideRestart(to)
 	u.hasSuccess = s.Job.Status.Succeeded > 0
@@ -163,10 +164,8 @@ func (s *Snapshot) stintsOfPods(from, to time.Time) (all stints) {
 }
 
 // histories returns the known pods in order of creation. Of a pod that is gone, only the creation time is set.
-func (s *Snapshot) histories() (pods []*history.Pod) {
-	for _, p := range s.Pods {
-		pods = append(pods, p.History)
-	}
+func (s *Snapshot) histories() []*history.Pod {
+	pods := legible.Each(s.Pods, func(p SavedPod) *history.Pod { return p.History })
 	for _, g := range s.Gone {
 		pods = append(pods, &history.Pod{Common: history.Common{Created: g.Created}})
 	}
@@ -175,10 +174,8 @@ func (s *Snapshot) histories() (pods []*history.Pod) {
 }
 
 // creations returns when the known pods were created, in order.
-func (s *Snapshot) creations() (times []time.Time) {
-	for _, p := range s.histories() {
-		times = append(times, p.Created)
-	}
+func (s *Snapshot) creations() []time.Time {
+	times := legible.Each(s.histories(), func(p *history.Pod) time.Time { return p.Created })
 	return slices.CompactFunc(times, time.Time.Equal)
 }
 
@@ -216,7 +213,7 @@ func (s *Snapshot) refusals(end time.Time, lacksCreations bool) (l stints) {
 			if !r.MayBeLonger {
 				r.To = next
 			}
-			l = append(l, r.because(Cause{Kind: FailedCreate, Reason: last.Reason, Message: creationError(last.Message)}))
+			l = append(l, r.because(refusalIn(last)))
 		}
 		previous = next
 	}
