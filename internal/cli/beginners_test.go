@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"regexp"
 	"strings"
 	"testing"
 
@@ -23,9 +24,9 @@ func TestCurlyQuotesGetAdvice(t *testing.T) {
 			"\n  jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: app}]}}}}\n"
 	}
 	for schedule, want := range map[string]string{
-		"“*/5 * * * *”": `:5: .*strconv.Atoi: parsing "“\*": invalid syntax; note: .*straight quotes`,
-		"‘@daily’":      `:5: .*expected exactly 5 fields.*; note: .*straight quotes`,
-		"“0 3 * * *”":   `:5: .*; note: .*straight quotes`,
+		"“*/5 * * * *”": `:5: .*strconv.Atoi: parsing "“\*": invalid syntax\n.*:5: .*straight quotes`,
+		"‘@daily’":      `:5: .*expected exactly 5 fields.*\n.*:5: .*straight quotes`,
+		"“0 3 * * *”":   `:5: .*\n.*:5: .*straight quotes`,
 		`"60 * * * *"`:  `^[^;]*above maximum[^;]*$`,
 	} {
 		status, _, stderr := clitest.OnFile(t, withSchedule(schedule), "run")
@@ -110,7 +111,7 @@ func TestCurlyQuotesAreNamedWhereverTheyFail(t *testing.T) {
 		"a message":  {input: job, do: "fail saying “no answer”, succeed", status: 2},
 		"a program":  {input: clitest.JobWith("", "", "command: [“sh”, “-c”, “echo hello”],"), status: 1},
 		"a script":   {input: clitest.JobWith("", "", "command: [sh, -c], args: [“sleep 1”],"), status: 1},
-		"an image":   {input: jobWithImage("“busybox”"), status: 1},
+		"an image":   {input: regexp.MustCompile(`image: [^,}]*`).ReplaceAllString(job, "image: “busybox”"), status: 1},
 	} {
 		for _, command := range [][]string{{"run", "in.yaml"}, {"lint", "-R", "."}} {
 			withDo := func(do string) []string {
@@ -130,6 +131,15 @@ func TestCurlyQuotesAreNamedWhereverTheyFail(t *testing.T) {
 			assert.NotContains(t, stdout+stderr, "quotes", "%s: %s", name, command)
 		}
 	}
+}
+
+// The shell finds no program named “sleep, goes on, and exits with 0.
+func TestAScriptInCurlyQuotesThatCompletesGetsAWarning(t *testing.T) {
+	status, stdout, stderr := clitest.OnFile(t, clitest.JobWith("", "", "command: [sh, -c, “sleep 10; echo done”],"), "run")
+	assert.Zero(t, status, stderr)
+	assert.Contains(t, stdout, "Job pi completed")
+	assert.Regexp(t, `Warning: \S+:\d+: Job pi: .*write straight quotes`, stderr)
+	assert.Equal(t, 1, strings.Count(stderr, "straight quotes"), stderr)
 }
 
 func TestCurlyQuotesInsideAValueAreText(t *testing.T) {

@@ -104,7 +104,7 @@ type Warning struct {
 	// Text names the field or object and describes the possible consequence.
 	Text string
 	// Reason classifies the warning for programs. It is [ReasonDuplicateField], [ReasonRemovedAPI],
-	// [ReasonUnknownField] for a misspelled annotation of jobsim's, or empty for any other warning.
+	// [ReasonSyntax] for curly quotes, [ReasonUnknownField] for a misspelled annotation of jobsim's, or empty.
 	Reason Reason
 }
 

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // scalar is a resolved YAML scalar: its JSON value and its YAML tag.
@@ -23,6 +25,17 @@ func asString(s string) scalar { return scalar{Text, s, "!!str"} }
 
 // quoted is the set of YAML styles in which an untagged scalar is always a string.
 const quoted = yaml.SingleQuotedStyle | yaml.DoubleQuotedStyle | yaml.LiteralStyle | yaml.FoldedStyle
+
+// isInCurlyQuotes reports whether a scalar begins and ends with a curly quote, and has no straight quotes around those.
+// A quote that is never closed counts too, because a comma between brackets ends the scalar.
+func isInCurlyQuotes(y *yaml.Node) bool {
+	rest := strings.TrimLeft(y.Value, legible.CurlyQuotes)
+	if rest == y.Value || y.Style&(yaml.SingleQuotedStyle|yaml.DoubleQuotedStyle) != 0 {
+		return false
+	}
+	rest = strings.TrimSpace(rest)
+	return strings.TrimRight(rest, legible.CurlyQuotes) != rest || !strings.ContainsAny(rest, legible.CurlyQuotes)
+}
 
 // resolveScalar determines the type and value of a scalar. An explicit tag such as !!str takes
 // precedence. Otherwise a quoted scalar is a string, and resolvePlain handles the rest.

@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
-
-	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // misspeltSize matches a size such as 512MB or 1 Gi. Its groups are the number, the unit's letter, and the i of a
@@ -15,9 +13,6 @@ var misspeltSize = regexp.MustCompile(`(?i)^(\d{1,18}(?:\.\d{1,9})?) *([kmgtp])(
 // QuantityHint says what to write instead of text, which is not a valid quantity. name is the name of the resource,
 // or a path that ends in it.
 func QuantityHint(name, text string) string {
-	if legible.IsCurlyQuoted(text) {
-		return legible.UseStraightQuotes
-	}
 	if strings.HasSuffix(name, "cpu") {
 		return "write a number of CPUs, such as 2 or 0.5, or thousandths of a CPU, such as 500m"
 	}
