@@ -19,10 +19,7 @@ var generatedLabels = []string{job.ControllerUIDLabel, job.LegacyControllerUIDLa
 func (s *session) exported(n *document.Node) bool { return !s.KeepExports && hasUID(n) }
 
 // hasUID reports whether a cluster has given the object a UID.
-func hasUID(n *document.Node) bool {
-	meta := n.Get("metadata")
-	return meta != nil && meta.GetText("uid") != ""
-}
+func hasUID(n *document.Node) bool { return n.At("metadata").GetText("uid") != "" }
 
 // exportOf returns what a cluster has written into the document n, whose decoded metadata is meta.
 func exportOf(n *document.Node, meta *jobsim.ObjectMeta) inventory.Export {

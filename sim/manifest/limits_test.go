@@ -74,7 +74,7 @@ func TestLimitOnAllErrors(t *testing.T) {
 		strings.Repeat("---\n{apiVersion: example.com/v1, kind: Jbo}\n", 5000),
 	} {
 		_, err := Read("in", []byte(text))
-		require.Len(t, err, enoughErrors+1)
+		require.Len(t, err, maxErrors+1)
 		assert.True(t, strings.HasSuffix(err.Error(), "\nin: too many errors: the remaining input was not read"))
 	}
 }

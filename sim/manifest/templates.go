@@ -13,7 +13,7 @@ import (
 // templateHint says how to run the Job template in a custom resource such as a JobSet. It returns ""
 // if the resource has none.
 func templateHint(n *document.Node) string {
-	path := findJobSpec(n.Get("spec"), "spec")
+	path := findJobSpec(n.At("spec"), "spec")
 	if path == "" {
 		return ""
 	}
@@ -32,13 +32,10 @@ var jobSpecPath = regexp.MustCompile(`(?i)jobs?(\[\d+\])?[._]?template\.spec$|\.
 // of n. It recognizes a Job spec by a pod template together with a Job-only field, a typical
 // parent key, or a restart policy that lets the pods end.
 func findJobSpec(n *document.Node, path string) string {
-	if n == nil {
-		return ""
-	}
 	if kind := n.GetText("kind"); n.GetText("apiVersion") != "" && apikinds.Has(n.GetText("apiVersion"), kind) && kind != "Job" && kind != "CronJob" {
 		return "" // an embedded object such as a Deployment
 	}
-	if template := n.Get("template"); template != nil && template.Get("spec") != nil && template.Get("spec").Get("containers") != nil {
+	if n.At("template", "spec").Get("containers") != nil {
 		isTemplateThatEnds := strings.HasSuffix(path, "emplate.spec") && endingPods.Match(n.JSON())
 		hasJobField := path != "spec" && (n.Get("backoffLimit") != nil || n.Get("completions") != nil)
 		if isTemplateThatEnds || hasJobField || jobSpecPath.MatchString(path) {
