@@ -56,13 +56,8 @@ func cutMiddle(name string, n int, mark string) string {
 }
 
 // wrap breaks text into lines. first is the maximum length of the first line, and rest applies to
-// the other lines. Words longer than a line are split.
-func wrap(text string, first, rest int) []string {
-	return wrapBy(text, max(8, first), max(8, rest), utf8.RuneCountInString)
-}
-
-// wrapBy is like wrap, but uses measure to compute the length of a line.
-func wrapBy(text string, first, rest int, measure func(string) int) []string {
+// the other lines. Words longer than a line are split. measure returns the length of a line.
+func wrap(text string, first, rest int, measure func(string) int) []string {
 	var lines []string
 	line, room := "", first
 	end := func() { lines, line, room = append(lines, line), "", rest }

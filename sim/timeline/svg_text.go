@@ -21,7 +21,7 @@ func (s *svgWriter) text(x, y float64, class, text string) {
 // wrapped draws text in the given font size, wrapped to the width of the image.
 func (s *svgWriter) wrapped(x float64, class, text string, size int) {
 	room := int(s.width - margin - x)
-	for i, line := range wrapBy(plain(text), room, room, func(text string) int { return breadth(text, size) }) {
+	for i, line := range wrap(plain(text), room, room, func(text string) int { return breadth(text, size) }) {
 		if i > 0 {
 			s.y += 17
 		}
