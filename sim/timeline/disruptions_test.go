@@ -3,6 +3,7 @@ package timeline_test
 import (
 	"bytes"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"testing"
 	"time"
@@ -108,4 +109,24 @@ func TestDisruptionsAreNamedAsInTheExplanation(t *testing.T) {
 			}
 		})
 	}
+}
+
+// If the Job's status cannot be written, the controller deletes the pod some time before the Job shows why.
+func TestTheControllersDeletionIsNoDisruptionIfTheStatusIsLate(t *testing.T) {
+	isDown := false
+	intercept := func(call sim.Call, perform func() error) error {
+		if isDown && call.Kind == job.Kind {
+			return errors.New("timeout")
+		}
+		return perform()
+	}
+	cluster, err := sim.New(sim.Config{Workload: workload.Hang(), Intercept: intercept})
+	require.NoError(t, err)
+	recorder := timeline.Record(cluster)
+	require.NoError(t, cluster.Create(job.New("train", "app:1").WithActiveDeadlineSeconds(45)))
+	require.NoError(t, cluster.RunFor(30*time.Second))
+	isDown = true
+	require.NoError(t, cluster.RunFor(30*time.Second))
+	require.NotNil(t, cluster.Pods("")[0].DeletionTimestamp)
+	assert.Empty(t, disruptionsOf(recorder.Picture()))
 }
