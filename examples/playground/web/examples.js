@@ -116,4 +116,12 @@ spec:
     do: "succeed after 5m",
     view: "whatif",
   },
+  {
+    id: "spot",
+    title: "Spot preemptions",
+    hint: "Each preemption uses up a retry, unless a rule ignores it. Below backoffLimit, add the line " +
+      "podFailurePolicy: {rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]}",
+    manifest: job("train", "Never", ["backoffLimit: 2"]),
+    do: "preempted x3 after 1m, succeed after 2m",
+  },
 ];

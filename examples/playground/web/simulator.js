@@ -30,8 +30,8 @@ export let hasLoaded = false;
 function timeoutMessage(request, partial) {
   const stopped = `Stopped after ${timeoutSeconds} seconds`;
   if (partial) return `${stopped} without progress, so these results are incomplete. For the whole report, use the jobsim program.`;
-  const remedy = request.study ? "Use fewer pods" : 'Choose an earlier "Stop after" or fewer pods'; // a study ignores that field
-  return `${stopped}: this is too large for the page. ${remedy}, or use the jobsim program.`;
+  const remedy = request.study ? "Make sure that the retries end" : 'Choose an earlier "Stop after"'; // a study ignores that field
+  return `${stopped}: this is too large for the page. ${remedy}, try a smaller Job, or use the jobsim program.`;
 }
 
 /** A Simulator runs one request at a time. */

@@ -82,7 +82,7 @@ func testMistakesOfBeginners(p playground) {
 	p.follow("#example=forbid")
 	example := p.value("manifest")
 	p.pasteManifest(strings.Replace(example, `"*/5 * * * *"`, "“*/5 * * * *”", 1))
-	assert.Regexp(p, "^line 6: .*strconv.Atoi.*straight quotes", p.text("error"))
+	assert.Regexp(p, "^line 6: .*strconv.Atoi.*\\nline 6: .*straight quotes", p.text("error"))
 
 	dump := strings.Replace(example, "*/5", "0", 1) + `            command: ["/bin/bash", "-c", "pg_dump $DB | gzip > /backup/db.gz"]`
 	p.followInput(url.Values{"manifest": {dump}, "view": {"whatif"}})
@@ -124,6 +124,7 @@ func testTimeout(p playground) {
 	defer p.do(evaluate(`window.setTimeout = realSetTimeout`))
 	p.followInput(url.Values{"manifest": {cronJobAt("* * * * *")}, "until": {"7d"}})
 	assert.Regexp(p, `^Stopped after 30 seconds.*an earlier "Stop after"`, p.text("error"))
+	assert.NotContains(p, p.text("error"), "fewer pods", "each Job has one pod")
 }
 
 // testTimeoutKeepsRows lets the time limit expire as soon as "What if?" has rows.
@@ -179,6 +180,10 @@ func testPastedManifests(p playground) {
 	p.followInput(url.Values{"manifest": {example + "        command: [“sh”, “-c”, “echo hello”]\n"}})
 	assert.Contains(p, p.text("explanation"), "could not start")
 	assert.Contains(p, p.text("notes"), "straight quotes")
+
+	p.followInput(url.Values{"manifest": {example + "        command: [sh, -c, “sleep 10; echo done”]\n"}})
+	assert.Contains(p, p.text("explanation"), "completed")
+	assert.Regexp(p, "line 13: .*straight quotes", p.text("notes"))
 
 	p.followInput(url.Values{"manifest": {strings.Replace(example, "busybox", "“busybox”", 1)}})
 	assert.Contains(p, p.text("explanation"), "InvalidImageName")
