@@ -1,0 +1,134 @@
+package fast
+
+import (
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/job"
+	"github.com/jobsim/jobsim/pod"
+	"github.com/jobsim/jobsim/sim"
+	"github.com/jobsim/jobsim/sim/policy"
+	"github.com/jobsim/jobsim/sim/workload"
+)
+
+var disruptions = []string{"preempted", "evicted", "drained", "deleted"}
+
+// addBudget adds a PodDisruptionBudget that lets nobody evict the Job's pods.
+func addBudget(j *job.Job, cfg *sim.Config) {
+	j.Spec.Template.Labels = map[string]string{"app": "a"}
+	budget := &policy.PodDisruptionBudget{Name: "b"}
+	budget.Spec.Selector = &jobsim.LabelSelector{MatchLabels: j.Spec.Template.Labels}
+	budget.Spec.MinAvailable = &policy.PodCount{Value: 100}
+	cfg.Policies = append(cfg.Policies, budget)
+}
+
+func TestWhichDisruptionsNeedTheFullSimulator(t *testing.T) {
+	const line = " after 1m, succeed after 70s"
+	trap := func(j *job.Job, _ *sim.Config) {
+		j.Spec.Template.Spec.Containers[0].Command = script("trap 'exit 75' TERM; sleep 600 & wait")
+	}
+	for name, c := range map[string]struct {
+		change func(*job.Job, *sim.Config)
+		line   string            // follows the disruption's keyword
+		gaveUp map[string]string // the reason for each keyword that needs the full simulator
+	}{
+		"a plain Job": {
+			change: func(*job.Job, *sim.Config) {},
+			line:   line,
+		},
+		"overdue work": {
+			change: func(*job.Job, *sim.Config) {},
+			line:   " after 1m, succeed after 10s",
+		},
+		"a budget": {
+			change: addBudget,
+			line:   line,
+			gaveUp: map[string]string{"drained": mayRefuseDrain},
+		},
+		"a critical pod": {
+			change: func(j *job.Job, _ *sim.Config) { j.Spec.Template.Spec.PriorityClassName = "system-cluster-critical" },
+			line:   line,
+			gaveUp: map[string]string{"evicted": otherWorkload},
+		},
+		"no grace period": {
+			change: func(j *job.Job, _ *sim.Config) { j.Spec.Template.Spec.TerminationGracePeriodSeconds = new(int64(0)) },
+			line:   line,
+			gaveUp: map[string]string{"drained": noGrace, "deleted": noGrace},
+		},
+		"a disruption at a sync": {
+			change: func(*job.Job, *sim.Config) {},
+			line:   " after 1s, succeed after 70s",
+			gaveUp: map[string]string{"drained": unknownOrder, "deleted": unknownOrder},
+		},
+		"a rule for DisruptionTarget": {
+			change: func(j *job.Job, _ *sim.Config) {
+				*j = *j.WithBackoffLimit(0).WithPodFailurePolicy(job.PodFailurePolicyRule{
+					Action: job.ActionIgnore, OnPodConditions: []job.PodFailurePolicyOnPodCondition{{Type: pod.DisruptionTarget}},
+				})
+			},
+			line: line,
+		},
+		"a cloud's notice": {
+			change: func(j *job.Job, _ *sim.Config) {
+				j.Spec.Template.Spec.NodeSelector = map[string]string{"eks.amazonaws.com/capacityType": "SPOT"}
+			},
+			line: line,
+		},
+		"a trap": {
+			change: trap,
+			line:   line,
+			gaveUp: map[string]string{"preempted": slowStop, "evicted": slowStop, "drained": slowStop, "deleted": slowStop},
+		},
+	} {
+		for _, word := range disruptions {
+			j := job.New("a", "app:1").WithRestartPolicy(pod.RestartNever)
+			cfg := sim.Config{Workload: workload.MustParseRun(word + c.line), MaxTime: time.Hour}
+			c.change(j, &cfg)
+			got, gaveUp := NewJob(specOf(t, j, &cfg), begin(t, cfg.Workload)).Run(0, cfg.MaxTime)
+			if assert.Equal(t, c.gaveUp[word], gaveUp, "%s, %s", name, word) && gaveUp == "" {
+				assert.Equal(t, simulate(t, new(sim.Cluster), j, cfg), got.Totals, "%s, %s", name, word)
+			}
+		}
+	}
+}
+
+func TestOnlyADrainBesideABudgetTakesACronJobOffTheFastPath(t *testing.T) {
+	for _, quotas := range [][]sim.PodQuota{nil, {{Name: "q", Pods: 9}}} {
+		for _, word := range disruptions {
+			j := job.New("main", "app:1").WithBackoffLimit(0)
+			cfg := sim.Config{Quotas: quotas, Workload: workload.MustParseRun(word + " after 1m, succeed after 3m")}
+			addBudget(j, &cfg)
+			var covered []bool
+			for _, isCovered := range Slots([]jobsim.Object{cronjob.New("tick", "@hourly", j)}, &cfg, 90*time.Minute) {
+				covered = append(covered, isCovered)
+			}
+			require.Equal(t, []bool{word != "drained"}, covered, "%s, %v", word, quotas)
+		}
+	}
+}
+
+// withWaysToOutlive is like withDisruptions, but often lets a run outlive its disruption.
+func withWaysToOutlive(r *rand.Rand, j *job.Job, cfg *sim.Config) {
+	withDisruptions(r, j, cfg)
+	p := &j.Spec.Template.Spec
+	p.TerminationGracePeriodSeconds = oneOf(r, nil, new(int64(1)), new(int64(600)))
+	p.NodeSelector = oneOf(r, nil, map[string]string{"cloud.google.com/gke-spot": "true"}, map[string]string{"karpenter.sh/capacity-type": "spot"})
+	switch r.IntN(8) {
+	case 0:
+		addBudget(j, cfg)
+	case 1:
+		p.Containers[0].Command = script("trap " + oneOf(r, "''", "'exit 0'", "'sleep 20; exit 75'") + " TERM; sleep 5 & wait")
+	case 2, 3:
+		p.Containers[0].Command = oneOf(r, []string{"sleep", "5"}, script("./work; sleep 5"))
+	}
+}
+
+func TestRunsThatMayOutliveADisruptionMatchTheSimulator(t *testing.T) {
+	checkComparison(t, 400**scale, withWaysToOutlive, map[string]int{otherWorkload: 28, unknownOrder: 12, mayRefuseDrain: 5, slowStop: 15, tooLong: 1})
+}
