@@ -11,7 +11,38 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/cli/clitest"
+	"github.com/jobsim/jobsim/internal/dev/cputime"
 )
+
+// BenchmarkDisruptions reports the processor time of choose, and of a year of cron, with each disruption.
+func BenchmarkDisruptions(b *testing.B) {
+	const proxy = "initContainers: [{name: proxy, image: proxy, restartPolicy: Always}], "
+	for _, shape := range []struct{ name, spec, podSpec string }{
+		{name: "one pod"},
+		{name: "sidecar", podSpec: proxy},
+		{name: "122 indexes", spec: "completionMode: Indexed, completions: 122, parallelism: 122, backoffLimitPerIndex: 6, "},
+	} {
+		for command, manifest := range map[string]string{
+			"choose --want 0.999": clitest.PayJob(shape.spec),
+			"cron --for 365d":     clitest.PayCronJob("", shape.spec),
+		} {
+			input := filepath.Join(b.TempDir(), "in.yaml")
+			manifest = strings.Replace(manifest, "restartPolicy: Never", shape.podSpec+"restartPolicy: Never", 1)
+			require.NoError(b, os.WriteFile(input, []byte(manifest), 0o600))
+			for _, word := range disruptions {
+				args := append(strings.Fields(command), input, "--do", "15% "+word+" after 20s..2m, succeed after 3m")
+				b.Run(shape.name+"/"+args[0]+"/"+word, func(b *testing.B) {
+					before := cputime.Used()
+					for b.Loop() {
+						status, _, stderr := clitest.Invoke(args...)
+						require.Zero(b, status, stderr)
+					}
+					b.ReportMetric((cputime.Used()-before).Seconds()/float64(b.N), "cpu-s/op")
+				})
+			}
+		}
+	}
+}
 
 var otherProgram = flag.String("other-jobsim", "", "the path of the jobsim program with which to compare this one")
 
