@@ -10,6 +10,7 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
+	"github.com/jobsim/jobsim/internal/workloads/firstrun"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
@@ -131,4 +132,40 @@ func withWaysToOutlive(r *rand.Rand, j *job.Job, cfg *sim.Config) {
 
 func TestRunsThatMayOutliveADisruptionMatchTheSimulator(t *testing.T) {
 	checkComparison(t, 400**scale, withWaysToOutlive, map[string]int{otherWorkload: 28, unknownOrder: 12, mayRefuseDrain: 5, slowStop: 15, tooLong: 1})
+}
+
+// tieDeletions gives a Job several pods whose deletions coincide with each other, and with exits, back-offs and syncs.
+func tieDeletions(r *rand.Rand, j *job.Job, cfg *sim.Config) {
+	if r.IntN(4) == 0 {
+		tieProbes(r, j, cfg)
+	}
+	s := &j.Spec
+	if r.IntN(2) == 0 && s.PodFailurePolicy == nil {
+		s.Template.Spec.RestartPolicy, s.Template.Spec.InitContainers = pod.RestartNever, nil
+	}
+	s.Completions, s.Parallelism, s.BackoffLimit = new(12+r.Int32N(12)), new(2+r.Int32N(6)), new(oneOf[int32](r, 3, 10, 50))
+	s.Template.Spec.TerminationGracePeriodSeconds, s.Template.Spec.PriorityClassName = nil, ""
+	after := func() string {
+		return oneOf(r, "", " after 1s", " after 2s", " after 3s", " after 9s", " after 10s", " after 11s", " after 20s")
+	}
+	line := workload.MustParseRun("25% " + oneOf(r, "drained", "deleted") + after() + " else 20% fail" + after() + " else 30% succeed" + after() + " else succeed" + after())
+	cfg.PreemptEvery, cfg.Workload = 0, workload.IfSidecar(workload.Hang(), oneOf[workload.Workload](r, line, firstrun.ForAll(line)))
+}
+
+func TestTiedDeletionsMatchTheSimulator(t *testing.T) {
+	checkComparison(t, 300**scale, tieDeletions, map[string]int{unknownOrder: 45, slowStop: 1})
+}
+
+// The first pod's exit causes a sync at 1m, just after the second pod is drained.
+func TestADrainJustBeforeASync(t *testing.T) {
+	plain := job.New("a", "app:1").WithCompletions(2).WithParallelism(2).WithRestartPolicy(pod.RestartNever)
+	withInit := plain.WithBackoffLimit(6)
+	withInit.Spec.Template.Spec.InitContainers = []pod.Container{{Name: "init", Image: "init:1", Command: []string{"true"}}}
+	for j, want := range map[*job.Job]string{plain: "", withInit: unknownOrder, plain.WithRestartPolicy(pod.RestartOnFailure): unknownOrder} {
+		cfg := sim.Config{Workload: workload.MustParseRun("succeed after 59s, drained after 1m, succeed after 2m")}
+		got, gaveUp := NewJob(specOf(t, j, &cfg), begin(t, cfg.Workload)).Run(0, 0)
+		if assert.Equal(t, want, gaveUp) && gaveUp == "" {
+			assert.Equal(t, simulate(t, new(sim.Cluster), j, cfg), got.Totals)
+		}
+	}
 }
