@@ -98,3 +98,18 @@ func TestAFailureRateGivesNoDeadlineForInstantRuns(t *testing.T) {
 		assert.Contains(t, stdout, want, stderr)
 	}
 }
+
+func TestTheRunTimeMattersOnceTheRestartsReachTheLimit(t *testing.T) {
+	wide := onFailure(clitest.JobWith(tenPods, "", ""))
+	for limit, warns := range map[string]bool{"2": true, "3": false} {
+		_, _, stderr := clitest.OnFile(t, wide+doing("fail x2, succeed"), "sweep", "--runs", "1", "--set", "backoffLimit="+limit)
+		assert.Equal(t, warns, strings.Contains(stderr, "may be far too high"), limit)
+	}
+}
+
+func TestChooseNeedsNoRunTimeToFindNoLimit(t *testing.T) {
+	input := onFailure(clitest.JobWith(tenPods, "", "")) + doing("90% fail")
+	status, stdout, stderr := clitest.OnFile(t, input, "choose", "--want", "0.9", "--max-limit", "2")
+	assert.Equal(t, cmdutil.ExitFailed, status, stderr)
+	assert.Contains(t, stdout, "No backoffLimit up to 2")
+}
