@@ -40,7 +40,7 @@ func TestPagesExamplesAreTested(t *testing.T) {
 	for _, pattern := range []string{"examples/*/*_test.go", "job/example*_test.go", "pod/kubelet/example*_test.go", "examples/operator/*/explore_test.go",
 		"cronjob/example*_test.go", "sim/simtest/simexec/exectest/servers/*_test.go",
 		"examples/invoice/simtests/*_test.go", "sim/simtest/simexec/exectest/recipe_*_test.go",
-		"examples/operator/guide/*_test.go", "sim/kube/docs_test.go", "sim/kube/simenv/simenv_test.go", "sim/kube/clienttest/manager_test.go",
+		"examples/operator/guide/*_test.go", "sim/kube/docs*_test.go", "sim/kube/simenv/simenv_test.go", "sim/kube/clienttest/manager_test.go",
 		"sim/kube/simenv/verdicts/stamps_test.go"} {
 		names, err := filepath.Glob(filepath.Join(root, pattern))
 		require.NoError(t, err)
