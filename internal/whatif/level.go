@@ -3,6 +3,7 @@ package whatif
 import (
 	"slices"
 
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
@@ -22,9 +23,9 @@ func (w Weakness) reaches(level Level) bool {
 
 // Failing returns the weaknesses of that level that are not accepted. The critical ones come first.
 func (r *Report) Failing(level Level) []Weakness {
-	failing := filter(r.Weaknesses, func(w Weakness) bool { return w.reaches(level) && !w.Accepted })
-	critical := filter(failing, func(w Weakness) bool { return w.Critical })
-	return append(critical, filter(failing, func(w Weakness) bool { return !w.Critical })...)
+	failing := legible.Where(r.Weaknesses, func(w Weakness) bool { return w.reaches(level) && !w.Accepted })
+	critical := legible.Where(failing, func(w Weakness) bool { return w.Critical })
+	return append(critical, legible.Where(failing, func(w Weakness) bool { return !w.Critical })...)
 }
 
 // isSerious reports whether a kind of weakness, which the cases show, is more than general advice. It is serious if

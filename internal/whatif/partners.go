@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	jsonpatch "gopkg.in/evanphx/json-patch.v4"
+
+	"github.com/jobsim/jobsim/internal/text/legible"
 )
 
 // addPartners completes r.Proposals with changes that help only together with others. The retry limit and the
@@ -112,7 +114,7 @@ func (r *Report) isNeededByPartner(p Proposal, isErrorAlone bool) bool {
 // weakness, the partner goes to the first weakness with a change that the partner needs.
 func (r *Report) listPartners() {
 	var hidden []Proposal
-	for _, p := range filter(r.Proposals, func(p Proposal) bool { return p.isPartner }) {
+	for _, p := range legible.Where(r.Proposals, func(p Proposal) bool { return p.isPartner }) {
 		isListed := false
 		for i := range r.Weaknesses {
 			w := &r.Weaknesses[i]

@@ -52,7 +52,7 @@ func TestProposalsWorkTogetherAndPassLint(t *testing.T) {
 			require.NoError(t, r.Propose(t.Context()))
 			assert.Equal(t, c.proposals, changesOf(r.Proposals))
 			listed := append(changesOf(r.Proposals), legible.Each(r.Advice, func(a Advice) string { return a.Change })...)
-			listed = filter(listed, func(change string) bool { return change != waitForDependency.Change })
+			listed = legible.Where(listed, func(change string) bool { return change != waitForDependency.Change })
 			assert.ElementsMatch(t, listed, r.Weaknesses[0].Changes)
 			for _, p := range r.Proposals {
 				isError, err := r.causesLintError(t.Context(), []Proposal{p})
@@ -80,7 +80,7 @@ func TestRetriesNeedOnlyADeadlineThatGivesThemMoreTime(t *testing.T) {
 			require.NoError(t, r.Propose(t.Context()))
 			isDeadline := func(change string) bool { return strings.Contains(change, "activeDeadlineSeconds") }
 			assert.True(t, slices.ContainsFunc(changesOf(r.Proposals), isDeadline), "a deadline is proposed in any case")
-			limits := filter(r.Proposals, Proposal.raisesRetries)
+			limits := legible.Where(r.Proposals, Proposal.raisesRetries)
 			require.Len(t, limits, 2)
 			for i, p := range limits {
 				assert.Contains(t, p.Needs, limits[1-i].Change)
