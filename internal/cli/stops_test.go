@@ -48,7 +48,8 @@ func TestWorkOutlivesItsDisruption(t *testing.T) {
 		{line: "run grace.yaml" + ignoring("drained after 1m, succeed after 2h"), status: 1, want: "failed after 1h1m.*was killed"},
 		{line: "run grace.yaml" + ignoring("evicted after 5m, succeed"), status: 1, want: "was killed after 2s"},
 		{line: "run grace.yaml --set podReplacementPolicy=TerminatingOrFailed" + ignoring("drained after 1m, succeed after 10m"), status: 1, want: fails},
-		{line: diagnose + " --do 'preempted after 10m, succeed after 20m'", want: fails},
+		{line: diagnose + " --do 'preempted after 10m, succeed after 20m'", want: fails, lacks: "PodDisruptionBudget"},
+		{line: diagnose + " --do 'drained after 10m, succeed after 20m'", want: "assumes that no PodDisruptionBudget"},
 	})
 }
 
@@ -105,7 +106,9 @@ func TestASpotNodeGivesTheNoticeOfItsCloud(t *testing.T) {
 			if test.isKilled {
 				status, odds = 1, `"complete": \d,`
 			}
+			saveOutput(t, "export.json", "run in.yaml --until 9s -- get jobs,pods -o json")
 			checkAnswers(t, []wantedAnswer{
+				{line: "diagnose export.json --do 'preempted after 1m, succeed'", want: map[bool]string{true: "the Job fails", false: "the Job completes"}[test.isKilled]},
 				{line: "run in.yaml --do 'preempted after 1m, succeed'", status: status},
 				{line: "whatif in.yaml --only preempt --require completes", status: status},
 				{line: "sweep in.yaml --runs 20 --preempt-every 30m -o json", want: odds},

@@ -1,6 +1,7 @@
 package podrules
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -25,20 +26,23 @@ var spotNotices = map[string]time.Duration{
 	karpenterDomain:       2 * time.Minute,
 }
 
-// SpotNotice returns the longest time that a preempted pod has to stop. The pod's cloud is the one whose labels the spec
-// requires, or else whose taints it tolerates. If it names several, the shortest time applies, and if it names none, 30s.
-func SpotNotice(s *pod.Spec) time.Duration {
+// SpotNotice returns the longest time that a preempted pod has to stop. That is 30s if its cloud is unknown.
+func SpotNotice(s *pod.Spec) time.Duration { return cmp.Or(spotNotices[SpotCloud(s)], 30*time.Second) }
+
+// SpotCloud returns the domain of the cloud whose labels the spec requires, or else whose taints it tolerates, or "" if
+// there is none. Of several clouds, it returns the one with the shortest notice.
+func SpotCloud(s *pod.Spec) string {
 	clouds := cloudsOf(requiredLabels(s))
 	tolerated := cloudsOf(legible.Each(s.Tolerations, func(t pod.Toleration) string { return t.Key }))
 	if len(clouds) == 0 {
 		clouds = tolerated
 	} else if slices.Equal(clouds, []string{karpenterDomain}) && slices.Contains(tolerated, azureDomain) {
-		clouds = []string{azureDomain}
+		return azureDomain
 	}
 	if len(clouds) == 0 {
-		return 30 * time.Second
+		return ""
 	}
-	return slices.Min(legible.Each(clouds, func(domain string) time.Duration { return spotNotices[domain] }))
+	return slices.MinFunc(clouds, func(a, b string) int { return cmp.Compare(spotNotices[a], spotNotices[b]) })
 }
 
 // requiredLabels returns the keys of the node labels that the spec asks for.
