@@ -31,8 +31,10 @@ func addBudget(j *job.Job, cfg *sim.Config) {
 
 func TestWhichDisruptionsNeedTheFullSimulator(t *testing.T) {
 	const line = " after 1m, succeed after 70s"
-	trap := func(j *job.Job, _ *sim.Config) {
-		j.Spec.Template.Spec.Containers[0].Command = script("trap 'exit 75' TERM; sleep 600 & wait")
+	trap := func(action string) func(*job.Job, *sim.Config) {
+		return func(j *job.Job, _ *sim.Config) {
+			j.Spec.Template.Spec.Containers[0].Command = script("trap '" + action + "' TERM; sleep 600 & wait")
+		}
 	}
 	for name, c := range map[string]struct {
 		change func(*job.Job, *sim.Config)
@@ -81,8 +83,12 @@ func TestWhichDisruptionsNeedTheFullSimulator(t *testing.T) {
 			},
 			line: line,
 		},
-		"a trap": {
-			change: trap,
+		"a trap that fails at once": {
+			change: trap("exit 75"),
+			line:   line,
+		},
+		"a slow trap": {
+			change: trap("sleep 5; exit 75"),
 			line:   line,
 			gaveUp: map[string]string{"preempted": slowStop, "evicted": slowStop, "drained": slowStop, "deleted": slowStop},
 		},
@@ -128,6 +134,28 @@ func withWaysToOutlive(r *rand.Rand, j *job.Job, cfg *sim.Config) {
 	case 2, 3:
 		p.Containers[0].Command = oneOf(r, []string{"sleep", "5"}, script("./work; sleep 5"))
 	}
+}
+
+// withQuickTraps gives every container a trap that fails at once, with a code that a rule may match.
+func withQuickTraps(r *rand.Rand, j *job.Job, cfg *sim.Config) {
+	withDisruptions(r, j, cfg)
+	p := &j.Spec.Template.Spec
+	for i := range len(p.InitContainers) + len(p.Containers) {
+		p.Container(i).Command = script("trap 'exit " + oneOf(r, "1", "3", "42", "75") + "' TERM; sleep 5 & wait")
+	}
+	if r.IntN(2) == 0 && p.RestartPolicy == pod.RestartNever {
+		codes := &job.PodFailurePolicyOnExitCodes{Operator: job.ExitCodesIn, Values: []int32{75}}
+		j.Spec.PodReplacementPolicy = nil
+		j.Spec.PodFailurePolicy = &job.PodFailurePolicy{Rules: []job.PodFailurePolicyRule{{Action: oneOf(r, job.ActionIgnore, job.ActionFailJob), OnExitCodes: codes}}}
+	}
+	if r.IntN(3) == 0 {
+		cfg.PreemptEvery, cfg.Workload = time.Minute, workload.MustParseRun("20% fail after 9s else succeed after 30s")
+	}
+	cfg.Workload = firstrun.ForAll(cfg.Workload)
+}
+
+func TestQuickTrapsMatchTheSimulator(t *testing.T) {
+	checkComparison(t, 400**scale, withQuickTraps, map[string]int{otherWorkload: 28, unknownOrder: 12, noGrace: 8, tooLong: 1})
 }
 
 func TestRunsThatMayOutliveADisruptionMatchTheSimulator(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 // A failure rate may replace a run's outcome with another of the workload. The command's trap still answers SIGTERM.
 func TestATrapAnswersUnderAFailureRate(t *testing.T) {
 	j := job.New("a", "app:1", "sh", "-c", "trap 'sleep 20; exit 75' TERM; sleep 600 & wait")
+	ignores75 := job.PodFailurePolicyRule{Action: job.ActionIgnore, OnExitCodes: &job.PodFailurePolicyOnExitCodes{Operator: job.ExitCodesIn, Values: []int32{75}}}
 	for name, c := range map[string]struct {
 		job       *job.Job
 		line      string
@@ -23,7 +24,12 @@ func TestATrapAnswersUnderAFailureRate(t *testing.T) {
 	}{
 		"a deadline":   {job: j.WithActiveDeadlineSeconds(100), line: "50% fail after 1m else succeed after 10m"},
 		"a disruption": {job: j, line: "30% drained after 10s, 30% fail after 1m, succeed after 10m"},
-		"no SIGTERM":   {job: j, line: "50% fail after 1m else succeed after 10m", staysFast: true},
+		"a quick trap": {
+			job:       job.New("a", "app:1", "sh", "-c", "trap 'exit 75' TERM; sleep 600 & wait").WithBackoffLimit(0).WithPodFailurePolicy(ignores75),
+			line:      "30% drained after 10s, 30% fail after 1m, succeed after 10m",
+			staysFast: true,
+		},
+		"no SIGTERM": {job: j, line: "50% fail after 1m else succeed after 10m", staysFast: true},
 	} {
 		fallbacks := 0
 		s := sweep.Sweep{Runs: 100, Workers: 1, Fallback: func(string) { fallbacks++ }, Scenario: sweep.Scenario{
