@@ -52,7 +52,7 @@ func warnOfRunTime(e *cmdutil.Environment, s sweep.Scenario, points []sweep.Poin
 		for _, o := range varied.Objects {
 			if j, isJob := firstrun.Single(o).(*job.Job); isJob {
 				if why := whyRunTimeMatters(&varied.Config, j, &p.Tally); why != "" {
-					e.Warn(fmt.Sprintf("the odds for %s may be far too high: the workload does not say how long a success takes, and %s. "+
+					e.Warn(fmt.Sprintf("the odds for %s may be far too high: the workload gives a success no real run time, and %s. "+
 						"Give the real run time, as in 'succeed after 10m'", firstrun.Name(o), why))
 					return
 				}
