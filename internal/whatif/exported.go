@@ -14,12 +14,6 @@ import (
 	"github.com/jobsim/jobsim/sim/explore"
 )
 
-// controllerIDOf returns the ID of the Job's controller. The Job must have one.
-func controllerIDOf(j *job.Job) explore.ID {
-	owner := j.ControllerOf()
-	return explore.ID{Kind: owner.Kind, Namespace: cmp.Or(j.Namespace, sim.DefaultNamespace), Name: owner.Name}
-}
-
 // RunTimesByOwner returns the run times of the completed Jobs, grouped by their controllers. Retries
 // inflate a run time, so Jobs with failed pods count only if all the controller's completed Jobs had
 // failed pods.
@@ -31,7 +25,8 @@ func RunTimesByOwner(jobs []*job.Job) map[explore.ID][]time.Duration {
 		if took == 0 {
 			continue
 		}
-		owner := controllerIDOf(j)
+		ref := j.ControllerOf()
+		owner := IDOf(ref.Kind, &jobsim.ObjectMeta{Namespace: j.Namespace, Name: ref.Name})
 		if j.Status.Failed > 0 {
 			timesWithRetries[owner] = append(timesWithRetries[owner], took)
 		} else {

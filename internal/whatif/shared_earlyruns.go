@@ -93,7 +93,7 @@ func (s *Subject) lastScheduledTime(c *cronjob.CronJob, end time.Time) (last tim
 
 // setSuspend returns a step that suspends or resumes the CronJob.
 func setSuspend(c *cronjob.CronJob, at time.Duration, suspend bool) sim.Step {
-	id := IDOf(cronjob.Kind, &c.ObjectMeta)
+	id := cronID(c)
 	return sim.Step{At: at, Do: func(cluster *sim.Cluster) error {
 		return cluster.UpdateCronJob(id.Namespace, id.Name, func(c *cronjob.CronJob) { c.Spec.Suspend = &suspend })
 	}}

@@ -4,7 +4,6 @@ import (
 	"reflect"
 	"time"
 
-	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/util/hidden"
 	"github.com/jobsim/jobsim/sim"
 )
@@ -32,7 +31,7 @@ func (s *Subject) completesInSharedRun() bool {
 		deadline = due.Add(min(gap, longestStop/2)) // a longer run must be tried at that gap too
 	}
 	log, begin := s.sharedRunFor(due)
-	id := IDOf(cronjob.Kind, &s.cron.ObjectMeta)
+	id := cronID(s.cron)
 	isComplete := func() bool { return log.firstRuns[id] != nil && !log.firstRuns[id].completed.IsZero() }
 	for end := due; !isComplete(); end = end.Add(time.Minute) {
 		if end.After(deadline) || !log.advance(end) {

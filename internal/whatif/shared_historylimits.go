@@ -147,11 +147,6 @@ func (plan HistoryPlan) limitOf(o jobsim.Object) int {
 	return anyHistory
 }
 
-// concerns reports whether the plan changes one of the peers, which may be nil.
-func (plan HistoryPlan) concerns(p *Peers) bool {
-	return p != nil && slices.ContainsFunc(p.keepers, func(k *jobKeeper) bool { return plan.limitOf(k.original) < anyHistory })
-}
-
 // withPlan returns the input in which the CronJobs have their planned history limits.
 func (in Input) withPlan(plan HistoryPlan) Input {
 	in.historyPlan = plan

@@ -12,11 +12,6 @@ import (
 
 // A run is starved if other Jobs have kept it waiting for days when the search gives it up. It may still start later.
 
-// wasGivenUp reports whether the outcome is about a run that has been given up while it waited.
-func wasGivenUp(c *sim.Cluster, o explore.Outcome) bool {
-	return o.Has(explore.Unknown) && o.Result.Duration > 2*longestStop && !c.JobGoesOn(o.ID.Namespace, o.Result.Name)
-}
-
 // occupantsOf returns the sorted names, such as "CronJob ingest", of the Jobs and CronJobs whose pods are on a node. It
 // leaves out the Job or CronJob that waits.
 func occupantsOf(c *sim.Cluster, waiting explore.ID) (names []string) {

@@ -9,7 +9,7 @@ import (
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/k8s/field"
-	"github.com/jobsim/jobsim/internal/text/legible"
+	"github.com/jobsim/jobsim/internal/k8s/podrules"
 	"github.com/jobsim/jobsim/internal/workloads/firstrun"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -288,11 +288,7 @@ func (j *jobTrace) spec() *pod.Spec { return &j.Spec.Template.Spec }
 
 // containers returns the names of the init containers, followed by the regular ones.
 func (j *jobTrace) containers() []string {
-	return containerNames(slices.Concat(j.spec().InitContainers, j.spec().Containers))
-}
-
-func containerNames(containers []pod.Container) []string {
-	return legible.Each(containers, func(c pod.Container) string { return c.Name })
+	return podrules.ContainerNames(j.spec())
 }
 
 // containerQualifier returns the value of "container=" with which the name of a case selects the

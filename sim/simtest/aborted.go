@@ -109,7 +109,7 @@ func describeGoingOn(report explore.Report) string {
 		extent = "all"
 	}
 	text := fmt.Sprintf("The search went on, and tried %s %d cases.", extent, len(report.Results))
-	long := slices.DeleteFunc(slices.Clone(report.Results), func(r explore.Result) bool { return !errors.Is(r.Err, errLongCase) })
+	long := legible.Where(report.Results, func(r explore.Result) bool { return errors.Is(r.Err, errLongCase) })
 	if len(long) == 0 {
 		return text
 	}

@@ -279,5 +279,5 @@ func show(n *document.Node) string {
 
 // QuoteAll formats names as a list of quoted strings.
 func QuoteAll(names []string) string {
-	return strings.Join(legible.Each(names, func(name string) string { return strconv.Quote(name) }), ", ")
+	return strings.Join(legible.Each(names, strconv.Quote), ", ")
 }

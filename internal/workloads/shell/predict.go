@@ -191,7 +191,7 @@ func (p *predictor) predictCommand(s *syntax.Stmt, isStatusTested bool) (outcome
 			return p.predictEndlessLoop(cmd.Do, isStatusTested), true
 		}
 	case *syntax.ForClause:
-		if lacksCondition(cmd) {
+		if head, ok := cmd.Loop.(*syntax.CStyleLoop); ok && head.Cond == nil { // as in "for ((...; ; ...))"
 			return p.predictEndlessLoop(cmd.Do, isStatusTested), true
 		}
 		if p.exitsInFirstIteration(cmd, isStatusTested) {
@@ -243,12 +243,6 @@ func (p *predictor) alwaysRepeats(loop *syntax.WhileClause) bool {
 		return condition == fails
 	}
 	return condition == succeeds
-}
-
-// lacksCondition reports whether the loop has the form "for ((...; ; ...))".
-func lacksCondition(loop *syntax.ForClause) bool {
-	head, ok := loop.Loop.(*syntax.CStyleLoop)
-	return ok && head.Cond == nil
 }
 
 // exitsInFirstIteration reports whether a loop "for NAME in WORDS" is certain to run its body, and

@@ -72,7 +72,7 @@ func (p *predictor) predictSimpleCommand(words []string) outcomeSet {
 	name, args := programName(words[0]), words[1:]
 	line := strings.Join(words, " ")
 	switch {
-	case name == "exec" && p.execHangs(args):
+	case name == "exec" && len(args) > 0 && p.predictSimpleCommand(args) == hangs:
 		return hangs
 	case name == "trap" && trapsOnlyStopSignals(args):
 		// Such a trap does not run while the script is at work, but an EXIT action may set the exit code.
@@ -94,7 +94,7 @@ func (p *predictor) predictSimpleCommand(words []string) outcomeSet {
 		return fails
 	case line == "break":
 		return breaksLoop
-	case exitsWithLastStatus(line) && p.lastStatus == fails:
+	case (line == "exit" || line == "exit $?") && p.lastStatus == fails:
 		return exitsWithError
 	case name == "set":
 		// A "set" gets here only if its effect could not be tracked, so the options are now unknown.
@@ -141,11 +141,6 @@ func predictUnsupported(words []string) outcomeSet {
 		return unpredictable
 	}
 	return succeedsOrFails
-}
-
-// execHangs reports whether the arguments of an "exec" command name a command that never ends.
-func (p *predictor) execHangs(args []string) bool {
-	return len(args) > 0 && p.predictSimpleCommand(args) == hangs
 }
 
 // trapsOnlyStopSignals reports whether the arguments of a "trap" command have the form
@@ -231,6 +226,3 @@ func (p *predictor) isFailingShell(words []string) bool {
 	p.failureCode = total.ExitCode
 	return true
 }
-
-// exitsWithLastStatus reports whether the command line exits with the previous command's status.
-func exitsWithLastStatus(line string) bool { return line == "exit" || line == "exit $?" }

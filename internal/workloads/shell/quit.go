@@ -69,7 +69,7 @@ func (sh *shell) maySucceedAfter(trap *syntax.Stmt, file *syntax.File) bool {
 		return slices.Contains(codes, "0")
 	}
 	// The trap returns, so the signal only interrupts a "wait". The script must then pass on that failure.
-	last := file.Stmts[len(file.Stmts)-1]
+	last := lastStatement(file)
 	passesOnStatus := programOf(last) == "wait" || slices.Equal(exitCodesIn(last), []string{""})
 	return usesCommand(file, "wait") && !passesOnStatus
 }

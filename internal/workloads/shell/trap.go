@@ -46,7 +46,8 @@ func (sh *shell) runTrapBuiltin(args []string) bool {
 			return false
 		}
 		if strings.HasPrefix(condition, "SIG") {
-			if sh.isDash() { // dash rejects the prefix SIG, and skips the remaining conditions
+			isDash := sh.name == "dash" || (sh.name == "sh" && debianImages.MatchString(sh.container.Image))
+			if isDash { // dash rejects the prefix SIG, and skips the remaining conditions
 				sh.status = 1
 				return true
 			}
@@ -88,14 +89,6 @@ func (sh *shell) setTrap(name, action string) {
 func (sh *shell) ignoresTerm() bool {
 	action, isTrapped := sh.traps["TERM"]
 	return isTrapped && action == ignoreAction
-}
-
-// isDash reports whether the shell is known to be dash.
-func (sh *shell) isDash() bool {
-	if sh.name == "sh" {
-		return debianImages.MatchString(sh.container.Image)
-	}
-	return sh.name == "dash"
 }
 
 // assumeAboutSh records an assumption about which shell "sh" is, for the response to SIGTERM. It

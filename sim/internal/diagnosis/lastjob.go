@@ -44,12 +44,6 @@ func (s *CronSnapshot) AssumesEndOf(name string) bool {
 	return field.ValueOr(s.byJob[name], Run{}).endIsAssumed
 }
 
-// lastJobMayHaveBlocked reports whether the latest Job ended at an unknown time, and may have held back the next run.
-func (s *CronSnapshot) lastJobMayHaveBlocked() bool {
-	last := s.endedLastJob()
-	return last != nil && last.Ended.IsZero()
-}
-
 // TrustActiveList is for an export that leaves out the Jobs. If a Job in status.active would explain the missed runs,
 // and nothing else does, that Job becomes the obstacle. Runs stay as they are, because the Job may have ended.
 func (s *CronSnapshot) TrustActiveList() {

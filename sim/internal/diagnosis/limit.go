@@ -32,16 +32,11 @@ func (c Cause) IsShortage() bool {
 
 // Limits returns the limits that the export shows. A limit is the largest number of pods that the Job has had
 // at once since the latest sign of the shortage. The sign may be old, because repeated events are dropped.
-func (s *Snapshot) Limits(now time.Time) (limits []Limit) {
+func (s *Snapshot) Limits(now time.Time) []Limit {
 	if Decision(&s.Job) != nil {
 		return nil
 	}
-	for _, l := range []Limit{s.quotaLimit(), s.nodeLimit(now)} {
-		if 0 < l.Pods && l.Pods < s.wanted {
-			limits = append(limits, l)
-		}
-	}
-	return limits
+	return legible.Where([]Limit{s.quotaLimit(), s.nodeLimit(now)}, func(l Limit) bool { return 0 < l.Pods && l.Pods < s.wanted })
 }
 
 // quotaLimit returns the limit of the quota that last refused a pod, or zero if there is none.

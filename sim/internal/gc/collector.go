@@ -90,10 +90,13 @@ func (c *Collector) syncOwner(owner store.AnyRow) error {
 	}
 	orphan := !owner.Removed() && m.HasFinalizer(apiserver.OrphanFinalizer)
 	d := c.byOwner[m.UID]
+	blocksDeletion := func(ref jobsim.OwnerReference) bool {
+		return ref.UID == m.UID && ref.BlockOwnerDeletion != nil && *ref.BlockOwnerDeletion
+	}
 	for _, r := range c.dependentsOf(m.UID) {
 		if orphan {
 			errs.Add(c.patch(r, apiserver.MetaPatch{RemoveOwners: []jobsim.UID{m.UID}}))
-		} else if d.syncAll || blocks(r, m.UID) {
+		} else if d.syncAll || slices.ContainsFunc(r.OutlineMeta().OwnerReferences, blocksDeletion) {
 			errs.Add(c.syncDependent(r))
 		}
 	}

@@ -181,10 +181,3 @@ func (d *dependents) tally(ref *jobsim.OwnerReference, deleting bool, n int) {
 		d.undeleted += n
 	}
 }
-
-// blocks reports whether the object blocks the deletion of the owner.
-func blocks(r store.AnyRow, owner jobsim.UID) bool {
-	return slices.ContainsFunc(r.OutlineMeta().OwnerReferences, func(ref jobsim.OwnerReference) bool {
-		return ref.UID == owner && ref.BlockOwnerDeletion != nil && *ref.BlockOwnerDeletion
-	})
-}

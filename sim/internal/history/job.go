@@ -110,7 +110,7 @@ func (f *Job) PerIndex() bool { return f.Spec.BackoffLimitPerIndex != nil }
 
 // Indexed reports whether the pods have completion indexes.
 func (f *Job) Indexed() bool {
-	return f.Spec.CompletionMode != nil && *f.Spec.CompletionMode == job.Indexed
+	return field.ValueOr(f.Spec.CompletionMode, "") == job.Indexed
 }
 
 // Changes describes the changes between two Job specs, or returns "" if there are none.
@@ -129,7 +129,7 @@ func Changes(old, spec *job.Spec) string {
 
 // appendChange appends a description of a field's change, if its two values differ.
 func appendChange[N int32 | int64](changes []string, name string, old, value *N) []string {
-	if old == value || old != nil && value != nil && *old == *value {
+	if field.SamePointer(old, value) {
 		return changes
 	}
 	return append(changes, fmt.Sprintf("%s: %s -> %s", name, number(old), number(value)))

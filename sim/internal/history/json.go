@@ -22,7 +22,8 @@ func (r *Reader) readJSON(stream io.Reader) error {
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
-		firstLine := line + leadingBlankLines(unread.Bytes())
+		leadingSpace := unread.Len() - len(bytes.TrimLeft(unread.Bytes(), " \t\r\n"))
+		firstLine := line + bytes.Count(unread.Bytes()[:leadingSpace], newline)
 		if _, broken := errors.AsType[*json.SyntaxError](err); broken || errors.Is(err, io.ErrUnexpectedEOF) {
 			return fmt.Errorf("value %d, which begins in line %d, is not valid JSON: %w", n, firstLine, err)
 		}
@@ -43,12 +44,6 @@ func (r *Reader) readJSON(stream io.Reader) error {
 }
 
 var newline = []byte("\n")
-
-// leadingBlankLines returns the number of line breaks before the first character that is not white space.
-func leadingBlankLines(text []byte) int {
-	blank := len(text) - len(bytes.TrimLeft(text, " \t\r\n"))
-	return bytes.Count(text[:blank], newline)
-}
 
 // An unindenter reads a stream without the spaces at the start of its lines. They are over half of kubectl's
 // output. They mean nothing in JSON, because a string cannot hold a line break.

@@ -42,10 +42,3 @@ func (c *Controller) ensureReady(key store.Key) error {
 	delete(c.written, key)
 	return nil
 }
-
-// forgetWrites stops tracking the controller's latest write for a deleted Job.
-func (c *Controller) forgetWrites(j *jobState) {
-	if key := j.key(); c.written[key].job == j.get().UID {
-		delete(c.written, key)
-	}
-}

@@ -28,10 +28,6 @@ func (p *podState) orphanKey() orphanKey {
 	return orphanKey{namespace: p.get().Namespace, pod: p.get().Name}
 }
 
-func newOrphans(queue loop.WorkQueue[orphanKey]) orphans {
-	return orphans{queue: queue, candidates: newPodIndex(func(p *podState) *uint32 { return &p.inOrphans })}
-}
-
 func (o *orphans) clear() {
 	o.queue.Clear()
 	clear(o.selectors)

@@ -49,17 +49,14 @@ func (c *Collector) syncMissingNode(name string) error {
 			continue
 		}
 		c.missingNodes.AddInBackground(name, quarantine)
-		errs.Add(c.forceDelete(r, c.disruptedConditions(r.Get())))
+		p := r.Get()
+		conditions := podrules.WithCondition(p.Status.Conditions, pod.Condition{
+			Type: pod.DisruptionTarget, Status: jobsim.ConditionTrue, LastTransitionTime: c.opts.Loop.Timestamp(), ObservedGeneration: p.Generation,
+			Reason: "DeletionByPodGC", Message: "PodGC: node no longer exists",
+		})
+		errs.Add(c.forceDelete(r, conditions))
 	}
 	return errs.Err()
-}
-
-// disruptedConditions returns the conditions for a pod whose node is gone.
-func (c *Collector) disruptedConditions(p *pod.Pod) []pod.Condition {
-	return podrules.WithCondition(p.Status.Conditions, pod.Condition{
-		Type: pod.DisruptionTarget, Status: jobsim.ConditionTrue, LastTransitionTime: c.opts.Loop.Timestamp(), ObservedGeneration: p.Generation,
-		Reason: "DeletionByPodGC", Message: "PodGC: node no longer exists",
-	})
 }
 
 // NodeChanged schedules the deletion of the node's terminating pods for the next check, if the node

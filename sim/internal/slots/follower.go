@@ -135,8 +135,11 @@ func (f *follower) pop() (Slot, bool) {
 	}
 	s := Slot{Slot: *planned}
 	s.Start, s.Outcome = time.Time{}, outcome
-	if outcome == "" {
-		s.Outcome = f.outcomes.fallback(planned.Time)
+	if outcome == "" { // the simulation has ended before the scheduled time was decided
+		s.Outcome = cronjob.SlotFails
+		if f.outcomes.lastFailure.Before(planned.Time) {
+			s.Outcome = outcomeUnseen
+		}
 	}
 	f.dropPlanned()
 	return s, true

@@ -145,11 +145,3 @@ func (o *outcomes) of(slot time.Time) cronjob.SlotOutcome {
 	}
 	return o.spans[0].outcome
 }
-
-// fallback returns the outcome of a scheduled time that is undecided when the simulation ends.
-func (o *outcomes) fallback(slot time.Time) cronjob.SlotOutcome {
-	if o.lastFailure.Before(slot) {
-		return outcomeUnseen
-	}
-	return cronjob.SlotFails
-}
