@@ -1,7 +1,13 @@
 # Init containers and sidecars are containers too.
 
 cluster names=numbered pull=2s
-do succeed after 5s
+do
+apiVersion: jobsim.dev/v1alpha1
+kind: Workload
+rules:
+- {container: proxy, run: hang}
+- {container: "*", run: succeed after 5s}
+----
 
 apply
 apiVersion: v1

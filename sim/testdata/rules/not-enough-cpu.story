@@ -9,7 +9,13 @@
 
 cluster
 
-do succeed after 1m
+do
+apiVersion: jobsim.dev/v1alpha1
+kind: Workload
+rules:
+- {container: proxy, run: hang}
+- {container: "*", run: succeed after 1m}
+----
 
 apply
 apiVersion: jobsim.dev/v1alpha1
