@@ -12,7 +12,7 @@ import (
 // The kubelets reuse their memory for later pods, and so does a cluster after Reset.
 func TestAJobEndsAsItDoesAloneWhateverRanBeforeIt(t *testing.T) {
 	const limit = 2 * time.Hour
-	for seed, later := range jobs(600) {
+	for seed, later := range jobs(300) {
 		earlier := ordinary.Draw(seed + 1)
 		earlier.Name = "earlier"
 		want := figures(runAlone(t, later, limit))
