@@ -26,7 +26,7 @@ func RunTimesByOwner(jobs []*job.Job) map[explore.ID][]time.Duration {
 			continue
 		}
 		ref := j.ControllerOf()
-		owner := IDOf(ref.Kind, &jobsim.ObjectMeta{Namespace: j.Namespace, Name: ref.Name})
+		owner := newID(ref.Kind, j.Namespace, ref.Name)
 		if j.Status.Failed > 0 {
 			timesWithRetries[owner] = append(timesWithRetries[owner], took)
 		} else {
@@ -95,6 +95,8 @@ func DescribeStatus(j *job.Job) string {
 }
 
 // IDOf returns the ID of an object of that kind. A missing namespace is the default one.
-func IDOf(kind string, m *jobsim.ObjectMeta) explore.ID {
-	return explore.ID{Kind: kind, Namespace: cmp.Or(m.Namespace, sim.DefaultNamespace), Name: m.Name}
+func IDOf(kind string, m *jobsim.ObjectMeta) explore.ID { return newID(kind, m.Namespace, m.Name) }
+
+func newID(kind, namespace, name string) explore.ID {
+	return explore.ID{Kind: kind, Namespace: cmp.Or(namespace, sim.DefaultNamespace), Name: name}
 }

@@ -42,7 +42,8 @@ func TestADiffLosesNoRuns(t *testing.T) {
 	const (
 		hourly, forbid = "0 * * * *", "concurrencyPolicy: Forbid, "
 		tooTight       = "The schedule is too tight for the nodes."
-		rival          = "---\n{apiVersion: batch/v1, kind: CronJob, metadata: {name: x, annotations: {jobsim.dev/run-time: 90m}}, spec: {schedule: '30 * * * *', " +
+		rival          = "---\n{apiVersion: batch/v1, kind: CronJob, metadata: {name: x, " +
+			"annotations: {jobsim.dev/run-time: 90m}}, spec: {schedule: '30 * * * *', " +
 			"jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: x, image: x}]}}}}}}\n"
 	)
 	deadline := func(seconds int) string { return fmt.Sprintf("activeDeadlineSeconds: %d, ", seconds) }
@@ -59,7 +60,8 @@ func TestADiffLosesNoRuns(t *testing.T) {
 		change string // is empty if there is no diff
 		text   string
 	}{
-		{"too little room", overrun("", "", 8), "", 1, "", tooTight + " A run takes 24m1s, so the schedule needs 24 pods at once, but the nodes have room for only 8."},
+		{"too little room", overrun("", "", 8), "", 1, "",
+			tooTight + " A run takes 24m1s, so the schedule needs 24 pods at once, but the nodes have room for only 8."},
 		{"a deadline hides the queue", overrun("", deadline(6600), 8), "", 1, "", tooTight},
 		{"one pod too few", sketch{schedule: hourly, runTime: "150m", cluster: roomFor(2)}, "", 1, "", tooTight},
 		{"just enough room", sketch{schedule: hourly, runTime: "150m", cluster: roomFor(3)}, "", 0, deadline(37200), ""},
@@ -71,7 +73,8 @@ func TestADiffLosesNoRuns(t *testing.T) {
 		{"a burst", sketch{schedule: "0-29 9 * * *", runTime: "10m", cluster: roomFor(2)}, "", 0, deadline(30000), ""},
 		{"a burst under a quota", sketch{schedule: "0-23 9 * * 1", runTime: "10m", quota: "pods: 4"}, "", 0, "activeDeadlineSeconds", ""},
 		{"another CronJob takes the room", sketch{schedule: hourly, runTime: "50m", cluster: roomFor(2)}, rival, 1, "", "The runs wait ever longer for room"},
-		{"a short deadline under Forbid", sketch{schedule: "*/30 * * * *", runTime: "150m", cron: forbid, job: deadline(1800)}, "", 1, "", "The schedule is too tight"},
+		{"a short deadline under Forbid", sketch{schedule: "*/30 * * * *", runTime: "150m", cron: forbid, job: deadline(1800)},
+			"", 1, "", "The schedule is too tight"},
 		{"a short deadline hides the queue", sketch{schedule: hourly, runTime: "150m", job: deadline(1800), cluster: roomFor(2)}, "", 1, "", "room for only 2"},
 		{"an unknown wait", sketch{schedule: hourly, runTime: "5m", cron: forbid, pod: gated}, "", 1, "", "plus the longest wait for its scheduling gates"},
 	} {
@@ -109,7 +112,8 @@ func randomCrowdedSketch(r *rand.Rand) sketch {
 		schedule: pick(r, "0 * * * *", "*/30 * * * *", "0 */6 * * *", "0-29 9 * * *", "*/20 8-17 * * 1-5"),
 		runTime:  pick(r, "5m", "25m", "55m", "80m", "150m"),
 		cron:     "concurrencyPolicy: " + pick(r, "Allow", "Allow", "Forbid", "Forbid", "Replace") + ", " + pick(r, "", "", "startingDeadlineSeconds: 200, "),
-		job:      pick(r, "", "", "", "activeDeadlineSeconds: 1800, ", "activeDeadlineSeconds: 600000, ") + pick(r, "", "", "", "completions: 2, parallelism: 2, "),
+		job: pick(r, "", "", "", "activeDeadlineSeconds: 1800, ", "activeDeadlineSeconds: 600000, ") +
+			pick(r, "", "", "", "completions: 2, parallelism: 2, "),
 		restarts: r.IntN(3) == 0,
 		accept:   "notChecked",
 	}
@@ -162,7 +166,8 @@ func randomRepository(r *rand.Rand) files {
 	manifests := first.String()
 	var quota string
 	if r.IntN(2) == 0 {
-		second := sketch{schedule: pick(r, "0 * * * *", "50 */4 * * *", "0 8 * * *"), runTime: pick(r, "10m", "100m", "5h"), cron: "concurrencyPolicy: " + pick(r, "Allow", "Forbid") + ", "}
+		second := sketch{schedule: pick(r, "0 * * * *", "50 */4 * * *", "0 8 * * *"), runTime: pick(r, "10m", "100m", "5h"),
+			cron: "concurrencyPolicy: " + pick(r, "Allow", "Forbid") + ", "}
 		manifests += "---\n" + strings.Replace(second.String(), "name: w", "name: x", 1)
 		quota = fmt.Sprintf("---\n{apiVersion: v1, kind: ResourceQuota, metadata: {name: q}, spec: {hard: {pods: %d}}}\n", pick(r, 1, 2, 4, 12))
 	}

@@ -169,7 +169,8 @@ func BenchmarkGateOnSharedCluster(b *testing.B) {
 		}},
 		{"a tight quota for every five", func(n int) (text string) {
 			for i := range n / 5 {
-				team := strings.ReplaceAll(underQuota("pods: 2", fiveHourly("")...), "metadata: {name: ", fmt.Sprintf("metadata: {namespace: team%d, name: ", i))
+				team := strings.ReplaceAll(underQuota("pods: 2", fiveHourly("")...), "metadata: {name: ",
+					fmt.Sprintf("metadata: {namespace: team%d, name: ", i))
 				text += "---\n" + strings.Replace(team, ", namespace: default", "", 1)
 			}
 			return text

@@ -24,7 +24,8 @@ const (
 )
 
 func budget(name, limit, selector string) string {
-	return fmt.Sprintf("---\n{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: %s, namespace: shop}, spec: {%s, selector: {%s}}}\n", name, limit, selector)
+	return fmt.Sprintf("---\n{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: %s, namespace: shop}, spec: {%s, selector: {%s}}}\n",
+		name, limit, selector)
 }
 
 // shopServers returns a workload whose pods have the labels of shopJob. replicas is the whole field, or empty.
@@ -72,18 +73,21 @@ func TestGateWithDisruptionBudgets(t *testing.T) {
 		"maxUnavailable":         {beside: budget("shop", "maxUnavailable: 1", ofShop) + threeServers, want: blocksDrain},
 		"a percentage":           {beside: budget("shop", "minAvailable: 1%", ofShop) + threeServers, want: blocksDrain},
 
-		"an old version": {beside: strings.Replace(keepOne, "policy/v1", "policy/v1beta1", 1), want: "not-checked", text: "The cases ran without PodDisruptionBudget shop"},
+		"an old version": {beside: strings.Replace(keepOne, "policy/v1", "policy/v1beta1", 1), want: "not-checked",
+			text: "The cases ran without PodDisruptionBudget shop"},
 
-		"two budgets":                   {beside: shopAndSales, want: blocksDrain, text: several},
-		"two budgets and a CronJob":     {job: shopCronJob, beside: shopAndSales, want: blocksDrain, text: several},
-		"two budgets that are met":      {beside: keepOne + budget("sales", "minAvailable: 1", ofSales) + threeServers, want: blocksDrain, text: several},
-		"two budgets, accepted":         {job: accepting, beside: shopAndSales},
-		"the second selects others":     {beside: keepOne + budget("db", "maxUnavailable: 1", "matchLabels: {app: db}") + threeServers},
-		"the second is elsewhere":       {beside: keepOne + elsewhere(budget("sales", "maxUnavailable: 1", ofSales)) + threeServers},
-		"one of two leaves out Jobs":    {beside: strings.Replace(shopAndSales, ofShop, ofShop+exceptJobs, 1), want: blocksDrain, text: "PodDisruptionBudget sales selects"},
-		"both leave out Jobs":           {beside: strings.NewReplacer(ofShop, ofShop+exceptJobs, ofSales, ofSales+exceptJobs).Replace(shopAndSales)},
-		"labels that neither selects":   {job: strings.Replace(shopJob, "app: shop, team: sales", "app: migrate", 1), beside: shopAndSales},
-		"a CronJob that one leaves out": {job: shopCronJob, beside: keepOne + budget("sales", "maxUnavailable: 1", ofSales+exceptJobs) + threeServers, text: enough},
+		"two budgets":               {beside: shopAndSales, want: blocksDrain, text: several},
+		"two budgets and a CronJob": {job: shopCronJob, beside: shopAndSales, want: blocksDrain, text: several},
+		"two budgets that are met":  {beside: keepOne + budget("sales", "minAvailable: 1", ofSales) + threeServers, want: blocksDrain, text: several},
+		"two budgets, accepted":     {job: accepting, beside: shopAndSales},
+		"the second selects others": {beside: keepOne + budget("db", "maxUnavailable: 1", "matchLabels: {app: db}") + threeServers},
+		"the second is elsewhere":   {beside: keepOne + elsewhere(budget("sales", "maxUnavailable: 1", ofSales)) + threeServers},
+		"one of two leaves out Jobs": {beside: strings.Replace(shopAndSales, ofShop, ofShop+exceptJobs, 1),
+			want: blocksDrain, text: "PodDisruptionBudget sales selects"},
+		"both leave out Jobs":         {beside: strings.NewReplacer(ofShop, ofShop+exceptJobs, ofSales, ofSales+exceptJobs).Replace(shopAndSales)},
+		"labels that neither selects": {job: strings.Replace(shopJob, "app: shop, team: sales", "app: migrate", 1), beside: shopAndSales},
+		"a CronJob that one leaves out": {job: shopCronJob, beside: keepOne + budget("sales", "maxUnavailable: 1", ofSales+exceptJobs) + threeServers,
+			text: enough},
 	} {
 		t.Run(name, func(t *testing.T) {
 			clitest.InDirectory(t, cmp.Or(c.job, shopJob)+c.beside)

@@ -28,7 +28,9 @@ type LiveWhatif struct {
 func NewLiveWhatif(flags *pflag.FlagSet) *LiveWhatif {
 	w := new(LiveWhatif)
 	w.options.Define(&w.cmd)
-	for _, name := range []string{"all", "budget", "case", "depth", "do", "fail-on", "job", "only", "output", "require", "seed", "set", "skip", "warnings", "workload"} {
+	for _, name := range []string{
+		"all", "budget", "case", "depth", "do", "fail-on", "job", "only", "output", "require", "seed", "set", "skip", "warnings", "workload",
+	} {
 		flags.AddFlag(w.cmd.Flags().Lookup(name))
 	}
 	return w

@@ -17,7 +17,8 @@ func TestWhatifOfALiveCluster(t *testing.T) {
 	command := whatifcmd.NewLiveWhatif(flags)
 	require.NoError(t, flags.Parse([]string{"--only", "hang"}))
 	var out bytes.Buffer
-	status := command.Run(t.Context(), []byte(clitest.ReadText(t, "testdata/advice/export/input.json")), "cronjob/backup", []string{"--context=prod"}, &out, &out)
+	status := command.Run(t.Context(), []byte(clitest.ReadText(t, "testdata/advice/export/input.json")),
+		"cronjob/backup", []string{"--context=prod"}, &out, &out)
 	assert.Zero(t, status)
 	assert.Regexp(t, "up to 1h10m.*kubectl jobsim whatif cronjob/backup -n db --context=prod", unwrapped(out.String()))
 }

@@ -62,7 +62,8 @@ func TestPrintedCommandsShowTheCase(t *testing.T) {
 		want            string
 	}{
 		{clitest.PayJob("backoffLimit: 1, "), "--only fail --depth 2", 0, "case fail@1s+fail@12s:pod=2: fails"},
-		{inNamespace(clitest.PayCronJob("", ""), "staging") + "---\n" + inNamespace(clitest.PayCronJob("", "backoffLimit: 0, "), "prod") + twoNodes("{at: 1s, cordonNode: b}"),
+		{inNamespace(clitest.PayCronJob("", ""), "staging") + "---\n" + inNamespace(clitest.PayCronJob("", "backoffLimit: 0, "), "prod") +
+			twoNodes("{at: 1s, cordonNode: b}"),
 			"--only oom --require completes", 1, "CronJob prod/pay, case oom@1s:job=prod/pay: fails"},
 		{clitest.PayCronJob("", "") + "---\n" + fragile, "--only oom --require completes", 1, "Job default/pay, case oom@1s: fails"},
 		{generated(sturdy) + "---\n" + generated(fragile), "--only oom --require completes", 1, "case oom@1s: fails"},

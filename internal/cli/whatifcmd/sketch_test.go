@@ -45,7 +45,8 @@ func (s sketch) String() string {
 		text += workloadDocument("{container: main, run: " + s.run + "}")
 	}
 	if s.budgeted {
-		text += "---\n{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: guard}, spec: {maxUnavailable: 1, selector: {matchLabels: {app: w}}}}\n"
+		text += "---\n{apiVersion: policy/v1, kind: PodDisruptionBudget, metadata: {name: guard}, " +
+			"spec: {maxUnavailable: 1, selector: {matchLabels: {app: w}}}}\n"
 	}
 	return text
 }
