@@ -164,7 +164,7 @@ func testWholeOutcome(p playground) {
 		return p.isInView("explanation") && get[bool](p.T, p.tab, `(e => e.scrollHeight <= e.clientHeight)(document.getElementById("explanation"))`)
 	}
 	p.do(chromedp.Focus(chromedp.CSS("#example")))
-	// The last example opens "What if?". The outcome is ready once that study has begun.
+	// One example opens "What if?". The outcome is ready once that study has begun.
 	const hasOutcome = `document.getElementById("output").ariaBusy === "false" || document.getElementById("status").textContent.startsWith("Simulations")`
 	for range len(hintEdits) {
 		settle(p.T, p.tab)
