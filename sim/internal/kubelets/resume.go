@@ -31,7 +31,7 @@ func (k *Kubelets) ResumeImported(w workload.Workload) {
 		followsProbeKill := s.State.Running != nil && k.isProbeKill(&previous)
 		c.run().CrashLoop = crashLoopOf(s, k.opts.crashLoop(), followsProbeKill)
 		if s.State.Running != nil && c.activity == working {
-			c.schedule(working, max(0, c.outcome.After-c.loop().Now().Sub(c.run().StartedAt)))
+			c.schedule(working, max(0, c.outcome.After-c.age()))
 		}
 	}
 }
