@@ -14,7 +14,11 @@ var idlePrograms = []string{"sleep", "wait", "true", ":", "echo", "printf", "dat
 // IsWorkerLoop takes a container whose command seems to run forever. It reports whether the only cause is a loop
 // that does some work, as in "while true; do ./take-one; done". It returns false for a command that only waits in
 // the end, such as "./report && tail -f /dev/null".
-func IsWorkerLoop(c *pod.Container) bool {
+func IsWorkerLoop(c *pod.Container) bool { return workerLoops.Get(c, endsInWorkerLoop) }
+
+var workerLoops Memo[bool]
+
+func endsInWorkerLoop(c *pod.Container) bool {
 	return slices.ContainsFunc(commandLine(c), func(script string) bool {
 		file, err := parseScript(script, syntax.LangBash)
 		if err != nil || !hasStatement(file, isWorkerLoop) {
