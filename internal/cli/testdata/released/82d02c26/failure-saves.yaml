@@ -1,0 +1,13 @@
+apiVersion: batch/v1
+kind: Job
+metadata: {name: j}
+spec:
+  template:
+    spec:
+      restartPolicy: Never
+      containers: [{name: main, image: "busybox:1"}]
+---
+apiVersion: jobsim.dev/v1alpha1
+kind: Workload
+rules:
+- {run: "fail after 90m, succeed after 3h checkpoint 1h"}
