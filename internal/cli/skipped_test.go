@@ -14,6 +14,7 @@ import (
 func TestOwnDocumentWithAMisspeltGroupIsRefused(t *testing.T) {
 	for document, isRefused := range map[string]bool{
 		"{apiVersion: jobsim.io/v1alpha1, kind: Cluster, nodes: [{name: a}]}":       true,
+		"{apiVersion: workload.jobsim.dev/v1, kind: Workload, rules: []}":           true,
 		"{apiVersion: jobsim.dev, kind: Cluster, nodes: [{name: a}]}":               true,
 		"{apiVersion: jobsim/v1alpha1, kind: Workload, rules: []}":                  true,
 		"{apiVersion: postgresql.cnpg.io/v1, kind: Cluster, metadata: {name: a}}":   false,
