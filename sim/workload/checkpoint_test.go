@@ -19,11 +19,15 @@ func TestWhichRunsShareACheckpoint(t *testing.T) {
 		work     Task
 		isShared bool // with the first attempt of container main, in index 0 of Job train
 	}{
-		"a failure and its success":       {Sequence(fails, saves), true},
-		"a success and its failure":       {Sequence(succeeds, savesAndFails), true},
-		"a success with a probe response": {OnProbe(Health{}, Sequence(succeeds, savesAndFails)), true},
-		"a success with a random time":    {Sequence(MustParseRun("succeed after 1h..3h"), savesAndFails), false},
-		"a hang":                          {Sequence(MustParseRun("hang after 2h"), saves), false},
+		"a failure and its success":          {Sequence(fails, saves), true},
+		"a success and its failure":          {Sequence(succeeds, savesAndFails), true},
+		"a success with a probe response":    {OnProbe(Health{}, Sequence(succeeds, savesAndFails)), true},
+		"a success with a random time":       {Sequence(MustParseRun("succeed after 1h..3h"), savesAndFails), false},
+		"a success shorter than the failure": {Sequence(MustParseRun("succeed after 1h"), savesAndFails), false},
+		"a failure with its own checkpoint":  {Sequence(MustParseRun("fail after 2h checkpoint 5m"), saves), false},
+		"an instant failure":                 {Sequence(Fail(), saves), false},
+		"a hang with a failure's checkpoint": {Sequence(MustParseRun("hang after 3h"), savesAndFails), false},
+		"a hang":                             {Sequence(MustParseRun("hang after 2h"), saves), false},
 
 		"a failure and its container's success": {Sequence(fails, only("main", saves, succeeds)), true},
 		"a failure and another container":       {Sequence(fails, only("other", saves, succeeds)), false},
@@ -60,4 +64,16 @@ func TestARunWithoutACheckpointAllocatesNothing(t *testing.T) {
 	require.NoError(t, err)
 	a := Attempt{Replica: 1, Run: 1, Rand: NewRand(1)}
 	assert.Zero(t, testing.AllocsPerRun(10, func() { begun.Run(a) }))
+}
+
+func TestAnIntervalReplacesOnlyTheCheckpointsThatExist(t *testing.T) {
+	work := PerContainer(map[string]Workload{"saves": MustParseRun("succeed after 3h checkpoint 1h")}).Else(MustParseRun("succeed after 3h"))
+	for _, every := range []time.Duration{0, time.Minute} {
+		changed, err := WithCheckpointInterval(every, work)
+		require.NoError(t, err)
+		assert.Equal(t, every, changed.Run(Attempt{Container: "saves"}).Checkpoint)
+		assert.Zero(t, changed.Run(Attempt{Container: "other"}).Checkpoint)
+	}
+	_, err := Start(Checkpoint(0, Succeed()))
+	assert.Error(t, err)
 }
