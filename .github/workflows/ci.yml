@@ -11,7 +11,7 @@ permissions:
 jobs:
   checks:
     runs-on: ubuntu-latest
-    timeout-minutes: 45 # with empty caches, most of this is compiling Kubernetes
+    timeout-minutes: 90 # for one part; with empty caches, root alone needs 43 minutes of processor time
     strategy:
       fail-fast: false
       matrix:
