@@ -12,12 +12,19 @@ import (
 	"github.com/jobsim/jobsim/sim/manifest"
 )
 
-// reportDocuments tells the jobsim program to which manifest each Workload and Cluster document belongs.
-func (r *reading) reportDocuments() {
-	report := r.loader.supplied().ReportDocuments
-	if report == nil {
-		return
+// rankRules decides in which order each object tries the rules. The objects must have their final namespaces.
+func (r *reading) rankRules() {
+	r.placeDocuments()
+	rules := rulescope.New(r.documents...)
+	rules.Separate(r.in.Objects, r.in.Origins)
+	if !r.loader.Independent && rules.Rank() { // independent objects share no cluster, and may share a name
+		rules.Share(r.in.Workload)
 	}
+	hidden.Edit(r.in).Rules = rules
+}
+
+// placeDocuments records to which manifest each Workload and Cluster document belongs.
+func (r *reading) placeDocuments() {
 	for _, d := range r.documents {
 		switch {
 		case slices.Contains(r.loader.Workloads, d.File):
@@ -34,7 +41,6 @@ func (r *reading) reportDocuments() {
 		d.Places = r.placesOf(d)
 		d.IsIncluded = d.IsInvalid || slices.Contains(r.included, d.File)
 	}
-	report(r.documents)
 }
 
 // hasOneManifest reports whether all objects come from one file, without an overlay.

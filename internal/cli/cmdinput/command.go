@@ -14,7 +14,7 @@ const (
 	Bounds
 )
 
-// separatesJobs reports whether the command judges each Job by its own files, and makes its own cluster for it.
+// separatesJobs reports whether the command makes its own cluster for each Job.
 func (c Command) separatesJobs() bool { return c == Lint || c.choosesRunTime() }
 
 // choosesRunTime reports whether the command assumes a run time of its own, and says so itself.
