@@ -1,7 +1,7 @@
 apiVersion: jobsim.dev/v1alpha1
 kind: Workload
 rules:
-- job: backup-*
+- job: backup
   run:
     chance: 0.02
     then: hang

@@ -1,7 +1,7 @@
 apiVersion: jobsim.dev/v1alpha1
 kind: Workload
 rules:
-- job: poll-*
+- job: poll
   run:
     do: succeed
     after: exponential 25s

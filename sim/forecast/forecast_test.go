@@ -108,6 +108,20 @@ func TestTerminatingPod(t *testing.T) {
 	assert.WithinDuration(t, c.Start().Add(c.Result("", "j").Duration), f.Jobs[0].End, 2*time.Second)
 }
 
+// The export lacks the CronJob, and the Job's name does not show it either.
+func TestARuleForACronJobCoversAJobMadeByHand(t *testing.T) {
+	j := job.New("by-hand", "busybox:1").WithBackoffLimit(0)
+	c := clusterAfter(t, cronjob.New("backup", "@yearly", j), "hang", 0)
+	j.OwnerReferences = append(j.OwnerReferences, c.CronJob("default", "backup").ControllerReference())
+	require.NoError(t, c.Create(j))
+	require.NoError(t, c.RunFor(time.Minute))
+	w := &workload.Script{Rules: []workload.ScriptRule{{Job: "backup", Run: workload.MustParseRun("fail after 10m")}}}
+	objects := slices.DeleteFunc(objectsOf(c), func(o jobsim.Object) bool { _, isCronJob := o.(*cronjob.CronJob); return isCronJob })
+	f, err := forecast.Read(forecast.Options{Now: c.Now(), Workload: w, AllowUnmatched: true}, export(t, objects))
+	require.NoError(t, err)
+	assert.Contains(t, f.String(), "With this workload, the Job fails at 00:10:01")
+}
+
 // Someone who looks into a failing Job may have run kubectl debug on its pod.
 func TestEphemeralContainer(t *testing.T) {
 	objects := objectsOf(clusterAfter(t, job.New("j", "busybox:1"), "hang", time.Minute))

@@ -16,7 +16,7 @@ import (
 // containers, as "fail x3" does.
 func failsFirstAttempt(w workload.Workload, j *job.Job) bool {
 	return slices.ContainsFunc(containersOf(&j.Spec.Template.Spec), func(c pod.Container) bool {
-		a := workload.Attempt{Namespace: j.Namespace, Job: j.Name, Container: c.Name, Sidecar: c.IsSidecar(), Index: -1, Replica: 1, Run: 1, Try: 1}
+		a := inJob(workload.Attempt{Container: c.Name, Sidecar: c.IsSidecar(), Index: -1, Replica: 1, Run: 1, Try: 1}, j)
 		if _, err := workload.ExtentOf(w, a); err != nil { // a user's function must not be called for a run that does not happen
 			return false
 		}

@@ -11,7 +11,7 @@ type ruleRanking = hidden.Field[ranking]
 type ranking struct {
 	Rule interface {
 		// Order returns the rules as the attempt's Job tries them, or nil if the Script's order holds for this rule.
-		// cronJob names the Job's owner, if it has one.
+		// cronJob names the CronJob from which that Job was made, if there is one.
 		Order(a Attempt, cronJob string) []*ScriptRule
 	}
 }
@@ -26,7 +26,7 @@ func (k ranking) yields(a *Attempt, counts func(pod string) bool) bool {
 	if k.Rule == nil {
 		return false
 	}
-	for _, r := range k.Rule.Order(*a, hidden.Value(a.attemptPod).CronJob) {
+	for _, r := range k.Rule.Order(*a, a.cronJob()) {
 		if hidden.Value(r.ruleRanking) == k {
 			break
 		}

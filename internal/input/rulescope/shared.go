@@ -2,7 +2,6 @@ package rulescope
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/util/hidden"
@@ -118,9 +117,6 @@ func (s *Scope) memberFor(a *workload.Attempt, cronJob string) *member {
 	}
 	if m := s.memberNamed("job", a.Namespace, a.Job); m != nil {
 		return m
-	}
-	if name := strings.TrimRight(a.Job, "0123456789"); cronJob == "" && len(a.Job)-len(name) >= slotDigits {
-		cronJob = strings.TrimSuffix(name, "-") // a sweep runs a CronJob's Job without its owner
 	}
 	return s.memberNamed("cronjob", a.Namespace, cronJob)
 }
