@@ -16,7 +16,8 @@ import (
 
 func TestExplanationNamesAMissingOwner(t *testing.T) {
 	for _, c := range []struct{ apiVersion, kind, want string }{
-		{"batch/v1", "CronJob", "(?s)its owner, CronJob nightly, was deleted or never existed.*remove metadata.ownerReferences"},
+		{"batch/v1", "CronJob", "completed"},
+		{"batch/v1", "Job", "(?s)its owner, Job nightly, was deleted or never existed.*remove metadata.ownerReferences"},
 		{"v1", "Pod", "its owner, Pod nightly,"},
 		{"example.com/v1", "Backup", "completed"},
 	} {

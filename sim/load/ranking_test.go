@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/internal/workloads/firstrun"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
@@ -98,4 +99,15 @@ func TestALaterJobTakesTheFirstRule(t *testing.T) {
 	result, err := sim.RunJob(&later, in.Workload)
 	require.NoError(t, err)
 	assert.Equal(t, 10*time.Minute, result.Duration.Truncate(time.Minute))
+}
+
+func TestACronJobsJobKeepsItsRuleWhenItRunsAlone(t *testing.T) {
+	const manifest = "apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: b}\nspec: {schedule: '@daily', jobTemplate: " +
+		"{spec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: app}]}}}}}\n"
+	for _, rule := range []string{"{run: succeed after 30m}", "{job: b, run: succeed after 30m}"} {
+		in := loadBesideA(t, manifest, rule)
+		result, err := sim.RunJob(in.Objects[1].(*cronjob.CronJob).NewJob(sim.DefaultStart, time.UTC), in.Workload)
+		require.NoError(t, err, rule)
+		assert.Equal(t, 30*time.Minute, result.Duration.Truncate(time.Minute), rule)
+	}
 }

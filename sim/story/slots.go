@@ -6,11 +6,8 @@ import (
 	"time"
 
 	"github.com/jobsim/jobsim/cronjob"
-	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/sim"
 )
-
-const slotLayout = "Mon 2006-01-02 15:04:05 MST"
 
 // slots implements the "slots" command. For each scheduled run of a CronJob, it prints the
 // scheduled time and the outcome, including when the Job was created and how it ended.
@@ -36,7 +33,7 @@ func (s *Session) slots(c *call) (string, error) {
 			break
 		}
 		if !odd || isOdd(slot) {
-			writeSlot(&b, slot)
+			fmt.Fprintln(&b, slot)
 		}
 	}
 	if s.interrupted {
@@ -47,23 +44,6 @@ func (s *Session) slots(c *call) (string, error) {
 	}
 	s.events = s.eventCount()
 	return b.String(), nil
-}
-
-func writeSlot(b *strings.Builder, slot sim.Slot) {
-	fmt.Fprintf(b, "%s: %s", slot.Time.Format(slotLayout), slot.Outcome)
-	if slot.Job != "" {
-		fmt.Fprintf(b, " %s later, %s", slot.Start.Sub(slot.Time), slot.Result)
-	}
-	if !slot.End.IsZero() {
-		fmt.Fprintf(b, " after %s", slot.End.Sub(slot.Start))
-	}
-	if slot.Repeated {
-		b.WriteString(", a clock change repeats this time")
-	}
-	if slot.Overlaps > 0 {
-		fmt.Fprintf(b, ", beside %s", legible.Count(slot.Overlaps, "other Job"))
-	}
-	b.WriteByte('\n')
 }
 
 func isOdd(s sim.Slot) bool {
