@@ -46,6 +46,27 @@ func TestPoolsJobsByName(t *testing.T) {
 	}
 }
 
+func TestNamesACronJob(t *testing.T) {
+	for names, want := range map[string][]string{
+		"backup-29453760 backup-29453700":  {"backup"},
+		"build-31415926 report-01012026":   {"report-*", "build-*"},
+		"backup-29453760 backup-by-hand":   {"backup-by-hand", "backup"},
+		"seed-29453760 seed-29453700 seed": {"seed-" + strings.Repeat("[0-9]", 8), "seed"},
+	} {
+		var pods []*pod.Pod
+		for name := range strings.FieldsSeq(names) {
+			p := &pod.Pod{Name: name, CreationTimestamp: sim.DefaultStart, Labels: map[string]string{job.NameLabel: name}}
+			p.Spec.Containers = []pod.Container{{Name: "main"}}
+			pods = append(pods, p)
+		}
+		var got []string
+		for _, r := range learn.From(pods).Rules {
+			got = append(got, r.Job)
+		}
+		assert.Equal(t, want, got, names)
+	}
+}
+
 func TestTheRuleMatchesTheNextGeneratedName(t *testing.T) {
 	generated := func(j *job.Job) { j.Name, j.GenerateName = "", "migrate-" }
 	script, err := learn.From(podsOf(t, workload.MustParseRun("succeed after 10m"), 1, 40, generated)).Script()

@@ -3,6 +3,7 @@ package exportcmd
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim"
@@ -79,8 +80,7 @@ func countMissingRuns(model *learn.Model, incomplete []*job.Job, completed map[i
 	type pattern struct{ namespace, job string }
 	byPattern := map[pattern][]identity{}
 	for id := range completed {
-		prefix, _ := learned.Prefix(id.name) // the pattern nightly-* would also match the CronJob nightly-eu
-		for _, key := range []pattern{{id.namespace, id.name}, {id.namespace, prefix + "*"}} {
+		for _, key := range []pattern{{id.namespace, id.name}, {id.namespace, sharedPattern(model, id.name)}} {
 			byPattern[key] = append(byPattern[key], id)
 		}
 	}
@@ -100,6 +100,19 @@ func countMissingRuns(model *learn.Model, incomplete []*job.Job, completed map[i
 		}
 	}
 	return isBiased
+}
+
+// sharedPattern returns the field job of the model's rules for the named Job and the Jobs that are related to it.
+func sharedPattern(model *learn.Model, name string) string {
+	prefix, _ := learned.Prefix(name)
+	if learned.OfCronJob.MatchString(name) {
+		for _, pattern := range []string{prefix + learned.AnyTime, strings.TrimSuffix(prefix, "-")} {
+			if slices.ContainsFunc(model.Rules, func(r learn.Rule) bool { return r.Job == pattern }) {
+				return pattern
+			}
+		}
+	}
+	return prefix + "*"
 }
 
 // describeMissing names the Jobs whose runs are missing, and the usual cause.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // These match the names of Jobs that run the same manifest. The first group is the common prefix.
@@ -34,6 +35,20 @@ func Prefix(name string) (prefix string, certain bool) {
 		return generated[1], false
 	}
 	return "", false
+}
+
+// AnyTime is a pattern for the scheduled time in the name of a CronJob's Job.
+var AnyTime = strings.Repeat("[0-9]", 8)
+
+// IsScheduled reports whether a Job's name ends with a scheduled time in the 30 days before one of its pods was created.
+// A date or a build number may also have eight digits.
+func IsScheduled(name string, created time.Time) bool {
+	match := OfCronJob.FindStringSubmatch(name)
+	if match == nil {
+		return false
+	}
+	minute, _ := strconv.ParseInt(match[2], 10, 64) // cannot fail: the match is eight digits
+	return created.Sub(time.Unix(60*minute, 0)).Abs() < 30*24*time.Hour
 }
 
 // These sentences give the effect of the gaps that [HasGaps] finds, and the remedy.
