@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -22,7 +21,7 @@ import (
 // to its pods and nodes. A failed Job also keeps its checkpoints, so the law applies to it only if it has none.
 func TestAFinishedJobKeepsItsWorkOnce(t *testing.T) {
 	wasteful := 0
-	for seed, j := range jobs(600) {
+	for seed, j := range timedJobs(600) {
 		j, work := withKnownWork(j)
 		hasCheckpoints := slices.ContainsFunc(j.Runs(), func(r *ordinary.Run) bool { return r.Checkpoint > 0 })
 		cfg := ordinary.Config(j)
@@ -60,11 +59,11 @@ func TestAFinishedJobKeepsItsWorkOnce(t *testing.T) {
 // withKnownWork returns a Job like j, and the sum of its containers' work. The Job has no sidecar, and each of its
 // containers exits with 0 exactly when its work ends.
 func withKnownWork(j ordinary.Job) (_ ordinary.Job, work time.Duration) {
+	failOnTerm(&j)
 	j.IsGeneralFirst = false
 	j.Containers = slices.DeleteFunc(j.Containers, func(c ordinary.Container) bool { return c.Kind == ordinary.Sidecar })
 	for i := range j.Containers {
 		c := &j.Containers[i]
-		c.Script = strings.Replace(c.Script, "exit 0", "exit 3", 1)
 		if c.Kind == ordinary.Init && c.Own == nil {
 			c.Own = &ordinary.Run{Work: 50 * time.Second}
 		}
@@ -75,7 +74,6 @@ func withKnownWork(j ordinary.Job) (_ ordinary.Job, work time.Duration) {
 		}
 	}
 	for _, run := range j.Runs() {
-		run.Responses = strings.Replace(run.Responses, "exitCode: 0", "exitCode: 3", 1)
 		if run.Trouble == "drained" { // behind a budget, overdue work would succeed late
 			run.After = min(run.After, run.Work-time.Second)
 		}
@@ -140,7 +138,7 @@ func planMishaps(c *sim.Cluster, seed uint64, work time.Duration) (planned []str
 // because a stated failure happens even if the work ends first.
 func TestAFailureIsTheSuccessAndAKill(t *testing.T) {
 	resumed := 0
-	for seed, j := range jobs(400) {
+	for seed, j := range timedJobs(400) {
 		j.Completions, j.Parallelism = 1, 1
 		main := slices.IndexFunc(j.Containers, func(c ordinary.Container) bool { return c.Name == ordinary.Main })
 		j.Containers[main].Script = ""              // a running trap replaces a stated failure, but a kill would still hit it

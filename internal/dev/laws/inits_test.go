@@ -23,6 +23,7 @@ func isBystander(c ordinary.Container) bool {
 // withAndWithoutBystanders returns the Job, and its twin without bystanders. Both lack the fields through which a bystander's few
 // seconds, or a sidecar's exit code, change a verdict in a real cluster too.
 func withAndWithoutBystanders(j ordinary.Job) (with, without ordinary.Job) {
+	failOnTerm(&j)
 	j.Deadline, j.PodDeadline, j.Parallelism = nil, nil, 1
 	for _, rule := range j.Policy {
 		if rule.OnExitCodes != nil {

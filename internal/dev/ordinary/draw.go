@@ -17,8 +17,26 @@ const (
 // FailingScript is the only script that fails by itself. Only an init container has it.
 const FailingScript = "sleep 5; exit 1"
 
-// Draw returns the Job for a seed. It is named "job".
+// Draw returns the Job for a seed. It is named "job". It is like the Job of [DrawTimed], but it may have an annotated
+// run time, and some rules state no times, as in "fail x2, succeed".
 func Draw(seed uint64) Job {
+	r := rand.New(rand.NewPCG(seed, 2))
+	j := DrawTimed(seed)
+	j.RunTime = oneOf(r, 0, 0, 0, 5*time.Minute)
+	for _, run := range j.Runs() {
+		if r.IntN(3) > 0 {
+			continue
+		}
+		run.Work, run.Checkpoint = 0, 0
+		if run.Trouble == "fail" || run.Trouble == "exit 42" {
+			run.After = 0
+		}
+	}
+	return j
+}
+
+// DrawTimed returns a Job whose rules state all of their times.
+func DrawTimed(seed uint64) Job {
 	r := rand.New(rand.NewPCG(seed, 0))
 	j := Job{
 		Name:           "job",
