@@ -48,7 +48,7 @@ func TestOwnKindWithGuessedVersionIsRefused(t *testing.T) {
 		"apiVersion: v1\n" + rules,
 		"apiVersion: v1\n" + nodes,
 		"apiVersion: batch/v1\n" + rules,
-		"apiVersion: apps/v1\nkind: Workload\nspec: {}\n",
+		"apiVersion: apps/v1\nkind: Workload\nspec: {rules: []}\n",
 		"apiVersion: v1alpha1\nkind: Cluster\nlatency: {}\n",
 		"apiVersion: workload/v1\n" + rules,
 		"apiVersion: v1\nkind: workload\n",
@@ -76,6 +76,8 @@ func TestWorkloadsAndClustersOfOtherToolsAreSkipped(t *testing.T) {
 		"apiVersion: kind.x-k8s.io/v1alpha4\nkind: Cluster\nnodes: [{role: worker}]\n",
 		"apiVersion: postgresql.cnpg.io/v1\nkind: Cluster\nspec: {}\n",
 		"apiVersion: kops/v1alpha2\nkind: Cluster\nspec: {}\n",
+		"apiVersion: kops/v1alpha2\nkind: Cluster\nmetadata: {name: a}\n",
+		"apiVersion: v1\nkind: Cluster\nspec: {region: north}\n",
 	} {
 		t.Run(document, func(t *testing.T) {
 			in, err := load.Loader{Dir: folderWithJobAnd(t, document)}.Files("job.yaml")
