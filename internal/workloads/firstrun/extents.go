@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/util/hidden"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
@@ -29,6 +30,24 @@ func Extents(j *job.Job, w workload.Workload) (runs []workload.Extent, err error
 		}
 	}
 	return runs, nil
+}
+
+// Stops is like [Extents], but gives only each container's LongestStop. As under a line that overrides w, that time comes
+// from the onTerm of w, or else from the command's trap.
+func Stops(j *job.Job, w workload.Workload) []workload.Extent {
+	work, err := workload.Start(w)
+	_, attempts := Attempts(j)
+	return legible.Each(attempts, func(a workload.Attempt) workload.Extent {
+		var o workload.Outcome
+		if err == nil {
+			o.Term = hidden.Of(work).Responses(a).Term
+		}
+		withoutProbes := *a.Spec // with a probe, there may be no Extent
+		withoutProbes.LivenessProbe, withoutProbes.ReadinessProbe, withoutProbes.StartupProbe = nil, nil, nil
+		a.Spec = &withoutProbes
+		e, _ := workload.ExtentOf(ForAll(o), a) // a plain outcome has one
+		return workload.Extent{LongestStop: e.LongestStop}
+	})
 }
 
 // mayEndAtLimit reports whether the length of a success can matter in a pod that has used up its share of restarts.

@@ -1,0 +1,16 @@
+package cli_test
+
+import (
+	"testing"
+
+	"github.com/jobsim/jobsim/internal/cli/clitest"
+)
+
+func TestBoundsKeepsTheResponseToSIGTERMUnderBothFlags(t *testing.T) {
+	clitest.InDirectory(t, clitest.JobWith("backoffLimit: 0,", "activeDeadlineSeconds: 600, terminationGracePeriodSeconds: 1800,", ""))
+	const bounds = "bounds in.yaml --run 1h --ends succeed"
+	checkAnswers(t, []wantedAnswer{
+		{line: bounds, want: "Latest end: 10m1s"},
+		{line: bounds + rulesOnStdin("{run: {do: succeed after 1h checkpoint 5m, onTerm: {after: 20m, exitCode: 1}}}"), want: "Latest end: 30m1s"},
+	})
+}
