@@ -14,3 +14,11 @@ func TestBoundsKeepsTheResponseToSIGTERMUnderBothFlags(t *testing.T) {
 		{line: bounds + rulesOnStdin("{run: {do: succeed after 1h checkpoint 5m, onTerm: {after: 20m, exitCode: 1}}}"), want: "Latest end: 30m1s"},
 	})
 }
+
+func TestBoundsWarnsOnlyOfARunTimeThatItUses(t *testing.T) {
+	clitest.InDirectory(t, clitest.JobWith("", "initContainers: [{name: fetch, image: x}],", ""))
+	checkAnswers(t, []wantedAnswer{
+		{line: "bounds in.yaml --run 20m --fail-on-warning", want: "lasts 20m0s", lacks: "assumed"},
+		{line: "bounds in.yaml --ends succeed,fail", want: "assumed to succeed after 5s"},
+	})
+}
