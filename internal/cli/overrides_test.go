@@ -22,3 +22,9 @@ func TestBoundsWarnsOnlyOfARunTimeThatItUses(t *testing.T) {
 		{line: "bounds in.yaml --ends succeed,fail", want: "assumed to succeed after 5s"},
 	})
 }
+
+func TestALineOverridesAnEntryForARegularContainerSilently(t *testing.T) {
+	inFolderWithInits(t)
+	rules := rulesOnStdin("{run: {containers: {dump: succeed after 5m, upload: succeed after 1m}}}")
+	checkAnswers(t, []wantedAnswer{{line: "run endless.yaml --once --fail-on-warning" + doSteady + rules, want: "completed after 20m1s"}})
+}
