@@ -28,3 +28,13 @@ func TestALineOverridesAnEntryForARegularContainerSilently(t *testing.T) {
 	rules := rulesOnStdin("{run: {containers: {dump: succeed after 5m, upload: succeed after 1m}}}")
 	checkAnswers(t, []wantedAnswer{{line: "run endless.yaml --once --fail-on-warning" + doSteady + rules, want: "completed after 20m1s"}})
 }
+
+func TestAFailureRateGivesAnInstantCommandTheOddsOfALine(t *testing.T) {
+	clitest.InDirectory(t, "{apiVersion: batch/v1, kind: Job, metadata: {name: a}, spec: {backoffLimit: 1, "+
+		"template: {spec: {restartPolicy: OnFailure, containers: [{name: main, image: x, command: [echo, hi]}]}}}}")
+	const half = `(4[7-9]|5[0-2])(\.\d)?% of 2000 runs completed`
+	checkAnswers(t, []wantedAnswer{
+		{line: "sweep in.yaml --runs 2000 --do '50% fail'", want: half},
+		{line: "sweep in.yaml --runs 2000 --set failure=0.5", want: half},
+	})
+}
