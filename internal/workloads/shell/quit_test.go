@@ -14,6 +14,7 @@ func TestTrapThatMaySucceed(t *testing.T) {
 		`trap "echo bye; exit" INT SIGTERM; dump; upload`:          "line 1",
 		"stop() { kill $!; exit 0; }\ntrap stop 15; work & wait":   "line 2",
 		`trap 'kill $!' TERM; work & wait $!; echo done`:           "line 1",
+		`trap 'exit 0' TERM; day=$$(date); work & wait`:            "line 1",
 		`trap 'exit 143' TERM; work & wait $!`:                     "",
 		`stop() { exit 1; }; ok() { exit 0; }; trap stop TERM; ok`: "",
 		`trap 'kill $!' TERM; work & wait $!`:                      "",
