@@ -6,7 +6,6 @@ import (
 
 	"github.com/jobsim/jobsim"
 	"github.com/jobsim/jobsim/internal/cli/cmdutil"
-	"github.com/jobsim/jobsim/internal/k8s/field"
 	"github.com/jobsim/jobsim/internal/util/hidden"
 	"github.com/jobsim/jobsim/internal/workloads/firstrun"
 	"github.com/jobsim/jobsim/internal/workloads/shell"
@@ -33,7 +32,7 @@ func NoteAssumedExitCode(e *cmdutil.Environment, cfg sim.Config, objects ...jobs
 		for _, a := range attempts {
 			run := work.Run(a)
 			mayBeStopped := mayStopPods || j.Spec.Template.Spec.ActiveDeadlineSeconds != nil || a.Sidecar || mayFailProbe(a.Spec, run)
-			if mayBeStopped && readsExitCode(j.Spec.PodFailurePolicy, a.Container) && hasUnknownTrap(a.Spec, run) {
+			if mayBeStopped && firstrun.PolicyReadsAssumedCode(j.Spec.PodFailurePolicy, a.Spec, run) {
 				e.Note(fmt.Sprintf("the results assume that container %s of %s exits at once with 143 on SIGTERM, because jobsim cannot follow its trap. "+
 					"The podFailurePolicy reads that code. To give the real response, set onTerm in a Workload.", a.Container, firstrun.Name(o)))
 				return
@@ -49,20 +48,6 @@ func mayPreemptEachOther(cfg *sim.Config, objects []jobsim.Object) bool {
 		return spec != nil && spec.PriorityClassName != ""
 	}
 	return len(cfg.Nodes) > 0 && len(objects) > 1 && slices.ContainsFunc(objects, hasPriority)
-}
-
-// readsExitCode reports whether a rule of the policy checks the exit code of the named container.
-func readsExitCode(policy *job.PodFailurePolicy, container string) bool {
-	return slices.ContainsFunc(policy.Rules, func(r job.PodFailurePolicyRule) bool {
-		return r.OnExitCodes != nil && field.ValueOr(r.OnExitCodes.ContainerName, container) == container
-	})
-}
-
-// hasUnknownTrap reports whether the container's script traps SIGTERM, but neither the script nor the run o gives the response.
-func hasUnknownTrap(c *pod.Container, o workload.Outcome) bool {
-	_, isKnown := shell.RespondAtAnyTime(c)
-	scriptResponds := o.FollowTerm && isKnown
-	return shell.TrapsTerm(c) && o.Term == nil && !scriptResponds
 }
 
 // mayFailProbe reports whether a probe may make the kubelet stop the container's run o.
