@@ -18,6 +18,7 @@ const (
 	cronJobs = "cronjobs.batch"
 	pods     = "pods"
 	events   = "events"
+	budgets  = "poddisruptionbudgets.policy"
 )
 
 // kubectl's global flags (see kubectl options), apart from the namespace, context and kubeconfig.
@@ -41,6 +42,8 @@ type cluster struct {
 	// flags holds the flags that are passed on to kubectl.
 	flags  *pflag.FlagSet
 	stderr io.Writer
+	// needsBudgets is set if the workload may drain a pod, which a PodDisruptionBudget can refuse.
+	needsBudgets bool
 }
 
 // newCluster defines kubectl's global flags and adds them to commandFlags. It returns a cluster that passes
@@ -96,7 +99,11 @@ func (c *cluster) identityArguments() []string {
 // cannot list another resource, it only prints a warning.
 func (c *cluster) listForDiagnose(requiredResource string) ([]byte, error) {
 	var objectsJSON []byte
-	for _, resource := range []string{cronJobs, jobs, pods, events} { // owners first, so that each object that an owner names is listed
+	resources := []string{cronJobs, jobs, pods, events} // owners first, so that each object that an owner names is listed
+	if c.needsBudgets {
+		resources = append(resources, budgets)
+	}
+	for _, resource := range resources {
 		data, err := c.list(resource)
 		switch {
 		case err == nil:

@@ -13,7 +13,7 @@ import (
 )
 
 // policies are the resources that can change what happens to a Job's pods.
-var policies = []string{"poddisruptionbudgets.policy", "resourcequotas", "limitranges", "priorityclasses.scheduling.k8s.io", "deployments.apps", "statefulsets.apps"}
+var policies = []string{budgets, "resourcequotas", "limitranges", "priorityclasses.scheduling.k8s.io", "deployments.apps", "statefulsets.apps"}
 
 // isWhatif reports whether the arguments ask for kubectl jobsim whatif.
 func isWhatif(args []string) bool {
