@@ -42,11 +42,11 @@ func TestFailuresInOnePlaceAreCounted(t *testing.T) {
 	}{
 		"two at once": {
 			runs: []Span{instant, instant}, end: 22 * s,
-			wantSVG: "2 failures", wantHTML: "×2", wantText: " xx~",
+			wantSVG: "2 failures", wantHTML: "2 runs", wantText: " xx~",
 		},
 		"little room": {
 			runs: []Span{instant, instant}, end: time.Minute,
-			wantSVG: "×2", wantText: " xx~",
+			wantSVG: "2 runs", wantText: " xx~",
 		},
 		"no room": {runs: []Span{instant, instant}, end: time.Hour, wantText: "x "},
 		"close, but apart when zoomed": {
@@ -67,7 +67,7 @@ func TestFailuresInOnePlaceAreCounted(t *testing.T) {
 			require.NoError(t, p.WriteSVG(&image, SVGOptions{}))
 			require.NoError(t, p.WriteHTML(&page))
 			require.NoError(t, p.WriteText(&text, TextOptions{ASCII: true}))
-			count := regexp.MustCompile(`\d+ failures|×\d+`)
+			count := regexp.MustCompile(`\d+ failures|\d+ runs`)
 			assert.Equal(t, test.wantSVG, count.FindString(image.String()))
 			assert.Equal(t, test.wantHTML, count.FindString(page.String()))
 			assert.Contains(t, text.String(), test.wantText)

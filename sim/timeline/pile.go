@@ -24,7 +24,7 @@ func (l *Lane) pileLabel(wait *Span, width float64, grain time.Duration) string 
 		}
 		failures, from = failures+1, s.From
 	}
-	for _, label := range []string{fmt.Sprintf("%d failures", failures), fmt.Sprintf("×%d", failures)} {
+	for _, label := range []string{fmt.Sprintf("%d failures", failures), fmt.Sprintf("%d runs", failures)} {
 		if failures > 1 && 2*labelWidth(label)+labelWidth(wait.Label) <= width { // the span's own label is centered
 			return label
 		}
