@@ -1,139 +1,119 @@
 package rulescope
 
 import (
+	"cmp"
 	"slices"
+	"sync"
 
-	"github.com/jobsim/jobsim"
+	"github.com/jobsim/jobsim/internal/text/legible"
 	"github.com/jobsim/jobsim/internal/util/hidden"
 	"github.com/jobsim/jobsim/internal/workloads/firstrun"
-	"github.com/jobsim/jobsim/sim/manifest"
+	"github.com/jobsim/jobsim/internal/workloads/ruleorder"
 	"github.com/jobsim/jobsim/sim/workload"
 )
 
-// Rank decides in which order each object tries the rules. It reports whether an object borrows a rule, or tries its
-// rules in another order than they were read.
-func (s *Scope) Rank() (reorders bool) {
-	for _, list := range s.members {
-		for _, m := range list {
-			m.order = s.orderFor(m)
-			reorders = reorders || m.order != nil
+// This file applies the ranking of places.go to objects that run in one cluster, and so share one
+// Script. No rule is copied, so each keeps its number, its patterns and its state.
+
+// MayReorder reports whether an object may borrow a rule, or try the rules in another order than
+// they were read. [Scope.Separate] must have been called.
+func (s *Scope) MayReorder() bool {
+	homes := s.members.homes
+	if len(s.rules) == 0 || len(homes) == 0 {
+		return false
+	}
+	for place := range s.reaching {
+		if len(s.members.homesIn[place]) < len(homes) {
+			return true
 		}
 	}
-	return reorders
+	if isOneDocument := s.rules[0].document == s.rules[len(s.rules)-1].document; isOneDocument {
+		return false
+	}
+	return len(homes) > 1 || !slices.IsSorted(inOrder(s.rules, homes[0]))
 }
 
-// Share makes the script follow the order from [Scope.Rank] when the objects run in one cluster. The script must hold the
-// scope's rules. They keep their numbers and patterns, so a Job that is not in the input tries them in the order of the script.
-func (s *Scope) Share(script *workload.Script) {
-	for i, r := range s.rules {
-		hidden.Edit(&script.Rules[i]).Rule = r
-		r.shared = script.Rules[i]
+// Share lets each object of the input try the script's rules in its own order. The script must hold
+// the scope's rules. Any other Job tries them in the order of the script.
+//
+// isDescribed may be nil. It reports whether another input in the same cluster describes a container.
+// Such a container takes only the rules that are meant for no object of this input.
+func (s *Scope) Share(script *workload.Script, isDescribed func(workload.Attempt) bool) {
+	k := &ranking{scope: s, isDescribed: isDescribed}
+	for _, r := range s.rules {
+		hidden.Set(&script.Rules[r.number], ruleorder.Rank[workload.Attempt]{Ranking: k, Number: r.number})
+		k.all = append(k.all, r.number)
+		if isDescribed != nil && !slices.ContainsFunc(s.members.homes, r.isMeantForAny) {
+			k.forOthers = append(k.forOthers, r.number)
+		}
 	}
 }
 
-// These rules stand for the sources that come before a borrowed rule.
-var (
-	annotatedTime = new(firstrun.RunTimeRule())
-	otherInput    = []*workload.ScriptRule{{Container: "*", Run: workload.Succeed()}}
-)
+// A ranking implements [ruleorder.Ranking]. It is safe for concurrent use.
+type ranking struct {
+	scope       *Scope
+	isDescribed func(workload.Attempt) bool
+	// all lists every rule, and forOthers the rules that are meant for no object of the input.
+	all, forOthers []int
+}
 
-// Order returns the rules that the attempt's Job tries, or nil if r simply keeps its place in the shared Script.
-func (r *rule) Order(a workload.Attempt, cronJob string) []*workload.ScriptRule {
-	s := r.scope
-	switch m := s.memberFor(&a, cronJob); {
-	case m != nil && m.mayTry(r):
-		return m.order
-	case m == nil && r.isTaken && s.IsDescribedElsewhere != nil && s.IsDescribedElsewhere(a):
-		return otherInput
+func (k *ranking) Own(a workload.Attempt) []int {
+	m := k.scope.members.of(&a)
+	switch {
+	case m != nil:
+		return m.home.own.get(func() []int { return inOrder(k.scope.rulesOf(m.home), m.home) })
+	case k.isDescribed != nil && k.isDescribed(a):
+		return k.forOthers
 	}
-	return nil
+	return k.all
 }
 
-// Has reports whether the attempt belongs to a Job, CronJob or Pod of the input.
-func (s *Scope) Has(a workload.Attempt) bool { return s.memberFor(&a, hidden.Of(&a).CronJob) != nil }
-
-// A member is a Job, CronJob or Pod of the input.
-type member struct {
-	target
-	kind         string
-	origin       manifest.Origin
-	files        []string
-	hasNamespace bool
-	order        []*workload.ScriptRule // as for rule.Order
-}
-
-func (s *Scope) addMember(o jobsim.Object, origin manifest.Origin) *member {
-	m := &member{target: targetOf(o), origin: origin, files: filesOf(origin), hasNamespace: o.GetObjectMeta().Namespace != ""}
-	m.kind, _, _ = firstrun.Attempt(o)
-	s.members[firstrun.Name(o)] = append(s.members[firstrun.Name(o)], m)
-	return m
-}
-
-// mayTry reports whether the rule can select a pod of the member, which may be created in any namespace.
-func (m *member) mayTry(r *rule) bool {
-	return r.Job == "" && r.Pod == "" || m.mayMatch(workload.ScriptRule{Job: r.Job, Pod: r.Pod})
-}
-
-// orderFor returns the rules in the order in which the member tries them, or nil if the shared Script has that order.
-func (s *Scope) orderFor(m *member) (order []*workload.ScriptRule) {
-	if len(s.rules) == 0 || s.ownsOnlyDocument(m) {
+func (k *ranking) Borrowed(a workload.Attempt) []int {
+	m := k.scope.members.of(&a)
+	if m == nil || m.hasRunTimeFor(a) {
 		return nil
 	}
+	return m.home.borrowed.get(func() []int { return inOrder(k.scope.rulesBeyond(m.home), m.home) })
+}
+
+// hasRunTimeFor reports whether an annotation gives the time of the attempt's container. A Job from
+// CronJob.NewJob lacks the annotations of its CronJob, but must not borrow a time for that reason.
+func (m *member) hasRunTimeFor(a workload.Attempt) bool {
+	return firstrun.HasRunTime(a) || m.isAnnotated && firstrun.IsRegular(firstrun.PodSpec(m.object), a.Container)
+}
+
+// rulesOf returns the rules that the objects of h do not merely borrow.
+func (s *Scope) rulesOf(h *home) (rules []*rule) {
+	for _, place := range h.places {
+		rules = append(rules, s.reaching[place]...)
+	}
+	return rules
+}
+
+// rulesBeyond returns the rules that [Scope.rulesOf] leaves out.
+func (s *Scope) rulesBeyond(h *home) []*rule {
+	return legible.Where(s.rules, func(r *rule) bool { return !slices.Contains(h.places, r.outermostPlace()) })
+}
+
+// inOrder returns the numbers of the rules in the order in which the objects of h try them.
+func inOrder(rules []*rule, h *home) []int {
 	type entry struct {
 		standing
-		rule *workload.ScriptRule
+		number int
 	}
-	var list []entry
-	for _, r := range s.rules {
-		if m.mayTry(r) {
-			list = append(list, entry{r.standingFor(m.files), &r.shared})
-		}
-	}
-	compare, isBorrowed := func(a, b entry) int { return a.compare(b.standing) }, func(e entry) bool { return e.isBorrowed }
-	if slices.IsSortedFunc(list, compare) && !slices.ContainsFunc(list, isBorrowed) {
-		return nil
-	}
-	slices.SortStableFunc(list, compare)
-	for i, e := range list {
-		if e.isBorrowed && (i == 0 || !list[i-1].isBorrowed) {
-			order = append(order, annotatedTime)
-		}
-		order = append(order, e.rule)
-	}
-	return order
+	list := legible.Each(rules, func(r *rule) entry { return entry{r.standingFor(h.paths), r.number} })
+	slices.SortFunc(list, func(a, b entry) int { return cmp.Or(a.compare(b.standing), a.number-b.number) })
+	return legible.Each(list, func(e entry) int { return e.number })
 }
 
-// ownsOnlyDocument reports whether all rules are in one document, and the member borrows none. It matches no pattern.
-func (s *Scope) ownsOnlyDocument(m *member) bool {
-	d := s.rules[0].document
-	distance := d.nearnessTo(m.files).distance
-	return !slices.ContainsFunc(s.rules, func(r *rule) bool { return r.document != d || distance > r.reach })
+// A lazyOrder holds the numbers of some rules from their first use on. Most Jobs never get as far as
+// the rules that they borrow, and ranking those for all Jobs would take quadratic time.
+type lazyOrder struct {
+	once    sync.Once
+	numbers []int
 }
 
-// memberFor returns the member from which the attempt's pod comes, or nil if there is none.
-func (s *Scope) memberFor(a *workload.Attempt, cronJob string) *member {
-	if a.Job == "" {
-		return s.memberNamed("pod", a.Namespace, a.Pod)
-	}
-	if m := s.memberNamed("job", a.Namespace, a.Job); m != nil {
-		return m
-	}
-	return s.memberNamed("cronjob", a.Namespace, cronJob)
-}
-
-// memberNamed also finds a member by its generateName. A member without a namespace counts in each, as kubectl -n may move it.
-func (s *Scope) memberNamed(kind, namespace, name string) (found *member) {
-	list := s.members[name]
-	if prefix := len(name) - firstrun.GeneratedLength; list == nil && prefix > 0 {
-		list = s.members[name[:prefix]+"*"]
-	}
-	for _, m := range list {
-		if m.kind != kind || m.hasNamespace && m.namespace != namespace {
-			continue
-		}
-		if found == nil || m.hasNamespace && !found.hasNamespace {
-			found = m
-		}
-	}
-	return found
+func (o *lazyOrder) get(compute func() []int) []int {
+	o.once.Do(func() { o.numbers = compute() })
+	return o.numbers
 }
