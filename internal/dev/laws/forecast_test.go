@@ -12,7 +12,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/jobsim/jobsim/internal/dev/ordinary"
-	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/pod"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/forecast"
@@ -31,11 +30,9 @@ func TestAForecastWithTheWorkloadEndsAsTheRunDoes(t *testing.T) {
 				j.Containers[i].Script, j.Containers[i].Own = "", &ordinary.Run{Work: time.Minute}
 			}
 		}
+		withoutChance(&j)
 		for _, run := range j.Runs() {
 			run.Checkpoint = 0
-			if run.Percent > 0 {
-				run.Percent, run.Times = 0, 1
-			}
 			if slices.Contains([]string{"preempted", "evicted", "drained", "deleted"}, run.Trouble) {
 				run.Trouble = "fail"
 			}
@@ -69,7 +66,7 @@ func TestAForecastFromTheAnnotationEndsAsTheRunDoes(t *testing.T) {
 func checkForecast(t *testing.T, seed uint64, j ordinary.Job, w workload.Workload) (compared int) {
 	t.Helper()
 	whole := runAlone(t, j, patience)
-	if whole.Status != job.Complete && whole.Status != job.Failed {
+	if !hasFinished(whole) {
 		return 0
 	}
 	c := newCluster(t, ordinary.Config(j))

@@ -35,6 +35,32 @@ func Draw(seed uint64) Job {
 	return j
 }
 
+// DrawStored is like [DrawTimed], but also draws where the workload is stored.
+func DrawStored(seed uint64) Job {
+	r := rand.New(rand.NewPCG(seed, 3))
+	j := DrawTimed(seed)
+	j.Storage = oneOf(r, InSibling, InSibling, InDocument, InAnnotation)
+	j.OmitsJob = oneOf(r, true, true, false)
+	if j.Storage == InAnnotation {
+		j.RunTime = oneOf(r, time.Minute, 25*time.Minute)
+	}
+	return j
+}
+
+// DrawCronJobs returns three CronJobs, whose names often begin alike. Each is due only once in the
+// first month of a simulation, within its first hour.
+func DrawCronJobs(seed uint64) []Job {
+	r := rand.New(rand.NewPCG(seed, 4))
+	names := []string{"backup", "backup-db", "backup-2", "backup-db-29453770", "db"}
+	var list []Job
+	for _, i := range r.Perm(len(names))[:3] {
+		j := Draw(r.Uint64())
+		j.Name, j.Schedule = names[i], oneOf(r, "20 0 1 * *", "45 0 1 * *")
+		list = append(list, j)
+	}
+	return list
+}
+
 // DrawTimed returns a Job whose rules state all of their times.
 func DrawTimed(seed uint64) Job {
 	r := rand.New(rand.NewPCG(seed, 0))
