@@ -3,7 +3,6 @@ package exportcmd
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/jobsim/jobsim"
@@ -77,10 +76,14 @@ func countMissingRuns(model *learn.Model, incomplete []*job.Job, completed map[i
 	for _, j := range incomplete {
 		isIncomplete[identityOf(j)] = true
 	}
+	hasRule := map[string]bool{}
+	for _, r := range model.Rules {
+		hasRule[r.Job] = true
+	}
 	type pattern struct{ namespace, job string }
 	byPattern := map[pattern][]identity{}
 	for id := range completed {
-		for _, key := range []pattern{{id.namespace, id.name}, {id.namespace, sharedPattern(model, id.name)}} {
+		for _, key := range []pattern{{id.namespace, id.name}, {id.namespace, sharedPattern(id.name, hasRule)}} {
 			byPattern[key] = append(byPattern[key], id)
 		}
 	}
@@ -103,11 +106,12 @@ func countMissingRuns(model *learn.Model, incomplete []*job.Job, completed map[i
 }
 
 // sharedPattern returns the field job of the model's rules for the named Job and the Jobs that are related to it.
-func sharedPattern(model *learn.Model, name string) string {
+// hasRule holds that field of all rules.
+func sharedPattern(name string, hasRule map[string]bool) string {
 	prefix, _ := learned.Prefix(name)
 	if learned.OfCronJob.MatchString(name) {
 		for _, pattern := range []string{prefix + learned.AnyTime, strings.TrimSuffix(prefix, "-")} {
-			if slices.ContainsFunc(model.Rules, func(r learn.Rule) bool { return r.Job == pattern }) {
+			if hasRule[pattern] {
 				return pattern
 			}
 		}
