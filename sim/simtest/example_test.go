@@ -4,7 +4,9 @@ import (
 	"context"
 	"sync"
 	"testing"
+	"time"
 
+	"github.com/jobsim/jobsim/cronjob"
 	"github.com/jobsim/jobsim/job"
 	"github.com/jobsim/jobsim/sim"
 	"github.com/jobsim/jobsim/sim/simtest"
@@ -18,6 +20,7 @@ var t *testing.T
 func TestExamples(test *testing.T) {
 	t = test
 	ExampleRunJob()
+	ExampleSlots()
 	ExampleExplore()
 	ExampleExploreProgram()
 }
@@ -28,6 +31,23 @@ func ExampleRunJob() {
 	r := simtest.RunJob(t, j, workload.MustParseRun("fail x2, succeed after 1m"))
 	if r.Status != job.Complete || r.Pods != 3 {
 		t.Errorf("The Job is %s after %d pods.", r.Status, r.Pods)
+	}
+}
+
+// Only the second night fails. The CronJob's name selects all of its other Jobs.
+func ExampleSlots() {
+	// In func TestOneBadNight(t *testing.T):
+	backup := cronjob.New("backup", "0 2 * * *", job.New("backup", "restic"))
+	secondNight := backup.JobName(sim.DefaultStart.Add(26 * time.Hour))
+	work := workload.PerJob(map[string]workload.Workload{
+		secondNight: workload.MustParseRun("fail after 1m"),
+		"backup":    workload.MustParseRun("succeed after 20m"),
+	})
+	c := simtest.New(t, sim.Config{Workload: work}, backup)
+	for _, slot := range simtest.Slots(t, c, 3*24*time.Hour) {
+		if hasFailed := slot.Result == sim.SlotFailed; hasFailed != (slot.Job == secondNight) {
+			t.Error(slot)
+		}
 	}
 }
 
