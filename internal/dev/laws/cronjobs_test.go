@@ -12,6 +12,9 @@ import (
 	"github.com/jobsim/jobsim/sim/simtest"
 )
 
+// cronTime is how long the CronJobs run.
+const cronTime = 3 * time.Hour
+
 // runCronJobs runs the CronJobs in one cluster, and returns the result of each CronJob's only Job.
 func runCronJobs(t *testing.T, list ...ordinary.Job) map[string]sim.Result {
 	c := newCluster(t, ordinary.Config(list...))
@@ -19,7 +22,7 @@ func runCronJobs(t *testing.T, list ...ordinary.Job) map[string]sim.Result {
 		require.NoError(t, c.Create(j.CronJob()), j)
 	}
 	results := map[string]sim.Result{}
-	for _, slot := range simtest.Slots(t, c, 3*time.Hour) {
+	for _, slot := range simtest.Slots(t, c, cronTime) {
 		results[slot.CronJob] = c.Result("", slot.Job)
 	}
 	require.Len(t, results, len(list))
@@ -51,30 +54,28 @@ func TestACronJobsJobEndsAsItsTemplateDoes(t *testing.T) {
 		results := runCronJobs(t, list...)
 		for _, j := range list {
 			got := results[j.Name]
-			if !hasFinished(got) {
-				continue
-			}
-			want := runTemplate(t, j, 0)
-			if isTie := !endAlike(want, runTemplate(t, j, 1), 2*time.Second); isTie {
+			if !hasFinished(got) || isDecidedByASecond(t, j) {
 				continue
 			}
 			compared++
+			want, err := sim.RunJob(j.Object(), ordinary.Config(j).Workload)
+			require.NoError(t, err, "seed %d:\n%s", seed, j)
 			require.True(t, endAlike(want, got, time.Second), "seed %d:\n%s\n%s\n%s", seed, want, got, j)
 		}
 	}
 	assert.Greater(t, compared, 120)
 }
 
-// runTemplate passes the CronJob's template to RunJob, with deadlines that are some seconds shorter.
-func runTemplate(t *testing.T, j ordinary.Job, shorter int64) sim.Result {
-	for _, deadline := range []**int64{&j.Deadline, &j.PodDeadline} {
-		if *deadline != nil {
-			*deadline = new(**deadline - shorter)
-		}
+// isDecidedByASecond reports whether the Job ends differently if its deadlines are a second shorter.
+func isDecidedByASecond(t *testing.T, j ordinary.Job) bool {
+	hurried := j
+	if j.Deadline != nil {
+		hurried.Deadline = new(*j.Deadline - 1)
 	}
-	r, err := sim.RunJob(j.Object(), ordinary.Config(j).Workload)
-	require.NoError(t, err, j)
-	return r
+	if j.PodDeadline != nil {
+		hurried.PodDeadline = new(*j.PodDeadline - 1)
+	}
+	return !endAlike(runAlone(t, j, cronTime), runAlone(t, hurried, cronTime), 2*time.Second)
 }
 
 func endAlike(a, b sim.Result, tolerance time.Duration) bool {
