@@ -111,3 +111,35 @@ func TestACronJobsJobKeepsItsRuleWhenItRunsAlone(t *testing.T) {
 		assert.Equal(t, 30*time.Minute, result.Duration.Truncate(time.Minute), rule)
 	}
 }
+
+// A Job from NewJob lacks the annotations of its CronJob. Another Job's time would be silently wrong.
+func TestAJobOfAnAnnotatedCronJobBorrowsNoTime(t *testing.T) {
+	const manifest = "apiVersion: batch/v1\nkind: CronJob\nmetadata: {name: b, annotations: {jobsim.dev/run-time: 25m}}\n" +
+		"spec: {schedule: '@daily', jobTemplate: {spec: {template: {spec: {restartPolicy: Never, containers: [{name: main, image: app}]}}}}}\n"
+	in := loadBesideA(t, manifest, "")
+	_, err := sim.RunJob(in.Objects[1].(*cronjob.CronJob).NewJob(sim.DefaultStart, time.UTC), in.Config(sim.Config{}).Workload)
+	assert.ErrorContains(t, err, "no rule matches")
+}
+
+func TestALoadedWorkloadCanBeEdited(t *testing.T) {
+	type rules = []workload.ScriptRule
+	other := workload.MustParseRun("succeed after 2m")
+	for name, test := range map[string]struct {
+		edit    func(rules) rules // the rules are two of a, and then one of b
+		minutes time.Duration
+	}{
+		"a new first rule":      {func(r rules) rules { return append(rules{{Run: other}}, r...) }, 2},
+		"a new last rule":       {func(r rules) rules { return append(r, workload.ScriptRule{Run: other}) }, 30},
+		"another run":           {func(r rules) rules { r[2].Run = other; return r }, 2},
+		"another run for a":     {func(r rules) rules { r[0].Run = other; return r }, 30},
+		"without a rule of a":   {func(r rules) rules { return r[1:] }, 30},
+		"without the rule of b": {func(r rules) rules { return r[:2] }, 10},
+		"a copy":                {func(r rules) rules { return append(r, r[0]) }, 30},
+	} {
+		in := loadBesideA(t, rankedJob("name: b", "", ""), "{run: succeed after 30m}")
+		in.Workload.Rules = test.edit(in.Workload.Rules)
+		result, err := sim.RunJob(in.Objects[1].(*job.Job), in.Workload)
+		require.NoError(t, err, name)
+		assert.Equal(t, test.minutes, result.Duration/time.Minute, name)
+	}
+}
