@@ -12,13 +12,6 @@ import (
 	"github.com/jobsim/jobsim/internal/cli/clitest"
 )
 
-// inCopyOf82d02c26 changes to a copy of the files of that release.
-func inCopyOf82d02c26(t *testing.T) {
-	dir := t.TempDir()
-	require.NoError(t, os.CopyFS(dir, os.DirFS("testdata/released/82d02c26")))
-	t.Chdir(dir)
-}
-
 // replaceIn takes a step of the changelog, which replaces one string in a file.
 func replaceIn(t *testing.T, file, old, new string) {
 	text := clitest.ReadText(t, file)
@@ -27,7 +20,7 @@ func replaceIn(t *testing.T, file, old, new string) {
 }
 
 func TestStepsFrom82d02c26GiveTheReleasedRuns(t *testing.T) {
-	inCopyOf82d02c26(t)
+	inCopyOf(t, "82d02c26")
 	const rule, forAll = "- {run:", `- {container: "*", run:`
 	for name, step := range map[string]struct {
 		old, new, flags string
@@ -68,7 +61,7 @@ func firstColumns(csv string, n int) (cut string) {
 }
 
 func TestTheStepForAStoryOf82d02c26DropsTheResponse(t *testing.T) {
-	inCopyOf82d02c26(t)
+	inCopyOf(t, "82d02c26")
 	const story, line = "stories/response.story", "preempted after 1m, succeed after 10m"
 	checkAnswers(t, []wantedAnswer{{line: "play " + story, status: 1, want: "Complete"}})
 	replaceIn(t, story, "do "+line, "do\n{apiVersion: jobsim.dev/v1alpha1, kind: Workload, rules: [{run: '"+line+"'}]}\n----\n")
@@ -76,7 +69,7 @@ func TestTheStepForAStoryOf82d02c26DropsTheResponse(t *testing.T) {
 }
 
 func TestTheStepForAnUnknownInitContainerOf82d02c26GivesADeadline(t *testing.T) {
-	inCopyOf82d02c26(t)
+	inCopyOf(t, "82d02c26")
 	for _, line := range []string{"choose unknown-init.yaml --want 0.99", "whatif unknown-init.yaml --require ends -o diff"} {
 		_, stdout, stderr := typeLine(t, line)
 		assert.NotRegexp(t, aDeadline, stdout)
