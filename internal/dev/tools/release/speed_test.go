@@ -61,18 +61,27 @@ func BenchmarkCommands(b *testing.B) {
 	} {
 		args := strings.Fields(command)
 		b.Run(args[0], func(b *testing.B) {
-			used := map[string]time.Duration{}
-			for b.Loop() {
-				for _, program := range []string{released, head, head, released} {
-					cmd := exec.CommandContext(b.Context(), program, args...)
-					output, err := cmd.CombinedOutput()
-					require.NoError(b, err, "%s", output)
-					used[program] += cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
-				}
-			}
-			b.ReportMetric(float64(used[head])/float64(used[released]), "head/released")
+			reportRatio(b, "head/released", append([]string{head}, args...), append([]string{released}, args...))
 		})
 	}
+}
+
+// reportRatio reports the processor time of one command line as a multiple of another's.
+func reportRatio(b *testing.B, unit string, measured, base []string) {
+	timeOf := func(line []string) float64 {
+		cmd := exec.CommandContext(b.Context(), line[0], line[1:]...)
+		output, err := cmd.CombinedOutput()
+		require.NoError(b, err, "%s", output)
+		return (cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()).Seconds()
+	}
+	var ofMeasured, ofBase float64
+	for b.Loop() {
+		ofBase += timeOf(base)
+		ofMeasured += timeOf(measured) + timeOf(measured)
+		ofBase += timeOf(base)
+	}
+	b.ReportMetric(ofMeasured/ofBase, unit)
+	b.ReportMetric(ofMeasured/float64(2*b.N), "processor-s")
 }
 
 // BenchmarkSearches is like BenchmarkCommands, for searches of simtest.ExploreProgram.
