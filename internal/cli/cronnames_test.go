@@ -82,3 +82,8 @@ func TestACronJobsNameEqualsThePatternForItsJobs(t *testing.T) {
 		}
 	}
 }
+
+func TestAStoryWarnsOfACronJobByItsName(t *testing.T) {
+	clitest.InRepository(t, map[string]string{"a.story": storyOf("cronjob backup '" + hourly + "'; run 3h")})
+	checkAnswers(t, []wantedAnswer{{line: "play a.story", want: "of cronjob backup;", lacks: `backup-\*`}})
+}
