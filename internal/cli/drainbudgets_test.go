@@ -20,7 +20,7 @@ func TestDiagnoseAsksOnlyTheBudgetsThatCoverTheJob(t *testing.T) {
 		status                int
 	}{
 		"its own budget":       {manifest: budget("default", keepsOne), want: refused + ".*covers only this Job's pods"},
-		"another namespace":    {manifest: budget("prod", keepsAll), want: drained + ".*no PodDisruptionBudget"},
+		"another namespace":    {manifest: budget("prod", keepsAll), want: drained + ".*no PodDisruptionBudget", lacks: "add pdb"},
 		"no selector":          {manifest: budget("default", "minAvailable: 1"), want: drained},
 		"a finished pod":       {manifest: budget("default", keepsOne) + draft{name: "done"}.String(), want: refused},
 		"a running pod":        {manifest: budget("default", keepsOne) + other, status: 2, want: "also covers pods outside the Job"},
