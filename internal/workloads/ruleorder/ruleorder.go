@@ -17,8 +17,10 @@ type Ranking[A any] interface {
 
 // A Rank ties a rule to its input. It is zero for a rule that keeps its place in the Script.
 type Rank[A any] struct {
+	// Ranking is shared by all rules of the input.
 	Ranking Ranking[A]
-	Number  int
+	// Number counts the rules that were read before this one.
+	Number int
 }
 
 // An Order holds the steps in which a container tries the rules of a Script. Users may add, remove
