@@ -2,11 +2,19 @@ package browser
 
 import (
 	"net/url"
+	"strings"
 
 	"github.com/stretchr/testify/assert"
 )
 
 // This file follows the examples as a class would, in both editors.
+
+// editLineEnd is like editLine, for the first line that ends with old.
+func (p playground) editLineEnd(old, new string) {
+	p.Helper()
+	before, _, _ := strings.Cut(p.value("manifest"), old+"\n")
+	p.editLine(strings.Count(before, "\n")+1, old, new)
+}
 
 // testGrowthOfWaits starts from the example "crashloop", whose limit is 10.
 func testGrowthOfWaits(p playground) {
@@ -21,7 +29,7 @@ func testGrowthOfWaits(p playground) {
 	assert.Contains(p, p.text("explanation"), growth+"4 restarts")
 	assert.Contains(p, timeline(), "1m20s + 2m40s")
 
-	p.replace("manifest", "backoffLimit: 10", "backoffLimit: 30")
+	p.editLineEnd("backoffLimit: 10", "backoffLimit: 30")
 	p.agrees()
 	assert.Contains(p, p.text("explanation"), growth+"24 restarts")
 	assert.Contains(p, timeline(), "1m20s + 2m40s")
@@ -35,7 +43,7 @@ func testFailingIndex(p playground) {
 	assert.Contains(p, p.text("explanation"), "BackoffLimitExceeded")
 	assert.Contains(p, p.tables(), "0/4")
 
-	p.replace("manifest", "backoffLimit", "backoffLimitPerIndex")
+	p.editLineEnd("backoffLimit: 2", "backoffLimitPerIndex: 2")
 	p.agrees()
 	assert.Contains(p, p.text("explanation"), "FailedIndexes")
 	assert.Contains(p, p.tables(), "3/4")
@@ -45,7 +53,7 @@ func testFailingIndex(p playground) {
 // testHintOfPreemptions follows the hint of the example "spot".
 func testHintOfPreemptions(p playground) {
 	assert.Contains(p, p.text("explanation"), "Job train failed")
-	p.replace("manifest", "Count", "Ignore")
+	p.editLineEnd("Count", "Ignore")
 	p.agrees()
 	assert.Contains(p, p.text("explanation"), "Job train completed")
 }
