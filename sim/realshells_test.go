@@ -124,7 +124,7 @@ func endInRealShell(t *testing.T, shell []string, script string, signal time.Dur
 			awaitRest(cmd.Process)
 			if _, err := os.Stat(filepath.Join(dir, "mark")); err == nil {
 				now = signal
-				defer os.WriteFile(pipe, nil, 0) // the nap outlives the shell
+				t.Cleanup(func() { assert.NoError(t, os.WriteFile(pipe, nil, 0)) }) // the nap outlives the shell
 				continue
 			}
 		}
