@@ -155,3 +155,18 @@ func TestABorrowedRuleGivesNoDeadline(t *testing.T) {
 		})
 	}
 }
+
+// The time comes from the Job's own command, so the deadline rests on no guess.
+func TestABorrowedResponseKeepsTheDeadline(t *testing.T) {
+	clitest.InRepository(t, map[string]string{
+		"a.yaml": draft{name: "a"}.String() + workloadWith("{run: {onTerm: {exitCode: 143}}}"),
+		"b.yaml": draft{name: "b", main: `command: [sleep, "600"],`}.String(),
+	})
+	const choose = "choose --want 0.98 --set failure=0.1 "
+	_, alone, _ := typeLine(t, choose+"b.yaml")
+	require.Regexp(t, aDeadline, alone)
+	checkAnswers(t, []wantedAnswer{
+		{line: choose + ". --job b", want: borrowNote + ".*" + regexp.MustCompile(aDeadline).FindString(alone)},
+		{line: "whatif . --only hang --require ends -o diff --job b", want: `\+\+\+.*` + aDeadline},
+	})
+}
