@@ -5,8 +5,8 @@ go 1.27.0
 // The server has a module of its own so that it can use the libraries of the reference release.
 // With the older ones of sim/kube, it would refuse the newer fields of a Job.
 require (
-	github.com/jobsim/jobsim v0.0.0-20270110123340-9a179cb3413b
-	github.com/jobsim/jobsim/sim/kube v0.0.0-20270110123340-9a179cb3413b
+	github.com/jobsim/jobsim v0.0.0-20270110140527-65b5c9bdb898
+	github.com/jobsim/jobsim/sim/kube v0.0.0-20270110140527-65b5c9bdb898
 	github.com/stretchr/testify v1.12.1
 	k8s.io/api v0.37.4
 	k8s.io/apimachinery v0.37.4
